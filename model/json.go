@@ -13,6 +13,8 @@ import (
 // text form: -1 for the offsets and the sequence of a part and the offset of a
 // record, zero for everything else.
 type jsonEvent struct {
+	Version *int `json:"version,omitempty"` // of the file, in its first event
+
 	Seq        int64       `json:"seq"`
 	AtNS       int64       `json:"at_ns"`
 	Proc       jsonString  `json:"proc,omitempty"`
@@ -133,7 +135,7 @@ func (h *History) UnmarshalJSON(text []byte) error {
 	return nil
 }
 
-// MarshalJSON returns the same JSON as a line of [History.WriteJSONL].
+// MarshalJSON returns the same JSON as a line of [History.WriteJSONL], without the version of the file.
 func (e Event) MarshalJSON() ([]byte, error) { return json.Marshal(toJSON(&e)) }
 
 // UnmarshalJSON reads what MarshalJSON wrote. It refuses unknown fields, kinds
@@ -154,7 +156,13 @@ func parseJSON(line []byte) (Event, error) {
 	var j jsonEvent
 	d := json.NewDecoder(bytes.NewReader(line))
 	d.DisallowUnknownFields()
-	if err := d.Decode(&j); err != nil {
+	err := d.Decode(&j)
+	if err != nil || j.Version != nil {
+		if err := checkJSONVersion(line); err != nil {
+			return Event{}, err
+		}
+	}
+	if err != nil {
 		return Event{}, atColumn(err)
 	}
 	if rest := bytes.TrimLeft(line[d.InputOffset():], " \t\r\n"); len(rest) > 0 {

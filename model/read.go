@@ -21,8 +21,8 @@ var errCut = errors.New("the last line has no newline, so it was cut off:" +
 // lines, and in the text form lines that start with # too.
 //
 // Read refuses input that is empty, cut off within a line, or damaged, events that are not numbered 1, 2, 3...,
-// and lines over 16 MiB. The error names the line and, if there is one, the column, both from 1. It does not name
-// the file. An error of r is wrapped.
+// lines over 16 MiB, and a newer [Version]. The error names the line and, if there is one, the column, both from 1.
+// It does not name the file. An error of r is wrapped.
 func Read(r io.Reader) (*History, error) {
 	lines := bufio.NewScanner(r)
 	lines.Buffer(nil, maxLine)
@@ -32,10 +32,19 @@ func Read(r io.Reader) (*History, error) {
 	for lines.Scan() {
 		line++
 		text := lines.Bytes()
+		if line == 1 {
+			text = bytes.TrimPrefix(text, []byte("\uFEFF")) // some editors write a byte order mark
+		}
 		if skipped(text, json) {
 			continue
 		}
 		if h.Len() == 0 {
+			if version, ok := textVersion(text); ok {
+				if err := checkVersion(version); err != nil {
+					return nil, fmt.Errorf("line %d: %w", line, err)
+				}
+				continue
+			}
 			var err error
 			if json, err = isJSON(text); err != nil {
 				return nil, fmt.Errorf("line %d: %w", line, err)

@@ -201,7 +201,7 @@ func TestWriteJSONL(t *testing.T) {
 	if err := h.WriteJSONL(&b); err != nil {
 		t.Fatal(err)
 	}
-	want := `{"seq":1,"at_ns":1204210000,"proc":"landing/0","life":1,"kind":"reply",` +
+	want := `{"version":1,"seq":1,"at_ns":1204210000,"proc":"landing/0","life":1,"kind":"reply",` +
 		`"op":"OffsetCommit","nth":2,"outcome":"unknown","group":"landing","generation":-1,` +
 		`"parts":[{"topic":"learning.progress","partition":0,"offset":5,` +
 		`"err":"REBALANCE_IN_PROGRESS"}]}

@@ -23,12 +23,17 @@ func (h *History) WriteText(w io.Writer) error {
 // WriteJSONL writes the history as JSON Lines, one event per line, for other programs. Names are those of [Event]
 // in lowercase with underscores, and do not change. The time is at_ns, in nanoseconds. A missing name means -1 for
 // the offset, end, stable and sequence of a part and the offset of a record, and zero for everything else. A
-// string that is not UTF-8 is {"base64": "..."}. Errors are those of [History.WriteText].
+// string that is not UTF-8 is {"base64": "..."}. The first event also has the format's [Version]. Errors are those
+// of [History.WriteText].
 func (h *History) WriteJSONL(w io.Writer) error {
 	return h.write(w, func(b *bytes.Buffer, e *Event) error {
 		lines := json.NewEncoder(b)
 		lines.SetEscapeHTML(false)
-		return lines.Encode(toJSON(e))
+		j := toJSON(e)
+		if e.Seq == 1 {
+			j.Version = new(Version)
+		}
+		return lines.Encode(j)
 	})
 }
 
