@@ -92,6 +92,12 @@ type Event struct {
 	LSN    string // position in a database's log, as text that sorts like the positions
 	Counts []Count
 	Note   string // more details in one line, such as "commit" for an EndTxn
+
+	// These fields describe a write. They are optional, and no part of [History.Digest]. See [Event.Meaning].
+	Sink  string    // what a call writes to, such as "table invoices"
+	Place string    // where in the sink, such as the key of a row
+	Does  Action    // what the call does there
+	Rows  []SinkRow // what the call writes, or what was read at the end
 }
 
 // Late reports whether a request has arrived after its process gave up on it or died: its outcome is Unknown.

@@ -115,6 +115,10 @@ func anyEvent(t *rapid.T) Event {
 		LSN:        anyString().Draw(t, "lsn"),
 		Counts:     listOf(t, anyCount),
 		Note:       anyString().Draw(t, "note"),
+		Sink:       anyString().Draw(t, "sink"),
+		Place:      anyString().Draw(t, "place"),
+		Does:       rapid.SampledFrom(append(Actions(), "")).Draw(t, "does"),
+		Rows:       listOf(t, anySinkRow),
 	}
 }
 
@@ -124,4 +128,13 @@ func historyOf(events ...Event) *History {
 		h.Append(e)
 	}
 	return h
+}
+
+func anySinkRow(t *rapid.T) SinkRow {
+	text := rapid.String()
+	return SinkRow{
+		ID: text.Draw(t, "row id"), Offset: anyInt64().Draw(t, "row offset"), Key: text.Draw(t, "row key"),
+		Fields: rapid.MapOfN(text, text, 1, 2).Draw(t, "fields"),
+		Opaque: rapid.Bool().Draw(t, "opaque"), Err: text.Draw(t, "row err"),
+	}
 }

@@ -24,11 +24,14 @@ func (h *History) Append(e Event) *Event {
 		h.sum = sha256.New()
 	}
 	stored := &h.events[len(h.events)-1]
+	if e.Kind == Note && e.Op == Claims && e.Proc == "" {
+		return stored
+	}
 	told := stored
 	if e.Kind == Note && e.Op == Print {
 		told = &Event{Seq: e.Seq, At: e.At, Proc: e.Proc, Life: e.Life, Kind: Note, Op: Print}
 	}
-	h.buf = append(AppendText(h.buf[:0], told), '\n')
+	h.buf = append(appendExecution(h.buf[:0], told), '\n')
 	h.sum.Write(h.buf)
 	return stored
 }

@@ -39,6 +39,10 @@ type jsonEvent struct {
 	LSN        jsonString  `json:"lsn,omitempty"`
 	Counts     []jsonCount `json:"counts,omitempty"`
 	Note       jsonString  `json:"note,omitempty"`
+	Sink       jsonString  `json:"sink,omitempty"`
+	Place      jsonString  `json:"place,omitempty"`
+	Does       jsonString  `json:"does,omitempty"`
+	Rows       []SinkRow   `json:"rows,omitempty"`
 }
 
 type jsonCount struct {

@@ -119,6 +119,14 @@ func (p *cursor) field(e *Event, name string) {
 		e.Bytes = p.value(name, 64)
 	case "lsn":
 		e.LSN = p.word(name)
+	case "sink":
+		e.Sink = p.word(name)
+	case "place":
+		e.Place = p.word(name)
+	case "does":
+		e.Does = Action(p.word(name))
+	case "rows":
+		e.Rows = p.rows()
 	case "note":
 		e.Note = p.word(name)
 	default:

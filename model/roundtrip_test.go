@@ -124,6 +124,8 @@ func changes(t *testing.T, visit func(field string, e Event)) {
 				f.SetInt(7)
 			case name == "Parts", name == "Records", name == "Counts":
 				f.SetZero()
+			case name == "Rows":
+				e.Rows = []SinkRow{{ID: "a"}}
 			case name == "From":
 				f.SetZero()
 			default:
@@ -163,6 +165,13 @@ func TestDigest(t *testing.T) {
 		}
 		if len(h.Digest()) != 16 {
 			t.Errorf("digest %q has not 16 digits", h.Digest())
+		}
+		if e.described() { // a schedule that was saved without these fields must keep its digest
+			e.Sink, e.Place, e.Does, e.Rows = "", "", "", nil
+			if historyOf(e, e).Digest() != h.Digest() {
+				t.Errorf("%s changes the digest", field)
+			}
+			return
 		}
 		if other, ok := seen[h.Digest()]; ok {
 			t.Errorf("a change of %s and one of %s have the same digest", field, other)

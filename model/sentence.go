@@ -58,6 +58,9 @@ func (e *Event) Sentence() string {
 	case Call:
 		return who + "calls " + e.Op + after(" ", e.Key) + e.ids()
 	case Note:
+		if e.Op == Claims && e.Proc == "" {
+			return "the run is judged"
+		}
 		if e.Op == Print {
 			return who + "prints: " + e.Note
 		}
@@ -109,6 +112,8 @@ func (e *Event) found() string {
 	switch {
 	case e.Op == "commit":
 		return e.Group + " has committed" + e.about()
+	case e.Op == Table && e.Sink != "":
+		return fmt.Sprintf("%s, rows: %d", e.Sink, len(e.Rows))
 	case e.Op == "log" && len(e.Parts) == 1:
 		p := e.Parts[0]
 		return fmt.Sprintf("%s/%d ends at @%d", p.Topic, p.Partition, p.End) + e.ids()

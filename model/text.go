@@ -15,8 +15,11 @@ import (
 // The fields are of, err, producer, epoch, group, member, gen, txn, key, digest, etag, bytes and lsn. What an
 // event does not have is left out. That means -1 for offset, end, stable and seq, and zero for everything else. A
 // proc or op of - is empty. A word (w) with other characters than letters, digits and ._-/:@+%,~#* is in Go's
-// double quotes.
-func AppendText(b []byte, e *Event) []byte {
+// double quotes. The fields sink, place, does and rows (as JSON) come last.
+func AppendText(b []byte, e *Event) []byte { return appendMeaning(appendExecution(b, e), e) }
+
+// appendExecution appends the part of the text form that [History.Digest] covers.
+func appendExecution(b []byte, e *Event) []byte {
 	b = strconv.AppendInt(b, e.Seq, 10)
 	b = appendSeconds(append(b, ' '), e.At)
 	b = appendName(append(b, ' '), e.Proc)

@@ -11,7 +11,19 @@ import (
 //
 // In JSON Lines it is the field "version" of the first event, so that every line is an event. In the text form it
 // is a line "version N" before the first event. It is no part of [History.Digest].
-const Version = 1
+//
+// Version 2 adds the fields Sink, Place, Does and Rows of an [Event], and the note [Claims].
+const Version = 2
+
+// version returns the oldest format that can hold h.
+func (h *History) version() int {
+	for i := range h.events {
+		if h.events[i].described() {
+			return 2
+		}
+	}
+	return 1
+}
 
 // checkVersion refuses a version that this package cannot read.
 func checkVersion(text string) error {

@@ -32,6 +32,7 @@ type View struct {
 	Outside any
 
 	ends, starts    map[Position]int64 // Offset 0 in every key
+	data            map[Position]int64 // ends without control records
 	commits         map[groupPartition]lastCommit
 	txns            map[string]*txnOffsets // by transactional id
 	objects         map[string]lastPut
@@ -56,6 +57,7 @@ type groupPartition struct {
 func NewView() *View {
 	return &View{
 		ends:    map[Position]int64{},
+		data:    map[Position]int64{},
 		starts:  map[Position]int64{},
 		commits: map[groupPartition]lastCommit{},
 		txns:    map[string]*txnOffsets{},
@@ -139,6 +141,17 @@ func (v *View) raise(p *Part, end int64) {
 	if end > v.ends[at] {
 		v.ends[at] = end
 	}
+	for i := range p.Records {
+		if r := &p.Records[i]; r.Kind == Data && r.Offset >= v.data[at] {
+			v.data[at] = r.Offset + 1
+		}
+	}
+}
+
+// DataEnd is like [View.End], but counts only records that a process has written or fetched, and no control
+// records. A consumer need not commit past the control record that ends a transaction.
+func (v *View) DataEnd(topic string, partition int32) int64 {
+	return v.data[Position{Topic: topic, Partition: partition}]
 }
 
 func (v *View) store(e *Event) {

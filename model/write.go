@@ -31,7 +31,7 @@ func (h *History) WriteJSONL(w io.Writer) error {
 		lines.SetEscapeHTML(false)
 		j := toJSON(e)
 		if e.Seq == 1 {
-			j.Version = new(Version)
+			j.Version = new(h.version())
 		}
 		return lines.Encode(j)
 	})

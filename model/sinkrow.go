@@ -1,0 +1,65 @@
+package model
+
+import (
+	"encoding/json"
+	"strings"
+)
+
+// SinkRow is one decoded row of a record, an object, a request or a table.
+type SinkRow struct {
+	// ID is that of the input record that the row belongs to. Several are joined by "+". It may be empty.
+	ID string `json:"id,omitempty"`
+	// Offset is that of the record that has the row, in an event about a partition.
+	Offset int64 `json:"offset,omitempty"`
+	// Key is that of the row, in an event about a table with keys.
+	Key string `json:"key,omitempty"`
+	// Fields are its values as text, by their paths: "customer.name". An ID is written as "{id}", and a long or
+	// secret value as "#" and a digest. Names that begin with [Outer] are not of the data itself: "@key", "@path".
+	Fields map[string]string `json:"fields,omitempty"`
+	// Opaque says that the data is binary and its format is not known for sure. It may have more IDs.
+	Opaque bool `json:"opaque,omitempty"`
+	// Err says why the data could not be read. It may have any rows.
+	Err string `json:"err,omitempty"`
+}
+
+// Outer begins the name of a field that says where a row is: see [SinkRow].
+const Outer = "@"
+
+// Table is the Op of an [Observe] event with all Rows of a table. Sink names the table. Key is the address of its
+// server, if it has one: the table then says what the requests to this server have stored.
+const Table = "table"
+
+// AllCalls is the Key of a [Table] that says what all calls have stored, except HTTP requests and calls to the
+// object store.
+const AllCalls = "calls"
+
+// Claims is the Op of a last note that says how the run is judged: see props.DeliveryIn. It is no part of the
+// execution, so [History.Digest] leaves it out.
+const Claims = "claims"
+
+// described reports whether e has something that format version 1 lacks.
+func (e *Event) described() bool {
+	return e.Sink != "" || e.Place != "" || e.Does != "" || len(e.Rows) > 0 || e.Kind == Note && e.Op == Claims && e.Proc == ""
+}
+
+// appendMeaning appends the fields that only describe an event.
+func appendMeaning(b []byte, e *Event) []byte {
+	b = appendString(b, "sink", e.Sink)
+	b = appendString(b, "place", e.Place)
+	b = appendString(b, "does", string(e.Does))
+	if len(e.Rows) == 0 {
+		return b
+	}
+	rows, _ := json.Marshal(e.Rows) // strings and numbers cannot fail
+	return appendString(b, "rows", string(rows))
+}
+
+func (p *cursor) rows() (rows []SinkRow) {
+	at := p.i
+	d := json.NewDecoder(strings.NewReader(p.word("rows")))
+	d.DisallowUnknownFields()
+	if err := d.Decode(&rows); err != nil || len(rows) == 0 {
+		p.fail(at, "rows: a JSON array of rows is wanted")
+	}
+	return rows
+}
