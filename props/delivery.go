@@ -19,17 +19,28 @@ type Delivery struct {
 	// Compacted says that the topic is compacted: records that compaction removed need no effect.
 	Compacted bool
 	// Always are sinks, named as in [Effect].Sink. A record must have an effect in all of them, or one in any
-	// other sink, such as a dead-letter topic. Nil: one effect anywhere is enough.
+	// other sink, such as a dead-letter topic. Nil: one effect anywhere is enough. A Reference replaces it.
 	Always []string
-	// Times is how many effects a record may have in a sink, by [Effect].Sink. Default: one.
+	// Times is how many effects a record may have in a sink, by [Effect].Sink. Default: one. A Reference replaces
+	// it.
 	Times map[string]int
+
+	// Sinks are statements about sinks. They win over the Reference.
+	Sinks []Sink `json:",omitempty"`
+	// Filters says that the program skips some records on purpose: those without an effect in the Reference.
+	Filters bool `json:",omitempty"`
+	// Reference is what the program writes without faults: see [Delivery.Learn]. If a history has one for its own
+	// input, that one counts: see [Delivery.Note].
+	Reference *Reference `json:",omitempty"`
+	// Claims are what the program must guarantee, such as "at least once". They are only saved with a history.
+	Claims []string `json:",omitempty"`
 }
 
 // And joins the IDs of the records that one effect belongs to: "id1+id2".
 const And = "+"
 
-// Lost requires at-least-once processing: each record below the committed offset of the group has an effect at the
-// end. A record that retention removed before it was read is lost too, unless a process called Env.Alert after it
+// Lost requires at-least-once processing: each record below the committed offset of the group has all its rows at
+// the end, or a dead letter. A record that retention removed before it was read is lost too, unless a process called Env.Alert after it
 // was written.
 //
 // It concludes nothing if anything could not be read at the end, and nothing about records without an ID or of
@@ -46,7 +57,7 @@ func Lost(d Delivery) Property {
 	}
 }
 
-// Duplicate requires at-most-once processing: no record has more effects in a sink than d.Times allows. If an
+// Duplicate requires at-most-once processing: no record has more effects in a sink than d allows. If an
 // effect replaces another, such as an object with the same key or a repeated PUT request, that is not a duplicate.
 // Records of the topic with the same ID count as one.
 func Duplicate(d Delivery) Property {
@@ -61,7 +72,8 @@ func Duplicate(d Delivery) Property {
 }
 
 // Stuck requires that the group commits all records of the topic within World.Liveness after faults have stopped:
-// 5 minutes by default. Time is virtual in a simulation.
+// 5 minutes by default. For a Hop, this time begins anew whenever the program makes progress. Time is virtual in a
+// simulation. No record may stay in one of d.Reads either.
 //
 // World.Drained must wait for these commits. If it reports true before, the run ends, and Stuck finds nothing.
 func Stuck(d Delivery) Property {
@@ -82,7 +94,7 @@ func (d Delivery) checkStuck(h *model.History) (f Findings) {
 		if e.Kind != model.Alert || e.Proc != "" || e.Op != "not-drained" {
 			continue
 		}
-		audit, view := model.Audit(h), model.NewView()
+		audit, view, fates := model.Audit(h), model.NewView(), d.Account(h).Records
 		reached := make(map[int32]int64) // a commit that moves backwards later undoes no work: see CommitMonotonic
 		for i := range h.Events() {
 			view.Apply(&h.Events()[i])
@@ -94,7 +106,10 @@ func (d Delivery) checkStuck(h *model.History) (f Findings) {
 		}
 		for _, log := range audit.Topic(d.Topic) {
 			commit := audit.Committed(d.Group, d.Topic, log.Partition)
-			if commit.Offset < 0 && d.allKept(h, log.Records) {
+			left := func(r Fate) bool {
+				return r.Position.Partition == log.Partition && r.lacks != "" && log.At(r.Position.Offset) != nil
+			}
+			if commit.Offset < 0 && !slices.ContainsFunc(fates, left) && slices.ContainsFunc(fates, Fate.written) {
 				continue // no commit, but nothing is left to process
 			}
 			if done := max(commit.Offset, reached[log.Partition]); done < log.End {
@@ -102,16 +117,14 @@ func (d Delivery) checkStuck(h *model.History) (f Findings) {
 					d.Group, d.Topic, log.Partition, done, log.End, lastExit(h)), e.Seq, commit.Seq, log.Seq)
 			}
 		}
+		for _, r := range fates {
+			if r.Waits != "" {
+				f.Add(fmt.Sprintf("%s after faults had ended, %s still waited in topic %s%s", e.Note, r.Position, r.Waits,
+					lastExit(h)), e.Seq, r.appended)
+			}
+		}
 	}
 	return f
-}
-
-// allKept reports whether every record has its effects.
-func (d Delivery) allKept(h *model.History, records []model.Record) bool {
-	effects := d.Effects(h)
-	return !slices.ContainsFunc(records, func(r model.Record) bool {
-		return r.Kind == model.Data && !d.kept(effects[r.ID])
-	})
 }
 
 // lastExit describes the last exit of a process with an error.
@@ -159,95 +172,48 @@ const duplicateBreaks = `
 5 9s - observe commit group=GROUP [TOPIC/0 @1]
 `
 
-// lostTo has the records without an effect that one commit passed.
+// lostTo has the records that one commit passed, and that lack the same.
 type lostTo struct {
-	commit    *model.Event // nil: no commit is known
-	next      int64
-	partition int32
-	offsets   []int64
-	seqs      []int64
+	first   Fate
+	commit  *model.Event // nil: no commit is known
+	next    int64
+	offsets []int64
+	seqs    []int64
 }
 
 func (d Delivery) checkLost(h *model.History) (f Findings) {
-	audit := model.Audit(h)
-	if !audit.Ran() || len(audit.Failed) > 0 {
-		return nil
-	}
-	effects := d.Effects(h)
 	commits := model.Applied(model.Requests(h, "OffsetCommit", "TxnOffsetCommit"))
 	var all []*lostTo
-	for e := range model.Appends(h, d.Topic) {
-		at := e.Position()
-		stored := audit.Committed(d.Group, d.Topic, at.Partition)
-		log := audit.Log(d.Topic, at.Partition)
-		var found *model.Record
-		if log != nil {
-			found = log.At(at.Offset)
-		}
-		replaced := d.Compacted && log != nil && found == nil
-		removed := log != nil && at.Offset < log.Start && reported(h, e.Event)
-		aborted := found != nil && found.Kind == model.Aborted
-		if e.Record.ID == "" || at.Offset >= stored.Offset || replaced || removed || aborted || d.kept(effects[e.Record.ID]) {
+	for _, r := range d.Account(h).Records {
+		if !r.Lost {
 			continue
 		}
-		commit, next := d.passed(commits, at)
+		commit, next := d.passed(commits, r.Position)
 		i := slices.IndexFunc(all, func(l *lostTo) bool {
-			return l.commit == commit && l.partition == at.Partition
+			return l.commit == commit && l.first.Position.Partition == r.Position.Partition && l.first.lacks == r.lacks
 		})
 		if i < 0 {
 			i = len(all)
-			all = append(all, &lostTo{commit: commit, next: next, partition: at.Partition})
+			all = append(all, &lostTo{first: r, commit: commit, next: next})
 		}
-		all[i].offsets = append(all[i].offsets, at.Offset)
-		all[i].seqs = append(all[i].seqs, e.Event.Seq)
+		all[i].offsets = append(all[i].offsets, r.Position.Offset)
+		all[i].seqs = append(all[i].seqs, r.appended, r.Overwritten)
 	}
 	for _, l := range all {
 		has := "has"
 		if len(l.offsets) > 1 {
 			has = "have"
 		}
-		missing := fmt.Sprintf("%s/%d%s %s no effect%s. ", d.Topic, l.partition, list(ranges(l.offsets)), has, d.where())
+		missing := fmt.Sprintf("%s/%d%s %s %s. ", d.Topic, l.first.Position.Partition, list(ranges(l.offsets)), has, l.first.lacks)
 		if l.commit == nil {
 			f.Add(missing+"The committed offset of "+d.Group+" is higher", l.seqs...)
-			continue
+		} else {
+			f.Add(fmt.Sprintf("%s%s committed offset %d at %s%s", missing, l.commit.Proc, l.next, clock(l.commit.At),
+				end(h, l.commit)), append(l.seqs, l.commit.Seq)...)
 		}
-		f.Add(fmt.Sprintf("%s%s committed offset %d at %s%s", missing, l.commit.Proc, l.next, clock(l.commit.At),
-			end(h, l.commit)), append(l.seqs, l.commit.Seq)...)
+		f[len(f)-1].Unless = l.first.unlessLost
 	}
 	return f
-}
-
-// reported reports whether a process called Env.Alert after a record was appended.
-func reported(h *model.History, appended *model.Event) bool {
-	return anyEvent(h, func(e *model.Event) bool {
-		return e.Kind == model.Alert && e.Proc != "" && e.Seq > appended.Seq
-	})
-}
-
-func (d Delivery) where() string {
-	if len(d.Always) == 1 {
-		return " in " + d.Always[0]
-	}
-	return " anywhere"
-}
-
-// kept reports whether these effects are all that a record must have.
-func (d Delivery) kept(effects []Effect) bool {
-	if len(d.Always) == 0 {
-		return len(effects) > 0
-	}
-	missing := len(d.Always)
-	seen := make(map[string]bool)
-	for _, e := range effects {
-		if !slices.Contains(d.Always, e.Sink) {
-			return true
-		}
-		if !seen[e.Sink] {
-			seen[e.Sink] = true
-			missing--
-		}
-	}
-	return missing == 0
 }
 
 // passed returns the first commit that moved the group past a record, and the offset in it.
@@ -281,29 +247,15 @@ func end(h *model.History, e *model.Event) string {
 }
 
 func (d Delivery) checkDuplicate(h *model.History) (f Findings) {
-	audit := model.Audit(h)
-	if !audit.Ran() {
-		return nil
-	}
-	effects := d.Effects(h)
-	for e := range model.Appends(h, d.Topic) {
-		bySink := make(map[string][]Effect)
-		for _, x := range effects[e.Record.ID] {
-			if !x.Replaced {
-				bySink[x.Sink] = append(bySink[x.Sink], x)
+	for _, r := range d.Account(h).Records {
+		for _, x := range r.repeats {
+			var places []string
+			seqs := []int64{r.appended}
+			for _, one := range x.rows {
+				places, seqs = append(places, one.Place), append(seqs, one.Seq)
 			}
-		}
-		for _, x := range effects[e.Record.ID] {
-			if all := bySink[x.Sink]; len(all) > max(d.Times[x.Sink], 1) && x == all[0] {
-				var places []string
-				seqs := []int64{e.Event.Seq}
-				for _, one := range all {
-					places = append(places, one.Place)
-					seqs = append(seqs, one.Seq)
-				}
-				f.Add(fmt.Sprintf("record %s has %d effects in %s: %s", e.Position(), len(all), x.Sink,
-					list(places)), seqs...)
-			}
+			f.Add(fmt.Sprintf("record %s has %s: %s", r.Position, x.says, list(slices.Compact(places))), seqs...)
+			f[len(f)-1].Unless = x.unless
 		}
 	}
 	return f

@@ -70,7 +70,8 @@ func (d Delivery) checkStale(h *model.History) (f Findings) {
 	for _, line := range d.lines(h) {
 		last := line[len(line)-1]
 		latest := slices.MaxFunc(line, func(a, b placed) int { return cmp.Compare(a.from.Offset, b.from.Offset) })
-		if last.from.Offset < latest.from.Offset {
+		stays := slices.ContainsFunc(line, func(e placed) bool { return e.from == latest.from && e.stays })
+		if last.from.Offset < latest.from.Offset && !stays {
 			f.Add(fmt.Sprintf("the last effect of key %s (%s) is that of %s, but %s came later",
 				last.from.key, last.Place, last.from, latest.from), last.Seq, last.from.seq, latest.from.seq)
 		}
@@ -80,9 +81,10 @@ func (d Delivery) checkStale(h *model.History) (f Findings) {
 
 // placed is an effect and the record that it belongs to.
 type placed struct {
-	Effect
-	from   source
+	*row
+	from   *source
 	repeat bool // not the first effect of its record in the line
+	stays  bool // an object or a table has the record at the end, whatever came after it
 }
 
 // lines returns the effects whose order can be compared: a sorted slice for each key in each sink.
@@ -91,15 +93,18 @@ func (d Delivery) lines(h *model.History) [][]placed {
 		sink, line, key string
 		partition       int32
 	}
-	sources := d.sources(h)
+	l := d.of(h).read(h)
 	all := make(map[line][]placed)
-	for id, effects := range d.Effects(h) {
-		from := sources[id]
-		for _, e := range effects {
-			if from.key != "" {
-				at := line{e.Sink, e.line, from.key, from.Partition}
-				all[at] = append(all[at], placed{Effect: e, from: from})
+	for _, r := range l.rows {
+		for _, from := range r.of {
+			if from.key == "" || r.line == "" || !l.ordered(r, from) {
+				continue
 			}
+			stays := r.style == object && !r.Replaced || r.request && slices.ContainsFunc(from.rows, func(x *row) bool {
+				return x.style == table
+			})
+			at := line{r.Sink, r.line, from.key, from.Partition}
+			all[at] = append(all[at], placed{row: r, from: from, stays: stays})
 		}
 	}
 	lines := slices.Collect(maps.Values(all))
@@ -114,9 +119,18 @@ func (d Delivery) lines(h *model.History) [][]placed {
 		}
 	}
 	slices.SortFunc(lines, func(a, b []placed) int {
-		return cmp.Or(cmp.Compare(a[0].from.seq, b[0].from.seq), cmp.Compare(a[0].Sink, b[0].Sink))
+		return cmp.Or(cmp.Compare(a[0].from.seq, b[0].from.seq), cmp.Compare(a[0].Sink, b[0].Sink),
+			cmp.Compare(a[0].line, b[0].line), cmp.Compare(a[0].from.id, b[0].from.id))
 	})
 	return lines
+}
+
+// ordered reports whether the order of a row matters.
+func (l *ledger) ordered(r *row, from *source) bool {
+	if r.request {
+		return l.stated[r.Target].Role != Ignored && l.stated[r.Target].Role != DeadLetters
+	}
+	return (l.Reference == nil || l.role(r.Target) == Results) && (r.style != object || l.counts(r, from))
 }
 
 const orderedHolds = `

@@ -36,6 +36,8 @@ type Broken struct {
 	// Seqs are the [model.Event].Seq of the events that show it, ascending. There may be none, if something is
 	// missing.
 	Seqs []int64 `json:"seqs,omitempty"`
+	// Unless is set if the finding rests on something that was inferred.
+	Unless *Correction `json:"unless,omitempty"`
 }
 
 // Sometimes is something that must happen in at least one run of a test, such as a crash. If it never does, the

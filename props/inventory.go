@@ -1,0 +1,99 @@
+package props
+
+import (
+	"fmt"
+	"strings"
+)
+
+// Holding says what a sink holds at the end of a run, and how it is judged.
+type Holding struct {
+	// Name is the [Effect].Target of its rows, and Sink their Effect.Sink, if the run has any.
+	Name string `json:"name"`
+	Sink string `json:"-"`
+	Role Role   `json:"role"`
+	// Stated is the Name of the [Sink] that is about it, if there is one.
+	Stated string `json:"stated,omitempty"`
+	// Rows is how many it holds. Records is how many input records have been there.
+	Rows    int `json:"rows"`
+	Records int `json:"records"`
+	// IDs: its rows have IDs. Counted: it is known how many rows of a record are too many. Compared: it has values
+	// for [SameTotals] or [SameValues].
+	IDs      bool `json:"ids"`
+	Counted  bool `json:"counted"`
+	Compared bool `json:"compared"`
+	// Unread says why it may have more rows.
+	Unread string `json:"unread,omitempty"`
+	// Inferred is what runs without faults have shown, in words. Varying are the fields that are not compared.
+	Inferred []string `json:"inferred,omitempty"`
+	Varying  []string `json:"varying,omitempty"`
+}
+
+func (l *ledger) inventory() (all []Holding) {
+	for _, sink := range l.sinks() {
+		known := l.learnt(sink)
+		role, why := l.roleAndReason(sink)
+		one := Holding{
+			Name: sink, Role: role, Stated: l.statement(sink).Name, Counted: l.counted(sink), Compared: known.Values,
+			Unread: known.Unread, Varying: known.LeftOut,
+		}
+		records := make(map[*source]bool)
+		for _, r := range l.bySink[sink] {
+			if one.Sink = r.Sink; !r.Replaced {
+				one.Rows++
+			}
+			for _, s := range r.of {
+				records[s] = true
+			}
+		}
+		one.Records, one.IDs = len(records), known.IDs || len(records) > 0
+		if why != "" {
+			one.Inferred = []string{why}
+		} else if role == Results && l.Reference != nil {
+			one.Inferred = known.inWords(l.statement(sink))
+		}
+		all = append(all, one)
+	}
+	return all
+}
+
+func (s learnt) inWords(stated Sink) (words []string) {
+	switch {
+	case s.Unread != "":
+	case s.Running:
+		words = append(words, "running totals")
+	case !s.IDs && !s.Values:
+		words = append(words, "nothing in it can be compared")
+	case !s.IDs, stated.Rows > 0:
+	case s.Uncounted:
+		words = append(words, "the rows of a record differ between runs without faults")
+	case s.Least == s.Most:
+		words = append(words, plural(s.Most, "row")+" for each record")
+	default:
+		words = append(words, fmt.Sprintf("%d to %d rows, as the record has without faults", s.Least, s.Most))
+	}
+	if s.Latest && !stated.Latest {
+		words = append(words, "later rows replace earlier ones")
+	}
+	return words
+}
+
+// String returns one line: "topic ledger: 80 rows for 40 records (inferred: 2 rows for each record)".
+func (h Holding) String() string {
+	text := h.Name + ": " + plural(h.Rows, "row")
+	if h.IDs {
+		text += " for " + plural(h.Records, "record")
+	} else {
+		text += " without IDs"
+	}
+	text += map[Role]string{DeadLetters: ", dead letters", Ignored: ", ignored", Temporary: ", temporary"}[h.Role]
+	if len(h.Inferred) > 0 {
+		text += " (inferred: " + strings.Join(h.Inferred, "; ") + ")"
+	}
+	if len(h.Varying) > 0 {
+		text += "; not compared: " + list(h.Varying)
+	}
+	if h.Unread != "" && h.Role != Ignored {
+		text += "; " + h.Unread
+	}
+	return text
+}

@@ -1,0 +1,163 @@
+package props
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/hopcheck/hopcheck/model"
+)
+
+// Reference is what a program writes in runs without faults, as far as these runs agree. [Delivery.Learn] makes it.
+// It does not change, and can be saved as JSON.
+type Reference struct{ all reference }
+
+type reference struct {
+	Folders []string           `json:"folders,omitempty"` // paths whose next part varies
+	Sinks   map[string]*learnt `json:"sinks"`
+	Mixed   bool               `json:"mixed,omitempty"` // some records are dead letters
+
+	// These hold only for the input of the runs.
+	Exact   bool             `json:"exact,omitempty"`
+	Records []expected       `json:"records,omitempty"` // by rank
+	States  map[string]state `json:"states,omitempty"`  // by sink
+}
+
+// learnt is what holds for a sink with any input.
+type learnt struct {
+	IDs       bool     `json:"ids,omitempty"`
+	Least     int      `json:"least,omitempty"` // rows of a record
+	Most      int      `json:"most,omitempty"`
+	Uncounted bool     `json:"uncounted,omitempty"` // the runs disagree on the rows of some record
+	Emptied   bool     `json:"emptied,omitempty"`   // all its rows are removed
+	Latest    bool     `json:"latest,omitempty"`    // later rows replace earlier ones
+	AnyKey    bool     `json:"any_key,omitempty"`   // also those of records with another key
+	Skips     bool     `json:"skips,omitempty"`     // a row is not written if a later one would replace it
+	Running   bool     `json:"running,omitempty"`   // each record has a new total of its key
+	Gathers   bool     `json:"gathers,omitempty"`   // it adds one row for many records
+	Unread    string   `json:"unread,omitempty"`    // why its rows are not all known
+	Values    bool     `json:"values,omitempty"`    // it has values that can be compared
+	Varying   []string `json:"varying,omitempty"`   // fields of the rows of a record
+	Unstable  []string `json:"unstable,omitempty"`  // measures of its state
+	LeftOut   []string `json:"left_out,omitempty"`  // fields that vary, and are compared in no way
+}
+
+// expected is what one record has.
+type expected struct {
+	Rows   map[string][]fields `json:"rows,omitempty"`   // by sink; nil: no run shows an effect
+	Silent bool                `json:"silent,omitempty"` // some run shows no effect
+}
+
+type fields = map[string]string
+
+// MarshalJSON implements json.Marshaler.
+func (r *Reference) MarshalJSON() ([]byte, error) { return json.Marshal(&r.all) }
+
+// UnmarshalJSON implements json.Unmarshaler.
+func (r *Reference) UnmarshalJSON(text []byte) error {
+	err := json.Unmarshal(text, &r.all)
+	maps.DeleteFunc(r.all.Sinks, func(_ string, s *learnt) bool { return s == nil })
+	return err
+}
+
+// General returns the part of r that does not depend on the input.
+func (r *Reference) General() *Reference {
+	return &Reference{reference{Folders: r.all.Folders, Sinks: r.all.Sinks, Mixed: r.all.Mixed}}
+}
+
+// Uniform reports whether every record has one row in each sink of results, or as many as stated. Then
+// [Reference.General] finds lost and repeated records for any input.
+func (d Delivery) Uniform() bool {
+	l := d.read(new(model.History))
+	return d.Reference != nil && !d.Filters && !d.Reference.all.Mixed && !slices.ContainsFunc(l.results(), func(sink string) bool {
+		s := l.learnt(sink)
+		return !s.Uncounted && (s.Least != 1 || s.Most != 1)
+	})
+}
+
+// Note returns the event that saves d in a history. Append it last. Properties of the same topic and group then
+// judge the history by the Reference in it.
+func (d Delivery) Note(h *model.History) model.Event {
+	text, _ := json.Marshal(d) // strings and numbers cannot fail
+	e := model.Event{Kind: model.Note, Op: model.Claims, Note: string(text)}
+	if n := h.Len(); n > 0 {
+		e.At = h.Events()[n-1].At
+	}
+	return e
+}
+
+// DeliveryIn returns the delivery that [Delivery.Note] has saved in a history. It returns false if there is none, or
+// if it is damaged.
+func DeliveryIn(h *model.History) (d Delivery, ok bool) {
+	if h.Len() == 0 {
+		return d, false
+	}
+	e := &h.Events()[h.Len()-1]
+	ok = e.Kind == model.Note && e.Op == model.Claims && e.Proc == "" && json.Unmarshal([]byte(e.Note), &d) == nil
+	return d, ok && d.Reference != nil && d.Topic != ""
+}
+
+// of returns d with the reference for the input of h. A delivery without a reference keeps its own rules.
+func (d Delivery) of(h *model.History) Delivery {
+	if d.Reference == nil {
+		return d
+	}
+	if saved, ok := DeliveryIn(h); ok && saved.Topic == d.Topic && saved.Group == d.Group {
+		d.Reference = saved.Reference
+	}
+	return d
+}
+
+// learnt returns what is known of a sink. Without a reference, it follows from Always and Times.
+func (l *ledger) learnt(sink string) (s learnt) {
+	if l.Reference == nil {
+		s = learnt{IDs: true, Most: max(l.Times[sink], 1), Latest: true, AnyKey: sink != model.ObjectStore}
+		if slices.Contains(l.Always, sink) {
+			s.Least = 1
+		}
+	} else if known := l.Reference.all.Sinks[sink]; known != nil {
+		s = *known
+	}
+	if l.statement(sink).Latest {
+		s.Latest, s.AnyKey = true, true
+	}
+	return s
+}
+
+// expected returns what the reference knows of a record, and false if it is for another input.
+func (l *ledger) expected(s *source) (expected, bool) {
+	if !l.exact() {
+		return expected{}, false
+	}
+	return l.Reference.all.Records[s.rank], true
+}
+
+func (l *ledger) exact() bool {
+	return l.Reference != nil && l.Reference.all.Exact && len(l.Reference.all.Records) == len(l.sources)
+}
+
+// sinks returns the names of the sinks of the run and of the reference.
+func (l *ledger) sinks() []string {
+	all := slices.Collect(maps.Keys(l.bySink))
+	if l.Reference == nil {
+		all = append(all, l.Always...)
+	} else {
+		all = slices.AppendSeq(all, maps.Keys(l.Reference.all.Sinks))
+	}
+	slices.Sort(all)
+	return slices.Compact(all)
+}
+
+// results returns the sinks of results that have IDs.
+func (l *ledger) results() []string {
+	return slices.DeleteFunc(l.sinks(), func(sink string) bool { return l.role(sink) != Results || !l.learnt(sink).IDs })
+}
+
+// plural returns a number with its noun: "2 rows".
+func plural(n int, noun string) string {
+	if n != 1 {
+		noun += "s"
+	}
+	return fmt.Sprintf("%d %s", n, noun)
+}

@@ -1,0 +1,142 @@
+package props
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/hopcheck/hopcheck/model"
+)
+
+// Role says what the rows of a sink mean for their records.
+type Role string
+
+// The roles.
+const (
+	Results     Role = "result"      // a record must have its rows there
+	DeadLetters Role = "dead-letter" // a row there excuses missing results
+	Ignored     Role = "ignored"     // logs, metrics, markers
+	// Temporary is only inferred: without faults, the program removes all that it writes there. If a record has a
+	// row there and no result, it is unknown whether it is lost.
+	Temporary Role = "temporary"
+)
+
+// Sink is a statement about a place where a program writes. Only Name is needed: the rest is inferred if it is left
+// out.
+type Sink struct {
+	// Name is as a verdict prints it: "topic invoices", "objects lake/*.json", "POST payments:80/charges",
+	// "table charges". The first word and the end of a path can be left out, and * stands for any text.
+	Name string `json:"name"`
+	// Role is what its rows mean. If you give some sinks the role [Results], each record needs a row in one of these.
+	Role Role `json:"role,omitempty"`
+	// Rows is how many rows each record must have there. It implies the role [Results].
+	Rows int `json:"rows,omitempty"`
+	// Latest says that the sink keeps only the latest row of each key or path, so overwriting is no loss.
+	Latest bool `json:"latest,omitempty"`
+	// Varying are fields that may differ from a run without faults, such as a number of attempts.
+	Varying []string `json:"varying,omitempty"`
+}
+
+// Correction is the statement that corrects an inference.
+type Correction struct {
+	// If says when to make it: "topic logs holds no results".
+	If string `json:"if"`
+	// Sink is the statement, unless it is Filters: see [Delivery].
+	Sink    Sink `json:"sink,omitzero"`
+	Filters bool `json:"filters,omitempty"`
+}
+
+// results reports whether s says that the sink holds results.
+func (s Sink) results() bool { return s.Role == Results || s.Role == "" && s.Rows > 0 }
+
+// Names reports whether s is about the sink or place with this name.
+func (s Sink) Names(name string) bool {
+	first, rest, _ := strings.Cut(name, " ")
+	folder := strings.TrimSuffix(s.Name, "/") + "/*"
+	return glob(s.Name, name) || glob(folder, name) || glob(s.Name, rest) || glob(folder, rest) ||
+		s.Name == first && first == model.ObjectStore
+}
+
+// glob reports whether text fits a pattern in which * stands for any text.
+func glob(pattern, text string) bool {
+	parts := strings.Split(pattern, "*")
+	text, ok := strings.CutPrefix(text, parts[0])
+	if len(parts) == 1 {
+		return ok && text == ""
+	}
+	for i := 1; ok && i < len(parts)-1; i++ {
+		_, text, ok = strings.Cut(text, parts[i])
+	}
+	return ok && strings.HasSuffix(text, parts[len(parts)-1])
+}
+
+// deadName has the words as whole words, also in camel case: "orders.DLT", "ordersDlq", but not "deadlines".
+var deadName = regexp.MustCompile(`(^|[^A-Za-z])(?i:dlt|dead)($|[^A-Za-z])|[a-z](Dlt|DLT|Dead)($|[^a-z])|(?i:dlq|dead.?letter)`)
+
+// NamesDeadLetters reports whether a name is a usual one for dead letters: it has the word dlq, dlt or dead.
+func NamesDeadLetters(name string) bool { return deadName.MatchString(name) }
+
+func (l *ledger) role(sink string) Role {
+	role, known := l.roles[sink]
+	if !known {
+		role, _ = l.roleAndReason(sink)
+		l.roles[sink] = role
+	}
+	return role
+}
+
+// roleAndReason also says why a role other than [Results] was inferred.
+func (l *ledger) roleAndReason(sink string) (Role, string) {
+	stated := l.statement(sink)
+	switch {
+	case stated.results():
+		return Results, ""
+	case stated.Role != "":
+		return stated.Role, ""
+	case l.Reference == nil && (len(l.Always) == 0 || slices.Contains(l.Always, sink)):
+		return Results, ""
+	case l.Reference == nil:
+		return DeadLetters, ""
+	}
+	isTopic, known := strings.HasPrefix(sink, "topic "), l.Reference.all.Sinks[sink]
+	switch {
+	case NamesDeadLetters(sink):
+		return DeadLetters, "by its name"
+	case isTopic && strings.HasPrefix(sink, "topic "+l.Group+"-") && strings.HasSuffix(sink, "-changelog"):
+		return Ignored, "the state of a stream processor, by its name"
+	case known == nil && (isTopic || strings.HasPrefix(sink, model.ObjectStore)):
+		return DeadLetters, "written only under faults"
+	case known == nil:
+		return Ignored, "written only under faults"
+	case known.Emptied:
+		return Temporary, "empty at the end of runs without faults"
+	}
+	return Results, ""
+}
+
+// statement returns what the user has said about a sink.
+func (l *ledger) statement(sink string) Sink {
+	s, known := l.stated[sink]
+	if !known {
+		s = l.about(sink)
+		l.stated[sink] = s
+	}
+	return s
+}
+
+// about joins the statements about a sink or place. The first one wins.
+func (d Delivery) about(name string) (all Sink) {
+	for _, s := range slices.Backward(d.Sinks) {
+		if !s.Names(name) {
+			continue
+		}
+		all.Name, all.Latest, all.Varying = s.Name, all.Latest || s.Latest, append(all.Varying, s.Varying...)
+		if s.Role != "" {
+			all.Role = s.Role
+		}
+		if s.Rows != 0 {
+			all.Rows = s.Rows
+		}
+	}
+	return all
+}

@@ -1,0 +1,272 @@
+package props
+
+import (
+	"cmp"
+	"maps"
+	"math/big"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/hopcheck/hopcheck/model"
+)
+
+// state describes what a sink holds at the end, without regard to records. It has several measures of each field,
+// named "last balance", because programs differ in what stays the same across pace and batching: a running total ends
+// the same, and the parts of a sum add up to the same.
+type state map[string]measure
+
+// measure has a value for each cell.
+type measure = map[string]string
+
+// The kinds of measure, those that say most first.
+const (
+	lastOf  = "last"  // the values under each key or place
+	sumOf   = "sum"   // the sum of all values
+	timesOf = "times" // how often each value is there
+	anyOf   = "any"   // which values are there
+	rowsIn  = "rows"  // how many rows there are; it has no field
+)
+
+var measures = []string{lastOf, sumOf, timesOf, anyOf, rowsIn}
+
+// between joins the values of several rows in one cell.
+const between = ", "
+
+func (s state) set(kind, field, cell, value string) {
+	name := kind + " " + field
+	if s[name] == nil {
+		s[name] = measure{}
+	}
+	s[name][cell] = value
+}
+
+// sameIn reports whether s has measures of a kind, and all of them are the same in another state.
+func (s state) sameIn(other state, kind string) (some bool) {
+	for name, m := range s {
+		if strings.HasPrefix(name, kind) {
+			if some = maps.Equal(m, other[name]); !some {
+				break
+			}
+		}
+	}
+	return some
+}
+
+// state measures a sink. Rows that are compared record by record are left out.
+func (l *ledger) state(sink string) state {
+	known, s := l.learnt(sink), state{}
+	cells := make(map[string][]*row)
+	var loose []fields // rows without an ID
+	for _, r := range l.bySink[sink] {
+		if r.Replaced || r.Err != "" {
+			continue
+		}
+		if len(r.of) == 0 {
+			loose = append(loose, r.Fields)
+		}
+		byRecord := len(r.of) > 0 && !known.Latest && !known.Uncounted
+		switch cell := r.neutralCell(); {
+		case r.style == appended, r.style == topic && cell == "", r.style != topic && byRecord:
+		case r.style != topic || len(cells[cell]) > 0 && cells[cell][0].Place == r.Place:
+			cells[cell] = append(cells[cell], r)
+		case len(cells[cell]) == 0 || r.follows(cells[cell][0]):
+			cells[cell] = []*row{r}
+		}
+	}
+	for cell, rows := range cells {
+		var all []fields
+		for _, r := range rows {
+			all = append(all, r.Fields)
+		}
+		for _, name := range fieldNames(all) {
+			byRecord := len(rows[0].of) > 0 && !known.Latest && !known.Uncounted && !slices.Contains(known.Varying, name)
+			if values := strings.Join(column(all, name), between); inner(name) && !byRecord && !strings.Contains(values, "{id}") {
+				s.set(lastOf, name, cell, values)
+			}
+		}
+	}
+	if len(loose) > 0 && (!l.statement(sink).Latest || len(cells) == 0) {
+		s.tally(loose, known.Running || known.Latest)
+	}
+	return s
+}
+
+// follows reports whether a row of a topic was written after another.
+func (r *row) follows(other *row) bool {
+	if r.line == other.line {
+		return r.nth > other.nth
+	}
+	return r.Since > other.Since
+}
+
+// tally adds the measures of all rows together. If the rows are running totals, it is no mistake to repeat one.
+func (s state) tally(rows []fields, running bool) {
+	for _, name := range fieldNames(rows) {
+		times, sum, numeric := make(map[string]int), new(big.Rat), true
+		for _, f := range rows {
+			if value, has := f[name]; has {
+				times[value]++
+				n := number(value)
+				if numeric = numeric && n != nil; numeric {
+					sum.Add(sum, n)
+				}
+			}
+		}
+		for value, n := range times {
+			if running {
+				s.set(anyOf, name, value, "1")
+			} else {
+				s.set(timesOf, name, value, strconv.Itoa(n))
+			}
+		}
+		if text := sum.RatString(); numeric && !running && inner(name) {
+			if f, _ := sum.Float64(); !sum.IsInt() {
+				text = strconv.FormatFloat(f, 'g', 10, 64)
+			}
+			s.set(sumOf, name, "", text)
+		}
+	}
+	if !running {
+		s.set(rowsIn, "", "", strconv.Itoa(len(rows)))
+	}
+}
+
+var decimal = regexp.MustCompile(`^-?\d+(\.\d+)?(e[-+]\d\d)?$`)
+
+// number returns nil if the text is none.
+func number(text string) *big.Rat {
+	if !decimal.MatchString(text) {
+		return nil
+	}
+	n, _ := new(big.Rat).SetString(text)
+	return n
+}
+
+// positions are fields that grow without being totals.
+var positions = regexp.MustCompile(`(?i)offset|seq|time|version|(^|[._])(ts|at|id)$`)
+
+// running reports whether the records of a topic are running totals: some number grows with each record of a key, and
+// ends the same in all runs.
+func (s *study) running(sink string, states []state) bool {
+	grows, last := make(map[string]bool), make(map[[2]string]*big.Rat)
+	for _, r := range s.runs[0].bySink[sink] {
+		if r.style != topic || r.cell == "" || len(r.of) > 0 {
+			return false
+		}
+		for name, value := range r.Fields {
+			at, n := [2]string{r.cell, name}, number(value)
+			if was, seen := grows[name]; last[at] != nil {
+				grows[name] = (was || !seen) && n != nil && n.Cmp(last[at]) > 0
+			}
+			last[at] = n
+		}
+	}
+	for name, always := range grows {
+		if always && !positions.MatchString(name) && s.agreed(lastOf+" "+name, states) != nil {
+			return true
+		}
+	}
+	return false
+}
+
+// gathers reports whether a topic or a server gets few rows for many records, and a topic only one for each key.
+func (l *ledger) gathers(sink string) bool {
+	keys := make(map[string]int)
+	return 2*len(l.bySink[sink]) <= len(l.sources) && !slices.ContainsFunc(l.bySink[sink], func(r *row) bool {
+		keys[r.cell]++
+		return r.style != topic && r.style != appended || r.cell != "" && keys[r.cell] > 1
+	})
+}
+
+func statesOf(runs []*ledger, sink string) (all []state) {
+	for _, l := range runs {
+		all = append(all, l.state(sink))
+	}
+	return all
+}
+
+// findState finds the measures of a sink that all runs agree on, and that depend on the input.
+func (s *study) findState(sink string) {
+	known, stated := s.ref.Sinks[sink], s.runs[0].statement(sink)
+	if s.runs[0].role(sink) != Results || known.Unread != "" {
+		known.Values = false
+		return
+	}
+	states, stable := statesOf(s.runs, sink), state{}
+	if s.before[sink] == nil && s.running(sink, states) {
+		known.Running = true
+		states = statesOf(s.runs, sink)
+	}
+	if s.before[sink] == nil {
+		known.Gathers = !slices.ContainsFunc(s.runs, func(l *ledger) bool { return !l.gathers(sink) })
+	}
+	shorter := statesOf(s.shorter, sink)
+	var names, compared []string
+	for _, one := range states {
+		names = slices.AppendSeq(names, maps.Keys(one))
+	}
+	slices.Sort(names)
+	varying := slices.Clone(known.Varying)
+	for _, name := range slices.Compact(names) {
+		_, field, _ := strings.Cut(name, " ")
+		switch m := s.agreed(name, states); {
+		case slices.Contains(known.Unstable, name):
+			continue
+		case m == nil || slices.Contains(stated.Varying, field):
+			varying = append(varying, field)
+		case !slices.ContainsFunc(shorter, func(other state) bool { return maps.Equal(other[name], m) }):
+			stable[name], compared = m, append(compared, field)
+			continue
+		}
+		known.Unstable = append(slices.Clip(known.Unstable), name)
+	}
+	if s.before[sink] == nil {
+		varying = slices.DeleteFunc(varying, func(f string) bool { return f == "" || !inner(f) || slices.Contains(compared, f) })
+		known.LeftOut = slices.Compact(slices.Sorted(slices.Values(varying)))
+	}
+	if len(stable) > 0 {
+		if known.Values = true; s.ref.States == nil {
+			s.ref.States = map[string]state{}
+		}
+		s.ref.States[sink] = stable
+	}
+}
+
+// agreed returns a measure if all runs agree on it, or else nil. Replicas that overwrite each other's sums lose
+// updates without any fault, and that must not pass for a value that varies. So for amounts it is enough that the runs
+// with one replica agree.
+func (s *study) agreed(name string, states []state) measure {
+	var all, alone []measure
+	for i, one := range states {
+		if all = append(all, one[name]); s.runs[i].alone() {
+			alone = append(alone, one[name])
+		}
+	}
+	agree := func(some []measure) bool {
+		return !slices.ContainsFunc(some, func(m measure) bool { return !maps.Equal(m, some[0]) })
+	}
+	if agree(all) {
+		return all[0]
+	}
+	if len(alone) < 2 || !agree(alone) || !strings.HasPrefix(name, lastOf) {
+		return nil
+	}
+	amount := slices.ContainsFunc(slices.Collect(maps.Values(alone[0])), func(values string) bool {
+		first, _, _ := strings.Cut(values, between)
+		return cmp.Or(number(first), new(big.Rat)).Cmp(big.NewRat(2, 1)) > 0 // not the number of a replica or an epoch
+	})
+	otherCells := slices.ContainsFunc(all, func(m measure) bool {
+		return !maps.EqualFunc(m, alone[0], func(string, string) bool { return true })
+	})
+	if !amount || otherCells {
+		return nil
+	}
+	return alone[0]
+}
+
+// alone reports whether the program had one replica.
+func (l *ledger) alone() bool {
+	return !anyEvent(l.h, func(e *model.Event) bool { return e.Kind == model.Start && !strings.HasSuffix(e.Proc, "/0") })
+}
