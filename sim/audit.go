@@ -38,13 +38,20 @@ func (r *run) audit() error {
 		}
 	}
 	found, err := engine.Audit{
-		Client: r.admin, Names: r.gate.names, Store: r.objects, Describe: r.world.Describe,
+		Client: r.admin, Names: r.gate.names, Store: r.objects, Describe: r.world.Describe, Rows: r.world.Rows,
 	}.Read(ctx, topics, r.world.Groups)
 	if err != nil {
 		return err
 	}
 	if o, ok := r.outside.(interface{ Audit() []model.Event }); ok {
 		found = append(found, o.Audit()...)
+	}
+	if o, ok := r.outside.(interface{ tables() ([]model.Event, error) }); ok {
+		tables, err := o.tables()
+		if err != nil {
+			return err
+		}
+		found = append(found, tables...)
 	}
 	for _, e := range found {
 		e.Kind = model.Observe

@@ -41,6 +41,7 @@ func (f *Failure) Message(replay string) string {
 			fmt.Fprintf(&b, "also broken: %s\n", name)
 		}
 	}
+	writeSinks(&b, f.Result.History, f.Broken)
 	name := "schedule"
 	if f.Nth > 0 {
 		name = fmt.Sprintf("schedule %d", f.Nth)

@@ -1,27 +1,29 @@
 package sim
 
 import (
+	"cmp"
 	"context"
 	"fmt"
-	"maps"
 	"math/rand/v2"
-	"net"
 	"net/http"
 	"os"
 	"regexp"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
+	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/decode"
+	"github.com/hopcheck/hopcheck/sim/rows"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
 // Hop is a program that reads records from Kafka and does something with each. Only Run is needed.
 //
-// Each record that the program gets has an ID. The test looks for this ID in everything that the program writes:
-// records, objects, HTTP requests, and calls by [Env.Call]. Whatever has the ID of a record is an effect of it.
+// Each record that the program gets has an ID. The test decodes what the program has written into rows: records,
+// objects, HTTP requests, and calls by [Env.Call]. A row with the ID of a record is an effect of it. Runs without faults
+// show which rows each record should have: fewer is a loss, more is a duplicate.
 type Hop struct {
 	// Run does what the main function of the program does, and returns when ctx ends: see [Process.Run]. [EnvOf]
 	// returns more that a program can use in a simulation.
@@ -46,13 +48,37 @@ type Hop struct {
 	// Changes happen to the topics and the group while the program runs: "adds-partition",
 	// "removes-records", "expires-offsets". Default: none.
 	Changes []string
-	// Servers are the web services that the program calls, by address: "payments:80".
+	// Servers are the web services that the program calls, by address: "payments:80". All runs use the same
+	// handlers, so these must not keep state.
 	Servers map[string]http.Handler
+	// Fakes are servers with state, by address, or by any name if they have no handler. Each run makes its own.
+	Fakes map[string]func() Fake
+
+	// Sinks are statements about where the program writes, such as {Name: "topic logs", Role: Ignored}. What they
+	// leave open is inferred, and the verdict says how.
+	Sinks []Sink
+	// Filters says that the program skips some records on purpose: those that have no effect without faults.
+	Filters bool
+	// Formats are read in addition to those of package decode.
+	Formats []decode.Format
 
 	// Claims are what the program must guarantee. Default: [AtLeastOnce]. Whatever you claim, it must not get
-	// stuck: it must commit all input within 5 minutes of virtual time after faults stop.
+	// stuck: after faults stop, it must make progress at least every 5 minutes of virtual time.
 	Claims []Claim
 }
+
+// Sink is a statement about a place where a program writes: see [props.Sink].
+type Sink = props.Sink
+
+// Role says what the rows of a sink mean for their records.
+type Role = props.Role
+
+// The roles of a [Sink].
+const (
+	Results     = props.Results     // a record must have its rows there
+	DeadLetters = props.DeadLetters // a row there excuses missing results
+	Ignored     = props.Ignored     // logs, metrics, markers
+)
 
 // Claim is a delivery guarantee.
 type Claim string
@@ -64,9 +90,13 @@ const (
 	ExactlyOnce Claim = "exactly once"  // both
 	InOrder     Claim = "in order"      // effects of records with the same key have the order of the records
 	LatestWins  Claim = "latest wins"   // the last effect of each key belongs to its last record
+
+	// SameState claims that sums, counts and other values end as in a run without faults. For sinks without IDs it is
+	// part of ExactlyOnce, and if no sink has IDs, of AtLeastOnce.
+	SameState Claim = "same state"
 )
 
-// Claims returns all claims.
+// Claims returns all claims about records. [SameState] is not among them, since not every program has values.
 func Claims() []Claim { return []Claim{AtLeastOnce, AtMostOnce, ExactlyOnce, InOrder, LatestWins} }
 
 // CheckHop runs a program under random schedules of faults. If a claim does not hold, it fails t with the
@@ -86,71 +116,29 @@ func CheckHop(t testing.TB, h Hop, opts ...Option) {
 		t.Fatal(err)
 	}
 	if path := os.Getenv(DescribeEnv); path != "" {
-		if err := h.write(path, w, d); err != nil {
+		if err := h.write(tt, path, w, d); err != nil {
 			t.Fatal(err)
 		}
 		return
 	}
+	tally := d.tally()
+	w.Evidence = append(w.Evidence, props.Evidence{Name: "runs", Count: func(h *model.History) int {
+		tally.Add(h)
+		return 1
+	}})
 	report := check(t, w, opts)
 	if report == nil {
 		return
 	}
-	var b strings.Builder
-	fmt.Fprintf(&b, "%s: %d schedules, %d kills, %d records", d, report.Schedules, sum(report.Kills),
-		report.Evidence[recordsJudged])
-	for _, g := range d.guarantees() {
-		found, broke := report.Measured[g.Name]
-		if _, lost := report.Measured["lost/"+d.Topic]; g.claim == AtMostOnce && !lost {
-			g.claim = ExactlyOnce
-		}
-		if !broke {
-			fmt.Fprintf(&b, "\n  %-13s  held", g.claim)
-			continue
-		}
-		f, err := smallest(tt, w, g.Property, found.Schedule)
-		if err != nil {
-			t.Fatal(err)
-		}
-		fmt.Fprintf(&b, "\n  %-13s  no: %s", g.claim, f.Broken[0].Witness)
-		for _, fault := range f.Schedule.Faults {
-			fmt.Fprintf(&b, "\n%17s%s", "", fault)
-		}
+	text, err := tally.verdict(tt, w, report)
+	if err != nil {
+		t.Fatal(err)
 	}
-	for _, name := range w.Procs() {
-		if report.Evidence[name] == 0 {
-			fmt.Fprintf(&b, "\n  %s never owned a partition", name)
-		}
+	summarize(t.Name(), text)
+	t.Log(text)
+	if err := tally.Err(); err != nil {
+		t.Fatal(err)
 	}
-	summarize(t.Name(), b.String())
-	t.Log(b.String())
-}
-
-// guarantee is a claim and the property that checks it.
-type guarantee struct {
-	claim Claim
-	props.Property
-}
-
-func (d delivery) guarantees() []guarantee {
-	all := []guarantee{{AtLeastOnce, props.Lost(d.Delivery)}, {AtMostOnce, props.Duplicate(d.Delivery)}}
-	if d.ordered {
-		all = append(all, guarantee{InOrder, props.Reordered(d.Delivery)}, guarantee{LatestWins, props.Stale(d.Delivery)})
-	}
-	return all
-}
-
-// claim adds properties for what the hop claims to a world, and measures the other guarantees.
-func (h Hop) claim(w *World, d delivery) {
-	w.Properties, w.Measured = nil, nil
-	for _, g := range d.guarantees() {
-		both := slices.Contains(h.Claims, ExactlyOnce) && (g.claim == AtLeastOnce || g.claim == AtMostOnce)
-		if both || slices.Contains(h.Claims, g.claim) {
-			w.Properties = append(w.Properties, g.Property)
-		} else {
-			w.Measured = append(w.Measured, g.Property)
-		}
-	}
-	w.Properties = append(w.Properties, props.Stuck(d.Delivery))
 }
 
 func (h Hop) withDefaults() Hop {
@@ -179,11 +167,11 @@ func (h Hop) world(name string) World {
 	w := World{
 		Name: name, partitions: h.Partitions,
 		Processes: []Process{{Name: "program", Replicas: h.Replicas, Run: h.run}},
-		Naming:    Naming{Identify: identify, Describe: describe},
+		Naming:    NamingBy(h.reader()),
 		Faults:    Faults{Changes: h.Changes},
 		Servers:   Servers{BrokerConfigs: map[string]string{"log.cleaner.backoff.ms": "5000"}},
 	}
-	if len(h.Servers) > 0 {
+	if len(h.Servers)+len(h.Fakes) > 0 {
 		w.Outside = h.serve
 	}
 	return w
@@ -193,13 +181,40 @@ func (h Hop) world(name string) World {
 func (h Hop) run(ctx context.Context, env Env) error {
 	call := env.Call
 	env.Call = func(ctx context.Context, c tap.Call) error {
-		e := &c.Event
-		if len(e.Parts) == 0 {
-			e.Parts = effectOf([]byte(e.Key + " " + e.Note))
+		if err := describeCall(h.reader(), &c.Event); err != nil {
+			return err
 		}
 		return call(ctx, c)
 	}
 	return h.Run(context.WithValue(ctx, envKey{}, env))
+}
+
+// describeCall adds to the event of a call what it writes. A call without IDs has rows only if it says what it does.
+func describeCall(r rows.Reader, e *model.Event) error {
+	if e.Does != "" && !slices.Contains(model.Actions(), e.Does) {
+		return fmt.Errorf("the call %s does %q: want one of %q", e.Op, e.Does, model.Actions())
+	}
+	if e.Op != model.HTTP {
+		e.Sink = cmp.Or(e.Sink, e.Op) // a "put" of the user's is no call to the object store
+	}
+	if len(e.Parts) > 0 || len(e.Rows) > 0 {
+		return nil
+	}
+	e.Parts, _ = r.Describe(e.Key+" "+e.Note, nil)
+	found := r.Call(e.Key, e.Note)
+	if e.Does == model.Adds || e.Does == model.Replaces || slices.ContainsFunc(found, func(r model.SinkRow) bool { return r.ID != "" }) {
+		e.Rows = found
+	}
+	return nil
+}
+
+func (h Hop) reader() rows.Reader {
+	return rows.Reader{Decoder: decode.Decoder{Formats: h.Formats}, Count: h.Records}
+}
+
+// NamingBy returns the naming of a world whose records have the IDs of a [Hop].
+func NamingBy(r rows.Reader) Naming {
+	return Naming{Identify: r.Identify, Describe: r.Describe, Rows: &r}
 }
 
 type envKey struct{}
@@ -218,7 +233,7 @@ func (h Hop) input(topic string) func(*rand.Rand) []Input {
 	return func(rng *rand.Rand) []Input {
 		all := make([]Input, h.Records)
 		for i := range all {
-			all[i] = h.Record(idOf(i), rng)
+			all[i] = h.Record(rows.ID(i), rng)
 			all[i].Topic, all[i].At = topic, begin+time.Duration(i)*gap
 		}
 		return all
@@ -234,16 +249,4 @@ func sum(counts map[string]int) (n int) {
 		n += c
 	}
 	return n
-}
-
-// serve is the [World.Outside] of a hop. It starts the Servers.
-func (h Hop) serve() any {
-	for _, address := range slices.Sorted(maps.Keys(h.Servers)) {
-		l, err := net.Listen("tcp", address)
-		if err != nil {
-			panic(fmt.Sprintf("Hop.Servers: %v; want an address such as \"payments:80\"", err))
-		}
-		go func() { _ = http.Serve(l, h.Servers[address]) }() // until the run closes l
-	}
-	return nil
 }

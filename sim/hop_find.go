@@ -2,7 +2,6 @@ package sim
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -10,68 +9,230 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
-	"github.com/hopcheck/hopcheck/sim/engine"
-	"github.com/hopcheck/hopcheck/sim/schedule"
 )
-
-// delivery is what a hop does in a run without faults.
-type delivery struct {
-	props.Delivery
-	sinks   []string
-	ordered bool // its effects have an order
-}
-
-// String names it: "orders -> topic invoices (group billing)".
-func (d delivery) String() string {
-	return fmt.Sprintf("%s -> %s (group %s)", d.Topic, strings.Join(d.sinks, ", "), d.Group)
-}
 
 // recordsJudged is the name under which a hop counts its input records.
 const recordsJudged = "records"
 
+// World returns the world in which [CheckHop] tests the program. Use it to add properties, or to run one schedule.
+// Before a schedule, [Run] may run the program without faults, with the same input. The error says why the program
+// cannot be tested.
+func (h Hop) World(t *testing.T) (World, error) {
+	w, _, err := h.find(t)
+	return w, err
+}
+
 // find runs the program without faults, first without records and then with them, and returns the world in which
 // it is tested. The error says why it cannot be tested.
 func (h *Hop) find(t *testing.T) (World, delivery, error) {
-	return h.findBy(nameOf(t), func(w World) (*model.History, error) { return withoutFaults(t, w) })
+	return h.findBy(nameOf(t), simulated(t, 1))
 }
 
 // findBy is find with another way to run a world without faults.
-func (h *Hop) findBy(name string, run func(World) (*model.History, error)) (w World, d delivery, err error) {
+func (h *Hop) findBy(name string, run runner) (World, delivery, error) {
 	*h = h.withDefaults()
-	for _, c := range h.Claims {
-		if !slices.Contains(Claims(), c) {
-			return w, d, fmt.Errorf("Hop.Claims: no claim is %q; there are %q", c, Claims())
+	if err := h.check(); err != nil {
+		return World{}, delivery{}, err
+	}
+	f := finder{Hop: *h, play: run, w: h.world(name)}
+	f.d.Delivery = props.Delivery{
+		Compacted: strings.Contains(h.Config["cleanup.policy"], "compact"), Sinks: h.Sinks, Filters: h.Filters,
+		Claims: claimNames(h.Claims),
+	}
+	for _, step := range []func() error{f.findInput, f.findTopics, f.findSettle, f.startsAgain, f.findSinks} {
+		if err := step(); err != nil {
+			return f.w, f.d, err
 		}
 	}
-	w = h.world(name)
-	idle := w
+	f.d.claim(&f.w)
+	f.w.referee = &referee{delivery: f.d, uniform: f.d.Uniform()}
+	f.w.watch(f.d)
+	return f.w, f.d, nil
+}
+
+// finder finds out what a program does.
+type finder struct {
+	Hop
+	play runner
+	w    World
+	d    delivery
+	// seen is the last run at the usual pace, and paces has its input.
+	seen  *model.History
+	paces paces
+}
+
+func (f *finder) again() (err error) {
+	f.paces = paces{world: f.w}
+	f.seen, err = f.play(f.paces.at(UsualPace), UsualPace)
+	return err
+}
+
+// findInput runs the program without records.
+func (f *finder) findInput() (err error) {
+	idle := f.w
 	idle.Safety, idle.Liveness = 30*time.Second, time.Second
 	idle.Drained = func(*model.View) bool { return false }
-	seen, err := run(idle)
-	if err != nil {
-		return w, d, err
+	if f.seen, err = f.play(idle, UsualPace); err != nil {
+		return err
 	}
-	reads, groups := reading(seen)
-	if len(reads) == 0 {
-		return w, d, fmt.Errorf("the program reads no topic%s", ending(seen))
+	if f.d.Topic, err = f.inputTopic(f.seen); err != nil {
+		return err
 	}
-	if d.Topic, err = chosen("Topic", h.Topic, "reads", reads); err != nil {
-		return w, d, err
-	}
-	if d.Group, err = chosen("Group", h.Group, "is in the group", groups); err != nil {
-		return w, d, err
-	}
-
-	d.Compacted = strings.Contains(h.Config["cleanup.policy"], "compact")
-	w.Topics = []Topic{{Name: d.Topic, Partitions: h.Partitions, Configs: h.Config}}
-	w.Groups, w.Input, w.Drained = groups, h.input(d.Topic), drained(groups, reads)
-	w.Sometimes = []props.Sometimes{props.SometimesCrash()}
-	w.Evidence = []props.Evidence{{Name: recordsJudged, Count: func(h *model.History) (n int) {
-		for range model.Appends(h, d.Topic) {
-			n++
+	f.w.Topics = []Topic{{Name: f.d.Topic, Partitions: f.Partitions, Configs: f.Config}}
+	f.w.Input = f.input(f.d.Topic)
+	for _, s := range f.Sinks {
+		if name, ok := strings.CutPrefix(s.Name, "topic "); ok && !strings.Contains(name, "*") {
+			f.w.addTopic(name)
 		}
-		return n
-	}}}
+	}
+	return nil
+}
+
+// findTopics runs the program with records, until it has shown all topics that it reads and all its groups. A run
+// must know them to wait for them.
+func (f *finder) findTopics() (err error) {
+	const most = 3 // runs: a program may make up a new group at each start
+	f.follow()
+	for i, more := 0, true; more && i < most; i++ {
+		if err := f.again(); err != nil {
+			return err
+		}
+		more = f.follow()
+	}
+	for i := range f.seen.Events() {
+		if e := &f.seen.Events()[i]; e.Op == "no-server" {
+			return fmt.Errorf("the program uses a server at %s: give one to Hop.Servers that answers as it does", e.Key)
+		}
+	}
+	for _, log := range model.Audit(f.seen).Logs {
+		f.w.addTopic(log.Topic)
+	}
+	f.d.Group, err = f.group(f.seen, f.d.Topic)
+	return err
+}
+
+// follow makes runs wait for what the last one has read, and reports whether that is more than before.
+func (f *finder) follow() (more bool) {
+	reads := passedThrough(f.seen, f.d.Topic)
+	_, groups := reading(f.seen)
+	more = slices.ContainsFunc(reads, func(t string) bool { return !slices.Contains(f.d.Reads, t) }) ||
+		slices.ContainsFunc(groups, func(g string) bool { return !slices.Contains(f.w.Groups, g) })
+	f.d.Reads, f.w.Groups, f.w.Drained = reads, groups, drained(groups, f.d.Topic, reads)
+	return more
+}
+
+// longSettle is the settle time for a program that writes after it commits.
+const longSettle = 30 * time.Second
+
+// findSettle lets runs go on for longer if the program writes some time after it commits.
+func (f *finder) findSettle() error {
+	early := f.seen
+	if d := f.d.learn(early); early.RealTime() || d.any(withIDs) && !f.Filters && len(props.Lost(d.Delivery).Check(early)) == 0 {
+		return nil
+	}
+	f.w.settle = longSettle
+	if err := f.again(); err != nil {
+		return err
+	}
+	if !slices.ContainsFunc(f.seen.Events(), func(e model.Event) bool {
+		return e.At > early.Events()[early.Len()-1].At && (e.Kind == model.Call || e.Op == "Produce")
+	}) {
+		f.w.settle, f.seen = 0, early
+	}
+	return nil
+}
+
+// startsAgain repeats a simulated run. If records are lost only the second time, something has kept state from run
+// to run, and later losses would not be real.
+func (f *finder) startsAgain() error {
+	if f.seen.RealTime() {
+		return nil
+	}
+	d := f.d.learn(f.seen)
+	if !f.Filters && d.any(withIDs) {
+		d.Reference = d.Reference.General() // a server may answer otherwise, and get fewer requests
+	}
+	works := []props.Property{props.Lost(d.Delivery), props.Stuck(d.Delivery)}
+	if len(props.Judge(f.seen, works)) > 0 {
+		return nil // the campaign will say so
+	}
+	second, err := f.play(f.paces.at(UsualPace), UsualPace)
+	if err != nil {
+		return err
+	}
+	switch broken := props.Judge(second, works); {
+	case len(broken) == 0:
+		return nil
+	case otherAnswers(f.seen, second) != "":
+		return fmt.Errorf("%w: the handler of %s keeps state from one run to the next: the same run without faults went "+
+			"otherwise the second time. Make it anew for each run, in Hop.Fakes", ErrNotTested, otherAnswers(f.seen, second))
+	default:
+		return fmt.Errorf("world %s: %w (%s)", f.w.Name, ErrKeepsState, broken[0].Witness)
+	}
+}
+
+// otherAnswers returns the web server that answered last before two runs began to differ, or "".
+func otherAnswers(a, b *model.History) (server string) {
+	for i := range min(a.Len(), b.Len()) {
+		x, y := &a.Events()[i], &b.Events()[i]
+		if x.Kind == model.Return && x.Op == model.HTTP {
+			_, server, _ = strings.Cut(x.Meaning().Sink, " ")
+		}
+		if x.Op != y.Op || x.Key != y.Key || x.At != y.At {
+			break
+		}
+	}
+	return server
+}
+
+// findSinks runs the program at other paces, and finds what all runs agree on.
+func (f *finder) findSinks() error {
+	f.paces.world = f.w
+	runs := []*model.History{f.seen}
+	if first := f.d.learn(f.seen); len(first.holdings) > 0 && !stalled(f.seen) {
+		others := []Pace{BacklogPace, SlowPace}
+		if first.any(withoutIDs) && f.Records > 1 {
+			others = append(others, HalfPace)
+		}
+		more, err := f.paces.play(f.play, others...)
+		if err != nil {
+			return err
+		}
+		runs = append(runs, more...)
+	}
+	f.d = f.d.learn(runs...)
+	err := f.d.testable()
+	f.d.Reference = f.d.Reference.General()
+	return err
+}
+
+// learn returns d with what some runs without faults show.
+func (d delivery) learn(runs ...*model.History) delivery {
+	d.Reference, d.runs = d.Learn(runs...), runs
+	d.holdings, d.ordered = d.Account(runs[0]).Sinks, d.Ordered(runs[0])
+	// The reference replaces these two, but callers of Find may read them.
+	d.Always, d.Times = nil, make(map[string]int)
+	fates, having := d.Account(runs[0]).Records, make(map[string]int)
+	for _, f := range fates {
+		times := make(map[string]int)
+		for _, e := range f.Effects {
+			times[e.Sink]++
+		}
+		for sink, n := range times {
+			d.Times[sink] = max(d.Times[sink], n)
+			if having[sink]++; having[sink] == len(fates) {
+				d.Always = append(d.Always, sink)
+			}
+		}
+	}
+	slices.Sort(d.Always)
+	return d
+}
+
+// watch makes a campaign count what shows that it has tested something.
+func (w *World) watch(d delivery) {
+	w.Sometimes = []props.Sometimes{props.SometimesCrash()}
+	w.Evidence = []props.Evidence{{Name: recordsJudged, Count: func(h *model.History) int { return countInput(h, d.Topic) }}}
 	for _, name := range w.Procs() {
 		w.Evidence = append(w.Evidence, props.Evidence{Name: name, Count: func(h *model.History) int {
 			reads := slices.ContainsFunc(h.Events(), func(e model.Event) bool {
@@ -85,216 +246,16 @@ func (h *Hop) findBy(name string, run func(World) (*model.History, error)) (w Wo
 			return 0
 		}})
 	}
-	if seen, err = run(w); err != nil {
-		return w, d, err
-	}
-	for i := range seen.Events() {
-		if e := &seen.Events()[i]; e.Op == "no-server" {
-			return w, d, fmt.Errorf("the program uses a server at %s: give one to Hop.Servers that answers "+
-				"as it does", e.Key)
-		}
-	}
-	audit := model.Audit(seen)
-	for _, log := range audit.Logs {
-		known := slices.ContainsFunc(w.Topics, func(t Topic) bool { return t.Name == log.Topic })
-		if !known {
-			w.Topics = append(w.Topics, Topic{Name: log.Topic, Partitions: h.Partitions})
-		}
-	}
-	committed := slices.ContainsFunc(audit.Commits, func(c model.GroupOffset) bool {
-		return c.Group == d.Group && c.Topic == d.Topic && c.Offset > 0
-	})
-	if !committed {
-		return w, d, fmt.Errorf("the group %s committed nothing in a run without faults, so it is not known "+
-			"which records the program is done with%s", d.Group, ending(seen))
-	}
-	for _, topic := range reads {
-		if topic != d.Topic && !readAlone(audit, topic) {
-			d.Reads = append(d.Reads, topic)
-		}
-	}
-	w.Drained = drained(groups, append([]string{d.Topic}, d.Reads...))
-	d.findSinks(seen)
-	missing := func() bool { return len(d.sinks) == 0 || len(props.Lost(d.Delivery).Check(seen)) > 0 }
-	if missing() { // perhaps the program writes some time after it commits
-		w.settle = longSettle
-		if seen, err = run(w); err != nil {
-			return w, d, err
-		}
-		if d.findSinks(seen); missing() {
-			w.settle = 0
-		}
-	}
-	if len(d.sinks) == 0 {
-		return w, d, NoEffect{d.Topic}
-	}
-	d.ordered = d.Ordered(seen)
-	if !d.ordered && (slices.Contains(h.Claims, InOrder) || slices.Contains(h.Claims, LatestWins)) {
-		return w, d, fmt.Errorf("Hop.Claims: no two records with the same key have effects in one partition, one object "+
-			"or calls to one server, in a run without faults: %v has no order to keep", d.sinks)
-	}
-	h.claim(&w, d)
-	return w, d, nil
-}
-
-// World returns the world in which [CheckHop] tests the program. Use it to add properties, or to run one schedule.
-// The error says why the program cannot be tested.
-func (h Hop) World(t *testing.T) (World, error) {
-	w, _, err := h.find(t)
-	return w, err
-}
-
-// HopIn returns a world for [World.Judge] and [World.Page], if a history is all that you have of a program. It has
-// the properties Lost, Stuck, Reordered and Stale of package props, and no processes. It returns false if no
-// program read and committed a topic that had input.
-func HopIn(h *model.History) (World, bool) {
-	topics, groups := reading(h)
-	audit := model.Audit(h)
-	for _, topic := range topics {
-		for _, group := range groups {
-			d := props.Delivery{Topic: topic, Group: group}
-			input := slices.ContainsFunc(h.Events(), func(e model.Event) bool {
-				return e.Proc == engine.Feeder && slices.ContainsFunc(e.Parts, func(p model.Part) bool { return p.Topic == topic })
-			})
-			committed := slices.ContainsFunc(audit.Commits, func(c model.GroupOffset) bool {
-				return c.Group == group && c.Topic == topic
-			})
-			if input && committed {
-				return World{Name: topic, Properties: []props.Property{
-					props.Lost(d), props.Stuck(d), props.Reordered(d), props.Stale(d),
-				}}, true
-			}
-		}
-	}
-	return World{}, false
 }
 
 // NoEffect is the error of [Hop.Find] and [Hop.World] if a program reads Topic, but writes nothing that has the ID
-// of a record.
+// of a record, and no values that can be compared. Use errors.As to find it.
 type NoEffect struct{ Topic string }
 
 // Error implements error.
 func (n NoEffect) Error() string {
 	return fmt.Sprintf("the program reads %s, but none of the IDs in its records was found in what it "+
-		"wrote, in a run without faults. Topics, objects, HTTP requests and calls by EnvOf(ctx).Call were searched, "+
-		"for IDs as text, also within gzip. If the program does not pass on what Hop.Record puts the ID "+
-		"in, put it elsewhere", n.Topic)
-}
-
-func withoutFaults(t *testing.T, w World) (*model.History, error) {
-	res, err := Run(t, w, schedule.Schedule{World: w.Name, Seed: 1})
-	if err != nil {
-		return nil, err
-	}
-	return res.History, nil
-}
-
-// chosen returns name, or if that is "" the only one in used. It returns an error if the program does not use
-// name, or if there are several to choose from.
-func chosen(field, name, does string, used []string) (string, error) {
-	switch all := strings.Join(used, " and "); {
-	case name == "" && len(used) == 1:
-		return used[0], nil
-	case name == "" && len(used) > 1:
-		return "", fmt.Errorf("the program %s %s: say in Hop.%s which one is meant", does, all, field)
-	case !slices.Contains(used, name):
-		return "", fmt.Errorf("the program %s %s, not %q as Hop.%s says", does, all, name, field)
-	}
-	return name, nil
-}
-
-// reading returns the topics that a program reads and the groups that it is in.
-func reading(h *model.History) (topics, groups []string) {
-	read, in := make(map[string]bool), make(map[string]bool)
-	for i := range h.Events() {
-		e := &h.Events()[i]
-		if e.Kind != model.Request || e.Proc == engine.Feeder {
-			continue
-		}
-		if e.Group != "" {
-			in[e.Group] = true
-		}
-		for _, p := range e.Parts {
-			if e.Op == "Fetch" {
-				read[p.Topic] = true
-			}
-		}
-	}
-	return slices.Sorted(maps.Keys(read)), slices.Sorted(maps.Keys(in))
-}
-
-// ending says why a program did nothing: its error, a server that it did not find, or its last output.
-func ending(h *model.History) string {
-	printed := ""
-	for i := range h.Events() {
-		e := &h.Events()[i]
-		if e.Err != "" && (e.Kind == model.Exit || e.Op == "no-server") {
-			return ": " + strings.TrimSpace(e.Key+" "+e.Err)
-		}
-		if e.Op == model.Print {
-			printed = ". Its last output: " + e.Note
-		}
-	}
-	return printed
-}
-
-// readAlone reports whether a topic has records, but no group commits it. Programs may read such a topic from the
-// beginning at each start.
-func readAlone(audit model.Audited, topic string) bool {
-	return slices.ContainsFunc(audit.Topic(topic), func(l model.Log) bool { return l.End > 0 }) &&
-		!slices.ContainsFunc(audit.Commits, func(c model.GroupOffset) bool {
-			return c.Topic == topic && c.Offset >= 0
-		})
-}
-
-// findSinks finds where records have effects, and how many.
-func (d *delivery) findSinks(seen *model.History) {
-	effects, records := d.Effects(seen), 0
-	having, times := make(map[string]int), make(map[string]int)
-	for e := range model.Appends(seen, d.Topic) {
-		if e.Record.ID == "" {
-			continue
-		}
-		records++
-		count := make(map[string]int)
-		for _, x := range effects[e.Record.ID] {
-			n := count[x.Sink]
-			if !x.Replaced {
-				n++
-			}
-			count[x.Sink] = n
-		}
-		for sink, n := range count {
-			having[sink]++
-			times[sink] = max(times[sink], n)
-		}
-	}
-	d.sinks, d.Times, d.Always = slices.Sorted(maps.Keys(having)), times, nil
-	for _, sink := range d.sinks {
-		if having[sink] == records {
-			d.Always = append(d.Always, sink)
-		}
-	}
-}
-
-// longSettle is the settle time for a program that writes after it commits.
-const longSettle = 30 * time.Second
-
-// drained returns a function that reports whether each partition of the topics was committed to its end by some
-// group.
-func drained(groups, topics []string) func(*model.View) bool {
-	return func(v *model.View) bool {
-		for _, topic := range topics {
-			for p := range v.Partitions(topic) {
-				done := int64(0)
-				for _, group := range groups {
-					done = max(done, v.Committed(group, topic, p))
-				}
-				if done < v.End(topic, p) {
-					return false
-				}
-			}
-		}
-		return true
-	}
+		"wrote, in a run without faults, and no sums or counts that can be compared. Topics, objects, HTTP requests and "+
+		"calls by EnvOf(ctx).Call were read. Local files are not simulated, and not read. If the program does not pass "+
+		"on what Hop.Record puts the ID in, put it elsewhere", n.Topic)
 }

@@ -12,6 +12,7 @@ import (
 	"strconv"
 	"strings"
 	"syscall"
+	"testing"
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
@@ -55,17 +56,20 @@ func (d HopDescription) World() World {
 	h := Hop{Claims: d.Claims, Replicas: d.Replicas}
 	w := h.Draft(d.Name)
 	w.Topics, w.Groups = d.Topics, d.Groups
-	w.Drained = drained(d.Groups, append([]string{d.Delivery.Topic}, d.Delivery.Reads...))
-	h.claim(&w, delivery{Delivery: d.Delivery, ordered: d.Ordered})
+	w.Drained = drained(d.Groups, d.Delivery.Topic, d.Delivery.Reads)
+	judge := delivery{Delivery: d.Delivery, holdings: d.Delivery.Account(new(model.History)).Sinks, ordered: d.Ordered}
+	judge.Claims = claimNames(d.Claims)
+	judge.claim(&w)
+	w.Closing = func(h *model.History) []model.Event { return []model.Event{judge.Note(h)} }
 	return w
 }
 
 // write describes the hop in a file.
-func (h Hop) write(path string, w World, d delivery) error {
-	if len(h.Servers) > 0 {
-		return errors.New("the program uses Hop.Servers, which only a simulation has")
+func (h Hop) write(t *testing.T, path string, w World, d delivery) error {
+	if len(h.Servers)+len(h.Fakes)+len(h.Formats) > 0 {
+		return errors.New("the program uses Hop.Servers, Hop.Fakes or Hop.Formats, which only a simulation has")
 	}
-	for _, sink := range d.sinks {
+	for _, sink := range d.sinks() {
 		if sink != "objects" && !strings.HasPrefix(sink, "topic ") {
 			return fmt.Errorf("the program writes to %s, which only a simulation sees", sink)
 		}
@@ -80,6 +84,12 @@ func (h Hop) write(path string, w World, d delivery) error {
 			return err
 		}
 	}
+	calm := paces{world: w, only: about.Schedule.Only}
+	runs, err := calm.play(simulated(t, about.Schedule.Seed), UsualPace, BacklogPace, SlowPace)
+	if err != nil {
+		return err
+	}
+	about.Delivery.Reference = d.Learn(runs...)
 	if about.Traffic, err = w.Draw(about.Schedule); err != nil {
 		return err
 	}

@@ -15,18 +15,39 @@ type FoundHop struct {
 	Sinks    []string
 	// Claims says which guarantee a property checks, by the name of the property: "lost/orders".
 	Claims map[string]Claim
+	// Holdings are what the sinks hold without faults. Runs are the histories that Delivery has its reference from:
+	// [props.Delivery.Learn] of them gives the one for their input.
+	Holdings []props.Holding
+	Runs     []*model.History
+
+	ordered bool
 }
 
 // Find runs a program without faults, first without records and then with them, to find out what it reads and
 // writes. run runs a world and returns its history. The error says why the program cannot be tested.
 func (h Hop) Find(name string, run func(World) (*model.History, error)) (f FoundHop, err error) {
+	return h.FindPaced(name, func(w World, _ Pace) (*model.History, error) { return run(w) })
+}
+
+// FindPaced is [Hop.Find] for a caller that has its own timing: run also gets the pace of the world's input. For a
+// pace other than the usual one, it may return no history.
+func (h Hop) FindPaced(name string, run func(World, Pace) (*model.History, error)) (f FoundHop, err error) {
 	w, d, err := h.findBy(name, run)
-	f = FoundHop{w, d.Topic, d.Group, d.Delivery, d.sinks, make(map[string]Claim)}
+	f = FoundHop{w, d.Topic, d.Group, d.Delivery, d.sinks(), make(map[string]Claim), d.holdings, d.runs, d.ordered}
 	for _, g := range d.guarantees() {
 		f.Claims[g.Name] = g.claim
 	}
 	return f, err
 }
 
+// Tally returns an empty tally for runs of the program.
+func (f FoundHop) Tally() *Tally {
+	return delivery{Delivery: f.Delivery, holdings: f.Holdings, ordered: f.ordered}.tally()
+}
+
 // Draft returns a world with the program, but without topics, input and properties.
-func (h Hop) Draft(name string) World { return h.withDefaults().world(name) }
+func (h Hop) Draft(name string) World {
+	h = h.withDefaults()
+	h.Records = 0 // the input may have any IDs
+	return h.world(name)
+}

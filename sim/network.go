@@ -131,7 +131,7 @@ func (n *sealed) DialContext(
 		if err != nil || l == nil {
 			return inner, err
 		}
-		return l.web(address, inner), nil
+		return l.web(n.run.world.Rows, address, inner), nil
 	}
 	// kfake calls its brokers "localhost" in Metadata.
 	if anyHost(host) == "" && slices.Contains(n.run.brokers, "127.0.0.1:"+port) {

@@ -58,6 +58,18 @@ type Result struct {
 // could not be finished. A broken property is not an error: see [Result]. Do not call Run concurrently. It needs
 // t for virtual time, and does not fail it.
 func Run(t *testing.T, w World, s schedule.Schedule) (*Result, error) {
+	if w = w.WithDefaults(); w.referee != nil && w.Input != nil {
+		return w.referee.run(t, w, s)
+	}
+	res, err := runOnce(t, w, s)
+	if err == nil {
+		res.Broken = w.Judge(res.History)
+	}
+	return res, err
+}
+
+// runOnce is [Run] without a verdict.
+func runOnce(t *testing.T, w World, s schedule.Schedule) (*Result, error) {
 	if err := canRun(); err != nil {
 		return nil, err
 	}
@@ -81,11 +93,7 @@ func Run(t *testing.T, w World, s schedule.Schedule) (*Result, error) {
 		}()
 		synctest.Test(t, func(*testing.T) { res, err = play(w, s) })
 	}()
-	if err != nil {
-		return nil, err
-	}
-	res.Broken = w.Judge(res.History)
-	return res, nil
+	return res, err
 }
 
 // run is the state of a run.
@@ -103,6 +111,8 @@ type run struct {
 	stopping chan struct{}
 	over     bool
 	last     last
+	advance  engine.Advance
+	followed int            // events that advance has got
 	kills    map[string]int // crashes by boundary event, "after request OffsetCommit"
 
 	mu      sync.Mutex
@@ -120,6 +130,7 @@ type run struct {
 // play does one run from beginning to end. It starts the world, runs it with the faults of the schedule, stops it,
 // and reads the final state. [Run] then judges the history.
 func play(w World, s schedule.Schedule) (*Result, error) {
+	time.Sleep(w.later)
 	r, err := newRun(w, s)
 	if err != nil {
 		return nil, err
@@ -315,7 +326,7 @@ func (r *run) drive() bool {
 		case r.last.began():
 			next = r.last.until
 		case g.healed:
-			next = healedAt.Add(r.world.Liveness)
+			next = healedAt.Add(r.world.Liveness + max(0, r.advanced().Sub(healedAt)))
 		default:
 			next = safetyEnds
 		}
@@ -351,6 +362,16 @@ func (r *run) drive() bool {
 		}
 		g.rest(next)
 	}
+}
+
+// advanced returns when a hop last made progress. Other worlds have a fixed deadline.
+func (r *run) advanced() time.Time {
+	if r.world.partitions > 0 {
+		for events := r.gate.hist.Events(); r.followed < len(events); r.followed++ {
+			r.advance.Apply(&events[r.followed])
+		}
+	}
+	return r.gate.start.Add(r.advance.At)
 }
 
 func earlier(a, b time.Time) time.Time {

@@ -3,6 +3,7 @@ package sim
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -15,12 +16,13 @@ import (
 	"strings"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/rows"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
 // web returns a connection of the life to a server of the world, behind inner. Each HTTP request
 // on it is a call over the boundary, with the operation "http". Other protocols pass as they are.
-func (l *life) web(address string, inner net.Conn) net.Conn {
+func (l *life) web(reader *rows.Reader, address string, inner net.Conn) net.Conn {
 	ours, theirs := net.Pipe()
 	go func() {
 		defer inner.Close()
@@ -32,7 +34,7 @@ func (l *life) web(address string, inner net.Conn) net.Conn {
 		}
 		answers := bufio.NewReader(inner)
 		exchange(from, ours, func(req *http.Request) (*http.Response, error) {
-			return l.request(address, req, func() (*http.Response, error) {
+			return l.request(reader, address, req, func() (*http.Response, error) {
 				if err := req.Write(inner); err != nil {
 					return nil, err
 				}
@@ -107,24 +109,16 @@ func isHTTP(start []byte) bool {
 
 // request passes one HTTP request through the boundary, and returns the response that the program gets.
 func (l *life) request(
-	address string, req *http.Request, do func() (*http.Response, error),
+	reader *rows.Reader, address string, req *http.Request, do func() (*http.Response, error),
 ) (*http.Response, error) {
 	body, err := io.ReadAll(req.Body)
 	if err != nil {
 		return nil, err
 	}
 	req.Body = io.NopCloser(bytes.NewReader(body))
-	said := []byte(req.URL.RequestURI())
-	for _, name := range slices.Sorted(maps.Keys(req.Header)) {
-		said = append(said, strings.Join(req.Header[name], " ")...)
-		said = append(said, ' ')
-	}
 	answer := make(chan *http.Response, 1)
 	err = l.tap.Call(context.Background(), tap.Call{
-		Event: model.Event{
-			Op: "http", Key: req.Method + " " + address + req.URL.Path,
-			Digest: tap.Digest(body), Bytes: int64(len(body)), Parts: effectOf(said, body),
-		},
+		Event: describeRequest(reader, address, req, body),
 		Apply: func(_ context.Context, e *model.Event) error {
 			resp, err := do()
 			if err != nil {
@@ -148,4 +142,34 @@ func (l *life) request(
 		return nil, err
 	}
 	return <-answer, nil
+}
+
+// describeRequest returns the event of an HTTP request. Without a reader, it has IDs but no rows.
+func describeRequest(reader *rows.Reader, address string, req *http.Request, body []byte) model.Event {
+	said := []byte(req.URL.RequestURI())
+	for _, name := range slices.Sorted(maps.Keys(req.Header)) {
+		said = append(said, strings.Join(req.Header[name], " ")...)
+		said = append(said, ' ')
+	}
+	e := model.Event{
+		Op: model.HTTP, Key: req.Method + " " + address + req.URL.Path, Digest: tap.Digest(body), Bytes: int64(len(body)),
+	}
+	ids := cmp.Or(reader, new(rows.Reader))
+	e.Parts, _ = ids.Describe(string(said), body)
+	switch m := e.Meaning(); m.Does {
+	case model.Reads:
+		return e
+	case model.Adds: // a server carries out only the first request with such a key
+		if key := cmp.Or(req.Header.Get("Idempotency-Key"), req.Header.Get("X-Idempotency-Key")); key != "" {
+			e.Place = "key #" + tap.Digest([]byte(key))
+		}
+	default: // an ID in the query names the resource; the rest may be a signature or a time
+		if named := ids.IDs("", []byte(req.URL.RawQuery)); len(named) > 0 {
+			e.Place = m.Place + "?" + strings.Join(named, "&")
+		}
+	}
+	if reader != nil {
+		e.Rows = reader.Request(req, body)
+	}
+	return e
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/rows"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
@@ -60,6 +61,10 @@ type World struct {
 	partitions int32
 	// settle is how long a drained world goes on, default [engine.Settle].
 	settle time.Duration
+	// later moves the virtual clock forward before a run begins.
+	later time.Duration
+	// referee is set in the world of a hop.
+	referee *referee
 
 	Naming
 	Faults
@@ -77,6 +82,8 @@ type Naming struct {
 	// Classify returns why the application rejects a record, or "" if it accepts it. The second result is a name
 	// under which properties of your own can count the record, or "".
 	Classify tap.Classify
+	// Rows decodes what the sinks hold at the end, and HTTP requests. Nil: the history has only IDs.
+	Rows *rows.Reader
 }
 
 // Faults says what may go wrong, and for how long.
@@ -107,6 +114,8 @@ type Servers struct {
 	ListPage int
 	// OnServers returns w with other properties for real servers, for example with longer times. Nil: the same.
 	OnServers func(w World) World
+	// Closing returns the last events of a history on real servers, after the audit. Nil: there are none.
+	Closing func(h *model.History) []model.Event
 }
 
 // Summary is what a campaign adds up over its runs.

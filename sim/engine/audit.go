@@ -12,6 +12,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/rows"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
@@ -21,6 +22,7 @@ type Audit struct {
 	Names    *tap.Names
 	Store    tap.Store
 	Describe tap.Describe // may be nil
+	Rows     *rows.Reader // may be nil
 	// AtOnce is how many objects are read at once, 0 for one after the other.
 	AtOnce int
 }
@@ -31,13 +33,9 @@ const FarAtOnce = 16
 // Read returns every partition of the topics, the offsets of the groups and every object, as events
 // of kind [model.Observe] without Seq and At.
 func (a Audit) Read(ctx context.Context, topics, groups []string) ([]model.Event, error) {
-	var all []model.Event
-	logs, err := a.Logs(ctx, topics...)
+	all, err := a.logs(ctx, topics)
 	if err != nil {
 		return nil, err
-	}
-	for _, part := range logs {
-		all = append(all, model.Event{Op: "log", Parts: []model.Part{part}})
 	}
 	for _, group := range groups {
 		parts, err := a.Offsets(ctx, group)
@@ -90,6 +88,9 @@ func (a Audit) Object(ctx context.Context, key string) (model.Event, error) {
 	if a.Describe != nil {
 		e.Parts, e.Counts = a.Describe(key, body)
 	}
+	if a.Rows != nil {
+		e.Rows = a.Rows.Object(key, body)
+	}
 	return e, nil
 }
 
@@ -115,6 +116,16 @@ func (a Audit) Offsets(ctx context.Context, group string) ([]model.Part, error) 
 // Logs reads every partition of the topics, in order, with control records and aborted records. For a topic that
 // does not exist, it returns one part with the error.
 func (a Audit) Logs(ctx context.Context, topics ...string) ([]model.Part, error) {
+	logs, err := a.logs(ctx, topics)
+	var parts []model.Part
+	for _, e := range logs {
+		parts = append(parts, e.Parts...)
+	}
+	return parts, err
+}
+
+// logs returns an event for each partition.
+func (a Audit) logs(ctx context.Context, topics []string) ([]model.Event, error) {
 	if len(topics) == 0 {
 		return nil, nil
 	}
@@ -122,33 +133,34 @@ func (a Audit) Logs(ctx context.Context, topics ...string) ([]model.Part, error)
 	if err != nil {
 		return nil, fmt.Errorf("asking for the topics: %w", err)
 	}
-	var parts []model.Part
+	var all []model.Event
 	for _, name := range topics {
 		t := known[name]
 		if errors.Is(t.Err, kerr.UnknownTopicOrPartition) {
 			gone := model.PartOf(name, -1)
 			gone.Err = kerr.UnknownTopicOrPartition.Message
-			parts = append(parts, gone)
+			all = append(all, model.Event{Op: "log", Parts: []model.Part{gone}})
 			continue
 		}
 		if t.Err != nil {
 			return nil, fmt.Errorf("asking for topic %s: %w", name, t.Err)
 		}
 		for _, p := range t.Partitions.Sorted() {
-			part, err := a.partition(ctx, t.ID, p)
+			e, err := a.partition(ctx, t.ID, p)
 			if err != nil {
 				return nil, fmt.Errorf("reading %s/%d: %w", name, p.Partition, err)
 			}
-			parts = append(parts, part)
+			all = append(all, e)
 		}
 	}
-	return parts, nil
+	return all, nil
 }
 
 // partition reads a whole partition.
 func (a Audit) partition(
 	ctx context.Context, topic kadm.TopicID, p kadm.PartitionDetail,
-) (model.Part, error) {
+) (model.Event, error) {
+	e := model.Event{Op: "log"}
 	part := model.PartOf(p.Topic, p.Partition)
 	err := Fetch{Client: a.Client, Topic: topic, Partition: p}.Each(ctx, 0,
 		func(got *kmsg.FetchResponseTopicPartition, at int64) (int64, bool, error) {
@@ -156,6 +168,9 @@ func (a Audit) partition(
 				part.Offset = got.LogStartOffset
 			}
 			part.End, part.Stable = got.HighWatermark, got.LastStableOffset
+			if a.Rows != nil {
+				e.Rows = a.appendRows(e.Rows, p.Topic, got.RecordBatches, at)
+			}
 			for _, r := range a.Names.Records(p.Topic, got.RecordBatches) {
 				if r.Offset >= at { // a fetch returns whole batches
 					part.Records = append(part.Records, r)
@@ -165,5 +180,20 @@ func (a Audit) partition(
 			return at, at >= part.End, nil
 		})
 	model.MarkAborted(part.Records)
-	return part, err
+	e.Parts = []model.Part{part}
+	return e, err
+}
+
+// appendRows adds the rows of the records in some batches, from an offset on.
+func (a Audit) appendRows(all []model.SinkRow, topic string, batches []byte, from int64) []model.SinkRow {
+	for offset, record := range tap.Raws(topic, batches) {
+		if offset < from {
+			continue
+		}
+		for _, row := range a.Rows.Record(record) {
+			row.Offset = offset
+			all = append(all, row)
+		}
+	}
+	return all
 }

@@ -2,6 +2,7 @@ package tap
 
 import (
 	"encoding/binary"
+	"iter"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -52,25 +53,8 @@ func (n *Names) Records(topic string, b []byte) []model.Record {
 func (n *Names) appendRecords(
 	out []model.Record, topic string, batch kmsg.RecordBatch, base int64,
 ) []model.Record {
-	raw := batch.Records
-	if codec := batch.Attributes & codecMask; codec != 0 {
-		var err error
-		raw, err = decompressor.Decompress(raw, kgo.CompressionCodecType(codec))
-		if err != nil {
-			return out
-		}
-	}
-	for i := int32(0); i < min(batch.NumRecords, maxRecords) && len(raw) > 0; i++ {
-		length, used := binary.Varint(raw)
-		if used <= 0 || length < 0 || int64(len(raw)-used) < length {
-			return out
-		}
-		var rec kmsg.Record
-		if rec.ReadFrom(raw[:used+int(length)]) != nil {
-			return out
-		}
-		raw = raw[used+int(length):]
-		r := n.record(topic, rec)
+	for rec := range recordsIn(batch) {
+		r := n.describe(rawOf(topic, rec))
 		r.Producer = batch.ProducerID + 1
 		if base >= 0 {
 			r.Offset = base + int64(rec.OffsetDelta)
@@ -83,12 +67,53 @@ func (n *Names) appendRecords(
 	return out
 }
 
-func (n *Names) record(topic string, rec kmsg.Record) model.Record {
+// Raws yields the data in the record batches b of a Fetch response, with their offsets.
+func Raws(topic string, b []byte) iter.Seq2[int64, Raw] {
+	return func(yield func(int64, Raw) bool) {
+		for _, batch := range batches(b) {
+			for rec := range recordsIn(batch) {
+				if batch.Attributes&controlRecords == 0 && !yield(batch.FirstOffset+int64(rec.OffsetDelta), rawOf(topic, rec)) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// recordsIn yields the records of a batch, until one cannot be decoded.
+func recordsIn(batch kmsg.RecordBatch) iter.Seq[kmsg.Record] {
+	return func(yield func(kmsg.Record) bool) {
+		raw := batch.Records
+		if codec := batch.Attributes & codecMask; codec != 0 {
+			var err error
+			raw, err = decompressor.Decompress(raw, kgo.CompressionCodecType(codec))
+			if err != nil {
+				return
+			}
+		}
+		for i := int32(0); i < min(batch.NumRecords, maxRecords) && len(raw) > 0; i++ {
+			length, used := binary.Varint(raw)
+			if used <= 0 || length < 0 || int64(len(raw)-used) < length {
+				return
+			}
+			var rec kmsg.Record
+			if rec.ReadFrom(raw[:used+int(length)]) != nil {
+				return
+			}
+			raw = raw[used+int(length):]
+			if !yield(rec) {
+				return
+			}
+		}
+	}
+}
+
+func rawOf(topic string, rec kmsg.Record) Raw {
 	raw := Raw{Topic: topic, Key: rec.Key, Value: rec.Value}
 	for _, h := range rec.Headers {
 		raw.Headers = append(raw.Headers, Header(h))
 	}
-	return n.describe(raw)
+	return raw
 }
 
 // described is the key of a record without headers in Names.records: a run decodes each record many times.

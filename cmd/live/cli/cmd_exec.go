@@ -19,7 +19,6 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/target"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/cmd/simrun/screen"
-	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/schedule"
@@ -74,8 +73,8 @@ func (p *program) execCommand() *cobra.Command {
 			}
 			for _, name := range strings.Split(claims, ",") {
 				claim := sim.Claim(strings.ReplaceAll(name, "-", " "))
-				if !slices.Contains(sim.Claims(), claim) {
-					return exit.Wrong("--claim %s: want one of %q, with - for each blank", name, sim.Claims())
+				if all := append(sim.Claims(), sim.SameState); !slices.Contains(all, claim) {
+					return exit.Wrong("--claim %s: want one of %q, with - for each blank", name, all)
 				}
 				t.hop.Claims = append(t.hop.Claims, claim)
 			}
@@ -91,8 +90,9 @@ func (p *program) execCommand() *cobra.Command {
 	c.MarkFlagsMutuallyExclusive("record", "input")
 	fl.StringVar(&t.sink, "sink", "", "shell command that prints a line for each result, if the program writes neither to a "+
 		"topic nor to S3")
-	fl.StringVar(&claims, "claim", "at-least-once", "guarantee to test: at-least-once, at-most-once, exactly-once, in-order "+
-		"or latest-wins, several with commas")
+	fl.StringVar(&claims, "claim", "at-least-once", "guarantee to test: at-least-once, at-most-once, exactly-once, in-order, "+
+		"latest-wins or same-state, several with commas")
+	statementFlags(fl, &t.hop)
 	fl.StringVar(&t.hop.Topic, "from", "", "topic to fill, if the program reads several")
 	fl.StringVar(&t.hop.Group, "group", "", "consumer group to judge, if the program has several")
 	fl.IntVar(&t.records, "records", 40, "records in each run, more if the program commits by a timer")
@@ -128,7 +128,11 @@ func shell(words ...string) string {
 // changed returns the flags that were set, to repeat the command with another schedule.
 func changed(all *pflag.FlagSet) (text string) {
 	all.Visit(func(f *pflag.Flag) {
-		if f.Name != "schedule" {
+		if several, ok := f.Value.(*statementFlag); ok {
+			for _, value := range several.given {
+				text += shell("--"+f.Name+"="+value) + " "
+			}
+		} else if f.Name != "schedule" {
 			text += shell("--"+f.Name+"="+f.Value.String()) + " "
 		}
 	})
@@ -151,6 +155,11 @@ type execLine struct {
 	Page    string   `json:"page,omitempty"` // the picture of the history
 	Again   string   `json:"again,omitempty"`
 	WallS   float64  `json:"wall_s"`
+	// Holdings are the sinks after the run that broke a claim, or else without faults.
+	Holdings []props.Holding `json:"holdings,omitempty"`
+	Answers  []sim.Answer    `json:"answers,omitempty"`
+	Unless   string          `json:"unless,omitempty"` // the flag that corrects an inference on which the verdict rests
+	Why      string          `json:"why,omitempty"`    // it was not tested
 }
 
 // exec tests a program and prints what it guarantees. again is the command line without the program.
@@ -171,17 +180,26 @@ func (p *program) exec(ctx context.Context, t *trial, file string, kills int, ag
 	t.tell = func(string) { tell("without faults") }
 	found, calm, err := t.find(ctx)
 	clear()
+	l := execLine{Kind: "exec", Topic: found.Topic, Group: found.Group, Verdict: held, Holdings: found.Holdings}
+	for _, sink := range found.Sinks { // scripts know the lines of --sink as objects
+		l.Sinks = append(l.Sinks, strings.Replace(sink, printedSink, "objects", 1))
+	}
+	if errors.Is(err, sim.ErrNotTested) {
+		return p.notTested(l, helpfulFlags.Replace(err.Error()))
+	}
 	if err != nil {
 		return err
 	}
 	defer calm.forget()
-	l := execLine{Kind: "exec", Topic: found.Topic, Group: found.Group, Sinks: found.Sinks, Verdict: held}
 	if !p.json {
-		fmt.Fprintf(p.out, "%s reads %s as group %s and writes %s\nwithout faults: %d records, %d stored, %.1f s\n",
-			shell(t.command...), found.Topic, found.Group, t.words(strings.Join(found.Sinks, " and ")), t.records,
-			calm.seen.written, calm.seen.last.Sub(calm.seen.began).Seconds())
+		fmt.Fprintf(p.out, "%s reads %s as group %s and writes %s\nwithout faults: %d records, %d stored, %.1f s\n%s",
+			shell(t.command...), found.Topic, found.Group, strings.Join(found.Sinks, " and "), t.records,
+			calm.seen.written, calm.seen.last.Sub(calm.seen.began).Seconds(), holdingLines(found.Holdings))
 	}
 	began := time.Now()
+	if err := calm.judgeAgain(found.World); err != nil {
+		return err
+	}
 	if calm.Broken = props.Judge(calm.History, found.World.Properties); len(calm.Broken) > 0 {
 		return p.caught(calm, found, l, nil, again)
 	}
@@ -192,9 +210,17 @@ func (p *program) exec(ctx context.Context, t *trial, file string, kills int, ag
 	if given != nil {
 		plans = [][]schedule.Fault{given.Faults}
 	}
-	measured := make(map[string]string) // by property: what first breaks it
+	if t.records != t.hop.Records {
+		if err := t.referAgain(ctx, found); err != nil {
+			return err
+		}
+	}
+	tally := found.Tally()
 	t.tell = func(string) { tell(fmt.Sprintf("run %d of %d: %s", l.Runs+1, len(plans), where(plans[l.Runs]))) }
 	for faults, a := range t.playAll(ctx, found.World, plans, &err) {
+		if err := t.confirm(ctx, found, a); err != nil {
+			return err
+		}
 		clear()
 		l.Runs++
 		l.Kills += inHand(a.History, found)
@@ -203,10 +229,9 @@ func (p *program) exec(ctx context.Context, t *trial, file string, kills int, ag
 			return p.caught(a, found, l, faults, again+"--schedule="+shell(string(a.folder)+"/schedule")+" ")
 		}
 		for _, b := range props.Judge(a.History, found.World.Measured) {
-			if measured[b.Property] == "" {
-				measured[b.Property] = b.Witness
-			}
+			tally.Broke(b.Property, t.words(b.Witness))
 		}
+		tally.Add(a.History)
 		if t.limit > 0 && time.Since(began) > t.limit {
 			break
 		}
@@ -214,35 +239,7 @@ func (p *program) exec(ctx context.Context, t *trial, file string, kills int, ag
 	if err != nil {
 		return err
 	}
-	return p.holds(t, found, l, measured)
-}
-
-// find finds out what the program reads and writes. It also returns the run without faults that has shown this.
-func (t *trial) find(ctx context.Context) (found sim.FoundHop, calm *attempt, err error) {
-	found, err = t.hop.Find(programs.World, func(w sim.World) (*model.History, error) {
-		calm.forget()
-		if calm, err = t.play(ctx, w); err != nil {
-			return nil, err
-		}
-		if w.Input == nil {
-			t.usual = calm.seen.usual
-			return calm.History, calm.unconnected()
-		}
-		return calm.History, nil
-	})
-	if err == nil {
-		t.patience = max(leastPatience, 2*calm.seen.pause)
-		return found, calm, nil
-	}
-	defer calm.forget()
-	if calm == nil || errors.As(err, new(exit.Error)) || ctx.Err() != nil {
-		return found, calm, err
-	}
-	flags := strings.NewReplacer("Hop.Topic", "--from", "Hop.Group", "--group", "Hop.Claims", "--claim")
-	if text := flags.Replace(err.Error()); text != err.Error() {
-		return found, calm, exit.Wrong("%s", text)
-	}
-	return found, calm, exit.Failed(calm.explained(err))
+	return p.holds(found, l, tally)
 }
 
 // unconnected returns an error if the program has not connected to Kafka as it must.
@@ -269,6 +266,9 @@ func (a *attempt) explained(err error) error {
 			"record is such as %s. Say by --record what the program understands, and by --sink how to see what it writes "+
 			"elsewhere", silent.Topic, strings.ReplaceAll(a.values[0], idMark, "4700000001"))
 	}
+	if len(a.seen.connected) > 0 && len(a.seen.reads) == 0 {
+		err = fmt.Errorf("%w\nOnly consumer groups can be tested, not share groups", err)
+	}
 	if last := a.output(); last != "" {
 		err = fmt.Errorf("%w\nIts last output:\n%s", err, last)
 	}
@@ -279,9 +279,6 @@ func (a *attempt) explained(err error) error {
 func (t *trial) words(text string) string {
 	if t.hop.Replicas == 1 {
 		text = strings.NewReplacer(". program/0", ". The program", "program/0", "the program").Replace(text)
-	}
-	if t.sink != "" {
-		text = strings.ReplaceAll(text, "objects", "what --sink prints")
 	}
 	return text
 }
@@ -318,26 +315,42 @@ func (p *program) caught(
 		l.Fault = where(faults)
 		text += "  the test " + l.Fault + "\n"
 	}
+	l.Holdings = found.Delivery.Account(a.History).Sinks
+	text += holdingLines(l.Holdings)
+	if c := a.Broken[0].Unless; c != nil {
+		l.Unless = flagFor(*c)
+		text += "  If " + c.If + ", add " + l.Unless + "\n"
+	}
 	text += left(l.File, l.Page) + "\n" + colour.Head("replay: "+l.Again)
 	return errors.Join(p.say(l, text), exit.With(exit.Broken, nil))
 }
 
 // holds prints that no run has broken a claim, and what is known of the other guarantees.
-func (p *program) holds(t *trial, found sim.FoundHop, l execLine, measured map[string]string) error {
+func (p *program) holds(found sim.FoundHop, l execLine, tally *sim.Tally) error {
 	if l.Kills == 0 {
-		l.Verdict = "not tested"
-		err := p.say(l, fmt.Sprintf("not tested: in %d runs no kill struck while a record was being processed", l.Runs))
-		return errors.Join(err, exit.With(exit.Undecided, nil))
+		return p.notTested(l, fmt.Sprintf("not tested: in %d runs no kill struck while a record was being processed", l.Runs))
 	}
-	var text []string
-	for _, claim := range t.hop.Claims {
-		text = append(text, fmt.Sprintf("%s in %d runs; %d kills struck while a record was being processed (%.0f s)",
-			screen.Colours(p.out).Good(string(claim)+": held"), l.Runs, l.Kills, l.WallS))
+	l.Holdings, l.Answers = tally.Holdings(), tally.Answers()
+	if err := tally.Err(); err != nil {
+		return p.notTested(l, err.Error())
 	}
-	for _, property := range found.World.Measured {
-		if why := measured[property.Name]; why != "" {
-			text = append(text, fmt.Sprintf("%s: no, and not claimed: %s", t.claim(found, property.Name), t.words(why)))
+	var claimed, others string
+	for _, a := range l.Answers {
+		switch {
+		case a.Claimed && a.Verdict == held:
+			claimed += fmt.Sprintf("%s in %d runs; %d kills struck while a record was being processed (%.0f s)%s\n",
+				screen.Colours(p.out).Good(string(a.Claim)+": held"), l.Runs, l.Kills, l.WallS, a.More)
+		case a.Verdict == "no":
+			others += fmt.Sprintf("%s: no, and not claimed%s\n", a.Claim, a.More)
+		case a.Verdict != held || a.Claim == sim.SameState: // a few kills say little about the other claims
+			others += fmt.Sprintf("%s: %s%s\n", a.Claim, a.Verdict, a.More)
 		}
 	}
-	return p.say(l, strings.Join(text, "\n"))
+	return p.say(l, strings.TrimSpace(claimed+others+holdingLines(l.Holdings[len(found.Holdings):])))
+}
+
+// notTested prints why there is no verdict.
+func (p *program) notTested(l execLine, why string) error {
+	l.Verdict, l.Why = "not tested", why
+	return errors.Join(p.say(l, why), exit.With(exit.Undecided, nil))
 }

@@ -5,8 +5,8 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -19,8 +19,10 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/worlds"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/rows"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
@@ -33,6 +35,7 @@ const (
 	firstPatience = 10 * time.Second
 	leastPatience = 2 * time.Second
 	lookEvery     = 200 * time.Millisecond // between two calls of --sink
+	slowInput     = 2 * time.Second        // for all records at [sim.SlowPace]
 )
 
 // trial is a program that is tested.
@@ -50,6 +53,12 @@ type trial struct {
 	nextID   atomic.Int64
 	usual    bool // the program uses an address from its source, such as localhost:9092
 	tell     func(doing string)
+
+	// What runs without faults have shown.
+	startup time.Duration // until the program reads
+	steps   float64       // of [activity], for each record
+	calm    []*model.History
+	judge   props.Delivery
 }
 
 // attempt is one run of the program.
@@ -57,6 +66,7 @@ type attempt struct {
 	*trial
 	folder proc.Folder
 	seen   *activity
+	plan   schedule.Schedule
 	kept   bool // its files stay
 	supervise.Verdict
 }
@@ -64,70 +74,139 @@ type attempt struct {
 // idMark stands for the ID of a record.
 const idMark = "{id}"
 
-// input returns the records of a run. They all come at once, because a program that commits too much shows that
-// only with several records in hand. Each run has new IDs, because the program's output may still have those of
-// earlier runs.
-func (a *attempt) input(topic string) (all []sim.Input) {
-	a.nextID.CompareAndSwap(0, time.Now().UnixMilli()/10%9_000_000)
-	last := a.nextID.Add(int64(a.records))
-	for i := range a.records {
-		id := fmt.Sprintf("470%07d", last-int64(a.records-i))
-		a.seen.ids[id] = false
-		all = append(all, sim.Input{
-			Topic: topic, Key: fmt.Appendf(nil, "key-%d", i%8), Value: []byte(strings.ReplaceAll(a.values[i%len(a.values)], idMark, id)),
-		})
+// input returns the records of a run, and a reader for their IDs. At the usual pace they all come at once, because a
+// program that commits too much shows that only with several records in hand. Each run has new IDs, because the
+// program's output may still have those of earlier runs. Their last digits stay, for programs that look at them.
+func (a *attempt) input(topic string, pace sim.Pace, earlier []byte) (all []sim.Input, reader rows.Reader) {
+	const round, ids = 100, 9_000_000
+	a.nextID.CompareAndSwap(0, time.Now().UnixMilli()/500*round%ids)
+	size := int64((a.records + round - 1) / round * round)
+	for range ids / size {
+		reader = rows.Reader{First: int((a.nextID.Add(size) - size) % ids), Count: a.records}
+		if len(reader.IDs("", earlier)) == 0 {
+			break
+		}
 	}
-	return all
+	for i := range a.records {
+		value := strings.ReplaceAll(a.values[i%len(a.values)], idMark, rows.ID(reader.First+i))
+		all = append(all, sim.Input{Topic: topic, Key: fmt.Appendf(nil, "key-%d", i%8), Value: []byte(value)})
+	}
+	all = pace.Of(all, int(a.hop.Partitions))
+	for i := range all {
+		a.seen.ids[rows.ID(reader.First+i)], all[i].At = false, 0
+		if pace == sim.SlowPace {
+			all[i].At = a.startup + slowInput*time.Duration(i)/time.Duration(len(all))
+		}
+	}
+	return all, reader
 }
 
 // play runs the program once.
 func (t *trial) play(ctx context.Context, w sim.World, faults ...schedule.Fault) (*attempt, error) {
-	servers, err := programs.NewServers(t.hop.Replicas, t.usual, t.brokers)
+	return t.playAt(ctx, w, sim.UsualPace, faults)
+}
+
+func (t *trial) playAt(ctx context.Context, w sim.World, pace sim.Pace, faults []schedule.Fault) (*attempt, error) {
+	replicas := len(w.Procs())
+	servers, err := programs.NewServers(replicas, t.usual, t.brokers)
 	if err != nil {
 		return nil, exit.Failed(err)
 	}
 	defer servers.Close()
 	id := worlds.NewID(time.Now())
-	a := &attempt{trial: t, folder: proc.Folder(filepath.Join(t.out, id)), seen: newActivity()}
+	a := &attempt{
+		trial: t, folder: proc.Folder(filepath.Join(t.out, id)), seen: newActivity(),
+		plan: schedule.Schedule{World: w.Name, Seed: 1, Faults: faults},
+	}
 	o := supervise.Options{
 		Manifest: proc.Manifest{ID: id, Target: servers.Target, Choice: worlds.Choice{
 			World: w.Name, Program: &programs.Command{
-				Args: t.command, State: a.state(), Replicas: t.hop.Replicas, Partitions: t.hop.Partitions, Usual: t.usual,
+				Args: t.command, State: a.state(), Replicas: replicas, Partitions: t.hop.Partitions, Usual: t.usual,
 			},
 		}},
-		Schedule: schedule.Schedule{World: w.Name, Seed: 1, Faults: faults}, Folder: a.folder,
-		Safety: finishIn, Liveness: finishIn, Tell: t.tell,
+		Schedule: a.plan, Folder: a.folder, Safety: finishIn, Liveness: finishIn, Tell: t.tell,
 		Quick: true, Leaves: true, Inherit: servers.Fronts, Progress: a.seen,
 	}
-	if drained := w.Drained; w.Input == nil {
-		o.Liveness = connectIn
-		w.Drained = func(*model.View) bool {
-			all := len(a.seen.connected) == t.hop.Replicas || a.seen.usual
-			return all && a.seen.reads || a.seen.ends > t.hop.Replicas
-		}
+	var before []byte // what --sink prints
+	if w.Input == nil {
+		o.Liveness, w.Drained = connectIn, a.started
 	} else {
-		o.Traffic.Inputs = a.input(w.Topics[0].Name)
-		var looked time.Time
-		w.Drained = func(v *model.View) bool {
-			if t.sink != "" && time.Since(looked) > lookEvery {
-				_, _ = a.printed(ctx, w) // it may have nothing to print yet
-				looked = time.Now()
-			}
-			return drained(v) && (a.seen.written == t.records || time.Since(a.seen.last) > t.patience)
+		if t.sink != "" {
+			before, _ = a.printed(ctx) // it may have nothing to print yet
 		}
+		var reader rows.Reader
+		o.Traffic.Inputs, reader = a.input(w.Topics[0].Name, pace, before)
+		w.Naming = sim.NamingBy(reader)
+		w.Drained = a.finished(ctx, w)
 	}
-	o.World = w
+	var closing []model.Event
+	w.Closing = func(h *model.History) []model.Event {
+		if t.judge.Reference == nil {
+			return closing
+		}
+		return append(closing, t.judge.Note(h))
+	}
+	o.World = w.WithDefaults()
 	err = supervise.Run(ctx, o)
 	if _, none := a.folder.Manifest(); none == nil && t.brokers != nil { // the run had begun
 		defer t.clean(id)
 	}
 	if err == nil && t.sink != "" && w.Input != nil {
-		if err := a.keep(ctx, o); err != nil {
+		table, err := a.table(ctx, len(bytes.TrimSpace(before)) == 0)
+		if err != nil {
 			return a, exit.Failed(err)
 		}
+		closing = append(closing, table)
 	}
 	a.Verdict, err = judged(ctx, o, err)
 	return a, err
+}
+
+// started reports whether a run without input has shown what the program reads. A stream processor first reads its
+// own topics.
+func (a *attempt) started(*model.View) bool {
+	all := len(a.seen.connected) == a.hop.Replicas || a.seen.usual
+	reads := slices.ContainsFunc(a.seen.reads, func(topic string) bool { return !sim.OwnTopic(topic) || topic == a.hop.Topic })
+	return all && reads || a.seen.ends > a.hop.Replicas
+}
+
+// finished returns a function that reports whether the program has committed all records, and has written all that it
+// will.
+func (a *attempt) finished(ctx context.Context, w sim.World) func(*model.View) bool {
+	var looked time.Time
+	return func(v *model.View) bool {
+		seen := a.seen
+		if a.sink != "" && time.Since(looked) > lookEvery {
+			out, _ := a.printed(ctx) // it may have nothing to print yet
+			seen.wrote(printedSink, w.Rows.IDs("", out))
+			looked = time.Now()
+		}
+		if a.calm == nil && !slices.Contains(seen.reads, w.Topics[0].Name) && time.Since(seen.began) > connectIn {
+			return true // it does not read the topic that the user has named
+		}
+		if !w.Drained(v) {
+			seen.drained = time.Time{}
+			return false
+		}
+		if seen.drained.IsZero() {
+			seen.drained = time.Now()
+		}
+		complete := seen.written == len(seen.ids) && float64(len(seen.steps)) >= a.steps*float64(len(seen.ids))
+		return complete || min(time.Since(seen.last), time.Since(seen.drained)) > a.patience
+	}
+}
+
+// judgeAgain judges the run by the reference of now, and writes its files again.
+func (a *attempt) judgeAgain(w sim.World) (err error) {
+	h := new(model.History)
+	for _, e := range a.History.Events() {
+		if e.Op != model.Claims {
+			h.Append(e)
+		}
+	}
+	h.Append(a.judge.Note(h))
+	a.Verdict, err = supervise.Conclude(a.folder, w, a.plan, h, true)
+	return exit.Failed(err)
 }
 
 // clean removes the topics and groups of a run from brokers that others use, too.
@@ -141,37 +220,6 @@ func (t *trial) clean(id string) {
 func (a *attempt) state() string {
 	path, _ := filepath.Abs(filepath.Join(string(a.folder), "state")) // it fails only if no folder can be made either
 	return path
-}
-
-// printed returns the lines of --sink that have an ID of this run.
-func (a *attempt) printed(ctx context.Context, w sim.World) (lines [][]byte, err error) {
-	cmd := exec.CommandContext(ctx, "sh", "-c", a.sink)
-	cmd.Env = append(os.Environ(), programs.StateName+"="+a.state())
-	var said bytes.Buffer
-	cmd.Stderr = &said
-	out, err := cmd.Output()
-	if err != nil {
-		return nil, fmt.Errorf("--sink: %w: %s", err, bytes.TrimSpace(said.Bytes()))
-	}
-	for line := range bytes.Lines(out) {
-		if parts, _ := w.Describe("", line); a.seen.wrote(parts) {
-			lines = append(lines, line)
-		}
-	}
-	return lines, nil
-}
-
-// keep puts what --sink prints into the object store of a run, for the audit to find.
-func (a *attempt) keep(ctx context.Context, o supervise.Options) error {
-	lines, err := a.printed(ctx, o.World)
-	if err != nil {
-		return err
-	}
-	store, err := o.Target.Store(worlds.Names{ID: o.ID}.Objects())
-	for i := 0; i < len(lines) && err == nil; i++ {
-		_, err = store.Put(ctx, fmt.Sprintf("line/%d", i+1), lines[i])
-	}
-	return err
 }
 
 // forget removes the files of the run.

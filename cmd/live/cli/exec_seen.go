@@ -2,22 +2,28 @@ package cli
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
 // activity is what a program has done so far in a run.
 type activity struct {
-	connected   map[string]bool // its replicas
-	reads       bool
-	usual       bool            // see [trial]
-	ends        int             // how often it ended by itself
-	ids         map[string]bool // of all records: whether it has written something for them
-	written     int             // for how many records
+	connected   map[string]bool    // its replicas
+	reads       []string           // topics
+	fetched     time.Time          // when it began to read the last of them
+	drained     time.Time          // since when all is committed
+	steps       map[[2]string]bool // the sinks of each ID
+	usual       bool               // see [trial]
+	ends        int                // how often it ended by itself
+	ids         map[string]bool    // of all records: whether it has written something for them
+	written     int                // for how many records
 	began       time.Time
 	first, last time.Time     // write for a new record
 	pause       time.Duration // the longest between two such writes
@@ -26,7 +32,10 @@ type activity struct {
 
 func newActivity() *activity {
 	now := time.Now()
-	return &activity{began: now, last: now, ids: make(map[string]bool), connected: make(map[string]bool)}
+	return &activity{
+		began: now, last: now, fetched: now,
+		ids: make(map[string]bool), connected: make(map[string]bool), steps: make(map[[2]string]bool),
+	}
 }
 
 // Apply takes the next event of the run.
@@ -37,7 +46,11 @@ func (a *activity) Apply(e *model.Event) {
 	if e.Kind == model.Request {
 		a.connected[e.Proc] = true
 	}
-	a.reads = a.reads || e.Kind == model.Request && e.Op == "Fetch" && len(e.Parts) > 0
+	for _, p := range e.Parts {
+		if e.Kind == model.Request && e.Op == "Fetch" && !slices.Contains(a.reads, p.Topic) {
+			a.reads, a.fetched = append(a.reads, p.Topic), time.Now()
+		}
+	}
 	a.usual = a.usual || e.Op == programs.UsualAddress
 	if e.Kind == model.Exit {
 		a.ends++
@@ -45,8 +58,18 @@ func (a *activity) Apply(e *model.Event) {
 	if a.committed.IsZero() && commits(e) {
 		a.committed = time.Now()
 	}
-	if schedule.Decides(e.Kind, e.Op) {
-		a.wrote(e.Parts)
+	if !schedule.Decides(e.Kind, e.Op) || e.Kind == model.Request && e.Op != "Produce" {
+		return
+	}
+	if !a.drained.IsZero() && a.written == 0 { // it writes no IDs, some time after it commits
+		a.pause = max(a.pause, time.Since(a.drained))
+	}
+	for _, p := range e.Parts {
+		for _, r := range p.Records {
+			if !sim.OwnTopic(p.Topic) || props.NamesDeadLetters(p.Topic) {
+				a.wrote(p.Topic, strings.Split(r.ID, props.And))
+			}
+		}
 	}
 }
 
@@ -56,22 +79,20 @@ func commits(e *model.Event) bool {
 		slices.ContainsFunc(e.Parts, func(p model.Part) bool { return p.Offset > 0 })
 }
 
-// wrote notes which records were written, and reports whether any of them belongs to this run.
-func (a *activity) wrote(parts []model.Part) (ours bool) {
-	for _, p := range parts {
-		for _, r := range p.Records {
-			done, known := a.ids[r.ID]
-			ours = ours || known
-			if done || !known {
-				continue
-			}
-			now := time.Now()
-			if a.written == 0 {
-				a.first = now
-			}
-			a.ids[r.ID], a.pause, a.last = true, max(a.pause, now.Sub(a.last)), now
+// wrote notes that records have reached a sink.
+func (a *activity) wrote(sink string, ids []string) {
+	for _, id := range ids {
+		done, known := a.ids[id]
+		if !known || a.steps[[2]string{sink, id}] {
+			continue
+		}
+		now := time.Now()
+		if a.written == 0 {
+			a.first = now
+		}
+		if !done {
 			a.written++
 		}
+		a.ids[id], a.steps[[2]string{sink, id}], a.pause, a.last = true, true, max(a.pause, now.Sub(a.last)), now
 	}
-	return ours
 }

@@ -33,7 +33,7 @@ func Open(w sim.World, id string, at target.Target) (*Reader, error) {
 	}
 	n := worlds.Names{ID: id}
 	r := &Reader{world: w, names: n}
-	r.Names, r.Describe, r.AtOnce = n.Boundary(w), n.Describe(w), engine.FarAtOnce
+	r.Names, r.Describe, r.Rows, r.AtOnce = n.Boundary(w), n.Describe(w), w.Rows, engine.FarAtOnce
 	var err error
 	if r.Store, err = at.Store(n.Objects()); err != nil {
 		return nil, err

@@ -89,17 +89,13 @@ func Judge(ctx context.Context, f proc.Folder, w sim.World, servers target.Targe
 		reader.Names.Rename(&e)
 		h.Append(e)
 	}
-	if err := schedule.WriteFile(f.History(), h.WriteJSONL); err != nil {
-		return v, err
+	if w.Closing != nil {
+		for _, e := range w.Closing(h) {
+			e.At = last
+			h.Append(e)
+		}
 	}
-	v = verdict(w, s, h, m.Ended)
-	headline := "" // the property in the first line of the output
-	if len(v.Broken) > 0 {
-		headline = v.Broken[0].Property
-	}
-	page := w.Page(h, headline)
-	page.Schedule = s.String()
-	if err := schedule.WriteFile(f.Picture(), page.WriteHTML); err != nil {
+	if v, err = Conclude(f, w, s, h, m.Ended); err != nil {
 		return v, err
 	}
 	if len(v.Broken) > 0 && !draws(s) {
@@ -110,6 +106,21 @@ func Judge(ctx context.Context, f proc.Folder, w sim.World, servers target.Targe
 		}
 	}
 	return v, nil
+}
+
+// Conclude judges a whole history, and writes it and its picture. ended says that the run was not interrupted.
+func Conclude(f proc.Folder, w sim.World, s schedule.Schedule, h *model.History, ended bool) (v Verdict, err error) {
+	if err := schedule.WriteFile(f.History(), h.WriteJSONL); err != nil {
+		return v, err
+	}
+	v = verdict(w, s, h, ended)
+	headline := "" // the property in the first line of the output
+	if len(v.Broken) > 0 {
+		headline = v.Broken[0].Property
+	}
+	page := w.Page(h, headline)
+	page.Schedule = s.String()
+	return v, schedule.WriteFile(f.Picture(), page.WriteHTML)
 }
 
 func verdict(w sim.World, s schedule.Schedule, h *model.History, ended bool) Verdict {

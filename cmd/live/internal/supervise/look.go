@@ -13,6 +13,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/proc"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/worlds/database"
 )
 
@@ -29,6 +30,7 @@ type look struct {
 	last    int64           // Seq of the last event in the view
 	refused string          // the first refusal of a server, "" for none
 	young   time.Duration
+	advance engine.Advance
 }
 
 // Times of a look.
@@ -71,6 +73,7 @@ func (l *look) drained(ctx context.Context) (bool, error) {
 func (l *look) apply(e *model.Event) {
 	l.last = e.Seq
 	l.view.Apply(e)
+	l.advance.Apply(e)
 	if l.refused == "" {
 		l.refused = refusal(e)
 	}
@@ -129,6 +132,9 @@ func (r *run) drive(ctx context.Context) (bool, error) {
 			return false, err
 		}
 		now := time.Now()
+		if idle := proc.Now() - r.Began - r.look.advance.At; healed && r.Program != nil && r.Liveness-idle > ends.Sub(now) {
+			ends = now.Add(r.Liveness - idle) // a slow consumer is not stuck
+		}
 		switch {
 		case !drained:
 			since = time.Time{}

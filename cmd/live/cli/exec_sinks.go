@@ -1,0 +1,134 @@
+package cli
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/pflag"
+
+	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/rows"
+)
+
+// printedSink is the name of the sink that --sink shows.
+const printedSink = "what --sink prints"
+
+// printed returns the output of --sink.
+func (a *attempt) printed(ctx context.Context) ([]byte, error) {
+	cmd := exec.CommandContext(ctx, "sh", "-c", a.sink)
+	cmd.Env = append(os.Environ(), programs.StateName+"="+a.state())
+	var said bytes.Buffer
+	cmd.Stderr = &said
+	out, err := cmd.Output()
+	if err != nil {
+		return nil, fmt.Errorf("--sink: %w: %s", err, bytes.TrimSpace(said.Bytes()))
+	}
+	return out, nil
+}
+
+// table returns what --sink prints of this run. Rows without IDs belong to it only if the sink began empty.
+func (a *attempt) table(ctx context.Context, beganEmpty bool) (model.Event, error) {
+	out, err := a.printed(ctx)
+	ours := func(id string) bool { _, given := a.seen.ids[id]; return given }
+	found := slices.DeleteFunc(rows.Reader{}.Data(out), func(r model.SinkRow) bool {
+		if r.ID == "" || r.Err != "" {
+			return !beganEmpty && r.Err == ""
+		}
+		return !slices.ContainsFunc(strings.Split(r.ID, props.And), ours)
+	})
+	return model.Event{Kind: model.Observe, Op: model.Table, Sink: printedSink, Rows: found}, err
+}
+
+// statementFlag is a flag that adds a statement about a sink each time it is given.
+type statementFlag struct {
+	to    *[]sim.Sink
+	form  string
+	parse func(string) (sim.Sink, error)
+	given []string
+}
+
+func (f *statementFlag) String() string { return strings.Join(f.given, ",") }
+func (f *statementFlag) Type() string   { return f.form }
+
+func (f *statementFlag) Set(text string) error {
+	s, err := f.parse(text)
+	if err != nil || s.Name == "" {
+		return fmt.Errorf("want %s, where SINK is such as 'topic invoices'", f.form)
+	}
+	*f.to, f.given = append(*f.to, s), append(f.given, text)
+	return nil
+}
+
+// roleFlags are the names of the flags that state a role.
+var roleFlags = map[sim.Role]string{sim.Results: "results", sim.DeadLetters: "dead-letters", sim.Ignored: "ignore"}
+
+// statementFlags adds the flags for [sim.Hop].Sinks and Filters.
+func statementFlags(fl *pflag.FlagSet, hop *sim.Hop) {
+	add := func(name, form, usage string, parse func(string) (sim.Sink, error)) {
+		fl.Var(&statementFlag{to: &hop.Sinks, form: form, parse: parse}, name, usage)
+	}
+	for role, usage := range map[sim.Role]string{
+		sim.Results:     "sink of results, such as 'topic invoices': each record needs a row in one of these",
+		sim.DeadLetters: "sink whose rows excuse missing results",
+		sim.Ignored:     "sink that is not judged, such as 'topic logs'",
+	} {
+		add(roleFlags[role], "SINK", usage, func(name string) (sim.Sink, error) { return sim.Sink{Name: name, Role: role}, nil })
+	}
+	add("latest", "SINK", "sink that keeps only the latest row of each key", func(name string) (sim.Sink, error) {
+		return sim.Sink{Name: name, Latest: true}, nil
+	})
+	add("rows", "SINK=N", "how many rows each record must have in a sink", func(text string) (sim.Sink, error) {
+		name, number := cutLast(text)
+		n, err := strconv.Atoi(number)
+		if n < 1 {
+			err = errors.New("too few")
+		}
+		return sim.Sink{Name: name, Rows: n}, err
+	})
+	add("varying", "SINK=FIELD", "field that may differ from a run without faults", func(text string) (sim.Sink, error) {
+		name, field := cutLast(text)
+		return sim.Sink{Name: name, Varying: []string{field}}, nil
+	})
+	fl.BoolVar(&hop.Filters, "filters", false, "the program skips some records on purpose: those without an effect in runs "+
+		"without faults")
+}
+
+// cutLast cuts at the last "=", because the name of a sink may have one. Without a value, the name is "".
+func cutLast(text string) (name, value string) {
+	if i := strings.LastIndex(text, "="); i >= 0 && i+1 < len(text) {
+		return text[:i], text[i+1:]
+	}
+	return "", ""
+}
+
+// flagFor returns a correction as a flag.
+func flagFor(c props.Correction) string {
+	switch s := c.Sink; {
+	case c.Filters:
+		return "--filters"
+	case s.Role != "":
+		return shell("--"+roleFlags[s.Role], s.Name)
+	case s.Varying != nil:
+		return shell("--varying", s.Name+"="+s.Varying[0])
+	default:
+		return shell("--latest", s.Name)
+	}
+}
+
+// holdingLines returns a line for each sink.
+func holdingLines(all []props.Holding) (text string) {
+	for _, h := range all {
+		text += "  " + h.String() + "\n"
+	}
+	return text
+}

@@ -1,0 +1,180 @@
+package sim
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+)
+
+// delivery is what a hop does in runs without faults.
+type delivery struct {
+	props.Delivery
+	holdings []props.Holding
+	ordered  bool             // its effects have an order
+	runs     []*model.History // that have shown it
+}
+
+// String names it: "orders -> topic invoices (group billing)".
+func (d delivery) String() string {
+	return fmt.Sprintf("%s -> %s (group %s)", d.Topic, d.names(judged), d.Group)
+}
+
+// Kinds of sinks.
+func withIDs(h props.Holding) bool    { return h.IDs }
+func withoutIDs(h props.Holding) bool { return !h.IDs }
+func withTotals(h props.Holding) bool { return !h.IDs && h.Compared }
+func withValues(h props.Holding) bool { return h.IDs && h.Compared }
+func uncounted(h props.Holding) bool  { return h.IDs && !h.Counted }
+func judged(h props.Holding) bool     { return h.IDs || h.Compared }
+
+// names lists the sinks of results of some kind.
+func (d delivery) names(such func(props.Holding) bool) string {
+	var names []string
+	for _, h := range d.holdings {
+		if h.Role == Results && such(h) {
+			names = append(names, h.Name)
+		}
+	}
+	return strings.Join(names, ", ")
+}
+
+func (d delivery) any(such func(props.Holding) bool) bool { return d.names(such) != "" }
+
+// sinks returns the sinks without their paths.
+func (d delivery) sinks() (all []string) {
+	for _, h := range d.holdings {
+		if judged(h) && h.Sink != "" && h.Role != Ignored {
+			all = append(all, h.Sink)
+		}
+	}
+	slices.Sort(all)
+	return slices.Compact(all)
+}
+
+func claimNames(claims []Claim) (names []string) {
+	for _, c := range claims {
+		names = append(names, string(c))
+	}
+	return names
+}
+
+func (d delivery) claims(any ...Claim) bool {
+	return slices.ContainsFunc(any, func(c Claim) bool { return slices.Contains(d.Claims, string(c)) })
+}
+
+// guarantee is a claim and a property that checks it.
+type guarantee struct {
+	claim   Claim
+	claimed bool
+	props.Property
+}
+
+// guarantees returns all that can be judged.
+func (d delivery) guarantees() (all []guarantee) {
+	add := func(can bool, p func(props.Delivery) props.Property, claims ...Claim) {
+		if can {
+			all = append(all, guarantee{claims[0], d.claims(claims...), p(d.Delivery)})
+		}
+	}
+	ids := d.any(withIDs) || d.Reference == nil
+	add(ids, props.Lost, AtLeastOnce, ExactlyOnce)
+	add(ids, props.Duplicate, AtMostOnce, ExactlyOnce)
+	add(d.ordered, props.Reordered, InOrder)
+	add(d.ordered, props.Stale, LatestWins)
+	if ids {
+		add(d.any(withTotals), props.SameTotals, SameState, ExactlyOnce)
+	} else { // nothing else would notice a loss
+		add(d.any(withTotals), props.SameTotals, SameState, ExactlyOnce, AtLeastOnce)
+	}
+	add(d.any(withValues), props.SameValues, SameState)
+	return all
+}
+
+// claim adds properties for what the hop claims to a world, and measures the other guarantees.
+func (d delivery) claim(w *World) {
+	w.Properties, w.Measured = nil, nil
+	for _, g := range d.guarantees() {
+		if g.claimed {
+			w.Properties = append(w.Properties, g.Property)
+		} else {
+			w.Measured = append(w.Measured, g.Property)
+		}
+	}
+	w.Properties = append(w.Properties, props.Stuck(d.Delivery))
+}
+
+// ErrNotTested is the cause of an error if a program runs, but what it claims cannot be judged.
+var ErrNotTested = errors.New("not tested")
+
+// testable returns an error if the runs without faults leave nothing to judge for some claim.
+func (d delivery) testable() error {
+	no := func(format string, args ...any) error {
+		return fmt.Errorf("%w: %s\nwithout faults:%s", ErrNotTested, fmt.Sprintf(format, args...), holdingLines(d.holdings))
+	}
+	fates, dead := d.Account(d.runs[0]).Records, 0
+	for _, h := range d.holdings {
+		if h.Role == Results && h.Unread != "" && (h.IDs || h.Stated != "" || !d.any(withIDs)) {
+			return no("%s. Hop.Formats can add a format", h.Unread)
+		}
+		if h.Role == DeadLetters {
+			dead += h.Records
+		}
+	}
+	alive := slices.ContainsFunc(fates, func(f props.Fate) bool { return !f.DeadLetter && !f.Filtered })
+	if dead > 0 && !alive && (len(fates) > 0 || !d.any(withTotals) || dead >= countInput(d.runs[0], d.Topic)) {
+		return no("all records are dead letters. Make records that the program understands by Hop.Record, or say in " +
+			"Hop.Sinks which sink holds results")
+	}
+	for _, s := range d.Sinks {
+		used := slices.ContainsFunc(d.holdings, func(h props.Holding) bool { return s.Names(h.Name) && (h.IDs || s.Rows == 0) })
+		if !used && (s.Role == Results || s.Rows > 0) {
+			return no("Hop.Sinks names %q, but no record has a row there", s.Name)
+		}
+	}
+	counted := d.any(func(h props.Holding) bool { return h.IDs && h.Counted })
+	switch {
+	case !d.any(judged) && len(d.holdings) > 0:
+		return fmt.Errorf("%w\nwithout faults:%s", NoEffect{d.Topic}, holdingLines(d.holdings))
+	case !d.any(judged):
+		return NoEffect{d.Topic}
+	case d.claims(InOrder, LatestWins) && !d.ordered:
+		return fmt.Errorf("Hop.Claims: no two records with the same key have effects in one partition, one object "+
+			"or calls to one server, in a run without faults: %v has no order to keep", d.sinks())
+	case d.claims(SameState) && !d.any(withTotals) && !d.any(withValues):
+		return no("%q is claimed, but no sink has values that are the same in all runs without faults", SameState)
+	case d.claims(AtMostOnce) && !d.any(withIDs):
+		return no("%q is claimed, but no sink has IDs", AtMostOnce)
+	case d.claims(AtMostOnce, ExactlyOnce) && d.any(withIDs) && !counted:
+		return no("the rows of a record in %s depend on pace and batching, so it is not known how many are too many. "+
+			"Say it in Hop.Sinks", d.names(uncounted))
+	}
+	return nil
+}
+
+func countInput(h *model.History, topic string) (n int) {
+	for range model.Appends(h, topic) {
+		n++
+	}
+	return n
+}
+
+// uncovered says which sinks a claim says nothing about, or returns "".
+func (d delivery) uncovered(c Claim) string {
+	var names string
+	switch c {
+	case AtLeastOnce:
+		names = d.names(withoutIDs)
+	case AtMostOnce:
+		names = d.names(func(h props.Holding) bool { return !h.IDs || !h.Counted })
+	case ExactlyOnce:
+		names = d.names(func(h props.Holding) bool { return !judged(h) || uncounted(h) })
+	}
+	if names == "" {
+		return ""
+	}
+	return "; it does not cover " + names
+}

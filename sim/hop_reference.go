@@ -1,0 +1,213 @@
+package sim
+
+import (
+	"cmp"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+)
+
+// Pace is how the input comes in a run without faults. What is the same at all paces must be so under faults too.
+type Pace int
+
+// The paces. All but the usual one have one replica.
+const (
+	UsualPace   Pace = iota // as in runs with faults
+	BacklogPace             // all records at once
+	SlowPace                // one by one, the last partition first; in a simulation on another day, with another seed
+	HalfPace                // half of the records, at once
+)
+
+const (
+	// referenceBegins is when the input begins. Even a consumer that starts at the end has joined by then.
+	referenceBegins = 10 * time.Second
+	// slowGap is the time between two records at [SlowPace], unless all would take longer than slowInput.
+	slowGap, slowInput = 1300 * time.Millisecond, 100 * time.Second
+	// anotherDay changes each part of a date and a time.
+	anotherDay = (401*24+7)*time.Hour + 13*time.Minute + 17*time.Second
+)
+
+// paces makes worlds with the input of one schedule at each pace.
+type paces struct {
+	world World
+	only  []int
+	first []Input // of the first run. Hop.Record may use the clock or a global random source
+}
+
+func (p *paces) at(pace Pace) World {
+	w, input := p.world, p.world.Input
+	w.referee = nil
+	if pace != UsualPace {
+		w.Processes, w.Topics = slices.Clone(w.Processes), slices.Clone(w.Topics)
+		w.Processes[0].Replicas = 1
+		w.Topics[0].Configs = nil // nothing is removed before it is read
+	}
+	if pace == SlowPace {
+		w.later = anotherDay
+	}
+	w.Input = func(rng *rand.Rand) []Input {
+		drawn := input(rng) // for each run: some tests reset their fakes in Hop.Record
+		if p.first == nil {
+			for i, in := range drawn {
+				if p.only == nil || slices.Contains(p.only, i) {
+					p.first = append(p.first, in)
+				}
+			}
+		}
+		return pace.Of(p.first, int(w.partitions))
+	}
+	return w
+}
+
+// Of returns the input of a topic with so many partitions at this pace. The order within a partition stays.
+func (pace Pace) Of(all []Input, partitions int) []Input {
+	all = slices.Clone(all)
+	var gap time.Duration
+	switch pace {
+	case UsualPace:
+		return all
+	case HalfPace:
+		all = all[:len(all)/2]
+	case SlowPace:
+		gap = min(slowGap, slowInput/time.Duration(max(len(all), 1)))
+		byKey := kgo.StickyKeyPartitioner(nil).ForTopic("")
+		partition := func(in Input) int { return byKey.Partition(&kgo.Record{Key: in.Key}, partitions) }
+		if !slices.ContainsFunc(all, func(in Input) bool { return in.Key == nil }) {
+			slices.SortStableFunc(all, func(a, b Input) int { return cmp.Compare(partition(b), partition(a)) })
+		}
+	}
+	for i := range all {
+		all[i].At = referenceBegins + time.Duration(i)*gap
+	}
+	return all
+}
+
+// runner runs a world without faults. It may return nil for a pace that would show nothing new.
+type runner = func(World, Pace) (*model.History, error)
+
+// simulated returns the runner for the input of a seed.
+func simulated(t *testing.T, seed uint64) runner {
+	return func(w World, pace Pace) (*model.History, error) {
+		s := schedule.Schedule{World: w.Name, Seed: seed}
+		if pace == SlowPace {
+			s.Seed = ^seed
+		}
+		res, err := runOnce(t, w, s)
+		if err != nil {
+			return nil, err
+		}
+		return res.History, nil
+	}
+}
+
+// play returns the histories of the runs that have processed all input.
+func (p *paces) play(run runner, some ...Pace) (all []*model.History, err error) {
+	for _, pace := range some {
+		h, err := run(p.at(pace), pace)
+		if err != nil {
+			return nil, err
+		}
+		if h != nil && !stalled(h) {
+			all = append(all, h)
+		}
+	}
+	return all, nil
+}
+
+func stalled(h *model.History) bool {
+	return slices.ContainsFunc(h.Events(), func(e model.Event) bool { return e.Proc == "" && e.Op == engine.NotDrained })
+}
+
+// referee gives each simulated run of a hop the reference that it needs. Each seed has other input, and a reference
+// for it takes three more runs. So most runs are judged by what holds for any input, or by one short run with a backlog.
+// Only an accusation needs all three.
+type referee struct {
+	delivery
+	uniform bool
+
+	input string // of the last full reference: shrinking tries many faults with one input
+	full  *props.Reference
+}
+
+func (r *referee) run(t *testing.T, w World, s schedule.Schedule) (*Result, error) {
+	d, p, calm := r.Delivery, &paces{world: w, only: s.Only}, simulated(t, s.Seed)
+	var runs []*model.History
+	left := []Pace{BacklogPace, UsualPace, SlowPace}
+	if r.needsInput(w, s) {
+		var err error
+		if runs, err = p.play(calm, left[0]); err != nil {
+			return nil, err
+		}
+		d.Reference, left = r.Learn(runs...), left[1:]
+	}
+	res, err := runOnce(t, w, s)
+	if err != nil {
+		return nil, err
+	}
+	input := inputOf(res.History, d.Topic, s)
+	if judgeBy(d, w, res); !r.inferred(res, s) {
+		return res, nil
+	}
+	if input != r.input {
+		more, err := p.play(calm, left...)
+		if err != nil {
+			return nil, err
+		}
+		r.input, r.full = input, r.Learn(append(runs, more...)...)
+	}
+	// Again, so that the user's fakes are left as this run leaves them.
+	if res, err = runOnce(t, w, s); err != nil {
+		return nil, err
+	}
+	d.Reference = r.full
+	judgeBy(d, w, res)
+	return res, nil
+}
+
+func judgeBy(d props.Delivery, w World, res *Result) {
+	res.History.Append(d.Note(res.History))
+	res.Broken = w.Judge(res.History)
+}
+
+// needsInput reports whether a run needs a reference for its own input. Values that are not claimed are compared only
+// after single crashes, where lost state shows.
+func (r *referee) needsInput(w World, s schedule.Schedule) bool {
+	claimed := slices.ContainsFunc(w.Properties, func(p props.Property) bool { return ofState(p.Name) })
+	crash := len(s.Faults) == 1 && s.Faults[0].Action.Do == schedule.Kill
+	return !r.uniform || claimed || crash && r.any(func(h props.Holding) bool { return h.Compared })
+}
+
+func ofState(property string) bool {
+	return strings.HasPrefix(property, "totals/") || strings.HasPrefix(property, "values/")
+}
+
+// inferred reports whether a run is accused of something that a full reference may explain or excuse.
+func (r *referee) inferred(res *Result, s schedule.Schedule) bool {
+	return slices.ContainsFunc(Verdict(res.Broken), func(name string) bool {
+		if name != "lost/"+r.Topic {
+			return name == "duplicate/"+r.Topic || ofState(name)
+		}
+		return len(s.Faults) == 0 || !r.uniform || slices.ContainsFunc(r.Account(res.History).Records,
+			func(f props.Fate) bool { return f.Lost && len(f.Effects) > 0 })
+	})
+}
+
+// inputOf names the input of a run.
+func inputOf(h *model.History, topic string, s schedule.Schedule) string {
+	var b strings.Builder
+	fmt.Fprint(&b, s.Seed, s.Only)
+	for e := range model.Appends(h, topic) {
+		b.WriteString(e.Record.Key + e.Record.Digest)
+	}
+	return b.String()
+}

@@ -1,0 +1,168 @@
+package sim
+
+import (
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/engine"
+)
+
+var ownName = regexp.MustCompile(`-(changelog|repartition)$|(?i:[._-]retry([._-]?\d+\w*)?)$`)
+
+// OwnTopic reports whether a name is a usual one for a topic that a program fills itself: for state, to repartition,
+// to retry, or for dead letters. Such a topic gets the input of a hop only if the program reads no other.
+func OwnTopic(name string) bool { return ownName.MatchString(name) || props.NamesDeadLetters(name) }
+
+// inputTopic returns the topic to fill, from a run without input. A stated one is trusted: the program may begin to
+// read it later.
+func (h Hop) inputTopic(idle *model.History) (string, error) {
+	if slices.ContainsFunc(idle.Events(), func(e model.Event) bool { return strings.HasPrefix(e.Op, "Share") }) {
+		return "", fmt.Errorf("%w: the program uses a share group, and only consumer groups can be tested", ErrNotTested)
+	}
+	reads, _ := reading(idle)
+	switch others := slices.DeleteFunc(slices.Clone(reads), OwnTopic); {
+	case h.Topic != "":
+		return h.Topic, nil
+	case len(reads) == 0:
+		return "", readsNothing(idle)
+	case len(others) > 0:
+		reads = others
+	}
+	return chosen("Topic", "", "reads", reads)
+}
+
+func readsNothing(h *model.History) error {
+	return fmt.Errorf("the program reads no topic%s", ending(h))
+}
+
+// group returns the group to judge, from a run with input.
+func (h Hop) group(seen *model.History, topic string) (string, error) {
+	reads, groups := reading(seen)
+	if len(reads) == 0 {
+		return "", readsNothing(seen)
+	}
+	if _, err := chosen("Topic", topic, "reads", reads); err != nil {
+		return "", err
+	}
+	if len(groups) == 0 {
+		return "", fmt.Errorf("%w: the program is in no consumer group, so it is not known which records it is done with",
+			ErrNotTested)
+	}
+	var committed []string
+	for _, c := range model.Audit(seen).Commits {
+		if c.Topic == topic && c.Offset > 0 && !slices.Contains(committed, c.Group) {
+			committed = append(committed, c.Group)
+		}
+	}
+	if h.Group == "" && len(committed) > 0 {
+		groups = committed
+	}
+	group, err := chosen("Group", h.Group, "is in the group", groups)
+	if err == nil && !slices.Contains(committed, group) {
+		err = fmt.Errorf("the group %s committed nothing in a run without faults, so it is not known "+
+			"which records the program is done with%s", group, ending(seen))
+	}
+	return group, err
+}
+
+// passedThrough returns the topics beside the input that the program reads and commits.
+func passedThrough(seen *model.History, input string) []string {
+	reads, _ := reading(seen)
+	audit := model.Audit(seen)
+	return slices.DeleteFunc(reads, func(topic string) bool {
+		return topic == input || strings.HasSuffix(topic, "-changelog") || readAlone(audit, topic)
+	})
+}
+
+// addTopic adds a topic to the world of a hop, unless it is there.
+func (w *World) addTopic(name string) {
+	if !slices.ContainsFunc(w.Topics, func(t Topic) bool { return t.Name == name }) {
+		w.Topics = append(w.Topics, Topic{Name: name, Partitions: w.partitions})
+	}
+}
+
+// drained returns a function that reports whether each partition of the input and of the other topics was committed to
+// its end by some group.
+func drained(groups []string, input string, others []string) func(*model.View) bool {
+	topics := append([]string{input}, others...)
+	return func(v *model.View) bool {
+		for _, topic := range topics {
+			for p := range v.Partitions(topic) {
+				done, end := int64(0), v.DataEnd(topic, p)
+				if topic == input {
+					end = v.End(topic, p)
+				}
+				for _, group := range groups {
+					done = max(done, v.Committed(group, topic, p))
+				}
+				if done < end {
+					return false
+				}
+			}
+		}
+		return true
+	}
+}
+
+// chosen returns name, or if that is "" the only one in used. It returns an error if the program does not use
+// name, or if there are several to choose from.
+func chosen(field, name, does string, used []string) (string, error) {
+	switch all := strings.Join(used, " and "); {
+	case name == "" && len(used) == 1:
+		return used[0], nil
+	case name == "" && len(used) > 1:
+		return "", fmt.Errorf("the program %s %s: say in Hop.%s which one is meant", does, all, field)
+	case !slices.Contains(used, name):
+		return "", fmt.Errorf("the program %s %s, not %q as Hop.%s says", does, all, name, field)
+	}
+	return name, nil
+}
+
+// reading returns the topics that a program reads and the groups that it is in.
+func reading(h *model.History) (topics, groups []string) {
+	read, in := make(map[string]bool), make(map[string]bool)
+	for i := range h.Events() {
+		e := &h.Events()[i]
+		if e.Kind != model.Request || e.Proc == engine.Feeder {
+			continue
+		}
+		if e.Group != "" {
+			in[e.Group] = true
+		}
+		for _, p := range e.Parts {
+			if e.Op == "Fetch" {
+				read[p.Topic] = true
+			}
+		}
+	}
+	return slices.Sorted(maps.Keys(read)), slices.Sorted(maps.Keys(in))
+}
+
+// ending says why a program did nothing: its error, a server that it did not find, or its last output.
+func ending(h *model.History) string {
+	printed := ""
+	for i := range h.Events() {
+		e := &h.Events()[i]
+		if e.Err != "" && (e.Kind == model.Exit || e.Op == "no-server") {
+			return ": " + strings.TrimSpace(e.Key+" "+e.Err)
+		}
+		if e.Op == model.Print {
+			printed = ". Its last output: " + e.Note
+		}
+	}
+	return printed
+}
+
+// readAlone reports whether a topic has records, but no group commits it. Programs may read such a topic from the
+// beginning at each start.
+func readAlone(audit model.Audited, topic string) bool {
+	return slices.ContainsFunc(audit.Topic(topic), func(l model.Log) bool { return l.End > 0 }) &&
+		!slices.ContainsFunc(audit.Commits, func(c model.GroupOffset) bool {
+			return c.Topic == topic && c.Offset >= 0
+		})
+}

@@ -1,0 +1,213 @@
+package sim
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+)
+
+// Tally collects what runs that broke no claim have shown of a hop. [CheckHop] and `live exec` print its answers.
+type Tally struct {
+	d        delivery
+	broken   map[string]string // witnesses by property
+	unsure   map[string]bool   // properties that broke only by a short reference
+	compared int               // runs
+	doubt    string
+	unread   bool
+	faulty   []props.Holding // sinks that the first runs without faults do not have
+}
+
+func (d delivery) tally() *Tally {
+	return &Tally{d: d, broken: make(map[string]string), unsure: make(map[string]bool)}
+}
+
+// Add counts a run.
+func (t *Tally) Add(h *model.History) {
+	if t.d.Compares(h) {
+		t.compared++
+	}
+	account := t.d.Account(h)
+	for _, sink := range account.Sinks {
+		if !slices.ContainsFunc(t.Holdings(), func(known props.Holding) bool { return known.Name == sink.Name }) {
+			t.faulty = append(t.faulty, sink)
+		}
+	}
+	for _, f := range account.Records {
+		if f.Doubt != "" && (t.doubt == "" || f.Unread && !t.unread) {
+			t.doubt, t.unread = fmt.Sprintf("%s may be lost: %s", f.Position, f.Doubt), f.Unread
+		}
+	}
+}
+
+// Holdings returns what the sinks hold without faults, and then the sinks that only other runs have.
+func (t *Tally) Holdings() []props.Holding { return slices.Concat(t.d.holdings, t.faulty) }
+
+// Broke notes how a property of World.Measured was broken. The first witness stays.
+func (t *Tally) Broke(property, witness string) {
+	if t.broken[property] == "" {
+		t.broken[property] = witness
+	}
+}
+
+// Answer is what a test has found out about one guarantee.
+type Answer struct {
+	Claim   Claim `json:"claim"`
+	Claimed bool  `json:"claimed"`
+	// Verdict is "held", "no", "unknown" or "not judged". More follows it in a sentence, with its punctuation.
+	Verdict string `json:"verdict"`
+	More    string `json:"more,omitempty"`
+}
+
+// The verdicts of an [Answer].
+const (
+	answerHeld      = "held"
+	answerNo        = "no"
+	answerUnknown   = "unknown"
+	answerNotJudged = "not judged"
+)
+
+// Answers returns one for each guarantee. If no record was lost, it says "exactly once" for "at most once".
+func (t *Tally) Answers() []Answer {
+	d := t.d
+	least, most, state := t.answer(AtLeastOnce), t.answer(AtMostOnce), t.answer(SameState)
+	if least.Verdict == answerHeld && t.doubt != "" {
+		least.Verdict, least.More = answerUnknown, ": "+t.doubt
+	}
+	if most.Verdict == answerHeld && d.names(uncounted) == d.names(withIDs) {
+		most.Verdict, most.More = answerUnknown, ": it is not known how many rows a record should have"
+	}
+	switch {
+	case state.Verdict == answerNotJudged:
+		state.More = ": no sink has values to compare"
+	case state.Verdict == answerHeld && t.compared == 0:
+		state.Verdict, state.More = answerUnknown, ": no run could be compared"
+	case state.Verdict == answerHeld:
+		state.More = "; " + count(t.compared, "run") + " compared"
+	}
+	// Exactly once must not hold above a sum that is wrong.
+	if least.Verdict == answerHeld && !d.claims(AtMostOnce) {
+		most.Claim = ExactlyOnce
+		switch {
+		case most.Verdict != answerHeld:
+		case t.broken["totals/"+d.Topic] != "":
+			most.Verdict, most.More = answerNo, ": see "+string(SameState)
+		case state.Verdict == answerNo:
+			most.More = "; that is of the rows, not of their values" + d.uncovered(ExactlyOnce)
+		default:
+			most.More = d.uncovered(ExactlyOnce)
+		}
+	}
+	all := []Answer{least, most}
+	if d.ordered {
+		all = append(all, t.answer(InOrder), t.answer(LatestWins))
+	}
+	return append(all, state)
+}
+
+func (t *Tally) answer(c Claim) Answer {
+	a := Answer{Claim: c, Verdict: answerNotJudged, More: ": no sink has IDs"}
+	for _, g := range t.d.guarantees() {
+		switch {
+		case g.claim != c:
+		case t.broken[g.Name] != "":
+			return Answer{c, false, answerNo, ": " + t.broken[g.Name]}
+		case t.unsure[g.Name]:
+			return Answer{c, false, answerUnknown, ": runs without faults disagree for some input; claim it to test it"}
+		default:
+			a = Answer{c, a.Claimed || g.claimed, answerHeld, t.d.uncovered(c)}
+		}
+	}
+	return a
+}
+
+// Err returns [ErrNotTested] with the reason if a claim was not judged: data could not be read, or no run could be
+// compared.
+func (t *Tally) Err() error {
+	for _, a := range t.Answers() {
+		if a.Claimed && a.Verdict == answerUnknown && (a.Claim != AtLeastOnce || t.unread) {
+			return fmt.Errorf("%w: %s%s", ErrNotTested, a.Claim, a.More)
+		}
+	}
+	return nil
+}
+
+// verdict describes a campaign in which all claims held. It shrinks the examples of what did not.
+func (t *Tally) verdict(frame *testing.T, w World, report *Report) (string, error) {
+	for _, p := range w.Measured {
+		found, broke := report.Measured[p.Name]
+		if !broke {
+			continue
+		}
+		f, err := smallest(frame, w, p, found.Schedule)
+		if err != nil {
+			return "", err
+		}
+		if t.unsure[p.Name] = len(f.Broken) == 0; t.unsure[p.Name] {
+			continue
+		}
+		witness := f.Broken[0].Witness
+		for _, fault := range f.Schedule.Faults {
+			witness += fmt.Sprintf("\n%17s%s", "", fault)
+		}
+		t.Broke(p.Name, witness)
+	}
+	var b strings.Builder
+	fmt.Fprintf(&b, "%s: %d schedules, %d kills, %d records", t.d, report.Schedules, sum(report.Kills),
+		report.Evidence[recordsJudged])
+	for _, a := range t.Answers() {
+		fmt.Fprintf(&b, "\n  %-13s  %s%s", a.Claim, a.Verdict, a.More)
+	}
+	for _, name := range w.Procs() {
+		if report.Evidence[name] == 0 {
+			fmt.Fprintf(&b, "\n  %s never owned a partition", name)
+		}
+	}
+	b.WriteString("\nwithout faults:" + holdingLines(t.d.holdings))
+	if len(t.faulty) > 0 {
+		b.WriteString("\nin some other run:" + holdingLines(t.faulty))
+	}
+	return b.String(), nil
+}
+
+// holdingLines returns a line for each sink, each after a newline.
+func holdingLines(all []props.Holding) (text string) {
+	for _, h := range all {
+		text += "\n  " + h.String()
+	}
+	return text
+}
+
+// writeSinks writes what the sinks of a hop hold after a failure, and the statements that would correct an inference
+// on which it rests.
+func writeSinks(b *strings.Builder, h *model.History, broken []props.Broken) {
+	d, ok := props.DeliveryIn(h)
+	if !ok {
+		return
+	}
+	fmt.Fprintf(b, "\nat the end, after %s:%s\n", count(countInput(h, d.Topic), "record"), holdingLines(d.Account(h).Sinks))
+	var said []string
+	for _, one := range broken[:min(len(broken), shownWitnesses)] {
+		if c := one.Unless; c != nil && !slices.Contains(said, c.If) {
+			said = append(said, c.If)
+			fmt.Fprintf(b, "If %s, add to the Hop:\n  %s,\n", c.If, goStatement(*c))
+		}
+	}
+}
+
+// goStatement returns a correction as a field of a [Hop].
+func goStatement(c props.Correction) string {
+	says := "Latest: true"
+	switch {
+	case c.Filters:
+		return "Filters: true"
+	case c.Sink.Role != "":
+		says = "Role: sim." + map[Role]string{Results: "Results", DeadLetters: "DeadLetters", Ignored: "Ignored"}[c.Sink.Role]
+	case c.Sink.Varying != nil:
+		says = fmt.Sprintf("Varying: %#v", c.Sink.Varying)
+	}
+	return fmt.Sprintf("Sinks: []sim.Sink{{Name: %q, %s}}", c.Sink.Name, says)
+}

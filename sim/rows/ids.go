@@ -1,0 +1,56 @@
+package rows
+
+import (
+	"fmt"
+	"iter"
+	"strconv"
+	"strings"
+)
+
+// An ID is a number, so that programs can read it as one.
+const (
+	idStart  = "470"
+	idLength = 10
+)
+
+// ID returns the ID of the record with this number, which must be below ten million.
+func ID(n int) string { return fmt.Sprintf("%s%07d", idStart, n) }
+
+// find yields the IDs in a text. In binary data, a byte beside an ID may happen to be a digit. In text, such digits
+// make another number.
+func (r Reader) find(text string, binary bool) iter.Seq[string] {
+	digit := func(i int) bool { return i >= 0 && i < len(text) && '0' <= text[i] && text[i] <= '9' }
+	return func(yield func(string) bool) {
+		for at := 0; ; at++ {
+			i := strings.Index(text[at:], idStart)
+			if at += i; i < 0 || at+idLength > len(text) {
+				return
+			}
+			id := text[at : at+idLength]
+			escaped := at >= 3 && text[at-3] == '%' // as in a URL: %22
+			alone := (!digit(at-1) || escaped) && !digit(at+idLength)
+			if (binary || alone) && r.given(id) && !yield(id) {
+				return
+			}
+		}
+	}
+}
+
+func (r Reader) given(id string) bool {
+	n, err := strconv.ParseUint(id[len(idStart):], 10, 32)
+	return err == nil && (r.Count == 0 || r.First <= int(n) && int(n) < r.First+r.Count)
+}
+
+// unique returns each ID once, in their order.
+func unique(ids []string) []string {
+	if len(ids) < 2 {
+		return ids
+	}
+	seen, all := make(map[string]bool), make([]string, 0, len(ids))
+	for _, id := range ids {
+		if !seen[id] {
+			seen[id], all = true, append(all, id)
+		}
+	}
+	return all
+}

@@ -1,0 +1,230 @@
+package rows
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/decode"
+	"github.com/hopcheck/hopcheck/sim/tap"
+)
+
+// Reader finds IDs and rows. It is safe for concurrent use.
+type Reader struct {
+	Decoder decode.Decoder
+	// First and Count say which IDs were given out: Count of them, from [ID] of First. Count 0: any.
+	First, Count int
+}
+
+// Record returns the rows of a Kafka record.
+func (r Reader) Record(record tap.Raw) []model.SinkRow {
+	var outer node
+	r.label(&outer, "key", record.Key)
+	for _, h := range record.Headers {
+		r.label(&outer, "header."+h.Key, h.Value)
+	}
+	return rowsOf(&outer, r.content("", record.Value))
+}
+
+// Object returns the rows of an object.
+func (r Reader) Object(key string, body []byte) []model.SinkRow {
+	var outer node
+	r.set(&outer, model.Outer+"path", key, longestValue)
+	return rowsOf(&outer, r.content(key, body))
+}
+
+// Request returns the rows of an HTTP request with this body. Of its headers, only the IDs are kept.
+func (r Reader) Request(req *http.Request, body []byte) []model.SinkRow {
+	var outer node
+	r.set(&outer, model.Outer+"path", req.URL.Path, 0)
+	query := req.URL.Query()
+	for _, name := range slices.Sorted(maps.Keys(query)) {
+		outer.ids = slices.AppendSeq(outer.ids, r.find(name, false))
+		r.set(&outer, model.Outer+"query."+shown(name, longestValue), strings.Join(query[name], " "), 0)
+	}
+	for _, name := range slices.Sorted(maps.Keys(req.Header)) {
+		outer.ids = slices.AppendSeq(outer.ids, r.find(strings.Join(req.Header[name], " "), false))
+	}
+	return rowsOf(&outer, r.body(req, body))
+}
+
+func (r Reader) body(req *http.Request, body []byte) []*node {
+	if !strings.HasPrefix(req.Header.Get("Content-Type"), "application/x-www-form-urlencoded") || json.Valid(body) {
+		return r.content("", body)
+	}
+	form, err := url.ParseQuery(string(body))
+	if err != nil {
+		return r.content("", body)
+	}
+	fields, n := make(map[string]any), new(node)
+	for name, values := range form {
+		fields[name] = strings.Join(values, " ")
+	}
+	r.take(n, "", fields, 0)
+	return []*node{n}
+}
+
+// Call returns the rows of a call with this Key and Note.
+func (r Reader) Call(key, note string) []model.SinkRow {
+	if note == "" {
+		return rowsOf(new(node), r.content("", []byte(key)))
+	}
+	var outer node
+	r.label(&outer, "key", []byte(key))
+	return rowsOf(&outer, r.content("", []byte(note)))
+}
+
+// Data returns the rows in the output of a command, or in a file without a name.
+func (r Reader) Data(data []byte) (rows []model.SinkRow) {
+	for _, n := range r.content("", data) {
+		rows = append(rows, rowsOf(new(node), []*node{n})...)
+	}
+	return rows
+}
+
+// Table returns the rows of a Go value: the elements of a slice, the entries of a map, or the rows in a string or a
+// []byte. It sees what encoding/json sees.
+func (r Reader) Table(value any) (rows []model.SinkRow, err error) {
+	switch v := value.(type) {
+	case []byte:
+		return r.Data(v), nil
+	case string:
+		return r.Data([]byte(v)), nil
+	case [][]byte:
+		for _, data := range v {
+			rows = append(rows, r.Data(data)...)
+		}
+		return rows, nil
+	}
+	text, err := json.Marshal(value)
+	if err != nil {
+		return nil, err
+	}
+	var plain any
+	d := json.NewDecoder(bytes.NewReader(text))
+	d.UseNumber()
+	if err := d.Decode(&plain); err != nil {
+		return nil, err
+	}
+	switch v := plain.(type) {
+	case nil:
+	case map[string]any:
+		for _, key := range slices.Sorted(maps.Keys(v)) {
+			rows = append(rows, r.entry(key, v[key])...)
+		}
+	case []any:
+		for _, element := range v {
+			if fields, ok := element.(map[string]any); ok && len(fields) == 0 {
+				return nil, fmt.Errorf("a row of %T has no exported field", value)
+			}
+			rows = append(rows, r.entry("", element)...)
+		}
+	default:
+		rows = r.entry("", v)
+	}
+	return rows, nil
+}
+
+func (r Reader) entry(key string, value any) []model.SinkRow {
+	var outer, n node
+	r.label(&outer, "key", []byte(key))
+	r.take(&n, "", value, 0)
+	rows := rowsOf(&outer, []*node{&n})
+	for i := range rows {
+		rows[i].Key = key
+	}
+	return rows
+}
+
+// label adds a key or a header as one field.
+func (r Reader) label(outer *node, name string, data []byte) {
+	if len(data) > 0 {
+		r.set(outer, model.Outer+name, string(data), longestValue)
+		outer.ids = append(outer.ids, r.IDs("", data)...)
+	}
+}
+
+// content decodes data. If that fails, the one result has the error, and the IDs that the bytes show.
+func (r Reader) content(name string, data []byte) (all []*node) {
+	values, err := r.Decoder.Rows(name, data)
+	guessed, found := false, false
+	for _, value := range values {
+		n := new(node)
+		r.take(n, "", value, 0)
+		_, guessed = value.(decode.Message)
+		all, found = append(all, n), found || len(n.allIDs()) > 0
+	}
+	if err != nil {
+		return []*node{{ids: slices.Collect(r.find(string(data), true)), err: err.Error()}}
+	}
+	if !found {
+		if ids := slices.Collect(r.find(string(data), guessed || !isText(data))); len(ids) > 0 {
+			return []*node{{ids: ids, opaque: true}}
+		}
+	}
+	return all
+}
+
+// rowsOf returns at least one row. An ID in a key, a header or a path counts for data without IDs, and for a single
+// row. The name of a batch does not say what is in it.
+func rowsOf(outer *node, content []*node) (rows []model.SinkRow) {
+	var all []*node
+	if whole := (&node{elements: content}); len(content) == 0 || len(outer.ids) > 0 && len(whole.allIDs()) == 0 {
+		all = append(all, whole.flat())
+	} else {
+		for _, n := range content {
+			all = append(all, n.split()...)
+		}
+	}
+	if len(all) > 1 {
+		outer.ids = nil
+	}
+	for _, n := range all {
+		n.join(outer, "")
+		rows = append(rows, n.row())
+	}
+	return rows
+}
+
+func isText(data []byte) bool {
+	return utf8.Valid(data) && !bytes.ContainsFunc(data, func(c rune) bool { return c < '\t' || '\r' < c && c < ' ' })
+}
+
+// IDs returns the IDs in some data, each once. Text that shows IDs is not decoded: a program may write a growing
+// object again for each record.
+func (r Reader) IDs(name string, data []byte) (ids []string) {
+	if isText(data) {
+		if ids = slices.Collect(r.find(string(data), false)); len(ids) > 0 || len(data) < idLength {
+			return unique(ids)
+		}
+	}
+	return unique((&node{elements: r.content(name, data)}).allIDs())
+}
+
+// Identify is a [tap.Identify].
+func (r Reader) Identify(record tap.Raw) (string, model.Position) {
+	ids := append(r.IDs("", record.Key), r.IDs("", record.Value)...)
+	for _, h := range record.Headers {
+		ids = append(ids, r.IDs("", h.Value)...)
+	}
+	return strings.Join(unique(ids), "+"), model.Position{}
+}
+
+// Describe is a [tap.Describe].
+func (r Reader) Describe(key string, body []byte) ([]model.Part, []model.Count) {
+	part := model.PartOf("", -1)
+	for _, id := range append(unique(slices.Collect(r.find(key, false))), r.IDs(key, body)...) {
+		part.Records = append(part.Records, model.Record{Offset: -1, ID: id})
+	}
+	if len(part.Records) == 0 {
+		return nil, nil
+	}
+	return []model.Part{part}, nil
+}

@@ -1,0 +1,214 @@
+package rows
+
+import (
+	"cmp"
+	"encoding/binary"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/decode"
+)
+
+const (
+	// mostFields limits the fields that a history keeps of a row. IDs are found in all of them.
+	mostFields = 200
+	// mostLayers limits how often a field may hold encoded data with another such field.
+	mostLayers = 16
+)
+
+// node is a decoded value. It has fields of its own, and elements that may be rows of their own.
+type node struct {
+	ids      []string
+	fields   [][2]string // name and value
+	elements []*node
+	opaque   bool
+	err      string
+}
+
+// take adds a value to n. layers counts the encoded fields around it.
+func (r Reader) take(n *node, name string, value any, layers int) {
+	switch v := value.(type) {
+	case nil:
+	case decode.Message:
+		r.take(n, name, map[string]any(v), layers)
+	case map[string]any:
+		for _, key := range slices.Sorted(maps.Keys(v)) {
+			into, ids := n, slices.Collect(r.find(key, false))
+			if len(ids) > 0 { // rows by their IDs
+				into = &node{ids: ids}
+				n.elements = append(n.elements, into)
+			}
+			r.take(into, below(name, neutral(key, ids)), v[key], layers)
+		}
+	case []any:
+		for _, element := range v {
+			one := new(node)
+			r.take(one, name, element, layers)
+			n.elements = append(n.elements, one)
+		}
+	case decode.Line:
+		before := ""
+		for i, word := range words(string(v)) {
+			field := below(name, "word "+strconv.Itoa(i+1))
+			if secret(before) {
+				field += " (secret)"
+			}
+			r.take(n, field, word, layers)
+			before = word
+		}
+	case json.Number:
+		r.set(n, name, rounded(v), longestName)
+	case string:
+		if !r.open(n, name, []byte(v), layers) {
+			r.set(n, name, v, longestValue)
+		}
+	case decode.Bytes:
+		if !r.open(n, name, v, layers) {
+			r.binary(n, name, v)
+		}
+	default:
+		r.set(n, name, fmt.Sprint(v), longestValue)
+	}
+}
+
+func below(name, field string) string {
+	if name == "" {
+		return field
+	}
+	return name + "." + field
+}
+
+// set adds a plain value.
+func (r Reader) set(n *node, name, text string, longest int) {
+	ids := slices.Collect(r.find(text, false))
+	if secret(name) {
+		longest = 0
+	}
+	n.ids = append(n.ids, ids...)
+	n.fields = append(n.fields, [2]string{cmp.Or(name, "value"), shown(neutral(text, ids), longest)})
+}
+
+// open adds the data that is encoded in a field, and reports whether there is any. The format of a field is a guess:
+// it is wrong if it hides all IDs that the field shows as it is.
+func (r Reader) open(n *node, name string, field []byte, layers int) bool {
+	if layers >= mostLayers {
+		n.err = fmt.Sprintf("fields are encoded in each other more than %d times", mostLayers)
+		return false
+	}
+	values, err := r.Decoder.Inner(field)
+	if err != nil {
+		n.err = err.Error()
+	}
+	if values == nil {
+		return false
+	}
+	var inner node
+	if len(values) == 1 {
+		r.take(&inner, name, values[0], layers+1)
+	} else {
+		r.take(&inner, name, values, layers+1)
+	}
+	if len(inner.allIDs()) == 0 {
+		var plain node
+		if r.binary(&plain, name, field); len(plain.allIDs()) > 0 {
+			return false
+		}
+	}
+	n.join(&inner, "")
+	n.elements = append(n.elements, inner.elements...)
+	return true
+}
+
+// binary adds data in no known format.
+func (r Reader) binary(n *node, name string, data []byte) {
+	var packed node
+	switch r.take(&packed, name, decode.Packed(data), 0); {
+	case len(data) == 8 && data[0] == 0: // as Kafka's own serializers write numbers
+		r.set(n, name, strconv.FormatUint(binary.BigEndian.Uint64(data), 10), longestName)
+	case len(data) == 4 && data[0] == 0:
+		r.set(n, name, strconv.FormatUint(uint64(binary.BigEndian.Uint32(data)), 10), longestName)
+	case len(packed.allIDs()) > 0:
+		n.elements = append(n.elements, packed.elements...)
+	default:
+		n.ids, n.opaque = slices.AppendSeq(n.ids, r.find(string(data), true)), true
+	}
+}
+
+// join adds what another node has itself, with an ending on the name of each field.
+func (n *node) join(other *node, ending string) {
+	n.ids, n.opaque, n.err = append(n.ids, other.ids...), n.opaque || other.opaque, cmp.Or(n.err, other.err)
+	for _, f := range other.fields[:max(0, min(len(other.fields), mostFields-len(n.fields)))] {
+		n.fields = append(n.fields, [2]string{f[0] + ending, f[1]})
+	}
+}
+
+func (n *node) allIDs() []string {
+	ids := slices.Clip(n.ids)
+	for _, e := range n.elements {
+		ids = append(ids, e.allIDs()...)
+	}
+	return ids
+}
+
+// flat returns n as one row. Fields of later elements get their number: "sku", "sku[1]".
+func (n *node) flat() *node {
+	if len(n.elements) == 0 {
+		return n
+	}
+	one := new(node)
+	one.join(n, "")
+	for i, e := range n.elements {
+		ending := ""
+		if i > 0 {
+			ending = "[" + strconv.Itoa(i) + "]"
+		}
+		one.join(e.flat(), ending)
+	}
+	return one
+}
+
+// split cuts a batch into its rows: the elements that have IDs, or all elements if there are no IDs. The rest is an
+// envelope. Each row gets its fields, but not its IDs, which often only say where the batch begins and ends.
+func (n *node) split() (rows []*node) {
+	ids := unique(n.allIDs())
+	if len(n.elements) == 0 || len(ids) == 1 && len(n.ids) > 0 { // its elements are details of one record
+		return []*node{n.flat()}
+	}
+	envelope, inside := *n, make(map[string]bool)
+	envelope.elements = nil
+	for _, e := range n.elements {
+		if len(ids) > 0 && len(e.allIDs()) == 0 {
+			envelope.elements = append(envelope.elements, e)
+		} else {
+			rows = append(rows, e.split()...)
+		}
+	}
+	around := *envelope.flat()
+	for _, row := range rows {
+		for _, id := range row.ids {
+			inside[id] = true
+		}
+		row.join(&node{fields: around.fields}, "")
+	}
+	around.ids = slices.DeleteFunc(slices.Clone(around.ids), func(id string) bool { return inside[id] })
+	if len(around.ids) > 0 || around.err != "" {
+		rows = append(rows, &around)
+	}
+	return rows
+}
+
+func (n *node) row() model.SinkRow {
+	row := model.SinkRow{ID: strings.Join(unique(n.ids), "+"), Opaque: n.opaque, Err: strings.ToValidUTF8(n.err, "?")}
+	if len(n.fields) > 0 {
+		row.Fields = make(map[string]string, min(len(n.fields), mostFields))
+	}
+	for _, f := range n.fields[:min(len(n.fields), mostFields)] {
+		row.Fields[shown(f[0], longestName)] = f[1]
+	}
+	return row
+}

@@ -1,0 +1,56 @@
+package rows
+
+import (
+	"encoding/json"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode"
+
+	"github.com/hopcheck/hopcheck/sim/tap"
+)
+
+// The longest value and the longest name of a field that a history has as text, in bytes. Tokens are longer.
+const (
+	longestValue = 15
+	longestName  = 80
+)
+
+// secrets are parts of the names of fields whose values are never saved.
+var secrets = []string{"passw", "pwd", "secret", "token", "auth", "credential", "signature", "apikey", "api_key", "api-key"}
+
+func secret(name string) bool {
+	name = strings.ToLower(name)
+	return slices.ContainsFunc(secrets, func(word string) bool { return strings.Contains(name, word) })
+}
+
+// shown returns a text, or its digest if it is long or not printable.
+func shown(text string, longest int) string {
+	strange := func(c rune) bool { return !unicode.IsPrint(c) || c == unicode.ReplacementChar }
+	if len(text) <= longest && !strings.ContainsFunc(text, strange) {
+		return text
+	}
+	return "#" + tap.Digest([]byte(text))[:8]
+}
+
+// neutral takes the IDs out of a text, so that runs with other IDs have the same values.
+func neutral(text string, ids []string) string {
+	for _, id := range ids {
+		text = strings.ReplaceAll(text, id, "{id}")
+	}
+	return text
+}
+
+// rounded drops the last digits of a fraction. They depend on the order in which a sum was added up.
+func rounded(n json.Number) string {
+	f, err := n.Float64()
+	if err != nil || !strings.ContainsAny(string(n), ".eE") {
+		return string(n)
+	}
+	return strconv.FormatFloat(f, 'g', 12, 64)
+}
+
+// words cuts a line of text into its fields.
+func words(line string) []string {
+	return strings.FieldsFunc(line, func(c rune) bool { return unicode.IsSpace(c) || strings.ContainsRune(`,;|&="<>`, c) })
+}
