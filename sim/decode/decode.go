@@ -64,6 +64,7 @@ type Query struct {
 	Fields []string
 	// Raw leaves the parsing of text to the caller. A JSON object or array is one [encoding/json.RawMessage], of
 	// which only brackets and quotes are checked. All cells of CSV are strings. Any other line is an error.
+	// A row is valid only until yield returns.
 	Raw bool
 }
 

@@ -1,27 +1,22 @@
 package compare
 
 import (
-	"bytes"
-	"compress/gzip"
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"path"
 	"regexp"
 	"strconv"
-	"strings"
 	"sync"
 
-	"github.com/parquet-go/parquet-go"
-	"github.com/tidwall/gjson"
 	"golang.org/x/sync/errgroup"
 
+	"github.com/hopcheck/hopcheck/sim/decode"
 	"github.com/hopcheck/hopcheck/sim/engine"
 )
 
-// Folder reads the rows of all files in a folder: Parquet, and JSON with one value after the other, also in gzip.
+// Folder reads the rows of all files in a folder: Parquet, Avro, JSON and CSV with a header, also compressed.
 // If a file sink of Spark has written a log there, only files in the log count, as for Spark.
 type Folder struct {
 	Files Files
@@ -82,60 +77,53 @@ func (f *Folder) Place(e Entry) string {
 }
 
 // rows returns the IDs of the rows of a file.
-func (f *Folder) rows(name string, body []byte) ([]uint64, error) {
-	if bytes.HasPrefix(body, []byte("\x1f\x8b")) {
-		r, err := gzip.NewReader(bytes.NewReader(body))
-		if err == nil {
-			body, err = io.ReadAll(r)
-		}
-		if err != nil {
-			return nil, err
-		}
+func (f *Folder) rows(name string, body []byte) (ids []uint64, err error) {
+	fields := []string{f.ID.name}
+	if f.ID.ByOffset() {
+		fields = []string{topicColumn, partitionColumn, offsetColumn}
 	}
-	if bytes.HasPrefix(body, []byte("PAR1")) {
-		return f.parquet(body)
-	}
-	if text := bytes.TrimSpace(body); len(text) > 0 && text[0] != '{' && text[0] != '[' {
-		return nil, errors.New("neither Parquet nor JSON")
-	}
-	return f.json(name, body)
-}
-
-func (f *Folder) json(name string, body []byte) (ids []uint64, err error) {
-	add := func(row gjson.Result) {
-		if err != nil || row.Get("hole").Bool() { // it says that there is no record at its offset
-			return
+	err = eachRow(decode.Decoder{MaxSize: maxFile}, name, body, fields, func(r row) error {
+		if r.hole() {
+			return nil
 		}
-		if f.ID.ByOffset() {
-			partition, offset := row.Get(partitionColumn), row.Get(offsetColumn)
-			if topic := row.Get(topicColumn); topic.Exists() && topic.String() != f.Topic {
-				return
+		if !f.ID.ByOffset() {
+			id, ok := r.field(f.ID.name)
+			if !ok {
+				return fmt.Errorf("a row has no field %s", f.ID.name)
 			}
-			p := partition.Int()
-			if !partition.Exists() {
-				p, err = partitionOf(name)
-			}
-			if err == nil && !offset.Exists() {
-				err = errors.New("a row has no field offset: if another field has the record's ID, say --id json:FIELD")
-			}
-			ids = append(ids, place(int32(p), offset.Int()))
-			return
+			ids = append(ids, hash(id))
+			return nil
 		}
-		id := row.Get(f.ID.name)
-		if !id.Exists() {
-			err = fmt.Errorf("a row has no field %s", f.ID.name)
+		if topic, ok := r.field(topicColumn); ok && topic != f.Topic {
+			return nil
 		}
-		ids = append(ids, hash(id.String()))
-	}
-	gjson.ForEachLine(string(body), func(row gjson.Result) bool {
-		if row.IsArray() {
-			row.ForEach(func(_, one gjson.Result) bool { add(one); return err == nil })
-		} else {
-			add(row)
-		}
-		return err == nil
+		id, err := position(name, r)
+		ids = append(ids, id)
+		return err
 	})
 	return ids, err
+}
+
+// maxFile is how many bytes one file may unpack to.
+const maxFile = 16 << 30
+
+// position returns the ID of the partition and the offset that a row names.
+func position(file string, r row) (uint64, error) {
+	const missing = "a row has no field %s: if another field has the record's ID, say --id json:FIELD"
+	partition, ok, err := r.integer(partitionColumn)
+	if !ok && r.fields == nil {
+		partition, err = partitionOf(file)
+	} else if !ok { // the folders of tables end in other numbers, such as hours
+		err = fmt.Errorf(missing, partitionColumn)
+	}
+	if err != nil {
+		return 0, err
+	}
+	offset, ok, err := r.integer(offsetColumn)
+	if !ok {
+		err = fmt.Errorf(missing, offsetColumn)
+	}
+	return place(int32(partition), offset), err
 }
 
 // inName is a partition as the folder of a file names it: "orders/3/", "partition=3/".
@@ -155,66 +143,3 @@ const (
 	partitionColumn = "partition"
 	offsetColumn    = "offset"
 )
-
-func (f *Folder) parquet(body []byte) (ids []uint64, err error) {
-	defer func() {
-		if wrong := recover(); wrong != nil { // the library panics on some damaged files
-			err = fmt.Errorf("no whole Parquet: %v", wrong)
-		}
-	}()
-	file, err := parquet.OpenFile(bytes.NewReader(body), int64(len(body)))
-	if err != nil {
-		return nil, err
-	}
-	if !f.ID.ByOffset() {
-		values, err := column(file, f.ID.name)
-		for _, v := range values {
-			ids = append(ids, hash(v.String()))
-		}
-		return ids, err
-	}
-	partitions, err := column(file, partitionColumn)
-	if err != nil {
-		return nil, err
-	}
-	offsets, err := column(file, offsetColumn)
-	if err != nil {
-		return nil, err
-	}
-	topics, err := column(file, topicColumn)
-	if err != nil && !errors.Is(err, errNoColumn) {
-		return nil, err
-	}
-	for i, p := range partitions {
-		if topics == nil || topics[i].String() == f.Topic {
-			ids = append(ids, place(p.Int32(), offsets[i].Int64()))
-		}
-	}
-	return ids, nil
-}
-
-var errNoColumn = errors.New("no such column")
-
-// column returns the values of a column that has one in each row.
-func column(file *parquet.File, name string) ([]parquet.Value, error) {
-	leaf, ok := file.Schema().Lookup(strings.Split(name, ".")...)
-	if !ok || leaf.MaxRepetitionLevel > 0 {
-		return nil, fmt.Errorf("%w: %s", errNoColumn, name)
-	}
-	all := make([]parquet.Value, 0, file.NumRows())
-	for _, group := range file.RowGroups() {
-		rows := parquet.NewColumnChunkValueReader(group.ColumnChunks()[leaf.ColumnIndex])
-		values := make([]parquet.Value, group.NumRows())
-		n, err := rows.ReadValues(values)
-		if err != nil && !errors.Is(err, io.EOF) {
-			return nil, err
-		}
-		for _, v := range values[:n] {
-			all = append(all, v.Clone())
-		}
-		if err := rows.Close(); err != nil {
-			return nil, err
-		}
-	}
-	return all, nil
-}

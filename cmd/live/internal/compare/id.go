@@ -5,7 +5,6 @@ import (
 	"hash/maphash"
 	"strings"
 
-	"github.com/tidwall/gjson"
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
@@ -66,8 +65,7 @@ func (i ID) Of(r *kgo.Record) (id string, ok bool) {
 		}
 		return "", false
 	case byField:
-		found := gjson.GetBytes(r.Value, i.name)
-		return found.String(), found.Exists()
+		return fieldOf(r.Value, i.name)
 	}
 	return fmt.Sprintf("%d@%d", r.Partition, r.Offset), true
 }

@@ -1,0 +1,94 @@
+package avro
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"math/big"
+	"strings"
+	"time"
+
+	"github.com/google/uuid"
+	"github.com/klauspost/compress/zstd"
+	"github.com/twmb/avro/ocf"
+
+	"github.com/hopcheck/hopcheck/sim/decode"
+)
+
+func init() { decode.Register(decode.Format{Name: "Avro", Is: is, Scan: scan}) }
+
+func is(_ string, data []byte) bool { return bytes.HasPrefix(data, []byte("Obj\x01")) }
+
+func scan(data []byte, _ decode.Query, limit int64, yield func(any) error) error {
+	r, err := ocf.NewReader(bytes.NewReader(data),
+		ocf.WithMaxBlockBytes(int64(len(data))), ocf.WithMaxDecompressedBlockBytes(max(limit, 1)))
+	if err != nil {
+		return err
+	}
+	defer r.Close()
+	for n := 1; ; n++ {
+		var row any
+		if err := r.Decode(&row); errors.Is(err, io.EOF) {
+			return nil
+		} else if err != nil {
+			return fmt.Errorf("row %d: %w", n, cause(err))
+		}
+		if row = convert(row, &limit); limit < 0 {
+			return decode.ErrLimit
+		}
+		if err := yield(row); err != nil {
+			return err
+		}
+	}
+}
+
+// cause replaces the errors that name options of the library, which our users cannot set.
+func cause(err error) error {
+	switch {
+	case strings.Contains(err.Error(), "WithMaxBlockBytes"):
+		return io.ErrUnexpectedEOF
+	case strings.Contains(err.Error(), "WithMaxDecompressedBlockBytes"), errors.Is(err, zstd.ErrDecoderSizeExceeded):
+		return decode.ErrLimit
+	}
+	return err
+}
+
+// convert turns a value into one of package decode, in place, and subtracts its size from left.
+func convert(value any, left *int64) any {
+	*left -= 8
+	switch v := value.(type) {
+	case nil, bool:
+	case string:
+		*left -= int64(len(v))
+	case []any:
+		for i := range v {
+			v[i] = convert(v[i], left)
+		}
+	case map[string]any:
+		for key := range v {
+			*left -= int64(len(key))
+			v[key] = convert(v[key], left)
+		}
+	case []byte:
+		*left -= int64(len(v))
+		return decode.Blob(v)
+	case int32, int64, time.Duration:
+		return json.Number(fmt.Sprintf("%d", v))
+	case float32:
+		return decode.Float(float64(v), 32)
+	case float64:
+		return decode.Float(v, 64)
+	case *big.Rat:
+		digits, _ := v.FloatPrec()
+		return decode.Number(v.FloatString(digits))
+	case [16]byte:
+		return uuid.UUID(v).String()
+	case time.Time:
+		return v.Format(time.RFC3339Nano)
+	default:
+		return fmt.Sprint(v)
+	}
+	return value
+}

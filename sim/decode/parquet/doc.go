@@ -1,0 +1,7 @@
+// Package parquet lets package decode read Parquet files:
+//
+//	import _ "github.com/hopcheck/hopcheck/sim/decode/parquet"
+//
+// Structs and maps become maps, lists become slices, and UUIDs become strings. Decimals are exact. Dates and times
+// are the numbers that the file stores. The rows are checked against the counts in the file's footer.
+package parquet
