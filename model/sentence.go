@@ -26,7 +26,19 @@ var answered = map[string]string{
 }
 
 // Sentence returns the event in words, without its number and time: "billing/0 commits orders/0@20".
-func (e *Event) Sentence() string {
+func (e *Event) Sentence() string { return Printable(e.sentence()) }
+
+// handshakes are errors that are a step of the protocol, with what they mean.
+var handshakes = map[[2]string]string{
+	{"JoinGroup", "MEMBER_ID_REQUIRED"}:    "gets an ID with which to join its group",
+	{"ApiVersions", "UNSUPPORTED_VERSION"}: "learns which versions the broker has",
+	{"Heartbeat", "REBALANCE_IN_PROGRESS"}: "learns that its group rebalances",
+}
+
+// Handshake reports whether the Err of a reply is a normal step of the protocol, and no failure.
+func (e *Event) Handshake() bool { return e.Kind == Reply && handshakes[[2]string{e.Op, e.Err}] != "" }
+
+func (e *Event) sentence() string {
 	who := e.Proc + " "
 	if e.Proc == "" {
 		who = ""
@@ -76,6 +88,9 @@ func (e *Event) Sentence() string {
 		return who + "sends " + e.Op + late
 	case Return:
 		return e.Op + after(" ", e.Key) + " of " + e.Proc + e.result()
+	}
+	if e.Handshake() && e.Outcome != Unknown {
+		return who + handshakes[[2]string{e.Op, e.Err}]
 	}
 	if does, ok := answered[e.Op]; ok && e.Outcome != NotDone {
 		if e.Outcome == Done && e.Op != "Fetch" { // it took effect some time before

@@ -159,6 +159,9 @@ func (j judge) compare(f *Fate, s *source, sink string) bool {
 	if !matched || has != len(held) {
 		missing, extra = max(least-has, 0), held[min(most, len(held)):]
 	}
+	if len(extra) > 0 && j.learnt(sink).Latest && (held[0].style == topic || held[0].style == appended) {
+		extra = nil // the user says that its readers see only the last one
+	}
 	f.Unknown = f.Unknown || most == unlimited && has > 0
 	if len(extra) > 0 {
 		x := repeat{says: fmt.Sprintf("%d effects in %s", len(held), sink), rows: held}
@@ -253,14 +256,14 @@ func (j judge) doubt(s *source, sinks []string) (why string, unread bool) {
 		known, role := j.learnt(sink), j.role(sink)
 		// A record that is found without faults does not hide in a sink that never shows IDs.
 		if role == DeadLetters || role == Results && slices.Contains(sinks, sink) && (known.IDs || want.Rows == nil) {
-			trusted := role == Results && known.Unread == "" && known.Least > 0 && j.named(sink)
+			trusted := role == Results && known.Sealed && known.Unread == "" && known.Least > 0 && j.named(sink)
 			if why := cmp.Or(known.Unread, j.unread(sink, false)); why != "" && !trusted {
 				return why, true
 			}
 		}
 	}
 	if left := j.rowsAs(s, Temporary); len(left) > 0 {
-		return "it is left in " + left[0].Place + ", which the program removes in runs without faults", false
+		return "it is left in " + model.Printable(left[0].Place) + ", which the program removes in runs without faults", false
 	}
 	if j.Filters && (!exact || want.Silent) && !j.hasResult(s, j.resultSinks) {
 		return "runs without faults do not agree on whether it is filtered", false

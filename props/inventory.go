@@ -3,6 +3,8 @@ package props
 import (
 	"fmt"
 	"strings"
+
+	"github.com/hopcheck/hopcheck/model"
 )
 
 // Holding says what a sink holds at the end of a run, and how it is judged.
@@ -95,5 +97,5 @@ func (h Holding) String() string {
 	if h.Unread != "" && h.Role != Ignored {
 		text += "; " + h.Unread
 	}
-	return text
+	return model.Printable(text)
 }

@@ -79,21 +79,27 @@ func (s *study) findSinks() {
 			l.nameSinks()
 		}
 	}
+	all := make(map[string][]*row)
 	for _, l := range s.runs {
 		for sink, rows := range l.bySink {
-			if s.ref.Sinks[sink] == nil {
-				s.ref.Sinks[sink] = s.behaviour(sink, rows[0].style)
-			}
-			known := s.ref.Sinks[sink]
-			known.IDs = known.IDs || slices.ContainsFunc(rows, func(r *row) bool { return len(r.of) > 0 })
+			all[sink] = append(all[sink], rows...)
 		}
+	}
+	for sink, rows := range all {
+		now := s.behaviour(sink, rows[0].style)
+		known := cmp.Or(s.ref.Sinks[sink], now)
+		// The earlier input may not have had two records with one key.
+		known.Latest, known.AnyKey, known.Skips = known.Latest || now.Latest, known.AnyKey || now.AnyKey, known.Skips || now.Skips
+		known.IDs = known.IDs || slices.ContainsFunc(rows, func(r *row) bool { return len(r.of) > 0 })
+		s.ref.Sinks[sink] = known
 	}
 }
 
 // behaviour finds out whether a sink replaces or removes rows as a rule.
 func (s *study) behaviour(sink string, of style) *learnt {
 	b := &learnt{Emptied: true, AnyKey: of == resource}
-	always, replaces, skips := true, false, false
+	always, replaces, stated := true, false, s.runs[0].statement(sink).Latest
+	var skipped []*source
 	cells := make(map[int]string) // by rank
 	for _, l := range s.runs {
 		b.Emptied = b.Emptied && !slices.ContainsFunc(l.bySink[sink], func(r *row) bool { return !r.Replaced })
@@ -110,12 +116,15 @@ func (s *study) behaviour(sink string, of style) *learnt {
 			case len(gone) > 0:
 				some, replaces = true, true
 			case l.followed(from, sink):
-				some, skips = true, true
+				some, skipped = true, append(skipped, from)
 			}
 		}
 		always = always && some
 	}
-	stated := s.runs[0].statement(sink).Latest
+	skips := slices.ContainsFunc(skipped, func(from *source) bool { // and not a record that never goes there
+		_, written := cells[from.rank]
+		return written || stated && len(from.rows) == 0
+	})
 	b.Latest = stated || always && (replaces || of == table) // a table does not show what it has replaced
 	b.Skips, b.AnyKey = b.Latest && (skips || of == table), b.Latest && b.AnyKey
 	return b
@@ -250,11 +259,16 @@ func column(rows []fields, name string) (values []string) {
 // the one with large batches too.
 func (s *study) findUnread(sink string) {
 	known := s.ref.Sinks[sink]
-	uneven := known.Uncounted || slices.ContainsFunc(s.ref.Records, func(e expected) bool { return e.Silent && e.Rows != nil })
+	vanish := slices.ContainsFunc(s.ref.Records, func(e expected) bool { return e.Silent && e.Rows != nil })
+	uneven := known.Uncounted || vanish
 	missing := !known.IDs || known.Least == 0 || slices.ContainsFunc(s.ref.Records, func(e expected) bool { return e.Silent })
 	for _, l := range s.runs {
+		known.Sealed = known.Sealed || slices.ContainsFunc(l.bySink[sink], func(r *row) bool { return r.Err != "" })
 		if uneven || missing {
 			known.Unread = cmp.Or(known.Unread, l.unread(sink, uneven && known.IDs))
+		}
+		if vanish && known.IDs && !l.named(sink) && slices.ContainsFunc(s.runs, func(l *ledger) bool { return l.named(sink) }) {
+			known.Unread = cmp.Or(known.Unread, "with other batches, "+sink+" has data in which no ID can be found")
 		}
 	}
 }
@@ -266,9 +280,9 @@ func (l *ledger) unread(sink string, strict bool) string {
 		switch {
 		case r.Replaced, !strict && len(r.of) > 0 && (r.Err == "" || r.style == topic):
 		case r.Err != "":
-			return r.Place + " cannot be read: " + r.Err
+			return model.Printable(r.Place + " cannot be read: " + r.Err)
 		case r.Opaque && (l.learnt(sink).IDs || !slices.ContainsFunc(slices.Collect(maps.Keys(r.Fields)), inner)):
-			return r.Place + " has binary data in an unknown format"
+			return model.Printable(r.Place) + " has binary data in an unknown format"
 		}
 	}
 	return ""

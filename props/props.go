@@ -75,7 +75,7 @@ func Judge(h *model.History, all []Property) []Broken {
 			found[mostWitnesses-1].Witness += fmt.Sprintf(" (and %d more like it)", more)
 		}
 		for _, b := range found {
-			b.Property = p.Name
+			b.Property, b.Witness = p.Name, model.Printable(b.Witness)
 			broken = append(broken, b)
 		}
 	}

@@ -37,6 +37,7 @@ type learnt struct {
 	Running   bool     `json:"running,omitempty"`   // each record has a new total of its key
 	Gathers   bool     `json:"gathers,omitempty"`   // it adds one row for many records
 	Unread    string   `json:"unread,omitempty"`    // why its rows are not all known
+	Sealed    bool     `json:"sealed,omitempty"`    // its data cannot be read, but names may have all IDs
 	Values    bool     `json:"values,omitempty"`    // it has values that can be compared
 	Varying   []string `json:"varying,omitempty"`   // fields of the rows of a record
 	Unstable  []string `json:"unstable,omitempty"`  // measures of its state

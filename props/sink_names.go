@@ -19,7 +19,7 @@ func (l *ledger) nameSinks() {
 	for _, r := range l.rows {
 		at := [2]string{r.Sink, r.path}
 		if names[at] == "" {
-			names[at] = l.target(r, keys)
+			names[at] = model.Printable(l.target(r, keys))
 			l.statement(names[at])
 		}
 		if r.Target = names[at]; !r.request {
@@ -41,7 +41,7 @@ func (l *ledger) target(r *row, keys map[string]bool) string {
 			}
 			name += part + "/"
 		}
-		name = strings.ToValidUTF8(strings.TrimSuffix(name, "/"), "?")
+		name = strings.TrimSuffix(name, "/")
 	}
 	// A statement can set paths apart that look alike, and count rows over several.
 	s := l.about(r.Sink + r.path)

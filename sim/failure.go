@@ -35,7 +35,7 @@ func (f *Failure) Message(replay string) string {
 		b.WriteString("another run of this schedule gave another history: the program keeps something between " +
 			"runs,\nor looks outside of them\n")
 	}
-	fmt.Fprintf(&b, "%s: %s. This must hold: %s\n", verdict, f.Property, f.Says)
+	fmt.Fprintf(&b, "%s: %s. This must hold: %s\n", verdict, f.Property, model.Printable(f.Says))
 	for _, name := range Verdict(f.Result.Broken) {
 		if name != f.Property {
 			fmt.Fprintf(&b, "also broken: %s\n", name)

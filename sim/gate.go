@@ -348,6 +348,7 @@ func (g *gate) record(l *tap.Life, e model.Event) *model.Event {
 	}
 	e.At = time.Since(g.start)
 	g.names.Rename(&e)
+	engine.HideTokens(&e)
 	recorded := g.hist.Append(e)
 	g.view.Apply(recorded)
 	return recorded

@@ -20,7 +20,7 @@ type delivery struct {
 
 // String names it: "orders -> topic invoices (group billing)".
 func (d delivery) String() string {
-	return fmt.Sprintf("%s -> %s (group %s)", d.Topic, d.names(judged), d.Group)
+	return fmt.Sprintf("%s -> %s (group %s)", d.Topic, d.names(judged), model.Printable(d.Group))
 }
 
 // Kinds of sinks.

@@ -42,7 +42,7 @@ func (h Hop) FindPaced(name string, run func(World, Pace) (*model.History, error
 
 // Tally returns an empty tally for runs of the program.
 func (f FoundHop) Tally() *Tally {
-	return delivery{Delivery: f.Delivery, holdings: f.Holdings, ordered: f.ordered}.tally()
+	return delivery{Delivery: f.Delivery, holdings: f.Holdings, ordered: f.ordered, runs: f.Runs}.tally()
 }
 
 // Draft returns a world with the program, but without topics, input and properties.

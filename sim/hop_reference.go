@@ -197,8 +197,9 @@ func (r *referee) inferred(res *Result, s schedule.Schedule) bool {
 		if name != "lost/"+r.Topic {
 			return name == "duplicate/"+r.Topic || ofState(name)
 		}
-		return len(s.Faults) == 0 || !r.uniform || slices.ContainsFunc(r.Account(res.History).Records,
-			func(f props.Fate) bool { return f.Lost && len(f.Effects) > 0 })
+		tables := r.any(func(h props.Holding) bool { return strings.HasPrefix(h.Name, "table ") }) // they overwrite unseen
+		return len(s.Faults) == 0 || !r.uniform || tables || slices.ContainsFunc(r.Account(res.History).Records,
+			func(f props.Fate) bool { return f.Lost && (len(f.Effects) > 0 || f.Overwritten != 0) })
 	})
 }
 

@@ -15,9 +15,9 @@ import (
 // the program may still have broken what it claimed. HopIn returns false if no program read and committed a topic that
 // had input.
 func HopIn(h *model.History) (World, bool) {
-	if saved, ok := props.DeliveryIn(h); ok {
+	if saved, ok := deliveryIn(h); ok {
 		w := World{Name: saved.Topic, partitions: 1}
-		delivery{Delivery: saved, holdings: saved.Account(h).Sinks, ordered: true}.claim(&w)
+		saved.claim(&w)
 		return w, true
 	}
 	topics, groups := reading(h)
@@ -39,4 +39,25 @@ func HopIn(h *model.History) (World, bool) {
 		}
 	}
 	return World{}, false
+}
+
+func deliveryIn(h *model.History) (delivery, bool) {
+	saved, ok := props.DeliveryIn(h)
+	if !ok {
+		return delivery{}, false
+	}
+	return delivery{Delivery: saved, holdings: saved.Account(h).Sinks, ordered: true}, true
+}
+
+// Undecided says why a history that breaks no property of [HopIn] has not held either, or returns "".
+func Undecided(h *model.History) string {
+	saved, ok := deliveryIn(h)
+	if !ok {
+		return "the history does not say what its program claims, so the properties are a guess: name its world, or replay its schedule"
+	}
+	tally := saved.tally()
+	if tally.Add(h); tally.Err() != nil {
+		return tally.Err().Error()
+	}
+	return ""
 }

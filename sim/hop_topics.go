@@ -149,10 +149,10 @@ func ending(h *model.History) string {
 	for i := range h.Events() {
 		e := &h.Events()[i]
 		if e.Err != "" && (e.Kind == model.Exit || e.Op == "no-server") {
-			return ": " + strings.TrimSpace(e.Key+" "+e.Err)
+			return ": " + model.Printable(strings.TrimSpace(e.Key+" "+e.Err))
 		}
 		if e.Op == model.Print {
-			printed = ". Its last output: " + e.Note
+			printed = ". Its last output: " + model.Printable(e.Note)
 		}
 	}
 	return printed

@@ -22,7 +22,17 @@ type Tally struct {
 }
 
 func (d delivery) tally() *Tally {
-	return &Tally{d: d, broken: make(map[string]string), unsure: make(map[string]bool)}
+	t := &Tally{d: d, broken: make(map[string]string), unsure: make(map[string]bool)}
+	for _, h := range d.runs { // no schedule repeats these, but what they show must not pass in silence
+		for _, f := range d.Account(h).Records {
+			if f.Lost && len(f.Effects) == 0 && t.doubt == "" {
+				t.doubt = fmt.Sprintf("%s has no effect in a run without faults whose input came at another pace, such as all at "+
+					"once. The program drops records then, or writes them in a way that cannot be read", f.Position)
+				t.unread = true
+			}
+		}
+	}
+	return t
 }
 
 // Add counts a run.
@@ -100,6 +110,9 @@ func (t *Tally) Answers() []Answer {
 		default:
 			most.More = d.uncovered(ExactlyOnce)
 		}
+	}
+	if least.Verdict == answerNotJudged && d.claims(ExactlyOnce) {
+		most = Answer{ExactlyOnce, true, state.Verdict, "; judged as " + string(SameState) + d.uncovered(ExactlyOnce)}
 	}
 	all := []Answer{least, most}
 	if d.ordered {

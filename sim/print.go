@@ -24,7 +24,7 @@ func (r *run) prints(owner uint64, text []byte) {
 		r.printed++
 		printed := r.printed
 		r.mu.Unlock()
-		line = engine.OneLine(line)
+		line = engine.WithoutTokens(engine.OneLine(line)) // before a token is cut short
 		if line == "" || printed > printedLines {
 			continue
 		}

@@ -3,6 +3,8 @@ package sim
 import (
 	"fmt"
 	"os"
+	"regexp"
+	"strings"
 )
 
 // summarize adds a verdict to the page that GitHub Actions shows for a job, if the test runs there: see
@@ -17,5 +19,11 @@ func summarize(test, text string) {
 		return // the log has the verdict, too
 	}
 	defer f.Close()
-	fmt.Fprintf(f, "### %s\n```\n%s\n```\n", test, text)
+	fence := "```"
+	for strings.Contains(text, fence) { // the text must not end its block
+		fence += "`"
+	}
+	fmt.Fprintf(f, "### %s\n%s\n%s\n%[2]s\n", markup.ReplaceAllString(test, `\$0`), fence, text)
 }
+
+var markup = regexp.MustCompile("[][\\\\`*<>&~]")

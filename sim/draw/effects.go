@@ -48,6 +48,9 @@ func (f *fold) sources(parts []model.Part, proc string) (all []*Cell) {
 }
 
 func (f *fold) effect(c *Cell, p place) {
+	if f.judged {
+		return
+	}
 	p.at = f.i
 	same := func(q place) bool { return q.sink == p.sink && q.name == p.name && q.nth == p.nth }
 	if i := slices.IndexFunc(c.places, same); i < 0 {

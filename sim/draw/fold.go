@@ -26,6 +26,7 @@ type fold struct {
 	objects map[string]*object
 	open    map[string][]pending // by transactional id
 	alerted bool
+	judged  bool
 }
 
 // object has the records in an object, and the process that wrote it.
@@ -74,9 +75,10 @@ func program(proc string) string {
 	return name
 }
 
-// strips folds a history.
-func strips(h *model.History) []*Strip {
+// strips folds a history. If it is judged, effects are left to [showAccount].
+func strips(h *model.History, judged bool) []*Strip {
 	f := newFold(h)
+	f.judged = judged
 	answers := make([][]*model.Event, h.Len()+1)
 	for i := range h.Events() {
 		e := &h.Events()[i]
@@ -104,7 +106,9 @@ func strips(h *model.History) []*Strip {
 		f.repeated(s)
 		slices.SortFunc(s.Cells, func(a, b *Cell) int { return cmp.Compare(a.Offset, b.Offset) })
 	}
-	f.copies(h)
+	if !judged {
+		f.copies(h)
+	}
 	f.strips = slices.DeleteFunc(f.strips, func(s *Strip) bool { return len(s.Cells) == 0 })
 	slices.SortFunc(f.strips, func(a, b *Strip) int {
 		return cmp.Or(cmp.Compare(b.Group, "")-cmp.Compare(a.Group, ""), strings.Compare(a.Topic, b.Topic),

@@ -1,10 +1,12 @@
 package draw
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/engine"
 )
 
@@ -16,13 +18,29 @@ const (
 	database    = "database"
 )
 
-// storeCalls are the calls of an object store; all others are a database's or another server's.
-var storeCalls = []string{"put", "putif", "get", "list", "delete"}
+// farSide returns a function that gives the lane on the far side of an event, or "". A hop has one for each sink.
+func farSide(h *model.History) func(*model.Event) string {
+	d, judged := props.DeliveryIn(h)
+	if !judged {
+		return other
+	}
+	target := d.TargetOf(h)
+	return func(e *model.Event) string {
+		if (e.Op == "Produce" || e.Op == "log") && len(e.Parts) > 0 && e.Parts[0].Topic != "" && e.Parts[0].Topic != d.Topic {
+			return "topic " + e.Parts[0].Topic
+		}
+		if e.Op == model.HTTP {
+			return cmp.Or(target(e), e.Meaning().Sink)
+		}
+		return cmp.Or(target(e), e.Sink, other(e))
+	}
+}
 
 // lanes returns the applications, the processes, and what stands behind them, as far as events show them.
-func lanes(events []model.Event) []string {
-	seen := make(map[string]bool)
+func lanes(events []model.Event, other func(*model.Event) string) []string {
+	seen, processes := make(map[string]bool), make(map[string]bool)
 	for i := range events {
+		processes[events[i].Proc] = true
 		seen[events[i].Proc], seen[other(&events[i])] = true, true
 	}
 	delete(seen, "")
@@ -31,7 +49,10 @@ func lanes(events []model.Event) []string {
 		if i := slices.Index(places, name); i >= 0 {
 			return i
 		}
-		return 2
+		if processes[name] {
+			return 2
+		}
+		return len(places)
 	}
 	all := slices.Sorted(maps.Keys(seen))
 	slices.SortStableFunc(all, func(a, b string) int { return rank(a) - rank(b) })
@@ -44,7 +65,7 @@ func other(e *model.Event) string {
 	case model.Request, model.Reply:
 		return brokers
 	case model.Call, model.Return:
-		if slices.Contains(storeCalls, e.Op) {
+		if e.Meaning().Sink == model.ObjectStore {
 			return store
 		}
 		return database
@@ -63,7 +84,7 @@ func other(e *model.Event) string {
 
 // way returns the lanes between which an event runs. Both are the same if it stays in one lane, and -1 if it has
 // none.
-func way(e *model.Event, lanes []string) (from, to int) {
+func way(e *model.Event, lanes []string, other func(*model.Event) string) (from, to int) {
 	from, to = slices.Index(lanes, e.Proc), slices.Index(lanes, other(e))
 	if from < 0 {
 		from = to

@@ -22,7 +22,11 @@ func (p Page) WriteMermaid(w io.Writer) error {
 	for i, e := range p.Story {
 		events[i] = *e
 	}
-	all := lanes(events)
+	far := other
+	if p.History != nil {
+		far = farSide(p.History)
+	}
+	all := lanes(events, far)
 	if len(all) == 0 {
 		all = []string{brokers}
 	}
@@ -38,7 +42,7 @@ func (p Page) WriteMermaid(w io.Writer) error {
 	}
 	for i := range events {
 		e := &events[i]
-		from, to := way(e, all)
+		from, to := way(e, all, far)
 		text := mermaidEscape(shorten(e.Sentence(), mermaidText))
 		switch {
 		case from < 0:

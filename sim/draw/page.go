@@ -81,6 +81,9 @@ func (p Page) data() pageData {
 	if p.Judged {
 		d.Verdict = "held"
 	}
+	if p.Undecided != "" {
+		d.Verdict, d.Says = "undecided", p.Undecided
+	}
 	for i, b := range p.Broken {
 		if i == 0 {
 			d.Verdict = "broken"
@@ -94,7 +97,8 @@ func (p Page) data() pageData {
 		}
 	}
 	events := p.History.Events()
-	d.Lanes = lanes(events)
+	far := farSide(p.History)
+	d.Lanes = lanes(events, far)
 	waiting := make(map[model.Incarnation][]int) // requests without an answer
 	for i := range events {
 		e := &events[i]
@@ -102,7 +106,7 @@ func (p Page) data() pageData {
 			At: float64(e.At.Microseconds()) / 1000, Says: e.Sentence(), Kind: string(e.Kind), Proc: e.Proc,
 			Full: shorten(string(model.AppendText(nil, e)), mostText),
 		}
-		one.From, one.To = way(e, d.Lanes)
+		one.From, one.To = way(e, d.Lanes, far)
 		if telling(e) || i == d.Cause {
 			one.Telling = 1
 		}
@@ -160,7 +164,7 @@ func telling(e *model.Event) bool {
 		if e.Op == "Fetch" {
 			return slices.ContainsFunc(e.Parts, func(p model.Part) bool { return len(p.Records) > 0 })
 		}
-		return !schedule.Frequent(e.Op) && (e.Err != "" || e.Outcome == model.Unknown)
+		return !schedule.Frequent(e.Op) && (e.Err != "" && !e.Handshake() || e.Outcome == model.Unknown)
 	case model.Note:
 		return e.Op == "ask" || e.Op == "answer"
 	}

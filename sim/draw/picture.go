@@ -19,6 +19,8 @@ type Page struct {
 	// Judged says that Broken is a verdict. Its first one is the headline.
 	Judged bool
 	Broken []props.Broken
+	// Undecided says why the history has not held, even if nothing is Broken.
+	Undecided string
 	// Properties are the properties by which it was judged.
 	Properties []props.Property
 	// Story are the events that the text of a failure shows.
@@ -30,13 +32,25 @@ type Picture struct {
 	Headline string // the first line of the failure's text; "" if nothing is broken
 	Cause    int    // the number, from 0, of the event that the cursor starts at
 	Strips   []*Strip
+	Sinks    []string // of a hop: a line for each, with what it holds at the end
 }
 
 // Picture folds the history.
 func (p Page) Picture() Picture {
-	pic := Picture{Strips: strips(p.History)}
+	d, judged := props.DeliveryIn(p.History)
+	pic := Picture{Strips: strips(p.History, judged)}
 	if len(p.Broken) > 0 {
 		pic.Headline = p.Broken[0].Witness
+	}
+	if judged {
+		account := d.Account(p.History)
+		lost := showAccount(pic.Strips, d, account)
+		if len(p.Broken) > 0 && p.Broken[0].Property == props.Lost(d).Name {
+			pic.Headline = lostRecords(lost) + pic.Headline
+		}
+		for _, sink := range account.Sinks {
+			pic.Sinks = append(pic.Sinks, sink.String())
+		}
 	}
 	audit := model.Audit(p.History)
 	tells := audit.Ran() && len(audit.Failed) == 0 && (!p.Judged || len(p.Broken) > 0)
@@ -46,7 +60,7 @@ func (p Page) Picture() Picture {
 	for _, s := range pic.Strips {
 		for _, c := range s.Cells {
 			lost := slices.ContainsFunc(c.Runs, func(r Run[State]) bool { return r.Is == Lost })
-			if lost && !(tells && p.needsEffect(pic.Strips, c)) {
+			if lost && !judged && !(tells && p.needsEffect(pic.Strips, c)) {
 				c.forgive()
 			}
 			if stalled && s.Group != "" && c.Offset >= s.committed {

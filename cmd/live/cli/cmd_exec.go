@@ -19,6 +19,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/target"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/cmd/simrun/screen"
+	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/schedule"
@@ -193,7 +194,7 @@ func (p *program) exec(ctx context.Context, t *trial, file string, kills int, ag
 	defer calm.forget()
 	if !p.json {
 		fmt.Fprintf(p.out, "%s reads %s as group %s and writes %s\nwithout faults: %d records, %d stored, %.1f s\n%s",
-			shell(t.command...), found.Topic, found.Group, strings.Join(found.Sinks, " and "), t.records,
+			shell(t.command...), found.Topic, model.Printable(found.Group), strings.Join(found.Sinks, " and "), t.records,
 			calm.seen.written, calm.seen.last.Sub(calm.seen.began).Seconds(), holdingLines(found.Holdings))
 	}
 	began := time.Now()

@@ -235,5 +235,9 @@ func (a *attempt) output() string {
 	b, _ := os.ReadFile(a.folder.Log(engine.Replica(programs.World, 0), 1))
 	text, _, _ := strings.Cut(string(b), "live: "+programs.Ended)
 	lines := strings.Split(strings.TrimSpace(text), "\n")
-	return strings.Join(lines[max(0, len(lines)-most):], "\n")
+	lines = lines[max(0, len(lines)-most):]
+	for i, line := range lines {
+		lines[i] = model.Printable(engine.WithoutTokens(strings.ReplaceAll(line, "\t", "    ")))
+	}
+	return strings.Join(lines, "\n")
 }

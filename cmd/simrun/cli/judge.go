@@ -13,6 +13,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/simrun/pool"
 	"github.com/hopcheck/hopcheck/cmd/simrun/screen"
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/draw"
 	"github.com/hopcheck/hopcheck/sim/schedule"
@@ -106,6 +107,9 @@ func (p *program) examine(path, world string) (w sim.World, page draw.Page, err 
 			}
 		}
 	}
+	if _, saved := props.DeliveryIn(h); world == "" && saved {
+		choice = pool.Choice{} // the schedule is of a test, which this command does not have
+	}
 	if choice.World != "" {
 		if w, err = p.Find(choice); err != nil {
 			return w, page, exit.Wrong("%w", err)
@@ -116,6 +120,9 @@ func (p *program) examine(path, world string) (w sim.World, page draw.Page, err 
 	}
 	page = w.Page(h, "")
 	page.Schedule = beside
+	if choice.World == "" && page.Judged {
+		page.Undecided = sim.Undecided(h)
+	}
 	return w, page, nil
 }
 
@@ -146,6 +153,9 @@ func judged(page draw.Page, path string) *Result {
 		if e.Kind == model.Crash {
 			r.Kills++
 		}
+	}
+	if page.Undecided != "" {
+		r.Verdict, r.Says = undecided, page.Undecided
 	}
 	if !model.Audit(h).Ran() {
 		r.Verdict = undecided
@@ -180,7 +190,9 @@ func (p *program) writeJudged(to io.Writer, w sim.World, page draw.Page, r *Resu
 			}
 		}
 		if shown == 0 {
-			fmt.Fprintf(to, "  %s    %s\n", colour.Verdict(held), property.Name)
+			if page.Undecided == "" {
+				fmt.Fprintf(to, "  %s    %s\n", colour.Verdict(held), property.Name)
+			}
 			continue
 		}
 		if shown > shownWitnesses {
@@ -188,6 +200,11 @@ func (p *program) writeJudged(to io.Writer, w sim.World, page draw.Page, r *Resu
 		}
 		fmt.Fprintf(to, "  %s  %s\n%s%s", colour.Verdict(broken), property.Name,
 			screen.Fold(property.Says, "          "), text)
+	}
+	if d, saved := props.DeliveryIn(page.History); saved {
+		for _, sink := range d.Account(page.History).Sinks {
+			fmt.Fprintln(to, sink)
+		}
 	}
 	if len(page.Broken) > 0 {
 		fmt.Fprintf(to, "\nhistory (> marks the witnesses):\n%s", sim.Excerpt(page.History, page.Broken))
