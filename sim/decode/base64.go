@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/base64"
 	"encoding/json"
+	"regexp"
 	"unicode/utf8"
 )
 
@@ -15,7 +16,7 @@ func (s *scan) base64(in input) (bool, error) {
 		return false, nil
 	}
 	padded := in.data[len(in.data)-1] == '='
-	if tellingText(data, padded) || tellingMessage(data, padded) {
+	if tellingText(data, padded) || tellingMessage(data, padded) && !readable.Match(in.data) {
 		return true, within("base64", s.unpacked(in, data))
 	}
 	if in.depth >= s.maxDepth() && signed(data) {
@@ -105,10 +106,10 @@ func tellingText(data []byte, padded bool) bool {
 }
 
 func tellingMessage(data []byte, padded bool) bool {
-	s := inspect(data)
-	if parts, each := delimited(data); !s.valid && each.valid {
-		s, data = each, parts[0]
-	}
 	const early = 8 // the first field of a real message has a low number
-	return s.ordered && data[0]>>3 <= early && (s.telling || padded && data[0]>>3 == 1)
+	parts, s := split(data)
+	return s.ordered && firstField(parts[0]) <= early && (s.telling || padded && firstField(parts[0]) == 1)
 }
+
+// readable finds what names and IDs often have, and base64 seldom.
+var readable = regexp.MustCompile(`^\D*\d{8,}\D*$|^[A-Z]+[a-z]{7,}\d*$`)

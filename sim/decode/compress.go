@@ -2,7 +2,6 @@ package decode
 
 import (
 	"bytes"
-	"compress/bzip2"
 	"compress/zlib"
 	"encoding/binary"
 	"errors"
@@ -25,7 +24,6 @@ var compressions = []struct {
 	{"lz4", "\x04\x22\x4d\x18", unlz4},
 	{"snappy", "\xff\x06\x00\x00", framedSnappy},
 	{"snappy", xerialMagic, xerialSnappy},
-	{"bzip2", "BZh", bunzip},
 }
 
 // compressed reports whether the extension of a file stands for compression.
@@ -127,10 +125,6 @@ func unlz4(data []byte, limit int64) ([]byte, error) {
 	r := lz4.NewReader(bytes.NewReader(data))
 	defer r.Reset(nil) // gives its buffers back
 	return readAll(r, 0, limit)
-}
-
-func bunzip(data []byte, limit int64) ([]byte, error) {
-	return readAll(bzip2.NewReader(bytes.NewReader(data)), 0, limit)
 }
 
 // readAll reads up to limit bytes. It needs only one buffer if the expected size is right.

@@ -18,6 +18,10 @@ func (s *scan) csv(in input) (bool, error) {
 		return false, nil
 	}
 	named := in.extension() == ".csv" || in.extension() == ".tsv" || s.Raw
+	if named && !bytes.Contains(data, []byte("\n")) { // line ends of old spreadsheets
+		data = bytes.ReplaceAll(data, []byte("\r"), []byte("\n"))
+		in.data = data
+	}
 	first, rest, _ := bytes.Cut(data, []byte("\n"))
 	if !named && len(bytes.TrimSpace(rest)) == 0 {
 		return false, nil
@@ -46,6 +50,10 @@ func (s *scan) csv(in input) (bool, error) {
 func eachRecord(data []byte, comma rune, each func(cells []string) error) error {
 	r := csv.NewReader(bytes.NewReader(data))
 	r.Comma, r.TrimLeadingSpace = comma, comma != '\t'
+	// If no cell begins with a quote, quotes are plain characters, as in JSON that was printed into a cell.
+	r.LazyQuotes = data[0] != '"' && !slices.ContainsFunc([]string{"\n", " ", "\t", string(comma)}, func(before string) bool {
+		return bytes.Contains(data, []byte(before+`"`))
+	})
 	header, err := r.Read()
 	r.ReuseRecord = true
 	for err == nil {
@@ -54,7 +62,9 @@ func eachRecord(data []byte, comma rune, each func(cells []string) error) error 
 		if errors.Is(err, io.EOF) {
 			return nil
 		}
-		if err == nil && !slices.Equal(cells, header) && slices.Max(cells) != "" {
+		if errors.Is(err, csv.ErrFieldCount) && strings.TrimSpace(slices.Max(cells)) == "" {
+			err = nil
+		} else if err == nil && !slices.Equal(cells, header) && slices.Max(cells) != "" {
 			err = each(cells)
 		}
 	}

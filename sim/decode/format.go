@@ -114,6 +114,7 @@ var unread = []struct{ name, magic, subpackage string }{
 	{"encrypted Parquet", "PARE", ""},
 	{"ORC", "ORC", ""},
 	{"Arrow", "ARROW1", ""},
+	{"bzip2", "BZh", ""},
 	{"xz", "\xfd7zXZ\x00", ""},
 	{"zip", "PK\x03\x04", ""},
 }

@@ -24,21 +24,41 @@ func protobuf(data []byte) (messages []any) {
 	if isText(head(data)) && !printableMessage(data) {
 		return nil
 	}
-	whole := inspect(data)
-	parts, each := delimited(data)
-	switch {
-	case each.ordered && (!whole.ordered || each.telling && !whole.telling), each.valid && !whole.valid:
-		whole = each
-	case whole.valid:
-		parts = [][]byte{data}
-	}
-	if !whole.valid || !(whole.ordered && whole.telling) && nearlyText(data) {
+	parts, s := split(data)
+	if !(s.ordered && s.telling) && nearlyText(data) {
 		return nil
 	}
 	for _, part := range parts {
 		messages = append(messages, message(part))
 	}
 	return messages
+}
+
+// split reads data as one message or as a stream. If both work, it prefers ordered fields, then telling fields, then
+// the lower first field.
+func split(data []byte) ([][]byte, signs) {
+	whole := inspect(data)
+	parts, each := delimited(data)
+	var stream bool
+	switch {
+	case !whole.valid || !each.valid:
+		stream = !whole.valid
+	case whole.ordered != each.ordered:
+		stream = each.ordered
+	case whole.telling != each.telling:
+		stream = each.telling
+	default:
+		stream = firstField(parts[0]) < firstField(data) || firstField(parts[0]) == firstField(data) && each.telling
+	}
+	if stream {
+		return parts, each
+	}
+	return [][]byte{data}, whole
+}
+
+func firstField(message []byte) uint64 {
+	tag, _ := varint(message)
+	return tag >> 3
 }
 
 // printableMessage reports whether text may be a message that has only printable bytes by chance. Such a message

@@ -55,17 +55,25 @@ func (s *scan) rawSnappy(in input) (bool, error) {
 	if n <= 0 || n == len(in.data) || size < 4 || in.data[n]&3 != 0 { // a block begins with a literal
 		return false, nil
 	}
-	// A block of 9, 10, 13 or 32 bytes can consist of printable characters.
 	text := isText(head(in.data))
-	if text && !hasPrefix(in.data, "\n$") && !hasPrefix(in.data[n+1:], `{"`) {
+	if text && !printableBlock(in.data) {
 		return false, nil
 	}
 	data, err := snappyBlock(in.data, s.left())
 	if errors.Is(err, ErrLimit) && !text {
 		return true, within("snappy", err)
 	}
-	if err != nil || !isText(head(data)) && inspect(in.data).ordered && protobuf(data) == nil {
+	if err != nil || !isText(head(data)) && inspect(in.data).ordered &&
+		(protobuf(data) == nil || inspect(data).valid && firstField(in.data) < firstField(data)) {
 		return false, nil
 	}
 	return true, within("snappy", s.unpacked(in, data))
+}
+
+// printableBlock reports whether text may be a block with one literal of 9, 10, 13 or 32 bytes. The last begins like
+// a line of a table.
+func printableBlock(text []byte) bool {
+	size := text[0]
+	return size <= ' ' && text[1] == (size-1)<<2 && len(text) == int(size)+2 &&
+		text[2] != ' ' && (text[1] != '|' || bytes.Count(text, []byte("|")) == 1)
 }

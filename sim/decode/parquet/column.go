@@ -35,6 +35,8 @@ type column struct {
 	pages      []byte
 	unread     int64 // values, with nulls
 	dictionary parquet.Dictionary
+	last       any // the converted value at lastIndex in the dictionary; neighbors are often equal
+	lastIndex  int32
 
 	// Of the page.
 	at, size                 int
@@ -50,7 +52,7 @@ func (c *column) begin(chunk *format.ColumnMetaData) {
 		start = min(start, chunk.DictionaryPageOffset)
 	}
 	c.codec, c.pages, c.unread = chunk.Codec, c.file.data[start:], chunk.NumValues
-	c.dictionary, c.at, c.size = nil, 0, 0
+	c.dictionary, c.last, c.at, c.size = nil, nil, 0, 0
 }
 
 func (c *column) fail(err error) error {
@@ -101,7 +103,10 @@ func (c *column) next() (any, error) {
 	if v.Kind() == parquet.ByteArray || v.Kind() == parquet.FixedLenByteArray {
 		err = c.file.spend(int64(len(v.ByteArray())))
 	}
-	return c.convert(v), err
+	if c.last == nil || index != c.lastIndex {
+		c.last, c.lastIndex = c.convert(v), index
+	}
+	return c.last, err
 }
 
 func (c *column) nextPage() error {
@@ -212,11 +217,24 @@ func (c *column) levels(buffer, data []byte, highest int) ([]byte, error) {
 
 func (c *column) decode(e format.Encoding, data []byte) (encoding.Values, error) {
 	t, decoder := c.Type(), parquet.LookupEncoding(e)
+	if e == format.RLE && t.Kind() == parquet.Boolean {
+		return booleans(data)
+	}
 	var buffer []byte
 	if decoder.CanDecodeInPlace() {
 		buffer = slices.Clip(data)
 	}
 	return t.Decode(t.NewValues(buffer, nil), data, decoder)
+}
+
+// booleans reads run lengths as levels of one bit. The library's own decoder for booleans misreads runs.
+func booleans(data []byte) (encoding.Values, error) {
+	levels, err := (&rle.Encoding{BitWidth: 1}).DecodeLevels(nil, data[4:4+binary.LittleEndian.Uint32(data)])
+	packed := make([]byte, (len(levels)+7)/8)
+	for i, level := range levels {
+		packed[i/8] |= level & 1 << (i % 8)
+	}
+	return encoding.BooleanValues(packed), err
 }
 
 // decompress returns a page in memory of its own.

@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"path"
 	"regexp"
+	"slices"
 	"strconv"
 	"sync"
 
@@ -56,6 +57,7 @@ func (f *Folder) Read(ctx context.Context) (side Side, err error) {
 		if missing {
 			f.Missing = append(f.Missing, f.names[n])
 		}
+		side.Entries = slices.Grow(side.Entries, len(ids))
 		for row, id := range ids {
 			side.Entries = append(side.Entries, Entry{id: id, Partition: n, Offset: int64(row)})
 		}

@@ -1,6 +1,7 @@
 package compare
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -74,7 +75,9 @@ func plainJSON(value []byte) bool {
 }
 
 // hole reports whether the row only says that there is no record at its offset.
-func (r row) hole() bool { return r.fields == nil && gjson.GetBytes(r.json, "hole").Bool() }
+func (r row) hole() bool {
+	return bytes.Contains(r.json, []byte(`hole"`)) && gjson.GetBytes(r.json, "hole").Bool()
+}
 
 // field returns the text of a field such as "order.id". A null is "".
 func (r row) field(path string) (string, bool) {
@@ -110,7 +113,7 @@ func (r row) integer(path string) (n int64, ok bool, err error) {
 	if !ok {
 		return 0, false, nil
 	}
-	if n, err = strconv.ParseInt(text, 10, 64); err != nil {
+	if n, err = strconv.ParseInt(strings.TrimSuffix(text, ".0"), 10, 64); err != nil {
 		err = fmt.Errorf("the field %s is %.40q, not a whole number", path, text)
 	}
 	return n, true, err
