@@ -193,6 +193,7 @@ func (c *column) load(count int32, e format.Encoding, repetitions, definitions, 
 	if present == 0 {
 		return nil
 	}
+	//lint:ignore SA1019 files of version 1 have this encoding
 	if e == format.RLEDictionary || e == format.PlainDictionary {
 		c.indexes, err = parquet.RLEDictionary.DecodeInt32(make([]int32, 0, present+8), data)
 		return err
