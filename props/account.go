@@ -159,7 +159,7 @@ func (j judge) compare(f *Fate, s *source, sink string) bool {
 	if !matched || has != len(held) {
 		missing, extra = max(least-has, 0), held[min(most, len(held)):]
 	}
-	if len(extra) > 0 && j.learnt(sink).Latest && (held[0].style == topic || held[0].style == appended) {
+	if len(extra) > 0 && j.statement(sink).Latest && (held[0].style == topic || held[0].style == appended) {
 		extra = nil // the user says that its readers see only the last one
 	}
 	f.Unknown = f.Unknown || most == unlimited && has > 0

@@ -41,5 +41,7 @@
 //
 // # Reading order
 //
-// props.go first. The other files stand alone.
+// props.go first. For a consumer: delivery.go has the properties, ledger.go reads a history into rows, learn.go finds
+// what runs without faults agree on, and account.go and same_state.go compare a run with that. The other files stand
+// alone.
 package props

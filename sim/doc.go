@@ -41,5 +41,6 @@
 // world.go and hop.go: what users write. run.go: play is one run from beginning to end. gate.go: which request
 // passes when. strike.go: faults. supervisor.go: start and end of processes. correct.go: where the brokers in
 // memory are made to answer as Apache Kafka does. audit.go: what is read at the end. campaign.go, replay.go and
-// check.go: many runs. failure.go: what is printed.
+// check.go: many runs. failure.go: what is printed. For a hop: hop_find.go finds out what the program does,
+// hop_reference.go runs it without faults, and hop_claims.go and hop_verdict.go say what is judged and what held.
 package sim

@@ -152,24 +152,18 @@ func (r Reader) label(outer *node, name string, data []byte) {
 }
 
 // content decodes data. If that fails, the one result has the error, and the IDs that the bytes show.
-func (r Reader) content(name string, data []byte) (all []*node) {
+func (r Reader) content(name string, data []byte) []*node {
 	values, err := r.Decoder.Rows(name, data)
-	guessed, found := false, false
-	for _, value := range values {
-		n := new(node)
-		r.take(n, "", value, 0)
-		_, guessed = value.(decode.Message)
-		all, found = append(all, n), found || len(n.allIDs()) > 0
+	whole := new(node)
+	r.take(whole, "", values, 0)
+	if err == nil && !r.misread(data, values, whole.allIDs()) {
+		return whole.elements
 	}
-	if err != nil {
-		return []*node{{ids: slices.Collect(r.find(string(data), true)), err: err.Error()}}
+	raw := new(node)
+	if r.binary(raw, "", data); err != nil {
+		raw.err = err.Error()
 	}
-	if !found {
-		if ids := slices.Collect(r.find(string(data), guessed || !isText(data))); len(ids) > 0 {
-			return []*node{{ids: ids, opaque: true}}
-		}
-	}
-	return all
+	return []*node{raw}
 }
 
 // rowsOf returns at least one row. An ID in a key, a header or a path counts for data without IDs, and for a single

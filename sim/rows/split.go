@@ -93,8 +93,7 @@ func (r Reader) set(n *node, name, text string, longest int) {
 	n.fields = append(n.fields, [2]string{cmp.Or(name, "value"), shown(neutral(text, ids), longest)})
 }
 
-// open adds the data that is encoded in a field, and reports whether there is any. The format of a field is a guess:
-// it is wrong if it hides all IDs that the field shows as it is.
+// open adds the data that is encoded in a field, and reports whether there is any.
 func (r Reader) open(n *node, name string, field []byte, layers int) bool {
 	if layers >= mostLayers {
 		n.err = fmt.Sprintf("fields are encoded in each other more than %d times", mostLayers)
@@ -113,27 +112,49 @@ func (r Reader) open(n *node, name string, field []byte, layers int) bool {
 	} else {
 		r.take(&inner, name, values, layers+1)
 	}
-	if len(inner.allIDs()) == 0 {
-		var plain node
-		if r.binary(&plain, name, field); len(plain.allIDs()) > 0 {
-			return false
-		}
+	if r.misread(field, values, inner.allIDs()) {
+		return false
 	}
 	n.join(&inner, "")
 	n.elements = append(n.elements, inner.elements...)
 	return true
 }
 
+// misread reports whether decoding has hidden IDs that the bytes show as they are: all of them, or any if the format is
+// a guess.
+func (r Reader) misread(data []byte, values []any, found []string) bool {
+	guessed := slices.ContainsFunc(values, func(v any) bool { _, is := v.(decode.Message); return is })
+	if len(found) > 0 && !guessed {
+		return false
+	}
+	shows := slices.Collect(r.find(string(data), guessed || !isText(data)))
+	if len(found) == 0 && guessed {
+		shows = append(shows, r.packed(data)...)
+	}
+	return len(unique(slices.Concat(found, shows))) > len(unique(found))
+}
+
+// packed returns the IDs in a list of numbers as Protobuf packs it.
+func (r Reader) packed(data []byte) (ids []string) {
+	for _, v := range decode.Packed(data) {
+		if number, ok := v.(json.Number); ok {
+			ids = slices.AppendSeq(ids, r.find(string(number), false))
+		}
+	}
+	return ids
+}
+
 // binary adds data in no known format.
 func (r Reader) binary(n *node, name string, data []byte) {
-	var packed node
-	switch r.take(&packed, name, decode.Packed(data), 0); {
+	switch packed := r.packed(data); {
 	case len(data) == 8 && data[0] == 0: // as Kafka's own serializers write numbers
 		r.set(n, name, strconv.FormatUint(binary.BigEndian.Uint64(data), 10), longestName)
 	case len(data) == 4 && data[0] == 0:
 		r.set(n, name, strconv.FormatUint(uint64(binary.BigEndian.Uint32(data)), 10), longestName)
-	case len(packed.allIDs()) > 0:
-		n.elements = append(n.elements, packed.elements...)
+	case len(packed) > 0:
+		for _, id := range packed {
+			n.elements = append(n.elements, &node{ids: []string{id}})
+		}
 	default:
 		n.ids, n.opaque = slices.AppendSeq(n.ids, r.find(string(data), true)), true
 	}

@@ -46,6 +46,9 @@ func consume(how string) error {
 		return err
 	}
 	defer client.Close()
+	if steps, ok := strings.CutPrefix(how, "steps "); ok {
+		return stepByStep(client, strings.Fields(steps))
+	}
 	ctx := context.Background()
 	put := func(r *kgo.Record) error {
 		url := fmt.Sprintf("%s/lake/%d/%d", os.Getenv("AWS_ENDPOINT_URL"), r.Partition, r.Offset)
