@@ -2,14 +2,17 @@ package sim
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/hopcheck/hopcheck/sim/overlay"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
 // createOnDemand creates every topic that a program asks for, and adds it to the world.
 func (r *run) createOnDemand(names *tap.Names) {
+	overlay.CreatesTopics()
 	r.cluster.ControlKey(kmsg.Metadata.Int16(),
 		func(req kmsg.Request) (kmsg.Response, error, bool) {
 			r.cluster.KeepControl()
@@ -30,4 +33,12 @@ func (r *run) createOnDemand(names *tap.Names) {
 			}
 			return nil, nil, false
 		})
+}
+
+// topicAdvice returns a sentence to put after the error of a program if it is about a missing topic, or else "".
+func topicAdvice(said string) string {
+	if !strings.Contains(strings.ToUpper(strings.ReplaceAll(said, " ", "_")), "UNKNOWN_TOPIC_OR_PART") {
+		return ""
+	}
+	return `. A topic is created only if the program asks for it by name: add {Name: "topic NAME"} to Hop.Sinks`
 }

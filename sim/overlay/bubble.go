@@ -4,6 +4,7 @@ import (
 	"context"
 	"net"
 	"os"
+	"sync"
 )
 
 // Network is what programs in a bubble dial and listen on. The owner is the simulated process that calls, or 0:
@@ -37,7 +38,41 @@ func Changed() bool { return changedGo != nil }
 
 // Begin seeds the random numbers of the bubble that calls it, and sets the network of all bubbles. If n is nil,
 // they use the machine's.
-func Begin(seed uint64, n Network) { changedGo.Bubble(seed, n) }
+func Begin(seed uint64, n Network) {
+	createsTopics, closers.all = false, nil
+	atEnd = func(f func()) {
+		closers.Lock()
+		defer closers.Unlock()
+		closers.all = append(closers.all, f)
+	}
+	changedGo.Bubble(seed, n)
+}
+
+// Changed libraries read these variables by their names: see _kafkago.
+var (
+	createsTopics bool
+	atEnd         func(func())
+)
+
+// closers are the functions that atEnd has got since [Begin].
+var closers struct {
+	sync.Mutex
+	all []func()
+}
+
+// CreatesTopics tells changed libraries that the brokers of this bubble create each topic that they are asked for.
+func CreatesTopics() { createsTopics = true }
+
+// End closes the connections that changed libraries have opened in the bubble that calls it.
+func End() {
+	closers.Lock()
+	all := closers.all
+	closers.all = nil
+	closers.Unlock()
+	for _, f := range all {
+		go f() // a process that has ended may hold a lock for good
+	}
+}
 
 // Everywhere sets the network of the whole program, also outside of bubbles.
 func Everywhere(n Network) { changedGo.Everywhere(n) }

@@ -90,7 +90,10 @@ func prepare(toolchain string) (Go, error) {
 	}
 	dir := filepath.Join(cache, fmt.Sprintf("%s-%x", g.Version, sum.Sum(nil)[:6]))
 	g.Overlay = filepath.Join(dir, overlayName)
-	return g, g.alone(g.Overlay, func() error { return g.write(dir, files) })
+	if err := g.alone(g.Overlay, func() error { return g.write(dir, files) }); err != nil {
+		return g, err
+	}
+	return g.with(kafkaGo)
 }
 
 const overlayName = "overlay.json"
@@ -112,8 +115,8 @@ func linked(cache string, g Go) (string, error) {
 //go:embed all:_std
 var added embed.FS
 
-// changed returns the files that differ from those in src, by their names there.
-func changed(src string) (map[string]string, error) {
+// apply returns the changed texts of files in src, by their names there.
+func apply(src string, changes []change) (map[string]string, error) {
 	files := make(map[string]string)
 	for _, c := range changes {
 		text, ok := files[c.file]
@@ -132,6 +135,15 @@ func changed(src string) (map[string]string, error) {
 			put = c.before + c.find + c.after
 		}
 		files[c.file] = strings.Replace(text, c.find, put, 1)
+	}
+	return files, nil
+}
+
+// changed returns the files that differ from those in src, by their names there.
+func changed(src string) (map[string]string, error) {
+	files, err := apply(src, changes)
+	if err != nil {
+		return nil, err
 	}
 	return files, fs.WalkDir(added, "_std", func(path string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
