@@ -426,6 +426,7 @@ func (r *run) close() {
 	}
 	r.cluster.Close()
 	r.sealed.close()
+	overlay.End()
 	http.DefaultClient.CloseIdleConnections() // the next run must not use them
 	time.Sleep(time.Minute)                   // until then, goroutines of brokers and clients end by themselves
 }
