@@ -149,13 +149,13 @@ func ending(h *model.History) string {
 	for i := range h.Events() {
 		e := &h.Events()[i]
 		if e.Err != "" && (e.Kind == model.Exit || e.Op == "no-server") {
-			return ": " + strings.TrimSpace(e.Key+" "+e.Err)
+			return ": " + strings.TrimSpace(e.Key+" "+e.Err) + topicAdvice(e.Err)
 		}
 		if e.Op == model.Print {
 			printed = ". Its last output: " + e.Note
 		}
 	}
-	return printed
+	return printed + topicAdvice(printed)
 }
 
 // readAlone reports whether a topic has records, but no group commits it. Programs may read such a topic from the
