@@ -99,4 +99,8 @@ func TestTopicNeverAskedFor(t *testing.T) {
 	if _, err := h.World(t); err == nil || !strings.Contains(err.Error(), "Hop.Sinks") {
 		t.Errorf("the error does not name Hop.Sinks: %v", err)
 	}
+	h.Sinks = []sim.Sink{{Name: "topic in-copy"}}
+	if _, err := h.World(t); err != nil {
+		t.Error(err)
+	}
 }

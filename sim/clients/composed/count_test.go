@@ -1,0 +1,134 @@
+package composed
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+
+	"github.com/hopcheck/hopcheck/model"
+)
+
+// ledger is what the test knows about the runs of one program.
+type ledger struct {
+	sync.Mutex
+	orders map[string]order // by the digest of the input record
+	rows   map[string][]row // by the digest of their encoding
+	served served           // of the latest run
+}
+
+func newLedger() *ledger {
+	return &ledger{orders: make(map[string]order), rows: make(map[string][]row)}
+}
+
+func digest(b []byte) string { return fmt.Sprintf("%.8x", sha256.Sum256(b)) }
+
+func (l *ledger) note(body []byte, rows []row) {
+	l.Lock()
+	defer l.Unlock()
+	l.rows[digest(body)] = rows
+}
+
+func (l *ledger) rowsOf(digests []string) (all []row) {
+	l.Lock()
+	defer l.Unlock()
+	for _, d := range digests {
+		if l.rows[d] == nil {
+			panic("a sink holds bytes that the program has not encoded: " + d)
+		}
+		all = append(all, l.rows[d]...)
+	}
+	return all
+}
+
+// end is what a run leaves. Of the history, the count uses only names, offsets and digests.
+type end struct {
+	history *model.History
+	audit   model.Audited
+	served  served
+}
+
+// truth is what has really happened in a run.
+type truth struct {
+	fates       map[model.Position]fate
+	deadLetters bool
+	wrongSums   bool
+}
+
+// fate is what has really happened to an order.
+type fate struct {
+	id                   string
+	lost, repeated, dead bool
+	found                string // for people
+}
+
+// count reads the sinks after the latest run.
+func (l *ledger) count(p program, h *model.History) truth {
+	e := end{h, model.Audit(h), l.served}
+	held := make(map[string][]row)
+	for _, s := range p.Sinks {
+		held[s.Name] = l.rowsOf(stores[s.Store].holds(e, s.Name))
+	}
+	t := truth{fates: make(map[model.Position]fate)}
+	balances := make(map[string]int64)
+	for _, log := range e.audit.Topic(input) {
+		for _, r := range log.Records {
+			o := l.orders[r.Digest]
+			f := p.fate(o, held)
+			f.lost = f.lost && r.Offset < e.audit.Committed(group, input, log.Partition).Offset
+			t.fates[log.Position(r.Offset)], t.deadLetters = f, t.deadLetters || f.dead
+			if p.Sums && p.bills(o) {
+				balances[o.Customer] += o.Cents
+			}
+		}
+	}
+	t.wrongSums = !maps.Equal(balances, e.served.balances)
+	return t
+}
+
+// fate compares the rows of an order with those that it should have.
+//
+// It is lost if a row is missing and it has no dead letter. It is also lost if the program writes nothing for it,
+// and does not state that. It is repeated if it has a row too often, two dead letters, or a row and a dead letter.
+// An audit trail is a result unless the program states otherwise. An error report changes nothing.
+func (p program) fate(o order, held map[string][]row) fate {
+	f := fate{id: o.ID}
+	var missing, anyDue, anyResult bool
+	for _, s := range p.Sinks {
+		var has []string
+		for _, r := range held[s.Name] {
+			if r.ID == o.ID {
+				has = append(has, r.Entry)
+			}
+		}
+		due := p.due(s, o)
+		f.found += fmt.Sprintf("; %s has %v of %v", s.Name, has, due)
+		if s.Purpose == errorReport || s.Purpose == trail && p.States {
+			continue
+		}
+		anyDue, missing = anyDue || len(due) > 0, missing || !within(due, has)
+		if s.Purpose == deadLetters {
+			f.dead, f.repeated = len(has) > 0, f.repeated || len(has) > 1
+			continue
+		}
+		anyResult = anyResult || len(has) > 0
+		f.repeated = f.repeated || !within(has, due) && !stores[s.Store].latest
+	}
+	f.lost = !f.dead && (missing || !anyDue && !p.States)
+	f.repeated = f.repeated || f.dead && anyResult
+	return f
+}
+
+// within reports whether all has each entry at least as often as some has it.
+func within(some, all []string) bool {
+	all = slices.Clone(all)
+	for _, entry := range some {
+		i := slices.Index(all, entry)
+		if i < 0 {
+			return false
+		}
+		all = slices.Delete(all, i, i+1)
+	}
+	return true
+}

@@ -1,0 +1,17 @@
+// Package composed tests the judge against a count that does not depend on it.
+//
+// The test composes consumers from parts, and runs each under faults. Each part says which rows it should write.
+// When a program encodes rows, the test notes them under the digest of the bytes. So after a run it knows what the
+// sinks hold, without the judge's decoding. The judge must name the same lost and repeated records.
+//
+//	go test -v                                                    # short
+//	go test -v -timeout 0 -composed.programs 500 -composed.runs 40
+//
+// With -composed.shard 1/2 and 2/2, two processes share the programs. A disagreement prints the flags that repeat it.
+//
+// # Reading order
+//
+// agree_test.go: the test. program_test.go: what a program consists of. count_test.go: what lost and repeated mean.
+// process_test.go: how a program runs. faults_test.go: its schedules. To add a part, add a row to a table in
+// clients_test.go, stores_test.go or encodings_test.go.
+package composed

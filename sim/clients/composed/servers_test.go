@@ -1,0 +1,94 @@
+package composed
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"strings"
+
+	"github.com/hopcheck/hopcheck/sim"
+)
+
+// served is the state of the web services in one run.
+type served struct {
+	got      map[string][]string // by sink: the digests of all bodies
+	kept     map[string]string   // by "SINK/NAME": the digest of a body
+	balances map[string]int64    // by customer
+}
+
+func (s served) holds(sink string) (digests []string) {
+	for _, name := range names(s.kept) {
+		if strings.HasPrefix(name, sink+"/") {
+			digests = append(digests, s.kept[name])
+		}
+	}
+	return digests
+}
+
+// fakes returns the web services of a program. The judge sees only the requests to api, and the tables of db.
+func (l *ledger) fakes(p program) map[string]func() sim.Fake {
+	all := map[string]func() sim.Fake{"api:80": func() sim.Fake {
+		l.served = served{make(map[string][]string), make(map[string]string), make(map[string]int64)}
+		return sim.Fake{Handler: http.HandlerFunc(l.store)}
+	}}
+	var tables []string
+	for _, s := range p.Sinks {
+		if strings.HasPrefix(stores[s.Store].name, "table ") {
+			tables = append(tables, s.Name)
+		}
+	}
+	if len(tables) > 0 {
+		all["db:80"] = func() sim.Fake {
+			return sim.Fake{Handler: http.HandlerFunc(l.store), Holds: func() sim.Tables {
+				held := make(sim.Tables)
+				for _, name := range tables {
+					held[name] = l.rowsOf(l.served.holds(name))
+				}
+				return held
+			}}
+		}
+	}
+	if p.Sums {
+		bank := sim.Fake{Handler: http.HandlerFunc(l.add)}
+		if p.States {
+			bank.Holds = func() sim.Tables { return sim.Tables{"balances": l.served.balances} }
+		}
+		all["bank:80"] = func() sim.Fake { return bank }
+	}
+	return all
+}
+
+// store keeps the body of a request as a real server does.
+func (l *ledger) store(w http.ResponseWriter, r *http.Request) {
+	body := digest(must(io.ReadAll(r.Body)))
+	if path, moved := strings.CutPrefix(r.URL.Path, "/old"); moved {
+		http.Redirect(w, r, path, http.StatusTemporaryRedirect)
+		return
+	}
+	l.Lock()
+	defer l.Unlock()
+	path, unique := strings.CutPrefix(r.URL.Path, "/unique")
+	sink, name, _ := strings.Cut(path[1:], "/")
+	l.served.got[sink] = append(l.served.got[sink], body)
+	switch key := r.Header.Get("Idempotency-Key"); {
+	case unique:
+		name = l.rows[body][0].ID
+	case key != "":
+		name = key
+	case r.Method == http.MethodPost:
+		name = fmt.Sprintf("%06d", len(l.served.got[sink]))
+	}
+	if name = sink + "/" + name; r.Method == http.MethodPut || l.served.kept[name] == "" {
+		l.served.kept[name] = body
+	}
+}
+
+// add adds an amount to a balance.
+func (l *ledger) add(_ http.ResponseWriter, r *http.Request) {
+	var o order
+	check(json.NewDecoder(r.Body).Decode(&o))
+	l.Lock()
+	defer l.Unlock()
+	l.served.balances[o.Customer] += o.Cents
+}
