@@ -134,6 +134,11 @@ func (s *tally) compare(p program, actual truth, res *sim.Result) (differences [
 	if len(judged) != len(actual.fates) || len(judged) == 0 {
 		differs("the judge has %d records, the input %d", len(judged), len(actual.fates))
 	}
+	for _, e := range res.History.Events() {
+		if e.Kind == model.Exit && strings.HasPrefix(e.Note, "composed.") {
+			differs("a part of the program is broken: %s at %s", e.Err, e.Note)
+		}
+	}
 	var lost, repeated bool
 	for at, want := range actual.fates {
 		got := judged[at]

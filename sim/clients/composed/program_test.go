@@ -163,6 +163,9 @@ func resultSink(t *rapid.T, name string, states, express bool) sink {
 	for range pick(t, 0, 0, 1, 1, 2) {
 		s.Wrappers = append(s.Wrappers, pick(t, names(wrappers)...))
 	}
+	if stores[s.Store].text {
+		s.Format, s.Wrappers = "JSON document", nil
+	}
 	s.Twice = states && s.rows() > 0 && !stores[s.Store].latest && oneIn(t, 12) // only a statement can show it
 	return s
 }

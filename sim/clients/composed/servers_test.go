@@ -66,20 +66,26 @@ func (l *ledger) store(w http.ResponseWriter, r *http.Request) {
 		http.Redirect(w, r, path, http.StatusTemporaryRedirect)
 		return
 	}
-	l.Lock()
-	defer l.Unlock()
 	path, unique := strings.CutPrefix(r.URL.Path, "/unique")
 	sink, name, _ := strings.Cut(path[1:], "/")
-	l.served.got[sink] = append(l.served.got[sink], body)
-	switch key := r.Header.Get("Idempotency-Key"); {
+	switch {
 	case unique:
-		name = l.rows[body][0].ID
-	case key != "":
-		name = key
+		name = l.rowsOf([]string{body})[0].ID
 	case r.Method == http.MethodPost:
+		name = r.Header.Get("Idempotency-Key")
+	}
+	l.keep(sink, name, body, r.Method == http.MethodPut)
+}
+
+// keep stores the digest of a body under a name, or if that is "" under a new one.
+func (l *ledger) keep(sink, name, body string, replaces bool) {
+	l.Lock()
+	defer l.Unlock()
+	l.served.got[sink] = append(l.served.got[sink], body)
+	if name == "" {
 		name = fmt.Sprintf("%06d", len(l.served.got[sink]))
 	}
-	if name = sink + "/" + name; r.Method == http.MethodPut || l.served.kept[name] == "" {
+	if name = sink + "/" + name; replaces || l.served.kept[name] == "" {
 		l.served.kept[name] = body
 	}
 }

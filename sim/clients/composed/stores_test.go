@@ -11,6 +11,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
 // store is a kind of sink.
@@ -19,6 +20,7 @@ type store struct {
 	per    []string // what one write can have
 	latest bool     // it keeps the latest write for each customer
 	stated bool     // it only works with a statement, or with a fake that reports what it holds
+	text   bool     // it takes only JSON
 	write  writer
 	// holds returns the digests of the writes that a sink holds after a run. With latest: that it ever held.
 	holds func(e end, sink string) []string
@@ -53,6 +55,11 @@ var stores = map[string]store{
 	"PUT by ID":        {name: "PUT api:80/%s/*", per: oneOrder, write: at("PUT", "api/", byID), holds: onServer},
 	"PUT by customer": {
 		name: "PUT api:80/%s/*", per: oneOrder, write: at("PUT", "api/", byCustomer), holds: everOnServer, latest: true,
+	},
+
+	"insert by Env.Call": {name: "rows %s", per: anyWrite, write: call("insert", nil), holds: onServer, text: true},
+	"upsert by Env.Call": {
+		name: "rows %s", per: oneOrder, write: call("upsert", byID), holds: onServer, text: true, stated: true,
 	},
 
 	"table": {name: "table %s", per: anyWrite, write: post("db/", nil), holds: onServer, stated: true},
@@ -113,6 +120,23 @@ func request(ctx context.Context, method, url string, body []byte, idempotencyKe
 		return errors.New(resp.Status)
 	}
 	return nil
+}
+
+// call adds rows, or with a place replaces those that are there.
+func call(op string, place func(write) string) writer {
+	return func(ctx context.Context, p *process, w write) error {
+		e := model.Event{Op: op, Key: w.sink, Note: strings.TrimSpace(string(w.body))}
+		if p.States {
+			e.Sink, e.Does = "rows "+w.sink, model.Adds
+		}
+		if place != nil {
+			e.Place, e.Does = place(w), model.Replaces
+		}
+		return sim.EnvOf(ctx).Call(ctx, tap.Call{Event: e, Apply: func(context.Context, *model.Event) error {
+			p.ledger.keep(w.sink, e.Place, digest(w.body), place != nil)
+			return nil
+		}})
+	}
 }
 
 func inTopic(e end, topic string) (digests []string) {
