@@ -5,6 +5,7 @@ import (
 	"net"
 	"os"
 	"sync"
+	_ "unsafe" // for go:linkname
 )
 
 // Network is what programs in a bubble dial and listen on. The owner is the simulated process that calls, or 0:
@@ -49,6 +50,9 @@ func Begin(seed uint64, n Network) {
 }
 
 // Changed libraries read these variables by their names: see _kafkago.
+//
+//go:linkname createsTopics github.com/hopcheck/hopcheck/sim/overlay.createsTopics
+//go:linkname atEnd github.com/hopcheck/hopcheck/sim/overlay.atEnd
 var (
 	createsTopics bool
 	atEnd         func(func())
