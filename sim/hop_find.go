@@ -70,6 +70,7 @@ func (f *finder) again() (err error) {
 // findInput runs the program without records.
 func (f *finder) findInput() (err error) {
 	idle := f.w
+	idle.addStatedTopics(f.Sinks)
 	idle.Safety, idle.Liveness = 30*time.Second, time.Second
 	idle.Drained = func(*model.View) bool { return false }
 	if f.seen, err = f.play(idle, UsualPace); err != nil {
@@ -80,11 +81,7 @@ func (f *finder) findInput() (err error) {
 	}
 	f.w.Topics = []Topic{{Name: f.d.Topic, Partitions: f.Partitions, Configs: f.Config}}
 	f.w.Input = f.input(f.d.Topic)
-	for _, s := range f.Sinks {
-		if name, ok := strings.CutPrefix(s.Name, "topic "); ok && !strings.Contains(name, "*") {
-			f.w.addTopic(name)
-		}
-	}
+	f.w.addStatedTopics(f.Sinks)
 	return nil
 }
 

@@ -42,3 +42,12 @@ func topicAdvice(said string) string {
 	}
 	return `. A topic is created only if the program asks for it by name: add {Name: "topic NAME"} to Hop.Sinks`
 }
+
+// addStatedTopics adds the sinks that are topics to the world of a hop.
+func (w *World) addStatedTopics(sinks []Sink) {
+	for _, s := range sinks {
+		if name, ok := strings.CutPrefix(s.Name, "topic "); ok && !strings.Contains(name, "*") {
+			w.addTopic(name)
+		}
+	}
+}
