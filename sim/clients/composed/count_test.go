@@ -91,7 +91,8 @@ func (l *ledger) count(p program, h *model.History) truth {
 //
 // It is lost if a row is missing and it has no dead letter. It is also lost if the program writes nothing for it,
 // and does not state that. It is repeated if it has a row too often, two dead letters, or a row and a dead letter.
-// An audit trail is a result unless the program states otherwise. An error report changes nothing.
+// An audit trail is a result unless the program states otherwise, but a rejected order is meant to be in it. An error
+// report changes nothing.
 func (p program) fate(o order, held map[string][]row) fate {
 	f := fate{id: o.ID}
 	var missing, anyDue, anyResult bool
@@ -116,7 +117,7 @@ func (p program) fate(o order, held map[string][]row) fate {
 		f.repeated = f.repeated || !within(has, due) && !stores[s.Store].latest
 	}
 	f.lost = !f.dead && (missing || !anyDue && !p.States)
-	f.repeated = f.repeated || f.dead && anyResult
+	f.repeated = f.repeated || f.dead && anyResult && !p.rejects(o)
 	return f
 }
 
