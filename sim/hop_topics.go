@@ -149,7 +149,7 @@ func ending(h *model.History) string {
 	for i := range h.Events() {
 		e := &h.Events()[i]
 		if e.Err != "" && (e.Kind == model.Exit || e.Op == "no-server") {
-			return ": " + model.Printable(strings.TrimSpace(e.Key+" "+e.Err))
+			return ": " + model.Printable(strings.TrimSpace(e.Key+" "+e.Err)) + topicAdvice(e.Err)
 		}
 		if e.Op == model.Print {
 			printed = ". Its last output: " + model.Printable(e.Note)
