@@ -30,6 +30,8 @@ type partition struct {
 	queue     []*item
 	lastTaken time.Time
 	held      *heldBlock // Block naming: the object of the block at done
+	// unanswered is a commit that got no response, and has not succeeded since. It may still arrive.
+	unanswered *kgo.EpochOffset
 
 	tries  int // failures in a row
 	due    time.Time
@@ -163,17 +165,28 @@ func (p *partition) resolve(offset int64) {
 // commit tells the group that everything below done is resolved. After an error the outcome is unknown, and the
 // next step commits again. If the group has removed this member, the client notices it too and calls drop. Until
 // then the partitions stay, because their queued records are not fetched twice.
+//
+// An unanswered commit is repeated until it succeeds, before a higher one is sent. Its first copy can still arrive
+// last, because Kafka does not order the commits of one member. Then the next owner repeats records.
 func (l *Landing) commit(ctx context.Context, p *partition) error {
+	if p.unanswered != nil && p.unanswered.Offset < p.done {
+		if err := l.commitAt(ctx, p, *p.unanswered); err != nil {
+			return err
+		}
+	}
+	return l.commitAt(ctx, p, kgo.EpochOffset{Epoch: p.epoch, Offset: p.done})
+}
+
+func (l *Landing) commitAt(ctx context.Context, p *partition, next kgo.EpochOffset) error {
 	ctx, cancel := context.WithTimeout(ctx, l.cfg.CallTimeout)
 	defer cancel()
-	next := kgo.EpochOffset{Epoch: p.epoch, Offset: p.done}
 	offsets := map[string]map[int32]kgo.EpochOffset{l.cfg.Topic: {p.id: next}}
 	failure := errors.New("the reply names no partition")
 	l.client.CommitOffsetsSync(ctx, offsets, func(
 		_ *kgo.Client, _ *kmsg.OffsetCommitRequest, reply *kmsg.OffsetCommitResponse, err error,
 	) {
 		if err != nil {
-			failure = err
+			failure, p.unanswered = err, &next
 			return
 		}
 		for _, topic := range reply.Topics {
@@ -184,14 +197,14 @@ func (l *Landing) commit(ctx context.Context, p *partition) error {
 	})
 	switch {
 	case failure == nil:
-		p.committed = p.done
+		p.committed, p.unanswered = next.Offset, nil
 		return nil
 	case errors.Is(failure, kerr.FencedInstanceID):
 		l.fatal = fmt.Errorf("landing: %w", failure)
 	case memberIsGone(failure):
 		l.hurry.Store(true) // let the client rejoin before more useless work
 	}
-	return fmt.Errorf("committing offset %d: %w", p.done, failure)
+	return fmt.Errorf("committing offset %d: %w", next.Offset, failure)
 }
 
 func memberIsGone(err error) bool {
