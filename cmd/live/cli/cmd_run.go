@@ -239,12 +239,23 @@ type labLine struct {
 	Claim    string   `json:"claim"`
 	Shown    bool     `json:"shown"`
 	Evidence []string `json:"evidence"`
+	Title    string   `json:"title"` // the earlier name of Claim
+	TookS    float64  `json:"took_s"`
+}
+
+// labSum is the last line of lab --json.
+type labSum struct {
+	Kind    string  `json:"kind"`    // lab
+	Verdict string  `json:"verdict"` // shown, not shown
+	Folder  string  `json:"folder"`  // it has the folder of each run
+	WallS   float64 `json:"wall_s"`
 }
 
 // lab shows the claims one after the other.
 func (p *program) lab(ctx context.Context, f runFlags) error {
-	all := true
+	all, began := true, time.Now()
 	for _, l := range simulated.Labs() {
+		started := time.Now()
 		o, err := f.planned(l.Schedule)
 		if err == nil {
 			err = p.locate(&o, f.yes)
@@ -258,10 +269,17 @@ func (p *program) lab(ctx context.Context, f runFlags) error {
 		}
 		lines, shown := l.Show(v.History)
 		all = all && shown && len(v.Broken) == 0
-		line := labLine{"claim", l.Hop, l.Claim, shown, lines[1:]}
+		line := labLine{"claim", l.Hop, l.Claim, shown, lines[1:], l.Claim, milli(time.Since(started).Seconds())}
 		if err := p.say(line, strings.Join(lines, "\n")+"\n"); err != nil {
 			return err
 		}
+	}
+	sum := labSum{"lab", "shown", f.out, milli(time.Since(began).Seconds())}
+	if !all {
+		sum.Verdict = "not shown"
+	}
+	if err := p.say(sum, fmt.Sprintf("lab: %s after %.0f s; evidence in %s", sum.Verdict, sum.WallS, sum.Folder)); err != nil {
+		return err
 	}
 	return heldOrBroken(all)
 }

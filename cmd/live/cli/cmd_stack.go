@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -160,6 +161,7 @@ type serverLine struct {
 	Version string `json:"version"`
 	Address string `json:"address"`
 	PID     int    `json:"pid,omitempty"`
+	Running bool   `json:"running"`
 	Answers bool   `json:"answers"`
 	Says    string `json:"says,omitempty"` // why it does not answer
 }
@@ -178,7 +180,7 @@ func (p *program) status(ctx context.Context) error {
 	for _, h := range all {
 		l := serverLine{
 			Kind: "server", Name: h.Server.Name, Version: h.Server.Version,
-			Address: h.Server.Address, PID: h.PID,
+			Address: h.Server.Address, PID: h.PID, Running: h.PID != 0,
 		}
 		state := "answers"
 		switch {
@@ -227,6 +229,7 @@ type downLine struct {
 	Kind    string   `json:"kind"` // down
 	Dir     string   `json:"dir"`
 	Stopped []string `json:"stopped,omitempty"`
+	Gone    []string `json:"gone,omitempty"` // servers that had ended before
 	Kept    bool     `json:"kept,omitempty"` // the data
 }
 
@@ -238,6 +241,7 @@ func (p *program) down(ctx context.Context, keep bool) error {
 	if err != nil {
 		return exit.Failed(err)
 	}
+	before, _ := s.State() // Down says what is wrong with it
 	stopped, err := s.Down(ctx, keep)
 	if err != nil && ctx.Err() != nil {
 		return exit.With(exit.Undecided, errors.New("interrupted: run `live down` again"))
@@ -252,5 +256,11 @@ func (p *program) down(ctx context.Context, keep bool) error {
 	if keep {
 		text += "; data and logs are in " + s.Dir()
 	}
-	return p.say(downLine{Kind: "down", Dir: s.Dir(), Stopped: stopped, Kept: keep}, text)
+	l := downLine{Kind: "down", Dir: s.Dir(), Stopped: stopped, Kept: keep}
+	for _, server := range before.Servers {
+		if !slices.Contains(stopped, server.Name) {
+			l.Gone = append(l.Gone, server.Name)
+		}
+	}
+	return p.say(l, text)
 }

@@ -70,7 +70,7 @@ func newRoot(to streams) *cobra.Command {
 	}
 	root.PersistentFlags().BoolVar(&p.json, "json", false, "print one JSON object a line")
 	root.AddCommand(p.upCommand(), p.downCommand(), p.statusCommand(), p.envCommand(), p.aclCommand(),
-		p.runCommand(), p.auditCommand(), p.cleanCommand(), p.processCommand(),
+		p.runCommand(), p.withTile(p.auditCommand()), p.cleanCommand(), p.processCommand(),
 		p.labCommand(), p.parityCommand(), p.execCommand())
 	return root
 }

@@ -10,6 +10,7 @@
 //
 //	run      random schedules of faults
 //	explore  every schedule that has one fault, or two
+//	merge    one verdict for a run or explore that --shard has spread over machines
 //	replay   a saved schedule again
 //	judge    the verdict on a saved history
 //	report   a picture of a saved history
@@ -35,6 +36,6 @@
 // # Reading order
 //
 // simulator.go: the worlds and commands of a program. hunt.go: worlds on all cores. run.go, explore.go,
-// mutants.go, replay.go, judge.go, list.go: the commands. result.go, table.go, coverage.go: the output. flags.go,
+// merge.go, mutants.go, replay.go, judge.go, list.go: the commands. result.go, table.go, coverage.go: the output. flags.go,
 // events.go, save.go: flags and files. Package pool starts the processes, package draw draws histories.
 package cli

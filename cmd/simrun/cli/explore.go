@@ -31,7 +31,8 @@ func (p *program) exploreCommand() *cobra.Command {
 			"not tried. Durations and errors are those that run draws from.\n" +
 			"\n" +
 			"One fault takes a minute in small worlds. Two take hours, so bound them:\n" +
-			"--verb crash leaves crashes alone, --limit ends early.\n" +
+			"--verb crash leaves crashes alone, --limit ends early. With --shard, each machine\n" +
+			"runs a part of the single faults, and the pairs that begin with them.\n" +
 			"\n" +
 			"Status 0: held, and all schedules were run. 1: a property was broken. 4: held\n" +
 			"as far as it went, because of --limit or Ctrl-C.",
@@ -64,7 +65,7 @@ func (p *program) explore(ctx context.Context, o order) error {
 		}
 	}
 	began := time.Now()
-	err = p.hunt(ctx, o.workers, pool.Search{Faults: o.faults, Schedules: o.limit}, all)
+	err = p.hunt(ctx, o.workers, pool.Search{Faults: o.faults, Schedules: o.limit, Shard: o.shard}, all)
 	return p.conclude(ctx, o, all, began, err, nil)
 }
 

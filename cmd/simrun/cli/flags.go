@@ -76,6 +76,8 @@ type order struct {
 	seed    uint64
 	out     string
 	workers int
+	shard   pool.Shard
+	seeds   int // campaigns for each mutant
 
 	schedules int
 	lasting   time.Duration // instead of schedules
@@ -96,6 +98,7 @@ func (p *program) flags(c *cobra.Command, o *order) {
 	f.Uint64Var(&o.seed, "seed", 1, "seed of the campaign")
 	f.StringVar(&o.out, "out", "out", "folder for what broke a property")
 	Workers(c, &o.workers)
+	f.Var(shardFlag{&o.shard}, "shard", "run only this part, as in 2/4; the command merge adds up the parts")
 	var worlds, mutants []string
 	for _, w := range p.Worlds {
 		worlds = append(worlds, w.Name)

@@ -28,6 +28,9 @@ func (p *program) hunt(ctx context.Context, workers int, c pool.Search, all []*s
 	var done sync.WaitGroup
 	for _, s := range all {
 		s.found, s.wanted = new(pool.Found), c.Schedules
+		if c.Faults == 0 {
+			s.wanted = c.Shard.Share(c.Schedules)
+		}
 		c := c
 		c.Choice, c.Target, c.Seed, c.Verbs = s.Choice, s.target, s.seed, s.verbs
 		c.Progress = func(now *pool.Found) {
@@ -90,6 +93,9 @@ func (p *program) conclude(
 		if o.faults > 0 {
 			r.explored(s, o)
 		}
+		if o.shard.Of() > 1 {
+			r.sharded(s, o, ranErr != nil)
+		}
 		if o.coverage {
 			c, err := p.coverage(s)
 			if err != nil {
@@ -129,6 +135,9 @@ func (p *program) conclude(
 		}
 		fmt.Fprintf(p.out, "\n%s in %.1f s with %s, seed %d\n", p.totals(total), total.WallS,
 			screen.Plural(o.workers, "worker"), total.Seed)
+		if o.shard.Of() > 1 {
+			fmt.Fprintf(p.out, "this is shard %s alone: `%s merge` adds up what all shards print with --json\n", o.shard, p.name)
+		}
 	}
 	if ranErr != nil && status == exit.Broken { // a broken property decides the exit status
 		fmt.Fprintf(p.err, "%s: %v\n", p.name, ranErr)

@@ -20,7 +20,15 @@ type MutantResult struct {
 	World  string `json:"world,omitempty"`
 	Case   string `json:"case,omitempty"`
 	Nth    int    `json:"nth,omitempty"`    // number of the schedule that caught it, from 1
-	Caught int    `json:"caught,omitempty"` // only in the summary: mutants that were caught
+	Caught int    `json:"caught,omitempty"` // seeds that caught it; in the summary, mutants that were caught
+
+	Seeds int     `json:"seeds,omitempty"` // campaigns that were run
+	Mean  float64 `json:"mean,omitempty"`  // of Nth, over the seeds that caught it
+	Most  int     `json:"most,omitempty"`  // the highest Nth
+	// These are as in [WorldResult].
+	Struck      int            `json:"struck,omitempty"`
+	KilledAt    map[string]int `json:"killed_at,omitempty"`
+	Interrupted bool           `json:"interrupted,omitempty"`
 }
 
 func (p *program) mutantsCommand() *cobra.Command {
@@ -34,6 +42,7 @@ func (p *program) mutantsCommand() *cobra.Command {
 		RunE: func(c *cobra.Command, args []string) error { return p.mutants(c.Context(), o, args) },
 	}
 	Number(c, &o.schedules, "schedules", 1500, 1, maxSchedules, "schedules for each, at most")
+	Number(c, &o.seeds, "seeds", 1, 1, 1000, "campaigns for each, from --seed on (deprecated: raise --schedules)")
 	c.Flags().Uint64Var(&o.seed, "seed", 1, "seed of the campaigns")
 	c.Flags().StringVar(&o.out, "out", "", "folder to save the shrunk schedules in (default: not saved)")
 	Workers(c, &o.workers)
@@ -54,7 +63,9 @@ func (p *program) mutants(ctx context.Context, o order, named []string) error {
 	}
 	var all []*subject
 	for _, m := range wanted {
-		all = append(all, mutated(m, o.seed))
+		for i := range uint64(o.seeds) {
+			all = append(all, mutated(m, o.seed+i))
+		}
 	}
 	began := time.Now()
 	ranErr := p.hunt(ctx, o.workers, pool.Search{Schedules: o.schedules}, all)
@@ -63,10 +74,10 @@ func (p *program) mutants(ctx context.Context, o order, named []string) error {
 		Kind: "summary", Name: "mutants", Verdict: broken, Faults: []string{},
 	}}
 	for i, m := range wanted {
-		r := tried(m, all[i])
+		r, best := triedSeeds(m, all[i*o.seeds:][:o.seeds])
 		if r.Verdict == broken && o.out != "" {
 			var err error
-			if r.File, err = all[i].save(o.out); err != nil {
+			if r.File, err = best.save(o.out); err != nil {
 				return exit.Failed(err)
 			}
 		}
@@ -140,6 +151,9 @@ func (p *program) printMutants(all []*MutantResult) {
 			for _, fault := range r.Faults[:min(len(r.Faults), shownFaults)] {
 				below += colour.Faint("      "+fault) + "\n"
 			}
+		}
+		if r.Says != "" {
+			below += colour.Faint("      "+r.Says) + "\n"
 		}
 		t.Row(below, row...)
 	}

@@ -22,12 +22,14 @@ import (
 // ReplayResult is the result of a replay.
 type ReplayResult struct {
 	Result
-	Same  bool   `json:"same"`            // the history has the digest that the schedule records
-	Saved string `json:"saved,omitempty"` // with --out: the schedule of this run, with its history beside it
+	Same    bool     `json:"same"`              // the history has the digest that the schedule records
+	Saved   string   `json:"saved,omitempty"`   // with --out: the schedule of this run, with its history beside it
+	Unfired []string `json:"unfired,omitempty"` // faults that did not strike
 }
 
 func (p *program) replayCommand() *cobra.Command {
 	var events, out string
+	var often repeats
 	c := &cobra.Command{
 		Use:     "replay SCHEDULE",
 		Example: "out/orders-1.schedule\nout/orders-1.schedule --out again",
@@ -37,16 +39,17 @@ func (p *program) replayCommand() *cobra.Command {
 			"and gives the verdict of what ran now.",
 		Args: Args(1),
 		RunE: func(c *cobra.Command, args []string) error {
-			return p.replay(c.Context(), args[0], events, out)
+			return p.replay(c.Context(), args[0], events, out, often)
 		},
 	}
 	c.Flags().StringVar(&out, "out", "", "folder to save what ran now in: the schedule with "+
 		"its history and page")
+	often.flags(c)
 	p.eventsFlag(c, &events)
 	return c
 }
 
-func (p *program) replay(ctx context.Context, path, events, out string) error {
+func (p *program) replay(ctx context.Context, path, events, out string, often repeats) error {
 	plan, err := schedule.Load(path)
 	if err != nil {
 		return exit.Wrong("%w", err)
@@ -72,19 +75,17 @@ func (p *program) replay(ctx context.Context, path, events, out string) error {
 		}
 	}
 	began := time.Now()
-	workers, err := pool.New(1)
-	if err != nil {
-		return exit.Failed(err)
-	}
-	one, err := workers.Replay(ctx, choice, plan)
+	ran, err := p.replayOften(ctx, often, choice, plan)
 	if ctx.Err() != nil {
 		return exit.With(exit.Undecided, errors.New("interrupted"))
 	}
 	if err != nil {
 		return exit.Failed(err)
 	}
+	one := ran.shown
 	h := one.Result.History
-	l := &ReplayResult{Result: *judged(w.Page(h, ""), path), Same: one.Same}
+	l := &ReplayResult{Result: *judged(w.Page(h, ""), path), Same: ran.same == ran.all}
+	l.Schedules, l.Replays, l.Agreed, l.Unfired = ran.all, ran.all, ran.broke, faultLines(one.Result.Unfired)
 	l.Kind, l.Name, l.Mutant, l.Seed, l.Faults = "replay", plan.World, plan.Mutant, plan.Seed, faultLines(plan.Faults)
 	l.WallS = seconds(time.Since(began))
 	if out != "" {
@@ -97,6 +98,9 @@ func (p *program) replay(ctx context.Context, path, events, out string) error {
 	status := exit.With(statusOf(l.Verdict), nil)
 	if p.json {
 		return cmp.Or(screen.JSON(p.out, l), status)
+	}
+	if ran.all > 1 {
+		fmt.Fprintf(p.out, "%d replays: %d had the recorded history, %d broke a property\n", ran.all, ran.same, ran.broke)
 	}
 	verdict := "every property held"
 	if names := sim.Verdict(one.Result.Broken); len(names) > 0 {

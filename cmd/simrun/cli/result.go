@@ -40,6 +40,17 @@ type Result struct {
 	WallS     Seconds  `json:"wall_s"`    // real time, added up over all workers; of a summary, from start to end
 
 	Says string `json:"says,omitempty"` // a remark for people
+
+	// Deprecated: use Property.
+	Promise string `json:"promise"`
+	// Replays counts the replays of the schedule.
+	//
+	// Deprecated: a run repeats exactly. Use [WorldResult.Differs] or [ReplayResult.Same].
+	Replays int `json:"replays,omitempty"`
+	// Deprecated: as Replays. It counts those that broke a property.
+	Agreed int `json:"agreed,omitempty"`
+	// Deprecated: as Replays. It counts those with the recorded history.
+	SameReplays int `json:"same,omitempty"`
 }
 
 // Seconds is a time in seconds. In JSON, it is rounded to milliseconds.
@@ -73,6 +84,9 @@ type WorldResult struct {
 	Measured map[string]string `json:"measured,omitempty"`
 	Coverage *Coverage         `json:"coverage,omitempty"`
 	*Explored
+	// Shard is the part that was run, such as "2/4". Settings is a digest of the flags that all shards must share.
+	Shard    string `json:"shard,omitempty"`
+	Settings string `json:"settings,omitempty"`
 }
 
 // Explored has the fields that only explore fills in.
@@ -140,9 +154,6 @@ func (r *WorldResult) explored(s *subject, o order) {
 	}
 	r.Wanted, r.Seen, r.Evidence, r.Measured = sumOf(f.Of), nil, nil, nil
 	r.judge()
-	if r.Verdict == held && !f.Whole { // some pairs of faults are not counted yet
-		r.Verdict = undecided
-	}
 }
 
 // sumOf adds up how many schedules there are, as far as that is known.
@@ -179,6 +190,7 @@ func (r *Result) fail(f *sim.Failure) {
 		r.Witness = f.Broken[0].Witness
 	}
 	r.Faults = faultLines(f.Schedule.Faults)
+	r.countReplay(f)
 }
 
 func faultLines[F fmt.Stringer](faults []F) []string {
@@ -206,6 +218,8 @@ func (r *WorldResult) judge() {
 	case len(unseen) > 0:
 		r.Says = fmt.Sprintf("never seen in %s: %s", screen.Plural(r.Schedules, "schedule"),
 			strings.Join(unseen, ", "))
+	case r.Explored != nil && !r.Exhausted: // some pairs of faults are not counted yet
+		r.Says = "ended after " + screen.Plural(r.Schedules, "schedule")
 	default:
 		r.Verdict = held
 	}

@@ -53,7 +53,7 @@ func (p *program) run(ctx context.Context, o order, labs []Lab) error {
 		return err
 	}
 	began := time.Now()
-	campaign := pool.Search{Schedules: o.schedules}
+	campaign := pool.Search{Schedules: o.schedules, Shard: o.shard}
 	if o.lasting > 0 {
 		campaign.Schedules, campaign.Until = 0, began.Add(o.lasting)
 	}

@@ -137,11 +137,14 @@ func (p *program) root() *cobra.Command {
 	each := max(1, tourSchedules/max(1, len(p.Worlds))/pool.BatchSize) * pool.BatchSize
 	p.runs(root, each, p.Labs)
 	root.AddCommand(p.runCommand(), p.exploreCommand(), p.replayCommand(), p.judgeCommand(),
-		p.reportCommand(), p.listCommand())
+		p.withFormat(p.reportCommand()), p.withPromises(p.listCommand()))
 	if len(p.Mutants) > 0 {
 		root.AddCommand(p.mutantsCommand())
 	}
 	root.AddCommand(p.Commands...)
+	if !slices.ContainsFunc(p.Commands, func(c *cobra.Command) bool { return c.Name() == "merge" }) {
+		root.AddCommand(p.mergeCommand()) // a user's command with this name goes first
+	}
 	return root
 }
 

@@ -87,6 +87,9 @@ func (r *WorldResult) below(colour screen.Palette, claim string) string {
 	if len(x.Verbs) > 0 {
 		what = "of " + strings.Join(x.Verbs, ", ")
 	}
+	if r.Shard != "" {
+		what += ", in shard " + r.Shard
+	}
 	switch {
 	case x.Exhausted:
 		most := screen.Plural(x.Bound, "fault")

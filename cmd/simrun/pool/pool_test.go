@@ -35,7 +35,7 @@ func TestCut(t *testing.T) {
 	next := []sim.Next{{Of: 3}, {}, {First: &fault, Of: 120}, {Of: 1}}
 	want := map[int]int{0: 0, 2: 0, 3: 0} // where the next part of each begins
 	which, total := 0, 0
-	for i, parts := range cut(next) {
+	for i, parts := range cut(next, Shard{}) {
 		if n := size(parts); n != BatchSize && i < 2 || n == 0 {
 			t.Errorf("batch %d has %d schedules", i, n)
 		}
@@ -54,7 +54,7 @@ func TestCut(t *testing.T) {
 		t.Errorf("%d schedules, want 124", total)
 	}
 	left := 7
-	if n := size(first(cut(next)[0], &left)); n != 7 || left != 0 {
+	if n := size(first(cut(next, Shard{})[0], &left)); n != 7 || left != 0 {
 		t.Errorf("of a batch, to a limit of 7: %d schedules, and %d are left", n, left)
 	}
 }

@@ -24,6 +24,8 @@ type Search struct {
 	Faults int `json:"faults,omitempty"`
 	// Verbs are the kinds of fault; nil: those of the world.
 	Verbs []string `json:"verbs,omitempty"`
+	// Shard is the part to run. Schedules counts those of all shards in a campaign, and of this one in an exploration.
+	Shard Shard `json:"-"`
 	// Progress, if set, is called now and then, from one goroutine at a time.
 	Progress func(*Found) `json:"-"`
 }
@@ -37,14 +39,14 @@ func (p *Pool) Run(ctx context.Context, c Search) (*Found, error) {
 		found.Whole = whole
 		return found, err
 	}
-	left := c.Schedules
-	if left == 0 {
+	left := c.Shard.Share(c.Schedules)
+	if c.Schedules == 0 {
 		left = math.MaxInt
 	}
 	round := 0
 	err := s.run(ctx, func() *job {
 		j := &job{Search: c}
-		j.Seed, j.Schedules = batchSeed(c.Seed, round), min(BatchSize, left)
+		j.Seed, j.Schedules = batchSeed(c.Seed, c.Shard.batch(round)), min(BatchSize, left)
 		if left == 0 || !c.Until.IsZero() && !time.Now().Before(c.Until) {
 			return nil
 		}
@@ -99,7 +101,8 @@ func (s *series) explore(ctx context.Context, c Search) (whole bool, err error) 
 		for _, b := range s.batches[before:] {
 			next = append(next, b.Next...)
 		}
-		batches = cut(next)
+		batches = cut(next, c.Shard)
+		c.Shard = Shard{} // all pairs that begin with this shard's faults are its own
 		s.of[n+1] = 0
 		for _, parts := range batches {
 			s.of[n+1] += size(parts)
@@ -107,16 +110,16 @@ func (s *series) explore(ctx context.Context, c Search) (whole bool, err error) 
 	}
 }
 
-// cut divides all schedules of next into batches.
-func cut(next []sim.Next) [][]sim.Part {
+// cut divides a shard's schedules of next into batches.
+func cut(next []sim.Next, shard Shard) [][]sim.Part {
 	var all [][]sim.Part
 	room := 0
 	for _, n := range next {
-		for from := 0; from < n.Of; {
+		for from, end := shard.span(n.Of); from < end; {
 			if room == 0 {
 				all, room = append(all, nil), BatchSize
 			}
-			to := min(n.Of, from+room)
+			to := min(end, from+room)
 			all[len(all)-1] = append(all[len(all)-1], sim.Part{Next: n, From: from, To: to})
 			room -= to - from
 			from = to

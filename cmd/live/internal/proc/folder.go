@@ -24,6 +24,8 @@ type Manifest struct {
 	Target target.Target `json:"target"`
 	Began  time.Duration `json:"began_ns"` // by [Now]
 	Ended  bool          `json:"ended"`    // it came to its end, and was not interrupted
+	// Since is when the run began. Only an earlier release wrote it, whose IDs do not tell the time.
+	Since time.Time `json:"since,omitzero"`
 }
 
 // Folder is the folder of one run.
