@@ -1,0 +1,77 @@
+package supervise
+
+import (
+	"bytes"
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/proc"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/worlds"
+	"github.com/hopcheck/hopcheck/model"
+)
+
+// TestReleasedFolders opens what `live run` of each release wrote on real servers, without logs and picture. The
+// events of its processes must give the saved history, and that the saved result.
+func TestReleasedFolders(t *testing.T) {
+	folders, _ := filepath.Glob("testdata/released/*/*")
+	if len(folders) < 2 {
+		t.Fatalf("want a folder of each release, got %q", folders)
+	}
+	for _, dir := range folders {
+		t.Run(filepath.Base(filepath.Dir(dir)), func(t *testing.T) { opensWhole(t, dir) })
+	}
+}
+
+func opensWhole(t *testing.T, dir string) {
+	must := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	read := func(path string) []byte {
+		text, err := os.ReadFile(path)
+		must(err)
+		return text
+	}
+	f, m, err := proc.Find(filepath.Split(dir))
+	must(err)
+	strict := json.NewDecoder(bytes.NewReader(read(filepath.Join(dir, "run.json"))))
+	strict.DisallowUnknownFields()
+	must(strict.Decode(new(proc.Manifest)))
+	w, err := m.Find()
+	must(err)
+	s, err := f.Schedule()
+	must(err)
+	saved, err := model.Read(bytes.NewReader(read(f.History())))
+	must(err)
+	h, err := merge(f, worlds.Names{ID: m.ID}.Boundary(w))
+	must(err)
+	for _, e := range saved.Events() {
+		if e.Kind == model.Observe { // in the place of the servers
+			h.Append(e)
+		}
+	}
+	type result struct {
+		Digest                   string
+		Seed                     uint64
+		Events, Records, Objects int
+		Where                    map[string]int
+	}
+	var want result
+	must(json.Unmarshal(read(f.Result()), &want))
+	v := verdict(w, s, h, m.Ended)
+	if diff := cmp.Diff(want, result{h.Digest(), s.Seed, h.Len(), v.Records, v.Objects, v.Where}); diff != "" {
+		t.Errorf("-saved +today:\n%s", diff)
+	}
+	if saved.Digest() != want.Digest {
+		t.Errorf("the saved history has the digest %s, want %s", saved.Digest(), want.Digest)
+	}
+	if len(v.Held) != len(w.AllProperties()) || len(s.Faults) != 1 || len(v.Unfired) > 0 {
+		t.Errorf("broken %v, not judged %v; of the faults %v, %v did not strike", v.Broken, v.Open, s.Faults, v.Unfired)
+	}
+}
