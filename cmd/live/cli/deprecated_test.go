@@ -81,7 +81,7 @@ func TestAuditTile(t *testing.T) {
 			t.Errorf("status %d, want %d and %q:\n%s%s", status, test.status, test.want, out, stderr)
 		}
 	}
-	if out, _, status := runHere(t, "audit", "--tile", sparkTile); status != 0 || !strings.Contains(out, "12 files, 21 rows") {
+	if out, _, status := runHere(t, "audit", "--tile", writtenBySpark); status != 0 || !strings.Contains(out, "12 files, 21 rows") {
 		t.Errorf("the folder of Spark: status %d:\n%s", status, out)
 	}
 }

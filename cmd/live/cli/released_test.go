@@ -6,8 +6,8 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/simrun/releasetest"
 )
 
-// sparkTile is a folder that Spark wrote.
-const sparkTile = "../../../hops/testdata/spark/tile"
+// writtenBySpark is a folder that Spark wrote.
+const writtenBySpark = "../../../hops/testdata/spark/tile"
 
 // TestReleased checks that scripts written for a release keep working.
 func TestReleased(t *testing.T) {
@@ -17,7 +17,7 @@ func TestReleased(t *testing.T) {
 			out, _, status := runHere(t, args...)
 			return out, status
 		},
-		Folders: []string{sparkTile},
+		Folders: []string{writtenBySpark},
 		Lines: map[string][]any{
 			"run": {runLine{}}, "audit": {dataLine{}}, "exec": {execLine{}}, "clean": {cleanLine{}},
 			"parity": {parityLine{}}, "summary": {paritySum{}}, "claim": {labLine{}},

@@ -7,9 +7,7 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
-	"github.com/google/go-cmp/cmp/cmpopts"
 
-	"github.com/hopcheck/hopcheck/cmd/simrun/cli"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 )
 
@@ -34,11 +32,10 @@ func TestShards(t *testing.T) {
 			if status != 0 {
 				t.Fatalf("status %d: %s%s", status, out, stderr)
 			}
-			if diff := cmp.Diff(linesOf(t, whole), linesOf(t, out),
-				cmpopts.IgnoreFields(cli.WorldResult{}, test.differs...),
-				cmpopts.SortSlices(func(a, b string) bool { return a < b }),
-				cmpopts.SortSlices(func(a, b cli.Step) bool { return a.Name < b.Name }),
-			); diff != "" {
+			ignored := cmp.FilterPath(func(p cmp.Path) bool {
+				return slices.Contains(test.differs, strings.TrimPrefix(p.Last().String(), "."))
+			}, cmp.Ignore())
+			if diff := cmp.Diff(linesOf(t, whole), linesOf(t, out), ignored); diff != "" {
 				t.Errorf("-one machine +shards:\n%s", diff)
 			}
 			out, _, status = runHere(slices.Delete(merge, 3, 4)...)

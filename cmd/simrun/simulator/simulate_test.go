@@ -51,6 +51,14 @@ func TestWorkers(t *testing.T) {
 	}
 }
 
+func TestReplayNamesAnIdleFaultOnce(t *testing.T) {
+	const fault = "crash landing/0 life 1 before call put 999"
+	out, stderr, status := runProgram(t, "replay", file(t, "f.schedule", "world landing-one\nseed 0\n"+fault+"\n"))
+	if status != 0 || strings.Count(out, fault) != 1 {
+		t.Errorf("status %d:\n%s%s", status, out, stderr)
+	}
+}
+
 // TestFailure follows a broken property from the campaign to the replay, the
 // verdict and the drawings.
 func TestFailure(t *testing.T) {
