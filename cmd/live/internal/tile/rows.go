@@ -3,16 +3,16 @@ package tile
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"slices"
 	"strings"
 
-	"github.com/parquet-go/parquet-go"
-
 	"github.com/hopcheck/hopcheck/cmd/live/internal/compare"
+	"github.com/hopcheck/hopcheck/sim/decode"
+	_ "github.com/hopcheck/hopcheck/sim/decode/parquet"
 )
 
 // Count is what a reader finds in some files.
@@ -94,48 +94,35 @@ type file struct {
 	placed, summed bool
 }
 
-func readFile(body []byte, column string) (f file, err error) {
-	defer func() {
-		if damage := recover(); damage != nil { // how the reader refuses a file
-			err = fmt.Errorf("not a whole Parquet file: %v", damage)
-		}
-	}()
-	reader := parquet.NewReader(bytes.NewReader(body))
-	defer reader.Close()
-	index := func(name string, kinds ...parquet.Kind) int {
-		leaf, ok := reader.Schema().Lookup(name)
-		if !ok || !slices.Contains(kinds, leaf.Node.Type().Kind()) {
-			return -1
-		}
-		return leaf.ColumnIndex
+// maxUnpacked bounds the bytes of the columns that are read from one file.
+const maxUnpacked = 16 << 30
+
+func readFile(body []byte, column string) (file, error) {
+	if !bytes.HasPrefix(body, []byte("PAR1")) {
+		return file{}, errors.New("not a Parquet file")
 	}
-	number := func(name string) int { return index(name, parquet.Int32, parquet.Int64) }
-	topic, partition, offset, sum := index("topic", parquet.ByteArray), number("partition"), number("offset"), number(column)
-	f.placed, f.summed = partition >= 0 && offset >= 0, sum >= 0
-	for rows, n := make([]parquet.Row, 256), 0; err == nil; {
-		n, err = reader.ReadRows(rows)
-		for _, row := range rows[:n] {
-			var at place
-			for _, v := range row {
-				switch v.Column() {
-				case topic:
-					at.topic = v.String()
-				case partition:
-					at.partition = v.Int64()
-				case offset:
-					at.offset = v.Int64()
-				}
-				if v.Column() == sum {
-					f.sum += v.Int64()
-				}
-			}
-			if f.rows++; f.placed {
-				f.places = append(f.places, at)
-			}
+	f := file{placed: true}
+	q := decode.Query{Fields: []string{"topic", "partition", "offset", column}}
+	err := decode.Decoder{MaxSize: maxUnpacked}.Scan("part.parquet", body, q, func(row any) error {
+		fields, ok := row.(map[string]any)
+		if !ok { // its first bytes alone pass for text
+			return errors.New("not a whole Parquet file")
 		}
-	}
-	if errors.Is(err, io.EOF) && f.rows == reader.NumRows() {
-		err = nil
-	}
+		number := func(name string) (int64, bool) {
+			text, _ := fields[name].(json.Number)
+			n, err := text.Int64()
+			return n, err == nil
+		}
+		topic, _ := fields["topic"].(string)
+		partition, hasPartition := number("partition")
+		offset, hasOffset := number("offset")
+		if f.placed = f.placed && hasPartition && hasOffset; f.placed {
+			f.places = append(f.places, place{topic, partition, offset})
+		}
+		n, counts := number(column)
+		f.rows, f.sum, f.summed = f.rows+1, f.sum+n, f.summed || counts
+		return nil
+	})
+	f.summed = f.summed || f.rows == 0
 	return f, err
 }
