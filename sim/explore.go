@@ -46,6 +46,10 @@ type Explored struct {
 	Idle int `json:"idle,omitempty"`
 	// Next has an entry for each schedule that was run and can get one more fault: see [Exploration.RunParts].
 	Next []Next `json:"next,omitempty"`
+	// Lost is always 0.
+	//
+	// Deprecated: Runs repeat exactly, so no schedule is left out.
+	Lost int `json:"-"`
 }
 
 // Next says how many schedules there are that have the fault First and one more.
@@ -263,6 +267,7 @@ func following(w World, res *Result, faults []schedule.Fault) []schedule.Fault {
 // it.
 func Explore(t testing.TB, w World, faults int, opts ...Option) {
 	t.Helper()
+	defer unsteady()
 	tt, c, ok := prepare(t, w, opts)
 	if !ok {
 		return

@@ -13,7 +13,7 @@ import (
 // TestEmptyPool draws topic ids twice under one seed, the second time after others
 // were drawn: a run's ids must not depend on what the process ran before.
 func TestEmptyPool(t *testing.T) {
-	steady() // as a run does: otherwise goroutines draw at the same time
+	defer steadyFor(t)() // as a run does: otherwise goroutines draw at the same time
 	draw := func(seed uint64, topics int) (first [16]byte) {
 		synctest.Test(t, func(t *testing.T) {
 			overlay.Begin(seed, nil)

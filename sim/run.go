@@ -56,7 +56,8 @@ type Result struct {
 
 // Run runs world w once under a schedule, in virtual time, and checks its properties. An error means that the run
 // could not be finished. A broken property is not an error: see [Result]. Do not call Run concurrently. It needs
-// t for virtual time, and does not fail it.
+// t for virtual time, and does not fail it. Until t ends, the process has one scheduler, and collects garbage
+// only between runs.
 func Run(t *testing.T, w World, s schedule.Schedule) (*Result, error) {
 	if err := canRun(); err != nil {
 		return nil, err
@@ -68,7 +69,7 @@ func Run(t *testing.T, w World, s schedule.Schedule) (*Result, error) {
 	if err := s.Check(w.Procs()); err != nil {
 		return nil, err
 	}
-	steady()
+	defer steadyFor(t)()
 	defer watch(w.Name, s)()
 	var res *Result
 	var err error

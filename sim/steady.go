@@ -4,6 +4,7 @@ import (
 	"runtime"
 	"runtime/debug"
 	"sync"
+	"testing"
 )
 
 // leastHeap is how many bytes the heap may have before a garbage collection between two runs. During a run there
@@ -14,24 +15,55 @@ const leastHeap = 256 << 20
 // end stay in memory.
 var heapLimit uint64 = leastHeap
 
-var once sync.Once
+// settings is locked while a run goes on, so that a test that ends then does not disturb it.
+var settings struct {
+	sync.Mutex
+	restore func() // undoes steady; nil if there is nothing to undo
+}
+
+// steadyFor calls steady for one run. Call done after the run. The settings stay until t ends or unsteady is called:
+// to change them for each run would cost two garbage collections.
+func steadyFor(t testing.TB) (done func()) {
+	settings.Lock()
+	if settings.restore == nil {
+		t.Cleanup(unsteady)
+	}
+	steady()
+	return settings.Unlock
+}
+
+// unsteady gives the process its GOMAXPROCS, GOGC and memory limit back.
+func unsteady() {
+	settings.Lock()
+	defer settings.Unlock()
+	if settings.restore != nil {
+		settings.restore()
+		settings.restore = nil
+	}
+}
 
 // steady prepares the process for runs that repeat exactly: one scheduler, and no
 // garbage collection while a run goes on.
 func steady() {
-	if runtime.GOMAXPROCS(0) != 1 {
+	procs := runtime.GOMAXPROCS(0)
+	if procs != 1 {
 		runtime.GOMAXPROCS(1) // not only once: benchmarks set it back
 	}
-	once.Do(func() {
-		debug.SetGCPercent(-1)
-		debug.SetMemoryLimit(4 * leastHeap) // a runaway run is collected all the same
-	})
+	first := settings.restore == nil
+	if first {
+		percent, limit := debug.SetGCPercent(-1), debug.SetMemoryLimit(-1)
+		settings.restore = func() {
+			runtime.GOMAXPROCS(procs)
+			debug.SetGCPercent(percent)
+			debug.SetMemoryLimit(limit)
+		}
+	}
 	var m runtime.MemStats
 	runtime.ReadMemStats(&m)
-	if m.HeapAlloc > heapLimit {
+	if first || m.HeapAlloc > heapLimit { // first: an earlier collection may still sweep in the background
 		runtime.GC()
 		runtime.ReadMemStats(&m)
 		heapLimit = max(leastHeap, 2*m.HeapAlloc)
-		debug.SetMemoryLimit(int64(4 * heapLimit))
+		debug.SetMemoryLimit(int64(4 * heapLimit)) // a runaway run is collected all the same
 	}
 }
