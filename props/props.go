@@ -36,6 +36,10 @@ type Broken struct {
 	// Seqs are the [model.Event].Seq of the events that show it, ascending. There may be none, if something is
 	// missing.
 	Seqs []int64 `json:"seqs,omitempty"`
+	// Promise has the value of Property.
+	//
+	// Deprecated: Use Property.
+	Promise string `json:"-"`
 }
 
 // Sometimes is something that must happen in at least one run of a test, such as a crash. If it never does, the
@@ -73,7 +77,7 @@ func Judge(h *model.History, all []Property) []Broken {
 			found[mostWitnesses-1].Witness += fmt.Sprintf(" (and %d more like it)", more)
 		}
 		for _, b := range found {
-			b.Property = p.Name
+			b.Property, b.Promise = p.Name, p.Name
 			broken = append(broken, b)
 		}
 	}

@@ -85,6 +85,10 @@ type Failure struct {
 	Repeats bool `json:"repeats"`
 	// Columns is how wide the lines of [Failure.Message] may be, 0 for 118.
 	Columns int `json:"-"`
+	// Promise has the value of Property.
+	//
+	// Deprecated: Use Property.
+	Promise string `json:"-"`
 }
 
 // Run runs the campaign. A broken property is not an error: see Report.Failure. An error is [ErrKeepsState], or
@@ -265,7 +269,7 @@ func (r *hunt) judge(res *Result, s schedule.Schedule) bool {
 	if !shrinking {
 		r.property = leading(res.History, broken)
 		r.found = &s
-		r.report.Failure = &Failure{Property: r.property, Found: s, Nth: r.report.Schedules}
+		r.report.Failure = &Failure{Property: r.property, Promise: r.property, Found: s, Nth: r.report.Schedules}
 		r.best = s
 	}
 	if len(s.Faults) <= len(r.best.Faults) {

@@ -16,6 +16,7 @@ import (
 // stop, the topics still exist, and no process keeps restarting with the same error. For a history of real servers it
 // uses w.OnServers.
 func (w World) Judge(h *model.History) []props.Broken {
+	w = w.Synced()
 	if h.RealTime() && w.OnServers != nil {
 		w = w.OnServers(w)
 	}
@@ -58,7 +59,7 @@ func (w World) AllProperties() []props.Property {
 		Holds:  "1 9s - observe log [t/0 @0 end=0]\n",
 		Breaks: "1 9s - observe log [t/-1 err=UNKNOWN_TOPIC_OR_PARTITION]\n",
 	}
-	all := append(slices.Clone(w.Properties), topics, w.noCrashLoop())
+	all := append(slices.Clone(w.Synced().Properties), topics, w.noCrashLoop())
 	if w.partitions > 0 {
 		return all // a hop has props.Stuck instead
 	}

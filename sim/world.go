@@ -65,6 +65,30 @@ type World struct {
 	Faults
 	Servers
 	Summary
+
+	// These are the fields of Naming, Faults, Servers and Summary again, so that a literal can name them directly.
+	// Set each in either place: see [World.Synced].
+	Identify         tap.Identify
+	Describe         tap.Describe
+	Classify         tap.Classify
+	Verbs            []string
+	MaxFaults        int
+	Safety, Liveness time.Duration
+	Brokers          int
+	BrokerConfigs    map[string]string
+	Stored           map[string][]byte
+	ListPage         int
+	OnServers        func(w World) World
+	Evidence         []props.Evidence
+	Walked           func(h *model.History) map[string]int
+
+	// Promises is another name for Properties.
+	//
+	// Deprecated: Use Properties.
+	Promises []props.Property
+
+	// synced is what Synced last returned. It shows which of two fields has changed since. Nil: the zero World.
+	synced *World
 }
 
 // Naming describes records and objects for the properties. Every field may be nil.

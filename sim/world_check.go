@@ -14,6 +14,7 @@ import (
 // WithDefaults returns a copy of w with the default values of empty fields. In Sometimes, it adds that each topic
 // and group of the properties must be used.
 func (w World) WithDefaults() World {
+	w = w.Synced()
 	if w.MaxFaults == 0 {
 		w.MaxFaults = 4
 	}
@@ -33,7 +34,7 @@ func (w World) WithDefaults() World {
 	}
 	w.Processes = processes
 	w.Sometimes = w.judged()
-	return w
+	return w.Synced()
 }
 
 // judged returns Sometimes, and adds that every topic and group of the properties must be used. Without this, a
@@ -89,7 +90,7 @@ func (w World) Check() error {
 		}
 		topics[t.Name] = true
 	}
-	return w.options(true).Check()
+	return w.Synced().options(true).Check()
 }
 
 // Procs returns the names of all replicas, such as "landing/0", as schedules and histories have them. Processes

@@ -36,6 +36,10 @@ type Entry struct {
 	// Conform compares a history with the specification without bugs. It is nil if no history can
 	// be compared.
 	Conform func(h *model.History, at Topology) Conformity
+	// Promises has the value of Properties.
+	//
+	// Deprecated: Use Properties.
+	Promises []string
 }
 
 // Param is a bound of what is explored.
@@ -124,6 +128,7 @@ func register[P specification[S], S comparable](p protocol[P, S]) {
 
 func (p protocol[P, S]) entry() Entry {
 	e := p.Entry
+	e.Promises = e.Properties
 	e.Check = func(set map[string]int, bug string, o check.Options) (Report, error) {
 		v, b, err := e.values(set, bug)
 		if err != nil {

@@ -79,7 +79,8 @@ func Own(t *testing.T, cases []Case) {
 				t.Errorf("the history that holds breaks it: %v", got)
 			}
 			for i := range p.Want {
-				p.Want[i].Property = p.Name
+				//lint:ignore SA1019 Judge fills in both names
+				p.Want[i].Property, p.Want[i].Promise = p.Name, p.Name
 			}
 			h := History(t, p.Breaks)
 			got := props.Judge(h, []props.Property{p.Property})

@@ -19,12 +19,17 @@ type Incarnation struct {
 
 // NewIncarnation returns the incarnation of a process in a run with this seed.
 func NewIncarnation(process string, replica, life int, seed uint64) Incarnation {
-	h := fnv.New64a()
-	fmt.Fprintf(h, "%s life %d", Replica(process, replica), life)
 	return Incarnation{
 		Instance: fmt.Sprintf("%s-%d", process, replica), Replica: replica, Life: life,
-		Rand: rand.New(rand.NewPCG(seed, h.Sum64())),
+		Rand: Rand(seed, Replica(process, replica), life),
 	}
+}
+
+// Rand returns the random source of one start of a replica, such as "landing/0", in a run with this seed.
+func Rand(seed uint64, replica string, life int) *rand.Rand {
+	h := fnv.New64a()
+	fmt.Fprintf(h, "%s life %d", replica, life)
+	return rand.New(rand.NewPCG(seed, h.Sum64()))
 }
 
 // Notes has the fields of sim.Notes: see [Incarnation].

@@ -35,7 +35,7 @@ func register(m Mutant) {
 	}
 	for _, p := range m.World.AllProperties() {
 		if strings.HasPrefix(p.Name, m.Breaks+"/") {
-			m.Breaks = p.Name
+			m.Breaks, m.World = p.Name, m.World.Synced()
 			mutants[m.Name] = m
 			return
 		}

@@ -60,5 +60,5 @@ func busWith(n int, publish EnrollmentSetup, tile TileSetup) sim.World {
 	w.Outside = enrollment.Outside
 	w.Sometimes = []props.Sometimes{props.SometimesCrash()}
 	w.BrokerConfigs = brokerConfigs
-	return w
+	return w.Synced()
 }

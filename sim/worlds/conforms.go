@@ -79,14 +79,15 @@ func (e Entry) conforming(w sim.World) sim.World {
 		w.Properties = append(slices.Clone(w.Properties), c.property())
 		w.Walked = func(h *model.History) map[string]int { return c.conform(h).Walked }
 	}
-	return w
+	return w.Synced()
 }
 
 // WithoutConformance returns w without the property that its runs follow a specification.
 func WithoutConformance(w sim.World) sim.World {
+	w = w.Synced()
 	w.Properties = slices.DeleteFunc(slices.Clone(w.Properties), func(p props.Property) bool {
 		return strings.HasPrefix(p.Name, conformsStem)
 	})
 	w.Walked = nil
-	return w
+	return w.Synced()
 }

@@ -134,7 +134,7 @@ func Enrollment(name string, s EnrollmentSetup) sim.World {
 	if s.Away > 0 {
 		w.Safety, w.Liveness = s.Away+time.Hour, time.Hour
 	}
-	return w
+	return w.Synced()
 }
 
 func (s EnrollmentSetup) says() string {

@@ -81,7 +81,7 @@ func Player() sim.World {
 		},
 		Summary: sim.Summary{Evidence: []props.Evidence{copies(Progress)}, Measured: once(Progress)},
 		Servers: sim.Servers{BrokerConfigs: brokerConfigs},
-	}
+	}.Synced()
 }
 
 // asks returns a request for each value. With an rng, one in ten comes again although it was done, as from an

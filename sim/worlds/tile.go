@@ -125,7 +125,7 @@ func Tile(name string, s TileSetup) sim.World {
 		Sometimes: []props.Sometimes{props.SometimesCrash()},
 		Summary:   sim.Summary{Evidence: []props.Evidence{tileCounts(), orphans()}},
 		Drained:   s.drained,
-	}
+	}.Synced()
 }
 
 // tornTile has temporary files that a crashed writer may leave in a tile's folders. They are not entries of a log.

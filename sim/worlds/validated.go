@@ -126,7 +126,7 @@ func Validated(name string, s ValidatedSetup) sim.World {
 		},
 		Drained: caughtUp(ValidatedGroup),
 		Servers: sim.Servers{BrokerConfigs: brokerConfigs, OnServers: withServersLSO},
-	}
+	}.Synced()
 }
 
 // withServersLSO returns w with the longer bound for real servers.
@@ -138,7 +138,7 @@ func withServersLSO(w sim.World) sim.World {
 			w.Properties[i] = bound
 		}
 	}
-	return w
+	return w.Synced()
 }
 
 // Run is the program of a transactional member.

@@ -45,7 +45,7 @@ func (c Choice) Find() (sim.World, error) {
 		return w, fmt.Errorf("world %s has fakes of servers of its own, in simulation alone",
 			c.World)
 	case w.OnServers != nil:
-		w = w.OnServers(w)
+		w = w.OnServers(w).Synced()
 	}
 	return w, nil
 }

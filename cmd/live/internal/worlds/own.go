@@ -19,6 +19,6 @@ func Add(w sim.World) error {
 	if _, err := entry(w.Name); err == nil {
 		return fmt.Errorf("world %q: the name is taken; give it another", w.Name)
 	}
-	own[w.Name] = worlds.Entry{World: w}
+	own[w.Name] = worlds.Entry{World: w.Synced()}
 	return nil
 }

@@ -1,0 +1,6 @@
+package check
+
+// Promise is another name for Property.
+//
+// Deprecated: Use [Property].
+type Promise = Property
