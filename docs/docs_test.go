@@ -79,15 +79,28 @@ func TestCode(t *testing.T) {
 			continue
 		}
 		for _, m := range block.FindAllStringSubmatch(text, -1) {
-			body := m[2]
-			if strings.HasPrefix(body, "package") {
-				_, body, _ = strings.Cut(body, "\n)\n")
-			}
-			for _, part := range strings.Split(body, "\n\n") {
+			for _, part := range paragraphs(m[2]) {
 				if m[1] == "go" && !strings.Contains(code.String(), indent.ReplaceAllString(part, "")) {
 					t.Errorf("%s: no Go file has this code:\n%s", path, part)
 				}
 			}
+		}
+	}
+}
+
+// head is the package clause and the imports of a program.
+var head = regexp.MustCompile(`^package \w+\s+(import (\([^)]*\)|.*)\s+)*`)
+
+// paragraphs returns the paragraphs of Go code, without its head.
+func paragraphs(code string) []string { return strings.Split(head.ReplaceAllString(code, ""), "\n\n") }
+
+func TestParagraphs(t *testing.T) {
+	want := []string{"var (\n\ta = 1\n)", "func main() {}\n"}
+	for _, begin := range []string{
+		"", "package main\n\n", "package main\n\nimport \"os\"\n\n", "package main\n\nimport (\n\t\"io\"\n\n\t\"os\"\n)\n\n",
+	} {
+		if got := paragraphs(begin + strings.Join(want, "\n\n")); !slices.Equal(got, want) {
+			t.Errorf("after %q: %q, want %q", begin, got, want)
 		}
 	}
 }
@@ -98,7 +111,8 @@ func TestProperties(t *testing.T) {
 	made := regexp.MustCompile(`(?m)^func ([A-Z]\w*)\(.*\) (?:Property|Sometimes) \{`)
 	for file, text := range files(t, ".go") {
 		for _, m := range made.FindAllStringSubmatch(text, -1) {
-			if filepath.Dir(file) == "../props" && !strings.Contains(page, "`"+m[1]+"(") {
+			if filepath.Dir(file) == "../props" && filepath.Base(file) != "deprecated.go" &&
+				!strings.Contains(page, "`"+m[1]+"(") {
 				t.Errorf("%s does not name props.%s: add it", path, m[1])
 			}
 		}

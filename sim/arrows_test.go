@@ -10,7 +10,8 @@ import (
 const module = "github.com/hopcheck/hopcheck/"
 
 // arrows says what packages may import of this module. The first row that fits a package decides;
-// a name that ends in "/..." stands for what is below it, too. Packages below cmd are free.
+// a name that ends in "/..." stands for what is below it, too. Below cmd, packages without a row are free, but
+// see TestExampleStaysOut.
 var arrows = []struct {
 	importer string
 	may      []string
@@ -31,6 +32,7 @@ var arrows = []struct {
 	}},
 	{"sim/bus", []string{"hops/...", "model", "sim/tap"}},
 	{"sim/engine", []string{"model", "sim/schedule", "sim/tap"}},
+	{"sim/database", []string{"sim/worlds/database"}},
 	// What users import.
 	{"sim/...", []string{
 		"sim/engine", "model", "props", "sim", "sim/classic", "sim/draw", "sim/overlay", "sim/s3",
@@ -40,7 +42,19 @@ var arrows = []struct {
 		"cmd/simrun/...", "model", "props", "sim", "sim/draw", "sim/overlay", "sim/schedule",
 	}},
 	{"cmd/simrun/pool", []string{"sim", "sim/overlay", "sim/schedule"}},
+	// It has the worlds of the example, because Main runs them beside the user's. It does not use the hops itself.
+	{"cmd/live/cli", []string{
+		"cmd/live/internal/...", "cmd/simrun/exit", "cmd/simrun/screen", "model", "props", "sim", "sim/draw",
+		"sim/engine", "sim/overlay", "sim/schedule", "sim/tap", "sim/worlds",
+	}},
 }
+
+// example are the packages of the example.
+var example = []string{"hops/...", "model/specs", "sim/bus", "sim/database", "sim/mutants", "sim/worlds/..."}
+
+// withExample are the only other packages that users can import and that bring the example with them: live mode,
+// whose Main runs its worlds, and deprecated forwards to parts of live mode.
+var withExample = []string{"cmd/live/cli", "cmd/live/pgstore", "cmd/live/stack", "cmd/live/target", "cmd/live/worlds"}
 
 // reserved are foreign packages that only some packages may import.
 var reserved = []struct {
@@ -55,17 +69,7 @@ var reserved = []struct {
 
 // TestArrows reads the imports of every package but those of tests.
 func TestArrows(t *testing.T) {
-	list := exec.Command("go", "list", "-f", "{{.ImportPath}} {{join .Imports \" \"}}", "./...")
-	list.Dir = ".."
-	out, err := list.Output()
-	if err != nil {
-		t.Fatal(err)
-	}
-	lines := strings.Split(strings.TrimSpace(string(out)), "\n")
-	if len(lines) < 20 {
-		t.Fatalf("%d packages: the test sees too little", len(lines))
-	}
-	for _, line := range lines {
+	for _, line := range listed(t, `{{.ImportPath}} {{join .Imports " "}}`) {
 		words := strings.Fields(line)
 		importer := strings.TrimPrefix(words[0], module)
 		for _, path := range words[1:] {
@@ -79,6 +83,40 @@ func TestArrows(t *testing.T) {
 			}
 		}
 	}
+}
+
+// TestExampleStaysOut also follows imports through other packages.
+func TestExampleStaysOut(t *testing.T) {
+	for _, line := range listed(t, `{{.Name}} {{.ImportPath}} {{join .Deps " "}}`) {
+		words := strings.Fields(strings.ReplaceAll(line, module, ""))
+		name, path, deps := words[0], words[1], words[2:]
+		if name == "main" || strings.Contains(path, "/internal/") || fitsAny(example, path) {
+			continue
+		}
+		reached := slices.DeleteFunc(deps, func(dep string) bool { return !fitsAny(example, dep) })
+		switch allowed := slices.Contains(withExample, path); {
+		case len(reached) > 0 && !allowed:
+			t.Errorf("users import %s, and it depends on %v: move the code, or pass a value in", path, reached)
+		case len(reached) == 0 && allowed:
+			t.Errorf("%s does not depend on the example: remove it from withExample", path)
+		}
+	}
+}
+
+// listed returns a line in the format of go list for each package of this module.
+func listed(t *testing.T, format string) []string {
+	t.Helper()
+	list := exec.Command("go", "list", "-f", format, "./...")
+	list.Dir = ".."
+	out, err := list.Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	lines := strings.Split(strings.TrimSpace(string(out)), "\n")
+	if len(lines) < 20 {
+		t.Fatalf("%d packages: the test sees too little", len(lines))
+	}
+	return lines
 }
 
 func mayImport(importer, ours string) bool {

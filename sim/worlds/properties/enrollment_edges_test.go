@@ -194,8 +194,28 @@ func TestFoldWhatWasPublished(t *testing.T) {
 	})
 }
 
-// TestSeatsOfSnapshots judges each snapshot that was ever stored, and no other.
+// TestSeatsOfSnapshots judges the seats that a reader counts in the snapshots, if these have the whole topic.
 func TestSeatsOfSnapshots(t *testing.T) {
+	history := func(seats, snapshot string) string {
+		return `
+1 1s COMMIT-B
+2 8s l/0 life 1 note cohort ("enrolled ada/go" 1) ` + seats + `
+3 9s ROW-B
+4 9s LOG-0 end=2 {@0 id=B/1 key=ada/go cell=enrolled} {@1 id=B/1 key=ada/go cell=enrolled}]
+5 9s SLOT lsn=E/0 note=reserved
+6 9s - observe object ` + snapshot + ` {id=B/1 key=ada/go cell=enrolled}]
+`
+	}
+	const whole = "key=x/0 [t/0 @2"
+	checkFilled(t, properties.FoldEqualsDatabase("t", "x", properties.FromLog), []proptest.Edge{
+		{"a copy takes no seat", history(`("seats go" 1)`, whole), nil},
+		{"a seat is missing", history(`("seats go" 0)`, whole), []string{"reports 0 seats in go"}},
+		{"a seat in another course", history(`("seats c" 1)`, whole),
+			[]string{"reports 1 seats in c", "reports 0 seats in go"}},
+		{"a snapshot that is behind", history(`("seats go" 0)`, "key=x/0 [t/0 @1"), nil},
+		{"a snapshot of another topic", history(`("seats go" 0)`, "key=x/0 [u/0 @2"), nil},
+		{"a snapshot of another fold", history(`("seats go" 0)`, "key=xy/0 [t/0 @2"), nil},
+	})
 }
 
 // TestSlotAlertUnseen: an answer that got lost is true, and its monitor knows nothing
