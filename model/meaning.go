@@ -17,13 +17,15 @@ const (
 	Replaces Action = "replaces" // its rows replace those at its Place
 	Removes  Action = "removes"  // it removes the rows at its Place
 
-	Begins    Action = "begins"     // the next calls of the process take effect only if it commits
-	Commits   Action = "commits"    // they take effect
-	RollsBack Action = "rolls-back" // they do not
+	BeginsTx    Action = "begins"     // the next calls of the process take effect only if it commits
+	CommitsTx   Action = "commits"    // they take effect
+	RollsBackTx Action = "rolls-back" // they do not
 )
 
 // Actions returns all actions.
-func Actions() []Action { return []Action{Reads, Adds, Replaces, Removes, Begins, Commits, RollsBack} }
+func Actions() []Action {
+	return []Action{Reads, Adds, Replaces, Removes, BeginsTx, CommitsTx, RollsBackTx}
+}
 
 // ObjectStore is the [Meaning].Sink of calls to the object store.
 const ObjectStore = "objects"
@@ -85,7 +87,7 @@ var verbs = map[string]Action{
 	"delete": Removes, "del": Removes, "remove": Removes,
 }
 
-var transactionVerbs = map[string]Action{"begin": Begins, "commit": Commits, "rollback": RollsBack}
+var transactionVerbs = map[string]Action{"begin": BeginsTx, "commit": CommitsTx, "rollback": RollsBackTx}
 
 // actionOf infers what a call does from its name.
 func actionOf(op, key string) Action {

@@ -152,7 +152,7 @@ func (l *ledger) add(like row, data []model.SinkRow) []*row {
 
 // rowsOf returns the rows of a call or an object. If the event has only IDs, each of them is one row.
 func rowsOf(e *model.Event) (rows []model.SinkRow) {
-	if len(e.Rows) > 0 {
+	if len(e.Parts) == 0 || slices.ContainsFunc(e.Rows, identified) {
 		return e.Rows
 	}
 	seen := make(map[string]bool)
@@ -165,6 +165,8 @@ func rowsOf(e *model.Event) (rows []model.SinkRow) {
 	}
 	return rows
 }
+
+func identified(r model.SinkRow) bool { return r.ID != "" }
 
 func (l *ledger) event(seq int64) *model.Event { return &l.h.Events()[seq-1] }
 
@@ -194,7 +196,7 @@ func (l *ledger) readLog(log *model.Log) {
 	sink, line := "topic "+log.Topic, strconv.Itoa(int(log.Partition))
 	for _, r := range records {
 		data := decoded[r.Offset]
-		if data == nil {
+		if data == nil || r.ID != "" && !slices.ContainsFunc(data, identified) { // World.Identify may know more
 			data = []model.SinkRow{{ID: r.ID}}
 		}
 		l.add(row{

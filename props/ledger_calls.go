@@ -63,7 +63,7 @@ func committedCalls(h *model.History) (done []*model.Event) {
 			continue
 		}
 		does := e.Meaning().Does
-		commits = commits || does == model.Commits || e.Does == model.Begins
+		commits = commits || does == model.CommitsTx || e.Does == model.BeginsTx
 		if e.Kind == model.Return && e.Err == "" && does != model.Reads {
 			all = append(all, e)
 		}
@@ -73,12 +73,12 @@ func committedCalls(h *model.History) (done []*model.Event) {
 	open, pending := make(map[model.Incarnation]int), make(map[model.Incarnation][]*model.Event)
 	for _, e := range all {
 		switch m, by := e.Meaning(), e.Incarnation(); {
-		case m.Does == model.Begins && commits:
+		case m.Does == model.BeginsTx && commits:
 			open[by]++
-		case m.Does == model.Commits:
+		case m.Does == model.CommitsTx:
 			done = append(append(done, pending[by]...), e)
 			open[by], pending[by] = max(open[by]-1, 0), nil
-		case m.Does == model.RollsBack:
+		case m.Does == model.RollsBackTx:
 			if open[by] = max(open[by]-1, 0); open[by] == 0 {
 				pending[by] = nil
 			}

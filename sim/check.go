@@ -44,6 +44,7 @@ func Seed(seed uint64) Option { return func(c *Campaign) { c.Seed = seed } }
 // t must be a *testing.T without parallel siblings, because one run happens at a time.
 func Check(t testing.TB, w World, opts ...Option) {
 	t.Helper()
+	defer unsteady()
 	if r := check(t, w, opts); r != nil {
 		t.Logf("%s held: %d schedules, %d kills, %d faults", w.Name, r.Schedules, sum(r.Kills), r.Faults)
 	}
@@ -218,6 +219,7 @@ func (r *Replayed) Failure(w World, s schedule.Schedule) *Failure {
 		Property: leading(r.Result.History, r.Result.Broken), Schedule: s, Found: s, Result: r.Result,
 		Repeats: true, // a single run cannot show the opposite
 	}
+	f.Promise = f.Property
 	for _, b := range r.Result.Broken {
 		if b.Property == f.Property {
 			f.Broken = append(f.Broken, b)

@@ -104,6 +104,7 @@ func Claims() []Claim { return []Claim{AtLeastOnce, AtMostOnce, ExactlyOnce, InO
 // does not. Options and t are as in [Check].
 func CheckHop(t testing.TB, h Hop, opts ...Option) {
 	t.Helper()
+	defer unsteady()
 	tt := frameOf(t)
 	if tt == nil {
 		return
@@ -174,7 +175,7 @@ func (h Hop) world(name string) World {
 	if len(h.Servers)+len(h.Fakes) > 0 {
 		w.Outside = h.serve
 	}
-	return w
+	return w.Synced()
 }
 
 // run is one life of the program.

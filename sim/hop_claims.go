@@ -105,6 +105,7 @@ func (d delivery) claim(w *World) {
 		}
 	}
 	w.Properties = append(w.Properties, props.Stuck(d.Delivery))
+	*w = w.Synced()
 }
 
 // ErrNotTested is the cause of an error if a program runs, but what it claims cannot be judged.

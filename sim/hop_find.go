@@ -47,7 +47,7 @@ func (h *Hop) findBy(name string, run runner) (World, delivery, error) {
 	f.d.claim(&f.w)
 	f.w.referee = &referee{delivery: f.d, uniform: f.d.Uniform()}
 	f.w.watch(f.d)
-	return f.w, f.d, nil
+	return f.w.Synced(), f.d, nil
 }
 
 // finder finds out what a program does.
@@ -73,7 +73,7 @@ func (f *finder) findInput() (err error) {
 	idle.addStatedTopics(f.Sinks)
 	idle.Safety, idle.Liveness = 30*time.Second, time.Second
 	idle.Drained = func(*model.View) bool { return false }
-	if f.seen, err = f.play(idle, UsualPace); err != nil {
+	if f.seen, err = f.play(idle.Synced(), UsualPace); err != nil {
 		return err
 	}
 	if f.d.Topic, err = f.inputTopic(f.seen); err != nil {

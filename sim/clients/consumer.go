@@ -12,11 +12,10 @@ import (
 // mistake: it commits records before it stores them.
 type Consumer func(ctx context.Context, commitFirst bool) error
 
-// Consumers has all consumers of this package, by client library.
+// Consumers has all consumers of this package, by client library. The build tag "brief" leaves out those that
+// take long to compile.
 var Consumers = map[string]Consumer{
-	"franz-go": Franz, "sarama": Sarama, "kafka-go": Segmentio, "aws-sdk-go": Lake,
-	"minio-go":  Minio,
-	"watermill": Watermill,
+	"franz-go": Franz, "sarama": Sarama, "kafka-go": Segmentio,
 }
 
 // broker is an address as in production.

@@ -1,3 +1,5 @@
+//go:build !brief
+
 package clients
 
 import (
@@ -12,6 +14,8 @@ import (
 	"github.com/minio/minio-go/v7"
 	"github.com/minio/minio-go/v7/pkg/credentials"
 )
+
+func init() { Consumers["aws-sdk-go"], Consumers["minio-go"] = Lake, Minio }
 
 // Lake uses twmb/franz-go, and stores objects with the transfer manager of aws/aws-sdk-go-v2.
 func Lake(ctx context.Context, commitFirst bool) error {

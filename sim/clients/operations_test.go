@@ -1,3 +1,5 @@
+//go:build !brief
+
 package clients
 
 import (

@@ -1,3 +1,5 @@
+//go:build !brief
+
 package clients
 
 import (
@@ -6,6 +8,8 @@ import (
 	"github.com/IBM/sarama"
 	"github.com/ThreeDotsLabs/watermill-kafka/v3/pkg/kafka"
 )
+
+func init() { Consumers["watermill"] = Watermill }
 
 // Watermill uses ThreeDotsLabs/watermill-kafka, which is built on IBM/sarama.
 func Watermill(ctx context.Context, commitFirst bool) error {

@@ -115,7 +115,7 @@ func Landing(name string, s Setup) sim.World {
 		},
 		Drained: caughtUp(LandingGroup),
 		Servers: sim.Servers{BrokerConfigs: brokerConfigs},
-	}
+	}.Synced()
 }
 
 // Run is the program of a landing member.

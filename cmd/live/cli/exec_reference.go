@@ -19,6 +19,7 @@ var (
 		"Hop.Records", "--records", "Hop.Partitions", "--partitions", "Hop.Replicas", "--replicas",
 		"Hop.Sinks names", "--results or --rows names")
 	helpfulFlags = strings.NewReplacer("Hop.Record", "--record or --input", "in Hop.Sinks which", "by --results which",
+		`add {Name: "topic NAME"} to Hop.Sinks`, "name it by --results 'topic NAME'",
 		"in Hop.Sinks", "by --rows", "Hop.Formats can add a format", "Use --ignore for it, and a --sink that prints its rows")
 )
 
@@ -54,7 +55,7 @@ func (t *trial) find(ctx context.Context) (found sim.FoundHop, calm *attempt, er
 	case text != err.Error():
 		err = exit.Wrong("%s", text)
 	case calm != nil && !errors.Is(err, sim.ErrNotTested):
-		err = exit.Failed(calm.explained(err))
+		err = exit.Failed(errors.New(helpfulFlags.Replace(calm.explained(err).Error())))
 	}
 	return found, calm, err
 }

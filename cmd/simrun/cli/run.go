@@ -23,7 +23,7 @@ func (p *program) runs(c *cobra.Command, schedules int, labs []Lab) *cobra.Comma
 	c.Flags().DurationVar(&o.lasting, "for", 0, "run for this long instead of a number of schedules")
 	c.MarkFlagsMutuallyExclusive("schedules", "for")
 	p.eventsFlag(c, &o.events)
-	if p.any(func(w World) bool { return w.Walked != nil }) {
+	if p.any(func(w World) bool { return w.Synced().Walked != nil }) {
 		c.Flags().BoolVar(&o.conform, "conform", true,
 			"judge whether histories are behaviours of the specification")
 		c.Flags().BoolVar(&o.coverage, "coverage", false,

@@ -160,18 +160,18 @@ func (s *Simulator) Find(c pool.Choice) (sim.World, error) {
 		case c.Events != nil:
 			return sim.World{}, fmt.Errorf("mutant %s has its own events", m.Name)
 		}
-		return m.World, nil
+		return m.World.Synced(), nil
 	}
 	e, err := s.world(c.World)
 	if err != nil {
 		return sim.World{}, err
 	}
-	w := e.World
+	w := e.World.Synced()
 	if c.Events != nil {
 		if e.WithEvents == nil {
 			return w, fmt.Errorf("world %s has its own events", c.World)
 		}
-		if w, err = lasting(e.WithEvents(c.Events)); err != nil {
+		if w, err = lasting(e.WithEvents(c.Events).Synced()); err != nil {
 			return w, err
 		}
 	}
