@@ -20,9 +20,10 @@ type Schedule struct {
 }
 
 // headers are the words that a header line begins with, in canonical order.
-var headers = []string{"world", "mutant", "seed", "only", "digest"}
+var headers = []string{"version", "world", "mutant", "seed", "only", "digest"}
 
-// String returns the schedule as the text of a file, always in the same form. [Parse] reads it.
+// String returns the schedule as the text of a file, always in the same form, without the [Version]. [Parse]
+// reads it.
 func (s Schedule) String() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "world %s\n", s.World)
