@@ -6,7 +6,6 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -39,7 +38,7 @@ func Seed(seed uint64) Option { return func(c *Campaign) { c.Seed = seed } }
 
 // Check runs world w under random schedules of faults. It fails t when a property breaks, with the smallest
 // schedule that shows it, and saves that schedule in testdata/schedules. Commit the file: later tests of the
-// world run it first.
+// world run it first, and [Search] around it if its execution has changed.
 //
 // t must be a *testing.T without parallel siblings, because one run happens at a time.
 func Check(t testing.TB, w World, opts ...Option) {
@@ -76,7 +75,7 @@ func check(t testing.TB, w World, opts []Option) *Report {
 }
 
 // prepare returns the campaign that options and flags ask for. It returns false if there is none to run, because a
-// flag asked for a replay, or a saved schedule broke a property.
+// flag asked for a replay. It ends t if a saved schedule breaks a property.
 func prepare(t testing.TB, w World, opts []Option) (*testing.T, Campaign, bool) {
 	t.Helper()
 	c := Campaign{World: w, Seed: 1}
@@ -91,9 +90,7 @@ func prepare(t testing.TB, w World, opts []Option) (*testing.T, Campaign, bool) 
 		checkReplay(tt, w, *replayFlag)
 		return tt, c, false
 	}
-	if !checkSaved(tt, w) {
-		return tt, c, false
-	}
+	checkSaved(tt, w)
 	for _, o := range opts {
 		o(&c)
 	}
@@ -122,7 +119,7 @@ func frameOf(t testing.TB) *testing.T {
 // failed saves the schedule of a failure, its history and its picture, and fails t with it.
 func failed(t testing.TB, w World, f *Failure) {
 	t.Helper()
-	path, err := SaveSchedule(savedSchedules, f.Schedule)
+	path, err := keep(f.Schedule)
 	if err != nil {
 		t.Fatalf("%s\nsaving the schedule: %v", f.Message("not saved"), err)
 	}
@@ -156,12 +153,16 @@ func SaveSchedule(dir string, s schedule.Schedule) (string, error) {
 	if err := os.MkdirAll(dir, 0o777); err != nil {
 		return "", err
 	}
+	path := schedulePath(dir, s)
+	return path, s.Save(path)
+}
+
+func schedulePath(dir string, s schedule.Schedule) string {
 	name := s.World
 	if s.Mutant != "" {
 		name += "-" + s.Mutant
 	}
-	path := filepath.Join(dir, fmt.Sprintf("%s-%d.schedule", name, s.Seed))
-	return path, s.Save(path)
+	return filepath.Join(dir, fmt.Sprintf("%s-%d.schedule", name, s.Seed))
 }
 
 func checkReplay(t *testing.T, w World, path string) {
@@ -176,37 +177,21 @@ func checkReplay(t *testing.T, w World, path string) {
 	replayed(t, w, s, path)
 }
 
-// checkSaved runs the saved schedules of the world and reports whether all properties held.
-func checkSaved(t *testing.T, w World) bool {
-	t.Helper()
-	paths, err := filepath.Glob(filepath.Join(savedSchedules, "*.schedule"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	slices.Sort(paths)
-	for _, path := range paths {
-		s, err := schedule.Load(path)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if s.World == w.Name && !replayed(t, w, s, path) {
-			return false
-		}
-	}
-	return true
-}
-
-func replayed(t *testing.T, w World, s schedule.Schedule, path string) bool {
+// replayed runs a schedule once, and ends t if a property breaks.
+func replayed(t *testing.T, w World, s schedule.Schedule, path string) *Replayed {
 	t.Helper()
 	r, err := Replay(t, w, s)
 	if err != nil {
 		t.Fatalf("%s: %v", path, err)
 	}
 	t.Logf("%s: %s", path, r.Says(s.Digest))
+	for _, f := range r.Result.Unfired {
+		t.Logf("%s: this fault did not strike, because its event did not come: %s", path, f)
+	}
 	if f := r.Failure(w, s); f != nil {
 		t.Fatal(failureText(w, f, replayCommand(t.Name(), path)))
 	}
-	return true
+	return r
 }
 
 // Failure returns the property that the replay broke, in the form of a campaign's failure, or nil if all held.
