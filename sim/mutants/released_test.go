@@ -1,0 +1,181 @@
+package mutants
+
+import (
+	"compress/gzip"
+	"crypto/sha256"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+)
+
+// release is a folder in testdata/released.
+type release struct {
+	name                 string
+	schedules, histories int
+	exact                bool     // each schedule keeps its input, and breaks its property without a search
+	searched             []string // mutants whose schedules hold, and whose mistakes sim.Search must find
+}
+
+var releases = []release{
+	{name: "7967ad8", schedules: 55, histories: 6, searched: []string{"replan", "skip-locked-alone", "zombie-overwrite"}},
+	{name: "0d95034", schedules: 56, histories: 6, exact: true},
+}
+
+func (r release) files(t *testing.T, ending string, want int) []string {
+	t.Helper()
+	paths, err := filepath.Glob(filepath.Join("testdata", "released", r.name, "*"+ending))
+	if err != nil || len(paths) != want {
+		t.Fatalf("release %s has %d files *%s, want %d; error %v", r.name, len(paths), ending, want, err)
+	}
+	return paths
+}
+
+func textOf(t *testing.T, path string) string {
+	t.Helper()
+	f, err := os.Open(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer f.Close()
+	var r io.Reader = f
+	if filepath.Ext(path) == ".gz" {
+		if r, err = gzip.NewReader(f); err != nil {
+			t.Fatal(err)
+		}
+	}
+	text, err := io.ReadAll(r)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
+}
+
+// openWhole loads a schedule, and fails if a part of the file is lost on the way.
+func openWhole(t *testing.T, path string) (schedule.Schedule, Mutant) {
+	t.Helper()
+	s, err := schedule.Load(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := regexp.MustCompile(`(?m)^(#|version ).*\n`).ReplaceAllString(textOf(t, path), "")
+	if diff := cmp.Diff(want, s.String()); diff != "" {
+		t.Errorf("%s (-file +read):\n%s", path, diff)
+	}
+	m, err := Named(s.Mutant)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return s, m
+}
+
+func TestReleasedSchedules(t *testing.T) {
+	for _, r := range releases {
+		for _, path := range r.files(t, schedule.Ending, r.schedules) {
+			t.Run(r.name+"/"+filepath.Base(path), func(t *testing.T) {
+				s, m := openWhole(t, path)
+				got, err := sim.Replay(t, m.World, s)
+				if err != nil {
+					t.Fatal(err)
+				}
+				broken, says := sim.Verdict(got.Result.Broken), got.Says(s.Digest)
+				if slices.Contains(broken, m.Breaks) {
+					return
+				}
+				if r.exact || !strings.HasPrefix(says, "another execution") {
+					t.Fatalf("it breaks %v, not %s: %s", broken, m.Breaks, says)
+				}
+				t.Logf("the replay breaks %v", broken)
+				if slices.Contains(r.searched, m.Name) {
+					searchFinds(t, m, s)
+				}
+			})
+		}
+	}
+}
+
+func searchFinds(t *testing.T, m Mutant, s schedule.Schedule) {
+	t.Helper()
+	report, err := sim.Search(t, m.World, s)
+	if err != nil {
+		t.Fatal(err)
+	}
+	f := report.Failure
+	if f == nil {
+		t.Fatalf("%d similar schedules hold", report.Schedules)
+	}
+	if broken := verdict(t, m.World, f.Found); !slices.Contains(broken, m.Breaks) {
+		t.Errorf("the search breaks %v, not %s", broken, m.Breaks)
+	}
+	t.Logf("similar schedule %d breaks %s:\n%s", f.Nth, f.Property, f.Found)
+}
+
+// TestReleasedInputs fails if a seed draws other input than it did. That needs a new schedule.Version.
+func TestReleasedInputs(t *testing.T) {
+	for _, r := range releases {
+		if !r.exact {
+			continue
+		}
+		var got strings.Builder
+		for _, path := range r.files(t, schedule.Ending, r.schedules) {
+			s, m := openWhole(t, path)
+			traffic, err := m.World.Draw(s)
+			if err != nil {
+				t.Fatal(err)
+			}
+			sum := sha256.New()
+			for _, in := range traffic.Inputs {
+				fmt.Fprintln(sum, in.At, in.Topic, in.Key, in.Value)
+			}
+			for _, a := range traffic.Asks {
+				fmt.Fprintln(sum, a.At, a.Process, a.Topic, a.ID, a.Key, a.Value, a.Again)
+			}
+			fmt.Fprintf(&got, "%x %s\n", sum.Sum(nil)[:8], m.Name)
+		}
+		if diff := cmp.Diff(textOf(t, r.files(t, "inputs.txt", 1)[0]), got.String()); diff != "" {
+			t.Errorf("input (-%s +now):\n%s", r.name, diff)
+		}
+	}
+}
+
+// TestReleasedHistories wants every field of every event back, with the digest and the verdict of the release.
+func TestReleasedHistories(t *testing.T) {
+	const ending = schedule.HistoryEnding + ".gz"
+	version := regexp.MustCompile(`^\{"version":\d+,`)
+	for _, r := range releases {
+		for _, path := range r.files(t, ending, r.histories) {
+			t.Run(r.name+"/"+filepath.Base(path), func(t *testing.T) {
+				text := textOf(t, path)
+				h, err := model.Read(strings.NewReader(text))
+				if err != nil {
+					t.Fatal(err)
+				}
+				var again strings.Builder
+				if err := h.WriteJSONL(&again); err != nil {
+					t.Fatal(err)
+				}
+				want, got := version.ReplaceAllString(text, "{"), version.ReplaceAllString(again.String(), "{")
+				if diff := cmp.Diff(want, got); diff != "" {
+					t.Errorf("events (-file +read):\n%s", diff)
+				}
+				s, m := openWhole(t, strings.TrimSuffix(path, ending)+schedule.Ending)
+				if h.Digest() != s.Digest {
+					t.Errorf("digest %s, recorded %s", h.Digest(), s.Digest)
+				}
+				if broken := sim.Verdict(m.World.Judge(h)); !slices.Contains(broken, m.Breaks) {
+					t.Errorf("it breaks %v, not %s", broken, m.Breaks)
+				}
+			})
+		}
+	}
+}
