@@ -1,10 +1,12 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"go/build"
 	"os"
-	"os/exec"
+	"slices"
 	"strings"
 )
 
@@ -27,30 +29,60 @@ func TestDelivery(t *testing.T) {
 }
 `
 
-// initialise writes a first test of the package in this folder.
+const firstTestFile = "delivery_test.go"
+
+const initHelp = `Usage: simrun init
+
+Init prepares the package in this folder for Hopcheck. It copies Hopcheck to
+` + copied + ` in the module, adds it to go.mod, and runs go mod tidy.
+If no test here uses Hopcheck yet, it writes ` + firstTestFile + `.
+After you install a newer simrun, run it again to upgrade the copy.
+`
+
+// initialise sets up the module, and writes a first test of the package in this folder if it has none.
 func initialise(args []string) error {
-	const path = "delivery_test.go"
+	if len(args) == 1 && slices.Contains([]string{"-h", "-help", "--help"}, args[0]) {
+		fmt.Print(initHelp)
+		return nil
+	}
 	if len(args) > 0 {
-		return fmt.Errorf("init takes no arguments; it writes %s", path)
+		return fmt.Errorf("init takes no arguments; it sets up go.mod and writes %s", firstTestFile)
 	}
-	found, err := exec.Command("go", "list", "-f", "{{.Name}}", ".").Output()
-	name := strings.TrimSpace(string(found))
-	if err != nil || name == "" {
-		name = "main" // a folder without Go files yet
+	pkg, _ := build.ImportDir(".", 0) // a folder may have no Go files yet; the go command reports other errors
+	if slices.Contains(slices.Concat(pkg.TestImports, pkg.XTestImports), module+"/sim") {
+		return setUpForTests()
 	}
-	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
+	if err := writeFirstTest(cmp.Or(pkg.Name, "main")); err != nil {
+		return err
+	}
+	if _, err := setUpModule(); err != nil {
+		return errors.Join(err, os.Remove(firstTestFile))
+	}
+	fmt.Printf("%s is written. Start your consumer in it, then:\n  go test -run TestDelivery\n", firstTestFile)
+	return nil
+}
+
+// setUpForTests sets up the module of a package whose tests use Hopcheck already.
+func setUpForTests() error {
+	changed, err := setUpModule()
+	if err != nil {
+		return err
+	}
+	if _, err := os.Stat(firstTestFile); err == nil && !changed {
+		return fmt.Errorf("%s is there already, and go.mod is up to date", firstTestFile)
+	}
+	fmt.Println("The module is set up. Now run:\n  go test")
+	return nil
+}
+
+func writeFirstTest(pkg string) error {
+	f, err := os.OpenFile(firstTestFile, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
 	if errors.Is(err, os.ErrExist) {
-		return fmt.Errorf("%s is there already", path)
+		return fmt.Errorf("%s is there already, and does not use Hopcheck: rename it", firstTestFile)
 	}
 	if err != nil {
 		return err
 	}
-	if _, err = f.WriteString(strings.Replace(firstTest, "PACKAGE", name, 1)); err == nil {
-		err = f.Close()
-	}
-	if err == nil {
-		fmt.Printf("%s is written. Start your consumer in it, then:\n  go get github.com/hopcheck/hopcheck/sim\n"+
-			"  go test -run TestDelivery\n", path)
-	}
-	return err
+	_, err = f.WriteString(strings.Replace(firstTest, "PACKAGE", pkg, 1))
+	return errors.Join(err, f.Close())
 }

@@ -14,7 +14,8 @@ func TestInit(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	dir, err := os.MkdirTemp(filepath.Join(root, "cmd", "simrun"), "init") // in this module, which has what it needs
+	// This module has what the test needs. The underscore hides the folder from builds that embed the source meanwhile.
+	dir, err := os.MkdirTemp(filepath.Join(root, "cmd", "simrun"), "_init")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -3,11 +3,11 @@
 //	go run ./cmd/simrun              every world for some seconds
 //	go run ./cmd/simrun help         the other commands
 //	go run ./cmd/simrun test ARGS    go test for tests that simulate, with flags such as -coverpkg
-//	go run ./cmd/simrun init         writes a first test of the program in this folder
+//	go run ./cmd/simrun init         sets up go.mod and writes a first test of the program in this folder
 //	go run ./cmd/simrun overlay      prints the file for go's flag -overlay, for a debugger or an editor
 //
 // This command is small: it builds the simulator with a changed Go (package overlay) and starts it. So nothing big
-// is built twice.
+// is built twice. It carries the source of this module, so that an installed simrun needs no clone.
 package main
 
 import (
@@ -32,11 +32,14 @@ func main() {
 }
 
 func run(args []string) error {
+	if err := needGo(); err != nil {
+		return err
+	}
 	if len(args) > 0 && args[0] == "init" {
 		return initialise(args[1:])
 	}
 	if len(args) == 0 || args[0] != "test" && args[0] != "overlay" {
-		return overlay.Relaunch("github.com/hopcheck/hopcheck/cmd/simrun/simulator")
+		return launch()
 	}
 	g, err := overlay.Prepare()
 	if err != nil {

@@ -122,8 +122,7 @@ func Relaunch(pkg string) error {
 	if err != nil {
 		return err
 	}
-	of := sha256.Sum256([]byte(g.module + " " + pkg)) // another folder may have another version
-	dir := filepath.Join(filepath.Dir(g.Overlay), "bin", hex.EncodeToString(of[:6]))
+	dir := g.binaries(pkg)
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return fmt.Errorf("making the cache: %w", err)
 	}
@@ -151,6 +150,12 @@ func Relaunch(pkg string) error {
 		return err
 	}
 	return g.replace(filepath.Join(dir, name), os.Args[0], "")
+}
+
+// binaries returns the folder in the cache for the program of a package.
+func (g Go) binaries(pkg string) string {
+	of := sha256.Sum256([]byte(g.module + " " + pkg)) // another folder may have another version
+	return filepath.Join(filepath.Dir(g.Overlay), "bin", hex.EncodeToString(of[:6]))
 }
 
 // flags returns the flags with which a test binary was built, as far as it knows them.

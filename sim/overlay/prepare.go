@@ -23,6 +23,7 @@ type Go struct {
 	Overlay string
 	root    string // GOROOT
 	module  string // the go.mod of the working directory
+	dir     string // where the go command runs; "": in the working directory
 	env     []string
 }
 
@@ -30,7 +31,7 @@ type Go struct {
 func (g Go) Command(command string, args ...string) *exec.Cmd {
 	args = append([]string{command, "-overlay", g.Overlay}, args...)
 	cmd := exec.Command(filepath.Join(g.root, "bin", "go"), args...)
-	cmd.Env = g.env
+	cmd.Dir, cmd.Env = g.dir, g.env
 	return cmd
 }
 
@@ -40,13 +41,17 @@ type unknown struct{ error }
 // Prepare writes the changed files for the Go that builds the module in the working directory. If the changes do
 // not fit that version, the go command downloads the newest version in [Known]. Then Version is not the one that
 // `go version` prints. Several processes may call Prepare at once.
-func Prepare() (Go, error) {
-	g, err := prepare("")
+func Prepare() (Go, error) { return Go{env: os.Environ()}.fitting() }
+
+// fitting is Prepare in the folder and the environment of g.
+func (g Go) fitting() (Go, error) {
+	given := g
+	g, err := given.prepare("")
 	if !errors.As(err, new(unknown)) {
 		return g, err
 	}
 	for _, version := range Known {
-		if g, other := prepare(version); other == nil {
+		if g, other := given.prepare(version); other == nil {
 			return g, nil
 		}
 	}
@@ -55,13 +60,13 @@ func Prepare() (Go, error) {
 }
 
 // prepare is Prepare for one toolchain, "" for that of the module.
-func prepare(toolchain string) (Go, error) {
-	g := Go{env: os.Environ()}
+func (g Go) prepare(toolchain string) (Go, error) {
+	g.env = slices.Clone(g.env)
 	if toolchain != "" {
 		g.env = append(g.env, "GOTOOLCHAIN="+toolchain)
 	}
 	ask := exec.Command("go", "env", "GOROOT", "GOVERSION", "GOMODCACHE", "GOMOD")
-	ask.Env = g.env
+	ask.Dir, ask.Env = g.dir, g.env
 	out, err := ask.Output()
 	if err != nil {
 		return g, fmt.Errorf("asking go for its version: %w", err)
@@ -171,7 +176,7 @@ func (g Go) write(dir string, files map[string]string) error {
 	if err := g.list(making, making, files); err != nil {
 		return err
 	}
-	try := Go{Overlay: filepath.Join(making, overlayName), root: g.root, env: g.env}
+	try := Go{Overlay: filepath.Join(making, overlayName), root: g.root, dir: g.dir, env: g.env}
 	out, err := try.Command("build", "net/http", "os/signal", "math/rand/v2").CombinedOutput()
 	if err != nil {
 		return unknown{fmt.Errorf("%s in %s: %w\n%s", g.Version, g.root, err, out)}

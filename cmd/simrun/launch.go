@@ -1,0 +1,42 @@
+package main
+
+import (
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/hopcheck/hopcheck"
+	"github.com/hopcheck/hopcheck/cmd/simrun/internal/source"
+	"github.com/hopcheck/hopcheck/sim/overlay"
+)
+
+const (
+	module    = "github.com/hopcheck/hopcheck"
+	simulator = module + "/cmd/simrun/simulator"
+)
+
+// launch replaces this process by the simulator. In a clone of Hopcheck it is built from the files there, with their
+// edits. Everywhere else it is built from the source that this program carries.
+func launch() error {
+	if inClone() {
+		return overlay.Relaunch(simulator)
+	}
+	tree, err := source.Of(hopcheck.Source)
+	if err != nil {
+		return err
+	}
+	dir, err := tree.Cached()
+	if err != nil {
+		return err
+	}
+	return overlay.RelaunchFrom(dir, simulator, func() {
+		fmt.Fprintln(os.Stderr, "simrun: building the simulator. This happens once, and can take a few minutes.")
+	})
+}
+
+// inClone reports whether Hopcheck is the module of the working directory, or a part of its workspace.
+func inClone() bool {
+	modules, err := goSays("list", "-m")
+	return err == nil && slices.Contains(strings.Fields(modules), module)
+}

@@ -1,0 +1,11 @@
+// Package hopcheck carries the source of this module for the command simrun. To test a program, import
+// [github.com/hopcheck/hopcheck/sim].
+package hopcheck
+
+import "embed"
+
+// Source has the packages of this module. An installed simrun builds its simulator from them, and copies them into
+// the user's module. This file is at the top because Go embeds nothing from a folder above.
+//
+//go:embed go.mod go.sum LICENSE source.go cmd hops model props sim all:sim/overlay/_std
+var Source embed.FS
