@@ -3,18 +3,24 @@ SHELL := bash
 .DEFAULT_GOAL := help
 GO ?= go
 FUZZTIME ?= 20s
+DIST ?= dist
+TARGETS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64
 
 .PHONY: help
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z]+:.*## / {printf "make %-6s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
 .PHONY: test
-test: ## run all tests
+test: ## run the tests that need only Go
 	$(GO) test ./...
 
 .PHONY: run
 run: ## simulate every world for a few seconds and print the hop table
 	$(GO) run ./cmd/simrun
+
+.PHONY: dist
+dist: ## build archives of both commands for TARGETS, with checksums, in DIST (dist)
+	GO=$(GO) bash .ci/dist "$(DIST)" $(TARGETS)
 
 .PHONY: ci
 ci: ## do what continuous integration does, with the time of each step
