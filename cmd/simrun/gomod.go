@@ -89,7 +89,10 @@ func moduleRoot() (string, error) {
 	}
 	// The domain keeps a folder such as "log" apart from the standard library.
 	words := regexp.MustCompile(`\w+`).FindAllString(filepath.Base(dir), -1)
-	name := strings.TrimSuffix("example.com/"+strings.Join(words, "-"), "/")
+	name := "example.com/" + strings.Join(words, "-")
+	if regexp.MustCompile(`/(v\d+)?$`).MatchString(name) { // no name, or one that Go takes for a version
+		name = "example.com/consumer"
+	}
 	if _, err := goSays("mod", "init", name); err != nil {
 		return "", err
 	}
@@ -135,8 +138,13 @@ func resolve(root string, before goMod) error {
 		steps = append(steps, []string{"mod", "edit", "-require", module + "@v0.0.0"})
 	}
 	steps = append(steps, []string{"mod", "tidy"})
+	kind := "mod"
+	if work, _ := goSays("env", "GOWORK"); work != "" && work != "off" {
+		kind, root = "work", filepath.Dir(work)
+		steps = append(steps, []string{"work", "use"}) // its go line must not be below the module's
+	}
 	if _, err := os.Stat(filepath.Join(root, "vendor", "modules.txt")); err == nil {
-		steps = append(steps, []string{"mod", "vendor"})
+		steps = append(steps, []string{kind, "vendor"})
 	}
 	for _, args := range steps {
 		fmt.Println("running: go", strings.Join(args, " "))

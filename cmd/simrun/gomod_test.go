@@ -83,6 +83,33 @@ func TestInitThatFailsLeavesTheModuleWorking(t *testing.T) {
 	}
 }
 
+func TestInitLeavesAWorkspaceWorking(t *testing.T) {
+	inFolder(t, map[string]string{
+		"go.work":         "go 1.22\nuse .\n",
+		"go.mod":          "module shop\ngo 1.22\nreplace " + module + " => ./mine\n",
+		"mine/go.mod":     "module " + module + "\ngo 1.26.0\n",
+		"mine/sim/sim.go": "package sim\n",
+	})
+	t.Setenv("GOWORK", "auto")
+	if err := initialise(nil); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := goSays("list", "-deps", "-test"); err != nil {
+		t.Error(err)
+	}
+}
+
+func TestNameOfANewModule(t *testing.T) {
+	for folder, want := range map[string]string{"My Shop": "My-Shop", "log": "log", "v1": "consumer", "счета": "consumer"} {
+		inFolder(t, map[string]string{folder + "/a.go": "package a\n"})
+		t.Chdir(folder)
+		_, err := moduleRoot()
+		if got, _ := goSays("list", "-m"); got != "example.com/"+want {
+			t.Errorf("%s: module %q, error %v", folder, got, err)
+		}
+	}
+}
+
 func TestWithoutGo(t *testing.T) {
 	inFolder(t, nil)
 	t.Setenv("PATH", t.TempDir())
