@@ -110,7 +110,7 @@ func (p *program) replay(ctx context.Context, path, events, out string, often re
 	if recorded != nil && !one.Same {
 		fmt.Fprint(p.out, firstDifference(recorded, h))
 	}
-	if len(l.Unfired) > 0 && !strings.Contains(one.Says(plan.Digest), l.Unfired[0]) { // say it once
+	if len(l.Unfired) > 0 {
 		fmt.Fprintln(p.out, "faults whose place never came:")
 		for _, f := range one.Result.Unfired {
 			fmt.Fprintf(p.out, "    %s\n", f)

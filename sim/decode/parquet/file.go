@@ -20,8 +20,8 @@ func init() { decode.Register(decode.Format{Name: "Parquet", Is: is, Scan: scan}
 const magic = "PAR1"
 
 // is wants more than the magic bytes, with which a text may begin too.
-func is(_ string, data []byte) bool {
-	return bytes.HasPrefix(data, []byte(magic)) &&
+func is(name string, data []byte) bool {
+	return name != "" && string(data) == magic || bytes.HasPrefix(data, []byte(magic)) &&
 		bytes.ContainsFunc(data[:min(len(data), 64)], func(c rune) bool { return c < '\t' || c == '\x15' })
 }
 
