@@ -236,7 +236,7 @@ func (j judge) conclude(f *Fate, s *source, sinks []string) {
 	for _, r := range s.rows {
 		switch {
 		case j.Reference == nil:
-		case r.Replaced && j.role(r.Target) == Results && slices.Contains(sinks, r.Target) && j.has(s, r.Target) == 0:
+		case r.Replaced && j.role(r.Target) == Results && slices.Contains(sinks, r.Target) && !j.counts(r, s):
 			f.Overwritten = r.until
 			f.lacks = "no effect in " + r.Target + " any more: " + r.Place + " was overwritten or removed"
 			f.unlessLost = &Correction{If: r.Target + " keeps only the latest", Sink: Sink{Name: r.Target, Latest: true}}
@@ -264,6 +264,10 @@ func (j judge) doubt(s *source, sinks []string) (why string, unread bool) {
 	}
 	if left := j.rowsAs(s, Temporary); len(left) > 0 {
 		return "it is left in " + model.Printable(left[0].Place) + ", which the program removes in runs without faults", false
+	}
+	optional := !slices.ContainsFunc(sinks, func(sink string) bool { return j.learnt(sink).Least > 0 || j.statement(sink).Rows > 0 })
+	if optional && want.Rows != nil && j.hasResult(s, j.resultSinks) && j.succeeded(s) { // such as "update" for "create"
+		return "it has a result in another sink than without faults", false
 	}
 	if j.Filters && (!exact || want.Silent) && !j.hasResult(s, j.resultSinks) {
 		return "runs without faults do not agree on whether it is filtered", false

@@ -192,7 +192,11 @@ func only(values, others string) string {
 }
 
 func (l *ledger) unlessVarying(sink, field string) *Correction {
-	if field == "" {
+	rows, totals := l.bySink[sink], !l.learnt(sink).IDs
+	switch {
+	case totals && len(rows) > 0 && rows[0].style == topic && rows[0].cell != "" && !l.statement(sink).Latest:
+		return &Correction{If: "only the last record of each key counts", Sink: Sink{Name: sink, Latest: true}}
+	case field == "", !inner(field), totals && len(rows) > 0 && rows[0].style == appended:
 		return l.unlessIgnored(sink, "results")
 	}
 	return &Correction{If: field + " may differ after a fault", Sink: Sink{Name: sink, Varying: []string{field}}}

@@ -145,7 +145,7 @@ func number(text string) *big.Rat {
 }
 
 // positions are fields that grow without being totals.
-var positions = regexp.MustCompile(`(?i)offset|seq|time|version|(^|[._])(ts|at|id)$`)
+var positions = regexp.MustCompile(`(?i)offset|position|index|seq|time|version|(^|[._])(ts|at|id)$`)
 
 // running reports whether the records of a topic are running totals: some number grows with each record of a key, and
 // ends the same in all runs.
@@ -235,8 +235,8 @@ func (s *study) findState(sink string) {
 }
 
 // agreed returns a measure if all runs agree on it, or else nil. Replicas that overwrite each other's sums lose
-// updates without any fault, and that must not pass for a value that varies. So for amounts it is enough that the runs
-// with one replica agree.
+// updates without any fault, and that must not pass for a value that varies. So for amounts that the program
+// reads back it is enough that the runs with one replica agree.
 func (s *study) agreed(name string, states []state) measure {
 	var all, alone []measure
 	for i, one := range states {
@@ -260,7 +260,13 @@ func (s *study) agreed(name string, states []state) measure {
 	otherCells := slices.ContainsFunc(all, func(m measure) bool {
 		return !maps.EqualFunc(m, alone[0], func(string, string) bool { return true })
 	})
-	if !amount || otherCells {
+	// Otherwise the last value may only depend on the order of partitions.
+	readBack := anyEvent(s.runs[0].h, func(e *model.Event) bool {
+		m := e.Meaning()
+		_, url, _ := strings.Cut(e.Key, " ")
+		return e.Kind == model.Call && m.Does == model.Reads && alone[0][cmp.Or(m.Place, url, e.Key)] != ""
+	})
+	if !amount || otherCells || !readBack {
 		return nil
 	}
 	return alone[0]

@@ -168,7 +168,8 @@ func (d delivery) uncovered(c Claim) string {
 	var names string
 	switch c {
 	case AtLeastOnce:
-		names = d.names(withoutIDs)
+		several := strings.Contains(d.names(withIDs), ", ") // a row in one of them hides a loss in another
+		names = d.names(func(h props.Holding) bool { return !h.IDs || several && !h.Counted })
 	case AtMostOnce:
 		names = d.names(func(h props.Holding) bool { return !h.IDs || !h.Counted })
 	case ExactlyOnce:

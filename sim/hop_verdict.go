@@ -194,7 +194,7 @@ func holdingLines(all []props.Holding) (text string) {
 	return text
 }
 
-// writeSinks writes what the sinks of a hop hold after a failure, and the statements that would correct an inference
+// writeSinks writes what the sinks of a hop hold after a failure, and the statement that would correct an inference
 // on which it rests.
 func writeSinks(b *strings.Builder, h *model.History, broken []props.Broken) {
 	d, ok := props.DeliveryIn(h)
@@ -202,12 +202,8 @@ func writeSinks(b *strings.Builder, h *model.History, broken []props.Broken) {
 		return
 	}
 	fmt.Fprintf(b, "\nat the end, after %s:%s\n", count(countInput(h, d.Topic), "record"), holdingLines(d.Account(h).Sinks))
-	var said []string
-	for _, one := range broken[:min(len(broken), shownWitnesses)] {
-		if c := one.Unless; c != nil && !slices.Contains(said, c.If) {
-			said = append(said, c.If)
-			fmt.Fprintf(b, "If %s, add to the Hop:\n  %s,\n", c.If, goStatement(*c))
-		}
+	if len(broken) > 0 && broken[0].Unless != nil {
+		fmt.Fprintf(b, "If %s, add to the Hop:\n  %s,\n", broken[0].Unless.If, goStatement(*broken[0].Unless))
 	}
 }
 

@@ -330,6 +330,10 @@ func TestHoldsUnder(t *testing.T) {
 			j.commit()
 			j.send("log", "", "%s", p.ID)
 		})}, afterCommit},
+		"another path after a restart": {Hop{Run: eachParcel(func(j *job, p parcel) {
+			j.memory[p.Depot]++
+			j.request("POST", map[bool]string{true: "/create", false: "/update"}[j.memory[p.Depot] == 1], p.ID)
+		})}, afterCommit},
 		"slow": {Hop{Run: eachParcel(func(j *job, p parcel) { time.Sleep(time.Minute); j.put(p.ID, "") })}, ""},
 		"many": {Hop{Records: 1000, Run: eachParcel(func(j *job, p parcel) { j.put(p.ID, "") })}, afterCommit},
 		"starts late": {Hop{Topic: "orders", Run: func(ctx context.Context) error {

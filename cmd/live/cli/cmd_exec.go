@@ -223,6 +223,11 @@ func (p *program) exec(ctx context.Context, t *trial, file string, kills int, ag
 			return err
 		}
 		clear()
+		if given != nil {
+			for _, f := range a.Unfired {
+				fmt.Fprintf(p.err, "this fault did not strike, because its event did not come: %s\n", f)
+			}
+		}
 		l.Runs++
 		l.Kills += inHand(a.History, found)
 		l.WallS = milli(time.Since(began).Seconds())
