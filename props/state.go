@@ -164,7 +164,7 @@ func (s *study) running(sink string, states []state) bool {
 		}
 	}
 	for name, always := range grows {
-		if always && !positions.MatchString(name) && s.agreed(lastOf+" "+name, states) != nil {
+		if always && !positions.MatchString(name) && s.agreed(sink, lastOf+" "+name, states) != nil {
 			return true
 		}
 	}
@@ -211,7 +211,7 @@ func (s *study) findState(sink string) {
 	varying := slices.Clone(known.Varying)
 	for _, name := range slices.Compact(names) {
 		_, field, _ := strings.Cut(name, " ")
-		switch m := s.agreed(name, states); {
+		switch m := s.agreed(sink, name, states); {
 		case slices.Contains(known.Unstable, name):
 			continue
 		case m == nil || slices.Contains(stated.Varying, field):
@@ -236,8 +236,8 @@ func (s *study) findState(sink string) {
 
 // agreed returns a measure if all runs agree on it, or else nil. Replicas that overwrite each other's sums lose
 // updates without any fault, and that must not pass for a value that varies. So for amounts that the program
-// reads back it is enough that the runs with one replica agree.
-func (s *study) agreed(name string, states []state) measure {
+// reads back, or that a server adds up, it is enough that the runs with one replica agree.
+func (s *study) agreed(sink, name string, states []state) measure {
 	var all, alone []measure
 	for i, one := range states {
 		if all = append(all, one[name]); s.runs[i].alone() {
@@ -261,7 +261,8 @@ func (s *study) agreed(name string, states []state) measure {
 		return !maps.EqualFunc(m, alone[0], func(string, string) bool { return true })
 	})
 	// Otherwise the last value may only depend on the order of partitions.
-	readBack := anyEvent(s.runs[0].h, func(e *model.Event) bool {
+	rows := s.runs[0].bySink[sink]
+	readBack := len(rows) > 0 && rows[0].style == table || anyEvent(s.runs[0].h, func(e *model.Event) bool {
 		m := e.Meaning()
 		_, url, _ := strings.Cut(e.Key, " ")
 		return e.Kind == model.Call && m.Does == model.Reads && alone[0][cmp.Or(m.Place, url, e.Key)] != ""

@@ -3,7 +3,6 @@ package sim
 import (
 	"runtime"
 	"runtime/debug"
-	"sync"
 	"testing"
 )
 
@@ -15,27 +14,28 @@ const leastHeap = 256 << 20
 // end stay in memory.
 var heapLimit uint64 = leastHeap
 
-// settings is locked while a run goes on, so that a test that ends then does not disturb it.
-var settings struct {
-	sync.Mutex
+// settings is busy while a run goes on, so that a test that ends then does not disturb it. It has no mutex: while one
+// is held outside a run, the changed runtime may look at all goroutines before each step of virtual time.
+var settings = struct {
+	busy    chan struct{}
 	restore func() // undoes steady; nil if there is nothing to undo
-}
+}{busy: make(chan struct{}, 1)}
 
 // steadyFor calls steady for one run. Call done after the run. The settings stay until t ends or unsteady is called:
 // to change them for each run would cost two garbage collections.
 func steadyFor(t testing.TB) (done func()) {
-	settings.Lock()
+	settings.busy <- struct{}{}
 	if settings.restore == nil {
 		t.Cleanup(unsteady)
 	}
 	steady()
-	return settings.Unlock
+	return func() { <-settings.busy }
 }
 
 // unsteady gives the process its GOMAXPROCS, GOGC and memory limit back.
 func unsteady() {
-	settings.Lock()
-	defer settings.Unlock()
+	settings.busy <- struct{}{}
+	defer func() { <-settings.busy }()
 	if settings.restore != nil {
 		settings.restore()
 		settings.restore = nil

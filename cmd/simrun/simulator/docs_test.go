@@ -14,7 +14,7 @@ func TestDocs(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, args := range all {
-		if args[0] == "test" || args[0] == "overlay" {
+		if args[0] == "init" || args[0] == "test" || args[0] == "overlay" {
 			continue // of the program that builds this one
 		}
 		out, stderr, status := runHere(args...)
