@@ -19,9 +19,9 @@ func (h Hop) check() error {
 	for _, n := range []struct {
 		field    string
 		is, most int
-	}{{"Records", h.Records, mostRecords}, {"Partitions", int(h.Partitions), mostPartitions}, {"Replicas", h.Replicas, mostReplicas}} {
+	}{{"Hop.Records", h.Records, mostRecords}, {"Hop.Partitions", int(h.Partitions), mostPartitions}, {"Hop.Replicas", h.Replicas, mostReplicas}} {
 		if n.is < 1 || n.is > n.most {
-			return fmt.Errorf("Hop.%s is %d: want 1 to %d", n.field, n.is, n.most)
+			return fmt.Errorf("%s is %d: want 1 to %d", n.field, n.is, n.most)
 		}
 	}
 	for _, c := range h.Claims {
