@@ -199,6 +199,15 @@ func (j judge) succeeded(s *source) bool {
 	return slices.ContainsFunc(j.rowsAs(s, Results), func(r *row) bool { return len(want.Rows[r.Target]) == 0 })
 }
 
+// unmoved reports whether a record is still in a folder from which the program removes objects, as compaction does.
+func (j judge) unmoved(s *source) bool {
+	return slices.ContainsFunc(j.rowsAs(s, Results), func(r *row) bool {
+		return r.style == object && !r.Replaced && slices.ContainsFunc(j.bySink[r.Target], func(other *row) bool {
+			return other.in != nil && other.in.removed > 0
+		})
+	})
+}
+
 // lacksAll describes a record without any result. short are the sinks where it should have one.
 func (j judge) lacksAll(f *Fate, s *source, short []string) {
 	if stated := slices.DeleteFunc(slices.Clone(j.resultSinks), func(sink string) bool {
@@ -266,7 +275,7 @@ func (j judge) doubt(s *source, sinks []string) (why string, unread bool) {
 		return "it is left in " + model.Printable(left[0].Place) + ", which the program removes in runs without faults", false
 	}
 	optional := !slices.ContainsFunc(sinks, func(sink string) bool { return j.learnt(sink).Least > 0 || j.statement(sink).Rows > 0 })
-	if optional && want.Rows != nil && j.hasResult(s, j.resultSinks) && j.succeeded(s) { // such as "update" for "create"
+	if optional && want.Rows != nil && j.hasResult(s, j.resultSinks) && (j.succeeded(s) || j.unmoved(s)) {
 		return "it has a result in another sink than without faults", false
 	}
 	if j.Filters && (!exact || want.Silent) && !j.hasResult(s, j.resultSinks) {
