@@ -124,7 +124,10 @@ const longSettle = 30 * time.Second
 // findSettle lets runs go on for longer if the program writes some time after it commits.
 func (f *finder) findSettle() error {
 	early := f.seen
-	if d := f.d.learn(early); early.RealTime() || d.any(withIDs) && !f.Filters && len(props.Lost(d.Delivery).Check(early)) == 0 {
+	if early.RealTime() {
+		return nil
+	}
+	if d := f.d.learn(early); d.any(withIDs) && !f.Filters && len(props.Lost(d.Delivery).Check(early)) == 0 {
 		return nil
 	}
 	f.w.settle = longSettle
@@ -206,10 +209,11 @@ func (f *finder) findSinks() error {
 // learn returns d with what some runs without faults show.
 func (d delivery) learn(runs ...*model.History) delivery {
 	d.Reference, d.runs = d.Learn(runs...), runs
-	d.holdings, d.ordered = d.Account(runs[0]).Sinks, d.Ordered(runs[0])
+	account := d.Account(runs[0])
+	d.holdings, d.ordered = account.Sinks, d.Ordered(runs[0])
 	// The reference replaces these two, but callers of Find may read them.
 	d.Always, d.Times = nil, make(map[string]int)
-	fates, having := d.Account(runs[0]).Records, make(map[string]int)
+	fates, having := account.Records, make(map[string]int)
 	for _, f := range fates {
 		times := make(map[string]int)
 		for _, e := range f.Effects {

@@ -154,11 +154,10 @@ func (r *referee) run(t *testing.T, w World, s schedule.Schedule) (*Result, erro
 	if err != nil {
 		return nil, err
 	}
-	input := inputOf(res.History, d.Topic, s)
 	if judgeBy(d, w, res); !r.inferred(res, s) {
 		return res, nil
 	}
-	if input != r.input {
+	if input := inputOf(res.History, d.Topic, s); input != r.input {
 		more, err := p.play(calm, left...)
 		if err != nil {
 			return nil, err

@@ -65,7 +65,7 @@ func (p *program) merge(files []string) error {
 	return p.printMerged(lines)
 }
 
-// loadParts reads the results of worlds in a file. It is an error if there are none.
+// loadParts reads the results that shards have printed to a file. It returns an error if the file has no result.
 func loadParts(file string) (parts []part, err error) {
 	text, err := os.ReadFile(file)
 	if err != nil {
