@@ -48,6 +48,8 @@ type Hop struct {
 	// Changes happen to the topics and the group while the program runs: "adds-partition",
 	// "removes-records", "expires-offsets". Default: none.
 	Changes []string
+	// Without names risks that you accept, such as "leader" for a producer with acks=1: see [Risks].
+	Without []string
 	// Servers are the web services that the program calls, by address: "payments:80". All runs use the same
 	// handlers, so these must not keep state.
 	Servers map[string]http.Handler
@@ -169,7 +171,7 @@ func (h Hop) world(name string) World {
 		Name: name, partitions: h.Partitions,
 		Processes: []Process{{Name: "program", Replicas: h.Replicas, Run: h.run}},
 		Naming:    NamingBy(h.reader()),
-		Faults:    Faults{Changes: h.Changes},
+		Faults:    Faults{Changes: h.Changes, Without: h.Without},
 		Servers:   Servers{BrokerConfigs: map[string]string{"log.cleaner.backoff.ms": "5000"}},
 	}
 	if len(h.Servers)+len(h.Fakes) > 0 {

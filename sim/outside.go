@@ -28,6 +28,7 @@ func (w World) options(crashes bool) schedule.Options {
 			return name == "database" && !crashes || name == "change" && len(w.Changes) == 0
 		})
 	}
+	o.Verbs = slices.DeleteFunc(slices.Clone(o.Verbs), func(name string) bool { return slices.Contains(w.Without, name) })
 	return o
 }
 

@@ -63,6 +63,8 @@ type World struct {
 	settle time.Duration
 	// later moves the virtual clock forward before a run begins.
 	later time.Duration
+	// inputs are the values of Schedule.Input that the world has beside "".
+	inputs []string
 	// referee is set in the world of a hop.
 	referee *referee
 
@@ -124,6 +126,8 @@ type Faults struct {
 	// Safety is how long faults may happen, in virtual time; default 2 minutes. After that, all input must be
 	// processed within Liveness; default 5 minutes.
 	Safety, Liveness time.Duration
+	// Without names risks that you accept, so that a campaign does not try them: see [Risks].
+	Without []string
 }
 
 // Servers are the brokers and the object store of a run.

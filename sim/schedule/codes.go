@@ -38,6 +38,7 @@ var storeErrors = []string{
 	"conflict",     // HTTP 409; a serialization failure of a database
 	"precondition", // HTTP 412: a conditional call found another state
 	"denied",       // HTTP 403
+	"invalid",      // HTTP 400
 }
 
 // javaName is the name that Kafka's own clients have for an error. franz-go still has its older name. Parsing
@@ -49,7 +50,7 @@ const javaName, historyName = "NOT_LEADER_OR_FOLLOWER", "NOT_LEADER_FOR_PARTITIO
 func KafkaErrors() []string { return slices.Clone(kafkaErrors) }
 
 // StoreErrors returns the words that a schedule may use at a call or a return:
-// unavailable, throttled, internal, conflict, precondition, denied. The slice is
+// unavailable, throttled, internal, conflict, precondition, denied, invalid. The slice is
 // the caller's.
 func StoreErrors() []string { return slices.Clone(storeErrors) }
 

@@ -30,7 +30,7 @@ func Load(path string) (Schedule, error) {
 // Save writes the schedule to a file: see [WriteFile]. If [Parse] could not read it, Save returns an error and
 // writes nothing.
 func (s Schedule) Save(path string) error {
-	text := fmt.Sprintf("version %d\n%s", Version, s)
+	text := fmt.Sprintf("version %d\n%s", s.version(), s)
 	if _, err := Parse(strings.NewReader(text)); err != nil {
 		return fmt.Errorf("saving schedule %s: %w", path, err)
 	}

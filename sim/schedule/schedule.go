@@ -17,10 +17,13 @@ type Schedule struct {
 	Only   []int
 	Digest string // of the history that the run had, 16 hex digits; "": not known
 	Faults []Fault
+	// Input is one of [Inputs]. "": as the world has it, which for a hop is Steady in a simulation and Backlog in
+	// `live exec`.
+	Input string
 }
 
 // headers are the words that a header line begins with, in canonical order.
-var headers = []string{"version", "world", "mutant", "seed", "only", "digest"}
+var headers = []string{"version", "world", "mutant", "seed", "input", "only", "digest"}
 
 // String returns the schedule as the text of a file, always in the same form, without the [Version]. [Parse]
 // reads it.
@@ -31,6 +34,9 @@ func (s Schedule) String() string {
 		fmt.Fprintf(&b, "mutant %s\n", s.Mutant)
 	}
 	fmt.Fprintf(&b, "seed %d\n", s.Seed)
+	if s.Input != "" {
+		fmt.Fprintf(&b, "input %s\n", s.Input)
+	}
 	if s.Only != nil {
 		fmt.Fprintf(&b, "only %s\n", strings.Trim(fmt.Sprint(s.Only), "[]"))
 	}

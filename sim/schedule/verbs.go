@@ -13,6 +13,7 @@ var verbs = []Verb{
 		Usage: "change PROC life N at KIND OP N adds-partition|removes-records|expires-offsets",
 		Says: "the topics that it reads get a partition, or lose all records; or its group is away for so " +
 			"long that its offsets expire",
+		did: "made the change CODE at EVENT",
 		variants: func(_ Point, o Options) (all []Action) {
 			for _, c := range o.Changes {
 				all = append(all, Action{Code: c})
@@ -23,12 +24,14 @@ var verbs = []Verb{
 	{
 		Name: "crash", Do: Kill, Usage: "crash PROC life N before|after KIND OP N",
 		Says:     "the process dies just before the event takes effect, or just after",
+		did:      "killed it just before|after EVENT",
 		variants: fixed(Action{}, Action{After: true}),
 	},
 	{
 		Name: "database", Do: Database, Usage: "database PROC life N at KIND OP N crashes|loses-slot",
 		Says: "the server behind World.Outside crashes and recovers, or a replica takes over that " +
 			"has no replication slot",
+		did: "made its database fail at EVENT (CODE)",
 		variants: func(p Point, _ Options) []Action {
 			if !ofStore(p.Kind) || slices.Contains(objectOps, p.Op) {
 				return nil
@@ -39,11 +42,13 @@ var verbs = []Verb{
 	{
 		Name: "delay", Do: Delay, Usage: "delay PROC life N KIND OP N by DURATION",
 		Says:     "this one message is slow, the rest of the process goes on",
+		did:      "delayed EVENT by DURATION",
 		variants: func(_ Point, o Options) []Action { return lasting(o.Delays) },
 	},
 	{
 		Name: "error", Do: Answer, Usage: "error PROC life N KIND OP N CODE",
 		Says: "the message is answered with an error; a reply or return: applied all the same",
+		did:  "gave it the error CODE for EVENT",
 		variants: func(p Point, o Options) (all []Action) {
 			for _, code := range o.codes(p.Kind, p.Op) {
 				all = append(all, Action{Code: code})
@@ -54,27 +59,32 @@ var verbs = []Verb{
 	{
 		Name: "evict", Do: Evict, Usage: "evict PROC life N at KIND OP N",
 		Says:     "its consumer groups remove it, as after lost heartbeats; it finds out, and joins again",
+		did:      "removed it from its group at EVENT",
 		variants: fixed(Action{}),
 	},
 	{
 		Name: "lose", Do: Lose, Usage: "lose PROC life N KIND OP N",
 		Says:     "the message is lost; the process sees a broken connection, an unknown outcome",
+		did:      "broke the connection and lost EVENT",
 		variants: fixed(Action{}),
 	},
 	{
 		Name: "outage", Do: Outage, Usage: "outage PROC life N at KIND OP N for DURATION",
 		Says: "the brokers restart: all connections break, and none is made until they are back",
+		did:  "stopped the brokers for DURATION at EVENT",
 		// A quick restart, and one that outlives short sessions. A longer one would only take more time.
 		variants: fixed(lasting([]time.Duration{2 * time.Second, 14 * time.Second})...),
 	},
 	{
 		Name: "pause", Do: Pause, Usage: "pause PROC life N at KIND OP N for DURATION",
 		Says:     "the whole process stands still, heartbeats too, then goes on: a zombie",
+		did:      "paused it for DURATION at EVENT",
 		variants: func(_ Point, o Options) []Action { return lasting(o.Pauses) },
 	},
 	{
 		Name: "stop", Do: Stop, Usage: "stop PROC life N at KIND OP N [plus DURATION]",
 		Says:     "the process is asked to end, as by SIGTERM, or so much later, with work in its buffers",
+		did:      "sent it SIGTERM at EVENT[, DURATION later]",
 		variants: fixed(Action{}, Action{For: 100 * time.Millisecond}, Action{For: 2 * time.Second}),
 	},
 }

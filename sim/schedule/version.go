@@ -2,9 +2,25 @@ package schedule
 
 import "fmt"
 
-// Version is the newest format of schedule files that [Parse] understands. [Schedule.Save] writes it as the first
-// line, "version N". A file without that line has version 1.
-const Version = 1
+// Version is the newest format of schedule files that [Parse] understands. [Schedule.Save] writes the oldest one that
+// can hold a schedule as the first line, "version N". A file without that line has version 1.
+//
+// Version 2 adds the line "input", the verbs deploy, down and leader, and the error "invalid".
+const Version = 2
+
+func (s Schedule) version() int {
+	version := 1
+	if s.Input != "" {
+		version = 2
+	}
+	for _, f := range s.Faults {
+		v, _ := verb(f.Verb)
+		if version = max(version, v.since); f.Action.Code == "invalid" {
+			version = max(version, 2)
+		}
+	}
+	return version
+}
 
 // version reads the number of a version line, and refuses a newer format.
 func (w *reader) version() {
