@@ -98,6 +98,8 @@ type Event struct {
 	Place string    // where in the sink, such as the key of a row
 	Does  Action    // what the call does there
 	Rows  []SinkRow // what the call writes, or what was read at the end
+	// Setting is one of the client that the request shows: see [Event.Acks].
+	Setting string
 }
 
 // Late reports whether a request has arrived after its process gave up on it or died: its outcome is Unknown.

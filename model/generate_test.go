@@ -117,6 +117,7 @@ func anyEvent(t *rapid.T) Event {
 		Note:       anyString().Draw(t, "note"),
 		Sink:       anyString().Draw(t, "sink"),
 		Place:      anyString().Draw(t, "place"),
+		Setting:    rapid.SampledFrom([]string{"", AcksOne}).Draw(t, "setting"),
 		Does:       rapid.SampledFrom(append(Actions(), "")).Draw(t, "does"),
 		Rows:       listOf(t, anySinkRow),
 	}

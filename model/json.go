@@ -42,6 +42,7 @@ type jsonEvent struct {
 	Sink       jsonString  `json:"sink,omitempty"`
 	Place      jsonString  `json:"place,omitempty"`
 	Does       jsonString  `json:"does,omitempty"`
+	Setting    jsonString  `json:"setting,omitempty"`
 	Rows       []SinkRow   `json:"rows,omitempty"`
 }
 

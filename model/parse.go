@@ -125,6 +125,8 @@ func (p *cursor) field(e *Event, name string) {
 		e.Place = p.word(name)
 	case "does":
 		e.Does = Action(p.word(name))
+	case "setting":
+		e.Setting = p.word(name)
 	case "rows":
 		e.Rows = p.rows()
 	case "note":

@@ -39,7 +39,8 @@ const Claims = "claims"
 
 // described reports whether e has something that format version 1 lacks.
 func (e *Event) described() bool {
-	return e.Sink != "" || e.Place != "" || e.Does != "" || len(e.Rows) > 0 || e.Kind == Note && e.Op == Claims && e.Proc == ""
+	return e.Sink != "" || e.Place != "" || e.Does != "" || e.Setting != "" || len(e.Rows) > 0 ||
+		e.Kind == Note && e.Op == Claims && e.Proc == ""
 }
 
 // appendMeaning appends the fields that only describe an event.
@@ -47,6 +48,7 @@ func appendMeaning(b []byte, e *Event) []byte {
 	b = appendString(b, "sink", e.Sink)
 	b = appendString(b, "place", e.Place)
 	b = appendString(b, "does", string(e.Does))
+	b = appendString(b, "setting", e.Setting)
 	if len(e.Rows) == 0 {
 		return b
 	}

@@ -12,7 +12,7 @@ import (
 // In JSON Lines it is the field "version" of the first event, so that every line is an event. In the text form it
 // is a line "version N" before the first event. It is no part of [History.Digest].
 //
-// Version 2 adds the fields Sink, Place, Does and Rows of an [Event], and the note [Claims].
+// Version 2 adds the fields Sink, Place, Does, Rows and Setting of an [Event], and the note [Claims].
 const Version = 2
 
 // version returns the oldest format that can hold h.

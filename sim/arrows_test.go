@@ -39,9 +39,10 @@ var arrows = []struct {
 	{"sim/...", []string{
 		"sim/engine", "model", "props", "sim", "sim/classic", "sim/draw", "sim/overlay", "sim/s3",
 		"sim/decode", "sim/rows", "sim/schedule", "sim/tap",
+		"sim/cover", "sim/internal/aim",
 	}},
 	{"cmd/simrun/cli", []string{
-		"cmd/simrun/...", "model", "props", "sim", "sim/draw", "sim/overlay", "sim/schedule",
+		"cmd/simrun/...", "model", "props", "sim", "sim/cover", "sim/draw", "sim/overlay", "sim/schedule",
 	}},
 	{"cmd/simrun/pool", []string{"sim", "sim/overlay", "sim/schedule"}},
 	// It has the worlds of the example, because Main runs them beside the user's. It does not use the hops itself.

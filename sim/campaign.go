@@ -2,23 +2,21 @@ package sim
 
 import (
 	"errors"
-	"flag"
 	"fmt"
-	"maps"
-	"math/bits"
+	"math"
 	"slices"
-	"strconv"
 	"testing"
-
-	"pgregory.net/rapid"
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/cover"
+	"github.com/hopcheck/hopcheck/sim/internal/aim"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
-// Campaign is a series of runs of one world under random schedules. It stops at the first broken property, and
-// then shrinks the schedule: it removes what is not needed to break the property.
+// Campaign is a series of runs of one world. First each kind of write and commit meets each kind of fault, which fills
+// a table. Then come random schedules. It stops at the first broken property, and then shrinks the schedule: it removes
+// what is not needed to break the property.
 type Campaign struct {
 	World World
 	// Mutant names the mistake of a program that is wrong on purpose. Schedule files record it.
@@ -27,69 +25,24 @@ type Campaign struct {
 	Target string
 	// Seed decides which schedules are drawn.
 	Seed uint64
-	// Schedules is how many to run, default 100.
+	// Schedules is how many to run. Default: all that the table needs, and in a simulation 30 or more random ones.
 	Schedules int
 	// Progress, if set, is called after every run with the report so far. If it returns false, the campaign ends.
 	Progress func(*Report) bool
+	// KeepGoing fills the table even after a failure. The report has the first failure.
+	KeepGoing bool
+	// Part is for campaigns that share their work. Default: the whole.
+	Part CampaignPart
 }
 
-// Report is what a campaign found.
-type Report struct {
-	World     string `json:"world"`
-	Mutant    string `json:"mutant,omitempty"`
-	Seed      uint64 `json:"seed"`
-	Schedules int    `json:"schedules"` // run so far, shrinking not counted
-	Faults    int    `json:"faults"`    // faults that took effect
-	// Events are the kinds of event in the runs without faults, such as "reply Fetch". A fault can strike at each.
-	Events []string `json:"events,omitempty"`
-	// Kills counts the crashes by the event at which they happened: "after request OffsetCommit". Seen counts the
-	// schedules that showed each of World.Sometimes.
-	Kills    map[string]int `json:"kills,omitempty"`
-	Seen     map[string]int `json:"seen,omitempty"`
-	VirtualS float64        `json:"virtual_s"` // virtual seconds, all runs together
-	// Evidence is the sum of World.Evidence over all runs, by name.
-	Evidence map[string]int `json:"evidence,omitempty"`
-	// Measured has the properties of World.Measured that broke, by name, each with a run that shows it.
-	Measured map[string]Counterexample `json:"measured,omitempty"`
-	// Walked is the sum of World.Walked over all runs.
-	Walked map[string]int `json:"walked,omitempty"`
-	// Failure is nil when every property held.
-	Failure *Failure `json:"failure,omitempty"`
-	// Stopped says that Progress ended the campaign.
-	Stopped bool `json:"stopped,omitempty"`
-}
+// CampaignPart is one half of a campaign. Both begin with runs without faults.
+type CampaignPart string
 
-// Counterexample is a run that breaks a property: the one with the fewest faults so far.
-type Counterexample struct {
-	Witness  string            `json:"witness"`
-	Schedule schedule.Schedule `json:"schedule"`
-}
-
-// Failure is a schedule under which a property breaks.
-type Failure struct {
-	// Property is the name of the broken property, Says what it requires.
-	Property string `json:"property"`
-	Says     string `json:"says"`
-	// Schedule is the shrunk schedule, with the digest of its history.
-	Schedule schedule.Schedule `json:"schedule"`
-	// Found is the schedule before it was shrunk, and Nth its number in the campaign. In a replay, Nth is 0.
-	Found schedule.Schedule `json:"found"`
-	Nth   int               `json:"nth"`
-	// Result is the run of Schedule.
-	Result *Result `json:"result"`
-	// Broken are the ways in which it breaks Property.
-	Broken []props.Broken `json:"broken"`
-	// Repeats reports whether a second run of Schedule gave the same history. If not, the program keeps something
-	// between runs, such as a package variable, or uses something outside the simulation. In a replay it is always
-	// true.
-	Repeats bool `json:"repeats"`
-	// Columns is how wide the lines of [Failure.Message] may be, 0 for 118.
-	Columns int `json:"-"`
-	// Promise has the value of Property.
-	//
-	// Deprecated: Use Property.
-	Promise string `json:"-"`
-}
+// The parts of a campaign.
+const (
+	TableOnly CampaignPart = "table"
+	DrawsOnly CampaignPart = "draws"
+)
 
 // Run runs the campaign. A broken property is not an error: see Report.Failure. An error is [ErrKeepsState], or
 // means that a run could not be finished. Run needs t for virtual time, and does not fail it. Do not call it
@@ -98,21 +51,38 @@ func (c Campaign) Run(t *testing.T) (*Report, error) {
 	if err := canRun(); err != nil {
 		return nil, err
 	}
-	if c.Schedules == 0 {
-		c.Schedules = 100
+	return c.RunOn(simulator(t, c.World))
+}
+
+// RunOn is [Campaign.Run] with another way to play schedules, such as on real servers.
+func (c Campaign) RunOn(runner Runner) (*Report, error) {
+	r := c.beginOn(runner)
+	if err := r.w.checkRisks(); err != nil {
+		return nil, err
 	}
-	r := c.begin(t)
 	if err := r.scout(); err != nil {
 		return nil, err
 	}
-	r.decisiveFirst()
-	if r.err == nil && r.found == nil && r.report.Schedules < r.Schedules {
+	if r.plan != nil {
+		r.fillTable()
+	}
+	if !runner.Exact {
+		r.drawInexact()
+	} else if r.draws() > 0 {
 		r.draw()
 	}
 	if r.err != nil {
 		return nil, r.err
 	}
+	if f := r.postponed; f != nil && r.found == nil {
+		r.fail(f.Result, f.Found, f.Nth)
+	}
+	if r.plan != nil {
+		r.report.Table = r.plan.Table()
+		r.report.Table.Settings, r.report.Table.Without = r.settings, r.w.Without
+	}
 	if r.found != nil {
+		r.report.Failure.Table = r.report.Table
 		if err := r.shrink(); err != nil {
 			return nil, err
 		}
@@ -120,9 +90,22 @@ func (c Campaign) Run(t *testing.T) (*Report, error) {
 	return r.report, nil
 }
 
-func (c Campaign) begin(t *testing.T) *hunt {
+// room returns how many more schedules may run.
+func (r *hunt) room() int {
+	switch {
+	case r.err != nil || r.report.Stopped:
+		return 0
+	case r.Schedules == 0:
+		return math.MaxInt
+	}
+	return r.Schedules - r.report.Schedules
+}
+
+func (c Campaign) begin(t *testing.T) *hunt { return c.beginOn(simulator(t, c.World)) }
+
+func (c Campaign) beginOn(runner Runner) *hunt {
 	return &hunt{
-		Campaign: c, t: t, w: c.World.WithDefaults(),
+		Campaign: c, runner: runner, w: c.World.WithDefaults(),
 		report: &Report{
 			World: c.World.Name, Mutant: c.Mutant, Seed: c.Seed,
 			Kills: make(map[string]int), Seen: make(map[string]int),
@@ -135,17 +118,22 @@ func (c Campaign) begin(t *testing.T) *hunt {
 // hunt is a running campaign.
 type hunt struct {
 	Campaign
-	t        *testing.T
+	runner   Runner
 	w        World
 	alphabet schedule.Alphabet
 	crashes  bool // whether the server in World.Outside can crash
 	report   *Report
+	plan     *aim.Plan // nil: there is no table
+	settings cover.Settings
 
 	err      error
 	property string
 	found    *schedule.Schedule // as drawn
 	best     schedule.Schedule  // the smallest so far
 	shrinks  int
+	shown    *Result // the run of best, if runs are not exact
+	// postponed is the first loss by acks=1. It would hide other mistakes, so it counts only if there are none.
+	postponed *Failure
 }
 
 func (r *hunt) schedule(seed uint64, faults []schedule.Fault) schedule.Schedule {
@@ -160,13 +148,13 @@ const scouts = 3
 // count as schedules, and may break a property like any other.
 func (r *hunt) scout() error {
 	var all model.History
-	for i := range uint64(min(scouts, r.Schedules)) {
-		if r.report.Stopped {
-			return nil
+	for i := range uint64(scouts) {
+		if r.room() <= 0 || i > 0 && !r.runner.Exact {
+			break
 		}
 		s := r.schedule(r.Seed+i, nil)
-		res, err := Run(r.t, r.w, s)
-		if err == nil && i == 0 {
+		res, err := r.play(s)
+		if err == nil && i == 0 && r.runner.Exact {
 			err = r.startsTwice(s, res)
 		}
 		if err != nil {
@@ -179,6 +167,12 @@ func (r *hunt) scout() error {
 		r.report.Events = kinds(r.w.Alphabet(&all))
 		if r.judge(res, s) {
 			return nil
+		}
+		if r.Part != DrawsOnly {
+			if r.plan == nil {
+				r.plan = r.newPlan()
+			}
+			r.plan.Learn(s, res.History)
 		}
 	}
 	r.alphabet = r.w.Alphabet(&all)
@@ -195,31 +189,6 @@ func kinds(a schedule.Alphabet) []string {
 	return slices.Compact(all)
 }
 
-// draw lets rapid draw and shrink schedules. Rapid takes its seed and limits only from flags of the process, so
-// draw sets these, and restores them at the end.
-func (r *hunt) draw() {
-	defer setFlags(map[string]string{
-		"rapid.checks":     strconv.Itoa(r.Schedules - r.report.Schedules),
-		"rapid.seed":       strconv.FormatUint(max(r.Seed, 1), 10), // 0 means "any"
-		"rapid.nofailfile": "true",
-		"rapid.shrinktime": "1h", // shrinking is limited by runs, not by time
-	})()
-	rapid.Check(&silent{name: r.w.Name}, func(rt *rapid.T) {
-		if r.err != nil || r.report.Stopped || r.shrinks >= rapidShrinks {
-			return
-		}
-		s := r.drawOne(rt)
-		res, err := Run(r.t, r.w, s)
-		if err != nil {
-			r.err = err
-			return
-		}
-		if r.judge(res, s) {
-			rt.Fatalf("%s", r.property)
-		}
-	})
-}
-
 // startsTwice repeats a run without faults. Runs repeat exactly, so if a property breaks only the second time, the
 // program has kept something in the process. A real restart would lose it, so failures after a crash would not be
 // real.
@@ -227,7 +196,7 @@ func (r *hunt) startsTwice(s schedule.Schedule, first *Result) error {
 	if len(first.Broken) > 0 {
 		return nil
 	}
-	res, err := Run(r.t, r.w, s)
+	res, err := r.play(s)
 	if err != nil || len(res.Broken) == 0 {
 		return err
 	}
@@ -246,14 +215,6 @@ func (r *hunt) startsTwice(s schedule.Schedule, first *Result) error {
 var ErrKeepsState = errors.New("a program cannot start twice in one process, since a package " +
 	"variable or a file keeps something: make that anew in Run")
 
-func (r *hunt) drawOne(rt *rapid.T) schedule.Schedule {
-	c := chooser{rt}
-	seed := uint64(c.Intn("seed", 1<<20))
-	o := r.w.options(r.crashes)
-	o = schedule.DrawSwarm(c, o).Narrow(o)
-	return r.schedule(seed, schedule.Draw(c, r.alphabet, o))
-}
-
 // judge counts a run, and reports whether it breaks a property that the campaign looks for.
 func (r *hunt) judge(res *Result, s schedule.Schedule) bool {
 	shrinking := r.found != nil
@@ -267,15 +228,19 @@ func (r *hunt) judge(res *Result, s schedule.Schedule) bool {
 		return false
 	}
 	if !shrinking {
-		r.property = leading(res.History, broken)
-		r.found = &s
-		r.report.Failure = &Failure{Property: r.property, Promise: r.property, Found: s, Nth: r.report.Schedules}
-		r.best = s
+		r.fail(res, s, r.report.Schedules)
 	}
 	if len(s.Faults) <= len(r.best.Faults) {
 		r.best = s
 	}
 	return true
+}
+
+// fail makes the nth run the failure of the campaign.
+func (r *hunt) fail(res *Result, s schedule.Schedule, nth int) {
+	r.property = leading(res.History, r.broken(res))
+	r.found, r.best, r.shown = &s, s, res
+	r.report.Failure = &Failure{Property: r.property, Promise: r.property, Found: s, Nth: nth}
 }
 
 // broken returns the broken properties that the campaign looks for.
@@ -296,6 +261,8 @@ func (r *hunt) broken(res *Result) []props.Broken {
 func (r *hunt) count(res *Result, s schedule.Schedule) {
 	rep := r.report
 	rep.Schedules++
+	rep.Missed += len(res.Unfired)
+	r.settings.See(res.History)
 	rep.VirtualS += res.Virtual.Seconds()
 	for where, n := range res.Kills {
 		rep.Kills[where] += n
@@ -327,103 +294,4 @@ func (r *hunt) count(res *Result, s schedule.Schedule) {
 	if r.Progress != nil && !r.Progress(rep) {
 		rep.Stopped = true
 	}
-}
-
-// Merge adds the counts of o to r, which must be empty or of the same world. If both have a Failure, r keeps its
-// own.
-func (r *Report) Merge(o *Report) {
-	r.Events = slices.Compact(slices.Sorted(slices.Values(slices.Concat(r.Events, o.Events))))
-	r.Schedules += o.Schedules
-	r.Faults += o.Faults
-	r.VirtualS += o.VirtualS
-	add(&r.Kills, o.Kills)
-	add(&r.Seen, o.Seen)
-	add(&r.Evidence, o.Evidence)
-	add(&r.Walked, o.Walked)
-	for name, c := range o.Measured {
-		if r.measured(name, c) {
-			r.Measured[name] = c
-		}
-	}
-	if r.Failure == nil {
-		r.Failure = o.Failure
-	}
-	r.Stopped = r.Stopped || o.Stopped
-}
-
-// measured reports whether c is the first counterexample with this name, or has fewer faults than the stored one.
-func (r *Report) measured(name string, c Counterexample) bool {
-	if r.Measured == nil {
-		r.Measured = make(map[string]Counterexample)
-	}
-	old, there := r.Measured[name]
-	return !there || len(c.Schedule.Faults) < len(old.Schedule.Faults)
-}
-
-func add(to *map[string]int, counts map[string]int) {
-	if *to == nil {
-		*to = make(map[string]int)
-	}
-	for k, n := range counts {
-		(*to)[k] += n
-	}
-}
-
-// chooser lets rapid choose, so that it can shrink the choices. It builds numbers from random bits, because
-// rapid's integers prefer small values, and would choose the first points of the alphabet four times as often as
-// the rest.
-type chooser struct{ t *rapid.T }
-
-// spare is how many extra bits are drawn, so that no number is more than 1/16 more likely than another.
-const spare = 4
-
-// Intn implements [schedule.Chooser].
-func (c chooser) Intn(label string, n int) int {
-	width := bits.Len(uint(n-1)) + spare
-	drawn := uint64(0)
-	for range width {
-		drawn <<= 1
-		if rapid.Bool().Draw(c.t, label) {
-			drawn |= 1
-		}
-	}
-	return int(drawn * uint64(n) >> width)
-}
-
-// silent is the test that rapid fails. It discards rapid's messages.
-type silent struct {
-	name   string
-	failed bool
-}
-
-func (s *silent) Helper()               {}
-func (s *silent) Name() string          { return s.name }
-func (s *silent) Logf(string, ...any)   {}
-func (s *silent) Log(...any)            {}
-func (s *silent) Skipf(string, ...any)  {}
-func (s *silent) Skip(...any)           {}
-func (s *silent) SkipNow()              {}
-func (s *silent) Errorf(string, ...any) { s.failed = true }
-func (s *silent) Error(...any)          { s.failed = true }
-func (s *silent) Fatalf(string, ...any) { s.failed = true }
-func (s *silent) Fatal(...any)          { s.failed = true }
-func (s *silent) FailNow()              { s.failed = true }
-func (s *silent) Fail()                 { s.failed = true }
-func (s *silent) Failed() bool          { return s.failed }
-
-// setFlags sets flags of the process and returns a function that restores them.
-func setFlags(values map[string]string) (restore func()) {
-	old := make(map[string]string)
-	set := func(m map[string]string) {
-		for _, name := range slices.Sorted(maps.Keys(m)) {
-			if err := flag.Set(name, m[name]); err != nil {
-				panic(fmt.Sprintf("sim: setting -%s: %v", name, err))
-			}
-		}
-	}
-	for name := range values {
-		old[name] = flag.Lookup(name).Value.String()
-	}
-	set(values)
-	return func() { set(maps.Clone(old)) }
 }

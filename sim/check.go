@@ -21,6 +21,7 @@ var (
 		"seed of the campaign; 0: a new one from the clock, which is printed")
 	schedulesFlag = flag.Int("hopcheck.schedules", 0,
 		"how many schedules to run; 0: what the test says")
+	keepGoingFlag = flag.Bool("hopcheck.keep-going", false, "fill the table even after a failure")
 )
 
 // savedSchedules is where Check keeps the schedules that broke a property.
@@ -29,14 +30,17 @@ const savedSchedules = "testdata/schedules"
 // Option changes what [Check], [CheckHop] and [Explore] do.
 type Option func(*Campaign)
 
-// Schedules sets how many random schedules Check runs; the default is 100.
+// Schedules sets how many schedules Check runs. The default is at least 100, and as many as the table needs.
 func Schedules(n int) Option { return func(c *Campaign) { c.Schedules = n } }
 
 // Seed sets the seed of the schedules. The default is 1, so that a test runs the same schedules every time. The
 // flag -hopcheck.seed overrides it.
 func Seed(seed uint64) Option { return func(c *Campaign) { c.Seed = seed } }
 
-// Check runs world w under random schedules of faults. It fails t when a property breaks, with the smallest
+// KeepGoing fills the table even after a failure, as the flag -hopcheck.keep-going does.
+func KeepGoing() Option { return func(c *Campaign) { c.KeepGoing = true } }
+
+// Check runs a [Campaign] of world w. It fails t when a property breaks, with the smallest
 // schedule that shows it, and saves that schedule in testdata/schedules. Commit the file: later tests of the
 // world run it first, and [Search] around it if its execution has changed.
 //
@@ -45,7 +49,7 @@ func Check(t testing.TB, w World, opts ...Option) {
 	t.Helper()
 	defer unsteady()
 	if r := check(t, w, opts); r != nil {
-		t.Logf("%s held: %d schedules, %d kills, %d faults", w.Name, r.Schedules, sum(r.Kills), r.Faults)
+		announce(t, fmt.Sprintf("%s held: %d schedules, %d kills, %d faults", w.Name, r.Schedules, sum(r.Kills), r.Faults), r)
 	}
 }
 
@@ -56,18 +60,30 @@ func check(t testing.TB, w World, opts []Option) *Report {
 	if !ok {
 		return nil
 	}
+	if !c.KeepGoing { // a saved failure would end the test without a table
+		checkSaved(tt, w)
+	}
 	report, err := c.Run(tt)
+	if err == nil && report.Failure == nil && report.Untested(w) != nil {
+		// The table may have left no room for the random faults that show what World.Sometimes requires.
+		var more *Report
+		c.Part = DrawsOnly
+		if more, err = c.Run(tt); err == nil && (more.Failure != nil || len(more.Seen) > 0) {
+			report.Merge(more)
+		}
+	}
 	if err != nil {
 		t.Fatal(err)
 	}
-	if report.Failure != nil {
-		failed(t, w, report.Failure)
+	if f := report.Failure; f != nil {
+		saveReport(t, "broken: "+f.Property+". This must hold: "+f.Says, report)
+		failed(t, w, f)
 	}
-	for _, s := range w.WithDefaults().Sometimes {
-		if report.Seen[s.Name] == 0 {
-			t.Errorf("never seen in %d schedules: %s (%s): the properties may hold only because "+
-				"nothing happened", report.Schedules, s.Name, s.Says)
-		}
+	if c.KeepGoing {
+		checkSaved(tt, w)
+	}
+	if err := report.Untested(w); err != nil {
+		t.Error(err)
 	}
 	if t.Failed() {
 		return nil
@@ -76,10 +92,10 @@ func check(t testing.TB, w World, opts []Option) *Report {
 }
 
 // prepare returns the campaign that options and flags ask for. It returns false if there is none to run, because a
-// flag asked for a replay. It ends t if a saved schedule breaks a property.
+// flag asked for a replay.
 func prepare(t testing.TB, w World, opts []Option) (*testing.T, Campaign, bool) {
 	t.Helper()
-	c := Campaign{World: w, Seed: 1}
+	c := Campaign{World: w, Seed: 1, KeepGoing: *keepGoingFlag}
 	tt := frameOf(t)
 	if tt == nil {
 		return nil, c, false
@@ -91,7 +107,6 @@ func prepare(t testing.TB, w World, opts []Option) (*testing.T, Campaign, bool) 
 		checkReplay(tt, w, *replayFlag)
 		return tt, c, false
 	}
-	checkSaved(tt, w)
 	for _, o := range opts {
 		o(&c)
 	}
@@ -210,11 +225,7 @@ func (r *Replayed) Failure(w World, s schedule.Schedule) *Failure {
 			f.Broken = append(f.Broken, b)
 		}
 	}
-	for _, p := range w.AllProperties() {
-		if p.Name == f.Property {
-			f.Says = p.Says
-		}
-	}
+	f.Says = w.says(f.Property)
 	return f
 }
 

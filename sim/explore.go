@@ -147,7 +147,7 @@ func (x *explorer) part(p Part) {
 	if p.First != nil {
 		first = append(first, *p.First)
 	}
-	res, err := Run(x.hunt.t, x.hunt.w, x.hunt.schedule(x.Exploration.Seed, first))
+	res, err := x.hunt.play(x.hunt.schedule(x.Exploration.Seed, first))
 	if err != nil {
 		x.hunt.err = err
 		return
@@ -166,7 +166,7 @@ func (x *explorer) part(p Part) {
 
 func (x *explorer) run(faults []schedule.Fault) {
 	s := x.hunt.schedule(x.Exploration.Seed, faults)
-	res, err := Run(x.hunt.t, x.hunt.w, s)
+	res, err := x.hunt.play(s)
 	if err != nil {
 		x.hunt.err = err
 		return
@@ -209,7 +209,7 @@ func (x *explorer) drop() error {
 	if len(h.best.Faults) > 1 {
 		for _, f := range h.found.Faults {
 			one := h.schedule(x.Exploration.Seed, []schedule.Fault{f})
-			res, err := Run(h.t, h.w, one)
+			res, err := h.play(one)
 			if err != nil {
 				return err
 			}
@@ -252,7 +252,7 @@ func following(w World, res *Result, faults []schedule.Fault) []schedule.Fault {
 	}
 	var all []schedule.Fault
 	for f := range schedule.Enumerate(w.Alphabet(h), w.options(res.crashes)) {
-		if places[f.At] {
+		if places[f.At] && !w.acceptsFault(f) {
 			all = append(all, f)
 		}
 	}
@@ -272,6 +272,7 @@ func Explore(t testing.TB, w World, faults int, opts ...Option) {
 	if !ok {
 		return
 	}
+	checkSaved(tt, w)
 	x, err := Exploration{World: w, Seed: c.Seed, Faults: faults, Limit: c.Schedules}.Run(tt)
 	if err != nil {
 		t.Fatal(err)

@@ -42,6 +42,12 @@ func (f *Failure) Message(replay string) string {
 		}
 	}
 	writeSinks(&b, f.Result.History, f.Broken)
+	if risk, why := f.Risk(); risk != "" {
+		fmt.Fprintf(&b, "%s\nTo accept this risk, add to the Hop, or to Faults of the World:\n  Without: []string{%q},\n", why, risk)
+	}
+	if f.Table != nil && len(f.Found.Faults) > 0 {
+		b.WriteString("\n" + f.Table.Text(cmp.Or(f.Columns, shownColumns)))
+	}
 	name := "schedule"
 	if f.Nth > 0 {
 		name = fmt.Sprintf("schedule %d", f.Nth)

@@ -137,8 +137,7 @@ func CheckHop(t testing.TB, h Hop, opts ...Option) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	summarize(t.Name(), text)
-	t.Log(text)
+	announce(t, text, report)
 	if err := tally.Err(); err != nil {
 		t.Fatal(err)
 	}

@@ -232,7 +232,9 @@ func (d delivery) learn(runs ...*model.History) delivery {
 
 // watch makes a campaign count what shows that it has tested something.
 func (w *World) watch(d delivery) {
-	w.Sometimes = []props.Sometimes{props.SometimesCrash()}
+	if !slices.Contains(w.Without, "crash") {
+		w.Sometimes = []props.Sometimes{props.SometimesCrash()}
+	}
 	w.Evidence = []props.Evidence{{Name: recordsJudged, Count: func(h *model.History) int { return countInput(h, d.Topic) }}}
 	for _, name := range w.Procs() {
 		w.Evidence = append(w.Evidence, props.Evidence{Name: name, Count: func(h *model.History) int {

@@ -160,6 +160,7 @@ func (t *Tally) verdict(frame *testing.T, w World, report *Report) (string, erro
 			return "", err
 		}
 		if t.unsure[p.Name] = len(f.Broken) == 0; t.unsure[p.Name] {
+			report.Table.Doubt(p.Name)
 			continue
 		}
 		witness := f.Broken[0].Witness

@@ -52,7 +52,7 @@ func savePage(w World, f *Failure) (string, error) {
 	}
 	base := filepath.Join(pages, fmt.Sprintf("%s-%d", s.World, s.Seed))
 	page := w.Page(h, f.Property)
-	page.Schedule = s.String()
+	page.Schedule, page.Table = s.String(), f.Table
 	if err := schedule.WriteFile(base+schedule.HistoryEnding, h.WriteJSONL); err != nil {
 		return "", err
 	}

@@ -24,6 +24,10 @@ func checkSaved(t *testing.T, w World) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		if s.World == w.Name && w.accepts(s) {
+			t.Logf("%s is not run: it has a risk that Without accepts", path)
+			continue
+		}
 		if s.World == w.Name && !replayed(t, w, s, path).Same && s.Digest != "" {
 			changed[path] = s
 		}
@@ -63,6 +67,9 @@ func keep(s schedule.Schedule) (string, error) {
 	for n := 2; ; n++ {
 		if _, err := os.Lstat(path); err != nil {
 			return path, s.Save(path)
+		}
+		if old, err := schedule.Load(path); err == nil && old.String() == s.String() {
+			return path, nil
 		}
 		path = fmt.Sprintf("%s-%d%s", base, n, schedule.Ending)
 	}

@@ -44,7 +44,7 @@ func (r *hunt) movedFaults(s schedule.Schedule) ([][]schedule.Fault, error) {
 		return nil, nil
 	}
 	s.Faults = faults[:len(faults)-1]
-	res, err := Run(r.t, r.w, s)
+	res, err := r.play(s)
 	if err != nil {
 		return nil, err
 	}

@@ -1,11 +1,14 @@
 package sim
 
 import (
+	"fmt"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/internal/aim"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
@@ -14,10 +17,16 @@ const (
 	rapidShrinks   = 60  // for rapid's own shrinking
 	faultShrinks   = 200 // for removing and simplifying faults after that
 	trafficShrinks = 80  // for removing input
+	mostOnly       = 150 // records for which all of these are used
 )
 
 // shrink makes the faults and the input of the schedule as small as possible, and replays it.
 func (r *hunt) shrink() error {
+	if !r.runner.Exact {
+		r.shrinkInTime()
+		return nil
+	}
+	r.milderInput()
 	r.fewerFaults()
 	for r.lessTraffic() { // with less input, simpler faults may be enough, and the reverse
 		before := r.best.Faults
@@ -29,6 +38,46 @@ func (r *hunt) shrink() error {
 		return r.err
 	}
 	return r.again()
+}
+
+// shrinkInTime shrinks a schedule whose runs take long and differ. The failure is the last run that broke the property,
+// also if a later run cannot be finished.
+func (r *hunt) shrinkInTime() {
+	until, struck := time.Now().Add(r.runner.ShrinkFor), aim.Struck(r.shown.History)
+	r.best.Faults = slices.DeleteFunc(slices.Clone(r.best.Faults), func(f schedule.Fault) bool { return !slices.Contains(struck, f) })
+	schedule.Shrink(r.best.Faults, func(faults []schedule.Fault) bool {
+		if len(faults) == 0 || len(r.best.Faults) == 1 || r.err != nil || !time.Now().Before(until) {
+			return false
+		}
+		s := r.best
+		s.Faults = faults
+		res, err := r.play(s)
+		if r.err = err; err != nil || len(r.broken(res)) == 0 {
+			return false
+		}
+		r.best, r.shown = s, res
+		return true
+	}, faultShrinks)
+	f := r.report.Failure
+	f.Schedule, f.Result, f.Broken, f.Says, f.Repeats = r.best, r.shown, r.broken(r.shown), r.w.says(f.Property), true
+}
+
+// says returns what a property requires.
+func (w World) says(property string) string {
+	for _, p := range w.AllProperties() {
+		if p.Name == property {
+			return p.Says
+		}
+	}
+	return ""
+}
+
+// milderInput tries whether the usual input is enough.
+func (r *hunt) milderInput() {
+	s, budget := r.best, 1
+	if s.Input = ""; r.best.Input != "" && r.fails(s, &budget) {
+		r.best = s
+	}
 }
 
 // smallest shrinks a schedule that breaks p, and returns the failure.
@@ -45,7 +94,7 @@ func (r *hunt) fails(s schedule.Schedule, budget *int) bool {
 	if *budget--; r.err != nil || *budget < 0 {
 		return false
 	}
-	res, err := Run(r.t, r.w, s)
+	res, err := r.play(s)
 	if err != nil {
 		r.err = err
 		return false
@@ -69,7 +118,7 @@ func (r *hunt) fewerFaults() {
 	if r.err != nil || len(r.best.Faults) < 2 {
 		return
 	}
-	res, err := Run(r.t, r.w, r.best)
+	res, err := r.play(r.best)
 	if err != nil {
 		r.err = err
 		return
@@ -95,13 +144,17 @@ func (r *hunt) lessTraffic() bool {
 			all = append(all, i)
 		}
 	}
-	budget := trafficShrinks
-	r.best.Only = schedule.Fewest(all, func(only []int) bool {
+	budget := min(trafficShrinks, trafficShrinks*mostOnly/max(len(all), 1)) // long runs get fewer
+	only := schedule.Fewest(all, func(only []int) bool {
 		s := r.best
 		s.Only = only
 		return len(only) > 0 && r.fails(s, &budget)
 	})
-	return len(r.best.Only) < len(all)
+	if len(fmt.Sprint("only", only)) >= schedule.MaxLine {
+		return false // a file cannot hold it
+	}
+	r.best.Only = only
+	return len(only) < len(all)
 }
 
 // again runs the smallest schedule twice and fills in the failure.
@@ -109,7 +162,7 @@ func (r *hunt) again() error {
 	f := r.report.Failure
 	f.Schedule = r.best
 	for range 2 {
-		res, err := Run(r.t, r.w, r.best)
+		res, err := r.play(r.best)
 		if err != nil {
 			return err
 		}
@@ -119,11 +172,7 @@ func (r *hunt) again() error {
 			f.Result, f.Broken, f.Schedule.Digest = res, broken, digest
 		}
 	}
-	for _, p := range r.w.AllProperties() {
-		if p.Name == f.Property {
-			f.Says = p.Says
-		}
-	}
+	f.Says = r.w.says(f.Property)
 	return nil
 }
 

@@ -121,7 +121,7 @@ type Faults struct {
 	// Changes may happen to the topics and groups that processes use: see [schedule.Changes].
 	// Default: none.
 	Changes []string
-	// MaxFaults bounds the faults of one drawn schedule. Default 4.
+	// MaxFaults bounds the faults of one drawn schedule. Default 4. Below that, it bounds those of the table too.
 	MaxFaults int
 	// Safety is how long faults may happen, in virtual time; default 2 minutes. After that, all input must be
 	// processed within Liveness; default 5 minutes.

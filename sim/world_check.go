@@ -11,12 +11,15 @@ import (
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
+// usualFaults is the default of World.MaxFaults.
+const usualFaults = 4
+
 // WithDefaults returns a copy of w with the default values of empty fields. In Sometimes, it adds that each topic
 // and group of the properties must be used.
 func (w World) WithDefaults() World {
 	w = w.Synced()
 	if w.MaxFaults == 0 {
-		w.MaxFaults = 4
+		w.MaxFaults = usualFaults
 	}
 	if w.Safety == 0 {
 		w.Safety = 2 * time.Minute
@@ -89,6 +92,9 @@ func (w World) Check() error {
 			return wrong("topic %q has %d partitions; it needs 1 at least", t.Name, t.Partitions)
 		}
 		topics[t.Name] = true
+	}
+	if err := w.Synced().checkRisks(); err != nil {
+		return err
 	}
 	return w.Synced().options(true).Check()
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/cover"
 	"github.com/hopcheck/hopcheck/sim/engine"
 )
 
@@ -25,6 +26,8 @@ type Page struct {
 	Properties []props.Property
 	// Story are the events that the text of a failure shows.
 	Story []*model.Event
+	// Table is that of the campaign that has found the run. It may be nil.
+	Table *cover.Table
 }
 
 // Picture is what the page shows of a history.

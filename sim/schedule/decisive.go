@@ -24,6 +24,8 @@ func Decides(kind model.Kind, op string) bool {
 // Decisive returns single faults at the commits and writes of each process, those that find most bugs first:
 // crashes just after and before them, then changes and evictions, then errors, delays and others. Of o, it uses
 // only Verbs and Changes. Crashes are for every replica of a process, most other faults for one.
+//
+// Deprecated: A sim.Campaign aims its faults itself.
 func Decisive(a Alphabet, o Options) (all []Fault) {
 	points := slices.DeleteFunc(slices.Clone(a.Points), func(s Seen) bool { return !Decides(s.Kind, s.Op) })
 	starts := slices.DeleteFunc(slices.Clone(a.Points), func(s Seen) bool {
@@ -94,6 +96,8 @@ func Decisive(a Alphabet, o Options) (all []Fault) {
 
 // Behind returns a pause of another replica of the process, so that its group has unread records when f happens.
 // Without them, [RemovesRecords] loses nothing. It returns nil if there is no other replica.
+//
+// Deprecated: A sim.Campaign aims its faults itself.
 func Behind(a Alphabet, f Fault) []Fault {
 	name, _, _ := strings.Cut(f.At.Proc, "/")
 	for _, s := range a.Points {

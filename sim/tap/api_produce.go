@@ -17,8 +17,11 @@ func produceRequest(n *Names, q kmsg.Request, e *model.Event) {
 	if req.TransactionID != nil {
 		e.TxnID = *req.TransactionID
 	}
-	if req.Acks == 0 {
+	switch req.Acks {
+	case 0:
 		e.Note = "acks=0"
+	case 1:
+		e.Setting = model.AcksOne
 	}
 	for _, t := range req.Topics {
 		topic := n.topic(t.Topic, t.TopicID)

@@ -1,0 +1,92 @@
+package sim
+
+import (
+	"slices"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/internal/aim"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+)
+
+// newPlan returns an empty plan with all that the world allows and the runner can do.
+func (r *hunt) newPlan() *aim.Plan {
+	o := aim.Options{
+		Verbs: r.options().Verbs, Changes: r.w.Changes, Inputs: r.inputs(), RealTime: !r.runner.Exact,
+		NoRejections: slices.Contains(r.w.Without, rejection),
+	}
+	if r.w.MaxFaults < usualFaults {
+		o.MaxFaults = r.w.MaxFaults
+	}
+	if len(r.w.Verbs) == 0 && r.can(leaderFailure) { // it is never drawn
+		o.Verbs = append(o.Verbs, leaderFailure)
+	}
+	for _, name := range r.w.Procs() {
+		if p, _, _ := r.w.Process(name); !p.Spared {
+			o.Procs = append(o.Procs, name)
+		}
+	}
+	return aim.New(o)
+}
+
+// options returns what random schedules may have.
+func (r *hunt) options() schedule.Options {
+	o := r.w.options(r.crashes || slices.Contains(r.runner.Verbs, "database"))
+	o.Verbs = slices.DeleteFunc(o.Verbs, func(verb string) bool { return !r.can(verb) })
+	return o
+}
+
+func (r *hunt) can(verb string) bool {
+	verbs := r.runner.Verbs
+	if verbs == nil {
+		verbs = schedule.VerbNames()
+	}
+	return slices.Contains(verbs, verb) && !slices.Contains(r.w.Without, verb)
+}
+
+func (r *hunt) inputs() []string {
+	return slices.DeleteFunc(slices.Clone(r.runner.Inputs), func(input string) bool { return slices.Contains(r.w.Without, input) })
+}
+
+// fillTable runs the schedules of the plan.
+func (r *hunt) fillTable() {
+	for r.plan.Left() > 0 && r.room() > 0 && (r.found == nil || r.KeepGoing) {
+		trials := r.plan.Next(min(r.room(), max(r.runner.AtOnce, 1)))
+		var batch []schedule.Schedule
+		for _, t := range trials {
+			batch = append(batch, t.Schedule)
+		}
+		var results []*Result
+		if results, r.err = r.runner.Play(batch); r.err != nil {
+			return
+		}
+		for i, res := range results {
+			r.enter(trials[i], res)
+		}
+	}
+}
+
+// enter puts a run into the table and the report.
+func (r *hunt) enter(t *aim.Trial, res *Result) {
+	h, s := res.History, t.Schedule
+	r.plan.Done(t, aim.Outcome{
+		History: h, Broken: Verdict(res.Broken), Unclaimed: Verdict(props.Judge(h, r.w.Measured)), Unknown: doubtful(h),
+	})
+	r.report.Planned = r.report.Schedules + 1 + r.plan.Left()
+	switch {
+	case r.found != nil:
+		r.count(res, s)
+	case len(r.broken(res)) > 0 && weakAcks(s, h) != "":
+		if r.count(res, s); r.postponed == nil {
+			r.postponed = &Failure{Found: s, Result: res, Nth: r.report.Schedules}
+		}
+	default:
+		r.judge(res, s)
+	}
+}
+
+// doubtful reports whether it is unknown what became of some record of a hop.
+func doubtful(h *model.History) bool {
+	d, ok := props.DeliveryIn(h)
+	return ok && slices.ContainsFunc(d.Account(h).Records, func(f props.Fate) bool { return f.Doubt != "" })
+}

@@ -1,0 +1,109 @@
+package cover
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/hopcheck/hopcheck/sim/schedule"
+)
+
+// Table says which kinds of request have met which kinds of fault.
+type Table struct {
+	Columns  []string `json:"columns"`
+	Rows     []Row    `json:"rows"`
+	Settings Settings `json:"settings"`
+	// Left is how many planned schedules did not run, because the campaign ended before.
+	Left int `json:"left"`
+	// Without are the risks that the user has accepted.
+	Without []string `json:"without,omitempty"`
+}
+
+// Row is one kind of request, such as "Produce invoices" or "POST payments:80/charges (retry)".
+type Row struct {
+	Name string `json:"name"`
+	// Cells has one cell for each column.
+	Cells []Cell `json:"cells"`
+}
+
+// Cell is what one kind of fault has done at one kind of request.
+type Cell struct {
+	Fault string `json:"fault"` // its column
+	// Verdict is one of the constants below, or a word for the first of Broken or Unclaimed: "LOST", "twice".
+	Verdict string `json:"verdict"`
+	// Runs counts the schedules in which the fault has struck.
+	Runs int `json:"runs"`
+	// Broken are properties that must hold and did not. Unclaimed are those that may break and did.
+	Broken    []string `json:"broken,omitempty"`
+	Unclaimed []string `json:"unclaimed,omitempty"`
+	// Schedule is a run that shows the verdict. It is nil if Runs is 0.
+	Schedule *schedule.Schedule `json:"schedule,omitempty"`
+}
+
+// The verdicts of cells in which no property broke.
+const (
+	OK       = "ok"        // all planned schedules ran, and the fault struck
+	Partly   = "partly"    // it struck, but the campaign ended before all schedules of the cell ran
+	Unknown  = "unknown"   // it struck, but what became of some record is not known
+	NotTried = "not tried" // it did not strike
+	NoSuch   = "-"         // there is no such fault for this request
+)
+
+// words has the verdict for a property, by the first part of its name. The worst comes first.
+var words = [][2]string{
+	{"lost", "lost"}, {"stuck", "stuck"}, {"drains", "stuck"}, {"crash-loop", "stuck"}, {"duplicate", "twice"},
+	{"totals", "differs"}, {"values", "differs"}, {"stale", "stale"}, {"reordered", "order"},
+}
+
+// Add counts a run in which the fault has struck. It keeps the first schedule with the worst verdict.
+func (c *Cell) Add(s schedule.Schedule, broken, unclaimed []string, unknown bool) {
+	union := func(a, b []string) []string { return slices.Compact(slices.Sorted(slices.Values(slices.Concat(a, b)))) }
+	c.Runs++
+	c.Broken, c.Unclaimed = union(c.Broken, broken), union(c.Unclaimed, unclaimed)
+	if verdict := c.verdict(unknown || c.Verdict == Unknown); verdict != c.Verdict {
+		c.Verdict, c.Schedule = verdict, &s
+	}
+}
+
+func (c *Cell) verdict(unknown bool) string {
+	switch {
+	case len(c.Broken) > 0:
+		return strings.ToUpper(word(c.Broken))
+	case unknown:
+		return Unknown
+	case len(c.Unclaimed) > 0:
+		return word(c.Unclaimed)
+	}
+	return OK
+}
+
+func word(properties []string) string {
+	for _, w := range words {
+		if slices.ContainsFunc(properties, func(name string) bool { return strings.HasPrefix(name, w[0]+"/") }) {
+			return w[1]
+		}
+	}
+	return "broken"
+}
+
+// Doubt takes back that a property of Unclaimed broke. Cells whose verdict rests on it become unknown.
+func (t *Table) Doubt(property string) {
+	for _, r := range t.Rows {
+		for i := range r.Cells {
+			c := &r.Cells[i]
+			if at := slices.Index(c.Unclaimed, property); at >= 0 {
+				c.Unclaimed = slices.Delete(slices.Clone(c.Unclaimed), at, at+1)
+				c.Verdict = c.verdict(c.verdict(false) != c.Verdict)
+			}
+		}
+	}
+}
+
+// Cell returns a cell by the names of its row and column. It is the zero Cell if there is no such cell.
+func (t *Table) Cell(row, column string) Cell {
+	for _, r := range t.Rows {
+		if i := slices.Index(t.Columns, column); r.Name == row && i >= 0 {
+			return r.Cells[i]
+		}
+	}
+	return Cell{}
+}

@@ -1,0 +1,85 @@
+package cover
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"unicode/utf8"
+)
+
+// String is [Table.Text] for a terminal of the usual width.
+func (t *Table) String() string { return t.Text(118) }
+
+// Text returns the settings, the table and its notes, each line with its newline. Columns that do not fit into the
+// width go into a further block. A nil table has no text.
+func (t *Table) Text(width int) string {
+	if t == nil {
+		return ""
+	}
+	var b strings.Builder
+	if s := t.Settings.String(); s != "" {
+		b.WriteString("settings: " + s + "\n")
+	}
+	columns, untried := t.shown()
+	names := t.column("", func(r Row) string { return r.Name })
+	var block []string
+	flush := func() {
+		for _, line := range block {
+			b.WriteString(strings.TrimRight(line, " ") + "\n")
+		}
+		block = slices.Clone(names)
+	}
+	for _, i := range columns {
+		next := t.column(t.Columns[i], func(r Row) string { return r.Cells[i].Verdict })
+		if block == nil || len(block[0])+len(next[0]) > width {
+			flush()
+		}
+		for line := range block {
+			block[line] += next[line]
+		}
+	}
+	flush()
+	if len(untried) > 0 {
+		b.WriteString("  not tried: " + strings.Join(untried, ", ") + "\n")
+	}
+	for _, note := range t.notes() {
+		b.WriteString("  " + note + "\n")
+	}
+	return b.String()
+}
+
+// shown returns the columns in which some fault has struck, and the names of the others.
+func (t *Table) shown() (columns []int, untried []string) {
+	for i, name := range t.Columns {
+		if slices.ContainsFunc(t.Rows, func(r Row) bool { return r.Cells[i].Runs > 0 }) {
+			columns = append(columns, i)
+		} else {
+			untried = append(untried, name)
+		}
+	}
+	return columns, untried
+}
+
+// column returns the lines of a column, all of one width.
+func (t *Table) column(head string, cell func(Row) string) []string {
+	lines, width := []string{head}, len(head)
+	for _, r := range t.Rows {
+		lines = append(lines, cell(r))
+		width = max(width, utf8.RuneCountInString(cell(r)))
+	}
+	for i, line := range lines {
+		lines[i] = fmt.Sprintf("  %-*s", width, line)
+	}
+	return lines
+}
+
+// notes say what the campaign has left out.
+func (t *Table) notes() (all []string) {
+	if len(t.Without) > 0 {
+		all = append(all, "accepted risks: "+strings.Join(t.Without, ", "))
+	}
+	if t.Left > 0 {
+		all = append(all, fmt.Sprintf("the table is not complete: at least %d of its schedules did not run", t.Left))
+	}
+	return all
+}

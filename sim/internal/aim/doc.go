@@ -1,0 +1,13 @@
+// Package aim plans the schedules that fill the table of a campaign. It reads only histories, so simulation and live
+// mode share it.
+//
+// A run without faults shows the kinds of request. For each kind, the plan picks one request at which much is at
+// stake, and aims each kind of fault at it. A run with a fault may show further kinds, such as a retry. The plan then
+// adds a second fault to the schedule of that run.
+//
+// # Reading order
+//
+// recipes.go: the columns and their faults; a new one is a row there. plan.go: which run, and when. trial.go: where
+// they aim, and what counts for a cell. steps.go: the requests in a history. names.go: their rows. faults.go: from a
+// recipe to faults.
+package aim

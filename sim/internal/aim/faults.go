@@ -1,0 +1,193 @@
+package aim
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+)
+
+// target is a request in a run.
+type target struct {
+	*step
+	plan   *Plan
+	events []model.Event
+}
+
+// faults returns the faults of a recipe, or nil if they are not possible here.
+func (t target) faults(r *recipe) (all []schedule.Fault) {
+	text, possible := r.faults, true
+	if t.plan.RealTime {
+		text = cmp.Or(r.live, text)
+	}
+	text = os.Expand(text, func(name string) string {
+		value, ok := t.fill(name, strings.Contains(text, "$answer"))
+		possible = possible && ok
+		return value
+	})
+	if !possible {
+		return nil
+	}
+	for line := range strings.SplitSeq(text, ";") {
+		if !slices.Contains(t.plan.Verbs, strings.Fields(line)[0]) {
+			return nil
+		}
+		f := schedule.MustFault(line)
+		if !t.plan.Allows(f) {
+			return nil
+		}
+		all = append(all, f)
+	}
+	return all
+}
+
+// fill returns the value of a placeholder, and whether it has one. answer says that an error replaces the response.
+func (t target) fill(name string, answer bool) (string, bool) {
+	at, p := schedule.PointOf(t.Event), t.plan
+	switch name {
+	case "me":
+		return who(t.Event), true
+	case "running": // and not asked to stop yet
+		return who(t.Event), t.path != atShutdown
+	case "member": // of a group
+		return who(t.Event), p.members[t.Proc]
+	case "replaceable": // by another member
+		return who(t.Event), p.members[t.Proc] && len(p.replicas(t.Proc)) > 1
+	case "event":
+		return where(t.Event)
+	case "answer":
+		return where(t.next(t.Event, func(e *model.Event) bool { return e.Of == t.Seq }))
+	case "cause":
+		return where(t.cause)
+	case "producer": // the start of an idempotent one
+		return "reply InitProducerID 1", t.Op == "Produce" && t.Producer != 0
+	case "meanwhile": // between the cause and the request
+		if half := t.lead(); half > 0 {
+			return fmt.Sprint("plus ", half), true
+		}
+		return "", true
+	case "commit":
+		return t.untilCommit().String(), true
+	case "retriable":
+		if answer {
+			at.Kind = map[model.Kind]model.Kind{model.Request: model.Reply, model.Call: model.Return}[at.Kind]
+		}
+		return schedule.Retriable(at), true
+	case "final":
+		return schedule.Finals(at)[0], true
+	case "forbidden": // another final error
+		return schedule.Finals(at)[1], true
+	case "refusals":
+		return t.refusals(), t.path == retry
+	case "behind":
+		return t.behind(), true
+	case "rejoin":
+		return t.rejoin()
+	case "latecomer":
+		return t.latecomer()
+	}
+	panic("aim: a recipe has the unknown placeholder " + name)
+}
+
+func who(e *model.Event) string { return fmt.Sprintf("%s life %d", e.Proc, e.Life) }
+
+func where(e *model.Event) (string, bool) {
+	if e == nil {
+		return "", false
+	}
+	return fmt.Sprintf("%s %s %d", e.Kind, e.Op, e.Nth), true
+}
+
+// next returns the first such event of the same incarnation after another, or nil.
+func (t target) next(after *model.Event, such func(*model.Event) bool) *model.Event {
+	for i := int(after.Seq); i < len(t.events); i++ {
+		if e := &t.events[i]; e.Incarnation() == after.Incarnation() && such(e) {
+			return e
+		}
+	}
+	return nil
+}
+
+// lead returns half of the time between the cause and the request.
+func (t target) lead() time.Duration {
+	if t.cause == nil {
+		return 0
+	}
+	return ((t.At - t.cause.At) / 2).Truncate(time.Millisecond)
+}
+
+// untilCommit returns a delay that lasts beyond the commit of the request's record, or else beyond the next commit.
+func (t target) untilCommit() time.Duration {
+	const margin = 1500 * time.Millisecond
+	commit := t.next(t.Event, func(e *model.Event) bool {
+		return classOf(e) == commits && (t.record == nil || slices.ContainsFunc(e.Parts, func(p model.Part) bool {
+			return p.Topic == t.record.Topic && p.Partition == t.record.Partition && p.Offset > t.record.Offset
+		}))
+	})
+	return (cmp.Or(commit, t.Event).At - t.At + margin).Round(time.Second)
+}
+
+// tries is how many retries in a row are refused. Frameworks give up after up to ten.
+const tries = 12
+
+func (t target) refusals() string {
+	var lines []string
+	for at := schedule.PointOf(t.Event); at.Nth < t.Nth+tries; at.Nth++ {
+		lines = append(lines, fmt.Sprintf("error %s %s", at, schedule.Finals(at)[0]))
+	}
+	return strings.Join(lines, ";")
+}
+
+// peer returns the first such request of another replica, or nil.
+func (t target) peer(ops ...string) *model.Event {
+	replicas := t.plan.replicas(t.Proc)
+	for i := range t.events {
+		if e := &t.events[i]; e.Proc != t.Proc && e.Kind.Boundary() && slices.Contains(ops, e.Op) && slices.Contains(replicas, e.Proc) {
+			return e
+		}
+	}
+	return nil
+}
+
+// behind pauses another replica, so that the group has unread records.
+func (t target) behind() string {
+	e := t.peer(t.Op)
+	if at, ok := where(e); ok && slices.Contains(t.plan.Verbs, "pause") {
+		return fmt.Sprintf("pause %s at %s for 50s;", who(e), at)
+	}
+	return ""
+}
+
+// rejoin starts a rebalance between the cause and the request. A member learns of one only by a heartbeat, so its
+// records are held back until just before the next one.
+func (t target) rejoin() (string, bool) {
+	if t.cause == nil || t.path != "" {
+		return "", false
+	}
+	beat := t.next(t.cause, func(e *model.Event) bool { return e.Kind == model.Request && e.Op == "Heartbeat" })
+	if beat == nil {
+		return "", false
+	}
+	text := fmt.Sprintf("error %s REBALANCE_IN_PROGRESS", schedule.PointOf(beat))
+	if wait := (beat.At - t.cause.At - t.lead()).Truncate(time.Millisecond); beat.At > t.At && wait > 0 {
+		text = fmt.Sprintf("delay %s by %v;", schedule.PointOf(t.cause), wait) + text
+	}
+	return text, true
+}
+
+// latecomer lets another replica join at the time of the request, so that partitions move.
+func (t target) latecomer() (string, bool) {
+	join := t.peer(joins...)
+	if join == nil || t.path != "" || !t.plan.members[t.Proc] {
+		return "", false
+	}
+	at, _ := where(join)
+	return fmt.Sprintf("pause %s at %s for %v", who(join), at, max(time.Second, (t.At-join.At).Round(time.Second))), true
+}
+
+var joins = []string{"JoinGroup", "ConsumerGroupHeartbeat"}

@@ -1,0 +1,241 @@
+package aim
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/cover"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+)
+
+// Options say what a plan may use.
+type Options struct {
+	Procs   []string // replicas that faults may strike
+	Verbs   []string
+	Changes []string
+	// Inputs are the values of Schedule.Input beside "".
+	Inputs []string
+	// MaxFaults bounds the faults of a schedule; 0: no bound.
+	MaxFaults int
+	// NoRejections leaves out the faults that [schedule.Fault.Rejects] names.
+	NoRejections bool
+	// RealTime says that runs are slow, and do not repeat exactly.
+	RealTime bool
+}
+
+// Allows reports whether a fault may be used.
+func (o Options) Allows(f schedule.Fault) bool {
+	return slices.Contains(o.Verbs, f.Verb) && f.Possible(schedule.Options{Changes: o.Changes}) && (!o.NoRejections || !f.Rejects())
+}
+
+// Plan has the schedules that are still to run, and the table so far.
+type Plan struct {
+	Options
+	namer   namer
+	members map[string]bool // replicas in a consumer group
+	rows    []*row
+	queue   []*Trial
+	begun   bool
+}
+
+type row struct {
+	name, kind string
+	cells      map[string]*cover.Cell // by column, if it applies
+	// planned counts the runs from which faults were aimed at the row, by turn.
+	planned [mostTurns]int
+}
+
+// Trial is a planned schedule.
+type Trial struct {
+	Schedule schedule.Schedule
+	goals    []goal
+	rank     [2]int // round and recipe
+	depth    int    // how many recipes it combines
+}
+
+// goal is a cell for which a trial may count.
+type goal struct {
+	row    *row
+	recipe *recipe
+	faults []schedule.Fault // that must strike
+	at     schedule.Point   // the request
+	before string           // the kind of the request before it with the same operation
+	again  *Trial           // to run if they do not strike
+}
+
+// Outcome is what a run has shown.
+type Outcome struct {
+	History           *model.History
+	Broken, Unclaimed []string
+	Unknown           bool
+}
+
+// New returns a plan without rows. [Plan.Learn] adds them.
+func New(o Options) *Plan {
+	return &Plan{Options: o, members: map[string]bool{}, namer: namer{keys: map[string]bool{}, known: map[string][]string{}}}
+}
+
+// The rounds in which trials run, beside those that follow from the level of a recipe.
+const (
+	otherInput = 1
+	errorPath  = 2
+	lastRound  = 9
+)
+
+// Learn plans trials for the requests of a run without faults.
+func (p *Plan) Learn(s schedule.Schedule, h *model.History) {
+	if !p.begun {
+		p.begun = true
+		p.namer.delivery, _ = props.DeliveryIn(h)
+		for i, input := range p.Inputs {
+			other := s
+			other.Input = input
+			p.queue = append(p.queue, &Trial{Schedule: other, rank: [2]int{otherInput + i, -1}})
+		}
+	}
+	p.expand(&Trial{Schedule: s}, h, p.steps(h, false))
+}
+
+// expand plans trials that add faults to the schedule of a run.
+func (p *Plan) expand(from *Trial, h *model.History, steps []*step) {
+	for i := range h.Events() {
+		if e := &h.Events()[i]; slices.Contains(joins, e.Op) {
+			p.members[e.Proc] = true
+		}
+	}
+	for _, alike := range kinds(steps, from.depth == 0) {
+		s := alike[0]
+		r := p.row(s.row)
+		if r == nil && from.depth > 1 && s.path != "" {
+			continue // the error path of an error path
+		}
+		if r == nil {
+			r = p.addRow(s)
+		} else if from.depth > 0 {
+			continue
+		}
+		turn := s.turn * (1 - min(from.depth, 1))
+		before := len(p.queue)
+		for i := range recipes {
+			if round, ok := p.round(&recipes[i], from, r.planned[turn], turn); ok && recipes[i].of&s.class != 0 {
+				p.plan(aiming{from, h, steps, r, [2]int{round, i}}, alike)
+			}
+		}
+		if len(p.queue) > before {
+			r.planned[turn]++
+		}
+	}
+}
+
+// kinds groups steps by their rows, and by their turns if asked.
+func kinds(steps []*step, turns bool) (all [][]*step) {
+	for _, s := range steps {
+		i := slices.IndexFunc(all, func(g []*step) bool { return g[0].row == s.row && (!turns || g[0].turn == s.turn) })
+		if i < 0 {
+			i, all = len(all), append(all, nil)
+		}
+		all[i] = append(all[i], s)
+	}
+	return all
+}
+
+// mostDepth is how many recipes a schedule combines at most: a fault, one at the retry, and one at the dead letter.
+const mostDepth = 3
+
+// round says whether a recipe is used for a kind of request in some run, and when. earlier counts the runs in which
+// it was aimed at before.
+func (p *Plan) round(r *recipe, from *Trial, earlier, turn int) (round int, ok bool) {
+	round, input := int(r.level), from.Schedule.Input
+	switch {
+	case from.depth > 0:
+		round, ok = errorPath+2*round, from.depth < mostDepth && (r.level == always || r.level == usual && !p.RealTime)
+	case turn > 0:
+		round, ok = round+otherInput, earlier == 0 && input == "" && (r.level == always || r.column == refused && !p.RealTime)
+	case p.RealTime && r.flowing && slices.Contains(p.Inputs, schedule.Steady):
+		ok = input == schedule.Steady
+	case earlier == 0:
+		ok = r.level < extra || !p.RealTime
+	case p.RealTime || r.column == leader:
+	case input == schedule.Bursts:
+		round, ok = round+otherInput, r.level < extra
+	default:
+		round, ok = round+errorPath, r.level == always && (input == schedule.Backlog || len(p.Inputs) == 0 && earlier == 1)
+	}
+	if r.column == leader {
+		round = lastRound
+	}
+	return round, ok
+}
+
+func (p *Plan) row(name string) *row {
+	if i := slices.IndexFunc(p.rows, func(r *row) bool { return r.name == name }); i >= 0 {
+		return p.rows[i]
+	}
+	return nil
+}
+
+func (p *Plan) addRow(s *step) *row {
+	r := &row{name: s.row, kind: s.kind, cells: make(map[string]*cover.Cell)}
+	for _, column := range columns {
+		if p.applies(column, s) {
+			r.cells[column] = &cover.Cell{Fault: column, Verdict: cover.NotTried}
+		}
+	}
+	p.rows = append(p.rows, r)
+	return r
+}
+
+// Left returns how many trials are planned. Their runs may add more.
+func (p *Plan) Left() int { return len(p.queue) }
+
+// Next returns up to n trials. They stay planned until [Plan.Done].
+func (p *Plan) Next(n int) []*Trial {
+	slices.SortStableFunc(p.queue, func(a, b *Trial) int { return slices.Compare(a.rank[:], b.rank[:]) })
+	return slices.Clone(p.queue[:min(n, len(p.queue))])
+}
+
+// Done enters the run of a trial into the table, and plans trials for the new kinds of request in it.
+func (p *Plan) Done(t *Trial, o Outcome) {
+	p.queue = slices.DeleteFunc(p.queue, func(other *Trial) bool { return other == t })
+	steps := p.steps(o.History, t.depth == 1 && t.goals[0].recipe.column == rebalance)
+	for _, g := range t.goals {
+		if g.met(o.History, steps) {
+			g.row.cells[g.recipe.column].Add(t.Schedule, o.Broken, o.Unclaimed, o.Unknown)
+		} else if g.again != nil {
+			p.queue = append(p.queue, g.again)
+		}
+	}
+	if len(o.Broken) == 0 {
+		p.expand(t, o.History, steps)
+	}
+}
+
+// Table returns the table so far.
+func (p *Plan) Table() *cover.Table {
+	open, used := make(map[*cover.Cell]bool), make(map[string]*cover.Cell)
+	for _, t := range p.queue {
+		for _, g := range t.goals {
+			open[g.row.cells[g.recipe.column]] = true
+		}
+	}
+	for _, r := range p.rows {
+		maps.Copy(used, r.cells)
+	}
+	t := &cover.Table{Left: p.Left()}
+	t.Columns = slices.DeleteFunc(slices.Clone(columns), func(name string) bool { return used[name] == nil })
+	for _, r := range p.rows {
+		line := cover.Row{Name: r.name}
+		for _, column := range t.Columns {
+			c := *cmp.Or(r.cells[column], &cover.Cell{Fault: column, Verdict: cover.NoSuch})
+			if c.Verdict == cover.OK && open[r.cells[column]] {
+				c.Verdict = cover.Partly
+			}
+			line.Cells = append(line.Cells, c)
+		}
+		t.Rows = append(t.Rows, line)
+	}
+	return t
+}

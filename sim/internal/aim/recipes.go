@@ -1,0 +1,117 @@
+package aim
+
+// The columns of the table.
+const (
+	killed     = "killed"
+	sigterm    = "SIGTERM"
+	refused    = "refused"
+	noResponse = "no response"
+	late       = "late"
+	paused     = "paused"
+	rebalance  = "rebalance"
+	down       = "down"
+	slow       = "slow"
+	deploy     = "deploy"
+	change     = "change"
+	leader     = "leader"
+)
+
+var columns = []string{killed, sigterm, refused, noResponse, late, paused, rebalance, down, slow, deploy, change, leader}
+
+// level says how often a recipe is used.
+type level int
+
+const (
+	always level = iota // with each input, and on each error path
+	usual               // with two inputs; on error paths only in a simulation
+	extra               // with one input, and only in a simulation
+)
+
+// recipe is one schedule for a cell.
+type recipe struct {
+	column string
+	level  level
+	of     class
+	// faults are lines of a schedule, with semicolons between them and the placeholders of [target.fill]. If one of
+	// these has no value for a request, the recipe is not used there.
+	faults string
+	// live replaces faults in real time, where minutes are too long.
+	live string
+	// at chooses the request. Nil: one with the highest stake.
+	at func([]*step) *step
+	// flowing says that input must go on coming after the fault. alone says that other replicas must be spared.
+	flowing, alone bool
+}
+
+func first(all []*step) *step { return all[0] }
+func last(all []*step) *step  { return all[len(all)-1] }
+
+// recipes are in the order in which they run: those that find most mistakes come first.
+var recipes = []recipe{
+	{column: killed, of: writes | commits, faults: "crash $me after $event"},
+	{column: late, of: writes, faults: "delay $me $event by $commit; crash $me before $event"},
+	{column: killed, of: writes | commits, faults: "crash $me before $event"},
+	{column: refused, of: writes | reads, faults: "error $me $event $final"},
+	{column: sigterm, of: writes, faults: "stop $running at $event"},
+	{column: refused, of: writes, faults: "$refusals"},
+
+	{column: refused, level: usual, of: writes | commits | reads, faults: "error $me $event $retriable"},
+	{column: change, level: usual, of: writes | commits, faults: "change $member at $event adds-partition"},
+	{column: change, level: usual, of: writes | commits, faults: "change $member at $event expires-offsets"},
+	{column: change, level: usual, of: writes | commits, faults: "$behind change $member at $event removes-records"},
+	{column: sigterm, level: usual, of: writes | commits, faults: "stop $running at $cause $meanwhile", flowing: true},
+	{column: rebalance, level: usual, of: writes | commits, faults: "$rejoin", flowing: true},
+	{column: rebalance, level: usual, of: writes | commits, faults: "$latecomer", flowing: true, alone: true},
+	{column: noResponse, level: usual, of: writes | commits | reads, faults: "lose $me $answer"},
+	{
+		column: paused, level: usual, of: writes | commits, faults: "pause $me at $event for 50s",
+		live: "evict $replaceable at $event; pause $me at $event for 8s", alone: true,
+	},
+	{column: rebalance, level: usual, of: writes | commits, faults: "evict $member at $event"},
+	// A member that is told so but not removed would hold up its group for a session timeout.
+	{column: refused, level: usual, of: commits, faults: "error $me $event $final", live: "evict $member at $event"},
+	{column: late, level: usual, of: commits, faults: "delay $me $event by $commit; crash $me after $event"},
+	{
+		column: down, level: usual, of: writes | commits | reads, faults: "down $me at $event for 3m unavailable",
+		live: "down $me at $event for 10s unavailable",
+	},
+	{column: slow, level: usual, of: writes | commits | reads, faults: "delay $me $event by 70s", live: "delay $me $event by 5s"},
+	{column: deploy, level: usual, of: writes | commits, faults: "deploy $member at $event", flowing: true},
+
+	{column: killed, level: extra, of: writes | commits, faults: "crash $me before $event", at: first},
+	{column: killed, level: extra, of: writes | commits, faults: "crash $me after $event", at: first},
+	{column: refused, level: extra, of: writes, faults: "error $me $event $final", at: first},
+	{column: refused, level: extra, of: writes, faults: "error $me $event $forbidden", at: last},
+	{column: noResponse, level: extra, of: writes | commits, faults: "error $me $answer $retriable"},
+	{column: sigterm, level: extra, of: commits | reads, faults: "stop $running at $event"},
+	{column: rebalance, level: extra, of: writes, faults: "evict $member at $cause"},
+	{column: paused, level: extra, of: writes | commits | reads, faults: "pause $me at $answer for 50s", at: first},
+	{column: paused, level: extra, of: writes, faults: "evict $replaceable at $event; pause $me at $event for 8s"},
+	{column: slow, level: extra, of: writes | commits, faults: "delay $me $event by 5s", at: first},
+	{column: slow, level: extra, of: writes, faults: "delay $me $producer by 5s", at: first},
+	{column: slow, level: extra, of: writes, faults: "down $me at $event for 60s slow"},
+	{column: down, level: extra, of: writes | reads, faults: "down $me at $event for 60s throttled"},
+	{column: down, level: extra, of: writes | reads, faults: "down $me at $event for 60s refuses"},
+	{column: down, level: extra, of: writes | reads, faults: "down $me at $event for 3m hangs"},
+	{column: down, level: extra, of: writes | commits, faults: "outage $me at $answer for 14s"},
+	{column: down, level: extra, of: writes, faults: "database $me at $event crashes"},
+
+	{column: leader, level: usual, of: writes, faults: "leader $me at $event"},
+}
+
+// applies reports whether a column has a meaning for a kind of request.
+func (p *Plan) applies(column string, s *step) bool {
+	switch column {
+	case leader:
+		return s.Op == "Produce"
+	case change:
+		return s.class != reads && len(p.Changes) > 0 && s.path == ""
+	case sigterm:
+		return s.path != atShutdown
+	case rebalance, deploy:
+		return s.class != reads && p.members[s.Proc] && (column == rebalance || s.path != atShutdown)
+	case killed, late:
+		return s.class != reads
+	}
+	return true
+}

@@ -1,0 +1,136 @@
+package sim
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/cover"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+)
+
+// Report is what a campaign found.
+type Report struct {
+	World     string `json:"world"`
+	Mutant    string `json:"mutant,omitempty"`
+	Seed      uint64 `json:"seed"`
+	Schedules int    `json:"schedules"` // run so far, shrinking not counted
+	Faults    int    `json:"faults"`    // faults that took effect
+	// Events are the kinds of event in the runs without faults, such as "reply Fetch". A fault can strike at each.
+	Events []string `json:"events,omitempty"`
+	// Kills counts the crashes by the event at which they happened: "after request OffsetCommit". Seen counts the
+	// schedules that showed each of World.Sometimes.
+	Kills    map[string]int `json:"kills,omitempty"`
+	Seen     map[string]int `json:"seen,omitempty"`
+	VirtualS float64        `json:"virtual_s"` // virtual seconds, all runs together
+	// Evidence is the sum of World.Evidence over all runs, by name.
+	Evidence map[string]int `json:"evidence,omitempty"`
+	// Measured has the properties of World.Measured that broke, by name, each with a run that shows it.
+	Measured map[string]Counterexample `json:"measured,omitempty"`
+	// Walked is the sum of World.Walked over all runs.
+	Walked map[string]int `json:"walked,omitempty"`
+	// Failure is nil when every property held.
+	Failure *Failure `json:"failure,omitempty"`
+	// Stopped says that Progress ended the campaign.
+	Stopped bool `json:"stopped,omitempty"`
+	// Table says which faults each kind of request has met. It is set when a campaign that fills one has ended.
+	Table *cover.Table `json:"table,omitempty"`
+	// Planned is how many schedules the table needs, as far as that is known. It grows with each new kind of request.
+	Planned int `json:"planned,omitempty"`
+	// Missed counts the faults that did not strike, because their event did not come.
+	Missed int `json:"missed,omitempty"`
+}
+
+// Counterexample is a run that breaks a property: the one with the fewest faults so far.
+type Counterexample struct {
+	Witness  string            `json:"witness"`
+	Schedule schedule.Schedule `json:"schedule"`
+}
+
+// Failure is a schedule under which a property breaks.
+type Failure struct {
+	// Property is the name of the broken property, Says what it requires.
+	Property string `json:"property"`
+	Says     string `json:"says"`
+	// Schedule is the shrunk schedule, with the digest of its history.
+	Schedule schedule.Schedule `json:"schedule"`
+	// Found is the schedule before it was shrunk, and Nth its number in the campaign. In a replay, Nth is 0.
+	Found schedule.Schedule `json:"found"`
+	Nth   int               `json:"nth"`
+	// Result is the run of Schedule.
+	Result *Result `json:"result"`
+	// Broken are the ways in which it breaks Property.
+	Broken []props.Broken `json:"broken"`
+	// Repeats reports whether a second run of Schedule gave the same history. If not, the program keeps something
+	// between runs, such as a package variable, or uses something outside the simulation. In a replay it is always
+	// true.
+	Repeats bool `json:"repeats"`
+	// Table is that of the campaign, if it has one.
+	Table *cover.Table `json:"-"`
+	// Columns is how wide the lines of [Failure.Message] may be, 0 for 118.
+	Columns int `json:"-"`
+	// Promise has the value of Property.
+	//
+	// Deprecated: Use Property.
+	Promise string `json:"-"`
+}
+
+// Merge adds the counts of o to r, which must be empty or of the same world. If both have a Failure or a Table,
+// r keeps its own.
+func (r *Report) Merge(o *Report) {
+	r.Events = slices.Compact(slices.Sorted(slices.Values(slices.Concat(r.Events, o.Events))))
+	r.Schedules += o.Schedules
+	r.Faults += o.Faults
+	r.Missed += o.Missed
+	r.Table, r.Planned = cmp.Or(r.Table, o.Table), max(r.Planned, o.Planned)
+	r.VirtualS += o.VirtualS
+	add(&r.Kills, o.Kills)
+	add(&r.Seen, o.Seen)
+	add(&r.Evidence, o.Evidence)
+	add(&r.Walked, o.Walked)
+	for name, c := range o.Measured {
+		if r.measured(name, c) {
+			r.Measured[name] = c
+		}
+	}
+	if r.Failure == nil {
+		r.Failure = o.Failure
+	}
+	r.Stopped = r.Stopped || o.Stopped
+}
+
+// measured reports whether c is the first counterexample with this name, or has fewer faults than the stored one.
+func (r *Report) measured(name string, c Counterexample) bool {
+	if r.Measured == nil {
+		r.Measured = make(map[string]Counterexample)
+	}
+	old, there := r.Measured[name]
+	return !there || len(c.Schedule.Faults) < len(old.Schedule.Faults)
+}
+
+func add(to *map[string]int, counts map[string]int) {
+	if *to == nil {
+		*to = make(map[string]int)
+	}
+	for k, n := range counts {
+		(*to)[k] += n
+	}
+}
+
+// Untested returns an error if the properties of w may have held only because nothing happened: some of
+// World.Sometimes was never seen, or no fault struck although schedules had some.
+func (r *Report) Untested(w World) error {
+	var all []error
+	for _, s := range w.WithDefaults().Sometimes {
+		if r.Seen[s.Name] == 0 {
+			all = append(all, fmt.Errorf("never seen in %d schedules: %s (%s): the properties may hold only because "+
+				"nothing happened", r.Schedules, s.Name, s.Says))
+		}
+	}
+	if r.Faults == 0 && r.Missed > 0 {
+		all = append(all, fmt.Errorf("no fault struck in %s", count(r.Schedules, "schedule")))
+	}
+	return errors.Join(all...)
+}

@@ -1,0 +1,73 @@
+package sim
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+)
+
+// Two of the [Risks].
+const (
+	rejection     = "rejection"
+	leaderFailure = "leader"
+)
+
+// Risks returns what Without of a [Hop] or a [World] can name: each verb of a schedule, the inputs "bursts", "backlog"
+// and "flood", and "rejection": a write gets a final error, such as INVALID_RECORD or the status 400.
+func Risks() []string {
+	return append(schedule.VerbNames(), rejection, schedule.Bursts, schedule.Backlog, schedule.Flood)
+}
+
+func (w World) checkRisks() error {
+	for _, name := range w.Without {
+		if !slices.Contains(Risks(), name) {
+			return fmt.Errorf("world %q: Without: no risk is %q%s; there are %s", w.Name, name,
+				schedule.DidYouMean(name, Risks()), strings.Join(Risks(), ", "))
+		}
+	}
+	if len(w.Without) > 0 && len(w.options(false).Verbs) == 0 {
+		return fmt.Errorf("world %q: Without leaves no fault to draw", w.Name)
+	}
+	return nil
+}
+
+// accepts reports whether a schedule has a risk that is accepted.
+func (w World) accepts(s schedule.Schedule) bool {
+	return slices.Contains(w.Without, s.Input) || slices.ContainsFunc(s.Faults, w.acceptsFault)
+}
+
+func (w World) acceptsFault(f schedule.Fault) bool {
+	return slices.Contains(w.Without, f.Verb) || f.Rejects() && slices.Contains(w.Without, rejection)
+}
+
+// weakAcks returns the setting of a write that a failing leader has acknowledged in a run: "acks=1", "acks=0" or "".
+func weakAcks(s schedule.Schedule, h *model.History) string {
+	for _, f := range s.Faults {
+		for i := range h.Events() {
+			if e := &h.Events()[i]; f.Verb == leaderFailure && schedule.PointOf(e) == f.At && e.Acks() != "all" {
+				return "acks=" + e.Acks()
+			}
+		}
+	}
+	return ""
+}
+
+// Risk returns one of [Risks] if the failure needs a fault that some programs accept on purpose, and sentences that
+// explain it. Otherwise both are "".
+func (f *Failure) Risk() (name, why string) {
+	if acks := weakAcks(f.Schedule, f.Result.History); acks != "" {
+		return leaderFailure, "The producer has " + acks + ", so a write is lost if its leader fails before the followers have it. Set acks=all."
+	}
+	if slices.ContainsFunc(f.Schedule.Faults, schedule.Fault.Rejects) && strings.HasPrefix(f.Property, "lost/") {
+		return rejection, "A request got a final error. Stop before the commit, try again, or write a dead letter."
+	}
+	return "", ""
+}
+
+// Postponed reports whether any other failure would be reported instead: this one is only due to the setting acks.
+func (f *Failure) Postponed() bool {
+	return f.Result != nil && weakAcks(f.Schedule, f.Result.History) != ""
+}

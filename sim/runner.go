@@ -1,0 +1,43 @@
+package sim
+
+import (
+	"testing"
+	"time"
+
+	"github.com/hopcheck/hopcheck/sim/schedule"
+)
+
+// Runner plays the schedules of a [Campaign], and says what it can do.
+type Runner struct {
+	// Play runs some schedules, and returns a judged result for each.
+	Play func([]schedule.Schedule) ([]*Result, error)
+	// AtOnce is how many schedules Play gets at most, default 1.
+	AtOnce int
+	// Verbs are the kinds of fault that it can carry out. Nil: all that the world allows.
+	Verbs []string
+	// Inputs are the values of Schedule.Input that it knows beside "".
+	Inputs []string
+	// Exact says that runs are fast, and that a schedule gives the same history each time. Otherwise the campaign has
+	// fewer and shorter faults, and by default no random ones.
+	Exact bool
+	// ShrinkFor is the time for shrinking a schedule, if runs are not exact.
+	ShrinkFor time.Duration
+}
+
+// simulator returns the runner for virtual time.
+func simulator(t *testing.T, w World) Runner {
+	w = w.WithDefaults()
+	return Runner{Exact: true, Inputs: w.inputs, Play: func(one []schedule.Schedule) ([]*Result, error) {
+		res, err := Run(t, w, one[0])
+		return []*Result{res}, err
+	}}
+}
+
+// play runs one schedule.
+func (r *hunt) play(s schedule.Schedule) (*Result, error) {
+	all, err := r.runner.Play([]schedule.Schedule{s})
+	if err != nil {
+		return nil, err
+	}
+	return all[0], nil
+}
