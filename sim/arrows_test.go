@@ -34,11 +34,12 @@ var arrows = []struct {
 	{"sim/decode/...", []string{"sim/decode"}},
 	{"sim/rows", []string{"model", "sim/decode", "sim/tap"}},
 	{"sim/engine", []string{"model", "sim/rows", "sim/schedule", "sim/tap"}},
+	{"sim/input", []string{"sim/engine", "sim/rows", "sim/schedule"}},
 	{"sim/database", []string{"sim/worlds/database"}},
 	// What users import.
 	{"sim/...", []string{
 		"sim/engine", "model", "props", "sim", "sim/classic", "sim/draw", "sim/overlay", "sim/s3",
-		"sim/decode", "sim/rows", "sim/schedule", "sim/tap",
+		"sim/decode", "sim/input", "sim/rows", "sim/schedule", "sim/tap",
 	}},
 	{"cmd/simrun/cli", []string{
 		"cmd/simrun/...", "model", "props", "sim", "sim/draw", "sim/overlay", "sim/schedule",
@@ -47,7 +48,7 @@ var arrows = []struct {
 	// It has the worlds of the example, because Main runs them beside the user's. It does not use the hops itself.
 	{"cmd/live/cli", []string{
 		"cmd/live/internal/...", "cmd/simrun/exit", "cmd/simrun/screen", "model", "props", "sim", "sim/draw",
-		"sim/engine", "sim/overlay", "sim/rows", "sim/schedule", "sim/tap", "sim/worlds",
+		"sim/engine", "sim/input", "sim/overlay", "sim/rows", "sim/schedule", "sim/tap", "sim/worlds",
 	}},
 }
 

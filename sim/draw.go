@@ -14,8 +14,8 @@ type Traffic struct {
 	Inputs []Input
 }
 
-// Draw returns the input of a run under schedule s. The Seed of s decides it, and Only selects a part. It returns
-// an error if a request is for a process that w does not have, or if Only has a number that is too high.
+// Draw returns the input of a run under schedule s. Seed and Input of s decide it, and Only selects a part. It returns
+// an error if w lacks that shape of input or the process of a request, or if Only has a number that is too high.
 func (w World) Draw(s schedule.Schedule) (Traffic, error) {
 	rng := rand.New(rand.NewPCG(s.Seed, 0x68_6f_70))
 	var t Traffic
@@ -32,8 +32,12 @@ func (w World) Draw(s schedule.Schedule) (Traffic, error) {
 				w.Name, a.ID, a.Process)
 		}
 	}
-	if w.Input != nil {
-		t.Inputs = w.Input(rng)
+	input, err := w.inputFor(s)
+	if err != nil {
+		return t, err
+	}
+	if input != nil {
+		t.Inputs = input(rng)
 	}
 	if s.Only == nil {
 		return t, nil

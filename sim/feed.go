@@ -25,7 +25,7 @@ func (r *run) append(inputs []Input) error {
 	r.enroll(l)
 	client, err := kgo.NewClient(
 		kgo.SeedBrokers(r.brokers...), kgo.Dialer(l.tap.Dialer(r.dial)),
-		kgo.WithHooks(tap.Hook{Life: l.tap}), kgo.DisableClientMetrics(), kgo.ManualFlushing(),
+		kgo.WithHooks(tap.Hook{Life: l.tap}), kgo.DisableClientMetrics(), kgo.ManualFlushing(), engine.ByLane(),
 	)
 	if err != nil {
 		return err

@@ -10,11 +10,11 @@ import (
 	"regexp"
 	"slices"
 	"testing"
-	"time"
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/decode"
+	"github.com/hopcheck/hopcheck/sim/input"
 	"github.com/hopcheck/hopcheck/sim/rows"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
@@ -36,7 +36,8 @@ type Hop struct {
 	// test fills in At and Topic. Default: the value {"id":"4700000001"}, and one of 8 keys. Records without
 	// an ID are for the program to skip, and are not judged.
 	Record func(id string, rng *rand.Rand) Input
-	// Records is how many records a run has, default 40. One comes every half second.
+	// Records is how many records a run has, default 40. They come one every half second, in bursts, or all at once.
+	// If you leave it out, some runs get a flood of about a thousand.
 	Records int
 
 	// Partitions is how many partitions each topic has, default 2. Replicas is how many processes run the
@@ -67,6 +68,8 @@ type Hop struct {
 	// Claims are what the program must guarantee. Default: [AtLeastOnce]. Whatever you claim, it must not get
 	// stuck: after faults stop, it must make progress at least every 5 minutes of virtual time.
 	Claims []Claim
+
+	flood int // records in a flood, 0 if Records was stated
 }
 
 // Sink is a statement about a place where a program writes: see [props.Sink].
@@ -145,11 +148,11 @@ func CheckHop(t testing.TB, h Hop, opts ...Option) {
 }
 
 func (h Hop) withDefaults() Hop {
-	if h.Records == 0 {
-		h.Records = 40
-	}
 	if h.Partitions == 0 {
 		h.Partitions = 2
+	}
+	if h.Records == 0 {
+		h.Records, h.flood = 40, input.FloodSize(int(h.Partitions))
 	}
 	if h.Replicas == 0 {
 		h.Replicas = 2
@@ -212,7 +215,7 @@ func describeCall(r rows.Reader, e *model.Event) error {
 }
 
 func (h Hop) reader() rows.Reader {
-	return rows.Reader{Decoder: decode.Decoder{Formats: h.Formats}, Count: h.Records}
+	return rows.Reader{Decoder: decode.Decoder{Formats: h.Formats}, Count: max(h.Records, h.flood)}
 }
 
 // NamingBy returns the naming of a world whose records have the IDs of a [Hop].
@@ -228,19 +231,6 @@ type envKey struct{}
 func EnvOf(ctx context.Context) Env {
 	env, _ := ctx.Value(envKey{}).(Env)
 	return env
-}
-
-// input returns the input of a run. It begins when the program has had time to join its group.
-func (h Hop) input(topic string) func(*rand.Rand) []Input {
-	const begin, gap = 5 * time.Second, 500 * time.Millisecond
-	return func(rng *rand.Rand) []Input {
-		all := make([]Input, h.Records)
-		for i := range all {
-			all[i] = h.Record(rows.ID(i), rng)
-			all[i].Topic, all[i].At = topic, begin+time.Duration(i)*gap
-		}
-		return all
-	}
 }
 
 func nameOf(t testing.TB) string {

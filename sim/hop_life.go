@@ -84,7 +84,10 @@ func (h Hop) write(t *testing.T, path string, w World, d delivery) error {
 			return err
 		}
 	}
-	calm := paces{world: w, only: about.Schedule.Only}
+	calm, _, err := pacesFor(w, about.Schedule)
+	if err != nil {
+		return err
+	}
 	runs, err := calm.play(simulated(t, about.Schedule.Seed), UsualPace, BacklogPace, SlowPace)
 	if err != nil {
 		return err

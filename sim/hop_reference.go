@@ -14,6 +14,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/input"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
@@ -44,8 +45,21 @@ type paces struct {
 	first []Input // of the first run. Hop.Record may use the clock or a global random source
 }
 
+// pacesFor returns the paces for the records of a schedule, and a name for these records. Shapes that put the same
+// records at the same offsets share both.
+func pacesFor(w World, s schedule.Schedule) (p *paces, name string, err error) {
+	if _, err := w.inputFor(s); err != nil {
+		return nil, "", err
+	}
+	if !input.Spreads(s.Input) || s.Input != schedule.Flood && !w.shapes.keyless {
+		s.Input = ""
+	}
+	w.Input, err = w.inputFor(s)
+	return &paces{world: w, only: s.Only}, fmt.Sprint(s.Seed, s.Only, s.Input), err
+}
+
 func (p *paces) at(pace Pace) World {
-	w, input := p.world, p.world.Input
+	w, draw := p.world, p.world.Input
 	w.referee = nil
 	if pace != UsualPace {
 		w.Processes, w.Topics = slices.Clone(w.Processes), slices.Clone(w.Topics)
@@ -56,7 +70,7 @@ func (p *paces) at(pace Pace) World {
 		w.later = anotherDay
 	}
 	w.Input = func(rng *rand.Rand) []Input {
-		drawn := input(rng) // for each run: some tests reset their fakes in Hop.Record
+		drawn := draw(rng) // for each run: some tests reset their fakes in Hop.Record
 		if p.first == nil {
 			for i, in := range drawn {
 				if p.only == nil || slices.Contains(p.only, i) {
@@ -81,8 +95,13 @@ func (pace Pace) Of(all []Input, partitions int) []Input {
 	case SlowPace:
 		gap = min(slowGap, slowInput/time.Duration(max(len(all), 1)))
 		byKey := kgo.StickyKeyPartitioner(nil).ForTopic("")
-		partition := func(in Input) int { return byKey.Partition(&kgo.Record{Key: in.Key}, partitions) }
-		if !slices.ContainsFunc(all, func(in Input) bool { return in.Key == nil }) {
+		partition := func(in Input) int {
+			if in.Lane > 0 {
+				return int(in.Lane) % partitions
+			}
+			return byKey.Partition(&kgo.Record{Key: in.Key}, partitions)
+		}
+		if !slices.ContainsFunc(all, func(in Input) bool { return in.Key == nil && in.Lane == 0 }) {
 			slices.SortStableFunc(all, func(a, b Input) int { return cmp.Compare(partition(b), partition(a)) })
 		}
 	}
@@ -135,40 +154,70 @@ type referee struct {
 	delivery
 	uniform bool
 
-	input string // of the last full reference: shrinking tries many faults with one input
-	full  *props.Reference
+	known map[string]*references // by the name of their records: a campaign tries many faults with one input
+}
+
+// references are those of one input. Each is nil until a run needs it.
+type references struct {
+	input       string // see inputOf
+	short, full *props.Reference
+}
+
+func (r *referee) referencesOf(name string) *references {
+	const most = 32
+	if r.known[name] == nil {
+		if r.known == nil || len(r.known) == most {
+			r.known = make(map[string]*references)
+		}
+		r.known[name] = new(references)
+	}
+	return r.known[name]
 }
 
 func (r *referee) run(t *testing.T, w World, s schedule.Schedule) (*Result, error) {
-	d, p, calm := r.Delivery, &paces{world: w, only: s.Only}, simulated(t, s.Seed)
+	p, name, err := pacesFor(w, s)
+	if err != nil {
+		return nil, err
+	}
+	d, known, calm := r.Delivery, r.referencesOf(name), simulated(t, s.Seed)
 	var runs []*model.History
 	left := []Pace{BacklogPace, UsualPace, SlowPace}
+	if s.Input == schedule.Flood {
+		slices.Reverse(left) // what a flood loses, a backlog of its size loses too
+	}
 	if r.needsInput(w, s) {
-		var err error
-		if runs, err = p.play(calm, left[0]); err != nil {
-			return nil, err
+		if known.short == nil {
+			if runs, err = p.play(calm, left[0]); err != nil {
+				return nil, err
+			}
+			known.short, left = r.Learn(runs...), left[1:]
 		}
-		d.Reference, left = r.Learn(runs...), left[1:]
+		d.Reference = known.short
 	}
 	res, err := runOnce(t, w, s)
 	if err != nil {
 		return nil, err
 	}
+	got := inputOf(res.History, d.Topic)
+	if known.input = cmp.Or(known.input, got); known.input != got { // the records do not depend on the seed alone
+		delete(r.known, name)
+		return r.run(t, w, s)
+	}
 	if judgeBy(d, w, res); !r.inferred(res, s) {
 		return res, nil
 	}
-	if input := inputOf(res.History, d.Topic, s); input != r.input {
+	if known.full == nil {
 		more, err := p.play(calm, left...)
 		if err != nil {
 			return nil, err
 		}
-		r.input, r.full = input, r.Learn(append(runs, more...)...)
+		known.full = r.Learn(append(runs, more...)...)
 	}
 	// Again, so that the user's fakes are left as this run leaves them.
 	if res, err = runOnce(t, w, s); err != nil {
 		return nil, err
 	}
-	d.Reference = r.full
+	d.Reference = known.full
 	judgeBy(d, w, res)
 	return res, nil
 }
@@ -202,12 +251,12 @@ func (r *referee) inferred(res *Result, s schedule.Schedule) bool {
 	})
 }
 
-// inputOf names the input of a run.
-func inputOf(h *model.History, topic string, s schedule.Schedule) string {
-	var b strings.Builder
-	fmt.Fprint(&b, s.Seed, s.Only)
+// inputOf names the records of a run, whatever their order.
+func inputOf(h *model.History, topic string) string {
+	var all []string
 	for e := range model.Appends(h, topic) {
-		b.WriteString(e.Record.Key + e.Record.Digest)
+		all = append(all, e.Record.Key+e.Record.Digest)
 	}
-	return b.String()
+	slices.Sort(all)
+	return strings.Join(all, " ")
 }

@@ -81,6 +81,9 @@ func runOnce(t *testing.T, w World, s schedule.Schedule) (*Result, error) {
 	if err := s.Check(w.Procs()); err != nil {
 		return nil, err
 	}
+	if _, err := w.inputFor(s); err != nil {
+		return nil, err
+	}
 	defer steadyFor(t)()
 	defer watch(w.Name, s)()
 	var res *Result

@@ -65,6 +65,7 @@ type World struct {
 	later time.Duration
 	// inputs are the values of Schedule.Input that the world has beside "".
 	inputs []string
+	shapes *shapes
 	// referee is set in the world of a hop.
 	referee *referee
 
@@ -248,6 +249,8 @@ type Input struct {
 	At         time.Duration // virtual ns since the run began
 	Topic      string
 	Key, Value []byte
+	// Lane, if above 0, chooses the partition: Lane modulo the number of partitions. Otherwise the key does.
+	Lane int32 `json:",omitempty"`
 }
 
 // Ask is a request of an application to a process.

@@ -18,6 +18,9 @@ func (w World) Synced() World {
 	if was == nil {
 		was = new(World)
 	}
+	if !identical(w.Input, was.Input) { // it is not the input of a hop any more
+		w.inputs, w.shapes = nil, nil
+	}
 	agree(&w.Identify, &w.Naming.Identify, was.Identify)
 	agree(&w.Describe, &w.Naming.Describe, was.Describe)
 	agree(&w.Classify, &w.Naming.Classify, was.Classify)

@@ -18,10 +18,11 @@ type Input struct {
 	At         time.Duration
 	Topic      string
 	Key, Value []byte
+	Lane       int32
 }
 
 // Feed writes each input when it is due, until stopping is closed. The run began at began. The client needs
-// [kgo.ManualFlushing], so that every run has the same batches.
+// [kgo.ManualFlushing], so that every run has the same batches, and [ByLane].
 func Feed(stopping <-chan struct{}, client *kgo.Client, began time.Time, inputs []Input) error {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
@@ -59,7 +60,7 @@ func Feed(stopping <-chan struct{}, client *kgo.Client, began time.Time, inputs 
 func appendAll(ctx context.Context, client *kgo.Client, inputs []Input) error {
 	errs := make([]error, len(inputs))
 	for i, in := range inputs {
-		r := &kgo.Record{Topic: in.Topic, Key: in.Key, Value: in.Value}
+		r := &kgo.Record{Topic: in.Topic, Key: in.Key, Value: in.Value, Partition: in.Lane}
 		client.Produce(ctx, r, func(_ *kgo.Record, err error) { errs[i] = err })
 	}
 	if err := client.Flush(ctx); err != nil {

@@ -300,7 +300,7 @@ func (r *run) feed() error {
 	file.Record(model.Event{Kind: model.Start})
 	client, err := r.Target.Client(
 		kgo.Dialer(life.Dialer(r.Target.Dial)),
-		kgo.WithHooks(tap.Hook{Life: life}), kgo.ManualFlushing(),
+		kgo.WithHooks(tap.Hook{Life: life}), kgo.ManualFlushing(), engine.ByLane(),
 		kgo.ProducerBatchCompression(kgo.NoCompression()), // not every program has every codec
 		kgo.MetadataMaxAge(findPartitions))
 	if err != nil {

@@ -1,0 +1,50 @@
+package input
+
+import (
+	"time"
+
+	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+)
+
+// Plan describes the input of one run.
+type Plan struct {
+	Topic string
+	// Record returns the key and the value of the record with this number. It is called in order, from 0.
+	Record  func(n int) (key, value []byte)
+	Records int
+	// Shape, Span and Seed are as in [Times]. The first record comes at Begin.
+	Shape       string
+	Begin, Span time.Duration
+	Seed        uint64
+}
+
+// floodBytes ends a flood of large records early.
+const floodBytes = 8 << 20
+
+// Draw returns the input. A flood ends early if Record panics, as one with a fixed list of examples does.
+func (p Plan) Draw() []engine.Input {
+	all := p.records()
+	for i, at := range Times(p.Shape, len(all), p.Span, p.Seed) {
+		all[i].At = p.Begin + at
+	}
+	return all
+}
+
+// Spreads reports whether records without a key go to all partitions in turn. Otherwise they fill one at a time.
+func Spreads(shape string) bool { return shape != "" && shape != schedule.Steady }
+
+func (p Plan) records() (all []engine.Input) {
+	flood := p.Shape == schedule.Flood
+	if flood {
+		defer func() { _ = recover() }()
+	}
+	for size := 0; len(all) < p.Records && (!flood || size < floodBytes); {
+		in := engine.Input{Topic: p.Topic}
+		if in.Key, in.Value = p.Record(len(all)); in.Key == nil && Spreads(p.Shape) {
+			in.Lane = int32(len(all) + 1)
+		}
+		all, size = append(all, in), size+len(in.Value)
+	}
+	return all
+}

@@ -1,0 +1,36 @@
+package input
+
+import (
+	"math/rand/v2"
+	"time"
+
+	"github.com/hopcheck/hopcheck/sim/schedule"
+)
+
+// The sizes of a burst.
+const leastBurst, mostBurst = 4, 14
+
+// Times returns when each of n records comes, from 0 to less than span. The shape is one of [schedule.Inputs]; "" is
+// steady. The seed decides the sizes of bursts.
+func Times(shape string, n int, span time.Duration, seed uint64) []time.Duration {
+	all := make([]time.Duration, n)
+	rng := rand.New(rand.NewPCG(seed, 0))
+	for first := 0; first < n; {
+		size := 1
+		switch shape {
+		case schedule.Bursts:
+			size = leastBurst + rng.IntN(mostBurst-leastBurst+1)
+		case schedule.Backlog, schedule.Flood:
+			size = n
+		}
+		for i := first; i < min(first+size, n); i++ {
+			all[i] = span / time.Duration(n) * time.Duration(first)
+		}
+		first += size
+	}
+	return all
+}
+
+// FloodSize returns how many records a flood has. With up to four partitions, one of them gets more than the 500 of
+// max.poll.records.
+func FloodSize(partitions int) int { return 560 * min(partitions, 4) }
