@@ -73,11 +73,13 @@ type order struct {
 	mutant  string
 	events  string // the file
 	conform bool
-	seed    uint64
-	out     string
-	workers int
-	shard   pool.Shard
-	seeds   int // campaigns for each mutant
+	// longer: the user has not given a number of schedules. tables: those of worlds that held are printed.
+	longer, tables, keepGoing bool
+	seed                      uint64
+	out                       string
+	workers                   int
+	shard                     pool.Shard
+	seeds                     int // campaigns for each mutant
 
 	schedules int
 	lasting   time.Duration // instead of schedules

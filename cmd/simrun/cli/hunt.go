@@ -43,7 +43,9 @@ func (p *program) hunt(ctx context.Context, workers int, c pool.Search, all []*s
 			found, err := workforce.Run(hunting, c)
 			mu.Lock()
 			defer mu.Unlock()
-			s.found = found
+			if s.found = found; c.Faults == 0 {
+				s.wanted = found.Wanted
+			}
 			if err != nil && !errors.Is(err, context.Canceled) {
 				stop(err)
 			}
@@ -62,7 +64,7 @@ func progress(all []*subject, elapsed float64) string {
 	for _, s := range all {
 		done += s.found.Schedules
 		kills += sum(s.found.Kills)
-		wanted += max(s.wanted, sumOf(s.found.Of))
+		wanted += max(s.wanted, s.found.Planned, sumOf(s.found.Of))
 		if s.found.Failure != nil {
 			broken++
 		}
@@ -123,6 +125,9 @@ func (p *program) conclude(
 			fmt.Fprintln(p.out, line)
 		}
 		for _, r := range lines {
+			if r.Table != nil && r.Property == "" && o.tables {
+				fmt.Fprintf(p.out, "\n%s, %s", r.fullName(), r.Table)
+			}
 			if r.Coverage != nil {
 				p.printCoverage(r.Name, r.Coverage)
 			}

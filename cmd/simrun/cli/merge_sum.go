@@ -13,8 +13,12 @@ func merged(parts []part) *WorldResult {
 		return parts[0].WorldResult
 	}
 	for _, p := range parts {
-		if p.Nth > 0 && p.Explored == nil {
-			p.Nth = p.shard.Nth(p.Nth)
+		drawn := p.Nth
+		if p.shard.Number() == 1 {
+			drawn -= p.Aimed
+		}
+		if drawn > 0 && p.Explored == nil {
+			p.Nth = p.Aimed + p.shard.Nth(drawn)
 		}
 	}
 	// The sum begins with the earliest failure, and keeps it.
@@ -66,6 +70,7 @@ func (r *WorldResult) add(o *WorldResult) {
 	r.Schedules += o.Schedules
 	r.Wanted += o.Wanted
 	r.Kills += o.Kills
+	r.Table = cmp.Or(r.Table, o.Table)
 	r.Struck += o.Struck
 	r.VirtualS += o.VirtualS
 	r.WallS += o.WallS

@@ -91,7 +91,7 @@ func (p *program) replay(ctx context.Context, path, events, out string, often re
 	if out != "" {
 		again := plan
 		again.Digest = h.Digest()
-		if l.Saved, err = save(out, w, again, h, ""); err != nil {
+		if l.Saved, err = save(out, w, again, h, "", nil); err != nil {
 			return exit.Failed(err)
 		}
 	}

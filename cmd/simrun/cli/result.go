@@ -12,6 +12,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/cmd/simrun/screen"
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/cover"
 )
 
 // The verdicts.
@@ -83,6 +84,9 @@ type WorldResult struct {
 	// witness and the faults.
 	Measured map[string]string `json:"measured,omitempty"`
 	Coverage *Coverage         `json:"coverage,omitempty"`
+	// Table says which faults each kind of request has met. Aimed counts the schedules before the random ones.
+	Table *cover.Table `json:"table,omitempty"`
+	Aimed int          `json:"aimed,omitempty"`
 	*Explored
 	// Shard is the part that was run, such as "2/4". Settings is a digest of the flags that all shards must share.
 	Shard    string `json:"shard,omitempty"`
@@ -114,7 +118,7 @@ func (s *subject) result(cut bool) *WorldResult {
 			Kind: "world", Name: s.World, Mutant: s.Mutant, Seed: s.seed, Schedules: f.Schedules,
 			Kills: sum(f.Kills), VirtualS: Seconds(f.VirtualS), WallS: seconds(f.Wall), Faults: []string{},
 		},
-		Wanted: s.wanted, Interrupted: cut, Struck: f.Faults, KilledAt: f.Kills,
+		Wanted: s.wanted, Interrupted: cut, Struck: f.Faults, KilledAt: f.Kills, Table: f.Table, Aimed: f.Aimed,
 		Seen: make(map[string]int), Evidence: make(map[string]int), Measured: make(map[string]string),
 	}
 	for _, must := range s.world.WithDefaults().Sometimes {

@@ -19,7 +19,8 @@ const tourSchedules = 1500
 func (p *program) runs(c *cobra.Command, schedules int, labs []Lab) *cobra.Command {
 	o := order{conform: true}
 	p.flags(c, &o)
-	Number(c, &o.schedules, "schedules", schedules, 1, maxSchedules, "schedules of each world")
+	Number(c, &o.schedules, "schedules", schedules, 1, maxSchedules, "schedules of each world; without this flag, more if its table needs them")
+	c.Flags().BoolVar(&o.keepGoing, "keep-going", false, "fill the table even after a failure")
 	c.Flags().DurationVar(&o.lasting, "for", 0, "run for this long instead of a number of schedules")
 	c.MarkFlagsMutuallyExclusive("schedules", "for")
 	p.eventsFlag(c, &o.events)
@@ -29,7 +30,10 @@ func (p *program) runs(c *cobra.Command, schedules int, labs []Lab) *cobra.Comma
 		c.Flags().BoolVar(&o.coverage, "coverage", false,
 			"print how often histories take each step of the specification, and which never")
 	}
-	c.RunE = func(c *cobra.Command, _ []string) error { return p.run(c.Context(), o, labs) }
+	c.RunE = func(c *cobra.Command, _ []string) error {
+		o.longer, o.tables = !c.Flags().Changed("schedules"), c.HasParent() || len(o.worlds) > 0 || len(p.Worlds) == 1
+		return p.run(c.Context(), o, labs)
+	}
 	return c
 }
 
@@ -37,8 +41,9 @@ func (p *program) runCommand() *cobra.Command {
 	return p.runs(&cobra.Command{
 		Use:     "run [--world NAME]... [--schedules N | --for 30s]",
 		Example: "--world orders --for 1m\n--seed 7 --schedules 1000",
-		Short:   "Run random schedules; stop at the first broken property of each world",
-		Long: "Run draws schedules of faults for every world, or for those that --world names,\n" +
+		Short:   "Aim each fault at each write, then draw; stop at the first broken property of each world",
+		Long: "Run tests every world, or those that --world names. First each kind of write meets\n" +
+			"each kind of fault, which fills a table. Then it draws schedules at random,\n" +
 			"and runs them until a property of the world breaks. It shrinks that schedule,\n" +
 			"replays it, saves it with its history and a drawing, and prints what broke\n" +
 			"and how to see it again.",
@@ -53,7 +58,7 @@ func (p *program) run(ctx context.Context, o order, labs []Lab) error {
 		return err
 	}
 	began := time.Now()
-	campaign := pool.Search{Schedules: o.schedules, Shard: o.shard}
+	campaign := pool.Search{Schedules: o.schedules, Shard: o.shard, Longer: o.longer, KeepGoing: o.keepGoing}
 	if o.lasting > 0 {
 		campaign.Schedules, campaign.Until = 0, began.Add(o.lasting)
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/simrun/screen"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/cover"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
@@ -19,18 +20,18 @@ const pageEnding = ".html"
 // save saves the failure of the subject.
 func (s *subject) save(dir string) (string, error) {
 	f := s.found.Failure
-	return save(dir, s.world, f.Schedule, f.Result.History, f.Property)
+	return save(dir, s.world, f.Schedule, f.Result.History, f.Property, f.Table)
 }
 
 // save writes a schedule to dir, with its history and page beside it, and returns the schedule's path. It never
 // leaves a file half written.
-func save(dir string, w sim.World, s schedule.Schedule, h *model.History, property string) (string, error) {
+func save(dir string, w sim.World, s schedule.Schedule, h *model.History, property string, table *cover.Table) (string, error) {
 	file, err := sim.SaveSchedule(dir, s)
 	if err != nil {
 		return "", err
 	}
 	page := w.Page(h, property)
-	page.Schedule = s.String()
+	page.Schedule, page.Table = s.String(), table
 	base := strings.TrimSuffix(file, schedule.Ending)
 	if err := schedule.WriteFile(base+schedule.HistoryEnding, h.WriteJSONL); err != nil {
 		return "", err

@@ -27,6 +27,6 @@ func (r *WorldResult) sharded(s *subject, o order, failed bool) {
 	r.judge()
 	if o.faults == 0 && o.lasting <= 0 && s.wanted == 0 {
 		r.Says = fmt.Sprintf("shard %s has no schedules: use --schedules %d or more", o.shard,
-			o.shard.Of()*pool.BatchSize)
+			max(r.Aimed, s.found.Planned)+o.shard.Of()*pool.BatchSize)
 	}
 }

@@ -91,6 +91,7 @@ type job struct {
 	Search
 	Tries []schedule.Schedule `json:"tries,omitempty"`
 	Parts []sim.Part          `json:"parts,omitempty"` // of an exploration
+	Part  sim.CampaignPart    `json:"part,omitempty"`
 }
 
 // message is a line that a worker writes. Without Last, it reports progress.

@@ -8,7 +8,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim"
 )
 
-// BatchSize is how many schedules one worker process runs. With another size, the same seed draws other schedules.
+// BatchSize is how many random schedules one worker process runs. With another size, the same seed draws other schedules.
 const BatchSize = 50
 
 // Search is a [sim.Campaign] that workers share or, with Faults, a [sim.Exploration].
@@ -24,6 +24,10 @@ type Search struct {
 	Faults int `json:"faults,omitempty"`
 	// Verbs are the kinds of fault; nil: those of the world.
 	Verbs []string `json:"verbs,omitempty"`
+	// Longer lets a campaign run more than Schedules: the whole table, and then at least a batch of random ones.
+	Longer bool `json:"-"`
+	// KeepGoing fills the table of a campaign even after a failure.
+	KeepGoing bool `json:"keep_going,omitempty"`
 	// Shard is the part to run. Schedules counts those of all shards in a campaign, and of this one in an exploration.
 	Shard Shard `json:"-"`
 	// Progress, if set, is called now and then, from one goroutine at a time.
@@ -39,13 +43,46 @@ func (p *Pool) Run(ctx context.Context, c Search) (*Found, error) {
 		found.Whole = whole
 		return found, err
 	}
-	left := c.Shard.Share(c.Schedules)
-	if c.Schedules == 0 {
-		left = math.MaxInt
+	aimed, err := s.fillTable(ctx, c)
+	if c.Longer && c.Schedules > 0 {
+		c.Schedules = max(c.Schedules, aimed+BatchSize)
 	}
+	left, wanted := math.MaxInt, 0
+	if c.Schedules > 0 {
+		left = c.Shard.Share(c.Schedules - aimed)
+		wanted = s.sum().Schedules + left
+	}
+	if err == nil {
+		err = s.draw(ctx, c, left)
+	}
+	found, err := s.finish(ctx, c.Choice, err)
+	found.Aimed, found.Wanted = aimed, wanted
+	return found, err
+}
+
+// fillTable runs the first part of a campaign, and returns how many schedules that took. One worker does it, since each
+// run can add rows. Every shard needs the number, and the first one keeps the results.
+func (s *series) fillTable(ctx context.Context, c Search) (int, error) {
+	next := &job{Search: c, Part: sim.TableOnly}
+	if c.Longer {
+		next.Schedules = 0
+	}
+	err := s.run(ctx, func() (j *job) {
+		j, next = next, nil
+		return j
+	})
+	aimed := s.sum().Schedules
+	if c.Shard.Number() > 1 {
+		s.batches, s.broke = nil, none
+	}
+	return aimed, err
+}
+
+// draw runs so many random schedules.
+func (s *series) draw(ctx context.Context, c Search, left int) error {
 	round := 0
-	err := s.run(ctx, func() *job {
-		j := &job{Search: c}
+	return s.run(ctx, func() *job {
+		j := &job{Search: c, Part: sim.DrawsOnly}
 		j.Seed, j.Schedules = batchSeed(c.Seed, c.Shard.batch(round)), min(BatchSize, left)
 		if left == 0 || !c.Until.IsZero() && !time.Now().Before(c.Until) {
 			return nil
@@ -54,7 +91,6 @@ func (p *Pool) Run(ctx context.Context, c Search) (*Found, error) {
 		left -= j.Schedules
 		return j
 	})
-	return s.finish(ctx, c.Choice, err)
 }
 
 // batchSeed returns the seed of a batch: the campaign's own for batch 0, and for batch k the k-th

@@ -18,6 +18,9 @@ type Found struct {
 	Whole bool
 	// Wall is the real time of all workers, added up.
 	Wall time.Duration
+	// Aimed is how many schedules a campaign has before its random ones. Wanted is how many this shard was to run, 0 if
+	// there is no limit. Both are set at the end.
+	Aimed, Wanted int
 }
 
 // none is the number of a batch that does not exist.
@@ -96,7 +99,7 @@ func (s *series) step(ctx context.Context, stop context.CancelCauseFunc, next fu
 		return false
 	}
 	b.Explored = *m.Found
-	if b.Failure != nil && number < s.broke {
+	if b.Failure != nil && !b.Failure.Postponed() && number < s.broke {
 		s.broke = number
 		for _, later := range s.batches[number+1:] {
 			later.cancel()
@@ -130,7 +133,7 @@ func (s *series) sum() *Found {
 		sum.Wall += b.wall
 		if b.Failure != nil {
 			f := *b.Failure
-			f.Nth += before
+			f.Nth, f.Table = f.Nth+before, sum.Table
 			sum.Failure = &f
 		}
 	}

@@ -12,7 +12,8 @@ const maxShards = 100_000
 // Shard is the part of a [Search] that one machine runs. All shards together run the schedules of the whole search.
 // The zero value is the whole search.
 //
-// Of a campaign, a shard has every n-th batch. Of an exploration, it has the schedule without faults, a range of
+// Of a campaign, a shard has every n-th batch of random schedules, and the first shard has the table.
+// Of an exploration, it has the schedule without faults, a range of
 // the single faults, and the pairs that begin with those.
 type Shard struct {
 	index, last int // both from 0
@@ -41,13 +42,13 @@ func (s Shard) Of() int { return s.last + 1 }
 // String returns what [ParseShard] reads.
 func (s Shard) String() string { return fmt.Sprintf("%d/%d", s.Number(), s.Of()) }
 
-// Share returns how many of a campaign's schedules the shard runs.
+// Share returns how many of a campaign's random schedules the shard runs.
 func (s Shard) Share(schedules int) int {
 	round := s.Of() * BatchSize
 	return schedules/round*BatchSize + min(BatchSize, max(0, schedules%round-s.index*BatchSize))
 }
 
-// Nth returns the number that the shard's n-th schedule has in the whole campaign, both from 1.
+// Nth returns the number that the shard's n-th random schedule has among all random ones, both from 1.
 func (s Shard) Nth(n int) int { return s.batch((n-1)/BatchSize)*BatchSize + (n-1)%BatchSize + 1 }
 
 // batch returns the number that the shard's k-th batch has in the whole campaign, both from 0.

@@ -94,7 +94,7 @@ func (w worker) do(find func(Choice) (sim.World, error)) (message, error) {
 	}
 	r, err := sim.Campaign{
 		World: world, Mutant: j.Mutant, Target: j.Target, Seed: j.Seed, Schedules: j.Schedules,
-		Progress: progress,
+		Progress: progress, KeepGoing: j.KeepGoing, Part: j.Part,
 	}.Run(w.t)
 	if err != nil {
 		return message{}, err
