@@ -66,6 +66,9 @@ func runKafkaGo(ctx context.Context, p *process) error {
 	if slices.ContainsFunc(p.Sinks, func(s sink) bool { return s.Store == "changelog topic" }) {
 		writer.Balancer = &kafka.Hash{} // by default, a key has no fixed partition
 	}
+	if p.AllAcks {
+		writer.RequiredAcks = kafka.RequireAll
+	}
 	defer writer.Close()
 	p.produce = func(topic, key string, value []byte) error {
 		return writer.WriteMessages(ctx, kafka.Message{Topic: topic, Key: []byte(key), Value: value})
@@ -119,15 +122,19 @@ func saramaProducer(p *process) (closeIt func() error, err error) {
 	message := func(topic, key string, value []byte) *sarama.ProducerMessage {
 		return &sarama.ProducerMessage{Topic: topic, Key: sarama.StringEncoder(key), Value: sarama.ByteEncoder(value)}
 	}
+	config := sarama.NewConfig()
+	if p.AllAcks {
+		config.Producer.RequiredAcks = sarama.WaitForAll
+	}
 	if !p.Async {
-		producer, err := sarama.NewSyncProducer([]string{broker}, nil)
+		config.Producer.Return.Successes = true
+		producer, err := sarama.NewSyncProducer([]string{broker}, config)
 		p.produce = func(topic, key string, value []byte) error {
 			_, _, err := producer.SendMessage(message(topic, key, value))
 			return err
 		}
 		return func() error { return producer.Close() }, err
 	}
-	config := sarama.NewConfig()
 	config.Producer.Return.Errors = false
 	producer, err := sarama.NewAsyncProducer([]string{broker}, config)
 	p.produce = func(topic, key string, value []byte) error {

@@ -9,6 +9,9 @@
 //
 // With -composed.shard 1/2 and 2/2, two processes share the programs. A disagreement prints the flags that repeat it.
 //
+// campaign_test.go tests the campaign with the same parts: a program with one mistake must be caught with every seed,
+// and the same program without it must hold.
+//
 // # Reading order
 //
 // agree_test.go: the test. program_test.go: what a program consists of. count_test.go: what lost and repeated mean.

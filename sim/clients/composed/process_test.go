@@ -61,7 +61,8 @@ func (p *process) writeAll(ctx context.Context, batch []order) error {
 	for _, s := range p.Sinks {
 		due := slices.DeleteFunc(slices.Clone(batch), func(o order) bool { return len(p.due(s, o)) == 0 })
 		for _, w := range p.writes(s, due) {
-			if err := p.try(ctx, w.orders, func() error { return stores[s.Store].write(ctx, p, w) }); err != nil {
+			err := p.try(ctx, w.orders, func() error { return stores[s.Store].write(ctx, p, w) })
+			if err != nil && !p.swallows(ctx, s) {
 				return err
 			}
 		}

@@ -24,6 +24,8 @@ type program struct {
 	Filters  bool   `json:",omitzero"` // it skips trial orders
 	Rejects  bool   `json:",omitzero"` // invalid orders become dead letters
 	Sums     bool   `json:",omitzero"` // it also adds each order to a balance, which has no IDs
+	AllAcks  bool   `json:",omitzero"` // its producer has acks=all, whatever the default of its client
+	Swallows string `json:",omitzero"` // when it takes an error for success
 	States   bool   // its Hop says all that a user can say; otherwise nothing
 	Sinks    []sink `json:"-"`
 }
