@@ -36,7 +36,12 @@ func (r *hunt) drawInexact() {
 	for r.draws() > 0 {
 		batch := make([]schedule.Schedule, min(r.draws(), max(r.runner.AtOnce, 1)))
 		for i := range batch {
-			batch[i] = r.drawOne(c)
+			if batch[i] = r.drawOne(c); r.runner.Draw != nil {
+				faults, err := r.runner.Draw(batch[i].Seed, r.alphabet)
+				if batch[i].Faults, r.err = slices.DeleteFunc(faults, r.w.acceptsFault), err; err != nil {
+					return
+				}
+			}
 		}
 		var results []*Result
 		if results, r.err = r.runner.Play(batch); r.err != nil {

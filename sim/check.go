@@ -140,7 +140,7 @@ func failed(t testing.TB, w World, f *Failure) {
 		t.Fatalf("%s\nsaving the schedule: %v", f.Message("not saved"), err)
 	}
 	text := failureText(w, f, replayCommand(t.Name(), path))
-	summarize(t.Name(), strings.TrimSpace(text))
+	Summarize(t.Name(), strings.TrimSpace(text))
 	t.Fatal(text)
 }
 

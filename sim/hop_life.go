@@ -49,11 +49,12 @@ type HopDescription struct {
 	Ordered  bool
 	Schedule schedule.Schedule
 	Traffic  Traffic
+	Without  []string
 }
 
 // World returns a world that can judge runs on real servers. It does not have the program, so it cannot run.
 func (d HopDescription) World() World {
-	h := Hop{Claims: d.Claims, Replicas: d.Replicas}
+	h := Hop{Claims: d.Claims, Replicas: d.Replicas, Without: d.Without}
 	w := h.Draft(d.Name)
 	w.Topics, w.Groups = d.Topics, d.Groups
 	w.Drained = drained(d.Groups, d.Delivery.Topic, d.Delivery.Reads)
@@ -75,7 +76,7 @@ func (h Hop) write(t *testing.T, path string, w World, d delivery) error {
 		}
 	}
 	about := HopDescription{
-		Name: w.Name, Topics: w.Topics, Groups: w.Groups, Replicas: h.Replicas, Claims: h.Claims,
+		Name: w.Name, Topics: w.Topics, Groups: w.Groups, Replicas: h.Replicas, Claims: h.Claims, Without: h.Without,
 		Delivery: d.Delivery, Ordered: d.ordered, Schedule: schedule.Schedule{World: w.Name, Seed: 1},
 	}
 	var err error

@@ -432,7 +432,7 @@ func TestTextStaysText(t *testing.T) {
 	}
 	page := filepath.Join(t.TempDir(), "summary.md")
 	t.Setenv("GITHUB_STEP_SUMMARY", page)
-	summarize("<b>", f.Message(""))
+	Summarize("<b>", f.Message(""))
 	text, err := os.ReadFile(page)
 	if err != nil || !bytes.HasPrefix(text, []byte("### \\<b\\>\n````\n")) || !bytes.Contains(text, []byte(`\x1b[2J`)) {
 		t.Errorf("%v: %s", err, text)

@@ -19,7 +19,7 @@ var reportFlag = flag.String("hopcheck.report", "", "folder in which each test w
 func announce(t testing.TB, verdict string, r *Report) {
 	t.Helper()
 	text := strings.TrimSpace(verdict + "\n" + r.Table.String())
-	summarize(t.Name(), text)
+	Summarize(t.Name(), text)
 	t.Log(text)
 	saveReport(t, verdict, r)
 }

@@ -9,7 +9,7 @@ import (
 
 // Runner plays the schedules of a [Campaign], and says what it can do.
 type Runner struct {
-	// Play runs some schedules, and returns a judged result for each.
+	// Play runs some schedules, and returns a judged result for each. It may leave out the last ones, but not all.
 	Play func([]schedule.Schedule) ([]*Result, error)
 	// AtOnce is how many schedules Play gets at most, default 1.
 	AtOnce int
@@ -20,6 +20,8 @@ type Runner struct {
 	// Exact says that runs are fast, and that a schedule gives the same history each time. Otherwise the campaign has
 	// fewer and shorter faults, and by default no random ones.
 	Exact bool
+	// Draw, if set, returns the faults of each random schedule, if runs are not exact.
+	Draw func(seed uint64, a schedule.Alphabet) ([]schedule.Fault, error)
 	// ShrinkFor is the time for shrinking a schedule, if runs are not exact.
 	ShrinkFor time.Duration
 }

@@ -51,9 +51,11 @@ func (r *hunt) shrinkInTime() {
 		}
 		s := r.best
 		s.Faults = faults
-		res, err := r.play(s)
-		if r.err = err; err != nil || len(r.broken(res)) == 0 {
-			return false
+		var res *Result
+		for range 2 { // a schedule that fails only by luck would not replay
+			if res, r.err = r.play(s); r.err != nil || len(r.broken(res)) == 0 {
+				return false
+			}
 		}
 		r.best, r.shown = s, res
 		return true

@@ -7,9 +7,9 @@ import (
 	"strings"
 )
 
-// summarize adds a verdict to the page that GitHub Actions shows for a job, if the test runs there: see
+// Summarize adds a verdict to the page that GitHub Actions shows for a job, if the test runs there: see
 // https://docs.github.com/actions/reference/workflow-commands#adding-a-job-summary.
-func summarize(test, text string) {
+func Summarize(test, text string) {
 	path := os.Getenv("GITHUB_STEP_SUMMARY")
 	if path == "" {
 		return

@@ -1,52 +1,136 @@
 package cli
 
 import (
-	"context"
-	"time"
+	"errors"
+	"fmt"
+	"io"
+	"path/filepath"
+	"slices"
+	"strings"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/supervise"
+	"github.com/spf13/pflag"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
+	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
+	"github.com/hopcheck/hopcheck/cmd/simrun/screen"
+	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/cover"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
-// campaign runs a world again and again, each time with other faults and other input, until a property breaks or
-// the time is up. The first run has no faults: it shows at which events they can strike. The next runs have faults
-// at commits and writes, which find most bugs.
-func (p *program) campaign(
-	ctx context.Context, f runFlags, o supervise.Options, ends time.Time,
-) (held bool, err error) {
-	v, err := p.runOne(ctx, o, f.keep)
-	var first [][]schedule.Fault
-	if err == nil {
-		first = abreast(schedule.Decisive(o.World.Alphabet(v.History), schedule.Options{}))
-	}
-	for n := 0; err == nil && len(v.Broken) == 0 && time.Now().Before(ends); n++ {
-		at := o.Target
-		f.seed++
-		if n < len(first) {
-			o, err = f.planned(schedule.Schedule{
-				World: o.Choice.World, Mutant: o.Choice.Mutant, Seed: f.seed, Faults: first[n],
-			})
-		} else {
-			o, err = f.after(o, v)
-		}
-		if err != nil {
-			break
-		}
-		o.Target = at
-		v, err = p.runOne(ctx, o, f.keep)
-	}
-	return len(v.Broken) == 0, err
+// campaignFlags adds the flags that exec and run share.
+func campaignFlags(fl *pflag.FlagSet, o *campaign.Options) {
+	fl.DurationVar(&o.For, "for", 0, "start runs for this long: those of the table, then random ones")
+	fl.StringSliceVar(&o.Without, "without", nil, "risks that you accept, which are not tested: "+strings.Join(sim.Risks(), ", "))
+	fl.BoolVar(&o.KeepGoing, "keep-going", false, "fill the table even after a failure")
+	fl.IntVar(&o.Workers, "workers", 0, "runs at once (default: up to 4 for each core)")
 }
 
-// abreast combines faults of different processes into one run, because each run takes half a minute.
-func abreast(all []schedule.Fault) (runs [][]schedule.Fault) {
-	next := make(map[string]int) // by process
-	for _, f := range all {
-		n := next[f.At.Proc]
-		if next[f.At.Proc]++; n == len(runs) {
-			runs = append(runs, nil)
-		}
-		runs[n] = append(runs[n], f)
+// ofCampaign are the flags that choose schedules. A replay does not need them.
+var ofCampaign = []string{"for", "without", "keep-going", "workers", "seed", "kills", "crashes", "pauses", "outages"}
+
+func checkCampaign(fl *pflag.FlagSet, o campaign.Options) error {
+	if o.For < 0 || fl.Changed("workers") && o.Workers < 1 {
+		return exit.Wrong("--for and --workers: want more than 0")
 	}
-	return runs
+	for _, name := range o.Without {
+		if all := sim.Risks(); !slices.Contains(all, name) {
+			return exit.Wrong("--without: no risk is %q%s; there are %s", name, schedule.DidYouMean(name, all), strings.Join(all, ", "))
+		}
+	}
+	return nil
+}
+
+// unused returns an error if one of some flags was given.
+func unused(fl *pflag.FlagSet, when string, names ...string) error {
+	if given := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !fl.Changed(name) }); len(given) > 0 {
+		return exit.Wrong("no effect %s: leave out --%s", when, strings.Join(given, " and --"))
+	}
+	return nil
+}
+
+// notTested is the verdict if it means nothing that no property broke.
+const notTested = "not tested"
+
+// reportLine is what --json prints of each campaign.
+type reportLine struct {
+	Kind    string   `json:"kind"`    // exec, or campaign for `live run`
+	Verdict string   `json:"verdict"` // held, broken, not tested
+	Broken  []string `json:"broken,omitempty"`
+	Witness string   `json:"witness,omitempty"`
+	Runs    int      `json:"runs"`
+	Fault   string   `json:"fault,omitempty"`
+	Risk    string   `json:"risk,omitempty"` // the value of --without that accepts the failure
+	File    string   `json:"file,omitempty"`
+	Page    string   `json:"page,omitempty"` // the picture of the history
+	Again   string   `json:"again,omitempty"`
+	WallS   float64  `json:"wall_s"`
+	Why     string   `json:"why,omitempty"` // it was not tested
+	// A replay has no table.
+	Table     *cover.Table `json:"table,omitempty"`
+	TablePage string       `json:"table_page,omitempty"`
+	Warnings  []string     `json:"warnings,omitempty"`
+}
+
+// reportOf returns the line of a campaign. The page of its table will be at path.
+func reportOf(kind string, out *campaign.Outcome, path ...string) reportLine {
+	l := reportLine{Kind: kind, Verdict: held, Runs: out.Runs, WallS: milli(out.Took.Seconds()), Table: out.Table, Warnings: out.Warnings}
+	if l.Table != nil {
+		l.TablePage = filepath.Join(path...)
+	}
+	if out.Untested != nil {
+		l.Verdict, l.Why = notTested, fmt.Sprintf("not tested in %s: %v", screen.Plural(l.Runs, "run"), out.Untested)
+	}
+	if f := out.Failure; f != nil {
+		l.Verdict, l.Broken, l.Witness = broken, brokenNames(slices.Concat(f.Broken, f.Result.Broken)), f.Broken[0].Witness
+		l.File, l.Page, l.Fault = out.Failed.Folder.History(), out.Failed.Folder.Picture(), schedule.Sentences(f.Schedule.Faults)
+		l.Risk, _ = f.Risk()
+	}
+	return l
+}
+
+// failure returns what follows the name of a broken claim: when it broke, how, and by which faults.
+func (l reportLine) failure(f *sim.Failure) string {
+	if l.Runs == 0 {
+		return ", even without faults\n  " + l.Witness + "\n"
+	}
+	text := fmt.Sprintf(", run %d broke it (%.0f s)\n  %s\n  the test %s\n", max(f.Nth-1, 1), l.WallS, l.Witness,
+		campaign.Describe(f.Schedule))
+	if risk, why := f.Risk(); risk != "" {
+		text += "  " + why + "\n  To accept this risk, add --without " + risk + "\n"
+	}
+	return text
+}
+
+// scheduleFlag returns the flag that replays a run.
+func scheduleFlag(r *campaign.Run) string {
+	return "--schedule=" + shell(filepath.Join(string(r.Folder), "schedule"))
+}
+
+// report prints the end of a campaign, writes its page and GitHub's summary, and returns the exit status. whole is
+// the line that contains l. verdict is its text, in some colours.
+func (p *program) report(title string, whole any, l reportLine, verdict func(screen.Palette) string) error {
+	text := func(colour screen.Palette) string {
+		var all []string
+		for _, w := range l.Warnings {
+			all = append(all, strings.TrimSpace(screen.Fold("warning: "+w, "  ")))
+		}
+		if l.Verdict == notTested {
+			all = append(all, l.Why)
+		} else {
+			all = append(all, strings.TrimSpace(verdict(colour)))
+		}
+		if l.Verdict == broken {
+			all = append(all, left(l.File, l.Page), colour.Head("replay: "+l.Again))
+		} else if l.TablePage != "" {
+			all = append(all, "  table: "+l.TablePage)
+		}
+		return strings.Join(all, "\n")
+	}
+	sim.Summarize(title, l.Table.String()+text(false))
+	err := p.say(whole, l.Table.Text(screen.Width())+text(screen.Colours(p.out)))
+	if err == nil && l.TablePage != "" {
+		err = exit.Failed(schedule.WriteFile(l.TablePage, func(w io.Writer) error { return l.Table.WriteHTML(w, title, text(false)) }))
+	}
+	return errors.Join(err, exit.With(map[string]int{broken: exit.Broken, notTested: exit.Undecided}[l.Verdict], nil))
 }

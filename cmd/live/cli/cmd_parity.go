@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/audit"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/supervise"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/model"
@@ -139,7 +140,8 @@ func (p *program) compareAll(ctx context.Context, f parityFlags, pairs []*pair) 
 				defer alone.RUnlock()
 			}
 			began := time.Now()
-			v, err := play(ctx, one.live)
+			r, err := campaign.Play(ctx, one.live)
+			v := r.Verdict
 			if _, none := one.live.Folder.Manifest(); none == nil && !f.keep {
 				// Clean up even after an interrupt.
 				_, rest := audit.Remove(context.WithoutCancel(ctx), one.live.ID, one.live.Target)

@@ -1,16 +1,21 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/proc"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/supervise"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/target"
@@ -35,13 +40,20 @@ func (p *program) runCommand() *cobra.Command {
 			if (len(args) == 1) != (f.test != "") {
 				return exit.Wrong("a package and its test belong together: live run ./billing --run TestBilling")
 			}
+			if err := f.check(c.Flags()); err != nil {
+				return err
+			}
+			f.again, f.counted = repeated(c), slices.ContainsFunc([]string{"crashes", "pauses", "outages"}, c.Flags().Changed)
 			if len(args) == 1 {
-				return p.runHop(c.Context(), f, args[0])
+				if !c.Flags().Changed("seed") {
+					f.Seed = 1 // as in the test
+				}
+				return p.testPackage(c.Context(), f, args[0])
 			}
 			if !c.Flags().Changed("seed") { // a short one: people type it again
 				var b [4]byte
 				_, _ = rand.Read(b[1:]) // never fails
-				f.seed = uint64(binary.BigEndian.Uint32(b[:]))
+				f.Seed = uint64(binary.BigEndian.Uint32(b[:]))
 			}
 			return p.run(c.Context(), f)
 		},
@@ -51,10 +63,11 @@ func (p *program) runCommand() *cobra.Command {
 	fl.StringSliceVar(&f.worlds, "world", nil, "world to run: "+strings.Join(worlds.List(), ", "))
 	fl.StringVar(&f.test, "run", "", "test of PACKAGE that calls sim.CheckHop: run its program")
 	fl.StringVar(&f.mutant, "mutant", "", "run a wrong program of the example: `simrun list` has them")
-	fl.DurationVar(&f.lasting, "for", 0, "go on with other faults and input until something breaks, or so long")
+	campaignFlags(fl, &f.Options)
 	fl.StringVar(&f.schedule, "schedule", "", "file with what goes wrong, as simrun saves it")
-	fl.Uint64Var(&f.seed, "seed", 0, "seed for faults and input (default: drawn)")
-	fl.IntVar(&f.crashes, "crashes", 3, "SIGKILLs to draw from the seed")
+	fl.Uint64Var(&f.Seed, "seed", 0, "seed for faults and input (default: drawn, for a PACKAGE 1)")
+	fl.IntVar(&f.crashes, "crashes", 3, "for a PACKAGE, runs to make instead of the whole table; for a world, SIGKILLs to "+
+		"draw from the seed")
 	fl.IntVar(&f.pauses, "pauses", 0, "processes to stop by SIGSTOP for 40 s, long enough to be "+
 		"replaced, and to continue")
 	fl.IntVar(&f.outages, "outages", 0, "times that no process reaches a broker for some seconds")
@@ -65,6 +78,28 @@ func (p *program) runCommand() *cobra.Command {
 	f.addBounds(c)
 	_ = c.RegisterFlagCompletionFunc("world", cobra.FixedCompletions(worlds.List(), cobra.ShellCompDirectiveNoFileComp))
 	return c
+}
+
+// check refuses flags that would have no effect.
+func (f runFlags) check(fl *pflag.FlagSet) error {
+	all := []error{checkCampaign(fl, f.Options)}
+	if f.crashes < 0 {
+		all = append(all, exit.Wrong("%d crash faults: want 0 or more", f.crashes))
+	}
+	if f.schedule != "" {
+		all = append(all, unused(fl, "with --schedule", append([]string{"mutant"}, ofCampaign...)...))
+	}
+	switch {
+	case f.test != "":
+		all = append(all, unused(fl, "on a test, which has its own input and the faults of the table",
+			"world", "mutant", "events", "rate", "pauses", "outages"))
+	case f.For == 0:
+		all = append(all, unused(fl, "on a world without --for", "without", "keep-going"))
+		fallthrough
+	default:
+		all = append(all, unused(fl, "on a world, which has one run at a time", "workers"))
+	}
+	return cmp.Or(all...)
 }
 
 // addBounds adds the flags of every command that runs worlds.
@@ -90,32 +125,37 @@ func (p *program) run(ctx context.Context, f runFlags) error {
 			return err
 		}
 	}
-	allHeld := true
-	ends := time.Now().Add(f.lasting)
+	var worst error
+	ends := time.Now().Add(f.For)
 	for i, o := range all {
-		if f.lasting > 0 { // each world gets an equal part of the time
-			one := time.Until(ends) / time.Duration(len(all)-i)
-			held, err := p.campaign(ctx, f, o, time.Now().Add(one))
-			if err != nil {
-				return err
-			}
-			allHeld = allHeld && held
-			continue
+		test := p.runDrawn
+		if f.For > 0 { // each world gets an equal part of the time
+			test, f.For = p.testWorld, max(time.Until(ends)/time.Duration(len(all)-i), 1)
 		}
-		v, err := p.runOne(ctx, o, f.keep)
-		if err == nil && f.scouts(o) && len(v.Broken) == 0 {
-			at := o.Target
-			if o, err = f.after(o, v); err == nil {
-				o.Target = at
-				v, err = p.runOne(ctx, o, f.keep)
-			}
+		var end exit.Error
+		switch err := test(ctx, f, o); {
+		case err == nil:
+		case !errors.As(err, &end) || end.Unwrap() != nil: // it is not a verdict
+			return err
+		case worst == nil || end.Status == exit.Broken:
+			worst = err
 		}
-		if err != nil {
+	}
+	return worst
+}
+
+// runDrawn runs the one schedule that the flags describe.
+func (p *program) runDrawn(ctx context.Context, f runFlags, o supervise.Options) error {
+	v, err := p.runOne(ctx, o, f.keep)
+	if err == nil && f.scouts(o) && len(v.Broken) == 0 {
+		if o.Schedule, err = f.draw(o.Choice.World, reachable(o.World.Alphabet(v.History))); err != nil {
 			return err
 		}
-		allHeld = allHeld && len(v.Broken) == 0
+		o.ID = worlds.NewID(time.Now())
+		o.Folder = proc.Folder(filepath.Join(f.out, o.ID))
+		v, err = p.runOne(ctx, o, f.keep)
 	}
-	return heldOrBroken(allHeld)
+	return cmp.Or(err, heldOrBroken(len(v.Broken) == 0))
 }
 
 func heldOrBroken(allHeld bool) error {
@@ -151,46 +191,37 @@ func servers(
 func (p *program) runOne(
 	ctx context.Context, o supervise.Options, keep bool,
 ) (supervise.Verdict, error) {
-	began := time.Now()
-	clear, tell := p.gauge()
-	o.Tell = func(doing string) { tell(o.Choice.String() + " " + o.ID + ": " + doing) }
-	v, err := play(ctx, o)
-	clear()
-	if err != nil {
-		if _, none := o.Folder.Manifest(); none == nil { // the run had begun
-			err = fmt.Errorf("%w; `live audit --run %s` judges what there is, `live clean --run %s` "+
-				"removes it", err, o.ID, o.ID)
-		}
-		return v, err
+	r, err := p.play(ctx, o)
+	if err == nil {
+		err = p.finish(ctx, r, keep)
 	}
-	if err := p.printRun(o.Manifest, o.Folder, o.Schedule.Seed, v, began); err != nil || keep {
-		return v, err
-	}
-	err = p.clean(ctx, o.ID, o.Target)
-	if err != nil && len(v.Broken) > 0 { // the broken property is more important
-		fmt.Fprintln(p.err, "live:", err)
-		err = nil
-	}
-	return v, err
+	return r.Verdict, err
 }
 
 // play runs a world to its end and judges it.
-func play(ctx context.Context, o supervise.Options) (v supervise.Verdict, err error) {
-	return judged(ctx, o, supervise.Run(ctx, o))
+func (p *program) play(ctx context.Context, o supervise.Options) (*campaign.Run, error) {
+	clear, tell := p.gauge()
+	defer clear()
+	o.Tell = func(doing string) { tell(o.Choice.String() + " " + o.ID + ": " + doing) }
+	r, err := campaign.Play(ctx, o)
+	if err != nil && r.Begun() {
+		err = fmt.Errorf("%w; `live audit --run %s` judges what there is, `live clean --run %s` "+
+			"removes it", err, o.ID, o.ID)
+	}
+	return r, err
 }
 
-// judged judges a run, unless err says that it failed.
-func judged(ctx context.Context, o supervise.Options, err error) (v supervise.Verdict, _ error) {
-	if err == nil {
-		v, err = supervise.Judge(ctx, o.Folder, o.World, o.Target)
+// finish prints the result of a run and, unless keep is set, removes what the run has made.
+func (p *program) finish(ctx context.Context, r *campaign.Run, keep bool) error {
+	if err := p.printRun(r.Manifest, r.Folder, r.Schedule.Seed, r.Verdict, time.Now().Add(-r.Took)); err != nil || keep {
+		return err
 	}
-	switch {
-	case err == nil:
-		return v, nil
-	case ctx.Err() != nil:
-		return v, exit.With(exit.Undecided, errors.New("interrupted"))
+	err := p.clean(context.WithoutCancel(ctx), r.ID, r.Target)
+	if err != nil && len(r.Broken) > 0 { // the broken property is more important
+		fmt.Fprintln(p.err, "live:", err)
+		err = nil
 	}
-	return v, exit.Failed(fmt.Errorf("run %s of %s: %w", o.ID, o.Choice, err))
+	return err
 }
 
 // processCommand runs one process of a run until it ends. `live run` calls it, users do not.

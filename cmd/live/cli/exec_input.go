@@ -3,10 +3,11 @@ package cli
 import (
 	"github.com/tidwall/gjson"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 )
 
-// templates reads values of records from a file with a JSON object on each line, and puts [idMark] into a field.
+// templates reads values of records from a file with a JSON object on each line, and puts [campaign.IDMark] into a field.
 func templates(path, field string) (all []string, err error) {
 	lines, err := readValues(path)
 	for i, line := range lines {
@@ -14,7 +15,7 @@ func templates(path, field string) (all []string, err error) {
 			return nil, exit.Wrong("%s:%d is no JSON", path, i+1)
 		}
 		found := gjson.GetBytes(line, field)
-		mark := idMark
+		mark := campaign.IDMark
 		switch found.Type {
 		case gjson.String:
 			mark = `"` + mark + `"`

@@ -185,7 +185,7 @@ func runExec(t *testing.T, command []string, flags ...string) (l execLine, stder
 			t.Fatalf("%v: %q", err, out)
 		}
 	}
-	if left, err := os.ReadDir(dir); err != nil || len(left) != len(l.Broken) {
+	if left, err := filepath.Glob(filepath.Join(dir, "*", "lives")); err != nil || len(left) != min(len(l.Broken), 1) {
 		t.Errorf("left %v, %v", left, err)
 	}
 	return l, stderr, status

@@ -7,6 +7,8 @@ import (
 	"math"
 	"os"
 	"os/signal"
+	"slices"
+	"strings"
 	"syscall"
 	"time"
 
@@ -40,8 +42,9 @@ type streams struct{ out, err io.Writer }
 // run runs the command in args and returns its exit status.
 func run(ctx context.Context, args []string, to streams) int {
 	root := newRoot(to)
+	command := slices.IndexFunc(args, func(arg string) bool { return !strings.HasPrefix(arg, "-") })
 	for i := range args {
-		if args[i] == "-run" { // like go test
+		if args[i] == "-run" && command >= 0 && args[command] != "exec" { // like go test; exec passes arguments on
 			args[i] = "--run"
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/proc"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/supervise"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/worlds"
@@ -21,14 +22,15 @@ import (
 
 // runFlags are the flags of run.
 type runFlags struct {
+	campaign.Options
 	worlds   []string
 	test     string
 	mutant   string
 	schedule string
-	lasting  time.Duration
+	again    string // the command, for a replay
 	// simulated: input comes at the same times as in a simulation, for schedules from there.
 	simulated bool
-	seed      uint64
+	counted   bool // one of the next three was given
 	crashes   int
 	pauses    int
 	outages   int
@@ -47,9 +49,6 @@ const usualEvents = 200
 // plans returns the runs that the flags ask for.
 func (f runFlags) plans() ([]supervise.Options, error) {
 	if f.schedule != "" {
-		if f.lasting > 0 || f.mutant != "" {
-			return nil, exit.Wrong("--schedule says all that is run: leave --for and --mutant out")
-		}
 		s, err := schedule.Load(f.schedule)
 		if err != nil {
 			return nil, exit.Wrong("%w", err)
@@ -80,8 +79,8 @@ func (f runFlags) plans() ([]supervise.Options, error) {
 		if _, err := c.Find(); err != nil {
 			return nil, exit.Wrong("%w", err)
 		}
-		s := schedule.Schedule{World: name, Mutant: f.mutant, Seed: f.seed}
-		if points := c.Points(); len(points) > 0 && f.lasting == 0 {
+		s := schedule.Schedule{World: name, Mutant: f.mutant, Seed: f.Seed}
+		if points := c.Points(); len(points) > 0 && f.For == 0 {
 			var err error
 			if s, err = f.draw(name, points); err != nil {
 				return nil, err
@@ -102,23 +101,19 @@ func (f runFlags) scouts(o supervise.Options) bool {
 	return f.schedule == "" && len(o.Choice.Points()) == 0 && f.crashes+f.pauses+f.outages > 0
 }
 
-// after returns the next run, with faults at events that the last run has shown.
-func (f runFlags) after(o supervise.Options, v supervise.Verdict) (supervise.Options, error) {
-	points := o.World.Alphabet(v.History).Points
+// reachable returns the events of a run that the next one will probably have, too.
+func reachable(a schedule.Alphabet) []schedule.Seen {
+	points := slices.Clone(a.Points)
 	for i := range points {
 		points[i].Lives = schedule.MaxCount       // a process can restart any number of times
 		points[i].Most = (points[i].Most + 1) / 2 // next time, another member may do most of the work
 	}
-	s, err := f.draw(o.Choice.World, points)
-	if err != nil {
-		return o, err
-	}
-	return f.planned(s)
+	return points
 }
 
 // draw draws the faults that the flags ask for.
 func (f runFlags) draw(world string, points []schedule.Seen) (schedule.Schedule, error) {
-	s, err := drawFaults(points, f.seed, drawn{"crash", f.crashes}, drawn{"pause", f.pauses},
+	s, err := drawFaults(points, f.Seed, drawn{"crash", f.crashes}, drawn{"pause", f.pauses},
 		drawn{"outage", f.outages})
 	s.World, s.Mutant = world, f.mutant
 	return s, err
@@ -183,9 +178,14 @@ func readValues(file string) ([][]byte, error) {
 	return values, nil
 }
 
-// pace stretches the input to so many events a second. With 0, all come within 20 s, at 10 a second or more.
-func pace(t sim.Traffic, rate float64) {
+// usualRate returns the events a second at which all come within 20 s, or 10 if that is more.
+func usualRate(t sim.Traffic) float64 {
 	const within, least = 20, 10
+	return max(least, float64(len(t.Asks)+len(t.Inputs))/within)
+}
+
+// pace stretches the input to so many events a second, with 0 to the usual rate.
+func pace(t sim.Traffic, rate float64) {
 	var times []*time.Duration
 	for i := range t.Asks {
 		times = append(times, &t.Asks[i].At)
@@ -199,7 +199,7 @@ func pace(t sim.Traffic, rate float64) {
 	}
 	n := float64(len(times))
 	if rate <= 0 {
-		rate = max(least, n/within)
+		rate = usualRate(t)
 	}
 	factor := n / rate * float64(time.Second) / float64(last)
 	for _, at := range times {

@@ -71,7 +71,7 @@ func (p *Plan) steps(h *model.History, rebalances bool) (all []*step) {
 	kinds := make(map[int64][]string) // by the Seq of a request
 	for i := range h.Events() {
 		e := &h.Events()[i]
-		if e.Kind == model.Heal {
+		if e.Kind == model.Heal && !p.RealTime { // there, faults end at once when the last one has struck
 			break
 		}
 		if !slices.Contains(p.Procs, e.Proc) {

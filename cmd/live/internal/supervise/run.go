@@ -50,6 +50,9 @@ type Options struct {
 	Quick bool
 	// Leaves removes a dead process from its groups, so that they do not wait for the session timeout.
 	Leaves bool
+	// NewGroups leaves the groups of a program without committed offsets. AwaitsFetch lets the times of the input
+	// begin when it reads the first topic.
+	NewGroups, AwaitsFetch bool
 	// Inherit are files that each process inherits, from descriptor 3.
 	Inherit []*os.File
 	// Progress becomes Outside of the [model.View], and gets each event there. Nil: that of the example's
@@ -180,7 +183,7 @@ func (r *run) prepare(ctx context.Context) error {
 	if err := stack.CreateTopics(ctx, r.reader.Client, topics...); err != nil {
 		return err
 	}
-	if r.Program != nil {
+	if r.Program != nil && !r.NewGroups {
 		if err := r.begun(ctx); err != nil {
 			return err
 		}
@@ -311,6 +314,11 @@ func (r *run) feed() error {
 	for _, i := range r.Traffic.Inputs {
 		i.Topic = r.names().Of(i.Topic)
 		inputs = append(inputs, engine.Input(i))
+	}
+	if r.AwaitsFetch {
+		if err := r.awaitFetch(); err != nil {
+			return err
+		}
 	}
 	began := time.Now()
 	// Get a producer ID before the first input: a cluster that has just started needs seconds for it.

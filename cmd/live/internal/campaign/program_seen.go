@@ -1,4 +1,4 @@
-package cli
+package campaign
 
 import (
 	"slices"
@@ -20,10 +20,11 @@ type activity struct {
 	fetched     time.Time          // when it began to read the last of them
 	drained     time.Time          // since when all is committed
 	steps       map[[2]string]bool // the sinks of each ID
-	usual       bool               // see [trial]
+	usual       bool               // see [Program]
 	ends        int                // how often it ended by itself
 	ids         map[string]bool    // of all records: whether it has written something for them
 	written     int                // for how many records
+	visible     bool               // whether requests or calls show these writes
 	began       time.Time
 	first, last time.Time     // write for a new record
 	pause       time.Duration // the longest between two such writes
@@ -33,7 +34,7 @@ type activity struct {
 func newActivity() *activity {
 	now := time.Now()
 	return &activity{
-		began: now, last: now, fetched: now,
+		began: now, first: now, last: now, fetched: now,
 		ids: make(map[string]bool), connected: make(map[string]bool), steps: make(map[[2]string]bool),
 	}
 }
@@ -58,7 +59,7 @@ func (a *activity) Apply(e *model.Event) {
 	if a.committed.IsZero() && commits(e) {
 		a.committed = time.Now()
 	}
-	if !schedule.Decides(e.Kind, e.Op) || e.Kind == model.Request && e.Op != "Produce" {
+	if !schedule.Decides(e.Kind, e.Op) || e.Kind == model.Request && e.Op != "Produce" || e.Outcome == model.NotDone {
 		return
 	}
 	if !a.drained.IsZero() && a.written == 0 { // it writes no IDs, some time after it commits
@@ -66,7 +67,7 @@ func (a *activity) Apply(e *model.Event) {
 	}
 	for _, p := range e.Parts {
 		for _, r := range p.Records {
-			if !sim.OwnTopic(p.Topic) || props.NamesDeadLetters(p.Topic) {
+			if a.visible = true; !sim.OwnTopic(p.Topic) || props.NamesDeadLetters(p.Topic) {
 				a.wrote(p.Topic, strings.Split(r.ID, props.And))
 			}
 		}
@@ -95,4 +96,9 @@ func (a *activity) wrote(sink string, ids []string) {
 		}
 		a.ids[id], a.steps[[2]string{sink, id}], a.pause, a.last = true, true, max(a.pause, now.Sub(a.last)), now
 	}
+}
+
+// perRecord returns how long the program has worked on each record.
+func (a *activity) perRecord() time.Duration {
+	return max(a.last.Sub(a.first)/time.Duration(max(len(a.ids), 1)), time.Millisecond)
 }

@@ -1,0 +1,110 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/supervise"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/target"
+	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
+	"github.com/hopcheck/hopcheck/cmd/simrun/screen"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+)
+
+// testPackage runs the program of a test that calls [sim.CheckHop] on real servers.
+func (p *program) testPackage(ctx context.Context, f runFlags, pkg string) error {
+	if f.schedule != "" {
+		s, err := schedule.Load(f.schedule)
+		if err != nil {
+			return exit.Wrong("%w", err)
+		}
+		f.Replay = &s
+	}
+	if f.counted {
+		f.Schedules = 1 + f.crashes
+	}
+	at, err := servers(p.dir, f.yes, func(t target.Target) target.Needs {
+		return target.Needs{Kafka: true, Objects: t.Bucket != ""}
+	})
+	if err != nil {
+		return err
+	}
+	var clear func()
+	clear, f.Tell = p.gauge()
+	var last *campaign.Run
+	g := campaign.GoTest{
+		Package: pkg, Name: f.test, Target: at, Out: f.out, Safety: f.safety, Liveness: f.liveness,
+		Accept: func(ctx context.Context, r *campaign.Run) (err error) {
+			clear()
+			if f.keep && last != nil && len(last.Broken) == 0 { // of the runs that held, only the last one stays
+				err = p.clean(ctx, last.ID, at)
+			}
+			last = r
+			return errors.Join(err, p.finish(ctx, r, f.keep))
+		},
+	}
+	out, err := g.Test(ctx, f.Options)
+	if clear(); err != nil {
+		return err
+	}
+	return p.reportRuns(f, f.test, out, shell(pkg)+" ")
+}
+
+// testWorld runs a campaign of the world of first.
+func (p *program) testWorld(ctx context.Context, f runFlags, first supervise.Options) error {
+	s := campaign.Subject{
+		World: first.World, Mutant: first.Mutant, ShrinkFor: min(f.For/4, 2*time.Minute),
+		Play: func(ctx context.Context, s schedule.Schedule) (*campaign.Run, error) {
+			o, err := f.planned(s)
+			if err != nil {
+				return nil, err
+			}
+			o.Target = first.Target
+			return p.play(ctx, o)
+		},
+		Accept: func(ctx context.Context, r *campaign.Run) error { return p.finish(ctx, r, f.keep) },
+	}
+	if f.counted {
+		s.Draw = func(seed uint64, a schedule.Alphabet) ([]schedule.Fault, error) {
+			f.Seed = seed
+			s, err := f.draw(first.Choice.World, reachable(a))
+			return s.Faults, err
+		}
+	}
+	f.Tell = func(string) {} // each run has its own gauge
+	out, err := s.Test(ctx, f.Options)
+	if err != nil {
+		return err
+	}
+	var input string // --schedule has other defaults
+	if f.events == "" && first.Events > 0 {
+		input = fmt.Sprintf("--events=%d ", first.Events)
+	}
+	if f.rate <= 0 && out.Failed != nil {
+		input += fmt.Sprintf("--rate=%v ", usualRate(out.Failed.Traffic))
+	}
+	return p.reportRuns(f, first.Choice.World, out, input)
+}
+
+// campaignLine is what run --json prints after the runs of a campaign.
+type campaignLine struct {
+	reportLine
+	Name string `json:"name"` // of the world or the test
+}
+
+// reportRuns ends a campaign of `live run`. A replay needs the arguments in more.
+func (p *program) reportRuns(f runFlags, name string, out *campaign.Outcome, more string) error {
+	l := reportOf("campaign", out, f.out, out.World+".html")
+	if out.Failure != nil {
+		l.Again = f.again + more + scheduleFlag(out.Failed)
+	}
+	return p.report(name, campaignLine{l, name}, l, func(colour screen.Palette) string {
+		if out.Failure != nil {
+			return colour.Bad(name+": broken: "+l.Broken[0]) + l.failure(out.Failure)
+		}
+		return fmt.Sprintf("%s in %s (%.0f s)", colour.Good(name+": held"), screen.Plural(l.Runs, "run"), l.WallS)
+	})
+}

@@ -1,0 +1,141 @@
+package campaign
+
+import (
+	"context"
+	"errors"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+)
+
+// Options are what a user says about a campaign. The zero value runs the whole table.
+type Options struct {
+	// Schedules is how many to run, with the first one, which has no faults. For is how long to start new ones.
+	// If they leave room after the table, random schedules follow.
+	Schedules int
+	For       time.Duration
+	Seed      uint64
+	Without   []string
+	KeepGoing bool
+	Workers   int // runs at once
+	// Replay is a schedule that runs instead of a campaign.
+	Replay *schedule.Schedule
+	// Tell is called with what is being done. It must be set.
+	Tell func(doing string)
+}
+
+// Subject is what a campaign tests.
+type Subject struct {
+	World  sim.World
+	Mutant string
+	// Inputs, Draw and ShrinkFor are as in [sim.Runner].
+	Inputs    []string
+	Draw      func(seed uint64, a schedule.Alphabet) ([]schedule.Fault, error)
+	ShrinkFor time.Duration
+	// Play runs a schedule. Several calls may run at once.
+	Play func(context.Context, schedule.Schedule) (*Run, error)
+	// Accept gets each run that counts, while no other one goes on. It may judge the run again.
+	Accept func(context.Context, *Run) error
+
+	drop func(*Run)           // gets the other runs
+	see  func(*model.History) // gets the runs that the report counts
+	hop  *props.Delivery      // nil for a world
+}
+
+// Outcome is what a campaign has shown.
+type Outcome struct {
+	*sim.Report
+	// Failed is the run of the Failure.
+	Failed *Run
+	// Runs counts schedules, without the first one of a campaign. InHand counts their faults, for a hop.
+	Runs   int
+	InHand InHand
+	// Untested says why it means nothing that no property broke, or is nil.
+	Untested error
+	Warnings []string
+	Took     time.Duration
+}
+
+// Test runs a campaign.
+func (s Subject) Test(ctx context.Context, o Options) (*Outcome, error) {
+	r := &runner{Subject: s, Options: o, ctx: ctx, began: time.Now(), broken: make(map[*model.History]*Run)}
+	r.Workers = max(r.Workers, 1)
+	run := r.campaign
+	if o.Replay != nil {
+		run = r.replay
+	}
+	if err := run(); err != nil {
+		if !errors.As(err, new(exit.Error)) { // those of runs have a status
+			err = exit.With(exit.Misused, err)
+		}
+		return nil, err
+	}
+	out := &r.out
+	switch out.Took = time.Since(r.began); {
+	case out.Failure != nil:
+		out.Failed, out.Untested = r.broken[out.Failure.Result.History], nil
+		return out, out.Failed.draw(out.Failure)
+	case s.hop != nil && out.InHand.Faults == 0 && o.Schedules != 1:
+		out.Untested = errors.New("no fault struck while a record was being processed")
+	}
+	return out, nil
+}
+
+func (r *runner) campaign() (err error) {
+	w := r.World.Synced()
+	w.Without = slices.Compact(slices.Sorted(slices.Values(slices.Concat(w.Without, r.Without))))
+	w.Changes = slices.DeleteFunc(slices.Clone(w.Changes), func(c string) bool { return c == schedule.ExpiresOffsets })
+	w.Evidence = []props.Evidence{{Name: "runs", Count: func(h *model.History) int {
+		r.count(h)
+		return 1
+	}}}
+	c := sim.Campaign{
+		World: w.Synced(), Mutant: r.Mutant, Seed: r.Seed, Schedules: r.Schedules, KeepGoing: r.KeepGoing,
+		Progress: func(so *sim.Report) bool {
+			r.out.Report = so
+			return so.Schedules == 1 || !r.late() // at least one run has a fault
+		},
+	}
+	if r.For > 0 && c.Schedules == 0 {
+		c.Schedules = math.MaxInt
+	}
+	r.out.Report, err = c.RunOn(sim.Runner{
+		Play: r.playAll, AtOnce: 1 + (r.Workers-1)*perWorker, Inputs: r.Inputs, Draw: r.Draw, ShrinkFor: r.ShrinkFor,
+	})
+	if err == nil {
+		r.out.Runs, r.out.Untested = r.out.Schedules-1, r.out.Report.Untested(w)
+	}
+	return err
+}
+
+func (r *runner) replay() error {
+	s := *r.Replay
+	if err := s.Check(r.World.Procs()); err != nil {
+		return err
+	}
+	all, err := r.playAll([]schedule.Schedule{s})
+	if err != nil {
+		return err
+	}
+	r.count(all[0].History)
+	r.out.Runs, r.out.Report = 1, &sim.Report{Failure: (&sim.Replayed{Result: all[0]}).Failure(r.World, s)}
+	for _, f := range all[0].Unfired {
+		r.out.Warnings = append(r.out.Warnings, "this fault did not strike, because its event did not come: "+f.String())
+	}
+	return nil
+}
+
+func (r *runner) count(h *model.History) {
+	if r.hop != nil {
+		r.out.InHand.add(h, r.hop)
+	}
+	if r.see != nil {
+		r.see(h)
+	}
+}

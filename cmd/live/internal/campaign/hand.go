@@ -1,0 +1,44 @@
+package campaign
+
+import (
+	"slices"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+)
+
+// InHand counts the faults that struck while a record was being processed: the process had fetched it, but not
+// committed it. Kills are among Faults.
+type InHand struct{ Faults, Kills int }
+
+func isFault(e *model.Event) bool {
+	return slices.Contains([]model.Kind{model.Fault, model.Crash, model.Pause, model.Stop}, e.Kind)
+}
+
+func (n *InHand) add(h *model.History, d *props.Delivery) {
+	type place struct {
+		by        model.Incarnation
+		partition int32
+	}
+	next, view := make(map[place]int64), model.NewView()
+	for i := range h.Events() {
+		e := &h.Events()[i]
+		view.Apply(e)
+		for _, p := range e.Parts {
+			if e.Kind == model.Reply && e.Op == "Fetch" && p.Topic == d.Topic && len(p.Records) > 0 {
+				next[place{e.Incarnation(), p.Partition}] = p.Records[len(p.Records)-1].Offset + 1
+			}
+		}
+		if !isFault(e) {
+			continue
+		}
+		for at, offset := range next {
+			if at.by == e.Incarnation() && view.Committed(d.Group, d.Topic, at.partition) < offset {
+				if n.Faults++; e.Kind == model.Crash {
+					n.Kills++
+				}
+				break
+			}
+		}
+	}
+}

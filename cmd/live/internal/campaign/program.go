@@ -1,0 +1,122 @@
+package campaign
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/target"
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/cover"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+)
+
+// Program is a program in any language. Call [Program.Find], and then [Program.Test].
+type Program struct {
+	Command []string
+	Hop     sim.Hop
+	Values  []string       // of records; IDMark stands for their ID
+	Sink    string         // a command that prints what the program has written, "" for none
+	Out     string         // for the folders of runs
+	Brokers *target.Target // nil: each run has a broker of its own
+	// NewGroup leaves the group without committed offsets. NoFlood says that the user has chosen Hop.Records.
+	NewGroup, NoFlood bool
+
+	// Found is set by Find, Tally by Test.
+	Found sim.FoundHop
+	Tally *sim.Tally
+
+	nextID atomic.Int64
+
+	// What runs without faults have shown.
+	records  int  // in each run
+	usual    bool // the program uses an address from its source, such as localhost:9092
+	patience time.Duration
+	startup  time.Duration  // until the program reads
+	steps    float64        // of [activity], for each record
+	idle     *model.History // without records and committed offsets
+	first    *attempt       // at the usual pace
+	calm     []*model.History
+	judge    props.Delivery
+}
+
+// Stored returns for how many records the program has written something without faults, and how long that took.
+func (t *Program) Stored() (int, time.Duration) {
+	seen := t.first.seen
+	return seen.written, seen.last.Sub(seen.began)
+}
+
+// Test runs a campaign. Only the folder of its failure stays.
+func (t *Program) Test(ctx context.Context, o Options) (out *Outcome, err error) {
+	kept := []*Run{t.first.Run}
+	defer func() {
+		for _, r := range kept {
+			if out == nil || r != out.Failed {
+				r.forget()
+			}
+		}
+	}()
+	if err := t.judgeAgain(t.first.Run); err != nil {
+		return nil, err
+	}
+	if len(t.first.Broken) > 0 {
+		o.Replay = nil // a campaign reports its first run
+	} else if err := t.outlastTimer(ctx); err != nil {
+		return nil, err
+	}
+	if o.Workers = cmp.Or(o.Workers, workersFor(t.startup)); t.usual {
+		o.Workers = 1
+	}
+	t.Tally = t.Found.Tally()
+	var reused atomic.Bool
+	out, err = Subject{
+		World: t.Found.World, Inputs: t.inputs(), ShrinkFor: min(3*t.first.Took, time.Minute),
+		hop: &t.Found.Delivery, see: t.measure, drop: (*Run).forget,
+		Play: func(ctx context.Context, s schedule.Schedule) (*Run, error) {
+			if o.Replay == nil && !reused.Swap(true) {
+				return t.first.Run, nil
+			}
+			a, err := t.play(ctx, t.Found.World, sim.UsualPace, s)
+			return a.Run, err
+		},
+		Accept: func(ctx context.Context, r *Run) error {
+			if len(r.Broken) == 0 {
+				r.forget()
+				return nil
+			}
+			kept = append(kept, r)
+			return t.confirm(ctx, r)
+		},
+	}.Test(ctx, o)
+	if err == nil {
+		t.seeStart(out)
+	}
+	return out, err
+}
+
+// measure counts a run for the guarantees that are not claimed.
+func (t *Program) measure(h *model.History) {
+	if h == t.first.History { // it is the reference
+		return
+	}
+	for _, b := range props.Judge(h, t.Found.World.Measured) {
+		t.Tally.Broke(b.Property, b.Witness)
+	}
+	t.Tally.Add(h)
+}
+
+// seeStart adds to an outcome where a new group starts. Runs with committed offsets do not show it.
+func (t *Program) seeStart(out *Outcome) {
+	settings := new(cover.Settings)
+	if out.Table != nil {
+		settings = &out.Table.Settings
+	}
+	if settings.See(t.idle); slices.Contains(settings.Start, "end") && !t.NewGroup {
+		out.Warnings = append(out.Warnings, "a new group of this program starts at the end, so it loses records if it dies "+
+			"before its first commit. This test committed offset 0 for it. Set auto.offset.reset=earliest, or test it by --new-group")
+	}
+}

@@ -1,0 +1,95 @@
+package campaign
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/input"
+	"github.com/hopcheck/hopcheck/sim/rows"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+)
+
+// IDMark stands for the ID of a record.
+const IDMark = "{id}"
+
+const (
+	keys         = 8
+	slowInput    = 2 * time.Second  // for all records at [sim.SlowPace]
+	steadyInput  = 5 * time.Second  // for steady records and bursts: clients send a heartbeat every 3 s
+	longestFlood = 10 * time.Second // that a campaign waits for
+)
+
+// inputs returns the shapes of input for a campaign. A flood must be quick, and need no reference of its own.
+func (t *Program) inputs() []string {
+	all, size := []string{schedule.Steady, schedule.Bursts}, input.FloodSize(int(t.Hop.Partitions))
+	if !t.NoFlood && t.anyInput() && t.first.seen.perRecord()*time.Duration(size) < longestFlood {
+		all = append(all, schedule.Flood)
+	}
+	return all
+}
+
+// outlastTimer is for a program that commits by a timer, and whose writes cannot be delayed because they are not seen.
+// It had processed all records before its first commit, so a kill there would lose nothing. It gets more records.
+func (t *Program) outlastTimer(ctx context.Context) error {
+	const most = 1000
+	seen := t.first.seen
+	needed := min(int((seen.committed.Sub(seen.first)+time.Second)/seen.perRecord()), most)
+	if seen.visible || seen.committed.Sub(seen.last) < time.Second || needed <= t.records {
+		return nil
+	}
+	t.records = needed
+	return t.referAgain(ctx)
+}
+
+// feed gives a run its records, and returns a reader for their IDs. By default they all come at once, because a program
+// that commits too much shows that only with several records in hand.
+func (a *attempt) feed(topic string, pace sim.Pace, earlier []byte) rows.Reader {
+	s, plan := a.Schedule, input.Plan{Topic: topic, Records: a.of.records}
+	if s.Input == schedule.Flood {
+		plan.Records = input.FloodSize(int(a.of.Hop.Partitions))
+	}
+	reader := a.of.newIDs(plan.Records, earlier)
+	plan.Record = func(i int) (key, value []byte) {
+		text := strings.ReplaceAll(a.of.Values[i%len(a.of.Values)], IDMark, rows.ID(reader.First+i))
+		return fmt.Appendf(nil, "key-%d", i%keys), []byte(text)
+	}
+	var all []sim.Input
+	for _, in := range plan.Draw() {
+		all = append(all, sim.Input(in))
+	}
+	all = pace.Of(all, int(a.of.Hop.Partitions))
+	var span time.Duration
+	switch {
+	case pace == sim.SlowPace:
+		span = slowInput
+	case s.Input == schedule.Steady || s.Input == schedule.Bursts:
+		span = steadyInput
+	}
+	for i, at := range input.Times(s.Input, len(all), span, s.Seed) {
+		// A new group that has skipped records commits past them only if more come after its restart.
+		if a.of.NewGroup && len(s.Faults) > 0 && i >= max(len(all)-keys, len(all)/2) {
+			at += 2*a.of.startup + leastPatience
+		}
+		a.seen.ids[rows.ID(reader.First+i)], all[i].At = false, at
+	}
+	a.Traffic.Inputs, a.AwaitsFetch = all, span > 0 || a.of.NewGroup
+	return reader
+}
+
+// newIDs returns a reader for n IDs. Each run has new ones, because the program's output may still have those of earlier
+// runs. Their last digits stay, for programs that look at them.
+func (t *Program) newIDs(n int, earlier []byte) (reader rows.Reader) {
+	const round, ids = 100, 9_000_000
+	t.nextID.CompareAndSwap(0, time.Now().UnixMilli()/500*round%ids)
+	size := int64((n + round - 1) / round * round)
+	for range ids / size {
+		reader = rows.Reader{First: int((t.nextID.Add(size) - size) % ids), Count: n}
+		if len(reader.IDs("", earlier)) == 0 {
+			break
+		}
+	}
+	return reader
+}

@@ -1,0 +1,129 @@
+package campaign
+
+import (
+	"context"
+	"slices"
+
+	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/supervise"
+	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+)
+
+// Find finds out what the program reads and writes, in runs without faults.
+func (t *Program) Find(ctx context.Context) (err error) {
+	t.records, t.patience, t.usual = t.Hop.Records, firstPatience, true
+	t.Found, err = t.Hop.FindPaced(programs.World, func(w sim.World, pace sim.Pace) (_ *model.History, err error) {
+		if pace != sim.UsualPace {
+			t.learnFrom(t.first.seen)
+			if pace == sim.BacklogPace && t.Hop.Replicas == 1 {
+				return nil, nil // that is the usual pace here
+			}
+			return t.withoutFaults(ctx, w, pace)
+		}
+		if t.first != nil {
+			t.first.forget()
+		}
+		if t.first, err = t.play(ctx, w, pace, noFaults); err != nil {
+			return nil, err
+		}
+		if w.Input == nil {
+			t.usual, t.idle = t.first.seen.usual, t.first.History
+			return t.idle, t.first.unconnected()
+		}
+		return t.first.History, nil
+	})
+	if err == nil {
+		t.learnFrom(t.first.seen)
+		t.calm = t.Found.Runs
+		return t.refer(ctx)
+	}
+	if t.first != nil {
+		t.first.readOutput()
+		t.first.forget()
+	}
+	return err
+}
+
+var noFaults = schedule.Schedule{World: programs.World, Seed: 1}
+
+// learnFrom sets how long later runs wait for the program.
+func (t *Program) learnFrom(seen *activity) {
+	t.patience, t.startup = max(leastPatience, 2*seen.pause), seen.fetched.Sub(seen.began)
+	t.steps = float64(len(seen.steps)) / float64(len(seen.ids))
+}
+
+func (t *Program) withoutFaults(ctx context.Context, w sim.World, pace sim.Pace) (*model.History, error) {
+	a, err := t.play(ctx, w, pace, noFaults)
+	if a.forget(); err != nil {
+		return nil, err
+	}
+	return a.History, nil
+}
+
+// refer adds runs without faults to the reference by which the next runs are judged.
+func (t *Program) refer(ctx context.Context, paces ...sim.Pace) error {
+	for _, pace := range paces {
+		h, err := t.withoutFaults(ctx, t.Found.World, pace)
+		if err != nil {
+			return err
+		}
+		t.calm = append(t.calm, h)
+	}
+	t.judge = t.Found.Delivery
+	t.judge.Reference = t.Found.Delivery.Learn(t.calm...)
+	return nil
+}
+
+// referAgain replaces the reference after the number of records has changed.
+func (t *Program) referAgain(ctx context.Context) error {
+	t.calm = nil
+	if t.anyInput() {
+		return t.refer(ctx)
+	}
+	return t.refer(ctx, sim.UsualPace, sim.SlowPace)
+}
+
+// confirm judges a run again if its values differ, after one more run without faults. The clock is real here, so a
+// field with the minute or the day can have been the same in all earlier ones.
+func (t *Program) confirm(ctx context.Context, r *Run) error {
+	if !slices.ContainsFunc(r.Broken, func(b props.Broken) bool { return t.Found.Claims[b.Property] == sim.SameState }) {
+		return nil
+	}
+	if err := t.refer(ctx, sim.UsualPace); err != nil {
+		return err
+	}
+	return t.judgeAgain(r)
+}
+
+// anyInput reports whether the claims can be judged without a reference for the same input.
+func (t *Program) anyInput() bool {
+	return t.Found.Delivery.Uniform() && !slices.ContainsFunc(t.Found.World.Properties, func(p props.Property) bool {
+		return t.Found.Claims[p.Name] == sim.SameState
+	})
+}
+
+// note returns the event with the claims and the reference for a run.
+func (t *Program) note(s schedule.Schedule, h *model.History) model.Event {
+	if s.Input == schedule.Flood {
+		return t.Found.Delivery.Note(h)
+	}
+	return t.judge.Note(h)
+}
+
+// judgeAgain judges a run by the reference of now, and writes its files again.
+func (t *Program) judgeAgain(r *Run) (err error) {
+	h := new(model.History)
+	for _, e := range r.History.Events() {
+		if e.Op != model.Claims {
+			h.Append(e)
+		}
+	}
+	h.Append(t.note(r.Schedule, h))
+	r.World = t.Found.World
+	r.Verdict, err = supervise.Conclude(r.Folder, r.World, r.Schedule, h, true)
+	return exit.Failed(err)
+}

@@ -1,0 +1,127 @@
+package campaign
+
+import (
+	"bytes"
+	"context"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/proc"
+	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/supervise"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/worlds"
+	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+)
+
+// Times of a run of `live exec`.
+const (
+	connectIn = 30 * time.Second // until a program must read a topic
+	finishIn  = 2 * time.Minute  // until a program must have processed all records
+	// firstPatience is how long a run without faults waits for the next write before it ends. Later runs wait
+	// twice the longest pause that it has shown, and at least leastPatience.
+	firstPatience = 10 * time.Second
+	leastPatience = 2 * time.Second
+	lookEvery     = 200 * time.Millisecond // between two calls of --sink
+)
+
+// attempt is one run of a program.
+type attempt struct {
+	*Run
+	of     *Program
+	seen   *activity
+	output string
+}
+
+// play runs the program once. It also returns a run that has failed.
+func (t *Program) play(ctx context.Context, w sim.World, pace sim.Pace, s schedule.Schedule) (*attempt, error) {
+	a := &attempt{Run: new(Run), of: t, seen: newActivity()}
+	replicas := len(w.Procs())
+	servers, err := programs.NewServers(replicas, t.usual, t.Brokers)
+	if err != nil {
+		return a, exit.Failed(err)
+	}
+	defer servers.Close()
+	id := worlds.NewID(time.Now())
+	a.Options = supervise.Options{
+		Schedule: s, Folder: proc.Folder(filepath.Join(t.Out, id)), Safety: finishIn, Liveness: finishIn,
+		Quick: true, Leaves: true, Inherit: servers.Fronts, Progress: a.seen, NewGroups: t.NewGroup,
+	}
+	a.Manifest = proc.Manifest{ID: id, Target: servers.Target, Choice: worlds.Choice{
+		World: w.Name, Program: &programs.Command{
+			Args: t.Command, State: a.state(), Replicas: replicas, Partitions: t.Hop.Partitions, Usual: t.usual,
+		},
+	}}
+	var before []byte // what --sink prints
+	if w.Input == nil {
+		a.Liveness, w.Drained = connectIn, a.started
+	} else {
+		if t.Sink != "" {
+			before, _ = a.printed(ctx) // it may have nothing to print yet
+		}
+		w.Naming = sim.NamingBy(a.feed(w.Topics[0].Name, pace, before))
+		w.Drained = a.finished(ctx, w)
+	}
+	var closing []model.Event
+	w.Closing = func(h *model.History) []model.Event {
+		if t.judge.Reference == nil {
+			return closing
+		}
+		return append(closing, t.note(s, h))
+	}
+	a.World = w.WithDefaults()
+	if t.Brokers != nil {
+		defer a.clean()
+	}
+	return a, a.play(ctx, func() error {
+		if t.Sink == "" || w.Input == nil {
+			return nil
+		}
+		table, err := a.table(ctx, len(bytes.TrimSpace(before)) == 0)
+		closing = append(closing, table)
+		return err
+	})
+}
+
+// started reports whether a run without input has shown what the program reads. A stream processor first reads its
+// own topics.
+func (a *attempt) started(*model.View) bool {
+	all := len(a.seen.connected) == a.of.Hop.Replicas || a.seen.usual
+	reads := slices.ContainsFunc(a.seen.reads, func(topic string) bool { return !sim.OwnTopic(topic) || topic == a.of.Hop.Topic })
+	return all && reads || a.seen.ends > a.of.Hop.Replicas
+}
+
+// finished returns a function that reports whether the program has committed all records, and has written all that it
+// will.
+func (a *attempt) finished(ctx context.Context, w sim.World) func(*model.View) bool {
+	var looked time.Time
+	return func(v *model.View) bool {
+		seen := a.seen
+		if a.of.Sink != "" && time.Since(looked) > lookEvery {
+			out, _ := a.printed(ctx) // it may have nothing to print yet
+			seen.wrote(PrintedSink, w.Rows.IDs("", out))
+			looked = time.Now()
+		}
+		if a.of.calm == nil && !slices.Contains(seen.reads, w.Topics[0].Name) && time.Since(seen.began) > connectIn {
+			return true // it does not read the topic that the user has named
+		}
+		if !w.Drained(v) {
+			seen.drained = time.Time{}
+			return false
+		}
+		if seen.drained.IsZero() {
+			seen.drained = time.Now()
+		}
+		complete := seen.written == len(seen.ids) && float64(len(seen.steps)) >= a.of.steps*float64(len(seen.ids))
+		return complete || min(time.Since(seen.last), time.Since(seen.drained)) > a.of.patience
+	}
+}
+
+// state is the folder for files of the program.
+func (a *attempt) state() string {
+	path, _ := filepath.Abs(filepath.Join(string(a.Folder), "state")) // it fails only if no folder can be made either
+	return path
+}

@@ -1,0 +1,94 @@
+package campaign
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"time"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/audit"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/supervise"
+	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+)
+
+// Run is one run and its verdict.
+type Run struct {
+	supervise.Options
+	supervise.Verdict
+	Took time.Duration
+}
+
+var errInterrupted = exit.With(exit.Undecided, errors.New("interrupted"))
+
+// Play runs a world to its end and judges it. It also returns a run that has failed, which may have left something.
+func Play(ctx context.Context, o supervise.Options) (*Run, error) {
+	r := &Run{Options: o}
+	return r, r.play(ctx, func() error { return nil })
+}
+
+// play calls ended between the run and its audit.
+func (r *Run) play(ctx context.Context, ended func() error) error {
+	began := time.Now()
+	err := supervise.Run(ctx, r.Options)
+	if err == nil {
+		err = ended()
+	}
+	if err == nil {
+		r.Verdict, err = supervise.Judge(ctx, r.Folder, r.World, r.Target)
+	}
+	switch r.Took = time.Since(began); {
+	case err == nil:
+		return nil
+	case ctx.Err() != nil:
+		return errInterrupted
+	}
+	return exit.Failed(fmt.Errorf("run %s of %s: %w", r.ID, r.Choice, err))
+}
+
+// Begun reports whether the run has made anything.
+func (r *Run) Begun() bool {
+	_, err := r.Folder.Manifest()
+	return err == nil
+}
+
+func (r *Run) result() *sim.Result {
+	return &sim.Result{
+		History: r.History, Broken: r.Broken, Kills: r.Where,
+		Unfired: slices.DeleteFunc(slices.Clone(r.Schedule.Faults), func(f schedule.Fault) bool {
+			return !slices.Contains(r.Unfired, f.String())
+		}),
+	}
+}
+
+// suspect reports whether other runs may have disturbed this one: it broke a property, or a process ended before any
+// fault, as it does if its port is taken.
+func (r *Run) suspect() bool {
+	events := r.History.Events()
+	first := slices.IndexFunc(events, func(e model.Event) bool { return isFault(&e) || e.Kind == model.Exit })
+	return len(r.Broken) > 0 || len(r.Unfired) > 0 && first >= 0 && events[first].Kind == model.Exit
+}
+
+// draw writes the picture again, with the table of the campaign.
+func (r *Run) draw(f *sim.Failure) error {
+	page := r.World.Page(r.History, f.Property)
+	page.Schedule, page.Table = r.Schedule.String(), f.Table
+	return exit.Failed(schedule.WriteFile(r.Folder.Picture(), page.WriteHTML))
+}
+
+// clean removes what the run has made on servers that others use, too. It also works after an interrupt.
+func (r *Run) clean() {
+	if !r.Begun() {
+		return
+	}
+	if _, err := audit.Remove(context.Background(), r.ID, r.Target); err != nil {
+		fmt.Fprintf(os.Stderr, "live: run %s has left topics or groups, which `live clean --all` removes: %v\n", r.ID, err)
+	}
+}
+
+// forget removes the files of the run.
+func (r *Run) forget() { _ = os.RemoveAll(string(r.Folder)) }
