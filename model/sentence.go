@@ -92,7 +92,7 @@ func (e *Event) sentence() string {
 	if e.Handshake() && e.Outcome != Unknown {
 		return who + handshakes[[2]string{e.Op, e.Err}]
 	}
-	if does, ok := answered[e.Op]; ok && e.Outcome != NotDone {
+	if does, ok := answered[e.Op]; ok && e.Outcome != NotDone && (e.Op != "Produce" || e.Err == "") {
 		if e.Outcome == Done && e.Op != "Fetch" { // it took effect some time before
 			does = "learns that it " + does
 		}

@@ -35,6 +35,10 @@ type gate struct {
 	held   []*held
 	paused []*life
 	healed bool
+
+	downs   []engine.Down
+	upAt    time.Duration // when the last of downs is over
+	leaving []*life       // the old lives of deploys
 }
 
 // noted is an event for the history that is no crossing, or a function to call.
@@ -316,10 +320,11 @@ func (g *gate) resume() time.Time {
 	return next
 }
 
-// standing reports whether a fault still pauses a process or delays a crossing. The run has to go on until then:
-// many bugs show when a paused member wakes up after another one has taken over.
+// standing reports whether a fault still lasts. The run has to go on until then: many bugs show when a paused member
+// wakes up after another one has taken over.
 func (g *gate) standing() bool {
-	return len(g.paused) > 0 ||
+	return len(g.paused) > 0 || time.Since(g.start) < g.upAt ||
+		slices.ContainsFunc(g.leaving, func(l *life) bool { return !l.over }) ||
 		slices.ContainsFunc(g.held, func(h *held) bool { return h.late && !h.Gone() })
 }
 

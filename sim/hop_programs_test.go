@@ -43,9 +43,9 @@ type job struct {
 	err     error
 }
 
-func polling(do func(*job)) func(context.Context) error {
+func polling(do func(*job), opts ...kgo.Opt) func(context.Context) error {
 	return func(ctx context.Context) error {
-		client, err := member()
+		client, err := member(opts...)
 		if err != nil {
 			return err
 		}
@@ -68,12 +68,12 @@ func polling(do func(*job)) func(context.Context) error {
 	}
 }
 
-func eachParcel(do func(*job, parcel)) func(context.Context) error {
+func eachParcel(do func(*job, parcel), opts ...kgo.Opt) func(context.Context) error {
 	return polling(func(j *job) {
 		for _, p := range j.parcels {
 			do(j, p)
 		}
-	})
+	}, opts...)
 }
 
 func (j *job) try(step func() error) {
@@ -128,7 +128,7 @@ func (j *job) call(e model.Event) {
 	})
 }
 
-// request returns the status. Only 5xx is an error.
+// request returns the status. From 400 on it is an error, except 404.
 func (j *job) request(method, path, body string, idempotencyKey ...string) (status int) {
 	j.try(func() error {
 		req, err := http.NewRequestWithContext(j.ctx, method, "http://api"+path, strings.NewReader(body))
@@ -140,7 +140,7 @@ func (j *job) request(method, path, body string, idempotencyKey ...string) (stat
 		if err != nil {
 			return err
 		}
-		if status = resp.StatusCode; status >= http.StatusInternalServerError {
+		if status = resp.StatusCode; status >= http.StatusBadRequest && status != http.StatusNotFound {
 			err = errors.New(resp.Status)
 		}
 		return errors.Join(err, resp.Body.Close())

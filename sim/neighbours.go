@@ -56,7 +56,7 @@ func pointsNear(f schedule.Fault, distance int, h *model.History, a schedule.Alp
 	later.Nth += distance
 	earlier.Nth -= distance
 	near = []schedule.Point{later, earlier}
-	if f.Action.Code != "" { // an error code, for one, is possible only for its own operation
+	if f.Action.Code != "" || f.Action.Do == schedule.Leader { // possible only for its own operation
 		return near
 	}
 	return append(near, pointsAround(at, distance, h)...)

@@ -24,7 +24,7 @@ func (r *run) crashOutside(how string) (lsn string) {
 func (w World) options(crashes bool) schedule.Options {
 	o := schedule.Options{Verbs: w.Verbs, MaxFaults: w.MaxFaults, Changes: w.Changes}
 	if len(w.Verbs) == 0 {
-		o.Verbs = slices.DeleteFunc(schedule.VerbNames(), func(name string) bool {
+		o.Verbs = slices.DeleteFunc(schedule.DefaultVerbs(), func(name string) bool {
 			return name == "database" && !crashes || name == "change" && len(w.Changes) == 0
 		})
 	}

@@ -307,7 +307,6 @@ func (r *run) control(l *life, do func()) { r.gate.post(l.tap, do) }
 // its goroutine calls synctest.Wait.
 func (r *run) drive() bool {
 	g := r.gate
-	safetyEnds := g.start.Add(r.world.Safety)
 	var drainedAt, healedAt time.Time
 	for {
 		synctest.Wait()
@@ -329,7 +328,7 @@ func (r *run) drive() bool {
 		case g.healed:
 			next = healedAt.Add(r.world.Liveness + max(0, r.advanced().Sub(healedAt)))
 		default:
-			next = safetyEnds
+			next = g.start.Add(max(r.world.Safety, g.upAt))
 		}
 		if !drainedAt.IsZero() && !r.last.began() {
 			wait := cmp.Or(r.world.settle, engine.Settle)
@@ -423,7 +422,7 @@ func (r *run) finish(drained bool) {
 			open = append(open, l)
 		}
 	}
-	slices.SortFunc(open, func(a, b *life) int { return strings.Compare(a.tap.Proc, b.tap.Proc) })
+	slices.SortStableFunc(open, func(a, b *life) int { return strings.Compare(a.tap.Proc, b.tap.Proc) })
 	for _, l := range open {
 		r.gate.end(l)
 	}

@@ -26,17 +26,19 @@ var errNoReturn = errors.New("the life ended without returning")
 
 // life is one incarnation of a replica. Only the goroutine that drives the gate uses the second group of fields.
 type life struct {
-	tap     *tap.Life
-	id      uint64             // unique in this program; its goroutines have it
-	cancel  context.CancelFunc // asks the process to end, as SIGTERM does
-	killed  chan struct{}
-	ended   chan bool     // when the life ends by itself: whether its work is done
-	exited  chan struct{} // closed when it ends by itself
-	once    sync.Once
-	ends    ends // functions of Env.OnEnd
-	signals signals
+	tap      *tap.Life
+	id       uint64             // unique in this program; its goroutines have it
+	cancel   context.CancelFunc // asks the process to end, as SIGTERM does
+	killed   chan struct{}
+	replaced chan struct{} // closed when a deploy starts the next life beside it
+	ended    chan bool     // when the life ends by itself: whether its work is done
+	exited   chan struct{} // closed when it ends by itself
+	once     sync.Once
+	ends     ends // functions of Env.OnEnd
+	signals  signals
 
 	asked       bool // was asked to stop
+	deployed    bool // replaced is closed
 	over        bool // severed: what it does no longer counts
 	pausedUntil time.Time
 	progress    *engine.Progress
@@ -51,6 +53,7 @@ func newLife(proc string, number int, g *gate, cancel context.CancelFunc) *life 
 		cancel:   cancel,
 		id:       lastLife.Add(1),
 		killed:   make(chan struct{}),
+		replaced: make(chan struct{}),
 		ended:    make(chan bool, 1),
 		exited:   make(chan struct{}),
 		progress: engine.NewProgress(),
@@ -75,6 +78,7 @@ type replica struct {
 
 // supervise starts life after life until the work is done or the run is over.
 func (r *replica) supervise() {
+	var old *life // of the last deploy
 	for number := 1; ; number++ {
 		select {
 		case <-r.run.stopping:
@@ -82,12 +86,19 @@ func (r *replica) supervise() {
 		default:
 		}
 		l, ended := r.begin(number)
+		beside := old != nil && old.tap.Alive()
+		if beside && old.tap.Number == number-1 {
+			go r.run.roll(old, l)
+		}
 		select {
 		case <-r.run.stopping:
 			return
+		case <-l.replaced:
+			old = l
+			continue
 		case <-l.killed:
 		case done := <-ended:
-			if done {
+			if done && !beside { // beside the old life, it may only have found a lock taken
 				return
 			}
 		}
@@ -200,7 +211,7 @@ func (r *run) enroll(l *life) {
 }
 
 // leave records that a life ended by itself, or where it panicked, unless the run has killed it. After an error or
-// a graceful stop, the next life starts. The stop is like that of a rolling deployment.
+// a graceful stop, the next life starts.
 func (r *run) leave(l *life, err error, where string) {
 	r.control(l, func() {
 		if l.over {

@@ -134,7 +134,7 @@ func (l *life) request(
 	var refused *tap.Refused
 	if errors.As(err, &refused) { // a fault has answered, not the server
 		return &http.Response{
-			StatusCode: http.StatusServiceUnavailable, ProtoMajor: 1, ProtoMinor: 1, Request: req,
+			StatusCode: refused.Status(), ProtoMajor: 1, ProtoMinor: 1, Request: req,
 			Body: http.NoBody,
 		}, nil
 	}

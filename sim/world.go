@@ -114,9 +114,9 @@ type Naming struct {
 
 // Faults says what may go wrong, and for how long.
 type Faults struct {
-	// Verbs are the kinds of fault to use: "change", "crash", "database", "delay", "error", "evict", "lose",
-	// "outage", "pause", "stop" (see [schedule.Verbs]). Empty: all, without "database" if Outside cannot crash,
-	// and without "change" if there are no Changes.
+	// Verbs are the kinds of fault to use: "change", "crash", "database", "delay", "deploy", "down", "error",
+	// "evict", "leader", "lose", "outage", "pause", "stop" (see [schedule.Verbs]). Empty: [schedule.DefaultVerbs],
+	// without "database" if Outside cannot crash, and without "change" if there are no Changes.
 	Verbs []string
 	// Changes may happen to the topics and groups that processes use: see [schedule.Changes].
 	// Default: none.
@@ -124,7 +124,7 @@ type Faults struct {
 	// MaxFaults bounds the faults of one drawn schedule. Default 4.
 	MaxFaults int
 	// Safety is how long faults may happen, in virtual time; default 2 minutes. After that, all input must be
-	// processed within Liveness; default 5 minutes.
+	// processed within Liveness; default 5 minutes. Faults do not end while a sink is down.
 	Safety, Liveness time.Duration
 	// Without names risks that you accept, so that a campaign does not try them: see [Risks].
 	Without []string

@@ -100,6 +100,7 @@ func (p Page) data() pageData {
 	far := farSide(p.History)
 	d.Lanes = lanes(events, far)
 	waiting := make(map[model.Incarnation][]int) // requests without an answer
+	lives := make(lives)
 	for i := range events {
 		e := &events[i]
 		one := pageEvent{
@@ -113,11 +114,11 @@ func (p Page) data() pageData {
 		d.Events = append(d.Events, one)
 		switch e.Kind {
 		case model.Start, model.Resume:
-			d.process(e, i, "alive")
+			d.process(e, i, lives.turn(e, "alive"))
 		case model.Pause:
-			d.process(e, i, "paused")
+			d.process(e, i, lives.turn(e, "paused"))
 		case model.Crash, model.Exit:
-			d.process(e, i, "down")
+			d.process(e, i, lives.turn(e, "down"))
 			for _, r := range waiting[e.Incarnation()] {
 				if d.Events[r].Answered == 0 {
 					d.Events[r].Answered = i

@@ -1,6 +1,8 @@
 package engine
 
 import (
+	"time"
+
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/tap"
@@ -16,6 +18,8 @@ type Crossing struct {
 	nth     int              // see schedule.Point; 0: not counted yet
 	faults  []schedule.Fault // that are still to strike here
 	verdict tap.Verdict
+	life    *Progress
+	lagged  bool // it has waited for the Lag of its request
 }
 
 // Meet counts the crossing and takes its faults from the plan, when it is called for the first time. Plan is nil
@@ -24,6 +28,7 @@ func (c *Crossing) Meet(life *Progress, plan *schedule.Plan) {
 	if c.nth > 0 {
 		return
 	}
+	c.life = life
 	c.count(life)
 	if plan != nil {
 		c.faults = plan.At(schedule.Point{
@@ -48,6 +53,20 @@ type Faults interface {
 	Database(f schedule.Fault) (waits bool)
 	// Kill ends the process before the crossing has taken effect.
 	Kill(f schedule.Fault) (waits bool)
+}
+
+// Surroundings carries out the faults down and deploy, which outlast a life. A run that has them passes Surroundings
+// to [Crossing.Strike].
+type Surroundings interface {
+	Faults
+	// Now returns the time on a clock that all processes share.
+	Now() time.Duration
+	// TakeDown adds to what Downs returns, for all processes.
+	TakeDown(Down)
+	Downs() []Down
+	// Deploy replaces the life. With overlap, the next one starts at once: see [Rollout]. Otherwise this one is asked
+	// to end first.
+	Deploy(overlap bool)
 }
 
 // Strike carries out the faults that the crossing has met, one after the other, and reports whether
@@ -81,6 +100,15 @@ func (c *Crossing) Strike(run Faults) (waits bool) {
 		case schedule.Answer:
 			run.Mark(model.Fault, f)
 			c.verdict = tap.Verdict{Do: tap.Answer, Code: a.Code}
+		case schedule.Down:
+			run.Mark(model.Fault, f)
+			c.takeDown(run.(Surroundings), a)
+		case schedule.Leader:
+			run.Mark(model.Fault, f)
+			c.verdict = c.withoutLeader()
+		case schedule.Deploy:
+			run.Mark(model.Fault, f)
+			run.(Surroundings).Deploy(c.life.overlaps())
 		case schedule.Kill:
 			if a.After {
 				c.Dies = &f
@@ -90,6 +118,9 @@ func (c *Crossing) Strike(run Faults) (waits bool) {
 		default:
 			panic("engine: nothing carries out " + f.String())
 		}
+	}
+	if around, ok := run.(Surroundings); ok && !waits {
+		return c.meetDowns(around)
 	}
 	return waits
 }

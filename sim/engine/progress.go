@@ -6,6 +6,7 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"sync"
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -21,6 +22,10 @@ type Progress struct {
 	counts  map[sort]int
 	members map[string]member // by group
 	topics  map[string]bool   // that it reads
+
+	static, dynamic bool // it has asked to join a group with a group.instance.id, and without one
+	joined          chan struct{}
+	join            func() // closes joined, once
 }
 
 // sort is a kind of boundary event.
@@ -37,7 +42,11 @@ type member struct {
 
 // NewProgress returns the progress of a new life.
 func NewProgress() *Progress {
-	return &Progress{make(map[sort]int), make(map[string]member), make(map[string]bool)}
+	joined := make(chan struct{})
+	return &Progress{
+		counts: make(map[sort]int), members: make(map[string]member), topics: make(map[string]bool),
+		joined: joined, join: sync.OnceFunc(func() { close(joined) }),
+	}
 }
 
 // count numbers a crossing among those with its kind and operation, if it has no number yet.
@@ -49,6 +58,7 @@ func (c *Crossing) count(life *Progress) {
 	life.counts[sort{e.Kind, e.Op}]++
 	c.nth = life.counts[sort{e.Kind, e.Op}]
 	life.See(e)
+	life.seeJoin(c.Request)
 }
 
 // See takes note of the groups and topics that an event of the life is about.
@@ -60,8 +70,10 @@ func (p *Progress) See(e *model.Event) {
 		}
 	case e.Op == "JoinGroup" && e.Kind == model.Reply && e.Err == "":
 		p.members[e.Group] = member{e.Member, true}
+		p.join()
 	case e.Op == "ConsumerGroupHeartbeat" && e.Kind == model.Request && e.Generation >= 0:
 		p.members[e.Group] = member{e.Member, false}
+		p.join()
 	case e.Op == "ConsumerGroupHeartbeat" && e.Kind == model.Request, e.Op == "LeaveGroup":
 		delete(p.members, e.Group)
 	}

@@ -23,6 +23,12 @@ func init() {
 		Breaks: "acked-is-stored",
 	})
 	register(Mutant{
+		Name: "acks-one", Case: "S8",
+		Says:   "the producer waits only for the leader, which can fail before a follower has the record",
+		World:  with(worlds.Player(), acksOne),
+		Breaks: "acked-is-stored",
+	})
+	register(Mutant{
 		Name: "not-idempotent", Case: "S8",
 		Says: "the producer writes without idempotence, several requests in flight: " +
 			"a request whose reply was lost is appended again",
@@ -120,6 +126,15 @@ func acksZero(ctx context.Context, env sim.Env) error {
 	env.Kafka = append([]kgo.Opt{
 		kgo.RequiredAcks(kgo.NoAck()), // the mistake
 		kgo.DisableIdempotentWrite(),  // the client requires it: idempotence needs all acks
+	}, env.Kafka...)
+	return worlds.RunPlayer(ctx, env)
+}
+
+// acksOne is the correct player with the default acks of Kafka's own client before version 3.0.
+func acksOne(ctx context.Context, env sim.Env) error {
+	env.Kafka = append([]kgo.Opt{
+		kgo.RequiredAcks(kgo.LeaderAck()), // the mistake
+		kgo.DisableIdempotentWrite(),      // the client requires it
 	}, env.Kafka...)
 	return worlds.RunPlayer(ctx, env)
 }

@@ -162,13 +162,14 @@ func (r refusal) Error() string { return "s3: " + r.code }
 func (r refusal) Refusal() string { return r.code }
 
 // scheduled has the errors that a schedule can give as the result of a call, by their names there.
-var scheduled = map[string]refusal{
-	"unavailable":  {http.StatusServiceUnavailable, "ServiceUnavailable"},
-	"throttled":    {http.StatusServiceUnavailable, "SlowDown"},
-	"internal":     {http.StatusInternalServerError, "InternalError"},
-	"conflict":     {http.StatusConflict, "ConditionalRequestConflict"},
-	"precondition": {http.StatusPreconditionFailed, "PreconditionFailed"},
-	"denied":       {http.StatusForbidden, "AccessDenied"},
+var scheduled = map[string]string{
+	"unavailable":  "ServiceUnavailable",
+	"throttled":    "SlowDown",
+	"internal":     "InternalError",
+	"conflict":     "ConditionalRequestConflict",
+	"precondition": "PreconditionFailed",
+	"denied":       "AccessDenied",
+	"invalid":      "InvalidRequest",
 }
 
 // refused returns the S3 error for err, and false if the client gets no response.
@@ -178,8 +179,8 @@ func refused(err error) (no refusal, ok bool) {
 		return refusal{http.StatusNotFound, "NoSuchKey"}, true
 	}
 	if errors.As(err, &r) {
-		no, ok = scheduled[r.Code]
-		return no, ok
+		code, ok := scheduled[r.Code]
+		return refusal{r.Status(), code}, ok
 	}
 	return no, errors.As(err, &no)
 }

@@ -56,9 +56,9 @@ func compareSeen(a, b Seen) int {
 		strings.Compare(a.Op, b.Op))
 }
 
-// has reports whether an action is possible for a process: Evict and Change need a consumer group.
+// has reports whether an action is possible for a process: Evict, Change and Deploy need a consumer group.
 func (a Alphabet) has(do Do, proc string) bool {
-	return do != Evict && do != Change || slices.ContainsFunc(a.Points, func(s Seen) bool {
+	return do != Evict && do != Change && do != Deploy || slices.ContainsFunc(a.Points, func(s Seen) bool {
 		return s.Proc == proc && (s.Op == "JoinGroup" || s.Op == "ConsumerGroupHeartbeat")
 	})
 }

@@ -33,7 +33,7 @@ var kafkaAPIs = func() (names []string) {
 // storeErrors are the words for errors of an object store or a database.
 var storeErrors = []string{
 	"unavailable",  // no server answers, or HTTP 503
-	"throttled",    // HTTP 429, or 503 with SlowDown
+	"throttled",    // HTTP 429
 	"internal",     // HTTP 500
 	"conflict",     // HTTP 409; a serialization failure of a database
 	"precondition", // HTTP 412: a conditional call found another state

@@ -12,8 +12,11 @@
 //	crash    PROC life N before|after KIND OP N
 //	database PROC life N at KIND OP N crashes|loses-slot
 //	delay    PROC life N KIND OP N by DURATION
+//	deploy   PROC life N at KIND OP N
+//	down     PROC life N at KIND OP N for DURATION unavailable|throttled|refuses|hangs|slow
 //	error    PROC life N KIND OP N CODE
 //	evict    PROC life N at KIND OP N
+//	leader   PROC life N at request Produce N
 //	lose     PROC life N KIND OP N
 //	outage   PROC life N at KIND OP N for DURATION
 //	pause    PROC life N at KIND OP N for DURATION

@@ -37,10 +37,10 @@ func choose(c Chooser, label string, n int) int {
 	return c.Intn(label, n)
 }
 
-// Options limit which faults are made. The zero value allows every verb, up to 3 faults, lives 1 to 3, and default
-// durations and codes.
+// Options limit which faults are made. The zero value allows [DefaultVerbs], up to 3 faults, lives 1 to 3, and
+// default durations and codes.
 type Options struct {
-	Verbs     []string // allowed verbs; empty: all
+	Verbs     []string // allowed verbs; empty: DefaultVerbs
 	MaxFaults int      // most faults of one schedule; 0: 3
 	Lives     int      // greatest Point.Life of a fault; 0: 3
 	MaxNth    int      // greatest Point.Nth of a fault; 0: no limit
@@ -247,7 +247,7 @@ func (d *drawing) nth(most int) int {
 // endsLives reports whether a life may end by d: the process is killed or stopped,
 // or gives up on an error, as after a pause or an eviction.
 func endsLives(d Do) bool {
-	return slices.Contains([]Do{Kill, Stop, Answer, Pause, Evict, Change}, d)
+	return slices.Contains([]Do{Kill, Stop, Answer, Pause, Evict, Change, Down, Deploy}, d)
 }
 
 // life chooses the life of a fault. A life that is not in the alphabet needs an earlier fault that can end a life.

@@ -169,7 +169,7 @@ func TestDrawFromNothing(t *testing.T) {
 
 func TestSwarm(t *testing.T) {
 	all := schedule.DrawSwarm(zero{}, schedule.Options{})
-	want := "verbs change,crash,database,delay,error,evict,lose,outage,pause,stop; pauses 1s,5s,12s,50s,70s; " +
+	want := "verbs change,crash,database,delay,deploy,down,error,evict,lose,outage,pause,stop; pauses 1s,5s,12s,50s,70s; " +
 		"delays 1s,5s,12s,35s,70s"
 	if diff := cmp.Diff(want, all.String()); diff != "" {
 		t.Error(diff)
@@ -180,12 +180,12 @@ func TestSwarm(t *testing.T) {
 		if len(s.Verbs) == 0 || len(s.Pauses) == 0 || len(s.Delays) == 0 {
 			t.Fatalf("seed %d: %v", seed, s)
 		}
-		if len(s.Verbs) <= 2 {
+		if len(s.Verbs) <= len(all.Verbs)/4 {
 			alone++
 		}
 	}
 	if alone < 10 {
-		t.Errorf("at most two verbs in %d of 8000 swarms", alone)
+		t.Errorf("at most a quarter of the verbs in %d of 8000 swarms", alone)
 	}
 }
 
@@ -196,7 +196,8 @@ func TestOptionsCheck(t *testing.T) {
 	}{
 		{schedule.Options{}, ""},
 		{schedule.Options{Verbs: []string{"crash", "kill"}},
-			`no fault verb "kill"; there are change, crash, database, delay, error, evict, lose, outage, pause, stop`},
+			`no fault verb "kill"; there are change, crash, database, delay, deploy, down, error, evict, leader, ` +
+				`lose, outage, pause, stop`},
 		{schedule.Options{Changes: []string{"adds-partitions"}}, `no change "adds-partitions" (did you mean "adds-partition"?); ` +
 			`there are adds-partition, expires-offsets, removes-records`},
 		{schedule.Options{Delays: []time.Duration{0}},
@@ -218,6 +219,19 @@ func TestOptionsCheck(t *testing.T) {
 		}
 	}()
 	schedule.Draw(zero{}, alphabet(), schedule.Options{Verbs: []string{"kill"}})
+}
+
+func TestLeaderOnRequest(t *testing.T) {
+	a := schedule.Alphabet{Points: []schedule.Seen{{Proc: "p/0", Kind: model.Request, Op: "Produce", Most: 1, Lives: 1}}}
+	for f := range schedule.Enumerate(a, schedule.Options{}) {
+		if f.Verb == "leader" || f.Verb == "deploy" {
+			t.Errorf("by default, and without a group: %s", f)
+		}
+	}
+	got := schedule.Draw(zero{}, a, schedule.Options{Verbs: []string{"leader"}})
+	if !slices.Equal(got, []schedule.Fault{schedule.MustFault("leader p/0 life 1 at request Produce 1")}) {
+		t.Errorf("on request: %v", got)
+	}
 }
 
 func TestEnumerate(t *testing.T) {
@@ -249,7 +263,7 @@ func TestEnumerate(t *testing.T) {
 			break
 		}
 	}
-	if len(few) != 23 { // 2 crash, 5 delay, 4 error, 1 lose, 2 outage, 5 pause, 3 stop, and one
+	if len(few) != 35 { // 2 crash, 5 delay, 12 down, 4 error, 1 lose, 2 outage, 5 pause, 3 stop, and one
 		t.Errorf("%d faults up to the second occurrence:\n%q", len(few), few)
 	}
 }

@@ -54,8 +54,7 @@ func ExampleDraw() {
 	// Output:
 	// world landing
 	// seed 5
-	// crash landing/0 life 1 after request OffsetCommit 1
-	// delay landing/0 life 1 return put 1 by 70s
+	// pause landing/0 life 1 at request OffsetCommit 2 for 50s
 }
 
 // A run asks its plan at each boundary event.

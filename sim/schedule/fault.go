@@ -34,6 +34,8 @@ func (p Point) String() string { return p.owner() + " " + p.event() }
 func (p Point) owner() string { return fmt.Sprintf("%s life %d", p.Proc, p.Life) }
 func (p Point) event() string { return fmt.Sprintf("%s %s %d", p.Kind, p.Op, p.Nth) }
 
+func (p Point) produces() bool { return p.Kind == model.Request && p.Op == "Produce" }
+
 // simpler returns the points to try instead of p, simplest first. Neither Life
 // nor Nth is ever greater than in p, and one of them is smaller: that is what
 // makes shrinking end.
@@ -79,12 +81,15 @@ const (
 	Database           // the database server crashes when the event comes, and is back at once
 	Evict              // the process's consumer groups remove it when the event comes; it may join again
 	Change             // its topics or groups change when the event comes: see Changes
+	Down               // the sink that the event goes to is down for all processes, for Action.For
+	Leader             // the leader fails before its followers have the records of a Produce request
+	Deploy             // the next life starts, and this one is asked to end when that has joined its group
 )
 
 // String returns the lower-case name of d.
 func (d Do) String() string {
 	names := [...]string{"pass", "kill", "stop", "pause", "delay", "lose", "answer", "outage",
-		"database", "evict", "change"}
+		"database", "evict", "change", "down", "leader", "deploy"}
 	if d < 0 || int(d) >= len(names) {
 		return fmt.Sprintf("Do(%d)", int(d))
 	}
@@ -107,11 +112,11 @@ func (d Do) String() string {
 type Action struct {
 	Do    Do
 	After bool // Kill: after the event took effect, not before it
-	// For is how long a Pause, Delay or Outage lasts, and how long after the event a Stop comes. Time is virtual
-	// in a simulation, and real on real servers.
+	// For is how long a Pause, Delay, Outage or Down lasts, and how long after the event a Stop comes. Time is
+	// virtual in a simulation, and real on real servers.
 	For time.Duration
 	// Code depends on Do. Answer: a Kafka error name ("NOT_ENOUGH_REPLICAS") or one of StoreErrors. Database:
-	// Crashes or LosesSlot. Change: one of Changes. Others: "".
+	// Crashes or LosesSlot. Change: one of Changes. Down: a mode, such as Unavailable. Others: "".
 	Code string
 }
 

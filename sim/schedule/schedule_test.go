@@ -93,6 +93,9 @@ func TestVerbs(t *testing.T) {
 		if v.Name == "database" { // it strikes while somebody speaks to one
 			at.Kind, at.Op = model.Call, "commit"
 		}
+		if v.Name == "down" || v.Name == "leader" {
+			at.Kind = model.Request
+		}
 		all := v.All(at, schedule.Options{Changes: schedule.Changes()})
 		if len(all) == 0 {
 			t.Errorf("%s has no fault at %v", v.Name, at)
@@ -105,6 +108,19 @@ func TestVerbs(t *testing.T) {
 			if f.Action.Do == schedule.Pass {
 				t.Errorf("%v does nothing", f)
 			}
+		}
+	}
+}
+
+// TestNoSense: a fault that could do nothing at its event is refused, or the program would seem to survive it.
+func TestNoSense(t *testing.T) {
+	for _, line := range []string{
+		"leader p life 1 at request Fetch 1", "leader p life 1 at reply Produce 1",
+		"down p life 1 at request Fetch 1 for 2s hangs", "down p life 1 at return put 1 for 2s hangs",
+		"down p life 1 at request Produce 1 for 2s throttled",
+	} {
+		if _, err := schedule.ParseFault(line); err == nil {
+			t.Errorf("%s is accepted", line)
 		}
 	}
 }

@@ -19,12 +19,8 @@ type Swarm struct {
 // returns 0, it is kept.
 func DrawSwarm(c Chooser, o Options) Swarm {
 	o = o.withDefaults()
-	var names []string
-	for _, v := range verbsNamed(o.Verbs) {
-		names = append(names, v.Name)
-	}
 	return Swarm{
-		Verbs:  keep(c, "keep verb", names),
+		Verbs:  keep(c, "keep verb", namesOf(verbsNamed(o.Verbs))),
 		Pauses: keep(c, "keep pause", o.Pauses),
 		Delays: keep(c, "keep delay", o.Delays),
 	}

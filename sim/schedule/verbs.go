@@ -46,6 +46,19 @@ var verbs = []Verb{
 		variants: func(_ Point, o Options) []Action { return lasting(o.Delays) },
 	},
 	{
+		Name: "deploy", Do: Deploy, since: 2, Usage: "deploy PROC life N at KIND OP N",
+		Says:     "a rolling deploy: a new process starts, and the old one gets SIGTERM when that has joined its group",
+		did:      "began a rolling deploy at EVENT",
+		variants: fixed(Action{}),
+	},
+	{
+		Name: "down", Do: Down, since: 2,
+		Usage:    "down PROC life N at KIND OP N for DURATION unavailable|throttled|refuses|hangs|slow",
+		Says:     "the server, topic or coordinator that the event goes to is down or slow for all processes",
+		did:      "took the destination of EVENT down for DURATION (CODE)",
+		variants: downs, refuse: refuseDown,
+	},
+	{
 		Name: "error", Do: Answer, Usage: "error PROC life N KIND OP N CODE",
 		Says: "the message is answered with an error; a reply or return: applied all the same",
 		did:  "gave it the error CODE for EVENT",
@@ -61,6 +74,24 @@ var verbs = []Verb{
 		Says:     "its consumer groups remove it, as after lost heartbeats; it finds out, and joins again",
 		did:      "removed it from its group at EVENT",
 		variants: fixed(Action{}),
+	},
+	{
+		Name: "leader", Do: Leader, since: 2, Usage: "leader PROC life N at request Produce N",
+		Says:      "the leader fails: with acks=1 or 0 the write is acknowledged and gone, with acks=all it is refused",
+		did:       "made the leader of the partition fail at EVENT",
+		onRequest: true,
+		variants: func(p Point, _ Options) []Action {
+			if !p.produces() {
+				return nil
+			}
+			return []Action{{}}
+		},
+		refuse: func(f Fault) string {
+			if !f.At.produces() {
+				return "a leader fails only at a Produce request"
+			}
+			return ""
+		},
 	},
 	{
 		Name: "lose", Do: Lose, Usage: "lose PROC life N KIND OP N",

@@ -1,9 +1,11 @@
 package tap
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io/fs"
+	"net/http"
 	"runtime"
 
 	"github.com/hopcheck/hopcheck/model"
@@ -29,6 +31,15 @@ func (r *Refused) Refusal() string {
 	return r.Code
 }
 
+// Status returns the HTTP status that the code stands for.
+func (r *Refused) Status() int { return cmp.Or(statuses[r.Code], http.StatusServiceUnavailable) }
+
+var statuses = map[string]int{
+	"throttled": http.StatusTooManyRequests, "internal": http.StatusInternalServerError,
+	"conflict": http.StatusConflict, "precondition": http.StatusPreconditionFailed,
+	"denied": http.StatusForbidden, "invalid": http.StatusBadRequest,
+}
+
 // Call is a call of a process to something outside it, such as a database.
 type Call struct {
 	// Event describes the call in the history. Set its Op, such as "insert", and its Key, and more if you like. A
@@ -45,6 +56,8 @@ type Call struct {
 	// dies. End there what belongs to the connection, such as a transaction. Apply has returned by then, or is
 	// never called. Broke must not block. It may be nil.
 	Broke func()
+	// Server names the server that gets the call, if the program has several. The fault "down" stops one of them.
+	Server string
 }
 
 // deadCalls is how often a goroutine of a dead process may call before it is ended, because a retry loop must not
@@ -66,7 +79,7 @@ func (l *Life) Call(ctx context.Context, c Call) error {
 	call.Kind = model.Call
 	stream := l.stream()
 	result := make(chan error, 2) // one from the call, one from the return: neither may block
-	asked := &Crossing{Life: l, Event: call, Stream: stream}
+	asked := &Crossing{Life: l, Event: call, Stream: stream, Peer: c.Server}
 	ret := func(err error) {
 		r := call
 		r.Kind = model.Return
@@ -88,7 +101,7 @@ func (l *Life) Call(ctx context.Context, c Call) error {
 		case Answer:
 			ret(&Refused{Code: v.Code})
 		default:
-			result <- returned(v, nil)
+			asked.afterLag(func() { result <- returned(v, nil) })
 		}
 	}
 	l.gate.Submit(asked)

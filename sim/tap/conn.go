@@ -1,10 +1,12 @@
 package tap
 
 import (
+	"cmp"
 	"io"
 	"net"
 	"os"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -30,6 +32,9 @@ type Conn struct {
 	late    map[int32]bool // requests that arrive though the connection is closed, by correlation id
 	orphan  bool           // its process is dead: nothing more comes from it
 	err     error          // what the process sees once in is empty
+
+	silent atomic.Bool // a request was lost, so no later one arrives
+	turns  turns
 
 	outReady chan struct{}
 	done     chan struct{}
@@ -89,8 +94,8 @@ func (c *Conn) Write(b []byte) (int, error) {
 func (c *Conn) request(frame []byte) *Crossing {
 	s, e := c.life.names.decodeRequest(frame)
 	x := &Crossing{
-		Life: c.life, Event: e, Stream: c.requests, Corr: s.corr, Peer: c.peer,
-		gone:  func() bool { return c.isClosed() && !c.isLate(s.corr) },
+		Life: c.life, Event: e, Stream: c.requests, Corr: s.corr, Peer: c.peer, Request: s.req,
+		gone:  func() bool { return c.silent.Load() || c.isClosed() && !c.isLate(s.corr) },
 		given: func() bool { return c.isClosed() && c.isLate(s.corr) },
 		settle: func(v Verdict) {
 			if v.Do != Pass || !s.replies {
@@ -98,11 +103,15 @@ func (c *Conn) request(frame []byte) *Crossing {
 			}
 			switch v.Do {
 			case Pass:
+				c.await(s)
 				c.forward(frame)
 			case Answer:
 				c.answerInstead(s, v.Code)
+			case Forget:
+				c.forget(s)
 			case Lose:
-				c.breakWith(io.EOF)
+				c.silent.Store(true)
+				s.crossing.afterLag(func() { c.breakWith(io.EOF) })
 			case Drop:
 			}
 		},
@@ -147,19 +156,6 @@ func (c *Conn) look() {
 	case c.outReady <- struct{}{}:
 	default:
 	}
-}
-
-// answerInstead makes up the reply of a broker that refused the request. It
-// crosses the boundary like any other reply.
-func (c *Conn) answerInstead(s sent, code string) {
-	reply := s.refuse(code)
-	if reply == nil || !s.replies {
-		// This API has no such error, or the process reads no replies. The connection breaks instead, as brokers
-		// do after a failed Produce with acks=0.
-		c.breakWith(io.EOF)
-		return
-	}
-	c.arrive(reply)
 }
 
 // pumpOut writes the frames that passed to the broker. It has its own goroutine, because a broker that works on an
@@ -210,12 +206,12 @@ func (c *Conn) pumpIn() {
 			c.look()
 			return
 		}
-		c.arrive(frame)
+		c.answered(frame)
 	}
 }
 
-// arrive hands a frame of the broker to the gate.
-func (c *Conn) arrive(frame []byte) {
+// arrive hands a frame of the broker to the gate. Truth, if not "", is the Err of its event.
+func (c *Conn) arrive(frame []byte, truth string) {
 	corr := correlation(frame)
 	c.mu.Lock()
 	if c.closed && !c.late[corr] {
@@ -229,6 +225,8 @@ func (c *Conn) arrive(frame []byte) {
 
 	defer c.landed(corr)
 	e := c.life.names.decodeReply(s, frame)
+	e.Err = cmp.Or(truth, e.Err)
+	c.life.names.seeEnds(&e)
 	c.life.gate.Submit(&Crossing{
 		Life: c.life, Event: e, Stream: c.replies, Corr: corr, gone: c.isClosed,
 		Peer:    c.peer,

@@ -1,6 +1,12 @@
 package tap
 
-import "github.com/hopcheck/hopcheck/model"
+import (
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/hopcheck/hopcheck/model"
+)
 
 // Do is what happens to a crossing.
 type Do int
@@ -11,6 +17,7 @@ const (
 	Lose             // it is lost: the connection breaks, or the call returns ErrLost
 	Answer           // the process gets the error Verdict.Code; a request or call has no effect
 	Drop             // the process is dead or has given up: it is discarded
+	Forget           // a Produce request is acknowledged, and has no effect
 )
 
 // Verdict is a gate's decision about one crossing.
@@ -31,13 +38,18 @@ type Crossing struct {
 	// Corr is the correlation id of a Kafka request and its response, 0 for calls. A gate can sort by Corr and
 	// Peer, so that crossings of different streams have the same order in every run.
 	Corr int32
-	// Peer is the address of the broker, "" for calls.
+	// Peer is the address of the broker, or [Call.Server].
 	Peer string
+	// Request is the decoded Kafka request, else nil. Do not change it.
+	Request kmsg.Request
 
 	// Answers is the request or call to which this is the response, else nil.
 	Answers *Crossing
 	// Seq is the position in the history. The gate sets it.
 	Seq int64
+	// Lag is how late the process learns the result of a request or call. The gate may set it before the verdict, and
+	// holds the response back for so long. After Lose, the connection is silent for so long before it breaks.
+	Lag time.Duration
 
 	settle func(Verdict)
 	gone   func() bool
@@ -64,6 +76,15 @@ func (c *Crossing) Gone() bool { return c.gone != nil && c.gone() }
 // Settle carries out the verdict. The gate calls it exactly once, and must not hold a lock that the process may
 // need.
 func (c *Crossing) Settle(v Verdict) { c.settle(v) }
+
+// afterLag calls do when Lag has passed.
+func (c *Crossing) afterLag(do func()) {
+	if c.Lag > 0 {
+		time.AfterFunc(c.Lag, do)
+	} else {
+		do()
+	}
+}
 
 // Gate decides when each crossing passes and what happens to it. Its methods must be safe for concurrent use.
 type Gate interface {

@@ -38,6 +38,7 @@ type Names struct {
 	producers map[int64]int64
 	numbered  int64 // producers; an id that stands for another one has no number of its own
 	records   map[described]model.Record
+	ends      map[model.Position]int64 // of partitions, as far as Produce replies say
 }
 
 // Classify returns why the application rejects a record (class), and a name under which the record is counted
@@ -58,6 +59,7 @@ func NewNames(identify Identify) *Names {
 		topics:    make(map[[16]byte]string),
 		members:   make(map[string]string),
 		producers: make(map[int64]int64),
+		ends:      make(map[model.Position]int64),
 		records:   make(map[described]model.Record),
 	}
 }

@@ -79,6 +79,10 @@ func (e Entry) conforming(w sim.World) sim.World {
 		w.Properties = append(slices.Clone(w.Properties), c.property())
 		w.Walked = func(h *model.History) map[string]int { return c.conform(h).Walked }
 	}
+	if e.Spec == "landing" || e.Spec == "validated" {
+		// These specifications have one member for each replica, and a deploy runs two. The world bus has deploys.
+		w.Without = append(slices.Clip(w.Without), "deploy")
+	}
 	return w.Synced()
 }
 

@@ -1,0 +1,104 @@
+package engine
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/tap"
+)
+
+// Down is a fault "down" that has struck.
+type Down struct {
+	Sinks       []string
+	Mode        string
+	From, Until time.Duration // by [Surroundings.Now]
+}
+
+const (
+	// slowBy is how late a slow sink responds. Many programs wait for 5 seconds.
+	slowBy = 6 * time.Second
+	// A refusal takes one part in refusalShare of the time for which the sink has been down, up to longestRefusal. So
+	// a program that tries again without a pause makes only some hundred calls in minutes.
+	refusalShare, longestRefusal = 20, time.Second
+)
+
+// sinks names where a request or call goes.
+func (c *Crossing) sinks() (names []string) {
+	switch e := &c.Event; {
+	case e.Kind == model.Call && e.Op == model.HTTP:
+		_, host, _ := strings.Cut(e.Meaning().Sink, " ")
+		return []string{"host " + host}
+	case e.Kind == model.Call && e.Meaning().Sink == model.ObjectStore:
+		return []string{model.ObjectStore}
+	case e.Kind == model.Call:
+		return []string{"server " + c.Peer}
+	case schedule.Commits(e.Op):
+		return []string{"coordinator"}
+	case e.Op == "Produce":
+		for _, p := range e.Parts {
+			names = append(names, "topic "+p.Topic)
+		}
+	}
+	return names
+}
+
+func (c *Crossing) takeDown(run Surroundings, a schedule.Action) {
+	now := run.Now()
+	run.TakeDown(Down{Sinks: c.sinks(), Mode: a.Code, From: now, Until: now + a.For})
+}
+
+// meetDowns does to the crossing what a sink that is down does, unless a fault has decided about it already. It
+// reports whether the crossing has to wait.
+func (c *Crossing) meetDowns(run Surroundings) (waits bool) {
+	if c.Answer() {
+		if c.lagged || c.Answers == nil || c.Answers.Lag == 0 {
+			return false
+		}
+		c.lagged = true
+		return run.Delay(schedule.Fault{Action: schedule.Action{Do: schedule.Delay, For: c.Answers.Lag}})
+	}
+	if c.verdict.Do != tap.Pass || c.Life.Proc == Feeder {
+		return false
+	}
+	for _, d := range slices.Backward(run.Downs()) { // the newest one counts
+		hit := func(sink string) bool { return slices.Contains(d.Sinks, sink) }
+		if now := run.Now(); now < d.Until && slices.ContainsFunc(c.sinks(), hit) {
+			c.suffer(d, now)
+			break
+		}
+	}
+	return false
+}
+
+func (c *Crossing) suffer(d Down, now time.Duration) {
+	lag, left := min((now-d.From)/refusalShare, longestRefusal), d.Until-now
+	switch d.Mode {
+	case schedule.Slow:
+		lag = slowBy
+	case schedule.Hangs:
+		c.verdict.Do, lag = tap.Lose, left
+	case schedule.Refuses:
+		c.verdict.Do = tap.Lose
+	default:
+		c.verdict = tap.Verdict{Do: tap.Answer, Code: c.refusal(d.Mode)}
+	}
+	c.Lag = min(lag, left)
+}
+
+// refusal returns the error of a sink that is unavailable or throttled.
+func (c *Crossing) refusal(mode string) string {
+	switch {
+	case c.Event.Kind == model.Call:
+		return mode // it is one of schedule.StoreErrors
+	case schedule.Commits(c.Event.Op):
+		return kerr.CoordinatorNotAvailable.Message
+	case c.trustsLeader(): // min.insync.replicas does not apply
+		return kerr.LeaderNotAvailable.Message
+	}
+	return kerr.NotEnoughReplicas.Message
+}

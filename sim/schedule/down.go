@@ -1,0 +1,59 @@
+package schedule
+
+import (
+	"slices"
+	"time"
+
+	"github.com/hopcheck/hopcheck/model"
+)
+
+// The modes of the fault down. Only Slow applies a request or call.
+const (
+	Unavailable = "unavailable" // HTTP 503, or an error of Kafka after which clients try again
+	Throttled   = "throttled"   // HTTP 429
+	Refuses     = "refuses"     // each connection breaks at its next request
+	Hangs       = "hangs"       // no response comes; the connection breaks when the time is over
+	Slow        = "slow"        // each response comes some seconds late
+)
+
+// downTimes outlast more and more: a few quick retries, a usual timeout, a session, and delivery.timeout.ms.
+var downTimes = []time.Duration{2 * time.Second, 10 * time.Second, time.Minute, 3 * time.Minute}
+
+// Commits reports whether a Kafka request commits offsets or ends a transaction.
+func Commits(op string) bool {
+	return op == "OffsetCommit" || op == "TxnOffsetCommit" || op == "EndTxn"
+}
+
+// downModes returns the modes that are worth a try at p.
+func downModes(p Point) []string {
+	switch {
+	case p.produces(), p.Kind == model.Request && Commits(p.Op): // outage breaks connections to brokers
+		return []string{Unavailable, Hangs, Slow}
+	case p.Kind != model.Call:
+		return nil
+	case p.Op == model.HTTP, slices.Contains(objectOps, p.Op):
+		return []string{Unavailable, Throttled, Refuses, Hangs, Slow}
+	case p.Op == "send": // bytes of an unknown protocol, in which no error can be made up
+		return []string{Refuses, Hangs, Slow}
+	}
+	return []string{Unavailable, Refuses, Hangs, Slow}
+}
+
+func downs(p Point, _ Options) (all []Action) {
+	for _, d := range downTimes {
+		for _, mode := range downModes(p) {
+			all = append(all, Action{For: d, Code: mode})
+		}
+	}
+	return all
+}
+
+func refuseDown(f Fault) string {
+	switch {
+	case downModes(f.At) == nil:
+		return "a sink goes down at a call, or at a request Produce, OffsetCommit, TxnOffsetCommit or EndTxn"
+	case f.At.Kind == model.Request && f.Action.Code == Throttled:
+		return "Kafka throttles by late responses: use the mode slow"
+	}
+	return ""
+}
