@@ -34,11 +34,8 @@ func (t target) faults(r *recipe) (all []schedule.Fault) {
 		return nil
 	}
 	for line := range strings.SplitSeq(text, ";") {
-		if !slices.Contains(t.plan.Verbs, strings.Fields(line)[0]) {
-			return nil
-		}
-		f := schedule.MustFault(line)
-		if !t.plan.Allows(f) {
+		f, err := schedule.ParseFault(line) // it refuses a mode that a request does not have
+		if err != nil || !t.plan.Allows(f) {
 			return nil
 		}
 		all = append(all, f)

@@ -1,0 +1,32 @@
+package aim
+
+import (
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/hopcheck/hopcheck/sim/schedule"
+)
+
+// TestRecipesParse guards against a misspelled recipe, which a plan would take for one that is not possible.
+func TestRecipesParse(t *testing.T) {
+	const me, whole = "p/0 life 1", "lose p/0 life 1 call put 1"
+	for _, r := range recipes {
+		event := "call http 1"
+		if r.column == leader {
+			event = "request Produce 1"
+		}
+		values := map[string]string{
+			"me": me, "running": me, "member": me, "replaceable": me,
+			"event": event, "answer": event, "cause": event, "producer": event,
+			"commit": "1s", "final": "denied", "forbidden": "denied", "retriable": "denied",
+			"refusals": whole, "rejoin": whole, "latecomer": whole,
+		}
+		text := os.Expand(strings.TrimSuffix(r.faults+";"+r.live, ";"), func(name string) string { return values[name] })
+		for line := range strings.SplitSeq(text, ";") {
+			if _, err := schedule.ParseFault(line); err != nil {
+				t.Errorf("%s: %v", line, err)
+			}
+		}
+	}
+}
