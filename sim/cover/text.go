@@ -7,8 +7,8 @@ import (
 	"unicode/utf8"
 )
 
-// String is [Table.Text] for a terminal of the usual width.
-func (t *Table) String() string { return t.Text(118) }
+// String is [Table.Text] for a log.
+func (t *Table) String() string { return t.Text(140) }
 
 // Text returns the settings, the table and its notes, each line with its newline. Columns that do not fit into the
 // width go into a further block. A nil table has no text.

@@ -26,11 +26,24 @@ func (f Fault) Sentence() string {
 		"before|after", map[bool]string{false: "before", true: "after"}[f.Action.After]).Replace(text)
 }
 
-// Sentences joins the sentences of some faults. The same fault at several replicas is said once.
+// Sentences joins the sentences of some faults. The same fault at several replicas is said once, and so is
+// one at several events in a row.
 func Sentences(faults []Fault) string {
 	var all []string
 	for _, f := range faults {
-		if text := f.Sentence(); !slices.Contains(all, text) {
+		also := func(further int) bool {
+			other := f
+			other.At.Nth += further
+			return slices.Contains(faults, other)
+		}
+		text, times := f.Sentence(), 1
+		for also(times) {
+			times++
+		}
+		if times > 1 {
+			text += fmt.Sprintf(" (%d times in a row)", times)
+		}
+		if !also(-1) && !slices.Contains(all, text) {
 			all = append(all, text)
 		}
 	}

@@ -21,6 +21,10 @@ func TestSentence(t *testing.T) {
 			t.Errorf("%s: %q, want %q", line, got, want)
 		}
 	}
+	twice := []schedule.Fault{schedule.MustFault("delay p/0 life 1 call put 2 by 1s"), schedule.MustFault("delay p/0 life 1 call put 3 by 1s")}
+	if got := schedule.Sentences(twice); got != "delayed its second put by 1s (2 times in a row)" {
+		t.Error(got)
+	}
 	for _, v := range schedule.Verbs() {
 		f := schedule.Fault{Verb: v.Name, At: schedule.Point{Life: 1, Kind: model.Request, Op: "Produce", Nth: 1}}
 		if got := f.Sentence(); !strings.Contains(got, "its first Produce") || regexp.MustCompile(`DURATION|CODE|[|[]`).MatchString(got) {

@@ -46,6 +46,15 @@ type row struct {
 	cells      map[string]*cover.Cell // by column, if it applies
 	// planned counts the runs from which faults were aimed at the row, by turn.
 	planned [mostTurns]int
+	// ways are the recipes that have led to it, if it appears only under faults.
+	ways []*recipe
+}
+
+// newWay reports whether a trial reaches a row of an error path by another fault than before. Other code may send the
+// request then: the first write after SIGTERM can be the rest of a batch, or a last flush.
+func (r *row) newWay(t *Trial) bool {
+	const most = 4
+	return t.depth == 1 && len(r.ways) > 0 && len(r.ways) < most && !slices.Contains(r.ways, t.goals[0].recipe)
 }
 
 // Trial is a planned schedule.
@@ -114,10 +123,13 @@ func (p *Plan) expand(from *Trial, h *model.History, steps []*step) {
 		}
 		if r == nil {
 			r = p.addRow(s)
-		} else if from.depth > 0 {
+		} else if from.depth > 0 && !r.newWay(from) {
 			continue
 		}
-		turn := s.turn * (1 - min(from.depth, 1))
+		turn := s.turn
+		if from.depth > 0 {
+			turn, r.ways = 0, append(r.ways, from.goals[0].recipe)
+		}
 		before := len(p.queue)
 		for i := range recipes {
 			if round, ok := p.round(&recipes[i], from, r.planned[turn], turn); ok && recipes[i].of&s.class != 0 {
@@ -150,6 +162,8 @@ const mostDepth = 3
 func (p *Plan) round(r *recipe, from *Trial, earlier, turn int) (round int, ok bool) {
 	round, input := int(r.level), from.Schedule.Input
 	switch {
+	case from.depth > 0 && earlier > 0:
+		round, ok = errorPath+1, r.level == always && r.column == refused && (!p.RealTime || earlier == 1)
 	case from.depth > 0:
 		round, ok = errorPath+2*round, from.depth < mostDepth && (r.level == always || r.level == usual && !p.RealTime)
 	case turn > 0:
@@ -161,6 +175,8 @@ func (p *Plan) round(r *recipe, from *Trial, earlier, turn int) (round int, ok b
 	case p.RealTime || r.column == leader:
 	case input == schedule.Bursts:
 		round, ok = round+otherInput, r.level < extra
+	case r.column == paused && input == "": // whether a late write overtakes another depends on keys and partitions
+		round, ok = round+errorPath, r.level == usual && len(p.Inputs) > 0
 	default:
 		round, ok = round+errorPath, r.level == always && (input == schedule.Backlog || len(p.Inputs) == 0 && earlier == 1)
 	}
