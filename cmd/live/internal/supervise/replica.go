@@ -56,6 +56,7 @@ func (r *run) supervise(replica string) {
 		r.hear(l)
 		err = l.cmd.Wait()
 		l.signal(syscall.SIGKILL) // processes that it has left behind
+		hideTokens(r.Folder.Log(l.replica, l.number))
 		close(l.gone)
 		r.end(l, err)
 		if err == nil {
