@@ -41,6 +41,7 @@ type Fate struct {
 
 	appended   int64
 	lacks      string // "no effect in topic invoices"
+	fallback   string // the sink that has what it lacks
 	unlessLost *Correction
 	repeats    []repeat
 }
@@ -61,6 +62,9 @@ func (d Delivery) Account(h *model.History) (a Account) {
 	if a.Sinks = l.inventory(); !l.audit.Ran() || l.Reference != nil && len(j.resultSinks) == 0 {
 		return a
 	}
+	if slices.ContainsFunc(j.resultSinks, l.remembers) {
+		j.sameMemory = l.undisturbed()
+	}
 	for _, s := range l.sources {
 		a.Records = append(a.Records, j.fate(s))
 	}
@@ -72,6 +76,7 @@ type judge struct {
 	*ledger
 	all, resultSinks []string
 	waiting          map[string]string // topics by ID
+	sameMemory       map[*source]bool
 }
 
 func (j judge) fate(s *source) Fate {
@@ -97,9 +102,15 @@ func (j judge) fate(s *source) Fate {
 			j.unlessIgnored(dead[0].Target, "dead letters"),
 		})
 	}
-	f.Repeated = len(f.repeats) > 0
+	if two := j.inTwoSinks(s, len(short) == 0); two != nil {
+		f.Extra = append(f.Extra, two[1].Effect)
+		f.repeats = append(f.repeats, repeat{
+			"a result both in " + two[0].Target + " and in " + two[1].Target, two, j.unlessIgnored(two[1].Target, "results"),
+		})
+	}
+	f.Repeated, f.fallback = len(f.repeats) > 0, j.fallback(s, short)
 	switch {
-	case f.DeadLetter || f.Filtered:
+	case f.DeadLetter || f.Filtered, f.fallback != "" && j.role(f.fallback) == Results:
 		f.lacks = ""
 	case !j.hasResult(s, j.resultSinks):
 		j.lacksAll(&f, s, short)
@@ -124,6 +135,12 @@ func (j judge) allowed(s *source, sink string) (least, most int, rows []fields) 
 		if j.Filters && want.Rows != nil && len(rows) == 0 {
 			least = 0
 		}
+	case stated.results() && !known.IDs: // a fallback
+		all := 0
+		for _, other := range j.resultSinks {
+			all += j.learnt(other).Most
+		}
+		most = max(most, all)
 	case known.Uncounted:
 		if least, rows = min(least, 1), nil; !j.counted(sink) {
 			most = unlimited
@@ -154,10 +171,19 @@ func (l *ledger) counted(sink string) bool {
 func (j judge) compare(f *Fate, s *source, sink string) bool {
 	least, most, want := j.allowed(s, sink)
 	held, _ := s.in(sink)
-	has := j.has(s, sink)
-	missing, extra, matched := match(want, held)
+	has, known := j.has(s, sink), j.learnt(sink)
+	if known.onlySummaries(held) {
+		has = 0
+	}
+	missing, extra, matched := match(want, held, known.Carried)
 	if !matched || has != len(held) {
 		missing, extra = max(least-has, 0), held[min(most, len(held)):]
+	}
+	if j.remembers(sink) && !j.sameMemory[s] {
+		f.Unknown = f.Unknown || missing > 0
+		if missing = max(known.Least-has, 0); len(held) <= known.Most && distinct(held, known.Carried) {
+			extra = nil
+		}
 	}
 	if len(extra) > 0 && j.statement(sink).Latest && (held[0].style == topic || held[0].style == appended) {
 		extra = nil // the user says that its readers see only the last one
@@ -237,7 +263,10 @@ func (j judge) conclude(f *Fate, s *source, sinks []string) {
 	if f.Waits = j.waiting[s.id]; f.Waits != "" {
 		return
 	}
-	if f.Doubt, f.Unread = j.doubt(s, sinks); f.Doubt != "" {
+	if f.Doubt, f.Unread = j.doubt(s, sinks); f.Doubt == "" && f.fallback != "" {
+		f.Doubt = "its data went to " + f.fallback + " instead. If that sink holds results, state it"
+	}
+	if f.Doubt != "" {
 		f.Unknown = true
 		return
 	}

@@ -23,6 +23,10 @@ type Holding struct {
 	IDs      bool `json:"ids"`
 	Counted  bool `json:"counted"`
 	Compared bool `json:"compared"`
+	// Aside: it has no IDs and may hold no results, as with lookups or metrics by POST. Only [SameValues] compares it.
+	Aside bool `json:"aside,omitempty"`
+	// Unsure names the rows whose loss would not be found, if it is only some: "overwritten rows".
+	Unsure string `json:"unsure,omitempty"`
 	// Unread says why it may have more rows.
 	Unread string `json:"unread,omitempty"`
 	// Inferred is what runs without faults have shown, in words. Varying are the fields that are not compared.
@@ -36,7 +40,7 @@ func (l *ledger) inventory() (all []Holding) {
 		role, why := l.roleAndReason(sink)
 		one := Holding{
 			Name: sink, Role: role, Stated: l.statement(sink).Name, Counted: l.counted(sink), Compared: known.Values,
-			Unread: known.Unread, Varying: known.LeftOut,
+			Unread: known.Unread, Varying: known.LeftOut, Aside: known.Aside, Unsure: l.unsure(sink),
 		}
 		records := make(map[*source]bool)
 		for _, r := range l.bySink[sink] {
@@ -52,10 +56,28 @@ func (l *ledger) inventory() (all []Holding) {
 			one.Inferred = []string{why}
 		} else if role == Results && l.Reference != nil {
 			one.Inferred = known.inWords(l.statement(sink))
+			if l.Reference.all.Sinks[sink] == nil {
+				one.Inferred = []string{"written only under faults"}
+			}
+			if owner := l.owner(sink); owner != "" {
+				one.Inferred = append(one.Inferred, "a row counts for its "+owner+" ID")
+			}
 		}
 		all = append(all, one)
 	}
 	return all
+}
+
+func (l *ledger) unsure(sink string) string {
+	switch known := l.learnt(sink); {
+	case known.Collides:
+		return "overwritten rows"
+	case l.remembers(sink):
+		return "rows that depend on earlier records"
+	case !l.counted(sink) && len(known.Summaries) == 0:
+		return "further rows of a record"
+	}
+	return ""
 }
 
 func (s learnt) inWords(stated Sink) (words []string) {
@@ -65,6 +87,8 @@ func (s learnt) inWords(stated Sink) (words []string) {
 		words = append(words, "running totals")
 	case !s.IDs && !s.Values:
 		words = append(words, "nothing in it can be compared")
+	case s.Aside:
+		words = append(words, "may be lookups, metrics or notices")
 	case !s.IDs, stated.Rows > 0:
 	case s.Uncounted:
 		words = append(words, "the rows of a record differ between runs without faults")
@@ -73,7 +97,9 @@ func (s learnt) inWords(stated Sink) (words []string) {
 	default:
 		words = append(words, fmt.Sprintf("%d to %d rows, as the record has without faults", s.Least, s.Most))
 	}
-	if s.Latest && !stated.Latest {
+	if s.By != "" && s.By != anyField {
+		words = append(words, "it keeps the latest record for each "+s.By)
+	} else if s.Latest && !stated.Latest {
 		words = append(words, "later rows replace earlier ones")
 	}
 	return words

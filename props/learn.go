@@ -15,11 +15,16 @@ import (
 // than the first one only shows which values do not depend on the input.
 //
 // If d has a Reference, for another input, Learn keeps what it says about the sinks: a small input shows less.
-func (d Delivery) Learn(runs ...*model.History) *Reference {
+func (d Delivery) Learn(runs ...*model.History) *Reference { return d.LearnWithTail(nil, runs...) }
+
+// LearnWithTail is [Delivery.Learn] with one more run, which has only the last records of the input. It shows which rows
+// and values depend on earlier records.
+func (d Delivery) LearnWithTail(tail *model.History, runs ...*model.History) *Reference {
 	ref := &Reference{reference{Sinks: map[string]*learnt{}}}
 	s := study{ref: &ref.all}
 	if d.Reference != nil {
 		s.before, ref.all.Folders = d.Reference.all.Sinks, d.Reference.all.Folders
+		ref.all.Owners, ref.all.Either = d.Reference.all.Owners, d.Reference.all.Either
 		for name, known := range s.before {
 			ref.all.Sinks[name] = new(*known)
 		}
@@ -35,13 +40,22 @@ func (d Delivery) Learn(runs ...*model.History) *Reference {
 			s.shorter = append(s.shorter, l)
 		}
 	}
+	if tail != nil {
+		if l := d.read(tail); len(l.sources) < len(s.runs[0].sources) {
+			s.tail = l
+		}
+	}
 	s.findSinks()
 	s.findRecords()
 	for _, sink := range s.runs[0].sinks() {
 		s.count(sink)
+		s.findMemory(sink)
+		s.findSummaries(sink)
+		s.findCommon(sink)
 		s.findUnread(sink)
 		s.findState(sink)
 	}
+	s.findAlternatives()
 	ref.all.Exact = true
 	return ref
 }
@@ -51,7 +65,16 @@ type study struct {
 	ref           *reference
 	before        map[string]*learnt
 	runs, shorter []*ledger
+	tail          *ledger    // may be nil
 	records       [][]sample // by rank
+}
+
+func (s *study) ledgers() []*ledger {
+	all := slices.Concat(s.runs, s.shorter)
+	if s.tail != nil {
+		all = append(all, s.tail)
+	}
+	return all
 }
 
 // sample is a record in a run that shows what its rows should be.
@@ -75,9 +98,12 @@ func (s *study) findSinks() {
 			break
 		}
 		s.ref.Folders = append(s.ref.Folders, folder)
-		for _, l := range slices.Concat(s.runs, s.shorter) {
+		for _, l := range s.ledgers() {
 			l.nameSinks()
 		}
+	}
+	if s.before == nil {
+		s.findOwners()
 	}
 	all := make(map[string][]*row)
 	for _, l := range s.runs {
@@ -88,6 +114,10 @@ func (s *study) findSinks() {
 	for sink, rows := range all {
 		now := s.behaviour(sink, rows[0].style)
 		known := cmp.Or(s.ref.Sinks[sink], now)
+		if known.Collides { // a small input may fit a field by chance
+			now.By, now.AnyKey = known.By, known.AnyKey
+		}
+		known.By, known.Collides = cmp.Or(known.By, now.By), known.Collides || now.Collides
 		// The earlier input may not have had two records with one key.
 		known.Latest, known.AnyKey, known.Skips = known.Latest || now.Latest, known.AnyKey || now.AnyKey, known.Skips || now.Skips
 		known.IDs = known.IDs || slices.ContainsFunc(rows, func(r *row) bool { return len(r.of) > 0 })
@@ -97,7 +127,7 @@ func (s *study) findSinks() {
 
 // behaviour finds out whether a sink replaces or removes rows as a rule.
 func (s *study) behaviour(sink string, of style) *learnt {
-	b := &learnt{Emptied: true, AnyKey: of == resource}
+	b, fixed := &learnt{Emptied: true}, true
 	always, replaces, stated := true, false, s.runs[0].statement(sink).Latest
 	var skipped []*source
 	cells := make(map[int]string) // by rank
@@ -108,7 +138,7 @@ func (s *study) behaviour(sink string, of style) *learnt {
 			held, gone := from.in(sink)
 			for _, r := range slices.Concat(held, gone) {
 				cells[from.rank] = cmp.Or(cells[from.rank], r.neutralCell())
-				b.AnyKey = b.AnyKey && cells[from.rank] == r.neutralCell() // the record decides where it goes
+				fixed = fixed && cells[from.rank] == r.neutralCell() // the record decides where it goes
 			}
 			switch {
 			case len(held) > 0:
@@ -126,7 +156,8 @@ func (s *study) behaviour(sink string, of style) *learnt {
 		return written || stated && len(from.rows) == 0
 	})
 	b.Latest = stated || always && (replaces || of == table) // a table does not show what it has replaced
-	b.Skips, b.AnyKey = b.Latest && (skips || of == table), b.Latest && b.AnyKey
+	b.Skips, b.AnyKey = b.Latest && (skips || of == table), b.Latest && fixed && of == resource
+	s.findUpserts(sink, of, fixed, b)
 	return b
 }
 

@@ -19,6 +19,7 @@ type ledger struct {
 	sources []*source // with an ID, each ID once, in the order of their appends
 	byID    map[string]*source
 	byKey   map[keyOf][]*source // also those without an ID
+	input   map[[2]int64]fields // by partition and offset: see fieldsOf
 
 	rows   []*row
 	bySink map[string][]*row // without requests
@@ -40,6 +41,7 @@ type source struct {
 	rank      int // of its ID. Runs with the same input may have other IDs, but in the same order
 	tombstone bool
 	rows      []*row // without requests
+	requests  []*row
 }
 
 // style is how a sink keeps rows.
@@ -66,6 +68,8 @@ type row struct {
 	until int64 // Seq of the call that replaced it
 	// request says that the row was sent to a server whose tables are known. Only its order counts.
 	request bool
+	placed  bool // its call has a place, such as an idempotency key
+	blank   bool // it stands for a call whose data is not known
 
 	line string // rows have an order if line and Sink are the same
 	nth  int64  // position in the line
@@ -83,16 +87,8 @@ func (d Delivery) read(h *model.History) *ledger {
 	l.readTopics()
 	l.readCalls(l.readTables())
 	l.readObjects()
-	for _, r := range l.rows {
-		for _, id := range r.ids {
-			if from := l.byID[id]; from != nil {
-				if r.of = append(r.of, from); !r.request {
-					from.rows = append(from.rows, r)
-				}
-			}
-		}
-	}
 	l.nameSinks()
+	l.attribute()
 	return l
 }
 

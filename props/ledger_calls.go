@@ -34,6 +34,10 @@ func (l *ledger) readCalls(known []string) {
 			space, r.path = server, strings.TrimPrefix(e.Key, m.Sink)
 		}
 		r.request = slices.ContainsFunc(known, func(address string) bool { return serves(address, server) })
+		r.placed = m.Place != ""
+		if len(data) == 0 && l.Reference != nil && (m.Does == model.Adds || m.Does == model.Replaces) {
+			r.blank, data = true, make([]model.SinkRow, 1)
+		}
 		switch once := (slot{r.Sink + r.path, m.Place}); {
 		case m.Place != "" && (m.Does == model.Replaces || m.Does == model.Removes):
 			r.style, r.cell = resource, m.Place

@@ -16,7 +16,9 @@ type Reference struct{ all reference }
 type reference struct {
 	Folders []string           `json:"folders,omitempty"` // paths whose next part varies
 	Sinks   map[string]*learnt `json:"sinks"`
-	Mixed   bool               `json:"mixed,omitempty"` // some records are dead letters
+	Mixed   bool               `json:"mixed,omitempty"`  // some records are dead letters
+	Owners  map[string]string  `json:"owners,omitempty"` // by sink: which ID of a row is that of its record
+	Either  [][]string         `json:"either,omitempty"` // sinks of which a record has exactly one
 
 	// These hold only for the input of the runs.
 	Exact   bool             `json:"exact,omitempty"`
@@ -42,6 +44,14 @@ type learnt struct {
 	Varying   []string `json:"varying,omitempty"`   // fields of the rows of a record
 	Unstable  []string `json:"unstable,omitempty"`  // measures of its state
 	LeftOut   []string `json:"left_out,omitempty"`  // fields that vary, and are compared in no way
+
+	By        string   `json:"by,omitempty"`        // the field of the input by which it keeps the latest
+	Collides  bool     `json:"collides,omitempty"`  // records with different keys replace each other, for no known reason
+	Remembers bool     `json:"remembers,omitempty"` // earlier records decide how many rows a record has
+	Carried   []string `json:"carried,omitempty"`   // fields whose values the record alone does not decide
+	Summaries []string `json:"summaries,omitempty"` // forms of rows that are about batches
+	Common    fields   `json:"common,omitzero"`     // fields of all rows of records; "" if the value differs
+	Aside     bool     `json:"aside,omitempty"`     // it has no IDs, and may be no state: lookups, metrics, notices
 }
 
 // expected is what one record has.
@@ -64,7 +74,9 @@ func (r *Reference) UnmarshalJSON(text []byte) error {
 
 // General returns the part of r that does not depend on the input.
 func (r *Reference) General() *Reference {
-	return &Reference{reference{Folders: r.all.Folders, Sinks: r.all.Sinks, Mixed: r.all.Mixed}}
+	all := r.all
+	all.Exact, all.Records, all.States = false, nil, nil
+	return &Reference{all}
 }
 
 // Uniform reports whether every record has one row in each sink of results, or as many as stated. Then

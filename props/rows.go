@@ -43,17 +43,17 @@ func (l *ledger) counts(r *row, s *source) bool {
 	if known.AnyKey || r.in.removed > 0 && l.later(s, deletes) {
 		return true
 	}
-	return known.Latest && s.key != "" && slices.ContainsFunc(r.in.rows, func(now *row) bool {
-		return slices.ContainsFunc(now.of, func(other *source) bool { return other.key == s.key })
-	})
+	return known.Latest && r.in.hasKey(s.key)
 }
 
 // deletes reports whether a record may ask to delete its key. Such a record leaves no ID behind, so it gets none.
 func deletes(s *source) bool { return s.tombstone || s.id == "" }
 
-// skipped reports whether a record needs no row in a sink, because a later one with its key makes it obsolete.
+// skipped reports whether a record needs no row in a sink, because a later one makes it obsolete.
 func (l *ledger) skipped(s *source, sink string) bool {
-	return l.learnt(sink).Skips && (l.followed(s, sink) || l.later(s, deletes))
+	known := l.learnt(sink)
+	return known.Skips && (l.followed(s, sink) || l.later(s, deletes)) ||
+		known.By != "" && l.superseded(s, sink, known.By)
 }
 
 // followed reports whether a later record with the same key has been in a sink.
@@ -94,15 +94,16 @@ func (r *row) neutralCell() string {
 }
 
 // match pairs the rows of a record with those that it should have, so that two debits do not pass for a debit and a
-// credit. A field with a value that no wanted row has, such as a balance after a duplicate, is left out. It returns
-// false if some row fits none even then: only the number of rows can be judged.
-func match(want []fields, got []*row) (missing int, extra []*row, ok bool) {
+// credit. A field with a value that no wanted row has, such as a balance after a duplicate, is left out, as are
+// the carried ones. It returns false if some row fits none even then: only the number of rows can be judged.
+func match(want []fields, got []*row, carried []string) (missing int, extra []*row, ok bool) {
 	if len(want) < 2 {
 		return 0, nil, false
 	}
 	names := slices.DeleteFunc(fieldNames(want), func(name string) bool {
 		values := column(want, name)
-		return slices.ContainsFunc(got, func(r *row) bool { return !slices.Contains(values, r.Fields[name]) })
+		return slices.Contains(carried, name) ||
+			slices.ContainsFunc(got, func(r *row) bool { return !slices.Contains(values, r.Fields[name]) })
 	})
 	kind := func(f fields) string {
 		var b strings.Builder

@@ -17,7 +17,8 @@ func SameTotals(d Delivery) Property {
 }
 
 // SameValues requires that the values beside an ID, such as a count, are those of runs without faults. A lost or
-// repeated row alone does not break it. See [Delivery.Compares] for the runs of which it concludes nothing.
+// repeated row alone does not break it. It also has the sinks that [SameTotals] leaves out: see [Holding].Aside.
+// See [Delivery.Compares] for the runs of which it concludes nothing.
 func SameValues(d Delivery) Property {
 	return d.sameState("values/", "The values beside each ID are those of a run without faults.", "a")
 }
@@ -93,7 +94,7 @@ func (d Delivery) checkState(h *model.History, ids bool) (f Findings) {
 	}
 	for _, sink := range l.sinks() {
 		known := l.learnt(sink)
-		if known.IDs != ids || !known.Values || l.role(sink) != Results || l.unread(sink, false) != "" {
+		if (known.IDs || known.Aside) != ids || !known.Values || l.role(sink) != Results || l.unread(sink, false) != "" {
 			continue
 		}
 		found := l.otherValues(sink)

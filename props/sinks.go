@@ -76,6 +76,8 @@ var deadName = regexp.MustCompile(`(^|[^A-Za-z])(?i:dlt|dead)($|[^A-Za-z])|[a-z]
 // NamesDeadLetters reports whether a name is a usual one for dead letters: it has the word dlq, dlt or dead.
 func NamesDeadLetters(name string) bool { return deadName.MatchString(name) }
 
+func isTopic(sink string) bool { return strings.HasPrefix(sink, "topic ") }
+
 func (l *ledger) role(sink string) Role {
 	role, known := l.roles[sink]
 	if !known {
@@ -98,13 +100,13 @@ func (l *ledger) roleAndReason(sink string) (Role, string) {
 	case l.Reference == nil:
 		return DeadLetters, ""
 	}
-	isTopic, known := strings.HasPrefix(sink, "topic "), l.Reference.all.Sinks[sink]
+	known := l.Reference.all.Sinks[sink]
 	switch {
 	case NamesDeadLetters(sink):
 		return DeadLetters, "by its name"
-	case isTopic && strings.HasPrefix(sink, "topic "+l.Group+"-") && strings.HasSuffix(sink, "-changelog"):
+	case strings.HasPrefix(sink, "topic "+l.Group+"-") && strings.HasSuffix(sink, "-changelog"):
 		return Ignored, "the state of a stream processor, by its name"
-	case known == nil && (isTopic || strings.HasPrefix(sink, model.ObjectStore)):
+	case known == nil && (isTopic(sink) || strings.HasPrefix(sink, model.ObjectStore)):
 		return DeadLetters, "written only under faults"
 	case known == nil:
 		return Ignored, "written only under faults"

@@ -60,7 +60,7 @@ func (l *ledger) state(sink string) state {
 	cells := make(map[string][]*row)
 	var loose []fields // rows without an ID
 	for _, r := range l.bySink[sink] {
-		if r.Replaced || r.Err != "" {
+		if r.Replaced || r.blank || r.Err != "" {
 			continue
 		}
 		if len(r.of) == 0 {
@@ -147,8 +147,8 @@ func number(text string) *big.Rat {
 // positions are fields that grow without being totals.
 var positions = regexp.MustCompile(`(?i)offset|position|index|seq|time|version|(^|[._])(ts|at|id)$`)
 
-// running reports whether the records of a topic are running totals: some number grows with each record of a key, and
-// ends the same in all runs.
+// running reports whether the records of a topic are running totals: some number grows with each record of a key or
+// depends on earlier ones, and ends the same in all runs.
 func (s *study) running(sink string, states []state) bool {
 	grows, last := make(map[string]bool), make(map[[2]string]*big.Rat)
 	for _, r := range s.runs[0].bySink[sink] {
@@ -164,7 +164,8 @@ func (s *study) running(sink string, states []state) bool {
 		}
 	}
 	for name, always := range grows {
-		if always && !positions.MatchString(name) && s.agreed(sink, lastOf+" "+name, states) != nil {
+		ends := s.agreed(sink, lastOf+" "+name, states)
+		if ends != nil && !positions.MatchString(name) && (always || s.carries(sink, name, ends)) {
 			return true
 		}
 	}
@@ -201,6 +202,7 @@ func (s *study) findState(sink string) {
 	}
 	if s.before[sink] == nil {
 		known.Gathers = !slices.ContainsFunc(s.runs, func(l *ledger) bool { return !l.gathers(sink) })
+		known.Aside = !known.IDs && !slices.ContainsFunc(s.runs, func(l *ledger) bool { return l.keepsState(sink) })
 	}
 	shorter := statesOf(s.shorter, sink)
 	var names, compared []string
@@ -262,15 +264,39 @@ func (s *study) agreed(sink, name string, states []state) measure {
 	})
 	// Otherwise the last value may only depend on the order of partitions.
 	rows := s.runs[0].bySink[sink]
-	readBack := len(rows) > 0 && rows[0].style == table || anyEvent(s.runs[0].h, func(e *model.Event) bool {
-		m := e.Meaning()
-		_, url, _ := strings.Cut(e.Key, " ")
-		return e.Kind == model.Call && m.Does == model.Reads && alone[0][cmp.Or(m.Place, url, e.Key)] != ""
-	})
+	readBack := len(rows) > 0 && rows[0].style == table || s.runs[0].readsBack(sink)
 	if !amount || otherCells || !readBack {
 		return nil
 	}
 	return alone[0]
+}
+
+// readsBack reports whether the program reads a place in a sink.
+func (l *ledger) readsBack(sink string) bool {
+	cells := make(map[string]bool)
+	for _, r := range l.bySink[sink] {
+		cells[r.cell] = r.cell != ""
+	}
+	return anyEvent(l.h, func(e *model.Event) bool {
+		m := e.Meaning()
+		_, url, _ := strings.Cut(e.Key, " ")
+		return e.Kind == model.Call && m.Does == model.Reads && cells[cmp.Or(m.Place, url, e.Key)]
+	})
+}
+
+// keepsState reports whether the rows of a sink without IDs must be taken as results. An HTTP request may be a lookup or
+// a metric, and a topic with few records may have notices, if the results are elsewhere.
+func (l *ledger) keepsState(sink string) bool {
+	switch rows, stated := l.bySink[sink], l.statement(sink); {
+	case stated.results(), stated.Latest, len(l.results()) == 0:
+		return true
+	case len(rows) == 0:
+		return false
+	case rows[0].style == topic:
+		return 2*len(rows) > len(l.sources)
+	default:
+		return l.event(rows[0].Seq).Op != model.HTTP || l.readsBack(sink)
+	}
 }
 
 // alone reports whether the program had one replica.

@@ -16,6 +16,7 @@ type delivery struct {
 	holdings []props.Holding
 	ordered  bool             // its effects have an order
 	runs     []*model.History // that have shown it
+	tail     *model.History   // at [TailPace], or nil
 }
 
 // String names it: "orders -> topic invoices (group billing)".
@@ -26,10 +27,10 @@ func (d delivery) String() string {
 // Kinds of sinks.
 func withIDs(h props.Holding) bool    { return h.IDs }
 func withoutIDs(h props.Holding) bool { return !h.IDs }
-func withTotals(h props.Holding) bool { return !h.IDs && h.Compared }
-func withValues(h props.Holding) bool { return h.IDs && h.Compared }
+func withTotals(h props.Holding) bool { return !h.IDs && !h.Aside && h.Compared }
+func withValues(h props.Holding) bool { return (h.IDs || h.Aside) && h.Compared }
 func uncounted(h props.Holding) bool  { return h.IDs && !h.Counted }
-func judged(h props.Holding) bool     { return h.IDs || h.Compared }
+func judged(h props.Holding) bool     { return h.IDs || withTotals(h) }
 
 // names lists the sinks of results of some kind.
 func (d delivery) names(such func(props.Holding) bool) string {
@@ -47,7 +48,7 @@ func (d delivery) any(such func(props.Holding) bool) bool { return d.names(such)
 // sinks returns the sinks without their paths.
 func (d delivery) sinks() (all []string) {
 	for _, h := range d.holdings {
-		if judged(h) && h.Sink != "" && h.Role != Ignored {
+		if (h.IDs || h.Compared) && h.Sink != "" && h.Role != Ignored {
 			all = append(all, h.Sink)
 		}
 	}
@@ -130,9 +131,8 @@ func (d delivery) testable() error {
 		return no("all records are dead letters. Make records that the program understands by Hop.Record, or say in " +
 			"Hop.Sinks which sink holds results")
 	}
-	for _, s := range d.Sinks {
-		used := slices.ContainsFunc(d.holdings, func(h props.Holding) bool { return s.Names(h.Name) && (h.IDs || s.Rows == 0) })
-		if !used && (s.Role == Results || s.Rows > 0) {
+	for _, s := range d.unused(d.holdings) {
+		if s.Rows > 0 || !d.any(withIDs) { // otherwise it may be a fallback
 			return no("Hop.Sinks names %q, but no record has a row there", s.Name)
 		}
 	}
@@ -156,6 +156,22 @@ func (d delivery) testable() error {
 	return nil
 }
 
+// unused returns the stated sinks of results that are not among some sinks.
+func (d delivery) unused(seen []props.Holding) []Sink {
+	return slices.DeleteFunc(slices.Clone(d.Sinks), func(s Sink) bool {
+		return s.Role != Results && s.Rows == 0 ||
+			slices.ContainsFunc(seen, func(h props.Holding) bool { return s.Names(h.Name) && (h.IDs || s.Rows == 0) })
+	})
+}
+
+// neverUsed returns an error if no run of a campaign has written to a stated sink of results.
+func (t *Tally) neverUsed() error {
+	if unused := t.d.unused(t.Holdings()); len(unused) > 0 && len(t.d.runs) > 0 {
+		return fmt.Errorf("%w: %q is stated to hold results, but no record has a row there, in any run", ErrNotTested, unused[0].Name)
+	}
+	return nil
+}
+
 func countInput(h *model.History, topic string) (n int) {
 	for range model.Appends(h, topic) {
 		n++
@@ -165,18 +181,20 @@ func countInput(h *model.History, topic string) (n int) {
 
 // uncovered says which sinks a claim says nothing about, or returns "".
 func (d delivery) uncovered(c Claim) string {
-	var names string
-	switch c {
-	case AtLeastOnce:
-		several := strings.Contains(d.names(withIDs), ", ") // a row in one of them hides a loss in another
-		names = d.names(func(h props.Holding) bool { return !h.IDs || several && !h.Counted })
-	case AtMostOnce:
-		names = d.names(func(h props.Holding) bool { return !h.IDs || !h.Counted })
-	case ExactlyOnce:
-		names = d.names(func(h props.Holding) bool { return !judged(h) || uncounted(h) })
+	var names []string
+	several := strings.Contains(d.names(withIDs), ", ") // a row in one of them hides a loss in another
+	for _, h := range d.holdings {
+		switch {
+		case h.Role != Results:
+		case c == AtLeastOnce && (!h.IDs || several && !h.Counted), c == AtMostOnce && (!h.IDs || !h.Counted),
+			c == ExactlyOnce && (!judged(h) || uncounted(h)):
+			names = append(names, h.Name)
+		case h.Unsure != "" && (c == AtLeastOnce || c == ExactlyOnce):
+			names = append(names, h.Unsure+" in "+h.Name)
+		}
 	}
-	if names == "" {
+	if len(names) == 0 {
 		return ""
 	}
-	return "; it does not cover " + names
+	return "; it does not cover " + strings.Join(names, ", ")
 }

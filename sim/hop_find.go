@@ -9,6 +9,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/engine"
 )
 
 // recordsJudged is the name under which a hop counts its input records.
@@ -127,16 +128,20 @@ func (f *finder) findSettle() error {
 	if early.RealTime() {
 		return nil
 	}
-	if d := f.d.learn(early); d.any(withIDs) && !f.Filters && len(props.Lost(d.Delivery).Check(early)) == 0 {
-		return nil
-	}
+	d := f.d.learn(early)
+	complete := d.any(withIDs) && !f.Filters && len(props.Lost(d.Delivery).Check(early)) == 0
 	f.w.settle = longSettle
 	if err := f.again(); err != nil {
 		return err
 	}
-	if !slices.ContainsFunc(f.seen.Events(), func(e model.Event) bool {
-		return e.At > early.Events()[early.Len()-1].At && (e.Kind == model.Call || e.Op == "Produce")
-	}) {
+	var advance engine.Advance
+	ended, late := early.Events()[early.Len()-1].At, false
+	for i := range f.seen.Events() {
+		e := &f.seen.Events()[i]
+		advance.Apply(e)
+		late = late || e.At > ended && (e.Kind == model.Call || e.Op == "Produce")
+	}
+	if !late || complete && advance.Wrote <= ended { // heartbeats are no reason to wait
 		f.w.settle, f.seen = 0, early
 	}
 	return nil
@@ -200,7 +205,18 @@ func (f *finder) findSinks() error {
 		}
 		runs = append(runs, more...)
 	}
-	f.d = f.d.learn(runs...)
+	d := f.d.learn(runs...)
+	if len(runs) > 1 && f.Records > 1 && d.NeedsTail() {
+		tail, err := f.paces.play(f.play, TailPace)
+		if err != nil {
+			return err
+		}
+		if len(tail) > 0 {
+			f.d.tail = tail[0]
+			d = f.d.learn(runs...)
+		}
+	}
+	f.d = d
 	err := f.d.testable()
 	f.d.Reference = f.d.Reference.General()
 	return err
@@ -208,7 +224,7 @@ func (f *finder) findSinks() error {
 
 // learn returns d with what some runs without faults show.
 func (d delivery) learn(runs ...*model.History) delivery {
-	d.Reference, d.runs = d.Learn(runs...), runs
+	d.Reference, d.runs = d.LearnWithTail(d.tail, runs...), runs
 	account := d.Account(runs[0])
 	d.holdings, d.ordered = account.Sinks, d.Ordered(runs[0])
 	// The reference replaces these two, but callers of Find may read them.

@@ -26,6 +26,7 @@ const (
 	BacklogPace             // all records at once
 	SlowPace                // one by one, the last partition first; in a simulation on another day, with another seed
 	HalfPace                // half of the records, at once
+	TailPace                // the last records, at once
 )
 
 const (
@@ -78,6 +79,8 @@ func (pace Pace) Of(all []Input, partitions int) []Input {
 		return all
 	case HalfPace:
 		all = all[:len(all)/2]
+	case TailPace:
+		all = all[min(len(all)*3/7|1, len(all)):] // no round number, so that "every tenth record" is another
 	case SlowPace:
 		gap = min(slowGap, slowInput/time.Duration(max(len(all), 1)))
 		byKey := kgo.StickyKeyPartitioner(nil).ForTopic("")

@@ -145,7 +145,7 @@ func (t *Tally) Err() error {
 			return fmt.Errorf("%w: %s%s", ErrNotTested, a.Claim, a.More)
 		}
 	}
-	return nil
+	return t.neverUsed()
 }
 
 // verdict describes a campaign in which all claims held. It shrinks the examples of what did not.

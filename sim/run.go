@@ -308,16 +308,16 @@ func (r *run) control(l *life, do func()) { r.gate.post(l.tap, do) }
 func (r *run) drive() bool {
 	g := r.gate
 	safetyEnds := g.start.Add(r.world.Safety)
-	var drainedAt, healedAt time.Time
+	var drainedAt, healedAt, doneAt time.Time // doneAt is drainedAt, but the end of faults does not reset it
 	for {
 		synctest.Wait()
 		g.collect()
 		now := time.Now()
 		resumes := g.resume() // before processes do anything else
 		if !r.drained() || g.standing() {
-			drainedAt = time.Time{}
+			drainedAt, doneAt = time.Time{}, time.Time{}
 		} else if drainedAt.IsZero() {
-			drainedAt = now
+			drainedAt, doneAt = now, cmp.Or(doneAt, now)
 		}
 		if r.last.done() {
 			return true
@@ -335,6 +335,9 @@ func (r *run) drive() bool {
 			wait := cmp.Or(r.world.settle, engine.Settle)
 			if !g.healed && len(g.plan.Unfired()) > 0 {
 				wait = engine.Quiet
+			}
+			if g.healed && r.advance.Busy(doneAt.Sub(g.start), engine.Settle) {
+				wait = max(wait, g.start.Add(r.advance.Wrote+longSettle).Sub(drainedAt))
 			}
 			next = earlier(next, drainedAt.Add(wait))
 		}

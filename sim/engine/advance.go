@@ -11,8 +11,11 @@ import (
 type Advance struct {
 	// At is the time of the last step.
 	At time.Duration
+	// Wrote is the time of the last write with an ID. Writes that repeat for ever, such as snapshots, stop counting.
+	Wrote time.Duration
 
 	written   map[[2]string]bool       // by sink and ID
+	writes    map[[3]string]int        // by sink, place and ID
 	committed map[model.Position]int64 // by partition of the input
 }
 
@@ -22,6 +25,7 @@ func (a *Advance) Apply(e *model.Event) {
 		return
 	}
 	if a.written == nil {
+		a.writes = make(map[[3]string]int)
 		a.written, a.committed = make(map[[2]string]bool), make(map[model.Position]int64)
 	}
 	for i := range e.Parts {
@@ -36,6 +40,7 @@ func (a *Advance) Apply(e *model.Event) {
 				a.At, a.committed[partition] = e.At, p.Offset
 			}
 		default:
+			a.count(e, p)
 			for _, r := range p.Records {
 				if step := [2]string{e.Op + p.Topic, r.ID}; !a.written[step] {
 					a.At, a.written[step] = e.At, true
@@ -44,3 +49,27 @@ func (a *Advance) Apply(e *model.Event) {
 		}
 	}
 }
+
+// mostWrites is how many writes of one ID to one sink count as work.
+const mostWrites = 16
+
+func (a *Advance) count(e *model.Event, p *model.Part) {
+	if len(p.Records) == 0 {
+		return
+	}
+	m := e.Meaning()
+	for _, r := range p.Records {
+		sink, place := [3]string{m.Sink + p.Topic, "", r.ID}, [3]string{m.Sink, m.Place, r.ID}
+		if r.ID == "" || m.Does == model.Reads || a.writes[sink] == mostWrites || m.Place != "" && a.writes[place] > 0 {
+			continue
+		}
+		if a.writes[sink]++; m.Place != "" {
+			a.writes[place]++
+		}
+		a.Wrote = e.At
+	}
+}
+
+// Busy reports whether a program that has committed all its input since a time has gone on writing, so that a run should
+// wait for longer than settle.
+func (a *Advance) Busy(since, settle time.Duration) bool { return a.Wrote > since+settle/2 }

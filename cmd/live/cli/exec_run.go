@@ -92,8 +92,12 @@ func (a *attempt) input(topic string, pace sim.Pace, earlier []byte) (all []sim.
 		all = append(all, sim.Input{Topic: topic, Key: fmt.Appendf(nil, "key-%d", i%8), Value: []byte(value)})
 	}
 	all = pace.Of(all, int(a.hop.Partitions))
+	first := reader.First
+	if pace == sim.TailPace {
+		first += a.records - len(all)
+	}
 	for i := range all {
-		a.seen.ids[rows.ID(reader.First+i)], all[i].At = false, 0
+		a.seen.ids[rows.ID(first+i)], all[i].At = false, 0
 		if pace == sim.SlowPace {
 			all[i].At = a.startup + slowInput*time.Duration(i)/time.Duration(len(all))
 		}

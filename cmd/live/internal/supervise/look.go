@@ -145,6 +145,9 @@ func (r *run) drive(ctx context.Context) (bool, error) {
 		if !healed && !struck {
 			wait = pace.quiet
 		}
+		if at := proc.Now() - r.Began - now.Sub(since); r.Program != nil && drained && r.look.advance.Busy(at, pace.settle) {
+			wait = max(wait, r.look.advance.Wrote+pace.quiet-at)
+		}
 		over := !since.IsZero() && now.Sub(since) >= wait
 		if !over && now.Before(ends) && (healed || !struck) {
 			continue
