@@ -2,6 +2,7 @@ package props
 
 import (
 	"maps"
+	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -34,12 +35,12 @@ func (s *study) findCommon(sink string) {
 	s.ref.Sinks[sink].Common = common
 }
 
-// fits reports whether a row has the data of a row of the sink. If that is more than an ID, it may be in an envelope.
+// fits reports whether a row has the data of a row of the sink. If that is more than an ID, it may be in another envelope.
 func (s learnt) fits(r *row) bool {
 	names := slices.DeleteFunc(fieldNames([]fields{r.Fields}), func(name string) bool { return !inner(name) })
 	for want, value := range s.Common {
 		if !slices.ContainsFunc(names, func(name string) bool {
-			return (name == want || strings.HasSuffix(name, "."+want)) && (value == "" || value == r.Fields[name])
+			return strings.HasSuffix("."+name, path.Ext("."+want)) && (value == "" || value == r.Fields[name])
 		}) {
 			return false
 		}

@@ -24,7 +24,7 @@ func (l *ledger) attribute() {
 		s.rows, s.requests = nil, nil
 	}
 	for _, r := range l.rows {
-		if r.of = nil; len(r.ids) > 1 && l.owner(r.Target) != "" {
+		if r.of = nil; len(r.ids) > 1 && len(r.ids) <= mostNamed && l.owner(r.Target) != "" {
 			r.ids = []string{owners[l.owner(r.Target)](r.ids)}
 		}
 		for _, id := range r.ids {

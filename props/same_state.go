@@ -54,8 +54,8 @@ func (d Delivery) stateExample(id, balance string) string {
 }
 
 // Compares reports whether [SameTotals] and [SameValues] judge a run. They need a [Reference] for its input. They do
-// not judge it if input was left or removed, if a partition was added, or if it has other dead letters than the
-// reference.
+// not judge it if input was left or removed, if a partition was added, or if it has a fallback or other dead
+// letters than the reference.
 func (d Delivery) Compares(h *model.History) bool { return d.comparable(h) != nil }
 
 func (d Delivery) comparable(h *model.History) *ledger {
@@ -72,6 +72,12 @@ func (d Delivery) comparable(h *model.History) *ledger {
 	fetched := l.fetched()
 	if slices.ContainsFunc(l.sources, func(s *source) bool { return l.stored(s) == nil && fetched[s.Position] == 0 }) {
 		return nil
+	}
+	j := judge{ledger: l, resultSinks: l.results()}
+	for _, sink := range j.resultSinks {
+		if slices.ContainsFunc(l.sources, func(s *source) bool { return len(j.fallbacks(s, sink)) > 0 }) {
+			return nil
+		}
 	}
 	for _, r := range l.rows {
 		if r.request || l.role(r.Target) != DeadLetters {

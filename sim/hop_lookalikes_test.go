@@ -96,6 +96,13 @@ func TestLookalikes(t *testing.T) {
 		"fallback is never used": {Hop{Sinks: spare, Run: eachParcel(indexing)}, refused, "", "not tested"},
 		"fallback lacks data":    {Hop{Run: eachParcel(orElse("/spare", `{"id":"ID","why":503}`))}, refused, "lost", "/ship"},
 		"fallback and result":    {Hop{Claims: exactlyOnce, Run: eachParcel(orElse("/spare", "ALL"))}, unanswered, "duplicate", "a result both in"},
+		"fallback from a batch to single rows": {Hop{Run: polling(func(j *job) {
+			if j.failed(func() { j.request("POST", "/bulk", `{"items":`+asJSON(j.parcels)+"}") }) {
+				for _, p := range j.parcels {
+					j.request("PUT", "/items/"+p.ID, asJSON(p))
+				}
+			}
+		})}, refused, "", "its data went to PUT api:80/items/*"},
 		"fallback for one of two": {Hop{Sinks: spare, Run: eachParcel(func(j *job, p parcel) {
 			orElse("/spare", "ALL")(j, p)
 			j.failed(func() { j.request("POST", "/bill", asJSON(p)) })

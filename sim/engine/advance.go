@@ -21,11 +21,15 @@ type Advance struct {
 
 // Apply takes the next event of a run.
 func (a *Advance) Apply(e *model.Event) {
+	if e.Kind == model.Return && e.Err == "" || e.Kind == model.Request && e.Op == "Produce" { // acks=0 has no response
+		for i := range e.Parts {
+			a.count(e, &e.Parts[i])
+		}
+	}
 	if e.Kind != model.Reply && e.Kind != model.Return || e.Err != "" || e.Op == "Fetch" {
 		return
 	}
 	if a.written == nil {
-		a.writes = make(map[[3]string]int)
 		a.written, a.committed = make(map[[2]string]bool), make(map[model.Position]int64)
 	}
 	for i := range e.Parts {
@@ -40,7 +44,6 @@ func (a *Advance) Apply(e *model.Event) {
 				a.At, a.committed[partition] = e.At, p.Offset
 			}
 		default:
-			a.count(e, p)
 			for _, r := range p.Records {
 				if step := [2]string{e.Op + p.Topic, r.ID}; !a.written[step] {
 					a.At, a.written[step] = e.At, true
@@ -54,8 +57,8 @@ func (a *Advance) Apply(e *model.Event) {
 const mostWrites = 16
 
 func (a *Advance) count(e *model.Event, p *model.Part) {
-	if len(p.Records) == 0 {
-		return
+	if a.writes == nil {
+		a.writes = make(map[[3]string]int)
 	}
 	m := e.Meaning()
 	for _, r := range p.Records {
@@ -66,7 +69,9 @@ func (a *Advance) count(e *model.Event, p *model.Part) {
 		if a.writes[sink]++; m.Place != "" {
 			a.writes[place]++
 		}
-		a.Wrote = e.At
+		if a.Wrote = e.At; e.Kind == model.Request && a.writes[sink] == 1 {
+			a.At = e.At
+		}
 	}
 }
 
