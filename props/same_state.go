@@ -17,7 +17,8 @@ func SameTotals(d Delivery) Property {
 }
 
 // SameValues requires that the values beside an ID, such as a count, are those of runs without faults. A lost or
-// repeated row alone does not break it. See [Delivery.Compares] for the runs of which it concludes nothing.
+// repeated row alone does not break it. It also has the sinks that [SameTotals] leaves out: see [Holding].Aside.
+// See [Delivery.Compares] for the runs of which it concludes nothing.
 func SameValues(d Delivery) Property {
 	return d.sameState("values/", "The values beside each ID are those of a run without faults.", "a")
 }
@@ -53,8 +54,8 @@ func (d Delivery) stateExample(id, balance string) string {
 }
 
 // Compares reports whether [SameTotals] and [SameValues] judge a run. They need a [Reference] for its input. They do
-// not judge it if input was left or removed, if a partition was added, or if it has other dead letters than the
-// reference.
+// not judge it if input was left or removed, if a partition was added, or if it has a fallback or other dead
+// letters than the reference.
 func (d Delivery) Compares(h *model.History) bool { return d.comparable(h) != nil }
 
 func (d Delivery) comparable(h *model.History) *ledger {
@@ -71,6 +72,12 @@ func (d Delivery) comparable(h *model.History) *ledger {
 	fetched := l.fetched()
 	if slices.ContainsFunc(l.sources, func(s *source) bool { return l.stored(s) == nil && fetched[s.Position] == 0 }) {
 		return nil
+	}
+	j := judge{ledger: l, resultSinks: l.results()}
+	for _, sink := range j.resultSinks {
+		if slices.ContainsFunc(l.sources, func(s *source) bool { return len(j.fallbacks(s, sink)) > 0 }) {
+			return nil
+		}
 	}
 	for _, r := range l.rows {
 		if r.request || l.role(r.Target) != DeadLetters {
@@ -93,7 +100,7 @@ func (d Delivery) checkState(h *model.History, ids bool) (f Findings) {
 	}
 	for _, sink := range l.sinks() {
 		known := l.learnt(sink)
-		if known.IDs != ids || !known.Values || l.role(sink) != Results || l.unread(sink, false) != "" {
+		if (known.IDs || known.Aside) != ids || !known.Values || l.role(sink) != Results || l.unread(sink, false) != "" {
 			continue
 		}
 		found := l.otherValues(sink)

@@ -11,13 +11,21 @@ import (
 type Advance struct {
 	// At is the time of the last step.
 	At time.Duration
+	// Wrote is the time of the last write with an ID. Writes that repeat for ever, such as snapshots, stop counting.
+	Wrote time.Duration
 
 	written   map[[2]string]bool       // by sink and ID
+	writes    map[[3]string]int        // by sink, place and ID
 	committed map[model.Position]int64 // by partition of the input
 }
 
 // Apply takes the next event of a run.
 func (a *Advance) Apply(e *model.Event) {
+	if e.Kind == model.Return && e.Err == "" || e.Kind == model.Request && e.Op == "Produce" { // acks=0 has no response
+		for i := range e.Parts {
+			a.count(e, &e.Parts[i])
+		}
+	}
 	if e.Kind != model.Reply && e.Kind != model.Return || e.Err != "" || e.Op == "Fetch" {
 		return
 	}
@@ -44,3 +52,29 @@ func (a *Advance) Apply(e *model.Event) {
 		}
 	}
 }
+
+// mostWrites is how many writes of one ID to one sink count as work.
+const mostWrites = 16
+
+func (a *Advance) count(e *model.Event, p *model.Part) {
+	if a.writes == nil {
+		a.writes = make(map[[3]string]int)
+	}
+	m := e.Meaning()
+	for _, r := range p.Records {
+		sink, place := [3]string{m.Sink + p.Topic, "", r.ID}, [3]string{m.Sink, m.Place, r.ID}
+		if r.ID == "" || m.Does == model.Reads || a.writes[sink] == mostWrites || m.Place != "" && a.writes[place] > 0 {
+			continue
+		}
+		if a.writes[sink]++; m.Place != "" {
+			a.writes[place]++
+		}
+		if a.Wrote = e.At; e.Kind == model.Request && a.writes[sink] == 1 {
+			a.At = e.At
+		}
+	}
+}
+
+// Busy reports whether a program that has committed all its input since a time has gone on writing, so that a run should
+// wait for longer than settle.
+func (a *Advance) Busy(since, settle time.Duration) bool { return a.Wrote > since+settle/2 }
