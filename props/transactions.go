@@ -105,7 +105,8 @@ const onlyBreaks = `
 // INVALID_PRODUCER_EPOCH or FENCED_INSTANCE_ID it does not ask for a producer ID for any transactional ID,
 // until it is restarted.
 //
-// A response that was lost does not count, because the process did not see it.
+// A response that was lost does not count, because the process did not see it. Nor does that to a TxnOffsetCommit
+// until the abort after it has succeeded: if that fails too, franz-go returns only the error of the abort.
 func FencedStops() Property {
 	return Property{
 		Name: "fenced-stops/lives",
@@ -130,6 +131,7 @@ const fencedBreaks = `
 
 func checkFenced(h *model.History) (f Findings) {
 	fenced := make(map[model.Incarnation]*model.Event)
+	hidden := make(map[model.Incarnation]*model.Event) // by an abort
 	events := h.Events()
 	for i := range events {
 		e := &events[i]
@@ -144,6 +146,11 @@ func checkFenced(h *model.History) (f Findings) {
 			if fenced[of] == nil {
 				fenced[of] = e
 			}
+		case e.Op != "EndTxn" || e.Note != "abort":
+		case e.Kind == model.Request && fenced[of] != nil && fenced[of].Op == "TxnOffsetCommit":
+			hidden[of], fenced[of] = fenced[of], nil
+		case e.Outcome == model.Done && fenced[of] == nil:
+			fenced[of] = hidden[of]
 		}
 	}
 	return f
