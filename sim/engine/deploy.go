@@ -10,8 +10,8 @@ import (
 const Replaced = "replaced by a deploy"
 
 const (
-	// joinIn bounds the wait for the new life of a deploy to join its group.
-	joinIn = 30 * time.Second
+	// JoinIn bounds the wait for the new life of a deploy to join its group.
+	JoinIn = 30 * time.Second
 	// sideBySide is how long both lives go on after that. It has room for a heartbeat, at which partitions move.
 	sideBySide = 5 * time.Second
 )
@@ -22,7 +22,7 @@ func Rollout(joined, ended <-chan struct{}) {
 	select {
 	case <-joined:
 	case <-ended:
-	case <-time.After(joinIn):
+	case <-time.After(JoinIn):
 	}
 	select {
 	case <-ended:

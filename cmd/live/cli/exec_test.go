@@ -34,6 +34,9 @@ func consume(how string) error {
 	case "elsewhere":
 		select {}
 	}
+	if habits, ok := strings.CutPrefix(how, "habits "); ok {
+		return withHabits(servers, strings.Fields(habits))
+	}
 	if how == "database" {
 		return consumeOnce(servers)
 	}

@@ -86,9 +86,14 @@ func (f *File) write(e model.Event) int64 {
 	if err == nil {
 		_, err = f.f.Write(append(line, '\n'))
 	}
+	f.must(err)
+	return f.seq
+}
+
+// must ends this process if what has happened could not be written.
+func (f *File) must(err error) {
 	if err != nil {
 		fmt.Fprintf(os.Stderr, "live: writing an event of %s life %d: %v\n", f.Proc, f.Life, err)
 		os.Exit(exit.NotRun)
 	}
-	return f.seq
 }

@@ -38,6 +38,8 @@ type GateConfig struct {
 	Die  func() // SIGKILL to this process; does not return
 	// Operate changes the groups or topics of this process: see [engine.Progress.Operate].
 	Operate func(life *engine.Progress, f schedule.Fault) model.Event
+	Deploy  func(overlap bool) // see [engine.Surroundings]
+	Downs   string             // the file of the sinks that are down
 }
 
 // Gate is the [tap.Gate] of one life, in real time. It records crossings in the order of their arrival, carries
@@ -244,6 +246,9 @@ func (h *held) Database(f schedule.Fault) bool {
 	h.gate.File.Record(model.Event{Kind: model.Fault, LSN: lsn, Note: f.String()})
 	return false
 }
+
+// Deploy implements [engine.Surroundings].
+func (h *held) Deploy(overlap bool) { h.gate.Deploy(overlap) }
 
 // Kill implements [engine.Faults]. It does not return.
 func (h *held) Kill(f schedule.Fault) bool {

@@ -76,7 +76,9 @@ func (l Life) Run(ctx context.Context) error {
 	sup.away.Store(int64(l.Away))
 	gate := NewGate(GateConfig{
 		File: file, Plan: schedule.NewPlan(s.Faults), Sup: sup, Die: die,
-		Stop: func() { _ = syscall.Kill(os.Getpid(), syscall.SIGTERM) }, // cannot fail
+		Stop:   func() { _ = syscall.Kill(os.Getpid(), syscall.SIGTERM) }, // cannot fail
+		Downs:  l.Folder.downs(s.Faults),
+		Deploy: func(overlap bool) { wire.Send(Message{Op: Deploys, Overlap: overlap}) },
 		Operate: func(life *engine.Progress, f schedule.Fault) model.Event {
 			return operate(ctx, m.Target, life, f)
 		},
@@ -100,6 +102,10 @@ func (l Life) Run(ctx context.Context) error {
 	go func() {
 		defer close(ended)
 		gate.Run(done)
+	}()
+	go func() {
+		<-gate.life.Joined()
+		wire.Send(Message{Op: Joined})
 	}()
 	go sup.read(gate.Heal, die) // without a supervisor, this process would never end
 	err = call(ctx, process, env)

@@ -22,10 +22,11 @@ import (
 type Message struct {
 	Op      string        `json:"op"`
 	Fault   string        `json:"fault,omitempty"`
-	Until   time.Duration `json:"until,omitempty"` // by [Now]
-	LSN     string        `json:"lsn,omitempty"`   // the slot's confirmed position after a fault
-	Ask     *engine.Ask   `json:"ask,omitempty"`   // nil: there are no more
-	ID      string        `json:"id,omitempty"`    // of an answered ask
+	Until   time.Duration `json:"until,omitempty"`   // by [Now]
+	LSN     string        `json:"lsn,omitempty"`     // the slot's confirmed position after a fault
+	Ask     *engine.Ask   `json:"ask,omitempty"`     // nil: there are no more
+	ID      string        `json:"id,omitempty"`      // of an answered ask
+	Overlap bool          `json:"overlap,omitempty"` // of a deploy
 	Outcome model.Outcome `json:"outcome,omitempty"`
 }
 
@@ -34,6 +35,8 @@ const (
 	Strikes  = "strikes" // a fault strikes; the supervisor does its part and sends Done
 	WantsAsk = "next"
 	Answers  = "answers"
+	Deploys  = "deploys" // the life is to be replaced
+	Joined   = "joined"  // it is in a consumer group
 
 	Done = "done"
 	Away = "away" // no broker can be reached before Until

@@ -9,7 +9,6 @@ import (
 	"os/exec"
 	"regexp"
 	"strings"
-	"syscall"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/target"
 	"github.com/hopcheck/hopcheck/sim"
@@ -67,7 +66,7 @@ func (c Command) run(ctx context.Context) error {
 		}
 	}
 	cmd := exec.CommandContext(ctx, c.Args[0], c.Args[1:]...)
-	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
+	cmd.Cancel = terminate
 	cmd.Stdout, cmd.Stderr = os.Stderr, os.Stderr // the log of this process
 	cmd.Env = append(environment(own, kafka.String(), "http://"+store.String()),
 		StateName+"="+c.State, fmt.Sprintf("%s=%d", sim.ReplicaEnv, env.Incarnation.Replica),
@@ -75,7 +74,13 @@ func (c Command) run(ctx context.Context) error {
 	if cmd.Dir = c.Dir; c.Test {
 		cmd.Env = append(cmd.Env, sim.BrokerEnv+"="+kafka.String())
 	}
-	if err := cmd.Run(); err != nil {
+	if err = cmd.Run(); ctx.Err() != nil {
+		awaitOrphans()
+	}
+	if errors.Is(err, context.Canceled) { // status 0 after SIGTERM
+		return nil
+	}
+	if err != nil {
 		return fmt.Errorf(Ended+"%w", err)
 	}
 	return errors.New(Ended + "exit status 0")

@@ -52,7 +52,7 @@ func lead(program net.Conn, address string, call func(context.Context, tap.Call)
 			return
 		}
 		if err := call(context.Background(), tap.Call{
-			Event: model.Event{Op: Sends, Key: address},
+			Event: model.Event{Op: Sends, Key: address}, Server: address,
 			Apply: func(context.Context, *model.Event) error { _, err := server.Write(part[:n]); return err },
 		}); err != nil {
 			fmt.Fprintf(os.Stderr, "live: the connection to %s ends: %v\n", address, err)

@@ -46,17 +46,13 @@ func (r *run) strike(l *life, line string) (lsn string) {
 	if r.healing.Err() == nil && until.After(r.standing) {
 		r.standing = until
 	}
+	if a.Do == schedule.Down && until.After(r.upAt) {
+		r.upAt = until
+	}
 	r.mu.Unlock()
 	switch a.Do {
 	case schedule.Stop:
-		go func() {
-			select {
-			case <-l.gone:
-			case <-time.After(engine.Grace):
-				l.late.Store(true)
-				l.signal(syscall.SIGKILL)
-			}
-		}()
+		go l.killLate()
 	case schedule.Pause:
 		l.signal(syscall.SIGSTOP)
 		select {
@@ -72,6 +68,23 @@ func (r *run) strike(l *life, line string) (lsn string) {
 		}
 	}
 	return lsn
+}
+
+// killLate kills a life that was asked to end, if it still runs after the grace period.
+func (l *life) killLate() {
+	select {
+	case <-l.gone:
+	case <-time.After(engine.Grace):
+		l.late.Store(true)
+		l.signal(syscall.SIGKILL)
+	}
+}
+
+// sinkDown reports whether a fault still keeps a sink down. Faults do not end before it is back.
+func (r *run) sinkDown() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return time.Now().Before(r.upAt)
 }
 
 // outage cuts off all processes from the brokers for d, or until faults end, as in a simulation: their connections

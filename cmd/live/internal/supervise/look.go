@@ -146,7 +146,7 @@ func (r *run) drive(ctx context.Context) (bool, error) {
 			wait = pace.quiet
 		}
 		over := !since.IsZero() && now.Sub(since) >= wait
-		if !over && now.Before(ends) && (healed || !struck) {
+		if !over && now.Before(ends) && (healed || !struck) || r.sinkDown() {
 			continue
 		}
 		if healed {
@@ -162,7 +162,7 @@ func (r *run) drive(ctx context.Context) (bool, error) {
 // drained reports whether the world has drained, and whether all input is produced and every fault is over. It is
 // no error if a server does not answer, because faults can cause that.
 func (r *run) drained(ctx context.Context) (drained, struck bool, err error) {
-	idle := r.asks.Idle()
+	idle := r.asks.Idle() && !r.deploying()
 	r.mu.Lock()
 	err = r.err
 	ready := idle && r.fed && time.Now().After(r.standing)

@@ -3,17 +3,18 @@ package supervise
 import (
 	"context"
 	"fmt"
-	"maps"
 	"os"
 	"os/exec"
 	"runtime"
 	"slices"
 	"strconv"
+	"sync"
 	"sync/atomic"
 	"syscall"
 	"time"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/proc"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/program"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/engine"
 )
@@ -26,6 +27,10 @@ type life struct {
 	cmd     *exec.Cmd
 	late    atomic.Bool   // killed because it did not stop in time
 	gone    chan struct{} // closed when it has ended and its messages are handled
+
+	joined   chan struct{} // closed when it is in a consumer group
+	deployed atomic.Bool   // a deploy replaces it
+	replaced chan struct{} // closed if that starts the next life beside it
 }
 
 // Alive reports whether the life may still answer.
@@ -43,8 +48,14 @@ func (l *life) signal(s syscall.Signal) { _ = syscall.Kill(-l.cmd.Process.Pid, s
 
 // supervise starts a replica, and again whenever it ends, until its work is done or the run is over.
 func (r *run) supervise(replica string) {
+	var lives sync.WaitGroup
+	defer lives.Wait()
+	var old *life // of a deploy, while it runs
 	for number := 1; ; number++ {
-		l, err := r.begin(replica, number)
+		if old != nil && !old.Alive() {
+			old = nil
+		}
+		l, err := r.begin(replica, number, old)
 		if err != nil {
 			r.mu.Lock()
 			r.err = fmt.Errorf("starting %s life %d: %w", replica, number, err)
@@ -53,12 +64,20 @@ func (r *run) supervise(replica string) {
 		if l == nil {
 			return
 		}
-		r.hear(l)
-		err = l.cmd.Wait()
-		l.signal(syscall.SIGKILL) // processes that it has left behind
-		close(l.gone)
-		r.end(l, err)
-		if err == nil {
+		ended := make(chan error, 1)
+		lives.Go(func() { ended <- r.await(l) })
+		if old != nil && old.number == number-1 {
+			go r.roll(old, l)
+		}
+		select {
+		case <-l.replaced:
+			old = l
+			continue
+		case err = <-ended:
+		}
+		if old != nil { // it may have found a port or a lock taken
+			<-old.gone
+		} else if err == nil {
 			return
 		}
 		select {
@@ -69,8 +88,18 @@ func (r *run) supervise(replica string) {
 	}
 }
 
-// begin starts a life; nil when the run is over.
-func (r *run) begin(replica string, number int) (*life, error) {
+// await serves a life until it has ended, and returns its error.
+func (r *run) await(l *life) error {
+	r.hear(l)
+	err := l.cmd.Wait()
+	l.signal(syscall.SIGKILL) // processes that it has left behind
+	close(l.gone)
+	r.end(l, err)
+	return err
+}
+
+// begin starts a life, beside the old one of a deploy if that is not nil. It returns nil when the run is over.
+func (r *run) begin(replica string, number int, old *life) (*life, error) {
 	log, err := os.Create(r.Folder.Log(replica, number))
 	if err != nil {
 		return nil, err
@@ -85,6 +114,9 @@ func (r *run) begin(replica string, number int) (*life, error) {
 	cmd := exec.Command(self, "process", "--run", string(r.Folder), "--proc", replica,
 		"--life", strconv.Itoa(number))
 	cmd.Env = append(os.Environ(), r.Target.Environment()...)
+	if old != nil {
+		cmd.Env = append(cmd.Env, fmt.Sprintf("%s=%d", program.BesideEnv, old.cmd.Process.Pid))
+	}
 	cmd.Stderr, cmd.ExtraFiles = log, r.Inherit
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // out of reach of the terminal's Ctrl-C
 	in, inErr := cmd.StdinPipe()
@@ -94,7 +126,7 @@ func (r *run) begin(replica string, number int) (*life, error) {
 	}
 	l := &life{
 		Wire: proc.NewWire(out, in), replica: replica, number: number, cmd: cmd,
-		gone: make(chan struct{}),
+		gone: make(chan struct{}), joined: make(chan struct{}), replaced: make(chan struct{}),
 	}
 	r.mu.Lock() // killAll and heal either find this life, or are seen here
 	defer r.mu.Unlock()
@@ -109,7 +141,7 @@ func (r *run) begin(replica string, number int) (*life, error) {
 	if err := cmd.Start(); err != nil {
 		return nil, err
 	}
-	r.lives[replica] = l
+	r.lives = append(r.lives, l)
 	return l, nil
 }
 
@@ -131,6 +163,10 @@ func (r *run) hear(l *life) {
 				}
 				l.Send(answer)
 			}()
+		case proc.Deploys:
+			r.deploy(l, m.Overlap)
+		case proc.Joined:
+			close(l.joined)
 		case proc.Answers:
 			r.asks.Answer(l, m.ID, m.Outcome)
 		}
@@ -140,7 +176,7 @@ func (r *run) hear(l *life) {
 // end notes that a life is over.
 func (r *run) end(l *life, err error) {
 	r.mu.Lock()
-	delete(r.lives, l.replica)
+	r.lives = slices.DeleteFunc(r.lives, func(other *life) bool { return other == l })
 	r.mu.Unlock()
 	r.asks.Orphan(l)
 	events, over := told(r.Folder.Events(l.replica, l.number)), r.stopping.Err() != nil
@@ -186,15 +222,11 @@ func said(events []model.Event) bool {
 	})
 }
 
-// running returns the lives that run, by replica.
+// running returns the lives that run.
 func (r *run) running() []*life {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	var all []*life
-	for _, replica := range slices.Sorted(maps.Keys(r.lives)) {
-		all = append(all, r.lives[replica])
-	}
-	return all
+	return slices.Clone(r.lives)
 }
 
 // killAll kills all processes.

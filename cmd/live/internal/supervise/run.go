@@ -83,12 +83,13 @@ type run struct {
 	hurting sync.Mutex // held while a fault has stopped the database
 
 	mu       sync.Mutex
-	lives    map[string]*life // by replica
-	unfired  map[string]bool  // faults
-	standing time.Time        // until when a fault lasts
-	away     time.Duration    // until when no process reaches a broker, by [proc.Now]
-	fed      bool             // all input is produced
-	err      error            // why the run cannot go on
+	lives    []*life         // that run
+	unfired  map[string]bool // faults
+	standing time.Time       // until when a fault lasts
+	upAt     time.Time       // until when a sink is down
+	away     time.Duration   // until when no process reaches a broker, by [proc.Now]
+	fed      bool            // all input is produced
+	err      error           // why the run cannot go on
 	asks     *engine.Asks
 }
 
@@ -96,7 +97,7 @@ type run struct {
 // returns, all processes have ended. Topics, groups and objects are still there for the audit.
 func Run(ctx context.Context, o Options) (err error) {
 	o.Began = proc.Now()
-	r := &run{Options: o, ctx: ctx, lives: make(map[string]*life), unfired: make(map[string]bool)}
+	r := &run{Options: o, ctx: ctx, unfired: make(map[string]bool)}
 	r.stopping, r.stop = context.WithCancel(context.Background())
 	r.healing, r.endFaults = context.WithCancel(context.Background())
 	for _, f := range o.Schedule.Faults {

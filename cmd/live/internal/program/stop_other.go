@@ -1,0 +1,6 @@
+//go:build !linux
+
+package program
+
+// adoptOrphans needs Linux. Elsewhere, descendants are killed when the program has ended.
+func adoptOrphans() {}
