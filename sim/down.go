@@ -6,6 +6,8 @@ import (
 	"github.com/hopcheck/hopcheck/sim/engine"
 )
 
+var _ engine.Surroundings = strike{}
+
 // Now implements [engine.Surroundings].
 func (s strike) Now() time.Duration { return time.Since(s.run.gate.start) }
 

@@ -21,6 +21,8 @@ func (f Folder) downs(faults []schedule.Fault) string {
 	return f.in("downs.jsonl")
 }
 
+var _ engine.Surroundings = (*held)(nil)
+
 // Now implements [engine.Surroundings].
 func (h *held) Now() time.Duration { return Now() }
 
