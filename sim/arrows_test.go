@@ -34,15 +34,16 @@ var arrows = []struct {
 	{"sim/decode/...", []string{"sim/decode"}},
 	{"sim/rows", []string{"model", "sim/decode", "sim/tap"}},
 	{"sim/engine", []string{"model", "sim/rows", "sim/schedule", "sim/tap"}},
-	{"sim/input", []string{"sim/engine", "sim/rows", "sim/schedule"}},
+	{"sim/input", []string{"model", "sim/engine", "sim/rows", "sim/schedule", "sim/tap"}},
 	{"sim/database", []string{"sim/worlds/database"}},
 	// What users import.
 	{"sim/...", []string{
 		"sim/engine", "model", "props", "sim", "sim/classic", "sim/draw", "sim/overlay", "sim/s3",
 		"sim/decode", "sim/input", "sim/rows", "sim/schedule", "sim/tap",
+		"sim/cover", "sim/internal/aim",
 	}},
 	{"cmd/simrun/cli", []string{
-		"cmd/simrun/...", "model", "props", "sim", "sim/draw", "sim/overlay", "sim/schedule",
+		"cmd/simrun/...", "model", "props", "sim", "sim/cover", "sim/draw", "sim/overlay", "sim/schedule",
 	}},
 	{"cmd/simrun/pool", []string{"sim", "sim/overlay", "sim/schedule"}},
 	// It has the worlds of the example, because Main runs them beside the user's. It does not use the hops itself.
