@@ -20,6 +20,10 @@ type Lab struct {
 func Labs() []Lab {
 	return []Lab{
 		{
+			1, "Two sends of one event give two offsets, although the producer is idempotent. A retried batch gives one.",
+			under("player", "lose player/0 life 1 reply Produce 1"), sendsFound,
+		},
+		{
 			1, "One event can have two offsets: its first copy was appended, and the player died before it heard.",
 			under("player", "crash player/0 life 1 after request Produce 1"), copiesFound,
 		},

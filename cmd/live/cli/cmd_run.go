@@ -219,8 +219,9 @@ func (p *program) labCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "lab",
 		Short: "Show what may be claimed of each hop, with evidence from real servers",
-		Long: "Lab runs four worlds, each under a schedule of its own, and prints what the servers\n" +
-			"hold then: one event at two offsets; one object after a kill between put and commit;\n" +
+		Long: "Lab plays five schedules, and prints what the servers hold then: two offsets for two sends\n" +
+			"and one for a retried batch; one event at two offsets after a kill;\n" +
+			"one object after a kill between put and commit;\n" +
 			"an aborted transaction under both isolation levels; a producer that is fenced. The\n" +
 			"servers are those of HOPCHECK_BROKERS and the variables beside it or, without, the\n" +
 			"local stack.",

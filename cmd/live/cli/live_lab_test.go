@@ -26,7 +26,7 @@ func claims(t *testing.T, s *stack.Stack) {
 			t.Errorf("not shown: %s %q", l.Claim, l.Evidence)
 		}
 	}
-	if shown != 4 {
-		t.Errorf("%d claims, not 4", shown)
+	if shown != 5 {
+		t.Errorf("%d claims, not 5", shown)
 	}
 }
