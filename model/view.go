@@ -33,6 +33,7 @@ type View struct {
 
 	ends, starts    map[Position]int64 // Offset 0 in every key
 	data            map[Position]int64 // ends without control records
+	inputs          map[Position]appended
 	commits         map[groupPartition]lastCommit
 	txns            map[string]*txnOffsets // by transactional id
 	objects         map[string]lastPut
@@ -58,6 +59,7 @@ func NewView() *View {
 	return &View{
 		ends:    map[Position]int64{},
 		data:    map[Position]int64{},
+		inputs:  map[Position]appended{},
 		starts:  map[Position]int64{},
 		commits: map[groupPartition]lastCommit{},
 		txns:    map[string]*txnOffsets{},
@@ -105,6 +107,7 @@ func (v *View) reply(e *Event) {
 		switch e.Op {
 		case "Produce":
 			v.raise(p, appendedEnd(p))
+			v.produced(e, p)
 		case "Fetch":
 			v.raise(p, max(p.End, appendedEnd(&Part{Offset: -1, Records: p.Records})))
 		case "OffsetCommit":

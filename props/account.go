@@ -90,7 +90,7 @@ func (j judge) fate(s *source) Fate {
 			}
 		}
 	}
-	if len(dead) > 0 && len(results) > 0 && j.Reference != nil && len(want.Rows[dead[0].Target]) == 0 {
+	if len(dead) > 0 && len(results) > 0 && s.resent == nil && j.Reference != nil && len(want.Rows[dead[0].Target]) == 0 {
 		f.Extra = append(f.Extra, dead[0].Effect)
 		f.repeats = append(f.repeats, repeat{
 			"a result in " + results[0].Target + " and a dead letter in " + dead[0].Target, []*row{results[0], dead[0]},
@@ -152,7 +152,7 @@ func (l *ledger) counted(sink string) bool {
 
 // compare adds to f what a record has too much or too little in a sink, and reports whether it has too little.
 func (j judge) compare(f *Fate, s *source, sink string) bool {
-	least, most, want := j.allowed(s, sink)
+	least, most, want := j.allowedPerRecord(s, sink)
 	held, _ := s.in(sink)
 	has := j.has(s, sink)
 	missing, extra, matched := match(want, held)

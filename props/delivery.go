@@ -34,6 +34,8 @@ type Delivery struct {
 	Reference *Reference `json:",omitempty"`
 	// Claims are what the program must guarantee, such as "at least once". They are only saved with a history.
 	Claims []string `json:",omitempty"`
+	// With are the kinds of input that were requested, such as [model.InputResent].
+	With []string `json:",omitempty"`
 }
 
 // And joins the IDs of the records that one effect belongs to: "id1+id2".
@@ -112,9 +114,13 @@ func (d Delivery) checkStuck(h *model.History) (f Findings) {
 			if commit.Offset < 0 && !slices.ContainsFunc(fates, left) && slices.ContainsFunc(fates, Fate.written) {
 				continue // no commit, but nothing is left to process
 			}
-			if done := max(commit.Offset, reached[log.Partition]); done < log.End {
+			end := log.End
+			if d.with(model.InputAborted) {
+				end = view.InputEnd(d.Topic, log.Partition)
+			}
+			if done := max(commit.Offset, reached[log.Partition]); done < end {
 				f.Add(fmt.Sprintf("%s after faults had ended, %s had committed %s/%d up to @%d of %d%s", e.Note,
-					d.Group, d.Topic, log.Partition, done, log.End, lastExit(h)), e.Seq, commit.Seq, log.Seq)
+					d.Group, d.Topic, log.Partition, done, end, obstacles(h, log.Position(done))+lastExit(h)), e.Seq, commit.Seq, log.Seq)
 			}
 		}
 		for _, r := range fates {

@@ -186,7 +186,7 @@ func (s *study) count(sink string) {
 		want := fewest.fields(sink)
 		for _, x := range samples {
 			got := x.fields(sink)
-			if len(got) > len(want) && x.again && len(want) > 0 {
+			if len(got) > len(want) && x.again && len(want) > 0 || x.resent != nil {
 				continue
 			}
 			held, _ := x.in(sink)

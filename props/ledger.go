@@ -17,6 +17,7 @@ type ledger struct {
 	audit model.Audited
 
 	sources []*source // with an ID, each ID once, in the order of their appends
+	aborted []*source // not among the sources
 	byID    map[string]*source
 	byKey   map[keyOf][]*source // also those without an ID
 
@@ -39,7 +40,8 @@ type source struct {
 	seq       int64
 	rank      int // of its ID. Runs with the same input may have other IDs, but in the same order
 	tombstone bool
-	rows      []*row // without requests
+	resent    *source // its second copy, if such input was requested
+	rows      []*row  // without requests
 }
 
 // style is how a sink keeps rows.
@@ -93,18 +95,23 @@ func (d Delivery) read(h *model.History) *ledger {
 		}
 	}
 	l.nameSinks()
+	l.dropRejects()
 	return l
 }
 
 func (l *ledger) readInput() {
 	for e := range model.Appends(l.h, l.Topic) {
 		s := &source{Position: e.Position(), id: e.Record.ID, key: e.Record.Key, seq: e.Event.Seq}
-		if r := l.stored(s); r != nil && r.Kind == model.Aborted {
-			continue
-		}
 		s.tombstone = e.Record.Digest == emptyDigest
 		if strings.Contains(s.id, And) { // it refers to earlier records
 			s.id = slices.Max(strings.Split(s.id, And))
+		}
+		if r := l.stored(s); r != nil && r.Kind == model.Aborted || e.Event.AbortsInput() {
+			l.aborted = append(l.aborted, s)
+			continue
+		}
+		if first := l.byID[s.id]; first != nil && !s.tombstone && l.with(model.InputResent) {
+			first.resent = s
 		}
 		if at := (keyOf{s.key, s.Partition}); s.key != "" {
 			l.byKey[at] = append(l.byKey[at], s)

@@ -54,7 +54,7 @@ func (d Delivery) checkReordered(h *model.History) (f Findings) {
 	for _, line := range d.lines(h) {
 		last := line[0]
 		for _, e := range line {
-			if e.from.Offset < last.from.Offset && !e.repeat {
+			if e.from.Offset < last.from.Offset && !e.repeat && !d.comesAgain(e) {
 				f.Add(fmt.Sprintf("%s has its effect (%s) after %s, and both have key %s",
 					e.from, e.Place, last.from, e.from.key), e.Seq, e.from.seq, last.from.seq)
 			}
@@ -71,7 +71,7 @@ func (d Delivery) checkStale(h *model.History) (f Findings) {
 		last := line[len(line)-1]
 		latest := slices.MaxFunc(line, func(a, b placed) int { return cmp.Compare(a.from.Offset, b.from.Offset) })
 		stays := slices.ContainsFunc(line, func(e placed) bool { return e.from == latest.from && e.stays })
-		if last.from.Offset < latest.from.Offset && !stays {
+		if last.from.Offset < latest.from.Offset && !stays && !d.comesAgain(last) {
 			f.Add(fmt.Sprintf("the last effect of key %s (%s) is that of %s, but %s came later",
 				last.from.key, last.Place, last.from, latest.from), last.Seq, last.from.seq, latest.from.seq)
 		}

@@ -53,12 +53,15 @@ func deletes(s *source) bool { return s.tombstone || s.id == "" }
 
 // skipped reports whether a record needs no row in a sink, because a later one with its key makes it obsolete.
 func (l *ledger) skipped(s *source, sink string) bool {
-	return l.learnt(sink).Skips && (l.followed(s, sink) || l.later(s, deletes))
+	return l.learnt(sink).Skips && (l.followed(s, sink) || l.later(s, deletes)) || l.erased(s, sink)
 }
 
 // followed reports whether a later record with the same key has been in a sink.
 func (l *ledger) followed(s *source, sink string) bool {
 	return l.later(s, func(other *source) bool {
+		if first := l.byID[other.id]; first != nil && first != s && first.resent == other {
+			other = first // it has the rows of both copies
+		}
 		return slices.ContainsFunc(other.rows, func(r *row) bool { return r.Target == sink })
 	})
 }

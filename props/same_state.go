@@ -102,7 +102,7 @@ func (d Delivery) checkState(h *model.History, ids bool) (f Findings) {
 		}
 		f = append(f, found...)
 	}
-	return f
+	return l.eachOnce(f)
 }
 
 // otherValues finds rows of records with a value that the reference does not have for them.

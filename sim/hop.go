@@ -39,6 +39,8 @@ type Hop struct {
 	// Records is how many records a run has, default 40. They come one every half second, in bursts, or all at once.
 	// If you leave it out, some runs get a flood of about a thousand.
 	Records int
+	// With adds unusual records to each run: [Tombstones], [Unreadable], [Large], [Aborted], [Resent].
+	With []string
 
 	// Partitions is how many partitions each topic has, default 2. Replicas is how many processes run the
 	// program, default 2.
@@ -164,7 +166,7 @@ func (h Hop) withDefaults() Hop {
 			return Input{Key: fmt.Appendf(nil, "key-%d", rng.IntN(8)), Value: fmt.Appendf(nil, `{"id":%q}`, id)}
 		}
 	}
-	return h
+	return h.withImplied()
 }
 
 // world returns the hop as a world. Every topic that the program asks for is created.
@@ -214,7 +216,7 @@ func describeCall(r rows.Reader, e *model.Event) error {
 }
 
 func (h Hop) reader() rows.Reader {
-	return rows.Reader{Decoder: decode.Decoder{Formats: h.Formats}, Count: max(h.Records, h.flood)}
+	return rows.Reader{Decoder: decode.Decoder{Formats: h.Formats}, Count: max(h.Records, h.flood) + input.ExtraIDs(h.With)}
 }
 
 // NamingBy returns the naming of a world whose records have the IDs of a [Hop].

@@ -25,8 +25,8 @@ func (h Hop) check() error {
 		}
 	}
 	for _, c := range h.Claims {
-		if !slices.Contains(Claims(), c) && c != SameState {
-			return fmt.Errorf("Hop.Claims: no claim is %q; there are %q", c, append(Claims(), SameState))
+		if all := append(Claims(), SameState, OncePerEvent); !slices.Contains(all, c) {
+			return fmt.Errorf("Hop.Claims: no claim is %q; there are %q", c, all)
 		}
 	}
 	for _, s := range h.Sinks {
@@ -44,5 +44,5 @@ func (h Hop) check() error {
 			return fmt.Errorf("Hop.Fakes: %s is nil, or in Hop.Servers too", address)
 		}
 	}
-	return nil
+	return h.checkWith()
 }

@@ -91,7 +91,7 @@ func (d delivery) guarantees() (all []guarantee) {
 		add(d.any(withTotals), props.SameTotals, SameState, ExactlyOnce, AtLeastOnce)
 	}
 	add(d.any(withValues), props.SameValues, SameState)
-	return all
+	return append(all, d.ofKinds()...)
 }
 
 // claim adds properties for what the hop claims to a world, and measures the other guarantees.
@@ -172,7 +172,7 @@ func (d delivery) uncovered(c Claim) string {
 		names = d.names(func(h props.Holding) bool { return !h.IDs || several && !h.Counted })
 	case AtMostOnce:
 		names = d.names(func(h props.Holding) bool { return !h.IDs || !h.Counted })
-	case ExactlyOnce:
+	case ExactlyOnce, OncePerEvent:
 		names = d.names(func(h props.Holding) bool { return !judged(h) || uncounted(h) })
 	}
 	if names == "" {

@@ -39,7 +39,7 @@ func (h *Hop) findBy(name string, run runner) (World, delivery, error) {
 		Compacted: strings.Contains(h.Config["cleanup.policy"], "compact"), Sinks: h.Sinks, Filters: h.Filters,
 		Claims: claimNames(h.Claims),
 	}
-	for _, step := range []func() error{f.findInput, f.findTopics, f.findSettle, f.startsAgain, f.findSinks, f.findShapes} {
+	for _, step := range []func() error{f.findInput, f.findTopics, f.findSettle, f.startsAgain, f.findSinks, f.addKinds, f.findShapes} {
 		if err := step(); err != nil {
 			return f.w, f.d, err
 		}

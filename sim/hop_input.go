@@ -16,30 +16,35 @@ import (
 // The input begins when the program has had time to join its group. Steady records are inputGap apart.
 const inputBegins, inputGap = 5 * time.Second, 500 * time.Millisecond
 
-// input returns the steady input.
+// input returns the steady input, without the records of With.
 func (h Hop) input(topic string) func(*rand.Rand) []Input {
+	h.With = nil
 	return h.shaped(topic, schedule.Schedule{})
 }
 
 // shaped returns the input in the shape of a schedule.
 func (h Hop) shaped(topic string, s schedule.Schedule) func(*rand.Rand) []Input {
 	return func(rng *rand.Rand) (all []Input) {
-		p := input.Plan{
-			Topic: topic, Records: h.Records, Shape: s.Input, Seed: s.Seed,
-			Begin: inputBegins, Span: time.Duration(h.Records) * inputGap,
-			Record: func(n int) (key, value []byte) {
-				in := h.Record(rows.ID(n), rng)
-				return in.Key, in.Value
-			},
-		}
-		if s.Input == schedule.Flood {
-			p.Records = h.flood
-		}
-		for _, in := range p.Draw() {
+		for _, in := range h.plan(topic, s, rng).Draw() {
 			all = append(all, Input(in))
 		}
 		return all
 	}
+}
+
+func (h Hop) plan(topic string, s schedule.Schedule, rng *rand.Rand) input.Plan {
+	p := input.Plan{
+		Topic: topic, Records: h.Records, With: h.With, Shape: s.Input, Seed: s.Seed,
+		Begin: inputBegins, Span: time.Duration(h.Records) * inputGap,
+		Record: func(n int) (key, value []byte) {
+			in := h.Record(rows.ID(n), rng)
+			return in.Key, in.Value
+		},
+	}
+	if s.Input == schedule.Flood {
+		p.Records = h.flood
+	}
+	return p
 }
 
 // shapes has the input of a hop in all its shapes.
@@ -76,7 +81,9 @@ func (f *finder) findShapes() error {
 	for e := range model.Appends(f.seen, f.d.Topic) {
 		all.keyless = all.keyless || e.Record.Key == ""
 	}
-	flood := f.shaped(f.d.Topic, schedule.Schedule{Input: schedule.Flood})
+	plain := f.Hop
+	plain.With = nil
+	flood := plain.shaped(f.d.Topic, schedule.Schedule{Input: schedule.Flood})
 	limits := func(setting string) bool { return f.Config[setting] != "" && f.Config[setting] != "-1" }
 	switch {
 	case f.flood == 0:

@@ -17,6 +17,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/input"
 	"github.com/hopcheck/hopcheck/sim/overlay"
 	"github.com/hopcheck/hopcheck/sim/s3"
 	"github.com/hopcheck/hopcheck/sim/schedule"
@@ -57,6 +58,9 @@ func (d HopDescription) World() World {
 	w := h.Draft(d.Name)
 	w.Topics, w.Groups = d.Topics, d.Groups
 	w.Drained = drained(d.Groups, d.Delivery.Topic, d.Delivery.Reads)
+	if len(d.Delivery.With) > 0 {
+		w.Classify = input.Classify
+	}
 	judge := delivery{Delivery: d.Delivery, holdings: d.Delivery.Account(new(model.History)).Sinks, ordered: d.Ordered}
 	judge.Claims = claimNames(d.Claims)
 	judge.claim(&w)

@@ -48,6 +48,6 @@ func (f FoundHop) Tally() *Tally {
 // Draft returns a world with the program, but without topics, input and properties.
 func (h Hop) Draft(name string) World {
 	h = h.withDefaults()
-	h.Records, h.flood = 0, 0 // the input may have any IDs
+	h.Records, h.flood, h.With = 0, 0, nil // the input may have any IDs
 	return h.world(name)
 }

@@ -42,6 +42,7 @@ const (
 type paces struct {
 	world World
 	only  []int
+	hop   Hop     // for its claims
 	first []Input // of the first run. Hop.Record may use the clock or a global random source
 }
 
@@ -54,8 +55,12 @@ func pacesFor(w World, s schedule.Schedule) (p *paces, name string, err error) {
 	if !input.Spreads(s.Input) || s.Input != schedule.Flood && !w.shapes.keyless {
 		s.Input = ""
 	}
-	w.Input, err = w.inputFor(s)
-	return &paces{world: w, only: s.Only}, fmt.Sprint(s.Seed, s.Only, s.Input), err
+	p = &paces{world: w, only: s.Only}
+	if w.referee != nil && w.referee.claims(OncePerEvent) {
+		p.hop.Claims = []Claim{OncePerEvent}
+	}
+	p.world.Input, err = w.inputFor(s)
+	return p, fmt.Sprint(s.Seed, s.Only, s.Input), err
 }
 
 func (p *paces) at(pace Pace) World {
@@ -78,7 +83,7 @@ func (p *paces) at(pace Pace) World {
 				}
 			}
 		}
-		return pace.Of(p.first, int(w.partitions))
+		return pace.Of(p.hop.ReferenceInput(p.first), int(w.partitions))
 	}
 	return w
 }
@@ -243,7 +248,7 @@ func ofState(property string) bool {
 func (r *referee) inferred(res *Result, s schedule.Schedule) bool {
 	return slices.ContainsFunc(Verdict(res.Broken), func(name string) bool {
 		if name != "lost/"+r.Topic {
-			return name == "duplicate/"+r.Topic || ofState(name)
+			return name == "duplicate/"+r.Topic || name == "resent/"+r.Topic || ofState(name)
 		}
 		tables := r.any(func(h props.Holding) bool { return strings.HasPrefix(h.Name, "table ") }) // they overwrite unseen
 		return len(s.Faults) == 0 || !r.uniform || tables || slices.ContainsFunc(r.Account(res.History).Records,

@@ -95,7 +95,7 @@ func drained(groups []string, input string, others []string) func(*model.View) b
 			for p := range v.Partitions(topic) {
 				done, end := int64(0), v.DataEnd(topic, p)
 				if topic == input {
-					end = v.End(topic, p)
+					end = v.InputEnd(topic, p)
 				}
 				for _, group := range groups {
 					done = max(done, v.Committed(group, topic, p))

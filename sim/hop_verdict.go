@@ -118,6 +118,9 @@ func (t *Tally) Answers() []Answer {
 	if d.ordered {
 		all = append(all, t.answer(InOrder), t.answer(LatestWins))
 	}
+	for _, g := range d.ofKinds() {
+		all = append(all, t.answer(g.claim))
+	}
 	return append(all, state)
 }
 

@@ -251,6 +251,8 @@ type Input struct {
 	Key, Value []byte
 	// Lane, if above 0, chooses the partition: Lane modulo the number of partitions. Otherwise the key does.
 	Lane int32 `json:",omitempty"`
+	// Kind is "", or a kind of [Hop].With. With [Aborted], the record is written in a transaction that aborts.
+	Kind string `json:",omitempty"`
 }
 
 // Ask is a request of an application to a process.

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/hopcheck/hopcheck/model"
 )
 
 // Feeder is the process that writes the input, as histories call it.
@@ -19,6 +21,7 @@ type Input struct {
 	Topic      string
 	Key, Value []byte
 	Lane       int32
+	Kind       string
 }
 
 // Feed writes each input when it is due, until stopping is closed. The run began at began. The client needs
@@ -36,7 +39,11 @@ func Feed(stopping <-chan struct{}, client *kgo.Client, began time.Time, inputs 
 	slices.SortStableFunc(inputs, func(a, b Input) int { return cmp.Compare(a.At, b.At) })
 	for len(inputs) > 0 {
 		at, n := inputs[0].At, 1
-		for n < len(inputs) && inputs[n].At == at {
+		write, aborts := appendAll, inputs[0].Kind == model.InputAborted
+		if aborts {
+			write = abort
+		}
+		for !aborts && n < len(inputs) && inputs[n].At == at && inputs[n].Kind != model.InputAborted {
 			n++
 		}
 		select {
@@ -44,7 +51,7 @@ func Feed(stopping <-chan struct{}, client *kgo.Client, began time.Time, inputs 
 		case <-stopping:
 			return nil
 		}
-		err := appendAll(ctx, client, inputs[:n])
+		err := write(ctx, client, inputs[:n])
 		if ctx.Err() != nil {
 			return nil
 		}
@@ -54,6 +61,22 @@ func Feed(stopping <-chan struct{}, client *kgo.Client, began time.Time, inputs 
 		inputs = inputs[n:]
 	}
 	return nil
+}
+
+// abort appends inputs in a transaction, by a client like the given one, and aborts it.
+func abort(ctx context.Context, like *kgo.Client, inputs []Input) error {
+	client, err := kgo.NewClient(append(slices.Clip(like.Opts()), kgo.TransactionalID(inputs[0].Topic+model.AbortingID))...)
+	if err != nil {
+		return err
+	}
+	defer client.Close()
+	if err := client.BeginTransaction(); err != nil {
+		return err
+	}
+	if err := appendAll(ctx, client, inputs); err != nil {
+		return err
+	}
+	return client.EndTransaction(ctx, kgo.TryAbort)
 }
 
 // appendAll appends the inputs of one instant and returns the first error.

@@ -17,6 +17,8 @@ type Plan struct {
 	Shape       string
 	Begin, Span time.Duration
 	Seed        uint64
+	// With are some of [Kinds]. Record must then make [ExtraIDs] more records.
+	With []string
 }
 
 // floodBytes ends a flood of large records early.
@@ -25,10 +27,11 @@ const floodBytes = 8 << 20
 // Draw returns the input. A flood ends early if Record panics, as one with a fixed list of examples does.
 func (p Plan) Draw() []engine.Input {
 	all := p.records()
-	for i, at := range Times(p.Shape, len(all), p.Span, p.Seed) {
+	n := max(0, len(all)-ExtraIDs(p.With))
+	for i, at := range Times(p.Shape, n, p.Span, p.Seed) {
 		all[i].At = p.Begin + at
 	}
-	return all
+	return p.mix(all[:n], all[n:])
 }
 
 // Spreads reports whether records without a key go to all partitions in turn. Otherwise they fill one at a time.
@@ -39,9 +42,9 @@ func (p Plan) records() (all []engine.Input) {
 	if flood {
 		defer func() { _ = recover() }()
 	}
-	for size := 0; len(all) < p.Records && (!flood || size < floodBytes); {
+	for size := 0; len(all) < p.Records+ExtraIDs(p.With) && (!flood || size < floodBytes); {
 		in := engine.Input{Topic: p.Topic}
-		if in.Key, in.Value = p.Record(len(all)); in.Key == nil && Spreads(p.Shape) {
+		if in.Key, in.Value = p.Record(len(all)); in.Key == nil && (Spreads(p.Shape) || len(p.With) > 0) {
 			in.Lane = int32(len(all) + 1)
 		}
 		all, size = append(all, in), size+len(in.Value)

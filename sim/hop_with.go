@@ -1,0 +1,90 @@
+package sim
+
+import (
+	"bytes"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/input"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+)
+
+// The kinds of input for [Hop].With.
+const (
+	Tombstones = model.InputTombstones // a record without a value
+	Unreadable = model.InputUnreadable // a record to skip, or to make a dead letter of
+	Large      = model.InputLarge      // a record of 512 KiB
+	Aborted    = model.InputAborted    // records of aborted transactions, which must have no effect
+	Resent     = model.InputResent     // events that are at two offsets
+)
+
+// OncePerEvent claims [ExactlyOnce], and that an event that is sent twice has its effect once. It adds [Resent] to the
+// input.
+const OncePerEvent Claim = props.OncePerEventClaim
+
+// withImplied returns h with all that its claims imply.
+func (h Hop) withImplied() Hop {
+	if slices.Contains(h.Claims, OncePerEvent) {
+		h.Claims, h.With = including(h.Claims, ExactlyOnce), including(h.With, Resent)
+	}
+	return h
+}
+
+func including[T comparable](all []T, one T) []T {
+	if slices.Contains(all, one) {
+		return all
+	}
+	return append(slices.Clip(all), one)
+}
+
+func (h Hop) checkWith() error {
+	for _, kind := range h.With {
+		if !slices.Contains(input.Kinds(), kind) {
+			return fmt.Errorf("Hop.With: no kind of input is %q; there are %q", kind, input.Kinds())
+		}
+	}
+	if len(h.With) > 0 {
+		if err := h.plan("", schedule.Schedule{}, rand.New(rand.NewPCG(1, 1))).Check(); err != nil {
+			return fmt.Errorf("Hop.With: %w", err)
+		}
+	}
+	return nil
+}
+
+// addKinds adds the records of Hop.With. The runs before it have none, so that a program that cannot pass them gets a
+// verdict.
+func (f *finder) addKinds() error {
+	if len(f.With) > 0 {
+		f.d.With, f.w.Input, f.w.Classify = f.With, f.shaped(f.d.Topic, schedule.Schedule{}), input.Classify
+	}
+	return nil
+}
+
+// ReferenceInput returns the part of some input from which a reference learns. Under [OncePerEvent] it has each
+// event once: a program that repeats an effect does so without faults too.
+func (h Hop) ReferenceInput(all []Input) (kept []Input) {
+	for _, in := range all {
+		same := func(first Input) bool { return bytes.Equal(first.Key, in.Key) && bytes.Equal(first.Value, in.Value) }
+		if in.Kind != Resent || !slices.Contains(h.Claims, OncePerEvent) || !slices.ContainsFunc(kept, same) {
+			kept = append(kept, in)
+		}
+	}
+	return kept
+}
+
+// noAborted is what a hop with [Aborted] must guarantee, whatever it claims.
+const noAborted Claim = "no aborted read"
+
+// ofKinds returns the guarantees about requested kinds of input.
+func (d delivery) ofKinds() (all []guarantee) {
+	if slices.Contains(d.With, Aborted) {
+		all = append(all, guarantee{noAborted, true, props.AbortedInput(d.Delivery)})
+	}
+	if d.claims(OncePerEvent) {
+		all = append(all, guarantee{OncePerEvent, true, props.OncePerEvent(d.Delivery)})
+	}
+	return all
+}
