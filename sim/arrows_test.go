@@ -39,8 +39,8 @@ var arrows = []struct {
 	// What users import.
 	{"sim/...", []string{
 		"sim/engine", "model", "props", "sim", "sim/classic", "sim/draw", "sim/overlay", "sim/s3",
-		"sim/decode", "sim/input", "sim/rows", "sim/schedule", "sim/tap",
 		"sim/cover", "sim/internal/aim",
+		"sim/decode", "sim/input", "sim/rows", "sim/schedule", "sim/tap",
 	}},
 	{"cmd/simrun/cli", []string{
 		"cmd/simrun/...", "model", "props", "sim", "sim/cover", "sim/draw", "sim/overlay", "sim/schedule",
