@@ -17,6 +17,7 @@ type ledger struct {
 	audit model.Audited
 
 	sources []*source // with an ID, each ID once, in the order of their appends
+	aborted []*source // not among the sources
 	byID    map[string]*source
 	byKey   map[keyOf][]*source // also those without an ID
 	input   map[[2]int64]fields // by partition and offset: see fieldsOf
@@ -42,6 +43,7 @@ type source struct {
 	tombstone bool
 	rows      []*row // without requests
 	requests  []*row
+	resent    *source // its second copy, if such input was requested
 }
 
 // style is how a sink keeps rows.
@@ -89,18 +91,23 @@ func (d Delivery) read(h *model.History) *ledger {
 	l.readObjects()
 	l.nameSinks()
 	l.attribute()
+	l.dropRejects()
 	return l
 }
 
 func (l *ledger) readInput() {
 	for e := range model.Appends(l.h, l.Topic) {
 		s := &source{Position: e.Position(), id: e.Record.ID, key: e.Record.Key, seq: e.Event.Seq}
-		if r := l.stored(s); r != nil && r.Kind == model.Aborted {
-			continue
-		}
 		s.tombstone = e.Record.Digest == emptyDigest
 		if strings.Contains(s.id, And) { // it refers to earlier records
 			s.id = slices.Max(strings.Split(s.id, And))
+		}
+		if r := l.stored(s); r != nil && r.Kind == model.Aborted || e.Event.AbortsInput() {
+			l.aborted = append(l.aborted, s)
+			continue
+		}
+		if first := l.byID[s.id]; first != nil && !s.tombstone && l.with(model.InputResent) {
+			first.resent = s
 		}
 		if at := (keyOf{s.key, s.Partition}); s.key != "" {
 			l.byKey[at] = append(l.byKey[at], s)

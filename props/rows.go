@@ -53,12 +53,15 @@ func deletes(s *source) bool { return s.tombstone || s.id == "" }
 func (l *ledger) skipped(s *source, sink string) bool {
 	known := l.learnt(sink)
 	return known.Skips && (l.followed(s, sink) || l.later(s, deletes)) ||
-		known.By != "" && l.superseded(s, sink, known.By)
+		known.By != "" && l.superseded(s, sink, known.By) || l.erased(s, sink)
 }
 
 // followed reports whether a later record with the same key has been in a sink.
 func (l *ledger) followed(s *source, sink string) bool {
 	return l.later(s, func(other *source) bool {
+		if first := l.byID[other.id]; first != nil && first != s && first.resent == other {
+			other = first // it has the rows of both copies
+		}
 		return slices.ContainsFunc(other.rows, func(r *row) bool { return r.Target == sink })
 	})
 }

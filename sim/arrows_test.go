@@ -34,7 +34,7 @@ var arrows = []struct {
 	{"sim/decode/...", []string{"sim/decode"}},
 	{"sim/rows", []string{"model", "sim/decode", "sim/tap"}},
 	{"sim/engine", []string{"model", "sim/rows", "sim/schedule", "sim/tap"}},
-	{"sim/input", []string{"sim/engine", "sim/rows", "sim/schedule"}},
+	{"sim/input", []string{"model", "sim/engine", "sim/rows", "sim/schedule", "sim/tap"}},
 	{"sim/database", []string{"sim/worlds/database"}},
 	// What users import.
 	{"sim/...", []string{

@@ -92,7 +92,7 @@ func (d delivery) guarantees() (all []guarantee) {
 		add(d.any(withTotals), props.SameTotals, SameState, ExactlyOnce, AtLeastOnce)
 	}
 	add(d.any(withValues), props.SameValues, SameState)
-	return all
+	return append(all, d.ofKinds()...)
 }
 
 // claim adds properties for what the hop claims to a world, and measures the other guarantees.
@@ -181,6 +181,9 @@ func countInput(h *model.History, topic string) (n int) {
 
 // uncovered says which sinks a claim says nothing about, or returns "".
 func (d delivery) uncovered(c Claim) string {
+	if c == OncePerEvent {
+		c = ExactlyOnce
+	}
 	var names []string
 	several := strings.Contains(d.names(withIDs), ", ") // a row in one of them hides a loss in another
 	for _, h := range d.holdings {
