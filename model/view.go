@@ -3,6 +3,7 @@ package model
 import (
 	"slices"
 	"strings"
+	"time"
 )
 
 // View is the state of a run while it goes on: the ends of the logs, the offsets of the groups, the objects.
@@ -35,6 +36,8 @@ type View struct {
 	data            map[Position]int64 // ends without control records
 	inputs          map[Position]appended
 	commits         map[groupPartition]lastCommit
+	offers          map[groupPartition]offer
+	now             time.Duration          // of the last event
 	txns            map[string]*txnOffsets // by transactional id
 	objects         map[string]lastPut
 	asked, answered int
@@ -62,6 +65,7 @@ func NewView() *View {
 		inputs:  map[Position]appended{},
 		starts:  map[Position]int64{},
 		commits: map[groupPartition]lastCommit{},
+		offers:  map[groupPartition]offer{},
 		txns:    map[string]*txnOffsets{},
 		objects: map[string]lastPut{},
 		alerts:  map[string]int{},
@@ -74,6 +78,7 @@ func (v *View) Apply(e *Event) {
 	if o, ok := v.Outside.(interface{ Apply(*Event) }); ok {
 		o.Apply(e)
 	}
+	v.seeOffers(e)
 	switch {
 	case e.Kind == Note && e.Op == "ask":
 		v.asked++

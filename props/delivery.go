@@ -118,6 +118,10 @@ func (d Delivery) checkStuck(h *model.History) (f Findings) {
 			if d.with(model.InputAborted) {
 				end = view.InputEnd(d.Topic, log.Partition)
 			}
+			asked, idle := d.lastCommitFailed(h, log.Partition, end)
+			if !slices.ContainsFunc(fates, left) && (asked || idle && slices.ContainsFunc(fates, Fate.written)) {
+				continue
+			}
 			if done := max(commit.Offset, reached[log.Partition]); done < end {
 				f.Add(fmt.Sprintf("%s after faults had ended, %s had committed %s/%d up to @%d of %d%s", e.Note,
 					d.Group, d.Topic, log.Partition, done, end, obstacles(h, log.Position(done))+lastExit(h)), e.Seq, commit.Seq, log.Seq)

@@ -180,8 +180,10 @@ func TestCounts(t *testing.T) {
 }
 
 func TestSameSeedSameReport(t *testing.T) {
-	for _, hop := range []sim.World{copierWorld(2, copier), copierWorld(2, hasty)} {
-		c := sim.Campaign{World: hop, Seed: 11, Schedules: 25}
+	for _, c := range []sim.Campaign{
+		{World: copierWorld(2, copier)}, {World: copierWorld(2, copier), Part: sim.DrawsOnly}, {World: copierWorld(2, hasty)},
+	} {
+		c.Seed, c.Schedules = 11, 25
 		one, two := campaign(t, c), campaign(t, c)
 		if diff := cmp.Diff(summary(one), summary(two)); diff != "" {
 			t.Errorf("the same seed gave another report:\n%s", diff)
@@ -195,7 +197,7 @@ func TestSameSeedSameReport(t *testing.T) {
 
 // summary is what a report says, by and large.
 func summary(r *sim.Report) []any {
-	all := []any{r.Schedules, r.Faults, r.Kills, r.Seen, r.Evidence}
+	all := []any{r.Schedules, r.Faults, r.Kills, r.Seen, r.Evidence, r.Table}
 	if f := r.Failure; f != nil {
 		all = append(all, f.Found.String(), f.Schedule.String(), f.Property, f.Broken)
 	}

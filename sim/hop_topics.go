@@ -98,7 +98,7 @@ func drained(groups []string, input string, others []string) func(*model.View) b
 					end = v.InputEnd(topic, p)
 				}
 				for _, group := range groups {
-					done = max(done, v.Committed(group, topic, p))
+					done = max(done, v.Committed(group, topic, p), v.Offered(group, topic, p))
 				}
 				if done < end {
 					return false

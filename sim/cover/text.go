@@ -20,6 +20,7 @@ func (t *Table) Text(width int) string {
 	if s := t.Settings.String(); s != "" {
 		b.WriteString("settings: " + s + "\n")
 	}
+	t, rows := t.triedRows()
 	columns, untried := t.shown()
 	names := t.column("", func(r Row) string { return r.Name })
 	var block []string
@@ -39,13 +40,40 @@ func (t *Table) Text(width int) string {
 		}
 	}
 	flush()
-	if len(untried) > 0 {
-		b.WriteString("  not tried: " + strings.Join(untried, ", ") + "\n")
-	}
+	b.WriteString(list("not tried:", untried, width) + list("no fault at:", rows, width))
 	for _, note := range t.notes() {
 		b.WriteString("  " + note + "\n")
 	}
 	return b.String()
+}
+
+// list returns lines with some items after a head, or "" if there are no items.
+func list(head string, items []string, width int) (text string) {
+	if len(items) == 0 {
+		return ""
+	}
+	line := "  " + head
+	for i, item := range items {
+		if i > 0 && len(line+item)+2 > width {
+			text, line = text+line+"\n", "   "
+		}
+		line += " " + item + ","
+	}
+	return text + strings.TrimSuffix(line, ",") + "\n"
+}
+
+// triedRows returns the table with the rows in which some fault has struck, and the names of the others.
+func (t *Table) triedRows() (tried *Table, untried []string) {
+	tried = new(*t)
+	tried.Rows = nil
+	for _, r := range t.Rows {
+		if slices.ContainsFunc(r.Cells, func(c Cell) bool { return c.Runs > 0 }) {
+			tried.Rows = append(tried.Rows, r)
+		} else {
+			untried = append(untried, r.Name)
+		}
+	}
+	return tried, untried
 }
 
 // shown returns the columns in which some fault has struck, and the names of the others.

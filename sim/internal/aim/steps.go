@@ -61,6 +61,7 @@ type process struct {
 	places    map[string]bool         // of calls
 	failed    map[string]*model.Event // the last response, if it is an error, by kind
 	path      string
+	since     int64 // the Seq at which path began
 	dead      bool
 }
 
@@ -153,7 +154,7 @@ func (in *process) follow(e *model.Event, kinds []string, keys map[string]bool) 
 	case e.Kind == model.Stop || in.path == atShutdown:
 		in.path = atShutdown
 	case e.Kind == model.Reply && e.Op == "Heartbeat" && e.Err != "":
-		in.path = inRebalance
+		in.path, in.since = inRebalance, e.Seq
 	case e.Op == "OffsetFetch" || e.Kind == model.Reply && e.Op == "Heartbeat":
 		in.path = "" // not before: a cooperative consumer gives up partitions after SyncGroup
 	}
@@ -180,6 +181,9 @@ func (in *process) step(e *model.Event, kind string, c class) *step {
 		in.commit(s)
 	} else {
 		in.access(s, kind)
+	}
+	if s.path == inRebalance && (s.cause == nil || s.cause.Seq > in.since) {
+		s.path = "" // it is not about work that was in hand
 	}
 	if before := in.failed[kind]; before != nil && s.path != atShutdown && repeats(e, before) {
 		s.path, s.cause = retry, before

@@ -1,0 +1,36 @@
+package model
+
+import "time"
+
+// offer is a commit that a fault has kept from the broker.
+type offer struct {
+	offset int64
+	at     time.Duration
+}
+
+// offerRests is how long a program may take to react to a failed commit.
+const offerRests = 10 * time.Second
+
+// Offered returns the offset of a commit that a fault has made fail, if the group has gone on since without another
+// commit, a restart or a rebalance. Such a program is done with these records, and commits again with its next one.
+// Otherwise Offered returns 0.
+func (v *View) Offered(group, topic string, partition int32) int64 {
+	if o := v.offers[groupPartition{group, topic, partition}]; v.now-o.at >= offerRests {
+		return o.offset
+	}
+	return 0
+}
+
+func (v *View) seeOffers(e *Event) {
+	switch v.now = e.At; {
+	case e.Kind == Crash, e.Kind == Exit, e.Kind == Stop, e.Kind == Pause, e.Op == "JoinGroup", e.Op == "OffsetFetch":
+		clear(v.offers)
+	case e.Kind == Request && e.Op == "OffsetCommit":
+		for _, p := range e.Parts {
+			at := groupPartition{e.Group, p.Topic, p.Partition}
+			if delete(v.offers, at); e.Outcome == NotDone {
+				v.offers[at] = offer{p.Offset, e.At}
+			}
+		}
+	}
+}
