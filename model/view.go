@@ -3,6 +3,7 @@ package model
 import (
 	"slices"
 	"strings"
+	"time"
 )
 
 // View is the state of a run while it goes on: the ends of the logs, the offsets of the groups, the objects.
@@ -33,7 +34,10 @@ type View struct {
 
 	ends, starts    map[Position]int64 // Offset 0 in every key
 	data            map[Position]int64 // ends without control records
+	inputs          map[Position]appended
 	commits         map[groupPartition]lastCommit
+	offers          map[groupPartition]offer
+	now             time.Duration          // of the last event
 	txns            map[string]*txnOffsets // by transactional id
 	objects         map[string]lastPut
 	asked, answered int
@@ -58,8 +62,10 @@ func NewView() *View {
 	return &View{
 		ends:    map[Position]int64{},
 		data:    map[Position]int64{},
+		inputs:  map[Position]appended{},
 		starts:  map[Position]int64{},
 		commits: map[groupPartition]lastCommit{},
+		offers:  map[groupPartition]offer{},
 		txns:    map[string]*txnOffsets{},
 		objects: map[string]lastPut{},
 		alerts:  map[string]int{},
@@ -72,6 +78,7 @@ func (v *View) Apply(e *Event) {
 	if o, ok := v.Outside.(interface{ Apply(*Event) }); ok {
 		o.Apply(e)
 	}
+	v.seeOffers(e)
 	switch {
 	case e.Kind == Note && e.Op == "ask":
 		v.asked++
@@ -105,6 +112,7 @@ func (v *View) reply(e *Event) {
 		switch e.Op {
 		case "Produce":
 			v.raise(p, appendedEnd(p))
+			v.produced(e, p)
 		case "Fetch":
 			v.raise(p, max(p.End, appendedEnd(&Part{Offset: -1, Records: p.Records})))
 		case "OffsetCommit":

@@ -17,8 +17,10 @@ type ledger struct {
 	audit model.Audited
 
 	sources []*source // with an ID, each ID once, in the order of their appends
+	aborted []*source // not among the sources
 	byID    map[string]*source
 	byKey   map[keyOf][]*source // also those without an ID
+	input   map[[2]int64]fields // by partition and offset: see fieldsOf
 
 	rows   []*row
 	bySink map[string][]*row // without requests
@@ -40,6 +42,8 @@ type source struct {
 	rank      int // of its ID. Runs with the same input may have other IDs, but in the same order
 	tombstone bool
 	rows      []*row // without requests
+	requests  []*row
+	resent    *source // its second copy, if such input was requested
 }
 
 // style is how a sink keeps rows.
@@ -66,6 +70,8 @@ type row struct {
 	until int64 // Seq of the call that replaced it
 	// request says that the row was sent to a server whose tables are known. Only its order counts.
 	request bool
+	placed  bool // its call has a place, such as an idempotency key
+	blank   bool // it stands for a call whose data is not known
 
 	line string // rows have an order if line and Sink are the same
 	nth  int64  // position in the line
@@ -83,28 +89,25 @@ func (d Delivery) read(h *model.History) *ledger {
 	l.readTopics()
 	l.readCalls(l.readTables())
 	l.readObjects()
-	for _, r := range l.rows {
-		for _, id := range r.ids {
-			if from := l.byID[id]; from != nil {
-				if r.of = append(r.of, from); !r.request {
-					from.rows = append(from.rows, r)
-				}
-			}
-		}
-	}
 	l.nameSinks()
+	l.attribute()
+	l.dropRejects()
 	return l
 }
 
 func (l *ledger) readInput() {
 	for e := range model.Appends(l.h, l.Topic) {
 		s := &source{Position: e.Position(), id: e.Record.ID, key: e.Record.Key, seq: e.Event.Seq}
-		if r := l.stored(s); r != nil && r.Kind == model.Aborted {
-			continue
-		}
 		s.tombstone = e.Record.Digest == emptyDigest
 		if strings.Contains(s.id, And) { // it refers to earlier records
 			s.id = slices.Max(strings.Split(s.id, And))
+		}
+		if r := l.stored(s); r != nil && r.Kind == model.Aborted || e.Event.AbortsInput() {
+			l.aborted = append(l.aborted, s)
+			continue
+		}
+		if first := l.byID[s.id]; first != nil && !s.tombstone && l.with(model.InputResent) {
+			first.resent = s
 		}
 		if at := (keyOf{s.key, s.Partition}); s.key != "" {
 			l.byKey[at] = append(l.byKey[at], s)

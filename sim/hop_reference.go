@@ -27,6 +27,7 @@ const (
 	BacklogPace             // all records at once
 	SlowPace                // one by one, the last partition first; in a simulation on another day, with another seed
 	HalfPace                // half of the records, at once
+	TailPace                // the last records, at once
 )
 
 const (
@@ -42,6 +43,7 @@ const (
 type paces struct {
 	world World
 	only  []int
+	hop   Hop     // for its claims
 	first []Input // of the first run. Hop.Record may use the clock or a global random source
 }
 
@@ -54,8 +56,12 @@ func pacesFor(w World, s schedule.Schedule) (p *paces, name string, err error) {
 	if !input.Spreads(s.Input) || s.Input != schedule.Flood && !w.shapes.keyless {
 		s.Input = ""
 	}
-	w.Input, err = w.inputFor(s)
-	return &paces{world: w, only: s.Only}, fmt.Sprint(s.Seed, s.Only, s.Input), err
+	p = &paces{world: w, only: s.Only}
+	if w.referee != nil && w.referee.claims(OncePerEvent) {
+		p.hop.Claims = []Claim{OncePerEvent}
+	}
+	p.world.Input, err = w.inputFor(s)
+	return p, fmt.Sprint(s.Seed, s.Only, s.Input), err
 }
 
 func (p *paces) at(pace Pace) World {
@@ -78,7 +84,7 @@ func (p *paces) at(pace Pace) World {
 				}
 			}
 		}
-		return pace.Of(p.first, int(w.partitions))
+		return pace.Of(p.hop.ReferenceInput(p.first), int(w.partitions))
 	}
 	return w
 }
@@ -92,6 +98,8 @@ func (pace Pace) Of(all []Input, partitions int) []Input {
 		return all
 	case HalfPace:
 		all = all[:len(all)/2]
+	case TailPace:
+		all = all[min(len(all)*3/7|1, len(all)):] // no round number, so that "every tenth record" is another
 	case SlowPace:
 		gap = min(slowGap, slowInput/time.Duration(max(len(all), 1)))
 		byKey := kgo.StickyKeyPartitioner(nil).ForTopic("")
@@ -243,7 +251,7 @@ func ofState(property string) bool {
 func (r *referee) inferred(res *Result, s schedule.Schedule) bool {
 	return slices.ContainsFunc(Verdict(res.Broken), func(name string) bool {
 		if name != "lost/"+r.Topic {
-			return name == "duplicate/"+r.Topic || ofState(name)
+			return name == "duplicate/"+r.Topic || name == "resent/"+r.Topic || ofState(name)
 		}
 		tables := r.any(func(h props.Holding) bool { return strings.HasPrefix(h.Name, "table ") }) // they overwrite unseen
 		return len(s.Faults) == 0 || !r.uniform || tables || slices.ContainsFunc(r.Account(res.History).Records,

@@ -118,6 +118,9 @@ func (t *Tally) Answers() []Answer {
 	if d.ordered {
 		all = append(all, t.answer(InOrder), t.answer(LatestWins))
 	}
+	for _, g := range d.ofKinds() {
+		all = append(all, t.answer(g.claim))
+	}
 	return append(all, state)
 }
 
@@ -145,7 +148,7 @@ func (t *Tally) Err() error {
 			return fmt.Errorf("%w: %s%s", ErrNotTested, a.Claim, a.More)
 		}
 	}
-	return nil
+	return t.neverUsed()
 }
 
 // verdict describes a campaign in which all claims held. It shrinks the examples of what did not.

@@ -310,16 +310,16 @@ func (r *run) control(l *life, do func()) { r.gate.post(l.tap, do) }
 // its goroutine calls synctest.Wait.
 func (r *run) drive() bool {
 	g := r.gate
-	var drainedAt, healedAt time.Time
+	var drainedAt, healedAt, doneAt time.Time // doneAt is drainedAt, but the end of faults does not reset it
 	for {
 		synctest.Wait()
 		g.collect()
 		now := time.Now()
 		resumes := g.resume() // before processes do anything else
 		if !r.drained() || g.standing() {
-			drainedAt = time.Time{}
+			drainedAt, doneAt = time.Time{}, time.Time{}
 		} else if drainedAt.IsZero() {
-			drainedAt = now
+			drainedAt, doneAt = now, cmp.Or(doneAt, now)
 		}
 		if r.last.done() {
 			return true
@@ -337,6 +337,9 @@ func (r *run) drive() bool {
 			wait := cmp.Or(r.world.settle, engine.Settle)
 			if !g.healed && len(g.plan.Unfired()) > 0 {
 				wait = engine.Quiet
+			}
+			if g.healed && r.advance.Busy(doneAt.Sub(g.start), engine.Settle) {
+				wait = max(wait, g.start.Add(r.advance.Wrote+longSettle).Sub(drainedAt))
 			}
 			next = earlier(next, drainedAt.Add(wait))
 		}
