@@ -46,7 +46,9 @@ func (r *hunt) shrinkInTime() {
 	until, struck := time.Now().Add(r.runner.ShrinkFor), aim.Struck(r.shown.History)
 	r.best.Faults = slices.DeleteFunc(slices.Clone(r.best.Faults), func(f schedule.Fault) bool { return !slices.Contains(struck, f) })
 	schedule.Shrink(r.best.Faults, func(faults []schedule.Fault) bool {
-		if len(faults) == 0 || len(r.best.Faults) == 1 || r.err != nil || !time.Now().Before(until) {
+		// Faults at one event are easy to read, and each further run makes the user wait.
+		apart := slices.ContainsFunc(r.best.Faults, func(f schedule.Fault) bool { return f.At != r.best.Faults[0].At })
+		if len(faults) == 0 || !apart || r.err != nil || !time.Now().Before(until) {
 			return false
 		}
 		s := r.best

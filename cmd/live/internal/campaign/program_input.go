@@ -62,7 +62,10 @@ func (a *attempt) feed(topic string, pace sim.Pace, earlier []byte) rows.Reader 
 	}
 	all = pace.Of(all, int(a.of.Hop.Partitions))
 	var span time.Duration
+	first := reader.First
 	switch {
+	case pace == sim.TailPace:
+		first += plan.Records - len(all)
 	case pace == sim.SlowPace:
 		span = slowInput
 	case s.Input == schedule.Steady || s.Input == schedule.Bursts:
@@ -73,7 +76,7 @@ func (a *attempt) feed(topic string, pace sim.Pace, earlier []byte) rows.Reader 
 		if a.of.NewGroup && len(s.Faults) > 0 && i >= max(len(all)-keys, len(all)/2) {
 			at += 2*a.of.startup + leastPatience
 		}
-		a.seen.ids[rows.ID(reader.First+i)], all[i].At = false, at
+		a.seen.ids[rows.ID(first+i)], all[i].At = false, at
 	}
 	a.Traffic.Inputs, a.AwaitsFetch = all, span > 0 || a.of.NewGroup
 	return reader

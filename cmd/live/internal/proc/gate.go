@@ -199,6 +199,7 @@ func (g *Gate) stop(h *held) {
 	f := *h.Stops
 	if f.Action.For == 0 {
 		g.Stop()
+		time.Sleep(actOnIt) // or a quick program would finish its work before the signal arrives
 		return
 	}
 	time.AfterFunc(f.Action.For, func() {
