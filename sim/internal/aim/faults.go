@@ -171,6 +171,9 @@ func (t target) rejoin() (string, bool) {
 		return "", false
 	}
 	text := fmt.Sprintf("error %s REBALANCE_IN_PROGRESS", schedule.PointOf(beat))
+	if t.plan.RealTime && t.class == writes { // a delay can miss its moment there, so only commits get one
+		return text, true
+	}
 	if wait := (beat.At - t.cause.At - t.lead()).Truncate(time.Millisecond); beat.At > t.At && wait > 0 {
 		text = fmt.Sprintf("delay %s by %v;", schedule.PointOf(t.cause), wait) + text
 	}

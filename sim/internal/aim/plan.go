@@ -39,6 +39,8 @@ type Plan struct {
 	rows    []*row
 	queue   []*Trial
 	begun   bool
+	// newGroup says that a group has no offsets at first, so its first requests matter.
+	newGroup bool
 }
 
 type row struct {
@@ -98,6 +100,9 @@ const (
 func (p *Plan) Learn(s schedule.Schedule, h *model.History) {
 	if !p.begun {
 		p.begun = true
+		p.newGroup = slices.ContainsFunc(h.Events(), func(e model.Event) bool {
+			return e.Kind == model.Reply && e.Op == "OffsetFetch" && slices.ContainsFunc(e.Parts, func(p model.Part) bool { return p.Offset < 0 })
+		})
 		p.namer.delivery, _ = props.DeliveryIn(h)
 		for i, input := range p.Inputs {
 			other := s
@@ -171,7 +176,9 @@ func (p *Plan) round(r *recipe, from *Trial, earlier, turn int) (round int, ok b
 	case p.RealTime && r.flowing && slices.Contains(p.Inputs, schedule.Steady):
 		ok = input == schedule.Steady
 	case earlier == 0:
-		ok = r.level < extra || !p.RealTime
+		ok = r.level < extra || !p.RealTime || r.column == killed && p.newGroup
+	case p.RealTime && input == schedule.Backlog:
+		round, ok = round+otherInput, r.level == always
 	case p.RealTime || r.column == leader:
 	case input == schedule.Bursts:
 		round, ok = round+otherInput, r.level < extra

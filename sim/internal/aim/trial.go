@@ -50,7 +50,7 @@ func (p *Plan) choose(alike []*step, from *Trial) *step {
 	switch {
 	case from.depth > 0:
 		return first(alike)
-	case p.RealTime && from.Schedule.Input == "":
+	case p.RealTime && from.Schedule.Input != schedule.Steady:
 		if i := slices.IndexFunc(alike, func(s *step) bool { return s.stake >= withInput }); i > 0 {
 			alike = alike[i:]
 		}
