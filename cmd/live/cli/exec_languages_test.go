@@ -50,15 +50,20 @@ func TestExecLanguages(t *testing.T) {
 			"node", []string{"--sink", "cat $HOPCHECK_DIR/invoices"},
 			[]string{"node", "testdata/exec/billing.js", "before"}, []string{"node", "testdata/exec/billing.js", "after"},
 		},
-		{"java", nil, append(java[:4:4], "before"), append(java[:4:4], "after")},
+		{"java", nil, append(java[:4:4], "before"), append(java[:4:4], "checked")},
+		{"java-unchecked", nil, append(java[:4:4], "after"), nil},
 	} {
 		t.Run(test.name, func(t *testing.T) { // one after the other: some have the broker's port in their source
-			l, stderr, status := runExec(t, test.wrong, append(test.flags, "--kills", "3")...)
+			l, stderr, status := runExec(t, test.wrong, test.flags...)
 			if status != exit.Broken || len(l.Broken) == 0 || l.Broken[0] != "at least once" {
 				t.Errorf("wrong: status %d, %+v, %s", status, l, stderr)
 			}
-			l, stderr, status = runExec(t, test.right, append(test.flags, "--kills", "5")...)
-			if status != 0 || l.Verdict != held || l.Kills < l.Runs/2 {
+			if test.right == nil {
+				return
+			}
+			l, stderr, status = runExec(t, test.right, test.flags...)
+			t.Logf("%d runs, %.0f s %q\n%s", l.Runs, l.WallS, l.Warnings, l.Table)
+			if status != 0 || l.Verdict != held || l.Kills < 2 || l.Faults < l.Runs/2 || l.Table.Left > 0 {
 				t.Errorf("right: status %d, %+v, %s", status, l, stderr)
 			}
 		})

@@ -37,6 +37,9 @@ func consume(how string) error {
 	if habits, ok := strings.CutPrefix(how, "habits "); ok {
 		return withHabits(servers, strings.Fields(habits))
 	}
+	if name, ok := strings.CutPrefix(how, "alike "); ok {
+		return runAlike(name)
+	}
 	if how == "database" {
 		return consumeOnce(servers)
 	}

@@ -1,0 +1,111 @@
+package cli
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
+)
+
+func wantAll(t *testing.T, text string, parts ...string) {
+	t.Helper()
+	for _, part := range parts {
+		if !strings.Contains(text, part) {
+			t.Errorf("%q is not in: %.3000s", part, text)
+		}
+	}
+}
+
+func textOf(t *testing.T, path string) string {
+	t.Helper()
+	b, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(b)
+}
+
+// TestExecReport wants the table in each place. The program starts at the end, which by default is only a warning.
+func TestExecReport(t *testing.T) {
+	dir := t.TempDir()
+	t.Setenv("GITHUB_STEP_SUMMARY", filepath.Join(dir, "summary"))
+	out, stderr, status := runHere(t, append([]string{"exec", "--out", dir, "--records", "10", "--kills", "1", "--without", "leader", "--"},
+		consumerThat(t, "habits "+os.DevNull+" latest")...)...)
+	if status != 0 {
+		t.Fatalf("status %d, %s%s", status, out, stderr)
+	}
+	for _, text := range []string{out, textOf(t, filepath.Join(dir, "summary")), textOf(t, filepath.Join(dir, "table.html"))} {
+		wantAll(t, text, "acks=all, idempotent, read_uncommitted, starts at the end", "Produce invoices", "twice", "not tried",
+			"risks: leader", "warning: a new group", "--new-group", "at least once: held in 1 run;")
+	}
+}
+
+// TestExecNewGroup wants a program that starts at the end to lose records by a kill, and none before.
+func TestExecNewGroup(t *testing.T) {
+	t.Parallel()
+	for start, want := range map[string]int{"latest": exit.Broken, "earliest": 0} {
+		t.Run(start, func(t *testing.T) {
+			t.Parallel()
+			l, stderr, status := runExec(t, consumerThat(t, "habits "+os.DevNull+" "+start), "--new-group", "--kills", "1")
+			if status != want || l.Runs != 1 || len(l.Warnings) > 0 {
+				t.Fatalf("status %d, %+v, %s", status, l, stderr)
+			}
+			if want == exit.Broken {
+				wantAll(t, l.Table.Cell("Produce invoices", "killed").Verdict, "LOST")
+				wantAll(t, textOf(t, l.Page), "What was tried", ">LOST<")
+				wantAll(t, l.Again, "--new-group")
+			}
+		})
+	}
+}
+
+// TestExecSentences wants a replay to name its fault, its input, and the flag that accepts its risk.
+func TestExecSentences(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct{ lines, says, risk string }{
+		"ignores-error": {"error program/0 life 1 request Produce 2 MESSAGE_TOO_LARGE", "the error MESSAGE_TOO_LARGE for its second Produce", "rejection"},
+		// The usual input needs fewer requests.
+		"acks-one": {"input flood\nleader program/0 life 1 at request Produce 50", "50th Produce (input: flood)\n  The producer has acks=1", "leader"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			plan := filepath.Join(t.TempDir(), "schedule")
+			if err := os.WriteFile(plan, []byte("world program\nseed 1\n"+c.lines+"\n"), 0o600); err != nil {
+				t.Fatal(err)
+			}
+			out, stderr, status := runHere(t, append([]string{"exec", "--out", t.TempDir(), "--schedule", plan, "--kills", "3", "--"},
+				consumerThat(t, "alike "+name)...)...)
+			if status != exit.Broken || strings.Contains(out, "kill") {
+				t.Errorf("status %d, %s%s", status, out, stderr)
+			}
+			wantAll(t, out+stderr, c.says, "add --without "+c.risk, "no effect with --schedule: leave out --kills")
+		})
+	}
+}
+
+func TestExecPassesArguments(t *testing.T) {
+	t.Parallel()
+	_, stderr, _ := runExec(t, []string{"echo", "got", "-run", "x"})
+	wantAll(t, stderr, "got -run x")
+}
+
+// TestNoFlagIgnored has flags that would have no effect.
+func TestNoFlagIgnored(t *testing.T) {
+	for args, want := range map[string]string{
+		"run ./x -run T --pauses 1 --outages 1":    "leave out --pauses and --outages",
+		"run ./x -run T --events 5":                "leave out --events",
+		"run ./x -run T --schedule f --for 1m":     "leave out --for",
+		"run --schedule f --seed 2":                "leave out --seed",
+		"run --world landing --keep-going":         "without --for: leave out --keep-going",
+		"run --world landing --for 1m --workers 2": "leave out --workers",
+		"exec --without leeder true":               `(did you mean "leader"?)`,
+		"exec --kills 0 true":                      "want 1 or more",
+		"exec --for -1s true":                      "want more than 0",
+	} {
+		if _, stderr, status := runHere(t, strings.Fields(args)...); status != exit.Misused || !strings.Contains(stderr, want) {
+			t.Errorf("%s: status %d, %s", args, status, stderr)
+		}
+	}
+}
