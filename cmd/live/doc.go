@@ -28,5 +28,5 @@
 //
 // Package cli has the commands. Package stack starts the local servers, target finds the servers of a run, worlds
 // its world. Packages supervise and proc run it, with program for other languages. Package audit reads the result.
-// Package compare is for existing data.
+// Package campaign makes a series of runs. Package compare is for existing data.
 package main

@@ -19,8 +19,8 @@ import (
 
 // Times of a run of `live exec`.
 const (
-	connectIn = 30 * time.Second // until a program must read a topic
-	finishIn  = 2 * time.Minute  // until a program must have processed all records
+	connectIn = time.Minute     // until a program must read a topic: a JVM on a busy machine needs half of it
+	finishIn  = 2 * time.Minute // until a program must have processed all records
 	// firstPatience is how long a run without faults waits for the next write before it ends. Later runs wait
 	// twice the longest pause that it has shown, and at least leastPatience.
 	firstPatience = 10 * time.Second
