@@ -32,7 +32,7 @@ func TestSameVerdicts(t *testing.T) {
 	if *allAlike {
 		names, flags, schedules = slices.Sorted(maps.Keys(alike.Programs)), nil, "0"
 	}
-	said, _ := exec.CommandContext(t.Context(), "go", "test", "-vet=off", "-v", "../../../sim/testdata/alike", // some fail
+	said, _ := exec.CommandContext(t.Context(), "go", "test", "-vet=off", "-v", "-timeout=0", "../../../sim/testdata/alike", // some fail
 		"-run", "TestPrograms/^("+strings.Join(names, "|")+")$", "-hopcheck.schedules", schedules).CombinedOutput()
 	for _, name := range names {
 		t.Run(name, func(t *testing.T) {

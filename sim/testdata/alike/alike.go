@@ -11,6 +11,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/s3"
 )
 
@@ -89,7 +90,10 @@ func sendLater(b batch) error {
 }
 
 func put(b batch) error {
-	r, store := b.orders[0], s3.Client(cmp.Or(os.Getenv("AWS_ENDPOINT_URL"), "http://s3.amazonaws.com"))
+	r, store := b.orders[0], sim.EnvOf(b.work).Objects
+	if store == nil {
+		store = s3.Client(os.Getenv("AWS_ENDPOINT_URL"))
+	}
 	_, err := store.Put(b.work, fmt.Sprintf("invoices/%d-%d", r.Partition, r.Offset), r.Value)
 	return err
 }
