@@ -76,7 +76,7 @@ func (h Hop) ReferenceInput(all []Input) (kept []Input) {
 }
 
 // noAborted is what a hop with [Aborted] must guarantee, whatever it claims.
-const noAborted Claim = "no aborted read"
+const noAborted Claim = "skips aborted"
 
 // ofKinds returns the guarantees about requested kinds of input.
 func (d delivery) ofKinds() (all []guarantee) {

@@ -96,19 +96,21 @@ func TestKindsOfInput(t *testing.T) {
 		hop                 Hop
 		fault, breaks, says string
 	}{
-		"skips":             {hop: Hop{With: all, Claims: ordered, Run: tolerant(labelled)}},
-		"skips, killed":     {hop: Hop{With: all, Run: tolerant(boxes)}, fault: beforeCommit},
-		"several rows":      {hop: Hop{With: all, Claims: exactlyOnce, Run: tolerant(boxes)}},
-		"forgets":           {hop: Hop{With: all, Claims: exactlyOnce, Run: tolerant(remembering(boxes))}, fault: late},
-		"filters":           {hop: Hop{With: all, Filters: true, Claims: perEvent, Run: tolerant(remembering(heavyOnly))}},
-		"parks":             {hop: Hop{With: all, Claims: exactlyOnce, Run: committed(labelled, sends("parked"), 1<<16)}},
-		"passes on":         {hop: Hop{With: all, Claims: exactlyOnce, Record: keyed, Run: committed(labelled, sends("labels"), 1<<20)}},
-		"sums and parks":    {hop: Hop{With: all, Claims: exactlyOnce, Run: committed(addUp(true), sends("dlq"), 1<<20)}, fault: beforeCommit},
-		"upserts":           {hop: Hop{With: all, Claims: ordered, Run: tolerant(upserted)}},
-		"mirrors":           {hop: Hop{With: all, Claims: ordered, Run: mirror}},
-		"mirrors to table":  {hop: Hop{With: all, Claims: ordered, Fakes: shelf, Run: mirror}},
-		"mirrors by ID":     {hop: Hop{With: all, Claims: perEvent, Fakes: shelf, Record: keyed, Run: mirror}},
-		"idempotent":        {hop: Hop{With: all, Claims: perEvent, Record: keyless, Run: tolerant(byID)}, fault: beforeCommit},
+		"skips":            {hop: Hop{With: all, Claims: ordered, Run: tolerant(labelled)}},
+		"skips, killed":    {hop: Hop{With: all, Run: tolerant(boxes)}, fault: beforeCommit},
+		"several rows":     {hop: Hop{With: all, Claims: exactlyOnce, Run: tolerant(boxes)}},
+		"forgets":          {hop: Hop{With: all, Claims: exactlyOnce, Run: tolerant(remembering(boxes))}, fault: late},
+		"filters":          {hop: Hop{With: all, Filters: true, Claims: perEvent, Run: tolerant(remembering(heavyOnly))}},
+		"parks":            {hop: Hop{With: all, Claims: exactlyOnce, Run: committed(labelled, sends("parked"), 1<<16)}},
+		"passes on":        {hop: Hop{With: all, Claims: exactlyOnce, Record: keyed, Run: committed(labelled, sends("labels"), 1<<20)}},
+		"sums and parks":   {hop: Hop{With: all, Claims: exactlyOnce, Run: committed(addUp(true), sends("dlq"), 1<<20)}, fault: beforeCommit},
+		"upserts":          {hop: Hop{With: all, Claims: ordered, Run: tolerant(upserted)}},
+		"mirrors":          {hop: Hop{With: all, Claims: ordered, Run: mirror}},
+		"mirrors to table": {hop: Hop{With: all, Claims: ordered, Fakes: shelf, Run: mirror}},
+		"mirrors by ID":    {hop: Hop{With: all, Claims: perEvent, Fakes: shelf, Record: keyed, Run: mirror}},
+		"idempotent":       {hop: Hop{With: all, Claims: perEvent, Record: keyless, Run: tolerant(byID)}, fault: beforeCommit},
+		"posts a large body": {hop: Hop{With: one(Large), Run: committed(func(j *job, p parcel) { j.request(http.MethodPost, "/", asJSON(p)) },
+			func(j *job, r *kgo.Record) bool { return j.request(http.MethodPost, "/", string(r.Value)) > 0 }, 1<<16)}},
 		"deduplicates":      {hop: Hop{Claims: perEvent, Run: tolerant(remembering(boxes))}},
 		"deduplicates sums": {hop: Hop{Claims: perEvent, Run: tolerant(remembering(addUp(true)))}},
 
@@ -162,6 +164,14 @@ func wantVerdict(t *testing.T, res *Result, breaks, says string) {
 	}
 	if why := Undecided(saved); breaks == "" && why != "" {
 		t.Error(why)
+	}
+}
+
+func TestStuckLeadsOverItsCrashLoop(t *testing.T) {
+	exits := func(*job, *kgo.Record) bool { panic("no value") }
+	res := runShape(t, worldOfHop(t, small(Hop{With: []string{Tombstones}, Run: committed(labelled, exits, 1<<20)})), "")
+	if got := leading(res.History, res.Broken); got != "stuck/orders" || len(Verdict(res.Broken)) != 2 {
+		t.Errorf("%s leads in %v", got, Verdict(res.Broken))
 	}
 }
 

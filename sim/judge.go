@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math"
 	"slices"
+	"strings"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
@@ -68,6 +69,10 @@ func (w World) AllProperties() []props.Property {
 
 // leading returns the property that was broken first. Properties that only the final state breaks come last.
 func leading(h *model.History, broken []props.Broken) string {
+	// The witness of stuck names both the error and the record.
+	if slices.ContainsFunc(broken, func(b props.Broken) bool { return strings.HasPrefix(b.Property, "stuck/") }) {
+		broken = slices.DeleteFunc(slices.Clone(broken), func(b props.Broken) bool { return strings.HasPrefix(b.Property, "crash-loop/") })
+	}
 	cause := func(b props.Broken) int64 {
 		last := int64(0)
 		for _, seq := range b.Seqs {

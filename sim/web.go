@@ -20,6 +20,9 @@ import (
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
+// mostUnread is how much of a body net/http discards for a handler. With more, it answers without reading on.
+const mostUnread = 256 << 10
+
 // web returns a connection of the life to a server of the world, behind inner. Each HTTP request
 // on it is a call over the boundary, with the operation "http". Other protocols pass as they are.
 func (l *life) web(reader *rows.Reader, address string, inner net.Conn) net.Conn {
@@ -34,8 +37,10 @@ func (l *life) web(reader *rows.Reader, address string, inner net.Conn) net.Conn
 		}
 		answers := bufio.NewReader(inner)
 		exchange(from, ours, func(req *http.Request) (*http.Response, error) {
-			return l.request(reader, address, req, func() (*http.Response, error) {
-				if err := req.Write(inner); err != nil {
+			return l.request(reader, address, req, func(size int) (*http.Response, error) {
+				if size >= mostUnread {
+					go func() { _ = req.Write(inner) }() // it fails if the server has answered early
+				} else if err := req.Write(inner); err != nil {
 					return nil, err
 				}
 				return http.ReadResponse(answers, req)
@@ -109,7 +114,7 @@ func isHTTP(start []byte) bool {
 
 // request passes one HTTP request through the boundary, and returns the response that the program gets.
 func (l *life) request(
-	reader *rows.Reader, address string, req *http.Request, do func() (*http.Response, error),
+	reader *rows.Reader, address string, req *http.Request, do func(size int) (*http.Response, error),
 ) (*http.Response, error) {
 	body, err := io.ReadAll(req.Body)
 	if err != nil {
@@ -120,7 +125,7 @@ func (l *life) request(
 	err = l.tap.Call(context.Background(), tap.Call{
 		Event: describeRequest(reader, address, req, body),
 		Apply: func(_ context.Context, e *model.Event) error {
-			resp, err := do()
+			resp, err := do(len(body))
 			if err != nil {
 				return err
 			}
