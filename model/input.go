@@ -25,8 +25,8 @@ func (v *View) InputEnd(topic string, partition int32) int64 {
 	return v.End(topic, partition)
 }
 
-// appended is what was produced to a partition.
-type appended struct {
+// inputLog is what was produced to a partition.
+type inputLog struct {
 	end     int64 // without aborted input
 	aborted bool
 }

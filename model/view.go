@@ -34,7 +34,7 @@ type View struct {
 
 	ends, starts    map[Position]int64 // Offset 0 in every key
 	data            map[Position]int64 // ends without control records
-	inputs          map[Position]appended
+	inputs          map[Position]inputLog
 	commits         map[groupPartition]lastCommit
 	offers          map[groupPartition]offer
 	now             time.Duration          // of the last event
@@ -62,7 +62,7 @@ func NewView() *View {
 	return &View{
 		ends:    map[Position]int64{},
 		data:    map[Position]int64{},
-		inputs:  map[Position]appended{},
+		inputs:  map[Position]inputLog{},
 		starts:  map[Position]int64{},
 		commits: map[groupPartition]lastCommit{},
 		offers:  map[groupPartition]offer{},

@@ -51,7 +51,7 @@ const (
 // words has the verdict for a property, by the first part of its name. The worst comes first.
 var words = [][2]string{
 	{"lost", "lost"}, {"stuck", "stuck"}, {"drains", "stuck"}, {"crash-loop", "stuck"}, {"duplicate", "twice"},
-	{"totals", "differs"}, {"values", "differs"}, {"stale", "stale"}, {"reordered", "order"},
+	{"totals", "differs"}, {"values", "differs"}, {"stale", "stale"}, {"reordered", "order"}, {"resent", "twice"}, {"aborted", "aborted"},
 }
 
 // Add counts a run in which the fault has struck. It keeps the first schedule with the worst verdict.
