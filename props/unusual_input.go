@@ -2,7 +2,6 @@ package props
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/hopcheck/hopcheck/model"
 )
@@ -23,7 +22,8 @@ func (l *ledger) dropRejects() {
 
 // erased reports whether a requested tombstone may have removed a record from a table, which shows only its end.
 func (l *ledger) erased(s *source, sink string) bool {
-	return l.with(model.InputTombstones) && strings.HasPrefix(sink, "table ") && l.later(s, func(o *source) bool { return o.tombstone })
+	return l.with(model.InputTombstones) && l.later(s, func(o *source) bool { return o.tombstone }) &&
+		anyEvent(l.h, func(e *model.Event) bool { return e.Op == model.Table && e.Sink == sink })
 }
 
 // obstacles names the unusual records of a partition from an offset on, the first of each kind.

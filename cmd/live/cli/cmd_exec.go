@@ -25,7 +25,7 @@ import (
 func (p *program) execCommand() *cobra.Command {
 	var t campaign.Program
 	var o campaign.Options
-	var file, claims, brokers, record, input, id string
+	var file, claims, brokers, record, input, id, with string
 	var kills int
 	var yes bool
 	c := &cobra.Command{
@@ -72,10 +72,13 @@ func (p *program) execCommand() *cobra.Command {
 			}
 			for _, name := range strings.Split(claims, ",") {
 				claim := sim.Claim(strings.ReplaceAll(name, "-", " "))
-				if all := append(sim.Claims(), sim.SameState); !slices.Contains(all, claim) {
+				if all := append(sim.Claims(), sim.SameState, sim.OncePerEvent); !slices.Contains(all, claim) {
 					return exit.Wrong("--claim %s: want one of %q, with - for each blank", name, all)
 				}
 				t.Hop.Claims = append(t.Hop.Claims, claim)
+			}
+			if with != "" {
+				t.Hop.With = strings.Split(with, ",")
 			}
 			err := checkCampaign(c.Flags(), o)
 			if err == nil {
@@ -100,7 +103,8 @@ func (p *program) execCommand() *cobra.Command {
 	fl.StringVar(&t.Sink, "sink", "", "shell command that prints a line for each result, if the program writes neither to a "+
 		"topic nor to S3")
 	fl.StringVar(&claims, "claim", "at-least-once", "guarantee to test: at-least-once, at-most-once, exactly-once, in-order, "+
-		"latest-wins or same-state, several with commas")
+		"latest-wins, same-state or once-per-event, several with commas")
+	fl.StringVar(&with, "with", "", "unusual records to add: tombstones, unreadable, large, aborted or resent, several with commas")
 	statementFlags(fl, &t.Hop)
 	fl.StringVar(&t.Hop.Topic, "from", "", "topic to fill, if the program reads several")
 	fl.StringVar(&t.Hop.Group, "group", "", "consumer group to judge, if the program has several")
@@ -153,7 +157,7 @@ func repeated(c *cobra.Command) string {
 var (
 	wrongFlags = strings.NewReplacer("Hop.Topic", "--from", "Hop.Group", "--group", "Hop.Claims", "--claim",
 		"Hop.Records", "--records", "Hop.Partitions", "--partitions", "Hop.Replicas", "--replicas",
-		"Hop.Sinks names", "--results or --rows names")
+		"Hop.With", "--with", "Hop.Sinks names", "--results or --rows names")
 	helpfulFlags = strings.NewReplacer("Hop.Record", "--record or --input", "in Hop.Sinks which", "by --results which",
 		`add {Name: "topic NAME"} to Hop.Sinks`, "name it by --results 'topic NAME'",
 		"in Hop.Sinks", "by --rows", "Hop.Formats can add a format", "Use --ignore for it, and a --sink that prints its rows")

@@ -37,6 +37,9 @@ func consume(how string) error {
 	if habits, ok := strings.CutPrefix(how, "habits "); ok {
 		return withHabits(servers, strings.Fields(habits))
 	}
+	if kinds, ok := strings.CutPrefix(how, "minds "); ok {
+		return minding(servers, strings.Fields(kinds))
+	}
 	if how == "database" {
 		return consumeOnce(servers)
 	}

@@ -52,6 +52,9 @@ func (t *Program) Stored() (int, time.Duration) {
 
 // Test runs a campaign. Only the folder of its failure stays.
 func (t *Program) Test(ctx context.Context, o Options) (out *Outcome, err error) {
+	if err := t.addKinds(ctx); err != nil {
+		return nil, err
+	}
 	kept := []*Run{t.first.Run}
 	defer func() {
 		for _, r := range kept {

@@ -2,8 +2,6 @@ package campaign
 
 import (
 	"context"
-	"fmt"
-	"strings"
 	"time"
 
 	"github.com/hopcheck/hopcheck/sim"
@@ -47,18 +45,18 @@ func (t *Program) outlastTimer(ctx context.Context) error {
 // feed gives a run its records, and returns a reader for their IDs. By default they all come at once, because a program
 // that commits too much shows that only with several records in hand.
 func (a *attempt) feed(topic string, pace sim.Pace, earlier []byte) rows.Reader {
-	s, plan := a.Schedule, input.Plan{Topic: topic, Records: a.of.records}
+	s, plan := a.Schedule, input.Plan{Topic: topic, Records: a.of.records, With: a.of.Found.Delivery.With}
 	if s.Input == schedule.Flood {
 		plan.Records = input.FloodSize(int(a.of.Hop.Partitions))
 	}
-	reader := a.of.newIDs(plan.Records, earlier)
-	plan.Record = func(i int) (key, value []byte) {
-		text := strings.ReplaceAll(a.of.Values[i%len(a.of.Values)], IDMark, rows.ID(reader.First+i))
-		return fmt.Appendf(nil, "key-%d", i%keys), []byte(text)
-	}
+	reader := a.of.newIDs(plan.Records+input.ExtraIDs(plan.With), earlier)
+	plan.Record = func(i int) (key, value []byte) { return a.of.recordOf(i, rows.ID(reader.First+i)) }
 	var all []sim.Input
 	for _, in := range plan.Draw() {
 		all = append(all, sim.Input(in))
+	}
+	if a.reference {
+		all = a.of.Hop.ReferenceInput(all)
 	}
 	all = pace.Of(all, int(a.of.Hop.Partitions))
 	var span time.Duration
@@ -76,7 +74,9 @@ func (a *attempt) feed(topic string, pace sim.Pace, earlier []byte) rows.Reader 
 		if a.of.NewGroup && len(s.Faults) > 0 && i >= max(len(all)-keys, len(all)/2) {
 			at += 2*a.of.startup + leastPatience
 		}
-		a.seen.ids[rows.ID(first+i)], all[i].At = false, at
+		if all[i].At = at; i < plan.Records {
+			a.seen.ids[rows.ID(first+i)] = false
+		}
 	}
 	a.Traffic.Inputs, a.AwaitsFetch = all, span > 0 || a.of.NewGroup
 	return reader

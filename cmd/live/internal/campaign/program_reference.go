@@ -16,6 +16,7 @@ import (
 // Find finds out what the program reads and writes, in runs without faults.
 func (t *Program) Find(ctx context.Context) (err error) {
 	t.records, t.patience, t.usual = t.Hop.Records, firstPatience, true
+	t.Hop.Record = t.record
 	t.Found, err = t.Hop.FindPaced(programs.World, func(w sim.World, pace sim.Pace) (_ *model.History, err error) {
 		if pace != sim.UsualPace {
 			t.learnFrom(t.first.seen)
@@ -57,7 +58,7 @@ func (t *Program) learnFrom(seen *activity) {
 }
 
 func (t *Program) withoutFaults(ctx context.Context, w sim.World, pace sim.Pace) (*model.History, error) {
-	a, err := t.play(ctx, w, pace, noFaults)
+	a, err := t.playAs(ctx, &attempt{reference: true}, w, pace, noFaults)
 	if a.forget(); err != nil {
 		return nil, err
 	}
@@ -101,7 +102,8 @@ func (t *Program) confirm(ctx context.Context, r *Run) error {
 
 // anyInput reports whether the claims can be judged without a reference for the same input.
 func (t *Program) anyInput() bool {
-	return t.Found.Delivery.Uniform() && !slices.ContainsFunc(t.Found.World.Properties, func(p props.Property) bool {
+	d := t.Found.Delivery
+	return len(d.With) == 0 && d.Uniform() && !slices.ContainsFunc(t.Found.World.Properties, func(p props.Property) bool {
 		return t.Found.Claims[p.Name] == sim.SameState
 	})
 }

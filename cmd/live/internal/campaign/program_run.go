@@ -34,11 +34,17 @@ type attempt struct {
 	of     *Program
 	seen   *activity
 	output string
+
+	reference bool // the reference learns from it
 }
 
 // play runs the program once. It also returns a run that has failed.
 func (t *Program) play(ctx context.Context, w sim.World, pace sim.Pace, s schedule.Schedule) (*attempt, error) {
-	a := &attempt{Run: new(Run), of: t, seen: newActivity()}
+	return t.playAs(ctx, new(attempt), w, pace, s)
+}
+
+func (t *Program) playAs(ctx context.Context, a *attempt, w sim.World, pace sim.Pace, s schedule.Schedule) (*attempt, error) {
+	a.Run, a.of, a.seen = new(Run), t, newActivity()
 	replicas := len(w.Procs())
 	servers, err := programs.NewServers(replicas, t.usual, t.Brokers)
 	if err != nil {
@@ -63,6 +69,7 @@ func (t *Program) play(ctx context.Context, w sim.World, pace sim.Pace, s schedu
 			before, _ = a.printed(ctx) // it may have nothing to print yet
 		}
 		w.Naming = sim.NamingBy(a.feed(w.Topics[0].Name, pace, before))
+		w.Naming.Classify = w.Classify
 		w.Drained = a.finished(ctx, w)
 	}
 	var closing []model.Event

@@ -34,7 +34,7 @@ func (a *attempt) printed(ctx context.Context) ([]byte, error) {
 // table returns what --sink prints of this run. Rows without IDs belong to it only if the sink began empty.
 func (a *attempt) table(ctx context.Context, beganEmpty bool) (model.Event, error) {
 	out, err := a.printed(ctx)
-	ours := func(id string) bool { _, given := a.seen.ids[id]; return given }
+	ours := func(id string) bool { return len(a.World.Rows.IDs("", []byte(id))) > 0 }
 	found := slices.DeleteFunc(rows.Reader{}.Data(out), func(r model.SinkRow) bool {
 		if r.ID == "" || r.Err != "" {
 			return !beganEmpty && r.Err == ""
