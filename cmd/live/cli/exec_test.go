@@ -40,6 +40,9 @@ func consume(how string) error {
 	if name, ok := strings.CutPrefix(how, "alike "); ok {
 		return runAlike(name)
 	}
+	if kinds, ok := strings.CutPrefix(how, "minds "); ok {
+		return minding(servers, strings.Fields(kinds))
+	}
 	if how == "database" {
 		return consumeOnce(servers)
 	}
