@@ -132,7 +132,7 @@ func (j judge) allowed(s *source, sink string) (least, most int, rows []fields) 
 	switch rows = want.Rows[sink]; {
 	case stated.Rows > 0 && j.role(sink) == Results:
 		least, most = stated.Rows, stated.Rows
-		if j.Filters && want.Rows != nil && len(rows) == 0 {
+		if j.Filters && want.Rows != nil && rows == nil {
 			least = 0
 		}
 	case stated.results() && !known.IDs: // a fallback

@@ -231,7 +231,8 @@ func (s *study) count(sink string) {
 		if !fewest.dead() {
 			least = min(least, len(want))
 		}
-		if all = append(all, want...); len(want) > 0 {
+		// An empty list says that only some runs have rows of the record: it is not filtered.
+		if all = append(all, want...); slices.ContainsFunc(samples, func(x sample) bool { return x.has(x.source, sink) > 0 }) {
 			s.ref.Records[rank].Rows[sink] = want
 		}
 	}

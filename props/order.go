@@ -45,13 +45,13 @@ func Stale(d Delivery) Property {
 // Ordered reports whether two records with the same key have effects whose order can be compared. If not,
 // [Reordered] and [Stale] find nothing.
 func (d Delivery) Ordered(h *model.History) bool {
-	return slices.ContainsFunc(d.lines(h), func(line []placed) bool {
+	return slices.ContainsFunc(d.of(h).read(h).lines(), func(line []placed) bool {
 		return line[0].from.Offset != line[len(line)-1].from.Offset
 	})
 }
 
 func (d Delivery) checkReordered(h *model.History) (f Findings) {
-	for _, line := range d.lines(h) {
+	for _, line := range d.of(h).read(h).lines() {
 		last := line[0]
 		for _, e := range line {
 			if e.from.Offset < last.from.Offset && !e.repeat && !d.comesAgain(e) {
@@ -66,8 +66,10 @@ func (d Delivery) checkReordered(h *model.History) (f Findings) {
 	return f
 }
 
-func (d Delivery) checkStale(h *model.History) (f Findings) {
-	for _, line := range d.lines(h) {
+func (d Delivery) checkStale(h *model.History) Findings {
+	l := d.of(h).read(h)
+	f := l.staleDeletes()
+	for _, line := range l.lines() {
 		last := line[len(line)-1]
 		latest := slices.MaxFunc(line, func(a, b placed) int { return cmp.Compare(a.from.Offset, b.from.Offset) })
 		stays := slices.ContainsFunc(line, func(e placed) bool { return e.from == latest.from && e.stays })
@@ -88,12 +90,11 @@ type placed struct {
 }
 
 // lines returns the effects whose order can be compared: a sorted slice for each key in each sink.
-func (d Delivery) lines(h *model.History) [][]placed {
+func (l *ledger) lines() [][]placed {
 	type line struct {
 		sink, line, key string
 		partition       int32
 	}
-	l := d.of(h).read(h)
 	all := make(map[line][]placed)
 	for _, r := range l.rows {
 		for _, from := range r.of {

@@ -43,7 +43,7 @@ func (l *ledger) counts(r *row, s *source) bool {
 	if known.AnyKey || r.in.removed > 0 && l.later(s, deletes) {
 		return true
 	}
-	return known.Latest && r.in.hasKey(s.key)
+	return known.Latest && r.in.hasKey(s.key) || l.lateDelete(r, s) != nil
 }
 
 // deletes reports whether a record may ask to delete its key. Such a record leaves no ID behind, so it gets none.

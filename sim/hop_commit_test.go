@@ -20,7 +20,7 @@ func TestFailedLastCommit(t *testing.T) {
 		{refused, schedule.Backlog, false},
 		{"down program/0 life 1 at request OffsetCommit 1 for 3m unavailable", "", false},
 		{"outage program/0 life 1 at call http 4 for 14s", schedule.Backlog, false},
-		{refused, "", true},
+		{"error program/0 life 1 request OffsetCommit 2 OFFSET_METADATA_TOO_LARGE", "", true},
 	} {
 		h := hopOfParcels(func(ctx context.Context) error {
 			client, err := member(kgo.RequestRetries(0))

@@ -55,7 +55,7 @@ func TestBill(t *testing.T) {
 		t.Error("its history does not say by itself what is lost")
 	}
 	got := strings.Replace(failureText(w, r.Failure, "go test -run '^TestBill$' . -hopcheck.replay "+
-		"testdata/schedules/TestBill-6.schedule"), versions(), "VERSIONS", 1)
+		"testdata/schedules/TestBill-1.schedule"), versions(), "VERSIONS", 1)
 	summary, rest, _ := strings.Cut(got, "what happened (")
 	said, _, _ := strings.Cut(summary, "\nschedule ")
 	end := rest[strings.Index(rest, "replay: "):]

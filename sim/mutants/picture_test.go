@@ -114,7 +114,7 @@ func TestBrowser(t *testing.T) {
 		if shots, err = filepath.Abs(*shotsFlag); err != nil {
 			t.Fatal(err)
 		}
-		bill, err := os.ReadFile("../testdata/failures/TestBill-6.html") // README.md shows it
+		bill, err := os.ReadFile("../testdata/failures/TestBill-1.html") // README.md shows it
 		if err != nil {
 			t.Fatalf("`go test -run TestBill ./sim` makes a page that is missing: %v", err)
 		}

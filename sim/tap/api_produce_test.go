@@ -116,15 +116,15 @@ func TestProduce(t *testing.T) {
 			req: produce(t, 1, nil,
 				toPartition{"a", idA, 0, []batch{plain(0, "x", "y"), plain(0, "z")}}),
 			resp:       produced(producedTo{"a", idA, 0, 0, 10}),
-			wantAsked:  "request Produce [a/0 {id=x key=k} {id=y key=k} {id=z key=k}]",
-			wantAnswer: "reply Produce done [a/0 @10 {@10 id=x key=k} {@11 id=y key=k} {@12 id=z key=k}]",
+			wantAsked:  `request Produce [a/0 {id=x key=k} {id=y key=k} {id=z key=k}] setting="acks=1"`,
+			wantAnswer: `reply Produce done [a/0 @10 {@10 id=x key=k} {@11 id=y key=k} {@12 id=z key=k}] setting="acks=1"`,
 		},
 		{
 			name: "no base offset", versions: produceVersions,
 			req:        produce(t, 1, nil, x(plain(0, "x"))),
 			resp:       produced(producedTo{"a", idA, 0, 0, -1}),
-			wantAsked:  "request Produce [a/0 {id=x key=k}]",
-			wantAnswer: "reply Produce done [a/0 {id=x key=k}]",
+			wantAsked:  `request Produce [a/0 {id=x key=k}] setting="acks=1"`,
+			wantAnswer: `reply Produce done [a/0 {id=x key=k}] setting="acks=1"`,
 		},
 	})
 }

@@ -33,10 +33,13 @@ func histories(t *testing.T, e Entry, n int, each func(schedule.Schedule, *model
 		return r.History
 	}
 	alphabet := w.Alphabet(run(schedule.Schedule{World: e.Name, Seed: 1}))
-	rng := rand.New(rand.NewPCG(1, 2))
+	rng, verbs := rand.New(rand.NewPCG(1, 2)), w.Verbs
+	if len(verbs) == 0 {
+		verbs = slices.DeleteFunc(schedule.DefaultVerbs(), func(verb string) bool { return slices.Contains(w.Without, verb) })
+	}
 	for i := range n {
 		s := schedule.Schedule{World: e.Name, Seed: uint64(i)}
-		o := schedule.Options{Verbs: w.Verbs, MaxFaults: max(w.MaxFaults, 4)}
+		o := schedule.Options{Verbs: verbs, MaxFaults: max(w.MaxFaults, 4)}
 		s.Faults = schedule.Draw(chance{rng}, alphabet, o)
 		each(s, run(s))
 	}
@@ -49,26 +52,40 @@ func TestConform(t *testing.T) {
 			continue
 		}
 		t.Run(e.Name, func(t *testing.T) {
-			events, width, undecided := 0, 0, 0
-			histories(t, e, *historiesFlag, func(s schedule.Schedule, h *model.History) {
-				c := e.Conform(h)
-				events += len(c.Compared)
-				width = max(width, c.Width)
-				for _, m := range c.Misfits {
-					t.Errorf("%s\n%s", s, m)
-				}
-				for _, u := range c.Undecided {
-					t.Logf("%s\nnot compared: %s", s, u)
-				}
-				undecided += min(len(c.Undecided), 1)
-			})
-			t.Logf("%d histories, %d steps compared, at most %d states possible at once; "+
-				"parts of %d not compared", *historiesFlag, events, width, undecided)
-			if undecided*50 > *historiesFlag {
-				t.Errorf("parts of %d in %d histories were not compared", undecided, *historiesFlag)
+			n := *historiesFlag
+			undecided := conform(t, e, n)
+			if undecided*50 > n && n < enoughHistories {
+				n = enoughHistories
+				undecided = conform(t, e, n)
+			}
+			if undecided*50 > n {
+				t.Errorf("parts of %d in %d histories were not compared", undecided, n)
 			}
 		})
 	}
+}
+
+// enoughHistories can tell a share of 2% from bad luck.
+const enoughHistories = 200
+
+// conform compares n histories, and returns how many were not compared as a whole.
+func conform(t *testing.T, e Entry, n int) (undecided int) {
+	events, width := 0, 0
+	histories(t, e, n, func(s schedule.Schedule, h *model.History) {
+		c := e.Conform(h)
+		events += len(c.Compared)
+		width = max(width, c.Width)
+		for _, m := range c.Misfits {
+			t.Errorf("%s\n%s", s, m)
+		}
+		for _, u := range c.Undecided {
+			t.Logf("%s\nnot compared: %s", s, u)
+		}
+		undecided += min(len(c.Undecided), 1)
+	})
+	t.Logf("%d histories, %d steps compared, at most %d states possible at once; "+
+		"parts of %d not compared", n, events, width, undecided)
+	return undecided
 }
 
 // mutations are changes of one event of a history, with the least part of them that must
