@@ -17,7 +17,7 @@ func TestShards(t *testing.T) {
 		call    string
 		differs []string
 	}{
-		{"run --world player --schedules 60 --seed 3 --coverage", nil}, // the third shard is empty
+		{"run --world player --schedules 140 --seed 3 --coverage", nil}, // the third shard is empty
 		// Each shard runs the schedule without faults.
 		{"explore --world player --verb crash", []string{"Schedules", "Wanted", "VirtualS"}},
 	} {

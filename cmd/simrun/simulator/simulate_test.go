@@ -5,6 +5,7 @@ import (
 	"math"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"unicode/utf8"
@@ -79,6 +80,14 @@ func TestFailure(t *testing.T) {
 		if !strings.Contains(out, want) {
 			t.Errorf("the output lacks %q:\n%s", want, out)
 		}
+	}
+
+	// Only a campaign has a table. The rest of its page must be that of a replay.
+	table := regexp.MustCompile(`(?s)<style>\n\.cover.*?</section>`)
+	if page, _ := os.ReadFile(files[1]); !table.Match(page) {
+		t.Errorf("%s has no table", files[1])
+	} else if err := os.WriteFile(files[1], table.ReplaceAll(page, nil), 0o600); err != nil {
+		t.Fatal(err)
 	}
 
 	out, _, status = runProgram(t, "replay", path)

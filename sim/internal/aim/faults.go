@@ -35,12 +35,18 @@ func (t target) faults(r *recipe) (all []schedule.Fault) {
 	}
 	for line := range strings.SplitSeq(text, ";") {
 		f, err := schedule.ParseFault(line) // it refuses a mode that a request does not have
-		if err != nil || !t.plan.Allows(f) {
+		if err != nil || !t.plan.Allows(f) || f.Rejects() && t.acceptedBefore() {
 			return nil
 		}
 		all = append(all, f)
 	}
 	return all
+}
+
+// acceptedBefore reports whether the request repeats one that has reached the server. A server does not reject the
+// second copy for its content.
+func (t target) acceptedBefore() bool {
+	return t.path == retry && t.cause.Of > 0 && t.events[t.cause.Of-1].Outcome != model.NotDone
 }
 
 // fill returns the value of a placeholder, and whether it has one. answer says that an error replaces the response.
