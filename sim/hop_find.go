@@ -135,7 +135,7 @@ func (f *finder) findSettle() error {
 		return err
 	}
 	var advance engine.Advance
-	ended, late := early.Events()[early.Len()-1].At, false
+	ended, late := f.soonestEnd(early), false
 	for i := range f.seen.Events() {
 		e := &f.seen.Events()[i]
 		advance.Apply(e)
@@ -145,6 +145,17 @@ func (f *finder) findSettle() error {
 		f.w.settle, f.seen = 0, early
 	}
 	return nil
+}
+
+// soonestEnd returns when a run would have ended if it had not waited for writes that went on. With less input, none
+// may come in time to keep it going.
+func (f *finder) soonestEnd(h *model.History) time.Duration {
+	for i := range h.Events() { // faults end early only if the world has drained
+		if e := &h.Events()[i]; e.Kind == model.Heal && e.At < f.w.WithDefaults().Safety {
+			return e.At + engine.Settle
+		}
+	}
+	return h.Events()[h.Len()-1].At
 }
 
 // startsAgain repeats a simulated run. If records are lost only the second time, something has kept state from run

@@ -58,7 +58,8 @@ func (p *program) run(ctx context.Context, o order, labs []Lab) error {
 		return err
 	}
 	began := time.Now()
-	campaign := pool.Search{Schedules: o.schedules, Shard: o.shard, Longer: o.longer, KeepGoing: o.keepGoing}
+	campaign := pool.Search{Schedules: o.schedules, Shard: o.shard, KeepGoing: o.keepGoing}
+	campaign.Longer, campaign.Brief = o.longer && o.tables, o.longer && !o.tables
 	if o.lasting > 0 {
 		campaign.Schedules, campaign.Until = 0, began.Add(o.lasting)
 	}
@@ -66,6 +67,9 @@ func (p *program) run(ctx context.Context, o order, labs []Lab) error {
 	var seen []string
 	if err == nil && ctx.Err() == nil {
 		seen, err = p.labs(ctx, labs)
+	}
+	if campaign.Brief && o.lasting <= 0 {
+		seen = append(seen, "\nthis is a first look: `"+p.name+" run` tries every fault at every write, and prints the tables")
 	}
 	return p.conclude(ctx, o, all, began, err, seen)
 }

@@ -26,6 +26,8 @@ type Search struct {
 	Verbs []string `json:"verbs,omitempty"`
 	// Longer lets a campaign run more than Schedules: the whole table, and then at least a batch of random ones.
 	Longer bool `json:"-"`
+	// Brief gives the table only a third of Schedules, for a first look at many worlds.
+	Brief bool `json:"-"`
 	// KeepGoing fills the table of a campaign even after a failure.
 	KeepGoing bool `json:"keep_going,omitempty"`
 	// Shard is the part to run. Schedules counts those of all shards in a campaign, and of this one in an exploration.
@@ -66,6 +68,8 @@ func (s *series) fillTable(ctx context.Context, c Search) (int, error) {
 	next := &job{Search: c, Part: sim.TableOnly}
 	if c.Longer {
 		next.Schedules = 0
+	} else if c.Brief {
+		next.Schedules = (c.Schedules + 2) / 3
 	}
 	err := s.run(ctx, func() (j *job) {
 		j, next = next, nil
