@@ -27,6 +27,7 @@ func conformLanding(h *model.History, at Topology) Conformity {
 		r := landingReader{
 			reader: topic.inPartition(p),
 			ends:   make(map[string]int), flying: make(map[flight]bool), again: make(map[int64]bool),
+			refused: make(map[model.Incarnation]*model.Event),
 		}
 		r.spec.records, r.spec.rejects = r.log()
 		all.add(r.compare(r.event, r.end, word[landingState]{internal: []string{"pause", "drop", "give up"}}))
@@ -40,6 +41,8 @@ type landingReader struct {
 	flying map[flight]bool // dead letters whose acks will come
 	again  map[int64]bool  // repeated requests for those, by Seq of the request
 	ends   map[string]int  // where an object ends, by its digest
+	// refused is the last put of a member, if its condition has failed.
+	refused map[model.Incarnation]*model.Event
 }
 
 // flight is a dead letter in flight.
@@ -212,6 +215,11 @@ func (r *landingReader) put(e *model.Event, m int) {
 	r.ends[e.Digest] = end
 	x := r.ask(e)
 	res := x.result()
+	last := r.refused[e.Incarnation()]
+	again := last != nil && last.Key == e.Key && last.ETag == e.ETag && !res.did
+	if delete(r.refused, e.Incarnation()); again || x.answer != nil && x.answer.Err == "precondition" {
+		r.refused[e.Incarnation()] = e
+	}
 	object := below(end) &^ below(first)
 	actions := res.took("put", "put refused")
 	part := landing.put
@@ -228,8 +236,9 @@ func (r *landingReader) put(e *model.Event, m int) {
 		return stored && r.first(me) == first || after.Stored&object == object &&
 			after.Stored == before.Stored|object
 	}, actions...)
-	if !res.did && !res.heard {
-		// It changed nothing, and there is no response. It only must have been possible.
+	if !res.did && !res.heard || again {
+		// It changed nothing, and there is no response, or it repeats a refused put after a failed read. It only must
+		// have been possible.
 		o.holds = func(s *landingState) bool { return end > 0 && end <= int(s.Members[m].High) }
 	}
 }

@@ -67,22 +67,22 @@ func (c *Cell) Add(s schedule.Schedule, broken, unclaimed []string, unknown bool
 func (c *Cell) verdict(unknown bool) string {
 	switch {
 	case len(c.Broken) > 0:
-		return strings.ToUpper(word(c.Broken))
+		return strings.ToUpper(word(c.Broken, "broken"))
 	case unknown:
 		return Unknown
 	case len(c.Unclaimed) > 0:
-		return word(c.Unclaimed)
+		return word(c.Unclaimed, "weaker")
 	}
 	return OK
 }
 
-func word(properties []string) string {
+func word(properties []string, otherwise string) string {
 	for _, w := range words {
 		if slices.ContainsFunc(properties, func(name string) bool { return strings.HasPrefix(name, w[0]+"/") }) {
 			return w[1]
 		}
 	}
-	return "broken"
+	return otherwise
 }
 
 // Doubt takes back that a property of Unclaimed broke. Cells whose verdict rests on it become unknown.
