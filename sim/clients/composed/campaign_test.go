@@ -71,7 +71,7 @@ var mistakes = map[string]func(*program) bool{
 	"ignores a failed dead letter": func(p *program) bool { p.Swallows = anyError; return p.OnError == parks },
 	"drops at shutdown": func(p *program) bool {
 		p.Swallows, p.Commits, p.Sums = atShutdown, afterWriting, false // a failed sum would stop it before the commit
-		return p.Client == "sarama" && p.OnError != parks // the other clients do not commit with a context that has ended
+		return p.Client == "sarama" && p.OnError != parks               // the other clients do not commit with a context that has ended
 	},
 }
 
