@@ -54,7 +54,7 @@ func (d Delivery) checkResent(h *model.History) (f Findings) {
 	if len(f) > 0 {
 		return f
 	}
-	for _, line := range d.of(h).read(h).lines() {
+	for _, line := range j.lines() {
 		last := line[len(line)-1]
 		if last.from.resent == nil || !last.repeat {
 			continue

@@ -106,7 +106,7 @@ const (
 // Claims returns all claims about records. [SameState] is not among them, since not every program has values.
 func Claims() []Claim { return []Claim{AtLeastOnce, AtMostOnce, ExactlyOnce, InOrder, LatestWins} }
 
-// CheckHop runs a program under random schedules of faults. If a claim does not hold, it fails t with the
+// CheckHop runs a [Campaign] of faults against a program. If a claim does not hold, it fails t with the
 // smallest schedule that shows it. Otherwise the log says which other claims hold, with an example for each that
 // does not. Options and t are as in [Check].
 func CheckHop(t testing.TB, h Hop, opts ...Option) {

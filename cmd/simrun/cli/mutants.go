@@ -37,7 +37,7 @@ func (p *program) mutantsCommand() *cobra.Command {
 		Use:     "mutants [NAME]...",
 		Example: "auto-commit\n--schedules 300",
 		Short:   "Run known-bad programs: each must be caught by its property",
-		Long: "Mutants runs each wrong program under random schedules until the property\n" +
+		Long: "Mutants runs each wrong program under schedules of faults until the property\n" +
 			"breaks that must catch it. One that is not caught is a failure.",
 		RunE: func(c *cobra.Command, args []string) error { return p.mutants(c.Context(), o, args) },
 	}

@@ -119,7 +119,7 @@ func (p *Plan) replicas(proc string) []string {
 
 func classOf(e *model.Event) class {
 	switch decides := schedule.Decides(e.Kind, e.Op); {
-	case e.Kind == model.Request && decides && e.Op != "Produce":
+	case e.Kind == model.Request && schedule.Commits(e.Op):
 		return commits
 	case e.Kind == model.Request && decides:
 		return writes
