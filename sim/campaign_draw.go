@@ -11,6 +11,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/hopcheck/hopcheck/sim/internal/aim"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
@@ -33,25 +34,23 @@ func (r *hunt) draws() int {
 // drawInexact runs random schedules without rapid, which needs runs that repeat.
 func (r *hunt) drawInexact() {
 	c := schedule.Seeded(r.Shard.Seed(r.Seed, 0))
+	var pending []*aim.Trial
 	for r.draws() > 0 {
-		batch := make([]schedule.Schedule, min(r.draws(), max(r.runner.AtOnce, 1)))
-		for i := range batch {
-			if batch[i] = r.drawOne(c); r.runner.Draw != nil {
-				faults, err := r.runner.Draw(batch[i].Seed, r.alphabet)
-				if batch[i].Faults, r.err = slices.DeleteFunc(faults, r.w.acceptsFault), err; err != nil {
+		for len(pending) < min(r.draws(), max(r.runner.AtOnce, 1)) {
+			s := r.drawOne(c)
+			if r.runner.Draw != nil {
+				faults, err := r.runner.Draw(s.Seed, r.alphabet)
+				if s.Faults, r.err = slices.DeleteFunc(faults, r.w.acceptsFault), err; err != nil {
 					return
 				}
 			}
+			pending = append(pending, &aim.Trial{Schedule: s})
 		}
-		var results []*Result
-		if results, r.err = r.runner.Play(batch); r.err != nil {
-			return
-		}
-		for i, res := range results {
-			if r.judge(res, batch[i]) {
-				return
+		pending = r.playSome(pending, func(t *aim.Trial, res *Result) {
+			if r.found == nil {
+				r.judge(res, t.Schedule)
 			}
-		}
+		})
 	}
 }
 

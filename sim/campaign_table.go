@@ -50,19 +50,9 @@ func (r *hunt) inputs() []string {
 
 // fillTable runs the schedules of the plan.
 func (r *hunt) fillTable() {
+	var pending []*aim.Trial
 	for r.plan.Left() > 0 && r.room() > 0 && (r.found == nil || r.KeepGoing) {
-		trials := r.plan.Next(min(r.room(), max(r.runner.AtOnce, 1)))
-		var batch []schedule.Schedule
-		for _, t := range trials {
-			batch = append(batch, t.Schedule)
-		}
-		var results []*Result
-		if results, r.err = r.runner.Play(batch); r.err != nil {
-			return
-		}
-		for i, res := range results {
-			r.enter(trials[i], res)
-		}
+		pending = r.playSome(r.plan.Next(pending, min(r.room(), max(r.runner.AtOnce, 1))), r.enter)
 	}
 }
 
@@ -73,6 +63,9 @@ func (r *hunt) enter(t *aim.Trial, res *Result) {
 		History: h, Broken: Verdict(res.Broken), Unclaimed: Verdict(props.Judge(h, r.w.Measured)), Unknown: doubtful(h),
 	})
 	r.report.Planned = r.report.Schedules + 1 + r.plan.Left()
+	if !r.runner.Exact { // for Progress. A simulation would spend too much of its time here
+		r.report.Table = r.plan.Table()
+	}
 	switch {
 	case r.found != nil:
 		r.count(res, s)

@@ -35,7 +35,8 @@ type Report struct {
 	Failure *Failure `json:"failure,omitempty"`
 	// Stopped says that Progress or For ended the campaign.
 	Stopped bool `json:"stopped,omitempty"`
-	// Table says which faults each kind of request has met. It is set when a campaign that fills one has ended.
+	// Table says which faults each kind of request has met. It is set when a campaign that fills one has ended,
+	// and also for Progress if runs are not exact.
 	Table *cover.Table `json:"table,omitempty"`
 	// Planned is how many schedules the table needs, as far as that is known. It grows with each new kind of request.
 	Planned int `json:"planned,omitempty"`

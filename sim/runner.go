@@ -4,12 +4,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hopcheck/hopcheck/sim/internal/aim"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
 // Runner plays the schedules of a [Campaign], and says what it can do.
 type Runner struct {
-	// Play runs some schedules, and returns a judged result for each. It may leave out the last ones, but not all.
+	// Play runs some schedules, and returns a judged result for each. It may return when one has ended, with nil for
+	// others, and it may leave out the last ones. The next call begins with these, unless they are no longer needed.
 	Play func([]schedule.Schedule) ([]*Result, error)
 	// AtOnce is how many schedules Play gets at most, default 1.
 	AtOnce int
@@ -33,6 +35,26 @@ func simulator(t *testing.T, w World) Runner {
 		res, err := Run(t, w, one[0])
 		return []*Result{res}, err
 	}}
+}
+
+// playSome plays some pending trials, passes each result to done, and returns the trials that are still pending.
+func (r *hunt) playSome(pending []*aim.Trial, done func(*aim.Trial, *Result)) (left []*aim.Trial) {
+	var batch []schedule.Schedule
+	for _, t := range pending {
+		batch = append(batch, t.Schedule)
+	}
+	var results []*Result
+	if results, r.err = r.runner.Play(batch); r.err != nil {
+		return nil
+	}
+	for i, t := range pending {
+		if i < len(results) && results[i] != nil {
+			done(t, results[i])
+		} else {
+			left = append(left, t)
+		}
+	}
+	return left
 }
 
 // play runs one schedule.

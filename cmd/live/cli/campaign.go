@@ -23,7 +23,7 @@ func campaignFlags(fl *pflag.FlagSet, o *campaign.Options) {
 	fl.DurationVar(&o.For, "for", 0, "start runs for this long: those of the table, then random ones")
 	fl.StringSliceVar(&o.Without, "without", nil, "risks that you accept, which are not tested: "+strings.Join(sim.Risks(), ", "))
 	fl.BoolVar(&o.KeepGoing, "keep-going", false, "fill the table even after a failure")
-	fl.IntVar(&o.Workers, "workers", 0, "runs at once (default: up to 4 for each core)")
+	fl.IntVar(&o.Workers, "workers", 0, "runs at once (default: up to 12 for each core, or 4 on a cluster)")
 }
 
 // ofCampaign are the flags that choose schedules. A replay does not need them.

@@ -54,12 +54,9 @@ func auditFailed(ctx context.Context, err error) error {
 	return exit.Failed(err)
 }
 
-// logEvery is the time between two lines of progress if there is no terminal.
-var logEvery = 10 * time.Second
-
 func (p *program) showProgress(a *compare.Audit) *screen.Gauge {
 	gauge, began := screen.NewGauge(p.err), time.Now()
-	logs, logged := !screen.Terminal(p.err) && !p.json, began
+	log := p.progressLog()
 	a.Tell = func(of compare.Source, items, done, all int64) {
 		line := func() string {
 			text := fmt.Sprintf("%.0f s: %s: %d read", time.Since(began).Seconds(), of, items)
@@ -68,10 +65,8 @@ func (p *program) showProgress(a *compare.Audit) *screen.Gauge {
 			}
 			return text
 		}
-		if gauge.Show(line); logs && time.Since(logged) >= logEvery {
-			logged = time.Now()
-			fmt.Fprintln(p.err, line())
-		}
+		gauge.Show(line)
+		log(line)
 	}
 	a.Waits = func(d time.Duration) {
 		gauge.Clear()

@@ -189,7 +189,7 @@ func (p *program) exec(ctx context.Context, t *campaign.Program, o campaign.Opti
 		return err
 	}
 	var clear func()
-	clear, o.Tell = p.gauge()
+	clear, o.Tell = p.gaugeWith(p.progressLog())
 	end, err := t.Start.Open(func(text string) { clear(); fmt.Fprintln(p.err, "live:", text) })
 	if err != nil {
 		return err

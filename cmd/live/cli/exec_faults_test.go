@@ -41,6 +41,9 @@ func withHabits(servers string, words []string) error {
 	continued, forget := signal.NotifyContext(context.Background(), syscall.SIGCONT)
 	defer forget()
 	defer context.AfterFunc(continued, func() { note("continued") })()
+	if fixed := words[len(words)-1]; strings.HasPrefix(fixed, "localhost:") {
+		servers = fixed
+	}
 	opts := []kgo.Opt{
 		kgo.SeedBrokers(servers), kgo.ConsumerGroup("billing"), kgo.ConsumeTopics("orders"), kgo.DisableAutoCommit(),
 		kgo.HeartbeatInterval(200 * time.Millisecond), kgo.MetadataMinAge(100 * time.Millisecond),
@@ -69,6 +72,9 @@ func withHabits(servers string, words []string) error {
 			switch {
 			case has("async"):
 				go write(r)
+			case has("tires") && os.Getenv("HOPCHECK_LIFE") > "2":
+			case has("ignores"):
+				_ = write(r)
 			case has("drops"):
 				for try := 0; try < 3 && write(r) != nil; try++ {
 					note("failed")

@@ -45,10 +45,7 @@ func TestExecLanguages(t *testing.T) {
 		flags        []string
 		wrong, right []string
 	}{
-		{ // its whole table takes ten minutes: it has one run at a time
-			"python", []string{"--kills", "8"},
-			[]string{python, filepath.Join(dir, "wrong.py")}, []string{python, filepath.Join(dir, "right.py")},
-		},
+		{"python", nil, []string{python, filepath.Join(dir, "wrong.py")}, []string{python, filepath.Join(dir, "right.py")}},
 		{
 			"node", []string{"--sink", "cat $HOPCHECK_DIR/invoices"},
 			[]string{"node", "testdata/exec/billing.js", "before"}, []string{"node", "testdata/exec/billing.js", "after"},
@@ -66,7 +63,7 @@ func TestExecLanguages(t *testing.T) {
 			}
 			l, stderr, status = runExec(t, test.right, test.flags...)
 			t.Logf("%d runs, %.0f s %q\n%s", l.Runs, l.WallS, l.Warnings, l.Table)
-			if status != 0 || l.Verdict != held || l.Kills < 2 || l.Faults < l.Runs/2 || l.Table.Left > 0 && test.name != "python" {
+			if status != 0 || l.Verdict != held || l.Kills < 2 || l.Faults < l.Runs/2 || l.Table.Left > 0 {
 				t.Errorf("right: status %d, %+v, %s", status, l, stderr)
 			}
 		})

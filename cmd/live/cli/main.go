@@ -10,7 +10,6 @@ import (
 	"slices"
 	"strings"
 	"syscall"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -93,14 +92,6 @@ func (p *program) say(line any, text string) error {
 }
 
 func milli(seconds float64) float64 { return math.Round(seconds*1000) / 1000 }
-
-// gauge returns functions that show on a terminal what is being done, and for how long.
-func (p *program) gauge() (clear func(), tell func(doing string)) {
-	g, began := screen.NewGauge(p.err), time.Now()
-	return g.Clear, func(doing string) {
-		g.Say(fmt.Sprintf("%.0f s: %s", time.Since(began).Seconds(), doing))
-	}
-}
 
 // addDir adds the flag --dir to a command that uses the local stack.
 func (p *program) addDir(c *cobra.Command) {

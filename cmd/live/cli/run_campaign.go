@@ -36,7 +36,7 @@ func (p *program) testPackage(ctx context.Context, f runFlags, pkg string) error
 		return err
 	}
 	var clear func()
-	clear, f.Tell = p.gauge()
+	clear, f.Tell = p.gaugeWith(p.progressLog())
 	var last *campaign.Run
 	g := campaign.GoTest{
 		Package: pkg, Name: f.test, Target: at, Out: f.out, Safety: f.safety, Liveness: f.liveness,

@@ -53,6 +53,8 @@ type row struct {
 	cells      map[string]*cover.Cell // by column, if it applies
 	// planned counts the runs from which faults were aimed at the row, by turn.
 	planned [mostSends]int
+	// refusals counts those among them from which a final error was aimed at it.
+	refusals int
 	// ways are the recipes that have led to it, if it appears only under faults.
 	ways []*recipe
 }
@@ -157,12 +159,15 @@ func (p *Plan) expand(from *Trial, h *model.History, steps []*step) {
 		}
 		before := len(p.queue)
 		for i := range recipes {
-			if round, ok := p.round(&recipes[i], from, r.planned[turn], turn); ok && recipes[i].of&s.class != 0 {
+			if round, ok := p.round(&recipes[i], from, r, turn); ok && recipes[i].of&s.class != 0 {
 				p.plan(aiming{from, h, steps, r, [2]int{round, i}}, alike)
 			}
 		}
 		if len(p.queue) > before {
 			r.planned[turn]++
+		}
+		if slices.ContainsFunc(p.queue[before:], func(t *Trial) bool { return recipes[t.rank[1]].rejects() }) {
+			r.refusals++
 		}
 	}
 	p.queue = slices.DeleteFunc(p.queue, func(t *Trial) bool {
@@ -189,13 +194,12 @@ func kinds(steps []*step, turns bool) (all [][]*step) {
 // mostDepth is how many recipes a schedule combines at most: a fault, one at the retry, and one at the dead letter.
 const mostDepth = 3
 
-// round says whether a recipe is used for a kind of request in some run, and when. earlier counts the runs in which
-// it was aimed at before.
-func (p *Plan) round(r *recipe, from *Trial, earlier, turn int) (round int, ok bool) {
-	round, input := int(r.level), from.Schedule.Input
+// round says whether a recipe is used for a kind of request in some run, and when.
+func (p *Plan) round(r *recipe, from *Trial, at *row, turn int) (round int, ok bool) {
+	round, input, earlier := int(r.level), from.Schedule.Input, at.planned[turn]
 	switch {
 	case from.depth > 0 && earlier > 0:
-		round, ok = errorPath+1, r.level == always && r.column == refused && (!p.RealTime || earlier == 1)
+		round, ok = errorPath+1, r.rejects() && (!p.RealTime || at.refusals < 2) // there, chance decides which runs end first
 	case from.depth > 0:
 		round, ok = errorPath+2*round, from.depth < mostDepth && (r.level == always || r.level == usual && !p.RealTime)
 	case turn > 0:
@@ -241,10 +245,15 @@ func (p *Plan) addRow(s *step) *row {
 // Left returns how many trials are planned. Their runs may add more.
 func (p *Plan) Left() int { return len(p.queue) }
 
-// Next returns up to n trials. They stay planned until [Plan.Done].
-func (p *Plan) Next(n int) []*Trial {
+// Next adds trials to some pending ones, up to n in all. They stay planned until [Plan.Done].
+func (p *Plan) Next(pending []*Trial, n int) []*Trial {
 	slices.SortStableFunc(p.queue, func(a, b *Trial) int { return slices.Compare(a.rank[:], b.rank[:]) })
-	return slices.Clone(p.queue[:min(n, len(p.queue))])
+	for _, t := range p.queue {
+		if len(pending) < n && !slices.Contains(pending, t) {
+			pending = append(pending, t)
+		}
+	}
+	return pending
 }
 
 // Done enters the run of a trial into the table, and plans trials for the new kinds of request in it.

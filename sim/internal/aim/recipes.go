@@ -43,6 +43,9 @@ type recipe struct {
 	flowing, alone bool
 }
 
+// rejects reports whether the recipe is one of the main ones with a final error.
+func (r *recipe) rejects() bool { return r.level == always && r.column == refused }
+
 func first(all []*step) *step { return all[0] }
 func last(all []*step) *step  { return all[len(all)-1] }
 

@@ -44,12 +44,14 @@ type Subject struct {
 	ShrinkFor time.Duration
 	// Play runs a schedule. Several calls may run at once.
 	Play func(context.Context, schedule.Schedule) (*Run, error)
-	// Accept gets each run that counts, while no other one goes on. It may judge the run again.
+	// Accept gets each run that counts. If the run broke a property, no other one goes on, and Accept may judge it again.
 	Accept func(context.Context, *Run) error
 
-	drop func(*Run)           // gets the other runs
-	see  func(*model.History) // gets the runs that the report counts
-	hop  *props.Delivery      // nil for a world
+	// playIn, if set, replaces Play for runs that may have company.
+	playIn func(context.Context, schedule.Schedule, *worker) (*Run, error)
+	drop   func(*Run)           // gets the other runs
+	see    func(*model.History) // gets the runs that the report counts
+	hop    *props.Delivery      // nil for a world
 }
 
 // Outcome is what a campaign has shown.
@@ -69,8 +71,8 @@ type Outcome struct {
 
 // Test runs a campaign.
 func (s Subject) Test(ctx context.Context, o Options) (*Outcome, error) {
-	r := &runner{Subject: s, Options: o, ctx: ctx, began: time.Now(), broken: make(map[*model.History]*Run)}
-	r.Workers = max(r.Workers, 1)
+	r := newRunner(ctx, s, o)
+	defer r.pool.close()
 	run := r.savedFirst
 	if o.Replay != nil {
 		run = r.replay
@@ -114,12 +116,21 @@ func (r *runner) campaign() (err error) {
 		c.Schedules = math.MaxInt
 	}
 	r.out.Report, err = c.RunOn(sim.Runner{
-		Play: r.playAll, AtOnce: 1 + (r.Workers-1)*perWorker, Inputs: r.Inputs, Draw: r.Draw, ShrinkFor: r.ShrinkFor,
+		Play: r.playAll, AtOnce: r.atOnce(), Inputs: r.Inputs, Draw: r.Draw, ShrinkFor: r.ShrinkFor,
 	})
 	if err == nil {
 		r.out.Runs, r.out.Untested = r.out.Schedules-1, r.out.Report.Untested(w)
 	}
 	return err
+}
+
+// atOnce returns how many schedules the pool gets: enough that a run which goes on finds one for its next round.
+func (r *runner) atOnce() int {
+	const spare = 8
+	if r.playIn == nil {
+		return max(r.Workers, 1)
+	}
+	return r.Workers + spare
 }
 
 func (r *runner) replay() error {

@@ -65,7 +65,7 @@ func (g *GoTest) Test(ctx context.Context, o Options) (out *Outcome, err error) 
 	if err := g.openServices(ctx, about, o.Tell); err != nil {
 		return nil, err
 	}
-	o.Workers = cmp.Or(o.Workers, workersFor(0))
+	o.Workers = cmp.Or(o.Workers, workersFor(0, true))
 	s := Subject{
 		World: about.World().WithDefaults(), Inputs: []string{schedule.Backlog}, ShrinkFor: 30 * time.Second,
 		Play: g.play, Accept: g.Accept, hop: &about.Delivery, drop: func(r *Run) { r.clean(); r.forget() },

@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/target"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
@@ -42,13 +43,15 @@ type Program struct {
 	nextID    atomic.Int64
 	shortcuts shortcuts
 	haste     haste
+	rounds    rounds
 	unjudged  atomic.Bool // see unreset
 
 	// What runs without faults have shown.
-	records  int  // in each run
-	usual    bool // the program uses an address from its source, such as localhost:9092
+	records  int // in each run
 	patience time.Duration
-	startup  time.Duration  // until the program reads
+	startup  time.Duration // until the program reads
+	memory   int64         // bytes that one replica has needed
+	java     programs.Java
 	steps    float64        // of [activity], for each record
 	idle     *model.History // without records and committed offsets
 	first    *attempt       // at the usual pace
@@ -84,21 +87,23 @@ func (t *Program) Test(ctx context.Context, o Options) (out *Outcome, err error)
 	} else if err := t.outlastTimer(ctx); err != nil {
 		return nil, err
 	}
-	if o.Workers = cmp.Or(o.Workers, workersFor(t.startup)); t.Alone || t.Port != "" || t.usual {
+	if o.Workers = cmp.Or(o.Workers, workersFor(t.memory*int64(len(t.Found.World.Procs())), t.Brokers != nil)); t.Alone || t.Port != "" || t.untraced() {
 		o.Workers = 1
 	}
 	t.Tally = t.Found.Tally()
+	t.planRounds()
 	var reused atomic.Bool
+	play := func(ctx context.Context, s schedule.Schedule, w *worker) (*Run, error) {
+		if o.Replay == nil && !saved(o.Saved, s) && !reused.Swap(true) {
+			return t.first.Run, nil
+		}
+		a, err := t.playToRest(ctx, s, w)
+		return a.Run, err
+	}
 	out, err = Subject{
 		World: t.Found.World, Inputs: t.inputs(), ShrinkFor: min(3*t.first.Took, time.Minute),
 		hop: &t.Found.Delivery, see: t.measure, drop: (*Run).forget,
-		Play: func(ctx context.Context, s schedule.Schedule) (*Run, error) {
-			if o.Replay == nil && !saved(o.Saved, s) && !reused.Swap(true) {
-				return t.first.Run, nil
-			}
-			a, err := t.playToRest(ctx, s)
-			return a.Run, err
-		},
+		Play: func(ctx context.Context, s schedule.Schedule) (*Run, error) { return play(ctx, s, nil) }, playIn: play,
 		Accept: func(ctx context.Context, r *Run) error {
 			if len(r.Broken) == 0 {
 				r.forget()

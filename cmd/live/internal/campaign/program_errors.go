@@ -20,9 +20,6 @@ func (a *attempt) unconnected() error {
 	case len(a.seen.connected) == 0 && a.seen.ends == 0:
 		return fmt.Errorf("the program made no connection to Kafka within %v (--start-timeout). It finds a broker by the "+
 			"variable KAFKA_BOOTSTRAP_SERVERS, or at localhost:%d if nothing else listens there", a.of.Start.connectIn(), a.of.Start.Ports.Kafka)
-	case a.seen.usual && a.of.Hop.Replicas > 1:
-		return errors.New("the program connects to localhost:9092, whatever its environment says: with --replicas, it must " +
-			"take the address from the variable KAFKA_BOOTSTRAP_SERVERS")
 	}
 	return nil
 }

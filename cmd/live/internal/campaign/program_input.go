@@ -40,17 +40,45 @@ func (t *Program) outlastTimer(ctx context.Context) error {
 	return t.referAgain(ctx)
 }
 
-// feed gives a run its records, and returns a reader for their IDs. By default they all come at once, because a program
-// that commits too much shows that only with several records in hand.
+// feed gives a run its records, and returns a reader for their IDs and those of later rounds.
 func (a *attempt) feed(source *input.Source, pace sim.Pace, earlier []byte) rows.Reader {
-	s, plan := a.Schedule, input.Plan{Topic: source.Topic, Records: a.of.records, With: a.of.Found.Delivery.With}
-	if s.Input == schedule.Flood {
+	plan := input.Plan{Topic: source.Topic, Records: a.of.records, With: a.of.Found.Delivery.With}
+	if a.Schedule.Input == schedule.Flood {
 		plan.Records = input.FloodSize(int(a.of.Hop.Partitions))
 	}
 	a.Program.SmallIDs = source.Small() || strings.Contains(a.of.Hop.Request, "{int}")
-	reader := a.of.newIDs(a.Program.Reader(), plan.Records+input.ExtraIDs(plan.With), earlier)
-	plan.Reader, plan.Record = reader, func(i int) engine.Input { return source.Record(rows.ID(reader.First+i), i) }
-	var all []sim.Input
+	n := plan.Records + input.ExtraIDs(plan.With)
+	if a.shares() {
+		n = mostRounds * wholeBlocks(n)
+	}
+	reader := a.of.newIDs(a.Program.Reader(), n, earlier)
+	a.inputs = func(s schedule.Schedule, pace sim.Pace, round int) []sim.Input {
+		plan.Reader = reader
+		plan.Reader.First += round * wholeBlocks(plan.Records)
+		plan.Reader.Count = plan.Records + input.ExtraIDs(plan.With)
+		plan.Record = func(i int) engine.Input { return source.Record(rows.ID(plan.Reader.First+i), i) }
+		return a.timed(plan, s, pace)
+	}
+	a.Traffic.Inputs = a.inputs(a.Schedule, pace, 0)
+	a.AwaitsFetch = spanOf(a.Schedule, pace) > 0 || a.of.NewGroup
+	a.feedFurther(source)
+	return reader
+}
+
+// spanOf returns the time within which the records come. By default they all come at once, because a program that
+// commits too much shows that only with several records in hand.
+func spanOf(s schedule.Schedule, pace sim.Pace) time.Duration {
+	switch {
+	case pace == sim.SlowPace:
+		return slowInput
+	case s.Input == schedule.Steady || s.Input == schedule.Bursts:
+		return steadyInput
+	}
+	return 0
+}
+
+// timed returns the records of a plan with their times, and lets the run wait for them.
+func (a *attempt) timed(plan input.Plan, s schedule.Schedule, pace sim.Pace) (all []sim.Input) {
 	for _, in := range plan.Draw() {
 		all = append(all, sim.Input(in))
 	}
@@ -58,15 +86,9 @@ func (a *attempt) feed(source *input.Source, pace sim.Pace, earlier []byte) rows
 		all = a.of.Hop.ReferenceInput(all)
 	}
 	all = pace.Of(all, int(a.of.Hop.Partitions))
-	var span time.Duration
-	first := reader.First
-	switch {
-	case pace == sim.TailPace:
+	span, first := spanOf(s, pace), plan.Reader.First
+	if pace == sim.TailPace {
 		first += plan.Records - len(all)
-	case pace == sim.SlowPace:
-		span = slowInput
-	case s.Input == schedule.Steady || s.Input == schedule.Bursts:
-		span = steadyInput
 	}
 	for i, at := range input.Times(s.Input, len(all), span, s.Seed) {
 		// A new group that has skipped records commits past them only if more come after its restart.
@@ -80,9 +102,7 @@ func (a *attempt) feed(source *input.Source, pace sim.Pace, earlier []byte) rows
 			a.seen.ids[rows.ID(first+i)] = false
 		}
 	}
-	a.Traffic.Inputs, a.AwaitsFetch = all, span > 0 || a.of.NewGroup
-	a.feedFurther(source)
-	return reader
+	return all
 }
 
 // feedFurther lets lookups come first, and the second half of a join after the program has read the first.
@@ -106,12 +126,17 @@ func (t *Program) inputNotes() (all []string) {
 	return all
 }
 
+// idBlock is how many IDs differ only in their last digits.
+const idBlock = 100
+
+func wholeBlocks(n int) int { return (n + idBlock - 1) / idBlock * idBlock }
+
 // newIDs returns a reader for n IDs. Each run has new ones, because the program's output may still have those of earlier
 // runs. Their last digits stay, for programs that look at them.
 func (t *Program) newIDs(reader rows.Reader, n int, earlier []byte) rows.Reader {
-	const round, ids = 100, 9_000_000
-	t.nextID.CompareAndSwap(0, time.Now().UnixMilli()/500*round%ids)
-	size := int64((n + round - 1) / round * round)
+	const ids = 9_000_000
+	t.nextID.CompareAndSwap(0, time.Now().UnixMilli()/500*idBlock%ids)
+	size := int64(wholeBlocks(n))
 	for range ids / size {
 		reader.First, reader.Count = int((t.nextID.Add(size)-size)%ids), n
 		if len(reader.IDs("", earlier)) == 0 {

@@ -3,6 +3,7 @@ package campaign
 import (
 	"context"
 	"slices"
+	"strings"
 
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/supervise"
@@ -15,7 +16,7 @@ import (
 
 // Find finds out what the program reads and writes, in runs without faults.
 func (t *Program) Find(ctx context.Context) (err error) {
-	t.records, t.patience, t.usual = t.Hop.Records, firstPatience, true
+	t.records, t.patience = t.Hop.Records, firstPatience
 	t.Found, err = t.Hop.FindPaced(programs.World, func(w sim.World, pace sim.Pace) (_ *model.History, err error) {
 		if pace != sim.UsualPace {
 			t.learnFrom(t.first.seen)
@@ -34,9 +35,9 @@ func (t *Program) Find(ctx context.Context) (err error) {
 			return nil, err
 		}
 		if t.Hop.Request != "" { // a producer may connect only for its first request
-			t.usual, t.idle = w.Input == nil || t.first.seen.usual, t.first.History
+			t.idle = t.first.History
 		} else if w.Input == nil {
-			t.usual, t.idle = t.first.seen.usual, t.first.History
+			t.idle = t.first.History
 			return t.idle, t.first.unconnected()
 		}
 		return t.first.History, nil
@@ -44,6 +45,10 @@ func (t *Program) Find(ctx context.Context) (err error) {
 	if err == nil {
 		t.learnFrom(t.first.seen)
 		t.calm = t.Found.Runs
+		t.Start.board.Settle()
+		t.java.OwnTemp = t.java.Quick && slices.ContainsFunc(t.Found.World.Topics, func(topic sim.Topic) bool {
+			return strings.HasSuffix(topic.Name, "-changelog")
+		})
 		return t.refer(ctx)
 	}
 	if t.first != nil {

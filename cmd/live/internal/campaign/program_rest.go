@@ -22,13 +22,13 @@ type haste struct {
 
 // playToRest plays a schedule, and again with all patience if the run was hasty. If nothing is missing then, either the
 // program was slow or the failure needs luck. In the second case it gets one more try.
-func (t *Program) playToRest(ctx context.Context, s schedule.Schedule) (a *attempt, err error) {
+func (t *Program) playToRest(ctx context.Context, s schedule.Schedule, in *worker) (a *attempt, err error) {
 	usual, patient := t.Found.World, t.Found.World
 	patient.Rest = usual.Rest.Full()
 	if _, known := t.haste.schedules.Load(s.String()); known {
 		return t.play(ctx, patient, sim.UsualPace, s)
 	}
-	if a, err = t.playQuickly(ctx, usual, s); err != nil || !usual.Hasty(a.History) {
+	if a, err = t.playQuickly(ctx, usual, s, in); err != nil || !usual.Hasty(a.History) {
 		return a, err
 	}
 	t.haste.schedules.Store(s.String(), "")
@@ -59,7 +59,7 @@ func (t *Program) restFirst(ctx context.Context) (err error) {
 	if err = t.judgeAgain(t.first.Run); err == nil && t.Found.World.Hasty(t.first.History) {
 		t.first.forget()
 		t.haste.schedules.Store(noFaults.String(), "")
-		t.first, err = t.playToRest(ctx, noFaults)
+		t.first, err = t.playToRest(ctx, noFaults, nil)
 	}
 	return err
 }

@@ -35,6 +35,9 @@ type attempt struct {
 	output []string
 	watch  *watch // nil after the first runs
 	others served
+	series *series // nil outside of a pool
+	// inputs returns the records of a round.
+	inputs func(s schedule.Schedule, pace sim.Pace, round int) []sim.Input
 
 	reference bool // the reference learns from it
 	// See shortcuts.
@@ -50,7 +53,7 @@ func (t *Program) play(ctx context.Context, w sim.World, pace sim.Pace, s schedu
 func (t *Program) playAs(ctx context.Context, a *attempt, w sim.World, pace sim.Pace, s schedule.Schedule) (*attempt, error) {
 	a.Run, a.of, a.seen = new(Run), t, newActivity()
 	replicas := len(w.Procs())
-	servers, err := programs.NewServers(replicas, t.usual, t.Start.Ports, t.Brokers)
+	servers, err := programs.NewServers(replicas, t.Brokers)
 	if err != nil {
 		return a, exit.Failed(err)
 	}
@@ -63,13 +66,13 @@ func (t *Program) playAs(ctx context.Context, a *attempt, w sim.World, pace sim.
 	defer others.close()
 	a.Options = supervise.Options{
 		Schedule: s, Folder: proc.Folder(filepath.Join(t.Out, id)), Safety: t.Start.finishIn(), Liveness: t.Start.finishIn(),
-		Quick: true, Leaves: true, Inherit: servers.Fronts, Progress: a.seen, NewGroups: t.NewGroup,
+		Quick: true, Leaves: true, Inherit: servers.Fronts, Progress: a, NewGroups: t.NewGroup, NoOverlap: t.untraced(),
 	}
 	a.Manifest = proc.Manifest{ID: id, Target: servers.Target, Choice: worlds.Choice{
 		World: w.Name, Program: &programs.Command{
-			Args: t.Command, State: a.state(), Replicas: replicas, Partitions: t.Hop.Partitions, Usual: t.usual,
-			Fronts:  t.frontsOf(others),
-			Request: t.Hop.Request, Port: t.Port, Relay: t.Relay,
+			Args: t.Command, State: a.state(), Replicas: replicas, Partitions: t.Hop.Partitions,
+			Fronts: t.frontsOf(others), Board: t.Start.board.Dir, Ports: t.Start.listen(),
+			Request: t.Hop.Request, Port: t.Port, Relay: t.Relay, Java: t.java,
 		},
 	}}
 	a.others, a.Prepare = others, a.reset
@@ -99,15 +102,19 @@ func (t *Program) playAs(ctx context.Context, a *attempt, w sim.World, pace sim.
 	if t.Brokers != nil {
 		defer a.clean()
 	}
-	return a, a.play(ctx, func() (err error) {
+	collect := func() (err error) {
 		closing, err = others.holds(ctx, a.World.Rows)
-		if err = cmp.Or(err, t.seeUsualPorts(a.seen)); err != nil || t.Sink == "" || w.Input == nil {
+		if err = cmp.Or(err, t.toldApart()); err != nil || t.Sink == "" || w.Input == nil {
 			return err
 		}
 		table, err := a.table(ctx, t.Reset != "" || len(bytes.TrimSpace(before)) == 0)
 		closing = append(closing, t.apart(table)...)
 		return err
-	})
+	}
+	if a.shares() {
+		a.Next = func() (*supervise.Round, bool) { return a.nextRound(ctx, collect) }
+	}
+	return a, a.play(ctx, collect)
 }
 
 // started reports whether a run without input has shown what the program reads. A stream processor first reads its
@@ -116,7 +123,7 @@ func (a *attempt) started(*model.View) bool {
 	if a.of.Hop.Request != "" {
 		return a.seen.listens || a.seen.ends >= mostExits*a.of.Hop.Replicas
 	}
-	all := len(a.seen.connected) >= a.of.Hop.Replicas || a.seen.usual
+	all := len(a.seen.connected) >= a.of.Hop.Replicas || a.of.untraced()
 	reads := slices.ContainsFunc(a.seen.reads, func(topic string) bool { return !sim.OwnTopic(topic) || topic == a.of.Hop.Topic })
 	return all && reads || a.seen.ends >= mostExits*a.of.Hop.Replicas
 }

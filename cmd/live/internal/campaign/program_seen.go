@@ -22,8 +22,6 @@ type activity struct {
 	fetched     time.Time          // when it began to read the last of them
 	drained     time.Time          // since when all is committed
 	steps       map[[2]string]bool // the sinks of each ID
-	usual       bool               // see [Program]
-	usualPort   string             // of a front, if it has used one
 	ends        int                // how often it ended by itself
 	ids         map[string]bool    // of all records: whether it has written something for them
 	written     int                // for how many records
@@ -45,6 +43,13 @@ func newActivity() *activity {
 	}
 }
 
+// nextRound forgets the records so far.
+func (a *activity) nextRound() {
+	a.written, a.drained, a.last = 0, time.Time{}, time.Now()
+	clear(a.ids)
+	clear(a.steps)
+}
+
 // Apply takes the next event of the run.
 func (a *activity) Apply(e *model.Event) {
 	if e.Proc == engine.Feeder {
@@ -61,10 +66,6 @@ func (a *activity) Apply(e *model.Event) {
 				a.first = a.fetched
 			}
 		}
-	}
-	a.usual = a.usual || e.Op == programs.UsualAddress
-	if e.Op == programs.UsualPort {
-		a.usualPort, a.usual = e.Note, true
 	}
 	if e.Op == model.Listens && !a.listens {
 		a.listens, a.fetched = true, a.began.Add(e.At)

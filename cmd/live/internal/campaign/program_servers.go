@@ -85,15 +85,14 @@ func (all served) close() {
 	}
 }
 
-// frontsOf returns the fronts for a run. Only one run at a time can have the usual ports, so later runs get them only
-// if the program has used one in the first runs.
+// frontsOf returns the fronts for a run, with the usual ports that the switchboard has.
 func (t *Program) frontsOf(all served) []programs.Front {
 	fronts := all.fronts()
 	for i, f := range fronts {
-		if t.calm != nil && !t.usual {
-			fronts[i].Usual = ""
+		if f.Usual == "" || t.Start.board.Listen(f.Usual) {
+			continue
 		}
-		if t.first == nil && f.Usual != "" && taken(f.Usual) {
+		if fronts[i].Usual = ""; t.first == nil {
 			fmt.Fprintf(os.Stderr, "live: something else listens at localhost:%s. If the program ignores its variables "+
 				"and connects there, it uses that server\n", f.Usual)
 		}
@@ -101,22 +100,14 @@ func (t *Program) frontsOf(all served) []programs.Front {
 	return fronts
 }
 
-func taken(port string) bool {
-	l, err := net.Listen("tcp", "127.0.0.1:"+port)
-	if err == nil {
-		_ = l.Close()
-	}
-	return err != nil
-}
+// untraced reports whether the switchboard cannot tell which process makes a connection.
+func (t *Program) untraced() bool { return t.Start.board.Untraced() != "" }
 
-// seeUsualPorts learns from one of the first runs whether the program has a port in its source.
-func (t *Program) seeUsualPorts(seen *activity) error {
-	if t.calm != nil || seen.usualPort == "" {
+// toldApart returns an error if the replicas of a program would share one tap.
+func (t *Program) toldApart() error {
+	if !t.untraced() || t.Hop.Replicas == 1 {
 		return nil
 	}
-	if t.usual = true; t.Hop.Replicas > 1 {
-		return fmt.Errorf("the program connects to localhost:%s, whatever its environment says: with --replicas, it must "+
-			"take that address from a variable", seen.usualPort)
-	}
-	return nil
+	return fmt.Errorf("the program connects to localhost:%s, whatever its environment says, and the system does not say from "+
+		"which process: with --replicas, it must take that address from a variable, such as KAFKA_BOOTSTRAP_SERVERS", t.Start.board.Untraced())
 }

@@ -3,6 +3,7 @@ package campaign
 import (
 	"context"
 	"fmt"
+	"sync"
 	"sync/atomic"
 
 	"github.com/hopcheck/hopcheck/sim"
@@ -13,21 +14,27 @@ import (
 // program, such as one that commits that transaction after its restart. So no failure rests on them.
 type shortcuts struct {
 	misled atomic.Int64 // runs that failed only with them
+	failed sync.Map     // schedules that failed with them, by their text
 }
 
 // mostMisled is after how many such runs the shortcuts are left out.
 const mostMisled = 3
 
-// playQuickly plays a schedule with shortcuts, and again without them if it fails.
-func (t *Program) playQuickly(ctx context.Context, w sim.World, s schedule.Schedule) (*attempt, error) {
-	if t.shortcuts.misled.Load() >= mostMisled {
-		return t.play(ctx, w, sim.UsualPace, s)
-	}
+// playQuickly plays a schedule with shortcuts, and again without them if it fails. In a pool, it may go on with others.
+func (t *Program) playQuickly(ctx context.Context, w sim.World, s schedule.Schedule, in *worker) (*attempt, error) {
 	var aborted atomic.Bool
-	a, err := t.playAs(ctx, &attempt{clock: t.FastClock, aborts: func() { aborted.Store(true) }}, w, sim.UsualPace, s)
-	if err == nil && len(a.Broken) == 0 || ctx.Err() != nil || t.FastClock == "" && !aborted.Load() {
-		return a, err
+	a := new(attempt)
+	if _, failed := t.shortcuts.failed.Load(s.String()); !failed && t.shortcuts.misled.Load() < mostMisled {
+		a.clock, a.aborts = t.FastClock, func() { aborted.Store(true) }
 	}
+	if in != nil {
+		a.series = &series{worker: in, current: s}
+	}
+	_, err := t.playAs(ctx, a, w, sim.UsualPace, s)
+	if in != nil && a.series.number > 0 || err == nil && len(a.Broken) == 0 || ctx.Err() != nil || a.clock == "" && !aborted.Load() {
+		return a, a.endRounds(err)
+	}
+	t.shortcuts.failed.Store(s.String(), true)
 	a.forget()
 	if a, err = t.play(ctx, w, sim.UsualPace, s); err == nil && len(a.Broken) == 0 {
 		t.shortcuts.misled.Add(1)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/switchboard"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/trust"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 )
@@ -22,6 +23,7 @@ type Start struct {
 	warn  func(text string)
 	trust trust.Folder
 	noTLS bool
+	board *switchboard.Board
 }
 
 // Open prepares the runs of a program. warn gets what the user must know before the end. Call end after the last run.
@@ -38,11 +40,26 @@ func (s *Start) Open(warn func(text string)) (end func(), err error) {
 			return nil, exit.Wrong("--ca-file: %w", err)
 		}
 	}
+	if s.board, err = switchboard.Open(); err != nil {
+		s.trust.Remove()
+		return nil, exit.Failed(err)
+	}
 	if s.warn = warn; s.Ports.KafkaTaken() {
 		warn(fmt.Sprintf("warning: something else listens at port %d. If the program has that port in its source or its "+
 			"configuration, it will read and write there, and not in this test", s.Ports.Kafka))
 	}
-	return s.trust.Remove, nil
+	return func() { s.board.Close(); s.trust.Remove() }, nil
+}
+
+// listen returns those of Ports that the switchboard has.
+func (s *Start) listen() programs.Ports {
+	ports := s.Ports
+	for _, port := range []*uint16{&ports.Kafka, &ports.S3} {
+		if *port != 0 && !s.board.Listen(programs.Port(*port)) {
+			*port = 0
+		}
+	}
+	return ports
 }
 
 // yield makes the next concession to a program that refuses our certificate.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
+	"os"
 	"sync/atomic"
 	"time"
 
@@ -107,9 +108,23 @@ func (w *watch) lookAtSockets() {
 		w.listens[port] = true
 	}
 	for _, server := range open.Dials {
-		w.dials[server] = true
+		if !server.Addr().IsLoopback() || !w.of.Start.board.Has(programs.Port(server.Port())) {
+			w.dials[server] = true
+		}
 	}
+	w.lookAtProcesses()
 	w.looked = time.Now()
+}
+
+// lookAtProcesses learns how much memory the program needs, and whether it is on the JVM.
+func (w *watch) lookAtProcesses() {
+	var bytes int64
+	for _, pid := range sockets.Family(int(w.pid.Load())) {
+		kB, _ := numberIn("/proc/"+pid+"/status", "VmRSS:")
+		name, _ := os.ReadFile("/proc/" + pid + "/comm") // it may have ended
+		bytes, w.of.java.Quick = bytes+kB<<10, w.of.java.Quick || string(name) == "java\n"
+	}
+	w.of.memory = max(w.of.memory, bytes)
 }
 
 // hopeless returns why the run should end now, or nil.

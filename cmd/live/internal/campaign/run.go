@@ -21,6 +21,8 @@ type Run struct {
 	supervise.Options
 	supervise.Verdict
 	Took time.Duration
+	// After are the faults of earlier rounds, if it is a later round of a run. Then it has no files.
+	After []schedule.Fault
 }
 
 var errInterrupted = exit.With(exit.Undecided, errors.New("interrupted"))
@@ -65,12 +67,14 @@ func (r *Run) result() *sim.Result {
 	}
 }
 
-// suspect reports whether other runs may have disturbed this one: it broke a property, or a process ended before any
-// fault, as it does if its port is taken.
-func (r *Run) suspect() bool {
+// suspect reports whether other runs may have disturbed this one.
+func (r *Run) suspect() bool { return len(r.Broken) > 0 || r.endedEarly() }
+
+// endedEarly reports whether a process ended before any fault, as it does if its port is taken.
+func (r *Run) endedEarly() bool {
 	events := r.History.Events()
 	first := slices.IndexFunc(events, func(e model.Event) bool { return isFault(&e) || e.Kind == model.Exit })
-	return len(r.Broken) > 0 || len(r.Unfired) > 0 && first >= 0 && events[first].Kind == model.Exit
+	return len(r.Unfired) > 0 && first >= 0 && events[first].Kind == model.Exit
 }
 
 // draw writes the picture again, with the table of the campaign.

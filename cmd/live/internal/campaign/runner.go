@@ -3,8 +3,7 @@ package campaign
 import (
 	"context"
 	"fmt"
-	"runtime"
-	"sync"
+	"slices"
 	"time"
 
 	"github.com/hopcheck/hopcheck/model"
@@ -12,24 +11,30 @@ import (
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
-// perWorker is how many schedules a worker gets at once, so that the workers seldom wait for one long run.
-const perWorker = 4
-
-// workersFor returns how many runs of a program can go on at once. They mostly wait, except while it starts.
-func workersFor(startup time.Duration) int {
-	const usualRun, mostPerCore, most = 5 * time.Second, 4, 16
-	perCore := min(max(int(usualRun/max(startup, 1)), 1), mostPerCore)
-	return min(runtime.NumCPU()*perCore, most)
-}
-
 // runner plays the schedules of one campaign.
 type runner struct {
 	Subject
 	Options
 	ctx    context.Context
 	began  time.Time
+	pool   *pool
 	broken map[*model.History]*Run
 	out    Outcome
+}
+
+func newRunner(ctx context.Context, s Subject, o Options) *runner {
+	r := &runner{Subject: s, Options: o, ctx: ctx, began: time.Now(), broken: make(map[*model.History]*Run)}
+	r.pool = &pool{
+		ctx: ctx, workers: max(o.Workers, 1), keepGoing: o.KeepGoing, late: r.late, discard: r.discard, changed: make(chan struct{}, 1),
+		play: func(ctx context.Context, s schedule.Schedule, w *worker) (*Run, error) {
+			if r.playIn != nil {
+				return r.playIn(ctx, s, w)
+			}
+			w.ready()
+			return r.Play(ctx, s)
+		},
+	}
+	return r
 }
 
 // played is the end of a run.
@@ -44,69 +49,37 @@ func (p played) suspect() bool { return p.err != nil || p.run.suspect() }
 // late reports whether the time for new runs is over.
 func (r *runner) late() bool { return r.For > 0 && time.Since(r.began) > r.For }
 
-// playAll is Play of a [sim.Runner]. It ends early after a failure, and when the time is over.
-func (r *runner) playAll(batch []schedule.Schedule) (results []*sim.Result, _ error) {
-	if r.Workers == 1 {
-		batch = batch[:1]
-	}
-	all := r.together(batch)
-	defer func() {
-		for _, p := range all {
-			r.discard(p)
+// playAll is Play of a [sim.Runner]. Runs go on after it has returned, until the next call or [pool.close].
+func (r *runner) playAll(batch []schedule.Schedule) ([]*sim.Result, error) {
+	results, jobs := make([]*sim.Result, len(batch)), r.pool.offer(batch)
+	ended := r.pool.await(r.announce)
+	for i, j := range ended {
+		if j.company && j.suspect() && r.ctx.Err() == nil {
+			j.played = r.alone(j.Schedule, j.played)
 		}
-	}()
-	for i, last := 0, false; len(all) > 0 && !last; i++ {
-		last = r.ends(all[0])
-		if len(batch) > 1 && all[0].suspect() && r.ctx.Err() == nil {
-			all[0] = r.alone(batch[i], all[0])
+		err := j.err
+		if err != nil {
+			r.discard(j.played)
+		} else {
+			err = r.Accept(r.ctx, j.run)
 		}
-		p := all[0]
-		if p.err != nil {
-			return nil, p.err
-		}
-		all = all[1:]
-		if err := r.Accept(r.ctx, p.run); err != nil {
+		if err != nil {
+			for _, other := range ended[i+1:] {
+				r.discard(other.played)
+			}
 			return nil, err
 		}
-		if p.failed() {
-			r.broken[p.run.History] = p.run
+		if j.failed() {
+			r.broken[j.run.History] = j.run
 		}
-		results = append(results, p.run.result())
+		results[slices.Index(jobs, j)] = j.run.result()
 	}
 	return results, nil
 }
 
-// ends reports whether the runs after this one are probably not needed.
-func (r *runner) ends(p played) bool { return p.err != nil || p.failed() && !r.KeepGoing }
-
-// together plays the first schedules of a batch, several at once. A run that ends the batch interrupts those after it.
-func (r *runner) together(batch []schedule.Schedule) []played {
-	all, started := make([]played, len(batch)), 0
-	busy := make(chan struct{}, r.Workers)
-	var running sync.WaitGroup
-	next := r.ctx
-	for i, s := range batch {
-		if busy <- struct{}{}; i > 0 && (next.Err() != nil || r.late()) {
-			break
-		}
-		own := next
-		later, cancel := context.WithCancel(own)
-		defer cancel()
-		next, started = later, i+1
-		r.announce(i, s)
-		running.Go(func() {
-			if all[i].run, all[i].err = r.Play(own, s); r.ends(all[i]) {
-				cancel()
-			}
-			<-busy
-		})
-	}
-	running.Wait()
-	return all[:started]
-}
-
-// alone repeats a run, because runs can disturb each other through a shared port or file, or by their load. Only the
-// new result counts. If that one is fine, all later runs are alone, too. A failure that needs luck gets two tries.
+// alone repeats a run, because runs can disturb each other through a shared port or file, or by their load, and a round
+// by what it leaves in the process. Only the new result counts. If that one is fine, later runs have less company. A
+// failure that needs luck gets two tries.
 func (r *runner) alone(s schedule.Schedule, first played) played {
 	p := first
 	for try := 0; try == 0 || try == 1 && first.failed() && !p.failed(); try++ {
@@ -115,11 +88,15 @@ func (r *runner) alone(s schedule.Schedule, first played) played {
 		p.run, p.err = r.Play(r.ctx, s)
 	}
 	if !p.suspect() {
-		r.Workers = 1
+		r.pool.disturbed(first.run)
 	}
 	if first.err == nil && first.failed() && !p.failed() {
-		r.out.Warnings = append(r.out.Warnings, fmt.Sprintf("a run broke %s beside other runs, but held twice alone, so it "+
-			"does not count. The test %s: %s", first.run.Broken[0].Property, Describe(s), first.run.Broken[0].Witness))
+		company := "beside other runs"
+		if len(first.run.After) > 0 {
+			company = "after other faults in the same run (" + schedule.Sentences(first.run.After) + ")"
+		}
+		r.out.Warnings = append(r.out.Warnings, fmt.Sprintf("a run broke %s %s, but held twice alone, so it does not count. "+
+			"The test %s: %s", first.run.Broken[0].Property, company, Describe(s), first.run.Broken[0].Witness))
 	}
 	return p
 }
@@ -130,19 +107,23 @@ func (r *runner) discard(p played) {
 	}
 }
 
-// announce tells that a run of a batch begins.
-func (r *runner) announce(i int, s schedule.Schedule) {
-	var which string
+// announce tells how far the campaign is, and what runs.
+func (r *runner) announce(running []schedule.Schedule) {
+	var which, table string
 	switch so := r.out.Report; {
 	case so == nil:
-	case so.Failure != nil && so.Table != nil:
+	case so.Failure != nil && so.Failure.Table != nil:
 		which = "shrinking: "
-	case so.Schedules+i < so.Planned && r.Schedules == 0:
-		which = fmt.Sprintf("run %d of at least %d: ", so.Schedules+i, so.Planned-1)
+	case so.Table != nil && so.Table.Left > 0 && r.Schedules == 0:
+		which, table = fmt.Sprintf("run %d of at least %d: ", so.Schedules, so.Planned-1), so.Table.Filling()+" "
 	default:
-		which = fmt.Sprintf("run %d: ", so.Schedules+i)
+		which = fmt.Sprintf("run %d: ", so.Schedules)
 	}
-	r.Tell(which + Describe(s))
+	if len(running) == 1 {
+		r.Tell(which + table + Describe(running[0]))
+	} else {
+		r.Tell(fmt.Sprint(which, table, len(running), " at once"))
+	}
 }
 
 // Describe says what a test did in a run, without the subject.

@@ -3,6 +3,7 @@ package campaign
 import (
 	"context"
 	"fmt"
+	"slices"
 	"sync/atomic"
 	"testing"
 
@@ -19,22 +20,24 @@ func TestTogether(t *testing.T) {
 		keepGoing bool
 		want      string
 	}{
-		"holds":         {[]bool{false}, false, "broken [0 0 0], 3 workers, 0 warnings"},
-		"breaks alone":  {[]bool{true, true}, false, "broken [0 1], 3 workers, 0 warnings"},
-		"needs luck":    {[]bool{true, false, true}, false, "broken [0 1], 3 workers, 0 warnings"},
-		"was disturbed": {[]bool{true, false, false}, false, "broken [0 0], 1 workers, 1 warnings"},
-		"keeps going":   {[]bool{true, true}, true, "broken [0 1 0], 3 workers, 0 warnings"},
+		"holds":         {[]bool{false}, false, "broken [], 3 workers, 0 warnings"},
+		"breaks alone":  {[]bool{true, true}, false, "broken [2], 3 workers, 0 warnings"},
+		"needs luck":    {[]bool{true, false, true}, false, "broken [2], 3 workers, 0 warnings"},
+		"was disturbed": {[]bool{true, false, false}, false, "broken [], 1 workers, 1 warnings"},
+		"keeps going":   {[]bool{true, true}, true, "broken [2], 3 workers, 0 warnings"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var open atomic.Int32 // runs that are neither accepted nor dropped
-			r := &runner{
-				ctx: t.Context(), broken: make(map[*model.History]*Run),
-				Options: Options{Workers: 3, KeepGoing: c.keepGoing, Tell: func(string) {}},
-			}
+			r := newRunner(t.Context(), Subject{}, Options{Workers: 3, KeepGoing: c.keepGoing, Tell: func(string) {}})
+			all := make(chan struct{}) // closed when the first run of each has begun
+			var begun atomic.Int32
 			r.drop = func(*Run) { open.Add(-1) }
 			r.Accept = func(context.Context, *Run) error { open.Add(-1); return nil }
 			r.Play = func(ctx context.Context, s schedule.Schedule) (*Run, error) {
-				open.Add(1)
+				if open.Add(1); begun.Add(1) == 3 {
+					close(all)
+				}
+				<-all
 				run := &Run{Verdict: supervise.Verdict{History: new(model.History)}}
 				if s.Seed == 2 {
 					if c.breaks[0] {
@@ -44,14 +47,112 @@ func TestTogether(t *testing.T) {
 				}
 				return run, ctx.Err()
 			}
-			results, err := r.playAll([]schedule.Schedule{{Seed: 1}, {Seed: 2}, {Seed: 3}})
-			var broken []int
-			for _, res := range results {
-				broken = append(broken, len(res.Broken))
-			}
-			got := fmt.Sprintf("broken %v, %d workers, %d warnings", broken, r.Workers, len(r.out.Warnings))
+			broken, err := playUntilBroken(r, 3)
+			got := fmt.Sprintf("broken %v, %d workers, %d warnings", broken, r.pool.workers, len(r.out.Warnings))
 			if err != nil || got != c.want || open.Load() != 0 || len(c.breaks) > 0 {
 				t.Errorf("%s, want %s; %d runs left over, %d not played, %v", got, c.want, open.Load(), len(c.breaks), err)
+			}
+		})
+	}
+}
+
+// playUntilBroken offers schedules with the seeds 1 to n as a campaign does, and returns the seeds that broke a property.
+func playUntilBroken(r *runner, n uint64) (broken []uint64, _ error) {
+	defer r.pool.close()
+	var pending []schedule.Schedule
+	for i := range n {
+		pending = append(pending, schedule.Schedule{Seed: i + 1})
+	}
+	for len(pending) > 0 && (len(broken) == 0 || r.KeepGoing) {
+		results, err := r.playAll(pending)
+		if err != nil {
+			return nil, err
+		}
+		for i, res := range slices.Backward(results) {
+			if res != nil && len(res.Broken) > 0 {
+				broken = append(broken, pending[i].Seed)
+			}
+			if res != nil {
+				pending = slices.Delete(pending, i, i+1)
+			}
+		}
+	}
+	return broken, nil
+}
+
+func runOf(broken ...props.Broken) *Run {
+	return &Run{Verdict: supervise.Verdict{History: new(model.History), Broken: broken}}
+}
+
+// TestLongRun has a first run that ends only when the campaign has got the results of all others.
+func TestLongRun(t *testing.T) {
+	others, accepted := make(chan struct{}), 0
+	r := newRunner(t.Context(), Subject{
+		Play: func(_ context.Context, s schedule.Schedule) (*Run, error) {
+			if s.Seed == 1 {
+				<-others
+			}
+			return runOf(), nil
+		},
+		Accept: func(context.Context, *Run) error {
+			if accepted++; accepted == 5 {
+				close(others)
+			}
+			return nil
+		},
+	}, Options{Workers: 2, Tell: func(string) {}})
+	if broken, err := playUntilBroken(r, 6); err != nil || len(broken) > 0 || accepted != 6 {
+		t.Errorf("%d accepted, broken %v, %v", accepted, broken, err)
+	}
+}
+
+// TestRounds has one run at a time, which takes every schedule that it can get as its next round.
+func TestRounds(t *testing.T) {
+	for name, c := range map[string]struct {
+		third   func(later bool) (*Run, error) // nil: it holds
+		want    string
+		broken  int
+		warning int
+	}{
+		"hold": {want: "[[1 2 3 4 5]]"},
+		"tests nothing": {want: "[[1 2 3] [3 4 5]]", third: func(later bool) (*Run, error) {
+			return runOf(), map[bool]error{true: errOwnRun}[later]
+		}},
+		"breaks alone too": {want: "[[1 2 3] [3]]", broken: 1, third: func(bool) (*Run, error) { return runOf(props.Broken{}), nil }},
+		"breaks only there": {want: "[[1 2 3] [3] [3] [4] [5]]", warning: 1, third: func(later bool) (*Run, error) {
+			run := runOf()
+			if later {
+				run.Broken, run.After = make([]props.Broken, 1), make([]schedule.Fault, 1)
+				run.After[0], _ = schedule.ParseFault("crash program/0 life 1 after request Produce 1")
+			}
+			return run, nil
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var runs [][]uint64
+			play := func(_ context.Context, s schedule.Schedule, w *worker) (*Run, error) {
+				runs = append(runs, nil)
+				for seeds := &runs[len(runs)-1]; ; {
+					run, err := runOf(), error(nil)
+					if *seeds = append(*seeds, s.Seed); s.Seed == 3 && c.third != nil {
+						run, err = c.third(len(*seeds) > 1)
+					}
+					more := w != nil && err == nil && len(run.Broken) == 0
+					if more {
+						s, more = w.next(run, func(schedule.Schedule) bool { return true })
+					}
+					if !more {
+						return run, err
+					}
+				}
+			}
+			r := newRunner(t.Context(), Subject{
+				playIn: play, Play: func(ctx context.Context, s schedule.Schedule) (*Run, error) { return play(ctx, s, nil) },
+				Accept: func(context.Context, *Run) error { return nil },
+			}, Options{Workers: 1, Tell: func(string) {}})
+			broken, err := playUntilBroken(r, 5)
+			if fmt.Sprint(runs) != c.want || err != nil || len(broken) != c.broken || len(r.out.Warnings) != c.warning {
+				t.Errorf("runs %v, want %s; broken %v, %v, %q", runs, c.want, broken, err, r.out.Warnings)
 			}
 		})
 	}

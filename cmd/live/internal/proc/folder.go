@@ -63,8 +63,11 @@ func (f Folder) Make(m Manifest, s schedule.Schedule) error {
 	if err := f.Write(m); err != nil {
 		return err
 	}
-	return s.Save(f.in("schedule"))
+	return f.SetSchedule(s)
 }
+
+// SetSchedule writes the run's schedule.
+func (f Folder) SetSchedule(s schedule.Schedule) error { return s.Save(f.in("schedule")) }
 
 // Write writes the run's manifest.
 func (f Folder) Write(m Manifest) error {

@@ -107,7 +107,7 @@ func (l Life) Run(ctx context.Context) error {
 		<-gate.life.Joined()
 		wire.Send(Message{Op: Joined})
 	}()
-	go sup.read(gate.Heal, die) // without a supervisor, this process would never end
+	go sup.read(gate.Heal, func() { l.rearm(gate) }, die) // without a supervisor, this process would never end
 	err = call(ctx, process, env)
 	for _, f := range ends {
 		f()
@@ -123,6 +123,13 @@ func (l Life) Run(ctx context.Context) error {
 		err = ErrAgain
 	}
 	return err
+}
+
+// rearm gives the gate the faults that the schedule has now.
+func (l Life) rearm(gate *Gate) {
+	s, err := l.Folder.Schedule()
+	gate.File.must(err)
+	gate.put(arrival{do: func() { gate.Plan, gate.Downs = schedule.NewPlan(s.Faults), l.Folder.downs(s.Faults) }})
 }
 
 // servers gives a process the run's servers, behind its tap.

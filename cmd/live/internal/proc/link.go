@@ -38,10 +38,11 @@ const (
 	Deploys  = "deploys" // the life is to be replaced
 	Joined   = "joined"  // it is in a consumer group
 
-	Done = "done"
-	Away = "away" // no broker can be reached before Until
-	Heal = "heal"
-	Asks = "ask"
+	Done  = "done"
+	Away  = "away" // no broker can be reached before Until
+	Heal  = "heal"
+	Again = "again" // the schedule of the run has new faults
+	Asks  = "ask"
 )
 
 // Wire is one end of the connection between a life and its supervisor. It is safe for concurrent use, but only one
@@ -80,7 +81,7 @@ type link struct {
 }
 
 // read handles messages of the supervisor. When the supervisor is gone, read calls alone.
-func (l *link) read(heal, alone func()) {
+func (l *link) read(heal, again, alone func()) {
 	for {
 		m, ok := l.wire.Receive()
 		if !ok {
@@ -96,6 +97,8 @@ func (l *link) read(heal, alone func()) {
 		case Heal:
 			l.away.Store(0)
 			heal()
+		case Again:
+			again()
 		case Asks:
 			go func() { l.asks <- m.Ask }() // the process may have stopped waiting for it
 		}

@@ -27,9 +27,9 @@ type Command struct {
 	Dir  string `json:"dir,omitempty"`
 	// Replicas is how many run at once, 0 for one.
 	Replicas int `json:"replicas,omitempty"`
-	// Usual says that the program may connect to the usual addresses, such as localhost:9092, and ignore its
-	// environment.
-	Usual bool `json:"usual,omitempty"`
+	// Board is the folder of the switchboard that has Ports, and the usual ports of Fronts.
+	Board string `json:"board,omitempty"`
+	Ports Ports  `json:"ports,omitzero"`
 	// Trust has the CA of its servers. NoTLS asks it to use no TLS for Kafka.
 	Trust trust.Folder `json:"trust,omitempty"`
 	NoTLS bool         `json:"no_tls,omitempty"`
@@ -47,6 +47,7 @@ type Command struct {
 	SmallIDs bool `json:"small_ids,omitempty"`
 	// FastClock is the library that gives it a faster clock, or "".
 	FastClock string `json:"fast_clock,omitempty"`
+	Java      Java   `json:"java,omitzero"`
 	// Target is where it runs. The run's manifest has it.
 	Target target.Target `json:"-"`
 }
@@ -104,7 +105,9 @@ func (c Command) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	cmd.Env = append(cmd.Env, port...)
+	if cmd.Env, err = c.withJava(append(cmd.Env, port...), env.Incarnation.Replica); err != nil {
+		return err
+	}
 	if err = cmd.Run(); ctx.Err() != nil {
 		awaitOrphans()
 	}

@@ -6,7 +6,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"sync"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/pgrun"
 	"github.com/hopcheck/hopcheck/sim"
@@ -29,7 +28,7 @@ type Front struct {
 	// Match is a regular expression. With replaces it in the arguments and variables that the program has already.
 	Match string `json:"match,omitempty"`
 	With  string `json:"with,omitempty"`
-	// Usual is a port that programs have in their source. The first replica also listens there, if it is free.
+	// Usual is a port that programs have in their source. The switchboard listens there, if it is free.
 	Usual string `json:"usual,omitempty"`
 	// Registry is set if the server is a schema registry.
 	Registry *registry.Remote `json:"registry,omitempty"`
@@ -45,9 +44,6 @@ var protocols = map[string]func(Front, serve.Link){
 	redis.Protocol: func(_ Front, l serve.Link) { redis.Proxy(l.Decrypted()) },
 	serve.Registry: func(_ Front, l serve.Link) { serve.Pass(l.Decrypted()) },
 }
-
-// UsualPort names the report that a program connects to [Front].Usual. Its note is the port.
-const UsualPort = "usual-port"
 
 // DistrustedFront names the report that a program has refused the certificate of a [Front].
 const DistrustedFront = "distrusted-front"
@@ -104,18 +100,5 @@ func (c Command) open(env sim.Env, f Front) (string, error) {
 		return "", err
 	}
 	go Accept(l, each)
-	usual := func() {
-		awaitOld()
-		if l, err := net.Listen("tcp", "127.0.0.1:"+f.Usual); err == nil { // if not, the campaign has warned
-			go Accept(watched{l, sync.OnceFunc(func() { env.Notes.Report(UsualPort, nil, f.Usual) })}, each)
-		}
-	}
-	switch {
-	case f.Usual == "" || env.Incarnation.Replica > 0:
-	case old() > 0:
-		go usual()
-	default:
-		usual()
-	}
-	return l.Addr().String(), nil
+	return l.Addr().String(), c.join(f.Usual, func(l net.Listener) { Accept(l, each) })
 }

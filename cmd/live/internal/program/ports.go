@@ -14,8 +14,12 @@ type Ports struct{ Kafka, S3 uint16 }
 // UsualPorts are those that most programs have.
 var UsualPorts = Ports{Kafka: 9092, S3: 9000}
 
-func (p Ports) addresses() []string {
-	return []string{fmt.Sprint("127.0.0.1:", p.Kafka), fmt.Sprint("127.0.0.1:", p.S3)}
+// Port returns a port as text, and "" for 0.
+func Port(port uint16) string {
+	if port == 0 {
+		return ""
+	}
+	return fmt.Sprint(port)
 }
 
 // KafkaTaken reports whether something listens at the port for Kafka. It makes no connection.

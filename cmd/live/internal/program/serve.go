@@ -5,17 +5,14 @@ import (
 	"net"
 	"net/http"
 	"os"
-	"sync"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/switchboard"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/s3"
 )
 
 // firstFile is the descriptor of the first inherited listener: see [Servers.Fronts]. noFile asks for new ones.
 const firstFile, noFile = 3, 0
-
-// UsualAddress names the event that a program connects to a usual address, such as localhost:9092.
-const UsualAddress = "usual-address"
 
 // serve listens for the program, as a broker and as an S3 server. It returns their addresses, which stay the same
 // after a restart, but see [BesideEnv]. It serves connections until this process ends.
@@ -25,7 +22,9 @@ func (c Command) serve(env sim.Env) (kafka, store net.Addr, err error) {
 		return nil, nil, err
 	}
 	objects := s3.Handler{Store: env.Objects, Uploads: new(s3.Uploads)}
-	listen := func(file int, met, ready func()) (kafka, store net.Addr, err error) {
+	serveKafka := func(l net.Listener) { brokers.serve(l, c.Target.Brokers[0]) }
+	serveS3 := func(l net.Listener) { _ = http.Serve(l, objects) }
+	listen := func(file int, ready func()) (kafka, store net.Addr, err error) {
 		k, kafkaErr := c.listen(file)
 		s, storeErr := c.listen(file + 1)
 		if err := errors.Join(kafkaErr, storeErr); err != nil {
@@ -33,23 +32,31 @@ func (c Command) serve(env sim.Env) (kafka, store net.Addr, err error) {
 		}
 		go func() {
 			ready()
-			go brokers.serve(watched{k, met}, c.Target.Brokers[0])
-			_ = http.Serve(watched{s, met}, objects)
+			go serveKafka(k)
+			serveS3(s)
 		}()
 		return k.Addr(), s.Addr(), nil
 	}
-	if c.Usual && env.Incarnation.Replica == 0 {
-		note := sync.OnceFunc(func() { env.Notes.Report(UsualAddress, nil, "") })
-		if _, _, err := listen(firstFile+2*max(1, c.Replicas), note, awaitOld); err != nil {
-			return nil, nil, err
-		}
+	if err := errors.Join(c.join(Port(c.Ports.Kafka), serveKafka), c.join(Port(c.Ports.S3), serveS3)); err != nil {
+		return nil, nil, err
 	}
-	nothing := func() {}
-	kafka, store, err = listen(firstFile+2*env.Incarnation.Replica, nothing, awaitOld)
+	kafka, store, err = listen(firstFile+2*env.Incarnation.Replica, awaitOld)
 	if err != nil || old() == 0 {
 		return kafka, store, err
 	}
-	return listen(noFile, nothing, nothing)
+	return listen(noFile, func() {})
+}
+
+// join serves the connections of the program to a port in its source, unless that is "".
+func (c Command) join(port string, serve func(net.Listener)) error {
+	if port == "" || c.Board == "" {
+		return nil
+	}
+	l, err := switchboard.Join(c.Board, port)
+	if err == nil {
+		go serve(l)
+	}
+	return err
 }
 
 // listen returns an inherited listener, or a new one. A test gets a new one, because its addresses may change.
@@ -74,18 +81,4 @@ func Accept(l net.Listener, serve func(net.Conn)) {
 			serve(conn)
 		}()
 	}
-}
-
-// watched is a listener that calls met when something connects.
-type watched struct {
-	net.Listener
-	met func()
-}
-
-func (f watched) Accept() (net.Conn, error) {
-	conn, err := f.Listener.Accept()
-	if err == nil {
-		f.met()
-	}
-	return conn, err
 }

@@ -5,7 +5,6 @@ import (
 	"net"
 	"net/http"
 	"os"
-	"slices"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/target"
 	"github.com/hopcheck/hopcheck/sim"
@@ -15,26 +14,17 @@ import (
 // Servers are the broker and the object store of one run, in this process.
 type Servers struct {
 	Target target.Target
-	// Fronts are the listeners that the program's processes inherit: two for each replica and, if the program may
-	// use the usual addresses, two for those. See [Command].
+	// Fronts are the listeners that the program's processes inherit: two for each replica.
 	Fronts []*os.File
 	broker *sim.Broker // nil if the run uses others
 	store  net.Listener
 }
 
-// NewServers starts the servers for so many replicas of a program. usual says whether it may use the usual
-// addresses, at these ports. If brokers is not nil, the run uses these.
-func NewServers(replicas int, usual bool, ports Ports, brokers *target.Target) (*Servers, error) {
-	addresses := slices.Repeat([]string{anyPort}, 2*replicas)
-	if usual {
-		addresses = append(addresses, ports.addresses()...)
-	}
+// NewServers starts the servers for so many replicas of a program. If brokers is not nil, the run uses these.
+func NewServers(replicas int, brokers *target.Target) (*Servers, error) {
 	s := new(Servers)
-	for _, address := range addresses {
-		l, err := net.Listen("tcp", address)
-		if err != nil { // it is taken
-			l, err = net.Listen("tcp", anyPort)
-		}
+	for range 2 * replicas {
+		l, err := net.Listen("tcp", anyPort)
 		if err != nil {
 			return nil, err
 		}

@@ -3,6 +3,7 @@ package sockets
 import (
 	"encoding/binary"
 	"fmt"
+	"iter"
 	"net/netip"
 	"os"
 	"path/filepath"
@@ -28,15 +29,15 @@ func Below(pid int) (open Open) {
 			}
 		}
 	}
-	all := slices.DeleteFunc(table(), func(s socket) bool { _, known := first[s.inode]; return !known })
+	all := slices.DeleteFunc(slices.Collect(sockets("")), func(s socket) bool { _, known := first[s.inode]; return !known })
 	family := make(map[uint16]bool)
 	for _, s := range all {
-		family[s.local.Port()] = family[s.local.Port()] || s.listens
+		family[s.local.Port()] = family[s.local.Port()] || s.state == listening
 	}
 	for _, s := range all {
 		switch {
 		case first[s.inode] == 0:
-		case s.listens:
+		case s.state == listening:
 			open.Listens = append(open.Listens, s.local.Port())
 		case !family[s.local.Port()] && !(s.remote.Addr().IsLoopback() && family[s.remote.Port()]):
 			open.Dials = append(open.Dials, s.remote)
@@ -46,6 +47,14 @@ func Below(pid int) (open Open) {
 }
 
 // The functions below ignore errors, because processes end while they are read.
+
+// Family returns the IDs of a process and of its descendants.
+func Family(pid int) (all []string) {
+	for pids := []string{strconv.Itoa(pid)}; len(pids) > 0; pids = children(pids) {
+		all = append(all, pids...)
+	}
+	return all
+}
 
 func children(pids []string) (all []string) {
 	for _, pid := range pids {
@@ -72,22 +81,31 @@ func inodes(pids []string) (all []string) {
 }
 
 type socket struct {
-	local, remote netip.AddrPort
-	listens       bool
-	inode         string
+	local, remote      netip.AddrPort
+	state, user, inode string
 }
 
-func table() (all []socket) {
-	const local, remote, state, inode, listening = 1, 2, 3, 9, "0A"
-	for _, path := range []string{"/proc/net/tcp", "/proc/net/tcp6"} {
-		text, _ := os.ReadFile(path)
-		for line := range strings.Lines(string(text)) {
-			if f := strings.Fields(line); len(f) > inode {
-				all = append(all, socket{address(f[local]), address(f[remote]), f[state] == listening, f[inode]})
+const established, listening = "01", "0A"
+
+// lists have the TCP sockets: see proc_net(5).
+var lists = []string{"/proc/net/tcp", "/proc/net/tcp6"}
+
+// sockets yields those whose line has a text.
+func sockets(with string) iter.Seq[socket] {
+	const local, remote, state, user, inode = 1, 2, 3, 7, 9
+	return func(yield func(socket) bool) {
+		for _, path := range lists {
+			text, _ := os.ReadFile(path)
+			for line := range strings.Lines(string(text)) {
+				if !strings.Contains(line, with) {
+					continue
+				}
+				if f := strings.Fields(line); len(f) > inode && !yield(socket{address(f[local]), address(f[remote]), f[state], f[user], f[inode]}) {
+					return
+				}
 			}
 		}
 	}
-	return all
 }
 
 // address reads "0100007F:2384". The host consists of 32-bit words in the byte order of this machine.

@@ -5,21 +5,16 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/program"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/engine"
 )
 
-// deploy replaces a life. Two lives of a program with a fixed address, such as localhost:9092, would share one tap. So
-// they do not overlap.
+// deploy replaces a life.
 func (r *run) deploy(l *life, overlap bool) {
 	if l.deployed.Swap(true) {
 		return
 	}
-	fixed := slices.ContainsFunc(told(r.Folder.Events(l.replica, l.number)), func(e model.Event) bool {
-		return e.Op == program.UsualAddress
-	})
-	if overlap && !fixed {
+	if overlap && !r.NoOverlap {
 		close(l.replaced)
 	} else {
 		r.retire(l)

@@ -2,6 +2,6 @@
 // again when it dies. It produces the input, carries out faults that a process cannot do to itself, and merges the
 // events of all processes into one history.
 //
-// Read run.go (a run from start to end), replica.go (the processes), faults.go, look.go (when a run is over),
-// follow.go and judge.go (the result).
+// Read run.go (a run from start to end), replica.go (the processes), feed.go, faults.go, look.go (when a run is over),
+// rounds.go (when it goes on), follow.go and judge.go (the result).
 package supervise

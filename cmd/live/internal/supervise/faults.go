@@ -42,8 +42,8 @@ func (r *run) strike(l *life, line string) (lsn string) {
 	r.tell(line)
 	r.mu.Lock()
 	delete(r.unfired, line)
-	until := time.Now().Add(a.For + r.pace().settle)
-	if r.healing.Err() == nil && until.After(r.standing) {
+	healing, until := r.healing, time.Now().Add(a.For+r.pace().settle)
+	if healing.Err() == nil && until.After(r.standing) {
 		r.standing = until
 	}
 	if a.Do == schedule.Down && until.After(r.upAt) {
@@ -57,7 +57,7 @@ func (r *run) strike(l *life, line string) (lsn string) {
 		l.signal(syscall.SIGSTOP)
 		select {
 		case <-time.After(a.For):
-		case <-r.healing.Done():
+		case <-healing.Done():
 		}
 		l.signal(syscall.SIGCONT)
 	case schedule.Outage:

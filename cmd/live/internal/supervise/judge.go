@@ -48,8 +48,6 @@ type Verdict struct {
 // interrupted, it leaves out properties about the end. servers are those of the run, with credentials. w is the
 // world of the run, from [worlds.Choice.Find] or with more details.
 func Judge(ctx context.Context, f proc.Folder, w sim.World, servers target.Target) (v Verdict, err error) {
-	ctx, cancel := context.WithTimeout(ctx, auditIn)
-	defer cancel()
 	m, err := f.Manifest()
 	if err != nil {
 		return v, err
@@ -58,27 +56,48 @@ func Judge(ctx context.Context, f proc.Folder, w sim.World, servers target.Targe
 	if err != nil {
 		return v, err
 	}
-	reader, err := audit.Open(w, m.ID, servers)
+	h, err := History(ctx, f, m.ID, w, servers)
 	if err != nil {
 		return v, err
+	}
+	if v, err = Conclude(f, w, s, h, m.Ended); err != nil {
+		return v, err
+	}
+	if len(v.Broken) > 0 && !draws(s) {
+		for i := range h.Events() {
+			if why := refusal(&h.Events()[i]); why != "" {
+				return Verdict{}, fmt.Errorf("not judged: %s", why)
+			}
+		}
+	}
+	return v, nil
+}
+
+// History returns the events of the run with an ID so far, and what the servers hold now.
+func History(ctx context.Context, f proc.Folder, id string, w sim.World, servers target.Target) (*model.History, error) {
+	ctx, cancel := context.WithTimeout(ctx, auditIn)
+	defer cancel()
+	reader, err := audit.Open(w, id, servers)
+	if err != nil {
+		return nil, err
 	}
 	defer reader.Close()
 	if left, err := reader.Left(ctx); err != nil || len(left) == 0 && len(w.Topics) > 0 {
-		return v, cmp.Or(err, fmt.Errorf("run %s has no topics any more: it was removed", m.ID))
+		return nil, cmp.Or(err, fmt.Errorf("run %s has no topics any more: it was removed", id))
 	}
 	h, err := merge(f, reader.Names)
 	if err != nil {
-		return v, err
+		return nil, err
 	}
 	limit, stop := context.WithTimeout(ctx, inSyncIn)
 	defer stop()
 	// A new leader may not show everything yet.
 	if err := stack.InSync(limit, reader.Client, reader.Topics()...); err != nil {
-		return v, err
+		return nil, err
 	}
 	seen, err := reader.Observe(ctx)
 	if err != nil {
-		return v, fmt.Errorf("the audit: %w", err)
+		return nil, fmt.Errorf("the audit: %w", err)
 	}
 	last := time.Duration(0) // the end of the run: the audit may be days later
 	if n := h.Len(); n > 0 {
@@ -95,17 +114,7 @@ func Judge(ctx context.Context, f proc.Folder, w sim.World, servers target.Targe
 			h.Append(e)
 		}
 	}
-	if v, err = Conclude(f, w, s, h, m.Ended); err != nil {
-		return v, err
-	}
-	if len(v.Broken) > 0 && !draws(s) {
-		for i := range h.Events() {
-			if why := refusal(&h.Events()[i]); why != "" {
-				return Verdict{}, fmt.Errorf("not judged: %s", why)
-			}
-		}
-	}
-	return v, nil
+	return h, nil
 }
 
 // Conclude judges a whole history, and writes it and its picture. ended says that the run was not interrupted.
@@ -113,7 +122,7 @@ func Conclude(f proc.Folder, w sim.World, s schedule.Schedule, h *model.History,
 	if err := schedule.WriteFile(f.History(), h.WriteJSONL); err != nil {
 		return v, err
 	}
-	v = verdict(w, s, h, ended)
+	v = VerdictOf(w, s, h, ended)
 	headline := "" // the property in the first line of the output
 	if len(v.Broken) > 0 {
 		headline = v.Broken[0].Property
@@ -123,7 +132,8 @@ func Conclude(f proc.Folder, w sim.World, s schedule.Schedule, h *model.History,
 	return v, schedule.WriteFile(f.Picture(), page.WriteHTML)
 }
 
-func verdict(w sim.World, s schedule.Schedule, h *model.History, ended bool) Verdict {
+// VerdictOf is [Conclude] without files.
+func VerdictOf(w sim.World, s schedule.Schedule, h *model.History, ended bool) Verdict {
 	v := Verdict{History: h, Where: make(map[string]int), Failing: failing(h)}
 	for _, p := range w.AllProperties() {
 		broken := props.Judge(h, []props.Property{p})

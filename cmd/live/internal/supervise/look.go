@@ -55,7 +55,7 @@ func (r *run) newLook() *look {
 
 // drained reports whether the world has drained.
 func (l *look) drained(ctx context.Context) (bool, error) {
-	err := l.events.read(proc.Now()-l.began-l.young, l.apply)
+	err := l.read()
 	if err != nil || l.world.Drained == nil {
 		return err == nil, err
 	}
@@ -73,6 +73,9 @@ func (l *look) drained(ctx context.Context) (bool, error) {
 	l.asked = time.Now()
 	return l.world.Drained(l.view), nil
 }
+
+// read applies the new events.
+func (l *look) read() error { return l.events.read(proc.Now()-l.began-l.young, l.apply) }
 
 func (l *look) apply(e *model.Event) {
 	l.last = e.Seq

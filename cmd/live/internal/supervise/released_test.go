@@ -64,7 +64,7 @@ func opensWhole(t *testing.T, dir string) {
 	}
 	var want result
 	must(json.Unmarshal(read(f.Result()), &want))
-	v := verdict(w, s, h, m.Ended)
+	v := VerdictOf(w, s, h, m.Ended)
 	if diff := cmp.Diff(want, result{h.Digest(), s.Seed, h.Len(), v.Records, v.Objects, v.Where}); diff != "" {
 		t.Errorf("-saved +today:\n%s", diff)
 	}

@@ -12,7 +12,6 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kerr"
-	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/audit"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/proc"
@@ -22,7 +21,6 @@ import (
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/schedule"
-	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
 // The times of a run.
@@ -59,8 +57,13 @@ type Options struct {
 	// NewGroups leaves the groups of a program without committed offsets. AwaitsFetch lets the times of the input
 	// begin when it reads the first topic.
 	NewGroups, AwaitsFetch bool
+	// NoOverlap lets a deploy end the old life first, because the connections of two lives cannot be told apart.
+	NoOverlap bool
 	// Prepare is called when the folder and the topics exist, before any process starts.
 	Prepare func(context.Context) error
+	// Next is called when the world has drained, and may let the same processes go on with another round. Nil: the run
+	// ends. If it says to wait, it is called again when the run has seen more events.
+	Next func() (_ *Round, wait bool)
 	// Inherit are files that each process inherits, from descriptor 3.
 	Inherit []*os.File
 	// Progress becomes Outside of the [model.View], and gets each event there. Nil: that of the example's
@@ -71,7 +74,7 @@ type Options struct {
 // pace has the waiting times of a run. restart is in percent of [engine.Restart].
 type pace struct{ look, young, settle, quiet, restart time.Duration }
 
-func (o Options) pace() pace {
+func (o *Options) pace() pace {
 	if o.Quick {
 		return pace{50 * time.Millisecond, 50 * time.Millisecond, 200 * time.Millisecond, 2 * time.Second, 5}
 	}
@@ -88,32 +91,31 @@ type run struct {
 	stack    *stack.Stack
 	database string // the server of the stack that faults may stop, "" for none
 
-	stopping, healing context.Context // done at the end, and when faults end
-	stop, endFaults   context.CancelFunc
+	stopping context.Context // done at the end
+	stop     context.CancelFunc
 
 	hurting sync.Mutex // held while a fault has stopped the database
 
-	mu       sync.Mutex
-	lives    []*life         // that run
-	unfired  map[string]bool // faults
-	standing time.Time       // until when a fault lasts
-	upAt     time.Time       // until when a sink is down
-	away     time.Duration   // until when no process reaches a broker, by [proc.Now]
-	fed      bool            // all input is produced
-	err      error           // why the run cannot go on
-	asks     *engine.Asks
+	mu        sync.Mutex
+	healing   context.Context // done when faults end
+	endFaults context.CancelFunc
+	lives     []*life         // that run
+	unfired   map[string]bool // faults
+	standing  time.Time       // until when a fault lasts
+	upAt      time.Time       // until when a sink is down
+	away      time.Duration   // until when no process reaches a broker, by [proc.Now]
+	fed       bool            // all input is produced
+	err       error           // why the run cannot go on
+	asks      *engine.Asks
 }
 
 // Run runs a world to its end, ready for [Judge]. An error means that the run failed or was interrupted. When Run
 // returns, all processes have ended. Topics, groups and objects are still there for the audit.
 func Run(ctx context.Context, o Options) (err error) {
 	o.Began = proc.Now()
-	r := &run{Options: o, ctx: ctx, unfired: make(map[string]bool)}
+	r := &run{Options: o, ctx: ctx}
 	r.stopping, r.stop = context.WithCancel(context.Background())
-	r.healing, r.endFaults = context.WithCancel(context.Background())
-	for _, f := range o.Schedule.Faults {
-		r.unfired[f.String()] = true
-	}
+	r.arm()
 	if err := r.connect(ctx); err != nil {
 		return err // nothing is made yet
 	}
@@ -260,26 +262,14 @@ func (r *run) play(ctx context.Context) error {
 		r.heal()
 		r.killAll()
 	}()
-	stocked := make(chan struct{})
-	all.Go(func() {
-		ready := sync.OnceFunc(func() { close(stocked) })
-		defer ready()
-		err := r.feed(ready)
-		r.mu.Lock()
-		defer r.mu.Unlock()
-		r.fed = true
-		if err != nil {
-			r.err = fmt.Errorf("feeding the world: %w", err)
-		}
-	})
-	if len(r.Traffic.Lookups) > 0 {
+	if stocked := r.startFeeder(&all, 1); len(r.Traffic.Lookups) > 0 {
 		select {
 		case <-stocked:
 		case <-ctx.Done():
 		}
 	}
 	r.start(&all, false)
-	drained, err := r.drive(ctx)
+	drained, err := r.driveRounds(ctx, &all)
 	if err != nil {
 		return err
 	}
@@ -301,63 +291,6 @@ func (r *run) start(all *sync.WaitGroup, last bool) {
 			}
 		}
 	}
-}
-
-// findPartitions is how soon input also goes to a partition that was added.
-const findPartitions = 5 * time.Second
-
-// feed produces the input. Its requests pass a tap, so that the history has them, but faults do not strike there.
-// It calls ready when the lookups are written.
-func (r *run) feed(ready func()) error {
-	if len(r.Traffic.Inputs)+len(r.Traffic.Lookups) == 0 {
-		return nil
-	}
-	file, err := proc.NewFile(proc.FileConfig{
-		Path: r.Folder.Events(engine.Feeder, 1), Proc: engine.Feeder, Life: 1, Began: r.Began,
-		Names: r.names(),
-	})
-	if err != nil {
-		return err
-	}
-	gate := proc.NewGate(proc.GateConfig{File: file})
-	done := make(chan struct{})
-	defer close(done)
-	go gate.Run(done)
-	life := tap.NewLife(engine.Feeder, 1, gate, r.names().Boundary(r.World))
-	file.Record(model.Event{Kind: model.Start})
-	client, err := r.Target.Client(
-		kgo.Dialer(life.Dialer(r.Target.Dial)),
-		kgo.WithHooks(tap.Hook{Life: life}), kgo.ManualFlushing(), engine.ByLane(),
-		kgo.ProducerBatchCompression(kgo.NoCompression()), // not every program has every codec
-		kgo.MetadataMaxAge(findPartitions))
-	if err != nil {
-		return err
-	}
-	defer client.Close()
-	if err := engine.Feed(r.stopping.Done(), client, time.Now(), r.prefixed(r.Traffic.Lookups)); err != nil {
-		return err
-	}
-	ready()
-	if r.AwaitsFetch {
-		if err := r.awaitFetch(); err != nil {
-			return err
-		}
-	}
-	began := time.Now()
-	// Get a producer ID before the first input: a cluster that has just started needs seconds for it.
-	_, _, _ = client.ProducerID(context.Background()) // Feed gets the same error
-	return engine.Feed(r.stopping.Done(), client, began, r.prefixed(r.Traffic.Inputs))
-}
-
-// prefixed returns inputs and their related records for the topics of this run.
-func (r *run) prefixed(inputs []sim.Input) (all []engine.Input) {
-	for _, i := range inputs {
-		for _, in := range engine.WithRelated(engine.Input(i)) {
-			in.Topic = r.names().Of(in.Topic)
-			all = append(all, in)
-		}
-	}
-	return all
 }
 
 // readLast runs the processes that read the result.

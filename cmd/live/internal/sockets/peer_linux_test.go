@@ -1,4 +1,4 @@
-package program
+package sockets
 
 import (
 	"fmt"
@@ -30,7 +30,7 @@ func TestSameUser(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := sameUser(conn); got != want {
+		if got := SameUser(conn); got != want {
 			t.Errorf("user %d: got %v", user, got)
 		}
 		_, _ = conn.Close(), client.Wait()

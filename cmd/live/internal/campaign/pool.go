@@ -1,0 +1,241 @@
+package campaign
+
+import (
+	"context"
+	"errors"
+	"runtime"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/hopcheck/hopcheck/sim/schedule"
+)
+
+// pool plays several schedules at once, and begins the next one whenever there is room. One goroutine calls its
+// methods, and its runs call those of their [worker].
+type pool struct {
+	ctx       context.Context
+	play      func(context.Context, schedule.Schedule, *worker) (*Run, error)
+	discard   func(played)
+	late      func() bool // no more runs may begin
+	keepGoing bool
+	changed   chan struct{}
+
+	mu       sync.Mutex
+	workers  int    // at most
+	noRounds bool   // each schedule needs its own run
+	jobs     []*job // in the order of the campaign
+	busy     []*worker
+}
+
+// job is a schedule whose result the campaign has not got yet.
+type job struct {
+	schedule.Schedule
+	played
+	by      *worker // nil unless it runs
+	ended   bool
+	company bool // other runs or rounds may have disturbed it
+	own     bool // it has tested nothing as a round
+}
+
+func (j *job) waits() bool { return j.by == nil && !j.ended }
+
+// errOwnRun is returned for a round that must be played again as a run of its own.
+var errOwnRun = errors.New("the schedule needs its own run")
+
+// worker is one run of a pool.
+type worker struct {
+	*pool
+	job      *job
+	stop     context.CancelFunc
+	stopped  bool
+	starting bool
+}
+
+// offer replaces the schedules, and returns their jobs. Runs of those that were offered before go on.
+func (p *pool) offer(batch []schedule.Schedule) []*job {
+	p.mu.Lock()
+	old := p.jobs
+	p.jobs = nil
+	for _, s := range batch {
+		j := &job{Schedule: s}
+		if i := slices.IndexFunc(old, func(j *job) bool { return j.String() == s.String() }); i >= 0 {
+			j = old[i]
+			old = slices.Delete(old, i, i+1)
+		}
+		p.jobs = append(p.jobs, j)
+	}
+	p.interrupt(old)
+	for slices.ContainsFunc(p.busy, func(w *worker) bool { return w.stopped }) {
+		p.wait()
+	}
+	defer p.mu.Unlock()
+	for _, j := range old {
+		p.discard(j.played)
+	}
+	return slices.Clone(p.jobs)
+}
+
+// close ends all runs.
+func (p *pool) close() { p.offer(nil) }
+
+func (p *pool) interrupt(jobs []*job) {
+	for _, j := range jobs {
+		if j.by != nil {
+			j.by.stopped = true
+			j.by.stop()
+		}
+	}
+}
+
+// wait gives up the lock until something has changed, or a second has passed.
+func (p *pool) wait() {
+	p.mu.Unlock()
+	defer p.mu.Lock()
+	select {
+	case <-p.changed:
+	case <-time.After(time.Second):
+	}
+}
+
+func (p *pool) signal() {
+	select {
+	case p.changed <- struct{}{}:
+	default:
+	}
+}
+
+// await returns some jobs that have ended, and forgets them. A suspect one comes only while nothing runs, so that it can
+// be repeated alone. tell gets the schedules that run meanwhile.
+func (p *pool) await(tell func([]schedule.Schedule)) (ended []*job) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for {
+		wanted := p.wanted()
+		p.interrupt(p.jobs[len(wanted):])
+		ended = slices.DeleteFunc(slices.Clone(wanted), func(j *job) bool { return !j.ended })
+		sure := slices.DeleteFunc(slices.Clone(ended), func(j *job) bool { return j.suspect() })
+		if len(sure) > 0 && !p.late() { // the campaign ends with the first results that are late
+			ended = sure
+			break
+		}
+		if p.begin(wanted, len(ended) == 0); len(p.busy) == 0 {
+			break
+		}
+		var running []schedule.Schedule
+		for _, w := range p.busy {
+			running = append(running, w.job.Schedule)
+		}
+		tell(running)
+		p.wait()
+	}
+	p.jobs = slices.DeleteFunc(p.jobs, func(j *job) bool { return slices.Contains(ended, j) })
+	return ended
+}
+
+// wanted returns the jobs up to the first one that probably ends the campaign, or shows that runs disturb each other.
+func (p *pool) wanted() []*job {
+	for i, j := range p.jobs {
+		if j.ended && (j.err != nil || j.suspect() && (!p.keepGoing || !j.failed())) {
+			return p.jobs[:i+1]
+		}
+	}
+	return p.jobs
+}
+
+// begin starts runs while there is room. A program needs the processor while it starts, and then it mostly waits. So
+// only one for each core starts at a time. needed says that one must run, even if it is late.
+func (p *pool) begin(jobs []*job, needed bool) {
+	for _, j := range jobs {
+		starting := 0
+		for _, w := range p.busy {
+			if w.starting {
+				starting++
+			}
+		}
+		if len(p.busy) >= p.workers || starting >= runtime.GOMAXPROCS(0) || p.late() && (!needed || len(p.busy) > 0) {
+			return
+		}
+		if !j.waits() {
+			continue
+		}
+		ctx, stop := context.WithCancel(p.ctx)
+		w := &worker{pool: p, job: j, stop: stop, starting: true}
+		j.by, j.company, p.busy = w, false, append(p.busy, w)
+		for _, other := range p.busy {
+			other.job.company = other.job.company || len(p.busy) > 1
+		}
+		go func() {
+			defer stop()
+			run, err := p.play(ctx, j.Schedule, w)
+			w.end(played{run, err})
+		}()
+	}
+}
+
+// disturbed gives later runs less company, after one has failed that is fine alone. It may be nil.
+func (p *pool) disturbed(r *Run) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	switch {
+	case r != nil && len(r.After) > 0:
+		p.noRounds = true
+	case r != nil && r.History != nil && r.endedEarly():
+		p.workers = 1
+	default:
+		p.workers = max(p.workers/4, 1)
+	}
+}
+
+// end takes the result of the worker's last job. If that has none, it waits again.
+func (w *worker) end(result played) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	defer w.signal()
+	j := w.job
+	j.by, w.busy = nil, slices.DeleteFunc(w.busy, func(other *worker) bool { return other == w })
+	if own := errors.Is(result.err, errOwnRun); own || w.stopped {
+		j.own = j.own || own
+		w.discard(result)
+	} else {
+		j.played, j.ended = result, true
+	}
+}
+
+// ready says that the program has started.
+func (w *worker) ready() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.starting = false
+	w.signal()
+}
+
+// spare returns a job that can be the worker's next round, or nil.
+func (w *worker) spare(fits func(schedule.Schedule) bool) *job {
+	i := slices.IndexFunc(w.wanted(), func(j *job) bool { return j.waits() && !j.own && fits(j.Schedule) })
+	if i < 0 || w.stopped || w.noRounds || w.late() {
+		return nil
+	}
+	return w.jobs[i]
+}
+
+// hasMore reports whether there is a schedule for another round.
+func (w *worker) hasMore(fits func(schedule.Schedule) bool) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.spare(fits) != nil
+}
+
+// next returns a schedule for another round, if there is one. Only then does it take the result of the last round.
+func (w *worker) next(last *Run, fits func(schedule.Schedule) bool) (s schedule.Schedule, ok bool) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	j := w.spare(fits)
+	if j == nil {
+		return s, false
+	}
+	w.job.by, w.job.played, w.job.ended = nil, played{run: last}, true
+	w.job, j.by, j.company = j, w, true
+	w.signal()
+	return j.Schedule, true
+}

@@ -1,0 +1,135 @@
+package campaign
+
+import (
+	"context"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/round"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/supervise"
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+)
+
+// mostRounds is how many schedules share a run. Each round reads the output of all earlier ones again.
+const mostRounds = 10
+
+// rounds says whether schedules may share a run: see package round.
+type rounds struct {
+	round.Fit
+	possible       bool
+	useful, wasted atomic.Int64 // rounds after the first that counted, and those that were played again
+}
+
+// planRounds decides whether the program's runs can have several rounds. Each record must have its own rows, and one
+// process must read one topic. If the records were made to outlast the first commit, they may not outlast another.
+func (t *Program) planRounds() {
+	d, source := t.Found.Delivery, t.Found.World.Source()
+	t.rounds.Fit = round.NewFit(t.first.History)
+	t.rounds.possible = t.anyInput() && round.Separable(t.first.History) && len(t.Found.World.Procs()) == 1 &&
+		d.Rest == 0 && !d.Compacted && !t.NewGroup && len(source.Further)+len(source.Lookups) == 0 &&
+		t.records == t.Hop.Records && t.first.seen.visible
+}
+
+// open reports whether rounds are possible, and have not mostly been in vain.
+func (r *rounds) open() bool { return r.possible && r.wasted.Load() < 3+r.useful.Load() }
+
+// series is the part of a run that belongs to a pool.
+type series struct {
+	*worker
+	origin  round.Origin      // of the next round
+	began   time.Duration     // the origin of this round
+	current schedule.Schedule // as the campaign has it
+	number  int               // of rounds before it
+	earlier []schedule.Fault  // in these
+	waiting time.Time         // since when it waits for the program to read again
+}
+
+// Apply takes the next event of a run.
+func (a *attempt) Apply(e *model.Event) {
+	if a.seen.Apply(e); a.series != nil {
+		a.series.origin.Apply(e)
+		if e.Kind == model.Request && e.Op == "Fetch" || e.Op == model.Listens {
+			a.series.ready()
+		}
+	}
+}
+
+// shares reports whether the run may get further rounds.
+func (a *attempt) shares() bool {
+	return a.series != nil && a.of.rounds.open() && a.Schedule.Input != schedule.Flood
+}
+
+// nextRound is Next of a run. It judges the round that has drained. If that is not a plain success, the run ends.
+func (a *attempt) nextRound(ctx context.Context, collect func() error) (_ *supervise.Round, wait bool) {
+	s, t := a.series, a.of
+	if !t.rounds.open() || s.number+1 == mostRounds || a.seen.written < len(a.seen.ids) || !s.hasMore(t.rounds.Has) {
+		return nil, false
+	}
+	if !s.origin.Reads(engine.Replica(programs.World, 0)) {
+		if s.waiting.IsZero() {
+			s.waiting = time.Now()
+		}
+		return nil, time.Since(s.waiting) < firstPatience+3*t.startup
+	}
+	if collect() != nil {
+		return nil, false // it fails again at the end
+	}
+	h, err := supervise.History(ctx, a.Folder, a.ID, a.World, a.Target)
+	if err != nil {
+		return nil, false
+	}
+	last := a.lastRound(h)
+	if last.suspect() || !a.counts(last) || !round.Separable(last.History) {
+		return nil, false
+	}
+	next, ok := s.next(last, t.rounds.Has)
+	if !ok {
+		return nil, false
+	}
+	t.rounds.useful.Add(int64(min(s.number, 1)))
+	s.earlier = append(s.earlier, s.current.Faults...)
+	s.current, s.number, s.began, s.waiting = next, s.number+1, s.origin.At, time.Time{}
+	a.seen.nextRound()
+	return &supervise.Round{Faults: s.origin.Shift(next.Faults), Inputs: a.inputs(next, sim.UsualPace, s.number)}, false
+}
+
+// lastRound returns the last round of a history as a run without files.
+func (a *attempt) lastRound(h *model.History) *Run {
+	s := a.series
+	if s.number > 0 {
+		h = round.Cut(h, s.began)
+	}
+	r := &Run{Verdict: supervise.VerdictOf(a.World, s.current, h, true), After: slices.Clone(s.earlier)}
+	r.Schedule, r.World = s.current, a.World
+	return r
+}
+
+// counts reports whether a round without a failure says as much as a run of its own. Values can depend on earlier rounds.
+func (a *attempt) counts(r *Run) bool {
+	found := a.of.Found
+	return len(r.After) == 0 || round.Struck(r.Schedule, r.result().Unfired) &&
+		!slices.ContainsFunc(found.Delivery.Account(r.History).Records, func(f props.Fate) bool { return f.Doubt != "" }) &&
+		!slices.ContainsFunc(props.Judge(r.History, found.World.Measured), func(b props.Broken) bool {
+			return found.Claims[b.Property] == sim.SameState
+		})
+}
+
+// endRounds replaces a run that had several rounds by its last one. A failure there is repeated alone, so no files stay.
+func (a *attempt) endRounds(err error) error {
+	if a.series == nil || a.series.number == 0 {
+		return err
+	}
+	if a.forget(); err == nil {
+		if a.Run = a.lastRound(a.History); len(a.Broken) > 0 || a.counts(a.Run) {
+			return nil
+		}
+	}
+	a.of.rounds.wasted.Add(1)
+	return errOwnRun
+}

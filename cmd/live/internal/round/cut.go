@@ -1,0 +1,82 @@
+package round
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+)
+
+// Cut returns the history of the last round of a run, whose origin is at a time. Lives, events and faults count from
+// there, and what was read at the end lacks the rows of earlier rounds.
+func Cut(h *model.History, at time.Duration) *model.History {
+	var origin Origin
+	earlier, open := make(ids), make(map[int64]bool) // open are requests whose response is in the round
+	for i := range h.Events() {
+		if e := &h.Events()[i]; e.At > at {
+			open[e.Of] = true
+		} else if origin.Apply(e); e.Proc == engine.Feeder {
+			earlier.add(e)
+		}
+	}
+	cut, seqs := new(model.History), make(map[int64]int64)
+	for _, e := range h.Events() {
+		switch {
+		case e.Kind == model.Observe:
+			if !earlier.removeFrom(&e) {
+				continue
+			}
+		case e.At <= at && !open[e.Seq] && e.Op != model.RealTime && e.Op != model.Claims:
+			continue
+		}
+		point := origin.back(schedule.PointOf(&e))
+		e.Life, e.Nth, e.Of = point.Life, point.Nth, seqs[e.Of]
+		if f, err := schedule.ParseFault(e.Note); err == nil {
+			f.At = origin.back(f.At)
+			e.Note = f.String()
+		}
+		seqs[e.Seq] = cut.Append(e).Seq
+	}
+	return cut
+}
+
+// Separable reports whether all that was read at the end of a run has IDs. Other rows would count for the next round too.
+func Separable(h *model.History) bool {
+	return !slices.ContainsFunc(h.Events(), func(e model.Event) bool {
+		return e.Kind == model.Observe && (slices.ContainsFunc(e.Rows, func(r model.SinkRow) bool { return r.ID == "" }) ||
+			slices.ContainsFunc(e.Parts, func(p model.Part) bool {
+				return slices.ContainsFunc(p.Records, func(r model.Record) bool { return r.ID == "" && r.Kind == model.Data })
+			}))
+	})
+}
+
+// ids are those of some input records.
+type ids map[string]bool
+
+func (all ids) add(e *model.Event) {
+	for _, p := range e.Parts {
+		for _, r := range p.Records {
+			all[r.ID] = r.ID != ""
+		}
+	}
+}
+
+// cover reports whether a row belongs only to these records.
+func (all ids) cover(id string) bool {
+	return !slices.ContainsFunc(strings.Split(id, props.And), func(one string) bool { return !all[one] })
+}
+
+// removeFrom removes their rows from what was read, and reports whether the event is still needed.
+func (all ids) removeFrom(e *model.Event) bool {
+	had := len(e.Rows)
+	e.Rows = slices.DeleteFunc(slices.Clone(e.Rows), func(r model.SinkRow) bool { return all.cover(r.ID) })
+	e.Parts = slices.Clone(e.Parts)
+	for i, p := range e.Parts {
+		e.Parts[i].Records = slices.DeleteFunc(slices.Clone(p.Records), func(r model.Record) bool { return all.cover(r.ID) })
+	}
+	return had == 0 || len(e.Rows) > 0 || e.Op != model.RowVersion && e.Op != "object"
+}

@@ -1,0 +1,63 @@
+package round
+
+import (
+	"slices"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+)
+
+// Fit knows which schedules mean the same for a process that has worked before as for a new one.
+type Fit struct {
+	// setup are operations whose count includes requests that a process sends only once.
+	setup map[string]bool
+}
+
+// NewFit learns from a run without faults.
+func NewFit(h *model.History) Fit {
+	f, working := Fit{make(map[string]bool)}, false
+	sinks := make(map[string]map[string]int) // by operation
+	for i := range h.Events() {
+		e := &h.Events()[i]
+		if !e.Kind.Boundary() || e.Proc == engine.Feeder {
+			continue
+		}
+		working = working || e.Op == "Fetch" && slices.ContainsFunc(e.Parts, func(p model.Part) bool { return len(p.Records) > 0 })
+		if f.setup[e.Op] = f.setup[e.Op] || !working; e.Kind == model.Call {
+			if sinks[e.Op] == nil {
+				sinks[e.Op] = make(map[string]int)
+			}
+			sinks[e.Op][e.Meaning().Sink]++
+		}
+	}
+	for op, counts := range sinks {
+		for _, n := range counts {
+			f.setup[op] = f.setup[op] || n == 1 && len(counts) > 1 // some set themselves up at the first record
+		}
+	}
+	return f
+}
+
+// Has reports whether a schedule can be a later round. Its faults must be at the requests that records cause. A delay
+// that has to outlast a commit is measured from the start of the process, so it does not fit.
+func (f Fit) Has(s schedule.Schedule) bool {
+	does := func(do schedule.Do) bool {
+		return slices.ContainsFunc(s.Faults, func(fault schedule.Fault) bool { return fault.Action.Do == do })
+	}
+	return len(s.Faults) > 0 && s.Input != schedule.Flood && !(does(schedule.Delay) && does(schedule.Kill)) &&
+		!slices.ContainsFunc(s.Faults, func(fault schedule.Fault) bool {
+			at := fault.At
+			kafka := at.Kind == model.Request || at.Kind == model.Reply
+			return at.Life == 1 && (f.setup[at.Op] || schedule.Frequent(at.Op) || kafka && !schedule.Decides(model.Request, at.Op))
+		})
+}
+
+// Struck reports whether a round has had the faults of its schedule. Of errors in a row, the first is enough, because a
+// program may stop after it.
+func Struck(s schedule.Schedule, unfired []schedule.Fault) bool {
+	return !slices.ContainsFunc(unfired, func(f schedule.Fault) bool {
+		f.At.Nth--
+		return !slices.Contains(s.Faults, f)
+	})
+}
