@@ -195,8 +195,7 @@ func (p *program) exec(ctx context.Context, t *campaign.Program, o campaign.Opti
 		return err
 	}
 	defer end()
-	o.Tell("without faults")
-	err = t.Find(ctx)
+	err = whileTelling(o.Tell, "without faults", func() error { return t.Find(ctx) })
 	switch clear(); {
 	case err == nil:
 	case errors.As(err, new(exit.Error)) || ctx.Err() != nil:

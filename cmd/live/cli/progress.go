@@ -40,3 +40,17 @@ func (p *program) gaugeWith(log func(line func() string)) (clear func(), tell fu
 		log(func() string { return line })
 	}
 }
+
+// whileTelling does some work, and tells each second that it goes on.
+func whileTelling(tell func(string), doing string, work func() error) error {
+	done := make(chan error, 1)
+	go func() { done <- work() }()
+	for {
+		tell(doing)
+		select {
+		case err := <-done:
+			return err
+		case <-time.After(time.Second):
+		}
+	}
+}
