@@ -3,7 +3,6 @@ package model
 import (
 	"crypto/sha256"
 	"encoding/hex"
-	"hash"
 	"slices"
 )
 
@@ -12,8 +11,6 @@ import (
 // concurrent use.
 type History struct {
 	events []Event
-	sum    hash.Hash
-	buf    []byte
 }
 
 // Append adds e at the end with the next Seq, and returns a pointer to the stored event. This pointer, like all
@@ -24,20 +21,7 @@ func (h *History) Append(e Event) *Event {
 		h.events = slices.Grow(h.events, min(3*len(h.events), 1024)) // append would copy a usual run five times
 	}
 	h.events = append(h.events, e)
-	if h.sum == nil {
-		h.sum = sha256.New()
-	}
-	stored := &h.events[len(h.events)-1]
-	if e.Kind == Note && e.Op == Claims && e.Proc == "" {
-		return stored
-	}
-	told := stored
-	if e.Kind == Note && e.Op == Print {
-		told = &Event{Seq: e.Seq, At: e.At, Proc: e.Proc, Life: e.Life, Kind: Note, Op: Print}
-	}
-	h.buf = append(appendExecution(h.buf[:0], told), '\n')
-	h.sum.Write(h.buf)
-	return stored
+	return &h.events[len(h.events)-1]
 }
 
 // Print is the Op of a note with a line of a program's output. [History.Digest] leaves the line out, because it
@@ -64,8 +48,17 @@ func (h *History) Len() int { return len(h.events) }
 // Digest returns 16 hex digits over the text form of all events so far, without the output of programs (see
 // [Print]). Two runs with the same digest are the same execution, event by event.
 func (h *History) Digest() string {
-	if h.sum == nil {
-		return hex.EncodeToString(sha256.New().Sum(nil)[:8])
+	sum, line := sha256.New(), []byte(nil)
+	for i := range h.events {
+		e := &h.events[i]
+		if e.Kind == Note && e.Op == Claims && e.Proc == "" {
+			continue
+		}
+		if e.Kind == Note && e.Op == Print {
+			e = &Event{Seq: e.Seq, At: e.At, Proc: e.Proc, Life: e.Life, Kind: Note, Op: Print}
+		}
+		line = append(appendExecution(line[:0], e), '\n')
+		sum.Write(line)
 	}
-	return hex.EncodeToString(h.sum.Sum(nil)[:8])
+	return hex.EncodeToString(sum.Sum(nil)[:8])
 }

@@ -19,6 +19,8 @@ import (
 // pass at a time, when it is due in virtual time and all processes wait. Only virtual time and names decide which
 // one is next, so two runs of the same schedule have the same order.
 type gate struct {
+	timer *time.Timer // of rest
+
 	seed  uint64
 	start time.Time
 	names *tap.Names

@@ -399,11 +399,15 @@ func earlier(a, b time.Time) time.Time {
 
 // rest waits until something arrives or the time comes.
 func (g *gate) rest(until time.Time) {
-	timer := time.NewTimer(time.Until(until))
-	defer timer.Stop()
+	if g.timer == nil {
+		g.timer = time.NewTimer(time.Until(until))
+	} else {
+		g.timer.Reset(time.Until(until))
+	}
+	defer g.timer.Stop()
 	select {
 	case <-g.wake:
-	case <-timer.C:
+	case <-g.timer.C:
 	}
 }
 
