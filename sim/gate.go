@@ -190,13 +190,13 @@ func (g *gate) next() (*held, time.Time) {
 	}
 	var best *held
 	var at time.Time
-	seen := make(map[stream]bool, len(g.held))
+	seen := make([]stream, 0, 32) // there are few, and this runs before each event
 	for _, h := range g.held {
 		key := stream{h.Life, h.Stream}
-		if seen[key] {
+		if slices.Contains(seen, key) {
 			continue // its stream has an earlier one
 		}
-		seen[key] = true
+		seen = append(seen, key)
 		due := h.due
 		if h.life.pausedUntil.After(due) {
 			due = h.life.pausedUntil

@@ -8,7 +8,10 @@ import (
 
 // leastHeap is how many bytes the heap may have before a garbage collection between two runs. During a run there
 // is none, because it would change the order of goroutines.
-const leastHeap = 256 << 20
+const leastHeap = 96 << 20
+
+// runaway is how many bytes a run may need at least before it is collected all the same.
+const runaway = 1 << 30
 
 // heapLimit is leastHeap, or twice the heap after the last collection if that is more: killed programs that do not
 // end stay in memory.
@@ -64,6 +67,6 @@ func steady() {
 		runtime.GC()
 		runtime.ReadMemStats(&m)
 		heapLimit = max(leastHeap, 2*m.HeapAlloc)
-		debug.SetMemoryLimit(int64(4 * heapLimit)) // a runaway run is collected all the same
+		debug.SetMemoryLimit(int64(max(runaway, 4*heapLimit)))
 	}
 }
