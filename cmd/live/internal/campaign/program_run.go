@@ -76,7 +76,10 @@ func (t *Program) playAs(ctx context.Context, a *attempt, w sim.World, pace sim.
 		},
 	}}
 	a.others, a.Prepare = others, a.reset
-	a.Aborts, a.Program.FastClock = a.aborts, a.clock
+	if a.Aborts, a.Program.FastClock = a.aborts, a.clock; a.clock != "" {
+		// Its timers end sooner, and some programs hang on this clock. The real one decides whether it is stuck.
+		a.Liveness = min(a.Liveness, a.Liveness/programs.ClockSpeed+3*t.startup)
+	}
 	var before []byte // what --sink prints
 	if w.Input == nil {
 		a.Liveness, w.Drained = t.Start.connectIn(), a.started

@@ -2,6 +2,7 @@ package program
 
 import (
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -17,13 +18,16 @@ func FindFastClock() (string, error) {
 	return "", errors.New("libfaketime is not installed. On Debian or Ubuntu: apt-get install libfaketime")
 }
 
-// clock returns the variables that make the clocks and timers of a program ten times as fast.
+// ClockSpeed is how many times as fast the faster clock is.
+const ClockSpeed = 10
+
+// clock returns the variables that speed up the clocks and timers of a program.
 func (c Command) clock() []string {
 	if c.FastClock == "" {
 		return nil
 	}
 	return []string{
-		"LD_PRELOAD=" + strings.TrimSpace(c.FastClock+" "+os.Getenv("LD_PRELOAD")), "FAKETIME=+0 x10",
+		"LD_PRELOAD=" + strings.TrimSpace(c.FastClock+" "+os.Getenv("LD_PRELOAD")), fmt.Sprint("FAKETIME=+0 x", ClockSpeed),
 		"FAKETIME_DONT_FAKE_MONOTONIC=0", "FAKETIME_FORCE_MONOTONIC_FIX=0",
 		"FAKETIME_DISABLE_SHM=1", // a killed process would leave its shared memory behind
 	}
