@@ -18,7 +18,8 @@ func listed() bool {
 	}
 	defer list.Close()
 	lines := bufio.NewScanner(list)
-	return lines.Scan() && lines.Scan() // some sandboxes have only the heading
+	lines.Scan() // some sandboxes have only this heading
+	return lines.Scan()
 }
 
 // SameUser reports whether a TCP connection on this machine comes from this user or from root. It is true where the
