@@ -202,7 +202,7 @@ func (w *worker) end(result played) {
 	}
 }
 
-// ready says that the program has started.
+// ready says that the program has started, or waits because of a fault.
 func (w *worker) ready() {
 	w.mu.Lock()
 	defer w.mu.Unlock()

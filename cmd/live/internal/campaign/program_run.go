@@ -67,6 +67,7 @@ func (t *Program) playAs(ctx context.Context, a *attempt, w sim.World, pace sim.
 	a.Options = supervise.Options{
 		Schedule: s, Folder: proc.Folder(filepath.Join(t.Out, id)), Safety: t.Start.finishIn(), Liveness: t.Start.finishIn(),
 		Quick: true, Leaves: true, Inherit: servers.Fronts, Progress: a, NewGroups: t.NewGroup, NoOverlap: t.untraced(),
+		Follows: a.series != nil,
 	}
 	a.Manifest = proc.Manifest{ID: id, Target: servers.Target, Choice: worlds.Choice{
 		World: w.Name, Program: &programs.Command{

@@ -181,6 +181,8 @@ func (r *run) drained(ctx context.Context) (drained, struck bool, err error) {
 	r.mu.Unlock()
 	if err == nil && ready {
 		drained, err = r.look.drained(ctx)
+	} else if err == nil && r.Follows {
+		err = r.look.read()
 	}
 	if r.Looked != nil && ready {
 		r.Looked(drained)

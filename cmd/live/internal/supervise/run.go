@@ -64,6 +64,8 @@ type Options struct {
 	// Next is called when the world has drained, and may let the same processes go on with another round. Nil: the run
 	// ends. If it says to wait, it is called again when the run has seen more events.
 	Next func() (_ *Round, wait bool)
+	// Follows passes events to Progress also while input comes or a fault lasts.
+	Follows bool
 	// Inherit are files that each process inherits, from descriptor 3.
 	Inherit []*os.File
 	// Progress becomes Outside of the [model.View], and gets each event there. Nil: that of the example's
