@@ -19,7 +19,8 @@ func TestHop(t *testing.T) {
 	dir := ownStack(t)
 	const tests = "../../../sim/testdata/pool"
 	for name, status := range map[string]int{"TestPool": exit.Broken, "TestInOrder": 0} {
-		said := live(t, status, "run", tests, "-run", name, "--dir", dir, "--out", t.TempDir(),
+		// A replay, a campaign and the repetition of its failure come one after the other.
+		said := liveWithin(t, 3*patience, status, "run", tests, "-run", name, "--dir", dir, "--out", t.TempDir(),
 			"--schedule", tests+"/testdata/schedules/TestPool-6.schedule")
 		t.Log(said)
 		if !strings.Contains(said, "killed after request OffsetCommit") ||

@@ -101,7 +101,12 @@ func runsOf(s *stack.Stack) string { return filepath.Join(filepath.Dir(s.Dir()),
 // live runs live as a program and returns what it printed.
 func live(t *testing.T, status int, args ...string) string {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	return liveWithin(t, patience, status, args...)
+}
+
+func liveWithin(t *testing.T, limit time.Duration, status int, args ...string) string {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(t.Context(), limit)
 	defer cancel()
 	cmd := command(ctx, args...)
 	var out bytes.Buffer
