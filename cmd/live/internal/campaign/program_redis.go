@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/sockets"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/redis"
 	"github.com/hopcheck/hopcheck/sim/rows"
@@ -21,7 +22,7 @@ func Redis(usual string) Server {
 			return Served{}, err
 		}
 		server := redis.NewServer()
-		go programs.Accept(l, server.Serve)
+		go sockets.Accept(l, server.Serve)
 		return Served{
 			Fronts: []programs.Front{{
 				Protocol: redis.Protocol, Server: l.Addr().String(), Usual: usual, Env: redisVariables(os.Environ()),

@@ -16,6 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/sasl"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/sockets"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/stack"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/target"
 	"github.com/hopcheck/hopcheck/model"
@@ -125,7 +126,7 @@ func (b *brokers) exist(topics []string) error {
 
 // serve forwards connections of the program to a broker, until the listener is closed.
 func (b *brokers) serve(from net.Listener, address string) {
-	Accept(from, func(program net.Conn) {
+	sockets.Accept(from, func(program net.Conn) {
 		if err := b.connect(program, address); err != nil {
 			fmt.Fprintf(os.Stderr, "live: the connection to broker %s ends: %v\n", address, err)
 		}

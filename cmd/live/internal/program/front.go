@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/pgrun"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/sockets"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/postgres/proxy"
 	"github.com/hopcheck/hopcheck/sim/redis"
@@ -99,6 +100,6 @@ func (c Command) open(env sim.Env, f Front) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	go Accept(l, each)
-	return l.Addr().String(), c.join(f.Usual, func(l net.Listener) { Accept(l, each) })
+	go sockets.Accept(l, each)
+	return l.Addr().String(), c.join(f.Usual, func(l net.Listener) { sockets.Accept(l, each) })
 }

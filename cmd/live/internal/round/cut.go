@@ -44,7 +44,7 @@ func Cut(h *model.History, at time.Duration) *model.History {
 	return cut
 }
 
-// Separable reports whether all that was read at the end of a run has IDs. Other rows would count for the next round too.
+// Separable reports whether every row in the sinks has an ID. [Cut] cannot tell which round wrote a row without one.
 func Separable(h *model.History) bool {
 	return !slices.ContainsFunc(h.Events(), func(e model.Event) bool {
 		return e.Kind == model.Observe && (slices.ContainsFunc(e.Rows, func(r model.SinkRow) bool { return r.ID == "" }) ||

@@ -99,18 +99,11 @@ func (b *Board) closePorts() {
 }
 
 func (b *Board) serve(l net.Listener, port string) {
-	for {
-		conn, err := l.Accept()
-		if err != nil {
-			return
+	sockets.Accept(l, func(conn net.Conn) {
+		if pid := b.route(conn, port); pid != 0 {
+			_ = hand(conn.(*net.TCPConn), address(b.Dir, port, pid)) // the process may just have been killed
 		}
-		go func() {
-			defer conn.Close()
-			if pid := b.route(conn, port); pid != 0 {
-				_ = hand(conn.(*net.TCPConn), address(b.Dir, port, pid)) // the process may just have been killed
-			}
-		}()
-	}
+	})
 }
 
 // route returns the process that gets a connection, or 0.
