@@ -48,7 +48,7 @@ func (a *attempt) feed(source *input.Source, pace sim.Pace, earlier []byte) rows
 	}
 	a.Program.SmallIDs = source.Small() || strings.Contains(a.of.Hop.Request, "{int}")
 	n := plan.Records + input.ExtraIDs(plan.With)
-	if a.shares() {
+	if a.Next != nil {
 		n = mostRounds * wholeBlocks(n)
 	}
 	reader := a.of.newIDs(a.Program.Reader(), n, earlier)

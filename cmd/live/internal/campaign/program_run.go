@@ -81,6 +81,10 @@ func (t *Program) playAs(ctx context.Context, a *attempt, w sim.World, pace sim.
 		// Its timers end sooner, and some programs hang on this clock. The real one decides whether it is stuck.
 		a.Liveness = min(a.Liveness, a.Liveness/programs.ClockSpeed+3*t.startup)
 	}
+	var collect func() error // reads the servers beside Kafka and S3
+	if a.shares() {
+		a.Next = func() (*supervise.Round, bool) { return a.nextRound(ctx, collect) }
+	}
 	var before []byte // what --sink prints
 	if w.Input == nil {
 		a.Liveness, w.Drained = t.Start.connectIn(), a.started
@@ -106,7 +110,7 @@ func (t *Program) playAs(ctx context.Context, a *attempt, w sim.World, pace sim.
 	if t.Brokers != nil {
 		defer a.clean()
 	}
-	collect := func() (err error) {
+	collect = func() (err error) {
 		closing, err = others.holds(ctx, a.World.Rows)
 		if err = cmp.Or(err, t.toldApart()); err != nil || t.Sink == "" || w.Input == nil {
 			return err
@@ -114,9 +118,6 @@ func (t *Program) playAs(ctx context.Context, a *attempt, w sim.World, pace sim.
 		table, err := a.table(ctx, t.Reset != "" || len(bytes.TrimSpace(before)) == 0)
 		closing = append(closing, t.apart(table)...)
 		return err
-	}
-	if a.shares() {
-		a.Next = func() (*supervise.Round, bool) { return a.nextRound(ctx, collect) }
 	}
 	return a, a.play(ctx, collect)
 }
