@@ -68,7 +68,7 @@ func TestExecServices(t *testing.T) {
 		{"ignore_status", "--web payments.invalid", "at least once"},
 		{"mark_first", ownRedis + " --web PAYMENTS_URL", "at least once"},
 		{"count", ownRedis, "same state"},
-		{"push", ownRedis + " --claim exactly-once", "at most once"},
+		{"push", ownRedis + " --claim exactly-once", "exactly once"},
 		{"charge", "--web PAYMENTS_URL", ""},
 		{"script", ownRedis + " --claim exactly-once", ""},
 		{"store", ownRedis + " --claim exactly-once", ""},
