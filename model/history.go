@@ -18,11 +18,14 @@ type History struct {
 func (h *History) Append(e Event) *Event {
 	e.Seq = int64(len(h.events)) + 1
 	if len(h.events) == cap(h.events) {
-		h.events = slices.Grow(h.events, min(3*len(h.events), 1024)) // append would copy a usual run five times
+		h.Grow(min(3*len(h.events), 1024)) // append would copy a usual run five times
 	}
 	h.events = append(h.events, e)
 	return &h.events[len(h.events)-1]
 }
+
+// Grow makes room for n more events, so that [History.Append] need not copy the others.
+func (h *History) Grow(n int) { h.events = slices.Grow(h.events, n) }
 
 // Print is the Op of a note with a line of a program's output. [History.Digest] leaves the line out, because it
 // may have an address in memory or the number of a goroutine.

@@ -101,6 +101,7 @@ func (g *gate) collect() {
 	arrived, notes := g.arrived, g.notes
 	g.arrived, g.notes = nil, nil
 	g.mu.Unlock()
+	defer g.reuse(arrived, notes)
 
 	slices.SortStableFunc(notes, func(a, b noted) int {
 		return cmp.Or(cmp.Compare(a.life.Proc, b.life.Proc),
@@ -123,6 +124,20 @@ func (g *gate) collect() {
 		}
 		h.due = now.Add(g.latency(c))
 		g.held = append(g.held, h)
+	}
+}
+
+// reuse keeps the room of two lists that collect has read, for what arrives next.
+func (g *gate) reuse(arrived []*tap.Crossing, notes []noted) {
+	clear(arrived)
+	clear(notes)
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if g.arrived == nil {
+		g.arrived = arrived[:0]
+	}
+	if g.notes == nil {
+		g.notes = notes[:0]
 	}
 }
 

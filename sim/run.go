@@ -167,6 +167,7 @@ func play(w World, s schedule.Schedule) (*Result, error) {
 		Kills: r.kills, Unfired: r.gate.plan.Unfired(),
 	}
 	_, res.crashes = r.outside.(crasher)
+	eventsBefore = min(len(res.History.Events()), 4096)
 	// Goroutines that are left must not keep these in memory.
 	r.gate.hist, r.gate.view, r.objects, r.cluster, r.services = nil, nil, nil, nil, nil
 	return res, nil
@@ -194,6 +195,9 @@ func (r *run) start(t Traffic) {
 		}
 	}
 }
+
+// eventsBefore is the length of the last history, up to a limit. The next one is usually about as long.
+var eventsBefore int
 
 func newRun(w World, s schedule.Schedule) (*run, error) {
 	r := &run{
@@ -225,6 +229,7 @@ func newRun(w World, s schedule.Schedule) (*run, error) {
 		hist: new(model.History), view: model.NewView(),
 		wake: make(chan struct{}, 1),
 	}
+	r.gate.hist.Grow(eventsBefore + eventsBefore/4)
 	r.gate.view.Outside = r.outside
 	return r, r.startServices(s.Seed)
 }

@@ -27,7 +27,7 @@ func produceRequest(n *Names, q kmsg.Request, e *model.Event) {
 		topic := n.topic(t.Topic, t.TopicID)
 		for _, p := range t.Partitions {
 			part := model.PartOf(topic, p.Partition)
-			for _, b := range batches(p.Records) {
+			for b := range batches(p.Records) {
 				e.Producer, e.Epoch = b.ProducerID+1, max(b.ProducerEpoch, 0)
 				if part.Sequence < 0 {
 					part.Sequence = b.FirstSequence

@@ -5,6 +5,7 @@ import (
 	"io"
 	"net"
 	"os"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -76,8 +77,11 @@ func (c *Conn) Write(b []byte) (int, error) {
 		c.mu.Unlock()
 		return 0, net.ErrClosed
 	}
-	c.partial = append(c.partial, b...)
-	frames, rest := cut(c.partial)
+	whole := b // cut makes copies
+	if len(c.partial) > 0 {
+		whole = append(c.partial, b...)
+	}
+	frames, rest := cut(whole)
 	c.partial = rest
 	crossings := make([]*Crossing, len(frames))
 	for i, f := range frames {
@@ -92,36 +96,34 @@ func (c *Conn) Write(b []byte) (int, error) {
 
 // request decodes a frame of the process; the caller holds mu.
 func (c *Conn) request(frame []byte) *Crossing {
-	s, e := c.life.names.decodeRequest(frame)
-	x := &Crossing{
-		Life: c.life, Event: e, Stream: c.requests, Corr: s.corr, Peer: c.peer, Request: s.req,
-		gone:  func() bool { return c.silent.Load() || c.isClosed() && !c.isLate(s.corr) },
-		given: func() bool { return c.isClosed() && c.isLate(s.corr) },
-		settle: func(v Verdict) {
-			if v.Do != Pass || !s.replies {
-				defer c.landed(s.corr)
-			}
-			switch v.Do {
-			case Pass:
-				c.await(s)
-				c.forward(frame)
-			case Answer:
-				c.answerInstead(s, v.Code)
-			case Forget:
-				c.forget(s)
-			case Lose:
-				c.silent.Store(true)
-				s.crossing.afterLag(func() { c.breakWith(io.EOF) })
-			case Drop:
-			}
-		},
+	x := &Crossing{Life: c.life, Stream: c.requests, Peer: c.peer}
+	s := c.life.names.readRequest(frame, &x.Event)
+	s.crossing, x.Corr, x.Request = x, s.corr, s.req
+	x.gone = func() bool { return c.silent.Load() || c.isClosed() && !c.isLate(x.Corr) }
+	x.given = func() bool { return c.isClosed() && c.isLate(x.Corr) }
+	x.settle = func(v Verdict) {
+		if v.Do != Pass || !s.replies {
+			defer c.landed(s.corr)
+		}
+		switch v.Do {
+		case Pass:
+			c.await(s)
+			c.forward(frame)
+		case Answer:
+			c.answerInstead(s, v.Code)
+		case Forget:
+			c.forget(s)
+		case Lose:
+			c.silent.Store(true)
+			s.crossing.afterLag(func() { c.breakWith(io.EOF) })
+		case Drop:
+		}
 	}
 	x.detach = func() {
 		c.mu.Lock()
 		defer c.mu.Unlock()
-		c.late[s.corr] = true
+		c.late[x.Corr] = true
 	}
-	s.crossing = x
 	if s.replies {
 		c.asked[s.corr] = s
 	}
@@ -224,11 +226,8 @@ func (c *Conn) arrive(frame []byte, truth string) {
 	c.mu.Unlock()
 
 	defer c.landed(corr)
-	e := c.life.names.decodeReply(s, frame)
-	e.Err = cmp.Or(truth, e.Err)
-	c.life.names.seeEnds(&e)
-	c.life.gate.Submit(&Crossing{
-		Life: c.life, Event: e, Stream: c.replies, Corr: corr, gone: c.isClosed,
+	x := &Crossing{
+		Life: c.life, Stream: c.replies, Corr: corr, gone: c.isClosed,
 		Peer:    c.peer,
 		Answers: s.crossing,
 		settle: func(v Verdict) {
@@ -246,13 +245,21 @@ func (c *Conn) arrive(frame []byte, truth string) {
 			case Drop:
 			}
 		},
-	})
+	}
+	c.life.names.readReply(s, frame, &x.Event)
+	x.Event.Err = cmp.Or(truth, x.Event.Err)
+	c.life.names.seeEnds(&x.Event)
+	c.life.gate.Submit(x)
 }
 
 func (c *Conn) deliver(frame []byte) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.in = append(c.in, frame...)
+	if len(c.in) == 0 {
+		c.in = slices.Clip(frame)
+	} else {
+		c.in = append(c.in, frame...)
+	}
 	c.held--
 	if c.held == 0 && c.hungUp && c.err == nil {
 		c.err = io.EOF

@@ -45,15 +45,15 @@ type sent struct {
 
 const undecodable = "undecodable"
 
-// decodeRequest reads a request frame. It never fails: what cannot be decoded is
+// readRequest reads a request frame into e. It never fails: what cannot be decoded is
 // an event that says so.
-func (n *Names) decodeRequest(frame []byte) (sent, model.Event) {
-	e := newEvent(model.Request, "frame", len(frame))
+func (n *Names) readRequest(frame []byte, e *model.Event) sent {
+	*e = newEvent(model.Request, "frame", len(frame))
 	s := sent{key: -1, corr: -1, replies: true}
 	if len(frame) < 12 {
 		e.Err = undecodable
 		s.replies = false
-		return s, e
+		return s
 	}
 	r := kbin.Reader{Src: frame[4:]}
 	s.key, s.version, s.corr = r.Int16(), r.Int16(), r.Int32()
@@ -61,7 +61,7 @@ func (n *Names) decodeRequest(frame []byte) (sent, model.Event) {
 	req := kmsg.RequestForKey(s.key)
 	if req == nil {
 		e.Err = undecodable
-		return s, e
+		return s
 	}
 	e.Op = kmsg.NameForKey(s.key)
 	req.SetVersion(s.version)
@@ -71,21 +71,21 @@ func (n *Names) decodeRequest(frame []byte) (sent, model.Event) {
 	known := s.version >= 0 && s.version <= req.MaxVersion()
 	if !r.Ok() || !known || req.ReadFrom(r.Src) != nil {
 		e.Err = undecodable
-		return s, e
+		return s
 	}
 	s.req = req
 	if p, ok := req.(*kmsg.ProduceRequest); ok && p.Acks == 0 {
 		s.replies = false
 	}
 	if a, ok := apis[s.key]; ok && a.request != nil {
-		a.request(n, req, &e)
+		a.request(n, req, e)
 	}
-	return s, e
+	return s
 }
 
-// decodeReply reads the reply frame to s.
-func (n *Names) decodeReply(s sent, frame []byte) model.Event {
-	e := newEvent(model.Reply, "frame", len(frame))
+// readReply reads the reply frame to s into e.
+func (n *Names) readReply(s sent, frame []byte, e *model.Event) {
+	*e = newEvent(model.Reply, "frame", len(frame))
 	e.Outcome = model.Done
 	if s.key >= 0 && s.req != nil {
 		e.Op = kmsg.NameForKey(s.key)
@@ -93,12 +93,11 @@ func (n *Names) decodeReply(s sent, frame []byte) model.Event {
 	resp := s.response(frame)
 	if resp == nil {
 		e.Err = undecodable
-		return e
+		return
 	}
 	if a, ok := apis[s.key]; ok && a.reply != nil {
-		a.reply(n, s.req, resp, &e)
+		a.reply(n, s.req, resp, e)
 	}
-	return e
 }
 
 // response decodes the body of a reply frame, or returns nil.

@@ -139,3 +139,13 @@ func playAll(t *testing.T, n *Names, all []exchange) {
 		t.Run(x.name, func(t *testing.T) { x.play(t, n) })
 	}
 }
+
+func (n *Names) decodeRequest(frame []byte) (s sent, e model.Event) {
+	s = n.readRequest(frame, &e)
+	return s, e
+}
+
+func (n *Names) decodeReply(s sent, frame []byte) (e model.Event) {
+	n.readReply(s, frame, &e)
+	return e
+}

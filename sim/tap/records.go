@@ -23,27 +23,26 @@ const maxRecords = 1 << 20
 var decompressor = kgo.DefaultDecompressor()
 
 // batches decodes record batches until one cannot be decoded: a fetch response may end in the middle of a batch.
-func batches(b []byte) []kmsg.RecordBatch {
-	var all []kmsg.RecordBatch
-	for len(b) >= 61 {
-		size := int(int32(binary.BigEndian.Uint32(b[8:]))) + 12
-		if size < 61 || size > len(b) {
-			break
+func batches(b []byte) iter.Seq[kmsg.RecordBatch] {
+	return func(yield func(kmsg.RecordBatch) bool) {
+		for rest := b; len(rest) >= 61; {
+			size := int(int32(binary.BigEndian.Uint32(rest[8:]))) + 12
+			if size < 61 || size > len(rest) {
+				return
+			}
+			var batch kmsg.RecordBatch
+			if batch.ReadFrom(rest[:size]) != nil || batch.Magic != 2 || !yield(batch) {
+				return
+			}
+			rest = rest[size:]
 		}
-		var batch kmsg.RecordBatch
-		if batch.ReadFrom(b[:size]) != nil || batch.Magic != 2 {
-			break
-		}
-		all = append(all, batch)
-		b = b[size:]
 	}
-	return all
 }
 
 // Records decodes the record batches b of a Fetch response. It stops at what cannot be decoded.
 func (n *Names) Records(topic string, b []byte) []model.Record {
 	var out []model.Record
-	for _, batch := range batches(b) {
+	for batch := range batches(b) {
 		out = n.appendRecords(out, topic, batch, batch.FirstOffset)
 	}
 	return out
@@ -70,7 +69,7 @@ func (n *Names) appendRecords(
 // Raws yields the data in the record batches b of a Fetch response, with their offsets.
 func Raws(topic string, b []byte) iter.Seq2[int64, Raw] {
 	return func(yield func(int64, Raw) bool) {
-		for _, batch := range batches(b) {
+		for batch := range batches(b) {
 			for rec := range recordsIn(batch) {
 				if batch.Attributes&controlRecords == 0 && !yield(batch.FirstOffset+int64(rec.OffsetDelta), rawOf(topic, rec)) {
 					return
