@@ -2,6 +2,7 @@ package argo
 
 import (
 	"context"
+	"errors"
 	"maps"
 	"math/rand/v2"
 	"slices"
@@ -126,12 +127,17 @@ func sensor(ctx context.Context, env sim.Env, partitioner string) error {
 		func(events map[string]cloudevents.Event) { ship(ctx, env, events) }, nil)
 }
 
-// ship is what the trigger does, until it succeeds.
+// ship is what the trigger does, until it succeeds. It goes on during a shutdown, because the bus commits the action
+// when it returns, with or without success.
 func ship(ctx context.Context, env sim.Env, events map[string]cloudevents.Event) {
-	for env.Call(ctx, tap.Call{
-		Event: model.Event{Op: "ship", Note: strings.Join(slices.Sorted(maps.Keys(events)), ", ")},
-		Apply: func(context.Context, *model.Event) error { return nil },
-	}) != nil && ctx.Err() == nil {
+	for {
+		err := env.Call(context.WithoutCancel(ctx), tap.Call{
+			Event: model.Event{Op: "ship", Note: strings.Join(slices.Sorted(maps.Keys(events)), ", ")},
+			Apply: func(context.Context, *model.Event) error { return nil },
+		})
+		if err == nil || errors.Is(err, tap.ErrDead) {
+			return
+		}
 		time.Sleep(time.Second)
 	}
 }
