@@ -97,6 +97,9 @@ func (e *Event) sentence() string {
 		if DatabaseOf(e.Op) == SQL {
 			return e.Command() + " of " + e.Proc + e.ids() + e.result() + after(": ", e.Note)
 		}
+		if e.Op == HTTP && e.Note != "" && e.Err == "" && e.Outcome != Unknown { // the status may say that it is not done
+			return e.Op + after(" ", e.Key) + " of " + e.Proc + " gets " + e.Note
+		}
 		return e.Op + after(" ", e.Key) + " of " + e.Proc + e.result()
 	}
 	if e.Handshake() && e.Outcome != Unknown {
