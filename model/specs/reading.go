@@ -46,9 +46,11 @@ func (r reader[P, S]) inPartition(partition int32) reader[P, S] {
 func (r *reader[P, S]) compare(event func(e *model.Event), end func(), w word[S]) Conformity {
 	events := r.h.Events()
 	for i := 0; i < len(events) && r.fault == nil; i++ {
-		if e := &events[i]; e.Late() && !slices.Contains(clientCalls, e.Op) {
+		switch e := &events[i]; {
+		case lateRead(e) || e.Of > 0 && e.Of <= int64(i) && lateRead(&events[e.Of-1]):
+		case e.Late() && !slices.Contains(clientCalls, e.Op):
 			r.failf("the specification says nothing of requests that arrive late: %s", eventText(e))
-		} else {
+		default:
 			event(e)
 		}
 	}
@@ -64,6 +66,9 @@ func (r *reader[P, S]) compare(event func(e *model.Event), end func(), w word[S]
 
 // failf ends the comparison and says why.
 func (r *reader[P, S]) failf(format string, args ...any) { r.fault = fmt.Errorf(format, args...) }
+
+// lateRead reports whether a request changes nothing, and has arrived after its process gave up on it. It is no step.
+func lateRead(e *model.Event) bool { return e.Late() && (e.Op == "Fetch" || e.Op == "OffsetFetch") }
 
 // unknown ends the comparison at an event that the specification does not know.
 func (r *reader[P, S]) unknown(e *model.Event) {

@@ -335,7 +335,7 @@ func (r *validatedReader) lookAhead() {
 		if e.Kind == model.Crash || e.Kind == model.Exit {
 			end[m], used[m], offset[m] = 0, false, false
 		}
-		if e.Kind != model.Request {
+		if e.Kind != model.Request || lateRead(e) {
 			continue
 		}
 		switch e.Op {

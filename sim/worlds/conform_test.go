@@ -96,7 +96,7 @@ var mutations = []struct {
 	least  float64
 }{
 	{"removed", without, 0.75},
-	{"doubled", doubled, 0.3},
+	{"doubled", doubled, 1},
 	{"done twice", repeated, 0.75},
 	{"reordered", swapped, 0.5},
 }
@@ -154,7 +154,7 @@ func TestMutatedHistories(t *testing.T) {
 				slices.Sort(kinds)
 				t.Logf("%s: %d of %d refused; not all of %s", mutation.name, refused, all,
 					strings.Join(kinds, ", "))
-				if part := float64(refused) / float64(all); part < mutation.least {
+				if part := float64(refused) / float64(all); part < mutation.least || all == 0 {
 					t.Errorf("%s: %.2f were refused, want %.2f",
 						mutation.name, part, mutation.least)
 				}
@@ -180,7 +180,12 @@ func without(events []model.Event, seqs []int64, i int) []int64 {
 	return slices.Delete(sequence(len(events)), int(seqs[i])-1, int(seqs[i]))
 }
 
+// doubled leaves out what may stand twice: a request, the result of a read or of a refused write, and the end of a process.
 func doubled(events []model.Event, seqs []int64, i int) []int64 {
+	twice := []model.Kind{model.Request, model.Call, model.Observe, model.Fault, model.Crash, model.Stop, model.Exit}
+	if e := &events[seqs[i]-1]; slices.Contains(twice, e.Kind) || e.Op == "Fetch" || e.Op == "next" || e.Outcome == model.NotDone {
+		return nil
+	}
 	return slices.Insert(sequence(len(events)), int(seqs[i]), seqs[i])
 }
 
