@@ -98,6 +98,7 @@ func New(o Options) *Plan {
 
 // The rounds in which trials run, beside those that follow from the level of a recipe.
 const (
+	firstRound = -1
 	otherInput = 1
 	errorPath  = 2
 	lastRound  = 9
@@ -129,7 +130,7 @@ func (p *Plan) refuseFirst() {
 	for _, t := range p.queue {
 		if g := t.goals; len(g) > 0 && g[0].recipe.column == refused && g[0].row.class == writes &&
 			(g[0].at.Op == model.HTTP || model.DatabaseOf(g[0].at.Op) != "") {
-			t.rank[0] = -1
+			t.rank[0] = firstRound
 			return
 		}
 	}
@@ -218,8 +219,11 @@ func (p *Plan) round(r *recipe, from *Trial, at *row, turn int) (round int, ok b
 	default:
 		round, ok = round+errorPath, r.level == always && (input == schedule.Backlog || len(p.Inputs) == 0 && earlier == 1)
 	}
-	if r.column == leader {
+	switch {
+	case r.column == leader:
 		round = lastRound
+	case p.RealTime && r.faults == refusedAgain: // frameworks give up by default, and a slow program's error paths come late
+		round = firstRound
 	}
 	return round, ok
 }

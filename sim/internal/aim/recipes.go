@@ -49,6 +49,9 @@ func (r *recipe) rejects() bool { return r.level == always && r.column == refuse
 func first(all []*step) *step { return all[0] }
 func last(all []*step) *step  { return all[len(all)-1] }
 
+// refusedAgain are the faults that show whether a program gives up after some retries.
+const refusedAgain = "$refusals"
+
 // recipes are in the order in which they run: those that find most mistakes come first.
 var recipes = []recipe{
 	{column: killed, of: writes | commits, faults: "crash $me after $event"},
@@ -56,7 +59,7 @@ var recipes = []recipe{
 	{column: killed, of: writes | commits, faults: "crash $me before $event"},
 	{column: refused, of: writes | reads, faults: "error $me $event $final"},
 	{column: sigterm, of: writes, faults: "stop $running at $event"},
-	{column: refused, of: writes, faults: "$refusals"},
+	{column: refused, of: writes, faults: refusedAgain},
 
 	{column: refused, level: usual, of: writes | commits | reads, faults: "error $me $event $retriable"},
 	{column: refused, level: usual, of: writes, faults: "error $me $statement conflict"},

@@ -1,0 +1,37 @@
+package aim
+
+import (
+	"cmp"
+	"testing"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+)
+
+// inserts returns a history in which a program inserts one row until that has no error.
+func inserts(errs ...string) *model.History {
+	h := new(model.History)
+	for i, err := range append(errs, "") {
+		e := model.Event{Proc: "program/0", Life: 1, Kind: model.Call, Op: model.SQL + "insert", Key: "insert into invoices", Nth: i + 1}
+		if err != "" {
+			e.Outcome = model.NotDone
+		}
+		e.Of = h.Append(e).Seq
+		e.Kind, e.Err, e.Outcome = model.Return, err, cmp.Or(e.Outcome, model.Done)
+		h.Append(e)
+	}
+	return h
+}
+
+func TestRetriesAreRefusedEarlyInRealTime(t *testing.T) {
+	p := New(Options{Procs: []string{"program/0"}, Verbs: schedule.DefaultVerbs(), RealTime: true})
+	p.Learn(schedule.Schedule{World: "program"}, inserts())
+	refusal := p.Next(nil, 1)[0]
+	if f := refusal.Schedule.Faults; len(f) != 1 || !f[0].Rejects() {
+		t.Fatalf("the first schedule is no refusal:\n%s", refusal.Schedule)
+	}
+	p.Done(refusal, Outcome{History: inserts("denied")})
+	if s := p.Next(nil, 1)[0].Schedule; len(s.Faults) != 1+tries {
+		t.Errorf("the second schedule does not refuse the retries:\n%s", s)
+	}
+}
