@@ -142,6 +142,8 @@ type hunt struct {
 	report   *Report
 	plan     *aim.Plan // nil: there is no table
 	settings cover.Settings
+	// keptBefore is kept when the batches began.
+	keptBefore uint64
 
 	err         error
 	property    string

@@ -11,6 +11,7 @@ import (
 const (
 	longCampaign = 500 // schedules
 	perBatch     = 25
+	mostKept     = 64 << 20 // bytes: see worn
 )
 
 func (c Campaign) long() bool {
@@ -35,6 +36,7 @@ func (r *hunt) afterTable() int {
 // runBatches takes what others have done, and runs the rest itself, also each batch with a failure.
 func (r *hunt) runBatches() {
 	total := r.afterTable()
+	r.keptBefore = kept
 	if r.report.SinglesOf = len(r.singles); total < math.MaxInt/2 {
 		r.report.Planned = r.report.Schedules + total
 	}
@@ -55,6 +57,12 @@ func (r *hunt) runBatches() {
 
 // await returns the result of batch k, or none. While another process works on it, this one runs later batches.
 func (r *hunt) await(k, limit int) (b batch) {
+	if r.crew.ReplaceRetired(); r.worn() {
+		r.crew.Rest()
+	}
+	if k < limit && r.crew.Await(k, &b) {
+		return b
+	}
 	const patience = 2 // batches
 	for helped := 0; !r.crew.Get(k, &b) && helped < patience; helped++ {
 		next, ok := r.crew.Take(limit)
@@ -90,13 +98,21 @@ func (r *hunt) help() {
 	if r.Part, r.For = DrawsOnly, 0; r.scout() != nil {
 		return
 	}
-	for r.crew.Wanted() {
+	for r.keptBefore = kept; r.crew.Wanted(); {
 		k, ok := r.crew.Take(r.afterTable() / perBatch)
 		if !ok || !r.share(k, func(*Report) bool { return r.crew.Wanted() }) {
 			return
 		}
+		if r.worn() {
+			r.crew.Retire()
+			return
+		}
 	}
 }
+
+// worn reports whether this process should leave further batches to a new one. Only its end frees the memory of killed
+// programs that never return.
+func (r *hunt) worn() bool { return kept > r.keptBefore+mostKept }
 
 func (r *hunt) runBatch(k, size int) {
 	if !r.EveryFault {

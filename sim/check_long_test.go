@@ -22,6 +22,7 @@ func TestLongChecked(t *testing.T) {
 		t.Skip("the tests of long campaigns start this one in programs of their own")
 	}
 	own := 0
+	var leaked [][]byte
 	w := sim.World{
 		Name: "puts", Topics: []sim.Topic{{Name: "unused", Partitions: 1}}, Sometimes: []props.Sometimes{props.SometimesCrash()},
 		Processes: []sim.Process{{Name: "p", Run: func(ctx context.Context, env sim.Env) (err error) {
@@ -33,6 +34,10 @@ func TestLongChecked(t *testing.T) {
 		Properties: []props.Property{{Name: "few-starts", Says: "It starts at most twice.", Check: func(h *model.History) (f []props.Broken) {
 			if own++; kind == "copy dies" && own > 10 && os.Getenv("HOPCHECK_WORKER") != "" {
 				os.Exit(1)
+			}
+			if kind == "leaks" {
+				leaked = append(leaked, make([]byte, 2<<20))
+				_ = os.WriteFile(fmt.Sprint(os.Getpid(), ".runs"), fmt.Append(nil, len(leaked)), 0o600)
 			}
 			for _, e := range h.Events() {
 				if kind == "wrong" && e.Kind == model.Start && e.Life == 3 {
@@ -68,6 +73,9 @@ func TestCoresChangeNoResult(t *testing.T) {
 		if passed == (kind == "wrong") || passed && r.Schedules != 510 {
 			t.Fatalf("%s on %s:\n%s", kind, workers, out)
 		}
+		if processes, _ := filepath.Glob(filepath.Join(dir, "*.runs")); kind == "leaks" && len(processes) < 4 {
+			t.Errorf("two workers have leaked a gigabyte in %d processes", len(processes))
+		}
 		if r.Failure != nil {
 			result = fmt.Sprint(r.Failure.Nth, r.Failure.Schedule)
 		}
@@ -79,6 +87,9 @@ func TestCoresChangeNoResult(t *testing.T) {
 	}
 	if got, _ := run("copy dies", "2"); got != alone {
 		t.Errorf("after a copy has died:\n%s\nwant\n%s", got, alone)
+	}
+	if got, _ := run("leaks", "2"); got != alone {
+		t.Errorf("with processes that are replaced:\n%s\nwant\n%s", got, alone)
 	}
 	alone, _ = run("wrong", "1")
 	if got, _ := run("wrong", "3"); got != alone {

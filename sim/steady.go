@@ -17,6 +17,9 @@ const runaway = 1 << 30
 // end stay in memory.
 var heapLimit uint64 = leastHeap
 
+// kept is how many bytes the heap and the stacks had after the last collection.
+var kept uint64
+
 // settings is busy while a run goes on, so that a test that ends then does not disturb it. It has no mutex: while one
 // is held outside a run, the changed runtime may look at all goroutines before each step of virtual time.
 var settings = struct {
@@ -66,7 +69,7 @@ func steady() {
 	if first || m.HeapAlloc > heapLimit { // first: an earlier collection may still sweep in the background
 		runtime.GC()
 		runtime.ReadMemStats(&m)
-		heapLimit = max(leastHeap, 2*m.HeapAlloc)
+		heapLimit, kept = max(leastHeap, 2*m.HeapAlloc), m.HeapAlloc+m.StackInuse
 		debug.SetMemoryLimit(int64(max(runaway, 4*heapLimit)))
 	}
 }

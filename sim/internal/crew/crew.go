@@ -28,8 +28,11 @@ type Task struct {
 type Crew struct {
 	Task
 	copies []*exec.Cmd
+	start  func() error // one more copy
 	stop   context.CancelFunc
 	next   int // all jobs below it are taken
+	// resting says that the first process leaves the jobs to copies. relieved says that it has done so before.
+	resting, relieved bool
 }
 
 // Joined returns the crew of this process if it is a copy, and otherwise nil.
@@ -54,14 +57,20 @@ func Start(test string, nth, copies int, flags ...string) (*Crew, error) {
 	ctx, stop := context.WithCancel(context.Background())
 	c := &Crew{Task: Task{test, nth, dir, os.Getpid()}, stop: stop}
 	task, _ := json.Marshal(c.Task) // strings and numbers cannot fail
-	for range copies {
+	c.start = func() error {
 		cmd := exec.CommandContext(ctx, self, append(arguments(test), flags...)...)
 		cmd.Dir, cmd.Env = firstDir, append(os.Environ(), variable+"="+string(task))
 		cmd.Cancel, cmd.WaitDelay = nil, 10*time.Second // its test may have to clean up
 		if err := cmd.Start(); err != nil {
-			return c, err
+			return err
 		}
 		c.copies = append(c.copies, cmd)
+		return nil
+	}
+	for range copies {
+		if err := c.start(); err != nil {
+			return c, err
+		}
 	}
 	return c, nil
 }
@@ -111,8 +120,8 @@ func (c *Crew) path(job int, ending string) string {
 // Take returns the first job below a limit that no process has taken, or false.
 func (c *Crew) Take(limit int) (job int, ok bool) {
 	for ; c != nil && c.next < limit; c.next++ {
-		if err := os.Mkdir(c.path(c.next, ""), 0o700); !os.IsExist(err) {
-			return c.next, err == nil
+		if mark, err := os.OpenFile(c.path(c.next, ""), os.O_CREATE|os.O_EXCL, 0o600); !os.IsExist(err) {
+			return c.next, err == nil && mark.Close() == nil
 		}
 	}
 	return 0, false
@@ -125,11 +134,15 @@ func (c *Crew) Put(job int, result any) {
 	}
 }
 
-// Get reads the result of a job, and reports whether there is one yet.
+// Get takes the result of a job, and reports whether there is one yet.
 func (c *Crew) Get(job int, result any) bool {
 	if c == nil {
 		return false
 	}
 	text, err := os.ReadFile(c.path(job, ".json"))
-	return err == nil && json.Unmarshal(text, result) == nil
+	if err != nil || json.Unmarshal(text, result) != nil {
+		return false
+	}
+	_ = os.Remove(c.path(job, ".json")) // End removes it at the latest
+	return true
 }
