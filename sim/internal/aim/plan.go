@@ -257,6 +257,8 @@ func (p *Plan) Next(pending []*Trial, n int) []*Trial {
 			pending = append(pending, t)
 		}
 	}
+	// Most pending ones still wait for a core, so the first round goes before them.
+	slices.SortStableFunc(pending, func(a, b *Trial) int { return min(a.rank[0], 0) - min(b.rank[0], 0) })
 	return pending
 }
 

@@ -26,12 +26,13 @@ func inserts(errs ...string) *model.History {
 func TestRetriesAreRefusedEarlyInRealTime(t *testing.T) {
 	p := New(Options{Procs: []string{"program/0"}, Verbs: schedule.DefaultVerbs(), RealTime: true})
 	p.Learn(schedule.Schedule{World: "program"}, inserts())
-	refusal := p.Next(nil, 1)[0]
+	pending := p.Next(nil, 4)
+	refusal := pending[0]
 	if f := refusal.Schedule.Faults; len(f) != 1 || !f[0].Rejects() {
 		t.Fatalf("the first schedule is no refusal:\n%s", refusal.Schedule)
 	}
 	p.Done(refusal, Outcome{History: inserts("denied")})
-	if s := p.Next(nil, 1)[0].Schedule; len(s.Faults) != 1+tries {
+	if s := p.Next(pending[1:], 4)[0].Schedule; len(s.Faults) != 1+tries {
 		t.Errorf("the second schedule does not refuse the retries:\n%s", s)
 	}
 }
