@@ -13,6 +13,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
 var (
@@ -109,5 +110,21 @@ func TestClassicConsumers(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// TestStaticMemberIsUnknown tells a static member that it is unknown between the two halves of a cooperative rebalance.
+// If it still had its place, nobody would get the partition that it has given up.
+func TestStaticMemberIsUnknown(t *testing.T) {
+	w := archives("group-static", archive(true))
+	res, err := sim.Run(t, w, schedule.Schedule{World: w.Name, Seed: 219096, Faults: []schedule.Fault{
+		schedule.MustFault("crash archive/0 life 1 before request ApiVersions 1"),
+		schedule.MustFault("error archive/1 life 1 request JoinGroup 3 UNKNOWN_MEMBER_ID"),
+	}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if !res.Drained || len(res.Unfired) > 0 {
+		t.Errorf("drained: %v; did not strike: %v", res.Drained, res.Unfired)
 	}
 }

@@ -3,6 +3,8 @@ package engine
 import (
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
+
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/tap"
@@ -98,7 +100,12 @@ func (c *Crossing) Strike(run Faults) (waits bool) {
 			run.Mark(model.Fault, f)
 			c.verdict = tap.Verdict{Do: tap.Lose}
 		case schedule.Answer:
-			run.Mark(model.Fault, f)
+			// A static member that joins again takes its old place without a rebalance. It must have none, as the error says.
+			if c.life.static && a.Code == kerr.UnknownMemberID.Message {
+				waits = run.Operate(f)
+			} else {
+				run.Mark(model.Fault, f)
+			}
 			c.verdict = tap.Verdict{Do: tap.Answer, Code: a.Code}
 		case schedule.Down:
 			run.Mark(model.Fault, f)
