@@ -94,6 +94,8 @@ func (t target) fill(name string, answer bool) (string, bool) {
 		return t.behind(), true
 	case "rejoin":
 		return t.rejoin()
+	case "dropped":
+		return t.dropped()
 	case "latecomer":
 		return t.latecomer()
 	}
@@ -185,6 +187,29 @@ func (t target) rejoin() (string, bool) {
 	}
 	if wait := (beat.At - t.cause.At - t.lead()).Truncate(time.Millisecond); beat.At > t.At && wait > 0 {
 		text = fmt.Sprintf("delay %s by %v;", schedule.PointOf(t.cause), wait) + text
+	}
+	return text, true
+}
+
+// dropped removes a member at a heartbeat while its record waits. The others learn of that late, so that it can join in time
+// to get its partitions back.
+func (t target) dropped() (string, bool) {
+	if t.cause == nil || t.path != "" {
+		return "", false
+	}
+	beats := func(e *model.Event) bool { return e.Kind == model.Request && e.Op == "Heartbeat" }
+	beat := t.next(t.cause, beats)
+	if beat == nil || beat.At+time.Second/10 > t.At {
+		return "", false
+	}
+	at, _ := where(beat)
+	text, others := fmt.Sprintf("evict %s at %s", who(beat), at), t.plan.replicas(t.Proc)
+	for i := int(beat.Seq); i < len(t.events); i++ {
+		if e := &t.events[i]; beats(e) && e.Proc != t.Proc && slices.Contains(others, e.Proc) {
+			at, _ = where(e)
+			text += fmt.Sprintf(";pause %s at %s for 2s", who(e), at)
+			others = slices.DeleteFunc(others, func(proc string) bool { return proc == e.Proc })
+		}
 	}
 	return text, true
 }

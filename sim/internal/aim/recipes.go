@@ -1,5 +1,10 @@
 package aim
 
+import (
+	"cmp"
+	"slices"
+)
+
 // The columns of the table.
 const (
 	killed     = "killed"
@@ -48,6 +53,11 @@ func (r *recipe) rejects() bool { return r.level == always && r.column == refuse
 
 func first(all []*step) *step { return all[0] }
 func last(all []*step) *step  { return all[len(all)-1] }
+
+// latest returns the request that comes longest after its cause.
+func latest(all []*step) *step {
+	return slices.MaxFunc(all, func(a, b *step) int { return cmp.Compare(target{step: a}.lead(), target{step: b}.lead()) })
+}
 
 // refusedAgain are the faults that show whether a program gives up after some retries.
 const refusedAgain = "$refusals"
@@ -103,6 +113,8 @@ var recipes = []recipe{
 	{column: down, level: extra, of: writes | reads, faults: "down $me at $event for 3m hangs"},
 	{column: down, level: extra, of: writes | commits, faults: "outage $me at $answer for 14s"},
 	{column: down, level: extra, of: writes, faults: "database $me at $event crashes"},
+	// A cooperative consumer gives up nothing at $rejoin. Here it loses its partitions, and gets them back.
+	{column: rebalance, level: extra, of: writes, faults: "$dropped", at: latest},
 
 	{column: leader, level: usual, of: writes, faults: "leader $me at $event"},
 }

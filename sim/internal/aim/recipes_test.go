@@ -21,7 +21,7 @@ func TestRecipesParse(t *testing.T) {
 			"statement": "call sql-commit 1", "locking": "call sql-update 1",
 			"event": event, "answer": event, "cause": event, "producer": event,
 			"commit": "1s", "final": "denied", "forbidden": "denied", "retriable": "denied",
-			"refusals": whole, "rejoin": whole, "latecomer": whole,
+			"refusals": whole, "rejoin": whole, "dropped": whole, "latecomer": whole,
 		}
 		text := os.Expand(strings.TrimSuffix(r.faults+";"+r.live, ";"), func(name string) string { return values[name] })
 		for line := range strings.SplitSeq(text, ";") {
