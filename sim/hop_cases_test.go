@@ -6,6 +6,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"io/fs"
 	"math/rand/v2"
 	"net/http"
 	"strings"
@@ -37,6 +38,23 @@ func store(ctx context.Context, _ *kgo.Client, r *kgo.Record) error {
 // latest keeps the last record of each key.
 func latest(ctx context.Context, _ *kgo.Client, r *kgo.Record) error {
 	_, err := EnvOf(ctx).Objects.Put(ctx, "latest/"+string(r.Key), r.Value)
+	return err
+}
+
+// newest is latest, but a write of a process that has been replaced cannot undo a newer one.
+func newest(ctx context.Context, _ *kgo.Client, r *kgo.Record) error {
+	objects, key, offset := EnvOf(ctx).Objects, "latest/"+string(r.Key), int64(-1)
+	stored, etag, err := objects.Get(ctx, key)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	if _, _ = fmt.Sscan(string(stored), &offset); offset >= r.Offset {
+		return nil
+	}
+	ok, _, err := objects.PutIf(ctx, key, fmt.Appendf(nil, "%d %s", r.Offset, r.Value), etag)
+	if err == nil && !ok {
+		return errors.New("another process has written " + key)
+	}
 	return err
 }
 
@@ -140,11 +158,12 @@ func member(more ...kgo.Opt) (*kgo.Client, error) {
 
 // retrying parks what cannot be stored in a topic that another group works off, five seconds later.
 func retrying(store effect) func(context.Context) error {
-	return func(ctx context.Context) error {
+	return func(ctx context.Context) (err error) {
 		later := make(chan error, 1)
 		ctx, cancel := context.WithCancel(ctx)
-		defer func() { cancel(); <-later }()
+		defer func() { cancel(); err = errors.Join(err, <-later) }()
 		go func() {
+			defer cancel() // a process that goes on without this consumer leaves the topic unread
 			later <- consumeFrom(ctx, "retry", "retries", func(ctx context.Context, c *kgo.Client, r *kgo.Record) error {
 				time.Sleep(time.Until(r.Timestamp.Add(5 * time.Second)))
 				for ctx.Err() == nil && store(ctx, c, r) != nil {
@@ -416,7 +435,7 @@ func TestHops(t *testing.T) {
 		{"impatient", impatient(), "commit-monotonic/billing", Hop{}},
 		{"skipping", func(ctx context.Context) error { return consume(ctx, skipping, false) }, "", Hop{Record: noisy}},
 		{"same-instance", with(kgo.InstanceID("billing")), "crash-loop/TestHops-same-instance", Hop{}},
-		{"latest", func(ctx context.Context) error { return consume(ctx, latest, false) }, "", upsert},
+		{"latest", func(ctx context.Context) error { return consume(ctx, newest, false) }, "", upsert},
 		{"latest-retried", retrying(latest), "stale/orders", upsert},
 		{"retention", pausing, "lost/orders", Hop{Config: short, Records: 100, Replicas: 1}},
 		{"compacted", counting(true), "", Hop{Config: compacted, Records: 100}},
