@@ -198,15 +198,20 @@ func (f *finder) startsAgain() error {
 	if err != nil {
 		return err
 	}
-	switch broken := props.Judge(second, works); {
+	broken := props.Judge(second, works)
+	switch {
 	case len(broken) == 0:
 		return nil
 	case otherAnswers(f.seen, second) != "":
 		return fmt.Errorf("%w: the handler of %s keeps state from one run to the next: the same run without faults went "+
 			"otherwise the second time. Make it anew for each run, in Hop.Fakes", ErrNotTested, otherAnswers(f.seen, second))
-	default:
-		return fmt.Errorf("world %s: %w (%s)", f.w.Name, ErrKeepsState, broken[0].Witness)
 	}
+	// The two runs need not agree in each step, so only the second may lose a race of replicas. Kept state shows with one too.
+	alone, err := f.play(f.paces.at(BacklogPace), BacklogPace)
+	if err != nil || len(props.Judge(alone, works)) == 0 {
+		return err
+	}
+	return fmt.Errorf("world %s: %w (%s)", f.w.Name, ErrKeepsState, broken[0].Witness)
 }
 
 // otherAnswers returns the web server that answered last before two runs began to differ, or "".

@@ -179,3 +179,6 @@ func verdict(lost, repeated bool) string {
 	}
 	return "fine"
 }
+
+// TestRaceIsNoKeptState has a program whose replicas overwrite each other's objects, but not in its first run.
+func TestRaceIsNoKeptState(t *testing.T) { new(tally).test(t, 475, 1, 1) }
