@@ -142,7 +142,7 @@ type hunt struct {
 	report   *Report
 	plan     *aim.Plan // nil: there is no table
 	settings cover.Settings
-	// keptBefore is kept when the batches began.
+	// keptBefore is the value of the variable kept when the batches began.
 	keptBefore uint64
 
 	err         error

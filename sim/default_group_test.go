@@ -114,7 +114,7 @@ func TestClassicConsumers(t *testing.T) {
 }
 
 // TestStaticMemberIsUnknown tells a static member that it is unknown between the two halves of a cooperative rebalance.
-// If it still had its place, nobody would get the partition that it has given up.
+// The group must remove the member and rebalance. Otherwise the partition that the member gave up stays unread.
 func TestStaticMemberIsUnknown(t *testing.T) {
 	w := archives("group-static", archive(true))
 	res, err := sim.Run(t, w, schedule.Schedule{World: w.Name, Seed: 219096, Faults: []schedule.Fault{

@@ -206,7 +206,7 @@ func (f *finder) startsAgain() error {
 		return fmt.Errorf("%w: the handler of %s keeps state from one run to the next: the same run without faults went "+
 			"otherwise the second time. Make it anew for each run, in Hop.Fakes", ErrNotTested, otherAnswers(f.seen, second))
 	}
-	// The two runs need not agree in each step, so only the second may lose a race of replicas. Kept state shows with one too.
+	// The loss may come from a race of two replicas. Kept state also loses records when only one runs.
 	alone, err := f.play(f.paces.at(BacklogPace), BacklogPace)
 	if err != nil || len(props.Judge(alone, works)) == 0 {
 		return err

@@ -100,7 +100,7 @@ func (c *Crossing) Strike(run Faults) (waits bool) {
 			run.Mark(model.Fault, f)
 			c.verdict = tap.Verdict{Do: tap.Lose}
 		case schedule.Answer:
-			// A static member that joins again takes its old place without a rebalance. It must have none, as the error says.
+			// The group must really forget a static member. Otherwise it would take its old place without a rebalance.
 			if c.life.static && a.Code == kerr.UnknownMemberID.Message {
 				waits = run.Operate(f)
 			} else {

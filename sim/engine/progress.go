@@ -127,7 +127,7 @@ func unlessGone(err error) error {
 // which ends other lives, too.
 func (p *Progress) Operate(ctx context.Context, client *kgo.Client, f schedule.Fault) (model.Event, error) {
 	e := model.Event{Kind: model.Fault, Note: f.String()}
-	if f.Action.Do == schedule.Evict || f.Action.Do == schedule.Answer {
+	if f.Action.Do == schedule.Evict || f.Action.Do == schedule.Answer { // the answer is UNKNOWN_MEMBER_ID: see [Crossing.Strike]
 		return e, p.Evict(ctx, client)
 	}
 	admin := kadm.NewClient(client)

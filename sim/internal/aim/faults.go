@@ -171,13 +171,15 @@ func (t target) behind() string {
 	return ""
 }
 
+func isHeartbeat(e *model.Event) bool { return e.Kind == model.Request && e.Op == "Heartbeat" }
+
 // rejoin starts a rebalance between the cause and the request. A member learns of one only by a heartbeat, so its
 // records are held back until just before the next one.
 func (t target) rejoin() (string, bool) {
 	if t.cause == nil || t.path != "" {
 		return "", false
 	}
-	beat := t.next(t.cause, func(e *model.Event) bool { return e.Kind == model.Request && e.Op == "Heartbeat" })
+	beat := t.next(t.cause, isHeartbeat)
 	if beat == nil {
 		return "", false
 	}
@@ -191,21 +193,20 @@ func (t target) rejoin() (string, bool) {
 	return text, true
 }
 
-// dropped removes a member at a heartbeat while its record waits. The others learn of that late, so that it can join in time
-// to get its partitions back.
+// dropped removes a member at a heartbeat while its record waits. The other members are paused until it has joined
+// again, so that it gets its partitions back.
 func (t target) dropped() (string, bool) {
 	if t.cause == nil || t.path != "" {
 		return "", false
 	}
-	beats := func(e *model.Event) bool { return e.Kind == model.Request && e.Op == "Heartbeat" }
-	beat := t.next(t.cause, beats)
+	beat := t.next(t.cause, isHeartbeat)
 	if beat == nil || beat.At+time.Second/10 > t.At {
 		return "", false
 	}
 	at, _ := where(beat)
 	text, others := fmt.Sprintf("evict %s at %s", who(beat), at), t.plan.replicas(t.Proc)
 	for i := int(beat.Seq); i < len(t.events); i++ {
-		if e := &t.events[i]; beats(e) && e.Proc != t.Proc && slices.Contains(others, e.Proc) {
+		if e := &t.events[i]; isHeartbeat(e) && e.Proc != t.Proc && slices.Contains(others, e.Proc) {
 			at, _ = where(e)
 			text += fmt.Sprintf(";pause %s at %s for 2s", who(e), at)
 			others = slices.DeleteFunc(others, func(proc string) bool { return proc == e.Proc })

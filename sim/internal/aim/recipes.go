@@ -54,8 +54,8 @@ func (r *recipe) rejects() bool { return r.level == always && r.column == refuse
 func first(all []*step) *step { return all[0] }
 func last(all []*step) *step  { return all[len(all)-1] }
 
-// latest returns the request that comes longest after its cause.
-func latest(all []*step) *step {
+// longestWait returns the request that comes longest after its cause.
+func longestWait(all []*step) *step {
 	return slices.MaxFunc(all, func(a, b *step) int { return cmp.Compare(target{step: a}.lead(), target{step: b}.lead()) })
 }
 
@@ -114,7 +114,7 @@ var recipes = []recipe{
 	{column: down, level: extra, of: writes | commits, faults: "outage $me at $answer for 14s"},
 	{column: down, level: extra, of: writes, faults: "database $me at $event crashes"},
 	// A cooperative consumer gives up nothing at $rejoin. Here it loses its partitions, and gets them back.
-	{column: rebalance, level: extra, of: writes, faults: "$dropped", at: latest},
+	{column: rebalance, level: extra, of: writes, faults: "$dropped", at: longestWait},
 
 	{column: leader, level: usual, of: writes, faults: "leader $me at $event"},
 }
