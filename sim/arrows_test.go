@@ -31,6 +31,7 @@ var arrows = []struct {
 		"model", "sim", "sim/schedule", "sim/tap", "sim/worlds/database",
 	}},
 	{"sim/bus", []string{"hops/...", "model", "sim/tap"}},
+	{"sim/internal/memnet", nil},
 	{"sim/decode/...", []string{"sim/decode"}},
 	{"sim/rows", []string{"model", "sim/decode", "sim/tap"}},
 	{"sim/engine", []string{"model", "sim/rows", "sim/schedule", "sim/tap"}},
@@ -42,7 +43,7 @@ var arrows = []struct {
 	// What users import.
 	{"sim/...", []string{
 		"sim/engine", "model", "props", "sim", "sim/classic", "sim/draw", "sim/overlay", "sim/s3",
-		"sim/cover", "sim/internal/aim", "sim/internal/crew", "sim/shard", "sim/request", "sim/serve",
+		"sim/cover", "sim/internal/aim", "sim/internal/crew", "sim/internal/memnet", "sim/shard", "sim/request", "sim/serve",
 		"sim/decode", "sim/input", "sim/login", "sim/rows", "sim/schedule", "sim/tap",
 	}},
 	{"cmd/simrun/cli", []string{

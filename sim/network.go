@@ -12,8 +12,7 @@ import (
 	"sync"
 	"syscall"
 
-	"github.com/twmb/franz-go/pkg/kfake"
-
+	"github.com/hopcheck/hopcheck/sim/internal/memnet"
 	"github.com/hopcheck/hopcheck/sim/serve"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
@@ -22,7 +21,7 @@ import (
 // Every other address leads to a server for the protocol that the program speaks: see route.
 type sealed struct {
 	run   *run
-	pipes kfake.VirtualNetwork
+	pipes memnet.Network
 
 	mu      sync.Mutex
 	servers map[place]*server

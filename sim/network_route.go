@@ -8,6 +8,7 @@ import (
 	"net"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/internal/memnet"
 	"github.com/hopcheck/hopcheck/sim/s3"
 	"github.com/hopcheck/hopcheck/sim/serve"
 	"github.com/hopcheck/hopcheck/sim/tap"
@@ -28,7 +29,7 @@ func (n *sealed) link(l *life, address string, by func(serve.Link)) net.Conn {
 
 // pipe returns both ends of a connection in memory, and serves ours.
 func pipe(link serve.Link, by func(serve.Link)) (ours, theirs net.Conn) {
-	link.Program, theirs = net.Pipe()
+	link.Program, theirs = memnet.Pipe()
 	go func() {
 		defer link.Program.Close()
 		by(link)

@@ -22,6 +22,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/internal/memnet"
 	"github.com/hopcheck/hopcheck/sim/overlay"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/serve"
@@ -108,8 +109,8 @@ func runOnce(t *testing.T, w World, s schedule.Schedule) (*Result, error) {
 type run struct {
 	world    World
 	gate     *gate
-	network  *kfake.VirtualNetwork // of the brokers
-	sealed   *sealed               // of the programs
+	network  *memnet.Network // of the brokers
+	sealed   *sealed         // of the programs
 	cluster  *kfake.Cluster
 	brokers  []string
 	admin    *kgo.Client // of the run itself; the history does not have its requests
@@ -201,7 +202,7 @@ var eventsBefore int
 
 func newRun(w World, s schedule.Schedule) (*run, error) {
 	r := &run{
-		world: w, network: new(kfake.VirtualNetwork), objects: objects(w),
+		world: w, network: new(memnet.Network), objects: objects(w),
 		stopping: make(chan struct{}), kills: make(map[string]int),
 	}
 	r.sealed = &sealed{run: r}

@@ -9,6 +9,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/hopcheck/hopcheck/sim/internal/memnet"
 )
 
 // Conn is a connection to a broker. Each request and response on it passes the boundary of a [Life]. Write does
@@ -21,8 +23,8 @@ type Conn struct {
 	replies  uint64 // stream of the frames from the broker
 
 	mu      sync.Mutex
-	changed chan struct{} // closed and replaced when what a reader waits for changes
-	partial []byte        // the beginning of a request frame
+	changed sync.Cond // for readers
+	partial []byte    // the beginning of a request frame
 	asked   map[int32]sent
 	out     [][]byte // frames that passed, for the broker
 	in      []byte   // frames that passed, for the process
@@ -33,25 +35,23 @@ type Conn struct {
 	late    map[int32]bool // requests that arrive though the connection is closed, by correlation id
 	orphan  bool           // its process is dead: nothing more comes from it
 	err     error          // what the process sees once in is empty
+	rd, wd  memnet.Deadline
 
 	silent atomic.Bool // a request was lost, so no later one arrives
 	turns  turns
 
 	outReady chan struct{}
-	done     chan struct{}
-	rd, wd   *deadline
 }
 
 func newConn(l *Life, inner net.Conn) *Conn {
-	return &Conn{
+	c := &Conn{
 		life: l, inner: inner, peer: address(inner), requests: l.stream(), replies: l.stream(),
-		changed:  make(chan struct{}),
 		asked:    make(map[int32]sent),
 		late:     make(map[int32]bool),
 		outReady: make(chan struct{}, 1),
-		done:     make(chan struct{}),
-		rd:       newDeadline(), wd: newDeadline(),
 	}
+	c.changed.L = &c.mu
+	return c
 }
 
 // address returns where a connection leads; test doubles may lead nowhere.
@@ -69,10 +69,11 @@ func (c *Conn) start() {
 
 // Write takes requests, also in parts, and submits each to the gate when it is complete.
 func (c *Conn) Write(b []byte) (int, error) {
-	if c.wd.expired() {
+	c.mu.Lock()
+	if c.wd.Passed() {
+		c.mu.Unlock()
 		return 0, os.ErrDeadlineExceeded
 	}
-	c.mu.Lock()
 	if c.closed {
 		c.mu.Unlock()
 		return 0, net.ErrClosed
@@ -147,9 +148,12 @@ func (c *Conn) isLate(corr int32) bool {
 // landed forgets a late request that has its response, or will get none.
 func (c *Conn) landed(corr int32) {
 	c.mu.Lock()
+	late := c.late[corr]
 	delete(c.late, corr)
 	c.mu.Unlock()
-	c.look()
+	if late {
+		c.look()
+	}
 }
 
 // look makes pumpOut check what has changed.
@@ -166,9 +170,9 @@ func (c *Conn) look() {
 func (c *Conn) pumpOut() {
 	defer c.life.forget(c)
 	defer c.inner.Close()
-	for done := false; ; {
+	for {
 		c.mu.Lock()
-		frames, late := c.out, len(c.late) > 0 && !c.cut
+		frames, done := c.out, c.closed && (len(c.late) == 0 || c.cut)
 		c.out = nil
 		c.mu.Unlock()
 		for _, f := range frames {
@@ -178,17 +182,10 @@ func (c *Conn) pumpOut() {
 		}
 		switch {
 		case len(frames) > 0:
-			continue
-		case done && !late:
-			return
 		case done:
+			return
+		default:
 			<-c.outReady
-			continue
-		}
-		select {
-		case <-c.outReady:
-		case <-c.done:
-			done = true // check once more: if both are ready, select chooses at random
 		}
 	}
 }
@@ -203,7 +200,7 @@ func (c *Conn) pumpIn() {
 			if c.held == 0 && c.err == nil {
 				c.err = io.EOF
 			}
-			c.wake()
+			c.changed.Broadcast()
 			c.mu.Unlock()
 			c.look()
 			return
@@ -264,33 +261,25 @@ func (c *Conn) deliver(frame []byte) {
 	if c.held == 0 && c.hungUp && c.err == nil {
 		c.err = io.EOF
 	}
-	c.wake()
+	c.changed.Broadcast()
 }
 
 // Read returns bytes of the responses that have passed.
 func (c *Conn) Read(b []byte) (int, error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
 	for {
-		c.mu.Lock()
-		if len(c.in) > 0 && !c.closed {
+		switch {
+		case len(c.in) > 0 && !c.closed: // also at the instant of the deadline
 			n := copy(b, c.in)
 			c.in = c.in[n:]
-			c.mu.Unlock()
 			return n, nil
+		case c.err != nil:
+			return 0, c.err
+		case c.rd.Passed():
+			return 0, os.ErrDeadlineExceeded
 		}
-		err, changed := c.err, c.changed
-		c.mu.Unlock()
-		if err != nil {
-			return 0, err
-		}
-		select {
-		case <-changed:
-		case <-c.rd.wait():
-			select {
-			case <-changed: // at the same instant: the data counts
-			default:
-				return 0, os.ErrDeadlineExceeded
-			}
-		}
+		c.rd.Wait(&c.changed)
 	}
 }
 
@@ -302,7 +291,7 @@ func (c *Conn) breakWith(err error) {
 	c.shut(err)
 	_ = c.inner.Close() // the error does not matter
 	c.life.forget(c)
-	c.look()
+	c.look() // if it was closed before, pumpOut may wait for a late request
 }
 
 // abort ends the connection of a process that has ended: for the process at once, for the broker after the
@@ -339,14 +328,8 @@ func (c *Conn) shut(err error) {
 	}
 	c.closed = true
 	c.err = err
-	c.wake()
-	close(c.done)
-}
-
-// wake tells readers to look again; the caller holds mu.
-func (c *Conn) wake() {
-	close(c.changed)
-	c.changed = make(chan struct{})
+	c.changed.Broadcast()
+	c.look()
 }
 
 // isClosed reports whether the connection is gone, so that the gate can discard its crossings.
@@ -364,19 +347,24 @@ func (c *Conn) RemoteAddr() net.Addr { return c.inner.RemoteAddr() }
 
 // SetDeadline sets both deadlines; the zero time removes them.
 func (c *Conn) SetDeadline(t time.Time) error {
-	c.rd.set(t)
-	c.wd.set(t)
-	return nil
+	return c.limit(t, &c.rd, &c.wd)
 }
 
 // SetReadDeadline makes reads that wait at t fail with os.ErrDeadlineExceeded.
 func (c *Conn) SetReadDeadline(t time.Time) error {
-	c.rd.set(t)
-	return nil
+	return c.limit(t, &c.rd)
 }
 
 // SetWriteDeadline makes writes after t fail; a write never waits.
 func (c *Conn) SetWriteDeadline(t time.Time) error {
-	c.wd.set(t)
+	return c.limit(t, &c.wd)
+}
+
+func (c *Conn) limit(t time.Time, deadlines ...*memnet.Deadline) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, d := range deadlines {
+		d.Set(&c.changed, t)
+	}
 	return nil
 }

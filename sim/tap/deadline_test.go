@@ -110,23 +110,3 @@ func TestDeadlineMeetsReply(t *testing.T) {
 		}
 	})
 }
-
-// TestDeadlineRace moves a deadline while it fires.
-func TestDeadlineRace(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		d := newDeadline()
-		for i := range 200 {
-			d.set(time.Now().Add(time.Duration(i%3) * time.Microsecond))
-			go d.set(time.Now().Add(time.Duration(i%2) * time.Microsecond))
-			if i%5 == 0 {
-				time.Sleep(time.Microsecond)
-			}
-			d.set(time.Time{})
-		}
-		synctest.Wait()
-		d.set(time.Time{})
-		if d.expired() {
-			t.Error("a deadline that was removed is over")
-		}
-	})
-}
