@@ -38,6 +38,9 @@ func Relay(l Link) {
 	}
 }
 
+// passAtOnce is how many bytes [Pass] copies at once. Most of its connections only ask a first broker for the others.
+const passAtOnce = 4 << 10
+
 // Pass copies bytes in both directions, until one side closes its connection. It makes no calls.
 func Pass(l Link) {
 	server, err := l.Dial()
@@ -46,10 +49,10 @@ func Pass(l Link) {
 	}
 	defer server.Close()
 	go func() {
-		_, _ = io.Copy(l.Program, server)
+		_, _ = io.CopyBuffer(l.Program, server, make([]byte, passAtOnce))
 		_ = l.Program.Close()
 	}()
-	_, _ = io.Copy(server, l.Program)
+	_, _ = io.CopyBuffer(server, l.Program, make([]byte, passAtOnce))
 }
 
 // Any serves a link to a server whose protocol is not known yet, by [HTTP] or else by [Relay]. The server may speak

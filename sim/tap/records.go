@@ -3,6 +3,7 @@ package tap
 import (
 	"encoding/binary"
 	"iter"
+	"slices"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -52,6 +53,7 @@ func (n *Names) Records(topic string, b []byte) []model.Record {
 func (n *Names) appendRecords(
 	out []model.Record, topic string, batch kmsg.RecordBatch, base int64,
 ) []model.Record {
+	out = slices.Grow(out, max(0, min(int(batch.NumRecords), 1000))) // the count may be garbage
 	for rec := range recordsIn(batch) {
 		r := n.describe(rawOf(topic, rec))
 		r.Producer = batch.ProducerID + 1

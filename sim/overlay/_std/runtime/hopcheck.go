@@ -21,6 +21,13 @@ func bubbleRand() uint64 {
 	return z ^ z>>31
 }
 
+// userStarts are the addresses of some functions outside the runtime that have begun goroutines. It needs no lock:
+// whatever a reader finds there is true.
+var userStarts [509]uintptr
+
+// userStart returns the place of an address in userStarts.
+func userStart(pc uintptr) *uintptr { return &userStarts[pc%uintptr(len(userStarts))] }
+
 // patience is how long sysmon waits before it interrupts pp.
 func patience(pp *p) int64 {
 	if mp := pp.m.ptr(); mp != nil {
