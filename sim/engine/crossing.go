@@ -100,6 +100,9 @@ func (c *Crossing) Strike(run Faults) (waits bool) {
 			run.Mark(model.Fault, f)
 			c.verdict = tap.Verdict{Do: tap.Lose}
 		case schedule.Answer:
+			if c.impossible(a.Code) {
+				continue
+			}
 			// The group must really forget a static member. Otherwise it would take its old place without a rebalance.
 			if c.life.static && a.Code == kerr.UnknownMemberID.Message {
 				waits = run.Operate(f)
@@ -152,6 +155,7 @@ func (c *Crossing) Pass(record func(model.Event) int64) {
 	e := c.event()
 	switch {
 	case c.verdict.Do == tap.Pass:
+		c.noteBatches()
 		if c.GivenUp() {
 			e.Outcome = model.Unknown
 		}

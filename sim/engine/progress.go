@@ -20,8 +20,9 @@ import (
 // Progress counts the boundary events of a life, and has its groups and topics.
 type Progress struct {
 	counts  map[sort]int
-	members map[string]member // by group
-	topics  map[string]bool   // that it reads
+	members map[string]member  // by group
+	topics  map[string]bool    // that it reads
+	batches map[sequenced]bool // that have gone to a broker
 
 	static, dynamic bool // it has asked to join a group with a group.instance.id, and without one
 	joined          chan struct{}
@@ -45,7 +46,7 @@ func NewProgress() *Progress {
 	joined := make(chan struct{})
 	return &Progress{
 		counts: make(map[sort]int), members: make(map[string]member), topics: make(map[string]bool),
-		joined: joined, join: sync.OnceFunc(func() { close(joined) }),
+		batches: make(map[sequenced]bool), joined: joined, join: sync.OnceFunc(func() { close(joined) }),
 	}
 }
 
