@@ -51,9 +51,18 @@ func (r *hunt) inputs() []string {
 // fillTable runs the schedules of the plan.
 func (r *hunt) fillTable() {
 	var pending []*aim.Trial
-	for r.plan.Left() > 0 && r.room() > 0 && (r.found == nil || r.KeepGoing) {
+	for r.plan.Left() > 0 && r.room() > r.keptForDraws() && (r.found == nil || r.KeepGoing) {
 		pending = r.playSome(r.plan.Next(pending, min(r.room(), max(r.runner.AtOnce, 1))), r.enter)
 	}
+}
+
+// keptForDraws returns how many schedules the table must leave. If a simulation has too few for its table, a fifth of
+// them is random: the table has only a few inputs, and some mistakes show only with others.
+func (r *hunt) keptForDraws() int {
+	if !r.runner.Exact || r.plan.Left() <= r.room() || r.draws() == 0 {
+		return 0
+	}
+	return r.Shard.Share(r.Schedules) / 5
 }
 
 // enter puts a run into the table and the report.

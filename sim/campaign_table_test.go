@@ -272,3 +272,15 @@ func TestTableFindsStaleWrite(t *testing.T) {
 		}
 	}
 }
+
+// Too few schedules for the table leave a fifth for random ones. Just enough fill the table.
+func TestFewSchedulesHaveRandomOnes(t *testing.T) {
+	hop := hopOfParcels(eachParcel(labelling), "delay", "deploy", "down", "error", "evict", "leader", "lose", "outage", "pause", "stop")
+	needed := campaignOf(t, hop, Campaign{Part: TableOnly}).Schedules
+	if r := campaignOf(t, hop, Campaign{Schedules: needed}); r.Table.Left > 0 {
+		t.Errorf("%d of %d schedules of the table are left", r.Table.Left, needed)
+	}
+	if r := campaignOf(t, hop, Campaign{Schedules: 5}); r.Schedules != 5 || r.Planned-r.Table.Left != 4 {
+		t.Errorf("%d schedules, %d of them before the random ones; want 5 and 4", r.Schedules, r.Planned-r.Table.Left)
+	}
+}
