@@ -39,7 +39,7 @@ var arrows = []struct {
 	{"sim/registry", []string{"model", "sim/decode/...", "sim/input", "sim/rows", "sim/serve", "sim/tap"}},
 	{"sim/database", []string{"sim/worlds/database"}},
 	{"sim/postgres/...", []string{"model", "sim/decode", "sim/postgres/...", "sim/rows", "sim/serve", "sim/tap"}},
-	{"sim/redis", []string{"model", "sim/rows", "sim/serve", "sim/tap"}},
+	{"sim/redis", []string{"model", "sim/internal/memnet", "sim/rows", "sim/serve", "sim/tap"}},
 	// What users import.
 	{"sim/...", []string{
 		"sim/engine", "model", "props", "sim", "sim/classic", "sim/draw", "sim/overlay", "sim/s3",

@@ -4,6 +4,7 @@ import (
 	"net"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/internal/memnet"
 	"github.com/hopcheck/hopcheck/sim/rows"
 	"github.com/hopcheck/hopcheck/sim/serve"
 )
@@ -33,7 +34,7 @@ func (instance) Accepts(first []byte) bool { return serve.Recognize("", first).N
 
 func (in instance) Serve(link serve.Link) {
 	link.Dial = func() (net.Conn, error) {
-		ours, theirs := net.Pipe()
+		ours, theirs := memnet.Pipe()
 		go in.server.Serve(theirs)
 		return ours, nil
 	}

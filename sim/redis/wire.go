@@ -10,6 +10,7 @@ import (
 
 	"github.com/alicebob/miniredis/v2/proto"
 
+	"github.com/hopcheck/hopcheck/sim/internal/memnet"
 	"github.com/hopcheck/hopcheck/sim/serve"
 )
 
@@ -31,7 +32,7 @@ type inbox struct {
 
 func receive(conn net.Conn) inbox {
 	arrays, gone, unwanted := make(chan []string), make(chan struct{}), make(chan struct{})
-	in, out := net.Pipe()
+	in, out := memnet.Pipe()
 	go func() {
 		buffer := serve.NewOutbox(in)
 		_, _ = io.Copy(buffer, conn)

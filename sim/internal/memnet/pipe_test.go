@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"os"
 	"slices"
 	"sync"
 	"testing"
@@ -175,4 +176,28 @@ func BenchmarkPipe(b *testing.B) {
 			}
 		})
 	}
+}
+
+// TestDeadlineMovedByTwo has two goroutines move a deadline while it fires. Once it is removed, it ends no read.
+func TestDeadlineMovedByTwo(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		a, b := Pipe()
+		var movers sync.WaitGroup
+		for mover := range 2 {
+			movers.Go(func() {
+				for i := range 200 {
+					_ = b.SetReadDeadline(time.Now().Add(time.Duration((i+mover)%3) * time.Microsecond))
+					if _, err := b.Read(make([]byte, 1)); !errors.Is(err, os.ErrDeadlineExceeded) {
+						t.Errorf("a read ended with %v", err)
+					}
+				}
+			})
+		}
+		movers.Wait()
+		_ = b.SetReadDeadline(time.Time{})
+		time.AfterFunc(time.Minute, func() { _, _ = a.Write([]byte{1}) })
+		if _, err := b.Read(make([]byte, 1)); err != nil {
+			t.Errorf("without a deadline: %v", err)
+		}
+	})
 }
