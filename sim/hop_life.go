@@ -148,6 +148,7 @@ func (h Hop) live(broker string) {
 		Call:        callDirectly,
 		Notes:       Notes{Alert: say, Report: func(op string, _ []model.Count, note string) { say(op, note) }},
 	}
+	overlay.Hosts(func(uint64) string { return env.Instance })
 	if err := h.Run(context.WithValue(ctx, envKey{}, env)); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)

@@ -209,6 +209,7 @@ func newRun(w World, s schedule.Schedule) (*run, error) {
 	overlay.Begin(s.Seed, r.sealed)
 	overlay.Ends(r.ends)
 	overlay.Prints(r.prints)
+	overlay.Hosts(r.host)
 	overlay.Signals(r.relay)
 	emptyPool()
 	ports := make([]int, w.Brokers)

@@ -29,6 +29,7 @@ var errNoReturn = errors.New("the life ended without returning")
 type life struct {
 	tap      *tap.Life
 	id       uint64             // unique in this program; its goroutines have it
+	host     string             // for os.Hostname
 	cancel   context.CancelFunc // asks the process to end, as SIGTERM does
 	killed   chan struct{}
 	replaced chan struct{} // closed when a deploy starts the next life beside it
@@ -116,8 +117,9 @@ func (r *replica) supervise() {
 func (r *replica) begin(number int) (*life, <-chan bool) {
 	ctx, cancel := context.WithCancel(context.Background())
 	l := newLife(engine.Replica(r.process.Name, r.index), number, r.run.gate, cancel)
-	r.run.enroll(l)
 	env := r.env(l, number)
+	l.host = env.Instance
+	r.run.enroll(l)
 
 	r.run.running.Add(2)
 	go func() {
@@ -247,6 +249,14 @@ func (r *run) ends(owner uint64, code int, panicked any) {
 	}
 	r.leave(l, err, where)
 	l.exit()
+}
+
+// host returns the host name of a life, or "" if the goroutine belongs to none of this run.
+func (r *run) host(owner uint64) string {
+	if l := r.life(owner); l != nil {
+		return l.host
+	}
+	return ""
 }
 
 // panickedFrames is how many calls of a panic's stack the history shows.

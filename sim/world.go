@@ -229,7 +229,7 @@ type Env struct {
 type Incarnation struct {
 	// Instance names the replica, and stays the same after a restart: use it for a transactional ID. It is
 	// "landing-0" for the replica that schedules and histories call "landing/0". Replica counts from 0. Life
-	// counts the starts of this replica, from 1.
+	// counts the starts of this replica, from 1. In a simulation, os.Hostname returns Instance.
 	Instance      string
 	Replica, Life int
 	// Rand depends on the seed of the run, the replica and the life. It is not safe for concurrent use.

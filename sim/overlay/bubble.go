@@ -28,6 +28,7 @@ type bubble interface {
 	Own(owner uint64)
 	Ends(f func(owner uint64, code int, panicked any))
 	Prints(f func(owner uint64, text []byte))
+	Hosts(f func(owner uint64) string)
 	Signals(f func(owner uint64, c chan<- os.Signal, on bool))
 }
 
@@ -92,6 +93,10 @@ func Ends(f func(process uint64, code int, panicked any)) { changedGo.Ends(f) }
 // Prints sets the function that gets what a process writes to standard output or error. It is written nowhere
 // else.
 func Prints(f func(process uint64, text []byte)) { changedGo.Prints(f) }
+
+// Hosts sets the function that gives a process its name for os.Hostname and HOSTNAME. Goroutines of no process ask
+// for 0. With "", the name is that of the machine.
+func Hosts(f func(process uint64) string) { changedGo.Hosts(f) }
 
 // Signals sets the function that is called when a process calls signal.Notify for SIGTERM, or signal.Stop. The
 // process gets no other signal.

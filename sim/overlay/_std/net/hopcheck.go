@@ -46,6 +46,9 @@ func (*Resolver) Ends(f func(owner uint64, code int, panicked any)) { setProcess
 // Prints is overlay.Prints.
 func (*Resolver) Prints(f func(owner uint64, text []byte)) { setProcessPrints(f) }
 
+// Hosts is overlay.Hosts.
+func (*Resolver) Hosts(f func(owner uint64) string) { setHostOf(f) }
+
 var signals func(owner uint64, c chan<- os.Signal, on bool)
 
 // Signals is overlay.Signals.
@@ -84,6 +87,9 @@ func bubbleOwner() uint64
 
 //go:linkname setBubbleOwner runtime.setBubbleOwner
 func setBubbleOwner(owner uint64)
+
+//go:linkname setHostOf os.setHostOf
+func setHostOf(f func(owner uint64) string)
 
 //go:linkname setProcessEnds runtime.setProcessEnds
 func setProcessEnds(f func(owner uint64, code int, panicked any))

@@ -1,0 +1,74 @@
+package sim_test
+
+import (
+	"context"
+	"os"
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/hopcheck/hopcheck/sim"
+)
+
+func TestHostNames(t *testing.T) {
+	machine, err := os.Hostname()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct{ name, variable, want string }{
+		{"no variable", "", "one-0"}, {"container", machine, "one-0"}, {"set by the test", "mine", "mine"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			if t.Setenv("HOSTNAME", c.variable); c.variable == "" {
+				_ = os.Unsetenv("HOSTNAME")
+			}
+			var host, got, looked string
+			sound(t, under(t, alone(1, func(ctx context.Context, env sim.Env) error {
+				host, _ = os.Hostname()
+				got = os.Getenv("HOSTNAME")
+				looked, _ = os.LookupEnv("HOSTNAME")
+				return wait(ctx, env)
+			})))
+			if host != "one-0" || got != c.want || looked != c.want {
+				t.Errorf("Hostname %q, Getenv %q, LookupEnv %q", host, got, looked)
+			}
+			if outside, _ := os.Hostname(); outside != machine || os.Getenv("HOSTNAME") != c.variable {
+				t.Errorf("the test has the name %q, and HOSTNAME %q", outside, os.Getenv("HOSTNAME"))
+			}
+		})
+	}
+}
+
+// TestTransactionalIDFromHostName has replicas of a correct program that do not fence each other.
+func TestTransactionalIDFromHostName(t *testing.T) {
+	run := func(ctx context.Context) error {
+		host, err := os.Hostname()
+		if err != nil {
+			return err
+		}
+		session, err := kgo.NewGroupTransactSession(kgo.SeedBrokers("kafka:9092"), kgo.TransactionalID("billing-"+host),
+			kgo.ConsumerGroup("billing"), kgo.ConsumeTopics("orders"), kgo.FetchIsolationLevel(kgo.ReadCommitted()))
+		if err != nil {
+			return err
+		}
+		defer session.Close()
+		for {
+			records := session.PollFetches(ctx).Records()
+			if ctx.Err() != nil {
+				return nil
+			}
+			if err := session.Begin(); err != nil {
+				return err
+			}
+			for _, r := range records {
+				if err := session.ProduceSync(ctx, &kgo.Record{Topic: "invoices", Value: r.Value}).FirstErr(); err != nil {
+					return err
+				}
+			}
+			if _, err := session.End(ctx, kgo.TryCommit); err != nil {
+				return err
+			}
+		}
+	}
+	sim.CheckHop(t, sim.Hop{Run: run, Claims: []sim.Claim{sim.ExactlyOnce}}, sim.Schedules(20))
+}
