@@ -39,36 +39,15 @@ func TestHostNames(t *testing.T) {
 	}
 }
 
-// TestTransactionalIDFromHostName has replicas of a correct program that do not fence each other.
-func TestTransactionalIDFromHostName(t *testing.T) {
+// TestStaticMemberFromHostName has replicas of a correct program that do not fence each other. With one name for
+// both they would: see same-instance in TestHops.
+func TestStaticMemberFromHostName(t *testing.T) {
 	run := func(ctx context.Context) error {
 		host, err := os.Hostname()
 		if err != nil {
 			return err
 		}
-		session, err := kgo.NewGroupTransactSession(kgo.SeedBrokers("kafka:9092"), kgo.TransactionalID("billing-"+host),
-			kgo.ConsumerGroup("billing"), kgo.ConsumeTopics("orders"), kgo.FetchIsolationLevel(kgo.ReadCommitted()))
-		if err != nil {
-			return err
-		}
-		defer session.Close()
-		for {
-			records := session.PollFetches(ctx).Records()
-			if ctx.Err() != nil {
-				return nil
-			}
-			if err := session.Begin(); err != nil {
-				return err
-			}
-			for _, r := range records {
-				if err := session.ProduceSync(ctx, &kgo.Record{Topic: "invoices", Value: r.Value}).FirstErr(); err != nil {
-					return err
-				}
-			}
-			if _, err := session.End(ctx, kgo.TryCommit); err != nil {
-				return err
-			}
-		}
+		return archive(false, kgo.InstanceID(host), kgo.Balancers(kgo.StickyBalancer()))(ctx, sim.EnvOf(ctx))
 	}
-	sim.CheckHop(t, sim.Hop{Run: run, Claims: []sim.Claim{sim.ExactlyOnce}}, sim.Schedules(20))
+	sim.CheckHop(t, sim.Hop{Run: run}, sim.Schedules(20))
 }
