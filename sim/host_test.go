@@ -40,7 +40,8 @@ func TestHostNames(t *testing.T) {
 }
 
 // TestStaticMemberFromHostName has replicas of a correct program that do not fence each other. With one name for
-// both they would: see same-instance in TestHops.
+// both they would: see same-instance in TestHops. The default balancer has a defect with static members: see
+// docs/findings/franz-go.
 func TestStaticMemberFromHostName(t *testing.T) {
 	run := func(ctx context.Context) error {
 		host, err := os.Hostname()
