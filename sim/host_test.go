@@ -2,7 +2,10 @@ package sim_test
 
 import (
 	"context"
+	"fmt"
 	"os"
+	"os/exec"
+	"strings"
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -36,6 +39,25 @@ func TestHostNames(t *testing.T) {
 				t.Errorf("the test has the name %q, and HOSTNAME %q", outside, os.Getenv("HOSTNAME"))
 			}
 		})
+	}
+}
+
+// TestHostNameOnRealServers starts one life of a replica, as `live run` does. The program needs no broker.
+func TestHostNameOnRealServers(t *testing.T) {
+	if os.Getenv(sim.BrokerEnv) != "" {
+		sim.CheckHop(t, sim.Hop{Run: func(context.Context) error {
+			host, err := os.Hostname()
+			fmt.Printf("names: %s %s\n", host, os.Getenv("HOSTNAME"))
+			return err
+		}})
+		t.Fatal("the life did not end the process")
+	}
+	t.Setenv("HOSTNAME", "")
+	_ = os.Unsetenv("HOSTNAME")
+	cmd := exec.Command(os.Args[0], "-test.run=^TestHostNameOnRealServers$")
+	cmd.Env = append(os.Environ(), sim.BrokerEnv+"=unused.invalid:9092", sim.ReplicaEnv+"=1", sim.LifeEnv+"=3")
+	if out, err := cmd.CombinedOutput(); err != nil || !strings.Contains(string(out), "names: program-1 program-1\n") {
+		t.Errorf("%v\n%s", err, out)
 	}
 }
 
