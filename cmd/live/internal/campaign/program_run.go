@@ -78,8 +78,9 @@ func (t *Program) playAs(ctx context.Context, a *attempt, w sim.World, pace sim.
 	}}
 	a.others, a.Prepare = others, a.reset
 	if a.Aborts, a.Program.FastClock = a.aborts, a.clock; a.clock != "" {
-		// Its timers end sooner, and some programs hang on this clock. The real one decides whether it is stuck.
-		a.Liveness = min(a.Liveness, a.Liveness/programs.ClockSpeed+3*t.startup)
+		// Its timers end sooner, but it starts no faster. Some programs hang on this clock: the real one decides whether it is stuck.
+		a.Liveness = a.Liveness/programs.ClockSpeed + t.Start.connectIn()
+		defer a.Program.RemoveClocks()
 	}
 	var collect func() error // reads the servers beside Kafka and S3
 	if a.shares() {

@@ -4,7 +4,9 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
+	"strconv"
 	"strings"
 )
 
@@ -26,9 +28,44 @@ func (c Command) clock() []string {
 	if c.FastClock == "" {
 		return nil
 	}
+	// FAKETIME_FORCE_MONOTONIC_FIX is left to libfaketime, which sets it by the version of glibc. With a wrong value, each
+	// timed wait of a JVM takes nine times as long as the process has lived.
 	return []string{
 		"LD_PRELOAD=" + strings.TrimSpace(c.FastClock+" "+os.Getenv("LD_PRELOAD")), fmt.Sprint("FAKETIME=+0 x", ClockSpeed),
-		"FAKETIME_DONT_FAKE_MONOTONIC=0", "FAKETIME_FORCE_MONOTONIC_FIX=0",
-		"FAKETIME_DISABLE_SHM=1", // a killed process would leave its shared memory behind
+		"FAKETIME_DONT_FAKE_MONOTONIC=0", "FAKETIME_DISABLE_SHM=1",
 	}
+}
+
+// sharedMemory returns the files that libfaketime makes for a process. They stay if it is killed, and before version
+// 0.9.11 FAKETIME_DISABLE_SHM does not prevent them.
+func sharedMemory(pid int) []string {
+	return []string{fmt.Sprint("/dev/shm/faketime_shm_", pid), fmt.Sprint("/dev/shm/sem.faketime_sem_", pid)}
+}
+
+// clockNotes is a folder with an empty file for each process that got the faster clock, named by its ID.
+func (c Command) clockNotes() string { return c.State + ".clocks" }
+
+// runClocked is cmd.Run, and notes the process for [Command.RemoveClocks].
+func (c Command) runClocked(cmd *exec.Cmd) error {
+	if err := cmd.Start(); err != nil {
+		return err
+	}
+	if c.FastClock != "" && os.MkdirAll(c.clockNotes(), 0o700) == nil {
+		// Without the note, two small files may stay. That is no reason to end the program.
+		_ = os.WriteFile(filepath.Join(c.clockNotes(), strconv.Itoa(cmd.Process.Pid)), nil, 0o600)
+	}
+	return cmd.Wait()
+}
+
+// RemoveClocks removes what the faster clocks of a run have left in shared memory. Its processes must have ended.
+func (c Command) RemoveClocks() {
+	notes, _ := os.ReadDir(c.clockNotes()) // there are none on the real clock
+	for _, note := range notes {
+		if pid, err := strconv.Atoi(note.Name()); err == nil {
+			for _, file := range sharedMemory(pid) {
+				_ = os.Remove(file) // a process that was not killed has removed it
+			}
+		}
+	}
+	_ = os.RemoveAll(c.clockNotes())
 }

@@ -108,7 +108,7 @@ func (c Command) run(ctx context.Context) error {
 	if cmd.Env, err = c.withJava(append(cmd.Env, port...), env.Incarnation.Replica); err != nil {
 		return err
 	}
-	if err = cmd.Run(); ctx.Err() != nil {
+	if err = c.runClocked(cmd); ctx.Err() != nil {
 		awaitOrphans()
 	}
 	if errors.Is(err, context.Canceled) { // status 0 after SIGTERM
