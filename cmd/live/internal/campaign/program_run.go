@@ -78,7 +78,8 @@ func (t *Program) playAs(ctx context.Context, a *attempt, w sim.World, pace sim.
 	}}
 	a.others, a.Prepare = others, a.reset
 	if a.Aborts, a.Program.FastClock = a.aborts, a.clock; a.clock != "" {
-		// Its timers end sooner, but it starts no faster. Some programs hang on this clock: the real one decides whether it is stuck.
+		// The timers of the program end sooner, but it starts no faster. If it hangs on this clock, a run on the real
+		// clock decides whether it is stuck.
 		a.Liveness = a.Liveness/programs.ClockSpeed + t.Start.connectIn()
 		defer a.Program.RemoveClocks()
 	}

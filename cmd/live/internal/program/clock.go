@@ -59,11 +59,11 @@ func (c Command) runClocked(cmd *exec.Cmd) error {
 
 // RemoveClocks removes what the faster clocks of a run have left in shared memory. Its processes must have ended.
 func (c Command) RemoveClocks() {
-	notes, _ := os.ReadDir(c.clockNotes()) // there are none on the real clock
+	notes, _ := os.ReadDir(c.clockNotes()) // the folder is missing if no process has started
 	for _, note := range notes {
 		if pid, err := strconv.Atoi(note.Name()); err == nil {
 			for _, file := range sharedMemory(pid) {
-				_ = os.Remove(file) // a process that was not killed has removed it
+				_ = os.Remove(file) // it is missing if the process ended normally
 			}
 		}
 	}
