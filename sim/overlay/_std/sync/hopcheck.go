@@ -4,8 +4,14 @@ import _ "unsafe" // for go:linkname
 
 // These tell the runtime which locks are held outside of every bubble. An RWMutex has the address of its field w.
 
-//go:linkname locked runtime.locked
-func locked(m *Mutex) bool
+//go:linkname takes runtime.takes
+func takes(m *Mutex, reads bool) bool
 
-//go:linkname unlocks runtime.unlocks
-func unlocks(m *Mutex, reads bool)
+//go:linkname took runtime.took
+func took(m *Mutex, ok bool)
+
+//go:linkname releases runtime.releases
+func releases(m *Mutex, reads bool) bool
+
+//go:linkname released runtime.released
+func released()
