@@ -1,6 +1,7 @@
 package worlds
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/hopcheck/hopcheck/model"
@@ -8,13 +9,14 @@ import (
 
 // sent is what one producer did with an event.
 type sent struct {
-	id      string
-	batches map[int32]int // how often the broker accepted each, by its sequence number
-	places  []model.Position
+	id       string
+	batches  map[int32]int // how often the broker accepted each, by its sequence number
+	arrivals int           // the sum of those
+	places   []model.Position
 }
 
 func sendsFound(h *model.History) (lines []string, shown bool) {
-	var twice, retried string
+	var twice, retried, both string
 	for _, s := range sendsIn(h) {
 		if len(s.batches) == 2 && len(s.places) == 2 && twice == "" {
 			twice = fmt.Sprintf("event %s was sent twice by one producer, and is at %v", s.id, s.places)
@@ -24,9 +26,14 @@ func sendsFound(h *model.History) (lines []string, shown bool) {
 				retried = fmt.Sprintf("event %s reached the broker %d times in the batch with sequence %d, and is only at %v",
 					s.id, times, sequence, s.places[0])
 			}
+			// The retried batch may hold only events that are also sent twice.
+			if len(s.batches) == 2 && times > 1 && len(s.places) == 2 && both == "" {
+				both = fmt.Sprintf("event %s reached the broker %d times in 2 batches, and is only at %v",
+					s.id, s.arrivals, s.places)
+			}
 		}
 	}
-	for _, line := range []string{twice, retried} {
+	for _, line := range []string{twice, cmp.Or(retried, both)} {
 		if line != "" {
 			lines = append(lines, line)
 		}
@@ -50,6 +57,7 @@ func sendsIn(h *model.History) (all []*sent) {
 					all = append(all, byKey[k])
 				}
 				byKey[k].batches[p.Sequence]++
+				byKey[k].arrivals++
 			}
 		}
 	}

@@ -1,7 +1,10 @@
 package worlds
 
 import (
+	"math/rand/v2"
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/hopcheck/hopcheck/sim"
 )
@@ -34,5 +37,28 @@ func TestLabs(t *testing.T) {
 		if lines, shown := l.Evidence(r.History); shown {
 			t.Errorf("shown without a fault: %s %q", l.Claim, lines)
 		}
+	}
+}
+
+// TestLabOfOneRetriedEvent has one event alone in the request whose reply is lost, and the application sends just
+// that one twice. On real servers, the clock decides which events share a request.
+func TestLabOfOneRetriedEvent(t *testing.T) {
+	l, w := Labs()[0], Player()
+	usual := w.Asks
+	w.Asks = func(rng *rand.Rand) []sim.Ask {
+		asks := usual(rng)
+		asks[0].Again = true
+		for i := range asks[1:] {
+			asks[1+i].At += 5 * time.Second
+		}
+		return asks
+	}
+	r, err := sim.Run(t, w, l.Schedule)
+	if err != nil {
+		t.Fatal(err)
+	}
+	lines, shown := l.Evidence(r.History)
+	if !shown || !strings.Contains(lines[1], "reached the broker 3 times in 2 batches") {
+		t.Errorf("shown: %v, by %q", shown, lines)
 	}
 }
