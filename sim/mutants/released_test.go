@@ -30,6 +30,7 @@ type release struct {
 var releases = []release{
 	{name: "7967ad8", schedules: 55, histories: 6, searched: []string{"replan", "skip-locked-alone", "zombie-overwrite"}},
 	{name: "0d95034", schedules: 56, histories: 6, exact: true},
+	{name: "19b40a5", schedules: 6, histories: 6, exact: true},
 }
 
 func (r release) files(t *testing.T, ending string, want int) []string {
@@ -61,8 +62,8 @@ func textOf(t *testing.T, path string) string {
 	return string(text)
 }
 
-// openWhole loads a schedule, and fails if a part of the file is lost on the way.
-func openWhole(t *testing.T, path string) (schedule.Schedule, Mutant) {
+// wholeSchedule loads a schedule, and fails if a part of the file is lost on the way.
+func wholeSchedule(t *testing.T, path string) schedule.Schedule {
 	t.Helper()
 	s, err := schedule.Load(path)
 	if err != nil {
@@ -72,6 +73,33 @@ func openWhole(t *testing.T, path string) (schedule.Schedule, Mutant) {
 	if diff := cmp.Diff(want, s.String()); diff != "" {
 		t.Errorf("%s (-file +read):\n%s", path, diff)
 	}
+	return s
+}
+
+// wholeHistory does the same for a history.
+func wholeHistory(t *testing.T, path string) *model.History {
+	t.Helper()
+	text := textOf(t, path)
+	h, err := model.Read(strings.NewReader(text))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var again strings.Builder
+	if err := h.WriteJSONL(&again); err != nil {
+		t.Fatal(err)
+	}
+	version := regexp.MustCompile(`^\{"version":\d+,`)
+	want, got := version.ReplaceAllString(text, "{"), version.ReplaceAllString(again.String(), "{")
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("events (-file +read):\n%s", diff)
+	}
+	return h
+}
+
+// openWhole returns a schedule and its mutant.
+func openWhole(t *testing.T, path string) (schedule.Schedule, Mutant) {
+	t.Helper()
+	s := wholeSchedule(t, path)
 	m, err := Named(s.Mutant)
 	if err != nil {
 		t.Fatal(err)
@@ -151,23 +179,10 @@ func TestReleasedInputs(t *testing.T) {
 // TestReleasedHistories wants every field of every event back, with the digest and the verdict of the release.
 func TestReleasedHistories(t *testing.T) {
 	const ending = schedule.HistoryEnding + ".gz"
-	version := regexp.MustCompile(`^\{"version":\d+,`)
 	for _, r := range releases {
 		for _, path := range r.files(t, ending, r.histories) {
 			t.Run(r.name+"/"+filepath.Base(path), func(t *testing.T) {
-				text := textOf(t, path)
-				h, err := model.Read(strings.NewReader(text))
-				if err != nil {
-					t.Fatal(err)
-				}
-				var again strings.Builder
-				if err := h.WriteJSONL(&again); err != nil {
-					t.Fatal(err)
-				}
-				want, got := version.ReplaceAllString(text, "{"), version.ReplaceAllString(again.String(), "{")
-				if diff := cmp.Diff(want, got); diff != "" {
-					t.Errorf("events (-file +read):\n%s", diff)
-				}
+				h := wholeHistory(t, path)
 				s, m := openWhole(t, strings.TrimSuffix(path, ending)+schedule.Ending)
 				if h.Digest() != s.Digest {
 					t.Errorf("digest %s, recorded %s", h.Digest(), s.Digest)
@@ -177,5 +192,27 @@ func TestReleasedHistories(t *testing.T) {
 				}
 			})
 		}
+	}
+}
+
+// TestReleasedHops has the files of a failure of sim.CheckHop, and of live exec. Their histories carry their claims.
+func TestReleasedHops(t *testing.T) {
+	for _, hop := range []struct{ path, digest, breaks string }{
+		{"19b40a5/hops/test", "ffe85618f91f9af5", "lost/orders"},
+		{"19b40a5/hops/exec", "b1e19442374dc99d", "lost/orders"},
+	} {
+		t.Run(hop.path, func(t *testing.T) {
+			base := filepath.Join("testdata", "released", hop.path)
+			s, h := wholeSchedule(t, base+schedule.Ending), wholeHistory(t, base+schedule.HistoryEnding+".gz")
+			w, _ := sim.HopIn(h)
+			if broken := sim.Verdict(w.Judge(h)); h.Digest() != hop.digest || !slices.Equal(broken, []string{hop.breaks}) {
+				t.Errorf("it has the digest %s and breaks %v, want %s and %s", h.Digest(), broken, hop.digest, hop.breaks)
+			}
+			for _, f := range s.Faults {
+				if !slices.ContainsFunc(h.Events(), func(e model.Event) bool { return e.Note == f.String() }) {
+					t.Errorf("the history does not have the fault %s", f)
+				}
+			}
+		})
 	}
 }

@@ -1,6 +1,8 @@
 package cli
 
 import (
+	"os"
+	"path/filepath"
 	"testing"
 
 	"github.com/hopcheck/hopcheck/cmd/simrun/releasetest"
@@ -12,6 +14,11 @@ const writtenBySpark = "../../../hops/testdata/spark/tile"
 // TestReleased checks that scripts written for a release keep working.
 func TestReleased(t *testing.T) {
 	newOrders(t, nil)
+	bin := t.TempDir()
+	if err := os.Symlink(consumerThat(t, "")[0], filepath.Join(bin, "billing")); err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("PATH", bin+string(os.PathListSeparator)+os.Getenv("PATH"))
 	releasetest.Guard{
 		Run: func(args ...string) (string, int) {
 			out, _, status := runHere(t, args...)
@@ -22,7 +29,7 @@ func TestReleased(t *testing.T) {
 			"run": {runLine{}}, "audit": {dataLine{}}, "exec": {execLine{}}, "clean": {cleanLine{}},
 			"parity": {parityLine{}}, "summary": {paritySum{}}, "claim": {labLine{}},
 			"environment": {environmentLine{}}, "server": {serverLine{}}, "down": {downLine{}},
-			"tile": {tileLine{}}, "lab": {labSum{}},
+			"tile": {tileLine{}}, "lab": {labSum{}}, "campaign": {reportLine{}}, "export": {exportLine{}}, "left": {cleanLine{}},
 		},
 	}.Check(t)
 }

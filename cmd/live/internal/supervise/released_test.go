@@ -12,13 +12,15 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/proc"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/worlds"
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
-// TestReleasedFolders opens what `live run` of each release wrote on real servers, without logs and picture. The
+// TestReleasedFolders opens what `live run` or `live exec` of each release wrote, without logs and picture. The
 // events of its processes must give the saved history, and that the saved result.
 func TestReleasedFolders(t *testing.T) {
 	folders, _ := filepath.Glob("testdata/released/*/*")
-	if len(folders) < 2 {
+	if len(folders) < 3 {
 		t.Fatalf("want a folder of each release, got %q", folders)
 	}
 	for _, dir := range folders {
@@ -52,9 +54,13 @@ func opensWhole(t *testing.T, dir string) {
 	h, err := merge(f, worlds.Names{ID: m.ID}.Boundary(w))
 	must(err)
 	for _, e := range saved.Events() {
-		if e.Kind == model.Observe { // in the place of the servers
+		if e.Kind == model.Observe || e.Op == model.Claims { // in the place of the servers and the campaign
 			h.Append(e)
 		}
+	}
+	if m.Program != nil {
+		losesRecord(t, s, saved, h)
+		return
 	}
 	type result struct {
 		Digest                   string
@@ -73,5 +79,17 @@ func opensWhole(t *testing.T, dir string) {
 	}
 	if len(v.Held) != len(w.AllProperties()) || len(s.Faults) != 1 || len(v.Unfired) > 0 {
 		t.Errorf("broken %v, not judged %v; of the faults %v, %v did not strike", v.Broken, v.Open, s.Faults, v.Unfired)
+	}
+}
+
+// losesRecord checks a folder of `live exec`, which has no result, and stays only after a failure.
+func losesRecord(t *testing.T, s schedule.Schedule, saved, merged *model.History) {
+	if merged.Digest() != saved.Digest() {
+		t.Errorf("the events give the digest %s, but the saved history has %s", merged.Digest(), saved.Digest())
+	}
+	w, _ := sim.HopIn(merged)
+	v := VerdictOf(w, s, merged, true)
+	if len(v.Broken) == 0 || v.Broken[0].Property != "lost/orders" || len(s.Faults) != 1 || len(v.Unfired) > 0 {
+		t.Errorf("broken %v; of the faults %v, %v did not strike", v.Broken, s.Faults, v.Unfired)
 	}
 }

@@ -1,0 +1,91 @@
+package cli
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/target"
+)
+
+// TestReleasedConfig reads the files in testdata/released/config/RELEASE, which together have each key of that release.
+// NAME.yaml must mean the same as NAME.args, which has a word on each line: variables, flags, "--" and the program.
+func TestReleasedConfig(t *testing.T) {
+	releases, _ := filepath.Glob("testdata/released/config/*")
+	if len(releases) == 0 {
+		t.Fatal("no release has files")
+	}
+	for _, dir := range releases {
+		keys := map[string]bool{"help": true, "config": true} // these mean nothing in a file
+		files, _ := filepath.Glob(filepath.Join(dir, "*.yaml"))
+		for _, path := range files {
+			for key := range meansItsArgs(t, path) {
+				keys[key] = true
+			}
+		}
+		facts := textOf(t, filepath.Join("testdata/released", filepath.Base(dir)+".facts"))
+		for _, flag := range regexp.MustCompile(`(?m)^flag exec --(\S+)`).FindAllStringSubmatch(facts, -1) {
+			if !keys[flag[1]] {
+				t.Errorf("no file in %s sets %s", dir, flag[1])
+			}
+		}
+	}
+}
+
+// meansItsArgs compares a file with its command line, and returns the flags that it sets.
+func meansItsArgs(t *testing.T, path string) map[string]string {
+	words := strings.Split(strings.TrimSpace(textOf(t, strings.TrimSuffix(path, ".yaml")+".args")), "\n")
+	first := slices.IndexFunc(words, func(word string) bool { return word[0] == '-' })
+	variables := words[:first]
+	for _, v := range variables {
+		name, _, _ := strings.Cut(v, "=")
+		t.Setenv(name, "")
+	}
+	typed := execWith(t, words[first:])
+	want := flagsOf(typed)
+	read := execWith(t, nil)
+	command, err := readConfig(read, path, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	got := flagsOf(read)
+	if diff := cmp.Diff(want, got) + cmp.Diff(typed.Flags().Args(), command); diff != "" {
+		t.Errorf("%s (-command line +file):\n%s", path, diff)
+	}
+	for _, v := range variables {
+		if !slices.Contains(os.Environ(), v) {
+			t.Errorf("%s does not set %s", path, v)
+		}
+	}
+	return got
+}
+
+func execWith(t *testing.T, args []string) *cobra.Command {
+	t.Setenv(target.ConfigName, "")
+	c, _, err := newRoot(streams{}).Find([]string{"exec"})
+	if err == nil {
+		err = c.ParseFlags(args)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return c
+}
+
+// flagsOf returns the values of the flags that are set.
+func flagsOf(c *cobra.Command) map[string]string {
+	values := make(map[string]string)
+	c.Flags().Visit(func(f *pflag.Flag) {
+		if values[f.Name] = f.Value.String(); f.Name == "command-config" {
+			values[f.Name] = os.Getenv(target.ConfigName)
+		}
+	})
+	return values
+}
