@@ -31,6 +31,7 @@ require (
 	github.com/twmb/franz-go/pkg/sr v1.9.0
 	github.com/ulikunitz/xz v0.5.15
 	go.yaml.in/yaml/v3 v3.0.4
+	golang.org/x/net v0.53.0
 	golang.org/x/oauth2 v0.27.0
 	golang.org/x/sync v0.20.0
 	golang.org/x/sys v0.44.0

@@ -1,3 +1,3 @@
-// Package sockets lists the TCP sockets of the processes that another one has started. It reads /proc, and finds
-// nothing on a system without that. [Accept] serves a listener.
+// Package sockets lists the sockets of the processes that another one has started. It reads /proc. Without that, only
+// [Below] finds something, by lsof. [Accept] serves a listener, and [Send] passes sockets to another process.
 package sockets

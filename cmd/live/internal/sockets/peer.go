@@ -12,7 +12,7 @@ import (
 
 // listed reports whether this system lists its sockets. This process must have one.
 func listed() bool {
-	list, err := os.Open(lists[0])
+	list, err := os.Open(ownNet + lists[0])
 	if err != nil {
 		return false
 	}
@@ -57,7 +57,7 @@ const tries = 5
 func peerOf(conn net.Conn) (peer socket, open bool) {
 	from, to := conn.RemoteAddr().(*net.TCPAddr), conn.LocalAddr().(*net.TCPAddr)
 	for range tries {
-		for s := range sockets(listedAs(from)) {
+		for s := range sockets(ownNet, listedAs(from)) {
 			if int(s.local.Port()) == from.Port && int(s.remote.Port()) == to.Port &&
 				s.local.Addr() == from.AddrPort().Addr().Unmap() && s.state == established {
 				return s, true

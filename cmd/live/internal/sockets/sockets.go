@@ -7,9 +7,11 @@ import (
 	"net/netip"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strconv"
 	"strings"
+	"syscall"
 )
 
 // Open are the sockets of some processes at one moment.
@@ -20,7 +22,13 @@ type Open struct {
 
 // Below returns the sockets of the descendants of a process. It leaves out those that they have inherited from it, and
 // connections to ports at which any of the family listens.
-func Below(pid int) (open Open) {
+func Below(pid int) Open {
+	if pid == 0 || syscall.Kill(pid, 0) != nil {
+		return Open{}
+	}
+	if runtime.GOOS != "linux" {
+		return byLsof(pid)
+	}
 	first := make(map[string]int) // by the inode of a socket: the first generation that has it
 	for n, pids := 0, []string{strconv.Itoa(pid)}; len(pids) > 0; n, pids = n+1, children(pids) {
 		for _, inode := range inodes(pids) {
@@ -29,7 +37,12 @@ func Below(pid int) (open Open) {
 			}
 		}
 	}
-	all := slices.DeleteFunc(slices.Collect(sockets("")), func(s socket) bool { _, known := first[s.inode]; return !known })
+	all := slices.DeleteFunc(slices.Collect(sockets(netOf(pid), "")), func(s socket) bool { _, known := first[s.inode]; return !known })
+	return sortOut(all, first)
+}
+
+// sortOut is the end of [Below]. all are the sockets of a family, and first has the first generation that has each.
+func sortOut(all []socket, first map[string]int) (open Open) {
 	family := make(map[uint16]bool)
 	for _, s := range all {
 		family[s.local.Port()] = family[s.local.Port()] || s.state == listening
@@ -88,14 +101,19 @@ type socket struct {
 const established, listening = "01", "0A"
 
 // lists have the TCP sockets: see proc_net(5).
-var lists = []string{"/proc/net/tcp", "/proc/net/tcp6"}
+var lists = []string{"tcp", "tcp6"}
 
-// sockets yields those whose line has a text.
-func sockets(with string) iter.Seq[socket] {
+// netOf returns the folder with the lists of the network that a process is in. ownNet is that of this process.
+func netOf(pid int) string { return fmt.Sprint("/proc/", pid, "/net/") }
+
+const ownNet = "/proc/net/"
+
+// sockets yields those of a network whose line has a text.
+func sockets(network, with string) iter.Seq[socket] {
 	const local, remote, state, user, inode = 1, 2, 3, 7, 9
 	return func(yield func(socket) bool) {
 		for _, path := range lists {
-			text, _ := os.ReadFile(path)
+			text, _ := os.ReadFile(network + path)
 			for line := range strings.Lines(string(text)) {
 				if !strings.Contains(line, with) {
 					continue

@@ -4,7 +4,8 @@ import (
 	"errors"
 	"net"
 	"os"
-	"syscall"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/sockets"
 )
 
 // Join returns a listener for the connections that this process and its descendants make to a port of a [Board]. dir is
@@ -35,20 +36,14 @@ func (e extension) Accept() (net.Conn, error) {
 	}
 }
 
-// hand sends a socket to the process that listens at a path: see SCM_RIGHTS in unix(7).
+// hand sends a socket to the process that listens at a path.
 func hand(conn *net.TCPConn, path string) error {
 	to, err := net.DialUnix("unix", nil, &net.UnixAddr{Name: path, Net: "unix"})
 	if err != nil {
 		return err
 	}
 	defer to.Close()
-	raw, err := conn.SyscallConn()
-	if err != nil {
-		return err
-	}
-	var sent error
-	err = raw.Control(func(fd uintptr) { _, _, sent = to.WriteMsgUnix([]byte{0}, syscall.UnixRights(int(fd)), nil) })
-	if err = errors.Join(err, sent); err == nil {
+	if err = sockets.Send(to, conn); err == nil {
 		_, _ = to.Read(make([]byte, 1)) // some systems close a socket that only a message refers to
 	}
 	return err
@@ -56,20 +51,10 @@ func hand(conn *net.TCPConn, path string) error {
 
 // receive is the other end of hand.
 func receive(from *net.UnixConn) (net.Conn, error) {
-	control := make([]byte, syscall.CmsgSpace(4))
-	_, n, _, _, err := from.ReadMsgUnix(make([]byte, 1), control)
-	if err != nil {
-		return nil, err
-	}
-	messages, err := syscall.ParseSocketControlMessage(control[:n])
-	if err != nil || len(messages) == 0 {
+	files, err := sockets.Receive(from)
+	if err != nil || len(files) == 0 {
 		return nil, errors.Join(err, errors.New("the message has no socket"))
 	}
-	fds, err := syscall.ParseUnixRights(&messages[0])
-	if err != nil {
-		return nil, err
-	}
-	file := os.NewFile(uintptr(fds[0]), "connection")
-	defer file.Close()
-	return net.FileConn(file)
+	defer files[0].Close()
+	return net.FileConn(files[0])
 }

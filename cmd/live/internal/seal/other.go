@@ -1,0 +1,21 @@
+//go:build !linux
+
+package seal
+
+import (
+	"errors"
+	"os"
+	"os/exec"
+)
+
+var errNeedsLinux = errors.New("this needs Linux")
+
+// Keep returns an error, because namespaces need Linux.
+func Keep(string) (*Keeper, error) { return nil, errNeedsLinux }
+
+// AdoptOrphans needs Linux. Elsewhere, descendants are killed when the program has ended.
+func AdoptOrphans() {}
+
+func probe(Network) error                       { return errNeedsLinux }
+func startFiltered(*exec.Cmd) (*os.File, error) { return nil, errNeedsLinux }
+func answer(*os.File, Network, Admit)           {}

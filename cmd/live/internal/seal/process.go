@@ -1,0 +1,106 @@
+package seal
+
+import (
+	"cmp"
+	"errors"
+	"net"
+	"net/netip"
+	"os"
+	"os/exec"
+	"syscall"
+)
+
+// Command is a program to start.
+type Command struct {
+	Args, Env      []string
+	Dir            string
+	Stdout, Stderr *os.File `json:"-"`
+	// Group is the process group that it joins. 0 gives it a new one.
+	Group int
+}
+
+func (c Command) cmd() *exec.Cmd {
+	cmd := exec.Command(c.Args[0], c.Args[1:]...)
+	cmd.Env, cmd.Dir, cmd.Stdout, cmd.Stderr = c.Env, c.Dir, c.Stdout, c.Stderr
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pgid: c.Group}
+	return cmd
+}
+
+// Destination is where a program wants to connect: to a TCP address, or to the absolute path of a Unix socket.
+type Destination struct {
+	IP   netip.AddrPort
+	Path string
+	// Err says why the address could not be read. The connection then fails, whatever the answer is.
+	Err error
+}
+
+// Answer decides a connection. The zero value lets the system make it as usual.
+type Answer struct {
+	// Errno, unless it is 0, is the error that the program gets.
+	Errno syscall.Errno
+	// Serve gets the other end of the program's socket, and must close it. If that end could not be made, it gets nil.
+	Serve func(net.Conn)
+}
+
+// Admit is called for each connection, while the program waits. Several calls may go on at once.
+type Admit func(Destination) Answer
+
+// Process is a program that has started.
+type Process struct {
+	Pid int
+
+	wait    func() error
+	orphans func()
+	closers []func() error
+}
+
+// Start starts a program in the network. If admit is nil, the program has no filter, and n must be this machine's.
+func (n Network) Start(c Command, admit Admit) (*Process, error) {
+	start := startHere
+	if n != "" {
+		start = n.startInside
+	}
+	p, notifications, err := start(c, admit != nil)
+	if err == nil && notifications != nil {
+		p.closers = append(p.closers, notifications.Close)
+		go answer(notifications, n, admit)
+	}
+	return p, err
+}
+
+// startHere starts a child of this process. With a filter, it also returns the file for its notifications.
+func startHere(c Command, filtered bool) (_ *Process, notifications *os.File, err error) {
+	cmd := c.cmd()
+	if filtered {
+		notifications, err = startFiltered(cmd)
+	} else {
+		err = cmd.Start()
+	}
+	if err != nil {
+		return nil, nil, err
+	}
+	return &Process{Pid: cmd.Process.Pid, wait: cmd.Wait, orphans: func() {
+		for {
+			if _, err := syscall.Wait4(-cmp.Or(c.Group, cmd.Process.Pid), nil, 0, nil); err != nil && !errors.Is(err, syscall.EINTR) {
+				return
+			}
+		}
+	}}, notifications, nil
+}
+
+// Wait waits until the program has ended. It returns an error such as "exit status 1", or nil for status 0.
+func (p *Process) Wait() error { return p.wait() }
+
+// Kill kills the program, but not its children.
+func (p *Process) Kill() { _ = syscall.Kill(p.Pid, syscall.SIGKILL) }
+
+// AwaitOrphans follows Wait, and waits for the members of the process group that have outlived the program. In the
+// network of this machine, call [AdoptOrphans] before their parent ends.
+func (p *Process) AwaitOrphans() { p.orphans() }
+
+// Close follows Wait. From then on, all new connections of the program's descendants fail, if they have a filter.
+func (p *Process) Close() {
+	for _, f := range p.closers {
+		_ = f() // nothing is left to write
+	}
+}
