@@ -1,0 +1,12 @@
+// Package reach decides where each connection of a program under `live exec` leads: to a server of the test, to a server
+// outside of it, or nowhere. docs/reach.md has the rules.
+//
+// The process that has started the program has a [Router]. That gets each connection from package seal, reads its first
+// bytes, and asks the [Guard] what to do. The guard is in the process of `live exec`. So it can print each server once,
+// and end the test at a refusal.
+//
+// # Reading order
+//
+// decide.go has the rules, and guard.go what they know and print. router.go carries them out, and opening.go reads the
+// first bytes. kinds.go lists kinds of server, address.go matches addresses, and variables.go finds them in variables.
+package reach

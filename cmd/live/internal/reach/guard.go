@@ -1,0 +1,228 @@
+package reach
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/netip"
+	"os"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/hopcheck/hopcheck/model"
+)
+
+// Guard has the rules of one test, and what its runs have shown. It is safe for concurrent use, once its fields are set.
+type Guard struct {
+	// Allow are servers that the program may reach. Refuse are those that it can do without.
+	Allow, Refuse []Address
+	// OwnDatabase lets the program reach the servers that its variables name.
+	OwnDatabase bool
+	// Say prints a line. It returns before the connection goes on.
+	Say func(text string)
+	// Stop is called at each refusal that ends the test.
+	Stop func()
+
+	variables sync.Once
+	named     []Server
+
+	mu        sync.Mutex
+	protocols map[Address]string // as seen
+	greeters  []Address
+	ports     []uint16 // of the program
+	said      []string
+	outside   []string
+	missed    []Server
+	refusals  []string
+	lookups   map[string]lookup
+}
+
+// Err returns the refusals that have ended the test, or nil.
+func (g *Guard) Err() error {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if len(g.refusals) == 0 {
+		return nil
+	}
+	return errors.New(strings.Join(g.refusals, "\nAlso, "))
+}
+
+// Outside returns the servers outside the test that the program has reached.
+func (g *Guard) Outside() []string {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return slices.Clone(g.outside)
+}
+
+// Missed returns the servers that the program has wanted, but that did not answer.
+func (g *Guard) Missed() []Server {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return slices.Clone(g.missed)
+}
+
+// Owns says that the program listens at a port. A connection there then fails while it does not, as without the test.
+func (g *Guard) Owns(port uint16) { note(g, &g.ports, port) }
+
+// Mock prints once that the program reaches a web server of the user, through the test.
+func (g *Guard) Mock(a Address) {
+	s := Server{a, HTTP}
+	note(g, &g.outside, s.String())
+	g.sayOnce("passed", s, "the program reaches %s, outside the test: it is taken for your mock", s)
+}
+
+// note adds a value to one of the guard's lists, unless that has it.
+func note[T comparable](g *Guard, list *[]T, value T) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if !slices.Contains(*list, value) {
+		*list = append(*list, value)
+	}
+}
+
+func has[T comparable](g *Guard, list *[]T, value T) bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return slices.Contains(*list, value)
+}
+
+func (g *Guard) ownsPort(port uint16) bool { return has(g, &g.ports, port) }
+func (g *Guard) greets(a Address) bool     { return has(g, &g.greeters, a.Plain()) }
+func (g *Guard) miss(s Server)             { note(g, &g.missed, Server{s.Plain(), s.Protocol}) }
+
+// learn keeps what a connection has shown of a server.
+func (g *Guard) learn(a Address, protocol string, greeted bool) {
+	if greeted {
+		note(g, &g.greeters, a.Plain())
+	}
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if g.protocols == nil {
+		g.protocols = make(map[Address]string)
+	}
+	if protocol != "" {
+		g.protocols[a.Plain()] = protocol
+	}
+}
+
+func (g *Guard) protocolAt(a Address) string {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.protocols[a.Plain()]
+}
+
+func (g *Guard) servers() []Server {
+	g.variables.Do(func() { g.named = namedIn(os.Environ()) })
+	return g.named
+}
+
+func (g *Guard) inVariables() (all []Address) {
+	for _, s := range g.servers() {
+		all = append(all, s.Address)
+	}
+	return all
+}
+
+func (g *Guard) protocolInVariables(a Address) string {
+	for _, s := range g.servers() {
+		if s.Protocol != "" && (s.covers(a) || g.OwnDatabase && !a.Local() && g.resolvesTo(s.Address, a)) {
+			return s.Protocol
+		}
+	}
+	return ""
+}
+
+// lookup has the addresses that a name has had, and when it was last resolved.
+type lookup struct {
+	addresses []netip.Addr
+	at        time.Time
+}
+
+// resolvesTo reports whether the name in a rule has the IP address of a server. A name can get new addresses, so it is
+// resolved again if the last look-up is more than a second old.
+func (g *Guard) resolvesTo(rule, server Address) bool {
+	ip, noIP := netip.ParseAddr(server.Host)
+	if _, noName := netip.ParseAddr(rule.Host); noIP != nil || noName == nil || rule.unix() || strings.HasPrefix(rule.Host, "*") ||
+		rule.Port != 0 && rule.Port != server.Port {
+		return false
+	}
+	g.mu.Lock()
+	l := g.lookups[rule.Host]
+	g.mu.Unlock()
+	if slices.Contains(l.addresses, ip) || time.Since(l.at) < time.Second {
+		return slices.Contains(l.addresses, ip)
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
+	defer cancel()
+	found, _ := net.DefaultResolver.LookupNetIP(ctx, "ip", rule.Host) // a name without addresses covers nothing
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	l = lookup{g.lookups[rule.Host].addresses, time.Now()}
+	for _, address := range found {
+		if !slices.Contains(l.addresses, address.Unmap()) {
+			l.addresses = append(slices.Clip(l.addresses), address.Unmap())
+		}
+	}
+	if g.lookups == nil {
+		g.lookups = make(map[string]lookup)
+	}
+	g.lookups[rule.Host] = l
+	return slices.Contains(l.addresses, ip)
+}
+
+// sayOnce prints a line, unless there was one about the same subject and server. Other connections wait for it.
+func (g *Guard) sayOnce(subject string, s Server, format string, args ...any) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if key := subject + " " + s.Plain().String(); !slices.Contains(g.said, key) {
+		g.said = append(g.said, key)
+		g.Say(model.Printable(fmt.Sprintf(format, args...)))
+	}
+}
+
+// end ends the test.
+func (g *Guard) end(why string) {
+	note(g, &g.refusals, model.Printable(why))
+	g.Stop()
+}
+
+// replaced says that a server of the test stands for another one, unless the address is the expected one.
+func (q question) replaced() {
+	q.learn(q.real, q.Protocol, false)
+	expected := q.provided(func(p Provided) bool { return q.atUsual(p) || slices.ContainsFunc(p.Hosts, q.is) })
+	if expected.Key == "" {
+		q.sayOnce("replaced", q.server, "%s is replaced by that of the test", q.server)
+	}
+}
+
+// passed prints a server outside the test.
+func (q question) passed() {
+	if q.Command { // the user has written that command to reach it
+		return
+	}
+	text := fmt.Sprintf("the program reaches %s, outside the test: %s", q.server, q.passes())
+	if flag := q.server.Flag(false); flag != "" && !q.OwnDatabase && !q.among(q.Allow) {
+		text += ". What it writes there stays, and is not judged. To replace that server, add " + flag
+	}
+	note(q.Guard, &q.outside, Server{q.server.Plain(), q.server.Protocol}.String())
+	q.sayOnce("passed", q.server, "%s", text)
+}
+
+// refused ends the test: a program without its server could lose records that it does not lose in production.
+func (q question) refused() {
+	what, add := q.server.String(), "Add"
+	switch {
+	case q.server.Protocol == "" && q.Stage == Unanswered:
+		what += " and waits for a greeting, as for MySQL"
+	case q.server.Protocol == "":
+		what += " (unknown protocol)"
+	}
+	if flag := q.server.Flag(false); flag != "" {
+		add = "To replace that server, add " + flag + ". Add"
+	}
+	q.end(fmt.Sprintf("the program connects to %s. That is outside the test, so it was refused. %s --allow %s to let it through, or "+
+		"--refuse %[3]s if the program can do without", what, add, q.server.Address))
+}

@@ -1,0 +1,257 @@
+package reach
+
+import (
+	"crypto/tls"
+	"errors"
+	"io"
+	"net"
+	"net/rpc"
+	"sync"
+	"syscall"
+	"time"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/seal"
+)
+
+const (
+	// A client that sends nothing for speaksIn seems to wait for a greeting. Clients of NATS give up after 2 s.
+	speaksIn = time.Second
+	// givesUpIn is how long such a client is kept waiting if its server must not be reached.
+	givesUpIn = 5 * time.Second
+	dialIn    = 10 * time.Second
+)
+
+// Router carries out the decisions about the connections of one program. It is safe for concurrent use.
+type Router struct {
+	// Guard is the Socket of a [Run].
+	Guard   string
+	Network seal.Network
+	// Command says that the program is that of --sink or --reset.
+	Command bool
+	// Servers serve a connection, by the Key of a [Provided].
+	Servers map[string]func(net.Conn)
+	// TLS returns the configuration for a server that stands for a host. Distrusts is called if the program refuses it,
+	// with the key of that server if it is known.
+	TLS       func(host string) *tls.Config
+	Distrusts func(key string)
+
+	once  sync.Once
+	guard *rpc.Client // nil if it cannot be reached
+}
+
+// Close ends the connection to the guard. All further connections are refused.
+func (r *Router) Close() error {
+	if r.once.Do(func() {}); r.guard == nil {
+		return nil
+	}
+	return r.guard.Close()
+}
+
+// route is one connection on its way.
+type route struct {
+	*Router
+	Connection
+	Decision
+	program *opening
+	server  *opening                       // nil until it is dialed
+	secure  bool                           // the program's TLS ends here
+	pass    func(program, server net.Conn) // nil: bytes are copied
+}
+
+// ask gets the decision for a stage. Without the guard, the run is over, and nothing passes.
+func (r *route) ask(stage Stage) Action {
+	r.once.Do(func() { r.guard, _ = rpc.Dial("unix", r.Guard) })
+	var d Decision
+	if r.Stage = stage; r.guard == nil || r.guard.Call("Run.Decide", r.Connection, &d) != nil {
+		d = Decision{Do: Refuse}
+	}
+	r.Decision = d
+	return d.Do
+}
+
+// Admit is a [seal.Admit].
+func (r *Router) Admit(to seal.Destination) seal.Answer {
+	c := &route{Router: r, Connection: Connection{To: At(to.IP), Command: r.Command}}
+	if to.Path != "" {
+		c.To = Address{Host: to.Path}
+	}
+	if to.Err != nil {
+		c.Unread = to.Err.Error()
+	}
+	switch c.ask(Dialed) {
+	case Leave:
+		return seal.Answer{}
+	case Refuse:
+		return seal.Answer{Errno: syscall.ECONNREFUSED}
+	case Pass: // the program gets the true result
+		if err := c.dial(); err != nil {
+			c.ask(Absent)
+			if errno, ok := errors.AsType[syscall.Errno](err); ok {
+				return seal.Answer{Errno: errno}
+			}
+			return seal.Answer{Errno: syscall.EHOSTUNREACH}
+		}
+	}
+	return seal.Answer{Serve: c.serve}
+}
+
+// Relay serves a connection that a variable has led here instead of to a server of this machine. If it may pass, pass
+// gets both ends.
+func (r *Router) Relay(program net.Conn, to Address, pass func(program, server net.Conn)) {
+	c := &route{Router: r, Connection: Connection{To: to}, pass: pass}
+	switch c.ask(Dialed) {
+	case Refuse:
+		return
+	case Leave: // the program has started that server
+		if server, err := r.Network.Dial(to.String()); err == nil {
+			defer server.Close()
+			pass(program, server)
+		}
+		return
+	case Pass:
+		if c.dial() != nil {
+			c.ask(Absent)
+			return
+		}
+	}
+	c.serve(program)
+}
+
+// serve reads the first bytes of a connection, and leads it on.
+func (r *route) serve(conn net.Conn) {
+	defer r.hangUp()
+	if conn == nil {
+		return
+	}
+	defer conn.Close()
+	if r.program = readAhead(conn, recognizable); !r.speaks() {
+		return
+	}
+	r.recognize(r.program.first)
+	if !beginsTLS(r.program.first) || r.secure {
+		r.ask(Spoke)
+	} else if r.ask(Encrypted) == Look {
+		r.decrypt()
+		return
+	}
+	if r.Do == Pass && r.dial() == nil {
+		r.join()
+		return
+	}
+	if r.Do == Pass && r.Key == "" {
+		r.ask(Absent)
+	} else if serve := r.Servers[r.Key]; serve != nil {
+		r.hangUp()
+		serve(r.program)
+	}
+}
+
+// speaks waits for the first bytes of the program. It returns false if the connection is over, also after a greeting
+// of the server. A server gets no byte before it has greeted, so a slow client of Kafka cannot get past.
+func (r *route) speaks() bool {
+	if r.server == nil && !r.program.within(speaksIn) {
+		switch r.ask(Silent) {
+		case Pass:
+			if r.dial() != nil && r.To.Local() { // the program may still show that it wants a server of the test
+				break
+			}
+			if r.server == nil {
+				r.ask(Absent)
+				return false
+			}
+		case Refuse:
+			if !r.program.within(givesUpIn) || len(r.program.first) == 0 {
+				r.ask(Unanswered)
+				return false
+			}
+		}
+	}
+	if r.server != nil {
+		select {
+		case <-r.program.ready:
+		case <-r.server.ready:
+			if r.Greeted = len(r.server.first) > 0; r.Greeted {
+				r.join()
+			}
+			return false
+		}
+	}
+	if <-r.program.ready; len(r.program.first) == 0 && r.secure { // some clients check a certificate after the handshake
+		r.ask(Distrusted)
+	}
+	return len(r.program.first) > 0
+}
+
+// decrypt ends the program's TLS here, to see the protocol inside.
+func (r *route) decrypt() {
+	r.hangUp()
+	secure := tls.Server(r.program, r.TLS(r.To.Host))
+	if secure.Handshake() == nil {
+		r.secure = true
+		r.serve(secure)
+	} else if r.ask(Distrusted) == Replace {
+		r.Distrusts(r.Key)
+	}
+}
+
+// dial connects to the real server, unless that is done.
+func (r *route) dial() (err error) {
+	if r.server != nil {
+		return nil
+	}
+	var conn net.Conn
+	// A client tries each address of localhost until one accepts. Here the first one has accepted.
+	for _, to := range []Address{r.Real, {"127.0.0.1", r.Real.Port}, {"::1", r.Real.Port}} {
+		var failed error
+		if conn, failed = net.DialTimeout("tcp", to.String(), dialIn); err == nil || failed == nil {
+			err = failed
+		}
+		if err == nil || r.Real.Plain().Host != "localhost" {
+			break
+		}
+	}
+	if err != nil {
+		return err
+	}
+	if r.secure {
+		conn = tls.Client(conn, clientTLS(r.Real, r.Named))
+	}
+	r.server = readAhead(conn, func([]byte) bool { return true })
+	return nil
+}
+
+// clientTLS is for a server whose client has checked our certificate in the place of its own. A server of another
+// machine must have one that this machine trusts.
+func clientTLS(server Address, named string) *tls.Config {
+	if named == "" {
+		named = server.Host
+	}
+	return &tls.Config{ServerName: named, InsecureSkipVerify: server.Local()}
+}
+
+func (r *route) hangUp() {
+	if r.server != nil {
+		_ = r.server.Close() // nothing is left to write
+	}
+	r.server = nil
+}
+
+// join lets the guard print the server, and then passes bytes in both directions until both have ended.
+func (r *route) join() {
+	if r.ask(Passing) != Pass {
+		return
+	}
+	if r.pass != nil {
+		r.pass(r.program, r.server)
+		return
+	}
+	var both sync.WaitGroup
+	for _, way := range [][2]*opening{{r.program, r.server}, {r.server, r.program}} {
+		both.Go(func() {
+			if _, err := io.Copy(way[0], way[1]); err != nil || way[0].CloseWrite() != nil {
+				_, _ = way[0].Close(), way[1].Close()
+			}
+		})
+	}
+	both.Wait()
+}
