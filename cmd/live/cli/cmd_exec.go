@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -130,6 +131,7 @@ func (p *program) execCommand() *cobra.Command {
 	fl.StringVar(&file, "schedule", "", "run this schedule alone, which an earlier run has saved")
 	fl.StringVar(&t.Out, "out", "exec", "folder for the table, and the files of a run that breaks the guarantee")
 	startFlags(fl, &t.Start)
+	isolationFlags(fl, &t.Start)
 	withConfig(c, &o)
 	p.withJUnit(c, &t)
 	return c
@@ -190,13 +192,17 @@ func (p *program) exec(ctx context.Context, t *campaign.Program, o campaign.Opti
 	}
 	var clear func()
 	clear, o.Tell = p.gaugeWith(p.progressLog())
-	end, err := t.Start.Open(func(text string) { clear(); fmt.Fprintln(p.err, "live:", text) })
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	end, err := t.Open(func(text string) { clear(); fmt.Fprintln(p.err, "live:", text) }, stop)
 	if err != nil {
 		return err
 	}
 	defer end()
 	err = whileTelling(o.Tell, "without faults", func() error { return t.Find(ctx) })
 	switch clear(); {
+	case t.Refused() != nil:
+		return t.Refused()
 	case err == nil:
 	case errors.As(err, new(exit.Error)) || ctx.Err() != nil:
 		return err
@@ -218,7 +224,7 @@ func (p *program) exec(ctx context.Context, t *campaign.Program, o campaign.Opti
 			t.Hop.Records, seen, holdingLines(t.Found.Holdings))
 	}
 	out, err := t.Test(ctx, o)
-	if err == nil {
+	if err = cmp.Or(t.Refused(), err); err == nil {
 		err = saveShard(t, o, out)
 	}
 	if clear(); err != nil {

@@ -21,6 +21,9 @@ type execLine struct {
 	Sinks  []string `json:"sinks"`
 	Faults int      `json:"faults"` // that struck while a record was being processed
 	Kills  int      `json:"kills"`  // among these
+	// Isolation is "network", "filter" or "none". Outside are the servers outside the test that the program has reached.
+	Isolation string   `json:"isolation"`
+	Outside   []string `json:"outside,omitempty"`
 	// Holdings are the sinks after the run that broke a claim, or else without faults.
 	Holdings []props.Holding `json:"holdings,omitempty"`
 	Answers  []sim.Answer    `json:"answers,omitempty"`
@@ -29,6 +32,7 @@ type execLine struct {
 
 func execLineOf(t *campaign.Program, r reportLine) execLine {
 	l := execLine{reportLine: r, Topic: t.Found.Topic, Group: t.Found.Group, Holdings: t.Found.Holdings}
+	l.Isolation, l.Outside = string(t.Start.Isolation), t.Start.Guard.Outside()
 	for _, sink := range t.Found.Sinks { // scripts know the lines of --sink as objects
 		l.Sinks = append(l.Sinks, strings.Replace(sink, campaign.PrintedSink, "objects", 1))
 	}

@@ -8,7 +8,6 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
-	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/request"
@@ -46,13 +45,11 @@ func readRequest(fl *pflag.FlagSet, t *campaign.Program) error {
 		return exit.Wrong("%s: %w", from, err)
 	case template.Body != "" && (fl.Changed("record") || fl.Changed("input")):
 		return exit.Wrong("%s has a body, so --record and --input have no use", from)
-	case template.Port == "":
-		return nil
-	case t.Hop.Replicas > 1:
+	case template.Port != "" && t.Hop.Replicas > 1:
 		return exit.Wrong("--replicas: only one process can listen at port %s. Leave it out of --request, and let the program "+
 			"listen at $PORT", template.Port)
 	}
-	return exit.Failed(programs.AwaitFree(template.Port))
+	return nil
 }
 
 // takes says what the input of a program is, after its name.

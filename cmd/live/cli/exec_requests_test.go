@@ -92,7 +92,7 @@ func TestExecBadRequests(t *testing.T) {
 	for want, flags := range map[string][]string{
 		"--request: line 1: want a method": {"--request", "/orders"},
 		"no such file":                     {"--request", "@order.http"},
-		"is in use":                        {"--request", "POST " + other.Addr().String() + "/orders"},
+		"is in use":                        {"--request", "POST " + other.Addr().String() + "/orders", "--isolation", "none"},
 		"only one process":                 {"--request", "POST " + other.Addr().String() + "/orders", "--replicas", "2"},
 		"has a body":                       {"--request", "POST /\n\n{id}", "--record", "{id}"},
 		"with --request the input":         {"--request", "POST /", "--from", "orders"},

@@ -123,7 +123,11 @@ func TestExecGivesUp(t *testing.T) {
 	}
 	for flaw, wanted := range cases {
 		t.Run(wanted[len(wanted)-1], func(t *testing.T) {
-			printed, status, suite := runManaged(t, flaw, "--start-timeout", "1h", "--kafka-port", port)
+			flags := []string{"--start-timeout", "1h", "--kafka-port", port}
+			if flaw == foreign.Addr().String() { // with isolation, that address leads to the test
+				flags = append(flags, "--isolation", "none")
+			}
+			printed, status, suite := runManaged(t, flaw, flags...)
 			for _, want := range wanted {
 				if status < exit.NotRun || !strings.Contains(printed, want) || suite.Cases[0].Error == nil {
 					t.Errorf("status %d, %+v, want %q in:\n%s", status, suite.Cases, want, printed)

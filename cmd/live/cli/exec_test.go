@@ -59,6 +59,9 @@ func consume(how string) error {
 	if words, ok := strings.CutPrefix(how, "uncommitted "); ok {
 		return withoutCommits(servers, strings.Fields(words))
 	}
+	if file, ok := strings.CutPrefix(how, "settings "); ok {
+		return withSettings(file)
+	}
 	if how == "database" {
 		return consumeOnce(servers)
 	}

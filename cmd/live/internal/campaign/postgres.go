@@ -77,7 +77,7 @@ func (p *Postgres) Serve(_ context.Context, runID string, setup bool) (Served, e
 		},
 	}
 	if p.own != nil {
-		s.Fronts[0].Server, s.Env = p.own.URL(database), p.variables(database)
+		s.Fronts[0].Server, s.Env, s.Socket = p.own.URL(database), p.variables(database), p.own.Socket()
 	}
 	if p.own != nil || !p.Keep {
 		s.Close = func() { p.drop(database) }
@@ -103,14 +103,10 @@ func (a *attempt) bypassed() error {
 	if i < 0 || slices.ContainsFunc(a.History.Events(), func(e model.Event) bool { return model.DatabaseOf(e.Op) == model.SQL }) {
 		return nil
 	}
-	port, elsewhere := a.Program.Fronts[i].Usual, false
-	for server := range a.watch.dials {
-		elsewhere = elsewhere || fmt.Sprint(server.Port()) == port
-	}
-	if a.World.Input == nil && !elsewhere { // it may connect for its first record
+	if a.World.Input == nil { // it may connect for its first record
 		return nil
 	}
 	return fmt.Errorf("the program made no connection to the database of --postgres. It finds it by DATABASE_URL, PGHOST "+
-		"and PGPORT, SPRING_DATASOURCE_URL, or at localhost:%s if nothing else listens there. --postgres-port names another "+
-		"port. If it connects only for records that it understands, give it such records by --record", port)
+		"and PGPORT, SPRING_DATASOURCE_URL, or %s. If it connects only for records that it understands, give it such records "+
+		"by --record", a.of.Start.reachedAt(a.Program.Fronts[i].Usual))
 }

@@ -87,7 +87,7 @@ func (t *Program) Test(ctx context.Context, o Options) (out *Outcome, err error)
 	} else if err := t.outlastTimer(ctx); err != nil {
 		return nil, err
 	}
-	if o.Workers = cmp.Or(o.Workers, workersFor(t.memory*int64(len(t.Found.World.Procs())), t.Brokers != nil)); t.Alone || t.Port != "" || t.untraced() {
+	if o.Workers = cmp.Or(o.Workers, workersFor(t.memory*int64(len(t.Found.World.Procs())), t.Brokers != nil)); t.Alone || t.sharesPorts() {
 		o.Workers = 1
 	}
 	t.Tally = t.Found.Tally()

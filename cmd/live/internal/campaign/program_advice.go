@@ -8,16 +8,20 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/reach"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/seal"
 )
 
 // account returns the last output of the program, what it did, and the flag that is most likely missing.
 func (w *watch) account() string {
 	var facts []string
 	servers := unreached(w.output)
-	for _, server := range slices.SortedFunc(maps.Keys(w.dials), netip.AddrPort.Compare) {
-		s := serverAt(server.Addr().String(), int(server.Port()), "")
-		servers = append(servers, s)
-		facts = append(facts, fmt.Sprintf("connected to %s, outside the test", s))
+	for _, server := range w.of.Start.Guard.Outside() {
+		facts = append(facts, fmt.Sprintf("connected to %s, outside the test", server))
+	}
+	for _, server := range w.of.Start.Guard.Missed() {
+		servers, facts = append(servers, server), append(facts, fmt.Sprintf("did not reach %s", server))
 	}
 	for _, port := range slices.Sorted(maps.Keys(w.listens)) {
 		facts = append(facts, fmt.Sprint("listened at port ", port))
@@ -29,16 +33,22 @@ func (w *watch) account() string {
 	return text
 }
 
-func (w *watch) advice(servers []foreignServer) string {
+func (w *watch) advice(servers []reach.Server) string {
 	ports := w.of.Start.Ports
-	if slices.ContainsFunc(w.output, func(line string) bool {
+	if !w.of.Start.isolated() && slices.ContainsFunc(w.output, func(line string) bool {
 		return strings.Contains(line, "already in use") && ports.S3 > 0 && strings.Contains(line, fmt.Sprint(ports.S3))
 	}) {
 		return fmt.Sprintf("The test serves S3 at port %d. If the program needs that port, add --s3-port 0", ports.S3)
 	}
+	if w.of.Start.isolated() && slices.ContainsFunc(w.output, needsPrivileges.MatchString) {
+		return "With isolation, a program cannot get more rights, as by sudo or as a snap. If it needs them, add --isolation none"
+	}
 	for _, s := range servers {
-		if s.kind != nil && (s.port != int(ports.Kafka) || !s.local()) {
-			return fmt.Sprintf("It seems to need %s: %s", s, s.advice())
+		provided := w.fence != nil && slices.ContainsFunc(w.fence.Provides, func(p reach.Provided) bool {
+			return p.Protocol == s.Protocol && s.Protocol != reach.HTTP
+		})
+		if advice := w.of.Start.adviceFor(s, provided); advice != "" {
+			return fmt.Sprintf("It seems to need %s: %s", s, advice)
 		}
 	}
 	switch listens := slices.Sorted(maps.Keys(w.listens)); {
@@ -50,92 +60,45 @@ func (w *watch) advice(servers []foreignServer) string {
 	return ""
 }
 
-// serverKind is a protocol, with its usual ports and words of its clients.
-type serverKind struct {
-	name   string
-	ports  []int
-	words  string
-	advice string // with {port} and {address}
-}
-
-const ownDatabase = "start one for tests, put its URL into a variable of the program, and add a --sink that prints the results"
-
-var serverKinds = []serverKind{
-	{"PostgreSQL", []int{5432}, "postgres|psycopg", "add --postgres with its schema"},
-	{"PostgreSQL", []int{5433}, "postgres|psycopg", "add --postgres with its schema, and --postgres-port {port}"},
-	{"Redis", []int{6379}, "redis", "add --redis"},
-	{"Redis", []int{6380}, "redis", "add --redis --redis-port {port}"},
-	{"MySQL", []int{3306}, "mysql|mariadb", ownDatabase},
-	{"MongoDB", []int{27017}, "mongo", ownDatabase},
-	{"HTTP", []int{80, 443, 8080}, "https?://|HTTPS?Connection", "add --web {address}"},
-	{"Kafka", []int{9092, 9093, 9094, 19092, 29092}, "broker|bootstrap", "add --kafka-port {port}"},
-}
-
-// foreignServer is one that a program wants, and the test does not provide. Its kind is a guess, or nil.
-type foreignServer struct {
-	host string
-	port int
-	kind *serverKind
-}
-
-// serverAt guesses the kind of a server from its port, or else from a message about it.
-func serverAt(host string, port int, message string) foreignServer {
-	s := foreignServer{host: host, port: port}
-	for i, kind := range serverKinds {
-		if slices.Contains(kind.ports, port) {
-			return foreignServer{host, port, &serverKinds[i]}
-		}
-		if regexp.MustCompile("(?i)" + kind.words).MatchString(message) {
-			s.kind = &serverKinds[i]
-		}
+// adviceFor says how a program can get a server that it has not reached, or "".
+func (s *Start) adviceFor(server reach.Server, provided bool) string {
+	const ownDatabase = "start one for tests, put its URL into a variable of the program, and add a --sink that prints the results"
+	var text []string
+	switch flag := server.Flag(!s.isolated() && server.Local()); {
+	case provided && (s.Isolation == seal.OwnNetwork || server.Local() && (s.isolated() || flag == "")):
+		return "" // it has failed for another reason
+	case server.Protocol == "":
+		return ""
+	case flag != "" && (!provided || server.Local()):
+		text = append(text, "add "+flag)
+	case !provided:
+		text = append(text, ownDatabase)
 	}
-	return s
-}
-
-func (s foreignServer) local() bool {
-	return slices.Contains([]string{"localhost", "127.0.0.1", "::1"}, s.host)
-}
-
-func (s foreignServer) address() string {
-	if s.local() {
-		return fmt.Sprint("localhost:", s.port)
+	if _, noIP := netip.ParseAddr(server.Host); !server.Local() && (!s.isolated() || s.Isolation == seal.Filter && noIP != nil) {
+		text = append(text, "without its own network, the program must take the address from a variable, or use localhost")
 	}
-	return fmt.Sprint(s.host, ":", s.port)
-}
-
-func (s foreignServer) String() string {
-	if s.kind == nil {
-		return s.address()
-	}
-	return s.kind.name + " at " + s.address()
-}
-
-func (s foreignServer) advice() string {
-	text := strings.NewReplacer("{port}", strconv.Itoa(s.port), "{address}", s.address()).Replace(s.kind.advice)
-	if !s.local() {
-		text += ". The program must take the address from a variable, or use localhost"
-	}
-	return text
+	return strings.Join(text, "; ")
 }
 
 var (
 	cannotConnect = regexp.MustCompile(`(?i)refused|could not be established|(failed|unable) to (connect|resolve)|no such host|` +
 		`ENOTFOUND|not known|connect call failed`)
-	hostAndPort = regexp.MustCompile(`(\b[a-z][a-z0-9.-]*|\b\d+\.\d+\.\d+\.\d+|::1)(?:\]?:|['")]*, (?:port[ =])?)(\d{2,5})\b`)
-	sourceFile  = regexp.MustCompile(`\.(go|py|js|ts|java|kt|rs)$`)
+	hostAndPort     = regexp.MustCompile(`(\b[a-z][a-z0-9.-]*|\b\d+\.\d+\.\d+\.\d+|::1)(?:\]?:|['")]*, (?:port[ =])?)(\d{2,5})\b`)
+	needsPrivileges = regexp.MustCompile(`no new privileges|must be owned by uid 0|snap-confine`)
+	sourceFile      = regexp.MustCompile(`\.(go|py|js|ts|java|kt|rs)$`)
 )
 
 // unreached returns the servers that a program complains about, the last one first. A refused connection is over too
 // soon to be seen among its sockets.
-func unreached(output []string) (all []foreignServer) {
+func unreached(output []string) (all []reach.Server) {
 	const enough = 20
 	for _, line := range slices.Backward(output) {
 		if len(all) >= enough || !cannotConnect.MatchString(line) {
 			continue
 		}
 		for _, found := range hostAndPort.FindAllStringSubmatch(line, -1) {
-			if port, _ := strconv.Atoi(found[2]); !sourceFile.MatchString(found[1]) {
-				all = append(all, serverAt(found[1], port, line))
+			if port, err := strconv.ParseUint(found[2], 10, 16); err == nil && !sourceFile.MatchString(found[1]) {
+				all = append(all, reach.Guess(reach.Address{Host: found[1], Port: uint16(port)}.Plain(), line))
 			}
 		}
 	}

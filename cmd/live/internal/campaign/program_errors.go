@@ -14,12 +14,12 @@ import (
 // unconnected returns an error if the program has not connected to Kafka as it must.
 func (a *attempt) unconnected() error {
 	switch {
-	case len(a.seen.connected) == 0 && a.of.Brokers != nil:
+	case len(a.seen.connected) == 0 && a.of.Brokers != nil && !a.of.Start.isolated():
 		return errors.New("the program made no connection over `live exec`. It may have used a cluster directly, with its own " +
 			"topics: it must take the address from the variable KAFKA_BOOTSTRAP_SERVERS")
 	case len(a.seen.connected) == 0 && a.seen.ends == 0:
 		return fmt.Errorf("the program made no connection to Kafka within %v (--start-timeout). It finds a broker by the "+
-			"variable KAFKA_BOOTSTRAP_SERVERS, or at localhost:%d if nothing else listens there", a.of.Start.connectIn(), a.of.Start.Ports.Kafka)
+			"variable KAFKA_BOOTSTRAP_SERVERS, or %s", a.of.Start.connectIn(), a.of.Start.reachedAt(programs.Port(a.of.Start.Ports.Kafka)))
 	}
 	return nil
 }

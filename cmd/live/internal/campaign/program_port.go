@@ -7,11 +7,20 @@ import (
 	"slices"
 	"time"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/seal"
 	"github.com/hopcheck/hopcheck/sim"
 )
 
 // otherPortAfter is how long a program may listen elsewhere, as for metrics, before it listens at $PORT.
 const otherPortAfter = 5 * time.Second
+
+// firstRandom is the lowest port that the system chooses. A program has another such port at each start.
+const firstRandom = 32768
+
+// sharesPorts reports whether the runs of a program would need the same port.
+func (t *Program) sharesPorts() bool {
+	return t.Port != "" && t.Start.Isolation != seal.OwnNetwork || t.untraced()
+}
 
 // ownPorts are those at which a program listens, although $PORT says otherwise.
 type ownPorts []uint16
@@ -23,7 +32,6 @@ func (p ownPorts) Error() string {
 
 // otherPorts returns ownPorts if the first run of a program that gets requests waits at the wrong port.
 func (w *watch) otherPorts() error {
-	const firstRandom = 32768 // the system chooses such ports, another at each start
 	ports := slices.DeleteFunc(slices.Sorted(maps.Keys(w.listens)), func(p uint16) bool { return p >= firstRandom })
 	switch {
 	case w.of.Hop.Request == "" || w.of.Port != "" || w.World.Input != nil || w.seen.listens || len(ports) == 0:
@@ -41,7 +49,11 @@ func (t *Program) playAtPort(ctx context.Context, w sim.World) (*attempt, error)
 	if ports, _ := err.(ownPorts); len(ports) == 1 && t.Hop.Replicas == 1 {
 		a.forget()
 		t.Port = fmt.Sprint(ports[0])
-		t.Start.warn("the program listens at port " + t.Port + ", so the requests go there. If it takes $PORT, several runs can go on at once")
+		text := "the program listens at port " + t.Port + ", so the requests go there"
+		if t.sharesPorts() {
+			text += ". If it takes $PORT, several runs can go on at once"
+		}
+		t.Start.warn(text)
 		return t.playWatched(ctx, w)
 	}
 	return a, err

@@ -24,7 +24,7 @@ func (a *attempt) reset(ctx context.Context) error {
 	if err := os.MkdirAll(a.state(), 0o700); err != nil {
 		return err
 	}
-	_, err := a.shell(ctx, "--reset", a.of.Reset)
+	_, err := runShell(ctx, "--reset", a.resets)
 	if err != nil && a.World.Input == nil && ctx.Err() == nil {
 		fmt.Fprintf(os.Stderr, "live: %v\nlive: starting the program all the same: it may create what is missing\n", err)
 		return nil

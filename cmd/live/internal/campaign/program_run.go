@@ -8,10 +8,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/proc"
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/supervise"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/worlds"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
@@ -35,7 +33,10 @@ type attempt struct {
 	output []string
 	watch  *watch // nil after the first runs
 	others served
-	series *series // nil outside of a pool
+	fence  *fence
+	// sink and resets run the commands of --sink and --reset. They may be nil.
+	sink, resets *programs.Shell
+	series       *series // nil outside of a pool
 	// inputs returns the records of a round.
 	inputs func(s schedule.Schedule, pace sim.Pace, round int) []sim.Input
 
@@ -52,31 +53,11 @@ func (t *Program) play(ctx context.Context, w sim.World, pace sim.Pace, s schedu
 
 func (t *Program) playAs(ctx context.Context, a *attempt, w sim.World, pace sim.Pace, s schedule.Schedule) (*attempt, error) {
 	a.Run, a.of, a.seen = new(Run), t, newActivity()
-	replicas := len(w.Procs())
-	servers, err := programs.NewServers(replicas, t.Brokers)
+	end, err := a.open(ctx, w, s)
+	defer end()
 	if err != nil {
 		return a, exit.Failed(err)
 	}
-	defer servers.Close()
-	id := worlds.NewID(time.Now())
-	others, err := openServers(ctx, t.Servers, id, w.Input == nil)
-	if err != nil {
-		return a, exit.Failed(err)
-	}
-	defer others.close()
-	a.Options = supervise.Options{
-		Schedule: s, Folder: proc.Folder(filepath.Join(t.Out, id)), Safety: t.Start.finishIn(), Liveness: t.Start.finishIn(),
-		Quick: true, Leaves: true, Inherit: servers.Fronts, Progress: a, NewGroups: t.NewGroup, NoOverlap: t.untraced(),
-		Follows: a.series != nil,
-	}
-	a.Manifest = proc.Manifest{ID: id, Target: servers.Target, Choice: worlds.Choice{
-		World: w.Name, Program: &programs.Command{
-			Args: t.Command, State: a.state(), Replicas: replicas, Partitions: t.Hop.Partitions,
-			Fronts: t.frontsOf(others), Board: t.Start.board.Dir, Ports: t.Start.listen(),
-			Request: t.Hop.Request, Port: t.Port, Relay: t.Relay, Java: t.java,
-		},
-	}}
-	a.others, a.Prepare = others, a.reset
 	if a.Aborts, a.Program.FastClock = a.aborts, a.clock; a.clock != "" {
 		// The timers of the program end sooner, but it starts no faster. If it hangs on this clock, a run on the real
 		// clock decides whether it is stuck.
@@ -107,13 +88,12 @@ func (t *Program) playAs(ctx context.Context, a *attempt, w sim.World, pace sim.
 		return append(closing, t.note(s, h))
 	}
 	a.World = w.WithDefaults()
-	a.Program.Trust, a.Program.NoTLS = t.Start.trust, t.Start.noTLS
 	a.watch.attach()
 	if t.Brokers != nil {
 		defer a.clean()
 	}
 	collect = func() (err error) {
-		closing, err = others.holds(ctx, a.World.Rows)
+		closing, err = a.others.holds(ctx, a.World.Rows)
 		if err = cmp.Or(err, t.toldApart()); err != nil || t.Sink == "" || w.Input == nil {
 			return err
 		}

@@ -19,8 +19,9 @@ type Server func(ctx context.Context, runID string, setup bool) (Served, error)
 // Served is a [Server] during one run. Its functions may be nil.
 type Served struct {
 	Fronts []programs.Front
-	// Env are variables with which commands such as --sink reach the server, without faults.
-	Env []string
+	// Env are variables with which commands such as --sink reach the server at the path Socket, instead of by a front.
+	Env    []string
+	Socket string
 	// Holds returns what the server holds, after all processes have ended.
 	Holds func(context.Context, *rows.Reader) ([]model.Event, error)
 	Close func()
@@ -60,6 +61,13 @@ func (all served) fronts() (fronts []programs.Front) {
 	return fronts
 }
 
+func (all served) direct() (variables, sockets []string) {
+	for _, s := range all {
+		variables, sockets = append(variables, s.Env...), append(sockets, s.Socket)
+	}
+	return variables, sockets
+}
+
 func (all served) holds(ctx context.Context, reader *rows.Reader) (events []model.Event, err error) {
 	for _, s := range all {
 		if s.Holds == nil {
@@ -89,10 +97,10 @@ func (all served) close() {
 func (t *Program) frontsOf(all served) []programs.Front {
 	fronts := all.fronts()
 	for i, f := range fronts {
-		if f.Usual == "" || t.Start.board.Listen(f.Usual) {
+		if f.Usual == "" || !t.Start.isolated() && t.Start.board.Listen(f.Usual) {
 			continue
 		}
-		if fronts[i].Usual = ""; t.first == nil {
+		if fronts[i].Usual = ""; t.first == nil && !t.Start.isolated() {
 			fmt.Fprintf(os.Stderr, "live: something else listens at localhost:%s. If the program ignores its variables "+
 				"and connects there, it uses that server\n", f.Usual)
 		}

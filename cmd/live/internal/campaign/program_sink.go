@@ -1,12 +1,8 @@
 package campaign
 
 import (
-	"bytes"
-	"cmp"
 	"context"
 	"fmt"
-	"os"
-	"os/exec"
 	"slices"
 	"strings"
 	"time"
@@ -21,25 +17,17 @@ const PrintedSink = "what --sink prints"
 
 // printed returns the output of --sink.
 func (a *attempt) printed(ctx context.Context) ([]byte, error) {
-	return a.shell(ctx, "--sink", a.of.Sink)
+	return runShell(ctx, "--sink", a.sink)
 }
 
-// shell runs the command of a flag, and returns its output.
-func (a *attempt) shell(ctx context.Context, flag, command string) ([]byte, error) {
+// runShell runs the command of a flag, and returns its output.
+func runShell(ctx context.Context, flag string, command *programs.Shell) ([]byte, error) {
 	const longest = 5 * time.Minute
 	ctx, cancel := context.WithTimeoutCause(ctx, longest, fmt.Errorf("it did not end within %v", longest))
 	defer cancel()
-	cmd := exec.CommandContext(ctx, "sh", "-c", command)
-	cmd.WaitDelay = 10 * time.Second // its children may hold its output open
-	cmd.Env = append(os.Environ(), programs.StateName+"="+a.state())
-	for _, s := range a.others {
-		cmd.Env = append(cmd.Env, s.Env...)
-	}
-	var said bytes.Buffer
-	cmd.Stderr = &said
-	out, err := cmd.Output()
+	out, err := command.Output(ctx)
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w: %s", flag, cmp.Or(context.Cause(ctx), err), bytes.TrimSpace(said.Bytes()))
+		return nil, fmt.Errorf("%s: %w", flag, err)
 	}
 	return out, nil
 }

@@ -2,10 +2,13 @@ package campaign
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"time"
 
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/reach"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/seal"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/switchboard"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/trust"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
@@ -19,6 +22,9 @@ type Start struct {
 	Timeout time.Duration
 	Ports   programs.Ports
 	CAFile  string // where the program looks for the CA, "" if it asks its environment
+	// Isolation is "" for the best one, until Open. The user sets Allow and Refuse of Guard.
+	Isolation seal.Level
+	Guard     reach.Guard
 
 	warn  func(text string)
 	trust trust.Folder
@@ -26,8 +32,32 @@ type Start struct {
 	board *switchboard.Board
 }
 
-// Open prepares the runs of a program. warn gets what the user must know before the end. Call end after the last run.
-func (s *Start) Open(warn func(text string)) (end func(), err error) {
+// Open prepares the runs of a program. warn gets what the user must know before the end. stop is called if the test
+// must end: see [Program.Refused]. Call end after the last run.
+func (t *Program) Open(warn func(text string), stop context.CancelFunc) (end func(), err error) {
+	s := &t.Start
+	s.warn, s.Guard.Say, s.Guard.Stop, s.Guard.OwnDatabase = warn, warn, stop, t.Sink != "" || t.Reset != ""
+	if end, err = s.open(); err != nil {
+		return nil, err
+	}
+	if err = t.isolate(); err == nil && t.Port != "" && s.Isolation != seal.OwnNetwork {
+		err = exit.Failed(programs.AwaitFree("", t.Port))
+	}
+	if err != nil {
+		end()
+		return nil, err
+	}
+	if !s.isolated() && s.Ports.KafkaTaken() {
+		warn(fmt.Sprintf("warning: something else listens at port %d. If the program has that port in its source or its "+
+			"configuration, it will read and write there, and not in this test", s.Ports.Kafka))
+	}
+	return end, nil
+}
+
+// isolated reports whether each connection of the program is decided before it is made.
+func (s *Start) isolated() bool { return s.Isolation != seal.None }
+
+func (s *Start) open() (end func(), err error) {
 	if s.Timeout <= 0 {
 		return nil, exit.Wrong("--start-timeout: want more than 0")
 	}
@@ -44,15 +74,14 @@ func (s *Start) Open(warn func(text string)) (end func(), err error) {
 		s.trust.Remove()
 		return nil, exit.Failed(err)
 	}
-	if s.warn = warn; s.Ports.KafkaTaken() {
-		warn(fmt.Sprintf("warning: something else listens at port %d. If the program has that port in its source or its "+
-			"configuration, it will read and write there, and not in this test", s.Ports.Kafka))
-	}
 	return func() { s.board.Close(); s.trust.Remove() }, nil
 }
 
 // listen returns those of Ports that the switchboard has.
 func (s *Start) listen() programs.Ports {
+	if s.isolated() {
+		return programs.Ports{}
+	}
 	ports := s.Ports
 	for _, port := range []*uint16{&ports.Kafka, &ports.S3} {
 		if *port != 0 && !s.board.Listen(programs.Port(*port)) {

@@ -4,9 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/netip"
 	"os"
-	"sync/atomic"
 	"time"
 
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
@@ -33,10 +31,8 @@ type watch struct {
 	exits   int // since the last progress
 	written int
 
-	pid       atomic.Int64 // of the newest life
 	looked    time.Time
 	listens   map[uint16]bool
-	dials     map[netip.AddrPort]bool
 	elsewhere time.Time // since when it listens, but not for requests
 	spoke     bool
 }
@@ -51,7 +47,7 @@ func (t *Program) playWatched(ctx context.Context, w sim.World) (*attempt, error
 	a := new(attempt)
 	a.watch = &watch{
 		attempt: a, stop: stop,
-		reports: make(map[string]bool), listens: make(map[uint16]bool), dials: make(map[netip.AddrPort]bool),
+		reports: make(map[string]bool), listens: make(map[uint16]bool),
 	}
 	_, err := t.playAs(watched, a, w, sim.UsualPace, noFaults)
 	if a.watch.why == nil || ctx.Err() != nil {
@@ -72,7 +68,7 @@ func (w *watch) attach() {
 	if w == nil {
 		return
 	}
-	w.Progress, w.Started = w, func(pid int) { w.pid.Store(int64(pid)) }
+	w.Progress = w
 	w.Looked = func(drained bool) {
 		if w.lookAtSockets(); w.why == nil {
 			w.why = w.hopeless(drained)
@@ -103,39 +99,32 @@ func (w *watch) lookAtSockets() {
 	if time.Since(w.looked) < lookEvery {
 		return
 	}
-	open := sockets.Below(int(w.pid.Load()))
-	for _, port := range open.Listens {
-		w.listens[port] = true
-	}
-	for _, server := range open.Dials {
-		if !server.Addr().IsLoopback() || !w.of.Start.board.Has(programs.Port(server.Port())) {
-			w.dials[server] = true
+	life, parent := w.fence.newest()
+	for _, port := range sockets.Below(parent).Listens {
+		if w.listens[port] = true; port < firstRandom {
+			w.fence.Owns(port)
 		}
 	}
-	w.lookAtProcesses()
-	w.looked = time.Now()
+	bytes := w.lookAtProcesses(life)
+	if parent != life { // that has the programs of all replicas
+		bytes += w.lookAtProcesses(parent) / int64(w.Program.Replicas)
+	}
+	w.of.memory, w.looked = max(w.of.memory, bytes), time.Now()
 }
 
-// lookAtProcesses learns how much memory the program needs, and whether it is on the JVM.
-func (w *watch) lookAtProcesses() {
-	var bytes int64
-	for _, pid := range sockets.Family(int(w.pid.Load())) {
+// lookAtProcesses returns how much memory a process and its descendants need, and learns whether one is a JVM.
+func (w *watch) lookAtProcesses(first int) (bytes int64) {
+	for _, pid := range sockets.Family(first) {
 		kB, _ := numberIn("/proc/"+pid+"/status", "VmRSS:")
 		name, _ := os.ReadFile("/proc/" + pid + "/comm") // it may have ended
 		bytes, w.of.java.Quick = bytes+kB<<10, w.of.java.Quick || string(name) == "java\n"
 	}
-	w.of.memory = max(w.of.memory, bytes)
+	return bytes
 }
 
 // hopeless returns why the run should end now, or nil.
 func (w *watch) hopeless(drained bool) error {
 	connected := len(w.seen.connected) > 0
-	for server := range w.dials {
-		if server.Port() == w.of.Start.Ports.Kafka && !connected {
-			return fmt.Errorf("the program connects to %s, which is not the broker of this test, so it was stopped. Let it take "+
-				"the address from the variable KAFKA_BOOTSTRAP_SERVERS, or use a free port of localhost and --kafka-port", server)
-		}
-	}
 	switch {
 	case w.reports[programs.ShareGroup]:
 		return sim.ErrShareGroup

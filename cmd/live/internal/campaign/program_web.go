@@ -1,6 +1,7 @@
 package campaign
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/http"
@@ -12,6 +13,8 @@ import (
 	"sync/atomic"
 
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/reach"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/seal"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/web"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/rows"
@@ -22,6 +25,7 @@ func (t *Program) AddWeb(services []web.Service) {
 	var remote []web.Service
 	for _, s := range services {
 		if s.Handler == nil {
+			t.Start.Guard.Allow = append(t.Start.Guard.Allow, addressesOf(s)...)
 			continue
 		}
 		if t.Servers = append(t.Servers, t.webServer(s)); s.Host != "" && !web.Local(s.Host) {
@@ -29,13 +33,13 @@ func (t *Program) AddWeb(services []web.Service) {
 		}
 	}
 	if remote != nil {
-		t.Servers = append(t.Servers, webProxy(remote))
+		t.Servers = append(t.Servers, t.webProxy(remote))
 	}
 }
 
 func (t *Program) webServer(s web.Service) Server {
 	return func(context.Context, string, bool) (Served, error) {
-		served, err := ServeHTTP(s.Handler, webFront(s))
+		served, err := ServeHTTP(t.announced(s), webFront(s))
 		if s.Mock != nil && t.Sink != "" { // it says what the requests have stored
 			served.Holds = func(context.Context, *rows.Reader) ([]model.Event, error) {
 				return []model.Event{{Op: model.Table, Key: s.Name()}}, nil
@@ -45,12 +49,43 @@ func (t *Program) webServer(s web.Service) Server {
 	}
 }
 
+// announced returns the handler of a service. If that is the user's mock, the first request prints its address.
+func (t *Program) announced(s web.Service) http.Handler {
+	if s.Mock == nil {
+		return s.Handler
+	}
+	mock, _ := reach.Parse(s.Mock.Scheme + "://" + s.Mock.Host) // it was read as a URL
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		t.Start.Guard.Mock(mock)
+		s.Handler.ServeHTTP(w, r)
+	})
+}
+
+// addressesOf returns those at which the program would find a service without the test.
+func addressesOf(s web.Service) []reach.Address {
+	host, _, _ := strings.Cut(cmp.Or(os.Getenv(s.Variable), s.Name()), "?")
+	if !strings.Contains(host, "://") {
+		host, _, _ = strings.Cut(host, "/")
+	}
+	switch a, err := reach.Parse(host); {
+	case err != nil || s.Variable != "" && os.Getenv(s.Variable) == "":
+		return nil
+	case a.Port == 0:
+		return []reach.Address{{Host: a.Host, Port: 80}, {Host: a.Host, Port: 443}}
+	default:
+		return []reach.Address{a}
+	}
+}
+
 // login matches the user and the password in a URL, if it has them.
 const login = `(?:[^/@\s]*@)?`
 
 // webFront says how the program finds a service. A URL keeps its login and its path.
 func webFront(s web.Service) programs.Front {
-	f := programs.Front{Protocol: "HTTP", Name: s.Name()}
+	f := programs.Front{Protocol: reach.HTTP, Name: s.Name()}
+	if s.Mock == nil || s.Variable == "" || !strings.Contains(os.Getenv(s.Variable), s.Mock.Host) { // else the mock is at that address
+		f.Hosts = addressesOf(s)
+	}
 	host, port := regexp.QuoteMeta(s.Host), ":"+s.Port
 	if s.Port == "" {
 		port = `(?::80|:443)?`
@@ -74,17 +109,17 @@ func webFront(s web.Service) programs.Front {
 }
 
 // webProxy serves hosts that the program has in its source. Requests to other hosts go nowhere, and end the test.
-func webProxy(services []web.Service) Server {
+func (t *Program) webProxy(services []web.Service) Server {
 	return func(context.Context, string, bool) (Served, error) {
 		var unnamed atomic.Pointer[string]
 		served, err := ServeHTTP(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			if i := slices.IndexFunc(services, func(s web.Service) bool { return s.Serves(&url.URL{Host: r.Host}) }); i >= 0 {
-				services[i].Handler.ServeHTTP(w, r)
+				t.announced(services[i]).ServeHTTP(w, r)
 				return
 			}
 			unnamed.Store(&r.Host)
 			http.Error(w, "live: --web does not name "+r.Host, http.StatusBadGateway)
-		}), proxyFront())
+		}), proxyFront(t.besideProxy()))
 		served.Holds = func(context.Context, *rows.Reader) ([]model.Event, error) {
 			if host := unnamed.Load(); host != nil {
 				return nil, fmt.Errorf("the program also calls %s: add --web %[1]s", model.Printable(*host))
@@ -95,9 +130,38 @@ func webProxy(services []web.Service) Server {
 	}
 }
 
-func proxyFront() programs.Front {
-	const java, options = "JDK_JAVA_OPTIONS", "-Dhttp.proxyHost={host} -Dhttp.proxyPort={port} -Dhttps.proxyHost={host} -Dhttps.proxyPort={port}"
-	f := programs.Front{Protocol: "HTTP proxy", Env: []string{"NODE_USE_ENV_PROXY=1"}, Match: "^" + java + "=.*", With: "${0} " + options}
+// besideProxy returns the hosts for which a program must not use that proxy. In its own network, it needs none.
+func (t *Program) besideProxy() (hosts []string) {
+	if t.Start.Isolation == seal.OwnNetwork {
+		return []string{"*"}
+	}
+	beside := t.Start.Guard.Allow
+	if t.Start.isolated() {
+		beside = slices.Concat(beside, t.Start.Guard.Refuse)
+	}
+	for _, a := range beside {
+		if a.Host != "*" && !a.Local() { // with "*", it would call the hosts of --web
+			hosts = append(hosts, a.Host)
+		}
+	}
+	return hosts
+}
+
+// noProxy is besideProxy if the test is the program's proxy. With another proxy, these hosts may need that one.
+func (t *Program) noProxy(fronts []programs.Front) []string {
+	if !slices.ContainsFunc(fronts, func(f programs.Front) bool { return f.Protocol == programs.WebProxy }) {
+		return nil
+	}
+	return t.besideProxy()
+}
+
+func proxyFront(beside []string) programs.Front {
+	const java = "JDK_JAVA_OPTIONS"
+	options := "-Dhttp.proxyHost={host} -Dhttp.proxyPort={port} -Dhttps.proxyHost={host} -Dhttps.proxyPort={port}"
+	if len(beside) > 0 {
+		options += " -Dhttp.nonProxyHosts=localhost|127.*|" + strings.Join(beside, "|")
+	}
+	f := programs.Front{Protocol: programs.WebProxy, Env: []string{"NODE_USE_ENV_PROXY=1"}, Match: "^" + java + "=.*", With: "${0} " + options}
 	if os.Getenv(java) == "" {
 		f.Env = append(f.Env, java+"="+options)
 	}

@@ -27,6 +27,7 @@ import (
 // connections through the tap, and logs in at the broker. It is safe for concurrent use.
 type brokers struct {
 	dial   func(ctx context.Context, network, address string) (net.Conn, error) // through the tap
+	listen func() (net.Listener, error)
 	logins []sasl.Mechanism
 	names  names
 	host   string // by which the program finds this process
@@ -40,19 +41,19 @@ type brokers struct {
 }
 
 // brokers returns the proxy for the program.
-func (c Command) brokers(env sim.Env) (*brokers, error) {
-	client, err := kgo.NewClient(env.Kafka...)
+func (a *access) brokers() (*brokers, error) {
+	client, err := kgo.NewClient(a.env.Kafka...)
 	if err != nil {
 		return nil, err
 	}
 	defer client.Close() // only its options are needed
 	b := &brokers{
 		dial:  client.OptValue(kgo.Dialer).(func(context.Context, string, string) (net.Conn, error)),
-		names: names(env.Prefix), host: "127.0.0.1", ports: make(map[string]net.Listener), known: make(map[string]bool),
-		create: func(topics []string) error { return create(c.Target, c.Partitions, topics) },
-		tls:    c.TLS(), report: env.Notes.Report,
+		names: names(a.env.Prefix), host: "127.0.0.1", ports: make(map[string]net.Listener), known: make(map[string]bool),
+		create: func(topics []string) error { return create(a.Target, a.Partitions, topics) },
+		tls:    a.TLS(), report: a.env.Notes.Report, listen: a.listen,
 	}
-	if c.Test { // a test takes other hosts for the first broker
+	if a.Test { // a test takes other hosts for the first broker
 		b.host = sim.BrokerHost
 	}
 	b.logins, _ = client.OptValue(kgo.SASL).([]sasl.Mechanism)
@@ -95,10 +96,10 @@ func (b *brokers) at(host string, port int32) (string, int32, error) {
 	l := b.ports[address]
 	if l == nil {
 		var err error
-		if l, err = net.Listen("tcp", anyPort); err != nil {
+		if l, err = b.listen(); err != nil {
 			return "", 0, err
 		}
-		b.ports[address] = l // until this process ends
+		b.ports[address] = l
 		go b.serve(l, address)
 	}
 	return b.host, int32(l.Addr().(*net.TCPAddr).Port), nil
@@ -126,11 +127,13 @@ func (b *brokers) exist(topics []string) error {
 
 // serve forwards connections of the program to a broker, until the listener is closed.
 func (b *brokers) serve(from net.Listener, address string) {
-	sockets.Accept(from, func(program net.Conn) {
-		if err := b.connect(program, address); err != nil {
-			fmt.Fprintf(os.Stderr, "live: the connection to broker %s ends: %v\n", address, err)
-		}
-	})
+	sockets.Accept(from, func(program net.Conn) { b.serveOne(program, address) })
+}
+
+func (b *brokers) serveOne(program net.Conn, address string) {
+	if err := b.connect(program, address); err != nil {
+		fmt.Fprintf(os.Stderr, "live: the connection to broker %s ends: %v\n", address, err)
+	}
 }
 
 // connect passes requests and responses on until one side closes the connection.

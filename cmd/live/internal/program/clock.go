@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -45,16 +44,12 @@ func sharedMemory(pid int) []string {
 // clockNotes is a folder with an empty file for each process that got the faster clock, named by its ID.
 func (c Command) clockNotes() string { return c.State + ".clocks" }
 
-// runClocked is cmd.Run, and notes the process for [Command.RemoveClocks].
-func (c Command) runClocked(cmd *exec.Cmd) error {
-	if err := cmd.Start(); err != nil {
-		return err
-	}
+// noteClock notes a process for [Command.RemoveClocks].
+func (c Command) noteClock(pid int) {
 	if c.FastClock != "" && os.MkdirAll(c.clockNotes(), 0o700) == nil {
 		// Without the note, two small files may stay. That is no reason to end the program.
-		_ = os.WriteFile(filepath.Join(c.clockNotes(), strconv.Itoa(cmd.Process.Pid)), nil, 0o600)
+		_ = os.WriteFile(filepath.Join(c.clockNotes(), strconv.Itoa(pid)), nil, 0o600)
 	}
-	return cmd.Wait()
 }
 
 // RemoveClocks removes what the faster clocks of a run have left in shared memory. Its processes must have ended.

@@ -34,14 +34,22 @@ func TestFastClockWakesAJVM(t *testing.T) {
 		t.Fatal(err)
 	}
 	c, cmd := withFastClock(t, "java", source)
-	if err := c.runClocked(cmd); err != nil {
+	if err := runClocked(c, cmd); err != nil {
 		t.Errorf("20 short sleeps did not end: %v", err)
 	}
 }
 
+func runClocked(c Command, cmd *exec.Cmd) error {
+	if err := cmd.Start(); err != nil {
+		return err
+	}
+	c.noteClock(cmd.Process.Pid)
+	return cmd.Wait()
+}
+
 func TestFastClockLeavesNothingAfterAKill(t *testing.T) {
 	c, cmd := withFastClock(t, "sh", "-c", "kill -KILL $$")
-	if err := c.runClocked(cmd); cmd.ProcessState == nil || cmd.ProcessState.Exited() {
+	if err := runClocked(c, cmd); cmd.ProcessState == nil || cmd.ProcessState.Exited() {
 		t.Fatalf("it was not killed: %v", err)
 	}
 	c.RemoveClocks()

@@ -6,11 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
-	"regexp"
 	"slices"
-	"strings"
+	"syscall"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/seal"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/target"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/trust"
 	"github.com/hopcheck/hopcheck/sim"
@@ -30,6 +29,12 @@ type Command struct {
 	// Board is the folder of the switchboard that has Ports, and the usual ports of Fronts.
 	Board string `json:"board,omitempty"`
 	Ports Ports  `json:"ports,omitzero"`
+	// Isolation says how its connections are decided, by the guard at the socket Guard. Without these, they are not.
+	Isolation seal.Level   `json:"isolation,omitempty"`
+	Guard     string       `json:"guard,omitempty"`
+	Network   seal.Network `json:"network,omitempty"`
+	// NoProxy are hosts, or "*", that it must not reach through the proxy of a front.
+	NoProxy []string `json:"no_proxy,omitempty"`
 	// Trust has the CA of its servers. NoTLS asks it to use no TLS for Kafka.
 	Trust trust.Folder `json:"trust,omitempty"`
 	NoTLS bool         `json:"no_tls,omitempty"`
@@ -75,81 +80,39 @@ func (c Command) run(ctx context.Context) error {
 		return err
 	}
 	env := c.env(ctx)
-	kafka, store, err := c.serve(env)
+	a := c.newAccess(env, false)
+	args, own, err := a.open(c.Args, os.Environ())
 	if err != nil {
 		return err
 	}
-	own, err := c.relay(env, os.Environ())
-	if err != nil {
-		return err
-	}
-	if c.Args, err = c.relay(env, c.Args); err != nil {
-		return err
-	}
-	args, own, err := c.openFronts(env, own)
-	if err != nil {
-		return err
-	}
-	cmd := exec.CommandContext(ctx, args[0], args[1:]...)
-	cmd.Cancel = terminate
-	cmd.Stdout, cmd.Stderr = os.Stderr, os.Stderr // the log of this process
-	cmd.Env = append(environment(own, kafka.String(), "http://"+store.String()),
-		StateName+"="+c.State, fmt.Sprintf("%s=%d", sim.ReplicaEnv, env.Incarnation.Replica),
-		fmt.Sprintf("%s=%d", sim.LifeEnv, env.Incarnation.Life))
-	cmd.Env = append(cmd.Env, c.security()...)
-	cmd.Env = append(cmd.Env, c.clock()...)
-	if cmd.Dir = c.Dir; c.Test {
-		cmd.Env = append(cmd.Env, sim.BrokerEnv+"="+kafka.String())
-	}
+	own = append(own, fmt.Sprintf("%s=%d", sim.ReplicaEnv, env.Incarnation.Replica), fmt.Sprintf("%s=%d", sim.LifeEnv, env.Incarnation.Life))
 	port, err := c.sendRequests(ctx)
 	if err != nil {
 		return err
 	}
-	if cmd.Env, err = c.withJava(append(cmd.Env, port...), env.Incarnation.Replica); err != nil {
+	if own, err = c.withJava(slices.Concat(own, c.clock(), port), env.Incarnation.Replica); err != nil || ctx.Err() != nil {
 		return err
 	}
-	if err = c.runClocked(cmd); ctx.Err() != nil {
-		awaitOrphans()
+	if c.Isolation == seal.Filter { // some systems let a process read only the memory of its descendants
+		seal.AdoptOrphans()
 	}
-	if errors.Is(err, context.Canceled) { // status 0 after SIGTERM
-		return nil
-	}
+	p, err := a.start(seal.Command{Args: args, Env: own, Dir: c.Dir, Stdout: os.Stderr, Stderr: os.Stderr}) // the log of this process
 	if err != nil {
 		return fmt.Errorf(Ended+"%w", err)
 	}
-	return errors.New(Ended + "exit status 0")
-}
-
-// brokerNames are the variables that programs read most.
-var brokerNames = []string{
-	"KAFKA_BOOTSTRAP_SERVERS", "BOOTSTRAP_SERVERS", "KAFKA_BROKERS", "SPRING_KAFKA_BOOTSTRAP_SERVERS",
-}
-
-var (
-	aboutKafka = regexp.MustCompile(`(?i)kafka|broker|bootstrap`)
-	addresses  = regexp.MustCompile(`^[\w.-]+:\d+(,\s*[\w.-]+:\d+)*$`)
-)
-
-// environment returns the environment of a program: every variable that seems to name brokers names ours, and
-// the AWS SDKs find our object store.
-func environment(own []string, broker, store string) []string {
-	var all []string
-	for _, v := range own {
-		name, value, _ := strings.Cut(v, "=")
-		if aboutKafka.MatchString(name) && addresses.MatchString(value) {
-			value = broker
+	c.noteClock(p.Pid)
+	defer context.AfterFunc(ctx, terminate)()
+	if err = p.Wait(); ctx.Err() != nil {
+		if p.AwaitOrphans(); err == nil { // they may outlive their start script, and need the tap to finish their work
+			return nil
 		}
-		all = append(all, name+"="+value)
 	}
-	all = append(all, hostsAndPorts(own, broker)...)
-	for _, name := range brokerNames {
-		all = append(all, name+"="+broker)
-	}
-	if slices.Contains(own, target.OwnStore) {
-		all = append(all, "AWS_ACCESS_KEY_ID=hopcheck", "AWS_SECRET_ACCESS_KEY=hopcheck")
-	}
-	region := cmp.Or(os.Getenv("AWS_REGION"), "us-east-1")
-	return append(all, "AWS_ENDPOINT_URL="+store, "AWS_ENDPOINT_URL_S3="+store, "AWS_REGION="+region,
-		"AWS_DEFAULT_REGION="+region, "NO_PROXY=127.0.0.1,localhost", "no_proxy=127.0.0.1,localhost",
-		"PYTHONUNBUFFERED=1")
+	return fmt.Errorf(Ended+"%w", cmp.Or(err, errors.New("exit status 0")))
+}
+
+// terminate sends SIGTERM to the program and to what it has started, because a start script may not pass it on. They
+// are in the process group that this process leads. This process has got the signal already.
+func terminate() {
+	seal.AdoptOrphans()
+	_ = syscall.Kill(-os.Getpid(), syscall.SIGTERM) // to its own group: it cannot fail
 }

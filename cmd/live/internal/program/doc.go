@@ -3,6 +3,7 @@
 // The program has its own clients, but its connections must pass the tap. So the process that starts the program
 // also listens for it: as Kafka brokers, as an S3 server for the run's object store, and as the database in its
 // environment. The program gets these addresses.
+// With isolation, connections to all other addresses arrive here too: see access.go.
 //
 // Kafka requests and responses are changed on the way. They get the addresses of this process instead of the
 // brokers', and names of topics, groups and transactional IDs get the run's prefix. So an unchanged program can

@@ -58,7 +58,7 @@ func TestNames(t *testing.T) {
 
 // TestAddresses has no response lead a program past this process.
 func TestAddresses(t *testing.T) {
-	r := rewriter{brokers: &brokers{host: "127.0.0.1", ports: make(map[string]net.Listener)}}
+	r := rewriter{brokers: &brokers{listen: new(access).listen, host: "127.0.0.1", ports: make(map[string]net.Listener)}}
 	for _, api := range apis {
 		resp := kmsg.RequestForKey(int16(api)).ResponseKind()
 		fill(reflect.ValueOf(resp).Elem(), "broker")

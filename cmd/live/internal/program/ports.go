@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"regexp"
 	"syscall"
 )
 
@@ -34,17 +33,4 @@ func (p Ports) KafkaTaken() bool {
 		}
 	}
 	return false
-}
-
-var kafkaHost = regexp.MustCompile(`^(\w*KAFKA_(?:BROKER_|BOOTSTRAP_|SERVER_)*)HOST=[\w.-]+$`)
-
-// hostsAndPorts returns new values for the pairs of variables such as KAFKA_HOST and KAFKA_PORT.
-func hostsAndPorts(own []string, broker string) (all []string) {
-	host, port, _ := net.SplitHostPort(broker)
-	for _, v := range own {
-		if found := kafkaHost.FindStringSubmatch(v); found != nil {
-			all = append(all, found[1]+"HOST="+host, found[1]+"PORT="+port)
-		}
-	}
-	return all
 }

@@ -1,12 +1,10 @@
 package program
 
 import (
-	"fmt"
 	"os"
 	"strings"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/pgrun"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/sockets"
 	"github.com/hopcheck/hopcheck/sim/postgres/proxy"
 	"github.com/hopcheck/hopcheck/sim/serve"
 )
@@ -14,10 +12,6 @@ import (
 // servePostgres serves a front whose Server is a URL without a password, or else the name of a database on the server of
 // DATABASE_URL.
 func servePostgres(f Front, link serve.Link) {
-	if !sockets.SameUser(link.Program) { // the proxy accepts any login
-		fmt.Fprintln(os.Stderr, "live: a connection to PostgreSQL is closed: only processes of this user may connect")
-		return
-	}
 	url := f.Server
 	if !strings.Contains(url, "://") {
 		url = pgrun.Server(os.Getenv("DATABASE_URL")).In(f.Server)

@@ -5,16 +5,13 @@ import (
 	"net"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
-	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/reach"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/sockets"
+	"github.com/hopcheck/hopcheck/sim/serve"
 )
-
-// usualPorts has the port for each scheme of a database's URL.
-var usualPorts = map[string]string{
-	"postgres": "5432", "postgresql": "5432", "mysql": "3306", "mariadb": "3306", "sqlserver": "1433", "mssql": "1433",
-	"mongodb": "27017", "redis": "6379", "amqp": "5672", "cassandra": "9042", "bolt": "7687", "nats": "4222",
-}
 
 var (
 	// localURL finds an address of this machine: "mysql+pymysql://user@localhost:3306/shop", "user@tcp(localhost)/shop".
@@ -25,15 +22,34 @@ var (
 
 // relay listens for connections to the databases on this machine that some variables or arguments name, and leads them
 // through the tap. So the program can be killed between two statements. It returns the texts with our ports.
-func (c Command) relay(env sim.Env, texts []string) (changed []string, err error) {
+func (a *access) relay(texts []string) (changed []string, err error) {
 	changed = withPorts(texts, func(port string) string {
-		server := net.JoinHostPort("127.0.0.1", port)
-		address, failed := c.open(env, Front{Protocol: "bytes", Name: server, Server: server})
-		_, port, _ = net.SplitHostPort(address)
-		err = cmp.Or(err, failed)
-		return port
+		server, failed := reach.Parse("127.0.0.1:" + port)
+		if failed != nil { // the program's own client will say that it is no port
+			return port
+		}
+		l, failed := a.listen()
+		if err = cmp.Or(err, failed); failed != nil {
+			return port
+		}
+		go sockets.Accept(l, func(program net.Conn) { a.relayOne(program, server) })
+		return strconv.Itoa(l.Addr().(*net.TCPAddr).Port)
 	})
 	return changed, err
+}
+
+// relayOne serves one connection to such a database.
+func (a *access) relayOne(program net.Conn, to reach.Address) {
+	pass := func(program, server net.Conn) {
+		link := a.link(to.String())
+		link.Program, link.Dial = program, func() (net.Conn, error) { return server, nil }
+		serve.Relay(link)
+	}
+	if a.Guard != "" {
+		a.router.Relay(program, to, pass)
+	} else if server, err := net.Dial("tcp", to.String()); err == nil {
+		pass(program, server)
+	}
 }
 
 // withPorts replaces the ports of databases on this machine.
@@ -44,7 +60,7 @@ func withPorts(texts []string, replace func(port string) string) (changed []stri
 		}
 		changed = append(changed, localURL.ReplaceAllStringFunc(text, func(url string) string {
 			found, at := localURL.FindStringSubmatch(url), localURL.FindStringSubmatchIndex(url)
-			usual := usualPorts[cmp.Or(found[1], "mysql")]
+			usual := Port(reach.DatabasePort(cmp.Or(found[1], "mysql")))
 			if usual == "" {
 				return url
 			}

@@ -10,6 +10,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/seal"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/request"
 )
@@ -49,12 +50,12 @@ func (c Command) sendRequests(ctx context.Context) (variables []string, err erro
 	}
 	port := c.Port
 	if port == "" || c.relaying {
-		port = freePort()
-	} else if err := AwaitFree(port); err != nil {
+		port = freePort(c.Network)
+	} else if err := AwaitFree(c.Network, port); err != nil {
 		return nil, err
 	}
 	if !c.relaying {
-		go sim.SendRequests(ctx, t, func() (net.Conn, error) { return dialLocal(port) })
+		go sim.SendRequests(ctx, t, func() (net.Conn, error) { return dialLocal(c.Network, port) })
 	}
 	for _, name := range portNames {
 		variables = append(variables, name+"="+port)
@@ -62,9 +63,9 @@ func (c Command) sendRequests(ctx context.Context) (variables []string, err erro
 	return variables, nil
 }
 
-func dialLocal(port string) (net.Conn, error) {
+func dialLocal(in seal.Network, port string) (net.Conn, error) {
 	for _, host := range []string{"127.0.0.1", "::1"} {
-		if conn, err := net.Dial("tcp", net.JoinHostPort(host, port)); err == nil {
+		if conn, err := in.Dial(net.JoinHostPort(host, port)); err == nil {
 			return conn, nil
 		}
 	}
@@ -73,18 +74,18 @@ func dialLocal(port string) (net.Conn, error) {
 
 // freePort returns a port that stays free until the program listens: the system gives out only higher ones, and other
 // lives begin their search elsewhere.
-func freePort() string {
+func freePort(in seal.Network) string {
 	const first, ports = 10_000, 20_000
 	for n := os.Getpid(); ; n++ {
-		if port := strconv.Itoa(first + n%ports); free(port) {
+		if port := strconv.Itoa(first + n%ports); free(in, port) {
 			return port
 		}
 	}
 }
 
-func free(port string) bool {
+func free(in seal.Network, port string) bool {
 	for _, host := range []string{"127.0.0.1", "::1", ""} {
-		l, err := net.Listen("tcp", net.JoinHostPort(host, port))
+		l, err := in.Listen(net.JoinHostPort(host, port))
 		if errors.Is(err, syscall.EADDRINUSE) || errors.Is(err, syscall.EACCES) {
 			return false
 		}
@@ -97,8 +98,8 @@ func free(port string) bool {
 
 // AwaitFree returns an error if another server listens at a port, because it would get the program's requests. It gives
 // a killed process a moment to end.
-func AwaitFree(port string) error {
-	for until := time.Now().Add(2 * time.Second); !free(port); time.Sleep(20 * time.Millisecond) {
+func AwaitFree(in seal.Network, port string) error {
+	for until := time.Now().Add(2 * time.Second); !free(in, port); time.Sleep(20 * time.Millisecond) {
 		if time.Now().After(until) {
 			return fmt.Errorf("port %s is in use or not allowed: the program must listen there, and no other server", port)
 		}

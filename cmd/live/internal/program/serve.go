@@ -7,26 +7,28 @@ import (
 	"os"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/switchboard"
-	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/s3"
+	"github.com/hopcheck/hopcheck/sim/serve"
 )
 
 // firstFile is the descriptor of the first inherited listener: see [Servers.Fronts]. noFile asks for new ones.
 const firstFile, noFile = 3, 0
 
 // serve listens for the program, as a broker and as an S3 server. It returns their addresses, which stay the same
-// after a restart, but see [BesideEnv]. It serves connections until this process ends.
-func (c Command) serve(env sim.Env) (kafka, store net.Addr, err error) {
-	brokers, err := c.brokers(env)
+// after a restart, but see [BesideEnv].
+func (a *access) serve() (kafka, store net.Addr, err error) {
+	brokers, err := a.brokers()
 	if err != nil {
 		return nil, nil, err
 	}
-	objects := s3.Handler{Store: env.Objects, Uploads: new(s3.Uploads)}
-	serveKafka := func(l net.Listener) { brokers.serve(l, c.Target.Brokers[0]) }
+	objects := s3.Handler{Store: a.env.Objects, Uploads: new(s3.Uploads)}
+	a.router.Servers[serve.Kafka] = func(program net.Conn) { brokers.serveOne(program, a.Target.Brokers[0]) }
+	a.router.Servers[serve.S3] = func(program net.Conn) { serve.Handle(program, objects) }
+	serveKafka := func(l net.Listener) { brokers.serve(l, a.Target.Brokers[0]) }
 	serveS3 := func(l net.Listener) { _ = http.Serve(l, objects) }
 	listen := func(file int, ready func()) (kafka, store net.Addr, err error) {
-		k, kafkaErr := c.listen(file)
-		s, storeErr := c.listen(file + 1)
+		k, kafkaErr := a.inherit(file)
+		s, storeErr := a.inherit(file + 1)
 		if err := errors.Join(kafkaErr, storeErr); err != nil {
 			return nil, nil, err
 		}
@@ -37,12 +39,14 @@ func (c Command) serve(env sim.Env) (kafka, store net.Addr, err error) {
 		}()
 		return k.Addr(), s.Addr(), nil
 	}
-	if err := errors.Join(c.join(Port(c.Ports.Kafka), serveKafka), c.join(Port(c.Ports.S3), serveS3)); err != nil {
+	if err := errors.Join(a.join(Port(a.Ports.Kafka), serveKafka), a.join(Port(a.Ports.S3), serveS3)); err != nil {
 		return nil, nil, err
 	}
-	kafka, store, err = listen(firstFile+2*env.Incarnation.Replica, awaitOld)
-	if err != nil || old() == 0 {
-		return kafka, store, err
+	if !a.router.Command {
+		kafka, store, err = listen(firstFile+2*a.env.Incarnation.Replica, awaitOld)
+		if err != nil || old() == 0 {
+			return kafka, store, err
+		}
 	}
 	return listen(noFile, func() {})
 }
@@ -59,12 +63,16 @@ func (c Command) join(port string, serve func(net.Listener)) error {
 	return err
 }
 
-// listen returns an inherited listener, or a new one. A test gets a new one, because its addresses may change.
-func (c Command) listen(file int) (net.Listener, error) {
-	if c.Test || file < firstFile {
-		return net.Listen("tcp", anyPort)
+// inherit returns an inherited listener, or a new one. A test gets a new one, because its addresses may change.
+func (a *access) inherit(file int) (net.Listener, error) {
+	if a.Test || file < firstFile {
+		return a.listen()
 	}
 	f := os.NewFile(uintptr(file), "listener")
 	defer f.Close()
-	return net.FileListener(f)
+	l, err := net.FileListener(f)
+	if err == nil {
+		a.keep(l)
+	}
+	return l, err
 }

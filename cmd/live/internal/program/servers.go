@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"os"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/seal"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/target"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/s3"
@@ -20,11 +21,12 @@ type Servers struct {
 	store  net.Listener
 }
 
-// NewServers starts the servers for so many replicas of a program. If brokers is not nil, the run uses these.
-func NewServers(replicas int, brokers *target.Target) (*Servers, error) {
+// NewServers starts the servers for so many replicas of a program in a network. If brokers is not nil, the run uses
+// these.
+func NewServers(in seal.Network, replicas int, brokers *target.Target) (*Servers, error) {
 	s := new(Servers)
 	for range 2 * replicas {
-		l, err := net.Listen("tcp", anyPort)
+		l, err := in.Listen(anyPort)
 		if err != nil {
 			return nil, err
 		}

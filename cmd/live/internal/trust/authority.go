@@ -77,8 +77,8 @@ func issue(c *x509.Certificate, ca *tls.Certificate) (*tls.Certificate, error) {
 }
 
 // Server returns the configuration of a server whose certificate is valid for this machine, and for the name that the
-// client asks for. It is nil without a CA.
-func (f Folder) Server() *tls.Config {
+// client asks for. A client asks for none if it has dialed an IP address, so add these. It is nil without a CA.
+func (f Folder) Server(ips ...net.IP) *tls.Config {
 	if f == "" {
 		return nil
 	}
@@ -92,7 +92,7 @@ func (f Folder) Server() *tls.Config {
 			names = append(names, hello.ServerName)
 		}
 		return issue(&x509.Certificate{
-			Subject: pkix.Name{CommonName: "localhost"}, DNSNames: names, IPAddresses: []net.IP{{127, 0, 0, 1}, net.IPv6loopback},
+			Subject: pkix.Name{CommonName: "localhost"}, DNSNames: names, IPAddresses: append([]net.IP{{127, 0, 0, 1}, net.IPv6loopback}, ips...),
 			KeyUsage: x509.KeyUsageDigitalSignature, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth},
 		}, &ca)
 	}}

@@ -1,0 +1,185 @@
+package campaign
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/reach"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/seal"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/sockets"
+	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
+	"github.com/hopcheck/hopcheck/sim/serve"
+)
+
+// inContainer fits a command whose program is no child of ours, but of a container engine.
+var inContainer = regexp.MustCompile(`^(\S*/)?(docker|podman|nerdctl)(-compose)? |` +
+	`(^|[\s/;&|(])(docker|podman|nerdctl)([ -]compose\s(.*\s)?|\s+container\s+|\s+)(run|up|start|exec)(\s|$)`)
+
+// isolate chooses the isolation, unless the user has, and says which one is in force.
+func (t *Program) isolate() error {
+	s, why := &t.Start, ""
+	switch {
+	case s.Isolation != "":
+		if err := s.Isolation.Try(s.board.Dir); err != nil {
+			return exit.Failed(fmt.Errorf("--isolation %s does not work here: %w", s.Isolation, err))
+		}
+	case inContainer.MatchString(strings.Join(t.Command, " ")) || inContainer.MatchString(t.Relay):
+		s.Isolation, why = seal.None, " (a container is no child of the test)"
+	default:
+		var err error
+		if s.Isolation, err = seal.Best(s.board.Dir); err != nil {
+			why = " (" + err.Error() + ")"
+		}
+	}
+	s.warn(fmt.Sprintf(map[seal.Level]string{
+		seal.OwnNetwork: "isolation: network%s. Each run has its own, in which every host name and port leads to the test",
+		seal.Filter:     "isolation: filter%s. Each connection is checked first, but host names must resolve, and runs share ports",
+		seal.None: "warning: isolation: none%s. The program can reach every server that its settings name. It is stopped at " +
+			"the first foreign connection that the test can see",
+	}[s.Isolation], why))
+	return nil
+}
+
+// reachedAt says where a program finds a server without a variable. usual is the port of localhost for that server.
+func (s *Start) reachedAt(usual string) string {
+	switch s.Isolation {
+	case seal.OwnNetwork:
+		return "at any address"
+	case seal.Filter:
+		return "at any address whose host name resolves"
+	}
+	return "at localhost:" + usual + " if nothing else listens there"
+}
+
+// Refused returns the error with which a refused connection has ended the test, or nil. It counts before any result.
+func (t *Program) Refused() error { return exit.Failed(t.Start.Guard.Err()) }
+
+// fence is the isolation of one run.
+type fence struct {
+	reach.Run
+	network seal.Network
+	socket  string // of the guard
+	ends    []func()
+
+	mu    sync.Mutex
+	lives []int // their process IDs, the newest last
+}
+
+// fences numbers the sockets of guards.
+var fences atomic.Int64
+
+// newFence prepares a run. watched says that it is one of the first. Call close also after an error.
+func (t *Program) newFence(fronts []programs.Front, direct []string, watched bool) (f *fence, err error) {
+	s := &t.Start
+	f = &fence{socket: filepath.Join(s.board.Dir, fmt.Sprintf("g%x", fences.Add(1)))}
+	f.Run = reach.Run{Guard: &s.Guard, Provides: s.provided(fronts), Direct: direct, Listens: f.listens, Retries: watched && !s.trust.Insists()}
+	if s.Isolation == seal.OwnNetwork {
+		if f.Keeper, err = seal.Keep(s.board.Dir); err != nil {
+			return f, err
+		}
+		f.network, f.ends = f.Keeper.Network, append(f.ends, f.Keeper.Close)
+	}
+	end, err := f.Serve(f.socket)
+	if err != nil {
+		return f, err
+	}
+	if f.ends = append(f.ends, end); s.Isolation == seal.None {
+		ctx, stop := context.WithCancel(context.Background())
+		f.ends = append(f.ends, stop)
+		go f.patrol(ctx, s, watched)
+	}
+	return f, nil
+}
+
+func (f *fence) close() {
+	for _, end := range f.ends {
+		end()
+	}
+}
+
+// provided returns the servers of a run.
+func (s *Start) provided(fronts []programs.Front) []reach.Provided {
+	all := []reach.Provided{
+		{Key: serve.Kafka, Protocol: serve.Kafka, Usual: s.Ports.Kafka}, {Key: serve.S3, Protocol: serve.S3, Usual: s.Ports.S3},
+	}
+	for _, f := range fronts {
+		usual, _ := strconv.ParseUint(f.Usual, 10, 16) // 0 for none
+		all = append(all, reach.Provided{Key: f.Key(), Protocol: f.Protocol, Hosts: f.Hosts, Usual: uint16(usual)})
+	}
+	return all
+}
+
+// started is Started of a run.
+func (f *fence) started(pid int) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.lives = append(f.lives, pid)
+}
+
+func (f *fence) pids() []int {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return slices.Clone(f.lives)
+}
+
+// newest returns the newest life, and the parent of its program. Both are 0 before the first life.
+func (f *fence) newest() (life, parent int) {
+	pids := f.pids()
+	switch {
+	case len(pids) == 0:
+		return 0, 0
+	case f.Keeper != nil:
+		return pids[len(pids)-1], f.Keeper.Pid
+	}
+	return pids[len(pids)-1], pids[len(pids)-1]
+}
+
+// listens is Listens of a [reach.Run]. In its own network, each listener is one of the run.
+func (f *fence) listens(a reach.Address) bool {
+	if f.Keeper != nil {
+		return len(listenersAt(f.Keeper.Pid, a)) > 0
+	}
+	return listenersAt(os.Getpid(), a).HeldBy(f.pids())
+}
+
+func listenersAt(pid int, a reach.Address) sockets.Listeners {
+	if a.Port == 0 {
+		return sockets.AtPath(pid, a.Host)
+	}
+	return sockets.AtPort(pid, a.Port)
+}
+
+// patrol shows the guard the connections of a run without isolation. Later runs are many, so it looks less often.
+func (f *fence) patrol(ctx context.Context, s *Start, watched bool) {
+	pause := lookEvery / 4
+	if !watched {
+		pause = 2 * time.Second
+	}
+	for {
+		for _, pid := range f.pids() {
+			for _, server := range sockets.Below(pid).Dials {
+				// An unknown port at which nothing listens was one of a process that has ended.
+				to := reach.At(server)
+				gone := to.Local() && reach.Guess(to, "").Protocol == "" && len(listenersAt(os.Getpid(), to)) == 0
+				if !gone && !(server.Addr().IsLoopback() && s.board.Has(programs.Port(to.Port))) {
+					f.Saw(to)
+				}
+			}
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(pause):
+		}
+	}
+}

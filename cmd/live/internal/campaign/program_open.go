@@ -1,0 +1,64 @@
+package campaign
+
+import (
+	"context"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/proc"
+	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/supervise"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/worlds"
+	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+)
+
+// open starts the servers and the network of a run, and sets its options. Call end also after an error.
+func (a *attempt) open(ctx context.Context, w sim.World, s schedule.Schedule) (end func(), err error) {
+	t, id, replicas := a.of, worlds.NewID(time.Now()), len(w.Procs())
+	var ends []func()
+	end = func() {
+		for _, f := range slices.Backward(ends) {
+			f()
+		}
+	}
+	if a.others, err = openServers(ctx, t.Servers, id, w.Input == nil); err != nil {
+		return end, err
+	}
+	variables, direct := a.others.direct()
+	a.fence, err = t.newFence(a.others.fronts(), direct, a.watch != nil)
+	if ends = append(ends, a.others.close, a.fence.close); err != nil {
+		return end, err
+	}
+	servers, err := programs.NewServers(a.fence.network, replicas, t.Brokers)
+	if err != nil {
+		return end, err
+	}
+	ends = append(ends, servers.Close)
+	a.Options = supervise.Options{
+		Schedule: s, Folder: proc.Folder(filepath.Join(t.Out, id)), Safety: t.Start.finishIn(), Liveness: t.Start.finishIn(),
+		Quick: true, Leaves: true, Inherit: servers.Fronts, Progress: a, NewGroups: t.NewGroup, NoOverlap: t.untraced(),
+		Follows: a.series != nil, Prepare: a.reset, Started: a.fence.started,
+	}
+	a.Manifest = proc.Manifest{ID: id, Target: servers.Target, Choice: worlds.Choice{
+		World: w.Name, Program: &programs.Command{
+			Args: t.Command, State: a.state(), Replicas: replicas, Partitions: t.Hop.Partitions,
+			Fronts: t.frontsOf(a.others), Board: t.Start.board.Dir, Ports: t.Start.listen(),
+			Isolation: t.Start.Isolation, Guard: a.fence.socket, Network: a.fence.network, NoProxy: t.noProxy(a.others.fronts()),
+			Trust: t.Start.trust, NoTLS: t.Start.noTLS, Request: t.Hop.Request, Port: t.Port, Relay: t.Relay, Java: t.java,
+			Target: servers.Target,
+		},
+	}}
+	names := worlds.Names{ID: id}
+	for shell, command := range map[**programs.Shell]string{&a.sink: t.Sink, &a.resets: t.Reset} {
+		if command == "" {
+			continue
+		}
+		if *shell, err = a.Program.Shell(command, names.Topics(), names.Objects(), variables); err != nil {
+			return end, err
+		}
+		ends = append(ends, (*shell).Close)
+	}
+	return end, nil
+}

@@ -1,0 +1,114 @@
+package program
+
+import (
+	"crypto/tls"
+	"errors"
+	"net"
+	"net/netip"
+	"slices"
+	"sync"
+	"syscall"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/reach"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/seal"
+	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/serve"
+)
+
+// access is how one life, or a [Shell], reaches the servers of its run. It has two ways to each: a listener, whose
+// address is in the variables, and with isolation the router, for all other addresses.
+type access struct {
+	Command
+	env    sim.Env
+	router *reach.Router
+
+	mu        sync.Mutex
+	listeners []net.Listener
+}
+
+// newAccess returns one without listeners. shell says that it is for a [Shell].
+func (c Command) newAccess(env sim.Env, shell bool) *access {
+	return &access{Command: c, env: env, router: &reach.Router{
+		Guard: c.Guard, Network: c.Network, Command: shell, Servers: make(map[string]func(net.Conn)),
+		TLS: func(host string) *tls.Config {
+			if ip := net.ParseIP(host); ip != nil {
+				return c.Trust.Server(ip)
+			}
+			return c.TLS()
+		},
+		Distrusts: func(key string) {
+			if key == serve.Kafka {
+				env.Notes.Report(FailedTLS, nil, "")
+			} else {
+				env.Notes.Report(DistrustedFront, nil, "")
+			}
+		},
+	}}
+}
+
+// open listens for a program, and returns the arguments and variables with which it finds the listeners.
+func (a *access) open(args, own []string) (_, _ []string, err error) {
+	kafka, store, err := a.serve()
+	if err != nil {
+		return nil, nil, err
+	}
+	if !a.router.Command { // a shell meets no faults, so nothing needs to stand before the user's database
+		var argsErr error
+		args, argsErr = a.relay(args)
+		if own, err = a.relay(own); err != nil || argsErr != nil {
+			return nil, nil, errors.Join(err, argsErr)
+		}
+	}
+	if args, own, err = a.openFronts(args, own); err != nil {
+		return nil, nil, err
+	}
+	own = slices.Concat(environment(own, kafka.String(), "http://"+store.String()), a.noProxy(), a.security(), []string{StateName + "=" + a.State})
+	if a.Test {
+		own = append(own, sim.BrokerEnv+"="+kafka.String())
+	}
+	return args, own, nil
+}
+
+// listen returns a listener at a free port of the program's localhost.
+func (a *access) listen() (net.Listener, error) {
+	l, err := a.Network.Listen(anyPort)
+	if err == nil {
+		a.keep(l)
+	}
+	return l, err
+}
+
+func (a *access) keep(l net.Listener) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.listeners = append(a.listeners, l)
+}
+
+// start starts a program in the process group of this process. It follows open.
+func (a *access) start(c seal.Command) (*seal.Process, error) {
+	if c.Group = syscall.Getpgrp(); a.Isolation == "" || a.Isolation == seal.None {
+		return a.Network.Start(c, nil)
+	}
+	return a.Network.Start(c, func(to seal.Destination) seal.Answer {
+		if a.listensAt(to.IP) {
+			return seal.Answer{}
+		}
+		return a.router.Admit(to)
+	})
+}
+
+func (a *access) listensAt(address netip.AddrPort) bool {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return slices.ContainsFunc(a.listeners, func(l net.Listener) bool { return l.Addr().String() == address.String() })
+}
+
+// close ends the listeners. A life does not need that, because its process ends.
+func (a *access) close() {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	for _, l := range a.listeners {
+		_ = l.Close()
+	}
+	_ = a.router.Close()
+}

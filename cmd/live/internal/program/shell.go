@@ -1,0 +1,112 @@
+package program
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"regexp"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/seal"
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/tap"
+)
+
+// Shell runs a command of the user, such as that of --sink, beside a program. It reaches the same servers by the same
+// addresses, but it meets no faults and is not in the history.
+type Shell struct {
+	*access
+	args, variables []string
+}
+
+// changesUser fits a command that cannot work under a filter, because it needs a program with the setuid bit.
+var changesUser = regexp.MustCompile(`(^|[\s;|&(/])(sudo|doas)\s`)
+
+// Shell prepares a command. topics and objects are the prefixes of the run, and direct are further variables.
+func (c Command) Shell(command, topics, objects string, direct []string) (_ *Shell, err error) {
+	env := sim.Env{
+		Prefix: topics, Call: func(ctx context.Context, c tap.Call) error { return c.Apply(ctx, &c.Event) },
+		Notes: sim.Notes{Report: func(string, []model.Count, string) {}},
+	}
+	if env.Kafka, err = c.Target.Options(); err != nil {
+		return nil, err
+	}
+	if env.Objects, err = c.Target.Store(objects); err != nil {
+		return nil, err
+	}
+	c.Board, c.NoProxy = "", nil
+	c.Fronts = slices.DeleteFunc(slices.Clone(c.Fronts), func(f Front) bool { return f.Protocol == WebProxy })
+	if changesUser.MatchString(command) {
+		c.Isolation, c.Network = seal.None, ""
+	}
+	s := &Shell{access: c.newAccess(env, true)}
+	if s.args, s.variables, err = s.open([]string{"sh", "-c", command}, append(os.Environ(), c.Target.Environment()...)); err != nil {
+		s.Close()
+		return nil, err
+	}
+	s.variables = append(s.variables, direct...)
+	return s, nil
+}
+
+// Close ends its listeners.
+func (s *Shell) Close() { s.close() }
+
+// Output runs the command, and returns what it has printed. An error has what it has printed to standard error.
+func (s *Shell) Output(ctx context.Context) ([]byte, error) {
+	out, outErr := newOutput()
+	said, saidErr := newOutput()
+	err := cmp.Or(outErr, saidErr, ctx.Err())
+	var p *seal.Process
+	if err == nil {
+		p, err = s.start(seal.Command{Args: s.args, Env: s.variables, Stdout: out.theirs, Stderr: said.theirs})
+	}
+	if err == nil {
+		defer p.Close()
+		stop := context.AfterFunc(ctx, p.Kill)
+		err = p.Wait()
+		stop()
+	}
+	const childrenIn = 10 * time.Second // they may hold its output open
+	until := time.Now().Add(childrenIn)
+	printed, outErr := out.end(until)
+	complaint, _ := said.end(until)
+	if err = cmp.Or(err, outErr); err != nil {
+		return nil, fmt.Errorf("%w: %s", cmp.Or(context.Cause(ctx), err), bytes.TrimSpace(complaint))
+	}
+	return printed, nil
+}
+
+// output is a pipe that is read in the background.
+type output struct {
+	ours, theirs *os.File
+	reading      sync.WaitGroup
+	read         []byte
+	err          error
+}
+
+func newOutput() (o *output, err error) {
+	o = new(output)
+	if o.ours, o.theirs, err = os.Pipe(); err == nil {
+		o.theirs.Fd() // makes it blocking, as programs expect
+		o.reading.Go(func() { o.read, o.err = io.ReadAll(o.ours) })
+	}
+	return o, err
+}
+
+// end returns all that was written. It also works if the pipe could not be made.
+func (o *output) end(until time.Time) ([]byte, error) {
+	_, _ = o.theirs.Close(), o.ours.SetReadDeadline(until)
+	o.reading.Wait()
+	_ = o.ours.Close()
+	if os.IsTimeout(o.err) {
+		return nil, errors.New("a process that it has started keeps its output open")
+	}
+	return o.read, o.err
+}
