@@ -147,6 +147,7 @@ func (v *Validated) options() []kgo.Opt {
 		kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()),
 		kgo.OnPartitionsRevoked(v.gone),
 		kgo.OnPartitionsLost(v.gone),
+		kgo.WithHooks(new(fetchWaker)),
 		kgo.RequiredAcks(kgo.AllISRAcks()),
 		// Give up a produce request while there is still time to abort.
 		kgo.ProduceRequestTimeout(max(v.cfg.TransactionTimeout/6, 100*time.Millisecond)),
