@@ -1,4 +1,4 @@
-package sim
+package sim_test
 
 import (
 	"math/rand/v2"
@@ -7,23 +7,25 @@ import (
 	"testing"
 
 	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim"
+	. "github.com/hopcheck/hopcheck/sim/internal/parcels"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
 func TestLateDeleteIsStale(t *testing.T) {
-	w, err := Hop{
+	w, err := sim.Hop{
 		Records: 5,
-		Record: func(id string, _ *rand.Rand) Input {
+		Record: func(id string, _ *rand.Rand) sim.Input {
 			if strings.HasSuffix(id, "2") {
-				return Input{Key: []byte("north")}
+				return sim.Input{Key: []byte("north")}
 			}
-			return Input{Key: []byte("north"), Value: []byte(asJSON(parcel{ID: id}))}
+			return sim.Input{Key: []byte("north"), Value: []byte(AsJSON(Parcel{ID: id}))}
 		},
-		Run: eachParcel(func(j *job, p parcel) {
+		Run: EachParcel(func(j *Job, p Parcel) {
 			if p.ID == "" {
-				j.remove("depots/" + p.Depot)
+				j.Remove("depots/" + p.Depot)
 			} else {
-				j.put("depots/"+p.Depot, p.ID)
+				j.Put("depots/"+p.Depot, p.ID)
 			}
 		}),
 	}.World(t)
@@ -33,7 +35,7 @@ func TestLateDeleteIsStale(t *testing.T) {
 	stale := false
 	for _, proc := range w.Procs() { // one of them has the key
 		pause := schedule.MustFault("pause " + proc + " life 1 at call delete 1 for 70s")
-		res, err := Run(t, w, schedule.Schedule{World: w.Name, Seed: 1, Faults: []schedule.Fault{pause}})
+		res, err := sim.Run(t, w, schedule.Schedule{World: w.Name, Seed: 1, Faults: []schedule.Fault{pause}})
 		if err != nil {
 			t.Fatal(err)
 		}

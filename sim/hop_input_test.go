@@ -1,4 +1,4 @@
-package sim
+package sim_test
 
 import (
 	"context"
@@ -11,11 +11,13 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim"
+	. "github.com/hopcheck/hopcheck/sim/internal/parcels"
 	"github.com/hopcheck/hopcheck/sim/rows"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
-func worldOfHop(t *testing.T, h Hop) World {
+func worldOfHop(t *testing.T, h sim.Hop) sim.World {
 	t.Helper()
 	w, err := h.World(t)
 	if err != nil {
@@ -25,7 +27,7 @@ func worldOfHop(t *testing.T, h Hop) World {
 }
 
 // runShape runs a world with one shape of input. All faults must strike.
-func runShape(t *testing.T, w World, shape string, faults ...string) *Result {
+func runShape(t *testing.T, w sim.World, shape string, faults ...string) *sim.Result {
 	t.Helper()
 	s := schedule.Schedule{World: w.Name, Seed: 2, Input: shape}
 	for _, line := range faults {
@@ -35,7 +37,7 @@ func runShape(t *testing.T, w World, shape string, faults ...string) *Result {
 		}
 		s.Faults = append(s.Faults, f)
 	}
-	res, err := Run(t, w, s)
+	res, err := sim.Run(t, w, s)
 	if err != nil || len(res.Unfired) > 0 {
 		t.Fatalf("input %q: %v, or a fault did not strike", shape, err)
 	}
@@ -44,20 +46,20 @@ func runShape(t *testing.T, w World, shape string, faults ...string) *Result {
 
 // keeping writes the last records of each poll, as many as its buffer holds.
 func keeping(buffer int) func(context.Context) error {
-	return polling(func(j *job) { j.send("labels", "", "%s", asJSON(j.parcels[max(0, len(j.parcels)-buffer):])) })
+	return Polling(func(j *Job) { j.Send("labels", "", "%s", AsJSON(j.Parcels[max(0, len(j.Parcels)-buffer):])) })
 }
 
 func TestShapesOverflowBuffers(t *testing.T) {
 	for buffer, loses := range map[int][]string{
 		3: {schedule.Bursts, schedule.Backlog, schedule.Flood}, 15: {schedule.Backlog, schedule.Flood}, 500: {schedule.Flood}, 5000: nil,
 	} {
-		w := worldOfHop(t, Hop{Run: keeping(buffer)})
+		w := worldOfHop(t, sim.Hop{Run: keeping(buffer)})
 		for _, shape := range schedule.Inputs() {
 			want := ""
 			if slices.Contains(loses, shape) {
 				want = "lost/orders"
 			}
-			if got := strings.Join(Verdict(runShape(t, w, shape).Broken), " "); got != want {
+			if got := strings.Join(sim.Verdict(runShape(t, w, shape).Broken), " "); got != want {
 				t.Errorf("buffer of %d, %s: broke %q, want %q", buffer, shape, got, want)
 			}
 		}
@@ -65,11 +67,11 @@ func TestShapesOverflowBuffers(t *testing.T) {
 }
 
 func TestOnlyPartOfFlood(t *testing.T) {
-	w := worldOfHop(t, Hop{Run: keeping(3), Partitions: 1})
+	w := worldOfHop(t, sim.Hop{Run: keeping(3), Partitions: 1})
 	only := []int{7, 100, 300, 559}
 	for n, want := range map[int]int{3: 0, 4: 1} {
-		res, err := Run(t, w, schedule.Schedule{World: w.Name, Input: schedule.Flood, Only: only[:n]})
-		if err != nil || len(res.Broken) != want || countInput(res.History, "orders") != n {
+		res, err := sim.Run(t, w, schedule.Schedule{World: w.Name, Input: schedule.Flood, Only: only[:n]})
+		if err != nil || len(res.Broken) != want || sim.CountInput(res.History, "orders") != n {
 			t.Errorf("%d records: %v, %+v", n, err, res)
 		}
 	}
@@ -77,27 +79,28 @@ func TestOnlyPartOfFlood(t *testing.T) {
 
 func TestShapesShareReferences(t *testing.T) {
 	starts := 0
-	w := worldOfHop(t, small(Hop{Claims: exactlyOnce, Run: func(ctx context.Context) error {
+	w := worldOfHop(t, small(sim.Hop{Claims: exactlyOnce, Run: func(ctx context.Context) error {
 		starts++
-		return eachParcel(boxes)(ctx)
+		return EachParcel(boxes)(ctx)
 	}}))
 	runShape(t, w, "")
 	starts = 0
-	for _, shape := range w.inputs {
+	inputs, _ := sim.ShapesOf(w)
+	for _, shape := range inputs {
 		if res := runShape(t, w, shape); len(res.Broken) > 0 {
 			t.Errorf("%s: %v", shape, res.Broken)
 		}
 	}
 	if starts != 2 {
-		t.Errorf("%d runs for %v", starts, w.inputs)
+		t.Errorf("%d runs for %v", starts, inputs)
 	}
 }
 
 func TestKeylessInputIsSpread(t *testing.T) {
-	w := worldOfHop(t, small(Hop{
-		Claims: []Claim{ExactlyOnce, SameState},
-		Run:    eachParcel(func(j *job, p parcel) { j.send("labels", "", `{"id":%q,"offset":%d}`, p.ID, p.at) }),
-		Record: func(id string, rng *rand.Rand) Input { return Input{Value: newParcel(id, rng).Value} },
+	w := worldOfHop(t, small(sim.Hop{
+		Claims: []sim.Claim{sim.ExactlyOnce, sim.SameState},
+		Run:    EachParcel(func(j *Job, p Parcel) { j.Send("labels", "", `{"id":%q,"offset":%d}`, p.ID, p.At) }),
+		Record: func(id string, rng *rand.Rand) sim.Input { return sim.Input{Value: NewParcel(id, rng).Value} },
 	}))
 	for shape, want := range map[string]int64{"": 12, schedule.Bursts: 6, schedule.Backlog: 6} {
 		res := runShape(t, w, shape)
@@ -110,63 +113,64 @@ func TestKeylessInputIsSpread(t *testing.T) {
 
 func TestWhoGetsAFlood(t *testing.T) {
 	taking := func(poll, record time.Duration) func(context.Context) error {
-		return polling(func(j *job) {
-			time.Sleep(poll + record*time.Duration(len(j.parcels)))
-			j.send("labels", "", "%s", asJSON(j.parcels))
+		return Polling(func(j *Job) {
+			time.Sleep(poll + record*time.Duration(len(j.Parcels)))
+			j.Send("labels", "", "%s", AsJSON(j.Parcels))
 		})
 	}
-	forty := func(id string, rng *rand.Rand) Input {
+	forty := func(id string, rng *rand.Rand) sim.Input {
 		if id >= rows.ID(40) {
 			panic("no more examples")
 		}
-		return newParcel(id, rng)
+		return NewParcel(id, rng)
 	}
 	for name, c := range map[string]struct {
-		hop Hop
+		hop sim.Hop
 		why string
 	}{
-		"quick":        {Hop{Run: taking(0, 20*time.Millisecond)}, ""},
-		"slow polls":   {Hop{Run: taking(5*time.Second, 0)}, ""},
-		"slow records": {Hop{Run: taking(0, 150*time.Millisecond)}, "too slow"},
-		"very slow":    {Hop{Run: taking(0, time.Second)}, "too slow"},
-		"stated":       {Hop{Run: taking(0, 0), Records: 40}, "Hop.Records"},
-		"examples":     {Hop{Run: taking(0, 0), Record: forty}, "too few"},
+		"quick":        {sim.Hop{Run: taking(0, 20*time.Millisecond)}, ""},
+		"slow polls":   {sim.Hop{Run: taking(5*time.Second, 0)}, ""},
+		"slow records": {sim.Hop{Run: taking(0, 150*time.Millisecond)}, "too slow"},
+		"very slow":    {sim.Hop{Run: taking(0, time.Second)}, "too slow"},
+		"stated":       {sim.Hop{Run: taking(0, 0), Records: 40}, "Hop.Records"},
+		"examples":     {sim.Hop{Run: taking(0, 0), Record: forty}, "too few"},
 	} {
 		w := worldOfHop(t, c.hop)
-		if slices.Contains(w.inputs, schedule.Flood) != (c.why == "") || !strings.Contains(w.shapes.noFlood, c.why) {
-			t.Errorf("%s: %v, because %q", name, w.inputs, w.shapes.noFlood)
+		inputs, noFlood := sim.ShapesOf(w)
+		if slices.Contains(inputs, schedule.Flood) != (c.why == "") || !strings.Contains(noFlood, c.why) {
+			t.Errorf("%s: %v, because %q", name, inputs, noFlood)
 		}
-		if res := runShape(t, w, w.inputs[len(w.inputs)-1], "crash # before request OffsetCommit 1"); len(res.Broken) > 0 {
+		if res := runShape(t, w, inputs[len(inputs)-1], "crash # before request OffsetCommit 1"); len(res.Broken) > 0 {
 			t.Errorf("%s: %v", name, res.Broken)
 		}
 	}
 }
 
 func TestMissingShape(t *testing.T) {
-	stated := worldOfHop(t, small(Hop{Run: keeping(100)}))
+	stated := worldOfHop(t, small(sim.Hop{Run: keeping(100)}))
 	own := stated
-	own.Input = func(rng *rand.Rand) []Input { return stated.Input(rng)[:3] }
-	for shape, w := range map[string]World{schedule.Flood: stated, schedule.Bursts: own} {
-		if _, err := Run(t, w, schedule.Schedule{World: w.Name, Input: shape}); err == nil || !strings.Contains(err.Error(), "has no input") {
+	own.Input = func(rng *rand.Rand) []sim.Input { return stated.Input(rng)[:3] }
+	for shape, w := range map[string]sim.World{schedule.Flood: stated, schedule.Bursts: own} {
+		if _, err := sim.Run(t, w, schedule.Schedule{World: w.Name, Input: shape}); err == nil || !strings.Contains(err.Error(), "has no input") {
 			t.Errorf("%s: %v", shape, err)
 		}
 	}
 }
 
 func TestShapesWaitForConsumerAtEnd(t *testing.T) {
-	w := worldOfHop(t, Hop{Run: func(ctx context.Context) error {
-		client, err := member(kgo.ConsumeResetOffset(kgo.NewOffset().AtEnd()))
+	w := worldOfHop(t, sim.Hop{Run: func(ctx context.Context) error {
+		client, err := Member(kgo.ConsumeResetOffset(kgo.NewOffset().AtEnd()))
 		if err != nil {
 			return err
 		}
 		defer client.CloseAllowingRebalance()
-		j := &job{ctx: ctx, client: client}
-		for ctx.Err() == nil && j.err == nil {
-			client.PollFetches(ctx).EachRecord(func(r *kgo.Record) { j.send("labels", "", "%s", r.Value) })
-			j.commit()
+		j := &Job{Ctx: ctx, Client: client}
+		for ctx.Err() == nil && j.Err == nil {
+			client.PollFetches(ctx).EachRecord(func(r *kgo.Record) { j.Send("labels", "", "%s", r.Value) })
+			j.Commit()
 			client.AllowRebalance()
 		}
-		return j.err
+		return j.Err
 	}})
 	for _, shape := range schedule.Inputs() {
 		if res := runShape(t, w, shape); len(res.Broken) > 0 {

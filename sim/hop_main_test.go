@@ -1,4 +1,4 @@
-package sim
+package sim_test
 
 import (
 	"context"
@@ -14,18 +14,21 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/hopcheck/hopcheck/sim"
+	. "github.com/hopcheck/hopcheck/sim/internal/parcels"
 )
 
-var labelParcels = eachParcel(func(j *job, p parcel) {
-	j.try(func() error {
-		return j.client.ProduceSync(j.ctx, &kgo.Record{Topic: "labels", Value: []byte(p.ID)}).FirstErr()
+var labelParcels = EachParcel(func(j *Job, p Parcel) {
+	j.Try(func() error {
+		return j.Client.ProduceSync(j.Ctx, &kgo.Record{Topic: "labels", Value: []byte(p.ID)}).FirstErr()
 	})
 })
 
 // TestOrdinaryMain has replicas that register the same names at each start. Each process sees its own.
 func TestOrdinaryMain(t *testing.T) {
 	starts := 0
-	CheckHop(t, Hop{Replicas: 2, Run: func(ctx context.Context) error {
+	sim.CheckHop(t, sim.Hop{Replicas: 2, Run: func(ctx context.Context) error {
 		starts++
 		want := fmt.Sprint("start-", starts%10)
 		name := flag.String("name", "", "")
@@ -48,7 +51,7 @@ func TestOrdinaryMain(t *testing.T) {
 			t.Errorf("/from-init says %q", got)
 		}
 		return labelParcels(ctx)
-	}}, Schedules(10))
+	}}, sim.Schedules(10))
 	if flag.Lookup("name") != nil {
 		t.Error("the test has a flag of the program")
 	}
@@ -76,14 +79,14 @@ func TestRegistersTwice(t *testing.T) {
 		"the codec exists": "Reset the variable",
 	} {
 		registered := false
-		_, err := Hop{Run: func(ctx context.Context) error {
+		_, err := sim.Hop{Run: func(ctx context.Context) error {
 			if registered {
 				panic(says)
 			}
 			registered = true
 			return labelParcels(ctx)
 		}}.World(t)
-		if !errors.Is(err, ErrKeepsState) || !strings.Contains(err.Error(), wayOut) || !strings.Contains(err.Error(), "hop_main_test.go:") {
+		if !errors.Is(err, sim.ErrKeepsState) || !strings.Contains(err.Error(), wayOut) || !strings.Contains(err.Error(), "hop_main_test.go:") {
 			t.Errorf("%v\nwant the line, and %q", err, wayOut)
 		}
 	}

@@ -1,4 +1,4 @@
-package sim
+package sim_test
 
 import (
 	"context"
@@ -12,6 +12,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/sr"
 
+	"github.com/hopcheck/hopcheck/sim"
+	. "github.com/hopcheck/hopcheck/sim/internal/parcels"
 	"github.com/hopcheck/hopcheck/sim/registry"
 )
 
@@ -72,14 +74,14 @@ func TestSchemas(t *testing.T) {
 		}, same},
 	} {
 		t.Run(name, func(t *testing.T) {
-			h := Hop{Input: []Samples{{File: "orders.jsonl", ID: "order_id"}}, Services: []Service{registry.New(c.schemas...)}}
+			h := sim.Hop{Input: []sim.Samples{{File: "orders.jsonl", ID: "order_id"}}, Services: []sim.Service{registry.New(c.schemas...)}}
 			losesOnlyIfWrong(t, h, func(wrong bool) func(context.Context) error {
-				return eachRecord(wrong, func(j *job, r *kgo.Record) error {
-					value, err := c.invoice(j.ctx, r)
-					if j.err = err; strings.HasSuffix(name, "objects") {
-						j.put("invoices/"+string(r.Key), string(value))
+				return eachRecord(wrong, func(j *Job, r *kgo.Record) error {
+					value, err := c.invoice(j.Ctx, r)
+					if j.Err = err; strings.HasSuffix(name, "objects") {
+						j.Put("invoices/"+string(r.Key), string(value))
 					} else {
-						j.send("invoices", "all", "%s", value)
+						j.Send("invoices", "all", "%s", value)
 					}
 					return nil
 				})
@@ -103,7 +105,7 @@ func TestWrongSchemas(t *testing.T) {
 		if err := os.WriteFile(c.file, []byte(c.text), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		_, err := Hop{Run: eachParcel(labelled), Services: []Service{registry.New(registry.Schema{File: c.file, Message: c.message})}}.World(t)
+		_, err := sim.Hop{Run: EachParcel(labelled), Services: []sim.Service{registry.New(registry.Schema{File: c.file, Message: c.message})}}.World(t)
 		if err == nil || !strings.Contains(err.Error(), c.says) {
 			t.Errorf("%s: %v, want %q", c.file, err, c.says)
 		}
@@ -111,8 +113,8 @@ func TestWrongSchemas(t *testing.T) {
 }
 
 func TestMissingRegistryIsNamed(t *testing.T) {
-	_, err := Hop{Records: 2, Replicas: 1, Run: eachRecord(false, func(j *job, r *kgo.Record) error {
-		_, _ = framedInvoice(j.ctx, sr.Schema{Schema: `"string"`}, nil)
+	_, err := sim.Hop{Records: 2, Replicas: 1, Run: eachRecord(false, func(j *Job, r *kgo.Record) error {
+		_, _ = framedInvoice(j.Ctx, sr.Schema{Schema: `"string"`}, nil)
 		return nil
 	})}.World(t)
 	if err == nil || !strings.Contains(err.Error(), "add registry.New() to Hop.Services") {

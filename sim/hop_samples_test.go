@@ -1,4 +1,4 @@
-package sim
+package sim_test
 
 import (
 	"context"
@@ -14,11 +14,13 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/hopcheck/hopcheck/sim"
+	. "github.com/hopcheck/hopcheck/sim/internal/parcels"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
 // eachRecord commits after it has handled a poll, or if early before.
-func eachRecord(early bool, do func(*job, *kgo.Record) error, moreTopics ...string) func(context.Context) error {
+func eachRecord(early bool, do func(*Job, *kgo.Record) error, moreTopics ...string) func(context.Context) error {
 	return func(ctx context.Context) error {
 		client, err := kgo.NewClient(kgo.SeedBrokers("kafka:9092"), kgo.ConsumerGroup("billing"), kgo.DisableAutoCommit(),
 			kgo.BlockRebalanceOnPoll(), kgo.ConsumeTopics(append(moreTopics, "orders")...))
@@ -26,24 +28,24 @@ func eachRecord(early bool, do func(*job, *kgo.Record) error, moreTopics ...stri
 			return err
 		}
 		defer client.CloseAllowingRebalance()
-		j := &job{ctx: ctx, client: client, memory: map[string]int{}}
-		for ctx.Err() == nil && j.err == nil {
+		j := &Job{Ctx: ctx, Client: client, Memory: map[string]int{}}
+		for ctx.Err() == nil && j.Err == nil {
 			records := client.PollFetches(ctx).Records()
 			if early {
-				j.commit()
+				j.Commit()
 			}
 			for _, r := range records {
-				j.try(func() error { err := do(j, r); return errors.Join(err, j.err) })
+				j.Try(func() error { err := do(j, r); return errors.Join(err, j.Err) })
 			}
-			j.commit()
+			j.Commit()
 			client.AllowRebalance()
 		}
-		return j.err
+		return j.Err
 	}
 }
 
 // losesOnlyIfWrong kills a wrong and a correct program after a commit.
-func losesOnlyIfWrong(t *testing.T, h Hop, program func(wrong bool) func(context.Context) error) {
+func losesOnlyIfWrong(t *testing.T, h sim.Hop, program func(wrong bool) func(context.Context) error) {
 	t.Helper()
 	t.Chdir("testdata/records")
 	kill, err := schedule.ParseFault("crash program/0 life 1 after request OffsetCommit 2")
@@ -58,7 +60,7 @@ func losesOnlyIfWrong(t *testing.T, h Hop, program func(wrong bool) func(context
 		}
 		for _, s := range []schedule.Schedule{{Only: []int{3}}, {Faults: []schedule.Fault{kill}}} {
 			s.World, s.Seed = w.Name, 2
-			res, err := Run(t, w, s)
+			res, err := sim.Run(t, w, s)
 			if err != nil || len(res.Unfired) > 0 {
 				t.Fatalf("%v, or the kill did not strike", err)
 			}
@@ -66,7 +68,7 @@ func losesOnlyIfWrong(t *testing.T, h Hop, program func(wrong bool) func(context
 			if wrong && s.Faults != nil {
 				want = "lost/orders"
 			}
-			if got := strings.Join(Verdict(res.Broken), " "); got != want {
+			if got := strings.Join(sim.Verdict(res.Broken), " "); got != want {
 				t.Errorf("wrong: %v, faults: %v: broke %v, want %q", wrong, s.Faults, res.Broken, want)
 			}
 		}
@@ -74,31 +76,31 @@ func losesOnlyIfWrong(t *testing.T, h Hop, program func(wrong bool) func(context
 }
 
 func TestFormsOfIDs(t *testing.T) {
-	packsHeader := func(j *job, r *kgo.Record) error {
+	packsHeader := func(j *Job, r *kgo.Record) error {
 		id, err := uuid.ParseBytes(r.Headers[0].Value)
-		j.send("labels", "all", "%s", id[:])
+		j.Send("labels", "all", "%s", id[:])
 		return err
 	}
 	for name, c := range map[string]struct {
-		hop Hop
-		do  func(*job, *kgo.Record) error
+		hop sim.Hop
+		do  func(*Job, *kgo.Record) error
 	}{
-		"UUID in a header": {Hop{Input: []Samples{{Value: "on", Headers: []string{"event={uuid}"}}}}, packsHeader},
-		"from a function": {Hop{Record: func(id string, _ *rand.Rand) Input {
-			return Input{Value: fmt.Append(nil, Int32(id)), Headers: []Header{{Key: "event", Value: []byte(UUID(id))}}}
+		"UUID in a header": {sim.Hop{Input: []sim.Samples{{Value: "on", Headers: []string{"event={uuid}"}}}}, packsHeader},
+		"from a function": {sim.Hop{Record: func(id string, _ *rand.Rand) sim.Input {
+			return sim.Input{Value: fmt.Append(nil, sim.Int32(id)), Headers: []sim.Header{{Key: "event", Value: []byte(sim.UUID(id))}}}
 		}}, packsHeader},
-		"number as key": {Hop{Input: []Samples{{Value: "on", Key: "long:{id}"}}}, func(j *job, r *kgo.Record) error {
-			j.put(fmt.Sprint("switches/", binary.BigEndian.Uint64(r.Key)), "on")
+		"number as key": {sim.Hop{Input: []sim.Samples{{Value: "on", Key: "long:{id}"}}}, func(j *Job, r *kgo.Record) error {
+			j.Put(fmt.Sprint("switches/", binary.BigEndian.Uint64(r.Key)), "on")
 			return nil
 		}},
-		"32 bits": {Hop{
-			Input: []Samples{{File: "orders.jsonl", ID: "order_id"}},
-		}, func(j *job, r *kgo.Record) error {
+		"32 bits": {sim.Hop{
+			Input: []sim.Samples{{File: "orders.jsonl", ID: "order_id"}},
+		}, func(j *Job, r *kgo.Record) error {
 			var order struct {
 				ID int32 `json:"order_id"`
 			}
 			err := json.Unmarshal(r.Value, &order)
-			j.send("labels", string(binary.BigEndian.AppendUint32(nil, uint32(order.ID))), "sent")
+			j.Send("labels", string(binary.BigEndian.AppendUint32(nil, uint32(order.ID))), "sent")
 			return err
 		}},
 	} {
@@ -110,27 +112,27 @@ func TestFormsOfIDs(t *testing.T) {
 
 // shipping ships an order when both topics had its key. The half that waits is in memory, or an object.
 func shipping(inMemory bool) func(context.Context) error {
-	return eachRecord(false, func(j *job, r *kgo.Record) error {
+	return eachRecord(false, func(j *Job, r *kgo.Record) error {
 		key := string(r.Key)
-		if j.memory[r.Topic+key]++; !inMemory {
-			j.put(r.Topic+"/"+key, "here")
+		if j.Memory[r.Topic+key]++; !inMemory {
+			j.Put(r.Topic+"/"+key, "here")
 		}
-		if inMemory && j.memory["orders"+key]*j.memory["payments"+key] > 0 || !inMemory && j.get("orders/"+key) == j.get("payments/"+key) {
-			j.send("shipments", key, "shipped")
+		if inMemory && j.Memory["orders"+key]*j.Memory["payments"+key] > 0 || !inMemory && j.Get("orders/"+key) == j.Get("payments/"+key) {
+			j.Send("shipments", key, "shipped")
 		}
 		return nil
 	}, "payments")
 }
 
 func TestJoins(t *testing.T) {
-	for name, h := range map[string]Hop{
-		"samples": {Input: []Samples{
+	for name, h := range map[string]sim.Hop{
+		"samples": {Input: []sim.Samples{
 			{Topic: "orders", File: "orders.jsonl", ID: "order_id"},
 			{Topic: "payments", File: "payments.jsonl", ID: "order,id"},
 		}},
-		"function": {Topic: "orders", Record: func(id string, _ *rand.Rand) Input {
-			return Input{Key: []byte(id), Value: []byte("new"), Related: []Related{
-				{Topic: "payments", After: 3 * inputGap, Key: []byte(id), Value: []byte("paid")},
+		"function": {Topic: "orders", Record: func(id string, _ *rand.Rand) sim.Input {
+			return sim.Input{Key: []byte(id), Value: []byte("new"), Related: []sim.Related{
+				{Topic: "payments", After: 3 * sim.InputGap, Key: []byte(id), Value: []byte("paid")},
 			}}
 		}},
 	} {
@@ -140,23 +142,23 @@ func TestJoins(t *testing.T) {
 
 // The program writes nothing for orders alone, so payments gets input without a statement.
 func TestJoinAcrossReplicas(t *testing.T) {
-	w, err := Hop{Run: shipping(true), Topic: "orders", Partitions: 1, Records: 4}.World(t)
+	w, err := sim.Hop{Run: shipping(true), Topic: "orders", Partitions: 1, Records: 4}.World(t)
 	if err != nil {
 		t.Fatal(err)
 	}
-	res, err := Run(t, w, schedule.Schedule{World: w.Name, Seed: 1})
+	res, err := sim.Run(t, w, schedule.Schedule{World: w.Name, Seed: 1})
 	if err != nil || len(res.Broken) == 0 || !strings.Contains(res.Broken[0].Witness, "Its partner in payments went to program/") {
 		t.Errorf("%v, %+v", err, res)
 	}
 }
 
 func TestTopicWithoutInputIsNamed(t *testing.T) {
-	if said := summaryOf(t, Hop{Run: shipping(false), Topic: "orders", Record: func(id string, _ *rand.Rand) Input {
-		return Input{Key: []byte(id), Value: []byte("new")}
+	if said := summaryOf(t, sim.Hop{Run: shipping(false), Topic: "orders", Record: func(id string, _ *rand.Rand) sim.Input {
+		return sim.Input{Key: []byte(id), Value: []byte("new")}
 	}}, 8); !strings.Contains(said, "also reads payments, which got no records") {
 		t.Error(said)
 	}
-	_, err := Hop{Run: eachParcel(labelled), Topic: "orders", Input: []Samples{{Topic: "paymnets"}}}.World(t)
+	_, err := sim.Hop{Run: EachParcel(labelled), Topic: "orders", Input: []sim.Samples{{Topic: "paymnets"}}}.World(t)
 	if err == nil || !strings.Contains(err.Error(), "topic paymnets gets records, but the program reads orders") {
 		t.Error(err)
 	}
@@ -178,9 +180,9 @@ func pricing(early bool) func(context.Context) error {
 		for ctx.Err() == nil && int64(len(prices)) < ends["prices"][0].Offset+ends["prices"][1].Offset {
 			client.PollFetches(ctx).EachRecord(func(r *kgo.Record) { prices[string(r.Key)] = r.Value })
 		}
-		return eachRecord(early, func(j *job, r *kgo.Record) error {
+		return eachRecord(early, func(j *Job, r *kgo.Record) error {
 			if price := prices[string(r.Key)]; price != nil {
-				j.send("invoices", "all", `{"order":%s,"price":%s}`, r.Value, price)
+				j.Send("invoices", "all", `{"order":%s,"price":%s}`, r.Value, price)
 			}
 			return nil
 		})(ctx)
@@ -188,5 +190,5 @@ func pricing(early bool) func(context.Context) error {
 }
 
 func TestLookup(t *testing.T) {
-	losesOnlyIfWrong(t, Hop{Input: []Samples{{Key: "tea"}, {Topic: "prices", Value: `{"id":"tea","cents":3}`, Lookup: true}}}, pricing)
+	losesOnlyIfWrong(t, sim.Hop{Input: []sim.Samples{{Key: "tea"}, {Topic: "prices", Value: `{"id":"tea","cents":3}`, Lookup: true}}}, pricing)
 }

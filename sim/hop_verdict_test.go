@@ -1,4 +1,4 @@
-package sim
+package sim_test
 
 import (
 	"bytes"
@@ -22,7 +22,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/decode"
+	. "github.com/hopcheck/hopcheck/sim/internal/parcels"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
@@ -34,13 +36,13 @@ const (
 	afterCommit  = "crash # after request OffsetCommit 1"
 )
 
-var exactlyOnce = []Claim{ExactlyOnce}
+var exactlyOnce = []sim.Claim{sim.ExactlyOnce}
 
 // small fills in a short input for one process, and a server that accepts all but moves /old.
-func small(h Hop) Hop {
+func small(h sim.Hop) sim.Hop {
 	h.Records, h.Replicas = cmp.Or(h.Records, 12), cmp.Or(h.Replicas, 1)
 	if h.Record == nil {
-		h.Record = newParcel
+		h.Record = NewParcel
 	}
 	if h.Servers == nil && h.Fakes == nil {
 		h.Servers = map[string]http.Handler{"api:80": http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -53,7 +55,7 @@ func small(h Hop) Hop {
 }
 
 // runUnder runs a hop with other input than it was found with. All faults must strike.
-func runUnder(t *testing.T, h Hop, faults string) (World, *Failure, *Result) {
+func runUnder(t *testing.T, h sim.Hop, faults string) (sim.World, *sim.Failure, *sim.Result) {
 	t.Helper()
 	w, err := small(h).World(t)
 	if err != nil {
@@ -67,123 +69,123 @@ func runUnder(t *testing.T, h Hop, faults string) (World, *Failure, *Result) {
 		}
 		s.Faults = append(s.Faults, f)
 	}
-	r, err := Replay(t, w, s)
+	r, err := sim.Replay(t, w, s)
 	if err != nil || len(r.Result.Unfired) > 0 {
 		t.Fatalf("%v, or a fault did not strike", err)
 	}
 	return w, r.Failure(w, s), r.Result
 }
 
-func statement(j *job, p parcel) { j.put("lists/"+p.Depot, j.get("lists/"+p.Depot)+asJSON(p)+"\n") }
+func statement(j *Job, p Parcel) { j.Put("lists/"+p.Depot, j.Get("lists/"+p.Depot)+AsJSON(p)+"\n") }
 
-func heavyOnly(j *job, p parcel) {
+func heavyOnly(j *Job, p Parcel) {
 	if p.Grams > 300 {
-		j.send("heavy", p.Depot, "%s", p.ID)
+		j.Send("heavy", p.Depot, "%s", p.ID)
 	}
 }
 
-func boxes(j *job, p parcel) {
+func boxes(j *Job, p Parcel) {
 	for box := range 1 + p.Grams%3 {
-		j.send("boxes", p.Depot, `{"of":%q,"box":%d,"at":%d}`, p.ID, box, time.Now().UnixNano())
+		j.Send("boxes", p.Depot, `{"of":%q,"box":%d,"at":%d}`, p.ID, box, time.Now().UnixNano())
 	}
 }
 
-func orDeadLetter(j *job, p parcel) {
-	if j.failed(func() { j.request("POST", "/ship", p.ID) }) {
-		j.send("parked", p.Depot, "%s", p.ID)
+func orDeadLetter(j *Job, p Parcel) {
+	if j.Failed(func() { j.Request("POST", "/ship", p.ID) }) {
+		j.Send("parked", p.Depot, "%s", p.ID)
 	}
 }
 
-func indexing(j *job, p parcel) { j.request("POST", "/"+p.Depot, asJSON(p)) }
+func indexing(j *Job, p Parcel) { j.Request("POST", "/"+p.Depot, AsJSON(p)) }
 
-func commitFirst(do func(*job, parcel)) func(context.Context) error {
-	return eachParcel(func(j *job, p parcel) { j.commit(); do(j, p) })
+func commitFirst(do func(*Job, Parcel)) func(context.Context) error {
+	return EachParcel(func(j *Job, p Parcel) { j.Commit(); do(j, p) })
 }
 
 var wrongPrograms = map[string]struct {
-	hop            Hop
+	hop            sim.Hop
 	faults, breaks string
 	says           string
 }{
-	"one of two rows": {Hop{Run: eachParcel(func(j *job, p parcel) {
-		j.send("moves", p.Depot, "out %s", p.ID)
-		j.commit()
-		j.send("moves", p.Depot, "in %s", p.ID)
+	"one of two rows": {sim.Hop{Run: EachParcel(func(j *Job, p Parcel) {
+		j.Send("moves", p.Depot, "out %s", p.ID)
+		j.Commit()
+		j.Send("moves", p.Depot, "in %s", p.ID)
 	})}, afterCommit, "lost", "1 of 2 rows in topic moves"},
-	"one row twice is not both": {Hop{Run: eachParcel(func(j *job, p parcel) {
-		j.request("POST", "/moves", fmt.Sprint("out ", p.ID, " ", time.Now()))
-		j.failed(func() { j.request("POST", "/moves", fmt.Sprint("in ", p.ID, " ", time.Now())) })
+	"one row twice is not both": {sim.Hop{Run: EachParcel(func(j *Job, p Parcel) {
+		j.Request("POST", "/moves", fmt.Sprint("out ", p.ID, " ", time.Now()))
+		j.Failed(func() { j.Request("POST", "/moves", fmt.Sprint("in ", p.ID, " ", time.Now())) })
 	})}, "crash # before call http 2\nerror program/0 life 2 call http 2 unavailable", "lost", "1 of 2 rows"},
-	"rows depend on the record": {Hop{Claims: exactlyOnce, Run: eachParcel(boxes)}, "crash # after request Produce 1", "duplicate", "boxes"},
-	"twice in one object":       {Hop{Claims: exactlyOnce, Run: eachParcel(statement)}, beforeCommit, "duplicate", "2 effects in objects lists/*"},
-	"list begins anew": {Hop{Run: eachParcel(func(j *job, p parcel) {
+	"rows depend on the record": {sim.Hop{Claims: exactlyOnce, Run: EachParcel(boxes)}, "crash # after request Produce 1", "duplicate", "boxes"},
+	"twice in one object":       {sim.Hop{Claims: exactlyOnce, Run: EachParcel(statement)}, beforeCommit, "duplicate", "2 effects in objects lists/*"},
+	"list begins anew": {sim.Hop{Run: EachParcel(func(j *Job, p Parcel) {
 		old := ""
-		j.failed(func() { old = j.get("lists/" + p.Depot) })
-		j.put("lists/"+p.Depot, old+p.ID+"\n")
+		j.Failed(func() { old = j.Get("lists/" + p.Depot) })
+		j.Put("lists/"+p.Depot, old+p.ID+"\n")
 	})}, "error # call get 11 unavailable", "lost", "was overwritten"},
-	"names begin anew": {Hop{Run: polling(func(j *job) {
-		j.memory["files"]++
-		j.request("PUT", fmt.Sprint("/files/", j.memory["files"]), asJSON(j.parcels))
+	"names begin anew": {sim.Hop{Run: Polling(func(j *Job) {
+		j.Memory["files"]++
+		j.Request("PUT", fmt.Sprint("/files/", j.Memory["files"]), AsJSON(j.Parcels))
 	})}, afterCommit, "lost", "was overwritten"},
-	"second path": {Hop{Run: eachParcel(func(j *job, p parcel) {
-		j.request("POST", "/parcels/"+p.ID+"/label", "")
-		j.failed(func() { j.request("POST", "/parcels/"+p.ID+"/bill", "") })
+	"second path": {sim.Hop{Run: EachParcel(func(j *Job, p Parcel) {
+		j.Request("POST", "/parcels/"+p.ID+"/label", "")
+		j.Failed(func() { j.Request("POST", "/parcels/"+p.ID+"/bill", "") })
 	})}, "error # call http 2 unavailable", "lost", `{Name: "POST api:80/parcels/*/bill", Role: sim.Ignored}`},
-	"error report is no dead letter": {Hop{Run: eachParcel(func(j *job, p parcel) {
-		if j.failed(func() { j.request("POST", "/ship", p.ID) }) {
-			j.request("POST", "/errors", p.ID)
+	"error report is no dead letter": {sim.Hop{Run: EachParcel(func(j *Job, p Parcel) {
+		if j.Failed(func() { j.Request("POST", "/ship", p.ID) }) {
+			j.Request("POST", "/errors", p.ID)
 		}
 	})}, "error # call http 2 unavailable", "lost", `{Name: "POST api:80/errors", Role: sim.DeadLetters}`},
-	"result and dead letter": {Hop{Claims: exactlyOnce, Run: eachParcel(orDeadLetter)}, "lose # return http 1", "duplicate", "and a dead letter in topic parked"},
-	"filter is not stated":   {Hop{Run: eachParcel(heavyOnly)}, "", "lost", "Filters: true"},
-	"filter hides no loss":   {Hop{Filters: true, Run: commitFirst(heavyOnly)}, "crash # before request Produce 1", "lost", "topic heavy"},
-	"log hides no drop": {Hop{Sinks: []Sink{{Name: "heavy", Role: Results}}, Run: eachParcel(func(j *job, p parcel) {
-		j.send("log", "", "%s", p.ID)
+	"result and dead letter": {sim.Hop{Claims: exactlyOnce, Run: EachParcel(orDeadLetter)}, "lose # return http 1", "duplicate", "and a dead letter in topic parked"},
+	"filter is not stated":   {sim.Hop{Run: EachParcel(heavyOnly)}, "", "lost", "Filters: true"},
+	"filter hides no loss":   {sim.Hop{Filters: true, Run: commitFirst(heavyOnly)}, "crash # before request Produce 1", "lost", "topic heavy"},
+	"log hides no drop": {sim.Hop{Sinks: []sim.Sink{{Name: "heavy", Role: sim.Results}}, Run: EachParcel(func(j *Job, p Parcel) {
+		j.Send("log", "", "%s", p.ID)
 		heavyOnly(j, p)
 	})}, "", "lost", "no effect in topic heavy"},
-	"stated rows":              {Hop{Claims: exactlyOnce, Sinks: []Sink{{Name: "topic boxes", Rows: 1}}, Run: eachParcel(boxes)}, "", "duplicate", "boxes"},
-	"one key for two requests": {Hop{Run: eachParcel(func(j *job, p parcel) { j.request("POST", "/ship", p.ID, p.Depot) })}, "", "lost", "/ship"},
-	"late PUT": {Hop{Claims: []Claim{LatestWins}, Run: eachParcel(func(j *job, p parcel) {
+	"stated rows":              {sim.Hop{Claims: exactlyOnce, Sinks: []sim.Sink{{Name: "topic boxes", Rows: 1}}, Run: EachParcel(boxes)}, "", "duplicate", "boxes"},
+	"one key for two requests": {sim.Hop{Run: EachParcel(func(j *Job, p Parcel) { j.Request("POST", "/ship", p.ID, p.Depot) })}, "", "lost", "/ship"},
+	"late PUT": {sim.Hop{Claims: []sim.Claim{sim.LatestWins}, Run: EachParcel(func(j *Job, p Parcel) {
 		short := *j
-		ctx, cancel := context.WithTimeout(j.ctx, time.Second)
+		ctx, cancel := context.WithTimeout(j.Ctx, time.Second)
 		defer cancel()
-		if short.ctx = ctx; short.request("PUT", "/depots/"+p.Depot, p.ID) == 0 {
-			j.request("PUT", "/depots/"+p.Depot, p.ID)
+		if short.Ctx = ctx; short.Request("PUT", "/depots/"+p.Depot, p.ID) == 0 {
+			j.Request("PUT", "/depots/"+p.Depot, p.ID)
 		}
 	})}, "delay # call http 1 by 30s", "stale", "came later"},
-	"transaction is not committed": {Hop{Run: eachParcel(func(j *job, p parcel) {
-		j.call(model.Event{Op: "begin"})
-		j.call(model.Event{Op: "insert", Key: p.ID})
-		j.commit()
-		j.call(model.Event{Op: "commit"})
+	"transaction is not committed": {sim.Hop{Run: EachParcel(func(j *Job, p Parcel) {
+		j.Call(model.Event{Op: "begin"})
+		j.Call(model.Event{Op: "insert", Key: p.ID})
+		j.Commit()
+		j.Call(model.Event{Op: "commit"})
 	})}, afterCommit, "lost", "no effect in insert"},
-	"gzip in a record": {Hop{Run: commitFirst(func(j *job, p parcel) {
+	"gzip in a record": {sim.Hop{Run: commitFirst(func(j *Job, p Parcel) {
 		var b bytes.Buffer
 		w := gzip.NewWriter(&b)
 		_, _ = io.WriteString(w, p.ID+strings.Repeat(" padding", 40))
 		_ = w.Close()
-		j.send("packed", p.Depot, "%s", b.Bytes())
+		j.Send("packed", p.Depot, "%s", b.Bytes())
 	})}, afterCommit, "lost", "topic packed: 11 rows for 11 records"},
-	"fake stores less than it accepts": {Hop{Run: eachParcel(indexing), Fakes: index(func(p parcel, _ *http.Request) string {
+	"fake stores less than it accepts": {sim.Hop{Run: EachParcel(indexing), Fakes: indexFake(func(p Parcel, _ *http.Request) string {
 		return strings.TrimSuffix(p.ID, "4700000002")
 	})}, "", "lost", "table parcels: 11 rows"},
-	"sum":             {Hop{Run: eachParcel(addUp(false))}, beforeCommit, "totals", "not compared: Updated"},
-	"events lack IDs": {Hop{Run: commitFirst(func(j *job, p parcel) { j.send("grams", p.Depot, "%d", p.Grams) })}, afterCommit, "totals", "without faults it is"},
-	"marker proves no sum": {Hop{Claims: exactlyOnce, Run: eachParcel(func(j *job, p parcel) {
-		if j.get("seen/"+p.ID) == "" {
-			j.put("seen/"+p.ID, "yes")
+	"sum":             {sim.Hop{Run: EachParcel(addUp(false))}, beforeCommit, "totals", "not compared: Updated"},
+	"events lack IDs": {sim.Hop{Run: commitFirst(func(j *Job, p Parcel) { j.Send("grams", p.Depot, "%d", p.Grams) })}, afterCommit, "totals", "without faults it is"},
+	"marker proves no sum": {sim.Hop{Claims: exactlyOnce, Run: EachParcel(func(j *Job, p Parcel) {
+		if j.Get("seen/"+p.ID) == "" {
+			j.Put("seen/"+p.ID, "yes")
 			addUp(false)(j, p)
 		}
 	})}, "crash # after call put 1", "totals", "Grams is"},
-	"count in memory": {Hop{Claims: []Claim{SameState}, Run: eachParcel(func(j *job, p parcel) {
-		j.memory[p.Depot]++
-		j.send("counts", p.Depot, `{"last":%q,"parcels":%d}`, p.ID, j.memory[p.Depot])
+	"count in memory": {sim.Hop{Claims: []sim.Claim{sim.SameState}, Run: EachParcel(func(j *Job, p Parcel) {
+		j.Memory[p.Depot]++
+		j.Send("counts", p.Depot, `{"last":%q,"parcels":%d}`, p.ID, j.Memory[p.Depot])
 	})}, afterCommit, "values", "parcels is 1; without faults it is 2"},
-	"stays in its retry topic": {Hop{Topic: "orders", Run: retrying(func(ctx context.Context, c *kgo.Client, r *kgo.Record) error {
+	"stays in its retry topic": {sim.Hop{Topic: "orders", Run: Retrying(func(ctx context.Context, c *kgo.Client, r *kgo.Record) error {
 		if r.Topic == "retry" {
 			return io.EOF
 		}
-		return store(ctx, c, r)
+		return Store(ctx, c, r)
 	})}, "error # call put 2 unavailable", "stuck", "still waited in topic retry"},
 }
 
@@ -195,7 +197,7 @@ func TestWrongPrograms(t *testing.T) {
 			if f == nil {
 				t.Fatal("it held")
 			}
-			if !slices.Equal(Verdict(res.Broken), []string{c.breaks + "/orders"}) || !strings.Contains(f.Message(""), c.says) {
+			if !slices.Equal(sim.Verdict(res.Broken), []string{c.breaks + "/orders"}) || !strings.Contains(f.Message(""), c.says) {
 				t.Errorf("want only %s, with %q:\n%s", c.breaks, c.says, f.Message(""))
 			}
 			var file bytes.Buffer
@@ -206,7 +208,7 @@ func TestWrongPrograms(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if saved, _ := HopIn(h); asJSON(saved.Judge(h)) != asJSON(res.Broken) {
+			if saved, _ := sim.HopIn(h); AsJSON(saved.Judge(h)) != AsJSON(res.Broken) {
 				t.Errorf("the saved history breaks %v, not %v", saved.Judge(h), res.Broken)
 			}
 			picture := w.Page(h, "").Picture().String()
@@ -219,82 +221,82 @@ func TestWrongPrograms(t *testing.T) {
 }
 
 var correctPrograms = map[string]struct {
-	hop  Hop
+	hop  sim.Hop
 	says string
 }{
-	"rows depend on the record": {Hop{Replicas: 2, Claims: []Claim{AtLeastOnce, SameState}, Run: eachParcel(boxes)}, "1 to 3 rows"},
-	"filter":                    {Hop{Filters: true, Run: eachParcel(heavyOnly)}, "at least once  held"},
-	"dead letters":              {Hop{Run: eachParcel(orDeadLetter)}, "at least once  held"},
-	"summary of each batch": {Hop{Replicas: 2, Run: polling(func(j *job) {
-		last := j.parcels[len(j.parcels)-1].ID
-		j.put(time.Now().Format("lake/Jan/02/")+j.parcels[0].ID+last, asJSON(map[string]any{"last": last, "rows": j.parcels}))
-		j.commit()
-		j.send("batches", "", "%d up to %s", len(j.parcels), last)
-		j.put("checkpoint", last)
+	"rows depend on the record": {sim.Hop{Replicas: 2, Claims: []sim.Claim{sim.AtLeastOnce, sim.SameState}, Run: EachParcel(boxes)}, "1 to 3 rows"},
+	"filter":                    {sim.Hop{Filters: true, Run: EachParcel(heavyOnly)}, "at least once  held"},
+	"dead letters":              {sim.Hop{Run: EachParcel(orDeadLetter)}, "at least once  held"},
+	"summary of each batch": {sim.Hop{Replicas: 2, Run: Polling(func(j *Job) {
+		last := j.Parcels[len(j.Parcels)-1].ID
+		j.Put(time.Now().Format("lake/Jan/02/")+j.Parcels[0].ID+last, AsJSON(map[string]any{"last": last, "rows": j.Parcels}))
+		j.Commit()
+		j.Send("batches", "", "%d up to %s", len(j.Parcels), last)
+		j.Put("checkpoint", last)
 	})}, "objects lake/*/*/*: 12 rows for 12 records (inferred: 1 row for each record)"},
-	"login, redirect and idempotency key": {Hop{Claims: exactlyOnce, Run: eachParcel(func(j *job, p parcel) {
-		if j.memory["parcels"]++; j.memory["parcels"] == 1 {
-			j.request("POST", "/login", `{"user":"a"}`)
-			j.put("lease", fmt.Sprint(EnvOf(j.ctx).Life))
+	"login, redirect and idempotency key": {sim.Hop{Claims: exactlyOnce, Run: EachParcel(func(j *Job, p Parcel) {
+		if j.Memory["parcels"]++; j.Memory["parcels"] == 1 {
+			j.Request("POST", "/login", `{"user":"a"}`)
+			j.Put("lease", fmt.Sprint(sim.EnvOf(j.Ctx).Life))
 		}
-		j.request("POST", "/old", asJSON(p), p.ID)
+		j.Request("POST", "/old", AsJSON(p), p.ID)
 	})}, "exactly once   held; it does not cover POST api:80/login, objects lease"},
-	"temporary objects": {Hop{Claims: exactlyOnce, Run: eachParcel(func(j *job, p parcel) {
+	"temporary objects": {sim.Hop{Claims: exactlyOnce, Run: EachParcel(func(j *Job, p Parcel) {
 		tmp := fmt.Sprint("tmp/", rand.Int())
-		j.put(tmp, p.ID)
-		j.put("done/"+p.ID, j.get(tmp))
-		j.remove(tmp)
+		j.Put(tmp, p.ID)
+		j.Put("done/"+p.ID, j.Get(tmp))
+		j.Remove(tmp)
 	})}, "temporary"},
-	"only the last of a batch, with tombstones": {Hop{Records: 20, Record: func(id string, rng *rand.Rand) Input {
-		in := newParcel(id, rng)
+	"only the last of a batch, with tombstones": {sim.Hop{Records: 20, Record: func(id string, rng *rand.Rand) sim.Input {
+		in := NewParcel(id, rng)
 		if rng.IntN(5) == 0 {
 			in.Value = nil
 		}
 		return in
-	}, Run: polling(func(j *job) {
-		for i, p := range j.parcels {
+	}, Run: Polling(func(j *Job) {
+		for i, p := range j.Parcels {
 			switch {
-			case slices.ContainsFunc(j.parcels[i+1:], func(later parcel) bool { return later.Depot == p.Depot }):
+			case slices.ContainsFunc(j.Parcels[i+1:], func(later Parcel) bool { return later.Depot == p.Depot }):
 			case p.ID == "":
-				j.remove("depots/" + p.Depot)
+				j.Remove("depots/" + p.Depot)
 			default:
-				j.put("depots/"+p.Depot, p.ID)
+				j.Put("depots/"+p.Depot, p.ID)
 			}
 		}
 	})}, "later rows replace earlier ones"},
-	"keys seldom repeat": {Hop{Record: func(id string, rng *rand.Rand) Input {
-		return Input{Key: fmt.Append(nil, rng.IntN(250)), Value: newParcel(id, rng).Value}
-	}, Run: eachParcel(func(j *job, p parcel) { j.put("depots/"+p.Depot, p.ID) })}, "at least once  held"},
-	"a call named put replaces, and select reads": {Hop{Claims: exactlyOnce, Run: eachParcel(func(j *job, p parcel) {
-		j.call(model.Event{Op: "select", Key: p.ID})
-		j.call(model.Event{Op: "put", Key: p.ID})
+	"keys seldom repeat": {sim.Hop{Record: func(id string, rng *rand.Rand) sim.Input {
+		return sim.Input{Key: fmt.Append(nil, rng.IntN(250)), Value: NewParcel(id, rng).Value}
+	}, Run: EachParcel(func(j *Job, p Parcel) { j.Put("depots/"+p.Depot, p.ID) })}, "at least once  held"},
+	"a call named put replaces, and select reads": {sim.Hop{Claims: exactlyOnce, Run: EachParcel(func(j *Job, p Parcel) {
+		j.Call(model.Event{Op: "select", Key: p.ID})
+		j.Call(model.Event{Op: "put", Key: p.ID})
 	})}, "orders -> put (group"},
-	"a call says what it does": {Hop{Claims: exactlyOnce, Run: eachParcel(func(j *job, p parcel) {
-		j.call(model.Event{Op: "sql", Note: asJSON(p), Sink: "table parcels", Place: p.ID, Does: model.Replaces})
+	"a call says what it does": {sim.Hop{Claims: exactlyOnce, Run: EachParcel(func(j *Job, p Parcel) {
+		j.Call(model.Event{Op: "sql", Note: AsJSON(p), Sink: "table parcels", Place: p.ID, Does: model.Replaces})
 	})}, "table parcels: 12 rows"},
-	"fake absorbs repeats": {Hop{Claims: exactlyOnce, Run: eachParcel(indexing),
-		Fakes: index(func(p parcel, _ *http.Request) string { return p.ID })}, "exactly once   held"},
-	"fake keeps the latest": {Hop{Run: eachParcel(indexing),
-		Fakes: index(func(_ parcel, r *http.Request) string { return r.URL.Path })}, "table parcels: 3 rows"},
-	"fake is new for each run": {Hop{Run: eachParcel(marking),
-		Fakes: map[string]func() Fake{"api:80": func() Fake { return Fake{Handler: markers()} }}}, "at least once  held"},
-	"format of its own": {Hop{Run: polling(deflating), Formats: []decode.Format{{
+	"fake absorbs repeats": {sim.Hop{Claims: exactlyOnce, Run: EachParcel(indexing),
+		Fakes: indexFake(func(p Parcel, _ *http.Request) string { return p.ID })}, "exactly once   held"},
+	"fake keeps the latest": {sim.Hop{Run: EachParcel(indexing),
+		Fakes: indexFake(func(_ Parcel, r *http.Request) string { return r.URL.Path })}, "table parcels: 3 rows"},
+	"fake is new for each run": {sim.Hop{Run: EachParcel(marking),
+		Fakes: map[string]func() sim.Fake{"api:80": func() sim.Fake { return sim.Fake{Handler: markers()} }}}, "at least once  held"},
+	"format of its own": {sim.Hop{Run: Polling(deflating), Formats: []decode.Format{{
 		Name:   "deflate",
 		Is:     func(name string, data []byte) bool { return strings.HasSuffix(name, ".raw") && data[0] != '[' },
 		Unpack: func(data []byte) ([]byte, error) { return io.ReadAll(flate.NewReader(bytes.NewReader(data))) },
 	}}}, "at least once  held"},
-	"sum that is not claimed": {Hop{Run: eachParcel(func(j *job, p parcel) {
+	"sum that is not claimed": {sim.Hop{Run: EachParcel(func(j *Job, p Parcel) {
 		addUp(false)(j, p)
-		j.put("done/"+p.ID, "")
+		j.Put("done/"+p.ID, "")
 	})}, "held; it does not cover objects weights/*\n  exactly once   no: see same state\n  same state     no: "},
 }
 
 // summaryOf returns what CheckHop says of a program that holds.
-func summaryOf(t *testing.T, h Hop, schedules int) string {
+func summaryOf(t *testing.T, h sim.Hop, schedules int) string {
 	t.Helper()
 	t.Chdir(t.TempDir())
 	t.Setenv("GITHUB_STEP_SUMMARY", "summary.md")
-	CheckHop(t, small(h), Schedules(schedules))
+	sim.CheckHop(t, small(h), sim.Schedules(schedules))
 	text, err := os.ReadFile("summary.md")
 	if err != nil {
 		t.Fatal(err)
@@ -315,30 +317,30 @@ func TestCorrectPrograms(t *testing.T) {
 // TestHoldsUnder has correct programs under the one fault that makes them look wrong.
 func TestHoldsUnder(t *testing.T) {
 	for name, c := range map[string]struct {
-		hop    Hop
+		hop    sim.Hop
 		faults string
 	}{
-		"sum with its offset":   {Hop{Claims: exactlyOnce, Run: eachParcel(addUp(true))}, beforeCommit},
-		"a dead letter excuses": {Hop{Claims: exactlyOnce, Run: eachParcel(orDeadLetter)}, "error # call http 2 unavailable"},
-		"varying is stated":     {Hop{Sinks: []Sink{{Name: "weights", Varying: []string{"Grams"}}}, Run: eachParcel(addUp(false))}, beforeCommit},
-		"running total is sent again": {Hop{Run: eachParcel(func(j *job, p parcel) {
+		"sum with its offset":   {sim.Hop{Claims: exactlyOnce, Run: EachParcel(addUp(true))}, beforeCommit},
+		"a dead letter excuses": {sim.Hop{Claims: exactlyOnce, Run: EachParcel(orDeadLetter)}, "error # call http 2 unavailable"},
+		"varying is stated":     {sim.Hop{Sinks: []sim.Sink{{Name: "weights", Varying: []string{"Grams"}}}, Run: EachParcel(addUp(false))}, beforeCommit},
+		"running total is sent again": {sim.Hop{Run: EachParcel(func(j *Job, p Parcel) {
 			addUp(true)(j, p)
-			j.send("totals", p.Depot, "%s", j.get("weights/"+p.Depot))
+			j.Send("totals", p.Depot, "%s", j.Get("weights/"+p.Depot))
 		})}, beforeCommit},
-		"log is ignored": {Hop{Sinks: []Sink{{Name: "log", Role: Ignored}}, Run: eachParcel(func(j *job, p parcel) {
-			j.put(p.ID, "")
-			j.commit()
-			j.send("log", "", "%s", p.ID)
+		"log is ignored": {sim.Hop{Sinks: []sim.Sink{{Name: "log", Role: sim.Ignored}}, Run: EachParcel(func(j *Job, p Parcel) {
+			j.Put(p.ID, "")
+			j.Commit()
+			j.Send("log", "", "%s", p.ID)
 		})}, afterCommit},
-		"another path after a restart": {Hop{Run: eachParcel(func(j *job, p parcel) {
-			j.memory[p.Depot]++
-			j.request("POST", map[bool]string{true: "/create", false: "/update"}[j.memory[p.Depot] == 1], p.ID)
+		"another path after a restart": {sim.Hop{Run: EachParcel(func(j *Job, p Parcel) {
+			j.Memory[p.Depot]++
+			j.Request("POST", map[bool]string{true: "/create", false: "/update"}[j.Memory[p.Depot] == 1], p.ID)
 		})}, afterCommit},
-		"slow": {Hop{Run: eachParcel(func(j *job, p parcel) { time.Sleep(time.Minute); j.put(p.ID, "") })}, ""},
-		"many": {Hop{Records: 1000, Run: eachParcel(func(j *job, p parcel) { j.put(p.ID, "") })}, afterCommit},
-		"starts late": {Hop{Topic: "orders", Run: func(ctx context.Context) error {
+		"slow": {sim.Hop{Run: EachParcel(func(j *Job, p Parcel) { time.Sleep(time.Minute); j.Put(p.ID, "") })}, ""},
+		"many": {sim.Hop{Records: 1000, Run: EachParcel(func(j *Job, p Parcel) { j.Put(p.ID, "") })}, afterCommit},
+		"starts late": {sim.Hop{Topic: "orders", Run: func(ctx context.Context) error {
 			time.Sleep(time.Minute)
-			return consume(ctx, store, false)
+			return Consume(ctx, Store, false)
 		}}, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -346,7 +348,7 @@ func TestHoldsUnder(t *testing.T) {
 			if f != nil {
 				t.Fatal(f.Message(""))
 			}
-			if got := countInput(res.History, "orders"); !res.Drained || got != small(c.hop).Records {
+			if got := sim.CountInput(res.History, "orders"); !res.Drained || got != small(c.hop).Records {
 				t.Errorf("drained: %v, after %d records", res.Drained, got)
 			}
 		})
@@ -354,31 +356,31 @@ func TestHoldsUnder(t *testing.T) {
 }
 
 func TestNotTested(t *testing.T) {
-	plain := eachParcel(boxes)
-	for want, h := range map[string]Hop{
-		"all records are dead letters":       {Run: eachParcel(func(j *job, p parcel) { j.send("orders.DLT", "", "%s", p.ID) })},
-		"binary data in an unknown format":   {Run: polling(deflating)},
-		"the handler of api:80 keeps state":  {Run: eachParcel(marking), Servers: map[string]http.Handler{"api:80": markers()}},
-		`names "topic boxs", but no record`:  {Run: plain, Sinks: []Sink{{Name: "topic boxs", Rows: 1}}},
+	plain := EachParcel(boxes)
+	for want, h := range map[string]sim.Hop{
+		"all records are dead letters":       {Run: EachParcel(func(j *Job, p Parcel) { j.Send("orders.DLT", "", "%s", p.ID) })},
+		"binary data in an unknown format":   {Run: Polling(deflating)},
+		"the handler of api:80 keeps state":  {Run: EachParcel(marking), Servers: map[string]http.Handler{"api:80": markers()}},
+		`names "topic boxs", but no record`:  {Run: plain, Sinks: []sim.Sink{{Name: "topic boxs", Rows: 1}}},
 		"Hop.Records is -1: want 1 to":       {Run: plain, Records: -1},
 		"Hop.Partitions is 1000000: want 1":  {Run: plain, Partitions: 1e6},
 		"Hop.Replicas is -2: want 1 to":      {Run: plain, Replicas: -2},
-		`boxes has the role "main"`:          {Run: plain, Sinks: []Sink{{Name: "boxes", Role: "main"}}},
-		"no sums or counts that can be":      {Run: polling(func(j *job) { j.put("status", `{"up":1}`) })},
-		"Local files are not simulated":      {Run: eachParcel(func(j *job, p parcel) { j.call(model.Event{Op: "select", Key: p.ID}) })},
-		"no sink has values that are":        {Claims: []Claim{SameState}, Run: eachParcel(heavyOnly)},
-		"sim/decode/parquet":                 {Run: polling(func(j *job) { j.put("lake/a", "PAR1\x15\x00\xff") })},
-		"The program drops records then, or": {Run: polling(func(j *job) { j.request("POST", "/", asJSON(j.parcels[:min(3, len(j.parcels))])) })},
-		"data in which no ID can be found": {Run: polling(func(j *job) {
-			text := asJSON(j.parcels)
-			if len(j.parcels) > 1 {
+		`boxes has the role "main"`:          {Run: plain, Sinks: []sim.Sink{{Name: "boxes", Role: "main"}}},
+		"no sums or counts that can be":      {Run: Polling(func(j *Job) { j.Put("status", `{"up":1}`) })},
+		"Local files are not simulated":      {Run: EachParcel(func(j *Job, p Parcel) { j.Call(model.Event{Op: "select", Key: p.ID}) })},
+		"no sink has values that are":        {Claims: []sim.Claim{sim.SameState}, Run: EachParcel(heavyOnly)},
+		"sim/decode/parquet":                 {Run: Polling(func(j *Job) { j.Put("lake/a", "PAR1\x15\x00\xff") })},
+		"The program drops records then, or": {Run: Polling(func(j *Job) { j.Request("POST", "/", AsJSON(j.Parcels[:min(3, len(j.Parcels))])) })},
+		"data in which no ID can be found": {Run: Polling(func(j *Job) {
+			text := AsJSON(j.Parcels)
+			if len(j.Parcels) > 1 {
 				text = "hex:" + hex.EncodeToString([]byte(text))
 			}
-			j.request("POST", "/", text)
+			j.Request("POST", "/", text)
 		})},
-		"not known how many are too many": {Claims: exactlyOnce, Run: polling(func(j *job) {
-			for range j.parcels {
-				j.request("POST", "/", asJSON(j.parcels))
+		"not known how many are too many": {Claims: exactlyOnce, Run: Polling(func(j *Job) {
+			for range j.Parcels {
+				j.Request("POST", "/", AsJSON(j.Parcels))
 			}
 		})},
 		"uses a share group": {Run: func(ctx context.Context) error {
@@ -392,9 +394,9 @@ func TestNotTested(t *testing.T) {
 	} {
 		t.Run(want, func(t *testing.T) {
 			h = small(h)
-			_, d, err := h.find(t)
+			tally, err := sim.FirstTally(t, h)
 			if err == nil {
-				err = d.tally().Err()
+				err = tally.Err()
 			}
 			if err == nil || !strings.Contains(err.Error(), want) {
 				t.Error(err)
@@ -405,14 +407,14 @@ func TestNotTested(t *testing.T) {
 
 // TestUnreadIsUnknown has a program that writes a damaged file after a restart.
 func TestUnreadIsUnknown(t *testing.T) {
-	_, f, res := runUnder(t, Hop{Run: polling(func(j *job) {
-		body := asJSON(j.parcels)
-		if EnvOf(j.ctx).Life > 1 {
+	_, f, res := runUnder(t, sim.Hop{Run: Polling(func(j *Job) {
+		body := AsJSON(j.Parcels)
+		if sim.EnvOf(j.Ctx).Life > 1 {
 			body = "\x1f\x8b\x08\x00\x00"
 		}
-		j.put("lake/"+j.parcels[0].ID, body)
+		j.Put("lake/"+j.Parcels[0].ID, body)
 	})}, afterCommit)
-	if why := Undecided(res.History); f != nil || !strings.Contains(why, "cannot be read") {
+	if why := sim.Undecided(res.History); f != nil || !strings.Contains(why, "cannot be read") {
 		t.Errorf("broken: %v; undecided: %q", res.Broken, why)
 	}
 }
@@ -420,11 +422,11 @@ func TestUnreadIsUnknown(t *testing.T) {
 // TestTextStaysText has a token in a URL, secrets in a body, and an error that would control a terminal.
 func TestTextStaysText(t *testing.T) {
 	const token = "x7Qp2LmN9vRt4KsB8wZc1HdF"
-	_, f, res := runUnder(t, Hop{Run: commitFirst(func(j *job, p parcel) {
-		j.request("PUT", "/hooks/"+token+"/"+p.ID+"?sig="+token, `{"password":"hunter2","key":"`+token+`"}`)
-		if j.err != nil {
-			fmt.Println(j.err)
-			j.err = fmt.Errorf("\x1b[2J``` %w", j.err)
+	_, f, res := runUnder(t, sim.Hop{Run: commitFirst(func(j *Job, p Parcel) {
+		j.Request("PUT", "/hooks/"+token+"/"+p.ID+"?sig="+token, `{"password":"hunter2","key":"`+token+`"}`)
+		if j.Err != nil {
+			fmt.Println(j.Err)
+			j.Err = fmt.Errorf("\x1b[2J``` %w", j.Err)
 		}
 	})}, "lose # call http 1")
 	if f == nil {
@@ -432,13 +434,13 @@ func TestTextStaysText(t *testing.T) {
 	}
 	page := filepath.Join(t.TempDir(), "summary.md")
 	t.Setenv("GITHUB_STEP_SUMMARY", page)
-	Summarize("<b>", f.Message(""))
+	sim.Summarize("<b>", f.Message(""))
 	text, err := os.ReadFile(page)
 	if err != nil || !bytes.HasPrefix(text, []byte("### \\<b\\>\n````\n")) || !bytes.Contains(text, []byte(`\x1b[2J`)) {
 		t.Errorf("%v: %s", err, text)
 	}
 	for _, secret := range []string{token[:12], "hunter2", "\x1b"} {
-		if strings.Contains(string(text)+asJSON(res.History), secret) {
+		if strings.Contains(string(text)+AsJSON(res.History), secret) {
 			t.Errorf("%q is in the summary or the history", secret)
 		}
 	}

@@ -1,4 +1,4 @@
-package sim
+package campaigns
 
 import (
 	"context"
@@ -8,12 +8,14 @@ import (
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/hopcheck/hopcheck/sim"
 )
 
 // checkpointing returns a consumer without a group, which keeps its offsets in an object.
-func checkpointing(early bool, partitions ...int32) Hop {
-	return Hop{Records: 12, Run: func(ctx context.Context) error {
-		objects, next := EnvOf(ctx).Objects, make(map[int32]int64)
+func checkpointing(early bool, partitions ...int32) sim.Hop {
+	return sim.Hop{Records: 12, Run: func(ctx context.Context) error {
+		objects, next := sim.EnvOf(ctx).Objects, make(map[int32]int64)
 		saved, _, err := objects.Get(ctx, "checkpoint")
 		if err == nil {
 			err = json.Unmarshal(saved, &next)
@@ -49,7 +51,7 @@ func checkpointing(early bool, partitions ...int32) Hop {
 }
 
 func TestWithoutCommits(t *testing.T) {
-	member := Hop{Records: 12, Run: func(ctx context.Context) error {
+	member := sim.Hop{Records: 12, Run: func(ctx context.Context) error {
 		client, err := kgo.NewClient(kgo.SeedBrokers("kafka:9092"), kgo.ConsumerGroup("billing"), kgo.ConsumeTopics("orders"), kgo.DisableAutoCommit())
 		if err != nil {
 			return err
@@ -65,7 +67,7 @@ func TestWithoutCommits(t *testing.T) {
 		return nil
 	}}
 	for name, c := range map[string]struct {
-		hop  Hop
+		hop  sim.Hop
 		want string
 	}{
 		"checkpoint":        {checkpointing(false, 0, 1), ""},

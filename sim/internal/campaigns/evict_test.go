@@ -1,4 +1,4 @@
-package sim
+package campaigns
 
 import (
 	"testing"
@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
@@ -16,8 +17,8 @@ func TestEvict(t *testing.T) {
 		"classic": kgo.Balancers(kgo.RangeBalancer()), "KIP-848": kgo.ServerSideBalancer(),
 	} {
 		t.Run(name, func(t *testing.T) {
-			h := Hop{Run: impatient(balancer), Replicas: 1}
-			w, _, err := h.find(t)
+			h := sim.Hop{Run: impatient(balancer), Replicas: 1}
+			w, err := h.World(t)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -26,7 +27,7 @@ func TestEvict(t *testing.T) {
 				if fault != "" {
 					s.Faults = append(s.Faults, schedule.MustFault(fault))
 				}
-				res, err := Run(t, w, s)
+				res, err := sim.Run(t, w, s)
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -41,14 +42,14 @@ func TestEvict(t *testing.T) {
 
 // TestChanges: a right program that has read everything lives with each change.
 func TestChanges(t *testing.T) {
-	h := Hop{Run: with(kgo.MetadataMaxAge(5 * time.Second))}
-	w, _, err := h.find(t)
+	h := sim.Hop{Run: with(kgo.MetadataMaxAge(5 * time.Second))}
+	w, err := h.World(t)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, change := range schedule.Changes() {
 		f := schedule.MustFault("change program/0 life 1 at reply OffsetCommit 2 " + change)
-		res, err := Run(t, w, schedule.Schedule{World: w.Name, Seed: 1, Faults: []schedule.Fault{f}})
+		res, err := sim.Run(t, w, schedule.Schedule{World: w.Name, Seed: 1, Faults: []schedule.Fault{f}})
 		if err != nil {
 			t.Fatal(err)
 		}

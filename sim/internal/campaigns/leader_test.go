@@ -1,4 +1,4 @@
-package sim
+package campaigns
 
 import (
 	"slices"
@@ -8,6 +8,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim"
+	. "github.com/hopcheck/hopcheck/sim/internal/parcels"
 )
 
 func TestLeader(t *testing.T) {
@@ -20,7 +22,7 @@ func TestLeader(t *testing.T) {
 		"acks=all": {kgo.AllISRAcks(), "", "NOT_LEADER"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			under := striking(t, Hop{Run: eachParcel(labelling, kgo.RequiredAcks(c.acks), kgo.DisableIdempotentWrite())})
+			under := striking(t, sim.Hop{Run: EachParcel(labelling, kgo.RequiredAcks(c.acks), kgo.DisableIdempotentWrite())})
 			events := under("leader P at request Produce 2", c.broken)
 			if !slices.ContainsFunc(events, func(e model.Event) bool { return strings.Contains(e.Sentence(), c.says) }) {
 				t.Errorf("no event says %q", c.says)

@@ -1,4 +1,4 @@
-package sim
+package campaigns
 
 import (
 	"context"
@@ -10,6 +10,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim"
+	. "github.com/hopcheck/hopcheck/sim/internal/parcels"
 )
 
 const deploy = "deploy P at request Produce 2"
@@ -21,19 +23,19 @@ func TestDeploy(t *testing.T) {
 		run  func(context.Context) error
 		want string
 	}{
-		"classic": {eachParcel(labelling, kgo.Balancers(kgo.RangeBalancer())), rolls},
-		"KIP-848": {eachParcel(labelling, kgo.ServerSideBalancer()), rolls},
-		"static":  {eachParcel(labelling, kgo.InstanceID("billing-0")), "start 1, stop 1, exit 1, start 2"},
+		"classic": {EachParcel(labelling, kgo.Balancers(kgo.RangeBalancer())), rolls},
+		"KIP-848": {EachParcel(labelling, kgo.ServerSideBalancer()), rolls},
+		"static":  {EachParcel(labelling, kgo.InstanceID("billing-0")), "start 1, stop 1, exit 1, start 2"},
 		"locked": {func(ctx context.Context) error {
-			if EnvOf(ctx).Incarnation.Life == 2 {
+			if sim.EnvOf(ctx).Incarnation.Life == 2 {
 				return nil // another process has the lock
 			}
-			return eachParcel(labelling)(ctx)
+			return EachParcel(labelling)(ctx)
 		}, "start 1, start 2, exit 2, stop 1, exit 1, start 3"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var got []string
-			for _, e := range striking(t, Hop{Run: c.run, Replicas: 1})(deploy, "") {
+			for _, e := range striking(t, sim.Hop{Run: c.run, Replicas: 1})(deploy, "") {
 				if e.Proc == "program/0" && (e.Kind == model.Start || e.Kind == model.Stop || e.Kind == model.Exit) {
 					got = append(got, fmt.Sprint(e.Kind, " ", e.Life))
 				}
@@ -47,9 +49,9 @@ func TestDeploy(t *testing.T) {
 
 // TestDeployFences: two lives with one transactional ID write each record once.
 func TestDeployFences(t *testing.T) {
-	striking(t, Hop{Claims: []Claim{ExactlyOnce}, Run: func(ctx context.Context) error {
+	striking(t, sim.Hop{Claims: []sim.Claim{sim.ExactlyOnce}, Run: func(ctx context.Context) error {
 		s, err := kgo.NewGroupTransactSession(kgo.SeedBrokers("kafka:9092"), kgo.ConsumerGroup("billing"),
-			kgo.ConsumeTopics("orders"), kgo.TransactionalID(EnvOf(ctx).Incarnation.Instance),
+			kgo.ConsumeTopics("orders"), kgo.TransactionalID(sim.EnvOf(ctx).Incarnation.Instance),
 			kgo.TransactionTimeout(10*time.Second))
 		if err != nil {
 			return err
@@ -73,15 +75,15 @@ func TestDeployFences(t *testing.T) {
 
 // TestDeployLoses has a program that takes itself for the only writer of an object, and reads it only when it starts.
 func TestDeployLoses(t *testing.T) {
-	under := striking(t, Hop{Replicas: 1, Run: func(ctx context.Context) error {
-		start := job{ctx: ctx}
-		all := start.get("lake/all")
-		if start.err != nil {
-			return start.err
+	under := striking(t, sim.Hop{Replicas: 1, Run: func(ctx context.Context) error {
+		start := Job{Ctx: ctx}
+		all := start.Get("lake/all")
+		if start.Err != nil {
+			return start.Err
 		}
-		return eachParcel(func(j *job, p parcel) {
-			all += asJSON(p) + "\n"
-			j.put("lake/all", all)
+		return EachParcel(func(j *Job, p Parcel) {
+			all += AsJSON(p) + "\n"
+			j.Put("lake/all", all)
 		})(ctx)
 	}})
 	under("error P call put 2 internal", "") // a restart does no harm

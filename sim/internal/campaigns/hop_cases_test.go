@@ -1,4 +1,4 @@
-package sim
+package campaigns
 
 import (
 	"bytes"
@@ -18,6 +18,8 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim"
+	. "github.com/hopcheck/hopcheck/sim/internal/parcels"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
@@ -27,23 +29,9 @@ var (
 	hopSchedules = flag.Int("hops.schedules", 25, "how many schedules it runs the right programs under")
 )
 
-// effect is what a program does with a record.
-type effect func(ctx context.Context, client *kgo.Client, r *kgo.Record) error
-
-func store(ctx context.Context, _ *kgo.Client, r *kgo.Record) error {
-	_, err := EnvOf(ctx).Objects.Put(ctx, fmt.Sprintf("%s/%d/%d", r.Topic, r.Partition, r.Offset), r.Value)
-	return err
-}
-
-// latest keeps the last record of each key.
-func latest(ctx context.Context, _ *kgo.Client, r *kgo.Record) error {
-	_, err := EnvOf(ctx).Objects.Put(ctx, "latest/"+string(r.Key), r.Value)
-	return err
-}
-
 // newest is latest, but a write of a process that has been replaced cannot undo a newer one.
 func newest(ctx context.Context, _ *kgo.Client, r *kgo.Record) error {
-	objects, key, offset := EnvOf(ctx).Objects, "latest/"+string(r.Key), int64(-1)
+	objects, key, offset := sim.EnvOf(ctx).Objects, "latest/"+string(r.Key), int64(-1)
 	stored, etag, err := objects.Get(ctx, key)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
@@ -63,7 +51,7 @@ func produce(ctx context.Context, client *kgo.Client, r *kgo.Record) error {
 }
 
 func charge(ctx context.Context, _ *kgo.Client, r *kgo.Record) error {
-	return EnvOf(ctx).Call(ctx, tap.Call{
+	return sim.EnvOf(ctx).Call(ctx, tap.Call{
 		Event: model.Event{Op: "charge", Key: string(r.Value)},
 		Apply: func(context.Context, *model.Event) error { return nil },
 	})
@@ -86,45 +74,6 @@ func post(ctx context.Context, _ *kgo.Client, r *kgo.Record) error {
 	return nil
 }
 
-func consume(ctx context.Context, do effect, commitFirst bool) error {
-	return consumeFrom(ctx, "orders", "billing", do, commitFirst)
-}
-
-func consumeFrom(
-	ctx context.Context, topic, group string, do effect, commitFirst bool, more ...kgo.Opt,
-) error {
-	client, err := kgo.NewClient(append(more, kgo.SeedBrokers("kafka:9092"), kgo.ConsumerGroup(group),
-		kgo.ConsumeTopics(topic), kgo.DisableAutoCommit(), kgo.BlockRebalanceOnPoll())...)
-	if err != nil {
-		return err
-	}
-	defer client.CloseAllowingRebalance()
-	strict := len(more) > 0
-	for {
-		fetches := client.PollFetches(ctx)
-		if ctx.Err() != nil {
-			return nil
-		}
-		if commitFirst {
-			if err := client.CommitUncommittedOffsets(ctx); err != nil {
-				return err
-			}
-		}
-		if err := fetches.Err(); err != nil && strict {
-			return err
-		}
-		for _, r := range fetches.Records() {
-			if err := do(ctx, client, r); err != nil {
-				return err
-			}
-		}
-		if err := client.CommitUncommittedOffsets(ctx); err != nil {
-			return err
-		}
-		client.AllowRebalance()
-	}
-}
-
 // pool commits by itself every five seconds, while eight workers still store.
 func pool(ctx context.Context) error {
 	client, err := kgo.NewClient(kgo.SeedBrokers("kafka:9092"), kgo.ConsumerGroup("billing"),
@@ -138,7 +87,7 @@ func pool(ctx context.Context) error {
 	for range 8 {
 		workers.Go(func() {
 			for r := range work {
-				_ = store(ctx, client, r) // "monitoring will see it"
+				_ = Store(ctx, client, r) // "monitoring will see it"
 			}
 		})
 	}
@@ -150,45 +99,14 @@ func pool(ctx context.Context) error {
 	return nil
 }
 
-// member joins the group billing.
-func member(more ...kgo.Opt) (*kgo.Client, error) {
-	return kgo.NewClient(append(more, kgo.SeedBrokers("kafka:9092"), kgo.ConsumerGroup("billing"),
-		kgo.ConsumeTopics("orders"), kgo.DisableAutoCommit(), kgo.BlockRebalanceOnPoll())...)
-}
-
-// retrying parks what cannot be stored in a topic that another group works off, five seconds later.
-func retrying(store effect) func(context.Context) error {
-	return func(ctx context.Context) (err error) {
-		later := make(chan error, 1)
-		ctx, cancel := context.WithCancel(ctx)
-		defer func() { cancel(); err = errors.Join(err, <-later) }()
-		go func() {
-			defer cancel() // a process that goes on without this consumer leaves the topic unread
-			later <- consumeFrom(ctx, "retry", "retries", func(ctx context.Context, c *kgo.Client, r *kgo.Record) error {
-				time.Sleep(time.Until(r.Timestamp.Add(5 * time.Second)))
-				for ctx.Err() == nil && store(ctx, c, r) != nil {
-					time.Sleep(time.Second)
-				}
-				return ctx.Err()
-			}, false)
-		}()
-		return consume(ctx, func(ctx context.Context, c *kgo.Client, r *kgo.Record) error {
-			if store(ctx, c, r) == nil {
-				return nil
-			}
-			return c.ProduceSync(ctx, &kgo.Record{Topic: "retry", Key: r.Key, Value: r.Value}).FirstErr()
-		}, false)
-	}
-}
-
 // pausing is switched off for a minute.
 func pausing(ctx context.Context) error {
 	stored := 0
-	return consume(ctx, func(ctx context.Context, c *kgo.Client, r *kgo.Record) error {
+	return Consume(ctx, func(ctx context.Context, c *kgo.Client, r *kgo.Record) error {
 		if stored++; stored == 5 {
 			time.Sleep(time.Minute)
 		}
-		return store(ctx, c, r)
+		return Store(ctx, c, r)
 	}, false)
 }
 
@@ -197,7 +115,7 @@ func counting(skips bool) func(context.Context) error {
 	return func(ctx context.Context) error {
 		next := make(map[int32]int64)
 		forget := func(context.Context, *kgo.Client, map[string][]int32) { clear(next) }
-		client, err := member(kgo.OnPartitionsRevoked(forget), kgo.OnPartitionsLost(forget))
+		client, err := Member(kgo.OnPartitionsRevoked(forget), kgo.OnPartitionsLost(forget))
 		if err != nil {
 			return err
 		}
@@ -208,7 +126,7 @@ func counting(skips bool) func(context.Context) error {
 				return nil
 			}
 			for _, r := range fetches.Records() {
-				if err := latest(ctx, client, r); err != nil {
+				if err := Latest(ctx, client, r); err != nil {
 					return err
 				}
 				if _, known := next[r.Partition]; r.Offset == next[r.Partition] || skips || !known {
@@ -239,7 +157,7 @@ func batching(forgets bool) func(context.Context) error {
 				}
 			}
 		}
-		client, err := member(kgo.OnPartitionsRevoked(lose), kgo.OnPartitionsLost(lose))
+		client, err := Member(kgo.OnPartitionsRevoked(lose), kgo.OnPartitionsLost(lose))
 		if err != nil {
 			return err
 		}
@@ -259,7 +177,7 @@ func batching(forgets bool) func(context.Context) error {
 					continue
 				}
 				for _, r := range batch {
-					if err := store(ctx, client, r); err != nil {
+					if err := Store(ctx, client, r); err != nil {
 						return err
 					}
 				}
@@ -277,7 +195,7 @@ func batching(forgets bool) func(context.Context) error {
 // working needs a while for each record. Asked to end, it stops there. A careless one commits all that it was given.
 func working(careful bool) func(context.Context) error {
 	return func(ctx context.Context) error {
-		client, err := member()
+		client, err := Member()
 		if err != nil {
 			return err
 		}
@@ -296,7 +214,7 @@ func working(careful bool) func(context.Context) error {
 			}
 			last := context.WithoutCancel(ctx)
 			for _, r := range done {
-				if err := store(last, client, r); err != nil {
+				if err := Store(last, client, r); err != nil {
 					return err
 				}
 			}
@@ -316,7 +234,7 @@ func working(careful bool) func(context.Context) error {
 // impatient gives up on a commit that takes long: the next one commits more.
 func impatient(more ...kgo.Opt) func(context.Context) error {
 	return func(ctx context.Context) error {
-		client, err := member(more...)
+		client, err := Member(more...)
 		if err != nil {
 			return err
 		}
@@ -326,7 +244,7 @@ func impatient(more ...kgo.Opt) func(context.Context) error {
 			fetches := client.PollFetches(second)
 			cancel()
 			for _, r := range fetches.Records() {
-				if err := store(ctx, client, r); err != nil {
+				if err := Store(ctx, client, r); err != nil {
 					return err
 				}
 			}
@@ -342,13 +260,13 @@ func impatient(more ...kgo.Opt) func(context.Context) error {
 // noticing calls an operator if records are gone that it has not read.
 func noticing(ctx context.Context) error {
 	next := make(map[int32]int64)
-	return consume(ctx, func(ctx context.Context, client *kgo.Client, r *kgo.Record) error {
+	return Consume(ctx, func(ctx context.Context, client *kgo.Client, r *kgo.Record) error {
 		done := max(next[r.Partition], client.CommittedOffsets()[r.Topic][r.Partition].Offset)
 		if r.Offset > done {
-			EnvOf(ctx).Alert("gap", fmt.Sprintf("%s/%d: from %d to %d", r.Topic, r.Partition, done, r.Offset))
+			sim.EnvOf(ctx).Alert("gap", fmt.Sprintf("%s/%d: from %d to %d", r.Topic, r.Partition, done, r.Offset))
 		}
 		next[r.Partition] = r.Offset + 1
-		return store(ctx, client, r)
+		return Store(ctx, client, r)
 	}, false)
 }
 
@@ -360,13 +278,13 @@ func hoping(ctx context.Context, client *kgo.Client, r *kgo.Record) error {
 
 // deferring commits first, and stores ten seconds later.
 func deferring(ctx context.Context, client *kgo.Client, r *kgo.Record) error {
-	time.AfterFunc(10*time.Second, func() { _ = store(ctx, client, r) })
+	time.AfterFunc(10*time.Second, func() { _ = Store(ctx, client, r) })
 	return nil
 }
 
 // with consumes as consume does, with more options.
 func with(opts ...kgo.Opt) func(context.Context) error {
-	return func(ctx context.Context) error { return consumeFrom(ctx, "orders", "billing", store, false, opts...) }
+	return func(ctx context.Context) error { return ConsumeFrom(ctx, "orders", "billing", Store, false, opts...) }
 }
 
 // table reads all invoices when it starts, without a group, and writes new ones.
@@ -382,7 +300,7 @@ func table(commitFirst bool) func(context.Context) error {
 				client.PollFetches(ctx)
 			}
 		}()
-		return consume(ctx, produce, commitFirst)
+		return Consume(ctx, produce, commitFirst)
 	}
 }
 
@@ -391,15 +309,15 @@ func skipping(ctx context.Context, client *kgo.Client, r *kgo.Record) error {
 	if !bytes.Contains(r.Value, []byte("id")) {
 		return nil
 	}
-	return store(ctx, client, r)
+	return Store(ctx, client, r)
 }
 
 // noisy leaves the ID out of some.
-func noisy(id string, rng *rand.Rand) Input {
+func noisy(id string, rng *rand.Rand) sim.Input {
 	if rng.IntN(4) == 0 {
-		return Input{Value: []byte("noise")}
+		return sim.Input{Value: []byte("noise")}
 	}
-	return Input{Value: fmt.Appendf(nil, `{"id":%q}`, id)}
+	return sim.Input{Value: fmt.Appendf(nil, `{"id":%q}`, id)}
 }
 
 // TestHops has right programs held and wrong ones caught, whatever they write to.
@@ -409,52 +327,52 @@ func TestHops(t *testing.T) {
 		name   string
 		run    func(context.Context) error
 		breaks string
-		also   Hop
+		also   sim.Hop
 	}
-	upsert := Hop{Replicas: 1, Claims: []Claim{AtLeastOnce, LatestWins}}
+	upsert := sim.Hop{Replicas: 1, Claims: []sim.Claim{sim.AtLeastOnce, sim.LatestWins}}
 	short := map[string]string{"retention.ms": "20000", "segment.ms": "5000", "segment.bytes": "1024"}
 	compacted := map[string]string{
 		"cleanup.policy": "compact", "min.cleanable.dirty.ratio": "0", "segment.ms": "5000", "segment.bytes": "1024",
 	}
 	programs := []program{
-		{"pool", pool, "lost/orders", Hop{}},
-		{"retrying", retrying(store), "", Hop{}},
-		{"table", table(false), "", Hop{}},
-		{"table-first", table(true), "lost/orders", Hop{}},
-		{"batching", batching(true), "", Hop{}},
-		{"batching-remembers", batching(false), "lost/orders", Hop{}},
-		{"working", working(true), "", Hop{}},
-		{"working-careless", working(false), "lost/orders", Hop{}},
-		{"hoping", func(ctx context.Context) error { return consume(ctx, hoping, false) }, "lost/orders", Hop{}},
-		{"deferring", func(ctx context.Context) error { return consume(ctx, deferring, false) }, "lost/orders", Hop{}},
-		{"partitions", with(), "", Hop{Changes: schedule.Changes()[:2]}},
+		{"pool", pool, "lost/orders", sim.Hop{}},
+		{"retrying", Retrying(Store), "", sim.Hop{}},
+		{"table", table(false), "", sim.Hop{}},
+		{"table-first", table(true), "lost/orders", sim.Hop{}},
+		{"batching", batching(true), "", sim.Hop{}},
+		{"batching-remembers", batching(false), "lost/orders", sim.Hop{}},
+		{"working", working(true), "", sim.Hop{}},
+		{"working-careless", working(false), "lost/orders", sim.Hop{}},
+		{"hoping", func(ctx context.Context) error { return Consume(ctx, hoping, false) }, "lost/orders", sim.Hop{}},
+		{"deferring", func(ctx context.Context) error { return Consume(ctx, deferring, false) }, "lost/orders", sim.Hop{}},
+		{"partitions", with(), "", sim.Hop{Changes: schedule.Changes()[:2]}},
 		{"partitions-at-end", with(kgo.MetadataMaxAge(5*time.Second), kgo.ConsumeResetOffset(kgo.NewOffset().AtEnd())), "lost/orders",
-			Hop{Changes: schedule.Changes()[:1]}},
-		{"removed", with(), "lost/orders", Hop{Changes: schedule.Changes()[2:]}},
-		{"removed-noticing", noticing, "", Hop{Changes: schedule.Changes()[2:]}},
-		{"impatient", impatient(), "commit-monotonic/billing", Hop{}},
-		{"skipping", func(ctx context.Context) error { return consume(ctx, skipping, false) }, "", Hop{Record: noisy}},
-		{"same-instance", with(kgo.InstanceID("billing")), "crash-loop/TestHops-same-instance", Hop{}},
-		{"latest", func(ctx context.Context) error { return consume(ctx, newest, false) }, "", upsert},
-		{"latest-retried", retrying(latest), "stale/orders", upsert},
-		{"retention", pausing, "lost/orders", Hop{Config: short, Records: 100, Replicas: 1}},
-		{"compacted", counting(true), "", Hop{Config: compacted, Records: 100}},
-		{"compacted-counted", counting(false), "stuck/orders", Hop{Config: compacted, Records: 100}},
+			sim.Hop{Changes: schedule.Changes()[:1]}},
+		{"removed", with(), "lost/orders", sim.Hop{Changes: schedule.Changes()[2:]}},
+		{"removed-noticing", noticing, "", sim.Hop{Changes: schedule.Changes()[2:]}},
+		{"impatient", impatient(), "commit-monotonic/billing", sim.Hop{}},
+		{"skipping", func(ctx context.Context) error { return Consume(ctx, skipping, false) }, "", sim.Hop{Record: noisy}},
+		{"same-instance", with(kgo.InstanceID("billing")), "crash-loop/TestHops-same-instance", sim.Hop{}},
+		{"latest", func(ctx context.Context) error { return Consume(ctx, newest, false) }, "", upsert},
+		{"latest-retried", Retrying(Latest), "stale/orders", upsert},
+		{"retention", pausing, "lost/orders", sim.Hop{Config: short, Records: 100, Replicas: 1}},
+		{"compacted", counting(true), "", sim.Hop{Config: compacted, Records: 100}},
+		{"compacted-counted", counting(false), "stuck/orders", sim.Hop{Config: compacted, Records: 100}},
 	}
-	for name, do := range map[string]effect{
-		"store": store, "produce": produce, "call": charge, "post": post,
+	for name, do := range map[string]Effect{
+		"store": Store, "produce": produce, "call": charge, "post": post,
 	} {
 		programs = append(programs,
-			program{name, func(ctx context.Context) error { return consume(ctx, do, false) }, "", Hop{}},
-			program{name + "-first", func(ctx context.Context) error { return consume(ctx, do, true) },
-				"lost/orders", Hop{}})
+			program{name, func(ctx context.Context) error { return Consume(ctx, do, false) }, "", sim.Hop{}},
+			program{name + "-first", func(ctx context.Context) error { return Consume(ctx, do, true) },
+				"lost/orders", sim.Hop{}})
 	}
 	for _, p := range programs {
 		t.Run(p.name, func(t *testing.T) {
 			h := p.also
 			h.Run, h.Topic, h.Group = p.run, "orders", "billing"
 			h.Servers = map[string]http.Handler{"payments:80": ok}
-			w, _, err := h.find(t)
+			w, err := h.World(t)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -472,7 +390,7 @@ func TestHops(t *testing.T) {
 				schedules = 300 // it ends before
 			}
 			for seed := range uint64(*hopSeeds) {
-				r, err := Campaign{World: w, Seed: seed + 1, Schedules: schedules}.Run(t)
+				r, err := sim.Campaign{World: w, Seed: seed + 1, Schedules: schedules}.Run(t)
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -498,27 +416,27 @@ func TestHops(t *testing.T) {
 
 // TestNothingToJudge has tests fail that would pass because they judge nothing.
 func TestNothingToJudge(t *testing.T) {
-	run := func(do effect) func(context.Context) error {
-		return func(ctx context.Context) error { return consume(ctx, do, false) }
+	run := func(do Effect) func(context.Context) error {
+		return func(ctx context.Context) error { return Consume(ctx, do, false) }
 	}
 	for name, c := range map[string]struct {
-		hop  Hop
+		hop  sim.Hop
 		want string
 	}{
-		"no broker":   {Hop{Run: func(context.Context) error { return errors.New("no config") }}, "reads no topic: no config"},
-		"other topic": {Hop{Run: run(store), Topic: "order"}, `the program reads orders, not "order" as Hop.Topic says`},
-		"other group": {Hop{Run: run(store), Group: "billng"}, `is in the group billing, not "billng" as Hop.Group says`},
-		"no server":   {Hop{Run: run(post)}, "uses a server at payments:80"},
-		"no effect":   {Hop{Run: run(func(context.Context, *kgo.Client, *kgo.Record) error { return nil })}, "none of the IDs"},
-		"only print": {Hop{Run: func(ctx context.Context) error {
+		"no broker":   {sim.Hop{Run: func(context.Context) error { return errors.New("no config") }}, "reads no topic: no config"},
+		"other topic": {sim.Hop{Run: run(Store), Topic: "order"}, `the program reads orders, not "order" as Hop.Topic says`},
+		"other group": {sim.Hop{Run: run(Store), Group: "billng"}, `is in the group billing, not "billng" as Hop.Group says`},
+		"no server":   {sim.Hop{Run: run(post)}, "uses a server at payments:80"},
+		"no effect":   {sim.Hop{Run: run(func(context.Context, *kgo.Client, *kgo.Record) error { return nil })}, "none of the IDs"},
+		"only print": {sim.Hop{Run: func(ctx context.Context) error {
 			fmt.Println("fetching: EOF")
 			<-ctx.Done()
 			return nil
 		}}, "reads no topic\nIts last output:\nfetching: EOF"},
-		"never commit": {Hop{Run: run(func(context.Context, *kgo.Client, *kgo.Record) error { return errors.New("broken") })}, "committed nothing in a run without faults"},
+		"never commit": {sim.Hop{Run: run(func(context.Context, *kgo.Client, *kgo.Record) error { return errors.New("broken") })}, "committed nothing in a run without faults"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if _, _, err := c.hop.find(t); err == nil || !strings.Contains(err.Error(), c.want) {
+			if _, err := c.hop.World(t); err == nil || !strings.Contains(err.Error(), c.want) {
 				t.Errorf("%v, want %q", err, c.want)
 			}
 		})
@@ -527,13 +445,13 @@ func TestNothingToJudge(t *testing.T) {
 
 // TestNotToBeKilled has a campaign keep to the faults that a world names.
 func TestNotToBeKilled(t *testing.T) {
-	h := Hop{Run: func(ctx context.Context) error { return consume(ctx, store, true) }}
-	w, _, err := h.find(t)
+	h := sim.Hop{Run: func(ctx context.Context) error { return Consume(ctx, Store, true) }}
+	w, err := h.World(t)
 	if err != nil {
 		t.Fatal(err)
 	}
 	w.Verbs = []string{"delay"}
-	r, err := Campaign{World: w, Seed: 1, Schedules: 20}.Run(t)
+	r, err := sim.Campaign{World: w, Seed: 1, Schedules: 20}.Run(t)
 	if err != nil || len(r.Kills) > 0 || r.Faults == 0 {
 		t.Errorf("%v: kills %v, %d faults", err, r.Kills, r.Faults)
 	}

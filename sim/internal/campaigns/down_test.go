@@ -1,4 +1,4 @@
-package sim
+package campaigns
 
 import (
 	"context"
@@ -10,22 +10,24 @@ import (
 	"time"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim"
+	. "github.com/hopcheck/hopcheck/sim/internal/parcels"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
 // striking returns a function that runs a hop under a fault of P, its first life. The fault must strike, and break the
 // property broken, or none if that is "".
-func striking(t *testing.T, h Hop) func(fault, broken string) []model.Event {
+func striking(t *testing.T, h sim.Hop) func(fault, broken string) []model.Event {
 	t.Helper()
 	h.Servers = map[string]http.Handler{"api:80": http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})}
-	w, _, err := h.find(t)
+	w, err := h.World(t)
 	if err != nil {
 		t.Fatal(err)
 	}
 	return func(fault, broken string) []model.Event {
 		t.Helper()
 		f := schedule.MustFault(strings.Replace(fault, " P ", " program/0 life 1 ", 1))
-		res, err := Run(t, w, schedule.Schedule{World: w.Name, Seed: 1, Faults: []schedule.Fault{f}})
+		res, err := sim.Run(t, w, schedule.Schedule{World: w.Name, Seed: 1, Faults: []schedule.Fault{f}})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -33,25 +35,25 @@ func striking(t *testing.T, h Hop) func(fault, broken string) []model.Event {
 		if !slices.ContainsFunc(events, func(e model.Event) bool { return e.Kind == model.Fault && e.Note == f.String() }) {
 			t.Errorf("%s did not strike", f)
 		}
-		if got := strings.Join(Verdict(res.Broken), ", "); got != broken {
+		if got := strings.Join(sim.Verdict(res.Broken), ", "); got != broken {
 			t.Errorf("%s breaks %q, want %q: %v", f, got, broken, res.Broken)
 		}
 		return events
 	}
 }
 
-func charging(j *job, p parcel)  { j.request(http.MethodPost, "/charges", p.ID) }
-func labelling(j *job, p parcel) { j.send("labels", p.Depot, "%s", p.ID) }
+func charging(j *Job, p Parcel)  { j.Request(http.MethodPost, "/charges", p.ID) }
+func labelling(j *Job, p Parcel) { j.Send("labels", p.Depot, "%s", p.ID) }
 
 // trying gives a write so many tries of 5 seconds, without a pause. Then it goes on without it.
-func trying(tries int, write func(*job, parcel)) func(context.Context) error {
-	return eachParcel(func(j *job, p parcel) {
+func trying(tries int, write func(*Job, Parcel)) func(context.Context) error {
+	return EachParcel(func(j *Job, p Parcel) {
 		for range tries {
 			try := *j
-			ctx, cancel := context.WithTimeout(j.ctx, 5*time.Second)
-			try.ctx = ctx
+			ctx, cancel := context.WithTimeout(j.Ctx, 5*time.Second)
+			try.Ctx = ctx
 			write(&try, p)
-			if cancel(); try.err == nil || j.ctx.Err() != nil {
+			if cancel(); try.Err == nil || j.Ctx.Err() != nil {
 				return
 			}
 		}
@@ -60,15 +62,15 @@ func trying(tries int, write func(*job, parcel)) func(context.Context) error {
 
 // TestDown: a program that gives up loses records. One that exits, or never gives up, does not.
 func TestDown(t *testing.T) {
-	for event, write := range map[string]func(*job, parcel){
+	for event, write := range map[string]func(*Job, Parcel){
 		"call http":   charging,
-		"call put":    func(j *job, p parcel) { j.put("lake/"+p.ID, p.ID) },
-		"call insert": func(j *job, p parcel) { j.call(model.Event{Op: "insert", Key: p.ID}) },
+		"call put":    func(j *Job, p Parcel) { j.Put("lake/"+p.ID, p.ID) },
+		"call insert": func(j *Job, p Parcel) { j.Call(model.Event{Op: "insert", Key: p.ID}) },
 	} {
 		t.Run(event, func(t *testing.T) {
-			drops := striking(t, Hop{Run: trying(3, write)})
-			insists := striking(t, Hop{Run: trying(1e9, write)})
-			exits := striking(t, Hop{Run: eachParcel(write)})
+			drops := striking(t, sim.Hop{Run: trying(3, write)})
+			insists := striking(t, sim.Hop{Run: trying(1e9, write)})
+			exits := striking(t, sim.Hop{Run: EachParcel(write)})
 			for mode, broken := range map[string]string{
 				"unavailable": "lost/orders", "throttled": "lost/orders", "refuses": "lost/orders",
 				"hangs": "lost/orders", "slow": "",
@@ -101,22 +103,22 @@ func TestDown(t *testing.T) {
 
 // TestDownKafka: only the topic, or only commits, fail.
 func TestDownKafka(t *testing.T) {
-	exits := striking(t, Hop{Run: eachParcel(labelling)})
+	exits := striking(t, sim.Hop{Run: EachParcel(labelling)})
 	for _, op := range []string{"Produce", "OffsetCommit"} {
 		for _, mode := range []string{"unavailable", "refuses", "hangs", "slow"} {
 			exits("down P at request "+op+" 2 for 180s "+mode, "")
 		}
 	}
 	const fault = "down P at request Produce 2 for 180s unavailable"
-	striking(t, Hop{Run: trying(1, labelling)})(fault, "lost/orders")
+	striking(t, sim.Hop{Run: trying(1, labelling)})(fault, "lost/orders")
 
-	parks := striking(t, Hop{Run: eachParcel(func(j *job, p parcel) {
+	parks := striking(t, sim.Hop{Run: EachParcel(func(j *Job, p Parcel) {
 		try := *j
-		ctx, cancel := context.WithTimeout(j.ctx, 5*time.Second)
+		ctx, cancel := context.WithTimeout(j.Ctx, 5*time.Second)
 		defer cancel()
-		try.ctx = ctx
-		if labelling(&try, p); try.err != nil {
-			j.send("dlq", p.Depot, "%s", p.ID)
+		try.Ctx = ctx
+		if labelling(&try, p); try.Err != nil {
+			j.Send("dlq", p.Depot, "%s", p.ID)
 		}
 	})})
 	for fault, want := range map[string]string{
@@ -138,7 +140,7 @@ func TestDownKafka(t *testing.T) {
 }
 
 func TestErrorStatus(t *testing.T) {
-	under := striking(t, Hop{Run: eachParcel(charging)})
+	under := striking(t, sim.Hop{Run: EachParcel(charging)})
 	for word, status := range map[string]string{
 		"unavailable": "503", "throttled": "429", "internal": "500", "denied": "403", "conflict": "409",
 		"precondition": "412", "invalid": "400",

@@ -1,4 +1,4 @@
-package sim
+package campaigns
 
 import (
 	"context"
@@ -10,12 +10,14 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/hopcheck/hopcheck/sim"
+	. "github.com/hopcheck/hopcheck/sim/internal/parcels"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
 // ingesting returns a service that answers 202 if do succeeds with the body of a request.
-func ingesting(do effect) Hop {
-	return Hop{Request: "POST /orders", Records: 12, Run: func(ctx context.Context) error {
+func ingesting(do Effect) sim.Hop {
+	return sim.Hop{Request: "POST /orders", Records: 12, Run: func(ctx context.Context) error {
 		client, err := kgo.NewClient(kgo.SeedBrokers("kafka:9092"))
 		if err != nil {
 			return err
@@ -53,13 +55,13 @@ func sendsToBoth(ctx context.Context, c *kgo.Client, r *kgo.Record) error {
 }
 
 // wantAtRest runs the table of a hop. want is a part of the witness, or "" if all claims hold.
-func wantAtRest(t *testing.T, h Hop, want string) {
+func wantAtRest(t *testing.T, h sim.Hop, want string) {
 	t.Helper()
 	w, err := h.World(t)
 	if err != nil {
 		t.Fatal(err)
 	}
-	r, err := Campaign{World: w, Seed: 1, Schedules: 40}.Run(t)
+	r, err := sim.Campaign{World: w, Seed: 1, Schedules: 40}.Run(t)
 	switch {
 	case err != nil:
 		t.Fatal(err)
@@ -71,7 +73,7 @@ func wantAtRest(t *testing.T, h Hop, want string) {
 		t.Fatalf("want %q:\n%s", want, r.Failure.Message(""))
 	}
 	history := r.Failure.Result.History
-	if saved, _ := HopIn(history); len(saved.Judge(history)) != len(r.Failure.Result.Broken) {
+	if saved, _ := sim.HopIn(history); len(saved.Judge(history)) != len(r.Failure.Result.Broken) {
 		t.Errorf("the history alone breaks %v", saved.Judge(history))
 	}
 	if err := w.Page(history, "").WriteHTML(io.Discard); err != nil {
@@ -82,9 +84,9 @@ func wantAtRest(t *testing.T, h Hop, want string) {
 
 func TestProducers(t *testing.T) {
 	atomic := ingesting(sendsToBoth)
-	atomic.Claims = []Claim{AllOrNothing}
+	atomic.Claims = []sim.Claim{sim.AllOrNothing}
 	for name, c := range map[string]struct {
-		hop  Hop
+		hop  sim.Hop
 		want string
 	}{
 		"waits":              {ingesting(sendsAndWaits), ""},
@@ -97,15 +99,15 @@ func TestProducers(t *testing.T) {
 }
 
 func TestProducersNotTested(t *testing.T) {
-	for want, change := range map[string]func(*Hop){
-		"0 of 12 requests got 2xx in a run without faults. The program answered 404": func(h *Hop) { h.Request = "POST /order" },
+	for want, change := range map[string]func(*sim.Hop){
+		"0 of 12 requests got 2xx in a run without faults. The program answered 404": func(h *sim.Hop) { h.Request = "POST /order" },
 
-		"does not listen at port 80": func(h *Hop) { h.Request = "POST :80/orders" },
-		"Hop.Request: line 1":        func(h *Hop) { h.Request = "/orders" },
-		"they have no order":         func(h *Hop) { h.Claims = []Claim{InOrder} },
-		"in only one topic or table": func(h *Hop) { h.Claims = []Claim{AllOrNothing} },
-		"no topic has their IDs":     func(h *Hop) { *h = ingesting(func(context.Context, *kgo.Client, *kgo.Record) error { return nil }) },
-		"at the ports 8080 and 9090,": func(h *Hop) {
+		"does not listen at port 80": func(h *sim.Hop) { h.Request = "POST :80/orders" },
+		"Hop.Request: line 1":        func(h *sim.Hop) { h.Request = "/orders" },
+		"they have no order":         func(h *sim.Hop) { h.Claims = []sim.Claim{sim.InOrder} },
+		"in only one topic or table": func(h *sim.Hop) { h.Claims = []sim.Claim{sim.AllOrNothing} },
+		"no topic has their IDs":     func(h *sim.Hop) { *h = ingesting(func(context.Context, *kgo.Client, *kgo.Record) error { return nil }) },
+		"at the ports 8080 and 9090,": func(h *sim.Hop) {
 			run := h.Run
 			h.Run = func(ctx context.Context) error {
 				go func() { _ = http.ListenAndServe(":9090", nil) }()
@@ -143,7 +145,7 @@ func TestSlowIsNotLost(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		res, err := Run(t, w, schedule.Schedule{World: w.Name, Seed: 1, Faults: []schedule.Fault{fault}})
+		res, err := sim.Run(t, w, schedule.Schedule{World: w.Name, Seed: 1, Faults: []schedule.Fault{fault}})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -1,23 +1,25 @@
-package sim
+package campaigns
 
 import (
 	"slices"
 	"testing"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim"
+	. "github.com/hopcheck/hopcheck/sim/internal/parcels"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
 // A broker recognizes a batch that it has stored, so an idempotent producer does not repeat it.
 func TestStoredBatchIsRecognized(t *testing.T) {
-	w, err := Hop{Run: eachParcel(labelling)}.World(t)
+	w, err := sim.Hop{Run: EachParcel(labelling)}.World(t)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, code := range []string{"OUT_OF_ORDER_SEQUENCE_NUMBER", "UNKNOWN_PRODUCER_ID", "INVALID_PRODUCER_EPOCH"} {
 		for lost, strikes := range map[string]bool{"request": true, "reply": false} {
 			refusal := schedule.MustFault("error program/0 life 1 request Produce 2 " + code)
-			res, err := Run(t, w, schedule.Schedule{World: w.Name, Seed: 1, Faults: []schedule.Fault{
+			res, err := sim.Run(t, w, schedule.Schedule{World: w.Name, Seed: 1, Faults: []schedule.Fault{
 				schedule.MustFault("lose program/0 life 1 " + lost + " Produce 1"), refusal,
 			}})
 			if err != nil {

@@ -1,9 +1,8 @@
-package sim
+package campaigns
 
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"flag"
 	"net/http"
 	"slices"
@@ -13,19 +12,21 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/cover"
+	. "github.com/hopcheck/hopcheck/sim/internal/parcels"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
 var tableSeeds = flag.Uint64("table.seeds", 1, "with how many seeds each cell must show its mistake")
 
 // hopOfParcels returns a small hop with a server that accepts everything.
-func hopOfParcels(run func(context.Context) error, without ...string) Hop {
+func hopOfParcels(run func(context.Context) error, without ...string) sim.Hop {
 	accepts := http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})
-	return Hop{Run: run, Record: newParcel, Records: 24, Without: without, Servers: map[string]http.Handler{"api:80": accepts}}
+	return sim.Hop{Run: run, Record: NewParcel, Records: 24, Without: without, Servers: map[string]http.Handler{"api:80": accepts}}
 }
 
-func campaignOf(t *testing.T, h Hop, c Campaign) *Report {
+func campaignOf(t *testing.T, h sim.Hop, c sim.Campaign) *sim.Report {
 	t.Helper()
 	var err error
 	if c.World, err = h.World(t); err != nil {
@@ -38,42 +39,33 @@ func campaignOf(t *testing.T, h Hop, c Campaign) *Report {
 	return r
 }
 
-func (j *job) label(p parcel) { j.send("labels", p.Depot, "%s", p.ID) }
-
-// mustPost takes every status but 200 for an error.
-func (j *job) mustPost(path string, p parcel) {
-	if j.request(http.MethodPost, path, p.ID) != http.StatusOK {
-		j.try(func() error { return errors.New("refused") })
-	}
-}
-
 // buffering writes and commits every 3 seconds, and when it loses partitions or is asked to stop. At one of these it
 // forgets to write, or ignores an error.
 func buffering(forgets, ignores string) func(context.Context) error {
 	return func(ctx context.Context) (err error) {
-		j := &job{ctx: context.WithoutCancel(ctx)}
+		j := &Job{Ctx: context.WithoutCancel(ctx)}
 		flush := func(when string) {
-			for _, p := range j.parcels {
+			for _, p := range j.Parcels {
 				if when == ignores {
-					j.failed(func() { j.mustPost("/labels", p) })
+					j.Failed(func() { j.MustPost("/labels", p) })
 				} else if when != forgets {
-					j.mustPost("/labels", p)
+					j.MustPost("/labels", p)
 				}
 			}
-			j.parcels = nil
-			j.commit()
+			j.Parcels = nil
+			j.Commit()
 		}
-		j.client, err = member(kgo.OnPartitionsRevoked(func(context.Context, *kgo.Client, map[string][]int32) { flush("rebalance") }))
+		j.Client, err = Member(kgo.OnPartitionsRevoked(func(context.Context, *kgo.Client, map[string][]int32) { flush("rebalance") }))
 		if err != nil {
 			return err
 		}
-		defer j.client.CloseAllowingRebalance()
-		for next := time.Now(); j.err == nil; j.client.AllowRebalance() {
+		defer j.Client.CloseAllowingRebalance()
+		for next := time.Now(); j.Err == nil; j.Client.AllowRebalance() {
 			poll, cancel := context.WithTimeout(ctx, 200*time.Millisecond)
-			for _, r := range j.client.PollFetches(poll).Records() {
-				var p parcel
+			for _, r := range j.Client.PollFetches(poll).Records() {
+				var p Parcel
 				_ = json.Unmarshal(r.Value, &p)
-				j.parcels = append(j.parcels, p)
+				j.Parcels = append(j.Parcels, p)
 			}
 			if cancel(); ctx.Err() != nil {
 				flush("shutdown")
@@ -84,7 +76,7 @@ func buffering(forgets, ignores string) func(context.Context) error {
 				next = time.Now().Add(3 * time.Second)
 			}
 		}
-		return j.err
+		return j.Err
 	}
 }
 
@@ -95,33 +87,33 @@ func TestCellShowsMistake(t *testing.T) {
 		run               func(context.Context) error
 		without           []string // faults that show it too
 	}{
-		{"logs the error", "Produce labels", "refused", eachParcel(func(j *job, p parcel) { j.failed(func() { j.label(p) }) }), nil},
-		{"ignores its second write", "POST api:80/moves", "refused", eachParcel(func(j *job, p parcel) {
-			j.mustPost("/moves", p)
-			j.failed(func() { j.mustPost("/moves", p) })
+		{"logs the error", "Produce labels", "refused", EachParcel(func(j *Job, p Parcel) { j.Failed(func() { j.Label(p) }) }), nil},
+		{"ignores its second write", "POST api:80/moves", "refused", EachParcel(func(j *Job, p Parcel) {
+			j.MustPost("/moves", p)
+			j.Failed(func() { j.MustPost("/moves", p) })
 		}), nil},
-		{"skips after a failed read", "get rates/*", "refused", eachParcel(func(j *job, p parcel) {
-			if !j.failed(func() { j.get("rates/" + p.Depot) }) {
-				j.label(p)
+		{"skips after a failed read", "get rates/*", "refused", EachParcel(func(j *Job, p Parcel) {
+			if !j.Failed(func() { j.Get("rates/" + p.Depot) }) {
+				j.Label(p)
 			}
 		}), nil},
-		{"ignores a failed dead letter", "Produce parked", "refused", eachParcel(func(j *job, p parcel) {
-			if j.failed(func() { j.mustPost("/labels", p) }) {
-				j.failed(func() { j.send("parked", p.Depot, "%s", p.ID) })
+		{"ignores a failed dead letter", "Produce parked", "refused", EachParcel(func(j *Job, p Parcel) {
+			if j.Failed(func() { j.MustPost("/labels", p) }) {
+				j.Failed(func() { j.Send("parked", p.Depot, "%s", p.ID) })
 			}
 		}), nil},
-		{"gives up after ten tries", "Produce labels (retry)", "refused", eachParcel(func(j *job, p parcel) {
-			for try := 0; try < 10 && j.failed(func() { j.label(p) }); try++ {
+		{"gives up after ten tries", "Produce labels (retry)", "refused", EachParcel(func(j *Job, p Parcel) {
+			for try := 0; try < 10 && j.Failed(func() { j.Label(p) }); try++ {
 				time.Sleep(time.Millisecond)
 			}
 		}), nil},
-		{"gives up after a minute", "POST api:80/labels", "down", eachParcel(func(j *job, p parcel) {
-			for try := 0; try < 60 && j.failed(func() { j.mustPost("/labels", p) }); try++ {
+		{"gives up after a minute", "POST api:80/labels", "down", EachParcel(func(j *Job, p Parcel) {
+			for try := 0; try < 60 && j.Failed(func() { j.MustPost("/labels", p) }); try++ {
 				time.Sleep(time.Second)
 			}
 		}), nil},
-		{"waits only a little", "POST api:80/labels", "late", eachParcel(func(j *job, p parcel) {
-			go (&job{ctx: j.ctx}).mustPost("/labels", p)
+		{"waits only a little", "POST api:80/labels", "late", EachParcel(func(j *Job, p Parcel) {
+			go (&Job{Ctx: j.Ctx}).MustPost("/labels", p)
 			time.Sleep(100 * time.Millisecond)
 		}), nil},
 		{"no flush at shutdown", "POST api:80/labels", "SIGTERM", buffering("shutdown", ""), nil},
@@ -130,7 +122,7 @@ func TestCellShowsMistake(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			for seed := range *tableSeeds {
-				r := campaignOf(t, hopOfParcels(c.run, c.without...), Campaign{Seed: seed + 1, Part: TableOnly})
+				r := campaignOf(t, hopOfParcels(c.run, c.without...), sim.Campaign{Seed: seed + 1, Part: sim.TableOnly})
 				if !slices.ContainsFunc(r.Table.Rows, func(row cover.Row) bool {
 					return (c.row == "" || row.Name == c.row) && r.Table.Cell(row.Name, c.column).Verdict == "LOST"
 				}) {
@@ -142,7 +134,8 @@ func TestCellShowsMistake(t *testing.T) {
 }
 
 func TestTableOfCorrectProgram(t *testing.T) {
-	r := campaignOf(t, hopOfParcels(buffering("", "")), Campaign{Seed: 1})
+	const leastDraws = 30 // random schedules that follow the table by default
+	r := campaignOf(t, hopOfParcels(buffering("", "")), sim.Campaign{Seed: 1})
 	if r.Failure != nil {
 		t.Fatal(r.Failure.Message(""))
 	}
@@ -160,9 +153,9 @@ func TestTableOfCorrectProgram(t *testing.T) {
 
 // TestKeepGoing also replays the schedule of each cell.
 func TestKeepGoing(t *testing.T) {
-	h := hopOfParcels(eachParcel(func(j *job, p parcel) { j.failed(func() { j.mustPost("/labels", p) }) }), "bursts", "backlog", "pause")
-	short, whole := campaignOf(t, h, Campaign{Seed: 1}), campaignOf(t, h, Campaign{Seed: 1, KeepGoing: true})
-	verdict := func(r *Report, column string) string { return r.Table.Cell("POST api:80/labels", column).Verdict }
+	h := hopOfParcels(EachParcel(func(j *Job, p Parcel) { j.Failed(func() { j.MustPost("/labels", p) }) }), "bursts", "backlog", "pause")
+	short, whole := campaignOf(t, h, sim.Campaign{Seed: 1}), campaignOf(t, h, sim.Campaign{Seed: 1, KeepGoing: true})
+	verdict := func(r *sim.Report, column string) string { return r.Table.Cell("POST api:80/labels", column).Verdict }
 	if verdict(short, "down") != cover.NotTried || verdict(whole, "down") != "LOST" || verdict(whole, "paused") != cover.NotTried ||
 		short.Table.Left == 0 || whole.Table.Left > 0 || short.Failure.Nth != whole.Failure.Nth {
 		t.Errorf("without the option:\n%swith it:\n%s", short.Table, whole.Table)
@@ -175,29 +168,29 @@ func TestKeepGoing(t *testing.T) {
 		if c.Runs == 0 {
 			continue
 		}
-		if res, err := Run(t, w, *c.Schedule); err != nil || (len(res.Broken) > 0) != (c.Verdict == "LOST") {
+		if res, err := sim.Run(t, w, *c.Schedule); err != nil || (len(res.Broken) > 0) != (c.Verdict == "LOST") {
 			t.Errorf("%s is %s, but not under its schedule (error %v):\n%s", c.Fault, c.Verdict, err, c.Schedule)
 		}
 	}
 }
 
 func TestFaultThatMissesDoesNotCount(t *testing.T) {
-	w, err := hopOfParcels(eachParcel((*job).label)).World(t)
+	w, err := hopOfParcels(EachParcel((*Job).Label)).World(t)
 	if err != nil {
 		t.Fatal(err)
 	}
-	calm, err := Run(t, w, schedule.Schedule{World: w.Name, Seed: 1})
+	calm, err := sim.Run(t, w, schedule.Schedule{World: w.Name, Seed: 1})
 	if err != nil {
 		t.Fatal(err)
 	}
-	r, err := Campaign{World: w}.RunOn(Runner{Play: func(one []schedule.Schedule) ([]*Result, error) {
-		return []*Result{{History: calm.History, Unfired: one[0].Faults}}, nil
+	r, err := sim.Campaign{World: w}.RunOn(sim.Runner{Play: func(one []schedule.Schedule) ([]*sim.Result, error) {
+		return []*sim.Result{{History: calm.History, Unfired: one[0].Faults}}, nil
 	}})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if c := r.Table.Cell("Produce labels", "killed"); c.Verdict != cover.NotTried || r.Untested(World{}) == nil {
-		t.Errorf("no fault struck, and the campaign says %v:\n%s", r.Untested(World{}), r.Table)
+	if c := r.Table.Cell("Produce labels", "killed"); c.Verdict != cover.NotTried || r.Untested(sim.World{}) == nil {
+		t.Errorf("no fault struck, and the campaign says %v:\n%s", r.Untested(sim.World{}), r.Table)
 	}
 }
 
@@ -209,10 +202,10 @@ func TestAcceptedRisks(t *testing.T) {
 				return err
 			}
 			defer producer.Close()
-			return eachParcel(func(j *job, p parcel) {
-				out := job{ctx: ctx, client: producer}
-				if out.label(p); !swallows || ctx.Err() != nil {
-					j.try(func() error { return out.err })
+			return EachParcel(func(j *Job, p Parcel) {
+				out := Job{Ctx: ctx, Client: producer}
+				if out.Label(p); !swallows || ctx.Err() != nil {
+					j.Try(func() error { return out.Err })
 				}
 			})(ctx)
 		}
@@ -227,7 +220,7 @@ func TestAcceptedRisks(t *testing.T) {
 		{false, nil, []string{"The producer has acks=1", `Without: []string{"leader"}`}},
 		{false, []string{"leader"}, nil},
 	} {
-		r := campaignOf(t, hopOfParcels(acksOne(c.swallows), append(c.without, few...)...), Campaign{Seed: 1, Part: TableOnly})
+		r := campaignOf(t, hopOfParcels(acksOne(c.swallows), append(c.without, few...)...), sim.Campaign{Seed: 1, Part: sim.TableOnly})
 		if (r.Failure == nil) != (c.want == nil) {
 			t.Fatalf("%+v:\n%s", c, r.Table)
 		}
@@ -264,7 +257,7 @@ func patientBill(ctx context.Context) error {
 
 func TestTableFindsStaleWrite(t *testing.T) {
 	for seed := range *tableSeeds {
-		r := campaignOf(t, Hop{Run: patientBill}, Campaign{Seed: seed + 1, Part: TableOnly, Progress: func(r *Report) bool {
+		r := campaignOf(t, sim.Hop{Run: patientBill}, sim.Campaign{Seed: seed + 1, Part: sim.TableOnly, Progress: func(r *sim.Report) bool {
 			return r.Measured["stale/orders"].Witness == ""
 		}})
 		if r.Failure != nil || !r.Stopped {
@@ -275,12 +268,12 @@ func TestTableFindsStaleWrite(t *testing.T) {
 
 // Too few schedules for the table leave a fifth for random ones. Just enough fill the table.
 func TestFewSchedulesHaveRandomOnes(t *testing.T) {
-	hop := hopOfParcels(eachParcel(labelling), "delay", "deploy", "down", "error", "evict", "leader", "lose", "outage", "pause", "stop")
-	needed := campaignOf(t, hop, Campaign{Part: TableOnly}).Schedules
-	if r := campaignOf(t, hop, Campaign{Schedules: needed}); r.Table.Left > 0 {
+	hop := hopOfParcels(EachParcel(labelling), "delay", "deploy", "down", "error", "evict", "leader", "lose", "outage", "pause", "stop")
+	needed := campaignOf(t, hop, sim.Campaign{Part: sim.TableOnly}).Schedules
+	if r := campaignOf(t, hop, sim.Campaign{Schedules: needed}); r.Table.Left > 0 {
 		t.Errorf("%d of %d schedules of the table are left", r.Table.Left, needed)
 	}
-	if r := campaignOf(t, hop, Campaign{Schedules: 5}); r.Schedules != 5 || r.Planned-r.Table.Left != 4 {
+	if r := campaignOf(t, hop, sim.Campaign{Schedules: 5}); r.Schedules != 5 || r.Planned-r.Table.Left != 4 {
 		t.Errorf("%d schedules, %d of them before the random ones; want 5 and 4", r.Schedules, r.Planned-r.Table.Left)
 	}
 }

@@ -1,4 +1,4 @@
-package sim
+package campaigns
 
 import (
 	"context"
@@ -7,6 +7,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/hopcheck/hopcheck/sim"
+	. "github.com/hopcheck/hopcheck/sim/internal/parcels"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
@@ -23,33 +25,33 @@ func TestFailedLastCommit(t *testing.T) {
 		{"error program/0 life 1 request OffsetCommit 2 OFFSET_METADATA_TOO_LARGE", "", true},
 	} {
 		h := hopOfParcels(func(ctx context.Context) error {
-			client, err := member(kgo.RequestRetries(0))
+			client, err := Member(kgo.RequestRetries(0))
 			if err != nil {
 				return err
 			}
 			defer client.CloseAllowingRebalance()
-			j := &job{ctx: ctx, client: client}
-			for failed := false; ctx.Err() == nil && j.err == nil; client.AllowRebalance() {
+			j := &Job{Ctx: ctx, Client: client}
+			for failed := false; ctx.Err() == nil && j.Err == nil; client.AllowRebalance() {
 				records := client.PollFetches(ctx).Records()
 				for _, r := range records {
-					j.mustPost("/labels", parcel{ID: string(r.Value)})
+					j.MustPost("/labels", Parcel{ID: string(r.Value)})
 				}
 				if len(records) > 0 && (!failed || !c.givesUp) {
-					failed = j.failed(j.commit)
+					failed = j.Failed(j.Commit)
 				}
 			}
-			return j.err
+			return j.Err
 		})
 		h.Records, h.Replicas, h.Partitions = 4, 1, 1
 		w, err := h.World(t)
 		if err != nil {
 			t.Fatal(err)
 		}
-		res, err := Run(t, w, schedule.Schedule{World: w.Name, Seed: 1, Input: c.input, Faults: []schedule.Fault{schedule.MustFault(c.fault)}})
+		res, err := sim.Run(t, w, schedule.Schedule{World: w.Name, Seed: 1, Input: c.input, Faults: []schedule.Fault{schedule.MustFault(c.fault)}})
 		if err != nil {
 			t.Fatal(err)
 		}
-		if stuck := slices.Contains(Verdict(res.Broken), "stuck/orders"); stuck != c.givesUp || len(res.Unfired) > 0 {
+		if stuck := slices.Contains(sim.Verdict(res.Broken), "stuck/orders"); stuck != c.givesUp || len(res.Unfired) > 0 {
 			t.Errorf("%+v: broken %v, unfired %v", c, res.Broken, res.Unfired)
 		}
 	}

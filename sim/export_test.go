@@ -1,0 +1,28 @@
+package sim
+
+import "testing"
+
+// Tests that use package parcels are in package sim_test, because parcels imports sim. They need these.
+
+const InputGap = inputGap
+
+var (
+	CountInput   = countInput
+	HoldingLines = holdingLines
+	Leading      = leading
+)
+
+// ShapesOf returns the shapes of input that a world has, and why it has no flood.
+func ShapesOf(w World) (inputs []string, noFlood string) { return w.inputs, w.shapes.noFlood }
+
+// TallyOf returns a new tally for the world of a hop.
+func TallyOf(w World) *Tally { return w.referee.tally() }
+
+// FirstTally returns the tally of a hop after its runs without faults.
+func FirstTally(t *testing.T, h Hop) (*Tally, error) {
+	_, d, err := h.find(t)
+	if err != nil {
+		return nil, err
+	}
+	return d.tally(), nil
+}
