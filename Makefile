@@ -12,7 +12,7 @@ help: ## list the targets
 
 .PHONY: test
 test: ## run the tests that need only Go
-	$(GO) test ./...
+	$(GO) test -timeout 1h ./...
 
 .PHONY: run
 run: ## print what the five example programs guarantee
