@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"net"
 	"net/netip"
 	"os"
 	"path/filepath"
@@ -37,12 +38,14 @@ type connects struct {
 	file    syscall.RawConn
 	network Network
 	admit   Admit
+	detours detours
 	ours    sync.Map // the inodes of sockets that are connected to this process
 }
 
 // answer serves a filter until its file is closed, or no process has it any more.
 func answer(notifications *os.File, in Network, admit Admit) {
-	c := &connects{network: in, admit: admit}
+	c := &connects{network: in, admit: admit, detours: detours{listeners: make(map[netip.AddrPort]*net.TCPListener)}}
+	defer c.detours.close()
 	c.file, _ = notifications.SyscallConn() // it fails only for nil
 	for c.await() {
 		var n notification
@@ -113,16 +116,31 @@ func (c *connects) decide(n notification) (_ unix.Errno, decided bool) {
 	if _, again := c.ours.Load(s.inode()); again { // some clients ask in this way whether they are connected yet
 		return unix.EISCONN, true
 	}
+	to.IP = c.detours.meant(to.IP)
 	a := c.admit(to)
 	if a.Serve == nil {
 		return a.Errno, a.Errno != 0
 	}
-	conn, result := c.redirect(n, s, to)
+	fd, err := s.borrow()
+	if err != nil && to.Path == "" && s.polled() && c.waits(n) {
+		if accept, err := c.detours.lead(n, s, c.network, to.IP); err == nil {
+			c.ours.Store(s.inode(), true)
+			go func() { a.Serve(accept()) }()
+			return 0, false
+		}
+	}
+	conn, result := c.redirect(n, s, to, fd)
 	if conn != nil {
 		c.ours.Store(s.inode(), true)
 	}
 	go a.Serve(conn)
 	return result, true
+}
+
+func iovec(b []byte) []unix.Iovec {
+	v := unix.Iovec{Base: &b[0]}
+	v.SetLen(len(b))
+	return []unix.Iovec{v}
 }
 
 // destination reads the address of a call. It is empty unless the socket is a stream to an IP address or a path.
@@ -141,9 +159,7 @@ func (s *theirs) destination(n notification) (to Destination, err error) {
 	}
 	raw := make([]byte, unix.SizeofSockaddrUnix+1) // the largest, and a 0 at its end
 	size = min(len(raw)-1, int(uint32(n.args[2])))
-	local := unix.Iovec{Base: &raw[0]}
-	local.SetLen(size)
-	if _, err := unix.ProcessVMReadv(s.thread, []unix.Iovec{local}, []unix.RemoteIovec{{Base: uintptr(n.args[1]), Len: size}}, 0); err != nil {
+	if _, err := unix.ProcessVMReadv(s.thread, iovec(raw), []unix.RemoteIovec{{Base: uintptr(n.args[1]), Len: size}}, 0); err != nil {
 		return to, fmt.Errorf("reading the address of a connection: %w", err)
 	}
 	port := binary.BigEndian.Uint16(raw[2:])

@@ -16,6 +16,7 @@
 // # Reading order
 //
 // level.go, process.go and network.go have the API. filter_linux.go installs the filter, connects_linux.go answers its
-// notifications, and socket_linux.go connects the socket of another process. keeper_linux.go starts the keeper,
+// notifications, and socket_linux.go or detour_linux.go connects the socket of another process.
+// keeper_linux.go starts the keeper,
 // inside_linux.go is its program, and names.go resolves names.
 package seal

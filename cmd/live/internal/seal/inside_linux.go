@@ -44,7 +44,7 @@ func keep(path string) error {
 // interfaces makes each IPv4 address one of this network. So a program can bind the address that its host name has, and
 // UDP goes nowhere. It also adds the address Own: without one beside 127.0.0.1, glibc may not look up IPv4 addresses.
 func interfaces() error {
-	const loopback = 1
+	const lo = 1 // the index of the loopback interface
 	type address struct {
 		unix.IfAddrmsg
 		unix.RtAttr
@@ -56,13 +56,13 @@ func interfaces() error {
 		device uint32
 	}
 	return errors.Join(
-		netlink(unix.RTM_SETLINK, unix.IfInfomsg{Index: loopback, Flags: unix.IFF_UP, Change: unix.IFF_UP}),
+		netlink(unix.RTM_SETLINK, unix.IfInfomsg{Index: lo, Flags: unix.IFF_UP, Change: unix.IFF_UP}),
 		netlink(unix.RTM_NEWADDR, address{
-			unix.IfAddrmsg{Family: unix.AF_INET, Prefixlen: 32, Index: loopback}, unix.RtAttr{Len: 8, Type: unix.IFA_LOCAL}, Own.As4(),
+			unix.IfAddrmsg{Family: unix.AF_INET, Prefixlen: 32, Index: lo}, unix.RtAttr{Len: 8, Type: unix.IFA_LOCAL}, Own.As4(),
 		}),
 		netlink(unix.RTM_NEWROUTE, route{
 			unix.RtMsg{Family: unix.AF_INET, Table: unix.RT_TABLE_LOCAL, Protocol: unix.RTPROT_BOOT, Scope: unix.RT_SCOPE_HOST, Type: unix.RTN_LOCAL},
-			unix.RtAttr{Len: 8, Type: unix.RTA_OIF}, loopback,
+			unix.RtAttr{Len: 8, Type: unix.RTA_OIF}, lo,
 		}),
 	)
 }

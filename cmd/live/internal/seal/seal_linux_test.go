@@ -11,6 +11,7 @@ import (
 	"syscall"
 	"testing"
 	"time"
+	"unsafe"
 
 	"golang.org/x/sys/unix"
 
@@ -33,14 +34,23 @@ var clients = map[string]func(argument string) (any, error){
 		conn, err := l.Accept()
 		return greeting(conn, err)
 	},
-	// Like Netty, it waits for its socket before it connects. Like kafka-python, it then connects again.
-	"epoll": func(string) (any, error) {
-		fd, _ := unix.Socket(unix.AF_INET, unix.SOCK_STREAM|unix.SOCK_NONBLOCK, 0)
-		set, _ := unix.EpollCreate1(0)
-		err := unix.EpollCtl(set, unix.EPOLL_CTL_ADD, fd, &unix.EpollEvent{})
-		to := &unix.SockaddrInet4{Addr: [4]byte{127, 0, 0, 1}, Port: 1}
-		_ = unix.Connect(fd, to)
-		return unix.Connect(fd, to), errors.Join(err, unix.EpollCtl(set, unix.EPOLL_CTL_MOD, fd, &unix.EpollEvent{Events: unix.EPOLLOUT}))
+	// Like Netty, it waits for its socket before it connects. Like kafka-python, it then connects again. It does all that
+	// twice, with the same bytes for the address.
+	"epoll": func(string) (all any, err error) {
+		to := unix.RawSockaddrInet4{Family: unix.AF_INET, Addr: [4]byte{127, 0, 0, 9}, Port: 0x0101}
+		var texts string
+		for range 2 {
+			fd, _ := unix.Socket(unix.AF_INET, unix.SOCK_STREAM|unix.SOCK_NONBLOCK, 0)
+			set, _ := unix.EpollCreate1(0)
+			err = errors.Join(err, unix.EpollCtl(set, unix.EPOLL_CTL_ADD, fd, &unix.EpollEvent{}))
+			for range 2 {
+				_, _, _ = unix.Syscall(unix.SYS_CONNECT, uintptr(fd), uintptr(unsafe.Pointer(&to)), unix.SizeofSockaddrInet4)
+			}
+			err = errors.Join(err, unix.EpollCtl(set, unix.EPOLL_CTL_MOD, fd, &unix.EpollEvent{Events: unix.EPOLLIN}))
+			text, _ := io.ReadAll(os.NewFile(uintptr(fd), "socket"))
+			texts += string(text)
+		}
+		return texts, err
 	},
 	"fastopen": func(string) (any, error) {
 		fd, _ := unix.Socket(unix.AF_INET, unix.SOCK_STREAM, 0)
@@ -147,12 +157,12 @@ func TestConnections(t *testing.T) {
 				"$0 udp 127.0.0.9:2":           "connected",
 				"$0 fastopen -":                "operation not supported",
 				"$0 rights -":                  fmt.Sprint(os.Geteuid(), " 0000000000000000"),
+				"$0 epoll -":                   "as 127.0.0.9:257as 127.0.0.9:257",
 				"exit 7":                       "exit status 7",
 			}
 			AdoptOrphans()
 			if level == OwnNetwork {
 				cases["$0 tcp kafka.test:29092; $0 tcp DB.test:5432"] = "as kafka.testas db.test"
-				cases["$0 epoll -"] = "transport endpoint is already connected"
 			}
 			for command, want := range cases {
 				_, output := start(t, k, command)

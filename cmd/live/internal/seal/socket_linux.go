@@ -34,11 +34,11 @@ func (s theirs) field(file, label string, base int) int {
 	return int(n)
 }
 
-// borrow returns a descriptor for the socket itself.
+// borrow returns a descriptor for the socket itself, or -1.
 func (s theirs) borrow() (int, error) {
 	process, err := unix.PidfdOpen(s.field("status", "Tgid", 10), 0)
 	if err != nil {
-		return 0, err
+		return -1, err
 	}
 	defer unix.Close(process)
 	return unix.PidfdGetfd(process, s.fd, 0)
@@ -46,12 +46,12 @@ func (s theirs) borrow() (int, error) {
 
 // redirect connects a socket of the program to this process. It returns our end, or nil, and the result of the call.
 //
-// It connects the program's own socket if it can. Then its options stay, and so does its place in an epoll set. Docker
-// forbids that without CAP_SYS_PTRACE. There, a new socket takes the place of the old one.
-func (c *connects) redirect(n notification, s theirs, to Destination) (net.Conn, unix.Errno) {
+// fd is the program's own socket. Connecting that keeps its options, and its place in an epoll set. A container may not
+// let us borrow it. Then fd is -1, and a new socket takes the place of the old one.
+func (c *connects) redirect(n notification, s theirs, to Destination, fd int) (net.Conn, unix.Errno) {
 	flags := s.field(fmt.Sprint("fdinfo/", s.fd), "flags", 8)
-	fd, err := s.borrow()
-	in, borrowed := c.network, err == nil
+	in, borrowed := c.network, fd >= 0
+	var err error
 	if !borrowed {
 		if fd, err = unix.Socket(s.family, unix.SOCK_STREAM|unix.SOCK_CLOEXEC|flags&unix.O_NONBLOCK, 0); err != nil {
 			return nil, errnoOf(err)
@@ -103,12 +103,16 @@ func errnoOf(err error) unix.Errno {
 // acceptIn bounds the wait for a connection within this machine.
 const acceptIn = 10 * time.Second
 
+func loopback(v6 bool) netip.Addr {
+	if v6 {
+		return netip.IPv6Loopback()
+	}
+	return netip.AddrFrom4([4]byte{127, 0, 0, 1})
+}
+
 // acceptTCP connects a socket to a new listener, and returns the other end. Java has IPv6 sockets for IPv4 addresses.
 func acceptTCP(fd int, in Network, family int, v6 bool) (net.Conn, error) {
-	host := netip.AddrFrom4([4]byte{127, 0, 0, 1})
-	if v6 {
-		host = netip.IPv6Loopback()
-	}
+	host := loopback(v6)
 	l, err := in.Listen(netip.AddrPortFrom(host, 0).String())
 	if err != nil {
 		return nil, err
