@@ -1,0 +1,41 @@
+package cli
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// TestComposeAddresses has programs whose own settings say kafka:29092 and postgres:5432. Each has a fixed port.
+func TestComposeAddresses(t *testing.T) {
+	classes := t.TempDir()
+	t.Setenv("CLASSPATH", withDrivers(t)+"/jars/*:"+classes)
+	mustRun(t, "javac", "-parameters", "-d", classes, "WithJpa.java")
+	for _, c := range []struct{ name, command, schema, breaks string }{
+		{"Python", "python compose/billing.py", "schema.sql", ""},
+		{"Python, wrong", "python compose/billing.py early", "schema.sql", "at least once"},
+		{"Node", "node compose/billing.js", "schema.sql", ""},
+		{"Spring", "java @compose/java.options billing.WithJpa --checks=true --retries=true", "empty", ""},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			// The script notes each start at which the program of another run has the lock.
+			overlaps := t.TempDir() + "/overlaps"
+			script := `exec 9>>"$0.lock"; flock -n 9 || echo >>"$0"; exec "$@"`
+			command := append([]string{"sh", "-c", script, overlaps}, strings.Fields(c.command)...)
+			l, stderr, status := runExec(t, command, "--postgres", c.schema, "--kills", "8", "--without", "deploy")
+			t.Logf("%s after %d runs, %.0f s %q\n%s%s", l.Verdict, l.Runs, l.WallS, l.Warnings, stderr, l.Table)
+			if c.breaks == "" && status != 0 || c.breaks != "" && !slices.Contains(l.Broken, c.breaks) {
+				t.Errorf("status %d, %+v", status, l)
+			}
+			for _, server := range []string{"Kafka at kafka:29092", "PostgreSQL at postgres:5432"} {
+				if !strings.Contains(stderr, server+" is replaced") {
+					t.Errorf("the program has not used %s", server)
+				}
+			}
+			if mustRun(t, "test", "-s", overlaps); strings.Contains(fmt.Sprint(l.Warnings), "beside other runs") {
+				t.Errorf("runs have disturbed each other")
+			}
+		})
+	}
+}
