@@ -51,14 +51,16 @@ func (a *attempt) open(ctx context.Context, w sim.World, s schedule.Schedule) (e
 		},
 	}}
 	names := worlds.Names{ID: id}
-	for shell, command := range map[**programs.Shell]string{&a.sink: t.Sink, &a.resets: t.Reset} {
-		if command == "" {
-			continue
+	shell := func(command string, writes bool) (s *programs.Shell) {
+		if command == "" || err != nil {
+			return nil
 		}
-		if *shell, err = a.Program.Shell(command, names.Topics(), names.Objects(), variables); err != nil {
-			return end, err
+		with := programs.ShellConfig{Command: command, Topics: names.Topics(), Objects: names.Objects(), Env: variables, Writes: writes}
+		if s, err = a.Program.Shell(with); err == nil {
+			ends = append(ends, s.Close)
 		}
-		ends = append(ends, (*shell).Close)
+		return s
 	}
-	return end, nil
+	a.sink, a.resets = shell(t.Sink, false), shell(t.Reset, true)
+	return end, err
 }

@@ -1,7 +1,6 @@
 package program
 
 import (
-	"crypto/tls"
 	"errors"
 	"net"
 	"net/netip"
@@ -21,6 +20,8 @@ type access struct {
 	Command
 	env    sim.Env
 	router *reach.Router
+	// onlyReads keeps it from creating topics by asking for them.
+	onlyReads bool
 
 	mu        sync.Mutex
 	listeners []net.Listener
@@ -30,12 +31,7 @@ type access struct {
 func (c Command) newAccess(env sim.Env, shell bool) *access {
 	return &access{Command: c, env: env, router: &reach.Router{
 		Guard: c.Guard, Network: c.Network, Command: shell, Servers: make(map[string]func(net.Conn)),
-		TLS: func(host string) *tls.Config {
-			if ip := net.ParseIP(host); ip != nil {
-				return c.Trust.Server(ip)
-			}
-			return c.TLS()
-		},
+		TLS: c.Trust.Server,
 		Distrusts: func(key string) {
 			if key == serve.Kafka {
 				env.Notes.Report(FailedTLS, nil, "")

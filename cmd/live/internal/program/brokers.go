@@ -30,8 +30,8 @@ type brokers struct {
 	listen func() (net.Listener, error)
 	logins []sasl.Mechanism
 	names  names
-	host   string // by which the program finds this process
-	create func(topics []string) error
+	host   string                      // by which the program finds this process
+	create func(topics []string) error // nil: none are created
 	tls    *tls.Config
 	report func(op string, counts []model.Count, note string)
 
@@ -52,6 +52,9 @@ func (a *access) brokers() (*brokers, error) {
 		names: names(a.env.Prefix), host: "127.0.0.1", ports: make(map[string]net.Listener), known: make(map[string]bool),
 		create: func(topics []string) error { return create(a.Target, a.Partitions, topics) },
 		tls:    a.TLS(), report: a.env.Notes.Report, listen: a.listen,
+	}
+	if a.onlyReads { // it may run before the test creates the topics
+		b.create = nil
 	}
 	if a.Test { // a test takes other hosts for the first broker
 		b.host = sim.BrokerHost
@@ -115,7 +118,7 @@ func (b *brokers) exist(topics []string) error {
 			missing = append(missing, t)
 		}
 	}
-	if len(missing) == 0 {
+	if len(missing) == 0 || b.create == nil {
 		return nil
 	}
 	err := b.create(missing)

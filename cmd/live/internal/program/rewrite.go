@@ -76,6 +76,7 @@ func (r *rewriter) request(frame []byte) ([]byte, error) {
 	}
 	if m, ok := req.(*kmsg.MetadataRequest); ok {
 		a.all = m.Topics == nil || a.version == 0 && len(m.Topics) == 0
+		m.AllowAutoTopicCreation = m.AllowAutoTopicCreation && r.create != nil
 		var topics []string
 		for _, t := range m.Topics {
 			if t.Topic != nil {

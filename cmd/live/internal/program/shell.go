@@ -29,29 +29,41 @@ type Shell struct {
 // changesUser fits a command that cannot work under a filter, because it needs a program with the setuid bit.
 var changesUser = regexp.MustCompile(`(^|[\s;|&(/])(sudo|doas)\s`)
 
-// Shell prepares a command. topics and objects are the prefixes of the run, and direct are further variables.
-func (c Command) Shell(command, topics, objects string, direct []string) (_ *Shell, err error) {
+// ShellConfig describes a [Shell].
+type ShellConfig struct {
+	Command string
+	// Topics and Objects are the prefixes of the run.
+	Topics, Objects string
+	// Env are further variables.
+	Env []string
+	// Writes lets it create a topic by asking for it, as a program can.
+	Writes bool
+}
+
+// Shell prepares a command.
+func (c Command) Shell(with ShellConfig) (_ *Shell, err error) {
 	env := sim.Env{
-		Prefix: topics, Call: func(ctx context.Context, c tap.Call) error { return c.Apply(ctx, &c.Event) },
+		Prefix: with.Topics, Call: func(ctx context.Context, c tap.Call) error { return c.Apply(ctx, &c.Event) },
 		Notes: sim.Notes{Report: func(string, []model.Count, string) {}},
 	}
 	if env.Kafka, err = c.Target.Options(); err != nil {
 		return nil, err
 	}
-	if env.Objects, err = c.Target.Store(objects); err != nil {
+	if env.Objects, err = c.Target.Store(with.Objects); err != nil {
 		return nil, err
 	}
 	c.Board, c.NoProxy = "", nil
 	c.Fronts = slices.DeleteFunc(slices.Clone(c.Fronts), func(f Front) bool { return f.Protocol == WebProxy })
-	if changesUser.MatchString(command) {
+	if changesUser.MatchString(with.Command) {
 		c.Isolation, c.Network = seal.None, ""
 	}
 	s := &Shell{access: c.newAccess(env, true)}
-	if s.args, s.variables, err = s.open([]string{"sh", "-c", command}, append(os.Environ(), c.Target.Environment()...)); err != nil {
+	s.onlyReads = !with.Writes
+	if s.args, s.variables, err = s.open([]string{"sh", "-c", with.Command}, append(os.Environ(), c.Target.Environment()...)); err != nil {
 		s.Close()
 		return nil, err
 	}
-	s.variables = append(s.variables, direct...)
+	s.variables = append(s.variables, with.Env...)
 	return s, nil
 }
 

@@ -216,7 +216,7 @@ func (r *Run) Decide(c Connection) Decision {
 		return Decision{Do: Leave}
 	}
 	if q.dispensable() {
-		r.sayOnce("refused", q.server, "the program is refused at %s, and the test goes on. To let it through, add --allow %s", q.server, q.server.Address)
+		r.sayOnce("refused", q.server, "connections to %s are refused, and the test goes on. To let them pass, add --allow %s", q.server, q.server.Address)
 		return Decision{Do: Refuse}
 	}
 	d := Decision{Key: q.ours(), Real: q.real}

@@ -7,6 +7,7 @@ import (
 	"net"
 	"net/netip"
 	"os"
+	"path"
 	"slices"
 	"strings"
 	"sync"
@@ -183,9 +184,12 @@ func (g *Guard) sayOnce(subject string, s Server, format string, args ...any) {
 	}
 }
 
-// end ends the test.
-func (g *Guard) end(why string) {
-	note(g, &g.refusals, model.Printable(why))
+// end ends the test, with some lines that say why.
+func (g *Guard) end(why ...string) {
+	for i := range why {
+		why[i] = model.Printable(why[i])
+	}
+	note(g, &g.refusals, strings.Join(why, "\n"))
 	g.Stop()
 }
 
@@ -194,7 +198,11 @@ func (q question) replaced() {
 	q.learn(q.real, q.Protocol, false)
 	expected := q.provided(func(p Provided) bool { return q.atUsual(p) || slices.ContainsFunc(p.Hosts, q.is) })
 	if expected.Key == "" {
-		q.sayOnce("replaced", q.server, "%s is replaced by that of the test", q.server)
+		place := Address{Host: q.server.Host} // the port may be from a variable, and so another in each run
+		if place.unix() {
+			place.Host = path.Dir(place.Host)
+		}
+		q.sayOnce("replaced "+q.server.Protocol, Server{Address: place}, "%s is replaced by that of the test", q.server)
 	}
 }
 
@@ -213,16 +221,17 @@ func (q question) passed() {
 
 // refused ends the test: a program without its server could lose records that it does not lose in production.
 func (q question) refused() {
-	what, add := q.server.String(), "Add"
+	what := q.server.String()
 	switch {
 	case q.server.Protocol == "" && q.Stage == Unanswered:
-		what += " and waits for a greeting, as for MySQL"
+		what += " and waits for a greeting, as from MySQL"
 	case q.server.Protocol == "":
-		what += " (unknown protocol)"
+		what += ", by a protocol that the test does not know"
 	}
+	lines := []string{"the program connects to " + what + ". That server is outside the test, so the connection was refused"}
 	if flag := q.server.Flag(false); flag != "" {
-		add = "To replace that server, add " + flag + ". Add"
+		lines = append(lines, "  to give the program one of the test, add "+flag)
 	}
-	q.end(fmt.Sprintf("the program connects to %s. That is outside the test, so it was refused. %s --allow %s to let it through, or "+
-		"--refuse %[3]s if the program can do without", what, add, q.server.Address))
+	q.end(append(lines, "  to let it reach the real one, add --allow "+q.server.Address.String(),
+		"  if it can do without, add --refuse "+q.server.Address.String())...)
 }

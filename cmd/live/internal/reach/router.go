@@ -6,6 +6,7 @@ import (
 	"io"
 	"net"
 	"net/rpc"
+	"strings"
 	"sync"
 	"syscall"
 	"time"
@@ -30,9 +31,9 @@ type Router struct {
 	Command bool
 	// Servers serve a connection, by the Key of a [Provided].
 	Servers map[string]func(net.Conn)
-	// TLS returns the configuration for a server that stands for a host. Distrusts is called if the program refuses it,
+	// TLS returns the configuration for a server that stands for some hosts. Distrusts is called if the program refuses it,
 	// with the key of that server if it is known.
-	TLS       func(host string) *tls.Config
+	TLS       func(hosts ...string) *tls.Config
 	Distrusts func(key string)
 
 	once  sync.Once
@@ -185,13 +186,28 @@ func (r *route) speaks() bool {
 // decrypt ends the program's TLS here, to see the protocol inside.
 func (r *route) decrypt() {
 	r.hangUp()
-	secure := tls.Server(r.program, r.TLS(r.To.Host))
+	secure := tls.Server(r.program, r.TLS(r.hosts()...))
 	if secure.Handshake() == nil {
 		r.secure = true
 		r.serve(secure)
 	} else if r.ask(Distrusted) == Replace {
 		r.Distrusts(r.Key)
 	}
+}
+
+// hosts returns those that the program may have dialed. /etc/hosts often gives 127.0.0.1 a name such as kafka.
+func (r *route) hosts() []string {
+	if r.To.unix() {
+		return nil
+	}
+	hosts := []string{r.Real.Host}
+	if r.To.Host == "127.0.0.1" {
+		names, _ := net.LookupAddr(r.To.Host) // it has at least localhost
+		for _, name := range names {
+			hosts = append(hosts, strings.TrimSuffix(name, "."))
+		}
+	}
+	return hosts
 }
 
 // dial connects to the real server, unless that is done.

@@ -77,8 +77,9 @@ func issue(c *x509.Certificate, ca *tls.Certificate) (*tls.Certificate, error) {
 }
 
 // Server returns the configuration of a server whose certificate is valid for this machine, and for the name that the
-// client asks for. A client asks for none if it has dialed an IP address, so add these. It is nil without a CA.
-func (f Folder) Server(ips ...net.IP) *tls.Config {
+// client asks for. Add the hosts that it may have dialed: it does not ask for an IP address, and Java not for a name
+// without a dot. It is nil without a CA.
+func (f Folder) Server(hosts ...string) *tls.Config {
 	if f == "" {
 		return nil
 	}
@@ -87,12 +88,16 @@ func (f Folder) Server(ips ...net.IP) *tls.Config {
 		if err != nil {
 			return nil, err
 		}
-		names := []string{"localhost"}
-		if hello.ServerName != "" {
-			names = append(names, hello.ServerName)
+		names, ips := []string{"localhost"}, []net.IP{{127, 0, 0, 1}, net.IPv6loopback}
+		for _, host := range append([]string{hello.ServerName}, hosts...) {
+			if ip := net.ParseIP(host); ip != nil {
+				ips = append(ips, ip)
+			} else if host != "" {
+				names = append(names, host)
+			}
 		}
 		return issue(&x509.Certificate{
-			Subject: pkix.Name{CommonName: "localhost"}, DNSNames: names, IPAddresses: append([]net.IP{{127, 0, 0, 1}, net.IPv6loopback}, ips...),
+			Subject: pkix.Name{CommonName: "localhost"}, DNSNames: names, IPAddresses: ips,
 			KeyUsage: x509.KeyUsageDigitalSignature, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth},
 		}, &ca)
 	}}

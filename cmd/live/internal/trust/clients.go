@@ -19,15 +19,23 @@ var systemFiles = []string{
 	"/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/ca-bundle.pem", "/etc/ssl/cert.pem",
 }
 
-// bundles are variables that name a file of CAs, and what clients read without them. Each gets a file of its own name,
-// with those CAs and ours.
-var bundles = map[string][]string{general: systemFiles, "REQUESTS_CA_BUNDLE": systemFiles, "NODE_EXTRA_CA_CERTS": nil}
+// bundles returns the variables that name a file of CAs, and what clients read without them. Each gets a file of its own
+// name, with those CAs and ours.
+func bundles() map[string][]string {
+	all := map[string][]string{general: systemFiles, "REQUESTS_CA_BUNDLE": systemFiles, "NODE_EXTRA_CA_CERTS": nil}
+	for _, name := range []string{"AWS_CA_BUNDLE", "CURL_CA_BUNDLE"} { // if they are set, they win over the others
+		if os.Getenv(name) != "" {
+			all[name] = nil
+		}
+	}
+	return all
+}
 
 const general, javaStore = "SSL_CERT_FILE", "java.p12"
 
 func (f Folder) writeBundles() error {
 	ca, err := os.ReadFile(f.path(caFile))
-	for name, usual := range bundles {
+	for name, usual := range bundles() {
 		var others []byte
 		for _, path := range append([]string{os.Getenv(name)}, usual...) {
 			if others, _ = os.ReadFile(path); len(others) > 0 {
@@ -64,7 +72,7 @@ func (f Folder) Environment() []string {
 		return nil
 	}
 	all := []string{Variable + "=" + f.path(caFile)}
-	for name := range bundles {
+	for name := range bundles() {
 		all = append(all, name+"="+f.path(name))
 	}
 	if f.Insists() {
