@@ -11,7 +11,7 @@ const module = "github.com/hopcheck/hopcheck/"
 
 // arrows says what packages may import of this module. The first row that fits a package decides;
 // a name that ends in "/..." stands for what is below it, too. Below cmd, packages without a row are free, but
-// see TestExampleStaysOut.
+// see TestExampleStaysOut. All below sim and cmd may import what is below internal, which imports nothing of ours.
 var arrows = []struct {
 	importer string
 	may      []string
@@ -135,7 +135,7 @@ func listed(t *testing.T, format string) []string {
 func mayImport(importer, ours string) bool {
 	for _, row := range arrows {
 		if fits(row.importer, importer) {
-			return fitsAny(row.may, ours)
+			return fitsAny(row.may, ours) || fits("internal/...", ours) && fitsAny([]string{"sim/...", "cmd/..."}, importer)
 		}
 	}
 	return strings.HasPrefix(importer, "cmd/")

@@ -7,14 +7,16 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"slices"
 	"unicode/utf16"
+
+	"github.com/hopcheck/hopcheck/internal/bounded"
 )
 
-// ReadText reads a file without its byte order mark. UTF-16, which PowerShell writes, becomes UTF-8.
+// ReadText reads a file without its byte order mark. UTF-16, which PowerShell writes, becomes UTF-8. A file of more
+// than 512 MiB is an error.
 func ReadText(path string) ([]byte, error) {
-	data, err := os.ReadFile(path)
+	data, err := bounded.ReadFile(path, bounded.Data)
 	for _, order := range []binary.ByteOrder{binary.LittleEndian, binary.BigEndian} {
 		if len(data) >= 2 && order.Uint16(data) == 0xfeff {
 			units := make([]uint16, len(data)/2)

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hopcheck/hopcheck/internal/bounded"
 	"github.com/hopcheck/hopcheck/sim/cover"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
@@ -91,7 +92,7 @@ func Load(paths ...string) (all []Result, _ error) {
 }
 
 func load(path string) (r Result, err error) {
-	text, err := os.ReadFile(path)
+	text, err := bounded.ReadFile(path, bounded.Settings)
 	if err != nil {
 		return r, err
 	}

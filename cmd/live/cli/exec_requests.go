@@ -2,13 +2,13 @@ package cli
 
 import (
 	"context"
-	"os"
 	"strings"
 
 	"github.com/spf13/pflag"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
+	"github.com/hopcheck/hopcheck/internal/bounded"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/request"
 )
@@ -32,7 +32,7 @@ func readRequest(fl *pflag.FlagSet, t *campaign.Program) error {
 	}
 	text, from := fl.Lookup("request").Value.String(), "--request"
 	if path, ok := strings.CutPrefix(text, "@"); ok {
-		content, err := os.ReadFile(path)
+		content, err := bounded.ReadFile(path, bounded.Settings)
 		if err != nil {
 			return exit.Wrong("--request: %w", err)
 		}

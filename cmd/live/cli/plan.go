@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"math"
-	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -16,6 +15,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/supervise"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/worlds"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
+	"github.com/hopcheck/hopcheck/internal/bounded"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
@@ -164,7 +164,7 @@ func (f runFlags) planned(s schedule.Schedule) (o supervise.Options, err error) 
 
 // readValues reads a file with the value of an event on each line.
 func readValues(file string) ([][]byte, error) {
-	b, err := os.ReadFile(file)
+	b, err := bounded.ReadFile(file, bounded.Data)
 	if err != nil {
 		return nil, exit.Wrong("reading events: %w", err)
 	}

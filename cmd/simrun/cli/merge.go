@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -16,6 +15,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/cmd/simrun/pool"
 	"github.com/hopcheck/hopcheck/cmd/simrun/screen"
+	"github.com/hopcheck/hopcheck/internal/bounded"
 )
 
 func (p *program) mergeCommand() *cobra.Command {
@@ -72,7 +72,7 @@ func (p *program) merge(files []string) error {
 
 // loadParts reads the results that shards have printed to a file. It returns an error if the file has no result.
 func loadParts(file string) (parts []part, err error) {
-	text, err := os.ReadFile(file)
+	text, err := bounded.ReadFile(file, bounded.Settings)
 	if err != nil {
 		return nil, fmt.Errorf("reading results: %w", err)
 	}

@@ -11,6 +11,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/hopcheck/hopcheck/internal/bounded"
 )
 
 // Read returns the statements in some files and folders. Of a folder, it takes all *.sql files that do not undo a
@@ -34,7 +36,7 @@ func Read(paths ...string) (all Schema, err error) {
 
 func read(name string) (all Schema, err error) {
 	if info, err := os.Stat(name); err != nil || !info.IsDir() {
-		text, err := os.ReadFile(name)
+		text, err := bounded.ReadFile(name, bounded.Data)
 		if err != nil {
 			return nil, err
 		}

@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/compare"
+	"github.com/hopcheck/hopcheck/internal/bounded"
 )
 
 //go:embed join.py
@@ -42,7 +43,7 @@ func Prepare(ctx context.Context, a compare.Audit, dir, subject string, shares i
 			return p, err
 		}
 	}
-	text, err := os.ReadFile(path)
+	text, err := bounded.ReadFile(path, bounded.Settings)
 	if err == nil {
 		err = json.Unmarshal(text, &p)
 	}

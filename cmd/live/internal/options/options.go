@@ -5,13 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"slices"
 	"strings"
 
 	"github.com/spf13/pflag"
 	"go.yaml.in/yaml/v3"
 
+	"github.com/hopcheck/hopcheck/internal/bounded"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
@@ -54,7 +54,7 @@ func (r *reader) wrong(at *yaml.Node, format string, args ...any) error {
 }
 
 func (r *reader) parse() (*yaml.Node, error) {
-	text, err := os.ReadFile(r.path)
+	text, err := bounded.ReadFile(r.path, bounded.Settings)
 	if err != nil {
 		return nil, err
 	}

@@ -6,6 +6,8 @@ import (
 	"os"
 	"regexp"
 	"strings"
+
+	"github.com/hopcheck/hopcheck/internal/bounded"
 )
 
 // jdbcParameters finds the parameters of a JDBC URL outside of comments. Spring also resolves ${...} in a variable.
@@ -30,7 +32,12 @@ func springParameters(args []string) string {
 func parametersIn(files fs.FS, folders ...string) string {
 	for _, folder := range folders {
 		for _, name := range []string{"application.properties", "application.yml", "application.yaml"} {
-			text, _ := fs.ReadFile(files, folder+name) // most do not exist
+			f, err := files.Open(folder + name)
+			if err != nil {
+				continue // most do not exist
+			}
+			text, _ := bounded.Read(f, name, bounded.Settings) // in a jar, it may expand to any size
+			_ = f.Close()
 			if found := jdbcParameters.FindSubmatch(text); found != nil {
 				return string(found[1])
 			}

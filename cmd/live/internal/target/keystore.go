@@ -5,10 +5,11 @@ import (
 	"cmp"
 	"crypto/x509"
 	"encoding/pem"
-	"os"
 
 	"github.com/pavlo-v-chernykh/keystore-go/v4"
 	"software.sslmate.com/src/go-pkcs12"
+
+	"github.com/hopcheck/hopcheck/internal/bounded"
 )
 
 // The variables with the passwords of Java's stores.
@@ -27,7 +28,7 @@ func (p *pemText) add(kind string, der []byte) {
 
 // readPEM reads a file in PEM, JKS or PKCS #12. The content decides, because a file named .jks is often PKCS #12.
 func readPEM(path, password, keyPassword string) (pemText, error) {
-	data, err := os.ReadFile(path)
+	data, err := bounded.ReadFile(path, bounded.Settings)
 	switch {
 	case bytes.HasPrefix(data, []byte("\xfe\xed\xfe\xed")):
 		password = cmp.Or(password, "changeit") // that of Java's cacerts, which people copy

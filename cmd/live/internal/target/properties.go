@@ -13,6 +13,8 @@ import (
 	"strings"
 
 	"github.com/magiconair/properties"
+
+	"github.com/hopcheck/hopcheck/internal/bounded"
 )
 
 // ConfigName is the variable that names a client.properties, as for --command-config of Kafka's own tools.
@@ -90,7 +92,7 @@ var (
 )
 
 func readProperties(path string) (map[string]string, error) {
-	text, err := os.ReadFile(path)
+	text, err := bounded.ReadFile(path, bounded.Settings)
 	if err != nil {
 		return nil, err
 	}

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"os"
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/sasl"
@@ -15,6 +14,8 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/scram"
 	"golang.org/x/oauth2"
 	"golang.org/x/oauth2/clientcredentials"
+
+	"github.com/hopcheck/hopcheck/internal/bounded"
 )
 
 // The mechanisms of SASL.
@@ -84,7 +85,7 @@ func (t Target) tokens() (func() (string, error), error) {
 	switch {
 	case err == nil && u.Scheme == "file":
 		return func() (string, error) {
-			token, err := os.ReadFile(u.Opaque + u.Path) // each time, because it is renewed
+			token, err := bounded.ReadFile(u.Opaque+u.Path, bounded.Settings) // each time, because it is renewed
 			return strings.TrimSpace(string(token)), err
 		}, nil
 	case err != nil || u.Scheme != "https" && (u.Scheme != "http" || !loopback(u.Host)):

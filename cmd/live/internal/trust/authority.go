@@ -15,6 +15,8 @@ import (
 	"os"
 	"path/filepath"
 	"time"
+
+	"github.com/hopcheck/hopcheck/internal/bounded"
 )
 
 // Folder holds a certificate authority (CA). Several processes may use it at once. The empty one has no CA.
@@ -105,7 +107,7 @@ func (f Folder) Server(hosts ...string) *tls.Config {
 
 // CopyTo writes the certificate of the CA to a path. The only file that it replaces is one of an earlier call.
 func (f Folder) CopyTo(path string) error {
-	switch old, err := os.ReadFile(path); {
+	switch old, err := bounded.ReadFile(path, bounded.Settings); {
 	case errors.Is(err, fs.ErrNotExist):
 	case err != nil:
 		return err

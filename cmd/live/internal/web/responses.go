@@ -8,10 +8,11 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"os"
 	"regexp"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/hopcheck/hopcheck/internal/bounded"
 )
 
 // agree is the default response. Most clients can decode its body.
@@ -50,7 +51,7 @@ func (a response) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 // load reads a JSON object whose names are patterns of [http.ServeMux], and whose values are responses.
 func load(path string) (http.Handler, error) {
-	text, err := os.ReadFile(path)
+	text, err := bounded.ReadFile(path, bounded.Settings)
 	if err != nil {
 		return nil, err
 	}
