@@ -16,7 +16,9 @@ func stream(r io.Reader, q decode.Query, limit int64, yield func(any) error) err
 		if err != nil {
 			return err
 		}
-		defer os.Remove(spool.Name())
+		if os.Remove(spool.Name()) != nil { // where an open file can lose its name, not even a kill leaves it behind
+			defer os.Remove(spool.Name())
+		}
 		defer spool.Close()
 		size, err := io.Copy(spool, r)
 		if err != nil {

@@ -8,9 +8,10 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 	"sync"
+
+	"github.com/hopcheck/hopcheck/internal/scratch"
 )
 
 const (
@@ -18,7 +19,7 @@ const (
 	dataFolder   = "data"
 	logFile      = "log"
 
-	memory     = "/dev/shm"
+	memory     = scratch.Memory
 	memoryRoom = 1 << 30 // in bytes. A container has 64 MB by default
 
 	// longestParent leaves room for a socket, whose path has at most 103 bytes on macOS.
@@ -32,11 +33,11 @@ var keeperScript string
 var inUse sync.Map
 
 // folder is a private temporary folder with a keeper: a shell that reads a pipe from this process. The system closes
-// the pipe however this process ends, and the keeper then cleans up.
+// the pipe however this process ends, and the keeper then cleans up. If both are killed, the next start removes the
+// folder. A server that still runs in it ends within a minute, when it misses its files.
 type folder struct {
 	path    string
 	owner   owner
-	lock    *os.File // held while the folder is in use
 	log     *os.File
 	keeper  *exec.Cmd
 	pipe    io.WriteCloser
@@ -69,14 +70,11 @@ func suitable(parent string) bool {
 func (f *folder) create() (err error) {
 	for _, parent := range parents() {
 		if f.path == "" && suitable(parent) {
-			f.path, err = os.MkdirTemp(parent, folderPrefix)
+			f.path, err = scratch.Make(parent, folderPrefix)
 		}
 	}
 	if f.path == "" {
 		return cmp.Or(err, errors.New("no place for temporary files: set TMPDIR to a short path that every user can reach"))
-	}
-	if f.lock, err = lock(f.path); err != nil {
-		return err
 	}
 	if f.log, err = os.Create(filepath.Join(f.path, logFile)); err != nil {
 		return err
@@ -126,27 +124,8 @@ func (f *folder) remove() {
 			_ = f.pipe.Close()
 			_ = f.keeper.Wait()
 		}
-		_ = os.RemoveAll(f.path)
-		_, _ = f.log.Close(), f.lock.Close()
+		scratch.Remove(f.path)
+		_ = f.log.Close()
 		inUse.Delete(f)
 	})
-}
-
-// removeStale removes the folders of this user whose process and keeper were both killed. A server that still runs
-// in one ends within a minute, when it misses its files.
-func removeStale() {
-	ours := []owner{serverOwner(), initdbOwner()}
-	for _, parent := range parents() {
-		// A folder without a log may not be locked yet.
-		logs, _ := filepath.Glob(filepath.Join(parent, folderPrefix+"*", logFile))
-		for _, log := range logs {
-			dir := filepath.Dir(log)
-			if info, err := os.Lstat(dir); err != nil || !info.IsDir() || !slices.Contains(ours, ownerOf(info)) {
-				continue
-			}
-			if held, err := lock(dir); err == nil {
-				_, _ = os.RemoveAll(dir), held.Close()
-			}
-		}
-	}
 }

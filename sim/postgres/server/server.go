@@ -43,7 +43,6 @@ func Start(settings ...string) (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
-	removeStale()
 	s, err := start(programs, settings)
 	if err != nil {
 		return nil, fmt.Errorf("starting PostgreSQL %s of %s: %w", programs.Version, programs.Bin, err)

@@ -4,7 +4,6 @@ package server
 
 import (
 	"errors"
-	"io/fs"
 	"os"
 	"syscall"
 )
@@ -12,6 +11,5 @@ import (
 var errSystem = errors.New("tests with it need Linux or macOS. On Windows, use WSL")
 
 func (owner) detached() *syscall.SysProcAttr { return nil }
-func ownerOf(fs.FileInfo) owner              { return nobody }
 func lock(string) (*os.File, error)          { return nil, errSystem }
 func room(string) uint64                     { return 0 }

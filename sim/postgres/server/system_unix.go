@@ -20,8 +20,6 @@ func (o owner) detached() *syscall.SysProcAttr {
 	return attributes
 }
 
-func ownerOf(info fs.FileInfo) owner { return owner(info.Sys().(*syscall.Stat_t).Uid) }
-
 // lock locks a folder until the result is closed. It fails if the folder is locked.
 func lock(dir string) (*os.File, error) {
 	f, err := os.Open(dir)

@@ -19,6 +19,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/target"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/worlds"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
+	"github.com/hopcheck/hopcheck/internal/scratch"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/schedule"
@@ -47,10 +48,10 @@ type GoTest struct {
 
 // Test builds the test, and runs a campaign of its program.
 func (g *GoTest) Test(ctx context.Context, o Options) (out *Outcome, err error) {
-	if g.dir, err = os.MkdirTemp("", "hopcheck-test-"); err != nil {
+	if g.dir, err = scratch.Make("", "hopcheck-test-"); err != nil {
 		return nil, exit.Failed(err)
 	}
-	defer os.RemoveAll(g.dir)
+	defer scratch.Remove(g.dir)
 	o.Tell("building " + g.Package)
 	if err := g.build(ctx); err != nil {
 		return nil, exit.Failed(err)

@@ -9,6 +9,7 @@ import (
 
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/target"
+	"github.com/hopcheck/hopcheck/internal/scratch"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
@@ -80,6 +81,9 @@ func (t *Program) Test(ctx context.Context, o Options) (out *Outcome, err error)
 			if out == nil || r != out.Failed {
 				r.forget()
 			}
+		}
+		if out != nil && out.Failed != nil {
+			scratch.Keep(string(out.Failed.Folder))
 		}
 	}()
 	if len(t.first.Broken) > 0 {

@@ -8,14 +8,17 @@ import (
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/supervise"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
+	"github.com/hopcheck/hopcheck/internal/scratch"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
-// Find finds out what the program reads and writes, in runs without faults.
+// Find finds out what the program reads and writes, in runs without faults. It first removes the folders of runs
+// that a killed test has left in Out.
 func (t *Program) Find(ctx context.Context) (err error) {
+	scratch.Sweep(t.Out)
 	t.records, t.patience = t.Hop.Records, firstPatience
 	t.Found, err = t.Hop.FindPaced(programs.World, func(w sim.World, pace sim.Pace) (_ *model.History, err error) {
 		if pace != sim.UsualPace {

@@ -11,6 +11,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/audit"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/supervise"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
+	"github.com/hopcheck/hopcheck/internal/scratch"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/schedule"
@@ -95,4 +96,4 @@ func (r *Run) clean() {
 }
 
 // forget removes the files of the run.
-func (r *Run) forget() { _ = os.RemoveAll(string(r.Folder)) }
+func (r *Run) forget() { scratch.Remove(string(r.Folder)) }

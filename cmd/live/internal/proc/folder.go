@@ -14,6 +14,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/stack"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/target"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/worlds"
+	"github.com/hopcheck/hopcheck/internal/scratch"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
@@ -48,13 +49,17 @@ func Find(dir, id string) (Folder, Manifest, error) {
 }
 
 // Make creates the folder, with the manifest and the schedule. Only the user can read it, because histories have
-// the keys of records. It returns an error if the folder exists.
+// the keys of records. It returns an error if the folder exists. The folder of a run of `live exec` is temporary: see
+// [scratch.Claim].
 func (f Folder) Make(m Manifest, s schedule.Schedule) error {
 	err := os.MkdirAll(filepath.Dir(string(f)), 0o700)
 	if err == nil {
 		err = os.Mkdir(string(f), 0o700)
 	}
 	if err == nil {
+		if m.Program != nil && !m.Program.Test { // other runs can be audited after a kill
+			scratch.Claim(string(f))
+		}
 		err = os.Mkdir(f.in("lives"), 0o700)
 	}
 	if err != nil {

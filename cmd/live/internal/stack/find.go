@@ -13,6 +13,8 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+
+	"github.com/hopcheck/hopcheck/internal/scratch"
 )
 
 // Need is a missing program.
@@ -138,15 +140,16 @@ func cached(name string, fill func(dir string) error) (string, error) {
 	err := os.MkdirAll(filepath.Dir(dir), 0o755)
 	making := ""
 	if err == nil {
-		making, err = os.MkdirTemp(filepath.Dir(dir), name+".making-*")
+		making, err = scratch.Make(filepath.Dir(dir), name+".making-")
 	}
 	if err != nil {
 		return "", fmt.Errorf("making the cache: %w", err)
 	}
-	defer func() { _ = os.RemoveAll(making) }() // does nothing if it was renamed
+	defer scratch.Remove(making) // does nothing if it was renamed
 	if err := errors.Join(os.Chmod(making, 0o755), fill(making)); err != nil {
 		return "", err
 	}
+	scratch.Keep(making)
 	if err := os.Rename(making, dir); err != nil && !isDir(dir) { // another was faster
 		return "", fmt.Errorf("making the cache: %w", err)
 	}

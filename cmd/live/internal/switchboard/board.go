@@ -17,6 +17,7 @@ import (
 	"syscall"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/sockets"
+	"github.com/hopcheck/hopcheck/internal/scratch"
 )
 
 // Board listens at ports of localhost. It is safe for concurrent use.
@@ -38,7 +39,7 @@ func Open() (*Board, error) {
 	if len(parent) > longest {
 		parent = "/tmp"
 	}
-	dir, err := os.MkdirTemp(parent, "live-")
+	dir, err := scratch.Make(parent, "live-")
 	if err != nil {
 		return nil, fmt.Errorf("making a folder for sockets: %w", err)
 	}
@@ -88,7 +89,7 @@ func (b *Board) Close() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.closePorts()
-	_ = os.RemoveAll(b.Dir)
+	scratch.Remove(b.Dir)
 }
 
 func (b *Board) closePorts() {

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/hopcheck/hopcheck/internal/bounded"
+	"github.com/hopcheck/hopcheck/internal/scratch"
 )
 
 // Folder holds a certificate authority (CA). Several processes may use it at once. The empty one has no CA.
@@ -30,7 +31,7 @@ const (
 
 // New makes a CA in a temporary folder, which only this user can read.
 func New() (Folder, error) {
-	dir, err := os.MkdirTemp("", "hopcheck-ca-")
+	dir, err := scratch.Make("", "hopcheck-ca-")
 	if err != nil {
 		return "", fmt.Errorf("making a CA for TLS: %w", err)
 	}
@@ -46,7 +47,7 @@ func New() (Folder, error) {
 }
 
 // Remove deletes the CA.
-func (f Folder) Remove() { _ = os.RemoveAll(string(f)) }
+func (f Folder) Remove() { scratch.Remove(string(f)) }
 
 func (f Folder) path(name string) string { return filepath.Join(string(f), name) }
 
