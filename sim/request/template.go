@@ -10,6 +10,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/hopcheck/hopcheck/internal/secret"
 	"github.com/hopcheck/hopcheck/sim/input"
 	"github.com/hopcheck/hopcheck/sim/rows"
 )
@@ -116,5 +117,5 @@ func (t Template) takesRecord() bool {
 // String returns the method and the path. It leaves out the query, which may have a secret.
 func (t Template) String() string {
 	path, _, _ := strings.Cut(t.Path, "?")
-	return t.Method + " /" + strings.TrimPrefix(path, "/")
+	return t.Method + " /" + secret.Known(strings.TrimPrefix(path, "/"))
 }

@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/hopcheck/hopcheck/internal/secret"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/decode"
 )
@@ -55,7 +56,7 @@ func (r Reader) take(n *node, name string, value any, layers int) {
 		before := ""
 		for i, word := range words(string(v)) {
 			field := below(name, "word "+strconv.Itoa(i+1))
-			if secret(before) {
+			if secret.Field(before) {
 				field += " (secret)"
 			}
 			r.take(n, field, word, layers)
@@ -86,7 +87,7 @@ func below(name, field string) string {
 // set adds a plain value.
 func (r Reader) set(n *node, name, text string, longest int) {
 	ids := slices.Collect(r.find(text, false))
-	if secret(name) {
+	if secret.Field(name) || secret.Known(text) != text {
 		longest = 0
 	}
 	n.ids = append(n.ids, ids...)

@@ -2,7 +2,6 @@ package rows
 
 import (
 	"encoding/json"
-	"slices"
 	"strconv"
 	"strings"
 	"unicode"
@@ -15,14 +14,6 @@ const (
 	longestValue = 15
 	longestName  = 80
 )
-
-// secrets are parts of the names of fields whose values are never saved.
-var secrets = []string{"passw", "pwd", "secret", "token", "auth", "credential", "signature", "apikey", "api_key", "api-key"}
-
-func secret(name string) bool {
-	name = strings.ToLower(name)
-	return slices.ContainsFunc(secrets, func(word string) bool { return strings.Contains(name, word) })
-}
 
 // shown returns a text, or its digest if it is long or not printable.
 func shown(text string, longest int) string {

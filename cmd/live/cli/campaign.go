@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -72,6 +73,8 @@ type reportLine struct {
 	Warnings  []string     `json:"warnings,omitempty"`
 
 	Saved []campaign.SavedResult `json:"saved,omitempty"`
+
+	typed string // Again with its credentials, for the terminal only
 }
 
 // reportOf returns the line of a campaign. The page of its table will be at path.
@@ -112,7 +115,7 @@ func scheduleFlag(r *campaign.Run) string {
 // report prints the end of a campaign, writes its page and GitHub's summary, and returns the exit status. whole is
 // the line that contains l. verdict is its text, in some colours.
 func (p *program) report(title string, whole any, l reportLine, verdict func(screen.Palette) string) error {
-	text := func(colour screen.Palette) string {
+	text := func(colour screen.Palette, again string) string {
 		var all []string
 		for _, w := range l.Warnings {
 			all = append(all, strings.TrimSpace(screen.Fold("warning: "+w, "  ")))
@@ -123,17 +126,17 @@ func (p *program) report(title string, whole any, l reportLine, verdict func(scr
 			all = append(all, strings.TrimSpace(verdict(colour)))
 		}
 		if l.Verdict == broken {
-			all = append(all, left(l.File, l.Page), colour.Head("replay: "+l.Again))
+			all = append(all, left(l.File, l.Page), colour.Head("replay: "+again))
 		} else if l.TablePage != "" {
 			all = append(all, "  table: "+l.TablePage)
 		}
 		return savedLines(l.Saved) + strings.Join(all, "\n")
 	}
-	p.reported = reported{title, text(false), whole}
-	sim.Summarize(title, l.Table.String()+text(false))
-	err := p.say(whole, l.Table.Text(screen.Width())+text(screen.Colours(p.out)))
+	p.reported = reported{title, text(false, l.Again), whole}
+	sim.Summarize(title, l.Table.String()+text(false, l.Again))
+	err := p.say(whole, l.Table.Text(screen.Width())+text(screen.Colours(p.out), cmp.Or(l.typed, l.Again)))
 	if err == nil && l.TablePage != "" {
-		err = exit.Failed(schedule.WriteFile(l.TablePage, func(w io.Writer) error { return l.Table.WriteHTML(w, title, text(false)) }))
+		err = exit.Failed(schedule.WriteFile(l.TablePage, func(w io.Writer) error { return l.Table.WriteHTML(w, title, text(false, l.Again)) }))
 	}
 	return errors.Join(err, exit.With(map[string]int{broken: exit.Broken, notTested: exit.Undecided}[l.Verdict], nil))
 }

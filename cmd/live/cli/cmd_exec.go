@@ -19,6 +19,7 @@ import (
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/target"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
+	"github.com/hopcheck/hopcheck/internal/secret"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
@@ -132,6 +133,7 @@ func (p *program) execCommand() *cobra.Command {
 	fl.StringVar(&t.Out, "out", "exec", "folder for the table, and the files of a run that breaks the guarantee")
 	startFlags(fl, &t.Start)
 	isolationFlags(fl, &t.Start)
+	withSecrets(c)
 	withConfig(c, &o)
 	p.withJUnit(c, &t)
 	return c
@@ -151,26 +153,29 @@ func shell(words ...string) string {
 	return strings.Join(all, " ")
 }
 
-// repeated returns a command with the flags that were set, except those that a schedule replaces.
-func repeated(c *cobra.Command) string {
-	text := shell(os.Args[0], c.Name()) + " "
+// repeated returns the words of a command with the flags that were set, except those that a schedule replaces.
+func repeated(c *cobra.Command) []string {
+	words := []string{os.Args[0], c.Name()}
 	c.Flags().Visit(func(f *pflag.Flag) {
-		if options.Has(f, options.FromFile) {
-			return
-		}
-		if several, ok := f.Value.(*statementFlag); ok {
-			for _, value := range several.given {
-				text += shell("--"+f.Name+"="+value) + " "
-			}
-		} else if several, ok := f.Value.(pflag.SliceValue); ok && f.Value.Type() == "stringArray" {
-			for _, value := range several.GetSlice() {
-				text += shell("--"+f.Name+"="+value) + " "
-			}
-		} else if !slices.Contains(append([]string{"schedule", "world", "mutant"}, ofCampaign...), f.Name) {
-			text += shell("--"+f.Name+"="+f.Value.String()) + " "
+		if !options.Has(f, options.FromFile) && !slices.Contains(append([]string{"schedule", "world", "mutant"}, ofCampaign...), f.Name) {
+			words = append(words, flagWords(f)...)
 		}
 	})
-	return text
+	return words
+}
+
+// flagWords returns --NAME=VALUE for each time that a flag was given.
+func flagWords(f *pflag.Flag) (words []string) {
+	values := []string{f.Value.String()}
+	if several, ok := f.Value.(*statementFlag); ok {
+		values = several.given
+	} else if several, ok := f.Value.(pflag.SliceValue); ok && f.Value.Type() == "stringArray" {
+		values = several.GetSlice()
+	}
+	for _, value := range values {
+		words = append(words, "--"+f.Name+"="+value)
+	}
+	return words
 }
 
 // Names of the fields of a hop on the command line: those that make an error one of usage, and the others.
@@ -186,7 +191,7 @@ var (
 )
 
 // exec tests a program and prints what it guarantees. again is the command line without the program.
-func (p *program) exec(ctx context.Context, t *campaign.Program, o campaign.Options, again string) error {
+func (p *program) exec(ctx context.Context, t *campaign.Program, o campaign.Options, again []string) error {
 	if err := saveShard(t, o, nil); err != nil {
 		return err
 	}
@@ -209,7 +214,7 @@ func (p *program) exec(ctx context.Context, t *campaign.Program, o campaign.Opti
 	case wrongFlags.Replace(err.Error()) != err.Error():
 		return exit.Wrong("%s", wrongFlags.Replace(err.Error()))
 	case errors.Is(err, sim.ErrNotTested):
-		l := execLineOf(t, reportLine{Kind: "exec", Verdict: notTested, Why: helpfulFlags.Replace(t.Explained(err).Error())})
+		l := execLineOf(t, reportLine{Kind: "exec", Verdict: notTested, Why: secret.Known(helpfulFlags.Replace(t.Explained(err).Error()))})
 		return p.report(execTitle(t), l, l.reportLine, nil)
 	default:
 		return exit.Failed(errors.New(helpfulFlags.Replace(t.Explained(err).Error())))
@@ -220,7 +225,7 @@ func (p *program) exec(ctx context.Context, t *campaign.Program, o campaign.Opti
 			seen = fmt.Sprintf(", %d stored, %.1f s", stored, took.Seconds())
 		}
 		fmt.Fprintf(p.out, "%s %s and writes %s\nwithout faults: %d records%s\n%s",
-			shell(t.Command...), takes(t), strings.Join(t.Found.Sinks, " and "),
+			shell(secret.Command(t.Command...)...), takes(t), strings.Join(t.Found.Sinks, " and "),
 			t.Hop.Records, seen, holdingLines(t.Found.Holdings))
 	}
 	out, err := t.Test(ctx, o)

@@ -43,7 +43,7 @@ func (p *program) runCommand() *cobra.Command {
 			if err := f.check(c.Flags()); err != nil {
 				return err
 			}
-			f.again, f.counted = repeated(c), slices.ContainsFunc([]string{"crashes", "pauses", "outages"}, c.Flags().Changed)
+			f.again, f.counted = shell(repeated(c)...)+" ", slices.ContainsFunc([]string{"crashes", "pauses", "outages"}, c.Flags().Changed)
 			if len(args) == 1 {
 				if !c.Flags().Changed("seed") {
 					f.Seed = 1 // as in the test

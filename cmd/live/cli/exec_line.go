@@ -8,6 +8,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
 	"github.com/hopcheck/hopcheck/cmd/simrun/screen"
+	"github.com/hopcheck/hopcheck/internal/secret"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
@@ -67,11 +68,14 @@ func brokenClaim(t *campaign.Program, property string) string {
 }
 
 // caught prints how a run breaks a claim.
-func (p *program) caught(t *campaign.Program, out *campaign.Outcome, l execLine, again string) error {
+func (p *program) caught(t *campaign.Program, out *campaign.Outcome, l execLine, again []string) error {
+	between := " -- "
 	if out.Runs > 0 {
-		again += scheduleFlag(out.Failed) + " "
+		between = " " + scheduleFlag(out.Failed) + between
 	}
-	l.Again, l.Witness = again+"-- "+shell(t.Command...), plainWords(t, l.Witness)
+	l.typed = shell(again...) + between + shell(t.Command...)
+	l.Again = shell(secret.Command(again...)...) + between + shell(secret.Command(t.Command...)...)
+	l.Witness = plainWords(t, l.Witness)
 	for i, name := range l.Broken {
 		l.Broken[i] = brokenClaim(t, name)
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/internal/bounded"
+	"github.com/hopcheck/hopcheck/internal/secret"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/request"
 )
@@ -39,6 +40,7 @@ func readRequest(fl *pflag.FlagSet, t *campaign.Program) error {
 		text, from = string(content), path
 	}
 	template, err := request.Parse(text)
+	secret.Learn(text, "http://"+template.Host+template.Path)
 	t.Hop.Request, t.Port = text, template.Port
 	switch {
 	case err != nil:

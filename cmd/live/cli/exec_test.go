@@ -74,6 +74,9 @@ func consume(how string) error {
 		return err
 	}
 	defer client.Close()
+	if how == "careless" {
+		return careless(client)
+	}
 	if how == "services" {
 		return markAndCharge(client)
 	}

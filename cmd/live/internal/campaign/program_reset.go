@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
+	"github.com/hopcheck/hopcheck/internal/secret"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
 )
@@ -26,7 +27,7 @@ func (a *attempt) reset(ctx context.Context) error {
 	}
 	_, err := runShell(ctx, "--reset", a.resets)
 	if err != nil && a.World.Input == nil && ctx.Err() == nil {
-		fmt.Fprintf(os.Stderr, "live: %v\nlive: starting the program all the same: it may create what is missing\n", err)
+		fmt.Fprintf(os.Stderr, "live: %v\nlive: starting the program all the same: it may create what is missing\n", secret.Known(err.Error()))
 		return nil
 	}
 	return err

@@ -82,6 +82,7 @@ func (f *File) write(e model.Event) int64 {
 		e.Proc, e.Life = f.Proc, f.Life
 	}
 	f.Names.PlainEvent(&e)
+	hideSecrets(&e)
 	line, err := e.MarshalJSON()
 	if err == nil {
 		_, err = f.f.Write(append(line, '\n'))

@@ -18,7 +18,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
-// Manifest is what is known of a run from its beginning. It holds no secrets.
+// Manifest is what is known of a run from its beginning. Its file holds no secrets.
 type Manifest struct {
 	ID string `json:"id"`
 	worlds.Choice
@@ -77,7 +77,7 @@ func (f Folder) SetSchedule(s schedule.Schedule) error { return s.Save(f.in("sch
 // Write writes the run's manifest.
 func (f Folder) Write(m Manifest) error {
 	return schedule.WriteFile(f.in("run.json"), func(w io.Writer) error {
-		return json.NewEncoder(w).Encode(m)
+		return json.NewEncoder(w).Encode(m.hidden())
 	})
 }
 

@@ -44,8 +44,8 @@ func (l Life) Run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if m.Program != nil {
-		m.Program.Target = m.Target
+	if err := wire.briefed(&m); err != nil {
+		return err
 	}
 	world, err := m.Find()
 	if err != nil {

@@ -11,6 +11,8 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/program"
+	"github.com/hopcheck/hopcheck/internal/secret"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/engine"
@@ -28,6 +30,9 @@ type Message struct {
 	ID      string        `json:"id,omitempty"`      // of an answered ask
 	Overlap bool          `json:"overlap,omitempty"` // of a deploy
 	Outcome model.Outcome `json:"outcome,omitempty"`
+
+	Program *program.Command `json:"program,omitempty"` // with its credentials, which no file has
+	Secrets []secret.Value   `json:"secrets,omitempty"`
 }
 
 // The values of Message.Op: first those that a life sends, then those of its supervisor.
@@ -38,11 +43,12 @@ const (
 	Deploys  = "deploys" // the life is to be replaced
 	Joined   = "joined"  // it is in a consumer group
 
-	Done  = "done"
-	Away  = "away" // no broker can be reached before Until
-	Heal  = "heal"
-	Again = "again" // the schedule of the run has new faults
-	Asks  = "ask"
+	Briefs = "briefs" // see [Wire.Brief]
+	Done   = "done"
+	Away   = "away" // no broker can be reached before Until
+	Heal   = "heal"
+	Again  = "again" // the schedule of the run has new faults
+	Asks   = "ask"
 )
 
 // Wire is one end of the connection between a life and its supervisor. It is safe for concurrent use, but only one

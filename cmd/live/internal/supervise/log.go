@@ -3,14 +3,13 @@ package supervise
 import (
 	"os"
 
-	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/internal/secret"
 )
 
-// hideTokens takes the tokens out of the URLs in the log of a process that has ended. A log that cannot be cleaned is
-// removed.
+// hideTokens takes credentials out of the log of a process that has ended. A log that cannot be cleaned is removed.
 func hideTokens(path string) {
 	text, err := os.ReadFile(path)
-	if clean := engine.WithoutTokens(string(text)); clean != string(text) {
+	if clean := secret.Text(string(text)); clean != string(text) {
 		err = os.WriteFile(path, []byte(clean), 0o600)
 	}
 	if err != nil {

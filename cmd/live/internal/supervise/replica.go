@@ -142,6 +142,7 @@ func (r *run) begin(replica string, number int, old *life) (*life, error) {
 	if err := cmd.Start(); err != nil {
 		return nil, err
 	}
+	l.Brief(r.Manifest)
 	r.lives = append(r.lives, l)
 	if r.Started != nil {
 		r.Started(cmd.Process.Pid)

@@ -1,0 +1,139 @@
+package cli
+
+import (
+	"compress/gzip"
+	"context"
+	"encoding/base64"
+	"encoding/json"
+	"fmt"
+	"io"
+	"io/fs"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
+)
+
+// careless commits each order, and then tells a web hook, with the ID in the path. It prints and passes on all
+// credentials that it has.
+func careless(client *kgo.Client) error {
+	for ctx := context.Background(); ; {
+		for _, r := range client.PollRecords(ctx, 1).Records() {
+			var order struct{ ID string }
+			_ = json.Unmarshal(r.Value, &order) // without IDs, the test fails
+			body, _ := json.Marshal(map[string]string{"args": os.Getenv("ARGS"), "header": string(r.Headers[0].Value)})
+			fmt.Println(string(body), os.Getenv("HOOK_URL"))
+			if err := client.CommitRecords(ctx, r); err != nil {
+				return err
+			}
+			resp, err := http.Post(os.Getenv("HOOK_URL")+"/"+order.ID, "", strings.NewReader(string(body)))
+			if err != nil {
+				return err
+			}
+			_ = resp.Body.Close()
+		}
+	}
+}
+
+// wantNoSecret looks for "S3CR" in the files below a folder, also in the packed data of pages.
+func wantNoSecret(t *testing.T, dir string, files ...string) {
+	t.Helper()
+	packed, leak, seen := regexp.MustCompile(`H4sI[\w+/=]+`), regexp.MustCompile(`.{0,40}S3CR.{0,20}`), ""
+	err := filepath.WalkDir(dir, func(path string, e fs.DirEntry, err error) error {
+		if err != nil || e.IsDir() {
+			return err
+		}
+		text := textOf(t, path)
+		if e.Name() == "picture.html" {
+			r, err := gzip.NewReader(base64.NewDecoder(base64.StdEncoding, strings.NewReader(packed.FindString(text))))
+			if err != nil {
+				return err
+			}
+			data, _ := io.ReadAll(r)
+			text += string(data)
+		}
+		if seen += path + "\n"; leak.MatchString(text) {
+			t.Errorf("%s has %s", path, leak.FindString(text))
+		}
+		return nil
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	wantAll(t, seen, files...)
+}
+
+// TestExecSecrets wants credentials to reach the program and the replay line on the terminal, and no file.
+func TestExecSecrets(t *testing.T) {
+	const path = "/services/T000/S3CRXXXXXXXXXXXXXXXXXXXX/bot123456:AAE-S3CR_x9sdfkjh2389/S3CRa9x7"
+	args := []string{
+		"--password=S3CRpw", "--api-key", "S3CRkey", `-Dsasl.jaas.config=a.B required password="S3CR jaas";`, "postgres://u:S3CRpg@db.test/x",
+	}
+	var heard atomic.Value
+	mock := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		var said struct{ Args, Header string }
+		_ = json.NewDecoder(r.Body).Decode(&said) // the test misses what is not there
+		heard.Store(fmt.Sprintln(r.URL.Path, said.Args, said.Header))
+	}))
+	defer mock.Close()
+	dir := t.TempDir()
+	t.Setenv("HOOK_URL", "https://hooks.example.com"+path)
+	t.Setenv("GITHUB_STEP_SUMMARY", filepath.Join(dir, "summary"))
+	out, stderr, status := runHere(t, append([]string{
+		"exec", "--kafka-port=0", "--s3-port=0", "--records=4", "--kills=3", "--shard=1/2", "--out", dir, "--web", "HOOK_URL=" + mock.URL,
+		"--header", "Authorization=Bearer S3CRhdr", "--reset", "PGPASSWORD=S3CRreset true",
+		"--", "sh", "-c", `ARGS="$*" exec "$0" consumer careless`, os.Args[0],
+	}, args...)...)
+	before, replay, _ := strings.Cut(out, "replay: ")
+	if status != exit.Broken || strings.Contains(before+stderr, "S3CR") {
+		t.Fatalf("status %d\n%s%s", status, out, stderr)
+	}
+	wantAll(t, before, "4 records, 4 stored", "has no effect in POST HOOK_URL/services/*/*/*/*/*")
+	wantAll(t, replay, shell(args...), "Bearer S3CRhdr", "PGPASSWORD=S3CRreset")
+	wantAll(t, fmt.Sprint(heard.Load()), path, strings.Join(args, " "), "Bearer S3CRhdr")
+	wantNoSecret(t, dir, "history.jsonl", "picture.html", "table.html", "junit.xml", "summary", "run.json", ".shard.json", ".log")
+}
+
+// TestExecSecretsOfRequests also looks at --json.
+func TestExecSecretsOfRequests(t *testing.T) {
+	t.Parallel()
+	file, plan := filepath.Join(t.TempDir(), "order.http"), filepath.Join(t.TempDir(), "schedule")
+	for path, text := range map[string]string{
+		file: "POST /in/S3CR0a1b2c3d?token=S3CRquery\nAuthorization: Bearer S3CRrequest\n",
+		plan: "world program\nseed 1\ncrash program/0 life 1 before request Produce 1\n",
+	} {
+		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	l, stderr, status := runExec(t, consumerThat(t, "uncommitted serves early"), "--kafka-port=0", "--s3-port=0", "--records=4", "--rest=1s",
+		"--request", "@"+file, "--reset", "true --token S3CRreset", "--schedule", plan)
+	if status != exit.Broken || strings.Contains(fmt.Sprint(l), "S3CR") || !strings.Contains(l.Again, "--token ***") {
+		t.Fatalf("status %d, %+v, %s", status, l, stderr)
+	}
+	wantNoSecret(t, filepath.Dir(filepath.Dir(l.File)), "history.jsonl", "junit.xml", "run.json")
+}
+
+// TestExecSecretsInErrors has a wrong flag, and a program that prints its arguments and ends.
+func TestExecSecretsInErrors(t *testing.T) {
+	t.Parallel()
+	for args, want := range map[string]int{
+		"--web X=http://u:S3CRlogin@localhost:0/S3CR1a2b3c true": exit.Misused,
+		"echo --secret S3CRecho":                                 exit.NotRun,
+	} {
+		dir := t.TempDir()
+		_, stderr, status := runHere(t, append([]string{"exec", "--kafka-port=0", "--s3-port=0", "--out", dir}, strings.Fields(args)...)...)
+		if status != want || !strings.Contains(stderr, "***") {
+			t.Errorf("%s: status %d, %s", args, status, stderr)
+		}
+		wantNoSecret(t, dir, "junit.xml")
+	}
+}
