@@ -11,7 +11,7 @@ const module = "github.com/hopcheck/hopcheck/"
 
 // arrows says what packages may import of this module. The first row that fits a package decides;
 // a name that ends in "/..." stands for what is below it, too. Below cmd, packages without a row are free, but
-// see TestExampleStaysOut. All below sim and cmd may import what is below internal, which imports nothing of ours.
+// see TestExampleStaysOut. All below sim and cmd may import what is below sim/support, which imports nothing of ours.
 var arrows = []struct {
 	importer string
 	may      []string
@@ -32,6 +32,7 @@ var arrows = []struct {
 	}},
 	{"sim/bus", []string{"hops/...", "model", "sim/tap"}},
 	{"sim/internal/memnet", nil},
+	{"sim/support/...", nil},
 	{"sim/decode/...", []string{"sim/decode"}},
 	{"sim/rows", []string{"model", "sim/decode", "sim/tap"}},
 	{"sim/engine", []string{"model", "sim/rows", "sim/schedule", "sim/tap"}},
@@ -135,7 +136,7 @@ func listed(t *testing.T, format string) []string {
 func mayImport(importer, ours string) bool {
 	for _, row := range arrows {
 		if fits(row.importer, importer) {
-			return fitsAny(row.may, ours) || fits("internal/...", ours) && fitsAny([]string{"sim/...", "cmd/..."}, importer)
+			return fitsAny(row.may, ours) || row.may != nil && fits("sim/support/...", ours) && fitsAny([]string{"sim/...", "cmd/..."}, importer)
 		}
 	}
 	return strings.HasPrefix(importer, "cmd/")

@@ -1,8 +1,8 @@
 package engine
 
 import (
-	"github.com/hopcheck/hopcheck/internal/secret"
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
 
 // HideTokens replaces the tokens in the URLs of an event: see [WithoutTokens].

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"unicode/utf16"
 
-	"github.com/hopcheck/hopcheck/internal/bounded"
+	"github.com/hopcheck/hopcheck/sim/support/bounded"
 )
 
 // ReadText reads a file without its byte order mark. UTF-16, which PowerShell writes, becomes UTF-8. A file of more

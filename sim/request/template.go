@@ -10,9 +10,9 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/hopcheck/hopcheck/internal/secret"
 	"github.com/hopcheck/hopcheck/sim/input"
 	"github.com/hopcheck/hopcheck/sim/rows"
+	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
 
 // Template describes requests. Path, Header and Body may have the marks of [input.Fill].

@@ -11,9 +11,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hopcheck/hopcheck/internal/bounded"
 	"github.com/hopcheck/hopcheck/sim/cover"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/bounded"
 )
 
 // The verdicts of a [Result].

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
-	"github.com/hopcheck/hopcheck/internal/bounded"
+	"github.com/hopcheck/hopcheck/sim/support/bounded"
 )
 
 // TestLargeFiles wants one line for a file that is too large, before it is read.

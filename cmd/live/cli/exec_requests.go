@@ -8,10 +8,10 @@ import (
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
-	"github.com/hopcheck/hopcheck/internal/bounded"
-	"github.com/hopcheck/hopcheck/internal/secret"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/request"
+	"github.com/hopcheck/hopcheck/sim/support/bounded"
+	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
 
 // producerFlags adds the flags for programs without group commits. [readRequest] must follow.

@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
-	"github.com/hopcheck/hopcheck/internal/secret"
+	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
 
 // withSecrets makes the credentials in the flags, the arguments and the variables of a command known to package secret,

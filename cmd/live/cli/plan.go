@@ -15,9 +15,9 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/supervise"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/worlds"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
-	"github.com/hopcheck/hopcheck/internal/bounded"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/bounded"
 )
 
 // runFlags are the flags of run.

@@ -11,9 +11,9 @@ import (
 
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/cmd/simrun/screen"
-	"github.com/hopcheck/hopcheck/internal/bounded"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/bounded"
 )
 
 // Limits on a file of events. A line becomes a record, and perhaps a dead letter, which has more headers. By

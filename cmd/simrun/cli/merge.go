@@ -15,7 +15,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/cmd/simrun/pool"
 	"github.com/hopcheck/hopcheck/cmd/simrun/screen"
-	"github.com/hopcheck/hopcheck/internal/bounded"
+	"github.com/hopcheck/hopcheck/sim/support/bounded"
 )
 
 func (p *program) mergeCommand() *cobra.Command {

@@ -12,7 +12,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hopcheck/hopcheck/internal/bounded"
+	"github.com/hopcheck/hopcheck/sim/support/bounded"
 )
 
 // Read returns the statements in some files and folders. Of a folder, it takes all *.sql files that do not undo a

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/hopcheck/hopcheck/internal/scratch"
+	"github.com/hopcheck/hopcheck/sim/support/scratch"
 )
 
 const (

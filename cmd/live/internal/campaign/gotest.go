@@ -19,10 +19,10 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/target"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/worlds"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
-	"github.com/hopcheck/hopcheck/internal/scratch"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/scratch"
 )
 
 // GoTest is the program of a test that calls [sim.CheckHop].

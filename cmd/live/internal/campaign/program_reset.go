@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
-	"github.com/hopcheck/hopcheck/internal/secret"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
 
 // SharesSink reports whether --reset would change the sink of another run.

@@ -11,10 +11,10 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/audit"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/supervise"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
-	"github.com/hopcheck/hopcheck/internal/scratch"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/scratch"
 )
 
 // Run is one run and its verdict.

@@ -12,7 +12,7 @@ import (
 	"path/filepath"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/compare"
-	"github.com/hopcheck/hopcheck/internal/bounded"
+	"github.com/hopcheck/hopcheck/sim/support/bounded"
 )
 
 //go:embed join.py

@@ -7,7 +7,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/hopcheck/hopcheck/internal/bounded"
+	"github.com/hopcheck/hopcheck/sim/support/bounded"
 )
 
 // jdbcParameters finds the parameters of a JDBC URL outside of comments. Spring also resolves ${...} in a variable.

@@ -14,8 +14,8 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/stack"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/target"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/worlds"
-	"github.com/hopcheck/hopcheck/internal/scratch"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/scratch"
 )
 
 // Manifest is what is known of a run from its beginning. Its file holds no secrets.

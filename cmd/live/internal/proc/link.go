@@ -12,11 +12,11 @@ import (
 	"time"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/program"
-	"github.com/hopcheck/hopcheck/internal/secret"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/secret"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
 

@@ -3,8 +3,8 @@ package proc
 import (
 	"errors"
 
-	"github.com/hopcheck/hopcheck/internal/secret"
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
 
 // hidden returns the manifest as its file has it: without the credentials of its program.

@@ -14,7 +14,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/hopcheck/hopcheck/internal/scratch"
+	"github.com/hopcheck/hopcheck/sim/support/scratch"
 )
 
 // Need is a missing program.

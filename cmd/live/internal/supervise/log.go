@@ -3,7 +3,7 @@ package supervise
 import (
 	"os"
 
-	"github.com/hopcheck/hopcheck/internal/secret"
+	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
 
 // hideTokens takes credentials out of the log of a process that has ended. A log that cannot be cleaned is removed.

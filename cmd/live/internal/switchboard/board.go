@@ -17,7 +17,7 @@ import (
 	"syscall"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/sockets"
-	"github.com/hopcheck/hopcheck/internal/scratch"
+	"github.com/hopcheck/hopcheck/sim/support/scratch"
 )
 
 // Board listens at ports of localhost. It is safe for concurrent use.

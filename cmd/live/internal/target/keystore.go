@@ -9,7 +9,7 @@ import (
 	"github.com/pavlo-v-chernykh/keystore-go/v4"
 	"software.sslmate.com/src/go-pkcs12"
 
-	"github.com/hopcheck/hopcheck/internal/bounded"
+	"github.com/hopcheck/hopcheck/sim/support/bounded"
 )
 
 // The variables with the passwords of Java's stores.

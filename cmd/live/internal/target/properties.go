@@ -14,7 +14,7 @@ import (
 
 	"github.com/magiconair/properties"
 
-	"github.com/hopcheck/hopcheck/internal/bounded"
+	"github.com/hopcheck/hopcheck/sim/support/bounded"
 )
 
 // ConfigName is the variable that names a client.properties, as for --command-config of Kafka's own tools.

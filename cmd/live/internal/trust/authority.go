@@ -16,8 +16,8 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/hopcheck/hopcheck/internal/bounded"
-	"github.com/hopcheck/hopcheck/internal/scratch"
+	"github.com/hopcheck/hopcheck/sim/support/bounded"
+	"github.com/hopcheck/hopcheck/sim/support/scratch"
 )
 
 // Folder holds a certificate authority (CA). Several processes may use it at once. The empty one has no CA.

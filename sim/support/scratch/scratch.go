@@ -3,6 +3,8 @@
 // Such a folder has a mark: a file that its process keeps locked. The system ends the lock however the process ends.
 // So a folder whose mark is not locked is left over, and the next process removes it. Folders without a mark are never
 // touched. All functions are safe for concurrent use.
+//
+// It is public only because both sim and the commands need it. It is not for users.
 package scratch
 
 import (
@@ -105,7 +107,7 @@ func removeIfLeft(dir string) {
 	path := filepath.Join(dir, mark)
 	marked := func() bool {
 		info, err := os.Lstat(path)
-		return err == nil && info.Mode().IsRegular()
+		return err == nil && info.Mode().IsRegular() && own(info)
 	}
 	if _, ours := held.Load(dir); ours || !marked() { // on some network drives, a process gets its own lock again
 		return
