@@ -74,7 +74,7 @@ type reportLine struct {
 
 	Saved []campaign.SavedResult `json:"saved,omitempty"`
 
-	typed string // Again with its credentials, for the terminal only
+	published string // Again without its credentials, for pages and JUnit
 }
 
 // reportOf returns the line of a campaign. The page of its table will be at path.
@@ -132,11 +132,12 @@ func (p *program) report(title string, whole any, l reportLine, verdict func(scr
 		}
 		return savedLines(l.Saved) + strings.Join(all, "\n")
 	}
-	p.reported = reported{title, text(false, l.Again), whole}
-	sim.Summarize(title, l.Table.String()+text(false, l.Again))
-	err := p.say(whole, l.Table.Text(screen.Width())+text(screen.Colours(p.out), cmp.Or(l.typed, l.Again)))
+	published := text(false, cmp.Or(l.published, l.Again))
+	p.reported = reported{title, published, whole}
+	sim.Summarize(title, l.Table.String()+published)
+	err := p.say(whole, l.Table.Text(screen.Width())+text(screen.Colours(p.out), l.Again))
 	if err == nil && l.TablePage != "" {
-		err = exit.Failed(schedule.WriteFile(l.TablePage, func(w io.Writer) error { return l.Table.WriteHTML(w, title, text(false, l.Again)) }))
+		err = exit.Failed(schedule.WriteFile(l.TablePage, func(w io.Writer) error { return l.Table.WriteHTML(w, title, published) }))
 	}
 	return errors.Join(err, exit.With(map[string]int{broken: exit.Broken, notTested: exit.Undecided}[l.Verdict], nil))
 }

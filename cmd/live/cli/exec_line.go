@@ -73,8 +73,8 @@ func (p *program) caught(t *campaign.Program, out *campaign.Outcome, l execLine,
 	if out.Runs > 0 {
 		between = " " + scheduleFlag(out.Failed) + between
 	}
-	l.typed = shell(again...) + between + shell(t.Command...)
-	l.Again = shell(secret.Command(again...)...) + between + shell(secret.Command(t.Command...)...)
+	l.Again = shell(again...) + between + shell(t.Command...)
+	l.published = shell(secret.Command(again...)...) + between + shell(secret.Command(t.Command...)...)
 	l.Witness = plainWords(t, l.Witness)
 	for i, name := range l.Broken {
 		l.Broken[i] = brokenClaim(t, name)

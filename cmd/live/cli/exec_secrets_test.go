@@ -116,7 +116,8 @@ func TestExecSecretsOfRequests(t *testing.T) {
 	}
 	l, stderr, status := runExec(t, consumerThat(t, "uncommitted serves early"), "--kafka-port=0", "--s3-port=0", "--records=4", "--rest=1s",
 		"--request", "@"+file, "--reset", "true --token S3CRreset", "--schedule", plan)
-	if status != exit.Broken || strings.Contains(fmt.Sprint(l), "S3CR") || !strings.Contains(l.Again, "--token ***") {
+	again := l.Again // scripts run it
+	if l.Again = ""; status != exit.Broken || strings.Contains(fmt.Sprint(l), "S3CR") || !strings.Contains(again, "--token S3CR") {
 		t.Fatalf("status %d, %+v, %s", status, l, stderr)
 	}
 	wantNoSecret(t, filepath.Dir(filepath.Dir(l.File)), "history.jsonl", "junit.xml", "run.json")
