@@ -59,9 +59,13 @@ func (c Command) Shell(with ShellConfig) (_ *Shell, err error) {
 	}
 	s := &Shell{access: c.newAccess(env, true)}
 	s.onlyReads = !with.Writes
-	if s.args, s.variables, err = s.open([]string{"sh", "-c", with.Command}, append(os.Environ(), c.Target.Environment()...)); err != nil {
+	written := []string{"sh", "-c", with.Command}
+	if s.args, s.variables, err = s.open(written, append(os.Environ(), c.Target.Environment()...)); err != nil {
 		s.Close()
 		return nil, err
+	}
+	if c.Isolation != seal.None { // the guard decides about the addresses in the command, and knows what the user allows
+		s.args = written
 	}
 	s.variables = append(s.variables, with.Env...)
 	return s, nil
