@@ -27,6 +27,7 @@
 // # Reading order
 //
 // Package cli has the commands. Package stack starts the local servers, target finds the servers of a run, worlds
-// its world. Packages supervise and proc run it, with program for other languages. Package audit reads the result.
+// its world. Packages supervise and proc run it, with program for other languages. Packages seal and reach decide
+// the connections of such a program. Package audit reads the result.
 // Package campaign makes a series of runs. Package compare is for existing data.
 package main
