@@ -7,6 +7,7 @@
 //
 // # Reading order
 //
-// decide.go has the rules, and guard.go what they know and print. router.go carries them out, and opening.go reads the
-// first bytes. kinds.go lists kinds of server, address.go matches addresses, and variables.go finds them in variables.
+// run.go has what a router asks and what it gets. decide.go has the rules, and question.go their terms. guard.go keeps
+// and prints what the runs have shown. router.go carries the decisions out, and opening.go reads the first bytes.
+// kinds.go lists kinds of server, address.go matches addresses, and variables.go finds them in variables.
 package reach
