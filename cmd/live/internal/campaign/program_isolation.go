@@ -25,7 +25,7 @@ import (
 var inContainer = regexp.MustCompile(`^(\S*/)?(docker|podman|nerdctl)(-compose)? |` +
 	`(^|[\s/;&|(])(docker|podman|nerdctl)([ -]compose\s(.*\s)?|\s+container\s+|\s+)(run|up|start|exec)(\s|$)`)
 
-// isolate chooses the isolation, unless the user has, and says which one is in force.
+// isolate chooses the isolation, unless the user has, and prepares the line that says which one is in force.
 func (t *Program) isolate() error {
 	s, why := &t.Start, ""
 	switch {
@@ -41,12 +41,13 @@ func (t *Program) isolate() error {
 			why = " (" + err.Error() + ")"
 		}
 	}
-	s.warn(fmt.Sprintf(map[seal.Level]string{
+	line := fmt.Sprintf(map[seal.Level]string{
 		seal.OwnNetwork: "isolation: network%s. Each run has its own, in which every host name and port leads to the test",
 		seal.Filter:     "isolation: filter%s. Each connection is checked first, but host names must resolve, and runs share ports",
 		seal.None: "warning: isolation: none%s. The program can reach every server that its settings name. It is stopped at " +
 			"the first foreign connection that the test can see",
-	}[s.Isolation], why))
+	}[s.Isolation], why)
+	s.announce = sync.OnceFunc(func() { s.warn(line) })
 	return nil
 }
 
@@ -81,6 +82,7 @@ var fences atomic.Int64
 // newFence prepares a run. watched says that it is one of the first. Call close also after an error.
 func (t *Program) newFence(fronts []programs.Front, direct []string, watched bool) (f *fence, err error) {
 	s := &t.Start
+	s.announce() // not earlier, so that a mistake in the input is the only line
 	f = &fence{socket: filepath.Join(s.board.Dir, fmt.Sprintf("g%x", fences.Add(1)))}
 	f.Run = reach.Run{Guard: &s.Guard, Provides: s.provided(fronts), Direct: direct, Listens: f.listens, Retries: watched && !s.trust.Insists()}
 	if s.Isolation == seal.OwnNetwork {

@@ -26,10 +26,11 @@ type Start struct {
 	Isolation seal.Level
 	Guard     reach.Guard
 
-	warn  func(text string)
-	trust trust.Folder
-	noTLS bool
-	board *switchboard.Board
+	warn     func(text string)
+	announce func() // prints the isolation, once
+	trust    trust.Folder
+	noTLS    bool
+	board    *switchboard.Board
 }
 
 // Open prepares the runs of a program. warn gets what the user must know before the end. stop is called if the test

@@ -19,7 +19,7 @@ import (
 // Guard has the rules of one test, and what its runs have shown. It is safe for concurrent use, once its fields are set.
 type Guard struct {
 	// Allow are servers that the program may reach. Refuse are those that it can do without.
-	Allow, Refuse []Address
+	Allow, Refuse Addresses
 	// OwnDatabase lets the program reach the servers that its variables name.
 	OwnDatabase bool
 	// Say prints a line. It returns before the connection goes on.
