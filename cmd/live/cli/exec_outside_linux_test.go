@@ -27,14 +27,15 @@ func TestExecOutside(t *testing.T) {
 		runners []runner
 		test    func(*site)
 	}{
-		"without the test": {ownNetwork, unguarded},
-		"replaced":         {everyRunner, replaced},
-		"printed":          {everyRunner, printed},
-		"refused":          {everyRunner, refused},
-		"allowed":          {bothLevels, allowed},
-		"commands":         {bothLevels, commands},
-		"names and ports":  {ownNetwork, namesAndPorts},
-		"no isolation":     {ownNetwork, stopped},
+		"without the test":     {ownNetwork, unguarded},
+		"replaced":             {everyRunner, replaced},
+		"printed":              {everyRunner, printed},
+		"refused":              {everyRunner, refused},
+		"allowed":              {bothLevels, allowed},
+		"commands":             {bothLevels, commands},
+		"names and ports":      {ownNetwork, namesAndPorts},
+		"replicas at one port": {ownNetwork, onePort},
+		"no isolation":         {ownNetwork, stopped},
 	} {
 		for _, r := range c.runners {
 			t.Run(fmt.Sprint(name, " as ", r), func(t *testing.T) {
@@ -138,6 +139,11 @@ func namesAndPorts(s *site) {
 	if runs := slices.Compact(slices.Sorted(slices.Values(turns))); r.Runs != 4 || len(turns) == len(runs) || strings.Contains(fmt.Sprint(r.Warnings), "beside other runs") {
 		s.Errorf("%d runs, of which %d took %d turns: %q", r.Runs, len(runs), len(turns), r.Warnings)
 	}
+}
+
+// onePort has no verdict: in production, each replica would have a machine of its own.
+func onePort(s *site) {
+	s.saidOnce(s.exec(exit.NotRun, settings{Kafka: "kafka:9092", Listen: ":8080"}, "--replicas=2"), "share their ports")
 }
 
 // stopped has no isolation, so the program gets as far as the other Kafka.

@@ -47,7 +47,7 @@ func (w *watch) advice(servers []reach.Server) string {
 		provided := w.fence != nil && slices.ContainsFunc(w.fence.Provides, func(p reach.Provided) bool {
 			return p.Protocol == s.Protocol && s.Protocol != reach.HTTP
 		})
-		if advice := w.of.Start.adviceFor(s, provided); advice != "" {
+		if advice := w.of.Start.adviceFor(s, provided); advice != "" && !(s.Local() && w.listens[s.Port]) {
 			return fmt.Sprintf("It seems to need %s: %s", s, advice)
 		}
 	}

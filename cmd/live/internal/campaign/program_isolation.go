@@ -71,6 +71,7 @@ type fence struct {
 	network seal.Network
 	socket  string // of the guard
 	ends    []func()
+	again   atomic.Bool // the guard wants the run repeated
 
 	mu    sync.Mutex
 	lives []int // their process IDs, the newest last
@@ -85,6 +86,9 @@ func (t *Program) newFence(fronts []programs.Front, direct []string, watched boo
 	s.announce() // not earlier, so that a mistake in the input is the only line
 	f = &fence{socket: filepath.Join(s.board.Dir, fmt.Sprintf("g%x", fences.Add(1)))}
 	f.Run = reach.Run{Guard: &s.Guard, Provides: s.provided(fronts), Direct: direct, Listens: f.listens, Retries: watched && !s.trust.Insists()}
+	if watched {
+		f.Repeat = func() { f.again.Store(true) }
+	}
 	if s.Isolation == seal.OwnNetwork {
 		if f.Keeper, err = seal.Keep(s.board.Dir); err != nil {
 			return f, err

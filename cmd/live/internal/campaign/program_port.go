@@ -1,14 +1,19 @@
 package campaign
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"maps"
+	"os"
+	"regexp"
 	"slices"
 	"time"
 
+	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/seal"
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/engine"
 )
 
 // otherPortAfter is how long a program may listen elsewhere, as for metrics, before it listens at $PORT.
@@ -41,6 +46,20 @@ func (w *watch) otherPorts() error {
 		return ownPorts(ports)
 	}
 	return nil
+}
+
+var portTaken = regexp.MustCompile(`(?i)(address|port \d+ (is|was)) already in use`)
+
+// replicasCollide reports whether a replica has ended because another one has its port. In production they would have
+// one machine each, so that is no fault of the program.
+func (w *watch) replicasCollide() bool {
+	for replica := 0; w.of.Hop.Replicas > 1 && w.seen.ends > 0 && replica < w.of.Hop.Replicas; replica++ {
+		log, _ := os.ReadFile(w.Folder.Log(engine.Replica(programs.World, replica), 1)) // it may not have started
+		if portTaken.Match(log) && bytes.Contains(log, []byte(programs.Ended)) {
+			return true
+		}
+	}
+	return false
 }
 
 // playAtPort is playWatched, with a second try for a program that has one port in its source.

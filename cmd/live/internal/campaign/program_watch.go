@@ -40,7 +40,8 @@ type watch struct {
 var errUntrusted = errors.New("the program uses TLS, and does not accept the servers of the test. Let it trust the CA in the " +
 	"file $HOPCHECK_CA_FILE (in librdkafka: ssl.ca.location), or say by --ca-file where it looks for its CA")
 
-// playWatched plays a first run without faults. A program that refuses our certificate gets more tries.
+// playWatched plays a first run without faults. A program that refuses our certificate gets more tries, and so does
+// one of whose connections the guard has spoiled to learn a protocol.
 func (t *Program) playWatched(ctx context.Context, w sim.World) (*attempt, error) {
 	watched, stop := context.WithCancel(ctx)
 	defer stop()
@@ -50,6 +51,10 @@ func (t *Program) playWatched(ctx context.Context, w sim.World) (*attempt, error
 		reports: make(map[string]bool), listens: make(map[uint16]bool),
 	}
 	_, err := t.playAs(watched, a, w, sim.UsualPace, noFaults)
+	if a.fence != nil && a.fence.again.Load() && ctx.Err() == nil {
+		a.forget()
+		return t.playWatched(ctx, w)
+	}
 	if a.watch.why == nil || ctx.Err() != nil {
 		return a, err
 	}
@@ -73,7 +78,7 @@ func (w *watch) attach() {
 		if w.lookAtSockets(); w.why == nil {
 			w.why = w.hopeless(drained)
 		}
-		if w.why != nil {
+		if w.why != nil || w.fence.again.Load() {
 			w.stop()
 		} else if !drained {
 			w.speak()
@@ -132,6 +137,9 @@ func (w *watch) hopeless(drained bool) error {
 		return errUntrusted
 	case w.reports[programs.FailedLogin]:
 		return errors.New("the login of the program failed. " + programs.PasswordAdvice)
+	case w.replicasCollide():
+		return errors.New("the replicas of a run share their ports, and one has ended because its port was in use. Let the " +
+			"program choose its port by the variable HOPCHECK_REPLICA, or test one replica")
 	case w.exits >= mostExits*w.of.Hop.Replicas && !drained && w.seen.drained.IsZero() && w.seen.written < len(w.seen.ids):
 		return fmt.Errorf("the program ended %d times without progress, in a run without faults", w.exits)
 	}

@@ -28,6 +28,9 @@ func (t *Program) AddWeb(services []web.Service) {
 			t.Start.Guard.Allow = append(t.Start.Guard.Allow, addressesOf(s)...)
 			continue
 		}
+		if s.Mock != nil && t.Start.Guard.Refuse.Cover(mockOf(s)) {
+			continue
+		}
 		if t.Servers = append(t.Servers, t.webServer(s)); s.Host != "" && !web.Local(s.Host) {
 			remote = append(remote, s)
 		}
@@ -54,11 +57,15 @@ func (t *Program) announced(s web.Service) http.Handler {
 	if s.Mock == nil {
 		return s.Handler
 	}
-	mock, _ := reach.Parse(s.Mock.Scheme + "://" + s.Mock.Host) // it was read as a URL
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		t.Start.Guard.Mock(mock)
+		t.Start.Guard.Mock(mockOf(s))
 		s.Handler.ServeHTTP(w, r)
 	})
+}
+
+func mockOf(s web.Service) reach.Address {
+	a, _ := reach.Parse(s.Mock.Scheme + "://" + s.Mock.Host) // it was read as a URL
+	return a
 }
 
 // addressesOf returns those at which the program would find a service without the test.

@@ -38,7 +38,7 @@ func Parse(text string) (a Address, err error) {
 	if !strings.Contains(text, "://") {
 		text = "//" + text
 	}
-	const want = "want a host such as db.example.com, with or without :PORT, or the path of a socket"
+	const want = "want a host such as db.example.com, with or without :PORT, or the absolute path of a socket"
 	u, err := url.Parse(strings.TrimPrefix(text, "jdbc:"))
 	if err != nil || u.Scheme == "" && u.Path != "" {
 		return a, errors.New(want)
@@ -46,7 +46,7 @@ func Parse(text string) (a Address, err error) {
 	a.Host = strings.TrimSuffix(strings.ToLower(u.Hostname()), ".")
 	if ip, err := netip.ParseAddr(a.Host); err == nil {
 		a.Host = ip.Unmap().String()
-	} else if !hostName.MatchString(a.Host) {
+	} else if !hostName.MatchString(a.Host) || strings.HasSuffix(a.Host, ".sock") {
 		return a, errors.New(want)
 	}
 	if u.Port() == "" {
@@ -80,7 +80,7 @@ func (a Address) Plain() Address {
 // Local reports whether the server is on this machine. It resolves no name.
 func (a Address) Local() bool {
 	ip, _ := netip.ParseAddr(a.Host)
-	return a.unix() || a.Plain().Host == "localhost" || ip.IsLoopback() || ip == seal.Own || slices.Contains(ownAddresses(), ip)
+	return a.unix() || a.Plain().Host == "localhost" || ip.IsLoopback() || ip == seal.Own || ip == seal.Own6 || slices.Contains(ownAddresses(), ip)
 }
 
 var ownAddresses = sync.OnceValue(func() (all []netip.Addr) {

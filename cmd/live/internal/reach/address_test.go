@@ -17,7 +17,7 @@ func TestParse(t *testing.T) {
 		"*.example.com": "*.example.com", "/tmp/mysql.sock": "/tmp/mysql.sock", "https://u:secret@a/b?c": "a:443",
 		"jdbc:mysql://a/shop": "a:3306",
 
-		"": "", "a b": "", "a:0": "", "a:65536": "", "a:b": "", ":80": "", "10.0.0.0/8": "", "a*b": "", "u:secret@a:x": "",
+		"": "", "a b": "", "a:0": "", "a:65536": "", "a:b": "", ":80": "", "10.0.0.0/8": "", "a*b": "", "my.sock": "", "u:secret@a:x": "",
 	} {
 		a, err := Parse(text)
 		if (err != nil) != (want == "") || err == nil && a.String() != want || err != nil && strings.Contains(err.Error(), "secret") {
@@ -78,6 +78,7 @@ func TestRecognize(t *testing.T) {
 		"HTTP  b.test:443":      writes("CONNECT b.test:443 HTTP/1.1\r\n\r\n"),
 		"HTTP b.test b.test:80": writes("GET http://b.test/x HTTP/1.1\r\nhost: b.test\r\n\r\n"),
 		"  ":                    writes("\x00\x00\x00\x2d" + strings.Repeat("\x00", 45)), // ZooKeeper
+		"SOCKS  ":               writes("\x05\x01\x00"),
 		"HTTP c.test ": func(conn net.Conn) {
 			_ = tls.Client(conn, &tls.Config{ServerName: "c.test", NextProtos: []string{"h2", "http/1.1"}}).Handshake()
 		},

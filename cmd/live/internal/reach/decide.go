@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/sockets"
 	"github.com/hopcheck/hopcheck/sim/serve"
 )
 
@@ -24,8 +25,11 @@ func (r *Run) Decide(c Connection) Decision {
 		return Decision{Do: Leave}
 	}
 	if q.dispensable() {
-		r.sayOnce("refused", q.server, "connections to %s are refused, and the test goes on. To let them pass, add --allow %s", q.server, q.server.Address)
+		r.sayOnce("refused", q.server, "connections to %s are refused, and the test goes on", q.server)
 		return Decision{Do: Refuse}
+	}
+	if c.Stage == Encrypted && q.among(q.Allow) { // it is to pass with its own TLS, so only the server can say what it is
+		q = q.probed()
 	}
 	d := Decision{Key: q.ours(), Real: q.real}
 	if d.Do = q.action(d.Key != ""); d.Do == Pass && web(q.server.Protocol) && d.Key == "" {
@@ -36,9 +40,25 @@ func (r *Run) Decide(c Connection) Decision {
 
 func (q question) own() bool { return q.ownsPort(q.real.Port) || q.Listens(q.real) }
 
+func (q question) serverSpeaksFirst() bool {
+	return kindNamed(q.server.Protocol).greets || q.greets(q.real)
+}
+
+// closed reports whether a port of this machine is to refuse, as it would without the test. At first, each port accepts,
+// because the program may want Kafka there. If a script only checks whether its own server is up, that misleads it. So
+// the port refuses from the next start on, unless the program has gone on to use a server of the test there.
+func (q question) closed() bool {
+	return q.real.Local() && !q.Checked && has(q.Guard, &q.unused, q.real.Port) && q.ours() == "" && q.provided(q.atUsual).Key == "" &&
+		len(sockets.AtPort(os.Getpid(), q.real.Port)) == 0
+}
+
 // dispensable reports whether the server is refused without ending the test.
 func (q question) dispensable() bool {
-	return !q.Command && (q.among(q.Refuse) || slices.ContainsFunc(dispensable, q.is) && q.ours() == "" && q.passes() == "")
+	named := slices.ContainsFunc(q.Refuse, q.is)
+	if q.Stage != Dialed || q.serverSpeaksFirst() { // else its first bytes may still show another host at that address
+		named = q.among(q.Refuse)
+	}
+	return !q.Command && (named || slices.ContainsFunc(dispensable, q.is) && q.ours() == "" && q.passes() == "")
 }
 
 // action has the rules for each stage. ours says that the test has a server for the connection.
@@ -47,7 +67,9 @@ func (q question) action(ours bool) Action {
 	passes := !ours && !q.To.unix() && q.passes() != ""
 	switch q.Stage {
 	case Dialed: // any protocol may be at the ports of HTTP, but Kafka is not at that of a database
-		switch greets := kind.greets || q.greets(q.real); {
+		switch greets := q.serverSpeaksFirst(); {
+		case q.closed():
+			return Refuse
 		case passes && (greets || q.real.Local() && kind.name != "" && kind.name != HTTP):
 			return Pass
 		case ours || !greets:
@@ -69,14 +91,7 @@ func (q question) action(ours bool) Action {
 			return Look
 		}
 	case Distrusted:
-		if q.miss(q.server); ours || q.Retries {
-			return Replace
-		}
-		if q.server.Protocol == "" {
-			q.end(fmt.Sprintf("the program uses TLS for %s, and does not trust the CA of the test. So the protocol cannot be seen, and "+
-				"it was refused. If that is Kafka, let it trust the file $HOPCHECK_CA_FILE. Otherwise add --allow %[1]s", q.server))
-			return Refuse
-		}
+		return q.distrusted(passes)
 	case Spoke:
 		switch {
 		case ours:
@@ -85,8 +100,8 @@ func (q question) action(ours bool) Action {
 		case passes:
 			return Pass
 		}
-	case Absent:
-		q.miss(q.server)
+	case Absent, Empty:
+		q.unserved(q.Stage == Absent || !ours && !passes)
 		return Refuse
 	case Passing:
 		q.learn(q.real, q.Protocol, q.Greeted)
@@ -95,6 +110,47 @@ func (q question) action(ours bool) Action {
 	}
 	q.refused()
 	return Refuse
+}
+
+// distrusted handles a program that has refused our certificate. Replace lets the run try other ways to trust it.
+func (q question) distrusted(passes bool) Action {
+	if passes && q.server.Protocol == "" && q.Repeat != nil {
+		if q = q.probed(); q.server.Protocol != "" && q.ours() == "" { // from now on, it passes with its own TLS
+			q.Repeat()
+			return Refuse
+		}
+	}
+	if q.miss(q.server); q.ours() != "" || q.Retries {
+		return Replace
+	}
+	if q.server.Protocol == "" {
+		lines := []string{
+			fmt.Sprintf("the program uses TLS for %s, and does not trust the CA of the test. So the protocol cannot be seen, and the "+
+				"connection was refused", q.server),
+			"  if it is Kafka, let the program trust the file $HOPCHECK_CA_FILE",
+		}
+		if flag := Guess(q.server.Address, "").Flag(false); flag != "" {
+			lines = append(lines, "  if it is a web service, do that too, and add "+flag)
+		}
+		q.end(append(lines, "  to let it reach the real server, add --allow "+q.server.Address.String())...)
+		return Refuse
+	}
+	q.refused()
+	return Refuse
+}
+
+// unserved notes a connection that has ended without a server. missed says that the program may need that server.
+func (q question) unserved(missed bool) {
+	if q.real.Local() {
+		note(q.Guard, &q.unused, q.real.Port)
+	}
+	if missed {
+		q.miss(q.server)
+	}
+	if q.Waited {
+		q.sayOnce("waited", q.server, "the program has connected to %s, and sent nothing. If it has waited for a greeting, "+
+			"as from MySQL, add --allow %s", q.server, q.server.Address)
+	}
 }
 
 // unixSocket decides by the path alone. Such sockets can carry files and credentials, so we stand between only to replace.

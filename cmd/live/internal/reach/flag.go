@@ -1,9 +1,17 @@
 package reach
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // Addresses is the value of a flag that takes addresses, also several with commas. Of a URL it keeps only the host and the port.
 type Addresses []Address
+
+// Cover reports whether one of them names a server, without resolving a name.
+func (f *Addresses) Cover(server Address) bool {
+	return slices.ContainsFunc(*f, func(a Address) bool { return a.covers(server) })
+}
 
 func (f *Addresses) Type() string { return "stringArray" }
 

@@ -26,14 +26,19 @@ type Guard struct {
 	Say func(text string)
 	// Stop is called at each refusal that ends the test.
 	Stop func()
+	// Dial connects to a server that may pass, to ask for its protocol. It is usually [Dial].
+	Dial func(Address) (net.Conn, error)
 
 	variables sync.Once
 	named     []Server
+	probing   sync.Mutex
 
 	mu        sync.Mutex
 	protocols map[Address]string // as seen
 	greeters  []Address
-	ports     []uint16 // of the program
+	probes    []Address // that were asked for their protocol
+	ports     []uint16  // of the program
+	unused    []uint16  // ports of this machine at which the program has wanted no server of the test
 	said      []string
 	outside   []string
 	missed    []Server
@@ -212,6 +217,9 @@ func (q question) passed() {
 		return
 	}
 	text := fmt.Sprintf("the program reaches %s, outside the test: %s", q.server, q.passes())
+	if q.Target != (Address{}) {
+		text += ". It uses the proxy " + q.real.String()
+	}
 	if flag := q.server.Flag(false); flag != "" && !q.OwnDatabase && !q.among(q.Allow) {
 		text += ". What it writes there stays, and is not judged. To replace that server, add " + flag
 	}

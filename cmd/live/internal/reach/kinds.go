@@ -14,6 +14,7 @@ const (
 	Postgres = "PostgreSQL"
 	Redis    = "Redis"
 	HTTP     = "HTTP"
+	socks    = "SOCKS"
 	http2    = "gRPC or HTTP/2"
 )
 

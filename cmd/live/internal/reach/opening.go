@@ -69,11 +69,16 @@ func (o *opening) within(d time.Duration) bool {
 	}
 }
 
+// blank reports whether a client has said nothing. A script checks a port by `echo >/dev/tcp/HOST/PORT`.
+func blank(first []byte) bool { return len(bytes.Trim(first, "\r\n")) == 0 }
+
 func beginsTLS(first []byte) bool { return len(first) > 1 && first[0] == 0x16 && first[1] == 3 }
 
 // recognizable reports whether the first bytes of a client show all that [recognize] needs.
 func recognizable(first []byte) bool {
 	switch protocol := serve.Recognize("", first).Name; {
+	case blank(first):
+		return false
 	case beginsTLS(first):
 		return len(first) >= 5 && len(first)-5 >= int(binary.BigEndian.Uint16(first[3:]))
 	case protocol == HTTP || protocol == serve.S3 || protocol == serve.Registry:
@@ -101,6 +106,8 @@ func (c *Connection) recognize(first []byte) {
 		c.Protocol = HTTP
 	case c.Protocol == serve.Kafka && !plausibleKafka(first):
 		c.Protocol = ""
+	case c.Protocol == "" && beginsSOCKS(first):
+		c.Protocol = socks
 	}
 	if !web(c.Protocol) {
 		return
@@ -117,6 +124,11 @@ func (c *Connection) recognize(first []byte) {
 
 func web(protocol string) bool {
 	return protocol == HTTP || protocol == serve.S3 || protocol == serve.Registry
+}
+
+// beginsSOCKS looks for the list of methods in version 5, or a request to connect in version 4.
+func beginsSOCKS(b []byte) bool {
+	return len(b) > 2 && b[0] == 5 && len(b) == 2+int(b[1]) || len(b) > 8 && b[0] == 4 && b[1] == 1 && b[len(b)-1] == 0
 }
 
 // plausibleKafka rules out ZooKeeper and Pulsar, whose first messages look like Produce in a version that no client has.

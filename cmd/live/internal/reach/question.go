@@ -20,7 +20,7 @@ type question struct {
 func (r *Run) question(c Connection) question {
 	q := question{Run: r, Connection: c, real: c.To}
 	if ip, err := netip.ParseAddr(c.To.Host); err == nil && r.Keeper != nil {
-		if q.real.Host = cmp.Or(r.Keeper.NameOf(ip), c.To.Host); ip == seal.Own {
+		if q.real.Host = cmp.Or(r.Keeper.NameOf(ip), c.To.Host); ip == seal.Own || ip == seal.Own6 {
 			q.real.Host = "127.0.0.1"
 		}
 	}
@@ -34,6 +34,8 @@ func (r *Run) question(c Connection) question {
 			q.server.Protocol = serve.S3
 		} else if web(known) {
 			q.server.Protocol = known
+		} else if q.server.Protocol == HTTP && c.Protocol == "" && r.protocolInVariables(q.real) == "" {
+			q.server.Protocol = known // the port proves nothing: Strimzi's routes have Kafka at 443
 		}
 	}
 	return q
@@ -75,10 +77,12 @@ func (q question) is(rule Address) bool {
 	return rule.covers(q.real) || q.Named != "" && rule.covers(Address{q.Named, q.real.Port})
 }
 
-// among is like is, and also resolves the names in rules if only an IP address is known.
+// among is like is, and also resolves the names in rules if only an IP address is known. If the connection has said
+// a name, that decides, because two hosts may have one address.
 func (q question) among(rules []Address) bool {
+	_, noIP := netip.ParseAddr(q.Named)
 	return slices.ContainsFunc(rules, q.is) ||
-		q.Target == (Address{}) && slices.ContainsFunc(rules, func(rule Address) bool { return q.resolvesTo(rule, q.real) })
+		q.Target == (Address{}) && (q.Named == "" || noIP == nil) && slices.ContainsFunc(rules, func(rule Address) bool { return q.resolvesTo(rule, q.real) })
 }
 
 // passes returns why the program may reach the real server, or "".
@@ -86,6 +90,8 @@ func (q question) passes() string {
 	switch {
 	case q.among(q.Allow):
 		return "you have allowed it"
+	case q.server.Protocol == socks && !q.Command: // it leads to servers that we do not see
+		return ""
 	case q.server.Local():
 		return "it is on this machine"
 	case q.Command:

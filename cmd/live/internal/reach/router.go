@@ -3,7 +3,6 @@ package reach
 import (
 	"crypto/tls"
 	"errors"
-	"io"
 	"net"
 	"net/rpc"
 	"strings"
@@ -36,8 +35,9 @@ type Router struct {
 	TLS       func(hosts ...string) *tls.Config
 	Distrusts func(key string)
 
-	once  sync.Once
-	guard *rpc.Client // nil if it cannot be reached
+	checked sync.Map // by Address: see [Connection].Checked
+	once    sync.Once
+	guard   *rpc.Client // nil if it cannot be reached
 }
 
 // Close ends the connection to the guard. All further connections are refused.
@@ -62,6 +62,10 @@ type route struct {
 // ask gets the decision for a stage. Without the guard, the run is over, and nothing passes.
 func (r *route) ask(stage Stage) Action {
 	r.once.Do(func() { r.guard, _ = rpc.Dial("unix", r.Guard) })
+	if stage == Absent || stage == Empty {
+		r.checked.Store(r.To, true)
+	}
+	_, r.Checked = r.checked.Load(r.To)
 	var d Decision
 	if r.Stage = stage; r.guard == nil || r.guard.Call("Run.Decide", r.Connection, &d) != nil {
 		d = Decision{Do: Refuse}
@@ -161,10 +165,11 @@ func (r *route) speaks() bool {
 				return false
 			}
 		case Refuse:
-			if !r.program.within(givesUpIn) || len(r.program.first) == 0 {
+			if !r.program.within(givesUpIn) {
 				r.ask(Unanswered)
 				return false
 			}
+			r.Waited = true
 		}
 	}
 	if r.server != nil {
@@ -177,10 +182,15 @@ func (r *route) speaks() bool {
 			return false
 		}
 	}
-	if <-r.program.ready; len(r.program.first) == 0 && r.secure { // some clients check a certificate after the handshake
+	switch <-r.program.ready; {
+	case !blank(r.program.first):
+		return true
+	case r.secure: // some clients check a certificate after the handshake
 		r.ask(Distrusted)
+	default:
+		r.ask(Empty)
 	}
-	return len(r.program.first) > 0
+	return false
 }
 
 // decrypt ends the program's TLS here, to see the protocol inside.
@@ -208,66 +218,4 @@ func (r *route) hosts() []string {
 		}
 	}
 	return hosts
-}
-
-// dial connects to the real server, unless that is done.
-func (r *route) dial() (err error) {
-	if r.server != nil {
-		return nil
-	}
-	var conn net.Conn
-	// A client tries each address of localhost until one accepts. Here the first one has accepted.
-	for _, to := range []Address{r.Real, {"127.0.0.1", r.Real.Port}, {"::1", r.Real.Port}} {
-		var failed error
-		if conn, failed = net.DialTimeout("tcp", to.String(), dialIn); err == nil || failed == nil {
-			err = failed
-		}
-		if err == nil || r.Real.Plain().Host != "localhost" {
-			break
-		}
-	}
-	if err != nil {
-		return err
-	}
-	if r.secure {
-		conn = tls.Client(conn, clientTLS(r.Real, r.Named))
-	}
-	r.server = readAhead(conn, func([]byte) bool { return true })
-	return nil
-}
-
-// clientTLS is for a server whose client has checked our certificate in the place of its own. A server of another
-// machine must have one that this machine trusts.
-func clientTLS(server Address, named string) *tls.Config {
-	if named == "" {
-		named = server.Host
-	}
-	return &tls.Config{ServerName: named, InsecureSkipVerify: server.Local()}
-}
-
-func (r *route) hangUp() {
-	if r.server != nil {
-		_ = r.server.Close() // nothing is left to write
-	}
-	r.server = nil
-}
-
-// join lets the guard print the server, and then passes bytes in both directions until both have ended.
-func (r *route) join() {
-	if r.ask(Passing) != Pass {
-		return
-	}
-	if r.pass != nil {
-		r.pass(r.program, r.server)
-		return
-	}
-	var both sync.WaitGroup
-	for _, way := range [][2]*opening{{r.program, r.server}, {r.server, r.program}} {
-		both.Go(func() {
-			if _, err := io.Copy(way[0], way[1]); err != nil || way[0].CloseWrite() != nil {
-				_, _ = way[0].Close(), way[1].Close()
-			}
-		})
-	}
-	both.Wait()
 }

@@ -29,6 +29,8 @@ type Run struct {
 	Listens func(Address) bool
 	// Retries says that the run is repeated with more ways to trust our CA, if the program refuses that.
 	Retries bool
+	// Repeat ends the run and starts it again. It is nil if that is not possible.
+	Repeat func()
 }
 
 // Serve answers routers at the path of a socket, until end is called.
@@ -62,12 +64,14 @@ type Connection struct {
 	To      Address // an IP address or a path
 	Unread  string  // why To could not be read
 	Command bool    // it is from --sink or --reset
+	Checked bool    // the same process has connected there before, and was not served
 	Stage   Stage
 
 	// From its first bytes.
 	Protocol string
 	Named    string  // the host, as TLS or HTTP names it
 	Target   Address // the server behind To, if that is a proxy for HTTP
+	Waited   bool    // the program has sent nothing for a second, to a server that must not be reached
 	Greeted  bool    // the server has spoken first
 }
 
@@ -78,7 +82,8 @@ type Stage int
 const (
 	Dialed     Stage = iota // the program waits in connect
 	Silent                  // it has sent nothing for a second
-	Unanswered              // and then nothing either
+	Unanswered              // and then nothing either, for five more
+	Empty                   // it has closed the connection without a byte
 	Encrypted               // it has begun TLS
 	Distrusted              // and has refused our certificate
 	Spoke                   // its first bytes are known

@@ -21,9 +21,9 @@ import (
 var inKeeper bool
 
 // keep is the program of a [Keeper]. It takes requests at a path until its standard input ends.
-func keep(path string) error {
+func keep(path string, ipv6 bool) error {
 	inKeeper = true
-	if err := interfaces(); err != nil {
+	if err := interfaces(ipv6); err != nil {
 		return fmt.Errorf("setting up a network namespace: %w", err)
 	}
 	if err := ownResolver(path + ".conf"); err != nil {
@@ -43,17 +43,27 @@ func keep(path string) error {
 
 // interfaces makes each IPv4 address one of this network. So a program can bind the address that its host name has, and
 // UDP goes nowhere. It also adds the address Own: without one beside 127.0.0.1, glibc may not look up IPv4 addresses.
-func interfaces() error {
+func interfaces(ipv6 bool) error {
 	const lo = 1 // the index of the loopback interface
 	type address struct {
 		unix.IfAddrmsg
 		unix.RtAttr
 		ip [4]byte
 	}
+	type address6 struct {
+		unix.IfAddrmsg
+		unix.RtAttr
+		ip [16]byte
+	}
 	type route struct {
 		unix.RtMsg
 		unix.RtAttr
 		device uint32
+	}
+	if ipv6 { // a new network may have it turned off, and most programs do without
+		_ = netlink(unix.RTM_NEWADDR, address6{
+			unix.IfAddrmsg{Family: unix.AF_INET6, Prefixlen: 128, Index: lo}, unix.RtAttr{Len: 20, Type: unix.IFA_LOCAL}, Own6.As16(),
+		})
 	}
 	return errors.Join(
 		netlink(unix.RTM_SETLINK, unix.IfInfomsg{Index: lo, Flags: unix.IFF_UP, Change: unix.IFF_UP}),

@@ -29,7 +29,7 @@ func init() {
 	case "":
 		return
 	case "keeper":
-		err = keep(os.Args[1])
+		err = keep(os.Args[1], os.Args[2] == "true")
 	case "probe":
 		err = knock()
 	}
@@ -48,7 +48,7 @@ var networks atomic.Int64
 // Keep makes a network. dir is a folder with a short path, which only this user can enter, and only this process uses.
 func Keep(dir string) (*Keeper, error) {
 	k := &Keeper{Network: Network(filepath.Join(dir, fmt.Sprintf("n%x", networks.Add(1)))), names: new(names)}
-	cmd := exec.Command(self, string(k.Network))
+	cmd := exec.Command(self, string(k.Network), fmt.Sprint(hasIPv6()))
 	cmd.Args[0], cmd.Env, cmd.SysProcAttr = "hopcheck-network", append(os.Environ(), role+"=keeper"), namespaces()
 	in, inErr := cmd.StdinPipe() // the keeper ends at its end
 	out, outErr := cmd.StdoutPipe()
@@ -76,6 +76,12 @@ func Keep(dir string) (*Keeper, error) {
 	}
 	go k.names.serve(resolver)
 	return k, nil
+}
+
+// hasIPv6 reports whether this machine has an IPv6 address beside ::1. Only then does glibc return such addresses.
+func hasIPv6() bool {
+	addresses, _ := os.ReadFile("/proc/net/if_inet6") // it is missing without IPv6
+	return bytes.Count(addresses, []byte("\n")) > bytes.Count(addresses, []byte(strings.Repeat("0", 31)+"1 "))
 }
 
 // namespaces returns the attributes of a keeper. It has the IDs of the user, and rights only over its own namespaces.

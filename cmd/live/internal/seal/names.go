@@ -18,6 +18,9 @@ import (
 // reserves these for tests, so no real server has one.
 var Own = netip.AddrFrom4([4]byte{198, 18, 0, 1})
 
+// Own6 is its IPv6 address, if this machine has one too. RFC 5180 reserves it.
+var Own6 = netip.MustParseAddr("2001:2::1")
+
 const mostNames = 1<<17 - 2
 
 // names is the DNS server of a network. Each name gets its own address, so a connection shows which name was meant.
