@@ -7,8 +7,6 @@ import (
 	"math"
 	"os"
 	"os/signal"
-	"slices"
-	"strings"
 	"syscall"
 
 	"github.com/spf13/cobra"
@@ -43,10 +41,11 @@ type streams struct{ out, err io.Writer }
 func run(ctx context.Context, args []string, to streams) int {
 	root := newRoot(to)
 	defer keepConfig(root)()
-	command := slices.IndexFunc(args, func(arg string) bool { return !strings.HasPrefix(arg, "-") })
-	for i := range args {
-		if args[i] == "-run" && command >= 0 && args[command] != "exec" { // like go test; exec passes arguments on
-			args[i] = "--run"
+	if command, _, _ := root.Find(args); command != root && command.Name() != "exec" { // exec passes arguments on
+		for i := range args {
+			if args[i] == "-run" { // like go test
+				args[i] = "--run"
+			}
 		}
 	}
 	root.SetOut(to.out)

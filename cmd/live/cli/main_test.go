@@ -76,6 +76,15 @@ func TestBadInput(t *testing.T) {
 	}
 }
 
+// TestExecKeepsArguments has a flag with a value before the command. That value is not the name of the command.
+func TestExecKeepsArguments(t *testing.T) {
+	_, stderr, _ := runHere(t, "--command-config", savedAs(t, "client.properties", ""), "exec", "--out", t.TempDir(), "--kafka-port=0",
+		"--s3-port=0", "--", "sh", "-c", `echo "got $0"`, "-run")
+	if !strings.Contains(stderr, "got -run") {
+		t.Errorf("the program has got another argument:\n%s", stderr)
+	}
+}
+
 func TestDownOfNothing(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "none")
 	out, stderr, status := runHere(t, "down", "--dir", dir)
