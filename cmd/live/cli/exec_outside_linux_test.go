@@ -89,7 +89,8 @@ func refused(s *site) {
 	s.saidOnce(s.exec(exit.NotRun, settings{Kafka: kafka, Postgres: there.Postgres}), "PostgreSQL at "+there.Postgres, "--postgres", "--allow "+there.Postgres)
 	s.saidOnce(s.exec(exit.NotRun, settings{Kafka: kafka, Redis: there.Redis}, "REDIS_URL=redis://"+there.Redis), "Redis at "+there.Redis, "--redis")
 	s.saidOnce(s.exec(exit.NotRun, settings{Kafka: kafka, Web: there.Web}, "--sink=true"), "HTTP at "+there.Web, "--web "+there.Web)
-	if s.nobody == s.docker { // it takes some seconds
+	// The test waits 6 s for the first byte of this client. So it runs once at each level of isolation, not for each user.
+	if s.nobody == s.docker {
 		s.saidOnce(s.exec(exit.NotRun, settings{Kafka: kafka, Greeter: there.Greeter}), "waits for a greeting", "--allow "+there.Greeter)
 	}
 	s.reached()

@@ -99,8 +99,8 @@ func (a *access) listensAt(address netip.AddrPort) bool {
 	return slices.ContainsFunc(a.listeners, func(l net.Listener) bool { return l.Addr().String() == address.String() })
 }
 
-// close ends the listeners. A life does not need that, because its process ends.
-func (a *access) close() {
+// Close ends the listeners. A life does not need that, because its process ends.
+func (a *access) Close() {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	for _, l := range a.listeners {

@@ -71,9 +71,6 @@ func (c Command) Shell(with ShellConfig) (_ *Shell, err error) {
 	return s, nil
 }
 
-// Close ends its listeners.
-func (s *Shell) Close() { s.close() }
-
 // Output runs the command, and returns what it has printed. An error has what it has printed to standard error.
 func (s *Shell) Output(ctx context.Context) ([]byte, error) {
 	out, outErr := newOutput()

@@ -54,10 +54,9 @@ func (q question) closed() bool {
 
 // dispensable reports whether the server is refused without ending the test.
 func (q question) dispensable() bool {
-	named := slices.ContainsFunc(q.Refuse, q.is)
-	if q.Stage != Dialed || q.serverSpeaksFirst() { // else its first bytes may still show another host at that address
-		named = q.among(q.Refuse)
-	}
+	// A name is resolved only once no first bytes can come that show another host at that IP address.
+	resolve := q.Stage != Dialed || q.serverSpeaksFirst()
+	named := slices.ContainsFunc(q.Refuse, q.is) || resolve && q.among(q.Refuse)
 	return !q.Command && (named || slices.ContainsFunc(dispensable, q.is) && q.ours() == "" && q.passes() == "")
 }
 

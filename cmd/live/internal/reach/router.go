@@ -23,7 +23,7 @@ const (
 
 // Router carries out the decisions about the connections of one program. It is safe for concurrent use.
 type Router struct {
-	// Guard is the Socket of a [Run].
+	// Guard is the path of the socket at which [Run.Serve] answers.
 	Guard   string
 	Network seal.Network
 	// Command says that the program is that of --sink or --reset.
@@ -157,10 +157,8 @@ func (r *route) speaks() bool {
 	if r.server == nil && !r.program.within(speaksIn) {
 		switch r.ask(Silent) {
 		case Pass:
-			if r.dial() != nil && r.To.Local() { // the program may still show that it wants a server of the test
-				break
-			}
-			if r.server == nil {
+			// At a port of this machine, the program may still show that it wants a server of the test.
+			if r.dial() != nil && !r.To.Local() {
 				r.ask(Absent)
 				return false
 			}
