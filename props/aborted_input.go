@@ -11,7 +11,7 @@ import (
 // program does not fetch them with read_uncommitted: it cannot tell them from other records then.
 func AbortedInput(d Delivery) Property {
 	return Property{
-		Name:   "aborted/" + d.Topic,
+		Name:   KindAborted.Of(d.Topic),
 		Says:   "No record of an aborted transaction in " + d.Topic + " has an effect.",
 		Topics: []string{d.Topic},
 		Check:  func(h *model.History) []Broken { return d.of(h).read(h).checkAborted() },

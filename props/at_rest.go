@@ -40,7 +40,7 @@ func (l *ledger) keepsPositions(sink string, known *learnt) bool {
 
 func (d Delivery) lostAtRest() Property {
 	p := Property{
-		Name: "lost/" + d.Topic, Says: "Every record of " + d.Topic + " has an effect when the output has come to rest.",
+		Name: KindLost.Of(d.Topic), Says: "Every record of " + d.Topic + " has an effect when the output has come to rest.",
 		Topics: []string{d.Topic},
 		Check:  func(h *model.History) []Broken { return d.checkLost(h) },
 		Holds:  d.restExample(true, "a"), Breaks: d.restExample(true, "other"),
@@ -74,7 +74,7 @@ func asksFrom(fetch *model.Event, at model.Position) bool {
 
 func (d Delivery) stuckAtRest() Property {
 	return Property{
-		Name: "stuck/" + d.Topic, Says: "After faults stop, the program takes all input, and its output comes to rest.",
+		Name: KindStuck.Of(d.Topic), Says: "After faults stop, the program takes all input, and its output comes to rest.",
 		Check: func(h *model.History) []Broken { return d.checkRests(h) },
 		Holds: "1 0s - heal\n", Breaks: "1 0s - heal\n2 300s - alert not-drained note=5m0s\n",
 	}

@@ -60,7 +60,7 @@ func Lost(d Delivery) Property {
 		return d.lostAtRest()
 	}
 	return Property{
-		Name:   "lost/" + d.Topic,
+		Name:   KindLost.Of(d.Topic),
 		Says:   "Every record of " + d.Topic + " below the committed offset of " + d.Group + " has an effect.",
 		Topics: []string{d.Topic},
 		Groups: []string{d.Group},
@@ -75,7 +75,7 @@ func Lost(d Delivery) Property {
 // Records of the topic with the same ID count as one.
 func Duplicate(d Delivery) Property {
 	return Property{
-		Name:   "duplicate/" + d.Topic,
+		Name:   KindDuplicate.Of(d.Topic),
 		Says:   "No record of " + d.Topic + " has an effect twice.",
 		Topics: []string{d.Topic},
 		Check:  func(h *model.History) []Broken { return d.checkDuplicate(h) },
@@ -94,7 +94,7 @@ func Stuck(d Delivery) Property {
 		return d.stuckAtRest()
 	}
 	return Property{
-		Name:   "stuck/" + d.Topic,
+		Name:   KindStuck.Of(d.Topic),
 		Says:   "After faults stop, " + d.Group + " processes all records of " + d.Topic + ".",
 		Topics: []string{d.Topic},
 		Groups: []string{d.Group},

@@ -17,7 +17,7 @@ func Partial(d Delivery) Property {
 		d.Reference = new(Reference) // so that the one in the history counts
 	}
 	return Property{
-		Name:  "partial/" + d.Topic,
+		Name:  KindPartial.Of(d.Topic),
 		Says:  "A request that failed or got no response has all its rows and records, or none.",
 		Check: func(h *model.History) []Broken { return d.checkRequests(h, func(f Fate) bool { return f.Partial }) },
 		Holds: d.restExample(false, "a", "a"), Breaks: d.restExample(false, "a", "other"),

@@ -75,5 +75,5 @@ func (l *ledger) unwritten(sink string) bool {
 			return e.Kind == model.Observe && (e.Key == key || key == "") && e.Sink == sink
 		})
 	}
-	return strings.HasPrefix(sink, "table ") && observed(model.SQL, "") && !observed("", sink)
+	return sinkKind(sink) == TableSink && observed(model.SQL, "") && !observed("", sink)
 }

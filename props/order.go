@@ -17,7 +17,7 @@ import (
 // the same [Effect].Sink. It concludes nothing about records without a key.
 func Reordered(d Delivery) Property {
 	return Property{
-		Name:   "reordered/" + d.Topic,
+		Name:   KindReordered.Of(d.Topic),
 		Says:   "Records of " + d.Topic + " with the same key have their effects in their order.",
 		Topics: []string{d.Topic},
 		Check:  func(h *model.History) []Broken { return d.checkReordered(h) },
@@ -33,7 +33,7 @@ func Reordered(d Delivery) Property {
 // not Reordered. The effects 2, 1, 2 break Reordered and not Stale.
 func Stale(d Delivery) Property {
 	return Property{
-		Name:   "stale/" + d.Topic,
+		Name:   KindStale.Of(d.Topic),
 		Says:   "The last effect of each key in " + d.Topic + " is that of its last record.",
 		Topics: []string{d.Topic},
 		Check:  func(h *model.History) []Broken { return d.checkStale(h) },

@@ -16,7 +16,7 @@ const OncePerEventClaim = "once per event"
 func OncePerEvent(d Delivery) Property {
 	d.With = append(slices.Clip(d.With), model.InputResent)
 	return Property{
-		Name:   "resent/" + d.Topic,
+		Name:   KindResent.Of(d.Topic),
 		Says:   "An event that is sent to " + d.Topic + " twice has its effect once.",
 		Topics: []string{d.Topic},
 		Check:  func(h *model.History) []Broken { return d.checkResent(h) },

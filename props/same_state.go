@@ -13,21 +13,21 @@ import (
 // SameTotals requires that each sink of results without IDs, such as one with sums, ends as in runs without faults.
 // It cannot tell a loss from a duplicate. See [Delivery.Compares] for the runs of which it concludes nothing.
 func SameTotals(d Delivery) Property {
-	return d.sameState("totals/", "Sinks without IDs end as in a run without faults.", "")
+	return d.sameState(KindTotals, "Sinks without IDs end as in a run without faults.", "")
 }
 
 // SameValues requires that the values beside an ID, such as a count, are those of runs without faults. A lost or
 // repeated row alone does not break it. It also has the sinks that [SameTotals] leaves out: see [Holding].Aside.
 // See [Delivery.Compares] for the runs of which it concludes nothing.
 func SameValues(d Delivery) Property {
-	return d.sameState("values/", "The values beside each ID are those of a run without faults.", "a")
+	return d.sameState(KindValues, "The values beside each ID are those of a run without faults.", "a")
 }
 
 // sameState returns the property for sinks whose rows have an ID such as the given one, or none.
-func (d Delivery) sameState(stem, says, id string) Property {
+func (d Delivery) sameState(kind Kind, says, id string) Property {
 	d.Reference = cmp.Or(d.Reference, new(Reference)) // so that the one in the history counts
 	return Property{
-		Name: stem + d.Topic, Says: says, Topics: []string{d.Topic},
+		Name: kind.Of(d.Topic), Says: says, Topics: []string{d.Topic},
 		Check: func(h *model.History) []Broken { return d.checkState(h, id != "") },
 		Holds: d.stateExample(id, "827"), Breaks: d.stateExample(id, "1654"),
 	}

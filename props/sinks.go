@@ -76,7 +76,7 @@ var deadName = regexp.MustCompile(`(^|[^A-Za-z])(?i:dlt|dead)($|[^A-Za-z])|[a-z]
 // NamesDeadLetters reports whether a name is a usual one for dead letters: it has the word dlq, dlt or dead.
 func NamesDeadLetters(name string) bool { return deadName.MatchString(name) }
 
-func isTopic(sink string) bool { return strings.HasPrefix(sink, "topic ") }
+func isTopic(sink string) bool { return sinkKind(sink) == TopicSink }
 
 func (l *ledger) role(sink string) Role {
 	role, known := l.roles[sink]

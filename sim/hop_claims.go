@@ -40,7 +40,7 @@ func uncounted(h props.Holding) bool  { return h.IDs && !h.Counted }
 func judged(h props.Holding) bool     { return h.IDs || withTotals(h) }
 
 func blindTable(h props.Holding) bool {
-	return withTotals(h) && (h.Database && strings.HasPrefix(h.Name, "table ") || h.Name == PrintedState)
+	return withTotals(h) && (h.Database && h.Kind() == props.TableSink || h.Name == PrintedState)
 }
 
 // sameTotals is [SameState] for sinks without IDs. It is claimed by default if one of them is a table: that each ID is

@@ -94,7 +94,7 @@ func (h Hop) write(t *testing.T, path string, w World, d delivery) error {
 	}
 	for _, sink := range d.sinks() {
 		served := slices.ContainsFunc(d.holdings, func(h props.Holding) bool { return h.Sink == sink && h.Database })
-		if !served && sink != "objects" && !strings.HasPrefix(sink, "topic ") {
+		if kind, _ := props.SplitSink(sink); !served && sink != "objects" && kind != props.TopicSink {
 			return fmt.Errorf("the program writes to %s, which only a simulation sees", sink)
 		}
 	}

@@ -74,7 +74,7 @@ func accepts(h *model.History) error {
 		accepted, countInput(h, model.HTTPRequests), model.Printable(first))
 }
 
-func topicWithIDs(h props.Holding) bool { return h.IDs && strings.HasPrefix(h.Name, "topic ") }
+func topicWithIDs(h props.Holding) bool { return h.IDs && h.Kind() == props.TopicSink }
 func tableWithIDs(h props.Holding) bool { return h.IDs && h.Atomic && !topicWithIDs(h) }
 
 // ofRequests returns the guarantees that only a program with requests has.

@@ -241,22 +241,24 @@ func judgeBy(d props.Delivery, w World, res *Result) {
 // needsInput reports whether a run needs a reference for its own input. Values that are not claimed are compared only
 // after single crashes, where lost state shows.
 func (r *referee) needsInput(w World, s schedule.Schedule) bool {
-	claimed := slices.ContainsFunc(w.Properties, func(p props.Property) bool { return ofState(p.Name) })
+	claimed := slices.ContainsFunc(w.Properties, func(p props.Property) bool { return ofState(p.Kind()) })
 	crash := len(s.Faults) == 1 && s.Faults[0].Action.Do == schedule.Kill
 	return !r.uniform || claimed || crash && r.any(func(h props.Holding) bool { return h.Compared })
 }
 
-func ofState(property string) bool {
-	return strings.HasPrefix(property, "totals/") || strings.HasPrefix(property, "values/")
-}
+func ofState(kind props.Kind) bool { return kind == props.KindTotals || kind == props.KindValues }
 
 // inferred reports whether a run is accused of something that a full reference may explain or excuse.
 func (r *referee) inferred(res *Result, s schedule.Schedule) bool {
 	return slices.ContainsFunc(Verdict(res.Broken), func(name string) bool {
-		if name != "lost/"+r.Topic {
-			return name == "duplicate/"+r.Topic || name == "resent/"+r.Topic || name == "partial/"+r.Topic || ofState(name)
+		switch name {
+		case props.KindDuplicate.Of(r.Topic), props.KindResent.Of(r.Topic), props.KindPartial.Of(r.Topic):
+			return true
+		case props.KindLost.Of(r.Topic):
+		default:
+			return ofState(props.KindOf(name))
 		}
-		tables := r.any(func(h props.Holding) bool { return strings.HasPrefix(h.Name, "table ") }) // they overwrite unseen
+		tables := r.any(func(h props.Holding) bool { return h.Kind() == props.TableSink }) // they overwrite unseen
 		return len(s.Faults) == 0 || !r.uniform || tables || slices.ContainsFunc(r.Account(res.History).Records,
 			func(f props.Fate) bool { return f.Lost && (len(f.Effects) > 0 || f.Overwritten != 0) })
 	})

@@ -89,7 +89,7 @@ func (w World) Hasty(h *model.History) bool {
 		return false
 	}
 	mends := slices.DeleteFunc(slices.Concat(w.Properties, w.Measured), func(p props.Property) bool {
-		return strings.HasPrefix(p.Name, "duplicate/") || strings.HasPrefix(p.Name, "reordered/")
+		return p.Kind() == props.KindDuplicate || p.Kind() == props.KindReordered
 	})
 	return len(props.Judge(h, mends)) > 0 || doubtful(h)
 }

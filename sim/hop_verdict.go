@@ -118,7 +118,7 @@ func (t *Tally) Answers() []Answer {
 		most.Claim = ExactlyOnce
 		switch {
 		case most.Verdict != answerHeld:
-		case t.broken["totals/"+d.Topic] != "":
+		case t.broken[props.KindTotals.Of(d.Topic)] != "":
 			most.Verdict, most.More = answerNo, ": see "+string(SameState)
 		case state.Verdict == answerNo:
 			most.More = "; that is of the rows, not of their values" + d.uncovered(ExactlyOnce)

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"math"
 	"slices"
-	"strings"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
@@ -27,7 +26,7 @@ func (w World) Judge(h *model.History) []props.Broken {
 // AllProperties returns the properties of the world, and those that [World.Judge] adds.
 func (w World) AllProperties() []props.Property {
 	drains := props.Property{
-		Name: "drains/" + w.Name,
+		Name: props.KindDrains.Of(w.Name),
 		Says: "After faults stop, all input is processed within " + w.WithDefaults().Liveness.String() + ".",
 		Check: func(h *model.History) []props.Broken {
 			for i := range h.Events() {
@@ -70,8 +69,8 @@ func (w World) AllProperties() []props.Property {
 // leading returns the property that was broken first. Properties that only the final state breaks come last.
 func leading(h *model.History, broken []props.Broken) string {
 	// The witness of stuck names both the error and the record.
-	if slices.ContainsFunc(broken, func(b props.Broken) bool { return strings.HasPrefix(b.Property, "stuck/") }) {
-		broken = slices.DeleteFunc(slices.Clone(broken), func(b props.Broken) bool { return strings.HasPrefix(b.Property, "crash-loop/") })
+	if slices.ContainsFunc(broken, func(b props.Broken) bool { return b.Kind() == props.KindStuck }) {
+		broken = slices.DeleteFunc(slices.Clone(broken), func(b props.Broken) bool { return b.Kind() == props.KindCrashLoop })
 	}
 	cause := func(b props.Broken) int64 {
 		last := int64(0)

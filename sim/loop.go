@@ -22,7 +22,7 @@ const (
 // noCrashLoop requires that no process keeps restarting. If one does, others may still process all input.
 func (w World) noCrashLoop() props.Property {
 	return props.Property{
-		Name:  "crash-loop/" + w.Name,
+		Name:  props.KindCrashLoop.Of(w.Name),
 		Says:  "Without a fault, no process keeps restarting with the same error.",
 		Check: crashLoops,
 		Holds: "1 1s p/0 life 1 exit not-done err=fenced\n2 3s p/0 life 2 exit not-done err=refused\n",

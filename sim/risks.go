@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
@@ -61,7 +62,7 @@ func (f *Failure) Risk() (name, why string) {
 	if acks := weakAcks(f.Schedule, f.Result.History); acks != "" {
 		return leaderFailure, "The producer has " + acks + ", so a write is lost if its leader fails before the followers have it. Set acks=all."
 	}
-	if slices.ContainsFunc(f.Schedule.Faults, schedule.Fault.Rejects) && strings.HasPrefix(f.Property, "lost/") {
+	if slices.ContainsFunc(f.Schedule.Faults, schedule.Fault.Rejects) && props.KindOf(f.Property) == props.KindLost {
 		return rejection, "A request got a final error. Stop before the commit, try again, or write a dead letter."
 	}
 	return "", ""

@@ -6,6 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/overlay"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
@@ -46,7 +47,7 @@ func topicAdvice(said string) string {
 // addStatedTopics adds the sinks that are topics to the world of a hop.
 func (w *World) addStatedTopics(sinks []Sink) {
 	for _, s := range sinks {
-		if name, ok := strings.CutPrefix(s.Name, "topic "); ok && !strings.Contains(name, "*") {
+		if kind, name := props.SplitSink(s.Name); kind == props.TopicSink && !strings.Contains(name, "*") {
 			w.addTopic(name)
 		}
 	}

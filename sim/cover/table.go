@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
@@ -48,10 +49,14 @@ const (
 	NoSuch   = "-"         // there is no such fault for this request
 )
 
-// words has the verdict for a property, by the first part of its name. The worst comes first.
-var words = [][2]string{
-	{"lost", "lost"}, {"partial", "half"}, {"stuck", "stuck"}, {"drains", "stuck"}, {"crash-loop", "stuck"}, {"duplicate", "twice"},
-	{"totals", "differs"}, {"values", "differs"}, {"stale", "stale"}, {"reordered", "order"}, {"resent", "twice"}, {"aborted", "aborted"},
+// words has the verdict for each kind of property. The worst comes first.
+var words = []struct {
+	kind props.Kind
+	word string
+}{
+	{props.KindLost, "lost"}, {props.KindPartial, "half"}, {props.KindStuck, "stuck"}, {props.KindDrains, "stuck"},
+	{props.KindCrashLoop, "stuck"}, {props.KindDuplicate, "twice"}, {props.KindTotals, "differs"}, {props.KindValues, "differs"},
+	{props.KindStale, "stale"}, {props.KindReordered, "order"}, {props.KindResent, "twice"}, {props.KindAborted, "aborted"},
 }
 
 // Add counts a run in which the fault has struck. It keeps the first schedule with the worst verdict.
@@ -78,8 +83,8 @@ func (c *Cell) verdict(unknown bool) string {
 
 func word(properties []string, otherwise string) string {
 	for _, w := range words {
-		if slices.ContainsFunc(properties, func(name string) bool { return strings.HasPrefix(name, w[0]+"/") }) {
-			return w[1]
+		if slices.ContainsFunc(properties, func(name string) bool { return props.KindOf(name) == w.kind }) {
+			return w.word
 		}
 	}
 	return otherwise

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
@@ -34,7 +35,7 @@ func register(m Mutant) {
 		panic(fmt.Sprintf("mutants: %q is registered twice, or is no name", m.Name))
 	}
 	for _, p := range m.World.AllProperties() {
-		if strings.HasPrefix(p.Name, m.Breaks+"/") {
+		if p.Kind() == props.Kind(m.Breaks) {
 			m.Breaks, m.World = p.Name, m.World.Synced()
 			mutants[m.Name] = m
 			return

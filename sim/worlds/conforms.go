@@ -2,7 +2,6 @@ package worlds
 
 import (
 	"slices"
-	"strings"
 	"sync"
 
 	"github.com/hopcheck/hopcheck/model"
@@ -11,8 +10,8 @@ import (
 	"github.com/hopcheck/hopcheck/sim"
 )
 
-// conformsStem begins the name of each property that compares runs with a specification.
-const conformsStem = "conforms/"
+// conformsKind is the kind of each property that compares runs with a specification.
+const conformsKind props.Kind = "conforms"
 
 // Conform compares a history of the world with its specification. Without one, it returns the zero value.
 func (e Entry) Conform(h *model.History) specs.Conformity {
@@ -59,7 +58,7 @@ func (c *comparing) conform(h *model.History) specs.Conformity {
 // about runs with too many records or states.
 func (c *comparing) property() props.Property {
 	return props.Property{
-		Name: conformsStem + c.spec.Name,
+		Name: conformsKind.Of(c.spec.Name),
 		Says: "Every step of the hop is one that the specification " + c.spec.Name +
 			" allows there.",
 		Check: func(h *model.History) []props.Broken {
@@ -90,7 +89,7 @@ func (e Entry) conforming(w sim.World) sim.World {
 func WithoutConformance(w sim.World) sim.World {
 	w = w.Synced()
 	w.Properties = slices.DeleteFunc(slices.Clone(w.Properties), func(p props.Property) bool {
-		return strings.HasPrefix(p.Name, conformsStem)
+		return p.Kind() == conformsKind
 	})
 	w.Walked = nil
 	return w.Synced()

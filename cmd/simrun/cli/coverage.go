@@ -34,13 +34,13 @@ type Step struct {
 	Walked int    `json:"walked"` // how often histories took it
 }
 
-// conforms begins the names of properties that compare histories with a specification.
-const conforms = "conforms/"
+// conforms is the kind of properties that compare histories with a specification.
+const conforms props.Kind = "conforms"
 
 // withoutConformance returns w without these properties.
 func withoutConformance(w sim.World) sim.World {
 	w.Properties = slices.DeleteFunc(slices.Clone(w.Properties), func(p props.Property) bool {
-		return strings.HasPrefix(p.Name, conforms)
+		return p.Kind() == conforms
 	})
 	w.Walked = nil
 	return w

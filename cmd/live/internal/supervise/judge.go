@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"strings"
+	"slices"
 	"time"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/audit"
@@ -178,10 +178,5 @@ func VerdictOf(w sim.World, s schedule.Schedule, h *model.History, ended bool) V
 
 // atTheEnd reports whether a property is about the end of a run.
 func atTheEnd(name string) bool {
-	for _, stem := range []string{"drains/", "stuck/", "all-answered", "course-day"} {
-		if strings.HasPrefix(name, stem) {
-			return true
-		}
-	}
-	return false
+	return slices.Contains([]props.Kind{props.KindDrains, props.KindStuck, "all-answered", "course-day"}, props.KindOf(name))
 }
