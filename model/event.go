@@ -33,6 +33,9 @@ func (k Kind) Boundary() bool {
 	return k == Request || k == Reply || k == Call || k == Return
 }
 
+// Injected reports whether events of this kind say that a fault of a schedule has struck.
+func (k Kind) Injected() bool { return k == Fault || k == Crash || k == Pause || k == Stop }
+
 func (k Kind) known() bool {
 	switch k {
 	case Request, Reply, Call, Return, Start, Crash, Stop, Exit, Pause, Resume,

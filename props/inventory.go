@@ -130,3 +130,11 @@ func (h Holding) String() string {
 	}
 	return model.Printable(text)
 }
+
+// HoldingLines returns an indented line for each sink, each after a newline.
+func HoldingLines(all []Holding) (text string) {
+	for _, h := range all {
+		text += "\n  " + h.String()
+	}
+	return text
+}

@@ -32,6 +32,7 @@ var arrows = []struct {
 	}},
 	{"sim/bus", []string{"hops/...", "model", "sim/tap"}},
 	{"sim/internal/memnet", nil},
+	{"sim/internal/verdict", nil},
 	{"sim/support/...", nil},
 	{"sim/decode/...", []string{"sim/decode"}},
 	{"sim/rows", []string{"model", "sim/decode", "sim/tap"}},
@@ -45,6 +46,7 @@ var arrows = []struct {
 	{"sim/...", []string{
 		"sim/engine", "model", "props", "sim", "sim/classic", "sim/draw", "sim/overlay", "sim/s3",
 		"sim/cover", "sim/internal/aim", "sim/internal/crew", "sim/internal/memnet", "sim/shard", "sim/request", "sim/serve",
+		"sim/internal/verdict",
 		"sim/decode", "sim/input", "sim/login", "sim/rows", "sim/schedule", "sim/tap",
 	}},
 	{"cmd/simrun/cli", []string{

@@ -42,10 +42,15 @@ type Campaign struct {
 	EveryFault bool
 	// Shard is the part to run: some kinds of fault in the table, and a share of Schedules. Default: the whole.
 	Shard shard.Shard
+	// Saved are played first. In a simulation, [Search] follows for each that holds with another digest than it records.
+	Saved []Saved
+	// Replay, if set, is played instead of all else.
+	Replay *Saved
 
+	log     func(format string, args ...any) // nil: none
 	workers int
 	crew    *crew.Crew // nil: this process works alone
-	tally   *Tally     // nil: it tests no hop
+	tally   *Tally     // nil until it runs, and if it tests no hop
 }
 
 // CampaignPart is one half of a campaign. Both begin with runs without faults.
@@ -57,7 +62,7 @@ const (
 	DrawsOnly CampaignPart = "draws"
 )
 
-// Run runs the campaign. A broken property is not an error: see Report.Failure. An error is [ErrKeepsState], or
+// Run runs the campaign. A broken property is not an error: see Report.Conclusion. An error is [ErrKeepsState], or
 // means that a run could not be finished. Run needs t for virtual time, and does not fail it. Do not call it
 // concurrently.
 func (c Campaign) Run(t *testing.T) (*Report, error) {
@@ -69,18 +74,59 @@ func (c Campaign) Run(t *testing.T) (*Report, error) {
 
 // RunOn is [Campaign.Run] with another way to play schedules, such as on real servers.
 func (c Campaign) RunOn(runner Runner) (*Report, error) {
+	if c.tally == nil {
+		c.tally = c.World.tally()
+	}
 	r := c.beginOn(runner)
 	if err := r.w.checkRisks(); err != nil {
 		return nil, err
 	}
-	if err := r.scout(); err != nil {
+	if r.tally != nil && !runner.Exact {
+		r.report.InHand = new(InHand)
+	}
+	run := r.savedAndNew
+	if c.Replay != nil {
+		run = r.replay
+	}
+	if err := run(); err != nil {
 		return nil, err
+	}
+	r.report.Conclusion = c.conclude(r.report)
+	return r.report, nil
+}
+
+// savedAndNew plays the saved schedules, and then new ones. After a failure, these can only fill the table.
+func (r *hunt) savedAndNew() error {
+	saved, err := r.savedFirst()
+	if err != nil {
+		return err
+	}
+	r.began = time.Now()
+	if saved == nil {
+		if err := r.tableAndDraws(); err != nil || r.found == nil {
+			return err
+		}
+		r.report.Failure.Table = r.report.Table
+		return r.shrink()
+	}
+	if r.KeepGoing {
+		r.Part, r.EveryFault = TableOnly, false
+		err = r.tableAndDraws()
+	}
+	r.report.Failure, saved.Table = saved, r.report.Table
+	return err
+}
+
+// tableAndDraws plays new schedules until one breaks a property.
+func (r *hunt) tableAndDraws() error {
+	if err := r.scout(); err != nil {
+		return err
 	}
 	if r.plan != nil {
 		r.fillTable()
 	}
 	switch {
-	case !runner.Exact:
+	case !r.runner.Exact:
 		r.drawInexact()
 	case r.long():
 		r.runBatches()
@@ -89,7 +135,7 @@ func (c Campaign) RunOn(runner Runner) (*Report, error) {
 	}
 	r.crew.End()
 	if r.err != nil {
-		return nil, r.err
+		return r.err
 	}
 	if f := r.postponed; f != nil && r.found == nil {
 		r.fail(f.Result, f.Found, f.Nth)
@@ -98,13 +144,7 @@ func (c Campaign) RunOn(runner Runner) (*Report, error) {
 		r.report.Table = r.plan.Table()
 		r.report.Table.Settings, r.report.Table.Without = r.settings, r.w.Without
 	}
-	if r.found != nil {
-		r.report.Failure.Table = r.report.Table
-		if err := r.shrink(); err != nil {
-			return nil, err
-		}
-	}
-	return r.report, nil
+	return nil
 }
 
 // room returns how many more schedules may run.
@@ -293,52 +333,4 @@ func (r *hunt) broken(res *Result) []props.Broken {
 		}
 	}
 	return out
-}
-
-func (r *hunt) count(res *Result, s schedule.Schedule) {
-	rep := r.report
-	rep.Schedules++
-	rep.Missed += len(res.Unfired)
-	r.settings.See(res.History)
-	rep.VirtualS += res.Virtual.Seconds()
-	for where, n := range res.Kills {
-		rep.Kills[where] += n
-	}
-	for i := range res.History.Events() {
-		switch res.History.Events()[i].Kind {
-		case model.Fault, model.Crash, model.Pause, model.Stop:
-			rep.Faults++
-		}
-	}
-	for _, s := range r.w.Sometimes {
-		if s.Seen(res.History) {
-			rep.Seen[s.Name]++
-		}
-	}
-	for _, e := range r.w.Evidence {
-		rep.Evidence[e.Name] += e.Count(res.History)
-	}
-	for _, p := range r.w.Measured {
-		if rep.measured(p.Name, Counterexample{Schedule: s}) {
-			if broken := props.Judge(res.History, []props.Property{p}); len(broken) > 0 {
-				rep.Measured[p.Name] = Counterexample{broken[0].Witness, s}
-			}
-		}
-	}
-	if r.w.Walked != nil {
-		add(&rep.Walked, r.w.Walked(res.History))
-	}
-	if r.tally != nil {
-		rep.Evidence["runs"]++
-		r.tally.Add(res.History)
-	}
-	r.tell()
-}
-
-// tell reports progress, and ends the campaign if that is wanted.
-func (r *hunt) tell() {
-	late := r.For > 0 && time.Since(r.began) > r.For && r.report.Schedules > scouts // at least one run has a fault
-	if r.Progress != nil && !r.Progress(r.report) || late {
-		r.report.Stopped = true
-	}
 }

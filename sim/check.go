@@ -3,8 +3,6 @@ package sim
 import (
 	"flag"
 	"fmt"
-	"os"
-	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -23,9 +21,6 @@ var (
 		"how many schedules to run; 0: what the test says")
 	keepGoingFlag = flag.Bool("hopcheck.keep-going", false, "fill the table even after a failure")
 )
-
-// savedSchedules is where Check keeps the schedules that broke a property.
-const savedSchedules = "testdata/schedules"
 
 // Option changes what [Check], [CheckHop] and [Explore] do.
 type Option func(*Campaign)
@@ -48,71 +43,73 @@ func KeepGoing() Option { return func(c *Campaign) { c.KeepGoing = true } }
 func Check(t testing.TB, w World, opts ...Option) {
 	t.Helper()
 	defer unsteady()
-	check(t, w, nil, opts)
+	check(t, w, opts)
 }
 
-// check runs a campaign, and logs its verdict. Only a hop has a tally.
-func check(t testing.TB, w World, tally *Tally, opts []Option) {
+// check runs a campaign, and ends t with its conclusion.
+func check(t testing.TB, w World, opts []Option) {
 	t.Helper()
 	tt, c, ok := prepare(t, w, opts)
 	if !ok {
 		return
 	}
-	c.tally = tally
+	c.tally = w.tally()
 	c.helpIfAsked(tt)
 	c.saveShard(tt, nil)
-	whole := c.Shard.Of() == 1 // another shard may show what this one does not
-	if !c.KeepGoing {          // a saved failure would end the test without a table
-		checkSaved(tt, w)
-	}
+	c.Saved = loadSaved(tt, w)
 	report, err := c.runOnCores(tt)
-	if err == nil && whole && !report.Stopped && report.Failure == nil && report.Untested(w) != nil {
+	if err == nil && !report.Stopped && report.Failure == nil && c.facts(report).Gap() != "" {
 		// The table may have left no room for the random faults that show what World.Sometimes requires.
 		var more *Report
-		c.Part, c.EveryFault = DrawsOnly, false
+		c.Part, c.EveryFault, c.Saved = DrawsOnly, false, nil
 		if more, err = c.Run(tt); err == nil && (more.Failure != nil || len(more.Seen) > 0) {
 			report.Merge(more)
 		}
 	}
+	if err == nil && c.tally != nil && report.Failure == nil {
+		err = c.tally.shrinkExamples(tt, w, report)
+	}
 	if err != nil {
 		t.Fatal(err)
 	}
+	report.Conclusion = c.conclude(report)
+	c.saveShard(tt, report)
 	if f := report.Failure; f != nil {
 		saveReport(t, "broken: "+f.Property+". This must hold: "+f.Says, report)
-		c.saveShard(tt, report)
-		failed(t, w, f)
+	} else {
+		announce(t, c.text(report), report)
 	}
-	if c.KeepGoing {
-		checkSaved(tt, w)
-	}
-	if err := report.Untested(w); err != nil && whole {
-		t.Error(err)
-	}
-	if !t.Failed() {
-		c.conclude(tt, report)
-	}
+	end(t, w, report)
 }
 
-// conclude logs the verdict of a campaign in which no property broke. It fails t if a claim was not judged.
-func (c Campaign) conclude(t *testing.T, r *Report) {
-	t.Helper()
-	text := fmt.Sprintf("%s held: %d schedules, %d kills, %d faults", c.World.Name, r.Schedules, sum(r.Kills), r.Faults)
-	var err error
-	if c.tally != nil {
-		if text, err = c.tally.verdict(t, c.World, r); err != nil {
-			t.Fatal(err)
-		}
-		err = c.tally.Err()
+// text describes a campaign in which no property broke.
+func (c Campaign) text(r *Report) string {
+	text := fmt.Sprintf("%s %s: %d schedules, %d kills, %d faults", c.World.Name, r.Conclusion.Status, r.Schedules, sum(r.Kills), r.Faults)
+	if len(r.Conclusion.Answers) > 0 {
+		text = c.tally.text(c.World, r)
 	}
 	if c.EveryFault {
 		text += fmt.Sprintf("\nsingle faults: %d of %d were tried", r.Singles, r.SinglesOf)
 	}
-	if c.Shard.Of() > 1 {
-		text += fmt.Sprintf("\nthis is only shard %s: `simrun merge` gives the verdict", c.Shard)
+	if r.Conclusion.Status == NotTested {
+		text += fmt.Sprintf("\n%s: %s", NotTested, r.Conclusion.Reason)
 	}
-	announce(t, text, r)
-	if c.saveShard(t, r); err != nil {
-		t.Fatal(err)
+	return strings.Join(append([]string{text}, r.Conclusion.Warnings...), "\n")
+}
+
+// end fails t, unless the report has held.
+func end(t testing.TB, w World, r *Report) {
+	t.Helper()
+	if r.Failure != nil || r.Table == nil { // otherwise they stand above the table
+		for _, warning := range r.Conclusion.Warnings {
+			t.Log(warning)
+		}
+	}
+	switch r.Conclusion.Status {
+	case Broken:
+		failed(t, w, r.Failure)
+	case NotTested:
+		t.Fatalf("%s: %s", NotTested, r.Conclusion.Reason)
 	}
 }
 
@@ -120,7 +117,7 @@ func (c Campaign) conclude(t *testing.T, r *Report) {
 // flag asked for a replay, or this process works for another campaign.
 func prepare(t testing.TB, w World, opts []Option) (*testing.T, Campaign, bool) {
 	t.Helper()
-	c := Campaign{World: w, Seed: 1, KeepGoing: *keepGoingFlag}
+	c := Campaign{World: w, Seed: 1, KeepGoing: *keepGoingFlag, log: t.Logf}
 	tt := frameOf(t)
 	if tt == nil || passedOver(tt) {
 		return nil, c, false
@@ -129,7 +126,7 @@ func prepare(t testing.TB, w World, opts []Option) (*testing.T, Campaign, bool) 
 		t.Fatal(err)
 	}
 	if *replayFlag != "" {
-		checkReplay(tt, w, *replayFlag)
+		c.replay(tt, *replayFlag)
 		return tt, c, false
 	}
 	for _, o := range opts {
@@ -163,7 +160,7 @@ func frameOf(t testing.TB) *testing.T {
 // failed saves the schedule of a failure, its history and its picture, and fails t with it.
 func failed(t testing.TB, w World, f *Failure) {
 	t.Helper()
-	path, err := keep(f.Schedule)
+	path, err := keep(f)
 	if err != nil {
 		t.Fatalf("%s\nsaving the schedule: %v", f.Message("not saved"), err)
 	}
@@ -192,69 +189,22 @@ func replayCommand(test, path string) string {
 		regexp.QuoteMeta(test), path)
 }
 
-// SaveSchedule writes s to <world>-<seed>.schedule in dir, completely or not at all, and returns the path.
-func SaveSchedule(dir string, s schedule.Schedule) (string, error) {
-	if err := os.MkdirAll(dir, 0o777); err != nil {
-		return "", err
-	}
-	path := schedulePath(dir, s)
-	return path, s.Save(path)
-}
-
-func schedulePath(dir string, s schedule.Schedule) string {
-	name := s.World
-	if s.Mutant != "" {
-		name += "-" + s.Mutant
-	}
-	return filepath.Join(dir, fmt.Sprintf("%s-%d.schedule", name, s.Seed))
-}
-
-func checkReplay(t *testing.T, w World, path string) {
+// replay plays the schedule in a file instead of the campaign.
+func (c Campaign) replay(t *testing.T, path string) {
 	t.Helper()
 	s, err := schedule.Load(path)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if s.World != w.Name {
-		t.Skipf("%s is a schedule of world %s, not of %s", path, s.World, w.Name)
+	if s.World != c.World.Name {
+		t.Skipf("%s is a schedule of world %s, not of %s", path, s.World, c.World.Name)
 	}
-	replayed(t, w, s, path)
-}
-
-// replayed runs a schedule once, and ends t if a property breaks.
-func replayed(t *testing.T, w World, s schedule.Schedule, path string) *Replayed {
-	t.Helper()
-	r, err := Replay(t, w, s)
+	c.Replay = &Saved{path, s}
+	report, err := c.Run(t)
 	if err != nil {
-		t.Fatalf("%s: %v", path, err)
+		t.Fatal(err)
 	}
-	t.Logf("%s: %s", path, r.Says(s.Digest))
-	for _, f := range r.Result.Unfired {
-		t.Logf("%s: this fault did not strike, because its event did not come: %s", path, f)
-	}
-	if f := r.Failure(w, s); f != nil {
-		t.Fatal(failureText(w, f, replayCommand(t.Name(), path)))
-	}
-	return r
-}
-
-// Failure returns the property that the replay broke, in the form of a campaign's failure, or nil if all held.
-func (r *Replayed) Failure(w World, s schedule.Schedule) *Failure {
-	if len(r.Result.Broken) == 0 {
-		return nil
-	}
-	f := &Failure{
-		Property: leading(r.Result.History, r.Result.Broken), Schedule: s, Found: s, Result: r.Result,
-		Repeats: true, // a single run cannot show the opposite
-	}
-	f.Promise = f.Property
-	for _, b := range r.Result.Broken {
-		if b.Property == f.Property {
-			f.Broken = append(f.Broken, b)
-		}
-	}
-	f.Says = w.says(f.Property)
-	return f
+	end(t, c.World, report)
 }
 
 func clockSeed() uint64 { return uint64(time.Now().UnixNano()) }

@@ -10,44 +10,22 @@ import (
 	"github.com/hopcheck/hopcheck/sim/shard"
 )
 
-// ShardResult returns what a shard of the campaign has found, under the name of its test. Tally is nil for a world.
-// Report is nil if the campaign has not ended.
-func (c Campaign) ShardResult(name string, report *Report, tally *Tally) shard.Result {
+// settings returns what all shards must agree on, or "" if it is not known yet what they test.
+func (c Campaign) settings() string {
+	if c.World.Name == "" {
+		return ""
+	}
 	w := c.World.WithDefaults()
-	r := shard.Result{
-		Name: name, Shard: c.Shard, Verdict: shard.Undecided, Says: "it ended without a verdict: see its log",
-		Settings: fmt.Sprintf("seed %d, schedules %d, for %v, every fault %t, without %v", c.Seed, c.Schedules, c.For, c.EveryFault, w.Without),
+	text := fmt.Sprintf("seed %d, schedules %d, for %v, every fault %t, without %v", c.Seed, c.Schedules, c.For, c.EveryFault, w.Without)
+	if t := w.tally(); t != nil {
+		text += fmt.Sprintf(", topic %s, claims %q, processes %d", t.d.Topic, t.d.Claims, len(w.Procs()))
 	}
-	if report == nil {
-		return r
-	}
-	r.Verdict, r.Says, r.Schedules, r.Faults, r.Table = shard.Held, "", report.Schedules, report.Faults, report.Table
-	for _, s := range w.Sometimes {
-		if report.Seen[s.Name] == 0 {
-			r.Unseen = append(r.Unseen, s.Name)
-		}
-	}
-	if report.Faults == 0 {
-		r.Unseen = append(r.Unseen, "a fault")
-	}
-	if f := report.Failure; f != nil {
-		var b strings.Builder
-		writeWitnesses(&b, f.Broken)
-		r.Verdict, r.Says = shard.Broken, fmt.Sprintf("%sbroken: %s, by this schedule:\n%s", &b, f.Property, f.Schedule)
-	} else if tally != nil {
-		for _, a := range tally.Answers() {
-			r.Answers = append(r.Answers, shard.Answer{Claim: string(a.Claim), Verdict: a.Verdict, More: a.More})
-		}
-		if err := tally.Err(); err != nil {
-			r.Verdict, r.Says = shard.Undecided, err.Error()
-		}
-	}
-	return r
+	return text
 }
 
 func (c Campaign) saveShard(t *testing.T, report *Report) {
 	t.Helper()
-	saveShard(t, c.ShardResult(shardName(t, begun[t]), report, c.tally))
+	saveShard(t, c.ShardResult(shardName(t, begun[t]), report, nil))
 }
 
 // saveUntestable keeps a merge from passing without a test whose campaign has not begun.

@@ -272,14 +272,18 @@ func Explore(t testing.TB, w World, faults int, opts ...Option) {
 	if !ok {
 		return
 	}
-	checkSaved(tt, w)
-	x, err := Exploration{World: w, Seed: c.Seed, Faults: faults, Limit: c.Schedules}.Run(tt)
+	c.Saved = loadSaved(tt, w)
+	saved, x := c.begin(tt), new(Explored)
+	f, err := saved.savedFirst()
+	if x.Failure = f; f == nil && err == nil {
+		x, err = Exploration{World: w, Seed: c.Seed, Faults: faults, Limit: c.Schedules}.Run(tt)
+	}
 	if err != nil {
 		t.Fatal(err)
 	}
-	if x.Failure != nil {
-		failed(t, w, x.Failure)
-	}
+	x.Conclusion = &Conclusion{Warnings: saved.report.warnings}
+	x.Conclusion.Status, x.Conclusion.Reason = Facts{Broken: x.Failure != nil, Schedules: x.Schedules}.Decide()
+	end(t, w, &x.Report)
 	t.Log("hopcheck: " + x.Says())
 }
 

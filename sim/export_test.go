@@ -1,6 +1,10 @@
 package sim
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/hopcheck/hopcheck/props"
+)
 
 // Tests that use package parcels are in package sim_test, because parcels imports sim. They need these.
 
@@ -8,7 +12,7 @@ const InputGap = inputGap
 
 var (
 	CountInput   = countInput
-	HoldingLines = holdingLines
+	HoldingLines = props.HoldingLines
 	Leading      = leading
 )
 

@@ -65,6 +65,13 @@ func (f *Failure) Message(replay string) string {
 	return b.String()
 }
 
+// brief describes the failure without its history.
+func (f *Failure) brief() string {
+	var b strings.Builder
+	writeWitnesses(&b, f.Broken)
+	return fmt.Sprintf("%sbroken: %s, by this schedule:\n%s", &b, f.Property, f.Schedule)
+}
+
 func writeWitnesses(b *strings.Builder, broken []props.Broken) {
 	for i, w := range broken {
 		if i == shownWitnesses {

@@ -140,18 +140,16 @@ func CheckHop(t testing.TB, h Hop, opts ...Option) {
 	if broker := os.Getenv(BrokerEnv); broker != "" {
 		h.live(broker)
 	}
-	w, d, err := h.find(tt)
+	if path := os.Getenv(DescribeEnv); path != "" {
+		h.describe(tt, path)
+		return
+	}
+	w, _, err := h.find(tt)
 	if err != nil {
 		saveUntestable(tt, err)
 		t.Fatal(err)
 	}
-	if path := os.Getenv(DescribeEnv); path != "" {
-		if err := h.write(tt, path, w, d); err != nil {
-			t.Fatal(err)
-		}
-		return
-	}
-	check(t, w, d.tally(), opts)
+	check(t, w, opts)
 }
 
 func (h Hop) withDefaults() Hop {

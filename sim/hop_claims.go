@@ -2,7 +2,6 @@ package sim
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -20,6 +19,7 @@ type delivery struct {
 	tail     *model.History   // at [TailPace], or nil
 	// unfed are topics that it reads, and that get no records. copied are those that get input which nobody has stated.
 	unfed, copied []string
+	doubt         string // in place of runs, if another process has made them: see lostAtOnePace
 }
 
 // String names it: "orders -> topic invoices (group billing)".
@@ -124,18 +124,15 @@ func (d delivery) claim(w *World) {
 	*w = w.Synced()
 }
 
-// ErrNotTested is the cause of an error if a program runs, but what it claims cannot be judged.
-var ErrNotTested = errors.New("not tested")
-
 // testable returns an error if the runs without faults leave nothing to judge for some claim.
 func (d delivery) testable() error {
 	no := func(format string, args ...any) error {
-		return fmt.Errorf("%w: %s\nwithout faults:%s", ErrNotTested, fmt.Sprintf(format, args...), holdingLines(d.holdings))
+		return errorf("%w: %s\nwithout faults:%s", ErrNotTested, wordsf(format, args...), props.HoldingLines(d.holdings))
 	}
 	fates, dead := d.Account(d.runs[0]).Records, 0
 	for _, h := range d.holdings {
 		if h.Role == Results && h.Unread != "" && (h.IDs || h.Stated != "" || !d.any(withIDs)) {
-			return no("%s. Hop.Formats can add a format", h.Unread)
+			return no("%s. %s", h.Unread, addFormat)
 		}
 		if h.Role == DeadLetters {
 			dead += h.Records
@@ -143,30 +140,30 @@ func (d delivery) testable() error {
 	}
 	alive := slices.ContainsFunc(fates, func(f props.Fate) bool { return !f.DeadLetter && !f.Filtered })
 	if dead > 0 && !alive && (len(fates) > 0 || !d.any(withTotals) || dead >= countInput(d.runs[0], d.Topic)) {
-		return no("all records are dead letters. Make records that the program understands by Hop.Record, or say in " +
-			"Hop.Sinks which sink holds results")
+		return no("all records are dead letters. Make records that the program understands by %s, or say by %s which sink "+
+			"holds results", recordField, resultsField)
 	}
 	for _, s := range d.unused(d.holdings) {
 		if s.Rows > 0 || !d.any(withIDs) { // otherwise it may be a fallback
-			return no("Hop.Sinks names %q, but no record has a row there", s.Name)
+			return no("%s names %q, but no record has a row there", sinksField, s.Name)
 		}
 	}
 	counted := d.any(func(h props.Holding) bool { return h.IDs && h.Counted })
 	switch {
 	case !d.any(judged) && len(d.holdings) > 0:
-		return fmt.Errorf("%w\nwithout faults:%s", NoEffect{d.Topic}, holdingLines(d.holdings))
+		return fmt.Errorf("%w\nwithout faults:%s", NoEffect{d.Topic}, props.HoldingLines(d.holdings))
 	case !d.any(judged):
 		return NoEffect{d.Topic}
 	case d.claims(InOrder, LatestWins) && !d.ordered:
-		return fmt.Errorf("Hop.Claims: no two records with the same key have effects in one partition, one object "+
-			"or calls to one server, in a run without faults: %v has no order to keep", d.sinks())
+		return no("%s: no two records with the same key have effects in one partition, one object "+
+			"or calls to one server, in a run without faults: %v has no order to keep", claimsField, d.sinks())
 	case d.claims(SameState) && !d.any(withTotals) && !d.any(withValues):
 		return no("%q is claimed, but no sink has values that are the same in all runs without faults", SameState)
 	case d.claims(AtMostOnce) && !d.any(withIDs):
 		return no("%q is claimed, but no sink has IDs", AtMostOnce)
 	case d.claims(AtMostOnce, ExactlyOnce) && d.any(withIDs) && !counted:
 		return no("the rows of a record in %s depend on pace and batching, so it is not known how many are too many. "+
-			"Say it in Hop.Sinks", d.names(uncounted))
+			"Say it by %s", d.names(uncounted), rowsField)
 	}
 	return nil
 }
@@ -177,14 +174,6 @@ func (d delivery) unused(seen []props.Holding) []Sink {
 		return s.Role != Results && s.Rows == 0 ||
 			slices.ContainsFunc(seen, func(h props.Holding) bool { return s.Names(h.Name) && (h.IDs || s.Rows == 0) })
 	})
-}
-
-// neverUsed returns an error if no run of a campaign has written to a stated sink of results.
-func (t *Tally) neverUsed() error {
-	if unused := t.d.unused(t.Holdings()); len(unused) > 0 && len(t.d.runs) > 0 {
-		return fmt.Errorf("%w: %q is stated to hold results, but no record has a row there, in any run", ErrNotTested, unused[0].Name)
-	}
-	return nil
 }
 
 func countInput(h *model.History, topic string) (n int) {

@@ -57,6 +57,14 @@ type HopDescription struct {
 	IDs      int // how many were given out
 	// Services are those of the hop as JSON, by their protocols.
 	Services map[string]json.RawMessage
+	// Holdings are as in [FoundHop]. Doubt is set if a run without faults lacks a record that the others have.
+	Holdings []props.Holding
+	Doubt    string
+
+	// If one of these is set, the fields above are not. Calls is how often the test calls CheckHop, if that is more
+	// than once. NotTested is the text of an [ErrNotTested].
+	Calls     int
+	NotTested string
 }
 
 // World returns a world that can judge runs on real servers. It does not have the program, so it cannot run.
@@ -72,13 +80,45 @@ func (d HopDescription) World() World {
 	if len(d.Delivery.With) > 0 {
 		w.Classify = input.Classify
 	}
-	judge := delivery{Delivery: d.Delivery, holdings: d.Delivery.Account(new(model.History)).Sinks, ordered: d.Ordered}
+	judge := delivery{Delivery: d.Delivery, holdings: d.Holdings, ordered: d.Ordered, doubt: d.Doubt}
+	if d.Holdings == nil { // the test was built with an earlier release
+		judge.holdings = d.Delivery.Account(new(model.History)).Sinks
+	}
 	if len(judge.Claims) == 0 {
 		judge.Claims = claimNames(d.Claims)
 	}
 	judge.claim(&w)
+	w.referee = &referee{delivery: judge}
 	w.Closing = func(h *model.History) []model.Event { return []model.Event{judge.Note(h)} }
 	return w
+}
+
+// describing counts the calls of describe.
+var describing int
+
+// describe writes a [HopDescription]. On real servers only the first call of CheckHop runs, so a second one must not
+// be described in its place.
+func (h Hop) describe(t *testing.T, path string) {
+	t.Helper()
+	var err error
+	if describing++; describing > 1 {
+		err = HopDescription{Calls: describing}.write(path)
+	} else if w, d, why := h.find(t); why == nil {
+		err = h.write(t, path, w, d)
+	} else if err = why; errors.Is(why, ErrNotTested) {
+		err = errors.Join(why, HopDescription{NotTested: why.Error()}.write(path))
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func (d HopDescription) write(path string) error {
+	text, err := json.Marshal(d)
+	if err != nil {
+		return err
+	}
+	return os.WriteFile(path, text, 0o600)
 }
 
 // write describes the hop in a file.
@@ -101,6 +141,7 @@ func (h Hop) write(t *testing.T, path string, w World, d delivery) error {
 	about := HopDescription{
 		Name: w.Name, Topics: w.Topics, Groups: w.Groups, Replicas: w.Processes[0].Replicas, Claims: h.Claims, Without: h.Without,
 		Delivery: d.Delivery, Ordered: d.ordered, Schedule: schedule.Schedule{World: w.Name, Seed: 1}, IDs: w.Rows.Count,
+		Holdings: d.holdings, Doubt: d.lostAtOnePace(),
 	}
 	var err error
 	about.Services = make(map[string]json.RawMessage)
@@ -126,11 +167,7 @@ func (h Hop) write(t *testing.T, path string, w World, d delivery) error {
 	if about.Traffic, err = w.Draw(about.Schedule); err != nil {
 		return err
 	}
-	text, err := json.Marshal(about)
-	if err != nil {
-		return err
-	}
-	return os.WriteFile(path, text, 0o600)
+	return about.write(path)
 }
 
 // live is one life of the program on real servers. It does not return.

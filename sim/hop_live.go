@@ -23,8 +23,8 @@ type FoundHop struct {
 	// [props.Delivery.Learn] of them gives the one for their input.
 	Holdings []props.Holding
 	Runs     []*model.History
-	// Notes say which topics got no input, or input that was not stated.
-	Notes []string
+	// Notes say which topics got no input, or input that was not stated. FlagNotes say it as [WithFlags] does.
+	Notes, FlagNotes []string
 
 	ordered bool
 }
@@ -39,7 +39,10 @@ func (h Hop) Find(name string, run func(World) (*model.History, error)) (f Found
 // pace other than the usual one, it may return no history.
 func (h Hop) FindPaced(name string, run func(World, Pace) (*model.History, error)) (f FoundHop, err error) {
 	w, d, err := h.findBy(name, run)
-	f = FoundHop{w, d.Topic, d.Group, d.Delivery, d.sinks(), make(map[string]Claim), d.holdings, d.runs, d.inputNotes(), d.ordered}
+	f = FoundHop{w, d.Topic, d.Group, d.Delivery, d.sinks(), make(map[string]Claim), d.holdings, d.runs, nil, nil, d.ordered}
+	for _, note := range d.inputNotes() {
+		f.Notes, f.FlagNotes = append(f.Notes, note.inGo), append(f.FlagNotes, note.inExec)
+	}
 	for _, g := range d.guarantees() {
 		f.Claims[g.Name] = g.claim
 	}

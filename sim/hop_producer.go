@@ -2,7 +2,6 @@ package sim
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -20,18 +19,18 @@ const AllOrNothing Claim = "all or nothing"
 func (h Hop) checkSource() error {
 	switch {
 	case h.Rest < 0:
-		return fmt.Errorf("Hop.Rest is %v: want a time above 0", h.Rest)
+		return wrongf("%s is %v: want a time above 0", restField, h.Rest)
 	case h.Request == "" && slices.Contains(h.Claims, AllOrNothing):
-		return fmt.Errorf("Hop.Claims: %q needs Hop.Request. A record of a topic must have all its rows anyway", AllOrNothing)
+		return wrongf("%s: %q needs %s. A record of a topic must have all its rows anyway", claimsField, AllOrNothing, requestField)
 	case h.Request == "":
 		return nil
 	case h.Topic != "" || h.Group != "" || len(h.With) > 0:
-		return errors.New("Hop.Topic, Hop.Group and Hop.With are about an input topic, but with Hop.Request the input is requests")
+		return wrongf("%s, %s and %s are about an input topic, but with %s the input is requests", topicField, groupField, withField, requestField)
 	case slices.Contains(h.Claims, InOrder) || slices.Contains(h.Claims, LatestWins):
-		return errors.New("Hop.Claims: requests come at the same time, so they have no order")
+		return wrongf("%s: requests come at the same time, so they have no order", claimsField)
 	}
 	if _, err := request.Parse(h.Request); err != nil {
-		return fmt.Errorf("Hop.Request: %w", err)
+		return wrongf("%s: %w", requestField, err)
 	}
 	return nil
 }
@@ -47,7 +46,7 @@ func (f *finder) findListener() error {
 		} else if f.seen.RealTime() {
 			where = fmt.Sprintf("the port in the variable PORT (name another one as in '%s :8080%s')", t.Method, t.Path)
 		}
-		return fmt.Errorf("the program does not listen at %s%s", where, ending(f.seen))
+		return errorf("the program does not listen at %s%s", where, ending(f.seen))
 	}
 	f.w.Input = f.input(f.d.Topic)
 	f.w.addStatedTopics(f.Sinks)
@@ -67,11 +66,12 @@ func accepts(h *model.History) error {
 	if accepted > 1 || accepted > refused {
 		return nil
 	}
+	answer := wordsf("%s", model.Printable(first))
 	if first == "" {
-		first = "nothing" + ending(h)
+		answer = wordsf("nothing%s", ending(h))
 	}
-	return fmt.Errorf("%w: %d of %d requests got 2xx in a run without faults. The program answered %s", ErrNotTested,
-		accepted, countInput(h, model.HTTPRequests), model.Printable(first))
+	return errorf("%w: %d of %d requests got 2xx in a run without faults. The program answered %s", ErrNotTested,
+		accepted, countInput(h, model.HTTPRequests), answer)
 }
 
 func topicWithIDs(h props.Holding) bool { return h.IDs && h.Kind() == props.TopicSink }
@@ -99,7 +99,7 @@ func (f *finder) claimAtomic() error {
 	switch can := len(f.d.ofRequests()) > 0; {
 	case !can && f.d.claims(AllOrNothing):
 		return fmt.Errorf("%w: %q is claimed, but requests have results in only one topic or table\nwithout faults:%s",
-			ErrNotTested, AllOrNothing, holdingLines(f.d.holdings))
+			ErrNotTested, AllOrNothing, props.HoldingLines(f.d.holdings))
 	case can && f.d.any(tableWithIDs) && f.d.any(topicWithIDs) && (f.unclaimed || f.d.claims(ExactlyOnce)):
 		f.d.Claims = including(f.d.Claims, string(AllOrNothing))
 	}
@@ -112,7 +112,7 @@ func (d delivery) produces() error {
 	if d.Request == "" || d.any(topicWithIDs) || stated {
 		return nil
 	}
-	return fmt.Errorf("%w: the program accepts requests, but no topic has their IDs after %v. Put the ID into a field that "+
-		"its records have. If another program produces them, name it by Hop.Relay\nwithout faults:%s", ErrNotTested, d.Rest,
-		cmp.Or(holdingLines(d.holdings), " nothing was written"))
+	return errorf("%w: the program accepts requests, but no topic has their IDs after %v. Put the ID into a field that "+
+		"its records have. If another program produces them, name it by %s\nwithout faults:%s", ErrNotTested, d.Rest, relayField,
+		cmp.Or(props.HoldingLines(d.holdings), " nothing was written"))
 }

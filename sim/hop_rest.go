@@ -78,7 +78,7 @@ func (f *finder) tookInput() error {
 	if len(reads) == 0 {
 		return readsNothing(f.seen)
 	}
-	_, err := chosen("Topic", f.d.Topic, "reads", reads)
+	_, err := chosen(topicField, f.d.Topic, "reads", reads)
 	return err
 }
 

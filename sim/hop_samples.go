@@ -53,7 +53,7 @@ func ofInput(err error) error {
 	if err == nil {
 		return nil
 	}
-	return fmt.Errorf("Hop.Input: %w", err)
+	return wrongf("%s%w", inInput, err)
 }
 
 // findSource completes the input, now that its topic is known.
@@ -100,16 +100,19 @@ func (h *Hop) findBy(name string, run runner) (World, delivery, error) {
 		*h, joined.copied = join, d.unfed
 		return w, joined, nil
 	}
-	return w, d, fmt.Errorf("%w\n%s", err, strings.Join(d.inputNotes(), "\n"))
+	for _, note := range d.inputNotes() {
+		err = errorf("%w\n%s", err, note)
+	}
+	return w, d, err
 }
 
 // inputNotes say beside a verdict what was assumed about the input, and what was not tried.
-func (d delivery) inputNotes() (all []string) {
+func (d delivery) inputNotes() (all []words) {
 	for _, topic := range d.copied {
-		all = append(all, fmt.Sprintf("%s got a copy of each record, because %s alone had no effect. Give it samples by Hop.Input", topic, d.Topic))
+		all = append(all, wordsf("%s got a copy of each record, because %s alone had no effect. Give it samples by %s", topic, d.Topic, inputField))
 	}
 	for _, topic := range d.unfed {
-		all = append(all, "the program also reads "+topic+", which got no records. Give it samples by Hop.Input")
+		all = append(all, wordsf("the program also reads %s, which got no records. Give it samples by %s", topic, inputField))
 	}
 	return all
 }

@@ -48,16 +48,3 @@ func deliveryIn(h *model.History) (delivery, bool) {
 	}
 	return delivery{Delivery: saved, holdings: saved.Account(h).Sinks, ordered: true}, true
 }
-
-// Undecided says why a history that breaks no property of [HopIn] has not held either, or returns "".
-func Undecided(h *model.History) string {
-	saved, ok := deliveryIn(h)
-	if !ok {
-		return "the history does not say what its program claims, so the properties are a guess: name its world, or replay its schedule"
-	}
-	tally := saved.tally()
-	if tally.Add(h); tally.Err() != nil {
-		return tally.Err().Error()
-	}
-	return ""
-}

@@ -34,11 +34,11 @@ func (h Hop) inputTopic(idle *model.History) (string, error) {
 	case len(others) > 0:
 		reads = others
 	}
-	return chosen("Topic", "", "reads", reads)
+	return chosen(topicField, "", "reads", reads)
 }
 
 func readsNothing(h *model.History) error {
-	return fmt.Errorf("%w%s", errReadsNothing, ending(h))
+	return errorf("%w%s", errReadsNothing, ending(h))
 }
 
 // group returns the group to judge, from a run with input.
@@ -47,7 +47,7 @@ func (h Hop) group(seen *model.History, topic string) (string, error) {
 	if len(reads) == 0 {
 		return "", readsNothing(seen)
 	}
-	if _, err := chosen("Topic", topic, "reads", reads); err != nil {
+	if _, err := chosen(topicField, topic, "reads", reads); err != nil {
 		return "", err
 	}
 	if len(groups) == 0 {
@@ -63,9 +63,9 @@ func (h Hop) group(seen *model.History, topic string) (string, error) {
 	if h.Group == "" && len(committed) > 0 {
 		groups = committed
 	}
-	group, err := chosen("Group", h.Group, "is in the group", groups)
+	group, err := chosen(groupField, h.Group, "is in the group", groups)
 	if err == nil && !slices.Contains(committed, group) {
-		err = fmt.Errorf("the group %s committed nothing in a run without faults, so it is not known "+
+		err = errorf("the group %s committed nothing in a run without faults, so it is not known "+
 			"which records the program is done with%s", group, ending(seen))
 	}
 	return group, err
@@ -112,14 +112,14 @@ func drained(groups []string, input string, others []string) func(*model.View) b
 
 // chosen returns name, or if that is "" the only one in used. It returns an error if the program does not use
 // name, or if there are several to choose from.
-func chosen(field, name, does string, used []string) (string, error) {
+func chosen(field words, name, does string, used []string) (string, error) {
 	switch all := strings.Join(used, " and "); {
 	case name == "" && len(used) == 1:
 		return used[0], nil
 	case name == "" && len(used) > 1:
-		return "", fmt.Errorf("the program %s %s: say in Hop.%s which one is meant", does, all, field)
+		return "", wrongf("the program %s %s: say in %s which one is meant", does, all, field)
 	case !slices.Contains(used, name):
-		return "", fmt.Errorf("the program %s %s, not %q as Hop.%s says", does, all, name, field)
+		return "", wrongf("the program %s %s, not %q as %s says", does, all, name, field)
 	}
 	return name, nil
 }
@@ -150,12 +150,12 @@ func reading(h *model.History) (topics, groups []string) {
 }
 
 // ending says why a program did nothing: its error, or a server or a topic that it did not find.
-func ending(h *model.History) string {
+func ending(h *model.History) words {
 	printed := ""
 	for i := range h.Events() {
 		e := &h.Events()[i]
 		if e.Err != "" && (e.Kind == model.Exit || e.Op == "no-server") {
-			return ": " + model.Printable(strings.TrimSpace(e.Key+" "+e.Err)) + topicAdvice(e.Err)
+			return wordsf(": %s%s", model.Printable(strings.TrimSpace(e.Key+" "+e.Err)), topicAdvice(e.Err))
 		}
 		if e.Op == model.Print {
 			printed = e.Note

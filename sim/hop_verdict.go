@@ -10,7 +10,7 @@ import (
 	"github.com/hopcheck/hopcheck/props"
 )
 
-// Tally collects what runs that broke no claim have shown of a hop. [CheckHop] and `live exec` print its answers.
+// Tally collects what runs that broke no claim have shown of a hop. A [Campaign] keeps one, for its [Conclusion].
 type Tally struct {
 	d      delivery
 	broken map[string]string // witnesses by property
@@ -40,18 +40,38 @@ func otherSinks(all, known []props.Holding) []props.Holding {
 	})
 }
 
+// tally returns an empty tally if w is the world of a hop, and still has the properties of all its claims.
+func (w World) tally() *Tally {
+	if w.referee == nil {
+		return nil
+	}
+	for _, g := range w.referee.guarantees() {
+		if g.claimed && !slices.ContainsFunc(w.Properties, func(p props.Property) bool { return p.Name == g.Name }) {
+			return nil
+		}
+	}
+	return w.referee.tally()
+}
+
 func (d delivery) tally() *Tally {
 	t := &Tally{d: d, broken: make(map[string]string), unsure: make(map[string]bool)}
-	for _, h := range d.runs { // no schedule repeats these, but what they show must not pass in silence
+	t.seen.Doubt = d.lostAtOnePace()
+	t.seen.Unread = t.seen.Doubt != ""
+	return t
+}
+
+// lostAtOnePace describes a record that is missing in one of the runs without faults, or returns "". No schedule
+// repeats these runs, but what they show must not pass in silence.
+func (d delivery) lostAtOnePace() string {
+	for _, h := range d.runs {
 		for _, f := range d.Account(h).Records {
-			if f.Lost && len(f.Effects) == 0 && t.seen.Doubt == "" {
-				t.seen.Doubt = fmt.Sprintf("%s has no effect in a run without faults whose input came at another pace, such as all at "+
+			if f.Lost && len(f.Effects) == 0 {
+				return fmt.Sprintf("%s has no effect in a run without faults whose input came at another pace, such as all at "+
 					"once. The program drops records then, or writes them in a way that cannot be read", f.Position)
-				t.seen.Unread = true
 			}
 		}
 	}
-	return t
+	return d.doubt
 }
 
 // Add counts a run.
@@ -155,19 +175,8 @@ func (t *Tally) answer(c Claim) Answer {
 	return a
 }
 
-// Err returns [ErrNotTested] with the reason if a claim was not judged: data could not be read, or no run could be
-// compared.
-func (t *Tally) Err() error {
-	for _, a := range t.Answers() {
-		if a.Claimed && a.Verdict == answerUnknown && (a.Claim != AtLeastOnce || t.seen.Unread) {
-			return fmt.Errorf("%w: %s%s", ErrNotTested, a.Claim, a.More)
-		}
-	}
-	return t.neverUsed()
-}
-
-// verdict describes a campaign in which all claims held. It shrinks the examples of what did not.
-func (t *Tally) verdict(frame *testing.T, w World, report *Report) (string, error) {
+// shrinkExamples replaces the witness of each guarantee that is not claimed and broke by that of the smallest schedule.
+func (t *Tally) shrinkExamples(frame *testing.T, w World, report *Report) error {
 	for _, p := range w.Measured {
 		found, broke := report.Measured[p.Name]
 		if !broke {
@@ -175,22 +184,28 @@ func (t *Tally) verdict(frame *testing.T, w World, report *Report) (string, erro
 		}
 		f, err := smallest(frame, w, p, found.Schedule)
 		if err != nil {
-			return "", err
+			return err
 		}
 		if t.unsure[p.Name] = len(f.Broken) == 0; t.unsure[p.Name] {
 			report.Table.Doubt(p.Name)
+			delete(t.broken, p.Name)
 			continue
 		}
 		witness := f.Broken[0].Witness
 		for _, fault := range f.Schedule.Faults {
 			witness += fmt.Sprintf("\n%17s%s", "", fault)
 		}
-		t.Broke(p.Name, witness)
+		t.broken[p.Name] = witness
 	}
+	return nil
+}
+
+// text describes a campaign in which no claim broke.
+func (t *Tally) text(w World, report *Report) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s: %d schedules, %d kills, %d records", t.d, report.Schedules, sum(report.Kills),
 		report.Evidence[recordsJudged])
-	for _, a := range t.Answers() {
+	for _, a := range report.Conclusion.Answers {
 		fmt.Fprintf(&b, "\n  %-13s  %s%s", a.Claim, a.Verdict, a.More)
 	}
 	for _, name := range w.Procs() {
@@ -202,21 +217,13 @@ func (t *Tally) verdict(frame *testing.T, w World, report *Report) (string, erro
 		b.WriteString("\n  a flood of records was not tried: " + all.noFlood)
 	}
 	for _, note := range t.d.inputNotes() {
-		b.WriteString("\n  " + note)
+		b.WriteString("\n  " + note.inGo)
 	}
-	b.WriteString("\nwithout faults:" + holdingLines(t.d.holdings))
+	b.WriteString("\nwithout faults:" + props.HoldingLines(t.d.holdings))
 	if len(t.seen.Faulty) > 0 {
-		b.WriteString("\nin some other run:" + holdingLines(t.seen.Faulty))
+		b.WriteString("\nin some other run:" + props.HoldingLines(t.seen.Faulty))
 	}
-	return b.String(), nil
-}
-
-// holdingLines returns a line for each sink, each after a newline.
-func holdingLines(all []props.Holding) (text string) {
-	for _, h := range all {
-		text += "\n  " + h.String()
-	}
-	return text
+	return b.String()
 }
 
 // writeSinks writes what the sinks of a hop hold after a failure, and the statement that would correct an inference
@@ -226,7 +233,7 @@ func writeSinks(b *strings.Builder, h *model.History, broken []props.Broken) {
 	if !ok {
 		return
 	}
-	fmt.Fprintf(b, "\nat the end, after %s:%s\n", count(countInput(h, d.Topic), "record"), holdingLines(d.Account(h).Sinks))
+	fmt.Fprintf(b, "\nat the end, after %s:%s\n", count(countInput(h, d.Topic), "record"), props.HoldingLines(d.Account(h).Sinks))
 	if len(broken) > 0 && broken[0].Unless != nil {
 		fmt.Fprintf(b, "If %s, add to the Hop:\n  %s,\n", broken[0].Unless.If, goStatement(*broken[0].Unless))
 	}

@@ -2,7 +2,6 @@ package sim
 
 import (
 	"bytes"
-	"fmt"
 	"math/rand/v2"
 	"slices"
 
@@ -43,12 +42,12 @@ func including[T comparable](all []T, one T) []T {
 func (h Hop) checkWith() error {
 	for _, kind := range h.With {
 		if !slices.Contains(input.Kinds(), kind) {
-			return fmt.Errorf("Hop.With: no kind of input is %q; there are %q", kind, input.Kinds())
+			return wrongf("%s: no kind of input is %q; there are %q", withField, kind, input.Kinds())
 		}
 	}
 	if len(h.With) > 0 {
 		if err := h.plan("", schedule.Schedule{}, rand.New(rand.NewPCG(1, 1))).Check(); err != nil {
-			return fmt.Errorf("Hop.With: %w", err)
+			return wrongf("%s: %w", withField, err)
 		}
 	}
 	return nil

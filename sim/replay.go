@@ -20,7 +20,11 @@ func Replay(t *testing.T, w World, s schedule.Schedule) (*Replayed, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Replayed{Result: res, Same: res.History.Digest() == s.Digest}, nil
+	return replayed(res, s), nil
+}
+
+func replayed(res *Result, s schedule.Schedule) *Replayed {
+	return &Replayed{Result: res, Same: res.History.Digest() == s.Digest}
 }
 
 // Says returns one line that says whether the replay did the same as the recorded run. Pass the Digest of the
@@ -35,6 +39,25 @@ func (r *Replayed) Says(recorded string) string {
 	}
 	return "another execution than the recorded one: digest " + digest + ", recorded " + recorded +
 		"; the program, a library, Go or Hopcheck has changed since"
+}
+
+// Failure returns the property that the replay broke, in the form of a campaign's failure, or nil if all held.
+func (r *Replayed) Failure(w World, s schedule.Schedule) *Failure {
+	if len(r.Result.Broken) == 0 {
+		return nil
+	}
+	f := &Failure{
+		Property: leading(r.Result.History, r.Result.Broken), Schedule: s, Found: s, Result: r.Result,
+		Repeats: true, // a single run cannot show the opposite
+	}
+	f.Promise = f.Property
+	for _, b := range r.Result.Broken {
+		if b.Property == f.Property {
+			f.Broken = append(f.Broken, b)
+		}
+	}
+	f.Says = w.says(f.Property)
+	return f
 }
 
 // Verdict returns the names of the properties in [Result.Broken], each once.

@@ -2,8 +2,6 @@ package sim
 
 import (
 	"cmp"
-	"errors"
-	"fmt"
 	"slices"
 
 	"github.com/hopcheck/hopcheck/props"
@@ -45,6 +43,14 @@ type Report struct {
 	// SinglesOf is how many faults Campaign.EveryFault has, and Singles how many of them were tried.
 	Singles   int `json:"singles,omitempty"`
 	SinglesOf int `json:"singles_of,omitempty"`
+	// InHand is set for a hop on real servers. There, all faults may strike between two records.
+	InHand *InHand `json:"in_hand,omitempty"`
+	// Saved says what became of Campaign.Saved.
+	Saved []SavedResult `json:"saved,omitempty"`
+	// Conclusion is set when a campaign has ended.
+	Conclusion *Conclusion `json:"conclusion,omitempty"`
+
+	warnings []string
 }
 
 // Counterexample is a run that breaks a property: the one with the fewest faults so far.
@@ -63,6 +69,8 @@ type Failure struct {
 	// Found is the schedule before it was shrunk, and Nth its number in the campaign. In a replay, Nth is 0.
 	Found schedule.Schedule `json:"found"`
 	Nth   int               `json:"nth"`
+	// File has Schedule, if that is a saved one.
+	File string `json:"file,omitempty"`
 	// Result is the run of Schedule.
 	Result *Result `json:"result"`
 	// Broken are the ways in which it breaks Property.
@@ -82,8 +90,9 @@ type Failure struct {
 }
 
 // Merge adds the counts of o to r, which must be empty or of the same world. If both have a Failure or a Table,
-// r keeps its own.
+// r keeps its own. The sum has no Conclusion.
 func (r *Report) Merge(o *Report) {
+	r.Conclusion = nil
 	r.Events = slices.Compact(slices.Sorted(slices.Values(slices.Concat(r.Events, o.Events))))
 	r.Schedules += o.Schedules
 	r.Faults += o.Faults
@@ -123,20 +132,4 @@ func add(to *map[string]int, counts map[string]int) {
 	for k, n := range counts {
 		(*to)[k] += n
 	}
-}
-
-// Untested returns an error if the properties of w may have held only because nothing happened: some of
-// World.Sometimes was never seen, or no fault struck although schedules had some.
-func (r *Report) Untested(w World) error {
-	var all []error
-	for _, s := range w.WithDefaults().Sometimes {
-		if r.Seen[s.Name] == 0 {
-			all = append(all, fmt.Errorf("never seen in %d schedules: %s (%s): the properties may hold only because "+
-				"nothing happened", r.Schedules, s.Name, s.Says))
-		}
-	}
-	if r.Faults == 0 && r.Missed > 0 {
-		all = append(all, fmt.Errorf("no fault struck in %s", count(r.Schedules, "schedule")))
-	}
-	return errors.Join(all...)
 }

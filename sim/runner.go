@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/internal/aim"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
@@ -26,6 +27,9 @@ type Runner struct {
 	Draw func(seed uint64, a schedule.Alphabet) ([]schedule.Fault, error)
 	// ShrinkFor is the time for shrinking a schedule, if runs are not exact.
 	ShrinkFor time.Duration
+	// Reference is set if Play may return a run from which the reference of a hop was learnt. That run is not compared
+	// with itself.
+	Reference *model.History
 }
 
 // simulator returns the runner for virtual time.

@@ -1,7 +1,9 @@
 package sim
 
 import (
+	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
@@ -10,55 +12,42 @@ import (
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
-// checkSaved runs the saved schedules of the world, and ends t if a property breaks. Then it searches around those
-// whose execution has changed. The replays come first, because one of them may be what an earlier search found.
-func checkSaved(t *testing.T, w World) {
+// savedSchedules is where Check keeps the schedules that broke a property.
+const savedSchedules = "testdata/schedules"
+
+func loadSaved(t *testing.T, w World) []Saved {
 	t.Helper()
-	paths, err := filepath.Glob(filepath.Join(savedSchedules, "*"+schedule.Ending))
-	if err != nil {
+	all, err := LoadSaved(savedSchedules, w.Name)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		t.Fatal(err)
 	}
-	changed := make(map[string]schedule.Schedule)
-	for _, path := range paths {
-		s, err := schedule.Load(path)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if s.World == w.Name && w.Accepts(s) {
-			t.Logf("%s is not run: it has a risk that Without accepts", path)
-			continue
-		}
-		if s.World == w.Name && !replayed(t, w, s, path).Same && s.Digest != "" {
-			changed[path] = s
-		}
-	}
-	for _, path := range paths {
-		if s, ok := changed[path]; ok {
-			checkSimilar(t, w, s, path)
-		}
-	}
+	return all
 }
 
-// checkSimilar ends t if a schedule similar to s breaks a property.
-func checkSimilar(t *testing.T, w World, s schedule.Schedule, path string) {
-	t.Helper()
-	report, err := Search(t, w, s)
-	switch {
-	case err != nil:
-		t.Fatalf("running schedules similar to %s: %v", path, err)
-	case report.Failure != nil:
-		t.Logf("%s holds, but a similar schedule does not", path)
-		failed(t, w, report.Failure)
-	case report.Faults == 0 && len(s.Faults) > 0:
-		t.Logf("%s: no fault struck in %d similar schedules", path, report.Schedules)
-	default:
-		t.Logf("%s: %d similar schedules held too; %s struck", path, report.Schedules, count(report.Faults, "fault"))
+// SaveSchedule writes s to <world>-<seed>.schedule in dir, completely or not at all, and returns the path.
+func SaveSchedule(dir string, s schedule.Schedule) (string, error) {
+	if err := os.MkdirAll(dir, 0o777); err != nil {
+		return "", err
 	}
+	path := schedulePath(dir, s)
+	return path, s.Save(path)
 }
 
-// keep adds s to the saved schedules and returns its path. It replaces no file: one with the same seed may guard
-// against another bug.
-func keep(s schedule.Schedule) (string, error) {
+func schedulePath(dir string, s schedule.Schedule) string {
+	name := s.World
+	if s.Mutant != "" {
+		name += "-" + s.Mutant
+	}
+	return filepath.Join(dir, fmt.Sprintf("%s-%d.schedule", name, s.Seed))
+}
+
+// keep returns the file with the schedule of a failure, which it saves if there is none. It replaces no file: one with
+// the same seed may guard against another bug.
+func keep(f *Failure) (string, error) {
+	if f.File != "" {
+		return f.File, nil
+	}
+	s := f.Schedule
 	if err := os.MkdirAll(savedSchedules, 0o777); err != nil {
 		return "", err
 	}

@@ -13,16 +13,20 @@ const searchRuns = 40
 // After an upgrade, a saved schedule may miss its bug by one event, or by the timing of its seed. [Check] searches
 // around each saved schedule that holds with another digest than it records.
 //
-// The search is the same every time. Its report, errors and use of t are those of [Campaign.Run].
+// The search is the same every time. Its errors and use of t are those of [Campaign.Run]. Its report has no Conclusion.
 func Search(t *testing.T, w World, s schedule.Schedule) (*Report, error) {
+	return search(simulator(t, w), w, s)
+}
+
+func search(runner Runner, w World, s schedule.Schedule) (*Report, error) {
 	s.Digest = ""
-	r := Campaign{World: w, Mutant: s.Mutant, Seed: s.Seed}.begin(t)
+	r := Campaign{World: w, Mutant: s.Mutant, Seed: s.Seed}.beginOn(runner)
 	moved, err := r.movedFaults(s)
 	if err != nil {
 		return nil, err
 	}
 	for _, similar := range similarSchedules(s, moved) {
-		res, err := Run(t, r.w, similar)
+		res, err := r.play(similar)
 		if err != nil {
 			return nil, err
 		}

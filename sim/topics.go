@@ -36,12 +36,12 @@ func (r *run) createOnDemand(names *tap.Names) {
 		})
 }
 
-// topicAdvice returns a sentence to put after the error of a program if it is about a missing topic, or else "".
-func topicAdvice(said string) string {
+// topicAdvice returns a sentence to put after the error of a program if it is about a missing topic, or else none.
+func topicAdvice(said string) words {
 	if !strings.Contains(strings.ToUpper(strings.ReplaceAll(said, " ", "_")), "UNKNOWN_TOPIC_OR_PART") {
-		return ""
+		return words{}
 	}
-	return `. A topic is created only if the program asks for it by name: add {Name: "topic NAME"} to Hop.Sinks`
+	return wordsf(". A topic is created only if the program asks for it by name: %s", addTopic)
 }
 
 // addStatedTopics adds the sinks that are topics to the world of a hop.

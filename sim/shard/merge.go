@@ -1,12 +1,14 @@
 package shard
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
 
 	"github.com/hopcheck/hopcheck/sim/cover"
+	"github.com/hopcheck/hopcheck/sim/internal/verdict"
 )
 
 // Of each of these, a later one outweighs an earlier one.
@@ -17,7 +19,7 @@ var (
 
 // Merge returns one result for each test, and the worst verdict. If a shard is missing, that is never [Held]. A shard
 // that is there twice, or has other settings, is an error.
-func Merge(parts []Result) (all []Result, verdict string, _ error) {
+func Merge(parts []Result) (all []Result, worstVerdict string, _ error) {
 	byName := make(map[string][]Result)
 	for _, p := range parts {
 		for _, o := range byName[p.Name] {
@@ -55,14 +57,15 @@ func merged(parts []Result) Result {
 		numbers, tables = append(numbers, p.Shard.Number()), append(tables, p.Table)
 	}
 	whole := len(parts) == first.Shard.Of()
-	switch sum.Table = cover.Join(tables, whole); {
-	case first.Verdict != Held:
-		sum.Says = fmt.Sprintf("shard %s: %s", first.Shard, strings.TrimSpace(first.Says))
-	case !whole:
-		sum.Verdict, sum.Says = Undecided, Missing(numbers, first.Shard.Of())
-	case len(sum.Unseen) > 0:
-		sum.Verdict, sum.Says = Undecided, "no shard has seen: "+strings.Join(sum.Unseen, ", ")
+	facts := verdict.Facts{Merged: true, Broken: first.Verdict == Broken, Schedules: sum.Schedules, Unseen: sum.Unseen}
+	if !whole {
+		facts.MissingShards = Missing(numbers, first.Shard.Of())
 	}
+	if first.Verdict != Held {
+		facts.Unjudged = fmt.Sprintf("shard %s: %s", first.Shard, strings.TrimSpace(first.Says))
+	}
+	status, reason := facts.Decide()
+	sum.Table, sum.Verdict, sum.Says = cover.Join(tables, whole), VerdictOf(status), cmp.Or(facts.Unjudged, reason)
 	if sum.Verdict != Held {
 		sum.Answers = slices.DeleteFunc(sum.Answers, func(a Answer) bool { return a.Verdict != "no" })
 	}

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/hopcheck/hopcheck/sim/cover"
+	"github.com/hopcheck/hopcheck/sim/internal/verdict"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/bounded"
 )
@@ -22,6 +23,14 @@ const (
 	Undecided = "undecided"
 	Broken    = "broken"
 )
+
+// VerdictOf returns the word for a sim.Status in a [Result], and in the output of simrun.
+func VerdictOf(status verdict.Status) string {
+	if status == verdict.NotTested {
+		return Undecided
+	}
+	return string(status)
+}
 
 // Ending is that of the name of each file with a [Result].
 const Ending = ".shard.json"

@@ -51,7 +51,7 @@ func unused(fl *pflag.FlagSet, when string, names ...string) error {
 }
 
 // notTested is the verdict if it means nothing that no property broke.
-const notTested = "not tested"
+const notTested = string(sim.NotTested)
 
 // reportLine is what --json prints of each campaign.
 type reportLine struct {
@@ -72,22 +72,27 @@ type reportLine struct {
 	TablePage string       `json:"table_page,omitempty"`
 	Warnings  []string     `json:"warnings,omitempty"`
 
-	Saved []campaign.SavedResult `json:"saved,omitempty"`
+	Saved   []sim.SavedResult `json:"saved,omitempty"`
+	Answers []sim.Answer      `json:"answers,omitempty"`
 
 	published string // Again without its credentials, for pages and JUnit
 }
 
 // reportOf returns the line of a campaign. The page of its table will be at path.
 func reportOf(kind string, out *campaign.Outcome, path ...string) reportLine {
-	l := reportLine{Kind: kind, Verdict: held, Runs: out.Runs, WallS: milli(out.Took.Seconds()), Table: out.Table, Warnings: out.Warnings}
-	if l.Saved = out.Saved; l.Table != nil {
+	end := out.Conclusion
+	l := reportLine{
+		Kind: kind, Verdict: string(end.Status), Why: end.Reason, Warnings: end.Warnings, Answers: end.Answers,
+		Runs: out.Runs, WallS: milli(out.Took.Seconds()), Table: out.Table, Saved: out.Saved,
+	}
+	if l.Table != nil {
 		l.TablePage = filepath.Join(path...)
 	}
-	if out.Untested != nil {
-		l.Verdict, l.Why = notTested, fmt.Sprintf("not tested in %s: %v", screen.Plural(l.Runs, "run"), out.Untested)
+	if end.Status == sim.NotTested && out.Schedules > 0 {
+		l.Why = fmt.Sprintf("not tested in %s: %s", screen.Plural(l.Runs, "run"), end.Reason)
 	}
 	if f := out.Failure; f != nil {
-		l.Verdict, l.Broken, l.Witness = broken, brokenNames(slices.Concat(f.Broken, f.Result.Broken)), f.Broken[0].Witness
+		l.Broken, l.Witness = brokenNames(slices.Concat(f.Broken, f.Result.Broken)), f.Broken[0].Witness
 		l.File, l.Page, l.Fault = out.Failed.Folder.History(), out.Failed.Folder.Picture(), schedule.Sentences(f.Schedule.Faults)
 		l.Risk, _ = f.Risk()
 	}
@@ -97,14 +102,32 @@ func reportOf(kind string, out *campaign.Outcome, path ...string) reportLine {
 // failure returns what follows the name of a broken claim: when it broke, how, and by which faults.
 func (l reportLine) failure(f *sim.Failure) string {
 	if l.Runs == 0 {
-		return ", even without faults\n  " + l.Witness + "\n"
+		return ", even without faults\n  " + l.Witness
 	}
-	text := fmt.Sprintf(", run %d broke it (%.0f s)\n  %s\n  the test %s\n", max(f.Nth-1, 1), l.WallS, l.Witness,
+	text := fmt.Sprintf(", run %d broke it (%.0f s)\n  %s\n  the test %s", max(f.Nth-1, 1), l.WallS, l.Witness,
 		campaign.Describe(f.Schedule))
 	if risk, why := f.Risk(); risk != "" {
-		text += "  " + why + "\n  To accept this risk, add --without " + risk + "\n"
+		text += "\n  " + why + "\n  To accept this risk, add --without " + risk
 	}
 	return text
+}
+
+// answers returns a line for each claim of a hop, and for what is known of the other guarantees. So many faults have
+// struck while a record was being processed.
+func (l reportLine) answers(faults int, colour screen.Palette) string {
+	var claimed, others []string
+	for _, a := range l.Answers {
+		switch {
+		case a.Claimed && a.Verdict == held:
+			claimed = append(claimed, fmt.Sprintf("%s in %s; %s struck while a record was being processed (%.0f s)%s",
+				colour.Good(string(a.Claim)+": held"), screen.Plural(l.Runs, "run"), screen.Plural(faults, "fault"), l.WallS, a.More))
+		case a.Verdict == "no":
+			others = append(others, fmt.Sprintf("%s: no, and not claimed%s", a.Claim, a.More))
+		case a.Verdict != held || a.Claim == sim.SameState: // a few runs say little about the other claims
+			others = append(others, fmt.Sprintf("%s: %s%s", a.Claim, a.Verdict, a.More))
+		}
+	}
+	return strings.Join(append(claimed, others...), "\n")
 }
 
 // scheduleFlag returns the flag that replays a run.

@@ -19,6 +19,7 @@ import (
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/target"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
+	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/secret"
@@ -178,18 +179,6 @@ func flagWords(f *pflag.Flag) (words []string) {
 	return words
 }
 
-// Names of the fields of a hop on the command line: those that make an error one of usage, and the others.
-var (
-	wrongFlags = strings.NewReplacer("Hop.Topic", "--from", "Hop.Group", "--group", "Hop.Claims", "--claim",
-		"Hop.Records", "--records", "Hop.Partitions", "--partitions", "Hop.Replicas", "--replicas",
-		"Hop.With", "--with", "Hop.Rest", "--rest", "needs Hop.Request", "needs --request", "with Hop.Request", "with --request",
-		"Hop.Input: ", "", "Hop.Sinks names", "--results or --rows names")
-	helpfulFlags = strings.NewReplacer("Hop.Request", "--request", "Hop.Relay", "--relay",
-		"Hop.Record", "--record, --input or --schema", "in Hop.Sinks which", "by --results which",
-		`add {Name: "topic NAME"} to Hop.Sinks`, "name it by --results 'topic NAME'",
-		"in Hop.Sinks", "by --rows", "Hop.Formats can add a format", "Use --ignore for it, and a --sink that prints its rows")
-)
-
 // exec tests a program and prints what it guarantees. again is the command line without the program.
 func (p *program) exec(ctx context.Context, t *campaign.Program, o campaign.Options, again []string) error {
 	if err := saveShard(t, o, nil); err != nil {
@@ -205,28 +194,28 @@ func (p *program) exec(ctx context.Context, t *campaign.Program, o campaign.Opti
 	}
 	defer end()
 	err = whileTelling(o.Tell, "without faults", func() error { return t.Find(ctx) })
-	switch clear(); {
+	clear()
+	switch setting, _ := errors.AsType[*sim.SettingError](err); {
 	case t.Refused() != nil:
 		return t.Refused()
 	case err == nil:
 	case errors.As(err, new(exit.Error)) || ctx.Err() != nil:
 		return err
-	case wrongFlags.Replace(err.Error()) != err.Error():
-		return exit.Wrong("%s", wrongFlags.Replace(err.Error()))
+	case setting != nil && setting.Wrong:
+		return exit.Wrong("%s", sim.WithFlags(err))
 	case errors.Is(err, sim.ErrNotTested):
-		l := execLineOf(t, reportLine{Kind: "exec", Verdict: notTested, Why: secret.Known(helpfulFlags.Replace(t.Explained(err).Error()))})
-		return p.report(execTitle(t), l, l.reportLine, nil)
+		return p.reportExec(t, campaign.Untestable(secret.Known(t.Explained(err))), again)
 	default:
-		return exit.Failed(errors.New(helpfulFlags.Replace(t.Explained(err).Error())))
+		return exit.Failed(errors.New(t.Explained(err)))
 	}
 	if stored, took := t.Stored(); !p.json {
 		seen := ""
 		if stored > 0 { // else it writes only sums
 			seen = fmt.Sprintf(", %d stored, %.1f s", stored, took.Seconds())
 		}
-		fmt.Fprintf(p.out, "%s %s and writes %s\nwithout faults: %d records%s\n%s",
+		fmt.Fprintf(p.out, "%s %s and writes %s\nwithout faults: %d records%s%s\n",
 			shell(secret.Command(t.Command...)...), takes(t), strings.Join(t.Found.Sinks, " and "),
-			t.Hop.Records, seen, holdingLines(t.Found.Holdings))
+			t.Hop.Records, seen, props.HoldingLines(t.Found.Holdings))
 	}
 	out, err := t.Test(ctx, o)
 	if err = cmp.Or(t.Refused(), err); err == nil {
@@ -235,12 +224,7 @@ func (p *program) exec(ctx context.Context, t *campaign.Program, o campaign.Opti
 	if clear(); err != nil {
 		return err
 	}
-	l := execLineOf(t, reportOf("exec", out, t.Out, "table.html"))
-	l.Kills, l.Faults = out.InHand.Kills, out.InHand.Faults
-	if out.Failure != nil {
-		return p.caught(t, out, l, again)
-	}
-	return p.holds(t, l)
+	return p.reportExec(t, out, again)
 }
 
 // execSchedule loads the file of --schedule, if there is one.

@@ -14,6 +14,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/options"
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
+	"github.com/hopcheck/hopcheck/sim"
 )
 
 // Where a repository has the options of `live exec`, and its saved schedules.
@@ -46,7 +47,7 @@ func withConfig(c *cobra.Command, o *campaign.Options) {
 			return exit.Wrong("no program: live exec -- python billing.py, or `command:` in %s", cmp.Or(*path, usualConfig))
 		}
 		if *saved != "" && !fl.Changed("schedule") {
-			o.Saved, err = campaign.LoadSaved(*saved, programs.World)
+			o.Saved, err = sim.LoadSaved(*saved, programs.World)
 			if err != nil && (fl.Changed("saved") || !errors.Is(err, fs.ErrNotExist)) {
 				return exit.Wrong("saved schedules: %w", err)
 			}

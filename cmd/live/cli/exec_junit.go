@@ -98,7 +98,7 @@ func claimsOf(stated []sim.Claim, l execLine) []string {
 }
 
 // savedLines says which saved schedules have held, and which one has not.
-func savedLines(all []campaign.SavedResult) string {
+func savedLines(all []sim.SavedResult) string {
 	var text strings.Builder
 	for _, s := range all {
 		if s.Untested == "" {

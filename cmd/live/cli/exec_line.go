@@ -27,12 +27,14 @@ type execLine struct {
 	Outside   []string `json:"outside,omitempty"`
 	// Holdings are the sinks after the run that broke a claim, or else without faults.
 	Holdings []props.Holding `json:"holdings,omitempty"`
-	Answers  []sim.Answer    `json:"answers,omitempty"`
 	Unless   string          `json:"unless,omitempty"` // the flag that corrects an inference on which the verdict rests
 }
 
-func execLineOf(t *campaign.Program, r reportLine) execLine {
-	l := execLine{reportLine: r, Topic: t.Found.Topic, Group: t.Found.Group, Holdings: t.Found.Holdings}
+func execLineOf(t *campaign.Program, out *campaign.Outcome) execLine {
+	l := execLine{reportLine: reportOf("exec", out, t.Out, "table.html"), Topic: t.Found.Topic, Group: t.Found.Group}
+	if l.Holdings = t.Found.Holdings; out.InHand != nil { // the campaign has begun
+		l.Holdings, l.Kills, l.Faults = out.Conclusion.Holdings, out.InHand.Kills, out.InHand.Faults
+	}
 	l.Isolation, l.Outside = string(t.Start.Isolation), t.Start.Guard.Outside()
 	for _, sink := range t.Found.Sinks { // scripts know the lines of --sink as objects
 		l.Sinks = append(l.Sinks, strings.Replace(sink, campaign.PrintedSink, "objects", 1))
@@ -79,39 +81,24 @@ func (p *program) caught(t *campaign.Program, out *campaign.Outcome, l execLine,
 	for i, name := range l.Broken {
 		l.Broken[i] = brokenClaim(t, name)
 	}
-	l.Holdings = t.Found.Delivery.Account(out.Failed.History).Sinks
-	text := l.failure(out.Failure) + holdingLines(l.Holdings)
+	text := l.failure(out.Failure) + props.HoldingLines(l.Holdings)
 	if c := out.Failure.Broken[0].Unless; c != nil {
 		l.Unless = flagFor(*c)
-		text += "  If " + c.If + ", add " + l.Unless
+		text += "\n  If " + c.If + ", add " + l.Unless
 	}
 	return p.report(execTitle(t), l, l.reportLine, func(colour screen.Palette) string { return colour.Bad(l.Broken[0]+": no") + text })
 }
 
-// holds prints that no run has broken a claim, and what is known of the other guarantees.
-func (p *program) holds(t *campaign.Program, l execLine) error {
-	if l.Verdict == held {
-		l.Holdings, l.Answers = t.Tally.Holdings(), t.Tally.Answers()
-		if err := t.Tally.Err(); err != nil {
-			l.Verdict, l.Why = notTested, err.Error()
-		}
+// reportExec prints the conclusion of a campaign. again is the command line without the program.
+func (p *program) reportExec(t *campaign.Program, out *campaign.Outcome, again []string) error {
+	l := execLineOf(t, out)
+	if out.Failure != nil {
+		return p.caught(t, out, l, again)
 	}
 	for i, a := range l.Answers {
 		l.Answers[i].More = plainWords(t, a.More)
 	}
 	return p.report(execTitle(t), l, l.reportLine, func(colour screen.Palette) string {
-		var claimed, others string
-		for _, a := range l.Answers {
-			switch {
-			case a.Claimed && a.Verdict == held:
-				claimed += fmt.Sprintf("%s in %s; %s struck while a record was being processed (%.0f s)%s\n",
-					colour.Good(string(a.Claim)+": held"), screen.Plural(l.Runs, "run"), screen.Plural(l.Faults, "fault"), l.WallS, a.More)
-			case a.Verdict == "no":
-				others += fmt.Sprintf("%s: no, and not claimed%s\n", a.Claim, a.More)
-			case a.Verdict != held || a.Claim == sim.SameState: // a few runs say little about the other claims
-				others += fmt.Sprintf("%s: %s%s\n", a.Claim, a.Verdict, a.More)
-			}
-		}
-		return claimed + others + holdingLines(l.Holdings[len(t.Found.Holdings):])
+		return l.answers(l.Faults, colour) + props.HoldingLines(l.Holdings[len(t.Found.Holdings):])
 	})
 }

@@ -2,7 +2,6 @@ package cli
 
 import (
 	"cmp"
-	"fmt"
 	"path/filepath"
 
 	"github.com/spf13/cobra"
@@ -11,7 +10,6 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/sim"
-	"github.com/hopcheck/hopcheck/sim/shard"
 )
 
 func (p *program) mergeCommand() *cobra.Command {
@@ -31,16 +29,5 @@ func saveShard(t *campaign.Program, o campaign.Options, out *campaign.Outcome) e
 		return nil
 	}
 	c := sim.Campaign{World: t.Found.World, Seed: o.Seed, Schedules: o.Schedules, For: o.For, Shard: o.Shard}
-	r := c.ShardResult(filepath.Base(t.Out), cmp.Or(out, new(campaign.Outcome)).Report, t.Tally)
-	r.Settings += fmt.Sprintf(", topic %s, claims %q, replicas %d", t.Found.Topic, t.Hop.Claims, t.Hop.Replicas)
-	if out == nil {
-		r.Settings = ""
-	} else if r.Verdict == shard.Held {
-		if out.InHand.Faults == 0 {
-			r.Unseen = append(r.Unseen, "a fault while a record was being processed")
-		}
-		out.Untested = nil // another shard may show what this one does not
-		out.Warnings = append(out.Warnings, fmt.Sprintf("this is only shard %s: `live merge` gives the verdict", o.Shard))
-	}
-	return exit.Failed(r.Save(t.Out))
+	return exit.Failed(c.ShardResult(filepath.Base(t.Out), cmp.Or(out, new(campaign.Outcome)).Report, nil).Save(t.Out))
 }

@@ -89,11 +89,3 @@ func flagFor(c props.Correction) string {
 		return shell("--latest", s.Name)
 	}
 }
-
-// holdingLines returns a line for each sink.
-func holdingLines(all []props.Holding) (text string) {
-	for _, h := range all {
-		text += "  " + h.String() + "\n"
-	}
-	return text
-}

@@ -109,6 +109,10 @@ func (p *program) reportRuns(f runFlags, name string, out *campaign.Outcome, mor
 		if out.Failure != nil {
 			return colour.Bad(name+": broken: "+l.Broken[0]) + l.failure(out.Failure)
 		}
-		return fmt.Sprintf("%s in %s (%.0f s)", colour.Good(name+": held"), screen.Plural(l.Runs, "run"), l.WallS)
+		text := fmt.Sprintf("%s in %s (%.0f s)", colour.Good(name+": held"), screen.Plural(l.Runs, "run"), l.WallS)
+		if len(l.Answers) > 0 {
+			text = l.answers(out.InHand.Faults, colour) + "\n" + text
+		}
+		return text
 	})
 }

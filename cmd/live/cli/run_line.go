@@ -13,13 +13,14 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/cmd/simrun/screen"
 	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
 // The verdicts, on runs and on properties.
 const (
-	held   = "held"
-	broken = "broken"
+	held   = string(sim.Held)
+	broken = string(sim.Broken)
 )
 
 // found is an alias, because runLine embeds it and has a field Verdict, too.

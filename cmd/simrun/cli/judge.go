@@ -144,7 +144,7 @@ func loadHistory(path string) (*model.History, error) {
 func judged(page draw.Page, path string) *Result {
 	h := page.History
 	r := &Result{
-		Kind: "world", Name: page.World, Verdict: held, Digest: h.Digest(), File: path, Schedules: 1,
+		Kind: "world", Name: page.World, Digest: h.Digest(), File: path, Schedules: 1,
 		Faults: []string{},
 	}
 	for i := range h.Events() {
@@ -154,15 +154,9 @@ func judged(page draw.Page, path string) *Result {
 			r.Kills++
 		}
 	}
-	if page.Undecided != "" {
-		r.Verdict, r.Says = undecided, page.Undecided
-	}
-	if !model.Audit(h).Ran() {
-		r.Verdict = undecided
-		r.Says = "the history has no audit: what should be there and is not cannot be told"
-	}
+	r.decide(sim.Facts{Broken: len(page.Broken) > 0, Schedules: 1, NoAudit: !model.Audit(h).Ran(), Unjudged: page.Undecided})
 	if len(page.Broken) > 0 {
-		r.Verdict, r.Property, r.Witness = broken, page.Broken[0].Property, page.Broken[0].Witness
+		r.Property, r.Witness = page.Broken[0].Property, page.Broken[0].Witness
 	}
 	return r
 }

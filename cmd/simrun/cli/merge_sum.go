@@ -31,21 +31,19 @@ func merged(parts []part) *WorldResult {
 		sum.add(p.WorldResult)
 	}
 	sum.Shard, sum.Settings = "", ""
-	sum.judge()
+	facts, whole := sum.facts(), len(parts) == parts[0].shard.Of()
+	if !whole {
+		facts.MissingShards = missing(parts)
+	}
+	sum.decide(facts)
 	if sum.Verdict == broken {
 		sum.Says = fmt.Sprintf("found by shard %s, whose machine has the schedule", parts[0].shard)
 	}
-	if len(parts) == parts[0].shard.Of() {
-		return sum
-	}
-	if x := sum.Explored; x != nil {
+	if x := sum.Explored; x != nil && !whole {
 		x.Exhausted, x.OneOf = false, -1
 		if x.Bound > 1 {
 			x.TwoOf = -1
 		}
-	}
-	if sum.Verdict != broken {
-		sum.Verdict, sum.Says = undecided, missing(parts)
 	}
 	return sum
 }
@@ -66,6 +64,7 @@ func (r *WorldResult) add(o *WorldResult) {
 	r.Kills += o.Kills
 	r.Table = cmp.Or(r.Table, o.Table)
 	r.Struck += o.Struck
+	r.Missed += o.Missed
 	r.VirtualS += o.VirtualS
 	r.WallS += o.WallS
 	r.Interrupted = r.Interrupted || o.Interrupted

@@ -6,20 +6,19 @@ import (
 	"math"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
-	"github.com/hopcheck/hopcheck/cmd/simrun/screen"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/cover"
+	"github.com/hopcheck/hopcheck/sim/shard"
 )
 
 // The verdicts.
 const (
-	held      = "held"
-	broken    = "broken"
-	undecided = "undecided"
+	held      = shard.Held
+	broken    = shard.Broken
+	undecided = shard.Undecided
 )
 
 // Result has the fields that every line of --json has.
@@ -70,6 +69,7 @@ type WorldResult struct {
 	Wanted      int  `json:"wanted,omitempty"` // schedules to run; 0: as many as there was time for
 	Interrupted bool `json:"interrupted,omitempty"`
 	Struck      int  `json:"struck,omitempty"`  // faults that took effect
+	Missed      int  `json:"missed,omitempty"`  // faults whose event did not come
 	Nth         int  `json:"nth,omitempty"`     // number of the schedule that broke the property, from 1
 	Differs     bool `json:"differs,omitempty"` // a second run of that schedule had another history
 	// KilledAt counts crashes by place, such as "after request OffsetCommit". Never lists the events without a
@@ -118,7 +118,7 @@ func (s *subject) result(cut bool) *WorldResult {
 			Kind: "world", Name: s.World, Mutant: s.Mutant, Seed: s.seed, Schedules: f.Schedules,
 			Kills: sum(f.Kills), VirtualS: Seconds(f.VirtualS), WallS: seconds(f.Wall), Faults: []string{},
 		},
-		Wanted: s.wanted, Interrupted: cut, Struck: f.Faults, KilledAt: f.Kills, Table: f.Table, Aimed: f.Aimed,
+		Wanted: s.wanted, Interrupted: cut, Struck: f.Faults, Missed: f.Missed, KilledAt: f.Kills, Table: f.Table, Aimed: f.Aimed,
 		Seen: make(map[string]int), Evidence: make(map[string]int), Measured: make(map[string]string),
 	}
 	for _, must := range s.world.WithDefaults().Sometimes {
@@ -205,28 +205,21 @@ func faultLines[F fmt.Stringer](faults []F) []string {
 	return lines
 }
 
-// judge sets Verdict and Says from the other fields.
-func (r *WorldResult) judge() {
-	r.Verdict, r.Says = undecided, ""
-	unseen := r.unseen()
-	switch {
-	case r.Property != "":
-		r.Verdict = broken
-	case r.Wanted > 0 && r.Schedules < r.Wanted:
-		r.Says = fmt.Sprintf("ended after %s of %s schedules", screen.Thousands(r.Schedules),
-			screen.Thousands(r.Wanted))
-	case r.Interrupted:
-		r.Says = "interrupted after " + screen.Plural(r.Schedules, "schedule")
-	case r.Schedules == 0:
-		r.Says = "no schedule was run"
-	case len(unseen) > 0:
-		r.Says = fmt.Sprintf("never seen in %s: %s", screen.Plural(r.Schedules, "schedule"),
-			strings.Join(unseen, ", "))
-	case r.Explored != nil && !r.Exhausted: // some pairs of faults are not counted yet
-		r.Says = "ended after " + screen.Plural(r.Schedules, "schedule")
-	default:
-		r.Verdict = held
+// facts returns what the other fields show.
+func (r *WorldResult) facts() sim.Facts {
+	return sim.Facts{
+		Broken: r.Property != "", Schedules: r.Schedules, Wanted: r.Wanted, Interrupted: r.Interrupted, Unseen: r.unseen(),
+		Faults: r.Struck, Missed: r.Missed, Unfinished: r.Explored != nil && !r.Exhausted,
 	}
+}
+
+// judge sets Verdict and Says from the other fields.
+func (r *WorldResult) judge() { r.decide(r.facts()) }
+
+// decide sets Verdict and Says.
+func (r *Result) decide(facts sim.Facts) {
+	status, reason := facts.Decide()
+	r.Verdict, r.Says = shard.VerdictOf(status), reason
 }
 
 // statusOf returns the exit status for a verdict.

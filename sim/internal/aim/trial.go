@@ -134,7 +134,7 @@ func (g goal) isAt(steps []*step, at schedule.Point) bool {
 // Struck returns the faults that have taken effect in a run.
 func Struck(h *model.History) (all []schedule.Fault) {
 	for i := range h.Events() {
-		if e := &h.Events()[i]; slices.Contains([]model.Kind{model.Fault, model.Crash, model.Pause, model.Stop}, e.Kind) {
+		if e := &h.Events()[i]; e.Kind.Injected() {
 			if f, err := schedule.ParseFault(e.Note); err == nil {
 				all = append(all, f)
 			}

@@ -9,7 +9,6 @@ import (
 
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/model"
-	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/shard"
@@ -29,7 +28,7 @@ type Options struct {
 	// Replay is a schedule that runs instead of a campaign.
 	Replay *schedule.Schedule
 	// Saved run before a campaign.
-	Saved []Saved
+	Saved []sim.Saved
 	// Tell is called with what is being done. It must be set.
 	Tell func(doing string)
 }
@@ -38,10 +37,11 @@ type Options struct {
 type Subject struct {
 	World  sim.World
 	Mutant string
-	// Inputs, Draw and ShrinkFor are as in [sim.Runner].
+	// Inputs, Draw, ShrinkFor and Reference are as in [sim.Runner].
 	Inputs    []string
 	Draw      func(seed uint64, a schedule.Alphabet) ([]schedule.Fault, error)
 	ShrinkFor time.Duration
+	Reference *model.History
 	// Play runs a schedule. Several calls may run at once.
 	Play func(context.Context, schedule.Schedule) (*Run, error)
 	// Accept gets each run that counts. If the run broke a property, no other one goes on, and Accept may judge it again.
@@ -49,9 +49,8 @@ type Subject struct {
 
 	// playIn, if set, replaces Play for runs that may have company.
 	playIn func(context.Context, schedule.Schedule, *worker) (*Run, error)
-	drop   func(*Run)           // gets the other runs
-	see    func(*model.History) // gets the runs that the report counts
-	hop    *props.Delivery      // nil for a world
+	// Drop, if set, gets the runs that do not count.
+	Drop func(*Run)
 }
 
 // Outcome is what a campaign has shown.
@@ -59,55 +58,61 @@ type Outcome struct {
 	*sim.Report
 	// Failed is the run of the Failure.
 	Failed *Run
-	// Runs counts schedules, without the first one of a campaign. InHand counts their faults, for a hop.
-	Runs   int
-	InHand InHand
-	// Untested says why it means nothing that no property broke, or is nil.
-	Untested error
-	Saved    []SavedResult
-	Warnings []string
-	Took     time.Duration
+	// Runs counts schedules, without the first one of a campaign.
+	Runs int
+	Took time.Duration
+}
+
+// Untestable returns the outcome of a program whose campaign cannot begin. The text is that of a [sim.ErrNotTested].
+func Untestable(text string) *Outcome {
+	end := new(sim.Conclusion)
+	end.Status, end.Reason = sim.Facts{Untestable: text}.Decide()
+	return &Outcome{Report: &sim.Report{Conclusion: end}}
+}
+
+// Warn adds warnings to the conclusion.
+func (o *Outcome) Warn(warnings ...string) {
+	o.Conclusion.Warnings = append(o.Conclusion.Warnings, warnings...)
 }
 
 // Test runs a campaign.
 func (s Subject) Test(ctx context.Context, o Options) (*Outcome, error) {
 	r := newRunner(ctx, s, o)
 	defer r.pool.close()
-	run := r.savedFirst
-	if o.Replay != nil {
-		run = r.replay
-	}
-	if err := run(); err != nil {
+	report, err := r.campaign().RunOn(sim.Runner{
+		Play: r.playAll, AtOnce: r.atOnce(), Inputs: s.Inputs, Draw: s.Draw, ShrinkFor: s.ShrinkFor, Reference: s.Reference,
+	})
+	if err != nil {
 		if !errors.As(err, new(exit.Error)) { // those of runs have a status
 			err = exit.With(exit.Misused, err)
 		}
 		return nil, err
 	}
-	out := &r.out
-	switch out.Took = time.Since(r.began); {
-	case out.Failure != nil:
-		out.Failed, out.Untested = r.broken[out.Failure.Result.History], nil
-		return out, out.Failed.draw(out.Failure)
-	case s.hop != nil && out.InHand.Faults == 0 && o.Schedules != 1:
-		out.Untested = errors.New("no fault struck while a record was being processed")
+	out := &Outcome{Report: report, Runs: report.Schedules - 1, Took: time.Since(r.began)}
+	if o.Replay != nil || out.Failure != nil && out.Failure.File != "" {
+		out.Runs = max(out.Runs, 1)
 	}
-	return out, nil
+	if out.Warn(r.warnings...); out.Failure == nil {
+		return out, nil
+	}
+	out.Failed = r.broken[out.Failure.Result.History]
+	return out, out.Failed.draw(out.Failure)
 }
 
-func (r *runner) campaign() (err error) {
+func (r *runner) campaign() sim.Campaign {
 	w := r.World.Synced()
 	w.Without = slices.Compact(slices.Sorted(slices.Values(slices.Concat(w.Without, r.Without))))
 	w.Changes = slices.DeleteFunc(slices.Clone(w.Changes), func(c string) bool { return c == schedule.ExpiresOffsets })
-	w.Evidence = []props.Evidence{{Name: "runs", Count: func(h *model.History) int {
-		r.count(h)
-		return 1
-	}}}
+	w.Evidence = nil // no report shows it
 	c := sim.Campaign{
-		World: w.Synced(), Mutant: r.Mutant, Seed: r.Seed, Schedules: r.Schedules, KeepGoing: r.KeepGoing, Shard: r.Shard,
+		World: w, Mutant: r.Mutant, Seed: r.Seed, Schedules: r.Schedules, KeepGoing: r.KeepGoing, Shard: r.Shard, Saved: r.Saved,
 		Progress: func(so *sim.Report) bool {
-			r.out.Report = so
+			r.soFar = so
 			return so.Schedules == 1 || !r.late() // at least one run has a fault
 		},
+	}
+	if r.Replay != nil {
+		c.Replay = &sim.Saved{Schedule: *r.Replay}
 	}
 	if c.Schedules > 0 {
 		c.Schedules += r.Shard.Of() - 1 // each has a run without faults
@@ -115,13 +120,7 @@ func (r *runner) campaign() (err error) {
 	if r.For > 0 && c.Schedules == 0 {
 		c.Schedules = math.MaxInt
 	}
-	r.out.Report, err = c.RunOn(sim.Runner{
-		Play: r.playAll, AtOnce: r.atOnce(), Inputs: r.Inputs, Draw: r.Draw, ShrinkFor: r.ShrinkFor,
-	})
-	if err == nil {
-		r.out.Runs, r.out.Untested = r.out.Schedules-1, r.out.Report.Untested(w)
-	}
-	return err
+	return c
 }
 
 // atOnce returns how many schedules the pool gets: enough that a run which goes on finds one for its next round.
@@ -131,35 +130,4 @@ func (r *runner) atOnce() int {
 		return max(r.Workers, 1)
 	}
 	return r.Workers + spare
-}
-
-func (r *runner) replay() error {
-	s := *r.Replay
-	if err := s.Check(r.World.Procs()); err != nil {
-		return err
-	}
-	all, err := r.playAll([]schedule.Schedule{s})
-	if err != nil {
-		return err
-	}
-	r.replayed(s, all[0])
-	return nil
-}
-
-// replayed makes one run the outcome.
-func (r *runner) replayed(s schedule.Schedule, result *sim.Result) {
-	r.count(result.History)
-	r.out.Runs, r.out.Report = 1, &sim.Report{Failure: (&sim.Replayed{Result: result}).Failure(r.World, s)}
-	for _, f := range result.Unfired {
-		r.out.Warnings = append(r.out.Warnings, unfired(f))
-	}
-}
-
-func (r *runner) count(h *model.History) {
-	if r.hop != nil {
-		r.out.InHand.add(h, r.hop)
-	}
-	if r.see != nil {
-		r.see(h)
-	}
 }

@@ -62,6 +62,9 @@ func (g *GoTest) Test(ctx context.Context, o Options) (out *Outcome, err error) 
 	if err != nil {
 		return nil, err
 	}
+	if about.NotTested != "" {
+		return Untestable(about.NotTested), nil
+	}
 	defer g.closeServices()
 	if err := g.openServices(ctx, about, o.Tell); err != nil {
 		return nil, err
@@ -69,7 +72,7 @@ func (g *GoTest) Test(ctx context.Context, o Options) (out *Outcome, err error) 
 	o.Workers = cmp.Or(o.Workers, workersFor(0, true))
 	s := Subject{
 		World: about.World().WithDefaults(), Inputs: []string{schedule.Backlog}, ShrinkFor: 30 * time.Second,
-		Play: g.play, Accept: g.Accept, hop: &about.Delivery, drop: func(r *Run) { r.clean(); r.forget() },
+		Play: g.play, Accept: g.Accept, Drop: func(r *Run) { r.clean(); r.forget() },
 	}
 	if saved.Digest == "" { // only a simulation saves one
 		return s.Test(ctx, o)
@@ -114,7 +117,7 @@ func (g *GoTest) build(ctx context.Context) error {
 	}
 	g.described = make(map[string]sim.HopDescription)
 	g.command = programs.Command{
-		Args: []string{binary, "-test.run", "^" + g.Name + "$", "-test.timeout", "0"}, Test: true,
+		Args: []string{binary, "-test.run", "^" + strings.ReplaceAll(g.Name, "/", "$/^") + "$", "-test.timeout", "0"}, Test: true,
 		Dir: strings.TrimSpace(string(folder)),
 	}
 	return nil
@@ -130,7 +133,7 @@ func (g *GoTest) describe(ctx context.Context, s schedule.Schedule) (sim.HopDesc
 		return about, nil
 	}
 	path, saved := filepath.Join(g.dir, "about.json"), filepath.Join(g.dir, "schedule")
-	if err := s.Save(saved); err != nil {
+	if err := cmp.Or(s.Save(saved), os.RemoveAll(path)); err != nil {
 		return about, exit.Failed(err)
 	}
 	cmd := exec.CommandContext(ctx, g.command.Args[0], g.command.Args[1:]...)
@@ -140,13 +143,19 @@ func (g *GoTest) describe(ctx context.Context, s schedule.Schedule) (sim.HopDesc
 	if ctx.Err() != nil {
 		return about, errInterrupted
 	}
-	if err != nil || missing != nil {
+	switch unread := cmp.Or(missing, json.Unmarshal(text, &about)); {
+	case about.Calls > 1:
+		return about, exit.Wrong("%s calls CheckHop %d times, but only one program can run. Give each call its own test or "+
+			"subtest, and name one by --run", g.Name, about.Calls)
+	case about.NotTested != "" && len(g.described) == 0:
+		return about, nil
+	case err != nil || missing != nil:
 		return about, exit.Failed(fmt.Errorf("the test does not say what its program does. It must call sim.CheckHop.\n%s", out))
+	case unread != nil:
+		return about, exit.Failed(unread)
 	}
-	if err = json.Unmarshal(text, &about); err == nil {
-		g.described[s.String()] = about
-	}
-	return about, exit.Failed(err)
+	g.described[s.String()] = about
+	return about, nil
 }
 
 func (g *GoTest) play(ctx context.Context, s schedule.Schedule) (*Run, error) {

@@ -37,9 +37,8 @@ type Program struct {
 	// FastClock is the library that gives the program a faster clock in runs with faults, or "".
 	FastClock string
 
-	// Found is set by Find, Tally by Test.
+	// Found is set by Find.
 	Found sim.FoundHop
-	Tally *sim.Tally
 
 	nextID    atomic.Int64
 	shortcuts shortcuts
@@ -94,7 +93,6 @@ func (t *Program) Test(ctx context.Context, o Options) (out *Outcome, err error)
 	if o.Workers = cmp.Or(o.Workers, workersFor(t.memory*int64(len(t.Found.World.Procs())), t.Brokers != nil)); t.Alone || t.sharesPorts() {
 		o.Workers = 1
 	}
-	t.Tally = t.Found.Tally()
 	t.planRounds()
 	var reused atomic.Bool
 	play := func(ctx context.Context, s schedule.Schedule, w *worker) (*Run, error) {
@@ -106,7 +104,7 @@ func (t *Program) Test(ctx context.Context, o Options) (out *Outcome, err error)
 	}
 	out, err = Subject{
 		World: t.Found.World, Inputs: t.inputs(), ShrinkFor: min(3*t.first.Took, time.Minute),
-		hop: &t.Found.Delivery, see: t.measure, drop: (*Run).forget,
+		Reference: t.first.History, Drop: (*Run).forget,
 		Play: func(ctx context.Context, s schedule.Schedule) (*Run, error) { return play(ctx, s, nil) }, playIn: play,
 		Accept: func(ctx context.Context, r *Run) error {
 			if len(r.Broken) == 0 {
@@ -119,25 +117,17 @@ func (t *Program) Test(ctx context.Context, o Options) (out *Outcome, err error)
 	}.Test(ctx, o)
 	if err == nil {
 		t.seeStart(out)
-		out.Warnings = append(out.Warnings, t.haste.warnings()...)
-		out.Warnings = append(out.Warnings, t.shortcuts.warnings()...)
-		out.Warnings = append(out.Warnings, t.inputNotes()...)
+		out.Warn(slices.Concat(t.haste.warnings(), t.shortcuts.warnings(), t.Found.FlagNotes)...)
 		if t.unjudged.Load() {
-			out.Warnings = append(out.Warnings, unreset)
+			out.Warn(unreset)
 		}
 	}
 	return out, err
 }
 
-// measure counts a run for the guarantees that are not claimed.
-func (t *Program) measure(h *model.History) {
-	if h == t.first.History { // it is the reference
-		return
-	}
-	for _, b := range props.Judge(h, t.Found.World.Measured) {
-		t.Tally.Broke(b.Property, b.Witness)
-	}
-	t.Tally.Add(h)
+// saved reports whether a schedule is a saved one that differs from the first run of a campaign.
+func saved(all []sim.Saved, s schedule.Schedule) bool {
+	return (len(s.Faults) > 0 || s.Input != "") && slices.ContainsFunc(all, func(one sim.Saved) bool { return one.Schedule.String() == s.String() })
 }
 
 // seeStart adds to an outcome where a new group starts. Runs with committed offsets do not show it.
@@ -147,7 +137,7 @@ func (t *Program) seeStart(out *Outcome) {
 		settings = &out.Table.Settings
 	}
 	if settings.See(t.idle); slices.Contains(settings.Start, "end") && !t.NewGroup && t.Found.Group != "" {
-		out.Warnings = append(out.Warnings, "a new group of this program starts at the end, so it loses records if it dies "+
+		out.Warn("a new group of this program starts at the end, so it loses records if it dies " +
 			"before its first commit. This test committed offset 0 for it. Set auto.offset.reset=earliest, or test it by --new-group")
 	}
 }

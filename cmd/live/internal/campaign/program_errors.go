@@ -24,25 +24,22 @@ func (a *attempt) unconnected() error {
 	return nil
 }
 
-// Explained adds to an error of [Program.Find] what the user can do, and what the program did.
-func (t *Program) Explained(err error) error {
-	a := t.first
-	if a == nil {
-		return err
+// Explained returns the text of an error of [Program.Find], with what the user can do, and what the program did.
+func (t *Program) Explained(err error) string {
+	text := sim.WithFlags(err)
+	if t.first == nil {
+		return text
 	}
-	var silent sim.NoEffect
-	if errors.As(err, &silent) {
-		err = fmt.Errorf("the program reads %s, but writes no ID of its records to any server of the test. Each "+
+	if silent, ok := errors.AsType[sim.NoEffect](err); ok {
+		text = fmt.Sprintf("the program reads %s, but writes no ID of its records to any server of the test. Each "+
 			"record is such as %s. Say by --record what the program understands, and by --sink how to see what it writes "+
 			"elsewhere", silent.Topic, t.Found.World.Source().Example())
-		for _, note := range t.inputNotes() {
-			err = fmt.Errorf("%w\n%s", err, note)
-		}
+		text = strings.Join(append([]string{text}, t.Found.FlagNotes...), "\n")
 	}
 	if t.unjudged.Load() {
-		err = fmt.Errorf("%w\n%s", err, unreset)
+		text += "\n" + unreset
 	}
-	return fmt.Errorf("%w%s", err, a.watch.account())
+	return text + t.first.watch.account()
 }
 
 // readOutput keeps the lines that the program printed before its first restart.

@@ -118,14 +118,6 @@ func (a *attempt) feedFurther(source *input.Source) {
 	}
 }
 
-// inputNotes returns [sim.FoundHop].Notes in the words of the command line.
-func (t *Program) inputNotes() (all []string) {
-	for _, note := range t.Found.Notes {
-		all = append(all, strings.ReplaceAll(note, "Hop.Input", "--input TOPIC=FILE or --lookup"))
-	}
-	return all
-}
-
 // idBlock is how many IDs differ only in their last digits.
 const idBlock = 100
 

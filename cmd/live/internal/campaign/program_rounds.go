@@ -54,7 +54,7 @@ type series struct {
 func (a *attempt) Apply(e *model.Event) {
 	if a.seen.Apply(e); a.series != nil {
 		a.series.origin.Apply(e)
-		if e.Kind == model.Request && e.Op == "Fetch" || e.Op == model.Listens || isFault(e) && e.Kind != model.Crash {
+		if e.Kind == model.Request && e.Op == "Fetch" || e.Op == model.Listens || e.Kind.Injected() && e.Kind != model.Crash {
 			a.series.ready()
 		}
 	}

@@ -74,7 +74,7 @@ func (r *Run) suspect() bool { return len(r.Broken) > 0 || r.endedEarly() }
 // endedEarly reports whether a process ended before any fault, as it does if its port is taken.
 func (r *Run) endedEarly() bool {
 	events := r.History.Events()
-	first := slices.IndexFunc(events, func(e model.Event) bool { return isFault(&e) || e.Kind == model.Exit })
+	first := slices.IndexFunc(events, func(e model.Event) bool { return e.Kind.Injected() || e.Kind == model.Exit })
 	return len(r.Unfired) > 0 && first >= 0 && events[first].Kind == model.Exit
 }
 

@@ -15,11 +15,12 @@ import (
 type runner struct {
 	Subject
 	Options
-	ctx    context.Context
-	began  time.Time
-	pool   *pool
-	broken map[*model.History]*Run
-	out    Outcome
+	ctx      context.Context
+	began    time.Time
+	pool     *pool
+	broken   map[*model.History]*Run
+	soFar    *sim.Report // nil before the first run
+	warnings []string
 }
 
 func newRunner(ctx context.Context, s Subject, o Options) *runner {
@@ -95,22 +96,22 @@ func (r *runner) alone(s schedule.Schedule, first played) played {
 		if len(first.run.After) > 0 {
 			company = "after other faults in the same run (" + schedule.Sentences(first.run.After) + ")"
 		}
-		r.out.Warnings = append(r.out.Warnings, fmt.Sprintf("a run broke %s %s, but held twice alone, so it does not count. "+
+		r.warnings = append(r.warnings, fmt.Sprintf("a run broke %s %s, but held twice alone, so it does not count. "+
 			"The test %s: %s", first.run.Broken[0].Property, company, Describe(s), first.run.Broken[0].Witness))
 	}
 	return p
 }
 
 func (r *runner) discard(p played) {
-	if p.run != nil && r.drop != nil {
-		r.drop(p.run)
+	if p.run != nil && r.Drop != nil {
+		r.Drop(p.run)
 	}
 }
 
 // announce tells how far the campaign is, and what runs.
 func (r *runner) announce(running []schedule.Schedule) {
 	var which, table string
-	switch so := r.out.Report; {
+	switch so := r.soFar; {
 	case so == nil:
 	case so.Failure != nil && so.Failure.Table != nil:
 		which = "shrinking: "

@@ -31,7 +31,7 @@ func TestTogether(t *testing.T) {
 			r := newRunner(t.Context(), Subject{}, Options{Workers: 3, KeepGoing: c.keepGoing, Tell: func(string) {}})
 			all := make(chan struct{}) // closed when the first run of each has begun
 			var begun atomic.Int32
-			r.drop = func(*Run) { open.Add(-1) }
+			r.Drop = func(*Run) { open.Add(-1) }
 			r.Accept = func(context.Context, *Run) error { open.Add(-1); return nil }
 			r.Play = func(ctx context.Context, s schedule.Schedule) (*Run, error) {
 				if open.Add(1); begun.Add(1) == 3 {
@@ -48,7 +48,7 @@ func TestTogether(t *testing.T) {
 				return run, ctx.Err()
 			}
 			broken, err := playUntilBroken(r, 3)
-			got := fmt.Sprintf("broken %v, %d workers, %d warnings", broken, r.pool.workers, len(r.out.Warnings))
+			got := fmt.Sprintf("broken %v, %d workers, %d warnings", broken, r.pool.workers, len(r.warnings))
 			if err != nil || got != c.want || open.Load() != 0 || len(c.breaks) > 0 {
 				t.Errorf("%s, want %s; %d runs left over, %d not played, %v", got, c.want, open.Load(), len(c.breaks), err)
 			}
@@ -151,8 +151,8 @@ func TestRounds(t *testing.T) {
 				Accept: func(context.Context, *Run) error { return nil },
 			}, Options{Workers: 1, Tell: func(string) {}})
 			broken, err := playUntilBroken(r, 5)
-			if fmt.Sprint(runs) != c.want || err != nil || len(broken) != c.broken || len(r.out.Warnings) != c.warning {
-				t.Errorf("runs %v, want %s; broken %v, %v, %q", runs, c.want, broken, err, r.out.Warnings)
+			if fmt.Sprint(runs) != c.want || err != nil || len(broken) != c.broken || len(r.warnings) != c.warning {
+				t.Errorf("runs %v, want %s; broken %v, %v, %q", runs, c.want, broken, err, r.warnings)
 			}
 		})
 	}

@@ -1,8 +1,6 @@
-package campaign
+package sim
 
 import (
-	"slices"
-
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/engine"
@@ -10,10 +8,15 @@ import (
 
 // InHand counts the faults that struck while a record was being processed: the process had fetched it, but not
 // committed it. Kills are among Faults.
-type InHand struct{ Faults, Kills int }
+type InHand struct {
+	Faults int `json:"faults"`
+	Kills  int `json:"kills"`
+}
 
-func isFault(e *model.Event) bool {
-	return slices.Contains([]model.Kind{model.Fault, model.Crash, model.Pause, model.Stop}, e.Kind)
+func (r *hunt) countInHand(h *model.History) {
+	if r.report.InHand != nil {
+		r.report.InHand.add(h, &r.tally.d.Delivery)
+	}
 }
 
 func (n *InHand) add(h *model.History, d *props.Delivery) {
@@ -34,7 +37,7 @@ func (n *InHand) add(h *model.History, d *props.Delivery) {
 				next[place{e.Incarnation(), p.Partition}] = p.Records[len(p.Records)-1].Offset + 1
 			}
 		}
-		if !isFault(e) {
+		if !e.Kind.Injected() {
 			continue
 		}
 		for at, offset := range next {
@@ -59,7 +62,7 @@ func (n *InHand) addRequests(h *model.History) {
 			open[e.Incarnation()]++
 		case e.Op == "answer":
 			open[e.Incarnation()]--
-		case isFault(e) && (open[e.Incarnation()] > 0 || rest.Owes()):
+		case e.Kind.Injected() && (open[e.Incarnation()] > 0 || rest.Owes()):
 			if n.Faults++; e.Kind == model.Crash {
 				n.Kills++
 			}

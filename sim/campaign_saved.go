@@ -1,0 +1,150 @@
+package sim
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/hopcheck/hopcheck/sim/schedule"
+)
+
+// Saved is a schedule from a file. It has found a bug, and guards against it.
+type Saved struct {
+	File     string
+	Schedule schedule.Schedule
+}
+
+// LoadSaved returns the schedules of a world in a folder, in the order of their names.
+func LoadSaved(dir, world string) (all []Saved, _ error) {
+	files, err := os.ReadDir(dir)
+	for _, f := range files {
+		if name := f.Name(); strings.HasPrefix(name, ".") || !strings.HasSuffix("."+name, schedule.Ending) {
+			continue
+		}
+		path := filepath.Join(dir, f.Name())
+		s, err := schedule.Load(path)
+		if err != nil {
+			return nil, err
+		}
+		if s.World == world {
+			all = append(all, Saved{path, s})
+		}
+	}
+	return all, err
+}
+
+// SavedResult says what became of a saved schedule.
+type SavedResult struct {
+	File  string `json:"file"`
+	Broke bool   `json:"broke,omitempty"`
+	// Untested says why it has shown nothing.
+	Untested string `json:"untested,omitempty"`
+}
+
+// replay plays Campaign.Replay.
+func (r *hunt) replay() error {
+	res, err := r.playSaved(*r.Replay)
+	if err != nil {
+		return err
+	}
+	r.count(res, r.Replay.Schedule)
+	r.report.Failure = r.failureOf(*r.Replay, res)
+	for _, f := range res.Unfired {
+		r.report.warnings = append(r.report.warnings, unfired(f))
+	}
+	return nil
+}
+
+// savedFirst plays the saved schedules, and returns the first failure. Their runs do not count as schedules, so they
+// do not change what a seed draws.
+func (r *hunt) savedFirst() (first *Failure, _ error) {
+	var changed []Saved
+	for _, s := range r.Saved {
+		if r.w.Accepts(s.Schedule) {
+			r.noteSaved(SavedResult{File: s.File, Untested: "it has a risk that the test accepts"})
+			continue
+		}
+		res, err := r.playSaved(s)
+		if err != nil {
+			return nil, err
+		}
+		f, result := r.failureOf(s, res), SavedResult{File: s.File}
+		if result.Broke = f != nil; f == nil && len(res.Unfired) > 0 {
+			result.Untested = unfired(res.Unfired[0])
+		}
+		switch r.noteSaved(result); {
+		case f != nil && !r.KeepGoing:
+			r.countInHand(res.History)
+			return f, nil
+		case f != nil && first == nil:
+			first = f
+		case r.runner.Exact && s.Schedule.Digest != "" && s.Schedule.Digest != res.History.Digest():
+			changed = append(changed, s)
+		}
+		if r.tally != nil {
+			r.tally.Add(res.History)
+		}
+	}
+	if first != nil {
+		return first, nil
+	}
+	return r.searchAround(changed) // only now, because a saved schedule may be what an earlier search has found
+}
+
+func (r *hunt) playSaved(s Saved) (*Result, error) {
+	err := s.Schedule.Check(r.w.Procs())
+	var res *Result
+	if err == nil {
+		res, err = r.play(s.Schedule)
+	}
+	if err != nil && s.File != "" {
+		err = fmt.Errorf("%s: %w", s.File, err)
+	}
+	if err == nil && r.runner.Exact {
+		r.logf("%s: %s", s.File, replayed(res, s.Schedule).Says(s.Schedule.Digest))
+	}
+	return res, err
+}
+
+func (r *hunt) failureOf(s Saved, res *Result) *Failure {
+	f := replayed(res, s.Schedule).Failure(r.w, s.Schedule)
+	if f != nil {
+		f.File = s.File
+	}
+	return f
+}
+
+func (r *hunt) noteSaved(s SavedResult) {
+	if r.report.Saved = append(r.report.Saved, s); s.Untested != "" {
+		r.report.warnings = append(r.report.warnings, s.File+" has tested nothing: "+s.Untested)
+	}
+}
+
+func unfired(f schedule.Fault) string {
+	return "this fault did not strike, because its event did not come: " + f.String()
+}
+
+// searchAround returns the first failure of a schedule that is similar to a saved one, whose execution has changed.
+func (r *hunt) searchAround(changed []Saved) (*Failure, error) {
+	for _, s := range changed {
+		switch similar, err := search(r.runner, r.w, s.Schedule); {
+		case err != nil:
+			return nil, fmt.Errorf("running schedules similar to %s: %w", s.File, err)
+		case similar.Failure != nil:
+			r.logf("%s holds, but a similar schedule does not", s.File)
+			return similar.Failure, nil
+		case similar.Faults == 0 && len(s.Schedule.Faults) > 0:
+			r.logf("%s: no fault struck in %d similar schedules", s.File, similar.Schedules)
+		default:
+			r.logf("%s: %d similar schedules held too; %s struck", s.File, similar.Schedules, count(similar.Faults, "fault"))
+		}
+	}
+	return nil, nil
+}
+
+func (r *hunt) logf(format string, args ...any) {
+	if r.log != nil {
+		r.log(format, args...)
+	}
+}

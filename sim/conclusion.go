@@ -1,0 +1,173 @@
+package sim
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/internal/verdict"
+	"github.com/hopcheck/hopcheck/sim/shard"
+)
+
+// Status is how a test has ended.
+type Status = verdict.Status
+
+// The statuses.
+const (
+	Held      = verdict.Held      // no property broke, and the runs have tested something
+	Broken    = verdict.Broken    // a run broke a property
+	NotTested = verdict.NotTested // it means nothing that no property broke
+)
+
+// Facts are for commands that add up results of their own. The method Decide returns their [Status], and the reason for
+// [NotTested]. Every verdict on a test comes from that method.
+type Facts = verdict.Facts
+
+// ErrNotTested is the cause of an error if a program runs, but what it claims cannot be judged.
+var ErrNotTested = errors.New(string(NotTested))
+
+// Conclusion is how a campaign has ended, in a simulation or on real servers.
+type Conclusion struct {
+	Status Status `json:"status"`
+	// Reason says why the status is [NotTested].
+	Reason string `json:"reason,omitempty"`
+	// Answers has one for each guarantee of a hop. There are none after a failure, or if the runs have shown too little.
+	Answers []Answer `json:"answers,omitempty"`
+	// Holdings are the sinks of a hop after the failure. Otherwise they are those without faults, and then those that
+	// only other runs have.
+	Holdings []props.Holding `json:"holdings,omitempty"`
+	// Warnings say what was not tested, whatever the status.
+	Warnings []string `json:"warnings,omitempty"`
+}
+
+// conclude returns the conclusion of a report.
+func (c Campaign) conclude(r *Report) *Conclusion {
+	if c.tally != nil {
+		for name, found := range r.Measured {
+			if !c.tally.unsure[name] {
+				c.tally.Broke(name, found.Witness)
+			}
+		}
+	}
+	facts, end := c.facts(r), &Conclusion{Warnings: r.warnings}
+	end.Status, end.Reason = facts.Decide()
+	switch {
+	case c.tally == nil:
+	case r.Failure != nil:
+		end.Holdings = c.tally.d.Account(r.Failure.Result.History).Sinks
+	case facts.Gap() == "":
+		end.Answers = c.tally.Answers()
+		fallthrough
+	default:
+		end.Holdings = c.tally.Holdings()
+	}
+	if facts.Shard && end.Status != Broken {
+		end.Warnings = append(end.Warnings[:len(end.Warnings):len(end.Warnings)],
+			fmt.Sprintf("this is only shard %s: `simrun merge` or `live merge` gives the verdict", c.Shard))
+	}
+	return end
+}
+
+// facts returns what a report shows. A replay is one run, so it need not show all that a campaign must.
+func (c Campaign) facts(r *Report) Facts {
+	f := Facts{Broken: r.Failure != nil, Schedules: r.Schedules, Shard: c.Shard.Of() > 1}
+	f.Idle = r.InHand != nil && r.InHand.Faults == 0 && c.Schedules != 1
+	if c.tally != nil {
+		f.Unjudged = c.tally.unjudged()
+	}
+	if c.Replay != nil {
+		return f
+	}
+	f.Faults, f.Missed, f.Says = r.Faults, r.Missed, make(map[string]string)
+	for _, s := range c.World.WithDefaults().Sometimes {
+		if r.Seen[s.Name] == 0 {
+			f.Unseen, f.Says[s.Name] = append(f.Unseen, s.Name), s.Says
+		}
+	}
+	if c.tally != nil {
+		f.Unjudged = cmp.Or(f.Unjudged, c.tally.neverUsed())
+	}
+	return f
+}
+
+// unjudged says why a claim was not judged: data could not be read, or no run could be compared.
+func (t *Tally) unjudged() string {
+	for _, a := range t.Answers() {
+		if a.Claimed && a.Verdict == answerUnknown && (a.Claim != AtLeastOnce || t.seen.Unread) {
+			return string(a.Claim) + a.More
+		}
+	}
+	return ""
+}
+
+// neverUsed names a stated sink of results to which no run has written, in a sentence.
+func (t *Tally) neverUsed() string {
+	if unused := t.d.unused(t.Holdings()); len(unused) > 0 {
+		return fmt.Sprintf("%q is stated to hold results, but no record has a row there, in any run", unused[0].Name)
+	}
+	return ""
+}
+
+// Err returns [ErrNotTested] with the reason if a claim was not judged: data could not be read, no run could be
+// compared, or no run has written to a stated sink of results.
+func (t *Tally) Err() error {
+	if reason := cmp.Or(t.unjudged(), t.neverUsed()); reason != "" {
+		return fmt.Errorf("%w: %s", ErrNotTested, reason)
+	}
+	return nil
+}
+
+// Untested returns an error if the properties of w may have held only because nothing happened: some of
+// World.Sometimes was never seen, or no fault struck although schedules had some. Conclusion has this and all else.
+func (r *Report) Untested(w World) error {
+	if gap := (Campaign{World: w}).facts(r).Gap(); gap != "" {
+		return errors.New(gap)
+	}
+	return nil
+}
+
+// Undecided says why a history that breaks no property of [HopIn] has not held either, or returns "".
+func Undecided(h *model.History) string {
+	saved, ok := deliveryIn(h)
+	if !ok {
+		return "the history does not say what its program claims, so the properties are a guess: name its world, or replay its schedule"
+	}
+	tally := saved.tally()
+	if tally.Add(h); tally.unjudged() != "" {
+		return fmt.Sprintf("%s: %s", NotTested, tally.unjudged())
+	}
+	return ""
+}
+
+// ShardResult returns what a shard of the campaign has found, under the name of its test. Report is nil if the campaign
+// has not ended. Tally is nil, unless the caller has counted the runs of a hop itself.
+func (c Campaign) ShardResult(name string, report *Report, tally *Tally) shard.Result {
+	r := shard.Result{
+		Name: name, Shard: c.Shard, Settings: c.settings(), Verdict: shard.Undecided, Says: "it ended without a verdict: see its log",
+	}
+	if report == nil {
+		return r
+	}
+	end := report.Conclusion
+	if c.tally = tally; end == nil || tally != nil {
+		end = c.conclude(report)
+	}
+	facts := c.facts(report)
+	r.Verdict, r.Says, r.Unseen = shard.VerdictOf(end.Status), end.Reason, facts.Unseen
+	r.Schedules, r.Faults, r.Table = report.Schedules, report.Faults, report.Table
+	if report.Faults == 0 {
+		r.Unseen = append(r.Unseen, "a fault")
+	}
+	if report.InHand != nil && report.InHand.Faults == 0 {
+		r.Unseen = append(r.Unseen, "a fault while a record was being processed")
+	}
+	if report.Failure != nil {
+		r.Says = report.Failure.brief()
+	}
+	for _, a := range end.Answers {
+		r.Answers = append(r.Answers, shard.Answer{Claim: string(a.Claim), Verdict: a.Verdict, More: a.More})
+	}
+	return r
+}
