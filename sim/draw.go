@@ -41,11 +41,11 @@ func (w World) Draw(s schedule.Schedule) (Traffic, error) {
 	if input != nil {
 		t.Inputs = input(rng)
 	}
-	if w.source != nil {
-		for _, in := range w.source.Fixed() {
+	if w.hop.source != nil {
+		for _, in := range w.hop.source.Fixed() {
 			t.Lookups = append(t.Lookups, Input(in))
 		}
-		if err := w.source.Err(); err != nil {
+		if err := w.hop.source.Err(); err != nil {
 			return t, err
 		}
 	}

@@ -13,10 +13,10 @@ var (
 )
 
 // ShapesOf returns the shapes of input that a world has, and why it has no flood.
-func ShapesOf(w World) (inputs []string, noFlood string) { return w.inputs, w.shapes.noFlood }
+func ShapesOf(w World) (inputs []string, noFlood string) { return w.hop.inputs, w.hop.shapes.noFlood }
 
 // TallyOf returns a new tally for the world of a hop.
-func TallyOf(w World) *Tally { return w.referee.tally() }
+func TallyOf(w World) *Tally { return w.hop.referee.tally() }
 
 // FirstTally returns the tally of a hop after its runs without faults.
 func FirstTally(t *testing.T, h Hop) (*Tally, error) {

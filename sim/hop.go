@@ -178,7 +178,7 @@ func (h Hop) withDefaults() Hop {
 // world returns the hop as a world. Every topic that the program asks for is created.
 func (h Hop) world(name string) World {
 	w := World{
-		Name: name, partitions: h.Partitions, Services: h.Services,
+		Name: name, hop: hopAdditions{partitions: h.Partitions}, Services: h.Services,
 		Processes: h.processes(),
 		Naming:    NamingBy(h.reader()),
 		Faults:    Faults{Changes: h.Changes, Without: h.Without},

@@ -56,7 +56,7 @@ func (h *Hop) findAsStated(name string, run runner) (World, delivery, error) {
 		f.d.Claims = append(f.d.Claims, string(sameTotals))
 	}
 	f.d.claim(&f.w)
-	f.w.referee = &referee{delivery: f.d, uniform: f.d.Uniform()}
+	f.w.hop.referee = &referee{delivery: f.d, uniform: f.d.Uniform()}
 	f.w.watch(f.d)
 	return f.w.Synced(), f.d, nil
 }
@@ -84,7 +84,7 @@ func (f *finder) again() (err error) {
 // findInput runs the program without records.
 func (f *finder) findInput() (err error) {
 	idle := f.w
-	idle.setup = true
+	idle.hop.setup = true
 	idle.addStatedTopics(f.Sinks)
 	idle.Safety, idle.Liveness = 30*time.Second, time.Second
 	idle.Drained = func(*model.View) bool { return false }
@@ -152,7 +152,7 @@ func (f *finder) findSettle() error {
 	}
 	d := f.d.learn(early)
 	complete := d.any(withIDs) && !f.Filters && len(props.Lost(d.Delivery).Check(early)) == 0
-	f.w.settle = longSettle
+	f.w.hop.settle = longSettle
 	if err := f.again(); err != nil {
 		return err
 	}
@@ -164,7 +164,7 @@ func (f *finder) findSettle() error {
 		late = late || e.At > ended && (e.Kind == model.Call || e.Op == "Produce")
 	}
 	if !late || complete && advance.Wrote <= ended { // heartbeats are no reason to wait
-		f.w.settle, f.seen = 0, early
+		f.w.hop.settle, f.seen = 0, early
 	}
 	return nil
 }

@@ -55,13 +55,13 @@ type shapes struct {
 	topic string
 	// keyless says that some records have no key, so their partition depends on the shape.
 	keyless bool
-	// noFlood says why World.inputs has no flood, or is "".
+	// noFlood says why the inputs of the world have no flood, or is "".
 	noFlood string
 }
 
 // inputFor returns World.Input in the shape of a schedule.
 func (w World) inputFor(s schedule.Schedule) (func(*rand.Rand) []Input, error) {
-	switch all := w.Synced().shapes; {
+	switch all := w.Synced().hop.shapes; {
 	case s.Input == "":
 		return w.Input, nil
 	case !slices.Contains(schedule.Inputs(), s.Input):
@@ -79,7 +79,7 @@ func (w World) inputFor(s schedule.Schedule) (func(*rand.Rand) []Input, error) {
 func (f *finder) findShapes() error {
 	f.w = f.w.Synced()
 	all := &shapes{hop: f.Hop, topic: f.d.Topic}
-	f.w.shapes, f.w.inputs = all, []string{schedule.Bursts, schedule.Backlog}
+	f.w.hop.shapes, f.w.hop.inputs = all, []string{schedule.Bursts, schedule.Backlog}
 	for e := range model.Appends(f.seen, f.d.Topic) {
 		all.keyless = all.keyless || e.Record.Key == ""
 	}
@@ -101,7 +101,7 @@ func (f *finder) findShapes() error {
 			all.noFlood = "the program is too slow for so many records"
 			return err
 		}
-		f.w.inputs = append(f.w.inputs, schedule.Flood)
+		f.w.hop.inputs = append(f.w.hop.inputs, schedule.Flood)
 	}
 	return nil
 }

@@ -39,7 +39,7 @@ func (h Hop) checkSource() error {
 // findListener is the end of findInput for a program that gets requests.
 func (f *finder) findListener() error {
 	t, _ := request.Parse(f.Request) // see checkSource
-	f.d.Topic, f.d.Request, f.w.request = model.HTTPRequests, t.String(), t.String()
+	f.d.Topic, f.d.Request, f.w.hop.request = model.HTTPRequests, t.String(), t.String()
 	if !slices.ContainsFunc(f.seen.Events(), func(e model.Event) bool { return e.Op == model.Listens }) {
 		where := "any port"
 		if t.Port != "" {

@@ -53,11 +53,11 @@ func pacesFor(w World, s schedule.Schedule) (p *paces, name string, err error) {
 	if _, err := w.inputFor(s); err != nil {
 		return nil, "", err
 	}
-	if !input.Spreads(s.Input) || s.Input != schedule.Flood && !w.shapes.keyless {
+	if !input.Spreads(s.Input) || s.Input != schedule.Flood && !w.hop.shapes.keyless {
 		s.Input = ""
 	}
 	p = &paces{world: w, only: s.Only}
-	if w.referee != nil && w.referee.claims(OncePerEvent) {
+	if w.hop.referee != nil && w.hop.referee.claims(OncePerEvent) {
 		p.hop.Claims = []Claim{OncePerEvent}
 	}
 	draw, err := w.inputFor(s)
@@ -67,7 +67,7 @@ func pacesFor(w World, s schedule.Schedule) (p *paces, name string, err error) {
 
 func (p *paces) at(pace Pace) World {
 	w, draw := p.world, p.world.Input
-	w.referee, w.Rest.Expects = nil, true // no judge repeats these runs
+	w.hop.referee, w.Rest.Expects = nil, true // no judge repeats these runs
 	if pace != UsualPace {
 		w.Processes, w.Topics = slices.Clone(w.Processes), slices.Clone(w.Topics)
 		w.Processes[0].Replicas = 1
@@ -76,7 +76,7 @@ func (p *paces) at(pace Pace) World {
 		}
 	}
 	if pace == SlowPace {
-		w.later = anotherDay
+		w.hop.later = anotherDay
 	}
 	w.Input = func(rng *rand.Rand) []Input {
 		drawn := draw(rng) // for each run: some tests reset their fakes in Hop.Record
@@ -87,7 +87,7 @@ func (p *paces) at(pace Pace) World {
 				}
 			}
 		}
-		return pace.Of(p.hop.ReferenceInput(p.first), int(w.partitions))
+		return pace.Of(p.hop.ReferenceInput(p.first), int(w.hop.partitions))
 	}
 	return w
 }

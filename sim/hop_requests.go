@@ -125,7 +125,7 @@ func (w World) Route(t Traffic) Traffic {
 		ids, _ := identify(tap.Raw{Topic: in.Topic, Key: in.Key, Value: in.Value, Headers: in.Headers})
 		routed.Asks = append(routed.Asks, Ask{
 			Process: w.Processes[0].Name, At: in.At, Topic: in.Topic, ID: slices.Max(strings.Split(ids, props.And)),
-			Value: in.Value, Headers: in.Headers, Once: true, Says: w.request,
+			Value: in.Value, Headers: in.Headers, Once: true, Says: w.hop.request,
 		})
 	}
 	return routed

@@ -29,7 +29,7 @@ func UUID(id string) string { return rows.UUID(id) }
 func Int32(id string) int32 { return rows.Int32(id) }
 
 // Source returns what makes the records of a hop, for a caller that chooses their IDs. It is nil in other worlds.
-func (w World) Source() *input.Source { return w.source }
+func (w World) Source() *input.Source { return w.hop.source }
 
 // schemas returns the schema registry among the services, or nil.
 func (h Hop) schemas() input.Schemas {
@@ -58,7 +58,7 @@ func ofInput(err error) error {
 
 // findSource completes the input, now that its topic is known.
 func (f *finder) findSource() error {
-	f.w.source, f.d.Joins = f.source, slices.Clone(f.source.Further)
+	f.w.hop.source, f.d.Joins = f.source, slices.Clone(f.source.Further)
 	for _, topic := range f.d.Joins {
 		f.w.addTopic(topic)
 	}

@@ -16,7 +16,7 @@ import (
 // had input.
 func HopIn(h *model.History) (World, bool) {
 	if saved, ok := deliveryIn(h); ok {
-		w := World{Name: saved.Topic, partitions: 1}
+		w := World{Name: saved.Topic, hop: hopAdditions{partitions: 1}}
 		saved.claim(&w)
 		return w, true
 	}

@@ -83,7 +83,7 @@ func passedThrough(seen *model.History, input string) []string {
 // addTopic adds a topic to the world of a hop, unless it is there.
 func (w *World) addTopic(name string) {
 	if !slices.ContainsFunc(w.Topics, func(t Topic) bool { return t.Name == name }) {
-		w.Topics = append(w.Topics, Topic{Name: name, Partitions: w.partitions})
+		w.Topics = append(w.Topics, Topic{Name: name, Partitions: w.hop.partitions})
 	}
 }
 

@@ -61,7 +61,7 @@ func (w World) AllProperties() []props.Property {
 		Breaks: "1 9s - observe log [t/-1 err=UNKNOWN_TOPIC_OR_PARTITION]\n",
 	}
 	all := append(slices.Clone(w.Synced().Properties), topics, w.noCrashLoop())
-	if w.partitions > 0 {
+	if w.hop.partitions > 0 {
 		return all // a hop has props.Stuck instead
 	}
 	return append(all, drains)

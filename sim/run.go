@@ -61,8 +61,8 @@ type Result struct {
 // t for virtual time, and does not fail it. Until t ends, the process has one scheduler, and collects garbage
 // only between runs.
 func Run(t *testing.T, w World, s schedule.Schedule) (*Result, error) {
-	if w = w.WithDefaults(); w.referee != nil && w.Input != nil {
-		return w.referee.runToRest(t, w, s)
+	if w = w.WithDefaults(); w.hop.referee != nil && w.Input != nil {
+		return w.hop.referee.runToRest(t, w, s)
 	}
 	res, err := runOnce(t, w, s)
 	if err == nil {
@@ -141,7 +141,7 @@ type run struct {
 // play does one run from beginning to end. It starts the world, runs it with the faults of the schedule, stops it,
 // and reads the final state. [Run] then judges the history.
 func play(w World, s schedule.Schedule) (*Result, error) {
-	time.Sleep(w.later)
+	time.Sleep(w.hop.later)
 	r, err := newRun(w, s)
 	if err != nil {
 		return nil, err
@@ -250,7 +250,7 @@ func (r *run) serve(names *tap.Names, seed uint64, dial tap.DialFunc, opts ...kf
 		return fmt.Errorf("starting the world's own client: %w", err)
 	}
 	correct(r, names, seed)
-	if w.partitions > 0 {
+	if w.hop.partitions > 0 {
 		r.createOnDemand(names)
 	}
 	if err := createTopics(r.admin, names, w.Topics); err != nil {
@@ -351,7 +351,7 @@ func (r *run) drive() bool {
 			next = g.start.Add(max(r.world.Safety, g.upAt))
 		}
 		if !drainedAt.IsZero() && !r.last.began() {
-			wait := cmp.Or(r.world.settle, engine.Settle)
+			wait := cmp.Or(r.world.hop.settle, engine.Settle)
 			if !g.healed && len(g.plan.Unfired()) > 0 {
 				wait = engine.Quiet
 			}
@@ -389,7 +389,7 @@ func (r *run) drive() bool {
 
 // advanced returns when a hop last made progress. Other worlds have a fixed deadline.
 func (r *run) advanced() time.Time {
-	if r.world.partitions > 0 {
+	if r.world.hop.partitions > 0 {
 		for events := r.gate.hist.Events(); r.followed < len(events); r.followed++ {
 			r.advance.Apply(&events[r.followed])
 		}

@@ -31,7 +31,7 @@ type Runner struct {
 // simulator returns the runner for virtual time.
 func simulator(t *testing.T, w World) Runner {
 	w = w.WithDefaults()
-	return Runner{Exact: true, Inputs: w.inputs, Play: func(one []schedule.Schedule) ([]*Result, error) {
+	return Runner{Exact: true, Inputs: w.hop.inputs, Play: func(one []schedule.Schedule) ([]*Result, error) {
 		res, err := Run(t, w, one[0])
 		return []*Result{res}, err
 	}}

@@ -12,7 +12,7 @@ import (
 type Service = serve.Service
 
 func (w World) serviceRun(seed uint64, wake func()) serve.Run {
-	return serve.Run{Seed: seed, Rows: w.Rows, Setup: w.setup, Wake: wake}
+	return serve.Run{Seed: seed, Rows: w.Rows, Setup: w.hop.setup, Wake: wake}
 }
 
 func (w World) prepareServices(seed uint64) error {

@@ -22,7 +22,7 @@ func (r *run) createOnDemand(names *tap.Names) {
 					return known.Name == *t.Topic
 				})
 				if !known {
-					missing = append(missing, Topic{Name: *t.Topic, Partitions: r.world.partitions})
+					missing = append(missing, Topic{Name: *t.Topic, Partitions: r.world.hop.partitions})
 				}
 			}
 			if len(missing) > 0 {

@@ -11,7 +11,6 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/engine"
-	"github.com/hopcheck/hopcheck/sim/input"
 	"github.com/hopcheck/hopcheck/sim/rows"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
@@ -63,23 +62,8 @@ type World struct {
 	// Services are servers that each run gets anew, at any address: see [Hop].Services.
 	Services []Service
 
-	// setup says that this is the first run of a hop, without input.
-	setup bool
-	// partitions is how many partitions a topic gets that a program asks for and the world does not have. 0: such
-	// a topic is not created.
-	partitions int32
-	// settle is how long a drained world goes on, default [engine.Settle].
-	settle time.Duration
-	// later moves the virtual clock forward before a run begins.
-	later time.Duration
-	// inputs are the values of Schedule.Input that the world has beside "".
-	inputs []string
-	shapes *shapes
-	// request is Says of the HTTP requests of a hop.
-	request string
-	source  *input.Source
-	// referee is set in the world of a hop.
-	referee *referee
+	// hop is zero in a world that a user has written.
+	hop hopAdditions
 
 	Naming
 	Faults

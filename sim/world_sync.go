@@ -19,7 +19,7 @@ func (w World) Synced() World {
 		was = new(World)
 	}
 	if !identical(w.Input, was.Input) { // it is not the input of a hop any more
-		w.inputs, w.shapes = nil, nil
+		w.hop.inputs, w.hop.shapes = nil, nil
 	}
 	agree(&w.Identify, &w.Naming.Identify, was.Identify)
 	agree(&w.Describe, &w.Naming.Describe, was.Describe)

@@ -1,0 +1,31 @@
+package sim
+
+import (
+	"time"
+
+	"github.com/hopcheck/hopcheck/sim/input"
+)
+
+// hopAdditions is what a hop adds to its [World]. A copy of the world has its own, so that one run can differ from the
+// others.
+type hopAdditions struct {
+	// setup says that this is the first run of the hop, without input.
+	setup bool
+	// partitions is how many partitions a topic gets that a program asks for and the world does not have. 0: such
+	// a topic is not created.
+	partitions int32
+	// settle is how long a drained world goes on, default [engine.Settle].
+	settle time.Duration
+	// later moves the virtual clock forward before a run begins.
+	later time.Duration
+
+	// inputs are the values of Schedule.Input that the world has beside "". shapes makes their records.
+	inputs []string
+	shapes *shapes
+	// request is Says of the HTTP requests.
+	request string
+	source  *input.Source
+
+	// referee judges the runs. It is nil for runs without faults, from which it learns.
+	referee *referee
+}
