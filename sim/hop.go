@@ -190,18 +190,6 @@ func (h Hop) world(name string) World {
 	return w.Synced()
 }
 
-// run is one life of the program.
-func (h Hop) run(ctx context.Context, env Env) error {
-	call := env.Call
-	env.Call = func(ctx context.Context, c tap.Call) error {
-		if err := describeCall(h.reader(), &c.Event); err != nil {
-			return err
-		}
-		return call(ctx, c)
-	}
-	return h.Run(context.WithValue(ctx, envKey{}, env))
-}
-
 // describeCall adds to the event of a call what it writes. A call without IDs has rows only if it says what it does.
 func describeCall(r rows.Reader, e *model.Event) error {
 	if e.Does != "" && !slices.Contains(model.Actions(), e.Does) {
@@ -250,4 +238,20 @@ func sum(counts map[string]int) (n int) {
 		n += c
 	}
 	return n
+}
+
+// The history has the stack of a program's panic, with the lines of the next function. Their numbers are fixed here, so
+// that saved schedules keep their digests when this file changes. Keep the function last.
+//line hop.go:192
+
+// run is one life of the program.
+func (h Hop) run(ctx context.Context, env Env) error {
+	call := env.Call
+	env.Call = func(ctx context.Context, c tap.Call) error {
+		if err := describeCall(h.reader(), &c.Event); err != nil {
+			return err
+		}
+		return call(ctx, c)
+	}
+	return h.Run(context.WithValue(ctx, envKey{}, env))
 }

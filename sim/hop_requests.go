@@ -72,15 +72,6 @@ func awaitListener(ctx context.Context, dial request.Dial) bool {
 	}
 }
 
-// serving returns Run of a simulated program that gets requests.
-func (h Hop) serving() func(context.Context) error {
-	t, _ := request.Parse(h.Request) // see checkSource
-	return func(ctx context.Context) error {
-		go SendRequests(ctx, t, func() (net.Conn, error) { return EnvOf(ctx).dialOwn(t.Port) })
-		return h.Run(ctx)
-	}
-}
-
 // dialOwn connects to a port at which a life listens, or for "" to its only one.
 func (n *sealed) dialOwn(owner uint64, port string) (net.Conn, error) {
 	own := make(map[string]string)
@@ -129,4 +120,16 @@ func (w World) Route(t Traffic) Traffic {
 		})
 	}
 	return routed
+}
+
+// The lines of the next function have fixed numbers, for the same reason as those of Hop.run. Keep it last.
+//line hop_requests.go:74
+
+// serving returns Run of a simulated program that gets requests.
+func (h Hop) serving() func(context.Context) error {
+	t, _ := request.Parse(h.Request) // see checkSource
+	return func(ctx context.Context) error {
+		go SendRequests(ctx, t, func() (net.Conn, error) { return EnvOf(ctx).dialOwn(t.Port) })
+		return h.Run(ctx)
+	}
 }
