@@ -19,6 +19,7 @@ type Traffic struct {
 // Draw returns the input of a run under schedule s. Seed and Input of s decide it, and Only selects a part. It returns
 // an error if w lacks that shape of input or the process of a request, or if Only has a number that is too high.
 func (w World) Draw(s schedule.Schedule) (Traffic, error) {
+	w = w.Synced()
 	rng := trafficRand(s.Seed)
 	var t Traffic
 	if w.Asks != nil {

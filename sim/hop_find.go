@@ -39,7 +39,8 @@ func (h *Hop) findAsStated(name string, run runner) (World, delivery, error) {
 	if err := h.check(); err != nil {
 		return World{}, delivery{}, err
 	}
-	f := finder{Hop: *h, play: run, w: h.world(name)}
+	f := finder{Hop: *h, w: h.world(name)}
+	f.play = func(w World, pace Pace) (*model.History, error) { return run(w.Synced(), pace) } // run may be the user's
 	f.d.Delivery = props.Delivery{
 		Compacted: strings.Contains(h.Config["cleanup.policy"], "compact"), Sinks: h.Sinks, Filters: h.Filters,
 		Claims: claimNames(h.Claims),
@@ -88,7 +89,7 @@ func (f *finder) findInput() (err error) {
 	idle.addStatedTopics(f.Sinks)
 	idle.Safety, idle.Liveness = 30*time.Second, time.Second
 	idle.Drained = func(*model.View) bool { return false }
-	if f.seen, err = f.play(idle.Synced(), UsualPace); err != nil {
+	if f.seen, err = f.play(idle, UsualPace); err != nil {
 		return err
 	}
 	if f.Request != "" {

@@ -53,15 +53,17 @@ func (h Hop) plan(topic string, s schedule.Schedule, rng *rand.Rand) input.Plan 
 type shapes struct {
 	hop   Hop
 	topic string
+	// steady is World.Input of the hop. A world that gets another one has no shapes.
+	steady func(*rand.Rand) []Input
 	// keyless says that some records have no key, so their partition depends on the shape.
 	keyless bool
 	// noFlood says why the inputs of the world have no flood, or is "".
 	noFlood string
 }
 
-// inputFor returns World.Input in the shape of a schedule.
+// inputFor returns World.Input in the shape of a schedule. The world must be synced.
 func (w World) inputFor(s schedule.Schedule) (func(*rand.Rand) []Input, error) {
-	switch all := w.Synced().hop.shapes; {
+	switch all := w.hop.shapes; {
 	case s.Input == "":
 		return w.Input, nil
 	case !slices.Contains(schedule.Inputs(), s.Input):
@@ -77,8 +79,7 @@ func (w World) inputFor(s schedule.Schedule) (func(*rand.Rand) []Input, error) {
 
 // findShapes finds the shapes of input that a campaign can use.
 func (f *finder) findShapes() error {
-	f.w = f.w.Synced()
-	all := &shapes{hop: f.Hop, topic: f.d.Topic}
+	all := &shapes{hop: f.Hop, topic: f.d.Topic, steady: f.w.Input}
 	f.w.hop.shapes, f.w.hop.inputs = all, []string{schedule.Bursts, schedule.Backlog}
 	for e := range model.Appends(f.seen, f.d.Topic) {
 		all.keyless = all.keyless || e.Record.Key == ""

@@ -198,7 +198,7 @@ func (t *Tally) verdict(frame *testing.T, w World, report *Report) (string, erro
 			fmt.Fprintf(&b, "\n  %s never owned a partition", name)
 		}
 	}
-	if all := w.Synced().hop.shapes; all != nil && all.noFlood != "" {
+	if all := w.hop.shapes; all != nil && all.noFlood != "" {
 		b.WriteString("\n  a flood of records was not tried: " + all.noFlood)
 	}
 	for _, note := range t.d.inputNotes() {

@@ -93,10 +93,11 @@ func (w World) Check() error {
 		}
 		topics[t.Name] = true
 	}
-	if err := w.Synced().checkRisks(); err != nil {
+	w = w.Synced()
+	if err := w.checkRisks(); err != nil {
 		return err
 	}
-	return w.Synced().options(true).Check()
+	return w.options(true).Check()
 }
 
 // Procs returns the names of all replicas, such as "landing/0", as schedules and histories have them. Processes

@@ -18,7 +18,7 @@ func (w World) Synced() World {
 	if was == nil {
 		was = new(World)
 	}
-	if !identical(w.Input, was.Input) { // it is not the input of a hop any more
+	if s := w.hop.shapes; s != nil && !identical(w.Input, s.steady) { // it is not the input of a hop any more
 		w.hop.inputs, w.hop.shapes = nil, nil
 	}
 	agree(&w.Identify, &w.Naming.Identify, was.Identify)

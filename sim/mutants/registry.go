@@ -35,7 +35,7 @@ func register(m Mutant) {
 	}
 	for _, p := range m.World.AllProperties() {
 		if strings.HasPrefix(p.Name, m.Breaks+"/") {
-			m.Breaks, m.World = p.Name, m.World.Synced()
+			m.Breaks = p.Name
 			mutants[m.Name] = m
 			return
 		}
@@ -48,6 +48,7 @@ func register(m Mutant) {
 func All() []Mutant {
 	var all []Mutant
 	for _, m := range mutants {
+		m.World = m.World.Synced()
 		all = append(all, m)
 	}
 	slices.SortFunc(all, func(a, b Mutant) int {
@@ -71,12 +72,9 @@ func number(id string) int {
 // Named returns the mutant with that name or case, or an error that lists the
 // names.
 func Named(name string) (Mutant, error) {
-	if m, ok := mutants[name]; ok {
-		return m, nil
-	}
 	var names []string
 	for _, m := range All() {
-		if m.Case == name {
+		if m.Name == name || m.Case == name {
 			return m, nil
 		}
 		names = append(names, m.Name)

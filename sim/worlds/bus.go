@@ -33,7 +33,9 @@ const changesIn = 5
 // Bus returns the world with all hops in one run. The events of players are landed, counted in a tile, and copied
 // in transactions. The changes of registrars reach the fold. It has the properties of the hops' own worlds. The
 // tile has windows of a day, since course_day counts the same records by day, and a record has only one Cell.
-func Bus() sim.World { return busWith(events, busPublish, TileSetup{Replicas: 1, Window: day}) }
+func Bus() sim.World {
+	return busWith(events, busPublish, TileSetup{Replicas: 1, Window: day}).Synced()
+}
 
 // busOf is the bus with n events of players.
 func busOf(n int) sim.World {
@@ -60,5 +62,5 @@ func busWith(n int, publish EnrollmentSetup, tile TileSetup) sim.World {
 	w.Outside = enrollment.Outside
 	w.Sometimes = []props.Sometimes{props.SometimesCrash()}
 	w.BrokerConfigs = brokerConfigs
-	return w.Synced()
+	return w
 }

@@ -173,6 +173,6 @@ type subject struct {
 // that does not show the mistake.
 func mutated(m Mutant, seed uint64) *subject {
 	return &subject{
-		Choice: pool.Choice{World: m.World.Name, Mutant: m.Name}, world: m.World.Synced(), target: m.Breaks, seed: seed,
+		Choice: pool.Choice{World: m.World.Name, Mutant: m.Name}, world: m.World, target: m.Breaks, seed: seed,
 	}
 }

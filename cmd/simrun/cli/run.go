@@ -27,7 +27,7 @@ func (p *program) runs(c *cobra.Command, schedules int, labs []Lab, overview boo
 		c.Flags().BoolVar(&o.details, "details", false, "print each world with its counts, not only what the hops guarantee")
 	}
 	p.eventsFlag(c, &o.events)
-	if p.any(func(w World) bool { return w.Synced().Walked != nil }) {
+	if p.any(func(w World) bool { return w.Walked != nil }) {
 		c.Flags().BoolVar(&o.conform, "conform", true,
 			"judge whether histories are behaviours of the specification")
 		c.Flags().BoolVar(&o.coverage, "coverage", false,

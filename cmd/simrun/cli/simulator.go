@@ -112,7 +112,15 @@ func programName() string { return path.Base(mainPackage()) }
 // Run runs the command that args name and returns the exit status. Unlike [Simulator.Main], it does not replace
 // the process. Commands that simulate only work in a program that has called Main or pool.Start.
 func (s *Simulator) Run(ctx context.Context, args []string, out, err io.Writer) int {
-	p := &program{Simulator: s, name: programName(), out: out, err: err}
+	own := *s
+	own.Worlds, own.Mutants = slices.Clone(s.Worlds), slices.Clone(s.Mutants)
+	for i, w := range s.Worlds {
+		own.Worlds[i].World = w.Synced()
+	}
+	for i, m := range s.Mutants {
+		own.Mutants[i].World = m.World.Synced()
+	}
+	p := &program{Simulator: &own, name: programName(), out: out, err: err}
 	root := p.root()
 	root.SetOut(out)
 	root.SetErr(err)
