@@ -41,11 +41,16 @@ var arrows = []struct {
 	{"sim/database", []string{"sim/worlds/database"}},
 	{"sim/postgres/...", []string{"model", "sim/decode", "sim/postgres/...", "sim/rows", "sim/serve", "sim/tap"}},
 	{"sim/redis", []string{"model", "sim/internal/memnet", "sim/rows", "sim/serve", "sim/tap"}},
+	// One run knows neither hops nor campaigns, so it does not import sim.
+	{"sim/internal/run", []string{
+		"model", "sim/classic", "sim/engine", "sim/internal/memnet", "sim/login", "sim/overlay", "sim/request", "sim/rows",
+		"sim/s3", "sim/schedule", "sim/serve", "sim/tap",
+	}},
 	// What users import.
 	{"sim/...", []string{
 		"sim/engine", "model", "props", "sim", "sim/classic", "sim/draw", "sim/overlay", "sim/s3",
 		"sim/cover", "sim/internal/aim", "sim/internal/crew", "sim/internal/memnet", "sim/shard", "sim/request", "sim/serve",
-		"sim/decode", "sim/input", "sim/login", "sim/rows", "sim/schedule", "sim/tap",
+		"sim/internal/run", "sim/decode", "sim/input", "sim/login", "sim/rows", "sim/schedule", "sim/tap",
 	}},
 	{"cmd/simrun/cli", []string{
 		"cmd/internal/merge", "cmd/simrun/...", "model", "props", "sim", "sim/cover", "sim/draw", "sim/overlay", "sim/schedule", "sim/shard",
@@ -73,7 +78,8 @@ var reserved = []struct {
 	imported string
 	by       []string
 }{
-	{"github.com/twmb/franz-go/pkg/kfake", []string{"sim"}},
+	{"github.com/twmb/franz-go/pkg/kfake", []string{"sim/internal/run"}},
+	{module + "sim/internal/run", []string{"sim"}},
 	{"github.com/bufbuild/...", []string{"sim/registry"}},
 	{"github.com/alicebob/...", []string{"sim/redis"}},
 	{"pgregory.net/rapid", []string{"sim"}},

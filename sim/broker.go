@@ -1,44 +1,22 @@
 package sim
 
-import (
-	"context"
-	"math/rand/v2"
-	"net"
-
-	"github.com/twmb/franz-go/pkg/kfake"
-
-	"github.com/hopcheck/hopcheck/sim/tap"
-)
+import "github.com/hopcheck/hopcheck/sim/internal/run"
 
 // Broker is a Kafka broker in this process that other processes of this machine reach. It answers as the
 // brokers of simulations do, in real time.
-type Broker struct {
-	run *run
-	l   net.Listener
-}
+type Broker struct{ broker *run.Broker }
 
 // NewBroker starts a broker on a free port.
 func NewBroker() (*Broker, error) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
+	b, err := run.NewBroker()
 	if err != nil {
 		return nil, err
 	}
-	b := &Broker{&run{world: World{Name: "broker"}.WithDefaults(), stopping: make(chan struct{})}, l}
-	b.run.brokers = []string{b.Address()}
-	err = b.run.serve(tap.NewNames(nil), rand.Uint64(),
-		func(ctx context.Context, network, _ string) (net.Conn, error) {
-			return new(net.Dialer).DialContext(ctx, network, b.Address())
-		},
-		kfake.NumBrokers(1), kfake.ListenFn(func(string, string) (net.Listener, error) { return l, nil }))
-	return b, err
+	return &Broker{b}, nil
 }
 
 // Address returns the host and port of the broker.
-func (b *Broker) Address() string { return b.l.Addr().String() }
+func (b *Broker) Address() string { return b.broker.Address() }
 
 // End stops the broker and deletes its data.
-func (b *Broker) End() {
-	close(b.run.stopping)
-	b.run.admin.Close()
-	b.run.cluster.Close()
-}
+func (b *Broker) End() { b.broker.End() }

@@ -3,6 +3,7 @@ package sim
 import (
 	"math"
 
+	"github.com/hopcheck/hopcheck/sim/internal/run"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
@@ -36,7 +37,7 @@ func (r *hunt) afterTable() int {
 // runBatches takes what others have done, and runs the rest itself, also each batch with a failure.
 func (r *hunt) runBatches() {
 	total := r.afterTable()
-	r.keptBefore = kept
+	r.keptBefore = run.Kept()
 	if r.report.SinglesOf = len(r.singles); total < math.MaxInt/2 {
 		r.report.Planned = r.report.Schedules + total
 	}
@@ -98,7 +99,7 @@ func (r *hunt) help() {
 	if r.Part, r.For = DrawsOnly, 0; r.scout() != nil {
 		return
 	}
-	for r.keptBefore = kept; r.crew.Wanted(); {
+	for r.keptBefore = run.Kept(); r.crew.Wanted(); {
 		k, ok := r.crew.Take(r.afterTable() / perBatch)
 		if !ok || !r.share(k, func(*Report) bool { return r.crew.Wanted() }) {
 			return
@@ -112,7 +113,7 @@ func (r *hunt) help() {
 
 // worn reports whether this process should leave further batches to a new one. Only its end frees the memory of killed
 // programs that never return.
-func (r *hunt) worn() bool { return kept > r.keptBefore+mostKept }
+func (r *hunt) worn() bool { return run.Kept() > r.keptBefore+mostKept }
 
 func (r *hunt) runBatch(k, size int) {
 	if !r.EveryFault {

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hopcheck/hopcheck/sim/internal/run"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
@@ -47,7 +48,7 @@ func KeepGoing() Option { return func(c *Campaign) { c.KeepGoing = true } }
 // t must be a *testing.T without parallel siblings, because one run happens at a time.
 func Check(t testing.TB, w World, opts ...Option) {
 	t.Helper()
-	defer unsteady()
+	defer run.Unsteady()
 	check(t, w, nil, opts)
 }
 

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/internal/run"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
@@ -267,7 +268,7 @@ func following(w World, res *Result, faults []schedule.Fault) []schedule.Fault {
 // it.
 func Explore(t testing.TB, w World, faults int, opts ...Option) {
 	t.Helper()
-	defer unsteady()
+	defer run.Unsteady()
 	tt, c, ok := prepare(t, w, opts)
 	if !ok {
 		return

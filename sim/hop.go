@@ -16,6 +16,7 @@ import (
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/decode"
 	"github.com/hopcheck/hopcheck/sim/input"
+	"github.com/hopcheck/hopcheck/sim/internal/run"
 	"github.com/hopcheck/hopcheck/sim/rows"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
@@ -132,7 +133,7 @@ func Claims() []Claim { return []Claim{AtLeastOnce, AtMostOnce, ExactlyOnce, InO
 // does not. Options and t are as in [Check].
 func CheckHop(t testing.TB, h Hop, opts ...Option) {
 	t.Helper()
-	defer unsteady()
+	defer run.Unsteady()
 	tt := frameOf(t)
 	if tt == nil {
 		return

@@ -57,6 +57,14 @@ func (h Hop) serve() any {
 	return all
 }
 
+// tablesOf reads what the fakes of a hop hold. For any other [World.Outside] it returns nothing.
+func tablesOf(outside any) ([]model.Event, error) {
+	if o, ok := outside.(interface{ tables() ([]model.Event, error) }); ok {
+		return o.tables()
+	}
+	return nil, nil
+}
+
 // misplaced stands for fakes that could not be started. It ends the run with its error.
 type misplaced struct{ err error }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/internal/run"
 )
 
 // recordsJudged is the name under which a hop counts its input records.
@@ -31,7 +32,7 @@ func (h *Hop) find(t *testing.T) (World, delivery, error) {
 }
 
 // findAsStated is [Hop.findBy] with the stated input only.
-func (h *Hop) findAsStated(name string, run runner) (World, delivery, error) {
+func (h *Hop) findAsStated(name string, play runner) (World, delivery, error) {
 	*h = h.withDefaults()
 	if err := h.loadSamples(); err != nil {
 		return World{}, delivery{}, err
@@ -40,7 +41,7 @@ func (h *Hop) findAsStated(name string, run runner) (World, delivery, error) {
 		return World{}, delivery{}, err
 	}
 	f := finder{Hop: *h, w: h.world(name)}
-	f.play = func(w World, pace Pace) (*model.History, error) { return run(w.Synced(), pace) } // run may be the user's
+	f.play = func(w World, pace Pace) (*model.History, error) { return play(w.Synced(), pace) } // play may be the user's
 	f.d.Delivery = props.Delivery{
 		Compacted: strings.Contains(h.Config["cleanup.policy"], "compact"), Sinks: h.Sinks, Filters: h.Filters,
 		Claims: claimNames(h.Claims),
@@ -96,7 +97,7 @@ func (f *finder) findInput() (err error) {
 		return f.findListener()
 	}
 	if f.d.Topic, err = f.inputTopic(f.seen); err != nil {
-		return cmp.Or(missingServer(f.seen), err)
+		return cmp.Or(run.MissingServer(f.seen), err)
 	}
 	f.w.Topics = []Topic{{Name: f.d.Topic, Partitions: f.Partitions, Configs: f.Config}}
 	f.w.Input = f.input(f.d.Topic)
@@ -121,7 +122,7 @@ func (f *finder) findTopics() (err error) {
 		}
 		more = f.follow()
 	}
-	if err := missingServer(f.seen); err != nil {
+	if err := run.MissingServer(f.seen); err != nil {
 		return err
 	}
 	for _, log := range model.Audit(f.seen).Logs {
@@ -142,9 +143,6 @@ func (f *finder) follow() (more bool) {
 	return more
 }
 
-// longSettle is the settle time for a program that writes after it commits.
-const longSettle = 30 * time.Second
-
 // findSettle lets runs go on for longer if the program writes some time after it commits.
 func (f *finder) findSettle() error {
 	early := f.seen
@@ -153,7 +151,7 @@ func (f *finder) findSettle() error {
 	}
 	d := f.d.learn(early)
 	complete := d.any(withIDs) && !f.Filters && len(props.Lost(d.Delivery).Check(early)) == 0
-	f.w.hop.settle = longSettle
+	f.w.hop.settle = run.LongSettle
 	if err := f.again(); err != nil {
 		return err
 	}

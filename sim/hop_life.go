@@ -18,6 +18,7 @@ import (
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/input"
+	"github.com/hopcheck/hopcheck/sim/internal/run"
 	"github.com/hopcheck/hopcheck/sim/overlay"
 	"github.com/hopcheck/hopcheck/sim/rows"
 	"github.com/hopcheck/hopcheck/sim/s3"
@@ -145,7 +146,7 @@ func (h Hop) live(broker string) {
 		Incarnation: Incarnation(engine.NewIncarnation("program", replica, life, 0)),
 		OnEnd:       func(func()) {},             // a process closes everything when it ends
 		Objects:     s3.Client("http://objects"), // front connects it to the real store
-		Call:        callDirectly,
+		Call:        run.CallDirectly,
 		Notes:       Notes{Alert: say, Report: func(op string, _ []model.Count, note string) { say(op, note) }},
 	}
 	overlay.Hosts(func(uint64) string { return env.Instance })
@@ -162,7 +163,7 @@ type front struct{ broker, store string }
 
 // DialContext implements [overlay.Network].
 func (f front) DialContext(_ context.Context, _ uint64, _, address string) (net.Conn, error) {
-	_, conn := pipe(serve.Link{Address: address}, func(link serve.Link) {
+	_, conn := run.Pipe(serve.Link{Address: address}, func(link serve.Link) {
 		var first []byte
 		first, link.Program = serve.Peek(link.Program)
 		link.Dial = func() (net.Conn, error) { return connect(f.route(address, first)) }
@@ -187,7 +188,7 @@ func (f front) route(address string, first []byte) string {
 
 // Listen implements [overlay.Network]. Nothing connects there, which is enough for a health port.
 func (f front) Listen(_ uint64, network, address string) (net.Listener, error) {
-	return new(sealed).Listen(0, network, address)
+	return run.ListenUnreachable(network, address)
 }
 
 // connect connects to a port of this machine. It uses system calls, because package net would call front.

@@ -3,8 +3,6 @@ package sim
 import (
 	"context"
 	"errors"
-	"fmt"
-	"maps"
 	"net"
 	"slices"
 	"strings"
@@ -69,26 +67,6 @@ func awaitListener(ctx context.Context, dial request.Dial) bool {
 		if !errors.Is(err, request.ErrNotListening) {
 			return true
 		}
-	}
-}
-
-// dialOwn connects to a port at which a life listens, or for "" to its only one.
-func (n *sealed) dialOwn(owner uint64, port string) (net.Conn, error) {
-	own := make(map[string]string)
-	n.mu.Lock()
-	for at, s := range n.servers {
-		if at.owner == owner && (port == "" || at.port == port) {
-			own[at.port] = max(own[at.port], s.at)
-		}
-	}
-	n.mu.Unlock()
-	switch ports := slices.Sorted(maps.Keys(own)); len(ports) {
-	case 0:
-		return nil, request.ErrNotListening
-	case 1:
-		return n.pipes.DialContext(context.Background(), "tcp", own[ports[0]])
-	default:
-		return nil, fmt.Errorf(`it listens at the ports %s, so name one, as in "POST :%s/orders"`, strings.Join(ports, " and "), ports[0])
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/internal/run"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
@@ -66,7 +67,7 @@ func (f *finder) findRest() error {
 	short := max(least.Short, (2 * seen.Pause).Round(time.Second))
 	f.d.Rest = cmp.Or(f.Rest, max(least.Long, 2*short))
 	f.w.Rest = engine.Patience{Short: min(short, f.d.Rest), Long: f.d.Rest, Expects: !seen.Owes()}
-	return cmp.Or(missingServer(f.seen), f.tookInput())
+	return cmp.Or(run.MissingServer(f.seen), f.tookInput())
 }
 
 // tookInput returns an error if the last run has given the program nothing to do.
@@ -102,33 +103,4 @@ func (r *referee) runToRest(t *testing.T, w World, s schedule.Schedule) (*Result
 		return r.run(t, w, s)
 	}
 	return res, err
-}
-
-// resting follows the rest of a simulated run.
-type resting struct {
-	engine.Rest
-	followed int // events
-	alarm    *time.Timer
-}
-
-// rested reports whether the output has come to rest. If not, the gate rings when it may have.
-func (r *run) rested() bool {
-	if r.world.Rest.Long == 0 {
-		return true
-	}
-	rest := &r.resting
-	rest.Patience = r.world.Rest
-	for events := r.gate.hist.Events(); rest.followed < len(events); rest.followed++ {
-		rest.Apply(&events[rest.followed])
-	}
-	left := rest.Until() - time.Since(r.gate.start)
-	switch {
-	case left <= 0:
-		return true
-	case rest.alarm == nil:
-		rest.alarm = time.AfterFunc(left, r.gate.ring)
-	default:
-		rest.alarm.Reset(left)
-	}
-	return false
 }

@@ -172,3 +172,20 @@ func readAlone(audit model.Audited, topic string) bool {
 			return c.Topic == topic && c.Offset >= 0
 		})
 }
+
+// topicAdvice returns a sentence to put after the error of a program if it is about a missing topic, or else "".
+func topicAdvice(said string) string {
+	if !strings.Contains(strings.ToUpper(strings.ReplaceAll(said, " ", "_")), "UNKNOWN_TOPIC_OR_PART") {
+		return ""
+	}
+	return `. A topic is created only if the program asks for it by name: add {Name: "topic NAME"} to Hop.Sinks`
+}
+
+// addStatedTopics adds the sinks that are topics to the world of a hop.
+func (w *World) addStatedTopics(sinks []Sink) {
+	for _, s := range sinks {
+		if name, ok := strings.CutPrefix(s.Name, "topic "); ok && !strings.Contains(name, "*") {
+			w.addTopic(name)
+		}
+	}
+}

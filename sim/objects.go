@@ -9,7 +9,6 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/hopcheck/hopcheck/sim/s3"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
@@ -17,8 +16,6 @@ import (
 // list sees it. It is safe for concurrent use. Create it with [NewObjects].
 type Objects struct {
 	page int // most keys of one listing, 0 for no limit
-
-	uploads s3.Uploads
 
 	mu   sync.Mutex
 	objs map[string]object

@@ -34,6 +34,18 @@ func (w World) checkRisks() error {
 	return nil
 }
 
+// options returns which faults can be drawn for w. Crashes says whether the server in World.Outside can crash.
+func (w World) options(crashes bool) schedule.Options {
+	o := schedule.Options{Verbs: w.Verbs, MaxFaults: w.MaxFaults, Changes: w.Changes}
+	if len(w.Verbs) == 0 {
+		o.Verbs = slices.DeleteFunc(schedule.DefaultVerbs(), func(name string) bool {
+			return name == "database" && !crashes || name == "change" && len(w.Changes) == 0
+		})
+	}
+	o.Verbs = slices.DeleteFunc(slices.Clone(o.Verbs), func(name string) bool { return slices.Contains(w.Without, name) })
+	return o
+}
+
 // Accepts reports whether a schedule has a risk that Without names.
 func (w World) Accepts(s schedule.Schedule) bool {
 	return slices.Contains(w.Without, s.Input) || slices.ContainsFunc(s.Faults, w.acceptsFault)

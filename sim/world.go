@@ -12,6 +12,7 @@ import (
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/rows"
+	"github.com/hopcheck/hopcheck/sim/serve"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
@@ -160,6 +161,9 @@ type Topic struct {
 	Partitions int32
 	Configs    map[string]string
 }
+
+// Service is a server that each run gets anew, such as a database of package sim/postgres.
+type Service = serve.Service
 
 // Process is a program under test. Each of its replicas is started again when it dies.
 type Process struct {

@@ -3,7 +3,7 @@
 //
 // Differences lists the cases. Live mode's tests run them against Apache Kafka (cmd/live/cli/live_kfake_test.go).
 // The simulator's tests run them in virtual time, against its own brokers and against plain kfake
-// (sim/kfake_test.go).
+// (sim/internal/run/kfake_test.go).
 //
 // Read differences.go, then group.go, consumer.go and producer.go for the cases, and conn.go for how requests are
 // sent.

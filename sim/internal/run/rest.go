@@ -1,0 +1,36 @@
+package run
+
+import (
+	"time"
+
+	"github.com/hopcheck/hopcheck/sim/engine"
+)
+
+// resting follows the rest of a simulated run.
+type resting struct {
+	engine.Rest
+	followed int // events
+	alarm    *time.Timer
+}
+
+// rested reports whether the output has come to rest. If not, the gate rings when it may have.
+func (r *run) rested() bool {
+	if r.world.Rest.Long == 0 {
+		return true
+	}
+	rest := &r.resting
+	rest.Patience = r.world.Rest
+	for events := r.gate.hist.Events(); rest.followed < len(events); rest.followed++ {
+		rest.Apply(&events[rest.followed])
+	}
+	left := rest.Until() - time.Since(r.gate.start)
+	switch {
+	case left <= 0:
+		return true
+	case rest.alarm == nil:
+		rest.alarm = time.AfterFunc(left, r.gate.ring)
+	default:
+		rest.alarm.Reset(left)
+	}
+	return false
+}

@@ -1,0 +1,440 @@
+package run
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"os"
+	"slices"
+	"strings"
+	"sync"
+	"syscall"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/internal/memnet"
+	"github.com/hopcheck/hopcheck/sim/overlay"
+	"github.com/hopcheck/hopcheck/sim/s3"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/serve"
+	"github.com/hopcheck/hopcheck/sim/tap"
+)
+
+// dialTime is how long a new connection takes, in virtual time. It takes dialApart longer for each further broker.
+const (
+	dialTime  = 300 * time.Microsecond
+	dialApart = 7 * time.Microsecond
+)
+
+// refusedAfter is how long a dial takes to fail while the brokers are down. Without it, clients that dial again at
+// once would stop virtual time.
+const refusedAfter = 250 * time.Millisecond
+
+// LongSettle is the settle time for a program that writes after it commits.
+const LongSettle = 30 * time.Second
+
+// Play runs w once under a schedule, in virtual time. An error means that the run could not be finished. The caller
+// has checked both, and that a changed Go has built the program. Do not call Play concurrently. It does not fail t.
+// Until t ends or [Unsteady] is called, the process has one scheduler, and collects garbage only between runs.
+func Play(t *testing.T, w World, s schedule.Schedule) (*Result, error) {
+	if err := w.prepareServices(s.Seed); err != nil {
+		return nil, err
+	}
+	defer steadyFor(t)()
+	defer watch(w.Name, s)()
+	var res *Result
+	var err error
+	func() {
+		// If goroutines are left when the run is over, synctest panics here, because they are deadlocked.
+		defer func() {
+			if p := recover(); p != nil && res == nil && err == nil {
+				panic(p)
+			}
+		}()
+		synctest.Test(t, func(*testing.T) { res, err = play(w, s) })
+	}()
+	return res, err
+}
+
+// run is the state of a run.
+type run struct {
+	world    World
+	gate     *gate
+	network  *memnet.Network // of the brokers
+	sealed   *sealed         // of the programs
+	cluster  *kfake.Cluster
+	brokers  []string
+	admin    *kgo.Client // of the run itself; the history does not have its requests
+	uploads  *s3.Uploads // to World.Objects
+	outside  any         // result of World.Outside
+	services []serve.Instance
+	asks     *engine.Asks
+	stopping chan struct{}
+	over     bool
+	last     last
+	advance  engine.Advance
+	resting  resting
+	followed int            // events that advance has got
+	kills    map[string]int // crashes by boundary event, "after request OffsetCommit"
+
+	mu      sync.Mutex
+	lives   []*life
+	printed int // lines
+	fed     bool
+	err     error       // of the run itself, not of a program
+	feeder  *kgo.Client // nil: no input
+
+	away time.Time // until then, the brokers are down; under mu
+
+	running sync.WaitGroup // goroutines of lives, dead ones too
+}
+
+// play does one run from beginning to end. It starts the world, runs it with the faults of the schedule, stops it,
+// and reads the final state. The caller then judges the history.
+func play(w World, s schedule.Schedule) (*Result, error) {
+	time.Sleep(w.Later)
+	r, err := newRun(w, s)
+	if err != nil {
+		return nil, err
+	}
+	traffic, err := w.Traffic()
+	if err != nil {
+		return nil, err
+	}
+	r.start(traffic)
+	drained := r.drive()
+	virtual := time.Since(r.gate.start)
+	r.finish(drained)
+	r.endServices()
+	auditErr := r.audit()
+	r.close()
+	if r.err != nil {
+		return nil, fmt.Errorf("world %s, seed %d: %w", w.Name, s.Seed, r.err)
+	}
+	if auditErr != nil {
+		return nil, fmt.Errorf("audit of world %s, seed %d: %w", w.Name, s.Seed, auditErr)
+	}
+	res := &Result{
+		History: r.gate.hist, Drained: drained, Virtual: virtual,
+		Kills: r.kills, Unfired: r.gate.plan.Unfired(),
+	}
+	_, res.OutsideCrashes = r.outside.(crasher)
+	eventsBefore = min(len(res.History.Events()), 4096)
+	// Goroutines that are left must not keep these in memory.
+	r.gate.hist, r.gate.view, r.world.Objects, r.uploads, r.cluster, r.services = nil, nil, nil, nil, nil, nil
+	return res, nil
+}
+
+func (r *run) start(t Traffic) {
+	r.asks = engine.NewAsks(r.gate.start, r.world.Procs)
+	for _, a := range t.Asks {
+		r.asks.Add(a)
+	}
+	go r.feed(t.Inputs)
+	// Processes start a little apart, so that their timers do not coincide.
+	apart := 1300 * time.Microsecond
+	if t.Lookups { // a program may read them once, when it starts
+		apart += time.Second
+	}
+	for _, p := range r.world.Processes {
+		if p.Last {
+			continue
+		}
+		for i := range p.Replicas {
+			rep := &replica{run: r, process: p, index: i}
+			time.AfterFunc(apart, rep.supervise)
+			apart += 1700 * time.Microsecond
+		}
+	}
+}
+
+// eventsBefore is the length of the last history, up to a limit. The next one is usually about as long.
+var eventsBefore int
+
+func newRun(w World, s schedule.Schedule) (*run, error) {
+	r := &run{
+		world: w, network: new(memnet.Network), uploads: new(s3.Uploads),
+		stopping: make(chan struct{}), kills: make(map[string]int),
+	}
+	r.sealed = &sealed{run: r}
+	overlay.Begin(s.Seed, r.sealed)
+	overlay.Ends(r.ends)
+	overlay.Prints(r.prints)
+	overlay.Hosts(r.host)
+	overlay.Signals(r.relay)
+	emptyPool()
+	ports := make([]int, w.Brokers)
+	for i := range ports {
+		ports[i] = 9092 + i
+		r.brokers = append(r.brokers, fmt.Sprintf("127.0.0.1:%d", ports[i]))
+	}
+	names := tap.NewNames(w.Identify)
+	names.ClassifyWith(w.Classify)
+	err := r.serve(names, s.Seed, r.network.DialContext, kfake.Ports(ports...), kfake.ListenFn(r.listen))
+	if err != nil {
+		return nil, err
+	}
+	if w.Outside != nil {
+		r.outside = w.Outside()
+	}
+	r.gate = &gate{
+		seed: s.Seed, start: time.Now(), names: names, plan: schedule.NewPlan(s.Faults),
+		hist: new(model.History), view: model.NewView(),
+		wake: make(chan struct{}, 1),
+	}
+	r.gate.hist.Grow(eventsBefore + eventsBefore/4)
+	r.gate.view.Outside = r.outside
+	return r, r.startServices(s.Seed)
+}
+
+// serve starts the brokers of a run and creates its topics. Dial connects to the brokers.
+func (r *run) serve(names *tap.Names, seed uint64, dial tap.DialFunc, opts ...kfake.Opt) (err error) {
+	w := r.world
+	r.cluster, err = kfake.NewCluster(append(opts, kfake.BrokerConfigs(w.BrokerConfigs), neverExpires)...)
+	if err != nil {
+		return fmt.Errorf("starting the brokers of world %s: %w", w.Name, err)
+	}
+	acceptLogins(r.cluster)
+	r.admin, err = kgo.NewClient(kgo.SeedBrokers(r.brokers...), kgo.Dialer(dial), kgo.DisableClientMetrics())
+	if err != nil {
+		r.cluster.Close()
+		return fmt.Errorf("starting the world's own client: %w", err)
+	}
+	correct(r, names, seed)
+	if w.NewPartitions > 0 {
+		r.createOnDemand(names)
+	}
+	if err := createTopics(r.admin, names, w.Topics); err != nil {
+		r.admin.Close()
+		r.cluster.Close()
+		return err
+	}
+	return nil
+}
+
+// dial connects to a broker. Each broker takes a different time, so that two dials at one instant do not return at
+// one instant.
+func (r *run) dial(ctx context.Context, network, addr string) (net.Conn, error) {
+	select {
+	case <-time.After(dialTime + dialApart*time.Duration(slices.Index(r.brokers, addr))):
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+	return r.network.DialContext(ctx, network, addr)
+}
+
+// dialUnlessAway is dial for processes: it fails while the brokers are down. The run itself can still connect.
+func (r *run) dialUnlessAway(ctx context.Context, network, addr string) (net.Conn, error) {
+	if !r.brokersAway() {
+		return r.dial(ctx, network, addr)
+	}
+	select {
+	case <-time.After(refusedAfter):
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+	return nil, &net.OpError{
+		Op: "dial", Net: network, Err: os.NewSyscallError("connect", syscall.ECONNREFUSED),
+	}
+}
+
+// outage stops the brokers until the given time: the connections of all processes break, and new ones fail. Stored
+// data stays, and timeouts on the brokers go on.
+func (r *run) outage(until time.Time) {
+	r.mu.Lock()
+	r.away = until
+	r.mu.Unlock()
+	for _, l := range r.known() {
+		if !l.over && l.tap.Proc != engine.Feeder {
+			l.tap.Break()
+		}
+	}
+}
+
+// comeBack ends an outage.
+func (r *run) comeBack() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.away = time.Time{}
+}
+
+func (r *run) brokersAway() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return time.Now().Before(r.away)
+}
+
+// failed makes the run return err, if it is not nil. It is for errors of the run itself, not of a program.
+func (r *run) failed(err error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.err = errors.Join(r.err, err)
+}
+
+// control makes the goroutine that drives the gate call do.
+func (r *run) control(l *life, do func()) { r.gate.post(l.tap, do) }
+
+// drive lets crossings through until the world has drained or its time is up, and reports whether it drained. Only
+// its goroutine calls synctest.Wait.
+func (r *run) drive() bool {
+	g := r.gate
+	var drainedAt, healedAt, doneAt time.Time // doneAt is drainedAt, but the end of faults does not reset it
+	for {
+		r.quiet()
+		g.collect()
+		now := time.Now()
+		resumes := g.resume() // before processes do anything else
+		if !r.drained() || g.standing() {
+			drainedAt, doneAt = time.Time{}, time.Time{}
+		} else if drainedAt.IsZero() {
+			drainedAt, doneAt = now, cmp.Or(doneAt, now)
+		}
+		if r.last.done() {
+			return true
+		}
+		var next time.Time // end of this phase, if nothing new happens
+		switch {
+		case r.last.began():
+			next = r.last.until
+		case g.healed:
+			next = healedAt.Add(r.world.Liveness + max(0, r.advanced().Sub(healedAt)))
+		default:
+			next = g.start.Add(max(r.world.Safety, g.upAt))
+		}
+		if !drainedAt.IsZero() && !r.last.began() {
+			wait := cmp.Or(r.world.Settle, engine.Settle)
+			if !g.healed && len(g.plan.Unfired()) > 0 {
+				wait = engine.Quiet
+			}
+			if g.healed && r.advance.Busy(doneAt.Sub(g.start), engine.Settle) {
+				wait = max(wait, g.start.Add(r.advance.Wrote+LongSettle).Sub(drainedAt))
+			}
+			next = earlier(next, drainedAt.Add(wait))
+		}
+		if !now.Before(next) {
+			if g.healed {
+				if drainedAt.IsZero() || !r.startLast(now) {
+					return !drainedAt.IsZero() && !r.last.began()
+				}
+				continue
+			}
+			healedAt, drainedAt = now, time.Time{} // paused processes may still have work to do
+			r.comeBack()
+			g.heal()
+			continue
+		}
+		h, due := g.next()
+		if h != nil && !due.After(now) {
+			r.decide(h)
+			continue
+		}
+		if h != nil {
+			next = earlier(next, due)
+		}
+		if !resumes.IsZero() {
+			next = earlier(next, resumes)
+		}
+		g.rest(next)
+	}
+}
+
+// advanced returns when the programs last made progress. Without World.WaitsForProgress, the deadline is fixed.
+func (r *run) advanced() time.Time {
+	if r.world.WaitsForProgress {
+		for events := r.gate.hist.Events(); r.followed < len(events); r.followed++ {
+			r.advance.Apply(&events[r.followed])
+		}
+	}
+	return r.gate.start.Add(r.advance.At + 3*r.world.Rest.Long) // each of a few repeated writes begins a new rest
+}
+
+func earlier(a, b time.Time) time.Time {
+	if b.Before(a) {
+		return b
+	}
+	return a
+}
+
+// rest waits until something arrives or the time comes.
+func (g *gate) rest(until time.Time) {
+	if g.timer == nil {
+		g.timer = time.NewTimer(time.Until(until))
+	} else {
+		g.timer.Reset(time.Until(until))
+	}
+	defer g.timer.Stop()
+	select {
+	case <-g.wake:
+	case <-g.timer.C:
+	}
+}
+
+// known returns the lives so far.
+func (r *run) known() []*life {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return slices.Clone(r.lives)
+}
+
+// drained reports whether all input was processed and all requests were answered.
+func (r *run) drained() bool {
+	r.mu.Lock()
+	fed := r.fed
+	r.mu.Unlock()
+	return fed && r.asks.Idle() && r.rested() && (r.world.Drained == nil || r.world.Drained(r.gate.view))
+}
+
+// finish ends every life, so that nothing changes during the audit. It records responses that no process has
+// received.
+func (r *run) finish(drained bool) {
+	r.over = true
+	if !drained {
+		r.gate.record(nil, model.Event{
+			Kind: model.Alert, Op: engine.NotDrained, Note: r.world.Liveness.String(),
+		})
+	}
+	close(r.stopping)
+	var open []*life
+	for _, l := range r.known() {
+		if !l.over {
+			open = append(open, l)
+		}
+	}
+	slices.SortStableFunc(open, func(a, b *life) int { return strings.Compare(a.tap.Proc, b.tap.Proc) })
+	for _, l := range open {
+		r.gate.end(l)
+	}
+	r.gate.clear()
+}
+
+// unwinding is how long the goroutines of dead processes may take to end, in virtual time. Those that take longer
+// are left behind. They stop for good when virtual time stops with the run.
+const unwinding = 10 * time.Second
+
+// close gives the goroutines of the run time to end.
+func (r *run) close() {
+	r.admin.Close()
+	ended := make(chan struct{})
+	go func() {
+		r.running.Wait()
+		close(ended)
+	}()
+	select {
+	case <-ended:
+	case <-time.After(unwinding):
+	}
+	r.cluster.Close()
+	r.sealed.close()
+	overlay.End()
+	http.DefaultClient.CloseIdleConnections() // the next run must not use them
+	time.Sleep(time.Minute)                   // until then, goroutines of brokers and clients end by themselves
+}

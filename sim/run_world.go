@@ -1,0 +1,67 @@
+package sim
+
+import (
+	"context"
+
+	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/internal/run"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+)
+
+// forRun returns what one run under s needs of w. Call it on the result of [World.WithDefaults].
+func (w World) forRun(s schedule.Schedule) run.World {
+	r := run.World{
+		Name: w.Name, Groups: w.Groups, Procs: w.Procs(),
+		Traffic: func() (run.Traffic, error) { return w.trafficForRun(s) },
+
+		Brokers: w.Brokers, BrokerConfigs: w.BrokerConfigs, NewPartitions: w.hop.partitions,
+		Objects: objects(w), Outside: w.Outside, Tables: tablesOf, Services: w.Services, Setup: w.hop.setup,
+
+		Identify: w.Identify, Describe: w.Describe, Classify: w.Classify, Rows: w.Rows,
+
+		Later: w.hop.later, Safety: w.Safety, Liveness: w.Liveness, WaitsForProgress: w.hop.partitions > 0,
+		Drained: w.Drained, Rest: w.Rest, Settle: w.hop.settle,
+	}
+	for _, t := range w.Topics {
+		r.Topics = append(r.Topics, run.Topic(t))
+	}
+	for _, p := range w.Processes {
+		r.Processes = append(r.Processes, run.Process{
+			Name: p.Name, Replicas: p.Replicas, Reader: p.Reader, Last: p.Last,
+			Run: func(ctx context.Context, e run.Env) error { return p.Run(ctx, envFrom(e)) },
+		})
+	}
+	return r
+}
+
+func (w World) trafficForRun(s schedule.Schedule) (run.Traffic, error) {
+	t, err := w.Draw(s)
+	if err != nil {
+		return run.Traffic{}, err
+	}
+	t = w.Route(t)
+	all := run.Traffic{
+		Asks: make([]engine.Ask, len(t.Asks)), Inputs: make([]engine.Input, 0, len(t.Lookups)+len(t.Inputs)),
+		Lookups: len(t.Lookups) > 0,
+	}
+	for i, a := range t.Asks {
+		all.Asks[i] = engine.Ask(a)
+	}
+	for _, some := range [][]Input{t.Lookups, t.Inputs} {
+		for _, in := range some {
+			all.Inputs = append(all.Inputs, engine.Input(in))
+		}
+	}
+	return all, nil
+}
+
+// envFrom returns what a program sees of its life.
+func envFrom(e run.Env) Env {
+	return Env{
+		Kafka: e.Kafka, Objects: e.Objects, Call: e.Life.Call, Outside: e.Outside, OnEnd: e.OnEnd,
+		Inbox:       &inbox{asks: e.Asks, life: e.Life},
+		dialOwn:     e.DialOwn,
+		Incarnation: Incarnation(e.Incarnation),
+		Notes:       Notes(engine.NewNotes(e.Life)),
+	}
+}
