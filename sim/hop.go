@@ -16,6 +16,7 @@ import (
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/decode"
 	"github.com/hopcheck/hopcheck/sim/input"
+	"github.com/hopcheck/hopcheck/sim/internal/run"
 	"github.com/hopcheck/hopcheck/sim/rows"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
@@ -132,7 +133,7 @@ func Claims() []Claim { return []Claim{AtLeastOnce, AtMostOnce, ExactlyOnce, InO
 // does not. Options and t are as in [Check].
 func CheckHop(t testing.TB, h Hop, opts ...Option) {
 	t.Helper()
-	defer unsteady()
+	defer run.Unsteady()
 	tt := frameOf(t)
 	if tt == nil {
 		return
@@ -176,7 +177,7 @@ func (h Hop) withDefaults() Hop {
 // world returns the hop as a world. Every topic that the program asks for is created.
 func (h Hop) world(name string) World {
 	w := World{
-		Name: name, partitions: h.Partitions, Services: h.Services,
+		Name: name, hop: hopAdditions{partitions: h.Partitions}, Services: h.Services,
 		Processes: h.processes(),
 		Naming:    NamingBy(h.reader()),
 		Faults:    Faults{Changes: h.Changes, Without: h.Without},
@@ -185,19 +186,7 @@ func (h Hop) world(name string) World {
 	if len(h.Servers)+len(h.Fakes) > 0 {
 		w.Outside = h.serve
 	}
-	return w.Synced()
-}
-
-// run is one life of the program.
-func (h Hop) run(ctx context.Context, env Env) error {
-	call := env.Call
-	env.Call = func(ctx context.Context, c tap.Call) error {
-		if err := describeCall(h.reader(), &c.Event); err != nil {
-			return err
-		}
-		return call(ctx, c)
-	}
-	return h.Run(context.WithValue(ctx, envKey{}, env))
+	return w
 }
 
 // describeCall adds to the event of a call what it writes. A call without IDs has rows only if it says what it does.
@@ -248,4 +237,20 @@ func sum(counts map[string]int) (n int) {
 		n += c
 	}
 	return n
+}
+
+// The history has the stack of a program's panic, with the lines of the next function. Their numbers are fixed here, so
+// that saved schedules keep their digests when this file changes. Keep the function last.
+//line hop.go:192
+
+// run is one life of the program.
+func (h Hop) run(ctx context.Context, env Env) error {
+	call := env.Call
+	env.Call = func(ctx context.Context, c tap.Call) error {
+		if err := describeCall(h.reader(), &c.Event); err != nil {
+			return err
+		}
+		return call(ctx, c)
+	}
+	return h.Run(context.WithValue(ctx, envKey{}, env))
 }

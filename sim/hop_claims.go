@@ -121,7 +121,6 @@ func (d delivery) claim(w *World) {
 		}
 	}
 	w.Properties = append(w.Properties, props.Stuck(d.Delivery))
-	*w = w.Synced()
 }
 
 // testable returns an error if the runs without faults leave nothing to judge for some claim.

@@ -11,6 +11,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/internal/run"
 )
 
 // recordsJudged is the name under which a hop counts its input records.
@@ -31,7 +32,7 @@ func (h *Hop) find(t *testing.T) (World, delivery, error) {
 }
 
 // findAsStated is [Hop.findBy] with the stated input only.
-func (h *Hop) findAsStated(name string, run runner) (World, delivery, error) {
+func (h *Hop) findAsStated(name string, play runner) (World, delivery, error) {
 	*h = h.withDefaults()
 	if err := h.loadSamples(); err != nil {
 		return World{}, delivery{}, err
@@ -39,7 +40,8 @@ func (h *Hop) findAsStated(name string, run runner) (World, delivery, error) {
 	if err := h.check(); err != nil {
 		return World{}, delivery{}, err
 	}
-	f := finder{Hop: *h, play: run, w: h.world(name)}
+	f := finder{Hop: *h, w: h.world(name)}
+	f.play = func(w World, pace Pace) (*model.History, error) { return play(w.Synced(), pace) } // play may be the user's
 	f.d.Delivery = props.Delivery{
 		Compacted: strings.Contains(h.Config["cleanup.policy"], "compact"), Sinks: h.Sinks, Filters: h.Filters,
 		Claims: claimNames(h.Claims),
@@ -56,7 +58,7 @@ func (h *Hop) findAsStated(name string, run runner) (World, delivery, error) {
 		f.d.Claims = append(f.d.Claims, string(sameTotals))
 	}
 	f.d.claim(&f.w)
-	f.w.referee = &referee{delivery: f.d, uniform: f.d.Uniform()}
+	f.w.hop.referee = &referee{delivery: f.d, uniform: f.d.Uniform()}
 	f.w.watch(f.d)
 	return f.w.Synced(), f.d, nil
 }
@@ -84,18 +86,18 @@ func (f *finder) again() (err error) {
 // findInput runs the program without records.
 func (f *finder) findInput() (err error) {
 	idle := f.w
-	idle.setup = true
+	idle.hop.setup = true
 	idle.addStatedTopics(f.Sinks)
 	idle.Safety, idle.Liveness = 30*time.Second, time.Second
 	idle.Drained = func(*model.View) bool { return false }
-	if f.seen, err = f.play(idle.Synced(), UsualPace); err != nil {
+	if f.seen, err = f.play(idle, UsualPace); err != nil {
 		return err
 	}
 	if f.Request != "" {
 		return f.findListener()
 	}
 	if f.d.Topic, err = f.inputTopic(f.seen); err != nil {
-		return cmp.Or(missingServer(f.seen), err)
+		return cmp.Or(run.MissingServer(f.seen), err)
 	}
 	f.w.Topics = []Topic{{Name: f.d.Topic, Partitions: f.Partitions, Configs: f.Config}}
 	f.w.Input = f.input(f.d.Topic)
@@ -120,7 +122,7 @@ func (f *finder) findTopics() (err error) {
 		}
 		more = f.follow()
 	}
-	if err := missingServer(f.seen); err != nil {
+	if err := run.MissingServer(f.seen); err != nil {
 		return err
 	}
 	for _, log := range model.Audit(f.seen).Logs {
@@ -141,9 +143,6 @@ func (f *finder) follow() (more bool) {
 	return more
 }
 
-// longSettle is the settle time for a program that writes after it commits.
-const longSettle = 30 * time.Second
-
 // findSettle lets runs go on for longer if the program writes some time after it commits.
 func (f *finder) findSettle() error {
 	early := f.seen
@@ -152,7 +151,7 @@ func (f *finder) findSettle() error {
 	}
 	d := f.d.learn(early)
 	complete := d.any(withIDs) && !f.Filters && len(props.Lost(d.Delivery).Check(early)) == 0
-	f.w.settle = longSettle
+	f.w.hop.settle = run.LongSettle
 	if err := f.again(); err != nil {
 		return err
 	}
@@ -164,7 +163,7 @@ func (f *finder) findSettle() error {
 		late = late || e.At > ended && (e.Kind == model.Call || e.Op == "Produce")
 	}
 	if !late || complete && advance.Wrote <= ended { // heartbeats are no reason to wait
-		f.w.settle, f.seen = 0, early
+		f.w.hop.settle, f.seen = 0, early
 	}
 	return nil
 }

@@ -58,5 +58,5 @@ func (f FoundHop) Tally() *Tally {
 func (h Hop) Draft(name string) World {
 	h = h.withDefaults()
 	h.Records, h.flood, h.With = 0, 0, nil // the input may have any IDs
-	return h.world(name)
+	return h.world(name).Synced()
 }

@@ -3,8 +3,6 @@ package sim
 import (
 	"context"
 	"errors"
-	"fmt"
-	"maps"
 	"net"
 	"slices"
 	"strings"
@@ -72,35 +70,6 @@ func awaitListener(ctx context.Context, dial request.Dial) bool {
 	}
 }
 
-// serving returns Run of a simulated program that gets requests.
-func (h Hop) serving() func(context.Context) error {
-	t, _ := request.Parse(h.Request) // see checkSource
-	return func(ctx context.Context) error {
-		go SendRequests(ctx, t, func() (net.Conn, error) { return EnvOf(ctx).dialOwn(t.Port) })
-		return h.Run(ctx)
-	}
-}
-
-// dialOwn connects to a port at which a life listens, or for "" to its only one.
-func (n *sealed) dialOwn(owner uint64, port string) (net.Conn, error) {
-	own := make(map[string]string)
-	n.mu.Lock()
-	for at, s := range n.servers {
-		if at.owner == owner && (port == "" || at.port == port) {
-			own[at.port] = max(own[at.port], s.at)
-		}
-	}
-	n.mu.Unlock()
-	switch ports := slices.Sorted(maps.Keys(own)); len(ports) {
-	case 0:
-		return nil, request.ErrNotListening
-	case 1:
-		return n.pipes.DialContext(context.Background(), "tcp", own[ports[0]])
-	default:
-		return nil, fmt.Errorf(`it listens at the ports %s, so name one, as in "POST :%s/orders"`, strings.Join(ports, " and "), ports[0])
-	}
-}
-
 // processes returns the program, and its relay if it has one.
 func (h Hop) processes() []Process {
 	program, relay := h, h
@@ -125,8 +94,20 @@ func (w World) Route(t Traffic) Traffic {
 		ids, _ := identify(tap.Raw{Topic: in.Topic, Key: in.Key, Value: in.Value, Headers: in.Headers})
 		routed.Asks = append(routed.Asks, Ask{
 			Process: w.Processes[0].Name, At: in.At, Topic: in.Topic, ID: slices.Max(strings.Split(ids, props.And)),
-			Value: in.Value, Headers: in.Headers, Once: true, Says: w.request,
+			Value: in.Value, Headers: in.Headers, Once: true, Says: w.hop.request,
 		})
 	}
 	return routed
+}
+
+// The lines of the next function have fixed numbers, for the same reason as those of Hop.run. Keep it last.
+//line hop_requests.go:74
+
+// serving returns Run of a simulated program that gets requests.
+func (h Hop) serving() func(context.Context) error {
+	t, _ := request.Parse(h.Request) // see checkSource
+	return func(ctx context.Context) error {
+		go SendRequests(ctx, t, func() (net.Conn, error) { return EnvOf(ctx).dialOwn(t.Port) })
+		return h.Run(ctx)
+	}
 }

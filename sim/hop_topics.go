@@ -83,7 +83,7 @@ func passedThrough(seen *model.History, input string) []string {
 // addTopic adds a topic to the world of a hop, unless it is there.
 func (w *World) addTopic(name string) {
 	if !slices.ContainsFunc(w.Topics, func(t Topic) bool { return t.Name == name }) {
-		w.Topics = append(w.Topics, Topic{Name: name, Partitions: w.partitions})
+		w.Topics = append(w.Topics, Topic{Name: name, Partitions: w.hop.partitions})
 	}
 }
 
@@ -171,4 +171,21 @@ func readAlone(audit model.Audited, topic string) bool {
 		!slices.ContainsFunc(audit.Commits, func(c model.GroupOffset) bool {
 			return c.Topic == topic && c.Offset >= 0
 		})
+}
+
+// topicAdvice returns a sentence to put after the error of a program if it is about a missing topic, or else none.
+func topicAdvice(said string) words {
+	if !strings.Contains(strings.ToUpper(strings.ReplaceAll(said, " ", "_")), "UNKNOWN_TOPIC_OR_PART") {
+		return words{}
+	}
+	return wordsf(". A topic is created only if the program asks for it by name: %s", addTopic)
+}
+
+// addStatedTopics adds the sinks that are topics to the world of a hop.
+func (w *World) addStatedTopics(sinks []Sink) {
+	for _, s := range sinks {
+		if kind, name := props.SplitSink(s.Name); kind == props.TopicSink && !strings.Contains(name, "*") {
+			w.addTopic(name)
+		}
+	}
 }

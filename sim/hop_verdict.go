@@ -42,15 +42,15 @@ func otherSinks(all, known []props.Holding) []props.Holding {
 
 // tally returns an empty tally if w is the world of a hop, and still has the properties of all its claims.
 func (w World) tally() *Tally {
-	if w.referee == nil {
+	if w.hop.referee == nil {
 		return nil
 	}
-	for _, g := range w.referee.guarantees() {
+	for _, g := range w.hop.referee.guarantees() {
 		if g.claimed && !slices.ContainsFunc(w.Properties, func(p props.Property) bool { return p.Name == g.Name }) {
 			return nil
 		}
 	}
-	return w.referee.tally()
+	return w.hop.referee.tally()
 }
 
 func (d delivery) tally() *Tally {
@@ -213,7 +213,7 @@ func (t *Tally) text(w World, report *Report) string {
 			fmt.Fprintf(&b, "\n  %s never owned a partition", name)
 		}
 	}
-	if all := w.Synced().shapes; all != nil && all.noFlood != "" {
+	if all := w.hop.shapes; all != nil && all.noFlood != "" {
 		b.WriteString("\n  a flood of records was not tried: " + all.noFlood)
 	}
 	for _, note := range t.d.inputNotes() {
