@@ -1,5 +1,5 @@
-// Package alike has programs that must get the same verdict from sim.CheckHop and from `live exec`.
-// TestSameVerdicts in cmd/live/cli compares them.
+// Package alike has programs that must get the same verdict in all modes. The files in cmd/live/cli/testdata/cases
+// say which verdict that is.
 package alike
 
 import (
@@ -13,40 +13,57 @@ import (
 
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/s3"
+	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
 // Program writes an invoice for each order.
 type Program struct {
-	Loses   bool
-	handle  handler
-	options []kgo.Opt
+	// Run runs the program until ctx ends.
+	Run func(ctx context.Context) error
 }
 
-// Programs come in pairs: a mistake, and its correction.
+// Programs are by name. Most come in pairs: a mistake, and its correction.
 var Programs = map[string]Program{
-	"commits-first":   {true, inTurn(commit, each(send)), nil},
-	"commits-last":    {false, inTurn(each(send), commit), nil},
-	"does-not-wait":   {true, inTurn(each(sendLater), commit), nil},
-	"waits-for-batch": {false, inTurn(send, commit), nil},
-	"ignores-error":   {true, inTurn(each(orElse(send, nothing)), commit), nil},
-	"dead-letter":     {false, inTurn(each(orElse(send, deadLetter)), commit), nil},
-	"tries-and-drops": {true, inTurn(each(orElse(put, put, put, nothing)), commit), nil},
-	"tries-and-exits": {false, inTurn(each(orElse(put, put, put)), commit), nil},
-	"sigterm-skips":   {true, inTurn(each(whileRunning(send)), commit), nil},
-	"sigterm-leaves":  {false, each(whileRunning(inTurn(send, commit))), nil},
-	"acks-one":        {true, inTurn(send, commit), []kgo.Opt{kgo.DisableIdempotentWrite(), kgo.RequiredAcks(kgo.LeaderAck())}},
-	"acks-all":        {false, inTurn(send, commit), []kgo.Opt{kgo.DisableIdempotentWrite()}},
-	"drops-letter":    {true, inTurn(each(orElse(put, deadLetter, nothing)), commit), nil},
-	"needs-letter":    {false, inTurn(each(orElse(put, deadLetter)), commit), nil},
+	"commits-first":   consumer(inTurn(commit, each(send))),
+	"commits-last":    consumer(inTurn(each(send), commit)),
+	"does-not-wait":   consumer(inTurn(each(sendLater), commit)),
+	"waits-for-batch": consumer(inTurn(send, commit)),
+	"ignores-error":   consumer(inTurn(each(orElse(send, nothing)), commit)),
+	"dead-letter":     consumer(inTurn(each(orElse(send, deadLetter)), commit)),
+	"tries-and-drops": consumer(inTurn(each(orElse(put, put, put, nothing)), commit)),
+	"tries-and-exits": consumer(inTurn(each(orElse(put, put, put)), commit)),
+	"sigterm-skips":   consumer(inTurn(each(whileRunning(send)), commit)),
+	"sigterm-leaves":  consumer(each(whileRunning(inTurn(send, commit)))),
+	"acks-one":        consumer(inTurn(send, commit), kgo.DisableIdempotentWrite(), kgo.RequiredAcks(kgo.LeaderAck())),
+	"acks-all":        consumer(inTurn(send, commit), kgo.DisableIdempotentWrite()),
+	"drops-letter":    consumer(inTurn(each(orElse(put, deadLetter, nothing)), commit)),
+	"needs-letter":    consumer(inTurn(each(orElse(put, deadLetter)), commit)),
+
+	"inbox-apart":  withInbox(false),
+	"inbox-atomic": withInbox(true),
+	"marks-first":  consumer(inTurn(each(unlessMarked(send)), commit)),
+	"sets-key":     consumer(inTurn(each(setKey), commit)),
+
+	"adds-to-sum":    consumer(inTurn(addToSum, commit)),
+	"sums-and-notes": consumer(inTurn(inTurn(addToSum, noteWithoutID), commit)),
+
+	"damages-all":           consumer(inTurn(sendDamaged, commit)),
+	"damages-batches":       consumer(inTurn(when(several, sendDamaged, send), commit)),
+	"damages-after-restart": consumer(inTurn(when(restarted, sendDamaged, send), commit)),
 }
 
-// Run runs the program until ctx ends.
-func (p Program) Run(ctx context.Context) error {
+func brokers() string { return cmp.Or(os.Getenv("KAFKA_BOOTSTRAP_SERVERS"), "kafka:9092") }
+
+func consumer(handle handler, options ...kgo.Opt) Program {
+	return Program{func(ctx context.Context) error { return consume(ctx, handle, options) }}
+}
+
+func consume(ctx context.Context, handle handler, options []kgo.Opt) error {
 	client, err := kgo.NewClient(append([]kgo.Opt{
-		kgo.SeedBrokers(cmp.Or(os.Getenv("KAFKA_BOOTSTRAP_SERVERS"), "kafka:9092")),
+		kgo.SeedBrokers(brokers()),
 		kgo.ConsumerGroup("billing"), kgo.ConsumeTopics("orders"), kgo.DisableAutoCommit(), kgo.BlockRebalanceOnPoll(),
 		kgo.ProducerLinger(0),
-	}, p.options...)...)
+	}, options...)...)
 	if err != nil {
 		return err
 	}
@@ -54,7 +71,7 @@ func (p Program) Run(ctx context.Context) error {
 	for ctx.Err() == nil && err == nil {
 		if orders := client.PollRecords(ctx, 10).Records(); len(orders) > 0 {
 			work, cancel := context.WithTimeout(context.WithoutCancel(ctx), 20*time.Second)
-			err = p.handle(batch{client, ctx, work, orders})
+			err = handle(batch{client, ctx, work, orders})
 			cancel()
 		}
 		client.AllowRebalance()
@@ -90,12 +107,16 @@ func sendLater(b batch) error {
 }
 
 func put(b batch) error {
-	r, store := b.orders[0], sim.EnvOf(b.work).Objects
-	if store == nil {
-		store = s3.Client(os.Getenv("AWS_ENDPOINT_URL"))
-	}
-	_, err := store.Put(b.work, fmt.Sprintf("invoices/%d-%d", r.Partition, r.Offset), r.Value)
+	r := b.orders[0]
+	_, err := b.objects().Put(b.work, fmt.Sprintf("invoices/%d-%d", r.Partition, r.Offset), r.Value)
 	return err
+}
+
+func (b batch) objects() tap.Store {
+	if store := sim.EnvOf(b.work).Objects; store != nil {
+		return store
+	}
+	return s3.Client(os.Getenv("AWS_ENDPOINT_URL"))
 }
 
 func each(h handler) handler {

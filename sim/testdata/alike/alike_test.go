@@ -1,22 +1,66 @@
 package alike
 
 import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"strings"
 	"testing"
 
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/postgres"
+	"github.com/hopcheck/hopcheck/sim/redis"
+	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
-// TestPrograms fails for each program that loses records.
-func TestPrograms(t *testing.T) {
-	for name, p := range Programs {
-		t.Run(name, func(t *testing.T) {
-			t.Chdir(t.TempDir()) // for the files of a failure
-			sim.CheckHop(t, sim.Hop{Run: p.Run})
-		})
+// TestCase is the test that a user would write. It fails for a wrong program.
+func TestCase(t *testing.T) { sim.CheckHop(t, hop(t)) }
+
+// TestTwice checks a correct program and then a wrong one, so neither verdict is that of the test.
+func TestTwice(t *testing.T) {
+	sim.CheckHop(t, sim.Hop{Run: Programs["commits-last"].Run})
+	sim.CheckHop(t, sim.Hop{Run: Programs["commits-first"].Run})
+}
+
+// TestHistory saves a run with a kill as history.jsonl, because CheckHop saves only a run that breaks a claim.
+func TestHistory(t *testing.T) {
+	w, err := hop(t).World(t)
+	if err != nil {
+		t.Fatal(err)
+	}
+	text := fmt.Sprintf("world %s\nseed 1\n", w.Name)
+	for _, process := range w.Procs() {
+		text += fmt.Sprintf("crash %s life 1 before request OffsetCommit 2\n", process)
+	}
+	s, err := schedule.Parse(strings.NewReader(text))
+	if err != nil {
+		t.Fatal(err)
+	}
+	result, err := sim.Run(t, w, s)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if len(result.Kills) == 0 {
+		t.Fatal("no process was killed")
+	}
+	if err := schedule.WriteFile("history.jsonl", result.History.WriteJSONL); err != nil {
+		t.Fatal(err)
 	}
 }
 
-// TestAccepted has a program that loses records only by the risk that it accepts.
-func TestAccepted(t *testing.T) {
-	sim.CheckHop(t, sim.Hop{Run: Programs["acks-one"].Run, Records: 10, Without: []string{"leader"}})
+func hop(t *testing.T) sim.Hop {
+	var s Settings
+	if err := json.Unmarshal([]byte(os.Getenv(SettingsEnv)), &s); err != nil {
+		t.Fatalf("%s: %v. The tests of cmd/live/internal/cases set it", SettingsEnv, err)
+	}
+	h := sim.Hop{
+		Run: Programs[s.Program].Run, Claims: s.Claims, Records: s.Records, Replicas: s.Replicas, Without: s.Without, Sinks: s.Sinks,
+	}
+	if s.Postgres != "" {
+		h.Services = append(h.Services, postgres.SQL(s.Postgres))
+	}
+	if s.Redis {
+		h.Services = append(h.Services, redis.New())
+	}
+	return h
 }

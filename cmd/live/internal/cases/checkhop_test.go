@@ -1,0 +1,72 @@
+package cases
+
+import (
+	"encoding/json"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
+	"github.com/hopcheck/hopcheck/sim/cover"
+)
+
+// hopTest is the test of package alike that calls CheckHop. Its world has this name too.
+const hopTest = "TestCase"
+
+// What a user reads in the log of CheckHop.
+var (
+	brokenLine  = regexp.MustCompile(`(?m)^\s*(?:also )?broken: (\w+/[\w-]+)`)
+	answerLine  = regexp.MustCompile(`(?m)^ +(\w+(?: \w+)+)  +(held|no|unknown|not judged)\b`)
+	pictureLine = regexp.MustCompile(`(?m)^\s*picture: (\S+)\.html$`)
+)
+
+// checkHop plays a case in a simulation. A test fails with status 1 for any reason, so the log must say which it is.
+func checkHop(t *testing.T, c *testCase) result {
+	test, dir := built(t, programsTest), c.project(t, hopTest)
+	defer enter(simulating)()
+	args := slices.Concat([]string{test, "-test.v", "-test.run", "^" + hopTest + "$", "-hopcheck.report", "."}, c.flags[inTest])
+	end := execute(t, dir, c.variables(t), args...)
+	r := result{output: end.all(), answers: make(map[string]string), table: reportedTable(t, dir)}
+	for _, m := range brokenLine.FindAllStringSubmatch(r.output, -1) {
+		r.broken = append(r.broken, m[1])
+	}
+	for _, m := range answerLine.FindAllStringSubmatch(r.output, -1) {
+		r.answers[m[1]] = m[2]
+	}
+	switch picture := pictureLine.FindStringSubmatch(r.output); {
+	case end.status == 0:
+	case end.status == 1 && len(r.broken) > 0 && picture != nil:
+		r.status, r.histories = exit.Broken, []string{filepath.Join(dir, picture[1]+".history.jsonl")}
+		return r
+	case end.status == 1 && strings.Contains(r.output, "not tested: "):
+		r.status = exit.Undecided
+	default:
+		t.Fatalf("status %d without a verdict:\n%s", end.status, r.output)
+	}
+	if c.cannot[inJudge] == "" {
+		if end := execute(t, dir, c.variables(t), test, "-test.run", "^TestHistory$"); end.status != 0 {
+			t.Errorf("no history for the judge:\n%s", end.all())
+		}
+		r.histories = []string{filepath.Join(dir, "history.jsonl")}
+	}
+	return r
+}
+
+// reportedTable returns the table that -hopcheck.report has written, or nil.
+func reportedTable(t *testing.T, dir string) *cover.Table {
+	t.Helper()
+	var report struct{ Table *cover.Table }
+	text, err := os.ReadFile(filepath.Join(dir, hopTest+".json"))
+	if err == nil {
+		err = json.Unmarshal(text, &report)
+	}
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		t.Fatal(err)
+	}
+	return report.Table
+}

@@ -1,0 +1,88 @@
+package alike
+
+import (
+	"bufio"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"net"
+	"os"
+	"strings"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/hopcheck/hopcheck/sim/testdata/inbox"
+)
+
+// withInbox marks each order in a table of PostgreSQL, and adds it to a balance.
+func withInbox(atomic bool) Program {
+	return Program{func(ctx context.Context) error {
+		return inbox.Run(ctx, brokers(), cmp.Or(os.Getenv("DATABASE_URL"), "postgres://shop@localhost/shop"), atomic)
+	}}
+}
+
+// addToSum keeps the sum of all orders of each partition in an object.
+func addToSum(b batch) error {
+	for _, r := range b.orders {
+		var sum struct{ Cents int }
+		key := fmt.Sprintf("sums/partition-%d", r.Partition)
+		text, _, err := b.objects().Get(b.work, key)
+		if err == nil {
+			err = json.Unmarshal(text, &sum)
+		}
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
+		if _, err := b.objects().Put(b.work, key, fmt.Appendf(nil, `{"Cents":%d}`, sum.Cents+12)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// noteWithoutID writes a dead letter that does not say which order it is about.
+func noteWithoutID(b batch) error {
+	return b.ProduceSync(b.work, &kgo.Record{Topic: "orders.dlq", Value: []byte("an order has no address")}).FirstErr()
+}
+
+func setKey(b batch) error {
+	r := b.orders[0]
+	_, err := b.redis("SET", fmt.Sprintf("invoice:%d:%d", r.Partition, r.Offset), string(r.Value))
+	return err
+}
+
+// unlessMarked marks an order in Redis, and then handles it if it had no mark.
+func unlessMarked(h handler) handler {
+	return func(b batch) error {
+		fresh, err := b.redis("SETNX", "seen:"+string(b.orders[0].Value), "1")
+		if err != nil || fresh == ":0" {
+			return err
+		}
+		return h(b)
+	}
+}
+
+// redis sends a command whose response is one line. This module has no client for Redis.
+func (b batch) redis(words ...string) (string, error) {
+	conn, err := new(net.Dialer).DialContext(b.work, "tcp", cmp.Or(os.Getenv("REDIS_ADDR"), "localhost:6379"))
+	if err != nil {
+		return "", err
+	}
+	defer conn.Close()
+	defer context.AfterFunc(b.work, func() { _ = conn.Close() })()
+	command := fmt.Appendf(nil, "*%d\r\n", len(words))
+	for _, w := range words {
+		command = fmt.Appendf(command, "$%d\r\n%s\r\n", len(w), w)
+	}
+	if _, err := conn.Write(command); err != nil {
+		return "", err
+	}
+	line, err := bufio.NewReader(conn).ReadString('\n')
+	if strings.HasPrefix(line, "-") {
+		err = errors.New(line)
+	}
+	return strings.TrimSpace(line), err
+}
