@@ -88,6 +88,55 @@ func TestCode(t *testing.T) {
 	}
 }
 
+// goCode finds what only Go code has, and no command or output: a declaration, an import, a call or a literal from a
+// package, or a field of a literal.
+var goCode = regexp.MustCompile(`(?m) := |^\s*(package \w+$|import [("]|func |(var|type|const) \w+ |_ "|[A-Z]\w*: .*[,{]$)|` +
+	`\b[a-z]\w*\.[A-Z]\w*[({]`)
+
+// otherLanguages are marks of code that can look like Go.
+var otherLanguages = []string{"java", "js", "json", "python", "sql", "yaml"}
+
+// unmarked returns the blocks of a page that have Go code, but not the mark "go".
+func unmarked(page string) (all []string) {
+	for _, m := range block.FindAllStringSubmatch(page, -1) {
+		if m[1] != "go" && !slices.Contains(otherLanguages, m[1]) && goCode.MatchString(m[2]) {
+			all = append(all, m[2])
+		}
+	}
+	return all
+}
+
+// TestMarks wants the mark without which TestCode does not see Go code.
+func TestMarks(t *testing.T) {
+	for path, text := range files(t, ".md") {
+		for _, code := range unmarked(text) {
+			t.Errorf("%s: begin this block with ```go:\n%s", path, code)
+		}
+	}
+}
+
+func TestUnmarked(t *testing.T) {
+	for code, isGo := range map[string]bool{
+		"pkg.Call(t, x)":                     true,
+		"Field: []pkg.Type{\n\t{A: 1},\n},":  true,
+		`Field: "text",`:                     true,
+		"n := 1":                             true,
+		"func f() {\n\t...":                  true,
+		"var n = 1":                          true,
+		`_ "example.com/pkg"`:                true,
+		"go test -run '^TestA$' . -a.b 1":    false,
+		"live exec --record '{.user}' -- a":  false,
+		"at least once: no, run 3 broke it":  false,
+		"PUT /a\nAuthorization: Bearer test": false,
+	} {
+		for mark, checked := range map[string]bool{"": true, "golang": true, "text": true, "go": false, "python": false} {
+			if got := len(unmarked("```"+mark+"\n"+code+"\n```\n")) > 0; got != (isGo && checked) {
+				t.Errorf("%q with the mark %q: reported: %v", code, mark, got)
+			}
+		}
+	}
+}
+
 // head is the package clause and the imports of a program.
 var head = regexp.MustCompile(`^package \w+\s+(import (\([^)]*\)|.*)\s+)*`)
 
