@@ -1,5 +1,7 @@
 // Package hopcheck carries the source of this module for the command simrun. To test a program, import
 // [github.com/hopcheck/hopcheck/sim].
+//
+// This package is not for users of Hopcheck.
 package hopcheck
 
 import "embed"

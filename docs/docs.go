@@ -1,4 +1,6 @@
 // Package docs lets tests read the documentation.
+//
+// This package is not for users of Hopcheck.
 package docs
 
 import (

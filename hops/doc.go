@@ -1,5 +1,7 @@
 // Package hops holds programs that move course-progress events through Kafka.
 //
+// This package is not for users of Hopcheck.
+//
 // Each hop is written as a service would write it: a config struct, a constructor, a blocking Run or a Send, typed
 // errors, and an Alert callback for operators. A hop prints nothing and has no global state, so several can run in
 // one process.

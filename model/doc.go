@@ -1,5 +1,7 @@
 // Package model has the history of a run: every request, response, crash and fault, in order.
 //
+// This package is for users of Hopcheck.
+//
 // # Read a history
 //
 // [Read] reads a saved history. For most questions there is a function:

@@ -1,6 +1,8 @@
 // Package props has properties of Kafka programs: what must hold in every run, whatever fails. For example, [Lost]
 // requires that a consumer loses no record.
 //
+// This package is for users of Hopcheck.
+//
 // # Use a property
 //
 // For a consumer, begin with [Lost], [Duplicate] and [Stuck]. A [Delivery] names its topic and group. Put the

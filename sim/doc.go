@@ -1,6 +1,8 @@
 // Package sim tests what a Kafka program guarantees when it is killed. It runs the program unchanged, in virtual
 // time, against Kafka brokers and an object store in memory.
 //
+// This package is for users of Hopcheck.
+//
 // # Test a consumer
 //
 // [CheckHop] tests a program that reads a topic and does something with each record:

@@ -1,6 +1,8 @@
 // Package check is a small model checker. It visits every state that a specification can reach, once, and checks
 // the properties there. It finds the shortest way to a broken property, or reports that there is none.
 //
+// This package is for users of Hopcheck.
+//
 // A specification is a [Spec] over a type of state, a small struct that can be compared with ==. Its function Next
 // lists what can happen in a state: for each possible action, it gets a copy of the state from [Out.Do] and edits
 // the copy.

@@ -3,6 +3,8 @@
 // file named after it: it has the state, the actions, the properties that must hold, and the
 // mistakes that break them.
 //
+// This package is not for users of Hopcheck.
+//
 // Begin with twophase.go. It is the smallest, and its number of states is published, so it shows that
 // the engine counts correctly. Then read landing.go and player.go.
 //

@@ -1,4 +1,6 @@
 // Package proptest tests properties with small histories.
+//
+// This package is not for users of Hopcheck.
 package proptest
 
 import (

@@ -1,6 +1,8 @@
 // Package classic coordinates classic consumer groups as Apache Kafka does: it decides on members, the leader, the
 // generation, and which member may commit. Its caller stores the offsets.
 //
+// This package is not for users of Hopcheck.
+//
 // kfake, the simulated broker, has such groups too. But it can name several leaders, miscounts members that wait,
 // and keeps members that are gone (docs/decisions/0004-kfake-classic-groups.md).
 //

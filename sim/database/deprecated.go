@@ -1,5 +1,7 @@
 // Package database forwards to sim/worlds/database.
 //
+// This package is not for users of Hopcheck.
+//
 // Deprecated: Use package sim/worlds/database.
 package database
 

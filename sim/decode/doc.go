@@ -3,6 +3,8 @@
 //
 //	rows, err := decode.Decoder{}.Rows("orders.json.gz", data)
 //
+// This package is for users of Hopcheck.
+//
 // A row, and each value in it, is a map[string]any, a []any, a string, a [encoding/json.Number], a bool, nil, a
 // [Line], [Bytes] or a [Message]. Whole numbers are plain digits, however they were written.
 //

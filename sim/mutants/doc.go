@@ -2,6 +2,8 @@
 // names the property that must find its mistake. So the mutants test the properties: each must break for a mutant,
 // and hold for the correct hop.
 //
+// This package is not for users of Hopcheck.
+//
 // Each mutant is registered at the beginning of the file that has its program. The cases S1 to S23 are mistakes
 // from the lesson that the hops come from, A1 to A15 are public bug reports, and S24 and later are further
 // mistakes.

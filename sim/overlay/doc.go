@@ -1,6 +1,8 @@
 // Package overlay builds programs with a few lines of Go's standard library changed, so that any
 // Go program can run in a bubble of virtual time (testing/synctest) and repeats exactly there.
 //
+// This package is not for users of Hopcheck.
+//
 // The go command can read files of its own standard library from elsewhere (go help build,
 // -overlay). [Prepare] writes the changed files into the user's cache folder; nothing in GOROOT is
 // touched. [Retest] and [Relaunch] replace a running test or program by one that was built with

@@ -2,6 +2,8 @@
 //
 //	sim.Hop{Run: Bill, Services: []sim.Service{redis.New()}}
 //
+// This package is for users of Hopcheck.
+//
 // The server is miniredis, in the process of the test. Each command is a call at which faults can strike, and keys
 // are sinks.
 //

@@ -3,6 +3,8 @@
 //
 //	Services: []sim.Service{registry.New(registry.Schema{File: "order.avsc"})}
 //
+// This package is for users of Hopcheck.
+//
 // Read registry.go first. files.go reads schema files, server.go is the registry of one run, and reader.go decodes its
 // records. A [Decoder] reads the records of any registry. avro.go and protobuf.go each have one type of schema.
 package registry

@@ -2,6 +2,8 @@
 // the formats. This package knows the IDs of input records: it cuts a batch into one row for each record, and keeps
 // long and secret values out of the history.
 //
+// This package is not for users of Hopcheck.
+//
 // Read reader.go first, then split.go. ids.go and forms.go find IDs, schemas.go reads records by a schema, and
 // values.go shortens values.
 package rows

@@ -6,6 +6,8 @@
 //
 // This kills replica 0 of the process shout, just after its second OffsetCommit request.
 //
+// This package is for users of Hopcheck.
+//
 // # Syntax of the faults
 //
 //	change   PROC life N at KIND OP N adds-partition|removes-records|expires-offsets

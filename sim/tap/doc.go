@@ -2,6 +2,8 @@
 // server passes through it, and so does each response. A test can record, delay or lose it there, answer it with
 // an error, or kill the process.
 //
+// This package is for users of Hopcheck.
+//
 // # What users of package sim need
 //
 // Wrap calls to a database or another server of your own in a [Call], and pass it to Env.Call. [Identify],

@@ -1,6 +1,8 @@
 // Package wire shows where kfake behaves differently from Apache Kafka. It sends single requests, without a client
 // library, and returns the results as plain values.
 //
+// This package is not for users of Hopcheck.
+//
 // Differences lists the cases. Live mode's tests run them against Apache Kafka (cmd/live/cli/live_kfake_test.go).
 // The simulator's tests run them in virtual time, against its own brokers and against plain kfake
 // (sim/kfake_test.go).

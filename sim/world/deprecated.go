@@ -1,5 +1,7 @@
 // Package world has other names for the types that describe a test.
 //
+// This package is not for users of Hopcheck.
+//
 // Deprecated: Use package sim.
 package world
 

@@ -3,6 +3,8 @@
 //
 //	func main() { cli.Main(greeting) }
 //
+// This package is for users of Hopcheck.
+//
 // A world is a [sim.World]: Kafka programs and the properties that must hold. The command run runs worlds on real
 // servers and kills their programs. `live help` lists all commands, and docs/live.md explains them.
 //

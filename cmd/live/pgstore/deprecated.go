@@ -1,5 +1,7 @@
 // Package pgstore forwards to cmd/live/internal/pgstore.
 //
+// This package is not for users of Hopcheck.
+//
 // Deprecated: Use the command live, or cli.Main of package cmd/live/cli.
 package pgstore
 

@@ -1,5 +1,7 @@
 // Package s3store forwards to cmd/live/internal/s3store.
 //
+// This package is not for users of Hopcheck.
+//
 // Deprecated: Use the command live, or cli.Main of package cmd/live/cli.
 package s3store
 

@@ -1,5 +1,7 @@
 // Package stack forwards to cmd/live/internal/stack.
 //
+// This package is not for users of Hopcheck.
+//
 // Deprecated: Use the command live, or cli.Main of package cmd/live/cli.
 package stack
 

@@ -1,5 +1,7 @@
 // Package target forwards to cmd/live/internal/target.
 //
+// This package is not for users of Hopcheck.
+//
 // Deprecated: Use the command live, or cli.Main of package cmd/live/cli.
 package target
 

@@ -1,5 +1,7 @@
 // Package worlds forwards to cmd/live/internal/worlds.
 //
+// This package is not for users of Hopcheck.
+//
 // Deprecated: Use the command live, or cli.Main of package cmd/live/cli.
 package worlds
 

@@ -2,6 +2,8 @@
 //
 //	func main() { cli.Main(shoutWorld) }
 //
+// This package is for users of Hopcheck.
+//
 // A world is a [sim.World]: Kafka programs, their topics and input, and the properties that must hold. The
 // simulator runs worlds on all cores in virtual time, kills the programs at their requests and responses, and
 // checks the properties. cmd/simrun is this command with the worlds of this module.

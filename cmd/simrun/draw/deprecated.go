@@ -1,5 +1,7 @@
 // Package draw forwards to sim/draw.
 //
+// This package is not for users of Hopcheck.
+//
 // Deprecated: Use package sim/draw.
 package draw
 

@@ -1,5 +1,7 @@
 // Package pool runs simulations on all cores, for programs with worlds of their own.
 //
+// This package is not for users of Hopcheck.
+//
 // A schedule repeats exactly only if its process runs nothing else at the same time. So to use all cores, the
 // program starts itself again as workers, and each runs one schedule at a time. The parent never simulates.
 //

@@ -3,6 +3,8 @@
 //
 //	releasetest.Guard{Run: run, Lines: map[string][]any{"world": {cli.WorldResult{}}}}.Check(t)
 //
+// This package is not for users of Hopcheck.
+//
 // The test's folder testdata/released has:
 //
 //	calls.txt      calls that are run in order, in a copy of the folder input

@@ -1,4 +1,6 @@
 // Package screen writes text for people: tables, folded lines, colours, numbers.
+//
+// This package is not for users of Hopcheck.
 package screen
 
 import (

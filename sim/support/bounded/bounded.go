@@ -1,6 +1,8 @@
 // Package bounded reads the files that a user names. One that is too large or has no end gets an error, and does not
 // use up the memory.
 //
+// This package is not for users of Hopcheck.
+//
 // It is public only because both sim and the commands need it. It is not for users.
 package bounded
 

@@ -1,5 +1,7 @@
 // Package scratch has temporary folders that do not stay for good if their process is killed.
 //
+// This package is not for users of Hopcheck.
+//
 // Such a folder has a mark: a file that its process keeps locked. The system ends the lock however the process ends.
 // So a folder whose mark is not locked is left over, and the next process removes it. Folders without a mark are never
 // touched. All functions are safe for concurrent use.

@@ -2,6 +2,8 @@
 // has, so you can write a fake of your own database in the same way: World.Outside returns a [*DB], a process gets
 // it with [Open], and each call goes through Env.Call.
 //
+// This package is not for users of Hopcheck.
+//
 // The fake is in memory. It does what PostgreSQL does where hops depend on it: IDs of a sequence can become
 // visible out of order, rows are locked, and the write-ahead log has positions. A logical replication slot retains
 // the log, goes back after a crash of the server, and can be lost.

@@ -1,4 +1,6 @@
 // Package servertest skips tests that need PostgreSQL on machines that cannot have it.
+//
+// This package is not for users of Hopcheck.
 package servertest
 
 import (
