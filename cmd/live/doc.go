@@ -14,20 +14,14 @@
 // # Results
 //
 // A shell can read the output of up: eval "$(live up)". With --json, commands print one object per line. Its
-// fields are in package cli. Progress goes to standard error. The exit status:
-//
-//	0  done, or every property held
-//	1  a property was broken, or records are lost
-//	2  wrong flags or input
-//	3  could not run: a server, a program or a permission is missing
-//	4  interrupted, or nothing to judge
-//
-// `go run` turns every status but 0 into 1, so scripts must build the program first.
+// fields are in package cli. Progress goes to standard error. docs/ci.md has the exit statuses, which are the
+// same for all commands.
 //
 // # Reading order
 //
 // Package cli has the commands. Package stack starts the local servers, target finds the servers of a run, worlds
 // its world. Packages supervise and proc run it, with program for other languages. Packages seal and reach decide
 // the connections of such a program. Package audit reads the result.
-// Package campaign makes a series of runs. Package compare is for existing data.
+// Package campaign makes a series of runs: of a command from package exec, or of a Go test from package gotest, with
+// the databases and web services of package servers. Package compare is for existing data.
 package main

@@ -10,7 +10,7 @@ import (
 	"testing"
 )
 
-// TestUser builds the command of docs/simrun.md as its reader does, and runs it. It knows
+// TestUser builds the command of docs/worlds.md as its reader does, and runs it. It knows
 // the reader's world, and none of this module's.
 func TestUser(t *testing.T) {
 	dir := t.TempDir()
