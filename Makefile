@@ -4,6 +4,7 @@ SHELL := bash
 GO ?= go
 FUZZTIME ?= 20s
 DIST ?= dist
+PARTS ?= postgres-cost
 TARGETS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64
 
 .PHONY: help
@@ -11,7 +12,7 @@ help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z]+:.*## / {printf "make %-6s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
 .PHONY: test
-test: ## run the tests that need only Go
+test: ## run the tests that need only Go; long ones in a short form, unless HOPCHECK_TESTS=whole
 	$(GO) test -timeout 1h ./...
 
 .PHONY: run
@@ -53,6 +54,7 @@ fuzz: ## run each fuzz target for FUZZTIME (20s)
 	done
 
 .PHONY: bench
-bench: ## compare with the release 0d95034, and measure schedules per second
+bench: ## compare with the release 0d95034, measure schedules per second, and run PARTS of .ci/more (postgres-cost)
 	bash .ci/bench
 	$(GO) test -run '^$$' -bench Schedules ./sim/worlds
+	bash .ci/more $(PARTS)
