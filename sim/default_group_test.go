@@ -13,11 +13,12 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/internal/effort"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
 var (
-	groupSchedules = flag.Int("groups.schedules", 20, "schedules for each consumer of a classic group")
+	groupSchedules = flag.Int("groups.schedules", effort.Pick(8, 20), "schedules for each consumer of a classic group")
 	groupSeeds     = flag.Uint64("groups.seeds", 1, "campaigns for each of them")
 )
 

@@ -24,11 +24,12 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/decode"
+	"github.com/hopcheck/hopcheck/sim/internal/effort"
 	. "github.com/hopcheck/hopcheck/sim/internal/parcels"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
-var verdictSchedules = flag.Int("verdicts.schedules", 15, "how many schedules TestCorrectPrograms runs")
+var verdictSchedules = flag.Int("verdicts.schedules", effort.Pick(6, 15), "how many schedules TestCorrectPrograms runs")
 
 // Faults of the first process. # stands for it.
 const (

@@ -15,6 +15,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/hopcheck/hopcheck/cmd/internal/effort"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/sim/s3"
 )
@@ -121,6 +122,7 @@ func TestExecFaults(t *testing.T) {
 		"late, waits":  {"", "delay P request Produce 2 by 1s\ncrash P before request Produce 2", 0, "start 2"},
 	} {
 		t.Run(name, func(t *testing.T) {
+			effort.WholeOnly(t, "acks=1", "stop")
 			t.Parallel()
 			plan, diary := filepath.Join(t.TempDir(), "schedule"), filepath.Join(t.TempDir(), "diary")
 			text := "world program\nseed 1\n" + strings.ReplaceAll(c.faults, " P ", " program/0 life 1 ") + "\n"

@@ -15,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/sr"
 
+	"github.com/hopcheck/hopcheck/cmd/internal/effort"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 )
 
@@ -87,6 +88,7 @@ func TestExecJoinOfAvro(t *testing.T) {
 	t.Parallel()
 	for _, how := range []string{"joins", "joins and forgets"} {
 		t.Run(how, func(t *testing.T) {
+			effort.WholeOnly(t, "joins")
 			t.Parallel()
 			killedAtCommit(t, how != "joins", consumerThat(t, how), "--schema", sampleFiles+"order.avsc", "--header=order={uuid}",
 				"--input=orders="+sampleFiles+"orders.jsonl", "--id=order_id", "--input=payments="+sampleFiles+"payments.jsonl", "--id=payments=order")

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hopcheck/hopcheck/cmd/internal/effort"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 )
 
@@ -39,6 +40,7 @@ func TestExecOutside(t *testing.T) {
 	} {
 		for _, r := range c.runners {
 			t.Run(fmt.Sprint(name, " as ", r), func(t *testing.T) {
+				effort.WholeOnly(t, "refused_as_root", "printed_as_nobody")
 				t.Parallel()
 				c.test(o.newSite(t, r))
 			})

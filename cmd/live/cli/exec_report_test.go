@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hopcheck/hopcheck/cmd/internal/effort"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 )
 
@@ -47,6 +48,7 @@ func TestExecNewGroup(t *testing.T) {
 	t.Parallel()
 	for start, want := range map[string]int{"latest": exit.Broken, "earliest": 0} {
 		t.Run(start, func(t *testing.T) {
+			effort.WholeOnly(t, "latest")
 			t.Parallel()
 			l, stderr, status := runExec(t, consumerThat(t, "habits "+os.DevNull+" "+start), "--new-group", "--kills", "1")
 			if status != want || l.Runs != 1 || len(l.Warnings) > 0 {
@@ -70,6 +72,7 @@ func TestExecSentences(t *testing.T) {
 		"acks-one": {"input flood\nleader program/0 life 1 at request Produce 50", "50th Produce (input: flood)\n  The producer has acks=1", "leader"},
 	} {
 		t.Run(name, func(t *testing.T) {
+			effort.WholeOnly(t, "ignores-error")
 			t.Parallel()
 			plan := filepath.Join(t.TempDir(), "schedule")
 			if err := os.WriteFile(plan, []byte("world program\nseed 1\n"+c.lines+"\n"), 0o600); err != nil {

@@ -16,6 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/sasl/scram"
 
+	"github.com/hopcheck/hopcheck/cmd/internal/effort"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/junit"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 )
@@ -86,6 +87,7 @@ func TestExecFromFiles(t *testing.T) {
 	t.Parallel()
 	for flaw, want := range map[string]int{"late": exit.Broken, "none": 0} {
 		t.Run(flaw, func(t *testing.T) {
+			effort.WholeOnly(t, "late")
 			t.Parallel()
 			printed, status, suite := runManaged(t, flaw)
 			if status != want || len(suite.Cases) != 2 {

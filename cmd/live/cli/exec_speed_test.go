@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/hopcheck/hopcheck/cmd/internal/effort"
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 )
@@ -63,6 +64,7 @@ func TestExecAbortsForTheDead(t *testing.T) {
 }
 
 func TestFailureRepeatsOnTheRealClock(t *testing.T) {
+	effort.WholeOnly(t)
 	if _, err := programs.FindFastClock(); err != nil {
 		t.Skip(err)
 	}

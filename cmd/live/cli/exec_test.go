@@ -17,6 +17,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/hopcheck/hopcheck/cmd/internal/effort"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/sim/testdata/inbox"
 )
@@ -190,6 +191,7 @@ func databaseOf(t *testing.T, file string) string {
 
 // TestExecDatabase has a program that loses a record only if it is killed between two things that it sends to its database.
 func TestExecDatabase(t *testing.T) {
+	effort.WholeOnly(t)
 	file := filepath.Join(t.TempDir(), "bills")
 	t.Setenv("STORE_URL", databaseOf(t, file))
 	l, stderr, status := runExec(t, consumerThat(t, "database"), "--sink", "cat "+file)
@@ -231,6 +233,7 @@ func TestExecWrong(t *testing.T) {
 	t.Parallel()
 	for how, sink := range map[string]string{"topic-timer": "topic invoices", "objects-late": "objects"} {
 		t.Run(how, func(t *testing.T) {
+			effort.WholeOnly(t, "objects-late")
 			t.Parallel()
 			l, stderr, status := runExec(t, consumerThat(t, how), "--kills", "3")
 			if status != exit.Broken || len(l.Broken) != 1 || l.Broken[0] != "at least once" || l.Topic != "orders" ||
@@ -253,6 +256,7 @@ func TestExecRight(t *testing.T) {
 	t.Parallel()
 	for how, replicas := range map[string]string{"topic": "2", "objects": "1"} {
 		t.Run(how, func(t *testing.T) {
+			effort.WholeOnly(t, "topic")
 			t.Parallel()
 			const kills = 3
 			l, stderr, status := runExec(t, consumerThat(t, how), "--kills", fmt.Sprint(kills), "--replicas", replicas)
@@ -271,6 +275,7 @@ func TestExecNothing(t *testing.T) {
 		"silent": "reads orders, but writes no ID of its records",
 	} {
 		t.Run(how, func(t *testing.T) {
+			effort.WholeOnly(t, "ends")
 			t.Parallel()
 			_, stderr, status := runExec(t, consumerThat(t, how))
 			if status != exit.NotRun || !strings.Contains(stderr, want) {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/hopcheck/hopcheck/cmd/internal/effort"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 )
 
@@ -48,6 +49,7 @@ func TestExecWith(t *testing.T) {
 		{"aborted unreadable", "--claim=once-per-event", "once per event", "are one event"},
 	} {
 		t.Run(c.flag, func(t *testing.T) {
+			effort.WholeOnly(t, "--with=aborted")
 			t.Parallel()
 			l, stderr, status := runExec(t, consumerThat(t, "minds "+c.minds), "--kills", "2", c.flag)
 			want := 0

@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/hopcheck/hopcheck/cmd/internal/effort"
 	"github.com/hopcheck/hopcheck/cmd/simrun/cli"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/cmd/simrun/pool"
@@ -94,6 +95,7 @@ func TestExploreFails(t *testing.T) {
 // TestExploreNumber has a property break after several batches: its place in the order is
 // that of the last schedule that counts, whoever ran what.
 func TestExploreNumber(t *testing.T) {
+	effort.WholeOnly(t)
 	var want cli.WorldResult
 	for _, workers := range []string{"1", "3"} {
 		out, stderr, status := runProgram(t, "explore", "--mutant", "mark-first", "--verb", "crash",

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hopcheck/hopcheck/cmd/internal/effort"
 	"github.com/hopcheck/hopcheck/model/specs"
 	"github.com/hopcheck/hopcheck/sim/mutants"
 )
@@ -24,6 +25,7 @@ func TestLift(t *testing.T) {
 			continue
 		}
 		t.Run(e.Name, func(t *testing.T) {
+			effort.WholeOnly(t, "player")
 			out, stderr, status := runProgram(t, "check", e.Name, "--small", "--bugs", "--lift",
 				"--json")
 			if status != 0 {

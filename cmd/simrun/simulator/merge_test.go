@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/hopcheck/hopcheck/cmd/internal/effort"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 )
 
@@ -22,6 +23,7 @@ func TestShards(t *testing.T) {
 		{"explore --world player --verb crash", []string{"Schedules", "Wanted", "VirtualS"}},
 	} {
 		t.Run(test.call, func(t *testing.T) {
+			effort.WholeOnly(t, "explore_--world_player_--verb_crash")
 			whole, _, _ := runProgram(t, strings.Fields(test.call+" --json")...)
 			merge := []string{"merge", "--json"}
 			for i := 3; i > 0; i-- {

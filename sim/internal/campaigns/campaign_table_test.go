@@ -14,6 +14,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/cover"
+	"github.com/hopcheck/hopcheck/sim/internal/effort"
 	. "github.com/hopcheck/hopcheck/sim/internal/parcels"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
@@ -121,6 +122,7 @@ func TestCellShowsMistake(t *testing.T) {
 		{"careless flush at shutdown", "POST api:80/labels (shutdown)", "refused", buffering("", "shutdown"), nil},
 	} {
 		t.Run(c.name, func(t *testing.T) {
+			effort.WholeOnly(t, "logs_the_error", "waits_only_a_little", "no_flush_at_shutdown")
 			for seed := range *tableSeeds {
 				r := campaignOf(t, hopOfParcels(c.run, c.without...), sim.Campaign{Seed: seed + 1, Part: sim.TableOnly})
 				if !slices.ContainsFunc(r.Table.Rows, func(row cover.Row) bool {

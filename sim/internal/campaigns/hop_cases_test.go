@@ -19,6 +19,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/internal/effort"
 	. "github.com/hopcheck/hopcheck/sim/internal/parcels"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/tap"
@@ -26,7 +27,7 @@ import (
 
 var (
 	hopSeeds     = flag.Int("hops.seeds", 1, "how many seeds TestHops tries")
-	hopSchedules = flag.Int("hops.schedules", 25, "how many schedules it runs the right programs under")
+	hopSchedules = flag.Int("hops.schedules", effort.Pick(8, 25), "how many schedules it runs the right programs under")
 )
 
 // newest is latest, but a write of a process that has been replaced cannot undo a newer one.
