@@ -12,17 +12,18 @@
 // Bill is the program, a func(context.Context) error. It can use franz-go, IBM/sarama or segmentio/kafka-go, with
 // any broker address: every Kafka connection leads to the brokers in memory.
 //
-// The test runs Bill under 100 random schedules. A schedule is a list of faults, such as a crash after the second
-// commit. If a record is lost, the test fails with the smallest schedule that shows it, and saves that schedule
-// in testdata/schedules. Commit the file: later tests run it first.
+// The test aims each kind of fault at each kind of write and commit, which fills a table. Then it runs random
+// schedules. A schedule is a list of faults, such as a crash after the second commit. If a record is lost, the test
+// fails with the smallest schedule that shows it, and saves that schedule in testdata/schedules. Commit the file: later
+// tests run it first.
 //
-// [Hop] has fields for other records, web services and further guarantees.
+// [Hop] has fields for other records, producers, databases, web services and further guarantees.
 //
 // # Test anything else
 //
 // [Check] tests a [World], which you describe yourself: topics, processes, input, and the properties that must
-// hold. Use it for producers, for programs with a database, and for several programs together. Package props has
-// the properties. [Explore] runs every schedule of one or two faults instead of random ones.
+// hold. Use it for several programs together, and for properties of your own. Package props has
+// the usual ones. [Explore] runs every schedule of one or two faults instead of random ones.
 //
 // At each start, a process gets an [Env]: its name, an object store and more. In a Hop, [EnvOf] returns it.
 //
@@ -38,11 +39,18 @@
 // changed. So the machine that runs the test needs the go command and the source code, in CI too. See package
 // overlay.
 //
-// # Reading order
+// # From CheckHop to the report
 //
-// world.go and hop.go: what users write. run.go: play is one run from beginning to end. gate.go: which request
-// passes when. strike.go: faults. supervisor.go: start and end of processes. correct.go: where the brokers in
-// memory are made to answer as Apache Kafka does. audit.go: what is read at the end. campaign.go, replay.go and
-// check.go: many runs. failure.go: what is printed. For a hop: hop_find.go finds out what the program does,
-// hop_reference.go runs it without faults, and hop_claims.go and hop_verdict.go say what is judged and what held.
+// hop.go and world.go have what users write. A test then goes through these files:
+//
+//  1. hop_find.go runs the program without faults, and finds out what it reads and writes. hop_claims.go turns its
+//     claims into properties. The result is a World, and hop_world.go has what the hop adds to it.
+//  2. check.go reads options and flags, and starts a Campaign.
+//  3. campaign.go plays the saved schedules (campaign_saved.go), the table (campaign_table.go) and random schedules
+//     (campaign_draw.go). It plays them by a [Runner], so live mode uses the same code.
+//  4. run.go plays one schedule. Package sim/internal/run makes the history, and judge.go checks it. For a hop,
+//     hop_reference.go first learns what the same input gives without faults.
+//  5. campaign_count.go adds each run to the [Report], and to the [Tally] of a hop. shrink.go makes a failure small.
+//  6. conclusion.go collects the facts, and package sim/internal/verdict decides: held, broken or not tested.
+//  7. check.go prints the [Conclusion], with hop_verdict.go or failure.go.
 package sim

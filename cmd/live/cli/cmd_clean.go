@@ -72,7 +72,7 @@ func (p *program) clean(ctx context.Context, id string, at target.Target) error 
 
 // cleanAll removes what is left of runs that began at least so long ago.
 func (p *program) cleanAll(ctx context.Context, yes, dry bool, older time.Duration) error {
-	at, err := servers(p.dir, yes, func(t target.Target) target.Needs {
+	at, err := findServers(p.dir, yes, func(t target.Target) target.Needs {
 		return target.Needs{Kafka: true, Objects: t.Bucket != "", Database: t.DatabaseHost != ""}
 	})
 	if err != nil {

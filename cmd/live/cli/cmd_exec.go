@@ -6,7 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
+	osexec "os/exec"
 	"regexp"
 	"slices"
 	"strings"
@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/exec"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/options"
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/target"
@@ -26,7 +27,7 @@ import (
 )
 
 func (p *program) execCommand() *cobra.Command {
-	var t campaign.Program
+	var t exec.Program
 	var o campaign.Options
 	var file, claims, brokers, with string
 	var records inputFlags
@@ -42,7 +43,7 @@ func (p *program) execCommand() *cobra.Command {
 			"what the program reads and where it writes, aims each kind of fault at each kind of write and\n" +
 			"commit, and says which records are lost.",
 		RunE: func(c *cobra.Command, args []string) error {
-			if _, err := exec.LookPath(args[0]); err != nil {
+			if _, err := osexec.LookPath(args[0]); err != nil {
 				return exit.Wrong("no program %q: %w", args[0], errors.Unwrap(err))
 			}
 			if err := records.setOn(&t); err != nil {
@@ -180,7 +181,7 @@ func flagWords(f *pflag.Flag) (words []string) {
 }
 
 // exec tests a program and prints what it guarantees. again is the command line without the program.
-func (p *program) exec(ctx context.Context, t *campaign.Program, o campaign.Options, again []string) error {
+func (p *program) exec(ctx context.Context, t *exec.Program, o campaign.Options, again []string) error {
 	if err := saveShard(t, o, nil); err != nil {
 		return err
 	}

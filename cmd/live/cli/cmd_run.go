@@ -167,12 +167,12 @@ func heldOrBroken(allHeld bool) error {
 
 // locate gives a run the servers that its world uses.
 func (p *program) locate(o *supervise.Options, yes bool) (err error) {
-	o.Target, err = servers(p.dir, yes, o.Needs)
+	o.Target, err = findServers(p.dir, yes, o.Needs)
 	return err
 }
 
-// servers finds the servers that are needed. It refuses servers of another machine unless yes is set.
-func servers(
+// findServers finds the servers that are needed. It refuses servers of another machine unless yes is set.
+func findServers(
 	dir string, yes bool, needs func(target.Target) target.Needs,
 ) (target.Target, error) {
 	t, err := target.Find(dir)

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/exec"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/options"
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
@@ -20,8 +21,8 @@ import (
 // Where a repository has the options of `live exec`, and its saved schedules.
 const usualConfig, usualSaved = "hopcheck.yaml", "testdata/schedules"
 
-func startFlags(fl *pflag.FlagSet, s *campaign.Start) {
-	fl.DurationVar(&s.Timeout, "start-timeout", campaign.StartTimeout, "how long the program may need until it takes input")
+func startFlags(fl *pflag.FlagSet, s *exec.Start) {
+	fl.DurationVar(&s.Timeout, "start-timeout", exec.StartTimeout, "how long the program may need until it takes input")
 	fl.Uint16Var(&s.Ports.Kafka, "kafka-port", programs.UsualPorts.Kafka, "port of localhost at which the program expects Kafka, 0 for none")
 	fl.Uint16Var(&s.Ports.S3, "s3-port", programs.UsualPorts.S3, "port of localhost at which the program expects S3, 0 for none")
 	fl.StringVar(&s.CAFile, "ca-file", "", "where to write the CA of the test's servers, if the program uses TLS and reads a CA from a file")

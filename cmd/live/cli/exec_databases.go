@@ -10,6 +10,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/exec"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/servers"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/sim/postgres/schema"
 )
@@ -21,7 +23,7 @@ type databaseFlags struct {
 	port  uint16
 }
 
-func (f *databaseFlags) add(fl *pflag.FlagSet, t *campaign.Program) {
+func (f *databaseFlags) add(fl *pflag.FlagSet, t *exec.Program) {
 	f.flags = fl
 	fl.StringArrayVar(&f.files, "postgres", nil, "give each run a PostgreSQL database with this `schema`: an SQL file, a folder of "+
 		`migrations, or "empty" if the program creates its tables. Can be repeated`)
@@ -31,7 +33,7 @@ func (f *databaseFlags) add(fl *pflag.FlagSet, t *campaign.Program) {
 }
 
 // open starts the PostgreSQL of --postgres. It returns a function that stops it.
-func (f *databaseFlags) open(ctx context.Context, t *campaign.Program, o campaign.Options) (stop func(), err error) {
+func (f *databaseFlags) open(ctx context.Context, t *exec.Program, o campaign.Options) (stop func(), err error) {
 	if t.SharesSink() && o.Workers > 1 {
 		return nil, exit.Wrong("--workers %d: --reset would change the database under another run", o.Workers)
 	}
@@ -39,7 +41,7 @@ func (f *databaseFlags) open(ctx context.Context, t *campaign.Program, o campaig
 	if len(f.files) == 0 {
 		return func() {}, unused(f.flags, "without --postgres", "postgres-port")
 	}
-	db := &campaign.Postgres{Port: fmt.Sprint(f.port)}
+	db := &servers.Postgres{Port: fmt.Sprint(f.port)}
 	if db.Schema, err = f.schema(); err != nil {
 		return nil, exit.Wrong("--postgres: %w", err)
 	}

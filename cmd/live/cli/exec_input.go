@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/exec"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/input"
@@ -36,7 +36,7 @@ func (f *inputFlags) add(fl *pflag.FlagSet) {
 }
 
 // setOn gives the flags to a program.
-func (f *inputFlags) setOn(t *campaign.Program) (err error) {
+func (f *inputFlags) setOn(t *exec.Program) (err error) {
 	if t.Hop.Input, err = f.samples(t.Hop.Topic); err != nil {
 		return err
 	}

@@ -12,7 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/exec"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/junit"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/sim"
@@ -27,7 +27,7 @@ type reported struct {
 
 // withJUnit makes exec write its result as JUnit XML. It also writes an error there, so that CI does not show the result
 // of an earlier run.
-func (p *program) withJUnit(c *cobra.Command, t *campaign.Program) {
+func (p *program) withJUnit(c *cobra.Command, t *exec.Program) {
 	run, flag := c.RunE, c.Flags().String("junit", "", "file for the result as JUnit XML (default: junit.xml in the folder of --out)")
 	c.RunE = func(c *cobra.Command, args []string) error {
 		began := time.Now()

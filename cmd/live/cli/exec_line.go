@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/exec"
 	"github.com/hopcheck/hopcheck/cmd/simrun/screen"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
@@ -30,19 +31,19 @@ type execLine struct {
 	Unless   string          `json:"unless,omitempty"` // the flag that corrects an inference on which the verdict rests
 }
 
-func execLineOf(t *campaign.Program, out *campaign.Outcome) execLine {
+func execLineOf(t *exec.Program, out *campaign.Outcome) execLine {
 	l := execLine{reportLine: reportOf("exec", out, t.Out, "table.html"), Topic: t.Found.Topic, Group: t.Found.Group}
 	if l.Holdings = t.Found.Holdings; out.InHand != nil { // the campaign has begun
 		l.Holdings, l.Kills, l.Faults = out.Conclusion.Holdings, out.InHand.Kills, out.InHand.Faults
 	}
 	l.Isolation, l.Outside = string(t.Start.Isolation), t.Start.Guard.Outside()
 	for _, sink := range t.Found.Sinks { // scripts know the lines of --sink as objects
-		l.Sinks = append(l.Sinks, strings.Replace(sink, campaign.PrintedSink, "objects", 1))
+		l.Sinks = append(l.Sinks, strings.Replace(sink, exec.PrintedSink, "objects", 1))
 	}
 	return l
 }
 
-func execTitle(t *campaign.Program) string {
+func execTitle(t *exec.Program) string {
 	if d := t.Found.Delivery; d.Rest > 0 {
 		return "live exec: " + cmp.Or(d.Request, d.Topic)
 	}
@@ -50,7 +51,7 @@ func execTitle(t *campaign.Program) string {
 }
 
 // plainWords replaces terms of the simulation in a text with those of the command line.
-func plainWords(t *campaign.Program, text string) string {
+func plainWords(t *exec.Program, text string) string {
 	if t.Hop.Replicas == 1 {
 		text = strings.NewReplacer(". program/0", ". The program", "program/0", "the program").Replace(text)
 	}
@@ -58,7 +59,7 @@ func plainWords(t *campaign.Program, text string) string {
 }
 
 // brokenClaim returns which guarantee a program does not give if it breaks a property.
-func brokenClaim(t *campaign.Program, property string) string {
+func brokenClaim(t *exec.Program, property string) string {
 	switch c := t.Found.Claims[property]; {
 	case c == "":
 		return "processes all records" // it is stuck
@@ -70,7 +71,7 @@ func brokenClaim(t *campaign.Program, property string) string {
 }
 
 // caught prints how a run breaks a claim.
-func (p *program) caught(t *campaign.Program, out *campaign.Outcome, l execLine, again []string) error {
+func (p *program) caught(t *exec.Program, out *campaign.Outcome, l execLine, again []string) error {
 	between := " -- "
 	if out.Runs > 0 {
 		between = " " + scheduleFlag(out.Failed) + between
@@ -90,7 +91,7 @@ func (p *program) caught(t *campaign.Program, out *campaign.Outcome, l execLine,
 }
 
 // reportExec prints the conclusion of a campaign. again is the command line without the program.
-func (p *program) reportExec(t *campaign.Program, out *campaign.Outcome, again []string) error {
+func (p *program) reportExec(t *exec.Program, out *campaign.Outcome, again []string) error {
 	l := execLineOf(t, out)
 	if out.Failure != nil {
 		return p.caught(t, out, l, again)

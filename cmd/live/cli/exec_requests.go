@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/exec"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/request"
@@ -15,7 +15,7 @@ import (
 )
 
 // producerFlags adds the flags for programs without group commits. [readRequest] must follow.
-func producerFlags(fl *pflag.FlagSet, t *campaign.Program) {
+func producerFlags(fl *pflag.FlagSet, t *exec.Program) {
 	fl.String("request", "", "send HTTP requests instead of records: 'POST /orders', 'POST :8080/orders', or "+
 		"@FILE with headers and a body. The default body is that of --record or --input")
 	fl.StringVar(&t.Relay, "relay", "", "shell command of a second program, such as the relay of an outbox")
@@ -24,7 +24,7 @@ func producerFlags(fl *pflag.FlagSet, t *campaign.Program) {
 }
 
 // readRequest gives t the template of --request, and its relay.
-func readRequest(fl *pflag.FlagSet, t *campaign.Program) error {
+func readRequest(fl *pflag.FlagSet, t *exec.Program) error {
 	if t.Relay != "" {
 		t.Hop.Relay = func(context.Context) error { return nil } // it runs in a process of its own
 	}
@@ -55,7 +55,7 @@ func readRequest(fl *pflag.FlagSet, t *campaign.Program) error {
 }
 
 // takes says what the input of a program is, after its name.
-func takes(t *campaign.Program) string {
+func takes(t *exec.Program) string {
 	switch d := t.Found.Delivery; {
 	case d.Request != "":
 		return "takes " + d.Request

@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/exec"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/sim/registry"
 )
@@ -30,7 +30,7 @@ func (f *schemaFlags) add(fl *pflag.FlagSet) {
 		"SCHEMA_REGISTRY_URL (default "+usualRegistry+" with --schema), or off")
 }
 
-func (f *schemaFlags) setOn(t *campaign.Program) error {
+func (f *schemaFlags) setOn(t *exec.Program) error {
 	var all []registry.Schema
 	for i, text := range slices.Concat(f.values, f.keys) {
 		s := registry.Schema{Key: i >= len(f.values), Bare: f.bare}

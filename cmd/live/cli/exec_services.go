@@ -7,7 +7,8 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/exec"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/servers"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/web"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 )
@@ -27,9 +28,9 @@ func (f *serviceFlags) declare(fl *pflag.FlagSet) {
 }
 
 // apply gives the program its services.
-func (f *serviceFlags) apply(fl *pflag.FlagSet, t *campaign.Program) error {
+func (f *serviceFlags) apply(fl *pflag.FlagSet, t *exec.Program) error {
 	if f.redis {
-		t.Servers = append(t.Servers, campaign.Redis(strconv.Itoa(int(f.redisPort))))
+		t.Servers = append(t.Servers, servers.Redis(strconv.Itoa(int(f.redisPort))))
 	} else if err := unused(fl, "without --redis", "redis-port"); err != nil {
 		return err
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/cmd/internal/merge"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/exec"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/sim"
 )
@@ -24,7 +25,7 @@ func (p *program) mergeCommand() *cobra.Command {
 }
 
 // saveShard writes the result of a shard. If out is nil, the file marks the shard as unfinished.
-func saveShard(t *campaign.Program, o campaign.Options, out *campaign.Outcome) error {
+func saveShard(t *exec.Program, o campaign.Options, out *campaign.Outcome) error {
 	if o.Shard.Of() == 1 {
 		return nil
 	}

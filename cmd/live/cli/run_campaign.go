@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/gotest"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/supervise"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/target"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
@@ -27,7 +28,7 @@ func (p *program) testPackage(ctx context.Context, f runFlags, pkg string) error
 		f.Schedules = 1 + f.crashes
 	}
 	find := func(database bool) (target.Target, error) {
-		return servers(p.dir, f.yes, func(t target.Target) target.Needs {
+		return findServers(p.dir, f.yes, func(t target.Target) target.Needs {
 			return target.Needs{Kafka: true, Objects: t.Bucket != "", Database: database}
 		})
 	}
@@ -38,7 +39,7 @@ func (p *program) testPackage(ctx context.Context, f runFlags, pkg string) error
 	var clear func()
 	clear, f.Tell = p.gaugeWith(p.progressLog())
 	var last *campaign.Run
-	g := campaign.GoTest{
+	g := gotest.Program{
 		Package: pkg, Name: f.test, Target: at, Out: f.out, Safety: f.safety, Liveness: f.liveness,
 		Keep: f.keep, WithDatabase: func() (target.Target, error) { return find(true) },
 		Accept: func(ctx context.Context, r *campaign.Run) (err error) {

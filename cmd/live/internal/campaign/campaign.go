@@ -47,8 +47,8 @@ type Subject struct {
 	// Accept gets each run that counts. If the run broke a property, no other one goes on, and Accept may judge it again.
 	Accept func(context.Context, *Run) error
 
-	// playIn, if set, replaces Play for runs that may have company.
-	playIn func(context.Context, schedule.Schedule, *worker) (*Run, error)
+	// PlayIn, if set, replaces Play for runs that may have company.
+	PlayIn func(context.Context, schedule.Schedule, *Worker) (*Run, error)
 	// Drop, if set, gets the runs that do not count.
 	Drop func(*Run)
 }
@@ -100,7 +100,7 @@ func (s Subject) Test(ctx context.Context, o Options) (*Outcome, error) {
 }
 
 func (r *runner) campaign() sim.Campaign {
-	w := r.World.Synced()
+	w := r.World
 	w.Without = slices.Compact(slices.Sorted(slices.Values(slices.Concat(w.Without, r.Without))))
 	w.Changes = slices.DeleteFunc(slices.Clone(w.Changes), func(c string) bool { return c == schedule.ExpiresOffsets })
 	w.Evidence = nil // no report shows it
@@ -126,7 +126,7 @@ func (r *runner) campaign() sim.Campaign {
 // atOnce returns how many schedules the pool gets: enough that a run which goes on finds one for its next round.
 func (r *runner) atOnce() int {
 	const spare = 8
-	if r.playIn == nil {
+	if r.PlayIn == nil {
 		return max(r.Workers, 1)
 	}
 	return r.Workers + spare

@@ -12,10 +12,10 @@ import (
 )
 
 // pool plays several schedules at once, and begins the next one whenever there is room. One goroutine calls its
-// methods, and its runs call those of their [worker].
+// methods, and its runs call those of their [Worker].
 type pool struct {
 	ctx       context.Context
-	play      func(context.Context, schedule.Schedule, *worker) (*Run, error)
+	play      func(context.Context, schedule.Schedule, *Worker) (*Run, error)
 	discard   func(played)
 	late      func() bool // no more runs may begin
 	keepGoing bool
@@ -25,14 +25,14 @@ type pool struct {
 	workers  int    // at most
 	noRounds bool   // each schedule needs its own run
 	jobs     []*job // in the order of the campaign
-	busy     []*worker
+	busy     []*Worker
 }
 
 // job is a schedule whose result the campaign has not got yet.
 type job struct {
 	schedule.Schedule
 	played
-	by      *worker // nil unless it runs
+	by      *Worker // nil unless it runs
 	ended   bool
 	company bool // other runs or rounds may have disturbed it
 	own     bool // it has tested nothing as a round
@@ -40,11 +40,11 @@ type job struct {
 
 func (j *job) waits() bool { return j.by == nil && !j.ended }
 
-// errOwnRun is returned for a round that must be played again as a run of its own.
-var errOwnRun = errors.New("the schedule needs its own run")
+// ErrOwnRun is returned for a round that must be played again as a run of its own.
+var ErrOwnRun = errors.New("the schedule needs its own run")
 
-// worker is one run of a pool.
-type worker struct {
+// Worker is one run of a pool.
+type Worker struct {
 	*pool
 	job      *job
 	stop     context.CancelFunc
@@ -66,7 +66,7 @@ func (p *pool) offer(batch []schedule.Schedule) []*job {
 		p.jobs = append(p.jobs, j)
 	}
 	p.interrupt(old)
-	for slices.ContainsFunc(p.busy, func(w *worker) bool { return w.stopped }) {
+	for slices.ContainsFunc(p.busy, func(w *Worker) bool { return w.stopped }) {
 		p.wait()
 	}
 	defer p.mu.Unlock()
@@ -160,7 +160,7 @@ func (p *pool) begin(jobs []*job, needed bool) {
 			continue
 		}
 		ctx, stop := context.WithCancel(p.ctx)
-		w := &worker{pool: p, job: j, stop: stop, starting: true}
+		w := &Worker{pool: p, job: j, stop: stop, starting: true}
 		j.by, j.company, p.busy = w, false, append(p.busy, w)
 		for _, other := range p.busy {
 			other.job.company = other.job.company || len(p.busy) > 1
@@ -188,13 +188,13 @@ func (p *pool) disturbed(r *Run) {
 }
 
 // end takes the result of the worker's last job. If that has none, it waits again.
-func (w *worker) end(result played) {
+func (w *Worker) end(result played) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	defer w.signal()
 	j := w.job
-	j.by, w.busy = nil, slices.DeleteFunc(w.busy, func(other *worker) bool { return other == w })
-	if own := errors.Is(result.err, errOwnRun); own || w.stopped {
+	j.by, w.busy = nil, slices.DeleteFunc(w.busy, func(other *Worker) bool { return other == w })
+	if own := errors.Is(result.err, ErrOwnRun); own || w.stopped {
 		j.own = j.own || own
 		w.discard(result)
 	} else {
@@ -202,8 +202,8 @@ func (w *worker) end(result played) {
 	}
 }
 
-// ready says that the program has started, or waits because of a fault.
-func (w *worker) ready() {
+// Ready says that the program has started, or waits because of a fault.
+func (w *Worker) Ready() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.starting = false
@@ -211,7 +211,7 @@ func (w *worker) ready() {
 }
 
 // spare returns a job that can be the worker's next round, or nil.
-func (w *worker) spare(fits func(schedule.Schedule) bool) *job {
+func (w *Worker) spare(fits func(schedule.Schedule) bool) *job {
 	i := slices.IndexFunc(w.wanted(), func(j *job) bool { return j.waits() && !j.own && fits(j.Schedule) })
 	if i < 0 || w.stopped || w.noRounds || w.late() {
 		return nil
@@ -219,15 +219,15 @@ func (w *worker) spare(fits func(schedule.Schedule) bool) *job {
 	return w.jobs[i]
 }
 
-// hasMore reports whether there is a schedule for another round.
-func (w *worker) hasMore(fits func(schedule.Schedule) bool) bool {
+// HasMore reports whether there is a schedule for another round.
+func (w *Worker) HasMore(fits func(schedule.Schedule) bool) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.spare(fits) != nil
 }
 
-// next returns a schedule for another round, if there is one. Only then does it take the result of the last round.
-func (w *worker) next(last *Run, fits func(schedule.Schedule) bool) (s schedule.Schedule, ok bool) {
+// Next returns a schedule for another round, if there is one. Only then does it take the result of the last round.
+func (w *Worker) Next(last *Run, fits func(schedule.Schedule) bool) (s schedule.Schedule, ok bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	j := w.spare(fits)

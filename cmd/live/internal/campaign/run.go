@@ -26,16 +26,17 @@ type Run struct {
 	After []schedule.Fault
 }
 
-var errInterrupted = exit.With(exit.Undecided, errors.New("interrupted"))
+// ErrInterrupted is the error of a run whose context has ended.
+var ErrInterrupted = exit.With(exit.Undecided, errors.New("interrupted"))
 
 // Play runs a world to its end and judges it. It also returns a run that has failed, which may have left something.
 func Play(ctx context.Context, o supervise.Options) (*Run, error) {
 	r := &Run{Options: o}
-	return r, r.play(ctx, func() error { return nil })
+	return r, r.Play(ctx, func() error { return nil })
 }
 
-// play calls ended between the run and its audit.
-func (r *Run) play(ctx context.Context, ended func() error) error {
+// Play plays the run, and calls ended between it and its audit.
+func (r *Run) Play(ctx context.Context, ended func() error) error {
 	began := time.Now()
 	err := supervise.Run(ctx, r.Options)
 	if err == nil {
@@ -48,7 +49,7 @@ func (r *Run) play(ctx context.Context, ended func() error) error {
 	case err == nil:
 		return nil
 	case ctx.Err() != nil:
-		return errInterrupted
+		return ErrInterrupted
 	}
 	return exit.Failed(fmt.Errorf("run %s of %s: %w", r.ID, r.Choice, err))
 }
@@ -59,7 +60,8 @@ func (r *Run) Begun() bool {
 	return err == nil
 }
 
-func (r *Run) result() *sim.Result {
+// Result returns the run as a campaign needs it.
+func (r *Run) Result() *sim.Result {
 	return &sim.Result{
 		History: r.History, Broken: r.Broken, Kills: r.Where,
 		Unfired: slices.DeleteFunc(slices.Clone(r.Schedule.Faults), func(f schedule.Fault) bool {
@@ -68,8 +70,8 @@ func (r *Run) result() *sim.Result {
 	}
 }
 
-// suspect reports whether other runs may have disturbed this one.
-func (r *Run) suspect() bool { return len(r.Broken) > 0 || r.endedEarly() }
+// Suspect reports whether other runs may have disturbed this one.
+func (r *Run) Suspect() bool { return len(r.Broken) > 0 || r.endedEarly() }
 
 // endedEarly reports whether a process ended before any fault, as it does if its port is taken.
 func (r *Run) endedEarly() bool {
@@ -85,8 +87,8 @@ func (r *Run) draw(f *sim.Failure) error {
 	return exit.Failed(schedule.WriteFile(r.Folder.Picture(), page.WriteHTML))
 }
 
-// clean removes what the run has made on servers that others use, too. It also works after an interrupt.
-func (r *Run) clean() {
+// Clean removes what the run has made on servers that others use, too. It also works after an interrupt.
+func (r *Run) Clean() {
 	if !r.Begun() {
 		return
 	}
@@ -95,5 +97,5 @@ func (r *Run) clean() {
 	}
 }
 
-// forget removes the files of the run.
-func (r *Run) forget() { scratch.Remove(string(r.Folder)) }
+// Forget removes the files of the run.
+func (r *Run) Forget() { scratch.Remove(string(r.Folder)) }

@@ -27,11 +27,11 @@ func newRunner(ctx context.Context, s Subject, o Options) *runner {
 	r := &runner{Subject: s, Options: o, ctx: ctx, began: time.Now(), broken: make(map[*model.History]*Run)}
 	r.pool = &pool{
 		ctx: ctx, workers: max(o.Workers, 1), keepGoing: o.KeepGoing, late: r.late, discard: r.discard, changed: make(chan struct{}, 1),
-		play: func(ctx context.Context, s schedule.Schedule, w *worker) (*Run, error) {
-			if r.playIn != nil {
-				return r.playIn(ctx, s, w)
+		play: func(ctx context.Context, s schedule.Schedule, w *Worker) (*Run, error) {
+			if r.PlayIn != nil {
+				return r.PlayIn(ctx, s, w)
 			}
-			w.ready()
+			w.Ready()
 			return r.Play(ctx, s)
 		},
 	}
@@ -45,7 +45,7 @@ type played struct {
 }
 
 func (p played) failed() bool  { return p.err != nil || len(p.run.Broken) > 0 }
-func (p played) suspect() bool { return p.err != nil || p.run.suspect() }
+func (p played) suspect() bool { return p.err != nil || p.run.Suspect() }
 
 // late reports whether the time for new runs is over.
 func (r *runner) late() bool { return r.For > 0 && time.Since(r.began) > r.For }
@@ -73,7 +73,7 @@ func (r *runner) playAll(batch []schedule.Schedule) ([]*sim.Result, error) {
 		if j.failed() {
 			r.broken[j.run.History] = j.run
 		}
-		results[slices.Index(jobs, j)] = j.run.result()
+		results[slices.Index(jobs, j)] = j.run.Result()
 	}
 	return results, nil
 }

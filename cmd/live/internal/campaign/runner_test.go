@@ -116,7 +116,7 @@ func TestRounds(t *testing.T) {
 	}{
 		"hold": {want: "[[1 2 3 4 5]]"},
 		"tests nothing": {want: "[[1 2 3] [3 4 5]]", third: func(later bool) (*Run, error) {
-			return runOf(), map[bool]error{true: errOwnRun}[later]
+			return runOf(), map[bool]error{true: ErrOwnRun}[later]
 		}},
 		"breaks alone too": {want: "[[1 2 3] [3]]", broken: 1, third: func(bool) (*Run, error) { return runOf(props.Broken{}), nil }},
 		"breaks only there": {want: "[[1 2 3] [3] [3] [4] [5]]", warning: 1, third: func(later bool) (*Run, error) {
@@ -130,7 +130,7 @@ func TestRounds(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			var runs [][]uint64
-			play := func(_ context.Context, s schedule.Schedule, w *worker) (*Run, error) {
+			play := func(_ context.Context, s schedule.Schedule, w *Worker) (*Run, error) {
 				runs = append(runs, nil)
 				for seeds := &runs[len(runs)-1]; ; {
 					run, err := runOf(), error(nil)
@@ -139,7 +139,7 @@ func TestRounds(t *testing.T) {
 					}
 					more := w != nil && err == nil && len(run.Broken) == 0
 					if more {
-						s, more = w.next(run, func(schedule.Schedule) bool { return true })
+						s, more = w.Next(run, func(schedule.Schedule) bool { return true })
 					}
 					if !more {
 						return run, err
@@ -147,7 +147,7 @@ func TestRounds(t *testing.T) {
 				}
 			}
 			r := newRunner(t.Context(), Subject{
-				playIn: play, Play: func(ctx context.Context, s schedule.Schedule) (*Run, error) { return play(ctx, s, nil) },
+				PlayIn: play, Play: func(ctx context.Context, s schedule.Schedule) (*Run, error) { return play(ctx, s, nil) },
 				Accept: func(context.Context, *Run) error { return nil },
 			}, Options{Workers: 1, Tell: func(string) {}})
 			broken, err := playUntilBroken(r, 5)

@@ -14,8 +14,8 @@ const (
 	perCoreOnCluster, mostOnCluster = 4, 16
 )
 
-// workersFor returns how many runs can go on at once, if each needs so many bytes of memory. 0: that is not known.
-func workersFor(bytes int64, cluster bool) int {
+// WorkersFor returns how many runs can go on at once, if each needs so many bytes of memory. 0: that is not known.
+func WorkersFor(bytes int64, cluster bool) int {
 	n := min(runtime.GOMAXPROCS(0)*perCore, mostWorkers)
 	if cluster || bytes == 0 {
 		n = min(runtime.GOMAXPROCS(0)*perCoreOnCluster, mostOnCluster)
@@ -35,6 +35,12 @@ func freeMemory() int64 {
 		}
 	}
 	return free
+}
+
+// MemoryOf returns the bytes that a process has in memory, or 0 if that is not known.
+func MemoryOf(pid string) int64 {
+	kB, _ := numberIn("/proc/"+pid+"/status", "VmRSS:")
+	return kB << 10
 }
 
 // numberIn returns the number after a label in a file.

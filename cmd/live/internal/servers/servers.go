@@ -1,11 +1,9 @@
-package campaign
+package servers
 
 import (
 	"context"
-	"fmt"
 	"net"
 	"net/http"
-	"os"
 
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
 	"github.com/hopcheck/hopcheck/model"
@@ -39,14 +37,15 @@ func ServeHTTP(h http.Handler, f programs.Front) (Served, error) {
 	return Served{Fronts: []programs.Front{f}, Close: func() { _ = server.Close() }}, nil
 }
 
-// served are all servers of a run.
-type served []Served
+// All are the servers of a run.
+type All []Served
 
-func openServers(ctx context.Context, servers []Server, runID string, setup bool) (all served, err error) {
+// Open starts servers for a run.
+func Open(ctx context.Context, servers []Server, runID string, setup bool) (all All, err error) {
 	for _, open := range servers {
 		s, err := open(ctx, runID, setup)
 		if err != nil {
-			all.close()
+			all.Close()
 			return nil, err
 		}
 		all = append(all, s)
@@ -54,21 +53,24 @@ func openServers(ctx context.Context, servers []Server, runID string, setup bool
 	return all, nil
 }
 
-func (all served) fronts() (fronts []programs.Front) {
+// Fronts returns those of all servers.
+func (all All) Fronts() (fronts []programs.Front) {
 	for _, s := range all {
 		fronts = append(fronts, s.Fronts...)
 	}
 	return fronts
 }
 
-func (all served) direct() (variables, sockets []string) {
+// Direct returns Env and Socket of all servers.
+func (all All) Direct() (variables, sockets []string) {
 	for _, s := range all {
 		variables, sockets = append(variables, s.Env...), append(sockets, s.Socket)
 	}
 	return variables, sockets
 }
 
-func (all served) holds(ctx context.Context, reader *rows.Reader) (events []model.Event, err error) {
+// Holds returns the events for the audit.
+func (all All) Holds(ctx context.Context, reader *rows.Reader) (events []model.Event, err error) {
 	for _, s := range all {
 		if s.Holds == nil {
 			continue
@@ -85,37 +87,11 @@ func (all served) holds(ctx context.Context, reader *rows.Reader) (events []mode
 	return events, nil
 }
 
-func (all served) close() {
+// Close ends the servers.
+func (all All) Close() {
 	for _, s := range all {
 		if s.Close != nil {
 			s.Close()
 		}
 	}
-}
-
-// frontsOf returns the fronts for a run, with the usual ports that the switchboard has.
-func (t *Program) frontsOf(all served) []programs.Front {
-	fronts := all.fronts()
-	for i, f := range fronts {
-		if f.Usual == "" || !t.Start.isolated() && t.Start.board.Listen(f.Usual) {
-			continue
-		}
-		if fronts[i].Usual = ""; t.first == nil && !t.Start.isolated() {
-			fmt.Fprintf(os.Stderr, "live: something else listens at localhost:%s. If the program ignores its variables "+
-				"and connects there, it uses that server\n", f.Usual)
-		}
-	}
-	return fronts
-}
-
-// untraced reports whether the switchboard cannot tell which process makes a connection.
-func (t *Program) untraced() bool { return t.Start.board.Untraced() != "" }
-
-// toldApart returns an error if the replicas of a program would share one tap.
-func (t *Program) toldApart() error {
-	if !t.untraced() || t.Hop.Replicas == 1 {
-		return nil
-	}
-	return fmt.Errorf("the program connects to localhost:%s, whatever its environment says, and the system does not say from "+
-		"which process: with --replicas, it must take that address from a variable, such as KAFKA_BOOTSTRAP_SERVERS", t.Start.board.Untraced())
 }

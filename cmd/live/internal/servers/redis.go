@@ -1,4 +1,4 @@
-package campaign
+package servers
 
 import (
 	"context"

@@ -1,4 +1,4 @@
-package campaign
+package exec
 
 import (
 	"bytes"
@@ -8,7 +8,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/servers"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/supervise"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/model"
@@ -27,12 +29,12 @@ const (
 
 // attempt is one run of a program.
 type attempt struct {
-	*Run
+	*campaign.Run
 	of     *Program
 	seen   *activity
 	output []string
 	watch  *watch // nil after the first runs
-	others served
+	others servers.All
 	fence  *fence
 	// sink and resets run the commands of --sink and --reset. They may be nil.
 	sink, resets *programs.Shell
@@ -52,7 +54,7 @@ func (t *Program) play(ctx context.Context, w sim.World, pace sim.Pace, s schedu
 }
 
 func (t *Program) playAs(ctx context.Context, a *attempt, w sim.World, pace sim.Pace, s schedule.Schedule) (*attempt, error) {
-	a.Run, a.of, a.seen = new(Run), t, newActivity()
+	a.Run, a.of, a.seen = new(campaign.Run), t, newActivity()
 	end, err := a.open(ctx, w, s)
 	defer end()
 	if err != nil {
@@ -90,10 +92,10 @@ func (t *Program) playAs(ctx context.Context, a *attempt, w sim.World, pace sim.
 	a.World = w.WithDefaults()
 	a.watch.attach()
 	if t.Brokers != nil {
-		defer a.clean()
+		defer a.Clean()
 	}
 	collect = func() (err error) {
-		closing, err = a.others.holds(ctx, a.World.Rows)
+		closing, err = a.others.Holds(ctx, a.World.Rows)
 		if err = cmp.Or(err, t.toldApart()); err != nil || t.Sink == "" || w.Input == nil {
 			return err
 		}
@@ -101,7 +103,7 @@ func (t *Program) playAs(ctx context.Context, a *attempt, w sim.World, pace sim.
 		closing = append(closing, t.apart(table)...)
 		return err
 	}
-	return a, a.play(ctx, collect)
+	return a, a.Play(ctx, collect)
 }
 
 // started reports whether a run without input has shown what the program reads. A stream processor first reads its

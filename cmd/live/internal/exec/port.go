@@ -1,4 +1,4 @@
-package campaign
+package exec
 
 import (
 	"bytes"
@@ -66,7 +66,7 @@ func (w *watch) replicasCollide() bool {
 func (t *Program) playAtPort(ctx context.Context, w sim.World) (*attempt, error) {
 	a, err := t.playWatched(ctx, w)
 	if ports, _ := err.(ownPorts); len(ports) == 1 && t.Hop.Replicas == 1 {
-		a.forget()
+		a.Forget()
 		t.Port = fmt.Sprint(ports[0])
 		text := "the program listens at port " + t.Port + ", so the requests go there"
 		if t.sharesPorts() {

@@ -1,4 +1,4 @@
-package campaign
+package exec
 
 import (
 	"context"
@@ -13,7 +13,7 @@ func (t *Program) addKinds(ctx context.Context) error {
 	if len(t.Found.Delivery.With) == 0 {
 		return nil
 	}
-	t.first.forget()
+	t.first.Forget()
 	a, err := t.play(ctx, t.Found.World, sim.UsualPace, noFaults)
 	t.first = a
 	stuck := func(b props.Broken) bool { return t.Found.Claims[b.Property] == "" }
@@ -21,7 +21,7 @@ func (t *Program) addKinds(ctx context.Context) error {
 		err = t.referAgain(ctx)
 	}
 	if err != nil {
-		a.forget()
+		a.Forget()
 	}
 	return err
 }

@@ -1,4 +1,4 @@
-package campaign
+package exec
 
 import (
 	"cmp"
@@ -7,7 +7,9 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/servers"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/target"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
@@ -21,11 +23,11 @@ import (
 type Program struct {
 	Command []string
 	Hop     sim.Hop
-	Sink    string         // a command that prints what the program has written, "" for none
-	Reset   string         // a command that runs before each run, "" for none
-	Out     string         // for the folders of runs
-	Brokers *target.Target // nil: each run has a broker of its own
-	Servers []Server       // beside Kafka and S3
+	Sink    string           // a command that prints what the program has written, "" for none
+	Reset   string           // a command that runs before each run, "" for none
+	Out     string           // for the folders of runs
+	Brokers *target.Target   // nil: each run has a broker of its own
+	Servers []servers.Server // beside Kafka and S3
 	Start   Start
 	// NewGroup leaves the group without committed offsets. NoFlood says that the user has chosen Hop.Records.
 	NewGroup, NoFlood bool
@@ -66,19 +68,19 @@ func (t *Program) Stored() (int, time.Duration) {
 }
 
 // Test runs a campaign. Only the folder of its failure stays.
-func (t *Program) Test(ctx context.Context, o Options) (out *Outcome, err error) {
+func (t *Program) Test(ctx context.Context, o campaign.Options) (out *campaign.Outcome, err error) {
 	if err := t.addKinds(ctx); err != nil {
 		return nil, err
 	}
 	if err := t.restFirst(ctx); err != nil {
-		t.first.forget()
+		t.first.Forget()
 		return nil, err
 	}
-	kept := []*Run{t.first.Run}
+	kept := []*campaign.Run{t.first.Run}
 	defer func() {
 		for _, r := range kept {
 			if out == nil || r != out.Failed {
-				r.forget()
+				r.Forget()
 			}
 		}
 		if out != nil && out.Failed != nil {
@@ -90,25 +92,25 @@ func (t *Program) Test(ctx context.Context, o Options) (out *Outcome, err error)
 	} else if err := t.outlastTimer(ctx); err != nil {
 		return nil, err
 	}
-	if o.Workers = cmp.Or(o.Workers, workersFor(t.memory*int64(len(t.Found.World.Procs())), t.Brokers != nil)); t.Alone || t.sharesPorts() {
+	if o.Workers = cmp.Or(o.Workers, campaign.WorkersFor(t.memory*int64(len(t.Found.World.Procs())), t.Brokers != nil)); t.Alone || t.sharesPorts() {
 		o.Workers = 1
 	}
 	t.planRounds()
 	var reused atomic.Bool
-	play := func(ctx context.Context, s schedule.Schedule, w *worker) (*Run, error) {
+	play := func(ctx context.Context, s schedule.Schedule, w *campaign.Worker) (*campaign.Run, error) {
 		if o.Replay == nil && !saved(o.Saved, s) && !reused.Swap(true) {
 			return t.first.Run, nil
 		}
 		a, err := t.playToRest(ctx, s, w)
 		return a.Run, err
 	}
-	out, err = Subject{
+	out, err = campaign.Subject{
 		World: t.Found.World, Inputs: t.inputs(), ShrinkFor: min(3*t.first.Took, time.Minute),
-		Reference: t.first.History, Drop: (*Run).forget,
-		Play: func(ctx context.Context, s schedule.Schedule) (*Run, error) { return play(ctx, s, nil) }, playIn: play,
-		Accept: func(ctx context.Context, r *Run) error {
+		Reference: t.first.History, Drop: (*campaign.Run).Forget,
+		Play: func(ctx context.Context, s schedule.Schedule) (*campaign.Run, error) { return play(ctx, s, nil) }, PlayIn: play,
+		Accept: func(ctx context.Context, r *campaign.Run) error {
 			if len(r.Broken) == 0 {
-				r.forget()
+				r.Forget()
 				return nil
 			}
 			kept = append(kept, r)
@@ -131,7 +133,7 @@ func saved(all []sim.Saved, s schedule.Schedule) bool {
 }
 
 // seeStart adds to an outcome where a new group starts. Runs with committed offsets do not show it.
-func (t *Program) seeStart(out *Outcome) {
+func (t *Program) seeStart(out *campaign.Outcome) {
 	settings := new(cover.Settings)
 	if out.Table != nil {
 		settings = &out.Table.Settings

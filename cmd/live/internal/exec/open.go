@@ -1,4 +1,4 @@
-package campaign
+package exec
 
 import (
 	"context"
@@ -8,6 +8,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/proc"
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/servers"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/supervise"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/worlds"
 	"github.com/hopcheck/hopcheck/sim"
@@ -23,12 +24,12 @@ func (a *attempt) open(ctx context.Context, w sim.World, s schedule.Schedule) (e
 			f()
 		}
 	}
-	if a.others, err = openServers(ctx, t.Servers, id, w.Input == nil); err != nil {
+	if a.others, err = servers.Open(ctx, t.Servers, id, w.Input == nil); err != nil {
 		return end, err
 	}
-	variables, direct := a.others.direct()
-	a.fence, err = t.newFence(a.others.fronts(), direct, a.watch != nil)
-	if ends = append(ends, a.others.close, a.fence.close); err != nil {
+	variables, direct := a.others.Direct()
+	a.fence, err = t.newFence(a.others.Fronts(), direct, a.watch != nil)
+	if ends = append(ends, a.others.Close, a.fence.close); err != nil {
 		return end, err
 	}
 	servers, err := programs.NewServers(a.fence.network, replicas, t.Brokers)
@@ -45,7 +46,7 @@ func (a *attempt) open(ctx context.Context, w sim.World, s schedule.Schedule) (e
 		World: w.Name, Program: &programs.Command{
 			Args: t.Command, State: a.state(), Replicas: replicas, Partitions: t.Hop.Partitions,
 			Fronts: t.frontsOf(a.others), Board: t.Start.board.Dir, Ports: t.Start.listen(),
-			Isolation: t.Start.Isolation, Guard: a.fence.socket, Network: a.fence.network, NoProxy: t.noProxy(a.others.fronts()),
+			Isolation: t.Start.Isolation, Guard: a.fence.socket, Network: a.fence.network, NoProxy: t.noProxy(a.others.Fronts()),
 			Trust: t.Start.trust, NoTLS: t.Start.noTLS, Request: t.Hop.Request, Port: t.Port, Relay: t.Relay, Java: t.java,
 			Target: servers.Target,
 		},

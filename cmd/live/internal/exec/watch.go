@@ -1,4 +1,4 @@
-package campaign
+package exec
 
 import (
 	"context"
@@ -7,6 +7,7 @@ import (
 	"os"
 	"time"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/sockets"
 	"github.com/hopcheck/hopcheck/model"
@@ -52,7 +53,7 @@ func (t *Program) playWatched(ctx context.Context, w sim.World) (*attempt, error
 	}
 	_, err := t.playAs(watched, a, w, sim.UsualPace, noFaults)
 	if a.fence != nil && a.fence.again.Load() && ctx.Err() == nil {
-		a.forget()
+		a.Forget()
 		return t.playWatched(ctx, w)
 	}
 	if a.watch.why == nil || ctx.Err() != nil {
@@ -64,7 +65,7 @@ func (t *Program) playWatched(ctx context.Context, w sim.World) (*attempt, error
 	if err := t.Start.yield(); err != nil {
 		return a, err
 	}
-	a.forget()
+	a.Forget()
 	return t.playWatched(ctx, w)
 }
 
@@ -120,9 +121,8 @@ func (w *watch) lookAtSockets() {
 // lookAtProcesses returns how much memory a process and its descendants need, and learns whether one is a JVM.
 func (w *watch) lookAtProcesses(first int) (bytes int64) {
 	for _, pid := range sockets.Family(first) {
-		kB, _ := numberIn("/proc/"+pid+"/status", "VmRSS:")
 		name, _ := os.ReadFile("/proc/" + pid + "/comm") // it may have ended
-		bytes, w.of.java.Quick = bytes+kB<<10, w.of.java.Quick || string(name) == "java\n"
+		bytes, w.of.java.Quick = bytes+campaign.MemoryOf(pid), w.of.java.Quick || string(name) == "java\n"
 	}
 	return bytes
 }

@@ -1,4 +1,4 @@
-package campaign
+package servers
 
 import (
 	"cmp"
@@ -14,36 +14,45 @@ import (
 
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/reach"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/seal"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/web"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/rows"
 )
 
-// AddWeb gives the program web services.
-func (t *Program) AddWeb(services []web.Service) {
+// Web says how a program gets its web services.
+type Web struct {
+	Guard *reach.Guard
+	// Printed says that --sink prints what the requests to the user's mocks have stored.
+	Printed bool
+	// BesideProxy returns the hosts for which the program must not use the proxy of the test. Each run calls it.
+	BesideProxy func() []string
+}
+
+// Servers returns those for some services. Guard then allows the services that the test does not serve.
+func (t Web) Servers(services []web.Service) (all []Server) {
 	var remote []web.Service
 	for _, s := range services {
 		if s.Handler == nil {
-			t.Start.Guard.Allow = append(t.Start.Guard.Allow, addressesOf(s)...)
+			t.Guard.Allow = append(t.Guard.Allow, addressesOf(s)...)
 			continue
 		}
-		if s.Mock != nil && t.Start.Guard.Refuse.Cover(mockOf(s)) {
+		if s.Mock != nil && t.Guard.Refuse.Cover(mockOf(s)) {
 			continue
 		}
-		if t.Servers = append(t.Servers, t.webServer(s)); s.Host != "" && !web.Local(s.Host) {
+		if all = append(all, t.server(s)); s.Host != "" && !web.Local(s.Host) {
 			remote = append(remote, s)
 		}
 	}
 	if remote != nil {
-		t.Servers = append(t.Servers, t.webProxy(remote))
+		all = append(all, t.proxy(remote))
 	}
+	return all
 }
 
-func (t *Program) webServer(s web.Service) Server {
+func (t Web) server(s web.Service) Server {
 	return func(context.Context, string, bool) (Served, error) {
 		served, err := ServeHTTP(t.announced(s), webFront(s))
-		if s.Mock != nil && t.Sink != "" { // it says what the requests have stored
+		if s.Mock != nil && t.Printed {
 			served.Holds = func(context.Context, *rows.Reader) ([]model.Event, error) {
 				return []model.Event{{Op: model.Table, Key: s.Name()}}, nil
 			}
@@ -53,12 +62,12 @@ func (t *Program) webServer(s web.Service) Server {
 }
 
 // announced returns the handler of a service. If that is the user's mock, the first request prints its address.
-func (t *Program) announced(s web.Service) http.Handler {
+func (t Web) announced(s web.Service) http.Handler {
 	if s.Mock == nil {
 		return s.Handler
 	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		t.Start.Guard.Mock(mockOf(s))
+		t.Guard.Mock(mockOf(s))
 		s.Handler.ServeHTTP(w, r)
 	})
 }
@@ -115,8 +124,8 @@ func webFront(s web.Service) programs.Front {
 	return f
 }
 
-// webProxy serves hosts that the program has in its source. Requests to other hosts go nowhere, and end the test.
-func (t *Program) webProxy(services []web.Service) Server {
+// proxy serves hosts that the program has in its source. Requests to other hosts go nowhere, and end the test.
+func (t Web) proxy(services []web.Service) Server {
 	return func(context.Context, string, bool) (Served, error) {
 		var unnamed atomic.Pointer[string]
 		served, err := ServeHTTP(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -126,7 +135,7 @@ func (t *Program) webProxy(services []web.Service) Server {
 			}
 			unnamed.Store(&r.Host)
 			http.Error(w, "live: --web does not name "+r.Host, http.StatusBadGateway)
-		}), proxyFront(t.besideProxy()))
+		}), proxyFront(t.BesideProxy()))
 		served.Holds = func(context.Context, *rows.Reader) ([]model.Event, error) {
 			if host := unnamed.Load(); host != nil {
 				return nil, fmt.Errorf("the program also calls %s: add --web %[1]s", model.Printable(*host))
@@ -135,31 +144,6 @@ func (t *Program) webProxy(services []web.Service) Server {
 		}
 		return served, err
 	}
-}
-
-// besideProxy returns the hosts for which a program must not use that proxy. In its own network, it needs none.
-func (t *Program) besideProxy() (hosts []string) {
-	if t.Start.Isolation == seal.OwnNetwork {
-		return []string{"*"}
-	}
-	beside := t.Start.Guard.Allow
-	if t.Start.isolated() {
-		beside = slices.Concat(beside, t.Start.Guard.Refuse)
-	}
-	for _, a := range beside {
-		if a.Host != "*" && !a.Local() { // with "*", it would call the hosts of --web
-			hosts = append(hosts, a.Host)
-		}
-	}
-	return hosts
-}
-
-// noProxy is besideProxy if the test is the program's proxy. With another proxy, these hosts may need that one.
-func (t *Program) noProxy(fronts []programs.Front) []string {
-	if !slices.ContainsFunc(fronts, func(f programs.Front) bool { return f.Protocol == programs.WebProxy }) {
-		return nil
-	}
-	return t.besideProxy()
 }
 
 func proxyFront(beside []string) programs.Front {

@@ -1,4 +1,4 @@
-package campaign
+package exec
 
 import (
 	"context"
@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/round"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/supervise"
@@ -41,7 +42,7 @@ func (r *rounds) open() bool { return r.possible && r.wasted.Load() < 3+r.useful
 
 // series is the part of a run that belongs to a pool.
 type series struct {
-	*worker
+	*campaign.Worker
 	origin  round.Origin      // of the next round
 	began   time.Duration     // the origin of this round
 	current schedule.Schedule // as the campaign has it
@@ -55,7 +56,7 @@ func (a *attempt) Apply(e *model.Event) {
 	if a.seen.Apply(e); a.series != nil {
 		a.series.origin.Apply(e)
 		if e.Kind == model.Request && e.Op == "Fetch" || e.Op == model.Listens || e.Kind.Injected() && e.Kind != model.Crash {
-			a.series.ready()
+			a.series.Ready()
 		}
 	}
 }
@@ -68,7 +69,7 @@ func (a *attempt) shares() bool {
 // nextRound is Next of a run. It judges the round that has drained. If that is not a plain success, the run ends.
 func (a *attempt) nextRound(ctx context.Context, collect func() error) (_ *supervise.Round, wait bool) {
 	s, t := a.series, a.of
-	if !t.rounds.open() || s.number+1 == mostRounds || a.seen.written < len(a.seen.ids) || !s.hasMore(t.rounds.Has) {
+	if !t.rounds.open() || s.number+1 == mostRounds || a.seen.written < len(a.seen.ids) || !s.HasMore(t.rounds.Has) {
 		return nil, false
 	}
 	if !s.origin.Reads(engine.Replica(programs.World, 0)) {
@@ -85,10 +86,10 @@ func (a *attempt) nextRound(ctx context.Context, collect func() error) (_ *super
 		return nil, false
 	}
 	last := a.lastRound(h)
-	if last.suspect() || !a.counts(last) || !round.Separable(last.History) {
+	if last.Suspect() || !a.counts(last) || !round.Separable(last.History) {
 		return nil, false
 	}
-	next, ok := s.next(last, t.rounds.Has)
+	next, ok := s.Next(last, t.rounds.Has)
 	if !ok {
 		return nil, false
 	}
@@ -100,20 +101,20 @@ func (a *attempt) nextRound(ctx context.Context, collect func() error) (_ *super
 }
 
 // lastRound returns the last round of a history as a run without files.
-func (a *attempt) lastRound(h *model.History) *Run {
+func (a *attempt) lastRound(h *model.History) *campaign.Run {
 	s := a.series
 	if s.number > 0 {
 		h = round.Cut(h, s.began)
 	}
-	r := &Run{Verdict: supervise.VerdictOf(a.World, s.current, h, true), After: slices.Clone(s.earlier)}
+	r := &campaign.Run{Verdict: supervise.VerdictOf(a.World, s.current, h, true), After: slices.Clone(s.earlier)}
 	r.Schedule, r.World = s.current, a.World
 	return r
 }
 
 // counts reports whether a round without a failure says as much as a run of its own. Values can depend on earlier rounds.
-func (a *attempt) counts(r *Run) bool {
+func (a *attempt) counts(r *campaign.Run) bool {
 	found := a.of.Found
-	return len(r.After) == 0 || round.Struck(r.Schedule, r.result().Unfired) &&
+	return len(r.After) == 0 || round.Struck(r.Schedule, r.Result().Unfired) &&
 		!slices.ContainsFunc(found.Delivery.Account(r.History).Records, func(f props.Fate) bool { return f.Doubt != "" }) &&
 		!slices.ContainsFunc(props.Judge(r.History, found.World.Measured), func(b props.Broken) bool {
 			return found.Claims[b.Property] == sim.SameState
@@ -125,11 +126,11 @@ func (a *attempt) endRounds(err error) error {
 	if a.series == nil || a.series.number == 0 {
 		return err
 	}
-	if a.forget(); err == nil {
+	if a.Forget(); err == nil {
 		if a.Run = a.lastRound(a.History); len(a.Broken) > 0 || a.counts(a.Run) {
 			return nil
 		}
 	}
 	a.of.rounds.wasted.Add(1)
-	return errOwnRun
+	return campaign.ErrOwnRun
 }

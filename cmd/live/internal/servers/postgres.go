@@ -1,11 +1,10 @@
-package campaign
+package servers
 
 import (
 	"context"
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
 
@@ -94,19 +93,4 @@ func (p *Postgres) variables(database string) []string {
 		all = append(all, "DATABASE_URL="+p.own.URL(database))
 	}
 	return all
-}
-
-// bypassed returns an error if a program works without the database of its run. A verdict would leave out its
-// tables, and it may be writing to another server.
-func (a *attempt) bypassed() error {
-	i := slices.IndexFunc(a.Program.Fronts, func(f programs.Front) bool { return f.Protocol == proxy.Protocol })
-	if i < 0 || slices.ContainsFunc(a.History.Events(), func(e model.Event) bool { return model.DatabaseOf(e.Op) == model.SQL }) {
-		return nil
-	}
-	if a.World.Input == nil { // it may connect for its first record
-		return nil
-	}
-	return fmt.Errorf("the program made no connection to the database of --postgres. It finds it by DATABASE_URL, PGHOST "+
-		"and PGPORT, SPRING_DATASOURCE_URL, or %s. If it connects only for records that it understands, give it such records "+
-		"by --record", a.of.Start.reachedAt(a.Program.Fronts[i].Usual))
 }

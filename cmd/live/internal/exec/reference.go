@@ -1,10 +1,11 @@
-package campaign
+package exec
 
 import (
 	"context"
 	"slices"
 	"strings"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/supervise"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
@@ -29,7 +30,7 @@ func (t *Program) Find(ctx context.Context) (err error) {
 			return t.withoutFaults(ctx, w, pace)
 		}
 		if t.first != nil {
-			t.first.forget()
+			t.first.Forget()
 		}
 		if t.first, err = t.playAtPort(ctx, w); err != nil {
 			return nil, err
@@ -56,7 +57,7 @@ func (t *Program) Find(ctx context.Context) (err error) {
 	}
 	if t.first != nil {
 		t.first.readOutput()
-		t.first.forget()
+		t.first.Forget()
 	}
 	return err
 }
@@ -71,7 +72,7 @@ func (t *Program) learnFrom(seen *activity) {
 
 func (t *Program) withoutFaults(ctx context.Context, w sim.World, pace sim.Pace) (*model.History, error) {
 	a, err := t.playAs(ctx, &attempt{reference: true}, w, pace, noFaults)
-	if a.forget(); err != nil {
+	if a.Forget(); err != nil {
 		return nil, err
 	}
 	return a.History, a.beginsAnew()
@@ -102,7 +103,7 @@ func (t *Program) referAgain(ctx context.Context) error {
 
 // confirm judges a run again if its values differ, after one more run without faults. The clock is real here, so a
 // field with the minute or the day can have been the same in all earlier ones.
-func (t *Program) confirm(ctx context.Context, r *Run) error {
+func (t *Program) confirm(ctx context.Context, r *campaign.Run) error {
 	if !slices.ContainsFunc(r.Broken, func(b props.Broken) bool { return t.Found.Claims[b.Property] == sim.SameState }) {
 		return nil
 	}
@@ -129,7 +130,7 @@ func (t *Program) note(s schedule.Schedule, h *model.History) model.Event {
 }
 
 // judgeAgain judges a run by the reference of now, and writes its files again.
-func (t *Program) judgeAgain(r *Run) (err error) {
+func (t *Program) judgeAgain(r *campaign.Run) (err error) {
 	h := new(model.History)
 	for _, e := range r.History.Events() {
 		if e.Op != model.Claims {

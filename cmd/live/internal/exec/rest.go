@@ -1,4 +1,4 @@
-package campaign
+package exec
 
 import (
 	"context"
@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/schedule"
@@ -22,7 +23,7 @@ type haste struct {
 
 // playToRest plays a schedule, and again with all patience if the run was hasty. If nothing is missing then, either the
 // program was slow or the failure needs luck. In the second case it gets one more try.
-func (t *Program) playToRest(ctx context.Context, s schedule.Schedule, in *worker) (a *attempt, err error) {
+func (t *Program) playToRest(ctx context.Context, s schedule.Schedule, in *campaign.Worker) (a *attempt, err error) {
 	usual, patient := t.Found.World, t.Found.World
 	patient.Rest = usual.Rest.Full()
 	if _, known := t.haste.schedules.Load(s.String()); known {
@@ -34,14 +35,14 @@ func (t *Program) playToRest(ctx context.Context, s schedule.Schedule, in *worke
 	t.haste.schedules.Store(s.String(), "")
 	first := a.Broken
 	for range 2 {
-		a.forget()
+		a.Forget()
 		a, err = t.play(ctx, patient, sim.UsualPace, s)
 		if err != nil || len(first) == 0 || len(a.Broken) > 0 || usual.Rest.After(a.History).Pause > usual.Rest.Short {
 			return a, err
 		}
 	}
 	t.haste.schedules.Store(s.String(), fmt.Sprintf("a run broke %s after %v of rest, but held twice with %v, so it does not "+
-		"count. The test %s", first[0].Property, usual.Rest.Short, usual.Rest.Long, Describe(s)))
+		"count. The test %s", first[0].Property, usual.Rest.Short, usual.Rest.Long, campaign.Describe(s)))
 	return a, nil
 }
 
@@ -57,7 +58,7 @@ func (h *haste) warnings() (all []string) {
 // restFirst judges the run without faults, and replaces it if it was hasty.
 func (t *Program) restFirst(ctx context.Context) (err error) {
 	if err = t.judgeAgain(t.first.Run); err == nil && t.Found.World.Hasty(t.first.History) {
-		t.first.forget()
+		t.first.Forget()
 		t.haste.schedules.Store(noFaults.String(), "")
 		t.first, err = t.playToRest(ctx, noFaults, nil)
 	}

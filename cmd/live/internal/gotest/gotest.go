@@ -1,4 +1,4 @@
-package campaign
+package gotest
 
 import (
 	"cmp"
@@ -13,8 +13,10 @@ import (
 	"sync"
 	"time"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/proc"
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/servers"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/supervise"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/target"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/worlds"
@@ -25,20 +27,20 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/scratch"
 )
 
-// GoTest is the program of a test that calls [sim.CheckHop].
-type GoTest struct {
+// Program is the program of a test that calls [sim.CheckHop].
+type Program struct {
 	Package, Name    string
 	Target           target.Target
 	Out              string
 	Safety, Liveness time.Duration // 0: as in a simulation
-	// Accept is as in [Subject]. It decides whether a run stays on the servers.
-	Accept func(context.Context, *Run) error
-	// WithDatabase returns Target with its database, if it has one. Keep is as in [Postgres].
+	// Accept is as in [campaign.Subject]. It decides whether a run stays on the servers.
+	Accept func(context.Context, *campaign.Run) error
+	// WithDatabase returns Target with its database, if it has one. Keep is as in [servers.Postgres].
 	WithDatabase func() (target.Target, error)
 	Keep         bool
 
-	servers  []Server
-	postgres *Postgres
+	servers  []servers.Server
+	postgres *servers.Postgres
 	dir      string // temporary
 	command  programs.Command
 
@@ -47,7 +49,7 @@ type GoTest struct {
 }
 
 // Test builds the test, and runs a campaign of its program.
-func (g *GoTest) Test(ctx context.Context, o Options) (out *Outcome, err error) {
+func (g *Program) Test(ctx context.Context, o campaign.Options) (out *campaign.Outcome, err error) {
 	if g.dir, err = scratch.Make("", "hopcheck-test-"); err != nil {
 		return nil, exit.Failed(err)
 	}
@@ -63,16 +65,16 @@ func (g *GoTest) Test(ctx context.Context, o Options) (out *Outcome, err error) 
 		return nil, err
 	}
 	if about.NotTested != "" {
-		return Untestable(about.NotTested), nil
+		return campaign.Untestable(about.NotTested), nil
 	}
 	defer g.closeServices()
 	if err := g.openServices(ctx, about, o.Tell); err != nil {
 		return nil, err
 	}
-	o.Workers = cmp.Or(o.Workers, workersFor(0, true))
-	s := Subject{
+	o.Workers = cmp.Or(o.Workers, campaign.WorkersFor(0, true))
+	s := campaign.Subject{
 		World: about.World().WithDefaults(), Inputs: []string{schedule.Backlog}, ShrinkFor: 30 * time.Second,
-		Play: g.play, Accept: g.Accept, Drop: func(r *Run) { r.clean(); r.forget() },
+		Play: g.play, Accept: g.Accept, Drop: func(r *campaign.Run) { r.Clean(); r.Forget() },
 	}
 	if saved.Digest == "" { // only a simulation saves one
 		return s.Test(ctx, o)
@@ -85,7 +87,7 @@ func (g *GoTest) Test(ctx context.Context, o Options) (out *Outcome, err error) 
 	// In real time the same fault may strike between two records. So the first faults of the table get its input, too.
 	const aimed = 5
 	o.Replay, o.Schedules, o.Seed, s.Inputs = nil, 1+aimed, saved.Seed, nil
-	s.Play = func(ctx context.Context, next schedule.Schedule) (*Run, error) {
+	s.Play = func(ctx context.Context, next schedule.Schedule) (*campaign.Run, error) {
 		next.Seed, next.Input, next.Only = saved.Seed, saved.Input, saved.Only
 		return g.play(ctx, next)
 	}
@@ -106,7 +108,7 @@ func atEach(faults []schedule.Fault, replicas int) (all []schedule.Fault) {
 	return all
 }
 
-func (g *GoTest) build(ctx context.Context) error {
+func (g *Program) build(ctx context.Context) error {
 	binary := filepath.Join(g.dir, "hop.test")
 	if out, err := exec.CommandContext(ctx, "go", "test", "-c", "-o", binary, g.Package).CombinedOutput(); err != nil {
 		return fmt.Errorf("building the test of %s: %w\n%s", g.Package, err, out)
@@ -124,7 +126,7 @@ func (g *GoTest) build(ctx context.Context) error {
 }
 
 // describe runs the test to find out what its program does with the input of a schedule.
-func (g *GoTest) describe(ctx context.Context, s schedule.Schedule) (sim.HopDescription, error) {
+func (g *Program) describe(ctx context.Context, s schedule.Schedule) (sim.HopDescription, error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	s.World, s.Faults, s.Digest = programs.World, nil, ""
@@ -141,7 +143,7 @@ func (g *GoTest) describe(ctx context.Context, s schedule.Schedule) (sim.HopDesc
 	out, err := cmd.CombinedOutput()
 	text, missing := os.ReadFile(path)
 	if ctx.Err() != nil {
-		return about, errInterrupted
+		return about, campaign.ErrInterrupted
 	}
 	switch unread := cmp.Or(missing, json.Unmarshal(text, &about)); {
 	case about.Calls > 1:
@@ -158,7 +160,7 @@ func (g *GoTest) describe(ctx context.Context, s schedule.Schedule) (sim.HopDesc
 	return about, nil
 }
 
-func (g *GoTest) play(ctx context.Context, s schedule.Schedule) (*Run, error) {
+func (g *Program) play(ctx context.Context, s schedule.Schedule) (*campaign.Run, error) {
 	about, err := g.describe(ctx, s)
 	if err != nil {
 		return nil, err
@@ -166,7 +168,7 @@ func (g *GoTest) play(ctx context.Context, s schedule.Schedule) (*Run, error) {
 	return g.playServed(ctx, g.options(about, s), false)
 }
 
-func (g *GoTest) options(about sim.HopDescription, s schedule.Schedule) supervise.Options {
+func (g *Program) options(about sim.HopDescription, s schedule.Schedule) supervise.Options {
 	id, w, command := worlds.NewID(time.Now()), about.World().WithDefaults(), g.command
 	command.Replicas, command.Partitions, command.State = about.Replicas, about.Topics[0].Partitions, filepath.Join(g.dir, id)
 	return supervise.Options{

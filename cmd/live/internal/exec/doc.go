@@ -1,0 +1,9 @@
+// Package exec tests a program in any language, for `live exec`.
+//
+// # Reading order
+//
+// program.go: a test from beginning to end. start.go and isolation.go: what is prepared before the first run.
+// reference.go: the runs without faults, which watch.go observes. errors.go and advice.go: what is said if they fail.
+// run.go: one run, with open.go, input.go and servers.go. seen.go: what the program has done so far. sink.go and
+// reset.go: the user's commands. rounds.go, shortcuts.go and rest.go: how runs are made shorter.
+package exec

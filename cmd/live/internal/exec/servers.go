@@ -1,0 +1,94 @@
+package exec
+
+import (
+	"fmt"
+	"os"
+	"slices"
+
+	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/seal"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/servers"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/web"
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/postgres/proxy"
+	"github.com/hopcheck/hopcheck/sim/registry"
+)
+
+// AddRegistry gives each run a schema registry. It also listens at a port, unless that is "".
+func (t *Program) AddRegistry(schemas []registry.Schema, port string) {
+	r := registry.New(schemas...)
+	t.Hop.Services, t.Servers = append(t.Hop.Services, r), append(t.Servers, servers.Registry(r, port))
+}
+
+// AddWeb gives the program web services.
+func (t *Program) AddWeb(services []web.Service) {
+	w := servers.Web{Guard: &t.Start.Guard, Printed: t.Sink != "", BesideProxy: t.besideProxy}
+	t.Servers = append(t.Servers, w.Servers(services)...)
+}
+
+// besideProxy returns the hosts for which a program must not use that proxy. In its own network, it needs none.
+func (t *Program) besideProxy() (hosts []string) {
+	if t.Start.Isolation == seal.OwnNetwork {
+		return []string{"*"}
+	}
+	beside := t.Start.Guard.Allow
+	if t.Start.isolated() {
+		beside = slices.Concat(beside, t.Start.Guard.Refuse)
+	}
+	for _, a := range beside {
+		if a.Host != "*" && !a.Local() { // with "*", it would call the hosts of --web
+			hosts = append(hosts, a.Host)
+		}
+	}
+	return hosts
+}
+
+// noProxy is besideProxy if the test is the program's proxy. With another proxy, these hosts may need that one.
+func (t *Program) noProxy(fronts []programs.Front) []string {
+	if !slices.ContainsFunc(fronts, func(f programs.Front) bool { return f.Protocol == programs.WebProxy }) {
+		return nil
+	}
+	return t.besideProxy()
+}
+
+// frontsOf returns the fronts for a run, with the usual ports that the switchboard has.
+func (t *Program) frontsOf(all servers.All) []programs.Front {
+	fronts := all.Fronts()
+	for i, f := range fronts {
+		if f.Usual == "" || !t.Start.isolated() && t.Start.board.Listen(f.Usual) {
+			continue
+		}
+		if fronts[i].Usual = ""; t.first == nil && !t.Start.isolated() {
+			fmt.Fprintf(os.Stderr, "live: something else listens at localhost:%s. If the program ignores its variables "+
+				"and connects there, it uses that server\n", f.Usual)
+		}
+	}
+	return fronts
+}
+
+// untraced reports whether the switchboard cannot tell which process makes a connection.
+func (t *Program) untraced() bool { return t.Start.board.Untraced() != "" }
+
+// toldApart returns an error if the replicas of a program would share one tap.
+func (t *Program) toldApart() error {
+	if !t.untraced() || t.Hop.Replicas == 1 {
+		return nil
+	}
+	return fmt.Errorf("the program connects to localhost:%s, whatever its environment says, and the system does not say from "+
+		"which process: with --replicas, it must take that address from a variable, such as KAFKA_BOOTSTRAP_SERVERS", t.Start.board.Untraced())
+}
+
+// bypassed returns an error if a program works without the database of its run. A verdict would leave out its
+// tables, and it may be writing to another server.
+func (a *attempt) bypassed() error {
+	i := slices.IndexFunc(a.Program.Fronts, func(f programs.Front) bool { return f.Protocol == proxy.Protocol })
+	if i < 0 || slices.ContainsFunc(a.History.Events(), func(e model.Event) bool { return model.DatabaseOf(e.Op) == model.SQL }) {
+		return nil
+	}
+	if a.World.Input == nil { // it may connect for its first record
+		return nil
+	}
+	return fmt.Errorf("the program made no connection to the database of --postgres. It finds it by DATABASE_URL, PGHOST "+
+		"and PGPORT, SPRING_DATASOURCE_URL, or %s. If it connects only for records that it understands, give it such records "+
+		"by --record", a.of.Start.reachedAt(a.Program.Fronts[i].Usual))
+}

@@ -1,0 +1,132 @@
+package gotest
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/servers"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/supervise"
+	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/postgres/proxy"
+	"github.com/hopcheck/hopcheck/sim/redis"
+	"github.com/hopcheck/hopcheck/sim/registry"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/serve"
+)
+
+// services open the real server for a service of a hop, by its protocol. They get the service as JSON.
+var services = map[string]func(*Program, context.Context, json.RawMessage) (servers.Server, error){
+	proxy.Protocol: (*Program).openPostgres,
+	redis.Protocol: func(*Program, context.Context, json.RawMessage) (servers.Server, error) {
+		return servers.Redis(""), nil
+	},
+	serve.Registry: (*Program).openRegistry,
+}
+
+// openServices opens the servers of a hop, and lets the program set them up. Call closeServices also after an error.
+func (g *Program) openServices(ctx context.Context, about sim.HopDescription, tell func(string)) error {
+	if len(about.Services) == 0 {
+		return nil
+	}
+	for _, protocol := range slices.Sorted(maps.Keys(about.Services)) {
+		open := services[protocol]
+		if open == nil {
+			return exit.Failed(fmt.Errorf("Hop.Services has a server for %s, which only a simulation has", protocol))
+		}
+		tell("preparing " + protocol)
+		server, err := open(g, ctx, about.Services[protocol])
+		if err != nil {
+			return err
+		}
+		g.servers = append(g.servers, server)
+	}
+	tell("running " + g.Name + " without input")
+	return g.setUp(ctx, about)
+}
+
+func (g *Program) closeServices() {
+	if g.postgres != nil {
+		g.postgres.Close()
+	}
+}
+
+func (g *Program) openPostgres(ctx context.Context, described json.RawMessage) (_ servers.Server, err error) {
+	p := &servers.Postgres{Keep: g.Keep}
+	if err := json.Unmarshal(described, &p.Schema); err != nil {
+		return nil, exit.Failed(err)
+	}
+	if g.Target, err = g.WithDatabase(); err != nil {
+		return nil, err
+	}
+	if g.Target.HasDatabase() {
+		if p.Shared, err = g.Target.DatabaseURL(); err != nil {
+			return nil, exit.Wrong("%w", err)
+		}
+	}
+	g.postgres = p
+	return p.Serve, exit.Failed(p.Open(ctx))
+}
+
+// setUp runs one replica without input, until it reads. By then it has run its migrations.
+func (g *Program) setUp(ctx context.Context, about sim.HopDescription) error {
+	const longest = 30 * time.Second // as in a simulation
+	about.Replicas, about.Traffic = 1, sim.Traffic{}
+	o, seen, began := g.options(about, schedule.Schedule{World: about.Name, Seed: 1}), new(reading), time.Now()
+	o.Progress = seen
+	o.World.Drained = func(*model.View) bool { return seen.begun || time.Since(began) > longest }
+	r, err := g.playServed(ctx, o, true)
+	r.Clean()
+	r.Forget()
+	return err
+}
+
+// playServed is [campaign.Play] with the servers of the hop.
+func (g *Program) playServed(ctx context.Context, o supervise.Options, setup bool) (*campaign.Run, error) {
+	r := &campaign.Run{Options: o}
+	all, err := servers.Open(ctx, g.servers, o.ID, setup)
+	if err != nil {
+		return r, exit.Failed(err)
+	}
+	defer all.Close()
+	var held []model.Event
+	r.Program.Fronts = all.Fronts()
+	r.World.Naming = sim.NamingBy(r.World.Rows.With(r.Program.Schemas()))
+	r.World.Naming.Classify = o.World.Classify
+	r.World = r.World.WithDefaults()
+	r.World.Closing = func(h *model.History) []model.Event { return append(held, o.World.Closing(h)...) }
+	return r, r.Play(ctx, func() (err error) {
+		held, err = all.Holds(ctx, r.World.Rows)
+		return err
+	})
+}
+
+func (*Program) openRegistry(_ context.Context, described json.RawMessage) (servers.Server, error) {
+	var schemas []registry.Schema
+	if err := json.Unmarshal(described, &schemas); err != nil {
+		return nil, exit.Failed(err)
+	}
+	r := registry.New(schemas...)
+	return servers.Registry(r, ""), exit.Failed(r.Judges(""))
+}
+
+// reading notices that a program has begun to read a topic.
+type reading struct {
+	polls supervise.Polls
+	begun bool
+}
+
+// Apply takes the next event of a run.
+func (r *reading) Apply(e *model.Event) {
+	if e.Proc != engine.Feeder {
+		polled := r.polls.Apply(e)
+		r.begun = r.begun || e.Kind == model.Request && (e.Op == "Fetch" || polled) && len(e.Parts) > 0
+	}
+}

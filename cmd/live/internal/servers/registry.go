@@ -1,0 +1,26 @@
+package servers
+
+import (
+	"context"
+
+	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
+	"github.com/hopcheck/hopcheck/sim/registry"
+	"github.com/hopcheck/hopcheck/sim/serve"
+)
+
+// Registry gives each run a schema registry. It also listens at a port, unless that is "".
+func Registry(r *registry.Registry, port string) Server {
+	const url = "http://{address}"
+	front := programs.Front{
+		Protocol: serve.Registry, Usual: port,
+		Env:   []string{"SCHEMA_REGISTRY_URL=" + url, "KAFKA_SCHEMA_REGISTRY_URL=" + url, "SPRING_KAFKA_PROPERTIES_SCHEMA_REGISTRY_URL=" + url},
+		Match: `(?i)(schema[._-]?registry[\w.-]*=)https?://[^\s"']+`, With: "${1}" + url,
+	}
+	return func(context.Context, string, bool) (Served, error) {
+		s, err := ServeHTTP(r.Handler(), front)
+		if err == nil {
+			s.Fronts[0].Registry = new(r.At("http://" + s.Fronts[0].Server))
+		}
+		return s, err
+	}
+}
