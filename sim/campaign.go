@@ -92,6 +92,7 @@ func (c Campaign) RunOn(runner Runner) (*Report, error) {
 		return nil, err
 	}
 	r.report.Conclusion = c.conclude(r.report)
+	r.report.Conclusion.Warnings = append(r.report.Conclusion.Warnings, r.unfired...)
 	return r.report, nil
 }
 
@@ -184,6 +185,7 @@ type hunt struct {
 	settings cover.Settings
 	// keptBefore is the value of the variable kept when the batches began.
 	keptBefore uint64
+	unfired    []string // warnings about the faults of a replay
 
 	err         error
 	property    string

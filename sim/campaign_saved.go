@@ -51,7 +51,7 @@ func (r *hunt) replay() error {
 	r.count(res, r.Replay.Schedule)
 	r.report.Failure = r.failureOf(*r.Replay, res)
 	for _, f := range res.Unfired {
-		r.report.warnings = append(r.report.warnings, unfired(f))
+		r.unfired = append(r.unfired, unfired(f))
 	}
 	return nil
 }
@@ -62,7 +62,7 @@ func (r *hunt) savedFirst() (first *Failure, _ error) {
 	var changed []Saved
 	for _, s := range r.Saved {
 		if r.w.Accepts(s.Schedule) {
-			r.noteSaved(SavedResult{File: s.File, Untested: "it has a risk that the test accepts"})
+			r.report.Saved = append(r.report.Saved, SavedResult{File: s.File, Untested: "it has a risk that the test accepts"})
 			continue
 		}
 		res, err := r.playSaved(s)
@@ -73,7 +73,7 @@ func (r *hunt) savedFirst() (first *Failure, _ error) {
 		if result.Broke = f != nil; f == nil && len(res.Unfired) > 0 {
 			result.Untested = unfired(res.Unfired[0])
 		}
-		switch r.noteSaved(result); {
+		switch r.report.Saved = append(r.report.Saved, result); {
 		case f != nil && !r.KeepGoing:
 			r.countInHand(res.History)
 			return f, nil
@@ -115,10 +115,14 @@ func (r *hunt) failureOf(s Saved, res *Result) *Failure {
 	return f
 }
 
-func (r *hunt) noteSaved(s SavedResult) {
-	if r.report.Saved = append(r.report.Saved, s); s.Untested != "" {
-		r.report.warnings = append(r.report.warnings, s.File+" has tested nothing: "+s.Untested)
+// savedWarnings names the saved schedules that have shown nothing.
+func (r *Report) savedWarnings() (all []string) {
+	for _, s := range r.Saved {
+		if s.Untested != "" {
+			all = append(all, s.File+" has tested nothing: "+s.Untested)
+		}
 	}
+	return all
 }
 
 func unfired(f schedule.Fault) string {

@@ -51,7 +51,7 @@ func (c Campaign) conclude(r *Report) *Conclusion {
 			}
 		}
 	}
-	facts, end := c.facts(r), &Conclusion{Warnings: r.warnings}
+	facts, end := c.facts(r), &Conclusion{Warnings: r.savedWarnings()}
 	end.Status, end.Reason = facts.Decide()
 	switch {
 	case c.tally == nil:
@@ -64,8 +64,7 @@ func (c Campaign) conclude(r *Report) *Conclusion {
 		end.Holdings = c.tally.Holdings()
 	}
 	if facts.Shard && end.Status != Broken {
-		end.Warnings = append(end.Warnings[:len(end.Warnings):len(end.Warnings)],
-			fmt.Sprintf("this is only shard %s: `simrun merge` or `live merge` gives the verdict", c.Shard))
+		end.Warnings = append(end.Warnings, fmt.Sprintf("this is only shard %s: `simrun merge` or `live merge` gives the verdict", c.Shard))
 	}
 	return end
 }

@@ -282,7 +282,7 @@ func Explore(t testing.TB, w World, faults int, opts ...Option) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	x.Conclusion = &Conclusion{Warnings: saved.report.warnings}
+	x.Conclusion = &Conclusion{Warnings: saved.report.savedWarnings()}
 	x.Conclusion.Status, x.Conclusion.Reason = Facts{Broken: x.Failure != nil, Schedules: x.Schedules}.Decide()
 	end(t, w, &x.Report)
 	t.Log("hopcheck: " + x.Says())

@@ -49,8 +49,6 @@ type Report struct {
 	Saved []SavedResult `json:"saved,omitempty"`
 	// Conclusion is set when a campaign has ended.
 	Conclusion *Conclusion `json:"conclusion,omitempty"`
-
-	warnings []string
 }
 
 // Counterexample is a run that breaks a property: the one with the fewest faults so far.

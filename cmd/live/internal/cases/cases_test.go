@@ -3,7 +3,6 @@ package cases
 import (
 	"context"
 	"flag"
-	"os"
 	"runtime"
 	"slices"
 	"strings"
@@ -11,6 +10,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/hopcheck/hopcheck/cmd/internal/effort"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/sim/cover"
 	"github.com/hopcheck/hopcheck/sim/postgres/server"
@@ -19,7 +19,7 @@ import (
 var playAll = flag.Bool("cases.all", false, "play every case in every mode")
 
 // whole reports whether more is asked for than the short tests. Then no case may be skipped for what it needs.
-func whole() bool { return *playAll || os.Getenv("HOPCHECK_TESTS") == "whole" }
+func whole() bool { return *playAll || effort.Pick(false, true) }
 
 // The modes. The judge plays the histories that one of the others has saved.
 const inTest, inExec, inRun, inJudge = "test", "exec", "run", "judge"
@@ -122,21 +122,21 @@ func (c *testCase) play(t *testing.T, mode string) {
 	}
 }
 
-// verdictsOf returns the words that the JSON of a mode may have for a status.
-func verdictsOf(mode string, status int) []string {
+// verdictOf returns the word that the JSON of a mode has for a status.
+func verdictOf(mode string, status int) string {
 	switch {
 	case mode == inTest:
-		return []string{""}
-	case mode == inExec && status == exit.Undecided:
-		return []string{"undecided", "not tested"} // the second is released
+		return ""
+	case mode == inJudge && status == exit.Undecided:
+		return "undecided"
 	}
-	return []string{map[int]string{0: "held", exit.Broken: "broken", exit.Undecided: "undecided"}[status]}
+	return map[int]string{0: "held", exit.Broken: "broken", exit.Undecided: "not tested"}[status]
 }
 
 func (c *testCase) compareEnd(t *testing.T, mode string, r result) {
 	t.Helper()
-	if want := verdictsOf(mode, c.status); r.status != c.status || !slices.Contains(want, r.verdict) {
-		t.Errorf("status %d and verdict %q, want %d and %q", r.status, r.verdict, c.status, want[0])
+	if want := verdictOf(mode, c.status); r.status != c.status || r.verdict != want {
+		t.Errorf("status %d and verdict %q, want %d and %q", r.status, r.verdict, c.status, want)
 	}
 	for _, text := range c.says {
 		if !strings.Contains(r.output, text) {
