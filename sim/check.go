@@ -92,9 +92,6 @@ func (c Campaign) text(r *Report) string {
 	if c.EveryFault {
 		text += fmt.Sprintf("\nsingle faults: %d of %d were tried", r.Singles, r.SinglesOf)
 	}
-	if r.Conclusion.Status == NotTested {
-		text += fmt.Sprintf("\n%s: %s", NotTested, r.Conclusion.Reason)
-	}
 	return strings.Join(append([]string{text}, r.Conclusion.Warnings...), "\n")
 }
 

@@ -30,3 +30,6 @@ func FirstTally(t *testing.T, h Hop) (*Tally, error) {
 	}
 	return d.tally(), nil
 }
+
+// DeliveryOf returns what is known of the hop in a world.
+func DeliveryOf(w World) props.Delivery { return w.hop.referee.Delivery }

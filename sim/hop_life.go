@@ -52,7 +52,7 @@ type HopDescription struct {
 	Claims   []Claim
 	Delivery props.Delivery
 	Ordered  bool
-	Schedule schedule.Schedule
+	Schedule schedule.Schedule `json:",omitzero"` // an empty one cannot be read back
 	Traffic  Traffic
 	Without  []string
 	IDs      int // how many were given out

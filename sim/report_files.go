@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"flag"
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -15,12 +16,14 @@ import (
 
 var reportFlag = flag.String("hopcheck.report", "", "folder in which each test writes its table, as a page and as JSON")
 
-// announce logs the verdict of a campaign that held, with its table.
+// announce logs the verdict of a campaign in which nothing broke, with its table.
 func announce(t testing.TB, verdict string, r *Report) {
 	t.Helper()
-	text := strings.TrimSpace(verdict + "\n" + r.Table.String())
-	Summarize(t.Name(), text)
-	t.Log(text)
+	withTable := func() string { return strings.TrimSpace(verdict + "\n" + r.Table.String()) }
+	if t.Log(withTable()); r.Conclusion.Status == NotTested { // in the log, the reason comes last
+		verdict += fmt.Sprintf("\n%s: %s", NotTested, r.Conclusion.Reason)
+	}
+	Summarize(t.Name(), withTable())
 	saveReport(t, verdict, r)
 }
 
