@@ -74,7 +74,7 @@ func (c Campaign) Run(t *testing.T) (*Report, error) {
 
 // RunOn is [Campaign.Run] with another way to play schedules, such as on real servers.
 func (c Campaign) RunOn(runner Runner) (*Report, error) {
-	if c.tally == nil {
+	if c.tally == nil && c.Target == "" { // with a target, nothing is known of the other claims
 		c.tally = c.World.tally()
 	}
 	r := c.beginOn(runner)

@@ -88,6 +88,18 @@ func TestUnreadIsNotTested(t *testing.T) {
 	}
 }
 
+func TestNoAnswerWithoutItsProperty(t *testing.T) {
+	w := worldOf(t, sim.Hop{Run: EachParcel((*Job).Label)})
+	unmeasured := w
+	unmeasured.Measured, unmeasured.Sometimes, w.Sometimes = nil, nil, nil
+	for name, c := range map[string]sim.Campaign{"all": {World: w}, "target": {World: w, Target: "stuck/orders"}, "removed": {World: unmeasured}} {
+		c.Schedules = 1
+		if end := reportOf(t, c).Conclusion; end.Status != sim.Held || (len(end.Answers) > 0) != (name == "all") {
+			t.Errorf("%s: %+v", name, end)
+		}
+	}
+}
+
 // TestDescribedDoubt has a record that a simulation has missed at one pace. Runs on real servers may never show it.
 func TestDescribedDoubt(t *testing.T) {
 	w, _, res := runUnder(t, sim.Hop{Run: EachParcel((*Job).Label)}, afterCommit)

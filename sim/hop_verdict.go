@@ -40,13 +40,16 @@ func otherSinks(all, known []props.Holding) []props.Holding {
 	})
 }
 
-// tally returns an empty tally if w is the world of a hop, and still has the properties of all its claims.
+// tally returns an empty tally if w is the world of a hop. If the user has removed one of its properties, there is none:
+// it would answer "held" for a guarantee that no run has checked.
 func (w World) tally() *Tally {
 	if w.hop.referee == nil {
 		return nil
 	}
+	w = w.WithDefaults()
 	for _, g := range w.hop.referee.guarantees() {
-		if g.claimed && !slices.ContainsFunc(w.Properties, func(p props.Property) bool { return p.Name == g.Name }) {
+		same := func(p props.Property) bool { return p.Name == g.Name }
+		if !slices.ContainsFunc(w.Properties, same) && (g.claimed || !slices.ContainsFunc(w.Measured, same)) {
 			return nil
 		}
 	}
