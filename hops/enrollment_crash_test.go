@@ -45,6 +45,9 @@ func TestPublishersAtEveryCall(t *testing.T) {
 	eachPublisher(t, func(t *testing.T, p publisher) {
 		for fate := dbRefuses; fate <= dbHangs; fate++ {
 			for nth, reached := 1, true; reached && nth < 30; nth++ {
+				if shortForm && (nth+int(fate))%5 != 0 {
+					continue // each call meets only some of the fates
+				}
 				t.Run(fmt.Sprintf("fate %d at call %d", fate, nth), func(t *testing.T) {
 					inOffice(t, 2, func(t *testing.T, o *office) {
 						reached = false
@@ -101,6 +104,9 @@ func TestPublishersAnswers(t *testing.T) {
 			kerr.ProducerFenced, kerr.UnknownServerError,
 		} {
 			for _, count := range []int{1, 3, 12} {
+				if shortForm && count != 3 {
+					continue
+				}
 				t.Run(fmt.Sprintf("%s %d", answer.Message, count), func(t *testing.T) {
 					inOffice(t, 1, func(t *testing.T, o *office) {
 						o.cluster.Fault(kfake.Fault{

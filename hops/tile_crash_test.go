@@ -79,8 +79,11 @@ func TestTileRecoversFromEveryCall(t *testing.T) {
 	if calls < 60 {
 		t.Fatalf("only %d calls", calls)
 	}
-	for _, what := range strikes {
+	for i, what := range strikes {
 		for at := range calls {
+			if shortForm && at%len(strikes) != i {
+				continue // each call meets one of the faults
+			}
 			if _, err := crashed(t, 22, 4, strike{at, what}); err != nil {
 				t.Errorf("%s at call %d of %d: %v", what, at, calls, err)
 			}

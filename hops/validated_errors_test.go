@@ -51,6 +51,9 @@ func TestValidatedAnswers(t *testing.T) {
 			"": func(*ValidatedConfig) {}, "classic": classicGroup, "kafka 3.6": before890,
 		} {
 			for _, count := range []int{1, 4} {
+				if shortForm && (count == 1 || name == "classic") {
+					continue
+				}
 				t.Run(test.key.Name()+" "+test.err.Message+" "+name, func(t *testing.T) {
 					if name == "kafka 3.6" && stopsBefore890(test.key, test.err) {
 						t.Skip("the client gives up, and a new process begins anew")

@@ -86,6 +86,9 @@ func TestValidatedZombie(t *testing.T) {
 		for _, key := range []kmsg.Key{kmsg.Produce, kmsg.TxnOffsetCommit, kmsg.EndTxn} {
 			for _, heir := range []string{"a", "b"} {
 				for _, seconds := range []int{5, 12, 20, 90} {
+					if shortForm && seconds != 5 && seconds != 90 {
+						continue
+					}
 					name := fmt.Sprintf("%s, %s comes, %d s", key.Name(), heir, seconds)
 					t.Run(name, func(t *testing.T) {
 						inPipe(t, 2, func(t *testing.T, p *pipe) {

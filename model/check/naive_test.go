@@ -170,6 +170,9 @@ func follow[S comparable](t *testing.T, spec Spec[S], r Result[S]) {
 func TestEverySpaceOfThree(t *testing.T) {
 	const nodes, spaces = 3, 19683 // 3 to the power of 9
 	for i := range spaces {
+		if shortForm && i%11 != 0 { // 11 has no factor in common with the other divisors of i
+			continue
+		}
 		sp := space{init: []int{0}, arcs: make([][]arc, nodes)}
 		for pair, rest := 0, i; pair < nodes*nodes; pair, rest = pair+1, rest/3 {
 			if kind := rest % 3; kind > 0 {
@@ -204,6 +207,9 @@ func drawn(r *rand.Rand) space {
 
 func TestDrawnSpaces(t *testing.T) {
 	for seed := range uint64(3000) {
+		if shortForm && seed >= 600 {
+			break
+		}
 		sp := drawn(rand.New(rand.NewPCG(seed, 1)))
 		compare(t, sp, Options{Engine: Engine(seed % 2), Workers: 1 + int(seed%3), Seed: seed})
 	}

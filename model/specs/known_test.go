@@ -11,7 +11,10 @@ import (
 func TestKnown(t *testing.T) {
 	for _, e := range specs.All() {
 		t.Run(e.Name, func(t *testing.T) {
-			const most = 200_000
+			most := 200_000
+			if specs.ShortForm {
+				most = 30_000
+			}
 			known, err := e.Known(nil, most)
 			if err != nil {
 				t.Fatal(err)

@@ -43,6 +43,9 @@ func TestLifted(t *testing.T) {
 			"crash poller/0 life 1 after request Produce 2"},
 	} {
 		t.Run(c.spec+"/"+c.bug, func(t *testing.T) {
+			if shortForm && c.bug == noGeneration {
+				t.Skip("it takes long: HOPCHECK_TESTS=whole runs it")
+			}
 			e, err := Named(c.spec)
 			if err != nil {
 				t.Fatal(err)

@@ -14,7 +14,7 @@ var twoPhaseStates = []struct {
 	states   int64
 }{{3, 288}, {5, 8832}, {7, 296_448}, {8, 1_745_408}, {9, 10_340_352}}
 
-var managersFlag = flag.Int("specs.managers", 8,
+var managersFlag = flag.Int("specs.managers", map[bool]int{true: 7, false: 8}[specs.ShortForm],
 	"of how many resource managers TestTwoPhaseCounts counts the states, at most")
 
 func TestTwoPhaseCounts(t *testing.T) {
