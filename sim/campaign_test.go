@@ -12,6 +12,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/internal/effort"
 )
 
 func campaign(t *testing.T, c sim.Campaign) *sim.Report {
@@ -183,7 +184,7 @@ func TestSameSeedSameReport(t *testing.T) {
 	for _, c := range []sim.Campaign{
 		{World: copierWorld(2, copier)}, {World: copierWorld(2, copier), Part: sim.DrawsOnly}, {World: copierWorld(2, hasty)},
 	} {
-		c.Seed, c.Schedules = 11, 25
+		c.Seed, c.Schedules = 11, effort.Pick(8, 25)
 		one, two := campaign(t, c), campaign(t, c)
 		if diff := cmp.Diff(summary(one), summary(two)); diff != "" {
 			t.Errorf("the same seed gave another report:\n%s", diff)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/internal/effort"
 	. "github.com/hopcheck/hopcheck/sim/internal/parcels"
 	"github.com/hopcheck/hopcheck/sim/rows"
 	"github.com/hopcheck/hopcheck/sim/schedule"
@@ -53,6 +54,9 @@ func TestShapesOverflowBuffers(t *testing.T) {
 	for buffer, loses := range map[int][]string{
 		3: {schedule.Bursts, schedule.Backlog, schedule.Flood}, 15: {schedule.Backlog, schedule.Flood}, 500: {schedule.Flood}, 5000: nil,
 	} {
+		if effort.Pick(buffer >= 500, false) {
+			continue
+		}
 		w := worldOfHop(t, sim.Hop{Run: keeping(buffer)})
 		for _, shape := range schedule.Inputs() {
 			want := ""

@@ -11,13 +11,14 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/internal/effort"
 )
 
 // TestOrders is a right program: it stores orders, and then commits.
 func TestOrders(t *testing.T) {
 	page := filepath.Join(t.TempDir(), "summary.md")
 	t.Setenv("GITHUB_STEP_SUMMARY", page)
-	sim.CheckHop(t, sim.Hop{Run: storeOrders})
+	sim.CheckHop(t, sim.Hop{Run: storeOrders}, effort.Pick([]sim.Option{sim.Schedules(10)}, nil)...)
 	text, err := os.ReadFile(page)
 	if err != nil || !strings.Contains(string(text), "### TestOrders\n```\norders -> ") {
 		t.Errorf("the summary of the job says: %s, %v", text, err)

@@ -29,7 +29,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
-var verdictSchedules = flag.Int("verdicts.schedules", effort.Pick(6, 15), "how many schedules TestCorrectPrograms runs")
+var verdictSchedules = flag.Int("verdicts.schedules", effort.Pick(4, 15), "how many schedules TestCorrectPrograms runs")
 
 // Faults of the first process. # stands for it.
 const (
@@ -345,6 +345,7 @@ func TestHoldsUnder(t *testing.T) {
 		}}, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
+			effort.WholeOnly(t, "sum_with_its_offset", "a_dead_letter_excuses", "varying_is_stated", "log_is_ignored", "slow")
 			_, f, res := runUnder(t, c.hop, c.faults)
 			if f != nil {
 				t.Fatal(f.Message(""))

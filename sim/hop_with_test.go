@@ -17,6 +17,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/input"
+	"github.com/hopcheck/hopcheck/sim/internal/effort"
 	. "github.com/hopcheck/hopcheck/sim/internal/parcels"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
@@ -136,6 +137,8 @@ func TestKindsOfInput(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
+			effort.WholeOnly(t, "skips", "parks", "mirrors", "idempotent", "deduplicates", "exits_at_tombstone", "skips_large",
+				"drops_the_rest", "reads_aborted", "repeats", "sums_twice", "goes_back", "third_effect")
 			w := worldOfHop(t, small(c.hop))
 			if c.fault != "" {
 				wantVerdict(t, runShape(t, w, "", c.fault), c.breaks, c.says)

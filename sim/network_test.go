@@ -17,6 +17,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/internal/effort"
 )
 
 // charger is a program that knows nothing of simulations: it charges a card for each record, then
@@ -126,7 +127,7 @@ func TestUnchangedProgram(t *testing.T) {
 		calls[0].Op != "http" || calls[0].Key != "POST payments:443/charge" {
 		t.Errorf("%d calls", len(calls))
 	}
-	r := campaign(t, sim.Campaign{World: chargerWorld(false), Seed: 1, Schedules: 100})
+	r := campaign(t, sim.Campaign{World: chargerWorld(false), Seed: 1, Schedules: effort.Pick(25, 100)})
 	if r.Failure != nil {
 		t.Errorf("the right program: %s", r.Failure.Message("-"))
 	}

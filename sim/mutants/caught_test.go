@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/internal/effort"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/worlds"
 )
@@ -17,7 +18,7 @@ var (
 		"with how many seeds each mutant must be caught")
 	everyFlag = flag.Int("mutants.every", 16,
 		"hunt every so many-th mutant; the saved schedules break all of them")
-	controlFlag = flag.Int("mutants.control", 15,
+	controlFlag = flag.Int("mutants.control", effort.Pick(5, 15),
 		"how many schedules the programs without a mistake must survive")
 	saveFlag = flag.Uint64("mutants.save", 0,
 		"save the shrunk schedules that this seed finds in testdata")
@@ -102,7 +103,7 @@ func TestSavedSchedules(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, path := range paths {
+	for i, path := range paths {
 		t.Run(filepath.Base(path), func(t *testing.T) {
 			s, err := schedule.Load(path)
 			if err != nil {
@@ -117,6 +118,9 @@ func TestSavedSchedules(t *testing.T) {
 			}
 			if got := verdict(t, m.World, s); !slices.Contains(got, m.Breaks) {
 				t.Errorf("the mutant breaks %v, not %s", got, m.Breaks)
+			}
+			if i%effort.Pick(4, 1) != 0 {
+				return // the short form replays all with the mutant, and some with the right hop
 			}
 			right, err := worlds.Named(s.World)
 			if err != nil {

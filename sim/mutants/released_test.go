@@ -16,6 +16,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/internal/effort"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
@@ -109,7 +110,10 @@ func openWhole(t *testing.T, path string) (schedule.Schedule, Mutant) {
 
 func TestReleasedSchedules(t *testing.T) {
 	for _, r := range releases {
-		for _, path := range r.files(t, schedule.Ending, r.schedules) {
+		for i, path := range r.files(t, schedule.Ending, r.schedules) {
+			if i%effort.Pick(6, 1) != 0 {
+				continue
+			}
 			t.Run(r.name+"/"+filepath.Base(path), func(t *testing.T) {
 				s, m := openWhole(t, path)
 				got, err := sim.Replay(t, m.World, s)

@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/internal/effort"
 	"github.com/hopcheck/hopcheck/sim/postgres"
 	"github.com/hopcheck/hopcheck/sim/postgres/server/servertest"
 )
@@ -99,7 +100,7 @@ func TestUpsert(t *testing.T) {
 	sim.CheckHop(t, sim.Hop{
 		Run: consumer(upsert), Record: record, Claims: []sim.Claim{sim.ExactlyOnce},
 		Services: []sim.Service{postgres.Files("testdata/schema.sql")},
-	})
+	}, effort.Pick([]sim.Option{sim.Schedules(20)}, nil)...)
 }
 
 func TestManual(t *testing.T) {
@@ -114,6 +115,7 @@ func TestManual(t *testing.T) {
 		"inbox": {Run: consumer(inbox), Claims: once}, "inbox alone": {Run: consumer(inboxAlone)},
 	} {
 		t.Run(name, func(t *testing.T) {
+			effort.WholeOnly(t, "insert", "counter", "inbox_alone")
 			h.Record, h.Records, h.Services = record, 8, []sim.Service{postgres.Files("testdata/schema.sql")}
 			w, err := h.World(t)
 			if err != nil {

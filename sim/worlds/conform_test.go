@@ -10,6 +10,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/internal/effort"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
@@ -52,6 +53,9 @@ func TestConform(t *testing.T) {
 			continue
 		}
 		t.Run(e.Name, func(t *testing.T) {
+			if e.Name != e.Spec { // the short form has one world for each specification
+				effort.WholeOnly(t)
+			}
 			n := *historiesFlag
 			undecided := conform(t, e, n)
 			if undecided*50 > n && n < enoughHistories {
@@ -114,6 +118,7 @@ func TestMutatedHistories(t *testing.T) {
 		}
 		enough, seen := 20**historiesFlag, 0 // events
 		t.Run(e.Name, func(t *testing.T) {
+			effort.WholeOnly(t, "landing")
 			tried := make([]map[string][2]int, len(mutations))
 			for m := range mutations {
 				tried[m] = make(map[string][2]int)

@@ -6,12 +6,13 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/model/specs"
+	"github.com/hopcheck/hopcheck/sim/internal/effort"
 )
 
 // TestCanTake: what a world cannot do is no step of its specification.
 func TestCanTake(t *testing.T) {
 	for _, e := range All() {
-		known, err := e.Known(20_000)
+		known, err := e.Known(effort.Pick(5_000, 20_000))
 		if err != nil {
 			t.Errorf("%s: %v", e.Name, err)
 			continue

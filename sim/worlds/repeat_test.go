@@ -14,9 +14,9 @@ import (
 )
 
 var (
-	repeatsFlag = flag.Int("worlds.repeats", effort.Pick(3, 20),
+	repeatsFlag = flag.Int("worlds.repeats", effort.Pick(2, 20),
 		"how often each schedule runs in one process, with the same history each time")
-	freshFlag = flag.Int("worlds.fresh", effort.Pick(2, 20), "in how many processes of their own as well")
+	freshFlag = flag.Int("worlds.fresh", effort.Pick(1, 20), "in how many processes of their own as well")
 )
 
 // oneSchedule names the schedule file that a process of TestRepeats runs.

@@ -7,9 +7,10 @@ import (
 
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/internal/effort"
 )
 
-var schedulesFlag = flag.Int("worlds.schedules", 24,
+var schedulesFlag = flag.Int("worlds.schedules", effort.Pick(12, 24),
 	"how many random schedules the right hops of each world must survive; "+
 		"below 500, heavy worlds get a third")
 

@@ -122,7 +122,7 @@ func TestCellShowsMistake(t *testing.T) {
 		{"careless flush at shutdown", "POST api:80/labels (shutdown)", "refused", buffering("", "shutdown"), nil},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			effort.WholeOnly(t, "logs_the_error", "waits_only_a_little", "no_flush_at_shutdown")
+			effort.WholeOnly(t, "logs_the_error", "no_flush_at_shutdown")
 			for seed := range *tableSeeds {
 				r := campaignOf(t, hopOfParcels(c.run, c.without...), sim.Campaign{Seed: seed + 1, Part: sim.TableOnly})
 				if !slices.ContainsFunc(r.Table.Rows, func(row cover.Row) bool {
@@ -137,7 +137,7 @@ func TestCellShowsMistake(t *testing.T) {
 
 func TestTableOfCorrectProgram(t *testing.T) {
 	const leastDraws = 30 // random schedules that follow the table by default
-	r := campaignOf(t, hopOfParcels(buffering("", "")), sim.Campaign{Seed: 1})
+	r := campaignOf(t, hopOfParcels(buffering("", ""), effort.Pick([]string{"bursts", "backlog", "flood"}, nil)...), sim.Campaign{Seed: 1})
 	if r.Failure != nil {
 		t.Fatal(r.Failure.Message(""))
 	}
@@ -155,7 +155,8 @@ func TestTableOfCorrectProgram(t *testing.T) {
 
 // TestKeepGoing also replays the schedule of each cell.
 func TestKeepGoing(t *testing.T) {
-	h := hopOfParcels(EachParcel(func(j *Job, p Parcel) { j.Failed(func() { j.MustPost("/labels", p) }) }), "bursts", "backlog", "pause")
+	h := hopOfParcels(EachParcel(func(j *Job, p Parcel) { j.Failed(func() { j.MustPost("/labels", p) }) }),
+		append([]string{"bursts", "backlog", "pause"}, effort.Pick([]string{"flood", "delay", "deploy", "evict"}, nil)...)...)
 	short, whole := campaignOf(t, h, sim.Campaign{Seed: 1}), campaignOf(t, h, sim.Campaign{Seed: 1, KeepGoing: true})
 	verdict := func(r *sim.Report, column string) string { return r.Table.Cell("POST api:80/labels", column).Verdict }
 	if verdict(short, "down") != cover.NotTried || verdict(whole, "down") != "LOST" || verdict(whole, "paused") != cover.NotTried ||
@@ -258,6 +259,7 @@ func patientBill(ctx context.Context) error {
 }
 
 func TestTableFindsStaleWrite(t *testing.T) {
+	effort.WholeOnly(t)
 	for seed := range *tableSeeds {
 		r := campaignOf(t, sim.Hop{Run: patientBill}, sim.Campaign{Seed: seed + 1, Part: sim.TableOnly, Progress: func(r *sim.Report) bool {
 			return r.Measured["stale/orders"].Witness == ""

@@ -13,10 +13,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/internal/effort"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
-var crowdReplays = flag.Uint64("crowd.replays", 20, "how many schedules of the program with many workers run twice")
+var crowdReplays = flag.Uint64("crowd.replays", effort.Pick[uint64](3, 20), "how many schedules of the program with many workers run twice")
 
 // crowd copies each record in a goroutine with a context of its own. It commits when all of a poll are done.
 func crowd(ctx context.Context) error {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/internal/effort"
 	. "github.com/hopcheck/hopcheck/sim/internal/parcels"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
@@ -68,6 +69,7 @@ func TestDown(t *testing.T) {
 		"call insert": func(j *Job, p Parcel) { j.Call(model.Event{Op: "insert", Key: p.ID}) },
 	} {
 		t.Run(event, func(t *testing.T) {
+			effort.WholeOnly(t, "call_put")
 			drops := striking(t, sim.Hop{Run: trying(3, write)})
 			insists := striking(t, sim.Hop{Run: trying(1e9, write)})
 			exits := striking(t, sim.Hop{Run: EachParcel(write)})

@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/internal/effort"
 )
 
 // checkpointing returns a consumer without a group, which keeps its offsets in an object.
@@ -75,6 +76,9 @@ func TestWithoutCommits(t *testing.T) {
 		"one partition":     {checkpointing(false, 0), "No process read"},
 		"member of a group": {member, ""},
 	} {
-		t.Run(name, func(t *testing.T) { wantAtRest(t, c.hop, c.want) })
+		t.Run(name, func(t *testing.T) {
+			effort.WholeOnly(t, "checkpoint", "checkpoint_first", "one_partition")
+			wantAtRest(t, c.hop, c.want)
+		})
 	}
 }

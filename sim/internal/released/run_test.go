@@ -9,13 +9,17 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/internal/effort"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/tap"
 	"github.com/hopcheck/hopcheck/sim/world"
 )
 
 func TestExamples(t *testing.T) {
-	sim.Check(t, shoutWorld)
+	sim.Check(t, shoutWorld, effort.Pick([]sim.Option{sim.Schedules(30)}, nil)...)
+	if effort.Pick(true, false) {
+		return // TestExploreShout in package sim explores the same program
+	}
 	w := shoutWorld
 	w.Verbs = []string{"crash"}
 	sim.Explore(t, w, 1)

@@ -15,6 +15,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/internal/effort"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/tap"
 	"github.com/hopcheck/hopcheck/sim/worlds/database"
@@ -271,11 +272,15 @@ func TestOffice(t *testing.T) {
 		t.Fatalf("without faults: drained %v, broken %v", scout.Drained, scout.Broken)
 	}
 	ops := map[string]bool{}
-	runs := 0
+	runs, skipped := 0, 0
 	for f := range schedule.Enumerate(schedule.Observe(scout.History), schedule.Options{}) {
 		p := f.At
 		store := p.Kind == model.Call || p.Kind == model.Return
 		if p.Life > 1 || p.Nth > 1 || !strings.HasSuffix(p.Proc, "/0") || !store {
+			continue
+		}
+		if effort.Pick(ops[string(p.Kind)+" "+p.Op] && (runs+skipped)%5 != 0, false) {
+			skipped++ // the short form has the first fault at each event, and every fifth of the others
 			continue
 		}
 		ops[string(p.Kind)+" "+p.Op] = true
@@ -303,7 +308,7 @@ func TestOffice(t *testing.T) {
 
 // TestOfficeRandom is a campaign as a user runs one.
 func TestOfficeRandom(t *testing.T) {
-	sim.Check(t, office(), sim.Schedules(150))
+	sim.Check(t, office(), sim.Schedules(effort.Pick(50, 150)))
 }
 
 // TestOfficeHasty: who marks or confirms before it has published loses changes, and the
