@@ -76,6 +76,9 @@ func TestBugsAreFound(t *testing.T) {
 	for _, e := range specs.All() {
 		for _, b := range e.Bugs {
 			t.Run(e.Name+"/"+b.Name, func(t *testing.T) {
+				if specs.ShortForm && (b.Name == "last-id" || b.Name == "hanging-transaction") {
+					t.Skip("it takes long: HOPCHECK_TESTS=whole runs it")
+				}
 				r, err := e.Check(e.Small(), b.Name, check.Options{})
 				if err == nil && r.Verdict != "broken" { // it takes more than the smallest bounds
 					r, err = e.Check(nil, b.Name, check.Options{})

@@ -37,6 +37,9 @@ func TestValidatedBeforeKIP890(t *testing.T) {
 
 // TestValidatedTakesEveryStep: an action that is never possible would break nothing.
 func TestValidatedTakesEveryStep(t *testing.T) {
+	if shortForm {
+		t.Skip("it takes long: HOPCHECK_TESTS=whole runs it")
+	}
 	const actions = 36
 	taken := make(map[string]bool)
 	for _, kip890 := range []int{0, 1} {

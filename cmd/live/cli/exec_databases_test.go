@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hopcheck/hopcheck/cmd/internal/effort"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/sim/postgres/server/servertest"
 	"github.com/hopcheck/hopcheck/sim/testdata/inbox"
@@ -33,6 +34,9 @@ func runCases(t *testing.T, fault string, cases map[string]execCase) {
 	plan := savedAs(t, "schedule", "world program\nseed 1\n"+fault+"\n")
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
+			if name == "correct" || name == "missing" {
+				effort.WholeOnly(t)
+			}
 			t.Parallel()
 			l, stderr, status := runExec(t, consumerThat(t, c.program), append(c.flags, "--records", "10", "--schedule", plan)...)
 			if status != c.status || !strings.Contains(fmt.Sprint(l, stderr), c.says) {

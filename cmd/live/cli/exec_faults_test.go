@@ -122,7 +122,7 @@ func TestExecFaults(t *testing.T) {
 		"late, waits":  {"", "delay P request Produce 2 by 1s\ncrash P before request Produce 2", 0, "start 2"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			effort.WholeOnly(t, "acks=1", "stop")
+			effort.WholeOnly(t, "acks=1")
 			t.Parallel()
 			plan, diary := filepath.Join(t.TempDir(), "schedule"), filepath.Join(t.TempDir(), "diary")
 			text := "world program\nseed 1\n" + strings.ReplaceAll(c.faults, " P ", " program/0 life 1 ") + "\n"

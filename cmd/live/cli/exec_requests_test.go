@@ -15,6 +15,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/hopcheck/hopcheck/cmd/internal/effort"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 )
 
@@ -70,6 +71,7 @@ func wantClaim(t *testing.T, broken string, command []string, flags ...string) {
 // TestExecAtRest has a rest that is too short for a busy machine, so it has only a wrong program. TestExecProducers
 // has correct ones.
 func TestExecAtRest(t *testing.T) {
+	effort.WholeOnly(t)
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "schedule")
 	text := "world program\nseed 1\ndelay program/0 life 1 request Produce 1 by 1s\ncrash program/0 life 1 before request Produce 1\n"

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hopcheck/hopcheck/cmd/internal/effort"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
@@ -41,6 +42,7 @@ func TestExecRounds(t *testing.T) {
 		}
 	})
 	t.Run("a loss by earlier rounds is a warning", func(t *testing.T) {
+		effort.WholeOnly(t)
 		l, status := test(t, "tires", "--kills", "2")
 		if status != 0 || l.Runs != 2 || !strings.Contains(fmt.Sprint(l.Warnings), "after other faults in the same run") {
 			t.Fail()

@@ -80,6 +80,7 @@ func TestFailureRepeatsOnTheRealClock(t *testing.T) {
 }
 
 func TestExecShards(t *testing.T) {
+	effort.WholeOnly(t)
 	t.Parallel()
 	out := t.TempDir()
 	for i, which := range []string{"2/2", "1/2"} {

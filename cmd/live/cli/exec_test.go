@@ -256,7 +256,7 @@ func TestExecRight(t *testing.T) {
 	t.Parallel()
 	for how, replicas := range map[string]string{"topic": "2", "objects": "1"} {
 		t.Run(how, func(t *testing.T) {
-			effort.WholeOnly(t, "topic")
+			effort.WholeOnly(t)
 			t.Parallel()
 			const kills = 3
 			l, stderr, status := runExec(t, consumerThat(t, how), "--kills", fmt.Sprint(kills), "--replicas", replicas)

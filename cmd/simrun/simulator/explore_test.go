@@ -41,6 +41,9 @@ func TestExplore(t *testing.T) {
 		want.Kills < want.One-5 { // few find that the life has ended by itself
 		t.Errorf("got %s", out)
 	}
+	if effort.Pick(true, false) {
+		return // TestWorkers compares workers too
+	}
 	three, _, _ := runProgram(t, append(order, "--workers", "3")...)
 	if diff := cmp.Diff(want, surveyOf(t, three)); diff != "" {
 		t.Errorf("three workers differ from one (-one +three):\n%s", diff)

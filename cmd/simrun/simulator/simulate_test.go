@@ -2,6 +2,7 @@ package main
 
 import (
 	"encoding/json"
+	"fmt"
 	"math"
 	"os"
 	"path/filepath"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/hopcheck/hopcheck/cmd/internal/effort"
 	"github.com/hopcheck/hopcheck/cmd/simrun/cli"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/model"
@@ -36,7 +38,8 @@ func linesOf(t *testing.T, out string) []cli.WorldResult {
 
 // TestWorkers wants the same results from any number of workers.
 func TestWorkers(t *testing.T) {
-	order := []string{"run", "--world", "player", "--world", "landing-one", "--schedules", "60",
+	n := effort.Pick(30, 60)
+	order := []string{"run", "--world", "player", "--world", "landing-one", "--schedules", fmt.Sprint(n),
 		"--seed", "3", "--json"}
 	one, stderr, status := runProgram(t, append(order, "--workers", "1")...)
 	if status != 0 || stderr != "" {
@@ -47,7 +50,7 @@ func TestWorkers(t *testing.T) {
 	if diff := cmp.Diff(want, linesOf(t, three)); diff != "" {
 		t.Errorf("three workers differ from one (-one +three):\n%s", diff)
 	}
-	if len(want) != 3 || want[0].Schedules != 60 || want[0].Verdict != held {
+	if len(want) != 3 || want[0].Schedules != n || want[0].Verdict != held {
 		t.Errorf("got %+v", want)
 	}
 }

@@ -16,13 +16,11 @@ import (
 )
 
 func TestExamples(t *testing.T) {
-	sim.Check(t, shoutWorld, effort.Pick([]sim.Option{sim.Schedules(30)}, nil)...)
-	if effort.Pick(true, false) {
-		return // TestExploreShout in package sim explores the same program
-	}
+	few := effort.Pick([]sim.Option{sim.Schedules(40)}, nil)
+	sim.Check(t, shoutWorld, few...)
 	w := shoutWorld
 	w.Verbs = []string{"crash"}
-	sim.Explore(t, w, 1)
+	sim.Explore(t, w, 1, few...)
 }
 
 type fakeBank struct{ charges int }
