@@ -9,16 +9,18 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/internal/effort"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/tap"
 	"github.com/hopcheck/hopcheck/sim/world"
 )
 
 func TestExamples(t *testing.T) {
-	sim.Check(t, shoutWorld)
+	few := effort.Pick([]sim.Option{sim.Schedules(40)}, nil)
+	sim.Check(t, shoutWorld, few...)
 	w := shoutWorld
 	w.Verbs = []string{"crash"}
-	sim.Explore(t, w, 1)
+	sim.Explore(t, w, 1, few...)
 }
 
 type fakeBank struct{ charges int }
