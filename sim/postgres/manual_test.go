@@ -95,12 +95,13 @@ func inboxAlone(ctx context.Context, db *pgx.Conn, o order) error {
 }
 
 func TestUpsert(t *testing.T) {
+	effort.WholeOnly(t)
 	servertest.Need(t)
 
 	sim.CheckHop(t, sim.Hop{
 		Run: consumer(upsert), Record: record, Claims: []sim.Claim{sim.ExactlyOnce},
 		Services: []sim.Service{postgres.Files("testdata/schema.sql")},
-	}, effort.Pick([]sim.Option{sim.Schedules(20)}, nil)...)
+	})
 }
 
 func TestManual(t *testing.T) {
@@ -115,7 +116,6 @@ func TestManual(t *testing.T) {
 		"inbox": {Run: consumer(inbox), Claims: once}, "inbox alone": {Run: consumer(inboxAlone)},
 	} {
 		t.Run(name, func(t *testing.T) {
-			effort.WholeOnly(t, "insert", "counter", "inbox_alone")
 			h.Record, h.Records, h.Services = record, 8, []sim.Service{postgres.Files("testdata/schema.sql")}
 			w, err := h.World(t)
 			if err != nil {
