@@ -308,6 +308,7 @@ func summaryOf(t *testing.T, h sim.Hop, schedules int) string {
 func TestCorrectPrograms(t *testing.T) {
 	for name, c := range correctPrograms {
 		t.Run(name, func(t *testing.T) {
+			effort.WholeOnly(t, "filter", "dead_letters", "summary_of_each_batch", "fake_absorbs_repeats", "format_of_its_own")
 			if !strings.Contains(summaryOf(t, c.hop, *verdictSchedules), c.says) {
 				t.Errorf("the verdict does not say %q", c.says)
 			}

@@ -60,6 +60,11 @@ func withHabits(servers string, words []string) error {
 		return err
 	}
 	defer client.Close()
+	go func() { // a race in franz-go v1.22.3 can stop a member from fetching: see hops/validated_wake.go
+		for range time.Tick(time.Second) {
+			client.ResumeFetchTopics()
+		}
+	}()
 	ctx := context.Background()
 	write := func(r *kgo.Record) error {
 		if !has("objects") {

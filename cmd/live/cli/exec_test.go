@@ -240,8 +240,8 @@ func TestExecWrong(t *testing.T) {
 				l.Group != "billing" || strings.Join(l.Sinks, "+") != sink || l.Witness == "" || l.Runs > 3 {
 				t.Fatalf("status %d, %+v, %s", status, l, stderr)
 			}
-			if how == "topic-timer" {
-				return // one is enough
+			if effort.Pick(true, how == "topic-timer") {
+				return // one is enough, and other short tests replay too
 			}
 			again, stderr, status := runExec(t, consumerThat(t, how), "--schedule", filepath.Join(filepath.Dir(l.File), "schedule"))
 			if status != exit.Broken || again.Runs != 1 || again.Fault != l.Fault {
