@@ -44,13 +44,13 @@ type SavedResult struct {
 
 // replay plays Campaign.Replay.
 func (r *hunt) replay() error {
-	res, err := r.playSaved(*r.Replay)
+	again, f, err := r.playSaved(*r.Replay)
 	if err != nil {
 		return err
 	}
-	r.count(res, r.Replay.Schedule)
-	r.report.Failure = r.failureOf(*r.Replay, res)
-	for _, f := range res.Unfired {
+	r.count(again.Result, r.Replay.Schedule)
+	r.report.Failure = f
+	for _, f := range again.Result.Unfired {
 		r.unfired = append(r.unfired, unfired(f))
 	}
 	return nil
@@ -65,12 +65,12 @@ func (r *hunt) savedFirst() (first *Failure, _ error) {
 			r.report.Saved = append(r.report.Saved, SavedResult{File: s.File, Untested: "it has a risk that the test accepts"})
 			continue
 		}
-		res, err := r.playSaved(s)
+		again, f, err := r.playSaved(s)
 		if err != nil {
 			return nil, err
 		}
-		f, result := r.failureOf(s, res), SavedResult{File: s.File}
-		if result.Broke = f != nil; f == nil && len(res.Unfired) > 0 {
+		res, result := again.Result, SavedResult{File: s.File, Broke: f != nil}
+		if f == nil && len(res.Unfired) > 0 {
 			result.Untested = unfired(res.Unfired[0])
 		}
 		switch r.report.Saved = append(r.report.Saved, result); {
@@ -79,7 +79,7 @@ func (r *hunt) savedFirst() (first *Failure, _ error) {
 			return f, nil
 		case f != nil && first == nil:
 			first = f
-		case r.runner.Exact && s.Schedule.Digest != "" && s.Schedule.Digest != res.History.Digest():
+		case r.runner.Exact && s.Schedule.Digest != "" && !again.Same:
 			changed = append(changed, s)
 		}
 		if r.tally != nil {
@@ -92,27 +92,28 @@ func (r *hunt) savedFirst() (first *Failure, _ error) {
 	return r.searchAround(changed) // only now, because a saved schedule may be what an earlier search has found
 }
 
-func (r *hunt) playSaved(s Saved) (*Result, error) {
+// playSaved also returns the failure of the run, or nil.
+func (r *hunt) playSaved(s Saved) (*Replayed, *Failure, error) {
 	err := s.Schedule.Check(r.w.Procs())
 	var res *Result
 	if err == nil {
 		res, err = r.play(s.Schedule)
 	}
-	if err != nil && s.File != "" {
-		err = fmt.Errorf("%s: %w", s.File, err)
+	if err != nil {
+		if s.File != "" {
+			err = fmt.Errorf("%s: %w", s.File, err)
+		}
+		return nil, nil, err
 	}
-	if err == nil && r.runner.Exact {
-		r.logf("%s: %s", s.File, replayed(res, s.Schedule).Says(s.Schedule.Digest))
+	again := replayed(res, s.Schedule)
+	if r.runner.Exact {
+		r.logf("%s: %s", s.File, again.Says(s.Schedule.Digest))
 	}
-	return res, err
-}
-
-func (r *hunt) failureOf(s Saved, res *Result) *Failure {
-	f := replayed(res, s.Schedule).Failure(r.w, s.Schedule)
+	f := again.Failure(r.w, s.Schedule)
 	if f != nil {
 		f.File = s.File
 	}
-	return f
+	return again, f, nil
 }
 
 // savedWarnings names the saved schedules that have shown nothing.

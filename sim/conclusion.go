@@ -57,11 +57,10 @@ func (c Campaign) conclude(r *Report) *Conclusion {
 	case c.tally == nil:
 	case r.Failure != nil:
 		end.Holdings = c.tally.d.Account(r.Failure.Result.History).Sinks
-	case facts.Gap() == "":
-		end.Answers = c.tally.Answers()
-		fallthrough
-	default:
+	case facts.Gap() != "":
 		end.Holdings = c.tally.Holdings()
+	default:
+		end.Holdings, end.Answers = c.tally.Holdings(), c.tally.Answers()
 	}
 	if facts.Shard && end.Status != Broken {
 		end.Warnings = append(end.Warnings, fmt.Sprintf("this is only shard %s: `simrun merge` or `live merge` gives the verdict", c.Shard))
