@@ -62,6 +62,9 @@ func (c Campaign) conclude(r *Report) *Conclusion {
 	default:
 		end.Holdings, end.Answers = c.tally.Holdings(), c.tally.Answers()
 	}
+	if len(end.Answers) > 0 {
+		end.Warnings = append(end.Warnings, c.tally.d.ruleWarnings()...)
+	}
 	if facts.Shard && end.Status != Broken {
 		end.Warnings = append(end.Warnings, fmt.Sprintf("this is only shard %s: `simrun merge` or `live merge` gives the verdict", c.Shard))
 	}

@@ -89,6 +89,12 @@ type Hop struct {
 	// that have no IDs. Whatever you claim, it must not get stuck:
 	// after faults stop, it must make progress at least every 5 minutes of virtual time.
 	Claims []Claim
+	// Rules say what is right, such as postgres.Rule("balances add up", query). With rules there is no default claim:
+	// only they, Claims and a stuck program can fail the test.
+	Rules []Rule
+	// Strict fails a test as "not tested" if its verdict would rest on a guess. Otherwise the test asks its question as a
+	// warning, and passes. Rules turn it on.
+	Strict bool
 
 	source      *input.Source
 	anyReplicas bool // Replicas is the default
@@ -128,6 +134,8 @@ const (
 // Claims returns all claims about records. [SameState] is not among them, since not every program has values.
 func Claims() []Claim { return []Claim{AtLeastOnce, AtMostOnce, ExactlyOnce, InOrder, LatestWins} }
 
+func allClaims() []Claim { return append(Claims(), SameState, OncePerEvent, AllOrNothing) }
+
 // CheckHop runs a [Campaign] of faults against a program. If a claim does not hold, it fails t with the
 // smallest schedule that shows it. Otherwise the log says which other claims hold, with an example for each that
 // does not. Options and t are as in [Check].
@@ -163,7 +171,7 @@ func (h Hop) withDefaults() Hop {
 	if h.Replicas == 0 {
 		h.Replicas, h.anyReplicas = 2, true
 	}
-	if len(h.Claims) == 0 {
+	if h.Strict = h.Strict || len(h.Rules) > 0; len(h.Claims)+len(h.Rules) == 0 {
 		h.Claims, h.unclaimed = []Claim{AtLeastOnce}, true
 	}
 	if h.Record == nil && len(h.Input) == 0 {
@@ -184,7 +192,7 @@ func (h Hop) world(name string) World {
 		Servers:   Servers{BrokerConfigs: map[string]string{"log.cleaner.backoff.ms": "5000"}},
 	}
 	if len(h.Servers)+len(h.Fakes) > 0 {
-		w.Outside = h.serve
+		w.Outside, w.hop.serve = func() any { return h.serve(nil) }, h.serve
 	}
 	return w
 }

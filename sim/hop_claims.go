@@ -25,10 +25,11 @@ type delivery struct {
 // String names it: "orders -> topic invoices (group billing)".
 func (d delivery) String() string {
 	from := strings.Join(append([]string{cmp.Or(d.Request, d.Topic)}, d.Joins...), " + ")
+	to := d.names(func(h props.Holding) bool { return judged(h) || !d.infers() })
 	if d.Rest > 0 {
-		return fmt.Sprintf("%s -> %s (judged at rest)", from, d.names(judged))
+		return fmt.Sprintf("%s -> %s (judged at rest)", from, to)
 	}
-	return fmt.Sprintf("%s -> %s (group %s)", from, d.names(judged), model.Printable(d.Group))
+	return fmt.Sprintf("%s -> %s (group %s)", from, to, model.Printable(d.Group))
 }
 
 // Kinds of sinks.
@@ -91,6 +92,9 @@ type guarantee struct {
 
 // guarantees returns all that can be judged.
 func (d delivery) guarantees() (all []guarantee) {
+	if all = d.ofRules(); !d.infers() {
+		return append(all, d.ofKinds()...)
+	}
 	add := func(can bool, p func(props.Delivery) props.Property, claims ...Claim) {
 		if can {
 			all = append(all, guarantee{claims[0], d.claims(claims...), p(d.Delivery)})
@@ -127,6 +131,9 @@ func (d delivery) claim(w *World) {
 func (d delivery) testable() error {
 	no := func(format string, args ...any) error {
 		return errorf("%w: %s\nwithout faults:%s", ErrNotTested, wordsf(format, args...), props.HoldingLines(d.holdings))
+	}
+	if !d.infers() && (len(d.holdings) > 0 || len(d.unfed) == 0) { // otherwise it may be a join
+		return nil
 	}
 	fates, dead := d.Account(d.runs[0]).Records, 0
 	for _, h := range d.holdings {

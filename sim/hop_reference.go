@@ -67,7 +67,7 @@ func pacesFor(w World, s schedule.Schedule) (p *paces, name string, err error) {
 
 func (p *paces) at(pace Pace) World {
 	w, draw := p.world, p.world.Input
-	w.hop.referee, w.Rest.Expects = nil, true // no judge repeats these runs
+	w.hop.referee, w.hop.rules, w.Rest.Expects = nil, nil, true // no judge repeats these runs
 	if pace != UsualPace {
 		w.Processes, w.Topics = slices.Clone(w.Processes), slices.Clone(w.Topics)
 		w.Processes[0].Replicas = 1
@@ -243,7 +243,7 @@ func judgeBy(d props.Delivery, w World, res *Result) {
 func (r *referee) needsInput(w World, s schedule.Schedule) bool {
 	claimed := slices.ContainsFunc(w.Properties, func(p props.Property) bool { return ofState(p.Kind()) })
 	crash := len(s.Faults) == 1 && s.Faults[0].Action.Do == schedule.Kill
-	return !r.uniform || claimed || crash && r.any(func(h props.Holding) bool { return h.Compared })
+	return r.infers() && (!r.uniform || claimed || crash && r.any(func(h props.Holding) bool { return h.Compared }))
 }
 
 func ofState(kind props.Kind) bool { return kind == props.KindTotals || kind == props.KindValues }

@@ -21,6 +21,7 @@ type Tally struct {
 // sightings are what the runs add to a tally. Other processes send theirs as JSON.
 type sightings struct {
 	Compared int // runs
+	Ruled    int // runs in which the rules were checked
 	Doubt    string
 	Unread   bool
 	Faulty   []props.Holding // sinks that the first runs without faults do not have
@@ -28,6 +29,7 @@ type sightings struct {
 
 func (s *sightings) add(more sightings) {
 	s.Compared += more.Compared
+	s.Ruled += more.Ruled
 	s.Faulty = append(s.Faulty, otherSinks(more.Faulty, s.Faulty)...)
 	if more.Doubt != "" && (s.Doubt == "" || more.Unread && !s.Unread) {
 		s.Doubt, s.Unread = more.Doubt, more.Unread
@@ -82,6 +84,9 @@ func (t *Tally) Add(h *model.History) {
 	if t.d.Compares(h) {
 		t.seen.Compared++
 	}
+	if len(t.d.Rules) > 0 && props.RuleResult(h, t.d.Rules[0]) != nil {
+		t.seen.Ruled++
+	}
 	account := t.d.Account(h)
 	t.seen.add(sightings{Faulty: otherSinks(account.Sinks, t.d.holdings)})
 	for _, f := range account.Records {
@@ -121,6 +126,9 @@ const (
 // Answers returns one for each guarantee. If no record was lost, it says "exactly once" for "at most once".
 func (t *Tally) Answers() []Answer {
 	d := t.d
+	if !d.infers() {
+		return t.ruleAnswers()
+	}
 	least, most, state := t.answer(AtLeastOnce), t.answer(AtMostOnce), t.answer(SameState)
 	if least.Verdict == answerHeld && t.seen.Doubt != "" {
 		least.Verdict, least.More = answerUnknown, ": "+t.seen.Doubt
@@ -152,7 +160,7 @@ func (t *Tally) Answers() []Answer {
 	if least.Verdict == answerNotJudged && d.claims(ExactlyOnce) {
 		most = Answer{ExactlyOnce, true, state.Verdict, "; judged as " + string(SameState) + d.uncovered(ExactlyOnce)}
 	}
-	all := []Answer{least, most}
+	all := append(t.ruleAnswers(), least, most)
 	if d.ordered {
 		all = append(all, t.answer(InOrder), t.answer(LatestWins))
 	}

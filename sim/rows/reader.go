@@ -68,19 +68,28 @@ func (r Reader) Request(req *http.Request, body []byte) []model.SinkRow {
 }
 
 func (r Reader) body(req *http.Request, body []byte) []*node {
-	if !strings.HasPrefix(req.Header.Get("Content-Type"), "application/x-www-form-urlencoded") || json.Valid(body) {
+	fields, n := formOf(req, body), new(node)
+	if fields == nil {
 		return r.content("", body)
-	}
-	form, err := url.ParseQuery(string(body))
-	if err != nil {
-		return r.content("", body)
-	}
-	fields, n := make(map[string]any), new(node)
-	for name, values := range form {
-		fields[name] = strings.Join(values, " ")
 	}
 	r.take(n, "", fields, 0)
 	return []*node{n}
+}
+
+// formOf returns the fields of a body, or nil if it is no form.
+func formOf(req *http.Request, body []byte) map[string]any {
+	if !strings.HasPrefix(req.Header.Get("Content-Type"), "application/x-www-form-urlencoded") || json.Valid(body) {
+		return nil
+	}
+	form, err := url.ParseQuery(string(body))
+	if err != nil {
+		return nil
+	}
+	fields := make(map[string]any)
+	for name, values := range form {
+		fields[name] = strings.Join(values, " ")
+	}
+	return fields
 }
 
 // Call returns the rows of a call with this Key and Note.
