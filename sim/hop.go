@@ -113,6 +113,7 @@ const (
 	Results     = props.Results     // a record must have its rows there
 	DeadLetters = props.DeadLetters // a row there excuses missing results
 	Ignored     = props.Ignored     // logs, metrics, markers
+	Temporary   = props.Temporary   // it must be empty at the end, as an outbox
 )
 
 // Claim is a delivery guarantee.
@@ -128,7 +129,7 @@ const (
 
 	// SameState claims that sums, counts and other values end as in a run without faults. For sinks without IDs it is
 	// part of ExactlyOnce, and if no sink has IDs, of AtLeastOnce.
-	SameState Claim = "same state"
+	SameState Claim = props.SameStateClaim
 )
 
 // Claims returns all claims about records. [SameState] is not among them, since not every program has values.
@@ -218,7 +219,17 @@ func describeCall(r rows.Reader, e *model.Event) error {
 
 func (h Hop) reader() rows.Reader {
 	count := max(h.Records, h.flood) + input.ExtraIDs(h.With)
-	return rows.Reader{Decoder: decode.Decoder{Formats: h.Formats}, Count: count, Small: true}.With(h.schemas())
+	return rows.Reader{Decoder: decode.Decoder{Formats: h.Formats}, Count: count, Small: true, Keys: h.Keys()}.With(h.schemas())
+}
+
+// Keys returns the fields and headers that Sinks name as idempotency keys.
+func (h Hop) Keys() (names []string) {
+	for _, s := range h.Sinks {
+		if s.Key != "" {
+			names = including(names, s.Key)
+		}
+	}
+	return names
 }
 
 // NamingBy returns the naming of a world whose records have the IDs of a [Hop].

@@ -29,7 +29,7 @@ func (h Hop) check() error {
 		}
 	}
 	for _, s := range h.Sinks {
-		switch roles := []Role{Results, DeadLetters, Ignored}; {
+		switch roles := []Role{Results, DeadLetters, Ignored, Temporary}; {
 		case s.Name == "":
 			return wrongf(`%s: a sink has no name, such as "topic invoices"`, sinksField)
 		case s.Role != "" && !slices.Contains(roles, s.Role):

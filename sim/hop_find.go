@@ -63,7 +63,7 @@ func (h *Hop) findAsStated(name string, play runner) (World, delivery, error) {
 		f.d.Claims = append(f.d.Claims, string(sameTotals))
 	}
 	f.d.claim(&f.w)
-	f.w.hop.referee, f.w.hop.rules = &referee{delivery: f.d, uniform: f.d.Uniform()}, h.Rules
+	f.w.hop.referee, f.w.hop.rules = &referee{delivery: f.d, uniform: f.d.Uniform(), asked: make(map[string]bool)}, h.Rules
 	f.w.watch(f.d)
 	return f.w.Synced(), f.d, nil
 }
@@ -234,7 +234,7 @@ func otherAnswers(a, b *model.History) (server string) {
 
 // findSinks runs the program at other paces, and finds what all runs agree on.
 func (f *finder) findSinks() error {
-	f.paces.world = f.w
+	f.paces.world, f.paces.lingers = f.w, true
 	runs := []*model.History{f.seen}
 	// A join may work only with the one replica of the other paces.
 	if first := f.d.learn(f.seen); len(first.holdings)+len(f.d.Joins) > 0 && !stalled(f.seen) {
@@ -260,7 +260,7 @@ func (f *finder) findSinks() error {
 		}
 	}
 	f.d = d
-	err := cmp.Or(f.d.produces(), f.d.testable())
+	err := cmp.Or(f.d.produces(), f.d.hasKeys(), f.d.testable())
 	f.d.Reference = f.d.Reference.General()
 	return err
 }

@@ -57,6 +57,7 @@ var (
 	inputField      = field("Input", "--input TOPIC=FILE or --lookup")
 	sinksField      = field("Sinks", "--results or --rows")
 	resultsField    = field("Sinks", "--results")
+	keyField        = field("Sinks", "--key")
 	rulesField      = field("Rules", "--rule")
 	rowsField       = field("Sinks", "--rows")
 

@@ -23,6 +23,8 @@ type Reader struct {
 	First, Count int
 	// Small says that IDs may be numbers of 32 bits: see [Int32]. Without a Count, one in 400 checksums looks like one.
 	Small bool
+	// Keys are fields or headers of HTTP requests that may have an idempotency key.
+	Keys []string
 
 	schemas Schemas
 }
@@ -64,7 +66,7 @@ func (r Reader) Request(req *http.Request, body []byte) []model.SinkRow {
 	for _, name := range slices.Sorted(maps.Keys(req.Header)) {
 		outer.ids = slices.AppendSeq(outer.ids, r.find(strings.Join(req.Header[name], " "), false))
 	}
-	return rowsOf(&outer, r.body(req, body))
+	return r.addKeys(rowsOf(&outer, r.body(req, body)), req, body)
 }
 
 func (r Reader) body(req *http.Request, body []byte) []*node {
