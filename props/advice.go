@@ -37,14 +37,6 @@ func (l *ledger) unlessKeyed(rows []*row) *Correction {
 	}
 }
 
-// unlessOverwrites is for a row that a later record of its own key has replaced.
-func (l *ledger) unlessOverwrites(r *row, s *source) *Correction {
-	if !r.in.hasKey(s.key) {
-		return nil
-	}
-	return &Correction{If: r.Target + " keeps only the latest", Uncovers: "overwritten rows", Sink: Sink{Name: r.Target, Latest: true}}
-}
-
 // unlessParked is for a lost record with a row in a server or a table that is written only under faults.
 func (l *ledger) unlessParked(r *row) *Correction {
 	if l.Reference.all.Sinks[r.Target] != nil || l.statement(r.Target).Role != "" || reportName.MatchString(r.Target) {

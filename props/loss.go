@@ -3,6 +3,7 @@ package props
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/hopcheck/hopcheck/model"
 )
@@ -29,14 +30,17 @@ func (j judge) conclude(f *Fate, s *source, sinks []string) {
 		switch {
 		case j.Reference == nil:
 		case r.Replaced && j.role(r.Target) == Results && slices.Contains(sinks, r.Target) && !j.counts(r, s):
-			f.Overwritten, f.unlessLost, overwritten = r.until, j.unlessOverwrites(r, s), r.Target
+			f.Overwritten, overwritten = r.until, r.Target
 			f.lacks = "no effect in " + r.Target + " any more: " + r.Place + " was overwritten or removed"
 		case j.role(r.Target) == Ignored && r.style != topic:
 			f.unlessLost = cmp.Or(f.unlessLost, j.unlessParked(r))
 		}
 	}
+	if i := slices.IndexFunc(j.resultSinks, func(sink string) bool { return j.mayHaveReplaced(s, sink) }); i >= 0 {
+		overwritten = j.resultSinks[i]
+	}
 	switch seen := f.seen("%s, even without faults", f.lacks); {
-	case !j.lostByGuess(s):
+	case !j.lostByGuess(s, overwritten):
 		f.Lost, f.Doubt = true, earlier
 	case overwritten != "":
 		f.ask(j.askLatest(seen, overwritten))
@@ -45,16 +49,29 @@ func (j judge) conclude(f *Fate, s *source, sinks []string) {
 	}
 }
 
-// lostByGuess reports whether nothing shows that a record should have an effect. No run without faults has one, the user has
-// not named the sinks of results, and the program has not tried to write it.
-func (j judge) lostByGuess(s *source) bool {
+// mayHaveReplaced reports whether a sink is the table of a fake that has got a record, and may have replaced its row. It
+// cannot have if each row has its ID in its key.
+func (j judge) mayHaveReplaced(s *source, sink string) bool {
+	return len(s.requests) > 0 && !j.statement(sink).Latest && slices.ContainsFunc(j.bySink[sink], func(r *row) bool {
+		return r.style == table && (r.ID == "" || !strings.Contains(r.Key, r.ID))
+	})
+}
+
+// lostByGuess reports whether nothing shows that a record should have an effect: no run without faults has one, the user has
+// not named the sinks of results, and no server has refused or dropped it. If the record was overwritten in a sink, it is enough that
+// some record has no effect in any run, because it depends on their order which ones stay.
+func (j judge) lostByGuess(s *source, overwritten string) bool {
 	want, exact := j.expected(s)
 	stated := slices.ContainsFunc(j.resultSinks, func(sink string) bool { return j.statement(sink).results() })
-	if !exact || want.Rows != nil || stated || s.refused || s.unusual {
+	if !exact || stated || s.refused || s.unusual {
 		return false
 	}
-	// A database also gets the ID in a condition, or in an insert that it is meant to skip.
-	return !slices.ContainsFunc(s.requests, func(r *row) bool { return !r.stored }) && !j.writeFailed(s)
+	if overwritten != "" && !j.Filters && slices.ContainsFunc(j.Reference.all.Records, func(e expected) bool { return e.Rows == nil }) {
+		return true
+	}
+	// A database also gets an ID in a condition, or in an insert that it is meant to skip.
+	dropped := overwritten == "" && slices.ContainsFunc(s.requests, func(r *row) bool { return !r.stored })
+	return want.Rows == nil && !dropped && !j.writeFailed(s)
 }
 
 // writeFailed reports whether the run has no fault, and a write with the ID of a record has failed.

@@ -203,6 +203,9 @@ func (s *study) findState(sink string) {
 		varying = slices.DeleteFunc(varying, func(f string) bool { return f == "" || !inner(f) || slices.Contains(compared, f) })
 		known.LeftOut = slices.Compact(slices.Sorted(slices.Values(varying)))
 	}
+	if len(stated.Varying) > 0 && !known.IDs && !slices.ContainsFunc(compared, func(f string) bool { return f != "" && inner(f) }) {
+		clear(stable) // that the rows are there says nothing about their sums
+	}
 	if known.IDs || len(stable) > 0 {
 		maps.Copy(stable, s.findFilled(sink))
 	}

@@ -246,6 +246,8 @@ func (d delivery) uncovered(c Claim) string {
 			names = append(names, h.Name)
 		case h.Unsure != "" && (c == AtLeastOnce || c == ExactlyOnce):
 			names = append(names, h.Unsure+" in "+h.Name)
+		case !h.IDs && h.Kind() == props.TopicSink && slices.ContainsFunc(d.Sinks, func(s Sink) bool { return s.Latest && s.Names(h.Name) }):
+			names = append(names, "earlier records of a key in "+h.Name)
 		}
 	}
 	if names = append(names, d.waived()...); len(names) == 0 {

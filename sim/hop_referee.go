@@ -76,13 +76,13 @@ func judgeBy(d props.Delivery, w World, res *Result) {
 	res.Broken = w.Judge(res.History)
 }
 
-// needsInput reports whether a run needs a reference for its own input. Values that are not claimed are compared after
-// single faults, which share a few inputs. A strict test compares them in every run.
+// needsInput reports whether a run needs a reference for its own input. Values that are not claimed are compared after no fault or
+// a single one: these runs share a few inputs. A strict test compares them in every run.
 func (r *referee) needsInput(w World, s schedule.Schedule) bool {
 	claimed := slices.ContainsFunc(w.Properties, func(p props.Property) bool { return ofState(p.Kind()) })
 	values := r.any(func(h props.Holding) bool { return h.Compared }) ||
 		slices.ContainsFunc(r.holdings, func(h props.Holding) bool { return h.Database && h.Role == Ignored && !h.IDs })
-	return r.infers() && (!r.uniform || claimed || values && (r.Strict || len(s.Faults) == 1))
+	return r.infers() && (!r.uniform || claimed || values && (r.Strict || len(s.Faults) <= 1))
 }
 
 func ofState(kind props.Kind) bool { return kind == props.KindTotals || kind == props.KindValues }
