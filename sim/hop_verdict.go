@@ -20,18 +20,14 @@ type Tally struct {
 
 // sightings are what the runs add to a tally. Other processes send theirs as JSON.
 type sightings struct {
-	Compared  int // runs
-	Ruled     int // runs in which the rules were checked
-	Doubt     string
-	Unread    bool
-	Faulty    []props.Holding // sinks that the first runs without faults do not have
-	Questions []Question      // also about what is not claimed
+	Compared int // runs
+	Doubt    string
+	Unread   bool
+	Faulty   []props.Holding // sinks that the first runs without faults do not have
 }
 
 func (s *sightings) add(more sightings) {
 	s.Compared += more.Compared
-	s.Ruled += more.Ruled
-	s.Questions = props.WithQuestions(s.Questions, more.Questions...)
 	s.Faulty = append(s.Faulty, otherSinks(more.Faulty, s.Faulty)...)
 	if more.Doubt != "" && (s.Doubt == "" || more.Unread && !s.Unread) {
 		s.Doubt, s.Unread = more.Doubt, more.Unread
@@ -83,16 +79,13 @@ func (d delivery) lostAtOnePace() string {
 
 // Add counts a run.
 func (t *Tally) Add(h *model.History) {
-	review := t.d.Review(h)
-	if review.Compared {
+	if t.d.Compares(h) {
 		t.seen.Compared++
 	}
-	if len(t.d.Rules) > 0 && props.RuleResult(h, t.d.Rules[0]) != nil {
-		t.seen.Ruled++
-	}
-	t.seen.add(sightings{Faulty: otherSinks(review.Sinks, t.d.holdings), Questions: append(review.Questions, t.d.Unwritten(h)...)})
-	for _, f := range review.Records {
-		if f.Unread {
+	account := t.d.Account(h)
+	t.seen.add(sightings{Faulty: otherSinks(account.Sinks, t.d.holdings)})
+	for _, f := range account.Records {
+		if f.Doubt != "" {
 			t.seen.add(sightings{Doubt: fmt.Sprintf("%s may be lost: %s", f.Position, f.Doubt), Unread: f.Unread})
 		}
 	}
@@ -126,14 +119,8 @@ const (
 )
 
 // Answers returns one for each guarantee. If no record was lost, it says "exactly once" for "at most once".
-func (t *Tally) Answers() []Answer { return t.withQuestions(t.answers()) }
-
-// answers is [Tally.Answers] if each guess is right.
-func (t *Tally) answers() []Answer {
-	d, stated := t.d, t.ruleAnswers()
-	if !d.infers() {
-		return append(stated, t.answersTo(d.ofKinds(), d.ofTemporaries())...)
-	}
+func (t *Tally) Answers() []Answer {
+	d := t.d
 	least, most, state := t.answer(AtLeastOnce), t.answer(AtMostOnce), t.answer(SameState)
 	if least.Verdict == answerHeld && t.seen.Doubt != "" {
 		least.Verdict, least.More = answerUnknown, ": "+t.seen.Doubt
@@ -147,7 +134,7 @@ func (t *Tally) answers() []Answer {
 	case state.Verdict == answerHeld && t.seen.Compared == 0:
 		state.Verdict, state.More = answerUnknown, ": no run could be compared"
 	case state.Verdict == answerHeld:
-		state.More = "; " + count(t.seen.Compared, "run") + " compared" + state.More
+		state.More = "; " + count(t.seen.Compared, "run") + " compared"
 	}
 	// Exactly once must not hold above a sum that is wrong.
 	if least.Verdict == answerHeld && !d.claims(AtMostOnce) {
@@ -165,18 +152,14 @@ func (t *Tally) answers() []Answer {
 	if least.Verdict == answerNotJudged && d.claims(ExactlyOnce) {
 		most = Answer{ExactlyOnce, true, state.Verdict, "; judged as " + string(SameState) + d.uncovered(ExactlyOnce)}
 	}
-	all := append(stated, least, most)
+	all := []Answer{least, most}
 	if d.ordered {
 		all = append(all, t.answer(InOrder), t.answer(LatestWins))
 	}
-	return slices.Concat(all, t.answersTo(d.ofRequests(), d.ofKinds(), d.ofTemporaries()), d.blindWrites(), []Answer{state})
-}
-
-func (t *Tally) answersTo(lists ...[]guarantee) (all []Answer) {
-	for _, g := range slices.Concat(lists...) {
+	for _, g := range append(d.ofRequests(), d.ofKinds()...) {
 		all = append(all, t.answer(g.claim))
 	}
-	return all
+	return append(append(all, d.blindWrites()...), state)
 }
 
 func (t *Tally) answer(c Claim) Answer {
@@ -246,14 +229,29 @@ func (t *Tally) text(w World, report *Report) string {
 	return b.String()
 }
 
-// writeSinks writes what the sinks of a hop hold after a failure, and the advice if it may rest on a guess.
+// writeSinks writes what the sinks of a hop hold after a failure, and the statement that would correct an inference
+// on which it rests.
 func writeSinks(b *strings.Builder, h *model.History, broken []props.Broken) {
 	d, ok := props.DeliveryIn(h)
 	if !ok {
 		return
 	}
 	fmt.Fprintf(b, "\nat the end, after %s:%s\n", count(countInput(h, d.Topic), "record"), props.HoldingLines(d.Account(h).Sinks))
-	if len(broken) > 0 && Advice(broken[0], nil) != "" {
-		b.WriteString(Advice(broken[0], nil) + "\n")
+	if len(broken) > 0 && broken[0].Unless != nil {
+		fmt.Fprintf(b, "If %s, add to the Hop:\n  %s,\n", broken[0].Unless.If, goStatement(*broken[0].Unless))
 	}
+}
+
+// goStatement returns a correction as a field of a [Hop].
+func goStatement(c props.Correction) string {
+	says := "Latest: true"
+	switch {
+	case c.Filters:
+		return "Filters: true"
+	case c.Sink.Role != "":
+		says = "Role: sim." + map[Role]string{Results: "Results", DeadLetters: "DeadLetters", Ignored: "Ignored"}[c.Sink.Role]
+	case c.Sink.Varying != nil:
+		says = fmt.Sprintf("Varying: %#v", c.Sink.Varying)
+	}
+	return fmt.Sprintf("Sinks: []sim.Sink{{Name: %q, %s}}", c.Sink.Name, says)
 }
