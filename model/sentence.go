@@ -140,6 +140,8 @@ func (e *Event) found() string {
 	switch {
 	case e.Op == "commit":
 		return e.Group + " has committed" + e.about()
+	case e.Op == Rule:
+		return fmt.Sprintf("rule %q, bad rows: %d", e.Key, e.Count("bad"))
 	case e.Op == Table && e.Sink != "":
 		return fmt.Sprintf("%s, rows: %d", e.Sink, len(e.Rows))
 	case e.Op == RowVersion && e.Does == Removes:

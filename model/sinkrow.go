@@ -25,6 +25,14 @@ type SinkRow struct {
 // Outer begins the name of a field that says where a row is: see [SinkRow].
 const Outer = "@"
 
+// KeyField returns the name under which the rows of a request have a digest of its idempotency key, if the user has said
+// that the key is in this field or header.
+func KeyField(name string) string { return Outer + "once." + name }
+
+// Rule is the Op of an [Observe] event with the result of a user's rule. Key is the name of the rule. The count "bad"
+// says how many rows break it, and Note has the first of them, each on a line.
+const Rule = "rule"
+
 // Table is the Op of an [Observe] event with all Rows of a table. Sink names the table. Key is the address of its
 // server, if it has one: the table then says what the requests to this server have stored.
 const Table = "table"

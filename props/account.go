@@ -47,6 +47,19 @@ type Fate struct {
 	fallback   string // the sink that has what it lacks
 	unlessLost *Correction
 	repeats    []repeat
+	asks       []Question
+}
+
+// ask notes a question. If it is about a loss, that loss is in doubt.
+func (f *Fate) ask(q Question) {
+	if f.Unknown, f.asks = true, append(f.asks, q); q.About[0] == KindLost {
+		f.Doubt = cmp.Or(f.Doubt, q.Seen)
+	}
+}
+
+// seen begins a sentence about the record: "orders/0@7 has no effect anywhere".
+func (f *Fate) seen(format string, args ...any) string {
+	return fmt.Sprintf("%s has %s", f.Position, fmt.Sprintf(format, args...))
 }
 
 func (f Fate) written() bool { return len(f.Effects) > 0 }
@@ -59,9 +72,11 @@ type repeat struct {
 }
 
 // Account compares what the sinks hold at the end of a run with what they should hold.
-func (d Delivery) Account(h *model.History) (a Account) {
-	l := d.of(h).read(h)
-	j := judge{ledger: l, all: l.sinks(), resultSinks: l.results(), waiting: l.waiting(), rested: d.Rest > 0 && unfinished(h) == nil}
+func (d Delivery) Account(h *model.History) (a Account) { return d.of(h).read(h).account() }
+
+func (l *ledger) account() (a Account) {
+	j := judge{ledger: l, all: l.sinks(), resultSinks: l.results(), waiting: l.waiting(), rested: l.Rest > 0 && unfinished(l.h) == nil}
+	j.logs = slices.DeleteFunc(slices.Clone(j.resultSinks), func(sink string) bool { return !l.mayBeLog(sink) })
 	if a.Sinks = l.inventory(); !l.audit.Ran() || l.Reference != nil && len(j.resultSinks) == 0 {
 		return a
 	}
@@ -78,6 +93,7 @@ func (d Delivery) Account(h *model.History) (a Account) {
 type judge struct {
 	*ledger
 	all, resultSinks []string
+	logs             []string          // those of resultSinks that may be logs
 	waiting          map[string]string // topics by ID
 	sameMemory       map[*source]bool
 	rested           bool
@@ -100,21 +116,17 @@ func (j judge) fate(s *source) Fate {
 		}
 	}
 	if len(dead) > 0 && len(results) > 0 && s.resent == nil && j.Reference != nil && len(want.Rows[dead[0].Target]) == 0 {
-		f.Extra = append(f.Extra, dead[0].Effect)
-		f.repeats = append(f.repeats, repeat{
-			"a result in " + results[0].Target + " and a dead letter in " + dead[0].Target, []*row{results[0], dead[0]},
-			j.unlessIgnored(dead[0].Target, "dead letters"),
-		})
+		j.repeat(&f, repeat{says: "a result in " + results[0].Target + " and a dead letter in " + dead[0].Target, rows: []*row{results[0], dead[0]}}, dead[:1])
 	}
 	if two := j.inTwoSinks(s, len(short) == 0); two != nil {
-		f.Extra = append(f.Extra, two[1].Effect)
-		f.repeats = append(f.repeats, repeat{
-			"a result both in " + two[0].Target + " and in " + two[1].Target, two, j.unlessIgnored(two[1].Target, "results"),
-		})
+		j.repeat(&f, repeat{says: "a result both in " + two[0].Target + " and in " + two[1].Target, rows: two}, two[1:])
 	}
 	f.Repeated, f.fallback = len(f.repeats) > 0, j.fallback(s, short)
 	switch {
-	case f.DeadLetter || f.Filtered, f.fallback != "" && j.role(f.fallback) == Results:
+	case f.DeadLetter:
+		j.askIfParked(&f, s, dead, short)
+		f.lacks = ""
+	case f.Filtered, f.fallback != "" && j.role(f.fallback) == Results:
 		f.lacks = ""
 	case s.failed():
 		j.concludeFailed(&f, s, short)
@@ -123,8 +135,28 @@ func (j judge) fate(s *source) Fate {
 		j.conclude(&f, s, j.all)
 	case len(short) > 0:
 		j.conclude(&f, s, short)
+	case j.due(s):
+		j.askIfUnmarked(&f, s)
 	}
 	return f
+}
+
+// repeat adds rows that are too many to f. It asks instead if their sink may have no results and no dead letters.
+func (j judge) repeat(f *Fate, x repeat, extra []*row) {
+	for _, r := range slices.Concat(extra, x.rows) {
+		switch sink := r.Target; {
+		case j.guessed(sink, DeadLetters):
+			f.ask(askDeadLetters(KindDuplicate, f.seen("%s", strings.Replace(x.says, "a dead letter in", "a row in", 1)), sink))
+			return
+		case slices.Contains(j.logs, sink):
+			f.ask(j.askResults(KindDuplicate, f.seen("%s", x.says), sink))
+			return
+		}
+	}
+	f.repeats = append(f.repeats, x)
+	for _, r := range extra {
+		f.Extra = append(f.Extra, r.Effect)
+	}
 }
 
 // unlimited is the most rows of a record in a sink whose count is not known.
@@ -186,9 +218,15 @@ func (j judge) compare(f *Fate, s *source, sink string) bool {
 		missing, extra = max(least-has, 0), held[min(most, len(held)):]
 	}
 	if j.remembers(sink) && !j.sameMemory[s] {
-		f.Unknown = f.Unknown || missing > 0
+		strictly, tooMany := missing, len(extra) > 0
 		if missing = max(known.Least-has, 0); len(held) <= known.Most && distinct(held, known.Carried) {
 			extra = nil
+		}
+		seen := f.seen("%s in %s, and %d without faults. Its rows there depend on earlier records", plural(has, "row"), sink, least)
+		if f.Unknown = f.Unknown || strictly > 0; strictly > missing && j.due(s) && !f.DeadLetter {
+			f.ask(j.askResults(KindLost, seen, sink))
+		} else if tooMany && extra == nil {
+			f.ask(j.askResults(KindDuplicate, seen, sink))
 		}
 	}
 	if len(extra) > 0 && j.statement(sink).Latest && (held[0].style == topic || held[0].style == appended) {
@@ -202,24 +240,22 @@ func (j judge) compare(f *Fate, s *source, sink string) bool {
 		} else if most > 1 {
 			x.says += fmt.Sprintf(", not %d", most)
 		}
-		if len(j.resultSinks) > 1 {
-			x.unless = j.unlessIgnored(sink, "results")
-		}
-		f.repeats = append(f.repeats, x)
-		for _, r := range extra {
-			f.Extra = append(f.Extra, r.Effect)
-		}
+		x.unless = j.unlessKeyed(held)
+		j.repeat(f, x, extra)
 	}
 	if missing == 0 || j.role(sink) == DeadLetters && j.succeeded(s) {
+		return false
+	}
+	if slices.Contains(j.logs, sink) {
+		if j.due(s) && !s.failed() && !f.DeadLetter {
+			f.ask(j.askResults(KindLost, f.seen("%d of %s in %s", least-missing, plural(least, "row"), sink), sink))
+		}
 		return false
 	}
 	if f.lacks == "" {
 		f.lacks = "no effect in " + sink
 		if has > 0 {
 			f.lacks = fmt.Sprintf("%d of %d rows in %s", least-missing, least, sink)
-		}
-		if len(j.resultSinks) > 1 {
-			f.unlessLost = j.unlessIgnored(sink, "results")
 		}
 	}
 	return true
@@ -247,88 +283,10 @@ func (j judge) lacksAll(f *Fate, s *source, short []string) {
 	}); len(short) == 0 {
 		short = stated
 	}
-	f.lacks, f.unlessLost = "no effect anywhere", nil
+	f.lacks = "no effect anywhere"
 	if len(short) == 1 || len(short) > 1 && len(s.rows) > 0 {
 		f.lacks = "no effect in " + list(short)
 	}
-	if want, exact := j.expected(s); exact && want.Silent {
-		f.unlessLost = &Correction{If: "the program skips some records on purpose", Filters: true}
-	}
-}
-
-// conclude decides whether a record that lacks rows in some sinks is lost.
-func (j judge) conclude(f *Fate, s *source, sinks []string) {
-	log := j.audit.Log(j.Topic, s.Partition)
-	compacted := j.Compacted && log != nil && j.stored(s) == nil
-	reported := log != nil && s.Offset < log.Start && anyEvent(j.h, func(e *model.Event) bool {
-		return e.Kind == model.Alert && e.Proc != "" && e.Seq > s.seq
-	})
-	if !j.due(s) || compacted || reported {
-		return
-	}
-	if f.Waits = j.waiting[s.id]; f.Waits != "" && !j.rested {
-		return
-	}
-	if f.Doubt, f.Unread = j.doubt(s, sinks); f.Doubt == "" && f.fallback != "" {
-		f.Doubt = "its data went to " + f.fallback + " instead. If that sink holds results, state it"
-	}
-	if f.Doubt != "" {
-		f.Unknown = true
-		return
-	}
-	f.Lost = true
-	for _, r := range s.rows {
-		switch {
-		case j.Reference == nil:
-		case r.Replaced && j.role(r.Target) == Results && slices.Contains(sinks, r.Target) && !j.counts(r, s):
-			f.Overwritten = r.until
-			f.lacks = "no effect in " + r.Target + " any more: " + r.Place + " was overwritten or removed"
-			f.unlessLost = &Correction{If: r.Target + " keeps only the latest", Sink: Sink{Name: r.Target, Latest: true}}
-		case j.role(r.Target) == Ignored && j.statement(r.Target).Role == "" && r.style != topic:
-			f.unlessLost = &Correction{If: r.Target + " holds dead letters", Sink: Sink{Name: r.Target, Role: DeadLetters}}
-		}
-	}
-}
-
-// doubt says why a record that seems to lack rows in some sinks may not be lost.
-func (j judge) doubt(s *source, sinks []string) (why string, unread bool) {
-	if len(j.audit.Failed) > 0 {
-		return "something could not be read at the end of the run", true
-	}
-	want, exact := j.expected(s)
-	for _, sink := range j.all {
-		known, role := j.learnt(sink), j.role(sink)
-		// A record that is found without faults does not hide in a sink that never shows IDs.
-		if role == DeadLetters || role == Results && slices.Contains(sinks, sink) && (known.IDs || want.Rows == nil) {
-			trusted := role == Results && known.Sealed && known.Unread == "" && known.Least > 0 && j.named(sink)
-			if why := cmp.Or(known.Unread, j.unread(sink, false)); why != "" && !trusted {
-				return why, true
-			}
-		}
-	}
-	if left := j.rowsAs(s, Temporary); len(left) > 0 && !(j.rested && left[0].stored) { // no relay will take it any more
-		return "it is left in " + model.Printable(left[0].Place) + ", which the program removes in runs without faults", false
-	}
-	optional := !slices.ContainsFunc(sinks, func(sink string) bool { return j.learnt(sink).Least > 0 || j.statement(sink).Rows > 0 })
-	if optional && want.Rows != nil && j.hasResult(s, j.resultSinks) && (j.succeeded(s) || j.unmoved(s)) {
-		return "it has a result in another sink than without faults", false
-	}
-	if j.Filters && (!exact || want.Silent) && !j.hasResult(s, j.resultSinks) {
-		return "runs without faults do not agree on whether it is filtered", false
-	}
-	return "", false
-}
-
-// named reports whether all data in a sink has an ID, at least in its name.
-func (l *ledger) named(sink string) bool {
-	return !slices.ContainsFunc(l.bySink[sink], func(r *row) bool { return !r.Replaced && len(r.of) == 0 })
-}
-
-func (l *ledger) unlessIgnored(sink, holds string) *Correction {
-	if s := l.statement(sink); s.Role != "" || s.Rows > 0 || l.Reference == nil {
-		return nil
-	}
-	return &Correction{If: sink + " holds no " + holds, Sink: Sink{Name: sink, Role: Ignored}}
 }
 
 // waiting returns the records that are in one of the program's own topics, and that no group has committed there.

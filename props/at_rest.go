@@ -2,7 +2,6 @@ package props
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -28,14 +27,6 @@ func (j judge) due(s *source) bool {
 		return j.rested
 	}
 	return s.Offset < j.audit.Committed(j.Group, s.Topic, s.Partition).Offset
-}
-
-// positionName has the usual words for a place where a program notes how far it has come.
-var positionName = regexp.MustCompile(`(?i)(^|[^a-z])(offset|checkpoint|cursor|watermark|lease|(shed)?lock)s?($|[^a-z])`)
-
-// keepsPositions reports whether a sink is such a place. It may end otherwise than without faults.
-func (l *ledger) keepsPositions(sink string, known *learnt) bool {
-	return l.Rest > 0 && (known == nil || !known.IDs) && positionName.MatchString(sink)
 }
 
 func (d Delivery) lostAtRest() Property {

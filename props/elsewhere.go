@@ -3,7 +3,6 @@ package props
 import (
 	"maps"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 )
@@ -47,9 +46,6 @@ func (s learnt) fits(r *row) bool {
 	}
 	return len(s.Common) > 1 || len(names) == len(s.Common)
 }
-
-// reportName has the usual words for a place that is told about errors.
-var reportName = regexp.MustCompile(`(?i)(^|[^a-z])(error|exception|alert|log|metric|trace|tracker|sentry)s?($|[^a-z])`)
 
 // fallbacks returns the rows of a record that may stand for its rows in a sink.
 func (j judge) fallbacks(s *source, sink string) (rows []*row) {

@@ -55,13 +55,12 @@ func (l *ledger) atomic(sink string) bool {
 
 // concludeFailed decides whether a request without 2xx is done in part. short are the sinks where it lacks rows.
 func (j judge) concludeFailed(f *Fate, s *source, short []string) {
-	short = slices.DeleteFunc(short, func(sink string) bool { return !j.atomic(sink) })
-	has := slices.DeleteFunc(j.rowsAs(s, Results), func(r *row) bool { return !j.atomic(r.Target) })
+	short = slices.DeleteFunc(short, func(sink string) bool { return !j.atomic(sink) || j.mayBeLog(sink) })
+	has := slices.DeleteFunc(j.rowsAs(s, Results), func(r *row) bool { return !j.atomic(r.Target) || j.mayBeLog(r.Target) })
 	if f.lacks = ""; len(short) == 0 || len(has) == 0 || !j.rested {
 		return
 	}
-	if f.Doubt, f.Unread = j.doubt(s, short); f.Doubt != "" || f.fallback != "" {
-		f.Unknown = true
+	if j.doubt(f, s, short) {
 		return
 	}
 	lacks := "none"
@@ -69,7 +68,6 @@ func (j judge) concludeFailed(f *Fate, s *source, short []string) {
 		lacks = "too few"
 	}
 	f.Partial, f.lacks = true, fmt.Sprintf("an effect in %s and %s in %s", has[0].Target, lacks, short[0])
-	f.unlessLost = j.unlessIgnored(has[0].Target, "results")
 }
 
 // checkRequests describes the requests with some fate.

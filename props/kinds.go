@@ -18,6 +18,8 @@ const (
 	KindResent    Kind = "resent"     // [OncePerEvent]
 	KindPartial   Kind = "partial"    // [Partial]
 	KindAborted   Kind = "aborted"    // [AbortedInput]
+	KindLeft      Kind = "left"       // [Left]
+	KindRule      Kind = "rule"       // [Rule]
 	KindDrains    Kind = "drains"     // all input of a world is processed
 	KindCrashLoop Kind = "crash-loop" // no process keeps restarting with the same error
 )

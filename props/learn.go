@@ -124,7 +124,8 @@ func (s *study) findSinks() {
 		// The earlier input may not have had two records with one key.
 		known.Latest, known.AnyKey, known.Skips = known.Latest || now.Latest, known.AnyKey || now.AnyKey, known.Skips || now.Skips
 		known.IDs = known.IDs || slices.ContainsFunc(rows, func(r *row) bool { return len(r.of) > 0 })
-		known.Atomic = s.runs[0].atomic(sink)
+		known.Atomic, known.Stored = s.runs[0].atomic(sink), rows[0].stored
+		known.Keeps = (known == now || known.Keeps) && !known.Emptied && s.keeps(sink)
 		s.ref.Sinks[sink] = known
 	}
 }

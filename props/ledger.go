@@ -44,6 +44,8 @@ type source struct {
 	rows      []*row // without requests
 	requests  []*row
 	resent    *source // its second copy, if such input was requested
+	unusual   bool    // it is of a kind that was requested, such as a large record
+	refused   bool    // a server has dropped a write with its ID, because it knew the idempotency key
 
 	answer *model.Event // of an HTTP request, or nil
 }
@@ -103,7 +105,7 @@ func (d Delivery) read(h *model.History) *ledger {
 func (l *ledger) readInput() {
 	for e := range model.Appends(l.h, l.Topic) {
 		s := &source{Position: e.Position(), id: e.Record.ID, key: e.Record.Key, seq: e.Event.Seq}
-		s.tombstone = e.Record.Digest == emptyDigest
+		s.tombstone, s.unusual = e.Record.Digest == emptyDigest, e.Record.Class != ""
 		if strings.Contains(s.id, And) { // it refers to earlier records
 			s.id = slices.Max(strings.Split(s.id, And))
 		}

@@ -39,6 +39,9 @@ func (l *ledger) readCalls(known []string) {
 			l.add(r, data)
 			continue
 		}
+		if key := l.statedKey(r, data); key != "" && m.Does == model.Adds {
+			m.Place = key
+		}
 		r.placed = m.Place != ""
 		if len(data) == 0 && l.Reference != nil && (m.Does == model.Adds || m.Does == model.Replaces) {
 			r.blank, data = true, make([]model.SinkRow, 1)
@@ -50,8 +53,22 @@ func (l *ledger) readCalls(known []string) {
 		case m.Place == "" || !added[once]:
 			added[once] = true
 			l.add(r, data)
+		default:
+			for _, one := range data {
+				if s := l.byID[one.ID]; s != nil {
+					s.refused = true
+				}
+			}
 		}
 	}
+}
+
+// statedKey returns the idempotency key of a request, if the user has said where it is.
+func (l *ledger) statedKey(r row, data []model.SinkRow) string {
+	if len(data) == 0 || !slices.ContainsFunc(l.Sinks, func(s Sink) bool { return s.Key != "" }) {
+		return ""
+	}
+	return data[0].Fields[model.KeyField(l.about(r.Sink+r.path).Key)]
 }
 
 // serves reports whether a server that listens at an address gets the requests to another. A local one gets all

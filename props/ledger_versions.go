@@ -1,7 +1,6 @@
 package props
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
@@ -64,9 +63,6 @@ func (l *ledger) reaches(request *row, sink string) bool {
 		return unknown || writer.Op == call.Op && writer.Sink == call.Sink
 	})
 }
-
-// failuresName has the usual words for a table that keeps records for later. One named "errors" may only report them.
-var failuresName = regexp.MustCompile(`(?i)fail|reject|park|poison|quarantin|unprocessed`)
 
 // unwritten reports whether a sink is a table of a database that the run has left as it was. Its rows are not known.
 func (l *ledger) unwritten(sink string) bool {

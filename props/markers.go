@@ -24,6 +24,8 @@ func (s *study) findMarkers() {
 	for sink, rows := range l.bySink {
 		note, known := notes[rows[0].Sink+rows[0].path], s.ref.Sinks[sink]
 		switch role, _ := l.roleAndReason(sink); {
+		case role == Ignored && l.statement(sink).Role == Ignored && rows[0].stored && !withoutData(rows, known.IDs):
+			byNote[""] = append(byNote[""], sink) // to ignore the results does not make results of markers
 		case role != Results && role != Temporary:
 		case note != "" && !l.statement(sink).results() && withoutData(rows, known.IDs):
 			byNote[note] = append(byNote[note], sink)
@@ -41,6 +43,16 @@ func (s *study) findMarkers() {
 	}
 	for _, l := range s.ledgers() {
 		clear(l.roles)
+	}
+}
+
+// countMarkers notes how many markers without IDs all runs end with.
+func (s *study) countMarkers(sink string) {
+	const name = rowsIn + " "
+	if known := s.ref.Sinks[sink]; known.Markers && !known.IDs && !positionName.MatchString(sink) {
+		if m := s.agreed(sink, name, statesOf(s.runs, sink)); m != nil {
+			s.expect(sink, state{name: m})
+		}
 	}
 }
 

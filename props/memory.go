@@ -16,7 +16,7 @@ func (d Delivery) NeedsTail() bool {
 	return slices.ContainsFunc(l.sinks(), func(sink string) bool {
 		s := l.learnt(sink)
 		rows := s.IDs && !s.Uncounted && (s.Least != 1 || s.Most != 1)
-		return l.role(sink) == Results && (rows || !s.IDs && s.Values && !s.Running && isTopic(sink))
+		return l.role(sink) == Results && (rows || !s.IDs && s.Values && isTopic(sink))
 	})
 }
 

@@ -54,6 +54,8 @@ type learnt struct {
 	Markers   bool     `json:"markers,omitempty"`   // its rows only say that a record was seen
 	Aside     bool     `json:"aside,omitempty"`     // it has no IDs, and may be no state: lookups, metrics, notices
 	Atomic    bool     `json:"atomic,omitempty"`    // see Holding
+	Stored    bool     `json:"stored,omitempty"`    // it is in a database
+	Keeps     bool     `json:"keeps,omitempty"`     // it removes a row only for a later record of its key
 }
 
 // expected is what one record has.

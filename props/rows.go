@@ -27,6 +27,8 @@ func (l *ledger) has(s *source, sink string) int {
 	switch known := l.learnt(sink); {
 	case !known.Latest && len(held) > 0:
 		return len(held)
+	case len(held) == 0 && len(gone) > 0 && l.wronglyRemoved(gone[len(gone)-1], s) && l.lateDelete(gone[len(gone)-1], s) == nil:
+		return 0
 	case len(held) > 0, known.Latest && len(gone) > 0 && l.Reference != nil, l.skipped(s, sink),
 		slices.ContainsFunc(gone, func(r *row) bool { return l.counts(r, s) }):
 		return 1
@@ -38,6 +40,9 @@ func (l *ledger) has(s *source, sink string) int {
 func (l *ledger) counts(r *row, s *source) bool {
 	if !r.Replaced {
 		return true
+	}
+	if l.wronglyRemoved(r, s) {
+		return l.lateDelete(r, s) != nil
 	}
 	known := l.learnt(r.Target)
 	if known.AnyKey || r.in.removed > 0 && l.later(s, deletes) {
@@ -81,7 +86,7 @@ func (l *ledger) hasResult(s *source, sinks []string) bool {
 	stated := slices.ContainsFunc(sinks, func(sink string) bool { return l.statement(sink).results() })
 	valid := func(sink string) bool { return !stated || l.statement(sink).results() }
 	return slices.ContainsFunc(l.rowsAs(s, Results), func(r *row) bool { return valid(r.Target) }) ||
-		slices.ContainsFunc(sinks, func(sink string) bool { return valid(sink) && l.skipped(s, sink) })
+		slices.ContainsFunc(sinks, func(sink string) bool { return valid(sink) && l.skipped(s, sink) && l.has(s, sink) > 0 })
 }
 
 // neutralCell returns the cell of a row with ranks for IDs, so that runs with other IDs agree on it.

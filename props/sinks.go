@@ -1,7 +1,7 @@
 package props
 
 import (
-	"regexp"
+	"cmp"
 	"slices"
 	"strings"
 
@@ -16,8 +16,8 @@ const (
 	Results     Role = "result"      // a record must have its rows there
 	DeadLetters Role = "dead-letter" // a row there excuses missing results
 	Ignored     Role = "ignored"     // logs, metrics, markers
-	// Temporary is only inferred: without faults, the program removes all that it writes there. If a record has a
-	// row there and no result, it is unknown whether it is lost.
+	// Temporary is for a sink from which the program removes all that it writes there, such as an outbox. If you state
+	// it, the sink must be empty at the end: see [Left].
 	Temporary Role = "temporary"
 )
 
@@ -35,15 +35,9 @@ type Sink struct {
 	Latest bool `json:"latest,omitempty"`
 	// Varying are fields that may differ from a run without faults, such as a number of attempts.
 	Varying []string `json:"varying,omitempty"`
-}
-
-// Correction is the statement that corrects an inference.
-type Correction struct {
-	// If says when to make it: "topic logs holds no results".
-	If string `json:"if"`
-	// Sink is the statement, unless it is Filters: see [Delivery].
-	Sink    Sink `json:"sink,omitzero"`
-	Filters bool `json:"filters,omitempty"`
+	// Key names the field or the header of a request that has its idempotency key: "payment.key". The server carries out
+	// only the first request with each key.
+	Key string `json:"key,omitempty"`
 }
 
 // results reports whether s says that the sink holds results.
@@ -70,12 +64,6 @@ func glob(pattern, text string) bool {
 	return ok && strings.HasSuffix(text, parts[len(parts)-1])
 }
 
-// deadName has the words as whole words, also in camel case: "orders.DLT", "ordersDlq", but not "deadlines".
-var deadName = regexp.MustCompile(`(^|[^A-Za-z])(?i:dlt|dead)($|[^A-Za-z])|[a-z](Dlt|DLT|Dead)($|[^a-z])|(?i:dlq|dead.?letter)`)
-
-// NamesDeadLetters reports whether a name is a usual one for dead letters: it has the word dlq, dlt or dead.
-func NamesDeadLetters(name string) bool { return deadName.MatchString(name) }
-
 func isTopic(sink string) bool { return sinkKind(sink) == TopicSink }
 
 func (l *ledger) role(sink string) Role {
@@ -100,23 +88,8 @@ func (l *ledger) roleAndReason(sink string) (Role, string) {
 	case l.Reference == nil:
 		return DeadLetters, ""
 	}
-	known := l.Reference.all.Sinks[sink]
-	switch {
-	case NamesDeadLetters(sink):
-		return DeadLetters, "by its name"
-	case strings.HasPrefix(sink, "topic "+l.Group+"-") && strings.HasSuffix(sink, "-changelog"):
-		return Ignored, "the state of a stream processor, by its name"
-	case l.keepsPositions(sink, known):
-		return Ignored, "how far the program has come, by its name"
-	case known == nil && (isTopic(sink) || strings.HasPrefix(sink, model.ObjectStore)),
-		known == nil && l.inDatabase(sink) && failuresName.MatchString(sink):
-		return DeadLetters, "written only under faults"
-	case known == nil:
-		return Ignored, "written only under faults"
-	case known.Markers:
-		return Ignored, "markers or locks: they hold no data, and the results are elsewhere"
-	case known.Emptied:
-		return Temporary, "empty at the end of runs without faults"
+	if g := l.guessRole(sink); g != nil {
+		return g.role, g.why
 	}
 	return Results, ""
 }
@@ -141,9 +114,7 @@ func (d Delivery) about(name string) (all Sink) {
 		if s.Role != "" {
 			all.Role = s.Role
 		}
-		if s.Rows != 0 {
-			all.Rows = s.Rows
-		}
+		all.Rows, all.Key = cmp.Or(s.Rows, all.Rows), cmp.Or(s.Key, all.Key)
 	}
 	return all
 }

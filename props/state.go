@@ -27,9 +27,11 @@ const (
 	timesOf = "times" // how often each value is there
 	anyOf   = "any"   // which values are there
 	rowsIn  = "rows"  // how many rows there are; it has no field
+	// filledIn says for each key or record whether a field is empty. It is kept only for fields that vary.
+	filledIn = "filled"
 )
 
-var measures = []string{lastOf, sumOf, timesOf, anyOf, rowsIn}
+var measures = []string{lastOf, sumOf, timesOf, anyOf, rowsIn, filledIn}
 
 // between joins the values of several rows in one cell.
 const between = ", "
@@ -144,34 +146,6 @@ func number(text string) *big.Rat {
 	return n
 }
 
-// positions are fields that grow without being totals.
-var positions = regexp.MustCompile(`(?i)offset|position|index|seq|time|version|(^|[._])(ts|at|id)$`)
-
-// running reports whether the records of a topic are running totals: some number grows with each record of a key or
-// depends on earlier ones, and ends the same in all runs.
-func (s *study) running(sink string, states []state) bool {
-	grows, last := make(map[string]bool), make(map[[2]string]*big.Rat)
-	for _, r := range s.runs[0].bySink[sink] {
-		if r.style != topic || r.cell == "" || len(r.of) > 0 {
-			return false
-		}
-		for name, value := range r.Fields {
-			at, n := [2]string{r.cell, name}, number(value)
-			if was, seen := grows[name]; last[at] != nil {
-				grows[name] = (was || !seen) && n != nil && n.Cmp(last[at]) > 0
-			}
-			last[at] = n
-		}
-	}
-	for name, always := range grows {
-		ends := s.agreed(sink, lastOf+" "+name, states)
-		if ends != nil && !positions.MatchString(name) && (always || s.carries(sink, name, ends)) {
-			return true
-		}
-	}
-	return false
-}
-
 // gathers reports whether a topic or a server gets few rows for many records, and a topic only one for each key.
 func (l *ledger) gathers(sink string) bool {
 	keys := make(map[string]int)
@@ -193,6 +167,7 @@ func (s *study) findState(sink string) {
 	known, stated := s.ref.Sinks[sink], s.runs[0].statement(sink)
 	if s.runs[0].role(sink) != Results || known.Unread != "" {
 		known.Values = false
+		s.countMarkers(sink)
 		return
 	}
 	states, stable := statesOf(s.runs, sink), state{}
@@ -228,12 +203,23 @@ func (s *study) findState(sink string) {
 		varying = slices.DeleteFunc(varying, func(f string) bool { return f == "" || !inner(f) || slices.Contains(compared, f) })
 		known.LeftOut = slices.Compact(slices.Sorted(slices.Values(varying)))
 	}
-	if len(stable) > 0 {
-		if known.Values = true; s.ref.States == nil {
-			s.ref.States = map[string]state{}
-		}
-		s.ref.States[sink] = stable
+	if len(stated.Varying) > 0 && !known.IDs && !slices.ContainsFunc(compared, func(f string) bool { return f != "" && inner(f) }) {
+		clear(stable) // that the rows are there says nothing about their sums
 	}
+	if known.IDs || len(stable) > 0 {
+		maps.Copy(stable, s.findFilled(sink))
+	}
+	if len(stable) > 0 {
+		known.Values = true
+		s.expect(sink, stable)
+	}
+}
+
+func (s *study) expect(sink string, end state) {
+	if s.ref.States == nil {
+		s.ref.States = map[string]state{}
+	}
+	s.ref.States[sink] = end
 }
 
 // agreed returns a measure if all runs agree on it, or else nil. Replicas that overwrite each other's sums lose

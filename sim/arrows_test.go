@@ -40,8 +40,10 @@ var arrows = []struct {
 	{"sim/input", []string{"model", "sim/engine", "sim/rows", "sim/schedule", "sim/tap"}},
 	{"sim/registry", []string{"model", "sim/decode/...", "sim/input", "sim/rows", "sim/serve", "sim/tap"}},
 	{"sim/database", []string{"sim/worlds/database"}},
-	{"sim/postgres/...", []string{"model", "sim/decode", "sim/postgres/...", "sim/rows", "sim/serve", "sim/tap"}},
-	{"sim/redis", []string{"model", "sim/internal/memnet", "sim/rows", "sim/serve", "sim/tap"}},
+	{"sim/postgres/...", []string{"model", "sim/decode", "sim/postgres/...", "sim/rows", "sim/rule", "sim/serve", "sim/tap"}},
+	{"sim/redis", []string{"model", "sim/internal/memnet", "sim/rows", "sim/rule", "sim/serve", "sim/tap"}},
+	{"sim/rule", nil},
+	{"sim/rule/collect", []string{"model", "sim/engine", "sim/rows", "sim/rule", "sim/tap"}},
 	// One run knows neither hops nor campaigns, so it does not import sim.
 	{"sim/internal/run", []string{
 		"model", "sim/classic", "sim/engine", "sim/internal/memnet", "sim/login", "sim/overlay", "sim/request", "sim/rows",
@@ -52,6 +54,7 @@ var arrows = []struct {
 		"sim/engine", "model", "props", "sim", "sim/classic", "sim/draw", "sim/overlay", "sim/s3",
 		"sim/cover", "sim/internal/aim", "sim/internal/crew", "sim/internal/memnet", "sim/shard", "sim/request", "sim/serve",
 		"sim/internal/run", "sim/internal/verdict", "sim/decode", "sim/input", "sim/login", "sim/rows", "sim/schedule", "sim/tap",
+		"sim/rule/...",
 	}},
 	{"cmd/simrun/cli", []string{
 		"cmd/internal/merge", "cmd/simrun/...", "model", "props", "sim", "sim/cover", "sim/draw", "sim/overlay", "sim/schedule", "sim/shard",

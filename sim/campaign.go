@@ -151,7 +151,7 @@ func (r *hunt) tableAndDraws() error {
 // room returns how many more schedules may run.
 func (r *hunt) room() int {
 	switch {
-	case r.err != nil || r.report.Stopped:
+	case r.err != nil || r.report.Stopped, r.tally != nil && r.tally.blocked() != "":
 		return 0
 	case r.Schedules == 0:
 		return math.MaxInt

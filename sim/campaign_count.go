@@ -36,6 +36,8 @@ func (r *hunt) count(res *Result, s schedule.Schedule) {
 	}
 	if r.countInHand(res.History); res.History != r.runner.Reference {
 		r.measure(res.History, s)
+	} else if r.tally != nil { // it cannot differ from itself, but it may lack a result
+		r.tally.seen.add(sightings{Questions: r.tally.d.open(res.History)})
 	}
 	r.tell()
 }

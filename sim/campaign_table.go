@@ -87,8 +87,12 @@ func (r *hunt) enter(t *aim.Trial, res *Result) {
 	}
 }
 
-// doubtful reports whether it is unknown what became of some record of a hop.
+// doubtful reports whether it is unknown what became of some record of a hop, or a run leaves a question open.
 func doubtful(h *model.History) bool {
-	d, ok := props.DeliveryIn(h)
-	return ok && slices.ContainsFunc(d.Account(h).Records, func(f props.Fate) bool { return f.Doubt != "" })
+	saved, ok := props.DeliveryIn(h)
+	if d := (delivery{Delivery: saved}); ok && d.infers() {
+		review := d.Review(h)
+		return len(d.ofClaims(review.Questions)) > 0 || slices.ContainsFunc(review.Records, func(f props.Fate) bool { return f.Unread })
+	}
+	return false
 }

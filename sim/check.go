@@ -3,6 +3,7 @@ package sim
 import (
 	"flag"
 	"fmt"
+	"os"
 	"regexp"
 	"strings"
 	"testing"
@@ -59,7 +60,7 @@ func check(t testing.TB, w World, opts []Option) {
 	c.saveShard(tt, nil)
 	c.Saved = loadSaved(tt, w)
 	report, err := c.runOnCores(tt)
-	if err == nil && !report.Stopped && report.Failure == nil && c.facts(report).Gap() != "" {
+	if err == nil && !report.Stopped && report.Failure == nil && c.facts(report).Gap() != "" && c.facts(report).Untestable == "" {
 		// The table may have left no room for the random faults that show what World.Sometimes requires.
 		var more *Report
 		c.Part, c.EveryFault, c.Saved = DrawsOnly, false, nil
@@ -103,11 +104,17 @@ func end(t testing.TB, w World, r *Report) {
 			t.Log(warning)
 		}
 	}
+	questions := QuestionLines(r.Conclusion.Questions, nil)
 	switch r.Conclusion.Status {
 	case Broken:
 		failed(t, w, r.Failure)
 	case NotTested:
-		t.Fatalf("%s: %s", NotTested, r.Conclusion.Reason)
+		t.Fatalf("%s: %s%s", NotTested, r.Conclusion.Reason, questions)
+	case Held:
+		if questions != "" {
+			t.Log(questions)
+			Annotate(os.Stdout, t.Name(), questions)
+		}
 	}
 }
 

@@ -38,6 +38,9 @@ type Conclusion struct {
 	// Holdings are the sinks of a hop after the failure. Otherwise they are those without faults, and then those that
 	// only other runs have.
 	Holdings []props.Holding `json:"holdings,omitempty"`
+	// Questions leave a claim of a hop unknown. In a strict test, the status is then [NotTested]. Otherwise each has a
+	// warning.
+	Questions []Question `json:"questions,omitempty"`
 	// Warnings say what was not tested, whatever the status.
 	Warnings []string `json:"warnings,omitempty"`
 }
@@ -62,6 +65,14 @@ func (c Campaign) conclude(r *Report) *Conclusion {
 	default:
 		end.Holdings, end.Answers = c.tally.Holdings(), c.tally.Answers()
 	}
+	if c.tally != nil && r.Failure == nil {
+		if end.Questions = c.tally.questions(); end.Status == Held {
+			end.Warnings = append(end.Warnings, questionWarnings(end.Questions)...)
+		}
+	}
+	if len(end.Answers) > 0 {
+		end.Warnings = append(end.Warnings, c.tally.d.ruleWarnings()...)
+	}
 	if facts.Shard && end.Status != Broken {
 		end.Warnings = append(end.Warnings, fmt.Sprintf("this is only shard %s: `simrun merge` or `live merge` gives the verdict", c.Shard))
 	}
@@ -73,7 +84,7 @@ func (c Campaign) facts(r *Report) Facts {
 	f := Facts{Broken: r.Failure != nil, Schedules: r.Schedules, Shard: c.Shard.Of() > 1}
 	f.Idle = r.InHand != nil && r.InHand.Faults == 0 && c.Schedules != 1
 	if c.tally != nil {
-		f.Unjudged = c.tally.unjudged()
+		f.Untestable, f.Unjudged = c.tally.blocked(), c.tally.unjudged()
 	}
 	if c.Replay != nil {
 		return f
@@ -90,19 +101,25 @@ func (c Campaign) facts(r *Report) Facts {
 	return f
 }
 
-// unjudged says why a claim was not judged: data could not be read, or no run could be compared.
+// unjudged says why a claim was not judged: data could not be read, no run could be compared, or a question is open.
 func (t *Tally) unjudged() string {
-	for _, a := range t.Answers() {
+	if why := t.blocked(); why != "" {
+		return why
+	}
+	for _, a := range t.answers() {
 		if a.Claimed && a.Verdict == answerUnknown && (a.Claim != AtLeastOnce || t.seen.Unread) {
 			return string(a.Claim) + a.More
 		}
 	}
-	return ""
+	return t.unanswered()
 }
 
 // neverUsed names a stated sink of results to which no run has written, in a sentence.
 func (t *Tally) neverUsed() string {
 	if unused := t.d.unused(t.Holdings()); len(unused) > 0 {
+		if unused[0].Role == Temporary {
+			return fmt.Sprintf("%q is stated to be temporary, but no run has written there", unused[0].Name)
+		}
 		return fmt.Sprintf("%q is stated to hold results, but no record has a row there, in any run", unused[0].Name)
 	}
 	return ""

@@ -89,6 +89,12 @@ type Hop struct {
 	// that have no IDs. Whatever you claim, it must not get stuck:
 	// after faults stop, it must make progress at least every 5 minutes of virtual time.
 	Claims []Claim
+	// Rules say what is right, such as postgres.Rule("balances add up", query). With rules there is no default claim:
+	// only they, Claims and a stuck program can fail the test.
+	Rules []Rule
+	// Strict fails a test as "not tested" if its verdict would rest on a guess. Otherwise the test asks its question as a
+	// warning, and passes. Rules turn it on.
+	Strict bool
 
 	source      *input.Source
 	anyReplicas bool // Replicas is the default
@@ -107,6 +113,7 @@ const (
 	Results     = props.Results     // a record must have its rows there
 	DeadLetters = props.DeadLetters // a row there excuses missing results
 	Ignored     = props.Ignored     // logs, metrics, markers
+	Temporary   = props.Temporary   // it must be empty at the end, as an outbox
 )
 
 // Claim is a delivery guarantee.
@@ -122,11 +129,13 @@ const (
 
 	// SameState claims that sums, counts and other values end as in a run without faults. For sinks without IDs it is
 	// part of ExactlyOnce, and if no sink has IDs, of AtLeastOnce.
-	SameState Claim = "same state"
+	SameState Claim = props.SameStateClaim
 )
 
 // Claims returns all claims about records. [SameState] is not among them, since not every program has values.
 func Claims() []Claim { return []Claim{AtLeastOnce, AtMostOnce, ExactlyOnce, InOrder, LatestWins} }
+
+func allClaims() []Claim { return append(Claims(), SameState, OncePerEvent, AllOrNothing) }
 
 // CheckHop runs a [Campaign] of faults against a program. If a claim does not hold, it fails t with the
 // smallest schedule that shows it. Otherwise the log says which other claims hold, with an example for each that
@@ -163,7 +172,7 @@ func (h Hop) withDefaults() Hop {
 	if h.Replicas == 0 {
 		h.Replicas, h.anyReplicas = 2, true
 	}
-	if len(h.Claims) == 0 {
+	if h.Strict = h.Strict || len(h.Rules) > 0; len(h.Claims)+len(h.Rules) == 0 {
 		h.Claims, h.unclaimed = []Claim{AtLeastOnce}, true
 	}
 	if h.Record == nil && len(h.Input) == 0 {
@@ -184,7 +193,7 @@ func (h Hop) world(name string) World {
 		Servers:   Servers{BrokerConfigs: map[string]string{"log.cleaner.backoff.ms": "5000"}},
 	}
 	if len(h.Servers)+len(h.Fakes) > 0 {
-		w.Outside = h.serve
+		w.Outside, w.hop.serve = func() any { return h.serve(nil) }, h.serve
 	}
 	return w
 }
@@ -210,7 +219,17 @@ func describeCall(r rows.Reader, e *model.Event) error {
 
 func (h Hop) reader() rows.Reader {
 	count := max(h.Records, h.flood) + input.ExtraIDs(h.With)
-	return rows.Reader{Decoder: decode.Decoder{Formats: h.Formats}, Count: count, Small: true}.With(h.schemas())
+	return rows.Reader{Decoder: decode.Decoder{Formats: h.Formats}, Count: count, Small: true, Keys: h.Keys()}.With(h.schemas())
+}
+
+// Keys returns the fields and headers that Sinks name as idempotency keys.
+func (h Hop) Keys() (names []string) {
+	for _, s := range h.Sinks {
+		if s.Key != "" {
+			names = including(names, s.Key)
+		}
+	}
+	return names
 }
 
 // NamingBy returns the naming of a world whose records have the IDs of a [Hop].

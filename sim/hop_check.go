@@ -24,12 +24,12 @@ func (h Hop) check() error {
 		}
 	}
 	for _, c := range h.Claims {
-		if all := append(Claims(), SameState, OncePerEvent, AllOrNothing); !slices.Contains(all, c) {
+		if all := allClaims(); !slices.Contains(all, c) {
 			return wrongf("%s: no claim is %q; there are %q", claimsField, c, all)
 		}
 	}
 	for _, s := range h.Sinks {
-		switch roles := []Role{Results, DeadLetters, Ignored}; {
+		switch roles := []Role{Results, DeadLetters, Ignored, Temporary}; {
 		case s.Name == "":
 			return wrongf(`%s: a sink has no name, such as "topic invoices"`, sinksField)
 		case s.Role != "" && !slices.Contains(roles, s.Role):
@@ -43,5 +43,5 @@ func (h Hop) check() error {
 			return wrongf("%s: %s is nil, or in Hop.Servers too", field("Fakes", "--web"), address)
 		}
 	}
-	return cmp.Or(h.checkSource(), h.checkWith())
+	return cmp.Or(h.checkSource(), h.checkWith(), h.checkRules())
 }

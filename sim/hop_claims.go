@@ -25,10 +25,11 @@ type delivery struct {
 // String names it: "orders -> topic invoices (group billing)".
 func (d delivery) String() string {
 	from := strings.Join(append([]string{cmp.Or(d.Request, d.Topic)}, d.Joins...), " + ")
+	to := d.names(func(h props.Holding) bool { return judged(h) || !d.infers() })
 	if d.Rest > 0 {
-		return fmt.Sprintf("%s -> %s (judged at rest)", from, d.names(judged))
+		return fmt.Sprintf("%s -> %s (judged at rest)", from, to)
 	}
-	return fmt.Sprintf("%s -> %s (group %s)", from, d.names(judged), model.Printable(d.Group))
+	return fmt.Sprintf("%s -> %s (group %s)", from, to, model.Printable(d.Group))
 }
 
 // Kinds of sinks.
@@ -91,6 +92,9 @@ type guarantee struct {
 
 // guarantees returns all that can be judged.
 func (d delivery) guarantees() (all []guarantee) {
+	if all = d.ofRules(); !d.infers() {
+		return slices.Concat(all, d.ofKinds(), d.ofTemporaries())
+	}
 	add := func(can bool, p func(props.Delivery) props.Property, claims ...Claim) {
 		if can {
 			all = append(all, guarantee{claims[0], d.claims(claims...), p(d.Delivery)})
@@ -107,7 +111,17 @@ func (d delivery) guarantees() (all []guarantee) {
 		add(d.any(withTotals), props.SameTotals, SameState, ExactlyOnce, AtLeastOnce)
 	}
 	add(d.any(withValues), props.SameValues, SameState)
-	return slices.Concat(all, d.ofRequests(), d.ofKinds())
+	return slices.Concat(all, d.ofRequests(), d.ofKinds(), d.ofTemporaries())
+}
+
+// nothingLeft is what a hop must guarantee if it states that a sink is [Temporary].
+const nothingLeft Claim = "nothing left"
+
+func (d delivery) ofTemporaries() []guarantee {
+	if !slices.ContainsFunc(d.Sinks, func(s Sink) bool { return s.Role == Temporary }) {
+		return nil
+	}
+	return []guarantee{{nothingLeft, true, props.Left(d.Delivery)}}
 }
 
 // claim adds properties for what the hop claims to a world, and measures the other guarantees.
@@ -128,6 +142,9 @@ func (d delivery) testable() error {
 	no := func(format string, args ...any) error {
 		return errorf("%w: %s\nwithout faults:%s", ErrNotTested, wordsf(format, args...), props.HoldingLines(d.holdings))
 	}
+	if !d.infers() && (len(d.holdings) > 0 || len(d.unfed) == 0) { // otherwise it may be a join
+		return nil
+	}
 	fates, dead := d.Account(d.runs[0]).Records, 0
 	for _, h := range d.holdings {
 		if h.Role == Results && h.Unread != "" && (h.IDs || h.Stated != "" || !d.any(withIDs)) {
@@ -143,12 +160,14 @@ func (d delivery) testable() error {
 			"holds results", recordField, resultsField)
 	}
 	for _, s := range d.unused(d.holdings) {
-		if s.Rows > 0 || !d.any(withIDs) { // otherwise it may be a fallback
+		if s.Rows > 0 || !d.any(withIDs) && s.Role != Temporary { // otherwise it may be a fallback
 			return no("%s names %q, but no record has a row there", sinksField, s.Name)
 		}
 	}
 	counted := d.any(func(h props.Holding) bool { return h.IDs && h.Counted })
 	switch {
+	case !d.any(judged) && d.waived() != nil:
+		return no("nothing is left to judge without %s. Take back that statement, or say what is right in a rule", strings.Join(d.waived(), " and "))
 	case !d.any(judged) && len(d.holdings) > 0:
 		return fmt.Errorf("%w\nwithout faults:%s", NoEffect{d.Topic}, props.HoldingLines(d.holdings))
 	case !d.any(judged):
@@ -167,10 +186,40 @@ func (d delivery) testable() error {
 	return nil
 }
 
+// hasKeys returns an error if no request has a field that is stated to be its idempotency key.
+func (d delivery) hasKeys() error {
+	for _, s := range d.Sinks {
+		has := func(r model.SinkRow) bool { return r.Fields[model.KeyField(s.Key)] != "" }
+		if s.Key != "" && !slices.ContainsFunc(d.runs[0].Events(), func(e model.Event) bool {
+			return e.Op == model.HTTP && s.Names(e.Key) && slices.ContainsFunc(e.Rows, has)
+		}) {
+			return wrongf("%s: no request to %s has a field or a header %q", keyField, s.Name, s.Key)
+		}
+	}
+	return nil
+}
+
+// waived returns the sinks and the fields that statements take out of the test.
+func (d delivery) waived() (names []string) {
+	for _, h := range d.holdings {
+		if h.Role == Ignored && h.Stated != "" && len(h.Inferred) == 0 {
+			names = append(names, h.Name)
+		}
+		for _, s := range d.Sinks {
+			for _, field := range s.Varying {
+				if h.Role == Results && s.Names(h.Name) && slices.Contains(h.Varying, field) {
+					names = including(names, field+" in "+h.Name)
+				}
+			}
+		}
+	}
+	return names
+}
+
 // unused returns the stated sinks of results that are not among some sinks.
 func (d delivery) unused(seen []props.Holding) []Sink {
 	return slices.DeleteFunc(slices.Clone(d.Sinks), func(s Sink) bool {
-		return s.Role != Results && s.Rows == 0 ||
+		return s.Role != Results && s.Role != Temporary && s.Rows == 0 ||
 			slices.ContainsFunc(seen, func(h props.Holding) bool { return s.Names(h.Name) && (h.IDs || s.Rows == 0) })
 	})
 }
@@ -197,9 +246,11 @@ func (d delivery) uncovered(c Claim) string {
 			names = append(names, h.Name)
 		case h.Unsure != "" && (c == AtLeastOnce || c == ExactlyOnce):
 			names = append(names, h.Unsure+" in "+h.Name)
+		case !h.IDs && h.Kind() == props.TopicSink && slices.ContainsFunc(d.Sinks, func(s Sink) bool { return s.Latest && s.Names(h.Name) }):
+			names = append(names, "earlier records of a key in "+h.Name)
 		}
 	}
-	if len(names) == 0 {
+	if names = append(names, d.waived()...); len(names) == 0 {
 		return ""
 	}
 	return "; it does not cover " + strings.Join(names, ", ")

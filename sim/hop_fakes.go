@@ -9,6 +9,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/rows"
+	"github.com/hopcheck/hopcheck/sim/rule/collect"
 )
 
 // Fake stands in for a server during one run: see [Hop].Fakes.
@@ -29,11 +30,12 @@ type Tables = map[string]any
 type fakes struct {
 	byAddress map[string]Fake
 	reader    rows.Reader
+	kept      *collect.Collector // for rules, or nil
 }
 
 // serve starts the Servers and new Fakes.
-func (h Hop) serve() any {
-	all := &fakes{make(map[string]Fake), h.reader()}
+func (h Hop) serve(kept *collect.Collector) any {
+	all := &fakes{make(map[string]Fake), h.reader(), kept}
 	for address, handler := range h.Servers {
 		if handler == nil {
 			handler = http.DefaultServeMux
@@ -52,7 +54,7 @@ func (h Hop) serve() any {
 		if err != nil {
 			return misplaced{fmt.Errorf("Hop.Servers or Hop.Fakes: %w; want an address such as \"payments:80\"", err)}
 		}
-		go func() { _ = http.Serve(l, handler) }() // until the run closes l
+		go func() { _ = http.Serve(l, kept.Watch(address, handler)) }() // until the run closes l
 	}
 	return all
 }
@@ -86,7 +88,10 @@ func (f *fakes) tables() (all []model.Event, err error) {
 		}
 		for _, name := range slices.Sorted(maps.Keys(tables)) {
 			e.Sink = "table " + name
-			if e.Rows, err = f.reader.Table(tables[name]); err != nil {
+			if e.Rows, err = f.reader.Table(tables[name]); err == nil && f.kept != nil {
+				err = f.kept.Table(f.reader, name, tables[name])
+			}
+			if err != nil {
 				return nil, fmt.Errorf("reading table %s of the fake %s: %w", name, address, err)
 			}
 			all = append(all, e)

@@ -28,7 +28,12 @@ func (h Hop) World(t *testing.T) (World, error) {
 // find runs the program without faults, first without records and then with them, and returns the world in which
 // it is tested. The error says why it cannot be tested.
 func (h *Hop) find(t *testing.T) (World, delivery, error) {
-	return h.findBy(nameOf(t), simulated(t, 1))
+	w, d, err := h.findBy(nameOf(t), simulated(t, 1))
+	if err == nil {
+		d.Blind, err = findBlindRules(t, w)
+		w.hop.referee.Blind = d.Blind
+	}
+	return w, d, err
 }
 
 // findAsStated is [Hop.findBy] with the stated input only.
@@ -44,7 +49,7 @@ func (h *Hop) findAsStated(name string, play runner) (World, delivery, error) {
 	f.play = func(w World, pace Pace) (*model.History, error) { return play(w.Synced(), pace) } // play may be the user's
 	f.d.Delivery = props.Delivery{
 		Compacted: strings.Contains(h.Config["cleanup.policy"], "compact"), Sinks: h.Sinks, Filters: h.Filters,
-		Claims: claimNames(h.Claims),
+		Claims: claimNames(h.Claims), Rules: ruleNames(h.Rules), Strict: h.Strict,
 	}
 	for _, step := range []func() error{
 		f.findInput, f.findSource, f.findTopics, f.findJoins, f.findSettle, f.startsAgain, f.findSinks, f.claimAtomic,
@@ -58,7 +63,7 @@ func (h *Hop) findAsStated(name string, play runner) (World, delivery, error) {
 		f.d.Claims = append(f.d.Claims, string(sameTotals))
 	}
 	f.d.claim(&f.w)
-	f.w.hop.referee = &referee{delivery: f.d, uniform: f.d.Uniform()}
+	f.w.hop.referee, f.w.hop.rules = &referee{delivery: f.d, uniform: f.d.Uniform(), asked: make(map[string]bool)}, h.Rules
 	f.w.watch(f.d)
 	return f.w.Synced(), f.d, nil
 }
@@ -229,7 +234,7 @@ func otherAnswers(a, b *model.History) (server string) {
 
 // findSinks runs the program at other paces, and finds what all runs agree on.
 func (f *finder) findSinks() error {
-	f.paces.world = f.w
+	f.paces.world, f.paces.lingers = f.w, true
 	runs := []*model.History{f.seen}
 	// A join may work only with the one replica of the other paces.
 	if first := f.d.learn(f.seen); len(first.holdings)+len(f.d.Joins) > 0 && !stalled(f.seen) {
@@ -255,7 +260,7 @@ func (f *finder) findSinks() error {
 		}
 	}
 	f.d = d
-	err := cmp.Or(f.d.produces(), f.d.testable())
+	err := cmp.Or(f.d.produces(), f.d.hasKeys(), f.d.testable())
 	f.d.Reference = f.d.Reference.General()
 	return err
 }

@@ -127,6 +127,9 @@ func (h Hop) write(t *testing.T, path string, w World, d delivery) error {
 	if h.Request != "" || h.Relay != nil {
 		return errors.New("the program uses Hop.Request or Hop.Relay: test its binary by `live exec --request` or `--relay`")
 	}
+	if len(h.Rules) > 0 {
+		return errors.New("the program has Hop.Rules: test its binary by `live exec --rule`")
+	}
 	if d.Rest > 0 && h.Rest == 0 {
 		d.Rest = max(realRest.Long, w.Rest.Short)
 	}

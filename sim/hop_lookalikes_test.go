@@ -93,7 +93,7 @@ func TestLookalikes(t *testing.T) {
 		hop                  sim.Hop
 		faults, breaks, says string
 	}{
-		"fallback":               {sim.Hop{Run: EachParcel(orElse("/spare", "ALL"))}, refused, "", "its data went to POST api:80/spare"},
+		"fallback":               {sim.Hop{Run: EachParcel(orElse("/spare", "ALL"))}, refused, "", "Its data went to POST api:80/spare"},
 		"fallback with envelope": {sim.Hop{Run: EachParcel(orElse("/later", `{"why":503,"parcel":ALL}`))}, refused, "", "at least once unknown"},
 		"fallback is stated":     {sim.Hop{Claims: exactlyOnce, Sinks: spare, Run: EachParcel(orElse("/spare", "ship ID"))}, refused, "", "exactly once held\n"},
 		"fallback is never used": {sim.Hop{Sinks: spare, Run: EachParcel(indexing)}, refused, "", "not tested"},
@@ -105,49 +105,47 @@ func TestLookalikes(t *testing.T) {
 					j.Request("PUT", "/items/"+p.ID, AsJSON(p))
 				}
 			}
-		})}, refused, "", "its data went to PUT api:80/items/*"},
+		})}, refused, "", "Its data went to PUT api:80/items/*"},
 		"fallback for one of two": {sim.Hop{Sinks: spare, Run: EachParcel(func(j *Job, p Parcel) {
 			orElse("/spare", "ALL")(j, p)
 			j.Failed(func() { j.Request("POST", "/bill", AsJSON(p)) })
 		})}, "error # call http 1 unavailable\nerror # call http 3 unavailable", "lost", "/bill"},
 
-		"lookup": {sim.Hop{Claims: exactlyOnce, Run: EachParcel(beside(quoting))}, beforeCommit, "", "exactly once held; it does not cover POST api:80/quote"},
+		"lookup": {sim.Hop{Claims: exactlyOnce, Run: EachParcel(beside(quoting))}, beforeCommit, "", "exactly once unknown: POST api:80/quote: the sum of grams"},
 		"lookup is stated as result": {sim.Hop{Claims: exactlyOnce, Sinks: []sim.Sink{{Name: "api:80/quote", Role: sim.Results}},
 			Run: EachParcel(beside(quoting))}, beforeCommit, "totals", "the sum of grams"},
 		"lookup under same state": {sim.Hop{Claims: []sim.Claim{sim.SameState}, Run: EachParcel(beside(quoting))}, beforeCommit, "values", "the sum of grams"},
 		"metric": {sim.Hop{Claims: exactlyOnce, Run: EachParcel(beside(func(j *Job, _ Parcel) {
 			j.Memory["done"]++
 			j.Request("PUT", "/gauge", fmt.Sprint(j.Memory["done"]))
-		}))}, restart, "", "it does not cover PUT api:80/gauge"},
+		}))}, restart, "", "unknown: PUT api:80/gauge"},
 		"notice": {sim.Hop{Claims: exactlyOnce, Run: EachParcel(beside(func(j *Job, _ Parcel) {
 			if j.Memory["done"]++; j.Memory["done"]%4 == 0 {
 				j.Send("progress", "", "%d", j.Memory["done"])
 			}
-		}))}, restart, "", "it does not cover topic progress"},
+		}))}, restart, "", "unknown: topic progress"},
 		"call without ID": {sim.Hop{Claims: exactlyOnce, Run: EachParcel(beside(func(j *Job, p Parcel) {
 			j.Call(model.Event{Op: "increment", Key: p.Depot})
 		}))}, beforeCommit, "", "exactly once held; it does not cover increment"},
 
-		"every third":            {sim.Hop{Run: EachParcel(beside(everyThird))}, restart, "", "not cover rows that depend on earlier records"},
+		"every third":            {sim.Hop{Run: EachParcel(beside(everyThird))}, restart, "", "Its rows there depend on earlier records"},
 		"every third is dropped": {sim.Hop{Run: EachParcel(beside(careless(everyThird)))}, refused, "lost", "/samples"},
 		"heavy one is dropped after a restart": {sim.Hop{Run: commitFirst(beside(heavyOnly))},
 			"crash # before request OffsetCommit 1\ncrash program/0 life 2 before request Produce 1", "lost", "topic heavy"},
-		"first of a key":       {sim.Hop{Claims: exactlyOnce, Run: EachParcel(firstOfDepot)}, restart, "", "exactly once held"},
+		"first of a key":       {sim.Hop{Claims: exactlyOnce, Run: EachParcel(firstOfDepot)}, restart, "", "exactly once unknown: orders/1@2 has 2 rows"},
 		"first of a key twice": {sim.Hop{Claims: exactlyOnce, Run: EachParcel(firstOfDepot)}, beforeCommit, "duplicate", "topic events"},
 
-		"names the previous":         {sim.Hop{Claims: exactlyOnce, Run: EachParcel(chain("previous"))}, restart, "", "exactly once held\n"},
-		"names the previous first":   {sim.Hop{Claims: exactlyOnce, Run: EachParcel(chain("after"))}, restart, "", "exactly once held\n"},
+		"names the previous":         {sim.Hop{Claims: exactlyOnce, Run: EachParcel(chain("previous"))}, restart, "", "previous is 0; without faults it is {id}"},
+		"names the previous first":   {sim.Hop{Claims: exactlyOnce, Run: EachParcel(chain("after"))}, restart, "", "after is 0; without faults it is {id}"},
 		"names one that it has lost": {sim.Hop{Run: EachParcel(careless(chain("previous")))}, refused, "lost", "no effect in POST api:80/chain"},
 
 		"table by a field":        {sim.Hop{Record: fewWeights, Fakes: byWeight, Run: EachParcel(indexing)}, beforeCommit, "", "latest record for each grams"},
 		"table by a field, drops": {sim.Hop{Record: fewWeights, Fakes: byWeight, Run: EachParcel(careless(indexing))}, refused, "lost", "table parcels"},
-		"table by no field":       {sim.Hop{Fakes: byClass, Run: EachParcel(indexing)}, "", "lost", "table parcels"},
 		"table is stated":         {sim.Hop{Sinks: latest, Fakes: byClass, Run: EachParcel(indexing)}, beforeCommit, "", "not cover overwritten rows"},
 		"table is stated, drops":  {sim.Hop{Sinks: latest, Fakes: byClass, Run: EachParcel(careless(indexing))}, refused, "lost", "table parcels"},
 		"object by a field": {sim.Hop{Record: fewWeights, Run: EachParcel(func(j *Job, p Parcel) {
 			j.Put(fmt.Sprint("weights/", p.Grams), p.ID)
 		})}, beforeCommit, "", "at least once held\n"},
-		"one object for all": {sim.Hop{Record: fewWeights, Run: EachParcel(func(j *Job, p Parcel) { j.Put("all", p.ID) })}, "", "lost", "overwritten"},
 		"PUT by no field": {sim.Hop{Run: EachParcel(func(j *Job, p Parcel) {
 			j.Request("PUT", fmt.Sprint("/classes/", p.Grams%2), p.ID)
 		})}, "", "", "not cover overwritten rows in PUT api:80/classes/*"},

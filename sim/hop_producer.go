@@ -109,7 +109,7 @@ func (f *finder) claimAtomic() error {
 // produces returns an error if requests have no records. Their rows alone would pass, whatever the producer loses.
 func (d delivery) produces() error {
 	stated := d.any(withIDs) && slices.ContainsFunc(d.Sinks, func(s Sink) bool { return s.Role == Results })
-	if d.Request == "" || d.any(topicWithIDs) || stated {
+	if d.Request == "" || d.any(topicWithIDs) || stated || !d.infers() {
 		return nil
 	}
 	return errorf("%w: the program accepts requests, but no topic has their IDs after %v. Put the ID into a field that "+

@@ -5,16 +5,13 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kgo"
-
 	"github.com/hopcheck/hopcheck/model"
-	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/input"
+	"github.com/hopcheck/hopcheck/sim/internal/run"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
@@ -43,8 +40,10 @@ const (
 type paces struct {
 	world World
 	only  []int
-	hop   Hop     // for its claims
-	first []Input // of the first run. Hop.Record may use the clock or a global random source
+	// lingers lets runs go on after their last commit. The first runs of a hop find out whether that is needed.
+	lingers bool
+	hop     Hop     // for its claims
+	first   []Input // of the first run. Hop.Record may use the clock or a global random source
 }
 
 // pacesFor returns the paces for the records of a schedule, and a name for these records. Shapes that put the same
@@ -56,7 +55,7 @@ func pacesFor(w World, s schedule.Schedule) (p *paces, name string, err error) {
 	if !input.Spreads(s.Input) || s.Input != schedule.Flood && !w.hop.shapes.keyless {
 		s.Input = ""
 	}
-	p = &paces{world: w, only: s.Only}
+	p = &paces{world: w, only: s.Only, lingers: true}
 	if w.hop.referee != nil && w.hop.referee.claims(OncePerEvent) {
 		p.hop.Claims = []Claim{OncePerEvent}
 	}
@@ -67,13 +66,16 @@ func pacesFor(w World, s schedule.Schedule) (p *paces, name string, err error) {
 
 func (p *paces) at(pace Pace) World {
 	w, draw := p.world, p.world.Input
-	w.hop.referee, w.Rest.Expects = nil, true // no judge repeats these runs
+	w.hop.referee, w.hop.rules, w.Rest.Expects = nil, nil, true // no judge repeats these runs
 	if pace != UsualPace {
 		w.Processes, w.Topics = slices.Clone(w.Processes), slices.Clone(w.Topics)
 		w.Processes[0].Replicas = 1
 		for i := range w.Topics {
 			w.Topics[i].Configs = nil // nothing is removed before it is read
 		}
+	}
+	if p.lingers && len(w.Services) > 0 { // a database may hold work for a relay
+		w.hop.linger = run.LongSettle
 	}
 	if pace == SlowPace {
 		w.hop.later = anotherDay
@@ -95,7 +97,6 @@ func (p *paces) at(pace Pace) World {
 // Of returns the input of a topic with so many partitions at this pace. The order within a partition stays.
 func (pace Pace) Of(all []Input, partitions int) []Input {
 	all = slices.Clone(all)
-	var gap time.Duration
 	switch pace {
 	case UsualPace:
 		return all
@@ -104,18 +105,20 @@ func (pace Pace) Of(all []Input, partitions int) []Input {
 	case TailPace:
 		all = all[min(len(all)*3/7|1, len(all)):] // no round number, so that "every tenth record" is another
 	case SlowPace:
-		gap = min(slowGap, slowInput/time.Duration(max(len(all), 1)))
-		byKey := kgo.StickyKeyPartitioner(nil).ForTopic("")
-		partition := func(in Input) int {
-			if in.Lane > 0 {
-				return int(in.Lane) % partitions
-			}
-			return byKey.Partition(&kgo.Record{Key: in.Key}, partitions)
-		}
-		if !slices.ContainsFunc(all, func(in Input) bool { return in.Key == nil && in.Lane == 0 }) {
+		if partition, known := partitionOf(all, partitions); known {
 			slices.SortStableFunc(all, func(a, b Input) int { return cmp.Compare(partition(b), partition(a)) })
 		}
+		return spaced(all, slowGapFor(len(all)))
 	}
+	return spaced(all, 0)
+}
+
+func slowGapFor(records int) time.Duration {
+	return min(slowGap, slowInput/time.Duration(max(records, 1)))
+}
+
+// spaced sets the times of some input.
+func spaced(all []Input, gap time.Duration) []Input {
 	for i := range all {
 		all[i].At = referenceBegins + time.Duration(i)*gap
 	}
@@ -156,120 +159,4 @@ func (p *paces) play(run runner, some ...Pace) (all []*model.History, err error)
 
 func stalled(h *model.History) bool {
 	return slices.ContainsFunc(h.Events(), func(e model.Event) bool { return e.Proc == "" && e.Op == engine.NotDrained })
-}
-
-// referee gives each simulated run of a hop the reference that it needs. Each seed has other input, and a reference
-// for it takes three more runs. So most runs are judged by what holds for any input, or by one short run with a backlog.
-// Only an accusation needs all three.
-type referee struct {
-	delivery
-	uniform bool
-
-	known map[string]*references // by the name of their records: a campaign tries many faults with one input
-}
-
-// references are those of one input. Each is nil until a run needs it.
-type references struct {
-	input       string // see inputOf
-	short, full *props.Reference
-}
-
-func (r *referee) referencesOf(name string) *references {
-	const most = 32
-	if r.known[name] == nil {
-		if r.known == nil || len(r.known) == most {
-			r.known = make(map[string]*references)
-		}
-		r.known[name] = new(references)
-	}
-	return r.known[name]
-}
-
-func (r *referee) run(t *testing.T, w World, s schedule.Schedule) (*Result, error) {
-	p, name, err := pacesFor(w, s)
-	if err != nil {
-		return nil, err
-	}
-	d, known, calm := r.Delivery, r.referencesOf(name), simulated(t, s.Seed)
-	var runs []*model.History
-	left := []Pace{BacklogPace, UsualPace, SlowPace}
-	if s.Input == schedule.Flood {
-		slices.Reverse(left) // what a flood loses, a backlog of its size loses too
-	}
-	if r.needsInput(w, s) {
-		if known.short == nil {
-			if runs, err = p.play(calm, left[0]); err != nil {
-				return nil, err
-			}
-			known.short, left = r.Learn(runs...), left[1:]
-		}
-		d.Reference = known.short
-	}
-	res, err := runOnce(t, w, s)
-	if err != nil {
-		return nil, err
-	}
-	got := inputOf(res.History, d.Topic)
-	if known.input = cmp.Or(known.input, got); known.input != got { // the records do not depend on the seed alone
-		delete(r.known, name)
-		return r.run(t, w, s)
-	}
-	if judgeBy(d, w, res); !r.inferred(res, s) {
-		return res, nil
-	}
-	if known.full == nil {
-		more, err := p.play(calm, left...)
-		if err != nil {
-			return nil, err
-		}
-		known.full = r.Learn(append(runs, more...)...)
-	}
-	// Again, so that the user's fakes are left as this run leaves them.
-	if res, err = runOnce(t, w, s); err != nil {
-		return nil, err
-	}
-	d.Reference = known.full
-	judgeBy(d, w, res)
-	return res, nil
-}
-
-func judgeBy(d props.Delivery, w World, res *Result) {
-	res.History.Append(d.Note(res.History))
-	res.Broken = w.Judge(res.History)
-}
-
-// needsInput reports whether a run needs a reference for its own input. Values that are not claimed are compared only
-// after single crashes, where lost state shows.
-func (r *referee) needsInput(w World, s schedule.Schedule) bool {
-	claimed := slices.ContainsFunc(w.Properties, func(p props.Property) bool { return ofState(p.Kind()) })
-	crash := len(s.Faults) == 1 && s.Faults[0].Action.Do == schedule.Kill
-	return !r.uniform || claimed || crash && r.any(func(h props.Holding) bool { return h.Compared })
-}
-
-func ofState(kind props.Kind) bool { return kind == props.KindTotals || kind == props.KindValues }
-
-// inferred reports whether a run is accused of something that a full reference may explain or excuse.
-func (r *referee) inferred(res *Result, s schedule.Schedule) bool {
-	return slices.ContainsFunc(Verdict(res.Broken), func(name string) bool {
-		switch name {
-		case props.KindDuplicate.Of(r.Topic), props.KindResent.Of(r.Topic), props.KindPartial.Of(r.Topic):
-			return true
-		case props.KindLost.Of(r.Topic):
-		default:
-			return ofState(props.KindOf(name))
-		}
-		tables := r.any(func(h props.Holding) bool { return h.Kind() == props.TableSink }) // they overwrite unseen
-		return len(s.Faults) == 0 || !r.uniform || tables || slices.ContainsFunc(r.Account(res.History).Records,
-			func(f props.Fate) bool { return f.Lost && (len(f.Effects) > 0 || f.Overwritten != 0) })
-	})
-}
-
-// inputOf names the records of a run, whatever their order.
-func inputOf(h *model.History, topic string) string {
-	var all []string
-	for e := range model.Inputs(h, topic) {
-		all = append(all, e.Record.Key+e.Record.Digest)
-	}
-	slices.Sort(all)
-	return strings.Join(all, " ")
 }

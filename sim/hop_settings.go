@@ -57,9 +57,12 @@ var (
 	inputField      = field("Input", "--input TOPIC=FILE or --lookup")
 	sinksField      = field("Sinks", "--results or --rows")
 	resultsField    = field("Sinks", "--results")
+	keyField        = field("Sinks", "--key")
+	rulesField      = field("Rules", "--rule")
 	rowsField       = field("Sinks", "--rows")
 
 	inInput   = words{"Input", "Hop.Input: ", ""} // the error names the file
+	inRules   = words{"Rules", "", ""}            // the error names the rule and its file
 	addFormat = words{"Formats", "Hop.Formats can add a format", "Use --ignore for it, and a --sink that prints its rows"}
 	addTopic  = words{"Sinks", `add {Name: "topic NAME"} to Hop.Sinks`, "name it by --results 'topic NAME'"}
 )

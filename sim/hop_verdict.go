@@ -20,14 +20,18 @@ type Tally struct {
 
 // sightings are what the runs add to a tally. Other processes send theirs as JSON.
 type sightings struct {
-	Compared int // runs
-	Doubt    string
-	Unread   bool
-	Faulty   []props.Holding // sinks that the first runs without faults do not have
+	Compared  int // runs
+	Ruled     int // runs in which the rules were checked
+	Doubt     string
+	Unread    bool
+	Faulty    []props.Holding // sinks that the first runs without faults do not have
+	Questions []Question      // also about what is not claimed
 }
 
 func (s *sightings) add(more sightings) {
 	s.Compared += more.Compared
+	s.Ruled += more.Ruled
+	s.Questions = props.WithQuestions(s.Questions, more.Questions...)
 	s.Faulty = append(s.Faulty, otherSinks(more.Faulty, s.Faulty)...)
 	if more.Doubt != "" && (s.Doubt == "" || more.Unread && !s.Unread) {
 		s.Doubt, s.Unread = more.Doubt, more.Unread
@@ -79,13 +83,16 @@ func (d delivery) lostAtOnePace() string {
 
 // Add counts a run.
 func (t *Tally) Add(h *model.History) {
-	if t.d.Compares(h) {
+	review := t.d.Review(h)
+	if review.Compared {
 		t.seen.Compared++
 	}
-	account := t.d.Account(h)
-	t.seen.add(sightings{Faulty: otherSinks(account.Sinks, t.d.holdings)})
-	for _, f := range account.Records {
-		if f.Doubt != "" {
+	if len(t.d.Rules) > 0 && props.RuleResult(h, t.d.Rules[0]) != nil {
+		t.seen.Ruled++
+	}
+	t.seen.add(sightings{Faulty: otherSinks(review.Sinks, t.d.holdings), Questions: append(review.Questions, t.d.Unwritten(h)...)})
+	for _, f := range review.Records {
+		if f.Unread {
 			t.seen.add(sightings{Doubt: fmt.Sprintf("%s may be lost: %s", f.Position, f.Doubt), Unread: f.Unread})
 		}
 	}
@@ -119,8 +126,14 @@ const (
 )
 
 // Answers returns one for each guarantee. If no record was lost, it says "exactly once" for "at most once".
-func (t *Tally) Answers() []Answer {
-	d := t.d
+func (t *Tally) Answers() []Answer { return t.withQuestions(t.answers()) }
+
+// answers is [Tally.Answers] if each guess is right.
+func (t *Tally) answers() []Answer {
+	d, stated := t.d, t.ruleAnswers()
+	if !d.infers() {
+		return append(stated, t.answersTo(d.ofKinds(), d.ofTemporaries())...)
+	}
 	least, most, state := t.answer(AtLeastOnce), t.answer(AtMostOnce), t.answer(SameState)
 	if least.Verdict == answerHeld && t.seen.Doubt != "" {
 		least.Verdict, least.More = answerUnknown, ": "+t.seen.Doubt
@@ -134,7 +147,7 @@ func (t *Tally) Answers() []Answer {
 	case state.Verdict == answerHeld && t.seen.Compared == 0:
 		state.Verdict, state.More = answerUnknown, ": no run could be compared"
 	case state.Verdict == answerHeld:
-		state.More = "; " + count(t.seen.Compared, "run") + " compared"
+		state.More = "; " + count(t.seen.Compared, "run") + " compared" + state.More
 	}
 	// Exactly once must not hold above a sum that is wrong.
 	if least.Verdict == answerHeld && !d.claims(AtMostOnce) {
@@ -152,14 +165,18 @@ func (t *Tally) Answers() []Answer {
 	if least.Verdict == answerNotJudged && d.claims(ExactlyOnce) {
 		most = Answer{ExactlyOnce, true, state.Verdict, "; judged as " + string(SameState) + d.uncovered(ExactlyOnce)}
 	}
-	all := []Answer{least, most}
+	all := append(stated, least, most)
 	if d.ordered {
 		all = append(all, t.answer(InOrder), t.answer(LatestWins))
 	}
-	for _, g := range append(d.ofRequests(), d.ofKinds()...) {
+	return slices.Concat(all, t.answersTo(d.ofRequests(), d.ofKinds(), d.ofTemporaries()), d.blindWrites(), []Answer{state})
+}
+
+func (t *Tally) answersTo(lists ...[]guarantee) (all []Answer) {
+	for _, g := range slices.Concat(lists...) {
 		all = append(all, t.answer(g.claim))
 	}
-	return append(append(all, d.blindWrites()...), state)
+	return all
 }
 
 func (t *Tally) answer(c Claim) Answer {
@@ -229,29 +246,14 @@ func (t *Tally) text(w World, report *Report) string {
 	return b.String()
 }
 
-// writeSinks writes what the sinks of a hop hold after a failure, and the statement that would correct an inference
-// on which it rests.
+// writeSinks writes what the sinks of a hop hold after a failure, and the advice if it may rest on a guess.
 func writeSinks(b *strings.Builder, h *model.History, broken []props.Broken) {
 	d, ok := props.DeliveryIn(h)
 	if !ok {
 		return
 	}
 	fmt.Fprintf(b, "\nat the end, after %s:%s\n", count(countInput(h, d.Topic), "record"), props.HoldingLines(d.Account(h).Sinks))
-	if len(broken) > 0 && broken[0].Unless != nil {
-		fmt.Fprintf(b, "If %s, add to the Hop:\n  %s,\n", broken[0].Unless.If, goStatement(*broken[0].Unless))
+	if len(broken) > 0 && Advice(broken[0], nil) != "" {
+		b.WriteString(Advice(broken[0], nil) + "\n")
 	}
-}
-
-// goStatement returns a correction as a field of a [Hop].
-func goStatement(c props.Correction) string {
-	says := "Latest: true"
-	switch {
-	case c.Filters:
-		return "Filters: true"
-	case c.Sink.Role != "":
-		says = "Role: sim." + map[Role]string{Results: "Results", DeadLetters: "DeadLetters", Ignored: "Ignored"}[c.Sink.Role]
-	case c.Sink.Varying != nil:
-		says = fmt.Sprintf("Varying: %#v", c.Sink.Varying)
-	}
-	return fmt.Sprintf("Sinks: []sim.Sink{{Name: %q, %s}}", c.Sink.Name, says)
 }

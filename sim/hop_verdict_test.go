@@ -103,6 +103,8 @@ func commitFirst(do func(*Job, Parcel)) func(context.Context) error {
 	return EachParcel(func(j *Job, p Parcel) { j.Commit(); do(j, p) })
 }
 
+var parked = []sim.Sink{{Name: "topic parked", Role: sim.DeadLetters}}
+
 var wrongPrograms = map[string]struct {
 	hop            sim.Hop
 	faults, breaks string
@@ -131,14 +133,13 @@ var wrongPrograms = map[string]struct {
 	"second path": {sim.Hop{Run: EachParcel(func(j *Job, p Parcel) {
 		j.Request("POST", "/parcels/"+p.ID+"/label", "")
 		j.Failed(func() { j.Request("POST", "/parcels/"+p.ID+"/bill", "") })
-	})}, "error # call http 2 unavailable", "lost", `{Name: "POST api:80/parcels/*/bill", Role: sim.Ignored}`},
+	})}, "error # call http 2 unavailable", "lost", "no effect in POST api:80/parcels/*/bill"},
 	"error report is no dead letter": {sim.Hop{Run: EachParcel(func(j *Job, p Parcel) {
 		if j.Failed(func() { j.Request("POST", "/ship", p.ID) }) {
 			j.Request("POST", "/errors", p.ID)
 		}
-	})}, "error # call http 2 unavailable", "lost", `{Name: "POST api:80/errors", Role: sim.DeadLetters}`},
-	"result and dead letter": {sim.Hop{Claims: exactlyOnce, Run: EachParcel(orDeadLetter)}, "lose # return http 1", "duplicate", "and a dead letter in topic parked"},
-	"filter is not stated":   {sim.Hop{Run: EachParcel(heavyOnly)}, "", "lost", "Filters: true"},
+	})}, "error # call http 2 unavailable", "lost", "no effect in POST api:80/ship"},
+	"result and dead letter": {sim.Hop{Claims: exactlyOnce, Sinks: parked, Run: EachParcel(orDeadLetter)}, "lose # return http 1", "duplicate", "and a dead letter in topic parked"},
 	"filter hides no loss":   {sim.Hop{Filters: true, Run: commitFirst(heavyOnly)}, "crash # before request Produce 1", "lost", "topic heavy"},
 	"log hides no drop": {sim.Hop{Sinks: []sim.Sink{{Name: "heavy", Role: sim.Results}}, Run: EachParcel(func(j *Job, p Parcel) {
 		j.Send("log", "", "%s", p.ID)
@@ -227,7 +228,7 @@ var correctPrograms = map[string]struct {
 }{
 	"rows depend on the record": {sim.Hop{Replicas: 2, Claims: []sim.Claim{sim.AtLeastOnce, sim.SameState}, Run: EachParcel(boxes)}, "1 to 3 rows"},
 	"filter":                    {sim.Hop{Filters: true, Run: EachParcel(heavyOnly)}, "at least once  held"},
-	"dead letters":              {sim.Hop{Run: EachParcel(orDeadLetter)}, "at least once  held"},
+	"dead letters":              {sim.Hop{Sinks: parked, Run: EachParcel(orDeadLetter)}, "at least once  held"},
 	"summary of each batch": {sim.Hop{Replicas: 2, Run: Polling(func(j *Job) {
 		last := j.Parcels[len(j.Parcels)-1].ID
 		j.Put(time.Now().Format("lake/Jan/02/")+j.Parcels[0].ID+last, AsJSON(map[string]any{"last": last, "rows": j.Parcels}))

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/hopcheck/hopcheck/sim/input"
+	"github.com/hopcheck/hopcheck/sim/rule/collect"
 )
 
 // hopAdditions is what a hop adds to its [World]. A copy of the world has its own, so that one run can differ from the
@@ -18,6 +19,8 @@ type hopAdditions struct {
 	settle time.Duration
 	// later moves the virtual clock forward before a run begins.
 	later time.Duration
+	// linger is how long a drained world goes on after faults have ended, if that is longer than settle.
+	linger time.Duration
 
 	// inputs are the values of Schedule.Input that the world has beside "". shapes makes their records.
 	inputs []string
@@ -25,6 +28,10 @@ type hopAdditions struct {
 	// request is Says of the HTTP requests.
 	request string
 	source  *input.Source
+
+	// rules are checked at the end of each run. serve is World.Outside for such a run, or nil.
+	rules []Rule
+	serve func(*collect.Collector) any
 
 	// referee judges the runs. It is nil for runs without faults, from which it learns.
 	referee *referee

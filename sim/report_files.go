@@ -23,7 +23,7 @@ func announce(t testing.TB, verdict string, r *Report) {
 	if t.Log(withTable()); r.Conclusion.Status == NotTested { // in the log, the reason comes last
 		verdict += fmt.Sprintf("\n%s: %s", NotTested, r.Conclusion.Reason)
 	}
-	Summarize(t.Name(), withTable())
+	Summarize(t.Name(), withTable()+QuestionLines(r.Conclusion.Questions, nil))
 	saveReport(t, verdict, r)
 }
 

@@ -60,7 +60,7 @@ func runOnce(t *testing.T, w World, s schedule.Schedule) (*Result, error) {
 	if _, err := w.inputFor(s); err != nil {
 		return nil, err
 	}
-	res, err := run.Play(t, w.forRun(s), s)
+	res, err := playAndCheckRules(t, w, s)
 	if err != nil {
 		return nil, err
 	}

@@ -152,13 +152,24 @@ func (r *hunt) lessTraffic() bool {
 	only := schedule.Fewest(all, func(only []int) bool {
 		s := r.best
 		s.Only = only
-		return len(only) > 0 && r.fails(s, &budget)
+		return len(only) > 0 && r.fails(s, &budget) && r.needsFaults(s)
 	})
 	if len(fmt.Sprint("only", only)) >= schedule.MaxLine {
 		return false // a file cannot hold it
 	}
 	r.best.Only = only
 	return len(only) < len(all)
+}
+
+// needsFaults reports whether a broken rule holds for the same input without faults. A rule may expect records that
+// were removed, such as "created" before "paid". Then it breaks for another reason than before.
+func (r *hunt) needsFaults(s schedule.Schedule) bool {
+	if props.KindOf(r.property) != props.KindRule || len(s.Faults) == 0 {
+		return true
+	}
+	budget := 1
+	s.Faults = nil
+	return !r.fails(s, &budget)
 }
 
 // again runs the smallest schedule twice and fills in the failure.

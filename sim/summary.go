@@ -2,6 +2,7 @@ package sim
 
 import (
 	"fmt"
+	"io"
 	"os"
 	"regexp"
 	"strings"
@@ -24,6 +25,17 @@ func Summarize(test, text string) {
 		fence += "`"
 	}
 	fmt.Fprintf(f, "### %s\n%s\n%s\n%[2]s\n", markup.ReplaceAllString(test, `\$0`), fence, text)
+}
+
+// Annotate writes a warning that GitHub Actions shows beside a job that has passed, if the test runs there: see
+// https://docs.github.com/actions/reference/workflow-commands#setting-a-warning-message.
+func Annotate(to io.Writer, test, warning string) {
+	if os.Getenv("GITHUB_ACTIONS") != "true" {
+		return
+	}
+	escaped := strings.NewReplacer("%", "%25", "\r", "%0D", "\n", "%0A").Replace
+	title := strings.NewReplacer(":", "%3A", ",", "%2C").Replace(escaped(test))
+	fmt.Fprintf(to, "::warning title=%s::%s\n", title, escaped(strings.TrimSpace(warning)))
 }
 
 var markup = regexp.MustCompile("[][\\\\`*<>&~]")

@@ -81,6 +81,9 @@ func (p Page) data() pageData {
 	if p.Judged {
 		d.Verdict = "held"
 	}
+	if len(p.Questions) > 0 {
+		d.Verdict, d.Says = "undecided", p.Questions[0].Seen+". "+p.Questions[0].Asks
+	}
 	if p.Undecided != "" {
 		d.Verdict, d.Says = "undecided", p.Undecided
 	}

@@ -22,6 +22,8 @@ type Page struct {
 	Broken []props.Broken
 	// Undecided says why the history has not held, even if nothing is Broken.
 	Undecided string
+	// Questions leave its verdict unknown, although it counts as held.
+	Questions []props.Question
 	// Properties are the properties by which it was judged.
 	Properties []props.Property
 	// Story are the events that the text of a failure shows.

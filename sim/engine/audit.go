@@ -25,6 +25,14 @@ type Audit struct {
 	Rows     *rows.Reader // may be nil
 	// AtOnce is how many objects are read at once, 0 for one after the other.
 	AtOnce int
+	// Keeper gets all that is read, if there are Rows. It may be nil.
+	Keeper Keeper
+}
+
+// Keeper keeps the data of an [Audit], of which events have only a part. Several goroutines may call it at once.
+type Keeper interface {
+	Record(at model.Position, record tap.Raw)
+	Object(key string, body []byte)
 }
 
 // FarAtOnce is a good AtOnce for a store over a network.
@@ -84,6 +92,9 @@ func (a Audit) Object(ctx context.Context, key string) (model.Event, error) {
 	}
 	e := model.Event{
 		Op: "object", Key: key, ETag: etag, Digest: tap.Digest(body), Bytes: int64(len(body)),
+	}
+	if a.Keeper != nil {
+		a.Keeper.Object(key, body)
 	}
 	if a.Describe != nil {
 		e.Parts, e.Counts = a.Describe(key, body)
@@ -169,7 +180,7 @@ func (a Audit) partition(
 			}
 			part.End, part.Stable = got.HighWatermark, got.LastStableOffset
 			if a.Rows != nil {
-				e.Rows = a.appendRows(e.Rows, p.Topic, got.RecordBatches, at)
+				e.Rows = a.appendRows(e.Rows, p, got.RecordBatches, at)
 			}
 			for _, r := range a.Names.Records(p.Topic, got.RecordBatches) {
 				if r.Offset >= at { // a fetch returns whole batches
@@ -185,10 +196,13 @@ func (a Audit) partition(
 }
 
 // appendRows adds the rows of the records in some batches, from an offset on.
-func (a Audit) appendRows(all []model.SinkRow, topic string, batches []byte, from int64) []model.SinkRow {
-	for offset, record := range tap.Raws(topic, batches) {
+func (a Audit) appendRows(all []model.SinkRow, p kadm.PartitionDetail, batches []byte, from int64) []model.SinkRow {
+	for offset, record := range tap.Raws(p.Topic, batches) {
 		if offset < from {
 			continue
+		}
+		if a.Keeper != nil {
+			a.Keeper.Record(model.Position{Topic: p.Topic, Partition: p.Partition, Offset: offset}, record)
 		}
 		for _, row := range a.Rows.Record(record) {
 			row.Offset = offset

@@ -20,6 +20,7 @@ type Server struct {
 	data    *miniredis.Miniredis
 	journal *journal
 	aged    time.Time     // when times to live were last reduced
+	stopped bool          // no more keys expire
 	seen    []command     // in the command that runs now, with those of its script
 	changed chan struct{} // closed at the next write
 	err     error         // why the run cannot be judged
@@ -72,7 +73,7 @@ func (s *Server) dispatch(peer *server.Peer, c command) []command {
 // age lets keys expire. miniredis sorts all keys for that, so the step of its clock grows with their number.
 func (s *Server) age() {
 	const stepForEachKey, longestStep = 20 * time.Microsecond, 100 * time.Millisecond
-	if passed := time.Since(s.aged); passed >= min(stepForEachKey*time.Duration(len(s.journal.keys)), longestStep) {
+	if passed := time.Since(s.aged); !s.stopped && passed >= min(stepForEachKey*time.Duration(len(s.journal.keys)), longestStep) {
 		s.aged = s.aged.Add(passed)
 		s.data.FastForward(passed)
 		s.journal.forgetExpired()

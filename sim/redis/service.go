@@ -6,6 +6,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/internal/memnet"
 	"github.com/hopcheck/hopcheck/sim/rows"
+	"github.com/hopcheck/hopcheck/sim/rule"
 	"github.com/hopcheck/hopcheck/sim/serve"
 )
 
@@ -32,13 +33,22 @@ type instance struct {
 
 func (instance) Accepts(first []byte) bool { return serve.Recognize("", first).Name == Protocol }
 
-func (in instance) Serve(link serve.Link) {
+func (in instance) Serve(link serve.Link) { in.server.proxy(link) }
+
+// proxy serves a connection of a client in this process.
+func (s *Server) proxy(link serve.Link) {
 	link.Dial = func() (net.Conn, error) {
 		ours, theirs := memnet.Pipe()
-		go in.server.Serve(theirs)
+		go s.Serve(theirs)
 		return ours, nil
 	}
 	Proxy(link)
 }
 
-func (in instance) End() ([]model.Event, error) { return in.server.Holds(in.reader) }
+func (in instance) End() ([]model.Event, error) {
+	in.server.stopClock()
+	return in.server.Holds(in.reader)
+}
+
+// Show implements [rule.Server].
+func (in instance) Show(run *rule.Run) (end func() error, err error) { return in.server.Show(run) }

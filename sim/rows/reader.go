@@ -23,6 +23,8 @@ type Reader struct {
 	First, Count int
 	// Small says that IDs may be numbers of 32 bits: see [Int32]. Without a Count, one in 400 checksums looks like one.
 	Small bool
+	// Keys are fields or headers of HTTP requests that may have an idempotency key.
+	Keys []string
 
 	schemas Schemas
 }
@@ -64,23 +66,32 @@ func (r Reader) Request(req *http.Request, body []byte) []model.SinkRow {
 	for _, name := range slices.Sorted(maps.Keys(req.Header)) {
 		outer.ids = slices.AppendSeq(outer.ids, r.find(strings.Join(req.Header[name], " "), false))
 	}
-	return rowsOf(&outer, r.body(req, body))
+	return r.addKeys(rowsOf(&outer, r.body(req, body)), req, body)
 }
 
 func (r Reader) body(req *http.Request, body []byte) []*node {
-	if !strings.HasPrefix(req.Header.Get("Content-Type"), "application/x-www-form-urlencoded") || json.Valid(body) {
+	fields, n := formOf(req, body), new(node)
+	if fields == nil {
 		return r.content("", body)
-	}
-	form, err := url.ParseQuery(string(body))
-	if err != nil {
-		return r.content("", body)
-	}
-	fields, n := make(map[string]any), new(node)
-	for name, values := range form {
-		fields[name] = strings.Join(values, " ")
 	}
 	r.take(n, "", fields, 0)
 	return []*node{n}
+}
+
+// formOf returns the fields of a body, or nil if it is no form.
+func formOf(req *http.Request, body []byte) map[string]any {
+	if !strings.HasPrefix(req.Header.Get("Content-Type"), "application/x-www-form-urlencoded") || json.Valid(body) {
+		return nil
+	}
+	form, err := url.ParseQuery(string(body))
+	if err != nil {
+		return nil
+	}
+	fields := make(map[string]any)
+	for name, values := range form {
+		fields[name] = strings.Join(values, " ")
+	}
+	return fields
 }
 
 // Call returns the rows of a call with this Key and Note.

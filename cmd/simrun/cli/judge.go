@@ -121,7 +121,7 @@ func (p *program) examine(path, world string) (w sim.World, page draw.Page, err 
 	page = w.Page(h, "")
 	page.Schedule = beside
 	if choice.World == "" && page.Judged {
-		page.Undecided = sim.Undecided(h)
+		page.Undecided, page.Questions = sim.Undecided(h), sim.QuestionsIn(h)
 	}
 	return w, page, nil
 }
@@ -157,6 +157,8 @@ func judged(page draw.Page, path string) *Result {
 	r.decide(sim.Facts{Broken: len(page.Broken) > 0, Schedules: 1, NoAudit: !model.Audit(h).Ran(), Unjudged: page.Undecided})
 	if len(page.Broken) > 0 {
 		r.Property, r.Witness = page.Broken[0].Property, page.Broken[0].Witness
+	} else {
+		r.Questions = page.Questions
 	}
 	return r
 }
@@ -184,7 +186,7 @@ func (p *program) writeJudged(to io.Writer, w sim.World, page draw.Page, r *Resu
 			}
 		}
 		if shown == 0 {
-			if page.Undecided == "" {
+			if page.Undecided == "" && len(page.Questions) == 0 {
 				fmt.Fprintf(to, "  %s    %s\n", colour.Verdict(held), property.Name)
 			}
 			continue
@@ -206,6 +208,12 @@ func (p *program) writeJudged(to io.Writer, w sim.World, page draw.Page, r *Resu
 	if r.Says != "" {
 		fmt.Fprintln(to, colour.Doubt(r.Says))
 	}
-	_, err := fmt.Fprintf(to, "verdict: %s\n", colour.Verdict(r.Verdict))
+	verdict := colour.Verdict(r.Verdict)
+	if len(page.Questions) > 0 && len(page.Broken) == 0 {
+		if fmt.Fprintln(to, strings.TrimSpace(sim.QuestionLines(page.Questions, nil))); r.Verdict == held {
+			verdict = colour.Doubt("unknown")
+		}
+	}
+	_, err := fmt.Fprintf(to, "verdict: %s\n", verdict)
 	return err
 }

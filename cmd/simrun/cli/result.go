@@ -40,6 +40,8 @@ type Result struct {
 	WallS     Seconds  `json:"wall_s"`    // real time, added up over all workers; of a summary, from start to end
 
 	Says string `json:"says,omitempty"` // a remark for people
+	// Questions leave the verdict on a history unknown. Unless its test was strict, Verdict is still held.
+	Questions []sim.Question `json:"questions,omitempty"`
 
 	// Deprecated: use Property.
 	Promise string `json:"promise"`

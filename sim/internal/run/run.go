@@ -125,7 +125,7 @@ func play(w World, s schedule.Schedule) (*Result, error) {
 	}
 	res := &Result{
 		History: r.gate.hist, Drained: drained, Virtual: virtual,
-		Kills: r.kills, Unfired: r.gate.plan.Unfired(),
+		Kills: r.kills, Unfired: r.gate.plan.Unfired(), Traffic: traffic, Services: r.services,
 	}
 	_, res.OutsideCrashes = r.outside.(crasher)
 	eventsBefore = min(len(res.History.Events()), 4096)
@@ -314,6 +314,9 @@ func (r *run) drive() bool {
 			wait := cmp.Or(r.world.Settle, engine.Settle)
 			if !g.healed && len(g.plan.Unfired()) > 0 {
 				wait = engine.Quiet
+			}
+			if g.healed {
+				wait = max(wait, r.world.Linger)
 			}
 			if g.healed && r.advance.Busy(doneAt.Sub(g.start), engine.Settle) {
 				wait = max(wait, g.start.Add(r.advance.Wrote+LongSettle).Sub(drainedAt))

@@ -46,6 +46,8 @@ type World struct {
 	Describe tap.Describe
 	Classify tap.Classify
 	Rows     *rows.Reader
+	// Keeper gets the data of the audit. It may be nil.
+	Keeper engine.Keeper
 
 	// Later moves the virtual clock forward before the run begins.
 	Later            time.Duration
@@ -56,6 +58,8 @@ type World struct {
 	Rest             engine.Patience
 	// Settle is how long a drained world goes on. 0: [engine.Settle].
 	Settle time.Duration
+	// Linger replaces Settle after faults have ended, if it is longer. Until then, the run is the same as without it.
+	Linger time.Duration
 }
 
 // Topic is a topic that exists when the run begins.
@@ -108,4 +112,7 @@ type Result struct {
 	Unfired []schedule.Fault
 	// OutsideCrashes reports whether the server in World.Outside can crash.
 	OutsideCrashes bool
+	// Traffic is the input that the run has drawn. Services have ended, and hold their data until the next run.
+	Traffic  Traffic
+	Services []serve.Instance
 }

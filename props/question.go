@@ -1,0 +1,179 @@
+package props
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/hopcheck/hopcheck/model"
+)
+
+// Question is what only the author of a program can say. A run has lacked a result or had another value, and only a guess
+// would excuse that. Until it is answered, the verdict is unknown.
+type Question struct {
+	// Asks is the question: "Is topic logs a dead-letter topic?" Seen is what the run has shown.
+	Asks string `json:"asks"`
+	Seen string `json:"seen"`
+	// Yes and No are the statements that answer it. If one is empty, only a rule can give that answer.
+	Yes []Correction `json:"yes,omitempty"`
+	No  []Correction `json:"no,omitempty"`
+	// About are the kinds of property that it leaves open.
+	About []Kind `json:"about"`
+	// Blocks says that runs without faults show the same. Nothing can be tested until it is answered.
+	Blocks bool `json:"blocks,omitempty"`
+}
+
+// Review is all that a run shows beside its broken properties.
+type Review struct {
+	Account
+	// Compared is as [Delivery.Compares] says.
+	Compared bool
+	// Questions has each question once.
+	Questions []Question
+}
+
+// Review reads a run once, for its account and its questions.
+func (d Delivery) Review(h *model.History) Review {
+	l := d.of(h).read(h)
+	r := Review{Account: l.account(), Compared: l.compares()}
+	for _, f := range r.Records {
+		r.Questions = WithQuestions(r.Questions, f.asks...)
+	}
+	if l.audit.Ran() && unfinished(h) == nil {
+		r.Questions = WithQuestions(r.Questions, l.askLeftovers()...)
+	}
+	if r.Compared {
+		r.Questions = WithQuestions(r.Questions, l.askValues()...)
+	}
+	return r
+}
+
+// WithQuestions adds questions to a list. A question that is there already only gets what else it is about.
+func WithQuestions(all []Question, more ...Question) []Question {
+	for _, q := range more {
+		i := slices.IndexFunc(all, func(known Question) bool { return known.Asks == q.Asks })
+		if i < 0 {
+			all = append(all, q)
+			continue
+		}
+		about := slices.Compact(slices.Sorted(slices.Values(slices.Concat(all[i].About, q.About))))
+		if q.About[0] == KindLost && !slices.Contains(all[i].About, KindLost) { // it shows more than a duplicate does
+			all[i].Seen = q.Seen
+		}
+		all[i].About = about
+	}
+	return all
+}
+
+func ask(about Kind, seen, format string, args ...any) Question {
+	return Question{Asks: model.Printable(fmt.Sprintf(format, args...)), Seen: model.Printable(seen), About: []Kind{about}}
+}
+
+func stating(role Role, sinks ...string) (all []Correction) {
+	for _, name := range sinks {
+		all = append(all, Correction{Sink: Sink{Name: name, Role: role}})
+	}
+	return all
+}
+
+func askDeadLetters(about Kind, seen, sink string) Question {
+	format := "Does %s hold dead letters?"
+	if isTopic(sink) {
+		format = "Is %s a dead-letter topic?"
+	}
+	q := ask(about, seen, format, sink)
+	q.Yes, q.No = stating(DeadLetters, sink), stating(Ignored, sink)
+	return q
+}
+
+// askResults asks whether a sink holds results. A statement about one sink would make it the only one that counts, so the
+// answer names the others too.
+func (l *ledger) askResults(about Kind, seen, sink string) Question {
+	q, all := ask(about, seen, "Does %s hold results?", sink), []string{sink}
+	for _, other := range l.results() {
+		if other != sink && !l.mayBeLog(other) && !l.statement(other).results() {
+			all = append(all, other)
+		}
+	}
+	q.Yes, q.No = stating(Results, all...), stating(Ignored, sink)
+	return q
+}
+
+func askEmpty(seen, sink string) Question {
+	q := ask(KindLost, seen, "Must %s be empty at the end?", sink)
+	q.Yes, q.No = stating(Temporary, sink), stating(Ignored, sink)
+	return q
+}
+
+func (l *ledger) askSkips(seen string) Question {
+	q := ask(KindLost, seen, "Does the program skip some records on purpose, or store no ID for them?")
+	q.Yes, q.No, q.Blocks = []Correction{{Filters: true}}, stating(Results, l.results()...), true
+	return q
+}
+
+func (l *ledger) askLatest(seen, sink string) Question {
+	q := ask(KindLost, seen, "Does %s keep only the latest row at each place?", sink)
+	q.Yes, q.No, q.Blocks = []Correction{{Sink: Sink{Name: sink, Latest: true}}}, stating(Results, l.results()...), true
+	return q
+}
+
+// askLeftovers asks about sinks that have rows at the end, and none without faults.
+func (l *ledger) askLeftovers() (all []Question) {
+	for _, sink := range l.sinks() {
+		if left := l.left(sink); len(left) > 0 && l.learnt(sink).Emptied && l.statement(sink).Role == "" && !positionName.MatchString(sink) {
+			all = append(all, askEmpty(fmt.Sprintf("%s is left in %s, which is empty at the end of runs without faults", left[0].Place, sink), sink))
+		}
+	}
+	return all
+}
+
+// askValues asks about the values that differ from the reference.
+func (l *ledger) askValues() (all []Question) {
+	claims := slices.DeleteFunc(slices.Clone(l.Claims), func(c string) bool { return strings.HasPrefix(c, SameStateClaim) })
+	same := Correction{Claims: append(claims, SameStateClaim)}
+	for _, sink := range l.sinks() {
+		for _, d := range l.differences(sink) {
+			about := KindLost
+			if d.repeats {
+				about = KindDuplicate
+			}
+			q := ask(about, d.witness, "May %s in %s differ after a fault?", d.field, sink)
+			switch {
+			case l.role(sink) != Results, l.mayBeLog(sink):
+				q = l.askResults(about, d.witness, sink)
+				q.About = append(q.About, map[bool]Kind{true: KindValues, false: KindTotals}[l.learnt(sink).IDs || l.learnt(sink).Aside || l.learnt(sink).Markers])
+			case d.field == "" || !inner(d.field) || l.learnt(sink).Aside:
+				q = ask(about, d.witness, "May the rows of %s differ after a fault?", sink)
+				q.Yes, q.No = stating(Ignored, sink), []Correction{same}
+			default:
+				q.Yes, q.No = []Correction{{Sink: Sink{Name: sink, Varying: []string{d.field}}}}, []Correction{same}
+			}
+			all = WithQuestions(all, q)
+		}
+	}
+	return all
+}
+
+// Unwritten asks about each database of a run to which runs without faults commit nothing, unless a statement is about it.
+// The verdict would say nothing of its tables.
+func (d Delivery) Unwritten(h *model.History) (all []Question) {
+	for _, db := range []struct{ key, name, sinks string }{{model.SQL, "database", "table *"}, {model.Redis, "Redis", keySinks + " *"}} {
+		has := func(op string) bool {
+			return anyEvent(h, func(e *model.Event) bool { return e.Kind == model.Observe && e.Op == op && e.Key == db.key })
+		}
+		if d.Reference == nil || !has(model.Table) || has(model.RowVersion) {
+			continue
+		}
+		its := func(name string) bool { return sinkKind(name) == sinkKind(db.sinks) }
+		known := slices.ContainsFunc(d.Sinks, func(s Sink) bool { return its(s.Name) })
+		for name, sink := range d.Reference.all.Sinks {
+			known = known || sink.Stored && its(name)
+		}
+		if !known {
+			q := ask(KindLost, "a run has committed no write to it, so nothing in it is judged", "Does the program only read its %s?", db.name)
+			q.Yes, q.No = stating(Ignored, db.sinks), stating(Results, db.sinks)
+			all = append(all, q)
+		}
+	}
+	return all
+}

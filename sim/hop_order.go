@@ -1,0 +1,86 @@
+package sim
+
+import (
+	"cmp"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"strings"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/tap"
+)
+
+// LearnInOrder returns a reference for the run h from runs without faults that process its records in the same order. d has
+// the reference of all paces for that input. play runs one replica on the input that [Ordered] makes of an order.
+//
+// If the order of h is not known for sure, a run in the opposite order joins them. What depends on the order then differs
+// between the runs, and is not compared.
+func LearnInOrder(d props.Delivery, h *model.History, play func(order []int) (*model.History, error)) (*props.Reference, error) {
+	orders, known := d.Orders(h)
+	var runs []*model.History
+	for i := 0; i < len(orders); i++ {
+		calm, err := play(orders[i])
+		if err != nil || stalled(calm) {
+			return d.Reference, err
+		}
+		if runs = append(runs, calm); i == 0 && !known && d.OtherState(calm) {
+			orders = append(orders, slices.Clone(orders[0]))
+			slices.Reverse(orders[len(orders)-1])
+		}
+	}
+	return d.Learn(runs...), nil
+}
+
+// inOrder returns the world in which one replica gets the records one by one, in an order.
+func (p *paces) inOrder(order []int) World {
+	w := p.at(BacklogPace)
+	draw := w.Input
+	w.Input = func(rng *rand.Rand) []Input { return Ordered(draw(rng), int(w.hop.partitions), w.Identify, order) }
+	return w
+}
+
+// Ordered returns some input at [SlowPace], in an order of [props.Delivery.Orders]. The order within a partition stays, so that
+// a program which mixes that up is not excused.
+func Ordered(all []Input, partitions int, identify tap.Identify, order []int) []Input {
+	partition, known := partitionOf(all, partitions)
+	if !known {
+		return SlowPace.Of(all, partitions)
+	}
+	ids, turn := make([]string, len(all)), make(map[string]int)
+	for i, in := range all {
+		id, _ := identify(tap.Raw{Topic: in.Topic, Key: in.Key, Value: in.Value, Headers: in.Headers})
+		if id != "" && in.Kind != Aborted {
+			ids[i] = slices.Max(strings.Split(id, props.And))
+			turn[ids[i]] = 0
+		}
+	}
+	for rank, id := range slices.Sorted(maps.Keys(turn)) {
+		turn[id] = slices.Index(order, rank)
+	}
+	turns, places, last := make([]int, len(all)), make([]int, len(all)), make(map[int]int)
+	for i, in := range all {
+		last[partition(in)] = max(last[partition(in)], turn[ids[i]])
+		turns[i], places[i] = last[partition(in)], i
+	}
+	slices.SortStableFunc(places, func(a, b int) int { return cmp.Compare(turns[a], turns[b]) })
+	ordered := make([]Input, len(all))
+	for i, from := range places {
+		ordered[i] = all[from]
+	}
+	return spaced(ordered, slowGapFor(len(all)))
+}
+
+// partitionOf returns the partition of each input. It is not known if some record has neither a key nor a lane.
+func partitionOf(all []Input, partitions int) (_ func(Input) int, known bool) {
+	byKey := kgo.StickyKeyPartitioner(nil).ForTopic("")
+	return func(in Input) int {
+		if in.Lane > 0 {
+			return int(in.Lane) % partitions
+		}
+		return byKey.Partition(&kgo.Record{Key: in.Key}, partitions)
+	}, !slices.ContainsFunc(all, func(in Input) bool { return in.Key == nil && in.Lane == 0 })
+}

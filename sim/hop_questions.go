@@ -1,0 +1,176 @@
+package sim
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+)
+
+// Question is what only the author of a program can say: see [props.Question].
+type Question = props.Question
+
+// kindsOf has the kinds of [Question].About that leave a claim open.
+var kindsOf = map[Claim][]props.Kind{
+	AtLeastOnce:  {props.KindLost},
+	AtMostOnce:   {props.KindDuplicate},
+	ExactlyOnce:  {props.KindLost, props.KindDuplicate, props.KindTotals},
+	OncePerEvent: {props.KindLost, props.KindDuplicate},
+	AllOrNothing: {props.KindLost},
+	SameState:    {props.KindTotals, props.KindValues},
+	sameTotals:   {props.KindTotals},
+}
+
+func concerns(q Question, c Claim) bool {
+	return slices.ContainsFunc(q.About, func(k props.Kind) bool { return slices.Contains(kindsOf[c], k) })
+}
+
+// ofClaims returns the questions that concern what the hop claims.
+func (d delivery) ofClaims(all []Question) []Question {
+	return slices.DeleteFunc(slices.Clone(all), func(q Question) bool {
+		return !slices.ContainsFunc(d.Claims, func(c string) bool { return concerns(q, Claim(c)) })
+	})
+}
+
+// open returns the questions of a judged run that concern what the hop claims.
+func (d delivery) open(h *model.History) []Question {
+	if !d.infers() {
+		return nil
+	}
+	return d.ofClaims(d.Review(h).Questions)
+}
+
+// QuestionsIn returns the questions that a history of a hop leaves open about its claims.
+func QuestionsIn(h *model.History) []Question {
+	saved, ok := deliveryIn(h)
+	if !ok {
+		return nil
+	}
+	return append(saved.open(h), saved.ofClaims(saved.Unwritten(h))...)
+}
+
+// questions returns the open questions about the claims.
+func (t *Tally) questions() []Question { return t.d.ofClaims(t.seen.Questions) }
+
+// blocked says why nothing can be tested before a question is answered, or returns "".
+func (t *Tally) blocked() string {
+	for _, q := range t.questions() {
+		if q.Blocks {
+			return q.Seen + ". " + q.Asks
+		}
+	}
+	return ""
+}
+
+// unanswered says why a strict test has not held, or returns "".
+func (t *Tally) unanswered() string {
+	if open := t.questions(); t.d.Strict && len(open) > 0 {
+		return "the verdict would rest on a guess. " + open[0].Asks
+	}
+	return ""
+}
+
+// withQuestions makes each answer unknown that would hold only by a guess.
+func (t *Tally) withQuestions(all []Answer) []Answer {
+	for i, a := range all {
+		as := a.Claim
+		if as == SameState && t.d.claims(AtLeastOnce) && !t.d.any(withIDs) { // it stands for that claim
+			as = ExactlyOnce
+		}
+		at := slices.IndexFunc(t.seen.Questions, func(q Question) bool { return concerns(q, a.Claim) || concerns(q, as) })
+		if at >= 0 && a.Verdict == answerHeld {
+			all[i].Verdict, all[i].More = answerUnknown, ": "+t.seen.Questions[at].Seen
+		}
+	}
+	return all
+}
+
+// questionWarnings returns one for each question that does not fail the test.
+func questionWarnings(open []Question) (all []string) {
+	for _, q := range open {
+		all = append(all, "the verdict is unknown, and a strict test would fail. "+q.Asks)
+	}
+	return all
+}
+
+// RulesPage is where the manual says how to write a rule.
+const RulesPage = "docs/verdicts.md#rules"
+
+// QuestionLines returns the questions with both answers, each after a newline. paste returns the statements of an answer
+// as the user writes them. Nil: as fields of a [Hop].
+func QuestionLines(open []Question, paste func([]props.Correction) string) (text string) {
+	if paste == nil {
+		paste = goStatements
+	}
+	answer := func(all []props.Correction) string {
+		if len(all) == 0 {
+			return "say it in a rule"
+		}
+		return paste(all)
+	}
+	for _, q := range open {
+		text += fmt.Sprintf("\nquestion: %s\n  %s\n  if yes:  %s\n  if no:   %s", q.Asks, q.Seen, answer(q.Yes), answer(q.No))
+	}
+	if text != "" {
+		text += "\nOr say what is right in a rule, and nothing is guessed: " + RulesPage
+	}
+	return text
+}
+
+// Advice returns what follows a failure that may rest on a guess: first a rule, then the statement that corrects the guess.
+// It returns "" for any other failure. paste is as in [QuestionLines].
+func Advice(b props.Broken, paste func([]props.Correction) string) string {
+	const aRule = "If this result is right for your program, say what is right in a rule: " + RulesPage
+	c := b.Unless
+	switch {
+	case c == nil && ofState(b.Kind()):
+		return aRule
+	case c == nil:
+		return ""
+	case paste == nil:
+		paste = goStatements
+	}
+	return fmt.Sprintf("%s\nOr, if %s, add this. The test then no longer covers %s:\n  %s", aRule, c.If,
+		cmp.Or(c.Uncovers, "this"), paste([]props.Correction{*c}))
+}
+
+// goStatements returns corrections as fields of a [Hop].
+func goStatements(all []props.Correction) string {
+	var sinks, fields []string
+	for _, c := range all {
+		switch s := c.Sink; {
+		case c.Filters:
+			fields = append(fields, "Filters: true,")
+		case c.Claims != nil:
+			fields = append(fields, fmt.Sprintf("Claims: []sim.Claim{%s},", goClaims(c.Claims)))
+		case s.Role != "":
+			roles := map[Role]string{Results: "Results", DeadLetters: "DeadLetters", Ignored: "Ignored", Temporary: "Temporary"}
+			sinks = append(sinks, fmt.Sprintf("{Name: %q, Role: sim.%s}", s.Name, roles[s.Role]))
+		case s.Varying != nil:
+			sinks = append(sinks, fmt.Sprintf("{Name: %q, Varying: %#v}", s.Name, s.Varying))
+		case s.Key != "":
+			sinks = append(sinks, fmt.Sprintf("{Name: %q, Key: %q}", s.Name, s.Key))
+		default:
+			sinks = append(sinks, fmt.Sprintf("{Name: %q, Latest: true}", s.Name))
+		}
+	}
+	if sinks != nil {
+		fields = append(fields, "Sinks: []sim.Sink{"+strings.Join(sinks, ", ")+"},")
+	}
+	return strings.Join(fields, " ")
+}
+
+// goClaims returns the names of the constants for claims: "sim.ExactlyOnce" for "exactly once".
+func goClaims(claims []string) string {
+	names := make([]string, len(claims))
+	for i, c := range claims {
+		names[i] = "sim."
+		for word := range strings.FieldsSeq(c) {
+			names[i] += strings.ToUpper(word[:1]) + word[1:]
+		}
+	}
+	return strings.Join(names, ", ")
+}

@@ -1,0 +1,20 @@
+package lockstep
+
+import (
+	"net/url"
+
+	"github.com/hopcheck/hopcheck/sim/rule"
+)
+
+// Show implements [rule.Server]. Rules only read, and leave no connection that could keep the next run waiting.
+func (r *run) Show(to *rule.Run) (end func() error, err error) {
+	const name = "hopcheck-rule"
+	settings := url.Values{"application_name": {name}, "options": {"-cdefault_transaction_read_only=on"}}
+	to.DatabaseURL = r.cluster.server.URL(stageName) + "&" + settings.Encode()
+	return func() error { return r.cluster.admin.do(disconnect(name)) }, nil
+}
+
+// disconnect returns a statement that ends the sessions whose application name fits a pattern.
+func disconnect(pattern string) string {
+	return "select pg_terminate_backend(pid) from pg_stat_get_activity(null) where application_name like '" + pattern + "'"
+}
