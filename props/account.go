@@ -137,6 +137,7 @@ func (j judge) fate(s *source) Fate {
 		j.conclude(&f, s, short)
 	case j.due(s):
 		j.askIfUnmarked(&f, s)
+		j.askIfUncounted(&f, s)
 	}
 	return f
 }
@@ -149,7 +150,7 @@ func (j judge) repeat(f *Fate, x repeat, extra []*row) {
 			f.ask(askDeadLetters(KindDuplicate, f.seen("%s", strings.Replace(x.says, "a dead letter in", "a row in", 1)), sink))
 			return
 		case slices.Contains(j.logs, sink):
-			f.ask(j.askResults(KindDuplicate, f.seen("%s", x.says), sink))
+			f.ask(j.askLog(KindDuplicate, f.seen("%s", x.says), sink))
 			return
 		}
 	}
@@ -246,9 +247,9 @@ func (j judge) compare(f *Fate, s *source, sink string) bool {
 	if missing == 0 || j.role(sink) == DeadLetters && j.succeeded(s) {
 		return false
 	}
-	if slices.Contains(j.logs, sink) {
-		if j.due(s) && !s.failed() && !f.DeadLetter {
-			f.ask(j.askResults(KindLost, f.seen("%d of %s in %s", least-missing, plural(least, "row"), sink), sink))
+	if slices.Contains(j.logs, sink) && !s.failed() {
+		if j.due(s) && !f.DeadLetter {
+			f.ask(j.askLog(KindLost, f.seen("%d of %s in %s", least-missing, plural(least, "row"), sink), sink))
 		}
 		return false
 	}

@@ -73,17 +73,18 @@ var guesses = []Guess{
 	// ledger.mayBeLog
 	{
 		If:   "a topic, an object or a server is named log, metric, trace, alert or error, beside other results",
-		Then: "it may have no results", Override: "`Role`", Asks: true,
+		Then: "a loss or a duplicate there gives \"not tested\", strict or not", Override: "`Role`", Asks: true,
 	},
 	// learn.go
 	{If: "a record has no effect in any run without faults", Then: "it may be skipped on purpose", Override: "`Filters`, `Role`", Asks: true},
 	{If: "runs without faults agree on the rows of a record", Then: "fewer rows are a loss, and more a duplicate", Override: "`Rows`"},
-	{If: "they disagree, as for a summary of each batch", Then: "only rows of a form that every record has are required", Override: "`Rows`"},
+	{If: "they disagree, as for a summary of each batch", Then: "only rows of a form that every record has are required", Override: "`Rows`", Asks: true},
 	{If: "a field differs between them", Then: "it is only compared for being empty", Override: "`Varying`, a rule"},
 	{If: "they overwrite or remove rows", Then: "that is no loss", Override: "`Latest`, a rule"},
 	// upserts.go
 	{If: "a sink has one place for each value of a field of the input", Then: "it keeps the latest record of each value", Override: "a rule"},
-	{If: "records overwrite each other at places named by offset, or in objects", Then: "that may be a loss", Override: "`Latest`, `Role`", Asks: true},
+	{If: "records of two partitions overwrite each other at places named by offset", Then: "that is a loss", Override: "`Latest`"},
+	{If: "records with different keys overwrite each other in objects or in a fake", Then: "that may be a loss", Override: "`Latest`, `Role`", Asks: true},
 	// memory.go
 	{If: "rows depend on earlier records, such as every tenth one", Then: "they may differ after a fault", Override: "`Role`", Asks: true},
 	// elsewhere.go

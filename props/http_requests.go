@@ -55,19 +55,29 @@ func (l *ledger) atomic(sink string) bool {
 
 // concludeFailed decides whether a request without 2xx is done in part. short are the sinks where it lacks rows.
 func (j judge) concludeFailed(f *Fate, s *source, short []string) {
-	short = slices.DeleteFunc(short, func(sink string) bool { return !j.atomic(sink) || j.mayBeLog(sink) })
-	has := slices.DeleteFunc(j.rowsAs(s, Results), func(r *row) bool { return !j.atomic(r.Target) || j.mayBeLog(r.Target) })
+	short = slices.DeleteFunc(short, func(sink string) bool { return !j.atomic(sink) })
+	has := slices.DeleteFunc(j.rowsAs(s, Results), func(r *row) bool { return !j.atomic(r.Target) })
 	if f.lacks = ""; len(short) == 0 || len(has) == 0 || !j.rested {
 		return
 	}
 	if j.doubt(f, s, short) {
 		return
 	}
+	// Sinks that are surely no logs come first.
+	lacking := short[max(0, slices.IndexFunc(short, func(sink string) bool { return !j.mayBeLog(sink) }))]
+	having := has[max(0, slices.IndexFunc(has, func(r *row) bool { return !j.mayBeLog(r.Target) }))].Target
 	lacks := "none"
-	if j.has(s, short[0]) > 0 {
+	if j.has(s, lacking) > 0 {
 		lacks = "too few"
 	}
-	f.Partial, f.lacks = true, fmt.Sprintf("an effect in %s and %s in %s", has[0].Target, lacks, short[0])
+	lacks = fmt.Sprintf("an effect in %s and %s in %s", having, lacks, lacking)
+	for _, sink := range []string{lacking, having} {
+		if j.mayBeLog(sink) {
+			f.ask(j.askLog(KindPartial, f.seen("%s", lacks), sink))
+			return
+		}
+	}
+	f.Partial, f.lacks = true, lacks
 }
 
 // checkRequests describes the requests with some fate.

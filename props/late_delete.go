@@ -11,7 +11,15 @@ import (
 // keeps the latest, that is a stale write like a late put, and no loss.
 func (l *ledger) lateDelete(r *row, s *source) *source {
 	old := l.earlierDelete(r, s)
-	if old == nil || !slices.ContainsFunc(l.h.Events()[:r.in.removed], func(e model.Event) bool { return e.Kind == model.Pause || e.Kind == model.Fault }) {
+	if old == nil {
+		return nil
+	}
+	// If one process has sent both to a database, only a fault of that process can have changed their order.
+	put, remove := l.event(r.Seq), l.event(r.in.removed)
+	own := r.stored && remove.Kind == model.Call && put.Incarnation() == remove.Incarnation()
+	if !slices.ContainsFunc(l.h.Events()[:r.in.removed], func(e model.Event) bool {
+		return (e.Kind == model.Pause || e.Kind == model.Fault) && (!own || e.Incarnation() == remove.Incarnation())
+	}) {
 		return nil
 	}
 	return old

@@ -25,6 +25,7 @@ func (d Delivery) LearnWithTail(tail *model.History, runs ...*model.History) *Re
 	if d.Reference != nil {
 		s.before, ref.all.Folders = d.Reference.all.Sinks, d.Reference.all.Folders
 		ref.all.Owners, ref.all.Either = d.Reference.all.Owners, d.Reference.all.Either
+		s.glance = !d.Reference.all.Exact
 		for name, known := range s.before {
 			ref.all.Sinks[name] = new(*known)
 		}
@@ -45,6 +46,7 @@ func (d Delivery) LearnWithTail(tail *model.History, runs ...*model.History) *Re
 			s.tail = l
 		}
 	}
+	s.glance = s.glance && len(s.runs) == 1
 	s.findSinks()
 	if s.before == nil {
 		s.findMarkers()
@@ -52,6 +54,7 @@ func (d Delivery) LearnWithTail(tail *model.History, runs ...*model.History) *Re
 	s.findRecords()
 	for _, sink := range s.runs[0].sinks() {
 		s.count(sink)
+		s.findComplete(sink)
 		s.findMemory(sink)
 		s.findSummaries(sink)
 		s.findCommon(sink)
@@ -70,6 +73,7 @@ type study struct {
 	runs, shorter []*ledger
 	tail          *ledger    // may be nil
 	records       [][]sample // by rank
+	glance        bool       // it has a single run with a new input. That pace may be the one at which rows are lost
 }
 
 func (s *study) ledgers() []*ledger {
@@ -125,7 +129,7 @@ func (s *study) findSinks() {
 		known.Latest, known.AnyKey, known.Skips = known.Latest || now.Latest, known.AnyKey || now.AnyKey, known.Skips || now.Skips
 		known.IDs = known.IDs || slices.ContainsFunc(rows, func(r *row) bool { return len(r.of) > 0 })
 		known.Atomic, known.Stored = s.runs[0].atomic(sink), rows[0].stored
-		known.Keeps = (known == now || known.Keeps) && !known.Emptied && s.keeps(sink)
+		known.Keeps = (known == now || known.Keeps) && !known.Emptied && (s.glance && known != now || s.keeps(sink))
 		s.ref.Sinks[sink] = known
 	}
 }

@@ -58,12 +58,12 @@ func (j judge) mayHaveReplaced(s *source, sink string) bool {
 }
 
 // lostByGuess reports whether nothing shows that a record should have an effect: no run without faults has one, the user has
-// not named the sinks of results, and no server has refused or dropped it. If the record was overwritten in a sink, it is enough that
-// some record has no effect in any run, because it depends on their order which ones stay.
+// not named the sinks of results, the program has read it, and no server has refused or dropped it. If the record was overwritten
+// in a sink, it is enough that some record has no effect in any run, because it depends on their order which ones stay.
 func (j judge) lostByGuess(s *source, overwritten string) bool {
 	want, exact := j.expected(s)
 	stated := slices.ContainsFunc(j.resultSinks, func(sink string) bool { return j.statement(sink).results() })
-	if !exact || stated || s.refused || s.unusual {
+	if !exact || stated || s.refused || s.unusual || overwritten != "" && j.byOffset(overwritten) {
 		return false
 	}
 	if overwritten != "" && !j.Filters && slices.ContainsFunc(j.Reference.all.Records, func(e expected) bool { return e.Rows == nil }) {
@@ -71,7 +71,7 @@ func (j judge) lostByGuess(s *source, overwritten string) bool {
 	}
 	// A database also gets an ID in a condition, or in an insert that it is meant to skip.
 	dropped := overwritten == "" && slices.ContainsFunc(s.requests, func(r *row) bool { return !r.stored })
-	return want.Rows == nil && !dropped && !j.writeFailed(s)
+	return want.Rows == nil && !dropped && !j.writeFailed(s) && (s.answer != nil || j.fetched()[s.Position] > 0)
 }
 
 // writeFailed reports whether the run has no fault, and a write with the ID of a record has failed.

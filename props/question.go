@@ -19,6 +19,9 @@ type Question struct {
 	No  []Correction `json:"no,omitempty"`
 	// About are the kinds of property that it leaves open.
 	About []Kind `json:"about"`
+	// Fails are those of About that would be broken but for the name of a sink. If one is claimed, the test is not tested,
+	// strict or not.
+	Fails []Kind `json:"fails,omitempty"`
 	// Blocks says that runs without faults show the same. Nothing can be tested until it is answered.
 	Blocks bool `json:"blocks,omitempty"`
 }
@@ -56,13 +59,16 @@ func WithQuestions(all []Question, more ...Question) []Question {
 			all = append(all, q)
 			continue
 		}
-		about := slices.Compact(slices.Sorted(slices.Values(slices.Concat(all[i].About, q.About))))
 		if q.About[0] == KindLost && !slices.Contains(all[i].About, KindLost) { // it shows more than a duplicate does
 			all[i].Seen = q.Seen
 		}
-		all[i].About = about
+		all[i].About, all[i].Fails = union(all[i].About, q.About), union(all[i].Fails, q.Fails)
 	}
 	return all
+}
+
+func union(a, b []Kind) []Kind {
+	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(a, b))))
 }
 
 func ask(about Kind, seen, format string, args ...any) Question {
@@ -96,6 +102,13 @@ func (l *ledger) askResults(about Kind, seen, sink string) Question {
 		}
 	}
 	q.Yes, q.No = stating(Results, all...), stating(Ignored, sink)
+	return q
+}
+
+// askLog asks in place of an accusation, if a sink has the name of a log. A topic "alerts" may as well have results.
+func (l *ledger) askLog(about Kind, seen, sink string) Question {
+	q := l.askResults(about, seen, sink)
+	q.Fails = []Kind{about}
 	return q
 }
 
@@ -142,6 +155,9 @@ func (l *ledger) askValues() (all []Question) {
 			case l.role(sink) != Results, l.mayBeLog(sink):
 				q = l.askResults(about, d.witness, sink)
 				q.About = append(q.About, map[bool]Kind{true: KindValues, false: KindTotals}[l.learnt(sink).IDs || l.learnt(sink).Aside || l.learnt(sink).Markers])
+				if l.mayBeLog(sink) {
+					q.Fails = q.About[1:]
+				}
 			case d.field == "" || !inner(d.field) || l.learnt(sink).Aside:
 				q = ask(about, d.witness, "May the rows of %s differ after a fault?", sink)
 				q.Yes, q.No = stating(Ignored, sink), []Correction{same}

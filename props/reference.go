@@ -55,6 +55,7 @@ type learnt struct {
 	Aside     bool     `json:"aside,omitempty"`     // it has no IDs, and may be no state: lookups, metrics, notices
 	Atomic    bool     `json:"atomic,omitempty"`    // see Holding
 	Stored    bool     `json:"stored,omitempty"`    // it is in a database
+	Complete  bool     `json:"complete,omitempty"`  // it is uncounted, but some run has a row of every record
 	Keeps     bool     `json:"keeps,omitempty"`     // it removes a row only for a later record of its key
 }
 

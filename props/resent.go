@@ -43,7 +43,7 @@ func (d Delivery) checkResent(h *model.History) (f Findings) {
 		}
 		for _, sink := range results {
 			_, most, _ := j.allowed(s, sink)
-			if held, _ := s.in(sink); len(held) > most && !j.statement(sink).Latest && !j.mayBeLog(sink) {
+			if held, _ := s.in(sink); len(held) > most && !j.statement(sink).Latest {
 				add(s, fmt.Sprintf("has %d effects in %s, not %d", len(held), sink, most), held[most])
 				f[len(f)-1].Unless = j.unlessKeyed(held)
 			}

@@ -112,7 +112,9 @@ func end(t testing.TB, w World, r *Report) {
 		t.Fatalf("%s: %s%s", NotTested, r.Conclusion.Reason, questions)
 	case Held:
 		if questions != "" {
-			t.Log(questions)
+			if t.Log(questions); !testing.Verbose() { // the log of a test that passes is not shown
+				fmt.Printf("warning: the verdict of %s is unknown%s\n", t.Name(), questions)
+			}
 			Annotate(os.Stdout, t.Name(), questions)
 		}
 	}

@@ -7,7 +7,7 @@
 //
 // [CheckHop] tests a program that reads a topic and does something with each record:
 //
-//	func TestBill(t *testing.T) { sim.CheckHop(t, sim.Hop{Run: Bill}) }
+//	func TestBill(t *testing.T) { sim.CheckHop(t, sim.Hop{Run: Bill, Strict: true}) }
 //
 // Bill is the program, a func(context.Context) error. It can use franz-go, IBM/sarama or segmentio/kafka-go, with
 // any broker address: every Kafka connection leads to the brokers in memory.

@@ -30,6 +30,13 @@ type appeal struct {
 type charge struct {
 	kind props.Kind
 	text string
+	asks bool
+}
+
+// settles reports whether a check has changed the charges. It must not turn a question into an accusation: after a long wait, a
+// program may have removed old rows on purpose.
+func settles(before, after []charge) bool {
+	return !slices.Equal(before, after) && (len(after) == 0 || after[0].asks || !before[0].asks)
 }
 
 // hear returns the run as it is to be judged: the same one, or one that has waited longer.
@@ -67,14 +74,14 @@ func (a *appeal) hear(res *Result) (_ *Result, err error) {
 // charges returns the broken properties of a judged run, or else its new questions.
 func (a *appeal) charges(h *model.History, broken []props.Broken) (all []charge) {
 	for _, b := range broken {
-		all = append(all, charge{b.Kind(), b.Witness})
+		all = append(all, charge{b.Kind(), b.Witness, false})
 	}
 	if len(all) > 0 {
 		return all
 	}
 	for _, q := range a.open(h) {
 		if !a.asked[q.Asks] {
-			all = append(all, charge{props.KindValues, q.Seen}) // any of the three checks may settle it
+			all = append(all, charge{props.KindValues, q.Seen, true}) // any of the three checks may settle it
 		}
 	}
 	return all
@@ -146,7 +153,7 @@ func (a *appeal) waitLong(short *Result) (*Result, error) {
 	patient := a.w
 	patient.hop.linger = simulatedRest.Long
 	long, err := runOnce(a.t, patient, a.s)
-	if a.last = long; err != nil || slices.Equal(before, a.chargesNow(long)) {
+	if a.last = long; err != nil || !settles(before, a.chargesNow(long)) {
 		return short, err
 	}
 	a.w = patient
@@ -155,11 +162,11 @@ func (a *appeal) waitLong(short *Result) (*Result, error) {
 
 // keepOrder replaces the reference by one of runs that have processed the records in the order of this run.
 func (a *appeal) keepOrder(res *Result) error {
-	before := a.chargesNow(res)
-	if !charged(before, ofState) && (a.uniform || !charged(before, inferred)) {
+	before, h := a.chargesNow(res), unjudged(res.History) // its note has an earlier reference
+	removed := func(f props.Fate) bool { return f.Overwritten > 0 }
+	if !charged(before, inferred) || a.uniform && !charged(before, ofState) && !slices.ContainsFunc(a.by.Account(h).Records, removed) {
 		return nil
 	}
-	h := unjudged(res.History) // its note has an earlier reference
 	orders, known := a.by.Orders(h)
 	name := fmt.Sprint(orders, known)
 	if a.known.ordered[name] == nil {
@@ -173,7 +180,7 @@ func (a *appeal) keepOrder(res *Result) error {
 		}
 	}
 	full := a.by.Reference
-	if a.by.Reference = a.known.ordered[name]; slices.Equal(before, a.chargesNow(res)) {
+	if a.by.Reference = a.known.ordered[name]; !settles(before, a.chargesNow(res)) {
 		a.by.Reference = full
 	}
 	return nil

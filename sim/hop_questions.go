@@ -19,20 +19,22 @@ var kindsOf = map[Claim][]props.Kind{
 	AtMostOnce:   {props.KindDuplicate},
 	ExactlyOnce:  {props.KindLost, props.KindDuplicate, props.KindTotals},
 	OncePerEvent: {props.KindLost, props.KindDuplicate},
-	AllOrNothing: {props.KindLost},
+	AllOrNothing: {props.KindLost, props.KindPartial},
 	SameState:    {props.KindTotals, props.KindValues},
 	sameTotals:   {props.KindTotals},
 }
 
-func concerns(q Question, c Claim) bool {
-	return slices.ContainsFunc(q.About, func(k props.Kind) bool { return slices.Contains(kindsOf[c], k) })
+func concerns(kinds []props.Kind, c Claim) bool {
+	return slices.ContainsFunc(kinds, func(k props.Kind) bool { return slices.Contains(kindsOf[c], k) })
+}
+
+func (d delivery) claimsAny(kinds []props.Kind) bool {
+	return slices.ContainsFunc(d.Claims, func(c string) bool { return concerns(kinds, Claim(c)) })
 }
 
 // ofClaims returns the questions that concern what the hop claims.
 func (d delivery) ofClaims(all []Question) []Question {
-	return slices.DeleteFunc(slices.Clone(all), func(q Question) bool {
-		return !slices.ContainsFunc(d.Claims, func(c string) bool { return concerns(q, Claim(c)) })
-	})
+	return slices.DeleteFunc(slices.Clone(all), func(q Question) bool { return !d.claimsAny(q.About) })
 }
 
 // open returns the questions of a judged run that concern what the hop claims.
@@ -65,10 +67,12 @@ func (t *Tally) blocked() string {
 	return ""
 }
 
-// unanswered says why a strict test has not held, or returns "".
+// unanswered says which question fails the test, or returns "".
 func (t *Tally) unanswered() string {
-	if open := t.questions(); t.d.Strict && len(open) > 0 {
-		return "the verdict would rest on a guess. " + open[0].Asks
+	for _, q := range t.questions() {
+		if t.d.Strict || t.d.claimsAny(q.Fails) {
+			return "the verdict would rest on a guess. " + q.Asks
+		}
 	}
 	return ""
 }
@@ -80,7 +84,7 @@ func (t *Tally) withQuestions(all []Answer) []Answer {
 		if as == SameState && t.d.claims(AtLeastOnce) && !t.d.any(withIDs) { // it stands for that claim
 			as = ExactlyOnce
 		}
-		at := slices.IndexFunc(t.seen.Questions, func(q Question) bool { return concerns(q, a.Claim) || concerns(q, as) })
+		at := slices.IndexFunc(t.seen.Questions, func(q Question) bool { return concerns(q.About, a.Claim) || concerns(q.About, as) })
 		if at >= 0 && a.Verdict == answerHeld {
 			all[i].Verdict, all[i].More = answerUnknown, ": "+t.seen.Questions[at].Seen
 		}
@@ -151,6 +155,8 @@ func goStatements(all []props.Correction) string {
 			sinks = append(sinks, fmt.Sprintf("{Name: %q, Role: sim.%s}", s.Name, roles[s.Role]))
 		case s.Varying != nil:
 			sinks = append(sinks, fmt.Sprintf("{Name: %q, Varying: %#v}", s.Name, s.Varying))
+		case s.Rows > 0:
+			sinks = append(sinks, fmt.Sprintf("{Name: %q, Rows: %d}", s.Name, s.Rows))
 		case s.Key != "":
 			sinks = append(sinks, fmt.Sprintf("{Name: %q, Key: %q}", s.Name, s.Key))
 		default:

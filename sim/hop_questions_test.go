@@ -48,6 +48,15 @@ func weighsAgain(j *Job, p Parcel) {
 	j.Put("done/"+p.ID, fmt.Sprintf(`{"id":%q,"total":%d}`, p.ID, j.Memory[p.Depot]))
 }
 
+// noticesTwo has room for two notices in each poll.
+func noticesTwo(j *Job) {
+	for i, p := range j.Parcels {
+		if j.Put("done/"+p.ID, p.ID); i < 2 {
+			j.Send("notices", p.Depot, "%s", p.ID)
+		}
+	}
+}
+
 func logging(j *Job, p Parcel) { j.Failed(func() { j.Request("POST", "/logs", "shipped "+p.ID) }) }
 
 // TestQuestions has one run for each guess that could excuse it. The run breaks nothing, and asks. One answer then gives
@@ -68,6 +77,7 @@ func TestQuestions(t *testing.T) {
 		"left":                   {sim.Hop{Run: EachParcel(leavesTemporary)}, "crash # after call put 2", "Must objects tmp/* be empty at the end?", "left", ""},
 		"smaller value":          {sim.Hop{Run: EachParcel(weighsAgain)}, restart, "May total in objects done/* differ after a fault?", "", "values"},
 		"lookup":                 {sim.Hop{Claims: exactlyOnce, Run: EachParcel(beside(quoting))}, beforeCommit, "May the rows of POST api:80/quote differ after a fault?", "", "values"},
+		"dropped in a backlog":   {sim.Hop{Run: Polling(noticesTwo)}, beforeCommit, "Do the rows of each record in topic notices matter?", "lost", ""},
 		"filter":                 {sim.Hop{Run: EachParcel(heavyOnly)}, "", "Does the program skip some records on purpose, or store no ID for them?", "", "lost"},
 		"table by no field":      {sim.Hop{Fakes: byClass, Run: EachParcel(indexing)}, "", "Does table parcels keep only the latest row at each place?", "", "lost"},
 		"one object for all": {
@@ -82,7 +92,7 @@ func TestQuestions(t *testing.T) {
 			if len(res.Broken) > 0 || len(open) != 1 || open[0].Asks != c.asks || open[0].Blocks != (c.faults == "") {
 				t.Fatalf("want only the question %q, got %v and %+v", c.asks, res.Broken, open)
 			}
-			if undecided := sim.Undecided(res.History); (undecided != "") != open[0].Blocks {
+			if undecided := sim.Undecided(res.History); (undecided != "") != (open[0].Blocks || strings.HasPrefix(name, "log line")) {
 				t.Errorf("without Strict, the history is undecided because %q", undecided)
 			}
 			for want, answer := range map[string][]props.Correction{c.yes: open[0].Yes, c.no: open[0].No} {
@@ -315,7 +325,7 @@ func TestLongWait(t *testing.T) {
 
 // TestManualHasTheGuesses wants one row for each.
 func TestManualHasTheGuesses(t *testing.T) {
-	page, err := os.ReadFile("../docs/verdicts.md")
+	page, err := os.ReadFile("../docs/inference.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -324,6 +334,6 @@ func TestManualHasTheGuesses(t *testing.T) {
 		table += fmt.Sprintf("| %s | %s | %s | %s |\n", g.If, g.Then, map[bool]string{true: "yes"}[g.Asks], g.Override)
 	}
 	if !strings.Contains(string(page), table+"\n") {
-		t.Errorf("docs/verdicts.md must have this table:\n%s", table)
+		t.Errorf("docs/inference.md must have this table:\n%s", table)
 	}
 }

@@ -38,7 +38,7 @@ func TestBill(t *testing.T) {
 		}
 		pages[path] = string(text)
 	}
-	h := Hop{Run: Bill}
+	h := Hop{Run: Bill, Strict: true}
 	w, err := h.World(t)
 	if err != nil {
 		t.Fatal(err)

@@ -56,7 +56,8 @@ func playForRules(t *testing.T, w World, s schedule.Schedule, use func(*rule.Run
 		world.Outside = func() any { return w.hop.serve(kept) }
 	}
 	res, err := run.Play(t, world, s)
-	if err != nil || !res.Drained {
+	// A run that has not drained may still be at rest: the program need not repeat a last commit that has failed.
+	if err != nil || !res.Drained && len(props.Stuck(w.hop.referee.Delivery).Check(res.History)) > 0 {
 		return res, err
 	}
 	seen, err := kept.Run(res.History, collect.Sent{Inputs: res.Traffic.Inputs, Asks: res.Traffic.Asks}, *w.Rows)
