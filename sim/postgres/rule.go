@@ -20,8 +20,8 @@ import (
 //		except select id, cents from wallets`)
 //
 // The query sees the database at the end of a run, and the tables input, output, requests, objects, redis and fakes: see
-// [rule.Run.Tables]. A table of the program with one of these names needs its schema, as in public.requests. The program
-// need not have a database.
+// [rule.Run.Tables]. If the program has its own table requests, that of the run is hopcheck_requests, and so on. The
+// program need not have a database.
 func Rule(name, query string) rule.Rule {
 	_, file, line, _ := runtime.Caller(1)
 	return ruleAt(name, filepath.Base(file), line, query)

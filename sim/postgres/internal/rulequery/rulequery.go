@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -38,7 +39,13 @@ func (q Query) Check(ctx context.Context, run *rule.Run) (bad []string, err erro
 		}
 		url = s.URL("postgres")
 	}
-	used := q.tablesOf(run)
+	used, err := q.tablesOf(ctx, url, run)
+	if err != nil {
+		return nil, err
+	}
+	if err := q.misspelt(used, run); err != nil {
+		return nil, err
+	}
 	before, parameters, err := withTables(used)
 	if err != nil {
 		return nil, err
@@ -47,44 +54,12 @@ func (q Query) Check(ctx context.Context, run *rule.Run) (bad []string, err erro
 	sql := fmt.Sprintf("%s%s\n) as bad_rows limit %d", before, strings.TrimRight(q.SQL, "; \t\n"), mostRows)
 	result := idle.ask(ctx, url, sql, parameters)
 	if refusal, ok := errors.AsType[*pgconn.PgError](result.Err); ok {
-		return nil, q.mistake(refusal, len(before), run)
+		return nil, q.mistake(refusal, len(before), used, run)
 	}
 	for _, row := range result.Rows {
 		bad = append(bad, inWords(result.FieldDescriptions, row))
 	}
 	return bad, result.Err
-}
-
-var word = regexp.MustCompile(`\w+`)
-
-// tablesOf returns the tables of a run that the query may read.
-func (q Query) tablesOf(run *rule.Run) []rule.Table {
-	words := word.FindAllString(strings.ToLower(q.SQL), -1)
-	return slices.DeleteFunc(run.Tables(), func(t rule.Table) bool { return !slices.Contains(words, t.Name) })
-}
-
-// withTables returns a WITH clause for some tables, and its parameters.
-func withTables(tables []rule.Table) (clause string, parameters [][]byte, err error) {
-	for i, t := range tables {
-		rows, err := json.Marshal(t.Rows)
-		if err != nil {
-			return "", nil, fmt.Errorf("table %s: %w", t.Name, err)
-		}
-		clause += fmt.Sprintf(", %s as materialized (select * from jsonb_to_recordset($%d::jsonb) as r(%s)) ", t.Name, i+1, t.Columns)
-		parameters = append(parameters, escape.ReplaceAllFunc(rows, storable))
-	}
-	return strings.Replace(clause, ",", "with", 1), parameters, nil
-}
-
-// escape fits each escape of JSON. A pair of surrogates is one.
-var escape = regexp.MustCompile(`(?i)\\ud[89ab]..\\ud[c-f]..|\\u....|\\.`)
-
-// storable replaces the escapes that jsonb refuses: the character 0, and half of a pair of surrogates.
-func storable(text []byte) []byte {
-	if code := strings.ToLower(string(text)); code == `\u0000` || len(code) == len(`\ud800`) && code >= `\ud800` && code <= `\udfff` {
-		return []byte(`\ufffd`)
-	}
-	return text
 }
 
 // inWords returns a row as "id=wallet-1 cents=692".
@@ -102,10 +77,9 @@ func inWords(columns []pgconn.FieldDescription, row [][]byte) string {
 }
 
 // mistake returns the server's error with its line. So many characters of our own stand before the query.
-func (q Query) mistake(refusal *pgconn.PgError, before int, run *rule.Run) error {
+func (q Query) mistake(refusal *pgconn.PgError, before int, used []rule.Table, run *rule.Run) error {
 	const undefinedTable, undefinedColumn = "42P01", "42703"
 	letters, text := []rune(q.SQL), refusal.Message
-	line := q.Line + strings.Count(string(letters[:max(0, min(int(refusal.Position)-1-before, len(letters)))]), "\n")
 	if refusal.Hint != "" {
 		text += ". " + refusal.Hint
 	}
@@ -113,9 +87,39 @@ func (q Query) mistake(refusal *pgconn.PgError, before int, run *rule.Run) error
 	case undefinedTable:
 		text += "\nBeside the tables of the program, a rule has:" + listed(run.Tables())
 	case undefinedColumn:
-		text += listed(q.tablesOf(run))
+		text += listed(used)
 	}
-	return &rule.Mistake{At: fmt.Sprintf("%s:%d", q.File, line), Err: errors.New(text)}
+	return q.mistakeAfter(string(letters[:max(0, min(int(refusal.Position)-1-before, len(letters)))]), errors.New(text))
+}
+
+// mistakeAfter returns an error at the line where a beginning of the query ends.
+func (q Query) mistakeAfter(beginning string, err error) error {
+	return &rule.Mistake{At: fmt.Sprintf("%s:%d", q.File, q.Line+strings.Count(beginning, "\n")), Err: err}
+}
+
+// jsonField fits v->>'name' and v->'name'.
+var jsonField = regexp.MustCompile(`\bv\s*->>?\s*'(\w+)'`)
+
+// misspelt finds a field that the input has only in another spelling, such as id for ID. Its value would be null, and no
+// comparison with null finds a bad row. If the query reads other tables of the run, the field may be theirs.
+func (q Query) misspelt(used []rule.Table, run *rule.Run) error {
+	if len(used) != 1 || strings.TrimPrefix(used[0].Name, prefix) != "input" {
+		return nil
+	}
+	fields := make(map[string]json.RawMessage)
+	for _, r := range run.Input {
+		_ = json.Unmarshal(r.Value, &fields) // a value that is no object has no fields
+	}
+	for _, at := range jsonField.FindAllStringSubmatchIndex(q.SQL, -1) {
+		name := q.SQL[at[2]:at[3]]
+		for _, has := range slices.Sorted(maps.Keys(fields)) {
+			similar := strings.EqualFold(strings.ReplaceAll(has, "_", ""), strings.ReplaceAll(name, "_", ""))
+			if fields[name] == nil && similar && !strings.Contains(q.SQL, "'"+has+"'") { // a query may allow for both
+				return q.mistakeAfter(q.SQL[:at[0]], fmt.Errorf("no input record has the field '%s'. Write '%s'", name, has))
+			}
+		}
+	}
+	return nil
 }
 
 func listed(tables []rule.Table) (lines string) {

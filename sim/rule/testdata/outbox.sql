@@ -1,0 +1,2 @@
+select v->>'id' as unpublished from input
+except select v->>'order' from output where topic = 'accepted'
