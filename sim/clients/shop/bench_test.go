@@ -28,7 +28,7 @@ func fake(ctx context.Context) error {
 	}))
 }
 
-// TestCost runs 100 schedules of the upsert: with a fake, with a server, and with 50 more tables. Each prints what
+// TestCost runs 100 schedules of the upsert: with a fake, with a server, with a rule too, and with 50 more tables. Each prints what
 // the process has used so far, so run one at a time.
 func TestCost(t *testing.T) {
 	if !*costFlag {
@@ -38,8 +38,10 @@ func TestCost(t *testing.T) {
 	for i := range 50 {
 		fmt.Fprintf(&unused, "create table other%d (id serial primary key, name text unique);", i)
 	}
+	ruled := hop(thenCommit(upsert), sim.AtLeastOnce)
+	ruled.Rules = []sim.Rule{postgres.Rule("stored", "select (v->>'id')::bigint, (v->>'cents')::int from input except select id, cents from orders")}
 	forEach(t, map[string]sim.Hop{
-		"fake": {Run: fake, Record: record}, "server": hop(thenCommit(upsert)),
+		"fake": {Run: fake, Record: record}, "server": hop(thenCommit(upsert)), "rule": ruled,
 		"tables": hopOn(postgres.SQL(schema+unused.String()), thenCommit(upsert)),
 	}, func(t *testing.T, h sim.Hop) {
 		sim.CheckHop(t, h, sim.Schedules(100))
