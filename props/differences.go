@@ -20,6 +20,14 @@ type deviation struct {
 	repeats bool
 }
 
+// kind returns what it may show: a loss, or a duplicate.
+func (d deviation) kind() Kind {
+	if d.repeats {
+		return KindDuplicate
+	}
+	return KindLost
+}
+
 // OtherState reports whether some value in a history differs from the reference.
 func (d Delivery) OtherState(h *model.History) bool {
 	l := d.comparable(h)
@@ -30,7 +38,7 @@ func (d Delivery) OtherState(h *model.History) bool {
 func (l *ledger) differences(sink string) []deviation {
 	known := l.learnt(sink)
 	if known.Markers && l.guessed(sink, Ignored) {
-		return l.otherState(sink)
+		return l.otherState(sink, l.Reference.all.States[sink])
 	}
 	if !known.Values || l.role(sink) != Results || l.unread(sink, false) != "" {
 		return nil
@@ -38,7 +46,7 @@ func (l *ledger) differences(sink string) []deviation {
 	if found := l.otherValues(sink); len(found) > 0 {
 		return found
 	}
-	return l.otherState(sink)
+	return l.otherState(sink, l.Reference.all.States[sink])
 }
 
 // otherValues finds rows of records with a value that the reference does not have for them.
@@ -73,8 +81,7 @@ func beyond(is, should string) bool {
 }
 
 // otherState finds the measures of a sink that differ from the reference, of the first kind that has any.
-func (l *ledger) otherState(sink string) (all []deviation) {
-	want := l.Reference.all.States[sink]
+func (l *ledger) otherState(sink string, want state) (all []deviation) {
 	if len(want) == 0 {
 		return nil
 	}

@@ -98,7 +98,7 @@ var guesses = []Guess{
 	// state.go
 	{If: "a number under a key of a topic depends on earlier records", Then: "it is a running total, and may be sent again", Override: "`Latest`, a rule"},
 	{If: "a topic or a server gets a few rows for many records", Then: "either its last values or its sums must be the same", Override: "a rule"},
-	{If: "a value is the same with half of the input", Then: "it is not compared", Override: "a rule"},
+	{If: "a value is the same with half of the input", Then: "it may be a login or a setting", Override: "`Varying`, a rule", Asks: true},
 	{If: "an amount that the program reads back differs only with two replicas", Then: "one replica is right", Override: "`Varying`"},
 	{
 		If:   "beside results with IDs, requests that are never read back or a topic with few records have no IDs",

@@ -14,7 +14,8 @@ import (
 // may differ under faults: pace, batches, the order of partitions, the clock, random numbers. A run with fewer records
 // than the first one only shows which values do not depend on the input.
 //
-// If d has a Reference, for another input, Learn keeps what it says about the sinks: a small input shows less.
+// If d has a Reference, for another input, Learn keeps what it says about the sinks: a small input shows less. If it is
+// for the same input, the runs must have one of the [Delivery.Orders] of the run that is to be judged.
 func (d Delivery) Learn(runs ...*model.History) *Reference { return d.LearnWithTail(nil, runs...) }
 
 // LearnWithTail is [Delivery.Learn] with one more run, which has only the last records of the input. It shows which rows
@@ -25,7 +26,7 @@ func (d Delivery) LearnWithTail(tail *model.History, runs ...*model.History) *Re
 	if d.Reference != nil {
 		s.before, ref.all.Folders = d.Reference.all.Sinks, d.Reference.all.Folders
 		ref.all.Owners, ref.all.Either = d.Reference.all.Owners, d.Reference.all.Either
-		s.glance = !d.Reference.all.Exact
+		ref.all.Ordered = d.Reference.all.Exact
 		for name, known := range s.before {
 			ref.all.Sinks[name] = new(*known)
 		}
@@ -46,7 +47,6 @@ func (d Delivery) LearnWithTail(tail *model.History, runs ...*model.History) *Re
 			s.tail = l
 		}
 	}
-	s.glance = s.glance && len(s.runs) == 1
 	s.findSinks()
 	if s.before == nil {
 		s.findMarkers()
@@ -73,7 +73,6 @@ type study struct {
 	runs, shorter []*ledger
 	tail          *ledger    // may be nil
 	records       [][]sample // by rank
-	glance        bool       // it has a single run with a new input. That pace may be the one at which rows are lost
 }
 
 func (s *study) ledgers() []*ledger {
@@ -129,7 +128,8 @@ func (s *study) findSinks() {
 		known.Latest, known.AnyKey, known.Skips = known.Latest || now.Latest, known.AnyKey || now.AnyKey, known.Skips || now.Skips
 		known.IDs = known.IDs || slices.ContainsFunc(rows, func(r *row) bool { return len(r.of) > 0 })
 		known.Atomic, known.Stored = s.runs[0].atomic(sink), rows[0].stored
-		known.Keeps = (known == now || known.Keeps) && !known.Emptied && (s.glance && known != now || s.keeps(sink))
+		glance := known != now && len(s.runs) == 1 && !s.ref.Ordered // its one pace may be that at which rows are lost
+		known.Keeps = (known == now || known.Keeps) && !known.Emptied && (glance || s.keeps(sink))
 		s.ref.Sinks[sink] = known
 	}
 }

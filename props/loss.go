@@ -143,7 +143,9 @@ func (j judge) askIfElsewhere(f *Fate, s *source, lacks string) {
 	i := slices.IndexFunc(rows, func(r *row) bool { return len(want.Rows[r.Target]) == 0 })
 	if f.Unknown = true; len(rows) > 0 && !j.statement(rows[max(i, 0)].Target).results() {
 		sink := rows[max(i, 0)].Target
-		f.ask(j.askResults(KindLost, f.seen("%s. It has a result in another sink than without faults: %s", lacks, sink), sink))
+		q := j.askResults(KindLost, f.seen("%s. It has a result in another sink than without faults: %s", lacks, sink), sink)
+		q.Asks, q.No = "Is a row in "+sink+" enough for any record?", nil
+		f.ask(q)
 	}
 }
 

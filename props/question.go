@@ -140,29 +140,34 @@ func (l *ledger) askLeftovers() (all []Question) {
 	return all
 }
 
+// askDiffers has only the answer yes.
+func (l *ledger) askDiffers(sink string, d deviation) Question {
+	what, yes := d.field+" in", Sink{Name: sink, Varying: []string{d.field}}
+	if d.field == "" || !inner(d.field) || l.learnt(sink).Aside {
+		what, yes = "the rows of", Sink{Name: sink, Role: Ignored}
+	}
+	q := ask(d.kind(), d.witness, "May %s %s differ after a fault?", what, sink)
+	q.Yes = []Correction{{Sink: yes}}
+	return q
+}
+
 // askValues asks about the values that differ from the reference.
 func (l *ledger) askValues() (all []Question) {
 	claims := slices.DeleteFunc(slices.Clone(l.Claims), func(c string) bool { return strings.HasPrefix(c, SameStateClaim) })
 	same := Correction{Claims: append(claims, SameStateClaim)}
 	for _, sink := range l.sinks() {
-		for _, d := range l.differences(sink) {
-			about := KindLost
-			if d.repeats {
-				about = KindDuplicate
-			}
-			q := ask(about, d.witness, "May %s in %s differ after a fault?", d.field, sink)
-			switch {
-			case l.role(sink) != Results, l.mayBeLog(sink):
-				q = l.askResults(about, d.witness, sink)
+		found := l.differences(sink)
+		if len(found) == 0 {
+			all = WithQuestions(all, l.askFixed(sink)...)
+		}
+		for _, d := range found {
+			q := l.askDiffers(sink, d)
+			if q.No = []Correction{same}; l.role(sink) != Results || l.mayBeLog(sink) {
+				q = l.askResults(d.kind(), d.witness, sink)
 				q.About = append(q.About, map[bool]Kind{true: KindValues, false: KindTotals}[l.learnt(sink).IDs || l.learnt(sink).Aside || l.learnt(sink).Markers])
 				if l.mayBeLog(sink) {
 					q.Fails = q.About[1:]
 				}
-			case d.field == "" || !inner(d.field) || l.learnt(sink).Aside:
-				q = ask(about, d.witness, "May the rows of %s differ after a fault?", sink)
-				q.Yes, q.No = stating(Ignored, sink), []Correction{same}
-			default:
-				q.Yes, q.No = []Correction{{Sink: Sink{Name: sink, Varying: []string{d.field}}}}, []Correction{same}
 			}
 			all = WithQuestions(all, q)
 		}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"sync/atomic"
 
 	"github.com/hopcheck/hopcheck/model"
 )
@@ -22,8 +23,10 @@ type reference struct {
 
 	// These hold only for the input of the runs.
 	Exact   bool             `json:"exact,omitempty"`
+	Ordered bool             `json:"ordered,omitempty"` // the runs have the order of the one that is judged
 	Records []expected       `json:"records,omitempty"` // by rank
 	States  map[string]state `json:"states,omitempty"`  // by sink
+	Fixed   map[string]state `json:"fixed,omitempty"`   // by sink: measures that only raise questions
 }
 
 // learnt is what holds for a sink with any input.
@@ -43,6 +46,7 @@ type learnt struct {
 	Values    bool     `json:"values,omitempty"`    // it has values that can be compared
 	Varying   []string `json:"varying,omitempty"`   // fields of the rows of a record
 	Unstable  []string `json:"unstable,omitempty"`  // measures of its state
+	Fixed     []string `json:"fixed,omitempty"`     // those of Unstable that are the same with half of the input
 	LeftOut   []string `json:"left_out,omitempty"`  // fields that vary, and are compared in no way
 
 	By        string   `json:"by,omitempty"`        // the field of the input by which it keeps the latest
@@ -80,7 +84,7 @@ func (r *Reference) UnmarshalJSON(text []byte) error {
 // General returns the part of r that does not depend on the input.
 func (r *Reference) General() *Reference {
 	all := r.all
-	all.Exact, all.Records, all.States = false, nil, nil
+	all.Exact, all.Ordered, all.Records, all.States, all.Fixed = false, false, nil, nil, nil
 	return &Reference{all}
 }
 
@@ -91,6 +95,16 @@ func (d Delivery) Uniform() bool {
 	return d.Reference != nil && !d.Filters && !d.Reference.all.Mixed && !slices.ContainsFunc(l.results(), func(sink string) bool {
 		s := l.learnt(sink)
 		return !s.Uncounted && (s.Least != 1 || s.Most != 1)
+	})
+}
+
+// NeedsInput reports whether a Reference for the input of a run shows more than [Reference.General]: rows that depend on the
+// record, or values. These raise questions even if they are not claimed.
+func (d Delivery) NeedsInput() bool {
+	l := d.read(new(model.History))
+	return !d.Uniform() || slices.ContainsFunc(l.sinks(), func(sink string) bool {
+		s := l.learnt(sink)
+		return l.role(sink) == Results && (s.Values || s.Uncounted || len(s.Fixed) > 0) || s.Markers && !s.IDs
 	})
 }
 
@@ -108,12 +122,18 @@ func (d Delivery) Note(h *model.History) model.Event {
 // DeliveryIn returns the delivery that [Delivery.Note] has saved in a history. It returns false if there is none, or
 // if it is damaged.
 func DeliveryIn(h *model.History) (d Delivery, ok bool) {
-	if h.Len() == 0 {
-		return d, false
-	}
-	e := &h.Events()[h.Len()-1]
-	ok = e.Kind == model.Note && e.Op == model.Claims && e.Proc == "" && json.Unmarshal([]byte(e.Note), &d) == nil
+	ok = json.Unmarshal([]byte(claimsNote(h)), &d) == nil
 	return d, ok && d.Reference != nil && d.Topic != ""
+}
+
+// claimsNote returns the text that [Delivery.Note] has saved, or "".
+func claimsNote(h *model.History) string {
+	if n := h.Len(); n > 0 {
+		if e := &h.Events()[n-1]; e.Kind == model.Note && e.Op == model.Claims && e.Proc == "" {
+			return e.Note
+		}
+	}
+	return ""
 }
 
 // of returns d with the reference for the input of h. A delivery without a reference keeps its own rules.
@@ -121,10 +141,25 @@ func (d Delivery) of(h *model.History) Delivery {
 	if d.Reference == nil {
 		return d
 	}
-	if saved, ok := DeliveryIn(h); ok && saved.Topic == d.Topic && saved.Group == d.Group {
-		d.Reference = saved.Reference
+	last := lastNote.Load()
+	if note := claimsNote(h); last == nil || last.text != note {
+		last = &parsedNote{text: note}
+		last.Delivery, last.ok = DeliveryIn(h)
+		lastNote.Store(last)
+	}
+	if last.ok && last.Topic == d.Topic && last.Group == d.Group {
+		d.Reference = last.Reference
 	}
 	return d
+}
+
+// lastNote saves work: each property of a run reads the same note, and so do all runs with the same input.
+var lastNote atomic.Pointer[parsedNote]
+
+type parsedNote struct {
+	text string
+	Delivery
+	ok bool
 }
 
 // learnt returns what is known of a sink. Without a reference, it follows from Always and Times.

@@ -196,9 +196,12 @@ func (s *study) findState(sink string) {
 		case !slices.ContainsFunc(shorter, func(other state) bool { return maps.Equal(other[name], m) }):
 			stable[name], compared = m, append(compared, field)
 			continue
+		default:
+			known.Fixed = append(slices.Clip(known.Fixed), name)
 		}
 		known.Unstable = append(slices.Clip(known.Unstable), name)
 	}
+	s.findFixed(sink, states)
 	if s.before[sink] == nil {
 		varying = slices.DeleteFunc(varying, func(f string) bool { return f == "" || !inner(f) || slices.Contains(compared, f) })
 		known.LeftOut = slices.Compact(slices.Sorted(slices.Values(varying)))

@@ -69,7 +69,7 @@ func (r *hunt) keptForDraws() int {
 func (r *hunt) enter(t *aim.Trial, res *Result) {
 	h, s := res.History, t.Schedule
 	r.plan.Done(t, aim.Outcome{
-		History: h, Broken: Verdict(res.Broken), Unclaimed: Verdict(props.Judge(h, r.w.Measured)), Unknown: doubtful(h),
+		History: h, Broken: Verdict(res.Broken), Unclaimed: Verdict(props.Judge(h, r.w.Measured)), Unknown: r.w.doubtful(h),
 	})
 	r.report.Planned = r.report.Schedules + 1 + r.plan.Left()
 	if !r.runner.Exact { // for Progress. A simulation would spend too much of its time here
@@ -88,10 +88,9 @@ func (r *hunt) enter(t *aim.Trial, res *Result) {
 }
 
 // doubtful reports whether it is unknown what became of some record of a hop, or a run leaves a question open.
-func doubtful(h *model.History) bool {
-	saved, ok := props.DeliveryIn(h)
-	if d := (delivery{Delivery: saved}); ok && d.infers() {
-		review := d.Review(h)
+func (w World) doubtful(h *model.History) bool {
+	if d := w.hop.referee; d != nil && d.infers() {
+		review := d.review(h)
 		return len(d.ofClaims(review.Questions)) > 0 || slices.ContainsFunc(review.Records, func(f props.Fate) bool { return f.Unread })
 	}
 	return false

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync/atomic"
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
@@ -20,6 +21,8 @@ type delivery struct {
 	// unfed are topics that it reads, and that get no records. copied are those that get input which nobody has stated.
 	unfed, copied []string
 	doubt         string // in place of runs, if another process has made them: see lostAtOnePace
+
+	last *atomic.Pointer[reviewed] // may be nil: see review
 }
 
 // String names it: "orders -> topic invoices (group billing)".

@@ -37,12 +37,32 @@ func (d delivery) ofClaims(all []Question) []Question {
 	return slices.DeleteFunc(slices.Clone(all), func(q Question) bool { return !d.claimsAny(q.About) })
 }
 
+// reviewed is a run with so many events, and its review.
+type reviewed struct {
+	h      *model.History
+	events int
+	props.Review
+}
+
+// review is [props.Delivery.Review]. It keeps the last result, because the referee, the table and the tally all need it.
+func (d delivery) review(h *model.History) props.Review {
+	if d.last == nil {
+		return d.Review(h)
+	}
+	last := d.last.Load()
+	if last == nil || last.h != h || last.events != h.Len() {
+		last = &reviewed{h, h.Len(), d.Review(h)}
+		d.last.Store(last)
+	}
+	return last.Review
+}
+
 // open returns the questions of a judged run that concern what the hop claims.
 func (d delivery) open(h *model.History) []Question {
 	if !d.infers() {
 		return nil
 	}
-	return d.ofClaims(d.Review(h).Questions)
+	return d.ofClaims(d.review(h).Questions)
 }
 
 // QuestionsIn returns the questions that a history of a hop leaves open about its claims.

@@ -108,6 +108,45 @@ func TestQuestions(t *testing.T) {
 	}
 }
 
+// TestQuestionsForRules has losses that no statement can decide.
+func TestQuestionsForRules(t *testing.T) {
+	effort.WholeOnly(t)
+	// Half of the input has all depots.
+	greets := func(wrong bool) func(*Job, Parcel) {
+		return beside(func(j *Job, p Parcel) {
+			if j.Get("depots/"+p.Depot) == "" {
+				if wrong {
+					j.Put("depots/"+p.Depot, "known")
+				}
+				j.Request("POST", "/greet", p.Depot)
+				j.Put("depots/"+p.Depot, "known")
+			}
+		})
+	}
+	// The first parcel of each weight gets a truck. The wrong program forgets that it was this one.
+	loads := func(wrong bool) func(*Job, Parcel) {
+		return func(j *Job, p Parcel) {
+			truck := fmt.Sprint("trucks/", p.Grams%12)
+			if first := j.Get(truck); first == "" || first == p.ID && !wrong {
+				j.Put(truck, p.ID)
+				j.Send("loaded", p.Depot, "%s", p.ID)
+			} else {
+				j.Send("waiting", p.Depot, "%s", p.ID)
+			}
+		}
+	}
+	for asks, program := range map[string]func(wrong bool) func(*Job, Parcel){
+		"May the rows of POST api:80/greet differ after a fault?": greets, "Is a row in topic waiting enough for any record?": loads,
+	} {
+		for _, wrong := range []bool{true, false} {
+			end, _ := conclude(t, sim.Hop{Records: 24, Run: EachParcel(program(wrong))})
+			if open := end.Questions; end.Status != sim.Held || len(open) > 0 != wrong || wrong && open[0].Asks != asks {
+				t.Errorf("want %q only for the wrong program. With wrong=%v, got %+v", asks, wrong, end)
+			}
+		}
+	}
+}
+
 // reread returns a history as it is read from its file.
 func reread(t *testing.T, h *model.History) *model.History {
 	t.Helper()
@@ -148,21 +187,23 @@ func TestNoQuestion(t *testing.T) {
 	}
 }
 
+// conclude runs a short campaign.
+func conclude(t *testing.T, h sim.Hop) (*sim.Conclusion, int) {
+	w, err := small(h).World(t)
+	if err != nil {
+		t.Fatal(err)
+	}
+	report, err := sim.Campaign{World: w, Seed: 1, Schedules: 12}.Run(t)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return report.Conclusion, report.Schedules
+}
+
 // TestQuestionEndsTheTest wants a warning, a failure of a strict test, and a failure at once without faults.
 func TestQuestionEndsTheTest(t *testing.T) {
-	conclude := func(h sim.Hop) (*sim.Conclusion, int) {
-		w, err := small(h).World(t)
-		if err != nil {
-			t.Fatal(err)
-		}
-		report, err := sim.Campaign{World: w, Seed: 1, Schedules: 12}.Run(t)
-		if err != nil {
-			t.Fatal(err)
-		}
-		return report.Conclusion, report.Schedules
-	}
 	const asks = "Is topic parked a dead-letter topic?"
-	end, _ := conclude(sim.Hop{Run: EachParcel(orDeadLetter)})
+	end, _ := conclude(t, sim.Hop{Run: EachParcel(orDeadLetter)})
 	if end.Status != sim.Held || end.Answers[0].Verdict != "unknown" || len(end.Warnings) != 1 || !strings.HasSuffix(end.Warnings[0], asks) {
 		t.Errorf("without Strict, the conclusion is %+v", end)
 	}
@@ -175,10 +216,10 @@ func TestQuestionEndsTheTest(t *testing.T) {
 			t.Errorf("the question lacks %q:%s", want, text)
 		}
 	}
-	if end, _ = conclude(sim.Hop{Strict: true, Run: EachParcel(orDeadLetter)}); end.Status != sim.NotTested || !strings.HasSuffix(end.Reason, asks) {
+	if end, _ = conclude(t, sim.Hop{Strict: true, Run: EachParcel(orDeadLetter)}); end.Status != sim.NotTested || !strings.HasSuffix(end.Reason, asks) {
 		t.Errorf("with Strict, the conclusion is %+v", end)
 	}
-	if end, runs := conclude(sim.Hop{Run: EachParcel(heavyOnly)}); end.Status != sim.NotTested || runs != 1 || len(end.Questions) != 1 {
+	if end, runs := conclude(t, sim.Hop{Run: EachParcel(heavyOnly)}); end.Status != sim.NotTested || runs != 1 || len(end.Questions) != 1 {
 		t.Errorf("after %d schedules, the conclusion about a filter is %+v", runs, end)
 	}
 }

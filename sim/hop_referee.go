@@ -49,7 +49,7 @@ func (r *referee) run(t *testing.T, w World, s schedule.Schedule) (*Result, erro
 	if a.left = []Pace{BacklogPace, UsualPace, SlowPace}; s.Input == schedule.Flood {
 		slices.Reverse(a.left) // what a flood loses, a backlog of its size loses too
 	}
-	if r.needsInput() {
+	if r.infers() && r.NeedsInput() {
 		if a.known.short == nil {
 			if a.runs, err = p.play(simulated(t, s.Seed), a.left[0]); err != nil {
 				return nil, err
@@ -74,14 +74,6 @@ func (r *referee) run(t *testing.T, w World, s schedule.Schedule) (*Result, erro
 func judgeBy(d props.Delivery, w World, res *Result) {
 	res.History.Append(d.Note(res.History))
 	res.Broken = w.Judge(res.History)
-}
-
-// needsInput reports whether a run needs a reference for its own input. Values are compared even if they are not claimed,
-// because another value raises a question.
-func (r *referee) needsInput() bool {
-	return r.infers() && (!r.uniform || slices.ContainsFunc(r.holdings, func(h props.Holding) bool {
-		return h.Role == Results && (h.Compared || uncounted(h)) || h.Database && h.Role == Ignored && !h.IDs
-	}))
 }
 
 func ofState(kind props.Kind) bool { return kind == props.KindTotals || kind == props.KindValues }

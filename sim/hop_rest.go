@@ -92,7 +92,7 @@ func (w World) Hasty(h *model.History) bool {
 	mends := slices.DeleteFunc(slices.Concat(w.Properties, w.Measured), func(p props.Property) bool {
 		return p.Kind() == props.KindDuplicate || p.Kind() == props.KindReordered
 	})
-	return len(props.Judge(h, mends)) > 0 || doubtful(h)
+	return len(props.Judge(h, mends)) > 0 || w.doubtful(h)
 }
 
 // runToRest is run, and repeats a run that was hasty.

@@ -83,14 +83,14 @@ func (d delivery) lostAtOnePace() string {
 
 // Add counts a run.
 func (t *Tally) Add(h *model.History) {
-	review := t.d.Review(h)
+	review := t.d.review(h)
 	if review.Compared {
 		t.seen.Compared++
 	}
 	if len(t.d.Rules) > 0 && props.RuleResult(h, t.d.Rules[0]) != nil {
 		t.seen.Ruled++
 	}
-	t.seen.add(sightings{Faulty: otherSinks(review.Sinks, t.d.holdings), Questions: append(review.Questions, t.d.Unwritten(h)...)})
+	t.seen.add(sightings{Faulty: otherSinks(review.Sinks, t.d.holdings), Questions: slices.Concat(review.Questions, t.d.Unwritten(h))})
 	for _, f := range review.Records {
 		if f.Unread {
 			t.seen.add(sightings{Doubt: fmt.Sprintf("%s may be lost: %s", f.Position, f.Doubt), Unread: f.Unread})

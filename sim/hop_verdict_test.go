@@ -242,7 +242,7 @@ var correctPrograms = map[string]struct {
 			j.Put("lease", fmt.Sprint(sim.EnvOf(j.Ctx).Life))
 		}
 		j.Request("POST", "/old", AsJSON(p), p.ID)
-	})}, "exactly once   held; it does not cover POST api:80/login, objects lease"},
+	})}, "at least once  held; it does not cover POST api:80/login, objects lease\n  exactly once   unknown: POST api:80/login"},
 	"temporary objects": {sim.Hop{Claims: exactlyOnce, Run: EachParcel(func(j *Job, p Parcel) {
 		tmp := fmt.Sprint("tmp/", rand.Int())
 		j.Put(tmp, p.ID)
