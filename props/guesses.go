@@ -70,6 +70,8 @@ var guesses = []Guess{
 		role: Temporary, why: "empty at the end of runs without faults",
 		fits: func(_ *ledger, _ string, known *learnt) bool { return known.Emptied },
 	},
+	// question.go, fixed.go
+	{If: "a sink is named offset, checkpoint, cursor, watermark, lease or lock", Then: "what is left there raises no question", Override: "`Role`"},
 	// ledger.mayBeLog
 	{
 		If:   "a topic, an object or a server is named log, metric, trace, alert or error, beside other results",
@@ -95,6 +97,8 @@ var guesses = []Guess{
 	{If: "a part of a path has a digit or a key, looks random, or has many values", Then: "such paths are one sink", Override: "`Name`"},
 	// ledger_calls.go
 	{If: "a POST has the header `Idempotency-Key`", Then: "only the first accepted request with that key adds rows", Override: "`Key`"},
+	// differences.go
+	{If: "a number is further from 0 than without faults, as 402 for 201", Then: "a record was repeated, and not lost", Override: "`SameState`, a rule"},
 	// state.go
 	{If: "a number under a key of a topic depends on earlier records", Then: "it is a running total, and may be sent again", Override: "`Latest`, a rule"},
 	{If: "a topic or a server gets a few rows for many records", Then: "either its last values or its sums must be the same", Override: "a rule"},

@@ -59,6 +59,8 @@ func (l *ledger) inventory() (all []Holding) {
 		one.Records, one.IDs = len(records), known.IDs || len(records) > 0
 		if why != "" {
 			one.Inferred = []string{why}
+		} else if len(l.Rules) > 0 && len(l.Claims) == 0 { // only rules judge it, and they see all fields
+			one.Varying = nil
 		} else if role == Results && l.Reference != nil {
 			one.Inferred = known.inWords(l.statement(sink))
 			if l.Reference.all.Sinks[sink] == nil {

@@ -3,8 +3,11 @@ package rule_test
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
+	"net/http"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -13,10 +16,12 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/jackc/pgx/v5"
+	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/internal/parcels"
 	"github.com/hopcheck/hopcheck/sim/postgres"
 	"github.com/hopcheck/hopcheck/sim/postgres/server/servertest"
 	"github.com/hopcheck/hopcheck/sim/redis"
@@ -108,6 +113,49 @@ func TestWhatRulesSee(t *testing.T) {
 	w, _ := sim.HopIn(saved)
 	if diff := cmp.Diff(res.Broken, w.Judge(saved)); diff != "" || len(res.Broken) != len(rules)-1 {
 		t.Errorf("%d rules are broken, and the saved history differs by: %s", len(res.Broken), diff)
+	}
+}
+
+// TestUnusualInput wants no aborted record, both copies of an event, and the records that compaction has removed.
+func TestUnusualInput(t *testing.T) {
+	h := payments(false)
+	h.With, h.Config = []string{sim.Aborted, sim.Resent, sim.Unreadable, sim.Large}, map[string]string{"cleanup.policy": "compact"}
+	w := world(t, h, postgres.Rule("a", "select count(*), count(distinct v->>'id') as ids from input"))
+	for _, input := range []string{"", schedule.Backlog} {
+		if got := props.RuleResult(play(t, w, input).History, "a").Note; got != "count=16 ids=12" {
+			t.Errorf("with the input %q, the rule sees %s", input, got)
+		}
+	}
+}
+
+// TestProducer has HTTP requests as input, and a fake as the sink. The wrong service answers 200 after an error.
+func TestProducer(t *testing.T) {
+	store := func() sim.Fake {
+		var orders []json.RawMessage
+		return sim.Fake{Holds: func() sim.Tables { return sim.Tables{"orders": orders} }, Handler: http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+			body, _ := io.ReadAll(r.Body)
+			orders = append(orders, body)
+		})}
+	}
+	stored := postgres.Rule("stored", "select v->>'id' from input where accepted except select v->>'id' from fakes where name = 'orders'")
+	for wrong, want := range map[bool]sim.Status{true: sim.Broken, false: sim.Held} {
+		h := sim.Hop{Request: "POST /orders", Records: 8, Fakes: map[string]func() sim.Fake{"api:80": store}, Run: func(ctx context.Context) error {
+			client, err := kgo.NewClient()
+			if err != nil {
+				return err
+			}
+			return http.ListenAndServe(":8080", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+				body, _ := io.ReadAll(r.Body)
+				j := parcels.Job{Ctx: ctx, Client: client}
+				j.Request("POST", "/orders", string(body))
+				if j.Send("orders", "", "%s", body); j.Err != nil && !wrong {
+					w.WriteHeader(http.StatusServiceUnavailable)
+				}
+			}))
+		}}
+		if end := campaign(t, world(t, h, stored), 25).Conclusion; end.Status != want || len(end.Warnings) > 0 {
+			t.Errorf("got %+v, want %s", end, want)
+		}
 	}
 }
 
