@@ -104,7 +104,7 @@ func caught(t *testing.T, p program, l *ledger, c sim.Campaign) error {
 	if report.Failure == nil {
 		return fmt.Errorf("held\n%s", report.Table)
 	}
-	for _, f := range l.count(p, report.Failure.Result.History).fates {
+	for _, f := range p.count(l.outcome(report.Failure.Result.History)).fates {
 		if f.lost {
 			return nil
 		}

@@ -35,6 +35,7 @@ func runFranz(ctx context.Context, p *process) error {
 		}
 		return client.ProduceSync(ctx, r).FirstErr()
 	}
+	defer p.startRelay(ctx)()
 	for ctx.Err() == nil {
 		time.Sleep(p.linger())
 		records := client.PollRecords(ctx, p.Batch).Records()
@@ -73,6 +74,7 @@ func runKafkaGo(ctx context.Context, p *process) error {
 	p.produce = func(topic, key string, value []byte) error {
 		return writer.WriteMessages(ctx, kafka.Message{Topic: topic, Key: []byte(key), Value: value})
 	}
+	defer p.startRelay(ctx)()
 	for {
 		m, err := reader.FetchMessage(ctx)
 		var messages []kafka.Message
@@ -103,6 +105,7 @@ func runSarama(ctx context.Context, p *process) error {
 		return err
 	}
 	defer closeProducer()
+	defer p.startRelay(ctx)()
 	consumer, err := sarama.NewConsumerGroup([]string{broker}, group, config)
 	if err != nil {
 		return err

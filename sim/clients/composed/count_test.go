@@ -42,13 +42,6 @@ func (l *ledger) rowsOf(digests []string) (all []row) {
 	return all
 }
 
-// end is what a run leaves. Of the history, the count uses only names, offsets and digests.
-type end struct {
-	history *model.History
-	audit   model.Audited
-	served  served
-}
-
 // truth is what has really happened in a run.
 type truth struct {
 	fates       map[model.Position]fate
@@ -63,24 +56,20 @@ type fate struct {
 	found                string // for people
 }
 
-// count reads the sinks after the latest run.
-func (l *ledger) count(p program, h *model.History) truth {
-	e := end{h, model.Audit(h), l.served}
+// count reads the sinks after a run.
+func (p program) count(e outcome) truth {
 	held := make(map[string][]row)
 	for _, s := range p.Sinks {
-		held[s.Name] = l.rowsOf(stores[s.Store].holds(e, s.Name))
+		held[s.Name] = e.ledger.rowsOf(stores[s.Store].holds(e, s.Name))
 	}
 	t := truth{fates: make(map[model.Position]fate)}
 	balances := make(map[string]int64)
-	for _, log := range e.audit.Topic(input) {
-		for _, r := range log.Records {
-			o := l.orders[r.Digest]
-			f := p.fate(o, held)
-			f.lost = f.lost && r.Offset < e.audit.Committed(group, input, log.Partition).Offset
-			t.fates[log.Position(r.Offset)], t.deadLetters = f, t.deadLetters || f.dead
-			if p.Sums && p.bills(o) {
-				balances[o.Customer] += o.Cents
-			}
+	for _, o := range e.orders {
+		f := p.fate(o, held)
+		f.lost = f.lost && o.offset < e.audit.Committed(group, input, o.partition).Offset
+		t.fates[o.position()], t.deadLetters = f, t.deadLetters || f.dead
+		if p.Sums && p.bills(o) {
+			balances[o.Customer] += o.Cents
 		}
 	}
 	t.wrongSums = !maps.Equal(balances, e.served.balances)

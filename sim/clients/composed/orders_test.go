@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"strconv"
 
+	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
 )
 
@@ -25,7 +26,12 @@ type order struct {
 	Trial    bool   `json:"trial"`   // programs with a filter skip it
 	Invalid  bool   `json:"invalid"` // programs that validate reject it
 
-	place string // partition and offset
+	partition int32
+	offset    int64
+}
+
+func (o order) position() model.Position {
+	return model.Position{Topic: input, Partition: o.partition, Offset: o.offset}
 }
 
 // row is what a program writes about an order.
@@ -60,7 +66,7 @@ func (l *ledger) record(id string, rng *rand.Rand) sim.Input {
 }
 
 func parse(value []byte, partition int32, offset int64) order {
-	o := order{place: fmt.Sprintf("%d-%06d", partition, offset)}
+	o := order{partition: partition, offset: offset}
 	check(json.Unmarshal(value, &o))
 	return o
 }

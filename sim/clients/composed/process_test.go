@@ -45,10 +45,15 @@ func (p *process) handle(ctx context.Context, batch []order, commit func() error
 	if len(batch) == 0 {
 		return nil
 	}
-	first, second := func() error {
+	work := func() error {
 		return retry(ctx, p.OnError == retriesBatch, func() error { return p.writeAll(ctx, batch) })
-	}, commit
-	if p.Commits == beforeWriting {
+	}
+	return inTurn(work, commit, p.Commits == beforeWriting)
+}
+
+// inTurn takes two steps, until an error.
+func inTurn(first, second func() error, swapped bool) error {
+	if swapped {
 		first, second = second, first
 	}
 	if err := first(); err != nil {
@@ -68,11 +73,14 @@ func (p *process) writeAll(ctx context.Context, batch []order) error {
 		}
 	}
 	for _, o := range batch {
-		if !p.Sums || !p.bills(o) {
-			continue
+		var err error
+		switch {
+		case p.Job != "":
+			err = p.try(ctx, []order{o}, func() error { return p.doJob(ctx, o) })
+		case p.Sums && p.bills(o):
+			body := fmt.Appendf(nil, `{"customer":%q,"cents":%d}`, o.Customer, o.Cents)
+			err = p.try(ctx, []order{o}, func() error { return request(ctx, "POST", "bank/balances", body, "") })
 		}
-		body := fmt.Appendf(nil, `{"customer":%q,"cents":%d}`, o.Customer, o.Cents)
-		err := p.try(ctx, []order{o}, func() error { return request(ctx, "POST", "bank/balances", body, "") })
 		if err != nil {
 			return err
 		}

@@ -28,6 +28,17 @@ type program struct {
 	Swallows string `json:",omitzero"` // when it takes an error for success
 	States   bool   // its Hop says all that a user can say; otherwise nothing
 	Sinks    []sink `json:"-"`
+
+	// A program has either sinks or a job. All that it can state about a job is the rule.
+	Job        string `json:",omitzero"`
+	Mistake    string `json:",omitzero"`
+	Database   string `json:",omitzero"`
+	Guard      string `json:",omitzero"`
+	Signs      bool   `json:",omitzero"` // a row that many orders change has the ID of the last one
+	Log        string `json:",omitzero"` // the topic that gets a line if an order fails
+	LogsAll    bool   `json:",omitzero"` // it also gets one if an order succeeds
+	RelayEvery int    `json:",omitzero"` // seconds
+	KeepsSent  bool   `json:",omitzero"` // rows of the outbox are marked as sent, and not deleted
 }
 
 // When a program commits.
@@ -115,15 +126,18 @@ func oneIn(t *rapid.T, n int) bool { return uniform(t, n) == 0 }
 
 func names[T any](table map[string]T) []string { return slices.Sorted(maps.Keys(table)) }
 
+// consumer draws the parts that every program has.
+func consumer(t *rapid.T) program {
+	return program{Client: pick(t, names(clients)...), Replicas: pick(t, 1, 1, 2), Batch: pick(t, 1, 3, 5)}
+}
+
 // programs composes programs that state everything, or nothing.
 func programs(states bool) *rapid.Generator[program] {
 	return rapid.Custom(func(t *rapid.T) program {
-		p := program{
-			States: states, Client: pick(t, names(clients)...), Replicas: pick(t, 1, 1, 2), Batch: pick(t, 1, 3, 5),
-			Commits: pick(t, afterWriting, afterWriting, beforeWriting, byTimer),
-			OnError: pick(t, exits, retriesWrite, retriesBatch, goesOn, parks, parks, reports),
-			Async:   oneIn(t, 6), Filters: oneIn(t, 5), Rejects: oneIn(t, 5), Sums: oneIn(t, 5),
-		}
+		p := consumer(t)
+		p.States, p.Commits = states, pick(t, afterWriting, afterWriting, beforeWriting, byTimer)
+		p.OnError = pick(t, exits, retriesWrite, retriesBatch, goesOn, parks, parks, reports)
+		p.Async, p.Filters, p.Rejects, p.Sums = oneIn(t, 6), oneIn(t, 5), oneIn(t, 5), oneIn(t, 5)
 		side := func(name, purpose string, stores ...string) {
 			p.Sinks = append(p.Sinks, sink{
 				Name: name, Purpose: purpose, Store: pick(t, stores...), Entries: "one", Per: perOrder,
@@ -189,9 +203,19 @@ func (p program) hop(l *ledger) sim.Hop {
 		},
 	}
 	h.Services = slices.Concat(l.sqlServices(p), l.redis(p))
-	if !p.States {
-		return h
+	switch {
+	case p.Job != "" && p.States:
+		h.Rules = []sim.Rule{p.rule()}
+	case p.Job != "":
+		h.Claims, h.Strict = []sim.Claim{jobs[p.Job].claim}, true // only a strict test compares values in every run
+	case p.States:
+		p.state(&h)
 	}
+	return h
+}
+
+// state adds all that the author can say about the sinks.
+func (p program) state(h *sim.Hop) {
 	h.Topic, h.Group, h.Filters = input, group, p.Filters
 	if p.Sums {
 		h.Claims = []sim.Claim{sim.AtLeastOnce, sim.SameState}
@@ -206,5 +230,4 @@ func (p program) hop(l *ledger) sim.Hop {
 		}
 		h.Sinks = append(h.Sinks, stated)
 	}
-	return h
 }

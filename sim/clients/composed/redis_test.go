@@ -3,6 +3,7 @@ package composed
 import (
 	"context"
 	"net"
+	"slices"
 	"strings"
 
 	goredis "github.com/redis/go-redis/v9"
@@ -10,9 +11,12 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/redis"
+	"github.com/hopcheck/hopcheck/sim/rule"
 	"github.com/hopcheck/hopcheck/sim/serve"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
+
+const redisAddr = "redis:6379"
 
 const pushOnce = `if redis.call("SETNX", KEYS[2], 1) == 1 then redis.call("RPUSH", KEYS[1], ARGV[1]) end return 0`
 
@@ -30,7 +34,7 @@ func init() {
 
 func toRedis(words func(write) []any) writer {
 	return func(ctx context.Context, _ *process, w write) error {
-		db := goredis.NewClient(&goredis.Options{Addr: "redis:6379"})
+		db := goredis.NewClient(&goredis.Options{Addr: redisAddr})
 		defer db.Close()
 		return db.Do(ctx, words(w)...).Err()
 	}
@@ -38,23 +42,24 @@ func toRedis(words func(write) []any) writer {
 
 // redis returns the Redis of a program, if it needs one.
 func (l *ledger) redis(p program) []sim.Service {
-	for _, s := range p.Sinks {
-		if strings.HasPrefix(s.Store, "Redis") {
-			return []sim.Service{countedRedis{Service: redis.New(), ledger: l}}
-		}
+	if p.Database != inRedis && !slices.ContainsFunc(p.Sinks, func(s sink) bool { return strings.HasPrefix(s.Store, "Redis") }) {
+		return nil
 	}
-	return nil
+	return []sim.Service{countedRedis{Service: redis.New(), ledger: l, tables: p.tables()}}
 }
 
 // countedRedis reads all keys at the end of a run as a client, so the count does not depend on the journal.
 type countedRedis struct {
 	serve.Service
 	serve.Instance
+	rule.Server
 	ledger *ledger
+	tables []string // of a job
 }
 
 func (r countedRedis) Start(run serve.Run) (_ serve.Instance, err error) {
 	r.Instance, err = r.Service.Start(run)
+	r.Server, _ = r.Instance.(rule.Server)
 	return r, err
 }
 
@@ -73,8 +78,11 @@ func (r countedRedis) End() ([]model.Event, error) {
 			bodies = []string{must(db.Get(ctx, key).Result())}
 		}
 		for _, body := range bodies {
-			sink, _, _ := strings.Cut(key, ":")
-			r.ledger.keep(sink, "", digest([]byte(body)), false)
+			if sink, name, _ := strings.Cut(key, ":"); slices.Contains(r.tables, sink) {
+				r.ledger.served.tables.put(sink, name, cellOf(body))
+			} else {
+				r.ledger.keep(sink, "", digest([]byte(body)), false)
+			}
 		}
 	}
 	return events, err

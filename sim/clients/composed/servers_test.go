@@ -10,11 +10,12 @@ import (
 	"github.com/hopcheck/hopcheck/sim"
 )
 
-// served is the state of the web services in one run.
+// served is the state of the servers in one run.
 type served struct {
 	got      map[string][]string // by sink: the digests of all bodies
 	kept     map[string]string   // by "SINK/NAME": the digest of a body
 	balances map[string]int64    // by customer
+	tables   tables              // of a job
 }
 
 func (s served) holds(sink string) (digests []string) {
@@ -29,20 +30,20 @@ func (s served) holds(sink string) (digests []string) {
 // fakes returns the web services of a program. The judge sees only the requests to api, and the tables of db.
 func (l *ledger) fakes(p program) map[string]func() sim.Fake {
 	all := map[string]func() sim.Fake{"api:80": func() sim.Fake {
-		l.served = served{make(map[string][]string), make(map[string]string), make(map[string]int64)}
+		l.served = served{make(map[string][]string), make(map[string]string), make(map[string]int64), make(tables)}
 		return sim.Fake{Handler: http.HandlerFunc(l.store)}
 	}}
-	var tables []string
+	var sinks []string
 	for _, s := range p.Sinks {
 		if stores[s.Store].name == "table %s" {
-			tables = append(tables, s.Name)
+			sinks = append(sinks, s.Name)
 		}
 	}
-	if len(tables) > 0 {
+	if len(sinks) > 0 {
 		all["db:80"] = func() sim.Fake {
 			return sim.Fake{Handler: http.HandlerFunc(l.store), Holds: func() sim.Tables {
 				held := make(sim.Tables)
-				for _, name := range tables {
+				for _, name := range sinks {
 					held[name] = l.rowsOf(l.served.holds(name))
 				}
 				return held

@@ -14,6 +14,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/postgres"
+	"github.com/hopcheck/hopcheck/sim/rule"
 	"github.com/hopcheck/hopcheck/sim/serve"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
@@ -37,15 +38,19 @@ type sqlWriter func(context.Context, *pgx.Conn, write) error
 
 func inSQL(do sqlWriter) writer {
 	return func(ctx context.Context, _ *process, w write) error {
-		ctx, cancel := context.WithTimeout(ctx, timeout)
-		defer cancel()
-		db, err := pgx.Connect(ctx, sqlURL)
-		if err != nil {
-			return err
-		}
-		defer db.Close(ctx)
-		return do(ctx, db, w)
+		return withSQL(ctx, func(ctx context.Context, db *pgx.Conn) error { return do(ctx, db, w) })
 	}
+}
+
+func withSQL(ctx context.Context, do func(context.Context, *pgx.Conn) error) error {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	db, err := pgx.Connect(ctx, sqlURL)
+	if err != nil {
+		return err
+	}
+	defer db.Close(ctx)
+	return do(ctx, db)
 }
 
 // insertBody writes one row, under a name if there is one. The alias tells everInSQL which body it has.
@@ -76,7 +81,7 @@ func tryThenInsert(ctx context.Context, db *pgx.Conn, w write) error {
 	})
 }
 
-func everInSQL(e end, table string) (digests []string) {
+func everInSQL(e outcome, table string) (digests []string) {
 	for _, done := range e.history.Events() {
 		if rest, ok := strings.CutPrefix(done.Key, "insert into sql."+table+" as d"); ok && done.Note != "" {
 			digests = append(digests, strings.Fields(rest)[0])
@@ -87,6 +92,13 @@ func everInSQL(e end, table string) (digests []string) {
 
 // sqlServices returns the database of a program, if it needs one.
 func (l *ledger) sqlServices(p program) []sim.Service {
+	if p.Database == inPostgres {
+		schema := ""
+		for _, name := range p.tables() {
+			schema += "create table " + name + " (key text primary key, n bigint not null, note text not null);"
+		}
+		return []sim.Service{counted{Service: postgres.SQL(schema), ledger: l, tables: p.tables()}}
+	}
 	if !slices.ContainsFunc(p.Sinks, func(s sink) bool { return sqlStores[s.Store].write != nil }) {
 		return nil
 	}
@@ -94,7 +106,7 @@ func (l *ledger) sqlServices(p program) []sim.Service {
 	for _, name := range sqlTables {
 		schema += "create table sql." + name + " (n serial primary key, name text unique, body bytea);"
 	}
-	return []sim.Service{counted{Service: postgres.SQL(schema), ledger: l}}
+	return []sim.Service{counted{Service: postgres.SQL(schema), ledger: l, sinks: sqlTables}}
 }
 
 // counted is a database whose tables the count reads by SELECT, when a run ends.
@@ -102,12 +114,16 @@ type counted struct {
 	serve.Service
 	serve.Instance
 	serve.Stepper
+	rule.Server
 	ledger *ledger
+	sinks  []string
+	tables []string // of a job
 }
 
 func (c counted) Start(run serve.Run) (in serve.Instance, err error) {
 	c.Instance, err = c.Service.Start(run)
 	c.Stepper, _ = c.Instance.(serve.Stepper)
+	c.Server, _ = c.Instance.(rule.Server)
 	return c, err
 }
 
@@ -128,7 +144,15 @@ func (c counted) read(ctx context.Context) {
 	}
 	db := must(pgx.ConnectConfig(ctx, config))
 	defer db.Close(ctx)
-	for _, table := range sqlTables {
+	for _, table := range c.tables {
+		var key string
+		var value cell
+		must(pgx.ForEachRow(must(db.Query(ctx, "select * from "+table)), []any{&key, &value.N, &value.Note}, func() error {
+			c.ledger.served.tables.put(table, key, value)
+			return nil
+		}))
+	}
+	for _, table := range c.sinks {
 		for _, body := range must(pgx.CollectRows(must(db.Query(ctx, "select body from sql."+table)), pgx.RowTo[[]byte])) {
 			c.ledger.keep(table, "", digest(body), false)
 		}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
+	"fmt"
 	"net/http"
 	"strings"
 	"time"
@@ -23,7 +24,7 @@ type store struct {
 	text   bool     // it takes only JSON
 	write  writer
 	// holds returns the digests of the writes that a sink holds after a run. With latest: that it ever held.
-	holds func(e end, sink string) []string
+	holds func(e outcome, sink string) []string
 }
 
 type writer func(context.Context, *process, write) error
@@ -70,8 +71,11 @@ var stores = map[string]store{
 
 func atRandom(write) string     { return digest([]byte(rand.Text())) }
 func byID(w write) string       { return w.orders[0].ID }
-func byOffset(w write) string   { return w.orders[0].place }
 func byCustomer(w write) string { return w.orders[0].Customer }
+
+func byOffset(w write) string {
+	return fmt.Sprintf("%d-%06d", w.orders[0].partition, w.orders[0].offset)
+}
 
 func produce(_ context.Context, p *process, w write) error {
 	return p.produce(w.sink, byCustomer(w), w.body)
@@ -139,7 +143,7 @@ func call(op string, place func(write) string) writer {
 	}
 }
 
-func inTopic(e end, topic string) (digests []string) {
+func inTopic(e outcome, topic string) (digests []string) {
 	for _, log := range e.audit.Topic(topic) {
 		for r := range log.Committed() {
 			digests = append(digests, r.Digest)
@@ -148,7 +152,7 @@ func inTopic(e end, topic string) (digests []string) {
 	return digests
 }
 
-func inBucket(e end, bucket string) (digests []string) {
+func inBucket(e outcome, bucket string) (digests []string) {
 	for _, o := range e.audit.Objects {
 		if strings.HasPrefix(o.Key, bucket+"/") {
 			digests = append(digests, o.Digest)
@@ -158,7 +162,7 @@ func inBucket(e end, bucket string) (digests []string) {
 }
 
 // everInBucket uses the entity tags that the store has given out, which are digests.
-func everInBucket(e end, bucket string) (digests []string) {
+func everInBucket(e outcome, bucket string) (digests []string) {
 	for _, put := range e.history.Events() {
 		if put.Kind == model.Return && put.ETag != "" && strings.HasPrefix(put.Key, bucket+"/") {
 			digests = append(digests, put.ETag)
@@ -167,5 +171,5 @@ func everInBucket(e end, bucket string) (digests []string) {
 	return digests
 }
 
-func onServer(e end, sink string) []string     { return e.served.holds(sink) }
-func everOnServer(e end, sink string) []string { return e.served.got[sink] }
+func onServer(e outcome, sink string) []string     { return e.served.holds(sink) }
+func everOnServer(e outcome, sink string) []string { return e.served.got[sink] }

@@ -1,0 +1,106 @@
+package composed
+
+import (
+	"flag"
+	"fmt"
+	"hash/crc32"
+	"iter"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+)
+
+var (
+	runsFlag    = flag.Int("composed.runs", 8, "how many runs each program gets; the first has no faults")
+	seedFlag    = flag.Uint64("composed.seed", 1, "decides the programs and their faults")
+	shardFlag   = flag.String("composed.shard", "1/1", "`I/N`: test only part I of N of the programs")
+	onlyFlag    = flag.String("composed.only", "", "`PROGRAM/RUN`: repeat one run")
+	historyFlag = flag.String("composed.history", "", "with -composed.only: write its history to this `file`")
+)
+
+// trial is the runs from first to last of the program with some number.
+type trial struct{ number, first, last int }
+
+// trials returns those that the flags choose of so many programs.
+func trials(t *testing.T, programs int) (all []trial) {
+	if *onlyFlag != "" {
+		number, run := pair(t, "only", *onlyFlag)
+		return []trial{{number, run, run}}
+	}
+	shard, shards := pair(t, "shard", *shardFlag)
+	switch {
+	case shard > min(shards, programs) || *runsFlag < 2:
+		t.Fatalf("shard %s of %d programs with %d runs each has no run with faults", *shardFlag, programs, *runsFlag)
+	case *historyFlag != "":
+		t.Fatal("-composed.history needs -composed.only")
+	}
+	for number := (shard-1)*programs/shards + 1; number <= shard*programs/shards; number++ {
+		all = append(all, trial{number, 1, *runsFlag})
+	}
+	return all
+}
+
+func pair(t *testing.T, name, text string) (a, b int) {
+	if _, err := fmt.Sscanf(text+"\n", "%d/%d\n", &a, &b); err != nil || a < 1 || b < 1 {
+		t.Fatalf("-composed.%s is %q; want two numbers from 1, such as 1/2", name, text)
+	}
+	return a, b
+}
+
+// seed returns the seed of a run of a program, or with run 0 that of the program.
+func seed(number, run int) int {
+	return int(crc32.ChecksumIEEE(fmt.Append(nil, *seedFlag, number, run)))
+}
+
+// played is a run that has just ended.
+type played struct {
+	*sim.Result
+	outcome
+	world sim.World
+	about string // the program, the schedule, and the flags that repeat the run
+}
+
+// play yields the runs of a program. It fails the test if one has no verdict.
+func (tr trial) play(t *testing.T, p program) iter.Seq[played] {
+	return func(yield func(played) bool) {
+		l := newLedger()
+		w, err := p.hop(l).World(t)
+		plan := schedule.Schedule{World: w.Name, Seed: uint64(1 + tr.number%3)}
+		about := func(run int) string {
+			return fmt.Sprintf("program %v\n%vrepeat: -run %s -composed.seed %d -composed.only %d/%d", p, plan, t.Name(), *seedFlag, tr.number, run)
+		}
+		var calm *sim.Result
+		if err == nil {
+			calm, err = sim.Run(t, w, plan)
+		}
+		for run, res := tr.first, calm; run <= tr.last; run++ {
+			if err == nil && run > 1 {
+				plan.Faults = faults(calm.History).Example(seed(tr.number, run))
+				res, err = sim.Run(t, w, plan)
+			}
+			if err == nil && *historyFlag != "" {
+				err = schedule.WriteFile(*historyFlag, res.History.WriteJSONL)
+			}
+			if err != nil {
+				t.Errorf("no verdict: %v\n%s", err, about(run))
+				return
+			}
+			if !yield(played{res, l.outcome(res.History), w, about(run)}) {
+				return
+			}
+		}
+	}
+}
+
+// disagree fails the test, and adds what the judge says.
+func (r played) disagree(t *testing.T, differences []string) {
+	t.Helper()
+	for _, b := range slices.Concat(r.Broken, props.Judge(r.History, r.world.Measured)) {
+		differences = append(differences, fmt.Sprintf("  judge: %s: %s", b.Property, b.Witness))
+	}
+	t.Errorf("the judge and the count disagree:\n%s\n%s", strings.Join(differences, "\n"), r.about)
+}
