@@ -24,30 +24,45 @@ func TestJudgeAgrees(t *testing.T) {
 			fmt.Println(sum)
 		}
 	}
-	if *onlyFlag == "" && (sum.share(sum.harmed) < 25 || sum.share(sum.unknown) >= 5) {
-		t.Error("want at least 25% of the runs with a real loss or duplicate, and fewer than 5% unknown")
+	if *onlyFlag == "" && (sum.share(sum.harmed) < 25 || sum.share(sum.unknown) >= 5 || sum.share(sum.asked) >= 20) {
+		t.Error("want at least 25% of the runs with a real loss or duplicate, fewer than 5% unknown, and fewer than 20% with a question")
 	}
 }
 
-// tally counts programs and runs. A run is unknown if one of its records is.
-type tally struct{ programs, runs, harmed, lost, repeated, unknown, disagree int }
+// tally counts programs and runs. If the judge leaves something open, a run is asked if its program states nothing and gets a
+// question. Otherwise it is unknown.
+type tally struct{ programs, runs, harmed, lost, repeated, asked, unknown, disagree int }
 
 func (s tally) share(n int) float64 { return 100 * float64(n) / float64(max(s.runs, 1)) }
 
 func (s tally) String() string {
 	return fmt.Sprintf("%d runs of %d programs: %.1f%% with a real loss or duplicate (%.1f%% loss, %.1f%% duplicate), "+
-		"%.1f%% unknown, %d disagree", s.runs, s.programs, s.share(s.harmed), s.share(s.lost), s.share(s.repeated),
-		s.share(s.unknown), s.disagree)
+		"%.1f%% with a question, %.1f%% unknown, %d disagree", s.runs, s.programs, s.share(s.harmed), s.share(s.lost),
+		s.share(s.repeated), s.share(s.asked), s.share(s.unknown), s.disagree)
 }
 
-// test plays the runs of a program. It prints only the first one that disagrees.
+// test plays the runs of a program. It prints only the first one that disagrees, and the first one that is unknown.
 func (s *tally) test(t *testing.T, tr trial, p program) {
 	s.programs++
 	before := *s
 	for r := range tr.play(t, p) {
-		differences, unknown := s.compare(p, r)
-		if len(differences) > 0 && s.disagree == before.disagree+1 {
-			r.disagree(t, differences)
+		d, _ := props.DeliveryIn(r.History)
+		c := comparison{truth: p.count(r.outcome), Review: d.Review(r.History), differences: r.brokenParts()}
+		if c.records(); p.Sums && r.Drained {
+			c.sums(p, r.Broken)
+		}
+		asked := !p.States && len(c.Questions) > 0
+		unknown := !asked && c.open
+		for counter, counts := range map[*int]bool{
+			&s.runs: true, &s.harmed: c.lost || c.repeated, &s.lost: c.lost, &s.repeated: c.repeated, &s.asked: asked,
+			&s.unknown: unknown, &s.disagree: len(c.differences) > 0,
+		} {
+			if counts {
+				*counter++
+			}
+		}
+		if len(c.differences) > 0 && s.disagree == before.disagree+1 {
+			r.disagree(t, slices.Sorted(slices.Values(c.differences)))
 		}
 		if unknown && s.unknown == before.unknown+1 {
 			t.Logf("unknown: %s", r.about)
@@ -55,47 +70,58 @@ func (s *tally) test(t *testing.T, tr trial, p program) {
 	}
 }
 
-// compare counts a run, and returns where the judge differs from the truth. About a record that it calls unknown,
-// the judge may say less than the truth, but not more.
-func (s *tally) compare(p program, res played) (differences []string, unknown bool) {
-	actual, differences := p.count(res.outcome), res.brokenParts()
-	differs := func(format string, args ...any) { differences = append(differences, fmt.Sprintf(format, args...)) }
+// comparison finds where the judge differs from the truth in one run.
+type comparison struct {
+	truth
+	props.Review
+	differences    []string
+	lost, repeated bool // some record really is
+	open           bool // the judge has not decided something
+}
+
+func (c *comparison) differs(format string, args ...any) {
+	c.differences = append(c.differences, fmt.Sprintf(format, args...))
+}
+
+func (c *comparison) asksAbout(kind props.Kind) bool {
+	return slices.ContainsFunc(c.Questions, func(q props.Question) bool { return slices.Contains(q.About, kind) })
+}
+
+// records compares the fate of each record. The judge may say less than the truth only if the user gets to see its doubt.
+func (c *comparison) records() {
 	judged := make(map[model.Position]props.Fate)
-	if d, ok := props.DeliveryIn(res.History); ok {
-		for _, f := range d.Account(res.History).Records {
-			judged[f.Position] = f
-		}
+	for _, f := range c.Records {
+		judged[f.Position] = f
 	}
-	if len(judged) != len(actual.fates) || len(judged) == 0 {
-		differs("the judge has %d records, the input %d", len(judged), len(actual.fates))
+	if len(judged) != len(c.fates) || len(judged) == 0 {
+		c.differs("the judge has %d records, the input %d", len(judged), len(c.fates))
 	}
-	var lost, repeated bool
-	for at, want := range actual.fates {
+	uncounted := slices.ContainsFunc(c.Sinks, func(h props.Holding) bool { return h.Role == props.Results && h.IDs && !h.Counted })
+	for at, want := range c.fates {
 		got := judged[at]
-		lost, repeated, unknown = lost || want.lost, repeated || want.repeated, unknown || got.Unknown
+		c.lost, c.repeated, c.open = c.lost || want.lost, c.repeated || want.repeated, c.open || got.Unknown
+		mayBeLost := got.Lost || got.Unknown && (got.Unread || c.asksAbout(props.KindLost))
+		mayRepeat := got.Repeated || got.Unknown && (uncounted || c.asksAbout(props.KindDuplicate))
 		accused := got.Lost && !want.lost || got.Repeated && !want.repeated
-		missed := want.lost && !got.Lost || want.repeated && !got.Repeated
-		if got.ID != want.id || accused || missed && !got.Unknown {
-			differs("%s at %d@%d is %s, the judge says %s is %s%s", want.id, at.Partition, at.Offset,
+		if got.ID != want.id || accused || want.lost && !mayBeLost || want.repeated && !mayRepeat {
+			c.differs("%s at %d@%d is %s, the judge says %s is %s%s", want.id, at.Partition, at.Offset,
 				verdict(want.lost, want.repeated), got.ID, verdict(got.Lost, got.Repeated), want.found)
 		}
 	}
-	if p.Sums && p.States && res.Drained && !actual.deadLetters {
-		accused := slices.ContainsFunc(res.Broken, func(b props.Broken) bool { return b.Property == "totals/"+input })
-		if accused != actual.wrongSums {
-			differs("a balance is wrong: %v, the judge says %v", actual.wrongSums, accused)
-		}
+}
+
+// sums compares the verdict on the balances. A program that states nothing claims only at least once, which allows a high one.
+func (c *comparison) sums(p program, all []props.Broken) {
+	wrong := c.lowSum || c.highSum && p.States
+	accused := slices.ContainsFunc(all, func(b props.Broken) bool { return b.Kind() == props.KindTotals })
+	switch {
+	case accused == wrong:
+	case wrong && !p.States && (len(all) > 0 || c.asksAbout(props.KindLost)):
+	case wrong && !c.Compared: // the verdict says how many runs it has compared
+		c.open = true
+	default:
+		c.differs("a balance is wrong: %v, the judge says %v", wrong, accused)
 	}
-	for counter, counts := range map[*int]bool{
-		&s.runs: true, &s.harmed: lost || repeated, &s.lost: lost, &s.repeated: repeated, &s.unknown: unknown,
-		&s.disagree: len(differences) > 0,
-	} {
-		if counts {
-			*counter++
-		}
-	}
-	slices.Sort(differences)
-	return differences, unknown
 }
 
 func verdict(lost, repeated bool) string {

@@ -3,7 +3,6 @@ package composed
 import (
 	"crypto/sha256"
 	"fmt"
-	"maps"
 	"slices"
 	"sync"
 
@@ -44,9 +43,9 @@ func (l *ledger) rowsOf(digests []string) (all []row) {
 
 // truth is what has really happened in a run.
 type truth struct {
-	fates       map[model.Position]fate
-	deadLetters bool
-	wrongSums   bool
+	fates map[model.Position]fate
+	// Some balance lacks an order, or has one too often. An order with a dead letter may be in it or not.
+	lowSum, highSum bool
 }
 
 // fate is what has really happened to an order.
@@ -63,28 +62,31 @@ func (p program) count(e outcome) truth {
 		held[s.Name] = e.ledger.rowsOf(stores[s.Store].holds(e, s.Name))
 	}
 	t := truth{fates: make(map[model.Position]fate)}
-	balances := make(map[string]int64)
+	least, most := make(map[string]int64), make(map[string]int64)
 	for _, o := range e.orders {
 		f := p.fate(o, held)
 		f.lost = f.lost && o.offset < e.audit.Committed(group, input, o.partition).Offset
-		t.fates[o.position()], t.deadLetters = f, t.deadLetters || f.dead
+		t.fates[o.position()] = f
 		if p.Sums && p.bills(o) {
-			balances[o.Customer] += o.Cents
+			if most[o.Customer] += o.Cents; !f.dead {
+				least[o.Customer] += o.Cents
+			}
 		}
 	}
-	t.wrongSums = !maps.Equal(balances, e.served.balances)
+	for customer := range most {
+		balance := e.served.balances[customer]
+		t.lowSum, t.highSum = t.lowSum || balance < least[customer], t.highSum || balance > most[customer]
+	}
 	return t
 }
 
-// fate compares the rows of an order with those that it should have.
+// fate compares the rows of an order with those that it is meant to have. What the program states has no part in that.
 //
-// It is lost if a row is missing and it has no dead letter. It is also lost if the program writes nothing for it,
-// and does not state that. It is repeated if it has a row too often, two dead letters, or a row and a dead letter.
-// An audit trail is a result unless the program states otherwise, but a rejected order is meant to be in it. An error
-// report changes nothing.
+// It is lost if a row is missing and it has no dead letter. It is repeated if it has a row too often, two dead letters, or
+// a dead letter whose replay would write a row again. An error report changes nothing.
 func (p program) fate(o order, held map[string][]row) fate {
 	f := fate{id: o.ID}
-	var missing, anyDue, anyResult bool
+	var missing, anyResult bool
 	for _, s := range p.Sinks {
 		var has []string
 		for _, r := range held[s.Name] {
@@ -94,10 +96,10 @@ func (p program) fate(o order, held map[string][]row) fate {
 		}
 		due := p.due(s, o)
 		f.found += fmt.Sprintf("; %s has %v of %v", s.Name, has, due)
-		if s.Purpose == errorReport || s.Purpose == trail && p.States {
+		if s.Purpose == errorReport {
 			continue
 		}
-		anyDue, missing = anyDue || len(due) > 0, missing || !within(due, has)
+		missing = missing || !within(due, has)
 		if s.Purpose == deadLetters {
 			f.dead, f.repeated = len(has) > 0, f.repeated || len(has) > 1
 			continue
@@ -105,7 +107,7 @@ func (p program) fate(o order, held map[string][]row) fate {
 		anyResult = anyResult || len(has) > 0
 		f.repeated = f.repeated || !within(has, due) && !stores[s.Store].latest
 	}
-	f.lost = !f.dead && (missing || !anyDue && !p.States)
+	f.lost = !f.dead && missing
 	f.repeated = f.repeated || f.dead && anyResult && !p.rejects(o)
 	return f
 }

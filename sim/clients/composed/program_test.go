@@ -152,15 +152,13 @@ func programs(states bool) *rapid.Generator[program] {
 		}
 		switch {
 		case p.OnError != parks && !p.Rejects:
-		case p.Rejects && !states || oneIn(t, 3): // without a statement, only the name tells rejects from results
+		case oneIn(t, 3):
 			side(pick(t, "orders-dlq", "orders.DLT", "dead-orders"), deadLetters, "topic")
-		case states:
-			side("parked", deadLetters, "topic", "new objects", "POST")
 		default:
-			side("parked", deadLetters, "topic", "new objects")
+			side("parked", deadLetters, "topic", "new objects", "POST")
 		}
 		if p.OnError == reports {
-			side("errors", errorReport, "POST")
+			side("errors", errorReport, "POST", "topic")
 		}
 		return p
 	})
@@ -207,7 +205,7 @@ func (p program) hop(l *ledger) sim.Hop {
 	case p.Job != "" && p.States:
 		h.Rules = []sim.Rule{p.rule()}
 	case p.Job != "":
-		h.Claims, h.Strict = []sim.Claim{jobs[p.Job].claim}, true // only a strict test compares values in every run
+		h.Claims = []sim.Claim{jobs[p.Job].claim}
 	case p.States:
 		p.state(&h)
 	}
@@ -223,7 +221,7 @@ func (p program) state(h *sim.Hop) {
 	for _, s := range p.Sinks {
 		stated := sim.Sink{Name: fmt.Sprintf(stores[s.Store].name, s.Name), Role: sim.Ignored}
 		switch s.Purpose {
-		case results:
+		case results, trail:
 			stated.Role, stated.Rows, stated.Latest = sim.Results, s.rows(), stores[s.Store].latest
 		case deadLetters:
 			stated.Role = sim.DeadLetters
