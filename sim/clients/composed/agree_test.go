@@ -48,7 +48,7 @@ func (s *tally) test(t *testing.T, tr trial, p program) {
 	for r := range tr.play(t, p) {
 		d, _ := props.DeliveryIn(r.History)
 		c := comparison{truth: p.count(r.outcome), Review: d.Review(r.History), differences: r.brokenParts()}
-		if c.records(); p.Sums && r.Drained {
+		if c.records(); p.Sums {
 			c.sums(p, r.Broken)
 		}
 		asked := !p.States && len(c.Questions) > 0

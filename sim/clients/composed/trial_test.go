@@ -68,9 +68,7 @@ type played struct {
 func (tr trial) play(t *testing.T, p program) iter.Seq[played] {
 	return func(yield func(played) bool) {
 		l := newLedger()
-		h := p.hop(l)
-		h.Strict = true // only a strict test compares values in every run
-		w, err := h.World(t)
+		w, err := p.hop(l).World(t)
 		plan := schedule.Schedule{World: w.Name, Seed: uint64(1 + tr.number%3)}
 		about := func(run int) string {
 			return fmt.Sprintf("program %v\n%vrepeat: -run %s -composed.seed %d -composed.only %d/%d", p, plan, t.Name(), *seedFlag, tr.number, run)

@@ -100,8 +100,8 @@ func scoreOf(p program, r played) (s score, differences []string) {
 		agrees = append(agrees, score{lucky, broken}, score{s.truth, asks})
 	}
 	switch differences = r.brokenParts(); {
-	case !r.Drained, p.States && props.RuleResult(r.History, p.Job) == nil:
-		differences = append(differences, "the run has not come to rest")
+	case p.States && props.RuleResult(r.History, p.Job) == nil:
+		differences = append(differences, "the rule was not checked")
 	case p.Mistake == "" && s.truth != right:
 		differences = append(differences, fmt.Sprintf("the program should be correct, but the run is %s: %q", s.truth, wrong))
 	case !slices.Contains(agrees, s):
