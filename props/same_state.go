@@ -70,8 +70,11 @@ func (d Delivery) comparable(h *model.History) *ledger {
 }
 
 func (l *ledger) compares() bool {
+	// A run that has not drained may still be at rest: the program need not repeat a last commit that has failed.
+	late := unfinished(l.h)
+	rests := late != nil && l.Rest == 0 && len(l.checkStuck(l.h)) == 0
 	disturbed := anyEvent(l.h, func(e *model.Event) bool {
-		return e.Kind == model.Alert && e.Proc == "" || e.Kind == model.Fault && strings.HasSuffix(e.Note, "adds-partition")
+		return e.Kind == model.Alert && e.Proc == "" && !(rests && e == late) || e.Kind == model.Fault && strings.HasSuffix(e.Note, "adds-partition")
 	})
 	if !l.exact() || !l.audit.Ran() || len(l.audit.Failed) > 0 || disturbed {
 		return false
