@@ -102,9 +102,7 @@ func (j judge) doubt(f *Fate, s *source, sinks []string) bool {
 	case j.Filters && (!exact || want.Silent) && !j.hasResult(s, j.resultSinks):
 		f.ask(ask(KindLost, f.seen("%s, and runs without faults do not agree on whether it is filtered", lacks), "Which records may the program skip?"))
 	case f.fallback != "" && j.role(f.fallback) != Results:
-		q := j.askResults(KindLost, f.seen("%s. Its data went to %s instead", lacks, f.fallback), f.fallback)
-		q.Yes = q.Yes[:1] // a fallback does not replace the other sinks
-		f.ask(q)
+		f.ask(j.askFallback(KindLost, f.seen("%s. Its data went to %s instead", lacks, f.fallback), f.fallback))
 	default:
 		return s.failed() && f.fallback != ""
 	}

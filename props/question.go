@@ -47,6 +47,8 @@ func (d Delivery) Review(h *model.History) Review {
 	}
 	if r.Compared {
 		r.Questions = WithQuestions(r.Questions, l.askValues()...)
+	} else if l.processedAll() {
+		r.Questions = WithQuestions(r.Questions, l.askDetours()...)
 	}
 	return r
 }
@@ -102,6 +104,12 @@ func (l *ledger) askResults(about Kind, seen, sink string) Question {
 		}
 	}
 	q.Yes, q.No = stating(Results, all...), stating(Ignored, sink)
+	return q
+}
+
+func (l *ledger) askFallback(about Kind, seen, sink string) Question {
+	q := l.askResults(about, seen, sink)
+	q.Yes = q.Yes[:1] // a fallback does not replace the other sinks
 	return q
 }
 
@@ -166,6 +174,25 @@ func (l *ledger) askValues() (all []Question) {
 			}
 			all = WithQuestions(all, q)
 		}
+	}
+	return all
+}
+
+// askDetours asks if values differ from the reference, and only a guessed dead letter or fallback excuses that.
+func (l *ledger) askDetours() (all []Question) {
+	rows := l.detours()
+	if slices.ContainsFunc(rows, func(r *row) bool { return !l.guessed(r.Target, l.role(r.Target)) }) {
+		return nil
+	}
+	for _, value := range l.askValues() {
+		sink := rows[0].Target
+		seen := value.Seen + ". The run also has a row in " + sink
+		q := askDeadLetters(value.About[0], seen, sink)
+		if l.role(sink) != DeadLetters {
+			q = l.askFallback(value.About[0], seen, sink)
+		}
+		q.About = append(q.About, KindTotals, KindValues)
+		all = append(all, q)
 	}
 	return all
 }

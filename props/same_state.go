@@ -69,7 +69,10 @@ func (d Delivery) comparable(h *model.History) *ledger {
 	return nil
 }
 
-func (l *ledger) compares() bool {
+func (l *ledger) compares() bool { return l.processedAll() && len(l.detours()) == 0 }
+
+// processedAll reports whether a run has processed the same input as its reference.
+func (l *ledger) processedAll() bool {
 	// A run that has not drained may still be at rest: the program need not repeat a last commit that has failed.
 	late := unfinished(l.h)
 	rests := late != nil && l.Rest == 0 && len(l.checkStuck(l.h)) == 0
@@ -80,13 +83,15 @@ func (l *ledger) compares() bool {
 		return false
 	}
 	fetched := l.fetched()
-	if slices.ContainsFunc(l.sources, func(s *source) bool { return l.missed(s, fetched) }) {
-		return false
-	}
+	return !slices.ContainsFunc(l.sources, func(s *source) bool { return l.missed(s, fetched) })
+}
+
+// detours returns the fallbacks and the dead letters that the reference does not have. They may explain other values.
+func (l *ledger) detours() (all []*row) {
 	j := judge{ledger: l, resultSinks: l.results()}
 	for _, sink := range j.resultSinks {
-		if slices.ContainsFunc(l.sources, func(s *source) bool { return len(j.fallbacks(s, sink)) > 0 }) {
-			return false
+		for _, s := range l.sources {
+			all = append(all, j.fallbacks(s, sink)...)
 		}
 	}
 	for _, r := range l.rows {
@@ -97,10 +102,10 @@ func (l *ledger) compares() bool {
 			want, _ := l.expected(s)
 			return len(want.Rows[r.Target]) == 0
 		}) {
-			return false
+			all = append(all, r)
 		}
 	}
-	return true
+	return all
 }
 
 func (d Delivery) checkState(h *model.History, ids bool) (f Findings) {

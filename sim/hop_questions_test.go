@@ -80,6 +80,13 @@ func TestQuestions(t *testing.T) {
 		"dropped in a backlog":   {sim.Hop{Run: Polling(noticesTwo)}, beforeCommit, "Do the rows of each record in topic notices matter?", "lost", ""},
 		"filter":                 {sim.Hop{Run: EachParcel(heavyOnly)}, "", "Does the program skip some records on purpose, or store no ID for them?", "", "lost"},
 		"table by no field":      {sim.Hop{Fakes: byClass, Run: EachParcel(indexing)}, "", "Does table parcels keep only the latest row at each place?", "", "lost"},
+		"sum and dead letter": {
+			sim.Hop{Run: EachParcel(func(j *Job, p Parcel) {
+				if j.Failed(func() { addUp(true)(j, p) }) {
+					j.Send("parked", p.Depot, "%s", p.ID)
+				}
+			})}, "error # call put 2 unavailable", "Is topic parked a dead-letter topic?", "", "totals",
+		},
 		"one object for all": {
 			sim.Hop{Record: fewWeights, Run: EachParcel(func(j *Job, p Parcel) { j.Put("all", p.ID) })}, "",
 			"Does objects all keep only the latest row at each place?", "", "lost",
