@@ -139,6 +139,7 @@ func (j judge) fate(s *source) Fate {
 		j.askIfUnmarked(&f, s)
 		j.askIfUncounted(&f, s)
 	}
+	j.askIfSetAside(&f, s)
 	return f
 }
 

@@ -87,6 +87,13 @@ func TestQuestions(t *testing.T) {
 				}
 			})}, "error # call put 2 unavailable", "Is topic parked a dead-letter topic?", "", "totals",
 		},
+		"parked at a server": {
+			sim.Hop{Run: EachParcel(orElse("/parked", "ID"))}, refused, "Does POST api:80/parked hold dead letters?", "", "lost",
+		},
+		"result, and parked at a server": {
+			sim.Hop{Claims: exactlyOnce, Run: EachParcel(orElse("/parked", "ID"))}, unanswered,
+			"Does POST api:80/parked hold dead letters?", "duplicate", "",
+		},
 		"one object for all": {
 			sim.Hop{Record: fewWeights, Run: EachParcel(func(j *Job, p Parcel) { j.Put("all", p.ID) })}, "",
 			"Does objects all keep only the latest row at each place?", "", "lost",
@@ -99,7 +106,7 @@ func TestQuestions(t *testing.T) {
 			if len(res.Broken) > 0 || len(open) != 1 || open[0].Asks != c.asks || open[0].Blocks != (c.faults == "") {
 				t.Fatalf("want only the question %q, got %v and %+v", c.asks, res.Broken, open)
 			}
-			if undecided := sim.Undecided(res.History); (undecided != "") != (open[0].Blocks || strings.HasPrefix(name, "log line")) {
+			if undecided := sim.Undecided(res.History); (undecided != "") != (open[0].Blocks || strings.HasPrefix(name, "log line") || name == "parked at a server") {
 				t.Errorf("without Strict, the history is undecided because %q", undecided)
 			}
 			for want, answer := range map[string][]props.Correction{c.yes: open[0].Yes, c.no: open[0].No} {
