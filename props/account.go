@@ -140,6 +140,7 @@ func (j judge) fate(s *source) Fate {
 		j.askIfUncounted(&f, s)
 	}
 	j.askIfSetAside(&f, s)
+	j.askIfDecidedAgain(&f, s)
 	return f
 }
 

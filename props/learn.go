@@ -55,6 +55,7 @@ func (d Delivery) LearnWithTail(tail *model.History, runs ...*model.History) *Re
 	for _, sink := range s.runs[0].sinks() {
 		s.count(sink)
 		s.findComplete(sink)
+		s.findDecided(sink)
 		s.findMemory(sink)
 		s.findSummaries(sink)
 		s.findCommon(sink)

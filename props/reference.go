@@ -49,6 +49,8 @@ type learnt struct {
 	Collides  bool     `json:"collides,omitempty"`  // records with different keys replace each other, for no known reason
 	Remembers bool     `json:"remembers,omitempty"` // earlier records decide how many rows a record has
 	Carried   []string `json:"carried,omitempty"`   // fields whose values the record alone does not decide
+	Decided   []string `json:"decided,omitempty"`   // varying fields whose values the order of records hands out
+	Rewrites  int      `json:"rewrites,omitempty"`  // the most of one record, if there are such fields
 	Summaries []string `json:"summaries,omitempty"` // forms of rows that are about batches
 	Common    fields   `json:"common,omitzero"`     // fields of all rows of records; "" if the value differs
 	Markers   bool     `json:"markers,omitempty"`   // its rows only say that a record was seen
