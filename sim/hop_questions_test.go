@@ -106,7 +106,8 @@ func TestQuestions(t *testing.T) {
 			if len(res.Broken) > 0 || len(open) != 1 || open[0].Asks != c.asks || open[0].Blocks != (c.faults == "") {
 				t.Fatalf("want only the question %q, got %v and %+v", c.asks, res.Broken, open)
 			}
-			if undecided := sim.Undecided(res.History); (undecided != "") != (open[0].Blocks || strings.HasPrefix(name, "log line") || name == "parked at a server") {
+			fails := open[0].Blocks || strings.HasPrefix(name, "log line") || name == "parked at a server" || name == "sum and dead letter"
+			if undecided := sim.Undecided(res.History); (undecided != "") != fails {
 				t.Errorf("without Strict, the history is undecided because %q", undecided)
 			}
 			for want, answer := range map[string][]props.Correction{c.yes: open[0].Yes, c.no: open[0].No} {
