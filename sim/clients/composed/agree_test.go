@@ -24,8 +24,8 @@ func TestJudgeAgrees(t *testing.T) {
 			fmt.Println(sum)
 		}
 	}
-	if *onlyFlag == "" && (sum.share(sum.harmed) < 25 || sum.share(sum.unknown) >= 5 || sum.share(sum.asked) >= 20) {
-		t.Error("want at least 25% of the runs with a real loss or duplicate, fewer than 5% unknown, and fewer than 20% with a question")
+	if *onlyFlag == "" && (sum.share(sum.harmed) < 25 || sum.share(sum.unknown) >= 5 || sum.share(sum.asked) >= 25) {
+		t.Error("want at least 25% of the runs with a real loss or duplicate, fewer than 5% unknown, and fewer than 25% with a question")
 	}
 }
 

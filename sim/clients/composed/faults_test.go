@@ -13,13 +13,20 @@ import (
 // verbs has the kinds of fault, each as often as it is to be drawn.
 var verbs = strings.Fields("crash crash crash error error error error lose lose lose stop delay pause evict outage")
 
+// decisive are the calls by which the work of a job takes effect. They are few among its calls, so they get more faults.
+var decisive = []string{"Produce", "sql-commit", "redis-exec"}
+
 // faults draws up to three faults at the writes and commits of a run without faults.
-func faults(calm *model.History) *rapid.Generator[[]schedule.Fault] {
+func (p program) faults(calm *model.History) *rapid.Generator[[]schedule.Fault] {
 	var points []schedule.Point
 	for _, e := range calm.Events() {
 		aimed := e.Kind == model.Call || e.Kind == model.Return || e.Op == "Produce" || e.Op == "OffsetCommit"
 		if aimed && e.Kind.Boundary() && strings.HasPrefix(e.Proc, "program/") {
-			points = append(points, schedule.PointOf(&e))
+			weight := 1
+			if p.Job != "" && slices.Contains(decisive, e.Op) {
+				weight = 4
+			}
+			points = append(points, slices.Repeat([]schedule.Point{schedule.PointOf(&e)}, weight)...)
 		}
 	}
 	return rapid.Custom(func(t *rapid.T) (all []schedule.Fault) {

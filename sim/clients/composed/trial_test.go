@@ -79,7 +79,7 @@ func (tr trial) play(t *testing.T, p program) iter.Seq[played] {
 		}
 		for run, res := tr.first, calm; run <= tr.last; run++ {
 			if err == nil && run > 1 {
-				plan.Faults = faults(calm.History).Example(seed(tr.number, run))
+				plan.Faults = p.faults(calm.History).Example(seed(tr.number, run))
 				res, err = sim.Run(t, w, plan)
 			}
 			if err == nil && *historyFlag != "" {

@@ -10,7 +10,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim"
 )
 
-var jobsFlag = flag.Int("composed.jobs", 3*len(jobs), "how many programs with a job to compose")
+var jobsFlag = flag.Int("composed.jobs", 5*len(jobs), "how many programs with a job to compose")
 
 // jobProgram returns the program with a number. The jobs take turns. Every third program of a job is correct, and the
 // others have its mistakes in turn.
