@@ -130,6 +130,7 @@ func (j judge) fate(s *source) Fate {
 		f.lacks = ""
 	case s.failed():
 		j.concludeFailed(&f, s, short)
+	case len(short) == 0 && j.due(s) && j.lacksOnlyLogs(s): // compare has asked about them
 	case !j.hasResult(s, j.resultSinks):
 		j.lacksAll(&f, s, short)
 		j.conclude(&f, s, j.all)
@@ -276,6 +277,16 @@ func (j judge) unmoved(s *source) bool {
 		return r.style == object && !r.Replaced && slices.ContainsFunc(j.bySink[r.Target], func(other *row) bool {
 			return other.in != nil && other.in.removed > 0
 		})
+	})
+}
+
+// lacksOnlyLogs reports whether a record has no result, but its ID is expected only in sinks that may be logs. Its real
+// result is then one without an ID, such as a sum or a delete.
+func (j judge) lacksOnlyLogs(s *source) bool {
+	want, _ := j.expected(s)
+	required := func(sink string) bool { return len(want.Rows[sink]) > 0 && !j.learnt(sink).Uncounted }
+	return slices.ContainsFunc(j.logs, required) && !j.hasResult(s, j.resultSinks) && !slices.ContainsFunc(j.resultSinks, func(sink string) bool {
+		return j.statement(sink).results() || want.Rows[sink] != nil && !slices.Contains(j.logs, sink)
 	})
 }
 

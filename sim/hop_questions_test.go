@@ -94,6 +94,10 @@ func TestQuestions(t *testing.T) {
 			sim.Hop{Claims: exactlyOnce, Run: EachParcel(orElse("/parked", "ID"))}, unanswered,
 			"Does POST api:80/parked hold dead letters?", "duplicate", "",
 		},
+		"log line has the only ID": {
+			sim.Hop{Run: EachParcel(func(j *Job, p Parcel) { addUp(true)(j, p); logging(j, p) })}, refused,
+			"Does POST api:80/logs hold results?", "lost", "",
+		},
 		"one object for all": {
 			sim.Hop{Record: fewWeights, Run: EachParcel(func(j *Job, p Parcel) { j.Put("all", p.ID) })}, "",
 			"Does objects all keep only the latest row at each place?", "", "lost",
