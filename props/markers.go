@@ -72,7 +72,7 @@ func withoutData(rows []*row, ids bool) bool {
 		if first == nil {
 			first = f
 		}
-		if owner, taken := owners[r.Place]; taken && owner != r.ID || !ids && !maps.Equal(f, first) {
+		if owner, taken := owners[r.Place]; taken && owner != r.ID || !ids && (r.changed || !maps.Equal(f, first)) {
 			return false
 		}
 		owners[r.Place] = r.ID
