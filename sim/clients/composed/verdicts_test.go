@@ -8,6 +8,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
 var jobsFlag = flag.Int("composed.jobs", 5*len(jobs), "how many programs with a job to compose")
@@ -27,6 +28,31 @@ func TestJobsWithoutStatements(t *testing.T) { testJobs(t, false) }
 
 // TestJobsWithRules wants the verdict of each run to be that of the count.
 func TestJobsWithRules(t *testing.T) { testJobs(t, true) }
+
+// TestHardRuns has runs that were once judged wrongly, and that the default sample does not have.
+func TestHardRuns(t *testing.T) {
+	for name, c := range map[string]struct {
+		program
+		fault string
+	}{
+		"a single counter is no marker": {
+			program{Job: "numbers", Database: inRedis, Batch: 5, Commits: afterWriting}, "lose program/0 life 1 return redis-exec 5",
+		},
+		"the last commit moves backwards": {
+			program{Job: "balances", Database: inPostgres, Batch: 3, Commits: byTimer}, "evict program/0 life 1 at call sql-select 1",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p, l := c.program, newLedger()
+			p.Client, p.Replicas, p.OnError, p.Guard, p.Mistake = "kafka-go", 2, retriesWrite, noGuard, noGuard
+			w := worldOf(t, p, l)
+			res := must(sim.Run(t, w, schedule.Schedule{World: w.Name, Seed: 2, Faults: []schedule.Fault{must(schedule.ParseFault(c.fault))}}))
+			if s, _ := scoreOf(p, played{Result: res, outcome: l.outcome(res.History)}); s != (score{spoilt, broken}) {
+				t.Errorf("the run is %s, and the judge says %s; want wrong and broken", s.truth, s.verdict)
+			}
+		})
+	}
+}
 
 func testJobs(t *testing.T, states bool) {
 	all, byJob := make(scores), make(map[string]scores)
