@@ -80,6 +80,24 @@ func TestQuestions(t *testing.T) {
 		"dropped in a backlog":   {sim.Hop{Run: Polling(noticesTwo)}, beforeCommit, "Do the rows of each record in topic notices matter?", "lost", ""},
 		"filter":                 {sim.Hop{Run: EachParcel(heavyOnly)}, "", "Does the program skip some records on purpose, or store no ID for them?", "", "lost"},
 		"table by no field":      {sim.Hop{Fakes: byClass, Run: EachParcel(indexing)}, "", "Does table parcels keep only the latest row at each place?", "", "lost"},
+		"sum and dead letter": {
+			sim.Hop{Run: EachParcel(func(j *Job, p Parcel) {
+				if j.Failed(func() { addUp(true)(j, p) }) {
+					j.Send("parked", p.Depot, "%s", p.ID)
+				}
+			})}, "error # call put 2 unavailable", "Is topic parked a dead-letter topic?", "", "totals",
+		},
+		"parked at a server": {
+			sim.Hop{Run: EachParcel(orElse("/parked", "ID"))}, refused, "Does POST api:80/parked hold dead letters?", "", "lost",
+		},
+		"result, and parked at a server": {
+			sim.Hop{Claims: exactlyOnce, Run: EachParcel(orElse("/parked", "ID"))}, unanswered,
+			"Does POST api:80/parked hold dead letters?", "duplicate", "",
+		},
+		"log line has the only ID": {
+			sim.Hop{Run: EachParcel(func(j *Job, p Parcel) { addUp(true)(j, p); logging(j, p) })}, refused,
+			"Does POST api:80/logs hold results?", "lost", "",
+		},
 		"one object for all": {
 			sim.Hop{Record: fewWeights, Run: EachParcel(func(j *Job, p Parcel) { j.Put("all", p.ID) })}, "",
 			"Does objects all keep only the latest row at each place?", "", "lost",
@@ -92,7 +110,8 @@ func TestQuestions(t *testing.T) {
 			if len(res.Broken) > 0 || len(open) != 1 || open[0].Asks != c.asks || open[0].Blocks != (c.faults == "") {
 				t.Fatalf("want only the question %q, got %v and %+v", c.asks, res.Broken, open)
 			}
-			if undecided := sim.Undecided(res.History); (undecided != "") != (open[0].Blocks || strings.HasPrefix(name, "log line")) {
+			fails := open[0].Blocks || strings.HasPrefix(name, "log line") || name == "parked at a server" || name == "sum and dead letter"
+			if undecided := sim.Undecided(res.History); (undecided != "") != fails {
 				t.Errorf("without Strict, the history is undecided because %q", undecided)
 			}
 			for want, answer := range map[string][]props.Correction{c.yes: open[0].Yes, c.no: open[0].No} {
