@@ -5,13 +5,7 @@ package props
 
 // findFixed notes such measures of a sink, if the runs agree on them.
 func (s *study) findFixed(sink string, states []state) {
-	fixed := state{}
-	for _, name := range s.ref.Sinks[sink].Fixed {
-		if m := s.agreed(sink, name, states); m != nil {
-			fixed[name] = m
-		}
-	}
-	if len(fixed) > 0 {
+	if fixed := s.allAgreed(sink, states, s.ref.Sinks[sink].Fixed...); len(fixed) > 0 {
 		if s.ref.Fixed == nil {
 			s.ref.Fixed = map[string]state{}
 		}

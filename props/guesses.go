@@ -72,6 +72,8 @@ var guesses = []Guess{
 	},
 	// question.go, fixed.go
 	{If: "a sink is named offset, checkpoint, cursor, watermark, lease or lock", Then: "what is left there raises no question", Override: "`Role`"},
+	// set_aside.go
+	{If: "a server or a sink of results is named failed, parked and so on, and a fault sends a record there", Then: "it may have dead letters", Override: "`Role`", Asks: true},
 	// ledger.mayBeLog
 	{
 		If:   "a topic, an object or a server is named log, metric, trace, alert or error, beside other results",
@@ -82,6 +84,12 @@ var guesses = []Guess{
 	{If: "runs without faults agree on the rows of a record", Then: "fewer rows are a loss, and more a duplicate", Override: "`Rows`"},
 	{If: "they disagree, as for a summary of each batch", Then: "only rows of a form that every record has are required", Override: "`Rows`", Asks: true},
 	{If: "a field differs between them", Then: "it is only compared for being empty", Override: "`Varying`, a rule"},
+	// decisions.go
+	{
+		If: "they give the same values to other records, such as reserved and sold out", Then: "a record that writes its row again may have decided twice",
+		Override: "`Varying`, a rule", Asks: true,
+	},
+	// learn.go, removed.go
 	{If: "they overwrite or remove rows", Then: "that is no loss", Override: "`Latest`, a rule"},
 	// upserts.go
 	{If: "a sink has one place for each value of a field of the input", Then: "it keeps the latest record of each value", Override: "a rule"},

@@ -78,8 +78,7 @@ type row struct {
 	placed  bool // its call has a place, such as an idempotency key
 	blank   bool // it stands for a call whose data is not known
 
-	rewrites int  // how often its place got a row with the same IDs again
-	changed  bool // one of these had other values
+	rewrites int // how often its place got a row with the same IDs again
 
 	line string // rows have an order if line and Sink are the same
 	nth  int64  // position in the line

@@ -2,7 +2,6 @@ package props
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"strings"
 
@@ -149,7 +148,6 @@ func (l *ledger) replace(at slot, like row, data []model.SinkRow, removes bool) 
 			continue
 		}
 		r := same[0]
-		r.changed = r.changed || !maps.Equal(r.Fields, one.Fields)
 		r.SinkRow, r.Seq, r.Replaced, r.until = one, like.Seq, false, 0
 		r.rewrites++
 		before[one.ID], c.rows = same[1:], append(c.rows, r)

@@ -46,13 +46,10 @@ func (s *study) findMarkers() {
 	}
 }
 
-// countMarkers notes how many markers without IDs all runs end with.
+// countMarkers notes with how many markers without IDs all runs end, and with which values: a single counter looks like a marker.
 func (s *study) countMarkers(sink string) {
-	const name = rowsIn + " "
 	if known := s.ref.Sinks[sink]; known.Markers && !known.IDs && !positionName.MatchString(sink) {
-		if m := s.agreed(sink, name, statesOf(s.runs, sink)); m != nil {
-			s.expect(sink, state{name: m})
-		}
+		s.expect(sink, s.allAgreed(sink, statesOf(s.runs, sink), rowsIn+" ", lastOf+" value"))
 	}
 }
 
@@ -72,7 +69,7 @@ func withoutData(rows []*row, ids bool) bool {
 		if first == nil {
 			first = f
 		}
-		if owner, taken := owners[r.Place]; taken && owner != r.ID || !ids && (r.changed || !maps.Equal(f, first)) {
+		if owner, taken := owners[r.Place]; taken && owner != r.ID || !ids && !maps.Equal(f, first) {
 			return false
 		}
 		owners[r.Place] = r.ID

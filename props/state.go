@@ -225,6 +225,17 @@ func (s *study) expect(sink string, end state) {
 	s.ref.States[sink] = end
 }
 
+// allAgreed returns those of some measures that all runs agree on.
+func (s *study) allAgreed(sink string, states []state, names ...string) state {
+	all := state{}
+	for _, name := range names {
+		if m := s.agreed(sink, name, states); m != nil {
+			all[name] = m
+		}
+	}
+	return all
+}
+
 // agreed returns a measure if all runs agree on it, or else nil. Replicas that overwrite each other's sums lose
 // updates without any fault, and that must not pass for a value that varies. So for amounts that the program
 // reads back, or that a server adds up, it is enough that the runs with one replica agree.

@@ -69,7 +69,8 @@ func (r *hunt) keptForDraws() int {
 func (r *hunt) enter(t *aim.Trial, res *Result) {
 	h, s := res.History, t.Schedule
 	r.plan.Done(t, aim.Outcome{
-		History: h, Broken: Verdict(res.Broken), Unclaimed: Verdict(props.Judge(h, r.w.Measured)), Unknown: r.w.doubtful(h),
+		History: h, Broken: Verdict(res.Broken), Unclaimed: Verdict(props.Judge(h, r.w.Measured)),
+		Unknown: r.w.doubtful(h) || r.w.uncompared(h),
 	})
 	r.report.Planned = r.report.Schedules + 1 + r.plan.Left()
 	if !r.runner.Exact { // for Progress. A simulation would spend too much of its time here
@@ -85,6 +86,12 @@ func (r *hunt) enter(t *aim.Trial, res *Result) {
 	default:
 		r.judge(res, s)
 	}
+}
+
+// uncompared reports whether a hop claims values, and those of a run could not be compared, as after a dead letter.
+func (w World) uncompared(h *model.History) bool {
+	claimed := slices.ContainsFunc(w.Properties, func(p props.Property) bool { return ofState(p.Kind()) })
+	return claimed && w.hop.referee != nil && !w.hop.referee.review(h).Compared
 }
 
 // doubtful reports whether it is unknown what became of some record of a hop, or a run leaves a question open.

@@ -243,6 +243,22 @@ func TestQuestionEndsTheTest(t *testing.T) {
 	}
 }
 
+// TestUncomparedCell has a sum beside a dead letter. It raises no question, but its run has not held either.
+func TestUncomparedCell(t *testing.T) {
+	w, err := small(sim.Hop{Strict: true, Run: EachParcel(func(j *Job, p Parcel) {
+		if j.Failed(func() { addUp(true)(j, p) }) {
+			j.Send("orders.dlq", p.Depot, "%s", p.ID)
+		}
+	})}).World(t)
+	if err != nil {
+		t.Fatal(err)
+	}
+	r, err := sim.Campaign{World: w, Seed: 1, Schedules: 16}.Run(t)
+	if err != nil || r.Conclusion.Status != sim.Held || !strings.Contains(r.Table.String(), "unknown") {
+		t.Errorf("%v, %+v", err, r)
+	}
+}
+
 func TestAnnotate(t *testing.T) {
 	var out strings.Builder
 	t.Setenv("GITHUB_ACTIONS", "")

@@ -117,7 +117,7 @@ func (c *comparison) sums(p program, all []props.Broken) {
 	switch {
 	case accused == wrong:
 	case wrong && !p.States && (len(all) > 0 || c.asksAbout(props.KindLost)):
-	case wrong && !c.Compared: // the verdict says how many runs it has compared
+	case wrong && !c.Compared: // the cell of such a run says "unknown"
 		c.open = true
 	default:
 		c.differs("a balance is wrong: %v, the judge says %v", wrong, accused)

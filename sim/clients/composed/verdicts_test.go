@@ -33,13 +33,13 @@ func TestJobsWithRules(t *testing.T) { testJobs(t, true) }
 func TestHardRuns(t *testing.T) {
 	for name, c := range map[string]struct {
 		program
-		fault string
+		fault, verdict string
 	}{
-		"a single counter is no marker": {
-			program{Job: "numbers", Database: inRedis, Batch: 5, Commits: afterWriting}, "lose program/0 life 1 return redis-exec 5",
+		"a single counter may be no marker": {
+			program{Job: "numbers", Database: inRedis, Batch: 5, Commits: afterWriting}, "lose program/0 life 1 return redis-exec 5", asks,
 		},
 		"the last commit moves backwards": {
-			program{Job: "balances", Database: inPostgres, Batch: 3, Commits: byTimer}, "evict program/0 life 1 at call sql-select 1",
+			program{Job: "balances", Database: inPostgres, Batch: 3, Commits: byTimer}, "evict program/0 life 1 at call sql-select 1", broken,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -47,8 +47,8 @@ func TestHardRuns(t *testing.T) {
 			p.Client, p.Replicas, p.OnError, p.Guard, p.Mistake = "kafka-go", 2, retriesWrite, noGuard, noGuard
 			w := worldOf(t, p, l)
 			res := must(sim.Run(t, w, schedule.Schedule{World: w.Name, Seed: 2, Faults: []schedule.Fault{must(schedule.ParseFault(c.fault))}}))
-			if s, _ := scoreOf(p, played{Result: res, outcome: l.outcome(res.History)}); s != (score{spoilt, broken}) {
-				t.Errorf("the run is %s, and the judge says %s; want wrong and broken", s.truth, s.verdict)
+			if s, _ := scoreOf(p, played{Result: res, outcome: l.outcome(res.History)}); s != (score{spoilt, c.verdict}) {
+				t.Errorf("the run is %s, and the judge says %s; want wrong and %s", s.truth, s.verdict, c.verdict)
 			}
 		})
 	}
