@@ -57,7 +57,7 @@ var (
 	inputField      = field("Input", "--input TOPIC=FILE or --lookup")
 	sinksField      = field("Sinks", "--results or --rows")
 	resultsField    = field("Sinks", "--results")
-	keyField        = field("Sinks", "--key")
+	keyField        = field("Sinks", "--idempotency-key")
 	rulesField      = field("Rules", "--rule")
 	rowsField       = field("Sinks", "--rows")
 
