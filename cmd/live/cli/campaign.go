@@ -74,17 +74,22 @@ type reportLine struct {
 
 	Saved   []sim.SavedResult `json:"saved,omitempty"`
 	Answers []sim.Answer      `json:"answers,omitempty"`
+	// Questions leave a claim unknown. Advice follows a failure that may rest on a guess.
+	Questions []questionLine `json:"questions,omitempty"`
+	Advice    string         `json:"advice,omitempty"`
 
+	asked     string // Questions as text
 	published string // Again without its credentials, for pages and JUnit
 }
 
 // reportOf returns the line of a campaign. The page of its table will be at path.
-func reportOf(kind string, out *campaign.Outcome, path ...string) reportLine {
+func reportOf(kind string, out *campaign.Outcome, as paste, path ...string) reportLine {
 	end := out.Conclusion
 	l := reportLine{
 		Kind: kind, Verdict: string(end.Status), Why: end.Reason, Warnings: end.Warnings, Answers: end.Answers,
 		Runs: out.Runs, WallS: milli(out.Took.Seconds()), Table: out.Table, Saved: out.Saved,
 	}
+	l.ask(end.Questions, as)
 	if l.Table != nil {
 		l.TablePage = filepath.Join(path...)
 	}
@@ -95,6 +100,7 @@ func reportOf(kind string, out *campaign.Outcome, path ...string) reportLine {
 		l.Broken, l.Witness = brokenNames(slices.Concat(f.Broken, f.Result.Broken)), f.Broken[0].Witness
 		l.File, l.Page, l.Fault = out.Failed.Folder.History(), out.Failed.Folder.Picture(), schedule.Sentences(f.Schedule.Faults)
 		l.Risk, _ = f.Risk()
+		l.Advice = sim.Advice(f.Broken[0], as)
 	}
 	return l
 }
@@ -148,6 +154,9 @@ func (p *program) report(title string, whole any, l reportLine, verdict func(scr
 		} else {
 			all = append(all, strings.TrimSpace(verdict(colour)))
 		}
+		if l.asked != "" {
+			all = append(all, l.asked)
+		}
 		if l.Verdict == broken {
 			all = append(all, left(l.File, l.Page), colour.Head("replay: "+again))
 		} else if l.TablePage != "" {
@@ -158,6 +167,9 @@ func (p *program) report(title string, whole any, l reportLine, verdict func(scr
 	published := text(false, cmp.Or(l.published, l.Again))
 	p.reported = reported{title, published, whole}
 	sim.Summarize(title, l.Table.String()+published)
+	if l.Verdict == held && l.asked != "" {
+		sim.Annotate(p.err, title, l.asked) // GitHub reads both streams, and standard output may be JSON
+	}
 	err := p.say(whole, l.Table.Text(screen.Width())+text(screen.Colours(p.out), l.Again))
 	if err == nil && l.TablePage != "" {
 		err = exit.Failed(schedule.WriteFile(l.TablePage, func(w io.Writer) error { return l.Table.WriteHTML(w, title, published) }))

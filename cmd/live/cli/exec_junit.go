@@ -45,6 +45,8 @@ func (p *program) withJUnit(c *cobra.Command, t *exec.Program) {
 	}
 }
 
+const unanswered = "warning: the verdict is unknown, and --strict would fail\n"
+
 // suiteOf returns a test for each claim and for each saved schedule.
 func suiteOf(claims []sim.Claim, r reported, err error) junit.Suite {
 	l, ended := r.line.(execLine)
@@ -52,6 +54,9 @@ func suiteOf(claims []sim.Claim, r reported, err error) junit.Suite {
 		r.title, r.text = "live exec", cmp.Or(err, errors.New(notTested)).Error()
 	}
 	suite, why := junit.Suite{Name: r.title, Output: l.Table.String() + r.text}, junit.Because(r.text)
+	if l.Why != "" { // the text may begin with a warning
+		why.Message = junit.Because(l.Why).Message
+	}
 	for _, name := range claimsOf(claims, l) {
 		test := junit.Case{Name: name, Class: r.title}
 		i := slices.IndexFunc(l.Answers, func(a sim.Answer) bool { return string(a.Claim) == name })
@@ -62,6 +67,8 @@ func suiteOf(claims []sim.Claim, r reported, err error) junit.Suite {
 			test.Skipped = junit.Because("the test ended at another failure")
 		case l.Verdict != held:
 			test.Error = why
+		case i >= 0 && l.Answers[i].Verdict == "unknown" && l.asked != "":
+			test.Warning = unanswered + l.asked
 		case i >= 0 && l.Answers[i].Verdict != held:
 			test.Skipped = junit.Because(l.Answers[i].Verdict + l.Answers[i].More)
 		}
@@ -75,6 +82,9 @@ func suiteOf(claims []sim.Claim, r reported, err error) junit.Suite {
 			test.Skipped = junit.Because(s.Untested)
 		}
 		suite.Cases = append(suite.Cases, test)
+	}
+	if l.Verdict == held && l.asked != "" && !slices.ContainsFunc(suite.Cases, func(c junit.Case) bool { return c.Warning != "" }) {
+		suite.Cases[0].Warning = unanswered + l.asked // the answer has the name of another claim
 	}
 	return suite
 }

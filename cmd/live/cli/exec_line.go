@@ -32,7 +32,7 @@ type execLine struct {
 }
 
 func execLineOf(t *exec.Program, out *campaign.Outcome) execLine {
-	l := execLine{reportLine: reportOf("exec", out, t.Out, "table.html"), Topic: t.Found.Topic, Group: t.Found.Group}
+	l := execLine{reportLine: reportOf("exec", out, flagsFor, t.Out, "table.html"), Topic: t.Found.Topic, Group: t.Found.Group}
 	if l.Holdings = t.Found.Holdings; out.InHand != nil { // the campaign has begun
 		l.Holdings, l.Kills, l.Faults = out.Conclusion.Holdings, out.InHand.Kills, out.InHand.Faults
 	}
@@ -82,10 +82,9 @@ func (p *program) caught(t *exec.Program, out *campaign.Outcome, l execLine, aga
 	for i, name := range l.Broken {
 		l.Broken[i] = brokenClaim(t, name)
 	}
-	text := l.failure(out.Failure) + props.HoldingLines(l.Holdings)
+	text := l.failure(out.Failure) + props.HoldingLines(l.Holdings) + l.adviceLines()
 	if c := out.Failure.Broken[0].Unless; c != nil {
-		l.Unless = flagFor(*c)
-		text += "\n  If " + c.If + ", add " + l.Unless
+		l.Unless = flagsFor([]props.Correction{*c})
 	}
 	return p.report(execTitle(t), l, l.reportLine, func(colour screen.Palette) string { return colour.Bad(l.Broken[0]+": no") + text })
 }

@@ -34,9 +34,9 @@ func (f *statementFlag) Set(text string) error {
 }
 
 // roleFlags are the names of the flags that state a role.
-var roleFlags = map[sim.Role]string{sim.Results: "results", sim.DeadLetters: "dead-letters", sim.Ignored: "ignore"}
+var roleFlags = map[sim.Role]string{sim.Results: "results", sim.DeadLetters: "dead-letters", sim.Ignored: "ignore", sim.Temporary: "temporary"}
 
-// statementFlags adds the flags for [sim.Hop].Sinks and Filters.
+// statementFlags adds the flags for [sim.Hop].Sinks, Filters and Strict.
 func statementFlags(fl *pflag.FlagSet, hop *sim.Hop) {
 	add := func(name, form, usage string, parse func(string) (sim.Sink, error)) {
 		fl.Var(&statementFlag{to: &hop.Sinks, form: form, parse: parse}, name, usage)
@@ -46,6 +46,7 @@ func statementFlags(fl *pflag.FlagSet, hop *sim.Hop) {
 		sim.Results:     "sink of results, such as 'topic invoices': each record needs a row in one of these",
 		sim.DeadLetters: "sink whose rows excuse missing results",
 		sim.Ignored:     "sink that is not judged, such as 'topic logs'",
+		sim.Temporary:   "sink that must be empty at the end, such as 'table outbox'",
 	} {
 		add(roleFlags[role], "SINK", usage, func(name string) (sim.Sink, error) { return sim.Sink{Name: name, Role: role}, nil })
 	}
@@ -64,6 +65,11 @@ func statementFlags(fl *pflag.FlagSet, hop *sim.Hop) {
 		name, field := cutLast(text)
 		return sim.Sink{Name: name, Varying: []string{field}}, nil
 	})
+	add("idempotency-key", "SINK=FIELD", "field or header by which a web service drops a repeated request", func(text string) (sim.Sink, error) {
+		name, field := cutLast(text)
+		return sim.Sink{Name: name, Key: field}, nil
+	})
+	fl.BoolVar(&hop.Strict, "strict", false, "end as not tested if the verdict would rest on a guess (default with rules)")
 	fl.BoolVar(&hop.Filters, "filters", false, "the program skips some records on purpose: those without an effect in runs "+
 		"without faults")
 }
@@ -76,16 +82,26 @@ func cutLast(text string) (name, value string) {
 	return "", ""
 }
 
-// flagFor returns a correction as a flag.
-func flagFor(c props.Correction) string {
-	switch s := c.Sink; {
-	case c.Filters:
-		return "--filters"
-	case s.Role != "":
-		return shell("--"+roleFlags[s.Role], s.Name)
-	case s.Varying != nil:
-		return shell("--varying", s.Name+"="+s.Varying[0])
-	default:
-		return shell("--latest", s.Name)
+// flagsFor returns statements as flags, quoted for a shell.
+func flagsFor(all []props.Correction) string {
+	var words []string
+	for _, c := range all {
+		switch s := c.Sink; {
+		case c.Filters:
+			words = append(words, "--filters")
+		case c.Claims != nil:
+			words = append(words, "--claim", strings.ReplaceAll(strings.Join(c.Claims, ","), " ", "-"))
+		case s.Role != "":
+			words = append(words, "--"+roleFlags[s.Role], s.Name)
+		case s.Varying != nil:
+			for _, field := range s.Varying {
+				words = append(words, "--varying", s.Name+"="+field)
+			}
+		case s.Key != "":
+			words = append(words, "--idempotency-key", s.Name+"="+s.Key)
+		default:
+			words = append(words, "--latest", s.Name)
+		}
 	}
+	return shell(words...)
 }

@@ -102,15 +102,19 @@ type campaignLine struct {
 
 // reportRuns ends a campaign of `live run`. A replay needs the arguments in more.
 func (p *program) reportRuns(f runFlags, name string, out *campaign.Outcome, more string) error {
-	l := reportOf("campaign", out, f.out, out.World+".html")
+	l := reportOf("campaign", out, nil, f.out, out.World+".html")
 	if out.Failure != nil {
 		l.Again = f.again + more + scheduleFlag(out.Failed)
 	}
 	return p.report(name, campaignLine{l, name}, l, func(colour screen.Palette) string {
 		if out.Failure != nil {
-			return colour.Bad(name+": broken: "+l.Broken[0]) + l.failure(out.Failure)
+			return colour.Bad(name+": broken: "+l.Broken[0]) + l.failure(out.Failure) + l.adviceLines()
 		}
-		text := fmt.Sprintf("%s in %s (%.0f s)", colour.Good(name+": held"), screen.Plural(l.Runs, "run"), l.WallS)
+		verdict := colour.Good(name + ": held")
+		if len(l.Questions) > 0 {
+			verdict = colour.Doubt(name + ": unknown")
+		}
+		text := fmt.Sprintf("%s in %s (%.0f s)", verdict, screen.Plural(l.Runs, "run"), l.WallS)
 		if len(l.Answers) > 0 {
 			text = l.answers(out.InHand.Faults, colour) + "\n" + text
 		}

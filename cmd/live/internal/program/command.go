@@ -50,6 +50,8 @@ type Command struct {
 	relaying bool
 	// SmallIDs says that the IDs of records may be numbers of 32 bits.
 	SmallIDs bool `json:"small_ids,omitempty"`
+	// Keys are the fields and headers of its HTTP requests that have an idempotency key.
+	Keys []string `json:"keys,omitempty"`
 	// FastClock is the library that gives it a faster clock, or "".
 	FastClock string `json:"fast_clock,omitempty"`
 	Java      Java   `json:"java,omitzero"`

@@ -9,7 +9,7 @@ import (
 
 // Reader returns the reader for what the program writes. It takes any ID.
 func (c Command) Reader() rows.Reader {
-	return rows.Reader{Small: c.SmallIDs || c.Test}.With(c.Schemas())
+	return rows.Reader{Small: c.SmallIDs || c.Test, Keys: c.Keys}.With(c.Schemas())
 }
 
 // Schemas returns those of the run's registry, or nil.

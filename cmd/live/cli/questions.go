@@ -1,0 +1,39 @@
+package cli
+
+import (
+	"strings"
+
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim"
+)
+
+// paste returns statements as the user writes them. Nil stands for fields of a [sim.Hop].
+type paste = func([]props.Correction) string
+
+// questionLine is what --json prints of a question.
+type questionLine struct {
+	sim.Question
+	// IfYes and IfNo are the answers as flags of `live exec`. One is missing if only a rule can give it.
+	IfYes string `json:"if_yes,omitempty"`
+	IfNo  string `json:"if_no,omitempty"`
+}
+
+// ask adds the questions of a campaign to its line.
+func (l *reportLine) ask(open []sim.Question, as paste) {
+	l.asked = strings.TrimSpace(sim.QuestionLines(open, as))
+	for _, q := range open {
+		line := questionLine{Question: q}
+		if as != nil {
+			line.IfYes, line.IfNo = as(q.Yes), as(q.No)
+		}
+		l.Questions = append(l.Questions, line)
+	}
+}
+
+// adviceLines returns the advice under a failure, each line after a newline.
+func (l reportLine) adviceLines() string {
+	if l.Advice == "" {
+		return ""
+	}
+	return strings.ReplaceAll("\n"+l.Advice, "\n", "\n  ")
+}
