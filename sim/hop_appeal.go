@@ -105,6 +105,12 @@ func WaitingMends(kind props.Kind) bool {
 	return ofState(kind) || slices.Contains([]props.Kind{props.KindLost, props.KindStale, props.KindLeft, props.KindRule}, kind)
 }
 
+// OrderMends reports whether a property of this kind may hold by a reference in another order of the records. uniform is
+// as [props.Delivery.Uniform] says.
+func OrderMends(kind props.Kind, uniform bool) bool {
+	return ofState(kind) || !uniform && inferred(kind)
+}
+
 // unjudged returns a history without the note of its claims.
 func unjudged(judged *model.History) *model.History {
 	h := new(model.History)
@@ -156,7 +162,7 @@ func (a *appeal) waitLong(short *Result) (*Result, error) {
 // keepOrder replaces the reference by one of runs that have processed the records in the order of this run.
 func (a *appeal) keepOrder(res *Result) error {
 	before := a.chargesNow(res)
-	if !charged(before, ofState) && (a.uniform || !charged(before, inferred)) {
+	if !charged(before, func(kind props.Kind) bool { return OrderMends(kind, a.uniform) }) {
 		return nil
 	}
 	h := unjudged(res.History) // its note has an earlier reference

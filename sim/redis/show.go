@@ -20,18 +20,27 @@ func (s *Server) stopClock() {
 	s.stopped = true
 }
 
-// Show implements [rule.Server]. No key expires after it.
-func (s *Server) Show(run *rule.Run) (end func() error, err error) {
-	s.stopClock()
+// Entries returns the keys as rules see them. A program may go on using the server.
+func (s *Server) Entries() (all []rule.Entry) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.changed = make(chan struct{}) // one from a simulation cannot be used outside of it
+	s.age()
 	for _, db := range s.journal.dbs {
 		for _, key := range s.data.DB(db).Keys() {
 			c := s.journal.read(keyAt{db, key})
-			run.Redis = append(run.Redis, rule.Entry{Name: c.kind, Key: key, Value: c.json()})
+			all = append(all, rule.Entry{Name: c.kind, Key: key, Value: c.json()})
 		}
 	}
+	return all
+}
+
+// Show implements [rule.Server]. No key expires after it.
+func (s *Server) Show(run *rule.Run) (end func() error, err error) {
+	s.stopClock()
+	run.Redis = append(run.Redis, s.Entries()...)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.changed = make(chan struct{}) // one from a simulation cannot be used outside of it
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		return nil, err
