@@ -35,6 +35,7 @@ func (p *program) execCommand() *cobra.Command {
 	var databases databaseFlags
 	var yes, fast bool
 	var services serviceFlags
+	var rules ruleFlags
 	c := &cobra.Command{
 		Use:     "exec [flags] -- COMMAND [ARGUMENT...]",
 		Example: "-- python billing.py\n--sink 'cat invoices.txt' -- node billing.js",
@@ -69,7 +70,7 @@ func (p *program) execCommand() *cobra.Command {
 				}
 				t.Hop.Claims = append(t.Hop.Claims, claim)
 			}
-			if err := services.apply(c.Flags(), &t); err != nil {
+			if err := cmp.Or(services.apply(c.Flags(), &t), rules.apply(&t.Hop)); err != nil {
 				return err
 			}
 			if err := readRequest(c.Flags(), &t); err != nil {
@@ -109,9 +110,10 @@ func (p *program) execCommand() *cobra.Command {
 		"topic nor to S3")
 	fl.StringVar(&claims, "claim", "", "guarantee to test: at-least-once, at-most-once, exactly-once, in-order, "+
 		"latest-wins, same-state, once-per-event or all-or-nothing, several with commas "+
-		"(default: at-least-once, and the same state of tables without IDs)")
+		"(default: at-least-once, and the same state of tables without IDs; with rules, none)")
 	fl.StringVar(&with, "with", "", "unusual records to add: tombstones, unreadable, large, aborted or resent, several with commas")
 	databases.add(fl, &t)
+	rules.declare(fl)
 	statementFlags(fl, &t.Hop)
 	producerFlags(fl, &t)
 	services.declare(fl)

@@ -35,7 +35,7 @@ func (p *program) withJUnit(c *cobra.Command, t *exec.Program) {
 		if _, missing := os.Stat(t.Out); missing != nil && *flag == "" {
 			return err // wrong flags leave no folder behind
 		}
-		suite, path := suiteOf(t.Hop.Claims, p.reported, err), cmp.Or(*flag, filepath.Join(t.Out, "junit.xml"))
+		suite, path := suiteOf(statedClaims(t.Hop), p.reported, err), cmp.Or(*flag, filepath.Join(t.Out, "junit.xml"))
 		suite.Seconds = milli(time.Since(began).Seconds())
 		unwritten := cmp.Or(os.MkdirAll(filepath.Dir(path), 0o777), schedule.WriteFile(path, suite.Write))
 		if err != nil && unwritten != nil {

@@ -13,6 +13,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/scratch"
 )
@@ -22,6 +23,8 @@ type Run struct {
 	supervise.Options
 	supervise.Verdict
 	Took time.Duration
+	// Keeper gets the data of the audit. It may be nil.
+	Keeper engine.Keeper
 	// After are the faults of earlier rounds, if it is a later round of a run. Then it has no files.
 	After []schedule.Fault
 }
@@ -43,7 +46,7 @@ func (r *Run) Play(ctx context.Context, ended func() error) error {
 		err = ended()
 	}
 	if err == nil {
-		r.Verdict, err = supervise.Judge(ctx, r.Folder, r.World, r.Target)
+		r.Verdict, err = supervise.Judge(ctx, r.Folder, r.World, r.Target, r.Keeper)
 	}
 	switch r.Took = time.Since(began); {
 	case err == nil:

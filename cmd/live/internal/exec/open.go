@@ -12,6 +12,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/supervise"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/worlds"
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/rule/collect"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
@@ -24,10 +25,13 @@ func (a *attempt) open(ctx context.Context, w sim.World, s schedule.Schedule) (e
 			f()
 		}
 	}
-	if a.others, err = servers.Open(ctx, t.Servers, id, w.Input == nil); err != nil {
+	if a.checksRules(w) {
+		a.rules.requests = new(collect.Collector)
+	}
+	if a.others, err = servers.Open(ctx, t.Servers, servers.Run{ID: id, Setup: w.Input == nil, Requests: a.rules.requests}); err != nil {
 		return end, err
 	}
-	variables, direct := a.others.Direct()
+	_, direct := a.others.Direct()
 	a.fence, err = t.newFence(a.others.Fronts(), direct, a.watch != nil)
 	if ends = append(ends, a.others.Close, a.fence.close); err != nil {
 		return end, err
@@ -51,17 +55,24 @@ func (a *attempt) open(ctx context.Context, w sim.World, s schedule.Schedule) (e
 			Target: servers.Target, Keys: t.Hop.Keys(),
 		},
 	}}
-	names := worlds.Names{ID: id}
 	shell := func(command string, writes bool) (s *programs.Shell) {
 		if command == "" || err != nil {
 			return nil
 		}
-		with := programs.ShellConfig{Command: command, Topics: names.Topics(), Objects: names.Objects(), Env: variables, Writes: writes}
-		if s, err = a.Program.Shell(with); err == nil {
+		if s, err = a.shell(command, writes, nil); err == nil {
 			ends = append(ends, s.Close)
 		}
 		return s
 	}
 	a.sink, a.resets = shell(t.Sink, false), shell(t.Reset, true)
 	return end, err
+}
+
+// shell prepares a command of the user, with more variables. writes lets it create topics.
+func (a *attempt) shell(command string, writes bool, more []string) (*programs.Shell, error) {
+	names := worlds.Names{ID: a.ID}
+	variables, _ := a.others.Direct()
+	return a.Program.Shell(programs.ShellConfig{
+		Command: command, Topics: names.Topics(), Objects: names.Objects(), Env: append(variables, more...), Writes: writes,
+	})
 }

@@ -53,7 +53,9 @@ func (t *Program) Find(ctx context.Context) (err error) {
 		t.java.OwnTemp = t.java.Quick && slices.ContainsFunc(t.Found.World.Topics, func(topic sim.Topic) bool {
 			return strings.HasSuffix(topic.Name, "-changelog")
 		})
-		return t.refer(ctx)
+		if err = t.findBlindRules(ctx); err == nil {
+			return t.refer(ctx)
+		}
 	}
 	if t.first != nil {
 		t.first.readOutput()

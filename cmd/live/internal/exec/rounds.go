@@ -29,12 +29,13 @@ type rounds struct {
 
 // planRounds decides whether the program's runs can have several rounds. Each record must have its own rows, and one
 // process must read one topic. If the records were made to outlast the first commit, they may not outlast another.
+// A rule must not see the rows of earlier rounds.
 func (t *Program) planRounds() {
 	d, source := t.Found.Delivery, t.Found.World.Source()
 	t.rounds.Fit = round.NewFit(t.first.History)
 	t.rounds.possible = t.anyInput() && round.Separable(t.first.History) && len(t.Found.World.Procs()) == 1 &&
 		d.Rest == 0 && !d.Compacted && !t.NewGroup && len(source.Further)+len(source.Lookups) == 0 &&
-		t.records == t.Hop.Records && t.first.seen.visible
+		t.records == t.Hop.Records && t.first.seen.visible && len(d.Rules) == 0
 }
 
 // open reports whether rounds are possible, and have not mostly been in vain.
@@ -67,7 +68,7 @@ func (a *attempt) shares() bool {
 }
 
 // nextRound is Next of a run. It judges the round that has drained. If that is not a plain success, the run ends.
-func (a *attempt) nextRound(ctx context.Context, collect func() error) (_ *supervise.Round, wait bool) {
+func (a *attempt) nextRound(ctx context.Context) (_ *supervise.Round, wait bool) {
 	s, t := a.series, a.of
 	if !t.rounds.open() || s.number+1 == mostRounds || a.seen.written < len(a.seen.ids) || !s.HasMore(t.rounds.Has) {
 		return nil, false
@@ -78,12 +79,9 @@ func (a *attempt) nextRound(ctx context.Context, collect func() error) (_ *super
 		}
 		return nil, time.Since(s.waiting) < firstPatience+3*t.startup
 	}
-	if collect() != nil {
-		return nil, false // it fails again at the end
-	}
-	h, err := supervise.History(ctx, a.Folder, a.ID, a.World, a.Target)
+	h, err := a.soFar(ctx)
 	if err != nil {
-		return nil, false
+		return nil, false // it fails again at the end
 	}
 	last := a.lastRound(h)
 	if last.Suspect() || !a.counts(last) || !round.Separable(last.History) {

@@ -2,7 +2,6 @@ package exec
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"path/filepath"
 	"slices"
@@ -42,6 +41,10 @@ type attempt struct {
 	// inputs returns the records of a round.
 	inputs func(s schedule.Schedule, pace sim.Pace, round int) []sim.Input
 
+	fresh bool          // the sink of --sink began empty, or was reset
+	held  []model.Event // what the servers beside Kafka and S3 held at the last audit
+	rules ruling
+
 	reference bool // the reference learns from it
 	// See shortcuts.
 	clock  string
@@ -66,44 +69,35 @@ func (t *Program) playAs(ctx context.Context, a *attempt, w sim.World, pace sim.
 		a.Liveness = a.Liveness/programs.ClockSpeed + t.Start.connectIn()
 		defer a.Program.RemoveClocks()
 	}
-	var collect func() error // reads the servers beside Kafka and S3
 	if a.shares() {
-		a.Next = func() (*supervise.Round, bool) { return a.nextRound(ctx, collect) }
+		a.Next = func() (*supervise.Round, bool) { return a.nextRound(ctx) }
 	}
-	var before []byte // what --sink prints
 	if w.Input == nil {
 		a.Liveness, w.Drained = t.Start.connectIn(), a.started
 	} else {
+		var before []byte // what --sink prints
 		if t.Sink != "" {
 			before, _ = a.printed(ctx) // it may have nothing to print yet
 		}
+		a.fresh = t.Reset != "" || len(bytes.TrimSpace(before)) == 0
 		w.Naming = sim.NamingBy(a.feed(w.Source(), pace, before))
 		w.Naming.Classify = w.Classify
 		a.Traffic, a.AwaitsFetch = w.Route(a.Traffic), a.AwaitsFetch || w.Rest.Long > 0
 		w.Drained = a.finished(ctx, w)
 	}
-	var closing []model.Event
-	w.Closing = func(h *model.History) []model.Event {
-		if t.judge.Reference == nil {
-			return closing
-		}
-		return append(closing, t.note(s, h))
+	w.Closing = func(h *model.History) []model.Event { return a.closing(ctx, h) }
+	a.World, a.rules.sent = w.WithDefaults(), sentOf(a.Traffic)
+	if a.rules.withoutProgram {
+		a.removeProgram()
 	}
-	a.World = w.WithDefaults()
 	a.watch.attach()
 	if t.Brokers != nil {
 		defer a.Clean()
 	}
-	collect = func() (err error) {
-		closing, err = a.others.Holds(ctx, a.World.Rows)
-		if err = cmp.Or(err, t.toldApart()); err != nil || t.Sink == "" || w.Input == nil {
-			return err
-		}
-		table, err := a.table(ctx, t.Reset != "" || len(bytes.TrimSpace(before)) == 0)
-		closing = append(closing, t.apart(table)...)
-		return err
+	if err := a.Play(ctx, func() error { return a.collect(ctx) }); err != nil {
+		return a, err
 	}
-	return a, a.Play(ctx, collect)
+	return a, a.rules.err
 }
 
 // started reports whether a run without input has shown what the program reads. A stream processor first reads its

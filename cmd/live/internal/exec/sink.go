@@ -10,6 +10,7 @@ import (
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/rule"
 )
 
 // PrintedSink is the name of the sink that --sink shows.
@@ -34,18 +35,23 @@ func runShell(ctx context.Context, flag string, command *programs.Shell) ([]byte
 
 // table returns what --sink prints of this run. Rows without IDs belong to it only if the sink began empty or
 // was reset.
-func (a *attempt) table(ctx context.Context, fresh bool) (model.Event, error) {
-	out, err := a.printed(ctx)
+func (a *attempt) table(out []byte) model.Event {
 	ours := func(id string) bool { return len(a.World.Rows.IDs("", []byte(id))) > 0 }
 	anyID := *a.World.Rows
 	anyID.Count = 0
 	found := slices.DeleteFunc(anyID.Data(out), func(r model.SinkRow) bool {
 		if r.ID == "" || r.Err != "" {
-			stale := !fresh && r.Err == ""
+			stale := !a.fresh && r.Err == ""
 			a.of.unjudged.CompareAndSwap(false, stale)
 			return stale
 		}
 		return !slices.ContainsFunc(strings.Split(r.ID, props.And), ours)
 	})
-	return model.Event{Kind: model.Observe, Op: model.Table, Sink: PrintedSink, Rows: found}, err
+	return model.Event{Kind: model.Observe, Op: model.Table, Sink: PrintedSink, Rows: found}
 }
+
+// printedTable is the name of the rows of --sink in the table fakes of rules.
+const printedTable = "sink"
+
+// ofOtherRun reports whether [attempt.table] leaves out a row of --sink.
+func (a *attempt) ofOtherRun(row rule.Entry) bool { return len(a.table(row.Value).Rows) == 0 }

@@ -91,7 +91,7 @@ func (g *Program) setUp(ctx context.Context, about sim.HopDescription) error {
 // playServed is [campaign.Play] with the servers of the hop.
 func (g *Program) playServed(ctx context.Context, o supervise.Options, setup bool) (*campaign.Run, error) {
 	r := &campaign.Run{Options: o}
-	all, err := servers.Open(ctx, g.servers, o.ID, setup)
+	all, err := servers.Open(ctx, g.servers, servers.Run{ID: o.ID, Setup: setup})
 	if err != nil {
 		return r, exit.Failed(err)
 	}

@@ -26,6 +26,8 @@ type Front struct {
 	// Name is the address of the server in histories, which is the same in all runs. Server is where it listens.
 	Name   string `json:"name,omitempty"`
 	Server string `json:"server"`
+	// Unwatched, if set, replaces Server for a [Shell], so that rules see only the requests of the program.
+	Unwatched string `json:"-"`
 	// Env are variables for the program, NAME=VALUE. Here and in With, {address}, {host} and {port} stand for the listener.
 	Env []string `json:"env,omitempty"`
 	// Match is a regular expression. With replaces it in the arguments and variables that the program has already.

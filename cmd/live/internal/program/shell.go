@@ -16,6 +16,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/seal"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/rule"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
@@ -54,6 +55,9 @@ func (c Command) Shell(with ShellConfig) (_ *Shell, err error) {
 	}
 	c.Board, c.NoProxy = "", nil
 	c.Fronts = slices.DeleteFunc(slices.Clone(c.Fronts), func(f Front) bool { return f.Protocol == WebProxy })
+	for i, f := range c.Fronts {
+		c.Fronts[i].Server = cmp.Or(f.Unwatched, f.Server)
+	}
 	if changesUser.MatchString(with.Command) {
 		c.Isolation, c.Network = seal.None, ""
 	}
@@ -73,12 +77,45 @@ func (c Command) Shell(with ShellConfig) (_ *Shell, err error) {
 
 // Output runs the command, and returns what it has printed. An error has what it has printed to standard error.
 func (s *Shell) Output(ctx context.Context) ([]byte, error) {
+	printed, complaint, err := s.run(ctx, nil)
+	if err != nil {
+		return nil, failedCommand(ctx, err, complaint)
+	}
+	return printed, nil
+}
+
+// Exit runs the command with some input. An exit status other than 0 is no error.
+func (s *Shell) Exit(ctx context.Context, input []byte) (rule.Exit, error) {
+	theirs, ours, err := os.Pipe()
+	if err != nil {
+		return rule.Exit{}, err
+	}
+	defer theirs.Close()
+	defer ours.Close()
+	theirs.Fd() // makes it blocking, as programs expect
+	go func() {
+		_, _ = ours.Write(input) // a command need not read it
+		_ = ours.Close()
+	}()
+	printed, complaint, err := s.run(ctx, theirs)
+	status, exited := seal.Status(err)
+	if !exited {
+		return rule.Exit{}, failedCommand(ctx, err, complaint)
+	}
+	return rule.Exit{Status: status, Stdout: printed, Stderr: complaint}, nil
+}
+
+func failedCommand(ctx context.Context, err error, complaint []byte) error {
+	return fmt.Errorf("%w: %s", cmp.Or(context.Cause(ctx), err), bytes.TrimSpace(complaint))
+}
+
+func (s *Shell) run(ctx context.Context, stdin *os.File) (printed, complaint []byte, err error) {
 	out, outErr := newOutput()
 	said, saidErr := newOutput()
-	err := cmp.Or(outErr, saidErr, ctx.Err())
+	err = cmp.Or(outErr, saidErr, ctx.Err())
 	var p *seal.Process
 	if err == nil {
-		p, err = s.start(seal.Command{Args: s.args, Env: s.variables, Stdout: out.theirs, Stderr: said.theirs})
+		p, err = s.start(seal.Command{Args: s.args, Env: s.variables, Stdin: stdin, Stdout: out.theirs, Stderr: said.theirs})
 	}
 	if err == nil {
 		defer p.Close()
@@ -88,12 +125,9 @@ func (s *Shell) Output(ctx context.Context) ([]byte, error) {
 	}
 	const childrenIn = 10 * time.Second // they may hold its output open
 	until := time.Now().Add(childrenIn)
-	printed, outErr := out.end(until)
-	complaint, _ := said.end(until)
-	if err = cmp.Or(err, outErr); err != nil {
-		return nil, fmt.Errorf("%w: %s", cmp.Or(context.Cause(ctx), err), bytes.TrimSpace(complaint))
-	}
-	return printed, nil
+	printed, outErr = out.end(until)
+	complaint, _ = said.end(until)
+	return printed, complaint, cmp.Or(err, outErr)
 }
 
 // output is a pipe that is read in the background.

@@ -136,7 +136,9 @@ func serveRequest(conn *net.UnixConn) {
 	case "dial":
 		made, err = net.Dial("tcp", r.Address)
 	case "start":
-		r.Command.Stdout, r.Command.Stderr = files[0], files[1]
+		if r.Command.Stdout, r.Command.Stderr = files[0], files[1]; len(files) > 2 {
+			r.Command.Stdin = files[2]
+		}
 		serveProgram(conn, requests, r.Command)
 		return
 	}
@@ -157,7 +159,7 @@ func respond(conn *net.UnixConn, file io.Closer, r response) {
 // serveProgram starts a program, and says when it has ended.
 func serveProgram(conn *net.UnixConn, requests *json.Decoder, c Command) {
 	p, notifications, err := startHere(c, true)
-	if _, _ = c.Stdout.Close(), c.Stderr.Close(); err != nil {
+	if _, _, _ = c.Stdin.Close(), c.Stdout.Close(), c.Stderr.Close(); err != nil {
 		respond(conn, nil, responseTo(err))
 		return
 	}

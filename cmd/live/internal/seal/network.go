@@ -15,7 +15,8 @@ import (
 // network of this machine.
 type Network string
 
-// request asks a keeper for one thing. For "start", the files are the output and the error output of the program.
+// request asks a keeper for one thing. For "start", the files are the output and the error output of the program, and
+// its input if it has one.
 type request struct {
 	Op      string // "listen", "listen udp", "dial" or "start". "orphans" may follow that
 	Address string
@@ -109,7 +110,11 @@ func (n Network) Dial(address string) (net.Conn, error) {
 
 // startInside is startHere for a child of the keeper, which always has a filter.
 func (n Network) startInside(command Command, _ bool) (_ *Process, notifications *os.File, err error) {
-	c, err := n.call(request{Op: "start", Command: command}, command.Stdout, command.Stderr)
+	files := []syscall.Conn{command.Stdout, command.Stderr}
+	if command.Stdin != nil {
+		files = append(files, command.Stdin)
+	}
+	c, err := n.call(request{Op: "start", Command: command}, files...)
 	if err != nil {
 		return nil, nil, err
 	}

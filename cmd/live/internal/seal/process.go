@@ -3,6 +3,7 @@ package seal
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"net"
 	"net/netip"
 	"os"
@@ -15,6 +16,8 @@ type Command struct {
 	Args, Env      []string
 	Dir            string
 	Stdout, Stderr *os.File `json:"-"`
+	// Stdin may be nil.
+	Stdin *os.File `json:"-"`
 	// Group is the process group that it joins. 0 gives it a new one.
 	Group int
 }
@@ -22,6 +25,9 @@ type Command struct {
 func (c Command) cmd() *exec.Cmd {
 	cmd := exec.Command(c.Args[0], c.Args[1:]...)
 	cmd.Env, cmd.Dir, cmd.Stdout, cmd.Stderr = c.Env, c.Dir, c.Stdout, c.Stderr
+	if c.Stdin != nil {
+		cmd.Stdin = c.Stdin
+	}
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pgid: c.Group}
 	return cmd
 }
@@ -90,6 +96,15 @@ func startHere(c Command, filtered bool) (_ *Process, notifications *os.File, er
 
 // Wait waits until the program has ended. It returns an error such as "exit status 1", or nil for status 0.
 func (p *Process) Wait() error { return p.wait() }
+
+// Status returns the exit status in a result of [Process.Wait]. It returns false if the program has none, as after a signal.
+func Status(ended error) (status int, exited bool) {
+	if ended == nil {
+		return 0, true
+	}
+	_, err := fmt.Sscanf(ended.Error(), "exit status %d", &status) // a keeper sends only the text
+	return status, err == nil
+}
 
 // Kill kills the program, but not its children.
 func (p *Process) Kill() { _ = syscall.Kill(p.Pid, syscall.SIGKILL) }

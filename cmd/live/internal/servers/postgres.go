@@ -16,6 +16,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/postgres/schema"
 	"github.com/hopcheck/hopcheck/sim/postgres/server"
 	"github.com/hopcheck/hopcheck/sim/rows"
+	"github.com/hopcheck/hopcheck/sim/rule"
 )
 
 // Postgres gives each run of a campaign its own database.
@@ -63,13 +64,16 @@ func (p *Postgres) drop(database string) {
 	}
 }
 
+// readOnly ends the URL for rules.
+const readOnly = "&options=-cdefault_transaction_read_only%3Don"
+
 // Serve is a [Server].
-func (p *Postgres) Serve(_ context.Context, runID string, setup bool) (Served, error) {
-	database := databaseOf(runID)
+func (p *Postgres) Serve(_ context.Context, run Run) (Served, error) {
+	database := databaseOf(run.ID)
 	s := Served{
 		Fronts: []programs.Front{{Protocol: proxy.Protocol, Name: "postgres:5432", Server: database, Usual: p.Port}},
 		Holds: func(ctx context.Context, reader *rows.Reader) ([]model.Event, error) {
-			if setup {
+			if run.Setup {
 				return nil, p.databases.Adopt(ctx, database)
 			}
 			return p.databases.Written(ctx, database, reader)
@@ -77,6 +81,7 @@ func (p *Postgres) Serve(_ context.Context, runID string, setup bool) (Served, e
 	}
 	if p.own != nil {
 		s.Fronts[0].Server, s.Env, s.Socket = p.own.URL(database), p.variables(database), p.own.Socket()
+		s.Show = func(to *rule.Run) { to.DatabaseURL = p.own.URL(database) + readOnly }
 	}
 	if p.own != nil || !p.Keep {
 		s.Close = func() { p.drop(database) }

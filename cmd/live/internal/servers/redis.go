@@ -12,11 +12,12 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/redis"
 	"github.com/hopcheck/hopcheck/sim/rows"
+	"github.com/hopcheck/hopcheck/sim/rule"
 )
 
 // Redis gives each run an empty Redis. usual is the port for programs that ignore their variables, or "".
 func Redis(usual string) Server {
-	return func(context.Context, string, bool) (Served, error) {
+	return func(context.Context, Run) (Served, error) {
 		l, err := net.Listen("tcp", "127.0.0.1:0")
 		if err != nil {
 			return Served{}, err
@@ -29,6 +30,7 @@ func Redis(usual string) Server {
 				Match: `(rediss?://` + login + `)[^/?\s,;"']*`, With: "${1}{address}",
 			}},
 			Holds: func(_ context.Context, reader *rows.Reader) ([]model.Event, error) { return server.Holds(reader) },
+			Show:  func(to *rule.Run) { to.Redis = server.Entries() }, // a command reaches it by the front
 			Close: func() { _ = l.Close() },
 		}, nil
 	}

@@ -16,7 +16,7 @@ func Registry(r *registry.Registry, port string) Server {
 		Env:   []string{"SCHEMA_REGISTRY_URL=" + url, "KAFKA_SCHEMA_REGISTRY_URL=" + url, "SPRING_KAFKA_PROPERTIES_SCHEMA_REGISTRY_URL=" + url},
 		Match: `(?i)(schema[._-]?registry[\w.-]*=)https?://[^\s"']+`, With: "${1}" + url,
 	}
-	return func(context.Context, string, bool) (Served, error) {
+	return func(context.Context, Run) (Served, error) {
 		s, err := ServeHTTP(r.Handler(), front)
 		if err == nil {
 			s.Fronts[0].Registry = new(r.At("http://" + s.Fronts[0].Server))

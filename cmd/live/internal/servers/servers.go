@@ -8,11 +8,21 @@ import (
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/rows"
+	"github.com/hopcheck/hopcheck/sim/rule"
+	"github.com/hopcheck/hopcheck/sim/rule/collect"
 )
 
-// Server starts a server of the program for one run, such as a database. setup says that the run has no input.
-// Several runs call it at once.
-type Server func(ctx context.Context, runID string, setup bool) (Served, error)
+// Server starts a server of the program for one run, such as a database. Several runs call it at once.
+type Server func(context.Context, Run) (Served, error)
+
+// Run is what a [Server] knows of its run.
+type Run struct {
+	ID string
+	// Setup says that the run has no input.
+	Setup bool
+	// Requests keeps those to web services, for rules. It may be nil.
+	Requests *collect.Collector
+}
 
 // Served is a [Server] during one run. Its functions may be nil.
 type Served struct {
@@ -22,6 +32,8 @@ type Served struct {
 	Socket string
 	// Holds returns what the server holds, after all processes have ended.
 	Holds func(context.Context, *rows.Reader) ([]model.Event, error)
+	// Show adds the server to what rules see. The program may still run.
+	Show  func(*rule.Run)
 	Close func()
 }
 
@@ -41,9 +53,9 @@ func ServeHTTP(h http.Handler, f programs.Front) (Served, error) {
 type All []Served
 
 // Open starts servers for a run.
-func Open(ctx context.Context, servers []Server, runID string, setup bool) (all All, err error) {
+func Open(ctx context.Context, servers []Server, run Run) (all All, err error) {
 	for _, open := range servers {
-		s, err := open(ctx, runID, setup)
+		s, err := open(ctx, run)
 		if err != nil {
 			all.Close()
 			return nil, err
@@ -85,6 +97,15 @@ func (all All) Holds(ctx context.Context, reader *rows.Reader) (events []model.E
 		}
 	}
 	return events, nil
+}
+
+// Show adds all servers to what rules see.
+func (all All) Show(to *rule.Run) {
+	for _, s := range all {
+		if s.Show != nil {
+			s.Show(to)
+		}
+	}
 }
 
 // Close ends the servers.

@@ -17,6 +17,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/web"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/rows"
+	"github.com/hopcheck/hopcheck/sim/rule/collect"
 )
 
 // Web says how a program gets its web services.
@@ -50,8 +51,8 @@ func (t Web) Servers(services []web.Service) (all []Server) {
 }
 
 func (t Web) server(s web.Service) Server {
-	return func(context.Context, string, bool) (Served, error) {
-		served, err := ServeHTTP(t.announced(s), webFront(s))
+	return func(_ context.Context, run Run) (Served, error) {
+		served, err := serveWatched(t.announced(s), webFront(s), run.Requests)
 		if s.Mock != nil && t.Printed {
 			served.Holds = func(context.Context, *rows.Reader) ([]model.Event, error) {
 				return []model.Event{{Op: model.Table, Key: s.Name()}}, nil
@@ -59,6 +60,21 @@ func (t Web) server(s web.Service) Server {
 		}
 		return served, err
 	}
+}
+
+// serveWatched is [ServeHTTP], and keeps the requests of the program if there is a collector.
+func serveWatched(h http.Handler, f programs.Front, requests *collect.Collector) (Served, error) {
+	plain, err := ServeHTTP(h, f)
+	if err != nil || requests == nil {
+		return plain, err
+	}
+	f.Unwatched = plain.Fronts[0].Server
+	watched, err := ServeHTTP(requests.Watch(f.Name, h), f)
+	if err != nil {
+		plain.Close()
+		return Served{}, err
+	}
+	return Served{Fronts: watched.Fronts, Close: All{plain, watched}.Close}, nil
 }
 
 // announced returns the handler of a service. If that is the user's mock, the first request prints its address.
@@ -126,11 +142,11 @@ func webFront(s web.Service) programs.Front {
 
 // proxy serves hosts that the program has in its source. Requests to other hosts go nowhere, and end the test.
 func (t Web) proxy(services []web.Service) Server {
-	return func(context.Context, string, bool) (Served, error) {
+	return func(_ context.Context, run Run) (Served, error) {
 		var unnamed atomic.Pointer[string]
 		served, err := ServeHTTP(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			if i := slices.IndexFunc(services, func(s web.Service) bool { return s.Serves(&url.URL{Host: r.Host}) }); i >= 0 {
-				t.announced(services[i]).ServeHTTP(w, r)
+				run.Requests.Watch(services[i].Name(), t.announced(services[i])).ServeHTTP(w, r)
 				return
 			}
 			unnamed.Store(&r.Host)

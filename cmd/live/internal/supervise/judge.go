@@ -46,8 +46,8 @@ type Verdict struct {
 
 // Judge merges the events of all processes, audits the servers, writes the history and judges it. If the run was
 // interrupted, it leaves out properties about the end. servers are those of the run, with credentials. w is the
-// world of the run, from [worlds.Choice.Find] or with more details.
-func Judge(ctx context.Context, f proc.Folder, w sim.World, servers target.Target) (v Verdict, err error) {
+// world of the run, from [worlds.Choice.Find] or with more details. keeper gets the data of the audit, and may be nil.
+func Judge(ctx context.Context, f proc.Folder, w sim.World, servers target.Target, keeper engine.Keeper) (v Verdict, err error) {
 	m, err := f.Manifest()
 	if err != nil {
 		return v, err
@@ -56,7 +56,7 @@ func Judge(ctx context.Context, f proc.Folder, w sim.World, servers target.Targe
 	if err != nil {
 		return v, err
 	}
-	h, err := History(ctx, f, m.ID, w, servers)
+	h, err := History(ctx, f, m.ID, w, servers, keeper)
 	if err != nil {
 		return v, err
 	}
@@ -74,7 +74,7 @@ func Judge(ctx context.Context, f proc.Folder, w sim.World, servers target.Targe
 }
 
 // History returns the events of the run with an ID so far, and what the servers hold now.
-func History(ctx context.Context, f proc.Folder, id string, w sim.World, servers target.Target) (*model.History, error) {
+func History(ctx context.Context, f proc.Folder, id string, w sim.World, servers target.Target, keeper engine.Keeper) (*model.History, error) {
 	ctx, cancel := context.WithTimeout(ctx, auditIn)
 	defer cancel()
 	reader, err := audit.Open(w, id, servers)
@@ -82,6 +82,7 @@ func History(ctx context.Context, f proc.Folder, id string, w sim.World, servers
 		return nil, err
 	}
 	defer reader.Close()
+	reader.KeepIn(keeper)
 	if left, err := reader.Left(ctx); err != nil || len(left) == 0 && len(w.Topics) > 0 {
 		return nil, cmp.Or(err, fmt.Errorf("run %s has no topics any more: it was removed", id))
 	}

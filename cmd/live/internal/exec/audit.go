@@ -1,0 +1,50 @@
+package exec
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/supervise"
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/rule/collect"
+)
+
+// collect begins an audit: it reads the servers beside Kafka and S3.
+func (a *attempt) collect(ctx context.Context) (err error) {
+	t := a.of
+	if a.checksRules(a.World) { // a new one, because an object of an earlier audit may be gone
+		a.rules.kept = new(collect.Collector)
+		a.Keeper = a.rules.kept
+	}
+	a.held, err = a.others.Holds(ctx, a.World.Rows)
+	if err = cmp.Or(err, t.toldApart()); err != nil || t.Sink == "" || a.World.Input == nil {
+		return err
+	}
+	out, err := a.printed(ctx)
+	if err != nil && !a.rules.withoutProgram { // without the program, its file may be missing
+		return err
+	}
+	if a.held = append(a.held, t.apart(a.table(out))...); a.rules.kept == nil {
+		return nil
+	}
+	return a.rules.kept.Table(*a.World.Rows, printedTable, out)
+}
+
+// closing ends an audit: it returns the last events of a history.
+func (a *attempt) closing(ctx context.Context, h *model.History) []model.Event {
+	events := slices.Concat(a.held, a.checkRules(ctx, h))
+	if a.of.judge.Reference == nil {
+		return events
+	}
+	return append(events, a.of.note(a.Schedule, h))
+}
+
+// soFar returns the history that the run would have if it ended now.
+func (a *attempt) soFar(ctx context.Context) (*model.History, error) {
+	if err := a.collect(ctx); err != nil {
+		return nil, err
+	}
+	h, err := supervise.History(ctx, a.Folder, a.ID, a.World, a.Target, a.Keeper)
+	return h, cmp.Or(err, a.rules.err)
+}

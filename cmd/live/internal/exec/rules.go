@@ -1,0 +1,121 @@
+package exec
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
+	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/postgres/server"
+	"github.com/hopcheck/hopcheck/sim/rule"
+	"github.com/hopcheck/hopcheck/sim/rule/collect"
+)
+
+// ruling is what one run has for the user's rules.
+type ruling struct {
+	sent collect.Sent
+	// requests has those to web services, and kept the data of the last audit. Both are nil if no rule is checked.
+	requests, kept *collect.Collector
+	err            error // of the last check
+
+	withoutProgram bool // the run only looks for blind rules
+	blind          []string
+}
+
+func (a *attempt) checksRules(w sim.World) bool {
+	return len(a.of.Hop.Rules) > 0 && w.Input != nil && !a.reference
+}
+
+func sentOf(traffic sim.Traffic) (sent collect.Sent) {
+	for _, in := range slices.Concat(traffic.Lookups, traffic.Inputs) {
+		sent.Inputs = append(sent.Inputs, engine.Input(in))
+	}
+	for _, ask := range traffic.Asks {
+		sent.Asks = append(sent.Asks, engine.Ask(ask))
+	}
+	return sent
+}
+
+// checkRules returns the result of each rule, if the run has come to rest.
+func (a *attempt) checkRules(ctx context.Context, h *model.History) (results []model.Event) {
+	if a.rules.kept == nil || stuck(h) {
+		return nil
+	}
+	seen, err := a.forRules(h)
+	switch {
+	case err != nil:
+	case a.rules.withoutProgram:
+		for i := range seen.Input { // as if a program had answered each request with 2xx
+			seen.Input[i].Accepted = true
+		}
+		a.rules.blind = collect.Blind(ctx, a.of.Hop.Rules, seen)
+	default:
+		results, err = collect.Judge(ctx, a.of.Hop.Rules, seen)
+	}
+	a.rules.err = a.withStatus(ctx, err)
+	return results
+}
+
+func stuck(h *model.History) bool {
+	return slices.ContainsFunc(h.Events(), func(e model.Event) bool { return e.Proc == "" && e.Op == engine.NotDrained })
+}
+
+// withStatus gives an error of the rules its exit status.
+func (a *attempt) withStatus(ctx context.Context, err error) error {
+	switch {
+	case err == nil:
+		return nil
+	case ctx.Err() != nil:
+		return campaign.ErrInterrupted
+	case !errors.As(err, new(*rule.Mistake)), errors.Is(err, server.ErrUnavailable):
+		return exit.Failed(fmt.Errorf("checking the rules: %w", err))
+	case len(a.Schedule.Faults) > 0:
+		return exit.Wrong("%w\nin a run in which the test %s", err, campaign.Describe(a.Schedule))
+	}
+	return exit.Wrong("%w", err)
+}
+
+// forRules returns what rules see of the run.
+func (a *attempt) forRules(h *model.History) (*rule.Run, error) {
+	seen, err := a.rules.kept.Run(h, a.rules.sent, *a.World.Rows)
+	if err != nil {
+		return nil, err
+	}
+	web, err := a.rules.requests.Run(new(model.History), collect.Sent{}, *a.World.Rows)
+	if err != nil {
+		return nil, err
+	}
+	seen.Requests, seen.Fakes = web.Requests, slices.DeleteFunc(seen.Fakes, a.ofOtherRun)
+	a.others.Show(seen)
+	seen.Shell = func(ctx context.Context, line string, stdin []byte) (rule.Exit, error) {
+		command, err := a.shell(line, false, seen.Variables())
+		if err != nil {
+			return rule.Exit{}, err
+		}
+		defer command.Close()
+		return command.Exit(ctx, stdin)
+	}
+	return seen, nil
+}
+
+// findBlindRules finds the rules that cannot see a loss, in a run that has the input but not the program.
+func (t *Program) findBlindRules(ctx context.Context) error {
+	if len(t.Hop.Rules) == 0 {
+		return nil
+	}
+	a, err := t.playAs(ctx, &attempt{rules: ruling{withoutProgram: true}}, t.Found.World, sim.UsualPace, noFaults)
+	a.Forget()
+	t.Found.SetBlind(a.rules.blind)
+	return err
+}
+
+// removeProgram lets a run end as soon as its input is in the topics.
+func (a *attempt) removeProgram() {
+	a.World.Processes, a.World.Drained, a.World.Rest = nil, nil, engine.Patience{}
+	a.Traffic.Asks, a.AwaitsFetch, a.Next = nil, false, nil
+}
