@@ -26,8 +26,11 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
 
+// longWait is a variable for the tests, which have many programs that lose records.
+var longWait = exec.LongWait
+
 func (p *program) execCommand() *cobra.Command {
-	var t exec.Program
+	t := exec.Program{LongWait: longWait}
 	var o campaign.Options
 	var file, claims, brokers, with string
 	var records inputFlags

@@ -11,6 +11,7 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/hopcheck/hopcheck/cmd/internal/effort"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/stack"
@@ -41,6 +42,7 @@ func TestMain(m *testing.M) {
 			panic(err)
 		}
 	}
+	longWait = time.Second // a test that needs the real one starts live as a process
 	os.Exit(m.Run())
 }
 

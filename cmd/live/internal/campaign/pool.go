@@ -210,6 +210,13 @@ func (w *Worker) Ready() {
 	w.signal()
 }
 
+// InCompany reports whether the run will be repeated alone if it fails.
+func (w *Worker) InCompany() bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.job.company
+}
+
 // spare returns a job that can be the worker's next round, or nil.
 func (w *Worker) spare(fits func(schedule.Schedule) bool) *job {
 	i := slices.IndexFunc(w.wanted(), func(j *job) bool { return j.waits() && !j.own && fits(j.Schedule) })

@@ -23,6 +23,8 @@ type Run struct {
 	supervise.Options
 	supervise.Verdict
 	Took time.Duration
+	// Late says that it lacked something when it had drained, and got it in a longer wait.
+	Late bool
 	// Keeper gets the data of the audit. It may be nil.
 	Keeper engine.Keeper
 	// After are the faults of earlier rounds, if it is a later round of a run. Then it has no files.

@@ -88,6 +88,9 @@ func (r *runner) alone(s schedule.Schedule, first played) played {
 		r.Tell("again, alone: " + Describe(s))
 		p.run, p.err = r.Play(r.ctx, s)
 	}
+	if !p.failed() && p.run.Late { // the first run has only ended too soon
+		return p
+	}
 	if !p.suspect() {
 		r.pool.disturbed(first.run)
 	}

@@ -34,7 +34,7 @@ func (a *attempt) collect(ctx context.Context) (err error) {
 // closing ends an audit: it returns the last events of a history.
 func (a *attempt) closing(ctx context.Context, h *model.History) []model.Event {
 	events := slices.Concat(a.held, a.checkRules(ctx, h))
-	if a.of.judge.Reference == nil {
+	if a.of.judge.Load() == nil {
 		return events
 	}
 	return append(events, a.of.note(a.Schedule, h))

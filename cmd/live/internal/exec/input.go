@@ -48,7 +48,7 @@ func (a *attempt) feed(source *input.Source, pace sim.Pace, earlier []byte) rows
 	}
 	a.Program.SmallIDs = source.Small() || strings.Contains(a.of.Hop.Request, "{int}")
 	n := plan.Records + input.ExtraIDs(plan.With)
-	if a.Next != nil {
+	if a.hasRounds {
 		n = mostRounds * wholeBlocks(n)
 	}
 	reader := a.of.newIDs(a.Program.Reader(), n, earlier)
@@ -85,8 +85,12 @@ func (a *attempt) timed(plan input.Plan, s schedule.Schedule, pace sim.Pace) (al
 	if a.reference {
 		all = a.of.Hop.ReferenceInput(all)
 	}
-	all = pace.Of(all, int(a.of.Hop.Partitions))
 	span, first := spanOf(s, pace), plan.Reader.First
+	if partitions := int(a.of.Hop.Partitions); a.order != nil {
+		all, span = sim.Ordered(all, partitions, plan.Reader.Identify, a.order.ranks), a.order.span
+	} else {
+		all = pace.Of(all, partitions)
+	}
 	if pace == sim.TailPace {
 		first += plan.Records - len(all)
 	}

@@ -38,6 +38,8 @@ type Program struct {
 	Alone bool
 	// FastClock is the library that gives the program a faster clock in runs with faults, or "".
 	FastClock string
+	// LongWait is for how long a program that has committed all records must write nothing before something is missing.
+	LongWait time.Duration
 
 	// Found is set by Find.
 	Found sim.FoundHop
@@ -46,6 +48,7 @@ type Program struct {
 	shortcuts shortcuts
 	haste     haste
 	rounds    rounds
+	appeals   appeals
 	unjudged  atomic.Bool // see unreset
 
 	// What runs without faults have shown.
@@ -58,7 +61,7 @@ type Program struct {
 	idle     *model.History // without records and committed offsets
 	first    *attempt       // at the usual pace
 	calm     []*model.History
-	judge    props.Delivery
+	judge    atomic.Pointer[props.Delivery] // with the reference of calm; nil during Find
 }
 
 // Stored returns for how many records the program has written something without faults, and how long that took.
@@ -69,6 +72,7 @@ func (t *Program) Stored() (int, time.Duration) {
 
 // Test runs a campaign. Only the folder of its failure stays.
 func (t *Program) Test(ctx context.Context, o campaign.Options) (out *campaign.Outcome, err error) {
+	t.appeals.asking = make(chan struct{}, 1)
 	if err := t.addKinds(ctx); err != nil {
 		return nil, err
 	}
@@ -102,6 +106,9 @@ func (t *Program) Test(ctx context.Context, o campaign.Options) (out *campaign.O
 			return t.first.Run, nil
 		}
 		a, err := t.playToRest(ctx, s, w)
+		if err == nil {
+			a, err = t.hear(ctx, a)
+		}
 		return a.Run, err
 	}
 	out, err = campaign.Subject{
@@ -114,6 +121,7 @@ func (t *Program) Test(ctx context.Context, o campaign.Options) (out *campaign.O
 				return nil
 			}
 			kept = append(kept, r)
+			defer t.appeals.accept(r)
 			return t.confirm(ctx, r)
 		},
 	}.Test(ctx, o)

@@ -89,8 +89,9 @@ func (t *Program) refer(ctx context.Context, paces ...sim.Pace) error {
 		}
 		t.calm = append(t.calm, h)
 	}
-	t.judge = t.Found.Delivery
-	t.judge.Reference = t.Found.Delivery.Learn(t.calm...)
+	d := t.Found.Delivery
+	d.Reference = d.Learn(t.calm...)
+	t.judge.Store(&d)
 	return nil
 }
 
@@ -109,10 +110,18 @@ func (t *Program) confirm(ctx context.Context, r *campaign.Run) error {
 	if !slices.ContainsFunc(r.Broken, func(b props.Broken) bool { return t.Found.Claims[b.Property] == sim.SameState }) {
 		return nil
 	}
-	if err := t.refer(ctx, sim.UsualPace); err != nil {
+	return t.compareAgain(ctx, r, sim.UsualPace)
+}
+
+// compareAgain judges a run again, after more runs without faults.
+func (t *Program) compareAgain(ctx context.Context, r *campaign.Run, paces ...sim.Pace) error {
+	if err := t.refer(ctx, paces...); err != nil {
 		return err
 	}
-	return t.judgeAgain(r)
+	if err := t.judgeAgain(r); err != nil {
+		return err
+	}
+	return t.keepOrder(ctx, r)
 }
 
 // anyInput reports whether the claims can be judged without a reference for the same input.
@@ -128,19 +137,29 @@ func (t *Program) note(s schedule.Schedule, h *model.History) model.Event {
 	if s.Input == schedule.Flood {
 		return t.Found.Delivery.Note(h)
 	}
-	return t.judge.Note(h)
+	return t.judge.Load().Note(h)
 }
 
 // judgeAgain judges a run by the reference of now, and writes its files again.
-func (t *Program) judgeAgain(r *campaign.Run) (err error) {
+func (t *Program) judgeAgain(r *campaign.Run) error {
+	h := withoutClaims(r.History)
+	h.Append(t.note(r.Schedule, h))
+	return t.conclude(r, h)
+}
+
+// conclude replaces the history of a run, its verdict and its files.
+func (t *Program) conclude(r *campaign.Run, h *model.History) (err error) {
+	r.World = t.Found.World
+	r.Verdict, err = supervise.Conclude(r.Folder, r.World, r.Schedule, h, true)
+	return exit.Failed(err)
+}
+
+func withoutClaims(judged *model.History) *model.History {
 	h := new(model.History)
-	for _, e := range r.History.Events() {
+	for _, e := range judged.Events() {
 		if e.Op != model.Claims {
 			h.Append(e)
 		}
 	}
-	h.Append(t.note(r.Schedule, h))
-	r.World = t.Found.World
-	r.Verdict, err = supervise.Conclude(r.Folder, r.World, r.Schedule, h, true)
-	return exit.Failed(err)
+	return h
 }

@@ -62,12 +62,15 @@ func (t *Program) restFirst(ctx context.Context) (err error) {
 		t.haste.schedules.Store(noFaults.String(), "")
 		t.first, err = t.playToRest(ctx, noFaults, nil)
 	}
+	if err == nil {
+		t.first, err = t.hear(ctx, t.first)
+	}
 	return err
 }
 
 // neverCommits reports whether the first run with records has waited long enough for a commit.
 func (a *attempt) neverCommits() bool {
-	return a.of.calm == nil && a.of.Hop.Group == "" && !a.seen.commits && a.seen.written > 0 && time.Since(a.seen.last) > commitIn
+	return a.of.judge.Load() == nil && a.of.Hop.Group == "" && !a.seen.commits && a.seen.written > 0 && time.Since(a.seen.last) > commitIn
 }
 
 // beginsAnew returns an error if a later run without faults shows that a program still has the offsets of an earlier

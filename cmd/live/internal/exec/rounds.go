@@ -95,6 +95,7 @@ func (a *attempt) nextRound(ctx context.Context) (_ *supervise.Round, wait bool)
 	s.earlier = append(s.earlier, s.current.Faults...)
 	s.current, s.number, s.began, s.waiting = next, s.number+1, s.origin.At, time.Time{}
 	a.seen.nextRound()
+	a.wait = waiting{}
 	return &supervise.Round{Faults: s.origin.Shift(next.Faults), Inputs: a.inputs(next, sim.UsualPace, s.number)}, false
 }
 
@@ -111,6 +112,9 @@ func (a *attempt) lastRound(h *model.History) *campaign.Run {
 
 // counts reports whether a round without a failure says as much as a run of its own. Values can depend on earlier rounds.
 func (a *attempt) counts(r *campaign.Run) bool {
+	if a.of.appeals.asksAnew(r.History) {
+		return false
+	}
 	found := a.of.Found
 	return len(r.After) == 0 || round.Struck(r.Schedule, r.Result().Unfired) &&
 		!slices.ContainsFunc(found.Delivery.Account(r.History).Records, func(f props.Fate) bool { return f.Doubt != "" }) &&

@@ -38,14 +38,17 @@ type attempt struct {
 	// sink and resets run the commands of --sink and --reset. They may be nil.
 	sink, resets *programs.Shell
 	series       *series // nil outside of a pool
+	hasRounds    bool    // it may get further ones
 	// inputs returns the records of a round.
 	inputs func(s schedule.Schedule, pace sim.Pace, round int) []sim.Input
 
 	fresh bool          // the sink of --sink began empty, or was reset
 	held  []model.Event // what the servers beside Kafka and S3 held at the last audit
 	rules ruling
+	wait  waiting
 
-	reference bool // the reference learns from it
+	reference bool      // the reference learns from it
+	order     *ordering // nil: that of its pace
 	// See shortcuts.
 	clock  string
 	aborts func()
@@ -69,8 +72,8 @@ func (t *Program) playAs(ctx context.Context, a *attempt, w sim.World, pace sim.
 		a.Liveness = a.Liveness/programs.ClockSpeed + t.Start.connectIn()
 		defer a.Program.RemoveClocks()
 	}
-	if a.shares() {
-		a.Next = func() (*supervise.Round, bool) { return a.nextRound(ctx) }
+	if a.hasRounds = a.shares(); w.Input != nil && w.Rest.Long == 0 {
+		a.Next = func() (*supervise.Round, bool) { return a.next(ctx) }
 	}
 	if w.Input == nil {
 		a.Liveness, w.Drained = t.Start.connectIn(), a.started
@@ -96,6 +99,9 @@ func (t *Program) playAs(ctx context.Context, a *attempt, w sim.World, pace sim.
 	}
 	if err := a.Play(ctx, func() error { return a.collect(ctx) }); err != nil {
 		return a, err
+	}
+	if a.dropIdleEnd(); a.wait.served && len(a.Broken) > 0 && !a.reference && (a.series == nil || a.series.number == 0) {
+		t.appeals.inVain.Store(s.String(), true)
 	}
 	return a, a.rules.err
 }
@@ -125,7 +131,7 @@ func (a *attempt) finished(ctx context.Context, w sim.World) func(*model.View) b
 		if w.Rest.Long > 0 { // the run itself waits for the writes that it sees
 			return a.of.Sink == "" || time.Since(seen.last) > w.Rest.Short
 		}
-		if a.of.calm == nil && !slices.Contains(seen.reads, w.Topics[0].Name) && time.Since(seen.began) > a.of.Start.connectIn() {
+		if a.of.judge.Load() == nil && !slices.Contains(seen.reads, w.Topics[0].Name) && time.Since(seen.began) > a.of.Start.connectIn() {
 			return true // it does not read the topic that the user has named
 		}
 		if !w.Drained(v) {
@@ -135,9 +141,14 @@ func (a *attempt) finished(ctx context.Context, w sim.World) func(*model.View) b
 		if seen.drained.IsZero() {
 			seen.drained = time.Now()
 		}
-		complete := seen.written == len(seen.ids) && float64(len(seen.steps)) >= a.of.steps*float64(len(seen.ids))
+		complete := seen.written == len(seen.ids) && a.hasAllSteps()
 		return complete || min(time.Since(seen.last), time.Since(seen.drained)) > a.of.patience
 	}
+}
+
+// hasAllSteps reports whether the records have reached as many sinks as in the first run.
+func (a *attempt) hasAllSteps() bool {
+	return float64(len(a.seen.steps)) >= a.of.steps*float64(len(a.seen.ids))
 }
 
 // state is the folder for files of the program.

@@ -33,6 +33,8 @@ type activity struct {
 	commits     bool          // it has tried any kind of commit
 	listens     bool          // for requests
 	polls       supervise.Polls
+	rest        engine.Rest
+	stirred     time.Time // when something has last disturbed the rest
 }
 
 func newActivity() *activity {
@@ -52,6 +54,10 @@ func (a *activity) nextRound() {
 
 // Apply takes the next event of the run.
 func (a *activity) Apply(e *model.Event) {
+	until := a.rest.Until()
+	if a.rest.Apply(e); a.rest.Until() != until {
+		a.stirred = time.Now()
+	}
 	if e.Proc == engine.Feeder {
 		return
 	}
@@ -118,6 +124,14 @@ func (a *activity) wrote(sink string, ids []string) {
 		}
 		a.ids[id], a.steps[[2]string{sink, id}], a.pause, a.last = true, true, max(a.pause, now.Sub(a.last)), now
 	}
+}
+
+// quiet returns for how long a program that has committed all records has done nothing new. It is 0 while it starts.
+func (a *activity) quiet() time.Duration {
+	if a.rest.Wait() > 0 {
+		return 0
+	}
+	return min(time.Since(a.stirred), time.Since(a.drained))
 }
 
 // perRecord returns how long the program has worked on each record.

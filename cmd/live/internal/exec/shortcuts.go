@@ -37,7 +37,7 @@ func (t *Program) playQuickly(ctx context.Context, w sim.World, s schedule.Sched
 	}
 	t.shortcuts.failed.Store(s.String(), true)
 	a.Forget()
-	if a, err = t.play(ctx, w, sim.UsualPace, s); err == nil && len(a.Broken) == 0 {
+	if a, err = t.play(ctx, w, sim.UsualPace, s); err == nil && len(a.Broken) == 0 && !a.Late {
 		t.shortcuts.misled.Add(1)
 	}
 	return a, err

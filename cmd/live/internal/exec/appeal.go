@@ -1,0 +1,117 @@
+package exec
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"sync/atomic"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+)
+
+// appeals has what the checks of accusations and questions have shown, so that none is paid for twice. A run may have ended
+// too soon (wait.go), or its result may depend on the order of its records (order.go).
+type appeals struct {
+	late    atomic.Int64 // the longest wait that has mended a run
+	inVain  sync.Map     // schedules that were broken after the long wait, by their text
+	failed  atomic.Bool  // the campaign has its failure, and only shrinks it or fills the table
+	asked   sync.Map     // questions that have stood
+	ordered sync.Map     // histories without faults, by the order of their records
+	told    sync.Once
+	asking  chan struct{} // is full while a question is checked
+}
+
+// hasWaited reports whether the long wait would add nothing to the verdict.
+func (p *appeals) hasWaited(s schedule.Schedule) bool {
+	_, known := p.inVain.Load(s.String())
+	return known || p.failed.Load()
+}
+
+// accept notes a run that counts. A loss at a change of the leader does not end a campaign.
+func (p *appeals) accept(r *campaign.Run) {
+	if len(r.Broken) > 0 && !slices.ContainsFunc(r.Schedule.Faults, func(f schedule.Fault) bool { return f.Verb == "leader" }) {
+		p.failed.Store(true)
+	}
+}
+
+// charged reports whether a run that has come to rest breaks a property of some kinds, or else has a new question.
+func (t *Program) charged(h *model.History, such func(props.Kind) bool) bool {
+	if broken := t.Found.World.Judge(h); len(broken) > 0 {
+		return !stuck(h) && slices.ContainsFunc(broken, func(b props.Broken) bool { return such(b.Kind()) })
+	}
+	return t.appeals.asksAnew(h)
+}
+
+func (p *appeals) asksAnew(h *model.History) bool {
+	return slices.ContainsFunc(sim.QuestionsIn(h), func(q sim.Question) bool {
+		_, known := p.asked.Load(q.Asks)
+		return !known
+	})
+}
+
+// hear returns a run as it is to be judged: the same one, or one that has waited longer.
+func (t *Program) hear(ctx context.Context, a *attempt) (*attempt, error) {
+	if a.Folder == "" { // a later round counts only if it is a plain success
+		return a, nil
+	}
+	if len(a.Broken) == 0 && !t.appeals.asksAnew(a.History) {
+		return a, nil
+	}
+	if err := t.keepOrder(ctx, a.Run); err != nil {
+		return a, err
+	}
+	switch {
+	case len(a.Broken) == 0:
+		return t.checkQuestions(ctx, a)
+	case a.inCompany(): // the campaign repeats it alone
+		return a, nil
+	}
+	return t.waitLong(ctx, a)
+}
+
+// checkQuestions checks the new questions of a run, as [Program.confirm] and the long wait check an accusation. Many runs
+// have the same question, so they take turns.
+func (t *Program) checkQuestions(ctx context.Context, a *attempt) (_ *attempt, err error) {
+	select {
+	case t.appeals.asking <- struct{}{}:
+		defer func() { <-t.appeals.asking }()
+	case <-ctx.Done():
+		return a, campaign.ErrInterrupted
+	}
+	for _, more := range [][]sim.Pace{nil, {sim.UsualPace}} { // another run may have added to the reference meanwhile
+		if !t.appeals.asksAnew(a.History) {
+			return a, nil
+		}
+		if err := t.compareAgain(ctx, a.Run, more...); err != nil {
+			return a, err
+		}
+	}
+	if a, err = t.waitLong(ctx, a); err == nil && len(a.Broken) == 0 {
+		for _, q := range sim.QuestionsIn(a.History) {
+			t.appeals.asked.Store(q.Asks, true)
+		}
+	}
+	return a, err
+}
+
+// waitLong repeats a run that lacks something and has not waited. If the new one holds without any wait, it only had more
+// luck, and the first one stays.
+func (t *Program) waitLong(ctx context.Context, short *attempt) (*attempt, error) {
+	if short.World.Rest.Long > 0 || short.wait.served || !t.charged(short.History, sim.WaitingMends) {
+		return short, nil
+	}
+	long, err := t.play(ctx, t.Found.World, sim.UsualPace, short.Schedule)
+	if err == nil {
+		err = t.keepOrder(ctx, long.Run)
+	}
+	if err == nil && !long.Late && len(long.Broken) == 0 {
+		long.Forget()
+		return short, nil
+	}
+	short.Forget()
+	return long, err
+}
