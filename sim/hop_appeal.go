@@ -3,6 +3,7 @@ package sim
 import (
 	"fmt"
 	"slices"
+	"sync"
 	"testing"
 
 	"github.com/hopcheck/hopcheck/model"
@@ -30,6 +31,13 @@ type appeal struct {
 type charge struct {
 	kind props.Kind
 	text string
+	asks bool
+}
+
+// settles reports whether a check has changed the charges. It must not turn a question into an accusation: after a long wait, a
+// program may have removed old rows on purpose.
+func settles(before, after []charge) bool {
+	return !slices.Equal(before, after) && (len(after) == 0 || after[0].asks || !before[0].asks)
 }
 
 // hear returns the run as it is to be judged: the same one, or one that has waited longer.
@@ -67,14 +75,14 @@ func (a *appeal) hear(res *Result) (_ *Result, err error) {
 // charges returns the broken properties of a judged run, or else its new questions.
 func (a *appeal) charges(h *model.History, broken []props.Broken) (all []charge) {
 	for _, b := range broken {
-		all = append(all, charge{b.Kind(), b.Witness})
+		all = append(all, charge{b.Kind(), b.Witness, false})
 	}
 	if len(all) > 0 {
 		return all
 	}
 	for _, q := range a.open(h) {
 		if !a.asked[q.Asks] {
-			all = append(all, charge{props.KindValues, q.Seen}) // any of the three checks may settle it
+			all = append(all, charge{props.KindValues, q.Seen, true}) // any of the three checks may settle it
 		}
 	}
 	return all
@@ -105,10 +113,13 @@ func WaitingMends(kind props.Kind) bool {
 	return ofState(kind) || slices.Contains([]props.Kind{props.KindLost, props.KindStale, props.KindLeft, props.KindRule}, kind)
 }
 
-// OrderMends reports whether a property of this kind may hold by a reference in another order of the records. uniform is
-// as [props.Delivery.Uniform] says.
-func OrderMends(kind props.Kind, uniform bool) bool {
-	return ofState(kind) || !uniform && inferred(kind)
+// OrderMends returns a function that reports whether a run may keep a property of some kind by a reference in its own order
+// of the records. uniform is as [props.Delivery.Uniform] says.
+func OrderMends(d props.Delivery, h *model.History, uniform bool) func(props.Kind) bool {
+	removed := sync.OnceValue(func() bool {
+		return slices.ContainsFunc(d.Account(h).Records, func(f props.Fate) bool { return f.Overwritten > 0 })
+	})
+	return func(kind props.Kind) bool { return ofState(kind) || inferred(kind) && (!uniform || removed()) }
 }
 
 // unjudged returns a history without the note of its claims.
@@ -152,7 +163,7 @@ func (a *appeal) waitLong(short *Result) (*Result, error) {
 	patient := a.w
 	patient.hop.linger = simulatedRest.Long
 	long, err := runOnce(a.t, patient, a.s)
-	if a.last = long; err != nil || slices.Equal(before, a.chargesNow(long)) {
+	if a.last = long; err != nil || !settles(before, a.chargesNow(long)) {
 		return short, err
 	}
 	a.w = patient
@@ -161,11 +172,10 @@ func (a *appeal) waitLong(short *Result) (*Result, error) {
 
 // keepOrder replaces the reference by one of runs that have processed the records in the order of this run.
 func (a *appeal) keepOrder(res *Result) error {
-	before := a.chargesNow(res)
-	if !charged(before, func(kind props.Kind) bool { return OrderMends(kind, a.uniform) }) {
+	before, h := a.chargesNow(res), unjudged(res.History) // its note has an earlier reference
+	if !charged(before, OrderMends(a.by, h, a.uniform)) {
 		return nil
 	}
-	h := unjudged(res.History) // its note has an earlier reference
 	orders, known := a.by.Orders(h)
 	name := fmt.Sprint(orders, known)
 	if a.known.ordered[name] == nil {
@@ -179,7 +189,7 @@ func (a *appeal) keepOrder(res *Result) error {
 		}
 	}
 	full := a.by.Reference
-	if a.by.Reference = a.known.ordered[name]; slices.Equal(before, a.chargesNow(res)) {
+	if a.by.Reference = a.known.ordered[name]; !settles(before, a.chargesNow(res)) {
 		a.by.Reference = full
 	}
 	return nil

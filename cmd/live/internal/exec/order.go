@@ -9,7 +9,6 @@ import (
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
 	"github.com/hopcheck/hopcheck/model"
-	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
@@ -35,7 +34,7 @@ func (t *Program) keepOrder(ctx context.Context, r *campaign.Run) error {
 // byOrder returns a history with the reference for its order. It returns h itself if the order cannot matter.
 func (t *Program) byOrder(h *model.History, play func(order []int) (*model.History, error)) (_ *model.History, err error) {
 	d := *t.judge.Load()
-	if !t.charged(h, func(kind props.Kind) bool { return sim.OrderMends(kind, d.Uniform()) }) {
+	if !t.charged(h, sim.OrderMends(t.Found.Delivery, h, t.Found.Delivery.Uniform())) {
 		return h, nil
 	}
 	plain := withoutClaims(h)
