@@ -97,6 +97,8 @@ func flagsFor(all []props.Correction) string {
 			for _, field := range s.Varying {
 				words = append(words, "--varying", s.Name+"="+field)
 			}
+		case s.Rows > 0:
+			words = append(words, "--rows", fmt.Sprintf("%s=%d", s.Name, s.Rows))
 		case s.Key != "":
 			words = append(words, "--idempotency-key", s.Name+"="+s.Key)
 		default:

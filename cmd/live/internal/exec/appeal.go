@@ -41,7 +41,7 @@ func (p *appeals) accept(r *campaign.Run) {
 // charged reports whether a run that has come to rest breaks a property of some kinds, or else has a new question.
 func (t *Program) charged(h *model.History, such func(props.Kind) bool) bool {
 	if broken := t.Found.World.Judge(h); len(broken) > 0 {
-		return !stuck(h) && slices.ContainsFunc(broken, func(b props.Broken) bool { return such(b.Kind()) })
+		return !t.stuck(h) && slices.ContainsFunc(broken, func(b props.Broken) bool { return such(b.Kind()) })
 	}
 	return t.appeals.asksAnew(h)
 }
@@ -99,7 +99,7 @@ func (t *Program) checkQuestions(ctx context.Context, a *attempt) (_ *attempt, e
 }
 
 // waitLong repeats a run that lacks something and has not waited. If the new one holds without any wait, it only had more
-// luck, and the first one stays.
+// luck, and the first one stays. So does a run that only has a question.
 func (t *Program) waitLong(ctx context.Context, short *attempt) (*attempt, error) {
 	if short.World.Rest.Long > 0 || short.wait.served || !t.charged(short.History, sim.WaitingMends) {
 		return short, nil
@@ -108,7 +108,7 @@ func (t *Program) waitLong(ctx context.Context, short *attempt) (*attempt, error
 	if err == nil {
 		err = t.keepOrder(ctx, long.Run)
 	}
-	if err == nil && !long.Late && len(long.Broken) == 0 {
+	if err == nil && !long.Late && (len(long.Broken) == 0 || len(short.Broken) == 0) {
 		long.Forget()
 		return short, nil
 	}

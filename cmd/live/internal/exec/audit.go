@@ -1,6 +1,7 @@
 package exec
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"slices"
@@ -25,7 +26,7 @@ func (a *attempt) collect(ctx context.Context) (err error) {
 	if err != nil && !a.rules.withoutProgram { // without the program, its file may be missing
 		return err
 	}
-	if a.held = append(a.held, t.apart(a.table(out))...); a.rules.kept == nil {
+	if a.held = append(a.held, t.apart(a.table(out))...); a.rules.kept == nil || len(bytes.TrimSpace(out)) == 0 {
 		return nil
 	}
 	return a.rules.kept.Table(*a.World.Rows, printedTable, out)

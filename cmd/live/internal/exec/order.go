@@ -28,6 +28,9 @@ func (t *Program) keepOrder(ctx context.Context, r *campaign.Run) error {
 	if err != nil || h == r.History {
 		return err
 	}
+	if len(r.Broken) == 0 && len(t.Found.World.Judge(h)) > 0 { // a check must not turn a question into an accusation
+		return nil
+	}
 	return t.conclude(r, h)
 }
 

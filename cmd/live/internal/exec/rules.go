@@ -9,6 +9,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/postgres/server"
@@ -43,7 +44,7 @@ func sentOf(traffic sim.Traffic) (sent collect.Sent) {
 
 // checkRules returns the result of each rule, if the run has come to rest.
 func (a *attempt) checkRules(ctx context.Context, h *model.History) (results []model.Event) {
-	if a.rules.kept == nil || stuck(h) {
+	if a.rules.kept == nil || a.of.stuck(h) {
 		return nil
 	}
 	seen, err := a.forRules(h)
@@ -61,8 +62,10 @@ func (a *attempt) checkRules(ctx context.Context, h *model.History) (results []m
 	return results
 }
 
-func stuck(h *model.History) bool {
-	return slices.ContainsFunc(h.Events(), func(e model.Event) bool { return e.Proc == "" && e.Op == engine.NotDrained })
+// stuck reports whether a run has not come to rest. One that has not drained may only lack its last commit.
+func (t *Program) stuck(h *model.History) bool {
+	return slices.ContainsFunc(h.Events(), func(e model.Event) bool { return e.Proc == "" && e.Op == engine.NotDrained }) &&
+		(t.judge.Load() == nil || len(props.Stuck(t.Found.Delivery).Check(h)) > 0)
 }
 
 // withStatus gives an error of the rules its exit status.
