@@ -78,6 +78,12 @@ func consume(how string) error {
 	if how == "careless" {
 		return careless(client)
 	}
+	if how == "turns" {
+		return countTurns(client)
+	}
+	if when, ok := strings.CutPrefix(how, "relays "); ok {
+		return withRelay(client, when == "late")
+	}
 	if how == "services" {
 		return markAndCharge(client)
 	}

@@ -22,11 +22,17 @@ import (
 // asProgram makes the test binary be live.
 const asProgram = "LIVE_TEST_AS_PROGRAM"
 
+// waitsLong gives it the real long wait. Otherwise each program that loses a record would cost that time.
+const waitsLong = "LIVE_TEST_WAITS_LONG"
+
 func TestMain(m *testing.M) {
 	_ = os.Setenv("AWS_EC2_METADATA_DISABLED", "true") // no test may ask the machine for credentials
 	if len(os.Args) == 3 && os.Args[1] == consumer {
 		fmt.Fprintln(os.Stderr, consume(os.Args[2]))
 		os.Exit(1)
+	}
+	if os.Getenv(waitsLong) == "" {
+		longWait = time.Second
 	}
 	if os.Getenv(asProgram) != "" {
 		Main(greeting)
@@ -42,7 +48,6 @@ func TestMain(m *testing.M) {
 			panic(err)
 		}
 	}
-	longWait = time.Second // a test that needs the real one starts live as a process
 	os.Exit(m.Run())
 }
 

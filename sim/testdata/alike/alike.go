@@ -47,6 +47,8 @@ var Programs = map[string]Program{
 	"adds-to-sum":    consumer(inTurn(addToSum, commit)),
 	"sums-and-notes": consumer(inTurn(inTurn(addToSum, noteWithoutID), commit)),
 
+	"logs-after-restart": consumer(inTurn(when(restarted, logOnly, send), commit)),
+
 	"damages-all":           consumer(inTurn(sendDamaged, commit)),
 	"damages-batches":       consumer(inTurn(when(several, sendDamaged, send), commit)),
 	"damages-after-restart": consumer(inTurn(when(restarted, sendDamaged, send), commit)),
@@ -90,6 +92,7 @@ type handler func(batch) error
 func nothing(batch) error      { return nil }
 func commit(b batch) error     { return b.CommitRecords(b.work, b.orders...) }
 func send(b batch) error       { return b.produce("invoices") }
+func logOnly(b batch) error    { return b.produce("logs") }
 func deadLetter(b batch) error { return b.produce("orders.dlq") }
 
 func (b batch) produce(topic string) error {

@@ -55,6 +55,10 @@ func hop(t *testing.T) sim.Hop {
 	}
 	h := sim.Hop{
 		Run: Programs[s.Program].Run, Claims: s.Claims, Records: s.Records, Replicas: s.Replicas, Without: s.Without, Sinks: s.Sinks,
+		Strict: s.Strict,
+	}
+	if s.Rule != "" {
+		h.Rules = append(h.Rules, postgres.Rule(RuleName, s.Rule))
 	}
 	if s.Postgres != "" {
 		h.Services = append(h.Services, postgres.SQL(s.Postgres))

@@ -5,6 +5,9 @@ import "github.com/hopcheck/hopcheck/sim"
 // SettingsEnv is the variable from which the tests of this package read their [Settings], as JSON.
 const SettingsEnv = "ALIKE_SETTINGS"
 
+// RuleName is the name of the rule of a case.
+const RuleName = "the rule"
+
 // Settings are what a user would write into a [sim.Hop].
 type Settings struct {
 	Program           string // a name in Programs
@@ -14,4 +17,6 @@ type Settings struct {
 	Sinks             []sim.Sink
 	Postgres          string // the schema, or "" for no database
 	Redis             bool
+	Strict            bool
+	Rule              string // the query of the rule with the name RuleName, or ""
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/sim/cover"
 	"github.com/hopcheck/hopcheck/sim/postgres/server"
+	"github.com/hopcheck/hopcheck/sim/testdata/alike"
 )
 
 var playAll = flag.Bool("cases.all", false, "play every case in every mode")
@@ -162,7 +163,7 @@ func (c *testCase) compareClaims(t *testing.T, r result) {
 func (c *testCase) claimsOf(properties []string) (all []string) {
 	claims := map[string]string{
 		"lost": "at least once", "duplicate": "exactly once", "reordered": "in order", "stale": "latest wins",
-		"totals": "same state", "values": "same state",
+		"totals": "same state", "values": "same state", "rule": alike.RuleName,
 	}
 	if slices.Contains(c.hop.Claims, "at most once") {
 		claims["duplicate"] = "at most once"

@@ -103,7 +103,7 @@ func (c *testCase) set(key, value string) (err error) {
 	switch {
 	case options[key] != nil:
 		err = options[key](c, value)
-	case slices.Contains(claims, sim.Claim(key)):
+	case slices.Contains(claims, sim.Claim(key)), key == alike.RuleName:
 		c.answers[key], err = value, oneOf(value, "held", "no", "unknown", "not judged")
 	case cannot:
 		c.cannot[mode], err = value, oneOf(mode, inTest, inExec, inRun, inJudge)
@@ -137,13 +137,13 @@ func (c *testCase) contradiction(lines map[string]int) (key, problem string) {
 	switch {
 	case lines["program"] == 0 || lines["status"] == 0:
 		return "", "a case needs the lines program and status"
-	case c.status == 0 && !slices.Contains(verdicts, "held"):
-		return "status", "status 0 needs a claim with the verdict held"
+	case c.status == 0 && !slices.Contains(verdicts, "held") && (!slices.Contains(verdicts, "unknown") || len(c.says) == 0):
+		return "status", "status 0 needs a claim with the verdict held, or an unknown one and its question in a line says"
 	case c.status == exit.Broken && (len(verdicts) == 0 || len(c.brokenClaims()) < len(verdicts)):
 		return "status", "status 1 needs the broken claims, with the verdict no, and no others"
 	case c.status == exit.Undecided && len(c.says) == 0:
 		return "status", "status 4 needs the reason, in a line says"
-	case c.hop.Postgres != "" && !slices.Contains(c.needs, "postgres"):
+	case c.hop.Postgres+c.hop.Rule != "" && !slices.Contains(c.needs, "postgres"):
 		return "postgres", `add "needs: postgres"`
 	case c.cannot[inTest] != "" && c.cannot[inExec] != "" && c.cannot[inRun] != "":
 		return "cannot " + inTest, "no mode is left"

@@ -14,11 +14,14 @@ func (c *testCase) judge(t *testing.T, histories []string) {
 	var worst result
 	for i, path := range histories {
 		end := execute(t, ".", nil, built(t, simulator), "judge", "--json", path)
-		var line struct{ Verdict, Property string }
+		var line struct {
+			Verdict, Property string
+			Questions         []any
+		}
 		if err := json.Unmarshal([]byte(end.stdout), &line); err != nil || weight(end.status) < 0 {
 			t.Fatalf("status %d without a verdict:\n%s", end.status, end.all())
 		}
-		if i == 0 || weight(end.status) > weight(worst.status) {
+		if i == 0 || weight(end.status) > weight(worst.status) || end.status == worst.status && len(line.Questions) > 0 {
 			worst = result{status: end.status, verdict: line.Verdict, broken: []string{line.Property}, output: end.all()}
 		}
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/testdata/alike"
 )
 
 // options give a line of a case to each mode. The modes test and run share the Hop, and exec has flags in its place.
@@ -63,6 +64,16 @@ var options = map[string]func(c *testCase, value string) error{
 		c.flag(inExec, "--redis", "--redis-port", "0") // other tests may need the usual port
 		return oneOf(value, "yes")
 	},
+	"rule": func(c *testCase, value string) error {
+		c.hop.Rule = value
+		c.flag(inExec, "--rule", ruleFile)
+		return nil
+	},
+	"strict": func(c *testCase, value string) error {
+		c.hop.Strict = true
+		c.flag(inExec, "--strict")
+		return oneOf(value, "yes")
+	},
 	"runs": func(c *testCase, value string) error { // a simulation has time for the whole table
 		_, err := count(value)
 		c.flag(inExec, "--kills", value)
@@ -94,7 +105,7 @@ func count(text string) (int, error) {
 	return n, nil
 }
 
-const schemaFile = "schema.sql"
+const schemaFile, ruleFile = "schema.sql", alike.RuleName + ".sql"
 
 // project returns a new folder with the files that a user would have for the case. Each mode has its own name for the world.
 func (c *testCase) project(t *testing.T, world string) string {
@@ -102,6 +113,9 @@ func (c *testCase) project(t *testing.T, world string) string {
 	dir, files := t.TempDir(), make(map[string]string)
 	if c.hop.Postgres != "" {
 		files[schemaFile] = c.hop.Postgres
+	}
+	if c.hop.Rule != "" {
+		files[ruleFile] = c.hop.Rule
 	}
 	if len(c.saved) > 0 {
 		files["testdata/schedules/saved.schedule"] = fmt.Sprintf("world %s\nseed 1\n%s\n", world, strings.Join(c.saved, "\n"))
