@@ -49,7 +49,7 @@ func TestExecSinks(t *testing.T) {
 	}{
 		"one of two rows": {"ledger:debit commit ledger:credit", "after", nil, exit.Broken, "1 of 2 rows in topic ledger"},
 		"log":             {"bills:a commit log:a", "after", nil, exit.Undecided, "--ignore 'topic log'"},
-		"log of results":  {"bills:a commit log:a", "after", []string{"--results", "topic log", "--results", "topic bills"}, exit.Broken, "0 of 1 row in topic log"},
+		"log of results":  {"bills:a commit log:a", "after", []string{"--results", "topic log", "--results", "topic bills"}, exit.Broken, "no effect in topic log"},
 		"ignored log":     {"bills:a commit log:a", "after", []string{"--ignore", "topic log"}, 0, "records, ignored"},
 		"stated rows":     {"bills:a bills:a commit", "after", []string{"--claim", "exactly-once", "--rows", "bills=1"}, exit.Broken, "2 effects"},
 		"dead letters":    {"orders.dlq:a commit", "after", nil, exit.Undecided, "all records are dead letters"},
