@@ -102,9 +102,7 @@ func (j judge) doubt(f *Fate, s *source, sinks []string) bool {
 	case j.Filters && (!exact || want.Silent) && !j.hasResult(s, j.resultSinks):
 		f.ask(ask(KindLost, f.seen("%s, and runs without faults do not agree on whether it is filtered", lacks), "Which records may the program skip?"))
 	case f.fallback != "" && j.role(f.fallback) != Results:
-		q := j.askResults(KindLost, f.seen("%s. Its data went to %s instead", lacks, f.fallback), f.fallback)
-		q.Yes = q.Yes[:1] // a fallback does not replace the other sinks
-		f.ask(q)
+		f.ask(j.askFallback(KindLost, f.seen("%s. Its data went to %s instead", lacks, f.fallback), f.fallback))
 	default:
 		return s.failed() && f.fallback != ""
 	}
@@ -143,7 +141,9 @@ func (j judge) askIfElsewhere(f *Fate, s *source, lacks string) {
 	i := slices.IndexFunc(rows, func(r *row) bool { return len(want.Rows[r.Target]) == 0 })
 	if f.Unknown = true; len(rows) > 0 && !j.statement(rows[max(i, 0)].Target).results() {
 		sink := rows[max(i, 0)].Target
-		f.ask(j.askResults(KindLost, f.seen("%s. It has a result in another sink than without faults: %s", lacks, sink), sink))
+		q := j.askResults(KindLost, f.seen("%s. It has a result in another sink than without faults: %s", lacks, sink), sink)
+		q.Asks, q.No = "Is a row in "+sink+" enough for any record?", nil
+		f.ask(q)
 	}
 }
 

@@ -80,6 +80,24 @@ func TestQuestions(t *testing.T) {
 		"dropped in a backlog":   {sim.Hop{Run: Polling(noticesTwo)}, beforeCommit, "Do the rows of each record in topic notices matter?", "lost", ""},
 		"filter":                 {sim.Hop{Run: EachParcel(heavyOnly)}, "", "Does the program skip some records on purpose, or store no ID for them?", "", "lost"},
 		"table by no field":      {sim.Hop{Fakes: byClass, Run: EachParcel(indexing)}, "", "Does table parcels keep only the latest row at each place?", "", "lost"},
+		"sum and dead letter": {
+			sim.Hop{Run: EachParcel(func(j *Job, p Parcel) {
+				if j.Failed(func() { addUp(true)(j, p) }) {
+					j.Send("parked", p.Depot, "%s", p.ID)
+				}
+			})}, "error # call put 2 unavailable", "Is topic parked a dead-letter topic?", "", "totals",
+		},
+		"parked at a server": {
+			sim.Hop{Run: EachParcel(orElse("/parked", "ID"))}, refused, "Does POST api:80/parked hold dead letters?", "", "lost",
+		},
+		"result, and parked at a server": {
+			sim.Hop{Claims: exactlyOnce, Run: EachParcel(orElse("/parked", "ID"))}, unanswered,
+			"Does POST api:80/parked hold dead letters?", "duplicate", "",
+		},
+		"log line has the only ID": {
+			sim.Hop{Run: EachParcel(func(j *Job, p Parcel) { addUp(true)(j, p); logging(j, p) })}, refused,
+			"Does POST api:80/logs hold results?", "lost", "",
+		},
 		"one object for all": {
 			sim.Hop{Record: fewWeights, Run: EachParcel(func(j *Job, p Parcel) { j.Put("all", p.ID) })}, "",
 			"Does objects all keep only the latest row at each place?", "", "lost",
@@ -92,7 +110,8 @@ func TestQuestions(t *testing.T) {
 			if len(res.Broken) > 0 || len(open) != 1 || open[0].Asks != c.asks || open[0].Blocks != (c.faults == "") {
 				t.Fatalf("want only the question %q, got %v and %+v", c.asks, res.Broken, open)
 			}
-			if undecided := sim.Undecided(res.History); (undecided != "") != (open[0].Blocks || strings.HasPrefix(name, "log line")) {
+			fails := open[0].Blocks || strings.HasPrefix(name, "log line") || name == "parked at a server" || name == "sum and dead letter"
+			if undecided := sim.Undecided(res.History); (undecided != "") != fails {
 				t.Errorf("without Strict, the history is undecided because %q", undecided)
 			}
 			for want, answer := range map[string][]props.Correction{c.yes: open[0].Yes, c.no: open[0].No} {
@@ -105,6 +124,45 @@ func TestQuestions(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// TestQuestionsForRules has losses that no statement can decide.
+func TestQuestionsForRules(t *testing.T) {
+	effort.WholeOnly(t)
+	// Half of the input has all depots.
+	greets := func(wrong bool) func(*Job, Parcel) {
+		return beside(func(j *Job, p Parcel) {
+			if j.Get("depots/"+p.Depot) == "" {
+				if wrong {
+					j.Put("depots/"+p.Depot, "known")
+				}
+				j.Request("POST", "/greet", p.Depot)
+				j.Put("depots/"+p.Depot, "known")
+			}
+		})
+	}
+	// The first parcel of each weight gets a truck. The wrong program forgets that it was this one.
+	loads := func(wrong bool) func(*Job, Parcel) {
+		return func(j *Job, p Parcel) {
+			truck := fmt.Sprint("trucks/", p.Grams%12)
+			if first := j.Get(truck); first == "" || first == p.ID && !wrong {
+				j.Put(truck, p.ID)
+				j.Send("loaded", p.Depot, "%s", p.ID)
+			} else {
+				j.Send("waiting", p.Depot, "%s", p.ID)
+			}
+		}
+	}
+	for asks, program := range map[string]func(wrong bool) func(*Job, Parcel){
+		"May the rows of POST api:80/greet differ after a fault?": greets, "Is a row in topic waiting enough for any record?": loads,
+	} {
+		for _, wrong := range []bool{true, false} {
+			end, _ := conclude(t, sim.Hop{Records: 24, Run: EachParcel(program(wrong))})
+			if open := end.Questions; end.Status != sim.Held || len(open) > 0 != wrong || wrong && open[0].Asks != asks {
+				t.Errorf("want %q only for the wrong program. With wrong=%v, got %+v", asks, wrong, end)
+			}
+		}
 	}
 }
 
@@ -148,21 +206,23 @@ func TestNoQuestion(t *testing.T) {
 	}
 }
 
+// conclude runs a short campaign.
+func conclude(t *testing.T, h sim.Hop) (*sim.Conclusion, int) {
+	w, err := small(h).World(t)
+	if err != nil {
+		t.Fatal(err)
+	}
+	report, err := sim.Campaign{World: w, Seed: 1, Schedules: 12}.Run(t)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return report.Conclusion, report.Schedules
+}
+
 // TestQuestionEndsTheTest wants a warning, a failure of a strict test, and a failure at once without faults.
 func TestQuestionEndsTheTest(t *testing.T) {
-	conclude := func(h sim.Hop) (*sim.Conclusion, int) {
-		w, err := small(h).World(t)
-		if err != nil {
-			t.Fatal(err)
-		}
-		report, err := sim.Campaign{World: w, Seed: 1, Schedules: 12}.Run(t)
-		if err != nil {
-			t.Fatal(err)
-		}
-		return report.Conclusion, report.Schedules
-	}
 	const asks = "Is topic parked a dead-letter topic?"
-	end, _ := conclude(sim.Hop{Run: EachParcel(orDeadLetter)})
+	end, _ := conclude(t, sim.Hop{Run: EachParcel(orDeadLetter)})
 	if end.Status != sim.Held || end.Answers[0].Verdict != "unknown" || len(end.Warnings) != 1 || !strings.HasSuffix(end.Warnings[0], asks) {
 		t.Errorf("without Strict, the conclusion is %+v", end)
 	}
@@ -175,10 +235,10 @@ func TestQuestionEndsTheTest(t *testing.T) {
 			t.Errorf("the question lacks %q:%s", want, text)
 		}
 	}
-	if end, _ = conclude(sim.Hop{Strict: true, Run: EachParcel(orDeadLetter)}); end.Status != sim.NotTested || !strings.HasSuffix(end.Reason, asks) {
+	if end, _ = conclude(t, sim.Hop{Strict: true, Run: EachParcel(orDeadLetter)}); end.Status != sim.NotTested || !strings.HasSuffix(end.Reason, asks) {
 		t.Errorf("with Strict, the conclusion is %+v", end)
 	}
-	if end, runs := conclude(sim.Hop{Run: EachParcel(heavyOnly)}); end.Status != sim.NotTested || runs != 1 || len(end.Questions) != 1 {
+	if end, runs := conclude(t, sim.Hop{Run: EachParcel(heavyOnly)}); end.Status != sim.NotTested || runs != 1 || len(end.Questions) != 1 {
 		t.Errorf("after %d schedules, the conclusion about a filter is %+v", runs, end)
 	}
 }
