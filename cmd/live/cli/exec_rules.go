@@ -7,7 +7,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/sim"
-	"github.com/hopcheck/hopcheck/sim/postgres"
+	queries "github.com/hopcheck/hopcheck/sim/postgres"
 	"github.com/hopcheck/hopcheck/sim/rule"
 	"github.com/hopcheck/hopcheck/sim/rule/collect"
 )
@@ -24,7 +24,7 @@ func (f *ruleFlags) declare(fl *pflag.FlagSet) {
 
 // apply gives the hop its rules.
 func (f *ruleFlags) apply(hop *sim.Hop) error {
-	hop.Rules = postgres.RuleFiles(f.paths...)
+	hop.Rules = queries.RuleFiles(f.paths...)
 	for _, text := range f.commands {
 		name, line, _ := strings.Cut(text, "=")
 		if strings.TrimSpace(line) == "" {
