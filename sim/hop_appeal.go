@@ -3,6 +3,7 @@ package sim
 import (
 	"fmt"
 	"slices"
+	"sync"
 	"testing"
 
 	"github.com/hopcheck/hopcheck/model"
@@ -112,6 +113,15 @@ func WaitingMends(kind props.Kind) bool {
 	return ofState(kind) || slices.Contains([]props.Kind{props.KindLost, props.KindStale, props.KindLeft, props.KindRule}, kind)
 }
 
+// OrderMends returns a function that reports whether a run may keep a property of some kind by a reference in its own order
+// of the records. uniform is as [props.Delivery.Uniform] says.
+func OrderMends(d props.Delivery, h *model.History, uniform bool) func(props.Kind) bool {
+	removed := sync.OnceValue(func() bool {
+		return slices.ContainsFunc(d.Account(h).Records, func(f props.Fate) bool { return f.Overwritten > 0 })
+	})
+	return func(kind props.Kind) bool { return ofState(kind) || inferred(kind) && (!uniform || removed()) }
+}
+
 // unjudged returns a history without the note of its claims.
 func unjudged(judged *model.History) *model.History {
 	h := new(model.History)
@@ -163,8 +173,7 @@ func (a *appeal) waitLong(short *Result) (*Result, error) {
 // keepOrder replaces the reference by one of runs that have processed the records in the order of this run.
 func (a *appeal) keepOrder(res *Result) error {
 	before, h := a.chargesNow(res), unjudged(res.History) // its note has an earlier reference
-	removed := func(f props.Fate) bool { return f.Overwritten > 0 }
-	if !charged(before, inferred) || a.uniform && !charged(before, ofState) && !slices.ContainsFunc(a.by.Account(h).Records, removed) {
+	if !charged(before, OrderMends(a.by, h, a.uniform)) {
 		return nil
 	}
 	orders, known := a.by.Orders(h)
