@@ -67,8 +67,6 @@ func suiteOf(claims []sim.Claim, r reported, err error) junit.Suite {
 			test.Skipped = junit.Because("the test ended at another failure")
 		case l.Verdict != held:
 			test.Error = why
-		case i >= 0 && l.Answers[i].Verdict == "unknown" && l.asked != "":
-			test.Warning = unanswered + l.asked
 		case i >= 0 && l.Answers[i].Verdict != held:
 			test.Skipped = junit.Because(l.Answers[i].Verdict + l.Answers[i].More)
 		}
@@ -83,8 +81,9 @@ func suiteOf(claims []sim.Claim, r reported, err error) junit.Suite {
 		}
 		suite.Cases = append(suite.Cases, test)
 	}
-	if l.Verdict == held && l.asked != "" && !slices.ContainsFunc(suite.Cases, func(c junit.Case) bool { return c.Warning != "" }) {
-		suite.Cases[0].Warning = unanswered + l.asked // the answer has the name of another claim
+	if l.Verdict == held && l.asked != "" {
+		unknown := slices.IndexFunc(suite.Cases, func(c junit.Case) bool { return c.Skipped != nil })
+		suite.Cases[max(unknown, 0)].Warning = unanswered + l.asked // the answer may have the name of another claim
 	}
 	return suite
 }

@@ -38,5 +38,5 @@ func TestExecQuestion(t *testing.T) {
 		wantAll(t, text, "Is topic logs a dead-letter topic?", "--dead-letters 'topic logs'", "--ignore 'topic logs'")
 	}
 	wantAll(t, stderr, "\n::warning title=")
-	wantAll(t, textOf(t, report), `failures="0" errors="0" skipped="0"`, "<system-out>warning: the verdict is unknown")
+	wantAll(t, textOf(t, report), `failures="0" errors="0" skipped="1"`, "<system-out>warning: the verdict is unknown")
 }

@@ -15,14 +15,14 @@ wrong = sys.argv[1] == "wrong"
 db = psycopg.connect(os.environ["DATABASE_URL"])
 
 
-def fail(error):
+def fail(error: object) -> None:
     """Ends the process, unless there is no error."""
     if error:
         print(error, flush=True)
         os._exit(1)
 
 
-def relay(seconds):
+def relay(seconds: int) -> None:
     own, producer = psycopg.connect(os.environ["DATABASE_URL"]), Producer(BROKERS)
     while True:
         queue = own.execute("update outbox set published_at = now() where published_at is null returning key, payload::text").fetchall()
