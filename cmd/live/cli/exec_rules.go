@@ -1,15 +1,10 @@
 package cli
 
 import (
-	"strings"
-
 	"github.com/spf13/pflag"
 
-	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/exec"
 	"github.com/hopcheck/hopcheck/sim"
-	queries "github.com/hopcheck/hopcheck/sim/postgres"
-	"github.com/hopcheck/hopcheck/sim/rule"
-	"github.com/hopcheck/hopcheck/sim/rule/collect"
 )
 
 // ruleFlags are the flags for [sim.Hop].Rules.
@@ -23,21 +18,9 @@ func (f *ruleFlags) declare(fl *pflag.FlagSet) {
 }
 
 // apply gives the hop its rules.
-func (f *ruleFlags) apply(hop *sim.Hop) error {
-	hop.Rules = queries.RuleFiles(f.paths...)
-	for _, text := range f.commands {
-		name, line, _ := strings.Cut(text, "=")
-		if strings.TrimSpace(line) == "" {
-			return exit.Wrong("--rule-command %s: want NAME=COMMAND, such as 'balances add up=python check.py'", shell(text))
-		}
-		r := rule.Command(strings.TrimSpace(name), line)
-		r.At = "--rule-command"
-		hop.Rules = append(hop.Rules, r)
-	}
-	if err := collect.Check(hop.Rules); err != nil { // before any server starts
-		return exit.Wrong("%w", err)
-	}
-	return nil
+func (f *ruleFlags) apply(hop *sim.Hop) (err error) {
+	hop.Rules, err = exec.ReadRules(f.paths, f.commands)
+	return err
 }
 
 // statedClaims returns the claims and the names of the rules of a hop.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
@@ -12,10 +13,29 @@ import (
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/postgres"
 	"github.com/hopcheck/hopcheck/sim/postgres/server"
 	"github.com/hopcheck/hopcheck/sim/rule"
 	"github.com/hopcheck/hopcheck/sim/rule/collect"
 )
+
+// ReadRules returns the rules of --rule and --rule-command. It starts no server.
+func ReadRules(paths, commands []string) ([]sim.Rule, error) {
+	all := postgres.RuleFiles(paths...)
+	for _, text := range commands {
+		name, line, _ := strings.Cut(text, "=")
+		if strings.TrimSpace(line) == "" {
+			return nil, exit.Wrong("--rule-command %q: want NAME=COMMAND, such as 'balances add up=python check.py'", text)
+		}
+		r := rule.Command(strings.TrimSpace(name), line)
+		r.At = "--rule-command"
+		all = append(all, r)
+	}
+	if err := collect.Check(all); err != nil {
+		return nil, exit.Wrong("%w", err)
+	}
+	return all, nil
+}
 
 // ruling is what one run has for the user's rules.
 type ruling struct {
