@@ -69,7 +69,7 @@ func (o *Origin) keep() error {
 	}
 	c.leave()
 	o.template = c.newName()
-	return c.admin.do(disconnect("hopcheck-%"), "alter database " + stageName + " rename to " + o.template)
+	return c.admin.do(disconnect("hopcheck-%"), "alter database "+stageName+" rename to "+o.template)
 }
 
 func (c *Cluster) copy(template string) error {
