@@ -1,6 +1,10 @@
 package props
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/hopcheck/hopcheck/model"
+)
 
 // The order of records may decide which of them gets which value, such as "reserved" or "sold out". Such a field varies, so it
 // cannot be compared. If a record then writes its row a second time, nothing shows whether the result is still right.
@@ -24,7 +28,7 @@ func (s *study) findDecided(sink string) {
 	}
 	for _, x := range slices.Concat(s.records...) {
 		if len(known.Decided) > 0 && !x.again {
-			known.Rewrites = max(known.Rewrites, x.rewrites(sink))
+			known.Rewrites = max(known.Rewrites, x.rewrites(x.source, sink))
 		}
 	}
 }
@@ -38,11 +42,17 @@ func (l *ledger) valuesOf(sink, name string) []string {
 	return slices.Compact(column(all, name))
 }
 
-// rewrites counts how often the rows of a record in a sink were written again.
-func (s *source) rewrites(sink string) (n int) {
+// rewrites counts how often the rows of a record in a sink were written again. The journal of Redis leaves out a key that
+// gets the same value again, so each call with the ID also counts if it has changed any key.
+func (l *ledger) rewrites(s *source, sink string) (n int) {
 	held, _ := s.in(sink)
 	for _, r := range held {
 		n += r.rewrites
+	}
+	for _, r := range s.requests {
+		if call := l.event(r.Seq); model.DatabaseOf(call.Op) == model.Redis && call.LSN != "" && sinkKind(sink) == keySinks {
+			n++
+		}
 	}
 	return n
 }
@@ -50,7 +60,7 @@ func (s *source) rewrites(sink string) (n int) {
 // askIfDecidedAgain asks if a record has written a row with such a field more often than any record does without faults.
 func (j judge) askIfDecidedAgain(f *Fate, s *source) {
 	for _, sink := range j.resultSinks {
-		if known := j.learnt(sink); len(known.Decided) > 0 && s.rewrites(sink) > known.Rewrites {
+		if known := j.learnt(sink); len(known.Decided) > 0 && j.rewrites(s, sink) > known.Rewrites {
 			names := list(known.Decided)
 			seen := f.seen("written its row in %s again. The order of records decides %s, so the result cannot be compared", sink, names)
 			q := ask(KindDuplicate, seen, "May a repeated record decide %s in %s again?", names, sink)

@@ -44,6 +44,6 @@
 // # Reading order
 //
 // props.go first. For a consumer: delivery.go has the properties, ledger.go reads a history into rows, learn.go finds
-// what runs without faults agree on, and account.go and same_state.go compare a run with that. The other files stand
-// alone.
+// what runs without faults agree on, and account.go and same_state.go compare a run with that. guesses.go lists what
+// they assume, and question.go asks where that is not enough. The other files stand alone.
 package props

@@ -17,7 +17,7 @@
 // fails with the smallest schedule that shows it, and saves that schedule in testdata/schedules. Commit the file: later
 // tests run it first.
 //
-// [Hop] has fields for other records, producers, databases, web services and further guarantees.
+// [Hop] has fields for other records, producers, databases, web services further guarantees, and rules of your own.
 //
 // # Test anything else
 //
@@ -49,7 +49,8 @@
 //  3. campaign.go plays the saved schedules (campaign_saved.go), the table (campaign_table.go) and random schedules
 //     (campaign_draw.go). It plays them by a [Runner], so live mode uses the same code.
 //  4. run.go plays one schedule. Package sim/internal/run makes the history, and judge.go checks it. For a hop,
-//     hop_reference.go first learns what the same input gives without faults.
+//     hop_referee.go first learns what the same input gives without faults, hop_rules.go adds the results of rules, and
+//     hop_appeal.go checks an accusation.
 //  5. campaign_count.go adds each run to the [Report], and to the [Tally] of a hop. shrink.go makes a failure small.
 //  6. conclusion.go collects the facts, and package sim/internal/verdict decides: held, broken or not tested.
 //  7. check.go prints the [Conclusion], with hop_verdict.go or failure.go.

@@ -33,20 +33,27 @@ func TestJobsWithRules(t *testing.T) { testJobs(t, true) }
 func TestHardRuns(t *testing.T) {
 	for name, c := range map[string]struct {
 		program
+		seed           uint64
 		fault, verdict string
 	}{
 		"a single counter may be no marker": {
-			program{Job: "numbers", Database: inRedis, Batch: 5, Commits: afterWriting}, "lose program/0 life 1 return redis-exec 5", asks,
+			program{Job: "numbers", Database: inRedis, Client: "kafka-go", Replicas: 2, Batch: 5, Commits: afterWriting},
+			2, "lose program/0 life 1 return redis-exec 5", asks,
+		},
+		"stock is taken twice for the same reservation": {
+			program{Job: "stock", Database: inRedis, Client: "franz-go", Replicas: 1, Batch: 5, Commits: afterWriting},
+			1, "crash program/0 life 1 after call redis-exec 2", asks,
 		},
 		"the last commit moves backwards": {
-			program{Job: "balances", Database: inPostgres, Batch: 3, Commits: byTimer}, "evict program/0 life 1 at call sql-select 1", broken,
+			program{Job: "balances", Database: inPostgres, Client: "kafka-go", Replicas: 2, Batch: 3, Commits: byTimer},
+			2, "evict program/0 life 1 at call sql-select 1", broken,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p, l := c.program, newLedger()
-			p.Client, p.Replicas, p.OnError, p.Guard, p.Mistake = "kafka-go", 2, retriesWrite, noGuard, noGuard
+			p.OnError, p.Guard, p.Mistake = retriesWrite, noGuard, noGuard
 			w := worldOf(t, p, l)
-			res := must(sim.Run(t, w, schedule.Schedule{World: w.Name, Seed: 2, Faults: []schedule.Fault{must(schedule.ParseFault(c.fault))}}))
+			res := must(sim.Run(t, w, schedule.Schedule{World: w.Name, Seed: c.seed, Faults: []schedule.Fault{must(schedule.ParseFault(c.fault))}}))
 			if s, _ := scoreOf(p, played{Result: res, outcome: l.outcome(res.History)}); s != (score{spoilt, c.verdict}) {
 				t.Errorf("the run is %s, and the judge says %s; want wrong and %s", s.truth, s.verdict, c.verdict)
 			}
