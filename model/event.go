@@ -103,6 +103,9 @@ type Event struct {
 	Rows  []SinkRow // what the call writes, or what was read at the end
 	// Setting is one of the client that the request shows: see [Event.Acks].
 	Setting string
+	// Source is the line of the user's code that has made a request or call, such as "app.py:13", or [Background]. The
+	// alert that input was not processed in time has where the program waits. Only the run of a failure has sources.
+	Source string
 }
 
 // Late reports whether a request has arrived after its process gave up on it or died: its outcome is Unknown.

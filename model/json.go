@@ -43,6 +43,7 @@ type jsonEvent struct {
 	Place      jsonString  `json:"place,omitempty"`
 	Does       jsonString  `json:"does,omitempty"`
 	Setting    jsonString  `json:"setting,omitempty"`
+	Source     jsonString  `json:"source,omitempty"`
 	Rows       []SinkRow   `json:"rows,omitempty"`
 }
 

@@ -101,6 +101,7 @@ func appendMeaning(b []byte, e *Event) []byte {
 	b = appendString(b, "place", e.Place)
 	b = appendString(b, "does", string(e.Does))
 	b = appendString(b, "setting", e.Setting)
+	b = appendString(b, "source", e.Source)
 	if len(e.Rows) == 0 {
 		return b
 	}

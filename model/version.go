@@ -12,17 +12,22 @@ import (
 // In JSON Lines it is the field "version" of the first event, so that every line is an event. In the text form it
 // is a line "version N" before the first event. It is no part of [History.Digest].
 //
-// Version 2 adds the fields Sink, Place, Does, Rows and Setting of an [Event], and the note [Claims].
-const Version = 2
+// Version 2 adds the fields Sink, Place, Does, Rows and Setting of an [Event], and the note [Claims]. Version 3 adds the
+// field Source.
+const Version = 3
 
 // version returns the oldest format that can hold h.
 func (h *History) version() int {
+	oldest := 1
 	for i := range h.events {
+		if h.events[i].Source != "" {
+			return 3
+		}
 		if h.events[i].described() {
-			return 2
+			oldest = 2
 		}
 	}
-	return 1
+	return oldest
 }
 
 // checkVersion refuses a version that this package cannot read.

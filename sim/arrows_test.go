@@ -49,12 +49,16 @@ var arrows = []struct {
 		"model", "sim/classic", "sim/engine", "sim/internal/memnet", "sim/login", "sim/overlay", "sim/request", "sim/rows",
 		"sim/s3", "sim/schedule", "sim/serve", "sim/tap",
 	}},
+	// An explanation reads only histories.
+	{"sim/internal/trace", []string{"model", "props"}},
+	{"sim/internal/cause", []string{"model", "props", "sim/internal/trace"}},
+	{"sim/story", []string{"model", "props", "sim/internal/cause", "sim/internal/trace"}},
 	// What users import.
 	{"sim/...", []string{
 		"sim/engine", "model", "props", "sim", "sim/classic", "sim/draw", "sim/overlay", "sim/s3",
 		"sim/cover", "sim/internal/aim", "sim/internal/crew", "sim/internal/memnet", "sim/shard", "sim/request", "sim/serve",
 		"sim/internal/run", "sim/internal/verdict", "sim/decode", "sim/input", "sim/login", "sim/rows", "sim/schedule", "sim/tap",
-		"sim/rule/...",
+		"sim/rule/...", "sim/story",
 	}},
 	{"cmd/simrun/cli", []string{
 		"cmd/internal/merge", "cmd/simrun/...", "model", "props", "sim", "sim/cover", "sim/draw", "sim/overlay", "sim/schedule", "sim/shard",
@@ -66,7 +70,7 @@ var arrows = []struct {
 		"cmd/live/internal/...", "cmd/simrun/exit", "cmd/simrun/screen", "model", "props", "sim", "sim/draw",
 		"sim/registry",
 		"sim/engine", "sim/input", "sim/overlay", "sim/rows", "sim/schedule", "sim/tap", "sim/worlds", "sim/cover", "sim/request",
-		"sim/postgres/schema",
+		"sim/postgres/schema", "sim/story",
 	}},
 }
 

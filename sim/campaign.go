@@ -91,6 +91,7 @@ func (c Campaign) RunOn(runner Runner) (*Report, error) {
 	if err := run(); err != nil {
 		return nil, err
 	}
+	r.explain(r.report.Failure)
 	r.report.Conclusion = c.conclude(r.report)
 	r.report.Conclusion.Warnings = append(r.report.Conclusion.Warnings, r.unfired...)
 	return r.report, nil
@@ -201,6 +202,7 @@ type hunt struct {
 // scouted is what the runs without faults have shown.
 type scouted struct {
 	alphabet schedule.Alphabet
+	calm     []*model.History // of those that held
 	crashes  bool             // whether the server in World.Outside can crash
 	singles  []schedule.Fault // for EveryFault
 	origin   string           // names the first run and the properties. A process that gets another one tests something else
@@ -247,6 +249,7 @@ func (r *hunt) scout() error {
 		if r.judge(res, s) {
 			return nil
 		}
+		r.calm = append(r.calm, res.History)
 		if r.Part != DrawsOnly {
 			if r.plan == nil {
 				r.plan = r.newPlan()

@@ -7,6 +7,7 @@ import (
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/cover"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/story"
 )
 
 // Report is what a campaign found.
@@ -77,6 +78,8 @@ type Failure struct {
 	// between runs, such as a package variable, or uses something outside the simulation. In a replay it is always
 	// true.
 	Repeats bool `json:"repeats"`
+	// Story explains the first of Broken. It is nil if that is about no record and no row of a hop.
+	Story *story.Story `json:"story,omitempty"`
 	// Table is that of the campaign, if it has one.
 	Table *cover.Table `json:"-"`
 	// Columns is how wide the lines of [Failure.Message] may be, 0 for 118.

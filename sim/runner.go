@@ -30,6 +30,9 @@ type Runner struct {
 	// Reference is set if Play may return a run from which the reference of a hop was learnt. That run is not compared
 	// with itself.
 	Reference *model.History
+	// Locate, if set, finds the lines of the user's code for a failure with a story, and puts them into its history with
+	// [model.History.Locate]. It may do so too for the runs without faults that the story compares with.
+	Locate func(f *Failure, calm []*model.History)
 }
 
 // simulator returns the runner for virtual time.

@@ -1,0 +1,43 @@
+package story
+
+// Story is what happened to one record or row in a run that broke a property.
+type Story struct {
+	// Subject is such as "record 0b0e7a52 (checkout/1@1)", or "row c1 of table balances".
+	Subject string `json:"subject"`
+	// Beside is the title of the left column, such as "without faults". If it is "", there is nothing to compare with.
+	Beside string `json:"beside,omitempty"`
+	Lines  []Line `json:"lines"`
+	// Decisive is the Seq of the request or call whose line of code is the place to look, or 0.
+	Decisive int64 `json:"decisive,omitempty"`
+	// Cause is nil if no usual mistake fits for certain.
+	Cause *Cause `json:"cause,omitempty"`
+}
+
+// Line is one step of a [Story]. Its texts have no control characters, but they come from the program: escape them in HTML.
+type Line struct {
+	// Usual is the step in the left column, and Here the step in the run that failed. One of them may be "".
+	Usual string `json:"usual,omitempty"`
+	Here  string `json:"here,omitempty"`
+	// Marked is set for the first difference, and for the steps that show the cause.
+	Marked bool `json:"marked,omitempty"`
+	// Log says that Here is a line of the program's log.
+	Log bool `json:"log,omitempty"`
+	// Seq is that of the event in the run that failed, or 0.
+	Seq int64 `json:"seq,omitempty"`
+	// Source is the line of the user's code, such as "app.py:13", if it is known.
+	Source string `json:"source,omitempty"`
+}
+
+// Cause is a usual mistake that a run shows.
+type Cause struct {
+	// Name is such as "dual write". Why says what shows it in this run.
+	Name string `json:"name"`
+	Why  string `json:"why"`
+	// Cure is the general one. Setting is the cure for the Kafka client that the program uses, if a default of that
+	// client is the trap.
+	Cure    string `json:"cure"`
+	Client  string `json:"client,omitempty"`
+	Setting string `json:"setting,omitempty"`
+	// Page is where the manual explains it.
+	Page string `json:"page"`
+}
