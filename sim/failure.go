@@ -11,6 +11,7 @@ import (
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/story"
 )
 
 // How much of a failure is shown: about one screen.
@@ -25,9 +26,13 @@ const (
 )
 
 // Message describes the failure for people: what was seen, the broken property, the shrunk schedule, and the
-// events that show it. Pass the command that runs the schedule again: it is the last line.
+// story or else the events that show it. Pass the command that runs the schedule again: it is the last line.
 func (f *Failure) Message(replay string) string {
 	var b strings.Builder
+	told := f.Story
+	if told == nil && len(f.Broken) > 0 {
+		told = story.Tell(f.Result.History, f.Broken[0])
+	}
 	writeWitnesses(&b, f.Broken)
 	verdict := "broken"
 	if !f.Repeats {
@@ -42,9 +47,6 @@ func (f *Failure) Message(replay string) string {
 		}
 	}
 	writeSinks(&b, f.Result.History, f.Broken)
-	if risk, why := f.Risk(); risk != "" {
-		fmt.Fprintf(&b, "%s\nTo accept this risk, add to the Hop, or to Faults of the World:\n  Without: []string{%q},\n", why, risk)
-	}
 	if f.Table != nil && len(f.Found.Faults) > 0 {
 		b.WriteString("\n" + f.Table.Text(cmp.Or(f.Columns, shownColumns)))
 	}
@@ -58,8 +60,16 @@ func (f *Failure) Message(replay string) string {
 	}
 	fmt.Fprintf(&b, "\n%s (%s; with %s):\n", name, faults, versions())
 	writeSchedule(&b, f.Schedule)
-	b.WriteString("\nwhat happened (> marks the lines that show it):\n")
-	writeExcerpt(&b, f.Result.History, f.Broken, cmp.Or(f.Columns, shownColumns))
+	if b.WriteString("\n" + told.Text(cmp.Or(f.Columns, shownColumns))); told == nil {
+		b.WriteString("what happened (> marks the lines that show it):\n")
+		writeExcerpt(&b, f.Result.History, f.Broken, cmp.Or(f.Columns, shownColumns))
+	}
+	if risk, why := f.Risk(); risk != "" {
+		if told == nil || told.Cause == nil {
+			b.WriteString(why + "\n")
+		}
+		fmt.Fprintf(&b, "To accept this risk, add to the Hop, or to Faults of the World:\n  Without: []string{%q},\n", risk)
+	}
 	b.WriteString("\n")
 	fmt.Fprintf(&b, "replay: %s\n", replay)
 	return b.String()

@@ -180,7 +180,7 @@ func (a Audit) partition(
 			}
 			part.End, part.Stable = got.HighWatermark, got.LastStableOffset
 			if a.Rows != nil {
-				e.Rows = a.appendRows(e.Rows, p, got.RecordBatches, at)
+				a.addRows(&e, p, got.RecordBatches, at)
 			}
 			for _, r := range a.Names.Records(p.Topic, got.RecordBatches) {
 				if r.Offset >= at { // a fetch returns whole batches
@@ -195,8 +195,8 @@ func (a Audit) partition(
 	return e, err
 }
 
-// appendRows adds the rows of the records in some batches, from an offset on.
-func (a Audit) appendRows(all []model.SinkRow, p kadm.PartitionDetail, batches []byte, from int64) []model.SinkRow {
+// addRows gives an event the rows of the records in some batches, from an offset on.
+func (a Audit) addRows(e *model.Event, p kadm.PartitionDetail, batches []byte, from int64) {
 	for offset, record := range tap.Raws(p.Topic, batches) {
 		if offset < from {
 			continue
@@ -205,9 +205,10 @@ func (a Audit) appendRows(all []model.SinkRow, p kadm.PartitionDetail, batches [
 			a.Keeper.Record(model.Position{Topic: p.Topic, Partition: p.Partition, Offset: offset}, record)
 		}
 		for _, row := range a.Rows.Record(record) {
-			row.Offset = offset
-			all = append(all, row)
+			if row.Offset = offset; len(e.Rows) == 0 {
+				e.Setting = a.Rows.FormOf(row.ID, record.Value)
+			}
+			e.Rows = append(e.Rows, row)
 		}
 	}
-	return all
 }

@@ -25,6 +25,32 @@ func Int32(id string) int32 {
 	return int32(smallFirst + n)
 }
 
+// The Setting of a partition that was read at the end says in which form its records have their IDs.
+const uuidForm, smallForm = "ids=uuid", "ids=int32"
+
+// FormOf returns the form in which some data has an ID, or "" for ten digits.
+func (r Reader) FormOf(id string, data []byte) string {
+	switch text := string(data); {
+	case strings.Contains(text, uuidMiddle) || strings.Contains(text, uuidBytes):
+		return uuidForm
+	case r.Small && id != "" && strings.Contains(text, InForm(id, smallForm)):
+		return smallForm
+	}
+	return ""
+}
+
+// InForm returns an ID in a form that [Reader.FormOf] has returned.
+func InForm(id, form string) string {
+	switch {
+	case !strings.HasPrefix(id, idStart):
+	case form == uuidForm:
+		return UUID(id)
+	case form == smallForm:
+		return strconv.Itoa(int(Int32(id)))
+	}
+	return id
+}
+
 // fromSmall is the inverse of Int32. It returns "" for another number.
 func fromSmall(digits string) string {
 	if n, err := strconv.Atoi(digits); err == nil && smallFirst <= n && n < smallFirst+mostIDs {

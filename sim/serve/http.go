@@ -17,6 +17,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/rows"
+	"github.com/hopcheck/hopcheck/sim/support/secret"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
@@ -133,6 +134,11 @@ func (l Link) request(req *http.Request, do func(size int) (*http.Response, erro
 	return <-answer, nil
 }
 
+// shownKey returns an idempotency key for a report. What looks like a token is hidden, as in the path of a URL.
+func shownKey(key string) string {
+	return fmt.Sprintf("%.60s", strings.TrimPrefix(secret.Place("host/"+key), "host/"))
+}
+
 // describeRequest returns the event of an HTTP request. Without a reader, it has IDs but no rows.
 func describeRequest(reader *rows.Reader, address string, req *http.Request, body []byte) model.Event {
 	said := []byte(req.URL.RequestURI())
@@ -151,6 +157,7 @@ func describeRequest(reader *rows.Reader, address string, req *http.Request, bod
 	case model.Adds: // a server carries out only the first request with such a key
 		if key := cmp.Or(req.Header.Get("Idempotency-Key"), req.Header.Get("X-Idempotency-Key")); key != "" {
 			e.Place = "key #" + tap.Digest([]byte(key))
+			e.Setting = "Idempotency-Key: " + shownKey(key)
 		}
 	default: // an ID in the query names the resource; the rest may be a signature or a time
 		if named := ids.IDs("", []byte(req.URL.RawQuery)); len(named) > 0 {

@@ -1,12 +1,110 @@
 package story
 
 import (
+	"cmp"
+	"slices"
+	"strings"
+
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/internal/cause"
+	"github.com/hopcheck/hopcheck/sim/internal/trace"
+	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
 
 // Tell returns the story of one way in which a run of a hop breaks a property. calm are runs without faults, the first
 // one with the same input if possible; there may be none. It returns nil if the failure is about no record and no row.
 func Tell(h *model.History, broken props.Broken, calm ...*model.History) *Story {
+	c := trace.Open(h, broken, calm...)
+	if c == nil {
+		return nil
+	}
+	t, s := teller{Case: c}, &Story{Subject: shown(subject(c)), Beside: beside(c)}
+	if f := cause.Find(c); f != nil {
+		t.shows, s.Cause = f.Steps, t.describe(f)
+	} else {
+		t.shows = t.odd()
+	}
+	s.Lines = t.lines()
+	decisive := t.shows.Where(func(step *trace.Step) bool {
+		return t.here(step) && step.Kind.Boundary() && step.Role != trace.Delivery
+	})
+	if step := cmp.Or(decisive.First(), c.Done()); step != nil && step.Kind.Boundary() {
+		s.Decisive = step.Seq
+	}
+	return s
+}
+
+// teller tells one story.
+type teller struct {
+	*trace.Case
+	shows trace.Steps // what went wrong, the decisive step first. Those that are missing are of the usual record
+}
+
+// here reports whether a step is of the run that failed, and not of the usual record.
+func (t teller) here(s *trace.Step) bool {
+	return s.Concerns(t.Record) || slices.Contains(t.Run.Steps, s) && (!s.Concerns(t.Usual) || !slices.Contains(t.Missing(), s))
+}
+
+// odd returns the steps to look at if no cause is known.
+func (t teller) odd() trace.Steps {
+	if t.Stuck() {
+		return t.Unresolved()[:min(len(t.Unresolved()), 1)]
+	}
+	removes := t.Run.Steps.Where(func(s *trace.Step) bool { return t.removes(s) != nil })
+	writes := t.Steps.Where((*trace.Step).Effective)
+	first := cmp.Or(removes.Last(), t.Unresolved().First(), t.Missing().First(), t.Extra().First(), writes.Where(t.Names).Last(), writes.Last())
+	if first == nil {
+		return nil
+	}
+	return trace.Steps{first}
+}
+
+// removes returns the change by which a step removes a row of the record, or of one of the others.
+func (t teller) removes(s *trace.Step) *trace.Change {
+	for _, c := range s.Changes {
+		if c.Does == model.Removes && c.Before.Fields() != nil && slices.ContainsFunc(append([]*trace.Record{t.Record}, t.Others...),
+			func(one *trace.Record) bool { return trace.Mention(c.Before.Rows[0].ID, one.ID) >= 0 }) {
+			return c
+		}
+	}
 	return nil
 }
+
+func subject(c *trace.Case) string {
+	if c.Row == "" {
+		return c.Name()
+	}
+	row := c.Row[strings.Index(c.Row, " ")+1:] // without its server
+	if table, key, ok := strings.Cut(c.Row, " row "); ok {
+		row = "row " + key + " of " + table
+	} else if strings.HasPrefix(c.Row, "keys ") {
+		row = "key " + row[strings.Index(row, " ")+1:]
+	}
+	return row + ", and " + c.Name()
+}
+
+func beside(c *trace.Case) string {
+	switch {
+	case len(c.Usual.Steps) == 0:
+		return ""
+	case !c.Same:
+		return "another record"
+	case !c.Run.Faulty():
+		return "at the usual pace"
+	}
+	return "without faults"
+}
+
+func (t teller) describe(f *cause.Finding) *Cause {
+	c := &Cause{Name: f.Name, Why: shown(f.Why), Cure: f.Cure, Page: "docs/causes.md#" + strings.ReplaceAll(f.Name, " ", "-")}
+	for _, name := range []string{f.Name, f.Or} {
+		if client, setting := cause.ForClient(t.Run.History, f.Steps[0].Proc, name); setting != "" {
+			c.Client, c.Setting = client, strings.TrimSpace(c.Setting+" "+setting)
+		}
+	}
+	return c
+}
+
+// shown returns text of a program without control characters and credentials.
+func shown(text string) string { return model.Printable(secret.Known(text)) }

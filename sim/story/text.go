@@ -1,6 +1,125 @@
 package story
 
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/hopcheck/hopcheck/model"
+)
+
+const (
+	narrowest = 60 // columns
+	// mostRows is how many rows of the screen one step may take.
+	mostRows = 4
+	// caller stands between a line of code and the line that has called it.
+	caller = " < "
+)
+
 // Text returns the story, its cause and its cure, in lines of at most so many columns. A nil story has none.
 func (s *Story) Text(columns int) string {
-	return ""
+	if s == nil {
+		return ""
+	}
+	columns = max(columns, narrowest)
+	var b strings.Builder
+	b.WriteString(strings.Join(wrap("what happened to "+s.Subject+":", columns), "\n") + "\n")
+	s.writeColumns(&b, columns)
+	label := func(name, text string) {
+		const indent = "       "
+		fmt.Fprintf(&b, "%-*s%s\n", len(indent), name, strings.Join(wrap(text, columns-len(indent)), "\n"+indent))
+	}
+	if s.Cause != nil || s.line() != "" {
+		b.WriteString("\n")
+	}
+	if c := s.Cause; c != nil {
+		label("cause:", c.Name+". "+c.Why)
+	}
+	if s.line() != "" {
+		label("line:", s.line())
+	}
+	if c := s.Cause; c != nil {
+		if label("cure:", c.Cure); c.Setting != "" {
+			label("", "With "+c.Client+": "+c.Setting)
+		}
+		label("", "See "+c.Page)
+	}
+	return b.String()
+}
+
+// line says where the program takes the decisive step, or returns "".
+func (s *Story) line() string {
+	i := slices.IndexFunc(s.Lines, func(l Line) bool { return l.Seq == s.Decisive && l.Seq != 0 })
+	if i < 0 {
+		return ""
+	}
+	if s.Lines[i].Source == model.Background {
+		step, _, _ := strings.Cut(s.Lines[i].Here, ": ")
+		return fmt.Sprintf("none. %q comes from %s of the client.", step, model.Background)
+	}
+	return strings.ReplaceAll(s.Lines[i].Source, caller, ", called from ")
+}
+
+func (s *Story) writeColumns(b *strings.Builder, columns int) {
+	lines := slices.Clone(s.Lines)
+	if s.Beside != "" {
+		lines = slices.Insert(lines, 0, Line{Usual: s.Beside, Here: "in this run"})
+	}
+	var left, middle, right int
+	for i := range lines {
+		l := &lines[i]
+		if l.Source, _, _ = strings.Cut(l.Source, caller); l.Source == model.Background {
+			l.Source = "(background)"
+		}
+		if width(l.Source) > columns/4 {
+			l.Source = l.Source[strings.LastIndex(l.Source, "/")+1:]
+		}
+		left, middle, right = max(left, width(l.Usual)), max(middle, width(l.Here)), max(right, width(l.Source))
+	}
+	const gaps = 8
+	right = min(right, columns/3)
+	left = min(left, max((columns-gaps-right)*2/5, columns-gaps-right-middle))
+	middle = min(middle, columns-gaps-left-right)
+	for _, l := range lines {
+		mark := " "
+		if l.Marked {
+			mark = ">"
+		}
+		cells := [][]string{wrap(cut(l.Usual, 2*left), left), {mark}, wrap(cut(l.Here, mostRows*middle), middle), {cut(l.Source, right)}}
+		for row := range max(len(cells[0]), len(cells[2])) {
+			cell := func(i int) string {
+				return strings.Join(cells[i][min(row, len(cells[i])):min(row+1, len(cells[i]))], "")
+			}
+			text := fmt.Sprintf("  %-*s  %1s %-*s  %s", left, cell(0), cell(1), middle, cell(2), cell(3))
+			b.WriteString(strings.TrimRight(text, " ") + "\n")
+		}
+	}
+}
+
+func width(text string) int { return utf8.RuneCountInString(text) }
+
+// cut returns at most so many letters of a text.
+func cut(text string, most int) string {
+	if width(text) <= most {
+		return text
+	}
+	return string([]rune(text)[:max(most-3, 0)]) + "..."
+}
+
+// wrap breaks a text into lines, at blanks if it can.
+func wrap(text string, columns int) (lines []string) {
+	rest := []rune(text)
+	for len(rest) > columns {
+		end := columns
+		for end > 0 && rest[end] != ' ' {
+			end--
+		}
+		if end == 0 {
+			lines, rest = append(lines, string(rest[:columns])), rest[columns:]
+		} else {
+			lines, rest = append(lines, string(rest[:end])), rest[end+1:]
+		}
+	}
+	return append(lines, string(rest))
 }

@@ -1,0 +1,83 @@
+// Package cause recognizes the usual mistakes of Kafka programs in the steps of one record, and knows their cures.
+//
+// Read cause.go first: each cause is one row there. The other files have the functions that recognize them, and clients.go
+// has the settings of Kafka clients.
+package cause
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/hopcheck/hopcheck/sim/internal/trace"
+)
+
+// The names of the causes. docs/causes.md has a section for each.
+const (
+	CommitsFirst  = "commits first"
+	NoWait        = "does not wait for the response"
+	GoesOn        = "goes on after an error"
+	GivesUp       = "gives up after some tries"
+	WeakAcks      = "weak acks"
+	NoFlush       = "no flush at shutdown"
+	DualWrite     = "dual write"
+	MarkerFirst   = "marker before the work"
+	NotIdempotent = "a write that is not idempotent"
+	KeyCollides   = "an idempotency key that collides"
+	StaleWrite    = "a stale write after a rebalance"
+	Poison        = "a poison record"
+	Stops         = "a consumer that stops while its process lives"
+	WipesAtStart  = "removes its data at each start"
+)
+
+// Cause is a usual mistake.
+type Cause struct {
+	Name, Cure string
+	// find returns nil unless the case shows the mistake for certain.
+	find func(*trace.Case) *Finding
+}
+
+// All are the causes. The first one that fits counts.
+var All = []Cause{
+	{WipesAtStart, "Keep the data at a start: create a table only if it is missing.", wipesAtStart},
+	{KeyCollides, "Make the key from the ID of the event, or from topic, partition and offset together.", keyCollides},
+	{WeakAcks, "Set acks=all in the producer.", weakAcks},
+	{NoFlush, "At shutdown, finish or flush the open writes before the last commit. Do not commit a record whose write was cancelled.", noFlush},
+	{NoWait, "Wait for the response to each write, and check its error, before you commit the offset or answer the request.", noWait},
+	{CommitsFirst, "Commit an offset only after each write of its record has got a response without an error. " +
+		"Turn off automatic commits that do not wait for that.", commitsFirst},
+	{GivesUp, "After the last try, exit without a commit, or write a dead letter and commit only if that has worked.", givesUp},
+	{GoesOn, "After an error, do not go on to the next record: try again until it works, exit without a commit, " +
+		"or write a dead letter and commit only if that has worked.", goesOn},
+	{MarkerFirst, "Write the marker in the same transaction as the work, or else after the work.", markerFirst},
+	{DualWrite, "Make the second write also for a record that is known, or put it into an outbox in the same transaction as the first.", dualWrite},
+	{StaleWrite, "Store the offset or a version in the row, and let the write succeed only if it is newer.", staleWrite},
+	{NotIdempotent, "Let a repeated record change nothing: store its ID in the same transaction and skip a known ID, " +
+		"or send the ID as the idempotency key. From topic to topic, use a Kafka transaction.", notIdempotent},
+	{Poison, "Tell errors of the record from errors of a server. Write such a record to a dead-letter topic, and then commit it.", poison},
+	{Stops, "Exit the process when its consumer stops, so that it is started again.", stops},
+}
+
+// Finding is a cause that a run shows.
+type Finding struct {
+	Cause
+	// Why says what shows it. Steps are those that do, the decisive one first. They may be of the run without faults.
+	Why   string
+	Steps trace.Steps
+	// Or is another cause that the run does not rule out, and that the same cure covers.
+	Or string
+}
+
+func found(steps trace.Steps, format string, args ...any) *Finding {
+	return &Finding{Why: fmt.Sprintf(format, args...), Steps: slices.DeleteFunc(steps, func(s *trace.Step) bool { return s == nil })}
+}
+
+// Find returns the cause of a failure, or nil if none fits for certain.
+func Find(c *trace.Case) *Finding {
+	for _, one := range All {
+		if f := one.find(c); f != nil {
+			f.Cause = one
+			return f
+		}
+	}
+	return nil
+}

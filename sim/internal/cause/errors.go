@@ -1,0 +1,52 @@
+package cause
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/hopcheck/hopcheck/sim/internal/trace"
+)
+
+// The causes of this file count a record as done after its write has failed.
+
+// ignored returns the errors after which the program has gone on.
+func ignored(c *trace.Case) (*loss, trace.Steps) {
+	l := lossOf(c)
+	if l == nil || !l.unskipped() {
+		return nil, nil
+	}
+	return l, l.errors()
+}
+
+func givesUp(c *trace.Case) *Finding {
+	l, failed := ignored(c)
+	if len(failed) == 0 {
+		return nil
+	}
+	// Tries may begin with a new delivery, and a try may fail as early as its connection.
+	last := failed.Last()
+	tries := l.Steps.Where(l.done.With).Before(l.done).Where(func(s *trace.Step) bool { return s.Failed() && s.Repeats(last) })
+	if len(tries) < 2 || failed[0].Role == trace.Write && last.Role == trace.Write && failed[0].Shape != last.Shape {
+		return nil
+	}
+	return found(trace.Steps{last, l.done}, "%s fails %d times in %v, and then %s.",
+		last.Name(), len(tries), (last.At - tries[0].At).Round(time.Millisecond), l.isDone())
+}
+
+func goesOn(c *trace.Case) *Finding {
+	l, failed := ignored(c)
+	if len(failed) == 0 {
+		return nil
+	}
+	first, last := failed[0], failed.In(trace.Write).Last()
+	if last != nil && last.Shape != first.Shape && len(l.Usual.Steps) > 0 && len(l.Usual.Steps.Like(last)) == 0 {
+		return found(trace.Steps{last, first, l.done}, "%s fails, and so does %s in its place. Still %s.", first.Name(), last.Name(), l.isDone())
+	}
+	return found(trace.Steps{first, l.done}, "%s fails, and still %s.", first.Name(), l.isDone())
+}
+
+// hasCode reports whether the error of a step begins with one of some codes.
+func hasCode(s *trace.Step, codes ...string) bool {
+	return slices.ContainsFunc(codes, func(code string) bool { return strings.HasPrefix(s.Refusal(), code) })
+}

@@ -1,0 +1,134 @@
+package cause
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/internal/trace"
+)
+
+// loss is a record that counts as done, although one of its writes has had no effect.
+type loss struct {
+	*trace.Case
+	// write is the missing one, as the run without faults has it. tries are those for it by the process of done.
+	write *trace.Step
+	tries trace.Steps
+	// done makes the record count as done: a commit, or an answer. If a relay makes the write, it is the relay's mark.
+	done    *trace.Step
+	relayed bool
+	// last are the steps of that process, from the last delivery before done.
+	last trace.Steps
+}
+
+// lossOf returns nil if the failure is no such loss.
+func lossOf(c *trace.Case) *loss {
+	if !c.Is(props.KindLost, props.KindPartial, props.KindStale) && !c.OfState() {
+		return nil
+	}
+	l := &loss{Case: c, write: c.Missing().First()}
+	if l.write == nil {
+		return nil
+	}
+	l.done = c.Done()
+	if again := c.Steps.In(trace.Commit).Where((*trace.Step).Applied).Last(); again != nil && again.Part.Topic != c.Topic {
+		l.done = again // of a topic for retries
+	}
+	if queued := l.queued(); queued != nil {
+		l.relayed, l.done = true, c.Steps.After(queued).Where(queued.Meets).Last()
+	}
+	if l.done == nil {
+		return nil
+	}
+	l.last = c.Steps.Where(l.done.With)
+	if delivery := l.last.In(trace.Delivery).Before(l.done).Last(); delivery != nil {
+		l.last = l.last[slices.Index(l.last, delivery):]
+	}
+	l.tries = c.Steps.Where(l.done.With).Like(l.write).Where(func(s *trace.Step) bool { return !s.Effective() })
+	return l
+}
+
+// queued returns the write that has left the record in a database for a relay, or nil. The record's row there is changed
+// again after the commit, or the program polls that database and makes the missing write after the commit.
+func (l *loss) queued() *trace.Step {
+	commit := l.Usual.Done()
+	if commit == nil || l.write.Seq < commit.Seq {
+		return nil
+	}
+	stored := l.Usual.Steps.Before(commit).Where(func(s *trace.Step) bool { return s.Stored && s.Effective() })
+	queue := stored.Where(func(s *trace.Step) bool { return slices.ContainsFunc(l.Usual.Steps.After(commit), s.Meets) }).Last()
+	queue = cmp.Or(queue, stored.Where(func(s *trace.Step) bool {
+		return !l.write.With(s) || slices.ContainsFunc(l.UsualRun.Steps, func(poll *trace.Step) bool {
+			return l.UsualRun.Polled[poll.Shape] && poll.Sink == s.Sink
+		})
+	}).Last())
+	if queue == nil {
+		return nil
+	}
+	return l.Steps.Like(queue).Where((*trace.Step).Effective).First()
+}
+
+// errors returns the steps that had failed when the record was counted as done, and were not made up for.
+func (l *loss) errors() trace.Steps {
+	return l.last.Before(l.done).Where(func(s *trace.Step) bool {
+		repeated := len(l.last.Like(s).Where(func(again *trace.Step) bool { return !again.Failed() }).After(s)) > 0
+		if s.Role == trace.Chore {
+			repeated = slices.ContainsFunc(l.last.After(s), func(next *trace.Step) bool { return next.Server() == s.Server() && !next.Failed() })
+		}
+		return s.Failed() && !known(s) && (s.Response == nil || s.Ended() < l.done.Seq) && (!repeated || s.Shape == l.write.Shape)
+	})
+}
+
+// early reports whether the record was counted as done while its write was still to come, or under way.
+func (l *loss) early() bool {
+	if slices.ContainsFunc(l.last, func(s *trace.Step) bool {
+		return s.Works() && s.Response != nil && s.Ended() > l.done.Seq && s.Role != trace.Seal && s != l.done
+	}) ||
+		len(l.tries.After(l.done)) > 0 {
+		return true
+	}
+	usual := l.Usual.Steps.Like(l.done).Last()
+	return usual != nil && slices.Contains(l.Usual.Steps, l.write) && usual.Seq < l.write.Ended() && (l.write.Response != nil || usual.Seq < l.write.Seq)
+}
+
+// skipped reports whether an earlier attempt has left something behind, and the last one has found it and gone no further.
+// It returns what was left, and the step that has found it.
+func (l *loss) skipped() (left, finds *trace.Step) {
+	if l.relayed {
+		return nil, nil
+	}
+	for _, left := range slices.Backward(l.Steps.Before(l.done).Where((*trace.Step).Effective)) {
+		finds := l.last.Before(l.done).After(left).Where(func(s *trace.Step) bool {
+			// In the first attempt, a read after the write is no check. A check comes again.
+			again := len(l.Steps.Like(s).Before(s)) > 0
+			return again && s.Server() == left.Server() && (s.Role == trace.Read || s.Role == trace.Write) &&
+				(s.Applied() && !s.Effective() || known(s)) && (s.Sink == left.Sink || s.Server() == model.Redis) && len(l.Steps.Like(s)) > len(l.Usual.Steps.Like(s))
+		}).Last()
+		if finds != nil && len(l.errors().After(finds)) == 0 && len(l.tries.After(finds)) == 0 {
+			return left, finds
+		}
+	}
+	return nil, nil
+}
+
+// known reports whether a write was refused because its row or object exists.
+func known(s *trace.Step) bool {
+	return s.Outcome != model.NotDone && hasCode(s, "23505", "409", "412", "precondition")
+}
+
+// ends returns the event of some kind that the process of done has met after it got the record, or nil.
+func (l *loss) ends(kind model.Kind) *trace.Step {
+	return l.Upsets(l.last[0]).Where(func(s *trace.Step) bool { return s.Kind == kind }).First()
+}
+
+// isDone begins a sentence about done.
+func (l *loss) isDone() string {
+	switch {
+	case l.relayed:
+		return "the record is marked as sent"
+	case l.done.OfHTTPRequest():
+		return "the request gets " + l.done.Note
+	}
+	return "the offset is committed"
+}

@@ -1,0 +1,104 @@
+package cause
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/internal/trace"
+)
+
+// The causes of this file do something again that was right the first time.
+
+func notIdempotent(c *trace.Case) *Finding {
+	if c.Stuck() {
+		refused := c.Unresolved().Where(known)
+		if len(refused) < often {
+			return nil
+		}
+		if first := c.Steps.Like(refused[0]).Where((*trace.Step).Effective).First(); first != nil {
+			return found(trace.Steps{refused[0], first}, "The record is stored already, so %s fails each time that it comes again.", first.Name())
+		}
+	}
+	if !c.Is(props.KindDuplicate, props.KindResent) && (!c.OfState() || len(c.Missing()) > 0) {
+		return nil
+	}
+	for _, again := range c.Extra() {
+		first := c.Steps.Like(again).Where((*trace.Step).Effective).First()
+		between := c.Steps.Before(again)
+		why := "The program tries again after an error"
+		switch {
+		case c.OfState() && !adds(c, first, again):
+			continue
+		case len(between.In(trace.Delivery)) > 1 || c.Is(props.KindResent):
+			why = "The record is delivered twice"
+		case !slices.ContainsFunc(c.Run.Steps.Where(again.With).Before(again), (*trace.Step).Failed):
+			continue
+		}
+		f := found(trace.Steps{again, first}, "%s, and %s takes effect again.", why, again.Name())
+		if again.IdempotencyKey() != first.IdempotencyKey() {
+			f.Why += " Its idempotency key is another one each time."
+		}
+		return f
+	}
+	return nil
+}
+
+// adds reports whether a repeated write leaves more than the first one has: a new row, or other values. Values that a
+// history has only as a digest, such as times, do not count.
+func adds(c *trace.Case, first, again *trace.Step) bool {
+	if !again.Stored {
+		return !again.Meets(first) && (c.Names(again) || c.Is(props.KindRule)) || again.Meets(first) && again.Digest != first.Digest
+	}
+	return slices.ContainsFunc(again.Changes, func(second *trace.Change) bool {
+		i := slices.IndexFunc(first.Changes, func(one *trace.Change) bool { return one.Sink == second.Sink && one.Place == second.Place })
+		for name, value := range second.Fields() {
+			if i < 0 || value != first.Changes[i].Fields()[name] && !strings.HasPrefix(value, "#") {
+				return true
+			}
+		}
+		return false
+	})
+}
+
+func staleWrite(c *trace.Case) *Finding {
+	if !c.Is(props.KindStale) && !c.OfState() {
+		return nil
+	}
+	deliveries := c.Steps.In(trace.Delivery)
+	for _, late := range slices.Backward(c.Steps.Where((*trace.Step).Effective)) {
+		taken := deliveries.Before(late).Last()
+		if taken == nil || taken.With(late) || late.Op == "Produce" || len(deliveries.Where(late.With)) == 0 {
+			continue
+		}
+		newer := c.Run.Steps.After(taken).Before(late).Where(func(s *trace.Step) bool {
+			return s.Effective() && !s.With(late) && (s.Meets(late) || slices.ContainsFunc(c.Others, s.Concerns))
+		}).Last()
+		same := c.Steps.Like(late).Where((*trace.Step).Effective).First()
+		if newer != nil && (same == late || c.Is(props.KindStale) || !adds(c, same, late)) {
+			return found(trace.Steps{late, newer}, "%s has lost the partition to %s, but it still makes %s, and overwrites newer data.",
+				late.Proc, taken.Proc, late.Name())
+		}
+	}
+	return nil
+}
+
+// wipe matches statements and commands that remove all data of a table or a database.
+var wipe = regexp.MustCompile(`(?i)^(drop (table|schema) |truncate |flush(all|db)\b|delete from \S+$)`)
+
+func wipesAtStart(c *trace.Case) *Finding {
+	if !c.Is(props.KindLost) && !c.OfState() {
+		return nil
+	}
+	for _, s := range c.Run.Steps.Where(func(s *trace.Step) bool { return s.Stored && s.Applied() && wipe.MatchString(s.Statement()) }) {
+		write := c.Steps.In(trace.Write).Where(func(w *trace.Step) bool {
+			table := w.Sink[strings.LastIndexAny(w.Sink, " .")+1:]
+			return w.Applied() && w.Server() == s.Server() && c.Names(w) && (w.Meets(s) || strings.Contains(strings.ToLower(s.Key), strings.ToLower(table)))
+		}).Last()
+		if write != nil && write.Seq < s.Seq && len(c.Run.Steps.Where(s.With).Before(s).In(trace.Delivery)) == 0 {
+			return found(trace.Steps{s}, "The record was stored. When %s starts, it runs: %s.", s.Proc, s.Statement())
+		}
+	}
+	return nil
+}

@@ -1,0 +1,84 @@
+package cause
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/internal/trace"
+)
+
+// The causes of this file take a record for done because of something that is stored.
+
+func markerFirst(c *trace.Case) *Finding {
+	l := lossOf(c)
+	if l == nil {
+		return nil
+	}
+	if l.relayed && l.early() {
+		return found(trace.Steps{l.done, l.write}, "%s marks the record as sent before %s has succeeded, so no relay sends it again.",
+			l.done.Name(), l.write.Name())
+	}
+	left, finds := l.skipped()
+	if left == nil || left.Server() != l.write.Server() && l.storesData() {
+		return nil
+	}
+	return found(trace.Steps{left, finds, l.write}, "%s is stored before %s. The next attempt finds it, and skips the work.", left.Name(), l.write.Name())
+}
+
+func dualWrite(c *trace.Case) *Finding {
+	if first, second := c.Steps.Where((*trace.Step).Effective).Last(), c.Missing().First(); c.Is(props.KindPartial) &&
+		first != nil && second != nil && first.Server() != second.Server() {
+		return found(trace.Steps{first, second}, "%s and %s are not in one transaction, and the request ends between them.", first.Name(), second.Name())
+	}
+	l := lossOf(c)
+	if l == nil {
+		return nil
+	}
+	left, finds := l.skipped()
+	if left == nil {
+		return nil
+	}
+	return found(trace.Steps{finds, l.write}, "%s is stored before %s, and no transaction covers both. The next attempt finds "+
+		"the first write, and skips the second.", left.Name(), l.write.Name())
+}
+
+// storesData reports whether the record has stored more than a marker: a value of its own beside its ID, or two rows.
+func (l *loss) storesData() bool {
+	values := make(map[string]bool)
+	for _, value := range l.Fields {
+		values[value] = len(value) > 1 && value != "{id}"
+	}
+	var rows []model.SinkRow
+	for _, s := range l.Steps.Where((*trace.Step).Effective) {
+		rows = append(rows, s.Rows...)
+		for _, c := range s.Changes {
+			rows = append(rows, c.Rows...)
+		}
+	}
+	return len(rows) > 1 || slices.ContainsFunc(rows, func(row model.SinkRow) bool {
+		for name, value := range row.Fields {
+			if values[value] && !strings.HasPrefix(name, model.Outer) {
+				return true
+			}
+		}
+		return false
+	})
+}
+
+func keyCollides(c *trace.Case) *Finding {
+	if !c.Is(props.KindLost) && !c.OfState() {
+		return nil
+	}
+	for _, s := range c.Steps.Where((*trace.Step).Dropped) {
+		if first := c.Rivals(s).Before(s).First(); first != nil && s.Named && first.Named {
+			key := "The idempotency key"
+			if s.Setting != "" {
+				key = `"` + s.Setting + `"`
+			}
+			return found(trace.Steps{s, first}, "%s was used before, for %s. So the server ignores this request.", key, first.Records[0].Name())
+		}
+	}
+	return nil
+}

@@ -1,0 +1,74 @@
+package cause
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/internal/trace"
+)
+
+// The causes of this file keep a program from finishing.
+
+// often is how many times a record must fail to show that it always does.
+const often = 3
+
+// ofData are the errors with which servers refuse the data itself. In PostgreSQL, these are the classes 22 and 23.
+var ofData = []string{"22", "23502", "23514", "400 ", "413 ", "422 ", "MESSAGE_TOO_LARGE", "INVALID_RECORD", "RECORD_LIST_TOO_LARGE"}
+
+func poison(c *trace.Case) *Finding {
+	if !c.Stuck() || c.Same && c.Usual.Done() != nil { // then the record itself is fine
+		return nil
+	}
+	failed := c.Unresolved()
+	if refused := failed.Where(func(s *trace.Step) bool { return s.Outcome != model.NotDone && hasCode(s, ofData...) }); len(refused) >= often {
+		return found(trace.Steps{refused[0]}, "The server refuses the data of %s each time, and the records behind it wait.", refused[0].Name())
+	}
+	var exits trace.Steps
+	for _, delivery := range c.Steps.In(trace.Delivery) {
+		exits = append(exits, c.Upsets(delivery).Where(func(s *trace.Step) bool { return s.Kind == model.Exit && s.Err != "" })...)
+	}
+	othersPass := !c.Run.Faulty() && c.Usual.Done() != nil
+	if exits = slices.Compact(exits); len(exits) < often || len(failed) > 0 || c.Class == "" && !othersPass {
+		return nil
+	}
+	return found(trace.Steps{exits[0]}, "The program exits each time that it gets this record, and the records behind it wait.")
+}
+
+// silence is how long a consumer must have done nothing.
+const silence = 15 * time.Second
+
+func stops(c *trace.Case) *Finding {
+	last, end := c.Steps.Last(), c.Run.Unfinished()
+	if !c.Stuck() || end == nil || c.Topic == model.HTTPRequests {
+		return nil
+	}
+	if last == nil { // the consumer has stopped before this record came
+		last = c.Run.Steps.Where(func(s *trace.Step) bool { return len(s.Records) > 0 || s.Leaves() }).Last()
+	}
+	if last == nil || last.Works() && last.Response == nil { // it may wait for that response
+		return nil
+	}
+	own := c.Run.Steps.Where(func(s *trace.Step) bool { return s.With(last) && s.Seq < end.Seq })
+	if slices.ContainsFunc(own, func(s *trace.Step) bool { return s.Kind == model.Exit || s.Kind == model.Crash }) {
+		return nil
+	}
+	member := c.Run.LastEvent(func(e *model.Event) bool {
+		return e.Incarnation() == last.Incarnation() && e.Kind == model.Request && e.Seq < end.Seq &&
+			(strings.HasSuffix(e.Op, "Heartbeat") || e.Op == "JoinGroup")
+	})
+	work := cmp.Or(own.Where(func(s *trace.Step) bool { return s.Role != trace.Delivery && len(s.Records) > 0 }).Last(), last)
+	failed := own.Where(func(s *trace.Step) bool { return s.Refusal() != "" && !s.Leaves() || s.Failed() }).Last()
+	switch {
+	case member == nil || end.At-work.At < silence:
+	case end.At-member.At >= silence:
+		return found(trace.Steps{failed, own.Where((*trace.Step).Leaves).Last(), last},
+			"The process lives, but its consumer has not been in its group for the last %v.", (end.At - member.At).Round(time.Second))
+	case failed != nil && failed == work && len(own.In(trace.Delivery).After(failed)) > 0:
+		return found(trace.Steps{failed}, "The process lives and keeps its partitions, but has not processed a record in the %v since %s failed.",
+			(end.At - failed.At).Round(time.Second), failed.Name())
+	}
+	return nil
+}

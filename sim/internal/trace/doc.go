@@ -1,0 +1,5 @@
+// Package trace sorts the events of a run by the input record that they concern.
+//
+// Read step.go first, then run.go. owners.go finds the record of a step that has no ID. subject.go finds the record that a
+// failure is about, and case.go compares it with a run without faults. words.go says a step in words.
+package trace

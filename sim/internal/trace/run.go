@@ -1,0 +1,225 @@
+package trace
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+)
+
+// Run is a history, sorted by record.
+type Run struct {
+	History *model.History
+	Hop     props.Delivery
+	Records []*Record // in the order of their appends
+	Steps   Steps     // of all processes
+	// Polled are the shapes of the steps that the program also repeats while it has no record, as a relay does.
+	Polled map[string]bool
+
+	audit model.Audited
+	byID  map[string]*Record
+	at    map[model.Position]*Record
+	keys  map[string]bool
+}
+
+// Record is an input record, or an HTTP request that is input.
+type Record struct {
+	model.Position
+	ID, Key, Digest string
+	Class           string            // such as [model.InputUnreadable]
+	Fields          map[string]string // as in [model.SinkRow]
+	Steps           Steps             // without those of the role Upset
+
+	form string // of its ID: see rows.InForm
+}
+
+// Done returns the first commit that has passed the record, or nil.
+func (r *Record) Done() *Step { return r.Steps.In(Commit).Where((*Step).Applied).First() }
+
+// feeder is the process that writes the input.
+const feeder = "world/0"
+
+// Of sorts a history of a hop.
+func Of(h *model.History, hop props.Delivery) *Run {
+	r := &Run{
+		History: h, Hop: hop, audit: model.Audit(h), Polled: map[string]bool{},
+		byID: map[string]*Record{}, at: map[model.Position]*Record{}, keys: map[string]bool{},
+	}
+	r.readInput()
+	r.readSteps()
+	r.readChanges()
+	r.findOwners()
+	return r
+}
+
+func (r *Run) readInput() {
+	for e := range model.Inputs(r.History, r.Hop.Topic) {
+		if r.at[e.Position()] != nil {
+			continue
+		}
+		id := slices.Max(strings.Split(e.Record.ID, props.And)) // it may refer to earlier records
+		one := r.byID[id]                                       // an event that was sent twice has one story
+		if one == nil || one.Digest != e.Record.Digest {
+			one = &Record{Position: e.Position(), ID: id, Key: e.Record.Key, Digest: e.Record.Digest, Class: e.Record.Class}
+			r.Records = append(r.Records, one)
+		}
+		if r.at[e.Position()], r.keys[one.Key] = one, one.Key != ""; id != "" && r.byID[id] == nil {
+			r.byID[id] = one
+		}
+	}
+	for _, log := range r.audit.Topic(r.Hop.Topic) {
+		e := r.event(log.Seq)
+		for _, row := range e.Rows {
+			if one := r.at[log.Position(row.Offset)]; one != nil && one.Fields == nil {
+				one.Fields, one.form = row.Fields, e.Setting
+			}
+		}
+	}
+}
+
+func (r *Run) event(seq int64) *model.Event { return &r.History.Events()[seq-1] }
+
+func (r *Run) readSteps() {
+	events, responses := r.History.Events(), make(map[int64]*model.Event)
+	for i := range events {
+		if e := &events[i]; e.Of != 0 {
+			responses[e.Of] = e
+		}
+	}
+	known := make(map[string]bool) // idempotency keys
+	for i := range events {
+		e := &events[i]
+		if e.Proc == "" || e.Proc == feeder {
+			continue
+		}
+		for _, s := range r.stepsOf(e) {
+			if s.Response == nil {
+				s.Response = responses[e.Seq]
+			}
+			if key := s.IdempotencyKey(); key != "" && s.Applied() {
+				s.dropped, known[s.Key+key] = known[s.Key+key], true
+			}
+			s.Shape, s.aborted = r.shape(s), r.wasAborted(s)
+			r.Steps = append(r.Steps, s)
+		}
+	}
+}
+
+// stepsOf returns the steps that an event begins. Most events begin none.
+func (r *Run) stepsOf(e *model.Event) Steps {
+	one := func(role Role) Steps { return Steps{{Event: e, Role: role}} }
+	switch e.Kind {
+	case model.Crash, model.Stop, model.Exit, model.Pause, model.Resume:
+		return one(Upset)
+	case model.Call:
+		return one(roleOf(e))
+	case model.Note:
+		if e.OfHTTPRequest() {
+			return Steps{{Event: e, Response: e, Part: &e.Parts[0], Role: map[string]Role{"ask": Delivery, "answer": Commit}[e.Op]}}
+		}
+	case model.Reply:
+		if e.Op == "Fetch" && e.Outcome != model.Unknown {
+			return perPartition(e, Delivery).Where(func(s *Step) bool { return len(s.Part.Records) > 0 && r.reads(s.Part.Topic) })
+		}
+	case model.Request:
+		switch {
+		case e.Op == "Produce":
+			return perPartition(e, Write)
+		case strings.HasSuffix(e.Op, "OffsetCommit"):
+			return perPartition(e, Commit).Where(func(s *Step) bool { return e.Group == r.Hop.Group || s.Part.Topic != r.Hop.Topic })
+		case e.Op == "EndTxn":
+			return one(Seal)
+		case e.Op == "LeaveGroup", e.Op == "ConsumerGroupHeartbeat" && e.Generation < 0:
+			return one(Upset)
+		}
+	}
+	return nil
+}
+
+func (r *Run) reads(topic string) bool {
+	return topic == r.Hop.Topic || slices.Contains(r.Hop.Reads, topic)
+}
+
+func perPartition(e *model.Event, role Role) (all Steps) {
+	for i := range e.Parts {
+		all = append(all, &Step{Event: e, Role: role, Part: &e.Parts[i]})
+	}
+	return all
+}
+
+// chores are calls that drivers make by themselves, or that only prepare others.
+var chores = strings.Fields(`sql-connect sql-prepare sql-ping sql-session sql-begin
+	redis-hello redis-client redis-ping redis-select redis-auth redis-multi redis-unwatch redis-info`)
+
+func roleOf(call *model.Event) Role {
+	switch does := call.Meaning().Does; {
+	case does == model.BeginsTx || slices.Contains(chores, call.Op):
+		return Chore
+	case does == model.CommitsTx || call.Op == model.SQL+"commit":
+		return Seal
+	case does == model.Reads || does == model.RollsBackTx:
+		return Read
+	}
+	return Write
+}
+
+func (r *Run) wasAborted(s *Step) bool {
+	if s.Op != "Produce" || s.TxnID == "" || s.Response == nil || s.answeredPart() == nil {
+		return false
+	}
+	log := r.audit.Log(s.Part.Topic, s.Part.Partition)
+	if log == nil {
+		return false
+	}
+	stored := log.At(s.answeredPart().Offset)
+	return stored != nil && stored.Kind == model.Aborted
+}
+
+// readChanges gives each call to a database the rows that it has changed.
+func (r *Run) readChanges() {
+	writers, last, stored := map[[2]string]*Step{}, map[[2]string]*Change{}, map[string]bool{}
+	for _, s := range r.Steps {
+		if s.Response != nil {
+			for word := range strings.FieldsSeq(s.Response.LSN) {
+				writers[[2]string{model.DatabaseOf(s.Op), word}] = s
+			}
+		}
+	}
+	for i := range r.History.Events() {
+		switch e := &r.History.Events()[i]; {
+		case e.Kind != model.Observe:
+		case e.Op == model.Table:
+			stored[e.Key] = e.Key != ""
+		case e.Op == model.RowVersion:
+			row := [2]string{e.Sink, e.Place}
+			last[row] = &Change{e, last[row]}
+			if s := writers[[2]string{e.Key, e.LSN}]; s != nil {
+				s.Changes, s.Role = append(s.Changes, last[row]), Write // a SELECT can call a function that writes
+			}
+		}
+	}
+	for _, s := range r.Steps {
+		s.Stored = stored[model.DatabaseOf(s.Op)]
+	}
+}
+
+// Unfinished returns the alert that the input was not processed in time, or nil.
+func (r *Run) Unfinished() *model.Event {
+	return r.LastEvent(func(e *model.Event) bool { return e.Kind == model.Alert && e.Proc == "" && e.Op == "not-drained" })
+}
+
+// LastEvent returns the last event that fits, or nil.
+func (r *Run) LastEvent(fits func(*model.Event) bool) *model.Event {
+	for seq := int64(r.History.Len()); seq > 0; seq-- {
+		if fits(r.event(seq)) {
+			return r.event(seq)
+		}
+	}
+	return nil
+}
+
+// Faulty reports whether a fault has struck.
+func (r *Run) Faulty() bool {
+	return r.LastEvent(func(e *model.Event) bool { return e.Kind.Injected() }) != nil
+}

@@ -1,0 +1,166 @@
+package trace
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/rows"
+)
+
+// OwnID returns the ID in the form that the program has got, such as a UUID.
+func (r *Record) OwnID() string { return rows.InForm(r.ID, r.form) }
+
+// Name returns the record as its user knows it: "record order_id=A-4700000007 (orders/1@3)".
+func (r *Record) Name() string {
+	switch {
+	case r.Topic == model.HTTPRequests:
+		return "request " + r.ID
+	case r.ID == "" && r.Key != "":
+		return fmt.Sprintf("record %s with the key %s", r.Position, r.Key)
+	case r.ID == "":
+		return "record " + r.Position.String()
+	}
+	id, shortest := r.OwnID(), ""
+	for _, name := range slices.Sorted(maps.Keys(r.Fields)) {
+		value := r.Fields[name]
+		if strings.Contains(value, "{id}") && !strings.HasPrefix(name, model.Outer) && (shortest == "" || len(value) < len(shortest)) {
+			id, shortest = strings.TrimPrefix(name+"=", "=")+strings.ReplaceAll(value, "{id}", r.OwnID()), value
+		}
+	}
+	return fmt.Sprintf("record %s (%s)", id, r.Position)
+}
+
+// Name returns what a step does, such as "INSERT orders" or "Produce invoices".
+func (s *Step) Name() string {
+	switch database := model.DatabaseOf(s.Op); {
+	case s.Role == Delivery:
+		return "delivered"
+	case s.Role == Upset:
+		return s.upset()
+	case s.OfHTTPRequest():
+		return "answer"
+	case s.Role == Commit:
+		return "commit offset " + strconv.FormatInt(s.Part.Offset, 10)
+	case s.Op == "Produce":
+		return "Produce " + s.Part.Topic
+	case s.Op == "EndTxn":
+		return s.Note + " the transaction"
+	case s.Op == model.HTTP:
+		return s.Key
+	case database == model.Redis:
+		return strings.TrimSpace(strings.ToUpper(strings.TrimPrefix(s.Op, database)) + " " + s.Key)
+	case s.Op == model.SQL+"define", s.Op == model.SQL+"session":
+		return cmp.Or(s.Key, "a statement")
+	case database == model.SQL:
+		return s.Command()
+	}
+	return strings.TrimSpace(s.Op + " " + cmp.Or(s.Key, s.Sink))
+}
+
+// Statement is Name, but with the text of a statement in SQL.
+func (s *Step) Statement() string {
+	if model.DatabaseOf(s.Op) == model.SQL && s.Sink != "" && s.Key != "" {
+		return s.Key
+	}
+	return s.Name()
+}
+
+func (s *Step) upset() string {
+	switch s.Kind {
+	case model.Crash:
+		return "killed"
+	case model.Stop:
+		return "gets SIGTERM"
+	case model.Pause:
+		return "paused"
+	case model.Resume:
+		return "goes on after the pause"
+	case model.Exit:
+		return "exits"
+	}
+	return "leaves its group"
+}
+
+// Result returns what came back, such as "0 rows", or "" if it is a plain success.
+func (s *Step) Result() string {
+	r := s.Response
+	switch {
+	case s.Role == Delivery || s.Leaves():
+		return ""
+	case s.Role == Upset:
+		return s.Err
+	case s.OfHTTPRequest():
+		return cmp.Or(s.Note, "none")
+	case s.Forgotten():
+		return "acks=" + s.Acks() + ", lost with no error"
+	case s.Unacknowledged():
+		return "acks=0"
+	case s.Refusal() != "":
+		return "error " + s.Refusal()
+	case s.Outcome == model.NotDone:
+		return "does not reach the server"
+	case r == nil:
+		return "no response"
+	case r.Outcome == model.Unknown:
+		return cmp.Or(s.success(), "done") + ", but the response is lost"
+	}
+	return s.success()
+}
+
+var rowCount = regexp.MustCompile(`^[A-Z]+(?: 0)? (\d+)`)
+
+func (s *Step) success() string {
+	r := s.Response
+	switch count := rowCount.FindStringSubmatch(r.Note); {
+	case s.aborted:
+		return "aborted later"
+	case s.dropped:
+		return "ignored, its key is known"
+	case s.Op == model.HTTP:
+		return r.Note
+	case r.Err != "":
+		return "not found"
+	case count != nil && s.Stored && r.LSN != "" && !s.Effective():
+		return Count(count[1], "row") + ", never committed"
+	case count != nil:
+		return Count(count[1], "row")
+	case s.Stored && s.Role == Write && !s.Effective():
+		return "changes nothing"
+	}
+	return ""
+}
+
+// Count returns a number with its noun, such as "2 rows".
+func Count[N int | string](n N, noun string) string {
+	if fmt.Sprint(n) != "1" {
+		noun += "s"
+	}
+	return fmt.Sprint(n, " ", noun)
+}
+
+// varying matches the parts of a path that can differ between records: those with a digit, and random ones.
+var varying = regexp.MustCompile(`[^/: ]*(\d|[A-Za-z]{20})[^/: ]*`)
+
+func (r *Run) shape(s *Step) string {
+	switch {
+	case s.Role == Commit:
+		return "commit " + s.Part.Topic
+	case model.DatabaseOf(s.Op) != "" && s.Sink != "":
+		return s.Command()
+	case s.Kind != model.Call:
+		return s.Name()
+	}
+	parts := strings.FieldsFunc(s.Name(), func(c rune) bool { return c == '/' || c == ' ' })
+	for i, part := range parts {
+		if r.keys[part] {
+			parts[i] = "*"
+		}
+	}
+	return varying.ReplaceAllString(strings.Join(parts, " "), "*")
+}

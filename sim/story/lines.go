@@ -1,0 +1,149 @@
+package story
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/internal/trace"
+)
+
+// mostLines is how long a story may be, so that it fits one screen with its cause.
+const mostLines = 20
+
+// lines puts the two columns side by side, and adds the log and the end.
+func (t teller) lines() []Line {
+	steps := t.steps()
+	usual, here := t.column(t.Usual.Steps, t.Usual), t.column(steps, t.Record)
+	var all []Line
+	differed := len(usual) == 0
+	for _, pair := range t.align(usual, here) {
+		line, differs := t.line(pair[0], pair[1])
+		line.Marked, differed = line.Marked || differs && !differed, differed || differs
+		all = append(all, line)
+	}
+	for _, log := range t.log(steps) {
+		at := 0
+		for i, line := range all {
+			if line.Seq != 0 && line.Seq < log.Seq {
+				at = i + 1
+			}
+		}
+		all = slices.Insert(all, at, log)
+	}
+	all = shorten(append(all, t.ending()...))
+	for i := range all {
+		line := &all[i]
+		line.Usual, line.Here, line.Source = shown(line.Usual), shown(line.Here), shown(line.Source)
+	}
+	return all
+}
+
+// align pairs as many entries of the same shape as it can, each as early as it can. The others are paired with nil.
+func (t teller) align(usual, here []entry) (pairs [][2]*entry) {
+	worth := func(i, j int) int {
+		switch a, b := usual[i].Step, here[j].Step; {
+		case a == nil || b == nil || a.Shape != b.Shape || !b.Concerns(t.Record):
+			return 0
+		case a.Role == trace.Write: // the commit is what has moved
+			return 3
+		}
+		return 2
+	}
+	best := make([][]int, len(usual)+1) // of the rest from i and j
+	for i := range slices.Backward(best) {
+		best[i] = make([]int, len(here)+1)
+		for j := len(here) - 1; j >= 0 && i < len(usual); j-- {
+			best[i][j] = max(best[i+1][j], best[i][j+1], best[i+1][j+1]+worth(i, j))
+		}
+	}
+	for i, j := 0, 0; i < len(usual) || j < len(here); {
+		switch {
+		case i < len(usual) && j < len(here) && worth(i, j) > 0 && best[i][j] == best[i+1][j+1]+worth(i, j):
+			pairs, i, j = append(pairs, [2]*entry{&usual[i], &here[j]}), i+1, j+1
+		case j < len(here) && best[i][j] == best[i][j+1]:
+			pairs, j = append(pairs, [2]*entry{nil, &here[j]}), j+1
+		default:
+			pairs, i = append(pairs, [2]*entry{&usual[i], nil}), i+1
+		}
+	}
+	return pairs
+}
+
+// line joins two entries, of which one may be nil, and reports whether they differ.
+func (t teller) line(usual, here *entry) (line Line, differs bool) {
+	if usual != nil {
+		line.Usual = usual.String()
+	}
+	switch {
+	case here != nil && here.Step == nil:
+		line.Here = here.String()
+	case here != nil:
+		line.Here, line.Marked, line.Seq, line.Source = here.String(), here.marked, here.Seq, here.Source
+		own := here.Role == trace.Upset || here.Concerns(t.Record)
+		differs = own && (usual == nil || usual.Result() != here.Result())
+	case usual.Step != nil && len(t.Steps.Like(usual.Step)) < len(t.Usual.Steps.Like(usual.Step)):
+		line.Here, line.Marked, line.Source = "(no "+usual.Name()+")", slices.Contains(t.shows, usual.Step), usual.Source
+		if usual.Role == trace.Delivery {
+			line.Here = "(never delivered)"
+		} else if usual.Role == trace.Commit && !usual.OfHTTPRequest() {
+			line.Here = "(no commit)"
+		}
+		differs = true
+	}
+	return line, differs
+}
+
+// ending says what the row holds at the end, or where a stuck program waits.
+func (t teller) ending() (all []Line) {
+	if len(t.Steps.In(trace.Delivery)) == 0 && len(t.Usual.Steps) == 0 {
+		all = append(all, Line{Here: "(never delivered)", Marked: true})
+	}
+	if end := t.Run.Unfinished(); t.Stuck() && end != nil && end.Source != "" && end.Source != model.Background {
+		all = append(all, Line{Here: "at the end, the program waits at " + end.Source, Seq: end.Seq})
+	}
+	holds := func(run *trace.Run) string {
+		if fields := run.Holds(t.Row); fields != nil {
+			return "at the end: " + cmp.Or(t.values(fields), "it exists")
+		}
+		return "at the end: no such row"
+	}
+	switch {
+	case t.Row == "":
+	case !t.Same:
+		all = append(all, Line{Here: holds(t.Run)})
+	case holds(t.UsualRun) != holds(t.Run):
+		all = append(all, Line{Usual: holds(t.UsualRun), Here: holds(t.Run)})
+	}
+	return all
+}
+
+// shorten leaves out the lines that are farthest from the marked ones, until the story fits.
+func shorten(all []Line) []Line {
+	distance := make([]int, len(all))
+	for i := range all {
+		distance[i] = min(i, len(all)-1-i)
+		for j, other := range all {
+			if other.Marked || other.Log && i == j {
+				distance[i] = min(distance[i], max(i-j, j-i))
+			}
+		}
+	}
+	short := all
+	for limit := mostLines; len(short) > mostLines && limit >= 0; limit-- {
+		short = nil
+		for i := 0; i < len(all); i++ {
+			far := 0
+			for i+far < len(all) && distance[i+far] > limit {
+				far++
+			}
+			if far < 2 {
+				short = append(short, all[i])
+				continue
+			}
+			short, i = append(short, Line{Here: fmt.Sprintf("... %d steps", far)}), i+far-1
+		}
+	}
+	return short
+}
