@@ -32,6 +32,8 @@ type Report struct {
 	Walked map[string]int `json:"walked,omitempty"`
 	// Failure is nil when every property held.
 	Failure *Failure `json:"failure,omitempty"`
+	// Problems are the failures in the table by their cause, if Campaign.KeepGoing is set. The likeliest comes first.
+	Problems []Problem `json:"problems,omitempty"`
 	// Stopped says that Progress or For ended the campaign.
 	Stopped bool `json:"stopped,omitempty"`
 	// Table says which faults each kind of request has met. It is set when a campaign that fills one has ended,
@@ -90,7 +92,7 @@ type Failure struct {
 	Promise string `json:"-"`
 }
 
-// Merge adds the counts of o to r, which must be empty or of the same world. If both have a Failure or a Table,
+// Merge adds the counts of o to r, which must be empty or of the same world. If both have a Failure, Problems or a Table,
 // r keeps its own. The sum has no Conclusion.
 func (r *Report) Merge(o *Report) {
 	r.Conclusion = nil
@@ -113,6 +115,9 @@ func (r *Report) Merge(o *Report) {
 	}
 	if r.Failure == nil {
 		r.Failure = o.Failure
+	}
+	if r.Problems == nil {
+		r.Problems = o.Problems
 	}
 	r.Stopped = r.Stopped || o.Stopped
 }

@@ -1,0 +1,118 @@
+package sim
+
+import (
+	"cmp"
+	"fmt"
+	"path/filepath"
+	"strings"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/story"
+)
+
+// Problem is one mistake of a program: all failures in the table that have the same cause. Failures without a known
+// cause are grouped by the property that they break.
+type Problem struct {
+	// Cause is nil if no usual mistake fits for certain.
+	Cause *story.Cause `json:"cause,omitempty"`
+	// Broken are the names of the properties that break.
+	Broken []string `json:"broken"`
+	// Cells show the problem, the likeliest fault first. There may be none if it needs no fault.
+	Cells []CellName `json:"cells,omitempty"`
+	// Schedule has the likeliest fault, and Witness is what its run shows. File has it after [Report.SaveProblems].
+	Schedule schedule.Schedule `json:"schedule"`
+	Witness  string            `json:"witness"`
+	File     string            `json:"file,omitempty"`
+}
+
+// CellName names a cell of the table by its row and its column, such as "Produce invoices" and "killed".
+type CellName struct {
+	Row   string `json:"row"`
+	Fault string `json:"fault"`
+}
+
+// SaveProblems writes the schedule of each problem into a folder that exists, and sets its File.
+func (r *Report) SaveProblems(dir string) error {
+	for i, p := range r.Problems {
+		path := fmt.Sprintf("%s-problem-%d%s", strings.TrimSuffix(schedulePath(dir, p.Schedule), schedule.Ending), i+1, schedule.Ending)
+		if err := p.Schedule.Save(path); err != nil {
+			return err
+		}
+		r.Problems[i].File = filepath.ToSlash(path)
+	}
+	return nil
+}
+
+// ProblemsText describes r.Problems in lines of so many columns, 0 for 118. It is "" if there are none. replay returns
+// the command that runs the schedule in a file. A schedule without a file is printed instead.
+func (r *Report) ProblemsText(columns int, replay func(file string) string) string {
+	if len(r.Problems) == 0 {
+		return ""
+	}
+	var b strings.Builder
+	field := func(name, text string) {
+		line := fmt.Sprintf("   %-8s", name+":")
+		for i, word := range strings.Fields(model.Printable(text)) {
+			if i > 0 && len(line)+1+len(word) > cmp.Or(columns, shownColumns) {
+				b.WriteString(line + "\n")
+				line = fmt.Sprintf("   %8s", "")
+			}
+			line += " " + word
+		}
+		b.WriteString(line + "\n")
+	}
+	fmt.Fprintf(&b, "%s:\n", count(len(r.Problems), "problem"))
+	for i, p := range r.Problems {
+		fmt.Fprintf(&b, "\n%d. %s\n", i+1, model.Printable(p.title()))
+		field("breaks", strings.Join(p.Broken, ", "))
+		field("when", p.when())
+		field("seen", p.Witness)
+		if len(p.Cells) > 0 {
+			field("cells", p.cells())
+		}
+		if c := p.Cause; c != nil {
+			if field("cure", c.Cure+" See "+c.Page); c.Setting != "" {
+				field("setting", c.Client+": "+c.Setting)
+			}
+		}
+		if p.File != "" && replay != nil {
+			fmt.Fprintf(&b, "   replay:  %s\n", replay(p.File))
+		} else {
+			b.WriteString("   schedule:\n")
+			writeSchedule(&b, p.Schedule)
+		}
+	}
+	return b.String()
+}
+
+func (p Problem) title() string {
+	title := "cause not known"
+	if p.Cause != nil {
+		title = p.Cause.Name
+	}
+	if len(p.Cells) > 0 {
+		title += " (" + count(len(p.Cells), "cell") + ")"
+	}
+	return title
+}
+
+func (p Problem) when() string {
+	text := "the test " + cmp.Or(schedule.Sentences(p.Schedule.Faults), "caused no fault")
+	if p.Schedule.Input != "" {
+		text += " (input: " + p.Schedule.Input + ")"
+	}
+	return text
+}
+
+func (p Problem) cells() string {
+	const shown = 3
+	var names []string
+	for _, c := range p.Cells[:min(len(p.Cells), shown)] {
+		names = append(names, c.Fault+" at "+c.Row)
+	}
+	if more := len(p.Cells) - shown; more > 0 {
+		names = append(names, fmt.Sprintf("and %d more", more))
+	}
+	return strings.Join(names, "; ")
+}
