@@ -118,6 +118,7 @@ func anyEvent(t *rapid.T) Event {
 		Sink:       anyString().Draw(t, "sink"),
 		Place:      anyString().Draw(t, "place"),
 		Setting:    rapid.SampledFrom([]string{"", AcksOne}).Draw(t, "setting"),
+		Source:     rapid.SampledFrom([]string{"", Background, "a.go:1 (select) < b/c.go:2; d.go:3"}).Draw(t, "source"),
 		Does:       rapid.SampledFrom(append(Actions(), "")).Draw(t, "does"),
 		Rows:       listOf(t, anySinkRow),
 	}

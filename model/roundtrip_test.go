@@ -166,8 +166,8 @@ func TestDigest(t *testing.T) {
 		if len(h.Digest()) != 16 {
 			t.Errorf("digest %q has not 16 digits", h.Digest())
 		}
-		if e.described() { // a schedule that was saved without these fields must keep its digest
-			e.Sink, e.Place, e.Does, e.Setting, e.Rows = "", "", "", "", nil
+		if e.described() || e.Source != "" { // a schedule that was saved without these fields must keep its digest
+			e.Sink, e.Place, e.Does, e.Setting, e.Source, e.Rows = "", "", "", "", "", nil
 			if historyOf(e, e).Digest() != h.Digest() {
 				t.Errorf("%s changes the digest", field)
 			}

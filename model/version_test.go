@@ -2,6 +2,7 @@ package model
 
 import (
 	"encoding/json"
+	"io"
 	"strings"
 	"testing"
 )
@@ -43,5 +44,22 @@ func TestTheLineWithTheVersionIsAnEvent(t *testing.T) {
 	var e Event
 	if err := json.Unmarshal([]byte(file.String()), &e); err != nil || e.Seq != 1 || e.Kind != Start {
 		t.Errorf("read %+v, error %v", e, err)
+	}
+}
+
+func TestOnlyASourceNeedsVersionThree(t *testing.T) {
+	for source, version := range map[string]string{"": "2", "my app/billing.go:42 < main.go:7": "3"} {
+		h := historyOf(Event{Kind: Call, Op: HTTP, Sink: "payments"}, Event{Kind: Call, Op: HTTP})
+		digest := h.Digest()
+		h.Locate(2, source)
+		for mark, write := range map[string]func(io.Writer) error{`"version":` + version: h.WriteJSONL, source: h.WriteText} {
+			var file strings.Builder
+			if err := write(&file); err != nil || !strings.Contains(file.String(), mark) {
+				t.Errorf("want %s, wrote %q, error %v", mark, &file, err)
+			}
+			if again, err := Read(strings.NewReader(file.String())); err != nil || again.Events()[1].Source != source || again.Digest() != digest {
+				t.Errorf("%q: read %v, error %v", &file, again, err)
+			}
+		}
 	}
 }

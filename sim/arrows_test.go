@@ -44,10 +44,11 @@ var arrows = []struct {
 	{"sim/redis", []string{"model", "sim/internal/memnet", "sim/rows", "sim/rule", "sim/serve", "sim/tap"}},
 	{"sim/rule", nil},
 	{"sim/rule/collect", []string{"model", "sim/engine", "sim/rows", "sim/rule", "sim/tap"}},
+	{"sim/internal/lines", []string{"model", "sim/serve", "sim/tap"}},
 	// One run knows neither hops nor campaigns, so it does not import sim.
 	{"sim/internal/run", []string{
 		"model", "sim/classic", "sim/engine", "sim/internal/memnet", "sim/login", "sim/overlay", "sim/request", "sim/rows",
-		"sim/s3", "sim/schedule", "sim/serve", "sim/tap",
+		"sim/s3", "sim/schedule", "sim/serve", "sim/tap", "sim/internal/lines",
 	}},
 	// An explanation reads only histories.
 	{"sim/internal/trace", []string{"model", "props"}},
@@ -56,12 +57,13 @@ var arrows = []struct {
 	// What users import.
 	{"sim/...", []string{
 		"sim/engine", "model", "props", "sim", "sim/classic", "sim/draw", "sim/overlay", "sim/s3",
-		"sim/cover", "sim/internal/aim", "sim/internal/crew", "sim/internal/memnet", "sim/shard", "sim/request", "sim/serve",
+		"sim/cover", "sim/internal/aim", "sim/internal/crew", "sim/internal/lines", "sim/internal/memnet", "sim/shard", "sim/request", "sim/serve",
 		"sim/internal/run", "sim/internal/verdict", "sim/decode", "sim/input", "sim/login", "sim/rows", "sim/schedule", "sim/tap",
 		"sim/rule/...", "sim/story",
 	}},
 	{"cmd/simrun/cli", []string{
 		"cmd/internal/merge", "cmd/simrun/...", "model", "props", "sim", "sim/cover", "sim/draw", "sim/overlay", "sim/schedule", "sim/shard",
+		"sim/story",
 	}},
 	{"cmd/simrun/pool", []string{"sim", "sim/overlay", "sim/schedule", "sim/shard"}},
 	// It has the worlds of the example, because Main runs them beside the user's. It does not use the hops itself.

@@ -199,6 +199,7 @@ func (x *explorer) end() (*Explored, error) {
 	if h.err != nil {
 		return nil, h.err
 	}
+	h.explain(h.report.Failure)
 	x.Explored.Report = *h.report
 	return &x.Explored, nil
 }
@@ -276,6 +277,7 @@ func Explore(t testing.TB, w World, faults int, opts ...Option) {
 	c.Saved = loadSaved(tt, w)
 	saved, x := c.begin(tt), new(Explored)
 	f, err := saved.savedFirst()
+	saved.explain(f)
 	if x.Failure = f; f == nil && err == nil {
 		x, err = Exploration{World: w, Seed: c.Seed, Faults: faults, Limit: c.Schedules}.Run(tt)
 	}

@@ -11,6 +11,7 @@ import (
 const InputGap = inputGap
 
 var (
+	AddLines     = addLines
 	CountInput   = countInput
 	HoldingLines = props.HoldingLines
 	Leading      = leading

@@ -5,6 +5,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/story"
 )
 
 // Replayed is what a replay found.
@@ -12,15 +13,23 @@ type Replayed struct {
 	Result *Result `json:"result"`
 	// Same reports whether the history has the digest that the schedule records. It is false if the schedule has no digest.
 	Same bool `json:"same"`
+	// Story is that of [Replayed.Failure], or nil.
+	Story *story.Story `json:"story,omitempty"`
 }
 
-// Replay runs a schedule as [Run] does, and compares the history with the Digest of the schedule.
+// Replay runs a schedule as [Run] does, and compares the history with the Digest of the schedule. If a hop breaks a
+// property, its story takes a few more runs.
 func Replay(t *testing.T, w World, s schedule.Schedule) (*Replayed, error) {
 	res, err := Run(t, w, s)
 	if err != nil {
 		return nil, err
 	}
-	return replayed(res, s), nil
+	r := replayed(res, s)
+	if f := r.Failure(w, s); f != nil {
+		Campaign{World: w}.begin(t).explain(f)
+		r.Story = f.Story
+	}
+	return r, nil
 }
 
 func replayed(res *Result, s schedule.Schedule) *Replayed {
@@ -47,7 +56,7 @@ func (r *Replayed) Failure(w World, s schedule.Schedule) *Failure {
 		return nil
 	}
 	f := &Failure{
-		Property: leading(r.Result.History, r.Result.Broken), Schedule: s, Found: s, Result: r.Result,
+		Property: leading(r.Result.History, r.Result.Broken), Schedule: s, Found: s, Result: r.Result, Story: r.Story,
 		Repeats: true, // a single run cannot show the opposite
 	}
 	f.Promise = f.Property

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/internal/lines"
 	"github.com/hopcheck/hopcheck/sim/internal/run"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
@@ -21,6 +22,9 @@ func (w World) forRun(s schedule.Schedule) run.World {
 
 		Later: w.hop.later, Safety: w.Safety, Liveness: w.Liveness, WaitsForProgress: w.hop.partitions > 0,
 		Drained: w.Drained, Rest: w.Rest, Settle: w.hop.settle, Linger: w.hop.linger,
+	}
+	if w.hop.locates {
+		r.Lines = lines.New()
 	}
 	for _, t := range w.Topics {
 		r.Topics = append(r.Topics, run.Topic(t))

@@ -38,10 +38,14 @@ type Runner struct {
 // simulator returns the runner for virtual time.
 func simulator(t *testing.T, w World) Runner {
 	w = w.WithDefaults()
-	return Runner{Exact: true, Inputs: w.hop.inputs, Play: func(one []schedule.Schedule) ([]*Result, error) {
-		res, err := Run(t, w, one[0])
-		return []*Result{res}, err
-	}}
+	return Runner{
+		Exact: true, Inputs: w.hop.inputs,
+		Play: func(one []schedule.Schedule) ([]*Result, error) {
+			res, err := Run(t, w, one[0])
+			return []*Result{res}, err
+		},
+		Locate: func(f *Failure, calm []*model.History) { locate(t, w, f, calm) },
+	}
 }
 
 // playSome plays some pending trials, passes each result to done, and returns the trials that are still pending.

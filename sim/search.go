@@ -15,7 +15,12 @@ const searchRuns = 40
 //
 // The search is the same every time. Its errors and use of t are those of [Campaign.Run]. Its report has no Conclusion.
 func Search(t *testing.T, w World, s schedule.Schedule) (*Report, error) {
-	return search(simulator(t, w), w, s)
+	r := Campaign{World: w}.begin(t)
+	report, err := search(r.runner, w, s)
+	if err == nil {
+		r.explain(report.Failure)
+	}
+	return report, err
 }
 
 func search(runner Runner, w World, s schedule.Schedule) (*Report, error) {

@@ -17,6 +17,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/draw"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/story"
 )
 
 func (p *program) judgeCommand() *cobra.Command {
@@ -157,6 +158,7 @@ func judged(page draw.Page, path string) *Result {
 	r.decide(sim.Facts{Broken: len(page.Broken) > 0, Schedules: 1, NoAudit: !model.Audit(h).Ran(), Unjudged: page.Undecided})
 	if len(page.Broken) > 0 {
 		r.Property, r.Witness = page.Broken[0].Property, page.Broken[0].Witness
+		r.Story = story.Tell(h, page.Broken[0])
 	} else {
 		r.Questions = page.Questions
 	}
@@ -202,7 +204,9 @@ func (p *program) writeJudged(to io.Writer, w sim.World, page draw.Page, r *Resu
 			fmt.Fprintln(to, sink)
 		}
 	}
-	if len(page.Broken) > 0 {
+	if r.Story != nil {
+		fmt.Fprintf(to, "\n%s", r.Story.Text(screen.Width()))
+	} else if len(page.Broken) > 0 {
 		fmt.Fprintf(to, "\nhistory (> marks the witnesses):\n%s", sim.Excerpt(page.History, page.Broken))
 	}
 	if r.Says != "" {

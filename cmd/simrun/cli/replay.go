@@ -87,7 +87,7 @@ func (p *program) replay(ctx context.Context, path, events, out string, often re
 	l := &ReplayResult{Result: *judged(w.Page(h, ""), path), Same: ran.same == ran.all}
 	l.Schedules, l.Replays, l.Agreed, l.Unfired = ran.all, ran.all, ran.broke, faultLines(one.Result.Unfired)
 	l.Kind, l.Name, l.Mutant, l.Seed, l.Faults = "replay", plan.World, plan.Mutant, plan.Seed, faultLines(plan.Faults)
-	l.WallS = seconds(time.Since(began))
+	l.WallS, l.Story = seconds(time.Since(began)), one.Story
 	if out != "" {
 		again := plan
 		again.Digest = h.Digest()
@@ -156,7 +156,9 @@ func firstDifference(recorded, now *model.History) string {
 		if i >= h.Len() {
 			return "(the history has ended)"
 		}
-		return string(model.AppendText(nil, &h.Events()[i]))
+		e := h.Events()[i]
+		e.Source = "" // a line that has moved is no other execution
+		return string(model.AppendText(nil, &e))
 	}
 	for i := range max(recorded.Len(), now.Len()) {
 		if a, b := text(recorded, i), text(now, i); a != b {

@@ -12,6 +12,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/cover"
 	"github.com/hopcheck/hopcheck/sim/shard"
+	"github.com/hopcheck/hopcheck/sim/story"
 )
 
 // The verdicts.
@@ -42,6 +43,8 @@ type Result struct {
 	Says string `json:"says,omitempty"` // a remark for people
 	// Questions leave the verdict on a history unknown. Unless its test was strict, Verdict is still held.
 	Questions []sim.Question `json:"questions,omitempty"`
+	// Story explains Witness, if that is about a record or a row of a hop.
+	Story *story.Story `json:"story,omitempty"`
 
 	// Deprecated: use Property.
 	Promise string `json:"promise"`
@@ -89,6 +92,8 @@ type WorldResult struct {
 	// Table says which faults each kind of request has met. Aimed counts the schedules before the random ones.
 	Table *cover.Table `json:"table,omitempty"`
 	Aimed int          `json:"aimed,omitempty"`
+	// Problems are the failures in the table by their cause, with --keep-going.
+	Problems []sim.Problem `json:"problems,omitempty"`
 	*Explored
 	// Shard is the part that was run, such as "2/4". Settings is a digest of the flags that all shards must share.
 	Shard    string `json:"shard,omitempty"`
@@ -145,7 +150,7 @@ func (s *subject) result(cut bool) *WorldResult {
 	}
 	if f.Failure != nil {
 		r.fail(f.Failure)
-		r.Nth, r.Differs = f.Failure.Nth, !f.Failure.Repeats
+		r.Nth, r.Differs, r.Problems = f.Failure.Nth, !f.Failure.Repeats, f.Problems
 	}
 	r.judge()
 	return r
@@ -191,7 +196,7 @@ func (r *WorldResult) unseen() []string {
 
 // fail puts a failure into the result.
 func (r *Result) fail(f *sim.Failure) {
-	r.Property, r.Digest = f.Property, f.Schedule.Digest
+	r.Property, r.Digest, r.Story = f.Property, f.Schedule.Digest, f.Story
 	if len(f.Broken) > 0 {
 		r.Witness = f.Broken[0].Witness
 	}

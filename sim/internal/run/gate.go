@@ -10,6 +10,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/internal/lines"
 	"github.com/hopcheck/hopcheck/sim/login"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/tap"
@@ -27,6 +28,7 @@ type gate struct {
 	plan  *schedule.Plan
 	hist  *model.History
 	view  *model.View
+	lines *lines.Finder // may be nil
 
 	// wake has room for one value: something has arrived since the last collect.
 	wake chan struct{}
@@ -65,6 +67,9 @@ func hold(c *tap.Crossing) *held {
 
 // Submit implements [tap.Gate].
 func (g *gate) Submit(c *tap.Crossing) {
+	if g.lines != nil && c.Life.Proc != engine.Feeder {
+		g.lines.Submitted(lifeOf(c.Life).id, c)
+	}
 	g.mu.Lock()
 	g.arrived = append(g.arrived, c)
 	g.mu.Unlock()
@@ -97,6 +102,7 @@ func (g *gate) ring() {
 // collect takes what has arrived since the last call. All processes wait, so it arrived at this virtual instant,
 // in a random order of goroutines. So notes are sorted by process here, and crossings by their names in next.
 func (g *gate) collect() {
+	g.lines.Quiet()
 	g.mu.Lock()
 	arrived, notes := g.arrived, g.notes
 	g.arrived, g.notes = nil, nil

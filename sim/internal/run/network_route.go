@@ -20,11 +20,16 @@ func (n *sealed) link(l *life, address string, by func(serve.Link)) net.Conn {
 	if l != nil {
 		link.Call = l.tap.Call
 	}
+	wrap := func(c net.Conn) net.Conn { return c }
+	if finder := n.run.world.Lines; finder != nil && l != nil {
+		watched := finder.Link(l.id)
+		by, wrap = watched.Server(by), watched.Program
+	}
 	ours, theirs := Pipe(link, by)
 	if l != nil {
 		l.ends.add(func() { _ = ours.Close() })
 	}
-	return theirs
+	return wrap(theirs)
 }
 
 // Pipe returns both ends of a connection in memory, and serves ours.

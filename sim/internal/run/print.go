@@ -34,6 +34,6 @@ func (r *run) prints(owner uint64, text []byte) {
 		if all := []rune(line); len(all) > printedColumns {
 			line = string(all[:printedColumns]) + "..."
 		}
-		l.tap.Note(model.Event{Kind: model.Note, Op: model.Print, Note: line})
+		l.tap.Note(model.Event{Kind: model.Note, Op: model.Print, Note: line, Source: r.world.Lines.Here()})
 	}
 }

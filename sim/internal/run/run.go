@@ -123,6 +123,7 @@ func play(w World, s schedule.Schedule) (*Result, error) {
 	if auditErr != nil {
 		return nil, fmt.Errorf("audit of world %s, seed %d: %w", w.Name, s.Seed, auditErr)
 	}
+	w.Lines.Write(r.gate.hist)
 	res := &Result{
 		History: r.gate.hist, Drained: drained, Virtual: virtual,
 		Kills: r.kills, Unfired: r.gate.plan.Unfired(), Traffic: traffic, Services: r.services,
@@ -188,7 +189,7 @@ func newRun(w World, s schedule.Schedule) (*run, error) {
 	}
 	r.gate = &gate{
 		seed: s.Seed, start: time.Now(), names: names, plan: schedule.NewPlan(s.Faults),
-		hist: new(model.History), view: model.NewView(),
+		hist: new(model.History), view: model.NewView(), lines: w.Lines,
 		wake: make(chan struct{}, 1),
 	}
 	r.gate.hist.Grow(eventsBefore + eventsBefore/4)
@@ -400,18 +401,19 @@ func (r *run) drained() bool {
 // received.
 func (r *run) finish(drained bool) {
 	r.over = true
+	var open []*life
+	var ids []uint64
+	for _, l := range r.known() {
+		if !l.over {
+			open, ids = append(open, l), append(ids, l.id)
+		}
+	}
 	if !drained {
 		r.gate.record(nil, model.Event{
-			Kind: model.Alert, Op: engine.NotDrained, Note: r.world.Liveness.String(),
+			Kind: model.Alert, Op: engine.NotDrained, Note: r.world.Liveness.String(), Source: r.world.Lines.Waits(ids),
 		})
 	}
 	close(r.stopping)
-	var open []*life
-	for _, l := range r.known() {
-		if !l.over {
-			open = append(open, l)
-		}
-	}
 	slices.SortStableFunc(open, func(a, b *life) int { return strings.Compare(a.tap.Proc, b.tap.Proc) })
 	for _, l := range open {
 		r.gate.end(l)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/internal/lines"
 	"github.com/hopcheck/hopcheck/sim/rows"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/serve"
@@ -48,6 +49,8 @@ type World struct {
 	Rows     *rows.Reader
 	// Keeper gets the data of the audit. It may be nil.
 	Keeper engine.Keeper
+	// Lines gives events their Source. It may be nil. Each run needs a new one.
+	Lines *lines.Finder
 
 	// Later moves the virtual clock forward before the run begins.
 	Later            time.Duration

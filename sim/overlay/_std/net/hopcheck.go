@@ -46,6 +46,11 @@ func (*Resolver) Ends(f func(owner uint64, code int, panicked any)) { setProcess
 // Prints is overlay.Prints.
 func (*Resolver) Prints(f func(owner uint64, text []byte)) { setProcessPrints(f) }
 
+// Stacks is for package lines.
+func (*Resolver) Stacks(owner uint64, pcs []uintptr, f func(id, parent uint64, turn uint8, depth int)) {
+	bubbleStacks(owner, pcs, f)
+}
+
 // Hosts is overlay.Hosts.
 func (*Resolver) Hosts(f func(owner uint64) string) { setHostOf(f) }
 
@@ -96,3 +101,6 @@ func setProcessEnds(f func(owner uint64, code int, panicked any))
 
 //go:linkname setProcessPrints runtime.setProcessPrints
 func setProcessPrints(f func(owner uint64, text []byte))
+
+//go:linkname bubbleStacks runtime.bubbleStacks
+func bubbleStacks(owner uint64, pcs []uintptr, f func(id, parent uint64, turn uint8, depth int))
