@@ -51,7 +51,7 @@ var arrows = []struct {
 		"sim/s3", "sim/schedule", "sim/serve", "sim/tap", "sim/internal/lines",
 	}},
 	// An explanation reads only histories.
-	{"sim/internal/trace", []string{"model", "props", "sim/rows"}},
+	{"sim/internal/trace", []string{"model", "props", "sim/rows", "sim/schedule", "sim/tap"}},
 	{"sim/internal/cause", []string{"model", "props", "sim/internal/trace"}},
 	{"sim/story", []string{"model", "props", "sim/internal/cause", "sim/internal/trace"}},
 	// What users import.
@@ -59,7 +59,7 @@ var arrows = []struct {
 		"sim/engine", "model", "props", "sim", "sim/classic", "sim/draw", "sim/overlay", "sim/s3",
 		"sim/cover", "sim/internal/aim", "sim/internal/crew", "sim/internal/lines", "sim/internal/memnet", "sim/shard", "sim/request", "sim/serve",
 		"sim/internal/run", "sim/internal/verdict", "sim/decode", "sim/input", "sim/login", "sim/rows", "sim/schedule", "sim/tap",
-		"sim/rule/...", "sim/story",
+		"sim/rule/...", "sim/story", "sim/internal/cause",
 	}},
 	{"cmd/simrun/cli", []string{
 		"cmd/internal/merge", "cmd/simrun/...", "model", "props", "sim", "sim/cover", "sim/draw", "sim/overlay", "sim/schedule", "sim/shard",

@@ -16,7 +16,8 @@ func (r *hunt) explain(f *Failure) {
 		return
 	}
 	calm := r.withoutFaults(f.Schedule)
-	if f.Story = story.Tell(f.Result.History, f.Broken[0], calm...); f.Story != nil && r.runner.Locate != nil {
+	f.Story = story.Tell(f.Result.History, f.Broken[0], calm...)
+	if r.runner.Locate != nil && (f.Story != nil || r.runner.Exact) { // a simulation always ends with the run that failed
 		r.runner.Locate(f, calm)
 		f.Story = story.Tell(f.Result.History, f.Broken[0], calm...)
 	}
@@ -24,17 +25,16 @@ func (r *hunt) explain(f *Failure) {
 
 // withoutFaults returns runs to compare a run of s with. In a simulation, the first one has the same input.
 func (r *hunt) withoutFaults(s schedule.Schedule) (calm []*model.History) {
-	if r.runner.Exact && (len(s.Faults) > 0 || s.Input != "") {
-		if len(s.Faults) == 0 {
-			s.Input = ""
-		}
-		s.Faults, s.Digest = nil, ""
+	if s, differs := calmer(s); differs && r.runner.Exact {
 		if res, err := r.play(s); err == nil {
 			calm = append(calm, res.History)
 		}
 	}
 	if calm = append(calm, r.calm...); r.runner.Reference != nil {
 		calm = append(calm, r.runner.Reference)
+	}
+	if judge := r.w.hop.referee; judge != nil {
+		calm = append(calm, judge.runs...)
 	}
 	return calm
 }

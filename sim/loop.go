@@ -49,7 +49,7 @@ func crashLoops(h *model.History) []props.Broken {
 			if e.Err == "" { // it ended without an error at last
 				delete(found, e.Proc)
 			}
-			if e.Err == "" || len(loop) > 0 && cause(loop[0]) != cause(e) {
+			if e.Err == "" || len(loop) > 0 && innermost(loop[0]) != innermost(e) {
 				loop = nil
 			}
 			if e.Err != "" && e.At >= faulty {
@@ -71,7 +71,7 @@ func crashLoops(h *model.History) []props.Broken {
 	return broken
 }
 
-// cause returns the innermost error of an exit. The text around it can differ each time.
-func cause(exit *model.Event) string {
+// innermost returns the innermost error of an exit. The text around it can differ each time.
+func innermost(exit *model.Event) string {
 	return strings.TrimSpace(exit.Err[strings.LastIndex(exit.Err, ": ")+1:])
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/internal/cause"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
@@ -74,7 +75,9 @@ func (f *Failure) Risk() (name, why string) {
 	if acks := weakAcks(f.Schedule, f.Result.History); acks != "" {
 		return leaderFailure, "The producer has " + acks + ", so a write is lost if its leader fails before the followers have it. Set acks=all."
 	}
-	if slices.ContainsFunc(f.Schedule.Faults, schedule.Fault.Rejects) && props.KindOf(f.Property) == props.KindLost {
+	// A final error may only have caused a restart, and then any restart loses the record.
+	byError := f.Story == nil || f.Story.Cause == nil || slices.Contains([]string{cause.GoesOn, cause.GivesUp, cause.NoWait}, f.Story.Cause.Name)
+	if byError && slices.ContainsFunc(f.Schedule.Faults, schedule.Fault.Rejects) && props.KindOf(f.Property) == props.KindLost {
 		return rejection, "A request got a final error. Stop before the commit, try again, or write a dead letter."
 	}
 	return "", ""

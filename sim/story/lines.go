@@ -1,7 +1,6 @@
 package story
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
@@ -82,8 +81,8 @@ func (t teller) line(usual, here *entry) (line Line, differs bool) {
 	case here != nil:
 		line.Here, line.Marked, line.Seq, line.Source = here.String(), here.marked, here.Seq, here.Source
 		own := here.Role == trace.Upset || here.Concerns(t.Record)
-		differs = own && (usual == nil || usual.Result() != here.Result())
-	case usual.Step != nil && len(t.Steps.Like(usual.Step)) < len(t.Usual.Steps.Like(usual.Step)):
+		differs = own && (usual == nil || usual.Result() != here.Result() || usual.times != here.times)
+	case usual.Step != nil && t.lacks(usual.Step):
 		line.Here, line.Marked, line.Source = "(no "+usual.Name()+")", slices.Contains(t.shows, usual.Step), usual.Source
 		if usual.Role == trace.Delivery {
 			line.Here = "(never delivered)"
@@ -95,6 +94,18 @@ func (t teller) line(usual, here *entry) (line Line, differs bool) {
 	return line, differs
 }
 
+// lacks reports whether the record surely has a usual step less often. A step without an ID may have been taken for another
+// record of the same poll.
+func (t teller) lacks(usual *trace.Step) bool {
+	if len(t.Steps.Like(usual)) >= len(t.Usual.Steps.Like(usual)) {
+		return false
+	}
+	poll := t.Steps.In(trace.Delivery).Last()
+	return usual.Named || poll == nil || slices.Contains(t.shows, usual) || !slices.ContainsFunc(poll.Records, func(other *trace.Record) bool {
+		return other != t.Record && len(other.Steps.Like(usual).After(poll)) > 0
+	})
+}
+
 // ending says what the row holds at the end, or where a stuck program waits.
 func (t teller) ending() (all []Line) {
 	if len(t.Steps.In(trace.Delivery)) == 0 && len(t.Usual.Steps) == 0 {
@@ -104,10 +115,13 @@ func (t teller) ending() (all []Line) {
 		all = append(all, Line{Here: "at the end, the program waits at " + end.Source, Seq: end.Seq})
 	}
 	holds := func(run *trace.Run) string {
-		if fields := run.Holds(t.Row); fields != nil {
-			return "at the end: " + cmp.Or(t.values(fields), "it exists")
+		switch fields := run.Holds(t.Row); {
+		case fields == nil:
+			return "at the end: it does not exist"
+		case t.compared() && t.values(fields) != "":
+			return "at the end: " + t.values(fields)
 		}
-		return "at the end: no such row"
+		return "at the end: it exists"
 	}
 	switch {
 	case t.Row == "":

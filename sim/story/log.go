@@ -28,10 +28,11 @@ var (
 	// thread is what Spring Boot puts between the level and the message.
 	thread = regexp.MustCompile(`\d+ --- (\[[^\]]*\] )+\S+\s*: `)
 	// frame is a line of a stack in Python, Java, Node or Go.
-	frame    = regexp.MustCompile(`^(File ".*", line \d|at \S.*[:(]|Traceback \(|raise |throw |\.\.\. \d+ |goroutine \d|\S+\.go:\d+( \+0x\w+)?$|[\W_]*$)`)
-	numbered = regexp.MustCompile(`[\w-]*\d[\w.-]*`)
-	alarming = regexp.MustCompile(`(?i)err|exception|fatal|panic|crash|fail|warn|refus|denied|unable|cannot|could not|timed? ?out|skip|drop|giv\w+ up`)
-	calming  = regexp.MustCompile(`\b(INFO|DEBUG|TRACE)\b`)
+	frame     = regexp.MustCompile(`^(File ".*", line \d|at \S.*[:(]|Traceback \(|raise |throw |\.\.\. \d+ |goroutine \d|\S+\.go:\d+( \+0x\w+)?$|[\W_]*$)`)
+	exception = regexp.MustCompile(`^[\w.]+(: |$)`)
+	numbered  = regexp.MustCompile(`[\w-]*\d[\w.-]*`)
+	alarming  = regexp.MustCompile(`(?i)err|exception|fatal|panic|crash|fail|warn|refus|denied|unable|cannot|could not|timed? ?out|skip|drop|giv\w+ up`)
+	calming   = regexp.MustCompile(`\b(INFO|DEBUG|TRACE)\b`)
 )
 
 // log returns the lines that the program has printed near some steps, and that it does not print without faults.
@@ -47,9 +48,10 @@ func (t teller) log(steps trace.Steps) (lines []Line) {
 		rank int
 	}
 	var all []candidate
+	text := ""
 	for _, e := range printed(t.Run) {
-		text := message(e.Note)
-		if usual[pattern(text)] || frame.MatchString(text) {
+		code := strings.HasPrefix(text, `File "`) && !exception.MatchString(e.Note) // Python quotes the line of each frame
+		if text = message(e.Note); code || usual[pattern(text)] || frame.MatchString(text) {
 			continue
 		}
 		if rank := t.rank(e, text, steps); rank > 0 {

@@ -43,7 +43,7 @@ type teller struct {
 
 // here reports whether a step is of the run that failed, and not of the usual record.
 func (t teller) here(s *trace.Step) bool {
-	return s.Concerns(t.Record) || slices.Contains(t.Run.Steps, s) && (!s.Concerns(t.Usual) || !slices.Contains(t.Missing(), s))
+	return s.Concerns(t.Record) || slices.Contains(t.Run.Steps, s) && (!s.Concerns(t.Usual) || slices.ContainsFunc(t.Steps, s.Meets))
 }
 
 // odd returns the steps to look at if no cause is known.
@@ -53,7 +53,12 @@ func (t teller) odd() trace.Steps {
 	}
 	removes := t.Run.Steps.Where(func(s *trace.Step) bool { return t.removes(s) != nil })
 	writes := t.Steps.Where((*trace.Step).Effective)
-	first := cmp.Or(removes.Last(), t.Unresolved().First(), t.Missing().First(), t.Extra().First(), writes.Where(t.Names).Last(), writes.Last())
+	if !t.Is(props.KindLost, props.KindStale) {
+		removes = nil
+	} else if own := writes.Where(t.Names).Last(); own != nil && len(removes) == 0 {
+		removes = t.Rivals(own).After(own).Where(func(s *trace.Step) bool { return !s.Has(t.Record) })
+	}
+	first := cmp.Or(removes.First(), t.Unresolved().First(), t.Missing().First(), t.Extra().First(), writes.Where(t.Names).Last(), writes.Last())
 	if first == nil {
 		return nil
 	}
@@ -75,10 +80,12 @@ func subject(c *trace.Case) string {
 	if c.Row == "" {
 		return c.Name()
 	}
-	row := c.Row[strings.Index(c.Row, " ")+1:] // without its server
+	server, row, _ := strings.Cut(c.Row, " ")
 	if table, key, ok := strings.Cut(c.Row, " row "); ok {
 		row = "row " + key + " of " + table
-	} else if strings.HasPrefix(c.Row, "keys ") {
+	} else if server == model.ObjectStore {
+		row = "object " + row
+	} else if server == "keys" {
 		row = "key " + row[strings.Index(row, " ")+1:]
 	}
 	return row + ", and " + c.Name()

@@ -36,12 +36,15 @@ func noFlush(c *trace.Case) *Finding {
 	if l == nil || l.relayed || !l.unskipped() {
 		return nil
 	}
-	stop := l.ends(model.Stop)
+	stop, when := l.ends(model.Stop), "After SIGTERM"
+	if exit := l.ends(model.Exit); stop == nil && exit != nil && len(l.errors()) == 0 && !l.early() {
+		stop, when = l.Run.Steps.Where(l.done.With).After(l.last[0]).Where((*trace.Step).Failed).First(), "When an error stops the program"
+	}
 	refused := slices.ContainsFunc(l.errors(), func(s *trace.Step) bool { return s.Outcome == model.NotDone && s.Refusal() != "" })
 	if stop == nil || stop.Seq > l.done.Seq || refused || l.commitsFirstUsually() {
 		return nil
 	}
-	return found(trace.Steps{l.done, stop, l.write}, "After SIGTERM, %s, and the process ends without %s.", l.isDone(), l.write.Name())
+	return found(trace.Steps{l.done, stop, l.write}, "%s, %s, and the process ends without %s.", when, l.isDone(), l.write.Name())
 }
 
 // commitsFirstUsually reports whether most records are committed before their write has ended, even without faults.
@@ -68,12 +71,14 @@ func noWait(c *trace.Case) *Finding {
 	unrelated := slices.ContainsFunc(l.errors(), func(s *trace.Step) bool { return s.Op != "Produce" })
 	switch {
 	case l.done.OfHTTPRequest() && l.early():
-	case l.write.Op != "Produce" || unrelated || !l.sendsInBackground():
+	case l.write.Op != "Produce" || unrelated:
+		return nil
+	case !l.sendsInBackground() && (l.waiter() != "" || len(l.errors()) > 0 && !l.early() || !l.sendsSeveral()):
 		return nil
 	case len(l.tries) == 0 && l.ends(model.Crash) == nil && l.ends(model.Exit) == nil:
 		return nil // it may never have been sent
 	}
-	f := found(trace.Steps{l.done, try}, "The program goes on while %s is under way, so %s although that write has not succeeded.",
+	f := found(trace.Steps{l.done, try}, "The program does not wait for the result of %s, so %s although that write has not succeeded.",
 		l.write.Name(), l.isDone())
 	if !l.done.OfHTTPRequest() && l.automatic() {
 		f.Or = CommitsFirst
@@ -101,7 +106,7 @@ func (l *loss) waiter() string {
 
 // sendsInBackground reports whether the program goes on while the missing write has no response. A program that commits
 // and then sends looks like one that sends in the background and then commits. But only the second one gets to a later
-// record in the meantime, or begins its commit while the Produce is on the wire each time.
+// record in the meantime, or often begins its commit while the Produce is on the wire.
 func (l *loss) sendsInBackground() bool {
 	if source := l.waiter(); source != "" {
 		return source == model.Background
@@ -124,6 +129,22 @@ func (l *loss) sendsInBackground() bool {
 		}
 	}
 	return during >= 3 && 4*during > all
+}
+
+// sendsSeveral reports whether the program sends the result of a record before the one before it in its partition has a
+// response. It may still wait for all of them at the end of a poll.
+func (l *loss) sendsSeveral() bool {
+	for _, run := range l.Calm {
+		before := make(map[int32]*trace.Step)
+		for _, one := range run.Records {
+			write := one.Steps.Like(l.write).First()
+			if last := before[one.Partition]; write != nil && last != nil && write.Seq < last.Ended() && (write != last || len(write.Part.Records) > 1) {
+				return true
+			}
+			before[one.Partition] = write
+		}
+	}
+	return false
 }
 
 // overtaken reports whether a process commits a later record of a partition before the last try of a write has ended. That
@@ -164,7 +185,9 @@ func commitsFirst(c *trace.Case) *Finding {
 // cutOff reports whether the process has ended after the commit with the record still in its queue: the record has met no
 // error, and no later one of its partition has been written.
 func (l *loss) cutOff(ended *trace.Step) bool {
-	if ended == nil || len(l.errors()) > 0 || !l.Same {
+	if ended == nil || len(l.errors()) > 0 || !l.Same || ended.Kind == model.Exit && !slices.ContainsFunc(l.Run.Steps.Where(l.done.With), func(s *trace.Step) bool {
+		return s.Failed() && s.Ended() > l.done.Seq
+	}) {
 		return false
 	}
 	return !slices.ContainsFunc(l.Run.Steps.Like(l.write).Where(l.done.With), func(s *trace.Step) bool {

@@ -82,14 +82,25 @@ func (l *loss) errors() trace.Steps {
 
 // early reports whether the record was counted as done while its write was still to come, or under way.
 func (l *loss) early() bool {
-	if slices.ContainsFunc(l.last, func(s *trace.Step) bool {
-		return s.Works() && s.Response != nil && s.Ended() > l.done.Seq && s.Role != trace.Seal && s != l.done
-	}) ||
-		len(l.tries.After(l.done)) > 0 {
+	late := func(s *trace.Step) bool { return s.Seq > l.done.Seq || s.Response != nil && s.Ended() > l.done.Seq }
+	if slices.ContainsFunc(l.tries, late) || !l.relayed && slices.ContainsFunc(l.last.Where((*trace.Step).Works), late) {
 		return true
 	}
-	usual := l.Usual.Steps.Like(l.done).Last()
-	return usual != nil && slices.Contains(l.Usual.Steps, l.write) && usual.Seq < l.write.Ended() && (l.write.Response != nil || usual.Seq < l.write.Seq)
+	// The same step without faults. A relay may change a row several times.
+	marks := l.Usual.Steps.Like(l.done)
+	nth := len(l.Steps.Like(l.done).Before(l.done).Where((*trace.Step).Effective))
+	if nth >= len(marks) || !slices.Contains(l.Usual.Steps, l.write) {
+		return false
+	}
+	safe := l.write
+	if seal := l.Usual.Steps.In(trace.Seal).After(safe).First(); seal != nil && safe.Kind == model.Call && seal.Server() == safe.Server() {
+		safe = seal
+	}
+	mark := marks[nth]
+	if seal := l.Usual.Steps.In(trace.Seal).After(mark).First(); seal != nil && l.relayed {
+		mark = seal
+	}
+	return mark.Seq < safe.Seq || safe.Response != nil && mark.Seq < safe.Ended()
 }
 
 // skipped reports whether an earlier attempt has left something behind, and the last one has found it and gone no further.
@@ -101,9 +112,9 @@ func (l *loss) skipped() (left, finds *trace.Step) {
 	for _, left := range slices.Backward(l.Steps.Before(l.done).Where((*trace.Step).Effective)) {
 		finds := l.last.Before(l.done).After(left).Where(func(s *trace.Step) bool {
 			// In the first attempt, a read after the write is no check. A check comes again.
-			again := len(l.Steps.Like(s).Before(s)) > 0
-			return again && s.Server() == left.Server() && (s.Role == trace.Read || s.Role == trace.Write) &&
-				(s.Applied() && !s.Effective() || known(s)) && (s.Sink == left.Sink || s.Server() == model.Redis) && len(l.Steps.Like(s)) > len(l.Usual.Steps.Like(s))
+			again := len(l.Steps.Like(s).Before(s)) > 0 && len(l.Steps.Like(s)) > len(l.Usual.Steps.Like(s))
+			there := s.Server() == left.Server() && (s.Sink == left.Sink || s.Server() == model.Redis)
+			return again && there && (s.Role == trace.Read || s.Role == trace.Write) && (s.Applied() && !s.Effective() || known(s))
 		}).Last()
 		if finds != nil && len(l.errors().After(finds)) == 0 && len(l.tries.After(finds)) == 0 {
 			return left, finds

@@ -54,7 +54,7 @@ func adds(c *trace.Case, first, again *trace.Step) bool {
 	return slices.ContainsFunc(again.Changes, func(second *trace.Change) bool {
 		i := slices.IndexFunc(first.Changes, func(one *trace.Change) bool { return one.Sink == second.Sink && one.Place == second.Place })
 		for name, value := range second.Fields() {
-			if i < 0 || value != first.Changes[i].Fields()[name] && !strings.HasPrefix(value, "#") {
+			if i < 0 || value != first.Changes[i].Fields()[name] && !strings.HasPrefix(first.Changes[i].Fields()[name], "#") {
 				return true
 			}
 		}
@@ -73,7 +73,8 @@ func staleWrite(c *trace.Case) *Finding {
 			continue
 		}
 		newer := c.Run.Steps.After(taken).Before(late).Where(func(s *trace.Step) bool {
-			return s.Effective() && !s.With(late) && (s.Meets(late) || slices.ContainsFunc(c.Others, s.Concerns))
+			twin := s.Shape == late.Shape && s.Concerns(c.Record)
+			return s.Effective() && !s.With(late) && !twin && (s.Meets(late) || slices.ContainsFunc(c.Others, s.Concerns))
 		}).Last()
 		same := c.Steps.Like(late).Where((*trace.Step).Effective).First()
 		if newer != nil && (same == late || c.Is(props.KindStale) || !adds(c, same, late)) {

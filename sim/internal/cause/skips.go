@@ -17,7 +17,7 @@ func markerFirst(c *trace.Case) *Finding {
 		return nil
 	}
 	if l.relayed && l.early() {
-		return found(trace.Steps{l.done, l.write}, "%s marks the record as sent before %s has succeeded, so no relay sends it again.",
+		return found(trace.Steps{l.done, l.write}, "%s marks the record before %s has succeeded, so nothing takes it up again.",
 			l.done.Name(), l.write.Name())
 	}
 	left, finds := l.skipped()
@@ -44,7 +44,8 @@ func dualWrite(c *trace.Case) *Finding {
 		"the first write, and skips the second.", left.Name(), l.write.Name())
 }
 
-// storesData reports whether the record has stored more than a marker: a value of its own beside its ID, or two rows.
+// storesData reports whether the record has stored more than a marker: a value of its own beside its ID, its ID under
+// another key, or two rows.
 func (l *loss) storesData() bool {
 	values := make(map[string]bool)
 	for _, value := range l.Fields {
@@ -63,7 +64,7 @@ func (l *loss) storesData() bool {
 				return true
 			}
 		}
-		return false
+		return row.ID != "" && row.Key != "" && !strings.Contains(row.Key, l.OwnID())
 	})
 }
 

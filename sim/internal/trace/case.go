@@ -106,7 +106,7 @@ func (r *Run) typical(not *Record) (best *Record) {
 }
 
 // Missing returns the writes of the usual record that this one lacks. If there is no usual record, it returns the own
-// writes that have never had an effect. Those to a sink that the failure names come first.
+// writes that have never had an effect. For a loss, those to a sink that it names come first.
 func (c *Case) Missing() Steps {
 	has := c.Steps.Where((*Step).Effective)
 	missing := beyond(c.Usual.Steps.Where((*Step).Effective), has)
@@ -117,7 +117,10 @@ func (c *Case) Missing() Steps {
 			})
 		})
 	}
-	return c.namedFirst(missing)
+	if !c.Is(props.KindLost) {
+		return missing
+	}
+	return c.namedFirst(missing.Where(func(s *Step) bool { return s.Named || c.Names(s) }))
 }
 
 // data names what a write sends.

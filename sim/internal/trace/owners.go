@@ -16,6 +16,8 @@ type hand struct {
 	inTx   []*Record   // of its writes since the last end of a transaction
 	// did counts the steps of each shape since the delivery of a record. The shape "" counts all but chores.
 	did map[*Record]map[string]int
+	// leads has the shapes with which the work for a record has begun.
+	leads map[string]bool
 }
 
 // delivered is a record at a position, which may be in a topic for retries.
@@ -66,7 +68,7 @@ func (r *Run) follow(seen func(*Step, *hand)) {
 	for _, s := range r.Steps {
 		h := hands[s.Incarnation()]
 		if h == nil {
-			h = &hand{did: map[*Record]map[string]int{}}
+			h = &hand{did: map[*Record]map[string]int{}, leads: map[string]bool{}}
 			hands[s.Incarnation()] = h
 		}
 		switch s.Records, s.Named = nil, true; s.Role {
@@ -147,6 +149,10 @@ func (r *Run) work(s *Step, h *hand) {
 	if s.Op == model.SQL+"begin" {
 		h.inTx = nil
 	}
+	// An object or a row that is written again may still have the IDs of earlier records.
+	if fresh := only(s.Records, func(one *Record) bool { return h.holds(one) || !slices.ContainsFunc(one.Steps, s.Meets) }); len(fresh) > 0 {
+		s.Records = fresh
+	}
 	if s.Named = len(s.Records) > 0; !s.Named {
 		s.Records = r.infer(s, h)
 	}
@@ -164,6 +170,7 @@ func (r *Run) work(s *Step, h *hand) {
 	}
 	for _, one := range s.Records {
 		if did := h.did[one]; did != nil && s.Applied() {
+			h.leads[s.Shape] = h.leads[s.Shape] || did[""] == 0
 			did[s.Shape]++
 			did[""]++
 		}
@@ -172,22 +179,27 @@ func (r *Run) work(s *Step, h *hand) {
 
 // named returns the records whose IDs a step has.
 func (r *Run) named(s *Step) (all []*Record) {
-	add := func(ids string) {
-		for id := range strings.SplitSeq(ids, props.And) {
-			all = with(all, r.byID[id])
-		}
+	for _, id := range s.ids() {
+		all = with(all, r.byID[id])
 	}
+	return all
+}
+
+// Has reports whether a step has the ID of a record.
+func (s *Step) Has(one *Record) bool { return one.ID != "" && slices.Contains(s.ids(), one.ID) }
+
+func (s *Step) ids() (all []string) {
 	parts := s.Parts
 	if s.Part != nil {
 		parts = []model.Part{*s.Part}
 	}
 	for _, p := range parts {
 		for _, one := range p.Records {
-			add(one.ID)
+			all = append(all, strings.Split(one.ID, props.And)...)
 		}
 	}
 	for _, row := range s.Rows {
-		add(row.ID)
+		all = append(all, strings.Split(row.ID, props.And)...)
 	}
 	return all
 }
@@ -212,7 +224,7 @@ func (r *Run) infer(s *Step, h *hand) []*Record {
 	if byKey := only(held, s.hasKeyOf); len(byKey) > 0 {
 		held = byKey
 	}
-	if latest := only(held, isLatest); len(latest) > 0 && s.Role != Chore && (s.Role == Write || h.did[latest[0]][s.Shape] == 0) {
+	if latest := only(held, isLatest); len(latest) > 0 && s.Role != Chore && (!h.leads[s.Shape] || h.did[latest[0]][s.Shape] == 0) {
 		return latest
 	}
 	if len(held) == 0 {
@@ -223,6 +235,10 @@ func (r *Run) infer(s *Step, h *hand) []*Record {
 		shape = ""
 	}
 	return []*Record{slices.MinFunc(held, func(a, b *Record) int { return h.did[a][shape] - h.did[b][shape] })}
+}
+
+func (h *hand) holds(one *Record) bool {
+	return slices.ContainsFunc(h.open, func(d delivered) bool { return d.Record == one })
 }
 
 // early reports whether the work for a record began only after its commit, or has not begun.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
 // Run is a history, sorted by record.
@@ -49,6 +50,7 @@ func Of(h *model.History, hop props.Delivery) *Run {
 	r.readInput()
 	r.readSteps()
 	r.readChanges()
+	r.readTransactions()
 	r.findOwners()
 	return r
 }
@@ -62,6 +64,9 @@ func (r *Run) readInput() {
 		one := r.byID[id]                                       // an event that was sent twice has one story
 		if one == nil || one.Digest != e.Record.Digest {
 			one = &Record{Position: e.Position(), ID: id, Key: e.Record.Key, Digest: e.Record.Digest, Class: e.Record.Class}
+			if one.Digest == tap.Digest(nil) {
+				one.Class = model.InputTombstones
+			}
 			r.Records = append(r.Records, one)
 		}
 		if r.at[e.Position()], r.keys[one.Key] = one, one.Key != ""; id != "" && r.byID[id] == nil {
@@ -110,7 +115,7 @@ func (r *Run) readSteps() {
 func (r *Run) stepsOf(e *model.Event) Steps {
 	one := func(role Role) Steps { return Steps{{Event: e, Role: role}} }
 	switch e.Kind {
-	case model.Crash, model.Stop, model.Exit, model.Pause, model.Resume:
+	case model.Crash, model.Stop, model.Exit, model.Pause, model.Resume, model.Fault:
 		return one(Upset)
 	case model.Call:
 		return one(roleOf(e))
@@ -174,6 +179,25 @@ func (r *Run) wasAborted(s *Step) bool {
 	}
 	stored := log.At(s.answeredPart().Offset)
 	return stored != nil && stored.Kind == model.Aborted
+}
+
+// readTransactions finds the writes to fakes whose transaction is never committed.
+func (r *Run) readTransactions() {
+	open := make(map[model.Incarnation]Steps)
+	for _, s := range r.Steps.Where(func(s *Step) bool { return s.Server() == model.AllCalls && s.Applied() }) {
+		writes, begun := open[s.Incarnation()]
+		switch does := s.Meaning().Does; {
+		case does == model.BeginsTx:
+			open[s.Incarnation()] = writes
+		case does == model.CommitsTx || does == model.RollsBackTx:
+			for _, write := range writes {
+				write.aborted = does == model.RollsBackTx
+			}
+			delete(open, s.Incarnation())
+		case begun && s.Role == Write:
+			s.aborted, open[s.Incarnation()] = true, append(writes, s)
+		}
+	}
 }
 
 // readChanges gives each call to a database the rows that it has changed.

@@ -1,11 +1,15 @@
 package trace
 
 import (
+	"fmt"
 	"math"
+	"net/http"
 	"slices"
 	"strings"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
 // Role is what a [Step] does for a record.
@@ -19,7 +23,7 @@ const (
 	Write                // a Produce, or a call that is meant to change data
 	Seal                 // the commit of a transaction
 	Commit               // an offset above the record is committed, or its HTTP request is answered
-	Upset                // a process is killed, stopped or paused, ends, or leaves its group
+	Upset                // a process is killed, stopped or paused, meets another fault, ends, or leaves its group
 )
 
 // Step is a request or call with its response, or another event of a process. A request to Kafka has one step for each
@@ -38,7 +42,7 @@ type Step struct {
 	// Shape is the same for steps that do the same for different records, such as "INSERT orders".
 	Shape string
 
-	aborted bool // its transaction in Kafka was
+	aborted bool // its transaction in Kafka or in a fake was not committed
 	dropped bool // the server knew its idempotency key
 }
 
@@ -60,7 +64,7 @@ func (c *Change) Fields() map[string]string {
 func (c *Change) ids() []string {
 	for ; c != nil; c = c.Before {
 		if len(c.Rows) > 0 {
-			return strings.Split(c.Rows[0].ID, "+")
+			return strings.Split(c.Rows[0].ID, props.And)
 		}
 	}
 	return nil
@@ -81,6 +85,9 @@ func (s *Step) Refusal() string {
 		return ""
 	case r.Err == "" && (s.Op == model.HTTP || s.OfHTTPRequest()) && r.Note >= "4":
 		return r.Note
+	case s.Op == model.HTTP && s.Outcome == model.NotDone && r.Outcome == model.NotDone: // a fault has answered
+		status := (&tap.Refused{Code: r.Err}).Status()
+		return fmt.Sprint(status, " ", http.StatusText(status))
 	}
 	return r.Err
 }
@@ -131,7 +138,8 @@ func (s *Step) Effective() bool {
 	if s.Stored {
 		return len(s.Changes) > 0
 	}
-	return s.Role == Write && s.Applied() && !s.aborted && !s.dropped
+	redirected := s.Op == model.HTTP && s.Response != nil && s.Response.Meaning().Does == model.Reads
+	return s.Role == Write && s.Applied() && !s.aborted && !s.dropped && !redirected
 }
 
 // Ended returns the Seq of the response, or a larger number than any if there is none.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/rows"
+	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
 // OwnID returns the ID in the form that the program has got, such as a UUID.
@@ -60,15 +61,19 @@ func (s *Step) Name() string {
 	case database == model.SQL:
 		return s.Command()
 	}
-	return strings.TrimSpace(s.Op + " " + cmp.Or(s.Key, s.Sink))
+	return strings.Join(slices.Compact(strings.Fields(s.Op+" "+cmp.Or(s.Key, s.Sink))), " ")
 }
 
 // Statement is Name, but with the text of a statement in SQL.
 func (s *Step) Statement() string {
-	if model.DatabaseOf(s.Op) == model.SQL && s.Sink != "" && s.Key != "" {
-		return s.Key
+	const kept = 100 // letters of a statement in a history
+	switch {
+	case model.DatabaseOf(s.Op) != model.SQL || s.Sink == "" || s.Key == "":
+		return s.Name()
+	case len(s.Key) >= kept:
+		return s.Key[:strings.LastIndex(s.Key, " ")+1] + "..."
 	}
-	return s.Name()
+	return s.Key
 }
 
 func (s *Step) upset() string {
@@ -83,6 +88,11 @@ func (s *Step) upset() string {
 		return "goes on after the pause"
 	case model.Exit:
 		return "exits"
+	case model.Fault:
+		if f, err := schedule.ParseFault(s.Note); err == nil {
+			return "the test " + f.Sentence()
+		}
+		return "fault: " + s.Note
 	}
 	return "leaves its group"
 }
@@ -119,7 +129,7 @@ func (s *Step) success() string {
 	r := s.Response
 	switch count := rowCount.FindStringSubmatch(r.Note); {
 	case s.aborted:
-		return "aborted later"
+		return "never committed"
 	case s.dropped:
 		return "ignored, its key is known"
 	case s.Op == model.HTTP:
@@ -127,7 +137,7 @@ func (s *Step) success() string {
 	case r.Err != "":
 		return "not found"
 	case count != nil && s.Stored && r.LSN != "" && !s.Effective():
-		return Count(count[1], "row") + ", never committed"
+		return Count(count[1], "row") + ", not kept"
 	case count != nil:
 		return Count(count[1], "row")
 	case s.Stored && s.Role == Write && !s.Effective():
