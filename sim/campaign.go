@@ -1,10 +1,7 @@
 package sim
 
 import (
-	"errors"
-	"fmt"
 	"math"
-	"slices"
 	"testing"
 	"time"
 
@@ -32,7 +29,8 @@ type Campaign struct {
 	Schedules int
 	// Progress, if set, is called after every run with the report so far. If it returns false, the campaign ends.
 	Progress func(*Report) bool
-	// KeepGoing fills the table even after a failure. The report has the first failure.
+	// KeepGoing fills the table even after a failure. The report has all Problems. Its Failure is that of a saved
+	// schedule, or else the likeliest one of the first problem.
 	KeepGoing bool
 	// Part is for campaigns that share their work. Default: the whole.
 	Part CampaignPart
@@ -44,6 +42,8 @@ type Campaign struct {
 	Shard shard.Shard
 	// Saved are played first. In a simulation, [Search] follows for each that holds with another digest than it records.
 	Saved []Saved
+	// First are tried before the table, but not with KeepGoing, For or Shard. If they hold, they change nothing.
+	First FailedCells
 	// Replay, if set, is played instead of all else.
 	Replay *Saved
 
@@ -108,7 +108,9 @@ func (r *hunt) savedAndNew() error {
 		if err := r.tableAndDraws(); err != nil || r.found == nil {
 			return err
 		}
+		r.preferLikeliest()
 		r.report.Failure.Table = r.report.Table
+		r.backlogAlone()
 		return r.shrink()
 	}
 	if r.KeepGoing {
@@ -125,6 +127,7 @@ func (r *hunt) tableAndDraws() error {
 		return err
 	}
 	if r.plan != nil {
+		r.failedFirst()
 		r.fillTable()
 	}
 	switch {
@@ -197,6 +200,10 @@ type hunt struct {
 	shown       *Result // the run of best, if runs are not exact
 	// postponed is the first loss by acks=1. It would hide other mistakes, so it counts only if there are none.
 	postponed *Failure
+
+	backlogHeld bool                        // in a run without faults
+	symptoms    []symptom                   // the likeliest first
+	compared    map[string][]*model.History // runs without faults, by seed and input
 }
 
 // scouted is what the runs without faults have shown.
@@ -211,91 +218,6 @@ type scouted struct {
 func (r *hunt) schedule(seed uint64, faults []schedule.Fault) schedule.Schedule {
 	return schedule.Schedule{World: r.w.Name, Mutant: r.Mutant, Seed: seed, Faults: faults}
 }
-
-// scouts is how many runs without faults a campaign starts with. One is not enough, because its random input may
-// not cause all kinds of event.
-const scouts = 3
-
-// scout runs the world without faults and learns its boundary events. The runs
-// count as schedules, and may break a property like any other.
-func (r *hunt) scout() error {
-	var all model.History
-	for i := range uint64(scouts) {
-		if r.room() <= 0 || i > 0 && !r.runner.Exact {
-			break
-		}
-		s := r.schedule(r.Seed+i, nil)
-		res, err := r.play(s)
-		if err == nil && i == 0 && r.runner.Exact {
-			err = r.startsTwice(s, res)
-		}
-		if err != nil {
-			return err
-		}
-		r.crashes = res.crashes
-		if i == 0 && r.crew != nil {
-			r.origin = res.History.Digest() + fmt.Sprint(r.options(), r.inputs())
-			for _, p := range r.w.Properties {
-				r.origin += " " + p.Name
-			}
-		}
-		if i == 0 && r.EveryFault {
-			r.singles = r.ownSingles(res)
-		}
-		for _, e := range res.History.Events() {
-			all.Append(e)
-		}
-		r.report.Events = kinds(r.w.Alphabet(&all))
-		if r.judge(res, s) {
-			return nil
-		}
-		r.calm = append(r.calm, res.History)
-		if r.Part != DrawsOnly {
-			if r.plan == nil {
-				r.plan = r.newPlan()
-			}
-			r.plan.Learn(s, res.History)
-		}
-	}
-	r.alphabet = r.w.Alphabet(&all)
-	return nil
-}
-
-// kinds returns the kinds of boundary event, each once.
-func kinds(a schedule.Alphabet) []string {
-	var all []string
-	for _, seen := range a.Points {
-		all = append(all, string(seen.Kind)+" "+seen.Op)
-	}
-	slices.Sort(all)
-	return slices.Compact(all)
-}
-
-// startsTwice repeats a run without faults. Runs repeat exactly, so if a property breaks only the second time, the
-// program has kept something in the process. A real restart would lose it, so failures after a crash would not be
-// real.
-func (r *hunt) startsTwice(s schedule.Schedule, first *Result) error {
-	if len(first.Broken) > 0 {
-		return nil
-	}
-	res, err := r.play(s)
-	if err != nil || len(res.Broken) == 0 {
-		return err
-	}
-	why := res.Broken[0].Witness
-	for i := range res.History.Events() {
-		if e := &res.History.Events()[i]; e.Kind == model.Exit && e.Err != "" {
-			why = e.Proc + ": " + e.Err
-			break
-		}
-	}
-	return fmt.Errorf("world %s: %w (%s)", r.w.Name, ErrKeepsState, why)
-}
-
-// ErrKeepsState means that a program worked in a first run without faults, and broke a property when the same run
-// was repeated. [Campaign.Run] returns it, and tests fail with it.
-var ErrKeepsState = errors.New("a program cannot start twice in one process, since a package " +
-	"variable or a file keeps something: make that anew in Run")
 
 // judge counts a run, and reports whether it breaks a property that the campaign looks for.
 func (r *hunt) judge(res *Result, s schedule.Schedule) bool {

@@ -3,6 +3,7 @@ package sim
 import (
 	"cmp"
 	"fmt"
+	"os"
 	"path/filepath"
 	"strings"
 
@@ -32,11 +33,11 @@ type CellName struct {
 	Fault string `json:"fault"`
 }
 
-// SaveProblems writes the schedule of each problem into a folder that exists, and sets its File.
+// SaveProblems writes the schedule of each problem into a folder, and sets its File.
 func (r *Report) SaveProblems(dir string) error {
 	for i, p := range r.Problems {
 		path := fmt.Sprintf("%s-problem-%d%s", strings.TrimSuffix(schedulePath(dir, p.Schedule), schedule.Ending), i+1, schedule.Ending)
-		if err := p.Schedule.Save(path); err != nil {
+		if err := cmp.Or(os.MkdirAll(dir, 0o777), p.Schedule.Save(path)); err != nil {
 			return err
 		}
 		r.Problems[i].File = filepath.ToSlash(path)

@@ -68,10 +68,12 @@ func (r *hunt) keptForDraws() int {
 // enter puts a run into the table and the report.
 func (r *hunt) enter(t *aim.Trial, res *Result) {
 	h, s := res.History, t.Schedule
-	r.plan.Done(t, aim.Outcome{
-		History: h, Broken: Verdict(res.Broken), Unclaimed: Verdict(props.Judge(h, r.w.Measured)),
-		Unknown: r.w.doubtful(h) || r.w.uncompared(h),
-	})
+	cells := r.plan.Done(t, r.outcome(res))
+	if len(res.Broken) > 0 {
+		r.report.failed = append(r.report.failed, t.Way())
+	} else if len(s.Faults) == 0 && s.Input == schedule.Backlog {
+		r.backlogHeld = true
+	}
 	r.report.Planned = r.report.Schedules + 1 + r.plan.Left()
 	if !r.runner.Exact { // for Progress. A simulation would spend too much of its time here
 		r.report.Table = r.plan.Table()
@@ -85,6 +87,15 @@ func (r *hunt) enter(t *aim.Trial, res *Result) {
 		}
 	default:
 		r.judge(res, s)
+	}
+	r.diagnose(res, s, cells)
+}
+
+func (r *hunt) outcome(res *Result) aim.Outcome {
+	h := res.History
+	return aim.Outcome{
+		History: h, Broken: Verdict(res.Broken), Unclaimed: Verdict(props.Judge(h, r.w.Measured)),
+		Unknown: r.w.doubtful(h) || r.w.uncompared(h),
 	}
 }
 

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"errors"
 	"flag"
 	"fmt"
 	"os"
@@ -34,7 +35,7 @@ func Schedules(n int) Option { return func(c *Campaign) { c.Schedules = n } }
 // flag -hopcheck.seed overrides it.
 func Seed(seed uint64) Option { return func(c *Campaign) { c.Seed = seed } }
 
-// KeepGoing fills the table even after a failure, as the flag -hopcheck.keep-going does.
+// KeepGoing fills the table even after a failure and lists all problems, as the flag -hopcheck.keep-going does.
 func KeepGoing() Option { return func(c *Campaign) { c.KeepGoing = true } }
 
 // Check runs a [Campaign] of world w. It fails t when a property breaks, with the smallest
@@ -58,7 +59,7 @@ func check(t testing.TB, w World, opts []Option) {
 	c.tally = w.tally()
 	c.helpIfAsked(tt)
 	c.saveShard(tt, nil)
-	c.Saved = loadSaved(tt, w)
+	c.Saved, c.First = loadSaved(tt, w), LoadFailedCells(pages, w.Name)
 	report, err := c.runOnCores(tt)
 	if err == nil && !report.Stopped && report.Failure == nil && c.facts(report).Gap() != "" && c.facts(report).Untestable == "" {
 		// The table may have left no room for the random faults that show what World.Sometimes requires.
@@ -76,6 +77,9 @@ func check(t testing.TB, w World, opts []Option) {
 	}
 	report.Conclusion = c.conclude(report)
 	c.saveShard(tt, report)
+	if err := errors.Join(report.SaveFailedCells(pages), report.SaveProblems(pages)); err != nil {
+		t.Logf("hopcheck: %v", err)
+	}
 	if f := report.Failure; f != nil {
 		saveReport(t, "broken: "+f.Property+". This must hold: "+f.Says, report)
 	} else {
@@ -107,7 +111,7 @@ func end(t testing.TB, w World, r *Report) {
 	questions := QuestionLines(r.Conclusion.Questions, nil)
 	switch r.Conclusion.Status {
 	case Broken:
-		failed(t, w, r.Failure)
+		failed(t, w, r)
 	case NotTested:
 		t.Fatalf("%s: %s%s", NotTested, r.Conclusion.Reason, questions)
 	case Held:
@@ -165,13 +169,17 @@ func frameOf(t testing.TB) *testing.T {
 }
 
 // failed saves the schedule of a failure, its history and its picture, and fails t with it.
-func failed(t testing.TB, w World, f *Failure) {
+func failed(t testing.TB, w World, r *Report) {
 	t.Helper()
+	f := r.Failure
 	path, err := keep(f)
 	if err != nil {
 		t.Fatalf("%s\nsaving the schedule: %v", f.Message("not saved"), err)
 	}
 	text := failureText(w, f, replayCommand(t.Name(), path))
+	if len(r.Problems) > 0 {
+		text = "\n" + r.ProblemsText(0, func(file string) string { return replayCommand(t.Name(), file) }) + "\none failure in detail:" + text
+	}
 	Summarize(t.Name(), strings.TrimSpace(text))
 	t.Fatal(text)
 }

@@ -36,6 +36,7 @@ func search(runner Runner, w World, s schedule.Schedule) (*Report, error) {
 			return nil, err
 		}
 		if r.judge(res, similar) {
+			r.backlogAlone()
 			if err := r.shrink(); err != nil {
 				return nil, err
 			}

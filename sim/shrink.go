@@ -53,17 +53,31 @@ func (r *hunt) shrinkInTime() {
 		}
 		s := r.best
 		s.Faults = faults
-		var res *Result
-		for range 2 { // a schedule that fails only by luck would not replay
-			if res, r.err = r.play(s); r.err != nil || len(r.broken(res)) == 0 {
-				return false
-			}
-		}
-		r.best, r.shown = s, res
-		return true
+		return r.adopt(s)
 	}, faultShrinks)
 	f := r.report.Failure
 	f.Schedule, f.Result, f.Broken, f.Says, f.Repeats = r.best, r.shown, r.broken(r.shown), r.w.says(f.Property), true
+}
+
+// adopt makes s the smallest schedule so far, if it breaks the property twice. One that fails only by luck would not replay.
+func (r *hunt) adopt(s schedule.Schedule) bool {
+	var res *Result
+	for range 2 {
+		if res, r.err = r.play(s); r.err != nil || len(r.broken(res)) == 0 {
+			return false
+		}
+	}
+	r.best, r.shown = s, res
+	return true
+}
+
+// backlogAlone tries whether a backlog breaks the property without faults. Many faults only let records pile up.
+func (r *hunt) backlogAlone() {
+	worth := r.runner.Exact || !r.backlogHeld && r.runner.ShrinkFor > 0
+	if s := r.best; worth && len(s.Faults) > 0 && slices.Contains(r.inputs(), schedule.Backlog) {
+		s.Faults, s.Only, s.Input = nil, nil, schedule.Backlog
+		r.adopt(s)
+	}
 }
 
 // says returns what a property requires.

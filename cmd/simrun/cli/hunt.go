@@ -108,7 +108,7 @@ func (p *program) conclude(
 		if s.found.Failure != nil {
 			var err error
 			r.File, err = s.save(o.out)
-			ranErr = errors.Join(ranErr, err)
+			ranErr = errors.Join(ranErr, err, s.found.SaveProblems(o.out))
 		}
 		lines = append(lines, r)
 	}
@@ -138,6 +138,9 @@ func (p *program) conclude(
 			if s.found.Failure != nil {
 				fmt.Fprintf(p.out, "\n%s%s", p.failure(s.found.Failure, p.replayLine(lines[i].File, o.events)),
 					pictureLine(lines[i].File))
+			}
+			if text := s.found.ProblemsText(screen.Width(), func(file string) string { return p.replayLine(file, o.events) }); text != "" {
+				fmt.Fprint(p.out, "\n", text)
 			}
 		}
 		fmt.Fprintf(p.out, "\n%s in %.1f s with %s, seed %d\n", p.totals(total), total.WallS,

@@ -72,6 +72,7 @@ type Trial struct {
 	goals    []goal
 	rank     [2]int // round and recipe
 	depth    int    // how many recipes it combines
+	via      []Cell // of the trials whose faults it has too
 }
 
 // goal is a cell for which a trial may count.
@@ -262,13 +263,15 @@ func (p *Plan) Next(pending []*Trial, n int) []*Trial {
 	return pending
 }
 
-// Done enters the run of a trial into the table, and plans trials for the new kinds of request in it.
-func (p *Plan) Done(t *Trial, o Outcome) {
+// Done enters the run of a trial into the table, and plans trials for the new kinds of request in it. It returns the
+// cells for which the run counts.
+func (p *Plan) Done(t *Trial, o Outcome) (met []Cell) {
 	p.queue = slices.DeleteFunc(p.queue, func(other *Trial) bool { return other == t })
 	steps := p.steps(o.History, t.depth == 1 && t.goals[0].recipe.column == rebalance)
 	for _, g := range t.goals {
 		if g.met(o.History, steps) {
 			g.row.cells[g.recipe.column].Add(t.Schedule, o.Broken, o.Unclaimed, o.Unknown)
+			met = append(met, g.cell())
 		} else if g.again != nil {
 			p.queue = append(p.queue, g.again)
 		}
@@ -276,6 +279,7 @@ func (p *Plan) Done(t *Trial, o Outcome) {
 	if len(o.Broken) == 0 {
 		p.expand(t, o.History, steps)
 	}
+	return met
 }
 
 // Table returns the table so far.

@@ -77,7 +77,7 @@ func (p *Plan) trial(a aiming, s *step) *Trial {
 		g.faults = faults[:1]
 	}
 	g.before = kindBefore(a.steps, g.at)
-	t := &Trial{Schedule: a.from.Schedule, goals: []goal{g}, rank: a.rank, depth: a.from.depth + 1}
+	t := &Trial{Schedule: a.from.Schedule, goals: []goal{g}, rank: a.rank, depth: a.from.depth + 1, via: a.from.Way().Cells}
 	t.Schedule.Faults = slices.Clone(t.Schedule.Faults)
 	for _, f := range faults {
 		replicas := []string{f.At.Proc}

@@ -1,0 +1,72 @@
+package aim
+
+import (
+	"slices"
+
+	"github.com/hopcheck/hopcheck/sim/schedule"
+)
+
+// Cell names a cell of the table.
+type Cell struct {
+	Row   string `json:"row"`
+	Fault string `json:"fault"`
+}
+
+func (g goal) cell() Cell { return Cell{g.row.name, g.recipe.column} }
+
+// Way says how a plan has come to a trial. Unlike a schedule, it still fits after the program has changed.
+type Way struct {
+	Input string `json:"input,omitempty"`
+	// Cells end with that of the trial. Those before it lead to its error path.
+	Cells []Cell `json:"cells,omitempty"`
+}
+
+// Way returns the way to a trial.
+func (t *Trial) Way() Way {
+	if len(t.goals) == 0 {
+		return Way{Input: t.Schedule.Input}
+	}
+	return Way{t.Schedule.Input, append(slices.Clone(t.via), t.goals[0].cell())}
+}
+
+// on reports whether a trial is on a way. So is the same fault on an error path after its end: a fix often adds a retry.
+func (t *Trial) on(w Way) bool {
+	if t.Schedule.Input != w.Input {
+		return false
+	}
+	if len(t.goals) == 0 || len(w.Cells) == 0 {
+		return len(t.goals) == 0
+	}
+	n := min(len(t.via), len(w.Cells))
+	return slices.Equal(t.via[:n], w.Cells[:n]) && slices.ContainsFunc(t.goals, func(g goal) bool {
+		if n < len(w.Cells) {
+			return g.cell() == w.Cells[n]
+		}
+		return g.recipe.column == w.Cells[n-1].Fault
+	})
+}
+
+// NextOn is [Plan.Next] for the trials that are on one of some ways.
+func (p *Plan) NextOn(ways []Way, pending []*Trial, n int) []*Trial {
+	some := Plan{queue: slices.DeleteFunc(slices.Clone(p.queue), func(t *Trial) bool { return !slices.ContainsFunc(ways, t.on) })}
+	return some.Next(pending, n)
+}
+
+// byLikelihood has the kinds of fault, those first that production has most often. "final" is an error that a retry
+// does not cure. A failing leader is last, so that a loss by acks=1 hides no other mistake.
+var byLikelihood = []string{
+	"crash", "down", "outage", "stop", "deploy", "database", "evict", "pause", "delay", "lose", "error", "change", "final", "leader",
+}
+
+// Rarity orders schedules: by their least likely fault, and then by the number of their faults.
+func Rarity(s schedule.Schedule) []int {
+	rarest := -1
+	for _, f := range s.Faults {
+		kind := f.Verb
+		if finals := schedule.Finals(f.At); kind == "error" && (f.Rejects() || slices.Contains(finals[:], f.Action.Code)) {
+			kind = "final"
+		}
+		rarest = max(rarest, slices.Index(byLikelihood, kind))
+	}
+	return []int{rarest, len(s.Faults)}
+}
