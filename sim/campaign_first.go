@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"io/fs"
+	"math"
 	"os"
 	"path/filepath"
 
@@ -54,7 +55,7 @@ const firstRuns, firstRealRuns = 40, 12
 // failedFirst tries the cells of Campaign.First, in a plan of their own. If they hold, their runs do not count: the
 // order of runs decides what a plan tries, and what a limit cuts off.
 func (r *hunt) failedFirst() {
-	if len(r.First.ways) == 0 || r.KeepGoing || r.For > 0 || r.Shard.Of() > 1 {
+	if len(r.First.ways) == 0 || r.KeepGoing || r.For > 0 || r.Schedules == math.MaxInt || r.Shard.Of() > 1 {
 		return
 	}
 	plan, left := r.newPlan(), firstRealRuns

@@ -63,6 +63,9 @@ func (r *Report) ProblemsText(columns int, replay func(file string) string) stri
 		}
 		b.WriteString(line + "\n")
 	}
+	if r.Table == nil || r.Table.Left > 0 {
+		b.WriteString("at least ")
+	}
 	fmt.Fprintf(&b, "%s:\n", count(len(r.Problems), "problem"))
 	for i, p := range r.Problems {
 		fmt.Fprintf(&b, "\n%d. %s\n", i+1, model.Printable(p.title()))

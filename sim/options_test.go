@@ -104,6 +104,9 @@ func TestOptionKeepGoing(t *testing.T) {
 		goes.report.Schedules <= stops.report.Schedules {
 		t.Errorf("want a whole table only with the option:\n%s\nwithout it:\n%s", goes.out, stops.out)
 	}
+	if p := goes.report.Problems; len(p) != 1 || stops.report.Problems != nil || !strings.Contains(goes.out, "-hopcheck.replay "+p[0].File+"\n") {
+		t.Errorf("want one problem with a file, only with the option:\n%s", goes.out)
+	}
 	if got, want := goes.report.Failure.Schedule.String(), stops.report.Failure.Schedule.String(); got != want {
 		t.Errorf("it reports\n%swant the first failure:\n%s", got, want)
 	}

@@ -76,7 +76,9 @@ func (r *hunt) backlogAlone() {
 	worth := r.runner.Exact || !r.backlogHeld && r.runner.ShrinkFor > 0
 	if s := r.best; worth && len(s.Faults) > 0 && slices.Contains(r.inputs(), schedule.Backlog) {
 		s.Faults, s.Only, s.Input = nil, nil, schedule.Backlog
-		r.adopt(s)
+		if r.adopt(s) {
+			r.report.failed = append(r.report.failed, aim.Way{Input: s.Input})
+		}
 	}
 }
 

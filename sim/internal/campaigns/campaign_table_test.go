@@ -160,7 +160,7 @@ func TestKeepGoing(t *testing.T) {
 	short, whole := campaignOf(t, h, sim.Campaign{Seed: 1}), campaignOf(t, h, sim.Campaign{Seed: 1, KeepGoing: true})
 	verdict := func(r *sim.Report, column string) string { return r.Table.Cell("POST api:80/labels", column).Verdict }
 	if verdict(short, "down") != cover.NotTried || verdict(whole, "down") != "LOST" || verdict(whole, "paused") != cover.NotTried ||
-		short.Table.Left == 0 || whole.Table.Left > 0 || short.Failure.Nth != whole.Failure.Nth {
+		short.Table.Left == 0 || whole.Table.Left > 0 || short.Failure.Found.Faults[0].Verb != "error" || whole.Failure.Found.Faults[0].Verb != "down" {
 		t.Errorf("without the option:\n%swith it:\n%s", short.Table, whole.Table)
 	}
 	w, err := h.World(t)
