@@ -14,7 +14,7 @@ import (
 )
 
 // FailedCells are the cells of the table in which an earlier campaign has failed: see Campaign.First.
-type FailedCells struct{ ways []aim.Way }
+type FailedCells []aim.Way
 
 func failedCellsPath(dir, world string) string { return filepath.Join(dir, world+".failed-cells") }
 
@@ -24,10 +24,10 @@ func LoadFailedCells(dir, world string) (c FailedCells) {
 	const mostBytes = 1 << 20
 	path := failedCellsPath(dir, world)
 	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() || info.Size() > mostBytes {
-		return FailedCells{}
+		return nil
 	}
-	if text, err := os.ReadFile(path); err != nil || json.Unmarshal(text, &c.ways) != nil {
-		return FailedCells{}
+	if text, err := os.ReadFile(path); err != nil || json.Unmarshal(text, &c) != nil {
+		return nil
 	}
 	return c
 }
@@ -36,11 +36,11 @@ func LoadFailedCells(dir, world string) (c FailedCells) {
 // Otherwise, as after the failure of a saved schedule, the file stays. Do not call it for a replay.
 func (r *Report) SaveFailedCells(dir string) error {
 	switch path := failedCellsPath(dir, r.World); {
-	case len(r.failed) > 0:
+	case len(r.FailedCells) > 0:
 		if err := os.MkdirAll(dir, 0o777); err != nil {
 			return err
 		}
-		return schedule.WriteFile(path, func(w io.Writer) error { return json.NewEncoder(w).Encode(r.failed) })
+		return schedule.WriteFile(path, func(w io.Writer) error { return json.NewEncoder(w).Encode(r.FailedCells) })
 	case r.Conclusion != nil && r.Conclusion.Status == Held:
 		if err := os.Remove(path); !errors.Is(err, fs.ErrNotExist) {
 			return err
@@ -55,7 +55,7 @@ const firstRuns, firstRealRuns = 40, 12
 // failedFirst tries the cells of Campaign.First, in a plan of their own. If they hold, their runs do not count: the
 // order of runs decides what a plan tries, and what a limit cuts off.
 func (r *hunt) failedFirst() {
-	if len(r.First.ways) == 0 || r.KeepGoing || r.For > 0 || r.Schedules == math.MaxInt || r.Shard.Of() > 1 {
+	if len(r.First) == 0 || r.KeepGoing || r.For > 0 || r.Schedules == math.MaxInt || r.Shard.Of() > 1 {
 		return
 	}
 	plan, left := r.newPlan(), firstRealRuns
@@ -67,7 +67,7 @@ func (r *hunt) failedFirst() {
 	}
 	var pending []*aim.Trial
 	for r.found == nil && r.room() > 0 {
-		if pending = plan.NextOn(r.First.ways, pending, min(left, max(r.runner.AtOnce, 1))); len(pending) == 0 {
+		if pending = plan.NextOn(r.First, pending, min(left, max(r.runner.AtOnce, 1))); len(pending) == 0 {
 			return
 		}
 		pending = r.playSome(pending, func(t *aim.Trial, res *Result) {

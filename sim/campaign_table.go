@@ -70,7 +70,7 @@ func (r *hunt) enter(t *aim.Trial, res *Result) {
 	h, s := res.History, t.Schedule
 	cells := r.plan.Done(t, r.outcome(res))
 	if len(res.Broken) > 0 {
-		r.report.failed = append(r.report.failed, t.Way())
+		r.report.FailedCells = append(r.report.FailedCells, t.Way())
 	} else if len(s.Faults) == 0 && s.Input == schedule.Backlog {
 		r.backlogHeld = true
 	}

@@ -6,7 +6,6 @@ import (
 
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/cover"
-	"github.com/hopcheck/hopcheck/sim/internal/aim"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/story"
 )
@@ -53,8 +52,8 @@ type Report struct {
 	Saved []SavedResult `json:"saved,omitempty"`
 	// Conclusion is set when a campaign has ended.
 	Conclusion *Conclusion `json:"conclusion,omitempty"`
-
-	failed []aim.Way // for SaveFailedCells
+	// FailedCells is for Campaign.First of the next campaign.
+	FailedCells FailedCells `json:"-"`
 }
 
 // Counterexample is a run that breaks a property: the one with the fewest faults so far.

@@ -77,7 +77,7 @@ func (r *hunt) backlogAlone() {
 	if s := r.best; worth && len(s.Faults) > 0 && slices.Contains(r.inputs(), schedule.Backlog) {
 		s.Faults, s.Only, s.Input = nil, nil, schedule.Backlog
 		if r.adopt(s) {
-			r.report.failed = append(r.report.failed, aim.Way{Input: s.Input})
+			r.report.FailedCells = append(r.report.FailedCells, aim.Way{Input: s.Input})
 		}
 	}
 }

@@ -68,19 +68,13 @@ func (c carelessSarama) run(ctx context.Context) (err error) {
 
 func carelessTransactions(ctx context.Context) error {
 	s, err := kgo.NewGroupTransactSession(kgo.ConsumerGroup("g"), kgo.ConsumeTopics("in"), kgo.TransactionalID("t"))
-	if err != nil {
-		return err
-	}
-	committed := true
-	for ctx.Err() == nil {
+	for err == nil && ctx.Err() == nil {
 		records := s.PollFetches(ctx).Records()
 		_ = s.Begin()
 		for _, r := range records {
-			if committed {
-				s.Produce(ctx, &kgo.Record{Topic: "out", Value: r.Value}, nil)
-			}
+			s.Produce(ctx, &kgo.Record{Topic: "out", Value: r.Value}, nil)
 		}
-		committed, err = s.End(ctx, kgo.TryCommit)
+		_, err = s.End(context.WithoutCancel(ctx), kgo.TryCommit)
 	}
 	return err
 }
