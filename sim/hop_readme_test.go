@@ -3,6 +3,7 @@ package sim
 import (
 	"context"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -56,9 +57,10 @@ func TestBill(t *testing.T) {
 	}
 	got := strings.Replace(failureText(w, r.Failure, "go test -run '^TestBill$' . -hopcheck.replay "+
 		"testdata/schedules/TestBill-1.schedule"), versions(), "VERSIONS", 1)
-	summary, rest, _ := strings.Cut(got, "what happened (")
+	// In the README, the program is in a file of its own.
+	got = regexp.MustCompile(`hop_readme_test.go:\d+`).ReplaceAllString(got, "bill_test.go")
+	summary, end, _ := strings.Cut(got, "\nwhat happened")
 	said, _, _ := strings.Cut(summary, "\nschedule ")
-	end := rest[strings.Index(rest, "replay: "):]
 	for path, want := range map[string]string{"../README.md": said + end, "../docs/failures.md": summary + end} {
 		for line := range strings.Lines(want) {
 			// Versions change, and so does the digest of what they do.

@@ -25,7 +25,7 @@ type entry struct {
 func (t teller) column(steps trace.Steps, one *trace.Record) (all []entry) {
 	seen, errors, proc, echoing := make(map[string]bool), make(map[string]bool), "", false
 	content := func(s *trace.Step) string { return s.Name() + s.Result() + t.details(s, one) }
-	final := one.Unresolved().First()
+	final := one.Unresolved().Where(func(s *trace.Step) bool { return !s.Applied() }).First()
 	for _, s := range steps {
 		marked, last := one == t.Record && slices.Contains(t.shows, s), len(all)-1
 		switch {

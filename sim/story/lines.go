@@ -3,6 +3,7 @@ package story
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/internal/trace"
@@ -79,11 +80,11 @@ func (t teller) line(usual, here *entry) (line Line, differs bool) {
 	case here != nil && here.Step == nil:
 		line.Here = here.String()
 	case here != nil:
-		line.Here, line.Marked, line.Seq, line.Source = here.String(), here.marked, here.Seq, here.Source
+		line.Here, line.Marked, line.Seq, line.Source = here.String(), here.marked, here.Seq, t.source(here.Step)
 		own := here.Role == trace.Upset || here.Concerns(t.Record)
 		differs = own && (usual == nil || usual.Result() != here.Result() || usual.times != here.times)
 	case usual.Step != nil && t.lacks(usual.Step):
-		line.Here, line.Marked, line.Source = "(no "+usual.Name()+")", slices.Contains(t.shows, usual.Step), usual.Source
+		line.Here, line.Marked, line.Source = "(no "+usual.Name()+")", slices.Contains(t.shows, usual.Step), t.source(usual.Step)
 		if usual.Role == trace.Delivery {
 			line.Here = "(never delivered)"
 		} else if usual.Role == trace.Commit && !usual.OfHTTPRequest() {
@@ -92,6 +93,21 @@ func (t teller) line(usual, here *entry) (line Line, differs bool) {
 		differs = true
 	}
 	return line, differs
+}
+
+// source returns the lines of code of a step. It leaves out those of a helper through which other steps go too.
+func (t teller) source(s *trace.Step) string {
+	own, helpers := strings.Split(s.Source, caller), 0
+	for _, other := range slices.Concat(t.Steps, t.Usual.Steps) {
+		lines, shared := strings.Split(other.Source, caller), 0
+		for shared < min(len(own), len(lines)) && own[shared] == lines[shared] {
+			shared++
+		}
+		if other.Shape != s.Shape && shared < len(own) {
+			helpers = max(helpers, shared)
+		}
+	}
+	return strings.Join(own[helpers:], caller)
 }
 
 // lacks reports whether the record surely has a usual step less often. A step without an ID may have been taken for another
@@ -111,7 +127,7 @@ func (t teller) ending() (all []Line) {
 	if len(t.Steps.In(trace.Delivery)) == 0 && len(t.Usual.Steps) == 0 {
 		all = append(all, Line{Here: "(never delivered)", Marked: true})
 	}
-	if end := t.Run.Unfinished(); t.Stuck() && end != nil && end.Source != "" && end.Source != model.Background {
+	if end := t.Run.Unfinished; t.Stuck() && end != nil && end.Source != "" && end.Source != model.Background {
 		all = append(all, Line{Here: "at the end, the program waits at " + end.Source, Seq: end.Seq})
 	}
 	holds := func(run *trace.Run) string {

@@ -53,7 +53,7 @@ func (t teller) upsets(steps trace.Steps) trace.Steps {
 	if t.Stuck() || len(t.Missing()) > 0 { // the end of a process explains why no more steps come
 		end = int64(t.Run.History.Len())
 	}
-	if over := t.Run.Unfinished(); over != nil {
+	if over := t.Run.Unfinished; over != nil {
 		end = min(end, over.Seq)
 	}
 	exits := func(s *trace.Step) bool { return s.Kind == model.Exit && s.Seq < end }

@@ -97,8 +97,8 @@ func beside(c *trace.Case) string {
 		return ""
 	case !c.Same:
 		return "another record"
-	case !c.Run.Faulty():
-		return "at the usual pace"
+	case !c.Run.Faulty:
+		return "at another pace"
 	}
 	return "without faults"
 }

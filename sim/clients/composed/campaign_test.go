@@ -75,16 +75,21 @@ var mistakes = map[string]func(*program) bool{
 	},
 }
 
+// wrongProgram returns a program with sinks, and the name of its mistake.
+func wrongProgram(number int) (p program, mistake string) {
+	mistake = names(mistakes)[number%len(mistakes)]
+	for try, fits := 1, false; !fits; try++ {
+		p = programs(number/len(mistakes)%2 == 1).Example(seed(number, -try)).mended()
+		fits = mistakes[mistake](&p)
+	}
+	return p, mistake
+}
+
 // TestMistakesAreCaught wants the table alone to show a loss that the count confirms, whatever the seed.
 func TestMistakesAreCaught(t *testing.T) {
 	for number := range *wrongFlag {
-		name := names(mistakes)[number%len(mistakes)]
+		p, name := wrongProgram(number)
 		t.Run(fmt.Sprint(number, " ", name), func(t *testing.T) {
-			var p program
-			for try, fits := 1, false; !fits; try++ {
-				p = programs(number/len(mistakes)%2 == 1).Example(seed(number, -try)).mended()
-				fits = mistakes[name](&p)
-			}
 			l := newLedger()
 			w := worldOf(t, p, l)
 			for n := range *seedsFlag {

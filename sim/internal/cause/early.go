@@ -80,7 +80,7 @@ func noWait(c *trace.Case) *Finding {
 	}
 	f := found(trace.Steps{l.done, try}, "The program does not wait for the result of %s, so %s although that write has not succeeded.",
 		l.write.Name(), l.isDone())
-	if !l.done.OfHTTPRequest() && l.automatic() {
+	if !l.done.OfHTTPRequest() && (l.automatic() || !l.sendsInBackground()) {
 		f.Or = CommitsFirst
 	}
 	return f

@@ -30,7 +30,7 @@ func poison(c *trace.Case) *Finding {
 	for _, delivery := range c.Steps.In(trace.Delivery) {
 		exits = append(exits, c.Upsets(delivery).Where(func(s *trace.Step) bool { return s.Kind == model.Exit && s.Err != "" })...)
 	}
-	othersPass := !c.Run.Faulty() && c.Usual.Done() != nil
+	othersPass := !c.Run.Faulty && c.Usual.Done() != nil
 	if exits = slices.Compact(exits); len(exits) < often || len(failed) > 0 || c.Class == "" && !othersPass {
 		return nil
 	}
@@ -41,7 +41,7 @@ func poison(c *trace.Case) *Finding {
 const silence = 15 * time.Second
 
 func stops(c *trace.Case) *Finding {
-	last, end := c.Steps.Last(), c.Run.Unfinished()
+	last, end := c.Steps.Last(), c.Run.Unfinished
 	if !c.Stuck() || end == nil || c.Topic == model.HTTPRequests {
 		return nil
 	}

@@ -10,7 +10,7 @@ import (
 // How much a history keeps of what programs print.
 const (
 	printedLines   = 1000 // of all lives together
-	printedColumns = 300
+	printedColumns = 2000 // enough for a line of JSON
 )
 
 // prints puts the output of a process into the history.

@@ -61,7 +61,7 @@ func (c *Case) OfState() bool {
 func (c Case) about(one *Record) *Case {
 	c.Record = one
 	for _, calm := range c.Calm {
-		if twin := calm.twinOf(one); twin != nil && len(twin.Steps) > 0 {
+		if twin := calm.twinOf(one); twin != nil && c.wentWell(twin, calm) {
 			c.Usual, c.UsualRun, c.Same = twin, calm, true
 			return &c
 		}
@@ -73,6 +73,15 @@ func (c Case) about(one *Record) *Case {
 	}
 	c.Usual = new(Record)
 	return &c
+}
+
+// wentWell reports whether the same record in another run is worth a comparison. A failure that needs no fault may be in
+// that run too.
+func (c *Case) wentWell(twin *Record, in *Run) bool {
+	if len(twin.Steps) == 0 || in.Unfinished != nil && twin.Done() == nil {
+		return false
+	}
+	return c.Run.Faulty || !c.Is(props.KindLost) || len(beyond(twin.Steps.Where((*Step).Effective), c.Steps.Where((*Step).Effective))) > 0
 }
 
 // twinOf returns the record with the data of one of another run, or nil. Its ID may differ.

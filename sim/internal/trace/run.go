@@ -17,6 +17,9 @@ type Run struct {
 	Steps   Steps     // of all processes
 	// Polled are the shapes of the steps that the program also repeats while it has no record, as a relay does.
 	Polled map[string]bool
+	// Faulty says that a fault has struck. Unfinished is the alert that the input was not processed in time, or nil.
+	Faulty     bool
+	Unfinished *model.Event
 
 	audit model.Audited
 	byID  map[string]*Record
@@ -47,6 +50,8 @@ func Of(h *model.History, hop props.Delivery) *Run {
 		History: h, Hop: hop, audit: model.Audit(h), Polled: map[string]bool{},
 		byID: map[string]*Record{}, at: map[model.Position]*Record{}, keys: map[string]bool{},
 	}
+	r.Faulty = r.LastEvent(func(e *model.Event) bool { return e.Kind.Injected() }) != nil
+	r.Unfinished = r.LastEvent(func(e *model.Event) bool { return e.Kind == model.Alert && e.Proc == "" && e.Op == "not-drained" })
 	r.readInput()
 	r.readSteps()
 	r.readChanges()
@@ -228,11 +233,6 @@ func (r *Run) readChanges() {
 	}
 }
 
-// Unfinished returns the alert that the input was not processed in time, or nil.
-func (r *Run) Unfinished() *model.Event {
-	return r.LastEvent(func(e *model.Event) bool { return e.Kind == model.Alert && e.Proc == "" && e.Op == "not-drained" })
-}
-
 // LastEvent returns the last event that fits, or nil.
 func (r *Run) LastEvent(fits func(*model.Event) bool) *model.Event {
 	for seq := int64(r.History.Len()); seq > 0; seq-- {
@@ -241,9 +241,4 @@ func (r *Run) LastEvent(fits func(*model.Event) bool) *model.Event {
 		}
 	}
 	return nil
-}
-
-// Faulty reports whether a fault has struck.
-func (r *Run) Faulty() bool {
-	return r.LastEvent(func(e *model.Event) bool { return e.Kind.Injected() }) != nil
 }

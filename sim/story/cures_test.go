@@ -1,0 +1,112 @@
+package story_test
+
+import (
+	"flag"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/internal/cause"
+	"github.com/hopcheck/hopcheck/sim/internal/effort"
+	"github.com/hopcheck/hopcheck/sim/postgres/server/servertest"
+)
+
+var schedulesFlag = flag.Int("cures.schedules", 10, "for how many new schedules a cured program must hold; 0: a whole campaign")
+
+// mistake is a wrong program. Its cures are words of the cure that Hopcheck prints for it.
+type mistake struct {
+	name, cause string
+	program     func(cure string) sim.Hop
+	cures       []string
+	says        string // a part of the story, with single blanks
+}
+
+var mistakes = []mistake{
+	{"wipes", cause.WipesAtStart, wipes, []string{"only if it is missing"}, "drop table if exists notes"},
+	{"keyed", cause.KeyCollides, keyed, []string{"the ID of the event", "topic, partition and offset"}, `"Idempotency-Key: offset-0" was used before`},
+	{"acks", cause.WeakAcks, acks, []string{"acks=all"}, "> Produce labels: acks=1, lost with no error"},
+	{"lingering", cause.NoFlush, lingering, []string{"flush the open writes", "Do not commit"}, "> gets SIGTERM"},
+	{"sendsAndCommits", cause.NoWait, sendsAndCommits, []string{"before you commit"}, "(background)"},
+	{"sendsAndAnswers", cause.NoWait, sendsAndAnswers, []string{"answer the request"}, "> answer: 200"},
+	{"commitsAndSends", cause.CommitsFirst, commitsAndSends, []string{"only after each write"}, "> (no Produce labels) programs_test.go:"},
+	{"triesThrice", cause.GivesUp, trying(3), []string{"exit without a commit", "write a dead letter"}, "fails 3 times"},
+	{"triesOnce", cause.GoesOn, trying(1), []string{"try again until it works", "exit without a commit", "write a dead letter"}, "> POST api:80/parcels: error 503"},
+	{"marksAndWeighs", cause.MarkerFirst, marksAndWeighs, []string{"in the same transaction"}, "> (no INSERT depots)"},
+	{"marksAndSends", cause.MarkerFirst, marksAndSends, []string{"after the work"}, "> SELECT inbox: 1 row"},
+	{"storesAndSends", cause.DualWrite, storesAndSends, []string{"also for a record that is known", "an outbox"}, "log: parcel 47"},
+	{"keepsLatest", cause.StaleWrite, keepsLatest, []string{"only if it is newer"}, "goes on after the pause"},
+	{"weighs", cause.NotIdempotent, weighs, []string{"store its ID in the same transaction"}, "at the end: grams="},
+	{"inserts", cause.NotIdempotent, inserts, []string{"skip a known ID"}, "error 23505"},
+	{"charges", cause.NotIdempotent, charges, []string{"idempotency key"}, "delivered again"},
+	{"copies", cause.NotIdempotent, copies, []string{"a Kafka transaction"}, "delivered again"},
+	{"weightless", cause.Poison, weightless, []string{"dead-letter topic"}, "more steps like these"},
+	{"outlives", cause.Stops, outlives, []string{"Exit the process"}, "the program waits at programs_test.go:"},
+}
+
+func run(t *testing.T, h sim.Hop, c sim.Campaign) *sim.Report {
+	t.Helper()
+	if h.Services != nil {
+		servertest.Need(t)
+	}
+	var err error
+	if c.World, err = h.World(t); err != nil {
+		t.Fatal(err)
+	}
+	c.Seed = 1
+	report, err := c.Run(t)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return report
+}
+
+// TestCures wants each wrong program to get its cause from a default campaign. With each cure, it must hold under the
+// schedule that has broken it, and under new ones.
+func TestCures(t *testing.T) {
+	for _, m := range mistakes {
+		t.Run(m.name, func(t *testing.T) {
+			effort.WholeOnly(t, "storesAndSends", "triesOnce", "outlives")
+			f := run(t, m.program(uncured), sim.Campaign{}).Failure
+			if f == nil {
+				t.Fatal("the wrong program holds")
+			}
+			text := f.Story.Text(200)
+			if t.Log("\n" + f.Story.Text(118)); f.Story == nil || f.Story.Cause == nil || f.Story.Cause.Name != m.cause {
+				t.Fatalf("want the cause %q for\n%s", m.cause, f.Schedule)
+			}
+			if !strings.Contains(strings.Join(strings.Fields(text), " "), m.says) {
+				t.Errorf("the story lacks %q", m.says)
+			}
+			f.Schedule.Digest = "" // no search around it
+			for _, cure := range m.cures {
+				if !strings.Contains(f.Story.Cause.Cure, cure) {
+					t.Errorf("the printed cure lacks %q", cure)
+				}
+				r := run(t, m.program(cure), sim.Campaign{Schedules: *schedulesFlag, Saved: []sim.Saved{{Schedule: f.Schedule}}})
+				if r.Failure != nil {
+					t.Errorf("with the cure %q:\n%s", cure, r.Failure.Message(""))
+				} else if end := r.Conclusion; end.Status != sim.Held || len(end.Questions) > 0 {
+					t.Errorf("with the cure %q: %+v", cure, end)
+				}
+			}
+		})
+	}
+}
+
+func TestEachCauseHasATestAndASection(t *testing.T) {
+	page, err := os.ReadFile("../../docs/causes.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range cause.All {
+		if !slices.ContainsFunc(mistakes, func(m mistake) bool { return m.cause == c.Name }) {
+			t.Errorf("no program has the mistake %q", c.Name)
+		}
+		_, section, _ := strings.Cut(string(page), "\n## "+strings.ToUpper(c.Name[:1])+c.Name[1:]+"\n")
+		if section, _, _ = strings.Cut(section, "\n## "); !strings.Contains(strings.Join(strings.Fields(section), " "), c.Cure) {
+			t.Errorf("docs/causes.md needs a section %q with this cure: %s", c.Name, c.Cure)
+		}
+	}
+}

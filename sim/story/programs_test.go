@@ -1,0 +1,340 @@
+package story_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"log"
+	"math/rand/v2"
+	"net/http"
+	"os"
+	"strings"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/internal/parcels"
+	"github.com/hopcheck/hopcheck/sim/postgres"
+)
+
+// Each function of this file returns a program with one mistake, or with the named cure for it.
+
+// uncured is the name of no cure.
+const uncured = ""
+
+// job handles one parcel.
+type job struct {
+	*parcels.Job
+	parcels.Parcel
+	db *pgx.Conn
+}
+
+// sql reports whether a statement has found or changed a row.
+func (j job) sql(statement string, args ...any) (some bool) {
+	j.Try(func() error {
+		tag, err := j.db.Exec(j.Ctx, statement, args...)
+		some = tag.RowsAffected() > 0
+		return err
+	})
+	return some
+}
+
+func (j job) label() { j.Label(j.Parcel) }
+
+func (j job) post(key ...string) { j.Request(http.MethodPost, "/parcels", j.ID, key...) }
+
+func (j job) park() { j.Send("orders-dlq", j.Depot, "%s", parcels.AsJSON(j.Parcel)) }
+
+func (j job) isNew() bool { return j.sql("insert into inbox values ($1) on conflict do nothing", j.ID) }
+
+func (j job) store() bool {
+	return j.sql("insert into parcels values ($1, $2) on conflict do nothing", j.ID, j.Grams)
+}
+
+func (j job) weigh() {
+	j.sql("insert into depots values ($1, $2) on conflict (name) do update set grams = depots.grams + $2", j.Depot, j.Grams)
+}
+
+func hopOf(run func(context.Context) error) sim.Hop {
+	return sim.Hop{Record: parcels.NewParcel, Records: 8, Run: run}
+}
+
+func each(do func(job), opts ...kgo.Opt) sim.Hop {
+	return hopOf(parcels.EachParcel(func(j *parcels.Job, p parcels.Parcel) { do(job{Job: j, Parcel: p}) }, opts...))
+}
+
+func posting(do func(job)) sim.Hop {
+	h := each(do)
+	h.Servers = map[string]http.Handler{"api:80": http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})}
+	return h
+}
+
+var tables = postgres.SQL(`create table inbox (id text primary key); create table outbox (id text primary key);
+	create table parcels (id text primary key, grams int check (grams > 0));
+	create table depots (name text primary key, grams int); create table latest (depot text primary key, id text, at bigint)`)
+
+// storing returns a program with a database. It runs some statements when it starts.
+func storing(do func(job), atStart ...string) sim.Hop {
+	h := hopOf(func(ctx context.Context) error {
+		db, err := pgx.Connect(ctx, "postgres://app@db/shop?sslmode=disable")
+		for i := 0; err == nil && i < len(atStart); i++ {
+			_, err = db.Exec(ctx, atStart[i])
+		}
+		if err != nil {
+			return err
+		}
+		return parcels.EachParcel(func(j *parcels.Job, p parcels.Parcel) { do(job{j, p, db}) })(ctx)
+	})
+	h.Services = []sim.Service{tables}
+	return h
+}
+
+func claiming(claim sim.Claim, h sim.Hop) sim.Hop {
+	h.Claims = []sim.Claim{claim}
+	return h
+}
+
+func wipes(cure string) sim.Hop {
+	start := []string{"drop table if exists notes", "create table if not exists notes (id text primary key)"}
+	if cure != uncured {
+		start = start[1:]
+	}
+	h := storing(func(j job) { j.sql("insert into notes values ($1) on conflict do nothing", j.ID) }, start...)
+	h.Replicas = 1
+	return h
+}
+
+func keyed(cure string) sim.Hop {
+	h := posting(nil)
+	h.Run = func(ctx context.Context) error {
+		return parcels.Consume(ctx, func(ctx context.Context, _ *kgo.Client, r *kgo.Record) error {
+			j, id := parcels.Job{Ctx: ctx}, strings.Split(string(r.Value), `"`)[3]
+			j.Request(http.MethodPost, "/parcels", id, map[string]string{
+				uncured: fmt.Sprint("offset-", r.Offset), "the ID of the event": id,
+				"topic, partition and offset": fmt.Sprintf("%s-%d-%d", r.Topic, r.Partition, r.Offset),
+			}[cure])
+			return j.Err
+		}, false)
+	}
+	return h
+}
+
+func acks(cure string) sim.Hop {
+	level := kgo.LeaderAck()
+	if cure != uncured {
+		level = kgo.AllISRAcks()
+	}
+	return each(job.label, kgo.DisableIdempotentWrite(), kgo.RequiredAcks(level))
+}
+
+// lingering gathers parcels for a second, and commits at shutdown too.
+func lingering(cure string) sim.Hop {
+	return hopOf(parcels.Polling(func(j *parcels.Job) {
+		select {
+		case <-time.After(time.Second):
+		case <-j.Ctx.Done():
+			if cure == "Do not commit" {
+				j.Err = j.Ctx.Err()
+			} else if j.Ctx = context.WithoutCancel(j.Ctx); cure == uncured {
+				return
+			}
+		}
+		for _, p := range j.Parcels {
+			j.Label(p)
+		}
+	}))
+}
+
+func sendsAndCommits(cure string) sim.Hop {
+	if cure != uncured {
+		return each(job.label)
+	}
+	return each(func(j job) { j.Client.Produce(j.Ctx, &kgo.Record{Topic: "labels", Value: []byte(j.ID)}, nil) })
+}
+
+func sendsAndAnswers(cure string) sim.Hop {
+	return sim.Hop{Request: "POST /parcels", Records: 8, Run: func(ctx context.Context) error {
+		client, err := kgo.NewClient(kgo.SeedBrokers("kafka:9092"), kgo.DefaultProduceTopic("labels"))
+		if err != nil {
+			return err
+		}
+		defer client.Close()
+		server := &http.Server{Addr: ":8080", Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			body, _ := io.ReadAll(r.Body)
+			if cure == uncured {
+				client.Produce(ctx, kgo.SliceRecord(body), nil)
+			} else if client.ProduceSync(ctx, kgo.SliceRecord(body)).FirstErr() != nil {
+				w.WriteHeader(http.StatusServiceUnavailable)
+			}
+		})}
+		context.AfterFunc(ctx, func() { _ = server.Close() })
+		return server.ListenAndServe()
+	}}
+}
+
+func commitsAndSends(cure string) sim.Hop {
+	return each(func(j job) {
+		if cure == uncured {
+			j.Commit()
+		}
+		j.label()
+	})
+}
+
+// trying returns programs that try a request so many times.
+func trying(times int) func(string) sim.Hop {
+	return func(cure string) sim.Hop {
+		return posting(func(j job) {
+			for try := 0; try < times || cure == "try again until it works" || j.Ctx.Err() != nil; try++ {
+				if j.Try(j.Ctx.Err); !j.Failed(func() { j.post() }) {
+					return
+				}
+				time.Sleep(time.Second)
+			}
+			switch cure {
+			case "exit without a commit":
+				j.Err = errors.New("no more tries")
+			case "write a dead letter":
+				j.park()
+			}
+		})
+	}
+}
+
+func marksAndWeighs(cure string) sim.Hop {
+	return claiming(sim.ExactlyOnce, storing(func(j job) {
+		if cure != uncured {
+			j.sql("begin")
+			defer j.sql("commit")
+		}
+		if j.isNew() {
+			j.weigh()
+		}
+	}))
+}
+
+func marksAndSends(cure string) sim.Hop {
+	return storing(func(j job) {
+		switch {
+		case j.sql("select from inbox where id = $1", j.ID):
+		case cure == uncured:
+			j.isNew()
+			j.label()
+		default:
+			j.label()
+			j.isNew()
+		}
+	})
+}
+
+func storesAndSends(cure string) sim.Hop {
+	if cure == "an outbox" {
+		return storing(func(j job) {
+			if j.sql("begin"); j.store() {
+				j.sql("insert into outbox values ($1)", j.ID)
+			}
+			if j.sql("commit"); j.sql("select from outbox where id = $1", j.ID) {
+				j.label()
+				j.sql("delete from outbox where id = $1", j.ID)
+			}
+		})
+	}
+	return storing(func(j job) {
+		if j.store() || cure != uncured {
+			j.label()
+		} else if j.Err == nil {
+			log.Printf("parcel %s is known", j.ID)
+		}
+	})
+}
+
+func keepsLatest(cure string) sim.Hop {
+	return claiming(sim.LatestWins, storing(func(j job) {
+		j.sql("insert into latest values ($1, $2, $3) on conflict (depot) do update set id = $2, at = $3 where $4 or latest.at < $3",
+			j.Depot, j.ID, j.At, cure == uncured)
+	}))
+}
+
+func weighs(cure string) sim.Hop {
+	if cure != uncured {
+		return marksAndWeighs(cure)
+	}
+	return claiming(sim.ExactlyOnce, storing(job.weigh))
+}
+
+func inserts(cure string) sim.Hop {
+	if cure != uncured {
+		return storing(func(j job) { j.store() })
+	}
+	return storing(func(j job) { j.sql("insert into parcels values ($1, $2)", j.ID, j.Grams) })
+}
+
+func charges(cure string) sim.Hop {
+	if cure != uncured {
+		return claiming(sim.ExactlyOnce, posting(func(j job) { j.post(j.ID) }))
+	}
+	return claiming(sim.ExactlyOnce, posting(func(j job) { j.post() }))
+}
+
+func copies(cure string) sim.Hop {
+	if cure == uncured {
+		return claiming(sim.ExactlyOnce, each(job.label))
+	}
+	return claiming(sim.ExactlyOnce, hopOf(func(ctx context.Context) error {
+		host, _ := os.Hostname()
+		s, err := kgo.NewGroupTransactSession(kgo.SeedBrokers("kafka:9092"), kgo.ConsumerGroup("billing"), kgo.ConsumeTopics("orders"),
+			kgo.TransactionalID(host), kgo.DefaultProduceTopic("labels"))
+		if err != nil {
+			return err
+		}
+		defer s.Close()
+		j := parcels.Job{}
+		for ctx.Err() == nil && j.Err == nil {
+			records := s.PollFetches(ctx).Records()
+			j.Try(s.Begin)
+			for _, r := range records {
+				j.Try(func() error { return s.ProduceSync(ctx, kgo.SliceRecord(r.Value)).FirstErr() })
+			}
+			j.Try(func() error {
+				_, err := s.End(ctx, kgo.TryCommit)
+				return err
+			})
+		}
+		return j.Err
+	}))
+}
+
+// weightless gets one parcel that its table refuses.
+func weightless(cure string) sim.Hop {
+	h := storing(func(j job) {
+		if j.store(); cure != uncured && strings.Contains(fmt.Sprint(j.Err), "23514") {
+			j.Err = nil
+			j.park()
+		}
+	})
+	h.Record = func(id string, rng *rand.Rand) sim.Input {
+		if strings.HasSuffix(id, "5") {
+			return sim.Input{Key: []byte("north"), Value: []byte(parcels.AsJSON(parcels.Parcel{ID: id}))}
+		}
+		return parcels.NewParcel(id, rng)
+	}
+	return h
+}
+
+// outlives has a process that goes on without its consumer, as one with a health check does.
+func outlives(cure string) sim.Hop {
+	h := each(job.label)
+	consume := h.Run
+	h.Replicas, h.Run = 1, func(ctx context.Context) error {
+		err := consume(ctx)
+		if cure == uncured {
+			log.Print("the consumer has stopped: ", err)
+			<-ctx.Done()
+		}
+		return err
+	}
+	return h
+}
