@@ -63,7 +63,7 @@ func (r *Report) ProblemsText(columns int, replay func(file string) string) stri
 		}
 		b.WriteString(line + "\n")
 	}
-	if r.Table == nil || r.Table.Left > 0 {
+	if r.Table == nil && r.Failure != nil || r.Table != nil && r.Table.Left > 0 {
 		b.WriteString("at least ")
 	}
 	fmt.Fprintf(&b, "%s:\n", count(len(r.Problems), "problem"))

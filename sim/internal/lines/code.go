@@ -55,8 +55,11 @@ func (c code) users(file string) bool {
 	if rest, ok := strings.CutPrefix(file, c.hopcheck); ok && !library.MatchString(rest) {
 		return !harness.MatchString(rest) || example.MatchString(rest)
 	}
+	if !strings.Contains(file, "/") { // the compiler or a line directive has made up the name
+		return false
+	}
 	if c.std != "" {
-		return !strings.HasPrefix(file, c.std) && !library.MatchString(file) && strings.Contains(file, "/")
+		return !strings.HasPrefix(file, c.std) && !library.MatchString(file)
 	}
 	if slices.ContainsFunc(c.own, func(module string) bool { return strings.HasPrefix(file, module+"@") }) {
 		return true

@@ -15,7 +15,7 @@ func TestWhichFilesAreTheUsers(t *testing.T) {
 		},
 		&trimmed: {
 			"shop/billing/a.go": "a.go", "shop/store/a.go": "store/a.go", "example.com/kit@v0.0.0/a.go": "kit/a.go", "./a.go": "a.go",
-			"net/http/a.go": "", "vendor/golang.org/x/net/a.go": "", "gorm.io/gorm@v1.2.3/a.go": "", hopcheck + "sim/a.go": "",
+			"hop.go": "", "net/http/a.go": "", "vendor/golang.org/x/net/a.go": "", "gorm.io/gorm@v1.2.3/a.go": "", hopcheck + "sim/a.go": "",
 		},
 	} {
 		for file, want := range names {
