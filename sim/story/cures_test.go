@@ -29,7 +29,7 @@ var mistakes = []mistake{
 	{"acks", cause.WeakAcks, acks, []string{"acks=all"}, "> Produce labels: acks=1, lost with no error"},
 	{"lingering", cause.NoFlush, lingering, []string{"flush the open writes", "Do not commit"}, "> gets SIGTERM"},
 	{"sendsAndCommits", cause.NoWait, sendsAndCommits, []string{"before you commit"}, "(background)"},
-	{"sendsAndAnswers", cause.NoWait, sendsAndAnswers, []string{"answer the request"}, "> answer: 200"},
+	{"sendsAndAnswers", cause.NoWait, sendsAndAnswers, []string{"answer the request"}, "POST /parcels comes"},
 	{"commitsAndSends", cause.CommitsFirst, commitsAndSends, []string{"only after each write"}, "> (no Produce labels) programs_test.go:"},
 	{"triesThrice", cause.GivesUp, trying(3), []string{"exit without a commit", "write a dead letter"}, "fails 3 times"},
 	{"triesOnce", cause.GoesOn, trying(1), []string{"try again until it works", "exit without a commit", "write a dead letter"}, "> POST api:80/parcels: error 503"},

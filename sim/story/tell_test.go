@@ -20,7 +20,7 @@ func history(t *testing.T, events ...string) *model.History {
 	if err != nil {
 		t.Fatal(err)
 	}
-	h.Append(props.Delivery{Topic: "in", Group: "g"}.Note(h))
+	h.Append(props.Delivery{Topic: "in", Group: "g", Reference: new(props.Reference)}.Note(h))
 	return h
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/story"
 )
 
 var (
@@ -89,10 +90,22 @@ func (tr trial) play(t *testing.T, p program) iter.Seq[played] {
 				t.Errorf("no verdict: %v\n%s", err, about(run))
 				return
 			}
+			checkStory(t, res, calm, about(run))
 			if !yield(played{res, l.outcome(res.History), w, about(run)}) {
 				return
 			}
 		}
+	}
+}
+
+// checkStory wants a short story for a failure with any faults, even though it is not shrunk.
+func checkStory(t *testing.T, res, calm *sim.Result, about string) {
+	if len(res.Broken) == 0 {
+		return
+	}
+	s := story.Tell(res.History, res.Broken[0], calm.History)
+	if s == nil && res.Broken[0].Kind() == props.KindLost || s != nil && len(s.Lines) > 20 {
+		t.Errorf("%s\n%s%s", res.Broken[0].Witness, s.Text(118), about)
 	}
 }
 

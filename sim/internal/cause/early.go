@@ -70,7 +70,7 @@ func noWait(c *trace.Case) *Finding {
 	try := cmp.Or(l.tries.Last(), l.write)
 	unrelated := slices.ContainsFunc(l.errors(), func(s *trace.Step) bool { return s.Op != "Produce" })
 	switch {
-	case l.done.OfHTTPRequest() && l.early():
+	case l.done.OfHTTPRequest() && (l.early() || l.cutOff(l.ends(model.Crash))):
 	case l.write.Op != "Produce" || unrelated:
 		return nil
 	case !l.sendsInBackground() && (l.waiter() != "" || len(l.errors()) > 0 && !l.early() || !l.sendsSeveral()):
@@ -108,8 +108,12 @@ func (l *loss) waiter() string {
 // and then sends looks like one that sends in the background and then commits. But only the second one gets to a later
 // record in the meantime, or often begins its commit while the Produce is on the wire.
 func (l *loss) sendsInBackground() bool {
-	if source := l.waiter(); source != "" {
+	if source := l.waiter(); source != "" || l.done.OfHTTPRequest() {
 		return source == model.Background
+	}
+	// A line of the program commits, and it does so after the write was sent, unless that is held up.
+	if usual := l.Usual.Done(); usual != nil && l.write.Seq < usual.Seq && len(l.errors()) == 0 && l.done.Source != "" && !l.automatic() {
+		return true
 	}
 	during, all := 0, 0
 	for _, run := range append([]*trace.Run{l.Run}, l.Calm...) {

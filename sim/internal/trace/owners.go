@@ -94,12 +94,12 @@ func (r *Run) deliver(s *Step, h *hand) {
 		}
 	}
 	for _, got := range s.Part.Records {
-		at := model.Position{Topic: s.Part.Topic, Partition: s.Part.Partition, Offset: got.Offset}
+		at := position(s.Part.Topic, s.Part.Partition, got)
 		one := r.at[at]
 		if at.Topic != r.Hop.Topic {
 			one = r.byID[got.ID]
 		}
-		if one == nil || got.Offset < from {
+		if one == nil || at.Offset < from {
 			continue
 		}
 		if h.did[one] != nil {
@@ -112,7 +112,7 @@ func (r *Run) deliver(s *Step, h *hand) {
 func (r *Run) commit(s *Step, h *hand, passed map[*Record]bool) {
 	passes := func(at model.Position) bool {
 		if s.OfHTTPRequest() {
-			return at.Offset == s.Part.Records[0].Offset
+			return at == position(s.Part.Topic, 0, s.Part.Records[0])
 		}
 		return at.Topic == s.Part.Topic && at.Partition == s.Part.Partition && at.Offset < s.Part.Offset
 	}

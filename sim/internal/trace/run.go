@@ -2,6 +2,7 @@ package trace
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/hopcheck/hopcheck/model"
@@ -62,19 +63,20 @@ func Of(h *model.History, hop props.Delivery) *Run {
 
 func (r *Run) readInput() {
 	for e := range model.Inputs(r.History, r.Hop.Topic) {
-		if r.at[e.Position()] != nil {
+		at := position(e.Topic, e.Partition, *e.Record)
+		if r.at[at] != nil {
 			continue
 		}
 		id := slices.Max(strings.Split(e.Record.ID, props.And)) // it may refer to earlier records
 		one := r.byID[id]                                       // an event that was sent twice has one story
 		if one == nil || one.Digest != e.Record.Digest {
-			one = &Record{Position: e.Position(), ID: id, Key: e.Record.Key, Digest: e.Record.Digest, Class: e.Record.Class}
-			if one.Digest == tap.Digest(nil) {
+			one = &Record{Position: at, ID: id, Key: e.Record.Key, Digest: e.Record.Digest, Class: e.Record.Class}
+			if one.Digest == tap.Digest(nil) && at.Topic != model.HTTPRequests {
 				one.Class = model.InputTombstones
 			}
 			r.Records = append(r.Records, one)
 		}
-		if r.at[e.Position()], r.keys[one.Key] = one, one.Key != ""; id != "" && r.byID[id] == nil {
+		if r.at[at], r.keys[one.Key] = one, one.Key != ""; id != "" && r.byID[id] == nil {
 			r.byID[id] = one
 		}
 	}
@@ -86,6 +88,15 @@ func (r *Run) readInput() {
 			}
 		}
 	}
+}
+
+// position returns where a record is. An HTTP request has its ID for an offset.
+func position(topic string, partition int32, one model.Record) model.Position {
+	if topic == model.HTTPRequests {
+		id, _ := strconv.ParseInt(one.ID, 10, 64) // it only names the request
+		return model.Position{Topic: topic, Offset: id}
+	}
+	return model.Position{Topic: topic, Partition: partition, Offset: one.Offset}
 }
 
 func (r *Run) event(seq int64) *model.Event { return &r.History.Events()[seq-1] }

@@ -40,6 +40,8 @@ func (r *Record) Name() string {
 // Name returns what a step does, such as "INSERT orders" or "Produce invoices".
 func (s *Step) Name() string {
 	switch database := model.DatabaseOf(s.Op); {
+	case s.Role == Delivery && s.OfHTTPRequest():
+		return s.Note + " comes"
 	case s.Role == Delivery:
 		return "delivered"
 	case s.Role == Upset:
@@ -159,6 +161,8 @@ var varying = regexp.MustCompile(`[^/: ]*(\d|[A-Za-z]{20})[^/: ]*`)
 
 func (r *Run) shape(s *Step) string {
 	switch {
+	case s.Role == Delivery:
+		return "delivery " + s.Part.Topic
 	case s.Role == Commit:
 		return "commit " + s.Part.Topic
 	case model.DatabaseOf(s.Op) != "" && s.Sink != "":
