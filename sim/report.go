@@ -52,6 +52,8 @@ type Report struct {
 	Saved []SavedResult `json:"saved,omitempty"`
 	// Conclusion is set when a campaign has ended.
 	Conclusion *Conclusion `json:"conclusion,omitempty"`
+	// FailedCells is for Campaign.First of the next campaign.
+	FailedCells FailedCells `json:"-"`
 }
 
 // Counterexample is a run that breaks a property: the one with the fewest faults so far.
