@@ -11,6 +11,7 @@ import (
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/draw"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/story"
 )
 
 // pages is where Check keeps the history of a failure and its picture. Git ignores them.
@@ -36,6 +37,7 @@ func (w World) Page(h *model.History, property string) draw.Page {
 		for headline < len(p.Broken) && rank(p.Broken[headline]) == 0 {
 			headline++
 		}
+		p.Told = story.Tell(h, p.Broken[0])
 	}
 	p.Story = excerpt(h.Events(), witnesses(p.Broken[:headline]))
 	return p
@@ -53,6 +55,7 @@ func savePage(w World, f *Failure) (string, error) {
 	base := filepath.Join(pages, fmt.Sprintf("%s-%d", s.World, s.Seed))
 	page := w.Page(h, f.Property)
 	page.Schedule, page.Table = s.String(), f.Table
+	page.Told = cmp.Or(f.Story, page.Told) // only the campaign has runs without faults to compare with
 	if err := schedule.WriteFile(base+schedule.HistoryEnding, h.WriteJSONL); err != nil {
 		return "", err
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/cover"
 	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/story"
 )
 
 // Page is a history to be drawn, and what is known of it.
@@ -28,6 +29,8 @@ type Page struct {
 	Properties []props.Property
 	// Story are the events that the text of a failure shows.
 	Story []*model.Event
+	// Told explains the headline. It may be nil.
+	Told *story.Story
 	// Table is that of the campaign that has found the run. It may be nil.
 	Table *cover.Table
 }
