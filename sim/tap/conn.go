@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/internal/memnet"
 )
 
@@ -30,6 +31,7 @@ type Conn struct {
 	in      []byte   // frames that passed, for the process
 	held    int      // replies that wait at the gate
 	hungUp  bool     // the broker closed its side
+	begun   bool     // the process has sent a request
 	closed  bool
 	cut     bool           // nothing reaches the broker any more
 	late    map[int32]bool // requests that arrive though the connection is closed, by correlation id
@@ -99,6 +101,10 @@ func (c *Conn) Write(b []byte) (int, error) {
 func (c *Conn) request(frame []byte) *Crossing {
 	x := &Crossing{Life: c.life, Stream: c.requests, Peer: c.peer}
 	s := c.life.names.readRequest(frame, &x.Event)
+	if client := s.client(!c.begun); client != "" {
+		x.Event.Setting = model.ClientSetting + client
+	}
+	c.begun = true
 	s.crossing, x.Corr, x.Request = x, s.corr, s.req
 	x.gone = func() bool { return c.silent.Load() || c.isClosed() && !c.isLate(x.Corr) }
 	x.given = func() bool { return c.isClosed() && c.isLate(x.Corr) }

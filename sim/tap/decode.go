@@ -38,6 +38,7 @@ func register(key int16, a api) {
 type sent struct {
 	key, version int16
 	corr         int32
+	clientID     *string
 	req          kmsg.Request // nil where it could not be decoded
 	replies      bool         // false for a Produce with acks=0
 	crossing     *Crossing    // the request itself
@@ -57,7 +58,7 @@ func (n *Names) readRequest(frame []byte, e *model.Event) sent {
 	}
 	r := kbin.Reader{Src: frame[4:]}
 	s.key, s.version, s.corr = r.Int16(), r.Int16(), r.Int32()
-	r.NullableString() // client id: the event names the process already
+	s.clientID = r.NullableString()
 	req := kmsg.RequestForKey(s.key)
 	if req == nil {
 		e.Err = undecodable

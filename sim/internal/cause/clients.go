@@ -5,5 +5,54 @@ import "github.com/hopcheck/hopcheck/model"
 // ForClient returns the Kafka client of a process as a run shows it, and the setting of that client that cures a cause.
 // Both are "" if the client is not known, or if none of its defaults leads to this cause.
 func ForClient(h *model.History, proc, cause string) (client, setting string) {
+	client = h.ClientOf(proc)
+	for _, c := range clientCures {
+		if c.client == client && c.cause == cause {
+			return client, c.setting
+		}
+	}
 	return "", ""
+}
+
+// clientCures has a row where a default or a usual call of a client is the trap. The wire does not show which calls a
+// program makes, so a row says only what the client does. Each row needs a test: see docs/clients.md.
+var clientCures = []struct{ client, cause, setting string }{
+	{model.FranzGo, CommitsFirst, "By default, records can be committed as soon as you poll again. If other goroutines do the " +
+		"work, set kgo.AutoCommitMarks(), and call MarkCommitRecords after it, in the order of the offsets."},
+	{model.FranzGo, NoWait, "Produce only buffers a record. Check ProduceSync(ctx, record).FirstErr() before you commit or poll again."},
+	{model.FranzGo, NoFlush, "Close drops buffered records. Before the last commit, call Flush with a context that is not cancelled."},
+
+	{model.Sarama, NoWait, "An AsyncProducer only buffers a message. Use a SyncProducer with Producer.Return.Successes = true, " +
+		"and check the error of SendMessage before MarkMessage."},
+	{model.Sarama, WeakAcks, "The default is WaitForLocal. Set Producer.RequiredAcks = sarama.WaitForAll."},
+	{model.Sarama, NoFlush, "An AsyncProducer buffers messages. Before the last commit, call its Close, and check the error."},
+
+	{model.KafkaGo, CommitsFirst, "ReadMessage commits before it returns. Use FetchMessage, and call CommitMessages after the work."},
+	{model.KafkaGo, NoWait, "With Async: true, WriteMessages only buffers. Leave Async false, and check the error before CommitMessages."},
+	{model.KafkaGo, WeakAcks, "The default of a kafka.Writer is RequireNone. Set RequiredAcks: kafka.RequireAll."},
+	{model.KafkaGo, NoFlush, "A Writer with Async: true buffers messages. Before the last commit, call its Close."},
+
+	{model.Librdkafka, CommitsFirst, "By default, a record can be committed as soon as the program gets it. Set " +
+		"enable.auto.offset.store=false, and store the offset after the work (Python: store_offsets, Go: StoreMessage, .NET: StoreOffset)."},
+	{model.Librdkafka, NoWait, "produce only buffers a record, and automatic commits do not wait for it. Set " +
+		"enable.auto.offset.store=false, and store the offset only after flush and a delivery report without an error."},
+	{model.Librdkafka, NoFlush, "Buffered records are dropped at exit. Call the producer's flush until none is left, " +
+		"before you commit or close the consumer."},
+
+	{model.KafkaPython, CommitsFirst, "By default, records can be committed as soon as you ask for more. If their work ends later, " +
+		"set enable_auto_commit=False, and call commit() when all of it is done."},
+	{model.KafkaPython, NoWait, "send only buffers a record, and flush raises no error if it is refused. " +
+		"Call send(...).get() before you commit or read on."},
+	{model.KafkaPython, WeakAcks, `Older releases, such as 2.2, have the default acks=1. Give KafkaProducer acks="all".`},
+	{model.KafkaPython, NoFlush, "Buffered records are dropped at exit. Call producer.flush() before you commit or close the consumer."},
+
+	{model.KafkaJS, CommitsFirst, "By default, a record can be committed as soon as eachMessage or eachBatch ends. Await all work in it."},
+	{model.KafkaJS, NoWait, "send returns a promise. Write await producer.send(...) in the handler, and let its error leave the handler."},
+
+	{model.JavaClient, CommitsFirst, "By default, the next poll can commit records: set enable.auto.commit=false, and call " +
+		"commitSync() when all their work is done. With Spring Kafka, finish the work before the listener returns."},
+	{model.JavaClient, NoWait, "send only buffers a record, and flush throws nothing if it is refused. Call send(...).get() " +
+		"before you commit or poll again; with Spring's KafkaTemplate, before the listener returns."},
+	{model.JavaClient, WeakAcks, "Before Kafka 3.0, the default is acks=1. Set acks=all, or in Spring Boot spring.kafka.producer.acks=all."},
+	{model.JavaClient, NoFlush, "Buffered records are dropped at exit. Call producer.flush() before you commit or close the consumer."},
 }

@@ -1,0 +1,41 @@
+package model
+
+import "strings"
+
+// ClientSetting begins the Setting of a request that shows which Kafka client has sent it: "client=sarama". Only the first
+// request of a connection and a JoinGroup can have it.
+const ClientSetting = "client="
+
+// The Kafka clients that a request can show.
+const (
+	FranzGo     = "franz-go"
+	Sarama      = "sarama"
+	KafkaGo     = "kafka-go"
+	Librdkafka  = "librdkafka"
+	KafkaPython = "kafka-python"
+	KafkaJS     = "KafkaJS"
+	JavaClient  = "Java"
+
+	OtherClient   = "other"   // it gives another name
+	UnnamedClient = "unnamed" // it gives no name
+)
+
+// ClientOf returns the Kafka client of a process. It returns "" if that is not known, or if the process may use several.
+func (h *History) ClientOf(proc string) (client string) {
+	unnamed := false
+	for i := range h.events {
+		switch name, shown := strings.CutPrefix(h.events[i].Setting, ClientSetting); {
+		case !shown || h.events[i].Proc != proc:
+		case name == UnnamedClient:
+			unnamed = true
+		case name == OtherClient, client != "" && name != client:
+			return ""
+		default:
+			client = name
+		}
+	}
+	if unnamed && client != KafkaGo && client != KafkaJS { // the others give their name on each connection
+		return ""
+	}
+	return client
+}
