@@ -4,6 +4,6 @@
 // This package is not for users of Hopcheck.
 //
 // Read strip.go (what the picture of a partition says), then fold.go and effects.go (how a history becomes
-// strips), picture.go (what is marked, and at which event the cursor starts), and page.go. Nothing else needs
-// mermaid.go.
+// strips), picture.go (what is marked, and at which event the cursor starts), told.go (the story above the picture)
+// and page.go. Nothing else needs mermaid.go.
 package draw

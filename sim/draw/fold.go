@@ -48,6 +48,7 @@ func newFold(h *model.History) *fold {
 		groups: map[string][]string{}, members: map[string][]string{}, cells: map[model.Position][]*Cell{},
 		ids: map[string][]model.Position{}, objects: map[string]*object{}, open: map[string][]pending{},
 	}
+	hop, judged := props.DeliveryIn(h)
 	for i := range h.Events() {
 		e := &h.Events()[i]
 		if e.Group == "" {
@@ -55,7 +56,9 @@ func newFold(h *model.History) *fold {
 		}
 		add(f.members, e.Group, program(e.Proc))
 		for _, p := range e.Parts {
-			if e.Op == "OffsetCommit" || e.Op == "TxnOffsetCommit" || e.Op == "commit" && p.Offset >= 0 {
+			// `live exec` commits offset 0 of all topics for the group, also of those that the program only writes.
+			reads := p.Offset > 0 || p.Offset == 0 && (!judged || p.Topic == hop.Topic)
+			if e.Op == "OffsetCommit" || e.Op == "TxnOffsetCommit" || e.Op == "commit" && reads {
 				add(f.groups, p.Topic, e.Group)
 			}
 		}

@@ -16,9 +16,11 @@ const (
 	brokers     = "brokers"
 	store       = "store"
 	database    = "database"
+	redis       = "Redis"
 )
 
-// farSide returns a function that gives the lane on the far side of an event, or "". A hop has one for each sink.
+// farSide returns a function that gives the lane on the far side of an event, or "". A hop has one for each sink,
+// but a database is one lane.
 func farSide(h *model.History) func(*model.Event) string {
 	d, judged := props.DeliveryIn(h)
 	if !judged {
@@ -32,7 +34,7 @@ func farSide(h *model.History) func(*model.Event) string {
 		if e.Op == model.HTTP {
 			return cmp.Or(target(e), e.Meaning().Sink)
 		}
-		return cmp.Or(target(e), e.Sink, other(e))
+		return cmp.Or(server(e), target(e), e.Sink, other(e))
 	}
 }
 
@@ -44,7 +46,7 @@ func lanes(events []model.Event, other func(*model.Event) string) []string {
 		seen[events[i].Proc], seen[other(&events[i])] = true, true
 	}
 	delete(seen, "")
-	places := []string{application, engine.Feeder, "the processes", brokers, store, database}
+	places := []string{application, engine.Feeder, "the processes", brokers, store, database, redis}
 	rank := func(name string) int {
 		if i := slices.Index(places, name); i >= 0 {
 			return i
@@ -59,6 +61,21 @@ func lanes(events []model.Event, other func(*model.Event) string) []string {
 	return all
 }
 
+// server returns the lane of an event of an SQL database or of Redis, and "" for other events.
+func server(e *model.Event) string {
+	of := model.DatabaseOf(e.Op)
+	if e.Kind == model.Observe {
+		of = e.Key
+	}
+	switch of {
+	case model.SQL:
+		return database
+	case model.Redis:
+		return redis
+	}
+	return ""
+}
+
 // other returns the lane on the far side of an event, or "".
 func other(e *model.Event) string {
 	switch e.Kind {
@@ -68,14 +85,17 @@ func other(e *model.Event) string {
 		if e.Meaning().Sink == model.ObjectStore {
 			return store
 		}
-		return database
+		return cmp.Or(server(e), database)
 	case model.Note:
 		if e.Op == "ask" || e.Op == "answer" {
 			return application
 		}
 	case model.Observe:
+		if e.Op == model.Rule {
+			return ""
+		}
 		if e.Key != "" {
-			return store
+			return cmp.Or(server(e), store)
 		}
 		return brokers
 	}

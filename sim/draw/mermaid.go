@@ -2,6 +2,7 @@ package draw
 
 import (
 	"bufio"
+	"cmp"
 	"fmt"
 	"io"
 	"strings"
@@ -18,10 +19,7 @@ const mermaidText = 90
 func (p Page) WriteMermaid(w io.Writer) error {
 	out := bufio.NewWriter(w)
 	fmt.Fprintln(out, "sequenceDiagram")
-	events := make([]model.Event, len(p.Story))
-	for i, e := range p.Story {
-		events[i] = *e
-	}
+	events, texts := p.steps()
 	far := other
 	if p.History != nil {
 		far = farSide(p.History)
@@ -43,7 +41,7 @@ func (p Page) WriteMermaid(w io.Writer) error {
 	for i := range events {
 		e := &events[i]
 		from, to := way(e, all, far)
-		text := mermaidEscape(shorten(e.Sentence(), mermaidText))
+		text := mermaidEscape(texts[i])
 		switch {
 		case from < 0:
 			fmt.Fprintf(out, "    Note over %s: %s\n", over, text)
@@ -60,7 +58,26 @@ func (p Page) WriteMermaid(w io.Writer) error {
 	return out.Flush()
 }
 
-// mermaidEscape keeps text from ending a statement or starting an entity.
+// steps returns the events of a diagram, and a text for each. A line of the story that has no event gets an empty one.
+func (p Page) steps() (events []model.Event, texts []string) {
+	if p.Told == nil {
+		for _, e := range p.Story {
+			events, texts = append(events, *e), append(texts, shorten(e.Sentence(), mermaidText))
+		}
+		return events, texts
+	}
+	for _, l := range p.Told.Lines {
+		if r := []rune(l.Here); len(r) > mermaidText { // the result of a step is at its end
+			l.Here = shorten(l.Here, mermaidText*2/3) + string(r[len(r)-mermaidText/3:])
+		}
+		if l.Here != "" {
+			events, texts = append(events, *cmp.Or(p.eventOf(l), new(model.Event))), append(texts, l.Here)
+		}
+	}
+	return events, texts
+}
+
+// mermaidEscape keeps text from ending a statement, or starting an entity or a tag.
 func mermaidEscape(s string) string {
-	return strings.NewReplacer("#", "#35;", ";", "#59;", "\n", " ", "%", "#37;").Replace(s)
+	return strings.NewReplacer("#", "#35;", ";", "#59;", "\n", " ", "%", "#37;", "<", "#60;").Replace(s)
 }

@@ -68,7 +68,8 @@ func (p Page) WriteHTML(w io.Writer) error {
 		title = "history"
 	}
 	_, err = strings.NewReplacer("{{title}}", html.EscapeString(title), "{{summary}}", html.EscapeString(data.Summary),
-		"{{table}}", p.Table.HTML(), "{{data}}", base64.StdEncoding.EncodeToString(packed.Bytes())).WriteString(w, pageText)
+		"{{story}}", p.toldHTML(), "{{table}}", p.Table.HTML(),
+		"{{data}}", base64.StdEncoding.EncodeToString(packed.Bytes())).WriteString(w, pageText)
 	return err
 }
 

@@ -27,7 +27,7 @@ type Page struct {
 	Questions []props.Question
 	// Properties are the properties by which it was judged.
 	Properties []props.Property
-	// Story are the events that the text of a failure shows.
+	// Story are the events that the text of a failure shows if nothing is Told.
 	Story []*model.Event
 	// Told explains the headline. It may be nil.
 	Told *story.Story
@@ -110,14 +110,16 @@ func (s *Strip) progress() int {
 	return 0
 }
 
-// cause returns the event at which the cursor starts: the one that lost a record. If none is lost, it is the last
-// witness that a process made, or else the event at which a record got its second effect or a group got stuck.
+// cause returns the event at which the cursor starts: the first one that the story marks, or else the one that lost a
+// record. If none is lost, it is the last witness that a process made, or else the event at which a record got its second
+// effect or a group got stuck.
 func (p Page) cause(all []*Strip) int {
 	if len(p.Broken) == 0 {
 		return max(p.History.Len()-1, 0)
 	}
 	seqs := p.Broken[0].Seqs
 	for _, find := range []func() int{
+		p.firstMarked,
 		func() int { return first(all, Lost, seqs) },
 		func() int { return p.lastStep(seqs, false) },
 		func() int { return first(all, Duplicate, seqs) },

@@ -14,9 +14,11 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/draw"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/story"
 	"github.com/hopcheck/hopcheck/sim/worlds"
 )
 
@@ -104,6 +106,7 @@ func TestBrowser(t *testing.T) {
 			write("long", pictureOf(t, longer(m.World), m))
 		}
 	}
+	write("story", withStory())
 	write("empty", draw.Page{History: new(model.History)})
 	script, err := filepath.Abs("testdata/browser/check.mjs")
 	if err != nil {
@@ -127,6 +130,17 @@ func TestBrowser(t *testing.T) {
 	if err != nil {
 		t.Error(err)
 	}
+}
+
+// withStory returns a page with long names of lanes, and with markup in each text that a program can choose.
+func withStory() draw.Page {
+	const markup = `"><img src=x></script>`
+	h, s := new(model.History), &story.Story{Subject: markup, Beside: "without faults", Cause: &story.Cause{Name: "dual write", Why: markup}}
+	for i := range 6 {
+		e := h.Append(model.Event{Kind: model.Start, Proc: fmt.Sprintf("billing-%s/%d", markup, i), Life: 1})
+		s.Lines = append(s.Lines, story.Line{Usual: strings.Repeat("x", 200), Here: markup, Source: markup, Seq: e.Seq, Marked: i > 1, Log: i == 3})
+	}
+	return draw.Page{History: h, Told: s, Judged: true, Broken: []props.Broken{{Witness: markup}}}
 }
 
 // longer returns a world with so much input that a run has more than 3,000 events.

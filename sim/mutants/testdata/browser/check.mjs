@@ -46,6 +46,28 @@ const checks = {
     assert.match(await cursor(page).textContent(), /landing\/0 commits offset 3 of learning\.progress\/0/);
     assert.match(await page.locator('#state').textContent(), /committed @3.*lost: @0@1@2/);
   },
+  async 'the story is above the picture, and moves its cursor'() {
+    const page = await open('story');
+    const story = await page.locator('#story').boundingBox();
+    assert.ok(story.y + story.height <= (await page.locator('#picture').boundingBox()).y);
+    assert.equal(await cursor(page).getAttribute('data-event'), '2');
+    await page.locator('#story .usual').nth(4).click();
+    assert.equal(await cursor(page).getAttribute('data-event'), '4');
+    await page.locator('#story button').first().press('Enter');
+    assert.equal(await cursor(page).getAttribute('data-event'), '0');
+    assert.equal(await page.locator('#story [aria-current=true]').getAttribute('data-event'), '0');
+  },
+  async 'markup stays text, and long texts neither overlap nor widen the page'() {
+    for (const width of [420, 820, 1300]) {
+      const page = await open('story', { viewport: { width, height: 800 } });
+      assert.equal(await page.locator('img').count(), 0);
+      assert.equal(await page.locator('#story .printed button').textContent(), '"><img src=x></script>');
+      assert.ok(await page.evaluate(() => document.documentElement.scrollWidth) <= width, `${width} px: it scrolls sideways`);
+      const names = await page.$$eval('#events text', all => all.map(e => e.getBoundingClientRect().toJSON()));
+      assert.equal(names.length, 6);
+      names.slice(1).forEach((name, i) => assert.ok(name.left >= names[i].right, `${width} px: lane ${i} overlaps the next`));
+    }
+  },
   async 'a run that held has no red'() {
     const page = await open('held');
     assert.match(await page.locator('h1').textContent(), /held/);
