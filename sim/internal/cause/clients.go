@@ -44,7 +44,8 @@ var clientCures = []struct{ client, cause, setting string }{
 	{model.KafkaPython, NoWait, "send only buffers a record, and flush raises no error if it is refused. " +
 		"Call send(...).get() before you commit or read on."},
 	{model.KafkaPython, WeakAcks, `Older releases, such as 2.2, have the default acks=1. Give KafkaProducer acks="all".`},
-	{model.KafkaPython, NoFlush, "Buffered records are dropped at exit. Call producer.flush() before you commit or close the consumer."},
+	{model.KafkaPython, NoFlush, "At exit, the producer waits at most briefly for its buffered records. " +
+		"Call producer.flush() before you commit or close the consumer."},
 
 	{model.KafkaJS, CommitsFirst, "By default, a record can be committed as soon as eachMessage or eachBatch ends. Await all work in it."},
 	{model.KafkaJS, NoWait, "send returns a promise. Write await producer.send(...) in the handler, and let its error leave the handler."},
