@@ -81,7 +81,7 @@ func TestPicture(t *testing.T) {
 // TestOutputHasNoGroup has the offset that `live exec` commits for each topic before a run.
 func TestOutputHasNoGroup(t *testing.T) {
 	h := history(t, orders+ordersAudit+"14 9s - observe commit group=g [bills/0 @0]\n")
-	h.Append(props.Delivery{Topic: "orders", Group: "g"}.Note(h))
+	h.Append(props.Delivery{Topic: "orders", Group: "g", Reference: new(props.Reference)}.Note(h))
 	var got []string
 	for _, s := range (draw.Page{History: h}).Picture().Strips {
 		got = append(got, s.Topic+":"+s.Group)

@@ -104,7 +104,7 @@ func (p Page) needsEffect(all []*Strip, c *Cell) bool {
 
 // progress returns the last event at which the committed offset changed, or 0.
 func (s *Strip) progress() int {
-	if n := len(s.Commits); n > 0 {
+	if n := len(s.Commits); n > 0 && s.Commits[n-1].Is > 0 {
 		return s.Commits[n-1].At
 	}
 	return 0

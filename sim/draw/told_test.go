@@ -51,7 +51,7 @@ func TestStoryInMermaid(t *testing.T) {
 		}
 		p.Told.Lines = append(p.Told.Lines, story.Line{Here: e.Op, Seq: p.History.Append(e).Seq})
 	}
-	p.History.Append(props.Delivery{Topic: "orders", Group: "g"}.Note(p.History))
+	p.History.Append(props.Delivery{Topic: "orders", Group: "g", Reference: new(props.Reference)}.Note(p.History))
 	p.Told.Lines = append(p.Told.Lines, story.Line{Usual: "only without faults"}, story.Line{Here: "(no <b>)"})
 	var out strings.Builder
 	if err := p.WriteMermaid(&out); err != nil {
