@@ -8,6 +8,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/printed"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/worlds"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/model"
@@ -31,6 +32,8 @@ type FileConfig struct {
 	Life  int
 	Began time.Duration
 	Names worlds.Names
+	// Output counts what the process prints. It may be nil.
+	Output *printed.Counter
 }
 
 // File is the history of one life while it runs. Seq and Of are numbers within this file, and members and
@@ -66,16 +69,28 @@ func (f *File) Record(e model.Event) int64 {
 func (f *File) End(last ...model.Event) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
+	f.Output.End(Now() - f.Began)
+	f.Output = nil
 	for _, e := range last {
 		f.write(e)
 	}
 	f.over = true
 }
 
+// countOutput gives a time to lines that no event follows soon. It does not return.
+func (f *File) countOutput() {
+	for range time.Tick(printed.Every) {
+		f.mu.Lock()
+		f.Output.Count(Now() - f.Began)
+		f.mu.Unlock()
+	}
+}
+
 func (f *File) write(e model.Event) int64 {
 	if f.over {
 		return 0
 	}
+	f.Output.Count(Now() - f.Began)
 	f.seq++
 	e.Seq, e.At = f.seq, Now()-f.Began
 	if f.Proc != "" { // the supervisor's own file is about all processes

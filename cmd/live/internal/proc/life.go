@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/audit"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/printed"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/target"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/worlds"
 	"github.com/hopcheck/hopcheck/model"
@@ -63,10 +64,7 @@ func (l Life) Run(ctx context.Context) error {
 		s.Faults = nil
 	}
 	names := worlds.Names{ID: m.ID}
-	file, err := NewFile(FileConfig{
-		Path: l.Folder.Events(l.Proc, l.Number), Proc: l.Proc, Life: l.Number, Began: m.Began,
-		Names: names,
-	})
+	file, err := l.newFile(m)
 	if err != nil {
 		return err
 	}
@@ -123,6 +121,22 @@ func (l Life) Run(ctx context.Context) error {
 		err = ErrAgain
 	}
 	return err
+}
+
+// newFile creates the file for the events of the life, and begins to count its output.
+func (l Life) newFile(m Manifest) (*File, error) {
+	output, err := printed.NewCounter(l.Folder.Log(l.Proc, l.Number))
+	if err != nil {
+		return nil, err
+	}
+	file, err := NewFile(FileConfig{
+		Path: l.Folder.Events(l.Proc, l.Number), Proc: l.Proc, Life: l.Number, Began: m.Began,
+		Names: worlds.Names{ID: m.ID}, Output: output,
+	})
+	if err == nil {
+		go file.countOutput()
+	}
+	return file, err
 }
 
 // rearm gives the gate the faults that the schedule has now.

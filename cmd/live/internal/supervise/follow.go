@@ -56,16 +56,29 @@ func follow(f proc.Folder) *follower {
 // Events of one life keep their order, so a request always comes before its response. If a kill cut off the last
 // line of a file, it is left out, because that event has not taken effect.
 func merge(f proc.Folder, names *tap.Names) (*model.History, error) {
-	h := new(model.History)
-	err := follow(f).read(math.MaxInt64, func(e *model.Event) {
+	h, all := new(model.History), follow(f)
+	if err := all.load(); err != nil {
+		return h, err
+	}
+	all.waiting = withOutput(f, all.waiting)
+	all.pass(math.MaxInt64, func(e *model.Event) {
 		names.Rename(e)
 		h.Append(*e)
 	})
-	return h, err
+	return h, nil
 }
 
 // read calls each with all new events up to a time since the run began.
 func (f *follower) read(until time.Duration, each func(*model.Event)) error {
+	err := f.load()
+	if err == nil {
+		f.pass(until, each)
+	}
+	return err
+}
+
+// load adds all new events to those that wait.
+func (f *follower) load() error {
 	paths, err := filepath.Glob(f.lives)
 	if err != nil {
 		return fmt.Errorf("looking for the events of a run: %w", err)
@@ -80,6 +93,11 @@ func (f *follower) read(until time.Duration, each func(*model.Event)) error {
 		}
 	}
 	slices.SortStableFunc(f.waiting, func(a, b merged) int { return cmp.Compare(a.e.At, b.e.At) })
+	return nil
+}
+
+// pass numbers the events that wait up to a time, and calls each with them.
+func (f *follower) pass(until time.Duration, each func(*model.Event)) {
 	n := 0
 	for n < len(f.waiting) && f.waiting[n].e.At <= until {
 		m := &f.waiting[n]
@@ -96,7 +114,6 @@ func (f *follower) read(until time.Duration, each func(*model.Event)) error {
 		n++
 	}
 	f.waiting = slices.Delete(f.waiting, 0, n)
-	return nil
 }
 
 // more returns the events that a file got since it was last read.

@@ -13,6 +13,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/printed"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/proc"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/program"
 	"github.com/hopcheck/hopcheck/model"
@@ -93,7 +94,7 @@ func (r *run) await(l *life) error {
 	r.hear(l)
 	err := l.cmd.Wait()
 	l.signal(syscall.SIGKILL) // processes that it has left behind
-	hideTokens(r.Folder.Log(l.replica, l.number))
+	printed.Clean(r.Folder.Log(l.replica, l.number))
 	close(l.gone)
 	r.end(l, err)
 	return err

@@ -1,4 +1,4 @@
-package supervise
+package printed
 
 import (
 	"os"
@@ -12,7 +12,7 @@ func TestHideTokens(t *testing.T) {
 	if err := os.WriteFile(path, []byte("starts\nPOST http://chat/hooks/x7Qp2LmN9vRt4KsB8wZc1HdF failed\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	hideTokens(path)
+	Clean(path)
 	text, err := os.ReadFile(path)
 	if !regexp.MustCompile(`^starts\nPOST http://chat/hooks/#[0-9a-f]{12} failed\n$`).Match(text) {
 		t.Errorf("%v: %s", err, text)
