@@ -150,8 +150,14 @@ func (c *Crossing) event() model.Event {
 	return e
 }
 
-// Pass records the crossing and settles it. Record adds an event to the history and returns its Seq.
+// Pass records the crossing and settles it. record adds an event to the history and returns its Seq.
 func (c *Crossing) Pass(record func(model.Event) int64) {
+	c.Record(record)
+	c.Release()
+}
+
+// Record is the first half of [Crossing.Pass]. The process still waits.
+func (c *Crossing) Record(record func(model.Event) int64) {
 	e := c.event()
 	switch {
 	case c.verdict.Do == tap.Pass:
@@ -165,8 +171,10 @@ func (c *Crossing) Pass(record func(model.Event) int64) {
 		e.Outcome = model.NotDone // it never took effect
 	}
 	c.Seq = record(e)
-	c.Settle(c.verdict)
 }
+
+// Release is the second half of [Crossing.Pass].
+func (c *Crossing) Release() { c.Settle(c.verdict) }
 
 // Unheard returns the event of a response that its process never gets: its request took effect all the same. For
 // other crossings, it returns false.

@@ -37,11 +37,12 @@ type Options struct {
 type Subject struct {
 	World  sim.World
 	Mutant string
-	// Inputs, Draw, ShrinkFor and Reference are as in [sim.Runner].
+	// Inputs, Draw, ShrinkFor, Reference and Locate are as in [sim.Runner].
 	Inputs    []string
 	Draw      func(seed uint64, a schedule.Alphabet) ([]schedule.Fault, error)
 	ShrinkFor time.Duration
 	Reference *model.History
+	Locate    func(*sim.Failure, []*model.History)
 	// Play runs a schedule. Several calls may run at once.
 	Play func(context.Context, schedule.Schedule) (*Run, error)
 	// Accept gets each run that counts. If the run broke a property, no other one goes on, and Accept may judge it again.
@@ -81,6 +82,7 @@ func (s Subject) Test(ctx context.Context, o Options) (*Outcome, error) {
 	defer r.pool.close()
 	report, err := r.campaign().RunOn(sim.Runner{
 		Play: r.playAll, AtOnce: r.atOnce(), Inputs: s.Inputs, Draw: s.Draw, ShrinkFor: s.ShrinkFor, Reference: s.Reference,
+		Locate: r.locate,
 	})
 	if err != nil {
 		if !errors.As(err, new(exit.Error)) { // those of runs have a status

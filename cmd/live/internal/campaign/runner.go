@@ -105,6 +105,14 @@ func (r *runner) alone(s schedule.Schedule, first played) played {
 	return p
 }
 
+// locate is Locate of a [sim.Runner]. Other runs end first, because they may share a port or a sink with its run.
+func (r *runner) locate(f *sim.Failure, calm []*model.History) {
+	if r.Locate != nil {
+		r.pool.close()
+		r.Locate(f, calm)
+	}
+}
+
 func (r *runner) discard(p played) {
 	if p.run != nil && r.Drop != nil {
 		r.Drop(p.run)

@@ -6,6 +6,6 @@
 // reference.go: the runs without faults, which watch.go observes. errors.go and advice.go: what is said if they fail.
 // run.go: one run, with open.go, input.go and servers.go. seen.go: what the program has done so far. sink.go and
 // reset.go: the user's commands. audit.go: what is read at the end of a run, and rules.go: the user's rules on it.
-// appeal.go: how an accusation is checked, by wait.go and order.go.
+// appeal.go: how an accusation is checked, by wait.go and order.go. locate.go: how its line is found.
 // rounds.go, shortcuts.go and rest.go: how runs are made shorter.
 package exec

@@ -63,7 +63,12 @@ func (s *Start) reachedAt(usual string) string {
 }
 
 // Refused returns the error with which a refused connection has ended the test, or nil. It counts before any result.
-func (t *Program) Refused() error { return exit.Failed(t.Start.Guard.Err()) }
+func (t *Program) Refused() error {
+	if t.refusedLate {
+		return nil
+	}
+	return exit.Failed(t.Start.Guard.Err())
+}
 
 // fence is the isolation of one run.
 type fence struct {

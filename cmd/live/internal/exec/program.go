@@ -50,18 +50,21 @@ type Program struct {
 	rounds    rounds
 	appeals   appeals
 	unjudged  atomic.Bool // see unreset
+	// refusedLate says that the guard has ended only a run after the verdict.
+	refusedLate bool
 
 	// What runs without faults have shown.
-	records  int // in each run
-	patience time.Duration
-	startup  time.Duration // until the program reads
-	memory   int64         // bytes that one replica has needed
-	java     programs.Java
-	steps    float64        // of [activity], for each record
-	idle     *model.History // without records and committed offsets
-	first    *attempt       // at the usual pace
-	calm     []*model.History
-	judge    atomic.Pointer[props.Delivery] // with the reference of calm; nil during Find
+	records   int // in each run
+	patience  time.Duration
+	startup   time.Duration // until the program reads
+	memory    int64         // bytes that one replica has needed
+	java      programs.Java
+	hasStacks bool           // it runs in Python or on a JVM
+	steps     float64        // of [activity], for each record
+	idle      *model.History // without records and committed offsets
+	first     *attempt       // at the usual pace
+	calm      []*model.History
+	judge     atomic.Pointer[props.Delivery] // with the reference of calm; nil during Find
 }
 
 // Stored returns for how many records the program has written something without faults, and how long that took.
@@ -115,6 +118,7 @@ func (t *Program) Test(ctx context.Context, o campaign.Options) (out *campaign.O
 		World: t.Found.World, Inputs: t.inputs(), ShrinkFor: min(3*t.first.Took, time.Minute),
 		Reference: t.first.History, Drop: (*campaign.Run).Forget,
 		Play: func(ctx context.Context, s schedule.Schedule) (*campaign.Run, error) { return play(ctx, s, nil) }, PlayIn: play,
+		Locate: func(f *sim.Failure, _ []*model.History) { t.locate(ctx, f, o.Tell) },
 		Accept: func(ctx context.Context, r *campaign.Run) error {
 			if len(r.Broken) == 0 {
 				r.Forget()

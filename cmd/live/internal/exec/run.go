@@ -49,6 +49,7 @@ type attempt struct {
 
 	reference bool      // the reference learns from it
 	order     *ordering // nil: that of its pace
+	locating  *locating // nil: it is judged
 	// See shortcuts.
 	clock  string
 	aborts func()
@@ -96,6 +97,10 @@ func (t *Program) playAs(ctx context.Context, a *attempt, w sim.World, pace sim.
 	a.watch.attach()
 	if t.Brokers != nil {
 		defer a.Clean()
+	}
+	if a.locating != nil {
+		a.locating.play(ctx, a.Options)
+		return a, nil
 	}
 	if err := a.Play(ctx, func() error { return a.collect(ctx) }); err != nil {
 		return a, err

@@ -10,6 +10,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/sockets"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/stacks"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/engine"
@@ -118,11 +119,12 @@ func (w *watch) lookAtSockets() {
 	w.of.memory, w.looked = max(w.of.memory, bytes), time.Now()
 }
 
-// lookAtProcesses returns how much memory a process and its descendants need, and learns whether one is a JVM.
+// lookAtProcesses returns how much memory a process and its descendants need, and learns their runtime.
 func (w *watch) lookAtProcesses(first int) (bytes int64) {
 	for _, pid := range sockets.Family(first) {
 		name, _ := os.ReadFile("/proc/" + pid + "/comm") // it may have ended
 		bytes, w.of.java.Quick = bytes+campaign.MemoryOf(pid), w.of.java.Quick || string(name) == "java\n"
+		w.of.hasStacks = w.of.hasStacks || stacks.CanAsk(stacks.Executable(pid))
 	}
 	return bytes
 }

@@ -9,6 +9,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/printed"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/stacks"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/worlds"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/model"
@@ -32,8 +33,9 @@ type FileConfig struct {
 	Life  int
 	Began time.Duration
 	Names worlds.Names
-	// Output counts what the process prints. It may be nil.
+	// Output counts what the process prints, and Probe sees each event. Both may be nil.
 	Output *printed.Counter
+	Probe  *stacks.Probe
 }
 
 // File is the history of one life while it runs. Seq and Of are numbers within this file, and members and
@@ -98,6 +100,7 @@ func (f *File) write(e model.Event) int64 {
 	}
 	f.Names.PlainEvent(&e)
 	hideSecrets(&e)
+	f.Probe.See(&e)
 	line, err := e.MarshalJSON()
 	if err == nil {
 		_, err = f.f.Write(append(line, '\n'))

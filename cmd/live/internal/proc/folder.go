@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/stack"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/stacks"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/target"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/worlds"
 	"github.com/hopcheck/hopcheck/sim/schedule"
@@ -27,6 +28,8 @@ type Manifest struct {
 	Ended  bool          `json:"ended"`    // it came to its end, and was not interrupted
 	// Since is when the run began. Only an earlier release wrote it, whose IDs do not tell the time.
 	Since time.Time `json:"since,omitzero"`
+	// Hold is a request that gets no response, so that its line in the program can be found.
+	Hold *stacks.Request `json:"hold,omitempty"`
 }
 
 // Folder is the folder of one run.
@@ -100,6 +103,9 @@ func (f Folder) Schedule() (schedule.Schedule, error) { return schedule.Load(f.i
 func (f Folder) History() string { return f.in("history.jsonl") }
 func (f Folder) Picture() string { return f.in("picture.html") }
 func (f Folder) Result() string  { return f.in("result.json") }
+
+// Stacks is the folder for the stacks of a program: see [Manifest].Hold.
+func (f Folder) Stacks() stacks.Folder { return stacks.Folder(f.in("stacks")) }
 
 // Lives is the pattern of the files with the events of all lives.
 func (f Folder) Lives() string { return f.in("lives", "*.jsonl") }

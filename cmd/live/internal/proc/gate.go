@@ -55,6 +55,8 @@ type Gate struct {
 	next []arrival          // taken from arrived, not decided yet
 	held map[uint64][]*held // by stream; the first of each is delayed
 	life *engine.Progress
+	// probed is the request whose line is looked for. Its stream never goes on.
+	probed *held
 }
 
 type arrival struct {
@@ -170,6 +172,9 @@ func (g *Gate) release(stream uint64) {
 
 // decide carries out the faults for h and lets it pass. If a fault delays h, it returns false.
 func (g *Gate) decide(h *held) bool {
+	if g.probed != nil && g.probed.Stream == h.Stream {
+		return true
+	}
 	if !h.Gone() {
 		h.Meet(g.life, g.Plan)
 		if h.Strike(h) {
@@ -181,8 +186,12 @@ func (g *Gate) decide(h *held) bool {
 			g.File.Record(e)
 		}
 		h.Settle(tap.Verdict{Do: tap.Drop})
+	} else if h.Record(g.File.Record); g.File.Probe.Holds(h.Seq) {
+		g.probed = h
+		g.Plan = nil // the program must live to be asked
+		return true
 	} else {
-		h.Pass(g.File.Record)
+		h.Release()
 	}
 	if h.Stops != nil {
 		g.stop(h)

@@ -14,6 +14,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/audit"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/printed"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/stacks"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/target"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/worlds"
 	"github.com/hopcheck/hopcheck/model"
@@ -125,13 +126,18 @@ func (l Life) Run(ctx context.Context) error {
 
 // newFile creates the file for the events of the life, and begins to count its output.
 func (l Life) newFile(m Manifest) (*File, error) {
-	output, err := printed.NewCounter(l.Folder.Log(l.Proc, l.Number))
+	log := l.Folder.Log(l.Proc, l.Number)
+	output, err := printed.NewCounter(log)
+	var probe *stacks.Probe
+	if err == nil && m.Hold != nil && m.Hold.Proc == l.Proc && m.Hold.Life == l.Number {
+		probe, err = stacks.NewProbe(*m.Hold, l.Folder.Stacks(), log)
+	}
 	if err != nil {
 		return nil, err
 	}
 	file, err := NewFile(FileConfig{
 		Path: l.Folder.Events(l.Proc, l.Number), Proc: l.Proc, Life: l.Number, Began: m.Began,
-		Names: worlds.Names{ID: m.ID}, Output: output,
+		Names: worlds.Names{ID: m.ID}, Output: output, Probe: probe,
 	})
 	if err == nil {
 		go file.countOutput()

@@ -1,0 +1,62 @@
+package exec
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/stacks"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/supervise"
+	"github.com/hopcheck/hopcheck/sim"
+)
+
+// mostLocating is how long a replay may take until the request comes whose line is wanted.
+const mostLocating = 90 * time.Second
+
+// locating is a replay that only looks for the line of a request. It is not judged.
+type locating struct {
+	request *stacks.Request
+	within  time.Duration
+	tell    func(doing string)
+	source  string
+}
+
+// locate gives the decisive request of a failure its source, if the runtime of the program can be asked for it.
+func (t *Program) locate(ctx context.Context, f *sim.Failure, tell func(doing string)) {
+	h, seq := f.Result.History, f.Story.Decisive
+	request := stacks.RequestAt(h, seq)
+	if request == nil || !t.hasStacks && !stacks.CanAsk(t.Command[0]) || t.Refused() != nil {
+		return
+	}
+	e := &h.Events()[seq-1]
+	if e.At > mostLocating || e.Source != "" {
+		return
+	}
+	a := &attempt{locating: &locating{request: request, within: min(e.At+t.Start.connectIn()/2, mostLocating), tell: tell}}
+	_, _ = t.playAs(ctx, a, t.Found.World, sim.UsualPace, f.Schedule) // after an error, the story has no line
+	a.Forget()
+	h.Locate(seq, a.locating.source)
+	if err := t.Refused(); err != nil {
+		t.refusedLate = true
+		t.Start.warn("warning: the run that looked for the line of a request was ended: " + err.Error())
+	}
+}
+
+// play plays a run until the program has been asked for its stacks, or the request can no longer come.
+func (l *locating) play(ctx context.Context, o supervise.Options) {
+	ctx, stop := context.WithTimeout(ctx, l.within+stacks.AskFor)
+	var running sync.WaitGroup
+	defer running.Wait()
+	defer stop()
+	folder, began := o.Folder.Stacks(), time.Now()
+	o.Hold, o.Next = l.request, func() (_ *supervise.Round, wait bool) { return nil, folder.Held() }
+	running.Go(func() {
+		defer stop()
+		_ = supervise.Run(ctx, o) // it is interrupted, if all goes well
+	})
+	for asked := false; !asked && ctx.Err() == nil && (folder.Held() || time.Since(began) < l.within); {
+		l.tell("once more, to find the line of the program")
+		time.Sleep(lookEvery)
+		l.source, asked = folder.Source()
+	}
+}

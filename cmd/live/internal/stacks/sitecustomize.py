@@ -1,0 +1,125 @@
+# Python imports this at its start, in the one run in which Hopcheck looks for the line of a request. A thread writes the
+# stacks of the process to a file whenever the file "ask" gets a new number. No signal is needed.
+import _thread
+import os
+import sys
+from time import sleep  # before a library such as gevent replaces it
+
+FOLDER = os.path.dirname(os.path.abspath(__file__))
+STARTED_IN = os.getcwd()
+
+
+def describe(frame):
+    import sysconfig
+
+    name = frame.f_code.co_filename
+    path = os.path.abspath(os.path.join(STARTED_IN, name))
+    installed = (os.path.dirname(os.__file__) + os.sep, sysconfig.get_path("scripts") + os.sep)
+    if name.startswith("<") or path.startswith(installed) or {"site-packages", "dist-packages"} & set(path.split(os.sep)):
+        return {"library": "%s.%s" % (frame.f_globals.get("__name__"), frame.f_code.co_name)}
+    short = os.path.relpath(path, STARTED_IN)
+    return {"line": "%s:%d" % (os.path.basename(path) if short.startswith("..") else short, frame.f_lineno or 0)}
+
+
+def resolve(frame, names):
+    """Returns the full name of a function such as self.producer.flush, or "?". It runs no code of the program."""
+    import inspect
+
+    found = {**frame.f_builtins, **frame.f_globals, **frame.f_locals}.get(names[0])
+    for name in names[1:]:
+        found = inspect.getattr_static(found, name, None)
+    if inspect.ismethoddescriptor(found) and hasattr(found, "__objclass__"):
+        owner = found.__objclass__
+    elif inspect.isbuiltin(found):
+        owner = type(found.__self__)
+    else:
+        return "in Python" if inspect.isfunction(found) or inspect.isclass(found) else "?"
+    return "%s.%s.%s" % (owner.__module__, owner.__name__, found.__name__)
+
+
+def calls(frame):
+    """Returns the functions that the line of a frame calls. A function in C has no frame of its own."""
+    import linecache
+    import re
+
+    path = os.path.join(STARTED_IN, frame.f_code.co_filename)
+    text = linecache.getline(path, frame.f_lineno or 0, frame.f_globals)
+    text = re.sub(r"""\"[^"]*"|'[^']*'|#.*""", "", text)
+    names = re.findall(r"([\w.]+)\(", text)
+    names += [name + ".__exit__" for name in re.findall(r"^\s*with ([\w.]+)[ :,]", text)]
+    return [{"library": resolve(frame, name.split("."))} for name in names] or [{"library": "?"}]
+
+
+def threads():
+    for frame in sys._current_frames().values():
+        if frame.f_globals is not globals():
+            stack = calls(frame)
+            while frame is not None:
+                stack.append(describe(frame))
+                frame = frame.f_back
+            yield stack
+    if "confluent_kafka.cimpl" in sys.modules and not {"kafka", "aiokafka"} & set(sys.modules):
+        yield [{"library": "librdkafka"}]  # stands for the threads that it has in C
+
+
+def tasks():
+    import gc
+
+    task = getattr(sys.modules.get("asyncio"), "Task", None)
+    for one in gc.get_objects() if task else []:
+        if issubclass(type(one), task):
+            stack, step = [], one.get_coro()
+            while getattr(step, "cr_frame", None) and not step.cr_running:
+                stack.insert(0, describe(step.cr_frame))
+                step = step.cr_await
+            yield stack
+
+
+def answer(number):
+    import json
+
+    path = os.path.join(FOLDER, "%d.%s" % (os.getpid(), number))
+    try:
+        found = list(threads()) + list(tasks())
+    except Exception:
+        found = None
+    with open(path + ".new", "w") as file:
+        json.dump(found, file)
+    os.rename(path + ".new", path)
+
+
+def serve():
+    answered = None
+    while True:
+        sleep(0.02)
+        try:
+            with open(os.path.join(FOLDER, "ask")) as file:
+                number = file.read()
+            if number != answered:
+                answered = number
+                answer(number)
+        except OSError:
+            pass
+
+
+def start(new_thread=_thread.start_new_thread):
+    open(os.path.join(FOLDER, "%d.python" % os.getpid()), "w").close()
+    new_thread(serve, ())
+
+
+def import_hidden():
+    """Imports the sitecustomize that this one hides."""
+    sys.path[:] = [path for path in sys.path if os.path.abspath(path) != FOLDER]
+    ours = sys.modules.pop(__name__)
+    try:
+        __import__(__name__)
+    except ImportError as error:
+        if error.name != __name__:
+            raise
+    finally:
+        sys.modules.setdefault(__name__, ours)
+
+
+start()
+os.register_at_fork(after_in_child=start)
+import_hidden()
