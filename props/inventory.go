@@ -18,6 +18,8 @@ type Holding struct {
 	// Rows is how many it holds. Records is how many input records have been there.
 	Rows    int `json:"rows"`
 	Records int `json:"records"`
+	// Others is how many of Rows belong to no input record, if it has IDs.
+	Others int `json:"others,omitempty"`
 	// IDs: its rows have IDs. Counted: it is known how many rows of a record are too many. Compared: it has values
 	// for [SameTotals] or [SameValues].
 	IDs      bool `json:"ids"`
@@ -47,22 +49,27 @@ func (l *ledger) inventory() (all []Holding) {
 			Unread: known.Unread, Varying: known.LeftOut, Aside: known.Aside, Unsure: l.unsure(sink),
 			Database: l.inDatabase(sink), Atomic: known.Atomic,
 		}
-		records := make(map[*source]bool)
+		records, others := make(map[*source]bool), 0
 		for _, r := range l.bySink[sink] {
 			if one.Sink = r.Sink; !r.Replaced {
 				one.Rows++
+				if len(r.of) == 0 {
+					others++
+				}
 			}
 			for _, s := range r.of {
 				records[s] = true
 			}
 		}
-		one.Records, one.IDs = len(records), known.IDs || len(records) > 0
+		if one.Records, one.IDs = len(records), known.IDs || len(records) > 0; one.IDs {
+			one.Others = others
+		}
 		if why != "" {
 			one.Inferred = []string{why}
 		} else if len(l.Rules) > 0 && len(l.Claims) == 0 { // only rules judge it, and they see all fields
 			one.Varying = nil
 		} else if role == Results && l.Reference != nil {
-			one.Inferred = known.inWords(l.statement(sink))
+			one.Inferred = known.inWords(l.statement(sink), one)
 			if l.Reference.all.Sinks[sink] == nil {
 				one.Inferred = []string{"written only under faults"}
 			}
@@ -87,7 +94,7 @@ func (l *ledger) unsure(sink string) string {
 	return ""
 }
 
-func (s learnt) inWords(stated Sink) (words []string) {
+func (s learnt) inWords(stated Sink, now Holding) (words []string) {
 	switch {
 	case s.Unread != "":
 	case s.Running:
@@ -99,6 +106,8 @@ func (s learnt) inWords(stated Sink) (words []string) {
 	case !s.IDs, stated.Rows > 0:
 	case s.Uncounted:
 		words = append(words, "the rows of a record differ between runs without faults")
+	case s.Least == s.Most && (now.Records == 0 || now.Rows-now.Others > s.Most*now.Records):
+		words = append(words, "a record has "+plural(s.Most, "row")+" without faults")
 	case s.Least == s.Most:
 		words = append(words, plural(s.Most, "row")+" for each record")
 	default:
@@ -114,12 +123,7 @@ func (s learnt) inWords(stated Sink) (words []string) {
 
 // String returns one line: "topic ledger: 80 rows for 40 records (inferred: 2 rows for each record)".
 func (h Holding) String() string {
-	text := h.Name + ": " + plural(h.Rows, "row")
-	if h.IDs {
-		text += " for " + plural(h.Records, "record")
-	} else {
-		text += " without IDs"
-	}
+	text := h.Name + ": " + h.contents()
 	text += map[Role]string{DeadLetters: ", dead letters", Ignored: ", ignored", Temporary: ", temporary"}[h.Role]
 	if len(h.Inferred) > 0 {
 		text += " (inferred: " + strings.Join(h.Inferred, "; ") + ")"
@@ -131,6 +135,22 @@ func (h Holding) String() string {
 		text += "; " + h.Unread
 	}
 	return model.Printable(text)
+}
+
+func (h Holding) contents() string {
+	switch {
+	case h.Rows == 0 && h.Records == 0:
+		return "empty"
+	case h.Rows == 0:
+		return "empty, after it had rows for " + plural(h.Records, "record")
+	case !h.IDs || h.Records == 0:
+		return plural(h.Rows, "row") + " without IDs"
+	}
+	text := plural(h.Rows-h.Others, "row") + " for " + plural(h.Records, "record")
+	if h.Others > 0 {
+		text += ", and " + plural(h.Others, "row") + " for no record"
+	}
+	return text
 }
 
 // HoldingLines returns an indented line for each sink, each after a newline.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/serve"
 )
 
 // delivery is what a hop does in runs without faults.
@@ -246,7 +247,7 @@ func (d delivery) uncovered(c Claim) string {
 		case h.Role != Results:
 		case c == AtLeastOnce && (!h.IDs || several && !h.Counted), c == AtMostOnce && (!h.IDs || !h.Counted),
 			c == AllOrNothing && (!h.IDs || !h.Atomic), c == ExactlyOnce && (!judged(h) || uncounted(h)):
-			names = append(names, h.Name)
+			names = append(names, inSentence(h))
 		case h.Unsure != "" && (c == AtLeastOnce || c == ExactlyOnce):
 			names = append(names, h.Unsure+" in "+h.Name)
 		case !h.IDs && h.Kind() == props.TopicSink && slices.ContainsFunc(d.Sinks, func(s Sink) bool { return s.Latest && s.Names(h.Name) }):
@@ -257,4 +258,15 @@ func (d delivery) uncovered(c Claim) string {
 		return ""
 	}
 	return "; it does not cover " + strings.Join(names, ", ")
+}
+
+// inSentence names a sink. One that only has the name of a call, such as "increment", would read as a verb.
+func inSentence(h props.Holding) string {
+	switch {
+	case h.Name == serve.Sends:
+		return "the messages to a database whose protocol the test does not read"
+	case h.Kind() == "":
+		return fmt.Sprintf("the sink %q", h.Name)
+	}
+	return h.Name
 }

@@ -126,7 +126,7 @@ func TestLookalikes(t *testing.T) {
 		}))}, restart, "", "unknown: topic progress"},
 		"call without ID": {sim.Hop{Claims: exactlyOnce, Run: EachParcel(beside(func(j *Job, p Parcel) {
 			j.Call(model.Event{Op: "increment", Key: p.Depot})
-		}))}, beforeCommit, "", "exactly once held; it does not cover increment"},
+		}))}, beforeCommit, "", `exactly once held; it does not cover the sink "increment"`},
 
 		"every third":            {sim.Hop{Run: EachParcel(beside(everyThird))}, restart, "", "Its rows there depend on earlier records"},
 		"every third is dropped": {sim.Hop{Run: EachParcel(beside(careless(everyThird)))}, refused, "lost", "/samples"},

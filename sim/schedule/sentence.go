@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/hopcheck/hopcheck/model"
 )
@@ -11,7 +12,7 @@ import (
 // Sentence says what a test did to a process, without the subject: "killed it just after its second OffsetCommit".
 func (f Fault) Sentence() string {
 	v, _ := verb(f.Verb)
-	event := fmt.Sprintf("its %s %s", ordinal(f.At.Nth), f.At.Op)
+	event := fmt.Sprintf("its %s %s", ordinal(f.At.Nth), operation(f.At.Op))
 	if f.At.Kind == model.Reply || f.At.Kind == model.Return {
 		event = "the response to " + event
 	}
@@ -22,8 +23,60 @@ func (f Fault) Sentence() string {
 	if f.Action.For > 0 {
 		text += strings.TrimSuffix(optional, "]")
 	}
-	return strings.NewReplacer("EVENT", event, "DURATION", f.Action.For.String(), "CODE", f.Action.Code,
+	return strings.NewReplacer("EVENT", event, "DURATION", rounded(f.Action.For).String(), "CODE", f.Action.Code, "ERROR", f.errorName(),
 		"before|after", map[bool]string{false: "before", true: "after"}[f.Action.After]).Replace(text)
+}
+
+// operation returns the usual name for the Op of an event.
+func operation(op string) string {
+	switch database := model.DatabaseOf(op); {
+	case op == model.HTTP:
+		return "HTTP request"
+	case op == "send":
+		return "message to a database"
+	case op == model.SQL+"connect":
+		return "connection to PostgreSQL"
+	case op == model.Redis+"connect":
+		return "connection to Redis"
+	case database == model.SQL:
+		return "SQL " + strings.ToUpper(strings.TrimPrefix(op, database))
+	case database == model.Redis:
+		return "Redis " + strings.ToUpper(strings.TrimPrefix(op, database))
+	}
+	return op
+}
+
+// errorNames say what a program gets for the storeErrors, from a web service and from PostgreSQL.
+var errorNames = map[string]struct{ status, sql string }{
+	"unavailable":  {"503", ""},
+	"throttled":    {"429", ""},
+	"internal":     {"500", "no space left"},
+	"conflict":     {"409", "could not serialize access"},
+	"precondition": {"412", ""},
+	"denied":       {"403", "permission denied"},
+	"invalid":      {"400", "new row violates check constraint"},
+	"deadlock":     {"503", "deadlock detected"},
+}
+
+func (f Fault) errorName() string {
+	switch names, ofStore := errorNames[f.Action.Code]; {
+	case !ofStore:
+		return "the error " + f.Action.Code
+	case f.At.Op == model.HTTP:
+		return "the status " + names.status
+	case model.DatabaseOf(f.At.Op) == model.SQL && names.sql != "":
+		return fmt.Sprintf("the error %q", names.sql)
+	}
+	return fmt.Sprintf("the error %q", f.Action.Code)
+}
+
+// rounded keeps the first three digits of a time that was measured.
+func rounded(d time.Duration) time.Duration {
+	unit := time.Duration(1)
+	for d/unit >= 1000 && unit < time.Second {
+		unit *= 10
+	}
+	return d.Round(unit)
 }
 
 // Sentences joins the sentences of some faults. The same fault at several replicas is said once, and so is

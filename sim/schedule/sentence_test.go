@@ -1,6 +1,7 @@
 package schedule_test
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
 func TestSentence(t *testing.T) {
@@ -16,6 +18,11 @@ func TestSentence(t *testing.T) {
 		"error p/0 life 1 request Produce 22 INVALID_RECORD": "gave it the error INVALID_RECORD for its 22nd Produce",
 		"crash p/0 life 2 before return put 11":              "killed it just before the response to its 11th put after its first restart",
 		"stop p/0 life 1 at call put 2 plus 2s":              "sent it SIGTERM at its second put, 2s later",
+		"error p/0 life 1 call http 2 invalid":               "gave it the status 400 for its second HTTP request",
+		"error p/0 life 1 call sql-insert 1 denied":          `gave it the error "permission denied" for its first SQL INSERT`,
+		"error p/0 life 1 call put 1 invalid":                `gave it the error "invalid" for its first put`,
+		"delay p/0 life 1 call redis-set 1 by 19.022345415s": "delayed its first Redis SET by 19s",
+		"delay p/0 life 1 call send 1 by 1.250001s":          "delayed its first message to a database by 1.25s",
 	} {
 		if got := schedule.MustFault(line).Sentence(); got != want {
 			t.Errorf("%s: %q, want %q", line, got, want)
@@ -27,8 +34,17 @@ func TestSentence(t *testing.T) {
 	}
 	for _, v := range schedule.Verbs() {
 		f := schedule.Fault{Verb: v.Name, At: schedule.Point{Life: 1, Kind: model.Request, Op: "Produce", Nth: 1}}
-		if got := f.Sentence(); !strings.Contains(got, "its first Produce") || regexp.MustCompile(`DURATION|CODE|[|[]`).MatchString(got) {
+		if got := f.Sentence(); !strings.Contains(got, "its first Produce") || regexp.MustCompile(`DURATION|CODE|ERROR|[|[]`).MatchString(got) {
 			t.Errorf("%s: %q", v.Name, got)
+		}
+	}
+}
+
+func TestSentenceHasTheStatusThatIsSent(t *testing.T) {
+	for _, code := range schedule.StoreErrors() {
+		got := schedule.MustFault("error p/0 life 1 call http 1 " + code).Sentence()
+		if want := fmt.Sprint("status ", (&tap.Refused{Code: code}).Status()); !strings.Contains(got, want) {
+			t.Errorf("%s: %q, want %q", code, got, want)
 		}
 	}
 }

@@ -61,7 +61,7 @@ var verbs = []Verb{
 	{
 		Name: "error", Do: Answer, Usage: "error PROC life N KIND OP N CODE",
 		Says: "the message is answered with an error; a reply or return: applied all the same",
-		did:  "gave it the error CODE for EVENT",
+		did:  "gave it ERROR for EVENT",
 		variants: func(p Point, o Options) (all []Action) {
 			for _, code := range o.codes(p.Kind, p.Op) {
 				all = append(all, Action{Code: code})

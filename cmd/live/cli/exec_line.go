@@ -50,6 +50,21 @@ func execTitle(t *exec.Program) string {
 	return fmt.Sprintf("live exec: %s (group %s)", t.Found.Topic, model.Printable(t.Found.Group))
 }
 
+// writes names some sinks after the word "writes".
+func writes(sinks []string) string {
+	var names []string
+	for _, sink := range sinks {
+		if kind, _, _ := strings.Cut(sink, " "); kind == "keys" || kind == "channel" {
+			sink = "Redis " + sink
+		}
+		names = append(names, sink)
+	}
+	if last := len(names) - 1; last > 0 {
+		return strings.Join(names[:last], ", ") + " and " + names[last]
+	}
+	return strings.Join(names, "")
+}
+
 // plainWords replaces terms of the simulation in a text with those of the command line.
 func plainWords(t *exec.Program, text string) string {
 	if t.Hop.Replicas == 1 {

@@ -201,7 +201,7 @@ func TestExecDatabase(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "bills")
 	t.Setenv("STORE_URL", databaseOf(t, file))
 	l, stderr, status := runExec(t, consumerThat(t, "database"), "--sink", "cat "+file)
-	if status != exit.Broken || !strings.Contains(l.Fault, "send") {
+	if status != exit.Broken || !strings.Contains(l.Fault, "message to a database") {
 		t.Errorf("status %d, %+v, %s", status, l, stderr)
 	}
 }

@@ -121,7 +121,10 @@ func (f Folder) CopyTo(path string) error {
 	if err != nil {
 		return err
 	}
-	return os.WriteFile(path, ca, 0o644)
+	if err = os.WriteFile(path, ca, 0o644); errors.Is(err, fs.ErrNotExist) {
+		return fmt.Errorf("the test writes its CA to %s, but the folder %s does not exist: create it", path, filepath.Dir(path))
+	}
+	return err
 }
 
 // certificates returns those in a PEM text that can be read.

@@ -3,6 +3,7 @@ package trust
 import (
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 )
 
@@ -30,5 +31,17 @@ func TestKeepsOthers(t *testing.T) {
 	err := f.CopyTo(path)
 	if left, _ := os.ReadFile(path); err == nil || string(left) != "mine" {
 		t.Errorf("%v, and the file has %q", err, left)
+	}
+}
+
+func TestNamesMissingFolder(t *testing.T) {
+	f, err := New()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer f.Remove()
+	dir := filepath.Join(t.TempDir(), "certs")
+	if err := f.CopyTo(filepath.Join(dir, "ca.pem")); err == nil || !strings.Contains(err.Error(), "the folder "+dir+" does not exist") {
+		t.Error(err)
 	}
 }
