@@ -17,6 +17,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/cover"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/story"
 )
 
 // campaignFlags adds the flags that exec and run share.
@@ -77,9 +78,14 @@ type reportLine struct {
 	// Questions leave a claim unknown. Advice follows a failure that may rest on a guess.
 	Questions []questionLine `json:"questions,omitempty"`
 	Advice    string         `json:"advice,omitempty"`
+	// Story explains the failure. Problems are all failures by their cause, with --keep-going.
+	Story    *story.Story  `json:"story,omitempty"`
+	Problems []sim.Problem `json:"problems,omitempty"`
 
-	asked     string // Questions as text
-	published string // Again without its credentials, for pages and JUnit
+	asked    string // Questions as text
+	schedule string // the file that Again runs, "" for none
+	// published is replay without its credentials, for pages and JUnit.
+	replay, published replayer
 }
 
 // reportOf returns the line of a campaign. The page of its table will be at path.
@@ -96,26 +102,10 @@ func reportOf(kind string, out *campaign.Outcome, as paste, path ...string) repo
 	if end.Status == sim.NotTested && out.Schedules > 0 {
 		l.Why = fmt.Sprintf("not tested in %s: %s", screen.Plural(l.Runs, "run"), end.Reason)
 	}
-	if f := out.Failure; f != nil {
-		l.Broken, l.Witness = brokenNames(slices.Concat(f.Broken, f.Result.Broken)), f.Broken[0].Witness
-		l.File, l.Page, l.Fault = out.Failed.Folder.History(), out.Failed.Folder.Picture(), schedule.Sentences(f.Schedule.Faults)
-		l.Risk, _ = f.Risk()
-		l.Advice = sim.Advice(f.Broken[0], as)
+	if out.Failure != nil {
+		l.fail(out, as)
 	}
 	return l
-}
-
-// failure returns what follows the name of a broken claim: when it broke, how, and by which faults.
-func (l reportLine) failure(f *sim.Failure) string {
-	if l.Runs == 0 {
-		return ", even without faults\n  " + l.Witness
-	}
-	text := fmt.Sprintf(", run %d broke it (%.0f s)\n  %s\n  the test %s", max(f.Nth-1, 1), l.WallS, l.Witness,
-		campaign.Describe(f.Schedule))
-	if risk, why := f.Risk(); risk != "" {
-		text += "\n  " + why + "\n  To accept this risk, add --without " + risk
-	}
-	return text
 }
 
 // answers returns a line for each claim of a hop, and for what is known of the other guarantees. So many faults have
@@ -136,41 +126,39 @@ func (l reportLine) answers(faults int, colour screen.Palette) string {
 	return strings.Join(append(claimed, others...), "\n")
 }
 
-// scheduleFlag returns the flag that replays a run.
-func scheduleFlag(r *campaign.Run) string {
-	return "--schedule=" + shell(filepath.Join(string(r.Folder), "schedule"))
-}
-
 // report prints the end of a campaign, writes its page and GitHub's summary, and returns the exit status. whole is
 // the line that contains l. verdict is its text, in some colours.
 func (p *program) report(title string, whole any, l reportLine, verdict func(screen.Palette) string) error {
-	text := func(colour screen.Palette, again string) string {
+	text := func(colour screen.Palette, again replayer) string {
 		var all []string
 		for _, w := range l.Warnings {
 			all = append(all, strings.TrimSpace(screen.Fold("warning: "+w, "  ")))
 		}
+		if len(l.Problems) > 0 {
+			all = append(all, "\n"+problemsText(l.Problems, again))
+		}
 		if l.Verdict == notTested {
 			all = append(all, l.Why)
 		} else {
-			all = append(all, strings.TrimSpace(verdict(colour)))
+			all = append(all, verdict(colour))
 		}
 		if l.asked != "" {
 			all = append(all, l.asked)
 		}
 		if l.Verdict == broken {
-			all = append(all, left(l.File, l.Page), colour.Head("replay: "+again))
+			all = append(all, left(l.File, l.Page), colour.Head("replay: "+again.of(l.schedule)))
 		} else if l.TablePage != "" {
 			all = append(all, "  table: "+l.TablePage)
 		}
 		return savedLines(l.Saved) + strings.Join(all, "\n")
 	}
-	published := text(false, cmp.Or(l.published, l.Again))
+	published := text(false, cmp.Or(l.published, l.replay))
 	p.reported = reported{title, published, whole}
 	sim.Summarize(title, l.Table.String()+published)
 	if l.Verdict == held && l.asked != "" {
 		sim.Annotate(p.err, title, l.asked) // GitHub reads both streams, and standard output may be JSON
 	}
-	err := p.say(whole, l.Table.Text(screen.Width())+text(screen.Colours(p.out), l.Again))
+	err := p.say(whole, l.Table.Text(screen.Width())+text(screen.Colours(p.out), l.replay))
 	if err == nil && l.TablePage != "" {
 		err = exit.Failed(schedule.WriteFile(l.TablePage, func(w io.Writer) error { return l.Table.WriteHTML(w, title, published) }))
 	}

@@ -60,9 +60,12 @@ func suiteOf(claims []sim.Claim, r reported, err error) junit.Suite {
 	for _, name := range claimsOf(claims, l) {
 		test := junit.Case{Name: name, Class: r.title}
 		i := slices.IndexFunc(l.Answers, func(a sim.Answer) bool { return string(a.Claim) == name })
+		problems := slices.DeleteFunc(slices.Clone(l.Problems), func(p sim.Problem) bool { return !slices.Contains(p.Broken, name) })
 		switch {
 		case slices.Contains(l.Broken, name):
 			test.Failure = &junit.Reason{Message: l.Witness, Text: r.text}
+		case len(problems) > 0:
+			test.Failure = &junit.Reason{Message: problems[0].Witness, Text: problemsText(problems, l.published)}
 		case l.Verdict == broken:
 			test.Skipped = junit.Because("the test ended at another failure")
 		case l.Verdict != held:
@@ -91,6 +94,9 @@ func suiteOf(claims []sim.Claim, r reported, err error) junit.Suite {
 // claimsOf returns the claims of the user, those that were inferred, and what else broke. There is at least one.
 func claimsOf(stated []sim.Claim, l execLine) []string {
 	names := slices.Clone(l.Broken)
+	for _, p := range l.Problems {
+		names = append(names, p.Broken...)
+	}
 	for _, c := range stated {
 		names = append(names, string(c))
 	}

@@ -87,17 +87,26 @@ func brokenClaim(t *exec.Program, property string) string {
 
 // caught prints how a run breaks a claim.
 func (p *program) caught(t *exec.Program, out *campaign.Outcome, l execLine, again []string) error {
-	between := " -- "
-	if out.Runs > 0 {
-		between = " " + scheduleFlag(out.Failed) + between
+	if out.Runs == 0 {
+		l.schedule = ""
 	}
-	l.Again = shell(again...) + between + shell(t.Command...)
-	l.published = shell(secret.Command(again...)...) + between + shell(secret.Command(t.Command...)...)
+	l.replay = replayer{shell(again...), " -- " + shell(t.Command...)}
+	l.published = replayer{shell(secret.Command(again...)...), " -- " + shell(secret.Command(t.Command...)...)}
+	l.Again = l.replay.of(l.schedule)
 	l.Witness = plainWords(t, l.Witness)
 	for i, name := range l.Broken {
 		l.Broken[i] = brokenClaim(t, name)
 	}
-	text := l.failure(out.Failure) + props.HoldingLines(l.Holdings) + l.adviceLines()
+	for i, problem := range l.Problems {
+		var claims []string
+		for _, name := range problem.Broken {
+			if claim := brokenClaim(t, name); !slices.Contains(claims, claim) {
+				claims = append(claims, claim)
+			}
+		}
+		l.Problems[i].Broken, l.Problems[i].Witness = claims, plainWords(t, problem.Witness)
+	}
+	text := l.failure(out.Failure, props.HoldingLines(l.Holdings))
 	if c := out.Failure.Broken[0].Unless; c != nil {
 		l.Unless = flagsFor([]props.Correction{*c})
 	}
@@ -114,6 +123,6 @@ func (p *program) reportExec(t *exec.Program, out *campaign.Outcome, again []str
 		l.Answers[i].More = plainWords(t, a.More)
 	}
 	return p.report(execTitle(t), l, l.reportLine, func(colour screen.Palette) string {
-		return l.answers(l.Faults, colour) + props.HoldingLines(l.Holdings[len(t.Found.Holdings):])
+		return strings.TrimSpace(l.answers(l.Faults, colour) + props.HoldingLines(l.Holdings[len(t.Found.Holdings):]))
 	})
 }

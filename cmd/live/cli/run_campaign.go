@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
@@ -104,11 +105,12 @@ type campaignLine struct {
 func (p *program) reportRuns(f runFlags, name string, out *campaign.Outcome, more string) error {
 	l := reportOf("campaign", out, nil, f.out, out.World+".html")
 	if out.Failure != nil {
-		l.Again = f.again + more + scheduleFlag(out.Failed)
+		l.replay = replayer{before: strings.TrimSpace(f.again + more)}
+		l.Again = l.replay.of(l.schedule)
 	}
 	return p.report(name, campaignLine{l, name}, l, func(colour screen.Palette) string {
 		if out.Failure != nil {
-			return colour.Bad(name+": broken: "+l.Broken[0]) + l.failure(out.Failure) + l.adviceLines()
+			return colour.Bad(name+": broken: "+l.Broken[0]) + l.failure(out.Failure, "")
 		}
 		verdict := colour.Good(name + ": held")
 		if len(l.Questions) > 0 {
@@ -118,6 +120,6 @@ func (p *program) reportRuns(f runFlags, name string, out *campaign.Outcome, mor
 		if len(l.Answers) > 0 {
 			text = l.answers(out.InHand.Faults, colour) + "\n" + text
 		}
-		return text
+		return strings.TrimSpace(text)
 	})
 }

@@ -1,6 +1,7 @@
 package campaign
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"math"
@@ -98,7 +99,8 @@ func (s Subject) Test(ctx context.Context, o Options) (*Outcome, error) {
 		return out, nil
 	}
 	out.Failed = r.broken[out.Failure.Result.History]
-	return out, out.Failed.draw(out.Failure)
+	r.compare(out.Failure)
+	return out, exit.Failed(cmp.Or(out.Failed.save(out.Failure), out.SaveProblems(string(out.Failed.Folder))))
 }
 
 func (r *runner) campaign() sim.Campaign {

@@ -1,6 +1,7 @@
 package campaign
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -85,11 +86,11 @@ func (r *Run) endedEarly() bool {
 	return len(r.Unfired) > 0 && first >= 0 && events[first].Kind == model.Exit
 }
 
-// draw writes the picture again, with the table of the campaign.
-func (r *Run) draw(f *sim.Failure) error {
+// save writes the history again with its sources, and the picture with the story and the table of the campaign.
+func (r *Run) save(f *sim.Failure) error {
 	page := r.World.Page(r.History, f.Property)
-	page.Schedule, page.Table = r.Schedule.String(), f.Table
-	return exit.Failed(schedule.WriteFile(r.Folder.Picture(), page.WriteHTML))
+	page.Schedule, page.Table, page.Told = r.Schedule.String(), f.Table, f.Story
+	return cmp.Or(schedule.WriteFile(r.Folder.History(), r.History.WriteJSONL), schedule.WriteFile(r.Folder.Picture(), page.WriteHTML))
 }
 
 // Clean removes what the run has made on servers that others use, too. It also works after an interrupt.

@@ -9,6 +9,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/story"
 )
 
 // runner plays the schedules of one campaign.
@@ -110,6 +111,20 @@ func (r *runner) locate(f *sim.Failure, calm []*model.History) {
 	if r.Locate != nil {
 		r.pool.close()
 		r.Locate(f, calm)
+	}
+}
+
+// compare tells the story of a replay again, beside a run without faults, if the test has had none.
+func (r *runner) compare(f *sim.Failure) {
+	if f.Story == nil || r.Replay == nil || r.Reference != nil || len(f.Schedule.Faults) == 0 {
+		return
+	}
+	s := f.Schedule
+	s.Faults, s.Digest = nil, ""
+	r.Tell("once more without faults, to compare")
+	calm, err := r.Play(r.ctx, s)
+	if r.discard(played{run: calm}); err == nil { // otherwise the story stays shorter
+		f.Story = story.Tell(f.Result.History, f.Broken[0], calm.History)
 	}
 }
 

@@ -1,0 +1,60 @@
+package cli
+
+import (
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
+	"github.com/hopcheck/hopcheck/cmd/simrun/screen"
+	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+)
+
+// fail adds the failure of a campaign to its line.
+func (l *reportLine) fail(out *campaign.Outcome, as paste) {
+	f := out.Failure
+	l.Broken, l.Witness = brokenNames(slices.Concat(f.Broken, f.Result.Broken)), f.Broken[0].Witness
+	l.File, l.Page, l.Fault = out.Failed.Folder.History(), out.Failed.Folder.Picture(), schedule.Sentences(f.Schedule.Faults)
+	l.Risk, _ = f.Risk()
+	l.Advice, l.Story, l.Problems = sim.Advice(f.Broken[0], as), f.Story, out.Problems
+	l.schedule = filepath.Join(string(out.Failed.Folder), "schedule")
+}
+
+// failure returns what follows the name of a broken claim: when it broke, how, by which faults, and why. sinks are
+// lines about these, each after a newline.
+func (l reportLine) failure(f *sim.Failure, sinks string) string {
+	text := ", even without faults\n  " + l.Witness
+	if l.Runs > 0 {
+		text = fmt.Sprintf(", run %d broke it (%.0f s)\n  %s\n  the test %s", max(f.Nth-1, 1), l.WallS, l.Witness,
+			campaign.Describe(f.Schedule))
+	}
+	text += sinks
+	if told := strings.Trim(f.Story.Text(screen.Width()), "\n"); told != "" {
+		text += "\n\n" + told + "\n"
+	}
+	if risk, why := f.Risk(); risk != "" {
+		if f.Story == nil || f.Story.Cause == nil {
+			text += "\n  " + why
+		}
+		text += "\n  To accept this risk, add --without " + risk
+	}
+	return text + l.adviceLines()
+}
+
+// replayer is a command that runs a schedule: the text before and after the flag that names it.
+type replayer struct{ before, after string }
+
+// of returns the command for a file. Without one, it repeats the test.
+func (r replayer) of(file string) string {
+	if file == "" {
+		return r.before + r.after
+	}
+	return r.before + " --schedule=" + shell(file) + r.after
+}
+
+// problemsText describes some problems. It is "" if there are none.
+func problemsText(all []sim.Problem, again replayer) string {
+	return (&sim.Report{Problems: all}).ProblemsText(screen.Width(), again.of)
+}
