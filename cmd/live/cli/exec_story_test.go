@@ -1,0 +1,99 @@
+package cli
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/story"
+)
+
+// withFaults returns the flag for a schedule.
+func withFaults(t *testing.T, faults ...string) string {
+	t.Helper()
+	s, path := schedule.Schedule{World: "program", Seed: 1}, filepath.Join(t.TempDir(), "schedule")
+	for _, f := range faults {
+		s.Faults = append(s.Faults, schedule.MustFault(f))
+	}
+	if err := s.Save(path); err != nil {
+		t.Fatal(err)
+	}
+	return "--schedule=" + path
+}
+
+func eventsIn(t *testing.T, path string) []model.Event {
+	t.Helper()
+	h, err := model.Read(strings.NewReader(textOf(t, path)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return h.Events()
+}
+
+const killAfterCommit = "crash program/0 life 1 after request OffsetCommit 1"
+
+// TestExecStory wants the story in each place. The program prints one line before each commit, and its script never stops
+// printing.
+func TestExecStory(t *testing.T) {
+	dir := t.TempDir()
+	t.Setenv("GITHUB_STEP_SUMMARY", filepath.Join(dir, "summary"))
+	script := []string{"sh", "-c", `while sleep 0.1; do echo alive; done & exec "$0" consumer careless`, os.Args[0]}
+	l, stderr, status := runExec(t, script, "--records=4", "--web=HOOK_URL", "--header=a=b", "--junit", filepath.Join(dir, "junit"),
+		withFaults(t, killAfterCommit))
+	if status != exit.Broken || l.Story == nil || l.Story.Cause == nil || l.Story.Beside != "without faults" {
+		t.Fatalf("status %d, %+v, %s", status, l, stderr)
+	}
+	for _, name := range []string{"summary", "junit"} {
+		wantAll(t, textOf(t, filepath.Join(dir, name)), l.Story.Subject, "commits first")
+	}
+	var order string
+	for _, e := range eventsIn(t, l.File) {
+		if e.Op == model.Print && e.Note != "alive" || e.Kind == model.Request && e.Op == "OffsetCommit" {
+			order += e.Op + " in " + e.Proc + strings.Repeat("'", e.Life-1) + ", "
+		}
+	}
+	if want := "print in program/0, OffsetCommit in program/0, " + strings.Repeat("print in program/0', OffsetCommit in program/0', ", 3); order != want {
+		t.Errorf("%s\nwant %s", order, want)
+	}
+}
+
+// TestExecLanguagesLines wants the line of the decisive request, in the story and in the saved history.
+func TestExecLanguagesLines(t *testing.T) {
+	installed, classes := os.Getenv("HOPCHECK_EXEC"), t.TempDir()
+	if installed == "" {
+		t.Skip("`.ci/more exec` runs this")
+	}
+	t.Chdir("testdata/exec")
+	t.Setenv("PATH", installed+"/python/bin:"+os.Getenv("PATH"))
+	t.Setenv("CLASSPATH", installed+"/jars/*:"+classes)
+	mustRun(t, "javac", "-proc:none", "-d", classes, "Billing.java")
+	const refused = "error program/0 life 1 request Produce 1 INVALID_RECORD"
+	for command, c := range map[string]struct {
+		faults      []string
+		source, log string
+	}{
+		"python lines.py first":    {[]string{killAfterCommit}, "lines.py:23", ""},
+		"python lines.py swallows": {[]string{refused}, "lines.py:14 < lines.py:24", "no invoice:"},
+		"python lines.py timer":    {[]string{"delay program/0 life 1 request Produce 1 by 10s", killAfterCommit}, model.Background, ""},
+		"java Billing after":       {[]string{refused}, "Billing.java:34", ""},
+	} {
+		t.Run(command, func(t *testing.T) {
+			l, stderr, status := runExec(t, []string{"sh", "-c", command + "; exit"}, "--records=4", withFaults(t, c.faults...))
+			if status != exit.Broken || l.Story == nil || l.Story.Decisive == 0 {
+				t.Fatalf("status %d, %+v, %s%s", status, l, l.Story.Text(118), stderr)
+			}
+			shown := slices.ContainsFunc(l.Story.Lines, func(line story.Line) bool {
+				return line.Source != "" && strings.HasPrefix(c.source, line.Source)
+			})
+			if got := eventsIn(t, l.File)[l.Story.Decisive-1].Source; got != c.source || !shown {
+				t.Errorf("the source is %q, want %q\n%s", got, c.source, l.Story.Text(118))
+			}
+			wantAll(t, l.Story.Text(118), c.log)
+		})
+	}
+}
