@@ -15,7 +15,7 @@ var ErrShareGroup = fmt.Errorf("%w: the program uses a share group, and only con
 var errReadsNothing = errors.New("the program reads no topic")
 
 // explained adds to the reason why a program cannot be tested what it did in its last simulated run. Live mode adds
-// its own account, because its histories do not have the output.
+// its own account, which also has ports and processes.
 func explained(err error, h *model.History) error {
 	if h == nil || h.RealTime() || errors.Is(err, ErrKeepsState) {
 		return err

@@ -24,7 +24,7 @@ import (
 func campaignFlags(fl *pflag.FlagSet, o *campaign.Options) {
 	fl.DurationVar(&o.For, "for", 0, "start runs for this long: those of the table, then random ones")
 	fl.StringSliceVar(&o.Without, "without", nil, "risks that you accept, which are not tested: "+strings.Join(sim.Risks(), ", "))
-	fl.BoolVar(&o.KeepGoing, "keep-going", false, "fill the table even after a failure")
+	fl.BoolVar(&o.KeepGoing, "keep-going", false, "fill the table even after a failure, and list all problems")
 	fl.IntVar(&o.Workers, "workers", 0, "runs at once (default: up to 12 for each core, or 4 on a cluster)")
 }
 
@@ -135,7 +135,7 @@ func (p *program) report(title string, whole any, l reportLine, verdict func(scr
 			all = append(all, strings.TrimSpace(screen.Fold("warning: "+w, "  ")))
 		}
 		if len(l.Problems) > 0 {
-			all = append(all, "\n"+problemsText(l.Problems, again))
+			all = append(all, "\n"+problemsText(l.Problems, again), "one failure in detail:")
 		}
 		if l.Verdict == notTested {
 			all = append(all, l.Why)

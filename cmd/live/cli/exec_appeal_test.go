@@ -16,24 +16,25 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/hopcheck/hopcheck/cmd/internal/effort"
+	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/sim"
 )
 
 // withRelay puts each order into a file, from which a relay produces it. The relay begins late after a restart, as if it
-// waited for a lease. It may also begin late the first time.
-func withRelay(client *kgo.Client, late bool) error {
+// waited for a lease. It may also begin "late" the first time, or go on after an error: "carelessly".
+func withRelay(client *kgo.Client, how string) error {
 	ctx, path := context.Background(), filepath.Join(os.Getenv("HOPCHECK_DIR"), "outbox")
 	outbox, err := os.OpenFile(path, os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o600)
 	go func() {
 		if os.Getenv(sim.LifeEnv) != "1" {
 			time.Sleep(8 * time.Second)
-		} else if late {
+		} else if how == "late" {
 			time.Sleep(3 * time.Second)
 		}
 		for sent := 0; ; time.Sleep(10 * time.Millisecond) {
 			text, _ := os.ReadFile(path) // it was opened above
 			order, _, whole := bytes.Cut(text[sent:], []byte("\n"))
-			if whole && client.ProduceSync(ctx, &kgo.Record{Topic: "invoices", Value: order}).FirstErr() == nil {
+			if whole && (client.ProduceSync(ctx, &kgo.Record{Topic: "invoices", Value: order}).FirstErr() == nil || how == "carelessly") {
 				sent += len(order) + 1
 			}
 		}
@@ -96,6 +97,19 @@ func TestExecLongWait(t *testing.T) {
 			}
 			wantAll(t, out, "topic invoices: 10 rows for 10 records", "at least once: held")
 		})
+	}
+}
+
+// TestExecWaitsForEachProblem has a program that loses a refused write. After a kill it is only slow, which is no second problem.
+func TestExecWaitsForEachProblem(t *testing.T) {
+	effort.WholeOnly(t)
+	t.Parallel()
+	saved := savedAs(t, "refused.schedule", "world program\nseed 1\nerror program/0 life 1 request Produce 2 INVALID_RECORD\n")
+	out, status := execApart(t, consumerThat(t, "relays carelessly"), "--records=10", "--schedules", filepath.Dir(saved),
+		"--keep-going", "--kills=2")
+	t.Log(out)
+	if status != exit.Broken || strings.Contains(out, "LOST") {
+		t.Errorf("status %d, %s", status, out)
 	}
 }
 

@@ -66,10 +66,11 @@ func TestExecNewGroup(t *testing.T) {
 // TestExecSentences wants a replay to name its fault, its input, and the flag that accepts its risk.
 func TestExecSentences(t *testing.T) {
 	t.Parallel()
-	for name, c := range map[string]struct{ lines, says, risk string }{
-		"ignores-error": {"error program/0 life 1 request Produce 2 MESSAGE_TOO_LARGE", "the error MESSAGE_TOO_LARGE for its second Produce", "rejection"},
+	for name, c := range map[string]struct{ lines, says, risk, cause string }{
+		"ignores-error": {"error program/0 life 1 request Produce 2 MESSAGE_TOO_LARGE", "the error MESSAGE_TOO_LARGE for its second Produce", "rejection",
+			"goes on after an error"},
 		// The usual input needs fewer requests.
-		"acks-one": {"input flood\nleader program/0 life 1 at request Produce 50", "50th Produce (input: flood)\n  The producer has acks=1", "leader"},
+		"acks-one": {"input flood\nleader program/0 life 1 at request Produce 50", "50th Produce (input: flood)\n", "leader", "weak acks"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			effort.WholeOnly(t, "ignores-error")
@@ -83,7 +84,10 @@ func TestExecSentences(t *testing.T) {
 			if status != exit.Broken || strings.Contains(out, "kill") {
 				t.Errorf("status %d, %s%s", status, out, stderr)
 			}
-			wantAll(t, out+stderr, c.says, "add --without "+c.risk, "no effect with --schedule: leave out --kills")
+			if strings.Contains(out, "  A request got a final error") || strings.Contains(out, "  The producer has") {
+				t.Errorf("the cause is explained twice: %s", out)
+			}
+			wantAll(t, out+stderr, c.says, "cause: "+c.cause, "add --without "+c.risk, "no effect with --schedule: leave out --kills")
 		})
 	}
 }

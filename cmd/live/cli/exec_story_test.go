@@ -1,29 +1,24 @@
 package cli
 
 import (
+	"encoding/json"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/hopcheck/hopcheck/cmd/internal/effort"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/model"
-	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/story"
 )
 
 // withFaults returns the flag for a schedule.
 func withFaults(t *testing.T, faults ...string) string {
 	t.Helper()
-	s, path := schedule.Schedule{World: "program", Seed: 1}, filepath.Join(t.TempDir(), "schedule")
-	for _, f := range faults {
-		s.Faults = append(s.Faults, schedule.MustFault(f))
-	}
-	if err := s.Save(path); err != nil {
-		t.Fatal(err)
-	}
-	return "--schedule=" + path
+	return "--schedule=" + savedAs(t, "schedule", "world program\nseed 1\n"+strings.Join(faults, "\n")+"\n")
 }
 
 func eventsIn(t *testing.T, path string) []model.Event {
@@ -60,6 +55,47 @@ func TestExecStory(t *testing.T) {
 	if want := "print in program/0, OffsetCommit in program/0, " + strings.Repeat("print in program/0', OffsetCommit in program/0', ", 3); order != want {
 		t.Errorf("%s\nwant %s", order, want)
 	}
+}
+
+// TestExecProblems wants a schedule that replays each problem. The next test must begin where this one has failed.
+func TestExecProblems(t *testing.T) {
+	effort.WholeOnly(t)
+	t.Parallel()
+	dir := t.TempDir()
+	test := func(flags ...string) (l execLine) {
+		t.Helper()
+		out, stderr, status := runHere(t, slices.Concat([]string{"exec", "--json", "--records=6", "--out", dir}, flags, []string{"--"},
+			consumerThat(t, "alike ignores-error"))...)
+		if err := json.Unmarshal([]byte(out), &l); err != nil || status != exit.Broken {
+			t.Fatalf("%v: status %d, %s%s", flags, status, out, stderr)
+		}
+		return l
+	}
+	others := slices.DeleteFunc(sim.Risks(), func(risk string) bool { return risk == "crash" || risk == "error" || risk == "rejection" })
+	without := "--without=" + strings.Join(others, ",")
+	all := test("--keep-going", without).Problems
+	if len(all) == 0 || all[0].Cause == nil || !slices.Equal(all[0].Broken, []string{"at least once"}) {
+		t.Fatalf("%+v", all)
+	}
+	for _, p := range all {
+		wantAll(t, textOf(t, filepath.Join(dir, "junit.xml")), "1. goes on after an error", "--schedule="+p.File)
+	}
+	test("--schedule", all[0].File)
+	if again := test("--workers=1", without); again.Runs != 1 || len(again.Problems) > 0 {
+		t.Errorf("the next test: %+v", again)
+	}
+}
+
+// TestJUnitHasEachProblem has a claim that only the second problem breaks.
+func TestJUnitHasEachProblem(t *testing.T) {
+	l := reportLine{Verdict: broken, Broken: []string{"at least once"}, published: replayer{"live exec", " -- app ***"}, Problems: []sim.Problem{
+		{Broken: []string{"at least once"}}, {Broken: []string{"processes all records"}, Witness: "it stops", File: "second"},
+	}}
+	cases := suiteOf(nil, reported{line: execLine{reportLine: l}}, nil).Cases
+	if len(cases) != 2 || cases[0].Failure == nil || cases[1].Failure == nil {
+		t.Fatalf("%+v", cases)
+	}
+	wantAll(t, cases[1].Failure.Text, "it stops", "live exec --schedule=second -- app ***")
 }
 
 // TestExecLanguagesLines wants the line of the decisive request, in the story and in the saved history.

@@ -82,7 +82,7 @@ func consume(how string) error {
 		return countTurns(client)
 	}
 	if when, ok := strings.CutPrefix(how, "relays "); ok {
-		return withRelay(client, when == "late")
+		return withRelay(client, when)
 	}
 	if how == "services" {
 		return markAndCharge(client)

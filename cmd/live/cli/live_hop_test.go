@@ -27,6 +27,9 @@ func TestHop(t *testing.T) {
 			strings.Contains(said, "BROKEN: lost/orders") != (status == exit.Broken) {
 			t.Errorf("%s is not judged as in the simulation", name)
 		}
+		if status == exit.Broken {
+			wantAll(t, said, "what happened to record", "in this run")
+		}
 	}
 }
 

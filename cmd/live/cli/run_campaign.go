@@ -62,7 +62,7 @@ func (p *program) testPackage(ctx context.Context, f runFlags, pkg string) error
 // testWorld runs a campaign of the world of first.
 func (p *program) testWorld(ctx context.Context, f runFlags, first supervise.Options) error {
 	s := campaign.Subject{
-		World: first.World, Mutant: first.Mutant, ShrinkFor: min(f.For/4, 2*time.Minute),
+		World: first.World, Mutant: first.Mutant, Out: f.out, ShrinkFor: min(f.For/4, 2*time.Minute),
 		Play: func(ctx context.Context, s schedule.Schedule) (*campaign.Run, error) {
 			o, err := f.planned(s)
 			if err != nil {

@@ -38,6 +38,8 @@ type Options struct {
 type Subject struct {
 	World  sim.World
 	Mutant string
+	// Out is the folder that remembers the cells that have failed, so that the next test tries them first. "": none.
+	Out string
 	// Inputs, Draw, ShrinkFor, Reference and Locate are as in [sim.Runner].
 	Inputs    []string
 	Draw      func(seed uint64, a schedule.Alphabet) ([]schedule.Fault, error)
@@ -95,6 +97,11 @@ func (s Subject) Test(ctx context.Context, o Options) (*Outcome, error) {
 	if o.Replay != nil || out.Failure != nil && out.Failure.File != "" {
 		out.Runs = max(out.Runs, 1)
 	}
+	if s.Out != "" && o.Replay == nil {
+		if err := out.SaveFailedCells(s.Out); err != nil {
+			out.Warn("the next test cannot try the failed cells first: " + err.Error())
+		}
+	}
 	if out.Warn(r.warnings...); out.Failure == nil {
 		return out, nil
 	}
@@ -114,6 +121,9 @@ func (r *runner) campaign() sim.Campaign {
 			r.soFar = so
 			return so.Schedules == 1 || !r.late() // at least one run has a fault
 		},
+	}
+	if r.Out != "" {
+		c.First = sim.LoadFailedCells(r.Out, w.Name)
 	}
 	if r.Replay != nil {
 		c.Replay = &sim.Saved{Schedule: *r.Replay}

@@ -11,6 +11,7 @@ import (
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/story"
 )
 
 // appeals has what the checks of accusations and questions have shown, so that none is paid for twice. A run may have ended
@@ -23,16 +24,47 @@ type appeals struct {
 	ordered sync.Map     // histories without faults, by the order of their records
 	told    sync.Once
 	asking  chan struct{} // is full while a question is checked
+	// listsAll says that the campaign reports each problem. problems are those that have stood: see [Program.problemsIn].
+	listsAll bool
+	problems sync.Map
 }
 
 // hasWaited reports whether the long wait would add nothing to the verdict.
-func (p *appeals) hasWaited(s schedule.Schedule) bool {
-	_, known := p.inVain.Load(s.String())
-	return known || p.failed.Load()
+func (a *attempt) hasWaited(ctx context.Context) bool {
+	p := &a.of.appeals
+	if _, known := p.inVain.Load(a.Schedule.String()); known || !p.failed.Load() {
+		return known
+	}
+	if !p.listsAll {
+		return true
+	}
+	h, err := a.soFar(ctx) // after an error, it fails again at the end
+	return err != nil || !slices.ContainsFunc(a.of.problemsIn(h), func(problem string) bool {
+		_, known := p.problems.Load(problem)
+		return !known
+	})
+}
+
+// problemsIn returns each property that a run breaks, with its cause.
+func (t *Program) problemsIn(h *model.History) (all []string) {
+	for _, b := range slices.CompactFunc(t.Found.World.Judge(h), func(a, b props.Broken) bool { return a.Property == b.Property }) {
+		problem := b.Property
+		if told := story.Tell(h, b, t.first.History); told != nil && told.Cause != nil {
+			problem += ": " + told.Cause.Name
+		}
+		all = append(all, problem)
+	}
+	return all
 }
 
 // accept notes a run that counts. A loss at a change of the leader does not end a campaign.
-func (p *appeals) accept(r *campaign.Run) {
+func (t *Program) accept(r *campaign.Run) {
+	p := &t.appeals
+	if p.listsAll {
+		for _, problem := range t.problemsIn(r.History) {
+			p.problems.Store(problem, true)
+		}
+	}
 	if len(r.Broken) > 0 && !slices.ContainsFunc(r.Schedule.Faults, func(f schedule.Fault) bool { return f.Verb == "leader" }) {
 		p.failed.Store(true)
 	}

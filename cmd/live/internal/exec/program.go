@@ -75,7 +75,7 @@ func (t *Program) Stored() (int, time.Duration) {
 
 // Test runs a campaign. Only the folder of its failure stays.
 func (t *Program) Test(ctx context.Context, o campaign.Options) (out *campaign.Outcome, err error) {
-	t.appeals.asking = make(chan struct{}, 1)
+	t.appeals.asking, t.appeals.listsAll = make(chan struct{}, 1), o.KeepGoing
 	if err := t.addKinds(ctx); err != nil {
 		return nil, err
 	}
@@ -116,7 +116,7 @@ func (t *Program) Test(ctx context.Context, o campaign.Options) (out *campaign.O
 	}
 	out, err = campaign.Subject{
 		World: t.Found.World, Inputs: t.inputs(), ShrinkFor: min(3*t.first.Took, time.Minute),
-		Reference: t.first.History, Drop: (*campaign.Run).Forget,
+		Out: t.Out, Reference: t.first.History, Drop: (*campaign.Run).Forget,
 		Play: func(ctx context.Context, s schedule.Schedule) (*campaign.Run, error) { return play(ctx, s, nil) }, PlayIn: play,
 		Locate: func(f *sim.Failure, _ []*model.History) { t.locate(ctx, f, o.Tell) },
 		Accept: func(ctx context.Context, r *campaign.Run) error {
@@ -125,7 +125,7 @@ func (t *Program) Test(ctx context.Context, o campaign.Options) (out *campaign.O
 				return nil
 			}
 			kept = append(kept, r)
-			defer t.appeals.accept(r)
+			defer t.accept(r)
 			return t.confirm(ctx, r)
 		},
 	}.Test(ctx, o)

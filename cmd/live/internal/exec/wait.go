@@ -72,7 +72,7 @@ func (a *attempt) beginWait(ctx context.Context) bool {
 		return a.hasDatabase() && a.linger(ctx)
 	case a.reference:
 		return a.hasDatabase() && a.lacks(ctx)
-	case t.appeals.hasWaited(a.Schedule):
+	case a.hasWaited(ctx):
 		if w.length, w.served = min(2*late, w.length), true; late == 0 {
 			return false
 		}

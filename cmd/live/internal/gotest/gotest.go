@@ -74,7 +74,7 @@ func (g *Program) Test(ctx context.Context, o campaign.Options) (out *campaign.O
 	o.Workers = cmp.Or(o.Workers, campaign.WorkersFor(0, true))
 	s := campaign.Subject{
 		World: about.World().WithDefaults(), Inputs: []string{schedule.Backlog}, ShrinkFor: 30 * time.Second,
-		Play: g.play, Accept: g.Accept, Drop: func(r *campaign.Run) { r.Clean(); r.Forget() },
+		Out: g.Out, Play: g.play, Accept: g.Accept, Drop: func(r *campaign.Run) { r.Clean(); r.Forget() },
 	}
 	if saved.Digest == "" { // only a simulation saves one
 		return s.Test(ctx, o)
@@ -86,7 +86,7 @@ func (g *Program) Test(ctx context.Context, o campaign.Options) (out *campaign.O
 	}
 	// In real time the same fault may strike between two records. So the first faults of the table get its input, too.
 	const aimed = 5
-	o.Replay, o.Schedules, o.Seed, s.Inputs = nil, 1+aimed, saved.Seed, nil
+	o.Replay, o.Schedules, o.Seed, s.Inputs, s.Out = nil, 1+aimed, saved.Seed, nil, ""
 	s.Play = func(ctx context.Context, next schedule.Schedule) (*campaign.Run, error) {
 		next.Seed, next.Input, next.Only = saved.Seed, saved.Input, saved.Only
 		return g.play(ctx, next)

@@ -72,11 +72,19 @@ func dumpOf(pid int, log string, until time.Time) (dump string, whole bool) {
 // javaFrame has a method with its class, and perhaps a file and a line after the name of a module.
 var javaFrame = regexp.MustCompile(`(?m)^\tat ([^\s(]+)\((?:.*/)?(?:([\w$-]+\.\w+:\d+)|.*)\)`)
 
+// springProxy has a class and a method that Spring has wrapped. With @Transactional, the last statements are sent after
+// that method has returned, so they have no line.
+var springProxy = regexp.MustCompile(`(\w+)\$\$\w*SpringCGLIB\$\$\w+(\.\w+)$`)
+
 func parseDump(dump, main string) (all []thread) {
 	for text := range strings.SplitSeq(dump, "\n\"") {
 		var t thread
 		for _, found := range javaFrame.FindAllStringSubmatch(text, -1) {
-			if method, line := found[1], found[2]; line != "" && ofUser(main, method, line) {
+			method, line := found[1], found[2]
+			if proxy := springProxy.FindStringSubmatch(method); proxy != nil && t.lines() == "" {
+				line = proxy[1] + proxy[2] + "()"
+			}
+			if line != "" && ofUser(main, method, line) {
 				t = append(t, frame{Line: line})
 			} else {
 				t = append(t, frame{Library: method})

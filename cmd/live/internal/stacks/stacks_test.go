@@ -84,9 +84,12 @@ func TestUsersFramesInJava(t *testing.T) {
 	at org.apache.kafka.Client.send(Client.java:5)
 	at com.zaxxer.hikari.Proxy.commit(Proxy.java:7)
 	at com.shop.db.Store.save(Store.kt:12)
-	at com.shop.db.Store$$Proxy.save(<generated>)
+	at com.shop.db.Store$$SpringCGLIB$$0.save(<generated>)
 	at billing.Bill.run(Bill.java:3)
 	at Plain.main(Plain.java:9)`
+	if got := parseDump(strings.Replace(dump, "com.shop.db.Store.", "org.Commit.", 1), "com.shop.Main")[0].lines(); got != "Store.save()" {
+		t.Errorf("after a method with a transaction: %q", got)
+	}
 	for args, want := range map[string]string{
 		"-Xmx1g -jar app.jar x": "Store.kt:12", "-cp a:b billing.Bill -jar": "Bill.java:3", "Plain": "Plain.java:9",
 		"-p mods -m shop/com.shop.Main": "Store.kt:12", "src/Bill.java": "Bill.java:3",
