@@ -220,7 +220,7 @@ func (p *program) exec(ctx context.Context, t *exec.Program, o campaign.Options,
 			seen = fmt.Sprintf(", %d stored, %.1f s", stored, took.Seconds())
 		}
 		fmt.Fprintf(p.out, "%s %s and writes %s\nwithout faults: %d records%s%s\n",
-			shell(secret.Command(t.Command...)...), takes(t), writes(t.Found.Sinks),
+			shell(secret.Command(t.Command...)...), takes(t), sinkList(t.Found.Sinks),
 			t.Hop.Records, seen, props.HoldingLines(t.Found.Holdings))
 	}
 	out, err := t.Test(ctx, o)

@@ -50,8 +50,8 @@ func execTitle(t *exec.Program) string {
 	return fmt.Sprintf("live exec: %s (group %s)", t.Found.Topic, model.Printable(t.Found.Group))
 }
 
-// writes names some sinks after the word "writes".
-func writes(sinks []string) string {
+// sinkList names some sinks after the word "writes".
+func sinkList(sinks []string) string {
 	var names []string
 	for _, sink := range sinks {
 		if kind, _, _ := strings.Cut(sink, " "); kind == "keys" || kind == "channel" {

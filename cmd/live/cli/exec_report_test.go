@@ -116,3 +116,7 @@ func TestNoFlagIgnored(t *testing.T) {
 		}
 	}
 }
+
+func TestSinkList(t *testing.T) {
+	wantAll(t, sinkList([]string{"keys", "table a", "topic b"}), "Redis keys, table a and topic b")
+}
