@@ -2,6 +2,7 @@ package story
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 
 	"github.com/hopcheck/hopcheck/model"
@@ -41,6 +42,9 @@ func (t teller) steps() trace.Steps {
 	return slices.Compact(all)
 }
 
+// ofOneStep matches the faults that the result of a step shows.
+var ofOneStep = regexp.MustCompile(`^(error|lose|leader) `)
+
 // upsets returns what has happened to the processes of the record while it mattered.
 func (t teller) upsets(steps trace.Steps) trace.Steps {
 	first, end := make(map[model.Incarnation]int64), int64(0)
@@ -56,10 +60,11 @@ func (t teller) upsets(steps trace.Steps) trace.Steps {
 	if over := t.Run.Unfinished; over != nil {
 		end = min(end, over.Seq)
 	}
+	failed := slices.ContainsFunc(steps, (*trace.Step).Failed)
 	exits := func(s *trace.Step) bool { return s.Kind == model.Exit && s.Seq < end }
 	return t.Run.Steps.In(trace.Upset).Where(func(s *trace.Step) bool {
 		since, has := first[s.Incarnation()]
-		said := s.Leaves() && slices.ContainsFunc(t.Upsets(s), exits) || s.Kind == model.Fault && slices.ContainsFunc(steps, (*trace.Step).Failed)
+		said := s.Leaves() && slices.ContainsFunc(t.Upsets(s), exits) || s.Kind == model.Fault && (failed || ofOneStep.MatchString(s.Note))
 		return (has && s.Seq > since || len(t.Steps.In(trace.Delivery)) == 0) && s.Seq < end && !said
 	})
 }

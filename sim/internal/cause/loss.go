@@ -18,7 +18,7 @@ type loss struct {
 	// done makes the record count as done: a commit, or an answer. If a relay makes the write, it is the relay's mark.
 	done    *trace.Step
 	relayed bool
-	// last are the steps of that process, from the last delivery before done.
+	// last are the steps of that process, from the delivery that has led to done.
 	last trace.Steps
 }
 
@@ -42,7 +42,8 @@ func lossOf(c *trace.Case) *loss {
 		return nil
 	}
 	l.last = c.Steps.Where(l.done.With)
-	if delivery := l.last.In(trace.Delivery).Before(l.done).Last(); delivery != nil {
+	work := cmp.Or(l.last.Before(l.done).Where((*trace.Step).Works).Last(), l.done)
+	if delivery := l.last.In(trace.Delivery).Before(work).Last(); delivery != nil {
 		l.last = l.last[slices.Index(l.last, delivery):]
 	}
 	l.tries = c.Steps.Where(l.done.With).Like(l.write).Where(func(s *trace.Step) bool { return !s.Effective() })
@@ -83,7 +84,10 @@ func (l *loss) errors() trace.Steps {
 // early reports whether the record was counted as done while its write was still to come, or under way.
 func (l *loss) early() bool {
 	late := func(s *trace.Step) bool { return s.Seq > l.done.Seq || s.Response != nil && s.Ended() > l.done.Seq }
-	if slices.ContainsFunc(l.tries, late) || !l.relayed && slices.ContainsFunc(l.last.Where((*trace.Step).Works), late) {
+	if slices.ContainsFunc(l.tries, late) || len(l.errors()) > 0 {
+		return slices.ContainsFunc(l.tries, late)
+	}
+	if !l.relayed && slices.ContainsFunc(l.last.Where((*trace.Step).Works), late) && len(l.last.In(trace.Delivery)) == 1 {
 		return true
 	}
 	// The same step without faults. A relay may change a row several times.
@@ -112,11 +116,16 @@ func (l *loss) skipped() (left, finds *trace.Step) {
 	for _, left := range slices.Backward(l.Steps.Before(l.done).Where((*trace.Step).Effective)) {
 		finds := l.last.Before(l.done).After(left).Where(func(s *trace.Step) bool {
 			// In the first attempt, a read after the write is no check. A check comes again.
-			again := len(l.Steps.Like(s).Before(s)) > 0 && len(l.Steps.Like(s)) > len(l.Usual.Steps.Like(s))
+			again := len(l.Steps.Like(s).Before(s)) > 0 &&
+				(len(l.Steps.Like(s)) > len(l.Usual.Steps.Like(s)) || len(l.Steps.In(trace.Delivery).After(left).Before(s)) > 0)
 			there := s.Server() == left.Server() && (s.Sink == left.Sink || s.Server() == model.Redis)
 			return again && there && (s.Role == trace.Read || s.Role == trace.Write) && (s.Applied() && !s.Effective() || known(s))
 		}).Last()
-		if finds != nil && len(l.errors().After(finds)) == 0 && len(l.tries.After(finds)) == 0 {
+		if finds == nil || !l.write.Named && left.Shape == l.write.Shape {
+			continue
+		}
+		goesOn := slices.ContainsFunc(l.last.After(finds), func(s *trace.Step) bool { return s.Effective() && s.Server() == left.Server() })
+		if !goesOn && len(l.errors().After(finds)) == 0 && len(l.tries.After(finds)) == 0 {
 			return left, finds
 		}
 	}

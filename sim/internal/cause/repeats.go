@@ -49,7 +49,7 @@ func notIdempotent(c *trace.Case) *Finding {
 // history has only as a digest, such as times, do not count.
 func adds(c *trace.Case, first, again *trace.Step) bool {
 	if !again.Stored {
-		return !again.Meets(first) && (c.Names(again) || c.Is(props.KindRule)) || again.Meets(first) && again.Digest != first.Digest
+		return !again.Meets(first) && (c.Names(again) || c.Is(props.KindRule) && c.Row == "") || again.Meets(first) && again.Digest != first.Digest
 	}
 	return slices.ContainsFunc(again.Changes, func(second *trace.Change) bool {
 		i := slices.IndexFunc(first.Changes, func(one *trace.Change) bool { return one.Sink == second.Sink && one.Place == second.Place })

@@ -78,7 +78,8 @@ func (c Case) about(one *Record) *Case {
 // wentWell reports whether the same record in another run is worth a comparison. A failure that needs no fault may be in
 // that run too.
 func (c *Case) wentWell(twin *Record, in *Run) bool {
-	if len(twin.Steps) == 0 || in.Unfinished != nil && twin.Done() == nil {
+	deliveries := twin.Steps.In(Delivery).Where(func(s *Step) bool { return s.Part.Topic == twin.Topic })
+	if len(deliveries) != 1 || in.Unfinished != nil && twin.Done() == nil {
 		return false
 	}
 	return c.Run.Faulty || !c.Is(props.KindLost) || len(beyond(twin.Steps.Where((*Step).Effective), c.Steps.Where((*Step).Effective))) > 0

@@ -1,5 +1,6 @@
 // Package trace sorts the events of a run by the input record that they concern.
 //
-// Read step.go first, then run.go. owners.go finds the record of a step that has no ID. subject.go finds the record that a
+// Read step.go first, then run.go. owners.go gives each step its records, and infer.go does so if it has no ID.
+// subject.go finds the record that a
 // failure is about, and case.go compares it with a run without faults. words.go says a step in words.
 package trace

@@ -6,18 +6,20 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/rows"
 )
 
 // hand is what one process works on, from its start to its end.
 type hand struct {
-	open   []delivered // not committed yet
-	done   []*Record   // what its last commit has passed
-	latest []*Record   // of its last step with an ID
-	inTx   []*Record   // of its writes since the last end of a transaction
+	open    []delivered // not committed yet
+	done    []*Record   // what its last commit has passed
+	current []*Record   // of its last read or write
+	inTx    []*Record   // of its writes since the last end of a transaction
 	// did counts the steps of each shape since the delivery of a record. The shape "" counts all but chores.
 	did map[*Record]map[string]int
 	// leads has the shapes with which the work for a record has begun.
 	leads map[string]bool
+	early bool // its last read or write was for a record that is committed
 }
 
 // delivered is a record at a position, which may be in a topic for retries.
@@ -65,7 +67,7 @@ func (r *Run) beforeInput(shape string) bool {
 func (r *Run) follow(seen func(*Step, *hand)) {
 	hands := make(map[model.Incarnation]*hand)
 	passed := make(map[*Record]bool)
-	for _, s := range r.Steps {
+	for i, s := range r.Steps {
 		h := hands[s.Incarnation()]
 		if h == nil {
 			h = &hand{did: map[*Record]map[string]int{}, leads: map[string]bool{}}
@@ -78,7 +80,7 @@ func (r *Run) follow(seen func(*Step, *hand)) {
 		case Commit:
 			r.commit(s, h, passed)
 		default:
-			r.work(s, h)
+			r.work(s, h, r.Steps[i+1:])
 		}
 		seen(s, h)
 	}
@@ -123,7 +125,8 @@ func (r *Run) commit(s *Step, h *hand, passed map[*Record]bool) {
 		return passes(d.at)
 	})
 	if len(s.Records) > 0 {
-		h.done, h.latest = s.Records, nil
+		// A commit before the work, or by a timer, does not end the work for a record.
+		h.done = with(only(h.done, func(one *Record) bool { return h.did[one][""] == 0 && one.Partition != s.Part.Partition }), s.Records...)
 	}
 	for _, one := range r.Records { // also those that this process has never got, or whose commit has failed
 		if !passed[one] && passes(one.Position) {
@@ -141,7 +144,7 @@ func with(all []*Record, more ...*Record) []*Record {
 	return all
 }
 
-func (r *Run) work(s *Step, h *hand) {
+func (r *Run) work(s *Step, h *hand, next Steps) {
 	if s.Records = r.named(s); s.Role == Seal {
 		s.Records, h.inTx = with(s.Records, h.inTx...), nil
 		return
@@ -149,21 +152,20 @@ func (r *Run) work(s *Step, h *hand) {
 	if s.Op == model.SQL+"begin" {
 		h.inTx = nil
 	}
-	// An object or a row that is written again may still have the IDs of earlier records.
-	if fresh := only(s.Records, func(one *Record) bool { return h.holds(one) || !slices.ContainsFunc(one.Steps, s.Meets) }); len(fresh) > 0 {
-		s.Records = fresh
-	}
-	if s.Named = len(s.Records) > 0; !s.Named {
-		s.Records = r.infer(s, h)
-	}
-	if s.Role == Chore {
-		if !s.Failed() {
-			s.Records = nil
-		}
+	if s.Role == Chore && !s.Failed() {
+		s.Records = nil
 		return
 	}
-	if s.Named {
-		h.latest = s.Records
+	// An object or a row that is written again may still have the IDs of earlier records.
+	s.Records = prefer(s.Records, func(one *Record) bool { return h.holds(one) || !slices.ContainsFunc(one.Steps, s.Meets) })
+	if s.Named = len(s.Records) > 0; !s.Named {
+		s.Records = r.infer(s, h, next)
+	}
+	if s.Role == Chore {
+		return
+	}
+	if len(s.Records) > 0 {
+		h.current, h.early = s.Records, !h.holds(s.Records[0])
 	}
 	if s.Role == Write && (s.Kind == model.Call && s.Op != model.HTTP || s.TxnID != "") && model.DatabaseOf(s.Op) != model.Redis {
 		h.inTx = with(h.inTx, s.Records...)
@@ -177,10 +179,12 @@ func (r *Run) work(s *Step, h *hand) {
 	}
 }
 
-// named returns the records whose IDs a step has.
-func (r *Run) named(s *Step) (all []*Record) {
-	for _, id := range s.ids() {
-		all = with(all, r.byID[id])
+// named returns the records whose IDs some steps have.
+func (r *Run) named(steps ...*Step) (all []*Record) {
+	for _, s := range steps {
+		for _, id := range s.ids() {
+			all = with(all, r.byID[id])
+		}
 	}
 	return all
 }
@@ -201,84 +205,8 @@ func (s *Step) ids() (all []string) {
 	for _, row := range s.Rows {
 		all = append(all, strings.Split(row.ID, props.And)...)
 	}
-	return all
-}
-
-// infer returns the records for which a process takes a step without an ID. A program mostly takes its records in turn.
-func (r *Run) infer(s *Step, h *hand) []*Record {
-	var ofRows, held []*Record
-	for _, c := range s.Changes {
-		for _, id := range c.ids() {
-			ofRows = with(ofRows, r.byID[id])
-		}
+	if s.Role == Read && model.DatabaseOf(s.Op) != model.SQL {
+		all = append(all, rows.Reader{}.IDs("", []byte(s.Key))...)
 	}
-	for _, d := range h.open {
-		held = append(held, d.Record)
-	}
-	isLatest := func(one *Record) bool { return slices.Contains(h.latest, one) }
-	if r.Polled[s.Shape] || len(ofRows) > 0 && (len(held) == 0 || slices.ContainsFunc(ofRows, isLatest)) {
-		return ofRows
-	}
-	// What was committed may still wait for its work.
-	held = with(only(h.done, func(one *Record) bool { return len(held) == 0 || h.did[one][s.Shape] == 0 && h.early(one) }), held...)
-	if byKey := only(held, s.hasKeyOf); len(byKey) > 0 {
-		held = byKey
-	}
-	if latest := only(held, isLatest); len(latest) > 0 && s.Role != Chore && (!h.leads[s.Shape] || h.did[latest[0]][s.Shape] == 0) {
-		return latest
-	}
-	if len(held) == 0 {
-		return nil
-	}
-	shape := s.Shape
-	if s.Role == Chore {
-		shape = ""
-	}
-	return []*Record{slices.MinFunc(held, func(a, b *Record) int { return h.did[a][shape] - h.did[b][shape] })}
-}
-
-func (h *hand) holds(one *Record) bool {
-	return slices.ContainsFunc(h.open, func(d delivered) bool { return d.Record == one })
-}
-
-// early reports whether the work for a record began only after its commit, or has not begun.
-func (h *hand) early(one *Record) bool {
-	return h.did[one][""] == 0 || slices.Contains(h.latest, one)
-}
-
-func only(all []*Record, fits func(*Record) bool) []*Record {
-	return slices.DeleteFunc(slices.Clone(all), func(one *Record) bool { return !fits(one) })
-}
-
-// hasKeyOf reports whether a step has the Kafka key of a record.
-func (s *Step) hasKeyOf(one *Record) bool {
-	if one.Key == "" {
-		return false
-	}
-	inRow := func(row model.SinkRow) bool {
-		for _, value := range row.Fields {
-			if value == one.Key {
-				return true
-			}
-		}
-		return false
-	}
-	return model.DatabaseOf(s.Op) != model.SQL && Mention(s.Key, one.Key) >= 0 || slices.ContainsFunc(s.Rows, inRow) ||
-		slices.ContainsFunc(s.Changes, func(c *Change) bool { return Mention(c.Place, one.Key) >= 0 }) ||
-		s.Part != nil && slices.ContainsFunc(s.Part.Records, func(sent model.Record) bool { return sent.Key == one.Key })
-}
-
-// Mention returns where a text has a name that is no part of a longer number, or -1. "key-12" does not mention "key-1".
-func Mention(text, name string) int {
-	digit := func(i int) bool { return i >= 0 && i < len(text) && '0' <= text[i] && text[i] <= '9' }
-	for at := 0; name != ""; at++ {
-		i := strings.Index(text[at:], name)
-		if at += i; i < 0 {
-			break
-		}
-		if !digit(at-1) && !digit(at+len(name)) {
-			return at
-		}
-	}
-	return -1
+	return slices.DeleteFunc(all, func(id string) bool { return id == "" })
 }

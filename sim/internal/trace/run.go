@@ -57,6 +57,7 @@ func Of(h *model.History, hop props.Delivery) *Run {
 	r.readSteps()
 	r.readChanges()
 	r.readTransactions()
+	r.groupTransactions()
 	r.findOwners()
 	return r
 }

@@ -42,8 +42,9 @@ type Step struct {
 	// Shape is the same for steps that do the same for different records, such as "INSERT orders".
 	Shape string
 
-	aborted bool // its transaction in Kafka or in a fake was not committed
-	dropped bool // the server knew its idempotency key
+	tx      Steps // all of its transaction in SQL, if they are known
+	aborted bool  // its transaction in Kafka or in a fake was not committed
+	dropped bool  // the server knew its idempotency key
 }
 
 // Change is a committed write to one row of a database.

@@ -92,7 +92,7 @@ func (c *Case) suspect(named []*Record) (best *Record) {
 		related := slices.Contains(named, one) || row != "" || len(one.Key) > 2 && Mention(c.Broken.Witness, one.Key) >= 0
 		troubled := len(one.Steps.In(Delivery)) != 1 || slices.ContainsFunc(one.Steps, (*Step).Failed)
 		score := 0
-		for _, sign := range []bool{len(odd) > 0, related, len(one.Unresolved()) > 0, troubled, slices.Contains(named, one)} {
+		for _, sign := range []bool{c.rowIn(odd) != "", len(odd) > 0, related, len(about.Missing()) > 0, len(one.Unresolved()) > 0, troubled, slices.Contains(named, one)} {
 			if score *= 2; sign {
 				score++
 			}

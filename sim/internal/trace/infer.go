@@ -1,0 +1,145 @@
+package trace
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/hopcheck/hopcheck/model"
+)
+
+// infer returns the records for which a process takes a step without an ID. next are the steps of the run after it.
+// The signs are, from the surest: the IDs in its transaction, a Kafka key, and that a program takes its records in turn.
+func (r *Run) infer(s *Step, h *hand, next Steps) []*Record {
+	var ofRows, held []*Record
+	for _, c := range s.Changes {
+		for _, id := range c.ids() {
+			ofRows = with(ofRows, r.byID[id])
+		}
+	}
+	for _, d := range h.open {
+		held = append(held, d.Record)
+	}
+	if r.Polled[s.Shape] || len(ofRows) > 0 && (len(held) == 0 || h.early && slices.ContainsFunc(ofRows, h.isCurrent)) {
+		return ofRows
+	}
+	// What was committed may still wait for its work.
+	held = with(only(h.done, func(one *Record) bool { return len(held) == 0 || h.did[one][""] == 0 || h.isCurrent(one) && h.early }), held...)
+	if ofTx := r.named(s.tx...); len(ofTx) > 0 {
+		held = ofTx
+	}
+	held = prefer(held, s.hasKeyOf)
+	held = prefer(held, func(one *Record) bool {
+		return slices.ContainsFunc(s.tx, func(in *Step) bool { return in.hasKeyOf(one) })
+	})
+	begins := h.leads[s.Shape] || s.Role == Chore
+	if current := only(held, h.isCurrent); len(current) > 0 && !begins || len(held) == 0 {
+		return current
+	}
+	if ahead := only(r.named(leadsTo(s, next)...), func(one *Record) bool { return slices.Contains(held, one) }); len(ahead) > 0 {
+		return ahead
+	}
+	shape := s.Shape
+	if s.Role == Chore {
+		shape = ""
+	}
+	return []*Record{slices.MinFunc(held, func(a, b *Record) int { return h.did[a][shape] - h.did[b][shape] })}
+}
+
+// leadsTo returns the first step with an ID that soon follows the first step for a record, or none. That step is for the same
+// record, unless something has failed or begun again in between.
+func leadsTo(s *Step, next Steps) Steps {
+	const soon = 30
+	for _, later := range next[:min(len(next), soon)].Where(s.With) {
+		switch {
+		case later.Role == Delivery:
+		case s.Failed() || !later.Works() || later.Shape == s.Shape:
+			return nil
+		case len(later.ids()) > 0:
+			return Steps{later}
+		case later.Failed():
+			return nil
+		}
+	}
+	return nil
+}
+
+// groupTransactions gives each statement the others of its transaction. Events do not name their connection, so it leaves out
+// the transactions of a process that overlap.
+func (r *Run) groupTransactions() {
+	open := make(map[model.Incarnation]Steps)
+	finish := func(tx Steps) {
+		const longest = 40 // a longer one has many records, so it says little
+		for i := 0; i < len(tx) && len(tx) <= longest; i++ {
+			tx[i].tx = tx
+		}
+	}
+	for _, s := range r.Steps.Where(func(s *Step) bool { return s.Server() == model.SQL }) {
+		tx := open[s.Incarnation()]
+		switch word, _, _ := strings.Cut(strings.ToLower(s.Key), " "); {
+		case s.Op == model.SQL+"begin" && tx != nil && !tx.Last().Failed():
+			delete(open, s.Incarnation())
+		case s.Op == model.SQL+"begin":
+			finish(tx)
+			open[s.Incarnation()] = Steps{s}
+		case tx != nil && (word == "commit" || word == "rollback"):
+			finish(append(tx, s))
+			delete(open, s.Incarnation())
+		case tx != nil:
+			open[s.Incarnation()] = append(tx, s)
+		}
+	}
+	for _, tx := range open {
+		finish(tx)
+	}
+}
+
+func (h *hand) holds(one *Record) bool {
+	return slices.ContainsFunc(h.open, func(d delivered) bool { return d.Record == one })
+}
+
+func (h *hand) isCurrent(one *Record) bool { return slices.Contains(h.current, one) }
+
+// prefer returns the records that fit, or all if none does.
+func prefer(all []*Record, fits func(*Record) bool) []*Record {
+	if some := only(all, fits); len(some) > 0 {
+		return some
+	}
+	return all
+}
+
+func only(all []*Record, fits func(*Record) bool) []*Record {
+	return slices.DeleteFunc(slices.Clone(all), func(one *Record) bool { return !fits(one) })
+}
+
+// hasKeyOf reports whether a step has the Kafka key of a record.
+func (s *Step) hasKeyOf(one *Record) bool {
+	if one.Key == "" {
+		return false
+	}
+	inRow := func(row model.SinkRow) bool {
+		for _, value := range row.Fields {
+			if value == one.Key {
+				return true
+			}
+		}
+		return false
+	}
+	return model.DatabaseOf(s.Op) != model.SQL && Mention(s.Key, one.Key) >= 0 || slices.ContainsFunc(s.Rows, inRow) ||
+		slices.ContainsFunc(s.Changes, func(c *Change) bool { return Mention(c.Place, one.Key) >= 0 }) ||
+		s.Part != nil && slices.ContainsFunc(s.Part.Records, func(sent model.Record) bool { return sent.Key == one.Key })
+}
+
+// Mention returns where a text has a name that is no part of a longer number, or -1. "key-12" does not mention "key-1".
+func Mention(text, name string) int {
+	digit := func(i int) bool { return i >= 0 && i < len(text) && '0' <= text[i] && text[i] <= '9' }
+	for at := 0; name != ""; at++ {
+		i := strings.Index(text[at:], name)
+		if at += i; i < 0 {
+			break
+		}
+		if !digit(at-1) && !digit(at+len(name)) {
+			return at
+		}
+	}
+	return -1
+}
