@@ -107,7 +107,6 @@ func TestExecWaitsForEachProblem(t *testing.T) {
 	saved := savedAs(t, "refused.schedule", "world program\nseed 1\nerror program/0 life 1 request Produce 2 INVALID_RECORD\n")
 	out, status := execApart(t, consumerThat(t, "relays carelessly"), "--records=10", "--saved", filepath.Dir(saved),
 		"--keep-going", "--kills=2")
-	t.Log(out)
 	if status != exit.Broken || strings.Contains(out, "LOST") {
 		t.Errorf("status %d, %s", status, out)
 	}

@@ -2,6 +2,7 @@ package exec
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -39,16 +40,22 @@ func (a *attempt) hasWaited(ctx context.Context) bool {
 		return true
 	}
 	h, err := a.soFar(ctx) // after an error, it fails again at the end
-	return err != nil || !slices.ContainsFunc(a.of.problemsIn(h), func(problem string) bool {
+	return err != nil || !slices.ContainsFunc(a.of.problemsIn(h, a.Schedule), func(problem string) bool {
 		_, known := p.problems.Load(problem)
 		return !known
 	})
 }
 
-// problemsIn returns each property that a run breaks, with its cause.
-func (t *Program) problemsIn(h *model.History) (all []string) {
+// problemsIn returns each property that a run breaks, with its cause and its kinds of fault. A program that loses a refused
+// write may be only slow after a kill.
+func (t *Program) problemsIn(h *model.History, s schedule.Schedule) (all []string) {
+	var verbs []string
+	for _, f := range s.Faults {
+		verbs = append(verbs, f.Verb)
+	}
+	verbs = slices.Compact(verbs)
 	for _, b := range slices.CompactFunc(t.Found.World.Judge(h), func(a, b props.Broken) bool { return a.Property == b.Property }) {
-		problem := b.Property
+		problem := fmt.Sprint(b.Property, verbs)
 		if told := story.Tell(h, b, t.first.History); told != nil && told.Cause != nil {
 			problem += ": " + told.Cause.Name
 		}
@@ -61,7 +68,7 @@ func (t *Program) problemsIn(h *model.History) (all []string) {
 func (t *Program) accept(r *campaign.Run) {
 	p := &t.appeals
 	if p.listsAll {
-		for _, problem := range t.problemsIn(r.History) {
+		for _, problem := range t.problemsIn(r.History, r.Schedule) {
 			p.problems.Store(problem, true)
 		}
 	}
