@@ -1,6 +1,7 @@
 package campaign
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"math"
@@ -37,11 +38,14 @@ type Options struct {
 type Subject struct {
 	World  sim.World
 	Mutant string
-	// Inputs, Draw, ShrinkFor and Reference are as in [sim.Runner].
+	// Out is the folder that remembers the cells that have failed, so that the next test tries them first. "": none.
+	Out string
+	// Inputs, Draw, ShrinkFor, Reference and Locate are as in [sim.Runner].
 	Inputs    []string
 	Draw      func(seed uint64, a schedule.Alphabet) ([]schedule.Fault, error)
 	ShrinkFor time.Duration
 	Reference *model.History
+	Locate    func(*sim.Failure, []*model.History)
 	// Play runs a schedule. Several calls may run at once.
 	Play func(context.Context, schedule.Schedule) (*Run, error)
 	// Accept gets each run that counts. If the run broke a property, no other one goes on, and Accept may judge it again.
@@ -81,6 +85,7 @@ func (s Subject) Test(ctx context.Context, o Options) (*Outcome, error) {
 	defer r.pool.close()
 	report, err := r.campaign().RunOn(sim.Runner{
 		Play: r.playAll, AtOnce: r.atOnce(), Inputs: s.Inputs, Draw: s.Draw, ShrinkFor: s.ShrinkFor, Reference: s.Reference,
+		Locate: r.locate,
 	})
 	if err != nil {
 		if !errors.As(err, new(exit.Error)) { // those of runs have a status
@@ -92,11 +97,17 @@ func (s Subject) Test(ctx context.Context, o Options) (*Outcome, error) {
 	if o.Replay != nil || out.Failure != nil && out.Failure.File != "" {
 		out.Runs = max(out.Runs, 1)
 	}
+	if s.Out != "" && o.Replay == nil {
+		if err := out.SaveFailedCells(s.Out); err != nil {
+			out.Warn("the next test cannot try the failed cells first: " + err.Error())
+		}
+	}
 	if out.Warn(r.warnings...); out.Failure == nil {
 		return out, nil
 	}
 	out.Failed = r.broken[out.Failure.Result.History]
-	return out, out.Failed.draw(out.Failure)
+	r.compare(out.Failure)
+	return out, exit.Failed(cmp.Or(out.Failed.save(out.Failure), out.SaveProblems(string(out.Failed.Folder))))
 }
 
 func (r *runner) campaign() sim.Campaign {
@@ -110,6 +121,9 @@ func (r *runner) campaign() sim.Campaign {
 			r.soFar = so
 			return so.Schedules == 1 || !r.late() // at least one run has a fault
 		},
+	}
+	if r.Out != "" {
+		c.First = sim.LoadFailedCells(r.Out, w.Name)
 	}
 	if r.Replay != nil {
 		c.Replay = &sim.Saved{Schedule: *r.Replay}

@@ -8,6 +8,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/printed"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/stacks"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/worlds"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/model"
@@ -31,6 +33,9 @@ type FileConfig struct {
 	Life  int
 	Began time.Duration
 	Names worlds.Names
+	// Output counts what the process prints, and Probe sees each event. Both may be nil.
+	Output *printed.Counter
+	Probe  *stacks.Probe
 }
 
 // File is the history of one life while it runs. Seq and Of are numbers within this file, and members and
@@ -66,16 +71,28 @@ func (f *File) Record(e model.Event) int64 {
 func (f *File) End(last ...model.Event) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
+	f.Output.End(Now() - f.Began)
+	f.Output = nil
 	for _, e := range last {
 		f.write(e)
 	}
 	f.over = true
 }
 
+// countOutput gives a time to lines that no event follows soon. It does not return.
+func (f *File) countOutput() {
+	for range time.Tick(printed.Every) {
+		f.mu.Lock()
+		f.Output.Count(Now() - f.Began)
+		f.mu.Unlock()
+	}
+}
+
 func (f *File) write(e model.Event) int64 {
 	if f.over {
 		return 0
 	}
+	f.Output.Count(Now() - f.Began)
 	f.seq++
 	e.Seq, e.At = f.seq, Now()-f.Began
 	if f.Proc != "" { // the supervisor's own file is about all processes
@@ -83,6 +100,7 @@ func (f *File) write(e model.Event) int64 {
 	}
 	f.Names.PlainEvent(&e)
 	hideSecrets(&e)
+	f.Probe.See(&e)
 	line, err := e.MarshalJSON()
 	if err == nil {
 		_, err = f.f.Write(append(line, '\n'))
