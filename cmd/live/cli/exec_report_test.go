@@ -67,8 +67,10 @@ func TestExecNewGroup(t *testing.T) {
 func TestExecSentences(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct{ lines, says, risk, cause string }{
-		"ignores-error": {"error program/0 life 1 request Produce 2 MESSAGE_TOO_LARGE", "the error MESSAGE_TOO_LARGE for its second Produce", "rejection",
-			"goes on after an error"},
+		"ignores-error": {
+			"error program/0 life 1 request Produce 2 MESSAGE_TOO_LARGE", "the error MESSAGE_TOO_LARGE for its second Produce",
+			"rejection", "goes on after an error",
+		},
 		// The usual input needs fewer requests.
 		"acks-one": {"input flood\nleader program/0 life 1 at request Produce 50", "50th Produce (input: flood)\n", "leader", "weak acks"},
 	} {

@@ -52,7 +52,8 @@ func TestExecStory(t *testing.T) {
 			order += e.Op + " in " + e.Proc + strings.Repeat("'", e.Life-1) + ", "
 		}
 	}
-	if want := "print in program/0, OffsetCommit in program/0, " + strings.Repeat("print in program/0', OffsetCommit in program/0', ", 3); order != want {
+	want := "print in program/0, OffsetCommit in program/0, " + strings.Repeat("print in program/0', OffsetCommit in program/0', ", 3)
+	if order != want {
 		t.Errorf("%s\nwant %s", order, want)
 	}
 }

@@ -96,7 +96,9 @@ func TestChooseKeepsWhatMatters(t *testing.T) {
 	if len(chosen) > 2*mostShapes {
 		t.Errorf("%d lines are kept", len(chosen))
 	}
-	for _, want := range []string{"life 0 has order 490", "life 0 has order 550", "life 0 has order 999", "a duplicate, skipped", "life 19 has order 999"} {
+	for _, want := range []string{
+		"life 0 has order 490", "life 0 has order 550", "life 0 has order 999", "a duplicate, skipped", "life 19 has order 999",
+	} {
 		if !slices.ContainsFunc(chosen, func(l Line) bool { return l.Text == want }) {
 			t.Errorf("%q is not kept", want)
 		}
