@@ -3,7 +3,6 @@ package sim
 import (
 	"context"
 	"os"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -57,11 +56,9 @@ func TestBill(t *testing.T) {
 	}
 	got := strings.Replace(failureText(w, r.Failure, "go test -run '^TestBill$' . -hopcheck.replay "+
 		"testdata/schedules/TestBill-1.schedule"), versions(), "VERSIONS", 1)
-	// In the README, the program is in a file of its own.
-	got = regexp.MustCompile(`hop_readme_test.go:\d+`).ReplaceAllString(got, "bill_test.go")
 	summary, end, _ := strings.Cut(got, "\nwhat happened")
 	said, _, _ := strings.Cut(summary, "\nschedule ")
-	for path, want := range map[string]string{"../README.md": said + end, "../docs/failures.md": summary + end} {
+	for path, want := range map[string]string{"../README.md": said + "\n" + end, "../docs/failures.md": summary + end} {
 		for line := range strings.Lines(want) {
 			// Versions change, and so does the digest of what they do.
 			if strings.Contains(line, "VERSIONS") || strings.Contains(line, "digest") {

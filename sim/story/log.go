@@ -56,7 +56,7 @@ func (t teller) log(steps trace.Steps) (lines []Line) {
 		}
 		if rank := t.rank(e, text, steps); rank > 0 {
 			usual[pattern(text)] = true // no echoes
-			text = secret.Text(secret.Command(text)[0])
+			text = secret.Text(secret.Line(text))
 			all = append(all, candidate{Line{Here: "log: " + cut(text, longestLog), Log: true, Seq: e.Seq, Source: e.Source}, rank})
 		}
 	}

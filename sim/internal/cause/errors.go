@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/internal/trace"
 )
 
@@ -27,7 +28,10 @@ func givesUp(c *trace.Case) *Finding {
 	// Tries may begin with a new delivery, and a try may fail as early as its connection.
 	last := failed.Last()
 	tries := l.Steps.Where(l.done.With).Before(l.done).Where(func(s *trace.Step) bool { return s.Failed() && s.Repeats(last) })
-	if len(tries) < 2 || failed[0].Role == trace.Write && last.Role == trace.Write && failed[0].Shape != last.Shape {
+	// An HTTP client repeats a request by itself if a connection from its pool breaks.
+	redialed := len(tries) == 2 && last.Op == model.HTTP && (tries[0].Response == nil || tries[0].Response.Outcome == model.Unknown) &&
+		last.At-tries[0].At < time.Second
+	if len(tries) < 2 || redialed || failed[0].Role == trace.Write && last.Role == trace.Write && failed[0].Shape != last.Shape {
 		return nil
 	}
 	return found(trace.Steps{last, l.done}, "%s fails %d times in %v, and then %s.",

@@ -33,7 +33,10 @@ func notIdempotent(c *trace.Case) *Finding {
 			continue
 		case len(between.In(trace.Delivery)) > 1 || c.Is(props.KindResent):
 			why = "The record is delivered twice"
-		case !slices.ContainsFunc(c.Run.Steps.Where(again.With).Before(again), (*trace.Step).Failed):
+		case slices.ContainsFunc(c.Run.Steps.Where(again.With).Before(again), (*trace.Step).Failed):
+		case c.Run.Faulty && again.Repeats(first) && (again.Seq < first.Ended() || len(c.Run.Steps.In(trace.Upset).Where(again.With).Before(again)) > 0):
+			why = "The program tries again when a response is late"
+		default:
 			continue
 		}
 		f := found(trace.Steps{again, first}, "%s, and %s takes effect again.", why, again.Name())
@@ -63,7 +66,7 @@ func adds(c *trace.Case, first, again *trace.Step) bool {
 }
 
 func staleWrite(c *trace.Case) *Finding {
-	if !c.Is(props.KindStale) && !c.OfState() {
+	if !c.Is(props.KindStale) && !c.OfState() || notIdempotent(c) != nil { // a sum that grows twice is not overwritten
 		return nil
 	}
 	deliveries := c.Steps.In(trace.Delivery)
@@ -76,8 +79,7 @@ func staleWrite(c *trace.Case) *Finding {
 			twin := s.Shape == late.Shape && s.Concerns(c.Record)
 			return s.Effective() && !s.With(late) && !twin && (s.Meets(late) || slices.ContainsFunc(c.Others, s.Concerns))
 		}).Last()
-		same := c.Steps.Like(late).Where((*trace.Step).Effective).First()
-		if newer != nil && (same == late || c.Is(props.KindStale) || !adds(c, same, late)) {
+		if newer != nil {
 			return found(trace.Steps{late, newer}, "%s has lost the partition to %s, but it still makes %s, and overwrites newer data.",
 				late.Proc, taken.Proc, late.Name())
 		}

@@ -1,0 +1,101 @@
+package cause
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/internal/trace"
+)
+
+func noWait(c *trace.Case) *Finding {
+	l := lossOf(c)
+	if l == nil || l.relayed || !l.unskipped() {
+		return nil
+	}
+	try := cmp.Or(l.tries.Last(), l.write)
+	unrelated := slices.ContainsFunc(l.errors(), func(s *trace.Step) bool { return s.Op != "Produce" })
+	switch {
+	case l.done.OfHTTPRequest() && (l.early() || l.cutOff(l.ends(model.Crash))):
+	case l.write.Op != "Produce" || unrelated:
+		return nil
+	case !l.sendsInBackground() && (l.waiter() != "" || len(l.errors()) > 0 && !l.early() || !l.sendsSeveral()):
+		return nil
+	case len(l.tries) == 0 && l.ends(model.Crash) == nil && l.ends(model.Exit) == nil:
+		return nil // it may never have been sent
+	}
+	f := found(trace.Steps{l.done, try}, "%s has not succeeded, and still %s.", l.write.Name(), l.isDone())
+	if !l.done.OfHTTPRequest() && !l.sendsInBackground() {
+		f.Or = CommitsFirst
+	}
+	return f
+}
+
+// waiter returns the Source of the missing write, if any run knows it.
+func (l *loss) waiter() string {
+	source := l.write.Source
+	for _, s := range l.Steps.Like(l.write) {
+		source = cmp.Or(source, s.Source)
+	}
+	return source
+}
+
+// sendsInBackground reports whether the program goes on while the missing write has no response. A program that commits
+// and then sends looks like one that sends in the background and then commits. But only the second one gets to a later
+// record in the meantime, or often begins its commit while the Produce is on the wire.
+func (l *loss) sendsInBackground() bool {
+	if source := l.waiter(); source != "" || l.done.OfHTTPRequest() {
+		return source == model.Background
+	}
+	// A line of the program commits, and it does so after the write was sent, unless that is held up.
+	if usual := l.Usual.Done(); usual != nil && l.write.Seq < usual.Seq && len(l.errors()) == 0 && l.done.Source != "" && l.done.Source != model.Background {
+		return true
+	}
+	during, all := 0, 0
+	for _, run := range append([]*trace.Run{l.Run}, l.Calm...) {
+		commits := run.Steps.In(trace.Commit)
+		for _, one := range run.Records {
+			write, done := one.Steps.Like(l.write).Last(), one.Done()
+			if write == nil || write.Response == nil || done == nil || !write.With(done) {
+				continue
+			}
+			sent := one.Steps.Like(l.write).Where(write.With).First()
+			if all++; sent.Seq < done.Ended() && done.Seq < write.Ended() {
+				during++
+			}
+			if write.Response.Outcome != model.Unknown && overtaken(commits, sent, write, done) {
+				return true
+			}
+		}
+	}
+	return during >= 3 && 4*during > all
+}
+
+// sendsSeveral reports whether the program sends the result of a record before the one before it in its partition has a
+// response. It may still wait for all of them at the end of a poll.
+func (l *loss) sendsSeveral() bool {
+	for _, run := range l.Calm {
+		before := make(map[int32]*trace.Step)
+		for _, one := range run.Records {
+			write := one.Steps.Like(l.write).First()
+			if last := before[one.Partition]; write != nil && last != nil && write.Seq < last.Ended() && (write != last || len(write.Part.Records) > 1) {
+				return true
+			}
+			before[one.Partition] = write
+		}
+	}
+	return false
+}
+
+// overtaken reports whether a process commits a later record of a partition before the last try of a write has ended. That
+// record must not be in the same poll: it has another commit, or it came after the first try.
+func overtaken(commits trace.Steps, first, last, done *trace.Step) bool {
+	cameLater := func(one *trace.Record) bool {
+		delivery := one.Steps.In(trace.Delivery).Where(done.With).First()
+		return delivery != nil && delivery.Seq > first.Seq
+	}
+	return slices.ContainsFunc(commits, func(s *trace.Step) bool {
+		return s.With(done) && s.Part.Partition == done.Part.Partition && s.Seq >= done.Seq && s.Seq < last.Ended() &&
+			(s.Part.Offset > done.Part.Offset || slices.ContainsFunc(s.Records, cameLater))
+	})
+}
