@@ -197,6 +197,7 @@ type hunt struct {
 	best        schedule.Schedule  // the smallest so far
 	shrinks     int
 	noShrinking bool
+	keptCause   string  // see whyStuck
 	shown       *Result // the run of best, if runs are not exact
 	// postponed is the first loss by acks=1. It would hide other mistakes, so it counts only if there are none.
 	postponed *Failure

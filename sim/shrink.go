@@ -10,6 +10,7 @@ import (
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/internal/aim"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/story"
 )
 
 // Shrinking is limited by runs and not by time, so that a busy machine gives the same result.
@@ -26,6 +27,7 @@ func (r *hunt) shrink() error {
 		r.shrinkInTime()
 		return nil
 	}
+	r.keptCause = r.whyStuck(r.shown)
 	r.milderInput()
 	r.fewerFaults()
 	for r.lessTraffic() { // with less input, simpler faults may be enough, and the reverse
@@ -119,7 +121,19 @@ func (r *hunt) fails(s schedule.Schedule, budget *int) bool {
 		r.err = err
 		return false
 	}
-	return len(r.broken(res)) > 0
+	return len(r.broken(res)) > 0 && (r.keptCause == "" || r.whyStuck(res) == r.keptCause)
+}
+
+// whyStuck returns the cause of a stuck run, or "". Shrinking must keep it: with only one record, a consumer that has
+// stopped looks like one that waits for the next.
+func (r *hunt) whyStuck(res *Result) string {
+	if res == nil || !halts(r.property) || len(r.broken(res)) == 0 {
+		return ""
+	}
+	if told := story.Tell(res.History, r.broken(res)[0], r.calm...); told != nil && told.Cause != nil {
+		return told.Cause.Name
+	}
+	return ""
 }
 
 // fewerFaults removes and simplifies faults. It also tries to replace several faults by one crash a little

@@ -30,7 +30,7 @@ var mistakes = []mistake{
 	{"lingering", cause.NoFlush, lingering, []string{"flush the open writes", "Do not commit"}, "> gets SIGTERM"},
 	{"sendsAndCommits", cause.NoWait, sendsAndCommits, []string{"before you commit"}, "(background)"},
 	{"sendsAndAnswers", cause.NoWait, sendsAndAnswers, []string{"answer the request"}, "POST /parcels comes"},
-	{"commitsAndSends", cause.CommitsFirst, commitsAndSends, []string{"only after each write"}, "> (no Produce labels) programs_test.go:"},
+	{"commitsAndSends", cause.CommitsFirst, commitsAndSends, []string{"only after each write"}, "> (no Produce labels) job_test.go:"},
 	{"triesThrice", cause.GivesUp, trying(3), []string{"exit without a commit", "write a dead letter"}, "fails 3 times"},
 	{"triesOnce", cause.GoesOn, trying(1), []string{"try again until it works", "exit without a commit", "write a dead letter"}, "> POST api:80/parcels: error 503"},
 	{"marksAndWeighs", cause.MarkerFirst, marksAndWeighs, []string{"in the same transaction"}, "> (no INSERT depots)"},
@@ -42,6 +42,8 @@ var mistakes = []mistake{
 	{"charges", cause.NotIdempotent, charges, []string{"idempotency key"}, "delivered again"},
 	{"copies", cause.NotIdempotent, copies, []string{"a Kafka transaction"}, "delivered again"},
 	{"weightless", cause.Poison, weightless, []string{"dead-letter topic"}, "more steps like these"},
+	{"joinsLate", cause.StartsAtEnd, joinsLate, []string{"start at the beginning"}, "has no committed offset yet"},
+	{"idles", cause.Stops, idles, []string{"Exit the process"}, "keeps its partitions"},
 	{"outlives", cause.Stops, outlives, []string{"Exit the process"}, "the program waits at programs_test.go:"},
 }
 

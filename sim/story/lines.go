@@ -113,7 +113,10 @@ func (t teller) source(s *trace.Step) string {
 // lacks reports whether the record surely has a usual step less often. A step without an ID may have been taken for another
 // record of the same poll.
 func (t teller) lacks(usual *trace.Step) bool {
-	if len(t.Steps.Like(usual)) >= len(t.Usual.Steps.Like(usual)) {
+	inBatch := func(s *trace.Step) bool {
+		return usual.Op == model.SQL+"delete" && t.here(s) && t.removes(s) != nil && s.Meets(usual)
+	}
+	if len(t.Steps.Like(usual)) >= len(t.Usual.Steps.Like(usual)) || slices.ContainsFunc(t.shows, inBatch) {
 		return false
 	}
 	poll := t.Steps.In(trace.Delivery).Last()

@@ -27,6 +27,7 @@ const (
 	Poison        = "a poison record"
 	Stops         = "a consumer that stops while its process lives"
 	WipesAtStart  = "removes its data at each start"
+	StartsAtEnd   = "starts at the end"
 )
 
 // Cause is a usual mistake.
@@ -39,6 +40,7 @@ type Cause struct {
 // All are the causes. The first one that fits counts.
 var All = []Cause{
 	{WipesAtStart, "Keep the data at a start: create a table only if it is missing.", wipesAtStart},
+	{StartsAtEnd, "Let a group without a committed offset start at the beginning: auto.offset.reset=earliest, or the same in your client.", startsAtEnd},
 	{KeyCollides, "Make the key from the ID of the event, or from topic, partition and offset together.", keyCollides},
 	{WeakAcks, "Set acks=all in the producer.", weakAcks},
 	{NoFlush, "At shutdown, finish or flush the open writes before the last commit. Do not commit a record whose write was cancelled.", noFlush},

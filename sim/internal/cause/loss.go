@@ -32,7 +32,7 @@ func lossOf(c *trace.Case) *loss {
 		return nil
 	}
 	l.done = c.Done()
-	if again := c.Steps.In(trace.Commit).Where((*trace.Step).Applied).Last(); again != nil && again.Part.Topic != c.Topic {
+	if again := c.Steps.Where((*trace.Step).Commits).Last(); again != nil && again.Part.Topic != c.Topic {
 		l.done = again // of a topic for retries
 	}
 	if queued := l.queued(); queued != nil {

@@ -1,7 +1,6 @@
 package cause
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
@@ -82,25 +81,6 @@ func staleWrite(c *trace.Case) *Finding {
 		if newer != nil {
 			return found(trace.Steps{late, newer}, "%s has lost the partition to %s, but it still makes %s, and overwrites newer data.",
 				late.Proc, taken.Proc, late.Name())
-		}
-	}
-	return nil
-}
-
-// wipe matches statements and commands that remove all data of a table or a database.
-var wipe = regexp.MustCompile(`(?i)^(drop (table|schema) |truncate |flush(all|db)\b|delete from \S+$)`)
-
-func wipesAtStart(c *trace.Case) *Finding {
-	if !c.Is(props.KindLost) && !c.OfState() {
-		return nil
-	}
-	for _, s := range c.Run.Steps.Where(func(s *trace.Step) bool { return s.Stored && s.Applied() && wipe.MatchString(s.Statement()) }) {
-		write := c.Steps.In(trace.Write).Where(func(w *trace.Step) bool {
-			table := w.Sink[strings.LastIndexAny(w.Sink, " .")+1:]
-			return w.Applied() && w.Server() == s.Server() && c.Names(w) && (w.Meets(s) || strings.Contains(strings.ToLower(s.Key), strings.ToLower(table)))
-		}).Last()
-		if write != nil && write.Seq < s.Seq && len(c.Run.Steps.Where(s.With).Before(s).In(trace.Delivery)) == 0 {
-			return found(trace.Steps{s}, "The record was stored. When %s starts, it runs: %s.", s.Proc, s.Statement())
 		}
 	}
 	return nil

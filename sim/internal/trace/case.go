@@ -2,6 +2,7 @@ package trace
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -167,7 +168,7 @@ func (c *Case) namedFirst(all Steps) Steps {
 func (c *Case) Names(s *Step) bool {
 	sinks := []string{s.Meaning().Sink}
 	if s.Part != nil {
-		sinks[0] = "topic " + s.Part.Topic
+		sinks = []string{"topic " + s.Part.Topic, fmt.Sprintf("%s/%d", s.Part.Topic, s.Part.Partition)}
 	}
 	for _, change := range s.Changes {
 		sinks = append(sinks, change.Sink)

@@ -63,36 +63,6 @@ func leadsTo(s *Step, next Steps) Steps {
 	return nil
 }
 
-// groupTransactions gives each statement the others of its transaction. Events do not name their connection, so it leaves out
-// the transactions of a process that overlap.
-func (r *Run) groupTransactions() {
-	open := make(map[model.Incarnation]Steps)
-	finish := func(tx Steps) {
-		const longest = 40 // a longer one has many records, so it says little
-		for i := 0; i < len(tx) && len(tx) <= longest; i++ {
-			tx[i].tx = tx
-		}
-	}
-	for _, s := range r.Steps.Where(func(s *Step) bool { return s.Server() == model.SQL }) {
-		tx := open[s.Incarnation()]
-		switch word, _, _ := strings.Cut(strings.ToLower(s.Key), " "); {
-		case s.Op == model.SQL+"begin" && tx != nil && !tx.Last().Failed():
-			delete(open, s.Incarnation())
-		case s.Op == model.SQL+"begin":
-			finish(tx)
-			open[s.Incarnation()] = Steps{s}
-		case tx != nil && (word == "commit" || word == "rollback"):
-			finish(append(tx, s))
-			delete(open, s.Incarnation())
-		case tx != nil:
-			open[s.Incarnation()] = append(tx, s)
-		}
-	}
-	for _, tx := range open {
-		finish(tx)
-	}
-}
-
 func (h *hand) holds(one *Record) bool {
 	return slices.ContainsFunc(h.open, func(d delivered) bool { return d.Record == one })
 }

@@ -130,7 +130,7 @@ func (r *Run) commit(s *Step, h *hand, passed map[*Record]bool) {
 	}
 	for _, one := range r.Records { // also those that this process has never got, or whose commit has failed
 		if !passed[one] && passes(one.Position) {
-			s.Records, passed[one] = with(s.Records, one), s.Applied()
+			s.Records, passed[one] = with(s.Records, one), s.Commits()
 		}
 	}
 }

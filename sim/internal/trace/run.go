@@ -40,7 +40,7 @@ type Record struct {
 }
 
 // Done returns the first commit that has passed the record, or nil.
-func (r *Record) Done() *Step { return r.Steps.In(Commit).Where((*Step).Applied).First() }
+func (r *Record) Done() *Step { return r.Steps.Where((*Step).Commits).First() }
 
 // feeder is the process that writes the input.
 const feeder = "world/0"
@@ -122,7 +122,7 @@ func (r *Run) readSteps() {
 			if key := s.IdempotencyKey(); key != "" && s.Applied() {
 				s.dropped, known[s.Key+key] = known[s.Key+key], true
 			}
-			s.Shape, s.aborted = r.shape(s), r.wasAborted(s)
+			s.Shape = r.shape(s)
 			r.Steps = append(r.Steps, s)
 		}
 	}
@@ -184,37 +184,6 @@ func roleOf(call *model.Event) Role {
 		return Read
 	}
 	return Write
-}
-
-func (r *Run) wasAborted(s *Step) bool {
-	if s.Op != "Produce" || s.TxnID == "" || s.Response == nil || s.answeredPart() == nil {
-		return false
-	}
-	log := r.audit.Log(s.Part.Topic, s.Part.Partition)
-	if log == nil {
-		return false
-	}
-	stored := log.At(s.answeredPart().Offset)
-	return stored != nil && stored.Kind == model.Aborted
-}
-
-// readTransactions finds the writes to fakes whose transaction is never committed.
-func (r *Run) readTransactions() {
-	open := make(map[model.Incarnation]Steps)
-	for _, s := range r.Steps.Where(func(s *Step) bool { return s.Server() == model.AllCalls && s.Applied() }) {
-		writes, begun := open[s.Incarnation()]
-		switch does := s.Meaning().Does; {
-		case does == model.BeginsTx:
-			open[s.Incarnation()] = writes
-		case does == model.CommitsTx || does == model.RollsBackTx:
-			for _, write := range writes {
-				write.aborted = does == model.RollsBackTx
-			}
-			delete(open, s.Incarnation())
-		case begun && s.Role == Write:
-			s.aborted, open[s.Incarnation()] = true, append(writes, s)
-		}
-	}
 }
 
 // readChanges gives each call to a database the rows that it has changed.

@@ -115,6 +115,9 @@ func (s *Step) Applied() bool {
 	return s.Refusal() == ""
 }
 
+// Commits reports whether the step has moved the group past its records, or has answered a request with 2xx.
+func (s *Step) Commits() bool { return s.Role == Commit && s.Applied() && !s.aborted }
+
 // Unacknowledged reports whether the step is a Produce that asks for no response.
 func (s *Step) Unacknowledged() bool { return s.Op == "Produce" && s.Acks() == "0" }
 

@@ -44,7 +44,7 @@ func (c *Case) mentioned() []*Record {
 // firstStuck returns the unfinished record that has met the first error, or else the first one without a write.
 func (c *Case) firstStuck() *Record {
 	left := only(c.Run.Records, func(one *Record) bool {
-		done := one.Steps.In(Commit).Where((*Step).Applied).Last()
+		done := one.Steps.Where((*Step).Commits).Last()
 		return done == nil || len(one.Steps.In(Delivery).After(done)) > 0
 	})
 	if len(left) == 0 {

@@ -1,15 +1,24 @@
 # Python imports this at its start, in the one run in which Hopcheck looks for the line of a request. A thread writes the
 # stacks of the process to a file whenever the file "ask" gets a new number. No signal is needed.
+from __future__ import annotations
+
 import _thread
 import os
 import sys
 from time import sleep  # before a library such as gevent replaces it
 
+TYPE_CHECKING = False  # so that the program starts without further imports
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator
+    from types import FrameType
+
+    Stack = list[dict[str, str]]
+
 FOLDER = os.path.dirname(os.path.abspath(__file__))
 STARTED_IN = os.getcwd()
 
 
-def describe(frame):
+def describe(frame: FrameType) -> dict[str, str]:
     import sysconfig
 
     name = frame.f_code.co_filename
@@ -21,7 +30,7 @@ def describe(frame):
     return {"line": "%s:%d" % (os.path.basename(path) if short.startswith("..") else short, frame.f_lineno or 0)}
 
 
-def resolve(frame, names):
+def resolve(frame: FrameType, names: list[str]) -> str:
     """Returns the full name of a function such as self.producer.flush, or "?". It runs no code of the program."""
     import inspect
 
@@ -37,7 +46,7 @@ def resolve(frame, names):
     return "%s.%s.%s" % (owner.__module__, owner.__name__, found.__name__)
 
 
-def calls(frame):
+def calls(frame: FrameType) -> Stack:
     """Returns the functions that the line of a frame calls. A function in C has no frame of its own."""
     import linecache
     import re
@@ -50,9 +59,10 @@ def calls(frame):
     return [{"library": resolve(frame, name.split("."))} for name in names] or [{"library": "?"}]
 
 
-def threads():
+def threads() -> Iterator[Stack]:
+    frame: FrameType | None
     for frame in sys._current_frames().values():
-        if frame.f_globals is not globals():
+        if frame and frame.f_globals is not globals():
             stack = calls(frame)
             while frame is not None:
                 stack.append(describe(frame))
@@ -62,20 +72,21 @@ def threads():
         yield [{"library": "librdkafka"}]  # stands for the threads that it has in C
 
 
-def tasks():
+def tasks() -> Iterator[Stack]:
     import gc
 
-    task = getattr(sys.modules.get("asyncio"), "Task", None)
+    task = getattr(sys.modules.get("asyncio"), "Task", ())
     for one in gc.get_objects() if task else []:
         if issubclass(type(one), task):
-            stack, step = [], one.get_coro()
+            stack: Stack = []
+            step = one.get_coro()
             while getattr(step, "cr_frame", None) and not step.cr_running:
                 stack.insert(0, describe(step.cr_frame))
                 step = step.cr_await
             yield stack
 
 
-def answer(number):
+def answer(number: str) -> None:
     import json
 
     path = os.path.join(FOLDER, "%d.%s" % (os.getpid(), number))
@@ -88,7 +99,7 @@ def answer(number):
     os.rename(path + ".new", path)
 
 
-def serve():
+def serve() -> None:
     answered = None
     while True:
         sleep(0.02)
@@ -102,12 +113,12 @@ def serve():
             pass
 
 
-def start(new_thread=_thread.start_new_thread):
+def start(new_thread: Callable[..., int] = _thread.start_new_thread) -> None:
     open(os.path.join(FOLDER, "%d.python" % os.getpid()), "w").close()
     new_thread(serve, ())
 
 
-def import_hidden():
+def import_hidden() -> None:
     """Imports the sitecustomize that this one hides."""
     sys.path[:] = [path for path in sys.path if os.path.abspath(path) != FOLDER]
     ours = sys.modules.pop(__name__)

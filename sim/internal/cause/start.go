@@ -1,0 +1,56 @@
+package cause
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/internal/trace"
+)
+
+// The causes of this file lose a record when a process starts.
+
+func startsAtEnd(c *trace.Case) *Finding {
+	if done := c.Done(); len(c.Missing()) == 0 || done != nil && len(c.Steps.In(trace.Delivery).Where(done.With)) > 0 {
+		return nil
+	}
+	// Retention may have removed the record, and a program without commits keeps its own offsets.
+	if log := model.Audit(c.Run.History).Log(c.Topic, c.Partition); log == nil || log.Start > c.Offset || c.Run.Hop.Rest > 0 {
+		return nil
+	}
+	uncommitted := make(map[model.Incarnation]bool) // it has learnt that, and has not fetched since
+	for _, e := range c.Run.History.Events() {
+		i := slices.IndexFunc(e.Parts, func(p model.Part) bool { return p.Topic == c.Topic && p.Partition == c.Partition })
+		switch {
+		case i < 0:
+		case e.Kind == model.Reply && e.Op == "OffsetFetch":
+			uncommitted[e.Incarnation()] = e.Parts[i].Offset < 0 && e.Err+e.Parts[i].Err == ""
+		case e.Kind == model.Request && e.Op == "Fetch" && uncommitted[e.Incarnation()]:
+			if delete(uncommitted, e.Incarnation()); e.Parts[i].Offset > c.Offset {
+				return found(c.Missing()[:1], "The group has no committed offset yet. So %s begins at offset %d, behind this record.", e.Proc, e.Parts[i].Offset)
+			}
+		}
+	}
+	return nil
+}
+
+// wipe matches statements and commands that remove all data of a table or a database.
+var wipe = regexp.MustCompile(`(?i)^(drop (table|schema) |truncate |flush(all|db)\b|delete from \S+$)`)
+
+func wipesAtStart(c *trace.Case) *Finding {
+	if !c.Is(props.KindLost) && !c.OfState() {
+		return nil
+	}
+	for _, s := range c.Run.Steps.Where(func(s *trace.Step) bool { return s.Stored && s.Applied() && wipe.MatchString(s.Statement()) }) {
+		write := c.Steps.In(trace.Write).Where(func(w *trace.Step) bool {
+			table := w.Sink[strings.LastIndexAny(w.Sink, " .")+1:]
+			return w.Applied() && w.Server() == s.Server() && c.Names(w) && (w.Meets(s) || strings.Contains(strings.ToLower(s.Key), strings.ToLower(table)))
+		}).Last()
+		if write != nil && write.Seq < s.Seq && len(c.Run.Steps.Where(s.With).Before(s).In(trace.Delivery)) == 0 {
+			return found(trace.Steps{s}, "The record was stored. When %s starts, it runs: %s.", s.Proc, s.Statement())
+		}
+	}
+	return nil
+}
