@@ -158,7 +158,7 @@ for (const [what, check] of Object.entries(checks)) {
     console.log('WRONG', what, '\n', e.stack);
   }
 }
-for (const [name, height] of Object.entries(shots ? { bill: 620, 'zombie-overwrite': 480, 'stale-rewind': 880 } : {})) {
+for (const [name, height] of Object.entries(shots ? { bill: 800, 'zombie-overwrite': 480, 'stale-rewind': 880 } : {})) {
   const page = await open(name, { viewport: { width: 1100, height } });
   await page.screenshot({ path: join(shots, name + '.png') });
 }
