@@ -41,8 +41,8 @@ func (l *loss) waiter() string {
 }
 
 // sendsInBackground reports whether the program goes on while the missing write has no response. A program that commits
-// and then sends looks like one that sends in the background and then commits. But only the second one gets to a later
-// record in the meantime, or often begins its commit while the Produce is on the wire.
+// and then sends looks like one that sends in the background and then commits. But only the second one often
+// begins its commit while the Produce is on the wire.
 func (l *loss) sendsInBackground() bool {
 	if source := l.waiter(); source != "" || l.done.OfHTTPRequest() {
 		return source == model.Background
@@ -53,7 +53,6 @@ func (l *loss) sendsInBackground() bool {
 	}
 	during, all := 0, 0
 	for _, run := range append([]*trace.Run{l.Run}, l.Calm...) {
-		commits := run.Steps.In(trace.Commit)
 		for _, one := range run.Records {
 			write, done := one.Steps.Like(l.write).Last(), one.Done()
 			if write == nil || write.Response == nil || done == nil || !write.With(done) {
@@ -63,9 +62,6 @@ func (l *loss) sendsInBackground() bool {
 			if all++; sent.Seq < done.Ended() && done.Seq < write.Ended() {
 				during++
 			}
-			if write.Response.Outcome != model.Unknown && overtaken(commits, sent, write, done) {
-				return true
-			}
 		}
 	}
 	return during >= 3 && 4*during > all
@@ -74,28 +70,17 @@ func (l *loss) sendsInBackground() bool {
 // sendsSeveral reports whether the program sends the result of a record before the one before it in its partition has a
 // response. It may still wait for all of them at the end of a poll.
 func (l *loss) sendsSeveral() bool {
-	for _, run := range l.Calm {
+	for _, run := range append([]*trace.Run{l.Run}, l.Calm...) {
 		before := make(map[int32]*trace.Step)
 		for _, one := range run.Records {
-			write := one.Steps.Like(l.write).First()
-			if last := before[one.Partition]; write != nil && last != nil && write.Seq < last.Ended() && (write != last || len(write.Part.Records) > 1) {
+			write, last := one.Steps.Like(l.write).First(), before[one.Partition]
+			if before[one.Partition] = write; write == nil || last == nil || last.Failed() || !write.With(last) {
+				continue
+			}
+			if write.Seq < last.Ended() && (write != last || len(write.Part.Records) > 1) {
 				return true
 			}
-			before[one.Partition] = write
 		}
 	}
 	return false
-}
-
-// overtaken reports whether a process commits a later record of a partition before the last try of a write has ended. That
-// record must not be in the same poll: it has another commit, or it came after the first try.
-func overtaken(commits trace.Steps, first, last, done *trace.Step) bool {
-	cameLater := func(one *trace.Record) bool {
-		delivery := one.Steps.In(trace.Delivery).Where(done.With).First()
-		return delivery != nil && delivery.Seq > first.Seq
-	}
-	return slices.ContainsFunc(commits, func(s *trace.Step) bool {
-		return s.With(done) && s.Part.Partition == done.Part.Partition && s.Seq >= done.Seq && s.Seq < last.Ended() &&
-			(s.Part.Offset > done.Part.Offset || slices.ContainsFunc(s.Records, cameLater))
-	})
 }

@@ -47,7 +47,11 @@ func goesOn(c *trace.Case) *Finding {
 	if last != nil && last.Shape != first.Shape && len(l.Usual.Steps) > 0 && len(l.Usual.Steps.Like(last)) == 0 {
 		return found(trace.Steps{last, first, l.done}, "%s fails, and so does %s in its place. Still %s.", first.Name(), last.Name(), l.isDone())
 	}
-	return found(trace.Steps{first, l.done}, "%s fails, and still %s.", first.Name(), l.isDone())
+	f := found(trace.Steps{first, l.done}, "%s fails, and still %s.", first.Name(), l.isDone())
+	if first.Op == "Produce" && (l.waiter() == "" || l.Run.History.RealTime()) { // even a flush may not tell the program of the error
+		f.Or = NoWait
+	}
+	return f
 }
 
 // hasCode reports whether the error of a step begins with one of some codes.

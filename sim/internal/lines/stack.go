@@ -35,7 +35,7 @@ type wait struct {
 	turn uint8
 }
 
-// changedGo is what package overlay adds to the standard library. Each simulation has it.
+// changedGo is what package overlay adds to the standard library.
 var changedGo, _ = any(net.DefaultResolver).(interface {
 	Stacks(owner uint64, pcs []uintptr, f func(id, parent uint64, turn uint8, depth int))
 })

@@ -6,9 +6,11 @@ const mistake = process.argv[2], cured = process.argv[3] === 'cured'
 const kafka = new Kafka({ clientId: 'billing', brokers: process.env.KAFKA_BOOTSTRAP_SERVERS.split(','), logLevel: logLevel.ERROR })
 const consumer = kafka.consumer({ groupId: 'billing' }), producer = kafka.producer()
 
+let queue = Promise.resolve() // of a worker that waits for each of its sends
+
 async function eachMessage({ message }) {
   const send = () => producer.send({ topic: 'invoices', messages: [{ value: message.value }] })
-  const work = mistake === 'commits first' ? sleep(500).then(send) : send()
+  const work = mistake === 'commits first' ? (queue = queue.then(() => sleep(500)).then(send)) : send()
   if (cured) await work
 }
 
