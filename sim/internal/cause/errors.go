@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/internal/trace"
 )
 
@@ -27,7 +28,10 @@ func givesUp(c *trace.Case) *Finding {
 	// Tries may begin with a new delivery, and a try may fail as early as its connection.
 	last := failed.Last()
 	tries := l.Steps.Where(l.done.With).Before(l.done).Where(func(s *trace.Step) bool { return s.Failed() && s.Repeats(last) })
-	if len(tries) < 2 || failed[0].Role == trace.Write && last.Role == trace.Write && failed[0].Shape != last.Shape {
+	// An HTTP client repeats a request by itself if a connection from its pool breaks.
+	redialed := len(tries) == 2 && last.Op == model.HTTP && (tries[0].Response == nil || tries[0].Response.Outcome == model.Unknown) &&
+		last.At-tries[0].At < time.Second
+	if len(tries) < 2 || redialed || failed[0].Role == trace.Write && last.Role == trace.Write && failed[0].Shape != last.Shape {
 		return nil
 	}
 	return found(trace.Steps{last, l.done}, "%s fails %d times in %v, and then %s.",
@@ -43,7 +47,11 @@ func goesOn(c *trace.Case) *Finding {
 	if last != nil && last.Shape != first.Shape && len(l.Usual.Steps) > 0 && len(l.Usual.Steps.Like(last)) == 0 {
 		return found(trace.Steps{last, first, l.done}, "%s fails, and so does %s in its place. Still %s.", first.Name(), last.Name(), l.isDone())
 	}
-	return found(trace.Steps{first, l.done}, "%s fails, and still %s.", first.Name(), l.isDone())
+	f := found(trace.Steps{first, l.done}, "%s fails, and still %s.", first.Name(), l.isDone())
+	if first.Op == "Produce" && (l.waiter() == "" || l.Run.History.RealTime()) { // even a flush may not tell the program of the error
+		f.Or = NoWait
+	}
+	return f
 }
 
 // hasCode reports whether the error of a step begins with one of some codes.
