@@ -36,7 +36,7 @@ func (t teller) column(steps trace.Steps, one *trace.Record) (all []entry) {
 			}
 		case echoing && seen[content(s)] && !marked:
 			if all[last].Step != nil {
-				all, last = append(all, entry{}), last+1
+				all, last = append(all, entry{text: t.words(s, one, proc, true)}), last+1
 			}
 			all[last].times, all[last].until = all[last].times+1, s.At
 		default:
@@ -135,10 +135,10 @@ func (t teller) values(fields map[string]string) string {
 
 func (e entry) String() string {
 	switch {
-	case e.Step == nil:
-		return fmt.Sprintf("... %s like these, until %v", trace.Count(e.times, "more step"), e.until.Round(time.Second))
 	case e.times == 1:
 		return e.text
+	case e.Step == nil:
+		return fmt.Sprintf("... %s like these, until %v", trace.Count(e.times, "more step"), e.until.Round(time.Second))
 	case e.Failed():
 		return fmt.Sprintf("%s (%d times in %v)", e.text, e.times, (e.until - e.since).Round(time.Millisecond))
 	}

@@ -35,7 +35,7 @@ func (t teller) lines() []Line {
 	all = shorten(append(all, t.ending()...))
 	for i := range all {
 		line := &all[i]
-		line.Usual, line.Here, line.Source = shown(line.Usual), shown(line.Here), shown(line.Source)
+		line.Usual, line.Here, line.Source = t.short(line.Usual), t.short(line.Here), shown(line.Source)
 	}
 	return all
 }

@@ -40,7 +40,10 @@ func (t teller) log(steps trace.Steps) (lines []Line) {
 	usual := make(map[string]bool)
 	for _, run := range t.Calm {
 		for _, e := range printed(run) {
-			usual[pattern(message(e.Note))] = true
+			// A failure that needs no fault may also be in these runs, with other records.
+			if t.Run.Faulty || !slices.ContainsFunc(run.Records, func(one *trace.Record) bool { return one != t.Usual && names(e, one) }) {
+				usual[pattern(message(e.Note))] = true
+			}
 		}
 	}
 	type candidate struct {
@@ -76,9 +79,13 @@ func printed(run *trace.Run) (all []*model.Event) {
 	return all
 }
 
+func names(line *model.Event, one *trace.Record) bool {
+	return trace.Mention(line.Note, one.OwnID()) >= 0
+}
+
 // rank says how much a line tells about the record, 0 for nothing.
 func (t teller) rank(e *model.Event, text string, steps trace.Steps) (rank int) {
-	has := func(one *trace.Record) bool { return trace.Mention(e.Note, one.OwnID()) >= 0 }
+	has := func(one *trace.Record) bool { return names(e, one) }
 	near := steps.Where(func(s *trace.Step) bool {
 		return s.Incarnation() == e.Incarnation() && (s.Seq < e.Seq && e.At-s.At < logWindow || s.Seq > e.Seq && s.At-e.At < time.Second && s.Role != trace.Delivery)
 	})

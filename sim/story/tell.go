@@ -104,13 +104,23 @@ func beside(c *trace.Case) string {
 }
 
 func (t teller) describe(f *cause.Finding) *Cause {
-	c := &Cause{Name: f.Name, Why: shown(f.Why), Cure: f.Cure, Page: "docs/causes.md#" + strings.ReplaceAll(f.Name, " ", "-")}
-	for _, name := range []string{f.Name, f.Or} {
+	c := &Cause{Name: f.Name, Why: t.short(f.Why), Cure: f.Cure, Page: "docs/causes.md#" + strings.ReplaceAll(f.Name, " ", "-")}
+	for _, name := range f.Settings() {
 		if client, setting := cause.ForClient(t.Run.History, f.Steps[0].Proc, name); setting != "" {
 			c.Client, c.Setting = client, strings.TrimSpace(c.Setting+" "+setting)
 		}
 	}
 	return c
+}
+
+// short is shown, with only the beginning of the record's UUID. The subject has all of it.
+func (t teller) short(text string) string {
+	for _, one := range []*trace.Record{t.Record, t.Usual} {
+		if start, _, long := strings.Cut(one.OwnID(), "-"); long && one.OwnID() != one.ID {
+			text = strings.ReplaceAll(text, one.OwnID(), start+"-...")
+		}
+	}
+	return shown(text)
 }
 
 // shown returns text of a program without control characters and credentials.

@@ -56,7 +56,7 @@ func (s *Story) line() string {
 	}
 	if s.Lines[i].Source == model.Background {
 		step, _, _ := strings.Cut(s.Lines[i].Here, ": ")
-		return fmt.Sprintf("none. %q comes from %s of the client.", step, model.Background)
+		return fmt.Sprintf("none. %q comes from %s of the client or framework.", step, model.Background)
 	}
 	return strings.ReplaceAll(s.Lines[i].Source, caller, ", called from ")
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
 	"github.com/hopcheck/hopcheck/cmd/simrun/screen"
+	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
@@ -29,6 +30,10 @@ func (l reportLine) failure(f *sim.Failure, sinks string) string {
 	if l.Runs > 0 {
 		text = fmt.Sprintf(", run %d broke it (%.0f s)\n  %s\n  the test %s", max(f.Nth-1, 1), l.WallS, l.Witness,
 			campaign.Describe(f.Schedule))
+	}
+	stuck := func(b props.Broken) bool { return b.Kind() == props.KindStuck }
+	if i := slices.IndexFunc(f.Result.Broken, stuck); i >= 0 && !stuck(f.Broken[0]) {
+		text += "\n  it is also stuck: " + f.Result.Broken[i].Witness
 	}
 	text += sinks
 	if told := strings.Trim(f.Story.Text(screen.Width()), "\n"); told != "" {

@@ -11,6 +11,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/internal/effort"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/story"
 )
@@ -75,7 +76,7 @@ func TestExecProblems(t *testing.T) {
 	others := slices.DeleteFunc(sim.Risks(), func(risk string) bool { return risk == "crash" || risk == "error" || risk == "rejection" })
 	without := "--without=" + strings.Join(others, ",")
 	all := test("--keep-going", without).Problems
-	if len(all) == 0 || all[0].Cause == nil || !slices.Equal(all[0].Broken, []string{"at least once"}) {
+	if len(all) != 1 || all[0].Cause == nil || !slices.Equal(all[0].Broken, []string{"at least once"}) {
 		t.Fatalf("%+v", all)
 	}
 	for _, p := range all {
@@ -85,6 +86,12 @@ func TestExecProblems(t *testing.T) {
 	if again := test("--workers=1", without); again.Runs != 1 || len(again.Problems) > 0 {
 		t.Errorf("the next test: %+v", again)
 	}
+}
+
+func TestALossDoesNotHideStuck(t *testing.T) {
+	both := []props.Broken{{Property: "lost/in"}, {Property: "stuck/in", Witness: "g had committed in/0 up to @2 of 20"}}
+	f := &sim.Failure{Broken: both[:1], Result: &sim.Result{History: new(model.History), Broken: both}}
+	wantAll(t, reportLine{}.failure(f, ""), "it is also stuck: "+both[1].Witness)
 }
 
 // TestJUnitHasEachProblem has a claim that only the second problem breaks.

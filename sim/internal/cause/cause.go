@@ -43,14 +43,14 @@ var All = []Cause{
 	{StartsAtEnd, "Let a group without a committed offset start at the beginning: auto.offset.reset=earliest, or the same in your client.", startsAtEnd},
 	{KeyCollides, "Make the key from the ID of the event, or from topic, partition and offset together.", keyCollides},
 	{WeakAcks, "Set acks=all in the producer.", weakAcks},
-	{NoFlush, "At shutdown, finish or flush the open writes before the last commit. Do not commit a record whose write was cancelled.", noFlush},
+	{NoFlush, "At shutdown, finish or flush the open writes before the last commit. Do not commit a record whose write was skipped or cancelled.", noFlush},
 	{NoWait, "Wait for the response to each write, and check its error, before you commit the offset or answer the request.", noWait},
 	{CommitsFirst, "Commit an offset only after each write of its record has got a response without an error. " +
 		"Turn off automatic commits that do not wait for that.", commitsFirst},
 	{GivesUp, "After the last try, exit without a commit, or write a dead letter and commit only if that has worked.", givesUp},
 	{GoesOn, "After an error, do not go on to the next record: try again until it works, exit without a commit, " +
 		"or write a dead letter and commit only if that has worked.", goesOn},
-	{MarkerFirst, "Write the marker in the same transaction as the work, or else after the work.", markerFirst},
+	{MarkerFirst, "Write the marker in the same transaction as the work. If the work may happen twice, it is enough to write it after the work.", markerFirst},
 	{DualWrite, "Make the second write also for a record that is known, or put it into an outbox in the same transaction as the first.", dualWrite},
 	{StaleWrite, "Store the offset or a version in the row, and let the write succeed only if it is newer.", staleWrite},
 	{NotIdempotent, "Let a repeated record change nothing: store its ID in the same transaction and skip a known ID, " +
@@ -67,6 +67,16 @@ type Finding struct {
 	Steps trace.Steps
 	// Or is another cause that the run does not rule out, and that the same cure covers.
 	Or string
+	// byHand says that no default of the client is to blame.
+	byHand bool
+}
+
+// Settings returns the causes for which a setting of the client may help: see [ForClient].
+func (f *Finding) Settings() []string {
+	if f.byHand {
+		return nil
+	}
+	return []string{f.Name, f.Or}
 }
 
 func found(steps trace.Steps, format string, args ...any) *Finding {

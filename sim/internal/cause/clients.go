@@ -34,8 +34,8 @@ var clientCures = []struct{ client, cause, setting string }{
 
 	{model.Librdkafka, CommitsFirst, "By default, a record can be committed as soon as the program gets it. Set " +
 		"enable.auto.offset.store=false, and store the offset after the work (Python: store_offsets, Go: StoreMessage, .NET: StoreOffset)."},
-	{model.Librdkafka, NoWait, "produce only buffers a record, and automatic commits do not wait for it. Set " +
-		"enable.auto.offset.store=false, and store the offset only after flush and a delivery report without an error."},
+	{model.Librdkafka, NoWait, "produce only buffers a record, and only its delivery report has the error. Flush and check that report " +
+		"before you commit. With automatic commits, set enable.auto.offset.store=false, and store the offset then."},
 	{model.Librdkafka, NoFlush, "Buffered records are dropped at exit. Call the producer's flush until none is left, " +
 		"before you commit or close the consumer."},
 
@@ -54,6 +54,8 @@ var clientCures = []struct{ client, cause, setting string }{
 		"commitSync() when all their work is done. With Spring Kafka, finish the work before the listener returns."},
 	{model.JavaClient, NoWait, "send only buffers a record, and flush throws nothing if it is refused. Call send(...).get() " +
 		"before you commit or poll again; with Spring's KafkaTemplate, before the listener returns."},
+	{model.JavaClient, GivesUp, "Spring Kafka's DefaultErrorHandler skips a record after its last try. Define that bean with " +
+		"new FixedBackOff(1000, FixedBackOff.UNLIMITED_ATTEMPTS)."},
 	{model.JavaClient, WeakAcks, "Before Kafka 3.0, the default is acks=1. Set acks=all, or in Spring Boot spring.kafka.producer.acks=all."},
 	{model.JavaClient, NoFlush, "Buffered records are dropped at exit. Call producer.flush() before you commit or close the consumer."},
 }

@@ -13,6 +13,9 @@ const repository = "../../../"
 func TestClientCuresAreTested(t *testing.T) {
 	for _, c := range clientCures {
 		programs := []string{c.client}
+		if strings.HasPrefix(c.setting, "Spring") {
+			programs = nil
+		}
 		if strings.Contains(c.setting, "Spring") {
 			programs = append(programs, "Spring")
 		}

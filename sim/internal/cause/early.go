@@ -44,7 +44,9 @@ func noFlush(c *trace.Case) *Finding {
 	if stop == nil || stop.Seq > l.done.Seq || refused || l.commitsFirstUsually() {
 		return nil
 	}
-	return found(trace.Steps{l.done, stop, l.write}, "%s, %s, and the process ends without %s.", when, l.isDone(), l.write.Name())
+	f := found(trace.Steps{l.done, stop, l.write}, "%s, %s, and the process ends without %s.", when, l.isDone(), l.write.Name())
+	f.byHand = l.write.Op != "Produce" || !l.sendsSeveral() && l.waiter() != model.Background // then no buffer has had the record
+	return f
 }
 
 // commitsFirstUsually reports whether most records are committed before their write has ended, even without faults.

@@ -25,9 +25,11 @@ func givesUp(c *trace.Case) *Finding {
 	if len(failed) == 0 {
 		return nil
 	}
-	// Tries may begin with a new delivery, and a try may fail as early as its connection.
+	// A try may begin with a new delivery. If the last error is another one, the program has given up because of that error.
 	last := failed.Last()
-	tries := l.Steps.Where(l.done.With).Before(l.done).Where(func(s *trace.Step) bool { return s.Failed() && s.Repeats(last) })
+	tries := l.Steps.Where(l.done.With).Before(l.done).Where(func(s *trace.Step) bool {
+		return s.Failed() && s.Repeats(last) && s.Refusal() == last.Refusal()
+	})
 	// An HTTP client repeats a request by itself if a connection from its pool breaks.
 	redialed := len(tries) == 2 && last.Op == model.HTTP && (tries[0].Response == nil || tries[0].Response.Outcome == model.Unknown) &&
 		last.At-tries[0].At < time.Second
@@ -43,7 +45,7 @@ func goesOn(c *trace.Case) *Finding {
 	if len(failed) == 0 {
 		return nil
 	}
-	first, last := failed[0], failed.In(trace.Write).Last()
+	first, last := failed.Like(failed[0]).Last(), failed.In(trace.Write).Last()
 	if last != nil && last.Shape != first.Shape && len(l.Usual.Steps) > 0 && len(l.Usual.Steps.Like(last)) == 0 {
 		return found(trace.Steps{last, first, l.done}, "%s fails, and so does %s in its place. Still %s.", first.Name(), last.Name(), l.isDone())
 	}

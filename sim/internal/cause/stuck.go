@@ -61,6 +61,7 @@ func stops(c *trace.Case) *Finding {
 	})
 	work := cmp.Or(own.Where(func(s *trace.Step) bool { return s.Role != trace.Delivery && len(s.Records) > 0 }).Last(), last)
 	failed := own.Where(func(s *trace.Step) bool { return s.Refusal() != "" && !s.Leaves() || s.Failed() }).Last()
+	failed = cmp.Or(c.Unresolved().Where(last.With).Last(), failed)
 	switch {
 	case member == nil || end.At-work.At < silence:
 	case end.At-member.At >= silence:

@@ -109,6 +109,7 @@ func (r *Run) readSteps() {
 			responses[e.Of] = e
 		}
 	}
+	last := make(map[model.Incarnation]*Step)
 	known := make(map[string]bool) // idempotency keys
 	for i := range events {
 		e := &events[i]
@@ -122,7 +123,10 @@ func (r *Run) readSteps() {
 			if key := s.IdempotencyKey(); key != "" && s.Applied() {
 				s.dropped, known[s.Key+key] = known[s.Key+key], true
 			}
-			s.Shape = r.shape(s)
+			if before := last[e.Incarnation()]; before != nil && e.Kind == model.Crash {
+				before.killed = true
+			}
+			s.Shape, last[e.Incarnation()] = r.shape(s), s
 			r.Steps = append(r.Steps, s)
 		}
 	}

@@ -2,6 +2,7 @@ package trace
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -50,6 +51,9 @@ func (c *Case) firstStuck() *Record {
 	if len(left) == 0 {
 		left = c.mentioned()
 	}
+	left = prefer(left, func(one *Record) bool {
+		return Mention(c.Broken.Witness, fmt.Sprintf("%s/%d", one.Topic, one.Partition)) >= 0 && len(one.Unresolved()) > 0
+	})
 	var failed *Step
 	var first *Record
 	for _, one := range left {

@@ -106,7 +106,7 @@ func (s *Step) Result() string {
 	case s.Role == Delivery || s.Leaves():
 		return ""
 	case s.Role == Upset:
-		return s.Err
+		return strings.TrimPrefix(s.Err, "the program ended by itself: ")
 	case s.OfHTTPRequest():
 		return cmp.Or(s.Note, "none")
 	case s.Forgotten():
@@ -119,7 +119,7 @@ func (s *Step) Result() string {
 		return "does not reach the server"
 	case r == nil:
 		return "no response"
-	case r.Outcome == model.Unknown:
+	case r.Outcome == model.Unknown && !s.killed:
 		return cmp.Or(s.success(), "done") + ", but the response is lost"
 	}
 	return s.success()
@@ -138,8 +138,8 @@ func (s *Step) success() string {
 		return r.Note
 	case r.Err != "":
 		return "not found"
-	case count != nil && s.Stored && r.LSN != "" && !s.Effective():
-		return Count(count[1], "row") + ", not kept"
+	case count != nil && r.LSN != "" && !s.Effective() && s.tx != nil && len(s.tx.In(Seal).Where((*Step).Applied)) == 0:
+		return Count(count[1], "row") + ", never committed"
 	case count != nil:
 		return Count(count[1], "row")
 	case s.Stored && s.Role == Write && !s.Effective():
