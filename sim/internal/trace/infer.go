@@ -2,6 +2,7 @@ package trace
 
 import (
 	"slices"
+	"sort"
 	"strings"
 
 	"github.com/hopcheck/hopcheck/model"
@@ -10,20 +11,16 @@ import (
 // infer returns the records for which a process takes a step without an ID. next are the steps of the run after it.
 // The signs are, from the surest: the IDs in its transaction, a Kafka key, and that a program takes its records in turn.
 func (r *Run) infer(s *Step, h *hand, next Steps) []*Record {
-	var ofRows, held []*Record
+	var ofRows []*Record
 	for _, c := range s.Changes {
 		for _, id := range c.ids() {
 			ofRows = with(ofRows, r.byID[id])
 		}
 	}
-	for _, d := range h.open {
-		held = append(held, d.Record)
-	}
-	if r.Polled[s.Shape] || len(ofRows) > 0 && (len(held) == 0 || h.early && slices.ContainsFunc(ofRows, h.isCurrent)) {
+	if r.Polled[s.Shape] || len(ofRows) > 0 && (len(h.open) == 0 || h.early && slices.ContainsFunc(ofRows, h.isCurrent)) {
 		return ofRows
 	}
-	// What was committed may still wait for its work.
-	held = with(only(h.done, func(one *Record) bool { return len(held) == 0 || h.did[one][""] == 0 || h.isCurrent(one) && h.early }), held...)
+	held := h.near()
 	if ofTx := r.named(s.tx...); len(ofTx) > 0 {
 		held = ofTx
 	}
@@ -43,6 +40,26 @@ func (r *Run) infer(s *Step, h *hand, next Steps) []*Record {
 		shape = ""
 	}
 	return []*Record{slices.MinFunc(held, func(a, b *Record) int { return h.did[a][shape] - h.did[b][shape] })}
+}
+
+// near returns the records that a process may be working on. What was committed may still wait for its work. Of a long poll,
+// it returns only those around the first one that has not begun, in each partition.
+func (h *hand) near() (some []*Record) {
+	const around = 25
+	all := only(h.done, func(one *Record) bool { return len(h.open) == 0 || h.did[one][""] == 0 || h.isCurrent(one) && h.early })
+	all = slices.Grow(all, len(h.open))
+	for _, d := range h.open {
+		all = append(all, d.Record)
+	}
+	for len(all) > 0 {
+		n := 1
+		for n < len(all) && all[n].Partition == all[0].Partition {
+			n++
+		}
+		next := sort.Search(n, func(i int) bool { return h.did[all[i]][""] == 0 })
+		some, all = append(some, all[max(next-around, 0):min(next+around, n)]...), all[n:]
+	}
+	return some
 }
 
 // leadsTo returns the first step with an ID that soon follows the first step for a record, or none. That step is for the same
