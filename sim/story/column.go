@@ -109,12 +109,18 @@ func (t teller) compared() bool {
 	return t.Run.Holds(t.Row) != nil && (!t.Same || t.UsualRun.Holds(t.Row) != nil)
 }
 
-// values returns the fields of the row of the story that end otherwise than without faults.
+// values returns the fields of the row of the story that the failure names, or else those that end otherwise than without
+// faults.
 func (t teller) values(fields map[string]string) string {
 	const most = 3
 	is, should := t.Run.Holds(t.Row), t.UsualRun.Holds(t.Row)
 	names := slices.AppendSeq(slices.Collect(maps.Keys(is)), maps.Keys(should))
 	slices.Sort(names)
+	if named := slices.DeleteFunc(slices.Clone(names), func(name string) bool {
+		return !strings.Contains(t.Broken.Witness, ": "+name+" is ")
+	}); len(named) > 0 {
+		names = named
+	}
 	var all []string
 	for _, name := range slices.Compact(names) {
 		hidden := func(value string) bool { return strings.HasPrefix(value, "#") || strings.Contains(value, "{id}") }

@@ -84,7 +84,7 @@ func (t teller) line(usual, here *entry) (line Line, differs bool) {
 		own := here.Role == trace.Upset || here.Concerns(t.Record)
 		differs = own && (usual == nil || usual.Result() != here.Result() || usual.times != here.times)
 	case usual.Step != nil && t.lacks(usual.Step):
-		line.Here, line.Marked, line.Source = "(no "+usual.Name()+")", slices.Contains(t.shows, usual.Step), t.source(usual.Step)
+		line.Here, line.Marked, line.Source = "(no "+t.missingName(usual.Step)+")", slices.Contains(t.shows, usual.Step), t.source(usual.Step)
 		if usual.Role == trace.Delivery {
 			line.Here = "(never delivered)"
 		} else if usual.Role == trace.Commit && !usual.OfHTTPRequest() {

@@ -104,6 +104,11 @@ func beside(c *trace.Case) string {
 }
 
 func (t teller) describe(f *cause.Finding) *Cause {
+	for _, s := range f.Steps {
+		if !t.here(s) {
+			f.Why = strings.ReplaceAll(f.Why, s.Name(), t.missingName(s))
+		}
+	}
 	c := &Cause{Name: f.Name, Why: t.short(f.Why), Cure: f.Cure, Page: "docs/causes.md#" + strings.ReplaceAll(f.Name, " ", "-")}
 	for _, name := range f.Settings() {
 		if client, setting := cause.ForClient(t.Run.History, f.Steps[0].Proc, name); setting != "" {
@@ -111,6 +116,17 @@ func (t teller) describe(f *cause.Finding) *Cause {
 		}
 	}
 	return c
+}
+
+// missingName returns the name that a step of the usual record would have for this one, which may have another ID and key.
+func (t teller) missingName(usual *trace.Step) string {
+	name := usual.Name()
+	for _, pair := range [][2]string{{t.Usual.OwnID(), t.OwnID()}, {t.Usual.Key, t.Key}} {
+		if at := trace.Mention(name, pair[0]); at > 0 && strings.ContainsAny(name[at-1:at], ":/=-_") {
+			name = name[:at] + pair[1] + name[at+len(pair[0]):]
+		}
+	}
+	return name
 }
 
 // short is shown, with only the beginning of the record's UUID. The subject has all of it.

@@ -33,7 +33,7 @@ func givesUp(c *trace.Case) *Finding {
 	// An HTTP client repeats a request by itself if a connection from its pool breaks.
 	redialed := len(tries) == 2 && last.Op == model.HTTP && (tries[0].Response == nil || tries[0].Response.Outcome == model.Unknown) &&
 		last.At-tries[0].At < time.Second
-	if len(tries) < 2 || redialed || failed[0].Role == trace.Write && last.Role == trace.Write && failed[0].Shape != last.Shape {
+	if len(tries) < 2 || redialed || l.instead(failed) != nil {
 		return nil
 	}
 	return found(trace.Steps{last, l.done}, "%s fails %d times in %v, and then %s.",
@@ -45,8 +45,8 @@ func goesOn(c *trace.Case) *Finding {
 	if len(failed) == 0 {
 		return nil
 	}
-	first, last := failed.Like(failed[0]).Last(), failed.In(trace.Write).Last()
-	if last != nil && last.Shape != first.Shape && len(l.Usual.Steps) > 0 && len(l.Usual.Steps.Like(last)) == 0 {
+	first := failed.Like(failed[0]).Last()
+	if last := l.instead(failed); last != nil {
 		return found(trace.Steps{last, first, l.done}, "%s fails, and so does %s in its place. Still %s.", first.Name(), last.Name(), l.isDone())
 	}
 	f := found(trace.Steps{first, l.done}, "%s fails, and still %s.", first.Name(), l.isDone())
@@ -54,6 +54,15 @@ func goesOn(c *trace.Case) *Finding {
 		f.Or = NoWait
 	}
 	return f
+}
+
+// instead returns the last of some failed writes if it is one that only an error leads to, such as a dead letter.
+func (l *loss) instead(failed trace.Steps) *trace.Step {
+	last := failed.In(trace.Write).Last()
+	if last == nil || last.Shape == failed[0].Shape || len(l.Usual.Steps) == 0 || len(l.Usual.Steps.Like(last)) > 0 {
+		return nil
+	}
+	return last
 }
 
 // hasCode reports whether the error of a step begins with one of some codes.

@@ -71,7 +71,7 @@ func staleWrite(c *trace.Case) *Finding {
 	deliveries := c.Steps.In(trace.Delivery)
 	for _, late := range slices.Backward(c.Steps.Where((*trace.Step).Effective)) {
 		taken := deliveries.Before(late).Last()
-		if taken == nil || taken.With(late) || late.Op == "Produce" || len(deliveries.Where(late.With)) == 0 {
+		if taken == nil || taken.Proc == late.Proc || late.Op == "Produce" || len(deliveries.Where(late.With)) == 0 {
 			continue
 		}
 		newer := c.Run.Steps.After(taken).Before(late).Where(func(s *trace.Step) bool {

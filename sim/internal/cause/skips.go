@@ -24,7 +24,11 @@ func markerFirst(c *trace.Case) *Finding {
 	if left == nil || left.Server() != l.write.Server() && l.storesData() {
 		return nil
 	}
-	return found(trace.Steps{left, finds, l.write}, "%s is stored before %s. The next attempt finds it, and skips the work.", left.Name(), l.write.Name())
+	marker := left.Name()
+	if slices.ContainsFunc(left.Changes, func(c *trace.Change) bool { return c.Place == finds.Key }) { // a batch is named after its first key
+		marker = "The key " + finds.Key
+	}
+	return found(trace.Steps{left, finds, l.write}, "%s is stored before %s. The next attempt finds it, and skips the work.", marker, l.write.Name())
 }
 
 func dualWrite(c *trace.Case) *Finding {

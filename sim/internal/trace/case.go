@@ -102,7 +102,8 @@ func (r *Run) twinOf(one *Record) *Record {
 func (r *Run) typical(not *Record) (best *Record) {
 	times, most := make(map[string]int), 0
 	for _, one := range r.Records {
-		if one == not || one.Class != not.Class || len(one.Steps.In(Delivery)) != 1 || slices.ContainsFunc(one.Steps, (*Step).Failed) {
+		from := slices.Index(one.Steps, one.Steps.In(Delivery).Last()) // it may have been fetched before, and not begun
+		if one == not || one.Class != not.Class || from < 0 || len(one.Steps[:from].In(Delivery)) < from || slices.ContainsFunc(one.Steps, (*Step).Failed) {
 			continue
 		}
 		var way strings.Builder
@@ -128,10 +129,12 @@ func (c *Case) Missing() Steps {
 			})
 		})
 	}
-	if !c.Is(props.KindLost) {
-		return missing
+	// A write without an ID may be one for a whole poll, such as a note of progress.
+	sure := missing.Where(func(s *Step) bool { return s.Named || c.Names(s) })
+	if c.Is(props.KindLost) || len(sure) == 0 && (c.Row != "" || c.Is(props.KindTotals)) {
+		return c.namedFirst(sure)
 	}
-	return c.namedFirst(missing.Where(func(s *Step) bool { return s.Named || c.Names(s) }))
+	return missing
 }
 
 // data names what a write sends.

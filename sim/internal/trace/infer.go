@@ -4,6 +4,7 @@ import (
 	"slices"
 	"sort"
 	"strings"
+	"time"
 
 	"github.com/hopcheck/hopcheck/model"
 )
@@ -28,7 +29,7 @@ func (r *Run) infer(s *Step, h *hand, next Steps) []*Record {
 	held = prefer(held, func(one *Record) bool {
 		return slices.ContainsFunc(s.tx, func(in *Step) bool { return in.hasKeyOf(one) })
 	})
-	begins := h.leads[s.Shape] || s.Role == Chore
+	begins := (h.leads[s.Shape] || s.Role == Chore) && !h.retries(s)
 	if current := only(held, h.isCurrent); len(current) > 0 && !begins || len(held) == 0 {
 		return current
 	}
@@ -40,6 +41,12 @@ func (r *Run) infer(s *Step, h *hand, next Steps) []*Record {
 		shape = ""
 	}
 	return []*Record{slices.MinFunc(held, func(a, b *Record) int { return h.did[a][shape] - h.did[b][shape] })}
+}
+
+// retries reports whether a step that fails is another try: the step before has failed too, and then the process has paused.
+func (h *hand) retries(s *Step) bool {
+	const pause = 50 * time.Millisecond
+	return s.Failed() && h.failed != nil && h.failed.Response != nil && s.At-h.failed.Response.At >= pause
 }
 
 // near returns the records that a process may be working on. What was committed may still wait for its work. Of a long poll,

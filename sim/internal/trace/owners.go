@@ -18,8 +18,9 @@ type hand struct {
 	// did counts the steps of each shape since the delivery of a record. The shape "" counts all but chores.
 	did map[*Record]map[string]int
 	// leads has the shapes with which the work for a record has begun.
-	leads map[string]bool
-	early bool // its last read or write was for a record that is committed
+	leads  map[string]bool
+	failed *Step // its last one that has, if no write has worked and no record has come since
+	early  bool  // its last read or write was for a record that is committed
 }
 
 // delivered is a record at a position, which may be in a topic for retries.
@@ -77,10 +78,15 @@ func (r *Run) follow(seen func(*Step, *hand)) {
 		case Upset:
 		case Delivery:
 			r.deliver(s, h)
+			h.failed = nil
 		case Commit:
 			r.commit(s, h, passed)
 		default:
-			r.work(s, h, r.Steps[i+1:])
+			if r.work(s, h, r.Steps[i+1:]); s.Failed() {
+				h.failed = s
+			} else if s.Role == Write {
+				h.failed = nil
+			}
 		}
 		seen(s, h)
 	}

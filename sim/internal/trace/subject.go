@@ -18,7 +18,9 @@ func (c *Case) subject() *Record {
 	}
 	named := c.mentioned()
 	if c.OfState() {
-		return c.suspect(named)
+		one, row := c.suspect(named)
+		c.Row = row
+		return one
 	}
 	if len(named) == 0 {
 		return nil
@@ -83,8 +85,8 @@ func (r *Record) Unresolved() Steps {
 }
 
 // suspect returns the record that has most likely made a value wrong: its writes differ from those without faults, and
-// the witness has its ID, its key or its row. It also sets c.Row.
-func (c *Case) suspect(named []*Record) (best *Record) {
+// the witness has its ID, its key or its row. It also returns that row, or "".
+func (c *Case) suspect(named []*Record) (best *Record, itsRow string) {
 	most := 0
 	for _, one := range c.Run.Records {
 		about := c.about(one)
@@ -102,10 +104,10 @@ func (c *Case) suspect(named []*Record) (best *Record) {
 			}
 		}
 		if score > most {
-			best, most, c.Row = one, score, row
+			best, most, itsRow = one, score, row
 		}
 	}
-	return best
+	return best, itsRow
 }
 
 // rowIn returns the first place of some steps whose key the witness has, or "".

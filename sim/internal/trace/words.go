@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"math"
 	"regexp"
 	"slices"
 	"strconv"
@@ -27,11 +28,12 @@ func (r *Record) Name() string {
 	case r.ID == "":
 		return "record " + r.Position.String()
 	}
-	id, shortest := r.OwnID(), ""
+	id, least := r.OwnID(), math.MaxInt // the field that has little else, and is not nested
 	for _, name := range slices.Sorted(maps.Keys(r.Fields)) {
 		value := r.Fields[name]
-		if strings.Contains(value, "{id}") && !strings.HasPrefix(name, model.Outer) && (shortest == "" || len(value) < len(shortest)) {
-			id, shortest = strings.TrimPrefix(name+"=", "=")+strings.ReplaceAll(value, "{id}", r.OwnID()), value
+		extra := len(value) + strings.Count(name, ".")
+		if strings.Contains(value, "{id}") && !strings.HasPrefix(name, model.Outer) && extra < least {
+			id, least = strings.TrimPrefix(name+"=", "=")+strings.ReplaceAll(value, "{id}", r.OwnID()), extra
 		}
 	}
 	return fmt.Sprintf("record %s (%s)", id, r.Position)
