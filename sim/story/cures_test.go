@@ -1,8 +1,10 @@
 package story_test
 
 import (
+	"encoding/json"
 	"flag"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -110,5 +112,19 @@ func TestEachCauseHasATestAndASection(t *testing.T) {
 		if section, _, _ = strings.Cut(section, "\n## "); !strings.Contains(strings.Join(strings.Fields(section), " "), c.Cure) {
 			t.Errorf("docs/causes.md needs a section %q with this cure: %s", c.Name, c.Cure)
 		}
+	}
+}
+
+// TestOwnIDAndSecretKey has an ID that is a UUID, and an idempotency key that looks like a token.
+func TestOwnIDAndSecretKey(t *testing.T) {
+	const token = "Xk29fLq8Zr71mWp4Tb65"
+	h := posting(func(j job) { j.post(token) })
+	h.Record, h.Input = nil, []sim.Samples{{Value: `{"id":"parcel-{uuid}"}`}}
+	f := run(t, h, sim.Campaign{}).Failure
+	if f == nil || f.Story == nil || !regexp.MustCompile(`^record id=parcel-[-0-9a-f]{36} `).MatchString(f.Story.Subject) {
+		t.Fatalf("%+v", f)
+	}
+	if all, err := json.Marshal(f); err != nil || strings.Contains(string(all), token) {
+		t.Errorf("%v: the failure has the token:\n%s", err, f.Message(""))
 	}
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/internal/cause"
 )
 
 // history has one input record, its delivery, and then some events of the process. A response follows its request.
@@ -96,5 +97,29 @@ func TestFitsOneScreen(t *testing.T) {
 				t.Errorf("wider than %d: %s", columns, line)
 			}
 		}
+	}
+}
+
+func TestCausesThatLookAlike(t *testing.T) {
+	retriable := strings.Replace(refused, "INVALID_RECORD", "NOT_ENOUGH_REPLICAS", 1)
+	for want, all := range map[string][][]string{
+		cause.GoesOn:       {{refused, commits}, {retriable, retriable, refused, commits}},
+		cause.GivesUp:      {{refused, refused, commits}},
+		cause.CommitsFirst: {{commits, refused}, {refused, commits, "request LeaveGroup 1", "exit not-done err=refused"}},
+		cause.NoFlush:      {{"stop", commits, "exit done"}},
+	} {
+		for _, events := range all {
+			if s := Tell(history(t, events...), lost, history(t, sends, commits)); s.Cause == nil || s.Cause.Name != want {
+				t.Errorf("want %q:\n%s", want, s.Text(100))
+			}
+		}
+	}
+}
+
+// TestRowOfALongPoll has statements without IDs. Only their rows and their turn say which record they are for.
+func TestRowOfALongPoll(t *testing.T) {
+	s := Tell(sums(100, 2), props.Broken{Property: "totals/in", Witness: "table sums, at k=key-3"}, sums(100, 1))
+	if s.Subject != "row k=key-3 of table sums, and record 4700000003 (in/0@3)" || s.Cause == nil || s.Cause.Name != cause.NotIdempotent {
+		t.Error(s.Text(100))
 	}
 }
