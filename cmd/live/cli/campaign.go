@@ -82,8 +82,9 @@ type reportLine struct {
 	Story    *story.Story  `json:"story,omitempty"`
 	Problems []sim.Problem `json:"problems,omitempty"`
 
-	asked    string // Questions as text
-	schedule string // the file that Again runs, "" for none
+	failed   *sim.Failure // nil: none
+	asked    string       // Questions as text
+	schedule string       // the file that Again runs, "" for none
 	// published is replay without its credentials, for pages and JUnit.
 	replay, published replayer
 }
@@ -135,7 +136,7 @@ func (p *program) report(title string, whole any, l reportLine, verdict func(scr
 			all = append(all, strings.TrimSpace(screen.Fold("warning: "+w, "  ")))
 		}
 		if len(l.Problems) > 0 {
-			all = append(all, "\n"+problemsText(l.Problems, again), "one failure in detail:")
+			all = append(all, "\n"+l.problemsText(l.Problems, again), "one failure in detail:")
 		}
 		if l.Verdict == notTested {
 			all = append(all, l.Why)

@@ -18,6 +18,7 @@ func (l *reportLine) fail(out *campaign.Outcome, as paste) {
 	f := out.Failure
 	l.Broken, l.Witness = brokenNames(slices.Concat(f.Broken, f.Result.Broken)), f.Broken[0].Witness
 	l.File, l.Page, l.Fault = out.Failed.Folder.History(), out.Failed.Folder.Picture(), schedule.Sentences(f.Schedule.Faults)
+	l.failed = f
 	l.Risk, _ = f.Risk()
 	l.Advice, l.Story, l.Problems = sim.Advice(f.Broken[0], as), f.Story, out.Problems
 	l.schedule = filepath.Join(string(out.Failed.Folder), "schedule")
@@ -59,7 +60,7 @@ func (r replayer) of(file string) string {
 	return r.before + " --schedule=" + shell(file) + r.after
 }
 
-// problemsText describes some problems. It is "" if there are none.
-func problemsText(all []sim.Problem, again replayer) string {
-	return (&sim.Report{Problems: all}).ProblemsText(screen.Width(), again.of)
+// problemsText lists problems with their causes and replay commands. It begins with "at least" if the table is not complete.
+func (l reportLine) problemsText(all []sim.Problem, again replayer) string {
+	return (&sim.Report{Problems: all, Table: l.Table, Failure: l.failed}).ProblemsText(screen.Width(), again.of)
 }

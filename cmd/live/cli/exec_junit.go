@@ -65,7 +65,7 @@ func suiteOf(claims []sim.Claim, r reported, err error) junit.Suite {
 		case slices.Contains(l.Broken, name):
 			test.Failure = &junit.Reason{Message: l.Witness, Text: r.text}
 		case len(problems) > 0:
-			test.Failure = &junit.Reason{Message: problems[0].Witness, Text: problemsText(problems, l.published)}
+			test.Failure = &junit.Reason{Message: problems[0].Witness, Text: l.problemsText(problems, l.published)}
 		case l.Verdict == broken:
 			test.Skipped = junit.Because("the test ended at another failure")
 		case l.Verdict != held:

@@ -13,6 +13,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/cover"
 	"github.com/hopcheck/hopcheck/sim/story"
 )
 
@@ -85,6 +86,15 @@ func TestExecProblems(t *testing.T) {
 	test("--schedule", all[0].File)
 	if again := test("--workers=1", without); again.Runs != 1 || len(again.Problems) > 0 {
 		t.Errorf("the next test: %+v", again)
+	}
+}
+
+func TestProblemsOfAnIncompleteTable(t *testing.T) {
+	for left, want := range []string{"1 problem:", "at least 1 problem:"} {
+		l := reportLine{Table: &cover.Table{Left: left}}
+		if got := l.problemsText(make([]sim.Problem, 1), replayer{}); !strings.HasPrefix(got, want) {
+			t.Errorf("want %q:\n%s", want, got)
+		}
 	}
 }
 
