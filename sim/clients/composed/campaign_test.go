@@ -40,7 +40,6 @@ const (
 	lastSink   = "in its last sink of results"
 	anyError   = "always" // after its retries and its dead letter
 	atShutdown = "at shutdown"
-	whileUp    = "until shutdown"
 )
 
 // swallows reports whether the program goes on after its handling of an error in a sink has failed.
@@ -51,8 +50,7 @@ func (p program) swallows(ctx context.Context, s sink) bool {
 			last = other
 		}
 	}
-	return p.Swallows == anyError || p.Swallows == lastSink && s.Name == last.Name || p.Swallows == atShutdown && ctx.Err() != nil ||
-		p.Swallows == whileUp && ctx.Err() == nil
+	return p.Swallows == anyError || p.Swallows == lastSink && s.Name == last.Name || p.Swallows == atShutdown && ctx.Err() != nil
 }
 
 func (p program) hasResultsIn(store string) bool {

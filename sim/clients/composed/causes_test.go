@@ -31,12 +31,7 @@ var causes = map[string]string{
 // planted returns a program with one mistake. Programs with sinks and programs with a job take turns.
 func planted(number int) (p program, mistake string) {
 	if number%2 == 0 {
-		// To swallow every error is two mistakes, because it includes "drops at shutdown". And a program that rejects an order
-		// tries its dead letter twice, which is "drops after retries".
-		if p, mistake = wrongProgram(number / 2); p.Swallows == anyError {
-			p.Swallows, p.Rejects = whileUp, p.Rejects && p.OnError != parks
-		}
-		return p, mistake
+		return wrongProgram(number / 2)
 	}
 	n, all := number/2, names(jobs)
 	job := all[n%len(all)]
