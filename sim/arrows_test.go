@@ -51,7 +51,7 @@ var arrows = []struct {
 		"sim/s3", "sim/schedule", "sim/serve", "sim/tap", "sim/internal/lines",
 	}},
 	// An explanation reads only histories.
-	{"sim/internal/trace", []string{"model", "props", "sim/rows", "sim/schedule", "sim/tap"}},
+	{"sim/internal/trace", []string{"model", "props", "sim/engine", "sim/rows", "sim/schedule", "sim/tap"}},
 	{"sim/internal/cause", []string{"model", "props", "sim/internal/trace"}},
 	{"sim/story", []string{"model", "props", "sim/internal/cause", "sim/internal/trace"}},
 	// What users import.

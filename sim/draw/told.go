@@ -64,7 +64,7 @@ func (p Page) toldHTML() string {
 	if i := slices.IndexFunc(s.Lines, func(l story.Line) bool {
 		return l.Seq != 0 && l.Seq == s.Decisive && l.Source != "" && l.Source != model.Background
 	}); i >= 0 {
-		m.put("<dt>Line</dt><dd><code>%s</code></dd>", strings.ReplaceAll(s.Lines[i].Source, caller, ", called from "))
+		m.put("<dt>Line</dt><dd><code>%s</code></dd>", strings.ReplaceAll(s.Lines[i].Source, model.CalledFrom, ", called from "))
 	}
 	if c := s.Cause; c != nil {
 		if m.put("<dt>Cure</dt><dd>%s</dd>", c.Cure); c.Setting != "" {
@@ -74,9 +74,6 @@ func (p Page) toldHTML() string {
 	}
 	return m.String() + "</dl></section>"
 }
-
-// caller stands in a source between a line of code and the line that has called it.
-const caller = " < "
 
 func (p Page) putLine(m *markup, l story.Line) {
 	var classes []string
@@ -96,7 +93,7 @@ func (p Page) putLine(m *markup, l story.Line) {
 	} else {
 		m.put("<span>%s</span>", l.Here)
 	}
-	if line, _, _ := strings.Cut(l.Source, caller); line != "" {
+	if line, _, _ := strings.Cut(l.Source, model.CalledFrom); line != "" {
 		m.put(`<code title="%s">%s</code>`, l.Source, line)
 	}
 	m.put("</div></td></tr>")

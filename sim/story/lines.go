@@ -97,9 +97,9 @@ func (t teller) line(usual, here *entry) (line Line, differs bool) {
 
 // source returns the lines of code of a step. It leaves out those of a helper through which other steps go too.
 func (t teller) source(s *trace.Step) string {
-	own, helpers := strings.Split(s.Source, caller), 0
+	own, helpers := strings.Split(s.Source, model.CalledFrom), 0
 	for _, other := range slices.Concat(t.Steps, t.Usual.Steps) {
-		lines, shared := strings.Split(other.Source, caller), 0
+		lines, shared := strings.Split(other.Source, model.CalledFrom), 0
 		for shared < min(len(own), len(lines)) && own[shared] == lines[shared] {
 			shared++
 		}
@@ -107,7 +107,7 @@ func (t teller) source(s *trace.Step) string {
 			helpers = max(helpers, shared)
 		}
 	}
-	return strings.Join(own[helpers:], caller)
+	return strings.Join(own[helpers:], model.CalledFrom)
 }
 
 // lacks reports whether the record surely has a usual step less often. A step without an ID may have been taken for another
@@ -130,7 +130,7 @@ func (t teller) ending() (all []Line) {
 	if len(t.Steps.In(trace.Delivery)) == 0 && len(t.Usual.Steps) == 0 {
 		all = append(all, Line{Here: "(never delivered)", Marked: true})
 	}
-	if end := t.Run.Unfinished; t.Stuck() && end != nil && end.Source != "" && end.Source != model.Background {
+	if end := t.Run.Unfinished; t.Stuck() && end != nil && end.Source != "" {
 		all = append(all, Line{Here: "at the end, the program waits at " + end.Source, Seq: end.Seq})
 	}
 	holds := func(run *trace.Run) string {

@@ -129,7 +129,7 @@ func (t teller) missingName(usual *trace.Step) string {
 	return name
 }
 
-// short is shown, with only the beginning of the record's UUID. The subject has all of it.
+// short cuts the record's UUID in a text to its first part, and calls [shown]. The subject has the whole UUID.
 func (t teller) short(text string) string {
 	for _, one := range []*trace.Record{t.Record, t.Usual} {
 		if start, _, long := strings.Cut(one.OwnID(), "-"); long && one.OwnID() != one.ID {

@@ -13,8 +13,6 @@ const (
 	narrowest = 60 // columns
 	// mostRows is how many rows of the screen one step may take.
 	mostRows = 4
-	// caller stands between a line of code and the line that has called it.
-	caller = " < "
 )
 
 // Text returns the story, its cause and its cure, in lines of at most so many columns. A nil story has none.
@@ -58,7 +56,7 @@ func (s *Story) line() string {
 		step, _, _ := strings.Cut(s.Lines[i].Here, ": ")
 		return fmt.Sprintf("none. %q comes from %s of the client or framework.", step, model.Background)
 	}
-	return strings.ReplaceAll(s.Lines[i].Source, caller, ", called from ")
+	return strings.ReplaceAll(s.Lines[i].Source, model.CalledFrom, ", called from ")
 }
 
 func (s *Story) writeColumns(b *strings.Builder, columns int) {
@@ -69,7 +67,7 @@ func (s *Story) writeColumns(b *strings.Builder, columns int) {
 	var left, middle, right int
 	for i := range lines {
 		l := &lines[i]
-		if l.Source, _, _ = strings.Cut(l.Source, caller); l.Source == model.Background {
+		if l.Source, _, _ = strings.Cut(l.Source, model.CalledFrom); l.Source == model.Background {
 			l.Source = "(background)"
 		}
 		if width(l.Source) > columns/4 {

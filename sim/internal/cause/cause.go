@@ -52,9 +52,9 @@ var All = []Cause{
 		"or write a dead letter and commit only if that has worked.", goesOn},
 	{MarkerFirst, "Write the marker in the same transaction as the work. If the work may happen twice, it is enough to write it after the work.", markerFirst},
 	{DualWrite, "Make the second write also for a record that is known, or put it into an outbox in the same transaction as the first.", dualWrite},
-	{StaleWrite, "Store the offset or a version in the row, and let the write succeed only if it is newer.", staleWrite},
 	{NotIdempotent, "Let a repeated record change nothing: store its ID in the same transaction and skip a known ID, " +
 		"or send the ID as the idempotency key. From topic to topic, use a Kafka transaction.", notIdempotent},
+	{StaleWrite, "Store the offset or a version in the row, and let the write succeed only if it is newer.", staleWrite},
 	{Poison, "Tell errors of the record from errors of a server. Write such a record to a dead-letter topic, and then commit it.", poison},
 	{Stops, "Exit the process when its consumer stops, so that it is started again.", stops},
 }

@@ -84,8 +84,8 @@ func (l *loss) errors() trace.Steps {
 // early reports whether the record was counted as done while its write was still to come, or under way.
 func (l *loss) early() bool {
 	late := func(s *trace.Step) bool { return s.Seq > l.done.Seq || s.Response != nil && s.Ended() > l.done.Seq }
-	if slices.ContainsFunc(l.tries, late) || len(l.errors()) > 0 {
-		return slices.ContainsFunc(l.tries, late)
+	if triesLate := slices.ContainsFunc(l.tries, late); triesLate || len(l.errors()) > 0 {
+		return triesLate
 	}
 	if !l.relayed && slices.ContainsFunc(l.last.Where((*trace.Step).Works), late) && len(l.last.In(trace.Delivery)) == 1 {
 		return true

@@ -65,7 +65,7 @@ func adds(c *trace.Case, first, again *trace.Step) bool {
 }
 
 func staleWrite(c *trace.Case) *Finding {
-	if !c.Is(props.KindStale) && !c.OfState() || notIdempotent(c) != nil { // a sum that grows twice is not overwritten
+	if !c.Is(props.KindStale) && !c.OfState() {
 		return nil
 	}
 	deliveries := c.Steps.In(trace.Delivery)

@@ -17,7 +17,7 @@ func startsAtEnd(c *trace.Case) *Finding {
 		return nil
 	}
 	// Retention may have removed the record, and a program without commits keeps its own offsets.
-	if log := model.Audit(c.Run.History).Log(c.Topic, c.Partition); log == nil || log.Start > c.Offset || c.Run.Hop.Rest > 0 {
+	if log := c.Run.Audit.Log(c.Topic, c.Partition); log == nil || log.Start > c.Offset || c.Run.Hop.Rest > 0 {
 		return nil
 	}
 	uncommitted := make(map[model.Incarnation]bool) // it has learnt that, and has not fetched since

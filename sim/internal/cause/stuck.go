@@ -15,7 +15,8 @@ import (
 // often is how many times a record must fail to show that it always does.
 const often = 3
 
-// ofData are the errors with which servers refuse the data itself. In PostgreSQL, these are the classes 22 and 23.
+// ofData are the errors with which servers refuse the data itself. In PostgreSQL, these are the class 22, and the
+// constraints NOT NULL and CHECK.
 var ofData = []string{"22", "23502", "23514", "400 ", "413 ", "422 ", "MESSAGE_TOO_LARGE", "INVALID_RECORD", "RECORD_LIST_TOO_LARGE"}
 
 func poison(c *trace.Case) *Finding {

@@ -45,7 +45,7 @@ func (f *Finder) Here() string {
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	return strings.Join(f.own().lines, calledBy)
+	return strings.Join(f.own().lines, model.CalledFrom)
 }
 
 // Submitted must be called by the goroutine that passes a crossing to the gate. A moment later may be too late: with
@@ -69,7 +69,7 @@ func (f *Finder) Submitted(process uint64, c *tap.Crossing) {
 	switch own := f.own(); {
 	case s.source != "":
 	case own.lines != nil:
-		s.source = strings.Join(own.lines, calledBy)
+		s.source = strings.Join(own.lines, model.CalledFrom)
 	case c.Event.Kind == model.Request:
 		f.request(s, append(f.others(process), goroutine{stack: own}))
 	case own.in(servesObjects):
@@ -147,7 +147,7 @@ func (f *Finder) Waits(processes []uint64) string {
 	}
 	slices.Sort(idle)
 	slices.SortFunc(busy, func(a, b string) int { // work is deeper in a stack than a wait for a signal
-		return cmp.Or(strings.Count(b, calledBy)-strings.Count(a, calledBy), strings.Compare(a, b))
+		return cmp.Or(strings.Count(b, model.CalledFrom)-strings.Count(a, model.CalledFrom), strings.Compare(a, b))
 	})
 	places := slices.Compact(append(busy, idle...))
 	return strings.Join(places[:min(len(places), most)], "; ")

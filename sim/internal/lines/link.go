@@ -5,6 +5,7 @@ import (
 	"net"
 	"strings"
 
+	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/serve"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
@@ -50,7 +51,7 @@ func (w writer) Write(b []byte) (int, error) {
 	if own := f.own(); own.in(writeLoop) {
 		w.link.written = common(within(f.others(w.link.process), roundTrip))
 	} else {
-		w.link.written = strings.Join(own.lines, calledBy)
+		w.link.written = strings.Join(own.lines, model.CalledFrom)
 	}
 	f.mu.Unlock()
 	return w.Conn.Write(b)

@@ -8,12 +8,13 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+
+	"github.com/hopcheck/hopcheck/model"
 )
 
 const (
 	mostFrames = 256
 	shownLines = 3 // of one stack: the innermost is often in a small wrapper
-	calledBy   = " < "
 )
 
 // stack is where a goroutine is. Both lists begin with the innermost frame.
@@ -93,7 +94,7 @@ func common(all []goroutine) string {
 			lines = lines[:len(lines)-1]
 		}
 	}
-	return strings.Join(lines, calledBy)
+	return strings.Join(lines, model.CalledFrom)
 }
 
 // statements has the words for what the compiler turns into calls of the runtime.
@@ -112,5 +113,5 @@ func (s *stack) place() string {
 		}
 		lines[0] += " (" + called + ")"
 	}
-	return strings.Join(lines, calledBy)
+	return strings.Join(lines, model.CalledFrom)
 }

@@ -19,7 +19,7 @@ type hand struct {
 	did map[*Record]map[string]int
 	// leads has the shapes with which the work for a record has begun.
 	leads  map[string]bool
-	failed *Step // its last one that has, if no write has worked and no record has come since
+	failed *Step // its last failed step, if no write has worked and no record has come since
 	early  bool  // its last read or write was for a record that is committed
 }
 

@@ -7,12 +7,14 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
 // Run is a history, sorted by record.
 type Run struct {
 	History *model.History
+	Audit   model.Audited
 	Hop     props.Delivery
 	Records []*Record // in the order of their appends
 	Steps   Steps     // of all processes
@@ -22,10 +24,9 @@ type Run struct {
 	Faulty     bool
 	Unfinished *model.Event
 
-	audit model.Audited
-	byID  map[string]*Record
-	at    map[model.Position]*Record
-	keys  map[string]bool
+	byID map[string]*Record
+	at   map[model.Position]*Record
+	keys map[string]bool
 }
 
 // Record is an input record, or an HTTP request that is input.
@@ -42,17 +43,14 @@ type Record struct {
 // Done returns the first commit that has passed the record, or nil.
 func (r *Record) Done() *Step { return r.Steps.Where((*Step).Commits).First() }
 
-// feeder is the process that writes the input.
-const feeder = "world/0"
-
 // Of sorts a history of a hop.
 func Of(h *model.History, hop props.Delivery) *Run {
 	r := &Run{
-		History: h, Hop: hop, audit: model.Audit(h), Polled: map[string]bool{},
+		History: h, Hop: hop, Audit: model.Audit(h), Polled: map[string]bool{},
 		byID: map[string]*Record{}, at: map[model.Position]*Record{}, keys: map[string]bool{},
 	}
 	r.Faulty = r.LastEvent(func(e *model.Event) bool { return e.Kind.Injected() }) != nil
-	r.Unfinished = r.LastEvent(func(e *model.Event) bool { return e.Kind == model.Alert && e.Proc == "" && e.Op == "not-drained" })
+	r.Unfinished = r.LastEvent(func(e *model.Event) bool { return e.Kind == model.Alert && e.Proc == "" && e.Op == engine.NotDrained })
 	r.readInput()
 	r.readSteps()
 	r.readChanges()
@@ -81,7 +79,7 @@ func (r *Run) readInput() {
 			r.byID[id] = one
 		}
 	}
-	for _, log := range r.audit.Topic(r.Hop.Topic) {
+	for _, log := range r.Audit.Topic(r.Hop.Topic) {
 		e := r.event(log.Seq)
 		for _, row := range e.Rows {
 			if one := r.at[log.Position(row.Offset)]; one != nil && one.Fields == nil {
@@ -113,7 +111,7 @@ func (r *Run) readSteps() {
 	known := make(map[string]bool) // idempotency keys
 	for i := range events {
 		e := &events[i]
-		if e.Proc == "" || e.Proc == feeder {
+		if e.Proc == "" || e.Proc == engine.Feeder {
 			continue
 		}
 		for _, s := range r.stepsOf(e) {

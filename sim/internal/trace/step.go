@@ -44,7 +44,7 @@ type Step struct {
 
 	tx      Steps // all of its transaction in SQL, if they are known
 	aborted bool  // its transaction in Kafka or in a fake was not committed
-	killed  bool  // its process is, as its next step
+	killed  bool  // its process is killed before its next step
 	dropped bool  // the server knew its idempotency key
 }
 

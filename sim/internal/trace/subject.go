@@ -131,8 +131,10 @@ func (r *Run) Holds(place string) (fields map[string]string) {
 	last := r.LastEvent(func(e *model.Event) bool {
 		return e.Kind == model.Observe && (e.Sink+" "+e.Place == place || e.Op == "object" && model.ObjectStore+" "+e.Key == place)
 	})
-	if s := r.Steps.Where(func(s *Step) bool { return s.Effective() && slices.Contains(s.Places(), place) }).Last(); last == nil && s != nil {
-		last = s.Event
+	for i := len(r.Steps) - 1; i >= 0 && last == nil; i-- {
+		if s := r.Steps[i]; s.Effective() && slices.Contains(s.Places(), place) {
+			last = s.Event
+		}
 	}
 	if last == nil || len(last.Rows) == 0 {
 		return nil

@@ -26,7 +26,7 @@ func (t thread) lines() string {
 		}
 	}
 	all = slices.Compact(all)
-	return strings.Join(all[:min(len(all), most)], " < ")
+	return strings.Join(all[:min(len(all), most)], model.CalledFrom)
 }
 
 // called returns the frames inside the innermost line of the user. Those outside have called that line, and wait for it.
