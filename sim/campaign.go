@@ -88,13 +88,19 @@ func (c Campaign) RunOn(runner Runner) (*Report, error) {
 	if c.Replay != nil {
 		run = r.replay
 	}
-	if err := run(); err != nil {
+	defer r.keepForHalt()()
+	if err := r.unlessInterrupted(run()); err != nil {
 		return nil, err
 	}
+	return r.finish(), nil
+}
+
+// finish gives the report its conclusion, and the failure its story.
+func (r *hunt) finish() *Report {
 	r.explain(r.report.Failure)
-	r.report.Conclusion = c.conclude(r.report)
+	r.report.Conclusion = r.conclude(r.report)
 	r.report.Conclusion.Warnings = append(r.report.Conclusion.Warnings, r.unfired...)
-	return r.report, nil
+	return r.report
 }
 
 // savedAndNew plays the saved schedules, and then new ones. After a failure, these can only fill the table.
@@ -111,7 +117,9 @@ func (r *hunt) savedAndNew() error {
 		r.preferLikeliest()
 		r.report.Failure.Table = r.report.Table
 		r.backlogAlone()
-		return r.shrink()
+		err := r.shrink()
+		r.shrunk = err == nil && r.err == nil
+		return err
 	}
 	if r.KeepGoing {
 		r.Part, r.EveryFault = TableOnly, false
@@ -142,6 +150,12 @@ func (r *hunt) tableAndDraws() error {
 	if r.err != nil {
 		return r.err
 	}
+	r.closeTable()
+	return nil
+}
+
+// closeTable puts the table into the report, when no more schedules are added.
+func (r *hunt) closeTable() {
 	if f := r.postponed; f != nil && r.found == nil {
 		r.fail(f.Result, f.Found, f.Nth)
 	}
@@ -149,7 +163,6 @@ func (r *hunt) tableAndDraws() error {
 		r.report.Table = r.plan.Table()
 		r.report.Table.Settings, r.report.Table.Without = r.settings, r.w.Without
 	}
-	return nil
 }
 
 // room returns how many more schedules may run.
@@ -191,14 +204,17 @@ type hunt struct {
 	keptBefore uint64
 	unfired    []string // warnings about the faults of a replay
 
-	err         error
-	property    string
-	found       *schedule.Schedule // as drawn
-	best        schedule.Schedule  // the smallest so far
-	shrinks     int
-	noShrinking bool
-	keptCause   string  // see whyStuck
-	shown       *Result // the run of best, if runs are not exact
+	err          error
+	property     string
+	found        *schedule.Schedule // as drawn
+	best         schedule.Schedule  // the smallest so far
+	shrinks      int
+	noShrinking  bool
+	keptCause    string  // see whyStuck
+	shown        *Result // the run of best, if runs are not exact
+	firstShown   *Result // the run of found
+	shrunk       bool
+	savedFailure *Failure // the first one of a saved schedule, or of a similar one
 	// postponed is the first loss by acks=1. It would hide other mistakes, so it counts only if there are none.
 	postponed *Failure
 
@@ -244,7 +260,7 @@ func (r *hunt) judge(res *Result, s schedule.Schedule) bool {
 // fail makes the nth run the failure of the campaign.
 func (r *hunt) fail(res *Result, s schedule.Schedule, nth int) {
 	r.property = leading(res.History, r.broken(res))
-	r.found, r.best, r.shown = &s, s, res
+	r.found, r.best, r.shown, r.firstShown = &s, s, res, res
 	r.report.Failure = &Failure{Property: r.property, Promise: r.property, Found: s, Nth: nth}
 }
 

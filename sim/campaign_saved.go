@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -111,7 +112,7 @@ func (r *hunt) playSaved(s Saved) (*Replayed, *Failure, error) {
 	}
 	f := again.Failure(r.w, s.Schedule)
 	if f != nil {
-		f.File = s.File
+		f.File, r.savedFailure = s.File, cmp.Or(r.savedFailure, f)
 	}
 	return again, f, nil
 }
@@ -138,6 +139,7 @@ func (r *hunt) searchAround(changed []Saved) (*Failure, error) {
 			return nil, fmt.Errorf("running schedules similar to %s: %w", s.File, err)
 		case similar.Failure != nil:
 			r.logf("%s holds, but a similar schedule does not", s.File)
+			r.savedFailure, r.report.Interrupted = similar.Failure, similar.Interrupted
 			return similar.Failure, nil
 		case similar.Faults == 0 && len(s.Schedule.Faults) > 0:
 			r.logf("%s: no fault struck in %d similar schedules", s.File, similar.Schedules)

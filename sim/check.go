@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"errors"
 	"flag"
 	"fmt"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/sim/internal/run"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/halt"
 )
 
 // The flags of a test binary that uses Check.
@@ -46,46 +48,78 @@ func KeepGoing() Option { return func(c *Campaign) { c.KeepGoing = true } }
 func Check(t testing.TB, w World, opts ...Option) {
 	t.Helper()
 	defer run.Unsteady()
-	check(t, w, opts)
+	if tt := frameOf(t); tt != nil {
+		e := beginTest(tt)
+		defer e.stop()
+		e.check(w, opts)
+	}
 }
 
-// check runs a campaign, and ends t with its conclusion.
-func check(t testing.TB, w World, opts []Option) {
-	t.Helper()
-	tt, c, ok := prepare(t, w, opts)
+// check runs a campaign, and ends the test with its conclusion.
+func (e *watchedTest) check(w World, opts []Option) {
+	e.t.Helper()
+	t, c, ok := prepare(e.t, w, opts)
 	if !ok {
 		return
 	}
 	c.tally = w.tally()
-	c.helpIfAsked(tt)
-	c.saveShard(tt, nil)
-	c.Saved, c.First = loadSaved(tt, w), LoadFailedCells(pages, w.Name)
-	report, err := c.runOnCores(tt)
-	if err == nil && !report.Stopped && report.Failure == nil && c.facts(report).Gap() != "" && c.facts(report).Untestable == "" {
+	c.helpIfAsked(t)
+	e.c = c
+	e.saveShard(t, nil)
+	forgetPictures(w.Name)
+	c.Saved, c.First = loadSaved(t, w), LoadFailedCells(pages, w.Name)
+	report, err := c.runOnCores(t)
+	if err != nil {
+		e.fail(t, err)
+	}
+	concluded := func(cut *Interruption) *Report {
+		report.Interrupted = cmp.Or(report.Interrupted, cut)
+		report.Conclusion = c.conclude(report)
+		return report
+	}
+	defer halt.Keep(func(cut *Interruption) any { return concluded(cut) })()
+	if err = c.complete(t, report); err != nil && halt.In(err) == nil {
+		e.fail(t, err)
+	}
+	e.publish(t, concluded(halt.Cause()))
+}
+
+// complete adds the runs that follow a campaign in which nothing broke.
+func (c Campaign) complete(t *testing.T, report *Report) error {
+	if report.Interrupted != nil {
+		return nil
+	}
+	if !report.Stopped && report.Failure == nil && c.facts(report).Gap() != "" && c.facts(report).Untestable == "" {
 		// The table may have left no room for the random faults that show what World.Sometimes requires.
-		var more *Report
 		c.Part, c.EveryFault, c.Saved = DrawsOnly, false, nil
-		if more, err = c.Run(tt); err == nil && (more.Failure != nil || len(more.Seen) > 0) {
+		more, err := c.Run(t)
+		if err != nil {
+			return err
+		}
+		if more.Failure != nil || len(more.Seen) > 0 {
 			report.Merge(more)
 		}
 	}
-	if err == nil && c.tally != nil && report.Failure == nil {
-		err = c.tally.shrinkExamples(tt, w, report)
+	if c.tally != nil && report.Failure == nil {
+		return c.tally.shrinkExamples(t, c.World, report)
 	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	report.Conclusion = c.conclude(report)
-	c.saveShard(tt, report)
+	return nil
+}
+
+// publish saves and prints a report, and fails t unless it has held.
+func (e *watchedTest) publish(t testing.TB, report *Report) {
+	t.Helper()
+	e.saveShard(t, report)
 	if err := errors.Join(report.SaveFailedCells(pages), report.SaveProblems(pages)); err != nil {
 		t.Logf("hopcheck: %v", err)
 	}
 	if f := report.Failure; f != nil {
-		saveReport(t, "broken: "+f.Property+". This must hold: "+f.Says, report)
+		verdict := append(report.interruptWarnings(), "broken: "+f.Property+". This must hold: "+f.Says)
+		saveReport(t, strings.Join(verdict, "\n"), report)
 	} else {
-		announce(t, c.text(report), report)
+		announce(t, e.c.text(report), report)
 	}
-	end(t, w, report)
+	end(t, e.c.World, report)
 }
 
 // text describes a campaign in which no property broke.
@@ -108,9 +142,12 @@ func end(t testing.TB, w World, r *Report) {
 			t.Log(warning)
 		}
 	}
-	questions := QuestionLines(r.Conclusion.Questions, nil)
+	questions := r.openLines()
 	switch r.Conclusion.Status {
 	case Broken:
+		if questions != "" {
+			t.Log(questions)
+		}
 		failed(t, w, r)
 	case NotTested:
 		t.Fatalf("%s: %s%s", NotTested, r.Conclusion.Reason, questions)
@@ -175,6 +212,7 @@ func failed(t testing.TB, w World, r *Report) {
 	path, err := keep(f)
 	if err != nil {
 		t.Fatalf("%s\nsaving the schedule: %v", f.Message("not saved"), err)
+		return
 	}
 	text := failureText(w, f, replayCommand(t.Name(), path))
 	if len(r.Problems) > 0 {

@@ -45,7 +45,7 @@ func (c *Campaign) takeLongFlags(t *testing.T) error {
 	switch deadline, has := t.Deadline(); {
 	case c.For < 0:
 		return fmt.Errorf("a campaign cannot run for %v", c.For)
-	case has && c.For > 0 && time.Until(deadline) < c.For:
+	case has && c.For > 0 && time.Until(deadline)-reportMargin() < c.For:
 		return fmt.Errorf("the campaign is to run for %v, but go test ends it earlier: add -timeout 0", c.For)
 	case c.Shard.Of() > 1 && *reportFlag == "":
 		return errors.New("a shard alone gives no verdict: name a folder for its result by -hopcheck.report")

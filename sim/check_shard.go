@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/hopcheck/hopcheck/sim/internal/crew"
-	"github.com/hopcheck/hopcheck/sim/shard"
 )
 
 // settings returns what all shards must agree on, or "" if it is not known yet what they test.
@@ -23,35 +22,25 @@ func (c Campaign) settings() string {
 	return text
 }
 
-func (c Campaign) saveShard(t *testing.T, report *Report) {
+// saveShard writes the result of a shard. If report is nil, the file marks it as unfinished.
+func (e *watchedTest) saveShard(t testing.TB, report *Report) {
 	t.Helper()
-	saveShard(t, c.ShardResult(shardName(t, begun[t]), report, nil))
-}
-
-// saveUntestable keeps a merge from passing without a test whose campaign has not begun.
-func saveUntestable(t *testing.T, why error) {
-	t.Helper()
-	saveShard(t, shard.Result{Name: shardName(t, begun[t]+1), Shard: shardFlag, Verdict: shard.Undecided, Says: why.Error()})
-}
-
-func saveShard(t *testing.T, r shard.Result) {
-	t.Helper()
-	if r.Shard.Of() == 1 || *reportFlag == "" || crew.Joined() != nil {
+	if e.c.Shard.Of() == 1 || *reportFlag == "" || *replayFlag != "" || crew.Joined() != nil {
 		return
 	}
-	if err := r.Save(*reportFlag); err != nil {
+	name := testPackage() + "." + nameOf(t)
+	if e.nth > 1 {
+		name += fmt.Sprint("-", e.nth)
+	}
+	if err := e.c.ShardResult(name, report, nil).Save(*reportFlag); err != nil {
 		t.Errorf("-hopcheck.report: %v", err)
 	}
 }
 
-// shardName names the nth campaign of a test, with its package.
-func shardName(t *testing.T, nth int) string {
-	name := nameOf(t)
+// testPackage returns the import path of the package under test.
+func testPackage() string {
 	if info, ok := debug.ReadBuildInfo(); ok {
-		name = strings.TrimSuffix(info.Path, "test") + name
+		return strings.TrimSuffix(info.Path, ".test")
 	}
-	if nth > 1 {
-		name += fmt.Sprint("-", nth)
-	}
-	return name
+	return "test"
 }

@@ -54,7 +54,7 @@ func (c Campaign) conclude(r *Report) *Conclusion {
 			}
 		}
 	}
-	facts, end := c.facts(r), &Conclusion{Warnings: r.savedWarnings()}
+	facts, end := c.facts(r), &Conclusion{Warnings: append(r.savedWarnings(), r.interruptWarnings()...)}
 	end.Status, end.Reason = facts.Decide()
 	switch {
 	case c.tally == nil:
@@ -65,7 +65,7 @@ func (c Campaign) conclude(r *Report) *Conclusion {
 	default:
 		end.Holdings, end.Answers = c.tally.Holdings(), c.tally.Answers()
 	}
-	if c.tally != nil && r.Failure == nil {
+	if c.tally != nil && (r.Failure == nil || r.Interrupted != nil) {
 		if end.Questions = c.tally.questions(); end.Status == Held {
 			end.Warnings = append(end.Warnings, questionWarnings(end.Questions)...)
 		}
@@ -82,6 +82,9 @@ func (c Campaign) conclude(r *Report) *Conclusion {
 // facts returns what a report shows. A replay is one run, so it need not show all that a campaign must.
 func (c Campaign) facts(r *Report) Facts {
 	f := Facts{Broken: r.Failure != nil, Schedules: r.Schedules, Shard: c.Shard.Of() > 1}
+	if r.Interrupted != nil {
+		f.Interrupted, f.InterruptedBy = true, r.Interrupted.By
+	}
 	f.Idle = r.InHand != nil && r.InHand.Faults == 0 && c.Schedules != 1
 	if c.tally != nil {
 		f.Untestable, f.Unjudged = c.tally.blocked(), c.tally.unjudged()

@@ -196,8 +196,8 @@ func (x *explorer) end() (*Explored, error) {
 	if h.err == nil && h.found != nil {
 		h.err = x.drop()
 	}
-	if h.err != nil {
-		return nil, h.err
+	if err := h.unlessInterrupted(h.err); err != nil {
+		return nil, err
 	}
 	h.explain(h.report.Failure)
 	x.Explored.Report = *h.report
@@ -274,6 +274,8 @@ func Explore(t testing.TB, w World, faults int, opts ...Option) {
 	if !ok {
 		return
 	}
+	defer watchTest(tt).stop()
+	forgetPictures(w.Name)
 	c.Saved = loadSaved(tt, w)
 	saved, x := c.begin(tt), new(Explored)
 	f, err := saved.savedFirst()
@@ -284,8 +286,9 @@ func Explore(t testing.TB, w World, faults int, opts ...Option) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	x.Conclusion = &Conclusion{Warnings: saved.report.savedWarnings()}
-	x.Conclusion.Status, x.Conclusion.Reason = Facts{Broken: x.Failure != nil, Schedules: x.Schedules}.Decide()
+	x.Conclusion = &Conclusion{Warnings: append(saved.report.savedWarnings(), x.interruptWarnings()...)}
+	facts := Facts{Broken: x.Failure != nil, Schedules: x.Schedules, Interrupted: x.Interrupted != nil}
+	x.Conclusion.Status, x.Conclusion.Reason = facts.Decide()
 	end(t, w, &x.Report)
 	t.Log("hopcheck: " + x.Says())
 }

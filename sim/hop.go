@@ -154,12 +154,13 @@ func CheckHop(t testing.TB, h Hop, opts ...Option) {
 		h.describe(tt, path)
 		return
 	}
+	e := beginTest(tt)
+	defer e.stop()
 	w, _, err := h.find(tt)
 	if err != nil {
-		saveUntestable(tt, err)
-		t.Fatal(err)
+		e.fail(t, err)
 	}
-	check(t, w, opts)
+	e.check(w, opts)
 }
 
 func (h Hop) withDefaults() Hop {

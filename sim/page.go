@@ -43,13 +43,14 @@ func (w World) Page(h *model.History, property string) draw.Page {
 	return p
 }
 
+func makePages() error {
+	return cmp.Or(os.MkdirAll(pages, 0o777), os.WriteFile(filepath.Join(pages, ".gitignore"), []byte("*\n"), 0o666))
+}
+
 // savePage writes the history of a run and its picture, and returns the path of the picture.
 func savePage(w World, f *Failure) (string, error) {
 	s, h := f.Schedule, f.Result.History
-	if err := os.MkdirAll(pages, 0o777); err != nil {
-		return "", err
-	}
-	if err := os.WriteFile(filepath.Join(pages, ".gitignore"), []byte("*\n"), 0o666); err != nil {
+	if err := makePages(); err != nil {
 		return "", err
 	}
 	base := filepath.Join(pages, fmt.Sprintf("%s-%d", s.World, s.Seed))

@@ -36,6 +36,8 @@ type Report struct {
 	Problems []Problem `json:"problems,omitempty"`
 	// Stopped says that Progress or For ended the campaign.
 	Stopped bool `json:"stopped,omitempty"`
+	// Interrupted is set if a signal or a time limit has ended it before it was done.
+	Interrupted *Interruption `json:"interrupted,omitempty"`
 	// Table says which faults each kind of request has met. It is set when a campaign that fills one has ended,
 	// and also for Progress if runs are not exact.
 	Table *cover.Table `json:"table,omitempty"`
@@ -82,6 +84,8 @@ type Failure struct {
 	// between runs, such as a package variable, or uses something outside the simulation. In a replay it is always
 	// true.
 	Repeats bool `json:"repeats"`
+	// NotShrunk says that the campaign was interrupted. Schedule is then as it was found, and Repeats was not checked.
+	NotShrunk bool `json:"not_shrunk,omitempty"`
 	// Story explains the first of Broken. It is nil if that is about no record and no row of a hop.
 	Story *story.Story `json:"story,omitempty"`
 	// Table is that of the campaign, if it has one.
@@ -121,7 +125,7 @@ func (r *Report) Merge(o *Report) {
 	if r.Problems == nil {
 		r.Problems = o.Problems
 	}
-	r.Stopped = r.Stopped || o.Stopped
+	r.Stopped, r.Interrupted = r.Stopped || o.Stopped, cmp.Or(r.Interrupted, o.Interrupted)
 }
 
 // measured reports whether c is the first counterexample with this name, or has fewer faults than the stored one.

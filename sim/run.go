@@ -8,6 +8,7 @@ import (
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/internal/run"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/halt"
 )
 
 // ErrNoServer is the error that a program gets when it uses a server that the simulation does not have.
@@ -60,7 +61,11 @@ func runOnce(t *testing.T, w World, s schedule.Schedule) (*Result, error) {
 	if _, err := w.inputFor(s); err != nil {
 		return nil, err
 	}
-	res, err := playAndCheckRules(t, w, s)
+	var res *run.Result
+	err := halt.During(func() string { return describeOpen(s) }, func() (err error) {
+		res, err = playAndCheckRules(t, w, s)
+		return err
+	})
 	if err != nil {
 		return nil, err
 	}

@@ -48,6 +48,9 @@ func keep(f *Failure) (string, error) {
 		return f.File, nil
 	}
 	s := f.Schedule
+	if f.NotShrunk { // the next test would only replay it
+		return SaveSchedule(pages, s)
+	}
 	if err := os.MkdirAll(savedSchedules, 0o777); err != nil {
 		return "", err
 	}

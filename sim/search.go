@@ -37,7 +37,7 @@ func search(runner Runner, w World, s schedule.Schedule) (*Report, error) {
 		}
 		if r.judge(res, similar) {
 			r.backlogAlone()
-			if err := r.shrink(); err != nil {
+			if err := r.unlessInterrupted(r.shrink()); err != nil {
 				return nil, err
 			}
 			break

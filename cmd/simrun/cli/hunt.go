@@ -10,6 +10,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/cmd/simrun/pool"
 	"github.com/hopcheck/hopcheck/cmd/simrun/screen"
+	"github.com/hopcheck/hopcheck/sim"
 )
 
 // hunt runs all subjects at once, and puts the results into them. They share the workers. If ctx ends, that is no
@@ -135,6 +136,7 @@ func (p *program) conclude(
 			}
 		}
 		for i, s := range all {
+			fmt.Fprint(p.out, lines[i].interruption())
 			if s.found.Failure != nil {
 				fmt.Fprintf(p.out, "\n%s%s", p.failure(s.found.Failure, p.replayLine(lines[i].File, o.events)),
 					pictureLine(lines[i].File))
@@ -155,4 +157,16 @@ func (p *program) conclude(
 		return exit.Failed(ranErr)
 	}
 	return exit.With(status, nil)
+}
+
+// interruption returns lines about what an interruption has left unfinished.
+func (r *WorldResult) interruption() string {
+	text := (&sim.Interruption{Open: r.Open}).Lines()
+	if r.NotShrunk {
+		text += "\nthe failure is shown as it was found, and its schedule is not shrunk"
+	}
+	if text == "" {
+		return ""
+	}
+	return fmt.Sprintf("\n%s was interrupted%s\n", r.fullName(), text)
 }

@@ -77,6 +77,9 @@ type WorldResult struct {
 	Missed      int  `json:"missed,omitempty"`  // faults whose event did not come
 	Nth         int  `json:"nth,omitempty"`     // number of the schedule that broke the property, from 1
 	Differs     bool `json:"differs,omitempty"` // a second run of that schedule had another history
+	// NotShrunk says that an interruption has left that schedule as it was found. Open are runs that it has cut short.
+	NotShrunk bool     `json:"not_shrunk,omitempty"`
+	Open      []string `json:"open,omitempty"`
 	// KilledAt counts crashes by place, such as "after request OffsetCommit". Never lists the events without a
 	// crash, such as "reply Produce".
 	KilledAt map[string]int `json:"killed_at,omitempty"`
@@ -125,7 +128,8 @@ func (s *subject) result(cut bool) *WorldResult {
 			Kind: "world", Name: s.World, Mutant: s.Mutant, Seed: s.seed, Schedules: f.Schedules,
 			Kills: sum(f.Kills), VirtualS: Seconds(f.VirtualS), WallS: seconds(f.Wall), Faults: []string{},
 		},
-		Wanted: s.wanted, Interrupted: cut, Struck: f.Faults, Missed: f.Missed, KilledAt: f.Kills, Table: f.Table, Aimed: f.Aimed,
+		Wanted: s.wanted, Interrupted: cut || f.Interrupted != nil,
+		Struck: f.Faults, Missed: f.Missed, KilledAt: f.Kills, Table: f.Table, Aimed: f.Aimed,
 		Seen: make(map[string]int), Evidence: make(map[string]int), Measured: make(map[string]string),
 	}
 	for _, must := range s.world.WithDefaults().Sometimes {
@@ -151,6 +155,10 @@ func (s *subject) result(cut bool) *WorldResult {
 	if f.Failure != nil {
 		r.fail(f.Failure)
 		r.Nth, r.Differs, r.Problems = f.Failure.Nth, !f.Failure.Repeats, f.Problems
+		r.NotShrunk = f.Failure.NotShrunk
+	}
+	if f.Interrupted != nil {
+		r.Open = f.Interrupted.Open
 	}
 	r.judge()
 	return r

@@ -12,6 +12,7 @@ import (
 	"os/exec"
 	"runtime"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/hopcheck/hopcheck/sim"
@@ -115,6 +116,8 @@ func (p *Pool) do(ctx context.Context, j *job, progress func(*sim.Explored)) (*m
 		return nil, fmt.Errorf("writing a worker's job: %w", err)
 	}
 	cmd := exec.CommandContext(ctx, p.program, workerCommand)
+	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) } // it reports what it has found so far
+	cmd.WaitDelay = 5 * time.Second
 	cmd.Stdin = bytes.NewReader(text)
 	var stderr ends
 	cmd.Stderr = &stderr
@@ -129,6 +132,9 @@ func (p *Pool) do(ctx context.Context, j *job, progress func(*sim.Explored)) (*m
 	}
 	switch {
 	case ctx.Err() != nil:
+		if last != nil && last.Found != nil {
+			progress(last.Found)
+		}
 		return nil, ctx.Err()
 	case err == nil && last != nil && last.Err != "":
 		return nil, errors.New(last.Err)

@@ -7,11 +7,13 @@ import (
 	"os"
 	"os/signal"
 	"slices"
+	"syscall"
 	"testing"
 	"time"
 
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/overlay"
+	"github.com/hopcheck/hopcheck/sim/support/halt"
 )
 
 // workerCommand is the argument that starts the program as a worker.
@@ -30,11 +32,23 @@ func Start(find func(Choice) (sim.World, error)) error {
 	if len(os.Args) != 2 || os.Args[1] != workerCommand {
 		return nil
 	}
-	signal.Ignore(os.Interrupt) // Ctrl-C reaches every process, and the parent decides
+	ctx, _ := halt.OnSignal()
+	signal.Ignore(os.Interrupt)                             // Ctrl-C reaches every process, and the parent decides
+	signal.Notify(make(chan os.Signal, 1), syscall.SIGTERM) // it may come from the user, and again from the parent
 	out := os.Stdout
 	os.Stdout = os.Stderr // for what the program under test prints
+	halt.Watch(ctx, time.Second, func(_ *halt.Error, soFar any) {
+		if report, begun := soFar.(*sim.Report); begun {
+			say(out, message{Found: &sim.Explored{Report: *report}})
+		}
+	})
 	sim.WithFrame(func(t *testing.T) int {
 		m, err := worker{t, out}.do(find)
+		if cut := halt.Cause(); cut != nil {
+			say(out, message{Found: m.Found}) // as progress, because the job is not done
+			fmt.Fprintln(os.Stderr, cut)
+			return 1
+		}
 		if err != nil {
 			m = message{Err: err.Error()}
 		}
@@ -77,7 +91,9 @@ func (w worker) do(find func(Choice) (sim.World, error)) (message, error) {
 	progress := func(r *sim.Report) bool {
 		if now := time.Now(); now.Sub(said) > often {
 			said = now
-			say(w.out, message{Found: &sim.Explored{Report: *r}})
+			soFar := &sim.Explored{Report: *r}
+			soFar.Failure = nil // it is not complete before the end
+			say(w.out, message{Found: soFar})
 		}
 		return j.Until.IsZero() || time.Now().Before(j.Until)
 	}

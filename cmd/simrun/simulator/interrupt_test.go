@@ -37,7 +37,7 @@ func interrupted(t *testing.T, args ...string) string {
 
 func TestInterrupt(t *testing.T) {
 	l := linesOf(t, interrupted(t, "run", "--world", "player", "--for", "5m", "--json"))[0]
-	if !l.Interrupted || l.Schedules == 0 || l.Verdict != undecided {
+	if !l.Interrupted || l.Schedules == 0 || l.Verdict != undecided || l.Table == nil {
 		t.Errorf("got %+v", l)
 	}
 }

@@ -11,6 +11,8 @@ import (
 	"regexp"
 	"strings"
 	"time"
+
+	"github.com/hopcheck/hopcheck/sim/support/halt"
 )
 
 // variable holds the [Task] of a copy, as JSON.
@@ -98,6 +100,9 @@ func (c *Crew) End() {
 	_ = os.Rename(c.Dir, over) // at once, while copies may still write there
 	c.stop()
 	for _, cmd := range c.copies {
+		if halt.Cause() != nil {
+			_ = cmd.Process.Kill() // the report cannot wait
+		}
 		_ = cmd.Wait() // only its results count
 	}
 	c.copies = nil

@@ -3,6 +3,8 @@ package crew
 import (
 	"os"
 	"time"
+
+	"github.com/hopcheck/hopcheck/sim/support/halt"
 )
 
 // patience is how long a resting process waits for the result of a job.
@@ -38,7 +40,7 @@ func (c *Crew) Await(job int, result any) bool {
 	if c == nil || !c.resting {
 		return false
 	}
-	for began := time.Now(); time.Since(began) < patience; time.Sleep(20 * time.Millisecond) {
+	for began := time.Now(); time.Since(began) < patience && halt.Cause() == nil; time.Sleep(20 * time.Millisecond) {
 		if c.Get(job, result) {
 			return true
 		}

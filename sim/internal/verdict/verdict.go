@@ -32,6 +32,8 @@ type Facts struct {
 	Schedules, Wanted int
 	// Interrupted says that the user or an error has ended the test. Unfinished says that an exploration has more schedules.
 	Interrupted, Unfinished bool
+	// InterruptedBy may name the cause, such as "Ctrl-C".
+	InterruptedBy string
 	// Faults have struck. Missed did not, because their event did not come.
 	Faults, Missed int
 	// Idle says that no fault struck while a record was being processed.
@@ -70,6 +72,8 @@ func (f Facts) Gap() string {
 		return "the history has no audit: what should be there and is not cannot be told"
 	case f.MissingShards != "":
 		return f.MissingShards
+	case f.InterruptedBy != "":
+		return "interrupted by " + f.InterruptedBy
 	case f.Schedules < f.Wanted:
 		return fmt.Sprintf("ended after %d of %d schedules", f.Schedules, f.Wanted)
 	case f.Interrupted:
