@@ -1,8 +1,6 @@
 package story
 
 import (
-	"cmp"
-	"encoding/json"
 	"regexp"
 	"slices"
 	"strings"
@@ -10,6 +8,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/internal/trace"
+	"github.com/hopcheck/hopcheck/sim/support/logline"
 	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
 
@@ -22,15 +21,9 @@ const (
 )
 
 var (
-	colour = regexp.MustCompile(`(\x1b|\\x1b|\\u001b)\[[0-9;?]*[A-Za-z]`)
-	// stamp is the date or time with which a line begins.
-	stamp = regexp.MustCompile(`^(time=|ts=)?["\[]?(\d{4}[-/]\d\d[-/]\d\d[T ])?\d?\d:\d\d(:\d\d)?([.,]\d+)?(Z|[AP]M|[-+]\d\d:?\d\d)?["\]]?[\s|:-]*`)
-	// thread is what Spring Boot puts between the level and the message.
-	thread = regexp.MustCompile(`\d+ --- (\[[^\]]*\] )+\S+\s*: `)
 	// frame is a line of a stack in Python, Java, Node or Go.
 	frame     = regexp.MustCompile(`^(File ".*", line \d|at \S.*[:(]|Traceback \(|raise |throw |\.\.\. \d+ |goroutine \d|\S+\.go:\d+( \+0x\w+)?$|[\W_]*$)`)
 	exception = regexp.MustCompile(`^[\w.]+(: |$)`)
-	numbered  = regexp.MustCompile(`[\w-]*\d[\w.-]*`)
 	alarming  = regexp.MustCompile(`(?i)err|exception|fatal|panic|crash|fail|warn|refus|denied|unable|cannot|could not|timed? ?out|skip|drop|giv\w+ up`)
 	calming   = regexp.MustCompile(`\b(INFO|DEBUG|TRACE)\b`)
 )
@@ -42,7 +35,7 @@ func (t teller) log(steps trace.Steps) (lines []Line) {
 		for _, e := range printed(run) {
 			// A failure that needs no fault may also be in these runs, with other records.
 			if t.Run.Faulty || !slices.ContainsFunc(run.Records, func(one *trace.Record) bool { return one != t.Usual && names(e, one) }) {
-				usual[pattern(message(e.Note))] = true
+				usual[logline.Pattern(logline.Message(e.Note))] = true
 			}
 		}
 	}
@@ -54,11 +47,11 @@ func (t teller) log(steps trace.Steps) (lines []Line) {
 	text := ""
 	for _, e := range printed(t.Run) {
 		code := strings.HasPrefix(text, `File "`) && !exception.MatchString(e.Note) // Python quotes the line of each frame
-		if text = message(e.Note); code || usual[pattern(text)] || frame.MatchString(text) {
+		if text = logline.Message(e.Note); code || usual[logline.Pattern(text)] || frame.MatchString(text) {
 			continue
 		}
 		if rank := t.rank(e, text, steps); rank > 0 {
-			usual[pattern(text)] = true // no echoes
+			usual[logline.Pattern(text)] = true // no echoes
 			text = secret.Text(secret.Line(text))
 			all = append(all, candidate{Line{Here: "log: " + cut(text, longestLog), Log: true, Seq: e.Seq, Source: e.Source}, rank})
 		}
@@ -104,37 +97,4 @@ func (t teller) rank(e *model.Event, text string, steps trace.Steps) (rank int) 
 		rank++
 	}
 	return rank
-}
-
-// pattern is the same for lines that differ only in numbers and IDs.
-func pattern(text string) string { return numbered.ReplaceAllString(text, "0") }
-
-// message returns a line of a log without its colours and its time. Of JSON, it returns the level, the message and the error.
-func message(line string) string {
-	line = stamp.ReplaceAllString(strings.TrimSpace(colour.ReplaceAllString(line, "")), "")
-	var fields map[string]any
-	if json.Unmarshal([]byte(line), &fields) != nil {
-		return strings.Join(strings.Fields(thread.ReplaceAllString(line, "")), " ")
-	}
-	text, err := field(fields, "msg", "message", "event", "@m", "Message", "text"), field(fields, "error", "err", "exception", "error.message")
-	if text != "" && !strings.Contains(text, err) {
-		text += ": " + err
-	}
-	level := strings.ToUpper(field(fields, "level", "severity", "levelname", "log.level"))
-	return strings.TrimSpace(level + " " + cmp.Or(text, err, line))
-}
-
-// field returns the first line of the first of some fields that has text. An object has its text in "message".
-func field(fields map[string]any, names ...string) string {
-	for _, name := range names {
-		value := fields[name]
-		if inner, ok := value.(map[string]any); ok {
-			value = inner["message"]
-		}
-		if text, ok := value.(string); ok && text != "" {
-			first, _, _ := strings.Cut(text, "\n")
-			return first
-		}
-	}
-	return ""
 }
