@@ -29,7 +29,9 @@ func (r *hunt) scout() error {
 		if err != nil {
 			return err
 		}
-		r.crashes = res.crashes
+		if r.crashes = res.crashes; r.tally != nil && r.tally.calm == nil { // another process has found the reference
+			r.tally.calm = []*model.History{res.History}
+		}
 		if i == 0 && r.crew != nil {
 			r.origin = res.History.Digest() + fmt.Sprint(r.options(), r.inputs())
 			for _, p := range r.w.Properties {

@@ -131,7 +131,7 @@ func (c Campaign) text(r *Report) string {
 	if c.EveryFault {
 		text += fmt.Sprintf("\nsingle faults: %d of %d were tried", r.Singles, r.SinglesOf)
 	}
-	return strings.Join(append([]string{text}, r.Conclusion.Warnings...), "\n")
+	return strings.Join(append([]string{text + r.Conclusion.ErrorLines()}, r.Conclusion.Warnings...), "\n")
 }
 
 // end fails t, unless the report has held.
@@ -145,8 +145,8 @@ func end(t testing.TB, w World, r *Report) {
 	questions := r.openLines()
 	switch r.Conclusion.Status {
 	case Broken:
-		if questions != "" {
-			t.Log(questions)
+		if more := r.Conclusion.ErrorLines() + questions; more != "" {
+			t.Log(more)
 		}
 		failed(t, w, r)
 	case NotTested:

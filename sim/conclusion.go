@@ -7,6 +7,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/internal/trouble"
 	"github.com/hopcheck/hopcheck/sim/internal/verdict"
 	"github.com/hopcheck/hopcheck/sim/shard"
 )
@@ -41,6 +42,8 @@ type Conclusion struct {
 	// Questions leave a claim of a hop unknown. In a strict test, the status is then [NotTested]. Otherwise each has a
 	// warning.
 	Questions []Question `json:"questions,omitempty"`
+	// Errors are those that a hop meets in runs without faults: the most frequent ones of its servers, and of its log.
+	Errors []string `json:"errors,omitempty"`
 	// Warnings say what was not tested, whatever the status.
 	Warnings []string `json:"warnings,omitempty"`
 }
@@ -56,6 +59,9 @@ func (c Campaign) conclude(r *Report) *Conclusion {
 	}
 	facts, end := c.facts(r), &Conclusion{Warnings: append(r.savedWarnings(), r.interruptWarnings()...)}
 	end.Status, end.Reason = facts.Decide()
+	if c.tally != nil {
+		end.Errors = trouble.Errors(c.tally.calm...)
+	}
 	switch {
 	case c.tally == nil:
 	case r.Failure != nil:

@@ -97,7 +97,7 @@ func (f *finder) findInput() (err error) {
 	idle.addStatedTopics(f.Sinks)
 	idle.Safety, idle.Liveness = 30*time.Second, time.Second
 	idle.Drained = func(*model.View) bool { return false }
-	if f.seen, err = f.play(idle, UsualPace); err != nil {
+	if err := f.playIdle(idle); err != nil {
 		return err
 	}
 	if f.Request != "" {
@@ -262,7 +262,7 @@ func (f *finder) findSinks() error {
 		}
 	}
 	f.d = d
-	err := cmp.Or(f.d.produces(), f.d.hasKeys(), f.d.testable())
+	err := cmp.Or(f.d.sinksWork(), f.d.produces(), f.d.hasKeys(), f.d.testable())
 	f.d.Reference = f.d.Reference.General()
 	return err
 }

@@ -64,7 +64,6 @@ var (
 	inInput   = words{"Input", "Hop.Input: ", ""} // the error names the file
 	inRules   = words{"Rules", "", ""}            // the error names the rule and its file
 	addFormat = words{"Formats", "Hop.Formats can add a format", "Use --ignore for it, and a --sink that prints its rows"}
-	addTopic  = words{"Sinks", `add {Name: "topic NAME"} to Hop.Sinks`, "name it by --results 'topic NAME'"}
 )
 
 // wordsf is fmt.Sprintf for a text with [words].

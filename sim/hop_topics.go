@@ -10,6 +10,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/support/topics"
 )
 
 var ownName = regexp.MustCompile(`-(changelog|repartition)$|(?i:[._-]retry([._-]?\d+\w*)?)$`)
@@ -38,7 +39,12 @@ func (h Hop) inputTopic(idle *model.History) (string, error) {
 }
 
 func readsNothing(h *model.History) error {
-	return errorf("%w%s", errReadsNothing, ending(h))
+	why := ending(h)
+	_, groups := reading(h)
+	if why.inGo == "" && len(groups) > 0 {
+		why = wordsf(". If it subscribes by a regular expression, name a topic that matches in %s", topicField)
+	}
+	return errorf("%w%s", errReadsNothing, why)
 }
 
 // group returns the group to judge, from a run with input.
@@ -151,17 +157,13 @@ func reading(h *model.History) (topics, groups []string) {
 
 // ending says why a program did nothing: its error, or a server or a topic that it did not find.
 func ending(h *model.History) words {
-	printed := ""
 	for i := range h.Events() {
 		e := &h.Events()[i]
 		if e.Err != "" && (e.Kind == model.Exit || e.Op == "no-server") {
-			return wordsf(": %s%s", model.Printable(strings.TrimSpace(e.Key+" "+e.Err)), topicAdvice(e.Err))
-		}
-		if e.Op == model.Print {
-			printed = e.Note
+			return wordsf(": %s%s", model.Printable(strings.TrimSpace(e.Key+" "+e.Err)), topicAdvice(h))
 		}
 	}
-	return topicAdvice(printed)
+	return topicAdvice(h)
 }
 
 // readAlone reports whether a topic has records, but no group commits it. Programs may read such a topic from the
@@ -173,12 +175,15 @@ func readAlone(audit model.Audited, topic string) bool {
 		})
 }
 
-// topicAdvice returns a sentence to put after the error of a program if it is about a missing topic, or else none.
-func topicAdvice(said string) words {
-	if !strings.Contains(strings.ToUpper(strings.ReplaceAll(said, " ", "_")), "UNKNOWN_TOPIC_OR_PART") {
-		return words{}
+// matchingTopic makes up a topic for a program that subscribes by a regular expression and has found none, or returns "".
+func matchingTopic(idle *model.History) string {
+	reads, _ := reading(idle)
+	for _, e := range idle.Events() {
+		if pattern, ok := strings.CutPrefix(e.Setting, topics.Matching); ok && len(reads) == 0 {
+			return topics.Example(pattern)
+		}
 	}
-	return wordsf(". A topic is created only if the program asks for it by name: %s", addTopic)
+	return ""
 }
 
 // addStatedTopics adds the sinks that are topics to the world of a hop.
@@ -188,4 +193,19 @@ func (w *World) addStatedTopics(sinks []Sink) {
 			w.addTopic(name)
 		}
 	}
+}
+
+// playIdle runs the program without records. Its topic must exist, because it may not ask for it by name.
+func (f *finder) playIdle(idle World) (err error) {
+	if f.Topic != "" && f.Request == "" {
+		idle.addTopic(f.Topic)
+	}
+	if f.seen, err = f.play(idle, UsualPace); err != nil || f.Topic != "" {
+		return err
+	}
+	if topic := matchingTopic(f.seen); topic != "" {
+		idle.addTopic(topic)
+		f.seen, err = f.play(idle, UsualPace)
+	}
+	return err
 }

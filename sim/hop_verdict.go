@@ -16,6 +16,7 @@ type Tally struct {
 	broken map[string]string // witnesses by property
 	unsure map[string]bool   // properties that broke only by a short reference
 	seen   sightings
+	calm   []*model.History // runs without faults
 }
 
 // sightings are what the runs add to a tally. Other processes send theirs as JSON.
@@ -61,7 +62,7 @@ func (w World) tally() *Tally {
 }
 
 func (d delivery) tally() *Tally {
-	t := &Tally{d: d, broken: make(map[string]string), unsure: make(map[string]bool)}
+	t := &Tally{d: d, calm: d.runs, broken: make(map[string]string), unsure: make(map[string]bool)}
 	t.seen.Doubt = d.lostAtOnePace()
 	t.seen.Unread = t.seen.Doubt != ""
 	return t

@@ -6,6 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/support/topics"
 )
 
 func init() {
@@ -100,6 +101,9 @@ func answered(e *model.Event, code int16) {
 func consumerHeartbeatRequest(n *Names, q kmsg.Request, e *model.Event) {
 	req := q.(*kmsg.ConsumerGroupHeartbeatRequest)
 	e.Group, e.Member, e.Generation = req.Group, req.MemberID, req.MemberEpoch
+	if pattern := req.SubscribedTopicRegex; pattern != nil && *pattern != "" && len(req.SubscribedTopicNames) == 0 {
+		e.Setting = topics.Matching + *pattern
+	}
 	for _, t := range req.Topics {
 		for _, p := range t.Partitions {
 			e.Parts = append(e.Parts, model.PartOf(n.topic("", t.TopicID), p))

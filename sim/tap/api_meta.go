@@ -4,6 +4,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/support/topics"
 )
 
 func init() {
@@ -28,7 +29,10 @@ func init() {
 
 // metadataReply learns the names of topic ids, which Fetch, Produce and KIP-848
 // heartbeats use instead of names.
-func metadataReply(n *Names, _ kmsg.Request, p kmsg.Response, _ *model.Event) {
+func metadataReply(n *Names, q kmsg.Request, p kmsg.Response, e *model.Event) {
+	if req := q.(*kmsg.MetadataRequest); req.Topics == nil || req.Version == 0 && len(req.Topics) == 0 {
+		e.Setting = topics.All
+	}
 	for _, t := range p.(*kmsg.MetadataResponse).Topics {
 		if t.Topic != nil {
 			n.Topic(t.TopicID, *t.Topic)

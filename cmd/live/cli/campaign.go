@@ -72,6 +72,10 @@ type reportLine struct {
 	Table     *cover.Table `json:"table,omitempty"`
 	TablePage string       `json:"table_page,omitempty"`
 	Warnings  []string     `json:"warnings,omitempty"`
+	// Errors are those that the program meets in runs without faults.
+	Errors []string `json:"errors,omitempty"`
+	// Interrupted is set if a signal or a time limit has ended the test.
+	Interrupted *sim.Interruption `json:"interrupted,omitempty"`
 
 	Saved   []sim.SavedResult `json:"saved,omitempty"`
 	Answers []sim.Answer      `json:"answers,omitempty"`
@@ -94,7 +98,7 @@ func reportOf(kind string, out *campaign.Outcome, as paste, path ...string) repo
 	end := out.Conclusion
 	l := reportLine{
 		Kind: kind, Verdict: string(end.Status), Why: end.Reason, Warnings: end.Warnings, Answers: end.Answers,
-		Runs: out.Runs, WallS: milli(out.Took.Seconds()), Table: out.Table, Saved: out.Saved,
+		Runs: out.Runs, WallS: milli(out.Took.Seconds()), Table: out.Table, Saved: out.Saved, Errors: end.Errors, Interrupted: out.Interrupted,
 	}
 	l.ask(end.Questions, as)
 	if l.Table != nil {
@@ -132,6 +136,9 @@ func (l reportLine) answers(faults int, colour screen.Palette) string {
 func (p *program) report(title string, whole any, l reportLine, verdict func(screen.Palette) string) error {
 	text := func(colour screen.Palette, again replayer) string {
 		var all []string
+		if len(l.Errors) > 0 {
+			all = append(all, strings.TrimSpace((&sim.Conclusion{Errors: l.Errors}).ErrorLines()))
+		}
 		for _, w := range l.Warnings {
 			all = append(all, strings.TrimSpace(screen.Fold("warning: "+w, "  ")))
 		}
@@ -142,6 +149,9 @@ func (p *program) report(title string, whole any, l reportLine, verdict func(scr
 			all = append(all, l.Why)
 		} else {
 			all = append(all, verdict(colour))
+		}
+		if open := l.Interrupted.Lines(); open != "" {
+			all = append(all, strings.TrimSpace(open))
 		}
 		if l.asked != "" {
 			all = append(all, l.asked)

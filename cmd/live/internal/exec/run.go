@@ -119,7 +119,7 @@ func (a *attempt) started(*model.View) bool {
 	}
 	all := len(a.seen.connected) >= a.of.Hop.Replicas || a.of.untraced()
 	reads := slices.ContainsFunc(a.seen.reads, func(topic string) bool { return !sim.OwnTopic(topic) || topic == a.of.Hop.Topic })
-	return all && reads || a.seen.ends >= mostExits*a.of.Hop.Replicas
+	return all && (reads || a.seen.matchesNone(a.World.Topics)) || a.seen.ends >= mostExits*a.of.Hop.Replicas
 }
 
 // finished returns a function that reports whether the program has committed all records, and has written all that it

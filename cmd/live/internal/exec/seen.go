@@ -13,12 +13,14 @@ import (
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/topics"
 )
 
 // activity is what a program has done so far in a run.
 type activity struct {
 	connected   map[string]bool    // its replicas
 	reads       []string           // topics
+	pattern     string             // by which it subscribes, if the broker knows that
 	fetched     time.Time          // when it began to read the last of them
 	drained     time.Time          // since when all is committed
 	steps       map[[2]string]bool // the sinks of each ID
@@ -64,6 +66,9 @@ func (a *activity) Apply(e *model.Event) {
 	if e.Kind == model.Request {
 		a.connected[e.Proc] = true
 	}
+	if pattern, ok := strings.CutPrefix(e.Setting, topics.Matching); ok {
+		a.pattern = pattern
+	}
 	polled := a.polls.Apply(e)
 	for _, p := range e.Parts {
 		if e.Kind == model.Request && (e.Op == "Fetch" || polled) && !slices.Contains(a.reads, p.Topic) {
@@ -100,6 +105,11 @@ func (a *activity) Apply(e *model.Event) {
 			}
 		}
 	}
+}
+
+// matchesNone reports whether the program subscribes by a pattern that none of some topics has.
+func (a *activity) matchesNone(all []sim.Topic) bool {
+	return a.pattern != "" && !slices.ContainsFunc(all, func(t sim.Topic) bool { return topics.Matches(a.pattern, t.Name) })
 }
 
 // commits reports whether an event is a commit that passes a record.

@@ -2,11 +2,12 @@ package program
 
 import (
 	"reflect"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/hopcheck/hopcheck/sim/support/topics"
 )
 
 // names puts the prefix of a run before the names of topics, groups and transactional IDs, and takes it away
@@ -48,7 +49,7 @@ func (n names) request(req kmsg.Request) {
 	switch q := req.(type) {
 	case *kmsg.ConsumerGroupHeartbeatRequest:
 		if q.SubscribedTopicRegex != nil && *q.SubscribedTopicRegex != "" {
-			*q.SubscribedTopicRegex = regexp.QuoteMeta(string(n)) + "(?:" + *q.SubscribedTopicRegex + ")"
+			*q.SubscribedTopicRegex = topics.WithPrefix(string(n), *q.SubscribedTopicRegex)
 		}
 	case *kmsg.DescribeConfigsRequest:
 		for i := range q.Resources {

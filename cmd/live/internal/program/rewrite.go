@@ -77,21 +77,32 @@ func (r *rewriter) request(frame []byte) ([]byte, error) {
 	if m, ok := req.(*kmsg.MetadataRequest); ok {
 		a.all = m.Topics == nil || a.version == 0 && len(m.Topics) == 0
 		m.AllowAutoTopicCreation = m.AllowAutoTopicCreation && r.create != nil
-		var topics []string
-		for _, t := range m.Topics {
-			if t.Topic != nil {
-				topics = append(topics, r.names.add(*t.Topic))
-			}
-		}
+	}
+	r.names.request(req)
+	if topics := askedFor(req); len(topics) > 0 {
 		if err := r.exist(topics); err != nil {
 			return nil, err
 		}
 	}
-	r.names.request(req)
 	if p, ok := req.(*kmsg.ProduceRequest); !ok || p.Acks != 0 { // else it gets no response
 		r.ask(id, a)
 	}
 	return sizedAgain(req.AppendTo(slices.Clip(frame[:begin]))), nil
+}
+
+// askedFor returns the topics that a request asks for by name. A KIP-848 member may name them only in its heartbeat.
+func askedFor(req kmsg.Request) (topics []string) {
+	switch q := req.(type) {
+	case *kmsg.ConsumerGroupHeartbeatRequest:
+		return q.SubscribedTopicNames
+	case *kmsg.MetadataRequest:
+		for _, t := range q.Topics {
+			if t.Topic != nil {
+				topics = append(topics, *t.Topic)
+			}
+		}
+	}
+	return topics
 }
 
 func (r *rewriter) ask(id int32, a asked) {
