@@ -48,8 +48,9 @@ var arrows = []struct {
 	// One run knows neither hops nor campaigns, so it does not import sim.
 	{"sim/internal/run", []string{
 		"model", "sim/classic", "sim/engine", "sim/internal/memnet", "sim/login", "sim/overlay", "sim/request", "sim/rows",
-		"sim/s3", "sim/schedule", "sim/serve", "sim/tap", "sim/internal/lines",
+		"sim/s3", "sim/schedule", "sim/serve", "sim/tap", "sim/internal/lines", "sim/internal/watchdog",
 	}},
+	{"sim/internal/watchdog", []string{"sim/internal/lines", "sim/overlay", "sim/schedule"}},
 	// An explanation reads only histories.
 	{"sim/internal/trace", []string{"model", "props", "sim/engine", "sim/rows", "sim/schedule", "sim/tap"}},
 	{"sim/internal/cause", []string{"model", "props", "sim/internal/trace"}},
@@ -58,7 +59,7 @@ var arrows = []struct {
 	{"sim/...", []string{
 		"sim/engine", "model", "props", "sim", "sim/classic", "sim/draw", "sim/overlay", "sim/s3",
 		"sim/cover", "sim/internal/aim", "sim/internal/crew", "sim/internal/lines", "sim/internal/memnet", "sim/shard", "sim/request", "sim/serve",
-		"sim/internal/run", "sim/internal/verdict", "sim/decode", "sim/input", "sim/login", "sim/rows", "sim/schedule", "sim/tap",
+		"sim/internal/dates", "sim/internal/run", "sim/internal/verdict", "sim/decode", "sim/input", "sim/login", "sim/rows", "sim/schedule", "sim/tap",
 		"sim/rule/...", "sim/story", "sim/internal/cause", "sim/internal/trouble",
 	}},
 	{"cmd/simrun/cli", []string{

@@ -46,6 +46,9 @@ type Hop struct {
 	Records int
 	// With adds unusual records to each run: [Tombstones], [Unreadable], [Large], [Aborted], [Resent].
 	With []string
+	// Date is the time at which each simulated run begins, default 2000-01-01. Set it if the program compares the times in
+	// its records with the clock. Use a fixed date: with time.Now(), a saved schedule does not repeat.
+	Date time.Time
 
 	// Request makes HTTP requests the input, instead of records: "POST /orders", or "POST :8080/orders" if the program
 	// listens at several ports. Headers, an empty line and a body may follow, with {id} for the ID. The default body is
@@ -187,7 +190,7 @@ func (h Hop) withDefaults() Hop {
 // world returns the hop as a world. Every topic that the program asks for is created.
 func (h Hop) world(name string) World {
 	w := World{
-		Name: name, hop: hopAdditions{partitions: h.Partitions}, Services: h.Services,
+		Name: name, hop: hopAdditions{partitions: h.Partitions}, Services: h.Services, Date: h.Date,
 		Processes: h.processes(),
 		Naming:    NamingBy(h.reader()),
 		Faults:    Faults{Changes: h.Changes, Without: h.Without},

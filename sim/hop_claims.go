@@ -22,6 +22,7 @@ type delivery struct {
 	// unfed are topics that it reads, and that get no records. copied are those that get input which nobody has stated.
 	unfed, copied []string
 	doubt         string // in place of runs, if another process has made them: see lostAtOnePace
+	future        future
 
 	last *atomic.Pointer[reviewed] // may be nil: see review
 }

@@ -57,8 +57,11 @@ func (h *Hop) findAsStated(name string, play runner) (World, delivery, error) {
 		f.addKinds, f.findShapes,
 	} {
 		if err := step(); err != nil {
-			return f.w, f.d, explained(err, f.seen)
+			return f.w, f.d, f.withFuture(explained(err, f.seen))
 		}
+	}
+	if err := f.findFuture(); err != nil {
+		return f.w, f.d, err
 	}
 	if h.unclaimed && f.d.any(withIDs) && f.d.any(blindTable) {
 		f.d.Claims = append(f.d.Claims, string(sameTotals))

@@ -20,7 +20,7 @@ func (w World) forRun(s schedule.Schedule) run.World {
 
 		Identify: w.Identify, Describe: w.Describe, Classify: w.Classify, Rows: w.Rows,
 
-		Later: w.hop.later, Safety: w.Safety, Liveness: w.Liveness, WaitsForProgress: w.hop.partitions > 0,
+		Date: w.begins(), Later: w.hop.later, Safety: w.Safety, Liveness: w.Liveness, WaitsForProgress: w.hop.partitions > 0,
 		Drained: w.Drained, Rest: w.Rest, Settle: w.hop.settle, Linger: w.hop.linger,
 	}
 	if w.hop.locates {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/hopcheck/hopcheck/sim/overlay"
+	"github.com/hopcheck/hopcheck/sim/support/shipped"
 )
 
 // kafkaClients are the client libraries whose versions a failure shows.
@@ -22,4 +23,21 @@ func versions() string {
 		}
 	}
 	return strings.Join(append(all, runtime.Version()), ", ")
+}
+
+// setupWarnings say how a simulation differs from production: in the versions of clients, and in its date.
+func (w World) setupWarnings() []string {
+	all, _ := shipped.Warnings()
+	if r := w.hop.referee; r != nil && r.future.warning != "" {
+		all = append(all, r.future.warning)
+	}
+	return all
+}
+
+// testCommand returns the command that builds and runs this test.
+func testCommand() string {
+	if _, separate := shipped.Warnings(); separate {
+		return "simrun test"
+	}
+	return "go test"
 }

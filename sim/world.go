@@ -62,6 +62,8 @@ type World struct {
 	Outside func() any
 	// Services are servers that each run gets anew, at any address: see [Hop].Services.
 	Services []Service
+	// Date is the time at which each simulated run begins: see [Hop].Date.
+	Date time.Time
 
 	// hop is zero in a world that a user has written.
 	hop hopAdditions

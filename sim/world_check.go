@@ -62,6 +62,9 @@ func (w World) judged() []props.Sometimes {
 
 // Check returns an error if w is not valid, for example if a process has no Run.
 func (w World) Check() error {
+	if err := checkDate(words{"Date", "World.Date", "World.Date"}, w.Date); err != nil {
+		return err
+	}
 	wrong := func(format string, args ...any) error {
 		return fmt.Errorf("world %q: %s", w.Name, fmt.Sprintf(format, args...))
 	}

@@ -53,7 +53,7 @@ func Retest() error {
 		return fmt.Errorf("reading what the test was built with: %w", err)
 	}
 	// Tests that start themselves use os.Args[0].
-	return g.replace(binary, binary, modulesName+"="+string(modules))
+	return g.replace(binary, binary, ModulesVariable+"="+string(modules))
 }
 
 // build builds the test of a package again. Beside it, it writes the list of its modules, which a test binary does
@@ -85,12 +85,13 @@ func (g Go) build(binary string, info *debug.BuildInfo) error {
 
 const (
 	modulesEnding = ".modules"
-	modulesName   = "HOPCHECK_MODULES"
+	// ModulesVariable has the lines of [Modules] for a test.
+	ModulesVariable = "HOPCHECK_MODULES"
 )
 
 // Modules returns the modules that this program is built from, as "PATH VERSION".
 func Modules() []string {
-	if lines := os.Getenv(modulesName); lines != "" {
+	if lines := os.Getenv(ModulesVariable); lines != "" {
 		return strings.Split(lines, "\n")
 	}
 	var all []string

@@ -180,7 +180,7 @@ var changes = []change{
 		globrunqput(gp)
 `,
 		instead: `		runqput(pp, gp, true)
-	} else if gp.bubble != nil && gp != gp.bubble.root {
+	} else if gp.bubble != nil && gp != gp.bubble.root && gp.bubble.keepsOrder(preempted) {
 		runqput(pp, gp, false)
 	} else {
 		lock(&sched.lock)
@@ -204,6 +204,7 @@ var changes = []change{
 	bubble  *synctestBubble
 `,
 		after: `	owner   uint64
+	spin    spin
 `,
 	},
 	{
@@ -211,7 +212,7 @@ var changes = []change{
 		why:  "It is that of the goroutine that started it.",
 		find: `		newg.bubble = callergp.bubble
 `,
-		after: `		newg.owner = callergp.owner
+		after: `		newg.owner, newg.spin = callergp.owner, spin{}
 `,
 	},
 	{
@@ -246,7 +247,7 @@ var changes = []change{
 		why:  "What a simulated process prints belongs to its run. go test -json replaces Stderr, and package log keeps the first.",
 		find: `func (f *File) Write(b []byte) (n int, err error) {
 `,
-		after: `	if (f == Stdout || f == Stderr || f != nil && f.file != nil && f.name == "/dev/stderr") && prints(b) {
+		after: `	if f.isOutput() && prints(b) {
 		return len(b), nil
 	}
 `,

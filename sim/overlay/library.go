@@ -61,7 +61,7 @@ func (g Go) with(l library) (Go, error) {
 	for name, text := range texts {
 		files[filepath.Join(dir, name)] = text
 	}
-	if g.Overlay, err = g.extended(files); err != nil {
+	if g.Overlay, err = g.Extended(files); err != nil {
 		return g, fmt.Errorf("writing the changed %s: %w", l.module, err)
 	}
 	return g, nil
@@ -79,8 +79,8 @@ func (g Go) ask(args ...string) (string, error) {
 	return strings.TrimSpace(string(out)), nil
 }
 
-// extended writes an overlay with the files of g and these texts, by their paths. It returns its name.
-func (g Go) extended(files map[string]string) (string, error) {
+// Extended writes an overlay with the files of g and these texts, by their paths. It returns its name.
+func (g Go) Extended(files map[string]string) (string, error) {
 	var overlay struct{ Replace map[string]string }
 	list, err := os.ReadFile(g.Overlay)
 	if err != nil {

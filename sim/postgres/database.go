@@ -3,6 +3,7 @@ package postgres
 import (
 	"encoding/json"
 	"sync"
+	"time"
 
 	"github.com/hopcheck/hopcheck/sim/postgres/internal/lockstep"
 	"github.com/hopcheck/hopcheck/sim/postgres/proxy"
@@ -12,8 +13,8 @@ import (
 
 // Database is a PostgreSQL for the Services of a Hop or a World.
 type Database struct {
-	read   func() (schema.Schema, error)
-	origin *lockstep.Origin
+	read    func() (schema.Schema, error)
+	origins map[time.Time]*lockstep.Origin // by the date of the simulation
 }
 
 // SQL returns a database in which these statements have run.
@@ -55,7 +56,10 @@ func (*Database) Protocol() string { return proxy.Protocol }
 
 // Prepare implements [serve.Service].
 func (d *Database) Prepare(run serve.Run) error {
-	if d.origin == nil {
+	if d.origins == nil {
+		d.origins = make(map[time.Time]*lockstep.Origin)
+	}
+	if d.origins[run.Date] == nil {
 		statements, err := d.Schema()
 		if err != nil {
 			return err
@@ -64,12 +68,14 @@ func (d *Database) Prepare(run serve.Run) error {
 		if err != nil {
 			return err
 		}
-		if d.origin, err = cluster.Load(statements); err != nil {
+		if d.origins[run.Date], err = cluster.Load(statements, run.Date); err != nil {
 			return err
 		}
 	}
-	return d.origin.Prepare(run.Setup)
+	return d.origins[run.Date].Prepare(run.Setup)
 }
 
 // Start implements [serve.Service].
-func (d *Database) Start(run serve.Run) (serve.Instance, error) { return d.origin.Start(run) }
+func (d *Database) Start(run serve.Run) (serve.Instance, error) {
+	return d.origins[run.Date].Start(run)
+}

@@ -23,15 +23,19 @@ import (
 var tables = postgres.SQL(`create extension "uuid-ossp";
 	create table t (id serial primary key, n int default 0, twice int generated always as (2 * n) stored);
 	create table u (t int references t); create table p (n int) partition by list (n); create table p1 partition of p default;
-	insert into t values (default), (default); insert into u values (1)`)
+	insert into t values (default), (default); insert into u values (1); create table made as select current_date as day`)
 
 // play runs each script on a connection of its own, and returns their rows and errors, each with its virtual second.
 // A step is a statement, a time to wait, or "hear" for a notification.
 func play(t *testing.T, seed uint64, scripts ...string) string {
+	return playAt(t, time.Time{}, seed, scripts...)
+}
+
+func playAt(t *testing.T, date time.Time, seed uint64, scripts ...string) string {
 	servertest.Need(t)
 	said, done := make([]string, len(scripts)), false
 	w := sim.World{
-		Name: "scripts", Services: []sim.Service{tables}, Drained: func(*model.View) bool { return done },
+		Name: "scripts", Date: date, Services: []sim.Service{tables}, Drained: func(*model.View) bool { return done },
 		Topics: []sim.Topic{{Name: "unused", Partitions: 1}}, Properties: []props.Property{props.Stuck(props.Delivery{Topic: "unused", Group: "g"})}, Groups: []string{"g"},
 		Processes: []sim.Process{{Name: "p", Run: func(ctx context.Context, _ sim.Env) error {
 			var all sync.WaitGroup
@@ -92,6 +96,15 @@ func TestVirtualTime(t *testing.T) {
 	} {
 		if got := play(t, 1, scripts...); got != want {
 			t.Errorf("%q: got %s, want %s", scripts, got, want)
+		}
+	}
+}
+
+func TestDate(t *testing.T) {
+	for _, year := range []int{2031, 2000} {
+		got := playAt(t, time.Date(year, 3, 1, 8, 0, 0, 0, time.UTC), 1, "select now()::date, day from made")
+		if want := fmt.Sprintf("[[%d-03-01 %[1]d-03-01]]@0", year); got != want {
+			t.Errorf("got %s, want %s", got, want)
 		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
@@ -21,6 +22,7 @@ type Handler struct {
 	Uploads  *Uploads     // all handlers of one store share them
 	Life     *tap.Life    // the process whose boundary the requests cross; nil: none
 	Describe tap.Describe // see [tap.NewObjects]
+	Modified time.Time    // the time of every object, default 2000-01-01
 }
 
 // request is one request while it is answered.

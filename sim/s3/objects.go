@@ -2,6 +2,7 @@ package s3
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/xml"
 	"net/http"
 	"net/url"
@@ -11,8 +12,10 @@ import (
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
-// modified is the time of every object: a [tap.Store] does not keep times.
-var modified = time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)
+// modified returns the time of every object: a [tap.Store] does not keep times.
+func (h Handler) modified() time.Time {
+	return cmp.Or(h.Modified, time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC))
+}
 
 func (q *request) get() error {
 	body, etag, err := q.objects.Get(q.Context(), q.path)
@@ -21,7 +24,7 @@ func (q *request) get() error {
 	}
 	q.w.Header().Set("ETag", `"`+etag+`"`)
 	q.w.Header().Set("Content-Type", "binary/octet-stream")
-	http.ServeContent(q.w, q.Request, "", modified, bytes.NewReader(body)) // ranges too
+	http.ServeContent(q.w, q.Request, "", q.modified(), bytes.NewReader(body)) // ranges too
 	return nil
 }
 
@@ -49,7 +52,7 @@ func (q *request) copy() error {
 		return err
 	}
 	etag, err := q.put(q.objects, body)
-	return q.answer("CopyObjectResult", object{ETag: `"` + etag + `"`, LastModified: modified}, err)
+	return q.answer("CopyObjectResult", object{ETag: `"` + etag + `"`, LastModified: q.modified()}, err)
 }
 
 // deleteAll is one call over the boundary for each object.

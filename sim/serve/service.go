@@ -3,6 +3,7 @@ package serve
 import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/rows"
+	"time"
 )
 
 // Service is a server that a test provides, such as a database. Programs reach it at any address.
@@ -22,6 +23,8 @@ type Run struct {
 	// Setup says that this is the first run of a program, without input or faults. Later runs may begin with what it
 	// has set up, such as tables.
 	Setup bool
+	// Date is the date of a simulation.
+	Date time.Time
 	// Wake tells the run that a [Stepper] has work. It is nil for Prepare.
 	Wake func()
 }

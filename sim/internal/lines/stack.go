@@ -2,6 +2,7 @@ package lines
 
 import (
 	"fmt"
+	"iter"
 	"net"
 	"path"
 	"regexp"
@@ -58,16 +59,23 @@ func (f *Finder) read(depth int) *stack {
 	if s := f.stacks[f.pcs]; s != nil {
 		return s
 	}
-	s, frames := new(stack), runtime.CallersFrames(f.pcs[:depth])
-	for more := true; more && len(s.lines) < shownLines; {
-		var frame runtime.Frame
-		if frame, more = frames.Next(); f.code.users(frame.File) && !kafkaClient.MatchString(frame.Function) {
-			s.lines = slices.Compact(append(s.lines, fmt.Sprintf("%s:%d", f.code.short(frame.File), frame.Line)))
+	s := f.code.stackOf(framesAt(f.pcs[:depth]))
+	f.stacks[f.pcs] = s
+	return s
+}
+
+func (c code) stackOf(frames iter.Seq[runtime.Frame]) *stack {
+	s := new(stack)
+	for frame := range frames {
+		if len(s.lines) == shownLines {
+			break
+		}
+		if c.users(frame.File) && !kafkaClient.MatchString(frame.Function) {
+			s.lines = slices.Compact(append(s.lines, fmt.Sprintf("%s:%d", c.short(frame.File), frame.Line)))
 		} else if s.lines == nil {
 			s.inside = append(s.inside, path.Base(noise.ReplaceAllString(frame.Function, "$1")))
 		}
 	}
-	f.stacks[f.pcs] = s
 	return s
 }
 

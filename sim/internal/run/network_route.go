@@ -57,7 +57,7 @@ func (n *sealed) route(l *life, address string, first []byte) func(serve.Link) {
 			serve.Pass(link)
 		}
 	case serve.S3:
-		objects := s3.Handler{Store: n.run.world.Objects, Uploads: n.run.uploads, Describe: n.run.world.Describe}
+		objects := s3.Handler{Store: n.run.world.Objects, Uploads: n.run.uploads, Describe: n.run.world.Describe, Modified: n.run.world.Date}
 		if l != nil {
 			objects.Life = l.tap
 		}

@@ -45,3 +45,10 @@ func (e *ends) end() {
 		f()
 	}
 }
+
+// atExit calls release when the life of a goroutine is over.
+func (r *run) atExit(owner uint64, release func()) {
+	if l := r.life(owner); l != nil {
+		l.ends.add(release)
+	}
+}

@@ -1,6 +1,7 @@
 package run
 
 import (
+	"os"
 	"strings"
 
 	"github.com/hopcheck/hopcheck/model"
@@ -21,7 +22,12 @@ func (r *run) prints(owner uint64, text []byte) {
 	}
 	for line := range strings.Lines(string(text)) {
 		r.mu.Lock()
+		if l.muted {
+			r.mu.Unlock()
+			return
+		}
 		r.printed++
+		l.printed++
 		printed := r.printed
 		r.mu.Unlock()
 		line = engine.WithoutTokens(engine.OneLine(line)) // before a token is cut short
@@ -35,5 +41,25 @@ func (r *run) prints(owner uint64, text []byte) {
 			line = string(all[:printedColumns]) + "..."
 		}
 		l.tap.Note(model.Event{Kind: model.Note, Op: model.Print, Note: line, Source: r.world.Lines.Here()})
+	}
+}
+
+// keepOutput returns a function that gives the test its standard output and error back, if a program has replaced them.
+// done does that for the last time.
+func keepOutput() (restore, done func()) {
+	stdout, stderr := os.Stdout, os.Stderr
+	restoreOut, releaseOut := keepDescriptor(1)
+	restoreErr, releaseErr := keepDescriptor(2)
+	restore = func() {
+		if os.Stdout != stdout || os.Stderr != stderr {
+			os.Stdout, os.Stderr = stdout, stderr
+		}
+		restoreOut()
+		restoreErr()
+	}
+	return restore, func() {
+		restore()
+		releaseOut()
+		releaseErr()
 	}
 }

@@ -22,6 +22,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/internal/memnet"
+	"github.com/hopcheck/hopcheck/sim/internal/watchdog"
 	"github.com/hopcheck/hopcheck/sim/overlay"
 	"github.com/hopcheck/hopcheck/sim/s3"
 	"github.com/hopcheck/hopcheck/sim/schedule"
@@ -50,7 +51,9 @@ func Play(t *testing.T, w World, s schedule.Schedule) (*Result, error) {
 		return nil, err
 	}
 	defer steadyFor(t)()
-	defer watch(w.Name, s)()
+	restore, done := keepOutput()
+	defer done()
+	defer watchdog.Watch(w.Name, s, restore)()
 	var res *Result
 	var err error
 	func() {
@@ -62,6 +65,10 @@ func Play(t *testing.T, w World, s schedule.Schedule) (*Result, error) {
 		}()
 		synctest.Test(t, func(*testing.T) { res, err = play(w, s) })
 	}()
+	if res != nil {
+		restore()
+		logSpin(t, res.spinner)
+	}
 	return res, err
 }
 
@@ -88,7 +95,8 @@ type run struct {
 
 	mu      sync.Mutex
 	lives   []*life
-	printed int // lines
+	printed int       // lines
+	spinner []uintptr // the stack of the first goroutine that spun while its process lived
 	fed     bool
 	err     error       // of the run itself, not of a program
 	feeder  *kgo.Client // nil: no input
@@ -101,7 +109,7 @@ type run struct {
 // play does one run from beginning to end. It starts the world, runs it with the faults of the schedule, stops it,
 // and reads the final state. The caller then judges the history.
 func play(w World, s schedule.Schedule) (*Result, error) {
-	time.Sleep(w.Later)
+	time.Sleep(max(time.Until(w.Date), 0) + w.Later)
 	r, err := newRun(w, s)
 	if err != nil {
 		return nil, err
@@ -110,6 +118,7 @@ func play(w World, s schedule.Schedule) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
+	r.slowSpinners(traffic)
 	r.start(traffic)
 	drained := r.drive()
 	virtual := time.Since(r.gate.start)
@@ -126,7 +135,7 @@ func play(w World, s schedule.Schedule) (*Result, error) {
 	w.Lines.Write(r.gate.hist)
 	res := &Result{
 		History: r.gate.hist, Drained: drained, Virtual: virtual,
-		Kills: r.kills, Unfired: r.gate.plan.Unfired(), Traffic: traffic, Services: r.services,
+		Kills: r.kills, Unfired: r.gate.plan.Unfired(), Traffic: traffic, Services: r.services, spinner: r.spinner,
 	}
 	_, res.OutsideCrashes = r.outside.(crasher)
 	eventsBefore = min(len(res.History.Events()), 4096)
@@ -170,6 +179,7 @@ func newRun(w World, s schedule.Schedule) (*run, error) {
 	overlay.Begin(s.Seed, r.sealed)
 	overlay.Ends(r.ends)
 	overlay.Prints(r.prints)
+	overlay.AtExit(r.atExit)
 	overlay.Hosts(r.host)
 	overlay.Signals(r.relay)
 	emptyPool()

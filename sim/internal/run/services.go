@@ -9,7 +9,7 @@ import (
 )
 
 func (w World) serviceRun(seed uint64, wake func()) serve.Run {
-	return serve.Run{Seed: seed, Rows: w.Rows, Setup: w.Setup, Wake: wake}
+	return serve.Run{Seed: seed, Rows: w.Rows, Setup: w.Setup, Date: w.Date, Wake: wake}
 }
 
 func (w World) prepareServices(seed uint64) error {

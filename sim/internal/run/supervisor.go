@@ -38,6 +38,8 @@ type life struct {
 	once     sync.Once
 	ends     ends // functions of Env.OnEnd
 	signals  signals
+	printed  int  // its part of run.printed, under the same mutex
+	muted    bool // it is dead and spins; under that mutex too
 
 	asked       bool // was asked to stop
 	deployed    bool // replaced is closed

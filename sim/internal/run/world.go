@@ -52,7 +52,8 @@ type World struct {
 	// Lines gives events their Source. It may be nil. Each run needs a new one.
 	Lines *lines.Finder
 
-	// Later moves the virtual clock forward before the run begins.
+	// The run begins at Date, or so much Later.
+	Date             time.Time
 	Later            time.Duration
 	Safety, Liveness time.Duration
 	// WaitsForProgress makes Liveness begin again whenever the programs make progress.
@@ -118,4 +119,6 @@ type Result struct {
 	// Traffic is the input that the run has drawn. Services have ended, and hold their data until the next run.
 	Traffic  Traffic
 	Services []serve.Instance
+
+	spinner []uintptr
 }

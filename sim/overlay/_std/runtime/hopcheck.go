@@ -31,8 +31,10 @@ func userStart(pc uintptr) *uintptr { return &userStarts[pc%uintptr(len(userStar
 // patience is how long sysmon waits before it interrupts pp.
 func patience(pp *p) int64 {
 	if mp := pp.m.ptr(); mp != nil {
-		if gp := mp.curg; gp != nil && gp.bubble != nil {
-			return 1e9
+		if gp := mp.curg; gp != nil {
+			if bubble := gp.bubble; bubble != nil && !bubble.stalled() {
+				return 1e9
+			}
 		}
 	}
 	return forcePreemptNS
@@ -107,4 +109,7 @@ func os_prints(text []byte) bool {
 }
 
 //go:linkname net_bubbleSeed net.bubbleSeed
-func net_bubbleSeed(seed uint64) { getg().bubble.base, getg().bubble.seed = seed, seed }
+func net_bubbleSeed(seed uint64) {
+	lastBubble = getg().bubble
+	lastBubble.base, lastBubble.seed = seed, seed
+}

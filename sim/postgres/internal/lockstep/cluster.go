@@ -1,6 +1,7 @@
 package lockstep
 
 import (
+	"cmp"
 	"context"
 	_ "embed" // for the SQL files
 	"encoding/json"
@@ -63,13 +64,13 @@ func (c *Cluster) newName() string {
 	return fmt.Sprint("origin_", c.named)
 }
 
-// Load makes a database from which runs can begin.
-func (c *Cluster) Load(statements schema.Schema) (*Origin, error) {
-	key, _ := json.Marshal(statements) // strings and numbers cannot fail
+// Load makes a database from which runs can begin. The statements run at the date of the simulation.
+func (c *Cluster) Load(statements schema.Schema, date time.Time) (*Origin, error) {
+	key, _ := json.Marshal([]any{statements, date.UnixNano()}) // strings and numbers cannot fail
 	name := c.templates[string(key)]
 	if name == "" {
 		name = c.newName()
-		if err := c.create(name, slices.Clone(statements)); err != nil {
+		if err := c.create(name, slices.Clone(statements), date); err != nil {
 			return nil, err
 		}
 		c.templates[string(key)] = name
@@ -77,8 +78,8 @@ func (c *Cluster) Load(statements schema.Schema) (*Origin, error) {
 	return &Origin{cluster: c, loaded: name, template: name}, nil
 }
 
-func (c *Cluster) create(name string, statements schema.Schema) error {
-	ctx, start := context.Background(), time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC) // as in each run
+func (c *Cluster) create(name string, statements schema.Schema, date time.Time) error {
+	ctx, start := context.Background(), cmp.Or(date, time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)) // as in each run
 	if err := errors.Join(c.setClock(start, start), c.admin.do("create database "+name)); err != nil {
 		return err
 	}

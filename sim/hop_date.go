@@ -1,0 +1,141 @@
+package sim
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"time"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/internal/dates"
+	"github.com/hopcheck/hopcheck/sim/tap"
+)
+
+// Virtual time begins at firstDate, and cannot go back. Its nanoseconds overflow some decades after lastDate.
+var firstDate, lastDate = time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC), time.Date(2200, 1, 1, 0, 0, 0, 0, time.UTC)
+
+var dateField = words{"Date", "Hop.Date", "Hop.Date"}
+
+// begins returns the virtual time at which runs begin.
+func (w World) begins() time.Time { return cmp.Or(w.Date.UTC(), firstDate) }
+
+func checkDate(setting words, date time.Time) error {
+	if !date.IsZero() && (date.Before(firstDate) || !date.Before(lastDate)) {
+		return wrongf("%s is %s: want a year from 2000 to 2199", setting, date.UTC().Format(time.RFC3339))
+	}
+	return nil
+}
+
+// future is what a verdict says about input that lies in the future of the simulation.
+type future struct{ warning, doubt string }
+
+// futureDates returns the times in the input that have not come when their records arrive.
+func (f *finder) futureDates() []dates.Date {
+	if f.seen == nil || f.seen.RealTime() {
+		return nil
+	}
+	all, reader, now := dates.In("the request", f.Request), f.reader(), f.w.begins()
+	for _, first := range f.paces.first {
+		if arrives := f.w.begins().Add(first.At); arrives.After(now) {
+			now = arrives
+		}
+		for _, in := range engine.WithRelated(engine.Input(first)) {
+			all = append(all, dates.InJSON(reader.RecordJSON(tap.Raw{Topic: in.Topic, Value: in.Value}))...)
+			all = append(all, dates.In("the key", string(in.Key))...)
+			for _, h := range in.Headers {
+				all = append(all, dates.In(h.Key, string(h.Value))...)
+			}
+		}
+	}
+	if f.Date.IsZero() { // times of that year were made for a simulation, or by its clock
+		now = firstDate.AddDate(1, 0, 0)
+	}
+	return dates.Latest(slices.DeleteFunc(all, func(d dates.Date) bool { return !d.Time.After(now) || !justAfter(d).Before(lastDate) }))
+}
+
+// justAfter is close to d, because a program may also drop old records.
+func justAfter(d dates.Date) time.Time { return d.Time.Truncate(time.Minute).Add(time.Minute) }
+
+// aboutFuture says that d has not come, what follows from that, and what to set.
+func (f *finder) aboutFuture(d dates.Date, follows string) string {
+	return fmt.Sprintf("the input has the time %s (in %s), which lies in the future: the simulation begins at %s.%s To test at that time, set %s:\n"+
+		"  Date: time.Date(%s, %d, %d, 0, 0, time.UTC),", d.Text, d.Field, f.w.begins().Format(time.RFC3339), follows, dateField,
+		justAfter(d).Format("2006, 1, 2"), justAfter(d).Hour(), justAfter(d).Minute())
+}
+
+// withFuture adds input from the future to an error, as a possible cause.
+func (f *finder) withFuture(err error) error {
+	if all := f.futureDates(); len(all) > 0 && all[0].Sure {
+		return errorf("%w\n%s", err, f.aboutFuture(all[0], ""))
+	}
+	return err
+}
+
+// findFuture runs the program at the dates of its input. What it writes only then would get no faults.
+func (f *finder) findFuture() error {
+	const most = 3 // runs
+	all := f.futureDates()
+	if len(all) > 0 && all[0].Sure {
+		f.d.future.warning = f.aboutFuture(all[0], "")
+	}
+	// A time that has not come in production either is meant to lie in the future.
+	all = slices.DeleteFunc(all, func(d dates.Date) bool { return d.Time.After(time.Now()) })
+	for _, d := range all[:min(len(all), most)] {
+		w := f.paces.at(UsualPace)
+		w.hop.later = justAfter(d).Sub(w.begins())
+		then, err := f.play(w, UsualPace)
+		if then == nil || err != nil {
+			return err
+		}
+		gained, lost := grown(f.written(f.d.runs...), f.written(then)), grown(f.written(then), f.written(f.d.runs[0]))
+		if gained == "" {
+			continue
+		}
+		f.d.future.warning = f.aboutFuture(d, fmt.Sprintf(" After that time the program writes more records to %s, and those writes get no faults now.", gained))
+		switch {
+		case !f.Date.IsZero(): // the user has chosen
+		case lost == "" || f.Strict:
+			return errorf("%w: %s\nIf the input is meant to lie in the future, set %s to an earlier date", ErrNotTested, f.d.future.warning, dateField)
+		default: // either way may be the one that matters, as with a coupon that expires
+			f.d.future.doubt = fmt.Sprintf("the input lies in the future, and at its own time it goes to %s instead of %s. Choose by %s", gained, lost, dateField)
+		}
+		break
+	}
+	return nil
+}
+
+// digits may be a date in the name of a sink.
+var digits = regexp.MustCompile(`\d+`)
+
+// written returns the fullest holding of each sink in some runs, by its name without digits.
+func (f *finder) written(runs ...*model.History) map[string]props.Holding {
+	most := make(map[string]props.Holding)
+	for _, h := range runs {
+		records := make(map[string]int)
+		for _, sink := range f.d.Account(h).Sinks {
+			if sink.Role == Ignored && sink.Stated != "" {
+				continue
+			}
+			name := digits.ReplaceAllString(sink.Name, "")
+			records[name] += max(sink.Records, min(sink.Rows, 1))
+			if sink.Records = records[name]; sink.Records > most[name].Records {
+				most[name] = sink
+			}
+		}
+	}
+	return most
+}
+
+// grown names a sink that has more records after than before, or returns "".
+func grown(before, after map[string]props.Holding) string {
+	for _, name := range slices.Sorted(maps.Keys(after)) {
+		if after[name].Records > before[name].Records {
+			return after[name].Name
+		}
+	}
+	return ""
+}

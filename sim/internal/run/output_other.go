@@ -1,0 +1,5 @@
+//go:build !linux
+
+package run
+
+func keepDescriptor(int) (restore, release func()) { return func() {}, func() {} }

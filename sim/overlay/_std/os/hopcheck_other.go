@@ -1,0 +1,5 @@
+//go:build !linux
+
+package os
+
+func isWatcher(*File) bool { return false }
