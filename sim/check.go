@@ -238,7 +238,7 @@ func seedSet() bool {
 }
 
 func replayCommand(test, path string) string {
-	return fmt.Sprintf("go test -run '^%s$' . -hopcheck.replay %s",
+	return fmt.Sprintf("%s -run '^%s$' . -hopcheck.replay %s", testCommand(),
 		regexp.QuoteMeta(test), path)
 }
 

@@ -79,6 +79,7 @@ func (c Campaign) conclude(r *Report) *Conclusion {
 	if len(end.Answers) > 0 {
 		end.Warnings = append(end.Warnings, c.tally.d.ruleWarnings()...)
 	}
+	end.Warnings = append(end.Warnings, c.World.setupWarnings()...)
 	if facts.Shard && end.Status != Broken {
 		end.Warnings = append(end.Warnings, fmt.Sprintf("this is only shard %s: `simrun merge` or `live merge` gives the verdict", c.Shard))
 	}
@@ -181,6 +182,7 @@ func (c Campaign) ShardResult(name string, report *Report, tally *Tally) shard.R
 	facts := c.facts(report)
 	r.Verdict, r.Says, r.Unseen = shard.VerdictOf(end.Status), end.Reason, facts.Unseen
 	r.Schedules, r.Faults, r.Table = report.Schedules, report.Faults, report.Table
+	r.Warnings = c.World.setupWarnings()
 	if report.Faults == 0 {
 		r.Unseen = append(r.Unseen, "a fault")
 	}

@@ -65,6 +65,7 @@ func (d delivery) tally() *Tally {
 	t := &Tally{d: d, calm: d.runs, broken: make(map[string]string), unsure: make(map[string]bool)}
 	t.seen.Doubt = d.lostAtOnePace()
 	t.seen.Unread = t.seen.Doubt != ""
+	t.seen.add(sightings{Doubt: d.future.doubt})
 	return t
 }
 

@@ -76,6 +76,9 @@ func (r *Result) add(p Result) {
 	r.Schedules += p.Schedules
 	r.Faults += p.Faults
 	r.Unseen = slices.DeleteFunc(r.Unseen, func(name string) bool { return !slices.Contains(p.Unseen, name) })
+	if r.Warnings == nil { // all shards have the same
+		r.Warnings = p.Warnings
+	}
 	if r.Answers == nil {
 		r.Answers = slices.Clone(p.Answers)
 	}

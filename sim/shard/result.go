@@ -54,6 +54,8 @@ type Result struct {
 	Faults    int          `json:"faults"`
 	Answers   []Answer     `json:"answers,omitempty"`
 	Table     *cover.Table `json:"table,omitempty"`
+	// Warnings say how the test differs from production, as in the version of a client.
+	Warnings []string `json:"warnings,omitempty"`
 
 	from string // its file
 }
@@ -125,6 +127,9 @@ func (r Result) String() string {
 	}
 	if r.Says != "" {
 		text += strings.TrimSpace(r.Says) + "\n"
+	}
+	for _, warning := range r.Warnings {
+		text += warning + "\n"
 	}
 	if r.Table != nil {
 		text += r.Table.String()
