@@ -116,6 +116,13 @@ func provide(root string, m goMod) (changed bool, err error) {
 			return false, nil
 		}
 	}
+	if changed, err = copySource(root); err == nil {
+		_, err = goSays("mod", "edit", "-replace", module+"="+copied)
+	}
+	return changed, err
+}
+
+func copySource(root string) (changed bool, err error) {
 	tree, err := source.Of(hopcheck.Source)
 	if err != nil {
 		return false, err
@@ -125,10 +132,9 @@ func provide(root string, m goMod) (changed bool, err error) {
 		return false, err
 	}
 	if changed {
-		fmt.Printf("Hopcheck is copied to %s. Commit that folder with go.mod and go.sum.\n", dir)
+		fmt.Printf("Hopcheck is copied to %s. Commit that folder.\n", dir)
 	}
-	_, err = goSays("mod", "edit", "-replace", module+"="+copied)
-	return changed, err
+	return changed, nil
 }
 
 // resolve adds Hopcheck and what it needs to go.mod, and names the user's versions that this has raised.
@@ -156,13 +162,19 @@ func resolve(root string, before goMod) error {
 	if err != nil {
 		return err
 	}
-	if after.Go != before.Go {
+	raised := after.Go != before.Go
+	if raised {
 		fmt.Printf("go.mod now has go %s; it had %s.\n", after.Go, before.Go)
 	}
 	for _, r := range before.Require {
 		if now := after.version(r.Path); now != "" && now != r.Version {
 			fmt.Printf("go.mod now has %s %s; it had %s.\n", r.Path, now, r.Version)
+			raised = true
 		}
+	}
+	if raised {
+		fmt.Println("Your service is now built with these versions too. To keep yours, undo these changes by version control, and run:\n" +
+			"  simrun init --separate")
 	}
 	return nil
 }

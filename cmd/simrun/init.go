@@ -31,12 +31,16 @@ func TestDelivery(t *testing.T) {
 
 const firstTestFile = "delivery_test.go"
 
-const initHelp = `Usage: simrun init
+const initHelp = `Usage: simrun init [--separate]
 
 Init prepares the package in this folder for Hopcheck. It copies Hopcheck to
 ` + copied + ` in the module, adds it to go.mod, and runs go mod tidy.
 If no test here uses Hopcheck yet, it writes ` + firstTestFile + `.
 After you install a newer simrun, run it again to upgrade the copy.
+
+That can raise versions in go.mod, such as those of franz-go and pgx.
+With --separate, go.mod and go.sum stay as they are. The test is then hidden
+from the go command, and "simrun test" runs it.
 `
 
 // initialise sets up the module, and writes a first test of the package in this folder if it has none.
@@ -45,14 +49,23 @@ func initialise(args []string) error {
 		fmt.Print(initHelp)
 		return nil
 	}
-	if len(args) > 0 {
-		return fmt.Errorf("init takes no arguments; it sets up go.mod and writes %s", firstTestFile)
+	separate := len(args) == 1 && (args[0] == "--separate" || args[0] == "-separate")
+	if len(args) > 0 && !separate {
+		return fmt.Errorf("init takes no arguments but --separate; it sets up go.mod and writes %s", firstTestFile)
 	}
 	pkg, _ := build.ImportDir(".", 0) // a folder may have no Go files yet; the go command reports other errors
-	if slices.Contains(slices.Concat(pkg.TestImports, pkg.XTestImports), module+"/sim") {
+	_, hidden := separateTests()
+	separate = separate || len(hidden) > 0 // an upgrade must not edit go.mod either
+	switch uses := slices.Contains(slices.Concat(pkg.TestImports, pkg.XTestImports), module+"/sim"); {
+	case separate && uses:
+		return fmt.Errorf("a test here imports Hopcheck, so go mod tidy would add it to go.mod. Begin that file with the "+
+			"line %q, and try again", hiddenLine)
+	case separate:
+		return initSeparate(cmp.Or(pkg.Name, "main"))
+	case uses:
 		return setUpForTests()
 	}
-	if err := writeFirstTest(cmp.Or(pkg.Name, "main")); err != nil {
+	if err := writeFirstTest("", cmp.Or(pkg.Name, "main")); err != nil {
 		return err
 	}
 	if _, err := setUpModule(); err != nil {
@@ -75,7 +88,7 @@ func setUpForTests() error {
 	return nil
 }
 
-func writeFirstTest(pkg string) error {
+func writeFirstTest(heading, pkg string) error {
 	f, err := os.OpenFile(firstTestFile, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
 	if errors.Is(err, os.ErrExist) {
 		return fmt.Errorf("%s is there already, and does not use Hopcheck: rename it", firstTestFile)
@@ -83,6 +96,6 @@ func writeFirstTest(pkg string) error {
 	if err != nil {
 		return err
 	}
-	_, err = f.WriteString(strings.Replace(firstTest, "PACKAGE", pkg, 1))
+	_, err = f.WriteString(heading + strings.Replace(firstTest, "PACKAGE", pkg, 1))
 	return errors.Join(err, f.Close())
 }

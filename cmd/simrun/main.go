@@ -4,6 +4,7 @@
 //	go run ./cmd/simrun help         the other commands
 //	go run ./cmd/simrun test ARGS    go test for tests that simulate, with flags such as -coverpkg
 //	go run ./cmd/simrun init         sets up go.mod and writes a first test of the program in this folder
+//	                                 with --separate, go.mod stays as it is
 //	go run ./cmd/simrun overlay      prints the file for go's flag -overlay, for a debugger or an editor
 //
 // This command is small: it builds the simulator with a changed Go (package overlay) and starts it. So nothing big
@@ -41,15 +42,19 @@ func run(args []string) error {
 	if len(args) == 0 || args[0] != "test" && args[0] != "overlay" {
 		return launch()
 	}
-	g, err := overlay.Prepare()
+	if args[0] == "overlay" {
+		g, err := overlay.Prepare()
+		if err == nil {
+			fmt.Println(g.Overlay)
+		}
+		return err
+	}
+	g, variables, err := prepareTests()
 	if err != nil {
 		return err
 	}
-	if args[0] == "overlay" {
-		fmt.Println(g.Overlay)
-		return nil
-	}
 	test := g.Command("test", args[1:]...)
+	test.Env = append(test.Env, variables...)
 	test.Stdin, test.Stdout, test.Stderr = os.Stdin, os.Stdout, os.Stderr
 	return test.Run()
 }
