@@ -92,7 +92,7 @@ func TestLoopThatSpinsAfterClose(t *testing.T) {
 			t.Fatal(client, err)
 		}
 		s := schedule.Schedule{World: w.Name, Seed: 1, Faults: []schedule.Fault{
-			schedule.MustFault("stop program/0 life 1 request OffsetCommit 2"),
+			schedule.MustFault("stop program/0 life 1 at request OffsetCommit 2"),
 			schedule.MustFault("crash program/1 life 1 before request OffsetCommit 3"),
 		}}
 		for range 3 {
@@ -105,5 +105,32 @@ func TestLoopThatSpinsAfterClose(t *testing.T) {
 			}
 			s.Digest = res.History.Digest()
 		}
+	}
+}
+
+func TestWriteThatIsRetriedAfterClose(t *testing.T) {
+	w := sim.World{Name: "closed", Processes: []sim.Process{{Name: "one", Run: func(ctx context.Context, _ sim.Env) error {
+		writer := &kafka.Writer{Addr: kafka.TCP("kafka:9092"), Topic: "out"}
+		client, err := kgo.NewClient()
+		if err != nil {
+			return err
+		}
+		client.Close()
+		err = writer.Close()
+		go func() {
+			for writer.WriteMessages(context.Background(), kafka.Message{}) != nil {
+				log.Print("again")
+			}
+		}()
+		go func() {
+			for client.ProduceSync(context.Background(), &kgo.Record{Topic: "out"}).FirstErr() != nil {
+				log.Print("again")
+			}
+		}()
+		<-ctx.Done()
+		return err
+	}}}}
+	if res, err := sim.Run(t, w, schedule.Schedule{World: w.Name, Seed: 1}); err != nil || !res.Drained {
+		t.Errorf("the run has not ended well: %v", err)
 	}
 }

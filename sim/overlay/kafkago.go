@@ -56,5 +56,11 @@ var kafkaGo = library{
 			find:  "AllowAutoTopicCreation: w.AllowAutoTopicCreation",
 			after: " || inSimulation() && createsTopics",
 		},
+		{
+			file:   "writer.go",
+			why:    "A loop that retries with a closed Writer must not stop virtual time.",
+			find:   "return io.ErrClosedPipe",
+			before: "countAsClosed(); ",
+		},
 	},
 }

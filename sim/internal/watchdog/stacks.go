@@ -105,8 +105,9 @@ func causeIn(all []goroutine) cause {
 	best, rank := goroutine{}, -1
 	for _, g := range all {
 		if g.holder != "" {
-			return cause{says: fmt.Sprintf("%s waits for a mutex. A goroutine outside the run holds it: %s",
-				g.name(all), byID(all, g.holder).name(all))}
+			holder := byID(all, g.holder)
+			return cause{works: holder.works(), says: fmt.Sprintf("%s waits for a mutex. A goroutine outside the run holds it: %s",
+				g.name(all), holder.name(all))}
 		}
 		if !g.inRun || strings.Contains(g.state, "(durable)") {
 			continue

@@ -34,3 +34,10 @@ func (t *Transport) closeAtEnd(k poolKey) {
 		}
 	})
 }
+
+// countAsClosed receives from a closed channel: see overlay.Spins.
+func countAsClosed() {
+	c := make(chan struct{})
+	close(c)
+	<-c
+}
