@@ -11,10 +11,10 @@ import (
 // Without commits, nothing says which input a program is done with. So all input is due when its output has come to
 // rest: see [Delivery].Rest.
 
-// unfinished returns the event that a run has not drained in time, or nil.
+// unfinished returns the event that a run has not drained in time or was ended at a loss, or nil.
 func unfinished(h *model.History) *model.Event {
 	for i := range h.Events() {
-		if e := &h.Events()[i]; e.Kind == model.Alert && e.Proc == "" && e.Op == "not-drained" {
+		if e := &h.Events()[i]; e.Kind == model.Alert && e.Proc == "" && (e.Op == "not-drained" || e.Op == "ended-early") {
 			return e
 		}
 	}

@@ -75,7 +75,7 @@ func (l *ledger) compares() bool { return l.processedAll() && len(l.detours()) =
 func (l *ledger) processedAll() bool {
 	// A run that has not drained may still be at rest: the program need not repeat a last commit that has failed.
 	late := unfinished(l.h)
-	rests := late != nil && l.Rest == 0 && len(l.checkStuck(l.h)) == 0
+	rests := late != nil && late.Op == "not-drained" && l.Rest == 0 && len(l.checkStuck(l.h)) == 0
 	disturbed := anyEvent(l.h, func(e *model.Event) bool {
 		return e.Kind == model.Alert && e.Proc == "" && !(rests && e == late) || e.Kind == model.Fault && strings.HasSuffix(e.Note, "adds-partition")
 	})
