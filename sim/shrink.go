@@ -48,9 +48,9 @@ func (r *hunt) shrinkInTime() {
 	until, struck := time.Now().Add(r.runner.ShrinkFor), aim.Struck(r.shown.History)
 	r.best.Faults = slices.DeleteFunc(slices.Clone(r.best.Faults), func(f schedule.Fault) bool { return !slices.Contains(struck, f) })
 	schedule.Shrink(r.best.Faults, func(faults []schedule.Fault) bool {
-		// Faults at one event are easy to read, and each further run makes the user wait.
+		// Faults at one event are easy to read, and each further run makes the user wait: for minutes, if it is stuck.
 		apart := slices.ContainsFunc(r.best.Faults, func(f schedule.Fault) bool { return f.At != r.best.Faults[0].At })
-		if len(faults) == 0 || !apart || r.err != nil || !time.Now().Before(until) {
+		if len(faults) == 0 || !apart || stalled(r.shown.History) || r.err != nil || !time.Now().Before(until) {
 			return false
 		}
 		s := r.best
