@@ -22,7 +22,7 @@ func (v *View) Offered(group, topic string, partition int32) int64 {
 }
 
 func (v *View) seeOffers(e *Event) {
-	switch v.now = e.At; {
+	switch v.now = max(v.now, e.At); {
 	case e.Kind == Crash, e.Kind == Exit, e.Kind == Stop, e.Kind == Pause, e.Op == "JoinGroup", e.Op == "OffsetFetch":
 		clear(v.offers)
 	case e.Kind == Request && e.Op == "OffsetCommit":

@@ -29,6 +29,8 @@ type execLine struct {
 	// Holdings are the sinks after the run that broke a claim, or else without faults.
 	Holdings []props.Holding `json:"holdings,omitempty"`
 	Unless   string          `json:"unless,omitempty"` // the flag that corrects an inference on which the verdict rests
+	// Unfinished says why the run that broke a claim has not processed all records.
+	Unfinished []string `json:"unfinished,omitempty"`
 }
 
 func execLineOf(t *exec.Program, out *campaign.Outcome) execLine {
@@ -106,7 +108,8 @@ func (p *program) caught(t *exec.Program, out *campaign.Outcome, l execLine, aga
 		}
 		l.Problems[i].Broken, l.Problems[i].Witness = claims, plainWords(t, problem.Witness)
 	}
-	text := l.failure(out.Failure, props.HoldingLines(l.Holdings))
+	l.Unfinished = t.Unfinished(out.Failure.Result.History)
+	text := l.failure(out.Failure, strings.Join(append([]string{""}, l.Unfinished...), "\n  ")+props.HoldingLines(l.Holdings))
 	if c := out.Failure.Broken[0].Unless; c != nil {
 		l.Unless = flagsFor([]props.Correction{*c})
 	}

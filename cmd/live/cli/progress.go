@@ -5,7 +5,9 @@ import (
 	"sync"
 	"time"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/exec"
 	"github.com/hopcheck/hopcheck/cmd/simrun/screen"
+	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
 
 // logEvery is the time between two lines of progress if there is no terminal.
@@ -41,16 +43,52 @@ func (p *program) gaugeWith(log func(line func() string)) (clear func(), tell fu
 	}
 }
 
-// whileTelling does some work, and tells each second that it goes on.
-func whileTelling(tell func(string), doing string, work func() error) error {
-	done := make(chan error, 1)
-	go func() { done <- work() }()
-	for {
-		tell(doing)
-		select {
-		case err := <-done:
-			return err
-		case <-time.After(time.Second):
+// keepTelling returns a function that sets what is being done. That is told again each second, with what the test waits for,
+// until pause is called. The next call of set goes on.
+func keepTelling(tell func(string), waitsFor func() string) (set func(doing string), pause func()) {
+	var mu sync.Mutex
+	var last string
+	var timer *time.Timer
+	say := func() {
+		if last == "" {
+			return
 		}
+		line := last
+		if what := waitsFor(); what != "" { // first, because a terminal cuts the line
+			line = "waiting for " + what + "; " + line
+		}
+		tell(line)
+		timer.Reset(time.Second)
+	}
+	set = func(doing string) {
+		mu.Lock()
+		defer mu.Unlock()
+		last = doing
+		say()
+	}
+	mu.Lock()
+	defer mu.Unlock()
+	timer = time.AfterFunc(time.Second, func() {
+		mu.Lock()
+		defer mu.Unlock()
+		say()
+	})
+	return set, func() { set("") }
+}
+
+// execProgress shows the progress of `live exec`. clear removes the line until tell is called again, and warn prints above it.
+func (p *program) execProgress(t *exec.Program) (tell func(doing string), clear func(), warn func(text string)) {
+	var mu sync.Mutex // runs warn while the line is drawn
+	erase, draw := p.gaugeWith(p.progressLog())
+	tell, pause := keepTelling(func(line string) {
+		mu.Lock()
+		defer mu.Unlock()
+		draw(line)
+	}, t.WaitsFor)
+	return tell, func() { pause(); erase() }, func(text string) {
+		mu.Lock()
+		defer mu.Unlock()
+		erase()
+		fmt.Fprintln(p.err, "live:", secret.Known(text))
 	}
 }

@@ -53,6 +53,9 @@ type Subject struct {
 
 	// PlayIn, if set, replaces Play for runs that may have company.
 	PlayIn func(context.Context, schedule.Schedule, *Worker) (*Run, error)
+	// Confirms, if set, gets a run that has failed in company, while no other one goes on. It may show in a quicker way than a
+	// whole repeat that the run counts.
+	Confirms func(context.Context, *Run) bool
 	// Drop, if set, gets the runs that do not count.
 	Drop func(*Run)
 }

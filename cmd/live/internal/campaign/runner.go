@@ -83,10 +83,13 @@ func (r *runner) playAll(batch []schedule.Schedule) ([]*sim.Result, error) {
 // by what it leaves in the process. Only the new result counts. If that one is fine, later runs have less company. A
 // failure that needs luck gets two tries.
 func (r *runner) alone(s schedule.Schedule, first played) played {
+	r.Tell("again, alone: " + Describe(s))
+	if first.err == nil && r.Confirms != nil && r.Confirms(r.ctx, first.run) {
+		return first
+	}
 	p := first
 	for try := 0; try == 0 || try == 1 && first.failed() && !p.failed(); try++ {
 		r.discard(p)
-		r.Tell("again, alone: " + Describe(s))
 		p.run, p.err = r.Play(r.ctx, s)
 	}
 	if !p.failed() && p.run.Late { // the first run has only ended too soon

@@ -1,6 +1,7 @@
 package exec
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"net/netip"
@@ -8,14 +9,29 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/reach"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/seal"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/waits"
 )
 
 // account returns the last output of the program, what it did, and the flag that is most likely missing.
-func (w *watch) account() string {
+func (w *watch) account() string { return w.accountWith(w.requestAdvice()) }
+
+// accountSoFar is account for a run that goes on.
+func (w *watch) accountSoFar() string {
+	w.readOutput()
+	return strings.ReplaceAll(w.accountWith(""), "\n", "\n  ")
+}
+
+// accountWith ends with the given advice if no other one fits.
+func (w *watch) accountWith(otherwise string) string {
 	var facts []string
+	shown := w.output
+	if len(w.errors) > 0 {
+		w.output, shown = w.errors, nil
+	}
 	servers := unreached(w.output)
 	for _, server := range w.of.Start.Guard.Outside() {
 		facts = append(facts, fmt.Sprintf("connected to %s, outside the test", server))
@@ -26,8 +42,8 @@ func (w *watch) account() string {
 	for _, port := range slices.Sorted(maps.Keys(w.listens)) {
 		facts = append(facts, fmt.Sprint("listened at port ", port))
 	}
-	text := w.conduct.Text(w.output, facts...)
-	if advice := w.advice(servers); advice != "" {
+	text := w.conduct.Text(shown, facts...)
+	if advice := cmp.Or(w.advice(servers), otherwise); advice != "" {
 		text += "\n" + advice
 	}
 	return text
@@ -51,13 +67,47 @@ func (w *watch) advice(servers []reach.Server) string {
 			return fmt.Sprintf("It seems to need %s: %s", s, advice)
 		}
 	}
-	switch listens := slices.Sorted(maps.Keys(w.listens)); {
-	case len(listens) > 0 && len(w.seen.reads) == 0 && w.why == nil && w.of.Hop.Request == "":
-		return fmt.Sprintf("If it produces from HTTP requests, add --request 'POST :%d/PATH'", listens[0])
-	case w.exits > 0 && len(w.seen.ids) > 0:
-		return "If it does not understand the records, say by --record or --input what it expects. For Avro or Protobuf, add --schema FILE"
+	return w.recordAdvice()
+}
+
+// requestAdvice is for a program that has listened for a while, and shows no sign of a consumer.
+func (w *watch) requestAdvice() string {
+	if len(w.listens) == 0 || len(w.seen.reads) > 0 || w.why != nil || w.of.Hop.Request != "" || w.of.connect ||
+		w.course.members.Joined() || w.seen.ends > 0 || time.Since(w.listening) < min(otherPortAfter, w.of.Start.connectIn()/2) {
+		return ""
 	}
-	return ""
+	return fmt.Sprintf("If it produces from HTTP requests, add --request 'POST :%d/PATH'", slices.Min(slices.Collect(maps.Keys(w.listens))))
+}
+
+// recordAdvice is for a program that has got records, and then failed with an error about data.
+func (w *watch) recordAdvice() string {
+	t, errors := w.of, strings.Join(waits.Errors(w.output), "\n")
+	stated := t.given("record") || t.given("input")
+	switch failed := w.exits > 0 || t.connect && len(w.errors) > 0; {
+	case !failed || !w.course.delivered || !aboutData.MatchString(errors):
+		return ""
+	case strings.Contains(errors, "schemas.enable"):
+		return "Its JsonConverter needs a schema in each record, with the columns of your table. For example: " +
+			map[bool]string{false: "--record "}[stated] + envelope
+	}
+	text := "If it does not understand the records, say by --record or --input what it expects"
+	if stated {
+		text = "It may not understand the records that you have given"
+	}
+	return text + t.unlessGiven("schema", ". For Avro or Protobuf, add --schema FILE")
+}
+
+// envelope is a record as the JsonConverter of Kafka Connect reads it by default.
+const envelope = `'{"schema":{"type":"struct","fields":[{"field":"id","type":"string"}]},"payload":{"id":"{id}"}}'`
+
+func (t *Program) given(flag string) bool { return t.Given != nil && t.Given(flag) }
+
+// unlessGiven returns the advice to add a flag, or "" if the user has set it.
+func (t *Program) unlessGiven(flag, advice string) string {
+	if t.given(flag) {
+		return ""
+	}
+	return advice
 }
 
 // adviceFor says how a program can get a server that it has not reached, or "".
@@ -71,7 +121,7 @@ func (s *Start) adviceFor(server reach.Server, provided bool) string {
 		return ""
 	case flag != "" && (!provided || server.Local()):
 		text = append(text, "add "+flag)
-	case !provided:
+	case !provided && !s.Guard.OwnDatabase:
 		text = append(text, ownDatabase)
 	}
 	if _, noIP := netip.ParseAddr(server.Host); !server.Local() && (!s.isolated() || s.Isolation == seal.Filter && noIP != nil) {
@@ -85,7 +135,9 @@ var (
 		`ENOTFOUND|not known|connect call failed`)
 	hostAndPort     = regexp.MustCompile(`(\b[a-z][a-z0-9.-]*|\b\d+\.\d+\.\d+\.\d+|::1)(?:\]?:|['")]*, (?:port[ =])?)(\d{2,5})\b`)
 	needsPrivileges = regexp.MustCompile(`no new privileges|must be owned by uid 0|snap-confine`)
-	sourceFile      = regexp.MustCompile(`\.(go|py|js|ts|java|kt|rs)$`)
+	aboutData       = regexp.MustCompile(`(?i)json|pars|decod|seriali|marshal|schema|magic byte|field|valid|malformed|missing|` +
+		`undefined|null|nil |(Key|Index|Type|Value|Attribute)Error|FormatException|unexpected`)
+	sourceFile = regexp.MustCompile(`\.(go|py|js|ts|java|kt|rs)$`)
 )
 
 // unreached returns the servers that a program complains about, the last one first. A refused connection is over too

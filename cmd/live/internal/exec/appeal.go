@@ -18,12 +18,11 @@ import (
 // appeals has what the checks of accusations and questions have shown, so that none is paid for twice. A run may have ended
 // too soon (wait.go), or its result may depend on the order of its records (order.go).
 type appeals struct {
-	late    atomic.Int64 // the longest wait that has mended a run
-	inVain  sync.Map     // schedules that were broken after the long wait, by their text
-	failed  atomic.Bool  // the campaign has its failure, and only shrinks it or fills the table
-	asked   sync.Map     // questions that have stood
-	ordered sync.Map     // histories without faults, by the order of their records
-	told    sync.Once
+	late    atomic.Int64  // the longest wait that has mended a run
+	inVain  sync.Map      // schedules that were broken after the long wait, by their text
+	failed  atomic.Bool   // the campaign has its failure, and only shrinks it or fills the table
+	asked   sync.Map      // questions that have stood
+	ordered sync.Map      // histories without faults, by the order of their records
 	asking  chan struct{} // is full while a question is checked
 	// listsAll says that the campaign reports each problem. problems are those that have stood: see [Program.problemsIn].
 	listsAll bool
@@ -97,13 +96,20 @@ func (t *Program) hear(ctx context.Context, a *attempt) (*attempt, error) {
 	if a.Folder == "" { // a later round counts only if it is a plain success
 		return a, nil
 	}
-	if len(a.Broken) == 0 && !t.appeals.asksAnew(a.History) {
+	if len(a.Broken) == 0 && !a.end.lost && !t.appeals.asksAnew(a.History) {
 		return a, nil
 	}
 	if err := t.keepOrder(ctx, a.Run); err != nil {
 		return a, err
 	}
 	switch {
+	case a.end.lost && !slices.ContainsFunc(a.Broken, isLoss): // the write came at last, or the order explains it
+		a.Forget()
+		whole, err := t.playAs(ctx, &attempt{end: settling{whole: true}}, t.Found.World, sim.UsualPace, a.Schedule)
+		if err != nil {
+			return whole, err
+		}
+		return t.hear(ctx, whole)
 	case len(a.Broken) == 0:
 		return t.checkQuestions(ctx, a)
 	case a.inCompany(): // the campaign repeats it alone

@@ -19,7 +19,9 @@ import (
 // open starts the servers and the network of a run, and sets its options. Call end also after an error.
 func (a *attempt) open(ctx context.Context, w sim.World, s schedule.Schedule) (end func(), err error) {
 	t, id, replicas := a.of, worlds.NewID(time.Now()), len(w.Procs())
-	var ends []func()
+	a.place, a.course.members.Group = t.board.Open(runName(s)), t.Found.Group
+	defer a.place.Block("its servers", "")()
+	ends := []func(){a.place.Close}
 	end = func() {
 		for _, f := range slices.Backward(ends) {
 			f()
@@ -44,7 +46,7 @@ func (a *attempt) open(ctx context.Context, w sim.World, s schedule.Schedule) (e
 	a.Options = supervise.Options{
 		Schedule: s, Folder: proc.Folder(filepath.Join(t.Out, id)), Safety: t.Start.finishIn(), Liveness: t.Start.finishIn(),
 		Quick: true, Leaves: true, Inherit: servers.Fronts, Progress: a, NewGroups: t.NewGroup, NoOverlap: t.untraced(),
-		Follows: a.series != nil, Prepare: a.reset, Started: a.fence.started,
+		Prepare: a.reset, Started: a.fence.started, Settled: func(s supervise.Status) bool { return a.settled(ctx, s) },
 	}
 	a.Manifest = proc.Manifest{ID: id, Target: servers.Target, Choice: worlds.Choice{
 		World: w.Name, Program: &programs.Command{

@@ -64,6 +64,7 @@ func (w *watch) replicasCollide() bool {
 
 // playAtPort is playWatched, with a second try for a program that has one port in its source.
 func (t *Program) playAtPort(ctx context.Context, w sim.World) (*attempt, error) {
+	t.board.Until(ctx)
 	a, err := t.playWatched(ctx, w)
 	if ports, _ := err.(ownPorts); len(ports) == 1 && t.Hop.Replicas == 1 {
 		a.Forget()

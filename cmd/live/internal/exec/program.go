@@ -11,6 +11,7 @@ import (
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/servers"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/target"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/waits"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
@@ -40,6 +41,8 @@ type Program struct {
 	FastClock string
 	// LongWait is for how long a program that has committed all records must write nothing before something is missing.
 	LongWait time.Duration
+	// Given reports whether the user has set a flag. It may be nil.
+	Given func(flag string) bool
 
 	// Found is set by Find.
 	Found sim.FoundHop
@@ -49,7 +52,9 @@ type Program struct {
 	haste     haste
 	rounds    rounds
 	appeals   appeals
-	unjudged  atomic.Bool // see unreset
+	board     waits.Board
+	withdrawn atomic.Int64 // suspicions
+	unjudged  atomic.Bool  // see unreset
 	// refusedLate says that the guard has ended only a run after the verdict.
 	refusedLate bool
 
@@ -60,6 +65,7 @@ type Program struct {
 	memory    int64         // bytes that one replica has needed
 	java      programs.Java
 	hasStacks bool           // it runs in Python or on a JVM
+	connect   bool           // it is Kafka Connect
 	steps     float64        // of [activity], for each record
 	idle      *model.History // without records and committed offsets
 	first     *attempt       // at the usual pace
@@ -75,6 +81,8 @@ func (t *Program) Stored() (int, time.Duration) {
 
 // Test runs a campaign. Only the folder of its failure stays.
 func (t *Program) Test(ctx context.Context, o campaign.Options) (out *campaign.Outcome, err error) {
+	t.board.Until(ctx)
+	o.Tell("without faults")
 	t.appeals.asking, t.appeals.listsAll = make(chan struct{}, 1), o.KeepGoing
 	if err := t.addKinds(ctx); err != nil {
 		return nil, err
@@ -116,7 +124,7 @@ func (t *Program) Test(ctx context.Context, o campaign.Options) (out *campaign.O
 	}
 	out, err = campaign.Subject{
 		World: t.Found.World, Inputs: t.inputs(), ShrinkFor: min(3*t.first.Took, time.Minute),
-		Out: t.Out, Reference: t.first.History, Drop: (*campaign.Run).Forget,
+		Out: t.Out, Reference: t.first.History, Drop: (*campaign.Run).Forget, Confirms: t.stopsAgain,
 		Play: func(ctx context.Context, s schedule.Schedule) (*campaign.Run, error) { return play(ctx, s, nil) }, PlayIn: play,
 		Locate: func(f *sim.Failure, _ []*model.History) { t.locate(ctx, f, o.Tell) },
 		Accept: func(ctx context.Context, r *campaign.Run) error {

@@ -25,7 +25,7 @@ func (a *attempt) reset(ctx context.Context) error {
 	if err := os.MkdirAll(a.state(), 0o700); err != nil {
 		return err
 	}
-	_, err := runShell(ctx, "--reset", a.resets)
+	_, err := a.runShell(ctx, "--reset", a.resets)
 	if err != nil && a.World.Input == nil && ctx.Err() == nil {
 		fmt.Fprintf(os.Stderr, "live: %v\nlive: starting the program all the same: it may create what is missing\n", secret.Known(err.Error()))
 		return nil

@@ -10,6 +10,7 @@ import (
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/round"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/supervise"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/waits"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
@@ -54,6 +55,7 @@ type series struct {
 
 // Apply takes the next event of a run.
 func (a *attempt) Apply(e *model.Event) {
+	a.course.Apply(e)
 	if a.seen.Apply(e); a.series != nil {
 		a.series.origin.Apply(e)
 		if e.Kind == model.Request && e.Op == "Fetch" || e.Op == model.Listens || e.Kind.Injected() && e.Kind != model.Crash {
@@ -77,6 +79,7 @@ func (a *attempt) nextRound(ctx context.Context) (_ *supervise.Round, wait bool)
 		if s.waiting.IsZero() {
 			s.waiting = time.Now()
 		}
+		a.place.Set(waits.Wait{For: "the program to read again", Since: s.waiting})
 		return nil, time.Since(s.waiting) < firstPatience+3*t.startup
 	}
 	h, err := a.soFar(ctx)
@@ -96,6 +99,7 @@ func (a *attempt) nextRound(ctx context.Context) (_ *supervise.Round, wait bool)
 	s.current, s.number, s.began, s.waiting = next, s.number+1, s.origin.At, time.Time{}
 	a.seen.nextRound()
 	a.wait = waiting{}
+	a.place.Rename(runName(next))
 	return &supervise.Round{Faults: s.origin.Shift(next.Faults), Inputs: a.inputs(next, sim.UsualPace, s.number)}, false
 }
 
@@ -128,8 +132,8 @@ func (a *attempt) endRounds(err error) error {
 	if a.series == nil || a.series.number == 0 {
 		return err
 	}
-	if a.Forget(); err == nil {
-		if a.Run = a.lastRound(a.History); len(a.Broken) > 0 || a.counts(a.Run) {
+	if a.Forget(); err == nil && !a.end.stopped {
+		if a.Run = a.lastRound(a.History); len(a.Broken) > 0 || !a.end.lost && a.counts(a.Run) {
 			return nil
 		}
 	}

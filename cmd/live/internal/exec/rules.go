@@ -64,9 +64,10 @@ func sentOf(traffic sim.Traffic) (sent collect.Sent) {
 
 // checkRules returns the result of each rule, if the run has come to rest.
 func (a *attempt) checkRules(ctx context.Context, h *model.History) (results []model.Event) {
-	if a.rules.kept == nil || a.of.stuck(h) {
+	if a.rules.kept == nil || a.of.stuck(h) || endedEarly(h) {
 		return nil
 	}
+	defer a.place.Block("the rules", "They are checked after each run. Faster rules shorten this")()
 	seen, err := a.forRules(h)
 	switch {
 	case err != nil:

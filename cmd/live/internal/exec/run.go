@@ -5,12 +5,14 @@ import (
 	"context"
 	"path/filepath"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/servers"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/supervise"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/waits"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
@@ -47,12 +49,17 @@ type attempt struct {
 	rules ruling
 	wait  waiting
 
+	course course
+	place  *waits.Run
+	end    settling
+
 	reference bool      // the reference learns from it
 	order     *ordering // nil: that of its pace
 	locating  *locating // nil: it is judged
 	// See shortcuts.
-	clock  string
-	aborts func()
+	clock   string
+	aborts  func()
+	aborted atomic.Bool
 }
 
 // play runs the program once. It also returns a run that has failed.
@@ -102,7 +109,10 @@ func (t *Program) playAs(ctx context.Context, a *attempt, w sim.World, pace sim.
 		a.locating.play(ctx, a.Options)
 		return a, nil
 	}
-	if err := a.Play(ctx, func() error { return a.collect(ctx) }); err != nil {
+	if err := a.Play(ctx, func() error {
+		a.place.Set(waits.Wait{For: "the audit of its sinks", Since: time.Now()})
+		return a.collect(ctx)
+	}); err != nil {
 		return a, err
 	}
 	if a.dropIdleEnd(); a.wait.served && len(a.Broken) > 0 && !a.reference && (a.series == nil || a.series.number == 0) {
@@ -115,11 +125,11 @@ func (t *Program) playAs(ctx context.Context, a *attempt, w sim.World, pace sim.
 // own topics.
 func (a *attempt) started(*model.View) bool {
 	if a.of.Hop.Request != "" {
-		return a.seen.listens || a.seen.ends >= mostExits*a.of.Hop.Replicas
+		return a.seen.listens || a.watch.exits >= mostExits*a.of.Hop.Replicas
 	}
 	all := len(a.seen.connected) >= a.of.Hop.Replicas || a.of.untraced()
 	reads := slices.ContainsFunc(a.seen.reads, func(topic string) bool { return !sim.OwnTopic(topic) || topic == a.of.Hop.Topic })
-	return all && reads || a.seen.ends >= mostExits*a.of.Hop.Replicas
+	return all && reads || a.watch.exits >= mostExits*a.of.Hop.Replicas
 }
 
 // finished returns a function that reports whether the program has committed all records, and has written all that it

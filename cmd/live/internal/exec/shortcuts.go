@@ -23,21 +23,21 @@ const mostMisled = 3
 
 // playQuickly plays a schedule with shortcuts, and again without them if it fails. In a pool, it may go on with others.
 func (t *Program) playQuickly(ctx context.Context, w sim.World, s schedule.Schedule, in *campaign.Worker) (*attempt, error) {
-	var aborted atomic.Bool
 	a := new(attempt)
 	if _, failed := t.shortcuts.failed.Load(s.String()); !failed && t.shortcuts.misled.Load() < mostMisled {
-		a.clock, a.aborts = t.FastClock, func() { aborted.Store(true) }
+		a.clock, a.aborts = t.FastClock, func() { a.aborted.Store(true) }
 	}
 	if in != nil {
 		a.series = &series{Worker: in, current: s}
 	}
 	_, err := t.playAs(ctx, a, w, sim.UsualPace, s)
-	if in != nil && a.series.number > 0 || err == nil && len(a.Broken) == 0 || ctx.Err() != nil || a.clock == "" && !aborted.Load() {
+	if in != nil && a.series.number > 0 || err == nil && len(a.Broken) == 0 && !a.end.stopped || ctx.Err() != nil || a.clock == "" && !a.aborted.Load() {
 		return a, a.endRounds(err)
 	}
 	t.shortcuts.failed.Store(s.String(), true)
 	a.Forget()
-	if a, err = t.play(ctx, w, sim.UsualPace, s); err == nil && len(a.Broken) == 0 && !a.Late {
+	failed := !a.end.stopped
+	if a, err = t.play(ctx, w, sim.UsualPace, s); err == nil && len(a.Broken) == 0 && !a.Late && failed {
 		t.shortcuts.misled.Add(1)
 	}
 	return a, err

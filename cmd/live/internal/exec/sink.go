@@ -18,14 +18,15 @@ const PrintedSink = "what --sink prints"
 
 // printed returns the output of --sink.
 func (a *attempt) printed(ctx context.Context) ([]byte, error) {
-	return runShell(ctx, "--sink", a.sink)
+	return a.runShell(ctx, "--sink", a.sink)
 }
 
 // runShell runs the command of a flag, and returns its output.
-func runShell(ctx context.Context, flag string, command *programs.Shell) ([]byte, error) {
+func (a *attempt) runShell(ctx context.Context, flag string, command *programs.Shell) ([]byte, error) {
 	const longest = 5 * time.Minute
 	ctx, cancel := context.WithTimeoutCause(ctx, longest, fmt.Errorf("it did not end within %v", longest))
 	defer cancel()
+	defer a.place.Block("the command of "+flag, fmt.Sprintf("Each run calls it, so it should end soon. The test ends it after %v", longest))()
 	out, err := command.Output(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", flag, err)

@@ -38,7 +38,7 @@ type Start struct {
 func (t *Program) Open(warn func(text string), stop context.CancelFunc) (end func(), err error) {
 	s := &t.Start
 	s.warn, s.Guard.Say, s.Guard.Stop, s.Guard.OwnDatabase = warn, warn, stop, t.Sink != "" || t.Reset != ""
-	s.Guard.Dial = reach.Dial
+	s.Guard.Dial, t.board.Say = reach.Dial, warn
 	if end, err = s.open(); err != nil {
 		return nil, err
 	}

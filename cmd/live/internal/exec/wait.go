@@ -2,7 +2,6 @@ package exec
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"time"
 
@@ -50,6 +49,7 @@ func (a *attempt) waits(ctx context.Context) bool {
 	if w.began.IsZero() {
 		return a.beginWait(ctx)
 	}
+	a.place.Set(a.forLateWrites())
 	waited, quiet := time.Since(w.began), a.seen.quiet()
 	switch {
 	case quiet >= w.length || waited >= mostWaits*w.length:
@@ -79,13 +79,7 @@ func (a *attempt) beginWait(ctx context.Context) bool {
 	case late == 0 && a.inCompany(): // if it fails, the campaign repeats it alone
 		return false
 	}
-	if !a.lacks(ctx) {
-		return false
-	}
-	t.appeals.told.Do(func() {
-		t.Start.warn(fmt.Sprintf("a run lacks something. The test waits up to %v, because the program may still write it", t.LongWait))
-	})
-	return true
+	return a.lacks(ctx)
 }
 
 func (a *attempt) inCompany() bool { return a.series != nil && a.series.InCompany() }
@@ -101,17 +95,23 @@ func (a *attempt) lacks(ctx context.Context) bool {
 	if a.reference {
 		return !a.hasAllSteps()
 	}
-	h, err := a.soFar(ctx)
+	h, err := a.roundSoFar(ctx)
 	if err != nil {
 		return false // it fails again at the end
-	}
-	if a.series != nil && a.series.number > 0 {
-		h = a.lastRound(h).History
 	}
 	if ordered, err := a.of.byOrder(h, a.of.appeals.playedIn); err == nil {
 		h = ordered
 	}
 	return a.of.charged(h, sim.WaitingMends)
+}
+
+// roundSoFar is [attempt.soFar] for the last round.
+func (a *attempt) roundSoFar(ctx context.Context) (*model.History, error) {
+	h, err := a.soFar(ctx)
+	if err == nil && a.series != nil && a.series.number > 0 {
+		h = a.lastRound(h).History
+	}
+	return h, err
 }
 
 // linger begins the wait of a first run, of which it is not known yet what it will write. It returns false after an error,
@@ -122,7 +122,6 @@ func (a *attempt) linger(ctx context.Context) bool {
 		return false
 	}
 	a.wait.early, a.wait.steps = h, len(a.seen.steps)
-	a.of.Start.warn(fmt.Sprintf("the first run waits %v for late writes, such as those of an outbox relay", a.of.LongWait))
 	return true
 }
 

@@ -1,25 +1,26 @@
 package exec
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"os"
+	"strings"
 	"time"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/sockets"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/stacks"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/supervise"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/waits"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/engine"
 )
 
-const (
-	mostExits  = 3                // of each replica, without progress
-	speakAfter = 10 * time.Second // without progress
-)
+const mostExits = 3 // of each replica, without progress
 
 // watch follows one of the first runs of a program, and ends it as soon as it cannot lead to a verdict.
 type watch struct {
@@ -28,15 +29,17 @@ type watch struct {
 	why  error // it was stopped
 
 	conduct engine.Conduct
-	advance engine.Advance
 	reports map[string]bool
-	exits   int // since the last progress
+	exits   int // of the program, since the last progress
 	written int
 
 	looked    time.Time
 	listens   map[uint16]bool
 	elsewhere time.Time // since when it listens, but not for requests
-	spoke     bool
+	listening time.Time // since when it listens
+	searched  time.Time // its log, for a stopped task
+	// errors are lines of the log that why quotes.
+	errors []string
 }
 
 var errUntrusted = errors.New("the program uses TLS, and does not accept the servers of the test. Let it trust the CA in the " +
@@ -72,32 +75,51 @@ func (t *Program) playWatched(ctx context.Context, w sim.World) (*attempt, error
 
 // attach lets the watch see a run that is ready to start. Without a watch, it does nothing.
 func (w *watch) attach() {
-	if w == nil {
-		return
+	if w != nil {
+		w.Progress = w
 	}
-	w.Progress = w
-	w.Looked = func(drained bool) {
-		if w.lookAtSockets(); w.why == nil {
-			w.why = w.hopeless(drained)
-		}
-		if w.why != nil || w.fence.again.Load() {
-			w.stop()
-		} else if !drained {
-			w.speak()
-		}
+}
+
+// look ends the run if it is hopeless. stopped says that its consumer has stopped.
+func (w *watch) look(s supervise.Status, stop waits.Stop, stopped bool) {
+	if w.lookAtSockets(); w.why == nil && s.Fed {
+		w.why = cmp.Or(w.hopeless(s.Drained), w.relayFails(s))
 	}
+	if w.why == nil && (stopped || w.of.connect && !w.course.takes) && time.Since(w.searched) > time.Second {
+		log := w.logOf(cmp.Or(stop.Proc, w.course.proc), cmp.Or(stop.Life, w.course.life))
+		if task := waits.StoppedTask(log); task != "" {
+			w.why, w.errors = fmt.Errorf("in a run without faults, %s%s", task, waits.Quote(log)), waits.Errors(log)
+		}
+		w.searched = time.Now()
+	}
+	if w.why != nil || w.fence.again.Load() {
+		w.stop()
+	}
+}
+
+// relayFails returns an error if the relay keeps exiting, although the program has given it work.
+func (w *watch) relayFails(s supervise.Status) error {
+	p := w.course.failing()
+	if p == nil || p.proc != relay || !s.Ready() || !w.course.delivered || p.first < w.course.took {
+		return nil
+	}
+	log := w.logOf(p.proc, p.life)
+	w.errors = waits.Errors(log)
+	return fmt.Errorf("the relay ended %d times without progress, in a run without faults%s", p.times, waits.Quote(log))
 }
 
 // Apply takes the next event of the run.
 func (w *watch) Apply(e *model.Event) {
-	before := w.advance.At
-	ends := w.seen.ends
-	w.seen.Apply(e)
+	before := w.course.advance.At
+	w.attempt.Apply(e)
 	w.conduct.Apply(e)
-	if w.advance.Apply(e); w.advance.At != before || w.seen.written != w.written {
+	if w.course.advance.At != before || w.seen.written != w.written {
 		w.exits, w.written = 0, w.seen.written
 	}
-	if w.exits += w.seen.ends - ends; e.Kind == model.Note {
+	if e.Kind == model.Exit && e.Proc != relay {
+		w.exits++
+	}
+	if e.Kind == model.Note {
 		w.reports[e.Op] = true
 	}
 }
@@ -108,6 +130,7 @@ func (w *watch) lookAtSockets() {
 	}
 	life, parent := w.fence.newest()
 	for _, port := range sockets.Below(parent).Listens {
+		w.listening = cmp.Or(w.listening, time.Now())
 		if w.listens[port] = true; port < firstRandom {
 			w.fence.Owns(port)
 		}
@@ -124,6 +147,8 @@ func (w *watch) lookAtProcesses(first int) (bytes int64) {
 	for _, pid := range sockets.Family(first) {
 		name, _ := os.ReadFile("/proc/" + pid + "/comm") // it may have ended
 		bytes, w.of.java.Quick = bytes+campaign.MemoryOf(pid), w.of.java.Quick || string(name) == "java\n"
+		args, _ := os.ReadFile("/proc/" + pid + "/cmdline")
+		w.of.connect = w.of.connect || strings.Contains(string(args), "org.apache.kafka.connect.cli.")
 		w.of.hasStacks = w.of.hasStacks || stacks.CanAsk(stacks.Executable(pid))
 	}
 	return bytes
@@ -146,23 +171,4 @@ func (w *watch) hopeless(drained bool) error {
 		return fmt.Errorf("the program ended %d times without progress, in a run without faults", w.exits)
 	}
 	return w.otherPorts()
-}
-
-// speak says once what a program does that seems to do nothing. It may only be slow, so the run goes on.
-func (w *watch) speak() {
-	if w.spoke || w.seen.written > 0 || !w.seen.committed.IsZero() || time.Since(w.seen.fetched) < speakAfter {
-		return
-	}
-	var what string
-	switch {
-	case w.World.Input == nil:
-		what = fmt.Sprintf("has not begun to take input. The test waits up to %v (--start-timeout)", w.of.Start.connectIn())
-	case w.seen.fetched.After(w.seen.began):
-		what = "has neither written nor committed a record. The test goes on waiting"
-	default:
-		return // it has shown before that it can start
-	}
-	w.spoke = true
-	w.readOutput()
-	w.of.Start.warn(fmt.Sprintf("after %.0f s, the program %s%s", time.Since(w.seen.began).Seconds(), what, w.account()))
 }

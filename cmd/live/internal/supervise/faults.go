@@ -44,7 +44,7 @@ func (r *run) strike(l *life, line string) (lsn string) {
 	delete(r.unfired, line)
 	healing, until := r.healing, time.Now().Add(a.For+r.pace().settle)
 	if healing.Err() == nil && until.After(r.standing) {
-		r.standing = until
+		r.standing, r.calm = until, proc.Now()-r.Began+a.For
 	}
 	if a.Do == schedule.Down && until.After(r.upAt) {
 		r.upAt = until
@@ -128,7 +128,7 @@ func (r *run) failover(code string) (lsn string, err error) {
 func (r *run) heal() {
 	r.mu.Lock()
 	r.endFaults()
-	r.standing = time.Time{}
+	r.standing, r.calm = time.Time{}, min(r.calm, proc.Now()-r.Began)
 	r.mu.Unlock()
 	for _, l := range r.running() {
 		l.Send(proc.Message{Op: proc.Heal})

@@ -113,7 +113,7 @@ func (l *look) ask(ctx context.Context) error {
 		found = append(found, e)
 	}
 	for i := range found {
-		found[i].Seq = l.last // later ones of the history count more
+		found[i].Seq, found[i].At = l.last, proc.Now()-l.began-l.young // later ones of the history count more
 		l.view.Apply(&found[i])
 	}
 	return nil
@@ -167,6 +167,9 @@ func (r *run) drive(ctx context.Context) (bool, error) {
 		r.heal()
 		r.own.Record(model.Event{Kind: model.Heal})
 		healed, ends, since = true, time.Now().Add(r.Liveness), time.Time{}
+		if s := r.status(drained); r.Program != nil && r.World.Rest.Long == 0 && !drained && s.Calm > 0 {
+			ends = ends.Add(s.Calm - s.Now) // the wait for a further fault, which never struck, counts too
+		}
 	}
 }
 
@@ -181,11 +184,11 @@ func (r *run) drained(ctx context.Context) (drained, struck bool, err error) {
 	r.mu.Unlock()
 	if err == nil && ready {
 		drained, err = r.look.drained(ctx)
-	} else if err == nil && r.Follows {
+	} else if err == nil && r.Settled != nil {
 		err = r.look.read()
 	}
-	if r.Looked != nil && ready {
-		r.Looked(drained)
+	if err == nil && r.Settled != nil && r.Settled(r.status(drained)) {
+		err = errSettled
 	}
 	return drained, struck, err
 }

@@ -46,8 +46,9 @@ type Options struct {
 	Tell func(doing string)
 	// Started is called with the process ID of each life, possibly concurrently.
 	Started func(pid int)
-	// Looked is called many times a second after the input has come, by the goroutine that passes events to Progress.
-	Looked func(drained bool)
+	// Settled is called many times a second, by the goroutine that passes events to Progress. If it returns true, the run
+	// ends with the alert [EndedEarly]. With it, Progress gets events also while input comes or a fault lasts.
+	Settled func(Status) bool
 	// Quick starts a dead process again soon, and ends the run soon after the world has drained.
 	Quick bool
 	// Leaves removes a dead process from its groups, so that they do not wait for the session timeout.
@@ -64,8 +65,6 @@ type Options struct {
 	// Next is called when the world has drained, and may let the same processes go on with another round. Nil: the run
 	// ends. If it says to wait, it is called again when the run has seen more events.
 	Next func() (_ *Round, wait bool)
-	// Follows passes events to Progress also while input comes or a fault lasts.
-	Follows bool
 	// Inherit are files that each process inherits, from descriptor 3.
 	Inherit []*os.File
 	// Progress becomes Outside of the [model.View], and gets each event there. Nil: that of the example's
@@ -104,6 +103,7 @@ type run struct {
 	lives     []*life         // that run
 	unfired   map[string]bool // faults
 	standing  time.Time       // until when a fault lasts
+	calm      time.Duration   // see [Status]
 	upAt      time.Time       // until when a sink is down
 	away      time.Duration   // until when no process reaches a broker, by [proc.Now]
 	fed       bool            // all input is produced
@@ -272,7 +272,10 @@ func (r *run) play(ctx context.Context) error {
 	}
 	r.start(&all, false)
 	drained, err := r.driveRounds(ctx, &all)
-	if err != nil {
+	if err == errSettled {
+		r.own.Record(model.Event{Kind: model.Alert, Op: EndedEarly})
+		return nil
+	} else if err != nil {
 		return err
 	}
 	if !drained {

@@ -1,0 +1,56 @@
+package waits
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/hopcheck/hopcheck/model"
+)
+
+var (
+	alarm = regexp.MustCompile(`(?i)error|exception|fatal|panic|crash|fail|refused`)
+	// filler are lines of a low level, stack frames, and the settings that Java's clients list.
+	filler = regexp.MustCompile(`\b(INFO|DEBUG|TRACE)\b|^\s*(at \S+.*[:(]|File "|raise |\.\.\. \d|[\w.]+ = )`)
+	colour = regexp.MustCompile(`(\x1b|\\x1b)\[[\d;]*m`)
+	// killedTask is what WorkerTask of Kafka Connect logs.
+	killedTask = regexp.MustCompile(`Task\{id=([^}]+)\} Task threw an uncaught and unrecoverable exception`)
+)
+
+// Errors returns the last lines of a log that look like errors, or else its last lines.
+func Errors(log []string) (last []string) {
+	const most, columns = 3, 300
+	if errors := slices.DeleteFunc(slices.Clone(log), func(line string) bool {
+		return !alarm.MatchString(line) || filler.MatchString(colour.ReplaceAllString(line, ""))
+	}); len(errors) > 0 {
+		log = errors
+	}
+	for _, line := range slices.Backward(log) {
+		line = model.Printable(strings.TrimSpace(colour.ReplaceAllString(line, "")))
+		if all := []rune(line); len(all) > columns {
+			line = string(all[:columns]) + "..."
+		}
+		if len(last) < most && !slices.Contains(last, line) {
+			last = slices.Insert(last, 0, line)
+		}
+	}
+	return last
+}
+
+// Quote returns [Errors] for the end of a message, each after a line break.
+func Quote(log []string) (text string) {
+	for _, line := range Errors(log) {
+		text += "\n  log: " + line
+	}
+	return text
+}
+
+// StoppedTask returns a sentence if a log shows that Kafka Connect has stopped a task, or else "".
+func StoppedTask(log []string) string {
+	for _, line := range slices.Backward(log) {
+		if found := killedTask.FindStringSubmatch(line); found != nil {
+			return "Kafka Connect has stopped its task " + model.Printable(found[1]) + ", and does not restart it by itself"
+		}
+	}
+	return ""
+}
