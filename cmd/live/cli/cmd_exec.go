@@ -98,6 +98,7 @@ func (p *program) execCommand() *cobra.Command {
 				o.Schedules = 1 + kills
 			}
 			t.Command, t.Hop.Without, t.NoFlood = args, o.Without, c.Flags().Changed("records")
+			t.Given = c.Flags().Changed
 			stop, err := databases.open(c.Context(), &t, o)
 			if err != nil {
 				return err
@@ -190,16 +191,17 @@ func (p *program) exec(ctx context.Context, t *exec.Program, o campaign.Options,
 	if err := saveShard(t, o, nil); err != nil {
 		return err
 	}
-	var clear func()
-	clear, o.Tell = p.gaugeWith(p.progressLog())
+	tell, clear, warn := p.execProgress(t)
+	o.Tell = tell
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	end, err := t.Open(func(text string) { clear(); fmt.Fprintln(p.err, "live:", text) }, stop)
+	end, err := t.Open(warn, stop)
 	if err != nil {
 		return err
 	}
 	defer end()
-	err = whileTelling(o.Tell, "without faults", func() error { return t.Find(ctx) })
+	tell("without faults")
+	err = t.Find(ctx)
 	clear()
 	switch setting, _ := errors.AsType[*sim.SettingError](err); {
 	case t.Refused() != nil:
