@@ -4,14 +4,17 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/pflag"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/exec"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/servers"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/waits"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/sim/postgres/schema"
 )
@@ -45,6 +48,9 @@ func (f *databaseFlags) open(ctx context.Context, t *exec.Program, o campaign.Op
 	if db.Schema, err = f.schema(); err != nil {
 		return nil, exit.Wrong("--postgres: %w", err)
 	}
+	defer time.AfterFunc(waits.Long, func() {
+		fmt.Fprintln(os.Stderr, "live: waiting for PostgreSQL to start and to run the files of --postgres. That is done once for all runs")
+	}).Stop()
 	if err := db.Open(ctx); err != nil {
 		db.Close()
 		return nil, exit.Failed(fmt.Errorf("--postgres: %w", err))
