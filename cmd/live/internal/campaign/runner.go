@@ -21,6 +21,7 @@ type runner struct {
 	pool     *pool
 	broken   map[*model.History]*Run
 	soFar    *sim.Report // nil before the first run
+	ended    int         // runs, also those that the report does not count
 	warnings []string
 }
 
@@ -74,6 +75,7 @@ func (r *runner) playAll(batch []schedule.Schedule) ([]*sim.Result, error) {
 		if j.failed() {
 			r.broken[j.run.History] = j.run
 		}
+		r.ended++
 		results[slices.Index(jobs, j)] = j.run.Result()
 	}
 	return results, nil
@@ -144,6 +146,8 @@ func (r *runner) announce(running []schedule.Schedule) {
 	case so == nil:
 	case so.Failure != nil && so.Failure.Table != nil:
 		which = "shrinking: "
+	case so.Schedules == 1 && r.ended > 1+len(r.Saved):
+		which = fmt.Sprintf("the cells that failed last time, run %d: ", r.ended-len(r.Saved))
 	case so.Table != nil && so.Table.Left > 0 && r.Schedules == 0:
 		which, table = fmt.Sprintf("run %d of at least %d: ", so.Schedules, so.Planned-1), so.Table.Filling()+" "
 	default:

@@ -21,9 +21,8 @@ type course struct {
 	exits   []*exits                   // since the last progress
 	advance engine.Advance
 
-	fed, struck time.Duration // the last input, and the last fault
-	refused     bool          // a fault has made the last commit fail
-	delivered   bool          // the program has got input
+	refused   bool // a fault has made the last commit fail
+	delivered bool // the program has got input
 
 	// The newest life of the program, and when it has started, asked to join a group, and begun to take input.
 	proc                  string
@@ -36,7 +35,7 @@ type course struct {
 type exits struct {
 	proc        string
 	life, times int
-	first       time.Duration
+	first, last time.Duration
 }
 
 func (p *exits) who() string {
@@ -50,17 +49,10 @@ func (p *exits) who() string {
 func (c *course) Apply(e *model.Event) {
 	c.members.Apply(e)
 	c.seeEnds(e)
-	if e.Kind.Injected() {
-		c.struck = e.At
-	}
 	c.delivered = c.delivered || e.OfHTTPRequest() ||
 		e.Op == "Fetch" && slices.ContainsFunc(e.Parts, func(p model.Part) bool { return len(p.Records) > 0 })
 	switch {
-	case e.Proc == engine.Feeder:
-		if e.Op == "Produce" {
-			c.fed = e.At
-		}
-	case e.Proc == relay:
+	case e.Proc == engine.Feeder, e.Proc == relay, e.Proc == "": // the test itself also asks for offsets
 	case e.Kind == model.Start:
 		c.proc, c.life, c.started, c.joining, c.takes = e.Proc, e.Life, e.At, false, false
 	case e.Kind == model.Request && e.Op == "OffsetCommit":
@@ -91,7 +83,7 @@ func (c *course) seeEnds(e *model.Event) {
 		if i < 0 {
 			i, c.exits = len(c.exits), append(c.exits, &exits{proc: e.Proc, first: e.At})
 		}
-		c.exits[i].life = e.Life
+		c.exits[i].life, c.exits[i].last = e.Life, e.At
 		c.exits[i].times++
 	}
 }

@@ -36,20 +36,20 @@ func (a *attempt) reason(s supervise.Status) waits.Wait {
 	case failing != nil && s.Now >= s.Calm:
 		return a.forExits(s, failing)
 	case s.Now < s.Calm:
-		return waits.Wait{For: "the end of a fault", Since: timeOf(s, c.struck), Advice: "Such a fault must outlast the timeouts of clients"}
+		return waits.Wait{For: "the end of a fault", Advice: "Such a fault must outlast the timeouts of clients"}
 	case len(c.ending) > 0:
 		return waits.Wait{
-			For: "the program to end after SIGTERM", Since: timeOf(s, c.struck),
+			For:    "the program to end after SIGTERM",
 			Advice: fmt.Sprintf("The test kills it after %v. A program that exits sooner shortens this", engine.Grace),
 		}
-	case !c.takes && !s.Drained || a.World.Input == nil:
+	case !c.takes && !s.Drained && a.seen.drained.IsZero() || a.World.Input == nil:
 		return a.forStart(s)
 	case s.Deploying:
-		return waits.Wait{For: "the new process of a deploy to join its group", Since: timeOf(s, c.struck)}
+		return waits.Wait{For: "the new process of a deploy to join its group"}
 	case !s.Answered:
-		return waits.Wait{For: "responses to its requests", Since: timeOf(s, max(c.took, s.Calm)), More: a.lastErrors}
+		return waits.Wait{For: "responses to its requests", More: a.lastErrors}
 	case !s.Fed:
-		return waits.Wait{For: "the program to read all partitions and get its input", Since: timeOf(s, max(c.took, s.Advanced))}
+		return waits.Wait{For: "the program to read all partitions and get its input"}
 	case a.World.Rest.Long > 0:
 		return waits.Wait{
 			For: "the output to rest", Since: timeOf(s, max(s.Advanced, s.Calm)),
@@ -89,7 +89,7 @@ func (a *attempt) forStart(s supervise.Status) waits.Wait {
 		w.For, w.Since = "the group to assign partitions", timeOf(s, max(a.course.joined, s.Calm))
 		w.Advice = "It may wait for an earlier member. A lower session.timeout.ms shortens this"
 	default:
-		w.Advice = "Each run and each restart needs this time. More cores shorten it"
+		w.Advice = "Each run and each restart needs this time. A quicker start or more cores shorten the test"
 	}
 	return w
 }
@@ -100,9 +100,9 @@ func (a *attempt) forRecords(s supervise.Status) waits.Wait {
 	w := waits.Wait{Since: timeOf(s, s.Now-a.idle(s)), State: a.records(s)}
 	switch wrote := seen.written == len(seen.ids) || seen.written == 0 && seen.visible || !seen.commits && seen.written > 0; {
 	case a.idle(s) < waits.Long/2:
-		w.For, w.Since = "the program to process its records", timeOf(s, max(c.took, c.fed, s.Calm))
+		w.For, w.Since = "the program to process its records", time.Time{}
 		w.Advice = a.of.unlessGiven("records", "It makes progress. Fewer --records shorten each run")
-	case wrote && (len(a.Schedule.Faults) == 0 || seen.written == len(seen.ids)):
+	case wrote && (len(a.Schedule.Faults) == 0 || c.refused || a.of.commitsRarely()):
 		w.For, w.Advice = "a commit", a.commitAdvice()
 	case a.watch != nil:
 		w.For, w.More = "a write or a commit", a.watch.accountSoFar
@@ -118,11 +118,16 @@ func (a *attempt) forRecords(s supervise.Status) waits.Wait {
 
 // records says how far the program is.
 func (a *attempt) records(s supervise.Status) string {
-	text := fmt.Sprintf("Of %d records, %d are not committed", len(a.seen.ids), min(a.uncommitted(s), len(a.seen.ids)))
-	if a.seen.written > 0 || !a.seen.visible { // sums have no IDs
-		text += fmt.Sprintf(", and %d are written", a.seen.written)
+	text := fmt.Sprintf("It has committed %d of %d records", max(len(a.seen.ids)-a.uncommitted(s), 0), len(a.seen.ids))
+	if a.seen.written > 0 { // sums have no IDs
+		text += fmt.Sprintf(", and written %d", a.seen.written)
 	}
 	return text
+}
+
+// commitsRarely reports whether the first run has waited long for its first commit.
+func (t *Program) commitsRarely() bool {
+	return t.first.seen.committed.Sub(t.first.seen.first) >= waits.Long
 }
 
 func (a *attempt) commitAdvice() string {

@@ -79,7 +79,7 @@ func (a *attempt) nextRound(ctx context.Context) (_ *supervise.Round, wait bool)
 		if s.waiting.IsZero() {
 			s.waiting = time.Now()
 		}
-		a.place.Set(waits.Wait{For: "the program to read again", Since: s.waiting})
+		a.place.Set(waits.Wait{For: "the program to read again"})
 		return nil, time.Since(s.waiting) < firstPatience+3*t.startup
 	}
 	h, err := a.soFar(ctx)

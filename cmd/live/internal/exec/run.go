@@ -110,7 +110,7 @@ func (t *Program) playAs(ctx context.Context, a *attempt, w sim.World, pace sim.
 		return a, nil
 	}
 	if err := a.Play(ctx, func() error {
-		a.place.Set(waits.Wait{For: "the audit of its sinks", Since: time.Now()})
+		a.place.Set(waits.Wait{For: "the audit of its sinks"})
 		return a.collect(ctx)
 	}); err != nil {
 		return a, err

@@ -20,7 +20,10 @@ import (
 	"github.com/hopcheck/hopcheck/sim/engine"
 )
 
-const mostExits = 3 // of each replica, without progress
+const (
+	mostExits     = 3               // of each replica, without progress
+	relayRecovers = 5 * time.Second // after the program has started, and may have made its tables
+)
 
 // watch follows one of the first runs of a program, and ends it as soon as it cannot lead to a verdict.
 type watch struct {
@@ -100,7 +103,7 @@ func (w *watch) look(s supervise.Status, stop waits.Stop, stopped bool) {
 // relayFails returns an error if the relay keeps exiting, although the program has given it work.
 func (w *watch) relayFails(s supervise.Status) error {
 	p := w.course.failing()
-	if p == nil || p.proc != relay || !s.Ready() || !w.course.delivered || p.first < w.course.took {
+	if p == nil || p.proc != relay || p.last-max(p.first, w.course.took) < relayRecovers || !s.Ready() || !w.course.delivered {
 		return nil
 	}
 	log := w.logOf(p.proc, p.life)

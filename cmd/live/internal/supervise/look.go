@@ -29,6 +29,7 @@ type look struct {
 	doubted map[string]bool // keys of objects whose last write has an unknown outcome
 	last    int64           // Seq of the last event in the view
 	refused string          // the first refusal of a server, "" for none
+	exited  time.Duration   // when a process last ended by itself
 	young   time.Duration
 	advance engine.Advance
 	rest    engine.Rest
@@ -86,6 +87,8 @@ func (l *look) apply(e *model.Event) {
 		l.refused = refusal(e)
 	}
 	switch {
+	case e.Kind == model.Exit:
+		l.exited = e.At
 	case e.Op != "put" && e.Op != "putif" && e.Op != "delete":
 	case e.Kind == model.Call, e.Kind == model.Return && e.Err != "":
 		l.doubted[e.Key] = true
@@ -113,7 +116,7 @@ func (l *look) ask(ctx context.Context) error {
 		found = append(found, e)
 	}
 	for i := range found {
-		found[i].Seq, found[i].At = l.last, proc.Now()-l.began-l.young // later ones of the history count more
+		found[i].Seq = l.last // later ones of the history count more
 		l.view.Apply(&found[i])
 	}
 	return nil
@@ -166,11 +169,18 @@ func (r *run) drive(ctx context.Context) (bool, error) {
 		r.tell("faults end")
 		r.heal()
 		r.own.Record(model.Event{Kind: model.Heal})
-		healed, ends, since = true, time.Now().Add(r.Liveness), time.Time{}
-		if s := r.status(drained); r.Program != nil && r.World.Rest.Long == 0 && !drained && s.Calm > 0 {
-			ends = ends.Add(s.Calm - s.Now) // the wait for a further fault, which never struck, counts too
-		}
+		healed, ends, since = true, time.Now().Add(r.Liveness-r.waited(drained)), time.Time{}
 	}
+}
+
+// waited returns how long a program has had no fault, while the run waited for a further one that never struck. That is part of
+// its time to finish. A program that keeps exiting must show that after faults have ended.
+func (r *run) waited(drained bool) time.Duration {
+	s := r.status(drained)
+	if r.Program == nil || r.World.Rest.Long > 0 || drained || s.Calm == 0 || s.Now-r.look.exited < r.Liveness/2 {
+		return 0
+	}
+	return s.Now - s.Calm
 }
 
 // drained reports whether the world has drained, and whether all input is produced and every fault is over. It is

@@ -22,7 +22,7 @@ const Long = 10 * time.Second
 type Wait struct {
 	// For follows the words "waits for". It has no numbers, because waits with the same text are explained only once.
 	For   string
-	Since time.Time
+	Since time.Time // zero: since the run has had this For
 	// State says how far the program is, and Advice what would shorten the wait. They are sentences, and may be "".
 	State, Advice string
 	// More returns further lines, each after a line break. It may be nil.
@@ -83,7 +83,13 @@ func (r *Run) Rename(name string) { r.board.change(func() { r.name = name }) }
 
 // Set replaces the wait of the run, and reports whether it has explained it. Call it again and again.
 func (r *Run) Set(w Wait) bool {
-	r.board.change(func() { r.wait = w })
+	r.board.change(func() {
+		if w.For == r.wait.For {
+			w.Since = cmp.Or(w.Since, r.wait.Since)
+		}
+		w.Since = cmp.Or(w.Since, time.Now())
+		r.wait = w
+	})
 	return (w.Urgent || time.Since(w.Since) >= Long) && r.explain(w)
 }
 
