@@ -78,6 +78,9 @@ func consume(how string) error {
 	if how == "careless" {
 		return careless(client)
 	}
+	if how == "quits" {
+		return quitAfterError(client)
+	}
 	if how == "turns" {
 		return countTurns(client)
 	}

@@ -24,6 +24,7 @@ func TestTogether(t *testing.T) {
 		"breaks alone":  {[]bool{true, true}, false, "broken [2], 3 workers, 0 warnings"},
 		"needs luck":    {[]bool{true, false, true}, false, "broken [2], 3 workers, 0 warnings"},
 		"was disturbed": {[]bool{true, false, false}, false, "broken [], 1 workers, 1 warnings"},
+		"is confirmed":  {[]bool{true}, false, "broken [2], 3 workers, 0 warnings"},
 		"keeps going":   {[]bool{true, true}, true, "broken [2], 3 workers, 0 warnings"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -31,6 +32,7 @@ func TestTogether(t *testing.T) {
 			r := newRunner(t.Context(), Subject{}, Options{Workers: 3, KeepGoing: c.keepGoing, Tell: func(string) {}})
 			all := make(chan struct{}) // closed when the first run of each has begun
 			var begun atomic.Int32
+			r.Confirms = func(context.Context, *Run) bool { return name == "is confirmed" }
 			r.Drop = func(*Run) { open.Add(-1) }
 			r.Accept = func(context.Context, *Run) error { open.Add(-1); return nil }
 			r.Play = func(ctx context.Context, s schedule.Schedule) (*Run, error) {
