@@ -152,6 +152,9 @@ func differs(kind, field, cell, is, should string) string {
 	case sumOf:
 		what = "the sum of " + field
 	case timesOf, anyOf:
+		if field == model.Outer+"key" && strings.HasPrefix(cell, "#") { // a digest tells the reader nothing
+			field, cell = "one of its", "keys"
+		}
 		what += " with " + field + " " + cell
 	}
 	return fmt.Sprintf(": %s is %s; without faults it is %s", what, cmp.Or(is, "0"), cmp.Or(should, "0"))

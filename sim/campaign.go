@@ -129,6 +129,7 @@ func (r *hunt) tableAndDraws() error {
 	if r.plan != nil {
 		r.failedFirst()
 		r.fillTable()
+		r.errorAlone()
 	}
 	switch {
 	case !r.runner.Exact:

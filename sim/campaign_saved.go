@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/hopcheck/hopcheck/sim/schedule"
@@ -51,7 +52,10 @@ func (r *hunt) replay() error {
 	r.count(again.Result, r.Replay.Schedule)
 	r.report.Failure = f
 	for _, f := range again.Result.Unfired {
-		r.unfired = append(r.unfired, unfired(f))
+		before := f
+		if before.At.Nth--; !slices.Contains(again.Result.Unfired, before) { // of the same fault in a row, the first says all
+			r.unfired = append(r.unfired, unfired(f))
+		}
 	}
 	return nil
 }

@@ -127,7 +127,15 @@ func (r *hunt) fails(s schedule.Schedule, budget *int) bool {
 // whyStuck returns the cause of a stuck run, or "". Shrinking must keep it: with only one record, a consumer that has
 // stopped looks like one that waits for the next.
 func (r *hunt) whyStuck(res *Result) string {
-	if res == nil || !halts(r.property) || len(r.broken(res)) == 0 {
+	if !halts(r.property) {
+		return ""
+	}
+	return r.causeName(res)
+}
+
+// causeName returns the cause of what a run breaks, as far as it shows without further runs, or "".
+func (r *hunt) causeName(res *Result) string {
+	if res == nil || len(r.broken(res)) == 0 {
 		return ""
 	}
 	if told := story.Tell(res.History, r.broken(res)[0], r.calm...); told != nil && told.Cause != nil {

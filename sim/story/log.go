@@ -30,6 +30,7 @@ var (
 	// frame is a line of a stack in Python, Java, Node or Go.
 	frame     = regexp.MustCompile(`^(File ".*", line \d|at \S.*[:(]|Traceback \(|raise |throw |\.\.\. \d+ |goroutine \d|\S+\.go:\d+( \+0x\w+)?$|[\W_]*$)`)
 	exception = regexp.MustCompile(`^[\w.]+(: |$)`)
+	place     = regexp.MustCompile(`^[\w./-]{1,200}:\d+$`)
 	numbered  = regexp.MustCompile(`[\w-]*\d[\w.-]*`)
 	alarming  = regexp.MustCompile(`(?i)err|exception|fatal|panic|crash|fail|warn|refus|denied|unable|cannot|could not|timed? ?out|skip|drop|giv\w+ up`)
 	calming   = regexp.MustCompile(`\b(INFO|DEBUG|TRACE)\b`)
@@ -60,7 +61,7 @@ func (t teller) log(steps trace.Steps) (lines []Line) {
 		if rank := t.rank(e, text, steps); rank > 0 {
 			usual[pattern(text)] = true // no echoes
 			text = secret.Text(secret.Line(text))
-			all = append(all, candidate{Line{Here: "log: " + cut(text, longestLog), Log: true, Seq: e.Seq, Source: e.Source}, rank})
+			all = append(all, candidate{Line{Here: "log: " + cut(text, longestLog), Log: true, Seq: e.Seq, Source: cmp.Or(e.Source, caller(e.Note))}, rank})
 		}
 	}
 	slices.SortStableFunc(all, func(a, b candidate) int { return b.rank - a.rank })
@@ -122,6 +123,13 @@ func message(line string) string {
 	}
 	level := strings.ToUpper(field(fields, "level", "severity", "levelname", "log.level"))
 	return strings.TrimSpace(level + " " + cmp.Or(text, err, line))
+}
+
+// caller returns the line of code that a JSON log has noted, as zap and zerolog do, or "".
+func caller(line string) string {
+	var entry struct{ Caller string }
+	_ = json.Unmarshal([]byte(line), &entry) // other logs have none
+	return place.FindString(entry.Caller)
 }
 
 // field returns the first line of the first of some fields that has text. An object has its text in "message".

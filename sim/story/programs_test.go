@@ -121,13 +121,28 @@ func trying(times int) func(string) sim.Hop {
 				time.Sleep(time.Second)
 			}
 			switch cure {
-			case "exit without a commit":
+			case "exit the process without a commit":
 				j.Err = errors.New("no more tries")
 			case "write a dead letter":
 				j.park()
 			}
 		})
 	}
+}
+
+// triesUntilCancelled also loses a record at SIGTERM, which the table has before repeated errors.
+func triesUntilCancelled(cure string) sim.Hop {
+	return posting(func(j job) {
+		for range 3 {
+			if !j.Failed(func() { j.post() }) {
+				return
+			}
+			time.Sleep(time.Second)
+		}
+		if j.Ctx = context.WithoutCancel(j.Ctx); cure != uncured {
+			j.Err = errors.New("no more tries")
+		}
+	})
 }
 
 func marksAndWeighs(cure string) sim.Hop {

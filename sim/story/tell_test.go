@@ -44,6 +44,7 @@ func TestLog(t *testing.T) {
 		`{"time":"2026-01-02","level":"error","msg":"not sent","err":"x","token":"t"}`: "ERROR not sent: x",
 		`{"level":50,"err":{"message":"refused","stack":"at a"},"msg":"not sent"}`:     "not sent: refused",
 		"2026-01-02T03:04:05.678Z ERROR 7 --- [shop] [ntainer#0] o.s.k.Listener : no":  "ERROR no",
+		`{"caller":"shop/bill.go:7","msg":"failed:"}`:                                  "failed:shop/bill.go:7",
 		"at com.shop.Billing.fail(Billing.java:12)":                                    "",
 		"error at postgres://app:hunter22@db/shop with password=hunter22":              "error at postgres://app:***@db/shop with password=***",
 		"error \x1b]0;title\a <b>":                                                     `error \x1b]0;title\a <b>`,
@@ -51,7 +52,7 @@ func TestLog(t *testing.T) {
 		got := ""
 		for _, line := range Tell(history(t, refused, prints(printed), prints(printed), commits), lost, calm).Lines {
 			if line.Log {
-				got += strings.TrimPrefix(line.Here, "log: ")
+				got += strings.TrimPrefix(line.Here, "log: ") + line.Source
 			}
 		}
 		if got != want {

@@ -258,8 +258,9 @@ func (p *Plan) Next(pending []*Trial, n int) []*Trial {
 			pending = append(pending, t)
 		}
 	}
-	// Most pending ones still wait for a core, so the first round goes before them.
-	slices.SortStableFunc(pending, func(a, b *Trial) int { return min(a.rank[0], 0) - min(b.rank[0], 0) })
+	// Most pending ones still wait for a core, so early rounds go before error paths. They find more mistakes, and their
+	// runs lead to further trials, for which the end of the campaign would wait.
+	slices.SortStableFunc(pending, func(a, b *Trial) int { return min(a.rank[0], errorPath) - min(b.rank[0], errorPath) })
 	return pending
 }
 

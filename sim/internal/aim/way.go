@@ -48,8 +48,22 @@ func (t *Trial) on(w Way) bool {
 
 // NextOn is [Plan.Next] for the trials that are on one of some ways.
 func (p *Plan) NextOn(ways []Way, pending []*Trial, n int) []*Trial {
-	some := Plan{queue: slices.DeleteFunc(slices.Clone(p.queue), func(t *Trial) bool { return !slices.ContainsFunc(ways, t.on) })}
-	return some.Next(pending, n)
+	return p.only(func(t *Trial) bool { return slices.ContainsFunc(ways, t.on) }).Next(pending, n)
+}
+
+// NextRefusal is [Plan.Next] for one trial in which a server refuses a request, and no process shuts down.
+func (p *Plan) NextRefusal() []*Trial {
+	fails := func(g goal) bool { return g.recipe.column == refused }
+	return p.only(func(t *Trial) bool { return slices.ContainsFunc(t.goals, fails) && !ShutsDown(t.Schedule) }).Next(nil, 1)
+}
+
+func (p *Plan) only(such func(*Trial) bool) *Plan {
+	return &Plan{queue: slices.DeleteFunc(slices.Clone(p.queue), func(t *Trial) bool { return !such(t) })}
+}
+
+// ShutsDown reports whether a schedule sends SIGTERM to a process.
+func ShutsDown(s schedule.Schedule) bool {
+	return slices.ContainsFunc(s.Faults, func(f schedule.Fault) bool { return f.Verb == "stop" || f.Verb == "deploy" })
 }
 
 // byLikelihood has the kinds of fault, those first that production has most often. "final" is an error that a retry

@@ -47,13 +47,13 @@ var All = []Cause{
 	{NoWait, "Wait for the response to each write, and check its error, before you commit the offset or answer the request.", noWait},
 	{CommitsFirst, "Commit an offset only after each write of its record has got a response without an error. " +
 		"Turn off automatic commits that do not wait for that.", commitsFirst},
-	{GivesUp, "After the last try, exit without a commit, or write a dead letter and commit only if that has worked.", givesUp},
-	{GoesOn, "After an error, do not go on to the next record: try again until it works, exit without a commit, " +
+	{GivesUp, "After the last try, exit the process without a commit, or write a dead letter and commit only if that has worked.", givesUp},
+	{GoesOn, "After an error, do not go on to the next record: try again until it works, exit the process without a commit, " +
 		"or write a dead letter and commit only if that has worked.", goesOn},
 	{MarkerFirst, "Write the marker in the same transaction as the work. If the work may happen twice, it is enough to write it after the work.", markerFirst},
 	{DualWrite, "Make the second write also for a record that is known, or put it into an outbox in the same transaction as the first.", dualWrite},
-	{NotIdempotent, "Let a repeated record change nothing: store its ID in the same transaction and skip a known ID, " +
-		"or send the ID as the idempotency key. From topic to topic, use a Kafka transaction.", notIdempotent},
+	{NotIdempotent, "Let a repeated record change nothing: store its ID in the same transaction and skip a known ID " +
+		"(PostgreSQL: ON CONFLICT DO NOTHING), or send the ID as the idempotency key. From topic to topic, use a Kafka transaction.", notIdempotent},
 	{StaleWrite, "Store the offset or a version in the row, and let the write succeed only if it is newer.", staleWrite},
 	{Poison, "Tell errors of the record from errors of a server. Write such a record to a dead-letter topic, and then commit it.", poison},
 	{Stops, "Exit the process when its consumer stops, so that it is started again.", stops},

@@ -106,6 +106,9 @@ func (l *loss) closesAfterError() *trace.Step {
 	if failed == nil || exit == nil || l.ends(model.Stop) != nil || l.done.OfHTTPRequest() {
 		return nil
 	}
+	if usual := l.Usual.Done(); usual != nil && usual.Source == l.done.Source && usual.Source != "" && usual.Source != model.Background {
+		return nil // the program's usual line commits
+	}
 	between := l.Run.Steps.Where(failed.With).After(failed).Before(exit)
 	if len(between.In(trace.Write)) > 0 || slices.ContainsFunc(between.After(l.done), (*trace.Step).Works) || l.done.Result() != "" {
 		return nil

@@ -1,6 +1,7 @@
 package cause
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -28,7 +29,7 @@ func givesUp(c *trace.Case) *Finding {
 	// A try may begin with a new delivery. If the last error is another one, the program has given up because of that error.
 	last := failed.Last()
 	tries := l.Steps.Where(l.done.With).Before(l.done).Where(func(s *trace.Step) bool {
-		return s.Failed() && s.Repeats(last) && s.Refusal() == last.Refusal()
+		return s.Failed() && s.Repeats(last) && s.Refusal() == last.Refusal() && !apart(s, last) && !l.reassigned(s, last)
 	})
 	// An HTTP client repeats a request by itself if a connection from its pool breaks.
 	redialed := len(tries) == 2 && last.Op == model.HTTP && (tries[0].Response == nil || tries[0].Response.Outcome == model.Unknown) &&
@@ -40,17 +41,32 @@ func givesUp(c *trace.Case) *Finding {
 		last.Name(), len(tries), (last.At - tries[0].At).Round(time.Millisecond), l.isDone())
 }
 
+// apart reports whether two steps are known to come from different lines. The second one is then the handler of the
+// first one's error, and no turn of a loop.
+func apart(a, b *trace.Step) bool { return a.Source != "" && b.Source != "" && a.Source != b.Source }
+
+// reassigned reports whether a rebalance has delivered the record again between two steps. The program has not asked for that.
+func (l *loss) reassigned(first, second *trace.Step) bool {
+	again := l.Steps.In(trace.Delivery).Where(second.With).After(first).Before(second).Last()
+	return again != nil && l.Run.LastEvent(func(e *model.Event) bool {
+		return e.Op == "SyncGroup" && e.Incarnation() == second.Incarnation() && first.Seq < e.Seq && e.Seq < again.Seq
+	}) != nil
+}
+
 func goesOn(c *trace.Case) *Finding {
 	l, failed := ignored(c)
 	if len(failed) == 0 {
 		return nil
 	}
 	first := failed.Like(failed[0]).Last()
-	if last := l.instead(failed); last != nil {
-		return found(trace.Steps{last, first, l.done}, "%s fails, and so does %s in its place. Still %s.", first.Name(), last.Name(), l.isDone())
-	}
 	f := found(trace.Steps{first, l.done}, "%s fails, and still %s.", first.Name(), l.isDone())
-	if first.Op == "Produce" && (l.waiter() == "" || l.Run.History.RealTime()) { // even a flush may not tell the program of the error
+	if last := l.instead(failed); last != nil {
+		f = found(trace.Steps{last, first, l.done}, "%s fails, and so does %s in its place. Still %s.", first.Name(), last.Name(), l.isDone())
+	}
+	if l.done.Commits() && l.done.Part.Topic == l.Topic && l.done.Part.Offset > l.Offset+1 {
+		f.Why += fmt.Sprintf(" The commit of offset %d also covers this record, at offset %d.", l.done.Part.Offset, l.Offset)
+	}
+	if f.Steps[0].Op == "Produce" && (l.waiter() == "" || l.Run.History.RealTime()) { // even a flush may not tell the program of the error
 		f.Or = NoWait
 	}
 	return f

@@ -1,6 +1,7 @@
 package cause
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -24,11 +25,11 @@ func markerFirst(c *trace.Case) *Finding {
 	if left == nil || left.Server() != l.write.Server() && l.storesData() {
 		return nil
 	}
-	marker := left.Name()
+	marker, work := left.Name(), cmp.Or(c.Missing().Where(c.Names).First(), l.write)
 	if slices.ContainsFunc(left.Changes, func(c *trace.Change) bool { return c.Place == finds.Key }) { // a batch is named after its first key
 		marker = "The key " + finds.Key
 	}
-	return found(trace.Steps{left, finds, l.write}, "%s is stored before %s. The next attempt finds it, and skips the work.", marker, l.write.Name())
+	return found(trace.Steps{left, finds, work}, "%s is stored before %s. The next attempt finds it, and skips the work.", marker, work.Name())
 }
 
 func dualWrite(c *trace.Case) *Finding {
