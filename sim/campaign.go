@@ -29,6 +29,8 @@ type Campaign struct {
 	Schedules int
 	// Progress, if set, is called after every run with the report so far. If it returns false, the campaign ends.
 	Progress func(*Report) bool
+	// Asked, if set, gets each question of a hop as soon as a run has raised it. The conclusion has them all.
+	Asked func(Question)
 	// KeepGoing fills the table even after a failure. The report has all Problems. Its Failure is that of a saved
 	// schedule, or else the likeliest one of the first problem.
 	KeepGoing bool
@@ -181,7 +183,7 @@ func (c Campaign) begin(t *testing.T) *hunt { return c.beginOn(simulator(t, c.Wo
 
 func (c Campaign) beginOn(runner Runner) *hunt {
 	return &hunt{
-		Campaign: c, runner: runner, w: c.World.WithDefaults(), began: time.Now(),
+		Campaign: c, runner: runner, w: c.World.WithDefaults(), began: time.Now(), asked: make(map[string]bool),
 		report: &Report{
 			World: c.World.Name, Mutant: c.Mutant, Seed: c.Seed,
 			Kills: make(map[string]int), Seen: make(map[string]int),
@@ -203,7 +205,8 @@ type hunt struct {
 	settings cover.Settings
 	// keptBefore is the value of the variable kept when the batches began.
 	keptBefore uint64
-	unfired    []string // warnings about the faults of a replay
+	asked      map[string]bool // the questions that Asked has got
+	unfired    []string        // warnings about the faults of a replay
 
 	err          error
 	property     string

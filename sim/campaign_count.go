@@ -59,6 +59,14 @@ func (r *hunt) measure(h *model.History, s schedule.Schedule) {
 
 // tell reports progress, and ends the campaign if that is wanted.
 func (r *hunt) tell() {
+	if r.Asked != nil && r.tally != nil {
+		for _, q := range r.tally.questions() {
+			if !r.asked[q.Asks] && !q.Blocks { // otherwise the campaign ends now
+				r.asked[q.Asks] = true
+				r.Asked(q)
+			}
+		}
+	}
 	late := r.For > 0 && time.Since(r.began) > r.For && r.report.Schedules > scouts // at least one run has a fault
 	if r.Progress != nil && !r.Progress(r.report) || late {
 		r.report.Stopped = true

@@ -88,6 +88,13 @@ func (c Campaign) runOnCores(t *testing.T) (*Report, error) {
 			t.Logf("hopcheck: not all cores are used: %v", err)
 		}
 	}
+	asked := make(map[string]bool) // each batch has its own questions
+	c.Asked = func(q Question) {
+		if !asked[q.Asks] {
+			asked[q.Asks] = true
+			fmt.Fprintf(os.Stderr, "hopcheck: %s: a question is open, and the test goes on: %s\n", t.Name(), q.Asks)
+		}
+	}
 	began, next := time.Now(), 10*time.Second
 	c.Progress = func(r *Report) bool {
 		if took := time.Since(began); took > next {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -101,11 +102,14 @@ func reportOf(kind string, out *campaign.Outcome, as paste, path ...string) repo
 		Runs: out.Runs, WallS: milli(out.Took.Seconds()), Table: out.Table, Saved: out.Saved, Errors: end.Errors, Interrupted: out.Interrupted,
 	}
 	l.ask(end.Questions, as)
-	if l.Table != nil {
+	if l.Table != nil || l.Interrupted != nil {
 		l.TablePage = filepath.Join(path...)
 	}
 	if end.Status == sim.NotTested && out.Schedules > 0 {
 		l.Why = fmt.Sprintf("not tested in %s: %s", screen.Plural(l.Runs, "run"), end.Reason)
+	}
+	if l.Interrupted != nil && out.Schedules == 0 && out.Failure == nil {
+		l.Why = notTested + ": " + end.Reason
 	}
 	if out.Failure != nil {
 		l.fail(out, as)
@@ -170,8 +174,9 @@ func (p *program) report(title string, whole any, l reportLine, verdict func(scr
 		sim.Annotate(p.err, title, l.asked) // GitHub reads both streams, and standard output may be JSON
 	}
 	err := p.say(whole, l.Table.Text(screen.Width())+text(screen.Colours(p.out), l.replay))
-	if err == nil && l.TablePage != "" {
-		err = exit.Failed(schedule.WriteFile(l.TablePage, func(w io.Writer) error { return l.Table.WriteHTML(w, title, published) }))
+	if l.TablePage != "" { // also if Ctrl-C has ended the reader of the output
+		write := func(w io.Writer) error { return l.Table.WriteHTML(w, title, published) }
+		err = cmp.Or(err, exit.Failed(cmp.Or(os.MkdirAll(filepath.Dir(l.TablePage), 0o777), schedule.WriteFile(l.TablePage, write))))
 	}
 	return errors.Join(err, exit.With(map[string]int{broken: exit.Broken, notTested: exit.Undecided}[l.Verdict], nil))
 }

@@ -101,7 +101,7 @@ func (p *program) execCommand() *cobra.Command {
 			t.Given = c.Flags().Changed
 			stop, err := databases.open(c.Context(), &t, o)
 			if err != nil {
-				return err
+				return p.endExec(c.Context(), &t, nil, err, nil)
 			}
 			defer stop()
 			return p.exec(c.Context(), &t, o, repeated(c))
@@ -142,8 +142,8 @@ func (p *program) execCommand() *cobra.Command {
 	startFlags(fl, &t.Start)
 	isolationFlags(fl, &t.Start)
 	withSecrets(c)
-	withConfig(c, &o)
-	p.withJUnit(c, &t)
+	withTimeout(c)
+	p.withResults(c, &t, &o)
 	return c
 }
 
@@ -165,7 +165,7 @@ func shell(words ...string) string {
 func repeated(c *cobra.Command) []string {
 	words := []string{os.Args[0], c.Name()}
 	c.Flags().Visit(func(f *pflag.Flag) {
-		if !options.Has(f, options.FromFile) && !slices.Contains(append([]string{"schedule", "world", "mutant"}, ofCampaign...), f.Name) {
+		if !options.Has(f, options.FromFile) && !slices.Contains(append([]string{"schedule", "world", "mutant", "timeout"}, ofCampaign...), f.Name) {
 			words = append(words, flagWords(f)...)
 		}
 	})
@@ -192,7 +192,7 @@ func (p *program) exec(ctx context.Context, t *exec.Program, o campaign.Options,
 		return err
 	}
 	tell, clear, warn := p.execProgress(t)
-	o.Tell = tell
+	o.Tell, o.Asked = tell, askEarly(flagsFor, warn)
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	end, err := t.Open(warn, stop)
@@ -208,7 +208,7 @@ func (p *program) exec(ctx context.Context, t *exec.Program, o campaign.Options,
 		return t.Refused()
 	case err == nil:
 	case errors.As(err, new(exit.Error)) || ctx.Err() != nil:
-		return err
+		return p.endExec(ctx, t, nil, err, again)
 	case setting != nil && setting.Wrong:
 		return exit.Wrong("%s", sim.WithFlags(err))
 	case errors.Is(err, sim.ErrNotTested):
@@ -226,13 +226,13 @@ func (p *program) exec(ctx context.Context, t *exec.Program, o campaign.Options,
 			t.Hop.Records, seen, props.HoldingLines(t.Found.Holdings))
 	}
 	out, err := t.Test(ctx, o)
-	if err = cmp.Or(t.Refused(), err); err == nil {
+	if clear(); t.Refused() != nil {
+		return t.Refused()
+	}
+	if err == nil {
 		err = saveShard(t, o, out)
 	}
-	if clear(); err != nil {
-		return err
-	}
-	return p.reportExec(t, out, again)
+	return p.endExec(ctx, t, out, err, again)
 }
 
 // execSchedule loads the file of --schedule, if there is one.

@@ -37,6 +37,9 @@ func (p *program) runCommand() *cobra.Command {
 			"beside it or, without, the local stack.",
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
+			for _, name := range append([]string{f.test}, f.worlds...) {
+				forgetPage(runPage(f.out, name), name)
+			}
 			if (len(args) == 1) != (f.test != "") {
 				return exit.Wrong("a package and its test belong together: live run ./billing --run TestBilling")
 			}
@@ -76,6 +79,7 @@ func (p *program) runCommand() *cobra.Command {
 	fl.Float64Var(&f.rate, "rate", 0, "events a second (default: all within 20 s, with "+
 		"--schedule as in simulation)")
 	f.addBounds(c)
+	withTimeout(c)
 	_ = c.RegisterFlagCompletionFunc("world", cobra.FixedCompletions(worlds.List(), cobra.ShellCompDirectiveNoFileComp))
 	return c
 }
@@ -139,6 +143,9 @@ func (p *program) run(ctx context.Context, f runFlags) error {
 			return err
 		case worst == nil || end.Status == exit.Broken:
 			worst = err
+		}
+		if ctx.Err() != nil {
+			return cmp.Or(worst, campaign.ErrInterrupted)
 		}
 	}
 	return worst
@@ -204,6 +211,9 @@ func (p *program) play(ctx context.Context, o supervise.Options) (*campaign.Run,
 	defer clear()
 	o.Tell = func(doing string) { tell(o.Choice.String() + " " + o.ID + ": " + doing) }
 	r, err := campaign.Play(ctx, o)
+	if err != nil && ctx.Err() != nil && r.Doing != "" {
+		err = fmt.Errorf("%w (%s)", err, r.Doing)
+	}
 	if err != nil && r.Begun() {
 		err = fmt.Errorf("%w; `live audit --run %s` judges what there is, `live clean --run %s` "+
 			"removes it", err, o.ID, o.ID)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/exec"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/junit"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
@@ -25,19 +26,37 @@ type reported struct {
 	line        any
 }
 
-// withJUnit makes exec write its result as JUnit XML. It also writes an error there, so that CI does not show the result
-// of an earlier run.
-func (p *program) withJUnit(c *cobra.Command, t *exec.Program) {
-	run, flag := c.RunE, c.Flags().String("junit", "", "file for the result as JUnit XML (default: junit.xml in the folder of --out)")
-	c.RunE = func(c *cobra.Command, args []string) error {
-		began := time.Now()
-		err := run(c, args)
+// withResults makes exec read its file of options, and write its result as JUnit XML. It replaces the results of an earlier
+// test before it begins, and after each error, so that CI never shows them.
+func (p *program) withResults(c *cobra.Command, t *exec.Program, o *campaign.Options) {
+	flag := c.Flags().String("junit", "", "file for the result as JUnit XML (default: junit.xml in the folder of --out)")
+	began := time.Now()
+	save := func(err error) error {
+		p.misused = nil
 		if _, missing := os.Stat(t.Out); missing != nil && *flag == "" {
-			return err // wrong flags leave no folder behind
+			return nil // wrong flags leave no folder behind
+		} else if missing == nil && p.reported.line == nil {
+			forgetPage(filepath.Join(t.Out, "table.html"), "live exec")
+			_ = saveShard(t, *o, nil) // a test that begins reports that error
 		}
 		suite, path := suiteOf(statedClaims(t.Hop), p.reported, err), cmp.Or(*flag, filepath.Join(t.Out, "junit.xml"))
 		suite.Seconds = milli(time.Since(began).Seconds())
-		unwritten := cmp.Or(os.MkdirAll(filepath.Dir(path), 0o777), schedule.WriteFile(path, suite.Write))
+		return cmp.Or(os.MkdirAll(filepath.Dir(path), 0o777), schedule.WriteFile(path, suite.Write))
+	}
+	p.misused = func(args []string) {
+		findResults(c, args)
+		_ = save(errors.New("the command line has a mistake: see the log"))
+	}
+	test := c.RunE
+	c.RunE = func(c *cobra.Command, args []string) error {
+		_ = save(errors.New("the test ended without a verdict: see its log")) // an error comes again at the end
+		return test(c, args)
+	}
+	withConfig(c, o)
+	run := c.RunE
+	c.RunE = func(c *cobra.Command, args []string) error {
+		err := run(c, args)
+		unwritten := save(err)
 		if err != nil && unwritten != nil {
 			fmt.Fprintln(p.err, "live:", unwritten)
 		}

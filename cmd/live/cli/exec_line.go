@@ -46,6 +46,9 @@ func execLineOf(t *exec.Program, out *campaign.Outcome) execLine {
 }
 
 func execTitle(t *exec.Program) string {
+	if t.Found.Topic == "" {
+		return "live exec"
+	}
 	if d := t.Found.Delivery; d.Rest > 0 {
 		return "live exec: " + cmp.Or(d.Request, d.Topic)
 	}

@@ -37,9 +37,11 @@ type streams struct{ out, err io.Writer }
 
 // run runs the command in args and returns its exit status.
 func run(ctx context.Context, args []string, to streams) int {
-	root := newRoot(to)
+	p := &program{streams: to}
+	root := p.root()
 	defer keepConfig(root)()
-	if command, _, _ := root.Find(args); command != root && command.Name() != "exec" { // exec passes arguments on
+	command, rest, _ := root.Find(args)
+	if command != root && command.Name() != "exec" { // exec passes arguments on
 		for i := range args {
 			if args[i] == "-run" { // like go test
 				args[i] = "--run"
@@ -48,7 +50,11 @@ func run(ctx context.Context, args []string, to streams) int {
 	}
 	root.SetOut(to.out)
 	root.SetErr(to.err)
-	return exit.Run(ctx, root, args)
+	status := exit.Run(ctx, root, args)
+	if status == exit.Misused && command.Name() == "exec" && p.misused != nil {
+		p.misused(rest)
+	}
+	return status
 }
 
 // program is what all commands share.
@@ -58,10 +64,11 @@ type program struct {
 	dir  string
 
 	reported reported
+	// misused replaces the results of an earlier `live exec`. It is nil once that is done.
+	misused func(args []string)
 }
 
-func newRoot(to streams) *cobra.Command {
-	p := &program{streams: to}
+func (p *program) root() *cobra.Command {
 	root := &cobra.Command{
 		Use:     "live",
 		Example: "exec -- python billing.py\naudit --from orders --to invoices --id json:order_id\nrun ./billing --run TestBill",

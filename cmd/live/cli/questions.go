@@ -37,3 +37,11 @@ func (l reportLine) adviceLines() string {
 	}
 	return strings.ReplaceAll("\n"+l.Advice, "\n", "\n  ")
 }
+
+// askEarly returns a function that shows a question while the test goes on. The user may not want to wait for the end.
+func askEarly(as paste, warn func(text string)) func(sim.Question) {
+	return func(q sim.Question) {
+		warn("a question is open, so the verdict will be unknown unless a run fails. You can press Ctrl-C and answer it now." +
+			sim.QuestionLines([]sim.Question{q}, as))
+	}
+}

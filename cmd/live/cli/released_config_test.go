@@ -69,7 +69,7 @@ func meansItsArgs(t *testing.T, path string) map[string]string {
 
 func execWith(t *testing.T, args []string) *cobra.Command {
 	t.Setenv(target.ConfigName, "")
-	c, _, err := newRoot(streams{}).Find([]string{"exec"})
+	c, _, err := new(program).root().Find([]string{"exec"})
 	if err == nil {
 		err = c.ParseFlags(args)
 	}

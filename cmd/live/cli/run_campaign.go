@@ -39,6 +39,7 @@ func (p *program) testPackage(ctx context.Context, f runFlags, pkg string) error
 	}
 	var clear func()
 	clear, f.Tell = p.gaugeWith(p.progressLog())
+	f.Asked = askEarly(nil, func(text string) { clear(); fmt.Fprintln(p.err, "live:", text) })
 	var last *campaign.Run
 	g := gotest.Program{
 		Package: pkg, Name: f.test, Target: at, Out: f.out, Safety: f.safety, Liveness: f.liveness,
@@ -53,7 +54,9 @@ func (p *program) testPackage(ctx context.Context, f runFlags, pkg string) error
 		},
 	}
 	out, err := g.Test(ctx, f.Options)
-	if clear(); err != nil {
+	if clear(); out == nil && ctx.Err() != nil {
+		out = campaign.Interrupted(ctx)
+	} else if err != nil {
 		return err
 	}
 	return p.reportRuns(f, f.test, out, shell(pkg)+" ")
@@ -85,6 +88,9 @@ func (p *program) testWorld(ctx context.Context, f runFlags, first supervise.Opt
 	if err != nil {
 		return err
 	}
+	if out.Interrupted != nil && len(out.Interrupted.Open) > 0 {
+		out.Warn("`live audit --run ID` judges what the open run has left, and `live clean --run ID` removes it")
+	}
 	var input string // --schedule has other defaults
 	if f.events == "" && first.Events > 0 {
 		input = fmt.Sprintf("--events=%d ", first.Events)
@@ -103,7 +109,7 @@ type campaignLine struct {
 
 // reportRuns ends a campaign of `live run`. A replay needs the arguments in more.
 func (p *program) reportRuns(f runFlags, name string, out *campaign.Outcome, more string) error {
-	l := reportOf("campaign", out, nil, f.out, out.World+".html")
+	l := reportOf("campaign", out, nil, runPage(f.out, name))
 	if out.Failure != nil {
 		l.replay = replayer{before: strings.TrimSpace(f.again + more)}
 		l.Again = l.replay.of(l.schedule)

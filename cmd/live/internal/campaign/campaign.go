@@ -30,6 +30,8 @@ type Options struct {
 	Replay *schedule.Schedule
 	// Saved run before a campaign.
 	Saved []sim.Saved
+	// Asked is as in [sim.Campaign].
+	Asked func(sim.Question)
 	// Tell is called with what is being done. It must be set.
 	Tell func(doing string)
 }
@@ -84,10 +86,11 @@ func (o *Outcome) Warn(warnings ...string) {
 
 // Test runs a campaign.
 func (s Subject) Test(ctx context.Context, o Options) (*Outcome, error) {
+	open := follow(ctx, &s)
 	r := newRunner(ctx, s, o)
 	defer r.pool.close()
 	report, err := r.campaign().RunOn(sim.Runner{
-		Play: r.playAll, AtOnce: r.atOnce(), Inputs: s.Inputs, Draw: s.Draw, ShrinkFor: s.ShrinkFor, Reference: s.Reference,
+		Play: open.playAll(r), AtOnce: r.atOnce(), Inputs: s.Inputs, Draw: s.Draw, ShrinkFor: s.ShrinkFor, Reference: s.Reference,
 		Locate: r.locate,
 	})
 	if err != nil {
@@ -96,7 +99,7 @@ func (s Subject) Test(ctx context.Context, o Options) (*Outcome, error) {
 		}
 		return nil, err
 	}
-	out := &Outcome{Report: report, Runs: report.Schedules - 1, Took: time.Since(r.began)}
+	out := &Outcome{Report: report, Runs: max(report.Schedules-1, 0), Took: time.Since(r.began)}
 	if o.Replay != nil || out.Failure != nil && out.Failure.File != "" {
 		out.Runs = max(out.Runs, 1)
 	}
@@ -120,6 +123,7 @@ func (r *runner) campaign() sim.Campaign {
 	w.Evidence = nil // no report shows it
 	c := sim.Campaign{
 		World: w, Mutant: r.Mutant, Seed: r.Seed, Schedules: r.Schedules, KeepGoing: r.KeepGoing, Shard: r.Shard, Saved: r.Saved,
+		Asked: r.Asked,
 		Progress: func(so *sim.Report) bool {
 			r.soFar = so
 			return so.Schedules == 1 || !r.late() // at least one run has a fault

@@ -24,6 +24,8 @@ type Run struct {
 	supervise.Options
 	supervise.Verdict
 	Took time.Duration
+	// Doing is the last thing that it has told.
+	Doing string
 	// Late says that it lacked something when it had drained, and got it in a longer wait.
 	Late bool
 	// Keeper gets the data of the audit. It may be nil.
@@ -44,7 +46,16 @@ func Play(ctx context.Context, o supervise.Options) (*Run, error) {
 // Play plays the run, and calls ended between it and its audit.
 func (r *Run) Play(ctx context.Context, ended func() error) error {
 	began := time.Now()
-	err := supervise.Run(ctx, r.Options)
+	o := r.Options
+	o.Tell = func(doing string) {
+		if ctx.Err() == nil {
+			r.Doing = doing
+		}
+		if r.Tell != nil {
+			r.Tell(doing)
+		}
+	}
+	err := supervise.Run(ctx, o)
 	if err == nil {
 		err = ended()
 	}

@@ -1,6 +1,7 @@
 package worlds
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
@@ -36,6 +37,9 @@ func (n Names) Plain(s string) string { return strings.ReplaceAll(s, n.Topics(),
 func (n Names) PlainEvent(e *model.Event) {
 	for _, s := range []*string{&e.Group, &e.TxnID, &e.Key, &e.Err, &e.Note} {
 		*s = n.Plain(*s)
+	}
+	if e.Setting != "" { // a subscription has it in a regular expression
+		e.Setting = strings.ReplaceAll(e.Setting, regexp.QuoteMeta(n.Topics()), "")
 	}
 	e.Parts = slices.Clone(e.Parts) // a call and its return share them
 	for i := range e.Parts {

@@ -1,0 +1,83 @@
+package campaign
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+
+	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/halt"
+)
+
+// Interrupted returns the outcome of a test whose context has ended before its campaign began.
+func Interrupted(ctx context.Context) *Outcome {
+	cut, end := halt.Of(ctx), new(sim.Conclusion)
+	end.Status, end.Reason = sim.Facts{Interrupted: true, InterruptedBy: cut.By}.Decide()
+	return &Outcome{Report: &sim.Report{Conclusion: end, Interrupted: cut}}
+}
+
+// unsettled knows the runs that do not count yet, for the report of an interrupted test.
+type unsettled struct {
+	test context.Context
+
+	mu     sync.Mutex
+	open   []string
+	failed map[string]string // by the text of the schedule
+}
+
+// follow makes the runs of s known to the result.
+func follow(test context.Context, s *Subject) *unsettled {
+	u, play, playIn := &unsettled{test: test, failed: make(map[string]string)}, s.Play, s.PlayIn
+	s.Play = func(ctx context.Context, s schedule.Schedule) (*Run, error) { return u.ended(play(ctx, s)) }
+	if playIn != nil {
+		s.PlayIn = func(ctx context.Context, s schedule.Schedule, w *Worker) (*Run, error) {
+			return u.ended(playIn(ctx, s, w))
+		}
+	}
+	return u
+}
+
+// ended takes the end of a run. One that ends after the test gets an error: Ctrl-C may have killed what reads its sinks.
+func (u *unsettled) ended(r *Run, err error) (*Run, error) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	switch {
+	case r == nil:
+	case u.test.Err() != nil:
+		if r.Doing != "" {
+			u.open = append(u.open, fmt.Sprintf("run %s: %s", r.ID, r.Doing))
+		}
+		return r, ErrInterrupted
+	case err == nil && len(r.Broken) > 0:
+		u.failed[r.Schedule.String()] = fmt.Sprintf("%s. The test %s, and had not finished repeating that run", r.Broken[0].Witness, Describe(r.Schedule))
+	}
+	return r, err
+}
+
+// playAll is that of r, but its error is a [sim.Interruption] when the test has ended.
+func (u *unsettled) playAll(r *runner) func([]schedule.Schedule) ([]*sim.Result, error) {
+	return func(batch []schedule.Schedule) (results []*sim.Result, err error) {
+		if err = u.test.Err(); err == nil {
+			results, err = r.playAll(batch)
+		}
+		cut := halt.Of(u.test)
+		if cut != nil {
+			r.pool.close()
+		}
+		u.mu.Lock()
+		defer u.mu.Unlock()
+		if cut != nil {
+			cut.Open, cut.Unconfirmed = u.open, slices.Sorted(maps.Values(u.failed))
+			return nil, cut
+		}
+		for i, res := range results {
+			if res != nil {
+				delete(u.failed, batch[i].String())
+			}
+		}
+		return results, err
+	}
+}
