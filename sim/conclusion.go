@@ -7,6 +7,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/internal/trouble"
 	"github.com/hopcheck/hopcheck/sim/internal/verdict"
 	"github.com/hopcheck/hopcheck/sim/shard"
 )
@@ -41,6 +42,8 @@ type Conclusion struct {
 	// Questions leave a claim of a hop unknown. In a strict test, the status is then [NotTested]. Otherwise each has a
 	// warning.
 	Questions []Question `json:"questions,omitempty"`
+	// Errors are those that a hop meets in runs without faults: the most frequent ones of its servers, and of its log.
+	Errors []string `json:"errors,omitempty"`
 	// Warnings say what was not tested, whatever the status.
 	Warnings []string `json:"warnings,omitempty"`
 }
@@ -54,8 +57,11 @@ func (c Campaign) conclude(r *Report) *Conclusion {
 			}
 		}
 	}
-	facts, end := c.facts(r), &Conclusion{Warnings: r.savedWarnings()}
+	facts, end := c.facts(r), &Conclusion{Warnings: append(r.savedWarnings(), r.interruptWarnings()...)}
 	end.Status, end.Reason = facts.Decide()
+	if c.tally != nil {
+		end.Errors = trouble.Errors(c.tally.calm...)
+	}
 	switch {
 	case c.tally == nil:
 	case r.Failure != nil:
@@ -65,7 +71,7 @@ func (c Campaign) conclude(r *Report) *Conclusion {
 	default:
 		end.Holdings, end.Answers = c.tally.Holdings(), c.tally.Answers()
 	}
-	if c.tally != nil && r.Failure == nil {
+	if c.tally != nil && (r.Failure == nil || r.Interrupted != nil) {
 		if end.Questions = c.tally.questions(); end.Status == Held {
 			end.Warnings = append(end.Warnings, questionWarnings(end.Questions)...)
 		}
@@ -82,6 +88,9 @@ func (c Campaign) conclude(r *Report) *Conclusion {
 // facts returns what a report shows. A replay is one run, so it need not show all that a campaign must.
 func (c Campaign) facts(r *Report) Facts {
 	f := Facts{Broken: r.Failure != nil, Schedules: r.Schedules, Shard: c.Shard.Of() > 1}
+	if r.Interrupted != nil {
+		f.Interrupted, f.InterruptedBy = true, r.Interrupted.By
+	}
 	f.Idle = r.InHand != nil && r.InHand.Faults == 0 && c.Schedules != 1
 	if c.tally != nil {
 		f.Untestable, f.Unjudged = c.tally.blocked(), c.tally.unjudged()

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -72,6 +73,10 @@ type reportLine struct {
 	Table     *cover.Table `json:"table,omitempty"`
 	TablePage string       `json:"table_page,omitempty"`
 	Warnings  []string     `json:"warnings,omitempty"`
+	// Errors are those that the program meets in runs without faults.
+	Errors []string `json:"errors,omitempty"`
+	// Interrupted is set if a signal or a time limit has ended the test.
+	Interrupted *sim.Interruption `json:"interrupted,omitempty"`
 
 	Saved   []sim.SavedResult `json:"saved,omitempty"`
 	Answers []sim.Answer      `json:"answers,omitempty"`
@@ -94,14 +99,17 @@ func reportOf(kind string, out *campaign.Outcome, as paste, path ...string) repo
 	end := out.Conclusion
 	l := reportLine{
 		Kind: kind, Verdict: string(end.Status), Why: end.Reason, Warnings: end.Warnings, Answers: end.Answers,
-		Runs: out.Runs, WallS: milli(out.Took.Seconds()), Table: out.Table, Saved: out.Saved,
+		Runs: out.Runs, WallS: milli(out.Took.Seconds()), Table: out.Table, Saved: out.Saved, Errors: end.Errors, Interrupted: out.Interrupted,
 	}
 	l.ask(end.Questions, as)
-	if l.Table != nil {
+	if l.Table != nil || l.Interrupted != nil {
 		l.TablePage = filepath.Join(path...)
 	}
 	if end.Status == sim.NotTested && out.Schedules > 0 {
 		l.Why = fmt.Sprintf("not tested in %s: %s", screen.Plural(l.Runs, "run"), end.Reason)
+	}
+	if l.Interrupted != nil && out.Schedules == 0 && out.Failure == nil {
+		l.Why = notTested + ": " + end.Reason
 	}
 	if out.Failure != nil {
 		l.fail(out, as)
@@ -132,6 +140,9 @@ func (l reportLine) answers(faults int, colour screen.Palette) string {
 func (p *program) report(title string, whole any, l reportLine, verdict func(screen.Palette) string) error {
 	text := func(colour screen.Palette, again replayer) string {
 		var all []string
+		if len(l.Errors) > 0 {
+			all = append(all, strings.TrimSpace((&sim.Conclusion{Errors: l.Errors}).ErrorLines()))
+		}
 		for _, w := range l.Warnings {
 			all = append(all, strings.TrimSpace(screen.Fold("warning: "+w, "  ")))
 		}
@@ -142,6 +153,9 @@ func (p *program) report(title string, whole any, l reportLine, verdict func(scr
 			all = append(all, l.Why)
 		} else {
 			all = append(all, verdict(colour))
+		}
+		if open := l.Interrupted.Lines(); open != "" {
+			all = append(all, strings.TrimSpace(open))
 		}
 		if l.asked != "" {
 			all = append(all, l.asked)
@@ -160,8 +174,9 @@ func (p *program) report(title string, whole any, l reportLine, verdict func(scr
 		sim.Annotate(p.err, title, l.asked) // GitHub reads both streams, and standard output may be JSON
 	}
 	err := p.say(whole, l.Table.Text(screen.Width())+text(screen.Colours(p.out), l.replay))
-	if err == nil && l.TablePage != "" {
-		err = exit.Failed(schedule.WriteFile(l.TablePage, func(w io.Writer) error { return l.Table.WriteHTML(w, title, published) }))
+	if l.TablePage != "" { // also if Ctrl-C has ended the reader of the output
+		write := func(w io.Writer) error { return l.Table.WriteHTML(w, title, published) }
+		err = cmp.Or(err, exit.Failed(cmp.Or(os.MkdirAll(filepath.Dir(l.TablePage), 0o777), schedule.WriteFile(l.TablePage, write))))
 	}
 	return errors.Join(err, exit.With(map[string]int{broken: exit.Broken, notTested: exit.Undecided}[l.Verdict], nil))
 }
