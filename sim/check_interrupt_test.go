@@ -86,7 +86,6 @@ func TestInterruptedTestLeavesItsResults(t *testing.T) {
 	} {
 		dir := t.TempDir()
 		out, passed := check(t, dir, c.kind, "-test.run=^TestCutChecked", "-hopcheck.report=.", "-test.timeout="+c.timeout)
-		t.Log(out)
 		has(t, out, c.says...)
 		r := cutReport(t, dir)
 		if passed || r.Conclusion.Status != c.status || r.Interrupted == nil || (r.Table == nil) != (c.kind == "first run") || saved(t, dir) != nil {

@@ -12,6 +12,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/story"
+	"github.com/hopcheck/hopcheck/sim/support/logline"
 )
 
 // How much of a failure is shown: about one screen.
@@ -117,6 +118,10 @@ func writeExcerpt(b *strings.Builder, h *model.History, broken []props.Broken, c
 		mark := " "
 		if witness[e.Seq] {
 			mark = ">"
+		}
+		if e.Op == model.Print {
+			plain := *e
+			plain.Note, e = logline.Message(e.Note), &plain
 		}
 		line := fmt.Sprintf("%4d %8s  %s", e.Seq, e.At.Round(time.Millisecond), e.Sentence())
 		if r := []rune(line); len(r) > columns-4 { // indent and mark

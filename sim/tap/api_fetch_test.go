@@ -110,7 +110,7 @@ func TestTopicIDsFromMetadata(t *testing.T) {
 		{
 			name: "metadata", versions: []int16{12, 13},
 			req: kmsg.NewPtrMetadataRequest(), resp: meta,
-			wantAsked: "request Metadata", wantAnswer: "reply Metadata done",
+			wantAsked: "request Metadata", wantAnswer: `reply Metadata done setting="all topics"`,
 		},
 		{
 			name: "fetch", versions: []int16{13},

@@ -40,6 +40,7 @@ func TestExecLanguages(t *testing.T) {
 		t.Fatalf("%v: %s", err, out)
 	}
 	java := []string{"java", "-cp", jars + ":" + dir, "Billing"}
+	member := []string{python, "testdata/exec/member.py"}
 	for _, test := range []struct {
 		name         string
 		flags        []string
@@ -52,6 +53,8 @@ func TestExecLanguages(t *testing.T) {
 		},
 		{"java", nil, append(java[:4:4], "before"), append(java[:4:4], "checked")},
 		{"java-unchecked", nil, append(java[:4:4], "after"), nil},
+		{"kip848-by-name", nil, append(member, "letters", "before"), nil},
+		{"kip848-by-pattern", nil, append(member, "^letters-.*", "before"), append(member, "^letters-.*", "after")},
 	} {
 		t.Run(test.name, func(t *testing.T) { // one after the other: some have the broker's port in their source
 			l, stderr, status := runExec(t, test.wrong, test.flags...)

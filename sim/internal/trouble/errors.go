@@ -143,7 +143,7 @@ func logged(e *model.Event) string {
 	case "T", "D", "I":
 		return ""
 	case "", "W":
-		if filler.MatchString(text) || !alarm.MatchString(plain) && !AboutMissingTopic(text) {
+		if filler.MatchString(text) || !alarm.MatchString(plain) && !missing.MatchString(text) {
 			return ""
 		}
 	}

@@ -19,16 +19,13 @@ const (
 
 var (
 	// missing has the words of the broker, of clients, and of checks that programs make themselves.
-	missing = regexp.MustCompile(`(?i)unknown_?topic|does not host this topic|topic or partition that does not exist|` +
+	missing = regexp.MustCompile(`(?i)unknown_?topic(?:_?or|\b)|does not host this topic|topic or partition that does not exist|` +
 		lacks + ` ` + topicWord + `|` + topicWord + ` (?:\S+ |\[.*\] )?` + absent)
 	// naming finds the name in such a line.
 	naming = regexp.MustCompile(`(?i)` + topicWord + ` ` + topicName + ` ` + absent + `|` + topicWord + ` ` + absent + `(?:: |.* topic=)` + topicName +
 		`|` + lacks + ` ` + topicWord + `:? ` + topicName)
 	noNames = strings.Fields("or is are was id in for on at to error metadata partition name broker local kafka creating")
 )
-
-// AboutMissingTopic reports whether an error says that a topic does not exist.
-func AboutMissingTopic(text string) bool { return missing.MatchString(text) }
 
 // MissingTopic returns the line in which a program reports a topic that it never gets, or "". name is "" if the line has none.
 // The test creates each topic that a program asks for by name, so it must have looked in another way.

@@ -49,6 +49,10 @@ var Programs = map[string]Program{
 
 	"logs-after-restart": consumer(inTurn(when(restarted, logOnly, send), commit)),
 
+	"lists-topics":   consumer(inTurn(inTurn(each(put), commit), ifListed(send, nothing))),
+	"lists-and-asks": consumer(inTurn(ifListed(send, send), inTurn(logsError, commit))),
+	"always-refused": consumer(inTurn(inTurn(send, each(orElse(rankWrongly, nothing))), commit)),
+
 	"damages-all":           consumer(inTurn(sendDamaged, commit)),
 	"damages-batches":       consumer(inTurn(when(several, sendDamaged, send), commit)),
 	"damages-after-restart": consumer(inTurn(when(restarted, sendDamaged, send), commit)),

@@ -48,7 +48,7 @@ func (u *unsettled) ended(r *Run, err error) (*Run, error) {
 	case r == nil:
 	case u.test.Err() != nil:
 		if r.Doing != "" {
-			u.open = append(u.open, fmt.Sprintf("run %s: %s", r.ID, r.Doing))
+			u.open = append(u.open, fmt.Sprintf("run %s had not ended. Its last step: %s", r.ID, r.Doing))
 		}
 		return r, ErrInterrupted
 	case err == nil && len(r.Broken) > 0:
