@@ -97,6 +97,12 @@ func (w *watch) recordAdvice() string {
 	return text + t.unlessGiven("schema", ". For Avro or Protobuf, add --schema FILE")
 }
 
+// effectAdvice is for a program that takes its records, and writes nothing that the test sees.
+func (t *Program) effectAdvice() string {
+	return t.unlessGiven("input", t.unlessGiven("record", ". Say by --record what the program understands")) +
+		cmp.Or(t.unlessGiven("sink", ". If it writes elsewhere, say by --sink how to see that"), ". Your --sink has printed no ID either")
+}
+
 // envelope is a record as the JsonConverter of Kafka Connect reads it by default.
 const envelope = `'{"schema":{"type":"struct","fields":[{"field":"id","type":"string"}]},"payload":{"id":"{id}"}}'`
 

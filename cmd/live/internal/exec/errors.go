@@ -32,8 +32,7 @@ func (t *Program) Explained(err error) string {
 	}
 	if silent, ok := errors.AsType[sim.NoEffect](err); ok {
 		text = fmt.Sprintf("the program reads %s, but writes no ID of its records to any server of the test. Each "+
-			"record is such as %s. Say by --record what the program understands, and by --sink how to see what it writes "+
-			"elsewhere", silent.Topic, t.Found.World.Source().Example())
+			"record is such as %s%s", silent.Topic, t.Found.World.Source().Example(), t.effectAdvice())
 		text = strings.Join(append([]string{text}, t.Found.FlagNotes...), "\n")
 	}
 	if t.unjudged.Load() {
