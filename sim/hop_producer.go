@@ -112,7 +112,11 @@ func (d delivery) produces() error {
 	if d.Request == "" || d.any(topicWithIDs) || stated || !d.infers() {
 		return nil
 	}
+	advice := wordsf("If another program produces them, name it by %s", relayField)
+	if slices.ContainsFunc(d.runs[0].Events(), func(e model.Event) bool { return e.Proc == "relay/0" }) {
+		advice = wordsf("The relay has not produced them either%s", ending(d.runs[0]))
+	}
 	return errorf("%w: the program accepts requests, but no topic has their IDs after %v. Put the ID into a field that "+
-		"its records have. If another program produces them, name it by %s\nwithout faults:%s", ErrNotTested, d.Rest, relayField,
+		"its records have. %s\nwithout faults:%s", ErrNotTested, d.Rest, advice,
 		cmp.Or(props.HoldingLines(d.holdings), " nothing was written"))
 }

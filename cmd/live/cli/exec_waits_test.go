@@ -87,13 +87,14 @@ func TestExecWaitsLong(t *testing.T) {
 		never  string
 		says   []string
 	}{
-		"commits-and-quits":  {refused, exit.Broken, "is also stuck", []string{"at least once: no", "it stopped with 38 records unread"}},
-		"skips-and-hangs":    {refused, exit.Broken, "is also stuck", []string{"at least once: no", "ended at this loss, with 37 records unread"}},
-		"commits-and-sleeps": {refused, 0, suspicion, []string{"for the program to go on", "log: cannot ship"}},
-		"comes-back":         {refused, 0, stuck, []string{suspicion + "has left", "log: cannot ship", "suspicion is withdrawn"}},
-		"static-quits":       {refused, exit.Broken, "withdrawn", []string{suspicion + "sends no heartbeats", stuck}},
-		"commits-rarely":     {"--kills=1", 0, suspicion, []string{"s for a commit", "auto.commit.interval.ms"}},
-		"node stops":         {"--seed=1", exit.Broken, "not count", []string{suspicion + "has left", "[Consumer] Crash", stuck}},
+		"commits-and-quits":      {refused, exit.Broken, "is also stuck", []string{"at least once: no", "it stopped with 38 records unread"}},
+		"skips-and-hangs":        {refused, exit.Broken, "is also stuck", []string{"at least once: no", "ended at this loss, with 37 records unread"}},
+		"commits-and-sleeps":     {refused, 0, suspicion, []string{"for the program to go on", "log: cannot ship"}},
+		"commits-and-oversleeps": {refused, 0, stuck, []string{suspicion + "has left", "suspicion is withdrawn"}},
+		"comes-back":             {refused, 0, stuck, []string{suspicion + "has left", "log: cannot ship", "suspicion is withdrawn"}},
+		"static-quits":           {refused, exit.Broken, "withdrawn", []string{suspicion + "sends no heartbeats", stuck}},
+		"commits-rarely":         {"--kills=1", 0, suspicion, []string{"s for a commit", "auto.commit.interval.ms"}},
+		"node stops":             {"--seed=1", exit.Broken, "not count", []string{suspicion + "has left", "[Consumer] Crash", stuck}},
 		"node has its last commit refused": {
 			withFault(t, "down program/0 life 1 at request OffsetCommit 1 for 10s unavailable") + "\n--start-timeout=1h", 0, stuck, nil,
 		},

@@ -21,8 +21,10 @@ type course struct {
 	exits   []*exits                   // since the last progress
 	advance engine.Advance
 
-	refused   bool // a fault has made the last commit fail
-	delivered bool // the program has got input
+	acted     time.Duration // the last call or write
+	absent    time.Duration // when its consumer was last seen stopped
+	refused   bool          // a fault has made the last commit fail
+	delivered bool          // the program has got input
 
 	// The newest life of the program, and when it has started, asked to join a group, and begun to take input.
 	proc                  string
@@ -49,6 +51,9 @@ func (p *exits) who() string {
 func (c *course) Apply(e *model.Event) {
 	c.members.Apply(e)
 	c.seeEnds(e)
+	if e.Kind == model.Return || e.Kind == model.Request && e.Op == "Produce" {
+		c.acted = e.At
+	}
 	c.delivered = c.delivered || e.OfHTTPRequest() ||
 		e.Op == "Fetch" && slices.ContainsFunc(e.Parts, func(p model.Part) bool { return len(p.Records) > 0 })
 	switch {

@@ -97,7 +97,7 @@ func (a *attempt) forStart(s supervise.Status) waits.Wait {
 // forRecords is the wait for a program that reads, and has not committed all records.
 func (a *attempt) forRecords(s supervise.Status) waits.Wait {
 	seen, c := a.seen, &a.course
-	w := waits.Wait{Since: timeOf(s, s.Now-a.idle(s)), State: a.records(s)}
+	w := waits.Wait{Since: timeOf(s, max(s.Now-a.idle(s), c.absent)), State: a.records(s)}
 	switch wrote := seen.written == len(seen.ids) || seen.written == 0 && seen.visible || !seen.commits && seen.written > 0; {
 	case a.idle(s) < waits.Long/2:
 		w.For, w.Since = "the program to process its records", time.Time{}

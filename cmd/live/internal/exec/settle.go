@@ -18,6 +18,9 @@ import (
 const (
 	// glimpse is for how long a consumer must have stopped to end a run that cannot confirm it.
 	glimpse = 2 * time.Second
+	// closesIn is how soon after its last work a consumer leaves if it was closed. A later one may have exceeded
+	// max.poll.interval.ms while it backs off.
+	closesIn = 6 * time.Second
 	// mostWithdrawn is how many suspicions of a test are shown that turn out to be wrong.
 	mostWithdrawn = 2
 )
@@ -55,7 +58,7 @@ func (a *attempt) settled(ctx context.Context, s supervise.Status) bool {
 	if stopped && s.Now-max(stop.At, s.Calm) >= glimpse && a.cannotConfirm() {
 		a.end.stopped = true
 	} else if a.locating == nil && !a.end.brief {
-		a.end.lost = a.hasLost(ctx, s, stopped && stop.Left)
+		a.end.lost = a.hasLost(ctx, s, stopped && stop.Left && stop.At-a.course.acted < closesIn)
 	}
 	return a.end.stopped || a.end.lost
 }
@@ -81,6 +84,7 @@ func (a *attempt) show(s supervise.Status, stop waits.Stop, stopped bool) {
 		a.place.Set(a.reason(s))
 		return
 	}
+	a.course.absent = s.Now
 	w := waits.Wait{
 		For: "a consumer that seems to have stopped", Since: timeOf(s, stop.At),
 		State: fmt.Sprintf("Suspicion: the process lives, but it %s. %s", stop.Text(), a.records(s)),
@@ -103,7 +107,7 @@ func (a *attempt) show(s supervise.Status, stop waits.Stop, stopped bool) {
 }
 
 // hasLost reports whether the program has committed a record and given it up. It gets as long to write it as a program that
-// has committed all records. left says that it has left its group.
+// has committed all records. left says that it has closed its consumer.
 func (a *attempt) hasLost(ctx context.Context, s supervise.Status, left bool) bool {
 	t, quiet := a.of, min(a.idle(s), time.Since(a.seen.stirred))
 	now := audited{a.seen.stirred, s.Advanced, left, quiet >= max(t.LongWait, t.patience)}

@@ -3,16 +3,15 @@ package waits
 import (
 	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/support/logline"
 )
 
 var (
 	alarm = regexp.MustCompile(`(?i)error|exception|fatal|panic|crash|fail|refused`)
 	// filler are lines of a low level, stack frames, and the settings that Java's clients list.
 	filler = regexp.MustCompile(`\b(INFO|DEBUG|TRACE)\b|^\s*(at \S+.*[:(]|File "|raise |\.\.\. \d|[\w.]+ = )`)
-	colour = regexp.MustCompile(`(\x1b|\\x1b)\[[\d;]*m`)
 	// killedTask is what WorkerTask of Kafka Connect logs.
 	killedTask = regexp.MustCompile(`Task\{id=([^}]+)\} Task threw an uncaught and unrecoverable exception`)
 )
@@ -21,12 +20,12 @@ var (
 func Errors(log []string) (last []string) {
 	const most, columns = 3, 300
 	if errors := slices.DeleteFunc(slices.Clone(log), func(line string) bool {
-		return !alarm.MatchString(line) || filler.MatchString(colour.ReplaceAllString(line, ""))
+		return !alarm.MatchString(line) || filler.MatchString(logline.Message(line))
 	}); len(errors) > 0 {
 		log = errors
 	}
 	for _, line := range slices.Backward(log) {
-		line = model.Printable(strings.TrimSpace(colour.ReplaceAllString(line, "")))
+		line = model.Printable(logline.Message(line))
 		if all := []rune(line); len(all) > columns {
 			line = string(all[:columns]) + "..."
 		}

@@ -11,6 +11,11 @@ HOW = sys.argv[1]
 SETTINGS: dict[str, dict[str, object]] = {
     "commits-rarely": {"auto.commit.interval.ms": 25_000},
     "commits-and-sleeps": {"enable.auto.offset.store": True},
+    "commits-and-oversleeps": {
+        "enable.auto.offset.store": True,
+        "session.timeout.ms": 6000,
+        "max.poll.interval.ms": 7000,
+    },
     "commits-and-quits": {"enable.auto.offset.store": True},
     "skips-and-hangs": {"enable.auto.offset.store": True},
     "static-quits": {"group.instance.id": "one"},
@@ -56,7 +61,9 @@ def main() -> None:
             time.sleep(3600 if skipped else 0)
         elif HOW == "skips-and-hangs":
             skipped = True
-        elif HOW == "commits-and-sleeps":
+        elif HOW == "commits-rarely":
+            sys.exit(1)
+        elif HOW.endswith("sleeps"):
             time.sleep(60)
             ship(record.value())
         else:
