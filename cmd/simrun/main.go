@@ -14,6 +14,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"os/signal"
 
 	"github.com/hopcheck/hopcheck/sim/overlay"
 )
@@ -51,5 +52,6 @@ func run(args []string) error {
 	}
 	test := g.Command("test", args[1:]...)
 	test.Stdin, test.Stdout, test.Stderr = os.Stdin, os.Stdout, os.Stderr
+	signal.Notify(make(chan os.Signal, 1), os.Interrupt) // Ctrl-C reaches the tests too, which still report
 	return test.Run()
 }
