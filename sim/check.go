@@ -115,6 +115,9 @@ func (e *watchedTest) publish(t testing.TB, report *Report) {
 	}
 	if f := report.Failure; f != nil {
 		verdict := append(report.interruptWarnings(), "broken: "+f.Property+". This must hold: "+f.Says)
+		if report.Interrupted != nil {
+			verdict = append(verdict, f.brief()+report.openLines())
+		}
 		saveReport(t, strings.Join(verdict, "\n"), report)
 	} else {
 		announce(t, e.c.text(report), report)

@@ -92,3 +92,14 @@ func (p printer) Logf(format string, args ...any)   { p.Log(fmt.Sprintf(format, 
 func (p printer) Errorf(format string, args ...any) { p.Logf(format, args...) }
 func (p printer) Fatalf(format string, args ...any) { p.Fatal(fmt.Sprintf(format, args...)) }
 func (p printer) Fatal(args ...any)                 { p.Logf("%s\n--- FAIL: %s", fmt.Sprint(args...), p.Name()) }
+
+// showAtTerminal writes a text past the go command, which often drops the output that it holds back at Ctrl-C.
+func showAtTerminal(text string) {
+	if out, err := os.Stdout.Stat(); err != nil || out.Mode()&os.ModeNamedPipe == 0 || testing.Verbose() {
+		return
+	}
+	if terminal, err := os.OpenFile("/dev/tty", os.O_WRONLY, 0); err == nil {
+		defer terminal.Close()
+		fmt.Fprintf(terminal, "\n%s\n", text)
+	}
+}

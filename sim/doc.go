@@ -53,5 +53,5 @@
 //     hop_appeal.go checks an accusation.
 //  5. campaign_count.go adds each run to the [Report], and to the [Tally] of a hop. shrink.go makes a failure small.
 //  6. conclusion.go collects the facts, and package sim/internal/verdict decides: held, broken or not tested.
-//  7. check.go prints the [Conclusion], with hop_verdict.go or failure.go.
+//  7. check.go prints the [Conclusion], with hop_verdict.go or failure.go. check_interrupt.go does so after Ctrl-C too.
 package sim

@@ -25,11 +25,13 @@ func (h Hop) inputTopic(idle *model.History) (string, error) {
 	if slices.ContainsFunc(idle.Events(), func(e model.Event) bool { return strings.HasPrefix(e.Op, "Share") }) {
 		return "", ErrShareGroup
 	}
-	reads, _ := reading(idle)
+	reads, groups := reading(idle)
 	reads = slices.DeleteFunc(reads, func(t string) bool { return slices.Contains(h.source.Further, t) })
 	switch others := slices.DeleteFunc(slices.Clone(reads), OwnTopic); {
 	case h.Topic != "":
 		return h.Topic, nil
+	case len(reads) == 0 && len(groups) > 0 && ending(idle).inGo == "" && slices.ContainsFunc(idle.Events(), searchesTopics):
+		return "", errorf("%w. If it subscribes by a regular expression, name a topic that matches in %s", errReadsNothing, topicField)
 	case len(reads) == 0:
 		return "", readsNothing(idle)
 	case len(others) > 0:
@@ -38,13 +40,12 @@ func (h Hop) inputTopic(idle *model.History) (string, error) {
 	return chosen(topicField, "", "reads", reads)
 }
 
+func searchesTopics(e model.Event) bool {
+	return e.Setting == topics.All || strings.HasPrefix(e.Setting, topics.Matching)
+}
+
 func readsNothing(h *model.History) error {
-	why := ending(h)
-	_, groups := reading(h)
-	if why.inGo == "" && len(groups) > 0 {
-		why = wordsf(". If it subscribes by a regular expression, name a topic that matches in %s", topicField)
-	}
-	return errorf("%w%s", errReadsNothing, why)
+	return errorf("%w%s", errReadsNothing, ending(h))
 }
 
 // group returns the group to judge, from a run with input.

@@ -13,6 +13,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/sim/internal/crew"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/halt"
 )
 
 var reportFlag = flag.String("hopcheck.report", "", "folder in which each test writes its table, as a page and as JSON")
@@ -77,5 +78,8 @@ func saveReport(t testing.TB, verdict string, r *Report) {
 	}
 	if err != nil {
 		t.Errorf("-hopcheck.report: %v", err)
+	}
+	if r.Interrupted != nil && r.Interrupted.By == halt.CtrlC {
+		showAtTerminal(fmt.Sprintf("%s of %s:\n%s%s\npage: %s.html", t.Name(), testPackage(), r.Table, verdict, base))
 	}
 }

@@ -67,6 +67,7 @@ var (
 	// isThere are the errors of a write that creates something only if it is not there yet.
 	isThere  = regexp.MustCompile(`^(23505|BUSYGROUP|precondition|status 409|status 412)`)
 	relation = regexp.MustCompile(`^42\w+ .*relation "(?:public\.)?([^"]+)"`)
+	version  = regexp.MustCompile(`^/v\d$`)
 	variable = regexp.MustCompile(`/[^/]*\d[^/]*`)
 )
 
@@ -106,7 +107,7 @@ func sinkOf(e *model.Event) string {
 		return e.Meaning().Sink
 	}
 	path, _, _ := strings.Cut(e.Key, "?")
-	return variable.ReplaceAllString(path, "/*")
+	return variable.ReplaceAllStringFunc(path, func(part string) string { return cmp.Or(version.FindString(part), "/*") })
 }
 
 // serverOf returns a sink without its path.
