@@ -48,9 +48,9 @@ func (r *hunt) shrinkInTime() {
 	until, struck := time.Now().Add(r.runner.ShrinkFor), aim.Struck(r.shown.History)
 	r.best.Faults = slices.DeleteFunc(slices.Clone(r.best.Faults), func(f schedule.Fault) bool { return !slices.Contains(struck, f) })
 	schedule.Shrink(r.best.Faults, func(faults []schedule.Fault) bool {
-		// Faults at one event are easy to read, and each further run makes the user wait.
+		// Faults at one event are easy to read, and each further run makes the user wait: for minutes, if it is stuck.
 		apart := slices.ContainsFunc(r.best.Faults, func(f schedule.Fault) bool { return f.At != r.best.Faults[0].At })
-		if len(faults) == 0 || !apart || r.err != nil || !time.Now().Before(until) {
+		if len(faults) == 0 || !apart || stalled(r.shown.History) || r.err != nil || !time.Now().Before(until) {
 			return false
 		}
 		s := r.best
@@ -127,7 +127,15 @@ func (r *hunt) fails(s schedule.Schedule, budget *int) bool {
 // whyStuck returns the cause of a stuck run, or "". Shrinking must keep it: with only one record, a consumer that has
 // stopped looks like one that waits for the next.
 func (r *hunt) whyStuck(res *Result) string {
-	if res == nil || !halts(r.property) || len(r.broken(res)) == 0 {
+	if !halts(r.property) {
+		return ""
+	}
+	return r.causeName(res)
+}
+
+// causeName returns the cause of what a run breaks, as far as it shows without further runs, or "".
+func (r *hunt) causeName(res *Result) string {
+	if res == nil || len(r.broken(res)) == 0 {
 		return ""
 	}
 	if told := story.Tell(res.History, r.broken(res)[0], r.calm...); told != nil && told.Cause != nil {

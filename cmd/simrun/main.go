@@ -15,6 +15,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"os/signal"
 
 	"github.com/hopcheck/hopcheck/sim/overlay"
 )
@@ -56,5 +57,6 @@ func run(args []string) error {
 	test := g.Command("test", args[1:]...)
 	test.Env = append(test.Env, variables...)
 	test.Stdin, test.Stdout, test.Stderr = os.Stdin, os.Stdout, os.Stderr
+	signal.Notify(make(chan os.Signal, 1), os.Interrupt) // Ctrl-C reaches the tests too, which still report
 	return test.Run()
 }

@@ -1,6 +1,8 @@
 package story
 
 import (
+	"cmp"
+	"encoding/json"
 	"regexp"
 	"slices"
 	"strings"
@@ -24,6 +26,7 @@ var (
 	// frame is a line of a stack in Python, Java, Node or Go.
 	frame     = regexp.MustCompile(`^(File ".*", line \d|at \S.*[:(]|Traceback \(|raise |throw |\.\.\. \d+ |goroutine \d|\S+\.go:\d+( \+0x\w+)?$|[\W_]*$)`)
 	exception = regexp.MustCompile(`^[\w.]+(: |$)`)
+	place     = regexp.MustCompile(`^[\w./-]{1,200}:\d+$`)
 	alarming  = regexp.MustCompile(`(?i)err|exception|fatal|panic|crash|fail|warn|refus|denied|unable|cannot|could not|timed? ?out|skip|drop|giv\w+ up`)
 	calming   = regexp.MustCompile(`\b(INFO|DEBUG|TRACE)\b`)
 )
@@ -53,7 +56,7 @@ func (t teller) log(steps trace.Steps) (lines []Line) {
 		if rank := t.rank(e, text, steps); rank > 0 {
 			usual[logline.Pattern(text)] = true // no echoes
 			text = secret.Text(secret.Line(text))
-			all = append(all, candidate{Line{Here: "log: " + cut(text, longestLog), Log: true, Seq: e.Seq, Source: e.Source}, rank})
+			all = append(all, candidate{Line{Here: "log: " + cut(text, longestLog), Log: true, Seq: e.Seq, Source: cmp.Or(e.Source, caller(e.Note))}, rank})
 		}
 	}
 	slices.SortStableFunc(all, func(a, b candidate) int { return b.rank - a.rank })
@@ -97,4 +100,11 @@ func (t teller) rank(e *model.Event, text string, steps trace.Steps) (rank int) 
 		rank++
 	}
 	return rank
+}
+
+// caller returns the line of code that a JSON log has noted, as zap and zerolog do, or "".
+func caller(line string) string {
+	var entry struct{ Caller string }
+	_ = json.Unmarshal([]byte(line), &entry) // other logs have none
+	return place.FindString(entry.Caller)
 }

@@ -98,9 +98,10 @@ func (p *program) execCommand() *cobra.Command {
 				o.Schedules = 1 + kills
 			}
 			t.Command, t.Hop.Without, t.NoFlood = args, o.Without, c.Flags().Changed("records")
+			t.Given = c.Flags().Changed
 			stop, err := databases.open(c.Context(), &t, o)
 			if err != nil {
-				return err
+				return p.endExec(c.Context(), &t, nil, err, nil)
 			}
 			defer stop()
 			return p.exec(c.Context(), &t, o, repeated(c))
@@ -141,8 +142,8 @@ func (p *program) execCommand() *cobra.Command {
 	startFlags(fl, &t.Start)
 	isolationFlags(fl, &t.Start)
 	withSecrets(c)
-	withConfig(c, &o)
-	p.withJUnit(c, &t)
+	withTimeout(c)
+	p.withResults(c, &t, &o)
 	return c
 }
 
@@ -164,7 +165,7 @@ func shell(words ...string) string {
 func repeated(c *cobra.Command) []string {
 	words := []string{os.Args[0], c.Name()}
 	c.Flags().Visit(func(f *pflag.Flag) {
-		if !options.Has(f, options.FromFile) && !slices.Contains(append([]string{"schedule", "world", "mutant"}, ofCampaign...), f.Name) {
+		if !options.Has(f, options.FromFile) && !slices.Contains(append([]string{"schedule", "world", "mutant", "timeout"}, ofCampaign...), f.Name) {
 			words = append(words, flagWords(f)...)
 		}
 	})
@@ -190,23 +191,24 @@ func (p *program) exec(ctx context.Context, t *exec.Program, o campaign.Options,
 	if err := saveShard(t, o, nil); err != nil {
 		return err
 	}
-	var clear func()
-	clear, o.Tell = p.gaugeWith(p.progressLog())
+	tell, clear, warn := p.execProgress(t)
+	o.Tell, o.Asked = tell, askEarly(flagsFor, warn)
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	end, err := t.Open(func(text string) { clear(); fmt.Fprintln(p.err, "live:", text) }, stop)
+	end, err := t.Open(warn, stop)
 	if err != nil {
 		return err
 	}
 	defer end()
-	err = whileTelling(o.Tell, "without faults", func() error { return t.Find(ctx) })
+	tell("without faults")
+	err = t.Find(ctx)
 	clear()
 	switch setting, _ := errors.AsType[*sim.SettingError](err); {
 	case t.Refused() != nil:
 		return t.Refused()
 	case err == nil:
 	case errors.As(err, new(exit.Error)) || ctx.Err() != nil:
-		return err
+		return p.endExec(ctx, t, nil, err, again)
 	case setting != nil && setting.Wrong:
 		return exit.Wrong("%s", sim.WithFlags(err))
 	case errors.Is(err, sim.ErrNotTested):
@@ -224,13 +226,13 @@ func (p *program) exec(ctx context.Context, t *exec.Program, o campaign.Options,
 			t.Hop.Records, seen, props.HoldingLines(t.Found.Holdings))
 	}
 	out, err := t.Test(ctx, o)
-	if err = cmp.Or(t.Refused(), err); err == nil {
+	if clear(); t.Refused() != nil {
+		return t.Refused()
+	}
+	if err == nil {
 		err = saveShard(t, o, out)
 	}
-	if clear(); err != nil {
-		return err
-	}
-	return p.reportExec(t, out, again)
+	return p.endExec(ctx, t, out, err, again)
 }
 
 // execSchedule loads the file of --schedule, if there is one.
