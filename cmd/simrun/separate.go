@@ -34,7 +34,9 @@ func hiddenTests(root string) map[string]string {
 			}
 		case strings.HasSuffix(name, "_test.go"):
 			if text, _ := os.ReadFile(path); hides.Match(text) {
-				tests[path] = hides.ReplaceAllString(string(text), "")
+				// The compiler's errors must name this file, not its copy.
+				next := strings.Count(string(text[:hides.FindIndex(text)[1]]), "\n") + 2
+				tests[path] = hides.ReplaceAllLiteralString(string(text), fmt.Sprintf("//line %s:%d:1", path, next))
 			}
 		}
 		return nil

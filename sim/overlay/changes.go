@@ -205,6 +205,7 @@ var changes = []change{
 `,
 		after: `	owner   uint64
 	spin    spin
+	movedAfter int
 `,
 	},
 	{

@@ -30,10 +30,16 @@ var stallChanges = []change{
 		after: "; countClosed(true, false)",
 	},
 	{
+		file:  "sync/waitgroup.go",
+		why:   "This counts too: ProduceSync of a closed franz-go client waits for nothing else.",
+		find:  "func (wg *WaitGroup) Wait() {",
+		after: " countClosed(true, false);",
+	},
+	{
 		file:  "runtime/synctest.go",
 		why:   "A bubble counts how often its goroutines were interrupted",
 		find:  "	running int // non-blocked goroutines\n",
-		after: "	interrupts int\n",
+		after: "	interrupts, dumps int\n",
 	},
 	{
 		file:  "runtime/synctest.go",
@@ -49,8 +55,14 @@ var stallChanges = []change{
 	},
 	{
 		file:   "runtime/traceback.go",
-		why:    "It says which goroutines belong to a process.",
+		why:    "It says which goroutines belong to a process, and which have woken or begun to wait since the last dump.",
 		find:   "		print(\", synctest bubble \", bubble.id)\n",
-		before: "		if dumping && gp.owner != 0 {\n			print(\", of a process\")\n		}\n",
+		before: "		printForDump(gp)\n",
+	},
+	{
+		file:   "runtime/synctest.go",
+		why:    "(where that is noted)",
+		find:   "	bubble.total += totalDelta\n",
+		before: "	gp.movedAfter = bubble.dumps\n",
 	},
 }

@@ -15,7 +15,7 @@ var stalls, _ = any(net.DefaultResolver).(interface {
 
 // Spins sets the function that a goroutine of a process calls when it has received from closed channels first times at
 // one virtual time. From then on, again times are enough. f should sleep. pauses is how often it has done so since the
-// goroutine last waited by itself.
+// goroutine last waited by itself. A wait for a sync.WaitGroup counts as such a receive.
 func Spins(first, again int, f func(process uint64, pauses int)) {
 	if stalls != nil {
 		stalls.Spins(first, again, f)

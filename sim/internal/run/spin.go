@@ -55,6 +55,6 @@ func logSpin(t *testing.T, spinner []uintptr) {
 	}
 	if line := lines.Line(spinner); line != "" {
 		toldOfSpin = t
-		t.Logf("hopcheck: the loop at %s spins on a closed client, context or channel. The simulation lets time pass there", line)
+		t.Logf("hopcheck: the loop at %s spins, as on a closed client or an ended context. The simulation lets time pass there", line)
 	}
 }

@@ -17,6 +17,7 @@ import (
 type goroutine struct {
 	text, id, state string
 	inRun, owned    bool
+	moved           bool // since the dump before
 	parent          string
 	holder          string // the goroutine outside the run whose lock it waits for
 }
@@ -38,7 +39,7 @@ func ofRun(dump string) (all []goroutine) {
 			continue
 		}
 		g := goroutine{
-			text: text, id: m[1], state: m[2], holder: m[4],
+			text: text, id: m[1], state: m[2], holder: m[4], moved: strings.Contains(m[3], "has moved"),
 			inRun: strings.Contains(m[3], "synctest bubble"), owned: strings.Contains(m[3], "of a process"),
 		}
 		if by := creator.FindStringSubmatch(text); by != nil {
@@ -127,6 +128,10 @@ func causeIn(all []goroutine) cause {
 	case !best.owned && best.line() == "":
 		c.says, c.mayBeSlow = "the simulator is busy, or waits for a server such as PostgreSQL", true
 	case c.works:
+		// A loop may let a goroutine of a library do the work of each turn.
+		if i := slices.IndexFunc(all, func(g goroutine) bool { return g.moved && g.line() != "" }); i >= 0 && best.line() == "" {
+			best = all[i]
+		}
 		c.says = best.name(all) + " spins or computes without a pause"
 	default:
 		c.says = best.name(all) + " " + cmp.Or(waits[best.state], "waits in the state "+strconv.Quote(best.state))

@@ -15,6 +15,16 @@ func init() {
 	}
 }
 
+func TestLoopThatWaitsForALibrary(t *testing.T) {
+	const stack = "goroutine %d [%s, synctest bubble 2]:\nx.f()\n\t%s:7 +0x1\n\n"
+	dump := fmt.Sprintf(stack, 1, "select (durable), of a process", "/shop/idle.go") +
+		fmt.Sprintf(stack, 2, "runnable, of a process, has moved", "/mod/x@v1.0.0/x.go") +
+		fmt.Sprintf(stack, 3, "select (durable), of a process, has moved", "/shop/loop.go")
+	if c := causeIn(ofRun(dump)); !strings.HasPrefix(c.says, "shop/loop.go:7 spins") {
+		t.Error(c.says)
+	}
+}
+
 func TestWhenARunIsGivenUp(t *testing.T) {
 	const never, user, library = 0, "/shop/bill.go", "/mod/x@v1.0.0/x.go"
 	for name, c := range map[string]struct {

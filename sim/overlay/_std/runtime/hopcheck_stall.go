@@ -22,6 +22,8 @@ func setProcessSpins(first, again int, f func(owner uint64, pauses int)) {
 }
 
 // countClosed gets the results of a receive, and returns them.
+//
+//go:linkname countClosed
 func countClosed(selected, received bool) (bool, bool) {
 	gp := getg()
 	if !selected || received || gp.bubble == nil || gp.owner == 0 || processSpins == nil {
@@ -71,7 +73,20 @@ func bubbleDump(buf []byte) int {
 	dumping = true
 	n := Stack(buf, true)
 	dumping = false
+	if lastBubble != nil {
+		lastBubble.dumps++
+	}
 	return n
+}
+
+func printForDump(gp *g) {
+	if !dumping || gp.owner == 0 {
+		return
+	}
+	print(", of a process")
+	if gp.movedAfter > 0 && gp.movedAfter == gp.bubble.dumps {
+		print(", has moved")
+	}
 }
 
 // dumped reports whether Stack shows a goroutine. One outside of bubbles may hold a lock.

@@ -15,3 +15,6 @@ func releases(m *Mutex, reads bool) bool
 
 //go:linkname released runtime.released
 func released()
+
+//go:linkname countClosed runtime.countClosed
+func countClosed(selected, received bool) (bool, bool)
