@@ -82,7 +82,7 @@ func TestRunAtADate(t *testing.T) {
 		t.Fatal(err)
 	}
 	const crash = "crash program/0 life 1 before request Fetch 1"
-	if under(t, w, crash).History.Digest() != under(t, w, crash).History.Digest() {
+	if first, second := under(t, w, crash), under(t, w, crash); first.History.Digest() != second.History.Digest() {
 		t.Error("the run does not repeat")
 	}
 	if !stamp.Truncate(time.Hour).Equal(sampled) {
