@@ -94,7 +94,7 @@ func (p *program) execCommand() *cobra.Command {
 					return exit.Wrong("--fast-clock: %w", err)
 				}
 			}
-			if kills > 0 {
+			if t.Replays = o.Replay != nil; kills > 0 {
 				o.Schedules = 1 + kills
 			}
 			t.Command, t.Hop.Without, t.NoFlood = args, o.Without, c.Flags().Changed("records")

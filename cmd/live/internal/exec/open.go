@@ -51,7 +51,7 @@ func (a *attempt) open(ctx context.Context, w sim.World, s schedule.Schedule) (e
 			Args: t.Command, State: a.state(), Replicas: replicas, Partitions: t.Hop.Partitions,
 			Fronts: t.frontsOf(a.others), Board: t.Start.board.Dir, Ports: t.Start.listen(),
 			Isolation: t.Start.Isolation, Guard: a.fence.socket, Network: a.fence.network, NoProxy: t.noProxy(a.others.Fronts()),
-			Trust: t.Start.trust, NoTLS: t.Start.noTLS, Request: t.Hop.Request, Port: t.Port, Relay: t.Relay, Java: t.java,
+			Trust: t.Start.trust, NoTLS: t.Start.noTLS, Request: t.Hop.Request, Port: t.Port, Relay: t.Relay, Java: a.java(),
 			Target: servers.Target, Keys: t.Hop.Keys(),
 		},
 	}}

@@ -36,6 +36,8 @@ type Program struct {
 	Port  string
 	// Alone says that runs share something, so only one can go on at a time.
 	Alone bool
+	// Replays says that the test has only one schedule.
+	Replays bool
 	// FastClock is the library that gives the program a faster clock in runs with faults, or "".
 	FastClock string
 	// LongWait is for how long a program that has committed all records must write nothing before something is missing.
@@ -46,6 +48,7 @@ type Program struct {
 
 	nextID    atomic.Int64
 	shortcuts shortcuts
+	archive   archive
 	haste     haste
 	rounds    rounds
 	appeals   appeals

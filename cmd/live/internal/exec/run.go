@@ -53,6 +53,8 @@ type attempt struct {
 	// See shortcuts.
 	clock  string
 	aborts func()
+
+	recording *recording // nil: it makes no class archive
 }
 
 // play runs the program once. It also returns a run that has failed.

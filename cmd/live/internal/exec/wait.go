@@ -38,8 +38,11 @@ type waiting struct {
 
 // next is Next of a run.
 func (a *attempt) next(ctx context.Context) (_ *supervise.Round, wait bool) {
-	if a.wait.over = a.wait.over || !a.waits(ctx); !a.wait.over || !a.hasRounds {
-		return nil, !a.wait.over
+	if a.wait.over = a.wait.over || !a.waits(ctx); !a.wait.over {
+		return nil, true
+	}
+	if a.dumpClasses(ctx); !a.hasRounds {
+		return nil, false
 	}
 	return a.nextRound(ctx)
 }

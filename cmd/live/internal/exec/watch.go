@@ -124,6 +124,7 @@ func (w *watch) lookAtProcesses(first int) (bytes int64) {
 	for _, pid := range sockets.Family(first) {
 		name, _ := os.ReadFile("/proc/" + pid + "/comm") // it may have ended
 		bytes, w.of.java.Quick = bytes+campaign.MemoryOf(pid), w.of.java.Quick || string(name) == "java\n"
+		w.of.archive.see(pid)
 		w.of.hasStacks = w.of.hasStacks || stacks.CanAsk(stacks.Executable(pid))
 	}
 	return bytes

@@ -14,6 +14,8 @@ type Java struct {
 	// OwnTemp gives each replica its own temporary folder, in the state of its run. By default, Kafka Streams keeps its
 	// stores there, and locks them.
 	OwnTemp bool `json:"own_temp,omitempty"`
+	// Archive has the options for a class archive, or is "".
+	Archive string `json:"archive,omitempty"`
 }
 
 // withJava adds the options for the JVM to the environment of a replica.
@@ -22,6 +24,9 @@ func (c Command) withJava(environment []string, replica int) ([]string, error) {
 	var options []string
 	if c.Java.Quick {
 		options = append(options, "-XX:TieredStopAtLevel=1")
+	}
+	if c.Java.Archive != "" {
+		options = append(options, c.Java.Archive)
 	}
 	if c.Java.OwnTemp {
 		dir := filepath.Join(c.State, fmt.Sprint(".tmp-", replica))

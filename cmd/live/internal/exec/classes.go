@@ -1,0 +1,76 @@
+package exec
+
+import (
+	"context"
+	"path/filepath"
+	"slices"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/classes"
+	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/sockets"
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim"
+)
+
+// archive is the class archive of a program on the JVM. A run without faults makes it. Only runs that are repeated if
+// they fail use it, so no failure rests on it.
+type archive struct {
+	jvms  []classes.JVM // of the first runs
+	tried bool
+	file  string // "" until it exists
+}
+
+// see notes a process of a first run.
+func (c *archive) see(pid string) {
+	if jvm, ok := classes.Look(pid); ok && !slices.Contains(c.jvms, jvm) {
+		c.jvms = append(c.jvms, jvm)
+	}
+}
+
+// recording is the part of a run that makes the archive.
+type recording struct {
+	history *model.History // before the dump, which may end the JVM
+}
+
+// playRecorded plays a run for the reference, and makes the archive at its end. It returns nil if a usual run is needed.
+func (t *Program) playRecorded(ctx context.Context, w sim.World, pace sim.Pace) *attempt {
+	c := &t.archive
+	if c.tried || t.judge.Load() != nil || t.Replays || t.Alone || t.Relay != "" || w.Rest.Long > 0 || len(c.jvms) != 1 {
+		return nil
+	}
+	if c.tried = true; !c.jvms[0].CanDump(ctx) {
+		return nil
+	}
+	a, err := t.playAs(ctx, &attempt{reference: true, recording: new(recording)}, w, pace, noFaults)
+	if a.Forget(); err != nil || a.recording.history == nil {
+		return nil
+	}
+	a.History = a.recording.history
+	return a
+}
+
+// dumpClasses makes the archive, if the run is to do that. It must have drained.
+func (a *attempt) dumpClasses(ctx context.Context) {
+	if a.recording == nil {
+		return
+	}
+	a.recording.history, _ = a.soFar(ctx) // without it, a usual run follows
+	_, parent := a.fence.newest()
+	pids := slices.DeleteFunc(sockets.Family(parent), func(pid string) bool { jvm, _ := classes.Look(pid); return jvm == "" })
+	c, file := &a.of.archive, filepath.Join(a.of.Start.board.Dir, "classes.jsa")
+	// A build tool starts the program, so that one is the last. Without an archive, it only starts more slowly.
+	if len(pids) > 0 && c.jvms[0].Dump(ctx, pids[len(pids)-1], file) == nil {
+		c.file = file
+	}
+}
+
+// java returns how the JVMs of a run are started.
+func (a *attempt) java() programs.Java {
+	j := a.of.java
+	if file := a.of.archive.file; a.recording != nil {
+		j.Archive = classes.Record
+	} else if file != "" && a.inCompany() {
+		j.Archive = classes.Use(file)
+	}
+	return j
+}
