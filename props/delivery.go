@@ -118,10 +118,17 @@ func (d Delivery) checkStuck(h *model.History) (f Findings) {
 		audit, view, fates := model.Audit(h), model.NewView(), d.Account(h).Records
 		reached := make(map[int32]int64) // a commit that moves backwards later undoes no work: see CommitMonotonic
 		for i := range h.Events() {
-			view.Apply(&h.Events()[i])
-			for _, p := range h.Events()[i].Parts {
-				if p.Topic == d.Topic {
-					reached[p.Partition] = max(reached[p.Partition], view.Committed(d.Group, d.Topic, p.Partition))
+			next := &h.Events()[i]
+			view.Apply(next)
+			// Of two commits that are under way at once, the view has only the later request.
+			commits := next.Kind == model.Reply && next.Op == "OffsetCommit" && next.Group == d.Group && next.Outcome == model.Done
+			for _, p := range next.Parts {
+				if p.Topic != d.Topic {
+					continue
+				}
+				reached[p.Partition] = max(reached[p.Partition], view.Committed(d.Group, d.Topic, p.Partition))
+				if commits && p.Err == "" {
+					reached[p.Partition] = max(reached[p.Partition], p.Offset)
 				}
 			}
 		}

@@ -61,9 +61,12 @@ func TestStuckEdges(t *testing.T) {
 		return "2s p/" + nth + " life 1 request OffsetCommit 1 group=landing [learning.progress/0 @" + offset + "]\n" +
 			"2s p/" + nth + " life 1 reply OffsetCommit 1 done group=landing [learning.progress/0 @" + offset + "]"
 	}
+	newer, newerDone, _ := strings.Cut(commits("0", "2"), "\n")
+	older, olderDone, _ := strings.Cut(commits("1", "1"), "\n")
 	proptest.Edges(t, props.Stuck(delivery), []proptest.Edge{
 		{"one record is left", after(commits("0", "1"), alert, log, commit), []string{"up to @1 of 2"}},
 		{"moved back by another member", after(commits("0", "2"), commits("1", "1"), alert, log, commit), nil},
+		{"moved back at the same time", after(newer, older, olderDone, newerDone, alert, log, commit), nil},
 	})
 }
 
