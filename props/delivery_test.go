@@ -63,6 +63,8 @@ func TestStuckEdges(t *testing.T) {
 	}
 	newer, newerDone, _ := strings.Cut(commits("0", "2"), "\n")
 	older, olderDone, _ := strings.Cut(commits("1", "1"), "\n")
+	first := strings.Count(after(newer), "\n") // the number of that event
+	newerDone = strings.Replace(newerDone, "done", "done of="+strconv.Itoa(first), 1)
 	proptest.Edges(t, props.Stuck(delivery), []proptest.Edge{
 		{"one record is left", after(commits("0", "1"), alert, log, commit), []string{"up to @1 of 2"}},
 		{"moved back by another member", after(commits("0", "2"), commits("1", "1"), alert, log, commit), nil},
