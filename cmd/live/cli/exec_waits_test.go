@@ -81,6 +81,7 @@ func TestExecWaitsLong(t *testing.T) {
 	const suspicion, stuck = "Suspicion: the process lives, but it ", "processes all records: no"
 	node := []string{"env", "NODE_PATH=" + installed + "/node_modules", "node", "testdata/waits/labels.js"}
 	refused := withFault(t, "error program/0 life 1 call http 2 invalid")
+	killed := withFault(t, "crash program/0 life 1 after call http 2")
 	for how, c := range map[string]struct {
 		flag   string
 		status int
@@ -93,7 +94,7 @@ func TestExecWaitsLong(t *testing.T) {
 		"commits-and-oversleeps": {refused, 0, stuck, []string{suspicion + "has left", "suspicion is withdrawn"}},
 		"comes-back":             {refused, 0, stuck, []string{suspicion + "has left", "log: cannot ship", "suspicion is withdrawn"}},
 		"static-quits":           {refused, exit.Broken, "withdrawn", []string{suspicion + "sends no heartbeats", stuck}},
-		"commits-rarely":         {"--kills=1", 0, suspicion, []string{"s for a commit", "auto.commit.interval.ms"}},
+		"commits-rarely":         {killed, 0, suspicion, []string{"s for a commit", "auto.commit.interval.ms"}},
 		"node stops":             {"--seed=1", exit.Broken, "not count", []string{suspicion + "has left", "[Consumer] Crash", stuck}},
 		"node has its last commit refused": {
 			withFault(t, "down program/0 life 1 at request OffsetCommit 1 for 10s unavailable") + "\n--start-timeout=1h", 0, stuck, nil,

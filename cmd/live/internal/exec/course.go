@@ -22,7 +22,7 @@ type course struct {
 	advance engine.Advance
 
 	acted     time.Duration // the last call or write
-	absent    time.Duration // when its consumer was last seen stopped
+	excused   time.Duration // when the run last waited for something else than its records
 	refused   bool          // a fault has made the last commit fail
 	delivered bool          // the program has got input
 

@@ -82,6 +82,8 @@ func (a *attempt) forExits(s supervise.Status, p *exits) waits.Wait {
 func (a *attempt) forStart(s supervise.Status) waits.Wait {
 	w := waits.Wait{For: "the program to start", Since: timeOf(s, a.course.started), State: "It has not begun to take input"}
 	switch {
+	case a.course.proc == "": // the time so far was that of --reset
+		w.Since = time.Time{}
 	case a.World.Input == nil && a.watch != nil:
 		w.State += fmt.Sprintf(". The test waits up to %v%s", a.of.Start.connectIn(), a.of.unlessGiven("start-timeout", " (--start-timeout)"))
 		w.More, w.Advice = a.watch.accountSoFar, a.watch.requestAdvice()
@@ -97,9 +99,9 @@ func (a *attempt) forStart(s supervise.Status) waits.Wait {
 // forRecords is the wait for a program that reads, and has not committed all records.
 func (a *attempt) forRecords(s supervise.Status) waits.Wait {
 	seen, c := a.seen, &a.course
-	w := waits.Wait{Since: timeOf(s, max(s.Now-a.idle(s), c.absent)), State: a.records(s)}
+	w := waits.Wait{Since: timeOf(s, max(s.Now-a.idle(s), c.excused)), State: a.records(s)}
 	switch wrote := seen.written == len(seen.ids) || seen.written == 0 && seen.visible || !seen.commits && seen.written > 0; {
-	case a.idle(s) < waits.Long/2:
+	case time.Since(w.Since) < waits.Long/2:
 		w.For, w.Since = "the program to process its records", time.Time{}
 		w.Advice = a.of.unlessGiven("records", "It makes progress. Fewer --records shorten each run")
 	case wrote && (len(a.Schedule.Faults) == 0 || c.refused || a.of.commitsRarely()):

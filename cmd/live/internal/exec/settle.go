@@ -74,6 +74,9 @@ func (a *attempt) cannotConfirm() bool {
 // show puts the wait of a run on the board.
 func (a *attempt) show(s supervise.Status, stop waits.Stop, stopped bool) {
 	t := a.of
+	if stopped || !s.Ready() || !a.seen.drained.IsZero() {
+		a.course.excused = s.Now
+	}
 	if !stopped {
 		if w := a.end.suspicion; w != nil {
 			t.Start.warn(fmt.Sprintf("the suspicion is withdrawn: the program went on after %.0f s", time.Since(w.Since).Seconds()))
@@ -84,7 +87,6 @@ func (a *attempt) show(s supervise.Status, stop waits.Stop, stopped bool) {
 		a.place.Set(a.reason(s))
 		return
 	}
-	a.course.absent = s.Now
 	w := waits.Wait{
 		For: "a consumer that seems to have stopped", Since: timeOf(s, stop.At),
 		State: fmt.Sprintf("Suspicion: the process lives, but it %s. %s", stop.Text(), a.records(s)),
