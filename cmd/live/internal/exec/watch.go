@@ -152,6 +152,7 @@ func (w *watch) lookAtProcesses(first int) (bytes int64) {
 		bytes, w.of.java.Quick = bytes+campaign.MemoryOf(pid), w.of.java.Quick || string(name) == "java\n"
 		args, _ := os.ReadFile("/proc/" + pid + "/cmdline")
 		w.of.connect = w.of.connect || strings.Contains(string(args), "org.apache.kafka.connect.cli.")
+		w.of.archive.see(pid)
 		w.of.hasStacks = w.of.hasStacks || stacks.CanAsk(stacks.Executable(pid))
 	}
 	return bytes
