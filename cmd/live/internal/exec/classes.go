@@ -54,6 +54,7 @@ func (a *attempt) dumpClasses(ctx context.Context) {
 	if a.recording == nil {
 		return
 	}
+	defer a.place.Block("the JVM to write its class archive", "That is done once, and later runs start sooner")()
 	a.recording.history, _ = a.soFar(ctx) // without it, a usual run follows
 	_, parent := a.fence.newest()
 	pids := slices.DeleteFunc(sockets.Family(parent), func(pid string) bool { jvm, _ := classes.Look(pid); return jvm == "" })
