@@ -29,6 +29,8 @@ type Campaign struct {
 	Schedules int
 	// Progress, if set, is called after every run with the report so far. If it returns false, the campaign ends.
 	Progress func(*Report) bool
+	// Asked, if set, gets each question of a hop as soon as a run has raised it. The conclusion has them all.
+	Asked func(Question)
 	// KeepGoing fills the table even after a failure. The report has all Problems. Its Failure is that of a saved
 	// schedule, or else the likeliest one of the first problem.
 	KeepGoing bool
@@ -88,13 +90,19 @@ func (c Campaign) RunOn(runner Runner) (*Report, error) {
 	if c.Replay != nil {
 		run = r.replay
 	}
-	if err := run(); err != nil {
+	defer r.keepForHalt()()
+	if err := r.unlessInterrupted(run()); err != nil {
 		return nil, err
 	}
+	return r.finish(), nil
+}
+
+// finish gives the report its conclusion, and the failure its story.
+func (r *hunt) finish() *Report {
 	r.explain(r.report.Failure)
-	r.report.Conclusion = c.conclude(r.report)
+	r.report.Conclusion = r.conclude(r.report)
 	r.report.Conclusion.Warnings = append(r.report.Conclusion.Warnings, r.unfired...)
-	return r.report, nil
+	return r.report
 }
 
 // savedAndNew plays the saved schedules, and then new ones. After a failure, these can only fill the table.
@@ -111,7 +119,9 @@ func (r *hunt) savedAndNew() error {
 		r.preferLikeliest()
 		r.report.Failure.Table = r.report.Table
 		r.backlogAlone()
-		return r.shrink()
+		err := r.shrink()
+		r.shrunk = err == nil && r.err == nil
+		return err
 	}
 	if r.KeepGoing {
 		r.Part, r.EveryFault = TableOnly, false
@@ -143,6 +153,12 @@ func (r *hunt) tableAndDraws() error {
 	if r.err != nil {
 		return r.err
 	}
+	r.closeTable()
+	return nil
+}
+
+// closeTable puts the table into the report, when no more schedules are added.
+func (r *hunt) closeTable() {
 	if f := r.postponed; f != nil && r.found == nil {
 		r.fail(f.Result, f.Found, f.Nth)
 	}
@@ -150,7 +166,6 @@ func (r *hunt) tableAndDraws() error {
 		r.report.Table = r.plan.Table()
 		r.report.Table.Settings, r.report.Table.Without = r.settings, r.w.Without
 	}
-	return nil
 }
 
 // room returns how many more schedules may run.
@@ -168,7 +183,7 @@ func (c Campaign) begin(t *testing.T) *hunt { return c.beginOn(simulator(t, c.Wo
 
 func (c Campaign) beginOn(runner Runner) *hunt {
 	return &hunt{
-		Campaign: c, runner: runner, w: c.World.WithDefaults(), began: time.Now(),
+		Campaign: c, runner: runner, w: c.World.WithDefaults(), began: time.Now(), asked: make(map[string]bool),
 		report: &Report{
 			World: c.World.Name, Mutant: c.Mutant, Seed: c.Seed,
 			Kills: make(map[string]int), Seen: make(map[string]int),
@@ -190,16 +205,20 @@ type hunt struct {
 	settings cover.Settings
 	// keptBefore is the value of the variable kept when the batches began.
 	keptBefore uint64
-	unfired    []string // warnings about the faults of a replay
+	asked      map[string]bool // the questions that Asked has got
+	unfired    []string        // warnings about the faults of a replay
 
-	err         error
-	property    string
-	found       *schedule.Schedule // as drawn
-	best        schedule.Schedule  // the smallest so far
-	shrinks     int
-	noShrinking bool
-	keptCause   string  // see whyStuck
-	shown       *Result // the run of best, if runs are not exact
+	err          error
+	property     string
+	found        *schedule.Schedule // as drawn
+	best         schedule.Schedule  // the smallest so far
+	shrinks      int
+	noShrinking  bool
+	keptCause    string  // see whyStuck
+	shown        *Result // the run of best, if runs are not exact
+	firstShown   *Result // the run of found
+	shrunk       bool
+	savedFailure *Failure // the first one of a saved schedule, or of a similar one
 	// postponed is the first loss by acks=1. It would hide other mistakes, so it counts only if there are none.
 	postponed *Failure
 
@@ -245,7 +264,7 @@ func (r *hunt) judge(res *Result, s schedule.Schedule) bool {
 // fail makes the nth run the failure of the campaign.
 func (r *hunt) fail(res *Result, s schedule.Schedule, nth int) {
 	r.property = leading(res.History, r.broken(res))
-	r.found, r.best, r.shown = &s, s, res
+	r.found, r.best, r.shown, r.firstShown = &s, s, res, res
 	r.report.Failure = &Failure{Property: r.property, Promise: r.property, Found: s, Nth: nth}
 }
 

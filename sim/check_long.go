@@ -45,7 +45,7 @@ func (c *Campaign) takeLongFlags(t *testing.T) error {
 	switch deadline, has := t.Deadline(); {
 	case c.For < 0:
 		return fmt.Errorf("a campaign cannot run for %v", c.For)
-	case has && c.For > 0 && time.Until(deadline) < c.For:
+	case has && c.For > 0 && time.Until(deadline)-reportMargin() < c.For:
 		return fmt.Errorf("the campaign is to run for %v, but go test ends it earlier: add -timeout 0", c.For)
 	case c.Shard.Of() > 1 && *reportFlag == "":
 		return errors.New("a shard alone gives no verdict: name a folder for its result by -hopcheck.report")
@@ -86,6 +86,13 @@ func (c Campaign) runOnCores(t *testing.T) (*Report, error) {
 		defer c.crew.End()
 		if err != nil {
 			t.Logf("hopcheck: not all cores are used: %v", err)
+		}
+	}
+	asked := make(map[string]bool) // each batch has its own questions
+	c.Asked = func(q Question) {
+		if !asked[q.Asks] {
+			asked[q.Asks] = true
+			fmt.Fprintf(os.Stderr, "hopcheck: %s: a question is open, and the test goes on: %s\n", t.Name(), q.Asks)
 		}
 	}
 	began, next := time.Now(), 10*time.Second
