@@ -25,12 +25,12 @@ func (h Hop) inputTopic(idle *model.History) (string, error) {
 	if slices.ContainsFunc(idle.Events(), func(e model.Event) bool { return strings.HasPrefix(e.Op, "Share") }) {
 		return "", ErrShareGroup
 	}
-	reads, groups := reading(idle)
+	reads, _ := reading(idle)
 	reads = slices.DeleteFunc(reads, func(t string) bool { return slices.Contains(h.source.Further, t) })
 	switch others := slices.DeleteFunc(slices.Clone(reads), OwnTopic); {
 	case h.Topic != "":
 		return h.Topic, nil
-	case len(reads) == 0 && len(groups) > 0 && ending(idle).inGo == "" && slices.ContainsFunc(idle.Events(), searchesTopics):
+	case len(reads) == 0 && ending(idle).inGo == "" && slices.ContainsFunc(idle.Events(), searchesTopics):
 		return "", errorf("%w. If it subscribes by a regular expression, name a topic that matches in %s", errReadsNothing, topicField)
 	case len(reads) == 0:
 		return "", readsNothing(idle)
