@@ -60,6 +60,8 @@ type attempt struct {
 	clock   string
 	aborts  func()
 	aborted atomic.Bool
+
+	recording *recording // nil: it makes no class archive
 }
 
 // play runs the program once. It also returns a run that has failed.
