@@ -36,6 +36,7 @@ type job struct {
 	ended   bool
 	company bool // other runs or rounds may have disturbed it
 	own     bool // it has tested nothing as a round
+	stalls  bool // it may need minutes to end
 }
 
 func (j *job) waits() bool { return j.by == nil && !j.ended }
@@ -112,7 +113,7 @@ func (p *pool) await(tell func([]schedule.Schedule)) (ended []*job) {
 	defer p.mu.Unlock()
 	for {
 		wanted := p.wanted()
-		p.interrupt(p.jobs[len(wanted):])
+		p.interrupt(slices.DeleteFunc(slices.Clone(p.jobs), func(j *job) bool { return slices.Contains(wanted, j) }))
 		ended = slices.DeleteFunc(slices.Clone(wanted), func(j *job) bool { return !j.ended })
 		sure := slices.DeleteFunc(slices.Clone(ended), func(j *job) bool { return j.suspect() })
 		if len(sure) > 0 && !p.late() { // the campaign ends with the first results that are late
@@ -133,11 +134,12 @@ func (p *pool) await(tell func([]schedule.Schedule)) (ended []*job) {
 	return ended
 }
 
-// wanted returns the jobs up to the first one that probably ends the campaign, or shows that runs disturb each other.
+// wanted returns the jobs up to the first one that probably ends the campaign, or shows that runs disturb each other. A failure
+// does not wait for jobs that stall.
 func (p *pool) wanted() []*job {
 	for i, j := range p.jobs {
 		if j.ended && (j.err != nil || j.suspect() && (!p.keepGoing || !j.failed())) {
-			return p.jobs[:i+1]
+			return slices.DeleteFunc(slices.Clone(p.jobs[:i+1]), func(other *job) bool { return j.failed() && other.stalls && !other.ended })
 		}
 	}
 	return p.jobs
@@ -210,6 +212,13 @@ func (w *Worker) Ready() {
 	w.signal()
 }
 
+// Stalls says whether the run is in the long wait for a consumer that seems to have stopped.
+func (w *Worker) Stalls(stalls bool) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.job.stalls = stalls
+}
+
 // InCompany reports whether the run will be repeated alone if it fails.
 func (w *Worker) InCompany() bool {
 	w.mu.Lock()
@@ -219,11 +228,12 @@ func (w *Worker) InCompany() bool {
 
 // spare returns a job that can be the worker's next round, or nil.
 func (w *Worker) spare(fits func(schedule.Schedule) bool) *job {
-	i := slices.IndexFunc(w.wanted(), func(j *job) bool { return j.waits() && !j.own && fits(j.Schedule) })
+	wanted := w.wanted()
+	i := slices.IndexFunc(wanted, func(j *job) bool { return j.waits() && !j.own && fits(j.Schedule) })
 	if i < 0 || w.stopped || w.noRounds || w.late() {
 		return nil
 	}
-	return w.jobs[i]
+	return wanted[i]
 }
 
 // HasMore reports whether there is a schedule for another round.

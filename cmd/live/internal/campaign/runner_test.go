@@ -108,6 +108,24 @@ func TestLongRun(t *testing.T) {
 	}
 }
 
+// TestStalledRun has a first run that never ends. The failure of the second one does not wait for it.
+func TestStalledRun(t *testing.T) {
+	r := newRunner(t.Context(), Subject{
+		PlayIn: func(ctx context.Context, s schedule.Schedule, w *Worker) (*Run, error) {
+			if w.Stalls(s.Seed == 1); s.Seed == 1 {
+				w.Ready()
+				<-ctx.Done()
+			}
+			return runOf(props.Broken{}), ctx.Err()
+		},
+		Confirms: func(context.Context, *Run) bool { return true },
+		Accept:   func(context.Context, *Run) error { return nil },
+	}, Options{Workers: 2, Tell: func(string) {}})
+	if broken, err := playUntilBroken(r, 2); err != nil || !slices.Equal(broken, []uint64{2}) {
+		t.Errorf("broken %v, %v", broken, err)
+	}
+}
+
 // TestRounds has one run at a time, which takes every schedule that it can get as its next round.
 func TestRounds(t *testing.T) {
 	for name, c := range map[string]struct {

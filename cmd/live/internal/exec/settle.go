@@ -49,6 +49,9 @@ func (a *attempt) settled(ctx context.Context, s supervise.Status) bool {
 	stop.At = max(stop.At, s.Advanced, s.Now-time.Since(a.seen.last))
 	stopped = stopped && !s.Drained && a.uncommitted(s) > 0
 	a.show(s, stop, stopped)
+	if a.series != nil {
+		a.series.Stalls(stopped && s.Now-stop.At > max(waits.Long, a.of.LongWait)+glimpse) // by then, a loss has ended it
+	}
 	if a.watch != nil {
 		a.watch.look(s, stop, stopped)
 	}
