@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"net"
 	"os"
 	"os/signal"
 	"path/filepath"
@@ -65,6 +66,16 @@ func withHabits(servers string, words []string) error {
 			client.ResumeFetchTopics()
 		}
 	}()
+	if has("listens") && !listen(filepath.Join(os.Getenv("HOPCHECK_DIR"), "address")) {
+		note("port taken")
+		for _, generation := client.GroupMetadata(); generation < 0; _, generation = client.GroupMetadata() {
+			time.Sleep(10 * time.Millisecond)
+		}
+		time.Sleep(time.Second)
+		client.Close()
+		<-running.Done()
+		return nil
+	}
 	ctx := context.Background()
 	write := func(r *kgo.Record) error {
 		if !has("objects") {
@@ -104,6 +115,17 @@ func withHabits(servers string, words []string) error {
 	return err
 }
 
+// listen listens at the address in a file. The first process of a run chooses it.
+func listen(file string) bool {
+	address, _ := os.ReadFile(file)
+	l, err := net.Listen("tcp", cmp.Or(string(address), "127.0.0.1:0"))
+	if err != nil {
+		return false
+	}
+	go l.Accept()
+	return os.WriteFile(file, []byte(l.Addr().String()), 0o600) == nil
+}
+
 // TestExecFaults runs a program behind a start script that passes no signal on.
 func TestExecFaults(t *testing.T) {
 	t.Parallel()
@@ -120,6 +142,7 @@ func TestExecFaults(t *testing.T) {
 		"acks=all":     {"", "leader P at request Produce 2", 0, ""},
 		"deploy":       {"objects", "deploy P at reply OffsetCommit 10", 0, "start 2, flushed 1"},
 		"deploy, lock": {"locks", "deploy P at request Produce 2", 0, "locked 2, flushed 1"},
+		"deploy, port": {"listens", "deploy P at request Produce 2\ndelay P request Produce 3 by 15s", 0, "start 3"},
 		"stop":         {"", "stop P at request Produce 2", 0, "flushed 1, start 2"},
 		"pause":        {"", "pause P at request Produce 2 for 1s", 0, "continued 1"},
 		"evict":        {"", "evict P at request OffsetCommit 2", 0, "UNKNOWN_MEMBER_ID"},

@@ -68,6 +68,7 @@ type Program struct {
 	memory    int64         // bytes that one replica has needed
 	java      programs.Java
 	hasStacks bool           // it runs in Python or on a JVM
+	listens   bool           // at some port
 	connect   bool           // it is Kafka Connect
 	steps     float64        // of [activity], for each record
 	idle      *model.History // without records and committed offsets

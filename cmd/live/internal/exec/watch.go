@@ -133,7 +133,7 @@ func (w *watch) lookAtSockets() {
 	}
 	life, parent := w.fence.newest()
 	for _, port := range sockets.Below(parent).Listens {
-		w.listening = cmp.Or(w.listening, time.Now())
+		w.listening, w.of.listens = cmp.Or(w.listening, time.Now()), true
 		if w.listens[port] = true; port < firstRandom {
 			w.fence.Owns(port)
 		}

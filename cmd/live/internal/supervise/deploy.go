@@ -22,13 +22,17 @@ func (r *run) deploy(l *life, overlap bool) {
 }
 
 // roll ends the old life of a deploy when the next one has taken its place. If that one does not join its group even
-// after that, it may have failed on a port or a lock without ending. It is restarted, as by a health check.
+// after that, it may have failed on a port or a lock without ending. It is restarted, as by a health check. So is a
+// program that listens: it may have joined before it found its port taken. In production, it has its own machine.
 func (r *run) roll(old, next *life) {
 	engine.Rollout(next.joined, next.gone)
 	r.retire(old)
 	<-old.gone
 	select {
 	case <-next.joined:
+		if r.Listens {
+			r.retire(next)
+		}
 	case <-next.gone:
 	case <-time.After(engine.JoinIn):
 		r.retire(next)

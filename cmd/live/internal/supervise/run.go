@@ -60,6 +60,8 @@ type Options struct {
 	NewGroups, AwaitsFetch bool
 	// NoOverlap lets a deploy end the old life first, because the connections of two lives cannot be told apart.
 	NoOverlap bool
+	// Listens says that the program opens a port, which two lives may not be able to share.
+	Listens bool
 	// Prepare is called when the folder and the topics exist, before any process starts.
 	Prepare func(context.Context) error
 	// Next is called when the world has drained, and may let the same processes go on with another round. Nil: the run
