@@ -10,6 +10,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/story"
+	"github.com/hopcheck/hopcheck/sim/support/fit"
 )
 
 // Problem is one mistake of a program: all failures in the table that have the same cause. Failures without a known
@@ -53,15 +54,9 @@ func (r *Report) ProblemsText(columns int, replay func(file string) string) stri
 	}
 	var b strings.Builder
 	field := func(name, text string) {
-		line := fmt.Sprintf("   %-8s", name+":")
-		for i, word := range strings.Fields(model.Printable(text)) {
-			if i > 0 && len(line)+1+len(word) > cmp.Or(columns, shownColumns) {
-				b.WriteString(line + "\n")
-				line = fmt.Sprintf("   %8s", "")
-			}
-			line += " " + word
-		}
-		b.WriteString(line + "\n")
+		const indent = "            "
+		lines := fit.Wrap(model.Printable(text), max(cmp.Or(columns, shownColumns)-len(indent), len(indent)))
+		fmt.Fprintf(&b, "   %-9s%s\n", name+":", strings.Join(lines, "\n"+indent))
 	}
 	if r.Table == nil && r.Failure != nil || r.Table != nil && r.Table.Left > 0 {
 		b.WriteString("at least ")

@@ -10,6 +10,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/internal/trace"
+	"github.com/hopcheck/hopcheck/sim/support/fit"
 	"github.com/hopcheck/hopcheck/sim/support/logline"
 	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
@@ -23,12 +24,9 @@ const (
 )
 
 var (
-	// frame is a line of a stack in Python, Java, Node or Go.
-	frame     = regexp.MustCompile(`^(File ".*", line \d|at \S.*[:(]|Traceback \(|raise |throw |\.\.\. \d+ |goroutine \d|\S+\.go:\d+( \+0x\w+)?$|[\W_]*$)`)
 	exception = regexp.MustCompile(`^[\w.]+(: |$)`)
 	place     = regexp.MustCompile(`^[\w./-]{1,200}:\d+$`)
 	alarming  = regexp.MustCompile(`(?i)err|exception|fatal|panic|crash|fail|warn|refus|denied|unable|cannot|could not|timed? ?out|skip|drop|giv\w+ up`)
-	calming   = regexp.MustCompile(`\b(INFO|DEBUG|TRACE)\b`)
 )
 
 // log returns the lines that the program has printed near some steps, and that it does not print without faults.
@@ -50,13 +48,13 @@ func (t teller) log(steps trace.Steps) (lines []Line) {
 	text := ""
 	for _, e := range printed(t.Run) {
 		code := strings.HasPrefix(text, `File "`) && !exception.MatchString(e.Note) // Python quotes the line of each frame
-		if text = logline.Message(e.Note); code || usual[logline.Pattern(text)] || frame.MatchString(text) {
+		if text = logline.Message(e.Note); code || usual[logline.Pattern(text)] || logline.IsFrame(text) {
 			continue
 		}
 		if rank := t.rank(e, text, steps); rank > 0 {
 			usual[logline.Pattern(text)] = true // no echoes
 			text = secret.Text(secret.Line(text))
-			all = append(all, candidate{Line{Here: "log: " + cut(text, longestLog), Log: true, Seq: e.Seq, Source: cmp.Or(e.Source, caller(e.Note))}, rank})
+			all = append(all, candidate{Line{Here: "log: " + fit.Cut(text, longestLog), Log: true, Seq: e.Seq, Source: cmp.Or(e.Source, caller(e.Note))}, rank})
 		}
 	}
 	slices.SortStableFunc(all, func(a, b candidate) int { return b.rank - a.rank })
@@ -85,7 +83,7 @@ func (t teller) rank(e *model.Event, text string, steps trace.Steps) (rank int) 
 	near := steps.Where(func(s *trace.Step) bool {
 		return s.Incarnation() == e.Incarnation() && (s.Seq < e.Seq && e.At-s.At < logWindow || s.Seq > e.Seq && s.At-e.At < time.Second && s.Role != trace.Delivery)
 	})
-	alarms := alarming.MatchString(text) && !calming.MatchString(text)
+	alarms := alarming.MatchString(text) && !logline.IsRoutine(text)
 	decisive := slices.ContainsFunc(near, func(s *trace.Step) bool { return s.Failed() || s.Role == trace.Upset || slices.Contains(t.shows, s) })
 	switch {
 	case has(t.Record):

@@ -7,6 +7,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/support/fit"
 )
 
 const (
@@ -22,11 +23,11 @@ func (s *Story) Text(columns int) string {
 	}
 	columns = max(columns, narrowest)
 	var b strings.Builder
-	b.WriteString(strings.Join(wrap("what happened to "+s.Subject+":", columns), "\n") + "\n")
+	b.WriteString(strings.Join(fit.Wrap("what happened to "+s.Subject+":", columns), "\n") + "\n")
 	s.writeColumns(&b, columns)
 	label := func(name, text string) {
 		const indent = "       "
-		fmt.Fprintf(&b, "%-*s%s\n", len(indent), name, strings.Join(wrap(text, columns-len(indent)), "\n"+indent))
+		fmt.Fprintf(&b, "%-*s%s\n", len(indent), name, strings.Join(fit.Wrap(text, columns-len(indent)), "\n"+indent))
 	}
 	if s.Cause != nil || s.line() != "" {
 		b.WriteString("\n")
@@ -84,7 +85,7 @@ func (s *Story) writeColumns(b *strings.Builder, columns int) {
 		if l.Marked {
 			mark = ">"
 		}
-		cells := [][]string{wrap(cut(l.Usual, 2*left), left), {mark}, wrap(cut(l.Here, mostRows*middle), middle), {cut(l.Source, right)}}
+		cells := [][]string{fit.Wrap(fit.Cut(l.Usual, 2*left), left), {mark}, fit.Wrap(fit.Cut(l.Here, mostRows*middle), middle), {fit.Cut(l.Source, right)}}
 		for row := range max(len(cells[0]), len(cells[2])) {
 			cell := func(i int) string {
 				return strings.Join(cells[i][min(row, len(cells[i])):min(row+1, len(cells[i]))], "")
@@ -96,28 +97,3 @@ func (s *Story) writeColumns(b *strings.Builder, columns int) {
 }
 
 func width(text string) int { return utf8.RuneCountInString(text) }
-
-// cut returns at most so many letters of a text.
-func cut(text string, most int) string {
-	if width(text) <= most {
-		return text
-	}
-	return string([]rune(text)[:max(most-3, 0)]) + "..."
-}
-
-// wrap breaks a text into lines, at blanks if it can.
-func wrap(text string, columns int) (lines []string) {
-	rest := []rune(text)
-	for len(rest) > columns {
-		end := columns
-		for end > 0 && rest[end] != ' ' {
-			end--
-		}
-		if end == 0 {
-			lines, rest = append(lines, string(rest[:columns])), rest[columns:]
-		} else {
-			lines, rest = append(lines, string(rest[:end])), rest[end+1:]
-		}
-	}
-	return append(lines, string(rest))
-}

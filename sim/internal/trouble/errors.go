@@ -16,6 +16,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/support/fit"
 	"github.com/hopcheck/hopcheck/sim/support/logline"
 	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
@@ -71,11 +72,7 @@ func ofProgram(h *model.History) iter.Seq[*model.Event] {
 // short returns a text as a report may show it.
 func short(text string) string {
 	const most = 200
-	text = model.Printable(secret.Text(secret.Line(text)))
-	if all := []rune(text); len(all) > most {
-		return string(all[:most]) + "..."
-	}
-	return text
+	return fit.Cut(model.Printable(secret.Text(secret.Line(text))), most)
 }
 
 // routine are the errors and the commands by which clients find their way. They handle these themselves.
@@ -111,25 +108,6 @@ func refusal(e *model.Event) string {
 	return ""
 }
 
-var (
-	level = regexp.MustCompile(`\b(TRACE|DEBUG|DBG|INFO|INF|WARN|WARNING|WRN|ERROR|ERRO?|SEVERE|CRITICAL|FATAL)\b|` +
-		`(?:^|level=|\[)(trace|debug|info|warn|warning|error|fatal)\b`)
-	alarm = regexp.MustCompile(`(?i)(error|exception)\b|\b(fatal|panic|failed|failure|refused|denied|unable to|cannot|could not)\b`)
-	// noError are counters that are zero, and errors that are nil.
-	noError = regexp.MustCompile(`(?i)\b(0|no|without) (error|fail)\w*|(error|fail)\w*["']?[=:] ?(0\b|<nil>|nil|null|none|false|"")`)
-	// filler are stack frames, and the settings that Java's clients list.
-	filler = regexp.MustCompile(`^(at \S+.*[:(]|File "|raise |throw |[\w.]+ = |SLF4J|During handling|The above exception)`)
-)
-
-// levelOf returns the first letter of the level of a line, or "".
-func levelOf(text string) string {
-	found := level.FindStringSubmatch(text)
-	if found == nil {
-		return ""
-	}
-	return strings.ToUpper(found[1] + found[2])[:1]
-}
-
 // logged returns a line of the log that reports an error, or the error with which a process has ended, or "".
 func logged(e *model.Event) string {
 	if e.Kind == model.Exit && e.Err != "" && !engine.Succeeded(e) {
@@ -138,14 +116,8 @@ func logged(e *model.Event) string {
 	if e.Op != model.Print {
 		return ""
 	}
-	text := logline.Message(e.Note)
-	switch plain := noError.ReplaceAllString(text, ""); levelOf(plain) {
-	case "T", "D", "I":
-		return ""
-	case "", "W":
-		if filler.MatchString(text) || !alarm.MatchString(plain) && !missing.MatchString(text) {
-			return ""
-		}
+	if text := logline.Message(e.Note); logline.IsError(text) || missing.MatchString(text) && !logline.IsRoutine(text) {
+		return "log: " + text
 	}
-	return "log: " + text
+	return ""
 }

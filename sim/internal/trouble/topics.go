@@ -81,5 +81,5 @@ func complaintIn(e *model.Event) (c complaint, ok bool) {
 			c.name = name
 		}
 	}
-	return c, missing.MatchString(c.line) && levelOf(c.line) != "D" && levelOf(c.line) != "T"
+	return c, missing.MatchString(c.line) && logline.Level(c.line) != "D" && logline.Level(c.line) != "T"
 }

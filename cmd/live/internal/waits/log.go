@@ -5,30 +5,23 @@ import (
 	"slices"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/support/fit"
 	"github.com/hopcheck/hopcheck/sim/support/logline"
 )
 
-var (
-	alarm = regexp.MustCompile(`(?i)error|exception|fatal|panic|crash|fail|refused`)
-	// filler are lines of a low level, stack frames, and the settings that Java's clients list.
-	filler = regexp.MustCompile(`\b(INFO|DEBUG|TRACE)\b|^\s*(at \S+.*[:(]|File "|raise |\.\.\. \d|[\w.]+ = )`)
-	// killedTask is what WorkerTask of Kafka Connect logs.
-	killedTask = regexp.MustCompile(`Task\{id=([^}]+)\} Task threw an uncaught and unrecoverable exception`)
-)
+// killedTask is what WorkerTask of Kafka Connect logs.
+var killedTask = regexp.MustCompile(`Task\{id=([^}]+)\} Task threw an uncaught and unrecoverable exception`)
 
 // Errors returns the last lines of a log that look like errors, or else its last lines.
 func Errors(log []string) (last []string) {
 	const most, columns = 3, 300
 	if errors := slices.DeleteFunc(slices.Clone(log), func(line string) bool {
-		return !alarm.MatchString(line) || filler.MatchString(logline.Message(line))
+		return !logline.IsError(logline.Message(line))
 	}); len(errors) > 0 {
 		log = errors
 	}
 	for _, line := range slices.Backward(log) {
-		line = model.Printable(logline.Message(line))
-		if all := []rune(line); len(all) > columns {
-			line = string(all[:columns]) + "..."
-		}
+		line = fit.Cut(model.Printable(logline.Message(line)), columns)
 		if len(last) < most && !slices.Contains(last, line) {
 			last = slices.Insert(last, 0, line)
 		}

@@ -1,0 +1,31 @@
+// Package fit makes a text fit the screen.
+//
+// This package is not for users of Hopcheck.
+package fit
+
+import "unicode/utf8"
+
+// Cut returns at most so many letters of a text.
+func Cut(text string, most int) string {
+	if utf8.RuneCountInString(text) <= most {
+		return text
+	}
+	return string([]rune(text)[:max(most-3, 0)]) + "..."
+}
+
+// Wrap breaks a text into lines, at blanks if it can.
+func Wrap(text string, columns int) (lines []string) {
+	rest := []rune(text)
+	for len(rest) > columns {
+		end := columns
+		for end > 0 && rest[end] != ' ' {
+			end--
+		}
+		if end == 0 {
+			lines, rest = append(lines, string(rest[:columns])), rest[columns:]
+		} else {
+			lines, rest = append(lines, string(rest[:end])), rest[end+1:]
+		}
+	}
+	return append(lines, string(rest))
+}
