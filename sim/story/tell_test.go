@@ -106,7 +106,7 @@ func TestCausesThatLookAlike(t *testing.T) {
 	for want, all := range map[string][][]string{
 		cause.GoesOn:       {{refused, commits}, {retriable, retriable, refused, commits}},
 		cause.GivesUp:      {{refused, refused, commits}},
-		cause.CommitsFirst: {{commits, refused}, {refused, commits, "request LeaveGroup 1", "exit not-done err=refused"}},
+		cause.CommitsFirst: {{commits, refused}, {refused, commits, "request LeaveGroup 1", "exit not-done err=refused"}, {refused, commits, "request LeaveGroup 1"}},
 		cause.NoFlush:      {{"stop", commits, "exit done"}},
 	} {
 		for _, events := range all {

@@ -101,8 +101,12 @@ func (l *loss) cutOff(ended *trace.Step) bool {
 }
 
 // closesAfterError returns the exit of a process that does no more work after an error, but commits and ends by itself.
+// If the process lives on, it returns the step by which its consumer leaves the group for good.
 func (l *loss) closesAfterError() *trace.Step {
 	failed, exit := l.errors().Last(), l.ends(model.Exit)
+	if next := l.Run.Steps.Where(l.done.With).After(l.done); exit == nil && len(next) == 1 && next[0].Leaves() {
+		exit = next[0]
+	}
 	if failed == nil || exit == nil || l.ends(model.Stop) != nil || l.done.OfHTTPRequest() {
 		return nil
 	}
