@@ -10,6 +10,12 @@ import (
 	"github.com/hopcheck/hopcheck/sim/overlay"
 )
 
+func init() {
+	if !overlay.Changed() {
+		panic(overlay.Retest())
+	}
+}
+
 // TestEmptyPool draws topic ids twice under one seed, the second time after others
 // were drawn: a run's ids must not depend on what the process ran before.
 func TestEmptyPool(t *testing.T) {
