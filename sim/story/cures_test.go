@@ -46,6 +46,7 @@ var mistakes = []mistake{
 	{"copies", cause.NotIdempotent, copies, []string{"a Kafka transaction"}, "delivered again"},
 	{"weightless", cause.Poison, weightless, []string{"dead-letter topic"}, "more steps like these"},
 	{"joinsLate", cause.StartsAtEnd, joinsLate, []string{"start at the beginning"}, "has no committed offset yet"},
+	{"skipsKnown", cause.SkipsCommit, skipsKnown, []string{"also if you skip it"}, "log: known: 47"},
 	{"idles", cause.Stops, idles, []string{"Exit the process"}, "keeps its partitions"},
 	{"outlives", cause.Stops, outlives, []string{"Exit the process"}, "the program waits at programs_test.go:"},
 }

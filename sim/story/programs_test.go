@@ -2,6 +2,7 @@ package story_test
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -286,6 +287,30 @@ func idles(cure string) sim.Hop {
 		if j.label(); j.Err != nil && cure == uncured {
 			<-j.Ctx.Done()
 		}
+	})
+}
+
+func skipsKnown(cure string) sim.Hop {
+	return hopOf(func(ctx context.Context) error {
+		client, err := parcels.Member()
+		if err != nil {
+			return err
+		}
+		defer client.CloseAllowingRebalance()
+		j := &parcels.Job{Ctx: ctx, Client: client}
+		for ; ctx.Err() == nil && j.Err == nil; client.AllowRebalance() {
+			for _, r := range client.PollFetches(ctx).Records() {
+				var p parcels.Parcel
+				j.Try(func() error { return json.Unmarshal(r.Value, &p) })
+				if _, _, err := sim.EnvOf(ctx).Objects.Get(ctx, "parcels/"+p.ID); err != nil {
+					j.Put("parcels/"+p.ID, p.ID)
+				} else if log.Print("known: ", p.ID); cure == uncured {
+					continue
+				}
+				j.Try(func() error { return client.CommitRecords(ctx, r) })
+			}
+		}
+		return j.Err
 	})
 }
 

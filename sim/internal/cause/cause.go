@@ -26,6 +26,7 @@ const (
 	StaleWrite    = "a stale write after a rebalance"
 	Poison        = "a poison record"
 	Stops         = "a consumer that stops while its process lives"
+	SkipsCommit   = "no commit for a skipped record"
 	WipesAtStart  = "removes its data at each start"
 	StartsAtEnd   = "starts at the end"
 )
@@ -56,6 +57,7 @@ var All = []Cause{
 		"(PostgreSQL: ON CONFLICT DO NOTHING), or send the ID as the idempotency key. From topic to topic, use a Kafka transaction.", notIdempotent},
 	{StaleWrite, "Store the offset or a version in the row, and let the write succeed only if it is newer.", staleWrite},
 	{Poison, "Tell errors of the record from errors of a server. Write such a record to a dead-letter topic, and then commit it.", poison},
+	{SkipsCommit, "Commit or store the offset of a record also if you skip it.", skipsCommit},
 	{Stops, "Exit the process when its consumer stops, so that it is started again.", stops},
 }
 

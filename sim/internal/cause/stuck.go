@@ -68,6 +68,7 @@ func stops(c *trace.Case) *Finding {
 	case end.At-member.At >= silence:
 		return found(trace.Steps{failed, own.Where((*trace.Step).Leaves).Last(), last},
 			"The process lives, but its consumer has not been in its group for the last %v.", (end.At - member.At).Round(time.Second))
+	case allWritten(c): // it may have nothing left to do
 	case failed != nil && failed == work && len(own.In(trace.Delivery).After(failed)) > 0:
 		return found(trace.Steps{failed}, "The process lives and keeps its partitions, but has not processed a record in the %v since %s failed.",
 			(end.At - failed.At).Round(time.Second), failed.Name())
