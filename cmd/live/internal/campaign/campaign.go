@@ -55,6 +55,8 @@ type Subject struct {
 
 	// PlayIn, if set, replaces Play for runs that may have company.
 	PlayIn func(context.Context, schedule.Schedule, *Worker) (*Run, error)
+	// Shares, if set, reports whether a schedule can be a later round of another run.
+	Shares func(schedule.Schedule) bool
 	// Confirms, if set, gets a run that has failed in company, while no other one goes on. It may show in a quicker way than a
 	// whole repeat that the run counts.
 	Confirms func(context.Context, *Run) bool

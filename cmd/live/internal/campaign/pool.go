@@ -17,7 +17,8 @@ type pool struct {
 	ctx       context.Context
 	play      func(context.Context, schedule.Schedule, *Worker) (*Run, error)
 	discard   func(played)
-	late      func() bool // no more runs may begin
+	late      func() bool                  // no more runs may begin
+	shares    func(schedule.Schedule) bool // see [Subject]
 	keepGoing bool
 	changed   chan struct{}
 
@@ -148,7 +149,7 @@ func (p *pool) wanted() []*job {
 // begin starts runs while there is room. A program needs the processor while it starts, and then it mostly waits. So
 // only one for each core starts at a time. needed says that one must run, even if it is late.
 func (p *pool) begin(jobs []*job, needed bool) {
-	for _, j := range jobs {
+	for _, j := range p.startOrder(jobs) {
 		starting := 0
 		for _, w := range p.busy {
 			if w.starting {
@@ -173,6 +174,23 @@ func (p *pool) begin(jobs []*job, needed bool) {
 			w.end(played{run, err})
 		}()
 	}
+}
+
+// startOrder puts the jobs first that need a process of their own, if enough runs go on to take the others as rounds.
+func (p *pool) startOrder(jobs []*job) []*job {
+	const enough = 2
+	if p.shares == nil || p.noRounds || len(p.busy) < enough {
+		return jobs
+	}
+	var own, rounds []*job
+	for _, j := range jobs {
+		if j.own || !p.shares(j.Schedule) {
+			own = append(own, j)
+		} else {
+			rounds = append(rounds, j)
+		}
+	}
+	return append(own, rounds...)
 }
 
 // disturbed gives later runs less company, after one has failed that is fine alone. It may be nil.

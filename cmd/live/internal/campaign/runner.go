@@ -29,6 +29,7 @@ func newRunner(ctx context.Context, s Subject, o Options) *runner {
 	r := &runner{Subject: s, Options: o, ctx: ctx, began: time.Now(), broken: make(map[*model.History]*Run)}
 	r.pool = &pool{
 		ctx: ctx, workers: max(o.Workers, 1), keepGoing: o.KeepGoing, late: r.late, discard: r.discard, changed: make(chan struct{}, 1),
+		shares: s.Shares,
 		play: func(ctx context.Context, s schedule.Schedule, w *Worker) (*Run, error) {
 			if r.PlayIn != nil {
 				return r.PlayIn(ctx, s, w)

@@ -177,3 +177,19 @@ func TestRounds(t *testing.T) {
 		})
 	}
 }
+
+// TestStartOrder has odd schedules that can be rounds. They get a new process first only while few runs go on.
+func TestStartOrder(t *testing.T) {
+	p := &pool{shares: func(s schedule.Schedule) bool { return s.Seed%2 == 1 }}
+	jobs := p.offer([]schedule.Schedule{{Seed: 1}, {Seed: 2}, {Seed: 3}, {Seed: 4}})
+	for busy, want := range map[int][]uint64{1: {1, 2, 3, 4}, 2: {2, 4, 1, 3}} {
+		p.busy = make([]*Worker, busy)
+		var got []uint64
+		for _, j := range p.startOrder(jobs) {
+			got = append(got, j.Seed)
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("beside %d runs: got %v, want %v", busy, got, want)
+		}
+	}
+}

@@ -130,6 +130,7 @@ func (t *Program) Test(ctx context.Context, o campaign.Options) (out *campaign.O
 		World: t.Found.World, Inputs: t.inputs(), ShrinkFor: min(3*t.first.Took, time.Minute),
 		Out: t.Out, Reference: t.first.History, Drop: (*campaign.Run).Forget, Confirms: t.stopsAgain,
 		Play: func(ctx context.Context, s schedule.Schedule) (*campaign.Run, error) { return play(ctx, s, nil) }, PlayIn: play,
+		Shares: func(s schedule.Schedule) bool { return t.rounds.open() && t.rounds.Has(s) },
 		Locate: func(f *sim.Failure, _ []*model.History) { t.locate(ctx, f, o.Tell) },
 		Accept: func(ctx context.Context, r *campaign.Run) error {
 			if len(r.Broken) == 0 {
