@@ -10,9 +10,9 @@ import (
 	"github.com/jackc/pgx/v5/pgproto3"
 
 	"github.com/hopcheck/hopcheck/model"
-	"github.com/hopcheck/hopcheck/sim/postgres/internal/sqltext"
 	"github.com/hopcheck/hopcheck/sim/postgres/journal"
 	"github.com/hopcheck/hopcheck/sim/rows"
+	"github.com/hopcheck/hopcheck/sim/support/sqltext"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
 

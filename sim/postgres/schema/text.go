@@ -6,7 +6,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/hopcheck/hopcheck/sim/postgres/internal/sqltext"
+	"github.com/hopcheck/hopcheck/sim/support/sqltext"
 )
 
 var (

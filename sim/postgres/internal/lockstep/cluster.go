@@ -14,10 +14,10 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"github.com/hopcheck/hopcheck/sim/postgres/internal/sqltext"
 	"github.com/hopcheck/hopcheck/sim/postgres/journal"
 	"github.com/hopcheck/hopcheck/sim/postgres/schema"
 	"github.com/hopcheck/hopcheck/sim/postgres/server"
+	"github.com/hopcheck/hopcheck/sim/support/sqltext"
 )
 
 var (

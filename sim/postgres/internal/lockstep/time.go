@@ -9,8 +9,8 @@ import (
 
 	"github.com/jackc/pgx/v5/pgproto3"
 
-	"github.com/hopcheck/hopcheck/sim/postgres/internal/sqltext"
 	"github.com/hopcheck/hopcheck/sim/postgres/proxy"
+	"github.com/hopcheck/hopcheck/sim/support/sqltext"
 )
 
 // The timeouts that count virtual time. The server does not learn of them.
