@@ -47,7 +47,7 @@ const AllCalls = "calls"
 // a word of the LSN of the [Return] whose call wrote it, if one is known.
 //
 // Such a database also has a [Table] without rows, which says that calls to it are no effects. The Key of all these
-// events is [SQL] or [Redis].
+// events is [SQL], [Redis] or [Mongo].
 const RowVersion = "row-version"
 
 // The Note of a [RowVersion] of Redis can say what the row may be used for.
@@ -56,20 +56,32 @@ const (
 	SetMember  = "member"  // of a set that it does not read
 )
 
-// The beginnings of the Op of calls to a database: "sql-insert", "redis-set".
+// The beginnings of the Op of calls to a database: "sql-insert", "redis-set". SQL is PostgreSQL or MySQL.
 const (
 	SQL   = "sql-"
 	Redis = "redis-"
+	Mongo = "mongo-"
 )
 
-// DatabaseOf returns [SQL] or [Redis] if an Op begins with it, and otherwise "".
+// DatabaseOf returns [SQL], [Redis] or [Mongo] if an Op begins with it, and otherwise "".
 func DatabaseOf(op string) string {
-	for _, start := range []string{SQL, Redis} {
+	for _, start := range []string{SQL, Redis, Mongo} {
 		if strings.HasPrefix(op, start) {
 			return start
 		}
 	}
 	return ""
+}
+
+// TableIn returns the sink for a name in a database: "table orders", "collection orders" or "keys order:*".
+func TableIn(database, name string) string {
+	switch database {
+	case Redis:
+		return "keys " + name
+	case Mongo:
+		return "collection " + name
+	}
+	return "table " + name
 }
 
 // Command returns the name of a call to a database, such as "INSERT invoices", and "" for other events.
@@ -80,7 +92,7 @@ func (e *Event) Command() string {
 	}
 	name := strings.ToUpper(strings.TrimPrefix(e.Op, database))
 	if e.Sink != "" && e.Sink != e.Op {
-		name += " " + strings.TrimPrefix(strings.TrimPrefix(e.Sink, "table "), "keys ")
+		name += " " + strings.TrimPrefix(e.Sink, TableIn(database, ""))
 	}
 	return name
 }

@@ -11,7 +11,7 @@ const module = "github.com/hopcheck/hopcheck/"
 
 // arrows says what packages may import of this module. The first row that fits a package decides;
 // a name that ends in "/..." stands for what is below it, too. Below cmd, packages without a row are free, but
-// see TestExampleStaysOut. All below sim and cmd may import what is below sim/support, which imports nothing of ours.
+// see TestExampleStaysOut. All below sim and cmd may import what is below sim/support.
 var arrows = []struct {
 	importer string
 	may      []string
@@ -33,6 +33,7 @@ var arrows = []struct {
 	{"sim/bus", []string{"hops/...", "model", "sim/tap"}},
 	{"sim/internal/memnet", nil},
 	{"sim/internal/verdict", nil},
+	{"sim/support/tables", []string{"model", "sim/decode", "sim/rows"}},
 	{"sim/support/...", nil},
 	{"sim/decode/...", []string{"sim/decode"}},
 	{"sim/rows", []string{"model", "sim/decode", "sim/tap"}},
@@ -95,6 +96,8 @@ var reserved = []struct {
 	{"github.com/alicebob/...", []string{"sim/redis"}},
 	{"pgregory.net/rapid", []string{"sim"}},
 	{"github.com/aws/...", []string{"cmd/live/..."}},
+	{"github.com/go-mysql-org/...", []string{"cmd/live/internal/mysql/..."}},
+	{"go.mongodb.org/...", []string{"cmd/live/internal/mongodb/..."}},
 	{"github.com/jackc/...", []string{"cmd/live/...", "sim/postgres/..."}},
 }
 

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -205,16 +206,26 @@ type front struct{ broker, store string }
 func (f front) DialContext(_ context.Context, _ uint64, _, address string) (net.Conn, error) {
 	_, conn := run.Pipe(serve.Link{Address: address}, func(link serve.Link) {
 		var first []byte
-		first, link.Program = serve.Peek(link.Program)
+		if !greeter(address).Greets {
+			first, link.Program = serve.Peek(link.Program)
+		}
 		link.Dial = func() (net.Conn, error) { return connect(f.route(address, first)) }
 		serve.Pass(link)
 	})
 	return conn, nil
 }
 
+// greeter returns the protocol at an address if its server speaks first. A variable may have given the program our own.
+func greeter(address string) serve.Protocol {
+	usual := serve.Recognize(address, nil).Name
+	return serve.Find(func(p serve.Protocol) bool {
+		return p.Greets && (p.Name == usual || os.Getenv(ServerEnv+strings.ToUpper(p.Name)) == address)
+	})
+}
+
 // route returns the address of the server for a connection that begins with these bytes, or "".
 func (f front) route(address string, first []byte) string {
-	protocol := serve.Recognize(address, first).Name
+	protocol := cmp.Or(greeter(address).Name, serve.Recognize(address, first).Name)
 	switch host, port, _ := strings.Cut(address, ":"); {
 	case host == BrokerHost:
 		return "127.0.0.1:" + port

@@ -1,9 +1,10 @@
 package serve
 
 import (
+	"time"
+
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/rows"
-	"time"
 )
 
 // Service is a server that a test provides, such as a database. Programs reach it at any address.
@@ -31,7 +32,8 @@ type Run struct {
 
 // Instance is a [Service] during one run.
 type Instance interface {
-	// Accepts reports whether a connection that begins with these bytes is meant for it.
+	// Accepts reports whether a connection that begins with these bytes is meant for it. If its server speaks first,
+	// the address decides instead: see [Register].
 	Accepts(first []byte) bool
 	// Serve returns when the connection has ended.
 	Serve(Link)

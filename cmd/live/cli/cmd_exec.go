@@ -73,7 +73,7 @@ func (p *program) execCommand() *cobra.Command {
 				}
 				t.Hop.Claims = append(t.Hop.Claims, claim)
 			}
-			if err := cmp.Or(services.apply(c.Flags(), &t), rules.apply(&t.Hop)); err != nil {
+			if err := cmp.Or(services.apply(&t), rules.apply(&t.Hop)); err != nil {
 				return err
 			}
 			if err := readRequest(c.Flags(), &t); err != nil {

@@ -2,7 +2,6 @@ package cli
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"slices"
@@ -13,58 +12,78 @@ import (
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/exec"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/reach"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/servers"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/waits"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
-	"github.com/hopcheck/hopcheck/sim/postgres/schema"
 )
 
 // databaseFlags are the flags of exec for databases.
 type databaseFlags struct {
 	flags *pflag.FlagSet
+	kinds []*kindFlags
+}
+
+// kindFlags are those of one kind, such as --postgres and --postgres-port.
+type kindFlags struct {
+	servers.Kind
+	set   bool
 	files []string
 	port  uint16
 }
 
 func (f *databaseFlags) add(fl *pflag.FlagSet, t *exec.Program) {
 	f.flags = fl
-	fl.StringArrayVar(&f.files, "postgres", nil, "give each run a PostgreSQL database with this `schema`: an SQL file, a folder of "+
-		`migrations, or "empty" if the program creates its tables. Can be repeated`)
-	fl.Uint16Var(&f.port, "postgres-port", 5432, "`port` of PostgreSQL on localhost, for a program that does not read it from a variable")
+	for _, kind := range servers.Kinds() {
+		k := &kindFlags{Kind: kind}
+		switch {
+		case k.Flag() == "":
+			continue
+		case k.Files == "":
+			fl.BoolVar(&k.set, k.Flag(), false, k.Usage)
+		default:
+			fl.StringArrayVar(&k.files, k.Flag(), nil, k.Usage)
+		}
+		fl.Uint16Var(&k.port, k.Flag()+"-port", reach.Named(k.Protocol).Ports[0],
+			"`port` of "+k.Protocol+" on localhost, for a program that does not read it from a variable")
+		f.kinds = append(f.kinds, k)
+	}
 	fl.StringVar(&t.Reset, "reset", "", "shell command that restores the first state of your own database before each run, so that "+
 		"the sums that --sink prints can be compared")
 }
 
-// open starts the PostgreSQL of --postgres. It returns a function that stops it.
+// open starts the databases that the flags ask for. It returns a function that stops them.
 func (f *databaseFlags) open(ctx context.Context, t *exec.Program, o campaign.Options) (stop func(), err error) {
 	if t.SharesSink() && o.Workers > 1 {
 		return nil, exit.Wrong("--workers %d: --reset would change the database under another run", o.Workers)
 	}
 	t.Alone = t.Alone || t.SharesSink()
-	if len(f.files) == 0 {
-		return func() {}, unused(f.flags, "without --postgres", "postgres-port")
+	var all servers.Campaign
+	for _, k := range f.kinds {
+		if !k.set && len(k.files) == 0 {
+			err = unused(f.flags, "without --"+k.Flag(), k.Flag()+"-port")
+		} else if err = k.open(ctx, &all); err != nil {
+			err = fmt.Errorf("--%s: %w", k.Flag(), err)
+		}
+		if err != nil {
+			all.Close()
+			return nil, err
+		}
 	}
-	db := &servers.Postgres{Port: fmt.Sprint(f.port)}
-	if db.Schema, err = f.schema(); err != nil {
-		return nil, exit.Wrong("--postgres: %w", err)
-	}
-	defer time.AfterFunc(waits.Long, func() {
-		fmt.Fprintln(os.Stderr, "live: waiting for PostgreSQL to start and to run the files of --postgres. That is done once for all runs")
-	}).Stop()
-	if err := db.Open(ctx); err != nil {
-		db.Close()
-		return nil, exit.Failed(fmt.Errorf("--postgres: %w", err))
-	}
-	t.Servers = append(t.Servers, db.Serve)
-	return db.Close, nil
+	t.Servers = append(t.Servers, all.Servers...)
+	return all.Close, nil
 }
 
-func (f *databaseFlags) schema() (schema.Schema, error) {
+func (k *kindFlags) open(ctx context.Context, into *servers.Campaign) error {
+	wanted := servers.Wanted{Paths: k.files, Port: fmt.Sprint(k.port)}
 	switch {
-	case len(f.files) == 1 && (f.files[0] == "empty" || f.files[0] == "--"): // live exec --postgres -- COMMAND
-		return nil, nil
-	case slices.ContainsFunc(f.files, func(name string) bool { return strings.Contains(name, "://") || strings.HasPrefix(name, "--") }):
-		return nil, errors.New(`want an SQL file, a folder of migrations, or "empty". For a server of your own, use --sink and --reset`)
+	case len(k.files) == 1 && (k.files[0] == "empty" || k.files[0] == "--"): // live exec --postgres -- COMMAND
+		wanted.Paths = nil
+	case slices.ContainsFunc(k.files, func(name string) bool { return strings.Contains(name, "://") || strings.HasPrefix(name, "--") }):
+		return exit.Wrong(`want %s, or "empty". For a server of your own, use --sink and --reset`, k.Files)
 	}
-	return schema.Read(f.files...)
+	defer time.AfterFunc(waits.Long, func() {
+		fmt.Fprintf(os.Stderr, "live: waiting for %s to start and to run the files of --%s. That is done once for all runs\n", k.Protocol, k.Flag())
+	}).Stop()
+	return into.Add(ctx, k.Kind, wanted)
 }

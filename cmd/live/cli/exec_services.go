@@ -3,37 +3,26 @@ package cli
 import (
 	"os"
 	"slices"
-	"strconv"
 
 	"github.com/spf13/pflag"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/exec"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/servers"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/web"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 )
 
-// serviceFlags are the flags for Redis and for web services.
+// serviceFlags are the flags for web services.
 type serviceFlags struct {
-	redis     bool
-	redisPort uint16
-	web       []string
+	web []string
 }
 
 func (f *serviceFlags) declare(fl *pflag.FlagSet) {
-	fl.BoolVar(&f.redis, "redis", false, "give the program an empty Redis in each run, and judge its keys")
-	fl.Uint16Var(&f.redisPort, "redis-port", 6379, "`port` of that Redis, for a program that does not read it from a variable")
 	fl.StringArrayVar(&f.web, "web", nil, "serve a web `service` of the program: PAYMENTS_URL, localhost:9001 or api.example.com. "+
 		"It answers 200, or add =FILE with responses, or =URL of your mock")
 }
 
 // apply gives the program its services.
-func (f *serviceFlags) apply(fl *pflag.FlagSet, t *exec.Program) error {
-	if f.redis {
-		t.Servers = append(t.Servers, servers.Redis(strconv.Itoa(int(f.redisPort))))
-	} else if err := unused(fl, "without --redis", "redis-port"); err != nil {
-		return err
-	}
+func (f *serviceFlags) apply(t *exec.Program) error {
 	var named []web.Service
 	for _, text := range f.web {
 		s, err := web.Parse(text)

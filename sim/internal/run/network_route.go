@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"slices"
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/internal/memnet"
@@ -76,6 +77,9 @@ type unrouted struct {
 
 func (n *sealed) dialUnrouted(l *life, address string) (net.Conn, error) {
 	if p := serve.Recognize(address, nil); p.Name != "" { // the program would wait for a greeting
+		if i := slices.IndexFunc(n.run.world.Services, func(s serve.Service) bool { return s.Protocol() == p.Name }); i >= 0 {
+			return n.link(l, address, n.run.services[i].Serve), nil
+		}
 		return nil, noServer(l, address, p)
 	}
 	c := &unrouted{network: n, life: l}

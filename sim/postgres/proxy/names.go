@@ -13,61 +13,27 @@ import (
 	"github.com/hopcheck/hopcheck/sim/postgres/journal"
 	"github.com/hopcheck/hopcheck/sim/rows"
 	"github.com/hopcheck/hopcheck/sim/support/sqltext"
+	"github.com/hopcheck/hopcheck/sim/support/tables"
 	"github.com/hopcheck/hopcheck/sim/tap"
-)
-
-// weight says how much a statement matters. An exchange is named after the first of those that matter most.
-type weight int
-
-const (
-	chore weight = iota
-	begins
-	reads
-	commits
-	writes
 )
 
 // statement is a statement that an exchange runs.
 type statement struct {
-	text, shape string
-	op, table   string
-	weight      weight
-	message     int // which message runs it
-	from        int // its position in a Query
+	tables.Statement
+	text    string
+	message int // which message runs it
+	from    int // its position in a Query
 }
 
 func statementsIn(sql string) (all []statement) {
 	for _, s := range sqltext.Split(sql) {
-		one := statement{text: sql[s.From:s.To], shape: fmt.Sprintf("%.100s", s.Shape()), from: s.From}
-		one.op, one.table = s.Target()
-		one.weigh()
-		all = append(all, one)
+		all = append(all, statement{Statement: tables.Name(s, internal), text: sql[s.From:s.To], from: s.From})
 	}
 	return all
 }
 
-func (s *statement) weigh() {
-	catalog := strings.HasPrefix(s.table, "pg_") || strings.HasPrefix(s.table, "information_schema.")
-	if catalog || journal.Bookkeeping(s.table) || s.op == "select" && s.table == "" {
-		s.op = ""
-	}
-	switch s.op {
-	case "insert", "update", "delete", "merge", "truncate", "call", "execute", "do":
-		s.weight = writes
-	case "commit":
-		s.weight = commits
-	case "select":
-		s.weight = reads
-	case "begin":
-		s.weight = begins
-	case "create", "alter", "drop":
-		s.op = "define"
-	case "copy": // its rows are the write
-		s.op = "prepare"
-	case "rollback":
-	default:
-		s.op, s.table = "session", ""
-	}
+func internal(table string) bool {
+	return strings.HasPrefix(table, "pg_") || journal.Bookkeeping(table)
 }
 
 // namer describes the exchanges of a connection.
@@ -75,8 +41,7 @@ type namer struct {
 	reader            rows.Reader
 	prepared, portals map[string][]statement
 	last              statement
-	wrote             bool           // in the open transaction
-	written           []model.Record // the IDs in these writes
+	tx                tables.Transaction
 }
 
 func newNamer(reader rows.Reader) *namer {
@@ -99,7 +64,7 @@ func (n *namer) name(x *Exchange) (statement, model.Event) {
 		}
 	}
 	main := n.main(x, all)
-	return main, n.event(main, slices.Compact(ids))
+	return main, n.tx.Event(main.Statement, ids)
 }
 
 // follow returns the statements that a message runs, and the values that it has. The server refuses a damaged one.
@@ -126,7 +91,7 @@ func (n *namer) follow(m []byte) (run []statement, values [][]byte) {
 		return nil, [][]byte{body}
 	case 'c':
 		copied := n.last
-		copied.op, copied.weight = "copy", writes
+		copied.Op, copied.Weight = "copy", tables.Writes
 		return []statement{copied}, nil
 	}
 	return nil, nil
@@ -149,45 +114,23 @@ func (n *namer) main(x *Exchange, all []statement) statement {
 	last := len(x.Messages) - 1
 	switch {
 	case len(all) > 0:
-		main := slices.MaxFunc(all, func(a, b statement) int { return cmp.Compare(a.weight, b.weight) })
-		if main.weight == commits && !n.wrote {
-			main.op, main.weight = "session", chore
+		main := slices.MaxFunc(all, func(a, b statement) int { return cmp.Compare(a.Weight, b.Weight) })
+		if main.Weight == tables.Commits && !n.tx.Wrote {
+			main.Op, main.Weight = "session", tables.Chore
 		}
 		return main
-	case n.wrote && x.state.status == 'I' && !x.state.skipping && x.Messages[last][0] == 'S': // of a pipeline
-		return statement{op: "commit", weight: commits, message: last}
+	case n.tx.Wrote && x.state.status == 'I' && !x.state.skipping && x.Messages[last][0] == 'S': // of a pipeline
+		return statement{Statement: tables.Statement{Op: "commit", Weight: tables.Commits}, message: last}
 	case x.Messages[last][0] == 'Q':
-		return statement{op: "ping"}
+		return statement{Statement: tables.Statement{Op: "ping"}}
 	}
-	return statement{op: "prepare"}
-}
-
-// event describes a call. A commit has the IDs of its transaction.
-func (n *namer) event(main statement, ids []string) model.Event {
-	e, part := model.Event{Op: model.SQL + main.op, Key: main.shape, Does: model.Reads}, model.PartOf("", -1)
-	if main.table != "" {
-		e.Sink = "table " + main.table
-	}
-	for _, id := range ids {
-		part.Records = append(part.Records, model.Record{Offset: -1, ID: id})
-	}
-	switch main.weight {
-	case writes:
-		e.Does, n.wrote, n.written = model.Adds, true, append(n.written, part.Records...)
-	case commits:
-		e.Does = model.Adds
-		part.Records = slices.CompactFunc(slices.Clone(n.written), func(a, b model.Record) bool { return a.ID == b.ID })
-	}
-	if len(part.Records) > 0 {
-		e.Parts = []model.Part{part}
-	}
-	return e
+	return statement{Statement: tables.Statement{Op: "prepare"}}
 }
 
 func (n *namer) answered(x *Exchange) {
-	n.wrote = n.wrote || len(x.marks) > 0
+	n.tx.Wrote = n.tx.Wrote || len(x.marks) > 0
 	if x.answers[len(x.answers)-1][0] == 'Z' && x.state.status == 'I' {
-		n.wrote, n.written = false, nil
+		n.tx = tables.Transaction{}
 	}
 }
 
@@ -201,14 +144,14 @@ func (x *Exchange) describe(e *model.Event, main statement) {
 		e.Note = "COMMIT, then " + x.rejected.Code + " " + x.rejected.Message
 	case x.rejected != nil:
 		e.Outcome, e.Err, e.Note = model.NotDone, x.rejected.Code+" "+x.rejected.Message, ""
-	case main.weight == commits && e.Note == "ROLLBACK":
+	case main.Weight == tables.Commits && e.Note == "ROLLBACK":
 		e.Outcome, e.Err = model.NotDone, "its transaction had failed"
 	}
 	if x.Waited {
 		e.Note = strings.TrimSpace(e.Note + " after a wait for a lock")
 	}
 	// What the server says about itself, such as its version, must not make two histories differ.
-	if data := slices.DeleteFunc(slices.Clone(x.answers), func(m []byte) bool { return m[0] != 'D' }); len(data) > 0 && main.weight >= reads {
+	if data := slices.DeleteFunc(slices.Clone(x.answers), func(m []byte) bool { return m[0] != 'D' }); len(data) > 0 && main.Weight >= tables.Reads {
 		e.Digest = tap.Digest(slices.Concat(data...))
 	}
 }

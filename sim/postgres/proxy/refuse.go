@@ -8,6 +8,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgproto3"
 
+	"github.com/hopcheck/hopcheck/sim/support/tables"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
@@ -53,7 +54,7 @@ const missing = "hopcheck_refused"
 // transaction as after any error. It returns the fault itself if the connection has to end instead.
 func (c *conn) refuse(x *Exchange, main statement, fault *tap.Refused) (*Exchange, error) {
 	refusal, flushes := refusals[fault.Refusal()], x.Messages[len(x.Messages)-1][0] == 'H'
-	if refusal == nil || main.weight < reads || main.weight == commits && flushes {
+	if refusal == nil || main.Weight < tables.Reads || main.Weight == tables.Commits && flushes {
 		return nil, fault
 	}
 	x = c.state.exchange(slices.Concat(x.Messages[:main.message], failing(x.Messages[main.message], main), x.Messages[main.message+1:]))
@@ -65,7 +66,7 @@ func (c *conn) refuse(x *Exchange, main statement, fault *tap.Refused) (*Exchang
 			x.answers[i] = refusal
 		}
 	}
-	if main.weight != commits || c.state.status == 'I' {
+	if main.Weight != tables.Commits || c.state.status == 'I' {
 		return x, nil
 	}
 	x.answers[len(x.answers)-1] = Encode(&pgproto3.ReadyForQuery{TxStatus: 'I'}) // a COMMIT that fails ends its transaction

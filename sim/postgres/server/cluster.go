@@ -10,6 +10,9 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
+
+	"github.com/hopcheck/hopcheck/sim/support/keeper"
 )
 
 var initdbArgs = []string{
@@ -23,17 +26,20 @@ func createCluster(programs Programs, data string) error {
 	if noCache == nil && restoreCluster(cached, data) == nil {
 		return nil
 	}
-	scratch, err := newFolder(initdbOwner(), func(string) []string { return nil })
+	scratch, err := keeper.New(keeper.Server{Name: "postgres", Owner: keeper.Nobody()})
 	if err != nil {
 		return err
 	}
-	defer scratch.remove()
-	initdb := scratch.command(programs.path("initdb"), initdbArgs...)
+	defer scratch.Remove()
+	initdb := scratch.Command(programs.path("initdb"), initdbArgs...)
 	initdb.Stdout = nil
-	if err := initdb.Run(); err != nil {
-		return fmt.Errorf("initdb: %w: %s", err, scratch.printed())
+	if err := initdb.Run(); err != nil && strings.Contains(scratch.Printed(), "could not look up effective user ID") {
+		return fmt.Errorf("initdb needs a user with a name, and user %[1]d has none. Run the test as another user, or add this "+
+			"line to /etc/passwd: test:x:%[1]d:%[1]d::/tmp:/bin/sh", keeper.Nobody())
+	} else if err != nil {
+		return fmt.Errorf("initdb: %w: %s", err, scratch.Printed())
 	}
-	cluster := os.DirFS(filepath.Join(scratch.path, dataFolder))
+	cluster := os.DirFS(filepath.Join(scratch.Path, dataFolder))
 	if noCache == nil {
 		_ = saveCluster(cluster, cached) // without a cache, the next start is only slower
 	}

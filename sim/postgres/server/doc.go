@@ -3,6 +3,6 @@
 //
 // This package is not for users of Hopcheck.
 //
-// Read server.go first. find.go looks for an installed PostgreSQL, and download.go gets one otherwise. folder.go has
-// the folder of a server and the process that cleans up. cluster.go caches the result of initdb.
+// Read server.go first. find.go looks for an installed PostgreSQL, and download.go gets one otherwise.
+// cluster.go caches the result of initdb.
 package server

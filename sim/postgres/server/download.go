@@ -15,6 +15,8 @@ import (
 	"runtime"
 	"syscall"
 	"time"
+
+	"github.com/hopcheck/hopcheck/sim/support/keeper"
 )
 
 const (
@@ -49,8 +51,8 @@ var announcements io.Writer = os.Stderr
 // HOPCHECK_POSTGRES_DOWNLOAD=off forbids the download, and =always prefers it to an installed version.
 func Obtain(ctx context.Context) (programs Programs, err error) {
 	switch mode := os.Getenv(downloadVariable); {
-	case errSystem != nil:
-		err = errSystem
+	case keeper.ErrSystem != nil:
+		err = keeper.ErrSystem
 	case mode == "always":
 		programs, err = pinned(ctx, true)
 	case mode == "" || mode == "off":
@@ -66,7 +68,7 @@ func Obtain(ctx context.Context) (programs Programs, err error) {
 
 func installedOrPinned(ctx context.Context, mayDownload bool) (Programs, error) {
 	programs, unusable := Find(ctx)
-	if unusable == nil && !reachable(programs.Bin) {
+	if unusable == nil && !keeper.Reachable(programs.Bin) {
 		unusable = fmt.Errorf("only root can reach %s, which must run as another user", programs.Bin)
 	}
 	if unusable == nil || os.Getenv(homeVariable) != "" {
@@ -106,7 +108,7 @@ func pinned(ctx context.Context, mayDownload bool) (Programs, error) {
 // downloadCache returns a folder from which the server's owner can run programs. Root's home is usually closed.
 func downloadCache() (string, error) {
 	cache, err := os.UserCacheDir()
-	if cache = filepath.Join(cache, "hopcheck", "postgres"); root() && (err != nil || !reachable(cache)) {
+	if cache = filepath.Join(cache, "hopcheck", "postgres"); os.Geteuid() == 0 && (err != nil || !keeper.Reachable(cache)) {
 		return "/var/cache/hopcheck/postgres", nil
 	}
 	return cache, err
@@ -117,10 +119,10 @@ func (b build) install(ctx context.Context, home string) error {
 	if err := makeOpenFolder(filepath.Dir(home)); err != nil {
 		return err
 	}
-	held, err := lock(filepath.Dir(home))
+	held, err := keeper.Lock(filepath.Dir(home))
 	for errors.Is(err, syscall.EWOULDBLOCK) && ctx.Err() == nil {
 		time.Sleep(100 * time.Millisecond)
-		held, err = lock(filepath.Dir(home))
+		held, err = keeper.Lock(filepath.Dir(home))
 	}
 	if err != nil {
 		return err

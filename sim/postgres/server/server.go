@@ -9,7 +9,8 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"time"
+
+	"github.com/hopcheck/hopcheck/sim/support/keeper"
 )
 
 // User is the superuser of every server. It needs no password.
@@ -21,8 +22,7 @@ var ErrUnavailable = errors.New("PostgreSQL is not available")
 // port is only a part of the socket's name.
 const port = "5432"
 
-// patience is how long a server may take to start on a busy machine.
-const patience = 2 * time.Minute
+const dataFolder = "data"
 
 // defaults give up durability for speed, and do not depend on the machine.
 var defaults = []string{
@@ -34,7 +34,7 @@ var defaults = []string{
 
 // Server is a running PostgreSQL. It has the database "postgres", with the encoding UTF8 and the locale C.
 // Its methods are safe for concurrent use.
-type Server struct{ folder *folder }
+type Server struct{ folder *keeper.Folder }
 
 // Start starts a server, and returns when it accepts connections. Settings such as "deadlock_timeout=24h" replace
 // the defaults. Call it outside of simulations. It leaves no goroutine. [Obtain] says which PostgreSQL it is.
@@ -51,22 +51,22 @@ func Start(settings ...string) (*Server, error) {
 }
 
 func start(programs Programs, settings []string) (*Server, error) {
-	f, err := newFolder(serverOwner(), func(dir string) []string {
+	f, err := keeper.New(keeper.Server{Name: "postgres", Owner: keeper.Stranger(), Signal: "QUIT", Command: func(dir string) []string {
 		command := []string{programs.path("postgres"), "-D", dataFolder, "-h", "", "-p", port, "-k", dir}
 		for _, setting := range slices.Concat(defaults, settings) {
 			command = append(command, "-c", setting)
 		}
 		return command
-	})
+	}})
 	if err != nil {
 		return nil, err
 	}
 	s := &Server{f}
 	if err = createCluster(programs, s.Data()); err == nil {
-		err = f.run()
+		err = f.Run()
 	}
 	if err == nil {
-		err = s.await()
+		err = f.Await(s.ready)
 	}
 	if err != nil {
 		s.Stop()
@@ -75,31 +75,24 @@ func start(programs Programs, settings []string) (*Server, error) {
 	return s, nil
 }
 
-// await waits for the status that pg_ctl waits for.
-func (s *Server) await() error {
-	for began := time.Now(); time.Since(began) < patience; time.Sleep(5 * time.Millisecond) {
-		if status, _ := os.ReadFile(filepath.Join(s.Data(), "postmaster.pid")); bytes.Contains(status, []byte("\nready")) {
-			return nil
-		}
-		if _, err := os.Stat(s.folder.path); err != nil {
-			return fmt.Errorf("the server has ended: %s", s.folder.printed())
-		}
-	}
-	return fmt.Errorf("the server is not ready after %v: %s", patience, s.folder.printed())
+// ready looks for the status that pg_ctl waits for.
+func (s *Server) ready() bool {
+	status, _ := os.ReadFile(filepath.Join(s.Data(), "postmaster.pid"))
+	return bytes.Contains(status, []byte("\nready"))
 }
 
 // Socket returns the path of the server's Unix socket.
-func (s *Server) Socket() string { return filepath.Join(s.folder.path, ".s.PGSQL."+port) }
+func (s *Server) Socket() string { return filepath.Join(s.folder.Path, ".s.PGSQL."+port) }
 
 // URL returns the URL with which pgx or libpq connect to a database as [User].
 func (s *Server) URL(database string) string {
-	query := url.Values{"host": {s.folder.path}, "port": {port}, "sslmode": {"disable"}}
+	query := url.Values{"host": {s.folder.Path}, "port": {port}, "sslmode": {"disable"}}
 	return (&url.URL{Scheme: "postgres", User: url.User(User), Path: "/" + database, RawQuery: query.Encode()}).String()
 }
 
 // Data returns the server's data folder. Under root the server runs as another user, so a file that it must read
 // there needs the mode 0644.
-func (s *Server) Data() string { return filepath.Join(s.folder.path, dataFolder) }
+func (s *Server) Data() string { return filepath.Join(s.folder.Path, dataFolder) }
 
 // Stop ends the server and removes its files. The end of the process does the same. A second call does nothing.
-func (s *Server) Stop() { s.folder.remove() }
+func (s *Server) Stop() { s.folder.Remove() }

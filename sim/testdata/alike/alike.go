@@ -42,6 +42,8 @@ var Programs = map[string]Program{
 	"inbox-apart":  withInbox(false),
 	"inbox-atomic": withInbox(true),
 	"marks-first":  consumer(inTurn(each(unlessMarked(send)), commit)),
+	"toy-first":    consumer(inTurn(each(toToy), commit)),
+	"toy-last":     consumer(inTurn(commit, each(toToy))),
 	"sets-key":     consumer(inTurn(each(setKey), commit)),
 
 	"adds-to-sum":    consumer(inTurn(addToSum, commit)),

@@ -11,6 +11,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/postgres"
 	"github.com/hopcheck/hopcheck/sim/redis"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/testdata/toy"
 )
 
 // TestCase is the test that a user would write. It fails for a wrong program.
@@ -62,6 +63,9 @@ func hop(t *testing.T) sim.Hop {
 	}
 	if s.Postgres != "" {
 		h.Services = append(h.Services, postgres.SQL(s.Postgres))
+	}
+	if s.Toy {
+		h.Services = append(h.Services, toy.Service{})
 	}
 	if s.Redis {
 		h.Services = append(h.Services, redis.New())

@@ -16,7 +16,7 @@ type Settings struct {
 	Without           []string
 	Sinks             []sim.Sink
 	Postgres          string // the schema, or "" for no database
-	Redis             bool
+	Redis, Toy        bool
 	Strict            bool
 	Rule              string // the query of the rule with the name RuleName, or ""
 }

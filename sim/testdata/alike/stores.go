@@ -15,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/hopcheck/hopcheck/sim/testdata/inbox"
+	"github.com/hopcheck/hopcheck/sim/testdata/toy"
 )
 
 // withInbox marks each order in a table of PostgreSQL, and adds it to a balance.
@@ -46,6 +47,10 @@ func addToSum(b batch) error {
 // noteWithoutID writes a dead letter that does not say which order it is about.
 func noteWithoutID(b batch) error {
 	return b.ProduceSync(b.work, &kgo.Record{Topic: "orders.dlq", Value: []byte("an order has no address")}).FirstErr()
+}
+
+func toToy(b batch) error {
+	return toy.Insert(b.work, cmp.Or(os.Getenv("TOY_ADDR"), "localhost:7411"), string(b.orders[0].Value))
 }
 
 func setKey(b batch) error {

@@ -64,6 +64,11 @@ var options = map[string]func(c *testCase, value string) error{
 		c.flag(inExec, "--redis", "--redis-port", "0") // other tests may need the usual port
 		return oneOf(value, "yes")
 	},
+	"toy": func(c *testCase, value string) error {
+		c.hop.Toy = true
+		c.flag(inExec, "--toy")
+		return oneOf(value, "yes")
+	},
 	"rule": func(c *testCase, value string) error {
 		c.hop.Rule = value
 		c.flag(inExec, "--rule", ruleFile)

@@ -52,7 +52,7 @@ func TestMain(m *testing.M) {
 // Each binary is built once, when a case first needs it. The commands `go test` and `simrun` would build the two that
 // simulate again, or at least check them, at each start.
 var (
-	liveCommand  = binary("live", false, "build", "./cmd/live")
+	liveCommand  = binary("live", false, "build", "./cmd/live/internal/cases/testdata/live")
 	simulator    = binary("simrun", true, "build", "./cmd/simrun/simulator")
 	programsTest = binary("alike.test", true, "test", "-c", "-vet=off", programs)
 )

@@ -39,10 +39,9 @@ type Program struct {
 	WithDatabase func() (target.Target, error)
 	Keep         bool
 
-	servers  []servers.Server
-	postgres *servers.Postgres
-	dir      string // temporary
-	command  programs.Command
+	servers servers.Campaign
+	dir     string // temporary
+	command programs.Command
 
 	mu        sync.Mutex
 	described map[string]sim.HopDescription // by the header of a schedule
@@ -67,7 +66,7 @@ func (g *Program) Test(ctx context.Context, o campaign.Options) (out *campaign.O
 	if about.NotTested != "" {
 		return campaign.Untestable(about.NotTested), nil
 	}
-	defer g.closeServices()
+	defer g.servers.Close()
 	if err := g.openServices(ctx, about, o.Tell); err != nil {
 		return nil, err
 	}

@@ -2,7 +2,6 @@ package gotest
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
@@ -15,64 +14,38 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/engine"
-	"github.com/hopcheck/hopcheck/sim/postgres/proxy"
-	"github.com/hopcheck/hopcheck/sim/redis"
-	"github.com/hopcheck/hopcheck/sim/registry"
 	"github.com/hopcheck/hopcheck/sim/schedule"
-	"github.com/hopcheck/hopcheck/sim/serve"
 )
 
-// services open the real server for a service of a hop, by its protocol. They get the service as JSON.
-var services = map[string]func(*Program, context.Context, json.RawMessage) (servers.Server, error){
-	proxy.Protocol: (*Program).openPostgres,
-	redis.Protocol: func(*Program, context.Context, json.RawMessage) (servers.Server, error) {
-		return servers.Redis(""), nil
-	},
-	serve.Registry: (*Program).openRegistry,
-}
-
-// openServices opens the servers of a hop, and lets the program set them up. Call closeServices also after an error.
+// openServices opens the servers of a hop, and lets the program set them up. Close them also after an error.
 func (g *Program) openServices(ctx context.Context, about sim.HopDescription, tell func(string)) error {
 	if len(about.Services) == 0 {
 		return nil
 	}
 	for _, protocol := range slices.Sorted(maps.Keys(about.Services)) {
-		open := services[protocol]
-		if open == nil {
+		kinds := servers.Kinds()
+		i := slices.IndexFunc(kinds, func(k servers.Kind) bool { return k.Protocol == protocol })
+		if i < 0 {
 			return exit.Failed(fmt.Errorf("Hop.Services has a server for %s, which only a simulation has", protocol))
 		}
 		tell("preparing " + protocol)
-		server, err := open(g, ctx, about.Services[protocol])
-		if err != nil {
+		if err := g.servers.Add(ctx, kinds[i], servers.Wanted{Service: about.Services[protocol], Staging: g.staging, Keep: g.Keep}); err != nil {
 			return err
 		}
-		g.servers = append(g.servers, server)
 	}
 	tell("running " + g.Name + " without input")
 	return g.setUp(ctx, about)
 }
 
-func (g *Program) closeServices() {
-	if g.postgres != nil {
-		g.postgres.Close()
+// staging returns the URL of the target's PostgreSQL, or "".
+func (g *Program) staging() (url string, err error) {
+	if g.Target, err = g.WithDatabase(); err != nil || !g.Target.HasDatabase() {
+		return "", err
 	}
-}
-
-func (g *Program) openPostgres(ctx context.Context, described json.RawMessage) (_ servers.Server, err error) {
-	p := &servers.Postgres{Keep: g.Keep}
-	if err := json.Unmarshal(described, &p.Schema); err != nil {
-		return nil, exit.Failed(err)
+	if url, err = g.Target.DatabaseURL(); err != nil {
+		return "", exit.Wrong("%w", err)
 	}
-	if g.Target, err = g.WithDatabase(); err != nil {
-		return nil, err
-	}
-	if g.Target.HasDatabase() {
-		if p.Shared, err = g.Target.DatabaseURL(); err != nil {
-			return nil, exit.Wrong("%w", err)
-		}
-	}
-	g.postgres = p
-	return p.Serve, exit.Failed(p.Open(ctx))
+	return url, nil
 }
 
 // setUp runs one replica without input, until it reads. By then it has run its migrations.
@@ -91,7 +64,7 @@ func (g *Program) setUp(ctx context.Context, about sim.HopDescription) error {
 // playServed is [campaign.Play] with the servers of the hop.
 func (g *Program) playServed(ctx context.Context, o supervise.Options, setup bool) (*campaign.Run, error) {
 	r := &campaign.Run{Options: o}
-	all, err := servers.Open(ctx, g.servers, servers.Run{ID: o.ID, Setup: setup})
+	all, err := servers.Open(ctx, g.servers.Servers, servers.Run{ID: o.ID, Setup: setup})
 	if err != nil {
 		return r, exit.Failed(err)
 	}
@@ -106,15 +79,6 @@ func (g *Program) playServed(ctx context.Context, o supervise.Options, setup boo
 		held, err = all.Holds(ctx, r.World.Rows)
 		return err
 	})
-}
-
-func (*Program) openRegistry(_ context.Context, described json.RawMessage) (servers.Server, error) {
-	var schemas []registry.Schema
-	if err := json.Unmarshal(described, &schemas); err != nil {
-		return nil, exit.Failed(err)
-	}
-	r := registry.New(schemas...)
-	return servers.Registry(r, ""), exit.Failed(r.Judges(""))
 }
 
 // reading notices that a program has begun to read a topic.

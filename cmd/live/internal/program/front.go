@@ -8,12 +8,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/pgrun"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/reach"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/redirect"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/sockets"
 	"github.com/hopcheck/hopcheck/sim"
-	"github.com/hopcheck/hopcheck/sim/postgres/proxy"
-	"github.com/hopcheck/hopcheck/sim/redis"
 	"github.com/hopcheck/hopcheck/sim/registry"
 	"github.com/hopcheck/hopcheck/sim/serve"
 )
@@ -21,11 +19,13 @@ import (
 // Front is a listener that each life puts between the program and one of its servers. It is saved in the manifest of
 // the run, so it must have no secrets.
 type Front struct {
-	// Protocol is a key of protocols.
+	// Protocol is a key of [Proxies].
 	Protocol string `json:"protocol,omitempty"`
 	// Name is the address of the server in histories, which is the same in all runs. Server is where it listens.
 	Name   string `json:"name,omitempty"`
 	Server string `json:"server"`
+	// At is the address of the listener, for a server that tells its clients where it is.
+	At string `json:"-"`
 	// Unwatched, if set, replaces Server for a [Shell], so that rules see only the requests of the program.
 	Unwatched string `json:"-"`
 	// Env are variables for the program, NAME=VALUE. Here and in With, {address}, {host} and {port} stand for the listener.
@@ -44,13 +44,20 @@ type Front struct {
 // WebProxy is the protocol of a front that the program takes for its proxy.
 const WebProxy = "HTTP proxy"
 
-// protocols serve one connection to a [Front].
-var protocols = map[string]func(Front, serve.Link){
-	reach.HTTP:     func(_ Front, l serve.Link) { serve.HTTP(l.Decrypted()) },
-	WebProxy:       func(_ Front, l serve.Link) { serve.HTTPProxy(l) },
-	proxy.Protocol: servePostgres,
-	redis.Protocol: func(_ Front, l serve.Link) { redis.Proxy(l.Decrypted()) },
-	serve.Registry: func(_ Front, l serve.Link) { serve.Pass(l.Decrypted()) },
+// Proxy is what a life does for the fronts of one protocol.
+type Proxy struct {
+	// Serve serves one connection.
+	Serve func(Front, serve.Link)
+	// Redirect changes the program's own settings. It may be nil.
+	Redirect *redirect.Database
+	// Private lets only processes of this user connect, because any login gets all rights on a real server.
+	Private bool
+}
+
+// Proxies are by protocol. Package servers adds those of its kinds.
+var Proxies = map[string]Proxy{
+	reach.HTTP: {Serve: func(_ Front, l serve.Link) { serve.HTTP(l.Decrypted()) }},
+	WebProxy:   {Serve: func(_ Front, l serve.Link) { serve.HTTPProxy(l) }},
 }
 
 // DistrustedFront names the report that a program has refused the certificate of a [Front].
@@ -67,6 +74,7 @@ func (f Front) Key() string {
 // openFronts listens for the program, and returns the arguments and the environment with which it finds the listeners.
 func (a *access) openFronts(args, own []string) (_, variables []string, err error) {
 	args, own = slices.Clone(args), slices.Clone(own)
+	first := true // of the databases
 	for _, f := range a.Fronts {
 		address, err := a.openFront(f)
 		if err != nil {
@@ -85,8 +93,9 @@ func (a *access) openFronts(args, own []string) (_, variables []string, err erro
 				}
 			}
 		}
-		if f.Protocol == proxy.Protocol && !a.Test {
-			args, own = pgrun.Redirect(args, own, address)
+		if database := Proxies[f.Protocol].Redirect; database != nil && !a.Test {
+			args, own = database.Lead(args, own, address, first)
+			first = false
 		}
 		for _, v := range f.Env {
 			variables = append(variables, fill(v))
@@ -100,8 +109,8 @@ func (a *access) openFronts(args, own []string) (_, variables []string, err erro
 
 // openFront serves a front, and returns its address.
 func (a *access) openFront(f Front) (string, error) {
-	protocol := protocols[f.Protocol]
-	if protocol == nil {
+	proxy, known := Proxies[f.Protocol]
+	if !known {
 		return "", fmt.Errorf("no protocol %q", f.Protocol)
 	}
 	link := a.link(f.Name)
@@ -109,13 +118,13 @@ func (a *access) openFront(f Front) (string, error) {
 	routed := func(program net.Conn) {
 		link := link
 		link.Program = program
-		protocol(f, link)
+		proxy.Serve(f, link)
 	}
 	a.router.Servers[f.Key()] = routed
 	accept := func(l net.Listener) {
 		sockets.Accept(l, func(program net.Conn) {
-			if f.Protocol == proxy.Protocol && a.Network == "" && !sockets.SameUser(program) { // the proxy accepts any login
-				fmt.Fprintln(os.Stderr, "live: a connection to PostgreSQL is closed: only processes of this user may connect")
+			if proxy.Private && a.Network == "" && !sockets.SameUser(program) {
+				fmt.Fprintf(os.Stderr, "live: a connection to %s is closed: only processes of this user may connect\n", f.Protocol)
 				return
 			}
 			routed(program)
@@ -125,8 +134,9 @@ func (a *access) openFront(f Front) (string, error) {
 	if err != nil {
 		return "", err
 	}
+	f.At = l.Addr().String()
 	go accept(l)
-	return l.Addr().String(), a.join(f.Usual, accept)
+	return f.At, a.join(f.Usual, accept)
 }
 
 // link returns what all connections to a server have in common.

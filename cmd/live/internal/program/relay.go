@@ -28,6 +28,10 @@ func (a *access) relay(texts []string) (changed []string, err error) {
 		if failed != nil { // the program's own client will say that it is no port
 			return port
 		}
+		if usual := reach.Guess(server, "").Protocol; Proxies[usual].Redirect != nil &&
+			slices.ContainsFunc(a.Fronts, func(f Front) bool { return f.Protocol == usual }) {
+			return port // the test's own database replaces it
+		}
 		l, failed := a.listen()
 		if err = cmp.Or(err, failed); failed != nil {
 			return port

@@ -18,7 +18,10 @@ func (r *Run) Decide(c Connection) Decision {
 	}
 	q := r.question(c)
 	if c.To.unix() && c.Stage == Dialed {
-		return Decision{Do: q.unixSocket()}
+		if do := q.unixSocket(); do != Replace {
+			return Decision{Do: do}
+		}
+		return Decision{Do: Replace, Key: q.ours()}
 	}
 	const dns = 53
 	if c.Stage == Dialed && (c.To.Port == 0 || c.To.Port == dns || q.real.Local() && q.own()) {
@@ -31,6 +34,9 @@ func (r *Run) Decide(c Connection) Decision {
 	if c.Stage == Encrypted && q.among(q.Allow) { // it is to pass with its own TLS, so only the server can say what it is
 		q = q.probed()
 	}
+	if c.Stage == Silent && q.server.Protocol == "" && !q.among(q.Allow) { // it may be the user's own MySQL, at another port
+		q.server.Protocol = q.provided(func(p Provided) bool { return Named(p.Protocol).Greets }).Protocol
+	}
 	d := Decision{Key: q.ours(), Real: q.real}
 	if d.Do = q.action(d.Key != ""); d.Do == Pass && web(q.server.Protocol) && d.Key == "" {
 		d.Key = q.provided(q.atUsual).Key
@@ -41,7 +47,7 @@ func (r *Run) Decide(c Connection) Decision {
 func (q question) own() bool { return q.ownsPort(q.real.Port) || q.Listens(q.real) }
 
 func (q question) serverSpeaksFirst() bool {
-	return kindNamed(q.server.Protocol).greets || q.greets(q.real)
+	return Named(q.server.Protocol).Greets || q.greets(q.real)
 }
 
 // closed reports whether a port of this machine is to refuse, as it would without the test. At first, each port accepts,
@@ -62,20 +68,26 @@ func (q question) dispensable() bool {
 
 // action has the rules for each stage. ours says that the test has a server for the connection.
 func (q question) action(ours bool) Action {
-	kind := kindNamed(q.server.Protocol)
+	kind := Named(q.server.Protocol)
 	passes := !ours && !q.To.unix() && q.passes() != ""
 	switch q.Stage {
 	case Dialed: // any protocol may be at the ports of HTTP, but Kafka is not at that of a database
 		switch greets := q.serverSpeaksFirst(); {
 		case q.closed():
 			return Refuse
-		case passes && (greets || q.real.Local() && kind.name != "" && kind.name != HTTP):
+		case passes && (greets || q.real.Local() && kind.Ports != nil && kind.Name != HTTP):
 			return Pass
+		case ours && kind.Greets:
+			q.replaced()
+			return Replace
 		case ours || !greets:
 			return Look
 		}
 	case Silent:
 		switch {
+		case ours && kind.Greets:
+			q.replaced()
+			return Replace
 		case ours:
 			return Look
 		case passes:
@@ -163,6 +175,9 @@ func (q question) unixSocket() Action {
 		return Leave
 	case q.dispensable():
 		return Refuse
+	case q.ours() != "" && q.serverSpeaksFirst():
+		q.replaced()
+		return Replace
 	case q.ours() != "":
 		return Look
 	case missing != nil:

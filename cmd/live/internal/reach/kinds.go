@@ -1,6 +1,7 @@
 package reach
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -18,54 +19,19 @@ const (
 	http2    = "gRPC or HTTP/2"
 )
 
-// kind is what gives a server away before its protocol is seen.
-type kind struct {
-	name    string
-	ports   []uint16 // the first is that of its URLs
-	schemes []string
-	words   *regexp.Regexp // in the path of its socket, and in the errors of its clients
-	greets  bool           // the server speaks first
-	flag    string         // that lets the test provide it, with {address}
-	port    string         // the flag for another port of localhost than the first
+// Named returns the protocol with a name, or one without a name.
+func Named(name string) serve.Protocol {
+	return serve.Find(func(p serve.Protocol) bool { return p.Name == name })
 }
 
-func words(expression string) *regexp.Regexp { return regexp.MustCompile("(?i)" + expression) }
-
-var kinds = []kind{
-	{name: Postgres, ports: []uint16{5432, 5433}, schemes: []string{"postgres", "postgresql"}, words: words(`postgres|psycopg|\.s\.PGSQL`),
-		flag: "--postgres with its schema", port: "--postgres-port"},
-	{name: Redis, ports: []uint16{6379, 6380}, schemes: []string{"redis", "rediss"}, words: words("redis|valkey"),
-		flag: "--redis", port: "--redis-port"},
-	{name: "MySQL", ports: []uint16{3306, 3307}, schemes: []string{"mysql", "mariadb"}, words: words("mysql|mariadb"), greets: true},
-	{name: "MongoDB", ports: []uint16{27017}, schemes: []string{"mongodb"}, words: words("mongo")},
-	{name: "SQL Server", ports: []uint16{1433}, schemes: []string{"sqlserver", "mssql"}},
-	{name: "AMQP", ports: []uint16{5672, 5671}, schemes: []string{"amqp"}},
-	{name: "Cassandra", ports: []uint16{9042}, schemes: []string{"cassandra"}},
-	{name: "Neo4j", ports: []uint16{7687}, schemes: []string{"bolt"}},
-	{name: "NATS", ports: []uint16{4222}, schemes: []string{"nats"}, greets: true},
-	{name: "SMTP", ports: []uint16{25, 465, 587}, greets: true},
-	{name: "SSH", ports: []uint16{22}, greets: true},
-	{name: HTTP, ports: []uint16{80, 443, 8080, 8443}, words: words("https?://|HTTPS?Connection"), flag: "--web {address}"},
-	{name: serve.Kafka, ports: []uint16{9092, 9093, 9094, 9096, 9098, 19092, 29092, 39092}, words: words("broker|bootstrap"), port: "--kafka-port"},
-}
-
-func kindWhere(fits func(kind) bool) kind {
-	if i := slices.IndexFunc(kinds, fits); i >= 0 {
-		return kinds[i]
-	}
-	return kind{}
-}
-
-func kindNamed(name string) kind { return kindWhere(func(k kind) bool { return k.name == name }) }
-
-func kindOfScheme(scheme string) kind {
-	return kindWhere(func(k kind) bool { return slices.Contains(k.schemes, scheme) })
+func ofScheme(scheme string) serve.Protocol {
+	return serve.Find(func(p serve.Protocol) bool { return slices.Contains(p.Schemes, scheme) })
 }
 
 // DatabasePort returns the usual port for the scheme of a database's URL, or 0.
 func DatabasePort(scheme string) uint16 {
-	if k := kindOfScheme(scheme); k.name != "" {
-		return k.ports[0]
+	if p := ofScheme(scheme); p.Name != "" {
+		return p.Ports[0]
 	}
 	return 0
 }
@@ -83,16 +49,15 @@ type Server struct {
 
 // Guess returns a server with the protocol that its port suggests, or else its path or a message about it.
 func Guess(a Address, message string) Server {
-	k := kindWhere(func(k kind) bool { return slices.Contains(k.ports, a.Port) })
 	if a.unix() {
 		message = a.Host[strings.LastIndex(a.Host, "/"):]
 	}
-	for _, other := range slices.Backward(kinds) {
-		if k.name == "" && other.words != nil && other.words.MatchString(message) {
-			k = other
-		}
-	}
-	return Server{a, k.name}
+	return Server{a, cmp.Or(
+		serve.Find(func(p serve.Protocol) bool { return slices.Contains(p.Ports, a.Port) }).Name,
+		// A message about Kafka or HTTP often has the name of a database, in that of a class or a path.
+		serve.Find(func(p serve.Protocol) bool { return p.Schemes == nil && p.MentionedIn(message) }).Name,
+		serve.Find(func(p serve.Protocol) bool { return p.MentionedIn(message) }).Name,
+	)}
 }
 
 func (s Server) String() string {
@@ -104,14 +69,18 @@ func (s Server) String() string {
 
 // Flag returns what lets the test provide the server, or "". ports adds the flag that makes the test listen at its port.
 func (s Server) Flag(ports bool) string {
-	k := kindNamed(s.Protocol)
+	p := Named(s.Protocol)
 	address := s.Plain()
 	if !s.Local() && (s.Port == 80 || s.Port == 443) {
 		address.Port = 0
 	}
-	flag := strings.ReplaceAll(k.flag, "{address}", address.String())
-	if ports && k.port != "" && s.Port != k.ports[0] {
-		flag = strings.TrimPrefix(fmt.Sprint(flag, ", and ", k.port, " ", s.Port), ", and ")
+	flag := strings.ReplaceAll(p.Flag, "{address}", address.String())
+	name, _, _ := strings.Cut(flag, " ")
+	if p.Name == serve.Kafka {
+		name = "--kafka"
+	}
+	if ports && name != "" && p.Name != HTTP && s.Port != p.Ports[0] {
+		flag = strings.TrimPrefix(fmt.Sprint(flag, ", and ", name, "-port ", s.Port), ", and ")
 	}
 	return flag
 }

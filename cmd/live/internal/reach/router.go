@@ -129,6 +129,10 @@ func (r *route) serve(conn net.Conn) {
 		return
 	}
 	defer conn.Close()
+	if r.Do == Replace { // by a server that speaks first
+		r.Servers[r.Key](conn)
+		return
+	}
 	if r.program = readAhead(conn, recognizable); !r.speaks() {
 		return
 	}
@@ -156,6 +160,9 @@ func (r *route) serve(conn net.Conn) {
 func (r *route) speaks() bool {
 	if r.server == nil && !r.program.within(speaksIn) {
 		switch r.ask(Silent) {
+		case Replace:
+			r.Servers[r.Key](r.program)
+			return false
 		case Pass:
 			// At a port of this machine, the program may still show that it wants a server of the test.
 			if r.dial() != nil && !r.To.Local() {

@@ -40,7 +40,7 @@ func namedIn(environment []string) (all []Server) {
 	for name, value := range values {
 		for _, found := range inURL.FindAllStringSubmatch(value, -1) {
 			scheme := strings.ToLower(found[1])
-			protocol := kindOfScheme(scheme).name
+			protocol := ofScheme(scheme).Name
 			if strings.HasPrefix(scheme, "http") {
 				protocol = HTTP
 			}

@@ -2,5 +2,6 @@
 //
 // # Reading order
 //
-// servers.go: what a run needs of a server. Each other file has one kind.
+// servers.go: what a run needs of a server. kinds.go: how a kind gets its flag and its proxy. Each other file has one
+// kind. A large one has its own package, as MySQL does.
 package servers

@@ -2,6 +2,7 @@ package servers
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -10,14 +11,53 @@ import (
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/pgrun"
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/redirect"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/worlds"
+	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/postgres/proxy"
 	"github.com/hopcheck/hopcheck/sim/postgres/schema"
 	"github.com/hopcheck/hopcheck/sim/postgres/server"
 	"github.com/hopcheck/hopcheck/sim/rows"
 	"github.com/hopcheck/hopcheck/sim/rule"
+	"github.com/hopcheck/hopcheck/sim/serve"
 )
+
+func init() {
+	Register(Kind{
+		Protocol: proxy.Protocol, Files: "an SQL file, a folder of migrations", Open: openPostgres,
+		Usage: "give each run a PostgreSQL database with this `schema`: an SQL file, a folder of " +
+			`migrations, or "empty" if the program creates its tables. Can be repeated`,
+		Proxy: programs.Proxy{Serve: servePostgres, Redirect: redirect.Postgres, Private: true},
+	})
+}
+
+func openPostgres(ctx context.Context, w Wanted) (_ Opened, err error) {
+	p := &Postgres{Port: w.Port, Keep: w.Keep}
+	if w.Service != nil {
+		if p.Shared, err = w.Staging(); err == nil {
+			err = json.Unmarshal(w.Service, &p.Schema)
+		}
+	} else if len(w.Paths) > 0 {
+		if p.Schema, err = schema.Read(w.Paths...); err != nil {
+			err = exit.Wrong("%w", err)
+		}
+	}
+	if err != nil {
+		return Opened{}, err
+	}
+	return Opened{p.Serve, p.Close}, p.Open(ctx)
+}
+
+// servePostgres serves a front whose Server is a URL without a password, or else the name of a database on the server of
+// DATABASE_URL.
+func servePostgres(f programs.Front, link serve.Link) {
+	url := f.Server
+	if !strings.Contains(url, "://") {
+		url = pgrun.Server(os.Getenv("DATABASE_URL")).In(f.Server)
+	}
+	proxy.Serve(link, proxy.Real(url))
+}
 
 // Postgres gives each run of a campaign its own database.
 type Postgres struct {

@@ -13,7 +13,16 @@ import (
 	"github.com/hopcheck/hopcheck/sim/redis"
 	"github.com/hopcheck/hopcheck/sim/rows"
 	"github.com/hopcheck/hopcheck/sim/rule"
+	"github.com/hopcheck/hopcheck/sim/serve"
 )
+
+func init() {
+	Register(Kind{
+		Protocol: redis.Protocol, Usage: "give the program an empty Redis in each run, and judge its keys",
+		Open:  func(_ context.Context, w Wanted) (Opened, error) { return Opened{Serve: Redis(w.Port)}, nil },
+		Proxy: programs.Proxy{Serve: func(_ programs.Front, l serve.Link) { redis.Proxy(l.Decrypted()) }},
+	})
+}
 
 // Redis gives each run an empty Redis. usual is the port for programs that ignore their variables, or "".
 func Redis(usual string) Server {

@@ -2,11 +2,28 @@ package servers
 
 import (
 	"context"
+	"encoding/json"
 
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
 	"github.com/hopcheck/hopcheck/sim/registry"
 	"github.com/hopcheck/hopcheck/sim/serve"
 )
+
+func init() {
+	Register(Kind{
+		Protocol: serve.Registry, Open: openRegistry,
+		Proxy: programs.Proxy{Serve: func(_ programs.Front, l serve.Link) { serve.Pass(l.Decrypted()) }},
+	})
+}
+
+func openRegistry(_ context.Context, w Wanted) (Opened, error) {
+	var schemas []registry.Schema
+	if err := json.Unmarshal(w.Service, &schemas); err != nil {
+		return Opened{}, err
+	}
+	r := registry.New(schemas...)
+	return Opened{Serve: Registry(r, "")}, r.Judges("")
+}
 
 // Registry gives each run a schema registry. It also listens at a port, unless that is "".
 func Registry(r *registry.Registry, port string) Server {

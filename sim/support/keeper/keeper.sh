@@ -1,8 +1,8 @@
 #!/bin/sh
-# Usage: keeper.sh FOLDER [COMMAND...]
+# Usage: keeper.sh FOLDER SIGNAL [COMMAND...]
 # Starts the command after the first line of input. At the end of input, stops it and removes the folder.
-folder=$1
-shift
+folder=$1 signal=$2
+shift 2
 trap 'cd / && rm -rf "$folder"' EXIT
 trap '' HUP INT TERM
 read -r _ || exit
@@ -13,8 +13,8 @@ server=$!
 {
 	read -r _ <&3
 	# A server that has just started ignores the signal.
-	while kill -QUIT "$server"; do
-		# The server would wait 5 seconds for a backend that is stopped.
+	while kill -s "$signal" "$server"; do
+		# PostgreSQL would wait 5 seconds for a backend that is stopped.
 		backends=$(cat "/proc/$server/task/$server/children" || pgrep -P "$server")
 		for backend in $backends; do
 			kill -CONT "$backend"

@@ -1,6 +1,6 @@
 //go:build linux || darwin
 
-package server
+package keeper
 
 import (
 	"io/fs"
@@ -8,11 +8,11 @@ import (
 	"syscall"
 )
 
-// errSystem is nil where servers can run.
-var errSystem error
+// ErrSystem is nil where servers can run.
+var ErrSystem error
 
 // detached runs a process as the owner and in a session of its own, which signals to our group do not reach.
-func (o owner) detached() *syscall.SysProcAttr {
+func (o Owner) detached() *syscall.SysProcAttr {
 	attributes := &syscall.SysProcAttr{Setsid: true}
 	if root() {
 		attributes.Credential = &syscall.Credential{Uid: uint32(o), Gid: uint32(o)}
@@ -20,8 +20,8 @@ func (o owner) detached() *syscall.SysProcAttr {
 	return attributes
 }
 
-// lock locks a folder until the result is closed. It fails if the folder is locked.
-func lock(dir string) (*os.File, error) {
+// Lock locks a folder until the result is closed. It fails if the folder is locked.
+func Lock(dir string) (*os.File, error) {
 	f, err := os.Open(dir)
 	if err != nil {
 		return nil, err

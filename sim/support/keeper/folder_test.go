@@ -1,8 +1,9 @@
 //go:build linux || darwin
 
-package server
+package keeper
 
 import (
+	"errors"
 	"os"
 	"os/user"
 	"path/filepath"
@@ -11,15 +12,22 @@ import (
 	"testing"
 )
 
-func emptyFolder(t *testing.T) *folder {
-	f, err := newFolder(serverOwner(), func(string) []string { return nil })
+func check(t *testing.T, errs ...error) {
+	t.Helper()
+	if err := errors.Join(errs...); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func emptyFolder(t *testing.T) *Folder {
+	f, err := New(Server{Name: "test", Owner: Stranger()})
 	check(t, err)
-	t.Cleanup(f.remove)
+	t.Cleanup(f.Remove)
 	return f
 }
 
 func TestFolderIsPrivate(t *testing.T) {
-	info, err := os.Stat(emptyFolder(t).path)
+	info, err := os.Stat(emptyFolder(t).Path)
 	check(t, err)
 	if info.Mode().Perm() != 0o700 {
 		t.Errorf("the mode is %v", info.Mode())
@@ -31,18 +39,18 @@ func TestFolderIsPrivate(t *testing.T) {
 
 func TestRemovesOnlyStaleFolders(t *testing.T) {
 	used := emptyFolder(t)
-	marks, _ := filepath.Glob(filepath.Join(used.path, ".hopcheck-*"))
+	marks, _ := filepath.Glob(filepath.Join(used.Path, ".hopcheck-*"))
 	if len(marks) != 1 {
 		t.Fatalf("the folder has the marks %q", marks)
 	}
 	// A copy of the mark is not locked, as after a kill of the process and its keeper.
-	left := used.path + "-left"
+	left := used.Path + "-left"
 	mark := filepath.Join(left, filepath.Base(marks[0]))
-	check(t, os.Mkdir(left, 0o700), serverOwner().take(left), os.WriteFile(mark, nil, 0o600))
+	check(t, os.Mkdir(left, 0o700), Stranger().take(left), os.WriteFile(mark, nil, 0o600))
 	emptyFolder(t)
-	if held, err := lock(mark); err == nil { // it is locked while another test binary removes the folder
+	if held, err := Lock(mark); err == nil { // it is locked while another test binary removes the folder
 		t.Errorf("%s is still there", held.Name())
 	}
-	_, err := os.Stat(used.path)
+	_, err := os.Stat(used.Path)
 	check(t, err)
 }

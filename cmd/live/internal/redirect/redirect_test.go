@@ -1,4 +1,4 @@
-package pgrun
+package redirect
 
 import (
 	"archive/zip"
@@ -25,19 +25,20 @@ func TestRedirect(t *testing.T) {
 		"DB_HOST=db|PGHOSTADDR=db|APP_POSTGRES_PORT=1": "DB_HOST=H|DB_PORT=7|PGHOSTADDR=H|APP_POSTGRES_HOST=H|APP_POSTGRES_PORT=7",
 		"DB_HOST=db:1|DB_PORT=1|PGUSER=ann":            "DB_HOST=H:7|PGUSER=ann",
 
+		"DB_HOST=db|DB_PORT=3306": "",
 		"DATABASE_URL=mysql://db/x|MONGO_DB_HOST=db|PORT=1|A=host=web port=1|B=": "",
 	} {
 		if want == "" {
 			want = given
 		}
-		_, got := Redirect(nil, strings.Split(given, "|"), "H:7")
+		_, got := Postgres.Lead(nil, strings.Split(given, "|"), "H:7", true)
 		for variable := range strings.SplitSeq(want, "|") {
 			if !slices.Contains(got, variable) {
 				t.Errorf("%s: %s is not in %q", given, variable, got)
 			}
 		}
 	}
-	args, _ := Redirect([]string{"--db=postgres://db/x", "--port=1"}, nil, "H:7")
+	args, _ := Postgres.Lead([]string{"--db=postgres://db/x", "--port=1"}, nil, "H:7", true)
 	if !slices.Equal(args, []string{"--db=postgres://H:7/x", "--port=1"}) {
 		t.Errorf("the arguments are %q", args)
 	}
@@ -52,8 +53,10 @@ func TestSpringKeepsParameters(t *testing.T) {
 	} {
 		file, err := os.Create(filepath.Join(t.TempDir(), "app.jar"))
 		jar := zip.NewWriter(file)
-		check(t, errors.Join(err, jar.AddFS(fstest.MapFS{"BOOT-INF/classes/application.yml": {Data: []byte(text)}}), jar.Close(), file.Close()))
-		_, got := Redirect([]string{"java", "-jar", file.Name()}, nil, "H:7")
+		if err = errors.Join(err, jar.AddFS(fstest.MapFS{"BOOT-INF/classes/application.yml": {Data: []byte(text)}}), jar.Close(), file.Close()); err != nil {
+			t.Fatal(err)
+		}
+		_, got := Postgres.Lead([]string{"java", "-jar", file.Name()}, nil, "H:7", true)
 		if !slices.Contains(got, "SPRING_DATASOURCE_URL=jdbc:postgresql://H:7/hopcheck"+want) {
 			t.Errorf("%q gives %q", text, got)
 		}

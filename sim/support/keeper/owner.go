@@ -1,4 +1,4 @@
-package server
+package keeper
 
 import (
 	"io/fs"
@@ -8,42 +8,45 @@ import (
 	"strconv"
 )
 
-// owner is the ID of the user as which a program runs. PostgreSQL refuses to run as root.
-type owner int
+// Owner is the ID of the user as which a program runs. PostgreSQL refuses to run as root.
+type Owner int
 
 // nobody is the usual ID of that account.
 const nobody = 65534
 
 func root() bool { return os.Geteuid() == 0 }
 
-// serverOwner returns the user of a server. Under root it has no account, so that no other program can connect.
+// Self returns the user of this process.
+func Self() Owner { return Owner(os.Geteuid()) }
+
+// Stranger returns the user of a server. Under root it has no account, so that no other program can connect.
 // Its ID is below 65536, because a container may have no others.
-func serverOwner() owner {
+func Stranger() Owner {
 	if !root() {
-		return owner(os.Geteuid())
+		return Self()
 	}
 	for id := nobody - 10; ; id-- {
 		if _, err := user.LookupId(strconv.Itoa(id)); err != nil {
-			return owner(id)
+			return Owner(id)
 		}
 	}
 }
 
-// initdbOwner returns the user of initdb, which needs an account.
-func initdbOwner() owner {
+// Nobody returns the user of a program that needs an account, as initdb does.
+func Nobody() Owner {
 	if !root() {
-		return owner(os.Geteuid())
+		return Self()
 	}
 	if account, err := user.Lookup("nobody"); err == nil {
 		if id, err := strconv.Atoi(account.Uid); err == nil {
-			return owner(id)
+			return Owner(id)
 		}
 	}
 	return nobody
 }
 
 // take gives the owner a folder with all that is in it.
-func (o owner) take(dir string) error {
+func (o Owner) take(dir string) error {
 	if !root() {
 		return nil
 	}
@@ -55,13 +58,13 @@ func (o owner) take(dir string) error {
 	})
 }
 
-// reachable reports whether the owners can enter a folder that this process can enter or create.
-func reachable(dir string) bool {
+// Reachable reports whether the owners can enter a folder that this process can enter or create.
+func Reachable(dir string) bool {
 	if !root() {
 		return true
 	}
 	if info, err := os.Stat(dir); err == nil && info.Mode()&0o001 == 0 {
 		return false
 	}
-	return dir == filepath.Dir(dir) || reachable(filepath.Dir(dir))
+	return dir == filepath.Dir(dir) || Reachable(filepath.Dir(dir))
 }

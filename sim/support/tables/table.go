@@ -1,4 +1,4 @@
-package journal
+package tables
 
 import (
 	"encoding/hex"
@@ -12,20 +12,21 @@ import (
 	"github.com/hopcheck/hopcheck/sim/rows"
 )
 
-// table is a table, or one of its partitions.
-type table struct {
-	OID, Name string
+// Table is a table, one of its partitions, or a collection.
+type Table struct {
+	Name string
 	// Drawn are the columns with numbers from a sequence. A rollback changes these, so they are not compared.
 	Drawn []string
 	// Keys are its unique keys, first those that are least likely to be random.
-	Keys []struct {
-		Columns []string
-		Primary bool
-	}
-	// Rows are those at the end, as JSON.
-	Rows []string
+	Keys []Key
 
 	places map[string][]string // of the rows so far, by their JSON
+}
+
+// Key is a unique key.
+type Key struct {
+	Columns []string
+	Primary bool
 }
 
 // parse returns the values of a row by column, or nil for "".
@@ -37,7 +38,7 @@ func parse(row string) (values map[string]any) {
 }
 
 // take removes a row, and returns where it was. It returns "" if the run has not written it.
-func (t *table) take(row string) (place string) {
+func (t *Table) take(row string) (place string) {
 	if all := t.places[row]; len(all) > 0 {
 		place, t.places[row] = all[0], all[1:]
 	}
@@ -45,7 +46,7 @@ func (t *table) take(row string) (place string) {
 }
 
 // place names a row by its primary key. It returns "" if there is none.
-func (t *table) place(values map[string]any) string {
+func (t *Table) place(values map[string]any) string {
 	for _, k := range t.Keys {
 		if k.Primary {
 			return "row " + named(k.Columns, values)
@@ -55,7 +56,7 @@ func (t *table) place(values map[string]any) string {
 }
 
 // key names a row as other runs do. It returns "" if no key serves for that.
-func (t *table) key(values map[string]any) string {
+func (t *Table) key(values map[string]any) string {
 	for _, k := range t.Keys {
 		if !slices.ContainsFunc(k.Columns, func(c string) bool { return slices.Contains(t.Drawn, c) }) {
 			return named(k.Columns, values)
@@ -73,7 +74,7 @@ func named(columns []string, values map[string]any) string {
 }
 
 // decode returns the rows in a row of the table: one, unless a column holds a batch. It changes values.
-func (t *table) decode(reader rows.Reader, values map[string]any) []model.SinkRow {
+func (t *Table) decode(reader rows.Reader, values map[string]any) []model.SinkRow {
 	key := t.key(values)
 	for column, value := range values {
 		if slices.Contains(t.Drawn, column) && len(reader.IDs("", fmt.Append(nil, value))) == 0 {

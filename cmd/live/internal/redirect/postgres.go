@@ -1,0 +1,38 @@
+package redirect
+
+import "regexp"
+
+// Postgres is for PostgreSQL.
+var Postgres = &Database{
+	Protocol: "PostgreSQL", Names: Names("PG|POSTGRES|POSTGRESQL"), Text: inPostgres, Usual: postgresVariables,
+	Without: []string{"PGSERVICE"}, // its file has another host
+}
+
+var (
+	address = Hosts("postgres|postgresql")
+	// keywords fits a connection string of libpq or Npgsql.
+	keywords = regexp.MustCompile(`(^|[\s=])(dbname|sslmode)=|(?i)\bhost=[^;]*;(.*;)? ?username=`)
+	hostKey  = regexp.MustCompile(`(?i)((?:^|[\s=;?&])host(?:addr)?=)[^\s;&]*`)
+	portKey  = regexp.MustCompile(`(?i)((?:^|[\s=;?&])port=)[\d,]*`)
+)
+
+func postgresVariables(args []string, host, port string) map[string]string {
+	place := host + ":" + port + "/" + Login
+	return map[string]string{
+		"DATABASE_URL": "postgresql://" + Login + ":" + Login + "@" + place,
+
+		"PGHOST": host, "PGPORT": port, "PGUSER": Login, "PGPASSWORD": Login, "PGDATABASE": Login,
+
+		"SPRING_DATASOURCE_URL":      "jdbc:postgresql://" + place + InSpring(args, "jdbc:postgresql").Parameters,
+		"SPRING_DATASOURCE_USERNAME": Login,
+		"SPRING_DATASOURCE_PASSWORD": Login,
+	}
+}
+
+func inPostgres(text, host, port string) string {
+	if !address.MatchString(text) && !keywords.MatchString(text) {
+		return text
+	}
+	text = address.ReplaceAllString(text, "${1}"+host+":"+port)
+	return portKey.ReplaceAllString(hostKey.ReplaceAllString(text, "${1}"+host), "${1}"+port)
+}

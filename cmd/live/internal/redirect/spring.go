@@ -1,0 +1,52 @@
+package redirect
+
+import (
+	"archive/zip"
+	"io/fs"
+	"os"
+	"regexp"
+	"strings"
+
+	"github.com/hopcheck/hopcheck/sim/support/bounded"
+)
+
+// URL has the parts of a URL that a program needs at any address.
+type URL struct {
+	Scheme, Database string
+	Parameters       string // such as "?currentSchema=billing"
+}
+
+// InSpring returns the URL with one of some schemes in the configuration of a Spring application, if there is one. A
+// variable such as SPRING_DATASOURCE_URL replaces the whole URL. Spring also resolves ${...} in a variable.
+func InSpring(args []string, schemes string) URL {
+	const placeholder = `\$\{[^}]*\}|`
+	url := regexp.MustCompile(`(?m)^[^#\n]*(` + schemes + `)://[^/?\s]*/?((?:` + placeholder + `[^?\s'"}])*)\}?(\?(?:` + placeholder + `[^\s'"}])*)?`)
+	found := urlIn(url, os.DirFS("."), "config/", "", "src/main/resources/")
+	for _, arg := range args {
+		if found != (URL{}) || !strings.HasSuffix(arg, ".jar") {
+			continue
+		}
+		if jar, err := zip.OpenReader(arg); err == nil {
+			found = urlIn(url, jar, "BOOT-INF/classes/", "")
+			_ = jar.Close()
+		}
+	}
+	return found
+}
+
+func urlIn(url *regexp.Regexp, files fs.FS, folders ...string) URL {
+	for _, folder := range folders {
+		for _, name := range []string{"application.properties", "application.yml", "application.yaml"} {
+			f, err := files.Open(folder + name)
+			if err != nil {
+				continue // most do not exist
+			}
+			text, _ := bounded.Read(f, name, bounded.Settings) // in a jar, it may expand to any size
+			_ = f.Close()
+			if found := url.FindStringSubmatch(string(text)); found != nil {
+				return URL{found[1], found[2], found[3]}
+			}
+		}
+	}
+	return URL{}
+}

@@ -1,0 +1,94 @@
+package servers
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"slices"
+	"strings"
+
+	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/reach"
+	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
+	"github.com/hopcheck/hopcheck/sim/serve"
+)
+
+// Kind is a kind of server that a test in real time can provide. Its name, ports and flag are in the row of its
+// protocol: see [serve.Protocol].
+type Kind struct {
+	Protocol string
+	// Usage is the help of its flag. Files says what the flag names, such as "an SQL file", and is "" if it has no value.
+	Usage, Files string
+	// Open prepares it for a campaign. An error about the user's files is an [exit.Wrong].
+	Open func(context.Context, Wanted) (Opened, error)
+	programs.Proxy
+}
+
+// Wanted is what a user has said about a server: by its flag, or by a service of a hop.
+type Wanted struct {
+	// Paths are the values of the flag, and Port is as [programs.Front].Usual.
+	Paths []string
+	Port  string
+	// Service is the service as JSON. Staging then returns the URL of a PostgreSQL to use, or "". Keep leaves the
+	// databases of runs there.
+	Service json.RawMessage
+	Staging func() (string, error)
+	Keep    bool
+}
+
+// Opened is a [Kind] during one campaign. Close may be nil.
+type Opened struct {
+	Serve Server
+	Close func()
+}
+
+var kinds []Kind
+
+// Register adds a kind, and its flag if its protocol has one. Call it from an init function.
+func Register(k Kind) {
+	kinds, programs.Proxies[k.Protocol] = append(kinds, k), k.Proxy
+}
+
+// Kinds returns all that are registered. Those of SQL are first, because they get variables such as DATABASE_URL.
+func Kinds() (all []Kind) {
+	serve.Find(func(p serve.Protocol) bool {
+		if i := slices.IndexFunc(kinds, func(k Kind) bool { return k.Protocol == p.Name }); i >= 0 {
+			all = append(all, kinds[i])
+		}
+		return false
+	})
+	return all
+}
+
+// Flag returns the name of its flag, such as "postgres", or "".
+func (k Kind) Flag() string {
+	flag, _, _ := strings.Cut(reach.Named(k.Protocol).Flag, " ")
+	return strings.TrimPrefix(flag, "--")
+}
+
+// Campaign has the servers of one campaign. Close it also after an error.
+type Campaign struct {
+	Servers []Server
+	closes  []func()
+}
+
+// Add opens a server. The error has an exit status.
+func (c *Campaign) Add(ctx context.Context, k Kind, w Wanted) error {
+	opened, err := k.Open(ctx, w)
+	if opened.Close != nil {
+		c.closes = append(c.closes, opened.Close)
+	}
+	if err == nil {
+		c.Servers = append(c.Servers, opened.Serve)
+	} else if !errors.As(err, new(exit.Error)) {
+		err = exit.Failed(err)
+	}
+	return err
+}
+
+// Close ends the servers.
+func (c *Campaign) Close() {
+	for _, end := range c.closes {
+		end()
+	}
+}
