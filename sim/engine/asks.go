@@ -90,6 +90,15 @@ func (a *Asks) Add(ask Ask) {
 	})
 }
 
+// Postpone lets all open asks come later.
+func (a *Asks) Postpone(by time.Duration) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	for _, p := range a.open {
+		p.due = p.due.Add(by)
+	}
+}
+
 // Idle reports whether all asks are done.
 func (a *Asks) Idle() bool {
 	a.mu.Lock()

@@ -6,6 +6,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/replication"
 )
 
 // Patience says for how long the output of a program must rest before a run ends. The zero value does not wait.
@@ -41,6 +42,7 @@ type Rest struct {
 	starting map[string]bool   // processes that have done nothing since they died or first started
 	steps    map[[3]string]int // since the last fault, by operation, sink and ID
 	owed     map[string]bool   // IDs of the input, and whether they still have no write
+	streamer string            // the process that has last begun a replication stream. Only that ends its next start
 	requests bool              // the input is HTTP requests
 	named    bool              // some write had an ID
 }
@@ -80,7 +82,11 @@ func (r *Rest) Apply(e *model.Event) {
 	if r.steps == nil {
 		r.starting, r.steps, r.owed = map[string]bool{}, map[[3]string]int{}, map[string]bool{}
 	}
-	if r.starting[e.Proc] && (e.Kind == model.Request || e.Kind == model.Call || e.Op == model.Listens) {
+	if e.Op == replication.Start {
+		r.streamer = e.Proc
+	}
+	acts := e.Kind == model.Request || e.Kind == model.Call || e.Op == model.Listens
+	if r.starting[e.Proc] && acts && (e.Proc != r.streamer || e.Op == replication.Start) {
 		delete(r.starting, e.Proc)
 		r.disturb(e.At)
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/support/replication"
 )
 
 // kafkaErrors are the names of Kafka's errors, in the order of their numbers
@@ -121,6 +122,9 @@ var drawnCodes = []drawn{
 func defaultCodes(k model.Kind, op string) []string {
 	switch k {
 	case model.Call:
+		if replication.Reads(op) {
+			return []string{"unavailable"}
+		}
 		if model.DatabaseOf(op) == model.SQL {
 			return []string{"unavailable", "conflict", "deadlock", "denied"}
 		}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/support/replication"
 )
 
 // Sentence says what a test did to a process, without the subject: "killed it just after its second OffsetCommit".
@@ -32,6 +33,10 @@ func operation(op string) string {
 	switch database := model.DatabaseOf(op); {
 	case op == model.HTTP:
 		return "HTTP request"
+	case op == replication.Stream:
+		return "change from the replication stream"
+	case op == replication.Confirm:
+		return "confirmation to PostgreSQL"
 	case op == "send":
 		return "message to a database"
 	case op == model.SQL+"connect":

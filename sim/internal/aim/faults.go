@@ -10,6 +10,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/replication"
 )
 
 // target is a request in a run.
@@ -85,7 +86,7 @@ func (t target) fill(name string, answer bool) (string, bool) {
 		}
 		return schedule.Retriable(at), true
 	case "final":
-		return schedule.Finals(at)[0], true
+		return schedule.Finals(at)[0], !replication.Reads(t.Op) // a stream can only break
 	case "forbidden": // another final error
 		return schedule.Finals(at)[1], true
 	case "refusals":

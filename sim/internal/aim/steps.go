@@ -7,6 +7,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/serve"
+	"github.com/hopcheck/hopcheck/sim/support/replication"
 )
 
 // class says what a request does.
@@ -132,7 +133,7 @@ func (p *Plan) replicas(proc string) []string {
 
 func classOf(e *model.Event) class {
 	switch decides := schedule.Decides(e.Kind, e.Op); {
-	case e.Kind == model.Request && schedule.Commits(e.Op):
+	case e.Kind == model.Request && schedule.Commits(e.Op), e.Kind == model.Call && e.Op == replication.Confirm:
 		return commits
 	case e.Kind == model.Request && decides:
 		return writes

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/support/replication"
 )
 
 // awaitFetch returns when each partition of the first topic was fetched. By then a consumer has chosen where it starts.
@@ -37,6 +38,22 @@ func (r *run) awaitFetch() error {
 		}
 	}
 	return nil
+}
+
+// awaitStream closes r.streams when the input may begin: see Options.AwaitsStream.
+func (r *run) awaitStream() {
+	defer close(r.streams)
+	began, events := time.Now(), follow(r.Folder)
+	for reads := !r.AwaitsStream; !reads; {
+		select {
+		case <-r.stopping.Done():
+			return
+		case <-time.After(r.pace().look):
+		}
+		// The run reads the same files, and reports their errors.
+		_ = events.read(math.MaxInt64, func(e *model.Event) { reads = reads || replication.HasRead(e) })
+	}
+	r.asks.Postpone(time.Since(began))
 }
 
 // Polls recognizes a program that watches the ends of partitions, and fetches only when they have grown, as Spark does.
