@@ -75,6 +75,14 @@ func copyCluster(cluster fs.FS, data string) error {
 	return os.CopyFS(data, cluster)
 }
 
+func archiveCluster(cluster fs.FS, to io.Writer) error {
+	archive := zip.NewWriter(to)
+	archive.RegisterCompressor(zip.Deflate, func(w io.Writer) (io.WriteCloser, error) {
+		return flate.NewWriter(w, flate.NoCompression)
+	})
+	return errors.Join(archive.AddFS(cluster), archive.Close())
+}
+
 // saveCluster writes the file completely or not at all: other processes may read or write it at the same time.
 func saveCluster(cluster fs.FS, file string) error {
 	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
@@ -85,11 +93,7 @@ func saveCluster(cluster fs.FS, file string) error {
 		return err
 	}
 	defer os.Remove(partial.Name())
-	archive := zip.NewWriter(partial)
-	archive.RegisterCompressor(zip.Deflate, func(w io.Writer) (io.WriteCloser, error) {
-		return flate.NewWriter(w, flate.NoCompression)
-	})
-	if err := errors.Join(archive.AddFS(cluster), archive.Close(), partial.Close()); err != nil {
+	if err := errors.Join(archiveCluster(cluster, partial), partial.Close()); err != nil {
 		return err
 	}
 	return os.Rename(partial.Name(), file)

@@ -38,19 +38,24 @@ type Server struct{ folder *keeper.Folder }
 
 // Start starts a server, and returns when it accepts connections. Settings such as "deadlock_timeout=24h" replace
 // the defaults. Call it outside of simulations. It leaves no goroutine. [Obtain] says which PostgreSQL it is.
-func Start(settings ...string) (*Server, error) {
+func Start(settings ...string) (*Server, error) { return startFrom(createCluster, settings) }
+
+// fill creates a data folder.
+type fill func(programs Programs, data string) error
+
+func startFrom(create fill, settings []string) (*Server, error) {
 	programs, err := Obtain(context.Background())
 	if err != nil {
 		return nil, err
 	}
-	s, err := start(programs, settings)
+	s, err := start(programs, create, settings)
 	if err != nil {
 		return nil, fmt.Errorf("starting PostgreSQL %s of %s: %w", programs.Version, programs.Bin, err)
 	}
 	return s, nil
 }
 
-func start(programs Programs, settings []string) (*Server, error) {
+func start(programs Programs, create fill, settings []string) (*Server, error) {
 	f, err := keeper.New(keeper.Server{Name: "postgres", Owner: keeper.Stranger(), Signal: "QUIT", Command: func(dir string) []string {
 		command := []string{programs.path("postgres"), "-D", dataFolder, "-h", "", "-p", port, "-k", dir}
 		for _, setting := range slices.Concat(defaults, settings) {
@@ -62,7 +67,7 @@ func start(programs Programs, settings []string) (*Server, error) {
 		return nil, err
 	}
 	s := &Server{f}
-	if err = createCluster(programs, s.Data()); err == nil {
+	if err = create(programs, s.Data()); err == nil {
 		err = f.Run()
 	}
 	if err == nil {
