@@ -2,6 +2,7 @@ package postgres
 
 import (
 	"encoding/json"
+	"slices"
 	"sync"
 	"time"
 
@@ -63,6 +64,9 @@ func (d *Database) Prepare(run serve.Run) error {
 		statements, err := d.Schema()
 		if err != nil {
 			return err
+		}
+		if slices.ContainsFunc(statements, func(s schema.Statement) bool { return proxy.UsesSlot(s.SQL) }) {
+			return proxy.ErrReplication
 		}
 		cluster, err := shared()
 		if err != nil {

@@ -14,6 +14,8 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/rows"
 	"github.com/hopcheck/hopcheck/sim/serve"
+	"github.com/hopcheck/hopcheck/sim/support/replication"
+	"github.com/hopcheck/hopcheck/sim/support/tables"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
@@ -30,11 +32,12 @@ func Serve(link serve.Link, server Server) {
 		server.Cancel(cancel)
 		return
 	}
-	c := &conn{link: link, out: serve.NewOutbox(program), state: state{status: 'I'}, namer: newNamer(*cmp.Or(link.Rows, new(rows.Reader)))}
+	c := &conn{link: link, server: server, out: serve.NewOutbox(program), state: state{status: 'I'}, namer: newNamer(*cmp.Or(link.Rows, new(rows.Reader)))}
+	_, c.namer.replicates = server.(Replicating)
 	defer c.close()
 	var startup pgproto3.StartupMessage
 	if err = startup.Decode(first); err == nil {
-		err = c.connect(server, &startup)
+		err = c.connect(&startup)
 	}
 	if err == nil {
 		err = c.relay(program)
@@ -49,6 +52,10 @@ type conn struct {
 	session Session // nil: not connected
 	state   state
 	namer   *namer
+
+	server   Server
+	database string // as the program calls it
+	ofLog    bool   // it is a replication connection
 }
 
 func (c *conn) send(b []byte) { _, _ = c.out.Write(b) }
@@ -69,7 +76,11 @@ func (c *conn) relay(program io.Reader) error {
 	const ahead = 16 // clients send a pipeline before they read
 	sent, over := make(chan [][]byte, ahead), make(chan struct{})
 	defer close(over)
-	go cut(bufio.NewReader(program), sent, over)
+	ends := endsExchange
+	if c.ofLog {
+		ends += "d" // each message of a stream
+	}
+	go cut(bufio.NewReader(program), ends, sent, over)
 	var held [][]byte // rows of a COPY
 	for messages := range sent {
 		held = append(held, messages...)
@@ -80,14 +91,19 @@ func (c *conn) relay(program io.Reader) error {
 		} else if c.state.copying != 0 {
 			continue
 		}
+		if s, ok := c.session.(*realSession); ok && c.state.streaming {
+			if err := c.stream(s, sent); err != nil {
+				return err
+			}
+		}
 		held = nil
 	}
 	return nil
 }
 
-// cut groups the program's messages into exchanges. After over is closed, it discards them, so that the program can
-// finish its write and read the error.
-func cut(from io.Reader, to chan<- [][]byte, over <-chan struct{}) {
+// cut groups the program's messages into exchanges, which end with some types. After over is closed, it discards them, so
+// that the program can finish its write and read the error.
+func cut(from io.Reader, ends string, to chan<- [][]byte, over <-chan struct{}) {
 	defer close(to)
 	var messages [][]byte
 	for {
@@ -95,7 +111,7 @@ func cut(from io.Reader, to chan<- [][]byte, over <-chan struct{}) {
 		if err != nil || m[0] == 'X' {
 			return
 		}
-		if messages = append(messages, m); strings.IndexByte(endsExchange, m[0]) >= 0 {
+		if messages = append(messages, m); strings.IndexByte(ends, m[0]) >= 0 {
 			select {
 			case to <- messages:
 			case <-over:
@@ -109,8 +125,20 @@ func cut(from io.Reader, to chan<- [][]byte, over <-chan struct{}) {
 func (c *conn) pass(x *Exchange) error {
 	main, event := c.namer.name(x)
 	err := c.call(event, func(_ context.Context, e *model.Event) error {
+		if slices.ContainsFunc(x.Statements, UsesSlot) {
+			if err := c.needsLog(e); err != nil {
+				c.send(failure("FATAL", "0A000", err.Error()))
+				return err
+			}
+		}
+		ahead := e.Op == replication.Start && c.startsAhead(main)
 		err := c.session.Exchange(x)
-		x.describe(e, main)
+		if x.describe(e, main); ahead {
+			e.Note = replication.Ahead
+		}
+		if c.namer.replicates && main.Weight == tables.Chore {
+			x.hideJournal()
+		}
 		return err
 	})
 	if refused, ok := errors.AsType[*tap.Refused](err); ok {

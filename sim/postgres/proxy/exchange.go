@@ -28,9 +28,10 @@ type Exchange struct {
 
 // state is what a connection keeps from one exchange to the next.
 type state struct {
-	status   byte // of the last ReadyForQuery: 'I' outside of a transaction
-	skipping bool // after an error, the server ignores everything up to the next Sync
-	copying  byte // the type of the message that began a COPY FROM STDIN, or 0
+	status    byte // of the last ReadyForQuery: 'I' outside of a transaction
+	skipping  bool // after an error, the server ignores everything up to the next Sync
+	copying   byte // the type of the message that began a COPY FROM STDIN, or 0
+	streaming bool // after START_REPLICATION
 }
 
 // endsExchange has the types Query, Sync, Flush, FunctionCall, CopyDone and CopyFail.
@@ -70,6 +71,9 @@ func (x *Exchange) Take(m []byte) (complete bool) {
 		x.state.copying, x.tags = 0, append(x.tags, string(bytes.TrimRight(m[Header:], "\x00")))
 	case 'Z':
 		*x.state = state{status: m[Header]}
+	case 'W':
+		x.state.streaming = true
+		return true
 	case 'G':
 		x.state.copying = x.awaited[0]
 		return true

@@ -41,6 +41,7 @@ type namer struct {
 	reader            rows.Reader
 	prepared, portals map[string][]statement
 	last              statement
+	replicates        bool // the server is [Replicating]
 	tx                tables.Transaction
 }
 
@@ -55,7 +56,9 @@ func (n *namer) name(x *Exchange) (statement, model.Event) {
 	for i, m := range x.Messages {
 		run, values := n.follow(m)
 		for _, s := range run {
-			s.message = i
+			if s.message = i; n.replicates {
+				s.nameForLog()
+			}
 			all, n.last = append(all, s), s
 			x.Statements, values = append(x.Statements, s.text), append(values, []byte(s.text))
 		}

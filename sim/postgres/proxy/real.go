@@ -44,6 +44,8 @@ func (url Real) Connect(settings map[string]string, notify func([]byte)) (Sessio
 		greeting = append(greeting, &pgproto3.ParameterStatus{Name: name, Value: value})
 	}
 	s := &realSession{conn: raw.Conn, asked: make(chan *Exchange, 1), answered: make(chan struct{}, 1)}
+	s.streamed = make(chan []byte)
+	s.open, s.cancel = context.WithCancel(context.Background())
 	go s.read(notify)
 	return s, Encode(append(greeting, &pgproto3.BackendKeyData{ProcessID: raw.PID, SecretKey: raw.SecretKey})...), nil
 }
@@ -69,6 +71,9 @@ type realSession struct {
 	conn     net.Conn
 	asked    chan *Exchange
 	answered chan struct{} // closed when the connection has ended
+	streamed chan []byte   // a replication stream, up to ReadyForQuery. It is closed with answered
+	open     context.Context
+	cancel   context.CancelFunc
 }
 
 func (s *realSession) Exchange(x *Exchange) error {
@@ -84,7 +89,9 @@ func (s *realSession) Exchange(x *Exchange) error {
 
 func (s *realSession) read(notify func([]byte)) {
 	defer close(s.answered)
+	defer close(s.streamed)
 	var x *Exchange
+	streaming := false
 	for from := bufio.NewReader(s.conn); ; {
 		m, err := readMessage(from, Header)
 		if err != nil {
@@ -93,13 +100,22 @@ func (s *realSession) read(notify func([]byte)) {
 		if x == nil && len(s.asked) > 0 {
 			x = <-s.asked
 		}
-		if x == nil {
+		if streaming {
+			select {
+			case s.streamed <- m:
+			case <-s.open.Done():
+			}
+			streaming = m[0] != 'Z'
+		} else if x == nil {
 			notify(m)
 		} else if x.Take(m) {
-			x = nil
+			x, streaming = nil, x.state.streaming
 			s.answered <- struct{}{}
 		}
 	}
 }
 
-func (s *realSession) Close() { _ = s.conn.Close() }
+func (s *realSession) Close() {
+	s.cancel()
+	_ = s.conn.Close()
+}

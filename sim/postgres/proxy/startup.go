@@ -1,6 +1,7 @@
 package proxy
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"encoding/binary"
@@ -41,17 +42,20 @@ func negotiate(program net.Conn, secure *tls.Config) ([]byte, net.Conn, error) {
 }
 
 // connect answers a startup message. It accepts each user, password and database.
-func (c *conn) connect(server Server, startup *pgproto3.StartupMessage) error {
+func (c *conn) connect(startup *pgproto3.StartupMessage) error {
 	settings := startup.Parameters
+	c.database, c.ofLog = cmp.Or(settings["database"], settings["user"]), asksForLog(settings)
 	maps.DeleteFunc(settings, func(name, _ string) bool {
 		return name == "user" || name == "database" || strings.HasPrefix(name, "_pq_.")
 	})
 	var greeting []byte
-	err := c.call(model.Event{Op: model.SQL + "connect", Does: model.Reads}, func(context.Context, *model.Event) (err error) {
-		if mode := settings["replication"]; mode != "" && mode != "false" {
-			return errors.New("replication connections to PostgreSQL cannot be tested")
+	err := c.call(model.Event{Op: model.SQL + "connect", Does: model.Reads}, func(_ context.Context, e *model.Event) (err error) {
+		if c.ofLog {
+			if err := c.needsLog(e); err != nil {
+				return err
+			}
 		}
-		c.session, greeting, err = server.Connect(settings, c.send)
+		c.session, greeting, err = c.server.Connect(settings, c.send)
 		return err
 	})
 	if err != nil {

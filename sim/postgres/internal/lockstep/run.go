@@ -37,6 +37,9 @@ func (*run) Accepts(first []byte) bool { return serve.Recognize("", first).Name 
 // Serve implements [serve.Instance].
 func (r *run) Serve(link serve.Link) { proxy.Serve(link, r) }
 
+// Abort makes the run fail, because the program needs what a simulation lacks.
+func (r *run) Abort(err error) { r.later(func() { r.check(err) }) }
+
 func (r *run) later(do func()) {
 	r.mu.Lock()
 	r.queue = append(r.queue, do)
