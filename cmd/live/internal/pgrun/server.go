@@ -21,7 +21,7 @@ type Server string
 // answerIn bounds a statement that an interrupt does not end.
 const answerIn = 2 * time.Minute
 
-// In returns the connection string for another database, whose name needs no quotes.
+// In returns the connection string for another database. Unless s is a URL, its name must need no quotes.
 func (s Server) In(database string) string {
 	if !strings.HasPrefix(string(s), "postgres://") && !strings.HasPrefix(string(s), "postgresql://") {
 		return string(s) + " dbname=" + database

@@ -37,6 +37,8 @@ type Front struct {
 	Usual string `json:"usual,omitempty"`
 	// Hosts are the addresses for which a web service stands. Only the guard needs them.
 	Hosts []reach.Address `json:"-"`
+	// Replicates lets the program use logical replication of PostgreSQL.
+	Replicates bool `json:"replicates,omitempty"`
 	// Registry is set if the server is a schema registry.
 	Registry *registry.Remote `json:"registry,omitempty"`
 }

@@ -3,6 +3,7 @@ package servers
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -33,7 +34,7 @@ func init() {
 }
 
 func openPostgres(ctx context.Context, w Wanted) (_ Opened, err error) {
-	p := &Postgres{Port: w.Port, Keep: w.Keep}
+	p := &Postgres{Port: w.Port, Keep: w.Keep, Replicates: w.Service == nil}
 	if w.Service != nil {
 		if p.Shared, err = w.Staging(); err == nil {
 			err = json.Unmarshal(w.Service, &p.Schema)
@@ -52,6 +53,10 @@ func openPostgres(ctx context.Context, w Wanted) (_ Opened, err error) {
 // servePostgres serves a front whose Server is a URL without a password, or else the name of a database on the server of
 // DATABASE_URL.
 func servePostgres(f programs.Front, link serve.Link) {
+	if f.Replicates {
+		proxy.Serve(link, proxy.Replicating{Real: proxy.Real(f.Server)})
+		return
+	}
 	url := f.Server
 	if !strings.Contains(url, "://") {
 		url = pgrun.Server(os.Getenv("DATABASE_URL")).In(f.Server)
@@ -68,23 +73,32 @@ type Postgres struct {
 	Port string
 	// Keep leaves the databases of runs on a shared server, for `live clean`.
 	Keep bool
+	// Replicates allows logical replication. Shared must be "" then.
+	Replicates bool
 
 	own       *server.Server
 	databases pgrun.Databases
+	original  *pgrun.Original // nil: runs share a server
 }
 
 // Open loads the schema. Call Close also after an error.
 func (p *Postgres) Open(ctx context.Context) (err error) {
+	if err := p.refuseSlots(); err != nil {
+		return err
+	}
 	url := p.Shared
 	if url == "" {
 		// Each replica of each run may have a pool.
-		if p.own, err = server.Start("max_connections=1000", "shared_buffers=64MB"); err != nil {
+		if p.own, err = server.Start("max_connections=1000", "shared_buffers=64MB", "wal_level=logical"); err != nil {
 			return err
 		}
 		url = p.own.URL("postgres")
 	}
 	p.databases = pgrun.Databases{Server: pgrun.Server(url), Template: databaseOf(worlds.NewID(time.Now()))}
-	return p.databases.Load(ctx, p.Schema)
+	if err := p.databases.Load(ctx, p.Schema); err != nil {
+		return err
+	}
+	return p.keepSlots(p.own, p.databases.Template)
 }
 
 // Close removes what Open has made.
@@ -108,20 +122,17 @@ func (p *Postgres) drop(database string) {
 const readOnly = "&options=-cdefault_transaction_read_only%3Don"
 
 // Serve is a [Server].
-func (p *Postgres) Serve(_ context.Context, run Run) (Served, error) {
-	database := databaseOf(run.ID)
-	s := Served{
-		Fronts: []programs.Front{{Protocol: proxy.Protocol, Name: "postgres:5432", Server: database, Usual: p.Port}},
-		Holds: func(ctx context.Context, reader *rows.Reader) ([]model.Event, error) {
-			if run.Setup {
-				return nil, p.databases.Adopt(ctx, database)
-			}
-			return p.databases.Written(ctx, database, reader)
-		},
+func (p *Postgres) Serve(ctx context.Context, run Run) (Served, error) {
+	if p.original != nil || run.Replicated != "" {
+		return p.serveCopy(ctx, run)
 	}
-	if p.own != nil {
-		s.Fronts[0].Server, s.Env, s.Socket = p.own.URL(database), p.variables(database), p.own.Socket()
-		s.Show = func(to *rule.Run) { to.DatabaseURL = p.own.URL(database) + readOnly }
+	database := databaseOf(run.ID)
+	s := p.served(p.own, database)
+	s.Holds = func(ctx context.Context, reader *rows.Reader) ([]model.Event, error) {
+		if run.Setup {
+			return nil, errors.Join(p.databases.Adopt(ctx, database), p.keepSlots(p.own, database))
+		}
+		return p.databases.Written(ctx, database, reader)
 	}
 	if p.own != nil || !p.Keep {
 		s.Close = func() { p.drop(database) }
@@ -129,13 +140,23 @@ func (p *Postgres) Serve(_ context.Context, run Run) (Served, error) {
 	return s, p.databases.Create(database)
 }
 
-// variables lead psql to a database of the own server.
-func (p *Postgres) variables(database string) []string {
+// served returns the ways to a database. own is nil for a shared server.
+func (p *Postgres) served(own *server.Server, database string) Served {
+	s := Served{Fronts: []programs.Front{{Protocol: proxy.Protocol, Name: "postgres:5432", Server: database, Usual: p.Port, Replicates: p.Replicates}}}
+	if own != nil {
+		s.Fronts[0].Server, s.Env, s.Socket = own.URL(database), psqlVariables(own, database), own.Socket()
+		s.Show = func(to *rule.Run) { to.DatabaseURL = own.URL(database) + readOnly }
+	}
+	return s
+}
+
+// psqlVariables lead psql to a database of the own server.
+func psqlVariables(own *server.Server, database string) []string {
 	all := []string{
-		"PGHOST=" + filepath.Dir(p.own.Socket()), "PGHOSTADDR=", "PGPORT=5432", "PGUSER=" + server.User, "PGDATABASE=" + database,
+		"PGHOST=" + filepath.Dir(own.Socket()), "PGHOSTADDR=", "PGPORT=5432", "PGUSER=" + server.User, "PGDATABASE=" + database,
 	}
 	if url := os.Getenv("DATABASE_URL"); strings.Contains(url, "postgres") || !strings.Contains(url, "://") {
-		all = append(all, "DATABASE_URL="+p.own.URL(database))
+		all = append(all, "DATABASE_URL="+own.URL(database))
 	}
 	return all
 }

@@ -20,6 +20,8 @@ type Run struct {
 	ID string
 	// Setup says that the run has no input.
 	Setup bool
+	// Replicated is the program's name for its database, if an earlier run has shown that it uses logical replication.
+	Replicated string
 	// Requests keeps those to web services, for rules. It may be nil.
 	Requests *collect.Collector
 }
