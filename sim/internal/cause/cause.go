@@ -14,6 +14,7 @@ import (
 // The names of the causes. docs/causes.md has a section for each.
 const (
 	CommitsFirst  = "commits first"
+	ConfirmsFirst = "confirms first"
 	NoWait        = "does not wait for the response"
 	GoesOn        = "goes on after an error"
 	GivesUp       = "gives up after some tries"
@@ -44,6 +45,7 @@ var All = []Cause{
 	{StartsAtEnd, "Let a group without a committed offset start at the beginning: auto.offset.reset=earliest, or the same in your client.", startsAtEnd},
 	{KeyCollides, "Make the key from the ID of the event, or from topic, partition and offset together.", keyCollides},
 	{WeakAcks, "Set acks=all in the producer.", weakAcks},
+	{ConfirmsFirst, "Confirm a position only after the broker has acknowledged each record up to it. Turn off automatic confirmations.", confirmsFirst},
 	{NoFlush, "At shutdown, finish or flush the open writes before the last commit. Do not commit a record whose write was skipped or cancelled.", noFlush},
 	{NoWait, "Wait for the response to each write, and check its error, before you commit the offset or answer the request.", noWait},
 	{CommitsFirst, "Commit an offset only after each write of its record has got a response without an error. " +

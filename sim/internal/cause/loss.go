@@ -35,7 +35,9 @@ func lossOf(c *trace.Case) *loss {
 	if again := c.Steps.Where((*trace.Step).Commits).Last(); again != nil && again.Part.Topic != c.Topic {
 		l.done = again // of a topic for retries
 	}
-	if queued := l.queued(); queued != nil {
+	if fromLog(c, l.write) {
+		l.relayed, l.done = true, c.Steps.Where(confirms).Last()
+	} else if queued := l.queued(); queued != nil {
 		l.relayed, l.done = true, c.Steps.After(queued).Where(queued.Meets).Last()
 	}
 	if l.done == nil {
@@ -145,6 +147,8 @@ func (l *loss) ends(kind model.Kind) *trace.Step {
 // isDone begins a sentence about done.
 func (l *loss) isDone() string {
 	switch {
+	case confirms(l.done):
+		return "the position in the log is confirmed"
 	case l.relayed:
 		return "the record is marked as sent"
 	case l.done.OfHTTPRequest():

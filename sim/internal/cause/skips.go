@@ -34,7 +34,7 @@ func markerFirst(c *trace.Case) *Finding {
 
 func dualWrite(c *trace.Case) *Finding {
 	if first, second := c.Steps.Where((*trace.Step).Effective).Last(), c.Missing().First(); c.Is(props.KindPartial) &&
-		first != nil && second != nil && first.Server() != second.Server() {
+		first != nil && second != nil && first.Server() != second.Server() && !fromLog(c, second) {
 		return found(trace.Steps{first, second}, "%s and %s are not in one transaction, and the request ends between them.", first.Name(), second.Name())
 	}
 	l := lossOf(c)

@@ -30,7 +30,12 @@ func (a *attempt) open(ctx context.Context, w sim.World, s schedule.Schedule) (e
 	if a.checksRules(w) {
 		a.rules.requests = new(collect.Collector)
 	}
-	if a.others, err = servers.Open(ctx, t.Servers, servers.Run{ID: id, Setup: w.Input == nil, Requests: a.rules.requests}); err != nil {
+	relay, forget, err := ownOffsets(t.Relay)
+	if ends = append(ends, forget); err != nil {
+		return end, err
+	}
+	run := servers.Run{ID: id, Setup: w.Input == nil, Requests: a.rules.requests, Replicated: t.log.database}
+	if a.others, err = servers.Open(ctx, t.Servers, run); err != nil {
 		return end, err
 	}
 	_, direct := a.others.Direct()
@@ -47,13 +52,14 @@ func (a *attempt) open(ctx context.Context, w sim.World, s schedule.Schedule) (e
 		Schedule: s, Folder: proc.Folder(filepath.Join(t.Out, id)), Safety: t.Start.finishIn(), Liveness: t.Start.finishIn(),
 		Quick: true, Leaves: true, Inherit: servers.Fronts, Progress: a, NewGroups: t.NewGroup, NoOverlap: t.untraced(), Listens: t.listens,
 		Prepare: a.reset, Started: a.fence.started, Settled: func(s supervise.Status) bool { return a.settled(ctx, s) },
+		AwaitsStream: t.log.early && !a.rules.withoutProgram,
 	}
 	a.Manifest = proc.Manifest{ID: id, Target: servers.Target, Choice: worlds.Choice{
 		World: w.Name, Program: &programs.Command{
 			Args: t.Command, State: a.state(), Replicas: replicas, Partitions: t.Hop.Partitions,
 			Fronts: t.frontsOf(a.others), Board: t.Start.board.Dir, Ports: t.Start.listen(),
 			Isolation: t.Start.Isolation, Guard: a.fence.socket, Network: a.fence.network, NoProxy: t.noProxy(a.others.Fronts()),
-			Trust: t.Start.trust, NoTLS: t.Start.noTLS, Request: t.Hop.Request, Port: t.Port, Relay: t.Relay, Java: a.java(),
+			Trust: t.Start.trust, NoTLS: t.Start.noTLS, Request: t.Hop.Request, Port: t.Port, Relay: relay, Java: a.java(),
 			Target: servers.Target, Keys: t.Hop.Keys(),
 		},
 	}}

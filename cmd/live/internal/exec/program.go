@@ -66,6 +66,7 @@ type Program struct {
 	patience  time.Duration
 	startup   time.Duration // until the program reads
 	memory    int64         // bytes that one replica has needed
+	log       logReader
 	java      programs.Java
 	hasStacks bool           // it runs in Python or on a JVM
 	listens   bool           // at some port
@@ -144,7 +145,7 @@ func (t *Program) Test(ctx context.Context, o campaign.Options) (out *campaign.O
 	}.Test(ctx, o)
 	if err == nil {
 		t.seeStart(out)
-		out.Warn(slices.Concat(t.haste.warnings(), t.shortcuts.warnings(), t.Found.FlagNotes)...)
+		out.Warn(slices.Concat(t.haste.warnings(), t.shortcuts.warnings(), t.log.warnings(), t.Found.FlagNotes)...)
 		if t.unjudged.Load() {
 			out.Warn(unreset)
 		}

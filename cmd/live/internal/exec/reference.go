@@ -2,6 +2,7 @@ package exec
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strings"
 
@@ -46,6 +47,9 @@ func (t *Program) Find(ctx context.Context) (err error) {
 		}
 		return t.first.History, nil
 	})
+	if errors.Is(err, errReplicates) {
+		return t.Find(ctx)
+	}
 	if err == nil {
 		t.learnFrom(t.first.seen)
 		t.calm = t.Found.Runs

@@ -2,6 +2,7 @@ package exec
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"path/filepath"
 	"slices"
@@ -120,12 +121,15 @@ func (t *Program) playAs(ctx context.Context, a *attempt, w sim.World, pace sim.
 	if a.dropIdleEnd(); a.wait.served && len(a.Broken) > 0 && !a.reference && (a.series == nil || a.series.number == 0) {
 		t.appeals.inVain.Store(s.String(), true)
 	}
-	return a, a.rules.err
+	return a, cmp.Or(a.rules.err, a.keptPosition())
 }
 
 // started reports whether a run without input has shown what the program reads. A stream processor first reads its
 // own topics.
 func (a *attempt) started(*model.View) bool {
+	if a.awaitsStream() && a.failingRelay() == nil && a.watch.exits < mostExits*a.of.Hop.Replicas {
+		return false
+	}
 	if a.of.Hop.Request != "" {
 		return a.seen.listens || a.watch.exits >= mostExits*a.of.Hop.Replicas
 	}
@@ -144,6 +148,9 @@ func (a *attempt) finished(ctx context.Context, w sim.World) func(*model.View) b
 			out, _ := a.printed(ctx) // it may have nothing to print yet
 			seen.wrote(PrintedSink, w.Rows.IDs("", out))
 			looked = time.Now()
+		}
+		if a.awaitsConfirmation() {
+			return false
 		}
 		if w.Rest.Long > 0 { // the run itself waits for the writes that it sees
 			return a.of.Sink == "" || time.Since(seen.last) > w.Rest.Short

@@ -34,6 +34,7 @@ type activity struct {
 	committed   time.Time     // of the first commit
 	commits     bool          // it has tried any kind of commit
 	listens     bool          // for requests
+	log         logReading
 	polls       supervise.Polls
 	rest        engine.Rest
 	stirred     time.Time // when something has last disturbed the rest
@@ -63,7 +64,7 @@ func (a *activity) Apply(e *model.Event) {
 	if e.Proc == engine.Feeder {
 		return
 	}
-	if e.Kind == model.Request {
+	if a.log.Apply(e); e.Kind == model.Request {
 		a.connected[e.Proc] = true
 	}
 	if pattern, ok := strings.CutPrefix(e.Setting, topics.Matching); ok {

@@ -85,11 +85,15 @@ func (w *watch) attach() {
 
 // look ends the run if it is hopeless. stopped says that its consumer has stopped.
 func (w *watch) look(s supervise.Status, stop waits.Stop, stopped bool) {
+	w.why = cmp.Or(w.why, w.learnLog(), w.keptPosition())
 	if w.lookAtSockets(); w.why == nil && s.Fed {
 		w.why = cmp.Or(w.hopeless(s.Drained), w.relayFails(s))
 	}
-	if w.why == nil && (stopped || w.of.connect && !w.course.takes) && time.Since(w.searched) > time.Second {
+	if w.why == nil && (stopped || w.of.connect && !w.course.takes || w.of.relaysByConnect()) && time.Since(w.searched) > time.Second {
 		log := w.logOf(cmp.Or(stop.Proc, w.course.proc), cmp.Or(stop.Life, w.course.life))
+		if w.of.relaysByConnect() {
+			log = w.logOf(relay, 1)
+		}
 		if task := waits.StoppedTask(log); task != "" {
 			w.why, w.errors = fmt.Errorf("in a run without faults, %s%s", task, waits.Quote(log)), waits.Errors(log)
 		}
@@ -100,10 +104,18 @@ func (w *watch) look(s supervise.Status, stop waits.Stop, stopped bool) {
 	}
 }
 
+// failingRelay returns the exits of a relay that has had its time to recover, or nil.
+func (a *attempt) failingRelay() *exits {
+	if p := a.course.failing(); p != nil && p.proc == relay && p.last-max(p.first, a.course.took) >= relayRecovers {
+		return p
+	}
+	return nil
+}
+
 // relayFails returns an error if the relay keeps exiting, although the program has given it work.
 func (w *watch) relayFails(s supervise.Status) error {
-	p := w.course.failing()
-	if p == nil || p.proc != relay || p.last-max(p.first, w.course.took) < relayRecovers || !s.Ready() || !w.course.delivered {
+	p := w.failingRelay()
+	if p == nil || !s.Ready() || !w.course.delivered {
 		return nil
 	}
 	log := w.logOf(p.proc, p.life)

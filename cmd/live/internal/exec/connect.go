@@ -1,0 +1,37 @@
+package exec
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+
+	"github.com/hopcheck/hopcheck/sim/support/scratch"
+)
+
+// worker matches the start of a standalone worker of Kafka Connect, and the name of its properties.
+var worker = regexp.MustCompile(`(?:ConnectStandalone|connect-standalone(?:\.sh)?)['"]?\s+('[^']+'|"[^"]+"|[^\s;&|]+)`)
+
+func (t *Program) relaysByConnect() bool { return worker.MatchString(t.Relay) }
+
+// ownOffsets returns the command of a relay for one run. A standalone worker of Kafka Connect gets a copy of its properties
+// with a new file for its offsets: those of another run would make it skip changes. Call end also after an error.
+func ownOffsets(command string) (_ string, end func(), err error) {
+	end = func() {}
+	at := worker.FindStringSubmatchIndex(command)
+	if at == nil {
+		return command, end, nil
+	}
+	properties, err := os.ReadFile(os.ExpandEnv(strings.Trim(command[at[2]:at[3]], `'"`)))
+	if err != nil { // the shell may still find it: see keptPosition
+		return command, end, nil
+	}
+	dir, err := scratch.Make(os.TempDir(), "hopcheck-connect-") // the folder of a run may stay, so it gets no passwords
+	if err != nil {
+		return "", end, err
+	}
+	copied := filepath.Join(dir, "worker.properties")
+	properties = append(properties, "\n\noffset.storage.file.filename="+filepath.Join(dir, "offsets")+"\n"...) // the last one counts
+	quoted := "'" + strings.ReplaceAll(copied, "'", `'\''`) + "'"
+	return command[:at[2]] + quoted + command[at[3]:], func() { scratch.Remove(dir) }, os.WriteFile(copied, properties, 0o600)
+}
