@@ -152,6 +152,9 @@ func with(all []*Record, more ...*Record) []*Record {
 
 func (r *Run) work(s *Step, h *hand, next Steps) {
 	if s.Records = r.named(s); s.Role == Seal {
+		if r.Hop.Request != "" && len(s.Records) > 0 { // other requests have their own transactions at the same time
+			h.inTx = nil
+		}
 		s.Records, h.inTx = with(s.Records, h.inTx...), nil
 		return
 	}
