@@ -15,6 +15,7 @@ import (
 const (
 	CommitsFirst  = "commits first"
 	ConfirmsFirst = "confirms first"
+	ResumesLate   = "resumes too late"
 	NoWait        = "does not wait for the response"
 	GoesOn        = "goes on after an error"
 	GivesUp       = "gives up after some tries"
@@ -46,6 +47,7 @@ var All = []Cause{
 	{KeyCollides, "Make the key from the ID of the event, or from topic, partition and offset together.", keyCollides},
 	{WeakAcks, "Set acks=all in the producer.", weakAcks},
 	{ConfirmsFirst, "Confirm a position only after the broker has acknowledged each record up to it. Turn off automatic confirmations.", confirmsFirst},
+	{ResumesLate, "Use a slot that is not temporary, and resume at its confirmed position: start at 0/0, not at the end of the log.", resumesLate},
 	{NoFlush, "At shutdown, finish or flush the open writes before the last commit. Do not commit a record whose write was skipped or cancelled.", noFlush},
 	{NoWait, "Wait for the response to each write, and check its error, before you commit the offset or answer the request.", noWait},
 	{CommitsFirst, "Commit an offset only after each write of its record has got a response without an error. " +

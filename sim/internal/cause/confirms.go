@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/internal/trace"
 	"github.com/hopcheck/hopcheck/sim/support/replication"
 )
@@ -29,3 +30,25 @@ func confirmsFirst(c *trace.Case) *Finding {
 	return found(trace.Steps{l.done, cmp.Or(l.tries.Last(), l.write)},
 		"The position in the log is confirmed before %s has succeeded, so PostgreSQL does not send the change again.", l.write.Name())
 }
+
+// resumesLate finds a change that was not confirmed, and that the next stream has left out all the same.
+func resumesLate(c *trace.Case) *Finding {
+	write := c.Missing().First()
+	if !c.Is(props.KindLost, props.KindPartial) || write == nil || !fromLog(c, write) || !slices.ContainsFunc(c.Usual.Steps, streams) {
+		return nil
+	}
+	start := c.Run.Steps.Where(func(s *trace.Step) bool { return s.Op == replication.Start }).Last()
+	stored := c.Steps.Where(func(s *trace.Step) bool { return s.Stored && (s.Role == trace.Write || s.Role == trace.Seal) })
+	if start == nil || start.Failed() || len(stored) == 0 || slices.ContainsFunc(stored, (*trace.Step).Failed) || stored.Last().Ended() > start.Seq {
+		return nil
+	}
+	if slices.ContainsFunc(c.Run.Steps, func(s *trace.Step) bool {
+		mayPass := s.Op == replication.Confirm && (!s.Named || s.Concerns(c.Record))
+		return mayPass || s.Seq > start.Seq && s.With(start) && (s.Role == trace.Upset || s.Failed() || streams(s) && s.Concerns(c.Record))
+	}) {
+		return nil
+	}
+	return found(trace.Steps{start, write}, "The next replication stream begins after this change, although %s has not succeeded.", write.Name())
+}
+
+func streams(s *trace.Step) bool { return s.Op == replication.Stream && s.Named }

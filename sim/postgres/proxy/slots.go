@@ -3,6 +3,7 @@ package proxy
 import (
 	"bytes"
 	"errors"
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -47,6 +48,7 @@ func (s *statement) nameForLog() {
 	switch text := strings.ToLower(s.text); {
 	case strings.HasPrefix(text, "start_replication"):
 		as(replication.Start, tables.Chore)
+		s.Shape = fmt.Sprintf("%.100s", s.text) // with its position
 	case strings.Contains(text, "pg_logical_emit_message"):
 		as("emit", tables.Writes)
 	case strings.Contains(text, "pg_logical_slot_get_"), strings.Contains(text, "pg_replication_slot_advance"):

@@ -1,0 +1,24 @@
+package postgres_test
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/postgres/server/servertest"
+)
+
+func TestReplicationNeedsLiveExec(t *testing.T) {
+	servertest.Need(t)
+	_, err := sim.Hop{Run: consumer(upsert), Record: record, Services: []sim.Service{tables}, Relay: func(ctx context.Context) error {
+		_, err := pgconn.Connect(ctx, url+"&replication=database")
+		return err
+	}}.World(t)
+	if t.Log(err); !strings.Contains(fmt.Sprint(err), "only by `live exec`") {
+		t.Fail()
+	}
+}
