@@ -1,6 +1,7 @@
 package model
 
 import (
+	"cmp"
 	"encoding/json"
 	"strings"
 )
@@ -73,6 +74,14 @@ func DatabaseOf(op string) string {
 	return ""
 }
 
+// Verb returns what a call to a database with tables or collections does, such as "insert", and "" for another Op.
+func Verb(op string) string {
+	if database := DatabaseOf(op); database == SQL || database == Mongo {
+		return op[len(database):]
+	}
+	return ""
+}
+
 // TableIn returns the sink for a name in a database: "table orders", "collection orders" or "keys order:*".
 func TableIn(database, name string) string {
 	switch database {
@@ -82,6 +91,15 @@ func TableIn(database, name string) string {
 		return "collection " + name
 	}
 	return "table " + name
+}
+
+// ConnectsTo returns the server of a call such as "sql-connect", and "" for other events. The call has its name in Key,
+// unless it is PostgreSQL.
+func (e *Event) ConnectsTo() string {
+	if e.Op != SQL+"connect" && e.Op != Mongo+"connect" {
+		return ""
+	}
+	return cmp.Or(e.Key, "PostgreSQL")
 }
 
 // Command returns the name of a call to a database, such as "INSERT invoices", and "" for other events.

@@ -48,6 +48,8 @@ type SinkKind string
 const (
 	TopicSink SinkKind = "topic"
 	TableSink SinkKind = "table"
+	// CollectionSink is judged like a table.
+	CollectionSink SinkKind = "collection"
 )
 
 // SplitSink returns the kind of a sink and the rest of its name: "topic" and "invoices". A name of one word has no kind.

@@ -71,5 +71,6 @@ func (l *ledger) unwritten(sink string) bool {
 			return e.Kind == model.Observe && (e.Key == key || key == "") && e.Sink == sink
 		})
 	}
-	return sinkKind(sink) == TableSink && observed(model.SQL, "") && !observed("", sink)
+	database := map[SinkKind]string{TableSink: model.SQL, CollectionSink: model.Mongo}[sinkKind(sink)]
+	return database != "" && observed(database, "") && !observed("", sink)
 }

@@ -205,7 +205,9 @@ func (l *ledger) askDetours() (all []Question) {
 // Unwritten asks about each database of a run to which runs without faults commit nothing, unless a statement is about it.
 // The verdict would say nothing of its tables.
 func (d Delivery) Unwritten(h *model.History) (all []Question) {
-	for _, db := range []struct{ key, name, sinks string }{{model.SQL, "database", "table *"}, {model.Redis, "Redis", keySinks + " *"}} {
+	for _, db := range []struct{ key, name, sinks string }{
+		{model.SQL, "database", "table *"}, {model.Redis, "Redis", keySinks + " *"}, {model.Mongo, "MongoDB", "collection *"},
+	} {
 		has := func(op string) bool {
 			return anyEvent(h, func(e *model.Event) bool { return e.Kind == model.Observe && e.Op == op && e.Key == db.key })
 		}

@@ -46,7 +46,7 @@ func uncounted(h props.Holding) bool  { return h.IDs && !h.Counted }
 func judged(h props.Holding) bool     { return h.IDs || withTotals(h) }
 
 func blindTable(h props.Holding) bool {
-	return withTotals(h) && (h.Database && h.Kind() == props.TableSink || h.Name == PrintedState)
+	return withTotals(h) && (h.Database && (h.Kind() == props.TableSink || h.Kind() == props.CollectionSink) || h.Name == PrintedState)
 }
 
 // sameTotals is [SameState] for sinks without IDs. It is claimed by default if one of them is a table: that each ID is

@@ -16,6 +16,7 @@ const (
 	brokers     = "brokers"
 	store       = "store"
 	database    = "database"
+	mongoDB     = "MongoDB"
 	redis       = "Redis"
 )
 
@@ -46,7 +47,7 @@ func lanes(events []model.Event, other func(*model.Event) string) []string {
 		seen[events[i].Proc], seen[other(&events[i])] = true, true
 	}
 	delete(seen, "")
-	places := []string{application, engine.Feeder, "the processes", brokers, store, database, redis}
+	places := []string{application, engine.Feeder, "the processes", brokers, store, database, mongoDB, redis}
 	rank := func(name string) int {
 		if i := slices.Index(places, name); i >= 0 {
 			return i
@@ -61,7 +62,7 @@ func lanes(events []model.Event, other func(*model.Event) string) []string {
 	return all
 }
 
-// server returns the lane of an event of an SQL database or of Redis, and "" for other events.
+// server returns the lane of an event of a database, and "" for other events.
 func server(e *model.Event) string {
 	of := model.DatabaseOf(e.Op)
 	if e.Kind == model.Observe {
@@ -70,6 +71,8 @@ func server(e *model.Event) string {
 	switch of {
 	case model.SQL:
 		return database
+	case model.Mongo:
+		return mongoDB
 	case model.Redis:
 		return redis
 	}

@@ -15,6 +15,7 @@ type Conduct struct {
 	talks []*talk
 	exits int
 	exit  string
+	sql   string // the server of the last connection
 
 	updates, missed int // UPDATE statements, and those that found no row
 }
@@ -44,9 +45,9 @@ func (c *Conduct) Apply(e *model.Event) {
 		}
 		c.in("Kafka").add(strings.TrimSpace(e.Op + " " + subject))
 	case e.Kind == model.Call:
-		c.in(protocolOf(e)).add(cmp.Or(e.Command(), strings.TrimSpace(e.Op+" "+e.Meaning().Sink)))
+		c.in(c.protocolOf(e)).add(cmp.Or(e.Command(), strings.TrimSpace(e.Op+" "+e.Meaning().Sink)))
 	case e.Kind == model.Return && e.Err != "":
-		c.in(protocolOf(e)).failure = strings.TrimSpace(e.Err + " " + e.Note)
+		c.in(c.protocolOf(e)).failure = strings.TrimSpace(e.Err + " " + e.Note)
 	case e.Kind == model.Return && model.DatabaseOf(e.Op) == model.SQL && strings.HasPrefix(e.Note, "UPDATE "):
 		if c.updates++; e.Note == "UPDATE 0" {
 			c.missed++
@@ -54,12 +55,15 @@ func (c *Conduct) Apply(e *model.Event) {
 	}
 }
 
-func protocolOf(e *model.Event) string {
+func (c *Conduct) protocolOf(e *model.Event) string {
 	switch {
 	case e.Op == model.HTTP:
 		return "HTTP"
 	case strings.HasPrefix(e.Op, model.SQL):
-		return "PostgreSQL"
+		c.sql = cmp.Or(e.ConnectsTo(), c.sql, "PostgreSQL")
+		return c.sql
+	case strings.HasPrefix(e.Op, model.Mongo):
+		return "MongoDB"
 	case strings.HasPrefix(e.Op, model.Redis):
 		return "Redis"
 	}

@@ -74,9 +74,9 @@ func (r *Run) localShell(ctx context.Context, line string, stdin []byte) (Exit, 
 	return Exit{cmd.ProcessState.ExitCode(), stdout.Bytes(), stderr.Bytes()}, err
 }
 
-// JSONLines returns a line for each row of [Run.Tables]. Its field "table" has the name of the table.
+// JSONLines returns a line for each row of [Run.Tables] and of Stored. Its field "table" has the name of the table.
 func (r *Run) JSONLines() (lines []byte, err error) {
-	for _, t := range r.Tables() {
+	for _, t := range append(r.Tables(), r.Stored...) {
 		for _, row := range t.Rows {
 			object, err := json.Marshal(row)
 			if err != nil {

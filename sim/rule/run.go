@@ -20,6 +20,8 @@ type Run struct {
 	Objects []Entry `json:"objects"`
 	Redis   []Entry `json:"redis"`
 	Fakes   []Entry `json:"fakes"`
+	// Stored has the tables of MySQL and the collections of MongoDB, with their names in lower case.
+	Stored []Table `json:"stored,omitempty"`
 
 	// DatabaseURL leads to the PostgreSQL of the run, and RedisAddr (host:port) to its Redis. Each is "" if the program
 	// has no such server. They work until the rule returns.

@@ -69,6 +69,7 @@ var frequent = []string{
 	"ApiVersions", "ConsumerGroupHeartbeat", "Fetch", "GetTelemetrySubscriptions", "Heartbeat", "Metadata",
 	"PushTelemetry", "next", "slot", "redis-ping", "redis-script",
 	"sql-connect", "sql-define", "sql-ping", "sql-prepare", "sql-rollback", "sql-session",
+	"mongo-connect", "mongo-define", "mongo-ping", "mongo-rollback", "mongo-session",
 }
 
 // Frequent reports whether programs repeat an operation all the time, such as Fetch or Heartbeat. Faults there

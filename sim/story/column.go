@@ -90,7 +90,7 @@ func (t teller) details(s *trace.Step, one *trace.Record) (text string) {
 	}
 	if c := t.removes(s); c != nil && one == t.Record {
 		by := "it"
-		if s.Op == model.SQL+"insert" || s.Op == model.SQL+"update" {
+		if model.Verb(s.Op) == "insert" || model.Verb(s.Op) == "update" {
 			by = "a DELETE in the same request"
 		}
 		text += "; " + by + " removes " + c.Place

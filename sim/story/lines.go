@@ -114,7 +114,7 @@ func (t teller) source(s *trace.Step) string {
 // record of the same poll.
 func (t teller) lacks(usual *trace.Step) bool {
 	inBatch := func(s *trace.Step) bool {
-		return usual.Op == model.SQL+"delete" && t.here(s) && t.removes(s) != nil && s.Meets(usual)
+		return model.Verb(usual.Op) == "delete" && t.here(s) && t.removes(s) != nil && s.Meets(usual)
 	}
 	if len(t.Steps.Like(usual)) >= len(t.Usual.Steps.Like(usual)) || slices.ContainsFunc(t.shows, inBatch) {
 		return false

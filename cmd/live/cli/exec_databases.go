@@ -12,6 +12,8 @@ import (
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/exec"
+	_ "github.com/hopcheck/hopcheck/cmd/live/internal/mongodb" // --mongodb
+	_ "github.com/hopcheck/hopcheck/cmd/live/internal/mysql"   // --mysql
 	"github.com/hopcheck/hopcheck/cmd/live/internal/reach"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/servers"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/waits"

@@ -63,8 +63,11 @@ func (t target) fill(name string, answer bool) (string, bool) {
 		return who(t.Event), p.members[t.Proc] && len(p.replicas(t.Proc)) > 1
 	case "event":
 		return where(t.Event)
-	case "statement", "locking": // of SQL
+	case "statement", "locking": // of a database
 		text, _ := where(t.Event)
+		if model.DatabaseOf(t.Op) == model.Mongo { // it has no deadlocks
+			return text, name == "statement"
+		}
 		return text, model.DatabaseOf(t.Op) == model.SQL && (name == "statement" || t.Op != model.SQL+"commit")
 	case "answer":
 		return where(t.next(t.Event, func(e *model.Event) bool { return e.Of == t.Seq }))

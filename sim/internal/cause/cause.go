@@ -54,7 +54,8 @@ var All = []Cause{
 	{MarkerFirst, "Write the marker in the same transaction as the work. If the work may happen twice, it is enough to write it after the work.", markerFirst},
 	{DualWrite, "Make the second write also for a record that is known, or put it into an outbox in the same transaction as the first.", dualWrite},
 	{NotIdempotent, "Let a repeated record change nothing: store its ID in the same transaction and skip a known ID " +
-		"(PostgreSQL: ON CONFLICT DO NOTHING), or send the ID as the idempotency key. From topic to topic, use a Kafka transaction.", notIdempotent},
+		"(PostgreSQL: ON CONFLICT DO NOTHING; MySQL: ON DUPLICATE KEY UPDATE; MongoDB: an upsert), " +
+		"or send the ID as the idempotency key. From topic to topic, use a Kafka transaction.", notIdempotent},
 	{StaleWrite, "Store the offset or a version in the row, and let the write succeed only if it is newer.", staleWrite},
 	{Poison, "Tell errors of the record from errors of a server. Write such a record to a dead-letter topic, and then commit it.", poison},
 	{SkipsCommit, "Commit or store the offset of a record also if you skip it.", skipsCommit},

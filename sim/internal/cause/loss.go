@@ -134,7 +134,7 @@ func (l *loss) skipped() (left, finds *trace.Step) {
 
 // known reports whether a write was refused because its row or object exists.
 func known(s *trace.Step) bool {
-	return s.Outcome != model.NotDone && hasCode(s, "23505", "409", "412", "precondition")
+	return s.Outcome != model.NotDone && hasCode(s, "23505", "1062", "11000", "409", "412", "precondition")
 }
 
 // ends returns the event of some kind that the process of done has met after it got the record, or nil.

@@ -118,7 +118,7 @@ func (s *Step) hasKeyOf(one *Record) bool {
 		}
 		return false
 	}
-	return model.DatabaseOf(s.Op) != model.SQL && Mention(s.Key, one.Key) >= 0 || slices.ContainsFunc(s.Rows, inRow) ||
+	return model.Verb(s.Op) == "" && Mention(s.Key, one.Key) >= 0 || slices.ContainsFunc(s.Rows, inRow) ||
 		slices.ContainsFunc(s.Changes, func(c *Change) bool { return Mention(c.Place, one.Key) >= 0 }) ||
 		s.Part != nil && slices.ContainsFunc(s.Part.Records, func(sent model.Record) bool { return sent.Key == one.Key })
 }

@@ -155,7 +155,7 @@ func (r *Run) work(s *Step, h *hand, next Steps) {
 		s.Records, h.inTx = with(s.Records, h.inTx...), nil
 		return
 	}
-	if s.Op == model.SQL+"begin" {
+	if model.Verb(s.Op) == "begin" {
 		h.inTx = nil
 	}
 	if s.Role == Chore && !s.Failed() {
@@ -211,7 +211,7 @@ func (s *Step) ids() (all []string) {
 	for _, row := range s.Rows {
 		all = append(all, strings.Split(row.ID, props.And)...)
 	}
-	if s.Role == Read && model.DatabaseOf(s.Op) != model.SQL {
+	if s.Role == Read && model.Verb(s.Op) == "" {
 		all = append(all, rows.Reader{}.IDs("", []byte(s.Key))...)
 	}
 	return slices.DeleteFunc(all, func(id string) bool { return id == "" })

@@ -55,7 +55,8 @@ func Of(h *model.History, hop props.Delivery) *Run {
 	r.readSteps()
 	r.readChanges()
 	r.readTransactions()
-	r.groupTransactions()
+	r.groupTransactions(model.SQL)
+	r.groupTransactions(model.Mongo)
 	r.findOwners()
 	return r
 }
@@ -173,14 +174,14 @@ func perPartition(e *model.Event, role Role) (all Steps) {
 }
 
 // chores are calls that drivers make by themselves, or that only prepare others.
-var chores = strings.Fields(`sql-connect sql-prepare sql-ping sql-session sql-begin
+var chores = strings.Fields(`sql-connect sql-prepare sql-ping sql-session sql-begin mongo-connect mongo-ping mongo-session
 	redis-hello redis-client redis-ping redis-select redis-auth redis-multi redis-unwatch redis-info`)
 
 func roleOf(call *model.Event) Role {
 	switch does := call.Meaning().Does; {
 	case does == model.BeginsTx || slices.Contains(chores, call.Op):
 		return Chore
-	case does == model.CommitsTx || call.Op == model.SQL+"commit":
+	case does == model.CommitsTx || model.Verb(call.Op) == "commit":
 		return Seal
 	case does == model.Reads || does == model.RollsBackTx:
 		return Read

@@ -1,9 +1,11 @@
 package trace
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/support/tables"
 )
 
 // readTransactions finds the steps whose transaction in Kafka or in a fake is never committed.
@@ -32,7 +34,7 @@ func (r *Run) readTransactions() {
 
 // groupTransactions gives each statement the others of its transaction. Events do not name their connection, so it leaves out
 // the transactions of a process that overlap.
-func (r *Run) groupTransactions() {
+func (r *Run) groupTransactions(database string) {
 	open := make(map[model.Incarnation]Steps)
 	finish := func(tx Steps) {
 		const longest = 40 // a longer one has many records, so it says little
@@ -40,15 +42,16 @@ func (r *Run) groupTransactions() {
 			tx[i].tx = tx
 		}
 	}
-	for _, s := range r.Steps.Where(func(s *Step) bool { return s.Server() == model.SQL }) {
+	for _, s := range r.Steps.Where(func(s *Step) bool { return s.Server() == database }) {
 		tx := open[s.Incarnation()]
+		begins := model.Verb(s.Op) == "begin" || slices.Contains(s.Counts, tables.Opening)
 		switch word, _, _ := strings.Cut(strings.ToLower(s.Key), " "); {
-		case s.Op == model.SQL+"begin" && tx != nil && !tx.Last().Failed():
+		case begins && tx != nil && !tx.Last().Failed():
 			delete(open, s.Incarnation())
-		case s.Op == model.SQL+"begin":
+		case begins:
 			finish(tx)
 			open[s.Incarnation()] = Steps{s}
-		case tx != nil && (word == "commit" || word == "rollback"):
+		case tx != nil && slices.Contains([]string{"commit", "rollback", "committransaction", "aborttransaction"}, word):
 			finish(append(tx, s))
 			delete(open, s.Incarnation())
 		case tx != nil:

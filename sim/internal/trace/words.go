@@ -60,9 +60,9 @@ func (s *Step) Name() string {
 		return s.Key
 	case database == model.Redis:
 		return strings.TrimSpace(strings.ToUpper(strings.TrimPrefix(s.Op, database)) + " " + s.Key)
-	case s.Op == model.SQL+"define", s.Op == model.SQL+"session":
+	case model.Verb(s.Op) == "define", model.Verb(s.Op) == "session":
 		return cmp.Or(s.Key, "a statement")
-	case database == model.SQL:
+	case database != "":
 		return s.Command()
 	}
 	return strings.Join(slices.Compact(strings.Fields(s.Op+" "+cmp.Or(s.Key, s.Sink))), " ")
@@ -72,7 +72,7 @@ func (s *Step) Name() string {
 func (s *Step) Statement() string {
 	const kept = 100 // letters of a statement in a history
 	switch {
-	case model.DatabaseOf(s.Op) != model.SQL || s.Sink == "" || s.Key == "":
+	case model.Verb(s.Op) == "" || s.Sink == "" || s.Key == "":
 		return s.Name()
 	case len(s.Key) >= kept:
 		return s.Key[:strings.LastIndex(s.Key, " ")+1] + "..."

@@ -65,8 +65,8 @@ func RefusingSinks(records int, runs ...*model.History) (all []Refusing) {
 
 var (
 	// isThere are the errors of a write that creates something only if it is not there yet.
-	isThere  = regexp.MustCompile(`^(23505|BUSYGROUP|precondition|status 409|status 412)`)
-	relation = regexp.MustCompile(`^42\w+ .*relation "(?:public\.)?([^"]+)"`)
+	isThere  = regexp.MustCompile(`^(23505|1062 |11000 |BUSYGROUP|precondition|status 409|status 412)`)
+	relation = regexp.MustCompile(`^42\w+ .*relation "(?:public\.)?([^"]+)"|^1146 Table '[^.]*\.([^']+)'`)
 	version  = regexp.MustCompile(`^/v\d$`)
 	variable = regexp.MustCompile(`/[^/]*\d[^/]*`)
 )
@@ -91,7 +91,7 @@ func writesOf(e *model.Event) (all []write) {
 		return nil
 	}
 	if table := relation.FindStringSubmatch(e.Err); table != nil && e.Op == model.SQL+"prepare" { // the driver never runs it
-		return []write{{"table " + table[1], e.Err, false}}
+		return []write{{"table " + table[1] + table[2], e.Err, false}}
 	}
 	call, err := *e, errorOf(e)
 	call.Kind = model.Call // a refused request means nothing

@@ -4,10 +4,10 @@ import (
 	"context"
 	_ "embed" // for journal.sql
 	"fmt"
-	"slices"
-	"strings"
 
 	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/hopcheck/hopcheck/sim/support/tables"
 )
 
 // Notice is the code of the notice that the server sends for each written row. Its message is a mark that the row's
@@ -65,10 +65,4 @@ func Altered(query Query) (bool, error) {
 }
 
 // Bookkeeping reports whether a table is one in which a tool notes its migrations.
-func Bookkeeping(table string) bool {
-	return slices.Contains([]string{
-		"schema_migrations", "goose_db_version", "gorp_migrations", "flyway_schema_history", "databasechangelog",
-		"databasechangeloglock", "alembic_version", "django_migrations", "_prisma_migrations", "knex_migrations",
-		"knex_migrations_lock", "pgmigrations", "SequelizeMeta", "__EFMigrationsHistory", "_sqlx_migrations",
-	}, table[strings.LastIndex(table, ".")+1:])
-}
+func Bookkeeping(table string) bool { return tables.Bookkeeping(table) }

@@ -10,6 +10,7 @@ type Statement struct {
 	// From and To are its positions in the text, without the comments before it and with its semicolon.
 	From, To int
 	tokens   []token
+	mySQL    bool
 }
 
 // Next returns the first statement from a position, or false at the end. A command of psql, such as \connect, ends
@@ -26,7 +27,7 @@ func Next(sql string, at int) (s Statement, found bool) {
 		case t.text == ";" && depth <= 0:
 			return s, true
 		case t.text == `\` && s.tokens == nil:
-			return Statement{t.from, through(sql, t.from, "\n"), []token{t}}, true
+			return Statement{From: t.from, To: through(sql, t.from, "\n"), tokens: []token{t}}, true
 		case t.text == "(", t.text == "case", t.text == "atomic" && s.at(len(s.tokens)-1) == "begin":
 			depth++
 		case t.text == ")", t.text == "end":
@@ -71,6 +72,9 @@ func (s Statement) Shape() string {
 // Target says what the statement does, and to which table. The verb is its first word, but that of the write in a
 // WITH, "call" for a SELECT of the user's own function, and "select" for other queries. The table may be "".
 func (s Statement) Target() (verb, table string) {
+	if s.mySQL {
+		return s.targetInMySQL()
+	}
 	switch verb = s.at(0); verb {
 	case "insert", "delete", "merge":
 		return verb, s.name(2)
@@ -141,7 +145,7 @@ func (s Statement) name(i int) string {
 	}
 	var parts []string
 	for ; i < len(s.tokens) && (s.tokens[i].kind == word || s.tokens[i].kind == quoted); i += 2 {
-		if parts = append(parts, strings.Trim(s.at(i), `"`)); s.at(i+1) != "." {
+		if parts = append(parts, strings.Trim(s.at(i), "\"`")); s.at(i+1) != "." {
 			break
 		}
 	}

@@ -12,7 +12,7 @@ const (
 	word                // a keyword, or a name without quotes
 	quoted              // a name in quotes
 	literal             // a string or a number
-	body                // a string in dollar quotes
+	body                // a string in dollar quotes; in MySQL, an end of a versioned comment
 	other               // a parameter, or one character
 )
 

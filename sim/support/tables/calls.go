@@ -29,6 +29,8 @@ type Statement struct {
 	// Op is its verb, such as "insert". Shape is its text without values. Table may be "".
 	Op, Table, Shape string
 	Weight           Weight
+	// Opens says that it begins a transaction without a BEGIN.
+	Opens bool
 }
 
 // Name describes a statement in SQL. internal reports whether a table is none of the program's.
@@ -58,6 +60,9 @@ func Name(text sqltext.Statement, internal func(table string) bool) Statement {
 	return s
 }
 
+// Opening is in the event of a statement that Opens.
+var Opening = model.Count{Of: "begins", N: 1}
+
 // Transaction is the open one of a connection. At its end, set it to the zero value.
 type Transaction struct {
 	Wrote   bool
@@ -70,6 +75,9 @@ func (t *Transaction) Event(s Statement, ids []string) model.Event {
 	e, part := model.Event{Op: database + s.Op, Key: s.Shape, Does: model.Reads}, model.PartOf("", -1)
 	if s.Table != "" {
 		e.Sink = model.TableIn(database, s.Table)
+	}
+	if s.Opens {
+		e.Counts = []model.Count{Opening}
 	}
 	for _, id := range slices.Compact(ids) {
 		part.Records = append(part.Records, model.Record{Offset: -1, ID: id})

@@ -91,3 +91,12 @@ func (t *Table) decode(reader rows.Reader, values map[string]any) []model.SinkRo
 	}
 	return found
 }
+
+// Bookkeeping reports whether a table is one in which a tool notes its migrations.
+func Bookkeeping(table string) bool {
+	return slices.ContainsFunc([]string{
+		"schema_migrations", "goose_db_version", "gorp_migrations", "flyway_schema_history", "databasechangelog",
+		"databasechangeloglock", "alembic_version", "django_migrations", "_prisma_migrations", "knex_migrations",
+		"knex_migrations_lock", "pgmigrations", "SequelizeMeta", "__EFMigrationsHistory", "_sqlx_migrations",
+	}, func(name string) bool { return strings.EqualFold(name, table[strings.LastIndex(table, ".")+1:]) })
+}

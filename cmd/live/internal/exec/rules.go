@@ -68,7 +68,7 @@ func (a *attempt) checkRules(ctx context.Context, h *model.History) (results []m
 		return nil
 	}
 	defer a.place.Block("the rules", "They are checked after each run. Faster rules shorten this")()
-	seen, err := a.forRules(h)
+	seen, err := a.forRules(ctx, h)
 	switch {
 	case err != nil:
 	case a.rules.withoutProgram:
@@ -105,7 +105,7 @@ func (a *attempt) withStatus(ctx context.Context, err error) error {
 }
 
 // forRules returns what rules see of the run.
-func (a *attempt) forRules(h *model.History) (*rule.Run, error) {
+func (a *attempt) forRules(ctx context.Context, h *model.History) (*rule.Run, error) {
 	seen, err := a.rules.kept.Run(h, a.rules.sent, *a.World.Rows)
 	if err != nil {
 		return nil, err
@@ -115,7 +115,6 @@ func (a *attempt) forRules(h *model.History) (*rule.Run, error) {
 		return nil, err
 	}
 	seen.Requests, seen.Fakes = web.Requests, slices.DeleteFunc(seen.Fakes, a.ofOtherRun)
-	a.others.Show(seen)
 	seen.Shell = func(ctx context.Context, line string, stdin []byte) (rule.Exit, error) {
 		command, err := a.shell(line, false, seen.Variables())
 		if err != nil {
@@ -124,7 +123,7 @@ func (a *attempt) forRules(h *model.History) (*rule.Run, error) {
 		defer command.Close()
 		return command.Exit(ctx, stdin)
 	}
-	return seen, nil
+	return seen, a.others.Show(ctx, seen)
 }
 
 // findBlindRules finds the rules that cannot see a loss, in a run that has the input but not the program.

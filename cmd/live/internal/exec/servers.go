@@ -10,7 +10,6 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/servers"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/web"
 	"github.com/hopcheck/hopcheck/model"
-	"github.com/hopcheck/hopcheck/sim/postgres/proxy"
 	"github.com/hopcheck/hopcheck/sim/registry"
 )
 
@@ -81,14 +80,17 @@ func (t *Program) toldApart() error {
 // bypassed returns an error if a program works without the database of its run. A verdict would leave out its
 // tables, and it may be writing to another server.
 func (a *attempt) bypassed() error {
-	i := slices.IndexFunc(a.Program.Fronts, func(f programs.Front) bool { return f.Protocol == proxy.Protocol })
-	if i < 0 || slices.ContainsFunc(a.History.Events(), func(e model.Event) bool { return model.DatabaseOf(e.Op) == model.SQL }) {
-		return nil
-	}
 	if a.World.Input == nil { // it may connect for its first record
 		return nil
 	}
-	return fmt.Errorf("the program made no connection to the database of --postgres. It finds it by DATABASE_URL, PGHOST "+
-		"and PGPORT, SPRING_DATASOURCE_URL, or %s. If it connects only for records that it understands, give it such records "+
-		"by --record", a.of.Start.reachedAt(a.Program.Fronts[i].Usual))
+	for _, f := range a.Program.Fronts {
+		database := programs.Proxies[f.Protocol].Redirect
+		if database == nil || slices.ContainsFunc(a.History.Events(), func(e model.Event) bool { return e.ConnectsTo() == f.Protocol }) {
+			continue
+		}
+		return fmt.Errorf("the program made no connection to the database of --%s. It finds it by %s, or %s. If it connects only for "+
+			"records that it understands, give it such records by --record",
+			servers.Kind{Protocol: f.Protocol}.Flag(), database.FoundBy, a.of.Start.reachedAt(f.Usual))
+	}
+	return nil
 }

@@ -5,6 +5,7 @@ import "regexp"
 // Postgres is for PostgreSQL.
 var Postgres = &Database{
 	Protocol: "PostgreSQL", Names: Names("PG|POSTGRES|POSTGRESQL"), Text: inPostgres, Usual: postgresVariables,
+	FoundBy: "DATABASE_URL, PGHOST and PGPORT, SPRING_DATASOURCE_URL",
 	Without: []string{"PGSERVICE"}, // its file has another host
 }
 

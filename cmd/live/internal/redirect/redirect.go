@@ -18,6 +18,8 @@ const Login = "hopcheck"
 // Database says how programs name the address of one kind of database.
 type Database struct {
 	Protocol string
+	// FoundBy lists its main variables, for a message.
+	FoundBy string
 	// Names fits the beginning of its variables for a host or a port, such as APP_POSTGRES_ in APP_POSTGRES_HOST.
 	Names *regexp.Regexp
 	// Text replaces the address if a text has a connection string.

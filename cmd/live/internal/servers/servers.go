@@ -2,6 +2,7 @@ package servers
 
 import (
 	"context"
+	"fmt"
 	"net"
 	"net/http"
 
@@ -33,8 +34,10 @@ type Served struct {
 	// Holds returns what the server holds, after all processes have ended.
 	Holds func(context.Context, *rows.Reader) ([]model.Event, error)
 	// Show adds the server to what rules see. The program may still run.
-	Show  func(*rule.Run)
-	Close func()
+	Show func(*rule.Run)
+	// Tables returns all its tables, if rules cannot query the server itself.
+	Tables func(context.Context) ([]rule.Table, error)
+	Close  func()
 }
 
 // ServeHTTP serves a handler behind a front, whose Server it sets.
@@ -83,7 +86,8 @@ func (all All) Direct() (variables, sockets []string) {
 
 // Holds returns the events for the audit.
 func (all All) Holds(ctx context.Context, reader *rows.Reader) (events []model.Event, err error) {
-	for _, s := range all {
+	owners := make(map[string]int) // by sink
+	for i, s := range all {
 		if s.Holds == nil {
 			continue
 		}
@@ -92,7 +96,11 @@ func (all All) Holds(ctx context.Context, reader *rows.Reader) (events []model.E
 			return nil, err
 		}
 		for _, e := range found {
-			e.Kind = model.Observe
+			if other, taken := owners[e.Sink]; taken && other != i && e.Sink != "" {
+				return nil, fmt.Errorf("the program writes a %s in %s and one in %s, and the test cannot tell them apart",
+					e.Sink, all[other].Fronts[0].Protocol, s.Fronts[0].Protocol)
+			}
+			e.Kind, owners[e.Sink] = model.Observe, i
 			events = append(events, e)
 		}
 	}
@@ -100,12 +108,20 @@ func (all All) Holds(ctx context.Context, reader *rows.Reader) (events []model.E
 }
 
 // Show adds all servers to what rules see.
-func (all All) Show(to *rule.Run) {
+func (all All) Show(ctx context.Context, to *rule.Run) error {
 	for _, s := range all {
 		if s.Show != nil {
 			s.Show(to)
 		}
+		if s.Tables != nil {
+			found, err := s.Tables(ctx)
+			if err != nil {
+				return err
+			}
+			to.Stored = append(to.Stored, found...)
+		}
 	}
+	return nil
 }
 
 // Close ends the servers.

@@ -39,7 +39,7 @@ const (
 
 var waits = map[string]functions{
 	"Produce": anyOf(produces), "OffsetCommit": anyOf(commits), "EndTxn": anyOf(transacts), "TxnOffsetCommit": anyOf(transacts),
-	model.SQL: anyOf(queries), model.Redis: anyOf(commands), "send": anyOf(sends),
+	model.SQL: anyOf(queries, sends), model.Mongo: anyOf(sends), model.Redis: anyOf(commands), "send": anyOf(sends),
 	model.HTTP: anyOf(requests), "put": anyOf(requests), "putif": anyOf(requests), "delete": anyOf(requests),
 }
 

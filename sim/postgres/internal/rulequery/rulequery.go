@@ -85,7 +85,7 @@ func (q Query) mistake(refusal *pgconn.PgError, before int, used []rule.Table, r
 	}
 	switch refusal.Code {
 	case undefinedTable:
-		text += "\nBeside the tables of the program, a rule has:" + listed(run.Tables())
+		text += listed(run.Stored) + "\nBeside the tables of the program, a rule has:" + listed(run.Tables())
 	case undefinedColumn:
 		text += listed(used)
 	}

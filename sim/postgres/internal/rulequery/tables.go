@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/hopcheck/hopcheck/sim/rule"
@@ -17,15 +18,16 @@ const prefix = "hopcheck_"
 var word = regexp.MustCompile(`\w+`)
 
 // tablesOf returns the tables of a run that the query may read, under the names that it uses. They never hide a table
-// of the database at url.
+// of the program.
 func (q Query) tablesOf(ctx context.Context, url string, run *rule.Run) (used []rule.Table, err error) {
 	words := word.FindAllString(strings.ToLower(q.SQL), -1)
-	for _, t := range run.Tables() {
+	for _, t := range slices.Concat(run.Stored, run.Tables()) {
 		for _, name := range []string{t.Name, prefix + t.Name} {
-			if !slices.Contains(words, name) {
+			named := slices.Contains(words, name) || strings.Contains(q.SQL, `"`+name+`"`)
+			if !named || slices.ContainsFunc(used, func(u rule.Table) bool { return u.Name == name }) {
 				continue
 			}
-			own := idle.ask(ctx, url, "select 1 where to_regclass($1) is not null", [][]byte{[]byte(name)})
+			own := idle.ask(ctx, url, "select 1 where to_regclass($1) is not null", [][]byte{[]byte(strconv.Quote(name))})
 			if own.Err != nil {
 				return nil, own.Err
 			}
@@ -44,7 +46,7 @@ func withTables(tables []rule.Table) (clause string, parameters [][]byte, err er
 		if err != nil {
 			return "", nil, fmt.Errorf("table %s: %w", t.Name, err)
 		}
-		clause += fmt.Sprintf(", %s as materialized (select * from jsonb_to_recordset($%d::jsonb) as r(%s)) ", t.Name, i+1, t.Columns)
+		clause += fmt.Sprintf(", %q as materialized (select * from jsonb_to_recordset($%d::jsonb) as r(%s)) ", t.Name, i+1, t.Columns)
 		parameters = append(parameters, escape.ReplaceAllFunc(rows, storable))
 	}
 	return strings.Replace(clause, ",", "with", 1), parameters, nil

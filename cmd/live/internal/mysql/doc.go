@@ -1,0 +1,11 @@
+// Package mysql gives each run of `live exec --mysql` a MySQL or MariaDB. Import it to add that flag.
+//
+// A run has a whole server, which starts from a copy of the same files. Programs write the name of their database into
+// statements, and GET_LOCK is for all databases of a server, so a database for each run would not keep runs apart.
+//
+// # Reading order
+//
+// kind.go: the campaign and its runs. server.go starts a server, and schema.go fills it. binlog.go reads the committed
+// rows, catalog.go their keys, and rules.go the tables for rules. variables.go leads the program there. Package proxy
+// makes the calls.
+package mysql
