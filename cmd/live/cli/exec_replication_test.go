@@ -54,7 +54,7 @@ func TestExecReplication(t *testing.T) {
 		{"skips", "keeps", "python relay.py skips", []string{brief, killedAtFirst}, []string{relayLoses, "resumes too late"}},
 		{"remembers", "keeps", "python relay.py remembers", nil, []string{"a position from another run"}},
 		{"peek", "deletes", "python poll.py peek", []string{few}, []string{relayHolds, "relay: CONFIRM"}},
-		{"get", "deletes", "python poll.py get", []string{brief, killedAtFirst}, []string{relayLoses}},
+		{"get", "deletes", "python poll.py get", []string{brief, killedAtFirst}, []string{relayLoses, "confirms first"}},
 		{"node-waits", "deletes", "node relay.js waits", []string{slot, few}, []string{relayHolds}},
 		{"node-early", "keeps", "node relay.js early", []string{slot, brief}, []string{relayLoses, "confirms first"}},
 	})
@@ -69,9 +69,13 @@ func TestExecDebezium(t *testing.T) {
 	noSnapshot := savedAs(t, "outbox.properties", string(usual)+
 		"snapshot.mode=configuration_based\nsnapshot.mode.configuration.based.start.stream=true\n")
 	allTables, _, _ := strings.Cut(string(usual), "table.include.list")
+	again := []string{killedAtFirst} // the second process takes a snapshot, while the journal has rows
+	for _, table := range []string{"orders", "outbox"} {
+		again = append(again, "--varying=topic shop.public."+table+"=payload.op,payload.source.snapshot")
+	}
 	testRelays(t, []logRelay{
 		{"kept", "keeps", worker + "outbox.properties", []string{"--kills=8"}, []string{relayHolds, "topic outbox.event.order: 40 rows"}},
-		{"all-tables", "keeps", worker + savedAs(t, "all.properties", allTables), []string{killedAtFirst}, []string{relayHolds}},
+		{"all-tables", "keeps", worker + savedAs(t, "all.properties", allTables), again, []string{relayHolds}},
 		{"deleted", "deletes", worker + "outbox.properties", []string{killedAtFirst}, []string{relayLoses, "resumes too late"}},
 		{"cured", "deletes", worker + noSnapshot, []string{killedAtFirst}, []string{relayHolds}},
 		{"cured-table", "deletes", worker + noSnapshot, []string{"--kills", *debeziumRuns}, []string{relayHolds}},

@@ -7,6 +7,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/rows"
+	"github.com/hopcheck/hopcheck/sim/support/replication"
 )
 
 // hand is what one process works on, from its start to its end.
@@ -203,6 +204,9 @@ func (s *Step) Has(one *Record) bool { return one.ID != "" && slices.Contains(s.
 
 func (s *Step) ids() (all []string) {
 	parts := s.Parts
+	if replication.Reads(s.Op) && s.Response != nil {
+		parts = s.Response.Parts
+	}
 	if s.Part != nil {
 		parts = []model.Part{*s.Part}
 	}

@@ -136,6 +136,9 @@ func (c *conn) pass(x *Exchange) error {
 		if x.describe(e, main); ahead {
 			e.Note = replication.Ahead
 		}
+		if replication.Reads(e.Op) {
+			e.Parts = about(e.Op, x.idsInRows(c.namer.reader)).Parts
+		}
 		if c.namer.replicates && main.Weight == tables.Chore {
 			x.hideJournal()
 		}

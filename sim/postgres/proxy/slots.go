@@ -8,7 +8,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/jackc/pgx/v5/pgproto3"
+
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/rows"
 	"github.com/hopcheck/hopcheck/sim/support/replication"
 	"github.com/hopcheck/hopcheck/sim/support/tables"
 )
@@ -68,6 +71,24 @@ func (c *conn) needsLog(e *model.Event) error {
 		test.Abort(ErrReplication)
 	}
 	return ErrReplication
+}
+
+// idsInRows returns the IDs in the changes that a function has read from a slot.
+func (x *Exchange) idsInRows(reader rows.Reader) (ids []string) {
+	for _, v := range x.values() {
+		ids = append(ids, reader.IDs("", v)...)
+	}
+	return slices.Compact(ids)
+}
+
+// values returns the columns of all rows in the answer.
+func (x *Exchange) values() (all [][]byte) {
+	for _, m := range x.answers {
+		if row := new(pgproto3.DataRow); m[0] == 'D' && row.Decode(m[Header:]) == nil {
+			all = append(all, row.Values...)
+		}
+	}
+	return all
 }
 
 // hideJournal removes the rows about our schema from what the catalog has answered. A relay that takes a snapshot of all

@@ -104,10 +104,6 @@ func (c *conn) startsAhead(start statement) bool {
 	if x == nil || c.session.Exchange(x) != nil {
 		return false
 	}
-	for _, m := range x.answers {
-		if row := new(pgproto3.DataRow); m[0] == 'D' && row.Decode(m[Header:]) == nil {
-			return positionIn(start.text) > positionIn(string(row.Values[0]))
-		}
-	}
-	return false
+	end := x.values()
+	return len(end) == 1 && positionIn(start.text) > positionIn(string(end[0]))
 }

@@ -1,9 +1,11 @@
 package exec
 
 import (
+	"bytes"
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/hopcheck/hopcheck/sim/support/scratch"
@@ -14,6 +16,24 @@ var worker = regexp.MustCompile(`(?:ConnectStandalone|connect-standalone(?:\.sh)
 
 func (t *Program) relaysByConnect() bool { return worker.MatchString(t.Relay) }
 
+// relaysByDebezium reports whether the worker has Debezium's connector. It uses Kafka long before it shows that.
+func (t *Program) relaysByDebezium() bool {
+	parts := worker.Split(t.Relay, 2)
+	return len(parts) == 2 && slices.ContainsFunc(strings.Fields(parts[1]), func(word string) bool {
+		properties, _ := fileOf(word) // not each word is a file
+		return bytes.Contains(properties, []byte("postgresql.PostgresConnector"))
+	})
+}
+
+// fileOf reads the regular file that a word of a shell command names.
+func fileOf(word string) ([]byte, error) {
+	path := os.ExpandEnv(strings.Trim(word, `'"`))
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
+		return nil, os.ErrNotExist
+	}
+	return os.ReadFile(path)
+}
+
 // ownOffsets returns the command of a relay for one run. A standalone worker of Kafka Connect gets a copy of its properties
 // with a new file for its offsets: those of another run would make it skip changes. Call end also after an error.
 func ownOffsets(command string) (_ string, end func(), err error) {
@@ -22,7 +42,7 @@ func ownOffsets(command string) (_ string, end func(), err error) {
 	if at == nil {
 		return command, end, nil
 	}
-	properties, err := os.ReadFile(os.ExpandEnv(strings.Trim(command[at[2]:at[3]], `'"`)))
+	properties, err := fileOf(command[at[2]:at[3]])
 	if err != nil { // the shell may still find it: see keptPosition
 		return command, end, nil
 	}

@@ -42,7 +42,7 @@ func (a *attempt) reason(s supervise.Status) waits.Wait {
 			For:    "the program to end after SIGTERM",
 			Advice: fmt.Sprintf("The test kills it after %v. A program that exits sooner shortens this", engine.Grace),
 		}
-	case c.takes && a.awaitsStream(), s.Ready() && a.awaitsConfirmation():
+	case c.takes && (a.awaitsStream() || a.World.Input == nil && a.seen.log.reads), s.Ready() && a.awaitsConfirmation():
 		return a.forLog()
 	case !c.takes && !s.Drained && a.seen.drained.IsZero() || a.World.Input == nil:
 		return a.forStart(s)

@@ -48,20 +48,24 @@ func (l *logReading) Apply(e *model.Event) {
 	l.confirmed = l.confirmed || e.Op == replication.Confirm
 }
 
-// learnLog takes note of one of the first runs. It returns errReplicates once.
+// learnLog takes note of a run. It returns an error if the run was not prepared for replication, and has used it.
 func (a *attempt) learnLog() error {
 	known, seen := &a.of.log, &a.seen.log
-	if known.database == "" && seen.database != "" {
+	switch unprepared := known.database == "" && seen.database != ""; {
+	case unprepared && a.of.calm != nil:
+		return fmt.Errorf("%w: the first runs had ended before replication began. Add a longer --rest", sim.ErrNotTested)
+	case unprepared:
 		known.database = seen.database
 		return errReplicates
+	case a.watch != nil && a.World.Input == nil && seen.reads:
+		known.early = true
 	}
-	known.early = known.early || a.World.Input == nil && seen.reads
-	return nil
+	return a.keptPosition()
 }
 
 // awaitsStream reports whether the run waits for the program to begin to read the log.
 func (a *attempt) awaitsStream() bool {
-	expected := a.of.log.early || a.of.log.database != "" && a.World.Input == nil
+	expected := a.of.log.early || a.World.Input == nil && (a.of.log.database != "" || a.of.relaysByDebezium())
 	return expected && !a.seen.log.reads && !a.rules.withoutProgram
 }
 
@@ -94,7 +98,7 @@ func (l *logReader) warnings() []string {
 
 // forLog is the wait of awaitsStream or awaitsConfirmation.
 func (a *attempt) forLog() waits.Wait {
-	if a.awaitsStream() {
+	if a.awaitsStream() || a.World.Input == nil {
 		return waits.Wait{
 			For: "the replication stream to begin", State: "The input comes after that",
 			More: func() string { return waits.Quote(a.logOf(relay, 1)) },

@@ -121,7 +121,7 @@ func (t *Program) playAs(ctx context.Context, a *attempt, w sim.World, pace sim.
 	if a.dropIdleEnd(); a.wait.served && len(a.Broken) > 0 && !a.reference && (a.series == nil || a.series.number == 0) {
 		t.appeals.inVain.Store(s.String(), true)
 	}
-	return a, cmp.Or(a.rules.err, a.keptPosition())
+	return a, cmp.Or(a.rules.err, a.learnLog())
 }
 
 // started reports whether a run without input has shown what the program reads. A stream processor first reads its

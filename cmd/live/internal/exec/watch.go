@@ -85,7 +85,7 @@ func (w *watch) attach() {
 
 // look ends the run if it is hopeless. stopped says that its consumer has stopped.
 func (w *watch) look(s supervise.Status, stop waits.Stop, stopped bool) {
-	w.why = cmp.Or(w.why, w.learnLog(), w.keptPosition())
+	w.why = cmp.Or(w.why, w.learnLog())
 	if w.lookAtSockets(); w.why == nil && s.Fed {
 		w.why = cmp.Or(w.hopeless(s.Drained), w.relayFails(s))
 	}
