@@ -1,6 +1,7 @@
 package postgres
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -8,6 +9,7 @@ import (
 	"runtime"
 	"strings"
 
+	"github.com/hopcheck/hopcheck/sim/input"
 	"github.com/hopcheck/hopcheck/sim/postgres/internal/rulequery"
 	"github.com/hopcheck/hopcheck/sim/postgres/schema"
 	"github.com/hopcheck/hopcheck/sim/rule"
@@ -36,7 +38,7 @@ func RuleFiles(paths ...string) (all []rule.Rule) {
 			all = append(all, rule.Rule{Name: filepath.Base(path), At: path, Err: err})
 		}
 		for _, file := range files {
-			text, err := os.ReadFile(file)
+			text, err := input.ReadText(file)
 			r := ruleAt(strings.TrimSuffix(filepath.Base(file), filepath.Ext(file)), file, 1, string(text))
 			if err != nil {
 				r.At, r.Err = file, err
@@ -71,7 +73,7 @@ func ruleAt(name, file string, line int, text string) rule.Rule {
 	statements, err := schema.Text(file, strings.Repeat("\n", line-1)+text)
 	switch {
 	case err != nil:
-		r.At, r.Err = file, err
+		r.At, r.Err = file, cmp.Or(errors.Unwrap(err), err) // without the advice about migrations
 	case len(statements) == 0:
 		r.Err = errors.New("it has no query")
 	case len(statements) > 1:

@@ -44,12 +44,13 @@ var definitions string
 
 // Install begins an empty journal, in the schema "_hopcheck". The database may have one already.
 func Install(query Query) error {
-	there, err := query("select from pg_namespace where nspname = '_hopcheck'")
+	there, err := query("select where to_regclass('_hopcheck.journal') is not null")
 	if err == nil && len(there) == 0 {
 		_, err = query(definitions)
 	}
 	if err == nil {
 		_, err = query(`select _hopcheck.watch(); truncate _hopcheck.journal, _hopcheck.marks;
+			insert into _hopcheck.settings select (select count(*) from _hopcheck.settings), setting from _hopcheck.own_settings;
 			insert into _hopcheck.marks select oid, pg_sequence_last_value(oid) from _hopcheck.relations where relkind = 'S'`)
 	}
 	if err != nil {

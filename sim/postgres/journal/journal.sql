@@ -1,5 +1,5 @@
 -- No user has this name: a schema with the user's name would get the program's tables.
-create schema _hopcheck;
+create schema if not exists _hopcheck;
 
 -- A row without old and new is a TRUNCATE or, if relation is 0, a change of the schema.
 -- The position in the server's log orders the writes of a row. A sequence would change the program's lastval().
@@ -7,6 +7,19 @@ create table _hopcheck.journal (at pg_lsn default pg_current_wal_insert_lsn(), m
 
 -- Where each sequence stood when the run began.
 create table _hopcheck.marks (sequence oid, value bigint);
+
+-- What ALTER DATABASE has set in this database, and in those of which it is a copy.
+create view _hopcheck.own_settings as
+select unnest(setconfig) as setting from pg_db_role_setting
+where setrole = 0 and setdatabase = (select oid from pg_database where datname = current_database());
+create table _hopcheck.settings (rank bigint, setting text);
+
+-- See package defaults. "$user" says that a schema has the name of the login.
+create view _hopcheck.defaults (rank, login, setting) as
+select array[1, rank], '', setting from _hopcheck.settings
+union all select '{2}', '', setting from _hopcheck.own_settings
+union all select '{3}', substr(proname, 6), unnest(proconfig) from pg_proc where proname like 'user %' and pronamespace = to_regnamespace('_hopcheck')
+union all select '{4}', nspname, '$user' from pg_namespace;
 
 create view _hopcheck.relations as
 select c.oid, relkind
@@ -31,19 +44,31 @@ begin
 end $$;
 
 -- Triggers fire in the order of their names. Ours comes first, since another one may write the row again.
+-- It also fires in a session that has turned triggers off, except in the one that resets the database.
 create function _hopcheck.watch() returns void language plpgsql as $$
 declare
     relation regclass;
+    action text := $a$when (current_setting('hopcheck.resets', true) is null) execute function _hopcheck.write()$a$;
 begin
+    if current_setting('hopcheck.watching', true) = 'on' then -- its own ALTER TABLE has called it
+        return;
+    end if;
+    perform set_config('hopcheck.watching', 'on', true);
     for relation in
         select oid from _hopcheck.relations r
         where relkind = 'r' and has_table_privilege(oid, 'trigger')
             and not exists (select from pg_trigger where tgrelid = r.oid and tgname = '!hopcheck')
     loop
-        execute format('create trigger "!hopcheck" after insert or update or delete on %s
-            for each row execute function _hopcheck.write()', relation);
-        execute format('create trigger "!hopcheck all" after truncate on %s execute function _hopcheck.write()', relation);
+        execute format('create trigger "!hopcheck" after insert or update or delete on %s for each row %s', relation, action);
+        execute format('create trigger "!hopcheck all" after truncate on %s %s', relation, action);
     end loop;
+    for relation in select distinct tgrelid from pg_trigger where tgname in ('!hopcheck', '!hopcheck all') and tgenabled <> 'A' order by 1 loop
+        begin
+            execute format('alter table %s enable always trigger "!hopcheck", enable always trigger "!hopcheck all"', relation);
+        exception when insufficient_privilege or feature_not_supported or wrong_object_type or undefined_object then -- an extension manages it
+        end;
+    end loop;
+    perform set_config('hopcheck.watching', 'off', true);
 end $$;
 
 -- CREATE ... IF NOT EXISTS has no command if it does nothing.
@@ -54,7 +79,7 @@ begin
     else
         insert into _hopcheck.journal (relation) select 0 from pg_event_trigger_ddl_commands() where schema_name is distinct from 'pg_temp';
     end if;
-    if found and tg_tag in ('CREATE TABLE', 'CREATE TABLE AS', 'SELECT INTO', 'CREATE SCHEMA') then
+    if found and tg_tag in ('CREATE TABLE', 'CREATE TABLE AS', 'SELECT INTO', 'CREATE SCHEMA', 'ALTER TABLE') then
         perform _hopcheck.watch();
     end if;
 end $$;
@@ -112,5 +137,7 @@ end $$;
 do $$ begin
     create event trigger hopcheck_defined on ddl_command_end execute function _hopcheck.defined();
     create event trigger hopcheck_dropped on sql_drop execute function _hopcheck.defined();
+    alter event trigger hopcheck_defined enable always;
+    alter event trigger hopcheck_dropped enable always;
 exception when insufficient_privilege then -- of tables that the program creates, only the last rows are known then
 end $$;

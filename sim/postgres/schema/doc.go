@@ -3,5 +3,10 @@
 // This package is not for users of Hopcheck.
 //
 // It leaves out what is about the server and not about one database: roles, owners, rights, other databases and
-// subscriptions.
+// subscriptions. It refuses migrations whose result only their own tool knows.
+//
+// # Reading order
+//
+// files.go: which files of a folder run, and in which order. undo.go: what undoes a migration. text.go: the statements
+// of a file. server.go: those about the server. tools.go: transactions and conditions. schema.go runs the result.
 package schema

@@ -19,12 +19,18 @@ type Statement struct {
 	SQL  string `json:"sql"`
 	// Rows are the data of a COPY FROM STDIN, and nil for other statements.
 	Rows *string `json:"rows,omitempty"`
+	// Begins and Commits mark the first and the last statement of a migration that runs in a transaction.
+	Begins  bool `json:"begins,omitempty"`
+	Commits bool `json:"commits,omitempty"`
 }
 
 // Load runs the statements. An error has the file, the line, and the message of the server.
 func (s Schema) Load(ctx context.Context, conn *pgconn.PgConn) error {
 	for i, one := range s {
 		if err := one.run(ctx, conn); err != nil {
+			if one.Begins || conn.TxStatus() != 'I' || s[0].File != s[len(s)-1].File { // it seems to be a migration
+				return fmt.Errorf("%w\n  Does this work outside of the test? %s", one.locate(err), ownTool)
+			}
 			return one.locate(err)
 		}
 		if i+1 < len(s) && s[i+1].File == one.File {
@@ -40,11 +46,20 @@ func (s Schema) Load(ctx context.Context, conn *pgconn.PgConn) error {
 	return nil
 }
 
-func (s Statement) run(ctx context.Context, conn *pgconn.PgConn) error {
-	if s.Rows == nil {
-		return conn.Exec(ctx, s.SQL).Close()
+func (s Statement) run(ctx context.Context, conn *pgconn.PgConn) (err error) {
+	if s.Begins {
+		if err := conn.Exec(ctx, "begin").Close(); err != nil {
+			return err
+		}
 	}
-	_, err := conn.CopyFrom(ctx, strings.NewReader(*s.Rows), s.SQL)
+	if s.Rows == nil {
+		err = conn.Exec(ctx, s.SQL).Close()
+	} else {
+		_, err = conn.CopyFrom(ctx, strings.NewReader(*s.Rows), s.SQL)
+	}
+	if err == nil && s.Commits {
+		return conn.Exec(ctx, "commit").Close()
+	}
 	return err
 }
 

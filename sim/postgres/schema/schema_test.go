@@ -57,7 +57,7 @@ func TestRefusedFiles(t *testing.T) {
 		"2_fill.go is not SQL":     {"1_a.sql": "a", "2_fill.go": ""},
 		"no statement":             {"a.sql": "-- nothing\n"},
 		"pg_restore":               {"a.sql": "PGDMP\x01"},
-		"a.sql:1: this is not":     {"a.sql": "\xff\xfea\x00"},
+		"a.sql:1: this is not":     {"a.sql": "a\x00b\x00"},
 		`a.sql:2: "\\i" is a comm`: {"a.sql": "a;\n\\i b.sql"},
 		"a.sql:1: the rows":        {"a.sql": "COPY t FROM stdin;\n1\n"},
 	} {

@@ -3,6 +3,7 @@ package schema
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -10,61 +11,104 @@ import (
 )
 
 var (
-	// These comments of goose, sql-migrate, dbmate, node-pg-migrate and tern begin the two parts of a migration.
-	up   = regexp.MustCompile(`(?i)^--\s*(\+goose +up|\+migrate +up|migrate:up|up migration)\b`)
-	down = regexp.MustCompile(`(?i)^--+\s*(\+goose +down|\+migrate +down|migrate:down|down migration|create above / drop below)\b`)
-
-	// ofServer fits the shape of statements that are left out. A newer pg_dump sets a timeout that older servers lack.
-	ofServer = regexp.MustCompile(`^((create|alter|drop|comment on) (role|user|group|database|policy|subscription|tablespace|system)|` +
-		`grant|revoke|alter default privileges|set (role|session authorization|transaction_timeout|default_tablespace)|` +
-		`(reassign|drop) owned|alter [^,(]*(\(.*\))? owner to)\b`)
-	owned     = regexp.MustCompile(`(?is)^(create\s+schema\s+(?:if\s+not\s+exists\s+)?\S+)\s+authorization\s+[^\s;]+`)
-	harmless  = regexp.MustCompile(`^\\(restrict|unrestrict|c|connect|echo|timing|set ON_ERROR_STOP)\b`)
+	// harmless fits the commands of psql that change only what it prints, or when it stops.
+	harmless = regexp.MustCompile(`^\\(restrict|unrestrict|q?echo|warn|timing|pset|[xtal]|d[a-zA-Z]{0,3}|conninfo|encoding +'?(?i:utf-?8)|` +
+		`(un)?set +(ON_ERROR_STOP|ON_ERROR_ROLLBACK|QUIET|ECHO|ECHO_HIDDEN|VERBOSITY|SHOW_CONTEXT))\b('[^']*'|[^\\])*$`)
+	connects  = regexp.MustCompile(`^\\c(onnect)?\b[^\\]*$`)
+	ofPsql    = regexp.MustCompile(`^(?:"[^"]*"|[^"\\])*(\\\w*)`)
 	fromStdin = regexp.MustCompile(`^copy .*\bfrom stdin\b`)
 )
 
 // Text returns the statements of one file with this name. Of a migration, it takes the part that goes up.
 func Text(name, sql string) (all Schema, err error) {
-	if sql, err = upwards(name, sql); err != nil {
+	var r reader
+	if err := r.text(name, sql, ""); err != nil {
 		return nil, err
 	}
-	line, counted := 1, 0
+	return r.all, nil
+}
+
+// text adds a file. options are those that its tool reads from another file.
+func (r *reader) text(name, sql, options string) error {
+	lines, err := linesOf(name, sql)
+	if err != nil {
+		return err
+	}
+	first, tool := len(r.all), toolOf(name, lines, options)
+	unsure := upwards(lines)
+	if !tool.known { // psql makes a connection for each file
+		r.reconnect(Statement{File: name, Line: 1})
+	}
+	for line, text := range tool.parts(lines) {
+		if why := tool.condition(text); why != "" {
+			return refuse("%s:%d: only the migration tool can follow %q", name, line, why)
+		}
+		before := len(r.all)
+		if err := r.statements(name, line, text); err != nil {
+			return err
+		}
+		if err := tool.finish(text, r.all[before:]); err != nil {
+			return err
+		}
+	}
+	for _, line := range unsure {
+		added := r.all[first:]
+		if i := slices.IndexFunc(added, func(s Statement) bool { return s.Line > line }); i > 0 && added[i:].onlyRemove() {
+			return refuse("%s:%d: the statements after this comment may undo the migration", name, line)
+		}
+	}
+	return nil
+}
+
+// statements adds those of a text that begins at a line of a file.
+func (r *reader) statements(name string, line int, sql string) error {
+	counted := 0
 	for s, ok := sqltext.Next(sql, 0); ok; s, ok = sqltext.Next(sql, s.To) {
 		line, counted = line+strings.Count(sql[counted:s.From], "\n"), s.From
-		one := Statement{File: name, Line: line, SQL: owned.ReplaceAllString(sql[s.From:s.To], "$1")}
+		one := Statement{File: name, Line: line, SQL: sql[s.From:s.To]}
 		switch shape := s.Shape(); {
-		case ofServer.MatchString(shape), harmless.MatchString(one.SQL):
-			continue
-		case shape == `\`:
-			return nil, fmt.Errorf("%s:%d: %q is a command of psql, not SQL. Name each file that it would include",
-				name, line, strings.Fields(one.SQL)[0])
+		case harmless.MatchString(one.SQL):
+		case connects.MatchString(one.SQL):
+			r.reconnect(one)
+		case strings.Contains(shape, `\`) && ofPsql.MatchString(shape):
+			if shape == `\` {
+				shape = one.SQL
+			}
+			return refuse("%s:%d: %q is a command of psql, not SQL", name, line, ofPsql.FindStringSubmatch(shape)[1])
 		case fromStdin.MatchString(shape):
 			end := strings.Index(sql[s.To:], "\n\\.\n")
 			if end < 0 {
-				return nil, fmt.Errorf(`%s:%d: the rows of this COPY have no end (a line \.): the file may be cut off`, name, line)
+				return fmt.Errorf(`%s:%d: the rows of this COPY have no end (a line \.): the file may be cut off`, name, line)
 			}
 			_, rows, _ := strings.Cut(sql[s.To:s.To+end+1], "\n")
 			one.Rows, s.To = &rows, s.To+end+len("\n\\.\n")
+			r.all = append(r.all, one)
+		default:
+			if err := r.add(one, shape); err != nil {
+				return err
+			}
 		}
-		all = append(all, one)
 	}
-	return all, nil
+	return nil
 }
 
-// upwards returns a file with plain line ends, and with empty lines for the part that undoes a migration.
-func upwards(name, sql string) (string, error) {
+func linesOf(name, sql string) ([]string, error) {
 	if strings.HasPrefix(sql, "PGDMP") {
-		return "", fmt.Errorf("%s is an archive of pg_dump. Turn it into SQL: pg_restore --file schema.sql %[1]s", name)
+		return nil, fmt.Errorf("%s is an archive of pg_dump. Turn it into SQL: pg_restore --file schema.sql %[1]s", name)
 	}
 	lines := strings.Split(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(strings.TrimPrefix(sql, "\ufeff")), "\n")
-	undoes := false
 	for i, line := range lines {
 		if !utf8.ValidString(line) || strings.Contains(line, "\x00") {
-			return "", fmt.Errorf("%s:%d: this is not text in UTF-8", name, i+1)
-		}
-		if undoes = down.MatchString(line) || undoes && !up.MatchString(line); undoes {
-			lines[i] = ""
+			return nil, fmt.Errorf("%s:%d: this is not text in UTF-8", name, i+1)
 		}
 	}
-	return strings.Join(lines, "\n") + "\n", nil
+	return lines, nil
+}
+
+// has reports whether the shape of some statement fits.
+func (s Schema) has(shape *regexp.Regexp) bool {
+	return slices.ContainsFunc(s, func(one Statement) bool {
+		parsed, _ := sqltext.Next(one.SQL, 0)
+		return shape.MatchString(parsed.Shape())
+	})
 }
