@@ -23,7 +23,8 @@ import (
 var tables = postgres.SQL(`create extension "uuid-ossp";
 	create table t (id serial primary key, n int default 0, twice int generated always as (2 * n) stored);
 	create table u (t int references t); create table p (n int) partition by list (n); create table p1 partition of p default;
-	insert into t values (default), (default); insert into u values (1); create table made as select current_date as day`)
+	insert into t values (default), (default); insert into u values (1); create table made as select current_date as day;
+	alter database shop set app.region = 'eu'`)
 
 // play runs each script on a connection of its own, and returns their rows and errors, each with its virtual second.
 // A step is a statement, a time to wait, or "hear" for a notification.
@@ -100,6 +101,12 @@ func TestVirtualTime(t *testing.T) {
 	}
 }
 
+func TestSettingsOfDatabase(t *testing.T) {
+	if got := play(t, 1, "discard all; show app.region"); got != "[[eu]]@0" {
+		t.Errorf("got %s", got)
+	}
+}
+
 func TestDate(t *testing.T) {
 	for _, year := range []int{2031, 2000} {
 		got := playAt(t, time.Date(year, 3, 1, 8, 0, 0, 0, time.UTC), 1, "select now()::date, day from made")
@@ -118,6 +125,7 @@ func TestEachRunBeginsAlike(t *testing.T) {
 	for _, script := range []string{
 		"update t set n = 5; insert into p values (1)", "begin; insert into t default values", "truncate t cascade",
 		"alter table t add m int", "drop table u", "set search_path = ''; create temp table t ()",
+		"set session_replication_role = replica; update u set t = 2",
 	} {
 		if got := play(t, 3, script) + play(t, 1, look); got != want {
 			t.Errorf("after %s: %s, want %s", script, got, want)

@@ -4,13 +4,14 @@ import (
 	"bufio"
 	"context"
 	"io"
-	"maps"
 	"net"
 	"slices"
 	"time"
 
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgproto3"
+
+	"github.com/hopcheck/hopcheck/sim/postgres/internal/defaults"
 )
 
 // Real is the URL of a [Server] that works in real time.
@@ -24,10 +25,9 @@ func (url Real) Connect(settings map[string]string, notify func([]byte)) (Sessio
 	if err != nil {
 		return nil, nil, err
 	}
-	maps.Copy(config.RuntimeParams, settings)
 	ctx, cancel := context.WithTimeout(context.Background(), connectTime)
 	defer cancel()
-	conn, err := pgconn.ConnectConfig(ctx, config)
+	conn, err := defaults.Connect(ctx, config, settings)
 	if err != nil {
 		return nil, nil, err
 	}

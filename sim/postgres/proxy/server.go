@@ -12,7 +12,7 @@ import (
 // Server is the database behind a connection.
 type Server interface {
 	// Connect opens a session with these settings. It returns the messages ParameterStatus and BackendKeyData. Notify
-	// takes messages that come between exchanges, and does not block.
+	// takes messages that come between exchanges, and does not block. The setting "user" is the program's own login.
 	Connect(settings map[string]string, notify func(message []byte)) (s Session, greeting []byte, err error)
 	// Cancel carries out a CancelRequest.
 	Cancel(request *pgproto3.CancelRequest)

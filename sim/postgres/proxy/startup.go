@@ -44,7 +44,7 @@ func negotiate(program net.Conn, secure *tls.Config) ([]byte, net.Conn, error) {
 func (c *conn) connect(server Server, startup *pgproto3.StartupMessage) error {
 	settings := startup.Parameters
 	maps.DeleteFunc(settings, func(name, _ string) bool {
-		return name == "user" || name == "database" || strings.HasPrefix(name, "_pq_.")
+		return name == "database" || strings.HasPrefix(name, "_pq_.")
 	})
 	var greeting []byte
 	err := c.call(model.Event{Op: model.SQL + "connect", Does: model.Reads}, func(context.Context, *model.Event) (err error) {

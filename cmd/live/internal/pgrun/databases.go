@@ -39,13 +39,14 @@ func (d Databases) Adopt(ctx context.Context, database string) error {
 	if err := d.disconnect(database); err != nil {
 		return err
 	}
+	// Before the copy, which would lose what ALTER DATABASE has set.
+	if err := d.use(ctx, database, func(conn *pgconn.PgConn) error { return journal.Install(journal.On(ctx, conn)) }); err != nil {
+		return err
+	}
 	if _, err := d.Drop(d.Template); err != nil {
 		return err
 	}
-	if err := d.create(d.Template, database); err != nil {
-		return err
-	}
-	return d.use(ctx, d.Template, func(conn *pgconn.PgConn) error { return journal.Install(journal.On(ctx, conn)) })
+	return d.create(d.Template, database)
 }
 
 // Written returns what a run has committed to its database.

@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"slices"
 
+	"github.com/hopcheck/hopcheck/sim/postgres/internal/defaults"
 	"github.com/hopcheck/hopcheck/sim/postgres/journal"
 	"github.com/hopcheck/hopcheck/sim/serve"
 )
@@ -27,6 +28,7 @@ const mostRuns = 400
 type stage struct {
 	template string
 	monitor  *backend
+	defaults defaults.All
 	spare    []*backend // of sessions that have ended
 	runs     int
 	inUse    bool // by a run that has not ended
@@ -77,11 +79,14 @@ func (c *Cluster) copy(template string) error {
 	if err := c.admin.do("drop database if exists "+stageName+" with (force)", "create database "+stageName+" template "+template); err != nil {
 		return err
 	}
-	monitor, err := connect(c.server, stageName, map[string]string{"session_replication_role": "replica"})
+	monitor, err := connect(c.server, stageName, map[string]string{"session_replication_role": "replica", "hopcheck.resets": "on"})
 	if err != nil {
 		return err
 	}
 	c.stage = &stage{template: template, monitor: monitor}
+	if c.stage.defaults, err = defaults.Read(monitor.query); err != nil {
+		return err
+	}
 	return monitor.do(resetSQL)
 }
 

@@ -36,6 +36,7 @@ type session struct {
 
 // Connect implements [proxy.Server].
 func (r *run) Connect(settings map[string]string, notify func([]byte)) (proxy.Session, []byte, error) {
+	settings = r.cluster.stage.defaults.Apply(settings)
 	s := &session{run: r, notify: notify, done: make(chan error, 1), status: 'I', timeouts: takeTimeouts(settings)}
 	r.later(func() {
 		var err error
