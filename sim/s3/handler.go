@@ -138,10 +138,13 @@ func (q *request) answer(name string, value any, err error) error {
 // tag writes an entity tag, unless err is not nil.
 func (q *request) tag(etag string, err error) error {
 	if err == nil {
-		q.w.Header().Set("ETag", `"`+etag+`"`)
+		q.w.Header().Set("ETag", quoted(etag))
 	}
 	return err
 }
+
+// quoted returns an entity tag with one pair of quotes. That of a real store has them already.
+func quoted(etag string) string { return `"` + strings.Trim(etag, `"`) + `"` }
 
 // gone writes the answer to a deletion, unless err is not nil.
 func (q *request) gone(err error) error {
@@ -182,6 +185,9 @@ func refused(err error) (no refusal, ok bool) {
 	}
 	if errors.As(err, &r) {
 		code, ok := scheduled[r.Code]
+		if r.Status() == http.StatusTooManyRequests { // S3 does not use this status
+			return refusal{http.StatusServiceUnavailable, code}, ok
+		}
 		return refusal{r.Status(), code}, ok
 	}
 	return no, errors.As(err, &no)

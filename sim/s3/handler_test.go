@@ -1,6 +1,7 @@
 package s3_test
 
 import (
+	"context"
 	"fmt"
 	"net/http/httptest"
 	"strings"
@@ -66,6 +67,27 @@ func TestUploads(t *testing.T) {
 		h.ServeHTTP(w, httptest.NewRequest(method, target, strings.NewReader(step.body)))
 		if w.Code != step.status || !strings.Contains(w.Body.String(), step.answer) {
 			t.Errorf("%s: %d %.200s", step.request, w.Code, w.Body)
+		}
+	}
+}
+
+// realStore has quotes in its entity tags, and throttles deletions.
+type realStore struct{ tap.Store }
+
+func (realStore) Put(context.Context, string, []byte) (string, error) { return `"a"`, nil }
+func (realStore) Get(context.Context, string) ([]byte, string, error) { return nil, `"a"`, nil }
+func (realStore) Delete(context.Context, string) error                { return &tap.Refused{Code: "throttled"} }
+
+func TestResponsesOfS3(t *testing.T) {
+	for _, c := range []struct{ method, condition, want string }{
+		{"PUT", "Other", `200 "a"`}, {"GET", "If-Match", `200 "a"`}, {"GET", "If-None-Match", `304 "a"`},
+		{"DELETE", "Other", "503 <Error><Code>SlowDown"},
+	} {
+		w, r := httptest.NewRecorder(), httptest.NewRequest(c.method, "/lake/k", nil)
+		r.Header.Set(c.condition, `"a"`)
+		s3.Handler{Store: realStore{}}.ServeHTTP(w, r)
+		if got := fmt.Sprint(w.Code, " ", w.Header().Get("ETag"), w.Body); !strings.HasPrefix(got, c.want) {
+			t.Errorf("%v: got %s", c, got)
 		}
 	}
 }

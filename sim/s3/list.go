@@ -56,7 +56,7 @@ func (q *request) list() error {
 		// Only the listing is a call over the boundary, so the rest is read from the store itself.
 		body, etag, err := q.Store.Get(q.Context(), path)
 		if err == nil {
-			l.Contents = append(l.Contents, object{key, q.modified(), `"` + etag + `"`, len(body)})
+			l.Contents = append(l.Contents, object{key, q.modified(), quoted(etag), len(body)})
 		} else if !errors.Is(err, fs.ErrNotExist) { // deleted since it was listed
 			return err
 		}

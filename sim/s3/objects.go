@@ -22,7 +22,7 @@ func (q *request) get() error {
 	if err != nil {
 		return err
 	}
-	q.w.Header().Set("ETag", `"`+etag+`"`)
+	q.w.Header().Set("ETag", quoted(etag))
 	q.w.Header().Set("Content-Type", "binary/octet-stream")
 	http.ServeContent(q.w, q.Request, "", q.modified(), bytes.NewReader(body)) // ranges too
 	return nil
@@ -52,7 +52,7 @@ func (q *request) copy() error {
 		return err
 	}
 	etag, err := q.put(q.objects, body)
-	return q.answer("CopyObjectResult", object{ETag: `"` + etag + `"`, LastModified: q.modified()}, err)
+	return q.answer("CopyObjectResult", object{ETag: quoted(etag), LastModified: q.modified()}, err)
 }
 
 // deleteAll is one call over the boundary for each object.

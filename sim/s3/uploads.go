@@ -108,7 +108,7 @@ func (q *request) completeUpload() error {
 		etag, err = up.etag, nil
 	}
 	return q.answer("CompleteMultipartUploadResult",
-		struct{ Bucket, Key, ETag string }{q.bucket, q.key, `"` + etag + `"`}, err)
+		struct{ Bucket, Key, ETag string }{q.bucket, q.key, quoted(etag)}, err)
 }
 
 // part names an uploaded part in the request that completes the upload.

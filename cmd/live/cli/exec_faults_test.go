@@ -135,7 +135,7 @@ func TestExecFaults(t *testing.T) {
 		meets          string
 	}{
 		"down, drops":  {"objects drops", "down P at call put 2 for 2s unavailable", exit.Broken, "failed 1, failed 1, failed 1"},
-		"down, exits":  {"objects", "down P at call put 2 for 5s throttled", 0, "429 Too Many Requests 2"},
+		"down, exits":  {"objects", "down P at call put 2 for 5s throttled", 0, "503 Service Unavailable 2"},
 		"down, hangs":  {"", "down P at request Produce 2 for 1s hangs", 0, ""},
 		"down, slow":   {"", "down P at request OffsetCommit 2 for 1s slow", 0, ""},
 		"acks=1":       {"acks=1", "leader P at request Produce 2", exit.Broken, ""},
