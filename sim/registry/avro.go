@@ -2,6 +2,8 @@ package registry
 
 import (
 	"fmt"
+	"regexp"
+	"strings"
 
 	"github.com/twmb/avro"
 
@@ -14,10 +16,22 @@ type avroCodec struct {
 	raw    bool // the schema is "bytes", which Confluent's serializers write without a length
 }
 
+var stringOrComment = regexp.MustCompile(`(?s)"(?:[^"\\]|\\.)*"|//[^\r\n]*|/\*.*?\*/`)
+
+// withoutComments replaces the comments in JSON by spaces. Avro's parser for Java allows them.
+func withoutComments(text string) string {
+	return stringOrComment.ReplaceAllStringFunc(text, func(found string) string {
+		if found[0] == '"' {
+			return found
+		}
+		return strings.Repeat(" ", len(found))
+	})
+}
+
 func compileAvro(parts []part) (c avroCodec, err error) {
 	var known avro.SchemaCache
 	for _, p := range parts {
-		if c.schema, err = known.Parse(p.text, avro.WithLaxNames(nil)); err != nil {
+		if c.schema, err = known.Parse(withoutComments(p.text), avro.WithLaxNames(nil)); err != nil {
 			return c, err
 		}
 	}

@@ -25,8 +25,8 @@ func TestDecoder(t *testing.T) {
 			References: refers("State", "a")},
 		{Type: sr.TypeProtobuf, Schema: `syntax = "proto3"; package shop; enum State { NEW = 0; PAID = 1; }`},
 		{Type: sr.TypeProtobuf, References: refers("state.proto", "c"), Schema: `syntax = "proto3"; package shop;
-			import "state.proto"; import "google/type/money.proto"; import "google/protobuf/timestamp.proto";
-			message Order { sint64 order_id = 1 [(rules).min = 1]; State state = 2; google.type.Money sum = 3; }
+			import "state.proto"; import "acme/money.proto"; import "google/protobuf/timestamp.proto";
+			message Order { sint64 order_id = 1 [(rules).min = 1]; State state = 2; acme.Money sum = 3; }
 			message Other { message Inner { map<string, int32> stock = 1; google.protobuf.Timestamp at = 2; optional bool b = 3; } }`},
 		{Type: sr.TypeJSON, Schema: `{}`},
 	} {

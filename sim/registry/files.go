@@ -33,17 +33,18 @@ func load(s Schema) (f file, err error) {
 		return f, err
 	}
 	f = file{Schema: s, name: filepath.Base(s.File)}
-	var top struct{ Fields json.RawMessage }
-	_ = json.Unmarshal(text, &top) // only to tell Avro in a .json file
-	switch extension := strings.ToLower(filepath.Ext(s.File)); {
+	switch extension, plain := strings.ToLower(filepath.Ext(s.File)), withoutComments(string(text)); {
 	case strings.TrimSpace(string(text)) == "":
 		err = errors.New("the file is empty")
+	case fromRegistry(plain):
+		err = errors.New("this is the response of a registry. Save only its schema, in a file that ends in .avsc, .proto or .json: " +
+			"jq -r .schema FILE")
 	case extension == ".proto":
 		err = f.loadProtobuf()
 	case s.Message != "":
 		err = errors.New("only a .proto file has messages")
-	case extension == ".avsc" || top.Fields != nil:
-		err = f.loadAvro(string(text))
+	case extension == ".avsc" || isAvro(plain):
+		err = f.loadAvro(plain)
 	case extension == ".json":
 		f.kind, f.parts, f.codec = sr.TypeJSON, []part{{text: string(text)}}, jsonCodec{}
 		_, err = f.codec.decode(text)
@@ -54,6 +55,22 @@ func load(s Schema) (f file, err error) {
 		return f, fmt.Errorf("schema %s: %w", s.File, err)
 	}
 	return f, nil
+}
+
+// fromRegistry reports whether JSON has a schema as a string in it.
+func fromRegistry(text string) bool {
+	var top struct {
+		Schema string
+		Type   any
+	}
+	return json.Unmarshal([]byte(text), &top) == nil && strings.ContainsAny(top.Schema, `{"`) && top.Type == nil
+}
+
+// isAvro reports whether JSON is a record, an enum or a union, which no JSON Schema can be.
+func isAvro(text string) bool {
+	var top struct{ Fields, Symbols json.RawMessage }
+	_ = json.Unmarshal([]byte(text), &top)
+	return top.Fields != nil || top.Symbols != nil || strings.HasPrefix(strings.TrimSpace(text), "[")
 }
 
 // loadAvro takes types that the file does not define from the .avsc files beside it.
@@ -68,7 +85,7 @@ func (f *file) loadAvro(text string) error {
 				return true
 			}
 			types, _ := input.ReadText(filepath.Join(filepath.Dir(f.File), other.Name()))
-			_, unusable := known.Parse(string(types), avro.WithLaxNames(nil))
+			_, unusable := known.Parse(withoutComments(string(types)), avro.WithLaxNames(nil))
 			schema, err = known.Parse(text, avro.WithLaxNames(nil))
 			return unusable == nil
 		})

@@ -3,6 +3,7 @@ package registry
 import (
 	"encoding/base64"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/bufbuild/protocompile"
@@ -18,31 +19,44 @@ import (
 )
 
 // compileProtobuf does not use protocompile.Compiler. That starts goroutines, and needs all imports: also those that
-// only have options, and those that Confluent's registry has built in.
+// only have options.
 func compileProtobuf(parts []part) (c protobufCodec, err error) {
 	files := new(protoregistry.Files)
 	for i, p := range parts {
 		if i < len(parts)-1 && standard(p.name) != nil {
 			continue
 		}
-		parsed, err := parseProtobuf(p)
-		if err != nil {
+		if err := c.link(p, parts, files); err != nil {
 			return c, err
-		}
-		keepKnownImports(parsed, files)
-		if c.file, err = (protodesc.FileOptions{AllowUnresolvable: true}).New(parsed, files); err == nil {
-			c.guessed = append(c.guessed, unknownAsBytes(parsed.MessageType, c.file.Messages())...)
-			c.file, err = protodesc.NewFile(parsed, files)
-		}
-		if err == nil {
-			err = files.RegisterFile(c.file)
-		}
-		if err != nil {
-			return c, fmt.Errorf("%s: %w", p.name, err)
 		}
 	}
 	c.types = dynamicpb.NewTypes(files)
 	return c, nil
+}
+
+// link adds a part to files, after the built-in files that it imports and that are not among all parts.
+func (c *protobufCodec) link(p part, all []part, files *protoregistry.Files) error {
+	parsed, err := parseProtobuf(p)
+	if err != nil {
+		return err
+	}
+	for _, name := range parsed.Dependency {
+		if imported, ok := builtInPart(name); ok && !slices.ContainsFunc(all, func(p part) bool { return p.name == name }) {
+			_ = c.link(imported, nil, files) // it fails if its types are there already
+		}
+	}
+	keepKnownImports(parsed, files)
+	if c.file, err = (protodesc.FileOptions{AllowUnresolvable: true}).New(parsed, files); err == nil {
+		c.guessed = append(c.guessed, unknownAsBytes(parsed.MessageType, c.file.Messages())...)
+		c.file, err = protodesc.NewFile(parsed, files)
+	}
+	if err == nil {
+		err = files.RegisterFile(c.file)
+	}
+	if err != nil {
+		return fmt.Errorf("%s: %w", p.name, err)
+	}
+	return nil
 }
 
 // parseProtobuf reads a .proto file, or a descriptor in base64, as the clients for Python, Node and .NET register it.

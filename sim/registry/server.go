@@ -4,9 +4,11 @@ import (
 	"bytes"
 	"encoding/base64"
 	"encoding/json"
+	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"net/url"
 	"regexp"
 	"strings"
 
@@ -67,6 +69,7 @@ var (
 	// basePath is that of a registry behind a gateway, or of Apicurio's: /apis/ccompat/v7.
 	basePath = regexp.MustCompile(`^(.*?)/(subjects|schemas|config|mode|contexts|compatibility|associations)(/|$)`)
 	lookup   = regexp.MustCompile(`^/subjects/[^/]+$`)
+	versions = regexp.MustCompile(`^/subjects/[^/]+/versions$`)
 )
 
 func (s server) ServeHTTP(w http.ResponseWriter, req *http.Request) {
@@ -84,12 +87,30 @@ func (s server) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 		status, body = http.StatusOK, []byte("{}")
 	case status == http.StatusNotFound && !json.Valid(body): // newer clients ask for more, and read this answer
 		body = []byte(`{"error_code":404,"message":"HTTP 404 Not Found"}`)
+	case req.Method == http.MethodPost && status == http.StatusOK && versions.MatchString(req.URL.EscapedPath()):
+		body = s.registered(strings.TrimSuffix(strings.TrimPrefix(req.URL.Path, "/subjects/"), "/versions"), body)
 	case req.URL.Query().Get("format") == "serialized":
 		body = s.serialized(req, body)
 	}
 	w.Header().Set("Content-Type", "application/vnd.schemaregistry.v1+json")
 	w.WriteHeader(status)
 	_, _ = w.Write(body) // the program may be dead
+}
+
+// registered adds the GUID to the ID of a new schema, as Confluent's registry does since version 8. A serializer needs it
+// to name the schema in a header.
+func (s server) registered(subject string, body []byte) []byte {
+	var schema struct {
+		ID   int    `json:"id"`
+		GUID string `json:"guid,omitempty"`
+	}
+	_ = json.Unmarshal(body, &schema) // srfake has written both
+	found := httptest.NewRecorder()
+	path := fmt.Sprintf("/schemas/ids/%d?subject=%s", schema.ID, url.QueryEscape(subject))
+	s.fake.Handler().ServeHTTP(found, httptest.NewRequest(http.MethodGet, path, nil))
+	_ = json.Unmarshal(found.Body.Bytes(), &schema)
+	body, _ = json.Marshal(schema)
+	return body
 }
 
 // admit registers the schema that a request looks up. A program with auto.register.schemas=false expects that its
