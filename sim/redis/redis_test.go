@@ -202,3 +202,34 @@ func TestPattern(t *testing.T) {
 		}
 	}
 }
+
+func TestInfo(t *testing.T) {
+	c := connect(t, NewServer())
+	for commands, want := range map[string]string{
+		"INFO server": "redis_version:", "INFO": "loading:0", "info Memory replication": "role:master", "INFO other": "$0", "MULTI; INFO cluster; EXEC": "*1 $30 # Cluster",
+	} {
+		got := ""
+		for range c.send(commands) {
+			got = c.read()
+		}
+		if !strings.Contains(got, want) {
+			t.Errorf("%s: got %q, want %q", commands, got, want)
+		}
+	}
+}
+
+func TestGapsWithinCommands(t *testing.T) {
+	for commands, want := range map[string]string{
+		"EVAL return(cmsgpack.pack(1)) 0":           "the Lua library cmsgpack",
+		"MULTI; EVAL return(bit.band(1,1)) 0; EXEC": "the Lua library bit",
+		"EVAL return(struct.size('b')) 0":           "the Lua library struct",
+		"XGROUP setid a b 0":                        "the command XGROUP SETID",
+		"EVAL return(misspelt) 0":                   "<nil>",
+	} {
+		s := NewServer()
+		connect(t, s).want(commands, "")
+		if _, err := s.Holds(nil); !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("%s: got %v, want %s", commands, err, want)
+		}
+	}
+}

@@ -2,7 +2,6 @@ package redis
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"sync"
 	"time"
@@ -49,12 +48,14 @@ func (s *Server) see(peer *server.Peer, name string, args ...string) (answered b
 	case c.is("AUTH"), c.is("CLIENT") && c.option("SETINFO") == 1:
 		peer.WriteOK()
 		return true
+	case c.is("INFO"): // as an ECHO, it also waits for EXEC
+		s.data.Server().Dispatch(peer, command{"ECHO", info(c)})
+		return true
 	case c.is("CLUSTER"): // some clients ask, to find out what the server is
 		peer.WriteError("ERR This instance has cluster support disabled")
 		return true
 	case !c.housekeeping() && !catalog.IsRegisteredCommand(name):
-		s.err = cmp.Or(s.err, fmt.Errorf("the program uses the command %s, which miniredis does not have. Test it by "+
-			"`live exec --sink`, with a Redis of your own", shown(name, longestMember)))
+		s.lacks("the command " + shown(name, longestMember))
 	}
 	return false
 }

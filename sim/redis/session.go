@@ -47,7 +47,10 @@ func (s *session) run(c command) {
 	s.age()
 	s.out.begin()
 	done := s.dispatch(s.peer, c)
-	s.out.end(func(response string) string { return s.commit(s.follow(c, response, done)) })
+	s.out.end(func(response string) string {
+		s.noteGaps(c, response)
+		return s.commit(s.follow(c, response, done))
+	})
 }
 
 // follow keeps track of the transaction and the database, and returns the commands that have taken effect.
