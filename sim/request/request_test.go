@@ -55,21 +55,40 @@ func TestTemplates(t *testing.T) {
 	}
 }
 
+func TestBodies(t *testing.T) {
+	for text, want := range map[string]string{
+		"application/json\n\n{}\n\n> {%\n  client.log({{a}});\n%}\n":   "{}",
+		"application/json\n\n{}\n>> out.json\n":                        "{}",
+		"application/json\n> check.js":                                 "",
+		"text/xml\n\n<a\n>\n> b.\n</a>":                                "<a\n>\n> b.\n</a>",
+		"multipart/mixed; boundary=B\r\n\r\n--B\r\n\r\na\r\n--B--\r\n": "--B\r\n\r\na\r\n--B--\r\n",
+		"multipart/mixed; boundary=B\n\n--B\n\na\n--B--":               "--B\r\n\r\na\r\n--B--\r\n",
+		"application/x-www-form-urlencoded\n\na=1\n&b=2 &\nc=3":        "a=1&b=2&c=3",
+		"application/x-ndjson\n\n{}\n{}":                               "{}\n{}\n",
+	} {
+		if got, err := request.Parse("POST /{id}\nContent-Type: " + text); err != nil || got.Body != want {
+			t.Errorf("%q has the body %q, %v; want %q", text, got.Body, err, want)
+		}
+	}
+}
+
 func TestBadTemplates(t *testing.T) {
 	for template, want := range map[string]string{
-		"":                        "want a method and a path",
-		"/orders":                 "line 1: want a method and a path",
-		"POST orders":             "line 1: want a method and a path",
-		"POST https://shop/o":     "not by https",
-		"POST :70000/o":           "no port 70000",
-		"POST /%zz":               "invalid URL escape",
-		"POST me:pw@shop/o":       "Authorization",
-		"GET /orders":             "has no {id}",
-		"POST /o\n\n{}":           "has no {id}",
-		"POST /o\n{\"a\":{id}}":   "line 2: want a header",
-		"POST /o\nKey: {{key}}":   "line 2: {{key}} has no value",
-		"POST /o\n###\nPOST /p":   "line 3: a second request",
-		"\xff\xfeP\x00O\x00S\x00": "not UTF-8",
+		"":                         "want a method and a path",
+		"/orders":                  "line 1: want a method and a path",
+		"POST orders":              "line 1: want a method and a path",
+		"POST https://shop/o":      "not by https",
+		"POST :70000/o":            "no port 70000",
+		"POST /%zz":                "invalid URL escape",
+		"POST me:pw@shop/o":        "Authorization",
+		"GET /orders":              "has no {id}",
+		"POST /o\n\n{}":            "has no {id}",
+		"POST /o\n{\"a\":{id}}":    "line 2: want a header",
+		"POST /o\nKey: {{key}}":    "line 2: {{key}} has no value",
+		"POST /{id}\n\n< ./o.json": "line 3: scripts and other files",
+		"< {% x() %}\nPOST /o":     "line 1: scripts and other files",
+		"POST /o\n###\nPOST /p":    "line 3: a second request",
+		"\xff\xfeP\x00O\x00S\x00":  "not UTF-8",
 	} {
 		if _, err := request.Parse(template); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %q", template, err, want)

@@ -29,17 +29,22 @@ var (
 	firstLine  = regexp.MustCompile(`^([A-Za-z]+)\s+(?:(\w+)://)?([^/\s]*)(/\S*)?(?:\s+HTTP/[\d.]+)?$`)
 	headerLine = regexp.MustCompile(`^([\w.-]+):\s*([^\x00-\x1f]*)$`)
 	variable   = regexp.MustCompile(`\{\{\s*[\w$.-]+\s*\}\}`)
+	// afterBody fits what editors do with the response: a script, a file to save it in, or a link to an earlier one.
+	afterBody = regexp.MustCompile(`^(>\s*\{%|> +\S+\.js$|>>!? +\S+\.\w+$|<> +\S+$|\?\? +(status|header|body|js|duration) )`)
+	// elsewhere fits a script that prepares the request, and a body that is in another file.
+	elsewhere = regexp.MustCompile(`^<(\s*\{%|(@\w*)? +[^<>]*[./][^<>]*$)`)
 )
 
 // Parse reads one request in the form of an .http file: a line such as "POST /orders" or "POST :8080/orders", headers,
-// an empty line, and the body. Only the first line is needed. Comments before the body begin with # or //.
+// an empty line, and the body. Only the first line is needed. Comments before the body begin with # or //. A script
+// that handles the response is left out.
 func Parse(text string) (t Template, err error) {
 	if !utf8.ValidString(text) || strings.Contains(text, "\x00") {
 		return t, errors.New("the text is not UTF-8")
 	}
 	lines := strings.Split(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(strings.TrimPrefix(text, "\ufeff")), "\n")
 	var body []string
-	ended := false
+	ended, handles := false, false
 	for i, whole := range lines {
 		switch line := strings.TrimSpace(whole); {
 		case t.Method != "" && strings.HasPrefix(line, "###"):
@@ -47,6 +52,10 @@ func Parse(text string) (t Template, err error) {
 		case body == nil && (strings.HasPrefix(line, "#") || strings.HasPrefix(line, "//")), line == "" && t.Method == "":
 		case ended && line != "":
 			err = errors.New("a second request: keep only one")
+		case handles, t.Method != "" && afterBody.MatchString(line):
+			handles = true
+		case elsewhere.MatchString(line):
+			err = errors.New("scripts and other files are not read: write the whole request here")
 		case variable.MatchString(line):
 			err = fmt.Errorf("%s has no value: write the value, or {id} for the ID", variable.FindString(line))
 		case t.Method == "":
@@ -60,7 +69,7 @@ func Parse(text string) (t Template, err error) {
 			return t, fmt.Errorf("line %d: %w", i+1, err)
 		}
 	}
-	t.Body = strings.TrimSpace(strings.Join(body, "\n"))
+	t.Body = bodyOf(body, t.Header.Get("Content-Type"))
 	switch {
 	case t.Method == "":
 		return t, t.readFirst("")
@@ -68,6 +77,24 @@ func Parse(text string) (t Template, err error) {
 		return t, errors.New("the request has no {id}, {uuid} or {int} where its ID belongs")
 	}
 	return t, nil
+}
+
+var formBreak = regexp.MustCompile(`\s*\n\s*&\s*|\s*&\s*\n\s*`)
+
+// bodyOf joins lines as their content type needs it, whatever line ends the file has.
+func bodyOf(lines []string, contentType string) string {
+	switch body, kind := strings.TrimSpace(strings.Join(lines, "\n")), strings.ToLower(contentType); {
+	case body == "":
+		return ""
+	case strings.HasPrefix(kind, "multipart/"):
+		return strings.ReplaceAll(body+"\n", "\n", "\r\n")
+	case strings.Contains(kind, "x-www-form-urlencoded"):
+		return formBreak.ReplaceAllString(body, "&")
+	case strings.Contains(kind, "ndjson"):
+		return body + "\n"
+	default:
+		return body
+	}
 }
 
 func (t *Template) readFirst(line string) error {

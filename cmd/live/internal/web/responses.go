@@ -99,10 +99,15 @@ func fill(mux *http.ServeMux, text []byte) (offset int64, err error) {
 
 var requestPattern = regexp.MustCompile(`^([A-Z]+ )?/[^?\s]*$`)
 
+// otherWildcard fits a part of a path as Express, Flask or a shell write it. It would match only itself.
+var otherWildcard = regexp.MustCompile(`/(:\w+|<[\w:]+>|\.?\*+)(/|$)`)
+
 func add(mux *http.ServeMux, pattern string, a response) (err error) {
 	switch {
 	case !requestPattern.MatchString(pattern):
 		return fmt.Errorf(`%q: want a method and a path without a query, such as "GET /stock/{item}"`, pattern)
+	case otherWildcard.MatchString(pattern):
+		return fmt.Errorf(`%q: write a part that varies in braces, such as "GET /stock/{item}"`, pattern)
 	case a.Status != 0 && (a.Status < 200 || a.Status > 599):
 		return fmt.Errorf("%q has the status %d: want 200 to 599", pattern, a.Status)
 	}

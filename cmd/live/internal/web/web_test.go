@@ -51,6 +51,7 @@ func TestBadFiles(t *testing.T) {
 		"": ":1: unexpected end", "[]": ":1: want an object", "{\n\"/a\": {},\n}": ":3: invalid character",
 		"{\n\"/a\": {\"code\": 1}}": `:2: json: unknown field "code"`, `{"/a": {"status": 20}}`: "want 200 to 599",
 		"{\"/a\": {},\n\"/a\": {}}": `:2: "/a": /a matches the same`, `{"GET /a?b=1": {}}`: "without a query",
+		`{"GET /a/:b": {}}`: "in braces", `{"/a/<int:b>/c": {}}`: "in braces", `{"/a/*": {}}`: "in braces",
 		`{"/{a": {}}`: "wildcard", "\xff\xfe{\x00}\x00": "UTF-8",
 	} {
 		if _, err := fromFile(t, text); err == nil || !strings.Contains(err.Error(), want) {
