@@ -55,6 +55,9 @@ func (c *Crossing) noteBatches() {
 // impossible reports whether no broker would answer the request with this error. A client that got it would number
 // its batch anew, and so repeat records that Kafka does not repeat.
 func (c *Crossing) impossible(code string) bool {
+	if c.notForClient(code) {
+		return true
+	}
 	if !slices.Contains(strangers, code) {
 		return false
 	}

@@ -82,6 +82,8 @@ func (t target) fill(name string, answer bool) (string, bool) {
 	case "retriable":
 		if answer {
 			at.Kind = map[model.Kind]model.Kind{model.Request: model.Reply, model.Call: model.Return}[at.Kind]
+		} else if t.Acks() != "all" { // min.insync.replicas does not apply
+			return "NOT_LEADER_FOR_PARTITION", true
 		}
 		return schedule.Retriable(at), true
 	case "final":

@@ -1,0 +1,31 @@
+package engine
+
+import (
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/tap"
+)
+
+func TestErrorsFitTheClient(t *testing.T) {
+	asks := func(req kmsg.Request) *tap.Crossing { return &tap.Crossing{Request: req} }
+	all, one := asks(&kmsg.ProduceRequest{Version: 9, Acks: -1}), asks(&kmsg.ProduceRequest{Version: 3, Acks: 1})
+	idempotent := &tap.Crossing{Request: all.Request, Event: model.Event{Producer: 1}}
+	for code, c := range map[string]struct{ gets, never *tap.Crossing }{
+		"NOT_ENOUGH_REPLICAS":              {all, one},
+		"NOT_ENOUGH_REPLICAS_AFTER_APPEND": {&tap.Crossing{Answers: all}, &tap.Crossing{Answers: one}},
+		"KAFKA_STORAGE_ERROR":              {all, one},
+		"OUT_OF_ORDER_SEQUENCE_NUMBER":     {idempotent, all},
+		"INVALID_PRODUCER_EPOCH":           {idempotent, one},
+		"UNSTABLE_OFFSET_COMMIT":           {asks(&kmsg.OffsetFetchRequest{RequireStable: true}), asks(&kmsg.OffsetFetchRequest{})},
+		"OFFSET_NOT_AVAILABLE":             {asks(&kmsg.ListOffsetsRequest{Version: 5}), asks(&kmsg.ListOffsetsRequest{Version: 4})},
+		"PRODUCER_FENCED":                  {asks(&kmsg.EndTxnRequest{Version: 2}), asks(&kmsg.EndTxnRequest{Version: 1})},
+		"CONCURRENT_TRANSACTIONS":          {asks(&kmsg.InitProducerIDRequest{TransactionalID: new("a")}), asks(&kmsg.InitProducerIDRequest{})},
+	} {
+		if (&Crossing{Crossing: c.gets}).impossible(code) || !(&Crossing{Crossing: c.never}).impossible(code) {
+			t.Errorf("%s goes to the wrong client", code)
+		}
+	}
+}
