@@ -22,6 +22,7 @@ type corrections struct {
 	names   *tap.Names
 	lanes   map[lane]int64 // the producer id that kfake gets for each lane
 	owners  map[string]owner
+	brokers int16
 }
 
 // neverExpires keeps transactional ids for the whole run. After one has expired, kfake gives its next producer the
@@ -35,13 +36,14 @@ func correct(r *run, names *tap.Names, seed uint64) {
 	coordinate(r, seed)
 	k := &corrections{
 		cluster: r.cluster, admin: r.admin, names: names, lanes: make(map[lane]int64),
-		owners: make(map[string]owner),
+		owners: make(map[string]owner), brokers: int16(len(r.cluster.ListenAddrs())),
 	}
 	k.at(kmsg.InitProducerID, k.initProducer)
 	k.at(kmsg.EndTxn, k.endTxn)
 	k.at(kmsg.Produce, k.produce)
 	k.at(kmsg.OffsetCommit, k.offsetCommit)
 	k.at(kmsg.OffsetFetch, k.offsetFetch)
+	k.at(kmsg.CreateTopics, k.anyReplicas)
 }
 
 // at passes every request of a kind to answer first. If that returns nil, kfake answers.
