@@ -5,7 +5,7 @@ import "regexp"
 // Postgres is for PostgreSQL.
 var Postgres = &Database{
 	Protocol: "PostgreSQL", Names: Names("PG|POSTGRES|POSTGRESQL"), Text: inPostgres, Usual: postgresVariables,
-	Without: []string{"PGSERVICE"}, // its file has another host
+	Without: []string{"PGSERVICE", "PGCHANNELBINDING", "PGREQUIREAUTH"}, // the file of a service has another host
 }
 
 var (
@@ -14,6 +14,9 @@ var (
 	keywords = regexp.MustCompile(`(^|[\s=])(dbname|sslmode)=|(?i)\bhost=[^;]*;(.*;)? ?username=`)
 	hostKey  = regexp.MustCompile(`(?i)((?:^|[\s=;?&])host(?:addr)?=)[^\s;&]*`)
 	portKey  = regexp.MustCompile(`(?i)((?:^|[\s=;?&])port=)[\d,]*`)
+	// The test's server asks for no password, so a client must not insist on a way to prove one.
+	binding = regexp.MustCompile(`(?i)(\bchannel[_ ]?binding=)require\b`)
+	method  = regexp.MustCompile(`(?i)(\brequire[_ ]?auth=)[\w,!%-]+`)
 )
 
 func postgresVariables(args []string, host, port string) map[string]string {
@@ -34,5 +37,6 @@ func inPostgres(text, host, port string) string {
 		return text
 	}
 	text = address.ReplaceAllString(text, "${1}"+host+":"+port)
+	text = method.ReplaceAllString(binding.ReplaceAllString(text, "${1}prefer"), "${1}none")
 	return portKey.ReplaceAllString(hostKey.ReplaceAllString(text, "${1}"+host), "${1}"+port)
 }

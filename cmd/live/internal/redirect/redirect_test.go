@@ -22,6 +22,8 @@ func TestRedirect(t *testing.T) {
 		"A=Host=db;Port=1;Username=a":                               "A=Host=H;Port=7;Username=a",
 		"A=-Dserver.port=1 -Durl=jdbc:postgresql://db/x":            "A=-Dserver.port=1 -Durl=jdbc:postgresql://H:7/x",
 
+		"A=postgres://db/x?channel_binding=require&require_auth=scram-sha-256": "A=postgres://H:7/x?channel_binding=prefer&require_auth=none",
+
 		"DB_HOST=db|PGHOSTADDR=db|APP_POSTGRES_PORT=1": "DB_HOST=H|DB_PORT=7|PGHOSTADDR=H|APP_POSTGRES_HOST=H|APP_POSTGRES_PORT=7",
 		"DB_HOST=db:1|DB_PORT=1|PGUSER=ann":            "DB_HOST=H:7|PGUSER=ann",
 
