@@ -200,6 +200,15 @@ func (p *program) exec(ctx context.Context, t *exec.Program, o campaign.Options,
 		return err
 	}
 	defer end()
+	if t.Migrate != "" {
+		tell("migrations")
+		if err := t.RunMigration(ctx); err != nil {
+			if clear(); t.Refused() != nil {
+				return err
+			}
+			return p.endExec(ctx, t, nil, err, again)
+		}
+	}
 	tell("without faults")
 	err = t.Find(ctx)
 	clear()

@@ -48,6 +48,8 @@ func (f *databaseFlags) add(fl *pflag.FlagSet, t *exec.Program) {
 			"`port` of "+k.Protocol+" on localhost, for a program that does not read it from a variable")
 		f.kinds = append(f.kinds, k)
 	}
+	fl.StringVar(&t.Migrate, "migrate", "", "shell command that runs your migrations, such as 'alembic upgrade head'. It runs once, "+
+		"on the database of the test")
 	fl.StringVar(&t.Reset, "reset", "", "shell command that restores the first state of your own database before each run, so that "+
 		"the sums that --sink prints can be compared")
 }
@@ -56,6 +58,9 @@ func (f *databaseFlags) add(fl *pflag.FlagSet, t *exec.Program) {
 func (f *databaseFlags) open(ctx context.Context, t *exec.Program, o campaign.Options) (stop func(), err error) {
 	if t.SharesSink() && o.Workers > 1 {
 		return nil, exit.Wrong("--workers %d: --reset would change the database under another run", o.Workers)
+	}
+	if t.Migrate != "" && !slices.ContainsFunc(f.kinds, func(k *kindFlags) bool { return len(k.files) > 0 }) {
+		return nil, exit.Wrong("--migrate needs a database of the test: add its flag, such as --postgres empty. For a server of your own, use --reset")
 	}
 	t.Alone = t.Alone || t.SharesSink()
 	var all servers.Campaign

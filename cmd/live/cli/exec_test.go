@@ -54,6 +54,9 @@ func consume(how string) error {
 	if way, ok := strings.CutPrefix(how, "inbox "); ok {
 		return inbox.Run(context.Background(), servers, os.Getenv("DATABASE_URL"), way == "atomic")
 	}
+	if file, ok := strings.CutPrefix(how, "migrates "); ok {
+		return migrating(file)
+	}
 	if strings.HasPrefix(how, "joins") {
 		return joining(servers, how != "joins")
 	}

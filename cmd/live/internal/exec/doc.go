@@ -2,7 +2,7 @@
 //
 // # Reading order
 //
-// program.go: a test from beginning to end. start.go and isolation.go: what is prepared before the first run.
+// program.go: a test from beginning to end. start.go, isolation.go and migrate.go: what is prepared before the first run.
 // reference.go: the runs without faults, which watch.go observes. errors.go and advice.go: what is said if they fail.
 // run.go: one run, with open.go, input.go and servers.go. seen.go: what the program has done so far. sink.go and
 // reset.go: the user's commands. audit.go: what is read at the end of a run, and rules.go: the user's rules on it.

@@ -10,6 +10,7 @@ import (
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/servers"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/supervise"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/target"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/worlds"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/rule/collect"
@@ -48,15 +49,10 @@ func (a *attempt) open(ctx context.Context, w sim.World, s schedule.Schedule) (e
 		Quick: true, Leaves: true, Inherit: servers.Fronts, Progress: a, NewGroups: t.NewGroup, NoOverlap: t.untraced(), Listens: t.listens,
 		Prepare: a.reset, Started: a.fence.started, Settled: func(s supervise.Status) bool { return a.settled(ctx, s) },
 	}
-	a.Manifest = proc.Manifest{ID: id, Target: servers.Target, Choice: worlds.Choice{
-		World: w.Name, Program: &programs.Command{
-			Args: t.Command, State: a.state(), Replicas: replicas, Partitions: t.Hop.Partitions,
-			Fronts: t.frontsOf(a.others), Board: t.Start.board.Dir, Ports: t.Start.listen(),
-			Isolation: t.Start.Isolation, Guard: a.fence.socket, Network: a.fence.network, NoProxy: t.noProxy(a.others.Fronts()),
-			Trust: t.Start.trust, NoTLS: t.Start.noTLS, Request: t.Hop.Request, Port: t.Port, Relay: t.Relay, Java: a.java(),
-			Target: servers.Target, Keys: t.Hop.Keys(),
-		},
-	}}
+	c := t.reaching(a.others, a.fence, servers.Target)
+	c.Args, c.State, c.Replicas, c.Java = t.Command, a.state(), replicas, a.java()
+	c.Request, c.Port, c.Relay, c.Keys = t.Hop.Request, t.Port, t.Relay, t.Hop.Keys()
+	a.Manifest = proc.Manifest{ID: id, Target: servers.Target, Choice: worlds.Choice{World: w.Name, Program: c}}
 	shell := func(command string, writes bool) (s *programs.Shell) {
 		if command == "" || err != nil {
 			return nil
@@ -68,6 +64,15 @@ func (a *attempt) open(ctx context.Context, w sim.World, s schedule.Schedule) (e
 	}
 	a.sink, a.resets = shell(t.Sink, false), shell(t.Reset, true)
 	return end, err
+}
+
+// reaching returns a command with all that it needs to reach the servers of a run.
+func (t *Program) reaching(others servers.All, f *fence, own target.Target) *programs.Command {
+	return &programs.Command{
+		Target: own, Partitions: t.Hop.Partitions, Fronts: t.frontsOf(others), Board: t.Start.board.Dir, Ports: t.Start.listen(),
+		Isolation: t.Start.Isolation, Guard: f.socket, Network: f.network, NoProxy: t.noProxy(others.Fronts()),
+		Trust: t.Start.trust, NoTLS: t.Start.noTLS,
+	}
 }
 
 // shell prepares a command of the user, with more variables. writes lets it create topics.

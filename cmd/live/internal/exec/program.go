@@ -26,6 +26,7 @@ type Program struct {
 	Hop     sim.Hop
 	Sink    string           // a command that prints what the program has written, "" for none
 	Reset   string           // a command that runs before each run, "" for none
+	Migrate string           // a command that creates the tables, "" for none
 	Out     string           // for the folders of runs
 	Brokers *target.Target   // nil: each run has a broker of its own
 	Servers []servers.Server // beside Kafka and S3

@@ -20,6 +20,7 @@ type access struct {
 	Command
 	env    sim.Env
 	router *reach.Router
+	shell  bool
 	// onlyReads keeps it from creating topics by asking for them.
 	onlyReads bool
 
@@ -29,7 +30,7 @@ type access struct {
 
 // newAccess returns one without listeners. shell says that it is for a [Shell].
 func (c Command) newAccess(env sim.Env, shell bool) *access {
-	return &access{Command: c, env: env, router: &reach.Router{
+	return &access{Command: c, env: env, shell: shell, router: &reach.Router{
 		Guard: c.Guard, Network: c.Network, Command: shell, Servers: make(map[string]func(net.Conn)),
 		TLS: c.Trust.Server,
 		Distrusts: func(key string) {
@@ -48,7 +49,7 @@ func (a *access) open(args, own []string) (_, _ []string, err error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	if !a.router.Command { // a shell meets no faults, so nothing needs to stand before the user's database
+	if !a.shell { // a shell meets no faults, so nothing needs to stand before the user's database
 		var argsErr error
 		args, argsErr = a.relay(args)
 		if own, err = a.relay(own); err != nil || argsErr != nil {

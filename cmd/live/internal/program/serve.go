@@ -42,7 +42,7 @@ func (a *access) serve() (kafka, store net.Addr, err error) {
 	if err := errors.Join(a.join(Port(a.Ports.Kafka), serveKafka), a.join(Port(a.Ports.S3), serveS3)); err != nil {
 		return nil, nil, err
 	}
-	if !a.router.Command {
+	if !a.shell {
 		kafka, store, err = listen(firstFile+2*a.env.Incarnation.Replica, awaitOld)
 		if err != nil || old() == 0 {
 			return kafka, store, err

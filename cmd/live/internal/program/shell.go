@@ -25,6 +25,7 @@ import (
 type Shell struct {
 	*access
 	args, variables []string
+	started         func(pid int)
 }
 
 // changesUser fits a command that cannot work under a filter, because it needs a program with the setuid bit.
@@ -39,12 +40,22 @@ type ShellConfig struct {
 	Env []string
 	// Writes lets it create a topic by asking for it, as a program can.
 	Writes bool
+	// Confined keeps it from servers outside the test, as a program is.
+	Confined bool
+	// Started gets the process that has the command's sockets below it, and Calls each call to a server. Both may be nil.
+	Started func(pid int)
+	Calls   func(model.Event)
 }
 
 // Shell prepares a command.
 func (c Command) Shell(with ShellConfig) (_ *Shell, err error) {
 	env := sim.Env{
-		Prefix: with.Topics, Call: func(ctx context.Context, c tap.Call) error { return c.Apply(ctx, &c.Event) },
+		Prefix: with.Topics, Call: func(ctx context.Context, c tap.Call) error {
+			if with.Calls != nil {
+				with.Calls(c.Event)
+			}
+			return c.Apply(ctx, &c.Event)
+		},
 		Notes: sim.Notes{Report: func(string, []model.Count, string) {}},
 	}
 	if env.Kafka, err = c.Target.Options(); err != nil {
@@ -58,17 +69,17 @@ func (c Command) Shell(with ShellConfig) (_ *Shell, err error) {
 	for i, f := range c.Fronts {
 		c.Fronts[i].Server = cmp.Or(f.Unwatched, f.Server)
 	}
-	if changesUser.MatchString(with.Command) {
+	if changesUser.MatchString(with.Command) && !with.Confined {
 		c.Isolation, c.Network = seal.None, ""
 	}
-	s := &Shell{access: c.newAccess(env, true)}
-	s.onlyReads = !with.Writes
+	s := &Shell{access: c.newAccess(env, true), started: with.Started}
+	s.onlyReads, s.router.Command = !with.Writes, !with.Confined
 	written := []string{"sh", "-c", with.Command}
 	if s.args, s.variables, err = s.open(written, append(os.Environ(), c.Target.Environment()...)); err != nil {
 		s.Close()
 		return nil, err
 	}
-	if c.Isolation != seal.None { // the guard decides about the addresses in the command, and knows what the user allows
+	if c.Isolation != seal.None && !with.Confined { // the guard decides about the addresses in the command, and knows what the user allows
 		s.args = written
 	}
 	s.variables = append(s.variables, with.Env...)
@@ -82,6 +93,12 @@ func (s *Shell) Output(ctx context.Context) ([]byte, error) {
 		return nil, failedCommand(ctx, err, complaint)
 	}
 	return printed, nil
+}
+
+// Printed runs the command, and returns what it has printed, also with an error.
+func (s *Shell) Printed(ctx context.Context) ([]byte, error) {
+	printed, complaint, err := s.run(ctx, nil)
+	return append(printed, complaint...), cmp.Or(context.Cause(ctx), err)
 }
 
 // Exit runs the command with some input. An exit status other than 0 is no error.
@@ -119,6 +136,11 @@ func (s *Shell) run(ctx context.Context, stdin *os.File) (printed, complaint []b
 	}
 	if err == nil {
 		defer p.Close()
+		if s.started != nil && s.Isolation == seal.None { // as for a life, the sockets of the parent are those of the fronts
+			s.started(os.Getpid())
+		} else if s.started != nil {
+			s.started(p.Pid)
+		}
 		stop := context.AfterFunc(ctx, p.Kill)
 		err = p.Wait()
 		stop()

@@ -34,7 +34,7 @@ func (r *Run) Decide(c Connection) Decision {
 	if c.Stage == Encrypted && q.among(q.Allow) { // it is to pass with its own TLS, so only the server can say what it is
 		q = q.probed()
 	}
-	if c.Stage == Silent && q.server.Protocol == "" && !q.among(q.Allow) { // it may be the user's own MySQL, at another port
+	if c.Stage == Silent && q.server.Protocol == "" && (q.Migrates || !q.among(q.Allow)) { // it may be the user's own MySQL, at another port
 		q.server.Protocol = q.provided(func(p Provided) bool { return Named(p.Protocol).Greets }).Protocol
 	}
 	d := Decision{Key: q.ours(), Real: q.real}

@@ -59,7 +59,7 @@ func (q question) provided(fits func(Provided) bool) Provided {
 // ours returns the key of the test's server that stands for this one, or "". Only --brokers leads to another Kafka.
 func (q question) ours() string {
 	protocol := q.server.Protocol
-	if q.Target != (Address{}) || protocol != serve.Kafka && q.among(q.Allow) {
+	if q.Target != (Address{}) || protocol != serve.Kafka && !q.Migrates && q.among(q.Allow) {
 		return ""
 	}
 	byHost := q.provided(func(p Provided) bool {
@@ -90,6 +90,8 @@ func (q question) passes() string {
 	switch {
 	case q.among(q.Allow):
 		return "you have allowed it"
+	case q.Migrates:
+		return ""
 	case q.server.Protocol == socks && !q.Command: // it leads to servers that we do not see
 		return ""
 	case q.server.Local():

@@ -31,6 +31,9 @@ type Run struct {
 	Retries bool
 	// Repeat ends the run and starts it again. It is nil if that is not possible.
 	Repeat func()
+	// Migrates says that the run is that of --migrate. It reaches a real server only if the user has allowed that, and
+	// the test has no server of that kind.
+	Migrates bool
 }
 
 // Serve answers routers at the path of a socket, until end is called.
