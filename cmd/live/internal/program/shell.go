@@ -10,10 +10,13 @@ import (
 	"os"
 	"regexp"
 	"slices"
+	"strconv"
 	"sync"
+	"syscall"
 	"time"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/seal"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/sockets"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/rule"
@@ -141,7 +144,7 @@ func (s *Shell) run(ctx context.Context, stdin *os.File) (printed, complaint []b
 		} else if s.started != nil {
 			s.started(p.Pid)
 		}
-		stop := context.AfterFunc(ctx, p.Kill)
+		stop := context.AfterFunc(ctx, func() { killFamily(p.Pid) })
 		err = p.Wait()
 		stop()
 	}
@@ -150,6 +153,15 @@ func (s *Shell) run(ctx context.Context, stdin *os.File) (printed, complaint []b
 	printed, outErr = out.end(until)
 	complaint, _ = said.end(until)
 	return printed, complaint, cmp.Or(err, outErr)
+}
+
+// killFamily kills a shell and what it has started, which would go on and keep its output open.
+func killFamily(shell int) {
+	for _, member := range sockets.Family(shell) {
+		if pid, _ := strconv.Atoi(member); pid > 0 {
+			_ = syscall.Kill(pid, syscall.SIGKILL) // it may have ended
+		}
+	}
 }
 
 // output is a pipe that is read in the background.
