@@ -28,6 +28,7 @@ func TestWhatRuns(t *testing.T) {
 		{"a drop b", files{"001_a.sql": "a", "002_a_rollback.sql": "drop b"}},
 		{"a", files{"up/1_a.sql": "a", "down/1_b.sql": "x"}},
 		{"[a]", files{"001.do.a.sql": "a", "001.undo.a.sql": "x"}},
+		{"a b", files{"payment.sql": "a", "revert_payment.sql": "b"}},
 		{"drop a b", files{"drop.sql": "drop a", "schema.sql": "b"}},
 		{"a b c", files{"data.sql": "c", "schema-postgresql.sql": "a", "schema.sql": "b"}},
 		{"[b] [c]", files{"V1__a.sql": "x", "V2__b.sql": "x", "B1__a.sql": "x", "B2__a.sql": "b", "V2.1__c.sql": "c"}},

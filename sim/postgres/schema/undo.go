@@ -10,7 +10,7 @@ import (
 const undoWords = `down|downgrades?|undo|rollbacks?|revert`
 
 var (
-	undoFile = regexp.MustCompile(`(?i)(^|[./])(` + undoWords + `)\.sql$|(^|/)((` + undoWords + `)/|U\d[\d._]*__[^/]*$|\d+\.undo\.)`)
+	undoFile = regexp.MustCompile(`(?i)(^|[./])(down|downgrade|undo|rollback)\.sql$|(^|/)((` + undoWords + `)/|U\d[\d._]*__[^/]*$|\d+\.undo\.)`)
 	undoWord = regexp.MustCompile(`^(` + undoWords + `)$`)
 	upWord   = regexp.MustCompile(`^(up|upgrade|do|apply|forward)$`)
 	wipeWord = regexp.MustCompile(`^(drop|teardown|clean|cleanup|reset|destroy|uninstall|truncate)$`)
@@ -23,7 +23,7 @@ var (
 func wordsOf(file string) []string { return nameWord.FindAllString(strings.ToLower(file), -1) }
 
 // withoutUndo removes the files that surely undo a migration. One that only has a word such as "down" in its name must
-// have a twin without that word.
+// have a version, and a twin without that word.
 func withoutUndo(files []string) []string {
 	stem := func(words []string) string { return strings.Join(slices.DeleteFunc(words, upWord.MatchString), " ") }
 	stems := make(map[string]bool)
@@ -31,9 +31,9 @@ func withoutUndo(files []string) []string {
 		stems[stem(wordsOf(file))] = true
 	}
 	return slices.DeleteFunc(files, func(file string) bool {
-		words := wordsOf(file)
+		words, migration := wordsOf(file), version.MatchString(file) || strings.HasSuffix(file, "down.sql")
 		for i, word := range words {
-			if undoWord.MatchString(word) && !strings.HasPrefix(path.Base(file), "R__") && stems[stem(slices.Concat(words[:i], words[i+1:]))] {
+			if migration && undoWord.MatchString(word) && stems[stem(slices.Concat(words[:i], words[i+1:]))] {
 				return true
 			}
 		}
