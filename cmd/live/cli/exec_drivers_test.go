@@ -22,12 +22,14 @@ import (
 var driverRuns = flag.Int("databases.runs", 0, "runs for each correct program with a database, 0 for its whole table")
 
 // withDrivers enters the folder of the programs. It returns where .ci/more has installed their drivers.
-func withDrivers(t *testing.T) string {
-	installed := os.Getenv("HOPCHECK_DATABASES")
+func withDrivers(t *testing.T) string { return withLibraries(t, "databases") }
+
+func withLibraries(t *testing.T, part string) string {
+	installed := os.Getenv("HOPCHECK_" + strings.ToUpper(part))
 	if installed == "" {
-		t.Skip("`.ci/more databases` runs this")
+		t.Skipf("`.ci/more %s` runs this", part)
 	}
-	t.Chdir("testdata/databases")
+	t.Chdir("testdata/" + part)
 	t.Setenv("PATH", installed+"/python/bin:"+os.Getenv("PATH"))
 	t.Setenv("PYTHONDONTWRITEBYTECODE", "1")
 	t.Setenv("NODE_PATH", installed+"/node_modules")

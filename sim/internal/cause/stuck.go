@@ -16,8 +16,11 @@ import (
 const often = 3
 
 // ofData are the errors with which servers refuse the data itself. In PostgreSQL, these are the class 22, and the
-// constraints NOT NULL and CHECK.
-var ofData = []string{"22", "23502", "23514", "400 ", "413 ", "422 ", "MESSAGE_TOO_LARGE", "INVALID_RECORD", "RECORD_LIST_TOO_LARGE"}
+// constraints NOT NULL and CHECK. The second line is for MySQL and MongoDB.
+var ofData = []string{
+	"22", "23502", "23514", "400 ", "413 ", "422 ", "MESSAGE_TOO_LARGE", "INVALID_RECORD", "RECORD_LIST_TOO_LARGE",
+	"1048 ", "1264 ", "1292 ", "1366 ", "1406 ", "3140 ", "3819 ", "4025 ", "121 ",
+}
 
 func poison(c *trace.Case) *Finding {
 	if !c.Stuck() || c.Same && c.Usual.Done() != nil { // then the record itself is fine

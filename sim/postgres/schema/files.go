@@ -17,11 +17,12 @@ import (
 
 // Read returns the statements in some files and folders. Of a folder, it takes all *.sql files that do not undo a
 // migration, in the order of their versions.
-func Read(paths ...string) (Schema, error) {
+func Read(paths ...string) (Schema, error) { return new(reader).read(paths) }
+
+func (r *reader) read(paths []string) (Schema, error) {
 	if len(paths) == 0 {
 		return nil, errors.New("no file or folder is named for the schema")
 	}
-	var r reader
 	for _, name := range paths {
 		read := r.file
 		if info, err := os.Stat(name); err == nil && info.IsDir() {
@@ -39,6 +40,7 @@ func Read(paths ...string) (Schema, error) {
 
 // reader collects the statements of a schema.
 type reader struct {
+	mySQL    bool
 	all      Schema
 	settings []setting // of ALTER DATABASE, so far
 }
@@ -61,7 +63,7 @@ func (r *reader) file(name string) error {
 }
 
 func (r *reader) folder(name string) error {
-	files, err := migrations(name)
+	files, err := r.migrations(name)
 	if err != nil {
 		return fmt.Errorf("%s: %w", name, err)
 	}
@@ -82,12 +84,12 @@ func (r *reader) folder(name string) error {
 	return nil
 }
 
-const otherDatabases = `(h2|hsqldb|derby|sqlite3?|mysql|mariadb|oracle|mssql|sqlserver|db2|cockroach(db)?|clickhouse)`
+const databases = `(postgres(ql)?|h2|hsqldb|derby|sqlite3?|mysql|mariadb|oracle|mssql|sqlserver|db2|cockroach(db)?|clickhouse)`
 
 var (
 	notSQL = regexp.MustCompile(`^(V?\d+[\d._]*[_-]|\d+\.do\b|R__).*\.(go|java|kt|[cm]?[jt]s|py|rb|cs|php|exs|rs|xml|ya?ml|pg?sql|sql\.(gz|xz|zst))$`)
-	// forOther fits the folders of Flyway and the file names of Spring for another kind of database.
-	forOther = regexp.MustCompile(`(^|/)(` + otherDatabases + `/|(schema|data)-` + otherDatabases + `\.sql$)`)
+	// forOne fits the folders of Flyway and the file names of Spring for one kind of database.
+	forOne   = regexp.MustCompile(`(^|/)(` + databases + `/|(schema|data)-` + databases + `\.sql$)`)
 	flyway   = regexp.MustCompile(`^([VB])(\d+([._]\d+)*)__`)
 	number   = regexp.MustCompile(`\d+`)
 	seedData = regexp.MustCompile(`^(data|import)(-\w+)?\.sql$`)
@@ -99,7 +101,7 @@ var (
 )
 
 // migrations returns the files of a folder that run, in their order. Their paths are relative, and have slashes.
-func migrations(folder string) (files []string, err error) {
+func (r *reader) migrations(folder string) (files []string, err error) {
 	err = fs.WalkDir(os.DirFS(folder), ".", func(file string, e fs.DirEntry, err error) error {
 		switch name := path.Base(file); {
 		case err != nil, file == ".":
@@ -112,7 +114,7 @@ func migrations(folder string) (files []string, err error) {
 		case notSQL.MatchString(name), changesSchema(filepath.Join(folder, file)):
 			return refuse("the migration %s is not SQL", file)
 		case !strings.EqualFold(path.Ext(name), ".sql"):
-		case forOther.MatchString(file):
+		case r.forOther(file):
 			return refuse("%s is for another kind of database, so this folder cannot run as a whole", file)
 		default:
 			files = append(files, file)
@@ -124,6 +126,12 @@ func migrations(folder string) (files []string, err error) {
 	}
 	slices.SortStableFunc(files, func(a, b string) int { return cmp.Compare(position(a), position(b)) })
 	return fromBaseline(dataAfterSchema(files)), err
+}
+
+// forOther reports whether a file is for another kind of database.
+func (r *reader) forOther(file string) bool {
+	kind := forOne.FindString(file)
+	return kind != "" && !r.ours(kind)
 }
 
 // position returns a text that sorts as migrations run: 2 before 10, V1 before V1.1, and Flyway's repeatable ones last.

@@ -40,7 +40,7 @@ func (r *reader) text(name, sql, options string) error {
 		r.reconnect(Statement{File: name, Line: 1})
 	}
 	for line, text := range tool.parts(lines) {
-		if why := tool.condition(text); why != "" {
+		if why := tool.condition(text, r.ours); why != "" {
 			return refuse("%s:%d: only the migration tool can follow %q", name, line, why)
 		}
 		before := len(r.all)
@@ -62,6 +62,9 @@ func (r *reader) text(name, sql, options string) error {
 
 // statements adds those of a text that begins at a line of a file.
 func (r *reader) statements(name string, line int, sql string) error {
+	if r.mySQL {
+		return r.statementsOfMySQL(name, line, sql)
+	}
 	counted := 0
 	for s, ok := sqltext.Next(sql, 0); ok; s, ok = sqltext.Next(sql, s.To) {
 		line, counted = line+strings.Count(sql[counted:s.From], "\n"), s.From

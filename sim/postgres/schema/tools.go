@@ -59,22 +59,22 @@ func (t tool) parts(lines []string) iter.Seq2[int, string] {
 var (
 	shouldExecute = regexp.MustCompile(`(?m)^shouldExecute\b`)
 	attribute     = regexp.MustCompile(`(?i)\b(dbms|endDelimiter|ignore|context|contextFilter):\s*("[^"]*"|(?:,\s*|\S)+)`)
-	forPostgres   = regexp.MustCompile(`(?i)(^|[, ])(postgresql|all)\b`)
 	directive     = regexp.MustCompile(`(?im)^\s*--\s*(ignoreLines:|include(All)? +(file|path):)`)
 	skips         = regexp.MustCompile(`(?im)^\s*--\s*preconditions\b.*onFail:\s*(MARK_RAN|CONTINUE)`)
 	// expectsObject fits a precondition other than "it is not there yet", which holds in a new database.
 	expectsObject = regexp.MustCompile(`(?im)^\s*--\s*precondition-(\w+-exists|sql-check\s+expectedResult:["']?[^0f"'\s])`)
 )
 
-// condition returns the words that make the tool run a migration in another way than it is written, or "".
-func (t tool) condition(text string) string {
+// condition returns the words that make the tool run a migration in another way than it is written, or "". ours knows
+// the names of the database.
+func (t tool) condition(text string, ours func(string) bool) string {
 	if !t.liquibase {
 		return shouldExecute.FindString(t.options)
 	}
 	head, body, _ := strings.Cut(text, "\n")
 	for _, found := range attribute.FindAllStringSubmatch(head, -1) {
 		switch name, value := strings.ToLower(found[1]), strings.Trim(found[2], `"`); {
-		case name == "dbms" && !forPostgres.MatchString(value) && (!strings.HasPrefix(value, "!") || strings.Contains(value, "!postgresql")),
+		case name == "dbms" && !includes(value, ours),
 			name == "enddelimiter" && value != ";" && strings.Contains(body, "\n"+strings.TrimPrefix(value, `\n`)+"\n"),
 			name == "ignore" && value != "false",
 			strings.HasPrefix(name, "context") && strings.Contains(value, "@"):
@@ -85,6 +85,16 @@ func (t tool) condition(text string) string {
 		return strings.TrimSpace(skips.FindString(text))
 	}
 	return strings.TrimSpace(directive.FindString(text))
+}
+
+// includes reads a list of Liquibase, such as "h2,postgresql" or "!oracle".
+func includes(list string, ours func(string) bool) bool {
+	for name := range strings.SplitSeq(strings.ToLower(list), ",") {
+		if ours(name) || name == "all" {
+			return !strings.Contains(name, "!")
+		}
+	}
+	return strings.HasPrefix(list, "!")
 }
 
 var (

@@ -34,7 +34,7 @@ func (l *Log) Apply(t *Table, mark, before, after string) {
 		return
 	}
 	if t.places == nil {
-		t.places = make(map[string][]string)
+		t.places, t.last = make(map[string][]string), make(map[string]string)
 	}
 	e := model.Event{Kind: model.Observe, Op: model.RowVersion, Key: l.database, Sink: model.TableIn(l.database, t.Name), LSN: mark}
 	values := parse(after)
@@ -49,6 +49,10 @@ func (l *Log) Apply(t *Table, mark, before, after string) {
 	if e.Place = cmp.Or(place, was); e.Place == "" {
 		l.numbered++
 		e.Place = fmt.Sprint("row ", l.numbered)
+	}
+	if place != "" { // the log may lack the end of the row that was there, as after ON DELETE CASCADE in MySQL
+		delete(t.places, t.last[place])
+		t.last[place] = after
 	}
 	e.Does, e.Rows = model.Replaces, t.decode(l.reader, values)
 	l.Events, t.places[after] = append(l.Events, e), append(t.places[after], e.Place)

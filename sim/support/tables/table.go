@@ -21,6 +21,7 @@ type Table struct {
 	Keys []Key
 
 	places map[string][]string // of the rows so far, by their JSON
+	last   map[string]string   // the JSON of the last row with each primary key
 }
 
 // Key is a unique key.

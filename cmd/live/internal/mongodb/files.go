@@ -3,6 +3,7 @@ package mongodb
 import (
 	"bytes"
 	"cmp"
+	"encoding/binary"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -119,7 +120,9 @@ func (c *collection) readJSON(data []byte) error {
 // add gives a document its _id now, so that it has the same in each run.
 func (c *collection) add(d bson.D) {
 	if proxy.Get[any](d, "_id") == nil {
-		d = append(proxy.Document("_id", bson.NewObjectID()), d...)
+		var id bson.ObjectID
+		binary.BigEndian.PutUint32(id[8:], uint32(len(c.documents)+1))
+		d = append(proxy.Document("_id", id), d...)
 	}
 	c.documents = append(c.documents, d)
 }

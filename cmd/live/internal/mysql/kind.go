@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"sync"
 
+	"github.com/hopcheck/hopcheck/sim/postgres/schema"
+
 	"github.com/hopcheck/hopcheck/cmd/live/internal/mysql/proxy"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/program"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/redirect"
@@ -46,8 +48,10 @@ type campaign struct {
 
 func open(_ context.Context, w servers.Wanted) (opened servers.Opened, err error) {
 	c := &campaign{port: w.Port, home: home{name: redirect.Login}}
-	if c.home.schema, err = readSchema(w.Paths); err != nil {
-		return opened, exit.Wrong("%w", err)
+	if len(w.Paths) > 0 {
+		if c.home.schema, err = schema.ReadMySQL(w.Paths...); err != nil {
+			return opened, exit.Wrong("%w", err)
+		}
 	}
 	if c.installed, err = find(); err != nil {
 		return opened, err

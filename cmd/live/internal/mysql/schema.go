@@ -3,70 +3,21 @@ package mysql
 import (
 	"cmp"
 	"fmt"
-	"os"
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/hopcheck/hopcheck/sim/postgres/schema"
 
 	"github.com/go-mysql-org/go-mysql/client"
 
 	"github.com/hopcheck/hopcheck/sim/support/sqltext"
 )
 
-// statement is one of the schema.
-type statement struct{ at, sql string }
-
-// aboutUsers fits the shapes of statements that are left out: the program is root of a server without replicas.
-var aboutUsers = regexp.MustCompile(`^((create|alter|drop)( or replace)? (user|role)|grant|revoke|flush privileges|set (password|default role)|` +
-	`set @@(global\.gtid_purged|session\.sql_log_bin)|change (master|replication))\b`)
-
-// definer finds the owner of a trigger, a view or a routine, who does not exist here.
-var definer = regexp.MustCompile("(?i)\\bdefiner\\s*=\\s*[`'\"]?[^@\\s]+@[^\\s*]+")
-
-func readSchema(paths []string) (all []statement, err error) {
-	scripts, err := scriptsIn(paths)
-	if err != nil {
-		return nil, err
-	}
-	for _, script := range scripts {
-		line, counted := 1, 0
-		for _, s := range sqltext.SplitMySQL(script.Text) {
-			line, counted = line+strings.Count(script.Text[counted:s.From], "\n"), s.From
-			one := statement{fmt.Sprintf("%s:%d", script.File, line), script.Text[s.From:s.To]}
-			switch shape := s.Shape(); {
-			case aboutUsers.MatchString(shape):
-				continue
-			case strings.HasPrefix(shape, "source "), strings.HasPrefix(shape, `\`):
-				return nil, fmt.Errorf("%s: only the client mysql knows this command. Name each file by --mysql, or run the client by --migrate", one.at)
-			case strings.HasPrefix(shape, "create "):
-				one.sql = definer.ReplaceAllString(one.sql, "")
-			}
-			all = append(all, one)
-		}
-	}
-	if len(all) == 0 && len(paths) > 0 {
-		return nil, fmt.Errorf("%s: no statement creates anything in a database", strings.Join(paths, ", "))
-	}
-	return all, nil
-}
-
-type script struct{ File, Text string }
-
-func scriptsIn(paths []string) (all []script, err error) {
-	for _, p := range paths {
-		text, err := os.ReadFile(p)
-		if err != nil {
-			return nil, err
-		}
-		all = append(all, script{p, string(text)})
-	}
-	return all, nil
-}
-
 // home is the database with the schema. It gets the first name that the schema or a client uses, so that `shop`.`orders`
 // works. After that, it stands for each database that does not exist.
 type home struct {
-	schema []statement
+	schema schema.Schema
 	name   string
 	named  bool
 }
@@ -79,16 +30,16 @@ func (h *home) create(conn *client.Conn) error {
 		return err
 	}
 	for _, s := range h.schema {
-		err := run(conn, s.sql)
+		err := run(conn, s.SQL)
 		if found := unknownDatabase.FindStringSubmatch(fmt.Sprint(err)); found != nil { // in Docker, MYSQL_DATABASE has created it
-			err = run(conn, "create database "+quoted(found[1]), "use "+quoted(found[1]), s.sql)
+			err = run(conn, "create database "+quoted(found[1]), "use "+quoted(found[1]), s.SQL)
 		}
 		if err != nil {
-			return fmt.Errorf("%s: %w", s.at, err)
+			return fmt.Errorf("%s:%d: %w", s.File, s.Line, err)
 		}
 	}
 	if conn.IsInTransaction() {
-		return fmt.Errorf("%s: the schema ends within a transaction: COMMIT is missing", h.schema[len(h.schema)-1].at)
+		return fmt.Errorf("%s: the schema ends within a transaction: COMMIT is missing", h.schema[len(h.schema)-1].File)
 	}
 	used, err := query(conn, "select table_schema from information_schema.tables where "+ofProgram+" order by table_schema = database() desc limit 1")
 	if err != nil || len(used) == 0 || used[0][0] == h.name {

@@ -1,12 +1,16 @@
 package servers
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
 )
+
+// ErrNotInstalled is in an error of [Installed].
+var ErrNotInstalled = errors.New("not installed")
 
 // Installed returns the path of the first of some programs: in the folder bin of a variable if that is set, or else in
 // PATH and in the folders of packages. The error ends with the advice.
@@ -16,7 +20,7 @@ func Installed(variable string, names []string, advice string) (string, error) {
 		found, _ := filepath.Glob(pattern) // the patterns are valid
 		folders = append(folders, found...)
 	}
-	missing := fmt.Errorf("%s is not installed. %s, or set %s to the folder above its bin", strings.Join(names, " or "), advice, variable)
+	missing := fmt.Errorf("%s is %w. %s, or set %s to the folder above its bin", strings.Join(names, " or "), ErrNotInstalled, advice, variable)
 	if home := os.Getenv(variable); home != "" {
 		folders = []string{filepath.Join(home, "bin"), filepath.Join(home, "sbin")}
 		missing = fmt.Errorf("%s has no bin/%s", variable, strings.Join(names, " or bin/"))

@@ -14,8 +14,11 @@ public class WithJdbc {
         Map<String, Object> settings = Map.of(
             "bootstrap.servers", System.getenv("KAFKA_BOOTSTRAP_SERVERS"), "group.id", "billing",
             "auto.offset.reset", "earliest", "enable.auto.commit", false);
-        try (var db = DriverManager.getConnection(System.getenv("SPRING_DATASOURCE_URL"), "shop", "secret");
-             var insert = db.prepareStatement("insert into paid values (?::json ->> 'id') on conflict do nothing");
+        String url = System.getenv("SPRING_DATASOURCE_URL");
+        try (var db = DriverManager.getConnection(url, "shop", "secret");
+             var insert = db.prepareStatement(url.startsWith("jdbc:mysql")
+                 ? "insert ignore into paid values (json_value(?, '$.id'), 12)"
+                 : "insert into paid values (?::json ->> 'id') on conflict do nothing");
              var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
             db.setAutoCommit(false);
             consumer.subscribe(List.of("orders"));

@@ -1,0 +1,65 @@
+package cli
+
+import (
+	"slices"
+	"strings"
+	"testing"
+)
+
+// withStores enters the folder of the programs for MySQL and MongoDB, and returns the one for compiled classes.
+func withStores(t *testing.T) string {
+	classes := t.TempDir()
+	t.Setenv("CLASSPATH", withLibraries(t, "stores")+"/jars/*:"+classes)
+	t.Setenv("PYTHONPATH", "../databases")
+	return classes
+}
+
+var withMySQL, withMongoDB = []string{"--mysql=schema.sql"}, []string{"--mongodb=accounts.json"}
+
+// TestStoresTables fills the whole table of each correct program.
+func TestStoresTables(t *testing.T) {
+	withStores(t)
+	both := []variant{
+		{"insert", once, "exactly once"}, {"counter", once, "same state"}, {"swallow", "", "at least once"},
+		{"insert", "", ""}, {"upsert", once, ""}, {"inbox", once, ""},
+	}
+	t.Run("PyMySQL", func(t *testing.T) {
+		testVariants(t, "python with_pymysql.py", withMySQL, append(both, variant{"again", "", "at least once"})...)
+	})
+	t.Run("PyMongo", func(t *testing.T) {
+		testVariants(t, "python with_pymongo.py", withMongoDB, append(both, variant{"apart", "", "same state"})...)
+	})
+}
+
+// TestStoresSchedules has a wrong program for each driver and each rule, with the fault that shows it, and its correction.
+func TestStoresSchedules(t *testing.T) {
+	mustRun(t, "javac", "-parameters", "-d", withStores(t), "../databases/WithJdbc.java", "WithSpringData.java")
+	const me = " program/0 life 1 "
+	for name, c := range map[string]struct {
+		flags                                []string
+		command, wrong, right, fault, breaks string
+	}{
+		"mysql2":   {withMySQL, "node billing.js mysql2", "swallow", "upsert", "error" + me + "call sql-insert 2 deadlock", "at least once"},
+		"JDBC":     {withMySQL, "java billing.WithJdbc", "early", "upsert", "crash" + me + "before call sql-commit 1", "at least once"},
+		"Mongoose": {withMongoDB, "node billing.js mongoose", "swallow", "upsert", "error" + me + "call mongo-modify 2 denied", "at least once"},
+		"Spring":   {withMongoDB, "java documents.WithSpringData", "", "--checks=true", "crash" + me + "after call mongo-insert 2", "exactly once"},
+		"rule on rows": {append(withMySQL, "--rule=balance.sql"), "python with_pymysql.py", "counter", "inbox",
+			"lose" + me + "return sql-commit 2", "balance"},
+		"rule on documents": {append(withMongoDB, "--rule=documents.sql"), "python with_pymongo.py", "apart", "inbox",
+			"crash" + me + "after call mongo-update 3", "documents"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			if !strings.HasPrefix(name, "rule") {
+				c.flags = append(c.flags, "--claim="+once)
+			}
+			saved := savedAs(t, "schedule", "world program\nseed 1\n"+c.fault+"\n")
+			l, stderr, status := runExec(t, strings.Fields(c.command+" "+c.wrong), append(c.flags, "--schedule="+saved)...)
+			if !slices.Contains(l.Broken, c.breaks) {
+				t.Errorf("the wrong program: status %d, broken %q, %s %s", status, l.Broken, l.Why, stderr)
+			}
+			if l, stderr, status = runExec(t, strings.Fields(c.command+" "+c.right), append(c.flags, "--kills=8")...); l.Verdict != "held" {
+				t.Errorf("the correct program: status %d, %s %s %s %s", status, l.Witness, l.Fault, l.Why, stderr)
+			}
+		})
+	}
+}

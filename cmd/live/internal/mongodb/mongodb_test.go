@@ -1,0 +1,161 @@
+package mongodb
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"go.mongodb.org/mongo-driver/v2/bson"
+	"go.mongodb.org/mongo-driver/v2/mongo"
+	"go.mongodb.org/mongo-driver/v2/mongo/options"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/mongodb/proxy"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/servers/serverstest"
+	"github.com/hopcheck/hopcheck/sim/rows"
+)
+
+var check = serverstest.Check
+
+func errOf[T any](_ T, err error) error { return err }
+
+// TestServer has subtests that run at the same time on one server, each with its own database "shop".
+func TestServer(t *testing.T) {
+	s := serverstest.Open(t, "MongoDB", "testdata")
+	setup, unique := s.Start(t, true), mongo.IndexModel{Keys: bson.M{"order": 1}, Options: options.Index().SetUnique(true)}
+	check(t, errOf(connect(t, setup).Collection("paid").Indexes().CreateOne(t.Context(), unique)))
+	setup.Written(t)
+	for name, test := range map[string]func(*testing.T, *serverstest.Run, *mongo.Database){
+		"writes": writesHaveTheirCalls, "random": agreesWithClient, "errors": driverRetries,
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			r := s.Start(t, false)
+			test(t, r, connect(t, r))
+		})
+	}
+}
+
+func connect(t *testing.T, r *serverstest.Run) *mongo.Database {
+	c, err := mongo.Connect(options.Client().ApplyURI("mongodb://root:example@" + r.Address + "/?replicaSet=rs0"))
+	check(t, err)
+	t.Cleanup(func() { _ = c.Disconnect(context.Background()) })
+	return c.Database("shop")
+}
+
+func inTransaction(ctx context.Context, db *mongo.Database, f func(context.Context) error) error {
+	return db.Client().UseSession(ctx, func(ctx context.Context) error {
+		return errOf(mongo.SessionFromContext(ctx).WithTransaction(ctx, func(ctx context.Context) (any, error) { return nil, f(ctx) }))
+	})
+}
+
+func writesHaveTheirCalls(t *testing.T, r *serverstest.Run, db *mongo.Database) {
+	ctx, paid := t.Context(), db.Collection("paid")
+	err := errOf(paid.InsertMany(ctx, []bson.M{{"_id": 1, "order": "a"}, {"_id": 2, "order": "b"}, {"_id": 3, "order": "a"}}))
+	if !mongo.IsDuplicateKeyError(err) || !strings.Contains(err.Error(), " shop.paid ") {
+		t.Errorf("the index of the first run gives %v", err)
+	}
+	check(t, errOf(paid.UpdateMany(ctx, bson.M{}, bson.M{"$set": bson.M{"n": 1}})))
+	check(t, inTransaction(ctx, db, func(ctx context.Context) error {
+		return errors.Join(errOf(paid.DeleteOne(ctx, bson.M{"_id": 1})), errOf(paid.InsertOne(ctx, bson.M{"_id": 4})),
+			db.Collection("accounts").FindOneAndUpdate(ctx, bson.M{"_id": 100}, bson.M{"$inc": bson.M{"balance": 1}}).Err())
+	}))
+	const row = " paid > collection paid row _id="
+	want := []string{
+		"INSERT" + row + "1", "INSERT" + row + "2", "UPDATE" + row + "1", "UPDATE" + row + "2", "DELETE" + row + "1", "INSERT" + row + "4",
+		"MODIFY accounts > collection accounts row _id=100", "no call > collection accounts row _id=101",
+	}
+	if got, last := r.Written(t); !cmp.Equal(want, got) || last["collection accounts row _id=100"]["balance"] != "8.25" {
+		t.Error(cmp.Diff(want, got), last)
+	}
+	if names, err := db.Client().ListDatabaseNames(ctx, bson.M{}); !cmp.Equal(names, []string{"shop"}) {
+		t.Errorf("it sees the databases %q, %v", names, err)
+	}
+}
+
+// agreesWithClient makes random updates, and compares the documents with those that a find returns.
+func agreesWithClient(t *testing.T, r *serverstest.Run, db *mongo.Database) {
+	updates := []string{
+		`{"$inc": {"balance": N}}`, `{"$set": {"a.b.cN": N}}`, `{"$unset": {"a.b.cN": 1}}`, `{"$push": {"list": {"n": N}}}`, `{"$pop": {"list": -1}}`,
+		`{"$push": {"list": {"n": "a long text, so that the server logs only the difference"}}}`, `{"$rename": {"a": "z"}}`,
+		`{"$set": {"list.N.n": 0}}`, `{"$unset": {"list.N": 1}}`, `[{"$set": {"list": {"$slice": ["$list", N]}}}]`,
+	}
+	ctx, accounts, random := t.Context(), db.Collection("accounts"), rand.New(rand.NewPCG(1, 2))
+	for i := range 400 {
+		var command struct{ Update any }
+		update := strings.ReplaceAll(updates[random.IntN(len(updates))], "N", fmt.Sprint(random.IntN(4)))
+		check(t, bson.UnmarshalExtJSON([]byte(`{"update":`+update+"}"), false, &command))
+		one := bson.M{"_id": 100 + random.IntN(4)}
+		write := func(ctx context.Context) error {
+			return errOf(accounts.UpdateOne(ctx, one, command.Update, options.UpdateOne().SetUpsert(true)))
+		}
+		switch random.IntN(20) { // the server refuses updates that do not fit the document
+		case 0:
+			_, _ = accounts.ReplaceOne(ctx, one, bson.M{"list": bson.A{}})
+		case 1:
+			_, _ = accounts.DeleteOne(ctx, one)
+		case 2:
+			_ = inTransaction(ctx, db, func(ctx context.Context) error { return errors.Join(write(ctx), errors.New("roll back")) })
+		default:
+			_ = write(ctx)
+		}
+		if i%25 != 24 {
+			continue
+		}
+		var found []bson.D
+		check(t, into(ctx, &found)(accounts.Find(ctx, bson.M{})))
+		want := make(map[string]map[string]string)
+		for _, d := range found {
+			var values map[string]any
+			check(t, json.Unmarshal([]byte(text(proxy.Plain(d))), &values))
+			want["collection accounts row _id="+idOf(d)] = rows.Reader{}.Columns(values)[0].Fields
+		}
+		if _, got := r.Written(t); !cmp.Equal(want, got) {
+			t.Fatalf("after %d commands: %s", i, cmp.Diff(want, got))
+		}
+	}
+}
+
+// driverRetries wants the official driver to treat each error as it treats that of a real server.
+func driverRetries(t *testing.T, r *serverstest.Run, db *mongo.Database) {
+	for id, c := range []struct {
+		transaction    bool
+		op, word, says string // says is "" if the write is done once
+	}{
+		{false, "update", "read-only", ""}, {false, "update", serverstest.Lost, ""}, {false, "update", "denied", "Unauthorized"},
+		{false, "update", "invalid", "failed validation"}, {false, "update", "conflict", "Interrupted"},
+		{true, "update", "conflict", ""}, {true, "commit", "unavailable", ""}, {true, "commit", serverstest.Lost, ""},
+		{true, "commit", "denied", "Unauthorized"},
+	} {
+		add := func(ctx context.Context) error {
+			return errOf(db.Collection("accounts").UpdateByID(ctx, id, bson.M{"$inc": bson.M{"n": 1}}, options.UpdateOne().SetUpsert(true)))
+		}
+		var err error
+		if r.Refuse("mongo-"+c.op, c.word); c.transaction {
+			err = inTransaction(t.Context(), db, add)
+		} else {
+			err = add(t.Context())
+		}
+		_, last := r.Written(t)
+		n := last[fmt.Sprint("collection accounts row _id=", id)]["n"]
+		if c.says == "" && (err != nil || n != "1") || c.says != "" && (n != "" || !strings.Contains(fmt.Sprint(err), c.says)) {
+			t.Errorf("%+v: n is %q, after %v", c, n, err)
+		}
+	}
+}
+
+func TestWithAddress(t *testing.T) {
+	for given, want := range map[string]string{
+		"mongodb+srv://a:b@c.example/shop?retryWrites=false&tls=true&w=0": "mongodb://H:7/shop?retryWrites=false&w=0",
+		"--db=mongodb://a:1,b:2/?replicaSet=x&authSource=admin":           "--db=mongodb://H:7/",
+		"mongodb://mongo": "mongodb://H:7",
+	} {
+		if got := withAddress(given, "H", "7"); got != want {
+			t.Errorf("%s becomes %s", given, got)
+		}
+	}
+}

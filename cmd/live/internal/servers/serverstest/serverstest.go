@@ -1,0 +1,122 @@
+// Package serverstest lets a test use a kind of server through its proxy, without Kafka and a program.
+package serverstest
+
+import (
+	"context"
+	"errors"
+	"net"
+	"os"
+	"slices"
+	"sync"
+	"testing"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/servers"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/sockets"
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/rows"
+	"github.com/hopcheck/hopcheck/sim/serve"
+	"github.com/hopcheck/hopcheck/sim/tap"
+)
+
+// Server is an opened [servers.Kind].
+type Server struct {
+	kind servers.Kind
+	servers.Campaign
+}
+
+// Open opens the kind with a protocol. If its server is not installed, it skips the test, unless HOPCHECK_STORES_REQUIRED is set.
+func Open(t *testing.T, protocol string, paths ...string) *Server {
+	t.Helper()
+	all := servers.Kinds()
+	s := &Server{kind: all[slices.IndexFunc(all, func(k servers.Kind) bool { return k.Protocol == protocol })]}
+	t.Cleanup(s.Close)
+	err := s.Add(t.Context(), s.kind, servers.Wanted{Paths: paths})
+	if errors.Is(err, servers.ErrNotInstalled) && os.Getenv("HOPCHECK_STORES_REQUIRED") == "" {
+		t.Skip(err)
+	}
+	Check(t, err)
+	return s
+}
+
+// Check ends a test at an error.
+func Check(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// Run is a server during one run. Its proxy listens at Address.
+type Run struct {
+	servers.Served
+	Address string
+
+	mu      sync.Mutex
+	returns []model.Event
+	faults  map[string]string
+}
+
+// Start begins a run.
+func (s *Server) Start(t *testing.T, setup bool) *Run {
+	t.Helper()
+	served, err := s.Servers[0](t.Context(), servers.Run{Setup: setup})
+	Check(t, err)
+	t.Cleanup(served.Close)
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	Check(t, err)
+	t.Cleanup(func() { _ = l.Close() })
+	r, front := &Run{Served: served, Address: l.Addr().String(), faults: map[string]string{}}, served.Fronts[0]
+	front.At = r.Address
+	go sockets.Accept(l, func(conn net.Conn) { s.kind.Serve(front, serve.Link{Program: conn, Call: r.call}) })
+	return r
+}
+
+// Lost is the word for [Run.Refuse] that loses the response of a call.
+const Lost = "lost"
+
+// Refuse gives the next call with an Op the error with a word of schedules.
+func (r *Run) Refuse(op, word string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.faults[op] = word
+}
+
+func (r *Run) call(ctx context.Context, c tap.Call) error {
+	r.mu.Lock()
+	word := r.faults[c.Event.Op]
+	delete(r.faults, c.Event.Op)
+	r.mu.Unlock()
+	if word != "" && word != Lost {
+		return &tap.Refused{Code: word}
+	}
+	err := c.Apply(ctx, &c.Event)
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.returns = append(r.returns, c.Event); word == Lost {
+		return tap.ErrLost
+	}
+	return err
+}
+
+// Written returns what the judge gets: a line for each committed write, such as "INSERT paid > table paid row id=1", and
+// the fields of each row at the end, by its sink and place.
+func (r *Run) Written(t *testing.T) (writes []string, last map[string]map[string]string) {
+	t.Helper()
+	events, err := r.Holds(t.Context(), new(rows.Reader))
+	Check(t, err)
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	last = make(map[string]map[string]string)
+	for _, e := range slices.DeleteFunc(events, func(e model.Event) bool { return e.Op != model.RowVersion }) {
+		row, by := e.Sink+" "+e.Place, "no call"
+		if i := slices.IndexFunc(r.returns, func(call model.Event) bool { return e.LSN != "" && call.LSN == e.LSN }); i >= 0 {
+			by = r.returns[i].Command()
+		}
+		if writes = append(writes, by+" > "+row); e.Does == model.Removes {
+			delete(last, row)
+		} else {
+			last[row] = e.Rows[0].Fields
+		}
+	}
+	return writes, last
+}

@@ -1,0 +1,51 @@
+package schema
+
+import (
+	"errors"
+	"regexp"
+	"strings"
+
+	"github.com/hopcheck/hopcheck/sim/support/sqltext"
+)
+
+// ReadMySQL is [Read] for MySQL and MariaDB. The caller runs the statements.
+func ReadMySQL(paths ...string) (Schema, error) {
+	all, err := (&reader{mySQL: true}).read(paths)
+	if err != nil {
+		return nil, errors.New(strings.Replace(err.Error(), ownTool, "Run your own tool: `live exec --mysql empty --migrate COMMAND`", 1))
+	}
+	return all, nil
+}
+
+// ours reports whether a text names the kind of database that the schema is for.
+func (r *reader) ours(text string) bool {
+	if r.mySQL {
+		return strings.Contains(text, "mysql") || strings.Contains(text, "mariadb")
+	}
+	return strings.Contains(text, "postgres")
+}
+
+// aboutUsers fits the shapes of statements that are left out: the program is root of a server without replicas.
+var aboutUsers = regexp.MustCompile(`^((create|alter|drop)( or replace)? (user|role)|grant|revoke|flush privileges|set (password|default role)|` +
+	`set @@(global\.gtid_purged|session\.sql_log_bin)|change (master|replication))\b`)
+
+// definer finds the owner of a trigger, a view or a routine, who does not exist here.
+var definer = regexp.MustCompile("(?i)\\bdefiner\\s*=\\s*[`'\"]?[^@\\s]+@[^\\s*]+")
+
+func (r *reader) statementsOfMySQL(name string, line int, sql string) error {
+	counted := 0
+	for _, s := range sqltext.SplitMySQL(sql) {
+		line, counted = line+strings.Count(sql[counted:s.From], "\n"), s.From
+		one := Statement{File: name, Line: line, SQL: sql[s.From:s.To]}
+		switch shape := s.Shape(); {
+		case aboutUsers.MatchString(shape) && !swallows.MatchString(strings.ReplaceAll(shape, "create view", "")): // that is also a right
+			continue
+		case strings.HasPrefix(shape, "source "), strings.HasPrefix(shape, `\`):
+			return refuse("%s:%d: this is a command of the client mysql, not SQL", name, line)
+		case strings.HasPrefix(shape, "create "):
+			one.SQL = definer.ReplaceAllString(one.SQL, "")
+		}
+		r.all = append(r.all, one)
+	}
+	return nil
+}
