@@ -46,7 +46,7 @@ func (c *conn) connect(startup *pgproto3.StartupMessage) error {
 	settings := startup.Parameters
 	c.database, c.ofLog = cmp.Or(settings["database"], settings["user"]), asksForLog(settings)
 	maps.DeleteFunc(settings, func(name, _ string) bool {
-		return name == "user" || name == "database" || strings.HasPrefix(name, "_pq_.")
+		return name == "database" || strings.HasPrefix(name, "_pq_.")
 	})
 	var greeting []byte
 	err := c.call(model.Event{Op: model.SQL + "connect", Does: model.Reads}, func(_ context.Context, e *model.Event) (err error) {
