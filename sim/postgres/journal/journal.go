@@ -49,8 +49,7 @@ func Install(query Query) error {
 		_, err = query(definitions)
 	}
 	if err == nil {
-		_, err = query(`select _hopcheck.watch(); truncate _hopcheck.journal, _hopcheck.marks;
-			insert into _hopcheck.settings select (select count(*) from _hopcheck.settings), setting from _hopcheck.own_settings;
+		_, err = query(`select _hopcheck.watch(), _hopcheck.keep_defaults(); truncate _hopcheck.journal, _hopcheck.marks;
 			insert into _hopcheck.marks select oid, pg_sequence_last_value(oid) from _hopcheck.relations where relkind = 'S'`)
 	}
 	if err != nil {

@@ -8,18 +8,19 @@ create table _hopcheck.journal (at pg_lsn default pg_current_wal_insert_lsn(), m
 -- Where each sequence stood when the run began.
 create table _hopcheck.marks (sequence oid, value bigint);
 
--- What ALTER DATABASE has set in this database, and in those of which it is a copy.
-create view _hopcheck.own_settings as
-select unnest(setconfig) as setting from pg_db_role_setting
-where setrole = 0 and setdatabase = (select oid from pg_database where datname = current_database());
-create table _hopcheck.settings (rank bigint, setting text);
-
 -- See package defaults. "$user" says that a schema has the name of the login.
 create view _hopcheck.defaults (rank, login, setting) as
-select array[1, rank], '', setting from _hopcheck.settings
-union all select '{2}', '', setting from _hopcheck.own_settings
+select array[1, n], '', setting from unnest(obj_description(to_regnamespace('_hopcheck'), 'pg_namespace')::text[]) with ordinality kept (setting, n)
+union all select '{2}', '', unnest(setconfig) from pg_db_role_setting
+    where setrole = 0 and setdatabase = (select oid from pg_database where datname = current_database())
 union all select '{3}', substr(proname, 6), unnest(proconfig) from pg_proc where proname like 'user %' and pronamespace = to_regnamespace('_hopcheck')
 union all select '{4}', nspname, '$user' from pg_namespace;
+
+-- Keeps what ALTER DATABASE has set for copies of the database. A table would show in publications.
+create function _hopcheck.keep_defaults() returns void language plpgsql as $$
+begin
+    execute format('comment on schema _hopcheck is %L', array(select setting from _hopcheck.defaults where login = '' order by rank));
+end $$;
 
 create view _hopcheck.relations as
 select c.oid, relkind
