@@ -21,6 +21,7 @@ type Table struct {
 	Keys []Key
 
 	places map[string][]string // of the rows so far, by their JSON
+	last   map[string]string   // the JSON of the last row with each primary key
 }
 
 // Key is a unique key.
@@ -90,4 +91,13 @@ func (t *Table) decode(reader rows.Reader, values map[string]any) []model.SinkRo
 		found[i].Key = key
 	}
 	return found
+}
+
+// Bookkeeping reports whether a table is one in which a tool notes its migrations.
+func Bookkeeping(table string) bool {
+	return slices.ContainsFunc([]string{
+		"schema_migrations", "goose_db_version", "gorp_migrations", "flyway_schema_history", "databasechangelog",
+		"databasechangeloglock", "alembic_version", "django_migrations", "_prisma_migrations", "knex_migrations",
+		"knex_migrations_lock", "pgmigrations", "SequelizeMeta", "__EFMigrationsHistory", "_sqlx_migrations",
+	}, func(name string) bool { return strings.EqualFold(name, table[strings.LastIndex(table, ".")+1:]) })
 }

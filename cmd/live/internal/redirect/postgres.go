@@ -5,6 +5,7 @@ import "regexp"
 // Postgres is for PostgreSQL.
 var Postgres = &Database{
 	Protocol: "PostgreSQL", Names: Names("PG|POSTGRES|POSTGRESQL"), Text: inPostgres, Usual: postgresVariables,
+	FoundBy: "DATABASE_URL, PGHOST and PGPORT, SPRING_DATASOURCE_URL",
 	Without: []string{"PGSERVICE", "PGCHANNELBINDING", "PGREQUIREAUTH"}, // the file of a service has another host
 }
 
