@@ -2,32 +2,18 @@ package input
 
 import (
 	"bytes"
-	"encoding/binary"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"slices"
-	"unicode/utf16"
 
 	"github.com/hopcheck/hopcheck/sim/support/bounded"
 )
 
 // ReadText reads a file without its byte order mark. UTF-16, which PowerShell writes, becomes UTF-8. A file of more
 // than 512 MiB is an error.
-func ReadText(path string) ([]byte, error) {
-	data, err := bounded.ReadFile(path, bounded.Data)
-	for _, order := range []binary.ByteOrder{binary.LittleEndian, binary.BigEndian} {
-		if len(data) >= 2 && order.Uint16(data) == 0xfeff {
-			units := make([]uint16, len(data)/2)
-			for i := range units {
-				units[i] = order.Uint16(data[2*i:])
-			}
-			data = []byte(string(utf16.Decode(units)))
-		}
-	}
-	return bytes.TrimPrefix(data, []byte("\ufeff")), err
-}
+func ReadText(path string) ([]byte, error) { return bounded.ReadText(path) }
 
 // readFile returns the samples in a file. The topic chooses among the records of kcat, and may be "".
 func readFile(path, topic string) ([]template, error) {

@@ -9,10 +9,10 @@ import (
 	"runtime"
 	"strings"
 
-	"github.com/hopcheck/hopcheck/sim/input"
 	"github.com/hopcheck/hopcheck/sim/postgres/internal/rulequery"
 	"github.com/hopcheck/hopcheck/sim/postgres/schema"
 	"github.com/hopcheck/hopcheck/sim/rule"
+	"github.com/hopcheck/hopcheck/sim/support/bounded"
 )
 
 // Rule returns a rule for the Rules of a Hop: a query that must return no rows.
@@ -38,7 +38,7 @@ func RuleFiles(paths ...string) (all []rule.Rule) {
 			all = append(all, rule.Rule{Name: filepath.Base(path), At: path, Err: err})
 		}
 		for _, file := range files {
-			text, err := input.ReadText(file)
+			text, err := bounded.ReadText(file)
 			r := ruleAt(strings.TrimSuffix(filepath.Base(file), filepath.Ext(file)), file, 1, string(text))
 			if err != nil {
 				r.At, r.Err = file, err

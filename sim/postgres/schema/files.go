@@ -12,7 +12,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hopcheck/hopcheck/sim/input"
+	"github.com/hopcheck/hopcheck/sim/support/bounded"
 )
 
 // Read returns the statements in some files and folders. Of a folder, it takes all *.sql files that do not undo a
@@ -54,11 +54,11 @@ func refuse(format string, args ...any) error {
 }
 
 func (r *reader) file(name string) error {
-	text, err := input.ReadText(name)
+	text, err := bounded.ReadText(name)
 	if err != nil {
 		return err
 	}
-	options, _ := input.ReadText(name + ".conf") // of Flyway. Few migrations have them
+	options, _ := bounded.ReadText(name + ".conf") // of Flyway. Few migrations have them
 	return r.text(name, string(text), string(options))
 }
 

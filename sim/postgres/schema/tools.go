@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hopcheck/hopcheck/sim/input"
+	"github.com/hopcheck/hopcheck/sim/support/bounded"
 )
 
 // tool is what a file shows of the tool that runs it.
@@ -137,7 +137,7 @@ func changesSchema(file string) bool {
 	if !slices.Contains([]string{".xml", ".yaml", ".yml", ".json", ".sh"}, extension) {
 		return false
 	}
-	text, _ := input.ReadText(file) // then no tool can read it either
+	text, _ := bounded.ReadText(file) // then no tool can read it either
 	if extension == ".sh" {
 		return tableInCmd.Match(text) && !strings.Contains(string(text), "migrations") // a runner creates its own table
 	}

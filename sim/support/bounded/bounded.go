@@ -8,11 +8,13 @@ package bounded
 
 import (
 	"bytes"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
 	"os"
+	"unicode/utf16"
 )
 
 // Limits in bytes.
@@ -34,6 +36,21 @@ func ReadFile(path string, limit int64) ([]byte, error) {
 	}
 	defer f.Close()
 	return Read(f, path, limit)
+}
+
+// ReadText is [ReadFile] with the limit [Data]. It removes a byte order mark, and turns UTF-16 into UTF-8.
+func ReadText(path string) ([]byte, error) {
+	data, err := ReadFile(path, Data)
+	for _, order := range []binary.ByteOrder{binary.LittleEndian, binary.BigEndian} {
+		if len(data) >= 2 && order.Uint16(data) == 0xfeff {
+			units := make([]uint16, len(data)/2)
+			for i := range units {
+				units[i] = order.Uint16(data[2*i:])
+			}
+			data = []byte(string(utf16.Decode(units)))
+		}
+	}
+	return bytes.TrimPrefix(data, []byte("\ufeff")), err
 }
 
 // Read is [ReadFile] for a file that is open, such as one in an archive.
