@@ -9,6 +9,7 @@ import (
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/internal/cause"
 	"github.com/hopcheck/hopcheck/sim/internal/trace"
+	"github.com/hopcheck/hopcheck/sim/support/replication"
 	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
 
@@ -53,6 +54,9 @@ func (t teller) odd() trace.Steps {
 	}
 	removes := t.Run.Steps.Where(func(s *trace.Step) bool { return t.removes(s) != nil })
 	writes := t.Steps.Where((*trace.Step).Effective)
+	if slices.ContainsFunc(t.Run.Steps, func(s *trace.Step) bool { return replication.Reads(s.Op) }) {
+		removes = removes.Where(t.Names) // the log still has the row of an outbox
+	}
 	if !t.Is(props.KindLost, props.KindStale) {
 		removes = nil
 	} else if own := writes.Where(t.Names).Last(); own != nil && len(removes) == 0 {
