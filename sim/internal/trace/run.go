@@ -174,7 +174,7 @@ func perPartition(e *model.Event, role Role) (all Steps) {
 }
 
 // chores are calls that drivers make by themselves, or that only prepare others.
-var chores = strings.Fields(`sql-connect sql-prepare sql-ping sql-session sql-begin mongo-connect mongo-ping mongo-session
+var chores = strings.Fields(`sql-connect sql-prepare sql-ping sql-session sql-replicate sql-begin mongo-connect mongo-ping mongo-session
 	redis-hello redis-client redis-ping redis-select redis-auth redis-multi redis-unwatch redis-info`)
 
 func roleOf(call *model.Event) Role {
