@@ -73,7 +73,7 @@ func (e *Event) httpMeaning() Meaning {
 	switch {
 	case e.Kind == Return && !done, method == "GET", method == "HEAD", method == "OPTIONS":
 		m.Does = Reads
-	case method == "PUT":
+	case method == "PUT" && !e.Bulk():
 		m.Place, m.Does = url, Replaces
 	case method == "DELETE":
 		m.Place, m.Does = url, Removes

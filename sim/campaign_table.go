@@ -13,13 +13,16 @@ import (
 func (r *hunt) newPlan() *aim.Plan {
 	o := aim.Options{
 		Verbs: r.options().Verbs, Changes: r.w.Changes, Inputs: r.inputs(), RealTime: !r.runner.Exact,
-		NoRejections: slices.Contains(r.w.Without, rejection), Shard: r.Shard,
+		Accepted: r.w.acceptsFault, Shard: r.Shard,
 	}
 	if r.w.MaxFaults < usualFaults {
 		o.MaxFaults = r.w.MaxFaults
 	}
 	if len(r.w.Verbs) == 0 && r.can(leaderFailure) { // it is never drawn
 		o.Verbs = append(o.Verbs, leaderFailure)
+	}
+	if r.w.hop.hangs && r.can(Hang) {
+		o.Verbs = append(o.Verbs, Hang)
 	}
 	for _, name := range r.w.Procs() {
 		if p, _, _ := r.w.Process(name); !p.Spared {

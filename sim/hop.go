@@ -45,6 +45,7 @@ type Hop struct {
 	// If you leave it out, some runs get a flood of about a thousand.
 	Records int
 	// With adds unusual records to each run: [Tombstones], [Unreadable], [Large], [Aborted], [Resent].
+	// [Hang] adds a fault instead.
 	With []string
 	// Date is the time at which each simulated run begins, default 2000-01-01. Set it if the program compares the times in
 	// its records with the clock. Use a fixed date: with time.Now(), a saved schedule does not repeat.
@@ -101,6 +102,7 @@ type Hop struct {
 
 	source      *input.Source
 	anyReplicas bool // Replicas is the default
+	hangs       bool // With had Hang
 	unclaimed   bool // Claims is the default
 	flood       int  // records in a flood, 0 if Records was stated
 }
@@ -190,7 +192,7 @@ func (h Hop) withDefaults() Hop {
 // world returns the hop as a world. Every topic that the program asks for is created.
 func (h Hop) world(name string) World {
 	w := World{
-		Name: name, hop: hopAdditions{partitions: h.Partitions}, Services: h.Services, Date: h.Date,
+		Name: name, hop: hopAdditions{partitions: h.Partitions, hangs: h.hangs}, Services: h.Services, Date: h.Date,
 		Processes: h.processes(),
 		Naming:    NamingBy(h.reader()),
 		Faults:    Faults{Changes: h.Changes, Without: h.Without},

@@ -20,12 +20,19 @@ const (
 	Resent     = model.InputResent     // events that are at two offsets
 )
 
+// Hang is a fault for [Hop].With: a connection to a database or a web service stays open, and never answers again. A
+// program without a timeout is then stuck.
+const Hang = "hang"
+
 // OncePerEvent claims [ExactlyOnce], and that an event that is sent twice has its effect once. It adds [Resent] to the
 // input.
 const OncePerEvent Claim = props.OncePerEventClaim
 
-// withImplied returns h with all that its claims imply.
+// withImplied returns h with all that its claims imply. With then has only kinds of input.
 func (h Hop) withImplied() Hop {
+	if slices.Contains(h.With, Hang) {
+		h.hangs, h.With = true, slices.DeleteFunc(slices.Clone(h.With), func(kind string) bool { return kind == Hang })
+	}
 	if slices.Contains(h.Claims, OncePerEvent) {
 		h.Claims, h.With = including(h.Claims, ExactlyOnce), including(h.With, Resent)
 	}
@@ -42,7 +49,7 @@ func including[T comparable](all []T, one T) []T {
 func (h Hop) checkWith() error {
 	for _, kind := range h.With {
 		if !slices.Contains(input.Kinds(), kind) {
-			return wrongf("%s: no kind of input is %q; there are %q", withField, kind, input.Kinds())
+			return wrongf("%s: no kind of input is %q; there are %q, and the fault %q", withField, kind, input.Kinds(), Hang)
 		}
 	}
 	if len(h.With) > 0 {

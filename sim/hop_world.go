@@ -21,6 +21,8 @@ type hopAdditions struct {
 	later time.Duration
 	// linger is how long a drained world goes on after faults have ended, if that is longer than settle.
 	linger time.Duration
+	// hangs says that Hop.With has [Hang].
+	hangs bool
 	// locates says that events get the lines of the user's code.
 	locates bool
 

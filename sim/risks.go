@@ -19,8 +19,10 @@ const (
 
 // Risks returns what Without of a [Hop] or a [World] can name: each verb of a schedule, the inputs "bursts", "backlog"
 // and "flood", and "rejection": a write gets a final error, such as INVALID_RECORD or the status 400.
+// "read-only", "closed-port" and "partial-bulk" are the faults with these words.
 func Risks() []string {
-	return append(schedule.VerbNames(), rejection, schedule.Bursts, schedule.Backlog, schedule.Flood)
+	return append(schedule.VerbNames(), rejection, schedule.Bursts, schedule.Backlog, schedule.Flood,
+		schedule.ReadOnly, schedule.ClosedPort, schedule.PartialBulk)
 }
 
 func (w World) checkRisks() error {
@@ -54,7 +56,8 @@ func (w World) Accepts(s schedule.Schedule) bool {
 }
 
 func (w World) acceptsFault(f schedule.Fault) bool {
-	return slices.Contains(w.Without, f.Verb) || f.Rejects() && slices.Contains(w.Without, rejection)
+	return slices.Contains(w.Without, f.Verb) || slices.Contains(w.Without, f.Action.Code) ||
+		f.Rejects() && slices.Contains(w.Without, rejection)
 }
 
 // weakAcks returns the setting of a write that a failing leader has acknowledged in a run: "acks=1", "acks=0" or "".
@@ -74,6 +77,9 @@ func weakAcks(s schedule.Schedule, h *model.History) string {
 func (f *Failure) Risk() (name, why string) {
 	if acks := weakAcks(f.Schedule, f.Result.History); acks != "" {
 		return leaderFailure, "The producer has " + acks + ", so a write is lost if its leader fails before the followers have it. Set acks=all."
+	}
+	if len(f.Schedule.Faults) > 0 && f.Schedule.Faults[0].Action.Code == schedule.ReadOnly && props.KindOf(f.Property) == props.KindStuck {
+		return schedule.ReadOnly, "After a failover, an old connection can lead to a server that only reads. Close it at this error, or exit."
 	}
 	// A final error may only have caused a restart, and then any restart loses the record.
 	byError := f.Story == nil || f.Story.Cause == nil || slices.Contains([]string{cause.GoesOn, cause.GivesUp, cause.NoWait}, f.Story.Cause.Name)

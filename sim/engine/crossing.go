@@ -100,16 +100,10 @@ func (c *Crossing) Strike(run Faults) (waits bool) {
 			run.Mark(model.Fault, f)
 			c.verdict = tap.Verdict{Do: tap.Lose}
 		case schedule.Answer:
-			if c.impossible(a.Code) {
-				continue
-			}
-			// The group must really forget a static member. Otherwise it would take its old place without a rebalance.
-			if c.life.static && a.Code == kerr.UnknownMemberID.Message {
-				waits = run.Operate(f)
-			} else {
-				run.Mark(model.Fault, f)
-			}
-			c.verdict = tap.Verdict{Do: tap.Answer, Code: a.Code}
+			waits = c.refuse(run, f)
+		case schedule.Hang:
+			run.Mark(model.Fault, f)
+			c.hang()
 		case schedule.Down:
 			run.Mark(model.Fault, f)
 			c.takeDown(run.(Surroundings), a)
@@ -130,7 +124,27 @@ func (c *Crossing) Strike(run Faults) (waits bool) {
 		}
 	}
 	if around, ok := run.(Surroundings); ok && !waits {
-		return c.meetDowns(around)
+		waits = c.meetDowns(around)
+		c.meetDemotion(around)
+	}
+	return waits
+}
+
+// refuse carries out the fault error.
+func (c *Crossing) refuse(run Faults, f schedule.Fault) (waits bool) {
+	a := f.Action
+	if c.impossible(a.Code) {
+		return false
+	}
+	// The group must really forget a static member. Otherwise it would take its old place without a rebalance.
+	if c.life.static && a.Code == kerr.UnknownMemberID.Message {
+		waits = run.Operate(f)
+	} else {
+		run.Mark(model.Fault, f)
+	}
+	c.verdict = tap.Verdict{Do: tap.Answer, Code: a.Code}
+	if a.Code == schedule.ReadOnly {
+		c.demote(run.(Surroundings).Now())
 	}
 	return waits
 }

@@ -27,16 +27,39 @@ const (
 	refusalShare, longestRefusal = 20, time.Second
 )
 
+func refusalLag(down time.Duration) time.Duration { return min(down/refusalShare, longestRefusal) }
+
+// ServerOf names the server of a call, for [RefusesDial]: the host of an HTTP request, [model.ObjectStore], or else
+// named, which is [tap.Call].Server.
+func ServerOf(call *model.Event, named string) string {
+	switch sink := call.Meaning().Sink; {
+	case call.Op == model.HTTP:
+		_, host, _ := strings.Cut(sink, " ")
+		return host
+	case sink == model.ObjectStore:
+		return sink
+	}
+	return named
+}
+
+// RefusesDial reports whether the port of a server is closed now. If so, it takes a moment, and notes the refusal.
+func RefusesDial(l *tap.Life, server string, downs []Down, now time.Duration) bool {
+	const longest = 100 * time.Millisecond // below usual timeouts for a connection
+	for _, d := range downs {
+		if d.Mode == schedule.ClosedPort && now < d.Until && slices.Contains(d.Sinks, server) {
+			time.Sleep(min(time.Millisecond+refusalLag(now-d.From), longest))
+			l.Note(model.Event{Kind: model.Note, Op: "dial", Key: server, Err: "connection refused"})
+			return true
+		}
+	}
+	return false
+}
+
 // sinks names where a request or call goes.
 func (c *Crossing) sinks() (names []string) {
 	switch e := &c.Event; {
-	case e.Kind == model.Call && e.Op == model.HTTP:
-		_, host, _ := strings.Cut(e.Meaning().Sink, " ")
-		return []string{"host " + host}
-	case e.Kind == model.Call && e.Meaning().Sink == model.ObjectStore:
-		return []string{model.ObjectStore}
 	case e.Kind == model.Call:
-		return []string{"server " + c.Peer}
+		return []string{ServerOf(e, c.Peer)}
 	case schedule.Commits(e.Op):
 		return []string{"coordinator"}
 	case e.Op == "Produce":
@@ -76,13 +99,15 @@ func (c *Crossing) meetDowns(run Surroundings) (waits bool) {
 }
 
 func (c *Crossing) suffer(d Down, now time.Duration) {
-	lag, left := min((now-d.From)/refusalShare, longestRefusal), d.Until-now
+	lag, left := refusalLag(now-d.From), d.Until-now
 	switch d.Mode {
 	case schedule.Slow:
 		lag = slowBy
 	case schedule.Hangs:
 		c.verdict.Do, lag = tap.Lose, left
-	case schedule.Refuses:
+	case schedule.PartialBulk:
+		c.Partly = true
+	case schedule.Refuses, schedule.ClosedPort:
 		c.verdict.Do = tap.Lose
 	default:
 		c.verdict = tap.Verdict{Do: tap.Answer, Code: c.refusal(d.Mode)}

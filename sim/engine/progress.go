@@ -19,6 +19,7 @@ import (
 
 // Progress counts the boundary events of a life, and has its groups and topics.
 type Progress struct {
+	demoted []*demoted
 	counts  map[sort]int
 	members map[string]member  // by group
 	topics  map[string]bool    // that it reads

@@ -101,6 +101,8 @@ func (r *Rest) Apply(e *model.Event) {
 			r.starting[e.Proc] = true
 			r.disturb(e.At)
 		}
+	case e.Err == schedule.ReadOnly: // the fault lasts until the program closes that connection
+		r.disturb(e.At)
 	case e.Kind == model.Reply && e.Op == "Fetch":
 		r.fetch(e)
 	case e.Op == "Produce" && e.Err == "" && (e.Kind == model.Reply || e.Acks() == "0"),

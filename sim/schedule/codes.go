@@ -40,6 +40,23 @@ var storeErrors = []string{
 	"denied",       // HTTP 403
 	"invalid",      // HTTP 400
 	"deadlock",     // of a database
+	ReadOnly,
+}
+
+// ReadOnly is the error of a write to a database after a failover: its connection leads to a server that only reads.
+// Later writes on that connection get it too, while other connections work. Random schedules do not have it.
+const ReadOnly = "read-only"
+
+func refuseError(f Fault) string {
+	if f.Action.Code == ReadOnly && !DemotedRefuses(f.At.Kind, f.At.Op) {
+		return "only a call that writes to a database gets the error " + ReadOnly
+	}
+	return ""
+}
+
+// DemotedRefuses reports whether an event can get the error [ReadOnly]. A replica accepts COMMIT and PUBLISH.
+func DemotedRefuses(kind model.Kind, op string) bool {
+	return model.DatabaseOf(op) != "" && Decides(kind, op) && op != model.SQL+"commit" && op != model.Redis+"publish"
 }
 
 // javaName is the name that Kafka's own clients have for an error. franz-go still has its older name. Parsing
@@ -51,7 +68,7 @@ const javaName, historyName = "NOT_LEADER_OR_FOLLOWER", "NOT_LEADER_FOR_PARTITIO
 func KafkaErrors() []string { return slices.Clone(kafkaErrors) }
 
 // StoreErrors returns the words that a schedule may use at a call or a return:
-// unavailable, throttled, internal, conflict, precondition, denied, invalid, deadlock. The slice is
+// unavailable, throttled, internal, conflict, precondition, denied, invalid, deadlock, read-only. The slice is
 // the caller's.
 func StoreErrors() []string { return slices.Clone(storeErrors) }
 

@@ -16,6 +16,24 @@ const (
 	Slow        = "slow"        // each response comes some seconds late
 )
 
+// Two more modes, for calls. Random schedules do not have them.
+const (
+	ClosedPort  = "closed-port"  // as Refuses, and a new connection fails with ECONNREFUSED
+	PartialBulk = "partial-bulk" // a bulk request in Elasticsearch's format gets 200, but some of its items get 429
+)
+
+func (f Fault) undrawnMode() bool { return f.Action.Code == ClosedPort || f.Action.Code == PartialBulk }
+
+// shorter returns the milder forms of a fault with such a mode.
+func (f Fault) shorter() (all []Fault) {
+	for _, d := range downTimes {
+		if f.undrawnMode() && d < f.Action.For {
+			all = append(all, Fault{f.Verb, f.At, Action{Do: Down, For: d, Code: f.Action.Code}})
+		}
+	}
+	return all
+}
+
 // downTimes outlast more and more: a few quick retries, a usual timeout, a session, and delivery.timeout.ms.
 var downTimes = []time.Duration{2 * time.Second, 10 * time.Second, time.Minute, 3 * time.Minute}
 
@@ -54,6 +72,10 @@ func refuseDown(f Fault) string {
 		return "a sink goes down at a call, or at a request Produce, OffsetCommit, TxnOffsetCommit or EndTxn"
 	case f.At.Kind == model.Request && f.Action.Code == Throttled:
 		return "Kafka throttles by late responses: use the mode slow"
+	case f.At.Kind == model.Request && f.Action.Code == ClosedPort:
+		return "the fault outage closes the ports of Kafka"
+	case f.At.Op != model.HTTP && f.Action.Code == PartialBulk:
+		return "a bulk request is a call http"
 	}
 	return ""
 }

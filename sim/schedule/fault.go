@@ -84,12 +84,13 @@ const (
 	Down               // the sink that the event goes to is down for all processes, for Action.For
 	Leader             // the leader fails before its followers have the records of a Produce request
 	Deploy             // the next life starts, and this one is asked to end when that has joined its group
+	Hang               // the call never arrives, and its connection stays open and silent
 )
 
 // String returns the lower-case name of d.
 func (d Do) String() string {
 	names := [...]string{"pass", "kill", "stop", "pause", "delay", "lose", "answer", "outage",
-		"database", "evict", "change", "down", "leader", "deploy"}
+		"database", "evict", "change", "down", "leader", "deploy", "hang"}
 	if d < 0 || int(d) >= len(names) {
 		return fmt.Sprintf("Do(%d)", int(d))
 	}

@@ -90,7 +90,7 @@ func TestVerbs(t *testing.T) {
 	}
 	for _, v := range schedule.Verbs() {
 		at := schedule.Point{Proc: "p/0", Life: 2, Kind: model.Reply, Op: "Produce", Nth: 3}
-		if v.Name == "database" { // it strikes while somebody speaks to one
+		if v.Name == "database" || v.Name == "hang" { // it strikes while somebody speaks to one
 			at.Kind, at.Op = model.Call, "commit"
 		}
 		if v.Name == "down" || v.Name == "leader" {
@@ -118,6 +118,9 @@ func TestNoSense(t *testing.T) {
 		"leader p life 1 at request Fetch 1", "leader p life 1 at reply Produce 1",
 		"down p life 1 at request Fetch 1 for 2s hangs", "down p life 1 at return put 1 for 2s hangs",
 		"down p life 1 at request Produce 1 for 2s throttled",
+		"hang p life 1 at request Produce 1", "down p life 1 at request Produce 1 for 2s closed-port",
+		"down p life 1 at call put 1 for 2s partial-bulk", "error p life 1 call http 1 read-only",
+		"error p life 1 call sql-commit 1 read-only", "error p life 1 return sql-insert 1 read-only",
 	} {
 		if _, err := schedule.ParseFault(line); err == nil {
 			t.Errorf("%s is accepted", line)

@@ -1,6 +1,7 @@
 package schedule
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -19,12 +20,19 @@ func (f Fault) Sentence() string {
 	if f.At.Life > 1 {
 		event += fmt.Sprintf(" after its %s restart", ordinal(f.At.Life-1))
 	}
-	text, optional, _ := strings.Cut(v.did, "[")
+	text, optional, _ := strings.Cut(cmp.Or(didByCode[f.Action.Code], v.did), "[")
 	if f.Action.For > 0 {
 		text += strings.TrimSuffix(optional, "]")
 	}
 	return strings.NewReplacer("EVENT", event, "DURATION", rounded(f.Action.For).String(), "CODE", f.Action.Code, "ERROR", f.errorName(),
 		"before|after", map[bool]string{false: "before", true: "after"}[f.Action.After]).Replace(text)
+}
+
+// didByCode replaces the sentence of a verb.
+var didByCode = map[string]string{
+	ReadOnly:    "made the connection of EVENT read-only, as after a failover",
+	ClosedPort:  "stopped the server of EVENT for DURATION, so that connections were refused",
+	PartialBulk: "answered bulk requests with 200 and refused some of their items, for DURATION from EVENT on",
 }
 
 // operation returns the usual name for the Op of an event.

@@ -42,6 +42,9 @@ func TestSentence(t *testing.T) {
 
 func TestSentenceHasTheStatusThatIsSent(t *testing.T) {
 	for _, code := range schedule.StoreErrors() {
+		if code == schedule.ReadOnly { // no HTTP request gets it
+			continue
+		}
 		got := schedule.MustFault("error p/0 life 1 call http 1 " + code).Sentence()
 		if want := fmt.Sprint("status ", (&tap.Refused{Code: code}).Status()); !strings.Contains(got, want) {
 			t.Errorf("%s: %q, want %q", code, got, want)

@@ -3,6 +3,8 @@ package schedule
 import (
 	"slices"
 	"time"
+
+	"github.com/hopcheck/hopcheck/model"
 )
 
 // verbs has every kind of fault, sorted by name. A new one needs a row here, and code that carries it out: see
@@ -53,15 +55,16 @@ var verbs = []Verb{
 	},
 	{
 		Name: "down", Do: Down, since: 2,
-		Usage:    "down PROC life N at KIND OP N for DURATION unavailable|throttled|refuses|hangs|slow",
+		Usage:    "down PROC life N at KIND OP N for DURATION unavailable|throttled|refuses|hangs|slow|closed-port|partial-bulk",
 		Says:     "the server, topic or coordinator that the event goes to is down or slow for all processes",
 		did:      "took the destination of EVENT down for DURATION (CODE)",
 		variants: downs, refuse: refuseDown,
 	},
 	{
 		Name: "error", Do: Answer, Usage: "error PROC life N KIND OP N CODE",
-		Says: "the message is answered with an error; a reply or return: applied all the same",
-		did:  "gave it ERROR for EVENT",
+		Says:   "the message is answered with an error; a reply or return: applied all the same",
+		did:    "gave it ERROR for EVENT",
+		refuse: refuseError,
 		variants: func(p Point, o Options) (all []Action) {
 			for _, code := range o.codes(p.Kind, p.Op) {
 				all = append(all, Action{Code: code})
@@ -74,6 +77,24 @@ var verbs = []Verb{
 		Says:     "its consumer groups remove it, as after lost heartbeats; it finds out, and joins again",
 		did:      "removed it from its group at EVENT",
 		variants: fixed(Action{}),
+	},
+	{
+		Name: "hang", Do: Hang, since: 3, Usage: "hang PROC life N at KIND OP N",
+		Says:      "the connection of a call stays open, and never answers again; other connections work",
+		did:       "let the connection hang for ever at EVENT",
+		onRequest: true,
+		variants: func(p Point, _ Options) []Action {
+			if p.Kind != model.Call {
+				return nil
+			}
+			return []Action{{}}
+		},
+		refuse: func(f Fault) string {
+			if f.At.Kind != model.Call {
+				return "a connection hangs only at a call"
+			}
+			return ""
+		},
 	},
 	{
 		Name: "leader", Do: Leader, since: 2, Usage: "leader PROC life N at request Produce N",

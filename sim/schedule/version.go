@@ -6,7 +6,11 @@ import "fmt"
 // can hold a schedule as the first line, "version N". A file without that line has version 1.
 //
 // Version 2 adds the line "input", the verbs deploy, down and leader, and the error "invalid".
-const Version = 2
+// Version 3 adds the verb hang, and the words [ReadOnly], [ClosedPort] and [PartialBulk].
+const Version = 3
+
+// codesSince has the first version of each Action.Code that is newer than its verb.
+var codesSince = map[string]int{"invalid": 2, ReadOnly: 3, ClosedPort: 3, PartialBulk: 3}
 
 func (s Schedule) version() int {
 	version := 1
@@ -15,9 +19,7 @@ func (s Schedule) version() int {
 	}
 	for _, f := range s.Faults {
 		v, _ := verb(f.Verb)
-		if version = max(version, v.since); f.Action.Code == "invalid" {
-			version = max(version, 2)
-		}
+		version = max(version, v.since, codesSince[f.Action.Code])
 	}
 	return version
 }

@@ -61,6 +61,10 @@ type Call struct {
 	// Quick says that a simulation gives the call the latency of a database, below a millisecond, and not that of
 	// an object store.
 	Quick bool
+	// Connection carries the call. It may be nil.
+	Connection *Connection
+	// ApplyPart replaces Apply if a fault refuses some items of a bulk request. It is nil for other calls.
+	ApplyPart func(context.Context, *model.Event) error
 }
 
 // deadCalls is how often a goroutine of a dead process may call before it is ended, because a retry loop must not
@@ -82,7 +86,7 @@ func (l *Life) Call(ctx context.Context, c Call) error {
 	call.Kind = model.Call
 	stream := l.stream()
 	result := make(chan error, 2) // one from the call, one from the return: neither may block
-	asked := &Crossing{Life: l, Event: call, Stream: stream, Peer: c.Server, Quick: c.Quick}
+	asked := &Crossing{Life: l, Event: call, Stream: stream, Peer: c.Server, Quick: c.Quick, Connection: c.Connection}
 	ret := func(err error) {
 		r := call
 		r.Kind = model.Return
@@ -100,7 +104,11 @@ func (l *Life) Call(ctx context.Context, c Call) error {
 		c.broken(v)
 		switch v.Do {
 		case Pass:
-			go func() { ret(c.Apply(context.WithoutCancel(ctx), &call)) }()
+			apply := c.Apply
+			if asked.Partly && c.ApplyPart != nil {
+				apply = c.ApplyPart
+			}
+			go func() { ret(apply(context.WithoutCancel(ctx), &call)) }()
 		case Answer:
 			ret(&Refused{Code: v.Code})
 		default:

@@ -40,8 +40,9 @@ type Crossing struct {
 	Corr int32
 	// Peer is the address of the broker, or [Call.Server].
 	Peer string
-	// Quick is that of a [Call].
-	Quick bool
+	// Quick and Connection are those of a [Call].
+	Quick      bool
+	Connection *Connection
 	// Request is the decoded Kafka request, else nil. Do not change it.
 	Request kmsg.Request
 
@@ -52,6 +53,8 @@ type Crossing struct {
 	// Lag is how late the process learns the result of a request or call. The gate may set it before the verdict, and
 	// holds the response back for so long. After Lose, the connection is silent for so long before it breaks.
 	Lag time.Duration
+	// Partly asks for [Call].ApplyPart. The gate may set it before the verdict Pass.
+	Partly bool
 
 	settle func(Verdict)
 	gone   func() bool

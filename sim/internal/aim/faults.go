@@ -10,6 +10,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/serve"
 )
 
 // target is a request in a run.
@@ -47,6 +48,32 @@ func (t target) faults(r *recipe) (all []schedule.Fault) {
 // second copy for its content.
 func (t target) acceptedBefore() bool {
 	return t.path == retry && t.cause.Of > 0 && t.events[t.cause.Of-1].Outcome != model.NotDone
+}
+
+// firstWrite reports whether the request writes to a database, and its transaction has not written before. A server does
+// not become a replica during a transaction.
+func (t target) firstWrite() bool {
+	if model.DatabaseOf(t.Op) != model.SQL {
+		return model.DatabaseOf(t.Op) != ""
+	}
+	wrote := false
+	for i := t.Seq - 2; i >= 0; i-- {
+		switch e := &t.events[i]; {
+		case e.Kind != model.Call || e.Incarnation() != t.Incarnation() || model.DatabaseOf(e.Op) != model.SQL:
+		case e.Op == model.SQL+"begin":
+			return !wrote
+		case e.Op == model.SQL+"commit":
+			return true
+		case classOf(e) == writes:
+			wrote = true
+		}
+	}
+	return true
+}
+
+// dials reports whether the request can have a connection. A call to a fake has no port that could be closed.
+func (t target) dials() bool {
+	return t.Op == model.HTTP || t.Op == serve.Sends || model.DatabaseOf(t.Op) != "" || t.Meaning().Sink == model.ObjectStore
 }
 
 // fill returns the value of a placeholder, and whether it has one. answer says that an error replaces the response.

@@ -21,8 +21,8 @@ type Options struct {
 	Inputs []string
 	// MaxFaults bounds the faults of a schedule; 0: no bound.
 	MaxFaults int
-	// NoRejections leaves out the faults that [schedule.Fault.Rejects] names.
-	NoRejections bool
+	// Accepted reports whether a fault is left out. It may be nil.
+	Accepted func(schedule.Fault) bool
 	// RealTime says that runs are slow, and do not repeat exactly.
 	RealTime bool
 	// Shard has some of the recipes, and all error paths that these lead to.
@@ -31,7 +31,7 @@ type Options struct {
 
 // Allows reports whether a fault may be used.
 func (o Options) Allows(f schedule.Fault) bool {
-	return slices.Contains(o.Verbs, f.Verb) && f.Possible(schedule.Options{Changes: o.Changes}) && (!o.NoRejections || !f.Rejects())
+	return slices.Contains(o.Verbs, f.Verb) && f.Possible(schedule.Options{Changes: o.Changes}) && (o.Accepted == nil || !o.Accepted(f))
 }
 
 // Plan has the schedules that are still to run, and the table so far.
@@ -200,6 +200,8 @@ const mostDepth = 3
 func (p *Plan) round(r *recipe, from *Trial, at *row, turn int) (round int, ok bool) {
 	round, input, earlier := int(r.level), from.Schedule.Input, at.planned[turn]
 	switch {
+	case r.level == single:
+		round, ok = int(usual), from.depth+turn+earlier == 0
 	case from.depth > 0 && earlier > 0:
 		round, ok = errorPath+1, r.rejects() && (!p.RealTime || at.refusals < 2) // there, chance decides which runs end first
 	case from.depth > 0:
@@ -277,7 +279,7 @@ func (p *Plan) Done(t *Trial, o Outcome) (met []Cell) {
 			p.queue = append(p.queue, g.again)
 		}
 	}
-	if len(o.Broken) == 0 {
+	if len(o.Broken) == 0 && (t.depth == 0 || t.goals[0].recipe.level != single) {
 		p.expand(t, o.History, steps)
 	}
 	return met

@@ -30,6 +30,7 @@ const (
 	always level = iota // with each input, and on each error path
 	usual               // with two inputs; on error paths only in a simulation
 	extra               // with one input, and only in a simulation
+	single              // with one input, also in real time. The error paths that it leads to get no rows
 )
 
 // recipe is one schedule for a cell.
@@ -44,6 +45,8 @@ type recipe struct {
 	live string
 	// at chooses the request. Nil: one with the highest stake.
 	at func([]*step) *step
+	// fits says at which requests the faults have a meaning. Nil: at all.
+	fits func(target) bool
 	// flowing says that input must go on coming after the fault. alone says that other replicas must be spared.
 	flowing, alone bool
 }
@@ -117,6 +120,17 @@ var recipes = []recipe{
 	{column: rebalance, level: extra, of: writes, faults: "$dropped", at: longestWait},
 
 	{column: leader, level: usual, of: writes, faults: "leader $me at $event"},
+
+	{column: refused, level: single, of: writes, faults: "error $me $event read-only", fits: target.firstWrite},
+	{
+		column: refused, level: single, of: writes, faults: "down $me at $event for 60s partial-bulk",
+		live: "down $me at $event for 10s partial-bulk", fits: target.Bulk,
+	},
+	{
+		column: down, level: single, of: writes | reads, faults: "down $me at $event for 60s closed-port",
+		live: "down $me at $event for 5s closed-port", fits: target.dials,
+	},
+	{column: noResponse, level: single, of: writes | reads, faults: "hang $me at $event"},
 }
 
 // applies reports whether a column has a meaning for a kind of request.

@@ -20,7 +20,10 @@ type aiming struct {
 // plan adds a trial for one of some requests of the same kind.
 func (p *Plan) plan(a aiming, alike []*step) {
 	r := &recipes[a.rank[1]]
-	if a.row.cells[r.column] == nil {
+	if r.fits != nil {
+		alike = slices.DeleteFunc(slices.Clone(alike), func(s *step) bool { return !r.fits(target{s, p, a.history.Events()}) })
+	}
+	if a.row.cells[r.column] == nil || len(alike) == 0 {
 		return
 	}
 	best := p.choose(alike, a.from)

@@ -69,7 +69,7 @@ func ShutsDown(s schedule.Schedule) bool {
 // byLikelihood has the kinds of fault, those first that production has most often. "final" is an error that a retry
 // does not cure. A failing leader is last, so that a loss by acks=1 hides no other mistake.
 var byLikelihood = []string{
-	"crash", "down", "outage", "stop", "deploy", "database", "evict", "pause", "delay", "lose", "error", "change", "final", "leader",
+	"crash", "down", "outage", "stop", "deploy", "database", "evict", "pause", "delay", "lose", "error", "hang", "change", "final", "leader",
 }
 
 // Rarity orders schedules: by their least likely fault, and then by the number of their faults.

@@ -27,7 +27,8 @@ type sealed struct {
 
 	mu      sync.Mutex
 	servers map[place]*server
-	ports   int // how many were given to servers
+	ports   int               // how many were given to servers
+	behind  map[string]string // the server of each address that has got a call
 }
 
 // server is something that listens.
@@ -147,6 +148,9 @@ func (n *sealed) DialContext(
 		if at := n.find(place{owner, anyHost(host), port}); at != "" {
 			return n.pipes.DialContext(ctx, "tcp", at)
 		}
+	}
+	if l != nil && n.refuses(l, address) {
+		return nil, refusedDial(network)
 	}
 	if at := n.find(place{0, anyHost(host), port}, place{0, "", port}); at != "" {
 		inner, err := n.pipes.DialContext(ctx, "tcp", at)

@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/internal/memnet"
 	"github.com/hopcheck/hopcheck/sim/s3"
 	"github.com/hopcheck/hopcheck/sim/serve"
@@ -19,7 +20,10 @@ import (
 func (n *sealed) link(l *life, address string, by func(serve.Link)) net.Conn {
 	link := serve.Link{Address: address, Rows: n.run.world.Rows, Call: CallDirectly}
 	if l != nil {
-		link.Call = l.tap.Call
+		link.Call = func(ctx context.Context, c tap.Call) error {
+			n.leads(address, engine.ServerOf(&c.Event, c.Server))
+			return l.tap.Call(ctx, c)
+		}
 	}
 	wrap := func(c net.Conn) net.Conn { return c }
 	if finder := n.run.world.Lines; finder != nil && l != nil {
@@ -38,7 +42,7 @@ func Pipe(link serve.Link, by func(serve.Link)) (ours, theirs net.Conn) {
 	link.Program, theirs = memnet.Pipe()
 	go func() {
 		defer link.Program.Close()
-		by(link)
+		link.Serve(by)
 	}()
 	return link.Program, remote{theirs, link.Address}
 }
@@ -61,6 +65,7 @@ func (n *sealed) route(l *life, address string, first []byte) func(serve.Link) {
 		objects := s3.Handler{Store: n.run.world.Objects, Uploads: n.run.uploads, Describe: n.run.world.Describe, Modified: n.run.world.Date}
 		if l != nil {
 			objects.Life = l.tap
+			n.leads(address, model.ObjectStore)
 		}
 		return func(link serve.Link) { serve.Handle(link.Program, objects) }
 	}

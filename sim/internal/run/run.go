@@ -7,11 +7,9 @@ import (
 	"fmt"
 	"net"
 	"net/http"
-	"os"
 	"slices"
 	"strings"
 	"sync"
-	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -175,7 +173,7 @@ func newRun(w World, s schedule.Schedule) (*run, error) {
 		world: w, network: new(memnet.Network), uploads: new(s3.Uploads),
 		stopping: make(chan struct{}), kills: make(map[string]int),
 	}
-	r.sealed = &sealed{run: r}
+	r.sealed = &sealed{run: r, behind: make(map[string]string)}
 	overlay.Begin(s.Seed, r.sealed)
 	overlay.Ends(r.ends)
 	overlay.Prints(r.prints)
@@ -253,9 +251,7 @@ func (r *run) dialUnlessAway(ctx context.Context, network, addr string) (net.Con
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
-	return nil, &net.OpError{
-		Op: "dial", Net: network, Err: os.NewSyscallError("connect", syscall.ECONNREFUSED),
-	}
+	return nil, refusedDial(network)
 }
 
 // outage stops the brokers until the given time: the connections of all processes break, and new ones fail. Stored
@@ -319,7 +315,7 @@ func (r *run) drive() bool {
 		case g.healed:
 			next = healedAt.Add(r.world.Liveness + max(0, r.advanced().Sub(healedAt)))
 		default:
-			next = g.start.Add(max(r.world.Safety, g.upAt))
+			next = g.start.Add(max(r.world.Safety, g.upAt, r.recycles()))
 		}
 		if !drainedAt.IsZero() && !r.last.began() {
 			wait := cmp.Or(r.world.Settle, engine.Settle)

@@ -75,6 +75,9 @@ func (a *attempt) nextRound(ctx context.Context) (_ *supervise.Round, wait bool)
 	if !t.rounds.open() || s.number+1 == mostRounds || a.seen.written < len(a.seen.ids) || !s.HasMore(t.rounds.Has) {
 		return nil, false
 	}
+	if slices.ContainsFunc(s.current.Faults, func(f schedule.Fault) bool { return f.Action.Code == schedule.ReadOnly }) {
+		return nil, false // a pool may still have that connection
+	}
 	if !s.origin.Reads(engine.Replica(programs.World, 0)) {
 		if s.waiting.IsZero() {
 			s.waiting = time.Now()
