@@ -13,6 +13,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/rows"
+	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/serve"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
@@ -44,6 +45,8 @@ type proxy struct {
 	server              net.Conn
 	commands, responses inbox
 	queued              []command // since MULTI, with it
+	// demoted says that a write has got READONLY. spoiled says that a queued one has.
+	demoted, spoiled bool
 }
 
 // next returns the next bytes for the program.
@@ -70,6 +73,10 @@ func (p *proxy) handle(c command) (response string, err error) {
 		p.queued = nil
 	case c.is("MULTI") || queued != nil:
 		p.queued = append(queued, c)
+		refused := p.demoted && !c.reads() && !c.is("PUBLISH")
+		if p.spoiled = p.spoiled && queued != nil || refused; refused {
+			return proto.Error(refusals[schedule.ReadOnly]), nil
+		}
 	case !c.housekeeping():
 		return p.call(c, []command{c})
 	}
@@ -104,9 +111,10 @@ func (p *proxy) exchange(c command) (response, write string, err error) {
 
 // refusals are the errors of Redis for the words of faults.
 var refusals = map[string]string{
-	"unavailable": "LOADING Redis is loading the dataset in memory",
-	"throttled":   "BUSY Redis is busy running a script",
-	"denied":      "NOPERM this user has no permissions to run this command",
+	"unavailable":     "LOADING Redis is loading the dataset in memory",
+	"throttled":       "BUSY Redis is busy running a script",
+	schedule.ReadOnly: "READONLY You can't write against a read only replica.",
+	"denied":          "NOPERM this user has no permissions to run this command",
 }
 
 // call passes a command through the boundary. does are the commands that it carries out.
@@ -127,8 +135,12 @@ func (p *proxy) call(c command, does []command) (response string, err error) {
 		return response, err
 	}
 	text := cmp.Or(refusals[refused.Code], "ERR "+refused.Code+" error")
+	p.demoted = p.demoted || refused.Code == schedule.ReadOnly
 	if c.is("EXEC") {
 		_, _, err := p.exchange(command{"DISCARD"})
+		if p.spoiled {
+			return proto.Error("EXECABORT Transaction discarded because of previous errors."), err
+		}
 		return proto.Error("EXECABORT Transaction discarded because of: " + text), err
 	}
 	return proto.Error(text), nil
