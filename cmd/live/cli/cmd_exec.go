@@ -115,7 +115,7 @@ func (p *program) execCommand() *cobra.Command {
 	fl.StringVar(&claims, "claim", "", "guarantee to test: at-least-once, at-most-once, exactly-once, in-order, "+
 		"latest-wins, same-state, once-per-event or all-or-nothing, several with commas "+
 		"(default: at-least-once, and the same state of tables without IDs; with rules, none)")
-	fl.StringVar(&with, "with", "", "unusual records to add: tombstones, unreadable, large, aborted or resent, several with commas")
+	fl.StringVar(&with, "with", "", "unusual records to add: tombstones, unreadable, unstorable, large, aborted or resent; or the fault hang. Several with commas")
 	databases.add(fl, &t)
 	rules.declare(fl)
 	statementFlags(fl, &t.Hop)

@@ -2,15 +2,20 @@ package proc
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
 	"errors"
 	"os"
 	"slices"
 	"time"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/program"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/tap"
 )
+
+const downsFile = "downs.jsonl"
 
 // downs returns the file in which the lives of a run share the sinks that are down, or "" if no fault needs it. A
 // message could come too late for a life that has just started.
@@ -18,7 +23,7 @@ func (f Folder) downs(faults []schedule.Fault) string {
 	if !slices.ContainsFunc(faults, func(f schedule.Fault) bool { return f.Action.Do == schedule.Down }) {
 		return ""
 	}
-	return f.in("downs.jsonl")
+	return f.in(downsFile)
 }
 
 var _ engine.Surroundings = (*held)(nil)
@@ -36,11 +41,22 @@ func (h *held) TakeDown(d engine.Down) {
 }
 
 // Downs implements [engine.Surroundings].
-func (h *held) Downs() (all []engine.Down) {
+func (h *held) Downs() []engine.Down {
 	if h.gate.Downs == "" || h.gate.Plan == nil {
 		return nil
 	}
-	text, _ := os.ReadFile(h.gate.Downs) // the first fault creates it
+	return readDowns(h.gate.Downs)
+}
+
+// withRefusals returns the context in which a program finds the ports that are closed.
+func (f Folder) withRefusals(ctx context.Context, l *tap.Life) context.Context {
+	return program.WithRefusals(ctx, func(server string) bool {
+		return engine.RefusesDial(l, server, readDowns(f.in(downsFile)), Now())
+	})
+}
+
+func readDowns(path string) (all []engine.Down) {
+	text, _ := os.ReadFile(path) // the first fault creates it
 	for line := range bytes.Lines(text) {
 		var d engine.Down
 		if json.Unmarshal(line, &d) == nil { // the last line may be incomplete

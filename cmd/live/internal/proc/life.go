@@ -107,7 +107,7 @@ func (l Life) Run(ctx context.Context) error {
 		wire.Send(Message{Op: Joined})
 	}()
 	go sup.read(gate.Heal, func() { l.rearm(gate) }, die) // without a supervisor, this process would never end
-	err = call(ctx, process, env)
+	err = call(l.Folder.withRefusals(ctx, sup.life), process, env)
 	for _, f := range ends {
 		f()
 	}

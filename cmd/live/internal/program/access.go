@@ -22,6 +22,7 @@ type access struct {
 	router *reach.Router
 	// onlyReads keeps it from creating topics by asking for them.
 	onlyReads bool
+	behind    sync.Map // see leads
 
 	mu        sync.Mutex
 	listeners []net.Listener
@@ -48,6 +49,7 @@ func (a *access) open(args, own []string) (_, _ []string, err error) {
 	if err != nil {
 		return nil, nil, err
 	}
+	a.leads(store, serve.S3)
 	if !a.router.Command { // a shell meets no faults, so nothing needs to stand before the user's database
 		var argsErr error
 		args, argsErr = a.relay(args)
@@ -86,6 +88,9 @@ func (a *access) start(c seal.Command) (*seal.Process, error) {
 		return a.Network.Start(c, nil)
 	}
 	return a.Network.Start(c, func(to seal.Destination) seal.Answer {
+		if a.closed(to.IP.String()) {
+			return seal.Answer{Errno: syscall.ECONNREFUSED}
+		}
 		if a.listensAt(to.IP) {
 			return seal.Answer{}
 		}

@@ -118,7 +118,7 @@ func (a *access) openFront(f Front) (string, error) {
 	routed := func(program net.Conn) {
 		link := link
 		link.Program = program
-		proxy.Serve(f, link)
+		link.Serve(func(l serve.Link) { proxy.Serve(f, l) })
 	}
 	a.router.Servers[f.Key()] = routed
 	accept := func(l net.Listener) {
@@ -135,6 +135,7 @@ func (a *access) openFront(f Front) (string, error) {
 		return "", err
 	}
 	f.At = l.Addr().String()
+	a.leads(l.Addr(), f.Key())
 	go accept(l)
 	return f.At, a.join(f.Usual, accept)
 }

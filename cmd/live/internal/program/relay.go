@@ -36,6 +36,7 @@ func (a *access) relay(texts []string) (changed []string, err error) {
 		if err = cmp.Or(err, failed); failed != nil {
 			return port
 		}
+		a.leads(l.Addr(), server.String())
 		go sockets.Accept(l, func(program net.Conn) { a.relayOne(program, server) })
 		return strconv.Itoa(l.Addr().(*net.TCPAddr).Port)
 	})
@@ -47,7 +48,7 @@ func (a *access) relayOne(program net.Conn, to reach.Address) {
 	pass := func(program, server net.Conn) {
 		link := a.link(to.String())
 		link.Program, link.Dial = program, func() (net.Conn, error) { return server, nil }
-		serve.Relay(link)
+		link.Serve(serve.Relay)
 	}
 	if a.Guard != "" {
 		a.router.Relay(program, to, pass)

@@ -34,6 +34,8 @@ type Router struct {
 	// with the key of that server if it is known.
 	TLS       func(hosts ...string) *tls.Config
 	Distrusts func(key string)
+	// Closed reports whether a fault has closed the port of the server with a key. It may be nil.
+	Closed func(key string) bool
 
 	checked sync.Map // by Address: see [Connection].Checked
 	once    sync.Once
@@ -88,6 +90,10 @@ func (r *Router) Admit(to seal.Destination) seal.Answer {
 		return seal.Answer{}
 	case Refuse:
 		return seal.Answer{Errno: syscall.ECONNREFUSED}
+	case Look, Replace:
+		if c.Key != "" && r.Closed != nil && r.Closed(c.Key) {
+			return seal.Answer{Errno: syscall.ECONNREFUSED}
+		}
 	case Pass: // the program gets the true result
 		if err := c.dial(); err != nil {
 			c.ask(Absent)
