@@ -114,7 +114,7 @@ func (r *Run) readSteps() {
 		if e.Proc == "" || e.Proc == engine.Feeder {
 			continue
 		}
-		for _, s := range r.stepsOf(e) {
+		for _, s := range byItems(r.stepsOf(e), responses[e.Seq]) {
 			if s.Response == nil {
 				s.Response = responses[e.Seq]
 			}
