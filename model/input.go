@@ -2,10 +2,11 @@ package model
 
 import "strings"
 
-// Kinds of input that a hop gets on request. The first three are also the Class of their records.
+// Kinds of input that a hop gets on request. The first four are also the Class of their records.
 const (
 	InputTombstones = "tombstones"
 	InputUnreadable = "unreadable"
+	InputUnstorable = "unstorable"
 	InputLarge      = "large"
 	InputAborted    = "aborted"
 	InputResent     = "resent"

@@ -106,7 +106,7 @@ func (j judge) fate(s *source) Fate {
 		f.Effects = append(f.Effects, r.Effect)
 	}
 	want, exact := j.expected(s)
-	f.DeadLetter, f.Filtered = len(dead) > 0, j.Filters && exact && want.Rows == nil
+	f.DeadLetter, f.Filtered = len(dead) > 0, (j.Filters || s.optional) && exact && want.Rows == nil
 	var short []string // sinks
 	for _, sink := range j.all {
 		if role := j.role(sink); role == Results || role == DeadLetters {

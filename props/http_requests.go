@@ -37,7 +37,10 @@ func (l *ledger) readRequests() {
 			s := &source{Position: model.Position{Topic: l.Topic, Offset: number}, id: id, seq: n.Event.Seq}
 			l.byID[id], l.sources = s, append(l.sources, s)
 		case n.Event.Op == "answer" && l.byID[id].failed():
-			l.byID[id].answer = n.Event
+			// Requests of one key follow each other, in the order of their IDs. One that has failed may take effect at any time.
+			if l.byID[id].answer = n.Event; !l.byID[id].failed() {
+				l.byID[id].key = n.Record.Key
+			}
 		}
 	}
 }

@@ -45,6 +45,7 @@ type source struct {
 	requests  []*row
 	resent    *source // its second copy, if such input was requested
 	unusual   bool    // it is of a kind that was requested, such as a large record
+	optional  bool    // it is unstorable, so the program may skip it
 	refused   bool    // a server has dropped a write with its ID, because it knew the idempotency key
 
 	answer *model.Event // of an HTTP request, or nil
@@ -108,6 +109,7 @@ func (l *ledger) readInput() {
 	for e := range model.Appends(l.h, l.Topic) {
 		s := &source{Position: e.Position(), id: e.Record.ID, key: e.Record.Key, seq: e.Event.Seq}
 		s.tombstone, s.unusual = e.Record.Digest == emptyDigest, e.Record.Class != ""
+		s.optional = e.Record.Class == model.InputUnstorable && l.with(model.InputUnstorable)
 		if strings.Contains(s.id, And) { // it refers to earlier records
 			s.id = slices.Max(strings.Split(s.id, And))
 		}

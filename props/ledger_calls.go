@@ -47,6 +47,8 @@ func (l *ledger) readCalls(known []string) {
 			r.blank, data = true, make([]model.SinkRow, 1)
 		}
 		switch once := (slot{r.Sink + r.path, m.Place}); {
+		case e.Bulk() && m.Place == "":
+			l.readItems(space, r, e.Rows)
 		case m.Place != "" && (m.Does == model.Replaces || m.Does == model.Removes):
 			r.style, r.cell = resource, m.Place
 			l.replace(slot{space, m.Place}, r, data, m.Does == model.Removes)

@@ -8,10 +8,10 @@ import (
 
 func (d Delivery) with(kind string) bool { return slices.Contains(d.With, kind) }
 
-// dropRejects removes the dead letters and reports of tombstones and unreadable records. They have no ID, and would
+// dropRejects removes the dead letters and reports of unusual records, if they have no ID. They would
 // pass for totals.
 func (l *ledger) dropRejects() {
-	if l.Reference == nil || !l.with(model.InputUnreadable) && !l.with(model.InputTombstones) {
+	if l.Reference == nil || !l.with(model.InputUnreadable) && !l.with(model.InputTombstones) && !l.with(model.InputUnstorable) {
 		return
 	}
 	l.rows = slices.DeleteFunc(l.rows, func(r *row) bool {
@@ -31,7 +31,7 @@ func obstacles(h *model.History, from model.Position) string {
 	var all []string
 	left := map[string]string{
 		model.InputTombstones: "a tombstone", model.InputUnreadable: "an unreadable record", model.InputLarge: "a large record",
-		model.InputAborted: "of an aborted transaction",
+		model.InputAborted: "of an aborted transaction", model.InputUnstorable: "a record with a value that a database may refuse",
 	}
 	for e := range model.Appends(h, from.Topic) {
 		kind := e.Record.Class

@@ -44,7 +44,7 @@ type Hop struct {
 	// Records is how many records a run has, default 40. They come one every half second, in bursts, or all at once.
 	// If you leave it out, some runs get a flood of about a thousand.
 	Records int
-	// With adds unusual records to each run: [Tombstones], [Unreadable], [Large], [Aborted], [Resent].
+	// With adds unusual records to each run: [Tombstones], [Unreadable], [Unstorable], [Large], [Aborted], [Resent].
 	// [Hang] adds a fault instead.
 	With []string
 	// Date is the time at which each simulated run begins, default 2000-01-01. Set it if the program compares the times in
@@ -54,6 +54,7 @@ type Hop struct {
 	// Request makes HTTP requests the input, instead of records: "POST /orders", or "POST :8080/orders" if the program
 	// listens at several ports. Headers, an empty line and a body may follow, with {id} for the ID. The default body is
 	// the value of a record. Each request is sent once, and must have its effects if it gets 2xx.
+	// With [InOrder] or [LatestWins], requests with the same value for the mark {n} follow each other.
 	Request string
 	// Relay is a second program, such as the relay of an outbox. One process runs it, and gets faults too.
 	Relay func(ctx context.Context) error

@@ -53,8 +53,8 @@ func (h *Hop) findAsStated(name string, play runner) (World, delivery, error) {
 		Claims: claimNames(h.Claims), Rules: ruleNames(h.Rules), Strict: h.Strict,
 	}
 	for _, step := range []func() error{
-		f.findInput, f.findSource, f.findTopics, f.findJoins, f.findSettle, f.startsAgain, f.findSinks, f.claimAtomic,
-		f.addKinds, f.findShapes,
+		f.findInput, f.findSource, f.orderRequests, f.findTopics, f.findJoins, f.findSettle, f.startsAgain, f.findSinks,
+		f.claimAtomic, f.addKinds, f.findShapes,
 	} {
 		if err := step(); err != nil {
 			return f.w, f.d, f.withFuture(explained(err, f.seen))

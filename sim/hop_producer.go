@@ -1,8 +1,10 @@
 package sim
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
+	"math/rand/v2"
 	"slices"
 	"strings"
 
@@ -26,8 +28,6 @@ func (h Hop) checkSource() error {
 		return nil
 	case h.Topic != "" || h.Group != "" || len(h.With) > 0:
 		return wrongf("%s, %s and %s are about an input topic, but with %s the input is requests", topicField, groupField, withField, requestField)
-	case slices.Contains(h.Claims, InOrder) || slices.Contains(h.Claims, LatestWins):
-		return wrongf("%s: requests come at the same time, so they have no order", claimsField)
 	}
 	if _, err := request.Parse(h.Request); err != nil {
 		return wrongf("%s: %w", requestField, err)
@@ -50,6 +50,25 @@ func (f *finder) findListener() error {
 	}
 	f.w.Input = f.input(f.d.Topic)
 	f.w.addStatedTopics(f.Sinks)
+	return nil
+}
+
+// orderRequests lets the requests of one key follow each other, if an order is claimed. A program can keep that order only if
+// it sees the key.
+func (f *finder) orderRequests() error {
+	if f.Request == "" || !f.d.claims(InOrder, LatestWins) {
+		return nil
+	}
+	t, _ := request.Parse(f.Request) // see checkSource
+	f.w.hop.ordered = &t
+	counted := len(f.Input) > 0 && strings.Contains(fmt.Sprint(f.Input[0].Value, f.Input[0].Headers), "{n}")
+	for _, in := range f.w.Input(rand.New(rand.NewPCG(1, 1))) {
+		key, marked := t.Key("", in.Key)
+		if len(key) == 0 || !marked && !counted && !bytes.Contains(fmt.Appendf(nil, "%s %s", in.Value, in.Headers), key) {
+			return wrongf(`%s: only requests with the same key have an order. Put the mark {n} where the key is, as in `+
+				`{"id":"{id}","customer":"c-{n}"}, or give each record a key that is also in its value`, claimsField)
+		}
+	}
 	return nil
 }
 

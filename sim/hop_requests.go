@@ -92,10 +92,14 @@ func (w World) Route(t Traffic) Traffic {
 			continue
 		}
 		ids, _ := identify(tap.Raw{Topic: in.Topic, Key: in.Key, Value: in.Value, Headers: in.Headers})
-		routed.Asks = append(routed.Asks, Ask{
+		a := Ask{
 			Process: w.Processes[0].Name, At: in.At, Topic: in.Topic, ID: slices.Max(strings.Split(ids, props.And)),
 			Value: in.Value, Headers: in.Headers, Once: true, Says: w.hop.request,
-		})
+		}
+		if w.hop.ordered != nil {
+			a.Key, _ = w.hop.ordered.Key(a.ID, in.Key)
+		}
+		routed.Asks = append(routed.Asks, a)
 	}
 	return routed
 }

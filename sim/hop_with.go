@@ -15,6 +15,7 @@ import (
 const (
 	Tombstones = model.InputTombstones // a record without a value
 	Unreadable = model.InputUnreadable // a record to skip, or to make a dead letter of
+	Unstorable = model.InputUnstorable // valid JSON that a database may refuse, such as the character 0 in a text
 	Large      = model.InputLarge      // a record of 512 KiB
 	Aborted    = model.InputAborted    // records of aborted transactions, which must have no effect
 	Resent     = model.InputResent     // events that are at two offsets

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/hopcheck/hopcheck/sim/input"
+	"github.com/hopcheck/hopcheck/sim/request"
 	"github.com/hopcheck/hopcheck/sim/rule/collect"
 )
 
@@ -31,6 +32,8 @@ type hopAdditions struct {
 	shapes *shapes
 	// request is Says of the HTTP requests.
 	request string
+	// ordered gives them their keys. Nil: they have no order.
+	ordered *request.Template
 	source  *input.Source
 
 	// rules are checked at the end of each run. serve is World.Outside for such a run, or nil.

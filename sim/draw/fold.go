@@ -259,7 +259,7 @@ func (f *fold) produced(p *model.Part, e *model.Event) {
 
 func (f *fold) append(at model.Position, r *model.Record) {
 	for _, s := range f.of(at.Topic, at.Partition) {
-		c := &Cell{Offset: at.Offset, ID: r.ID, strip: s, key: r.Key, rejected: r.Class != "" && r.Class != model.InputLarge}
+		c := &Cell{Offset: at.Offset, ID: r.ID, strip: s, key: r.Key, rejected: r.Class != "" && r.Class != model.InputLarge && r.Class != model.InputUnstorable}
 		s.Cells = append(s.Cells, c)
 		f.cells[at] = append(f.cells[at], c)
 		f.touch(c)

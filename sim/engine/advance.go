@@ -63,7 +63,7 @@ func (a *Advance) count(e *model.Event, p *model.Part) {
 	m := e.Meaning()
 	for _, r := range p.Records {
 		sink, place := [3]string{m.Sink + p.Topic, "", r.ID}, [3]string{m.Sink, m.Place, r.ID}
-		if r.ID == "" || m.Does == model.Reads || a.writes[sink] == mostWrites || m.Place != "" && a.writes[place] > 0 {
+		if r.ID == "" || p.Err == model.ItemRefused || m.Does == model.Reads || a.writes[sink] == mostWrites || m.Place != "" && a.writes[place] > 0 {
 			continue
 		}
 		if a.writes[sink]++; m.Place != "" {

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"bytes"
 	"context"
 	"math"
 	"slices"
@@ -129,7 +130,7 @@ func (a *Asks) take(replica string, l Life) (*pending, time.Duration, <-chan str
 	}
 	wait := time.Duration(math.MaxInt64)
 	for _, p := range a.open {
-		if p.taken != nil || p.replica != replica {
+		if p.taken != nil || p.replica != replica || a.behind(p) {
 			continue
 		}
 		left := time.Until(p.due)
@@ -140,6 +141,12 @@ func (a *Asks) take(replica string, l Life) (*pending, time.Duration, <-chan str
 		wait = min(wait, left)
 	}
 	return nil, wait, a.changed
+}
+
+// behind reports whether an HTTP request has to wait for the response to an earlier one with its key.
+func (a *Asks) behind(p *pending) bool {
+	return p.Topic == model.HTTPRequests && len(p.Key) > 0 &&
+		slices.ContainsFunc(a.open, func(other *pending) bool { return other.ID < p.ID && bytes.Equal(other.Key, p.Key) })
 }
 
 // Answer takes the outcome of an ask and reports whether l is alive and works on it.

@@ -14,7 +14,7 @@ import (
 
 // Kinds returns the values of Plan.With.
 func Kinds() []string {
-	return []string{model.InputTombstones, model.InputUnreadable, model.InputLarge, model.InputAborted, model.InputResent}
+	return []string{model.InputTombstones, model.InputUnreadable, model.InputLarge, model.InputAborted, model.InputResent, model.InputUnstorable}
 }
 
 const (
@@ -39,8 +39,12 @@ func (p Plan) Check() (err error) {
 			err = fmt.Errorf("%d records are needed, and one could not be made: %v", p.Records+ExtraIDs(p.With), why)
 		}
 	}()
-	if all := p.records(); p.has(model.InputLarge) && !slices.ContainsFunc(all[:p.Records], canPad) {
+	all := p.records()
+	if p.has(model.InputLarge) && !slices.ContainsFunc(all[:p.Records], canPad) {
 		return fmt.Errorf("%q needs values that are JSON objects. In another format, make some records large yourself", model.InputLarge)
+	}
+	if p.has(model.InputUnstorable) && !p.spoil(all[:p.Records]) {
+		return fmt.Errorf("%q needs at least two records whose values are JSON objects, with a text or a number beside the ID", model.InputUnstorable)
 	}
 	return nil
 }
@@ -53,6 +57,9 @@ func (p Plan) mix(usual, aborted []engine.Input) (all []engine.Input) {
 	n := len(usual)
 	if p.has(model.InputLarge) {
 		padOne(usual)
+	}
+	if p.has(model.InputUnstorable) {
+		p.spoil(usual)
 	}
 	for i, next := range usual {
 		add := func(kind string, like engine.Input, key, value []byte) {
@@ -127,6 +134,8 @@ func Classify(r tap.Raw) (class, cell string) {
 		class = model.InputUnreadable
 	case len(r.Value) >= largeBytes:
 		class = model.InputLarge
+	case isUnstorable(r.Value):
+		class = model.InputUnstorable
 	}
 	return class, ""
 }

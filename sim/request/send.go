@@ -6,6 +6,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"net"
 	"net/http"
@@ -70,9 +71,26 @@ func (t Template) Send(dial Dial, a engine.Ask) (o model.Outcome, status string)
 	return model.Unknown, status
 }
 
+// Key returns what the request with an ID has for the mark {n}, or else the key of its record if that is its body.
+// marked tells these apart.
+func (t Template) Key(id string, ofRecord []byte) (key []byte, marked bool) {
+	const mark = "{n}"
+	switch {
+	case strings.Contains(fmt.Sprint(t.Path, t.Header, t.Body), mark):
+		return []byte(fillFor(id, mark)), true
+	case t.takesRecord():
+		return ofRecord, false
+	}
+	return nil, false
+}
+
+func fillFor(id, text string) string {
+	n, _ := strconv.Atoi(id[max(len(id)-2, 0):]) // only these digits are the same in all live runs
+	return input.Fill(text, id, n)
+}
+
 func (t Template) fill(ctx context.Context, a engine.Ask) (*http.Request, error) {
-	n, _ := strconv.Atoi(a.ID[max(len(a.ID)-2, 0):]) // only these digits are the same in all live runs
-	with, body := func(text string) string { return input.Fill(text, a.ID, n) }, a.Value
+	with, body := func(text string) string { return fillFor(a.ID, text) }, a.Value
 	if !t.takesRecord() {
 		body = []byte(with(t.Body))
 	}

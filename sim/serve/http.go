@@ -17,6 +17,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/rows"
+	"github.com/hopcheck/hopcheck/sim/support/bulk"
 	"github.com/hopcheck/hopcheck/sim/support/secret"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
@@ -99,28 +100,48 @@ func beginsHTTP(start []byte) bool {
 	return false
 }
 
+// sender sends a request with a body of some size to its server.
+type sender func(size int) (*http.Response, error)
+
+// whole also reads the body of the response, and puts the status into the event.
+func (send sender) whole(e *model.Event, size int) (*http.Response, []byte, error) {
+	resp, err := send(size)
+	if err != nil {
+		return nil, nil, err
+	}
+	body, err := io.ReadAll(resp.Body)
+	resp.Body, e.Note = io.NopCloser(bytes.NewReader(body)), resp.Status
+	return resp, body, err
+}
+
 // request passes one HTTP request through the boundary, and returns the response that the program gets.
-func (l Link) request(req *http.Request, do func(size int) (*http.Response, error)) (*http.Response, error) {
+func (l Link) request(req *http.Request, send sender) (*http.Response, error) {
 	body, err := io.ReadAll(req.Body)
 	if err != nil {
 		return nil, err
 	}
 	req.Body = io.NopCloser(bytes.NewReader(body))
-	answer := make(chan *http.Response, 1)
-	err = l.Call(context.Background(), tap.Call{
+	answer, items := make(chan *http.Response, 1), bulkOf(l.Rows, req, body)
+	call := tap.Call{
 		Event: describeRequest(l.Rows, cmp.Or(l.Address, req.Host), req, body),
 		Apply: func(_ context.Context, e *model.Event) error {
-			resp, err := do(len(body))
-			if err != nil {
-				return err
+			resp, body, err := send.whole(e, len(body))
+			if err == nil && items != nil {
+				items.settle(e, bulk.Results(items.items, resp.Header, body))
 			}
-			body, err := io.ReadAll(resp.Body)
-			resp.Body = io.NopCloser(bytes.NewReader(body))
-			e.Note = resp.Status
 			answer <- resp
 			return err
 		},
-	})
+	}
+	if items != nil {
+		call.Event.Rows = items.rows
+		call.ApplyPart = func(_ context.Context, e *model.Event) error {
+			resp, err := items.applyPart(e, send)
+			answer <- resp
+			return err
+		}
+	}
+	err = l.Call(context.Background(), call)
 	var refused *tap.Refused
 	if errors.As(err, &refused) { // a fault has answered, not the server
 		return &http.Response{

@@ -104,7 +104,7 @@ func TestProducersNotTested(t *testing.T) {
 
 		"does not listen at port 80": func(h *sim.Hop) { h.Request = "POST :80/orders" },
 		"Hop.Request: line 1":        func(h *sim.Hop) { h.Request = "/orders" },
-		"they have no order":         func(h *sim.Hop) { h.Claims = []sim.Claim{sim.InOrder} },
+		"Put the mark {n}":           func(h *sim.Hop) { h.Claims = []sim.Claim{sim.InOrder} },
 		"in only one topic or table": func(h *sim.Hop) { h.Claims = []sim.Claim{sim.AllOrNothing} },
 		"no topic has their IDs":     func(h *sim.Hop) { *h = ingesting(func(context.Context, *kgo.Client, *kgo.Record) error { return nil }) },
 		"at the ports 8080 and 9090,": func(h *sim.Hop) {

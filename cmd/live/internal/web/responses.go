@@ -13,10 +13,18 @@ import (
 	"unicode/utf8"
 
 	"github.com/hopcheck/hopcheck/sim/support/bounded"
+	"github.com/hopcheck/hopcheck/sim/support/bulk"
 )
 
-// agree is the default response. Most clients can decode its body.
-func agree(w http.ResponseWriter, r *http.Request) { response{}.ServeHTTP(w, r) }
+// agree is the default response. Most clients can decode its body. A bulk request has all its items accepted.
+func agree(w http.ResponseWriter, r *http.Request) {
+	body, _ := io.ReadAll(r.Body) // the front has read all of it before
+	if items := bulk.Items(r, body); items != nil {
+		bulk.Respond(w, bulk.Results(items, nil, nil))
+	} else {
+		response{}.ServeHTTP(w, r)
+	}
+}
 
 // response is an entry of a file.
 type response struct {
@@ -35,6 +43,9 @@ func (a response) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		kind = "text/plain; charset=utf-8"
 	}
 	w.Header().Set("Content-Type", kind)
+	if strings.Contains(r.UserAgent()+r.Header.Get("Accept"), "elastic") {
+		bulk.Introduce(w.Header())
+	}
 	for name, value := range a.Headers {
 		w.Header().Set(name, value)
 	}
