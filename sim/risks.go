@@ -78,8 +78,8 @@ func (f *Failure) Risk() (name, why string) {
 	if acks := weakAcks(f.Schedule, f.Result.History); acks != "" {
 		return leaderFailure, "The producer has " + acks + ", so a write is lost if its leader fails before the followers have it. Set acks=all."
 	}
-	if len(f.Schedule.Faults) > 0 && f.Schedule.Faults[0].Action.Code == schedule.ReadOnly && props.KindOf(f.Property) == props.KindStuck {
-		return schedule.ReadOnly, "After a failover, an old connection can lead to a server that only reads. Close it at this error, or exit."
+	if why := f.keptReadOnly(); why != "" {
+		return schedule.ReadOnly, why
 	}
 	// A final error may only have caused a restart, and then any restart loses the record.
 	byError := f.Story == nil || f.Story.Cause == nil || slices.Contains([]string{cause.GoesOn, cause.GivesUp, cause.NoWait}, f.Story.Cause.Name)
@@ -87,6 +87,24 @@ func (f *Failure) Risk() (name, why string) {
 		return rejection, "A request got a final error. Stop before the commit, try again, or write a dead letter."
 	}
 	return "", ""
+}
+
+// keptReadOnly explains a program that is stuck because it tries a read-only connection again and again, or returns "".
+func (f *Failure) keptReadOnly() (why string) {
+	if props.KindOf(f.Property) != props.KindStuck {
+		return ""
+	}
+	h, healed := f.Result.History, false
+	if !slices.ContainsFunc(h.Events(), func(e model.Event) bool {
+		healed = healed || e.Kind == model.Heal
+		return healed && e.Err == schedule.ReadOnly
+	}) {
+		return ""
+	}
+	if why = "The program keeps using the read-only connection. Close it at this error, or exit."; h.RealTime() {
+		why += " If its pool replaces connections after a longer time than the test has waited, it stands still until then."
+	}
+	return why
 }
 
 // Postponed reports whether any other failure would be reported instead: this one is only due to the setting acks.

@@ -154,3 +154,23 @@ func TestSlowIsNotLost(t *testing.T) {
 		}
 	}
 }
+
+func TestRequestsInOrder(t *testing.T) {
+	keyed := func(later bool) sim.Hop {
+		return ingesting(func(ctx context.Context, c *kgo.Client, r *kgo.Record) error {
+			send := func() error {
+				return sendsAndWaits(ctx, c, &kgo.Record{Topic: r.Topic, Key: r.Value[:1], Value: r.Value})
+			}
+			if err := send(); err == nil || !later {
+				return err
+			}
+			time.AfterFunc(6*time.Second, func() { _ = send() })
+			return nil
+		})
+	}
+	for later, want := range map[bool]string{true: "and both have key", false: ""} {
+		h := keyed(later)
+		h.Request, h.Records, h.Claims, h.Rest = "POST /orders\n\n{n} {id}", 24, []sim.Claim{sim.InOrder}, time.Minute
+		wantAtRest(t, h, want)
+	}
+}

@@ -300,7 +300,8 @@ func (r *run) drive() bool {
 		g.collect()
 		now := time.Now()
 		resumes := g.resume() // before processes do anything else
-		if !r.drained() || g.standing() {
+		recycled := r.recycles()
+		if !r.drained() || g.standing() || !g.healed && now.Sub(g.start) < recycled {
 			drainedAt, doneAt = time.Time{}, time.Time{}
 		} else if drainedAt.IsZero() {
 			drainedAt, doneAt = now, cmp.Or(doneAt, now)
@@ -315,7 +316,7 @@ func (r *run) drive() bool {
 		case g.healed:
 			next = healedAt.Add(r.world.Liveness + max(0, r.advanced().Sub(healedAt)))
 		default:
-			next = g.start.Add(max(r.world.Safety, g.upAt, r.recycles()))
+			next = g.start.Add(max(r.world.Safety, g.upAt, recycled))
 		}
 		if !drainedAt.IsZero() && !r.last.began() {
 			wait := cmp.Or(r.world.Settle, engine.Settle)

@@ -66,7 +66,7 @@ func (a *attempt) Apply(e *model.Event) {
 
 // shares reports whether the run may get further rounds.
 func (a *attempt) shares() bool {
-	return a.series != nil && a.of.rounds.open() && a.Schedule.Input != schedule.Flood
+	return a.series != nil && a.of.rounds.open() && a.Schedule.Input != schedule.Flood && !round.Demotes(a.Schedule)
 }
 
 // nextRound is Next of a run. It judges the round that has drained. If that is not a plain success, the run ends.
@@ -74,9 +74,6 @@ func (a *attempt) nextRound(ctx context.Context) (_ *supervise.Round, wait bool)
 	s, t := a.series, a.of
 	if !t.rounds.open() || s.number+1 == mostRounds || a.seen.written < len(a.seen.ids) || !s.HasMore(t.rounds.Has) {
 		return nil, false
-	}
-	if slices.ContainsFunc(s.current.Faults, func(f schedule.Fault) bool { return f.Action.Code == schedule.ReadOnly }) {
-		return nil, false // a pool may still have that connection
 	}
 	if !s.origin.Reads(engine.Replica(programs.World, 0)) {
 		if s.waiting.IsZero() {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/round"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/servers"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/supervise"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/waits"
@@ -82,6 +83,7 @@ func (t *Program) playAs(ctx context.Context, a *attempt, w sim.World, pace sim.
 		a.Liveness = a.Liveness/programs.ClockSpeed + t.Start.connectIn()
 		defer a.Program.RemoveClocks()
 	}
+	a.Program.ShortLifetimes = round.Demotes(s)
 	if a.hasRounds = a.shares(); w.Input != nil && w.Rest.Long == 0 {
 		a.Next = func() (*supervise.Round, bool) { return a.next(ctx) }
 	}

@@ -52,6 +52,8 @@ type Command struct {
 	SmallIDs bool `json:"small_ids,omitempty"`
 	// Keys are the fields and headers of its HTTP requests that have an idempotency key.
 	Keys []string `json:"keys,omitempty"`
+	// ShortLifetimes asks its pools to replace their connections soon.
+	ShortLifetimes bool `json:"short_lifetimes,omitempty"`
 	// FastClock is the library that gives it a faster clock, or "".
 	FastClock string `json:"fast_clock,omitempty"`
 	Java      Java   `json:"java,omitzero"`
@@ -93,7 +95,7 @@ func (c Command) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if own, err = c.withJava(slices.Concat(own, c.clock(), port), env.Incarnation.Replica); err != nil || ctx.Err() != nil {
+	if own, err = c.withJava(slices.Concat(own, c.clock(), c.lifetimes(), port), env.Incarnation.Replica); err != nil || ctx.Err() != nil {
 		return err
 	}
 	if c.Isolation == seal.Filter { // some systems let a process read only the memory of its descendants
@@ -111,6 +113,16 @@ func (c Command) run(ctx context.Context) error {
 		}
 	}
 	return fmt.Errorf(Ended+"%w", cmp.Or(err, errors.New("exit status 0")))
+}
+
+// lifetimes returns the variables for ShortLifetimes. Spring's pool replaces a connection after 30 minutes, and no run can
+// wait for that. It takes no less than 30 s.
+func (c Command) lifetimes() []string {
+	const name = "SPRING_DATASOURCE_HIKARI_MAXLIFETIME"
+	if !c.ShortLifetimes || os.Getenv(name) != "" {
+		return nil
+	}
+	return []string{name + "=30000"}
 }
 
 // terminate sends SIGTERM to the program and to what it has started, because a start script may not pass it on. They
