@@ -44,7 +44,8 @@ type Hop struct {
 	// Records is how many records a run has, default 40. They come one every half second, in bursts, or all at once.
 	// If you leave it out, some runs get a flood of about a thousand.
 	Records int
-	// With adds unusual records to each run: [Tombstones], [Unreadable], [Large], [Aborted], [Resent].
+	// With adds unusual records to each run: [Tombstones], [Unreadable], [Unstorable], [Large], [Aborted], [Resent].
+	// [Hang] adds a fault instead.
 	With []string
 	// Date is the time at which each simulated run begins, default 2000-01-01. Set it if the program compares the times in
 	// its records with the clock. Use a fixed date: with time.Now(), a saved schedule does not repeat.
@@ -53,6 +54,7 @@ type Hop struct {
 	// Request makes HTTP requests the input, instead of records: "POST /orders", or "POST :8080/orders" if the program
 	// listens at several ports. Headers, an empty line and a body may follow, with {id} for the ID. The default body is
 	// the value of a record. Each request is sent once, and must have its effects if it gets 2xx.
+	// With [InOrder] or [LatestWins], requests with the same value for the mark {n} follow each other.
 	Request string
 	// Relay is a second program, such as the relay of an outbox. One process runs it, and gets faults too.
 	Relay func(ctx context.Context) error
@@ -101,6 +103,7 @@ type Hop struct {
 
 	source      *input.Source
 	anyReplicas bool // Replicas is the default
+	hangs       bool // With had Hang
 	unclaimed   bool // Claims is the default
 	flood       int  // records in a flood, 0 if Records was stated
 }
@@ -190,7 +193,7 @@ func (h Hop) withDefaults() Hop {
 // world returns the hop as a world. Every topic that the program asks for is created.
 func (h Hop) world(name string) World {
 	w := World{
-		Name: name, hop: hopAdditions{partitions: h.Partitions}, Services: h.Services, Date: h.Date,
+		Name: name, hop: hopAdditions{partitions: h.Partitions, hangs: h.hangs}, Services: h.Services, Date: h.Date,
 		Processes: h.processes(),
 		Naming:    NamingBy(h.reader()),
 		Faults:    Faults{Changes: h.Changes, Without: h.Without},

@@ -19,8 +19,10 @@ const (
 
 // Risks returns what Without of a [Hop] or a [World] can name: each verb of a schedule, the inputs "bursts", "backlog"
 // and "flood", and "rejection": a write gets a final error, such as INVALID_RECORD or the status 400.
+// "read-only", "closed-port" and "partial-bulk" are the faults with these words.
 func Risks() []string {
-	return append(schedule.VerbNames(), rejection, schedule.Bursts, schedule.Backlog, schedule.Flood)
+	return append(schedule.VerbNames(), rejection, schedule.Bursts, schedule.Backlog, schedule.Flood,
+		schedule.ReadOnly, schedule.ClosedPort, schedule.PartialBulk)
 }
 
 func (w World) checkRisks() error {
@@ -54,7 +56,8 @@ func (w World) Accepts(s schedule.Schedule) bool {
 }
 
 func (w World) acceptsFault(f schedule.Fault) bool {
-	return slices.Contains(w.Without, f.Verb) || f.Rejects() && slices.Contains(w.Without, rejection)
+	return slices.Contains(w.Without, f.Verb) || slices.Contains(w.Without, f.Action.Code) ||
+		f.Rejects() && slices.Contains(w.Without, rejection)
 }
 
 // weakAcks returns the setting of a write that a failing leader has acknowledged in a run: "acks=1", "acks=0" or "".
@@ -75,12 +78,33 @@ func (f *Failure) Risk() (name, why string) {
 	if acks := weakAcks(f.Schedule, f.Result.History); acks != "" {
 		return leaderFailure, "The producer has " + acks + ", so a write is lost if its leader fails before the followers have it. Set acks=all."
 	}
+	if why := f.keptReadOnly(); why != "" {
+		return schedule.ReadOnly, why
+	}
 	// A final error may only have caused a restart, and then any restart loses the record.
 	byError := f.Story == nil || f.Story.Cause == nil || slices.Contains([]string{cause.GoesOn, cause.GivesUp, cause.NoWait}, f.Story.Cause.Name)
 	if byError && slices.ContainsFunc(f.Schedule.Faults, schedule.Fault.Rejects) && props.KindOf(f.Property) == props.KindLost {
 		return rejection, "A request got a final error. Stop before the commit, try again, or write a dead letter."
 	}
 	return "", ""
+}
+
+// keptReadOnly explains a program that is stuck because it tries a read-only connection again and again, or returns "".
+func (f *Failure) keptReadOnly() (why string) {
+	if props.KindOf(f.Property) != props.KindStuck {
+		return ""
+	}
+	h, healed := f.Result.History, false
+	if !slices.ContainsFunc(h.Events(), func(e model.Event) bool {
+		healed = healed || e.Kind == model.Heal
+		return healed && e.Err == schedule.ReadOnly
+	}) {
+		return ""
+	}
+	if why = "The program keeps using the read-only connection. Close it at this error, or exit."; h.RealTime() {
+		why += " If its pool replaces connections after a longer time than the test has waited, it stands still until then."
+	}
+	return why
 }
 
 // Postponed reports whether any other failure would be reported instead: this one is only due to the setting acks.

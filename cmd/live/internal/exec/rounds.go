@@ -66,7 +66,7 @@ func (a *attempt) Apply(e *model.Event) {
 
 // shares reports whether the run may get further rounds.
 func (a *attempt) shares() bool {
-	return a.series != nil && a.of.rounds.open() && a.Schedule.Input != schedule.Flood
+	return a.series != nil && a.of.rounds.open() && a.Schedule.Input != schedule.Flood && !round.Demotes(a.Schedule)
 }
 
 // nextRound is Next of a run. It judges the round that has drained. If that is not a plain success, the run ends.
