@@ -20,7 +20,12 @@ func (f Fault) Sentence() string {
 	if f.At.Life > 1 {
 		event += fmt.Sprintf(" after its %s restart", ordinal(f.At.Life-1))
 	}
-	text, optional, _ := strings.Cut(cmp.Or(didByCode[f.Action.Code], v.did), "[")
+	did := cmp.Or(didByCode[f.Action.Code], v.did)
+	if model.DatabaseOf(f.At.Op) == model.Mongo && f.Action.Do == Answer &&
+		(f.At.Kind == model.Return || f.Action.Code == ReadOnly || f.Action.Code == Unavailable) {
+		did = "let the primary step down at EVENT"
+	}
+	text, optional, _ := strings.Cut(did, "[")
 	if f.Action.For > 0 {
 		text += strings.TrimSuffix(optional, "]")
 	}
@@ -42,24 +47,26 @@ func operation(op string) string {
 		return "HTTP request"
 	case op == "send":
 		return "message to a database"
-	case op == model.SQL+"connect":
-		return "connection to PostgreSQL"
+	case op == model.SQL+"connect", op == model.Mongo+"connect":
+		return "connection to the database"
 	case op == model.Redis+"connect":
 		return "connection to Redis"
 	case database == model.SQL:
 		return "SQL " + strings.ToUpper(strings.TrimPrefix(op, database))
+	case database == model.Mongo:
+		return "MongoDB " + model.Verb(op)
 	case database == model.Redis:
 		return "Redis " + strings.ToUpper(strings.TrimPrefix(op, database))
 	}
 	return op
 }
 
-// errorNames say what a program gets for the storeErrors, from a web service and from PostgreSQL.
+// errorNames say what a program gets for the storeErrors, from a web service and from PostgreSQL or MySQL.
 var errorNames = map[string]struct{ status, sql string }{
 	"unavailable":  {"503", ""},
 	"throttled":    {"429", ""},
 	"internal":     {"500", "no space left"},
-	"conflict":     {"409", "could not serialize access"},
+	"conflict":     {"409", "conflict with another transaction"},
 	"precondition": {"412", ""},
 	"denied":       {"403", "permission denied"},
 	"invalid":      {"400", "new row violates check constraint"},

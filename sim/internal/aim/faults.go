@@ -11,6 +11,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/serve"
+	"github.com/hopcheck/hopcheck/sim/support/tables"
 )
 
 // target is a request in a run.
@@ -56,12 +57,15 @@ func (t target) firstWrite() bool {
 	if model.DatabaseOf(t.Op) != model.SQL {
 		return model.DatabaseOf(t.Op) != ""
 	}
+	if slices.Contains(t.Counts, tables.Opening) {
+		return true
+	}
 	wrote := false
 	for i := t.Seq - 2; i >= 0; i-- {
 		switch e := &t.events[i]; {
 		case e.Kind != model.Call || e.Incarnation() != t.Incarnation() || model.DatabaseOf(e.Op) != model.SQL:
-		case e.Op == model.SQL+"begin":
-			return !wrote
+		case e.Op == model.SQL+"begin" || slices.Contains(e.Counts, tables.Opening):
+			return !wrote && classOf(e) != writes
 		case e.Op == model.SQL+"commit":
 			return true
 		case classOf(e) == writes:

@@ -16,8 +16,6 @@ import (
 
 	"go.mongodb.org/mongo-driver/v2/bson"
 	"go.mongodb.org/mongo-driver/v2/x/bsonx/bsoncore"
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/mongodb/proxy"
 	"github.com/hopcheck/hopcheck/sim/support/bounded"
@@ -59,6 +57,9 @@ func (s state) read(file string) error {
 			`script, say --mongodb empty --migrate 'mongosh "$MONGODB_URI" init.js'`, file)
 	}
 	data, err := bounded.ReadFile(file, bounded.Data)
+	if err == nil && !strings.EqualFold(found[2], "bson") {
+		data, err = bounded.ReadText(file)
+	}
 	if err != nil {
 		return err
 	}
@@ -91,9 +92,8 @@ func (c *collection) readBSON(data []byte) error {
 }
 
 // readJSON reads documents in Extended JSON: one after the other, or in a list.
-func (c *collection) readJSON(data []byte) error {
-	data, _, err := transform.Bytes(unicode.BOMOverride(transform.Nop), data)
-	if err != nil || !utf8.Valid(data) {
+func (c *collection) readJSON(data []byte) (err error) {
+	if !utf8.Valid(data) {
 		return errors.New("it is not text in UTF-8")
 	}
 	for values := json.NewDecoder(bytes.NewReader(data)); ; {

@@ -64,7 +64,7 @@ func typesAreRead(t *testing.T, r *serverstest.Run, conn *client.Conn) {
 	check(t, run(conn, "insert into kinds values (x'"+strings.ReplaceAll(id, "-", "")+
 		"', 'paid', 1.25, 18446744073709551615, 'Grüße', '2024-05-06 07:08:09', default)"))
 	want := rows.Reader{}.Columns(map[string]any{
-		"id": id, "state": "paid", "price": "1.25", "big": "18446744073709551615", "words": "Grüße", "at": "2024-05-06T07:08:09",
+		"id": id, "state": "paid", "price": "1.25", "big": json.Number("18446744073709551615"), "words": "Grüße", "at": "2024-05-06T07:08:09",
 	})[0].Fields
 	if writes, last := r.Written(t); len(writes) != 1 || !cmp.Equal(want, last["table kinds row id="+id]) {
 		t.Errorf("the writes %q leave %v", writes, last)
@@ -116,7 +116,7 @@ func errorsEndTransactions(t *testing.T, r *serverstest.Run, _ *client.Conn) {
 		stored         bool // the write before it, after one more COMMIT
 	}{
 		{"sql-update", "deadlock", "1213 (40001)", false}, {"sql-update", "conflict", "1205", true}, {"sql-update", "denied", "1142", true},
-		{"sql-update", "read-only", "1290", false}, {"sql-update", "unavailable", "connection was bad", false},
+		{"sql-update", "read-only", "1290", true}, {"sql-update", "unavailable", "connection was bad", false},
 		{"sql-commit", "conflict", "1213", false}, {"sql-commit", serverstest.Lost, "connection was bad", true},
 	} {
 		conn := connect(t, r)

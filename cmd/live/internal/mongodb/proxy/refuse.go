@@ -5,6 +5,7 @@ import (
 
 	"go.mongodb.org/mongo-driver/v2/bson"
 
+	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/tables"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
@@ -33,7 +34,7 @@ var (
 
 // refusals are the errors of the server for the words of a schedule.
 var refusals = map[string]failure{
-	"unavailable": stateChange, "read-only": notPrimary, "conflict": conflict, "deadlock": conflict, "precondition": conflict,
+	"unavailable": stateChange, schedule.ReadOnly: notPrimary, "conflict": conflict, "deadlock": conflict, "precondition": conflict,
 	"denied": denied, "invalid": invalid, "throttled": interrupted, "internal": interrupted,
 }
 

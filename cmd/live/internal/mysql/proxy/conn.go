@@ -43,7 +43,6 @@ type conn struct {
 	program, server *packet.Conn
 	mariaDB         bool
 	status          uint16 // of the last response that had one
-	readOnly        bool   // after a failover
 	tx              tables.Transaction
 	prepared        map[uint32]*prepared
 }
@@ -71,12 +70,7 @@ func (c *conn) next() error {
 	cmd.Opens = cmd.Weight >= tables.Reads && c.status&(mysql.SERVER_STATUS_IN_TRANS|mysql.SERVER_STATUS_AUTOCOMMIT) == 0
 	var r *response
 	err = c.call(c.tx.Event(cmd.Statement, cmd.ids), func(e *model.Event) (err error) {
-		if c.readOnly && cmd.Weight >= tables.Commits {
-			r, err = c.refuse(cmd, &tap.Refused{Code: readOnly})
-		} else {
-			r, err = cmd.run()
-		}
-		if err == nil {
+		if r, err = cmd.run(); err == nil {
 			r.describe(e, cmd)
 		}
 		return err

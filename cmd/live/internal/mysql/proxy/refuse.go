@@ -6,6 +6,7 @@ import (
 
 	"github.com/go-mysql-org/go-mysql/mysql"
 
+	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/tables"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
@@ -25,8 +26,6 @@ func unknownDatabase(why error) *response {
 	return failure{mysql.ER_BAD_DB_ERROR, "42000", why.Error()}.response()
 }
 
-const readOnly = "read-only"
-
 var (
 	deadlock     = failure{mysql.ER_LOCK_DEADLOCK, "40001", "Deadlock found when trying to get lock; try restarting transaction"}
 	lockWait     = failure{mysql.ER_LOCK_WAIT_TIMEOUT, "HY000", "Lock wait timeout exceeded; try restarting transaction"}
@@ -42,7 +41,7 @@ var refusals = map[string]failure{
 	"denied":   {mysql.ER_TABLEACCESS_DENIED_ERROR, "42000", "VERB command denied to user 'hopcheck'@'localhost' for table 'TABLE'"},
 	"internal": {mysql.ER_RECORD_FILE_FULL, "HY000", "The table 'TABLE' is full"},
 	"invalid":  {3819, "HY000", "Check constraint 'TABLE_chk_1' is violated."},
-	readOnly: {mysql.ER_OPTION_PREVENTS_STATEMENT, "HY000",
+	schedule.ReadOnly: {mysql.ER_OPTION_PREVENTS_STATEMENT, "HY000",
 		"The MySQL server is running with the --read-only option so it cannot execute this statement"},
 }
 
@@ -52,10 +51,8 @@ func (c *conn) refuse(cmd command, fault *tap.Refused) (*response, error) {
 	word := fault.Refusal()
 	f, known := refusals[word]
 	switch commits := cmd.Weight == tables.Commits; {
-	case !known || cmd.Weight < tables.Reads || word == readOnly && cmd.Weight == tables.Reads:
+	case !known || cmd.Weight < tables.Reads:
 		return nil, fault
-	case word == readOnly:
-		c.readOnly = true
 	case commits && (f == lockWait || f == deadlock): // as in a cluster, which checks for conflicts at the end
 		f = deadlock
 	case commits:
