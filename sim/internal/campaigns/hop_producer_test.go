@@ -104,7 +104,7 @@ func TestProducersNotTested(t *testing.T) {
 
 		"does not listen at port 80": func(h *sim.Hop) { h.Request = "POST :80/orders" },
 		"Hop.Request: line 1":        func(h *sim.Hop) { h.Request = "/orders" },
-		"they have no order":         func(h *sim.Hop) { h.Claims = []sim.Claim{sim.InOrder} },
+		"Put the mark {n}":           func(h *sim.Hop) { h.Claims = []sim.Claim{sim.InOrder} },
 		"in only one topic or table": func(h *sim.Hop) { h.Claims = []sim.Claim{sim.AllOrNothing} },
 		"no topic has their IDs":     func(h *sim.Hop) { *h = ingesting(func(context.Context, *kgo.Client, *kgo.Record) error { return nil }) },
 		"at the ports 8080 and 9090,": func(h *sim.Hop) {
@@ -152,5 +152,25 @@ func TestSlowIsNotLost(t *testing.T) {
 		if len(res.Broken) != lost {
 			t.Errorf("Rest %v: %v, want %d lost", rest, res.Broken, lost)
 		}
+	}
+}
+
+func TestRequestsInOrder(t *testing.T) {
+	keyed := func(later bool) sim.Hop {
+		return ingesting(func(ctx context.Context, c *kgo.Client, r *kgo.Record) error {
+			send := func() error {
+				return sendsAndWaits(ctx, c, &kgo.Record{Topic: r.Topic, Key: r.Value[:1], Value: r.Value})
+			}
+			if err := send(); err == nil || !later {
+				return err
+			}
+			time.AfterFunc(6*time.Second, func() { _ = send() })
+			return nil
+		})
+	}
+	for later, want := range map[bool]string{true: "and both have key", false: ""} {
+		h := keyed(later)
+		h.Request, h.Records, h.Claims, h.Rest = "POST /orders\n\n{n} {id}", 24, []sim.Claim{sim.InOrder}, time.Minute
+		wantAtRest(t, h, want)
 	}
 }
