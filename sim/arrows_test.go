@@ -35,6 +35,7 @@ var arrows = []struct {
 	{"sim/internal/verdict", nil},
 	{"sim/support/tables", []string{"model", "sim/decode", "sim/rows", "sim/support/sqltext"}},
 	{"sim/support/keeper", []string{"sim/support/scratch"}},
+	{"sim/support/replication", []string{"model"}},
 	{"sim/support/...", nil},
 	{"sim/decode/...", []string{"sim/decode"}},
 	{"sim/rows", []string{"model", "sim/decode", "sim/tap"}},
