@@ -74,7 +74,7 @@ func TestExecDebezium(t *testing.T) {
 		again = append(again, "--varying=topic shop.public."+table+"=payload.op,payload.source.snapshot")
 	}
 	testRelays(t, []logRelay{
-		{"kept", "keeps", worker + "outbox.properties", []string{"--kills=8"}, []string{relayHolds, "topic outbox.event.order: 40 rows"}},
+		{"kept", "keeps", worker + "outbox.properties", []string{"--kills=8"}, []string{relayHolds, "\n  relay: Produce outbox.event.order "}},
 		{"all-tables", "keeps", worker + savedAs(t, "all.properties", allTables), again, []string{relayHolds}},
 		{"deleted", "deletes", worker + "outbox.properties", []string{killedAtFirst}, []string{relayLoses, "resumes too late"}},
 		{"cured", "deletes", worker + noSnapshot, []string{killedAtFirst}, []string{relayHolds}},

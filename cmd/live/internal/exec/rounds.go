@@ -58,7 +58,8 @@ func (a *attempt) Apply(e *model.Event) {
 	a.course.Apply(e)
 	if a.seen.Apply(e); a.series != nil {
 		a.series.origin.Apply(e)
-		if e.Kind == model.Request && e.Op == "Fetch" || e.Op == model.Listens || e.Kind.Injected() && e.Kind != model.Crash {
+		takes := e.Kind == model.Request && e.Op == "Fetch" || e.Op == model.Listens || a.course.takes && a.seen.log.reads
+		if takes && !a.awaitsStream() || e.Kind.Injected() && e.Kind != model.Crash {
 			a.series.Ready()
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"math"
 	"time"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/proc"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/support/replication"
 )
@@ -54,6 +55,16 @@ func (r *run) awaitStream() {
 		_ = events.read(math.MaxInt64, func(e *model.Event) { reads = reads || replication.HasRead(e) })
 	}
 	r.asks.Postpone(time.Since(began))
+}
+
+// inputWaits reports whether the input waits for a stream that may still begin.
+func (r *run) inputWaits() bool {
+	select {
+	case <-r.streams:
+		return false
+	default:
+		return proc.Now()-r.Began < r.Safety
+	}
 }
 
 // Polls recognizes a program that watches the ends of partitions, and fetches only when they have grown, as Spark does.

@@ -143,6 +143,9 @@ func (r *run) drive(ctx context.Context) (bool, error) {
 			return false, err
 		}
 		now := time.Now()
+		if !healed && r.inputWaits() { // faults must not end before it comes
+			ends = now.Add(r.Safety)
+		}
 		if idle := proc.Now() - r.Began - r.look.advance.At - 2*r.World.Rest.Long; healed && r.Program != nil && r.Liveness-idle > ends.Sub(now) {
 			ends = now.Add(r.Liveness - idle) // a slow consumer is not stuck
 		}
