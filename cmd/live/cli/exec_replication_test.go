@@ -35,13 +35,13 @@ func testRelays(t *testing.T, relays []logRelay) {
 	t.Setenv("CLASSPATH", filepath.Join(installed, "jars", "*"))
 	for _, r := range relays {
 		t.Run(r.name, func(t *testing.T) {
-			flags := slices.Concat([]string{"--postgres=schema.sql", "--request=POST /orders", "--relay", r.command}, r.flags)
+			flags := slices.Concat([]string{"--postgres=schema.sql", "--request=POST /orders", "--start-timeout=3m", "--relay", r.command}, r.flags)
 			out, status := execApart(t, []string{"python", "api.py", r.service}, flags...)
 			if t.Log(out); (status == 0) != (r.says[0] == relayHolds) {
 				t.Errorf("status %d", status)
 			}
 			wantAll(t, out, r.says...)
-			wantNone(t, out, "_hopcheck", "topic journal")
+			wantNone(t, out, "_hopcheck", "topic journal", "does not cover")
 		})
 	}
 }
@@ -53,6 +53,7 @@ func TestExecReplication(t *testing.T) {
 		{"early", "deletes", "python relay.py early", []string{brief}, []string{relayLoses, "confirms first"}},
 		{"skips", "keeps", "python relay.py skips", []string{brief, killedAtFirst}, []string{relayLoses, "resumes too late"}},
 		{"remembers", "keeps", "python relay.py remembers", nil, []string{"a position from another run"}},
+		{"no-slot", "keeps", "node relay.js waits", nil, []string{"did not begin to read the log", "does not exist"}},
 		{"peek", "deletes", "python poll.py peek", []string{few}, []string{relayHolds, "relay: CONFIRM"}},
 		{"get", "deletes", "python poll.py get", []string{brief, killedAtFirst}, []string{relayLoses, "confirms first"}},
 		{"node-waits", "deletes", "node relay.js waits", []string{slot, few}, []string{relayHolds}},

@@ -24,11 +24,25 @@ func confirms(s *trace.Step) bool {
 
 func confirmsFirst(c *trace.Case) *Finding {
 	l := lossOf(c)
-	if l == nil || !confirms(l.done) || !l.early() {
+	if l == nil || !confirms(l.done) || !l.early() && !l.diesUnsent() {
 		return nil
 	}
 	return found(trace.Steps{l.done, cmp.Or(l.tries.Last(), l.write)},
 		"The position in the log is confirmed before %s has succeeded, so PostgreSQL does not send the change again.", l.write.Name())
+}
+
+// diesUnsent reports whether the relay was killed after its confirmation, with the change still in a buffer: the change has
+// met no error, and none that came after it has been produced.
+func (l *loss) diesUnsent() bool {
+	own := l.Run.Steps.Where(l.done.With)
+	got := l.Steps.Where(l.done.With).Where(streams).Last()
+	if got == nil || l.ends(model.Crash) == nil || len(l.errors()) > 0 {
+		return false
+	}
+	sent := own.Like(l.write).Where((*trace.Step).Effective)
+	return !slices.ContainsFunc(own.After(got).Where(streams), func(later *trace.Step) bool {
+		return slices.ContainsFunc(sent, func(s *trace.Step) bool { return slices.ContainsFunc(later.Records, s.Concerns) })
+	})
 }
 
 // resumesLate finds a change that was not confirmed, and that the next stream has left out all the same.

@@ -1,6 +1,7 @@
 package exec
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -36,7 +37,7 @@ func (t *Program) Find(ctx context.Context) (err error) {
 		if t.first, err = t.playAtPort(ctx, w); err != nil {
 			return nil, err
 		}
-		if err := t.first.bypassed(); err != nil {
+		if err := cmp.Or(t.first.bypassed(), t.first.noStream()); err != nil {
 			return nil, err
 		}
 		if t.Hop.Request != "" { // a producer may connect only for its first request

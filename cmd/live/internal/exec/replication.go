@@ -111,6 +111,16 @@ func (a *attempt) forLog() waits.Wait {
 	}
 }
 
+// noStream returns an error if the program has started, but its relay has not begun to read the log. Runs without faults
+// would lack its records, so their loss would pass.
+func (a *attempt) noStream() error {
+	if a.of.Relay == "" || !a.course.takes || !a.awaitsStream() {
+		return nil
+	}
+	return fmt.Errorf("%w: the relay did not begin to read the log of PostgreSQL. If it needs more than %v, add a longer --start-timeout%s",
+		sim.ErrNotTested, a.of.Start.connectIn(), waits.Quote(a.logOf(relay, 1)))
+}
+
 // keptPosition returns an error if the program has a position from another run. Its losses would not be real.
 func (a *attempt) keptPosition() error {
 	if !a.seen.log.ahead {
