@@ -47,6 +47,8 @@ type Fate struct {
 	fallback   string // the sink that has what it lacks
 	unlessLost *Correction
 	repeats    []repeat
+	underWay   []repeat // to another program of a pipeline
+	short      []string // the sinks that lack its rows
 	asks       []Question
 }
 
@@ -116,12 +118,14 @@ func (j judge) fate(s *source) Fate {
 		}
 	}
 	if len(dead) > 0 && len(results) > 0 && s.resent == nil && j.Reference != nil && len(want.Rows[dead[0].Target]) == 0 {
-		j.repeat(&f, repeat{says: "a result in " + results[0].Target + " and a dead letter in " + dead[0].Target, rows: []*row{results[0], dead[0]}}, dead[:1])
+		if own := j.besides(dead[0], results); len(own) > 0 {
+			j.repeat(&f, repeat{says: "a result in " + own[0].Target + " and a dead letter in " + dead[0].Target, rows: []*row{own[0], dead[0]}}, dead[:1])
+		}
 	}
-	if two := j.inTwoSinks(s, len(short) == 0); two != nil {
+	if two := j.inTwoSinks(s, len(short) == 0); two != nil && len(j.besides(two[0], two)) == len(two) {
 		j.repeat(&f, repeat{says: "a result both in " + two[0].Target + " and in " + two[1].Target, rows: two}, two[1:])
 	}
-	f.Repeated, f.fallback = len(f.repeats) > 0, j.fallback(s, short)
+	f.Repeated, f.fallback, f.short = len(f.repeats) > 0, j.fallback(s, short), short
 	switch {
 	case f.DeadLetter:
 		j.askIfParked(&f, s, dead, short)
@@ -245,7 +249,14 @@ func (j judge) compare(f *Fate, s *source, sink string) bool {
 			x.says += fmt.Sprintf(", not %d", most)
 		}
 		x.unless = j.unlessKeyed(held)
-		j.repeat(f, x, extra)
+		if j.Pipeline.Link(sink) {
+			f.underWay = append(f.underWay, x)
+		} else {
+			j.repeat(f, x, extra)
+		}
+	}
+	if j.Pipeline.Link(sink) && sinkKind(sink) != TopicSink { // a request without a response may have done its work
+		return false
 	}
 	if missing == 0 || j.role(sink) == DeadLetters && j.succeeded(s) {
 		return false

@@ -40,6 +40,9 @@ func (d Delivery) lostAtRest() Property {
 		p.Says = "Every request that got 2xx has its effects when the output has come to rest."
 		p.Check = func(h *model.History) []Broken { return d.checkRequests(h, func(f Fate) bool { return f.Lost }) }
 	}
+	if d.Pipeline != nil {
+		p.Check = func(h *model.History) []Broken { return d.lostInPipeline(h) }
+	}
 	return p
 }
 
@@ -79,7 +82,7 @@ func (d Delivery) checkRests(h *model.History) (f Findings) {
 	fates, left := d.Account(h).Records, ""
 	if i := slices.IndexFunc(fates, func(r Fate) bool { return r.lacks != "" }); i >= 0 {
 		left = fmt.Sprintf(": %s has %s", fates[i].Position, fates[i].lacks)
-	} else if d.Request != "" {
+	} else if d.Request != "" && (d.Pipeline == nil || len(fates) < len(d.of(h).Reference.all.Records)) {
 		left = ": it had taken " + plural(len(fates), "request")
 	} else if len(fates) > 0 {
 		return nil // it goes on writing, but nothing is left to process

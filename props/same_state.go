@@ -108,13 +108,19 @@ func (l *ledger) detours() (all []*row) {
 	return all
 }
 
+// hasState reports whether a sink has results for [SameValues], or if ids is false for [SameTotals].
+func (l *ledger) hasState(sink string, ids bool) bool {
+	known := l.learnt(sink)
+	return (known.IDs || known.Aside) == ids && l.role(sink) == Results && !l.mayBeLog(sink)
+}
+
 func (d Delivery) checkState(h *model.History, ids bool) (f Findings) {
 	l := d.comparable(h)
 	if l == nil {
 		return nil
 	}
 	for _, sink := range l.sinks() {
-		if known := l.learnt(sink); (known.IDs || known.Aside) != ids || l.role(sink) != Results || l.mayBeLog(sink) {
+		if !l.hasState(sink, ids) || l.Pipeline.Link(sink) {
 			continue
 		}
 		for _, one := range l.differences(sink) {

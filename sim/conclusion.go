@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
@@ -77,7 +78,10 @@ func (c Campaign) conclude(r *Report) *Conclusion {
 		}
 	}
 	if len(end.Answers) > 0 {
-		end.Warnings = append(end.Warnings, c.tally.d.ruleWarnings()...)
+		end.Warnings = slices.Concat(end.Warnings, c.tally.d.ruleWarnings(), c.tally.d.hopWarnings())
+	}
+	if c.tally != nil && c.tally.d.Pipeline != nil && r.Table != nil && !facts.Shard {
+		r.Table.Flow = c.tally.flow(c.World.WithDefaults(), r)
 	}
 	end.Warnings = append(end.Warnings, c.World.setupWarnings()...)
 	if facts.Shard && end.Status != Broken {
@@ -107,6 +111,9 @@ func (c Campaign) facts(r *Report) Facts {
 	}
 	if c.tally != nil {
 		f.Unjudged = cmp.Or(f.Unjudged, c.tally.neverUsed())
+		if !f.Shard {
+			f.Unjudged = cmp.Or(f.Unjudged, c.tally.untouched())
+		}
 	}
 	return f
 }

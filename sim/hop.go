@@ -58,6 +58,9 @@ type Hop struct {
 	Request string
 	// Relay is a second program, such as the relay of an outbox. One process runs it, and gets faults too.
 	Relay func(ctx context.Context) error
+	// Pipeline replaces Run by several programs, of which one reads what another writes. The first one gets the input.
+	// Claims are then about the whole, and the report says what each program guarantees: see docs/pipelines.md.
+	Pipeline []Program
 	// Rest is for how long a program must have written nothing new before something counts as lost. If you set it, or
 	// Request or Relay, commits do not matter. Default for these, and for a program that never commits: 5 minutes.
 	Rest time.Duration
@@ -179,7 +182,7 @@ func (h Hop) withDefaults() Hop {
 	if h.Replicas == 0 {
 		h.Replicas, h.anyReplicas = 2, true
 	}
-	if h.Strict = h.Strict || len(h.Rules) > 0; len(h.Claims)+len(h.Rules) == 0 {
+	if h.Strict = h.Strict || len(h.Rules) > 0; len(h.Claims) == 0 && (len(h.Rules) == 0 || h.claimsForPrograms()) {
 		h.Claims, h.unclaimed = []Claim{AtLeastOnce}, true
 	}
 	if h.Record == nil && len(h.Input) == 0 {

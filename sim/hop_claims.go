@@ -116,7 +116,7 @@ func (d delivery) guarantees() (all []guarantee) {
 		add(d.any(withTotals), props.SameTotals, SameState, ExactlyOnce, AtLeastOnce)
 	}
 	add(d.any(withValues), props.SameValues, SameState)
-	return slices.Concat(all, d.ofRequests(), d.ofKinds(), d.ofTemporaries())
+	return slices.Concat(all, d.ofRequests(), d.ofKinds(), d.ofTemporaries(), d.ofHops())
 }
 
 // nothingLeft is what a hop must guarantee if it states that a sink is [Temporary].

@@ -54,7 +54,7 @@ func (h *Hop) findAsStated(name string, play runner) (World, delivery, error) {
 	}
 	for _, step := range []func() error{
 		f.findInput, f.findSource, f.orderRequests, f.findTopics, f.findJoins, f.findSettle, f.startsAgain, f.findSinks,
-		f.claimAtomic, f.addKinds, f.findShapes,
+		f.connect, f.claimAtomic, f.addKinds, f.findShapes,
 	} {
 		if err := step(); err != nil {
 			return f.w, f.d, f.withFuture(explained(err, f.seen))
@@ -119,6 +119,9 @@ func (f *finder) findInput() (err error) {
 // must know them to wait for them.
 func (f *finder) findTopics() (err error) {
 	const most = 3 // runs: a program may make up a new group at each start
+	if f.Pipeline != nil {
+		return f.findPipeline()
+	}
 	if f.restsAtOnce() {
 		return f.findRest()
 	}

@@ -126,6 +126,9 @@ func (d HopDescription) write(path string) error {
 
 // write describes the hop in a file.
 func (h Hop) write(t *testing.T, path string, w World, d delivery) error {
+	if h.Pipeline != nil {
+		return errors.New("the test has Hop.Pipeline: name the binaries under `programs:` in hopcheck.yaml, and run `live exec`")
+	}
 	if h.Request != "" || h.Relay != nil {
 		return errors.New("the program uses Hop.Request or Hop.Relay: test its binary by `live exec --request` or `--relay`")
 	}

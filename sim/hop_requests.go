@@ -72,6 +72,9 @@ func awaitListener(ctx context.Context, dial request.Dial) bool {
 
 // processes returns the program, and its relay if it has one.
 func (h Hop) processes() []Process {
+	if h.Pipeline != nil {
+		return h.pipelineProcesses()
+	}
 	program, relay := h, h
 	if h.Request != "" {
 		program.Run = h.serving()

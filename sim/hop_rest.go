@@ -49,7 +49,7 @@ func (f *finder) findRest() error {
 		f.w.Rest = engine.Patience{Short: 3 * least.Short, Long: least.Long, Expects: true}
 	}
 	joins := len(model.Requests(f.seen, "JoinGroup", "ConsumerGroupHeartbeat")) > 0
-	if f.Request == "" && !joins && f.anyReplicas { // each would read all partitions
+	if f.Request == "" && !joins && f.anyReplicas && f.Pipeline == nil { // each would read all partitions
 		f.w.Processes[0].Replicas = 1
 	}
 	_, f.w.Groups = reading(f.seen)

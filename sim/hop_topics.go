@@ -26,6 +26,9 @@ func (h Hop) inputTopic(idle *model.History) (string, error) {
 		return "", ErrShareGroup
 	}
 	reads, _ := reading(idle)
+	if h.Pipeline != nil {
+		reads, _ = readingOf(idle, h.Pipeline[0].Name)
+	}
 	reads = slices.DeleteFunc(reads, func(t string) bool { return slices.Contains(h.source.Further, t) })
 	switch others := slices.DeleteFunc(slices.Clone(reads), OwnTopic); {
 	case h.Topic != "":
@@ -99,22 +102,25 @@ func (w *World) addTopic(name string) {
 func drained(groups []string, input string, others []string) func(*model.View) bool {
 	topics := append([]string{input}, others...)
 	return func(v *model.View) bool {
-		for _, topic := range topics {
-			for p := range v.Partitions(topic) {
-				done, end := int64(0), v.DataEnd(topic, p)
-				if topic == input {
-					end = v.InputEnd(topic, p)
-				}
-				for _, group := range groups {
-					done = max(done, v.Committed(group, topic, p), v.Offered(group, topic, p))
-				}
-				if done < end {
-					return false
-				}
-			}
-		}
-		return true
+		return !slices.ContainsFunc(topics, func(topic string) bool { return !committed(v, groups, topic, topic == input) })
 	}
+}
+
+// committed is drained for one topic.
+func committed(v *model.View, groups []string, topic string, input bool) bool {
+	for p := range v.Partitions(topic) {
+		done, end := int64(0), v.DataEnd(topic, p)
+		if input {
+			end = v.InputEnd(topic, p)
+		}
+		for _, group := range groups {
+			done = max(done, v.Committed(group, topic, p), v.Offered(group, topic, p))
+		}
+		if done < end {
+			return false
+		}
+	}
+	return true
 }
 
 // chosen returns name, or if that is "" the only one in used. It returns an error if the program does not use
@@ -133,10 +139,14 @@ func chosen(field words, name, does string, used []string) (string, error) {
 
 // reading returns the topics that a program reads and the groups that it is in.
 func reading(h *model.History) (topics, groups []string) {
+	return readingBy(h, func(proc string) bool { return proc != engine.Feeder })
+}
+
+func readingBy(h *model.History, such func(proc string) bool) (topics, groups []string) {
 	read, in, watched := make(map[string]bool), make(map[string]bool), make(map[string]bool)
 	for i := range h.Events() {
 		e := &h.Events()[i]
-		if e.Kind != model.Request || e.Proc == engine.Feeder {
+		if e.Kind != model.Request || !such(e.Proc) {
 			continue
 		}
 		if e.Group != "" {

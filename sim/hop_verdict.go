@@ -27,11 +27,13 @@ type sightings struct {
 	Unread    bool
 	Faulty    []props.Holding // sinks that the first runs without faults do not have
 	Questions []Question      // also about what is not claimed
+	Hops      hopSightings
 }
 
 func (s *sightings) add(more sightings) {
 	s.Compared += more.Compared
 	s.Ruled += more.Ruled
+	s.Hops.add(more.Hops)
 	s.Questions = props.WithQuestions(s.Questions, more.Questions...)
 	s.Faulty = append(s.Faulty, otherSinks(more.Faulty, s.Faulty)...)
 	if more.Doubt != "" && (s.Doubt == "" || more.Unread && !s.Unread) {
@@ -93,6 +95,7 @@ func (t *Tally) Add(h *model.History) {
 		t.seen.Ruled++
 	}
 	t.seen.add(sightings{Faulty: otherSinks(review.Sinks, t.d.holdings), Questions: slices.Concat(review.Questions, t.d.Unwritten(h))})
+	t.seen.Hops.add(t.d.hopsIn(h))
 	for _, f := range review.Records {
 		if f.Unread {
 			t.seen.add(sightings{Doubt: fmt.Sprintf("%s may be lost: %s", f.Position, f.Doubt), Unread: f.Unread})
@@ -171,7 +174,7 @@ func (t *Tally) answers() []Answer {
 	if d.ordered {
 		all = append(all, t.answer(InOrder), t.answer(LatestWins))
 	}
-	return slices.Concat(all, t.answersTo(d.ofRequests(), d.ofKinds(), d.ofTemporaries()), d.blindWrites(), []Answer{state})
+	return slices.Concat(all, t.answersTo(d.ofRequests(), d.ofKinds(), d.ofTemporaries()), d.blindWrites(), []Answer{state}, t.hopAnswers())
 }
 
 func (t *Tally) answersTo(lists ...[]guarantee) (all []Answer) {

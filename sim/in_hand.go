@@ -1,6 +1,8 @@
 package sim
 
 import (
+	"slices"
+
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/engine"
@@ -20,6 +22,10 @@ func (r *hunt) countInHand(h *model.History) {
 }
 
 func (n *InHand) add(h *model.History, d *props.Delivery) {
+	if d.Pipeline != nil {
+		n.addPipeline(h)
+		return
+	}
 	if d.Request != "" {
 		n.addRequests(h)
 		return
@@ -63,6 +69,23 @@ func (n *InHand) addRequests(h *model.History) {
 		case e.Op == "answer":
 			open[e.Incarnation()]--
 		case e.Kind.Injected() && (open[e.Incarnation()] > 0 || rest.Owes()):
+			if n.Faults++; e.Kind == model.Crash {
+				n.Kills++
+			}
+		}
+	}
+}
+
+// addPipeline counts the faults that struck a process between a record or a write, and its next commit.
+func (n *InHand) addPipeline(h *model.History) {
+	busy := make(map[model.Incarnation]bool)
+	for i := range h.Events() {
+		switch e := &h.Events()[i]; {
+		case slices.ContainsFunc(e.Parts, func(p model.Part) bool { return len(p.Records) > 0 }):
+			busy[e.Incarnation()] = true
+		case e.Kind == model.Reply && e.Op == "OffsetCommit" && e.Outcome == model.Done:
+			delete(busy, e.Incarnation())
+		case e.Kind.Injected() && busy[e.Incarnation()]:
 			if n.Faults++; e.Kind == model.Crash {
 				n.Kills++
 			}

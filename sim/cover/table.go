@@ -17,6 +17,8 @@ type Table struct {
 	Left int `json:"left"`
 	// Without are the risks that the user has accepted.
 	Without []string `json:"without,omitempty"`
+	// Flow is set for a pipeline.
+	Flow *Flow `json:"flow,omitempty"`
 }
 
 // Row is one kind of request, such as "Produce invoices" or "POST payments:80/charges (retry)".

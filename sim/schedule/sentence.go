@@ -3,6 +3,7 @@ package schedule
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -101,7 +102,23 @@ func rounded(d time.Duration) time.Duration {
 
 // Sentences joins the sentences of some faults. The same fault at several replicas is said once, and so is
 // one at several events in a row.
-func Sentences(faults []Fault) string {
+func Sentences(faults []Fault) string { return sentences(faults, Fault.Sentence) }
+
+var pronoun = regexp.MustCompile(`\bits?\b`)
+
+// NamedSentences is [Sentences] with the name of each program: "killed billing just after its second OffsetCommit".
+func NamedSentences(faults []Fault) string {
+	return sentences(faults, func(f Fault) string {
+		text := f.Sentence()
+		name, _, _ := strings.Cut(f.At.Proc, "/")
+		if at := pronoun.FindStringIndex(text); at != nil {
+			return text[:at[0]] + map[string]string{"it": name, "its": name + "'s"}[text[at[0]:at[1]]] + text[at[1]:]
+		}
+		return text
+	})
+}
+
+func sentences(faults []Fault, say func(Fault) string) string {
 	var all []string
 	for _, f := range faults {
 		also := func(further int) bool {
@@ -109,7 +126,7 @@ func Sentences(faults []Fault) string {
 			other.At.Nth += further
 			return slices.Contains(faults, other)
 		}
-		text, times := f.Sentence(), 1
+		text, times := say(f), 1
 		for also(times) {
 			times++
 		}

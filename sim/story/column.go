@@ -68,7 +68,7 @@ func (t teller) words(s *trace.Step, one *trace.Record, before string, again boo
 	if s.Result() != "" {
 		text += ": " + s.Result()
 	}
-	several := one == t.Record && slices.ContainsFunc(t.Run.Steps, func(other *trace.Step) bool { return other.Proc != s.Proc })
+	several := (one == t.Record || t.Run.Hop.Pipeline != nil) && slices.ContainsFunc(t.Run.Steps, func(other *trace.Step) bool { return other.Proc != s.Proc })
 	switch {
 	case several && s.Role == trace.Delivery:
 		text += " to " + s.Proc

@@ -15,7 +15,7 @@ const mostLines = 20
 // lines puts the two columns side by side, and adds the log and the end.
 func (t teller) lines() []Line {
 	steps := t.steps()
-	usual, here := t.column(t.Usual.Steps, t.Usual), t.column(steps, t.Record)
+	usual, here := t.column(t.byProgram(t.Usual.Steps), t.Usual), t.column(t.byProgram(steps), t.Record)
 	var all []Line
 	differed := len(usual) == 0
 	for _, pair := range t.align(usual, here) {

@@ -9,6 +9,9 @@ type Story struct {
 	Lines  []Line `json:"lines"`
 	// Decisive is the Seq of the request or call whose line of code is the place to look, or 0.
 	Decisive int64 `json:"decisive,omitempty"`
+	// Hop is the program at fault in a pipeline, if that is known. Blame says what it does.
+	Hop   string `json:"hop,omitempty"`
+	Blame string `json:"blame,omitempty"`
 	// Cause is nil if no usual mistake fits for certain.
 	Cause *Cause `json:"cause,omitempty"`
 }

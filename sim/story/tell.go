@@ -21,11 +21,13 @@ func Tell(h *model.History, broken props.Broken, calm ...*model.History) *Story 
 		return nil
 	}
 	t, s := teller{Case: c}, &Story{Subject: shown(subject(c)), Beside: beside(c)}
-	if f := cause.Find(c); f != nil {
+	widen := t.narrow(s)
+	if f := cause.Find(c); f != nil && (c.Run.Hop.Pipeline == nil || s.Hop != "") {
 		t.shows, s.Cause = f.Steps, t.describe(f)
 	} else {
 		t.shows = t.odd()
 	}
+	widen()
 	s.Lines = t.lines()
 	decisive := t.shows.Where(func(step *trace.Step) bool {
 		return t.here(step) && step.Kind.Boundary() && step.Role != trace.Delivery

@@ -29,8 +29,11 @@ func (s *Story) Text(columns int) string {
 		const indent = "       "
 		fmt.Fprintf(&b, "%-*s%s\n", len(indent), name, strings.Join(fit.Wrap(text, columns-len(indent)), "\n"+indent))
 	}
-	if s.Cause != nil || s.line() != "" {
+	if s.Cause != nil || s.line() != "" || s.Hop != "" {
 		b.WriteString("\n")
+	}
+	if s.Hop != "" {
+		label("hop:", s.Hop+" is at fault: "+s.Blame+".")
 	}
 	if c := s.Cause; c != nil {
 		label("cause:", c.Name+". "+c.Why)

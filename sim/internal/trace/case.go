@@ -79,7 +79,9 @@ func (c Case) about(one *Record) *Case {
 // wentWell reports whether the same record in another run is worth a comparison. A failure that needs no fault may be in
 // that run too.
 func (c *Case) wentWell(twin *Record, in *Run) bool {
-	deliveries := twin.Steps.In(Delivery).Where(func(s *Step) bool { return s.Part.Topic == twin.Topic })
+	deliveries := twin.Steps.In(Delivery).Where(func(s *Step) bool {
+		return s.Part.Topic == twin.Topic && (in.Hop.Pipeline == nil || s.With(twin.Steps[0]))
+	})
 	if len(deliveries) != 1 || in.Unfinished != nil && twin.Done() == nil {
 		return false
 	}

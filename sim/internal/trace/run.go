@@ -125,7 +125,9 @@ func (r *Run) readSteps() {
 			if before := last[e.Incarnation()]; before != nil && e.Kind == model.Crash {
 				before.killed = true
 			}
-			s.Shape, last[e.Incarnation()] = r.shape(s), s
+			if s.Shape, last[e.Incarnation()] = r.shape(s), s; r.Hop.Pipeline != nil {
+				s.Shape = props.HopOf(e.Proc) + ": " + s.Shape
+			}
 			r.Steps = append(r.Steps, s)
 		}
 	}
@@ -152,7 +154,9 @@ func (r *Run) stepsOf(e *model.Event) Steps {
 		case e.Op == "Produce":
 			return perPartition(e, Write)
 		case strings.HasSuffix(e.Op, "OffsetCommit"):
-			return perPartition(e, Commit).Where(func(s *Step) bool { return e.Group == r.Hop.Group || s.Part.Topic != r.Hop.Topic })
+			return perPartition(e, Commit).Where(func(s *Step) bool {
+				return r.Hop.Pipeline != nil || e.Group == r.Hop.Group || s.Part.Topic != r.Hop.Topic
+			})
 		case e.Op == "EndTxn":
 			return one(Seal)
 		case e.Op == "LeaveGroup", e.Op == "ConsumerGroupHeartbeat" && e.Generation < 0:
@@ -163,7 +167,7 @@ func (r *Run) stepsOf(e *model.Event) Steps {
 }
 
 func (r *Run) reads(topic string) bool {
-	return topic == r.Hop.Topic || slices.Contains(r.Hop.Reads, topic)
+	return r.Hop.Pipeline != nil || topic == r.Hop.Topic || slices.Contains(r.Hop.Reads, topic)
 }
 
 func perPartition(e *model.Event, role Role) (all Steps) {

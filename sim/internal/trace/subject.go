@@ -13,7 +13,7 @@ import (
 // subject returns the record that shows a failure best, or nil. It reads the witness as a person would, so it also works
 // for the rules and properties of users.
 func (c *Case) subject() *Record {
-	if c.Stuck() {
+	if c.Stuck() && (c.Run.Hop.Pipeline == nil || len(c.mentioned()) == 0) {
 		return c.firstStuck()
 	}
 	named := c.mentioned()

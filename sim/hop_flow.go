@@ -1,0 +1,232 @@
+package sim
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/cover"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+)
+
+// hopSightings are what the runs have shown of the programs of a pipeline.
+type hopSightings struct {
+	Faults map[string]int // by program
+	Deeds  []props.Deed   // each kind once, of records that a program has got twice
+}
+
+func (s *hopSightings) add(more hopSightings) {
+	add(&s.Faults, more.Faults)
+	for _, d := range more.Deeds {
+		if d.From != "" && !s.saw(d, d.Kind) {
+			s.Deeds = append(s.Deeds, d)
+		}
+	}
+}
+
+// saw reports whether a deed of some kind was between the same two programs as d.
+func (s *hopSightings) saw(d props.Deed, kind props.Kind) bool {
+	return slices.ContainsFunc(s.Deeds, func(seen props.Deed) bool { return seen.Hop == d.Hop && seen.From == d.From && seen.Kind == kind })
+}
+
+// hopsIn returns what one run shows.
+func (d delivery) hopsIn(h *model.History) hopSightings {
+	if d.Pipeline == nil {
+		return hopSightings{}
+	}
+	s := hopSightings{Faults: make(map[string]int), Deeds: d.Deeds(h)}
+	for i := range h.Events() {
+		if e := &h.Events()[i]; e.Kind.Injected() {
+			s.Faults[props.HopOf(e.Proc)]++
+		}
+	}
+	return s
+}
+
+// doubtAbout says why it is not known whether a program, or for "" the whole, has properties of some kinds. It returns "" if
+// the runs show that.
+func (t *Tally) doubtAbout(hop string, kinds ...props.Kind) string {
+	d := t.d
+	has := func(such func(props.Holding) bool) bool { return d.writes(hop, such) }
+	if hop == "" {
+		has = func(such func(props.Holding) bool) bool {
+			return d.any(func(h props.Holding) bool { return such(h) && !d.Pipeline.Link(h.Name) })
+		}
+	}
+	asked := slices.IndexFunc(t.seen.Questions, func(q Question) bool {
+		return slices.ContainsFunc(q.About, func(k props.Kind) bool { return slices.Contains(kinds, k) }) && d.concernsHop(q, hop)
+	})
+	switch {
+	case !d.infers():
+		return "only rules are stated. Add a claim"
+	case !has(judged):
+		return "it writes nothing that can be judged"
+	case asked >= 0:
+		return t.seen.Questions[asked].Seen
+	case slices.Contains(kinds, props.KindLost) && t.seen.Doubt != "":
+		return t.seen.Doubt
+	case slices.Contains(kinds, props.KindDuplicate) && has(uncounted):
+		return "it is not known how many rows a record should have"
+	case slices.Contains(kinds, props.KindTotals) && has(withTotals) && t.seen.Compared == 0:
+		return "no run could be compared"
+	}
+	return ""
+}
+
+// concernsHop reports whether a question may be about a program: it names one of its sinks, or no sink of any program.
+func (d delivery) concernsHop(q Question, hop string) bool {
+	named := slices.DeleteFunc(slices.Clone(d.Pipeline.Steps), func(s props.Step) bool { return !strings.Contains(q.Seen+q.Asks, s.Sink) })
+	return hop == "" || len(named) == 0 || slices.ContainsFunc(named, func(s props.Step) bool { return s.Hop == hop })
+}
+
+// hopAnswers returns one for each claim of a single program.
+func (t *Tally) hopAnswers() (all []Answer) {
+	for _, hop := range cmp.Or(t.d.Pipeline, new(props.Pipeline)).Hops {
+		for _, c := range hop.Claims {
+			a := Answer{Claim: claimOf(hop.Name, Claim(c)), Claimed: true, Verdict: answerHeld}
+			if why := t.doubtAbout(hop.Name, kindsOf[Claim(c)]...); why != "" {
+				a.Verdict, a.More = answerUnknown, ": "+why
+			}
+			all = append(all, a)
+		}
+	}
+	return all
+}
+
+// untouched names a program that has a claim and has met no fault, in a sentence.
+func (t *Tally) untouched() string {
+	for _, hop := range cmp.Or(t.d.Pipeline, new(props.Pipeline)).Hops {
+		if hop.Claims != nil && t.seen.Hops.Faults[hop.Name] == 0 {
+			return fmt.Sprintf("%s claims %s, but no fault has struck it. Allow more runs", hop.Name, hop.Claims[0])
+		}
+	}
+	return ""
+}
+
+// hopWarnings names the programs of which the verdict says nothing.
+func (d delivery) hopWarnings() (all []string) {
+	for _, hop := range cmp.Or(d.Pipeline, new(props.Pipeline)).Hops {
+		if d.infers() && !d.writes(hop.Name, judged) {
+			all = append(all, hop.Name+" writes nothing that can be judged, so the verdict does not cover what it loses or repeats")
+		}
+	}
+	return all
+}
+
+// flow returns the table of the hops after a campaign that has a table of faults.
+func (t *Tally) flow(w World, r *Report) *cover.Flow {
+	if r.Failure != nil {
+		t.seen.Hops.add(t.d.hopsIn(r.Failure.Result.History))
+	}
+	p, found := t.d.Pipeline, flowFacts{t, breakers(w, r), r.Table.Left > 0 || r.Interrupted != nil}
+	if r.Failure != nil && r.Failure.Story != nil && props.KindOf(r.Failure.Property) == props.KindStuck && r.Failure.Story.Hop != "" {
+		found.breakers[props.KindStuck.OfHop(r.Failure.Story.Hop)] = r.Failure.Schedule
+	}
+	f := &cover.Flow{Whole: found.row("", func(k props.Kind) string { return k.Of(t.d.Topic) })}
+	f.Whole.Name, f.Whole.Reads = "end to end", []string{t.d.Input()}
+	for _, s := range p.Steps {
+		if !p.Link(s.Sink) && t.d.any(func(h props.Holding) bool { return h.Name == s.Sink && judged(h) }) {
+			f.Whole.Writes = including(f.Whole.Writes, s.Sink)
+		}
+	}
+	for _, hop := range p.Hops {
+		row := found.row(hop.Name, func(k props.Kind) string { return k.OfHop(hop.Name) })
+		row.Name, row.Reads, row.Writes = hop.Name, hop.Reads, p.Writes(hop.Name)
+		f.Hops = append(f.Hops, row)
+		for _, d := range t.seen.Hops.Deeds {
+			if d.Hop == hop.Name && (d.Kind == props.PassesOn || !t.seen.Hops.saw(d, props.PassesOn)) {
+				f.Notes = append(f.Notes, d.String())
+			}
+		}
+	}
+	return f
+}
+
+// breakers returns a schedule for each property that some run has broken. A kill is first in the table, and easiest to
+// understand.
+func breakers(w World, r *Report) map[string]schedule.Schedule {
+	all := make(map[string]schedule.Schedule)
+	note := func(property string, s schedule.Schedule) {
+		if old, known := all[property]; !known || len(s.Faults) < len(old.Faults) {
+			all[property] = s
+		}
+	}
+	if r.Failure != nil {
+		for _, b := range props.Judge(r.Failure.Result.History, slices.Concat(w.Properties, w.Measured)) {
+			note(b.Property, r.Failure.Schedule)
+		}
+	}
+	for column := range r.Table.Columns {
+		for _, row := range r.Table.Rows {
+			if c := row.Cells[column]; c.Schedule != nil {
+				for _, property := range slices.Concat(c.Broken, c.Unclaimed) {
+					note(property, *c.Schedule)
+				}
+			}
+		}
+	}
+	for property, c := range r.Measured {
+		note(property, c.Schedule)
+	}
+	return all
+}
+
+// flowFacts are what the rows of a [cover.Flow] follow from.
+type flowFacts struct {
+	*Tally
+	breakers   map[string]schedule.Schedule
+	incomplete bool
+}
+
+// row says what a program guarantees, or for "" the whole. named returns the name of its property of a kind.
+func (f flowFacts) row(hop string, named func(props.Kind) string) (row cover.Hop) {
+	broke := func(kind props.Kind, does string) bool {
+		s, found := f.breakers[named(kind)]
+		if found && row.Schedule == nil {
+			row.Schedule, row.Why = &s, does+" when the test "+cmp.Or(schedule.NamedSentences(s.Faults), "caused no fault")
+		}
+		return found
+	}
+	lost, stuck := broke(props.KindLost, "lost a record"), broke(props.KindStuck, "got stuck")
+	repeated, differs := broke(props.KindDuplicate, "repeated a record"), broke(props.KindTotals, "ended with a wrong sum")
+	least, most := f.doubtAbout(hop, props.KindLost), f.doubtAbout(hop, props.KindDuplicate, props.KindTotals)
+	if hop != "" {
+		least = cmp.Or(least, f.unplaced(hop, props.KindLost, props.KindStuck))
+		most = cmp.Or(most, f.unplaced(hop, props.KindDuplicate, props.KindTotals))
+	}
+	switch {
+	case (lost || stuck) && (repeated || differs || most != ""), differs && !repeated: // a sum does not say which it was
+		row.Guarantee = cover.Nothing
+		return row
+	case lost || stuck:
+		row.Guarantee = string(AtMostOnce)
+	case least != "":
+		return cover.Hop{Guarantee: answerUnknown, Why: least}
+	case repeated || most != "":
+		row.Guarantee, row.Why = string(AtLeastOnce), cmp.Or(row.Why, "duplicates are not judged: "+most)
+	default:
+		row.Guarantee = string(ExactlyOnce)
+	}
+	row.AtBest = f.incomplete
+	return row
+}
+
+// unplaced says why a program that has broken nothing may still be at fault, or returns "".
+func (f flowFacts) unplaced(hop string, kinds ...props.Kind) string {
+	if f.seen.Hops.Faults[hop] == 0 {
+		return "no fault has struck it"
+	}
+	var whole, placed bool
+	for property := range f.breakers {
+		kind := props.KindOf(property)
+		whole = whole || slices.Contains(kinds, kind) && property == kind.Of(f.d.Topic)
+		placed = placed || strings.HasPrefix(property, kind.OfHop("")) && (kind == props.KindLost || slices.Contains(kinds, kind))
+	}
+	if whole && !placed {
+		return "the whole has failed, and it is not known in which program"
+	}
+	return ""
+}

@@ -1,0 +1,161 @@
+package sim
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/engine"
+)
+
+// Program is one of [Hop].Pipeline.
+type Program struct {
+	// Name has lower case letters, digits and "-". Its processes are "billing/0" and so on.
+	Name string
+	Run  func(ctx context.Context) error
+	// Replicas is how many processes run it, default 1.
+	Replicas int
+	// Claims are about what this program reads and writes itself: [AtLeastOnce], [AtMostOnce] or [ExactlyOnce].
+	Claims []Claim
+}
+
+var programName = regexp.MustCompile(`^[a-z][a-z0-9-]{0,39}$`)
+
+// checkPipeline returns an error for a mistake in Pipeline.
+func (h Hop) checkPipeline() error {
+	pipeline := field("Pipeline", "programs")
+	for i, p := range h.Pipeline {
+		switch all := []Claim{AtLeastOnce, AtMostOnce, ExactlyOnce}; {
+		case h.Relay != nil || h.Group != "":
+			return wrongf("%s and %s are for one program. With %s, name each program there", relayField, groupField, pipeline)
+		case !programName.MatchString(p.Name) || p.Name == props.HopOf(engine.Feeder) || p.Name == "supervisor":
+			return wrongf(`%s: %q cannot be a name. Use lower case letters, digits and "-"`, pipeline, p.Name)
+		case p.Run == nil || slices.ContainsFunc(h.Pipeline[:i], func(other Program) bool { return other.Name == p.Name }):
+			return wrongf("%s: %s has no Run, or is there twice", pipeline, p.Name)
+		case p.Replicas < 0 || p.Replicas > mostReplicas:
+			return wrongf("%s: %s has %d replicas: want 1 to %d", pipeline, p.Name, p.Replicas, mostReplicas)
+		case slices.ContainsFunc(p.Claims, func(c Claim) bool { return !slices.Contains(all, c) }):
+			return wrongf("%s: %s claims %q. One program can claim %q; state other claims for the whole", pipeline, p.Name, p.Claims, all)
+		}
+	}
+	return nil
+}
+
+// pipelineProcesses is processes for several programs.
+func (h Hop) pipelineProcesses() (all []Process) {
+	for i, p := range h.Pipeline {
+		if h.Run = p.Run; i == 0 && h.Request != "" {
+			h.Run = h.serving()
+		}
+		all = append(all, Process{Name: p.Name, Replicas: max(p.Replicas, 1), Run: h.run})
+	}
+	return all
+}
+
+// readingOf is reading for one program of a pipeline.
+func readingOf(h *model.History, program string) (topics, groups []string) {
+	return readingBy(h, func(proc string) bool { return props.HopOf(proc) == program })
+}
+
+// findPipeline is findTopics for several programs. They are judged at rest, because no one commit says that a record has
+// passed them all.
+func (f *finder) findPipeline() error {
+	for known, runs := -1, 0; runs < 2; runs++ { // a group gets its first offsets only for topics that are known
+		reads, _ := reading(f.seen)
+		if len(reads) <= known {
+			break
+		}
+		for _, topic := range reads {
+			f.w.addTopic(topic)
+		}
+		if err := f.findRest(); err != nil {
+			return err
+		}
+		known = len(reads)
+	}
+	f.d.Reads, f.w.Drained = f.ownTopics(), allCommitted(model.Audit(f.seen).Commits, f.d.Topic)
+	return nil
+}
+
+// ownTopics returns those that only one program reads and writes, such as one for retries.
+func (f *finder) ownTopics() []string {
+	users := make(map[string][]string) // by topic
+	for _, x := range model.Requests(f.seen, "Produce", "Fetch") {
+		for _, p := range x.Request.Parts {
+			users[p.Topic] = including(users[p.Topic], props.HopOf(x.Request.Proc))
+		}
+	}
+	audit := model.Audit(f.seen)
+	return slices.DeleteFunc(passedThrough(f.seen, f.d.Topic), func(topic string) bool {
+		written := slices.ContainsFunc(audit.Topic(topic), func(l model.Log) bool { return l.End > 0 })
+		return len(users[topic]) > 1 || !written && !ownName.MatchString(topic) // another program may write it after a fault
+	})
+}
+
+// allCommitted returns a function that reports whether each group has committed all topics that it commits without faults.
+func allCommitted(usual []model.GroupOffset, input string) func(*model.View) bool {
+	return func(v *model.View) bool {
+		return !slices.ContainsFunc(usual, func(c model.GroupOffset) bool {
+			return c.Offset > 0 && !committed(v, []string{c.Group}, c.Topic, c.Topic == input)
+		})
+	}
+}
+
+// connect finds which program reads what another writes.
+func (f *finder) connect() error {
+	if f.Pipeline == nil {
+		return nil
+	}
+	var hops []props.Hop
+	for _, p := range f.Pipeline {
+		hops = append(hops, props.Hop{Name: p.Name, Claims: claimNames(p.Claims)})
+	}
+	f.d.Pipeline = f.d.Connect(f.seen, hops)
+	for _, p := range f.Pipeline {
+		if f.d.writes(p.Name, judged) || p.Claims == nil {
+			continue
+		}
+		reads, _ := readingOf(f.seen, p.Name)
+		return fmt.Errorf("%w: %s writes nothing that can be judged, in a run without faults. It reads %s. Give it its databases and "+
+			"web services, or take back its claim\nwithout faults:%s", ErrNotTested, p.Name, cmp.Or(strings.Join(reads, " and "), "no topic"),
+			props.HoldingLines(f.d.holdings))
+	}
+	return nil
+}
+
+// writes reports whether a hop has a sink of results of some kind.
+func (d delivery) writes(hop string, such func(props.Holding) bool) bool {
+	return d.any(func(h props.Holding) bool { return such(h) && slices.Contains(d.Pipeline.Writes(hop), h.Name) })
+}
+
+// ofHops returns the guarantees of each program. Their claims are such as "billing: at least once".
+func (d delivery) ofHops() (all []guarantee) {
+	if d.Pipeline == nil {
+		return nil
+	}
+	for _, hop := range d.Pipeline.Hops {
+		add := func(can bool, kind props.Kind, claims ...Claim) {
+			i := slices.IndexFunc(claims, func(c Claim) bool { return slices.Contains(hop.Claims, string(c)) })
+			if can {
+				all = append(all, guarantee{claimOf(hop.Name, claims[max(i, 0)]), i >= 0, props.OfHop(d.Delivery, hop.Name, kind)})
+			}
+		}
+		ids, totals := d.writes(hop.Name, withIDs), d.writes(hop.Name, withTotals)
+		add(ids, props.KindLost, AtLeastOnce, ExactlyOnce)
+		add(ids, props.KindDuplicate, ExactlyOnce, AtMostOnce)
+		add(ids && totals, props.KindTotals, ExactlyOnce)
+		add(!ids && totals, props.KindTotals, ExactlyOnce, AtLeastOnce, AtMostOnce)
+	}
+	return all
+}
+
+func claimOf(hop string, c Claim) Claim { return Claim(hop+": ") + c }
+
+func (h Hop) claimsForPrograms() bool {
+	return slices.ContainsFunc(h.Pipeline, func(p Program) bool { return len(p.Claims) > 0 })
+}
