@@ -72,7 +72,7 @@ func TestExecDebezium(t *testing.T) {
 	allTables, _, _ := strings.Cut(string(usual), "table.include.list")
 	again := []string{killedAtFirst} // the second process takes a snapshot, while the journal has rows
 	for _, table := range []string{"orders", "outbox"} {
-		again = append(again, "--varying=topic shop.public."+table+"=payload.op,payload.source.snapshot")
+		again = append(again, "--varying=topic shop.public."+table+"=payload.op", "--varying=topic shop.public."+table+"=payload.source.snapshot")
 	}
 	testRelays(t, []logRelay{
 		{"kept", "keeps", worker + "outbox.properties", []string{"--kills=8"}, []string{relayHolds, "\n  relay: Produce outbox.event.order "}},
