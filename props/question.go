@@ -163,7 +163,7 @@ func (l *ledger) askDiffers(sink string, d deviation) Question {
 func (l *ledger) askValues() (all []Question) {
 	claims := slices.DeleteFunc(slices.Clone(l.Claims), func(c string) bool { return strings.HasPrefix(c, SameStateClaim) })
 	same := Correction{Claims: append(claims, SameStateClaim)}
-	for _, sink := range l.sinks() {
+	for _, sink := range slices.DeleteFunc(l.sinks(), l.Pipeline.Link) {
 		found := l.differences(sink)
 		if len(found) == 0 {
 			all = WithQuestions(all, l.askFixed(sink)...)

@@ -20,6 +20,7 @@ func (t *Table) Text(width int) string {
 	if s := t.Settings.String(); s != "" {
 		b.WriteString("settings: " + s + "\n")
 	}
+	flow := t.Flow.Text(width)
 	t, rows := t.triedRows()
 	columns, untried := t.shown()
 	names := t.column("", func(r Row) string { return r.Name })
@@ -44,7 +45,7 @@ func (t *Table) Text(width int) string {
 	for _, note := range t.notes() {
 		b.WriteString("  " + note + "\n")
 	}
-	return b.String()
+	return b.String() + flow
 }
 
 // Filling returns the table in one short line, for a campaign that goes on: "[oo+.. o....]". A word is a

@@ -58,6 +58,9 @@ func (p Page) toldHTML() string {
 		p.putLine(&m, l)
 	}
 	m.put("</table></div><dl>")
+	if s.Hop != "" {
+		m.put("<dt>Hop</dt><dd><b>%s</b> is at fault: %s.</dd>", s.Hop, s.Blame)
+	}
 	if c := s.Cause; c != nil {
 		m.put("<dt>Cause</dt><dd><b>%s.</b> %s</dd>", c.Name, c.Why)
 	}

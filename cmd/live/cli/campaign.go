@@ -72,6 +72,7 @@ type reportLine struct {
 	// A replay has no table.
 	Table     *cover.Table `json:"table,omitempty"`
 	TablePage string       `json:"table_page,omitempty"`
+	Markdown  string       `json:"markdown,omitempty"` // the file with the table of a pipeline's hops
 	Warnings  []string     `json:"warnings,omitempty"`
 	// Errors are those that the program meets in runs without faults.
 	Errors []string `json:"errors,omitempty"`
@@ -104,6 +105,9 @@ func reportOf(kind string, out *campaign.Outcome, as paste, path ...string) repo
 	l.ask(end.Questions, as)
 	if l.Table != nil || l.Interrupted != nil {
 		l.TablePage = filepath.Join(path...)
+	}
+	if l.Table != nil && l.Table.Flow != nil {
+		l.Markdown = filepath.Join(filepath.Dir(l.TablePage), flowFile)
 	}
 	if end.Status == sim.NotTested && out.Schedules > 0 {
 		l.Why = fmt.Sprintf("not tested in %s: %s", screen.Plural(l.Runs, "run"), end.Reason)
@@ -160,6 +164,9 @@ func (p *program) report(title string, whole any, l reportLine, verdict func(scr
 		if l.asked != "" {
 			all = append(all, l.asked)
 		}
+		if l.Markdown != "" {
+			all = append(all, "  hops, as Markdown: "+l.Markdown)
+		}
 		if l.Verdict == broken {
 			all = append(all, left(l.File, l.Page), colour.Head("replay: "+again.of(l.schedule)))
 		} else if l.TablePage != "" {
@@ -177,6 +184,9 @@ func (p *program) report(title string, whole any, l reportLine, verdict func(scr
 	if l.TablePage != "" { // also if Ctrl-C has ended the reader of the output
 		write := func(w io.Writer) error { return l.Table.WriteHTML(w, title, published) }
 		err = cmp.Or(err, exit.Failed(cmp.Or(os.MkdirAll(filepath.Dir(l.TablePage), 0o777), schedule.WriteFile(l.TablePage, write))))
+	}
+	if l.Markdown != "" {
+		err = cmp.Or(err, exit.Failed(os.WriteFile(l.Markdown, []byte(l.Table.Flow.Markdown()), 0o666)))
 	}
 	return errors.Join(err, exit.With(map[string]int{broken: exit.Broken, notTested: exit.Undecided}[l.Verdict], nil))
 }

@@ -10,14 +10,13 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/simrun/screen"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
-	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
 // fail adds the failure of a campaign to its line.
 func (l *reportLine) fail(out *campaign.Outcome, as paste) {
 	f := out.Failure
 	l.Broken, l.Witness = brokenNames(slices.Concat(f.Broken, f.Result.Broken)), f.Broken[0].Witness
-	l.File, l.Page, l.Fault = out.Failed.Folder.History(), out.Failed.Folder.Picture(), schedule.Sentences(f.Schedule.Faults)
+	l.File, l.Page, l.Fault = out.Failed.Folder.History(), out.Failed.Folder.Picture(), campaign.Sentences(f.Schedule)
 	l.failed = f
 	l.Risk, _ = f.Risk()
 	l.Advice, l.Story, l.Problems = sim.Advice(f.Broken[0], as), f.Story, out.Problems

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	osexec "os/exec"
 	"regexp"
 	"slices"
 	"strings"
@@ -39,6 +38,7 @@ func (p *program) execCommand() *cobra.Command {
 	var yes, fast bool
 	var services serviceFlags
 	var rules ruleFlags
+	var several pipeline
 	c := &cobra.Command{
 		Use:     "exec [flags] -- COMMAND [ARGUMENT...]",
 		Example: "-- python billing.py\n--sink 'cat invoices.txt' -- node billing.js",
@@ -47,8 +47,10 @@ func (p *program) execCommand() *cobra.Command {
 			"what the program reads and where it writes, aims each kind of fault at each kind of write and\n" +
 			"commit, and says which records are lost.",
 		RunE: func(c *cobra.Command, args []string) error {
-			if _, err := osexec.LookPath(args[0]); err != nil {
-				return exit.Wrong("no program %q: %w", args[0], errors.Unwrap(err))
+			if !several.whole() {
+				if err := findProgram(several.dir, args[0]); err != nil {
+					return err
+				}
 			}
 			if err := records.setOn(&t); err != nil {
 				return err
@@ -66,14 +68,12 @@ func (p *program) execCommand() *cobra.Command {
 				}
 				t.Brokers = &at
 			}
-			for _, name := range strings.FieldsFunc(claims, func(r rune) bool { return r == ',' }) {
-				claim := sim.Claim(strings.ReplaceAll(name, "-", " "))
-				if all := append(sim.Claims(), sim.SameState, sim.OncePerEvent, sim.AllOrNothing); !slices.Contains(all, claim) {
-					return exit.Wrong("--claim %s: want one of %q, with - for each blank", name, all)
-				}
-				t.Hop.Claims = append(t.Hop.Claims, claim)
+			var err error
+			if t.Hop.Claims, err = parseClaims(claims); err != nil {
+				return exit.Wrong("--%w", err)
 			}
-			if err := cmp.Or(services.apply(&t), rules.apply(&t.Hop)); err != nil {
+			services.web = append(services.web, several.stubs()...)
+			if err := cmp.Or(several.shareVariables(services.web), services.apply(&t), rules.apply(&t.Hop)); err != nil {
 				return err
 			}
 			if err := readRequest(c.Flags(), &t); err != nil {
@@ -82,7 +82,7 @@ func (p *program) execCommand() *cobra.Command {
 			if with != "" {
 				t.Hop.With = strings.Split(with, ",")
 			}
-			err := checkCampaign(c.Flags(), o)
+			err = checkCampaign(c.Flags(), o)
 			if err == nil {
 				o.Replay, err = p.execSchedule(c.Flags(), file)
 			}
@@ -99,11 +99,11 @@ func (p *program) execCommand() *cobra.Command {
 			}
 			t.Command, t.Hop.Without, t.NoFlood = args, o.Without, c.Flags().Changed("records")
 			t.Given = c.Flags().Changed
-			stop, err := databases.open(c.Context(), &t, o)
+			opened, err := databases.openAll(c.Context(), &t, o, &several)
+			defer opened.Close()
 			if err != nil {
 				return p.endExec(c.Context(), &t, nil, err, nil)
 			}
-			defer stop()
 			return p.exec(c.Context(), &t, o, repeated(c))
 		},
 	}
@@ -116,7 +116,9 @@ func (p *program) execCommand() *cobra.Command {
 		"latest-wins, same-state, once-per-event or all-or-nothing, several with commas "+
 		"(default: at-least-once, and the same state of tables without IDs; with rules, none)")
 	fl.StringVar(&with, "with", "", "unusual records to add: tombstones, unreadable, unstorable, large, aborted or resent; or the fault hang. Several with commas")
-	databases.add(fl, &t)
+	databases.add(fl, &t.Migrate)
+	fl.StringVar(&t.Reset, "reset", "", "shell command that restores the first state of your own database before each run, so that "+
+		"the sums that --sink prints can be compared")
 	rules.declare(fl)
 	statementFlags(fl, &t.Hop)
 	producerFlags(fl, &t)
@@ -143,8 +145,20 @@ func (p *program) execCommand() *cobra.Command {
 	isolationFlags(fl, &t.Start)
 	withSecrets(c)
 	withTimeout(c)
-	p.withResults(c, &t, &o)
+	p.withResults(c, &t, &o, &several)
 	return c
+}
+
+// parseClaims reads names with commas between them.
+func parseClaims(names string) (claims []sim.Claim, err error) {
+	for _, name := range strings.FieldsFunc(names, func(r rune) bool { return r == ',' }) {
+		claim := sim.Claim(strings.ReplaceAll(name, "-", " "))
+		if all := append(sim.Claims(), sim.SameState, sim.OncePerEvent, sim.AllOrNothing); !slices.Contains(all, claim) {
+			return nil, fmt.Errorf("claim %s: want one of %q, with - for each blank", name, all)
+		}
+		claims = append(claims, claim)
+	}
+	return claims, nil
 }
 
 var bare = regexp.MustCompile(`^[\w@%+=:,./-]+$`)
@@ -200,7 +214,7 @@ func (p *program) exec(ctx context.Context, t *exec.Program, o campaign.Options,
 		return err
 	}
 	defer end()
-	if t.Migrate != "" {
+	if t.Migrate != "" || slices.ContainsFunc(t.Members, func(m exec.Member) bool { return m.Migrate != "" }) {
 		tell("migrations")
 		if err := t.RunMigration(ctx); err != nil {
 			if clear(); t.Refused() != nil {
@@ -230,9 +244,7 @@ func (p *program) exec(ctx context.Context, t *exec.Program, o campaign.Options,
 		if stored > 0 { // else it writes only sums
 			seen = fmt.Sprintf(", %d stored, %.1f s", stored, took.Seconds())
 		}
-		fmt.Fprintf(p.out, "%s %s and writes %s\nwithout faults: %d records%s%s\n",
-			shell(secret.Command(t.Command...)...), takes(t), sinkList(t.Found.Sinks),
-			t.Hop.Records, seen, props.HoldingLines(t.Found.Holdings))
+		fmt.Fprintf(p.out, "%swithout faults: %d records%s%s\n", flowLines(t), t.Hop.Records, seen, props.HoldingLines(t.Found.Holdings))
 	}
 	out, err := t.Test(ctx, o)
 	if clear(); t.Refused() != nil {

@@ -84,6 +84,6 @@ func findResults(c *cobra.Command, args []string) {
 		return nil
 	})
 	if path, _ := fl.GetString("config"); path != "" || fl.NArg() == 0 {
-		_, _ = readConfig(c, cmp.Or(path, usualConfig), nil) // the first mistake has been reported
+		_, _ = readConfig(c, cmp.Or(path, usualConfig), nil, new(pipeline)) // the first mistake has been reported
 	}
 }

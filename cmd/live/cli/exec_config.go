@@ -3,9 +3,11 @@ package cli
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -29,9 +31,10 @@ func startFlags(fl *pflag.FlagSet, s *exec.Start) {
 }
 
 // withConfig lets exec take its flags, its program and saved schedules from files.
-func withConfig(c *cobra.Command, o *campaign.Options) {
+func withConfig(c *cobra.Command, o *campaign.Options, several *pipeline) {
 	fl, run := c.Flags(), c.RunE
 	path := fl.String("config", "", "YAML file with flags, the command and its env (default: "+usualConfig+", if no program is named)")
+	fl.StringVar(&several.only, "only", "", "test only this `program` of those in the file")
 	saved := fl.String("saved", usualSaved, "folder with schedules that run first")
 	_ = fl.SetAnnotation("claim", options.Commas, nil) // these flags exist
 	_ = fl.SetAnnotation("with", options.Commas, nil)
@@ -40,11 +43,13 @@ func withConfig(c *cobra.Command, o *campaign.Options) {
 			_ = fl.Set("config", cmp.Or(*path, usualConfig))
 		}
 		if *path != "" {
-			if args, err = readConfig(c, *path, args); err != nil {
+			if args, err = readConfig(c, *path, args, several); err != nil {
 				return exit.Wrong("%w", err)
 			}
+		} else if err := unused(fl, "without a file that has `programs:`", "only"); err != nil {
+			return err
 		}
-		if len(args) == 0 {
+		if len(args) == 0 && !several.whole() {
 			return exit.Wrong("no program: live exec -- python billing.py, or `command:` in %s", cmp.Or(*path, usualConfig))
 		}
 		if *saved != "" && !fl.Changed("schedule") {
@@ -63,12 +68,26 @@ var replacing = map[string][]string{
 }
 
 // readConfig sets the flags and the variables of a file, and returns the program. The command line wins.
-func readConfig(c *cobra.Command, path string, args []string) ([]string, error) {
+func readConfig(c *cobra.Command, path string, args []string, several *pipeline) (_ []string, err error) {
 	var ignored []string
+	alone := new(member)
+	if err = several.read(path); err == nil && several.only != "" {
+		alone, ignored, err = several.alone(c.Flags())
+	}
+	if err != nil {
+		return nil, err
+	}
 	c.Flags().Visit(func(f *pflag.Flag) { ignored = slices.Concat(ignored, replacing[f.Name]) })
 	file, err := options.Read(path, c.Flags(), ignored...)
 	if err != nil {
 		return nil, err
+	}
+	if several.members != nil && file.Command != nil || several.whole() && (len(args) > 0 || c.Flags().Changed("replicas")) {
+		return nil, fmt.Errorf("%s has `programs:`, so give each one its command and its replicas there", path)
+	}
+	for _, v := range alone.Env {
+		name, value, _ := strings.Cut(v, "=")
+		file.Env[name] = value
 	}
 	for name, value := range file.Env { // not in the manifest of a run, because they may be secrets
 		if err := os.Setenv(name, value); err != nil {
@@ -76,7 +95,7 @@ func readConfig(c *cobra.Command, path string, args []string) ([]string, error) 
 		}
 	}
 	if len(args) == 0 {
-		args = file.Command
+		args = slices.Concat(file.Command, alone.Args)
 	}
 	return args, c.ValidateFlagGroups()
 }

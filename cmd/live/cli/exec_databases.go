@@ -22,8 +22,9 @@ import (
 
 // databaseFlags are the flags of exec for databases.
 type databaseFlags struct {
-	flags *pflag.FlagSet
-	kinds []*kindFlags
+	flags   *pflag.FlagSet
+	kinds   []*kindFlags
+	migrate *string
 }
 
 // kindFlags are those of one kind, such as --postgres and --postgres-port.
@@ -34,8 +35,8 @@ type kindFlags struct {
 	port  uint16
 }
 
-func (f *databaseFlags) add(fl *pflag.FlagSet, t *exec.Program) {
-	f.flags = fl
+func (f *databaseFlags) add(fl *pflag.FlagSet, migrate *string) {
+	f.flags, f.migrate = fl, migrate
 	for _, kind := range servers.Kinds() {
 		k := &kindFlags{Kind: kind}
 		switch {
@@ -50,35 +51,44 @@ func (f *databaseFlags) add(fl *pflag.FlagSet, t *exec.Program) {
 			"`port` of "+k.Protocol+" on localhost, for a program that does not read it from a variable")
 		f.kinds = append(f.kinds, k)
 	}
-	fl.StringVar(&t.Migrate, "migrate", "", "shell command that runs your migrations, such as 'alembic upgrade head'. It runs once, "+
+	fl.StringVar(migrate, "migrate", "", "shell command that runs your migrations, such as 'alembic upgrade head'. It runs once, "+
 		"on the database of the test")
-	fl.StringVar(&t.Reset, "reset", "", "shell command that restores the first state of your own database before each run, so that "+
-		"the sums that --sink prints can be compared")
 }
 
-// open starts the databases that the flags ask for. It returns a function that stops them.
-func (f *databaseFlags) open(ctx context.Context, t *exec.Program, o campaign.Options) (stop func(), err error) {
+// hasTables reports whether the flags ask for a database that migrations can change.
+func (f *databaseFlags) hasTables() bool {
+	return slices.ContainsFunc(f.kinds, func(k *kindFlags) bool { return len(k.files) > 0 })
+}
+
+// openAll starts the databases of all programs, and those of each one. Close them also after an error.
+func (f *databaseFlags) openAll(ctx context.Context, t *exec.Program, o campaign.Options, programs *pipeline) (all servers.Campaign, err error) {
 	if t.SharesSink() && o.Workers > 1 {
-		return nil, exit.Wrong("--workers %d: --reset would change the database under another run", o.Workers)
-	}
-	if t.Migrate != "" && !slices.ContainsFunc(f.kinds, func(k *kindFlags) bool { return len(k.files) > 0 }) {
-		return nil, exit.Wrong("--migrate needs a database of the test: add its flag, such as --postgres empty. For a server of your own, use --reset")
+		return all, exit.Wrong("--workers %d: --reset would change the database under another run", o.Workers)
 	}
 	t.Alone = t.Alone || t.SharesSink()
-	var all servers.Campaign
+	if err = programs.open(ctx, t, &all, f.hasTables()); err == nil { // first, so that its own gets DATABASE_URL
+		err = f.open(ctx, &all, false)
+	}
+	t.Servers = append(t.Servers, all.Servers...)
+	return all, err
+}
+
+// open starts the databases that the flags ask for. others says that the program has one more.
+func (f *databaseFlags) open(ctx context.Context, all *servers.Campaign, others bool) (err error) {
+	if *f.migrate != "" && !f.hasTables() && !others {
+		return exit.Wrong("--migrate needs a database of the test: add its flag, such as --postgres empty. For a server of your own, use --reset")
+	}
 	for _, k := range f.kinds {
 		if !k.set && len(k.files) == 0 {
 			err = unused(f.flags, "without --"+k.Flag(), k.Flag()+"-port")
-		} else if err = k.open(ctx, &all); err != nil {
+		} else if err = k.open(ctx, all); err != nil {
 			err = fmt.Errorf("--%s: %w", k.Flag(), err)
 		}
 		if err != nil {
-			all.Close()
-			return nil, err
+			return err
 		}
 	}
-	t.Servers = append(t.Servers, all.Servers...)
-	return all.Close, nil
+	return nil
 }
 
 func (k *kindFlags) open(ctx context.Context, into *servers.Campaign) error {

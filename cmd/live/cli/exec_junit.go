@@ -28,7 +28,7 @@ type reported struct {
 
 // withResults makes exec read its file of options, and write its result as JUnit XML. It replaces the results of an earlier
 // test before it begins, and after each error, so that CI never shows them.
-func (p *program) withResults(c *cobra.Command, t *exec.Program, o *campaign.Options) {
+func (p *program) withResults(c *cobra.Command, t *exec.Program, o *campaign.Options, several *pipeline) {
 	flag := c.Flags().String("junit", "", "file for the result as JUnit XML (default: junit.xml in the folder of --out)")
 	began := time.Now()
 	save := func(err error) error {
@@ -52,7 +52,7 @@ func (p *program) withResults(c *cobra.Command, t *exec.Program, o *campaign.Opt
 		_ = save(errors.New("the test ended without a verdict: see its log")) // an error comes again at the end
 		return test(c, args)
 	}
-	withConfig(c, o)
+	withConfig(c, o, several)
 	run := c.RunE
 	c.RunE = func(c *cobra.Command, args []string) error {
 		err := run(c, args)

@@ -97,6 +97,9 @@ func (p *program) caught(t *exec.Program, out *campaign.Outcome, l execLine, aga
 	}
 	l.replay = replayer{shell(again...), " -- " + shell(t.Command...)}
 	l.published = replayer{shell(secret.Command(again...)...), " -- " + shell(secret.Command(t.Command...)...)}
+	if t.Members != nil { // the file has their commands
+		l.replay, l.published = replayer{shell(again...), ""}, replayer{shell(secret.Command(again...)...), ""}
+	}
 	l.Again = l.replay.of(l.schedule)
 	l.Witness = plainWords(t, l.Witness)
 	for i, name := range l.Broken {

@@ -6,7 +6,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/program"
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/story"
@@ -161,9 +163,17 @@ func (r *runner) announce(running []schedule.Schedule) {
 	}
 }
 
+// Sentences says the faults of a schedule. It names the programs of `live exec` if there are several.
+func Sentences(s schedule.Schedule) string {
+	if s.World == program.World && slices.ContainsFunc(s.Faults, func(f schedule.Fault) bool { return props.HopOf(f.At.Proc) != program.World }) {
+		return schedule.NamedSentences(s.Faults)
+	}
+	return schedule.Sentences(s.Faults)
+}
+
 // Describe says what a test did in a run, without the subject.
 func Describe(s schedule.Schedule) string {
-	text := schedule.Sentences(s.Faults)
+	text := Sentences(s)
 	if text == "" {
 		text = "caused no fault"
 	}

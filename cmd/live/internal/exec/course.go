@@ -4,6 +4,9 @@ import (
 	"slices"
 	"time"
 
+	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
+	"github.com/hopcheck/hopcheck/props"
+
 	"github.com/hopcheck/hopcheck/cmd/live/internal/printed"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/supervise"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/waits"
@@ -41,10 +44,11 @@ type exits struct {
 }
 
 func (p *exits) who() string {
-	if p.proc == relay {
-		return "the relay"
+	name := props.HopOf(p.proc)
+	if p.proc == relay || name == programs.World {
+		return "the " + name
 	}
-	return "the program"
+	return name
 }
 
 // Apply takes the next event of the run.

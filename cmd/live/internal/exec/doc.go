@@ -8,6 +8,6 @@
 // reset.go: the user's commands. audit.go: what is read at the end of a run, and rules.go: the user's rules on it.
 // appeal.go: how an accusation is checked, by wait.go and order.go. locate.go: how its line is found.
 // course.go and reasons.go: what a run waits for. settle.go: when it need not wait.
-// replication.go and connect.go: a relay that reads the log of PostgreSQL.
+// pipeline.go: several programs. replication.go and connect.go: a relay that reads the log of PostgreSQL.
 // rounds.go, shortcuts.go and rest.go: how runs are made shorter.
 package exec

@@ -43,7 +43,7 @@ func (t *Program) Explained(err error) string {
 
 // readOutput keeps the lines that the program printed before its first restart.
 func (a *attempt) readOutput() {
-	b, _ := os.ReadFile(a.Folder.Log(engine.Replica(programs.World, 0), 1))
+	b, _ := os.ReadFile(a.Folder.Log(engine.Replica(a.toBlame(), 0), 1))
 	text, _, _ := strings.Cut(string(b), "live: "+programs.Ended)
 	a.output = strings.Split(text, "\n")
 }

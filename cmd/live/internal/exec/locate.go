@@ -25,7 +25,7 @@ type locating struct {
 func (t *Program) locate(ctx context.Context, f *sim.Failure, tell func(doing string)) {
 	h, seq := f.Result.History, f.Story.Decisive
 	request := stacks.RequestAt(h, seq)
-	if request == nil || !t.hasStacks && !stacks.CanAsk(t.Command[0]) || t.Refused() != nil {
+	if request == nil || !t.hasStacks && t.Members == nil && !stacks.CanAsk(t.Command[0]) || t.Refused() != nil {
 		return
 	}
 	e := &h.Events()[seq-1]

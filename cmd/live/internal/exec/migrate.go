@@ -28,9 +28,20 @@ var noTelemetry = []string{
 	"DOTNET_CLI_TELEMETRY_OPTOUT=1",
 }
 
-// RunMigration runs the command Migrate. All runs begin with what it leaves in the databases. Call it between
+// RunMigration runs each command Migrate. All runs begin with what it leaves in the databases. Call it between
 // [Program.Open] and [Program.Find].
 func (t *Program) RunMigration(ctx context.Context) error {
+	for _, m := range append([]Member{{Member: programs.Member{Dir: t.Dir}, Migrate: t.Migrate}}, t.Members...) {
+		if m.Migrate != "" {
+			if err := t.runMigration(ctx, m); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (t *Program) runMigration(ctx context.Context, m Member) error {
 	if t.Start.announce(); !t.Start.isolated() && (t.Given == nil || !t.Given("isolation")) {
 		return exit.Wrong("--migrate: this test has no isolation, so a URL in a file of the tool would lead it to your real database. " +
 			"Let the command take its address from a variable, such as DATABASE_URL, and then add --isolation none")
@@ -38,18 +49,18 @@ func (t *Program) RunMigration(ctx context.Context) error {
 	place := t.board.Open("the test")
 	defer place.Close()
 	defer place.Block("the command of --migrate", fmt.Sprintf("It runs once for all runs. The test ends it after %v", longestMigration))()
-	err := t.migrate(ctx)
+	err := t.migrate(ctx, m)
 	if refused := t.Start.Guard.Err(); refused != nil {
 		err = errors.New(strings.Replace(refused.Error(), "the program", "the command", 1))
 	}
 	if err != nil {
-		return exit.Failed(fmt.Errorf("--migrate: %w", err))
+		return exit.Failed(fmt.Errorf("%s: %w", strings.TrimSuffix("--migrate of "+m.Name, " of "), err))
 	}
 	return nil
 }
 
 // migrate gives the command the servers and the isolation of a run.
-func (t *Program) migrate(ctx context.Context) error {
+func (t *Program) migrate(ctx context.Context, m Member) error {
 	names := worlds.Names{ID: worlds.NewID(time.Now())}
 	all, err := servers.Open(ctx, t.Servers, servers.Run{ID: names.ID, Setup: true})
 	if err != nil {
@@ -67,15 +78,15 @@ func (t *Program) migrate(ctx context.Context) error {
 		return err
 	}
 	defer own.Close()
-	command := t.reaching(all, f, own.Target)
-	command.State = filepath.Join(t.Start.board.Dir, "migrate")
+	command := t.reaching(all, f, own.Target).Of(m.Name)
+	command.State, command.Dir = filepath.Join(t.Start.board.Dir, "migrate-"+m.Name), m.Dir
 	if err := os.Mkdir(command.State, 0o700); err != nil {
 		return err
 	}
 	var connected atomic.Bool
 	shell, err := command.Shell(programs.ShellConfig{
-		Command: "exec 2>&1; " + t.Migrate, Topics: names.Topics(), Objects: names.Objects(), Env: noTelemetry, Writes: true,
-		Confined: true, Started: f.started,
+		Command: "exec 2>&1; " + m.Migrate, Topics: names.Topics(), Objects: names.Objects(), Env: noTelemetry, Writes: true,
+		Own: m.Env, Confined: true, Started: f.started,
 		Calls: func(e model.Event) { connected.CompareAndSwap(false, model.DatabaseOf(e.Op) != "") },
 	})
 	if err != nil {

@@ -53,11 +53,12 @@ func (a *attempt) open(ctx context.Context, w sim.World, s schedule.Schedule) (e
 		Schedule: s, Folder: proc.Folder(filepath.Join(t.Out, id)), Safety: t.Start.finishIn(), Liveness: t.Start.finishIn(),
 		Quick: true, Leaves: true, Inherit: servers.Fronts, Progress: a, NewGroups: t.NewGroup, NoOverlap: t.untraced(), Listens: t.listens,
 		Prepare: a.reset, Started: a.fence.started, Settled: func(s supervise.Status) bool { return a.settled(ctx, s) },
-		AwaitsStream: t.log.early && !a.rules.withoutProgram,
+		Awaits: a.awaited(),
 	}
 	c := t.reaching(a.others, a.fence, servers.Target)
 	c.Args, c.State, c.Replicas, c.Java = t.Command, a.state(), replicas, a.java()
 	c.Request, c.Port, c.Relay, c.Keys = t.Hop.Request, t.Port, relay, t.Hop.Keys()
+	c.Dir, c.Members = t.Dir, t.members(w)
 	a.Manifest = proc.Manifest{ID: id, Target: servers.Target, Choice: worlds.Choice{World: w.Name, Program: c}}
 	shell := func(command string, writes bool) (s *programs.Shell) {
 		if command == "" || err != nil {
@@ -85,7 +86,9 @@ func (t *Program) reaching(others servers.All, f *fence, own target.Target) *pro
 func (a *attempt) shell(command string, writes bool, more []string) (*programs.Shell, error) {
 	names := worlds.Names{ID: a.ID}
 	variables, _ := a.others.Direct()
-	return a.Program.Shell(programs.ShellConfig{
+	shared := a.Program.Of("")
+	shared.Dir = ""
+	return shared.Shell(programs.ShellConfig{
 		Command: command, Topics: names.Topics(), Objects: names.Objects(), Env: append(variables, more...), Writes: writes,
 	})
 }

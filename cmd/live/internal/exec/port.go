@@ -24,7 +24,8 @@ const firstRandom = 32768
 
 // sharesPorts reports whether the runs of a program would need the same port.
 func (t *Program) sharesPorts() bool {
-	return t.Port != "" && t.Start.Isolation != seal.OwnNetwork || t.untraced()
+	fixed := t.Port != "" || slices.ContainsFunc(t.Members, func(m Member) bool { return m.Port != "" })
+	return fixed && t.Start.Isolation != seal.OwnNetwork || t.untraced()
 }
 
 // ownPorts are those at which a program listens, although $PORT says otherwise.
@@ -39,7 +40,7 @@ func (p ownPorts) Error() string {
 func (w *watch) otherPorts() error {
 	ports := slices.DeleteFunc(slices.Sorted(maps.Keys(w.listens)), func(p uint16) bool { return p >= firstRandom })
 	switch {
-	case w.of.Hop.Request == "" || w.of.Port != "" || w.World.Input != nil || w.seen.listens || len(ports) == 0:
+	case w.of.Hop.Request == "" || w.of.Members != nil || w.of.Port != "" || w.World.Input != nil || w.seen.listens || len(ports) == 0:
 	case w.elsewhere.IsZero():
 		w.elsewhere = time.Now()
 	case time.Since(w.elsewhere) > otherPortAfter:

@@ -23,6 +23,8 @@ import (
 // Program is a program in any language. Call [Program.Find], and then [Program.Test].
 type Program struct {
 	Command []string
+	Dir     string   // where it runs, as an absolute path, or ""
+	Members []Member // of a pipeline, in the place of Command: see [Program.Add]
 	Hop     sim.Hop
 	Sink    string           // a command that prints what the program has written, "" for none
 	Reset   string           // a command that runs before each run, "" for none
@@ -68,6 +70,7 @@ type Program struct {
 	startup   time.Duration // until the program reads
 	memory    int64         // bytes that one replica has needed
 	log       logReader
+	starts    starts
 	java      programs.Java
 	hasStacks bool           // it runs in Python or on a JVM
 	listens   bool           // at some port

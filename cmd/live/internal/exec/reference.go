@@ -39,6 +39,11 @@ func (t *Program) Find(ctx context.Context) (err error) {
 		if err := t.first.bypassed(); err != nil {
 			return nil, err
 		}
+		if w.Input == nil {
+			if err := t.first.unstarted(); err != nil {
+				return nil, err
+			}
+		}
 		if t.Hop.Request != "" { // a producer may connect only for its first request
 			t.idle = t.first.History
 		} else if w.Input == nil {

@@ -33,12 +33,13 @@ const (
 // attempt is one run of a program.
 type attempt struct {
 	*campaign.Run
-	of     *Program
-	seen   *activity
-	output []string
-	watch  *watch // nil after the first runs
-	others servers.All
-	fence  *fence
+	of      *Program
+	seen    *activity
+	output  []string
+	culprit string // see toBlame
+	watch   *watch // nil after the first runs
+	others  servers.All
+	fence   *fence
 	// sink and resets run the commands of --sink and --reset. They may be nil.
 	sink, resets *programs.Shell
 	series       *series // nil outside of a pool
@@ -132,6 +133,10 @@ func (a *attempt) started(*model.View) bool {
 	if a.awaitsStream() && a.failingRelay() == nil && a.watch.exits < mostExits*a.of.Hop.Replicas {
 		return false
 	}
+	if name, _ := a.unready(); a.of.Members != nil {
+		p := a.course.failing() // it may need a table that another program creates
+		return name == "" || p != nil && p.last-p.first > 2*relayRecovers
+	}
 	if a.of.Hop.Request != "" {
 		return a.seen.listens || a.watch.exits >= mostExits*a.of.Hop.Replicas
 	}
@@ -155,7 +160,7 @@ func (a *attempt) finished(ctx context.Context, w sim.World) func(*model.View) b
 			return false
 		}
 		if w.Rest.Long > 0 { // the run itself waits for the writes that it sees
-			return a.of.Sink == "" || time.Since(seen.last) > w.Rest.Short
+			return w.Drained(v) && (a.of.Sink == "" || time.Since(seen.last) > w.Rest.Short)
 		}
 		if a.of.judge.Load() == nil && !slices.Contains(seen.reads, w.Topics[0].Name) && time.Since(seen.began) > a.of.Start.connectIn() {
 			return true // it does not read the topic that the user has named

@@ -35,6 +35,7 @@ type activity struct {
 	commits     bool          // it has tried any kind of commit
 	listens     bool          // for requests
 	log         logReading
+	starts      starts
 	polls       supervise.Polls
 	rest        engine.Rest
 	stirred     time.Time // when something has last disturbed the rest
@@ -43,7 +44,7 @@ type activity struct {
 func newActivity() *activity {
 	now := time.Now()
 	return &activity{
-		began: now, first: now, last: now, fetched: now,
+		began: now, first: now, last: now, fetched: now, starts: make(starts),
 		ids: make(map[string]bool), connected: make(map[string]bool), steps: make(map[[2]string]bool),
 	}
 }
@@ -64,6 +65,7 @@ func (a *activity) Apply(e *model.Event) {
 	if e.Proc == engine.Feeder {
 		return
 	}
+	a.starts.Apply(e)
 	if a.log.Apply(e); e.Kind == model.Request {
 		a.connected[e.Proc] = true
 	}

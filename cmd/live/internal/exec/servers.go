@@ -70,7 +70,7 @@ func (t *Program) untraced() bool { return t.Start.board.Untraced() != "" }
 
 // toldApart returns an error if the replicas of a program would share one tap.
 func (t *Program) toldApart() error {
-	if !t.untraced() || t.Hop.Replicas == 1 {
+	if !t.untraced() || t.Hop.Replicas == 1 && t.Members == nil {
 		return nil
 	}
 	return fmt.Errorf("the program connects to localhost:%s, whatever its environment says, and the system does not say from "+

@@ -89,7 +89,7 @@ func (a *attempt) inCompany() bool { return a.series != nil && a.series.InCompan
 
 // hasDatabase reports whether the program has a place where work can wait for a relay.
 func (a *attempt) hasDatabase() bool {
-	return a.of.Sink != "" || slices.ContainsFunc(a.others, func(s servers.Served) bool { return s.Show != nil })
+	return a.of.Sink != "" || slices.ContainsFunc(a.others, func(s servers.Served) bool { return s.Show != nil || s.Tables != nil })
 }
 
 // lacks reports whether a later write may mend the run.

@@ -104,9 +104,10 @@ func (w *watch) look(s supervise.Status, stop waits.Stop, stopped bool) {
 	}
 }
 
-// failingRelay returns the exits of a relay that has had its time to recover, or nil.
+// failingRelay returns the exits of a relay or a program of a pipeline that has had its time to recover, or nil.
 func (a *attempt) failingRelay() *exits {
-	if p := a.course.failing(); p != nil && p.proc == relay && p.last-max(p.first, a.course.took) >= relayRecovers {
+	if p := a.course.failing(); p != nil && (p.proc == relay && p.last-max(p.first, a.course.took) >= relayRecovers ||
+		a.of.Members != nil && p.last-p.first >= relayRecovers) {
 		return p
 	}
 	return nil
@@ -120,7 +121,7 @@ func (w *watch) relayFails(s supervise.Status) error {
 	}
 	log := w.logOf(p.proc, p.life)
 	w.errors = waits.Errors(log)
-	return fmt.Errorf("the relay ended %d times without progress, in a run without faults%s", p.times, waits.Quote(log))
+	return fmt.Errorf("%s ended %d times without progress, in a run without faults%s", p.who(), p.times, waits.Quote(log))
 }
 
 // Apply takes the next event of the run.
@@ -131,7 +132,7 @@ func (w *watch) Apply(e *model.Event) {
 	if w.course.advance.At != before || w.seen.written != w.written {
 		w.exits, w.written = 0, w.seen.written
 	}
-	if e.Kind == model.Exit && e.Proc != relay {
+	if e.Kind == model.Exit && e.Proc != relay && w.of.Members == nil {
 		w.exits++
 	}
 	if e.Kind == model.Note {

@@ -70,7 +70,7 @@ func (r *reader) parse() (*yaml.Node, error) {
 			return nil, errors.New(r.path + ":" + strings.TrimPrefix(strings.TrimPrefix(err.Error(), "yaml:"), " line "))
 		case document.Content[0].Tag == "!!null":
 		case top != nil:
-			return nil, r.wrong(&document, "a second document: give each program a file of its own")
+			return nil, r.wrong(&document, "a second document: name several programs under `programs:`")
 		default:
 			top = document.Content[0]
 		}
@@ -104,6 +104,9 @@ func resolved(n *yaml.Node) *yaml.Node {
 }
 
 func (r *reader) option(key, value *yaml.Node) error {
+	if key.Value == programsKey && r.flags.Lookup("only") != nil { // see Programs
+		return nil
+	}
 	if key.Value == "env" {
 		return r.pairs(value, r.variable)
 	}

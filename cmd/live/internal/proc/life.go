@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"os/signal"
+	"path/filepath"
 	"runtime/debug"
 	"syscall"
 	"time"
@@ -40,6 +41,9 @@ var ErrAgain = errors.New("to be started again")
 // started again. After a crash it does not return. The supervisor uses standard input and output, so what the
 // program prints goes to standard error.
 func (l Life) Run(ctx context.Context) error {
+	if path, err := filepath.Abs(string(l.Folder)); err == nil { // this process may go to the folder of its program
+		l.Folder = Folder(path)
+	}
 	wire := NewWire(os.Stdin, os.Stdout)
 	os.Stdout = os.Stderr
 	m, err := l.Folder.Manifest()

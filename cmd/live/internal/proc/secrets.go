@@ -2,6 +2,7 @@ package proc
 
 import (
 	"errors"
+	"slices"
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/support/secret"
@@ -12,6 +13,10 @@ func (m Manifest) hidden() Manifest {
 	if m.Program != nil {
 		c := *m.Program
 		c.Args, c.Relay, c.Request = secret.Command(c.Args...), secret.Command(c.Relay)[0], secret.Command(c.Request)[0]
+		c.Members = slices.Clone(c.Members)
+		for i, member := range c.Members {
+			c.Members[i].Args, c.Members[i].Env = secret.Command(member.Args...), nil
+		}
 		m.Program = &c
 	}
 	return m

@@ -3,6 +3,7 @@ package program
 import (
 	"context"
 	"net"
+	"slices"
 	"strings"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/reach"
@@ -23,6 +24,9 @@ func (a *access) obey(ctx context.Context) {
 		a.router.Closed = func(key string) bool {
 			if key == serve.S3 {
 				return refuses(model.ObjectStore)
+			}
+			if i := slices.IndexFunc(a.Fronts, func(f Front) bool { return f.Key() == key && f.Of != "" }); i >= 0 {
+				key = a.Fronts[i].Of + " " + key
 			}
 			return refuses(strings.TrimPrefix(key, reach.HTTP+" "))
 		}

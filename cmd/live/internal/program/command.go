@@ -21,7 +21,7 @@ type Command struct {
 	// State is a folder for the program's files. It outlives the program's processes, but not the run.
 	State string `json:"state"`
 	// Test says that the program is the binary of a Go test that calls [sim.CheckHop]. It reaches its servers by
-	// any address. Dir is the folder of its package.
+	// any address. Dir is the folder of its package. For another program, it is an absolute path or "".
 	Test bool   `json:"test,omitempty"`
 	Dir  string `json:"dir,omitempty"`
 	// Replicas is how many run at once, 0 for one.
@@ -44,10 +44,13 @@ type Command struct {
 	Fronts []Front `json:"fronts,omitempty"`
 	// Request is as in [sim.Hop], and goes to Port, or to a free one. Relay is a shell command for a second program,
 	// which Replicas counts too.
-	Request  string `json:"request,omitempty"`
-	Port     string `json:"port,omitempty"`
-	Relay    string `json:"relay,omitempty"`
-	relaying bool
+	Request string `json:"request,omitempty"`
+	Port    string `json:"port,omitempty"`
+	Relay   string `json:"relay,omitempty"`
+	// Members replace Args by several programs. Replicas counts the processes of all.
+	Members []Member `json:"members,omitempty"`
+	member  *Member  // that runs, or the relay
+	before  int      // replicas of other programs, whose listeners come first
 	// SmallIDs says that the IDs of records may be numbers of 32 bits.
 	SmallIDs bool `json:"small_ids,omitempty"`
 	// Keys are the fields and headers of its HTTP requests that have an idempotency key.
@@ -80,7 +83,7 @@ const Ended = "the program ended by itself: "
 
 // run runs the program until it ends.
 func (c Command) run(ctx context.Context) error {
-	if err := os.MkdirAll(c.State, 0o700); err != nil {
+	if err := cmp.Or(os.MkdirAll(c.State, 0o700), c.enter()); err != nil {
 		return err
 	}
 	env := c.env(ctx)
@@ -90,7 +93,7 @@ func (c Command) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	own = append(own, fmt.Sprintf("%s=%d", sim.ReplicaEnv, env.Incarnation.Replica), fmt.Sprintf("%s=%d", sim.LifeEnv, env.Incarnation.Life))
+	own = append(own, fmt.Sprintf("%s=%d", sim.ReplicaEnv, c.ownReplica(env)), fmt.Sprintf("%s=%d", sim.LifeEnv, env.Incarnation.Life))
 	port, err := c.sendRequests(ctx)
 	if err != nil {
 		return err

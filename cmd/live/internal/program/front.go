@@ -24,6 +24,9 @@ type Front struct {
 	// Name is the address of the server in histories, which is the same in all runs. Server is where it listens.
 	Name   string `json:"name,omitempty"`
 	Server string `json:"server"`
+	// Of is the only [Member] that has this database, or "". Member is set if the server is one: Server is then its port.
+	Of     string `json:"of,omitempty"`
+	Member string `json:"member,omitempty"`
 	// At is the address of the listener, for a server that tells its clients where it is.
 	At string `json:"-"`
 	// Unwatched, if set, replaces Server for a [Shell], so that rules see only the requests of the program.
@@ -117,6 +120,11 @@ func (a *access) openFront(f Front) (string, error) {
 	}
 	link := a.link(f.Name)
 	link.Dial = func() (net.Conn, error) { return net.Dial("tcp", f.Server) }
+	if f.Member != "" {
+		link.Dial = func() (net.Conn, error) { return dialLocal(a.Network, f.Server) }
+	} else if f.Of != "" {
+		link = owned(f.Of, link)
+	}
 	routed := func(program net.Conn) {
 		link := link
 		link.Program = program

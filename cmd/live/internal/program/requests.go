@@ -22,40 +22,51 @@ var portNames = []string{
 
 // hop returns the program and its relay.
 func (c Command) hop() sim.Hop {
-	h := sim.Hop{Run: c.run, Replicas: max(1, c.Replicas)}
+	h := sim.Hop{Run: c.run, Replicas: max(1, c.Replicas), Pipeline: c.pipeline()}
 	if c.Relay != "" {
-		c.Args, c.relaying = []string{"sh", "-c", c.Relay}, true
+		c.Args, c.before, c.Port = []string{"sh", "-c", c.Relay}, c.Replicas-1, ""
+		if c.Request != "" { // it needs another port than the program
+			c.Request, c.member = "", new(Member)
+		}
 		h.Relay, h.Replicas = c.run, h.Replicas-1
 	}
 	return h
 }
 
-// env returns the Env of a life. The relay has the listeners of the last replica.
+// env returns the Env of a life. Its replica counts those of all programs.
 func (c Command) env(ctx context.Context) sim.Env {
 	env := sim.EnvOf(ctx)
-	if c.relaying {
-		env.Replica = c.Replicas - 1
-	}
+	env.Replica += c.before
 	return env
+}
+
+// ownReplica returns the number that a program is told. The relay has the one after those of its program.
+func (c Command) ownReplica(env sim.Env) int {
+	if c.Members == nil {
+		return env.Replica
+	}
+	return env.Replica - c.before
 }
 
 // sendRequests begins to send the program its requests, if it gets any. It returns the variables with its port.
 func (c Command) sendRequests(ctx context.Context) (variables []string, err error) {
-	if c.Request == "" {
+	if c.Request == "" && c.member == nil {
 		return nil, nil
 	}
-	t, err := request.Parse(c.Request)
-	if err != nil {
-		return nil, err
-	}
 	port := c.Port
-	if port == "" || c.relaying {
+	if port == "" {
 		port = freePort(c.Network)
 	} else if err := AwaitFree(c.Network, port); err != nil {
 		return nil, err
 	}
-	if !c.relaying {
+	if c.Request != "" {
+		t, err := request.Parse(c.Request)
+		if err != nil {
+			return nil, err
+		}
 		go sim.SendRequests(ctx, t, func() (net.Conn, error) { return dialLocal(c.Network, port) })
+	} else if c.Port != "" {
+		go c.reportPort(ctx, port)
 	}
 	for _, name := range portNames {
 		variables = append(variables, name+"="+port)

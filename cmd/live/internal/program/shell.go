@@ -39,8 +39,8 @@ type ShellConfig struct {
 	Command string
 	// Topics and Objects are the prefixes of the run.
 	Topics, Objects string
-	// Env are further variables.
-	Env []string
+	// Env are further variables. So are Own, whose addresses are changed like those of the program.
+	Env, Own []string
 	// Writes lets it create a topic by asking for it, as a program can.
 	Writes bool
 	// Confined keeps it from servers outside the test, as a program is.
@@ -78,7 +78,7 @@ func (c Command) Shell(with ShellConfig) (_ *Shell, err error) {
 	s := &Shell{access: c.newAccess(env, true), started: with.Started}
 	s.onlyReads, s.router.Command = !with.Writes, !with.Confined
 	written := []string{"sh", "-c", with.Command}
-	if s.args, s.variables, err = s.open(written, append(os.Environ(), c.Target.Environment()...)); err != nil {
+	if s.args, s.variables, err = s.open(written, slices.Concat(os.Environ(), with.Own, c.Target.Environment())); err != nil {
 		s.Close()
 		return nil, err
 	}
@@ -135,7 +135,7 @@ func (s *Shell) run(ctx context.Context, stdin *os.File) (printed, complaint []b
 	err = cmp.Or(outErr, saidErr, ctx.Err())
 	var p *seal.Process
 	if err == nil {
-		p, err = s.start(seal.Command{Args: s.args, Env: s.variables, Stdin: stdin, Stdout: out.theirs, Stderr: said.theirs})
+		p, err = s.start(seal.Command{Args: s.args, Env: s.variables, Dir: s.Dir, Stdin: stdin, Stdout: out.theirs, Stderr: said.theirs})
 	}
 	if err == nil {
 		defer p.Close()

@@ -136,7 +136,7 @@ func (r *route) serve(conn net.Conn) {
 	}
 	defer conn.Close()
 	if r.Do == Replace { // by a server that speaks first
-		r.Servers[r.Key](conn)
+		r.replace(conn)
 		return
 	}
 	if r.program = readAhead(conn, recognizable); !r.speaks() {
@@ -155,9 +155,16 @@ func (r *route) serve(conn net.Conn) {
 	}
 	if r.Do == Pass && r.Key == "" {
 		r.ask(Absent)
-	} else if serve := r.Servers[r.Key]; serve != nil {
+	} else {
+		r.replace(r.program)
+	}
+}
+
+// replace gives a connection to the server of the test. In a pipeline, only another program may have that.
+func (r *route) replace(program net.Conn) {
+	if serve := r.Servers[r.Key]; serve != nil {
 		r.hangUp()
-		serve(r.program)
+		serve(program)
 	}
 }
 
@@ -167,7 +174,7 @@ func (r *route) speaks() bool {
 	if r.server == nil && !r.program.within(speaksIn) {
 		switch r.ask(Silent) {
 		case Replace:
-			r.Servers[r.Key](r.program)
+			r.replace(r.program)
 			return false
 		case Pass:
 			// At a port of this machine, the program may still show that it wants a server of the test.

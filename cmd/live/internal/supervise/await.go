@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/hopcheck/hopcheck/model"
-	"github.com/hopcheck/hopcheck/sim/support/replication"
 )
 
 // awaitFetch returns when each partition of the first topic was fetched. By then a consumer has chosen where it starts.
@@ -40,18 +39,18 @@ func (r *run) awaitFetch() error {
 	return nil
 }
 
-// awaitStream closes r.streams when the input may begin: see Options.AwaitsStream.
-func (r *run) awaitStream() {
-	defer close(r.streams)
+// awaitStart closes r.begins when the input may begin: see Options.Awaits.
+func (r *run) awaitStart() {
+	defer close(r.begins)
 	began, events := time.Now(), follow(r.Folder)
-	for reads := !r.AwaitsStream; !reads; {
+	for ready := r.Awaits == nil; !ready; {
 		select {
 		case <-r.stopping.Done():
 			return
 		case <-time.After(r.pace().look):
 		}
 		// The run reads the same files, and reports their errors.
-		_ = events.read(math.MaxInt64, func(e *model.Event) { reads = reads || replication.HasRead(e) })
+		_ = events.read(math.MaxInt64, func(e *model.Event) { ready = ready || r.Awaits(e) })
 	}
 	r.asks.Postpone(time.Since(began))
 }

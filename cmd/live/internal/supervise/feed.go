@@ -67,7 +67,7 @@ func (r *run) feed(round int, ready func()) error {
 		return err
 	}
 	ready()
-	<-r.streams
+	<-r.begins
 	if r.AwaitsFetch && round == 1 {
 		if err := r.awaitFetch(); err != nil {
 			return err

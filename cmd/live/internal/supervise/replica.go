@@ -163,7 +163,7 @@ func (r *run) hear(l *life) {
 			l.Send(proc.Message{Op: proc.Done, LSN: r.strike(l, m.Fault)})
 		case proc.WantsAsk:
 			go func() {
-				<-r.streams
+				<-r.begins
 				answer := proc.Message{Op: proc.Asks}
 				if ask, ok := r.asks.Next(context.Background(), l.replica, l); ok {
 					answer.Ask = &ask

@@ -58,8 +58,8 @@ type Options struct {
 	// NewGroups leaves the groups of a program without committed offsets. AwaitsFetch lets the times of the input
 	// begin when it reads the first topic.
 	NewGroups, AwaitsFetch bool
-	// AwaitsStream lets the input begin when a process reads the log of its database.
-	AwaitsStream bool
+	// Awaits gets the events of the run until it reports that the input may begin. It may be nil.
+	Awaits func(*model.Event) bool
 	// NoOverlap lets a deploy end the old life first, because the connections of two lives cannot be told apart.
 	NoOverlap bool
 	// Listens says that the program opens a port, which two lives may not be able to share.
@@ -113,7 +113,7 @@ type run struct {
 	fed       bool            // all input is produced
 	err       error           // why the run cannot go on
 	asks      *engine.Asks
-	streams   chan struct{} // see awaitStream
+	begins    chan struct{} // see awaitStart
 }
 
 // Run runs a world to its end, ready for [Judge]. An error means that the run failed or was interrupted. When Run
@@ -269,8 +269,8 @@ func (r *run) play(ctx context.Context) error {
 		r.heal()
 		r.killAll()
 	}()
-	r.streams = make(chan struct{})
-	all.Go(r.awaitStream)
+	r.begins = make(chan struct{})
+	all.Go(r.awaitStart)
 	if stocked := r.startFeeder(&all, 1); len(r.Traffic.Lookups) > 0 {
 		select {
 		case <-stocked:

@@ -1,0 +1,211 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	osexec "os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/spf13/pflag"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/exec"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/options"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/servers"
+	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
+	"github.com/hopcheck/hopcheck/sim/support/secret"
+)
+
+// pipeline has the programs under `programs:` in the file of options.
+type pipeline struct {
+	members []*member
+	only    string
+	dir     string // of that one
+}
+
+// member is one of them. Its keys are read as flags.
+type member struct {
+	exec.Member
+	at        string
+	flags     *pflag.FlagSet
+	databases databaseFlags
+	claims    string
+	port      uint16
+}
+
+// aloneKeys say what a program gets if it is tested alone.
+var aloneKeys = []string{"from", "record", "request"}
+
+// newMember returns a member with its keys.
+func newMember() *member {
+	fl := pflag.NewFlagSet("", pflag.ContinueOnError)
+	m := &member{flags: fl}
+	fl.StringVar(&m.Dir, "dir", ".", "folder in which its command and its migrations run")
+	fl.IntVar(&m.Replicas, "replicas", 1, "processes that run it")
+	fl.Uint16Var(&m.port, "port", 0, "port at which the other programs call it by HTTP")
+	fl.StringVar(&m.claims, "claim", "", "what it must guarantee for the records that it gets: at-least-once, at-most-once or exactly-once")
+	_ = fl.SetAnnotation("claim", options.Commas, nil) // it exists
+	m.databases.add(fl, &m.Migrate)
+	for _, key := range aloneKeys {
+		fl.String(key, "", "as --"+key+", if it is tested by --only")
+	}
+	return m
+}
+
+// read reads the programs of a file.
+func (p *pipeline) read(path string) error {
+	all, err := options.Programs(path)
+	for _, program := range all {
+		m := newMember()
+		file, err := program.Read(m.flags)
+		if err != nil {
+			return err
+		}
+		m.Name, m.at, m.Args = program.Name, program.At, file.Command
+		for _, name := range slices.Sorted(maps.Keys(file.Env)) {
+			m.Env = append(m.Env, name+"="+file.Env[name])
+		}
+		secret.Learn(append(m.Args, m.Migrate)...)
+		secret.LearnVariables(m.Env)
+		if err := m.check(p.members); err != nil {
+			return fmt.Errorf("%s: %s: %w", m.at, m.Name, err)
+		}
+		p.members = append(p.members, m)
+	}
+	return err
+}
+
+func (m *member) check(earlier []*member) (err error) {
+	if m.Claims, err = parseClaims(m.claims); err != nil {
+		return err
+	}
+	if info, err := os.Stat(m.Dir); err != nil || !info.IsDir() {
+		return fmt.Errorf("dir: %s is no folder", m.Dir)
+	}
+	if m.Dir, err = filepath.Abs(m.Dir); m.port != 0 {
+		m.Port = fmt.Sprint(m.port)
+	}
+	switch {
+	case m.Replicas < 1:
+		return errors.New("replicas: want 1 or more")
+	case m.port != 0 && (m.Replicas > 1 || slices.ContainsFunc(earlier, func(other *member) bool { return other.port == m.port })):
+		return fmt.Errorf("only one process can listen at port %d. Give it one replica and its own port, which it gets in $PORT", m.port)
+	}
+	return err
+}
+
+// findProgram returns an error if a command that runs in a folder does not exist.
+func findProgram(dir, name string) error {
+	path := name
+	if strings.Contains(name, "/") && !filepath.IsAbs(name) && dir != "" {
+		path = filepath.Join(dir, name)
+	}
+	if _, err := osexec.LookPath(path); err != nil {
+		return exit.Wrong("no program %q: %w", name, errors.Unwrap(err))
+	}
+	return nil
+}
+
+// ofWhole are the keys of a file that do not apply to one of its programs alone, and ofInput those that apply only to the
+// first one.
+var (
+	ofWhole = []string{"claim", "rule", "rule-command", "results", "rows", "temporary", "idempotency-key", "saved"}
+	ofInput = []string{"from", "request"}
+)
+
+// alone gives a command the keys of the program that --only names. It returns that program, and the keys of the file to ignore.
+func (p *pipeline) alone(fl *pflag.FlagSet) (_ *member, ignored []string, err error) {
+	i := slices.IndexFunc(p.members, func(m *member) bool { return m.Name == p.only })
+	if i < 0 {
+		return nil, nil, fmt.Errorf("--only %s: the file has no such name under `programs:`", p.only)
+	}
+	m := p.members[i]
+	m.flags.Visit(func(f *pflag.Flag) {
+		if fl.Lookup(f.Name) != nil && !fl.Changed(f.Name) {
+			for _, word := range flagWords(f) {
+				err = cmp.Or(err, setAsFile(fl, f.Name, strings.TrimPrefix(word, "--"+f.Name+"=")))
+			}
+		}
+	})
+	if !fl.Changed("saved") { // those schedules are for all programs
+		err = cmp.Or(err, setAsFile(fl, "saved", ""))
+	}
+	if p.dir, ignored = m.Dir, ofWhole; i > 0 {
+		ignored = slices.Concat(ofWhole, ofInput)
+	}
+	return m, ignored, err
+}
+
+// setAsFile sets a flag that the line for a replay need not repeat.
+func setAsFile(fl *pflag.FlagSet, name, value string) error {
+	return cmp.Or(fl.Set(name, value), fl.SetAnnotation(name, options.FromFile, nil))
+}
+
+// stubs returns the values of --web for the other programs, if one is tested alone.
+func (p *pipeline) stubs() (all []string) {
+	for _, m := range p.members {
+		if p.only != "" && m.Name != p.only && m.Port != "" {
+			all = append(all, m.Name+":"+m.Port, "localhost:"+m.Port)
+		}
+	}
+	return all
+}
+
+// whole reports whether all programs are tested together.
+func (p *pipeline) whole() bool { return p.members != nil && p.only == "" }
+
+// shareVariables sets each variable that --web names and only a program has. Its URL says which host the service stands for.
+func (p *pipeline) shareVariables(services []string) (err error) {
+	for _, m := range p.members {
+		for _, v := range m.Env {
+			name, value, _ := strings.Cut(v, "=")
+			if os.Getenv(name) == "" && slices.ContainsFunc(services, func(s string) bool { return strings.HasPrefix(s+"=", name+"=") }) {
+				err = cmp.Or(err, os.Setenv(name, value))
+			}
+		}
+	}
+	return err
+}
+
+// open gives a test the programs, and starts their own databases. shared says that all of them have one.
+func (p *pipeline) open(ctx context.Context, t *exec.Program, all *servers.Campaign, shared bool) error {
+	if t.Dir = p.dir; !p.whole() {
+		return nil
+	}
+	for _, m := range p.members {
+		before := len(all.Servers)
+		err := findProgram(m.Dir, m.Args[0])
+		if err == nil {
+			err = m.databases.open(ctx, all, shared)
+		}
+		if err != nil {
+			return fmt.Errorf("%s: %s: %w", m.at, m.Name, err)
+		}
+		for i := before; i < len(all.Servers); i++ {
+			all.Servers[i] = servers.Of(m.Name, all.Servers[i])
+		}
+		t.Add(m.Member)
+	}
+	return nil
+}
+
+// flowLines says what each program reads and writes.
+func flowLines(t *exec.Program) (text string) {
+	p := t.Found.Delivery.Pipeline
+	if p == nil {
+		return fmt.Sprintf("%s %s and writes %s\n", shell(secret.Command(t.Command...)...), takes(t), sinkList(t.Found.Sinks))
+	}
+	for _, hop := range p.Hops {
+		text += fmt.Sprintf("%s takes %s, and writes %s\n", hop.Name,
+			cmp.Or(sinkList(hop.Reads), "nothing that the test sees"), cmp.Or(sinkList(p.Writes(hop.Name)), "nothing"))
+	}
+	return text
+}
+
+// flowFile has the table of the hops as Markdown, beside the page of the table of faults.
+const flowFile = "hops.md"

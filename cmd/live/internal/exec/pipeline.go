@@ -1,0 +1,129 @@
+package exec
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/servers"
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/support/replication"
+)
+
+// Member is one program of a pipeline.
+type Member struct {
+	programs.Member
+	Claims  []sim.Claim
+	Migrate string
+}
+
+// Add adds a program to the pipeline.
+func (t *Program) Add(m Member) {
+	if t.Members == nil { // it gets the input
+		t.Port, t.Hop.Replicas = cmp.Or(t.Port, m.Port), m.Replicas
+	}
+	if m.Port != "" {
+		t.Servers = append(t.Servers, servers.Member(m.Member))
+	}
+	elsewhere := func(context.Context) error { return nil } // it runs in processes of its own
+	t.Members = append(t.Members, m)
+	t.Hop.Pipeline = append(t.Hop.Pipeline, sim.Program{Name: m.Name, Run: elsewhere, Replicas: m.Replicas, Claims: m.Claims})
+}
+
+// members returns the programs with the replicas that they have in a world.
+func (t *Program) members(w sim.World) (all []programs.Member) {
+	for i, m := range t.Members {
+		m.Replicas = w.Processes[i].Replicas
+		all = append(all, m.Member)
+	}
+	return all
+}
+
+// joinsIn is how soon after its first request a program of a pipeline begins to read a topic, if it does. The relay of an
+// outbox never does.
+const joinsIn = 8 * time.Second
+
+// starts follows the start of each program of a pipeline, by its name.
+type starts map[string]*starting
+
+type starting struct {
+	acted                 time.Time // when it last made a new kind of request
+	did                   []string
+	joins, reads, listens bool
+}
+
+// Apply takes the next event of a run.
+func (all starts) Apply(e *model.Event) {
+	if e.Kind != model.Request && e.Kind != model.Call && e.Op != model.Listens {
+		return
+	}
+	name := props.HopOf(e.Proc)
+	s := cmp.Or(all[name], new(starting))
+	if all[name] = s; !slices.Contains(s.did, e.Op) {
+		s.did, s.acted = append(s.did, e.Op), time.Now()
+	}
+	s.joins, s.reads, s.listens = s.joins || e.Group != "", s.reads || e.Op == "Fetch", s.listens || e.Op == model.Listens
+}
+
+// unready returns a program that has not shown yet how it takes input, in a run without input, and what it lacks.
+func (a *attempt) unready() (name, lacks string) {
+	for i, m := range a.of.Members {
+		switch s := a.seen.starts[m.Name]; {
+		case (m.Port != "" || i == 0 && a.of.Hop.Request != "") && (s == nil || !s.listens):
+			return m.Name, "does not listen at port " + cmp.Or(m.Port, a.of.Port, "$PORT")
+		case s == nil:
+			return m.Name, "makes no request to a server of the test"
+		case !s.reads && (s.joins || time.Since(s.acted) < joinsIn):
+			return m.Name, "reads no topic"
+		}
+	}
+	return "", ""
+}
+
+// unstarted returns an error if a program of a pipeline has not started in the run without input.
+func (a *attempt) unstarted() error {
+	name, lacks := a.unready()
+	if p := a.course.failing(); p != nil && name != "" {
+		a.culprit = props.HopOf(p.proc)
+		return fmt.Errorf("%s ended %d times at its start", a.culprit, p.times)
+	} else if name != "" {
+		a.culprit = name
+		return fmt.Errorf("%s %s, after %v (--start-timeout)", name, lacks, a.of.Start.connectIn())
+	}
+	a.of.starts = a.seen.starts
+	return nil
+}
+
+// awaited returns Awaits of a run. Its input waits for a reader of the log, and for each program of a pipeline: a call to one that
+// does not listen yet would fail without a fault.
+func (a *attempt) awaited() func(*model.Event) bool {
+	t := a.of
+	if a.rules.withoutProgram || !t.log.early && (t.Members == nil || t.starts == nil) {
+		return nil
+	}
+	streams, now := !t.log.early, make(starts)
+	return func(e *model.Event) bool {
+		now.Apply(e)
+		streams = streams || replication.HasRead(e)
+		return streams && !slices.ContainsFunc(t.Members, func(m Member) bool {
+			usual, s := t.starts[m.Name], now[m.Name]
+			return usual != nil && (s == nil || usual.reads && !s.reads || usual.listens && !s.listens)
+		})
+	}
+}
+
+// toBlame returns the name of the program whose output is most likely to explain an error.
+func (a *attempt) toBlame() string {
+	if a.of.Members == nil {
+		return programs.World
+	}
+	if p := a.course.failing(); p != nil {
+		return props.HopOf(p.proc)
+	}
+	return cmp.Or(a.culprit, a.of.Members[0].Name)
+}

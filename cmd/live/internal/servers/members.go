@@ -1,0 +1,64 @@
+package servers
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/pgrun"
+	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/reach"
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/rows"
+	"github.com/hopcheck/hopcheck/sim/rule"
+)
+
+// Of returns a server that only one program of a pipeline has. Its table "outbox" is the sink "table billing.outbox", and
+// billing_outbox in rules.
+func Of(member string, server Server) Server {
+	return func(ctx context.Context, run Run) (Served, error) {
+		s, err := server(ctx, run)
+		for i := range s.Fronts {
+			s.Fronts[i].Of = member
+		}
+		return Served{
+			Fronts: s.Fronts, Close: s.Close,
+			Holds: func(ctx context.Context, reader *rows.Reader) ([]model.Event, error) {
+				events, err := s.Holds(ctx, reader)
+				for i := range events {
+					programs.Own(member, &events[i])
+				}
+				return events, err
+			},
+			Tables: func(ctx context.Context) ([]rule.Table, error) {
+				all, err := s.allTables(ctx)
+				for i := range all {
+					all[i].Name = strings.NewReplacer("-", "_", ".", "_").Replace(member + "_" + all[i].Name)
+				}
+				return all, err
+			},
+		}, err
+	}
+}
+
+// allTables also returns those that rules would otherwise find by Show.
+func (s Served) allTables(ctx context.Context) ([]rule.Table, error) {
+	var shown rule.Run
+	switch err := (All{s}).Show(ctx, &shown); {
+	case s.Show == nil:
+		return shown.Stored, err
+	case shown.DatabaseURL != "":
+		return pgrun.Server(shown.DatabaseURL).Tables()
+	}
+	return slices.DeleteFunc(shown.Tables(), func(t rule.Table) bool { return t.Name != "redis" }), nil
+}
+
+// Member lets the programs of a pipeline call one of them by HTTP, at its name or at localhost.
+func Member(m programs.Member) Server {
+	address, _ := reach.Parse(m.Name + ":" + m.Port) // both are checked
+	front := programs.Front{
+		Protocol: reach.HTTP, Name: m.Name + ":" + m.Port, Member: m.Name, Server: m.Port, Hosts: []reach.Address{address},
+		Match: `http://(` + login + `)(?:localhost|127\.0\.0\.1|` + m.Name + `):` + m.Port + `\b`, With: "http://${1}{address}",
+	}
+	return func(context.Context, Run) (Served, error) { return Served{Fronts: []programs.Front{front}}, nil }
+}

@@ -1,0 +1,5 @@
+FROM node:22
+WORKDIR /app
+COPY package.json billing.js ./
+RUN npm install
+CMD ["node", "billing.js"]

@@ -1,0 +1,1 @@
+create table parcels (event text primary key, order_id text not null unique);
