@@ -90,8 +90,11 @@ func (t target) fill(name string, answer bool) (string, bool) {
 		return who(t.Event), p.members[t.Proc] && len(p.replicas(t.Proc)) > 1
 	case "event":
 		return where(t.Event)
-	case "statement", "locking": // of SQL
+	case "statement", "locking": // of a database
 		text, _ := where(t.Event)
+		if model.DatabaseOf(t.Op) == model.Mongo { // it has no deadlocks
+			return text, name == "statement"
+		}
 		return text, model.DatabaseOf(t.Op) == model.SQL && (name == "statement" || t.Op != model.SQL+"commit")
 	case "answer":
 		return where(t.next(t.Event, func(e *model.Event) bool { return e.Of == t.Seq }))
@@ -109,6 +112,8 @@ func (t target) fill(name string, answer bool) (string, bool) {
 	case "retriable":
 		if answer {
 			at.Kind = map[model.Kind]model.Kind{model.Request: model.Reply, model.Call: model.Return}[at.Kind]
+		} else if t.Acks() != "all" { // min.insync.replicas does not apply
+			return "NOT_LEADER_FOR_PARTITION", true
 		}
 		return schedule.Retriable(at), true
 	case "final":

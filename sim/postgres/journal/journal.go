@@ -4,10 +4,10 @@ import (
 	"context"
 	_ "embed" // for journal.sql
 	"fmt"
-	"slices"
-	"strings"
 
 	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/hopcheck/hopcheck/sim/support/tables"
 )
 
 // Notice is the code of the notice that the server sends for each written row. Its message is a mark that the row's
@@ -44,12 +44,13 @@ var definitions string
 
 // Install begins an empty journal, in the schema "_hopcheck". The database may have one already.
 func Install(query Query) error {
-	there, err := query("select from pg_namespace where nspname = '_hopcheck'")
+	there, err := query("select where to_regclass('_hopcheck.journal') is not null")
 	if err == nil && len(there) == 0 {
 		_, err = query(definitions)
 	}
 	if err == nil {
 		_, err = query(`select _hopcheck.watch(); truncate _hopcheck.journal, _hopcheck.marks;
+			insert into _hopcheck.settings select (select count(*) from _hopcheck.settings), setting from _hopcheck.own_settings;
 			insert into _hopcheck.marks select oid, pg_sequence_last_value(oid) from _hopcheck.relations where relkind = 'S'`)
 	}
 	if err != nil {
@@ -65,10 +66,4 @@ func Altered(query Query) (bool, error) {
 }
 
 // Bookkeeping reports whether a table is one in which a tool notes its migrations.
-func Bookkeeping(table string) bool {
-	return slices.Contains([]string{
-		"schema_migrations", "goose_db_version", "gorp_migrations", "flyway_schema_history", "databasechangelog",
-		"databasechangeloglock", "alembic_version", "django_migrations", "_prisma_migrations", "knex_migrations",
-		"knex_migrations_lock", "pgmigrations", "SequelizeMeta", "__EFMigrationsHistory", "_sqlx_migrations",
-	}, table[strings.LastIndex(table, ".")+1:])
-}
+func Bookkeeping(table string) bool { return tables.Bookkeeping(table) }

@@ -84,7 +84,7 @@ def send(body: bytes) -> bool:
     producer = Producer(KAFKA)
     producer.produce("notes", body, json.loads(body)["note"], on_delivery=lambda error, _: errors.append(error))
     producer.flush()
-    return errors == [None]
+    return errors[0] is None
 
 
 class Ordered(BaseHTTPRequestHandler):
