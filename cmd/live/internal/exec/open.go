@@ -31,7 +31,12 @@ func (a *attempt) open(ctx context.Context, w sim.World, s schedule.Schedule) (e
 	if a.checksRules(w) {
 		a.rules.requests = new(collect.Collector)
 	}
-	if a.others, err = servers.Open(ctx, t.Servers, servers.Run{ID: id, Setup: w.Input == nil, Requests: a.rules.requests}); err != nil {
+	relay, forget, err := ownOffsets(t.Relay)
+	if ends = append(ends, forget); err != nil {
+		return end, err
+	}
+	run := servers.Run{ID: id, Setup: w.Input == nil, Requests: a.rules.requests, Replicated: t.log.database}
+	if a.others, err = servers.Open(ctx, t.Servers, run); err != nil {
 		return end, err
 	}
 	_, direct := a.others.Direct()
@@ -48,10 +53,11 @@ func (a *attempt) open(ctx context.Context, w sim.World, s schedule.Schedule) (e
 		Schedule: s, Folder: proc.Folder(filepath.Join(t.Out, id)), Safety: t.Start.finishIn(), Liveness: t.Start.finishIn(),
 		Quick: true, Leaves: true, Inherit: servers.Fronts, Progress: a, NewGroups: t.NewGroup, NoOverlap: t.untraced(), Listens: t.listens,
 		Prepare: a.reset, Started: a.fence.started, Settled: func(s supervise.Status) bool { return a.settled(ctx, s) },
+		AwaitsStream: t.log.early && !a.rules.withoutProgram,
 	}
 	c := t.reaching(a.others, a.fence, servers.Target)
 	c.Args, c.State, c.Replicas, c.Java = t.Command, a.state(), replicas, a.java()
-	c.Request, c.Port, c.Relay, c.Keys = t.Hop.Request, t.Port, t.Relay, t.Hop.Keys()
+	c.Request, c.Port, c.Relay, c.Keys = t.Hop.Request, t.Port, relay, t.Hop.Keys()
 	a.Manifest = proc.Manifest{ID: id, Target: servers.Target, Choice: worlds.Choice{World: w.Name, Program: c}}
 	shell := func(command string, writes bool) (s *programs.Shell) {
 		if command == "" || err != nil {
