@@ -13,7 +13,6 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/rows"
-	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/serve"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
@@ -75,7 +74,7 @@ func (p *proxy) handle(c command) (response string, err error) {
 		p.queued = append(queued, c)
 		refused := p.demoted && !c.reads() && !c.is("PUBLISH")
 		if p.spoiled = p.spoiled && queued != nil || refused; refused {
-			return proto.Error(refusals[schedule.ReadOnly]), nil
+			return proto.Error(refusals["read-only"]), nil
 		}
 	case !c.housekeeping():
 		return p.call(c, []command{c})
@@ -111,10 +110,10 @@ func (p *proxy) exchange(c command) (response, write string, err error) {
 
 // refusals are the errors of Redis for the words of faults.
 var refusals = map[string]string{
-	"unavailable":     "LOADING Redis is loading the dataset in memory",
-	"throttled":       "BUSY Redis is busy running a script",
-	schedule.ReadOnly: "READONLY You can't write against a read only replica.",
-	"denied":          "NOPERM this user has no permissions to run this command",
+	"unavailable": "LOADING Redis is loading the dataset in memory",
+	"throttled":   "BUSY Redis is busy running a script",
+	"read-only":   "READONLY You can't write against a read only replica.",
+	"denied":      "NOPERM this user has no permissions to run this command",
 }
 
 // call passes a command through the boundary. does are the commands that it carries out.
@@ -135,7 +134,7 @@ func (p *proxy) call(c command, does []command) (response string, err error) {
 		return response, err
 	}
 	text := cmp.Or(refusals[refused.Code], "ERR "+refused.Code+" error")
-	p.demoted = p.demoted || refused.Code == schedule.ReadOnly
+	p.demoted = p.demoted || refused.Code == "read-only"
 	if c.is("EXEC") {
 		_, _, err := p.exchange(command{"DISCARD"})
 		if p.spoiled {

@@ -196,7 +196,7 @@ func TestOptionsCheck(t *testing.T) {
 	}{
 		{schedule.Options{}, ""},
 		{schedule.Options{Verbs: []string{"crash", "kill"}},
-			`no fault verb "kill"; there are change, crash, database, delay, deploy, down, error, evict, leader, ` +
+			`no fault verb "kill"; there are change, crash, database, delay, deploy, down, error, evict, hang, leader, ` +
 				`lose, outage, pause, stop`},
 		{schedule.Options{Changes: []string{"adds-partitions"}}, `no change "adds-partitions" (did you mean "adds-partition"?); ` +
 			`there are adds-partition, expires-offsets, removes-records`},

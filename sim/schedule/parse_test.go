@@ -110,7 +110,7 @@ func TestParseRefusesFaults(t *testing.T) {
 	refuse(t, []refusal{
 		{"verb", head + "crush p life 1 before call put 1\n",
 			`line 3, column 1: no fault begins with "crush" (did you mean "crash"?); ` +
-				`write one of change, crash, database, delay, deploy, down, error, evict, leader, lose, outage, pause, stop`},
+				`write one of change, crash, database, delay, deploy, down, error, evict, hang, leader, lose, outage, pause, stop`},
 		{"side", head + "crash p life 1 later call put 1\n",
 			`line 3, column 16: "later" should be before or after (did you mean "after"?)` + usage},
 		{"kind", head + "crash p life 1 after requset Produce 1\n",
@@ -133,7 +133,7 @@ func TestParseRefusesFaults(t *testing.T) {
 				`(did you mean "NOT_ENOUGH_REPLICAS"?); write: error PROC life N KIND OP N CODE`},
 		{"store code", head + "error p life 1 call put 1 NOT_COORDINATOR\n",
 			`line 3, column 27: "NOT_COORDINATOR" should be a store error word such as ` +
-				`unavailable, throttled, internal, conflict, precondition, denied, invalid, deadlock; ` +
+				`unavailable, throttled, internal, conflict, precondition, denied, invalid, deadlock, read-only; ` +
 				`write: error PROC life N KIND OP N CODE`},
 		{"no-break space", head + "lose p\u00a0 life 1 call put 1\n",
 			`line 3, column 6: "p\u00a0" should be the name of a process ` +

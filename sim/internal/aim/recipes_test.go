@@ -15,6 +15,8 @@ func TestRecipesParse(t *testing.T) {
 		event := "call http 1"
 		if r.column == leader {
 			event = "request Produce 1"
+		} else if strings.HasSuffix(r.faults, schedule.ReadOnly) {
+			event = "call sql-insert 1"
 		}
 		values := map[string]string{
 			"me": me, "running": me, "member": me, "replaceable": me,

@@ -9,7 +9,6 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgproto3"
 
-	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/tables"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
@@ -56,7 +55,7 @@ const missing = "hopcheck_refused"
 // transaction as after any error. It returns the fault itself if the connection has to end instead.
 func (c *conn) refuse(x *Exchange, main statement, fault *tap.Refused) (*Exchange, error) {
 	refusal, flushes := refusals[fault.Refusal()], x.Messages[len(x.Messages)-1][0] == 'H'
-	if fault.Refusal() == schedule.ReadOnly {
+	if fault.Refusal() == "read-only" {
 		refusal = Error("25006", "cannot execute "+strings.ToUpper(main.Op)+" in a read-only transaction")
 	}
 	if refusal == nil || main.Weight < tables.Reads || main.Weight == tables.Commits && flushes {
