@@ -37,6 +37,7 @@ func (p *program) withResults(c *cobra.Command, t *exec.Program, o *campaign.Opt
 			return nil // wrong flags leave no folder behind
 		} else if missing == nil && p.reported.line == nil {
 			forgetPage(filepath.Join(t.Out, "table.html"), "live exec")
+			forgetFlow(t.Out)
 			_ = saveShard(t, *o, nil) // a test that begins reports that error
 		}
 		suite, path := suiteOf(statedClaims(t.Hop), p.reported, err), cmp.Or(*flag, filepath.Join(t.Out, "junit.xml"))

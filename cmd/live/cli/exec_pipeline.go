@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -18,6 +19,8 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/options"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/servers"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
+	"github.com/hopcheck/hopcheck/sim/cover"
+	"github.com/hopcheck/hopcheck/sim/support/bounded"
 	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
 
@@ -209,3 +212,12 @@ func flowLines(t *exec.Program) (text string) {
 
 // flowFile has the table of the hops as Markdown, beside the page of the table of faults.
 const flowFile = "hops.md"
+
+// forgetFlow removes that of an earlier test. Any other file stays.
+func forgetFlow(out string) {
+	path := filepath.Join(out, flowFile)
+	head, _, _ := strings.Cut(new(cover.Flow).Markdown(), "\n")
+	if text, _ := bounded.ReadFile(path, bounded.Settings); bytes.HasPrefix(text, []byte(head)) {
+		_ = os.Remove(path) // if that fails, so does the writing of a new one
+	}
+}

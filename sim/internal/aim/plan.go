@@ -2,6 +2,7 @@ package aim
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 
@@ -37,6 +38,7 @@ func (o Options) Allows(f schedule.Fault) bool {
 // Plan has the schedules that are still to run, and the table so far.
 type Plan struct {
 	Options
+	turns     map[string]int // see inTurns
 	namer     namer
 	members   map[string]bool // replicas in a consumer group
 	rows      []*row
@@ -71,6 +73,7 @@ type Trial struct {
 	Schedule schedule.Schedule
 	goals    []goal
 	rank     [2]int // round and recipe
+	turn     int    // see inTurns
 	depth    int    // how many recipes it combines
 	via      []Cell // of the trials whose faults it has too
 }
@@ -252,10 +255,29 @@ func (p *Plan) addRow(s *step) *row {
 // Left returns how many trials are planned. Their runs may add more.
 func (p *Plan) Left() int { return len(p.queue) }
 
+// inTurns returns the queue. In real time, the programs of a world take turns within each recipe: a test of 8 runs must not
+// spend them all on the first one.
+func (p *Plan) inTurns() []*Trial {
+	if !p.RealTime {
+		return p.queue
+	}
+	for _, t := range p.queue {
+		if faults := t.Schedule.Faults; t.turn == 0 && len(faults) > 0 {
+			name := fmt.Sprint(t.rank, program(faults[0].At.Proc))
+			if p.turns == nil {
+				p.turns = make(map[string]int)
+			}
+			p.turns[name]++
+			t.turn = p.turns[name]
+		}
+	}
+	return slices.SortedStableFunc(slices.Values(p.queue), func(a, b *Trial) int { return cmp.Or(slices.Compare(a.rank[:], b.rank[:]), a.turn-b.turn) })
+}
+
 // Next adds trials to some pending ones, up to n in all. They stay planned until [Plan.Done].
 func (p *Plan) Next(pending []*Trial, n int) []*Trial {
 	slices.SortStableFunc(p.queue, func(a, b *Trial) int { return slices.Compare(a.rank[:], b.rank[:]) })
-	for _, t := range p.queue {
+	for _, t := range p.inTurns() {
 		if len(pending) < n && !slices.Contains(pending, t) {
 			pending = append(pending, t)
 		}

@@ -105,6 +105,9 @@ func (r *Run) typical(not *Record) (best *Record) {
 	times, most := make(map[string]int), 0
 	for _, one := range r.Records {
 		from := slices.Index(one.Steps, one.Steps.In(Delivery).Last()) // it may have been fetched before, and not begun
+		if r.Hop.Pipeline != nil && !r.Faulty {                        // each program gets it
+			from = min(from, 0)
+		}
 		if one == not || one.Class != not.Class || from < 0 || len(one.Steps[:from].In(Delivery)) < from || slices.ContainsFunc(one.Steps, (*Step).Failed) {
 			continue
 		}

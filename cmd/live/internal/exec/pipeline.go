@@ -9,9 +9,11 @@ import (
 
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/servers"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/waits"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/support/replication"
 )
 
@@ -110,11 +112,30 @@ func (a *attempt) awaited() func(*model.Event) bool {
 	return func(e *model.Event) bool {
 		now.Apply(e)
 		streams = streams || replication.HasRead(e)
-		return streams && !slices.ContainsFunc(t.Members, func(m Member) bool {
-			usual, s := t.starts[m.Name], now[m.Name]
-			return usual != nil && (s == nil || usual.reads && !s.reads || usual.listens && !s.listens)
-		})
+		return streams && t.starting(now) == ""
 	}
+}
+
+// starting returns a program that has not come as far as in the run without input, or "".
+func (t *Program) starting(now starts) string {
+	for _, m := range t.Members {
+		if usual, s := t.starts[m.Name], now[m.Name]; usual != nil && (s == nil || usual.reads && !s.reads || usual.listens && !s.listens) {
+			return m.Name
+		}
+	}
+	return ""
+}
+
+// forMember returns the wait for the start of a program of a pipeline, if there is one.
+func (a *attempt) forMember() (waits.Wait, bool) {
+	name := a.of.starting(a.seen.starts)
+	if a.World.Input == nil {
+		name, _ = a.unready()
+	}
+	return waits.Wait{
+		For: name + " to start", State: "The input comes when all programs are ready",
+		More: func() string { return waits.Quote(a.logOf(engine.Replica(name, 0), 1)) },
+	}, name != ""
 }
 
 // toBlame returns the name of the program whose output is most likely to explain an error.

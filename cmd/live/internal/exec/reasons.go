@@ -32,6 +32,7 @@ func timeOf(s supervise.Status, at time.Duration) time.Time { return time.Now().
 // reason returns what a run waits for, if its consumer has not stopped.
 func (a *attempt) reason(s supervise.Status) waits.Wait {
 	c := &a.course
+	start, starts := a.forMember()
 	switch failing := c.failing(); {
 	case failing != nil && s.Now >= s.Calm:
 		return a.forExits(s, failing)
@@ -42,6 +43,8 @@ func (a *attempt) reason(s supervise.Status) waits.Wait {
 			For:    "the program to end after SIGTERM",
 			Advice: fmt.Sprintf("The test kills it after %v. A program that exits sooner shortens this", engine.Grace),
 		}
+	case starts:
+		return start
 	case c.takes && (a.awaitsStream() || a.World.Input == nil && a.seen.log.reads), s.Ready() && a.awaitsConfirmation():
 		return a.forLog()
 	case !c.takes && !s.Drained && a.seen.drained.IsZero() || a.World.Input == nil:
@@ -52,6 +55,8 @@ func (a *attempt) reason(s supervise.Status) waits.Wait {
 		return waits.Wait{For: "responses to its requests", More: a.lastErrors}
 	case !s.Fed:
 		return waits.Wait{For: "the program to read all partitions and get its input"}
+	case a.of.Members != nil && a.behind:
+		return waits.Wait{For: "each program to commit its records", Since: timeOf(s, max(s.Advanced, s.Calm)), More: a.lastErrors}
 	case a.World.Rest.Long > 0:
 		return waits.Wait{
 			For: "the output to rest", Since: timeOf(s, max(s.Advanced, s.Calm)),

@@ -59,7 +59,7 @@ func (a *attempt) Apply(e *model.Event) {
 	if a.seen.Apply(e); a.series != nil {
 		a.series.origin.Apply(e)
 		takes := e.Kind == model.Request && e.Op == "Fetch" || e.Op == model.Listens || a.course.takes && a.seen.log.reads
-		if takes && !a.awaitsStream() || e.Kind.Injected() && e.Kind != model.Crash {
+		if takes && !a.awaitsStream() && a.of.starting(a.seen.starts) == "" || e.Kind.Injected() && e.Kind != model.Crash {
 			a.series.Ready()
 		}
 	}

@@ -52,6 +52,7 @@ type attempt struct {
 	rules ruling
 	wait  waiting
 
+	behind bool // a program of a pipeline has not committed all records
 	course course
 	place  *waits.Run
 	end    settling
@@ -160,7 +161,8 @@ func (a *attempt) finished(ctx context.Context, w sim.World) func(*model.View) b
 			return false
 		}
 		if w.Rest.Long > 0 { // the run itself waits for the writes that it sees
-			return w.Drained(v) && (a.of.Sink == "" || time.Since(seen.last) > w.Rest.Short)
+			a.behind = !w.Drained(v)
+			return !a.behind && (a.of.Sink == "" || time.Since(seen.last) > w.Rest.Short)
 		}
 		if a.of.judge.Load() == nil && !slices.Contains(seen.reads, w.Topics[0].Name) && time.Since(seen.began) > a.of.Start.connectIn() {
 			return true // it does not read the topic that the user has named

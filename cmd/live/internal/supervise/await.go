@@ -56,10 +56,10 @@ func (r *run) awaitStart() {
 	r.asks.Postpone(time.Since(began))
 }
 
-// inputWaits reports whether the input waits for a stream that may still begin.
+// inputWaits reports whether the input waits for a process that may still start.
 func (r *run) inputWaits() bool {
 	select {
-	case <-r.streams:
+	case <-r.begins:
 		return false
 	default:
 		return proc.Now()-r.Began < r.Safety
