@@ -40,6 +40,11 @@ func (t *Program) Find(ctx context.Context) (err error) {
 		if err := cmp.Or(t.first.bypassed(), t.first.noStream()); err != nil {
 			return nil, err
 		}
+		if w.Input == nil {
+			if err := t.first.unstarted(); err != nil {
+				return nil, err
+			}
+		}
 		if t.Hop.Request != "" { // a producer may connect only for its first request
 			t.idle = t.first.History
 		} else if w.Input == nil {
