@@ -8,9 +8,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net/url"
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -56,15 +58,22 @@ func (s state) read(file string) error {
 		return fmt.Errorf("%s: want COLLECTION.json, or the folder of one database that mongodump has written without --gzip. To run a "+
 			`script, say --mongodb empty --migrate 'mongosh "$MONGODB_URI" init.js'`, file)
 	}
+	name, kind := found[1], strings.ToLower(found[2])
+	if plain, err := url.QueryUnescape(name); err == nil && (kind == "bson" || kind == "metadata.json") {
+		name = plain // mongodump has escaped it
+	}
+	if series, ok := strings.CutPrefix(name, "system.buckets."); ok {
+		return fmt.Errorf("%s: cannot read the dump of a time series. Replace this file by %s.json from mongoexport", file, series)
+	}
 	data, err := bounded.ReadFile(file, bounded.Data)
-	if err == nil && !strings.EqualFold(found[2], "bson") {
+	if err == nil && kind != "bson" {
 		data, err = bounded.ReadText(file)
 	}
 	if err != nil {
 		return err
 	}
-	c := cmp.Or(s[found[1]], new(collection))
-	switch s[found[1]] = c; strings.ToLower(found[2]) {
+	c := cmp.Or(s[name], new(collection))
+	switch s[name] = c; kind {
 	case "metadata.json":
 		err = bson.UnmarshalExtJSON(data, false, c)
 	case "bson":
@@ -119,7 +128,7 @@ func (c *collection) readJSON(data []byte) (err error) {
 
 // add gives a document its _id now, so that it has the same in each run.
 func (c *collection) add(d bson.D) {
-	if proxy.Get[any](d, "_id") == nil {
+	if !slices.ContainsFunc(d, func(e bson.E) bool { return e.Key == "_id" }) { // null is an ID too
 		var id bson.ObjectID
 		binary.BigEndian.PutUint32(id[8:], uint32(len(c.documents)+1))
 		d = append(proxy.Document("_id", id), d...)

@@ -7,6 +7,7 @@ import (
 
 	"go.mongodb.org/mongo-driver/v2/bson"
 	"go.mongodb.org/mongo-driver/v2/mongo"
+	"go.mongodb.org/mongo-driver/v2/mongo/options"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/mongodb/proxy"
 )
@@ -64,7 +65,8 @@ func (s state) restore(ctx context.Context, db *mongo.Database) error {
 			err = db.RunCommand(ctx, proxy.Document("createIndexes", name, "indexes", c.Indexes)).Err()
 		}
 		if err == nil && len(c.documents) > 0 && !c.view() {
-			_, err = db.Collection(name).InsertMany(ctx, c.documents)
+			// A document may be older than the validator of its collection.
+			_, err = db.Collection(name).InsertMany(ctx, c.documents, options.InsertMany().SetBypassDocumentValidation(true))
 		}
 		if err != nil {
 			return fmt.Errorf("collection %s: %w", name, err)
