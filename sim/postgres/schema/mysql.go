@@ -12,7 +12,9 @@ import (
 func ReadMySQL(paths ...string) (Schema, error) {
 	all, err := (&reader{mySQL: true}).read(paths)
 	if err != nil {
-		return nil, errors.New(strings.Replace(err.Error(), ownTool, "Run your own tool: `live exec --mysql empty --migrate COMMAND`", 1))
+		advice := strings.NewReplacer(ownTool, "Run your own tool: `live exec --mysql empty --migrate COMMAND`",
+			notText, notText+". A dump with binary columns needs `mysqldump --hex-blob`")
+		return nil, errors.New(advice.Replace(err.Error()))
 	}
 	return all, nil
 }

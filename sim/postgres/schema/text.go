@@ -95,6 +95,8 @@ func (r *reader) statements(name string, line int, sql string) error {
 	return nil
 }
 
+const notText = "this is not text in UTF-8"
+
 func linesOf(name, sql string) ([]string, error) {
 	if strings.HasPrefix(sql, "PGDMP") {
 		return nil, fmt.Errorf("%s is an archive of pg_dump. Turn it into SQL: pg_restore --file schema.sql %[1]s", name)
@@ -102,7 +104,7 @@ func linesOf(name, sql string) ([]string, error) {
 	lines := strings.Split(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(strings.TrimPrefix(sql, "\ufeff")), "\n")
 	for i, line := range lines {
 		if !utf8.ValidString(line) || strings.Contains(line, "\x00") {
-			return nil, fmt.Errorf("%s:%d: this is not text in UTF-8", name, i+1)
+			return nil, fmt.Errorf("%s:%d: %s", name, i+1, notText)
 		}
 	}
 	return lines, nil
