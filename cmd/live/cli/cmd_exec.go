@@ -43,9 +43,9 @@ func (p *program) execCommand() *cobra.Command {
 		Use:     "exec [flags] -- COMMAND [ARGUMENT...]",
 		Example: "-- python billing.py\n--sink 'cat invoices.txt' -- node billing.js",
 		Short:   "Test a Kafka consumer in any language",
-		Long: "Exec runs a Kafka consumer, unchanged, with a broker and an S3 server of its own. It finds out\n" +
-			"what the program reads and where it writes, aims each kind of fault at each kind of write and\n" +
-			"commit, and says which records are lost.",
+		Long: "Exec runs a Kafka program, unchanged, with servers of its own. It aims faults at\n" +
+			"each kind of write and commit, and says which records are lost or repeated.\n" +
+			"Without a command, it reads hopcheck.yaml.",
 		RunE: func(c *cobra.Command, args []string) error {
 			if _, err := osexec.LookPath(args[0]); err != nil {
 				return exit.Wrong("no program %q: %w", args[0], errors.Unwrap(err))
