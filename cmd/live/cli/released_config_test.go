@@ -23,7 +23,7 @@ func TestReleasedConfig(t *testing.T) {
 		t.Fatal("no release has files")
 	}
 	for _, dir := range releases {
-		keys := map[string]bool{"help": true, "config": true} // these mean nothing in a file
+		keys := map[string]bool{"help": true, "help-all": true, "config": true} // these mean nothing in a file
 		files, _ := filepath.Glob(filepath.Join(dir, "*.yaml"))
 		for _, path := range files {
 			for key := range meansItsArgs(t, path) {

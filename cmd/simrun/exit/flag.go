@@ -42,7 +42,11 @@ func flagError(c *cobra.Command, err error) error {
 	if hint != "" {
 		hint = strings.Replace(hint, `"`, `"--`, 1)
 	}
-	return Wrong("unknown flag --%s%s; `%s --help` lists them", name, hint, c.CommandPath())
+	help := "help"
+	if c.Flags().Lookup("help-all") != nil {
+		help = "help-all"
+	}
+	return Wrong("unknown flag --%s%s; `%s --%s` lists them", name, hint, c.CommandPath(), help)
 }
 
 // noCommand reports an unknown command, which cobra passes to the root command as an argument.

@@ -25,6 +25,9 @@ var (
 // help adds the flags and subcommands that the help of a command lists. So a deprecated one must stay listed.
 func (f facts) help(g Guard, command []string) {
 	text, _ := g.Run(append(slices.Clone(command), "--help")...)
+	if strings.Contains(text, "  --help-all ") {
+		text, _ = g.Run(append(slices.Clone(command), "--help-all")...)
+	}
 	for _, m := range flagLine.FindAllStringSubmatch(text, -1) {
 		for _, spelling := range strings.Fields(m[1] + " " + m[2]) {
 			if m[3] != "" {

@@ -1,0 +1,53 @@
+package cli
+
+import (
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/spf13/pflag"
+)
+
+func TestHelpFitsOneScreen(t *testing.T) {
+	flags := execWith(t, nil).Flags()
+	for _, args := range []string{"exec --help", "exec -h", "help exec"} {
+		out, _, status := runHere(t, strings.Fields(args)...)
+		if status != 0 || strings.Count(out, "\n") >= 24 || regexp.MustCompile(`.{81}`).MatchString(out) || !strings.Contains(out, "--help-all") {
+			t.Errorf("%s: status %d; want 0, --help-all, and room for the prompt in 24 lines of 80 columns:\n%s", args, status, out)
+		}
+		for _, name := range regexp.MustCompile(`--([\w-]+)`).FindAllStringSubmatch(out, -1) {
+			if flags.Lookup(name[1]) == nil {
+				t.Errorf("%s: there is no flag %s", args, name[0])
+			}
+		}
+	}
+}
+
+func TestHelpAll(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, args := range []string{"exec --help-all", "exec --help --help-all", "exec --help-all -- true"} {
+		out, _, status := runHere(t, strings.Fields(args)...)
+		if files, _ := os.ReadDir("."); status != 0 || len(files) > 0 {
+			t.Errorf("%s: status %d, and it wrote %v", args, status, files)
+		}
+		execWith(t, nil).Flags().VisitAll(func(f *pflag.Flag) {
+			if n := strings.Count(out, "\n      --"+f.Name+" "); n != 1 && !f.Hidden {
+				t.Errorf("%s lists --%s %d times", args, f.Name, n)
+			}
+		})
+	}
+	if _, said, _ := runHere(t, "exec", "--no-such-flag"); !strings.Contains(said, "`live exec --help-all` lists them") {
+		t.Errorf("after an unknown flag: %s", said)
+	}
+}
+
+func TestHelpOfFlagWithoutGroup(t *testing.T) {
+	var flags pflag.FlagSet
+	flags.Bool("old", false, "has a group")
+	flags.Bool("new", false, "has none")
+	got := groupedFlags(&flags, []flagGroup{{"First", "old"}, {"Empty", "gone"}})
+	if want := "\nFirst:\n      --old   has a group\n\nOther flags:\n      --new   has none\n"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
