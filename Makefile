@@ -20,7 +20,7 @@ run: ## print what the five example programs guarantee
 	$(GO) run ./cmd/simrun
 
 .PHONY: dist
-dist: ## build archives of both commands for TARGETS, with checksums, in DIST (dist)
+dist: ## build archives, wheels and npm packages for TARGETS, with checksums, in DIST (dist)
 	GO=$(GO) bash .ci/dist "$(DIST)" $(TARGETS)
 
 .PHONY: ci
