@@ -65,7 +65,7 @@ func (r *reader) parse() (*yaml.Node, error) {
 		case errors.Is(err, io.EOF) && top == nil:
 			return nil, fmt.Errorf("%s has no options", r.path)
 		case errors.Is(err, io.EOF):
-			return top, nil
+			return top, r.marks(top)
 		case err != nil:
 			return nil, errors.New(r.path + ":" + strings.TrimPrefix(strings.TrimPrefix(err.Error(), "yaml:"), " line "))
 		case document.Content[0].Tag == "!!null":
