@@ -1,0 +1,65 @@
+package options
+
+import (
+	"encoding/json"
+	"strings"
+
+	"github.com/spf13/pflag"
+)
+
+type object = map[string]any
+
+// Schema returns the JSON Schema of the files that [Read] takes with these flags.
+func Schema(flags *pflag.FlagSet) ([]byte, error) {
+	top := object{
+		"command": described(orList(scalar()), "the program: a command for the shell, or a list of its words"),
+		"env": described(object{"type": "object", "additionalProperties": object{"type": []string{"string", "number", "boolean", "null"}}},
+			"variables of the program"),
+	}
+	flags.VisitAll(func(f *pflag.Flag) {
+		_, usage := pflag.UnquoteUsage(f)
+		top[f.Name] = described(valueOf(f), usage)
+	})
+	program := object{
+		"dir":  described(scalar(), "folder in which command and migrate run"),
+		"port": described(object{"type": "integer"}, "port at which other programs call this one by HTTP"),
+	}
+	for key := range strings.FieldsSeq("command env replicas postgres mysql mongodb redis migrate claim") {
+		program[key] = object{"$ref": "#/properties/" + key}
+	}
+	top["programs"] = described(object{
+		"type": "object", "propertyNames": object{"pattern": "^[a-z0-9-]+$"},
+		"additionalProperties": object{"type": "object", "properties": program, "additionalProperties": false, "required": []string{"command"}},
+	}, "the programs of a pipeline, by their names")
+	text, err := json.MarshalIndent(object{
+		"$schema": "http://json-schema.org/draft-07/schema#", "title": "Options of live exec",
+		"type": "object", "properties": top, "additionalProperties": false,
+		"definitions": object{"text": object{"type": []string{"string", "number", "boolean"}, "not": object{"const": Mark}}},
+	}, "", "  ")
+	return append(text, '\n'), err
+}
+
+func valueOf(f *pflag.Flag) object {
+	_, list := f.Value.(pflag.SliceValue)
+	switch kind := f.Value.Type(); {
+	case list || Has(f, Repeats) || Has(f, Commas):
+		return orList(scalar())
+	case kind == "bool":
+		return object{"enum": []any{true, false, "yes", "no", "on", "off"}}
+	case strings.HasPrefix(strings.TrimPrefix(kind, "u"), "int"):
+		return object{"type": "integer"}
+	}
+	return scalar()
+}
+
+// scalar is any value that can be read as a text. Beside a bare $ref, a description would not count.
+func scalar() object { return object{"allOf": []object{{"$ref": "#/definitions/text"}}} }
+
+func orList(item object) object {
+	return object{"anyOf": []object{item, {"type": "array", "items": item}}}
+}
+
+func described(value object, text string) object {
+	value["description"] = text
+	return value
+}

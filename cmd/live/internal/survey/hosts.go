@@ -1,0 +1,79 @@
+package survey
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/web"
+	"github.com/hopcheck/hopcheck/sim/serve"
+)
+
+const allowOrRefuse = "If a program connects to it, add `allow` or `refuse`."
+
+// address has the parts of a URL that are no secret.
+type address struct{ scheme, host, port, path string }
+
+var (
+	anyURL = re(`([a-z][a-z0-9+]*)://(?:[^\s"']*@)?([\w.-]+)(?::(\d+))?(/[\w-]*)?`)
+	// noStub fits the settings whose servers a test has, or a program does not call.
+	noStub = re(`SCHEMA_?REGISTRY|S3|MINIO|AWS_ENDPOINT|BROKER|BOOTSTRAP|PROXY|OTEL|OTLP|ZIPKIN|JAEGER|SENTRY|CORS|ORIGIN`)
+)
+
+func urlsIn(text string) (all []address) {
+	for _, found := range anyURL.FindAllStringSubmatch(text, -1) {
+		all = append(all, address{found[1], found[2], found[3], found[4]})
+	}
+	return all
+}
+
+func (p *program) urls() (all []address) {
+	for _, name := range slices.Sorted(maps.Keys(p.settings)) {
+		if !noStub.MatchString(name) {
+			all = append(all, urlsIn(p.settings[name])...)
+		}
+	}
+	return all
+}
+
+// stubs returns the web services in the settings. It sets the ports of programs that others call, and notes other servers.
+func (r *repository) stubs() (all []string) {
+	for _, p := range r.programs {
+		for _, u := range p.urls() {
+			where := withoutSecret("", strings.TrimSuffix(u.host+":"+u.port, ":"))
+			if u.scheme != "http" && u.scheme != "https" {
+				kind := serve.Find(func(k serve.Protocol) bool {
+					return slices.ContainsFunc(k.Schemes, func(s string) bool { return strings.HasPrefix(u.scheme, s) })
+				})
+				if kind.Name != "" && kind.Flag == "" && r.services[u.host].Name == "" {
+					r.note("The test cannot provide %s at %s. %s", kind.Name, where, allowOrRefuse)
+				}
+			} else if i := slices.IndexFunc(r.programs, u.leadsTo); i >= 0 {
+				if called := r.programs[i]; called != p {
+					called.port = cmp.Or(u.port, "80")
+					p.rename(u.host, called.name)
+				}
+			} else if s, err := web.Parse(where); err == nil {
+				all = append(all, s.Name())
+			}
+		}
+	}
+	return unique(all)
+}
+
+func (u address) leadsTo(p *program) bool {
+	if web.Local(u.host) {
+		return u.port != "" && u.port == cmp.Or(p.settings["SERVER_PORT"], p.settings["PORT"])
+	}
+	return u.host == p.name || slices.Contains(hostNames(p.service), u.host)
+}
+
+// rename replaces the host of a container in variables, because in a test a program has only its name.
+func (p *program) rename(host, name string) {
+	for variable, value := range p.env {
+		if urls := urlsIn(value); len(urls) == 1 && urls[0].host == host && !web.Local(host) {
+			p.env[variable] = strings.Replace(value, "//"+host, "//"+name, 1)
+		}
+	}
+}
