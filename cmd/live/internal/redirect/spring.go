@@ -4,7 +4,9 @@ import (
 	"archive/zip"
 	"io/fs"
 	"os"
+	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/hopcheck/hopcheck/sim/support/bounded"
@@ -21,17 +23,36 @@ type URL struct {
 func InSpring(args []string, schemes string) URL {
 	const placeholder = `\$\{[^}]*\}|`
 	url := regexp.MustCompile(`(?m)^[^#\n]*(` + schemes + `)://[^/?\s]*/?((?:` + placeholder + `[^?\s'"}])*)\}?(\?(?:` + placeholder + `[^\s'"}])*)?`)
-	found := urlIn(url, os.DirFS("."), "config/", "", "src/main/resources/")
-	for _, arg := range args {
-		if found != (URL{}) || !strings.HasSuffix(arg, ".jar") {
-			continue
+	dir, jars := jarsOf(args)
+	found := urlIn(url, os.DirFS(dir), "config/", "", "src/main/resources/")
+	for _, name := range jars {
+		if found != (URL{}) {
+			break
 		}
-		if jar, err := zip.OpenReader(arg); err == nil {
+		if jar, err := zip.OpenReader(name); err == nil {
 			found = urlIn(url, jar, "BOOT-INF/classes/", "")
 			_ = jar.Close()
 		}
 	}
 	return found
+}
+
+// jarsOf returns where a command runs, and its jars. It may be one for the shell: cd billing && java -jar target/*.jar.
+func jarsOf(args []string) (dir string, jars []string) {
+	dir = "."
+	words := slices.Concat(args, strings.Fields(strings.Join(args, " ")))
+	for i, word := range words {
+		if word = strings.Trim(word, `'";`); !filepath.IsAbs(word) {
+			word = filepath.Join(dir, word)
+		}
+		if i > 0 && words[i-1] == "cd" {
+			dir = word
+		} else if strings.HasSuffix(word, ".jar") {
+			found, _ := filepath.Glob(word) // it need not be a pattern
+			jars = append(append(jars, word), found...)
+		}
+	}
+	return dir, jars
 }
 
 func urlIn(url *regexp.Regexp, files fs.FS, folders ...string) URL {

@@ -28,18 +28,19 @@ func (r *repository) command(p *program) (command, origin string) {
 		return r.jar(p), "build it first"
 	}
 	scripts := r.scripts(p)
-	for _, c := range [][2]string{
-		{r.ofImage(p), "as in its container"}, {"npm run start:prod", "from package.json"}, {"npm start", "from package.json"},
-	} {
-		command, runs := c[0], c[0]
+	origin = "as in its container"
+	for _, command := range []string{r.ofImage(p), "npm run start:prod", "npm start", "npm run dev"} {
+		runs := command
 		if name := last(script, command); name != "" {
-			if runs = scripts[name]; strings.HasPrefix(runs, "node ") && scripts["pre"+name] == "" {
-				command = runs // npm is slow to start
+			runs = scripts[name]
+			if portable.MatchString(unwatched(runs)) && scripts["pre"+name] == "" {
+				command, runs = runs, unwatched(runs) // npm is slow to start
 			}
 		}
-		if runs != "" && portable.MatchString(command) && !unfit.MatchString(runs) {
-			return withoutSecret("", strings.ReplaceAll(command+" ", " --reload ", " ")), c[1]
+		if command = unwatched(command); runs != "" && portable.MatchString(command) && !unfit.MatchString(runs) {
+			return p.toEntry(command) + withoutSecret("", command), origin
 		}
+		origin = "from package.json"
 	}
 	python := named(p.files, re(`\.py$`))
 	if len(python) > 1 {
@@ -51,6 +52,23 @@ func (r *repository) command(p *program) (command, origin string) {
 	return "", ""
 }
 
+// unwatched removes the usual watchers from a command.
+func unwatched(command string) string {
+	command = re(`^(?:nodemon|ts-node-dev)(?: --[\w-]+)* (\S+\.ts)$`).ReplaceAllString(command, "node -r ts-node/register/transpile-only $1")
+	command = re(`^nodemon (\S+)$`).ReplaceAllString(command, "node $1")
+	command = re(`^tsx watch (\S+)$`).ReplaceAllString(command, "node --import tsx $1")
+	return re(` --(?:reload|watch)( |$)`).ReplaceAllString(command, "$1")
+}
+
+// toEntry returns a cd to the Python file of a command, if the image has copied it from a folder below.
+func (p *program) toEntry(command string) string {
+	module := cmp.Or(last(re(` (\w+)\.py\b`), command), last(re(`corn (\w+):`), command))
+	if files := named(p.files, re(`^`+module+`\.py$`)); len(files) == 1 && path.Dir(files[0]) != p.dir {
+		return "cd " + quoted(relative(p.dir, path.Dir(files[0]))) + " && "
+	}
+	return ""
+}
+
 func (r *repository) jar(p *program) string {
 	for _, pattern := range []string{"target/*.jar", "build/libs/*.jar"} {
 		jars, _ := fs.Glob(os.DirFS(filepath.Join(r.root, p.dir)), pattern) // the pattern is valid
@@ -58,7 +76,7 @@ func (r *repository) jar(p *program) string {
 			return "java -jar " + quoted(jars[0])
 		}
 	}
-	if strings.Contains(p.manifests, "spring-boot-maven-plugin") {
+	if r.has(p.dir, "pom.xml") && strings.Contains(p.source, "@SpringBootApplication") {
 		return "java -jar target/*.jar"
 	}
 	return ""

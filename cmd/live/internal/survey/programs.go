@@ -28,6 +28,7 @@ var (
 		`.*\.csproj|Cargo\.toml|Gemfile|composer\.json)$`)
 	sourceFile = re(`\.(py|[cm]?[jt]s|go|java|kt|scala|cs|rs|rb|php)$`)
 	indirect   = re(`(?m)^.*// indirect$`)
+	imports    = re(`(?m)^\s*(import|from|using|use) .*|require\(.*`)
 	noName     = re(`[^a-z0-9]+`)
 
 	usesKafka = re(`(?i)kafka|sarama|franz-go|faust|quixstreams`)
@@ -45,7 +46,7 @@ func (r *repository) findPrograms(only []string) error {
 		p.manifests = indirect.ReplaceAllString(r.text(named(p.files, manifest)...), "")
 		p.source = r.text(named(p.files, sourceFile)...)
 		if p.source == "" || r.isJava(p) && !startable.MatchString(p.source+p.manifests) ||
-			!usesKafka.MatchString(fmt.Sprint(p.manifests, p.source, p.service.Environment)) {
+			!usesKafka.MatchString(fmt.Sprint(p.manifests, imports.FindAllString(p.source, -1), p.service.Environment)) {
 			continue
 		}
 		p.name = cmp.Or(strings.Trim(noName.ReplaceAllString(strings.ToLower(p.name), "-"), "-"), "program")

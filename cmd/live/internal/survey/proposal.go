@@ -107,7 +107,7 @@ func (r *repository) lines() []line {
 	for _, p := range r.programs {
 		programs = append(programs, line{p.name, r.linesOf(p, shared), ""})
 	}
-	return append(all, line{"programs", programs, "to test one alone: live exec --only NAME"})
+	return append(all, line{"programs", programs, "each has its own databases. To share one, move its line to the top"})
 }
 
 // input returns the lines about the input. A program that takes requests becomes the first.
@@ -170,9 +170,9 @@ func (r *repository) linesOf(p *program, shared map[string][]*program) (all []li
 		cd, dir = "cd "+quoted(p.dir)+" && ", "."
 	}
 	if command, origin := r.command(p); command != "" {
-		all = append(all, line{"command", cd + strings.TrimSpace(command), origin})
+		all = append(all, line{"command", cd + command, origin})
 	} else {
-		all = append(all, r.open("command", "what starts "+p.name+" without a container, such as "+cd+"python3 main.py"))
+		all = append(all, r.open("command", "what starts "+p.name+" without a container, such as "+cd+"./consumer"))
 	}
 	if dir != "." {
 		all = append(all, line{"dir", dir, ""})

@@ -65,9 +65,15 @@ func (r *repository) environment(p *program) map[string]string {
 		maps.Copy(all, r.envFile(relative(r.root, file.Path)))
 	}
 	for name, value := range p.service.Environment {
+		if strings.Contains(name, ".") && strings.Contains(p.manifests, "spring") {
+			name = asVariable(name) // Spring takes both forms, and a shell drops the one with dots
+		}
 		if value != nil {
 			all[name] = withoutSecret(name, *value)
 		}
+	}
+	if empty := where(slices.Sorted(maps.Keys(all)), func(name string) bool { return all[name] == "" }); len(empty) > 0 {
+		r.note("Found no value for %s. Add to `env` what %s needs.", strings.Join(empty, ", "), p.name)
 	}
 	maps.DeleteFunc(all, func(name, value string) bool { return value == "" || ofContainer.MatchString(name) })
 	return all
