@@ -68,7 +68,7 @@ func (a Alphabet) has(do Do, proc string) bool {
 var frequent = []string{
 	"ApiVersions", "ConsumerGroupHeartbeat", "Fetch", "GetTelemetrySubscriptions", "Heartbeat", "Metadata",
 	"PushTelemetry", "next", "slot", "redis-ping", "redis-script",
-	"sql-connect", "sql-define", "sql-ping", "sql-prepare", "sql-rollback", "sql-session",
+	"sql-connect", "sql-define", "sql-ping", "sql-prepare", "sql-replicate", "sql-rollback", "sql-session",
 	"mongo-connect", "mongo-define", "mongo-ping", "mongo-rollback", "mongo-session",
 }
 
