@@ -64,3 +64,13 @@ func TestSpringKeepsParameters(t *testing.T) {
 		}
 	}
 }
+
+func TestJarsBehindShell(t *testing.T) {
+	t.Chdir(t.TempDir())
+	if err := os.CopyFS(".", fstest.MapFS{"app/target/a.jar": {}}); err != nil {
+		t.Fatal(err)
+	}
+	if dir, jars := jarsOf([]string{"sh", "-c", "cd app && java -jar target/*.jar"}); dir != "app" || !slices.Contains(jars, "app/target/a.jar") {
+		t.Errorf("got %s and %q", dir, jars)
+	}
+}

@@ -42,7 +42,7 @@ func (r *repository) readCompose(ctx context.Context) {
 }
 
 func (r *repository) invalid(file string, err error) {
-	r.note("%s is left out, because it has a mistake.", strings.TrimSpace(file+" "+placeOfError.FindString(err.Error())))
+	r.note("%s is left out, because it has a mistake%s.", file, strings.TrimSuffix(" near "+placeOfError.FindString(err.Error()), " near "))
 }
 
 func (r *repository) loadCompose(ctx context.Context, file string) (*types.Project, error) {

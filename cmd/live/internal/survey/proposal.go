@@ -107,7 +107,7 @@ func (r *repository) lines() []line {
 	for _, p := range r.programs {
 		programs = append(programs, line{p.name, r.linesOf(p, shared), ""})
 	}
-	return append(all, line{"programs", programs, "each has its own databases. To share one, move its line to the top"})
+	return append(all, line{"programs", programs, "a database at the top is shared, and one below is the program's own"})
 }
 
 // input returns the lines about the input. A program that takes requests becomes the first.

@@ -10,7 +10,9 @@ import (
 const standIn = "dummy"
 
 var (
-	secretName = re(`(^|_)(PASS\w*|PW|\w*KEYS?|SALT|PEPPER|PIN|SEED|LICENSE|COOKIE|USER_INFO)(_|$)`)
+	secretName = re(`(^|_)(PASS|PASSPHRASE|PASSCODE|PW|\w*KEYS?|SALT|PEPPER|PIN|SEED|LICENSE|COOKIE|USER_INFO)(_|$)`)
+	// surelySecret counts even in a plainName, as in PASSWORD_DB.
+	surelySecret = re(`PASSW|SECRET|(^|_)(PASS|PWD|API_?KEY)_`)
 	// plainName fits names that say that their value is no secret, though an address may have one in it.
 	plainName = re(`(HOST(NAME)?|PORT|UR[LI]|DSN|ADDR(ESS)?|ENDPOINT|SERVER|BROKER|BOOTSTRAP|TOPIC|GROUP|(GROUP|KAFKA_CLIENT)_ID|DB|DATABASE|` +
 		`SCHEMA|COLLECTION|TABLE|BUCKET|REGION|USER|NAME|ENV|LEVEL|ACTIVE|PROTOCOL|MECHANISM|RESET|SERIALIZER|DIALECT|SOURCE|_MS|TIMEOUT)S?$`)
@@ -35,7 +37,8 @@ func harmless(name, value string) bool {
 func withoutSecret(name, value string) string {
 	name = asVariable(name)
 	isSwitch := strings.EqualFold(value, "true") || strings.EqualFold(value, "false")
-	if (secret.Field(name) || secretName.MatchString(name)) && !plainName.MatchString(name) && !isSwitch || strings.Contains(value, "-----BEGIN") {
+	byName := (secret.Field(name) || secretName.MatchString(name)) && !plainName.MatchString(name) || surelySecret.MatchString(name)
+	if byName && !isSwitch && !strings.HasSuffix(name, "TOPIC") || strings.Contains(value, "-----BEGIN") {
 		return standIn
 	}
 	value = login.ReplaceAllString(value, "${1}"+standIn+"@")

@@ -1,0 +1,77 @@
+package cli
+
+import (
+	"errors"
+	"io"
+	"os"
+	"strings"
+	"testing"
+	"testing/fstest"
+
+	"github.com/santhosh-tekuri/jsonschema/v6"
+	"github.com/spf13/pflag"
+	"go.yaml.in/yaml/v3"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/options"
+)
+
+func TestInit(t *testing.T) {
+	t.Chdir(t.TempDir())
+	if err := os.CopyFS(".", fstest.MapFS{"a.py": {Data: []byte("import kafka")}, usualSchema: {Data: []byte("mine")}}); err != nil {
+		t.Fatal(err)
+	}
+	for _, step := range []struct {
+		args, want string
+		status     int
+	}{
+		{"init other", `no program "other"`, 2},
+		{"init --json", `"marked":[3]`, 0},
+		{"init", "exists already", 2},
+		{"exec", "hopcheck.yaml:3: fill in record: one input record", 2},
+	} {
+		if out, stderr, status := runHere(t, strings.Fields(step.args)...); status != step.status || !strings.Contains(out+stderr, step.want) {
+			t.Errorf("live %s: status %d, %s%s", step.args, status, out, stderr)
+		}
+	}
+	if text, _ := os.ReadFile(usualSchema); string(text) != "mine" {
+		t.Error("a file was overwritten")
+	}
+}
+
+func TestInitAsks(t *testing.T) {
+	ask := asker(t.Context(), strings.NewReader("'{id}'\n\nsh -c 'a'\n"), io.Discard)
+	for _, want := range []string{"{id}", "", "sh -c 'a'", ""} {
+		if got := ask("?"); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+// TestInitSchema wants the schema to have each flag, and to accept the same files as live exec.
+func TestInitSchema(t *testing.T) {
+	t.Chdir(t.TempDir())
+	runHere(t, "init")
+	schema, err := jsonschema.NewCompiler().Compile(usualSchema)
+	if err != nil {
+		t.Fatal(err)
+	}
+	files := []string{
+		"command: [a, 1]\nenv: {A: 1}", "comand: a", "claim: [a, b]", "ignore: [topic a, topic b]", "from: [a, b]", "kills: many",
+		"redis: yes", "redis: maybe", "record: {id: 1}", "record: " + options.Mark, "env: [a]",
+	}
+	new(program).execCommand().Flags().VisitAll(func(f *pflag.Flag) {
+		if p := schema.Properties[f.Name]; p == nil || p.Description == "" {
+			t.Errorf("the schema does not describe %s", f.Name)
+		}
+	})
+	for _, text := range files {
+		var value any
+		if err := errors.Join(yaml.Unmarshal([]byte(text), &value), os.WriteFile(usualConfig, []byte(text), 0o600)); err != nil {
+			t.Fatal(err)
+		}
+		_, read := options.Read(usualConfig, new(program).execCommand().Flags())
+		if valid := schema.Validate(value); (valid == nil) != (read == nil) {
+			t.Errorf("%s\nschema: %v\nlive exec: %v", text, valid, read)
+		}
+	}
+}
