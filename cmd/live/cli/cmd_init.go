@@ -45,7 +45,7 @@ func (p *program) initCommand() *cobra.Command {
 		RunE: func(c *cobra.Command, names []string) error {
 			flags := new(program).execCommand().Flags()
 			flags.AddFlagSet(c.Root().PersistentFlags())
-			schema, err := options.Schema(flags)
+			schema, err := options.Schema(flags, newMember().flags)
 			if err != nil {
 				return exit.Failed(err)
 			}

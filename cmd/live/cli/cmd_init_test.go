@@ -58,6 +58,7 @@ func TestInitSchema(t *testing.T) {
 	files := []string{
 		"command: [a, 1]\nenv: {A: 1}", "comand: a", "claim: [a, b]", "ignore: [topic a, topic b]", "from: [a, b]", "kills: many",
 		"redis: yes", "redis: maybe", "record: {id: 1}", "record: " + options.Mark, "env: [a]",
+		"programs: {a: {command: a, dir: ., port: 1, from: a, mysql: [a, b]}}", "programs: {a: {command: a, kills: 1}}", "programs: {a: {port: 1}}",
 	}
 	new(program).execCommand().Flags().VisitAll(func(f *pflag.Flag) {
 		if p := schema.Properties[f.Name]; p == nil || p.Description == "" {
@@ -70,6 +71,7 @@ func TestInitSchema(t *testing.T) {
 			t.Fatal(err)
 		}
 		_, read := options.Read(usualConfig, new(program).execCommand().Flags())
+		read = errors.Join(read, new(pipeline).read(usualConfig))
 		if valid := schema.Validate(value); (valid == nil) != (read == nil) {
 			t.Errorf("%s\nschema: %v\nlive exec: %v", text, valid, read)
 		}

@@ -9,34 +9,31 @@ import (
 
 type object = map[string]any
 
-// Schema returns the JSON Schema of the files that [Read] takes with these flags.
-func Schema(flags *pflag.FlagSet) ([]byte, error) {
-	top := object{
+// Schema returns the JSON Schema of the files that [Read] takes with some flags, and [Program.Read] with others.
+func Schema(flags, ofProgram *pflag.FlagSet) ([]byte, error) {
+	top := keys(flags)
+	top[programsKey] = described(object{
+		"type": "object", "propertyNames": object{"pattern": "^[a-z0-9-]+$"},
+		"additionalProperties": object{"type": "object", "properties": keys(ofProgram), "additionalProperties": false, "required": []string{"command"}},
+	}, "the programs of a pipeline, by their names")
+	text, err := json.Marshal(object{
+		"$schema": "http://json-schema.org/draft-07/schema#", "title": "Options of live exec",
+		"type": "object", "properties": top, "additionalProperties": false,
+	})
+	return append(text, '\n'), err
+}
+
+func keys(flags *pflag.FlagSet) object {
+	all := object{
 		"command": described(orList(scalar()), "the program: a command for the shell, or a list of its words"),
 		"env": described(object{"type": "object", "additionalProperties": object{"type": []string{"string", "number", "boolean", "null"}}},
 			"variables of the program"),
 	}
 	flags.VisitAll(func(f *pflag.Flag) {
 		_, usage := pflag.UnquoteUsage(f)
-		top[f.Name] = described(valueOf(f), usage)
+		all[f.Name] = described(valueOf(f), usage)
 	})
-	program := object{
-		"dir":  described(scalar(), "folder in which command and migrate run"),
-		"port": described(object{"type": "integer"}, "port at which other programs call this one by HTTP"),
-	}
-	for key := range strings.FieldsSeq("command env replicas postgres mysql mongodb redis migrate claim") {
-		program[key] = object{"$ref": "#/properties/" + key}
-	}
-	top["programs"] = described(object{
-		"type": "object", "propertyNames": object{"pattern": "^[a-z0-9-]+$"},
-		"additionalProperties": object{"type": "object", "properties": program, "additionalProperties": false, "required": []string{"command"}},
-	}, "the programs of a pipeline, by their names")
-	text, err := json.MarshalIndent(object{
-		"$schema": "http://json-schema.org/draft-07/schema#", "title": "Options of live exec",
-		"type": "object", "properties": top, "additionalProperties": false,
-		"definitions": object{"text": object{"type": []string{"string", "number", "boolean"}, "not": object{"const": Mark}}},
-	}, "", "  ")
-	return append(text, '\n'), err
+	return all
 }
 
 func valueOf(f *pflag.Flag) object {
@@ -52,8 +49,10 @@ func valueOf(f *pflag.Flag) object {
 	return scalar()
 }
 
-// scalar is any value that can be read as a text. Beside a bare $ref, a description would not count.
-func scalar() object { return object{"allOf": []object{{"$ref": "#/definitions/text"}}} }
+// scalar is any value that can be read as a text.
+func scalar() object {
+	return object{"type": []string{"string", "number", "boolean"}, "not": object{"const": Mark}}
+}
 
 func orList(item object) object {
 	return object{"anyOf": []object{item, {"type": "array", "items": item}}}

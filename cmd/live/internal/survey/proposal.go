@@ -177,7 +177,7 @@ func (r *repository) linesOf(p *program, shared map[string][]*program) (all []li
 	if dir != "." {
 		all = append(all, line{"dir", dir, ""})
 	}
-	if n := p.service.GetScale(); n > 1 {
+	if n := p.service.GetScale(); n > 1 && p.port == "" { // only one process can listen there
 		all = append(all, line{"replicas", n, ""})
 	}
 	if port, err := strconv.Atoi(p.port); err == nil {
