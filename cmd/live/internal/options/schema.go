@@ -13,7 +13,7 @@ type object = map[string]any
 func Schema(flags, ofProgram *pflag.FlagSet) ([]byte, error) {
 	top := keys(flags)
 	top[programsKey] = described(object{
-		"type": "object", "propertyNames": object{"pattern": "^[a-z0-9-]+$"},
+		"type": "object", "propertyNames": object{"pattern": "^[a-z][a-z0-9-]{0,39}$"},
 		"additionalProperties": object{"type": "object", "properties": keys(ofProgram), "additionalProperties": false, "required": []string{"command"}},
 	}, "the programs of a pipeline, by their names")
 	text, err := json.Marshal(object{

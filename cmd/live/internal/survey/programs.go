@@ -6,6 +6,7 @@ import (
 	"maps"
 	"path"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -20,6 +21,7 @@ type program struct {
 	// manifests and source are the texts of its files.
 	manifests, source string
 	env, settings     map[string]string
+	replicas          int
 	port              string // at which other programs call it
 }
 
@@ -29,10 +31,12 @@ var (
 	sourceFile = re(`\.(py|[cm]?[jt]s|go|java|kt|scala|cs|rs|rb|php)$`)
 	indirect   = re(`(?m)^.*// indirect$`)
 	imports    = re(`(?m)^\s*(import|from|using|use) .*|require\(.*`)
+	validName  = re(`[a-z].{0,35}`)
 	noName     = re(`[^a-z0-9]+`)
 
 	usesKafka = re(`(?i)kafka|sarama|franz-go|faust|quixstreams`)
 	consumes  = re(`Consumer|[cC]onsume\w*\(|KafkaListener|KStream|kafka\.NewReader|(Event|Message)Pattern|@Incoming|\.(subscriber?|agent)\(`)
+	produces  = re(`[pP]roduce|KafkaTemplate|StreamBridge|kafka\.(New)?Writer|ClientKafka|(?i:outbox)|\.publish\(`)
 	takesHTTP = re(`(Post|Put)Mapping|@(Post|POST)|(?i:app|router?|server|api|fastify|bp)\.(post|put|route)\(|\.POST\(|HandleFunc|` +
 		`do_POST|createServer|createContext|MapPost|HttpPost`)
 	// startable fits the text of a module of Maven or Gradle that is no library.
@@ -49,14 +53,12 @@ func (r *repository) findPrograms(only []string) error {
 			!usesKafka.MatchString(fmt.Sprint(p.manifests, imports.FindAllString(p.source, -1), p.service.Environment)) {
 			continue
 		}
-		p.name = cmp.Or(strings.Trim(noName.ReplaceAllString(strings.ToLower(p.name), "-"), "-"), "program")
+		p.name = cmp.Or(validName.FindString(noName.ReplaceAllString(strings.ToLower(p.name), "-")), "program")
 		if slices.Contains(names, p.name) {
 			p.name += fmt.Sprint("-", len(names)+1)
 		}
 		if names = append(names, p.name); len(only) == 0 || slices.Contains(only, p.name) {
-			p.env = r.environment(p)
-			p.settings = r.settings(p)
-			r.programs = append(r.programs, p)
+			r.add(p)
 		}
 	}
 	for _, name := range only {
@@ -73,6 +75,19 @@ func (r *repository) findPrograms(only []string) error {
 		r.programs = []*program{{name: "the program", dir: ".", files: r.files, env: env, settings: env}}
 	}
 	return nil
+}
+
+// add adds a program, or its replicas if it differs from an earlier one only by its name.
+func (r *repository) add(p *program) {
+	p.env, p.replicas = r.environment(p), p.service.GetScale()
+	p.settings = r.settings(p)
+	for _, other := range r.programs {
+		if other.dir == p.dir && maps.Equal(other.env, p.env) && r.ofImage(other) == r.ofImage(p) && reflect.DeepEqual(other.service.Build, p.service.Build) {
+			other.replicas += p.replicas
+			return
+		}
+	}
+	r.programs = append(r.programs, p)
 }
 
 func (r *repository) candidates() (all []*program) {
@@ -118,7 +133,7 @@ func (r *repository) dropGenerators() {
 	}
 	for _, p := range r.programs {
 		if !slices.Contains(kept, p) {
-			r.note("%s is left out: it seems to read no topic, request or database.", p.name)
+			r.note("%s is left out: it seems to read no topic or database, and to turn no request into a record.", p.name)
 		}
 	}
 	r.programs = kept
@@ -126,7 +141,7 @@ func (r *repository) dropGenerators() {
 
 // isEntrance reports whether the input of a program seems to be HTTP requests.
 func (p *program) isEntrance() bool {
-	return takesHTTP.MatchString(p.source) && !consumes.MatchString(p.source)
+	return takesHTTP.MatchString(p.source) && produces.MatchString(p.source) && !consumes.MatchString(p.source)
 }
 
 func (r *repository) isJava(p *program) bool {

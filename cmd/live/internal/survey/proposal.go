@@ -114,7 +114,7 @@ func (r *repository) lines() []line {
 func (r *repository) input() (all []line) {
 	const sample = `, with {id} for its ID, such as '{"order":"{id}","cents":12}'`
 	if i := slices.IndexFunc(r.programs, (*program).isEntrance); i >= 0 {
-		r.programs[0], r.programs[i] = r.programs[i], r.programs[0]
+		r.programs = slices.Concat(r.programs[i:i+1], r.programs[:i], r.programs[i+1:])
 		return []line{r.open("request", "the request to "+r.programs[0].name+", such as POST /orders"), r.open("record", "its body"+sample)}
 	}
 	var topics []string
@@ -177,8 +177,8 @@ func (r *repository) linesOf(p *program, shared map[string][]*program) (all []li
 	if dir != "." {
 		all = append(all, line{"dir", dir, ""})
 	}
-	if n := p.service.GetScale(); n > 1 && p.port == "" { // only one process can listen there
-		all = append(all, line{"replicas", n, ""})
+	if p.replicas > 1 && p.port == "" { // only one process can listen there
+		all = append(all, line{"replicas", p.replicas, ""})
 	}
 	if port, err := strconv.Atoi(p.port); err == nil {
 		all = append(all, line{"port", port, "other programs call it here"})
