@@ -49,6 +49,9 @@ func (r *repository) findPrograms(only []string) error {
 	for _, p := range r.candidates() {
 		p.manifests = indirect.ReplaceAllString(r.text(named(p.files, manifest)...), "")
 		p.source = r.text(named(p.files, sourceFile)...)
+		if p.source == "" && p.service.Build != nil {
+			r.note("The service %s is left out: found no source in its folder.", p.name)
+		}
 		if p.source == "" || r.isJava(p) && !startable.MatchString(p.source+p.manifests) ||
 			!usesKafka.MatchString(fmt.Sprint(p.manifests, imports.FindAllString(p.source, -1), p.service.Environment)) {
 			continue
