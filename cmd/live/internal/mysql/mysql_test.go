@@ -139,3 +139,14 @@ func TestVariables(t *testing.T) {
 		}
 	}
 }
+
+func TestNewTLS(t *testing.T) {
+	t.Setenv("SPRING_DATASOURCE_URL", "jdbc:mysql://db/spring")
+	for given, want := range map[string]string{
+		"spring": "spring?enabledTLSProtocols=TLSv1.2", "x?a=b": "x?enabledTLSProtocols=TLSv1.2&a=b", "x": "x", "x?tlsVersions=a": "x?tlsVersions=a",
+	} {
+		if got := withAddress("jdbc:mysql://db/"+given, "H", "7"); got != "jdbc:mysql://H:7/"+want {
+			t.Errorf("%s becomes %s", given, got)
+		}
+	}
+}

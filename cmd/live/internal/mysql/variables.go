@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"regexp"
+	"strings"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/mysql/proxy"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/redirect"
@@ -22,7 +23,23 @@ var (
 )
 
 func withAddress(text, host, port string) string {
+	if strings.Contains(text, "?") || text == os.Getenv("SPRING_DATASOURCE_URL") { // a program may append to any other
+		text = withNewTLS(text)
+	}
 	return inDSN.ReplaceAllString(inURL.ReplaceAllString(text, "${1}"+host+":"+port), "@tcp("+host+":"+port+")/")
+}
+
+// withNewTLS names the versions of TLS in a URL of Connector/J. MariaDB 10 greets as MySQL 5.5.5, so an older driver
+// would offer only versions that Java forbids.
+func withNewTLS(url string) string {
+	const versions = "enabledTLSProtocols=TLSv1.2"
+	switch {
+	case !strings.HasPrefix(url, "jdbc:mysql://") || strings.Contains(url, "TLSProtocols=") || strings.Contains(url, "tlsVersions="):
+		return url
+	case strings.Contains(url, "?"):
+		return strings.Replace(url, "?", "?"+versions+"&", 1)
+	}
+	return url + "?" + versions
 }
 
 func usualVariables(args []string, host, port string) map[string]string {
@@ -35,8 +52,8 @@ func usualVariables(args []string, host, port string) map[string]string {
 
 		"MYSQL_HOST": host, "MYSQL_PORT": port, "MYSQL_TCP_PORT": port, "MYSQL_USER": login, "MYSQL_PASSWORD": login, "MYSQL_DATABASE": database,
 
-		"SPRING_DATASOURCE_URL": fmt.Sprintf("%s://%s:%s/%s%s",
-			cmp.Or(spring.Scheme, "jdbc:mysql"), host, port, cmp.Or(spring.Database, database), spring.Parameters),
+		"SPRING_DATASOURCE_URL": withNewTLS(fmt.Sprintf("%s://%s:%s/%s%s",
+			cmp.Or(spring.Scheme, "jdbc:mysql"), host, port, cmp.Or(spring.Database, database), spring.Parameters)),
 		"SPRING_DATASOURCE_USERNAME": login,
 		"SPRING_DATASOURCE_PASSWORD": login,
 	}
