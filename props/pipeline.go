@@ -125,8 +125,17 @@ func (l *ledger) steps() []Step {
 	return slices.SortedFunc(maps.Keys(first), func(a, b Step) int { return cmp.Or(cmp.Compare(first[a], first[b]), cmp.Compare(a.Sink, b.Sink)) })
 }
 
-// writer returns the hop that has written a row, or "" if that is not known.
-func (l *ledger) writer(r *row) string { return HopOf(l.event(r.Since).Proc) }
+// writer returns the hop that has written a row, or "" if that is not known. The rows of an object may be known only from the
+// end of the run.
+func (l *ledger) writer(r *row) string {
+	by := l.event(r.Since).Proc
+	for i := l.h.Len() - 1; i >= 0 && by == "" && r.style == object; i-- {
+		if e := &l.h.Events()[i]; e.Kind == model.Call && e.Key == r.Place && e.Meaning().Does == model.Replaces {
+			by = e.Proc
+		}
+	}
+	return HopOf(by)
+}
 
 // besides returns the rows that the writer of another row has written, and all of them if there is only one program.
 func (l *ledger) besides(other *row, rows []*row) []*row {

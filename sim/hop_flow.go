@@ -198,19 +198,23 @@ func (f flowFacts) row(hop string, named func(props.Kind) string) (row cover.Hop
 		most = cmp.Or(most, f.unplaced(hop, props.KindDuplicate, props.KindTotals))
 	}
 	switch {
-	case (lost || stuck) && (repeated || differs || most != ""), differs && !repeated: // a sum does not say which it was
+	case (lost || stuck) && (repeated || differs):
 		row.Guarantee = cover.Nothing
-		return row
+	case (lost || stuck) && (f.incomplete || most != ""):
+		row.Guarantee = "not " + string(AtLeastOnce)
+	case repeated && (f.incomplete || least != ""), differs && !repeated: // a sum does not say whether it has lost something
+		row.Guarantee = "not " + string(ExactlyOnce)
 	case lost || stuck:
 		row.Guarantee = string(AtMostOnce)
 	case least != "":
 		return cover.Hop{Guarantee: answerUnknown, Why: least}
+	case f.incomplete:
+		row.Guarantee = "not fully tested"
 	case repeated || most != "":
 		row.Guarantee, row.Why = string(AtLeastOnce), cmp.Or(row.Why, "duplicates are not judged: "+most)
 	default:
 		row.Guarantee = string(ExactlyOnce)
 	}
-	row.AtBest = f.incomplete
 	return row
 }
 

@@ -22,29 +22,21 @@ type Hop struct {
 	Name   string   `json:"name"`
 	Reads  []string `json:"reads"`
 	Writes []string `json:"writes"`
-	// Guarantee is "exactly once", "at least once", "at most once", [Nothing] or "unknown". AtBest says that not all faults were
-	// tried, so it may be less.
+	// Guarantee is "exactly once", "at least once", "at most once", [Nothing] or "unknown". If not all faults were tried, only
+	// what does not hold is known: "not at least once", "not exactly once", or else "not fully tested".
 	Guarantee string `json:"guarantee"`
-	AtBest    bool   `json:"at_best,omitempty"`
 	// Why says what breaks the next stronger claim, and Schedule has these faults. If it is nil, Why says what is not known.
 	Why      string             `json:"why,omitempty"`
 	Schedule *schedule.Schedule `json:"schedule,omitempty"`
 }
 
-// Nothing is the guarantee of a hop that both loses and repeats records, or has a wrong sum.
+// Nothing is the guarantee of a hop that both loses and repeats records.
 const Nothing = "nothing"
-
-func (h Hop) guarantee() string {
-	if h.AtBest {
-		return "at best " + h.Guarantee
-	}
-	return h.Guarantee
-}
 
 var flowHead = []string{"hop", "reads", "writes", "guarantees", "why no more"}
 
 func (h Hop) cells() []string {
-	return []string{h.Name, strings.Join(h.Reads, ", "), strings.Join(h.Writes, ", "), h.guarantee(), h.Why}
+	return []string{h.Name, strings.Join(h.Reads, ", "), strings.Join(h.Writes, ", "), h.Guarantee, h.Why}
 }
 
 func (f *Flow) rows() []Hop { return append(slices.Clip(f.Hops), f.Whole) }
@@ -56,7 +48,7 @@ func (f *Flow) Text(columns int) string {
 	}
 	names, guarantees := 0, len(flowHead[3])
 	for _, h := range f.rows() {
-		names, guarantees = max(names, len(h.Name)), max(guarantees, len(h.guarantee()))
+		names, guarantees = max(names, len(h.Name)), max(guarantees, len(h.Guarantee))
 	}
 	var b strings.Builder
 	line := func(name, guarantee, why string) {
@@ -67,7 +59,7 @@ func (f *Flow) Text(columns int) string {
 	}
 	line(flowHead[0], flowHead[3], flowHead[4])
 	for _, h := range f.rows() {
-		line(h.Name, h.guarantee(), h.Why)
+		line(h.Name, h.Guarantee, h.Why)
 	}
 	for _, note := range f.Notes {
 		b.WriteString("  " + note + "\n")
@@ -113,7 +105,7 @@ func (f *Flow) Markdown() string {
 	}
 	b.WriteString("\n\n```mermaid\nflowchart LR\n  n0([input])\n")
 	for i, h := range f.Hops {
-		fmt.Fprintf(&b, "  n%d[\"%s<br>%s\"]\n", i+1, h.Name, h.guarantee())
+		fmt.Fprintf(&b, "  n%d[\"%s<br>%s\"]\n", i+1, h.Name, h.Guarantee)
 	}
 	for _, e := range f.edges() {
 		fmt.Fprintf(&b, "  n%d -->|\"%s\"| n%d\n", e.from, strings.NewReplacer(`"`, "#quot;", "<", "#lt;", "`", "'").Replace(e.by), e.to)

@@ -10,7 +10,10 @@ import (
 // Sizes in the drawing of a flow, in pixels. Hops stand below each other, so the names of topics have room.
 const boxWidth, boxHeight, boxStep, laneStep, letter = 220, 52, 104, 24, 8
 
-var fills = map[string]string{"exactly once": "#2a54", "at least once": "#e905", "at most once": "#d335", Nothing: "#d335"}
+var fills = map[string]string{
+	"exactly once": "#2a54", "at least once": "#e905", "not exactly once": "#e905",
+	"at most once": "#d335", "not at least once": "#d335", Nothing: "#d335",
+}
 
 // html returns the drawing and the table. A nil flow gives "".
 func (f *Flow) html() string {
@@ -47,7 +50,7 @@ func (f *Flow) drawing() string {
 	for i, h := range slices.Concat([]Hop{{Name: "input"}}, f.Hops) {
 		fmt.Fprintf(&b, `<rect y="%d" width="%d" height="%d" rx="6" stroke="#888" fill="%s"/>`, i*boxStep, boxWidth, boxHeight, cmp.Or(fills[h.Guarantee], "#8882"))
 		text(boxWidth/2, i*boxStep+22, "middle", h.Name)
-		text(boxWidth/2, i*boxStep+42, "middle", h.guarantee())
+		text(boxWidth/2, i*boxStep+42, "middle", h.Guarantee)
 		if ends := slices.DeleteFunc(slices.Clone(h.Writes), func(sink string) bool { return !slices.Contains(f.Whole.Writes, sink) }); len(ends) > 0 {
 			arrow("M%d %d h40", boxWidth, i*boxStep+boxHeight/2)
 			text(boxWidth+48, i*boxStep+boxHeight/2+5, "start", strings.Join(ends, ", "))

@@ -17,6 +17,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/exec"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/options"
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/servers"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/target"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/props"
@@ -45,7 +46,7 @@ func (p *program) execCommand() *cobra.Command {
 		Short:   "Test a Kafka consumer in any language",
 		Long: "Exec runs a Kafka program, unchanged, with servers of its own. It aims faults at\n" +
 			"each kind of write and commit, and says which records are lost or repeated.\n" +
-			"Without a command, it reads hopcheck.yaml.",
+			"Without a command, it reads hopcheck.yaml, which `live init` writes.",
 		RunE: func(c *cobra.Command, args []string) error {
 			if !several.whole() {
 				if err := findProgram(several.dir, args[0]); err != nil {
@@ -99,9 +100,9 @@ func (p *program) execCommand() *cobra.Command {
 			}
 			t.Command, t.Hop.Without, t.NoFlood = args, o.Without, c.Flags().Changed("records")
 			t.Given = c.Flags().Changed
-			opened, err := databases.openAll(c.Context(), &t, o, &several)
+			var opened servers.Campaign
 			defer opened.Close()
-			if err != nil {
+			if err := databases.openAll(c.Context(), &t, o, &several, &opened); err != nil {
 				return p.endExec(c.Context(), &t, nil, err, nil)
 			}
 			return p.exec(c.Context(), &t, o, repeated(c))

@@ -82,6 +82,9 @@ func readConfig(c *cobra.Command, path string, args []string, several *pipeline)
 	if err != nil {
 		return nil, err
 	}
+	if options.Has(c.Flags().Lookup("only"), options.FromFile) {
+		return nil, fmt.Errorf("%s: give --only on the command line", path)
+	}
 	if several.members != nil && file.Command != nil || several.whole() && (len(args) > 0 || c.Flags().Changed("replicas")) {
 		return nil, fmt.Errorf("%s has `programs:`, so give each one its command and its replicas there", path)
 	}

@@ -60,17 +60,17 @@ func (f *databaseFlags) hasTables() bool {
 	return slices.ContainsFunc(f.kinds, func(k *kindFlags) bool { return len(k.files) > 0 })
 }
 
-// openAll starts the databases of all programs, and those of each one. Close them also after an error.
-func (f *databaseFlags) openAll(ctx context.Context, t *exec.Program, o campaign.Options, programs *pipeline) (all servers.Campaign, err error) {
+// openAll starts the databases of all programs, and those of each one.
+func (f *databaseFlags) openAll(ctx context.Context, t *exec.Program, o campaign.Options, programs *pipeline, all *servers.Campaign) (err error) {
 	if t.SharesSink() && o.Workers > 1 {
-		return all, exit.Wrong("--workers %d: --reset would change the database under another run", o.Workers)
+		return exit.Wrong("--workers %d: --reset would change the database under another run", o.Workers)
 	}
 	t.Alone = t.Alone || t.SharesSink()
-	if err = programs.open(ctx, t, &all, f.hasTables()); err == nil { // first, so that its own gets DATABASE_URL
-		err = f.open(ctx, &all, false)
+	if err = programs.open(ctx, t, all, f.hasTables()); err == nil { // first, so that its own gets DATABASE_URL
+		err = f.open(ctx, all, false)
 	}
 	t.Servers = append(t.Servers, all.Servers...)
-	return all, err
+	return err
 }
 
 // open starts the databases that the flags ask for. others says that the program has one more.

@@ -40,7 +40,7 @@ func execGroups() []flagGroup {
 		{"Databases and other sinks", databases + "migrate web sink reset"},
 		{"What must hold", "claim rule rule-command strict results dead-letters ignore temporary latest rows varying idempotency-key filters"},
 		{"Faults and runs", "kills for timeout keep-going with without schedule saved seed workers shard fast-clock"},
-		{"Reports", "out json junit markdown"},
+		{"Reports", "out json junit"},
 		{"Network", "isolation allow refuse kafka-port s3-port ca-file"},
 		{"Your own Kafka cluster", "brokers command-config yes"},
 	}

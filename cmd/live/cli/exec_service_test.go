@@ -157,7 +157,7 @@ func TestConfigOfDocs(t *testing.T) {
 	t.Setenv("LOG_LEVEL", "")
 	c := new(program).execCommand()
 	_ = c.Flags().Set("kills", "1")
-	args, err := readConfig(c, path, nil)
+	args, err := readConfig(c, path, nil, new(pipeline))
 	got := fmt.Sprintln(args, os.Getenv("LOG_LEVEL"), c.Flag("claim").Value, c.Flag("ignore").Value, c.Flag("for").Value, err)
 	if want := "[python billing.py] debug at-least-once,in-order topic logs,topic metrics 0s <nil>\n"; got != want {
 		t.Errorf("got %swant %s", got, want)

@@ -47,7 +47,7 @@ func objects(t *testing.T, s *stack.Stack) {
 		})
 	})
 	t.Run("lost replies", func(t *testing.T) { lostReplies(t, s) })
-	t.Run("reach", func(t *testing.T) { reach(t, s) })
+	t.Run("reach", func(t *testing.T) { cannotReach(t, s) })
 	t.Run("kill", func(t *testing.T) { killObjects(t, s) })
 }
 
@@ -129,8 +129,8 @@ func lostReplies(t *testing.T, s *stack.Stack) {
 	}
 }
 
-// reach wants a clear line for each thing that can be wrong.
-func reach(t *testing.T, s *stack.Stack) {
+// cannotReach wants a clear line for each thing that can be wrong.
+func cannotReach(t *testing.T, s *stack.Stack) {
 	right := storeConfig(t, s, "")
 	if err := opened(t, right).Reach(t.Context()); err != nil {
 		t.Error(err)

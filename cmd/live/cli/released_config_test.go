@@ -51,7 +51,7 @@ func meansItsArgs(t *testing.T, path string) map[string]string {
 	typed := execWith(t, words[first:])
 	want := flagsOf(typed)
 	read := execWith(t, nil)
-	command, err := readConfig(read, path, nil)
+	command, err := readConfig(read, path, nil, new(pipeline))
 	if err != nil {
 		t.Fatal(err)
 	}

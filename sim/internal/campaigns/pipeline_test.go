@@ -108,7 +108,7 @@ func TestPipelines(t *testing.T) {
 			"at least once, exactly once, exactly once", "billing repeats a record, and shipping absorbs that", ""},
 		"passes on": {programs{billing, claiming(byOffset, sim.ExactlyOnce)}, sim.ExactlyOnce, "at least once, exactly once, at least once",
 			"billing repeats a record, and shipping does not absorb that", "duplicate/orders shipping a write that is not idempotent"},
-		"sum": {programs{billing, claiming(stage("stats", "paid", counts, commits), sim.ExactlyOnce)}, sim.ExactlyOnce, "at least once, exactly once, nothing",
+		"sum": {programs{billing, claiming(stage("stats", "paid", counts, commits), sim.ExactlyOnce)}, sim.ExactlyOnce, "at least once, exactly once, not exactly once",
 			"billing repeats a record, and stats does not absorb that", "totals/orders stats"},
 		"claim of a hop": {programs{claiming(billing, sim.ExactlyOnce), absorbing}, sim.ExactlyOnce, "at least once, exactly once, exactly once",
 			"billing repeats a record, and shipping absorbs that", "duplicate/@billing billing a write that is not idempotent"},

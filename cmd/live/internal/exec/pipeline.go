@@ -48,7 +48,7 @@ func (t *Program) members(w sim.World) (all []programs.Member) {
 
 // joinsIn is how soon after its first request a program of a pipeline begins to read a topic, if it does. The relay of an
 // outbox never does.
-const joinsIn = 8 * time.Second
+const joinsIn = 6 * time.Second
 
 // starts follows the start of each program of a pipeline, by its name.
 type starts map[string]*starting
@@ -130,7 +130,9 @@ func (t *Program) starting(now starts) string {
 func (a *attempt) forMember() (waits.Wait, bool) {
 	name := a.of.starting(a.seen.starts)
 	if a.World.Input == nil {
-		name, _ = a.unready()
+		if name, _ = a.unready(); name == "" {
+			return waits.Wait{For: "the end of the run without input"}, a.of.Members != nil
+		}
 	}
 	return waits.Wait{
 		For: name + " to start", State: "The input comes when all programs are ready",
