@@ -57,6 +57,9 @@ func (t *Tally) doubtAbout(hop string, kinds ...props.Kind) string {
 		}
 	}
 	asked := slices.IndexFunc(t.seen.Questions, func(q Question) bool {
+		if hop != "" && slices.Contains(kinds, props.KindTotals) && d.aboutHigherSum(q) { // props.OfHop says who has caused it
+			return false
+		}
 		return slices.ContainsFunc(q.About, func(k props.Kind) bool { return slices.Contains(kinds, k) }) && d.concernsHop(q, hop)
 	})
 	switch {
@@ -74,6 +77,12 @@ func (t *Tally) doubtAbout(hop string, kinds ...props.Kind) string {
 		return "no run could be compared"
 	}
 	return ""
+}
+
+// aboutHigherSum reports whether a question only asks if a sum may be higher than without faults.
+func (d delivery) aboutHigherSum(q Question) bool {
+	return slices.Equal(q.About, []props.Kind{props.KindDuplicate}) && len(q.Yes) == 1 &&
+		d.any(func(h props.Holding) bool { return h.Name == q.Yes[0].Sink.Name && withTotals(h) })
 }
 
 // concernsHop reports whether a question may be about a program: it names one of its sinks, or no sink of any program.

@@ -8,7 +8,7 @@ import (
 )
 
 // Sizes in the drawing of a flow, in pixels. Hops stand below each other, so the names of topics have room.
-const boxWidth, boxHeight, boxStep, laneStep, letter = 220, 52, 104, 24, 8
+const boxWidth, boxHeight, boxStep, laneStep, letter = 220, 52, 104, 24, 10
 
 var fills = map[string]string{
 	"exactly once": "#2a54", "at least once": "#e905", "not exactly once": "#e905",
