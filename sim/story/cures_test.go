@@ -41,7 +41,7 @@ var mistakes = []mistake{
 	{"storesAndSends", cause.DualWrite, storesAndSends, []string{"also for a record that is known", "an outbox"}, "log: parcel 47"},
 	{"keepsLatest", cause.StaleWrite, keepsLatest, []string{"only if it is newer"}, "goes on after the pause"},
 	{"weighs", cause.NotIdempotent, weighs, []string{"store its ID in the same transaction"}, "at the end: grams="},
-	{"inserts", cause.NotIdempotent, inserts, []string{"skip a known ID (PostgreSQL: ON CONFLICT DO NOTHING)"}, "error 23505"},
+	{"inserts", cause.NotIdempotent, inserts, []string{"skip a known ID (PostgreSQL: ON CONFLICT DO NOTHING;"}, "error 23505"},
 	{"charges", cause.NotIdempotent, charges, []string{"idempotency key"}, "delivered again"},
 	{"copies", cause.NotIdempotent, copies, []string{"a Kafka transaction"}, "delivered again"},
 	{"weightless", cause.Poison, weightless, []string{"dead-letter topic"}, "more steps like these"},

@@ -70,9 +70,9 @@ func TestExecDebezium(t *testing.T) {
 	noSnapshot := savedAs(t, "outbox.properties", string(usual)+
 		"snapshot.mode=configuration_based\nsnapshot.mode.configuration.based.start.stream=true\n")
 	allTables, _, _ := strings.Cut(string(usual), "table.include.list")
-	again := []string{killedAtFirst} // the second process takes a snapshot, while the journal has rows
-	for _, table := range []string{"orders", "outbox"} {
-		again = append(again, "--varying=topic shop.public."+table+"=payload.op", "--varying=topic shop.public."+table+"=payload.source.snapshot")
+	again := []string{killedAtFirst}                                             // the second process takes a snapshot, while the journal has rows
+	for _, field := range []string{"op", "source.snapshot", "source.sequence"} { // they tell a snapshot from the stream
+		again = append(again, "--varying=*=payload."+field)
 	}
 	testRelays(t, []logRelay{
 		{"kept", "keeps", worker + "outbox.properties", []string{"--kills=8"}, []string{relayHolds, "\n  relay: Produce outbox.event.order "}},
