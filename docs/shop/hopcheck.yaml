@@ -16,7 +16,7 @@ programs:
     claim: at-least-once
   shipping:
     dir: shipping
-    command: java -cp 'target/classes:target/dependency/*' shop.Shipping
+    command: java -cp 'target/*:target/dependency/*' shop.Shipping
     postgres: shipping/schema.sql
     claim: exactly-once
     record: '{"event":"e-{id}","order":"{id}"}' # for --only shipping

@@ -5,4 +5,4 @@ cd "$(dirname "$0")"
 python3 -m venv orders/.venv
 orders/.venv/bin/pip install -q --disable-pip-version-check -r orders/requirements.txt
 npm install --prefix billing --ignore-scripts --no-audit --no-fund
-mvn -q -B -Dstyle.color=never -f shipping/pom.xml compile dependency:copy-dependencies
+mvn -q -B -Dstyle.color=never -f shipping/pom.xml package dependency:copy-dependencies
