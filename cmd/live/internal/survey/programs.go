@@ -16,7 +16,7 @@ import (
 // program is a service of a compose file, or else a folder with a manifest.
 type program struct {
 	name, dir string
-	service   types.ServiceConfig // it has no name if there is none
+	service   types.ServiceConfig // empty if no compose file has this program
 	files     []string
 	// manifests and source are the texts of its files.
 	manifests, source string
