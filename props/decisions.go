@@ -18,7 +18,7 @@ func (s *study) findDecided(sink string) {
 	}
 	for _, name := range known.Varying {
 		if before := s.before[sink]; before != nil && slices.Contains(before.Varying, name) ||
-			!inner(name) || slices.Contains(s.runs[0].statement(sink).Varying, name) {
+			!inner(name) || s.runs[0].statement(sink).varies(name) {
 			continue
 		}
 		first := s.runs[0].valuesOf(sink, name)

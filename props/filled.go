@@ -34,9 +34,9 @@ func (l *ledger) filled(sink string, names []string) state {
 
 // findFilled returns these measures for the fields of a sink that vary, if all runs agree on them.
 func (s *study) findFilled(sink string) state {
-	known, stated := s.ref.Sinks[sink], s.runs[0].statement(sink).Varying
+	known, stated := s.ref.Sinks[sink], s.runs[0].statement(sink)
 	names := slices.DeleteFunc(slices.Clone(known.LeftOut), func(field string) bool {
-		return slices.Contains(stated, field) || slices.Contains(known.Unstable, filledIn+" "+field)
+		return stated.varies(field) || slices.Contains(known.Unstable, filledIn+" "+field)
 	})
 	if len(names) == 0 {
 		return nil

@@ -217,7 +217,8 @@ func (s *study) count(sink string) {
 	if s.before[sink] != nil {
 		least = known.Least
 	}
-	varying := append(slices.Clone(known.Varying), s.runs[0].statement(sink).Varying...)
+	stated := s.runs[0].statement(sink)
+	varying := slices.Concat(known.Varying, stated.Varying)
 	var all []fields
 	for rank, samples := range s.records {
 		if len(samples) == 0 {
@@ -245,6 +246,9 @@ func (s *study) count(sink string) {
 		if all = append(all, want...); slices.ContainsFunc(samples, func(x sample) bool { return x.has(x.source, sink) > 0 }) {
 			s.ref.Records[rank].Rows[sink] = want
 		}
+	}
+	if stated.Varying != nil {
+		varying = append(varying, slices.DeleteFunc(fieldNames(all), func(name string) bool { return !stated.varies(name) })...)
 	}
 	slices.Sort(varying)
 	known.Least, known.Varying = min(least, known.Most), slices.Compact(varying)

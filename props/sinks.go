@@ -33,7 +33,8 @@ type Sink struct {
 	Rows int `json:"rows,omitempty"`
 	// Latest says that the sink keeps only the latest row of each key or path, so overwriting is no loss.
 	Latest bool `json:"latest,omitempty"`
-	// Varying are fields that may differ from a run without faults, such as a number of attempts.
+	// Varying are fields that may differ from a run without faults, such as a number of attempts. "source" includes
+	// "source.lsn".
 	Varying []string `json:"varying,omitempty"`
 	// Key names the field or the header of a request that has its idempotency key: "payment.key". The server carries out
 	// only the first request with each key.
@@ -102,6 +103,11 @@ func (l *ledger) statement(sink string) Sink {
 		l.stated[sink] = s
 	}
 	return s
+}
+
+// varies reports whether Varying has a field, or the object that it is in.
+func (s Sink) varies(field string) bool {
+	return slices.ContainsFunc(s.Varying, func(name string) bool { return field == name || strings.HasPrefix(field, name+".") })
 }
 
 // about joins the statements about a sink or place. The first one wins.

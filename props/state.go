@@ -191,7 +191,7 @@ func (s *study) findState(sink string) {
 		switch m := s.agreed(sink, name, states); {
 		case slices.Contains(known.Unstable, name):
 			continue
-		case m == nil || slices.Contains(stated.Varying, field):
+		case m == nil || stated.varies(field):
 			varying = append(varying, field)
 		case !slices.ContainsFunc(shorter, func(other state) bool { return maps.Equal(other[name], m) }):
 			stable[name], compared = m, append(compared, field)

@@ -343,6 +343,21 @@ func TestNothingLeftToJudge(t *testing.T) {
 	}
 }
 
+func TestVaryingObject(t *testing.T) {
+	for field, holds := range map[string]bool{"meta": true, "meta.nth": true, "met": false} {
+		_, f, _ := runUnder(t, sim.Hop{
+			Claims: []sim.Claim{sim.SameState}, Sinks: []sim.Sink{{Name: "*", Varying: []string{field}}},
+			Run: EachParcel(func(j *Job, p Parcel) {
+				j.Memory[p.Depot]++
+				j.Send("labels", p.Depot, `{"id":%q,"grams":%d,"meta":{"nth":%d}}`, p.ID, p.Grams, j.Memory[p.Depot])
+			}),
+		}, afterCommit)
+		if (f == nil) != holds {
+			t.Errorf("with %q, holds: %v", field, f == nil)
+		}
+	}
+}
+
 // TestRunningTotals wants the values to decide what a running total is, whatever the name of its field.
 func TestRunningTotals(t *testing.T) {
 	for _, field := range []string{"watch_time", "conversions", "lifetime_value", "clicks"} {

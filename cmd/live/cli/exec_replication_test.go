@@ -73,8 +73,8 @@ func TestExecDebezium(t *testing.T) {
 	noSnapshot := savedAs(t, "outbox.properties", string(usual)+
 		"snapshot.mode=configuration_based\nsnapshot.mode.configuration.based.start.stream=true\n")
 	allTables, _, _ := strings.Cut(string(usual), "table.include.list")
-	again := []string{killedAtFirst}                                             // the second process takes a snapshot, while the journal has rows
-	for _, field := range []string{"op", "source.snapshot", "source.sequence"} { // they tell a snapshot from the stream
+	again := []string{killedAtFirst}                 // the second process takes a snapshot, while the journal has rows
+	for _, field := range []string{"op", "source"} { // they tell a snapshot from the stream
 		again = append(again, "--varying=topic *=payload."+field)
 	}
 	testRelays(t, []logRelay{
