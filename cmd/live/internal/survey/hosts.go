@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/web"
@@ -51,8 +52,10 @@ func (r *repository) stubs() (all []string) {
 				}
 			} else if i := slices.IndexFunc(r.programs, u.leadsTo); i >= 0 {
 				if called := r.programs[i]; called != p {
-					called.port = cmp.Or(u.port, "80")
-					p.rename(u.host, called.name)
+					r.givePort(called, cmp.Or(u.port, "80"))
+					if !p.redirect(u, called) && called.port != cmp.Or(u.port, "80") {
+						r.note("Let %s call %s:%s instead of %s, by a variable in `env`.", p.name, called.name, called.port, where)
+					}
 				}
 			} else if s, err := web.Parse(where); err == nil {
 				all = append(all, s.Name())
@@ -69,11 +72,33 @@ func (u address) leadsTo(p *program) bool {
 	return u.host == p.name || slices.Contains(hostNames(p.service), u.host)
 }
 
-// rename replaces the host of a container in variables, because in a test a program has only its name.
-func (p *program) rename(host, name string) {
-	for variable, value := range p.env {
-		if urls := urlsIn(value); len(urls) == 1 && urls[0].host == host && !web.Local(host) {
-			p.env[variable] = strings.Replace(value, "//"+host, "//"+name, 1)
-		}
+// givePort gives a program its usual port, or the next free one. Two containers can both listen at 8080, but the programs of a test
+// share their ports.
+func (r *repository) givePort(p *program, usual string) {
+	if p.port != "" {
+		return
 	}
+	n, _ := strconv.Atoi(usual) // see anyURL
+	for slices.ContainsFunc(r.programs, func(other *program) bool { return other.port == strconv.Itoa(n) }) {
+		n++
+	}
+	if p.port = strconv.Itoa(n); p.port != usual {
+		r.note("Another program has port %s, so %s gets %s. It must take that from $PORT or $SERVER_PORT.", usual, p.name, p.port)
+	}
+}
+
+// redirect replaces the address of a container in variables, because in a test a program has only its name and its port. It
+// reports whether a variable has the new address.
+func (p *program) redirect(from address, to *program) (found bool) {
+	old, port := strings.TrimSuffix(from.host+":"+from.port, ":"), ":"+to.port
+	if from.port == "" && to.port == "80" {
+		port = ""
+	}
+	for variable, value := range p.env {
+		if urls := urlsIn(value); len(urls) == 1 && urls[0].host == from.host && urls[0].port == from.port && !web.Local(from.host) {
+			p.env[variable] = strings.NewReplacer("//"+old, "//"+to.name+port, "@"+old, "@"+to.name+port).Replace(value)
+		}
+		found = found || strings.Contains(p.env[variable], to.name+port)
+	}
+	return found
 }
