@@ -7,7 +7,6 @@ import (
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/classes"
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/sockets"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
 )
@@ -35,7 +34,7 @@ type recording struct {
 // playRecorded plays a run for the reference, and makes the archive at its end. It returns nil if a usual run is needed.
 func (t *Program) playRecorded(ctx context.Context, w sim.World, pace sim.Pace) *attempt {
 	c := &t.archive
-	if c.tried || t.judge.Load() != nil || t.Replays || t.Alone || t.Relay != "" || w.Rest.Long > 0 || len(c.jvms) != 1 {
+	if c.tried || t.judge.Load() != nil || t.Replays || t.Alone || t.Relay != "" || w.Rest.Long > 0 && t.Members == nil || len(c.jvms) != 1 {
 		return nil
 	}
 	if c.tried = true; !c.jvms[0].CanDump(ctx) {
@@ -56,8 +55,7 @@ func (a *attempt) dumpClasses(ctx context.Context) {
 	}
 	defer a.place.Block("the JVM to write its class archive", "That is done once, and later runs start sooner")()
 	a.recording.history, _ = a.soFar(ctx) // without it, a usual run follows
-	_, parent := a.fence.newest()
-	pids := slices.DeleteFunc(sockets.Family(parent), func(pid string) bool { jvm, _ := classes.Look(pid); return jvm == "" })
+	pids := slices.DeleteFunc(a.fence.processes(), func(pid string) bool { jvm, _ := classes.Look(pid); return jvm == "" })
 	c, file := &a.of.archive, filepath.Join(a.of.Start.board.Dir, "classes.jsa")
 	// A build tool starts the program, so that one is the last. Without an archive, it only starts more slowly.
 	if len(pids) > 0 && c.jvms[0].Dump(ctx, pids[len(pids)-1], file) == nil {

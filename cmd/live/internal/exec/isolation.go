@@ -155,6 +155,17 @@ func (f *fence) newest() (life, parent int) {
 	return pids[len(pids)-1], pids[len(pids)-1]
 }
 
+// processes returns the IDs of all processes that the lives have started.
+func (f *fence) processes() (all []string) {
+	if f.Keeper != nil {
+		return sockets.Family(f.Keeper.Pid)
+	}
+	for _, life := range f.pids() {
+		all = append(all, sockets.Family(life)...)
+	}
+	return all
+}
+
 // listens is Listens of a [reach.Run]. In its own network, each listener is one of the run.
 func (f *fence) listens(a reach.Address) bool {
 	if f.Keeper != nil {

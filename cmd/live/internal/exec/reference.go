@@ -84,7 +84,7 @@ func (t *Program) learnFrom(seen *activity) {
 
 func (t *Program) withoutFaults(ctx context.Context, w sim.World, pace sim.Pace) (*model.History, error) {
 	if a := t.playRecorded(ctx, w, pace); a != nil {
-		return a.History, nil
+		return a.History, a.beginsAnew()
 	}
 	a, err := t.playAs(ctx, &attempt{reference: true}, w, pace, noFaults)
 	if a.Forget(); err != nil {

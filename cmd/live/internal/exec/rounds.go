@@ -28,15 +28,15 @@ type rounds struct {
 	useful, wasted atomic.Int64 // rounds after the first that counted, and those that were played again
 }
 
-// planRounds decides whether the program's runs can have several rounds. Each record must have its own rows, and one
-// process must read one topic. If the records were made to outlast the first commit, they may not outlast another.
-// A rule must not see the rows of earlier rounds.
+// planRounds decides whether the program's runs can have several rounds. Each record must have its own rows, each
+// program one process, and the input one place. If the records were made to outlast the first commit, they may not outlast
+// another. A rule must not see the rows of earlier rounds.
 func (t *Program) planRounds() {
 	d, source := t.Found.Delivery, t.Found.World.Source()
 	t.rounds.Fit = round.NewFit(t.first.History)
-	t.rounds.possible = t.anyInput() && round.Separable(t.first.History) && len(t.Found.World.Procs()) == 1 &&
-		d.Rest == 0 && !d.Compacted && !t.NewGroup && len(source.Further)+len(source.Lookups) == 0 &&
-		t.records == t.Hop.Records && t.first.seen.visible && len(d.Rules) == 0
+	t.rounds.possible = t.anyInput() && round.Separable(t.first.History) && len(t.Found.World.Procs()) == max(len(t.Members), 1) &&
+		(d.Rest == 0 || t.Members != nil && !t.first.seen.log.reads) && !d.Compacted && !t.NewGroup &&
+		len(source.Further)+len(source.Lookups) == 0 && t.records == t.Hop.Records && t.first.seen.visible && len(d.Rules) == 0
 }
 
 // open reports whether rounds are possible, and have not mostly been in vain.
@@ -73,10 +73,11 @@ func (a *attempt) shares() bool {
 // nextRound is Next of a run. It judges the round that has drained. If that is not a plain success, the run ends.
 func (a *attempt) nextRound(ctx context.Context) (_ *supervise.Round, wait bool) {
 	s, t := a.series, a.of
-	if !t.rounds.open() || s.number+1 == mostRounds || a.seen.written < len(a.seen.ids) || !s.HasMore(t.rounds.Has) {
+	lacks := a.seen.written < len(a.seen.ids) && t.Hop.Request == "" // a request that has failed needs no write
+	if !t.rounds.open() || s.number+1 == mostRounds || lacks || !s.HasMore(t.rounds.Has) {
 		return nil, false
 	}
-	if !s.origin.Reads(engine.Replica(programs.World, 0)) {
+	if !a.takesInput() {
 		if s.waiting.IsZero() {
 			s.waiting = time.Now()
 		}
@@ -104,6 +105,20 @@ func (a *attempt) nextRound(ctx context.Context) (_ *supervise.Round, wait bool)
 	return &supervise.Round{Faults: s.origin.Shift(next.Faults), Inputs: a.inputs(next, sim.UsualPace, s.number)}, false
 }
 
+// takesInput reports whether each program waits for input as it does after its start.
+func (a *attempt) takesInput() bool {
+	now := &a.series.origin
+	if a.of.Members == nil {
+		return now.Reads(engine.Replica(programs.World, 0))
+	}
+	for name, usual := range a.of.starts {
+		if proc := engine.Replica(name, 0); usual.reads && !now.Reads(proc) || usual.listens && !now.Listens(proc) {
+			return false
+		}
+	}
+	return true
+}
+
 // lastRound returns the last round of a history as a run without files.
 func (a *attempt) lastRound(h *model.History) *campaign.Run {
 	s := a.series
@@ -117,7 +132,7 @@ func (a *attempt) lastRound(h *model.History) *campaign.Run {
 
 // counts reports whether a round without a failure says as much as a run of its own. Values can depend on earlier rounds.
 func (a *attempt) counts(r *campaign.Run) bool {
-	if a.of.appeals.asksAnew(r.History) {
+	if a.of.appeals.asksAnew(r.History) || a.of.Found.World.Hasty(r.History) {
 		return false
 	}
 	found := a.of.Found
@@ -134,7 +149,7 @@ func (a *attempt) endRounds(err error) error {
 		return err
 	}
 	if a.Forget(); err == nil && !a.end.stopped {
-		if a.Run = a.lastRound(a.History); len(a.Broken) > 0 || !a.end.lost && a.counts(a.Run) {
+		if a.Run = a.lastRound(a.History); len(a.Broken) > 0 && !a.of.Found.World.Hasty(a.History) || !a.end.lost && a.counts(a.Run) {
 			return nil
 		}
 	}

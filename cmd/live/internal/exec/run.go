@@ -87,7 +87,7 @@ func (t *Program) playAs(ctx context.Context, a *attempt, w sim.World, pace sim.
 		defer a.Program.RemoveClocks()
 	}
 	a.Program.ShortLifetimes = round.Demotes(s)
-	if a.hasRounds = a.shares(); w.Input != nil && w.Rest.Long == 0 {
+	if a.hasRounds = a.shares(); w.Input != nil && (w.Rest.Long == 0 || t.Members != nil) {
 		a.Next = func() (*supervise.Round, bool) { return a.next(ctx) }
 	}
 	if w.Input == nil {

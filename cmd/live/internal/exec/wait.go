@@ -37,7 +37,7 @@ type waiting struct {
 
 // next is Next of a run.
 func (a *attempt) next(ctx context.Context) (_ *supervise.Round, wait bool) {
-	if a.wait.over = a.wait.over || !a.waits(ctx); !a.wait.over {
+	if a.wait.over = a.wait.over || a.World.Rest.Long > 0 || !a.waits(ctx); !a.wait.over {
 		return nil, true
 	}
 	if a.dumpClasses(ctx); !a.hasRounds {

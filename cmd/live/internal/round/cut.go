@@ -19,7 +19,7 @@ func Cut(h *model.History, at time.Duration) *model.History {
 	for i := range h.Events() {
 		if e := &h.Events()[i]; e.At > at {
 			open[e.Of] = true
-		} else if origin.Apply(e); e.Proc == engine.Feeder {
+		} else if origin.Apply(e); e.Proc == engine.Feeder || e.OfHTTPRequest() {
 			earlier.add(e)
 		}
 	}

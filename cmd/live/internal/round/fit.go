@@ -11,24 +11,28 @@ import (
 // Fit knows which schedules mean the same for a process that has worked before as for a new one.
 type Fit struct {
 	// setup are operations whose count includes requests that a process sends only once.
-	setup map[string]bool
+	setup map[operation]bool
 }
+
+// operation is a kind of request of one process.
+type operation struct{ proc, name string }
 
 // NewFit learns from a run without faults.
 func NewFit(h *model.History) Fit {
-	f, working := Fit{make(map[string]bool)}, false
-	sinks := make(map[string]map[string]int) // by operation
+	f, working := Fit{make(map[operation]bool)}, false
+	sinks := make(map[operation]map[string]int)
 	for i := range h.Events() {
 		e := &h.Events()[i]
-		if !e.Kind.Boundary() || e.Proc == engine.Feeder {
+		if working = working || e.OfHTTPRequest(); !e.Kind.Boundary() || e.Proc == engine.Feeder {
 			continue
 		}
 		working = working || e.Op == "Fetch" && slices.ContainsFunc(e.Parts, func(p model.Part) bool { return len(p.Records) > 0 })
-		if f.setup[e.Op] = f.setup[e.Op] || !working; e.Kind == model.Call {
-			if sinks[e.Op] == nil {
-				sinks[e.Op] = make(map[string]int)
+		op := operation{e.Proc, e.Op}
+		if f.setup[op] = f.setup[op] || !working; e.Kind == model.Call {
+			if sinks[op] == nil {
+				sinks[op] = make(map[string]int)
 			}
-			sinks[e.Op][e.Meaning().Sink]++
+			sinks[op][e.Meaning().Sink]++
 		}
 	}
 	for op, counts := range sinks {
@@ -49,7 +53,8 @@ func (f Fit) Has(s schedule.Schedule) bool {
 		!slices.ContainsFunc(s.Faults, func(fault schedule.Fault) bool {
 			at := fault.At
 			kafka := at.Kind == model.Request || at.Kind == model.Reply
-			return at.Life == 1 && (f.setup[at.Op] || schedule.Frequent(at.Op) || kafka && !schedule.Decides(model.Request, at.Op))
+			return at.Life == 1 && (f.setup[operation{at.Proc, at.Op}] || schedule.Frequent(at.Op) ||
+				kafka && !schedule.Decides(model.Request, at.Op))
 		})
 }
 

@@ -16,9 +16,9 @@ type Origin struct {
 }
 
 type life struct {
-	number        int
-	counts        map[sort]int
-	reads, ending bool
+	number                 int
+	counts                 map[sort]int
+	reads, listens, ending bool
 }
 
 // sort is a kind of boundary event.
@@ -51,6 +51,8 @@ func (o *Origin) Apply(e *model.Event) {
 		l.ending = true
 	case e.Kind == model.Request && e.Op == "Fetch":
 		l.reads = true
+	case e.Op == model.Listens:
+		l.listens = true
 	case e.Op == "JoinGroup" || e.Op == "Heartbeat" && e.Err != "":
 		l.reads = false
 	}
@@ -60,6 +62,12 @@ func (o *Origin) Apply(e *model.Event) {
 func (o *Origin) Reads(proc string) bool {
 	l := o.lives[proc]
 	return l != nil && l.reads && !l.ending
+}
+
+// Listens reports whether a process waits for HTTP requests.
+func (o *Origin) Listens(proc string) bool {
+	l := o.lives[proc]
+	return l != nil && l.listens && !l.ending
 }
 
 // Shift returns faults that count from the origin, counted from the beginning of the run.

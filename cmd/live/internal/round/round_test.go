@@ -132,3 +132,30 @@ func TestSeparable(t *testing.T) {
 		t.Error("only rows with IDs belong to one round")
 	}
 }
+
+// twoPrograms gets request a in its first round, and b after 5 s. Only q sets itself up by a put.
+const twoPrograms = `
+1 1s p/0 life 1 note ` + model.Listens + `
+2 1s q/0 life 1 call put 1 key=lock
+3 2s p/0 life 1 note ask [` + model.HTTPRequests + `/0 {id=a}]
+4 2s p/0 life 1 call put 1 key=a
+5 6s p/0 life 1 note ask [` + model.HTTPRequests + `/0 {id=b}]
+6 7s p/0 life 1 crash
+7 9s - observe log [invoices/0 @0 end=2 {@0 id=a} {@1 id=b}]
+`
+
+func TestRoundsOfPipeline(t *testing.T) {
+	h := proptest.History(t, twoPrograms)
+	if got := textOf(Cut(h, 5*time.Second)); len(got) != 3 || !strings.Contains(got[2], "end=2 {@1 id=b}]") {
+		t.Errorf("the second round is %q", got)
+	}
+	if fit := NewFit(h); !fit.Has(scheduleOf(t, "crash P after call put 2")) || fit.Has(scheduleOf(t, "crash q/0 life 1 after call put 2")) {
+		t.Error("only a put of p fits a later round")
+	}
+	var o Origin
+	for i, e := range h.Events() {
+		if o.Apply(&e); o.Listens("p/0") != (i < 5) || o.Listens("q/0") {
+			t.Errorf("after event %d: p listens: %v", e.Seq, o.Listens("p/0"))
+		}
+	}
+}

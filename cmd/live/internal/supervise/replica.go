@@ -162,14 +162,7 @@ func (r *run) hear(l *life) {
 		case proc.Strikes:
 			l.Send(proc.Message{Op: proc.Done, LSN: r.strike(l, m.Fault)})
 		case proc.WantsAsk:
-			go func() {
-				<-r.begins
-				answer := proc.Message{Op: proc.Asks}
-				if ask, ok := r.asks.Next(context.Background(), l.replica, l); ok {
-					answer.Ask = &ask
-				}
-				l.Send(answer)
-			}()
+			go func() { l.Send(proc.Message{Op: proc.Asks, Ask: r.nextAsk(l)}) }()
 		case proc.Deploys:
 			r.deploy(l, m.Overlap)
 		case proc.Joined:

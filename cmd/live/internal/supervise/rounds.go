@@ -7,6 +7,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/proc"
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
@@ -14,7 +15,7 @@ import (
 // beginning of the run, and the times of the input count from that of the round.
 type Round struct {
 	Faults []schedule.Fault
-	Inputs []sim.Input
+	Inputs []sim.Input // records, or HTTP requests
 }
 
 // driveRounds is drive for the first round, and for each one that Next returns.
@@ -33,7 +34,7 @@ func (r *run) driveRounds(ctx context.Context, all *sync.WaitGroup) (drained boo
 		if next == nil {
 			return true, ctx.Err()
 		}
-		r.Schedule.Faults, r.Traffic.Inputs = next.Faults, next.Inputs
+		r.Schedule.Faults, r.Traffic = next.Faults, r.World.Route(sim.Traffic{Inputs: next.Inputs})
 		if err := r.Folder.SetSchedule(r.Schedule); err != nil {
 			return false, err
 		}
@@ -41,7 +42,30 @@ func (r *run) driveRounds(ctx context.Context, all *sync.WaitGroup) (drained boo
 		for _, l := range r.running() {
 			l.Send(proc.Message{Op: proc.Again})
 		}
+		r.addAsks()
 		r.startFeeder(all, number)
+	}
+}
+
+// addAsks lets the requests of a round come. Their times count from now.
+func (r *run) addAsks() {
+	for _, a := range r.Traffic.Asks {
+		a.At += time.Since(r.playing)
+		r.asks.Add(engine.Ask(a))
+	}
+}
+
+// nextAsk waits for the next request to a life, which may be of a later round. It returns nil if there will be none.
+func (r *run) nextAsk(l *life) *engine.Ask {
+	<-r.begins
+	for {
+		if ask, ok := r.asks.Next(context.Background(), l.replica, l); ok {
+			return &ask
+		}
+		if r.Next == nil || !l.Alive() || r.stopping.Err() != nil {
+			return nil
+		}
+		time.Sleep(r.pace().look)
 	}
 }
 

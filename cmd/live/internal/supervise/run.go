@@ -93,6 +93,7 @@ type run struct {
 	reader   *audit.Reader
 	own      *proc.File // the events of the supervisor itself
 	look     *look
+	playing  time.Time // since when
 	stack    *stack.Stack
 	database string // the server of the stack that faults may stop, "" for none
 
@@ -260,10 +261,9 @@ func (r *run) begun(ctx context.Context) error {
 func (r *run) play(ctx context.Context) error {
 	var all sync.WaitGroup
 	defer all.Wait()
-	r.asks = engine.NewAsks(time.Now(), r.World.Procs())
-	for _, a := range r.Traffic.Asks {
-		r.asks.Add(engine.Ask(a))
-	}
+	r.playing = time.Now()
+	r.asks = engine.NewAsks(r.playing, r.World.Procs())
+	r.addAsks()
 	defer func() {
 		r.stop()
 		r.heal()
