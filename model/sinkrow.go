@@ -51,6 +51,10 @@ const AllCalls = "calls"
 // events is [SQL], [Redis] or [Mongo].
 const RowVersion = "row-version"
 
+// OnlyChanges is the Note of each [RowVersion] of a table with many first rows. The history then lacks the first rows that
+// the run has not written. Of the others, it has only the fields that differ from their first state.
+const OnlyChanges = "only-changes"
+
 // The Note of a [RowVersion] of Redis can say what the row may be used for.
 const (
 	CheckedKey = "checked" // the program reads the key, or writes it only if it is missing

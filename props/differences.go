@@ -95,7 +95,10 @@ func (l *ledger) otherState(sink string, want state) (all []deviation) {
 	if l.unwritten(sink) {
 		return []deviation{{witness: sink + " gets no committed write; without faults it does"}}
 	}
-	last := make(map[string]*row)
+	last, absent := make(map[string]*row), "missing"
+	if l.onlyChanges(sink) {
+		absent = "unchanged or missing"
+	}
 	for _, r := range l.bySink[sink] {
 		last[r.neutralCell()] = r
 	}
@@ -112,7 +115,7 @@ func (l *ledger) otherState(sink string, want state) (all []deviation) {
 				if is == should || kind == filledIn && (is == "" || should == "") { // a missing row is a loss, and no value
 					continue
 				}
-				one := deviation{field: field, witness: sink + differs(kind, field, cell, is, should), repeats: beyond(is, should)}
+				one := deviation{field: field, witness: sink + differs(kind, field, cell, is, should, absent), repeats: beyond(is, should)}
 				if r := last[cell]; r != nil {
 					one.seqs, one.repeats = []int64{r.Seq}, one.repeats || r.writtenAgain() || l.deletedLate(r)
 				}
@@ -138,15 +141,16 @@ func (l *ledger) deletedLate(r *row) bool {
 	return slices.ContainsFunc(r.of, func(s *source) bool { return l.lateDelete(r, s) != nil })
 }
 
-// differs says how a measure differs, after the name of its sink.
-func differs(kind, field, cell, is, should string) string {
+// differs says how a measure differs, after the name of its sink. absent is the word for a cell without a value.
+func differs(kind, field, cell, is, should, absent string) string {
 	what := "the number of rows"
 	switch kind {
 	case lastOf:
 		if cell != "" {
 			cell = ", at " + cell
 		}
-		return fmt.Sprintf("%s: %s is %s; without faults it is %s", cell, field, only(is, should), only(should, is))
+		return fmt.Sprintf("%s: %s is %s; without faults it is %s", cell, field, cmp.Or(only(is, should), absent),
+			cmp.Or(only(should, is), absent))
 	case filledIn:
 		return fmt.Sprintf(", at %s: %s is %s; without faults it is %s", cell, field, is, should)
 	case sumOf:
@@ -160,7 +164,7 @@ func differs(kind, field, cell, is, should string) string {
 	return fmt.Sprintf(": %s is %s; without faults it is %s", what, cmp.Or(is, "0"), cmp.Or(should, "0"))
 }
 
-// only returns the values in a cell that another lacks.
+// only returns the values in a cell that another lacks, or "".
 func only(values, others string) string {
 	left := strings.Split(values, between)
 	for other := range strings.SplitSeq(others, between) {
@@ -169,7 +173,7 @@ func only(values, others string) string {
 		}
 	}
 	if values == "" || len(left) == 0 {
-		return "missing"
+		return ""
 	}
 	return list(left)
 }

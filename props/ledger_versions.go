@@ -42,6 +42,13 @@ func (l *ledger) inDatabase(sink string) bool {
 	return len(l.bySink[sink]) > 0 && l.bySink[sink][0].stored
 }
 
+// onlyChanges reports whether the history lacks the first state of a table: see [model.OnlyChanges].
+func (l *ledger) onlyChanges(sink string) bool {
+	return l.inDatabase(sink) && slices.ContainsFunc(l.bySink[sink], func(r *row) bool {
+		return r.nth > 0 && r.nth <= int64(l.h.Len()) && l.event(r.nth).Note == model.OnlyChanges
+	})
+}
+
 // outdated reports whether a database has got a record and kept a later one instead, as an UPDATE with a condition on
 // the version does. If it is not known which records share a row, each later one will do.
 func (l *ledger) outdated(s *source, sink string) bool {

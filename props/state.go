@@ -92,6 +92,9 @@ func (l *ledger) state(sink string) state {
 	if len(loose) > 0 && (!l.statement(sink).Latest || len(cells) == 0) {
 		s.tally(loose, known.Running || known.Latest)
 	}
+	if l.onlyChanges(sink) { // a row that is written, and ends as it began, would count
+		delete(s, rowsIn+" ")
+	}
 	return s
 }
 

@@ -4,4 +4,5 @@
 // This package is not for users of Hopcheck.
 //
 // calls.go names statements. log.go follows the rows of each table, which table.go names and decodes.
+// large.go leaves out the first rows of a large table.
 package tables

@@ -27,38 +27,59 @@ func NewLog(database string, reader *rows.Reader) *Log {
 	}
 }
 
-// Apply takes one write: a row before and after a write, as JSON. Each is "" if there was no row.
+// Apply takes one write: a row before and after a write, as JSON. Each is "" if there was no row. If both are, the write has
+// emptied the table.
 func (l *Log) Apply(t *Table, mark, before, after string) {
+	if t.places == nil {
+		t.places, t.last, t.first = make(map[string][]string), make(map[string]string), make(map[string][]model.SinkRow)
+	}
 	if before == "" && after == "" {
 		l.Become(t, mark, nil)
+		l.removeFirstRows(t, mark)
 		return
 	}
-	if t.places == nil {
-		t.places, t.last = make(map[string][]string), make(map[string]string)
-	}
-	e := model.Event{Kind: model.Observe, Op: model.RowVersion, Key: l.database, Sink: model.TableIn(l.database, t.Name), LSN: mark}
 	values := parse(after)
 	was, place := t.take(before), t.place(values)
+	if was == "" && before != "" && t.Large {
+		was = l.noteFirst(t, before)
+	}
 	if was != "" && (after == "" || place != "" && place != was) {
-		e.Place, e.Does = was, model.Removes
-		l.Events = append(l.Events, e)
+		l.add(t, mark, was, nil)
 	}
 	if after == "" {
 		return
-	}
-	if e.Place = cmp.Or(place, was); e.Place == "" {
-		l.numbered++
-		e.Place = fmt.Sprint("row ", l.numbered)
 	}
 	if place != "" { // the log may lack the end of the row that was there, as after ON DELETE CASCADE in MySQL
 		delete(t.places, t.last[place])
 		t.last[place] = after
 	}
-	e.Does, e.Rows = model.Replaces, t.decode(l.reader, values)
-	l.Events, t.places[after] = append(l.Events, e), append(t.places[after], e.Place)
+	if place = cmp.Or(place, was); place == "" {
+		place = l.number()
+	}
+	l.add(t, mark, place, t.decode(l.reader, values))
+	t.places[after] = append(t.places[after], place)
+}
+
+// number returns a place for a row without a primary key.
+func (l *Log) number() string {
+	l.numbered++
+	return fmt.Sprint("row ", l.numbered)
+}
+
+// add adds the event by which a place has some rows. With nil, it is empty.
+func (l *Log) add(t *Table, mark, place string, rows []model.SinkRow) {
+	e := model.Event{Kind: model.Observe, Op: model.RowVersion, Key: l.database, Sink: model.TableIn(l.database, t.Name), LSN: mark, Place: place}
+	if t.Large {
+		e.Note, rows = model.OnlyChanges, t.changes(place, rows)
+	}
+	if e.Does, e.Rows = model.Replaces, rows; rows == nil {
+		e.Does = model.Removes
+	}
+	l.Events = append(l.Events, e)
 }
 
 // Become adds the events after which a table has these rows. The log of a server lacks the first rows, and what ALTER TABLE does.
+// Of a large table, it takes only the rows that the run has written, so a caller may leave the others out.
 func (l *Log) Become(t *Table, mark string, rows []string) {
 	wanted := make(map[string]int)
 	for _, row := range rows {
@@ -70,7 +91,7 @@ func (l *Log) Become(t *Table, mark string, rows []string) {
 		}
 	}
 	for _, row := range rows {
-		if len(t.places[row]) < wanted[row] {
+		if len(t.places[row]) < wanted[row] && (!t.Large || t.written(row)) {
 			l.Apply(t, mark, "", row)
 		}
 	}

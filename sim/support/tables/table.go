@@ -19,9 +19,13 @@ type Table struct {
 	Drawn []string
 	// Keys are its unique keys, first those that are least likely to be random.
 	Keys []Key
+	// Large says that it had more than [MostFirstRows] when the run began: see [model.OnlyChanges]. It must be the same in
+	// all runs.
+	Large bool
 
-	places map[string][]string // of the rows so far, by their JSON
-	last   map[string]string   // the JSON of the last row with each primary key
+	first  map[string][]model.SinkRow // of a large table, by place. It is nil at a place that the run has found empty
+	places map[string][]string        // of the rows so far, by their JSON
+	last   map[string]string          // the JSON of the last row with each primary key
 }
 
 // Key is a unique key.
