@@ -19,10 +19,11 @@ const (
 
 // Risks returns what Without of a [Hop] or a [World] can name: each verb of a schedule, the inputs "bursts", "backlog"
 // and "flood", and "rejection": a write gets a final error, such as INVALID_RECORD or the status 400.
-// "read-only", "closed-port" and "partial-bulk" are the faults with these words.
+// "read-only", "closed-port" and "partial-bulk" are the faults with these words. "partial" is a database that applies only
+// the first writes of a call.
 func Risks() []string {
 	return append(schedule.VerbNames(), rejection, schedule.Bursts, schedule.Backlog, schedule.Flood,
-		schedule.ReadOnly, schedule.ClosedPort, schedule.PartialBulk)
+		schedule.ReadOnly, schedule.ClosedPort, schedule.PartialBulk, schedule.Partial)
 }
 
 func (w World) checkRisks() error {
@@ -57,7 +58,7 @@ func (w World) Accepts(s schedule.Schedule) bool {
 
 func (w World) acceptsFault(f schedule.Fault) bool {
 	return slices.Contains(w.Without, f.Verb) || slices.Contains(w.Without, f.Action.Code) ||
-		f.Rejects() && slices.Contains(w.Without, rejection)
+		f.Rejects() && slices.Contains(w.Without, rejection) || f.Applied() > 0 && slices.Contains(w.Without, schedule.Partial)
 }
 
 // weakAcks returns the setting of a write that a failing leader has acknowledged in a run: "acks=1", "acks=0" or "".

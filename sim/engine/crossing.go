@@ -133,7 +133,11 @@ func (c *Crossing) Strike(run Faults) (waits bool) {
 // refuse carries out the fault error.
 func (c *Crossing) refuse(run Faults, f schedule.Fault) (waits bool) {
 	a := f.Action
-	if c.impossible(a.Code) {
+	if c.impossible(a.Code) || f.Applied() > 0 && !c.Divisible {
+		return false
+	}
+	if c.Applied = f.Applied(); c.Applied > 0 {
+		run.Mark(model.Fault, f)
 		return false
 	}
 	// The group must really forget a static member. Otherwise it would take its old place without a rebalance.

@@ -52,7 +52,7 @@ func refuseError(f Fault) string {
 	if f.Action.Code == ReadOnly && !DemotedRefuses(f.At.Kind, f.At.Op) {
 		return "only a call that writes to a database gets the error " + ReadOnly
 	}
-	return ""
+	return refusePartial(f)
 }
 
 // DemotedRefuses reports whether an event can get the error [ReadOnly]. A replica accepts COMMIT and PUBLISH.

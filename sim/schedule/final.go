@@ -32,7 +32,8 @@ func Finals(p Point) []string {
 // Rejects reports whether the fault refuses a write for what it contains or for who sends it. A program may take
 // that as a reason to give the record up.
 func (f Fault) Rejects() bool {
-	return f.Action.Do == Answer && slices.Contains([]string{"invalid", "denied", "INVALID_RECORD", "MESSAGE_TOO_LARGE"}, f.Action.Code)
+	return f.Action.Do == Answer && !f.Closes() &&
+		slices.Contains([]string{"invalid", "denied", "INVALID_RECORD", "MESSAGE_TOO_LARGE"}, f.Action.Code)
 }
 
 // Possible reports whether the verb of the fault has a meaning at its event, in this mode. Of o, it uses only Changes.

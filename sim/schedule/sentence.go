@@ -22,11 +22,7 @@ func (f Fault) Sentence() string {
 	if f.At.Life > 1 {
 		event += fmt.Sprintf(" after its %s restart", ordinal(f.At.Life-1))
 	}
-	did := cmp.Or(didByCode[f.Action.Code], v.did)
-	if model.DatabaseOf(f.At.Op) == model.Mongo && f.Action.Do == Answer &&
-		(f.At.Kind == model.Return || f.Action.Code == ReadOnly || f.Action.Code == Unavailable) {
-		did = "let the primary step down at EVENT"
-	}
+	did := cmp.Or(f.didAtDatabase(), didByCode[f.Action.Code], v.did)
 	text, optional, _ := strings.Cut(did, "[")
 	if f.Action.For > 0 {
 		text += strings.TrimSuffix(optional, "]")
@@ -67,26 +63,20 @@ func operation(op string) string {
 	return op
 }
 
-// errorNames say what a program gets for the storeErrors, from a web service and from PostgreSQL or MySQL.
-var errorNames = map[string]struct{ status, sql string }{
-	"unavailable":  {"503", ""},
-	"throttled":    {"429", ""},
-	"internal":     {"500", "no space left"},
-	"conflict":     {"409", "conflict with another transaction"},
-	"precondition": {"412", ""},
-	"denied":       {"403", "permission denied"},
-	"invalid":      {"400", "new row violates check constraint"},
-	"deadlock":     {"503", "deadlock detected"},
+// statuses are those of a web service for the storeErrors.
+var statuses = map[string]string{
+	"unavailable": "503", "throttled": "429", "internal": "500", "conflict": "409", "precondition": "412", "denied": "403",
+	"invalid": "400", "deadlock": "503",
 }
 
 func (f Fault) errorName() string {
-	switch names, ofStore := errorNames[f.Action.Code]; {
+	switch status, ofStore := statuses[f.Action.Code]; {
 	case !ofStore:
 		return "the error " + f.Action.Code
 	case f.At.Op == model.HTTP:
-		return "the status " + names.status
-	case model.DatabaseOf(f.At.Op) == model.SQL && names.sql != "":
-		return fmt.Sprintf("the error %q", names.sql)
+		return "the status " + status
+	case model.DatabaseOf(f.At.Op) == model.SQL:
+		return fmt.Sprintf("the error %q", cmp.Or(sqlErrors[f.Action.Code], f.Action.Code))
 	}
 	return fmt.Sprintf("the error %q", f.Action.Code)
 }

@@ -21,6 +21,10 @@ func TestSentence(t *testing.T) {
 		"error p/0 life 1 call http 2 invalid":               "gave it the status 400 for its second HTTP request",
 		"error p/0 life 1 call sql-insert 1 denied":          `gave it the error "permission denied" for its first SQL INSERT`,
 		"error p/0 life 1 call put 1 invalid":                `gave it the error "invalid" for its first put`,
+		"error p/0 life 1 call sql-begin 2 denied":           "closed the connection at its second SQL BEGIN",
+		"error p/0 life 1 return sql-insert 1 internal":      "closed the connection at the response to its first SQL INSERT",
+		"error p/0 life 1 call sql-commit 1 denied":          "let its first SQL COMMIT fail",
+		"error p/0 life 1 call sql-call 1 partial-2":         "let its first SQL CALL fail after 2 of its writes",
 		"delay p/0 life 1 call redis-set 1 by 19.022345415s": "delayed its first Redis SET by 19s",
 		"delay p/0 life 1 call send 1 by 1.250001s":          "delayed its first message to a database by 1.25s",
 	} {
@@ -60,5 +64,24 @@ func TestInputIsSaved(t *testing.T) {
 	text, _ := os.ReadFile(path)
 	if s, err := schedule.Load(path); s.Input != schedule.Bursts || !strings.HasPrefix(string(text), "version 2\n") {
 		t.Errorf("saved %q, loaded %+v, error %v", text, s, err)
+	}
+}
+
+func TestClosedConnectionIsNoRejection(t *testing.T) {
+	for op, want := range map[string]bool{"sql-begin": false, "sql-session": false, "sql-insert": true, "http": true} {
+		if got := schedule.MustFault("error p/0 life 1 call " + op + " 1 denied").Rejects(); got != want {
+			t.Errorf("%s: Rejects is %v", op, got)
+		}
+	}
+}
+
+func TestPartialIsForWritesToADatabase(t *testing.T) {
+	for at, valid := range map[string]bool{
+		"call sql-call": true, "call mongo-insert": true, "return sql-call": false, "call sql-select": false, "call http": false, "call redis-set": false,
+	} {
+		f, err := schedule.ParseFault("error p/0 life 1 " + at + " 1 partial-3")
+		if (err == nil) != valid || valid && f.Applied() != 3 {
+			t.Errorf("%s: %v, %v", at, f, err)
+		}
 	}
 }

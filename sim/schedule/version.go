@@ -7,10 +7,14 @@ import "fmt"
 //
 // Version 2 adds the line "input", the verbs deploy, down and leader, and the error "invalid".
 // Version 3 adds the verb hang, and the words [ReadOnly], [ClosedPort] and [PartialBulk].
-const Version = 3
+// Version 4 adds the errors that begin with [Partial].
+const Version = 4
 
 // codesSince has the first version of each Action.Code that is newer than its verb.
-var codesSince = map[string]int{"invalid": 2, ReadOnly: 3, ClosedPort: 3, PartialBulk: 3}
+var codesSince = map[string]int{
+	"invalid": 2, ReadOnly: 3, ClosedPort: 3, PartialBulk: 3,
+	"partial-1": 4, "partial-2": 4, "partial-3": 4,
+}
 
 func (s Schedule) version() int {
 	version := 1

@@ -65,6 +65,13 @@ type Call struct {
 	Connection *Connection
 	// ApplyPart replaces Apply if a fault refuses some items of a bulk request. It is nil for other calls.
 	ApplyPart func(context.Context, *model.Event) error
+	// ApplyFirst replaces Apply if a fault lets a database apply only the first n writes of the call. It sets Err of the
+	// event if a write has failed. It is nil if the call has no writes that could stay alone.
+	ApplyFirst func(ctx context.Context, e *model.Event, n int) error
+	// Refuse lets the server make the error with this word of a schedule, and returns it as the program gets it, such as
+	// "1205 Lock wait timeout exceeded". The call then has no error. Refuse returns "" if the connection must end instead.
+	// It may be nil.
+	Refuse func(word string) (seen string)
 }
 
 // deadCalls is how often a goroutine of a dead process may call before it is ended, because a retry loop must not
@@ -87,6 +94,7 @@ func (l *Life) Call(ctx context.Context, c Call) error {
 	stream := l.stream()
 	result := make(chan error, 2) // one from the call, one from the return: neither may block
 	asked := &Crossing{Life: l, Event: call, Stream: stream, Peer: c.Server, Quick: c.Quick, Connection: c.Connection}
+	asked.Divisible = c.ApplyFirst != nil
 	ret := func(err error) {
 		r := call
 		r.Kind = model.Return
@@ -102,14 +110,12 @@ func (l *Life) Call(ctx context.Context, c Call) error {
 	}
 	asked.settle = func(v Verdict) {
 		c.broken(v)
-		switch v.Do {
-		case Pass:
-			apply := c.Apply
-			if asked.Partly && c.ApplyPart != nil {
-				apply = c.ApplyPart
-			}
-			go func() { ret(apply(context.WithoutCancel(ctx), &call)) }()
-		case Answer:
+		switch {
+		case v.Do == Pass:
+			go func() { ret(c.apply(context.WithoutCancel(ctx), &call, asked)) }()
+		case v.Do == Answer && c.Refuse != nil:
+			go func() { ret(c.refuse(&call, v.Code)) }()
+		case v.Do == Answer:
 			ret(&Refused{Code: v.Code})
 		default:
 			asked.afterLag(func() { result <- returned(v, nil) })
@@ -127,6 +133,26 @@ func (l *Life) Call(ctx context.Context, c Call) error {
 	default:
 		return ctx.Err()
 	}
+}
+
+// apply does the call, or the part of it that the gate has allowed.
+func (c *Call) apply(ctx context.Context, e *model.Event, asked *Crossing) error {
+	switch {
+	case asked.Applied > 0:
+		return c.ApplyFirst(ctx, e, asked.Applied)
+	case asked.Partly && c.ApplyPart != nil:
+		return c.ApplyPart(ctx, e)
+	}
+	return c.Apply(ctx, e)
+}
+
+// refuse calls Refuse. The return keeps the word as its Err, and has what the program gets as its Note.
+func (c *Call) refuse(e *model.Event, word string) error {
+	if e.Note = c.Refuse(word); e.Note == "" {
+		return &Refused{Code: word}
+	}
+	e.Outcome, e.Err = model.NotDone, word
+	return nil
 }
 
 func (c *Call) broken(v Verdict) {

@@ -55,6 +55,9 @@ type Crossing struct {
 	Lag time.Duration
 	// Partly asks for [Call].ApplyPart. The gate may set it before the verdict Pass.
 	Partly bool
+	// Divisible says that the call has [Call].ApplyFirst. The gate may then set Applied, its n, before the verdict Pass.
+	Divisible bool
+	Applied   int
 
 	settle func(Verdict)
 	gone   func() bool

@@ -8,8 +8,10 @@ import (
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
 	"github.com/hopcheck/hopcheck/cmd/simrun/screen"
+	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
 // fail adds the failure of a campaign to its line.
@@ -29,7 +31,7 @@ func (l reportLine) failure(f *sim.Failure, sinks string) string {
 	text := ", even without faults\n  " + l.Witness
 	if l.Runs > 0 {
 		text = fmt.Sprintf(", run %d broke it (%.0f s)\n  %s\n  the test %s", max(f.Nth-1, 1), l.WallS, l.Witness,
-			campaign.Describe(f.Schedule))
+			campaign.Describe(f.Schedule)) + errorOfDatabase(f.Result.History)
 	}
 	stuck := func(b props.Broken) bool { return b.Kind() == props.KindStuck }
 	if i := slices.IndexFunc(f.Result.Broken, stuck); i >= 0 && !stuck(f.Broken[0]) {
@@ -46,6 +48,16 @@ func (l reportLine) failure(f *sim.Failure, sinks string) string {
 		text += "\n  To accept this risk, add --without " + risk
 	}
 	return text + l.adviceLines()
+}
+
+// errorOfDatabase returns a line with the first error that a database has made for a fault, or "".
+func errorOfDatabase(h *model.History) string {
+	for _, e := range h.Events() {
+		if e.Kind == model.Return && model.DatabaseOf(e.Op) != "" && e.Note != "" && slices.Contains(schedule.StoreErrors(), e.Err) {
+			return "\n  the program got: " + model.Printable(e.Note)
+		}
+	}
+	return ""
 }
 
 // replayer is a command that runs a schedule: the text before and after the flag that names it.

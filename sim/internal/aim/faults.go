@@ -76,6 +76,14 @@ func (t target) firstWrite() bool {
 	return true
 }
 
+// locks reports whether the request is a query that can wait for a lock.
+func (t target) locks() bool { return tables.Locks(t.Event) }
+
+// outlasts returns whether a request may have more writes after n that a database has applied for good.
+func outlasts(n int) func(target) bool {
+	return func(t target) bool { return tables.Outlasts(t.Event, n) }
+}
+
 // dials reports whether the request can have a connection. A call to a fake has no port that could be closed.
 func (t target) dials() bool {
 	return t.Op == model.HTTP || t.Op == serve.Sends || model.DatabaseOf(t.Op) != "" || t.Meaning().Sink == model.ObjectStore

@@ -131,6 +131,12 @@ var recipes = []recipe{
 		live: "down $me at $event for 5s closed-port", fits: target.dials,
 	},
 	{column: noResponse, level: single, of: writes | reads, faults: "hang $me at $event"},
+
+	{column: refused, level: single, of: reads, faults: "error $me $event deadlock", fits: target.locks},
+	{column: refused, level: single, of: reads, faults: "error $me $event conflict", fits: target.locks},
+	{column: refused, level: single, of: writes, faults: "error $me $event partial-1", fits: outlasts(1)},
+	{column: refused, level: single, of: writes, faults: "error $me $event partial-2", fits: outlasts(2)},
+	{column: refused, level: single, of: writes, faults: "error $me $event partial-3", fits: outlasts(3)},
 }
 
 // applies reports whether a column has a meaning for a kind of request.

@@ -15,7 +15,7 @@ func TestRecipesParse(t *testing.T) {
 		event := "call http 1"
 		if r.column == leader {
 			event = "request Produce 1"
-		} else if strings.HasSuffix(r.faults, schedule.ReadOnly) {
+		} else if strings.HasSuffix(r.faults, schedule.ReadOnly) || strings.Contains(r.faults, " "+schedule.Partial+"-") && r.live == "" {
 			event = "call sql-insert 1"
 		}
 		values := map[string]string{

@@ -6,6 +6,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/tables"
 )
 
 // aiming is a recipe for a row, and the run in which its request is chosen.
@@ -138,10 +139,21 @@ func (g goal) isAt(steps []*step, at schedule.Point) bool {
 func Struck(h *model.History) (all []schedule.Fault) {
 	for i := range h.Events() {
 		if e := &h.Events()[i]; e.Kind.Injected() {
-			if f, err := schedule.ParseFault(e.Note); err == nil {
+			if f, err := schedule.ParseFault(e.Note); err == nil && (f.Applied() == 0 || failedInPart(h.Events()[i:], f.At)) {
 				all = append(all, f)
 			}
 		}
 	}
 	return all
+}
+
+// failedInPart reports whether the call at a point has got an error. A procedure may end before the write that was to fail.
+func failedInPart(events []model.Event, at schedule.Point) bool {
+	var call int64
+	return slices.ContainsFunc(events, func(e model.Event) bool {
+		if schedule.PointOf(&e) == at {
+			call = e.Seq
+		}
+		return call != 0 && e.Of == call && (e.Err != "" || e.Note == tables.Handled)
+	})
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/rows"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/tables"
 )
 
 // OwnID returns the ID in the form that the program has got, such as a UUID.
@@ -115,6 +116,8 @@ func (s *Step) Result() string {
 		return "acks=" + s.Acks() + ", lost with no error"
 	case s.Unacknowledged():
 		return "acks=0"
+	case s.Outcome == model.NotDone && s.Refusal() != "" && model.DatabaseOf(s.Op) != "":
+		return s.answerOfFault()
 	case s.Refusal() != "":
 		return "error " + s.Refusal()
 	case s.Outcome == model.NotDone:
@@ -125,6 +128,15 @@ func (s *Step) Result() string {
 		return cmp.Or(s.success(), "done") + ", but the response is lost"
 	}
 	return s.success()
+}
+
+// answerOfFault returns what the program has got from a database for the word of a schedule.
+func (s *Step) answerOfFault() string {
+	f := schedule.Fault{At: schedule.PointOf(s.Event), Action: schedule.Action{Do: schedule.Answer, Code: s.Refusal()}}
+	if s.Response.Note == "" && f.Closes() {
+		return "the connection is closed"
+	}
+	return "error " + cmp.Or(s.Response.Note, s.Refusal())
 }
 
 var rowCount = regexp.MustCompile(`^[A-Z]+(?: 0)? (\d+)`)
@@ -144,6 +156,8 @@ func (s *Step) success() string {
 		return Count(count[1], "row") + ", never committed"
 	case count != nil:
 		return Count(count[1], "row")
+	case r.Note == tables.Handled:
+		return r.Note
 	case s.Stored && s.Role == Write && !s.Effective():
 		return "changes nothing"
 	}

@@ -97,6 +97,22 @@ func (s Statement) Target() (verb, table string) {
 	return verb, ""
 }
 
+// Begins reports whether the first word of the statement is one of some, which are in lower case.
+func (s Statement) Begins(words ...string) bool { return slices.Contains(words, s.at(0)) }
+
+// WaitsForLocks reports whether a query locks its rows, as with FOR UPDATE, and has neither NOWAIT nor SKIP LOCKED.
+func (s Statement) WaitsForLocks() (locks bool) {
+	for i, t := range s.tokens {
+		switch next := s.at(i + 1); {
+		case t.text == "for" && slices.Contains([]string{"update", "share", "no", "key"}, next), t.text == "share" && next == "mode":
+			locks = true
+		case locks && (t.text == "nowait" || t.text == "skip"):
+			return false
+		}
+	}
+	return locks
+}
+
 func (s Statement) query() (verb, table string) {
 	for i, t := range s.tokens {
 		if s.at(0) == "with" && slices.Contains([]string{"insert", "update", "delete", "merge"}, t.text) &&

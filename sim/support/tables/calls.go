@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/hopcheck/hopcheck/model"
@@ -31,6 +32,30 @@ type Statement struct {
 	Weight           Weight
 	// Opens says that it begins a transaction without a BEGIN.
 	Opens bool
+	// Locks says that it reads rows, and waits for their locks.
+	Locks bool
+	// Parts counts the writes, or groups of them, that stay if a later one fails. A batch of 3 documents has 3, and a batch
+	// in one transaction of PostgreSQL has 1, which 0 also means. A procedure has [Unknown].
+	Parts int
+}
+
+// Unknown is the number of Parts if only the server can count them.
+const Unknown = -1
+
+// Handled is the Note of a return if a fault has let a write of a procedure fail, and the procedure has caught that error.
+const Handled = "a write failed, and the procedure went on"
+
+// The Setting of a call says what [Locks] and [Outlasts] need. A digest leaves it out.
+const locksRows, hasParts = "locks rows", "parts="
+
+// Locks reports whether a call reads rows and waits for their locks, so that it can meet a deadlock.
+func Locks(call *model.Event) bool { return call.Setting == locksRows }
+
+// Outlasts reports whether a call may have more writes after its first n Parts.
+func Outlasts(call *model.Event, n int) bool {
+	text, found := strings.CutPrefix(call.Setting, hasParts)
+	parts, _ := strconv.Atoi(text)
+	return found && (parts == Unknown || parts > n)
 }
 
 // Name describes a statement in SQL. internal reports whether a table is none of the program's.
@@ -46,7 +71,7 @@ func Name(text sqltext.Statement, internal func(table string) bool) Statement {
 	case "commit":
 		s.Weight = Commits
 	case "select":
-		s.Weight = Reads
+		s.Weight, s.Locks = Reads, text.WaitsForLocks()
 	case "begin":
 		s.Weight = Begins
 	case "create", "alter", "drop":
@@ -78,6 +103,11 @@ func (t *Transaction) Event(s Statement, ids []string) model.Event {
 	}
 	if s.Opens {
 		e.Counts = []model.Count{Opening}
+	}
+	if s.Parts > 1 || s.Parts == Unknown {
+		e.Setting = hasParts + strconv.Itoa(s.Parts)
+	} else if s.Locks {
+		e.Setting = locksRows
 	}
 	for _, id := range slices.Compact(ids) {
 		part.Records = append(part.Records, model.Record{Offset: -1, ID: id})

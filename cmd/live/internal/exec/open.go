@@ -8,6 +8,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/proc"
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/round"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/servers"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/supervise"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/target"
@@ -35,7 +36,7 @@ func (a *attempt) open(ctx context.Context, w sim.World, s schedule.Schedule) (e
 	if ends = append(ends, forget); err != nil {
 		return end, err
 	}
-	run := servers.Run{ID: id, Setup: w.Input == nil, Requests: a.rules.requests, Replicated: t.log.database}
+	run := servers.Run{ID: id, Setup: w.Input == nil, Splits: round.Splits(s), Requests: a.rules.requests, Replicated: t.log.database}
 	if a.others, err = servers.Open(ctx, t.Servers, run); err != nil {
 		return end, err
 	}

@@ -49,7 +49,7 @@ func (f Fit) Has(s schedule.Schedule) bool {
 	does := func(do schedule.Do) bool {
 		return slices.ContainsFunc(s.Faults, func(fault schedule.Fault) bool { return fault.Action.Do == do })
 	}
-	return len(s.Faults) > 0 && s.Input != schedule.Flood && !Demotes(s) && !(does(schedule.Delay) && does(schedule.Kill)) &&
+	return len(s.Faults) > 0 && s.Input != schedule.Flood && !Demotes(s) && !Splits(s) && !(does(schedule.Delay) && does(schedule.Kill)) &&
 		!slices.ContainsFunc(s.Faults, func(fault schedule.Fault) bool {
 			at := fault.At
 			kafka := at.Kind == model.Request || at.Kind == model.Reply
@@ -70,4 +70,9 @@ func Struck(s schedule.Schedule, unfired []schedule.Fault) bool {
 // Demotes reports whether a schedule makes a connection read-only. A pool may keep that beyond a round.
 func Demotes(s schedule.Schedule) bool {
 	return slices.ContainsFunc(s.Faults, func(f schedule.Fault) bool { return f.Action.Code == schedule.ReadOnly })
+}
+
+// Splits reports whether a schedule lets a database apply only a part of a call. The server is prepared for that at its start.
+func Splits(s schedule.Schedule) bool {
+	return slices.ContainsFunc(s.Faults, func(f schedule.Fault) bool { return f.Applied() > 0 })
 }

@@ -21,6 +21,8 @@ type Run struct {
 	ID string
 	// Setup says that the run has no input.
 	Setup bool
+	// Splits says that a fault of the run may let a procedure fail after some of its writes.
+	Splits bool
 	// Replicated is the program's name for its database, if an earlier run has shown that it uses logical replication.
 	Replicated string
 	// Requests keeps those to web services, for rules. It may be nil.

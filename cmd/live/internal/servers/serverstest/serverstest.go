@@ -14,6 +14,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/sockets"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/rows"
+	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/serve"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
@@ -86,10 +87,15 @@ func (r *Run) call(ctx context.Context, c tap.Call) error {
 	word := r.faults[c.Event.Op]
 	delete(r.faults, c.Event.Op)
 	r.mu.Unlock()
-	if word != "" && word != Lost {
+	var err error
+	switch n := (schedule.Fault{Action: schedule.Action{Code: word}}).Applied(); {
+	case word == "" || word == Lost || n > 0 && c.ApplyFirst == nil:
+		err = c.Apply(ctx, &c.Event)
+	case n > 0:
+		err = c.ApplyFirst(ctx, &c.Event, n)
+	case c.Refuse == nil || c.Refuse(word) == "":
 		return &tap.Refused{Code: word}
 	}
-	err := c.Apply(ctx, &c.Event)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.returns = append(r.returns, c.Event); word == Lost {
