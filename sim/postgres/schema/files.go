@@ -15,8 +15,8 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/bounded"
 )
 
-// Read returns the statements in some files and folders. Of a folder, it takes all *.sql files that do not undo a
-// migration, in the order of their versions.
+// Read returns the statements in some files and folders. Of a folder, it takes all *.sql files, also compressed ones, that do not
+// undo a migration, in the order of their versions.
 func Read(paths ...string) (Schema, error) { return new(reader).read(paths) }
 
 func (r *reader) read(paths []string) (Schema, error) {
@@ -54,12 +54,12 @@ func refuse(format string, args ...any) error {
 }
 
 func (r *reader) file(name string) error {
-	text, err := bounded.ReadText(name)
+	text, err := readSQL(name)
 	if err != nil {
 		return err
 	}
 	options, _ := bounded.ReadText(name + ".conf") // of Flyway. Few migrations have them
-	return r.text(name, string(text), string(options))
+	return r.text(name, text, string(options))
 }
 
 func (r *reader) folder(name string) error {
@@ -87,7 +87,7 @@ func (r *reader) folder(name string) error {
 const databases = `(postgres(ql)?|h2|hsqldb|derby|sqlite3?|mysql|mariadb|oracle|mssql|sqlserver|db2|cockroach(db)?|clickhouse)`
 
 var (
-	notSQL = regexp.MustCompile(`^(V?\d+[\d._]*[_-]|\d+\.do\b|R__).*\.(go|java|kt|[cm]?[jt]s|py|rb|cs|php|exs|rs|xml|ya?ml|pg?sql|sql\.(gz|xz|zst))$`)
+	notSQL = regexp.MustCompile(`^(V?\d+[\d._]*[_-]|\d+\.do\b|R__).*\.(go|java|kt|[cm]?[jt]s|py|rb|cs|php|exs|rs|xml|ya?ml|pg?sql)$`)
 	// forOne fits the folders of Flyway and the file names of Spring for one kind of database.
 	forOne   = regexp.MustCompile(`(^|/)(` + databases + `/|(schema|data)-` + databases + `\.sql$)`)
 	flyway   = regexp.MustCompile(`^([VB])(\d+([._]\d+)*)__`)
@@ -113,7 +113,7 @@ func (r *reader) migrations(folder string) (files []string, err error) {
 			return refuse("only Sqitch knows which scripts %s runs", file)
 		case notSQL.MatchString(name), changesSchema(filepath.Join(folder, file)):
 			return refuse("the migration %s is not SQL", file)
-		case !strings.EqualFold(path.Ext(name), ".sql"):
+		case !strings.EqualFold(path.Ext(packed.ReplaceAllString(name, "")), ".sql"):
 		case r.forOther(file):
 			return refuse("%s is for another kind of database, so this folder cannot run as a whole", file)
 		default:

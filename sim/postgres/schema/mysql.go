@@ -12,9 +12,7 @@ import (
 func ReadMySQL(paths ...string) (Schema, error) {
 	all, err := (&reader{mySQL: true}).read(paths)
 	if err != nil {
-		advice := strings.NewReplacer(ownTool, "Run your own tool: `live exec --mysql empty --migrate COMMAND`",
-			notText, notText+". A dump with binary columns needs `mysqldump --hex-blob`")
-		return nil, errors.New(advice.Replace(err.Error()))
+		return nil, errors.New(strings.Replace(err.Error(), ownTool, "Run your own tool: `live exec --mysql empty --migrate COMMAND`", 1))
 	}
 	return all, nil
 }
@@ -35,11 +33,17 @@ var aboutUsers = regexp.MustCompile(`^((create|alter|drop)( or replace)? (user|r
 var definer = regexp.MustCompile("(?i)\\bdefiner\\s*=\\s*[`'\"]?[^@\\s]+@[^\\s*]+")
 
 func (r *reader) statementsOfMySQL(name string, line int, sql string) error {
-	counted := 0
-	for _, s := range sqltext.SplitMySQL(sql) {
+	counted, inSystem := 0, false // a dump of all databases has the database mysql
+	for s := range sqltext.EachMySQL(sql) {
 		line, counted = line+strings.Count(sql[counted:s.From], "\n"), s.From
 		one := Statement{File: name, Line: line, SQL: sql[s.From:s.To]}
-		switch shape := s.Shape(); {
+		shape := s.Shape()
+		if s.Begins("use") {
+			inSystem = strings.Trim(strings.TrimPrefix(shape, "use "), "`") == "mysql"
+		}
+		switch {
+		case inSystem && !s.Begins("set") && !strings.HasPrefix(shape, "create database"): // its users would replace root
+			continue
 		case aboutUsers.MatchString(shape) && !swallows.MatchString(strings.ReplaceAll(shape, "create view", "")): // that is also a right
 			continue
 		case strings.HasPrefix(shape, "source "), strings.HasPrefix(shape, `\`):

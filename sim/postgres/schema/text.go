@@ -30,7 +30,7 @@ func Text(name, sql string) (all Schema, err error) {
 
 // text adds a file. options are those that its tool reads from another file.
 func (r *reader) text(name, sql, options string) error {
-	lines, err := linesOf(name, sql)
+	lines, err := r.linesOf(name, sql)
 	if err != nil {
 		return err
 	}
@@ -95,16 +95,15 @@ func (r *reader) statements(name string, line int, sql string) error {
 	return nil
 }
 
-const notText = "this is not text in UTF-8"
-
-func linesOf(name, sql string) ([]string, error) {
-	if strings.HasPrefix(sql, "PGDMP") {
+// linesOf refuses what is no text. A dump of MySQL has the bytes of binary columns as they are, except 0.
+func (r *reader) linesOf(name, sql string) ([]string, error) {
+	if strings.HasPrefix(sql, archiveMagic) {
 		return nil, fmt.Errorf("%s is an archive of pg_dump. Turn it into SQL: pg_restore --file schema.sql %[1]s", name)
 	}
 	lines := strings.Split(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(strings.TrimPrefix(sql, "\ufeff")), "\n")
 	for i, line := range lines {
-		if !utf8.ValidString(line) || strings.Contains(line, "\x00") {
-			return nil, fmt.Errorf("%s:%d: %s", name, i+1, notText)
+		if !r.mySQL && !utf8.ValidString(line) || strings.Contains(line, "\x00") {
+			return nil, fmt.Errorf("%s:%d: this is not text in UTF-8", name, i+1)
 		}
 	}
 	return lines, nil

@@ -1,6 +1,7 @@
 package sqltext
 
 import (
+	"iter"
 	"regexp"
 	"slices"
 	"strings"
@@ -14,15 +15,20 @@ var (
 
 // SplitMySQL returns all statements in a text for MySQL, each without its semicolon. As the client mysql does, it follows
 // DELIMITER.
-func SplitMySQL(sql string) (all []Statement) {
-	s, delimiter, depth := Statement{mySQL: true}, ";", 0
+func SplitMySQL(sql string) []Statement { return slices.Collect(EachMySQL(sql)) }
+
+// EachMySQL is [SplitMySQL] for a text whose tokens would need too much memory.
+func EachMySQL(sql string) iter.Seq[Statement] {
+	return func(yield func(Statement) bool) { splitMySQL(sql, yield) }
+}
+
+func splitMySQL(sql string, yield func(Statement) bool) {
+	s, delimiter, depth, goesOn := Statement{mySQL: true}, ";", 0, true
 	end := func() {
-		if s.tokens != nil {
-			all = append(all, s)
-		}
+		goesOn = goesOn && (s.tokens == nil || yield(s))
 		s, depth = Statement{mySQL: true}, 0
 	}
-	for at := 0; at < len(sql); {
+	for at := 0; at < len(sql) && goesOn; {
 		rest := sql[at:]
 		if strings.HasPrefix(rest, delimiter) && (depth <= 0 || delimiter != ";") {
 			at += len(delimiter)
@@ -47,7 +53,6 @@ func SplitMySQL(sql string) (all []Statement) {
 		}
 	}
 	end()
-	return all
 }
 
 // add appends a token. The ends of a versioned comment only count for the positions.
