@@ -80,7 +80,8 @@ func ruleAt(name, file string, line int, text string) rule.Rule {
 		r.At = fmt.Sprintf("%s:%d", file, statements[1].Line)
 		r.Err = errors.New("a second statement: give each query its own rule, or join them by union all")
 	default:
-		r.Check = rulequery.Query(statements[0]).Check
+		q := rulequery.Query(statements[0])
+		r.Check, r.Reads = q.Check, q.Reads
 	}
 	return r
 }

@@ -17,6 +17,8 @@ type Rule struct {
 	// Check returns a line for each row that breaks the rule, and none if it holds. An error is a mistake in the rule
 	// itself: it ends the test without a verdict.
 	Check func(ctx context.Context, run *Run) (bad []string, err error)
+	// Reads reports whether Check needs the rows of a table in [Run].Stored. Nil: it needs all.
+	Reads func(table string) bool
 	// Err says why the rule cannot be used, such as for a file that is missing.
 	Err error
 }

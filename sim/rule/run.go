@@ -78,6 +78,9 @@ type Table struct {
 	Columns string
 	// Rows become JSON objects with these columns.
 	Rows []any
+	// Also has a second type for some columns, "boolean" or "jsonb". A query gets it if it does not work with the first. In
+	// MySQL, a boolean is a number, so both `where paid` and `where paid = 1` must work.
+	Also map[string]string `json:",omitempty"`
 }
 
 // Tables returns all lists of the run.
@@ -94,7 +97,7 @@ func (r *Run) Tables() []Table {
 }
 
 func table[T any](name, columns string, rows []T) Table {
-	t := Table{name, columns, make([]any, len(rows))}
+	t := Table{Name: name, Columns: columns, Rows: make([]any, len(rows))}
 	for i := range rows {
 		t.Rows[i] = &rows[i]
 	}

@@ -70,6 +70,9 @@ func (f *databaseFlags) openAll(ctx context.Context, t *exec.Program, o campaign
 		err = f.open(ctx, all, false)
 	}
 	t.Servers = append(t.Servers, all.Servers...)
+	for _, line := range all.Said {
+		fmt.Fprintln(os.Stderr, "live:", line)
+	}
 	return err
 }
 

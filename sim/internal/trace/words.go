@@ -158,6 +158,7 @@ func (s *Step) success() string {
 		return Count(count[1], "row")
 	case r.Note == tables.Handled:
 		return r.Note
+	case s.Op == model.SQL+"call" && r.LSN != "": // MySQL does not say which rows a procedure has written
 	case s.Stored && s.Role == Write && !s.Effective():
 		return "changes nothing"
 	}

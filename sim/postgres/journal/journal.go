@@ -4,6 +4,7 @@ import (
 	"context"
 	_ "embed" // for journal.sql
 	"fmt"
+	"strconv"
 
 	"github.com/jackc/pgx/v5/pgconn"
 
@@ -13,6 +14,19 @@ import (
 // Notice is the code of the notice that the server sends for each written row. Its message is a mark that the row's
 // event has as its LSN.
 const Notice = "HOPCK"
+
+// Failed is the code of the notice before the error of a [Countdown].
+const Failed = "HOPCF"
+
+// Countdown returns a statement after which its session can write in n transactions. The first write of the next one gets
+// a deadlock. [NoCountdown] ends that.
+func Countdown(n int) string {
+	return fmt.Sprintf("select set_config('hopcheck.commits', '%d', false), set_config('hopcheck.writer', '', false), "+
+		"set_config('hopcheck.fault', (pg_current_wal_insert_lsn() - '0/0')::text, false)", n)
+}
+
+// NoCountdown is a statement: see [Countdown].
+const NoCountdown = "set hopcheck.commits = ''"
 
 // Query runs statements, and returns all their rows. NULL is "".
 type Query func(sql string) ([][]string, error)
@@ -50,7 +64,9 @@ func Install(query Query) error {
 	}
 	if err == nil {
 		_, err = query(`select _hopcheck.watch(), _hopcheck.keep_defaults(); truncate _hopcheck.journal, _hopcheck.marks;
-			insert into _hopcheck.marks select oid, pg_sequence_last_value(oid) from _hopcheck.relations where relkind = 'S'`)
+			insert into _hopcheck.marks select oid, pg_sequence_last_value(oid) from _hopcheck.relations where relkind = 'S';
+			insert into _hopcheck.marks select oid from _hopcheck.relations
+			where case when relkind = 'r' then _hopcheck.has_more(oid, ` + strconv.Itoa(tables.MostFirstRows) + `) end`)
 	}
 	if err != nil {
 		return fmt.Errorf("adding the triggers that record writes: %w", err)

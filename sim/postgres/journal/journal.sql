@@ -5,7 +5,7 @@ create schema if not exists _hopcheck;
 -- The position in the server's log orders the writes of a row. A sequence would change the program's lastval().
 create table _hopcheck.journal (at pg_lsn default pg_current_wal_insert_lsn(), mark text, relation oid, old text, new text);
 
--- Where each sequence stood when the run began.
+-- Where each sequence stood when the run began. A table is here if it had many rows.
 create table _hopcheck.marks (sequence oid, value bigint);
 
 -- See package defaults. "$user" says that a schema has the name of the login.
@@ -27,12 +27,32 @@ select c.oid, relkind
 from pg_class c
 where c.oid >= 16384 and relkind in ('r', 'S') and relpersistence <> 't' and relnamespace <> to_regnamespace('_hopcheck');
 
+-- See Countdown. The sequence has the last fault that has struck: a rollback would undo a setting.
+create sequence _hopcheck.struck;
+create function _hopcheck.count_down() returns void language plpgsql as $$
+declare
+    commits int := current_setting('hopcheck.commits');
+    fault bigint := current_setting('hopcheck.fault');
+begin
+    if current_setting('hopcheck.writer') = pg_current_xact_id()::text or pg_sequence_last_value('_hopcheck.struck') = fault then
+        return;
+    elsif commits = 0 then
+        perform setval('_hopcheck.struck', fault);
+        raise info using errcode = 'HOPCF';
+        raise deadlock_detected using message = 'deadlock detected';
+    end if;
+    perform set_config('hopcheck.commits', (commits - 1)::text, false), set_config('hopcheck.writer', pg_current_xact_id()::text, false);
+end $$;
+
 -- The settings make a row read the same in each session.
 create function _hopcheck.write() returns trigger language plpgsql security definer
 set timezone = 'UTC' set bytea_output = 'hex' set extra_float_digits = 1 set intervalstyle = 'postgres' as $$
 declare
     entry text := pg_backend_pid() || '-' || pg_current_wal_insert_lsn();
 begin
+    if current_setting('hopcheck.commits', true) <> '' then
+        perform _hopcheck.count_down();
+    end if;
     insert into _hopcheck.journal (mark, relation, old, new) values (entry, tg_relid, row_to_json(old), row_to_json(new));
     raise info using errcode = 'HOPCK', message = entry;
     return null;
@@ -42,6 +62,17 @@ create function _hopcheck.rows(relation regclass) returns setof text language pl
 set timezone = 'UTC' set bytea_output = 'hex' set extra_float_digits = 1 set intervalstyle = 'postgres' as $$
 begin
     return query execute format('select row_to_json(t.*)::text from only %s t order by 1', relation);
+end $$;
+
+-- Only a table with our trigger counts, since the journal has all its writes.
+create function _hopcheck.has_more(relation regclass, most int) returns boolean language plpgsql as $$
+declare
+    more boolean;
+begin
+    if exists (select from pg_trigger where tgrelid = relation and tgname = '!hopcheck') and has_table_privilege(relation, 'select') then
+        execute format('select exists (select from only %s offset %s)', relation, most) into more;
+    end if;
+    return more;
 end $$;
 
 -- Triggers fire in the order of their names. Ours comes first, since another one may write the row again.
@@ -128,8 +159,10 @@ begin
                 select json_agg(attname order by attnum) as names, bool_or(atttypid = 'uuid'::regtype) as uuid
                 from pg_attribute where attrelid = r.oid and attnum = any (indkey[:indnkeyatts - 1])) k
             where indrelid = r.oid and indisunique and indpred is null and indexprs is null),
-        'Rows', (select json_agg(text) from _hopcheck.rows(r.oid) text))
-    from _hopcheck.relations r, coalesce(pg_partition_root(r.oid), r.oid::regclass) root
+        'Large', large,
+        'Rows', case when not large then (select json_agg(text) from _hopcheck.rows(r.oid) text) end)
+    from _hopcheck.relations r, coalesce(pg_partition_root(r.oid), r.oid::regclass) root,
+        lateral (select r.oid in (select sequence from _hopcheck.marks) as large) size
     where relkind = 'r' and (r.oid in (select relation from _hopcheck.journal)
         or r.oid not in (select tgrelid from pg_trigger where tgname = '!hopcheck') and has_table_privilege(r.oid, 'trigger'))
     order by r.oid::regclass::text;

@@ -35,7 +35,9 @@ func Read(query Query, reader *rows.Reader) ([]model.Event, error) {
 		}
 	}
 	for _, t := range written {
-		log.Become(&t.Table, "", t.Rows)
+		if !t.Large {
+			log.Become(&t.Table, "", t.Rows)
+		}
 	}
 	return log.Events, nil
 }
@@ -44,6 +46,6 @@ func Read(query Query, reader *rows.Reader) ([]model.Event, error) {
 type table struct {
 	tables.Table
 	OID string
-	// Rows are those at the end, as JSON.
+	// Rows are those at the end, as JSON, unless the table is large.
 	Rows []string
 }

@@ -24,19 +24,29 @@ const Protocol = "PostgreSQL"
 
 // Serve serves one connection of a program, until it ends. A lost call or response ends it too.
 func Serve(link serve.Link, server Server) {
+	ServeByName(link, func(string) (Server, error) { return server, nil })
+}
+
+// ServeByName is [Serve] with the server for the database that the program names. That is "" for a CancelRequest.
+func ServeByName(link serve.Link, serverFor func(database string) (Server, error)) {
 	first, program, err := negotiate(link.Program, link.TLS)
 	if err != nil {
 		return
 	}
 	if cancel := new(pgproto3.CancelRequest); cancel.Decode(first) == nil {
-		server.Cancel(cancel)
+		if server, err := serverFor(""); err == nil {
+			server.Cancel(cancel)
+		}
 		return
 	}
-	c := &conn{link: link, server: server, out: serve.NewOutbox(program), state: state{status: 'I'}, namer: newNamer(*cmp.Or(link.Rows, new(rows.Reader)))}
-	_, c.namer.replicates = server.(Replicating)
+	c := &conn{link: link, out: serve.NewOutbox(program), state: state{status: 'I'}, namer: newNamer(*cmp.Or(link.Rows, new(rows.Reader)))}
 	defer c.close()
 	var startup pgproto3.StartupMessage
 	if err = startup.Decode(first); err == nil {
+		c.database = cmp.Or(startup.Parameters["database"], startup.Parameters["user"])
+		c.server, err = serverFor(c.database)
+	}
+	if _, c.namer.replicates = c.server.(Replicating); err == nil {
 		err = c.connect(&startup)
 	}
 	if err == nil {
@@ -56,6 +66,9 @@ type conn struct {
 	server   Server
 	database string // as the program calls it
 	ofLog    bool   // it is a replication connection
+
+	midway     bool // the last exchange has not ended with ReadyForQuery
+	countsDown bool // see applyFirst
 }
 
 func (c *conn) send(b []byte) { _, _ = c.out.Write(b) }
@@ -68,7 +81,11 @@ func (c *conn) close() {
 }
 
 func (c *conn) call(e model.Event, apply func(context.Context, *model.Event) error) error {
-	return c.link.Call(context.Background(), tap.Call{Event: e, Apply: apply, Server: Protocol, Quick: true})
+	return c.link.Call(context.Background(), newCall(e, apply))
+}
+
+func newCall(e model.Event, apply func(context.Context, *model.Event) error) tap.Call {
+	return tap.Call{Event: e, Apply: apply, Server: Protocol, Quick: true}
 }
 
 // relay passes exchanges, until the program closes the connection or one of them breaks it.
@@ -124,7 +141,7 @@ func cut(from io.Reader, ends string, to chan<- [][]byte, over <-chan struct{}) 
 // pass makes an exchange a call. An error ends the connection.
 func (c *conn) pass(x *Exchange) error {
 	main, event := c.namer.name(x)
-	err := c.call(event, func(_ context.Context, e *model.Event) error {
+	call := newCall(event, func(_ context.Context, e *model.Event) error {
 		if slices.ContainsFunc(x.Statements, UsesSlot) {
 			if err := c.needsLog(e); err != nil {
 				c.send(failure("FATAL", "0A000", err.Error()))
@@ -144,12 +161,18 @@ func (c *conn) pass(x *Exchange) error {
 		}
 		return err
 	})
+	if tables.Outlasts(&event, 1) && !c.midway {
+		call.ApplyFirst = func(_ context.Context, e *model.Event, n int) error { return c.applyFirst(x, main, e, n) }
+	}
+	err := c.link.Call(context.Background(), call)
 	if refused, ok := errors.AsType[*tap.Refused](err); ok {
 		x, err = c.refuse(x, main, refused)
 	}
-	if err == nil {
-		c.namer.answered(x)
-		c.send(slices.Concat(x.answers...))
+	if err != nil {
+		return err
 	}
-	return err
+	c.namer.answered(x)
+	c.send(slices.Concat(x.answers...))
+	c.midway = !x.ready()
+	return c.endCountdown()
 }

@@ -5,5 +5,5 @@
 // An exchange is what a client sends before it needs an answer. Each is one call, named after its main statement:
 // "sql-insert", "sql-commit". See https://www.postgresql.org/docs/current/protocol-flow.html for the protocol.
 //
-// Logical replication is in slots.go, stream.go and unconfirmed.go.
+// refuse.go and partial.go let the server fail for a fault. Logical replication is in slots.go, stream.go and unconfirmed.go.
 package proxy

@@ -24,6 +24,7 @@ type Exchange struct {
 	marks    []string // of the rows that it has written
 	tags     []string // "INSERT 0 1"
 	rejected *pgproto3.ErrorResponse
+	failed   bool // a write has, by [journal.Countdown]
 }
 
 // state is what a connection keeps from one exchange to the next.
@@ -65,6 +66,10 @@ func (x *Exchange) Take(m []byte) (complete bool) {
 		x.marks = append(x.marks, mark)
 		return false
 	}
+	if _, ok := noticeIn(m, journal.Failed); ok {
+		x.failed = true
+		return false
+	}
 	x.answers = append(x.answers, m)
 	switch m[0] {
 	case 'C':
@@ -91,12 +96,17 @@ func (x *Exchange) Take(m []byte) (complete bool) {
 	return len(x.awaited) == 0
 }
 
+// ready reports whether the answer has ended with ReadyForQuery.
+func (x *Exchange) ready() bool { return x.answers[len(x.answers)-1][0] == 'Z' }
+
 // MarkIn returns the mark in a [journal.Notice], and false for other messages.
-func MarkIn(m []byte) (string, bool) {
+func MarkIn(m []byte) (string, bool) { return noticeIn(m, journal.Notice) }
+
+func noticeIn(m []byte, code string) (string, bool) {
 	if m[0] != 'N' {
 		return "", false
 	}
 	var notice pgproto3.NoticeResponse
 	err := notice.Decode(m[Header:])
-	return notice.Message, err == nil && notice.Code == journal.Notice
+	return notice.Message, err == nil && notice.Code == code
 }

@@ -23,11 +23,13 @@ type statement struct {
 	text    string
 	message int // which message runs it
 	from    int // its position in a Query
+	// mayCommit says that it is a procedure or a block, which can have several transactions.
+	mayCommit bool
 }
 
 func statementsIn(sql string) (all []statement) {
 	for _, s := range sqltext.Split(sql) {
-		all = append(all, statement{Statement: tables.Name(s, internal), text: sql[s.From:s.To], from: s.From})
+		all = append(all, statement{Statement: tables.Name(s, internal), text: sql[s.From:s.To], from: s.From, mayCommit: s.Begins("call", "do")})
 	}
 	return all
 }
@@ -67,6 +69,7 @@ func (n *namer) name(x *Exchange) (statement, model.Event) {
 		}
 	}
 	main := n.main(x, all)
+	main.Parts = partsOf(all)
 	return main, n.tx.Event(main.Statement, ids)
 }
 
@@ -132,7 +135,7 @@ func (n *namer) main(x *Exchange, all []statement) statement {
 
 func (n *namer) answered(x *Exchange) {
 	n.tx.Wrote = n.tx.Wrote || len(x.marks) > 0
-	if x.answers[len(x.answers)-1][0] == 'Z' && x.state.status == 'I' {
+	if x.ready() && x.state.status == 'I' {
 		n.tx = tables.Transaction{}
 	}
 }

@@ -1,7 +1,6 @@
 package proxy
 
 import (
-	"cmp"
 	"context"
 	"crypto/tls"
 	"encoding/binary"
@@ -44,7 +43,7 @@ func negotiate(program net.Conn, secure *tls.Config) ([]byte, net.Conn, error) {
 // connect answers a startup message. It accepts each user, password and database.
 func (c *conn) connect(startup *pgproto3.StartupMessage) error {
 	settings := startup.Parameters
-	c.database, c.ofLog = cmp.Or(settings["database"], settings["user"]), asksForLog(settings)
+	c.ofLog = asksForLog(settings)
 	maps.DeleteFunc(settings, func(name, _ string) bool {
 		return name == "database" || strings.HasPrefix(name, "_pq_.")
 	})

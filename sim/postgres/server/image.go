@@ -2,9 +2,9 @@ package server
 
 import (
 	"archive/zip"
-	"bytes"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -16,11 +16,15 @@ type Image struct{ files fs.FS }
 // Image copies the files of a server that has no work. A copy starts as after a crash: sooner after a CHECKPOINT, and
 // with no rows in unlogged tables.
 func (s *Server) Image() (Image, error) {
-	var b bytes.Buffer
-	if err := archiveCluster(os.DirFS(s.Data()), &b); err != nil {
+	file, err := os.CreateTemp("", "hopcheck-image-") // the garbage collector closes it
+	if err == nil {
+		err = errors.Join(os.Remove(file.Name()), archiveCluster(os.DirFS(s.Data()), file))
+	}
+	if err != nil {
 		return Image{}, fmt.Errorf("copying the files of PostgreSQL: %w", err)
 	}
-	files, err := zip.NewReader(bytes.NewReader(b.Bytes()), int64(b.Len()))
+	size, _ := file.Seek(0, io.SeekCurrent) // zip refuses 0
+	files, err := zip.NewReader(file, size)
 	return Image{files}, err
 }
 

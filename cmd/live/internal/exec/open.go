@@ -36,12 +36,11 @@ func (a *attempt) open(ctx context.Context, w sim.World, s schedule.Schedule) (e
 	if ends = append(ends, forget); err != nil {
 		return end, err
 	}
-	run := servers.Run{ID: id, Setup: w.Input == nil, Splits: round.Splits(s), Requests: a.rules.requests, Replicated: t.log.database}
+	run := servers.Run{ID: id, Setup: w.Input == nil, Splits: round.Splits(s), Requests: a.rules.requests}
 	if a.others, err = servers.Open(ctx, t.Servers, run); err != nil {
 		return end, err
 	}
-	_, direct := a.others.Direct()
-	a.fence, err = t.newFence(a.others.Fronts(), direct, a.watch != nil)
+	a.fence, err = t.newFence(a.others.Fronts(), a.others.Sockets(), a.watch != nil)
 	if ends = append(ends, a.others.Close, a.fence.close); err != nil {
 		return end, err
 	}
@@ -86,10 +85,9 @@ func (t *Program) reaching(others servers.All, f *fence, own target.Target) *pro
 // shell prepares a command of the user, with more variables. writes lets it create topics.
 func (a *attempt) shell(command string, writes bool, more []string) (*programs.Shell, error) {
 	names := worlds.Names{ID: a.ID}
-	variables, _ := a.others.Direct()
 	shared := a.Program.Of("")
 	shared.Dir = ""
 	return shared.Shell(programs.ShellConfig{
-		Command: command, Topics: names.Topics(), Objects: names.Objects(), Env: append(variables, more...), Writes: writes,
+		Command: command, Topics: names.Topics(), Objects: names.Objects(), Env: more, Writes: writes,
 	})
 }

@@ -123,7 +123,9 @@ func (a *attempt) forRules(ctx context.Context, h *model.History) (*rule.Run, er
 		defer command.Close()
 		return command.Exit(ctx, stdin)
 	}
-	return seen, a.others.Show(ctx, seen)
+	return seen, a.others.Show(ctx, seen, func(table string) bool {
+		return slices.ContainsFunc(a.of.Hop.Rules, func(r rule.Rule) bool { return r.Reads == nil || r.Reads(table) })
+	})
 }
 
 // findBlindRules finds the rules that cannot see a loss, in a run that has the input but not the program.

@@ -35,7 +35,7 @@ type Program struct {
 	Safety, Liveness time.Duration // 0: as in a simulation
 	// Accept is as in [campaign.Subject]. It decides whether a run stays on the servers.
 	Accept func(context.Context, *campaign.Run) error
-	// WithDatabase returns Target with its database, if it has one. Keep is as in [servers.Postgres].
+	// WithDatabase returns Target with its database, if it has one. Keep is as in [servers.Wanted].
 	WithDatabase func() (target.Target, error)
 	Keep         bool
 

@@ -173,7 +173,7 @@ func (r *run) adopt(ctx context.Context) error {
 }
 
 // forRules returns each collection as a table. One that only other runs have written is empty.
-func (r *run) forRules(ctx context.Context) (all []rule.Table, err error) {
+func (r *run) forRules(ctx context.Context, _ func(string) bool) (all []rule.Table, err error) {
 	states, err := r.states(ctx)
 	found := make(map[string][]any)
 	r.of.mu.Lock()

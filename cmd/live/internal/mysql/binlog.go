@@ -4,29 +4,20 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/binary"
-	"encoding/json"
-	"fmt"
-	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"time"
 
-	"github.com/go-mysql-org/go-mysql/client"
 	wire "github.com/go-mysql-org/go-mysql/mysql"
 	"github.com/go-mysql-org/go-mysql/replication"
-	"github.com/google/uuid"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/mysql/proxy"
-	"github.com/hopcheck/hopcheck/model"
-	"github.com/hopcheck/hopcheck/sim/rows"
-	"github.com/hopcheck/hopcheck/sim/support/tables"
 )
 
-// binlog begins the names of its files. copies is the database into which the test copies tables.
-const binlog, copies = "binlog", "_hopcheck"
+// binlog begins the names of its files.
+const binlog = "binlog"
 
 // write is one committed change of a row. If it has no row before and none after, it has emptied the table.
 type write struct {
@@ -35,94 +26,12 @@ type write struct {
 	before, after map[string]any
 }
 
-// written returns the committed writes since the server's start, and the other rows of the written tables: see
-// [model.RowVersion]. The program may still run.
-//
-// The binlog lacks the first rows of a table, and what ON DELETE CASCADE does. So the test copies each written table, and
-// reads the copy from the binlog too. That gives all rows in one form.
-func (s *server) written(reader *rows.Reader) ([]model.Event, error) {
-	log := tables.NewLog(model.SQL, reader)
-	err := s.with(func(conn *client.Conn) error {
-		early, logErr := s.readBinlog()
-		c, err := readCatalog(conn)
-		if err := cmp.Or(logErr, err, c.readKeys(conn, early)); err != nil {
-			return err
-		}
-		maps.DeleteFunc(c, func(_ name, t *table) bool { return t.sequence() || tables.Bookkeeping(t.Name) })
-		copied, err := c.copyWritten(conn, early)
-		if err != nil {
-			return err
-		}
-		all, err := s.readBinlog()
-		if err != nil {
-			return err
-		}
-		for _, w := range all {
-			if t := c[w.name]; slices.Contains(copied, w.name) {
-				log.Apply(&t.Table, w.mark, t.text(w.before), t.text(w.after))
-			}
-		}
-		for i, n := range copied {
-			log.Become(&c[n].Table, "", c[n].lastRows(n, copyName(i), all[len(early):]))
-		}
-		return nil
-	})
-	if err != nil {
-		return nil, fmt.Errorf("reading the tables of MySQL: %w", err)
-	}
-	return log.Events, nil
-}
-
-func copyName(i int) name { return name{copies, fmt.Sprint("t", i)} }
-
-// copyWritten copies each table that has a write, and returns their names. It waits for no lock of a row.
-func (c catalog) copyWritten(conn *client.Conn, writes []write) (copied []name, err error) {
-	statements := []string{"set session transaction isolation level read committed", "set sql_mode = ''", "create database " + copies}
-	for _, w := range writes {
-		if c[w.name] != nil && !slices.Contains(copied, w.name) {
-			statements = append(statements, fmt.Sprintf("create table %s as select * from %s", copyName(len(copied)), w.name))
-			copied = append(copied, w.name)
-		}
-	}
-	return copied, cmp.Or(run(conn, statements...), run(conn, "drop database "+copies))
-}
-
-// lastRows returns the rows of a table's copy. It adds the writes that came while it was made, unless it has them.
-func (t *table) lastRows(own, copied name, late []write) (all []string) {
-	for _, w := range late {
-		if w.name == copied {
-			all = append(all, t.text(w.after))
-		}
-	}
-	for _, w := range late {
-		if w.name != own {
-			continue
-		}
-		if i := slices.Index(all, t.text(w.before)); i >= 0 {
-			all = slices.Delete(all, i, i+1)
-		}
-		if after := t.text(w.after); after != "" && !slices.Contains(all, after) {
-			all = append(all, after)
-		}
-	}
-	return all
-}
-
-// text returns a row as JSON, and "" for nil.
-func (t *table) text(row map[string]any) string {
-	if row == nil {
-		return ""
-	}
-	maps.DeleteFunc(row, func(name string, _ any) bool { return t.column(name).name == "" })
-	text, _ := json.Marshal(row) // valueOf returns only what JSON has
-	return string(text)
-}
-
 var truncates = regexp.MustCompile("(?i)\\*/truncate(?:\\s+table)?\\s+(?:`?([^`.\\s]+)`?\\.)?`?([^`;\\s]+)")
 
-// readBinlog returns the writes of all whole transactions, in the order of their commits.
+// readBinlog returns the writes of all whole transactions, in the order of their commits. If a transaction has also written
+// to a table of MyISAM, the binlog has even the writes that it has rolled back.
 func (s *server) readBinlog() (all []write, err error) {
-	mark, whole := "", 0
+	mark, whole, savepoints := "", 0, make(map[string]int)
 	markIn := func(sql []byte) {
 		if mark = ""; proxy.Mark.Match(sql) {
 			mark = string(proxy.Mark.FindSubmatch(sql)[1])
@@ -138,7 +47,16 @@ func (s *server) readBinlog() (all []write, err error) {
 			all = append(all, writesIn(e, mark)...)
 		case *replication.QueryEvent:
 			markIn(e.Query)
-			if found := truncates.FindStringSubmatch(string(e.Query)); found != nil {
+			sql := string(e.Query)
+			if savepoint, is := strings.CutPrefix(sql, "SAVEPOINT "); is {
+				savepoints[savepointName(savepoint)] = len(all)
+				return
+			} else if savepoint, is := strings.CutPrefix(sql, "ROLLBACK TO "); is {
+				all = all[:min(max(savepoints[savepointName(savepoint)], whole), len(all))]
+				return
+			} else if sql == "ROLLBACK" {
+				all = all[:whole]
+			} else if found := truncates.FindStringSubmatch(sql); found != nil {
 				all = append(all, write{name: name{cmp.Or(found[1], string(e.Schema)), found[2]}, mark: mark})
 			}
 			whole = len(all)
@@ -148,6 +66,9 @@ func (s *server) readBinlog() (all []write, err error) {
 	})
 	return all[:whole], err
 }
+
+// savepointName returns one form of a name. Its quotes depend on the sql_mode.
+func savepointName(written string) string { return strings.ToLower(strings.Trim(written, "`\"")) }
 
 // eachEvent leaves out an event that the server is just writing.
 func (s *server) eachEvent(yield func(replication.Event)) error {
@@ -197,38 +118,4 @@ func writesIn(e *replication.RowsEvent, mark string) (all []write) {
 		all = append(all, w)
 	}
 	return all
-}
-
-// valueOf returns a value as the JSON of PostgreSQL has it.
-func valueOf(t *replication.TableMapEvent, column int, value any) any {
-	if n, ok := value.(int64); ok && n > 0 && t.IsEnumColumn(column) {
-		return t.EnumStrValueMap()[column][n-1]
-	}
-	if data, ok := value.([]byte); ok {
-		value = string(data)
-	}
-	text, ok := value.(string)
-	switch kind := t.ColumnType[column]; {
-	case !ok:
-		return value
-	case (kind == wire.MYSQL_TYPE_NEWDECIMAL || kind == wire.MYSQL_TYPE_JSON) && json.Valid([]byte(text)):
-		return json.RawMessage(text)
-	case kind == wire.MYSQL_TYPE_DATETIME2 || kind == wire.MYSQL_TYPE_TIMESTAMP2:
-		return strings.Replace(text, " ", "T", 1)
-	case t.CollationMap()[column] == binaryCollation:
-		return ofBytes([]byte(text), kind == wire.MYSQL_TYPE_STRING && int(t.ColumnMeta[column]&0xff) == len(uuid.Nil))
-	}
-	return text
-}
-
-const binaryCollation = 63
-
-// ofBytes returns bytes as text. In the binlog, a UUID lacks the zeros at its end.
-func ofBytes(data []byte, isUUID bool) string {
-	if !isUUID {
-		return fmt.Sprintf(`\x%x`, data)
-	}
-	var id uuid.UUID
-	copy(id[:], data)
-	return id.String()
 }

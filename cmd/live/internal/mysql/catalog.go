@@ -34,16 +34,34 @@ type name struct{ database, table string }
 
 func (n name) String() string { return quoted(n.database) + "." + quoted(n.table) }
 
+// storedTables returns the tables of the program, without views and sequences.
+func storedTables(conn *client.Conn) (all []name, err error) {
+	listed, err := query(conn, "select table_schema, table_name from information_schema.tables where "+ofProgram+
+		" and table_type in ('BASE TABLE', 'SYSTEM VERSIONED')")
+	for _, row := range listed {
+		all = append(all, name{row[0], row[1]})
+	}
+	return all, err
+}
+
 // table is a table of the program.
 type table struct {
 	tables.Table
-	columns []column
+	columns    []column
+	references []reference
+}
+
+// reference is where a foreign key leads.
+type reference struct {
+	table  name
+	column string
 }
 
 // column is one that is stored and visible. kind is its type, such as "bigint".
 type column struct {
 	name, kind string
-	counted    bool // by AUTO_INCREMENT
+	charset    string // "": it is no text
+	counted    bool   // by AUTO_INCREMENT
 }
 
 func (t *table) column(name string) column {
@@ -62,7 +80,7 @@ func (t *table) sequence() bool {
 type catalog map[name]*table
 
 func readCatalog(conn *client.Conn) (catalog, error) {
-	columns, err := query(conn, `select table_schema, table_name, column_name, data_type, extra from information_schema.columns
+	columns, err := query(conn, `select table_schema, table_name, column_name, data_type, extra, character_set_name from information_schema.columns
 		where `+ofProgram+` and extra not like '%VIRTUAL%' and extra not like '%INVISIBLE%' order by ordinal_position`)
 	c := make(catalog)
 	for _, row := range columns {
@@ -70,7 +88,7 @@ func readCatalog(conn *client.Conn) (catalog, error) {
 		if c[n] == nil {
 			c[n] = &table{Table: tables.Table{Name: strings.ToLower(n.table)}}
 		}
-		c[n].columns = append(c[n].columns, column{row[2], row[3], strings.Contains(row[4], "auto_increment")})
+		c[n].columns = append(c[n].columns, column{row[2], row[3], row[5], strings.Contains(row[4], "auto_increment")})
 	}
 	for n, t := range c {
 		for other := range c {
@@ -88,7 +106,9 @@ func (c catalog) readKeys(conn *client.Conn, writes []write) error {
 		referenced_table_name, referenced_column_name from information_schema.key_column_usage where `+ofProgram+`
 		order by constraint_name <> 'PRIMARY', constraint_name, ordinal_position`)
 	for _, row := range keys {
-		if t := c[name{row[0], row[1]}]; t != nil && row[6] == "" {
+		if t := c[name{row[0], row[1]}]; t != nil && row[6] != "" {
+			t.references = append(t.references, reference{name{row[5], row[6]}, row[7]})
+		} else if t != nil {
 			if row[4] == "1" || t.Keys == nil {
 				t.Keys = append(t.Keys, tables.Key{Primary: row[2] == "PRIMARY"})
 			}

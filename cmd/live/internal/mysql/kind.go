@@ -1,12 +1,17 @@
 package mysql
 
 import (
+	"cmp"
 	"context"
+	"fmt"
+	"io"
 	"net"
 	"path/filepath"
 	"sync"
 
 	"github.com/hopcheck/hopcheck/sim/postgres/schema"
+
+	"github.com/go-mysql-org/go-mysql/client"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/mysql/proxy"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/program"
@@ -48,8 +53,9 @@ type campaign struct {
 
 func open(_ context.Context, w servers.Wanted) (opened servers.Opened, err error) {
 	c := &campaign{port: w.Port, home: home{name: redirect.Login}}
+	var statements schema.Schema
 	if len(w.Paths) > 0 {
-		if c.home.schema, err = schema.ReadMySQL(w.Paths...); err != nil {
+		if statements, err = schema.ReadMySQL(w.Paths...); err != nil {
 			return opened, exit.Wrong("%w", err)
 		}
 	}
@@ -59,14 +65,17 @@ func open(_ context.Context, w servers.Wanted) (opened servers.Opened, err error
 	if c.files, err = c.initialize(); err != nil {
 		return opened, err
 	}
-	opened = servers.Opened{Serve: c.serve, Close: func() { c.files.Remove() }}
+	opened = servers.Opened{Serve: c.serve, Close: func() { c.files.Remove() }, Says: c.choice()}
 	s, err := c.start()
 	if err != nil {
 		return opened, err
 	}
 	defer s.stop()
-	if err := s.with(s.home.create); err != nil {
-		return opened, err
+	if err := s.with(loadZones); err != nil {
+		return opened, fmt.Errorf("loading the time zones: %w", err)
+	}
+	if err := s.with(func(conn *client.Conn) error { return s.home.create(conn, statements) }); err != nil {
+		return opened, fmt.Errorf("%w\n  %s", err, opened.Says)
 	}
 	return opened, c.adopt(s)
 }
@@ -79,7 +88,11 @@ func (c *campaign) start() (*server, error) {
 
 // adopt shuts a server down. Later runs begin with what it holds.
 func (c *campaign) adopt(s *server) error {
-	if err := s.shutDown(); err != nil {
+	err := s.with(func(conn *client.Conn) (err error) {
+		s.home.large, err = findLarge(conn)
+		return err
+	})
+	if err := cmp.Or(err, s.shutDown()); err != nil {
 		return err
 	}
 	c.mu.Lock()
@@ -94,7 +107,13 @@ func (c *campaign) serve(_ context.Context, run servers.Run) (servers.Served, er
 	if err != nil {
 		return servers.Served{}, err
 	}
-	names, err := servers.Names(s.database).Serve(filepath.Join(s.process.Path, namesSocket))
+	var names io.Closer
+	if run.Splits {
+		err = s.with(addCountdown)
+	}
+	if err == nil {
+		names, err = servers.Names(s.database).Serve(filepath.Join(s.process.Path, namesSocket))
+	}
 	if err != nil {
 		s.stop()
 		return servers.Served{}, err

@@ -5,6 +5,9 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -13,7 +16,10 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/servers/serverstest"
+	"github.com/hopcheck/hopcheck/sim/postgres"
+	"github.com/hopcheck/hopcheck/sim/postgres/server/servertest"
 	"github.com/hopcheck/hopcheck/sim/rows"
+	"github.com/hopcheck/hopcheck/sim/rule"
 )
 
 var check = serverstest.Check
@@ -26,6 +32,7 @@ func TestServer(t *testing.T) {
 	setup.Written(t)
 	for name, test := range map[string]func(*testing.T, *serverstest.Run, *client.Conn){
 		"writes": writesHaveTheirCalls, "types": typesAreRead, "random": agreesWithClient, "errors": errorsEndTransactions,
+		"values": valuesAreAsWritten, "savepoint": savepointUndoesRows, "schema": schemaHasMoved, "large": largeTableHasOnlyChanges,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -33,6 +40,18 @@ func TestServer(t *testing.T) {
 			test(t, r, connect(t, r))
 		})
 	}
+	t.Run("procedure", func(t *testing.T) {
+		t.Parallel()
+		r := s.Splitting(t)
+		r.Refuse("sql-call", "partial-1")
+		conn := connect(t, r)
+		failed := run(conn, "call transfer()")
+		check(t, run(conn, "call transfer()"))
+		found, err := query(conn, "select balance from Accounts order by id")
+		if check(t, err); !strings.Contains(fmt.Sprint(failed), "1205") || fmt.Sprint(found) != "[[5] [9]]" {
+			t.Errorf("want two debits and one credit: %v, after %v", found, failed)
+		}
+	})
 }
 
 func connect(t *testing.T, r *serverstest.Run) *client.Conn {
@@ -69,11 +88,86 @@ func typesAreRead(t *testing.T, r *serverstest.Run, conn *client.Conn) {
 	if writes, last := r.Written(t); len(writes) != 1 || !cmp.Equal(want, last["table kinds row id="+id]) {
 		t.Errorf("the writes %q leave %v", writes, last)
 	}
-	all, err := r.Tables(t.Context())
+	all, err := r.Tables(t.Context(), func(string) bool { return true })
 	check(t, err)
 	text, _ := json.Marshal(all)
 	if want := `"id":"` + id + `","price":1.25,"state":"paid"`; !strings.Contains(string(text), want) {
 		t.Errorf("rules see %s", text)
+	}
+}
+
+func valuesAreAsWritten(t *testing.T, r *serverstest.Run, conn *client.Conn) {
+	id := rows.UUID(rows.ID(7))
+	x := strings.ReplaceAll(id, "-", "")
+	swapped, dotNet := x[12:16]+x[8:12]+x[:8]+x[16:], x[6:8]+x[4:6]+x[2:4]+x[:2]+x[10:12]+x[8:10]+x[14:16]+x[12:14]+x[16:]
+	check(t, run(conn, fmt.Sprintf(`insert into forms values (x'%s', x'%s', x'%s', x'%[1]s', '%[4]s', 'Zoë', 'Жук', 'b,ä', true, '{"a": 1}')`,
+		x, swapped, dotNet, id)))
+	_, last := r.Written(t)
+	want := "map[cyrillic:Жук doc.a:1 dotnet:{id} filled:{id} latin:Zoë members:ä,b paid:1 plain:{id} swapped:{id} wide:{id}]"
+	if got := fmt.Sprint(last["table forms row 1"]); got != want {
+		t.Errorf("the judge sees %s", got)
+	}
+	servertest.Need(t)
+	for sql, bad := range map[string]int{
+		"select from forms where '" + id + "' = all (array[plain, swapped, dotnet, filled, wide]) and latin = 'Zoë'": 1,
+		"select 1 from forms where paid and doc->>'a' = '1'":                                                         1, "select 1 from forms where paid = 1 and doc::jsonb->>'a' = '1'": 1,
+		"select 1 from forms where not paid": 0,
+	} {
+		asked := postgres.Rule("forms", sql)
+		stored, err := r.Tables(t.Context(), asked.Reads)
+		check(t, err)
+		found, err := asked.Check(t.Context(), &rule.Run{Stored: stored})
+		if len(found) != bad || err != nil || slices.ContainsFunc(stored, func(t rule.Table) bool { return t.Name != "forms" && len(t.Rows) > 0 }) {
+			t.Errorf("%s: %q, %v", sql, found, err)
+		}
+	}
+}
+
+func savepointUndoesRows(t *testing.T, r *serverstest.Run, conn *client.Conn) {
+	err := run(conn, "begin", "insert into migrated values (1)", "savepoint `S`", "insert into migrated values (2)",
+		"insert into unsafe values (1)", "rollback to s", "insert into migrated values (3)", "commit")
+	if strings.Contains(fmt.Sprint(err), "GTID consistency") {
+		t.Skip("this MySQL allows no write to MyISAM in a transaction")
+	}
+	check(t, err)
+	want := []string{"INSERT unsafe > table unsafe row 1", "INSERT migrated > table migrated row id=1", "INSERT migrated > table migrated row id=3"}
+	if got, _ := r.Written(t); !cmp.Equal(want, got) {
+		t.Error(cmp.Diff(want, got))
+	}
+}
+
+// schemaHasMoved also uses a named time zone. The files have not named the database.
+func schemaHasMoved(t *testing.T, _ *serverstest.Run, conn *client.Conn) {
+	found, err := query(conn, `select database(), (select total from a_sum), (select count(*) from information_schema.schemata where schema_name = 'hopcheck'),
+		convert_tz('2024-07-01 12:00', 'UTC', 'Europe/Berlin'), convert_tz('2037-01-01 12:00', 'UTC', 'America/New_York')`)
+	if check(t, err); !regexp.MustCompile(`^\[\[shop 15 0 2024-07-01 14:00:00\S* 2037-01-01 07:00:00`).MatchString(fmt.Sprint(found)) {
+		t.Error(found)
+	}
+}
+
+func largeTableHasOnlyChanges(t *testing.T, r *serverstest.Run, conn *client.Conn) {
+	check(t, run(conn, "update products set stock = 6 where id = 7", "delete from products where id = 8", "insert into products values (-1, 1, 101)"))
+	want := "map[table products row id=-1:map[id:-1 owner:101 stock:1] table products row id=7:map[stock:6] table products row id=8:map[deleted:true]]"
+	if _, last := r.Written(t); fmt.Sprint(last) != want {
+		t.Error(last)
+	}
+	check(t, run(conn, "delete from Accounts where id = 101"))
+	if _, last := r.Written(t); last["table products row id=-1"] != nil || len(last) != 3 {
+		t.Errorf("after ON DELETE CASCADE: %v", last)
+	}
+}
+
+// TestDumpNamesItsDatabase has a trigger as mariadb-dump keeps it, and bytes that are no UTF-8.
+func TestDumpNamesItsDatabase(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "dump.sql")
+	check(t, os.WriteFile(file, []byte("create table audit (b blob); create table invoices (b blob); insert into audit values (_binary '\xff\\0');\n"+
+		"/*!50003 CREATE*/ /*!50003 TRIGGER `billing`.`t` AFTER INSERT ON `billing`.`invoices` FOR EACH ROW insert into audit values (new.b) */;"), 0o600))
+	s := serverstest.Open(t, "MySQL", file)
+	conn := connect(t, s.Start(t, false))
+	check(t, run(conn, "insert into invoices values ('a')"))
+	found, err := query(conn, "select database(), hex(b) from audit")
+	if check(t, err); fmt.Sprint(found) != "[[billing FF00] [billing 61]]" || !strings.Contains(fmt.Sprint(s.Said), "HOPCHECK_MYSQL_HOME") {
+		t.Errorf("%v, and the test says %q", found, s.Said)
 	}
 }
 

@@ -16,15 +16,19 @@ import (
 	"github.com/hopcheck/hopcheck/sim/rule"
 )
 
-// forRules returns all tables and views, as of one moment.
-func (s *server) forRules(context.Context) (all []rule.Table, err error) {
+// forRules returns all tables and views, as of one moment. Only the wanted ones have rows.
+func (s *server) forRules(_ context.Context, wanted func(string) bool) (all []rule.Table, err error) {
 	err = s.with(func(conn *client.Conn) error {
 		c, err := readCatalog(conn)
 		if err := cmp.Or(err, run(conn, "start transaction with consistent snapshot")); err != nil {
 			return err
 		}
 		for n, t := range c {
-			result, err := conn.Execute("select * from " + n.String())
+			sql := "select * from " + n.String()
+			if !wanted(t.Name) {
+				sql += " limit 0"
+			}
+			result, err := conn.Execute(sql)
 			if err != nil {
 				return fmt.Errorf("reading %s: %w", n, err)
 			}
@@ -38,10 +42,14 @@ func (s *server) forRules(context.Context) (all []rule.Table, err error) {
 
 func forRule(name string, result *wire.Resultset) rule.Table {
 	var columns []string
+	also := make(map[string]string)
 	for _, f := range result.Fields {
 		columns = append(columns, fmt.Sprintf("%q %s", bytes.ToLower(f.Name), typeOf(f)))
+		if other := otherType(f); other != "" {
+			also[strings.ToLower(string(f.Name))] = other
+		}
 	}
-	t := rule.Table{Name: name, Columns: strings.Join(columns, ", "), Rows: []any{}}
+	t := rule.Table{Name: name, Columns: strings.Join(columns, ", "), Rows: []any{}, Also: also}
 	for _, values := range result.Values {
 		row := make(map[string]any)
 		for i, f := range result.Fields {
@@ -64,6 +72,18 @@ func typeOf(f *wire.Field) string {
 		return "jsonb"
 	}
 	return "text"
+}
+
+// otherType returns what else a column may be, or "". BOOLEAN is TINYINT(1), which Hibernate writes as BIT(1). JSON is a
+// LONGTEXT in MariaDB, and often a TEXT in MySQL.
+func otherType(f *wire.Field) string {
+	switch {
+	case (f.Type == wire.MYSQL_TYPE_TINY || f.Type == wire.MYSQL_TYPE_BIT) && f.ColumnLength == 1:
+		return "boolean"
+	case f.Type == wire.MYSQL_TYPE_BLOB && f.Charset != binaryCollation:
+		return "jsonb"
+	}
+	return ""
 }
 
 func inRule(f *wire.Field, value any) any {

@@ -1,7 +1,6 @@
 package mysql
 
 import (
-	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -17,29 +16,29 @@ import (
 // home is the database with the schema. It gets the first name that the schema or a client uses, so that `shop`.`orders`
 // works. After that, it stands for each database that does not exist.
 type home struct {
-	schema schema.Schema
-	name   string
-	named  bool
+	name  string
+	named bool
+	// filled says that files have made it. Without files, a database that the program creates is its own.
+	filled bool
+	// large are the names of the tables with many first rows.
+	large []string
 }
 
 func quoted(name string) string { return "`" + strings.ReplaceAll(name, "`", "``") + "`" }
 
-// create runs the schema in a new database. The binlog does not get its rows.
-func (h *home) create(conn *client.Conn) error {
+// create runs the schema in a new database.
+func (h *home) create(conn *client.Conn, statements schema.Schema) error {
+	h.filled = len(statements) > 0
 	if err := run(conn, "set sql_log_bin = 0", "set names utf8mb4", "create database "+quoted(h.name), "use "+quoted(h.name)); err != nil {
 		return err
 	}
-	for _, s := range h.schema {
-		err := run(conn, s.SQL)
-		if found := unknownDatabase.FindStringSubmatch(fmt.Sprint(err)); found != nil { // in Docker, MYSQL_DATABASE has created it
-			err = run(conn, "create database "+quoted(found[1]), "use "+quoted(found[1]), s.SQL)
-		}
-		if err != nil {
+	for _, s := range statements {
+		if err := h.load(conn, s.SQL); err != nil {
 			return fmt.Errorf("%s:%d: %w", s.File, s.Line, err)
 		}
 	}
 	if conn.IsInTransaction() {
-		return fmt.Errorf("%s: the schema ends within a transaction: COMMIT is missing", h.schema[len(h.schema)-1].File)
+		return fmt.Errorf("%s: the schema ends within a transaction: COMMIT is missing", statements[len(statements)-1].File)
 	}
 	used, err := query(conn, "select table_schema from information_schema.tables where "+ofProgram+" order by table_schema = database() desc limit 1")
 	if err != nil || len(used) == 0 || used[0][0] == h.name {
@@ -50,7 +49,34 @@ func (h *home) create(conn *client.Conn) error {
 	return dropIfEmpty(conn, unused)
 }
 
-var unknownDatabase = regexp.MustCompile(`^ERROR 1049 .*Unknown database '(.+)'$`)
+// unknownDatabase fits the errors for a database that does not exist, and for a table that may be in one.
+var unknownDatabase = regexp.MustCompile(`^ERROR (?:1049 .*Unknown database '(.+)'|1146 .*Table '([^.]+)\..*' doesn't exist)$`)
+
+// load runs a statement of the schema. If it names a database that does not exist, that is the one into which the file is
+// meant to be loaded, as by `mysql shop < dump.sql` or by MYSQL_DATABASE in Docker.
+func (h *home) load(conn *client.Conn, sql string) error {
+	err := run(conn, sql)
+	if err == nil {
+		return nil
+	}
+	found := unknownDatabase.FindStringSubmatch(err.Error())
+	if found == nil || exists(conn, found[1]+found[2]) {
+		return err
+	}
+	name := found[1] + found[2]
+	if h.named {
+		return run(conn, "create database "+quoted(name), sql)
+	}
+	if err := h.rename(conn, name); err != nil {
+		return err
+	}
+	return run(conn, sql)
+}
+
+func exists(conn *client.Conn, database string) bool {
+	_, err := conn.Execute("show create database " + quoted(database))
+	return err == nil
+}
 
 func dropIfEmpty(conn *client.Conn, database string) error {
 	if found, err := query(conn, "show tables from "+quoted(database)); err != nil || len(found) > 0 {
@@ -63,9 +89,9 @@ func dropIfEmpty(conn *client.Conn, database string) error {
 func (s *server) database(name string) (ours string, err error) {
 	err = s.with(func(conn *client.Conn) error {
 		h := &s.home
-		exists := name != "" && conn.UseDB(name) == nil
+		there := name != "" && exists(conn, name)
 		switch ours = name; {
-		case exists && (name == h.name || h.named || len(h.schema) == 0 || slices.Contains(sqltext.SystemDatabases, name)):
+		case there && (name == h.name || h.named || !h.filled || slices.Contains(sqltext.SystemDatabases, name)):
 			h.named = h.named || name == h.name
 			return nil
 		case name == "" && !h.named:
@@ -73,14 +99,15 @@ func (s *server) database(name string) (ours string, err error) {
 		case h.named:
 			ours = h.name
 			return nil
-		case exists: // by CREATE DATABASE IF NOT EXISTS
-			if err := dropIfEmpty(conn, name); err != nil || conn.UseDB(name) == nil {
+		case there: // by CREATE DATABASE IF NOT EXISTS
+			if err := dropIfEmpty(conn, name); err != nil || exists(conn, name) {
 				return err
 			}
 		}
-		unused := h.name
-		h.name, h.named = name, true
-		return cmp.Or(run(conn, "set sql_log_bin = 0", "drop database "+quoted(unused)), h.create(conn))
+		if err := run(conn, "set sql_log_bin = 0"); err != nil {
+			return err
+		}
+		return h.rename(conn, name)
 	})
 	return ours, err
 }

@@ -22,8 +22,8 @@ import (
 
 // installed is the server program of this machine.
 type installed struct {
-	path    string
-	mariaDB bool
+	path, version string
+	mariaDB       bool
 }
 
 var version = regexp.MustCompile(`Ver (\d+\.\d+\.\d+)`)
@@ -41,14 +41,25 @@ func find() (in installed, err error) {
 	if found == nil {
 		return in, fmt.Errorf("%s does not say its version: %s", in.path, cmp.Or(strings.TrimSpace(string(said)), fmt.Sprint(err)))
 	}
+	in.version = string(found[1])
 	oldest := "8.0.14" // the binlog of older ones lacks the names of columns
 	if in.mariaDB = bytes.Contains(said, []byte("MariaDB")); in.mariaDB {
 		oldest = "10.5.0"
 	}
-	if order, err := wire.CompareServerVersions(string(found[1]), oldest); err != nil || order < 0 {
-		return in, fmt.Errorf("%s is version %s, and %s or later is needed. %s", in.path, found[1], oldest, advice)
+	if order, err := wire.CompareServerVersions(in.version, oldest); err != nil || order < 0 {
+		return in, fmt.Errorf("%s is version %s, and %s or later is needed. %s", in.path, in.version, oldest, advice)
 	}
 	return in, nil
+}
+
+// choice says which server this is, and how to get the other one.
+func (in installed) choice() string {
+	this, other := "MySQL", "MariaDB"
+	if in.mariaDB {
+		this, other = other, this
+	}
+	return fmt.Sprintf("the server of --mysql is %s %s (%s). For %s or another version, set HOPCHECK_MYSQL_HOME to the folder above its bin",
+		this, in.version, in.path, other)
 }
 
 const data = "data"

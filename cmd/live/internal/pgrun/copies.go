@@ -1,133 +1,178 @@
 package pgrun
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
+	"strings"
+	"sync"
 	"sync/atomic"
 
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/postgres/journal"
+	"github.com/hopcheck/hopcheck/sim/postgres/schema"
 	"github.com/hopcheck/hopcheck/sim/postgres/server"
+	"github.com/hopcheck/hopcheck/sim/rows"
 )
 
-// Slots are statements that create logical replication slots. A copy of a database has none of its slots.
-type Slots []string
-
-// Slots returns the lasting ones of a database.
-func (s Server) Slots(database string) (all Slots, err error) {
-	found, err := s.run(`select database, format('select pg_create_logical_replication_slot(%L, %L, false, %L)', slot_name, plugin, two_phase)
-		from pg_replication_slots where not temporary`)
-	for _, row := range found {
-		if row[0] == database {
-			all = append(all, row[1])
-		}
-	}
-	return all, err
-}
-
-// Original is a database of which each run gets a copy on its own server, for logical replication. On one server, runs
-// would share the names of slots, wait for each other's transactions, and need different names for their databases.
+// Original is a server of which each run gets a copy. On one server, the databases of runs would need made-up names, and
+// would share the names of replication slots.
 type Original struct {
-	Database string
-
-	image  server.Image
-	slots  Slots
-	copies atomic.Int32
+	database string
+	image    server.Image
+	// unlogs and slots are statements that restore what an image lacks.
+	unlogs, slots []string
+	copies        atomic.Int32
 }
 
-// upkeep is the only other database on such a server.
-const upkeep = "template1"
+// Copy is a running server with one database for the program.
+type Copy struct {
+	*server.Server
 
-// Upkeep returns the connection string for statements about the databases of a private server.
-func Upkeep(s *server.Server) Server { return Server(s.URL(upkeep)) }
-
-func imageOf(s *server.Server) (server.Image, error) {
-	if _, err := Upkeep(s).run("select pg_terminate_backend(pid, 60000) from pg_stat_activity where datname <> '" + upkeep + "'; checkpoint"); err != nil {
-		return server.Image{}, err
-	}
-	return s.Image()
+	mu       sync.Mutex
+	database string
+	named    bool
 }
 
-// unlogged keeps the journal out of each stream and publication. Its entries still need a position each in the log, which
-// setval gives them: the log has that call, but no plugin shows it.
-const unlogged = `alter table _hopcheck.journal set unlogged; alter table _hopcheck.marks set unlogged;
-	create sequence if not exists _hopcheck.tick;
-	alter table _hopcheck.journal alter at set default pg_current_wal_insert_lsn() + 0 * setval('_hopcheck.tick', 1)`
+const (
+	// usual is the database that each server has, and that clients use to look for another.
+	usual = "postgres"
+	// upkeep is where the test runs statements about databases.
+	upkeep = "template1"
+)
 
-// NewOriginal copies a database of a private server, and gives it a name. It ends all sessions of that server.
-func NewOriginal(from *server.Server, database, name string, slots Slots) (*Original, error) {
-	image, err := imageOf(from)
-	if err != nil {
-		return nil, err
-	}
-	s, err := image.Start("wal_level=logical")
+var settings = []string{"wal_level=logical", "min_wal_size=2MB", "max_wal_size=16MB"}
+
+// NewOriginal loads a schema into a new server.
+func NewOriginal(ctx context.Context, tables schema.Schema) (*Original, error) {
+	s, err := server.Start(settings...)
 	if err != nil {
 		return nil, err
 	}
 	defer s.Stop()
-	if err := keepOnly(s, database, name); err != nil {
-		return nil, fmt.Errorf("preparing database %s for replication: %w", name, err)
-	}
-	image, err = imageOf(s)
-	return &Original{Database: name, image: image, slots: slots}, err
-}
-
-// keepOnly removes all slots and all other databases, so that copies are small.
-func keepOnly(s *server.Server, database, name string) error {
-	all, err := Upkeep(s).run("update pg_database set datistemplate = false returning datname")
-	if err != nil {
-		return err
-	}
-	statements := []string{"select pg_drop_replication_slot(slot_name) from pg_replication_slots"}
-	for _, other := range slices.Concat(all...) {
-		if other != database && other != upkeep {
-			statements = append(statements, "drop database "+quoted(other))
-		}
-	}
-	if name != database {
-		statements = append(statements, "alter database "+quoted(database)+" rename to "+quoted(name))
-	}
-	for _, sql := range statements {
-		if _, err := Upkeep(s).run(sql); err != nil {
+	c := &Copy{Server: s, database: usual}
+	err = c.use(ctx, func(conn *pgconn.PgConn) error {
+		if err := tables.Load(ctx, conn); err != nil {
 			return err
 		}
-	}
-	_, err = Server(s.URL(name)).run(unlogged)
-	return err
-}
-
-// Copy starts a server with the database and its slots, which have no changes yet. It is safe for concurrent use.
-func (o *Original) Copy(ctx context.Context) (*server.Server, error) {
-	s, err := o.image.Start("wal_level=logical")
+		return cmp.Or(journal.Install(journal.On(ctx, conn)), conn.Exec(ctx, unloggedJournal).Close())
+	})
 	if err != nil {
 		return nil, err
 	}
-	err = Upkeep(s).use(ctx, o.Database, func(conn *pgconn.PgConn) error {
-		err := journal.Install(journal.On(ctx, conn))
-		// Records may have the IDs of transactions and their positions. These must not seem to be the same in each run.
-		shift := slices.Repeat(Slots{"select pg_current_xact_id()"}, int(o.copies.Add(1)%8))
-		for _, sql := range append(shift, o.slots...) {
-			if err == nil {
-				err = conn.Exec(ctx, sql).Close()
+	return c.Keep()
+}
+
+// unloggedJournal keeps the journal out of each stream and publication. Its entries still need a position each in the log,
+// which setval gives them: the log has that call, but no plugin shows it.
+const unloggedJournal = `alter table _hopcheck.journal set unlogged; alter table _hopcheck.marks set unlogged;
+	create sequence _hopcheck.tick;
+	alter table _hopcheck.journal alter at set default pg_current_wal_insert_lsn() + 0 * setval('_hopcheck.tick', 1)`
+
+// Keep ends all sessions, and returns an original with what the server holds. The server is of no use afterwards.
+//
+// A copy starts as after a crash, which empties unlogged tables. So those with rows are logged in between.
+func (c *Copy) Keep() (*Original, error) {
+	o, admin, own := &Original{database: c.Database()}, Server(c.URL(upkeep)), Server(c.URL(c.Database()))
+	_, endErr := admin.run("select pg_terminate_backend(pid, 60000) from pg_stat_activity where datname <> '" + upkeep + "'")
+	slots, slotsErr := own.run(`select format('select pg_create_logical_replication_slot(%L, %L, false, %L)', slot_name, plugin, two_phase)
+		from pg_replication_slots where not temporary and database = current_database()`)
+	unlogged, err := own.run(`select c.oid::regclass from _hopcheck.relations join pg_class c using (oid)
+		where c.relkind = 'r' and relpersistence = 'u' and pg_relation_size(c.oid) > 0 order by c.oid`)
+	err, o.slots = cmp.Or(endErr, slotsErr, err), slices.Concat(slots...)
+	for _, table := range slices.Concat(unlogged...) { // one that refers to another is created later, and must be unlogged earlier
+		_, failed := own.run("alter table " + table + " set logged")
+		err, o.unlogs = cmp.Or(err, failed), slices.Insert(o.unlogs, 0, "alter table "+table+" set unlogged")
+	}
+	if err == nil {
+		_, err = admin.run("select pg_drop_replication_slot(slot_name) from pg_replication_slots; checkpoint")
+	}
+	if err == nil {
+		o.image, err = c.Image()
+	}
+	if err != nil {
+		return nil, fmt.Errorf("keeping the database for later runs: %w", err)
+	}
+	return o, nil
+}
+
+// Copy starts a server with the database and its slots, which have no changes yet. It is safe for concurrent use.
+func (o *Original) Copy(ctx context.Context) (*Copy, error) {
+	s, err := o.image.Start(settings...)
+	if err != nil {
+		return nil, err
+	}
+	c := &Copy{Server: s, database: o.database}
+	err = c.use(ctx, func(conn *pgconn.PgConn) (err error) {
+		run := func(statements []string) {
+			for _, sql := range statements {
+				err = cmp.Or(err, conn.Exec(ctx, sql).Close())
 			}
 		}
+		run(o.unlogs)
+		err = cmp.Or(err, journal.Install(journal.On(ctx, conn)))
+		// Records may have the IDs of transactions and their positions. These must not seem to be the same in each run.
+		run(slices.Repeat([]string{"select pg_current_xact_id()"}, int(o.copies.Add(1)%8)))
+		run(o.slots)
 		return err
 	})
 	if err != nil {
 		s.Stop()
 		return nil, err
 	}
-	return s, nil
+	return c, nil
 }
 
-// Named returns the same database with another name.
-func (o *Original) Named(ctx context.Context, name string) (*Original, error) {
-	s, err := o.Copy(ctx)
-	if err != nil {
-		return nil, err
+// Database returns the name that the database has now.
+func (c *Copy) Database() string {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.database
+}
+
+// Name gives the database the first name that a client uses, and returns its name. "postgres" counts only until another
+// name comes. An empty database that the program has created under that name gives way.
+func (c *Copy) Name(name string) (string, error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.named || name == usual || strings.HasPrefix(name, "template") && len(name) == len(upkeep) {
+		return c.database, nil
 	}
-	defer s.Stop()
-	return NewOriginal(s, o.Database, name, o.slots)
+	if name != c.database {
+		// ALTER DATABASE would refuse as long as another session is open.
+		admin := Server(c.URL(upkeep))
+		_, dropErr := admin.run("drop database if exists " + quoted(name) + " with (force)")
+		_, err := admin.run(fmt.Sprintf("update pg_database set datname = %s where datname = %s", literal(name), literal(c.database)))
+		if err := cmp.Or(dropErr, err); err != nil {
+			return "", fmt.Errorf("naming the database: %w", err)
+		}
+	}
+	c.database, c.named = name, true
+	return name, nil
+}
+
+func literal(text string) string { return "'" + strings.ReplaceAll(text, "'", "''") + "'" }
+
+// Written returns what a run has committed.
+func (c *Copy) Written(ctx context.Context, reader *rows.Reader) (events []model.Event, err error) {
+	err = c.use(ctx, func(conn *pgconn.PgConn) error {
+		events, err = journal.Read(journal.On(ctx, conn), reader)
+		return err
+	})
+	return events, err
+}
+
+// use calls f with a connection to the database, whose name stays meanwhile.
+func (c *Copy) use(ctx context.Context, f func(*pgconn.PgConn) error) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	conn, err := pgconn.Connect(ctx, c.URL(c.database))
+	if err != nil {
+		return err
+	}
+	defer conn.Close(ctx)
+	return f(conn)
 }

@@ -29,7 +29,7 @@ type Front struct {
 	Member string `json:"member,omitempty"`
 	// At is the address of the listener, for a server that tells its clients where it is.
 	At string `json:"-"`
-	// Unwatched, if set, replaces Server for a [Shell], so that rules see only the requests of the program.
+	// Unwatched, if set, replaces Server for a [Shell], so that the server can tell it from the program.
 	Unwatched string `json:"-"`
 	// Env are variables for the program, NAME=VALUE. Here and in With, {address}, {host} and {port} stand for the listener.
 	Env []string `json:"env,omitempty"`

@@ -40,6 +40,8 @@ type Wanted struct {
 type Opened struct {
 	Serve Server
 	Close func()
+	// Says is a line for the user about the server, or "".
+	Says string
 }
 
 var kinds []Kind
@@ -69,7 +71,9 @@ func (k Kind) Flag() string {
 // Campaign has the servers of one campaign. Close it also after an error.
 type Campaign struct {
 	Servers []Server
-	closes  []func()
+	// Said has what the user must know of them.
+	Said   []string
+	closes []func()
 }
 
 // Add opens a server. The error has an exit status.
@@ -80,6 +84,9 @@ func (c *Campaign) Add(ctx context.Context, k Kind, w Wanted) error {
 	}
 	if err == nil {
 		c.Servers = append(c.Servers, opened.Serve)
+		if opened.Says != "" && !slices.Contains(c.Said, opened.Says) {
+			c.Said = append(c.Said, opened.Says)
+		}
 	} else if !errors.As(err, new(exit.Error)) {
 		err = exit.Failed(err)
 	}

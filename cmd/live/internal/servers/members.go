@@ -30,10 +30,11 @@ func Of(member string, server Server) Server {
 				}
 				return events, err
 			},
-			Tables: func(ctx context.Context) ([]rule.Table, error) {
-				all, err := s.allTables(ctx)
+			Tables: func(ctx context.Context, wanted func(string) bool) ([]rule.Table, error) {
+				inRules := func(name string) string { return strings.NewReplacer("-", "_", ".", "_").Replace(member + "_" + name) }
+				all, err := s.allTables(ctx, func(name string) bool { return wanted(inRules(name)) })
 				for i := range all {
-					all[i].Name = strings.NewReplacer("-", "_", ".", "_").Replace(member + "_" + all[i].Name)
+					all[i].Name = inRules(all[i].Name)
 				}
 				return all, err
 			},
@@ -42,13 +43,13 @@ func Of(member string, server Server) Server {
 }
 
 // allTables also returns those that rules would otherwise find by Show.
-func (s Served) allTables(ctx context.Context) ([]rule.Table, error) {
+func (s Served) allTables(ctx context.Context, wanted func(string) bool) ([]rule.Table, error) {
 	var shown rule.Run
-	switch err := (All{s}).Show(ctx, &shown); {
+	switch err := (All{s}).Show(ctx, &shown, wanted); {
 	case s.Show == nil:
 		return shown.Stored, err
 	case shown.DatabaseURL != "":
-		return pgrun.Server(shown.DatabaseURL).Tables()
+		return pgrun.Server(shown.DatabaseURL).Tables(wanted)
 	}
 	return slices.DeleteFunc(shown.Tables(), func(t rule.Table) bool { return t.Name != "redis" }), nil
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/sockets"
 )
 
-// Names returns the database of a run that stands for one that a program names. It may have to create it. A proxy asks
+// Names returns the database of a run that stands for one that a program names, or its URL. It may have to create it. A proxy asks
 // the test for that, because it dies with its program, and half a schema would stay.
 type Names func(name string) (string, error)
 

@@ -23,8 +23,6 @@ type Run struct {
 	Setup bool
 	// Splits says that a fault of the run may let a procedure fail after some of its writes.
 	Splits bool
-	// Replicated is the program's name for its database, if an earlier run has shown that it uses logical replication.
-	Replicated string
 	// Requests keeps those to web services, for rules. It may be nil.
 	Requests *collect.Collector
 }
@@ -32,15 +30,14 @@ type Run struct {
 // Served is a [Server] during one run. Its functions may be nil.
 type Served struct {
 	Fronts []programs.Front
-	// Env are variables with which commands such as --sink reach the server at the path Socket, instead of by a front.
-	Env    []string
+	// Socket is a path at which the commands of rules reach the server, instead of by a front.
 	Socket string
 	// Holds returns what the server holds, after all processes have ended.
 	Holds func(context.Context, *rows.Reader) ([]model.Event, error)
 	// Show adds the server to what rules see. The program may still run.
 	Show func(*rule.Run)
-	// Tables returns all its tables, if rules cannot query the server itself.
-	Tables func(context.Context) ([]rule.Table, error)
+	// Tables returns all its tables, if rules cannot query the server itself. Only those with a wanted name need their rows.
+	Tables func(ctx context.Context, wanted func(name string) bool) ([]rule.Table, error)
 	Close  func()
 }
 
@@ -80,12 +77,12 @@ func (all All) Fronts() (fronts []programs.Front) {
 	return fronts
 }
 
-// Direct returns Env and Socket of all servers.
-func (all All) Direct() (variables, sockets []string) {
+// Sockets returns those of all servers.
+func (all All) Sockets() (sockets []string) {
 	for _, s := range all {
-		variables, sockets = append(variables, s.Env...), append(sockets, s.Socket)
+		sockets = append(sockets, s.Socket)
 	}
-	return variables, sockets
+	return sockets
 }
 
 // Holds returns the events for the audit.
@@ -112,13 +109,13 @@ func (all All) Holds(ctx context.Context, reader *rows.Reader) (events []model.E
 }
 
 // Show adds all servers to what rules see.
-func (all All) Show(ctx context.Context, to *rule.Run) error {
+func (all All) Show(ctx context.Context, to *rule.Run, wanted func(table string) bool) error {
 	for _, s := range all {
 		if s.Show != nil {
 			s.Show(to)
 		}
 		if s.Tables != nil {
-			found, err := s.Tables(ctx)
+			found, err := s.Tables(ctx, wanted)
 			if err != nil {
 				return err
 			}

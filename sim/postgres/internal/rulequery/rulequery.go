@@ -3,6 +3,7 @@
 package rulequery
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -46,7 +47,20 @@ func (q Query) Check(ctx context.Context, run *rule.Run) (bad []string, err erro
 	if err := q.misspelt(used, run); err != nil {
 		return nil, err
 	}
-	before, parameters, err := withTables(used)
+	var first error
+	for _, other := range q.typings(used) {
+		bad, err = q.ask(ctx, url, used, other, run)
+		if !errors.As(err, new(*rule.Mistake)) {
+			return bad, err
+		}
+		first = cmp.Or(first, err)
+	}
+	return nil, first
+}
+
+// ask runs the query. The columns in other have their second type.
+func (q Query) ask(ctx context.Context, url string, used []rule.Table, other []string, run *rule.Run) (bad []string, err error) {
+	before, parameters, err := withTables(used, other)
 	if err != nil {
 		return nil, err
 	}
@@ -78,7 +92,7 @@ func inWords(columns []pgconn.FieldDescription, row [][]byte) string {
 
 // mistake returns the server's error with its line. So many characters of our own stand before the query.
 func (q Query) mistake(refusal *pgconn.PgError, before int, used []rule.Table, run *rule.Run) error {
-	const undefinedTable, undefinedColumn = "42P01", "42703"
+	const undefinedTable, undefinedColumn, noOperator, otherType = "42P01", "42703", "42883", "42804"
 	letters, text := []rune(q.SQL), refusal.Message
 	if refusal.Hint != "" {
 		text += ". " + refusal.Hint
@@ -86,7 +100,7 @@ func (q Query) mistake(refusal *pgconn.PgError, before int, used []rule.Table, r
 	switch refusal.Code {
 	case undefinedTable:
 		text += listed(run.Stored) + "\nBeside the tables of the program, a rule has:" + listed(run.Tables())
-	case undefinedColumn:
+	case undefinedColumn, noOperator, otherType:
 		text += listed(used)
 	}
 	return q.mistakeAfter(string(letters[:max(0, min(int(refusal.Position)-1-before, len(letters)))]), errors.New(text))

@@ -20,6 +20,8 @@ type command struct {
 	ids  []string
 	mark string // of its writes
 	run  func() (*response, error)
+	// before has the statements before the main one.
+	before string
 }
 
 var (
@@ -79,18 +81,24 @@ func (c *conn) name(sql string) (cmd command, marked string) {
 	const markSize = 10
 	var text strings.Builder
 	cmd.Op = "ping"
-	copied := 0
+	copied, parts := 0, 0
 	for i, s := range sqltext.SplitMySQL(sql) {
 		named := tables.Name(s, Internal)
 		if i == 0 || named.Weight > cmd.Weight {
-			cmd.Statement = named
+			cmd.Statement, cmd.before = named, sql[:s.From]
 		}
 		if named.Weight == tables.Writes {
+			if s.Begins("call") {
+				parts = tables.Unknown
+			} else if parts != tables.Unknown {
+				parts++
+			}
 			cmd.mark = cmp.Or(cmd.mark, rand.Text()[:markSize])
 			fmt.Fprintf(&text, "%s/*hopcheck %s*/", sql[copied:s.From], cmd.mark)
 			copied = s.From
 		}
 	}
+	cmd.Parts = parts
 	cmd.ids = c.reader.IDs("", []byte(inHex.ReplaceAllStringFunc(sql, func(hex string) string { return uuid.MustParse(hex[2:]).String() })))
 	return cmd, text.String() + sql[copied:]
 }

@@ -3,7 +3,6 @@ package proxy
 import (
 	"cmp"
 	"context"
-	"errors"
 	"io"
 	"slices"
 
@@ -47,10 +46,9 @@ type conn struct {
 	prepared        map[uint32]*prepared
 }
 
-func (c *conn) call(e model.Event, apply func(*model.Event) error) error {
-	return c.link.Call(context.Background(), tap.Call{
-		Event: e, Server: Protocol, Quick: true, Apply: func(_ context.Context, e *model.Event) error { return apply(e) },
-	})
+func (c *conn) call(call tap.Call) error {
+	call.Server, call.Quick = Protocol, true
+	return c.link.Call(context.Background(), call)
 }
 
 // next passes one command. An error ends the connection.
@@ -69,16 +67,28 @@ func (c *conn) next() error {
 	}
 	cmd.Opens = cmd.Weight >= tables.Reads && c.status&(mysql.SERVER_STATUS_IN_TRANS|mysql.SERVER_STATUS_AUTOCOMMIT) == 0
 	var r *response
-	err = c.call(c.tx.Event(cmd.Statement, cmd.ids), func(e *model.Event) (err error) {
-		if r, err = cmd.run(); err == nil {
-			r.describe(e, cmd)
-		}
-		return err
-	})
-	if refused, ok := errors.AsType[*tap.Refused](err); ok {
-		r, err = c.refuse(cmd, refused)
+	call := tap.Call{
+		Event: c.tx.Event(cmd.Statement, cmd.ids),
+		Apply: func(_ context.Context, e *model.Event) (err error) {
+			if r, err = cmd.run(); err == nil {
+				r.describe(e, cmd)
+			}
+			return err
+		},
+		Refuse: func(word string) string {
+			if r = c.refuse(cmd, word); r == nil {
+				return ""
+			}
+			return r.failure
+		},
 	}
-	if err != nil {
+	if tables.Outlasts(&call.Event, 1) {
+		call.ApplyFirst = func(_ context.Context, e *model.Event, n int) (err error) {
+			r, err = c.runFirst(cmd, e, n)
+			return err
+		}
+	}
+	if err := c.call(call); err != nil {
 		return err
 	}
 	if c.status&mysql.SERVER_STATUS_IN_TRANS == 0 {

@@ -4,5 +4,5 @@
 // # Reading order
 //
 // conn.go makes the calls. login.go accepts any user. commands.go names a command, and prepared.go a prepared one.
-// response.go reads what the server answers, and refuse.go has the errors for faults.
+// response.go reads what the server answers, and refuse.go lets it fail for a fault.
 package proxy

@@ -2,6 +2,7 @@ package proxy
 
 import (
 	"bytes"
+	"context"
 	"crypto/sha256"
 	"encoding/binary"
 	"errors"
@@ -11,10 +12,14 @@ import (
 	"github.com/go-mysql-org/go-mysql/packet"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
 // offered are the capabilities that a program may use, beside TLS. The others would change the form of packets.
 const offered = (mysql.CLIENT_DEPRECATE_EOF - 1) &^ (mysql.CLIENT_COMPRESS | mysql.CLIENT_LOCAL_FILES | mysql.CLIENT_SSL)
+
+// typesOfMariaDB is the one capability of MariaDB's own that a program may use. By it, a driver knows a column JSON or UUID.
+const typesOfMariaDB = 1 << 3
 
 // fixed is the size of a handshake response up to the user's name.
 const fixed = 32
@@ -27,14 +32,15 @@ var (
 // login passes the handshake. It accepts each user and password, and logs in as root.
 func (c *conn) login() error {
 	var greeting []byte
-	err := c.call(model.Event{Op: model.SQL + "connect", Key: Protocol, Does: model.Reads}, func(*model.Event) error {
+	connect := model.Event{Op: model.SQL + "connect", Key: Protocol, Does: model.Reads}
+	err := c.call(tap.Call{Event: connect, Apply: func(context.Context, *model.Event) error {
 		server, err := c.link.Dial()
 		if err == nil {
 			c.server = packet.NewConn(server)
 			greeting, err = c.server.ReadPacket()
 		}
 		return err
-	})
+	}})
 	if err != nil {
 		return err
 	}
@@ -50,6 +56,9 @@ func (c *conn) login() error {
 	ours := make([]byte, fixed)
 	order.PutUint32(ours, capabilities&offered&^mysql.CLIENT_CONNECT_ATTRS|mysql.CLIENT_CONNECT_WITH_DB|mysql.CLIENT_PLUGIN_AUTH)
 	copy(ours[4:], response[4:9]) // the largest packet, and the collation
+	if c.mariaDB {
+		order.PutUint32(ours[fixed-4:], order.Uint32(response[fixed-4:])&typesOfMariaDB)
+	}
 	result, err := c.authenticate(fmt.Appendf(ours, "root\x00\x00%s\x00%s\x00", name, mysql.AUTH_NATIVE_PASSWORD))
 	if err != nil {
 		return err
@@ -77,7 +86,7 @@ func (c *conn) greet(greeting []byte) ([]byte, error) {
 	}
 	order.PutUint16(rest[lower:], uint16(capabilities))
 	order.PutUint16(rest[upper:], uint16(capabilities>>16))
-	order.PutUint32(rest[ofMariaDB:], 0)
+	order.PutUint32(rest[ofMariaDB:], order.Uint32(rest[ofMariaDB:])&typesOfMariaDB)
 	if err := write(c.program, greeting); err != nil {
 		return nil, err
 	}

@@ -112,7 +112,7 @@ func (r *response) describe(e *model.Event, cmd command) {
 	case cmd.Weight == tables.Writes && cmd.Op != "call", cmd.Weight == tables.Reads:
 		e.Note = fmt.Sprint(verb, " ", r.rows)
 	}
-	if r.rows > 0 {
+	if r.rows > 0 || cmd.Op == "call" { // a procedure counts only the rows of its last statement
 		e.LSN = cmd.mark
 	}
 	if len(r.data) > 0 && cmd.Weight >= tables.Reads {

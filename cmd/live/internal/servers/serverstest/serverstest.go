@@ -60,7 +60,18 @@ type Run struct {
 // Start begins a run.
 func (s *Server) Start(t *testing.T, setup bool) *Run {
 	t.Helper()
-	served, err := s.Servers[0](t.Context(), servers.Run{Setup: setup})
+	return s.start(t, servers.Run{Setup: setup})
+}
+
+// Splitting begins a run in which a procedure can fail after some of its writes.
+func (s *Server) Splitting(t *testing.T) *Run {
+	t.Helper()
+	return s.start(t, servers.Run{Splits: true})
+}
+
+func (s *Server) start(t *testing.T, run servers.Run) *Run {
+	t.Helper()
+	served, err := s.Servers[0](t.Context(), run)
 	Check(t, err)
 	t.Cleanup(served.Close)
 	l, err := net.Listen("tcp", "127.0.0.1:0")

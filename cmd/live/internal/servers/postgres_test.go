@@ -2,9 +2,12 @@ package servers
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"net"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -73,20 +76,50 @@ func readSlot(t *testing.T, f programs.Front, slot string, arguments ...string) 
 	return all
 }
 
+func openWith(t *testing.T, sql string) Opened {
+	servertest.Need(t)
+	file := filepath.Join(t.TempDir(), "schema.sql")
+	must(0, os.WriteFile(file, []byte(sql), 0o600))
+	return must(openPostgres(t.Context(), Wanted{Paths: []string{file}}))
+}
+
+// TestDatabaseHasTheProgramsName also has a table that a start after a crash would empty, and a large one.
+func TestDatabaseHasTheProgramsName(t *testing.T) {
+	ctx := t.Context()
+	p := openWith(t, `create unlogged table rates as select 7 as percent;
+		create table accounts as select id, 100 as balance, 'ada' as name from generate_series(1, 1001) id; alter table accounts add primary key (id)`)
+	run := must(p.Serve(ctx, Run{}))
+	defer run.Close()
+	command := run.Fronts[0]
+	command.Server = command.Unwatched
+	must(connectTo(t, command, "dbname=sink", nil))
+	must(0, must(connectTo(t, run.Fronts[0], "dbname=postgres", nil)).Exec(ctx, `create database "my shop"`).Close())
+	for _, name := range []string{"'my shop'", "other"} {
+		query := journal.On(ctx, must(connectTo(t, run.Fronts[0], "dbname="+name, nil)))
+		got := must(query(`update accounts set balance = balance + 1 where id = 5; select current_database(), percent from "my shop".public.rates`))
+		if fmt.Sprint(got) != "[[my shop 7]]" {
+			t.Errorf("by the name %s: %s", name, got)
+		}
+	}
+	events := must(run.Holds(ctx, nil))
+	if len(events) != 3 || fmt.Sprint(events[2].Rows[0].Fields) != "map[balance:102]" {
+		t.Errorf("want the database and two changes: %v", events)
+	}
+}
+
 // TestSlotsOfRuns has a slot from the schema and one from the first start, in two runs that are open at once.
 func TestSlotsOfRuns(t *testing.T) {
 	servertest.Need(t)
 	ctx := t.Context()
-	p := &Postgres{Schema: must(schema.Text("schema", `create table outbox (id text primary key);
-		create publication p for all tables; select pg_create_logical_replication_slot('a', 'pgoutput');`))}
-	if err := p.Open(ctx); !errors.Is(err, proxy.ErrReplication) {
+	const sql = `create table outbox (id text primary key);
+		create publication p for all tables; select pg_create_logical_replication_slot('a', 'pgoutput');`
+	ofHop := Wanted{Service: must(json.Marshal(must(schema.Text("schema", sql)))), Staging: func() (string, error) { return "", nil }}
+	if _, err := openPostgres(ctx, ofHop); !errors.Is(err, proxy.ErrReplication) {
 		t.Fatalf("a slot in the schema of live run: %v", err)
 	}
-	p.Replicates = true
-	defer p.Close()
-	must(0, p.Open(ctx))
+	p := openWith(t, sql)
 	open := func(setup bool) (Served, journal.Query) {
-		s := must(p.Serve(ctx, Run{Setup: setup, Replicated: "shop"}))
+		s := must(p.Serve(ctx, Run{Setup: setup}))
 		t.Cleanup(s.Close)
 		return s, journal.On(ctx, must(connectTo(t, s.Fronts[0], "", nil)))
 	}
