@@ -24,16 +24,23 @@ func libraries(t *testing.T) string {
 	return folder
 }
 
-// script runs a program of testdata, in Python or JavaScript, and returns what it prints.
+// interpreter returns the command for a program of testdata, in Python or JavaScript.
+func interpreter(t *testing.T, name string, args ...string) *exec.Cmd {
+	t.Helper()
+	program := filepath.Join(libraries(t), "python/bin/python")
+	if strings.HasSuffix(name, ".js") {
+		program = "node"
+	}
+	command := exec.CommandContext(t.Context(), program, append([]string{filepath.Join("testdata", name)}, args...)...)
+	modules := filepath.Join(libraries(t), "node_modules") + ":" + filepath.Join(os.Getenv("HOPCHECK_DATABASES"), "node_modules")
+	command.Env = append(os.Environ(), "NODE_PATH="+modules, "PYTHONDONTWRITEBYTECODE=1")
+	return command
+}
+
+// script runs such a program, and returns what it prints.
 func script(t *testing.T, name string, args ...string) string {
 	t.Helper()
-	interpreter := filepath.Join(libraries(t), "python/bin/python")
-	if strings.HasSuffix(name, ".js") {
-		interpreter = "node"
-	}
-	command := exec.CommandContext(t.Context(), interpreter, append([]string{filepath.Join("testdata", name)}, args...)...)
-	command.Env = append(os.Environ(), "NODE_PATH="+filepath.Join(libraries(t), "node_modules"), "PYTHONDONTWRITEBYTECODE=1")
-	out, err := command.CombinedOutput()
+	out, err := interpreter(t, name, args...).CombinedOutput()
 	if err != nil {
 		t.Fatalf("%s: %v\n%s", name, err, out)
 	}
