@@ -32,6 +32,7 @@ var releases = []release{
 	{name: "7967ad8", schedules: 55, histories: 6, searched: []string{"replan", "skip-locked-alone", "zombie-overwrite"}},
 	{name: "0d95034", schedules: 56, histories: 6, exact: true},
 	{name: "19b40a5", schedules: 6, histories: 6, exact: true},
+	{name: "146d2420", schedules: 4, histories: 4, exact: true},
 }
 
 func (r release) files(t *testing.T, ending string, want int) []string {
@@ -204,6 +205,11 @@ func TestReleasedHops(t *testing.T) {
 	for _, hop := range []struct{ path, digest, breaks string }{
 		{"19b40a5/hops/test", "ffe85618f91f9af5", "lost/orders"},
 		{"19b40a5/hops/exec", "b1e19442374dc99d", "lost/orders"},
+		{"146d2420/hops/test", "56ca601f92659e79", "lost/orders"},
+		{"146d2420/hops/exec-bulk", "542f985bfdb25414", "lost/orders"},
+		{"146d2420/hops/exec-mongodb", "e8cfb835fc921b32", "lost/orders"},
+		{"146d2420/hops/exec-mysql", "e3e782b3f96214cb", "lost/orders"},
+		{"146d2420/hops/exec-postgres", "89769fcf65a67bd5", "lost/orders"},
 	} {
 		t.Run(hop.path, func(t *testing.T) {
 			base := filepath.Join("testdata", "released", hop.path)

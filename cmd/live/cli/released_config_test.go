@@ -17,13 +17,14 @@ import (
 
 // TestReleasedConfig reads the files in testdata/released/config/RELEASE, which together have each key of that release.
 // NAME.yaml must mean the same as NAME.args, which has a word on each line: variables, flags, "--" and the program.
+// init.yaml is the hopcheck.yaml that `live init` of that release wrote.
 func TestReleasedConfig(t *testing.T) {
 	releases, _ := filepath.Glob("testdata/released/config/*")
 	if len(releases) == 0 {
 		t.Fatal("no release has files")
 	}
 	for _, dir := range releases {
-		keys := map[string]bool{"help": true, "help-all": true, "config": true} // these mean nothing in a file
+		keys := map[string]bool{"help": true, "help-all": true, "config": true, "only": true} // these mean nothing in a file
 		files, _ := filepath.Glob(filepath.Join(dir, "*.yaml"))
 		for _, path := range files {
 			for key := range meansItsArgs(t, path) {
@@ -36,6 +37,30 @@ func TestReleasedConfig(t *testing.T) {
 				t.Errorf("no file in %s sets %s", dir, flag[1])
 			}
 		}
+	}
+}
+
+// TestReleasedPrograms reads a file with each key that a program can have under `programs:`.
+func TestReleasedPrograms(t *testing.T) {
+	var read pipeline
+	if _, err := readConfig(execWith(t, nil), "testdata/released/config/146d2420/programs/hopcheck.yaml", nil, &read); err != nil {
+		t.Fatal(err)
+	}
+	var got []string
+	for _, m := range read.members {
+		words := slices.Concat([]string{m.Name + ":"}, m.Env, m.Args)
+		m.flags.Visit(func(f *pflag.Flag) { words = append(words, flagWords(f)...) })
+		got = append(got, strings.Join(words, " "))
+	}
+	above, _ := filepath.Abs("..")
+	want := []string{
+		"orders: LOG_LEVEL=debug python orders.py --migrate=alembic upgrade head --port=8080 --postgres=schema.sql --postgres=migrations " +
+			"--postgres-port=15432 --redis=true --redis-port=16379 --request=POST /orders",
+		"billing: node billing.js --claim=at-least-once --dir=" + above + " --from=orders --mongodb=empty --mongodb-port=17017 --mysql=empty " +
+			`--mysql-port=13306 --record={"order":"{id}"} --replicas=2`,
+	}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Error(diff)
 	}
 }
 

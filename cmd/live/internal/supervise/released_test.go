@@ -20,7 +20,7 @@ import (
 // events of its processes must give the saved history, and that the saved result.
 func TestReleasedFolders(t *testing.T) {
 	folders, _ := filepath.Glob("testdata/released/*/*")
-	if len(folders) < 3 {
+	if len(folders) < 4 {
 		t.Fatalf("want a folder of each release, got %q", folders)
 	}
 	for _, dir := range folders {
