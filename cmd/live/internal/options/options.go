@@ -1,16 +1,16 @@
 package options
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 
 	"github.com/spf13/pflag"
 	"go.yaml.in/yaml/v3"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/yamlfile"
+	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/bounded"
 )
@@ -50,31 +50,34 @@ type reader struct {
 }
 
 func (r *reader) wrong(at *yaml.Node, format string, args ...any) error {
-	return fmt.Errorf("%s:%d: %s", r.path, at.Line, fmt.Sprintf(format, args...))
+	return fmt.Errorf("%s:%d: %s", r.path, at.Line, model.Printable(fmt.Sprintf(format, args...)))
 }
 
+// largestFile is the limit in bytes. The parser needs a hundred times as much memory.
+const largestFile = 1 << 20
+
 func (r *reader) parse() (*yaml.Node, error) {
-	text, err := bounded.ReadFile(r.path, bounded.Settings)
-	if err != nil {
+	const advice = "Put large records into a file, and name it in `input`"
+	text, err := bounded.ReadFile(r.path, largestFile)
+	if errors.Is(err, bounded.ErrTooLarge) {
+		return nil, fmt.Errorf("%s is %w: the limit is %d MiB. %s", r.path, bounded.ErrTooLarge, largestFile>>20, advice)
+	} else if err != nil {
 		return nil, err
 	}
-	var top *yaml.Node
-	for d := yaml.NewDecoder(bytes.NewReader(text)); ; {
-		var document yaml.Node
-		switch err := d.Decode(&document); {
-		case errors.Is(err, io.EOF) && top == nil:
-			return nil, fmt.Errorf("%s has no options", r.path)
-		case errors.Is(err, io.EOF):
-			return top, r.marks(top)
-		case err != nil:
-			return nil, errors.New(r.path + ":" + strings.TrimPrefix(strings.TrimPrefix(err.Error(), "yaml:"), " line "))
-		case document.Content[0].Tag == "!!null":
-		case top != nil:
-			return nil, r.wrong(&document, "a second document: name several programs under `programs:`")
-		default:
-			top = document.Content[0]
-		}
+	documents, err := yamlfile.Parse(text)
+	if errors.Is(err, yamlfile.ErrTooLarge) {
+		return nil, fmt.Errorf("%s is too large: %w", r.path, err)
+	} else if err != nil {
+		return nil, errors.New(r.path + ":" + strings.TrimPrefix(strings.TrimPrefix(err.Error(), "yaml:"), " line "))
 	}
+	documents = slices.DeleteFunc(documents, func(d *yaml.Node) bool { return d.Content[0].Tag == "!!null" })
+	switch len(documents) {
+	case 0:
+		return nil, fmt.Errorf("%s has no options", r.path)
+	case 1:
+		return documents[0].Content[0], r.marks(documents[0].Content[0])
+	}
+	return nil, r.wrong(documents[1], "a second document: name several programs under `programs:`")
 }
 
 // pairs calls a function for each key of a mapping.

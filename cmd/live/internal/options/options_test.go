@@ -28,6 +28,11 @@ func TestRead(t *testing.T) {
 		"env:\n- A=1":                          "f:2: want lines of the form `name: value`",
 		"records: 1\n\tyes: true":              "f:2: found a tab...",
 		"records: 1\n---\nyes: true":           "f:2: a second document...",
+		"records: 1\n\n# \x1b[31m":             "f:3: the control character U+001B is not allowed...",
+		`env: {"\e": 1, "\e": 2}`:              `f:1: \x1b is in line 1 already...`,
+
+		"records: 1\n" + strings.Repeat("#", largestFile):                                    "f is too large: the limit is 1 MiB...",
+		"a: &a [" + strings.Repeat("1,", 300) + "]\nb: [" + strings.Repeat("*a,", 300) + "]": "f is too large: it has more than 50,000 values...",
 	} {
 		fl := pflag.NewFlagSet("", pflag.ContinueOnError)
 		fl.Int("records", 0, "")
@@ -51,7 +56,7 @@ func TestRead(t *testing.T) {
 			got = err.Error()
 		}
 		if start, open := strings.CutSuffix(want, "..."); got != want && !(open && strings.HasPrefix(got, start)) {
-			t.Errorf("%q:\ngot  %s\nwant %s", text, got, want)
+			t.Errorf("%.200q:\ngot  %s\nwant %s", text, got, want)
 		}
 	}
 }
