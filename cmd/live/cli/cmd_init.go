@@ -17,6 +17,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/options"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/survey"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
+	"github.com/hopcheck/hopcheck/sim/support/halt"
 )
 
 const (
@@ -70,11 +71,10 @@ func (p *program) writeConfig(ctx context.Context, names []string, schema []byte
 	}
 	logrus.SetOutput(io.Discard) // compose-go warns there of what only matters to Docker
 	found, err := survey.Propose(ctx, ".", names, ask)
-	if err != nil {
+	if stopped := halt.Of(ctx); stopped != nil {
+		return exit.With(exit.Undecided, fmt.Errorf("%w: wrote no file", stopped))
+	} else if err != nil {
 		return exit.Wrong("%w", err)
-	}
-	if ctx.Err() != nil {
-		return ctx.Err()
 	}
 	if err := createFile(usualSchema, schema); err != nil && !errors.Is(err, fs.ErrExist) {
 		return exit.Failed(err)

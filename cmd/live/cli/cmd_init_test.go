@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"context"
 	"errors"
 	"io"
 	"os"
@@ -13,6 +14,8 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/options"
+	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
+	"github.com/hopcheck/hopcheck/sim/support/halt"
 )
 
 func TestInit(t *testing.T) {
@@ -35,6 +38,17 @@ func TestInit(t *testing.T) {
 	}
 	if text, _ := os.ReadFile(usualSchema); string(text) != "mine" {
 		t.Error("a file was overwritten")
+	}
+}
+
+func TestInitInterrupted(t *testing.T) {
+	t.Chdir(t.TempDir())
+	ctx, stop := context.WithCancelCause(t.Context())
+	stop(&halt.Error{By: "SIGTERM"})
+	var said strings.Builder
+	status := run(ctx, []string{"init"}, streams{&said, &said})
+	if files, _ := os.ReadDir("."); status != exit.Undecided || len(files) > 0 || !strings.Contains(said.String(), "interrupted by SIGTERM") {
+		t.Errorf("status %d, files %v: %s", status, files, &said)
 	}
 }
 

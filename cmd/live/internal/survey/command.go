@@ -38,7 +38,7 @@ func (r *repository) command(p *program) (command, origin string) {
 			}
 		}
 		if command = unwatched(command); runs != "" && portable.MatchString(command) && !unfit.MatchString(runs) {
-			return p.toEntry(command) + withoutSecret("", command), origin
+			return p.toEntry(command) + publicText(command), origin
 		}
 		origin = "from package.json"
 	}

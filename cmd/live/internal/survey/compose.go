@@ -1,7 +1,9 @@
 package survey
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 	"maps"
 	"path"
 	"path/filepath"
@@ -11,13 +13,13 @@ import (
 	"github.com/compose-spec/compose-go/v2/loader"
 	"github.com/compose-spec/compose-go/v2/template"
 	"github.com/compose-spec/compose-go/v2/types"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/yamlfile"
 )
 
 var (
 	composeFile      = re(`^(docker-)?compose.*\.ya?ml$`)
 	usualComposeFile = re(`^(docker-)?compose\.ya?ml$`)
-	// placeOfError is all that we repeat of a parser's error. The rest may quote a secret.
-	placeOfError = re(`\bline \d+|\bservices[.\[][\w.\]-]+`)
 
 	// tool fits the images that only people use, and builtIn those that each test replaces.
 	tool = re(`[-_]ui\b|console|kafdrop|akhq|kowl|control-center|manager|admin|express|insight|commander|exporter|` +
@@ -33,34 +35,108 @@ func (r *repository) readCompose(ctx context.Context) {
 	}
 	r.services = types.Services{}
 	for _, file := range slices.Backward(files) {
-		if project, err := r.loadCompose(ctx, file); err != nil {
-			r.invalid(file, err)
-		} else {
-			maps.Copy(r.services, project.Services)
+		stem := strings.TrimSuffix(file, path.Ext(file))
+		parts := where([]string{file, stem + ".override.yml", stem + ".override.yaml"}, func(name string) bool { return r.has(".", name) })
+		if len(parts) > 0 { // a link may lead nowhere
+			maps.Copy(r.services, r.servicesOf(ctx, types.IncludeConfig{Path: parts}, nil, make(map[string]bool)))
 		}
 	}
 }
 
-func (r *repository) invalid(file string, err error) {
-	r.note("%s is left out, because it has a mistake%s.", file, strings.TrimSuffix(" near "+placeOfError.FindString(err.Error()), " near "))
-}
-
-func (r *repository) loadCompose(ctx context.Context, file string) (*types.Project, error) {
-	details := types.ConfigDetails{WorkingDir: filepath.Join(r.root, path.Dir(file)), Environment: r.dotenv(path.Dir(file))}
-	stem := strings.TrimSuffix(file, path.Ext(file))
-	for _, name := range []string{file, stem + ".override.yml", stem + ".override.yaml"} {
-		if r.has(".", name) {
-			details.ConfigFiles = append(details.ConfigFiles,
-				types.ConfigFile{Filename: filepath.Join(r.root, name), Content: []byte(r.text(name))})
+// servicesOf returns the services of a project, and of those that it includes. Its paths begin at the root. The library
+// would read the .env of an included project itself, with its secrets and without a limit.
+func (r *repository) servicesOf(ctx context.Context, project types.IncludeConfig, outer map[string]string, seen map[string]bool) types.Services {
+	id := fmt.Sprint(project.Path)
+	if seen[id] {
+		return nil
+	}
+	seen[id] = true
+	dir, env := cmp.Or(project.ProjectDirectory, path.Dir(project.Path[0])), make(map[string]string)
+	if len(project.EnvFile) == 0 {
+		env = r.dotenv(dir)
+	}
+	for _, file := range project.EnvFile {
+		maps.Copy(env, r.envFile(file))
+	}
+	maps.Copy(env, outer)
+	all, included, err := r.loadCompose(ctx, project.Path, dir, env)
+	if err != nil {
+		r.invalid(project.Path[0], err)
+		return nil
+	}
+	fromRoot := func(name string) string { return relative(r.root, r.absolute(dir, name)) }
+	for _, inner := range included {
+		for _, paths := range []types.StringList{inner.Path, inner.EnvFile} {
+			for i := range paths {
+				paths[i] = fromRoot(paths[i])
+			}
+		}
+		if inner.ProjectDirectory != "" {
+			inner.ProjectDirectory = fromRoot(inner.ProjectDirectory)
+		}
+		for name, s := range r.servicesOf(ctx, inner, env, seen) {
+			if own, found := all[name]; found { // an override has changed it
+				s.Environment = types.MappingWithEquals{}.OverrideBy(s.Environment).OverrideBy(own.Environment)
+			}
+			all[name] = s
 		}
 	}
-	return loader.LoadWithContext(ctx, details, func(o *loader.Options) {
+	return all
+}
+
+// absolute returns the path of a file that is named in a folder.
+func (r *repository) absolute(dir, name string) string {
+	if filepath.IsAbs(name) {
+		return name
+	}
+	return filepath.Join(r.root, dir, name)
+}
+
+// loadCompose returns the services of a file with its overrides, and what they include.
+func (r *repository) loadCompose(ctx context.Context, files []string, dir string, env map[string]string) (types.Services, []types.IncludeConfig, error) {
+	details := types.ConfigDetails{WorkingDir: r.absolute(dir, "."), Environment: maps.Clone(env)}
+	for _, name := range files {
+		text := []byte(r.text(name))
+		if _, err := yamlfile.Parse(text); err != nil {
+			return nil, nil, err
+		}
+		details.ConfigFiles = append(details.ConfigFiles, types.ConfigFile{Filename: r.absolute(".", name), Content: text})
+	}
+	defer r.watchMemory(files[0])()
+	var grown growth
+	lookUp := func(name string) (string, bool) {
+		value, found := details.LookupEnv(name)
+		return grown.counted(value), found
+	}
+	options := []func(*loader.Options){func(o *loader.Options) {
 		o.SetProjectName("survey", true)
-		o.SkipConsistencyCheck, o.SkipResolveEnvironment, o.Profiles = true, true, []string{"*"}
+		o.SkipConsistencyCheck, o.SkipResolveEnvironment, o.SkipInclude, o.Profiles = true, true, true, []string{"*"}
+		o.ResourceLoaders = []loader.ResourceLoader{&extendsGuard{r: r, dir: dir}}
 		o.Interpolate.Substitute = func(text string, _ template.Mapping) (string, error) {
-			return template.Substitute(required.ReplaceAllString(text, "$${$1:-"+standIn+"}"), details.LookupEnv)
+			if err := crowded(text); err != nil {
+				return "", err
+			}
+			return template.Substitute(required.ReplaceAllString(text, "$${$1:-"+standIn+"}"), lookUp)
 		}
-	})
+	}}
+	model, err := loader.LoadModelWithContext(ctx, details, options...)
+	var included []types.IncludeConfig
+	if err = cmp.Or(grown.err(), err, loader.Transform(model["include"], &included)); err != nil {
+		return nil, nil, err
+	}
+	delete(model, "include")
+	services, _ := model["services"].(map[string]any)
+	for _, s := range services {
+		keys, _ := s.(map[string]any)
+		delete(keys, "label_file") // the library would read it without a limit
+	}
+	project, err := loader.ModelToProject(model, loader.ToOptions(&details, options), details)
+	if err != nil {
+		return nil, nil, err
+	}
+	all := types.Services{}
+	maps.Copy(all, project.Services)
+	return all, where(included, func(c types.IncludeConfig) bool { return len(c.Path) > 0 }), nil
 }
 
 // required fits ${NAME:?message}. A new checkout often has no value for it.

@@ -42,7 +42,7 @@ func (p *program) urls() (all []address) {
 func (r *repository) stubs() (all []string) {
 	for _, p := range r.programs {
 		for _, u := range p.urls() {
-			where := withoutSecret("", strings.TrimSuffix(u.host+":"+u.port, ":"))
+			where := publicText(strings.TrimSuffix(u.host+":"+u.port, ":"))
 			if u.scheme != "http" && u.scheme != "https" {
 				kind := serve.Find(func(k serve.Protocol) bool {
 					return slices.ContainsFunc(k.Schemes, func(s string) bool { return strings.HasPrefix(u.scheme, s) })

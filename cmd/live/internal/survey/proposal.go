@@ -1,6 +1,7 @@
 package survey
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -12,6 +13,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/options"
+	"github.com/hopcheck/hopcheck/model"
 )
 
 // Proposal is the text of a hopcheck.yaml. Its Notes say what it lacks, and are also comments in it.
@@ -22,8 +24,29 @@ type Proposal struct {
 
 // Propose reads the repository in a folder. If only has names, it leaves out other programs. It asks for what it cannot
 // know, and an empty answer leaves [options.Mark]. A file that cannot be read is a note, and no error.
-func Propose(ctx context.Context, folder string, only []string, ask func(question string) string) (p Proposal, err error) {
-	r := repository{ask: ask}
+//
+// It returns as soon as ctx ends. The parsers cannot be stopped, so one may then go on until the process ends.
+func Propose(ctx context.Context, folder string, only []string, ask func(question string) string) (Proposal, error) {
+	ctx, stop := context.WithCancelCause(ctx)
+	defer stop(nil)
+	type result struct {
+		Proposal
+		err error
+	}
+	done := make(chan result, 1)
+	go func() {
+		p, err := (&repository{ask: ask, stop: stop}).propose(ctx, folder, only)
+		done <- result{p, err}
+	}()
+	select {
+	case r := <-done:
+		return r.Proposal, cmp.Or(context.Cause(ctx), r.err)
+	case <-ctx.Done():
+		return Proposal{}, context.Cause(ctx)
+	}
+}
+
+func (r *repository) propose(ctx context.Context, folder string, only []string) (p Proposal, err error) {
 	if r.root, err = filepath.Abs(folder); err != nil {
 		return p, err
 	}
@@ -82,6 +105,7 @@ func (r *repository) open(key, what string, found ...string) line {
 	if found = unique(found); len(found) > 0 {
 		what += ". Found: " + strings.Join(found[:min(len(found), 6)], ", ")
 	}
+	what = model.Printable(what)
 	if answer := r.ask(key + ": " + what); answer != "" {
 		return line{key, answer, ""}
 	}
@@ -122,8 +146,9 @@ func (r *repository) input() (all []line) {
 	for _, p := range r.programs {
 		registry = registry || usesRegistry.MatchString(fmt.Sprint(p.manifests, p.source, p.settings))
 		for name, value := range p.settings {
-			if strings.Contains(name, "TOPIC") && !plainValue.MatchString(value) {
-				topics = append(topics, withoutSecret(name, value))
+			if strings.Contains(name, "TOPIC") && !noTopic.MatchString(value) {
+				topic, _ := public.shown(name, value)
+				topics = append(topics, topic)
 			}
 		}
 	}
@@ -146,6 +171,7 @@ func (r *repository) input() (all []line) {
 }
 
 var (
+	noTopic      = whole(`(?i:true|false)|\d{0,5}`)
 	usesRegistry = re(`(?i)schema.?registry|franz-go/pkg/sr`)
 	protoMessage = re(`(?m)^message\s+(\w+)`)
 	protoService = re(`(?m)^service\s`)

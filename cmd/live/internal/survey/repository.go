@@ -1,6 +1,7 @@
 package survey
 
 import (
+	"errors"
 	"fmt"
 	"io/fs"
 	"os"
@@ -12,6 +13,8 @@ import (
 
 	"github.com/compose-spec/compose-go/v2/types"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/yamlfile"
+	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/support/bounded"
 )
 
@@ -23,6 +26,7 @@ type repository struct {
 	programs []*program
 	notes    []string
 	ask      func(question string) string
+	stop     func(why error) // ends Propose
 }
 
 const largestFile = 1 << 20
@@ -51,10 +55,25 @@ func (r *repository) list() error {
 	return err
 }
 
+// note adds one line. It may have any text of a file, and goes to a terminal and into a comment.
 func (r *repository) note(format string, args ...any) {
-	if text := fmt.Sprintf(format, args...); !slices.Contains(r.notes, text) {
+	if text := model.Printable(fmt.Sprintf(format, args...)); !slices.Contains(r.notes, text) {
 		r.notes = append(r.notes, text)
 	}
+}
+
+// placeOfError is all that we repeat of a parser's error. The rest may quote a secret.
+var placeOfError = re(`\bline \d+|\bservices[.\[][\w.\]-]+`)
+
+// invalid notes why a file is left out.
+func (r *repository) invalid(file string, err error) {
+	for _, limit := range []error{yamlfile.ErrTooLarge, errGrows, errCrowded, errExtendsLarge} {
+		if errors.Is(err, limit) {
+			r.note("%s is left out, because %v.", file, limit)
+			return
+		}
+	}
+	r.note("%s is left out, because it has a mistake%s.", file, strings.TrimSuffix(" near "+placeOfError.FindString(err.Error()), " near "))
 }
 
 func (r *repository) has(dir, name string) bool {

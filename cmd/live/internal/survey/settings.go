@@ -2,86 +2,18 @@ package survey
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"path"
 	"slices"
 	"strings"
 
-	"github.com/compose-spec/compose-go/v2/dotenv"
 	"github.com/magiconair/properties"
-	"go.yaml.in/yaml/v3"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/yamlfile"
 )
 
-// dotenv returns the variables of the .env of a folder.
-func (r *repository) dotenv(dir string) map[string]string {
-	return r.envFile(path.Join(dir, ".env"))
-}
-
-// envFile returns the variables of a file and its examples, without secrets. The file itself may be private, so
-// only values that are known to be harmless are taken from it.
-func (r *repository) envFile(file string) map[string]string {
-	all := make(map[string]string)
-	dir, base := path.Split(file)
-	for _, word := range []string{"dist", "template", "sample", "example"} {
-		for _, example := range []string{base + "." + word, base + "-" + word, word + base, strings.TrimPrefix(base, ".") + "." + word} {
-			for name, value := range r.variables(dir + example) {
-				all[name] = withoutSecret(name, value)
-			}
-		}
-	}
-	var omitted []string
-	for name, value := range r.variables(file) {
-		if clean := withoutSecret(name, value); clean == standIn || harmless(name, value) {
-			all[name] = clean
-		} else if all[name] != value {
-			omitted = append(omitted, name)
-		}
-	}
-	if omitted != nil {
-		r.note("These values of %s may be secret, and are not copied: %s.", file, strings.Join(unique(omitted), ", "))
-	}
-	return all
-}
-
-func (r *repository) variables(file string) map[string]string {
-	all, err := dotenv.UnmarshalWithLookup(r.text(file), nil)
-	if err != nil {
-		r.invalid(file, err)
-		return nil
-	}
-	return all
-}
-
-// environment returns the variables of a program, without secrets.
-func (r *repository) environment(p *program) map[string]string {
-	all := r.dotenv(p.dir)
-	if len(all) == 0 && p.service.Name == "" {
-		all = r.dotenv(".")
-	}
-	for _, file := range p.service.EnvFiles {
-		maps.Copy(all, r.envFile(relative(r.root, file.Path)))
-	}
-	for name, value := range p.service.Environment {
-		if strings.Contains(name, ".") && strings.Contains(p.manifests, "spring") {
-			name = asVariable(name) // Spring takes both forms, and a shell drops the one with dots
-		}
-		if value != nil {
-			all[name] = withoutSecret(name, *value)
-		}
-	}
-	if empty := where(slices.Sorted(maps.Keys(all)), func(name string) bool { return all[name] == "" }); len(empty) > 0 {
-		r.note("Found no value for %s. Add to `env` what %s needs.", strings.Join(empty, ", "), p.name)
-	}
-	maps.DeleteFunc(all, func(name, value string) bool { return value == "" || ofContainer.MatchString(name) })
-	return all
-}
-
 var (
-	// ofContainer fits variables that would break a program outside its container.
-	ofContainer = re(`^(PATH|HOME|JAVA_HOME|COMPOSE_\w+|)$`)
 	springFile  = re(`^application(?:-(.+))?\.(?:properties|ya?ml)$`)
 	placeholder = re(`\$\{([\w.-]+)(?::([^${}]*))?\}`)
 )
@@ -104,11 +36,12 @@ func (r *repository) settings(p *program) map[string]string {
 		}
 	}
 	all := profiles[""]
+	var grown growth
 	resolve := func(text string) string {
 		return placeholder.ReplaceAllStringFunc(text, func(mark string) string {
 			found := placeholder.FindStringSubmatch(mark)
-			if other := all[asVariable(found[1])]; other != "" && !strings.Contains(other, "${") {
-				return other
+			if other := all[asVariable(found[1])]; other != "" && grown.err() == nil && !strings.Contains(other, "${") {
+				return grown.counted(other)
 			}
 			return cmp.Or(found[2], mark)
 		})
@@ -121,6 +54,10 @@ func (r *repository) settings(p *program) map[string]string {
 	}
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		all[name] = resolve(all[name])
+	}
+	if err := grown.err(); err != nil {
+		r.note("Spring's settings of %s are left out, because %v.", p.name, err)
+		return maps.Clone(p.env)
 	}
 	return all
 }
@@ -142,15 +79,15 @@ func springDocuments(file, text string) (all []map[string]string, _ error) {
 		return append(all, flat), nil
 	}
 	text = strings.ReplaceAll(text, ": @", ": ") // Maven replaces @name@, which is not YAML
-	for d := yaml.NewDecoder(strings.NewReader(text)); ; {
+	documents, err := yamlfile.Parse([]byte(text))
+	for _, d := range documents {
 		var tree map[string]any
-		if err := d.Decode(&tree); errors.Is(err, io.EOF) {
-			return all, nil
-		} else if err != nil {
+		if err := d.Decode(&tree); err != nil {
 			return nil, err
 		}
 		all = append(all, flatten("", tree))
 	}
+	return all, err
 }
 
 func flatten(prefix string, tree map[string]any) map[string]string {

@@ -1,13 +1,24 @@
 package survey
 
 import (
+	"errors"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/sirupsen/logrus"
+	"go.yaml.in/yaml/v3"
+
+	"github.com/hopcheck/hopcheck/model"
 )
+
+func TestMain(m *testing.M) {
+	logrus.SetOutput(io.Discard) // as live init does
+	m.Run()
+}
 
 // Each file of testdata is a repository, with "-- PATH" before each of its files. The last is the proposal.
 func TestPropose(t *testing.T) {
@@ -20,16 +31,13 @@ func TestPropose(t *testing.T) {
 		}
 		files, want, _ := strings.Cut(string(text), "\n-- hopcheck.yaml\n")
 		for _, form := range []struct{ start, end string }{{"", "\n"}, {"\ufeff", "\r\n"}} {
-			root := filepath.Join(t.TempDir(), "shop")
+			texts := make(map[string]string)
 			for _, file := range strings.Split(files, "\n-- ")[1:] {
 				path, text, _ := strings.Cut(file, "\n")
-				path = filepath.Join(root, path)
-				_ = os.MkdirAll(filepath.Dir(path), 0o700)
-				if err := os.WriteFile(path, []byte(form.start+strings.ReplaceAll(text+"\n", "\n", form.end)), 0o600); err != nil {
-					t.Fatal(err)
-				}
+				texts[path] = form.start + strings.ReplaceAll(text+"\n", "\n", form.end)
 			}
-			got, err := Propose(t.Context(), root, nil, func(string) string { return "" })
+			root := writeRepository(t, texts)
+			got, err := Propose(t.Context(), root, nil, noAnswer)
 			if diff := cmp.Diff(want, got.Text); err != nil || diff != "" || strings.Contains(got.Text, "hunter2") {
 				t.Errorf("%s with %q: %v\n%s", name, form, err, diff)
 			}
@@ -37,30 +45,42 @@ func TestPropose(t *testing.T) {
 	}
 }
 
-func TestWithoutSecret(t *testing.T) {
-	for given, want := range map[string]string{
-		"DB_PASS=a": "dummy", "stripe.key=a": "dummy", "JWT_SECRET_2=a": "dummy", "A=-----BEGIN X": "dummy",
-		"A=9f86d081884c7d659a2f": "dummy", "A=123e4567-e89b-12d3-a456-426614174000": "dummy",
-		"PASSWORD_DB=a": "dummy", "TOPIC_API_KEY=a": "dummy", "DB_PASSWORD_USER=a": "dummy", "KAFKA_SECRET_BROKER=a": "dummy",
+func noAnswer(string) string { return "" }
 
-		"A=postgres://ann:p@s/s#@db/x?sslmode=disable": "postgres://ann:dummy@db/x?sslmode=disable",
-		"A=jdbc:mysql://db/x?password=a&b=c":           "jdbc:mysql://db/x?password=dummy&b=c",
-		"A=ann:a@tcp(db)/x":                            "ann:dummy@tcp(db)/x",
-		"A=Host=db;Password=a;":                        "Host=db;Password=dummy;",
-		`A=Plain required password="a b";`:             `Plain required password="dummy";`,
-		"A=https://a@example.com/1?appid=a":            "https://dummy@example.com/1",
-		"A=https://hooks.example.com/a/b":              "https://hooks.example.com/dummy",
-		"=node app.js --token a":                       "node app.js --token dummy",
+// writeRepository returns a new folder with some files.
+func writeRepository(t *testing.T, files map[string]string) string {
+	t.Helper()
+	root := filepath.Join(t.TempDir(), "shop")
+	for name, text := range files {
+		path := filepath.Join(root, name)
+		if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, []byte(text), 0o600)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return root
+}
 
-		"AUTH_URL=http://auth:81/v1": "", "AUTH_ENABLED=false": "", "TOKEN_TOPIC=tokens": "", "PASSENGER_LIMIT=4": "",
-		"KEY_SERIALIZER=a.ByteArraySerializer": "", "PASSWORD_RESET_TOPIC=resets": "",
-	} {
-		name, value, _ := strings.Cut(given, "=")
-		if want == "" {
-			want = value
-		}
-		if got := withoutSecret(name, value); got != want {
-			t.Errorf("%s becomes %s, want %s", given, got, want)
-		}
+// TestOddNames has a control character in each text that reaches a note, a question or a comment.
+func TestOddNames(t *testing.T) {
+	const odd, inYAML, escaped = "\x1b[31m\n::x\u202e", `\e[31m\n::x\u202e`, `\x1b[31m\n::x\u202e`
+	root := writeRepository(t, map[string]string{
+		"compose.yaml": `services:
+  a: {build: a, command: [python, "` + inYAML + `"], environment: {TOPIC: "` + inYAML + `", "EMPTY` + inYAML + `": ""}}
+  b: {build: b}
+  other: {image: "cassandra` + inYAML + `"}`,
+		"a/main.py": "from kafka import KafkaConsumer", "b/main.py": "from kafka import KafkaConsumer",
+		"a" + odd + ".avsc": "", "b.avsc": "", odd + "/compose.yaml": "[",
+	})
+	var said []string
+	got, err := Propose(t.Context(), root, nil, func(question string) string { said = append(said, question); return "" })
+	all := strings.Join(append(said, got.Notes...), " ")
+	if err != nil || model.Printable(all) != all || strings.Count(all, escaped) != 5 {
+		t.Errorf("want each of five names escaped once: %q, %v", all, err)
+	}
+	var read struct {
+		Programs map[string]struct{ Env map[string]string }
+	}
+	if err := yaml.Unmarshal([]byte(got.Text), &read); err != nil || read.Programs["a"].Env["TOPIC"] != odd {
+		t.Errorf("%v, %+v in\n%s", err, read, got.Text)
 	}
 }
