@@ -82,9 +82,10 @@ func Verb(op string) string {
 	return ""
 }
 
-// TableIn returns the sink for a name in a database: "table orders", "collection orders" or "keys order:*".
+// TableIn returns the sink for a name in a database: "table orders", "collection orders" or "keys order:*". The name
+// may have any character, so it is made [Printable].
 func TableIn(database, name string) string {
-	switch database {
+	switch name = Printable(name); database {
 	case Redis:
 		return "keys " + name
 	case Mongo:

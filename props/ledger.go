@@ -207,7 +207,7 @@ func (l *ledger) readLog(log *model.Log) {
 	for _, r := range l.event(log.Seq).Rows {
 		decoded[r.Offset] = append(decoded[r.Offset], r)
 	}
-	sink, line := "topic "+log.Topic, strconv.Itoa(int(log.Partition))
+	sink, line := "topic "+model.Printable(log.Topic), strconv.Itoa(int(log.Partition))
 	for _, r := range records {
 		data := decoded[r.Offset]
 		if data == nil || r.ID != "" && !slices.ContainsFunc(data, identified) { // World.Identify may know more

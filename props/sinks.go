@@ -44,8 +44,10 @@ type Sink struct {
 // results reports whether s says that the sink holds results.
 func (s Sink) results() bool { return s.Role == Results || s.Role == "" && s.Rows > 0 }
 
-// Names reports whether s is about the sink or place with this name.
+// Names reports whether s is about the sink or place with this name. Both may have a control character as it is, or as
+// reports show it: see [model.Printable].
 func (s Sink) Names(name string) bool {
+	s.Name, name = model.Printable(s.Name), model.Printable(name)
 	first, rest, _ := strings.Cut(name, " ")
 	folder := strings.TrimSuffix(s.Name, "/") + "/*"
 	return glob(s.Name, name) || glob(folder, name) || glob(s.Name, rest) || glob(folder, rest) ||

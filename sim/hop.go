@@ -214,7 +214,7 @@ func describeCall(r rows.Reader, e *model.Event) error {
 		return fmt.Errorf("the call %s does %q: want one of %q", e.Op, e.Does, model.Actions())
 	}
 	if e.Op != model.HTTP {
-		e.Sink = cmp.Or(e.Sink, e.Op) // a "put" of the user's is no call to the object store
+		e.Sink = model.Printable(cmp.Or(e.Sink, e.Op)) // a "put" of the user's is no call to the object store
 	}
 	if len(e.Parts) > 0 || len(e.Rows) > 0 {
 		return nil

@@ -87,7 +87,7 @@ func (f *fakes) tables() (all []model.Event, err error) {
 			all = append(all, e) // its requests have stored nothing
 		}
 		for _, name := range slices.Sorted(maps.Keys(tables)) {
-			e.Sink = "table " + name
+			e.Sink = model.TableIn(model.SQL, name)
 			if e.Rows, err = f.reader.Table(tables[name]); err == nil && f.kept != nil {
 				err = f.kept.Table(f.reader, name, tables[name])
 			}
