@@ -3,6 +3,7 @@ package sim
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/hopcheck/hopcheck/model"
@@ -61,6 +62,7 @@ func (r *hunt) diagnose(res *Result, s schedule.Schedule, cells []aim.Cell) {
 		if at, known := places[one.key()]; known {
 			p := &r.report.Problems[at]
 			p.Broken, p.Cells, r.symptoms[i].res = withNew(p.Broken, one.Broken), withNew(p.Cells, one.Cells), nil
+			p.Witnesses = joined(p.Witnesses, one.Witnesses)
 			continue
 		}
 		places[one.key()], one.Cells = len(places), withNew(nil, one.Cells)
@@ -78,6 +80,13 @@ func withNew[T comparable](list, more []T) []T {
 	return list
 }
 
+// joined returns a new map with the entries of both. Those of the first win.
+func joined(first, second map[string]string) map[string]string {
+	all := maps.Clone(second)
+	maps.Copy(all, first)
+	return all
+}
+
 // symptomsOf returns a symptom for each property that a run breaks. An echo without a cause has none of its own.
 func (r *hunt) symptomsOf(res *Result, s schedule.Schedule) (all []symptom) {
 	broken := slices.DeleteFunc(slices.Clone(res.Broken), func(b props.Broken) bool { return b.Property != cmp.Or(r.Target, b.Property) })
@@ -87,13 +96,15 @@ func (r *hunt) symptomsOf(res *Result, s schedule.Schedule) (all []symptom) {
 	causeOf := r.causesIn(res, s)
 	for _, name := range withNew([]string{leading(res.History, broken)}, Verdict(broken)) {
 		b := broken[slices.IndexFunc(broken, func(b props.Broken) bool { return b.Property == name })]
-		all = append(all, symptom{Problem{Cause: causeOf(b), Broken: []string{name}, Schedule: s, Witness: b.Witness}, res, r.report.Schedules})
+		p := Problem{Cause: causeOf(b), Broken: []string{name}, Schedule: s, Witness: b.Witness, Witnesses: map[string]string{name: b.Witness}}
+		all = append(all, symptom{p, res, r.report.Schedules})
 	}
 	for i := len(all) - 1; i >= 0; i-- {
 		name := all[i].Broken[0]
 		other := slices.IndexFunc(all, func(o symptom) bool { return o.Broken[0] != name && echoes(name, o.Broken[0]) })
 		if all[i].Cause == nil && other >= 0 {
 			all[other].Broken = withNew(all[other].Broken, all[i].Broken)
+			all[other].Witnesses = joined(all[other].Witnesses, all[i].Witnesses)
 			all = slices.Delete(all, i, i+1)
 		}
 	}

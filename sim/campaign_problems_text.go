@@ -26,6 +26,8 @@ type Problem struct {
 	Schedule schedule.Schedule `json:"schedule"`
 	Witness  string            `json:"witness"`
 	File     string            `json:"file,omitempty"`
+	// Witnesses has one for each of Broken, by its name. They may be from different runs.
+	Witnesses map[string]string `json:"-"`
 }
 
 // CellName names a cell of the table by its row and its column, such as "Produce invoices" and "killed".

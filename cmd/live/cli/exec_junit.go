@@ -83,9 +83,9 @@ func suiteOf(claims []sim.Claim, r reported, err error) junit.Suite {
 		problems := slices.DeleteFunc(slices.Clone(l.Problems), func(p sim.Problem) bool { return !slices.Contains(p.Broken, name) })
 		switch {
 		case slices.Contains(l.Broken, name):
-			test.Failure = &junit.Reason{Message: l.Witness, Text: r.text}
+			test.Failure = failureOf(l.witnesses[name], r.text)
 		case len(problems) > 0:
-			test.Failure = &junit.Reason{Message: problems[0].Witness, Text: l.problemsText(problems, l.published)}
+			test.Failure = failureOf(l.witnesses[name], l.problemsText(problems, l.published))
 		case l.Verdict == broken:
 			test.Skipped = junit.Because("the test ended at another failure")
 		case l.Verdict != held:
@@ -109,6 +109,14 @@ func suiteOf(claims []sim.Claim, r reported, err error) junit.Suite {
 		suite.Cases[max(unknown, 0)].Warning = unanswered + l.asked // the answer may have the name of another claim
 	}
 	return suite
+}
+
+// failureOf returns a witness with a report. That may tell only of another claim, and some viewers show no message.
+func failureOf(witness, report string) *junit.Reason {
+	if !strings.Contains(report, witness) {
+		report = witness + "\n\n" + report
+	}
+	return &junit.Reason{Message: witness, Text: report}
 }
 
 // claimsOf returns the claims of the user, those that were inferred, and what else broke. There is at least one.

@@ -31,6 +31,8 @@ type execLine struct {
 	Unless   string          `json:"unless,omitempty"` // the flag that corrects an inference on which the verdict rests
 	// Unfinished says why the run that broke a claim has not processed all records.
 	Unfinished []string `json:"unfinished,omitempty"`
+
+	witnesses map[string]string // of each claim that is broken, here or in Problems
 }
 
 func execLineOf(t *exec.Program, out *campaign.Outcome) execLine {
@@ -90,6 +92,24 @@ func brokenClaim(t *exec.Program, property string) string {
 	}
 }
 
+// witnessesOf returns what shows that a claim is broken, for each such claim.
+func witnessesOf(t *exec.Program, out *campaign.Outcome) map[string]string {
+	all := make(map[string]string)
+	add := func(property, witness string) {
+		claim := brokenClaim(t, property)
+		all[claim] = cmp.Or(all[claim], plainWords(t, witness))
+	}
+	for _, b := range slices.Concat(out.Failure.Broken, out.Failure.Result.Broken) {
+		add(b.Property, b.Witness)
+	}
+	for _, p := range out.Problems {
+		for _, property := range p.Broken {
+			add(property, p.Witnesses[property])
+		}
+	}
+	return all
+}
+
 // caught prints how a run breaks a claim.
 func (p *program) caught(t *exec.Program, out *campaign.Outcome, l execLine, again []string) error {
 	if out.Runs == 0 {
@@ -102,6 +122,7 @@ func (p *program) caught(t *exec.Program, out *campaign.Outcome, l execLine, aga
 	}
 	l.Again = l.replay.of(l.schedule)
 	l.Witness = plainWords(t, l.Witness)
+	l.witnesses = witnessesOf(t, out)
 	for i, name := range l.Broken {
 		l.Broken[i] = brokenClaim(t, name)
 	}

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"encoding/xml"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -9,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/hopcheck/hopcheck/cmd/internal/effort"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/junit"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/sim/postgres/server/servertest"
 	"github.com/hopcheck/hopcheck/sim/testdata/inbox"
@@ -34,6 +36,25 @@ func TestExecBrokenRule(t *testing.T) {
 	for _, path := range []string{report, l.File, l.Page, filepath.Join(filepath.Dir(l.File), "run.json")} {
 		if strings.Contains(textOf(t, path), password) {
 			t.Errorf("%s has the password", path)
+		}
+	}
+}
+
+func TestJUnitHasEachRule(t *testing.T) {
+	t.Parallel()
+	report := filepath.Join(t.TempDir(), "junit.xml")
+	_, stderr, status := runExec(t, consumerThat(t, "topic"), "--records=2", "--junit", report,
+		"--rule-command=a=echo apple; false", "--rule-command=b=echo banana; false", "--rule-command=c=true")
+	var read struct {
+		Cases []junit.Case `xml:"testsuite>testcase"`
+	}
+	if err := xml.Unmarshal([]byte(textOf(t, report)), &read); err != nil || status != exit.Broken || len(read.Cases) != 3 {
+		t.Fatalf("status %d, %v, %+v, %s", status, err, read, stderr)
+	}
+	for i, row := range []string{"apple", "banana", ""} {
+		f := read.Cases[i].Failure
+		if (f == nil) != (row == "") || f != nil && !(strings.HasSuffix(f.Message, row) && strings.Contains(f.Text, f.Message)) {
+			t.Errorf("rule %s has the failure %+v, want the row %q", read.Cases[i].Name, f, row)
 		}
 	}
 }
