@@ -27,7 +27,7 @@ const (
 		`(?:kafka|broker|redpanda|node|host|server|redis|mongo|mysql|postgres|topic|group|test|app|utf|utf8mb)\d{1,2})`
 	// words are a name, such as orders.v1.
 	words = `_{0,2}` + word + `(?:(?:[._-]|__)` + word + `){0,9}`
-	host  = `(?:` + words + `|\[::1?\])(?::\d{1,5})?`
+	host  = `(?:(?:` + words + `|\[::1?\])(?::\d{1,5})?|:\d{1,5})`
 )
 
 // whole returns a form that must fit all of a text.
@@ -52,7 +52,8 @@ type kind struct{ name, value *regexp.Regexp }
 var kinds = []kind{
 	{re(`(HOST(NAME)?|UR[LI]|DSN|ADDR(ESS)?|ENDPOINT|SERVER|BROKER|BOOTSTRAP|DATA_?SOURCE)S?$`), isHosts},
 	{re(`(^|_)PORT$|^PGPORT$`), whole(`\d{1,5}`)},
-	{re(`(_MS|MILLIS|SECOND|TIMEOUT|INTERVAL|DELAY|TTL|SIZE|BYTE|COUNT|LIMIT|RECORD|RETRIE|ATTEMPT)S?$`), whole(`\d{1,9}(?i:ms|[smh]|[kmg]b)?`)},
+	{re(`(_MS|MILLIS|SECOND|TIMEOUT|INTERVAL|DELAY|TTL|SIZE|BYTE|COUNT|LIMIT|RECORD|RETRIE|ATTEMPT|WORKER|THREAD|PARTITION)S?$`),
+		whole(`\d{1,9}(?i:ms|[smh]|[kmg]b)?`)},
 	{re(`(TOPIC|GROUP|(GROUP|KAFKA_CLIENT)_ID|DB|DATABASE|CATALOG|SCHEMA|COLLECTION|TABLE|BUCKET|REGION|USER(_ID)?|NAME|` +
 		`ENV|LEVEL|ACTIVE|PROTOCOL|MECHANISM|RESET|ACKS|SOURCE|SSL_?MODE|REPLICA_?SET|CHARSET|ENCODING|TIME_?ZONE)S?$`), isNames},
 	{re(`(SERIALIZER|DIALECT)$`), whole(`(?:[a-z]{1,15}\.)+(?:[A-Z][A-Za-z]{1,20}){1,3}(?:erializer|Dialect)`)},

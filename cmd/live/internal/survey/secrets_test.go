@@ -42,7 +42,8 @@ func TestPrivateValues(t *testing.T) {
 		"group.id=billing-service": same, "DB_NAME=shop_dev": same, "LOG_LEVEL=DEBUG": same, "DEBUG=1": same, "AUTH_ENABLED=false": same,
 		"SECURITY_PROTOCOL=SASL_SSL": same, "SASL_MECHANISM=SCRAM-SHA-512": same, "POLL_TIMEOUT=30s": same, "BATCH_SIZE=16384": same,
 		"KEY_SERIALIZER=org.apache.kafka.common.serialization.ByteArraySerializer": same, "REDIS=redis://localhost:6379/0": same,
-		"STOCK_URL=http://localhost:8081/stock/items": same, "A=https://api.example.com/api/v2/": same,
+		"STOCK_URL=http://localhost:8081/stock/items": same, "A=https://api.example.com/api/v2/": same, "HTTP_ADDR=:8080": same,
+		"MAX_WORKERS=100": same,
 
 		"DB_PASS=a": "dummy", "PIN=12": "dummy", "PASSWORD_DB=plain": "dummy", "TOPIC_API_KEY=plain": "dummy",
 		"MAGIC=plain": omitted, "DOOR=4711": omitted, "DB_HOST=hunter2": omitted, "KAFKA_TOPIC=x7Qp2L": omitted, "DB_URL=ann/a@db": omitted,
