@@ -102,7 +102,7 @@ func say(address, text string) error {
 	if address == "" {
 		return nil
 	}
-	conn, err := net.Dial("tcp", address)
+	conn, err := net.Dial(map[bool]string{false: "tcp", true: "unix"}[strings.HasSuffix(address, ".sock")], address)
 	if err != nil {
 		return err
 	}

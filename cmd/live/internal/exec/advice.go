@@ -33,7 +33,7 @@ func (w *watch) accountWith(otherwise string) string {
 		w.output, shown = w.errors, nil
 	}
 	servers := unreached(w.output)
-	for _, server := range w.of.Start.Guard.Outside() {
+	for _, server := range w.of.Start.Guard.Reached() {
 		facts = append(facts, fmt.Sprintf("connected to %s, outside the test", server))
 	}
 	for _, server := range w.of.Start.Guard.Missed() {

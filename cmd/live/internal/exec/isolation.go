@@ -73,10 +73,11 @@ func (t *Program) Refused() error {
 // fence is the isolation of one run.
 type fence struct {
 	reach.Run
-	network seal.Network
-	socket  string // of the guard
-	ends    []func()
-	again   atomic.Bool // the guard wants the run repeated
+	network  seal.Network
+	socket   string          // of the guard
+	commands func() []string // the processes of commands outside its network
+	ends     []func()
+	again    atomic.Bool // the guard wants the run repeated
 
 	mu    sync.Mutex
 	lives []int // their process IDs, the newest last
@@ -89,7 +90,7 @@ var fences atomic.Int64
 func (t *Program) newFence(fronts []programs.Front, direct []string, watched bool) (f *fence, err error) {
 	s := &t.Start
 	s.announce() // not earlier, so that a mistake in the input is the only line
-	f = &fence{socket: filepath.Join(s.board.Dir, fmt.Sprintf("g%x", fences.Add(1)))}
+	f = &fence{commands: s.commands, socket: filepath.Join(s.board.Dir, fmt.Sprintf("g%x", fences.Add(1)))}
 	f.Run = reach.Run{Guard: &s.Guard, Provides: s.provided(fronts), Direct: direct, Listens: f.listens, Retries: watched && !s.trust.Insists()}
 	if watched {
 		f.Repeat = func() { f.again.Store(true) }
@@ -168,17 +169,15 @@ func (f *fence) processes() (all []string) {
 
 // listens is Listens of a [reach.Run]. In its own network, each listener is one of the run.
 func (f *fence) listens(a reach.Address) bool {
+	network := os.Getpid()
 	if f.Keeper != nil {
-		return len(listenersAt(f.Keeper.Pid, a)) > 0
+		network = f.Keeper.Pid
 	}
-	return listenersAt(os.Getpid(), a).HeldBy(f.pids())
-}
-
-func listenersAt(pid int, a reach.Address) sockets.Listeners {
 	if a.Port == 0 {
-		return sockets.AtPath(pid, a.Host)
+		return sockets.BoundBy(network, func() []string { return append(f.processes(), f.commands()...) }, a.Host)
 	}
-	return sockets.AtPort(pid, a.Port)
+	at := sockets.AtPort(network, a.Port)
+	return len(at) > 0 && (f.Keeper != nil || at.HeldBy(f.pids()))
 }
 
 // patrol shows the guard the connections of a run without isolation. Later runs are many, so it looks less often.
@@ -192,7 +191,7 @@ func (f *fence) patrol(ctx context.Context, s *Start, watched bool) {
 			for _, server := range sockets.Below(pid).Dials {
 				// An unknown port at which nothing listens was one of a process that has ended.
 				to := reach.At(server)
-				gone := to.Local() && reach.Guess(to, "").Protocol == "" && len(listenersAt(os.Getpid(), to)) == 0
+				gone := to.Local() && reach.Guess(to, "").Protocol == "" && len(sockets.AtPort(os.Getpid(), to.Port)) == 0
 				if !gone && !(server.Addr().IsLoopback() && s.board.Has(programs.Port(to.Port))) {
 					f.Saw(to)
 				}

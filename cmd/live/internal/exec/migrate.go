@@ -86,7 +86,7 @@ func (t *Program) migrate(ctx context.Context, m Member) error {
 	var connected atomic.Bool
 	shell, err := command.Shell(programs.ShellConfig{
 		Command: "exec 2>&1; " + m.Migrate, Topics: names.Topics(), Objects: names.Objects(), Env: noTelemetry, Writes: true,
-		Own: m.Env, Confined: true, Started: f.started,
+		Own: m.Env, Confined: true, Started: f.started, Who: "the command of --migrate", Parent: t.Start.parentOfCommands,
 		Calls: func(e model.Event) { connected.CompareAndSwap(false, model.DatabaseOf(e.Op) != "") },
 	})
 	if err != nil {
@@ -95,7 +95,11 @@ func (t *Program) migrate(ctx context.Context, m Member) error {
 	defer shell.Close()
 	limited, cancel := context.WithTimeoutCause(ctx, longestMigration, fmt.Errorf("it did not end within %v", longestMigration))
 	defer cancel()
-	switch printed, err := shell.Printed(limited); {
+	printed, err := shell.Printed(limited)
+	if !connected.Load() && limited.Err() == nil && t.Start.Guard.OpenVacant() {
+		printed, err = shell.Printed(limited)
+	}
+	switch {
 	case err != nil:
 		return fmt.Errorf("%w%s", err, bothEnds(printed))
 	case !connected.Load():

@@ -60,16 +60,16 @@ func (a *attempt) open(ctx context.Context, w sim.World, s schedule.Schedule) (e
 	c.Request, c.Port, c.Relay, c.Keys = t.Hop.Request, t.Port, relay, t.Hop.Keys()
 	c.Dir, c.Members = t.Dir, t.members(w)
 	a.Manifest = proc.Manifest{ID: id, Target: servers.Target, Choice: worlds.Choice{World: w.Name, Program: c}}
-	shell := func(command string, writes bool) (s *programs.Shell) {
+	shell := func(who, command string, writes bool) (s *programs.Shell) {
 		if command == "" || err != nil {
 			return nil
 		}
-		if s, err = a.shell(command, writes, nil); err == nil {
+		if s, err = a.shell(who, command, writes, nil); err == nil {
 			ends = append(ends, s.Close)
 		}
 		return s
 	}
-	a.sink, a.resets = shell(t.Sink, false), shell(t.Reset, true)
+	a.sink, a.resets = shell("the command of --sink", t.Sink, false), shell("the command of --reset", t.Reset, true)
 	return end, err
 }
 
@@ -83,12 +83,13 @@ func (t *Program) reaching(others servers.All, f *fence, own target.Target) *pro
 }
 
 // shell prepares a command of the user, with more variables. writes lets it create topics.
-func (a *attempt) shell(command string, writes bool, more []string) (*programs.Shell, error) {
+func (a *attempt) shell(who, command string, writes bool, more []string) (*programs.Shell, error) {
 	names := worlds.Names{ID: a.ID}
 	variables, _ := a.others.Direct()
 	shared := a.Program.Of("")
 	shared.Dir = ""
 	return shared.Shell(programs.ShellConfig{
 		Command: command, Topics: names.Topics(), Objects: names.Objects(), Env: append(variables, more...), Writes: writes,
+		Who: who, Unisolated: a.of.Start.Guard.Unisolated, Parent: a.of.Start.parentOfCommands,
 	})
 }

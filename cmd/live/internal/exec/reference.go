@@ -53,7 +53,7 @@ func (t *Program) Find(ctx context.Context) (err error) {
 		}
 		return t.first.History, nil
 	})
-	if errors.Is(err, errReplicates) {
+	if errors.Is(err, errReplicates) || err != nil && ctx.Err() == nil && t.Start.Guard.OpenVacant() {
 		return t.Find(ctx)
 	}
 	if err == nil {

@@ -116,7 +116,7 @@ func (a *attempt) forRules(ctx context.Context, h *model.History) (*rule.Run, er
 	}
 	seen.Requests, seen.Fakes = web.Requests, slices.DeleteFunc(seen.Fakes, a.ofOtherRun)
 	seen.Shell = func(ctx context.Context, line string, stdin []byte) (rule.Exit, error) {
-		command, err := a.shell(line, false, seen.Variables())
+		command, err := a.shell("the command of a rule", line, false, seen.Variables())
 		if err != nil {
 			return rule.Exit{}, err
 		}

@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"sync"
 	"time"
 
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/reach"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/seal"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/sockets"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/switchboard"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/trust"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
@@ -31,6 +33,9 @@ type Start struct {
 	trust    trust.Folder
 	noTLS    bool
 	board    *switchboard.Board
+
+	mu     sync.Mutex
+	parent *seal.Keeper // see parentOfCommands
 }
 
 // Open prepares the runs of a program. warn gets what the user must know before the end. stop is called if the test
@@ -76,7 +81,36 @@ func (s *Start) open() (end func(), err error) {
 		s.trust.Remove()
 		return nil, exit.Failed(err)
 	}
-	return func() { s.board.Close(); s.trust.Remove() }, nil
+	return s.close, nil
+}
+
+func (s *Start) close() {
+	if s.parent != nil {
+		s.parent.Close()
+	}
+	s.board.Close()
+	s.trust.Remove()
+}
+
+// parentOfCommands returns the process that starts commands such as --sink outside the network of a run. It ends all
+// their children with the test. Most tests need none.
+func (s *Start) parentOfCommands() (_ *seal.Keeper, err error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.parent == nil {
+		s.parent, err = seal.KeepPrograms(s.board.Dir)
+	}
+	return s.parent, err
+}
+
+// commands returns the IDs of the processes below that one.
+func (s *Start) commands() []string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.parent == nil {
+		return nil
+	}
+	return sockets.Family(s.parent.Pid)
 }
 
 // listen returns those of Ports that the switchboard has.

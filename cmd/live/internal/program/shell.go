@@ -29,6 +29,7 @@ type Shell struct {
 	*access
 	args, variables []string
 	started         func(pid int)
+	parent          *seal.Keeper
 }
 
 // changesUser fits a command that cannot work under a filter, because it needs a program with the setuid bit.
@@ -37,6 +38,12 @@ var changesUser = regexp.MustCompile(`(^|[\s;|&(/])(sudo|doas)\s`)
 // ShellConfig describes a [Shell].
 type ShellConfig struct {
 	Command string
+	// Who is what lines call it, such as "the command of --sink".
+	Who string
+	// Unisolated gets the word, such as sudo, for which it runs without isolation.
+	Unisolated func(who, word string)
+	// Parent returns the keeper that ends its children, if it runs in the network of this machine.
+	Parent func() (*seal.Keeper, error)
 	// Topics and Objects are the prefixes of the run.
 	Topics, Objects string
 	// Env are further variables. So are Own, whose addresses are changed like those of the program.
@@ -72,11 +79,17 @@ func (c Command) Shell(with ShellConfig) (_ *Shell, err error) {
 	for i, f := range c.Fronts {
 		c.Fronts[i].Server = cmp.Or(f.Unwatched, f.Server)
 	}
-	if changesUser.MatchString(with.Command) && !with.Confined {
+	if found := changesUser.FindStringSubmatch(with.Command); found != nil && !with.Confined && c.Isolation != seal.None {
+		with.Unisolated(with.Who, found[2])
 		c.Isolation, c.Network = seal.None, ""
 	}
 	s := &Shell{access: c.newAccess(env, true), started: with.Started}
-	s.onlyReads, s.router.Command = !with.Writes, !with.Confined
+	s.onlyReads, s.router.Command, s.router.Who = !with.Writes, !with.Confined, with.Who
+	if c.Network == "" {
+		if s.parent, err = with.Parent(); err != nil {
+			return nil, fmt.Errorf("preparing %s: %w", with.Who, err)
+		}
+	}
 	written := []string{"sh", "-c", with.Command}
 	if s.args, s.variables, err = s.open(written, slices.Concat(os.Environ(), with.Own, c.Target.Environment())); err != nil {
 		s.Close()
@@ -135,7 +148,7 @@ func (s *Shell) run(ctx context.Context, stdin *os.File) (printed, complaint []b
 	err = cmp.Or(outErr, saidErr, ctx.Err())
 	var p *seal.Process
 	if err == nil {
-		p, err = s.start(seal.Command{Args: s.args, Env: s.variables, Dir: s.Dir, Stdin: stdin, Stdout: out.theirs, Stderr: said.theirs})
+		p, err = s.start(seal.Command{Args: s.args, Env: s.variables, Dir: s.Dir, Stdin: stdin, Stdout: out.theirs, Stderr: said.theirs, Parent: s.parent})
 	}
 	if err == nil {
 		defer p.Close()

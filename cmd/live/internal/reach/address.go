@@ -13,10 +13,12 @@ import (
 	"sync"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/seal"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/sockets"
 )
 
-// Address is a server. Host is a name in lower case, an IP address, or the path of a Unix socket. In a rule, port 0
-// stands for any port, and a host that begins with * for all that end with the rest.
+// Address is a server. Host is a name in lower case, an IP address, or the path of a Unix socket, which is
+// @ and a name for an abstract one. In a rule, port 0 stands for any port, and a host that begins with * for all that
+// end with the rest.
 type Address struct {
 	Host string
 	Port uint16
@@ -29,8 +31,8 @@ var hostName = regexp.MustCompile(`^(\*|(\*\.)?[a-z0-9_][a-z0-9_.-]*)$`)
 
 // Parse reads HOST, HOST:PORT, a URL, or the path of a socket. Its errors do not quote the text, which may have a password.
 func Parse(text string) (a Address, err error) {
-	if strings.HasPrefix(text, "/") {
-		return Address{Host: text}, nil
+	if a := (Address{Host: text}); a.unix() {
+		return a, nil
 	}
 	if ip, err := netip.ParseAddr(text); err == nil {
 		return Address{Host: ip.Unmap().String()}, nil
@@ -62,12 +64,12 @@ func Parse(text string) (a Address, err error) {
 
 func (a Address) String() string {
 	if a.Port == 0 {
-		return a.Host
+		return strings.TrimRight(a.Host, "\x00") // some programs fill an abstract name with these
 	}
 	return net.JoinHostPort(a.Host, fmt.Sprint(a.Port))
 }
 
-func (a Address) unix() bool { return strings.HasPrefix(a.Host, "/") }
+func (a Address) unix() bool { return strings.HasPrefix(a.Host, "/") || strings.HasPrefix(a.Host, "@") }
 
 // Plain returns the address with "localhost" for the usual addresses of that name.
 func (a Address) Plain() Address {
@@ -95,6 +97,9 @@ var ownAddresses = sync.OnceValue(func() (all []netip.Addr) {
 
 // covers reports whether a rule names a server, without resolving a name.
 func (a Address) covers(server Address) bool {
+	if a.unix() && server.unix() {
+		return sockets.Same(a.String(), server.String())
+	}
 	a, server = a.Plain(), server.Plain()
 	end, any := strings.CutPrefix(a.Host, "*")
 	return (a.Port == 0 || a.Port == server.Port) && (a.Host == server.Host || any && strings.HasSuffix(server.Host, end))

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"os"
 	"slices"
-	"strings"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/sockets"
 	"github.com/hopcheck/hopcheck/sim/serve"
@@ -17,14 +16,12 @@ func (r *Run) Decide(c Connection) Decision {
 		return Decision{Do: Refuse}
 	}
 	q := r.question(c)
-	if c.To.unix() && c.Stage == Dialed {
-		if do := q.unixSocket(); do != Replace {
+	const dns = 53
+	if c.To.unix() {
+		if do, decided := q.atUnixSocket(); decided {
 			return Decision{Do: do}
 		}
-		return Decision{Do: Replace, Key: q.ours()}
-	}
-	const dns = 53
-	if c.Stage == Dialed && (c.To.Port == 0 || c.To.Port == dns || q.real.Local() && q.own()) {
+	} else if c.Stage == Dialed && (c.To.Port == 0 || c.To.Port == dns || q.real.Local() && q.own()) {
 		return Decision{Do: Leave}
 	}
 	if q.dispensable() {
@@ -34,7 +31,8 @@ func (r *Run) Decide(c Connection) Decision {
 	if c.Stage == Encrypted && q.among(q.Allow) { // it is to pass with its own TLS, so only the server can say what it is
 		q = q.probed()
 	}
-	if c.Stage == Silent && q.server.Protocol == "" && (q.Migrates || !q.among(q.Allow)) { // it may be the user's own MySQL, at another port
+	// It may be the user's own MySQL, at another port. At a Unix socket, the server's greeting will show that.
+	if c.Stage == Silent && q.server.Protocol == "" && !c.served() && (q.Migrates || !q.among(q.Allow)) {
 		q.server.Protocol = q.provided(func(p Provided) bool { return Named(p.Protocol).Greets }).Protocol
 	}
 	d := Decision{Key: q.ours(), Real: q.real}
@@ -54,8 +52,16 @@ func (q question) serverSpeaksFirst() bool {
 // because the program may want Kafka there. If a script only checks whether its own server is up, that misleads it. So
 // the port refuses from the next start on, unless the program has gone on to use a server of the test there.
 func (q question) closed() bool {
-	return q.real.Local() && !q.Checked && has(q.Guard, &q.unused, q.real.Port) && q.ours() == "" && q.provided(q.atUsual).Key == "" &&
+	return q.real.Local() && !q.real.unix() && !q.Checked && has(q.Guard, &q.unused, q.here()) && q.ours() == "" && q.provided(q.atUsual).Key == "" &&
 		len(sockets.AtPort(os.Getpid(), q.real.Port)) == 0
+}
+
+// here returns the address of a server of this machine, without the differences between its IP addresses.
+func (q question) here() Address {
+	if q.real.unix() {
+		return q.real
+	}
+	return Address{Port: q.real.Port}
 }
 
 // dispensable reports whether the server is refused without ending the test.
@@ -69,7 +75,7 @@ func (q question) dispensable() bool {
 // action has the rules for each stage. ours says that the test has a server for the connection.
 func (q question) action(ours bool) Action {
 	kind := Named(q.server.Protocol)
-	passes := !ours && !q.To.unix() && q.passes() != ""
+	passes := !ours && q.passes() != ""
 	switch q.Stage {
 	case Dialed: // any protocol may be at the ports of HTTP, but Kafka is not at that of a database
 		switch greets := q.serverSpeaksFirst(); {
@@ -152,8 +158,8 @@ func (q question) distrusted(passes bool) Action {
 
 // unserved notes a connection that has ended without a server. missed says that the program may need that server.
 func (q question) unserved(missed bool) {
-	if q.real.Local() {
-		note(q.Guard, &q.unused, q.real.Port)
+	if q.real.Local() && (!q.real.unix() || q.Vacant && q.Stage == Absent) {
+		note(q.Guard, &q.unused, q.here())
 	}
 	if missed {
 		q.miss(q.server)
@@ -162,34 +168,6 @@ func (q question) unserved(missed bool) {
 		q.sayOnce("waited", q.server, "the program has connected to %s, and sent nothing. If it has waited for a greeting, "+
 			"as from MySQL, add --allow %s", q.server, q.server.Address)
 	}
-}
-
-// unixSocket decides by the path alone. Such sockets can carry files and credentials, so we stand between only to replace.
-func (q question) unixSocket() Action {
-	path := q.To.Host
-	_, missing := os.Stat(path)
-	switch {
-	case q.Keeper != nil && strings.Contains(path, "/nscd/"): // it would look up names outside of the run
-		return Refuse
-	case systemSocket.MatchString(path), q.Command && slices.Contains(q.Direct, path), q.Listens(q.To):
-		return Leave
-	case q.dispensable():
-		return Refuse
-	case q.ours() != "" && q.serverSpeaksFirst():
-		q.replaced()
-		return Replace
-	case q.ours() != "":
-		return Look
-	case missing != nil:
-		q.miss(q.server)
-	case engineSocket.MatchString(path) && !q.Command && !q.among(q.Allow):
-		q.end(fmt.Sprintf("the program connects to %s, and was refused: the test cannot see what a container reaches. If the program "+
-			"runs in a container, add --isolation none. If it only uses containers, add --allow %[1]s", path))
-		return Refuse
-	default:
-		q.passed()
-	}
-	return Leave
 }
 
 // Saw judges a connection that a program without a filter has already made. Its protocol is only a guess. So a server

@@ -57,7 +57,7 @@ func TestDecide(t *testing.T) {
 		{name: "that stays unseen", to: "127.0.0.1:1234", Connection: Connection{Stage: Distrusted}, ends: "--allow 127.0.0.1:1234"},
 		{name: "HTTPS here", to: "127.0.0.1:9093", Connection: Connection{Stage: Encrypted, Protocol: HTTP}, do: Pass},
 		{name: "PostgreSQL", to: "203.0.113.1:1", Connection: Connection{Stage: Spoke, Protocol: Postgres}, do: Replace, key: "pg"},
-		{name: "its socket", to: "/no/such/.s.PGSQL.5432", do: Look},
+		{name: "its socket", to: "/no/such/.s.PGSQL.5432", Connection: Connection{Vacant: true}, do: Look, key: "pg"},
 		{name: "allowed PostgreSQL", to: "203.0.113.9:5432", Connection: Connection{Stage: Spoke, Protocol: Postgres}, do: Pass},
 		{name: "local Redis", to: "127.0.0.2:6379", do: Pass},
 		{name: "Redis", to: "203.0.113.1:1", Connection: Connection{Stage: Spoke, Protocol: Redis}, ends: "add --redis\n  to let it reach the real one, add --allow 203.0.113.1:1"},

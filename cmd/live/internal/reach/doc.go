@@ -7,8 +7,8 @@
 //
 // # Reading order
 //
-// run.go has what a router asks and what it gets. decide.go has the rules, and question.go their terms. guard.go keeps
-// and prints what the runs have shown. router.go carries the decisions out: opening.go reads the first bytes, and
-// pass.go leads them to a real server. probe.go asks a server with TLS what it is.
+// run.go has what a router asks and what it gets. decide.go has the rules, and question.go their terms. unix.go has
+// the few that only Unix sockets need. guard.go keeps and prints what the runs have shown. router.go carries the decisions
+// out: opening.go reads the first bytes, and pass.go leads them to a real server. probe.go asks a server with TLS what it is.
 // kinds.go lists kinds of server, address.go matches addresses, and variables.go finds them in variables.
 package reach

@@ -1,6 +1,7 @@
 package reach
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -38,9 +39,12 @@ type Guard struct {
 	greeters  []Address
 	probes    []Address // that were asked for their protocol
 	ports     []uint16  // of the program
-	unused    []uint16  // ports of this machine at which the program has wanted no server of the test
+	vacant    []Address // Unix sockets without a server, at which the program may have wanted a database of the test
+	opened    []Address // those of them at which the test accepts
+	unused    []Address // places on this machine at which the program has wanted no server of the test
 	said      []string
 	outside   []string
+	reached   []string // those of outside that the program has reached
 	missed    []Server
 	refusals  []string
 	lookups   map[string]lookup
@@ -56,7 +60,14 @@ func (g *Guard) Err() error {
 	return errors.New(strings.Join(g.refusals, "\nAlso, "))
 }
 
-// Outside returns the servers outside the test that the program has reached.
+// Reached returns the servers outside the test that the program has reached.
+func (g *Guard) Reached() []string {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return slices.Clone(g.reached)
+}
+
+// Outside is [Guard.Reached], and also has the servers of commands such as --sink.
 func (g *Guard) Outside() []string {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -77,7 +88,14 @@ func (g *Guard) Owns(port uint16) { note(g, &g.ports, port) }
 func (g *Guard) Mock(a Address) {
 	s := Server{a, HTTP}
 	note(g, &g.outside, s.String())
+	note(g, &g.reached, s.String())
 	g.sayOnce("passed", s, "the program reaches %s, outside the test: it is taken for your mock", s)
+}
+
+// Unisolated prints once that a command runs without isolation, because it has a word such as sudo.
+func (g *Guard) Unisolated(who, word string) {
+	g.sayOnce("unisolated "+who, Server{}, "warning: %s runs without isolation, because it has %s. It can reach every server that "+
+		"its settings name, and the test does not see that", who, word)
 }
 
 // note adds a value to one of the guard's lists, unless that has it.
@@ -204,7 +222,7 @@ func (q question) replaced() {
 	expected := q.provided(func(p Provided) bool { return q.atUsual(p) || slices.ContainsFunc(p.Hosts, q.is) })
 	if expected.Key == "" {
 		place := Address{Host: q.server.Host} // the port may be from a variable, and so another in each run
-		if place.unix() {
+		if place.unix() {                     // PostgreSQL has it in the name of its socket
 			place.Host = path.Dir(place.Host)
 		}
 		q.sayOnce("replaced "+q.server.Protocol, Server{Address: place}, "%s is replaced by that of the test", q.server)
@@ -213,18 +231,21 @@ func (q question) replaced() {
 
 // passed prints a server outside the test.
 func (q question) passed() {
-	if q.Command { // the user has written that command to reach it
+	if q.server.Protocol == "" && systemSocket.MatchString(q.server.Host) {
 		return
 	}
-	text := fmt.Sprintf("the program reaches %s, outside the test: %s", q.server, q.passes())
+	text := fmt.Sprintf("%s reaches %s, outside the test: %s", cmp.Or(q.Who, "the program"), q.server, q.passes())
 	if q.Target != (Address{}) {
 		text += ". It uses the proxy " + q.real.String()
 	}
-	if flag := q.server.Flag(false); flag != "" && !q.OwnDatabase && !q.among(q.Allow) {
+	if flag := q.server.Flag(false); flag != "" && !q.Command && !q.OwnDatabase && !q.among(q.Allow) {
 		text += ". What it writes there stays, and is not judged. To replace that server, add " + flag
 	}
-	note(q.Guard, &q.outside, Server{q.server.Plain(), q.server.Protocol}.String())
-	q.sayOnce("passed", q.server, "%s", text)
+	server := Server{q.server.Plain(), q.server.Protocol}.String()
+	if note(q.Guard, &q.outside, server); q.Who == "" {
+		note(q.Guard, &q.reached, server)
+	}
+	q.sayOnce("passed"+q.Who, q.server, "%s", text)
 }
 
 // refused ends the test: a program without its server could lose records that it does not lose in production.

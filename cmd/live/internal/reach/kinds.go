@@ -14,6 +14,7 @@ import (
 const (
 	Postgres = "PostgreSQL"
 	Redis    = "Redis"
+	mysql    = "MySQL"
 	HTTP     = "HTTP"
 	socks    = "SOCKS"
 	http2    = "gRPC or HTTP/2"
@@ -50,7 +51,7 @@ type Server struct {
 // Guess returns a server with the protocol that its port suggests, or else its path or a message about it.
 func Guess(a Address, message string) Server {
 	if a.unix() {
-		message = a.Host[strings.LastIndex(a.Host, "/"):]
+		message = a.Host[strings.LastIndex(a.Host, "/")+1:]
 	}
 	return Server{a, cmp.Or(
 		serve.Find(func(p serve.Protocol) bool { return slices.Contains(p.Ports, a.Port) }).Name,
@@ -70,6 +71,9 @@ func (s Server) String() string {
 // Flag returns what lets the test provide the server, or "". ports adds the flag that makes the test listen at its port.
 func (s Server) Flag(ports bool) string {
 	p := Named(s.Protocol)
+	if s.unix() && p.Name == HTTP { // --web takes no path
+		return ""
+	}
 	address := s.Plain()
 	if !s.Local() && (s.Port == 80 || s.Port == 443) {
 		address.Port = 0
@@ -94,11 +98,5 @@ var dispensable = []Address{
 	{Host: "*.sentry.io"},
 }
 
-var (
-	// systemSocket fits the sockets by which libraries log, and look up users and names.
-	systemSocket = regexp.MustCompile(`^/dev/|^(/var)?/run/(systemd|dbus|nscd|nslcd|user/\d+/bus|avahi-daemon)\b|^/var/(db/nscd|lib/sss)/|^/tmp/\.X11-unix/`)
-	// engineSocket fits those by which a program starts containers.
-	engineSocket = regexp.MustCompile(`/(docker|podman|containerd)\.sock$`)
-	// amazonS3 fits host names such as lake.s3.eu-west-1.amazonaws.com.
-	amazonS3 = regexp.MustCompile(`(^|\.)s3[.-].*amazonaws\.com$`)
-)
+// amazonS3 fits host names such as lake.s3.eu-west-1.amazonaws.com.
+var amazonS3 = regexp.MustCompile(`(^|\.)s3[.-].*amazonaws\.com$`)

@@ -83,8 +83,11 @@ func recognizable(first []byte) bool {
 		return len(first) >= 5 && len(first)-5 >= int(binary.BigEndian.Uint16(first[3:]))
 	case protocol == HTTP || protocol == serve.S3 || protocol == serve.Registry:
 		return bytes.Contains(first, []byte("\r\n\r\n"))
-	default: // some clients write the size of a message by itself
-		return len(first) >= 8 || first[0] != 0
+	case len(first) >= 8 || first[0] != 0:
+		return true
+	default: // Some clients write the size of a message by itself. Those of ssh-agent and D-Bus begin with less than 8 bytes.
+		const sized, largest = 4, 1 << 20
+		return len(first) >= sized && (int(binary.BigEndian.Uint32(first)) <= len(first)-sized || binary.BigEndian.Uint32(first) >= largest)
 	}
 }
 
@@ -109,6 +112,9 @@ func (c *Connection) recognize(first []byte) {
 	case c.Protocol == "" && beginsSOCKS(first):
 		c.Protocol = socks
 	}
+	if c.Protocol == HTTP && c.To.unix() && toEngine.Match(first) {
+		c.Protocol = engine
+	}
 	if !web(c.Protocol) {
 		return
 	}
@@ -126,14 +132,24 @@ func web(protocol string) bool {
 	return protocol == HTTP || protocol == serve.S3 || protocol == serve.Registry
 }
 
+// greetsAsMySQL looks for the first packet of a server: its size, the number 0, version 10 of the protocol, and a digit of
+// the server's version.
+func greetsAsMySQL(b []byte) bool {
+	return len(b) > 5 && b[1] == 0 && b[2] == 0 && b[3] == 0 && b[4] == 10 && '0' <= b[5] && b[5] <= '9'
+}
+
 // beginsSOCKS looks for the list of methods in version 5, or a request to connect in version 4.
 func beginsSOCKS(b []byte) bool {
 	return len(b) > 2 && b[0] == 5 && len(b) == 2+int(b[1]) || len(b) > 8 && b[0] == 4 && b[1] == 1 && b[len(b)-1] == 0
 }
 
-// plausibleKafka rules out ZooKeeper and Pulsar, whose first messages look like Produce in a version that no client has.
+// plausibleKafka rules out ZooKeeper and Pulsar, whose first messages look like Produce in a version that no client has. It
+// also rules out other messages that begin with their size, if they are shorter than the header of a request.
 func plausibleKafka(first []byte) bool {
-	const produce, oldest, newest = 0, 2, 15
+	const produce, oldest, newest, header = 0, 2, 15, 10
+	if binary.BigEndian.Uint32(first) < header {
+		return false
+	}
 	if len(first) < 8 || binary.BigEndian.Uint16(first[4:]) != produce {
 		return true
 	}

@@ -8,6 +8,8 @@ import (
 	"net"
 	"net/http"
 	"sync"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/sockets"
 )
 
 // dial connects to the real server, unless that is done.
@@ -15,7 +17,7 @@ func (r *route) dial() error {
 	if r.server != nil {
 		return nil
 	}
-	conn, err := Dial(r.Real)
+	conn, err := dialAs(r.user, r.Real)
 	if err != nil {
 		return err
 	}
@@ -26,9 +28,17 @@ func (r *route) dial() error {
 	return nil
 }
 
-// Dial connects to a server. A client tries each address of localhost until one accepts. The test accepts at the first
-// one, so it must try the others itself.
-func Dial(server Address) (net.Conn, error) {
+// Dial connects to a server.
+func Dial(server Address) (net.Conn, error) { return dialAs(nil, server) }
+
+// dialAs lets the server at a Unix socket see the user of the program, as peer authentication needs.
+//
+// A client tries each address of localhost until one accepts. The test accepts at the first one, so it must try the others itself.
+func dialAs(user *sockets.User, server Address) (net.Conn, error) {
+	if server.unix() {
+		conn, err := sockets.DialUnix(server.Host, user)
+		return sockets.Carry(conn), err
+	}
 	conn, err := net.DialTimeout("tcp", server.String(), dialIn)
 	for _, host := range []string{"127.0.0.1", "::1"} {
 		if err != nil && server.Plain().Host == "localhost" && host != server.Host {
@@ -43,7 +53,7 @@ func Dial(server Address) (net.Conn, error) {
 // clientTLS is for a server whose client has checked our certificate in the place of its own. A server of another
 // machine must have one that this machine trusts.
 func clientTLS(server Address, named string) *tls.Config {
-	if named == "" {
+	if named == "" && !server.unix() {
 		named = server.Host
 	}
 	return &tls.Config{ServerName: named, InsecureSkipVerify: server.Local()}
@@ -69,6 +79,7 @@ func (r *route) join() {
 		r.joinProxy()
 		return
 	}
+	sockets.Couple(r.program.Conn, r.server.Conn)
 	var both sync.WaitGroup
 	for _, way := range [][2]*opening{{r.program, r.server}, {r.server, r.program}} {
 		both.Go(func() {

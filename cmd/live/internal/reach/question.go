@@ -44,6 +44,9 @@ func (r *Run) question(c Connection) question {
 // guess returns the protocol of a server before it is seen, or "".
 func (q question) guess() string {
 	usual := q.provided(func(p Provided) bool { return q.atUsual(p) && !web(p.Protocol) })
+	if q.To.unix() && (!q.Vacant || q.Stage == Spoke) { // its name counts only as long as nobody can have spoken there
+		return q.protocolAt(q.real)
+	}
 	return cmp.Or(q.protocolAt(q.real), usual.Protocol, q.protocolInVariables(q.real), Guess(q.real, "").Protocol)
 }
 
@@ -90,7 +93,7 @@ func (q question) passes() string {
 	switch {
 	case q.among(q.Allow):
 		return "you have allowed it"
-	case q.Migrates:
+	case q.Migrates && !(q.served() && q.server.Protocol == ""): // such a socket is that of a helper, like ssh-agent
 		return ""
 	case q.server.Protocol == socks && !q.Command: // it leads to servers that we do not see
 		return ""

@@ -11,11 +11,14 @@ import (
 	"time"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/seal"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/sockets"
 )
 
 const (
 	// A client that sends nothing for speaksIn seems to wait for a greeting. Clients of NATS give up after 2 s.
 	speaksIn = time.Second
+	// speaksSoon is speaksIn at a Unix socket. Its server is then only asked for a greeting, so a slow client is not mistaken.
+	speaksSoon = 50 * time.Millisecond
 	// givesUpIn is how long such a client is kept waiting if its server must not be reached.
 	givesUpIn = 5 * time.Second
 	dialIn    = 10 * time.Second
@@ -28,6 +31,8 @@ type Router struct {
 	Network seal.Network
 	// Command says that the program is that of --sink or --reset.
 	Command bool
+	// Who is what lines call a command, such as "the command of --sink". It is "" for the program.
+	Who string
 	// Servers serve a connection, by the Key of a [Provided].
 	Servers map[string]func(net.Conn)
 	// TLS returns the configuration for a server that stands for some hosts. Distrusts is called if the program refuses it,
@@ -57,6 +62,7 @@ type route struct {
 	Decision
 	program *opening
 	server  *opening                       // nil until it is dialed
+	user    *sockets.User                  // see [seal.Destination]
 	secure  bool                           // the program's TLS ends here
 	pass    func(program, server net.Conn) // nil: bytes are copied
 }
@@ -78,9 +84,9 @@ func (r *route) ask(stage Stage) Action {
 
 // Admit is a [seal.Admit].
 func (r *Router) Admit(to seal.Destination) seal.Answer {
-	c := &route{Router: r, Connection: Connection{To: At(to.IP), Command: r.Command}}
+	c := &route{Router: r, Connection: Connection{To: At(to.IP), Command: r.Command, Who: r.Who}}
 	if to.Path != "" {
-		c.To = Address{Host: to.Path}
+		c.To, c.Vacant, c.user = Address{Host: to.Path}, sockets.Vacant(to.Path, to.User), to.User
 	}
 	if to.Err != nil {
 		c.Unread = to.Err.Error()
@@ -134,6 +140,7 @@ func (r *route) serve(conn net.Conn) {
 	if conn == nil {
 		return
 	}
+	conn = sockets.Carry(conn)
 	defer conn.Close()
 	if r.Do == Replace { // by a server that speaks first
 		r.replace(conn)
@@ -171,14 +178,18 @@ func (r *route) replace(program net.Conn) {
 // speaks waits for the first bytes of the program. It returns false if the connection is over, also after a greeting
 // of the server. A server gets no byte before it has greeted, so a slow client of Kafka cannot get past.
 func (r *route) speaks() bool {
-	if r.server == nil && !r.program.within(speaksIn) {
+	patience := speaksIn
+	if r.Connection.served() {
+		patience = speaksSoon
+	}
+	if r.server == nil && !r.program.within(patience) {
 		switch r.ask(Silent) {
 		case Replace:
 			r.replace(r.program)
 			return false
 		case Pass:
 			// At a port of this machine, the program may still show that it wants a server of the test.
-			if r.dial() != nil && !r.To.Local() {
+			if r.dial() != nil && (!r.To.Local() || r.To.unix()) {
 				r.ask(Absent)
 				return false
 			}
@@ -194,9 +205,7 @@ func (r *route) speaks() bool {
 		select {
 		case <-r.program.ready:
 		case <-r.server.ready:
-			if r.Greeted = len(r.server.first) > 0; r.Greeted {
-				r.join()
-			}
+			r.greeted()
 			return false
 		}
 	}
@@ -209,6 +218,22 @@ func (r *route) speaks() bool {
 		r.ask(Empty)
 	}
 	return false
+}
+
+// greeted leads a connection on whose server has spoken first, or has closed it. The program has not got that greeting.
+func (r *route) greeted() {
+	if r.Greeted = len(r.server.first) > 0; !r.Greeted {
+		return
+	}
+	if greetsAsMySQL(r.server.first) {
+		r.Protocol = mysql
+	}
+	switch r.ask(Spoke) {
+	case Replace:
+		r.replace(r.program)
+	case Pass:
+		r.join()
+	}
 }
 
 // decrypt ends the program's TLS here, to see the protocol inside.

@@ -67,6 +67,8 @@ type Connection struct {
 	To      Address // an IP address or a path
 	Unread  string  // why To could not be read
 	Command bool    // it is from --sink or --reset
+	Who     string  // what lines call it, "" for the program
+	Vacant  bool    // To is a Unix socket at which nothing listens
 	Checked bool    // the same process has connected there before, and was not served
 	Stage   Stage
 
@@ -78,18 +80,21 @@ type Connection struct {
 	Greeted  bool    // the server has spoken first
 }
 
+// served reports whether it is to a Unix socket that has a server.
+func (c Connection) served() bool { return c.To.unix() && !c.Vacant }
+
 // Stage says how far a connection has come.
 type Stage int
 
 // The stages.
 const (
 	Dialed     Stage = iota // the program waits in connect
-	Silent                  // it has sent nothing for a second
+	Silent                  // it has sent nothing for a second, or for less at a Unix socket
 	Unanswered              // and then nothing either, for five more
 	Empty                   // it has closed the connection without a byte
 	Encrypted               // it has begun TLS
 	Distrusted              // and has refused our certificate
-	Spoke                   // its first bytes are known
+	Spoke                   // its first bytes are known, or the greeting of its server
 	Absent                  // the real server has not accepted
 	Passing                 // the real server has accepted, and the first byte is about to pass
 )

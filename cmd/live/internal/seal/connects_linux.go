@@ -1,11 +1,9 @@
 package seal
 
 import (
-	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"net"
 	"net/netip"
 	"os"
 	"path/filepath"
@@ -15,6 +13,8 @@ import (
 	"unsafe"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/sockets"
 )
 
 // notification and reply are seccomp_notif and seccomp_notif_resp of linux/seccomp.h.
@@ -44,7 +44,7 @@ type connects struct {
 
 // answer serves a filter until its file is closed, or no process has it any more.
 func answer(notifications *os.File, in Network, admit Admit) {
-	c := &connects{network: in, admit: admit, detours: detours{listeners: make(map[netip.AddrPort]*net.TCPListener)}}
+	c := &connects{network: in, admit: admit, detours: detours{listeners: make(map[place]listener)}}
 	defer c.detours.close()
 	c.file, _ = notifications.SyscallConn() // it fails only for nil
 	for c.await() {
@@ -110,20 +110,20 @@ func (c *connects) decide(n notification) (_ unix.Errno, decided bool) {
 	case err != nil:
 		c.admit(Destination{Err: err})
 		return unix.EPERM, true
-	case to == Destination{}:
+	case to.Path == "" && !to.IP.IsValid():
 		return 0, false
 	}
 	if _, again := c.ours.Load(s.inode()); again { // some clients ask in this way whether they are connected yet
 		return unix.EISCONN, true
 	}
-	to.IP = c.detours.meant(to.IP)
+	to.IP, to.Path = c.detours.meant(to)
 	a := c.admit(to)
 	if a.Serve == nil {
 		return a.Errno, a.Errno != 0
 	}
 	fd, err := s.borrow()
-	if err != nil && to.Path == "" && s.polled() && c.waits(n) {
-		if accept, err := c.detours.lead(n, s, c.network, to.IP); err == nil {
+	if err != nil && s.polled() && c.waits(n) {
+		if accept, err := c.detours.lead(n, s, c.network, to); err == nil {
 			c.ours.Store(s.inode(), true)
 			go func() { a.Serve(accept()) }()
 			return 0, false
@@ -154,7 +154,9 @@ func (s *theirs) destination(n notification) (to Destination, err error) {
 	if err != nil {
 		return to, fmt.Errorf("reading the type of a socket: %w", err)
 	}
-	if kind := string(name[:size]); !strings.Contains(kind, "TCP") && !strings.HasPrefix(kind, "UNIX") {
+	// Before Linux 5.15, each Unix socket is "UNIX".
+	if kind := strings.TrimRight(string(name[:size]), "\x00"); !strings.Contains(kind, "TCP") && kind != "UNIX-STREAM" &&
+		(kind != "UNIX" || !sockets.Stream(s.thread, strings.Trim(s.inode(), "socket:[]"))) {
 		return to, nil
 	}
 	raw := make([]byte, unix.SizeofSockaddrUnix+1) // the largest, and a 0 at its end
@@ -169,11 +171,31 @@ func (s *theirs) destination(n notification) (to Destination, err error) {
 	case unix.AF_INET6:
 		to.IP = netip.AddrPortFrom(netip.AddrFrom16([16]byte(raw[8:24])).Unmap(), port)
 	case unix.AF_UNIX:
-		path, _, _ := bytes.Cut(raw[2:], []byte{0}) // an abstract name begins with 0
-		if to.Path = string(path); to.Path != "" && !filepath.IsAbs(to.Path) {
-			dir, _ := os.Readlink(fmt.Sprint("/proc/", s.thread, "/cwd")) // the process may have been killed
-			to.Path = filepath.Join(dir, to.Path)
-		}
+		to.Path, to.User = s.socketName(raw[2:max(size, 2)]), s.user()
 	}
 	return to, nil
+}
+
+// socketName returns the Path of a [Destination] for the bytes in an address.
+func (s theirs) socketName(raw []byte) string {
+	path, _, _ := strings.Cut(string(raw), "\x00")
+	process := fmt.Sprint("/proc/", s.thread, "/")
+	switch rest, viaProc := strings.CutPrefix(path, "/proc/self/"); {
+	case len(raw) == 0:
+		return ""
+	case path == "":
+		return "@" + string(raw[1:])
+	case viaProc:
+		path = process + rest
+	case !filepath.IsAbs(path):
+		dir, _ := os.Readlink(process + "cwd") // the process may have been killed
+		path = dir + "/" + path
+	}
+	// Other links stay, because the user knows the socket by them.
+	if strings.HasPrefix(path, "/proc/") || strings.Contains(path, "/../") {
+		if real, err := filepath.EvalSymlinks(path); err == nil {
+			return real
+		}
+	}
+	return filepath.Clean(path)
 }

@@ -1,13 +1,16 @@
 package seal
 
 import (
+	"crypto/rand"
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"net"
 	"net/netip"
 	"os"
 	"path/filepath"
 	"regexp"
+	"strings"
 	"sync"
 	"time"
 
@@ -22,7 +25,19 @@ import (
 // The program may keep the changed address and use it again. So each destination has one listener, which stays open.
 type detours struct {
 	mu        sync.Mutex
-	listeners map[netip.AddrPort]*net.TCPListener
+	listeners map[place]listener
+}
+
+// place is a destination. The address of a Unix socket cannot change its size, so each size needs a listener.
+type place struct {
+	ip   netip.AddrPort
+	path string
+	size int
+}
+
+type listener interface {
+	net.Listener
+	SetDeadline(time.Time) error
 }
 
 // polled reports whether the socket is in an epoll set of its process.
@@ -40,47 +55,84 @@ func (s theirs) polled() bool {
 }
 
 // meant returns the destination for which an address stands.
-func (d *detours) meant(to netip.AddrPort) netip.AddrPort {
+func (d *detours) meant(to Destination) (_ netip.AddrPort, path string) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	for destination, l := range d.listeners {
-		if l.Addr().String() == to.String() {
-			return destination
+		if address := l.Addr().String(); address == to.IP.String() || address == to.Path {
+			return destination.ip, destination.path
 		}
 	}
-	return to
+	return to.IP, to.Path
 }
 
 // lead changes the address of a call, which the system must then carry out. accept returns our end, or nil.
-func (d *detours) lead(n notification, s theirs, in Network, to netip.AddrPort) (accept func() net.Conn, err error) {
+func (d *detours) lead(n notification, s theirs, in Network, to Destination) (accept func() net.Conn, err error) {
+	const family = 2 // bytes
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	host, l := loopback(to.Addr().Is6()), d.listeners[to]
+	at := place{ip: to.IP, path: to.Path}
+	if to.Path != "" {
+		at.size = min(int(uint32(n.args[2])), unix.SizeofSockaddrUnix) - family
+	}
+	l := d.listeners[at]
 	if l == nil {
-		made, err := in.Listen(netip.AddrPortFrom(host, 0).String())
+		made, err := at.listen(in)
 		if err != nil {
 			return nil, err
 		}
-		l = made.(*net.TCPListener)
-		d.listeners[to] = l
+		l = made.(listener)
+		d.listeners[at] = l
 	}
-	// These bytes follow the family in sockaddr_in and sockaddr_in6.
-	changed := binary.BigEndian.AppendUint16(nil, uint16(l.Addr().(*net.TCPAddr).Port))
-	if long := host.As16(); s.family == unix.AF_INET6 {
-		changed = append(append(changed, 0, 0, 0, 0), long[:]...)
-	} else {
-		changed = append(changed, host.AsSlice()...)
-	}
-	_, err = unix.ProcessVMWritev(s.thread, iovec(changed), []unix.RemoteIovec{{Base: uintptr(n.args[1]) + 2, Len: len(changed)}}, 0)
+	changed := addressOf(l, s.family)
+	_, err = unix.ProcessVMWritev(s.thread, iovec(changed), []unix.RemoteIovec{{Base: uintptr(n.args[1]) + family, Len: len(changed)}}, 0)
 	return func() net.Conn {
 		for _ = l.SetDeadline(time.Now().Add(acceptIn)); ; {
 			conn, err := l.Accept()
-			if err != nil || in != "" || sockets.SameUser(conn) {
+			if err != nil || in != "" || expected(conn, to) {
 				return conn
 			}
 			_ = conn.Close()
 		}
 	}, err
+}
+
+// listen returns a listener that can stand for the place.
+func (at place) listen(in Network) (net.Listener, error) {
+	switch {
+	case at.path == "":
+		return in.Listen(netip.AddrPortFrom(loopback(at.ip.Addr().Is6()), 0).String())
+	case in != "": // an abstract name does not lead out of it
+		return nil, errors.ErrUnsupported
+	}
+	return net.Listen("unix", ("@" + strings.Repeat(rand.Text(), 5))[:at.size])
+}
+
+// addressOf returns the bytes that follow the family in sockaddr_in, sockaddr_in6 or sockaddr_un.
+func addressOf(l net.Listener, family int) []byte {
+	if family == unix.AF_UNIX {
+		return append([]byte{0}, l.Addr().String()[1:]...)
+	}
+	at := l.Addr().(*net.TCPAddr)
+	port := binary.BigEndian.AppendUint16(nil, uint16(at.Port))
+	if family == unix.AF_INET6 {
+		return append(append(port, 0, 0, 0, 0), at.IP.To16()...)
+	}
+	return append(port, at.IP.To4()...)
+}
+
+// expected reports whether a connection is from the user of the program. Any user of this machine can reach a listener.
+func expected(conn net.Conn, to Destination) (is bool) {
+	local, ok := conn.(*net.UnixConn)
+	if !ok {
+		return sockets.SameUser(conn)
+	}
+	raw, _ := local.SyscallConn() // it fails only for nil
+	_ = raw.Control(func(fd uintptr) {
+		peer, err := unix.GetsockoptUcred(int(fd), unix.SOL_SOCKET, unix.SO_PEERCRED)
+		is = err == nil && (int(peer.Uid) == os.Geteuid() || to.User != nil && int(peer.Uid) == to.User.UID)
+	})
+	return is
 }
 
 func (d *detours) close() {

@@ -8,7 +8,8 @@
 //     cannot enter a user namespace, so a second process, the [Keeper], stays inside. It opens sockets and starts
 //     programs for the processes outside.
 //
-// The filter also works without a network of its own. [Best] says what this machine allows.
+// The filter also works without a network of its own. So does a keeper: [KeepPrograms] starts one that only ends the
+// descendants of its programs. [Best] says what this machine allows.
 //
 // This guards against mistakes. A hostile program can get around it: for example, one of its threads can change the
 // address after it was read.
@@ -18,5 +19,5 @@
 // level.go, process.go and network.go have the API. filter_linux.go installs the filter, connects_linux.go answers its
 // notifications, and socket_linux.go or detour_linux.go connects the socket of another process.
 // keeper_linux.go starts the keeper,
-// inside_linux.go is its program, and names.go resolves names.
+// inside_linux.go is its program, orphans_linux.go ends what it has started, and names.go resolves names.
 package seal

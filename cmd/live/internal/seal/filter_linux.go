@@ -11,11 +11,6 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// AdoptOrphans makes this process the parent of each descendant whose parent ends.
-func AdoptOrphans() {
-	_ = unix.Prctl(unix.PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0) // if it fails, they are killed when the program has ended
-}
-
 // startFiltered starts a command with the filter, and returns the file for its notifications.
 //
 // A filter belongs to a thread, and a child inherits it. So one thread takes the filter, starts the command and ends.
@@ -43,7 +38,7 @@ func install() (*os.File, error) {
 	if !known {
 		return nil, errors.New("there is none for " + runtime.GOARCH)
 	}
-	if inKeeper { // the program must not inherit the rights of the keeper
+	if hasNetwork { // the program must not inherit the rights of the keeper
 		if err := unix.Prctl(unix.PR_CAP_AMBIENT, unix.PR_CAP_AMBIENT_CLEAR_ALL, 0, 0, 0); err != nil {
 			return nil, err
 		}

@@ -17,25 +17,31 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/sockets"
 )
 
-// inKeeper says that this process is a keeper.
-var inKeeper bool
+// hasNetwork says that this process is a keeper with namespaces.
+var hasNetwork bool
 
-// keep is the program of a [Keeper]. It takes requests at a path until its standard input ends.
-func keep(path string, ipv6 bool) error {
-	inKeeper = true
+// keepNetwork is the program of a [Keeper] with a network.
+func keepNetwork(path string, ipv6 bool) error {
+	hasNetwork = true
 	if err := interfaces(ipv6); err != nil {
 		return fmt.Errorf("setting up a network namespace: %w", err)
 	}
 	if err := ownResolver(path + ".conf"); err != nil {
 		return fmt.Errorf("setting up a mount namespace: %w", err)
 	}
+	return keep(path)
+}
+
+// keep takes requests at a path until its standard input ends. Then it kills all that it has started.
+func keep(path string) error {
 	l, err := net.Listen("unix", path)
 	if err != nil {
 		return err
 	}
 	defer l.Close()
-	AdoptOrphans()
-	go sockets.Accept(l, func(conn net.Conn) { serveRequest(conn.(*net.UnixConn)) })
+	f := newFamily()
+	defer f.end()
+	go sockets.Accept(l, func(conn net.Conn) { f.serveRequest(conn.(*net.UnixConn)) })
 	fmt.Println()
 	_, err = io.Copy(io.Discard, os.Stdin)
 	return err
@@ -120,7 +126,7 @@ func ownResolver(scratch string) error {
 }
 
 // serveRequest answers one [request].
-func serveRequest(conn *net.UnixConn) {
+func (f *family) serveRequest(conn *net.UnixConn) {
 	files, err := sockets.Receive(conn)
 	var r request
 	requests := json.NewDecoder(conn)
@@ -139,16 +145,16 @@ func serveRequest(conn *net.UnixConn) {
 		if r.Command.Stdout, r.Command.Stderr = files[0], files[1]; len(files) > 2 {
 			r.Command.Stdin = files[2]
 		}
-		serveProgram(conn, requests, r.Command)
+		f.serveProgram(conn, requests, r.Command, r.Filtered)
 		return
 	}
 	respond(conn, made, responseTo(err))
 }
 
-// respond sends a response and, unless that is an error, a file. It closes the file first: a port must be free when the
+// respond sends a response and, unless that is an error, a file if there is one. It closes the file first: a port must be free when the
 // caller has closed its listener.
 func respond(conn *net.UnixConn, file io.Closer, r response) {
-	if r.Err != "" {
+	if r.Err != "" || file == nil {
 		_ = sockets.Send(conn) // a caller that was killed needs no response
 	} else {
 		_, _ = sockets.Send(conn, file.(syscall.Conn)), file.Close()
@@ -157,13 +163,17 @@ func respond(conn *net.UnixConn, file io.Closer, r response) {
 }
 
 // serveProgram starts a program, and says when it has ended.
-func serveProgram(conn *net.UnixConn, requests *json.Decoder, c Command) {
-	p, notifications, err := startHere(c, true)
+func (f *family) serveProgram(conn *net.UnixConn, requests *json.Decoder, c Command, filtered bool) {
+	p, notifications, err := f.start(c, filtered)
 	if _, _, _ = c.Stdin.Close(), c.Stdout.Close(), c.Stderr.Close(); err != nil {
 		respond(conn, nil, responseTo(err))
 		return
 	}
-	respond(conn, notifications, response{Pid: p.Pid})
+	if filtered {
+		respond(conn, notifications, response{Pid: p.Pid})
+	} else {
+		respond(conn, nil, response{Pid: p.Pid})
+	}
 	ended, asked := make(chan error, 1), make(chan error, 1)
 	go func() { ended <- p.Wait() }()
 	go func() { asked <- requests.Decode(new(request)) }()

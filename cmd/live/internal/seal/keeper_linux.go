@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"math/rand/v2"
 	"net"
 	"os"
@@ -22,14 +23,16 @@ import (
 // self is this program, even if its file was replaced meanwhile. role is the variable that makes it a keeper or a probe.
 const self, role = "/proc/self/exe", "HOPCHECK_SEAL"
 
-// These two programs start before main, so that each program that imports this package has them.
+// These programs start before main, so that each program that imports this package has them.
 func init() {
 	var err error
 	switch os.Getenv(role) {
 	case "":
 		return
-	case "keeper":
-		err = keep(os.Args[1], os.Args[2] == "true")
+	case "network":
+		err = keepNetwork(os.Args[1], os.Args[2] == "true")
+	case "programs":
+		err = keep(os.Args[1])
 	case "probe":
 		err = knock()
 	}
@@ -47,34 +50,47 @@ var networks atomic.Int64
 
 // Keep makes a network. dir is a folder with a short path, which only this user can enter, and only this process uses.
 func Keep(dir string) (*Keeper, error) {
-	k := &Keeper{Network: Network(filepath.Join(dir, fmt.Sprintf("n%x", networks.Add(1)))), names: new(names)}
-	cmd := exec.Command(self, string(k.Network), fmt.Sprint(hasIPv6()))
-	cmd.Args[0], cmd.Env, cmd.SysProcAttr = "hopcheck-network", append(os.Environ(), role+"=keeper"), namespaces()
-	in, inErr := cmd.StdinPipe() // the keeper ends at its end
-	out, outErr := cmd.StdoutPipe()
-	if err := cmp.Or(inErr, outErr, cmd.Start()); err != nil {
-		if errors.Is(err, unix.ENOSPC) { // "no space left on device" would mislead
-			return nil, errors.New("making a user namespace: the system allows no more")
-		}
-		return nil, fmt.Errorf("making a user namespace: %w", cmp.Or(errors.Unwrap(err), err))
+	k, err := startKeeper(dir, "network", namespaces(), fmt.Sprint(hasIPv6()))
+	if errors.Is(err, unix.ENOSPC) { // "no space left on device" would mislead
+		return nil, errors.New("making a user namespace: the system allows no more")
+	} else if failed, ok := errors.AsType[*fs.PathError](err); ok {
+		return nil, fmt.Errorf("making a user namespace: %w", failed.Err)
+	} else if err != nil {
+		return nil, err
 	}
-	var resolver net.PacketConn
-	k.Pid, k.end = cmd.Process.Pid, func() {
-		if resolver != nil {
-			_ = resolver.Close()
-		}
-		_, _ = in.Close(), cmd.Wait() // its status says nothing new
-	}
-	said, err := bufio.NewReader(out).ReadString('\n') // an empty line if it is ready
-	if err != nil || said != "\n" {
-		k.Close()
-		return nil, errors.New(cmp.Or(strings.TrimSpace(said), "the process that has the network has ended"))
-	}
-	if resolver, err = socket(k.Network, "listen udp", "127.0.0.1:53", net.FilePacketConn); err != nil {
+	resolver, err := socket(k.Network, "listen udp", "127.0.0.1:53", net.FilePacketConn)
+	if err != nil {
 		k.Close()
 		return nil, err
 	}
+	end := k.end
+	k.end = func() { _ = resolver.Close(); end() }
 	go k.names.serve(resolver)
+	return k, nil
+}
+
+// KeepPrograms returns a keeper without a network, as the Parent of a [Command]. dir is as for [Keep].
+func KeepPrograms(dir string) (*Keeper, error) {
+	return startKeeper(dir, "programs", new(syscall.SysProcAttr))
+}
+
+// startKeeper starts this program in a role, and waits until it takes requests.
+func startKeeper(dir, as string, attributes *syscall.SysProcAttr, args ...string) (*Keeper, error) {
+	k := &Keeper{Network: Network(filepath.Join(dir, fmt.Sprintf("n%x", networks.Add(1)))), names: new(names)}
+	cmd := exec.Command(self, append([]string{string(k.Network)}, args...)...)
+	attributes.Setpgid = true // out of reach of the terminal's Ctrl-C, and of a SIGKILL to our group
+	cmd.Args[0], cmd.Env, cmd.SysProcAttr = "hopcheck-"+as, append(os.Environ(), role+"="+as), attributes
+	in, inErr := cmd.StdinPipe() // the keeper ends at its end
+	out, outErr := cmd.StdoutPipe()
+	if err := cmp.Or(inErr, outErr, cmd.Start()); err != nil {
+		return nil, err
+	}
+	k.Pid, k.end = cmd.Process.Pid, func() { _, _ = in.Close(), cmd.Wait() } // its status says nothing new
+	said, err := bufio.NewReader(out).ReadString('\n')                       // an empty line if it is ready
+	if err != nil || said != "\n" {
+		k.Close()
+		return nil, errors.New(cmp.Or(strings.TrimSpace(said), "the process that has the "+as+" has ended"))
+	}
 	return k, nil
 }
 
@@ -88,7 +104,6 @@ func hasIPv6() bool {
 func namespaces() *syscall.SysProcAttr {
 	a := &syscall.SysProcAttr{
 		Cloneflags:  unix.CLONE_NEWUSER | unix.CLONE_NEWNET | unix.CLONE_NEWNS,
-		Setpgid:     true, // out of reach of the terminal's Ctrl-C
 		UidMappings: []syscall.SysProcIDMap{{ContainerID: os.Geteuid(), HostID: os.Geteuid(), Size: 1}},
 		GidMappings: []syscall.SysProcIDMap{{ContainerID: os.Getegid(), HostID: os.Getegid(), Size: 1}},
 		AmbientCaps: []uintptr{unix.CAP_NET_ADMIN, unix.CAP_SYS_ADMIN, unix.CAP_NET_BIND_SERVICE},

@@ -21,6 +21,8 @@ type request struct {
 	Op      string // "listen", "listen udp", "dial" or "start". "orphans" may follow that
 	Address string
 	Command Command
+	// Filtered asks for a filter, whose file comes with the response.
+	Filtered bool
 }
 
 // response follows the files that a keeper sends. A program that has started gets a second one, when it has ended.
@@ -51,7 +53,7 @@ func (r response) err() error {
 	return failure(r)
 }
 
-// call is a request that a keeper has answered with one file.
+// call is a request that a keeper has answered, with one file at most.
 type call struct {
 	*net.UnixConn
 	responses *json.Decoder
@@ -74,7 +76,9 @@ func (n Network) call(r request, files ...syscall.Conn) (c call, err error) {
 	if err != nil {
 		err = fmt.Errorf("the network of the run has ended: %w", err)
 	} else if err = c.err(); err == nil {
-		c.file = got[0]
+		if len(got) > 0 {
+			c.file = got[0]
+		}
 		return c, nil
 	}
 	_ = c.Close()
@@ -108,13 +112,13 @@ func (n Network) Dial(address string) (net.Conn, error) {
 	return socket(n, "dial", address, net.FileConn)
 }
 
-// startInside is startHere for a child of the keeper, which always has a filter.
-func (n Network) startInside(command Command, _ bool) (_ *Process, notifications *os.File, err error) {
+// startInside is startHere for a child of the keeper.
+func (n Network) startInside(command Command, filtered bool) (_ *Process, notifications *os.File, err error) {
 	files := []syscall.Conn{command.Stdout, command.Stderr}
 	if command.Stdin != nil {
 		files = append(files, command.Stdin)
 	}
-	c, err := n.call(request{Op: "start", Command: command}, files...)
+	c, err := n.call(request{Op: "start", Command: command, Filtered: filtered}, files...)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -131,7 +135,8 @@ func (n Network) startInside(command Command, _ bool) (_ *Process, notifications
 	return &Process{Pid: c.Pid, wait: next, orphans: orphans, closers: []func() error{c.Close}}, c.file, nil
 }
 
-// Keeper is the process that has a network. It ends when this process does.
+// Keeper is a process that starts programs, and usually has a network. It ends when this process does, also by SIGKILL.
+// It then kills all their descendants, except those of other users.
 type Keeper struct {
 	Network
 	Pid int
@@ -140,5 +145,5 @@ type Keeper struct {
 	end   func()
 }
 
-// Close ends the network. Sockets that were made in it still work.
+// Close ends the network and its processes. Sockets that were made in it still work.
 func (k *Keeper) Close() { k.end() }

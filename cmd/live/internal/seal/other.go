@@ -13,6 +13,9 @@ var errNeedsLinux = errors.New("this needs Linux")
 // Keep returns an error, because namespaces need Linux.
 func Keep(string) (*Keeper, error) { return nil, errNeedsLinux }
 
+// KeepPrograms returns nil, because only Linux lets a process keep its descendants.
+func KeepPrograms(string) (*Keeper, error) { return nil, nil }
+
 // AdoptOrphans needs Linux. Elsewhere, descendants are killed when the program has ended.
 func AdoptOrphans() {}
 

@@ -9,6 +9,8 @@ import (
 	"os"
 	"os/exec"
 	"syscall"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/sockets"
 )
 
 // Command is a program to start.
@@ -20,6 +22,8 @@ type Command struct {
 	Stdin *os.File `json:"-"`
 	// Group is the process group that it joins. 0 gives it a new one.
 	Group int
+	// Parent is from [KeepPrograms], or nil. It starts a program in the network of this machine, instead of this process.
+	Parent *Keeper `json:"-"`
 }
 
 func (c Command) cmd() *exec.Cmd {
@@ -32,10 +36,12 @@ func (c Command) cmd() *exec.Cmd {
 	return cmd
 }
 
-// Destination is where a program wants to connect: to a TCP address, or to the absolute path of a Unix socket.
+// Destination is where a program wants to connect: to a TCP address, or to a Unix socket for streams.
 type Destination struct {
 	IP   netip.AddrPort
-	Path string
+	Path string // absolute, or @ and an abstract name
+	// User is set with Path, if the program runs as another user than this process.
+	User *sockets.User
 	// Err says why the address could not be read. The connection then fails, whatever the answer is.
 	Err error
 }
@@ -65,6 +71,8 @@ func (n Network) Start(c Command, admit Admit) (*Process, error) {
 	start := startHere
 	if n != "" {
 		start = n.startInside
+	} else if c.Parent != nil {
+		start = c.Parent.startInside
 	}
 	p, notifications, err := start(c, admit != nil)
 	if err == nil && notifications != nil {

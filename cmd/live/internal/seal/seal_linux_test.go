@@ -1,6 +1,7 @@
 package seal
 
 import (
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
@@ -36,15 +37,20 @@ var clients = map[string]func(argument string) (any, error){
 	},
 	// Like Netty, it waits for its socket before it connects. Like kafka-python, it then connects again. It does all that
 	// twice, with the same bytes for the address.
-	"epoll": func(string) (all any, err error) {
-		to := unix.RawSockaddrInet4{Family: unix.AF_INET, Addr: [4]byte{127, 0, 0, 9}, Port: 0x0101}
+	"epoll": func(path string) (all any, err error) {
+		ip := unix.RawSockaddrInet4{Family: unix.AF_INET, Addr: [4]byte{127, 0, 0, 9}, Port: 0x0101}
+		family, to, size := unix.AF_INET, unsafe.Pointer(&ip), unix.SizeofSockaddrInet4
+		if path != "-" {
+			raw := append(binary.NativeEndian.AppendUint16(nil, unix.AF_UNIX), path+"\x00"...)
+			family, to, size = unix.AF_UNIX, unsafe.Pointer(&raw[0]), len(raw)
+		}
 		var texts string
 		for range 2 {
-			fd, _ := unix.Socket(unix.AF_INET, unix.SOCK_STREAM|unix.SOCK_NONBLOCK, 0)
+			fd, _ := unix.Socket(family, unix.SOCK_STREAM|unix.SOCK_NONBLOCK, 0)
 			set, _ := unix.EpollCreate1(0)
 			err = errors.Join(err, unix.EpollCtl(set, unix.EPOLL_CTL_ADD, fd, &unix.EpollEvent{}))
 			for range 2 {
-				_, _, _ = unix.Syscall(unix.SYS_CONNECT, uintptr(fd), uintptr(unsafe.Pointer(&to)), unix.SizeofSockaddrInet4)
+				_, _, _ = unix.Syscall(unix.SYS_CONNECT, uintptr(fd), uintptr(to), uintptr(size))
 			}
 			err = errors.Join(err, unix.EpollCtl(set, unix.EPOLL_CTL_MOD, fd, &unix.EpollEvent{Events: unix.EPOLLIN}))
 			text, _ := io.ReadAll(os.NewFile(uintptr(fd), "socket"))
@@ -52,6 +58,8 @@ var clients = map[string]func(argument string) (any, error){
 		}
 		return texts, err
 	},
+	"datagram": func(path string) (any, error) { return net.Dial("unixgram", path) },
+	"packet":   func(path string) (any, error) { return net.Dial("unixpacket", path) },
 	"fastopen": func(string) (any, error) {
 		fd, _ := unix.Socket(unix.AF_INET, unix.SOCK_STREAM, 0)
 		return "sent", unix.Sendto(fd, []byte("x"), unix.MSG_FASTOPEN, &unix.SockaddrInet4{Addr: [4]byte{127, 0, 0, 1}, Port: 1})
@@ -83,14 +91,19 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// keeperAt returns a keeper for a level, which has no network for the filter alone.
-func keeperAt(t *testing.T, level Level) *Keeper {
-	t.Helper()
+func shortFolder(t *testing.T) string {
 	dir, err := os.MkdirTemp("", "seal") // that of the test is too long for a socket
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = os.RemoveAll(dir) })
+	return dir
+}
+
+// keeperAt returns a keeper for a level, which has no network for the filter alone.
+func keeperAt(t *testing.T, level Level) *Keeper {
+	t.Helper()
+	dir := shortFolder(t)
 	if err := level.Try(dir); err != nil {
 		sealtest.Skip(t, err)
 	}
@@ -109,13 +122,13 @@ func keeperAt(t *testing.T, level Level) *Keeper {
 // a greeting with their address. It returns a function that waits for the output.
 func start(t *testing.T, k *Keeper, command string) (*Process, func() string) {
 	t.Helper()
-	binary, _ := os.Executable()
+	program, _ := os.Executable()
 	out, theirs, err := os.Pipe()
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer theirs.Close()
-	c := Command{Args: []string{"sh", "-c", command, binary}, Env: os.Environ(), Dir: "/", Stdout: theirs, Stderr: theirs}
+	c := Command{Args: []string{"sh", "-c", command, program}, Env: os.Environ(), Dir: "/", Stdout: theirs, Stderr: theirs}
 	p, err := k.Start(c, func(to Destination) Answer {
 		if to.IP.Port() == 2 || strings.Contains(to.Path, "nscd") {
 			return Answer{Errno: syscall.EHOSTUNREACH}
@@ -150,15 +163,20 @@ func TestConnections(t *testing.T) {
 		t.Run(string(level), func(t *testing.T) {
 			k := keeperAt(t, level)
 			cases := map[string]string{
-				"$0 tcp 127.0.0.9:1":           "as 127.0.0.9:1",
-				"($0 tcp 127.0.0.9:1 &) | cat": "as 127.0.0.9:1",
-				"$0 tcp 127.0.0.9:2":           "dial tcp 127.0.0.9:2: connect: no route to host",
-				"$0 unix no/such.sock":         "as /no/such.sock",
-				"$0 udp 127.0.0.9:2":           "connected",
-				"$0 fastopen -":                "operation not supported",
-				"$0 rights -":                  fmt.Sprint(os.Geteuid(), " 0000000000000000"),
-				"$0 epoll -":                   "as 127.0.0.9:257as 127.0.0.9:257",
-				"exit 7":                       "exit status 7",
+				"$0 tcp 127.0.0.9:1":                     "as 127.0.0.9:1",
+				"($0 tcp 127.0.0.9:1 &) | cat":           "as 127.0.0.9:1",
+				"$0 tcp 127.0.0.9:2":                     "dial tcp 127.0.0.9:2: connect: no route to host",
+				"$0 unix no/such.sock":                   "as /no/such.sock",
+				"$0 unix @hopcheck-none":                 "as @hopcheck-none",
+				"$0 unix /proc/self/cwd/dev/../dev/null": "as /dev/null",
+				"$0 epoll /no/such.sock":                 "as /no/such.sockas /no/such.sock",
+				"$0 datagram /no/log":                    "dial unixgram /no/log: connect: no such file or directory",
+				"$0 packet /no/log":                      "dial unixpacket /no/log: connect: no such file or directory",
+				"$0 udp 127.0.0.9:2":                     "connected",
+				"$0 fastopen -":                          "operation not supported",
+				"$0 rights -":                            fmt.Sprint(os.Geteuid(), " 0000000000000000"),
+				"$0 epoll -":                             "as 127.0.0.9:257as 127.0.0.9:257",
+				"exit 7":                                 "exit status 7",
 			}
 			AdoptOrphans()
 			if level == OwnNetwork {
@@ -177,7 +195,7 @@ func TestConnections(t *testing.T) {
 // TestLikeDocker repeats the tests of the filter where it cannot take the program's socket.
 func TestLikeDocker(t *testing.T) {
 	keeperAt(t, Filter)
-	binary, _ := os.Executable()
+	program, _ := os.Executable()
 	var out []byte
 	err := sealtest.NewThread(t).Do(func() (err error) {
 		if err = sealtest.LikeDocker(); err != nil {
@@ -186,7 +204,7 @@ func TestLikeDocker(t *testing.T) {
 		if level, why := Best(t.TempDir()); level != Filter || !errors.Is(why, syscall.EPERM) {
 			return fmt.Errorf("the best level is %s: %v", level, why)
 		}
-		out, err = exec.Command(binary, "-test.run", "TestConnections/filter", "-test.v").CombinedOutput()
+		out, err = exec.Command(program, "-test.run", "TestConnections/filter", "-test.v").CombinedOutput()
 		return err
 	})
 	if err != nil || !strings.Contains(string(out), "--- PASS: TestConnections/filter") {

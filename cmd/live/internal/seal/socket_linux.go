@@ -12,6 +12,8 @@ import (
 	"unsafe"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/sockets"
 )
 
 // theirs is a socket of another process.
@@ -25,13 +27,31 @@ func (s theirs) inode() string {
 	return link
 }
 
-// field returns a number in a file below /proc of the thread, or 0.
-func (s theirs) field(file, label string, base int) int {
+// numbers returns those after a label, in a file below /proc of the thread.
+func (s theirs) numbers(file, label string, base int) (all []int) {
 	text, _ := os.ReadFile(fmt.Sprint("/proc/", s.thread, "/", file))
 	_, after, _ := strings.Cut(string(text), "\n"+label+":\t")
-	value, _, _ := strings.Cut(after, "\n")
-	n, _ := strconv.ParseInt(value, base, 32)
-	return int(n)
+	values, _, _ := strings.Cut(after, "\n")
+	for value := range strings.FieldsSeq(values) {
+		n, _ := strconv.ParseInt(value, base, 64)
+		all = append(all, int(n))
+	}
+	return all
+}
+
+// field returns the first of these numbers, or 0.
+func (s theirs) field(file, label string, base int) int {
+	return append(s.numbers(file, label, base), 0)[0]
+}
+
+// user returns the User of a [Destination].
+func (s theirs) user() *sockets.User {
+	const effective = 1
+	users, groups := s.numbers("status", "Uid", 10), s.numbers("status", "Gid", 10)
+	if min(len(users), len(groups)) <= effective || users[effective] == os.Geteuid() && groups[effective] == os.Getegid() {
+		return nil
+	}
+	return &sockets.User{UID: users[effective], GID: groups[effective], Groups: s.numbers("status", "Groups", 10)}
 }
 
 // borrow returns a descriptor for the socket itself, or -1.

@@ -2,9 +2,7 @@ package sockets
 
 import (
 	"fmt"
-	"os"
 	"slices"
-	"strings"
 )
 
 // Listeners are the sockets that listen at one port or path, by their inodes.
@@ -15,18 +13,6 @@ func AtPort(pid int, port uint16) (all Listeners) {
 	for s := range sockets(netOf(pid), fmt.Sprintf(":%04X ", port)) {
 		if s.state == listening && s.local.Port() == port {
 			all = append(all, s.inode)
-		}
-	}
-	return all
-}
-
-// AtPath returns the Unix sockets with a path, in the network of a process.
-func AtPath(pid int, path string) (all Listeners) {
-	const inode = 6
-	text, _ := os.ReadFile(netOf(pid) + "unix")
-	for line := range strings.Lines(string(text)) {
-		if strings.HasSuffix(line, " "+path+"\n") {
-			all = append(all, strings.Fields(line)[inode])
 		}
 	}
 	return all

@@ -38,13 +38,18 @@ func Receive(from *net.UnixConn) (files []*os.File, err error) {
 	if err != nil {
 		return nil, err
 	}
-	messages, err := syscall.ParseSocketControlMessage(control[:n])
-	if err != nil || len(messages) == 0 {
-		return nil, err
-	}
-	fds, err := syscall.ParseUnixRights(&messages[0])
+	fds, err := rights(control[:n])
 	for _, fd := range fds {
 		files = append(files, os.NewFile(uintptr(fd), "received"))
 	}
 	return files, err
+}
+
+// rights returns the descriptors in the control data of a message.
+func rights(control []byte) ([]int, error) {
+	messages, err := syscall.ParseSocketControlMessage(control)
+	if err != nil || len(messages) == 0 {
+		return nil, err
+	}
+	return syscall.ParseUnixRights(&messages[0])
 }

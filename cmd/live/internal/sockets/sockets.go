@@ -69,6 +69,9 @@ func Family(pid int) (all []string) {
 	return all
 }
 
+// Children returns the IDs of the children of a process.
+func Children(pid int) []string { return children([]string{strconv.Itoa(pid)}) }
+
 func children(pids []string) (all []string) {
 	for _, pid := range pids {
 		threads, _ := filepath.Glob("/proc/" + pid + "/task/*/children")
