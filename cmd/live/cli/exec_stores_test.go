@@ -24,7 +24,7 @@ func TestStoresTables(t *testing.T) {
 		{"insert", "", ""}, {"upsert", once, ""}, {"inbox", once, ""},
 	}
 	t.Run("PyMySQL", func(t *testing.T) {
-		testVariants(t, "python with_pymysql.py", withMySQL, append(both, variant{"again", "", "at least once"})...)
+		testVariants(t, "python with_pymysql.py", withMySQL, append(both, variant{"again", "", "at least once"}, variant{"procedure", once, "same state"})...)
 	})
 	t.Run("PyMongo", func(t *testing.T) {
 		testVariants(t, "python with_pymongo.py", withMongoDB, append(both, variant{"apart", "", "same state"})...)

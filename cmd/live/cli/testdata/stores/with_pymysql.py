@@ -1,5 +1,6 @@
 """insert: repeats an order. upsert, inbox: exactly once. counter: adds a repeated order again. swallow: skips an order
-after an error. again: after a deadlock, it repeats only the last statement, although the whole transaction is gone."""
+after an error. again: after a deadlock, it repeats only the last statement, although the whole transaction is gone.
+procedure: the inbox in a procedure with autocommit, which can stop between its writes."""
 import os
 import sys
 
@@ -27,6 +28,9 @@ db = pymysql.connect(host=os.environ["MYSQL_HOST"], port=int(os.environ["MYSQL_P
 for order, commit in orders():
     if mode == "insert":
         run("insert into shop.invoices (order_id) values (%s)", order)
+    elif mode == "procedure":
+        db.autocommit(True)
+        run("call pay(%s)", order)
     elif mode in ("upsert", "swallow"):
         run(UPSERT, order)
     elif mode == "counter" or run("insert ignore into paid values (%s, 12)", order):
