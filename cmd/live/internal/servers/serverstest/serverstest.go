@@ -7,6 +7,7 @@ import (
 	"net"
 	"os"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 
@@ -75,6 +76,9 @@ func (s *Server) Start(t *testing.T, setup bool) *Run {
 // Lost is the word for [Run.Refuse] that loses the response of a call.
 const Lost = "lost"
 
+// After begins a word for [Run.Refuse] that replaces the response of a call.
+const After = "after "
+
 // Refuse gives the next call with an Op the error with a word of schedules.
 func (r *Run) Refuse(op, word string) {
 	r.mu.Lock()
@@ -88,8 +92,9 @@ func (r *Run) call(ctx context.Context, c tap.Call) error {
 	delete(r.faults, c.Event.Op)
 	r.mu.Unlock()
 	var err error
+	word, after := strings.CutPrefix(word, After)
 	switch n := (schedule.Fault{Action: schedule.Action{Code: word}}).Applied(); {
-	case word == "" || word == Lost || n > 0 && c.ApplyFirst == nil:
+	case word == "" || word == Lost || after || n > 0 && c.ApplyFirst == nil:
 		err = c.Apply(ctx, &c.Event)
 	case n > 0:
 		err = c.ApplyFirst(ctx, &c.Event, n)
@@ -100,6 +105,8 @@ func (r *Run) call(ctx context.Context, c tap.Call) error {
 	defer r.mu.Unlock()
 	if r.returns = append(r.returns, c.Event); word == Lost {
 		return tap.ErrLost
+	} else if after {
+		return &tap.Refused{Code: word}
 	}
 	return err
 }
