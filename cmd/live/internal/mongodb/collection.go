@@ -50,3 +50,13 @@ func describe(ctx context.Context, db *mongo.Database) (collections, error) {
 	}
 	return all, err
 }
+
+// count returns how many documents each collection of a database has. It does not read them.
+func count(ctx context.Context, db *mongo.Database) (map[string]int64, error) {
+	names, err := db.ListCollectionNames(ctx, bson.M{"name": notSystem["name"], "type": "collection"})
+	counts := make(map[string]int64)
+	for i := 0; i < len(names) && err == nil; i++ {
+		counts[names[i]], err = db.Collection(names[i]).EstimatedDocumentCount(ctx)
+	}
+	return counts, err
+}

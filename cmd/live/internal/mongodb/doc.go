@@ -1,9 +1,12 @@
-// Package mongodb gives each run of `live exec --mongodb` its own databases on one private MongoDB. Import it to add that
-// flag.
+// Package mongodb gives each run of `live exec --mongodb` its own private MongoDB. Import it to add that flag.
 //
 // # Reading order
 //
-// kind.go: the campaign and its runs. server.go starts the server. state.go saves and restores a database, and files.go
-// reads its first state. changes.go follows the committed documents, and update.go applies an update to one.
-// variables.go leads the program there. Package proxy makes the calls.
+// kind.go registers it. campaign.go keeps the files that each run begins with, image.go copies and changes them, and
+// server.go starts a server on them. run.go serves one run.
+//
+// files.go, formats.go and archive.go read the first documents, and first.go keeps and loads them.
+//
+// changes.go reads the committed writes. followed.go applies them to the documents, with update.go. rules.go returns what
+// rules see, and collection.go describes collections. variables.go leads the program to its server. Package proxy makes the calls.
 package mongodb

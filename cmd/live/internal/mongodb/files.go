@@ -1,10 +1,10 @@
 package mongodb
 
 import (
+	"bufio"
 	"bytes"
 	"cmp"
-	"encoding/binary"
-	"encoding/json"
+	"compress/gzip"
 	"errors"
 	"fmt"
 	"io"
@@ -14,124 +14,167 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"unicode/utf8"
-
-	"go.mongodb.org/mongo-driver/v2/bson"
-	"go.mongodb.org/mongo-driver/v2/x/bsonx/bsoncore"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/mongodb/proxy"
 	"github.com/hopcheck/hopcheck/sim/support/bounded"
 )
 
-// readFiles returns the collections in files of mongoexport and mongodump, and in folders of them.
-func readFiles(paths []string) (state, error) {
-	s := make(state)
+// read reads files of mongoexport and mongodump, and folders of them.
+func (f *first) read(paths []string) error {
 	for _, path := range paths {
-		files := []string{path}
-		if entries, err := os.ReadDir(path); err == nil {
-			files = nil
-			for _, e := range entries {
-				if name := e.Name(); name[0] != '.' && name != "prelude.json" && !strings.HasSuffix(name, ".md") {
-					files = append(files, filepath.Join(path, name))
-				}
-			}
-		}
-		if len(files) == 0 {
-			return nil, fmt.Errorf(`%s: this folder has no file. Without first documents, say "empty"`, path)
-		}
-		for _, file := range files {
-			if err := s.read(file); err != nil {
-				return nil, err
-			}
-		}
-	}
-	return s, nil
-}
-
-var ofCollection = regexp.MustCompile(`(?i)^(.+?)\.(metadata\.json|json|jsonl|ndjson|bson)$`)
-
-func (s state) read(file string) error {
-	found := ofCollection.FindStringSubmatch(filepath.Base(file))
-	if _, err := os.Stat(file); err != nil {
-		return err
-	} else if found == nil {
-		return fmt.Errorf("%s: want COLLECTION.json, or the folder of one database that mongodump has written without --gzip. To run a "+
-			`script, say --mongodb empty --migrate 'mongosh "$MONGODB_URI" init.js'`, file)
-	}
-	name, kind := found[1], strings.ToLower(found[2])
-	if plain, err := url.QueryUnescape(name); err == nil && (kind == "bson" || kind == "metadata.json") {
-		name = plain // mongodump has escaped it
-	}
-	if series, ok := strings.CutPrefix(name, "system.buckets."); ok {
-		return fmt.Errorf("%s: cannot read the dump of a time series. Replace this file by %s.json from mongoexport", file, series)
-	}
-	data, err := bounded.ReadFile(file, bounded.Data)
-	if err == nil && kind != "bson" {
-		data, err = bounded.ReadText(file)
-	}
-	if err != nil {
-		return err
-	}
-	c := cmp.Or(s[name], new(collection))
-	switch s[name] = c; kind {
-	case "metadata.json":
-		err = bson.UnmarshalExtJSON(data, false, c)
-	case "bson":
-		err = c.readBSON(data)
-	default:
-		err = c.readJSON(data)
-	}
-	if err != nil {
-		return fmt.Errorf("%s: %w", file, err)
-	}
-	return nil
-}
-
-func (c *collection) readBSON(data []byte) error {
-	for len(data) > 0 {
-		var d bson.D
-		raw, rest, whole := bsoncore.ReadDocument(data)
-		if !whole || bson.Unmarshal(raw, &d) != nil {
-			return fmt.Errorf("document %d is damaged", len(c.documents)+1)
-		}
-		c.add(d)
-		data = rest
-	}
-	return nil
-}
-
-// readJSON reads documents in Extended JSON: one after the other, or in a list.
-func (c *collection) readJSON(data []byte) (err error) {
-	if !utf8.Valid(data) {
-		return errors.New("it is not text in UTF-8")
-	}
-	for values := json.NewDecoder(bytes.NewReader(data)); ; {
-		list := make([]json.RawMessage, 1)
-		if err = values.Decode(&list[0]); errors.Is(err, io.EOF) {
-			return nil
-		} else if err == nil && list[0][0] == '[' {
-			err = json.Unmarshal(bytes.Clone(list[0]), &list)
-		}
-		for i := 0; i < len(list) && err == nil; i++ {
-			var d bson.D
-			if list[i][0] != '{' {
-				err = errors.New("want an object")
-			} else if err = bson.UnmarshalExtJSON(list[i], false, &d); err == nil {
-				c.add(d)
-			}
+		info, err := os.Stat(path)
+		if err == nil && info.IsDir() {
+			err = f.readFolder("", path)
+		} else if err == nil {
+			err = f.readFile("", path)
 		}
 		if err != nil {
-			return fmt.Errorf("document %d: %w", len(c.documents)+1, err)
+			return err
 		}
 	}
+	return f.writer.Flush()
 }
 
-// add gives a document its _id now, so that it has the same in each run.
-func (c *collection) add(d bson.D) {
-	if !slices.ContainsFunc(d, func(e bson.E) bool { return e.Key == "_id" }) { // null is an ID too
-		var id bson.ObjectID
-		binary.BigEndian.PutUint32(id[8:], uint32(len(c.documents)+1))
-		d = append(proxy.Document("_id", id), d...)
+// readFolder reads the files of a database, which may be "". A folder in that one is a database, as for mongorestore.
+func (f *first) readFolder(database, path string) error {
+	entries, err := os.ReadDir(path)
+	if err != nil {
+		return err
 	}
-	c.documents = append(c.documents, d)
+	entries = slices.DeleteFunc(entries, func(e os.DirEntry) bool { return noData.MatchString(e.Name()) })
+	if len(entries) == 0 && database == "" {
+		return fmt.Errorf(`%s: this folder has no file. Without first documents, say "empty"`, path)
+	}
+	isFolder := func(e os.DirEntry) bool {
+		info, err := os.Stat(filepath.Join(path, e.Name())) // it follows a link
+		return err == nil && info.IsDir()
+	}
+	whole := database == "" && slices.ContainsFunc(entries, isFolder)
+	for _, e := range entries {
+		switch name, inside := e.Name(), filepath.Join(path, e.Name()); {
+		case whole && (slices.Contains(proxy.SystemDatabases, name) || strings.TrimSuffix(name, ".gz") == "oplog.bson"):
+		case whole && isFolder(e):
+			err = f.readFolder(name, inside)
+		case isFolder(e):
+			err = fmt.Errorf("%s: the folder of a database has another folder. If this is a dump, name %s", inside, path)
+		default:
+			err = f.readFile(database, inside)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+var (
+	noData       = regexp.MustCompile(`^\.|^prelude\.json(\.gz)?$|\.md$`)
+	ofCollection = regexp.MustCompile(`(?i)^(.+?)\.(metadata\.json|json|jsonl|ndjson|bson)(\.gz)?$`)
+)
+
+func (f *first) readFile(database, path string) error {
+	file, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	content, err := unpacked(file)
+	if err == nil {
+		err = f.readContent(database, path, content)
+	}
+	if err != nil {
+		return fmt.Errorf("%s: %w", path, err)
+	}
+	return nil
+}
+
+func (f *first) readContent(database, path string, content *bufio.Reader) error {
+	if begins(content, archiveMagic) {
+		return f.readArchive(content)
+	}
+	found := ofCollection.FindStringSubmatch(filepath.Base(path))
+	if found == nil {
+		return errors.New(`want COLLECTION.json, or a folder or an archive that mongodump has written. To run a script, say ` +
+			`--mongodb empty --migrate 'mongosh "$MONGODB_URI" init.js'`)
+	}
+	name, kind := found[1], strings.ToLower(found[2])
+	if kind != "bson" && kind != "metadata.json" {
+		return f.addAll(f.collection(database, name), content, eachJSON)
+	}
+	name, err := dumpedName(filepath.Join(filepath.Dir(path), name), found[3])
+	if err != nil {
+		return err
+	}
+	c, err := f.dumped(database, name)
+	switch {
+	case c == nil:
+		return err
+	case kind == "bson":
+		return f.addAll(c, content, eachBSON)
+	}
+	return c.readMetadata(content)
+}
+
+// dumpedName returns the collection of a file of mongodump, which escapes its name. It shortens a long one, and only the
+// metadata has all of that.
+func dumpedName(base, compressed string) (string, error) {
+	name := filepath.Base(base)
+	if !strings.Contains(name, "%24") { // a $ stands before the hash, and no collection has one
+		plain, _ := url.QueryUnescape(name) // an old mongodump does not escape a %
+		return cmp.Or(plain, name), nil
+	}
+	file, err := os.Open(base + ".metadata.json" + compressed)
+	if err != nil {
+		return "", err
+	}
+	defer file.Close()
+	var c collection
+	content, err := unpacked(file)
+	if err == nil {
+		err = c.readMetadata(content)
+	}
+	return cmp.Or(c.Name, name), err
+}
+
+// dumped returns a collection of a dump, or nil for one that belongs to the server, such as its users.
+func (f *first) dumped(database, name string) (*collection, error) {
+	if series, ok := strings.CutPrefix(name, "system.buckets."); ok {
+		return nil, fmt.Errorf("cannot read the dump of a time series. Replace it by %s.json from mongoexport", series)
+	}
+	if slices.Contains(proxy.SystemDatabases, database) || strings.HasPrefix(name, "$") || strings.HasPrefix(name, "system.") && name != "system.js" {
+		return nil, nil
+	}
+	return f.collection(database, name), nil
+}
+
+// unpacked returns the content of a file. An archive may be compressed whatever its name is. BSON can begin like gzip by
+// chance, so there the name decides.
+func unpacked(file *os.File) (*bufio.Reader, error) {
+	const gzipMagic = "\x1f\x8b\x08"
+	content := bufio.NewReaderSize(&limited{file, bounded.Data}, 1<<16)
+	if !begins(content, gzipMagic) || strings.EqualFold(filepath.Ext(file.Name()), ".bson") {
+		return content, nil
+	}
+	plain, err := gzip.NewReader(content)
+	return bufio.NewReaderSize(&limited{plain, bounded.Data}, 1<<16), err
+}
+
+func begins(content *bufio.Reader, magic string) bool {
+	start, _ := content.Peek(len(magic)) // the next read has the error
+	return bytes.Equal(start, []byte(magic))
+}
+
+// limited is a reader that fails after some bytes.
+type limited struct {
+	io.Reader
+	left int64
+}
+
+// Read implements [io.Reader].
+func (l *limited) Read(b []byte) (int, error) {
+	n, err := l.Reader.Read(b)
+	if l.left -= int64(n); l.left < 0 {
+		return 0, fmt.Errorf("the file is %w: the limit is %d MiB without compression. Name a part of it", bounded.ErrTooLarge, bounded.Data>>20)
+	}
+	return n, err
 }

@@ -6,10 +6,12 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/google/uuid"
 	"go.mongodb.org/mongo-driver/v2/bson"
 	"go.mongodb.org/mongo-driver/v2/mongo"
 	"go.mongodb.org/mongo-driver/v2/mongo/options"
@@ -17,20 +19,23 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/mongodb/proxy"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/servers/serverstest"
 	"github.com/hopcheck/hopcheck/sim/rows"
+	"github.com/hopcheck/hopcheck/sim/rule"
 )
 
 var check = serverstest.Check
 
 func errOf[T any](_ T, err error) error { return err }
 
-// TestServer has subtests that run at the same time on one server, each with its own database "shop".
+// TestServer has subtests that run at the same time, each with its own server.
 func TestServer(t *testing.T) {
-	s := serverstest.Open(t, "MongoDB", "testdata")
+	s := serverstest.Open(t, "MongoDB", "testdata/accounts.json")
 	setup, unique := s.Start(t, true), mongo.IndexModel{Keys: bson.M{"order": 1}, Options: options.Index().SetUnique(true)}
 	check(t, errOf(connect(t, setup).Collection("paid").Indexes().CreateOne(t.Context(), unique)))
 	setup.Written(t)
 	for name, test := range map[string]func(*testing.T, *serverstest.Run, *mongo.Database){
 		"writes": writesHaveTheirCalls, "random": agreesWithClient, "errors": driverRetries,
+		"names": seesItsNames, "batches": batchesFailInPart, "transactions": faultsInTransactions, "after": errorsAfterWrites,
+		"uuids": readsLegacyUUIDs,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -40,10 +45,10 @@ func TestServer(t *testing.T) {
 	}
 }
 
-func connect(t *testing.T, r *serverstest.Run) *mongo.Database {
-	c, err := mongo.Connect(options.Client().ApplyURI("mongodb://root:example@" + r.Address + "/?replicaSet=rs0"))
+func connect(t *testing.T, r *serverstest.Run, more ...*options.ClientOptions) *mongo.Database {
+	c, err := mongo.Connect(append(more, options.Client().ApplyURI("mongodb://root:example@"+r.Address+"/?replicaSet=rs0"))...)
 	check(t, err)
-	t.Cleanup(func() { _ = c.Disconnect(context.Background()) })
+	t.Cleanup(func() { _ = c.Disconnect(t.Context()) }) // that has ended, so it does not wait for a server
 	return c.Database("shop")
 }
 
@@ -71,9 +76,6 @@ func writesHaveTheirCalls(t *testing.T, r *serverstest.Run, db *mongo.Database) 
 	}
 	if got, last := r.Written(t); !cmp.Equal(want, got) || last["collection accounts row _id=100"]["balance"] != "8.25" {
 		t.Error(cmp.Diff(want, got), last)
-	}
-	if names, err := db.Client().ListDatabaseNames(ctx, bson.M{}); !cmp.Equal(names, []string{"shop"}) {
-		t.Errorf("it sees the databases %q, %v", names, err)
 	}
 }
 
@@ -111,8 +113,8 @@ func agreesWithClient(t *testing.T, r *serverstest.Run, db *mongo.Database) {
 		want := make(map[string]map[string]string)
 		for _, d := range found {
 			var values map[string]any
-			check(t, json.Unmarshal([]byte(text(proxy.Plain(d))), &values))
-			want["collection accounts row _id="+idOf(d)] = rows.Reader{}.Columns(values)[0].Fields
+			check(t, json.Unmarshal([]byte(text(proxy.Order(0).Plain(d))), &values))
+			want["collection accounts row _id="+new(followed).idOf(d)] = rows.Reader{}.Columns(values)[0].Fields
 		}
 		if _, got := r.Written(t); !cmp.Equal(want, got) {
 			t.Fatalf("after %d commands: %s", i, cmp.Diff(want, got))
@@ -120,31 +122,50 @@ func agreesWithClient(t *testing.T, r *serverstest.Run, db *mongo.Database) {
 	}
 }
 
-// driverRetries wants the official driver to treat each error as it treats that of a real server.
-func driverRetries(t *testing.T, r *serverstest.Run, db *mongo.Database) {
-	for id, c := range []struct {
-		transaction    bool
-		op, word, says string // says is "" if the write is done once
-	}{
-		{false, "update", "read-only", ""}, {false, "update", serverstest.Lost, ""}, {false, "update", "denied", "Unauthorized"},
-		{false, "update", "invalid", "failed validation"}, {false, "update", "conflict", "Interrupted"},
-		{true, "update", "conflict", ""}, {true, "commit", "unavailable", ""}, {true, "commit", serverstest.Lost, ""},
-		{true, "commit", "denied", "Unauthorized"},
-	} {
-		add := func(ctx context.Context) error {
-			return errOf(db.Collection("accounts").UpdateByID(ctx, id, bson.M{"$inc": bson.M{"n": 1}}, options.UpdateOne().SetUpsert(true)))
-		}
-		var err error
-		if r.Refuse("mongo-"+c.op, c.word); c.transaction {
-			err = inTransaction(t.Context(), db, add)
-		} else {
-			err = add(t.Context())
-		}
-		_, last := r.Written(t)
-		n := last[fmt.Sprint("collection accounts row _id=", id)]["n"]
-		if c.says == "" && (err != nil || n != "1") || c.says != "" && (n != "" || !strings.Contains(fmt.Sprint(err), c.says)) {
-			t.Errorf("%+v: n is %q, after %v", c, n, err)
-		}
+// seesItsNames uses the longest names that the server allows, and a query that mentions one.
+func seesItsNames(t *testing.T, r *serverstest.Run, db *mongo.Database) {
+	ctx, long := t.Context(), db.Client().Database(strings.Repeat("d", 63))
+	name := strings.Repeat("c", 255-len(long.Name()+"."))
+	stream, err := db.Client().Watch(ctx, bson.A{bson.M{"$match": bson.M{"ns.db": long.Name(), "ns.coll": name}}})
+	check(t, err)
+	check(t, errOf(long.Collection(name).InsertOne(ctx, bson.M{"_id": 1})))
+	if writes, _ := r.Written(t); len(writes) != 1 || !stream.TryNext(ctx) && !stream.TryNext(ctx) { // its first batch is empty
+		t.Errorf("the judge gets %q, and the program's stream has %v", writes, stream.Err())
+	}
+	if n, err := long.Collection("accounts").CountDocuments(ctx, bson.M{}); n != 2 {
+		t.Errorf("a second database begins with %d documents, %v", n, err)
+	}
+	if names, err := db.Client().ListDatabaseNames(ctx, bson.M{}); !cmp.Equal(names, []string{"admin", "config", long.Name(), "local", "shop"}) {
+		t.Errorf("it sees the databases %q, %v", names, err)
+	}
+	if err := errOf(db.Client().Database("Shop").Collection("a").InsertOne(ctx, bson.M{})); !hasCode(err, differsInCase) {
+		t.Errorf("a name that the server refuses gives %v", err)
+	}
+	r.Written(t) // that is no error of the test
+}
+
+func hasCode(err error, code int) bool {
+	refused, ok := errors.AsType[mongo.ServerError](err)
+	return ok && refused.HasErrorCode(code)
+}
+
+// readsLegacyUUIDs has a UUID that is valid in the orders of Python and of C#. The ID of a record shows which one it has.
+func readsLegacyUUIDs(t *testing.T, r *serverstest.Run, db *mongo.Database) {
+	order, customer := rows.UUID(rows.ID(7)), "00112233-4455-4644-8899-aabbccddeeff"
+	ofCSharp := func(text string) bson.Binary {
+		b := uuid.MustParse(text)
+		return bson.Binary{Subtype: bson.TypeBinaryUUIDOld, Data: append([]byte{b[3], b[2], b[1], b[0], b[5], b[4], b[7], b[6]}, b[8:]...)}
+	}
+	check(t, errOf(db.Collection("paid").InsertOne(t.Context(), bson.M{"_id": ofCSharp(customer), "order": ofCSharp(order)})))
+	if _, last := r.Written(t); last["collection paid row _id="+customer]["order"] != "{id}" {
+		t.Errorf("the judge gets %v", last)
+	}
+	all, err := r.Tables(t.Context())
+	check(t, err)
+	paid := all[slices.IndexFunc(all, func(table rule.Table) bool { return table.Name == "paid" })]
+	want := []any{map[string]any{"database": "shop", "id": customer, "v": map[string]any{"_id": customer, "order": order}}}
+	if diff := cmp.Diff(want, paid.Rows); diff != "" {
+		t.Error(diff)
 	}
 }
 

@@ -11,7 +11,6 @@ import (
 	"runtime"
 	"slices"
 	"strings"
-	"time"
 
 	"go.mongodb.org/mongo-driver/v2/bson"
 	"go.mongodb.org/mongo-driver/v2/mongo"
@@ -22,72 +21,64 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/keeper"
 )
 
-const socket = "mongodb.sock"
+// installed is the path of mongod.
+type installed string
 
-// server is a replica set with one member, because transactions and change streams need one. It has only a socket in a
-// private folder.
-type server struct {
-	*mongo.Client
-	folder *keeper.Folder
-}
-
-// start starts a server. Call stop also after an error.
-func (s *server) start(ctx context.Context) error {
+func find() (installed, error) {
 	advice := "Run `conda install -c conda-forge mongodb`"
 	if runtime.GOOS == "darwin" {
 		advice = "Run `brew install mongodb/brew/mongodb-community`"
 	}
 	path, err := servers.Installed("HOPCHECK_MONGODB_HOME", []string{"mongod"}, advice)
-	if err != nil {
-		return err
-	}
-	s.folder, err = keeper.New(keeper.Server{Name: "mongodb", Owner: keeper.Self(), Signal: "KILL", Command: func(dir string) []string {
-		return append([]string{path, "--dbpath", dir, "--bind_ip", filepath.Join(dir, socket)}, settings...)
-	}})
-	if err == nil {
-		err = s.folder.Run()
-	}
-	if err == nil {
-		err = s.elect(ctx)
-	}
-	if err != nil {
-		return fmt.Errorf("starting %s: %w", path, err)
-	}
-	return nil
+	return installed(path), err
 }
 
-// settings keep the server small. Without history, a dropped database frees its files at the next checkpoint.
-var settings = strings.Fields(`--nounixsocket --replSet rs0 --quiet --oplogSize 256 --wiredTigerCacheSizeGB 0.5 --syncdelay 10
-	--slowms 100000 --setParameter diagnosticDataCollectionEnabled=false --setParameter minSnapshotHistoryWindowInSeconds=10
-	--setParameter maxTransactionLockRequestTimeoutMillis=5000`)
+// socket is also the server's name in its replica set. It is relative, so that a copy of its files works in any folder.
+const socket = "./mongodb.sock"
 
-// elect makes the server a primary.
-func (s *server) elect(ctx context.Context) error {
-	const oldest, itsWireVersion = "6.0", 17
-	address := filepath.Join(s.folder.Path, socket)
-	err := s.folder.Await(func() bool {
+// small are the settings of each server. By default, its table of sessions takes 70 MB, and its journal 200 MB.
+var small = strings.Fields(`--nounixsocket --bind_ip ` + socket + ` --quiet --slowms 100000 --wiredTigerCacheSizeGB 0.25
+	--wiredTigerEngineConfigString session_max=2000,log=(file_max=1MB,prealloc=false)
+	--setParameter diagnosticDataCollectionEnabled=false`)
+
+// member are the settings of the only member of a replica set, which transactions and change streams need. It has fail
+// points, and can read each document as it was earlier in the run. A busy machine does not make its transactions fail.
+var member = strings.Fields(`--replSet rs0 --oplogSize 256 --setParameter enableTestCommands=1
+	--setParameter minSnapshotHistoryWindowInSeconds=86400 --setParameter maxTransactionLockRequestTimeoutMillis=5000`)
+
+// server is a running server. It has only a socket in the private folder of its process.
+type server struct {
+	*mongo.Client
+	process *keeper.Folder
+}
+
+// start starts a server on some files.
+func (in installed) start(files *keeper.Folder, settings ...string) (s *server, err error) {
+	s = new(server)
+	command := slices.Concat([]string{string(in), "--dbpath", filepath.Join(files.Path, data)}, small, settings)
+	s.process, err = keeper.New(keeper.Server{Name: "mongodb", Owner: keeper.Self(), Signal: "KILL", Command: func(string) []string { return command }})
+	if err != nil {
+		return nil, err
+	}
+	if err = s.process.Run(); err == nil {
+		err = s.connect()
+	}
+	if err != nil {
+		s.stop()
+		return nil, fmt.Errorf("starting %s: %w", in, err)
+	}
+	return s, nil
+}
+
+func (s *server) connect() error {
+	address := filepath.Join(s.process.Path, socket)
+	err := s.process.Await(func() bool {
 		conn, err := net.Dial("unix", address)
 		return err == nil && conn.Close() == nil
 	})
-	if err != nil {
-		return err
-	}
-	if s.Client, err = mongo.Connect(options.Client().SetHosts([]string{socket}).SetDialer(dialer(address)).SetDirect(true)); err != nil {
-		return err
-	}
-	set := bson.M{"_id": "rs0", "members": bson.A{bson.M{"_id": 0, "host": address}}, "writeConcernMajorityJournalDefault": false}
-	if err := s.admin(ctx, "replSetInitiate", set).Err(); err != nil {
-		return err
-	}
-	var hello struct {
-		IsMaster       bool
-		MaxWireVersion int `bson:"maxWireVersion"`
-	}
-	err = s.folder.Await(func() bool {
-		return s.admin(ctx, "isMaster", 1).Decode(&hello) == nil && hello.IsMaster || ctx.Err() != nil
-	})
-	if err = cmp.Or(err, ctx.Err()); err == nil && hello.MaxWireVersion < itsWireVersion {
-		err = errors.New("version " + oldest + " or later is needed")
+	if err == nil {
+		s.Client, err = mongo.Connect(options.Client().SetHosts([]string{"mongodb"}).SetDialer(dialer(address)).SetDirect(true).
+			SetServerMonitoringMode(options.ServerMonitoringModePoll))
 	}
 	return err
 }
@@ -100,30 +91,60 @@ func (path dialer) DialContext(ctx context.Context, _, _ string) (net.Conn, erro
 	return new(net.Dialer).DialContext(ctx, "unix", string(path))
 }
 
+// initiate creates the replica set.
+func (s *server) initiate(ctx context.Context) error {
+	set := bson.M{"_id": "rs0", "members": bson.A{bson.M{"_id": 0, "host": socket}}, "writeConcernMajorityJournalDefault": false}
+	return s.admin(ctx, "replSetInitiate", set).Err()
+}
+
+// awaitPrimary returns when the server takes writes. An only member elects itself at once.
+func (s *server) awaitPrimary(ctx context.Context) error {
+	const oldest, itsWireVersion = "6.0", 17
+	var hello struct {
+		IsMaster       bool
+		MaxWireVersion int `bson:"maxWireVersion"`
+	}
+	err := s.process.Await(func() bool {
+		return s.admin(ctx, "isMaster", 1).Decode(&hello) == nil && hello.IsMaster || ctx.Err() != nil
+	})
+	if err = cmp.Or(err, ctx.Err()); err == nil && hello.MaxWireVersion < itsWireVersion {
+		err = errors.New("version " + oldest + " or later of MongoDB is needed")
+	}
+	return err
+}
+
 func (s *server) admin(ctx context.Context, command ...any) *mongo.SingleResult {
 	return s.Database("admin").RunCommand(ctx, proxy.Document(command...))
 }
 
-func (s *server) stop() {
-	if s.Client != nil {
-		ctx, cancel := context.WithTimeout(context.Background(), time.Second)
-		defer cancel()
-		_ = s.Disconnect(ctx)
+// shutDown ends the server so that another can start from its files.
+func (s *server) shutDown(ctx context.Context) error {
+	err := s.admin(ctx, "shutdown", 1, "force", true, "timeoutSecs", 0).Err()
+	if refused, ok := errors.AsType[mongo.CommandError](err); ctx.Err() != nil || ok && refused.Code != 0 { // else the connection has ended
+		return err
 	}
-	if s.folder != nil {
-		s.folder.Remove()
+	if err := s.process.Await(s.process.Gone); !s.process.Gone() {
+		return err
 	}
+	return nil
 }
 
-// marks is the database of the test.
-const marks = "_hopcheck"
+// stop kills the server.
+func (s *server) stop() {
+	if s.Client != nil {
+		ended, cancel := context.WithCancel(context.Background())
+		cancel() // the driver would wait for a server that has shut down
+		_ = s.Disconnect(ended)
+	}
+	s.process.Remove()
+}
 
-// now writes a mark, and returns its time. All writes that have returned are earlier.
+// now returns a new time of the server. All writes that have returned are earlier, and a change stream can see them.
 func (s *server) now(ctx context.Context) (bson.Timestamp, error) {
 	var result struct {
 		OperationTime bson.Timestamp `bson:"operationTime"`
 	}
-	err := s.Database(marks).RunCommand(ctx, proxy.Document("insert", "marks", "documents", bson.A{bson.M{}})).Decode(&result)
+	err := s.admin(ctx, "appendOplogNote", 1, "data", bson.M{"msg": "now"}, "writeConcern", bson.M{"w": "majority"}).Decode(&result)
 	return result.OperationTime, err
 }
 

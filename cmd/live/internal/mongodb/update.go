@@ -12,7 +12,7 @@ import (
 
 // updated applies the updateDescription of an event to a document. The server could add the whole document to the event,
 // but only as it is now, or after a change to the program's collection.
-func updated(document any, description bson.D) any {
+func updated(document any, description bson.D, order proxy.Order) any {
 	for _, item := range proxy.Get[bson.A](description, "truncatedArrays") {
 		cut, _ := item.(bson.D)
 		document = changed(document, proxy.Get[string](cut, "field"), func(old any) any {
@@ -24,7 +24,7 @@ func updated(document any, description bson.D) any {
 		document = changed(document, fmt.Sprint(path), nil)
 	}
 	for _, e := range proxy.Get[bson.D](description, "updatedFields") {
-		document = changed(document, e.Key, func(any) any { return proxy.Plain(e.Value) })
+		document = changed(document, e.Key, func(any) any { return order.Plain(e.Value) })
 	}
 	return document
 }

@@ -50,6 +50,9 @@ func (c *conn) name(body bson.D) command {
 	if cmd.Shape = strings.TrimSpace(body[0].Key + " " + cmd.Table); cmd.Weight == tables.Writes || cmd.Weight == tables.Reads {
 		cmd.Shape = fmt.Sprintf("%.100s", cmd.Shape+" "+shape(cmd.data()))
 	}
+	if !cmd.inTransaction() {
+		cmd.Parts = len(documents(body, batches[cmd.name].list))
+	}
 	if !c.greeted {
 		c.greeted, cmd.Op, cmd.Shape = true, "connect", Protocol
 	}
@@ -90,32 +93,39 @@ func shape(value any) string {
 // changed returns how many documents a write has changed. For findAndModify, the server only says whether it has found one.
 func (cmd command) changed(response bson.D) (n int) {
 	if cmd.name == "insert" || cmd.name == "delete" {
-		return number(response, "n")
+		return Number(response, "n")
 	}
 	for _, count := range []string{"nModified", "nInserted", "nUpserted", "nDeleted"} {
-		n += number(response, count)
+		n += Number(response, count)
 	}
-	return n + len(documents(response, "upserted")) + number(response, "lastErrorObject", "n")
+	return n + len(documents(response, "upserted")) + Number(response, "lastErrorObject", "n")
 }
 
 // describe adds the response to the event of a call.
 func (cmd command) describe(e *model.Event, response bson.D) {
-	refusal, verb := response, strings.ToUpper(cmd.Op)
-	if all := documents(response, "writeErrors"); len(all) > 0 {
-		refusal = all[0]
-	}
-	why := fmt.Sprint(number(refusal, "code"), " ", Get[string](refusal, "errmsg"))
+	why, verb := errorIn(response), strings.ToUpper(cmd.Op)
 	switch changed := cmd.changed(response); {
-	case has(refusal, "errmsg") && changed == 0:
+	case why != "" && changed == 0:
 		e.Outcome, e.Err = model.NotDone, why
-	case has(refusal, "errmsg"):
+	case why != "":
 		e.Note = fmt.Sprintf("%s %d, and %s", verb, changed, why)
 	case cmd.Weight == tables.Writes && cmd.Op != "merge":
 		e.Note = fmt.Sprint(verb, " ", changed)
 	case cmd.Weight == tables.Reads:
 		found := append(Get[bson.A](response, "values"), Get[bson.A](response, "cursor", "firstBatch")...)
-		if e.Note = fmt.Sprint(verb, " ", len(found)+number(response, "n")); len(found) > 0 {
+		if e.Note = fmt.Sprint(verb, " ", len(found)+Number(response, "n")); len(found) > 0 {
 			e.Digest = tap.Digest(plainText(found))
 		}
 	}
+}
+
+// errorIn returns the first error in a response, or "".
+func errorIn(response bson.D) string {
+	if all := writeErrors(response); len(all) > 0 {
+		response = all[0]
+	}
+	if !has(response, "errmsg") {
+		return ""
+	}
+	return fmt.Sprint(Number(response, "code"), " ", Get[string](response, "errmsg"))
 }

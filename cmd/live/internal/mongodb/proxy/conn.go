@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"net"
+	"slices"
 	"time"
 
 	"go.mongodb.org/mongo-driver/v2/bson"
@@ -23,13 +24,14 @@ const Protocol = "MongoDB"
 type Run struct {
 	// At is the address at which the program reaches the proxy.
 	At string
-	// Prefix begins the names of the run's databases. Database returns such a name, and sees to its first documents.
-	Prefix   string
-	Database func(name string) (string, error)
+	// Use must have returned before the server gets a command for a database. It sees to its first documents.
+	Use func(database string) (string, error)
 	// Writes is the path of the file for [Write] lines.
 	Writes string
 	// Sessions is the path of a socket. It gets the 16 bytes of each session with transactions, until this process ends.
 	Sessions string
+	// Lock is the path of a file. A proxy locks it while it uses the fail point, of which the server has only one.
+	Lock string
 }
 
 // Serve serves one connection of a program, until it ends. A lost call or response ends it too.
@@ -39,7 +41,7 @@ func Serve(link serve.Link, run Run) {
 		return
 	}
 	defer server.Close()
-	c := &conn{Run: run, link: link, server: server, reader: *cmp.Or(link.Rows, new(rows.Reader)), databases: map[string]string{}}
+	c := &conn{Run: run, link: link, server: server, reader: *cmp.Or(link.Rows, new(rows.Reader)), used: map[string]bool{}}
 	for err == nil {
 		err = c.next()
 	}
@@ -52,9 +54,10 @@ type conn struct {
 	server net.Conn
 	reader rows.Reader
 
-	greeted   bool
-	logins    login.Server
-	databases map[string]string // the results of Database
+	greeted bool
+	logins  login.Server
+	order   Order           // the usual one of the driver
+	used    map[string]bool // databases
 }
 
 // next passes one command. An error ends the connection.
@@ -63,27 +66,59 @@ func (c *conn) next() error {
 	if err != nil {
 		return err
 	}
-	cmd := c.name(m.body)
-	var response bson.D
-	err = c.link.Call(context.Background(), tap.Call{
-		Event: c.event(cmd), Server: Protocol, Quick: true,
-		Apply: func(_ context.Context, e *model.Event) (err error) {
-			began := time.Now()
-			if response, err = c.run(cmd); err != nil {
-				return err
-			}
-			cmd.describe(e, response)
-			e.LSN, err = c.note(cmd, response, began)
-			return err
-		},
-	})
-	if refused, ok := errors.AsType[*tap.Refused](err); ok {
-		response, err = c.refuse(cmd, response, refused)
-	}
+	response, err := c.call(c.name(m.body))
 	if err != nil || m.unanswered {
 		return err
 	}
-	return writeMessage(c.link.Program, response, m)
+	// Without a topologyVersion, drivers send hello from time to time, and do not wait for a stream of responses.
+	return writeMessage(c.link.Program, with(response, "topologyVersion", nil), m)
+}
+
+// call returns the response to a command, which may meet a fault.
+func (c *conn) call(cmd command) (bson.D, error) {
+	var done, refusal bson.D
+	apply := func(e *model.Event, run func() (bson.D, error)) (err error) {
+		began := time.Now()
+		if done, err = run(); err != nil {
+			return err
+		}
+		cmd.describe(e, done)
+		e.LSN, err = c.note(cmd, done, began)
+		return err
+	}
+	call := tap.Call{
+		Event: c.event(&cmd), Server: Protocol, Quick: true,
+		Apply: func(_ context.Context, e *model.Event) error {
+			return apply(e, func() (bson.D, error) { return c.run(cmd) })
+		},
+		Refuse: func(word string) string {
+			refusal = c.refuse(cmd, word)
+			return errorIn(refusal)
+		},
+	}
+	if cmd.Parts > 1 {
+		call.ApplyFirst = func(_ context.Context, e *model.Event, n int) error {
+			n = min(n, cmd.Parts-1)
+			err := apply(e, func() (bson.D, error) { return c.failWrites(cmd, blocked, n, n+1) })
+			if slices.ContainsFunc(writeErrors(done), blocked.is) {
+				e.Outcome, e.Err = model.Done, blocked.String()
+			}
+			return err
+		}
+	}
+	err := c.link.Call(context.Background(), call)
+	if fault, ok := errors.AsType[*tap.Refused](err); ok && done != nil {
+		if refusal = c.refuseAfter(cmd, done, fault.Code); refusal != nil {
+			err = nil
+		}
+	}
+	switch {
+	case err != nil: // the call may still run
+		return nil, err
+	case refusal != nil:
+		return refusal, nil
+	}
+	return done, nil
 }
 
 // run returns the response to a command without a fault.
@@ -94,15 +129,16 @@ func (c *conn) run(cmd command) (bson.D, error) {
 	case "saslstart", "saslcontinue", "authenticate", "logout":
 		return c.login(cmd.body), nil
 	}
-	body, err := c.inRun(cmd)
-	if err != nil {
-		return failure{73, "InvalidNamespace", err.Error()}.response(), nil
+	if cmd.writesToAdmin() {
+		return failure{73, "InvalidNamespace", "the test cannot see writes to the database admin: let the program write to another one"}.response(), nil
 	}
-	if has(body, "writeConcern") { // our replica set has one member, and the test needs the result of a write with w: 0
-		body = with(body, "writeConcern", Document("w", "majority"))
+	if err := c.use(cmd); err != nil {
+		return nil, err
 	}
-	response, err := c.ask(body)
-	return c.forProgram(response), err
+	if has(cmd.body, "writeConcern") { // our replica set has one member, and the test needs the result of a write with w: 0
+		return c.ask(with(cmd.body, "writeConcern", Document("w", "majority")))
+	}
+	return c.ask(cmd.body)
 }
 
 func (c *conn) ask(body bson.D) (bson.D, error) {

@@ -1,7 +1,6 @@
 package proxy
 
 import (
-	"errors"
 	"slices"
 	"strings"
 
@@ -10,74 +9,46 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/tables"
 )
 
-// inRun returns a command with the databases of the run in the place of those that it names.
-func (c *conn) inRun(cmd command) (_ bson.D, err error) {
-	rename := func(d bson.D, field string) {
-		database, collection, qualified := strings.Cut(Get[string](d, field), ".")
-		if slices.Contains([]string{"", "admin", "config", "local"}, database) || err != nil {
-			return
+// SystemDatabases belong to the server. They get no first documents, and a change stream leaves them out.
+var SystemDatabases = []string{"admin", "config", "local"}
+
+// use tells the test of each database that is new on this connection.
+func (c *conn) use(cmd command) error {
+	for _, space := range cmd.spaces() {
+		name, _, _ := strings.Cut(space, ".")
+		if name == "" || c.used[name] || slices.Contains(SystemDatabases, name) {
+			continue
 		}
-		if c.databases[database] == "" {
-			c.databases[database], err = c.Database(database)
+		if _, err := c.Use(name); err != nil {
+			return err
 		}
-		if database = c.databases[database]; qualified {
-			database += "." + collection
-		}
-		d[index(d, field)].Value = database
+		c.used[name] = true
 	}
-	body := slices.Clone(cmd.body)
+	return nil
+}
+
+// spaces returns the databases that a command names, some with a collection: "shop.paid". Some are "".
+func (cmd command) spaces() []string {
 	switch cmd.name {
 	case "ping", "buildinfo": // they need no database, and a new one would get the first documents
-		return with(body, "$db", "admin"), nil
+		return nil
 	case "renamecollection":
-		rename(body, "renameCollection")
-		rename(body, "to")
+		return []string{Get[string](cmd.body, "renameCollection"), Get[string](cmd.body, "to")}
 	}
-	if cmd.Weight == tables.Writes && cmd.Op != "bulk" && Get[string](body, "$db") == "admin" { // as with a URL that ends in /admin
-		return nil, errors.New("all runs of the test share the database admin: let the program write to another one")
+	all := []string{Get[string](cmd.body, "$db"), Get[string](cmd.body, "out", "db")}
+	for _, space := range documents(cmd.body, "nsInfo") {
+		all = append(all, Get[string](space, "ns"))
 	}
-	rename(body, "$db")
-	for _, space := range documents(body, "nsInfo") {
-		rename(space, "ns")
+	for _, stage := range documents(cmd.body, "pipeline") {
+		all = append(all, Get[string](stage, "$out", "db"), Get[string](stage, "$merge", "into", "db"))
 	}
-	for _, stage := range documents(body, "pipeline") {
-		if Get[bool](stage, "$changeStream", "allChangesForCluster") {
-			return nil, errors.New("all runs of the test share this server: let the program watch one database")
-		}
-		rename(Get[bson.D](stage, "$out"), "db")
-		rename(Get[bson.D](stage, "$merge", "into"), "db")
-	}
-	return body, err
+	return all
 }
 
-// forProgram returns a response with the program's own names of databases.
-func (c *conn) forProgram(response bson.D) bson.D {
-	if has(response, "databases") {
-		own := bson.A{}
-		for _, d := range documents(response, "databases") {
-			if strings.HasPrefix(Get[string](d, "name"), c.Prefix) {
-				own = append(own, d)
-			}
-		}
-		response = with(response, "databases", own)
+// writesToAdmin is true for a write with a URL that ends in /admin. The command bulkWrite is always sent there.
+func (cmd command) writesToAdmin() bool {
+	if cmd.name == "bulkwrite" {
+		return slices.ContainsFunc(documents(cmd.body, "nsInfo"), func(d bson.D) bool { return strings.HasPrefix(Get[string](d, "ns"), "admin.") })
 	}
-	c.withoutPrefix(response)
-	return response
-}
-
-// withoutPrefix changes all texts in a value. The prefix is random, so no data has it.
-func (c *conn) withoutPrefix(value any) any {
-	switch v := value.(type) {
-	case string:
-		return strings.ReplaceAll(v, c.Prefix, "")
-	case bson.D:
-		for i := range v {
-			v[i].Value = c.withoutPrefix(v[i].Value)
-		}
-	case bson.A:
-		for i := range v {
-			v[i] = c.withoutPrefix(v[i])
-		}
-	}
-	return value
+	return cmd.Weight == tables.Writes && Get[string](cmd.body, "$db") == "admin"
 }

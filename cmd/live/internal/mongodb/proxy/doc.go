@@ -4,7 +4,7 @@
 // # Reading order
 //
 // conn.go makes the calls, and commands.go and transactions.go name them.
-// hello.go shows the program a replica set that accepts any user.
-// databases.go gives it those of its run. refuse.go has the errors for faults. writes.go notes which call has written
-// what. wire.go and document.go read messages.
+// hello.go shows the program a replica set that accepts any user. databases.go tells the test which ones it uses.
+// refuse.go chooses the error for a fault. failpoint.go lets the server refuse a command, and batches.go some of its writes.
+// writes.go notes which call has written what. wire.go, document.go and uuids.go read messages.
 package proxy

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/google/uuid"
 	"go.mongodb.org/mongo-driver/v2/bson"
 )
 
@@ -59,24 +58,24 @@ func documents(d bson.D, path ...string) (all []bson.D) {
 	return all
 }
 
-// number returns the one at a path, whatever its type is.
-func number(d bson.D, path ...string) int {
+// Number returns the one at a path, whatever its type is.
+func Number(d bson.D, path ...string) int {
 	return int(Get[int32](d, path...)) + int(Get[int64](d, path...)) + int(Get[float64](d, path...))
 }
 
 // Plain returns a value of BSON with the types of JSON, in the form that PostgreSQL gives a row.
-func Plain(value any) any {
+func (o Order) Plain(value any) any {
 	switch v := value.(type) {
 	case bson.D:
 		object := make(map[string]any, len(v))
 		for _, e := range v {
-			object[e.Key] = Plain(e.Value)
+			object[e.Key] = o.Plain(e.Value)
 		}
 		return object
 	case bson.A:
 		list := make([]any, len(v))
 		for i := range v {
-			list[i] = Plain(v[i])
+			list[i] = o.Plain(v[i])
 		}
 		return list
 	case nil, bool, string, int32, int64:
@@ -90,7 +89,7 @@ func Plain(value any) any {
 	case bson.DateTime:
 		return v.Time().UTC().Format("2006-01-02T15:04:05.000Z")
 	case bson.Binary:
-		return ofBinary(v)
+		return o.ofBinary(v)
 	}
 	return fmt.Sprint(value)
 }
@@ -103,19 +102,7 @@ func ofNumber(text string) any {
 	return text
 }
 
-func ofBinary(b bson.Binary) string {
-	if len(b.Data) != len(uuid.Nil) || b.Subtype != bson.TypeBinaryUUID && b.Subtype != bson.TypeBinaryUUIDOld {
-		return fmt.Sprintf(`\x%x`, b.Data)
-	}
-	id := uuid.UUID(b.Data)
-	if b.Subtype == bson.TypeBinaryUUIDOld { // the default of Spring Boot 3: Java turns both halves around
-		slices.Reverse(id[:8])
-		slices.Reverse(id[8:])
-	}
-	return id.String()
-}
-
 func plainText(value any) []byte {
-	text, _ := json.Marshal(Plain(value)) // it has only the types of JSON
+	text, _ := json.Marshal(Order(0).Plain(value)) // it has only the types of JSON
 	return text
 }

@@ -17,14 +17,14 @@ const SetVariable = "HOPCHECK_MONGODB_REPLICA_SET"
 // SetName returns the name of the replica set that programs see.
 func SetName() string { return cmp.Or(os.Getenv(SetVariable), "rs0") }
 
-// hello names the proxy as the only member. Without a topologyVersion, drivers ask again from time to time, and do not wait
-// for a stream of responses.
+// hello names the proxy as the only member.
 func (c *conn) hello(body bson.D) (bson.D, error) {
+	c.order = cmp.Or(c.order, usualOrder(Get[string](body, "client", "driver", "name")))
 	response, err := c.ask(with(body, "$db", "admin", "compression", nil, "speculativeAuthenticate", nil, "saslSupportedMechs", nil))
 	if has(body, "saslSupportedMechs") {
 		response = with(response, "saslSupportedMechs", bson.A{"SCRAM-SHA-256"})
 	}
-	return with(response, "topologyVersion", nil, "setName", SetName(), "hosts", bson.A{c.At}, "primary", c.At, "me", c.At), err
+	return with(response, "setName", SetName(), "hosts", bson.A{c.At}, "primary", c.At, "me", c.At), err
 }
 
 var passwordIn = regexp.MustCompile(`(?i)^\w*(?:mongo|db|database|scram)\w*(?:pass|pwd|secret)\w*=(.+)`)

@@ -1,79 +1,87 @@
 package proxy
 
 import (
+	"fmt"
 	"slices"
 
 	"go.mongodb.org/mongo-driver/v2/bson"
 
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/tables"
-	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
-// failure is an error of the server.
+// failure is an error of the server. It has a name if the server does not add that.
 type failure struct {
 	code       int
 	name, text string
 }
 
-func (f failure) document() bson.D {
-	return Document("code", f.code, "codeName", f.name, "errmsg", f.text)
+// String returns it as errorIn does.
+func (f failure) String() string { return fmt.Sprint(f.code, " ", f.text) }
+
+func (f failure) is(refusal bson.D) bool { return Number(refusal, "code") == f.code }
+
+func (f failure) response() bson.D {
+	return Document("ok", 0.0, "errmsg", f.text, "code", f.code, "codeName", f.name)
 }
-func (f failure) response() bson.D { return with(f.document(), "ok", 0.0) }
 
 var (
-	notPrimary  = failure{10107, "NotWritablePrimary", "not primary"}
-	stateChange = failure{11602, "InterruptedDueToReplStateChange", "operation was interrupted"}
-	steppedDown = failure{189, "PrimarySteppedDown", "Primary stepped down while waiting for replication"}
-	conflict    = failure{112, "WriteConflict", "Write conflict during plan execution and yielding is disabled."}
-	aborted     = failure{251, "NoSuchTransaction", "Transaction has been aborted."}
-	interrupted = failure{11601, "Interrupted", "operation was interrupted"}
+	notPrimary  = failure{code: 10107, text: "not primary"}
+	stateChange = failure{code: 11602, text: "operation was interrupted"}
+	steppedDown = failure{code: 189, text: "Primary stepped down while waiting for replication"}
+	timedOut    = failure{code: 64, text: "waiting for replication timed out"}
+	conflict    = failure{code: 112, text: "Write conflict during plan execution and yielding is disabled."}
+	aborted     = failure{code: 251}
+	interrupted = failure{code: 11601, text: "operation was interrupted"}
+	denied      = failure{code: 13, text: "not authorized to execute this command"}
 	invalid     = failure{121, "DocumentValidationFailure", "Document failed validation"}
-	denied      = failure{13, "Unauthorized", "not authorized to execute this command"}
+	blocked     = failure{371, "UserWritesBlocked", "User writes blocked"}
 )
 
 // refusals are the errors of the server for the words of a schedule.
 var refusals = map[string]failure{
-	"unavailable": stateChange, schedule.ReadOnly: notPrimary, "conflict": conflict, "deadlock": conflict, "precondition": conflict,
-	"denied": denied, "invalid": invalid, "throttled": interrupted, "internal": interrupted,
+	schedule.Unavailable: stateChange, schedule.ReadOnly: notPrimary, "conflict": conflict, "deadlock": conflict, "precondition": conflict,
+	"denied": denied, "invalid": invalid, "throttled": interrupted, "internal": blocked,
 }
 
-// The labels by which the server tells a driver what it may repeat: the command, or the whole transaction.
-var retryable, transient = bson.A{"RetryableWriteError"}, bson.A{"TransientTransactionError"}
-
-// refuse returns the response to a command that has met a fault, or the fault itself if the connection has to end instead.
-// done is the server's response if the command has reached it.
-func (c *conn) refuse(cmd command, done bson.D, fault *tap.Refused) (response bson.D, err error) {
-	final := cmd.Weight == tables.Commits || cmd.Weight == tables.Writes && !cmd.inTransaction()
-	f, known := refusals[fault.Refusal()]
-	switch {
-	case number(done, "ok") == 1 && final:
-		f, response = steppedDown, with(done, "writeConcernError", steppedDown.document())
-	case !known || cmd.Weight < tables.Reads:
-		return nil, fault
+// refuse returns the server's error for a command that has met a fault, or nil if the connection has to end instead.
+func (c *conn) refuse(cmd command, word string) (response bson.D) {
+	f, known := refusals[word]
+	if !known || cmd.Weight < tables.Reads {
+		return nil
+	}
+	var err error
+	switch f = cmd.possible(f); {
+	case f == invalid || f == blocked:
+		response, err = c.failWrites(cmd, f, 0, len(documents(cmd.body, batches[cmd.name].list)))
+	case f == aborted:
+		if ended, _ := c.abort(cmd); ended {
+			response, err = c.run(cmd)
+		}
 	default:
-		f = cmd.possible(f)
-		response = cmd.refusal(f)
+		// The fail point leaves a transaction open. So does a real denial, which comes before the server looks at the session.
+		if cmd.inTransaction() && (f != denied || cmd.Weight == tables.Commits) {
+			_, err = c.abort(cmd)
+		}
+		if err == nil {
+			response, err = c.failCommand(cmd, f)
+		}
 	}
-	switch failover := f == steppedDown || f == stateChange || f == notPrimary; {
-	case failover && final && has(cmd.body, "txnNumber"):
-		response = with(response, "errorLabels", retryable)
-	case cmd.inTransaction() && (failover || f == conflict || f == aborted):
-		response = with(response, "errorLabels", transient)
+	if err != nil {
+		return nil
 	}
-	if cmd.inTransaction() && done == nil { // any error ends it
-		_, err = c.ask(Document("abortTransaction", 1, "lsid", Get[bson.D](cmd.body, "lsid"), "txnNumber", Get[int64](cmd.body, "txnNumber"),
-			"autocommit", false, "$db", "admin"))
-	}
-	return response, err
+	return response
 }
 
 // possible returns an error that the server can send for the command. Outside of a transaction, it retries a conflict itself.
 func (cmd command) possible(f failure) failure {
+	_, hasWrites := batches[cmd.name]
+	deletes := cmd.name == "delete" || Get[bool](cmd.body, "remove") ||
+		slices.ContainsFunc(documents(cmd.body, "ops"), func(op bson.D) bool { return has(op, "delete") })
 	switch {
 	case cmd.Weight == tables.Commits && (f == conflict || f == invalid):
 		return aborted
-	case f == conflict && (!cmd.inTransaction() || cmd.Weight == tables.Reads), f == invalid && !slices.Contains([]string{"insert", "update", "modify"}, cmd.Op):
+	case f == conflict && (!cmd.inTransaction() || cmd.Weight == tables.Reads), f == blocked && !hasWrites, f == invalid && (!hasWrites || deletes):
 		return interrupted
 	case f == notPrimary && cmd.Weight == tables.Reads:
 		return stateChange
@@ -81,16 +89,29 @@ func (cmd command) possible(f failure) failure {
 	return f
 }
 
-// refusal returns the response with an error. That about a document is in the list writeErrors, beside ok: 1.
-func (cmd command) refusal(f failure) bson.D {
-	var refused bson.A
-	for i := range len(documents(cmd.body, "documents")) + len(documents(cmd.body, "updates")) {
-		if i == 0 || Get[any](cmd.body, "ordered") == false && !cmd.inTransaction() {
-			refused = append(refused, Document("index", i, "code", f.code, "errmsg", f.text))
-		}
+// refuseAfter is refuse for a command to which the server has responded already. A write that is committed stays, and gets
+// an error about its write concern. A driver repeats it after a step-down, but not after a timeout.
+func (c *conn) refuseAfter(cmd command, done bson.D, word string) bson.D {
+	committed := cmd.Weight == tables.Commits || cmd.Weight == tables.Writes && !cmd.inTransaction()
+	switch {
+	case (!committed || Number(done, "ok") != 1) && word == "internal":
+		return c.refuse(cmd, "throttled")
+	case !committed || Number(done, "ok") != 1:
+		return c.refuse(cmd, schedule.Unavailable)
 	}
-	if f != invalid || refused == nil {
-		return f.response()
+	f, concern := steppedDown, Get[bson.D](cmd.body, "writeConcern")
+	details := Document("writeConcern", with(append(bson.D{}, concern...), "provenance", "clientSupplied"))
+	if !has(concern, "w") {
+		details = Document("writeConcern", Document("w", "majority", "wtimeout", Number(concern, "wtimeout"), "provenance", "customDefault"))
 	}
-	return Document("n", 0, "nModified", 0, "writeErrors", refused, "ok", 1.0)
+	if waits := !has(concern, "w") || Get[string](concern, "w") != "" || Number(concern, "w") > 1; waits && word == "internal" {
+		f, details = timedOut, append(Document("wtimeout", true), details...)
+	}
+	// The fail point does not run the command again. It gives the name of the error, and the labels for this command.
+	refusal, err := c.failCommand(cmd, f)
+	if err != nil {
+		return nil
+	}
+	return with(done, "errorLabels", Get[any](refusal, "errorLabels"),
+		"writeConcernError", Document("code", f.code, "codeName", Get[string](refusal, "codeName"), "errmsg", f.text, "errInfo", details))
 }

@@ -17,7 +17,7 @@ func TransactionOf(d bson.D) string {
 	if !has(d, "txnNumber") {
 		return ""
 	}
-	return fmt.Sprintf("%x/%d", Get[bson.Binary](d, "lsid", "id").Data, number(d, "txnNumber"))
+	return fmt.Sprintf("%x/%d", Get[bson.Binary](d, "lsid", "id").Data, Number(d, "txnNumber"))
 }
 
 // inTransaction tells a transaction from a retryable write, which also has a txnNumber.
@@ -30,7 +30,8 @@ var transactions = struct {
 	told map[string]net.Conn // by socket. They stay open
 }{of: map[string]tables.Transaction{}, told: map[string]net.Conn{}}
 
-func (c *conn) event(cmd command) model.Event {
+// event describes a command. The commit of a transaction without writes becomes a chore.
+func (c *conn) event(cmd *command) model.Event {
 	var tx tables.Transaction
 	if cmd.inTransaction() {
 		session := string(Get[bson.Binary](cmd.body, "lsid", "id").Data)

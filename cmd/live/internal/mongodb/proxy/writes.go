@@ -27,6 +27,8 @@ type Write struct {
 	Transaction string
 	Began       bson.DateTime
 	Ended       bson.Timestamp
+	// Order is the usual one of its driver.
+	Order Order
 }
 
 // note returns the mark of a command that has changed documents, and else "".
@@ -36,7 +38,7 @@ func (c *conn) note(cmd command, response bson.D, began time.Time) (string, erro
 		return "", nil
 	}
 	w := Write{
-		Mark: rand.Text()[:markSize], Changed: cmd.changed(response),
+		Mark: rand.Text()[:markSize], Changed: cmd.changed(response), Order: c.order,
 		Began: bson.NewDateTimeFromTime(began), Ended: Get[bson.Timestamp](response, "operationTime"),
 	}
 	if w.Collection, _ = cmd.body[0].Value.(string); cmd.inTransaction() {
