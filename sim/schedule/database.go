@@ -50,6 +50,8 @@ func (f Fault) didAtDatabase() string {
 		return "closed the connection at EVENT"
 	case f.Applied() > 0:
 		return fmt.Sprintf("let EVENT fail after %d of its writes", f.Applied())
+	case database == model.Mongo && f.At.Kind == model.Return && f.Action.Code == "internal": // not in a transaction or with w: 1
+		return "put an error such as a write concern timeout into EVENT"
 	case database == model.Mongo && (f.At.Kind == model.Return || f.Action.Code == ReadOnly || f.Action.Code == Unavailable):
 		return "let the primary step down at EVENT"
 	case database == model.Mongo, f.At.Op == model.SQL+"commit": // the error depends on the server and on the transaction

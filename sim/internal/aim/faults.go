@@ -84,6 +84,15 @@ func outlasts(n int) func(target) bool {
 	return func(t target) bool { return tables.Outlasts(t.Event, n) }
 }
 
+// atMongo reports whether the request goes to MongoDB, which can have an error for a write that it has applied.
+func (t target) atMongo() bool { return model.DatabaseOf(t.Op) == model.Mongo }
+
+// hasWriteErrors reports whether MongoDB can accept the request and refuse its writes, which drivers report as another kind
+// of error.
+func (t target) hasWriteErrors() bool {
+	return t.atMongo() && slices.Contains([]string{"insert", "update", "delete", "bulk"}, model.Verb(t.Op))
+}
+
 // dials reports whether the request can have a connection. A call to a fake has no port that could be closed.
 func (t target) dials() bool {
 	return t.Op == model.HTTP || t.Op == serve.Sends || model.DatabaseOf(t.Op) != "" || t.Meaning().Sink == model.ObjectStore

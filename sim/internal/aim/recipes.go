@@ -137,6 +137,9 @@ var recipes = []recipe{
 	{column: refused, level: single, of: writes, faults: "error $me $event partial-1", fits: outlasts(1)},
 	{column: refused, level: single, of: writes, faults: "error $me $event partial-2", fits: outlasts(2)},
 	{column: refused, level: single, of: writes, faults: "error $me $event partial-3", fits: outlasts(3)},
+
+	{column: refused, level: single, of: writes, faults: "error $me $event internal", fits: target.hasWriteErrors},
+	{column: noResponse, level: single, of: writes, faults: "error $me $answer internal", fits: target.atMongo},
 }
 
 // applies reports whether a column has a meaning for a kind of request.
