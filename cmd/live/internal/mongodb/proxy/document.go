@@ -60,7 +60,7 @@ func documents(d bson.D, path ...string) (all []bson.D) {
 
 // Number returns the one at a path, whatever its type is.
 func Number(d bson.D, path ...string) int {
-	return int(Get[int32](d, path...)) + int(Get[int64](d, path...)) + int(Get[float64](d, path...))
+	return Get[int](d, path...) + int(Get[int32](d, path...)) + int(Get[int64](d, path...)) + int(Get[float64](d, path...))
 }
 
 // Plain returns a value of BSON with the types of JSON, in the form that PostgreSQL gives a row.
