@@ -28,7 +28,6 @@ func (f failure) response() bson.D {
 var (
 	notPrimary  = failure{code: 10107, text: "not primary"}
 	stateChange = failure{code: 11602, text: "operation was interrupted"}
-	steppedDown = failure{code: 189, text: "Primary stepped down while waiting for replication"}
 	timedOut    = failure{code: 64, text: "waiting for replication timed out"}
 	conflict    = failure{code: 112, text: "Write conflict during plan execution and yielding is disabled."}
 	aborted     = failure{code: 251}
@@ -66,6 +65,9 @@ func (c *conn) refuse(cmd command, word string) (response bson.D) {
 		if err == nil {
 			response, err = c.failCommand(cmd, f)
 		}
+		if stateChange.is(response) && cmd.Weight == tables.Writes && !cmd.inTransaction() { // a write that has begun gets both
+			response = with(response, "writeConcernError", cmd.ofConcern(response))
+		}
 	}
 	if err != nil {
 		return nil
@@ -99,19 +101,32 @@ func (c *conn) refuseAfter(cmd command, done bson.D, word string) bson.D {
 	case !committed || Number(done, "ok") != 1:
 		return c.refuse(cmd, schedule.Unavailable)
 	}
-	f, concern := steppedDown, Get[bson.D](cmd.body, "writeConcern")
-	details := Document("writeConcern", with(append(bson.D{}, concern...), "provenance", "clientSupplied"))
-	if !has(concern, "w") {
-		details = Document("writeConcern", Document("w", "majority", "wtimeout", Number(concern, "wtimeout"), "provenance", "customDefault"))
-	}
-	if waits := !has(concern, "w") || Get[string](concern, "w") != "" || Number(concern, "w") > 1; waits && word == "internal" {
-		f, details = timedOut, append(Document("wtimeout", true), details...)
+	f, concern := stateChange, cmd.concern()
+	if waits := Get[string](concern, "w") != "" || Number(concern, "w") > 1; waits && word == "internal" {
+		f = timedOut
 	}
 	// The fail point does not run the command again. It gives the name of the error, and the labels for this command.
 	refusal, err := c.failCommand(cmd, f)
 	if err != nil {
 		return nil
 	}
-	return with(done, "errorLabels", Get[any](refusal, "errorLabels"),
-		"writeConcernError", Document("code", f.code, "codeName", Get[string](refusal, "codeName"), "errmsg", f.text, "errInfo", details))
+	return with(done, "errorLabels", Get[any](refusal, "errorLabels"), "writeConcernError", cmd.ofConcern(refusal))
+}
+
+// concern returns the write concern of a command, as an error has it.
+func (cmd command) concern() bson.D {
+	concern := Get[bson.D](cmd.body, "writeConcern")
+	if has(concern, "w") {
+		return with(concern, "provenance", "clientSupplied")
+	}
+	return Document("w", "majority", "wtimeout", Number(concern, "wtimeout"), "provenance", "customDefault")
+}
+
+// ofConcern returns the error of a command as one of its write concern.
+func (cmd command) ofConcern(refusal bson.D) bson.D {
+	details := Document("writeConcern", cmd.concern())
+	if timedOut.is(refusal) {
+		details = with(details, "wtimeout", true)
+	}
+	return Document("code", Get[any](refusal, "code"), "codeName", Get[any](refusal, "codeName"), "errmsg", Get[any](refusal, "errmsg"), "errInfo", details)
 }
