@@ -76,7 +76,7 @@ type fence struct {
 	network seal.Network
 	socket  string // of the guard
 	ends    []func()
-	again   atomic.Bool // the guard wants the run repeated
+	again   atomic.Bool // the guard or a server wants the run repeated
 
 	mu    sync.Mutex
 	lives []int // their process IDs, the newest last

@@ -37,6 +37,9 @@ func (a *attempt) open(ctx context.Context, w sim.World, s schedule.Schedule) (e
 		return end, err
 	}
 	run := servers.Run{ID: id, Setup: w.Input == nil, Splits: round.Splits(s), Requests: a.rules.requests, Replicated: t.log.database}
+	if a.watch != nil {
+		run.Again = func() { a.fence.again.Store(true) }
+	}
 	if a.others, err = servers.Open(ctx, t.Servers, run); err != nil {
 		return end, err
 	}

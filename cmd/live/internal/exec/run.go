@@ -80,6 +80,7 @@ func (t *Program) playAs(ctx context.Context, a *attempt, w sim.World, pace sim.
 	if err != nil {
 		return a, exit.Failed(err)
 	}
+	a.seen = newActivity() // the start of the servers is no time of the program
 	if a.Aborts, a.Program.FastClock = a.aborts, a.clock; a.clock != "" {
 		// The timers of the program end sooner, but it starts no faster. If it hangs on this clock, a run on the real
 		// clock decides whether it is stuck.

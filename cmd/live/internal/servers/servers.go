@@ -27,6 +27,9 @@ type Run struct {
 	Replicated string
 	// Requests keeps those to web services, for rules. It may be nil.
 	Requests *collect.Collector
+	// Again ends the run without a result, and plays it again. A server calls it instead of letting the program wait for
+	// what it can prepare before the next run. It is nil after the first runs.
+	Again func()
 }
 
 // Served is a [Server] during one run. Its functions may be nil.
