@@ -22,7 +22,7 @@ type campaign struct {
 	image   image
 
 	mu      sync.Mutex
-	wanted  []string          // the databases that runs have had to fill themselves
+	wanted  []string          // the databases that a run has lacked
 	written map[string]string // the first database of each collection that a run has written
 	uuids   proxy.Order       // 0 until a run has had a legacy UUID
 }
@@ -60,14 +60,15 @@ const trial = "_hopcheck_trial"
 // mostWanted bounds the image of a program that has a database for each customer.
 const mostWanted = 4
 
-// want lets later runs begin with a database that a run has had to fill. A server cannot have two names that differ
-// only in case.
-func (c *campaign) want(name string) {
+// want lets later runs begin with a database, and reports whether they will. A server cannot have two names that differ only
+// in case.
+func (c *campaign) want(name string) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if len(c.wanted) < mostWanted && !slices.ContainsFunc(c.wanted, func(other string) bool { return strings.EqualFold(other, name) }) {
 		c.wanted = append(c.wanted, name)
 	}
+	return slices.Contains(c.wanted, name)
 }
 
 // copyImage returns the files for a run, with all databases that are wanted.

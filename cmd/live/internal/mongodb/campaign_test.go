@@ -2,7 +2,9 @@ package mongodb
 
 import (
 	"fmt"
+	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -11,34 +13,42 @@ import (
 	"go.mongodb.org/mongo-driver/v2/mongo/options"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/mongodb/proxy"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/servers"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/servers/serverstest"
 	"github.com/hopcheck/hopcheck/sim/support/tables"
 )
 
-// TestManyFirstDocuments has two runs. The first shows the name of the database, and the second begins with it. In both, the
-// judge gets only what the run has changed.
+// TestManyFirstDocuments has a run that shows the name of the database and must begin again. The next begins with the
+// documents, and the judge gets only what it has changed.
 func TestManyFirstDocuments(t *testing.T) {
 	t.Parallel()
 	var lines strings.Builder
 	for id := range tables.MostFirstRows + 1 {
-		fmt.Fprintf(&lines, `{"_id": %d, "stock": {"left": 5, "sold": 0}}`, id)
+		fmt.Fprintf(&lines, `{"_id": %d, "stock": {"left": 5, "sold": 0}, "text": "%0300d"}`, id, 0)
 	}
-	s := serverstest.Open(t, "MongoDB", folderWith(t, map[string]string{"products.json": lines.String()}))
-	for run := range 2 {
-		r, ctx := s.Start(t, false), t.Context()
-		db := connect(t, r)
-		if names, err := db.Client().ListDatabaseNames(ctx, bson.M{"name": "shop"}); len(names) != run {
-			t.Errorf("run %d begins with %q, %v", run, names, err)
-		}
-		products := db.Collection("products")
-		check(t, errOf(products.UpdateByID(ctx, 7, bson.M{"$inc": bson.M{"stock.left": -1}})))
-		check(t, errOf(products.DeleteOne(ctx, bson.M{"_id": 8})))
-		check(t, errOf(products.InsertOne(ctx, bson.M{"_id": -1})))
-		const row = "collection products row _id="
-		want := map[string]map[string]string{row + "7": {"stock.left": "4"}, row + "8": {"deleted": "true"}, row + "-1": {"_id": "-1"}}
-		if _, got := r.Written(t); !cmp.Equal(want, got) {
-			t.Errorf("run %d: %s", run, cmp.Diff(want, got))
-		}
+	s, ctx := serverstest.Open(t, "MongoDB", folderWith(t, map[string]string{"products.json": lines.String()})), t.Context()
+	var again atomic.Bool
+	first, err := s.Servers[0](ctx, servers.Run{Again: func() { again.Store(true) }})
+	check(t, err)
+	defer first.Close()
+	err = errOf(servers.AskNames(filepath.Join(first.Fronts[0].Server, namesSocket))("shop"))
+	if judged := errOf(first.Holds(ctx, nil)); err == nil || judged == nil || !again.Load() {
+		t.Errorf("the first run goes on: %v, %v", err, judged)
+	}
+
+	r := s.Start(t, false)
+	db := connect(t, r)
+	if names, err := db.Client().ListDatabaseNames(ctx, bson.M{"name": "shop"}); len(names) != 1 {
+		t.Errorf("the second run begins with %q, %v", names, err)
+	}
+	products := db.Collection("products")
+	check(t, errOf(products.UpdateByID(ctx, 7, bson.M{"$inc": bson.M{"stock.left": -1}})))
+	check(t, errOf(products.DeleteOne(ctx, bson.M{"_id": 8})))
+	check(t, errOf(products.InsertOne(ctx, bson.M{"_id": -1})))
+	const row = "collection products row _id="
+	want := map[string]map[string]string{row + "7": {"stock.left": "4"}, row + "8": {"deleted": "true"}, row + "-1": {"_id": "-1"}}
+	if _, got := r.Written(t); !cmp.Equal(want, got) {
+		t.Error(cmp.Diff(want, got))
 	}
 }
 

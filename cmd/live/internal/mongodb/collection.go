@@ -26,6 +26,16 @@ type collection struct {
 
 func (c *collection) view() bool { return proxy.Get[string](c.Options, "viewOn") != "" }
 
+// size returns the bytes of their first documents.
+func (all collections) size() (bytes int64) {
+	for _, c := range all {
+		for _, p := range c.parts {
+			bytes += p.to - p.from
+		}
+	}
+	return bytes
+}
+
 // into returns a function that reads all documents of a cursor.
 func into[T any](ctx context.Context, list *[]T) func(*mongo.Cursor, error) error {
 	return func(cursor *mongo.Cursor, err error) error {

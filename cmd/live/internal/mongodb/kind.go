@@ -49,7 +49,7 @@ func open(ctx context.Context, w servers.Wanted) (opened servers.Opened, err err
 
 // serve is a [servers.Server].
 func (c *campaign) serve(ctx context.Context, about servers.Run) (servers.Served, error) {
-	r, err := c.begin(ctx)
+	r, err := c.begin(ctx, about.Again)
 	if err != nil {
 		return servers.Served{}, err
 	}

@@ -23,6 +23,7 @@ import (
 type run struct {
 	*server
 	of        *campaign
+	again     func() // see [servers.Run]
 	listeners []io.Closer
 
 	mu     sync.Mutex
@@ -38,8 +39,8 @@ type database struct {
 }
 
 // begin starts the server of a run.
-func (c *campaign) begin(ctx context.Context) (r *run, err error) {
-	r = &run{of: c, used: map[string]database{}}
+func (c *campaign) begin(ctx context.Context, again func()) (r *run, err error) {
+	r = &run{of: c, again: again, used: map[string]database{}}
 	if r.image, err = c.copyImage(ctx); err != nil {
 		return nil, err
 	}
@@ -110,11 +111,22 @@ func (r *run) use(ctx context.Context, name string) error {
 	return r.failed
 }
 
-// fill gives a database its first documents, if no earlier run has shown the test its name.
+// fill gives a database its first documents, if no earlier run has shown the test its name. If that would take long, the
+// run begins again, and has them from its start.
 func (r *run) fill(ctx context.Context, name string) error {
+	const quick = 256 << 10 // bytes
 	all := r.of.first.atFirstUse(name)
 	if len(all) == 0 || slices.Contains(r.image.filled, name) {
 		return nil
+	}
+	if r.again != nil && all.size() > quick {
+		if _, err := r.Database(name).ListCollectionNames(ctx, notSystem); err != nil { // it checks the name
+			return err
+		}
+		if r.of.want(name) {
+			r.again()
+			return errors.New("the run must begin again")
+		}
 	}
 	if err := r.of.first.load(ctx, all, r.Database(name)); err != nil {
 		return err
