@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"go.mongodb.org/mongo-driver/v2/bson"
 
@@ -112,7 +113,12 @@ func (c *campaign) adopt(ctx context.Context, r *run) (err error) {
 	}
 	var next image
 	if err == nil && large {
-		next, err = r.image.changed(ctx, true, func(s *server) error { return s.Database("local").Drop(ctx) })
+		// The times of a new oplog begin at the start of a second. The server aborts if its files have a later time.
+		later := time.Now().Truncate(time.Second).Add(time.Second)
+		next, err = r.image.changed(ctx, true, func(s *server) error {
+			time.Sleep(time.Until(later))
+			return s.Database("local").Drop(ctx)
+		})
 	} else if err == nil {
 		next, err = r.image.copy()
 	}
