@@ -27,7 +27,8 @@ func TestStoresTables(t *testing.T) {
 		testVariants(t, "python with_pymysql.py", withMySQL, append(both, variant{"again", "", "at least once"})...)
 	})
 	t.Run("PyMongo", func(t *testing.T) {
-		testVariants(t, "python with_pymongo.py", withMongoDB, append(both, variant{"apart", "", "same state"})...)
+		testVariants(t, "python with_pymongo.py", withMongoDB, append(both, variant{"apart", "", "same state"},
+			variant{"drop", "", "at least once"}, variant{"ordered", "", "at least once"}, variant{"lines", once, ""})...)
 	})
 }
 
@@ -61,5 +62,17 @@ func TestStoresSchedules(t *testing.T) {
 				t.Errorf("the correct program: status %d, %s %s %s %s", status, l.Witness, l.Fault, l.Why, stderr)
 			}
 		})
+	}
+}
+
+// TestStoresManyDocuments has a program that uses its database only for a record. The first run is soon at rest, so it would end
+// without a write if the program had to wait for the documents.
+func TestStoresManyDocuments(t *testing.T) {
+	withStores(t)
+	documents := savedAs(t, "lines.json", strings.Repeat(`{"text": "`+strings.Repeat("x", 400)+`"}`, 100_000))
+	saved := savedAs(t, "schedule", "world program\nseed 1\ncrash program/0 life 1 after call mongo-insert 2\n")
+	l, stderr, status := runExec(t, strings.Fields("python with_pymongo.py lines"), "--mongodb="+documents, "--rest=2s", "--claim="+once, "--schedule="+saved)
+	if l.Verdict != "held" {
+		t.Errorf("status %d, %s %s %s", status, l.Witness, l.Why, stderr)
 	}
 }
