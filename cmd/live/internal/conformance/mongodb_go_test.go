@@ -40,7 +40,9 @@ func ordinaryInGo(ctx context.Context, db *mongo.Database) (lines []string) {
 	note(paid.UpdateOne(ctx, one, bson.M{"$inc": bson.M{"order": 1}}))
 	note(paid.FindOneAndUpdate(ctx, one, bson.M{"$set": bson.M{"at": bson.DateTime(7)}}).Raw())
 	note(nil, db.Client().UseSession(ctx, func(ctx context.Context) error {
-		_, err := mongo.SessionFromContext(ctx).WithTransaction(ctx, func(ctx context.Context) (any, error) { return paid.DeleteOne(ctx, bson.M{"_id": 3}) })
+		_, err := mongo.SessionFromContext(ctx).WithTransaction(ctx, func(ctx context.Context) (any, error) {
+			return paid.DeleteOne(ctx, bson.M{"_id": 3})
+		})
 		return err
 	}))
 	found(paid.Aggregate(ctx, bson.A{bson.M{"$merge": bson.M{"into": bson.M{"db": "other", "coll": "copy"}}}}))

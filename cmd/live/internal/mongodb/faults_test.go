@@ -70,7 +70,8 @@ func batchesFailInPart(t *testing.T, r *serverstest.Run, db *mongo.Database) {
 			}
 		}
 		r.Refuse("mongo-"+c.op, c.word)
-		refused, _ := errors.AsType[mongo.BulkWriteException](errOf(collection.BulkWrite(t.Context(), batch, options.BulkWrite().SetOrdered(c.ordered))))
+		err := errOf(collection.BulkWrite(t.Context(), batch, options.BulkWrite().SetOrdered(c.ordered)))
+		refused, _ := errors.AsType[mongo.BulkWriteException](err)
 		var failed, stay []int
 		for _, e := range refused.WriteErrors {
 			if failed = append(failed, e.Index); e.Code != 371 {
@@ -122,7 +123,8 @@ func errorsAfterWrites(t *testing.T, r *serverstest.Run, db *mongo.Database) {
 		accounts := db.Collection("accounts", options.Collection().SetWriteConcern(c.concern))
 		err := errOf(accounts.UpdateByID(t.Context(), id, bson.M{"$inc": bson.M{"n": 1}}, options.UpdateOne().SetUpsert(true)))
 		_, last := r.Written(t)
-		if n := last[fmt.Sprint("collection accounts row _id=", id)]["n"]; n != "1" || c.code == 0 && err != nil || c.code != 0 && !hasCode(err, c.code) {
+		n := last[fmt.Sprint("collection accounts row _id=", id)]["n"]
+		if n != "1" || c.code == 0 && err != nil || c.code != 0 && !hasCode(err, c.code) {
 			t.Errorf("%+v: n is %q, after %v", c, n, err)
 		}
 	}

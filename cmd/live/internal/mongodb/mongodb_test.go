@@ -129,7 +129,8 @@ func seesItsNames(t *testing.T, r *serverstest.Run, db *mongo.Database) {
 	stream, err := db.Client().Watch(ctx, bson.A{bson.M{"$match": bson.M{"ns.db": long.Name(), "ns.coll": name}}})
 	check(t, err)
 	check(t, errOf(long.Collection(name).InsertOne(ctx, bson.M{"_id": 1})))
-	if writes, _ := r.Written(t); len(writes) != 1 || !stream.TryNext(ctx) && !stream.TryNext(ctx) { // its first batch is empty
+	stream.TryNext(ctx) // its first batch is empty
+	if writes, _ := r.Written(t); len(writes) != 1 || !stream.TryNext(ctx) {
 		t.Errorf("the judge gets %q, and the program's stream has %v", writes, stream.Err())
 	}
 	if n, err := long.Collection("accounts").CountDocuments(ctx, bson.M{}); n != 2 {

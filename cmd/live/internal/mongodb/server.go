@@ -56,7 +56,9 @@ type server struct {
 func (in installed) start(files *keeper.Folder, settings ...string) (s *server, err error) {
 	s = new(server)
 	command := slices.Concat([]string{string(in), "--dbpath", filepath.Join(files.Path, data)}, small, settings)
-	s.process, err = keeper.New(keeper.Server{Name: "mongodb", Owner: keeper.Self(), Signal: "KILL", Command: func(string) []string { return command }})
+	s.process, err = keeper.New(keeper.Server{
+		Name: "mongodb", Owner: keeper.Self(), Signal: "KILL", Command: func(string) []string { return command },
+	})
 	if err != nil {
 		return nil, err
 	}

@@ -130,7 +130,7 @@ func (c *conn) run(cmd command) (bson.D, error) {
 		return c.login(cmd.body), nil
 	}
 	if cmd.writesToAdmin() {
-		return failure{73, "InvalidNamespace", "the test cannot see writes to the database admin: let the program write to another one"}.response(), nil
+		return ofAdmin.response(), nil
 	}
 	if err := c.use(cmd); err != nil {
 		return nil, err

@@ -45,6 +45,8 @@ func (cmd command) spaces() []string {
 	return all
 }
 
+var ofAdmin = failure{73, "InvalidNamespace", "the test cannot see writes to the database admin: let the program write to another one"}
+
 // writesToAdmin is true for a write with a URL that ends in /admin. The command bulkWrite is always sent there.
 func (cmd command) writesToAdmin() bool {
 	if cmd.name == "bulkwrite" {

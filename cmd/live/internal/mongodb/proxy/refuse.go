@@ -128,5 +128,6 @@ func (cmd command) ofConcern(refusal bson.D) bson.D {
 	if timedOut.is(refusal) {
 		details = with(details, "wtimeout", true)
 	}
-	return Document("code", Get[any](refusal, "code"), "codeName", Get[any](refusal, "codeName"), "errmsg", Get[any](refusal, "errmsg"), "errInfo", details)
+	return Document("code", Get[any](refusal, "code"), "codeName", Get[any](refusal, "codeName"),
+		"errmsg", Get[any](refusal, "errmsg"), "errInfo", details)
 }
