@@ -161,11 +161,13 @@ func readsLegacyUUIDs(t *testing.T, r *serverstest.Run, db *mongo.Database) {
 	if _, last := r.Written(t); last["collection paid row _id="+customer]["order"] != "{id}" {
 		t.Errorf("the judge gets %v", last)
 	}
-	all, err := r.Tables(t.Context())
+	all, err := r.Tables(t.Context(), func(name string) bool { return name == "paid" })
 	check(t, err)
-	paid := all[slices.IndexFunc(all, func(table rule.Table) bool { return table.Name == "paid" })]
-	want := []any{map[string]any{"database": "shop", "id": customer, "v": map[string]any{"_id": customer, "order": order}}}
-	if diff := cmp.Diff(want, paid.Rows); diff != "" {
+	const columns = "database text, id text, v jsonb"
+	paid := []any{map[string]any{"database": "shop", "id": customer, "v": map[string]any{"_id": customer, "order": order}}}
+	all = slices.DeleteFunc(all, func(table rule.Table) bool { return table.Name != "paid" && table.Name != "accounts" }) // of other runs
+	want := []rule.Table{{Name: "accounts", Columns: columns, Rows: []any{}}, {Name: "paid", Columns: columns, Rows: paid}}
+	if diff := cmp.Diff(want, all); diff != "" {
 		t.Error(diff)
 	}
 }

@@ -13,8 +13,8 @@ import (
 	"github.com/hopcheck/hopcheck/sim/rule"
 )
 
-// forRules returns each collection as a table. One that only other runs have written is empty.
-func (r *run) forRules(ctx context.Context) (all []rule.Table, err error) {
+// forRules returns each collection as a table. One that only other runs have written is empty, and so is one that is not wanted.
+func (r *run) forRules(ctx context.Context, wanted func(string) bool) (all []rule.Table, err error) {
 	databases, err := r.ListDatabaseNames(ctx, bson.M{"name": bson.M{"$nin": proxy.SystemDatabases}})
 	if err != nil {
 		return nil, fmt.Errorf("listing the databases of MongoDB: %w", err)
@@ -26,7 +26,7 @@ func (r *run) forRules(ctx context.Context) (all []rule.Table, err error) {
 	}
 	r.of.mu.Unlock()
 	for _, database := range databases {
-		if err := r.addRows(ctx, found, database); err != nil {
+		if err := r.addRows(ctx, found, database, wanted); err != nil {
 			return nil, fmt.Errorf("reading the database %s of MongoDB: %w", database, err)
 		}
 	}
@@ -37,21 +37,26 @@ func (r *run) forRules(ctx context.Context) (all []rule.Table, err error) {
 }
 
 // addRows adds the documents of a database to the rows of each table.
-func (r *run) addRows(ctx context.Context, tables map[string][]any, database string) error {
+func (r *run) addRows(ctx context.Context, tables map[string][]any, database string, wanted func(string) bool) error {
 	names, err := r.Database(database).ListCollectionNames(ctx, notSystem)
 	if err != nil {
 		return err
 	}
 	for _, name := range names {
+		table := strings.ToLower(name)
+		if !wanted(table) {
+			tables[table] = nil
+			continue
+		}
 		var documents []bson.D
 		if err := into(ctx, &documents)(r.Database(database).Collection(name).Find(ctx, bson.D{})); err != nil {
 			return err
 		}
-		rows, order := tables[strings.ToLower(name)], r.of.orderOf(documents, nil)
+		rows, order := tables[table], r.of.orderOf(documents, nil)
 		for _, d := range documents {
 			rows = append(rows, map[string]any{"database": database, "id": order.Plain(proxy.Get[any](d, "_id")), "v": order.Plain(d)})
 		}
-		tables[strings.ToLower(name)] = rows
+		tables[table] = rows
 	}
 	return nil
 }
