@@ -77,7 +77,7 @@ type fence struct {
 	socket   string          // of the guard
 	commands func() []string // the processes of commands outside its network
 	ends     []func()
-	again    atomic.Bool // the guard wants the run repeated
+	again    atomic.Bool // the guard or a server wants the run repeated
 
 	mu    sync.Mutex
 	lives []int // their process IDs, the newest last
