@@ -11,6 +11,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/aim"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/story"
+	"github.com/hopcheck/hopcheck/sim/support/confirm"
 )
 
 // symptom is one problem as one run shows it.
@@ -38,7 +39,7 @@ func halts(property string) bool {
 
 // echoes reports whether a property usually breaks along with another one, as a sum does with a lost record.
 func echoes(property, other string) bool {
-	if kind := props.KindOf(property); ofState(kind) || kind == props.KindRule || kind == props.KindPartial {
+	if kind := props.KindOf(property); confirm.OfState(kind) || kind == props.KindRule || kind == props.KindPartial {
 		return !halts(other)
 	}
 	return halts(property) && halts(other)

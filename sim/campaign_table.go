@@ -7,6 +7,7 @@ import (
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/internal/aim"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/confirm"
 )
 
 // newPlan returns an empty plan with all that the world allows and the runner can do.
@@ -104,7 +105,7 @@ func (r *hunt) outcome(res *Result) aim.Outcome {
 
 // uncompared reports whether a hop claims values, and those of a run could not be compared, as after a dead letter.
 func (w World) uncompared(h *model.History) bool {
-	claimed := slices.ContainsFunc(w.Properties, func(p props.Property) bool { return ofState(p.Kind()) })
+	claimed := slices.ContainsFunc(w.Properties, func(p props.Property) bool { return confirm.OfState(p.Kind()) })
 	return claimed && w.hop.referee != nil && !w.hop.referee.review(h).Compared
 }
 

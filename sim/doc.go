@@ -50,7 +50,7 @@
 //     (campaign_draw.go). It plays them by a [Runner], so live mode uses the same code.
 //  4. run.go plays one schedule. Package sim/internal/run makes the history, and judge.go checks it. For a hop,
 //     hop_referee.go first learns what the same input gives without faults, hop_rules.go adds the results of rules, and
-//     hop_appeal.go checks an accusation.
+//     hop_confirm.go does the checks by which package sim/support/confirm confirms a failure.
 //  5. campaign_count.go adds each run to the [Report], and to the [Tally] of a hop. shrink.go makes a failure small.
 //  6. conclusion.go collects the facts, and package sim/internal/verdict decides: held, broken or not tested.
 //  7. check.go prints the [Conclusion], with hop_verdict.go or failure.go. check_interrupt.go does so after Ctrl-C too.

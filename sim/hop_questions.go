@@ -8,6 +8,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/support/confirm"
 )
 
 // Question is what only the author of a program can say: see [props.Question].
@@ -150,7 +151,7 @@ func Advice(b props.Broken, paste func([]props.Correction) string) string {
 	const aRule = "If this result is right for your program, say what is right in a rule: " + RulesPage
 	c := b.Unless
 	switch {
-	case c == nil && ofState(b.Kind()):
+	case c == nil && confirm.OfState(b.Kind()):
 		return aRule
 	case c == nil:
 		return ""

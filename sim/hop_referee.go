@@ -13,13 +13,13 @@ import (
 
 // referee gives each simulated run of a hop the reference that it needs. Each seed has other input, and a reference
 // for it takes three more runs. So most runs are judged by what holds for any input, or by one short run with a backlog.
-// Only an accusation or a question needs more: see hop_appeal.go.
+// Only a failure or a question needs more: see hop_confirm.go.
 type referee struct {
 	delivery
 	uniform bool
 
 	known map[string]*references // by the name of their records: a campaign tries many faults with one input
-	asked map[string]bool        // questions that have stood after an appeal
+	asked map[string]bool        // questions that are confirmed
 }
 
 // references are those of one input. Each is nil until a run needs it.
@@ -45,38 +45,36 @@ func (r *referee) run(t *testing.T, w World, s schedule.Schedule) (*Result, erro
 	if err != nil {
 		return nil, err
 	}
-	a := appeal{referee: r, t: t, w: w, s: s, paces: p, known: r.referencesOf(name), by: r.Delivery}
-	if a.left = []Pace{BacklogPace, UsualPace, SlowPace}; s.Input == schedule.Flood {
-		slices.Reverse(a.left) // what a flood loses, a backlog of its size loses too
+	c, by := confirming{referee: r, t: t, s: s, paces: p, known: r.referencesOf(name)}, r.Delivery
+	if c.left = []Pace{BacklogPace, UsualPace, SlowPace}; s.Input == schedule.Flood {
+		slices.Reverse(c.left) // what a flood loses, a backlog of its size loses too
 	}
 	if r.infers() && r.NeedsInput() {
-		if a.known.short == nil {
-			if a.runs, err = p.play(simulated(t, s.Seed), a.left[0]); err != nil {
+		if c.known.short == nil {
+			if c.runs, err = p.play(simulated(t, s.Seed), c.left[0]); err != nil {
 				return nil, err
 			}
-			a.known.short, a.left = r.Learn(a.runs...), a.left[1:]
+			c.known.short, c.left = r.Learn(c.runs...), c.left[1:]
 		}
-		a.by.Reference = a.known.short
+		by.Reference = c.known.short
 	}
 	res, err := runOnce(t, w, s)
 	if err != nil {
 		return nil, err
 	}
 	got := inputOf(res.History, r.Topic)
-	if a.known.input = cmp.Or(a.known.input, got); a.known.input != got { // the records do not depend on the seed alone
+	if c.known.input = cmp.Or(c.known.input, got); c.known.input != got { // the records do not depend on the seed alone
 		delete(r.known, name)
 		return r.run(t, w, s)
 	}
-	judgeBy(a.by, w, res)
-	return a.hear(res)
+	judgeBy(by, w, res)
+	return c.confirmed(judgedRun{Result: res, world: w, by: by, broken: res.Broken, history: res.History})
 }
 
 func judgeBy(d props.Delivery, w World, res *Result) {
 	res.History.Append(d.Note(res.History))
 	res.Broken = w.Judge(res.History)
 }
-
-func ofState(kind props.Kind) bool { return kind == props.KindTotals || kind == props.KindValues }
 
 // inputOf names the records of a run, whatever their order.
 func inputOf(h *model.History, topic string) string {

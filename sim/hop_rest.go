@@ -4,14 +4,12 @@ import (
 	"cmp"
 	"slices"
 	"strings"
-	"testing"
 	"time"
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/internal/run"
-	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
 // The least times of rest, in virtual and in real time.
@@ -93,14 +91,4 @@ func (w World) Hasty(h *model.History) bool {
 		return p.Kind() == props.KindDuplicate || p.Kind() == props.KindReordered
 	})
 	return len(props.Judge(h, mends)) > 0 || w.doubtful(h)
-}
-
-// runToRest is run, and repeats a run that was hasty.
-func (r *referee) runToRest(t *testing.T, w World, s schedule.Schedule) (*Result, error) {
-	res, err := r.run(t, w, s)
-	if err == nil && w.Hasty(res.History) {
-		w.Rest = w.Rest.Full()
-		return r.run(t, w, s)
-	}
-	return res, err
 }

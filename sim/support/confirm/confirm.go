@@ -1,0 +1,109 @@
+package confirm
+
+import (
+	"slices"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+)
+
+// Facts are what the table needs to know of a judged run.
+type Facts struct {
+	Broken []props.Broken
+	// Questions are what it has seen for each question that no earlier run has confirmed.
+	Questions []string
+	// Failed says that the run has ended with an error. Unsure says that it shows nothing, although it breaks nothing: its
+	// process has ended before any fault, or the test has ended it early.
+	Failed, Unsure bool
+	// Late says that it has got a write that a shorter run would lack.
+	Late bool
+	// Open are the checks whose doubt applies to it, such as [Alone] if other runs went on beside it.
+	Open []Check
+}
+
+func (f Facts) fails() bool   { return f.Failed || len(f.Broken) > 0 }
+func (f Facts) suspect() bool { return f.fails() || f.Unsure }
+func (f Facts) asks() bool    { return len(f.Broken) == 0 && len(f.Questions) > 0 }
+
+func (f Facts) breaks(kind props.Kind) bool {
+	return slices.ContainsFunc(f.Broken, func(b props.Broken) bool { return b.Kind() == kind })
+}
+
+// Mode plays and judges runs of the type R. It removes the files of those that [Run] does not return.
+type Mode[R any] struct {
+	Facts func(R) Facts
+	// Do has a function for each check, which returns the new result. If a run needs a check that is not here, [Run] stops
+	// there: a run of a pool cannot be played alone by its own worker.
+	Do map[Check]func(R) R
+}
+
+// Step is a check that was done.
+type Step struct {
+	Check
+	// Broke is the first property that the run broke before it. It is the zero value if the run broke none.
+	Broke props.Broken
+	// Tries is how often the check was done. Kept says that its result has replaced the old one.
+	Tries int
+	Kept  bool
+	// Cleared says that the run failed before the check, and not afterwards. Unexplained says that no late write is the reason.
+	Cleared, Unexplained bool
+}
+
+// Run returns the result that counts for a run, and the checks that have led to it.
+func Run[R any](m Mode[R], first R) (R, []Step) {
+	c := confirmation[R]{Mode: m}
+	result, _ := c.through(table, first)
+	return result, c.steps
+}
+
+// confirmation is one call of [Run].
+type confirmation[R any] struct {
+	Mode[R]
+	steps   []Step
+	stopped bool // at a check that the mode does not have
+}
+
+// through gives a result the checks in some rows.
+func (c *confirmation[R]) through(rows []row, result R) (R, Facts) {
+	facts := c.Facts(result)
+	for i, r := range rows {
+		if c.stopped || !slices.Contains(facts.Open, r.Check) || !r.needed(facts) {
+			continue
+		}
+		if c.stopped = c.Do[r.Check] == nil; !c.stopped {
+			result, facts = c.check(r, rows[:i], result, facts)
+		}
+	}
+	return result, facts
+}
+
+// check does the check of a row. An error always replaces the result, so that the user gets it.
+func (c *confirmation[R]) check(r row, above []row, old R, was Facts) (R, Facts) {
+	step := Step{Check: r.Check, Tries: 1}
+	if len(was.Broken) > 0 {
+		step.Broke = was.Broken[0]
+	}
+	result, now := c.through(above, c.Do[r.Check](old))
+	for ; step.Tries < r.tries && was.fails() && !now.fails() && !now.Late; step.Tries++ {
+		result, now = c.through(above, c.Do[r.Check](old))
+	}
+	if step.Kept = now.Failed || r.keepsNew(was, now); !step.Kept {
+		result, now = old, was
+	}
+	step.Cleared = was.fails() && !now.fails()
+	step.Unexplained = step.Cleared && !now.Late
+	c.steps = append(c.steps, step)
+	return result, now
+}
+
+// Unjudged returns a history without the note that says how it is judged, so that it can get another one.
+func Unjudged(judged *model.History) *model.History {
+	h := new(model.History)
+	h.Grow(judged.Len())
+	for _, e := range judged.Events() {
+		if e.Op != model.Claims || e.Proc != "" {
+			h.Append(e)
+		}
+	}
+	return h
+}

@@ -1,0 +1,17 @@
+// Package confirm decides whether a failure counts. A simulation, `live exec` and `live run` all ask it.
+//
+// This package is not for users of Hopcheck.
+//
+// A run that breaks a property, or has a new question, is not reported at once. It may have been cut short, disturbed by
+// other runs, or compared with too few runs without faults. Each such doubt is a [Check], and checks.go has their table. [Run]
+// goes through it in order:
+//
+//   - It skips a check that the run does not need. A run needs one if its mode says so in [Facts].Open, and if the check can
+//     change one of its findings.
+//   - A check either plays the schedule again, or judges the same run by another baseline. The mode does that work.
+//   - The new result first gets the checks above that row. Then the row says which of the two results stays.
+//
+// The package has no clock and no I/O. To add a check, add a row, and in each mode that can have that doubt, a line in its
+// Facts and a function in its [Mode].Do: sim/hop_confirm.go, cmd/live/internal/exec/confirm.go and
+// cmd/live/internal/gotest/confirm.go.
+package confirm
