@@ -64,7 +64,7 @@ func (c *campaign) serve(ctx context.Context, about servers.Run) (servers.Served
 			}
 			return r.written(ctx, reader)
 		},
-		Tables: r.forRules,
-		Close:  r.close,
+		Tables: r.forRules, Files: r.image.files.Path,
+		Close: r.close,
 	}, nil
 }

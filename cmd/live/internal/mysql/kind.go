@@ -126,7 +126,7 @@ func (c *campaign) serve(_ context.Context, run servers.Run) (servers.Served, er
 			}
 			return s.written(reader)
 		},
-		Tables: s.forRules,
+		Tables: s.forRules, Files: s.files.Path,
 		Close: func() {
 			_ = names.Close()
 			s.stop()

@@ -3,8 +3,10 @@ package servers
 import (
 	"context"
 	"fmt"
+	"io/fs"
 	"net"
 	"net/http"
+	"path/filepath"
 
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
 	"github.com/hopcheck/hopcheck/model"
@@ -35,6 +37,8 @@ type Served struct {
 	Fronts []programs.Front
 	// Socket is a path at which the commands of rules reach the server, instead of by a front.
 	Socket string
+	// Files is the folder with the data of a server that only this run has, or "". It may be in memory.
+	Files string
 	// Holds returns what the server holds, after all processes have ended.
 	Holds func(context.Context, *rows.Reader) ([]model.Event, error)
 	// Show adds the server to what rules see. The program may still run.
@@ -86,6 +90,24 @@ func (all All) Sockets() (sockets []string) {
 		sockets = append(sockets, s.Socket)
 	}
 	return sockets
+}
+
+// Memory returns about how many bytes the servers of the run need.
+func (all All) Memory() (bytes int64) {
+	const process = 64 << 20
+	for _, s := range all {
+		if s.Files == "" {
+			continue
+		}
+		bytes += process
+		_ = filepath.Walk(s.Files, func(_ string, info fs.FileInfo, err error) error {
+			if err == nil { // else the server has just removed it
+				bytes += info.Size()
+			}
+			return nil
+		})
+	}
+	return bytes
 }
 
 // Holds returns the events for the audit.
