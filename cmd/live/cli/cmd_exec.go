@@ -30,7 +30,7 @@ import (
 var longWait = exec.LongWait
 
 func (p *program) execCommand() *cobra.Command {
-	t := exec.Program{LongWait: longWait}
+	t := exec.Program{Config: exec.Config{LongWait: longWait}}
 	var o campaign.Options
 	var file, claims, brokers, with string
 	var records inputFlags
@@ -245,7 +245,7 @@ func (p *program) exec(ctx context.Context, t *exec.Program, o campaign.Options,
 		if stored > 0 { // else it writes only sums
 			seen = fmt.Sprintf(", %d stored, %.1f s", stored, took.Seconds())
 		}
-		fmt.Fprintf(p.out, "%swithout faults: %d records%s%s\n", flowLines(t), t.Hop.Records, seen, props.HoldingLines(t.Found.Holdings))
+		fmt.Fprintf(p.out, "%swithout faults: %d records%s%s\n", flowLines(t), t.Hop.Records, seen, props.HoldingLines(t.Found().Holdings))
 	}
 	out, err := t.Test(ctx, o)
 	if clear(); t.Refused() != nil {

@@ -36,25 +36,25 @@ type execLine struct {
 }
 
 func execLineOf(t *exec.Program, out *campaign.Outcome) execLine {
-	l := execLine{reportLine: reportOf("exec", out, flagsFor, t.Out, "table.html"), Topic: t.Found.Topic, Group: t.Found.Group}
-	if l.Holdings = t.Found.Holdings; out.InHand != nil { // the campaign has begun
+	l := execLine{reportLine: reportOf("exec", out, flagsFor, t.Out, "table.html"), Topic: t.Found().Topic, Group: t.Found().Group}
+	if l.Holdings = t.Found().Holdings; out.InHand != nil { // the campaign has begun
 		l.Holdings, l.Kills, l.Faults = out.Conclusion.Holdings, out.InHand.Kills, out.InHand.Faults
 	}
 	l.Isolation, l.Outside = string(t.Start.Isolation), t.Start.Guard.Outside()
-	for _, sink := range t.Found.Sinks { // scripts know the lines of --sink as objects
+	for _, sink := range t.Found().Sinks { // scripts know the lines of --sink as objects
 		l.Sinks = append(l.Sinks, strings.Replace(sink, exec.PrintedSink, "objects", 1))
 	}
 	return l
 }
 
 func execTitle(t *exec.Program) string {
-	if t.Found.Topic == "" {
+	if t.Found().Topic == "" {
 		return "live exec"
 	}
-	if d := t.Found.Delivery; d.Rest > 0 {
+	if d := t.Found().Delivery; d.Rest > 0 {
 		return "live exec: " + cmp.Or(d.Request, d.Topic)
 	}
-	return fmt.Sprintf("live exec: %s (group %s)", t.Found.Topic, model.Printable(t.Found.Group))
+	return fmt.Sprintf("live exec: %s (group %s)", t.Found().Topic, model.Printable(t.Found().Group))
 }
 
 // sinkList names some sinks after the word "writes".
@@ -82,7 +82,7 @@ func plainWords(t *exec.Program, text string) string {
 
 // brokenClaim returns which guarantee a program does not give if it breaks a property.
 func brokenClaim(t *exec.Program, property string) string {
-	switch c := t.Found.Claims[property]; {
+	switch c := t.Found().Claims[property]; {
 	case c == "":
 		return "processes all records" // it is stuck
 	case c == sim.AtMostOnce && !slices.Contains(t.Hop.Claims, c):
@@ -153,6 +153,6 @@ func (p *program) reportExec(t *exec.Program, out *campaign.Outcome, again []str
 		l.Answers[i].More = plainWords(t, a.More)
 	}
 	return p.report(execTitle(t), l, l.reportLine, func(colour screen.Palette) string {
-		return strings.TrimSpace(l.answers(l.Faults, colour) + props.HoldingLines(l.Holdings[len(t.Found.Holdings):]))
+		return strings.TrimSpace(l.answers(l.Faults, colour) + props.HoldingLines(l.Holdings[len(t.Found().Holdings):]))
 	})
 }

@@ -56,7 +56,7 @@ func readRequest(fl *pflag.FlagSet, t *exec.Program) error {
 
 // takes says what the input of a program is, after its name.
 func takes(t *exec.Program) string {
-	switch d := t.Found.Delivery; {
+	switch d := t.Found().Delivery; {
 	case d.Request != "":
 		return "takes " + d.Request
 	case d.Rest > 0:

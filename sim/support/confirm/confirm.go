@@ -56,6 +56,11 @@ func Run[R any](m Mode[R], first R) (R, []Step) {
 	return result, c.steps
 }
 
+// Needs reports whether a check can change what a run shows. A mode asks that to do the check while the run goes on.
+func Needs(check Check, f Facts) bool {
+	return slices.ContainsFunc(table, func(r row) bool { return r.Check == check && r.needed(f) })
+}
+
 // confirmation is one call of [Run].
 type confirmation[R any] struct {
 	Mode[R]
@@ -88,7 +93,7 @@ func (c *confirmation[R]) check(r row, above []row, old R, was Facts) (R, Facts)
 		result, now = c.through(above, c.Do[r.Check](old))
 	}
 	if step.Kept = now.Failed || r.keepsNew(was, now); !step.Kept {
-		result, now = old, was
+		result, now, c.stopped = old, was, false
 	}
 	step.Cleared = was.fails() && !now.fails()
 	step.Unexplained = step.Cleared && !now.Late

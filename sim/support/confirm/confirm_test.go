@@ -98,4 +98,8 @@ func TestRunStopsAtCheckOfAnother(t *testing.T) {
 	if got, steps := Run(m, "lost: alone, long wait"); got != "lost: alone, long wait" || len(steps) > 0 {
 		t.Error(got, fmt.Sprint(steps))
 	}
+	m.Do[NewBaseline] = func(string) string { return "sum: alone" } // that result does not stay, so its stop does not count
+	if got, steps := Run(m, "asks: new baseline, long wait"); got != "holds late" {
+		t.Error(got, fmt.Sprint(steps))
+	}
 }

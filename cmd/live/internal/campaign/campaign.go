@@ -50,14 +50,14 @@ type Subject struct {
 	Locate    func(*sim.Failure, []*model.History)
 	// Play runs a schedule. Several calls may run at once.
 	Play func(context.Context, schedule.Schedule) (*Run, error)
-	// Accept gets each run that counts. If the run broke a property, no other one goes on, and Accept may judge it again.
+	// Accept gets each run that counts. If the run broke a property, no other one goes on.
 	Accept func(context.Context, *Run) error
 
-	// PlayIn, if set, replaces Play for runs that may have company.
+	// PlayIn, if set, replaces Play for runs beside which others may go on.
 	PlayIn func(context.Context, schedule.Schedule, *Worker) (*Run, error)
 	// Shares, if set, reports whether a schedule can be a later round of another run.
 	Shares func(schedule.Schedule) bool
-	// Confirms, if set, gets a run that has failed in company, while no other one goes on. It may show in a quicker way than a
+	// Confirms, if set, gets a run that has failed beside others, while no other one goes on. It may show in a quicker way than a
 	// whole repeat that the run counts.
 	Confirms func(context.Context, *Run) bool
 	// Drop, if set, gets the runs that do not count.

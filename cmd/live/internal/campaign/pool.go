@@ -33,11 +33,11 @@ type pool struct {
 type job struct {
 	schedule.Schedule
 	played
-	by      *Worker // nil unless it runs
-	ended   bool
-	company bool // other runs or rounds may have disturbed it
-	own     bool // it has tested nothing as a round
-	stalls  bool // it may need minutes to end
+	by         *Worker // nil unless it runs
+	ended      bool
+	concurrent bool // other runs or rounds may have disturbed it
+	own        bool // it has tested nothing as a round
+	stalls     bool // it may need minutes to end
 }
 
 func (j *job) waits() bool { return j.by == nil && !j.ended }
@@ -164,9 +164,9 @@ func (p *pool) begin(jobs []*job, needed bool) {
 		}
 		ctx, stop := context.WithCancel(p.ctx)
 		w := &Worker{pool: p, job: j, stop: stop, starting: true}
-		j.by, j.company, p.busy = w, false, append(p.busy, w)
+		j.by, j.concurrent, p.busy = w, false, append(p.busy, w)
 		for _, other := range p.busy {
-			other.job.company = other.job.company || len(p.busy) > 1
+			other.job.concurrent = other.job.concurrent || len(p.busy) > 1
 		}
 		go func() {
 			defer stop()
@@ -193,7 +193,7 @@ func (p *pool) startOrder(jobs []*job) []*job {
 	return append(own, rounds...)
 }
 
-// disturbed gives later runs less company, after one has failed that is fine alone. It may be nil.
+// disturbed lets fewer runs go on at once, after one has failed that is fine alone. It may be nil.
 func (p *pool) disturbed(r *Run) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -237,11 +237,11 @@ func (w *Worker) Stalls(stalls bool) {
 	w.job.stalls = stalls
 }
 
-// InCompany reports whether the run will be repeated alone if it fails.
-func (w *Worker) InCompany() bool {
+// Concurrent reports whether other runs or rounds may have disturbed this one. It is then played alone if it fails.
+func (w *Worker) Concurrent() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.job.company
+	return w.job.concurrent
 }
 
 // spare returns a job that can be the worker's next round, or nil.
@@ -270,7 +270,7 @@ func (w *Worker) Next(last *Run, fits func(schedule.Schedule) bool) (s schedule.
 		return s, false
 	}
 	w.job.by, w.job.played, w.job.ended = nil, played{run: last}, true
-	w.job, j.by, j.company = j, w, true
+	w.job, j.by, j.concurrent = j, w, true
 	w.signal()
 	return j.Schedule, true
 }

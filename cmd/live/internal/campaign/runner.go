@@ -12,6 +12,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/story"
+	"github.com/hopcheck/hopcheck/sim/support/confirm"
 )
 
 // runner plays the schedules of one campaign.
@@ -60,7 +61,7 @@ func (r *runner) playAll(batch []schedule.Schedule) ([]*sim.Result, error) {
 	results, jobs := make([]*sim.Result, len(batch)), r.pool.offer(batch)
 	ended := r.pool.await(r.announce)
 	for i, j := range ended {
-		if j.company && j.suspect() && r.ctx.Err() == nil {
+		if j.concurrent && j.suspect() && r.ctx.Err() == nil {
 			j.played = r.alone(j.Schedule, j.played)
 		}
 		err := j.err
@@ -84,34 +85,41 @@ func (r *runner) playAll(batch []schedule.Schedule) ([]*sim.Result, error) {
 	return results, nil
 }
 
-// alone repeats a run, because runs can disturb each other through a shared port or file, or by their load, and a round
-// by what it leaves in the process. Only the new result counts. If that one is fine, later runs have less company. A
-// failure that needs luck gets two tries.
+// alone does that check of package confirm. Runs can disturb each other through a shared port or file, or by their load, and
+// a round by what it leaves in the process. If the run is fine alone, fewer runs go on at once afterwards.
 func (r *runner) alone(s schedule.Schedule, first played) played {
 	r.Tell("again, alone: " + Describe(s))
 	if first.err == nil && r.Confirms != nil && r.Confirms(r.ctx, first.run) {
 		return first
 	}
-	p := first
-	for try := 0; try == 0 || try == 1 && first.failed() && !p.failed(); try++ {
-		r.discard(p)
-		p.run, p.err = r.Play(r.ctx, s)
+	last := first
+	replay := func(played) played {
+		r.discard(last)
+		last.run, last.err = r.Play(r.ctx, s)
+		return last
 	}
-	if !p.failed() && p.run.Late { // the first run has only ended too soon
-		return p
-	}
-	if !p.suspect() {
+	_, steps := confirm.Run(confirm.Mode[played]{Facts: played.facts, Do: map[confirm.Check]func(played) played{confirm.Alone: replay}}, first)
+	if !last.suspect() && !last.run.Late { // else the first run may only have ended too soon
 		r.pool.disturbed(first.run)
 	}
-	if first.err == nil && first.failed() && !p.failed() {
-		company := "beside other runs"
+	if step := steps[0]; step.Unexplained && first.err == nil {
+		how := "beside other runs"
 		if len(first.run.After) > 0 {
-			company = "after other faults in the same run (" + schedule.Sentences(first.run.After) + ")"
+			how = "after other faults in the same run (" + schedule.Sentences(first.run.After) + ")"
 		}
 		r.warnings = append(r.warnings, fmt.Sprintf("a run broke %s %s, but held twice alone, so it does not count. "+
-			"The test %s: %s", first.run.Broken[0].Property, company, Describe(s), first.run.Broken[0].Witness))
+			"The test %s: %s", step.Broke.Property, how, Describe(s), step.Broke.Witness))
 	}
-	return p
+	return last
+}
+
+// facts describes a run that has had all other checks.
+func (p played) facts() confirm.Facts {
+	f := confirm.Facts{Failed: p.err != nil, Open: []confirm.Check{confirm.Alone}}
+	if p.err == nil {
+		f.Broken, f.Unsure, f.Late = p.run.Broken, p.run.endedEarly(), p.run.Late
+	}
+	return f
 }
 
 // locate is Locate of a [sim.Runner]. Other runs end first, because they may share a port or a sink with its run.

@@ -33,10 +33,10 @@ func (w *watch) accountWith(otherwise string) string {
 		w.output, shown = w.errors, nil
 	}
 	servers := unreached(w.output)
-	for _, server := range w.of.Start.Guard.Reached() {
+	for _, server := range w.site.Guard.Reached() {
 		facts = append(facts, fmt.Sprintf("connected to %s, outside the test", server))
 	}
-	for _, server := range w.of.Start.Guard.Missed() {
+	for _, server := range w.site.Guard.Missed() {
 		servers, facts = append(servers, server), append(facts, fmt.Sprintf("did not reach %s", server))
 	}
 	for _, port := range slices.Sorted(maps.Keys(w.listens)) {
@@ -50,20 +50,20 @@ func (w *watch) accountWith(otherwise string) string {
 }
 
 func (w *watch) advice(servers []reach.Server) string {
-	ports := w.of.Start.Ports
-	if !w.of.Start.isolated() && slices.ContainsFunc(w.output, func(line string) bool {
+	ports := w.site.Ports
+	if !w.site.isolated() && slices.ContainsFunc(w.output, func(line string) bool {
 		return strings.Contains(line, "already in use") && ports.S3 > 0 && strings.Contains(line, fmt.Sprint(ports.S3))
 	}) {
 		return fmt.Sprintf("The test serves S3 at port %d. If the program needs that port, add --s3-port 0", ports.S3)
 	}
-	if w.of.Start.isolated() && slices.ContainsFunc(w.output, needsPrivileges.MatchString) {
+	if w.site.isolated() && slices.ContainsFunc(w.output, needsPrivileges.MatchString) {
 		return "With isolation, a program cannot get more rights, as by sudo or as a snap. If it needs them, add --isolation none"
 	}
 	for _, s := range servers {
 		provided := w.fence != nil && slices.ContainsFunc(w.fence.Provides, func(p reach.Provided) bool {
 			return p.Protocol == s.Protocol && s.Protocol != reach.HTTP
 		})
-		if advice := w.of.Start.adviceFor(s, provided); advice != "" && !(s.Local() && w.listens[s.Port]) {
+		if advice := w.site.adviceFor(s, provided); advice != "" && !(s.Local() && w.listens[s.Port]) {
 			return fmt.Sprintf("It seems to need %s: %s", s, advice)
 		}
 	}
@@ -72,8 +72,8 @@ func (w *watch) advice(servers []reach.Server) string {
 
 // requestAdvice is for a program that has listened for a while, and shows no sign of a consumer.
 func (w *watch) requestAdvice() string {
-	if len(w.listens) == 0 || len(w.seen.reads) > 0 || w.why != nil || w.of.Hop.Request != "" || w.of.connect ||
-		w.course.members.Joined() || w.seen.ends > 0 || time.Since(w.listening) < min(otherPortAfter, w.of.Start.connectIn()/2) {
+	if len(w.listens) == 0 || len(w.seen.reads) > 0 || w.why != nil || w.config.Hop.Request != "" || w.traits.connect ||
+		w.course.members.Joined() || w.seen.ends > 0 || time.Since(w.listening) < min(otherPortAfter, w.site.connectIn()/2) {
 		return ""
 	}
 	return fmt.Sprintf("If it produces from HTTP requests, add --request 'POST :%d/PATH'", slices.Min(slices.Collect(maps.Keys(w.listens))))
@@ -81,9 +81,9 @@ func (w *watch) requestAdvice() string {
 
 // recordAdvice is for a program that has got records, and then failed with an error about data.
 func (w *watch) recordAdvice() string {
-	t, errors := w.of, strings.Join(waits.Errors(w.output), "\n")
-	stated := t.given("record") || t.given("input")
-	switch failed := w.exits > 0 || t.connect && len(w.errors) > 0; {
+	errors := strings.Join(waits.Errors(w.output), "\n")
+	stated := w.config.given("record") || w.config.given("input")
+	switch failed := w.exits > 0 || w.traits.connect && len(w.errors) > 0; {
 	case !failed || !w.course.delivered || !aboutData.MatchString(errors):
 		return ""
 	case strings.Contains(errors, "schemas.enable"):
@@ -94,7 +94,7 @@ func (w *watch) recordAdvice() string {
 	if stated {
 		text = "It may not understand the records that you have given"
 	}
-	return text + t.unlessGiven("schema", ". For Avro or Protobuf, add --schema FILE")
+	return text + w.config.unlessGiven("schema", ". For Avro or Protobuf, add --schema FILE")
 }
 
 // effectAdvice is for a program that takes its records, and writes nothing that the test sees.
@@ -105,16 +105,6 @@ func (t *Program) effectAdvice() string {
 
 // envelope is a record as the JsonConverter of Kafka Connect reads it by default.
 const envelope = `'{"schema":{"type":"struct","fields":[{"field":"id","type":"string"}]},"payload":{"id":"{id}"}}'`
-
-func (t *Program) given(flag string) bool { return t.Given != nil && t.Given(flag) }
-
-// unlessGiven returns the advice to add a flag, or "" if the user has set it.
-func (t *Program) unlessGiven(flag, advice string) string {
-	if t.given(flag) {
-		return ""
-	}
-	return advice
-}
 
 // adviceFor says how a program can get a server that it has not reached, or "".
 func (s *Start) adviceFor(server reach.Server, provided bool) string {

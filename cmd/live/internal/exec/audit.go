@@ -13,20 +13,19 @@ import (
 
 // collect begins an audit: it reads the servers beside Kafka and S3.
 func (a *attempt) collect(ctx context.Context) (err error) {
-	t := a.of
 	if a.checksRules(a.World) { // a new one, because an object of an earlier audit may be gone
 		a.rules.kept = new(collect.Collector)
 		a.Keeper = a.rules.kept
 	}
 	a.held, err = a.others.Holds(ctx, a.World.Rows)
-	if err = cmp.Or(err, t.toldApart()); err != nil || t.Sink == "" || a.World.Input == nil {
+	if err = cmp.Or(err, a.toldApart()); err != nil || a.config.Sink == "" || a.World.Input == nil {
 		return err
 	}
 	out, err := a.printed(ctx)
 	if err != nil && !a.rules.withoutProgram { // without the program, its file may be missing
 		return err
 	}
-	if a.held = append(a.held, t.apart(a.table(out))...); a.rules.kept == nil || len(bytes.TrimSpace(out)) == 0 {
+	if a.held = append(a.held, a.config.apart(a.table(out))...); a.rules.kept == nil || len(bytes.TrimSpace(out)) == 0 {
 		return nil
 	}
 	return a.rules.kept.Table(*a.World.Rows, printedTable, out)
@@ -35,10 +34,10 @@ func (a *attempt) collect(ctx context.Context) (err error) {
 // closing ends an audit: it returns the last events of a history.
 func (a *attempt) closing(ctx context.Context, h *model.History) []model.Event {
 	events := slices.Concat(a.held, a.checkRules(ctx, h))
-	if a.of.judge.Load() == nil {
+	if a.base.judge == nil {
 		return events
 	}
-	return append(events, a.of.note(a.Schedule, h))
+	return append(events, a.base.note(a.Schedule, h))
 }
 
 // soFar returns the history that the run would have if it ended now.

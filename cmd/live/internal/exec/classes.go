@@ -14,15 +14,14 @@ import (
 // archive is the class archive of a program on the JVM. A run without faults makes it. Only runs that are repeated if
 // they fail use it, so no failure rests on it.
 type archive struct {
-	jvms  []classes.JVM // of the first runs
-	tried bool
-	file  string // "" until it exists
+	jvms []classes.JVM // of the first runs
+	file string        // "" until it exists
 }
 
 // see notes a process of a first run.
 func (c *archive) see(pid string) {
 	if jvm, ok := classes.Look(pid); ok && !slices.Contains(c.jvms, jvm) {
-		c.jvms = append(c.jvms, jvm)
+		c.jvms = append(slices.Clip(c.jvms), jvm)
 	}
 }
 
@@ -33,11 +32,13 @@ type recording struct {
 
 // playRecorded plays a run for the reference, and makes the archive at its end. It returns nil if a usual run is needed.
 func (t *Program) playRecorded(ctx context.Context, w sim.World, pace sim.Pace) *attempt {
-	c := &t.archive
-	if c.tried || t.judge.Load() != nil || t.Replays || t.Alone || t.Relay != "" || w.Rest.Long > 0 && t.Members == nil || len(c.jvms) != 1 {
+	b := t.baseline()
+	// Only runs beside others use it, and only a run that ends at its commits can make it.
+	useless := t.Replays || t.Alone || t.Relay != "" || w.Rest.Long > 0 && t.Members == nil
+	if t.triedArchive || b.judge != nil || useless || len(b.archive.jvms) != 1 {
 		return nil
 	}
-	if c.tried = true; !c.jvms[0].CanDump(ctx) {
+	if t.triedArchive = true; !b.archive.jvms[0].CanDump(ctx) {
 		return nil
 	}
 	a, err := t.playAs(ctx, &attempt{reference: true, recording: new(recording)}, w, pace, noFaults)
@@ -56,7 +57,7 @@ func (a *attempt) dumpClasses(ctx context.Context) {
 	defer a.place.Block("the JVM to write its class archive", "That is done once, and later runs start sooner")()
 	a.recording.history, _ = a.soFar(ctx) // without it, a usual run follows
 	pids := slices.DeleteFunc(a.fence.processes(), func(pid string) bool { jvm, _ := classes.Look(pid); return jvm == "" })
-	c, file := &a.of.archive, filepath.Join(a.of.Start.board.Dir, "classes.jsa")
+	c, file := &a.traits.archive, filepath.Join(a.site.board.Dir, "classes.jsa")
 	// A build tool starts the program, so that one is the last. Without an archive, it only starts more slowly.
 	if len(pids) > 0 && c.jvms[0].Dump(ctx, pids[len(pids)-1], file) == nil {
 		c.file = file
@@ -65,10 +66,10 @@ func (a *attempt) dumpClasses(ctx context.Context) {
 
 // java returns how the JVMs of a run are started.
 func (a *attempt) java() programs.Java {
-	j := a.of.java
-	if file := a.of.archive.file; a.recording != nil {
+	j := programs.Java{Quick: a.traits.onJVM, OwnTemp: a.traits.onJVM && a.base.hasChangelog()}
+	if file := a.traits.archive.file; a.recording != nil {
 		j.Archive = classes.Record
-	} else if file != "" && a.inCompany() {
+	} else if file != "" && a.concurrent() {
 		j.Archive = classes.Use(file)
 	}
 	return j

@@ -14,11 +14,11 @@ import (
 // worker matches the start of a standalone worker of Kafka Connect, and the name of its properties.
 var worker = regexp.MustCompile(`(?:ConnectStandalone|connect-standalone(?:\.sh)?)['"]?\s+('[^']+'|"[^"]+"|[^\s;&|]+)`)
 
-func (t *Program) relaysByConnect() bool { return worker.MatchString(t.Relay) }
+func (c *Config) relaysByConnect() bool { return worker.MatchString(c.Relay) }
 
 // relaysByDebezium reports whether the worker has Debezium's connector. It uses Kafka long before it shows that.
-func (t *Program) relaysByDebezium() bool {
-	parts := worker.Split(t.Relay, 2)
+func (c *Config) relaysByDebezium() bool {
+	parts := worker.Split(c.Relay, 2)
 	return len(parts) == 2 && slices.ContainsFunc(strings.Fields(parts[1]), func(word string) bool {
 		properties, _ := fileOf(word) // not each word is a file
 		return bytes.Contains(properties, []byte("postgresql.PostgresConnector"))

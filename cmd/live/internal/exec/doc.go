@@ -1,13 +1,23 @@
 // Package exec tests a program in any language, for `live exec`.
 //
-// # Reading order
+// # From the command to the verdict
 //
-// program.go: a test from beginning to end. start.go, isolation.go and migrate.go: what is prepared before the first run.
-// reference.go: the runs without faults, which watch.go observes. errors.go and advice.go: what is said if they fail.
-// run.go: one run, with open.go, input.go and servers.go. seen.go: what the program has done so far. sink.go and
-// reset.go: the user's commands. audit.go: what is read at the end of a run, and rules.go: the user's rules on it.
-// appeal.go: how an accusation is checked, by wait.go and order.go. locate.go: how its line is found.
-// course.go and reasons.go: what a run waits for. settle.go: when it need not wait.
-// pipeline.go: several programs. replication.go and connect.go: a relay that reads the log of PostgreSQL.
-// rounds.go, shortcuts.go and rest.go: how runs are made shorter.
+//  1. Package cli makes a [Config] of the flags and of hopcheck.yaml. start.go prepares what all runs share, such as the
+//     isolation, and migrate.go runs --migrate.
+//  2. find.go plays the program without faults: first without input, and then with it. watch.go ends such a run if it is
+//     hopeless, and advice.go says why. The result is a [Baseline].
+//  3. program.go gives package campaign the function that plays a schedule. That package plays the table of faults, with
+//     several runs at once. rounds.go lets several schedules share one start of the program.
+//  4. run.go plays one run. It gets the Config and the Baseline as values, and has only shared.go in common with other runs.
+//     open.go starts its servers, and input.go gives it records.
+//  5. The run ends when all records are committed. If it lacks a write then and runs alone, wait.go keeps it going for 15 s.
+//     early_end.go ends it sooner at a loss that is certain. reasons.go says what it waits for.
+//  6. audit.go reads its sinks, and rules.go adds the results of rules. Its history is then judged by the Baseline.
+//  7. If it breaks a property or has a new question, it does not count yet. confirm.go takes it through the table of package
+//     sim/support/confirm, which may play it again or judge it by other runs without faults. At the check "alone", it goes
+//     back to package campaign, which ends the other runs and plays it from step 4 again.
+//  8. Package sim shrinks a failure that stays, locate.go finds its line, and package cli prints the verdict.
+//
+// pipeline.go has what several programs need, and replication.go and connect.go what a relay needs that reads the log of
+// PostgreSQL.
 package exec

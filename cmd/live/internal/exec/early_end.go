@@ -25,8 +25,8 @@ const (
 	mostWithdrawn = 2
 )
 
-// settling ends a run before it has drained, if more time would not change what it shows.
-type settling struct {
+// earlyEnd ends a run before it has drained, if more time would not change what it shows.
+type earlyEnd struct {
 	// brief says that the run only shows whether the consumer stops. whole forbids an early end.
 	brief, whole bool
 	// stopped and lost say why it has ended early. After stopped, it must not count.
@@ -43,19 +43,20 @@ type audited struct {
 	left, long bool
 }
 
-// settled is Settled of a run. It also shows what the run waits for.
-func (a *attempt) settled(ctx context.Context, s supervise.Status) bool {
+// endsEarly reports whether the run ends now, although it has not drained. It also shows what the run waits for.
+func (a *attempt) endsEarly(ctx context.Context, s supervise.Status) bool {
 	stop, stopped := a.course.members.Stopped(s.Now)
 	stop.At = max(stop.At, s.Advanced, s.Now-time.Since(a.seen.last))
 	stopped = stopped && !s.Drained && a.uncommitted(s) > 0
 	a.show(s, stop, stopped)
 	if a.series != nil {
-		a.series.Stalls(stopped && s.Now-stop.At > max(waits.Long, a.of.LongWait)+glimpse) // by then, a loss has ended it
+		a.series.Stalls(stopped && s.Now-stop.At > max(waits.Long, a.config.LongWait)+glimpse) // by then, a loss has ended it
 	}
 	if a.watch != nil {
 		a.watch.look(s, stop, stopped)
 	}
-	if a.of.judge.Load() == nil || a.reference || a.end.whole || a.World.Rest.Long > 0 || !s.Ready() || a.uncommitted(s) == 0 {
+	judgedByCommits := a.base.judge != nil && !a.reference && a.World.Rest.Long == 0
+	if !judgedByCommits || a.end.whole || !s.Ready() || a.uncommitted(s) == 0 {
 		return false
 	}
 	if stopped && s.Now-max(stop.At, s.Calm) >= glimpse && a.cannotConfirm() {
@@ -71,20 +72,19 @@ func (a *attempt) cannotConfirm() bool {
 	if a.locating != nil {
 		return !a.Folder.Stacks().Held()
 	}
-	return a.end.brief || a.aborted.Load() || a.clock != "" || a.series != nil && a.series.number > 0
+	return a.end.brief || a.hadShortcuts() || a.series != nil && a.series.number > 0
 }
 
 // show puts the wait of a run on the board.
 func (a *attempt) show(s supervise.Status, stop waits.Stop, stopped bool) {
-	t := a.of
 	if stopped || !s.Ready() || !a.seen.drained.IsZero() {
 		a.course.excused = s.Now
 	}
 	if !stopped {
 		if w := a.end.suspicion; w != nil {
-			t.Start.warn(fmt.Sprintf("the suspicion is withdrawn: the program went on after %.0f s", time.Since(w.Since).Seconds()))
-			if a.end.suspicion = nil; t.withdrawn.Add(1) < mostWithdrawn {
-				t.board.Again(*w)
+			a.site.warn(fmt.Sprintf("the suspicion is withdrawn: the program went on after %.0f s", time.Since(w.Since).Seconds()))
+			if a.end.suspicion = nil; a.shared.withdrawn.Add(1) < mostWithdrawn {
+				a.shared.board.Again(*w)
 			}
 		}
 		a.place.Set(a.reason(s))
@@ -94,7 +94,7 @@ func (a *attempt) show(s supervise.Status, stop waits.Stop, stopped bool) {
 		For: "a consumer that seems to have stopped", Since: timeOf(s, stop.At),
 		State: fmt.Sprintf("Suspicion: the process lives, but it %s. %s", stop.Text(), a.records(s)),
 		Advice: fmt.Sprintf("It may only back off, so the test waits up to %v. A program that exits when its consumer stops "+
-			"is restarted at once", t.Start.finishIn()),
+			"is restarted at once", a.site.finishIn()),
 		More: func() string {
 			log := a.logOf(stop.Proc, stop.Life)
 			if task := waits.StoppedTask(log); task != "" {
@@ -103,8 +103,8 @@ func (a *attempt) show(s supervise.Status, stop waits.Stop, stopped bool) {
 			return waits.Quote(log)
 		},
 	}
-	if t.connect {
-		w.Advice = fmt.Sprintf("The test waits up to %v for the task to come back", t.Start.finishIn())
+	if a.traits.connect {
+		w.Advice = fmt.Sprintf("The test waits up to %v for the task to come back", a.site.finishIn())
 	}
 	if a.place.Set(w) {
 		a.end.suspicion = &w
@@ -114,18 +114,18 @@ func (a *attempt) show(s supervise.Status, stop waits.Stop, stopped bool) {
 // hasLost reports whether the program has committed a record and given it up. It gets as long to write it as a program that
 // has committed all records. left says that it has closed its consumer.
 func (a *attempt) hasLost(ctx context.Context, s supervise.Status, left bool) bool {
-	t, quiet := a.of, min(a.idle(s), time.Since(a.seen.stirred))
-	now := audited{a.seen.stirred, s.Advanced, left, quiet >= max(t.LongWait, t.patience)}
-	_, waited := t.appeals.inVain.Load(a.Schedule.String())
-	if now == a.end.audited || !a.seen.commits || !a.course.takes || quiet < t.patience || !now.long && !waited {
+	quiet := min(a.idle(s), time.Since(a.seen.stirred))
+	now := audited{a.seen.stirred, s.Advanced, left, quiet >= max(a.config.LongWait, a.base.patience)}
+	waited := a.shared.waited.has(a.Schedule.String())
+	if now == a.end.audited || !a.seen.commits || !a.course.takes || quiet < a.base.patience || !now.long && !waited {
 		return false
 	}
 	a.end.audited = now
 	h, err := a.roundSoFar(ctx)
-	if err != nil || !slices.ContainsFunc(t.Found.World.Judge(h), isLoss) {
+	if err != nil || !slices.ContainsFunc(a.base.found.World.Judge(h), isLoss) {
 		return false // after an error, it fails again at the end
 	}
-	a.wait.served = givenUp(t.Found.Delivery.Account(h).Records, left, a.hasDatabase())
+	a.wait.served = givenUp(a.base.found.Delivery.Account(h).Records, left, a.hasDatabase())
 	return a.wait.served
 }
 
@@ -142,20 +142,20 @@ func givenUp(records []props.Fate, left, outbox bool) bool {
 	})
 }
 
-// stopsAgain is Confirms of a campaign. A run has had the long wait for a stopped consumer, but beside other runs. It counts if
-// the consumer also stops alone.
-func (t *Program) stopsAgain(ctx context.Context, first *campaign.Run) bool {
-	if _, stopped := t.stopIn(first.History); !stopped || first.Folder == "" || !t.stuck(first.History) || t.Found.Delivery.Rest > 0 {
+// consumerStopsAlone is the quick form of the check "alone" for a run that has had the long wait for a stopped consumer. It
+// reports whether the consumer also stops while no other run goes on.
+func (t *Program) consumerStopsAlone(ctx context.Context, first *campaign.Run) bool {
+	if _, stopped := t.stopIn(first.History); !stopped || first.Folder == "" || !t.baseline().stuck(first.History) || t.Found().Delivery.Rest > 0 {
 		return false
 	}
-	a, err := t.playAs(ctx, &attempt{end: settling{brief: true}}, t.Found.World, sim.UsualPace, first.Schedule)
+	a, err := t.playAs(ctx, &attempt{end: earlyEnd{brief: true}}, t.Found().World, sim.UsualPace, first.Schedule)
 	a.Forget()
 	return err == nil && a.end.stopped
 }
 
 // stopIn returns the consumer that had stopped when a run ended without draining.
 func (t *Program) stopIn(h *model.History) (waits.Stop, bool) {
-	members := waits.Members{Group: t.Found.Group}
+	members := waits.Members{Group: t.Found().Group}
 	for i := range h.Events() {
 		e := &h.Events()[i]
 		if members.Apply(e); supervise.Unfinished(e) {
@@ -169,8 +169,8 @@ func (t *Program) stopIn(h *model.History) (waits.Stop, bool) {
 func (t *Program) Unfinished(h *model.History) (lines []string) {
 	stop, stopped := t.stopIn(h)
 	audit, unread := model.Audit(h), 0
-	for _, f := range t.Found.Delivery.Account(h).Records {
-		if len(f.Effects) == 0 && f.Position.Offset >= audit.Committed(t.Found.Group, t.Found.Topic, f.Position.Partition).Offset {
+	for _, f := range t.Found().Delivery.Account(h).Records {
+		if len(f.Effects) == 0 && f.Position.Offset >= audit.Committed(t.Found().Group, t.Found().Topic, f.Position.Partition).Offset {
 			unread++
 		}
 	}

@@ -42,8 +42,8 @@ func TestRecordAdvice(t *testing.T) {
 		{"KeyError: 'API_KEY'", "", false, ""},
 		{"PermissionError: /var/log/app", "", true, ""},
 	} {
-		p := &Program{Given: func(flag string) bool { return strings.Contains(c.given, flag) }}
-		w := watch{attempt: &attempt{of: p, output: []string{c.log}, course: course{delivered: c.delivered}}, exits: mostExits}
+		config := Config{Given: func(flag string) bool { return strings.Contains(c.given, flag) }}
+		w := watch{attempt: &attempt{config: config, output: []string{c.log}, course: course{delivered: c.delivered}}, exits: mostExits}
 		var flags []string
 		for word := range strings.FieldsSeq(w.recordAdvice()) {
 			if strings.HasPrefix(word, "--") {

@@ -14,12 +14,12 @@ import (
 // unconnected returns an error if the program has not connected to Kafka as it must.
 func (a *attempt) unconnected() error {
 	switch {
-	case len(a.seen.connected) == 0 && a.of.Brokers != nil && !a.of.Start.isolated():
+	case len(a.seen.connected) == 0 && a.config.Brokers != nil && !a.site.isolated():
 		return errors.New("the program made no connection over `live exec`. It may have used a cluster directly, with its own " +
 			"topics: it must take the address from the variable KAFKA_BOOTSTRAP_SERVERS")
 	case len(a.seen.connected) == 0 && a.seen.ends == 0:
 		return fmt.Errorf("the program made no connection to Kafka within %v (--start-timeout). It finds a broker by the "+
-			"variable KAFKA_BOOTSTRAP_SERVERS, or %s", a.of.Start.connectIn(), a.of.Start.reachedAt(programs.Port(a.of.Start.Ports.Kafka)))
+			"variable KAFKA_BOOTSTRAP_SERVERS, or %s", a.site.connectIn(), a.site.reachedAt(programs.Port(a.site.Ports.Kafka)))
 	}
 	return nil
 }
@@ -32,10 +32,10 @@ func (t *Program) Explained(err error) string {
 	}
 	if silent, ok := errors.AsType[sim.NoEffect](err); ok {
 		text = fmt.Sprintf("the program reads %s, but writes no ID of its records to any server of the test. Each "+
-			"record is such as %s%s", silent.Topic, t.Found.World.Source().Example(), t.effectAdvice())
-		text = strings.Join(append([]string{text}, t.Found.FlagNotes...), "\n")
+			"record is such as %s%s", silent.Topic, t.Found().World.Source().Example(), t.effectAdvice())
+		text = strings.Join(append([]string{text}, t.Found().FlagNotes...), "\n")
 	}
-	if t.unjudged.Load() {
+	if t.shared.unreset.Load() {
 		text += "\n" + unreset
 	}
 	return text + t.first.watch.account()

@@ -5,14 +5,9 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strings"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/supervise"
-	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/model"
-	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/scratch"
@@ -20,10 +15,12 @@ import (
 
 // Find finds out what the program reads and writes, in runs without faults. It first removes the folders of runs
 // that a killed test has left in Out.
-func (t *Program) Find(ctx context.Context) (err error) {
+func (t *Program) Find(ctx context.Context) error {
 	scratch.Sweep(t.Out)
-	t.records, t.patience = t.Hop.Records, firstPatience
-	t.Found, err = t.Hop.FindPaced(programs.World, func(w sim.World, pace sim.Pace) (_ *model.History, err error) {
+	t.learn(func(b *Baseline) {
+		b.records, b.patience, b.port = t.Hop.Records, firstPatience, cmp.Or(b.port, t.Port)
+	})
+	found, err := t.Hop.FindPaced(programs.World, func(w sim.World, pace sim.Pace) (_ *model.History, err error) {
 		if pace != sim.UsualPace {
 			t.learnFrom(t.first.seen)
 			if pace == sim.BacklogPace && t.Hop.Replicas == 1 {
@@ -44,6 +41,7 @@ func (t *Program) Find(ctx context.Context) (err error) {
 			if err := t.first.unstarted(); err != nil {
 				return nil, err
 			}
+			t.learn(func(b *Baseline) { b.starts = t.first.seen.starts })
 		}
 		if t.Hop.Request != "" { // a producer may connect only for its first request
 			t.idle = t.first.History
@@ -53,18 +51,16 @@ func (t *Program) Find(ctx context.Context) (err error) {
 		}
 		return t.first.History, nil
 	})
+	t.learn(func(b *Baseline) { b.found = found })
 	if errors.Is(err, errReplicates) || err != nil && ctx.Err() == nil && t.Start.Guard.OpenVacant() {
 		return t.Find(ctx)
 	}
 	if err == nil {
 		t.learnFrom(t.first.seen)
-		t.calm = t.Found.Runs
+		t.learn(func(b *Baseline) { b.runs = found.Runs })
 		t.Start.board.Settle()
-		t.java.OwnTemp = t.java.Quick && slices.ContainsFunc(t.Found.World.Topics, func(topic sim.Topic) bool {
-			return strings.HasSuffix(topic.Name, "-changelog")
-		})
 		if err = t.findBlindRules(ctx); err == nil {
-			return t.refer(ctx)
+			return t.addRuns(ctx, found.Runs)
 		}
 	}
 	if t.first != nil {
@@ -78,8 +74,10 @@ var noFaults = schedule.Schedule{World: programs.World, Seed: 1}
 
 // learnFrom sets how long later runs wait for the program.
 func (t *Program) learnFrom(seen *activity) {
-	t.patience, t.startup = max(leastPatience, 2*seen.pause), seen.fetched.Sub(seen.began)
-	t.steps = float64(len(seen.steps)) / float64(len(seen.ids))
+	t.learn(func(b *Baseline) {
+		b.patience, b.startup = max(leastPatience, 2*seen.pause), seen.fetched.Sub(seen.began)
+		b.steps = float64(len(seen.steps)) / float64(len(seen.ids))
+	})
 }
 
 func (t *Program) withoutFaults(ctx context.Context, w sim.World, pace sim.Pace) (*model.History, error) {
@@ -93,86 +91,25 @@ func (t *Program) withoutFaults(ctx context.Context, w sim.World, pace sim.Pace)
 	return a.History, a.beginsAnew()
 }
 
-// refer adds runs without faults to the reference by which the next runs are judged.
-func (t *Program) refer(ctx context.Context, paces ...sim.Pace) error {
+// addRuns makes a baseline of some runs without faults, and a new one at each pace.
+func (t *Program) addRuns(ctx context.Context, runs []*model.History, paces ...sim.Pace) error {
 	for _, pace := range paces {
-		h, err := t.withoutFaults(ctx, t.Found.World, pace)
+		h, err := t.withoutFaults(ctx, t.Found().World, pace)
 		if err != nil {
 			return err
 		}
-		t.calm = append(t.calm, h)
+		runs = append(slices.Clip(runs), h)
 	}
-	d := t.Found.Delivery
-	d.Reference = d.Learn(t.calm...)
-	t.judge.Store(&d)
+	d := t.Found().Delivery
+	d.Reference = d.Learn(runs...)
+	t.learn(func(b *Baseline) { b.runs, b.judge = runs, &d })
 	return nil
 }
 
-// referAgain replaces the reference after the number of records has changed.
-func (t *Program) referAgain(ctx context.Context) error {
-	t.calm = nil
-	if t.anyInput() {
-		return t.refer(ctx)
+// replaceRuns makes a baseline of new runs, after the input has changed.
+func (t *Program) replaceRuns(ctx context.Context) error {
+	if t.baseline().anyInput() {
+		return t.addRuns(ctx, nil)
 	}
-	return t.refer(ctx, sim.UsualPace, sim.SlowPace)
-}
-
-// confirm judges a run again if its values differ, after one more run without faults. The clock is real here, so a
-// field with the minute or the day can have been the same in all earlier ones.
-func (t *Program) confirm(ctx context.Context, r *campaign.Run) error {
-	if !slices.ContainsFunc(r.Broken, func(b props.Broken) bool { return t.Found.Claims[b.Property] == sim.SameState }) {
-		return nil
-	}
-	return t.compareAgain(ctx, r, sim.UsualPace)
-}
-
-// compareAgain judges a run again, after more runs without faults.
-func (t *Program) compareAgain(ctx context.Context, r *campaign.Run, paces ...sim.Pace) error {
-	if err := t.refer(ctx, paces...); err != nil {
-		return err
-	}
-	if err := t.judgeAgain(r); err != nil {
-		return err
-	}
-	return t.keepOrder(ctx, r)
-}
-
-// anyInput reports whether the claims can be judged without a reference for the same input.
-func (t *Program) anyInput() bool {
-	d := t.Found.Delivery
-	return len(d.With) == 0 && d.Uniform() && !slices.ContainsFunc(t.Found.World.Properties, func(p props.Property) bool {
-		return t.Found.Claims[p.Name] == sim.SameState
-	})
-}
-
-// note returns the event with the claims and the reference for a run.
-func (t *Program) note(s schedule.Schedule, h *model.History) model.Event {
-	if s.Input == schedule.Flood {
-		return t.Found.Delivery.Note(h)
-	}
-	return t.judge.Load().Note(h)
-}
-
-// judgeAgain judges a run by the reference of now, and writes its files again.
-func (t *Program) judgeAgain(r *campaign.Run) error {
-	h := withoutClaims(r.History)
-	h.Append(t.note(r.Schedule, h))
-	return t.conclude(r, h)
-}
-
-// conclude replaces the history of a run, its verdict and its files.
-func (t *Program) conclude(r *campaign.Run, h *model.History) (err error) {
-	r.World = t.Found.World
-	r.Verdict, err = supervise.Conclude(r.Folder, r.World, r.Schedule, h, true)
-	return exit.Failed(err)
-}
-
-func withoutClaims(judged *model.History) *model.History {
-	h := new(model.History)
-	for _, e := range judged.Events() {
-		if e.Op != model.Claims {
-			h.Append(e)
-		}
-	}
-	return h
+	return t.addRuns(ctx, nil, sim.UsualPace, sim.SlowPace)
 }

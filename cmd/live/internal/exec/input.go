@@ -21,7 +21,7 @@ const (
 // inputs returns the shapes of input for a campaign. A flood must be quick, and need no reference of its own.
 func (t *Program) inputs() []string {
 	all, size := []string{schedule.Steady, schedule.Bursts}, input.FloodSize(int(t.Hop.Partitions))
-	if !t.NoFlood && t.Found.Delivery.Rest == 0 && t.anyInput() && t.first.seen.perRecord()*time.Duration(size) < longestFlood {
+	if !t.NoFlood && t.Found().Delivery.Rest == 0 && t.baseline().anyInput() && t.first.seen.perRecord()*time.Duration(size) < longestFlood {
 		all = append(all, schedule.Flood)
 	}
 	return all
@@ -33,25 +33,25 @@ func (t *Program) outlastTimer(ctx context.Context) error {
 	const most = 1000
 	seen := t.first.seen
 	needed := min(int((seen.committed.Sub(seen.first)+time.Second)/seen.perRecord()), most)
-	if seen.visible || min(seen.committed.Sub(seen.last), seen.committed.Sub(seen.first)) < time.Second || needed <= t.records {
+	if seen.visible || min(seen.committed.Sub(seen.last), seen.committed.Sub(seen.first)) < time.Second || needed <= t.baseline().records {
 		return nil
 	}
-	t.records = needed
-	return t.referAgain(ctx)
+	t.learn(func(b *Baseline) { b.records = needed })
+	return t.replaceRuns(ctx)
 }
 
 // feed gives a run its records, and returns a reader for their IDs and those of later rounds.
 func (a *attempt) feed(source *input.Source, pace sim.Pace, earlier []byte) rows.Reader {
-	plan := input.Plan{Topic: source.Topic, Records: a.of.records, With: a.of.Found.Delivery.With}
+	plan := input.Plan{Topic: source.Topic, Records: a.base.records, With: a.base.found.Delivery.With}
 	if a.Schedule.Input == schedule.Flood {
-		plan.Records = input.FloodSize(int(a.of.Hop.Partitions))
+		plan.Records = input.FloodSize(int(a.config.Hop.Partitions))
 	}
-	a.Program.SmallIDs = source.Small() || strings.Contains(a.of.Hop.Request, "{int}")
+	a.Program.SmallIDs = source.Small() || strings.Contains(a.config.Hop.Request, "{int}")
 	n := plan.Records + input.ExtraIDs(plan.With)
 	if a.hasRounds {
 		n = mostRounds * wholeBlocks(n)
 	}
-	reader := a.of.newIDs(a.Program.Reader(), n, earlier)
+	reader := a.shared.newIDs(a.Program.Reader(), n, earlier)
 	a.inputs = func(s schedule.Schedule, pace sim.Pace, round int) []sim.Input {
 		plan.Reader = reader
 		plan.Reader.First += round * wholeBlocks(plan.Records)
@@ -60,7 +60,7 @@ func (a *attempt) feed(source *input.Source, pace sim.Pace, earlier []byte) rows
 		return a.timed(plan, s, pace)
 	}
 	a.Traffic.Inputs = a.inputs(a.Schedule, pace, 0)
-	a.AwaitsFetch = spanOf(a.Schedule, pace) > 0 || a.of.NewGroup
+	a.AwaitsFetch = spanOf(a.Schedule, pace) > 0 || a.config.NewGroup
 	a.feedFurther(source)
 	return reader
 }
@@ -83,10 +83,10 @@ func (a *attempt) timed(plan input.Plan, s schedule.Schedule, pace sim.Pace) (al
 		all = append(all, sim.Input(in))
 	}
 	if a.reference {
-		all = a.of.Hop.ReferenceInput(all)
+		all = a.config.Hop.ReferenceInput(all)
 	}
 	span, first := spanOf(s, pace), plan.Reader.First
-	if partitions := int(a.of.Hop.Partitions); a.order != nil {
+	if partitions := int(a.config.Hop.Partitions); a.order != nil {
 		all, span = sim.Ordered(all, partitions, plan.Reader.Identify, a.order.ranks), a.order.span
 	} else {
 		all = pace.Of(all, partitions)
@@ -96,11 +96,11 @@ func (a *attempt) timed(plan input.Plan, s schedule.Schedule, pace sim.Pace) (al
 	}
 	for i, at := range input.Times(s.Input, len(all), span, s.Seed) {
 		// A new group that has skipped records commits past them only if more come after its restart.
-		if a.of.NewGroup && len(s.Faults) > 0 && i >= max(len(all)-input.Keys, len(all)/2) {
-			at += 2*a.of.startup + leastPatience
+		if a.config.NewGroup && len(s.Faults) > 0 && i >= max(len(all)-input.Keys, len(all)/2) {
+			at += 2*a.base.startup + leastPatience
 		}
-		if a.of.Hop.Request != "" && span > 0 {
-			at += a.of.startup
+		if a.config.Hop.Request != "" && span > 0 {
+			at += a.base.startup
 		}
 		if all[i].At = at; i < plan.Records {
 			a.seen.ids[rows.ID(first+i)] = false
@@ -129,12 +129,12 @@ func wholeBlocks(n int) int { return (n + idBlock - 1) / idBlock * idBlock }
 
 // newIDs returns a reader for n IDs. Each run has new ones, because the program's output may still have those of earlier
 // runs. Their last digits stay, for programs that look at them.
-func (t *Program) newIDs(reader rows.Reader, n int, earlier []byte) rows.Reader {
+func (s *shared) newIDs(reader rows.Reader, n int, earlier []byte) rows.Reader {
 	const ids = 9_000_000
-	t.nextID.CompareAndSwap(0, time.Now().UnixMilli()/500*idBlock%ids)
+	s.nextID.CompareAndSwap(0, time.Now().UnixMilli()/500*idBlock%ids)
 	size := int64(wholeBlocks(n))
 	for range ids / size {
-		reader.First, reader.Count = int((t.nextID.Add(size)-size)%ids), n
+		reader.First, reader.Count = int((s.nextID.Add(size)-size)%ids), n
 		if len(reader.IDs("", earlier)) == 0 {
 			break
 		}

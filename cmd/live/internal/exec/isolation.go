@@ -87,8 +87,7 @@ type fence struct {
 var fences atomic.Int64
 
 // newFence prepares a run. watched says that it is one of the first. Call close also after an error.
-func (t *Program) newFence(fronts []programs.Front, direct []string, watched bool) (f *fence, err error) {
-	s := &t.Start
+func (s *Start) newFence(fronts []programs.Front, direct []string, watched bool) (f *fence, err error) {
 	s.announce() // not earlier, so that a mistake in the input is the only line
 	f = &fence{commands: s.commands, socket: filepath.Join(s.board.Dir, fmt.Sprintf("g%x", fences.Add(1)))}
 	f.Run = reach.Run{Guard: &s.Guard, Provides: s.provided(fronts), Direct: direct, Listens: f.listens, Retries: watched && !s.trust.Insists()}

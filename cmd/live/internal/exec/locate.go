@@ -25,7 +25,7 @@ type locating struct {
 func (t *Program) locate(ctx context.Context, f *sim.Failure, tell func(doing string)) {
 	h, seq := f.Result.History, f.Story.Decisive
 	request := stacks.RequestAt(h, seq)
-	if request == nil || !t.hasStacks && t.Members == nil && !stacks.CanAsk(t.Command[0]) || t.Refused() != nil {
+	if request == nil || !t.baseline().hasStacks && t.Members == nil && !stacks.CanAsk(t.Command[0]) || t.Refused() != nil {
 		return
 	}
 	e := &h.Events()[seq-1]
@@ -33,7 +33,7 @@ func (t *Program) locate(ctx context.Context, f *sim.Failure, tell func(doing st
 		return
 	}
 	a := &attempt{locating: &locating{request: request, within: min(e.At+t.Start.connectIn()/2, mostLocating), tell: tell}}
-	_, _ = t.playAs(ctx, a, t.Found.World, sim.UsualPace, f.Schedule) // after an error, the story has no line
+	_, _ = t.playAs(ctx, a, t.Found().World, sim.UsualPace, f.Schedule) // after an error, the story has no line
 	a.Forget()
 	h.Locate(seq, a.locating.source)
 	if err := t.Refused(); err != nil {

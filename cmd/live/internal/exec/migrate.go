@@ -42,11 +42,11 @@ func (t *Program) RunMigration(ctx context.Context) error {
 }
 
 func (t *Program) runMigration(ctx context.Context, m Member) error {
-	if t.Start.announce(); !t.Start.isolated() && (t.Given == nil || !t.Given("isolation")) {
+	if t.Start.announce(); !t.Start.isolated() && !t.given("isolation") {
 		return exit.Wrong("--migrate: this test has no isolation, so a URL in a file of the tool would lead it to your real database. " +
 			"Let the command take its address from a variable, such as DATABASE_URL, and then add --isolation none")
 	}
-	place := t.board.Open("the test")
+	place := t.shared.board.Open("the test")
 	defer place.Close()
 	defer place.Block("the command of --migrate", fmt.Sprintf("It runs once for all runs. The test ends it after %v", longestMigration))()
 	err := t.migrate(ctx, m)
@@ -67,7 +67,7 @@ func (t *Program) migrate(ctx context.Context, m Member) error {
 		return err
 	}
 	defer all.Close()
-	f, err := t.newFence(all.Fronts(), nil, true)
+	f, err := t.Start.newFence(all.Fronts(), nil, true)
 	defer f.close()
 	if err != nil {
 		return err
@@ -78,7 +78,7 @@ func (t *Program) migrate(ctx context.Context, m Member) error {
 		return err
 	}
 	defer own.Close()
-	command := t.reaching(all, f, own.Target).Of(m.Name)
+	command := t.Start.reaching(all, f, own.Target, t.Hop.Partitions).Of(m.Name)
 	command.State, command.Dir = filepath.Join(t.Start.board.Dir, "migrate-"+m.Name), m.Dir
 	if err := os.Mkdir(command.State, 0o700); err != nil {
 		return err

@@ -20,8 +20,8 @@ import (
 
 // open starts the servers and the network of a run, and sets its options. Call end also after an error.
 func (a *attempt) open(ctx context.Context, w sim.World, s schedule.Schedule) (end func(), err error) {
-	t, id, replicas := a.of, worlds.NewID(time.Now()), len(w.Procs())
-	a.place, a.course.members.Group = t.board.Open(runName(s)), t.Found.Group
+	id, replicas := worlds.NewID(time.Now()), len(w.Procs())
+	a.place, a.course.members.Group = a.shared.board.Open(runName(s)), a.base.found.Group
 	defer a.place.Block("its servers", "")()
 	ends := []func(){a.place.Close}
 	end = func() {
@@ -32,7 +32,7 @@ func (a *attempt) open(ctx context.Context, w sim.World, s schedule.Schedule) (e
 	if a.checksRules(w) {
 		a.rules.requests = new(collect.Collector)
 	}
-	relay, forget, err := ownOffsets(t.Relay)
+	relay, forget, err := ownOffsets(a.config.Relay)
 	if ends = append(ends, forget); err != nil {
 		return end, err
 	}
@@ -40,28 +40,31 @@ func (a *attempt) open(ctx context.Context, w sim.World, s schedule.Schedule) (e
 	if a.watch != nil {
 		run.Again = func() { a.fence.again.Store(true) }
 	}
-	if a.others, err = servers.Open(ctx, t.Servers, run); err != nil {
+	if a.others, err = servers.Open(ctx, a.config.Servers, run); err != nil {
 		return end, err
 	}
-	a.fence, err = t.newFence(a.others.Fronts(), a.others.Sockets(), a.watch != nil)
+	if a.watch != nil {
+		a.traits.servers = a.others.Memory()
+	}
+	a.fence, err = a.site.newFence(a.others.Fronts(), a.others.Sockets(), a.watch != nil)
 	if ends = append(ends, a.others.Close, a.fence.close); err != nil {
 		return end, err
 	}
-	servers, err := programs.NewServers(a.fence.network, replicas, t.Brokers)
+	servers, err := programs.NewServers(a.fence.network, replicas, a.config.Brokers)
 	if err != nil {
 		return end, err
 	}
 	ends = append(ends, servers.Close)
 	a.Options = supervise.Options{
-		Schedule: s, Folder: proc.Folder(filepath.Join(t.Out, id)), Safety: t.Start.finishIn(), Liveness: t.Start.finishIn(),
-		Quick: true, Leaves: true, Inherit: servers.Fronts, Progress: a, NewGroups: t.NewGroup, NoOverlap: t.untraced(), Listens: t.listens,
-		Prepare: a.reset, Started: a.fence.started, Settled: func(s supervise.Status) bool { return a.settled(ctx, s) },
+		Schedule: s, Folder: proc.Folder(filepath.Join(a.config.Out, id)), Safety: a.site.finishIn(), Liveness: a.site.finishIn(),
+		Quick: true, Leaves: true, Inherit: servers.Fronts, Progress: a, NewGroups: a.config.NewGroup, NoOverlap: a.site.untraced(), Listens: a.traits.listens,
+		Prepare: a.reset, Started: a.fence.started, Settled: func(s supervise.Status) bool { return a.endsEarly(ctx, s) },
 		Awaits: a.awaited(),
 	}
-	c := t.reaching(a.others, a.fence, servers.Target)
-	c.Args, c.State, c.Replicas, c.Java = t.Command, a.state(), replicas, a.java()
-	c.Request, c.Port, c.Relay, c.Keys = t.Hop.Request, t.Port, relay, t.Hop.Keys()
-	c.Dir, c.Members = t.Dir, t.members(w)
+	c := a.site.reaching(a.others, a.fence, servers.Target, a.config.Hop.Partitions)
+	c.Args, c.State, c.Replicas, c.Java = a.config.Command, a.state(), replicas, a.java()
+	c.Request, c.Port, c.Relay, c.Keys = a.config.Hop.Request, a.base.port, relay, a.config.Hop.Keys()
+	c.Dir, c.Members = a.config.Dir, a.config.members(w)
 	a.Manifest = proc.Manifest{ID: id, Target: servers.Target, Choice: worlds.Choice{World: w.Name, Program: c}}
 	shell := func(who, command string, writes bool) (s *programs.Shell) {
 		if command == "" || err != nil {
@@ -72,16 +75,16 @@ func (a *attempt) open(ctx context.Context, w sim.World, s schedule.Schedule) (e
 		}
 		return s
 	}
-	a.sink, a.resets = shell("the command of --sink", t.Sink, false), shell("the command of --reset", t.Reset, true)
+	a.sink, a.resets = shell("the command of --sink", a.config.Sink, false), shell("the command of --reset", a.config.Reset, true)
 	return end, err
 }
 
 // reaching returns a command with all that it needs to reach the servers of a run.
-func (t *Program) reaching(others servers.All, f *fence, own target.Target) *programs.Command {
+func (s *Start) reaching(others servers.All, f *fence, own target.Target, partitions int32) *programs.Command {
 	return &programs.Command{
-		Target: own, Partitions: t.Hop.Partitions, Fronts: t.frontsOf(others), Board: t.Start.board.Dir, Ports: t.Start.listen(),
-		Isolation: t.Start.Isolation, Guard: f.socket, Network: f.network, NoProxy: t.noProxy(others.Fronts()),
-		Trust: t.Start.trust, NoTLS: t.Start.noTLS,
+		Target: own, Partitions: partitions, Fronts: s.frontsOf(others), Board: s.board.Dir, Ports: s.listen(),
+		Isolation: s.Isolation, Guard: f.socket, Network: f.network, NoProxy: s.noProxy(others.Fronts()),
+		Trust: s.trust, NoTLS: s.noTLS,
 	}
 }
 
@@ -92,6 +95,6 @@ func (a *attempt) shell(who, command string, writes bool, more []string) (*progr
 	shared.Dir = ""
 	return shared.Shell(programs.ShellConfig{
 		Command: command, Topics: names.Topics(), Objects: names.Objects(), Env: more, Writes: writes,
-		Who: who, Unisolated: a.of.Start.Guard.Unisolated, Parent: a.of.Start.parentOfCommands,
+		Who: who, Unisolated: a.site.Guard.Unisolated, Parent: a.site.parentOfCommands,
 	})
 }

@@ -25,21 +25,21 @@ type Member struct {
 }
 
 // Add adds a program to the pipeline.
-func (t *Program) Add(m Member) {
-	if t.Members == nil { // it gets the input
-		t.Port, t.Hop.Replicas = cmp.Or(t.Port, m.Port), m.Replicas
+func (c *Config) Add(m Member) {
+	if c.Members == nil { // it gets the input
+		c.Port, c.Hop.Replicas = cmp.Or(c.Port, m.Port), m.Replicas
 	}
 	if m.Port != "" {
-		t.Servers = append(t.Servers, servers.Member(m.Member))
+		c.Servers = append(c.Servers, servers.Member(m.Member))
 	}
 	elsewhere := func(context.Context) error { return nil } // it runs in processes of its own
-	t.Members = append(t.Members, m)
-	t.Hop.Pipeline = append(t.Hop.Pipeline, sim.Program{Name: m.Name, Run: elsewhere, Replicas: m.Replicas, Claims: m.Claims})
+	c.Members = append(c.Members, m)
+	c.Hop.Pipeline = append(c.Hop.Pipeline, sim.Program{Name: m.Name, Run: elsewhere, Replicas: m.Replicas, Claims: m.Claims})
 }
 
 // members returns the programs with the replicas that they have in a world.
-func (t *Program) members(w sim.World) (all []programs.Member) {
-	for i, m := range t.Members {
+func (c *Config) members(w sim.World) (all []programs.Member) {
+	for i, m := range c.Members {
 		m.Replicas = w.Processes[i].Replicas
 		all = append(all, m.Member)
 	}
@@ -74,10 +74,10 @@ func (all starts) Apply(e *model.Event) {
 
 // unready returns a program that has not shown yet how it takes input, in a run without input, and what it lacks.
 func (a *attempt) unready() (name, lacks string) {
-	for i, m := range a.of.Members {
+	for i, m := range a.config.Members {
 		switch s := a.seen.starts[m.Name]; {
-		case (m.Port != "" || i == 0 && a.of.Hop.Request != "") && (s == nil || !s.listens):
-			return m.Name, "does not listen at port " + cmp.Or(m.Port, a.of.Port, "$PORT")
+		case (m.Port != "" || i == 0 && a.config.Hop.Request != "") && (s == nil || !s.listens):
+			return m.Name, "does not listen at port " + cmp.Or(m.Port, a.base.port, "$PORT")
 		case s == nil:
 			return m.Name, "makes no request to a server of the test"
 		case !s.reads && (s.joins || time.Since(s.acted) < joinsIn):
@@ -95,31 +95,29 @@ func (a *attempt) unstarted() error {
 		return fmt.Errorf("%s ended %d times at its start", a.culprit, p.times)
 	} else if name != "" {
 		a.culprit = name
-		return fmt.Errorf("%s %s, after %v (--start-timeout)", name, lacks, a.of.Start.connectIn())
+		return fmt.Errorf("%s %s, after %v (--start-timeout)", name, lacks, a.site.connectIn())
 	}
-	a.of.starts = a.seen.starts
 	return nil
 }
 
-// awaited returns Awaits of a run. Its input waits for a reader of the log, and for each program of a pipeline: a call to one that
+// awaited returns a function that reports when the input may come. It waits for a reader of the log, and for each program of a pipeline: a call to one that
 // does not listen yet would fail without a fault.
 func (a *attempt) awaited() func(*model.Event) bool {
-	t := a.of
-	if a.rules.withoutProgram || !t.log.early && (t.Members == nil || t.starts == nil) {
+	if a.rules.withoutProgram || !a.traits.log.early && (a.config.Members == nil || a.traits.starts == nil) {
 		return nil
 	}
-	streams, now := !t.log.early, make(starts)
+	streams, now := !a.traits.log.early, make(starts)
 	return func(e *model.Event) bool {
 		now.Apply(e)
 		streams = streams || replication.HasRead(e)
-		return streams && t.starting(now) == ""
+		return streams && a.starting(now) == ""
 	}
 }
 
 // starting returns a program that has not come as far as in the run without input, or "".
-func (t *Program) starting(now starts) string {
-	for _, m := range t.Members {
-		if usual, s := t.starts[m.Name], now[m.Name]; usual != nil && (s == nil || usual.reads && !s.reads || usual.listens && !s.listens) {
+func (a *attempt) starting(now starts) string {
+	for _, m := range a.config.Members {
+		if usual, s := a.traits.starts[m.Name], now[m.Name]; usual != nil && (s == nil || usual.reads && !s.reads || usual.listens && !s.listens) {
 			return m.Name
 		}
 	}
@@ -128,10 +126,10 @@ func (t *Program) starting(now starts) string {
 
 // forMember returns the wait for the start of a program of a pipeline, if there is one.
 func (a *attempt) forMember() (waits.Wait, bool) {
-	name := a.of.starting(a.seen.starts)
+	name := a.starting(a.seen.starts)
 	if a.World.Input == nil {
 		if name, _ = a.unready(); name == "" {
-			return waits.Wait{For: "the end of the run without input"}, a.of.Members != nil
+			return waits.Wait{For: "the end of the run without input"}, a.config.Members != nil
 		}
 	}
 	return waits.Wait{
@@ -142,11 +140,11 @@ func (a *attempt) forMember() (waits.Wait, bool) {
 
 // toBlame returns the name of the program whose output is most likely to explain an error.
 func (a *attempt) toBlame() string {
-	if a.of.Members == nil {
+	if a.config.Members == nil {
 		return programs.World
 	}
 	if p := a.course.failing(); p != nil {
 		return props.HopOf(p.proc)
 	}
-	return cmp.Or(a.culprit, a.of.Members[0].Name)
+	return cmp.Or(a.culprit, a.config.Members[0].Name)
 }

@@ -24,8 +24,8 @@ const firstRandom = 32768
 
 // sharesPorts reports whether the runs of a program would need the same port.
 func (t *Program) sharesPorts() bool {
-	fixed := t.Port != "" || slices.ContainsFunc(t.Members, func(m Member) bool { return m.Port != "" })
-	return fixed && t.Start.Isolation != seal.OwnNetwork || t.untraced()
+	fixed := t.baseline().port != "" || slices.ContainsFunc(t.Members, func(m Member) bool { return m.Port != "" })
+	return fixed && t.Start.Isolation != seal.OwnNetwork || t.Start.untraced()
 }
 
 // ownPorts are those at which a program listens, although $PORT says otherwise.
@@ -40,7 +40,7 @@ func (p ownPorts) Error() string {
 func (w *watch) otherPorts() error {
 	ports := slices.DeleteFunc(slices.Sorted(maps.Keys(w.listens)), func(p uint16) bool { return p >= firstRandom })
 	switch {
-	case w.of.Hop.Request == "" || w.of.Members != nil || w.of.Port != "" || w.World.Input != nil || w.seen.listens || len(ports) == 0:
+	case w.config.Hop.Request == "" || w.config.Members != nil || w.base.port != "" || w.World.Input != nil || w.seen.listens || len(ports) == 0:
 	case w.elsewhere.IsZero():
 		w.elsewhere = time.Now()
 	case time.Since(w.elsewhere) > otherPortAfter:
@@ -54,7 +54,7 @@ var portTaken = regexp.MustCompile(`(?i)(address|port \d+ (is|was)) already in u
 // replicasCollide reports whether a replica has ended because another one has its port. In production they would have
 // one machine each, so that is no fault of the program.
 func (w *watch) replicasCollide() bool {
-	for replica := 0; w.of.Hop.Replicas > 1 && w.seen.ends > 0 && replica < w.of.Hop.Replicas; replica++ {
+	for replica := 0; w.config.Hop.Replicas > 1 && w.seen.ends > 0 && replica < w.config.Hop.Replicas; replica++ {
 		log, _ := os.ReadFile(w.Folder.Log(engine.Replica(programs.World, replica), 1)) // it may not have started
 		if portTaken.Match(log) && bytes.Contains(log, []byte(programs.Ended)) {
 			return true
@@ -65,12 +65,13 @@ func (w *watch) replicasCollide() bool {
 
 // playAtPort is playWatched, with a second try for a program that has one port in its source.
 func (t *Program) playAtPort(ctx context.Context, w sim.World) (*attempt, error) {
-	t.board.Until(ctx)
+	t.shared.board.Until(ctx)
 	a, err := t.playWatched(ctx, w)
 	if ports, _ := err.(ownPorts); len(ports) == 1 && t.Hop.Replicas == 1 {
 		a.Forget()
-		t.Port = fmt.Sprint(ports[0])
-		text := "the program listens at port " + t.Port + ", so the requests go there"
+		port := fmt.Sprint(ports[0])
+		t.learn(func(b *Baseline) { b.port = port })
+		text := "the program listens at port " + port + ", so the requests go there"
 		if t.sharesPorts() {
 			text += ". If it takes $PORT, several runs can go on at once"
 		}

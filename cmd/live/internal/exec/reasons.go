@@ -14,10 +14,10 @@ import (
 
 // Waits returns what each open run waits for, in sentences, the longest wait first. After the context of [Program.Find] or
 // [Program.Test] has ended, these are the runs that were open then. It is safe for concurrent use.
-func (t *Program) Waits() []string { return t.board.All() }
+func (t *Program) Waits() []string { return t.shared.board.All() }
 
 // WaitsFor returns a few words for the longest of these waits, or "".
-func (t *Program) WaitsFor() string { return t.board.Longest() }
+func (t *Program) WaitsFor() string { return t.shared.board.Longest() }
 
 func runName(s schedule.Schedule) string {
 	if len(s.Faults) == 0 {
@@ -55,13 +55,13 @@ func (a *attempt) reason(s supervise.Status) waits.Wait {
 		return waits.Wait{For: "responses to its requests", More: a.lastErrors}
 	case !s.Fed:
 		return waits.Wait{For: "the program to read all partitions and get its input"}
-	case a.of.Members != nil && a.behind:
+	case a.config.Members != nil && a.behind:
 		return waits.Wait{For: "each program to commit its records", Since: timeOf(s, max(s.Advanced, s.Calm)), More: a.lastErrors}
 	case a.World.Rest.Long > 0:
 		return waits.Wait{
 			For: "the output to rest", Since: timeOf(s, max(s.Advanced, s.Calm)),
 			State:  fmt.Sprintf("No commit says when the program is done, so nothing counts as missing before %v without a write", a.World.Rest.Long),
-			Advice: a.of.unlessGiven("rest", "If it never pauses for so long, add a shorter --rest"),
+			Advice: a.config.unlessGiven("rest", "If it never pauses for so long, add a shorter --rest"),
 		}
 	case !a.seen.drained.IsZero():
 		return a.forLateWrites()
@@ -73,7 +73,7 @@ func (a *attempt) forLateWrites() waits.Wait {
 	return waits.Wait{
 		For: "late writes", Since: cmp.Or(a.seen.drained, a.seen.last),
 		State: fmt.Sprintf("All records are committed, but a buffer or an outbox relay may still write. The first run, and one that "+
-			"lacks something, ends after %v without a write", a.of.LongWait),
+			"lacks something, ends after %v without a write", a.config.LongWait),
 	}
 }
 
@@ -92,7 +92,7 @@ func (a *attempt) forStart(s supervise.Status) waits.Wait {
 	case a.course.proc == "": // the time so far was that of --reset
 		w.Since = time.Time{}
 	case a.World.Input == nil && a.watch != nil:
-		w.State += fmt.Sprintf(". The test waits up to %v%s", a.of.Start.connectIn(), a.of.unlessGiven("start-timeout", " (--start-timeout)"))
+		w.State += fmt.Sprintf(". The test waits up to %v%s", a.site.connectIn(), a.config.unlessGiven("start-timeout", " (--start-timeout)"))
 		w.More, w.Advice = a.watch.accountSoFar, a.watch.requestAdvice()
 	case a.course.joining:
 		w.For, w.Since = "the group to assign partitions", timeOf(s, max(a.course.joined, s.Calm))
@@ -110,17 +110,17 @@ func (a *attempt) forRecords(s supervise.Status) waits.Wait {
 	switch wrote := seen.written == len(seen.ids) || seen.written == 0 && seen.visible || !seen.commits && seen.written > 0; {
 	case time.Since(w.Since) < waits.Long/2:
 		w.For, w.Since = "the program to process its records", time.Time{}
-		w.Advice = a.of.unlessGiven("records", "It makes progress. Fewer --records shorten each run")
-	case wrote && (len(a.Schedule.Faults) == 0 || c.refused || a.of.commitsRarely()):
+		w.Advice = a.config.unlessGiven("records", "It makes progress. Fewer --records shorten each run")
+	case wrote && (len(a.Schedule.Faults) == 0 || c.refused || a.base.commitsRarely):
 		w.For, w.Advice = "a commit", a.commitAdvice()
 	case a.watch != nil:
 		w.For, w.More = "a write or a commit", a.watch.accountSoFar
-		if a.of.connect {
+		if a.traits.connect {
 			w.Advice = a.commitAdvice()
 		}
 	default:
 		w.For, w.More = "the program to go on", a.lastErrors
-		w.Advice = fmt.Sprintf("It counts as stuck after %v without progress. If it backs off, a shorter pause shortens this", a.of.Start.finishIn())
+		w.Advice = fmt.Sprintf("It counts as stuck after %v without progress. If it backs off, a shorter pause shortens this", a.site.finishIn())
 	}
 	return w
 }
@@ -134,16 +134,11 @@ func (a *attempt) records(s supervise.Status) string {
 	return text
 }
 
-// commitsRarely reports whether the first run has waited long for its first commit.
-func (t *Program) commitsRarely() bool {
-	return t.first.seen.committed.Sub(t.first.seen.first) >= waits.Long
-}
-
 func (a *attempt) commitAdvice() string {
 	switch {
 	case len(a.Schedule.Faults) > 0 && a.course.refused:
 		return "A fault has made its last commit fail, so it gets time to try again"
-	case a.of.connect:
+	case a.traits.connect:
 		return "Kafka Connect commits by a timer, once a minute by default, and each run waits for it. To shorten that, set " +
 			"offset.flush.interval.ms=1000 in the properties of the worker"
 	}

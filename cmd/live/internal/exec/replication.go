@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync/atomic"
 	"time"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/waits"
@@ -22,8 +21,6 @@ type logReader struct {
 	database string // as it calls it. "": it uses no replication
 	// early says that it reads the log before any input. Input then waits for that: a new slot has no earlier changes.
 	early bool
-	// silent says that a run has waited in vain for a confirmation.
-	silent atomic.Bool
 }
 
 // logReading is how far such a program is in one run.
@@ -50,9 +47,9 @@ func (l *logReading) Apply(e *model.Event) {
 
 // learnLog takes note of a run. It returns an error if the run was not prepared for replication, and has used it.
 func (a *attempt) learnLog() error {
-	known, seen := &a.of.log, &a.seen.log
+	known, seen := &a.traits.log, &a.seen.log
 	switch unprepared := known.database == "" && seen.database != ""; {
-	case unprepared && a.of.calm != nil:
+	case unprepared && a.base.runs != nil:
 		return fmt.Errorf("%w: the first runs had ended before replication began. Add a longer --rest", sim.ErrNotTested)
 	case unprepared:
 		known.database = seen.database
@@ -65,7 +62,7 @@ func (a *attempt) learnLog() error {
 
 // awaitsStream reports whether the run waits for the program to begin to read the log.
 func (a *attempt) awaitsStream() bool {
-	expected := a.of.log.early || a.World.Input == nil && (a.of.log.database != "" || a.of.relaysByDebezium())
+	expected := a.traits.log.early || a.World.Input == nil && (a.traits.log.database != "" || a.config.relaysByDebezium())
 	return expected && !a.seen.log.reads && !a.rules.withoutProgram
 }
 
@@ -73,7 +70,7 @@ func (a *attempt) awaitsStream() bool {
 // from runs without faults, and a fault there must strike.
 func (a *attempt) awaitsConfirmation() bool {
 	seen, faults := &a.seen.log, a.Schedule.Faults
-	if seen.got.IsZero() || seen.confirmed || a.reference || a.of.log.silent.Load() {
+	if seen.got.IsZero() || seen.confirmed || a.reference || a.shared.unconfirmed.Load() {
 		return false
 	}
 	if len(faults) > 0 && !slices.ContainsFunc(faults, func(f schedule.Fault) bool { return f.At.Op == replication.Confirm }) {
@@ -83,13 +80,13 @@ func (a *attempt) awaitsConfirmation() bool {
 		return true
 	}
 	if len(faults) == 0 {
-		a.of.log.silent.Store(true)
+		a.shared.unconfirmed.Store(true)
 	}
 	return false
 }
 
-func (l *logReader) warnings() []string {
-	if !l.silent.Load() {
+func (s *shared) logWarnings() []string {
+	if !s.unconfirmed.Load() {
 		return nil
 	}
 	return []string{fmt.Sprintf("no change of the replication stream was confirmed within %v, so confirmations are not tested. "+
@@ -114,11 +111,11 @@ func (a *attempt) forLog() waits.Wait {
 // noStream returns an error if the program has started, but its relay has not begun to read the log. Runs without faults
 // would lack its records, so their loss would pass.
 func (a *attempt) noStream() error {
-	if a.of.Relay == "" || !a.course.takes || !a.awaitsStream() {
+	if a.config.Relay == "" || !a.course.takes || !a.awaitsStream() {
 		return nil
 	}
 	return fmt.Errorf("%w: the relay did not begin to read the log of PostgreSQL. If it needs more than %v, add a longer --start-timeout%s",
-		sim.ErrNotTested, a.of.Start.connectIn(), waits.Quote(a.logOf(relay, 1)))
+		sim.ErrNotTested, a.site.connectIn(), waits.Quote(a.logOf(relay, 1)))
 }
 
 // keptPosition returns an error if the program has a position from another run. Its losses would not be real.

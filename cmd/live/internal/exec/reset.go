@@ -13,13 +13,13 @@ import (
 )
 
 // SharesSink reports whether --reset would change the sink of another run.
-func (t *Program) SharesSink() bool {
-	return t.Reset != "" && !(strings.Contains(t.Reset, programs.StateName) && strings.Contains(t.Sink, programs.StateName))
+func (c *Config) SharesSink() bool {
+	return c.Reset != "" && !(strings.Contains(c.Reset, programs.StateName) && strings.Contains(c.Sink, programs.StateName))
 }
 
 // reset runs --reset. It may fail before the first run, in which a program creates its tables.
 func (a *attempt) reset(ctx context.Context) error {
-	if a.of.Reset == "" {
+	if a.config.Reset == "" {
 		return nil
 	}
 	if err := os.MkdirAll(a.state(), 0o700); err != nil {
@@ -35,8 +35,8 @@ func (a *attempt) reset(ctx context.Context) error {
 
 // apart gives the rows without IDs their own sink, if they are reset. Among rows with IDs, a wrong balance would not
 // break the claim "exactly once".
-func (t *Program) apart(printed model.Event) []model.Event {
-	if t.Reset == "" {
+func (c *Config) apart(printed model.Event) []model.Event {
+	if c.Reset == "" {
 		return []model.Event{printed}
 	}
 	results, state := printed, printed

@@ -3,7 +3,6 @@ package exec
 import (
 	"context"
 	"slices"
-	"sync/atomic"
 	"time"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
@@ -21,26 +20,25 @@ import (
 // mostRounds is how many schedules share a run. Each round reads the output of all earlier ones again.
 const mostRounds = 10
 
-// rounds says whether schedules may share a run: see package round.
-type rounds struct {
-	round.Fit
-	possible       bool
-	useful, wasted atomic.Int64 // rounds after the first that counted, and those that were played again
-}
-
 // planRounds decides whether the program's runs can have several rounds. Each record must have its own rows, each
 // program one process, and the input one place. If the records were made to outlast the first commit, they may not outlast
 // another. A rule must not see the rows of earlier rounds.
 func (t *Program) planRounds() {
-	d, source := t.Found.Delivery, t.Found.World.Source()
-	t.rounds.Fit = round.NewFit(t.first.History)
-	t.rounds.possible = t.anyInput() && round.Separable(t.first.History) && len(t.Found.World.Procs()) == max(len(t.Members), 1) &&
-		(d.Rest == 0 || t.Members != nil && !t.first.seen.log.reads) && !d.Compacted && !t.NewGroup &&
-		len(source.Further)+len(source.Lookups) == 0 && t.records == t.Hop.Records && t.first.seen.visible && len(d.Rules) == 0
+	b, seen := t.baseline(), t.first.seen
+	d, source := b.found.Delivery, b.found.World.Source()
+	ownRows := b.anyInput() && round.Separable(b.first) && seen.visible && !d.Compacted && len(d.Rules) == 0
+	oneProcess := len(b.found.World.Procs()) == max(len(t.Members), 1)
+	endsAtCommit := d.Rest == 0 || t.Members != nil && !seen.log.reads
+	plainInput := !t.NewGroup && len(source.Further)+len(source.Lookups) == 0 && b.records == t.Hop.Records
+	if ownRows && oneProcess && endsAtCommit && plainInput {
+		t.learn(func(b *Baseline) { b.rounds = new(round.NewFit(b.first)) })
+	}
 }
 
-// open reports whether rounds are possible, and have not mostly been in vain.
-func (r *rounds) open() bool { return r.possible && r.wasted.Load() < 3+r.useful.Load() }
+// roundsOpen reports whether rounds are possible, and have not mostly been in vain.
+func roundsOpen(b *Baseline, s *shared) bool {
+	return b.rounds != nil && s.wastedRounds.Load() < 3+s.usefulRounds.Load()
+}
 
 // series is the part of a run that belongs to a pool.
 type series struct {
@@ -59,7 +57,7 @@ func (a *attempt) Apply(e *model.Event) {
 	if a.seen.Apply(e); a.series != nil {
 		a.series.origin.Apply(e)
 		takes := e.Kind == model.Request && e.Op == "Fetch" || e.Op == model.Listens || a.course.takes && a.seen.log.reads
-		if takes && !a.awaitsStream() && a.of.starting(a.seen.starts) == "" || e.Kind.Injected() && e.Kind != model.Crash {
+		if takes && !a.awaitsStream() && a.starting(a.seen.starts) == "" || e.Kind.Injected() && e.Kind != model.Crash {
 			a.series.Ready()
 		}
 	}
@@ -67,14 +65,14 @@ func (a *attempt) Apply(e *model.Event) {
 
 // shares reports whether the run may get further rounds.
 func (a *attempt) shares() bool {
-	return a.series != nil && a.of.rounds.open() && a.Schedule.Input != schedule.Flood && !round.Demotes(a.Schedule)
+	return a.series != nil && roundsOpen(&a.base, a.shared) && a.Schedule.Input != schedule.Flood && !round.Demotes(a.Schedule)
 }
 
-// nextRound is Next of a run. It judges the round that has drained. If that is not a plain success, the run ends.
+// nextRound returns the next round of a run, after it has judged the one that has drained. If that is not a plain success, the run ends.
 func (a *attempt) nextRound(ctx context.Context) (_ *supervise.Round, wait bool) {
-	s, t := a.series, a.of
-	lacks := a.seen.written < len(a.seen.ids) && t.Hop.Request == "" // a request that has failed needs no write
-	if !t.rounds.open() || s.number+1 == mostRounds || lacks || !s.HasMore(t.rounds.Has) {
+	s := a.series
+	lacks := a.seen.written < len(a.seen.ids) && a.config.Hop.Request == "" // a request that has failed needs no write
+	if !roundsOpen(&a.base, a.shared) || s.number+1 == mostRounds || lacks || !s.HasMore(a.base.rounds.Has) {
 		return nil, false
 	}
 	if !a.takesInput() {
@@ -82,7 +80,7 @@ func (a *attempt) nextRound(ctx context.Context) (_ *supervise.Round, wait bool)
 			s.waiting = time.Now()
 		}
 		a.place.Set(waits.Wait{For: "the program to read again"})
-		return nil, time.Since(s.waiting) < firstPatience+3*t.startup
+		return nil, time.Since(s.waiting) < firstPatience+3*a.base.startup
 	}
 	h, err := a.soFar(ctx)
 	if err != nil {
@@ -92,11 +90,11 @@ func (a *attempt) nextRound(ctx context.Context) (_ *supervise.Round, wait bool)
 	if last.Suspect() || !a.counts(last) || !round.Separable(last.History) {
 		return nil, false
 	}
-	next, ok := s.Next(last, t.rounds.Has)
+	next, ok := s.Next(last, a.base.rounds.Has)
 	if !ok {
 		return nil, false
 	}
-	t.rounds.useful.Add(int64(min(s.number, 1)))
+	a.shared.usefulRounds.Add(int64(min(s.number, 1)))
 	s.earlier = append(s.earlier, s.current.Faults...)
 	s.current, s.number, s.began, s.waiting = next, s.number+1, s.origin.At, time.Time{}
 	a.seen.nextRound()
@@ -108,10 +106,10 @@ func (a *attempt) nextRound(ctx context.Context) (_ *supervise.Round, wait bool)
 // takesInput reports whether each program waits for input as it does after its start.
 func (a *attempt) takesInput() bool {
 	now := &a.series.origin
-	if a.of.Members == nil {
+	if a.config.Members == nil {
 		return now.Reads(engine.Replica(programs.World, 0))
 	}
-	for name, usual := range a.of.starts {
+	for name, usual := range a.traits.starts {
 		if proc := engine.Replica(name, 0); usual.reads && !now.Reads(proc) || usual.listens && !now.Listens(proc) {
 			return false
 		}
@@ -132,10 +130,10 @@ func (a *attempt) lastRound(h *model.History) *campaign.Run {
 
 // counts reports whether a round without a failure says as much as a run of its own. Values can depend on earlier rounds.
 func (a *attempt) counts(r *campaign.Run) bool {
-	if a.of.appeals.asksAnew(r.History) || a.of.Found.World.Hasty(r.History) {
+	if len(a.shared.newQuestions(r.History)) > 0 || a.base.found.World.Hasty(r.History) {
 		return false
 	}
-	found := a.of.Found
+	found := a.base.found
 	return len(r.After) == 0 || round.Struck(r.Schedule, r.Result().Unfired) &&
 		!slices.ContainsFunc(found.Delivery.Account(r.History).Records, func(f props.Fate) bool { return f.Doubt != "" }) &&
 		!slices.ContainsFunc(props.Judge(r.History, found.World.Measured), func(b props.Broken) bool {
@@ -145,14 +143,11 @@ func (a *attempt) counts(r *campaign.Run) bool {
 
 // endRounds replaces a run that had several rounds by its last one. A failure there is repeated alone, so no files stay.
 func (a *attempt) endRounds(err error) error {
-	if a.series == nil || a.series.number == 0 {
-		return err
-	}
 	if a.Forget(); err == nil && !a.end.stopped {
-		if a.Run = a.lastRound(a.History); len(a.Broken) > 0 && !a.of.Found.World.Hasty(a.History) || !a.end.lost && a.counts(a.Run) {
+		if a.Run = a.lastRound(a.History); len(a.Broken) > 0 && !a.base.found.World.Hasty(a.History) || !a.end.lost && a.counts(a.Run) {
 			return nil
 		}
 	}
-	a.of.rounds.wasted.Add(1)
+	a.shared.wastedRounds.Add(1)
 	return campaign.ErrOwnRun
 }

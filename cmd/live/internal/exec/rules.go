@@ -10,7 +10,6 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/model"
-	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/postgres"
@@ -49,7 +48,7 @@ type ruling struct {
 }
 
 func (a *attempt) checksRules(w sim.World) bool {
-	return len(a.of.Hop.Rules) > 0 && w.Input != nil && !a.reference
+	return len(a.config.Hop.Rules) > 0 && w.Input != nil && !a.reference
 }
 
 func sentOf(traffic sim.Traffic) (sent collect.Sent) {
@@ -64,7 +63,7 @@ func sentOf(traffic sim.Traffic) (sent collect.Sent) {
 
 // checkRules returns the result of each rule, if the run has come to rest.
 func (a *attempt) checkRules(ctx context.Context, h *model.History) (results []model.Event) {
-	if a.rules.kept == nil || a.of.stuck(h) || endedEarly(h) {
+	if a.rules.kept == nil || a.base.stuck(h) || endedEarly(h) {
 		return nil
 	}
 	defer a.place.Block("the rules", "They are checked after each run. Faster rules shorten this")()
@@ -75,18 +74,12 @@ func (a *attempt) checkRules(ctx context.Context, h *model.History) (results []m
 		for i := range seen.Input { // as if a program had answered each request with 2xx
 			seen.Input[i].Accepted = true
 		}
-		a.rules.blind = collect.Blind(ctx, a.of.Hop.Rules, seen)
+		a.rules.blind = collect.Blind(ctx, a.config.Hop.Rules, seen)
 	default:
-		results, err = collect.Judge(ctx, a.of.Hop.Rules, seen)
+		results, err = collect.Judge(ctx, a.config.Hop.Rules, seen)
 	}
 	a.rules.err = a.withStatus(ctx, err)
 	return results
-}
-
-// stuck reports whether a run has not come to rest. One that has not drained may only lack its last commit.
-func (t *Program) stuck(h *model.History) bool {
-	return slices.ContainsFunc(h.Events(), func(e model.Event) bool { return e.Proc == "" && e.Op == engine.NotDrained }) &&
-		(t.judge.Load() == nil || len(props.Stuck(t.Found.Delivery).Check(h)) > 0)
 }
 
 // withStatus gives an error of the rules its exit status.
@@ -124,7 +117,7 @@ func (a *attempt) forRules(ctx context.Context, h *model.History) (*rule.Run, er
 		return command.Exit(ctx, stdin)
 	}
 	return seen, a.others.Show(ctx, seen, func(table string) bool {
-		return slices.ContainsFunc(a.of.Hop.Rules, func(r rule.Rule) bool { return r.Reads == nil || r.Reads(table) })
+		return slices.ContainsFunc(a.config.Hop.Rules, func(r rule.Rule) bool { return r.Reads == nil || r.Reads(table) })
 	})
 }
 
@@ -133,9 +126,9 @@ func (t *Program) findBlindRules(ctx context.Context) error {
 	if len(t.Hop.Rules) == 0 {
 		return nil
 	}
-	a, err := t.playAs(ctx, &attempt{rules: ruling{withoutProgram: true}}, t.Found.World, sim.UsualPace, noFaults)
+	a, err := t.playAs(ctx, &attempt{rules: ruling{withoutProgram: true}}, t.Found().World, sim.UsualPace, noFaults)
 	a.Forget()
-	t.Found.SetBlind(a.rules.blind)
+	t.learn(func(b *Baseline) { b.found.SetBlind(a.rules.blind) })
 	return err
 }
 

@@ -30,75 +30,86 @@ const (
 	lookEvery     = 200 * time.Millisecond // between two calls of --sink
 )
 
-// attempt is one run of a program.
+// attempt is one run of a program. Its starter sets the fields up to shared, and those that say what it is for.
 type attempt struct {
+	config Config
+	base   Baseline
+	site   *Start
+	shared *shared
+
+	// What it is for. With none of these, it is judged.
+	reference bool       // the baseline learns from it
+	order     *ordering  // nil: that of its pace
+	watch     *watch     // nil after the first runs
+	recording *recording // nil: it makes no class archive
+	locating  *locating  // nil: it looks for no line
+	series    *series    // nil outside of a pool
+	shortcuts shortcuts
+
 	*campaign.Run
-	of      *Program
-	seen    *activity
-	output  []string
-	culprit string // see toBlame
-	watch   *watch // nil after the first runs
-	others  servers.All
-	fence   *fence
+	others servers.All
+	fence  *fence
 	// sink and resets run the commands of --sink and --reset. They may be nil.
 	sink, resets *programs.Shell
-	series       *series // nil outside of a pool
-	hasRounds    bool    // it may get further ones
 	// inputs returns the records of a round.
-	inputs func(s schedule.Schedule, pace sim.Pace, round int) []sim.Input
+	inputs    func(s schedule.Schedule, pace sim.Pace, round int) []sim.Input
+	hasRounds bool // it may get further ones
+	fresh     bool // the sink of --sink began empty, or was reset
+	place     *waits.Run
 
-	fresh bool          // the sink of --sink began empty, or was reset
-	held  []model.Event // what the servers beside Kafka and S3 held at the last audit
-	rules ruling
-	wait  waiting
-
-	behind bool // a program of a pipeline has not committed all records
-	course course
-	place  *waits.Run
-	end    settling
-
-	reference bool      // the reference learns from it
-	order     *ordering // nil: that of its pace
-	locating  *locating // nil: it is judged
-	// See shortcuts.
-	clock   string
-	aborts  func()
-	aborted atomic.Bool
-
-	recording *recording // nil: it makes no class archive
+	// What it has shown so far.
+	traits  traits
+	seen    *activity     // what it has written
+	course  course        // what its processes are doing
+	behind  bool          // a program of a pipeline has not committed all records
+	aborted atomic.Bool   // the test has aborted a transaction
+	held    []model.Event // what the servers beside Kafka and S3 held at the last audit
+	rules   ruling
+	wait    waiting  // for late writes
+	end     earlyEnd // whether it may end before it has drained, and whether it has
+	output  []string
+	culprit string // see toBlame
 }
 
-// play runs the program once. It also returns a run that has failed.
-func (t *Program) play(ctx context.Context, w sim.World, pace sim.Pace, s schedule.Schedule) (*attempt, error) {
-	return t.playAs(ctx, new(attempt), w, pace, s)
+// shortcuts save time. Each can harm a correct program, such as one that commits an open transaction after its restart, so
+// no failure rests on them.
+type shortcuts struct {
+	clock  string // the library for a faster clock, or ""
+	aborts bool   // the transaction of a dead process is aborted at once
 }
 
-func (t *Program) playAs(ctx context.Context, a *attempt, w sim.World, pace sim.Pace, s schedule.Schedule) (*attempt, error) {
-	a.Run, a.of, a.seen = new(campaign.Run), t, newActivity()
+func (a *attempt) hadShortcuts() bool { return a.shortcuts.clock != "" || a.aborted.Load() }
+
+// play runs the program once.
+func (a *attempt) play(ctx context.Context, w sim.World, pace sim.Pace, s schedule.Schedule) error {
+	a.Run, a.traits, a.seen = new(campaign.Run), a.base.traits, newActivity()
 	end, err := a.open(ctx, w, s)
 	defer end()
 	if err != nil {
-		return a, exit.Failed(err)
+		return exit.Failed(err)
 	}
 	a.seen = newActivity() // the start of the servers is no time of the program
-	if a.Aborts, a.Program.FastClock = a.aborts, a.clock; a.clock != "" {
+	if a.shortcuts.aborts {
+		a.Aborts = func() { a.aborted.Store(true) }
+	}
+	if a.Program.FastClock = a.shortcuts.clock; a.shortcuts.clock != "" {
 		// The timers of the program end sooner, but it starts no faster. If it hangs on this clock, a run on the real
 		// clock decides whether it is stuck.
-		a.Liveness = a.Liveness/programs.ClockSpeed + t.Start.connectIn()
+		a.Liveness = a.Liveness/programs.ClockSpeed + a.site.connectIn()
 		defer a.Program.RemoveClocks()
 	}
 	a.Program.ShortLifetimes = round.Demotes(s)
-	if a.hasRounds = a.shares(); w.Input != nil && (w.Rest.Long == 0 || t.Members != nil) {
+	if a.hasRounds = a.shares(); w.Input != nil && (w.Rest.Long == 0 || a.config.Members != nil) {
 		a.Next = func() (*supervise.Round, bool) { return a.next(ctx) }
 	}
 	if w.Input == nil {
-		a.Liveness, w.Drained = t.Start.connectIn(), a.started
+		a.Liveness, w.Drained = a.site.connectIn(), a.started
 	} else {
 		var before []byte // what --sink prints
-		if t.Sink != "" {
+		if a.config.Sink != "" {
 			before, _ = a.printed(ctx) // it may have nothing to print yet
 		}
-		a.fresh = t.Reset != "" || len(bytes.TrimSpace(before)) == 0
+		a.fresh = a.config.Reset != "" || len(bytes.TrimSpace(before)) == 0
 		w.Naming = sim.NamingBy(a.feed(w.Source(), pace, before))
 		w.Naming.Classify = w.Classify
 		a.Traffic, a.AwaitsFetch = w.Route(a.Traffic), a.AwaitsFetch || w.Rest.Long > 0
@@ -110,41 +121,41 @@ func (t *Program) playAs(ctx context.Context, a *attempt, w sim.World, pace sim.
 		a.removeProgram()
 	}
 	a.watch.attach()
-	if t.Brokers != nil {
+	if a.config.Brokers != nil {
 		defer a.Clean()
 	}
 	if a.locating != nil {
 		a.locating.play(ctx, a.Options)
-		return a, nil
+		return nil
 	}
 	if err := a.Play(ctx, func() error {
 		a.place.Set(waits.Wait{For: "the audit of its sinks"})
 		return a.collect(ctx)
 	}); err != nil {
-		return a, err
+		return err
 	}
 	if a.dropIdleEnd(); a.wait.served && len(a.Broken) > 0 && !a.reference && (a.series == nil || a.series.number == 0) {
-		t.appeals.inVain.Store(s.String(), true)
+		a.shared.waited.add(s.String())
 	}
-	return a, cmp.Or(a.rules.err, a.learnLog())
+	return cmp.Or(a.rules.err, a.learnLog())
 }
 
 // started reports whether a run without input has shown what the program reads. A stream processor first reads its
 // own topics.
 func (a *attempt) started(*model.View) bool {
-	if a.awaitsStream() && a.failingRelay() == nil && a.watch.exits < mostExits*a.of.Hop.Replicas {
+	if a.awaitsStream() && a.failingRelay() == nil && a.watch.exits < mostExits*a.config.Hop.Replicas {
 		return false
 	}
-	if name, _ := a.unready(); a.of.Members != nil {
+	if name, _ := a.unready(); a.config.Members != nil {
 		p := a.course.failing() // it may need a table that another program creates
 		return name == "" || p != nil && p.last-p.first > 2*relayRecovers
 	}
-	if a.of.Hop.Request != "" {
-		return a.seen.listens || a.watch.exits >= mostExits*a.of.Hop.Replicas
+	if a.config.Hop.Request != "" {
+		return a.seen.listens || a.watch.exits >= mostExits*a.config.Hop.Replicas
 	}
-	all := len(a.seen.connected) >= a.of.Hop.Replicas || a.of.untraced()
-	reads := slices.ContainsFunc(a.seen.reads, func(topic string) bool { return !sim.OwnTopic(topic) || topic == a.of.Hop.Topic })
-	return all && (reads || a.seen.matchesNone(a.World.Topics)) || a.watch.exits >= mostExits*a.of.Hop.Replicas
+	all := len(a.seen.connected) >= a.config.Hop.Replicas || a.site.untraced()
+	reads := slices.ContainsFunc(a.seen.reads, func(topic string) bool { return !sim.OwnTopic(topic) || topic == a.config.Hop.Topic })
+	return all && (reads || a.seen.matchesNone(a.World.Topics)) || a.watch.exits >= mostExits*a.config.Hop.Replicas
 }
 
 // finished returns a function that reports whether the program has committed all records, and has written all that it
@@ -153,7 +164,7 @@ func (a *attempt) finished(ctx context.Context, w sim.World) func(*model.View) b
 	var looked time.Time
 	return func(v *model.View) bool {
 		seen := a.seen
-		if a.of.Sink != "" && time.Since(looked) > lookEvery {
+		if a.config.Sink != "" && time.Since(looked) > lookEvery {
 			out, _ := a.printed(ctx) // it may have nothing to print yet
 			seen.wrote(PrintedSink, w.Rows.IDs("", out))
 			looked = time.Now()
@@ -163,9 +174,9 @@ func (a *attempt) finished(ctx context.Context, w sim.World) func(*model.View) b
 		}
 		if w.Rest.Long > 0 { // the run itself waits for the writes that it sees
 			a.behind = !w.Drained(v)
-			return !a.behind && (a.of.Sink == "" || time.Since(seen.last) > w.Rest.Short)
+			return !a.behind && (a.config.Sink == "" || time.Since(seen.last) > w.Rest.Short)
 		}
-		if a.of.judge.Load() == nil && !slices.Contains(seen.reads, w.Topics[0].Name) && time.Since(seen.began) > a.of.Start.connectIn() {
+		if a.base.judge == nil && !slices.Contains(seen.reads, w.Topics[0].Name) && time.Since(seen.began) > a.site.connectIn() {
 			return true // it does not read the topic that the user has named
 		}
 		if !w.Drained(v) {
@@ -176,13 +187,13 @@ func (a *attempt) finished(ctx context.Context, w sim.World) func(*model.View) b
 			seen.drained = time.Now()
 		}
 		complete := seen.written == len(seen.ids) && a.hasAllSteps()
-		return complete || min(time.Since(seen.last), time.Since(seen.drained)) > a.of.patience
+		return complete || min(time.Since(seen.last), time.Since(seen.drained)) > a.base.patience
 	}
 }
 
 // hasAllSteps reports whether the records have reached as many sinks as in the first run.
 func (a *attempt) hasAllSteps() bool {
-	return float64(len(a.seen.steps)) >= a.of.steps*float64(len(a.seen.ids))
+	return float64(len(a.seen.steps)) >= a.base.steps*float64(len(a.seen.ids))
 }
 
 // state is the folder for files of the program.

@@ -14,25 +14,25 @@ import (
 )
 
 // AddRegistry gives each run a schema registry. It also listens at a port, unless that is "".
-func (t *Program) AddRegistry(schemas []registry.Schema, port string) {
+func (c *Config) AddRegistry(schemas []registry.Schema, port string) {
 	r := registry.New(schemas...)
-	t.Hop.Services, t.Servers = append(t.Hop.Services, r), append(t.Servers, servers.Registry(r, port))
+	c.Hop.Services, c.Servers = append(c.Hop.Services, r), append(c.Servers, servers.Registry(r, port))
 }
 
 // AddWeb gives the program web services.
 func (t *Program) AddWeb(services []web.Service) {
-	w := servers.Web{Guard: &t.Start.Guard, Printed: t.Sink != "", BesideProxy: t.besideProxy}
+	w := servers.Web{Guard: &t.Start.Guard, Printed: t.Sink != "", BesideProxy: t.Start.besideProxy}
 	t.Servers = append(t.Servers, w.Servers(services)...)
 }
 
 // besideProxy returns the hosts for which a program must not use that proxy. In its own network, it needs none.
-func (t *Program) besideProxy() (hosts []string) {
-	if t.Start.Isolation == seal.OwnNetwork {
+func (s *Start) besideProxy() (hosts []string) {
+	if s.Isolation == seal.OwnNetwork {
 		return []string{"*"}
 	}
-	beside := t.Start.Guard.Allow
-	if t.Start.isolated() {
-		beside = slices.Concat(beside, t.Start.Guard.Refuse)
+	beside := s.Guard.Allow
+	if s.isolated() {
+		beside = slices.Concat(beside, s.Guard.Refuse)
 	}
 	for _, a := range beside {
 		if a.Host != "*" && !a.Local() { // with "*", it would call the hosts of --web
@@ -43,21 +43,22 @@ func (t *Program) besideProxy() (hosts []string) {
 }
 
 // noProxy is besideProxy if the test is the program's proxy. With another proxy, these hosts may need that one.
-func (t *Program) noProxy(fronts []programs.Front) []string {
+func (s *Start) noProxy(fronts []programs.Front) []string {
 	if !slices.ContainsFunc(fronts, func(f programs.Front) bool { return f.Protocol == programs.WebProxy }) {
 		return nil
 	}
-	return t.besideProxy()
+	return s.besideProxy()
 }
 
 // frontsOf returns the fronts for a run, with the usual ports that the switchboard has.
-func (t *Program) frontsOf(all servers.All) []programs.Front {
+func (s *Start) frontsOf(all servers.All) []programs.Front {
 	fronts := all.Fronts()
 	for i, f := range fronts {
-		if f.Usual == "" || !t.Start.isolated() && t.Start.board.Listen(f.Usual) {
+		if f.Usual == "" || !s.isolated() && s.board.Listen(f.Usual) {
 			continue
 		}
-		if fronts[i].Usual = ""; t.first == nil && !t.Start.isolated() {
+		if fronts[i].Usual = ""; !s.isolated() && !s.taken.has(f.Usual) {
+			s.taken.add(f.Usual)
 			fmt.Fprintf(os.Stderr, "live: something else listens at localhost:%s. If the program ignores its variables "+
 				"and connects there, it uses that server\n", f.Usual)
 		}
@@ -66,15 +67,15 @@ func (t *Program) frontsOf(all servers.All) []programs.Front {
 }
 
 // untraced reports whether the switchboard cannot tell which process makes a connection.
-func (t *Program) untraced() bool { return t.Start.board.Untraced() != "" }
+func (s *Start) untraced() bool { return s.board.Untraced() != "" }
 
 // toldApart returns an error if the replicas of a program would share one tap.
-func (t *Program) toldApart() error {
-	if !t.untraced() || t.Hop.Replicas == 1 && t.Members == nil {
+func (a *attempt) toldApart() error {
+	if !a.site.untraced() || a.config.Hop.Replicas == 1 && a.config.Members == nil {
 		return nil
 	}
 	return fmt.Errorf("the program connects to localhost:%s, whatever its environment says, and the system does not say from "+
-		"which process: with --replicas, it must take that address from a variable, such as KAFKA_BOOTSTRAP_SERVERS", t.Start.board.Untraced())
+		"which process: with --replicas, it must take that address from a variable, such as KAFKA_BOOTSTRAP_SERVERS", a.site.board.Untraced())
 }
 
 // bypassed returns an error if a program works without the database of its run. A verdict would leave out its
@@ -90,7 +91,7 @@ func (a *attempt) bypassed() error {
 		}
 		return fmt.Errorf("the program made no connection to the database of --%s. It finds it by %s, or %s. If it connects only for "+
 			"records that it understands, give it such records by --record",
-			servers.Kind{Protocol: f.Protocol}.Flag(), database.FoundBy, a.of.Start.reachedAt(f.Usual))
+			servers.Kind{Protocol: f.Protocol}.Flag(), database.FoundBy, a.site.reachedAt(f.Usual))
 	}
 	return nil
 }

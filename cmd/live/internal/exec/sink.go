@@ -43,7 +43,7 @@ func (a *attempt) table(out []byte) model.Event {
 	found := slices.DeleteFunc(anyID.Data(out), func(r model.SinkRow) bool {
 		if r.ID == "" || r.Err != "" {
 			stale := !a.fresh && r.Err == ""
-			a.of.unjudged.CompareAndSwap(false, stale)
+			a.shared.unreset.CompareAndSwap(false, stale)
 			return stale
 		}
 		return !slices.ContainsFunc(strings.Split(r.ID, props.And), ours)

@@ -19,7 +19,7 @@ import (
 // StartTimeout is the default time until a program must read a topic: a JVM on a busy machine needs half of it.
 const StartTimeout = time.Minute
 
-// Start says what a program needs to start and to connect.
+// Start has what all runs need to start the program and to let it connect: the isolation, the ports and the certificates.
 type Start struct {
 	Timeout time.Duration
 	Ports   programs.Ports
@@ -33,6 +33,7 @@ type Start struct {
 	trust    trust.Folder
 	noTLS    bool
 	board    *switchboard.Board
+	taken    set // usual ports at which something else listens
 
 	mu     sync.Mutex
 	parent *seal.Keeper // see parentOfCommands
@@ -43,7 +44,7 @@ type Start struct {
 func (t *Program) Open(warn func(text string), stop context.CancelFunc) (end func(), err error) {
 	s := &t.Start
 	s.warn, s.Guard.Say, s.Guard.Stop, s.Guard.OwnDatabase = warn, warn, stop, t.Sink != "" || t.Reset != ""
-	s.Guard.Dial, t.board.Say = reach.Dial, warn
+	s.Guard.Dial, t.shared.board.Say = reach.Dial, warn
 	if end, err = s.open(); err != nil {
 		return nil, err
 	}

@@ -2,6 +2,7 @@ package exec
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"time"
 
@@ -10,6 +11,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/support/confirm"
 )
 
 // LongWait is the usual value of [Program].LongWait. It outlasts a relay that looks for work every ten seconds.
@@ -22,12 +24,12 @@ const (
 )
 
 // waiting keeps the program of a run alive after its last commit, while something is missing. A relay or a sweeper may
-// still write it. A program without commits has its own wait: see rest.go.
+// still write it. A program without commits has its own wait: see [sim.World.Hasty].
 type waiting struct {
 	began, looked time.Time
 	length        time.Duration
 	over          bool
-	// served says that the run has waited for as long as an accusation needs.
+	// served says that the run has waited for as long as a failure needs.
 	served bool
 
 	// early is the history of a first run before its wait, which had so many steps of [activity].
@@ -35,7 +37,7 @@ type waiting struct {
 	steps int
 }
 
-// next is Next of a run.
+// next decides what a run that has drained does: it waits, gets another round, or ends.
 func (a *attempt) next(ctx context.Context) (_ *supervise.Round, wait bool) {
 	if a.wait.over = a.wait.over || a.World.Rest.Long > 0 || !a.waits(ctx); !a.wait.over {
 		return nil, true
@@ -62,15 +64,15 @@ func (a *attempt) waits(ctx context.Context) bool {
 		return true
 	}
 	a.Late = true
-	a.of.appeals.late.Store(max(a.of.appeals.late.Load(), int64(waited)))
+	a.shared.sawLate(waited)
 	return false
 }
 
 // beginWait reports whether a run that has just drained must wait.
 func (a *attempt) beginWait(ctx context.Context) bool {
-	w, t := &a.wait, a.of
-	w.began, w.length = time.Now(), t.LongWait
-	switch late := time.Duration(t.appeals.late.Load()); {
+	w := &a.wait
+	w.began, w.length = time.Now(), a.config.LongWait
+	switch late := a.shared.sawLate(0); {
 	case a.watch != nil:
 		return a.hasDatabase() && a.linger(ctx)
 	case a.reference:
@@ -79,17 +81,31 @@ func (a *attempt) beginWait(ctx context.Context) bool {
 		if w.length, w.served = min(2*late, w.length), true; late == 0 {
 			return false
 		}
-	case late == 0 && a.inCompany(): // if it fails, the campaign repeats it alone
+	case late == 0 && a.concurrent(): // if it fails, the campaign repeats it alone
 		return false
 	}
 	return a.lacks(ctx)
 }
 
-func (a *attempt) inCompany() bool { return a.series != nil && a.series.InCompany() }
+// concurrent reports whether other runs have gone on beside this one.
+func (a *attempt) concurrent() bool { return a.series != nil && a.series.Concurrent() }
+
+// hasWaited reports whether the long wait would add nothing to the verdict.
+func (a *attempt) hasWaited(ctx context.Context) bool {
+	s := a.shared
+	if known := s.waited.has(a.Schedule.String()); known || !s.failed.Load() {
+		return known
+	}
+	if !s.listsAll.Load() {
+		return true
+	}
+	h, err := a.soFar(ctx) // after an error, it fails again at the end
+	return err != nil || !slices.ContainsFunc(a.base.problemsIn(h, a.Schedule), func(problem string) bool { return !s.problems.has(problem) })
+}
 
 // hasDatabase reports whether the program has a place where work can wait for a relay.
 func (a *attempt) hasDatabase() bool {
-	return a.of.Sink != "" || slices.ContainsFunc(a.others, func(s servers.Served) bool { return s.Show != nil || s.Tables != nil })
+	return a.config.Sink != "" || slices.ContainsFunc(a.others, func(s servers.Served) bool { return s.Show != nil || s.Tables != nil })
 }
 
 // lacks reports whether a later write may mend the run.
@@ -102,10 +118,22 @@ func (a *attempt) lacks(ctx context.Context) bool {
 	if err != nil {
 		return false // it fails again at the end
 	}
-	if ordered, err := a.of.byOrder(h, a.of.appeals.playedIn); err == nil {
-		h = ordered
+	b := &a.base
+	found := a.shared.findings(b.found.World.Judge(h), h)
+	if b.orderMatters(h, found) {
+		if ordered, err := b.inOrder(h, a.playedInOrder); err == nil {
+			found = a.shared.findings(b.found.World.Judge(ordered), ordered)
+		}
 	}
-	return a.of.charged(h, sim.WaitingMends)
+	return confirm.Needs(confirm.LongWait, found) && !b.stuck(h)
+}
+
+// playedInOrder returns a run without faults that has had an order. A run cannot start another.
+func (a *attempt) playedInOrder(order []int) (*model.History, error) {
+	if h := a.shared.inOrder(order, nil); h != nil {
+		return h, nil
+	}
+	return nil, errors.New("no run has had this order")
 }
 
 // roundSoFar is [attempt.soFar] for the last round.
@@ -135,7 +163,7 @@ func (a *attempt) dropIdleEnd() {
 	if early == nil || a.seen.written == 0 || len(a.seen.steps) > a.wait.steps {
 		return
 	}
-	if !slices.ContainsFunc(a.of.Hop.Rules, func(r sim.Rule) bool {
+	if !slices.ContainsFunc(a.config.Hop.Rules, func(r sim.Rule) bool {
 		return len(props.Rule(r.Name).Check(early))+len(props.Rule(r.Name).Check(a.History)) > 0
 	}) {
 		a.History = early

@@ -89,9 +89,9 @@ func (w *watch) look(s supervise.Status, stop waits.Stop, stopped bool) {
 	if w.lookAtSockets(); w.why == nil && s.Fed {
 		w.why = cmp.Or(w.hopeless(s.Drained), w.relayFails(s))
 	}
-	if w.why == nil && (stopped || w.of.connect && !w.course.takes || w.of.relaysByConnect()) && time.Since(w.searched) > time.Second {
+	if w.why == nil && (stopped || w.traits.connect && !w.course.takes || w.config.relaysByConnect()) && time.Since(w.searched) > time.Second {
 		log := w.logOf(cmp.Or(stop.Proc, w.course.proc), cmp.Or(stop.Life, w.course.life))
-		if w.of.relaysByConnect() {
+		if w.config.relaysByConnect() {
 			log = w.logOf(relay, 1)
 		}
 		if task := waits.StoppedTask(log); task != "" {
@@ -107,7 +107,7 @@ func (w *watch) look(s supervise.Status, stop waits.Stop, stopped bool) {
 // failingRelay returns the exits of a relay or a program of a pipeline that has had its time to recover, or nil.
 func (a *attempt) failingRelay() *exits {
 	if p := a.course.failing(); p != nil && (p.proc == relay && p.last-max(p.first, a.course.took) >= relayRecovers ||
-		a.of.Members != nil && p.last-p.first >= relayRecovers) {
+		a.config.Members != nil && p.last-p.first >= relayRecovers) {
 		return p
 	}
 	return nil
@@ -132,7 +132,7 @@ func (w *watch) Apply(e *model.Event) {
 	if w.course.advance.At != before || w.seen.written != w.written {
 		w.exits, w.written = 0, w.seen.written
 	}
-	if e.Kind == model.Exit && e.Proc != relay && w.of.Members == nil {
+	if e.Kind == model.Exit && e.Proc != relay && w.config.Members == nil {
 		w.exits++
 	}
 	if e.Kind == model.Note {
@@ -146,7 +146,7 @@ func (w *watch) lookAtSockets() {
 	}
 	life, parent := w.fence.newest()
 	for _, port := range sockets.Below(parent).Listens {
-		w.listening, w.of.listens = cmp.Or(w.listening, time.Now()), true
+		w.listening, w.traits.listens = cmp.Or(w.listening, time.Now()), true
 		if w.listens[port] = true; port < firstRandom {
 			w.fence.Owns(port)
 		}
@@ -155,18 +155,18 @@ func (w *watch) lookAtSockets() {
 	if parent != life { // that has the programs of all replicas
 		bytes += w.lookAtProcesses(parent) / int64(w.Program.Replicas)
 	}
-	w.of.memory, w.looked = max(w.of.memory, bytes), time.Now()
+	w.traits.memory, w.looked = max(w.traits.memory, bytes), time.Now()
 }
 
 // lookAtProcesses returns how much memory a process and its descendants need, and learns their runtime.
 func (w *watch) lookAtProcesses(first int) (bytes int64) {
 	for _, pid := range sockets.Family(first) {
 		name, _ := os.ReadFile("/proc/" + pid + "/comm") // it may have ended
-		bytes, w.of.java.Quick = bytes+campaign.MemoryOf(pid), w.of.java.Quick || string(name) == "java\n"
+		bytes, w.traits.onJVM = bytes+campaign.MemoryOf(pid), w.traits.onJVM || string(name) == "java\n"
 		args, _ := os.ReadFile("/proc/" + pid + "/cmdline")
-		w.of.connect = w.of.connect || strings.Contains(string(args), "org.apache.kafka.connect.cli.")
-		w.of.archive.see(pid)
-		w.of.hasStacks = w.of.hasStacks || stacks.CanAsk(stacks.Executable(pid))
+		w.traits.connect = w.traits.connect || strings.Contains(string(args), "org.apache.kafka.connect.cli.")
+		w.traits.archive.see(pid)
+		w.traits.hasStacks = w.traits.hasStacks || stacks.CanAsk(stacks.Executable(pid))
 	}
 	return bytes
 }
@@ -184,7 +184,7 @@ func (w *watch) hopeless(drained bool) error {
 	case w.replicasCollide():
 		return errors.New("the replicas of a run share their ports, and one has ended because its port was in use. Let the " +
 			"program choose its port by the variable HOPCHECK_REPLICA, or test one replica")
-	case w.exits >= mostExits*w.of.Hop.Replicas && !drained && w.seen.drained.IsZero() && w.seen.written < len(w.seen.ids):
+	case w.exits >= mostExits*w.config.Hop.Replicas && !drained && w.seen.drained.IsZero() && w.seen.written < len(w.seen.ids):
 		return fmt.Errorf("the program ended %d times without progress, in a run without faults", w.exits)
 	}
 	return w.otherPorts()

@@ -10,15 +10,15 @@ import (
 
 // addKinds repeats the runs without faults with the records of Hop.With. Those of [Program.Find] have none.
 func (t *Program) addKinds(ctx context.Context) error {
-	if len(t.Found.Delivery.With) == 0 {
+	if len(t.Found().Delivery.With) == 0 {
 		return nil
 	}
 	t.first.Forget()
-	a, err := t.play(ctx, t.Found.World, sim.UsualPace, noFaults)
+	a, err := t.play(ctx, t.Found().World, sim.UsualPace, noFaults)
 	t.first = a
-	stuck := func(b props.Broken) bool { return t.Found.Claims[b.Property] == "" }
+	stuck := func(b props.Broken) bool { return t.Found().Claims[b.Property] == "" }
 	if err == nil && !slices.ContainsFunc(a.Broken, stuck) {
-		err = t.referAgain(ctx)
+		err = t.replaceRuns(ctx)
 	}
 	if err != nil {
 		a.Forget()

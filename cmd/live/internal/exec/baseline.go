@@ -1,0 +1,77 @@
+package exec
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/round"
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+)
+
+// Baseline is what the runs without faults have shown. It never changes: [Program.learn] makes a new one for later runs.
+type Baseline struct {
+	traits
+	found sim.FoundHop
+	// runs are the histories without faults for the input of each run. judge has their reference. Both are nil until
+	// [Program.Find] has found the program's topics and sinks.
+	runs  []*model.History
+	judge *props.Delivery
+
+	port     string        // that gets the requests: that of the Config, or the one at which the program listens
+	records  int           // in each run
+	patience time.Duration // for the next write, after the last commit
+	startup  time.Duration // until the program reads
+	steps    float64       // of [activity], for each record
+
+	// These are of the first run at the usual pace.
+	first         *model.History
+	commitsRarely bool
+	// rounds says which schedules can share a run. It is nil if none can.
+	rounds *round.Fit
+}
+
+// traits are what the first runs show of the program's processes. A run begins with those of its baseline, and adds to its
+// own copy.
+type traits struct {
+	memory    int64 // bytes that one replica has needed
+	servers   int64 // bytes that the servers of a run need
+	listens   bool  // at some port
+	onJVM     bool
+	hasStacks bool // it runs in Python or on a JVM
+	connect   bool // it is Kafka Connect
+	archive   archive
+	log       logReader
+	starts    starts // of the programs of a pipeline
+}
+
+// anyInput reports whether the claims can be judged without a reference for the same input.
+func (b *Baseline) anyInput() bool {
+	d := b.found.Delivery
+	return len(d.With) == 0 && d.Uniform() && !slices.ContainsFunc(b.found.World.Properties, func(p props.Property) bool {
+		return b.found.Claims[p.Name] == sim.SameState
+	})
+}
+
+// note returns the event with the claims and the reference for a run.
+func (b *Baseline) note(s schedule.Schedule, h *model.History) model.Event {
+	if s.Input == schedule.Flood {
+		return b.found.Delivery.Note(h)
+	}
+	return b.judge.Note(h)
+}
+
+// stuck reports whether a run has not come to rest. One that has not drained may only lack its last commit.
+func (b *Baseline) stuck(h *model.History) bool {
+	return slices.ContainsFunc(h.Events(), func(e model.Event) bool { return e.Proc == "" && e.Op == engine.NotDrained }) &&
+		(b.judge == nil || len(props.Stuck(b.found.Delivery).Check(h)) > 0)
+}
+
+// hasChangelog reports whether the program keeps its state as Kafka Streams does.
+func (b *Baseline) hasChangelog() bool {
+	return slices.ContainsFunc(b.found.World.Topics, func(topic sim.Topic) bool { return strings.HasSuffix(topic.Name, "-changelog") })
+}

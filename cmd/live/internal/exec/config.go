@@ -1,0 +1,48 @@
+package exec
+
+import (
+	"time"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/servers"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/target"
+	"github.com/hopcheck/hopcheck/sim"
+)
+
+// Config is what the user has said about a test. It does not change after [Program.Open].
+type Config struct {
+	Command []string
+	Dir     string   // where it runs, as an absolute path, or ""
+	Members []Member // of a pipeline, in the place of Command: see [Config.Add]
+	Hop     sim.Hop
+	Sink    string           // a command that prints what the program has written, "" for none
+	Reset   string           // a command that runs before each run, "" for none
+	Migrate string           // a command that creates the tables, "" for none
+	Out     string           // for the folders of runs
+	Brokers *target.Target   // nil: each run has a broker of its own
+	Servers []servers.Server // beside Kafka and S3
+	// NewGroup leaves the group without committed offsets. NoFlood says that the user has chosen Hop.Records.
+	NewGroup, NoFlood bool
+	// Relay is a shell command for Hop.Relay. Port gets the requests; "": a free one for each life.
+	Relay string
+	Port  string
+	// Alone says that runs share something, so only one can go on at a time.
+	Alone bool
+	// Replays says that the test has only one schedule.
+	Replays bool
+	// FastClock is the library that gives the program a faster clock in runs with faults, or "".
+	FastClock string
+	// LongWait is for how long a program that has committed all records must write nothing before something is missing.
+	LongWait time.Duration
+	// Given reports whether the user has set a flag. It may be nil.
+	Given func(flag string) bool
+}
+
+func (c *Config) given(flag string) bool { return c.Given != nil && c.Given(flag) }
+
+// unlessGiven returns the advice to add a flag, or "" if the user has set it.
+func (c *Config) unlessGiven(flag, advice string) string {
+	if c.given(flag) {
+		return ""
+	}
+	return advice
+}
