@@ -8,6 +8,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
@@ -103,9 +104,13 @@ func (r *Run) event(seq int64) *model.Event { return &r.History.Events()[seq-1] 
 
 func (r *Run) readSteps() {
 	events, responses := r.History.Events(), make(map[int64]*model.Event)
+	errorsAt := make(map[schedule.Point]bool) // the returns of MongoDB into which a fault has put an error
 	for i := range events {
 		if e := &events[i]; e.Of != 0 {
 			responses[e.Of] = e
+		} else if e.Kind == model.Fault {
+			f, _ := schedule.ParseFault(e.Note) // another note has no Op
+			errorsAt[f.At] = errorsAt[f.At] || model.DatabaseOf(f.At.Op) == model.Mongo && f.Action.Do == schedule.Answer && !f.Closes()
 		}
 	}
 	last := make(map[model.Incarnation]*Step)
@@ -119,6 +124,7 @@ func (r *Run) readSteps() {
 			if s.Response == nil {
 				s.Response = responses[e.Seq]
 			}
+			s.erred = s.Response != nil && errorsAt[schedule.PointOf(s.Response)]
 			if key := s.IdempotencyKey(); key != "" && s.Applied() {
 				s.dropped, known[s.Key+key] = known[s.Key+key], true
 			}

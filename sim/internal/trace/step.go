@@ -44,6 +44,7 @@ type Step struct {
 
 	tx      Steps // all of its transaction in SQL, if they are known
 	aborted bool  // its transaction in Kafka or in a fake was not committed
+	erred   bool  // it is done, and its response has an error all the same
 	killed  bool  // its process is killed before its next step
 	dropped bool  // the server knew its idempotency key
 }

@@ -124,6 +124,8 @@ func (s *Step) Result() string {
 		return "does not reach the server"
 	case r == nil:
 		return "no response"
+	case s.erred:
+		return cmp.Or(s.success(), "done") + ", but the response has an error"
 	case r.Outcome == model.Unknown && !s.killed:
 		return cmp.Or(s.success(), "done") + ", but the response is lost"
 	}
