@@ -107,7 +107,7 @@ func resolved(n *yaml.Node) *yaml.Node {
 }
 
 func (r *reader) option(key, value *yaml.Node) error {
-	if key.Value == programsKey && r.flags.Lookup("only") != nil { // see Programs
+	if key.Value == programsKey && r.takesPrograms() { // see Programs
 		return nil
 	}
 	if key.Value == "env" {
@@ -115,10 +115,7 @@ func (r *reader) option(key, value *yaml.Node) error {
 	}
 	f := r.flags.Lookup(key.Value)
 	if f == nil && key.Value != "command" {
-		known := []string{"command", "env"}
-		r.flags.VisitAll(func(f *pflag.Flag) { known = append(known, f.Name) })
-		return r.wrong(key, "unknown key %q%s. The keys are command, env and the names of the flags", key.Value,
-			schedule.DidYouMean(key.Value, known))
+		return r.unknown(key)
 	}
 	texts, err := r.texts(key, value)
 	switch {
@@ -132,6 +129,21 @@ func (r *reader) option(key, value *yaml.Node) error {
 		return r.set(key, f, texts)
 	}
 	return nil
+}
+
+// takesPrograms reports whether the key "programs" is allowed here. It is not within a program.
+func (r *reader) takesPrograms() bool { return r.flags.Lookup("only") != nil }
+
+// unknown returns the error for a key that does not exist.
+func (r *reader) unknown(key *yaml.Node) error {
+	known := []string{"command", "env"}
+	if r.takesPrograms() {
+		known = append(known, programsKey)
+	}
+	listed := strings.Join(known, ", ")
+	r.flags.VisitAll(func(f *pflag.Flag) { known = append(known, f.Name) })
+	return r.wrong(key, "unknown key %q%s. The keys are %s and the names of the flags", key.Value,
+		schedule.DidYouMean(key.Value, known), listed)
 }
 
 // words starts a simple command without a shell, so that its arguments stay apart.

@@ -60,3 +60,25 @@ func TestRead(t *testing.T) {
 		}
 	}
 }
+
+// TestUnknownKey wants "programs" among the keys where it is allowed, and only there.
+func TestUnknownKey(t *testing.T) {
+	t.Chdir(t.TempDir())
+	if err := os.WriteFile("f", []byte("programs:\n  a: {programs: b}\nprogramms: c"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	fl := pflag.NewFlagSet("", pflag.ContinueOnError)
+	fl.String("only", "", "")
+	want := `f:3: unknown key "programms" (did you mean "programs"?). The keys are command, env, programs and the names of the flags`
+	if _, err := Read("f", fl); fmt.Sprint(err) != want {
+		t.Errorf("got  %v\nwant %s", err, want)
+	}
+	programs, err := Programs("f")
+	if err != nil || len(programs) != 1 {
+		t.Fatalf("programs %v, error %v", programs, err)
+	}
+	want = `f:2: unknown key "programs". The keys are command, env and the names of the flags`
+	if _, err := programs[0].Read(pflag.NewFlagSet("", pflag.ContinueOnError)); fmt.Sprint(err) != want {
+		t.Errorf("within a program:\ngot  %v\nwant %s", err, want)
+	}
+}
