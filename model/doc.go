@@ -33,7 +33,7 @@
 //
 // # Reading order
 //
-// event.go and history.go: what is recorded. text.go, parse.go, write.go, read.go: the two forms. audit.go and
+// event.go, history.go and stack.go: what is recorded. text.go, parse.go, write.go, read.go: the two forms. audit.go and
 // log.go: the state at the end. view.go: the state during a run. exchange.go and entry.go: the functions above.
 //
 // World, Process and Env are types of package sim. This package imports the standard library alone and does no I/O

@@ -49,7 +49,8 @@ func (h *History) Events() []Event { return h.events }
 func (h *History) Len() int { return len(h.events) }
 
 // Digest returns 16 hex digits over the text form of all events so far, without the output of programs (see
-// [Print]). Two runs with the same digest are the same execution, event by event.
+// [Print]). The lines of Hopcheck that call a program do not change it either, though the stack of a panic has them.
+// Two runs with the same digest are the same execution, event by event.
 func (h *History) Digest() string {
 	sum, line := sha256.New(), []byte(nil)
 	for i := range h.events {
@@ -59,6 +60,11 @@ func (h *History) Digest() string {
 		}
 		if e.Kind == Note && e.Op == Print {
 			e = &Event{Seq: e.Seq, At: e.At, Proc: e.Proc, Life: e.Life, Kind: Note, Op: Print}
+		}
+		if e.Kind == Exit && e.Note != "" {
+			exit := *e
+			exit.Note = stackInDigest(e.Note)
+			e = &exit
 		}
 		line = append(appendExecution(line[:0], e), '\n')
 		sum.Write(line)

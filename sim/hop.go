@@ -268,10 +268,6 @@ func sum(counts map[string]int) (n int) {
 	return n
 }
 
-// The history has the stack of a program's panic, with the lines of the next function. Their numbers are fixed here, so
-// that saved schedules keep their digests when this file changes. Keep the function last.
-//line hop.go:192
-
 // run is one life of the program.
 func (h Hop) run(ctx context.Context, env Env) error {
 	call := env.Call

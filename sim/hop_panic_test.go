@@ -1,7 +1,9 @@
 package sim_test
 
 import (
-	"context"
+	"os"
+	"regexp"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -10,24 +12,54 @@ import (
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
-// TestStackOfAHop wants the calls of this module in the stack of a panic as the releases wrote them. The stack is part
-// of the digest, so any other name or line would change saved schedules.
-func TestStackOfAHop(t *testing.T) {
-	for request, want := range map[string]string{
-		"":             "sim.Hop.run hop.go:202",
-		"POST /orders": "sim.Hop.serving.func1 hop_requests.go:80 < sim.Hop.run hop.go:202",
-	} {
-		w := sim.Hop{Request: request, Run: func(context.Context) error { panic("at once") }}.Draft("panics")
-		res, err := sim.Run(t, w, schedule.Schedule{World: w.Name})
-		if err != nil {
-			t.Fatal(err)
-		}
-		exits := events(res.History, "program/0", model.Exit)
-		if len(exits) == 0 {
-			t.Fatalf("request %q: the program did not end", request)
-		}
-		if _, ours, _ := strings.Cut(exits[0].Note, " < "); ours != want {
-			t.Errorf("request %q: stack %q, want it to end with %q", request, exits[0].Note, want)
-		}
+// TestPanicOfAHop replays schedules that a release has saved. Their digests include the stack of a panic, and that has
+// functions of this package. The stack must name their true lines, and the digests must stay.
+func TestPanicOfAHop(t *testing.T) {
+	for name, c := range map[string]struct {
+		request string
+		calls   int // of this package
+	}{"panics": {"", 1}, "panics-request": {"POST /orders", 2}} {
+		t.Run(name, func(t *testing.T) {
+			s, err := schedule.Load("testdata/released/146d2420/" + name + schedule.Ending)
+			if err != nil {
+				t.Fatal(err)
+			}
+			res, err := sim.Run(t, sim.Hop{Request: c.request, Run: panicsAtOnce}.Draft(s.World), s)
+			if err != nil {
+				t.Fatal(err)
+			}
+			exits := events(res.History, "program/0", model.Exit)
+			if len(exits) == 0 {
+				t.Fatal("the program did not end")
+			}
+			stack := exits[0].Note
+			if got := res.History.Digest(); got != s.Digest {
+				t.Errorf("digest %s, saved %s. Does model/stack.go know the functions of this package in %q?", got, s.Digest, stack)
+			}
+			ours := regexp.MustCompile(` < sim\.\S+ (\S+):(\d+)`).FindAllStringSubmatch(stack, -1)
+			if len(ours) != c.calls {
+				t.Fatalf("stack %q, want %d calls of this package", stack, c.calls)
+			}
+			for _, call := range ours {
+				if code := lineOf(t, call[1], call[2]); !strings.Contains(code, "h.Run(") {
+					t.Errorf("%s:%s is %q, want the call of the program", call[1], call[2], code)
+				}
+			}
+		})
 	}
+}
+
+// lineOf returns a line of a file. Lines count from 1.
+func lineOf(t *testing.T, path, number string) string {
+	t.Helper()
+	text, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	lines := strings.Split(string(text), "\n")
+	n, err := strconv.Atoi(number)
+	if err != nil || n < 1 || n > len(lines) {
+		t.Fatalf("%s has no line %s", path, number)
+	}
+	return lines[n-1]
 }

@@ -107,9 +107,6 @@ func (w World) Route(t Traffic) Traffic {
 	return routed
 }
 
-// The lines of the next function have fixed numbers, for the same reason as those of Hop.run. Keep it last.
-//line hop_requests.go:74
-
 // serving returns Run of a simulated program that gets requests.
 func (h Hop) serving() func(context.Context) error {
 	t, _ := request.Parse(h.Request) // see checkSource
