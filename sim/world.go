@@ -114,8 +114,7 @@ type Naming struct {
 
 // Faults says what may go wrong, and for how long.
 type Faults struct {
-	// Verbs are the kinds of fault to use: "change", "crash", "database", "delay", "deploy", "down", "error",
-	// "evict", "hang", "leader", "lose", "outage", "pause", "stop" (see [schedule.Verbs]). Empty: [schedule.DefaultVerbs],
+	// Verbs are the kinds of fault to use, such as "crash" and "lose": see [schedule.Verbs]. Empty: [schedule.DefaultVerbs],
 	// without "database" if Outside cannot crash, and without "change" if there are no Changes.
 	Verbs []string
 	// Changes may happen to the topics and groups that processes use: see [schedule.Changes].

@@ -56,9 +56,9 @@ func compareSeen(a, b Seen) int {
 		strings.Compare(a.Op, b.Op))
 }
 
-// has reports whether an action is possible for a process: Evict, Change and Deploy need a consumer group.
-func (a Alphabet) has(do Do, proc string) bool {
-	return do != Evict && do != Change && do != Deploy || slices.ContainsFunc(a.Points, func(s Seen) bool {
+// has reports whether a verb is possible for a process.
+func (a Alphabet) has(v Verb, proc string) bool {
+	return !v.needsGroup || slices.ContainsFunc(a.Points, func(s Seen) bool {
 		return s.Proc == proc && (s.Op == "JoinGroup" || s.Op == "ConsumerGroupHeartbeat")
 	})
 }
@@ -101,7 +101,7 @@ func Enumerate(a Alphabet, o Options) iter.Seq[Fault] {
 	o = o.withDefaults()
 	return func(yield func(Fault) bool) {
 		for _, s := range ranked(a.Points) {
-			in := slices.DeleteFunc(slices.Clone(vs), func(v Verb) bool { return !a.has(v.Do, s.Proc) })
+			in := slices.DeleteFunc(slices.Clone(vs), func(v Verb) bool { return !a.has(v, s.Proc) })
 			for life := 1; life <= s.Lives; life++ {
 				for nth := 1; nth <= s.Most; nth++ {
 					p := Point{Proc: s.Proc, Life: life, Kind: s.Kind, Op: s.Op, Nth: nth}

@@ -52,8 +52,8 @@ func Decisive(a Alphabet, o Options) (all []Fault) {
 			if err != nil {
 				panic("schedule: " + err.Error())
 			}
-			if !slices.Contains(all, f) && (len(o.Verbs) == 0 || slices.Contains(o.Verbs, f.Verb)) &&
-				a.has(f.Action.Do, f.At.Proc) {
+			v, _ := verb(f.Verb)
+			if !slices.Contains(all, f) && (len(o.Verbs) == 0 || slices.Contains(o.Verbs, f.Verb)) && a.has(v, f.At.Proc) {
 				all = append(all, f)
 			}
 		}

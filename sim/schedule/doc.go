@@ -10,24 +10,15 @@
 //
 // # Syntax of the faults
 //
-//	change   PROC life N at KIND OP N adds-partition|removes-records|expires-offsets
-//	crash    PROC life N before|after KIND OP N
-//	database PROC life N at KIND OP N crashes|loses-slot
-//	delay    PROC life N KIND OP N by DURATION
-//	deploy   PROC life N at KIND OP N
-//	down     PROC life N at KIND OP N for DURATION unavailable|throttled|refuses|hangs|slow
-//	error    PROC life N KIND OP N CODE
-//	evict    PROC life N at KIND OP N
-//	leader   PROC life N at request Produce N
-//	lose     PROC life N KIND OP N
-//	outage   PROC life N at KIND OP N for DURATION
-//	pause    PROC life N at KIND OP N for DURATION
-//	stop     PROC life N at KIND OP N [plus DURATION]
+// [Verbs] has the syntax of each fault, and says what it does. `simrun list faults` prints them. For example:
+//
+//	crash PROC life N before|after KIND OP N
+//	error PROC life N KIND OP N CODE
 //
 // Each fault happens at a boundary event of the process PROC. KIND is request or reply for Kafka, and call or
 // return for any other server. OP is the Kafka API, such as Produce, or the name of the call. The last N counts
 // these events in one life of the process. Life 1 is the time before its first restart. CODE is one of
-// [KafkaErrors] or [StoreErrors]. [Verbs] says what each fault does.
+// [KafkaErrors] or [StoreErrors].
 //
 // A fault names an event and not a time. So the same file still works after small changes of the program, and on
 // real servers.

@@ -22,12 +22,10 @@ const (
 	PartialBulk = "partial-bulk" // a bulk request in Elasticsearch's format gets 200, but some of its items get 429
 )
 
-func (f Fault) undrawnMode() bool { return f.Action.Code == ClosedPort || f.Action.Code == PartialBulk }
-
-// shorter returns the milder forms of a fault with such a mode.
+// shorter returns the milder forms of a fault with a mode that random schedules do not have.
 func (f Fault) shorter() (all []Fault) {
 	for _, d := range downTimes {
-		if f.undrawnMode() && d < f.Action.For {
+		if f.word().undrawnMode && d < f.Action.For {
 			all = append(all, Fault{f.Verb, f.At, Action{Do: Down, For: d, Code: f.Action.Code}})
 		}
 	}

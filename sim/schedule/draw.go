@@ -159,7 +159,7 @@ func Draw(c Chooser, a Alphabet, o Options) []Fault {
 		if !taken[f.At] {
 			taken[f.At] = true
 			faults = append(faults, f)
-			if endsLives(f.Action.Do) {
+			if v, _ := verb(f.Verb); v.endsLife {
 				d.earlier[f.At.Proc]++
 			}
 		}
@@ -182,7 +182,7 @@ func (s Seen) point() Point { return Point{Proc: s.Proc, Life: 1, Kind: s.Kind, 
 func (d *drawing) verbsAt(p Point) []Verb {
 	var out []Verb
 	for _, v := range d.verbs {
-		if len(v.All(p, d.o)) > 0 && d.a.has(v.Do, p.Proc) {
+		if len(v.All(p, d.o)) > 0 && d.a.has(v, p.Proc) {
 			out = append(out, v)
 		}
 	}
@@ -242,12 +242,6 @@ func (d *drawing) nth(most int) int {
 	}
 	size := 1 << choose(d.c, "nth size", sizes)
 	return 1 + choose(d.c, "nth", min(size, most))
-}
-
-// endsLives reports whether a life may end by d: the process is killed or stopped,
-// or gives up on an error, as after a pause or an eviction.
-func endsLives(d Do) bool {
-	return slices.Contains([]Do{Kill, Stop, Answer, Pause, Evict, Change, Down, Deploy}, d)
 }
 
 // life chooses the life of a fault. A life that is not in the alphabet needs an earlier fault that can end a life.

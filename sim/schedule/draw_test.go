@@ -2,6 +2,7 @@ package schedule_test
 
 import (
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -196,8 +197,7 @@ func TestOptionsCheck(t *testing.T) {
 	}{
 		{schedule.Options{}, ""},
 		{schedule.Options{Verbs: []string{"crash", "kill"}},
-			`no fault verb "kill"; there are change, crash, database, delay, deploy, down, error, evict, hang, leader, ` +
-				`lose, outage, pause, stop`},
+			`no fault verb "kill"; there are ` + strings.Join(schedule.VerbNames(), ", ")},
 		{schedule.Options{Changes: []string{"adds-partitions"}}, `no change "adds-partitions" (did you mean "adds-partition"?); ` +
 			`there are adds-partition, expires-offsets, removes-records`},
 		{schedule.Options{Delays: []time.Duration{0}},

@@ -65,38 +65,6 @@ func compareKinds(a, b model.Kind) int {
 	return cmp.Compare(slices.Index(kinds, a), slices.Index(kinds, b))
 }
 
-// Do is what a fault does at its point.
-type Do int
-
-// What a fault can do.
-const (
-	Pass     Do = iota // nothing: the event takes effect
-	Kill               // the process dies, before the event or after it
-	Stop               // the process is asked to end, as by SIGTERM; the event takes effect
-	Pause              // the whole process stands still, then goes on with the event
-	Delay              // only this event waits; the rest of the process goes on
-	Lose               // a request or call never arrives; a reply or return is lost
-	Answer             // the process gets an error as the response
-	Outage             // all brokers stop when the event comes, and start again after Action.For
-	Database           // the database server crashes when the event comes, and is back at once
-	Evict              // the process's consumer groups remove it when the event comes; it may join again
-	Change             // its topics or groups change when the event comes: see Changes
-	Down               // the sink that the event goes to is down for all processes, for Action.For
-	Leader             // the leader fails before its followers have the records of a Produce request
-	Deploy             // the next life starts, and this one is asked to end when that has joined its group
-	Hang               // the call never arrives, and its connection stays open and silent
-)
-
-// String returns the lower-case name of d.
-func (d Do) String() string {
-	names := [...]string{"pass", "kill", "stop", "pause", "delay", "lose", "answer", "outage",
-		"database", "evict", "change", "down", "leader", "deploy", "hang"}
-	if d < 0 || int(d) >= len(names) {
-		return fmt.Sprintf("Do(%d)", int(d))
-	}
-	return names[d]
-}
-
 // Action is what happens at a [Point].
 //
 // Kill before a request: it is never sent. Kill after a request: it takes effect, and the process never

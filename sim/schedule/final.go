@@ -39,7 +39,7 @@ func (f Fault) Rejects() bool {
 // Possible reports whether the verb of the fault has a meaning at its event, in this mode. Of o, it uses only Changes.
 func (f Fault) Possible(o Options) bool {
 	v, ok := verb(f.Verb)
-	return ok && (v.Do == Answer || f.undrawnMode() && refuseDown(f) == "" || slices.ContainsFunc(v.All(f.At, Options{Changes: o.Changes}), func(other Fault) bool {
+	return ok && (v.Do == Answer || f.word().undrawnMode && refuseDown(f) == "" || slices.ContainsFunc(v.All(f.At, Options{Changes: o.Changes}), func(other Fault) bool {
 		return other.Action.Code == f.Action.Code
 	}))
 }

@@ -22,20 +22,13 @@ func (f Fault) Sentence() string {
 	if f.At.Life > 1 {
 		event += fmt.Sprintf(" after its %s restart", ordinal(f.At.Life-1))
 	}
-	did := cmp.Or(f.didAtDatabase(), didByCode[f.Action.Code], v.did)
+	did := cmp.Or(f.didAtDatabase(), f.word().did, v.did)
 	text, optional, _ := strings.Cut(did, "[")
 	if f.Action.For > 0 {
 		text += strings.TrimSuffix(optional, "]")
 	}
 	return strings.NewReplacer("EVENT", event, "DURATION", rounded(f.Action.For).String(), "CODE", f.Action.Code, "ERROR", f.errorName(),
 		"before|after", map[bool]string{false: "before", true: "after"}[f.Action.After]).Replace(text)
-}
-
-// didByCode replaces the sentence of a verb.
-var didByCode = map[string]string{
-	ReadOnly:    "made the connection of EVENT read-only, as after a failover",
-	ClosedPort:  "stopped the server of EVENT for DURATION, so that connections were refused",
-	PartialBulk: "answered bulk requests with 200 and refused some of their items, for DURATION from EVENT on",
 }
 
 // operation returns the usual name for the Op of an event.

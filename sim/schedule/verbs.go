@@ -7,11 +7,32 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 )
 
-// verbs has every kind of fault, sorted by name. A new one needs a row here, and code that carries it out: see
-// Strike in sim/engine/crossing.go.
+// Do is what a fault does at its point.
+type Do int
+
+// What a fault can do. A new one goes at the end.
+const (
+	Pass     Do = iota // nothing: the event takes effect
+	Kill               // the process dies, before the event or after it
+	Stop               // the process is asked to end, as by SIGTERM; the event takes effect
+	Pause              // the whole process stands still, then goes on with the event
+	Delay              // only this event waits; the rest of the process goes on
+	Lose               // a request or call never arrives; a reply or return is lost
+	Answer             // the process gets an error as the response
+	Outage             // all brokers stop when the event comes, and start again after Action.For
+	Database           // the database server crashes when the event comes, and is back at once
+	Evict              // the process's consumer groups remove it when the event comes; it may join again
+	Change             // its topics or groups change when the event comes: see Changes
+	Down               // the sink that the event goes to is down for all processes, for Action.For
+	Leader             // the leader fails before its followers have the records of a Produce request
+	Deploy             // the next life starts, and this one is asked to end when that has joined its group
+	Hang               // the call never arrives, and its connection stays open and silent
+)
+
+// verbs has every kind of fault, sorted by name. For a new one, follow "Add a fault" in docs/contributing.md.
 var verbs = []Verb{
 	{
-		Name: "change", Do: Change,
+		Name: "change", Do: Change, endsLife: true, needsGroup: true,
 		Usage: "change PROC life N at KIND OP N adds-partition|removes-records|expires-offsets",
 		Says: "the topics that it reads get a partition, or lose all records; or its group is away for so " +
 			"long that its offsets expire",
@@ -24,13 +45,15 @@ var verbs = []Verb{
 		},
 	},
 	{
-		Name: "crash", Do: Kill, Usage: "crash PROC life N before|after KIND OP N",
+		Name: "crash", Do: Kill, doName: "kill", endsLife: true,
+		Usage:    "crash PROC life N before|after KIND OP N",
 		Says:     "the process dies just before the event takes effect, or just after",
 		did:      "killed it just before|after EVENT",
 		variants: fixed(Action{}, Action{After: true}),
 	},
 	{
-		Name: "database", Do: Database, Usage: "database PROC life N at KIND OP N crashes|loses-slot",
+		Name: "database", Do: Database,
+		Usage: "database PROC life N at KIND OP N crashes|loses-slot",
 		Says: "the server behind World.Outside crashes and recovers, or a replica takes over that " +
 			"has no replication slot",
 		did: "made its database fail at EVENT (CODE)",
@@ -42,29 +65,44 @@ var verbs = []Verb{
 		},
 	},
 	{
-		Name: "delay", Do: Delay, Usage: "delay PROC life N KIND OP N by DURATION",
+		Name: "delay", Do: Delay,
+		Usage:    "delay PROC life N KIND OP N by DURATION",
 		Says:     "this one message is slow, the rest of the process goes on",
 		did:      "delayed EVENT by DURATION",
 		variants: func(_ Point, o Options) []Action { return lasting(o.Delays) },
 	},
 	{
-		Name: "deploy", Do: Deploy, since: 2, Usage: "deploy PROC life N at KIND OP N",
+		Name: "deploy", Do: Deploy, since: 2, endsLife: true, needsGroup: true,
+		Usage:    "deploy PROC life N at KIND OP N",
 		Says:     "a rolling deploy: a new process starts, and the old one gets SIGTERM when that has joined its group",
 		did:      "began a rolling deploy at EVENT",
 		variants: fixed(Action{}),
 	},
 	{
-		Name: "down", Do: Down, since: 2,
+		Name: "down", Do: Down, since: 2, endsLife: true,
 		Usage:    "down PROC life N at KIND OP N for DURATION unavailable|throttled|refuses|hangs|slow|closed-port|partial-bulk",
 		Says:     "the server, topic or coordinator that the event goes to is down or slow for all processes",
 		did:      "took the destination of EVENT down for DURATION (CODE)",
 		variants: downs, refuse: refuseDown,
+		words: map[string]word{
+			ClosedPort: {since: 3, undrawnMode: true, did: "stopped the server of EVENT for DURATION, so that connections were refused"},
+			PartialBulk: {
+				since: 3, undrawnMode: true,
+				did: "answered bulk requests with 200 and refused some of their items, for DURATION from EVENT on",
+			},
+		},
 	},
 	{
-		Name: "error", Do: Answer, Usage: "error PROC life N KIND OP N CODE",
+		Name: "error", Do: Answer, doName: "answer", endsLife: true,
+		Usage:  "error PROC life N KIND OP N CODE",
 		Says:   "the message is answered with an error; a reply or return: applied all the same",
 		did:    "gave it ERROR for EVENT",
 		refuse: refuseError,
+		words: map[string]word{
+			"invalid":   {since: 2},
+			ReadOnly:    {since: 3, did: "made the connection of EVENT read-only, as after a failover"},
+			"partial-1": {since: 4}, "partial-2": {since: 4}, "partial-3": {since: 4},
+		},
 		variants: func(p Point, o Options) (all []Action) {
 			for _, code := range o.codes(p.Kind, p.Op) {
 				all = append(all, Action{Code: code})
@@ -73,16 +111,17 @@ var verbs = []Verb{
 		},
 	},
 	{
-		Name: "evict", Do: Evict, Usage: "evict PROC life N at KIND OP N",
+		Name: "evict", Do: Evict, endsLife: true, needsGroup: true,
+		Usage:    "evict PROC life N at KIND OP N",
 		Says:     "its consumer groups remove it, as after lost heartbeats; it finds out, and joins again",
 		did:      "removed it from its group at EVENT",
 		variants: fixed(Action{}),
 	},
 	{
-		Name: "hang", Do: Hang, since: 3, Usage: "hang PROC life N at KIND OP N",
-		Says:      "the connection of a call stays open, and never answers again; other connections work",
-		did:       "let the connection hang for ever at EVENT",
-		onRequest: true,
+		Name: "hang", Do: Hang, since: 3, undrawn: true,
+		Usage: "hang PROC life N at KIND OP N",
+		Says:  "the connection of a call stays open, and never answers again; other connections work",
+		did:   "let the connection hang for ever at EVENT",
 		variants: func(p Point, _ Options) []Action {
 			if p.Kind != model.Call {
 				return nil
@@ -97,10 +136,10 @@ var verbs = []Verb{
 		},
 	},
 	{
-		Name: "leader", Do: Leader, since: 2, Usage: "leader PROC life N at request Produce N",
-		Says:      "the leader fails: with acks=1 or 0 the write is acknowledged and gone, with acks=all it is refused",
-		did:       "made the leader of the partition fail at EVENT",
-		onRequest: true,
+		Name: "leader", Do: Leader, since: 2, undrawn: true,
+		Usage: "leader PROC life N at request Produce N",
+		Says:  "the leader fails: with acks=1 or 0 the write is acknowledged and gone, with acks=all it is refused",
+		did:   "made the leader of the partition fail at EVENT",
 		variants: func(p Point, _ Options) []Action {
 			if !p.produces() {
 				return nil
@@ -115,26 +154,30 @@ var verbs = []Verb{
 		},
 	},
 	{
-		Name: "lose", Do: Lose, Usage: "lose PROC life N KIND OP N",
+		Name: "lose", Do: Lose,
+		Usage:    "lose PROC life N KIND OP N",
 		Says:     "the message is lost; the process sees a broken connection, an unknown outcome",
 		did:      "broke the connection and lost EVENT",
 		variants: fixed(Action{}),
 	},
 	{
-		Name: "outage", Do: Outage, Usage: "outage PROC life N at KIND OP N for DURATION",
-		Says: "the brokers restart: all connections break, and none is made until they are back",
-		did:  "stopped the brokers for DURATION at EVENT",
+		Name: "outage", Do: Outage,
+		Usage: "outage PROC life N at KIND OP N for DURATION",
+		Says:  "the brokers restart: all connections break, and none is made until they are back",
+		did:   "stopped the brokers for DURATION at EVENT",
 		// A quick restart, and one that outlives short sessions. A longer one would only take more time.
 		variants: fixed(lasting([]time.Duration{2 * time.Second, 14 * time.Second})...),
 	},
 	{
-		Name: "pause", Do: Pause, Usage: "pause PROC life N at KIND OP N for DURATION",
+		Name: "pause", Do: Pause, endsLife: true,
+		Usage:    "pause PROC life N at KIND OP N for DURATION",
 		Says:     "the whole process stands still, heartbeats too, then goes on: a zombie",
 		did:      "paused it for DURATION at EVENT",
 		variants: func(_ Point, o Options) []Action { return lasting(o.Pauses) },
 	},
 	{
-		Name: "stop", Do: Stop, Usage: "stop PROC life N at KIND OP N [plus DURATION]",
+		Name: "stop", Do: Stop, endsLife: true,
+		Usage:    "stop PROC life N at KIND OP N [plus DURATION]",
 		Says:     "the process is asked to end, as by SIGTERM, or so much later, with work in its buffers",
 		did:      "sent it SIGTERM at EVENT[, DURATION later]",
 		variants: fixed(Action{}, Action{For: 100 * time.Millisecond}, Action{For: 2 * time.Second}),
