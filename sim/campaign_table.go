@@ -12,17 +12,11 @@ import (
 // newPlan returns an empty plan with all that the world allows and the runner can do.
 func (r *hunt) newPlan() *aim.Plan {
 	o := aim.Options{
-		Verbs: r.options().Verbs, Changes: r.w.Changes, Inputs: r.inputs(), RealTime: !r.runner.Exact,
+		Verbs: r.tableVerbs(), Changes: r.w.Changes, Inputs: r.inputs(), RealTime: !r.runner.Exact,
 		Accepted: r.w.acceptsFault, Shard: r.Shard,
 	}
 	if r.w.MaxFaults < usualFaults {
 		o.MaxFaults = r.w.MaxFaults
-	}
-	if len(r.w.Verbs) == 0 && r.can(leaderFailure) { // it is never drawn
-		o.Verbs = append(o.Verbs, leaderFailure)
-	}
-	if r.w.hop.hangs && r.can(Hang) {
-		o.Verbs = append(o.Verbs, Hang)
 	}
 	for _, name := range r.w.Procs() {
 		if p, _, _ := r.w.Process(name); !p.Spared {
@@ -30,6 +24,21 @@ func (r *hunt) newPlan() *aim.Plan {
 		}
 	}
 	return aim.New(o)
+}
+
+// tableVerbs returns the verbs of random schedules, and those that only the table has.
+func (r *hunt) tableVerbs() []string {
+	verbs, drawn, onRequest := r.options().Verbs, schedule.DefaultVerbs(), aim.OnRequest()
+	for _, verb := range schedule.VerbNames() {
+		wanted := len(r.w.Verbs) == 0 && !slices.Contains(drawn, verb)
+		if slices.Contains(onRequest, verb) {
+			wanted = slices.Contains(r.w.hop.requested, verb)
+		}
+		if wanted && r.can(verb) {
+			verbs = including(verbs, verb)
+		}
+	}
+	return verbs
 }
 
 // options returns what random schedules may have.

@@ -105,10 +105,10 @@ type Hop struct {
 	Strict bool
 
 	source      *input.Source
-	anyReplicas bool // Replicas is the default
-	hangs       bool // With had Hang
-	unclaimed   bool // Claims is the default
-	flood       int  // records in a flood, 0 if Records was stated
+	anyReplicas bool     // Replicas is the default
+	requested   []string // the faults that With had
+	unclaimed   bool     // Claims is the default
+	flood       int      // records in a flood, 0 if Records was stated
 }
 
 // Sink is a statement about a place where a program writes: see [props.Sink].
@@ -196,7 +196,7 @@ func (h Hop) withDefaults() Hop {
 // world returns the hop as a world. Every topic that the program asks for is created.
 func (h Hop) world(name string) World {
 	w := World{
-		Name: name, hop: hopAdditions{partitions: h.Partitions, hangs: h.hangs}, Services: h.Services, Date: h.Date,
+		Name: name, hop: hopAdditions{partitions: h.Partitions, requested: h.requested}, Services: h.Services, Date: h.Date,
 		Processes: h.processes(),
 		Naming:    NamingBy(h.reader()),
 		Faults:    Faults{Changes: h.Changes, Without: h.Without},

@@ -58,6 +58,8 @@ type HopDescription struct {
 	Without  []string
 	Hangs    bool `json:",omitempty"` // see [Hang]
 	IDs      int  // how many were given out
+	// Requested are the faults in [Hop].With. An earlier release sets and reads only Hangs.
+	Requested []string `json:",omitempty"`
 	// Services are those of the hop as JSON, by their protocols.
 	Services map[string]json.RawMessage
 	// Holdings are as in [FoundHop]. Doubt is set if a run without faults lacks a record that the others have.
@@ -72,7 +74,10 @@ type HopDescription struct {
 
 // World returns a world that can judge runs on real servers. It does not have the program, so it cannot run.
 func (d HopDescription) World() World {
-	h := Hop{Claims: d.Claims, Replicas: d.Replicas, Without: d.Without, hangs: d.Hangs}
+	h := Hop{Claims: d.Claims, Replicas: d.Replicas, Without: d.Without, requested: d.Requested}
+	if d.Hangs {
+		h.requested = including(h.requested, Hang)
+	}
 	w := h.Draft(d.Name)
 	w.Topics, w.Groups = d.Topics, d.Groups
 	w.Naming = NamingBy(rows.Reader{Count: d.IDs, Small: d.IDs > 0})
@@ -148,7 +153,8 @@ func (h Hop) write(t *testing.T, path string, w World, d delivery) error {
 		}
 	}
 	about := HopDescription{
-		Name: w.Name, Topics: w.Topics, Groups: w.Groups, Replicas: w.Processes[0].Replicas, Claims: h.Claims, Without: h.Without, Hangs: w.hop.hangs,
+		Name: w.Name, Topics: w.Topics, Groups: w.Groups, Replicas: w.Processes[0].Replicas, Claims: h.Claims, Without: h.Without,
+		Requested: w.hop.requested, Hangs: slices.Contains(w.hop.requested, Hang),
 		Delivery: d.Delivery, Ordered: d.ordered, Schedule: schedule.Schedule{World: w.Name, Seed: 1}, IDs: w.Rows.Count,
 		Holdings: d.holdings, Doubt: d.lostAtOnePace(),
 	}

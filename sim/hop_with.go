@@ -4,10 +4,12 @@ import (
 	"bytes"
 	"math/rand/v2"
 	"slices"
+	"strings"
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/input"
+	"github.com/hopcheck/hopcheck/sim/internal/aim"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
@@ -31,8 +33,11 @@ const OncePerEvent Claim = props.OncePerEventClaim
 
 // withImplied returns h with all that its claims imply. With then has only kinds of input.
 func (h Hop) withImplied() Hop {
-	if slices.Contains(h.With, Hang) {
-		h.hangs, h.With = true, slices.DeleteFunc(slices.Clone(h.With), func(kind string) bool { return kind == Hang })
+	for _, verb := range aim.OnRequest() {
+		if slices.Contains(h.With, verb) {
+			h.requested = including(h.requested, verb)
+			h.With = slices.DeleteFunc(slices.Clone(h.With), func(kind string) bool { return kind == verb })
+		}
 	}
 	if slices.Contains(h.Claims, OncePerEvent) {
 		h.Claims, h.With = including(h.Claims, ExactlyOnce), including(h.With, Resent)
@@ -50,7 +55,8 @@ func including[T comparable](all []T, one T) []T {
 func (h Hop) checkWith() error {
 	for _, kind := range h.With {
 		if !slices.Contains(input.Kinds(), kind) {
-			return wrongf("%s: no kind of input is %q; there are %q, and the fault %q", withField, kind, input.Kinds(), Hang)
+			faults := strings.Join(aim.OnRequest(), `" or "`)
+			return wrongf(`%s: no kind of input is %q; there are %q, and the fault "%s"`, withField, kind, input.Kinds(), faults)
 		}
 	}
 	if len(h.With) > 0 {

@@ -22,8 +22,8 @@ type hopAdditions struct {
 	later time.Duration
 	// linger is how long a drained world goes on after faults have ended, if that is longer than settle.
 	linger time.Duration
-	// hangs says that Hop.With has [Hang].
-	hangs bool
+	// requested are the faults in Hop.With, such as [Hang].
+	requested []string
 	// locates says that events get the lines of the user's code.
 	locates bool
 

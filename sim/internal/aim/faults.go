@@ -24,10 +24,7 @@ type target struct {
 
 // faults returns the faults of a recipe, or nil if they are not possible here.
 func (t target) faults(r *recipe) (all []schedule.Fault) {
-	text, possible := r.faults, true
-	if t.plan.RealTime {
-		text = cmp.Or(r.live, text)
-	}
+	text, possible := r.text(t.plan.RealTime), true
 	text = os.Expand(text, func(name string) string {
 		value, ok := t.fill(name, strings.Contains(text, "$answer"))
 		possible = possible && ok

@@ -3,6 +3,8 @@ package aim
 import (
 	"cmp"
 	"slices"
+	"strings"
+	"time"
 )
 
 // The columns of the table.
@@ -41,14 +43,37 @@ type recipe struct {
 	// faults are lines of a schedule, with semicolons between them and the placeholders of [target.fill]. If one of
 	// these has no value for a request, the recipe is not used there.
 	faults string
-	// live replaces faults in real time, where minutes are too long.
+	// live replaces faults in real time, if that needs other lines. It is mostly "".
 	live string
+	// lasts is the value of the placeholder $time. short replaces it in real time, where minutes are too long, unless it is 0.
+	lasts, short time.Duration
+	// onRequest is the verb of the faults, if a campaign uses it only on request: see [OnRequest].
+	onRequest string
 	// at chooses the request. Nil: one with the highest stake.
 	at func([]*step) *step
 	// fits says at which requests the faults have a meaning. Nil: at all.
 	fits func(target) bool
 	// flowing says that input must go on coming after the fault. alone says that other replicas must be spared.
 	flowing, alone bool
+}
+
+// text returns the lines of the recipe for a simulation or for real time. All placeholders but $time are still in them.
+func (r *recipe) text(realTime bool) string {
+	text, lasts := r.faults, r.lasts
+	if realTime {
+		text, lasts = cmp.Or(r.live, text), cmp.Or(r.short, lasts)
+	}
+	return strings.ReplaceAll(text, "$time", lasts.String())
+}
+
+// OnRequest returns the verbs that a campaign uses only if the user asks for them.
+func OnRequest() (verbs []string) {
+	for _, r := range recipes {
+		if r.onRequest != "" && !slices.Contains(verbs, r.onRequest) {
+			verbs = append(verbs, r.onRequest)
+		}
+	}
+	return verbs
 }
 
 // rejects reports whether the recipe is one of the main ones with a final error.
@@ -85,18 +110,21 @@ var recipes = []recipe{
 	{column: rebalance, level: usual, of: writes | commits, faults: "$latecomer", flowing: true, alone: true},
 	{column: noResponse, level: usual, of: writes | commits | reads, faults: "lose $me $answer"},
 	{
-		column: paused, level: usual, of: writes | commits, faults: "pause $me at $event for 50s",
-		live: "evict $replaceable at $event; pause $me at $event for 8s", alone: true,
+		column: paused, level: usual, of: writes | commits, faults: "pause $me at $event for $time", alone: true,
+		live: "evict $replaceable at $event; pause $me at $event for $time", lasts: 50 * time.Second, short: 8 * time.Second,
 	},
 	{column: rebalance, level: usual, of: writes | commits, faults: "evict $member at $event"},
 	// A member that is told so but not removed would hold up its group for a session timeout.
 	{column: refused, level: usual, of: commits, faults: "error $me $event $final", live: "evict $member at $event"},
 	{column: late, level: usual, of: commits, faults: "delay $me $event by $commit; crash $me after $event"},
 	{
-		column: down, level: usual, of: writes | commits | reads, faults: "down $me at $event for 3m unavailable",
-		live: "down $me at $event for 10s unavailable",
+		column: down, level: usual, of: writes | commits | reads, faults: "down $me at $event for $time unavailable",
+		lasts: 3 * time.Minute, short: 10 * time.Second,
 	},
-	{column: slow, level: usual, of: writes | commits | reads, faults: "delay $me $event by 70s", live: "delay $me $event by 5s"},
+	{
+		column: slow, level: usual, of: writes | commits | reads, faults: "delay $me $event by $time",
+		lasts: 70 * time.Second, short: 5 * time.Second,
+	},
 	{column: deploy, level: usual, of: writes | commits, faults: "deploy $member at $event", flowing: true},
 
 	{column: killed, level: extra, of: writes | commits, faults: "crash $me before $event", at: first},
@@ -106,15 +134,15 @@ var recipes = []recipe{
 	{column: noResponse, level: extra, of: writes | commits, faults: "error $me $answer $retriable"},
 	{column: sigterm, level: extra, of: commits | reads, faults: "stop $running at $event"},
 	{column: rebalance, level: extra, of: writes, faults: "evict $member at $cause"},
-	{column: paused, level: extra, of: writes | commits | reads, faults: "pause $me at $answer for 50s", at: first},
-	{column: paused, level: extra, of: writes, faults: "evict $replaceable at $event; pause $me at $event for 8s"},
-	{column: slow, level: extra, of: writes | commits, faults: "delay $me $event by 5s", at: first},
-	{column: slow, level: extra, of: writes, faults: "delay $me $producer by 5s", at: first},
-	{column: slow, level: extra, of: writes, faults: "down $me at $event for 60s slow"},
-	{column: down, level: extra, of: writes | reads, faults: "down $me at $event for 60s throttled"},
-	{column: down, level: extra, of: writes | reads, faults: "down $me at $event for 60s refuses"},
-	{column: down, level: extra, of: writes | reads, faults: "down $me at $event for 3m hangs"},
-	{column: down, level: extra, of: writes | commits, faults: "outage $me at $answer for 14s"},
+	{column: paused, level: extra, of: writes | commits | reads, faults: "pause $me at $answer for $time", lasts: 50 * time.Second, at: first},
+	{column: paused, level: extra, of: writes, faults: "evict $replaceable at $event; pause $me at $event for $time", lasts: 8 * time.Second},
+	{column: slow, level: extra, of: writes | commits, faults: "delay $me $event by $time", lasts: 5 * time.Second, at: first},
+	{column: slow, level: extra, of: writes, faults: "delay $me $producer by $time", lasts: 5 * time.Second, at: first},
+	{column: slow, level: extra, of: writes, faults: "down $me at $event for $time slow", lasts: time.Minute},
+	{column: down, level: extra, of: writes | reads, faults: "down $me at $event for $time throttled", lasts: time.Minute},
+	{column: down, level: extra, of: writes | reads, faults: "down $me at $event for $time refuses", lasts: time.Minute},
+	{column: down, level: extra, of: writes | reads, faults: "down $me at $event for $time hangs", lasts: 3 * time.Minute},
+	{column: down, level: extra, of: writes | commits, faults: "outage $me at $answer for $time", lasts: 14 * time.Second},
 	{column: down, level: extra, of: writes, faults: "database $me at $event crashes"},
 	// A cooperative consumer gives up nothing at $rejoin. Here it loses its partitions, and gets them back.
 	{column: rebalance, level: extra, of: writes, faults: "$dropped", at: longestWait},
@@ -123,14 +151,14 @@ var recipes = []recipe{
 
 	{column: refused, level: single, of: writes, faults: "error $me $event read-only", fits: target.firstWrite},
 	{
-		column: refused, level: single, of: writes, faults: "down $me at $event for 60s partial-bulk",
-		live: "down $me at $event for 10s partial-bulk", fits: target.Bulk,
+		column: refused, level: single, of: writes, faults: "down $me at $event for $time partial-bulk",
+		lasts: time.Minute, short: 10 * time.Second, fits: target.Bulk,
 	},
 	{
-		column: down, level: single, of: writes | reads, faults: "down $me at $event for 60s closed-port",
-		live: "down $me at $event for 5s closed-port", fits: target.dials,
+		column: down, level: single, of: writes | reads, faults: "down $me at $event for $time closed-port",
+		lasts: time.Minute, short: 5 * time.Second, fits: target.dials,
 	},
-	{column: noResponse, level: single, of: writes | reads, faults: "hang $me at $event"},
+	{column: noResponse, level: single, of: writes | reads, faults: "hang $me at $event", onRequest: "hang"},
 
 	{column: refused, level: single, of: reads, faults: "error $me $event deadlock", fits: target.locks},
 	{column: refused, level: single, of: reads, faults: "error $me $event conflict", fits: target.locks},
@@ -140,6 +168,12 @@ var recipes = []recipe{
 
 	{column: refused, level: single, of: writes, faults: "error $me $event internal", fits: target.hasWriteErrors},
 	{column: noResponse, level: single, of: writes, faults: "error $me $answer internal", fits: target.atMongo},
+}
+
+// byLikelihood has the kinds of fault, those first that production has most often. "final" is an error that a retry
+// does not cure. A failing leader is last, so that a loss by acks=1 hides no other mistake.
+var byLikelihood = []string{
+	"crash", "down", "outage", "stop", "deploy", "database", "evict", "pause", "delay", "lose", "error", "hang", "change", "final", "leader",
 }
 
 // applies reports whether a column has a meaning for a kind of request.

@@ -15,7 +15,7 @@ func TestRecipesParse(t *testing.T) {
 		event := "call http 1"
 		if r.column == leader {
 			event = "request Produce 1"
-		} else if strings.HasSuffix(r.faults, schedule.ReadOnly) || strings.Contains(r.faults, " "+schedule.Partial+"-") && r.live == "" {
+		} else if strings.HasSuffix(r.faults, schedule.ReadOnly) || strings.Contains(r.faults, " "+schedule.Partial+"-") && r.lasts == 0 {
 			event = "call sql-insert 1"
 		}
 		values := map[string]string{
@@ -25,7 +25,7 @@ func TestRecipesParse(t *testing.T) {
 			"commit": "1s", "final": "denied", "forbidden": "denied", "retriable": "denied",
 			"refusals": whole, "rejoin": whole, "dropped": whole, "latecomer": whole,
 		}
-		text := os.Expand(strings.TrimSuffix(r.faults+";"+r.live, ";"), func(name string) string { return values[name] })
+		text := os.Expand(r.text(false)+";"+r.text(true), func(name string) string { return values[name] })
 		for line := range strings.SplitSeq(text, ";") {
 			if _, err := schedule.ParseFault(line); err != nil {
 				t.Errorf("%s: %v", line, err)

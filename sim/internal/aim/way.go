@@ -66,12 +66,6 @@ func ShutsDown(s schedule.Schedule) bool {
 	return slices.ContainsFunc(s.Faults, func(f schedule.Fault) bool { return f.Verb == "stop" || f.Verb == "deploy" })
 }
 
-// byLikelihood has the kinds of fault, those first that production has most often. "final" is an error that a retry
-// does not cure. A failing leader is last, so that a loss by acks=1 hides no other mistake.
-var byLikelihood = []string{
-	"crash", "down", "outage", "stop", "deploy", "database", "evict", "pause", "delay", "lose", "error", "hang", "change", "final", "leader",
-}
-
 // Rarity orders schedules: by their least likely fault, and then by the number of their faults.
 func Rarity(s schedule.Schedule) []int {
 	rarest := -1
