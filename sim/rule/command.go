@@ -96,6 +96,9 @@ func (r *Run) Variables() (all []string) {
 		all = append(all, "DATABASE_URL="+r.DatabaseURL, "PGHOST="+u.Hostname()+query.Get("host"), "PGHOSTADDR=",
 			"PGPORT="+u.Port()+query.Get("port"), "PGUSER="+u.User.Username(), "PGDATABASE="+strings.TrimPrefix(u.Path, "/"),
 			"PGOPTIONS="+query.Get("options"), "PGAPPNAME="+query.Get("application_name"))
+		if password, has := u.User.Password(); has {
+			all = append(all, "PGPASSWORD="+password)
+		}
 	}
 	if host, port, ok := strings.Cut(r.RedisAddr, ":"); ok {
 		all = append(all, "REDIS_URL=redis://"+r.RedisAddr, "REDIS_ADDR="+r.RedisAddr, "REDIS_HOST="+host, "REDIS_PORT="+port)

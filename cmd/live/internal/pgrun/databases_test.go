@@ -11,6 +11,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/postgres/server"
 	"github.com/hopcheck/hopcheck/sim/postgres/server/servertest"
+	"github.com/hopcheck/hopcheck/sim/rule"
 )
 
 func check(t *testing.T, err error) {
@@ -26,6 +27,29 @@ func TestIn(t *testing.T) {
 	} {
 		if c, err := pgconn.ParseConfig(s.In("run")); err != nil || c.Database != "run" || c.Password != "b?" {
 			t.Errorf("%s: %v", s.In("run"), err)
+		}
+	}
+}
+
+// TestReadOnly wants the database of the run, and not that of the user, for a query and for psql.
+func TestReadOnly(t *testing.T) {
+	for _, s := range []Server{
+		"postgres://a:b%3F@db/shop?application_name=it's", "postgresql://a@db:5432,two:2/?database=shop&password=b%3F&application_name=it's",
+		`host=db dbname=shop user=a password='b?' application_name = 'it\'s'`,
+	} {
+		address, err := s.ReadOnly("run")
+		check(t, err)
+		c, err := pgconn.ParseConfig(address)
+		check(t, err)
+		got := fmt.Sprintln(c.Host, c.Port, c.Database, c.User, c.Password, c.RuntimeParams["application_name"], c.RuntimeParams["options"])
+		if want := "db 5432 run a b? it's -cdefault_transaction_read_only=on\n"; got != want {
+			t.Errorf("%s: got %q, want %q", address, got, want)
+		}
+		variables := (&rule.Run{DatabaseURL: address}).Variables()
+		for _, want := range []string{"PGDATABASE=run", "PGUSER=a", "PGPASSWORD=b?"} {
+			if !slices.Contains(variables, want) {
+				t.Errorf("%q lacks %s", variables, want)
+			}
 		}
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/url"
 	"slices"
 	"strings"
 	"time"
@@ -23,11 +22,11 @@ const answerIn = 2 * time.Minute
 
 // In returns the connection string for another database. Unless s is a URL, its name must need no quotes.
 func (s Server) In(database string) string {
-	if !strings.HasPrefix(string(s), "postgres://") && !strings.HasPrefix(string(s), "postgresql://") {
+	if !s.isURL() {
 		return string(s) + " dbname=" + database
 	}
-	base, parameters, _ := strings.Cut(string(s), "?")
-	query, _ := url.ParseQuery(parameters) // clients skip malformed parameters, too
+	base, _, _ := strings.Cut(string(s), "?")
+	query := s.settings()
 	query.Del("database")
 	query.Set("dbname", database) // it overrides the path
 	return base + "?" + strings.ReplaceAll(query.Encode(), "+", "%20")

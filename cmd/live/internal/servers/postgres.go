@@ -155,6 +155,11 @@ func (p *sharedPostgres) serve(ctx context.Context, run Run) (Served, error) {
 		}
 		return p.Written(ctx, database, reader)
 	}}
+	readOnly, err := p.ReadOnly(database)
+	if err != nil {
+		return Served{}, err
+	}
+	s.Show = func(to *rule.Run) { to.DatabaseURL = readOnly }
 	if !p.keep {
 		s.Close = func() { p.drop(database) }
 	}
