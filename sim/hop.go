@@ -160,7 +160,7 @@ func CheckHop(t testing.TB, h Hop, opts ...Option) {
 		h.live(broker)
 	}
 	if path := os.Getenv(DescribeEnv); path != "" {
-		h.describe(tt, path)
+		h.describe(tt, path, opts)
 		return
 	}
 	e := beginTest(tt)
