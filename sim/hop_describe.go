@@ -1,0 +1,191 @@
+package sim
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"reflect"
+	"testing"
+	"time"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/input"
+	"github.com/hopcheck/hopcheck/sim/rows"
+	"github.com/hopcheck/hopcheck/sim/rule"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/staging"
+)
+
+// HopDescription is what [CheckHop] finds out about a program in runs without faults: see [DescribeEnv].
+type HopDescription struct {
+	Name     string
+	Topics   []Topic
+	Groups   []string
+	Replicas int
+	Claims   []Claim
+	Delivery props.Delivery
+	Ordered  bool
+	Schedule schedule.Schedule `json:",omitzero"` // an empty one cannot be read back
+	Traffic  Traffic
+	Without  []string
+	Hangs    bool `json:",omitempty"` // see [Hang]
+	IDs      int  // how many were given out
+	// Services are those of the hop as JSON, by their protocols.
+	Services map[string]json.RawMessage
+	// Holdings are as in [FoundHop]. Doubt is set if a run without faults lacks a record that the others have.
+	Holdings []props.Holding
+	Doubt    string
+
+	// If one of these is set, the fields above are not. Calls is how often the test calls CheckHop, if that is more
+	// than once. NotTested is the text of an [ErrNotTested].
+	Calls     int
+	NotTested string
+}
+
+// World returns a world that can judge runs on real servers. It does not have the program, so it cannot run.
+func (d HopDescription) World() World {
+	h := Hop{Claims: d.Claims, Replicas: d.Replicas, Without: d.Without, hangs: d.Hangs}
+	w := h.Draft(d.Name)
+	w.Topics, w.Groups = d.Topics, d.Groups
+	w.Naming = NamingBy(rows.Reader{Count: d.IDs, Small: d.IDs > 0})
+	w.Drained = drained(d.Groups, d.Delivery.Topic, d.Delivery.Reads)
+	if d.Delivery.Rest > 0 {
+		w.Drained, w.Rest = func(*model.View) bool { return true }, engine.Patience{Long: d.Delivery.Rest}.Full()
+	}
+	if len(d.Delivery.With) > 0 {
+		w.Classify = input.Classify
+	}
+	judge := delivery{Delivery: d.Delivery, holdings: d.Holdings, ordered: d.Ordered, doubt: d.Doubt}
+	if d.Holdings == nil { // the test was built with an earlier release
+		judge.holdings = d.Delivery.Account(new(model.History)).Sinks
+	}
+	if len(judge.Claims) == 0 {
+		judge.Claims = claimNames(d.Claims)
+	}
+	judge.claim(&w)
+	w.hop.referee = &referee{delivery: judge}
+	w.Closing = func(h *model.History) []model.Event { return []model.Event{judge.Note(h)} }
+	return w.Synced()
+}
+
+// description is the file that [DescribeEnv] names.
+type description struct {
+	HopDescription
+	Staging staging.Description
+}
+
+// describing counts the calls of describe.
+var describing int
+
+// describe does what `live run` asks of the test. On real servers only the first call of CheckHop runs, so a second one must
+// not be described in its place.
+func (h Hop) describe(t *testing.T, path string, opts []Option) {
+	t.Helper()
+	var about description
+	var err error
+	switch describing++; {
+	case describing > 1:
+		about.Calls = describing
+	case os.Getenv(staging.Env) == staging.Serve:
+		if err := h.serveLive(t, os.NewFile(3, "requests"), os.NewFile(4, "responses")); err != nil {
+			t.Fatal(err)
+		}
+		return
+	default:
+		about, err = h.description(t, opts)
+	}
+	switch {
+	case errors.Is(err, ErrNotTested):
+		about = description{HopDescription: HopDescription{NotTested: err.Error()}}
+	case errors.As(err, new(refusal)), errors.As(err, new(*rule.Mistake)):
+		about = description{Staging: staging.Description{Refused: err.Error()}}
+	case err != nil:
+		t.Fatal(err)
+	}
+	if err := errors.Join(err, about.write(path)); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func (d description) write(path string) error {
+	text, err := json.Marshal(d)
+	if err != nil {
+		return err
+	}
+	return os.WriteFile(path, text, 0o600)
+}
+
+// description runs the program without faults, with the input of the schedule that [ScheduleEnv] names.
+func (h Hop) description(t *testing.T, opts []Option) (about description, err error) {
+	if err := h.refuseFields(); err != nil {
+		return about, err
+	}
+	if about.Staging, err = describeOptions(opts); err != nil {
+		return about, err
+	}
+	w, d, err := h.find(t)
+	if err != nil {
+		return about, err
+	}
+	if err := d.refuseSinks(); err != nil {
+		return about, err
+	}
+	if d.Rest > 0 && h.Rest == 0 {
+		d.Rest = max(realRest.Long, w.Rest.Short)
+	}
+	about.Staging.HasRelay, about.Staging.Changes = h.Relay != nil, h.Changes
+	about.HopDescription = HopDescription{
+		Name: w.Name, Topics: w.Topics, Groups: w.Groups, Replicas: w.Processes[0].Replicas, Claims: h.Claims, Without: h.Without, Hangs: w.hop.hangs,
+		Delivery: d.Delivery, Ordered: d.ordered, Schedule: schedule.Schedule{World: w.Name, Seed: 1}, IDs: w.Rows.Count,
+		Holdings: d.holdings, Doubt: d.lostAtOnePace(), Services: make(map[string]json.RawMessage),
+	}
+	for _, s := range h.Services {
+		if about.Services[s.Protocol()], err = json.Marshal(s); err != nil {
+			return about, fmt.Errorf("describing %s: %w", s.Protocol(), err)
+		}
+	}
+	if saved := os.Getenv(ScheduleEnv); saved != "" {
+		if about.Schedule, err = schedule.Load(saved); err != nil {
+			return about, err
+		}
+	}
+	err = about.addBaseline(t, w, d)
+	return about, err
+}
+
+// addBaseline adds the input of the schedule, and what runs without faults make of it.
+func (about *description) addBaseline(t *testing.T, w World, d delivery) (err error) {
+	calm, _, err := pacesFor(w, about.Schedule)
+	if err != nil {
+		return err
+	}
+	if about.Traffic, err = w.Draw(about.Schedule); err != nil {
+		return err
+	}
+	if again, _ := w.Draw(about.Schedule); !reflect.DeepEqual(again, about.Traffic) { // Hop.Record does not depend on the seed alone
+		calm.first = about.Traffic.Inputs
+	}
+	play := simulated(t, about.Schedule.Seed)
+	runs, err := calm.play(play, UsualPace, BacklogPace, SlowPace)
+	if err != nil {
+		return err
+	}
+	about.Delivery.Reference = d.Learn(runs...)
+	for _, h := range runs {
+		if w.hop.settle > 0 {
+			about.Staging.Pause = max(about.Staging.Pause, engine.Patience{}.After(h).Pause)
+		}
+	}
+	if w.Date.IsZero() || len(runs) == 0 {
+		return nil
+	}
+	calm.world.Date = time.Now()
+	today, err := play(calm.at(UsualPace), UsualPace)
+	if err != nil {
+		return err
+	}
+	return refuseDate(about.Delivery, runs[0], today)
+}

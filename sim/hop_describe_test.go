@@ -1,0 +1,207 @@
+package sim
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"math/rand/v2"
+	"net/http"
+	"path/filepath"
+	"reflect"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/hopcheck/hopcheck/sim/decode"
+	"github.com/hopcheck/hopcheck/sim/redis"
+	"github.com/hopcheck/hopcheck/sim/rule"
+	"github.com/hopcheck/hopcheck/sim/support/staging"
+)
+
+// copiesTo copies each order to the topic that a function names.
+func copiesTo(topic func() string) func(context.Context) error {
+	return func(ctx context.Context) error {
+		client, err := kgo.NewClient(kgo.SeedBrokers("kafka:9092"), kgo.ConsumerGroup("billing"), kgo.ConsumeTopics("orders"), kgo.DisableAutoCommit())
+		if err != nil {
+			return err
+		}
+		defer client.Close()
+		for err == nil && ctx.Err() == nil {
+			for _, r := range client.PollRecords(ctx, 1).Records() {
+				if err = client.ProduceSync(ctx, &kgo.Record{Topic: topic(), Key: r.Key, Value: r.Value}).FirstErr(); err == nil {
+					err = client.CommitRecords(ctx, r)
+				}
+			}
+		}
+		return err
+	}
+}
+
+// onStaging returns what `live run` learns of a plain hop after a change: its description, or an error.
+func onStaging(t *testing.T, change func(*Hop), opts ...Option) string {
+	h := Hop{Run: copiesTo(func() string { return "invoices" }), Records: 4}
+	change(&h)
+	about, err := h.description(t, opts)
+	if errors.As(err, new(refusal)) {
+		return "refused: " + err.Error()
+	} else if err != nil {
+		return "error: " + err.Error()
+	}
+	text, err := json.Marshal(about)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
+}
+
+const cannotTest = "refused: `live run` cannot test "
+
+func idle(ctx context.Context) error { <-ctx.Done(); return nil }
+
+// stated has a value for each field of a Hop, and how `live run` gets it or refuses it. After a space, a name has a variant.
+var stated = map[string]struct {
+	change func(*Hop)
+	want   string
+}{
+	"Run":   {func(h *Hop) { h.Run = copiesTo(func() string { return "bills" }) }, "topic bills"},
+	"Topic": {func(h *Hop) { h.Topic = "returns" }, "Hop.Topic"},
+	"Group": {func(h *Hop) { h.Group = "shipping" }, "Hop.Group"},
+	"Record": {func(h *Hop) {
+		h.Record = func(id string, _ *rand.Rand) Input { return Input{Key: []byte("ada"), Value: []byte(id)} }
+	}, `"Key":"YWRh"`},
+	"Input":      {func(h *Hop) { h.Input = []Samples{{File: "missing.jsonl"}} }, "missing.jsonl"},
+	"Records":    {func(h *Hop) { h.Records = 7 }, `"IDs":7`},
+	"With":       {func(h *Hop) { h.With = []string{Resent} }, `"Kind":"` + Resent},
+	"With hang":  {func(h *Hop) { h.With = []string{Hang} }, `"Hangs":true`},
+	"Relay":      {func(h *Hop) { h.Relay, h.Rest = idle, time.Second }, `"HasRelay":true`},
+	"Rest":       {func(h *Hop) { h.Rest = 7 * time.Second }, `"Rest":7000000000`},
+	"Partitions": {func(h *Hop) { h.Partitions = 3 }, `"Partitions":3`},
+	"Replicas":   {func(h *Hop) { h.Replicas = 1 }, `"Replicas":1`},
+	"Config":     {func(h *Hop) { h.Config = map[string]string{"segment.ms": "5000"} }, `"segment.ms":"5000"`},
+	"Changes":    {func(h *Hop) { h.Changes = []string{"adds-partition"} }, `"Changes":["adds-partition"]`},
+	"Without":    {func(h *Hop) { h.Without = []string{"leader"} }, `"Without":["leader"]`},
+	"Services":   {func(h *Hop) { h.Services = []Service{redis.New()} }, `"Services":{"` + redis.Protocol},
+	"Sinks":      {func(h *Hop) { h.Sinks = []Sink{{Name: "topic logs", Role: Ignored}} }, "topic logs"},
+	"Filters":    {func(h *Hop) { h.Filters = true }, `"Filters":true`},
+	"Claims":     {func(h *Hop) { h.Claims = []Claim{InOrder, ExactlyOnce}; h.Records = 20 }, `"Claims":["in order","exactly once"]`},
+	"Strict":     {func(h *Hop) { h.Strict = true }, `"Strict":true`},
+	"Rules": {func(h *Hop) {
+		h.Rules = []Rule{rule.Func("anything goes", func(context.Context, *rule.Run) ([]string, error) { return nil, nil })}
+	}, `"Rules":["anything goes"],"Blind":["anything goes"]`},
+
+	"Date": {func(h *Hop) {
+		h.Date = time.Date(2010, 1, 1, 0, 0, 0, 0, time.UTC)
+		h.Run = copiesTo(func() string { return map[bool]string{true: "invoices", false: "expired"}[time.Now().Year() < 2020] })
+	}, cannotTest + "Hop.Date"},
+	"Changes expire": {func(h *Hop) { h.Changes = []string{"expires-offsets"} }, cannotTest + `"expires-offsets" in Hop.Changes`},
+	"Request":        {func(h *Hop) { h.Request = "POST /orders" }, cannotTest + "Hop.Request"},
+	"Pipeline":       {func(h *Hop) { h.Pipeline = []Program{{Name: "one", Run: idle}} }, cannotTest + "Hop.Pipeline"},
+	"Servers":        {func(h *Hop) { h.Servers = map[string]http.Handler{"pay:80": http.NotFoundHandler()} }, cannotTest + "Hop.Servers"},
+	"Fakes":          {func(h *Hop) { h.Fakes = map[string]func() Fake{"pay:80": nil} }, cannotTest + "Hop.Fakes"},
+	"Formats":        {func(h *Hop) { h.Formats = make([]decode.Format, 1) }, cannotTest + "Hop.Formats"},
+}
+
+func TestStagingTakesOrRefusesEachField(t *testing.T) {
+	t.Setenv(staging.Env, staging.Describe)
+	for field := range reflect.TypeFor[Hop]().Fields() {
+		if _, known := stated[field.Name]; field.IsExported() && !known {
+			t.Errorf("Hop.%s: describe it for `live run` in hop_describe.go, or refuse it in hop_refuse.go. Then add it here", field.Name)
+		}
+	}
+	plain := onStaging(t, func(*Hop) {})
+	for name, c := range stated {
+		if got := onStaging(t, c.change); !strings.Contains(got, c.want) || strings.Contains(plain, c.want) {
+			t.Errorf("Hop.%s: want %s, and only with that field. Got:\n%.1500s", name, c.want, got)
+		}
+	}
+	if got := onStaging(t, func(h *Hop) { h.Date = time.Date(2010, 1, 1, 0, 0, 0, 0, time.UTC) }); !strings.HasPrefix(got, "{") {
+		t.Errorf("a date that changes no result: %s", got)
+	}
+}
+
+// TestEarlierLiveGetsNoRules has a command that would leave out the rules and the relay in silence.
+func TestEarlierLiveGetsNoRules(t *testing.T) {
+	t.Setenv(staging.Env, "")
+	for _, name := range []string{"Rules", "Relay"} {
+		if got := onStaging(t, stated[name].change); !strings.HasPrefix(got, cannotTest+"Hop."+name) {
+			t.Errorf("%s: %.200s", name, got)
+		}
+	}
+}
+
+func TestStagingTakesOrRefusesEachOption(t *testing.T) {
+	options := map[string]struct {
+		Option
+		want staging.Description
+	}{
+		"Schedules": {Schedules(7), staging.Description{Seed: 1, Schedules: 7}},
+		"Seed":      {Seed(7), staging.Description{Seed: 7}},
+		"KeepGoing": {KeepGoing(), staging.Description{Seed: 1, KeepGoing: true}},
+		"For":       {For(time.Hour), staging.Description{Seed: 1, For: time.Hour}},
+		"Workers":   {Workers(7), staging.Description{Seed: 1, Workers: 7}},
+	}
+	names := optionNames(t)
+	for _, name := range names {
+		if c, known := options[name]; !known {
+			t.Errorf("the option %s: take or refuse it in describeOptions. Then add it here", name)
+		} else if got, err := describeOptions([]Option{c.Option}); err != nil || !reflect.DeepEqual(got, c.want) {
+			t.Errorf("%s: got %+v, %v", name, got, err)
+		}
+	}
+	if len(names) < len(options) {
+		t.Errorf("found only the options %q", names)
+	}
+	for want, own := range map[string]Option{
+		"Campaign.EveryFault": func(c *Campaign) { c.EveryFault = true },
+		"Campaign.World":      func(c *Campaign) { c.World.Processes[0].Replicas = 3 },
+	} {
+		if got := onStaging(t, func(*Hop) {}, own); !strings.HasPrefix(got, cannotTest+"an option that changes "+want) {
+			t.Errorf("%s: %.200s", want, got)
+		}
+	}
+}
+
+// optionNames returns the functions of this package that return an Option.
+func optionNames(t *testing.T) (names []string) {
+	paths, _ := filepath.Glob("*.go") // the pattern is right
+	for _, path := range paths {
+		file, err := parser.ParseFile(token.NewFileSet(), path, nil, parser.SkipObjectResolution)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, d := range file.Decls {
+			f, ok := d.(*ast.FuncDecl)
+			if ok && f.Name.IsExported() && f.Type.Results.NumFields() == 1 && fmt.Sprint(f.Type.Results.List[0].Type) == "Option" {
+				names = append(names, f.Name.Name)
+			}
+		}
+	}
+	return names
+}
+
+// TestBaselineHasTheInputOfTheRun has records that differ at each call of Hop.Record.
+func TestBaselineHasTheInputOfTheRun(t *testing.T) {
+	calls := 0
+	h := Hop{Run: copiesTo(func() string { return "invoices" }), Records: 4, Record: func(id string, _ *rand.Rand) Input {
+		calls++
+		return Input{Key: []byte("ada"), Value: fmt.Appendf(nil, `{"id":%q,"cents":%d}`, id, calls)}
+	}}
+	about, err := h.description(t, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	inputs, _ := json.Marshal(about.Traffic.Inputs) // it was made for JSON
+	same, err := playInOrder(t, func() (World, error) { return h.World(t) }, staging.Request{Inputs: inputs, Order: []int{0, 1, 2, 3}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if same.Append(about.Delivery.Note(same)); !about.Delivery.Review(same).Compared {
+		t.Error("a run with the described input cannot be compared with the baseline")
+	}
+}

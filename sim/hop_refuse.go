@@ -1,0 +1,96 @@
+package sim
+
+import (
+	"fmt"
+	"os"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/staging"
+)
+
+// refusal names something that a test states, and that `live run ./pkg` cannot do.
+type refusal struct{ what, advice string }
+
+// Error implements error.
+func (r refusal) Error() string {
+	return fmt.Sprintf("`live run` cannot test %s: %s", r.what, r.advice)
+}
+
+// refuseFields returns a refusal for the first field that cannot work on real servers.
+func (h Hop) refuseFields() error {
+	const upgrade = "install the command `live` of the release that the test has"
+	earlierLive := os.Getenv(staging.Env) == ""
+	for _, field := range []struct {
+		refused bool
+		refusal
+	}{
+		{h.Pipeline != nil, refusal{"Hop.Pipeline", "name the binaries under `programs:` in hopcheck.yaml, and run `live exec`"}},
+		{h.Request != "", refusal{"Hop.Request", "test the binary of the program by `live exec --request`"}},
+		{len(h.Servers) > 0, refusal{"Hop.Servers", "test the binary of the program by `live exec --web`"}},
+		{len(h.Fakes) > 0, refusal{"Hop.Fakes", "test the binary of the program by `live exec --web` or `--sink`"}},
+		{len(h.Formats) > 0, refusal{"Hop.Formats", "test the binary of the program by `live exec`, with a `--sink` that prints the rows"}},
+		{slices.Contains(h.Changes, schedule.ExpiresOffsets), refusal{`"expires-offsets" in Hop.Changes`, "it takes a week on real brokers"}},
+		{earlierLive && len(h.Rules) > 0, refusal{"Hop.Rules", upgrade}},
+		{earlierLive && h.Relay != nil, refusal{"Hop.Relay", upgrade}},
+	} {
+		if field.refused {
+			return field.refusal
+		}
+	}
+	return nil
+}
+
+// refuseSinks returns a refusal for a sink that no audit of real servers can read.
+func (d delivery) refuseSinks() error {
+	for _, sink := range d.sinks() {
+		served := slices.ContainsFunc(d.holdings, func(h props.Holding) bool { return h.Sink == sink && h.Database })
+		if kind, _ := props.SplitSink(sink); !served && sink != "objects" && kind != props.TopicSink {
+			return refusal{"writes to " + sink, "only a simulation sees them"}
+		}
+	}
+	return nil
+}
+
+// refuseDate returns a refusal if a program has other results today than at Hop.Date. d has the baseline of that date.
+func refuseDate(d props.Delivery, atDate, today *model.History) error {
+	f, same := finder{d: delivery{Delivery: d}}, []props.Property{
+		props.Lost(d), props.Duplicate(d), props.SameTotals(d), props.SameValues(d), props.Stuck(d),
+	}
+	then, now := f.written(atDate), f.written(today)
+	if grown(then, now)+grown(now, then) == "" && len(props.Judge(today, same)) <= len(props.Judge(atDate, same)) {
+		return nil
+	}
+	return refusal{"Hop.Date", "real servers have the real clock, and the program has other results today than at that date. " +
+		"Let Hop.Record make its times by time.Now()"}
+}
+
+// describeOptions returns what the options of CheckHop have set. An option is a function, so the user's own can set any field.
+func describeOptions(opts []Option) (_ staging.Description, err error) {
+	const advice = "of the options of CheckHop, it takes Schedules, Seed, KeepGoing, For and Workers"
+	defer func() {
+		if recover() != nil { // the world is empty here
+			err = refusal{"an option that changes Campaign.World", advice}
+		}
+	}()
+	c := Campaign{Seed: 1}
+	for _, o := range opts {
+		o(&c)
+	}
+	stated := staging.Description{Seed: c.Seed, Schedules: c.Schedules, Workers: c.workers, For: c.For, KeepGoing: c.KeepGoing}
+	c.Seed, c.Schedules, c.workers, c.For, c.KeepGoing = 0, 0, 0, 0, false
+	var others []string
+	for field, value := range reflect.ValueOf(c).Fields() {
+		if !value.IsZero() {
+			others = append(others, "Campaign."+field.Name)
+		}
+	}
+	if others != nil {
+		return stated, refusal{"an option that changes " + strings.Join(others, " and "), advice}
+	}
+	return stated, nil
+}
