@@ -51,7 +51,7 @@ func (p *program) runCommand() *cobra.Command {
 				if !c.Flags().Changed("seed") {
 					f.Seed = 1 // as in the test
 				}
-				return p.testPackage(c.Context(), f, args[0])
+				return p.testPackage(c.Context(), f, args[0], c.Flags().Changed)
 			}
 			if !c.Flags().Changed("seed") { // a short one: people type it again
 				var b [4]byte
@@ -68,7 +68,7 @@ func (p *program) runCommand() *cobra.Command {
 	fl.StringVar(&f.mutant, "mutant", "", "run a wrong program of the example: `simrun list` has them")
 	campaignFlags(fl, &f.Options)
 	fl.StringVar(&f.schedule, "schedule", "", "file with what goes wrong, as simrun saves it")
-	fl.Uint64Var(&f.Seed, "seed", 0, "seed for faults and input (default: drawn, for a PACKAGE 1)")
+	fl.Uint64Var(&f.Seed, "seed", 0, "seed for faults and input (default: drawn, for a PACKAGE that of its test)")
 	fl.IntVar(&f.crashes, "crashes", 3, "for a PACKAGE, runs to make instead of the whole table; for a world, SIGKILLs to "+
 		"draw from the seed")
 	fl.IntVar(&f.pauses, "pauses", 0, "processes to stop by SIGSTOP for 40 s, long enough to be "+

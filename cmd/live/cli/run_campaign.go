@@ -17,7 +17,7 @@ import (
 )
 
 // testPackage runs the program of a test that calls [sim.CheckHop] on real servers.
-func (p *program) testPackage(ctx context.Context, f runFlags, pkg string) error {
+func (p *program) testPackage(ctx context.Context, f runFlags, pkg string, given func(flag string) bool) error {
 	if f.schedule != "" {
 		s, err := schedule.Load(f.schedule)
 		if err != nil {
@@ -43,7 +43,7 @@ func (p *program) testPackage(ctx context.Context, f runFlags, pkg string) error
 	var last *campaign.Run
 	g := gotest.Program{
 		Package: pkg, Name: f.test, Target: at, Out: f.out, Safety: f.safety, Liveness: f.liveness,
-		Keep: f.keep, WithDatabase: func() (target.Target, error) { return find(true) },
+		Given: given, Keep: f.keep, WithDatabase: func() (target.Target, error) { return find(true) },
 		Accept: func(ctx context.Context, r *campaign.Run) (err error) {
 			clear()
 			if f.keep && last != nil && len(last.Broken) == 0 { // of the runs that held, only the last one stays

@@ -1,6 +1,11 @@
 // Package gotest runs the program of a Go test on real servers, for `live run PACKAGE`.
 //
+// The binary of the test has three tasks. It describes its program and the baseline, which it learns in a simulation. It is
+// the program of each run. And one more process of it checks the rules, and simulates runs in a given order.
+//
 // # Reading order
 //
-// gotest.go: the test is built, describes its program, and is started for each run. services.go: its databases.
+// gotest.go: the campaign. binary.go: the test is built, and description.go: what it states. services.go: its databases.
+// run.go: one run and its rules, and wait.go: its wait for late writes. confirm.go: whether its failure counts, and
+// confirmed.go: what earlier runs have shown. helper.go: the process for rules and simulations.
 package gotest

@@ -2,7 +2,6 @@ package gotest
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -18,7 +17,7 @@ import (
 )
 
 // openServices opens the servers of a hop, and lets the program set them up. Close them also after an error.
-func (g *Program) openServices(ctx context.Context, about sim.HopDescription, tell func(string)) error {
+func (g *Program) openServices(ctx context.Context, about description, tell func(string)) error {
 	if len(about.Services) == 0 {
 		return nil
 	}
@@ -26,7 +25,7 @@ func (g *Program) openServices(ctx context.Context, about sim.HopDescription, te
 		kinds := servers.Kinds()
 		i := slices.IndexFunc(kinds, func(k servers.Kind) bool { return k.Protocol == protocol })
 		if i < 0 {
-			return exit.Failed(fmt.Errorf("Hop.Services has a server for %s, which only a simulation has", protocol))
+			return exit.Wrong("Hop.Services has a server for %s, which only a simulation has", protocol)
 		}
 		tell("preparing " + protocol)
 		if err := g.servers.Add(ctx, kinds[i], servers.Wanted{Service: about.Services[protocol], Staging: g.staging, Keep: g.Keep}); err != nil {
@@ -49,36 +48,16 @@ func (g *Program) staging() (url string, err error) {
 }
 
 // setUp runs one replica without input, until it reads. By then it has run its migrations.
-func (g *Program) setUp(ctx context.Context, about sim.HopDescription) error {
+func (g *Program) setUp(ctx context.Context, about description) error {
 	const longest = 30 * time.Second // as in a simulation
 	about.Replicas, about.Traffic = 1, sim.Traffic{}
 	o, seen, began := g.options(about, schedule.Schedule{World: about.Name, Seed: 1}), new(reading), time.Now()
 	o.Progress = seen
 	o.World.Drained = func(*model.View) bool { return seen.begun || time.Since(began) > longest }
-	r, err := g.playServed(ctx, o, true)
-	r.Clean()
-	r.Forget()
-	return err
-}
-
-// playServed is [campaign.Play] with the servers of the hop.
-func (g *Program) playServed(ctx context.Context, o supervise.Options, setup bool) (*campaign.Run, error) {
-	r := &campaign.Run{Options: o}
-	all, err := servers.Open(ctx, g.servers.Servers, servers.Run{ID: o.ID, Setup: setup})
-	if err != nil {
-		return r, exit.Failed(err)
-	}
-	defer all.Close()
-	var held []model.Event
-	r.Program.Fronts = all.Fronts()
-	r.World.Naming = sim.NamingBy(r.World.Rows.With(r.Program.Schemas()))
-	r.World.Naming.Classify = o.World.Classify
-	r.World = r.World.WithDefaults()
-	r.World.Closing = func(h *model.History) []model.Event { return append(held, o.World.Closing(h)...) }
-	return r, r.Play(ctx, func() (err error) {
-		held, err = all.Holds(ctx, r.World.Rows)
-		return err
-	})
+	o.World.Rest = engine.Patience{}
+	r := &run{Run: &campaign.Run{Options: o}, setup: true}
+	defer drop(r.Run)
+	return r.play(ctx, g.servers.Servers)
 }
 
 // reading notices that a program has begun to read a topic.

@@ -1,0 +1,56 @@
+package gotest
+
+import (
+	"cmp"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
+	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/support/staging"
+)
+
+// relay is the name of the process for Hop.Relay.
+const relay = "relay"
+
+// description is what a test states, with the input of one schedule and its baseline.
+type description struct {
+	sim.HopDescription
+	Staging *staging.Description // nil if the test was built with an earlier release
+}
+
+func (d description) stated() staging.Description {
+	return *cmp.Or(d.Staging, new(staging.Description))
+}
+
+func (d description) hasRelay() bool { return d.stated().HasRelay }
+
+// world returns the world that judges the runs.
+func (d description) world() sim.World {
+	w := d.World()
+	if w.Changes = d.stated().Changes; d.hasRelay() {
+		second := w.Processes[0]
+		second.Name, second.Replicas = relay, 1
+		w.Processes = append(w.Processes, second)
+	}
+	return w.WithDefaults()
+}
+
+// withOptions returns o with the options of the test for which no flag was given. A replay needs none.
+func (d description) withOptions(o campaign.Options, given func(flag string) bool) campaign.Options {
+	test := d.Staging
+	if test == nil {
+		return o
+	}
+	if o.Workers = cmp.Or(o.Workers, test.Workers); o.Replay != nil {
+		return o
+	}
+	if !given("crashes") && !given("for") {
+		o.Schedules, o.For = test.Schedules, test.For
+	}
+	if !given("seed") {
+		o.Seed = test.Seed
+	}
+	if !given("keep-going") {
+		o.KeepGoing = test.KeepGoing
+	}
+	return o
+}

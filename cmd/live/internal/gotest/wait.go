@@ -1,0 +1,48 @@
+package gotest
+
+import (
+	"time"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/engine"
+)
+
+const (
+	// longWait outlasts a relay that looks for work every ten seconds.
+	longWait   = 15 * time.Second
+	auditEvery = time.Second
+)
+
+// waiting keeps the program of a run alive after its last commit, while a late write may mend the run.
+type waiting struct {
+	// look audits the run. If it lacks something, length is for how long it must write nothing new before that counts.
+	look func() (h *model.History, lacks bool, length time.Duration)
+
+	began, looked, wrote time.Time
+	lastWrite            time.Duration // in the time of the run
+
+	// After the wait, one of these is set: how long it took until nothing was missing, or that it was in vain.
+	mendedAfter time.Duration
+	inVain      bool
+}
+
+// goesOn is called again and again after the run has drained, until it returns false.
+func (w *waiting) goesOn(now time.Time) bool {
+	first := w.began.IsZero()
+	if !first && now.Sub(w.looked) < auditEvery {
+		return true
+	}
+	h, lacks, length := w.look()
+	if w.looked = now; first {
+		w.began, w.wrote = now, now
+	}
+	if !lacks {
+		w.mendedAfter = now.Sub(w.began)
+		return false
+	}
+	if last := (engine.Patience{}).After(h).Until(); last != w.lastWrite { // writes that repeat for ever do not move it
+		w.lastWrite, w.wrote = last, now
+	}
+	w.inVain = now.Sub(w.wrote) >= length
+	return !w.inVain
+}
