@@ -1,16 +1,22 @@
 package alike
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"os"
 	"strings"
 	"testing"
+	"time"
+
+	"github.com/jackc/pgx/v5"
 
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/postgres"
 	"github.com/hopcheck/hopcheck/sim/redis"
+	"github.com/hopcheck/hopcheck/sim/rule"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/testdata/inbox"
 	"github.com/hopcheck/hopcheck/sim/testdata/toy"
 )
 
@@ -71,4 +77,45 @@ func hop(t *testing.T) sim.Hop {
 		h.Services = append(h.Services, redis.New())
 	}
 	return h
+}
+
+// TestRelay has its relay in a second process.
+func TestRelay(t *testing.T) {
+	sim.CheckHop(t, sim.Hop{
+		Run: Programs["only-outbox"].Run, Relay: Relay, Rest: relayEvery + 2*time.Second, Services: []sim.Service{redis.New()}, Records: 4, Replicas: 1,
+		Sinks: []sim.Sink{{Name: "topic invoices", Role: sim.Results}},
+	}, sim.Schedules(2))
+}
+
+// TestRules has a rule of each form. Each is broken unless it reads the database of its run.
+func TestRules(t *testing.T) {
+	const wrongSum = "select balance from accounts where balance <> 100 + 12 * (select count(*) from input)"
+	inGo := rule.Func("in Go", func(ctx context.Context, run *rule.Run) (bad []string, err error) {
+		db, err := pgx.Connect(ctx, run.DatabaseURL)
+		if err != nil {
+			return nil, err
+		}
+		defer db.Close(ctx)
+		var paid int
+		if err = db.QueryRow(ctx, "select count(*) from paid").Scan(&paid); paid != len(run.Input) {
+			bad = append(bad, fmt.Sprint(paid, " orders are paid"))
+		}
+		return bad, err
+	})
+	sim.CheckHop(t, sim.Hop{
+		Run: Programs["inbox-atomic"].Run, Services: []sim.Service{postgres.SQL(inbox.Schema)}, Records: 4, Replicas: 1,
+		Rules: []sim.Rule{postgres.Rule("in SQL", wrongSum), inGo, rule.Command("a command", `grep -q '"table":"input"'`)},
+	}, sim.Schedules(2))
+}
+
+// TestRuleWithMistake has a rule that panics.
+func TestRuleWithMistake(t *testing.T) {
+	sim.CheckHop(t, sim.Hop{Run: Programs["commits-last"].Run, Records: 2, Rules: []sim.Rule{
+		rule.Func("reads too far", func(_ context.Context, run *rule.Run) ([]string, error) { return []string{run.Input[2].Key}, nil }),
+	}})
+}
+
+// TestRequests has a field that real servers cannot take.
+func TestRequests(t *testing.T) {
+	sim.CheckHop(t, sim.Hop{Run: Programs["commits-last"].Run, Request: "POST /orders"})
 }

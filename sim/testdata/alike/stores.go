@@ -70,7 +70,10 @@ func unlessMarked(h handler) handler {
 	}
 }
 
-// redis sends a command whose response is one line. This module has no client for Redis.
+// missing is the response of Redis for a value that is not there.
+const missing = "$-1"
+
+// redis sends a command whose response is one line, or a text of one line. This module has no client for Redis.
 func (b batch) redis(words ...string) (string, error) {
 	conn, err := new(net.Dialer).DialContext(b.work, "tcp", cmp.Or(os.Getenv("REDIS_ADDR"), "localhost:6379"))
 	if err != nil {
@@ -85,7 +88,11 @@ func (b batch) redis(words ...string) (string, error) {
 	if _, err := conn.Write(command); err != nil {
 		return "", err
 	}
-	line, err := bufio.NewReader(conn).ReadString('\n')
+	response := bufio.NewReader(conn)
+	line, err := response.ReadString('\n')
+	if strings.HasPrefix(line, "$") && !strings.HasPrefix(line, missing) {
+		line, err = response.ReadString('\n')
+	}
 	if strings.HasPrefix(line, "-") {
 		err = errors.New(line)
 	}
