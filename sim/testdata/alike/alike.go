@@ -54,7 +54,7 @@ var Programs = map[string]Program{
 	"only-outbox":          consumer(inTurn(each(toOutbox), commit)),
 	"relays-late":          withRelay(consumer(inTurn(each(toOutbox), commit))),
 	"defers-after-restart": withRelay(consumer(inTurn(inTurn(each(setKey), when(restarted, inTurn(each(toOutbox), logOnly), send)), commit))),
-	"gift-for-first":       consumer(inTurn(byPartition(each(inTurn(giftForFirst, send))), commit)),
+	"refunds-overtaken":    consumer(inTurn(byPartition(each(inTurn(refundOvertaken, send))), commit)),
 
 	"lists-topics":   consumer(inTurn(inTurn(each(put), commit), ifListed(send, nothing))),
 	"lists-and-asks": consumer(inTurn(ifListed(send, send), inTurn(logsError, commit))),

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"sync"
 	"time"
@@ -64,16 +65,19 @@ func relayOne(ctx context.Context, client *kgo.Client) error {
 	return err
 }
 
-// giftForFirst sends a gift for the order that comes first.
-func giftForFirst(b batch) error {
-	order := string(b.orders[0].Value)
-	if _, err := b.redis("SETNX", "gift", order); err != nil {
-		return err
+// refundOvertaken takes partition 1 for express orders. One of these gets a refund if a later standard order has overtaken it.
+func refundOvertaken(b batch) error {
+	r := b.orders[0]
+	newest, err := b.redis("GET", "newest")
+	overtaken := newest != missing && newest > string(r.Value)
+	switch {
+	case err != nil:
+	case r.Partition == 1:
+		_, err = b.redis("SETNX", fmt.Sprint("bill:", r.Offset), fmt.Sprintf(`{"order":%s,"cents":12,"refund":%v}`, r.Value, overtaken))
+	case !overtaken:
+		_, err = b.redis("SET", "newest", string(r.Value))
 	}
-	if winner, err := b.redis("GET", "gift"); err != nil || winner != order {
-		return err
-	}
-	return b.produce("gifts")
+	return err
 }
 
 // byPartition sorts a batch, as a client may. In real time it takes the opposite order of a simulation, whose clock is in an
