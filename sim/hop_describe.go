@@ -110,8 +110,8 @@ func (h Hop) describe(t *testing.T, path string, opts []Option) {
 	}
 }
 
-func (d description) write(path string) error {
-	text, err := json.Marshal(d)
+func (about description) write(path string) error {
+	text, err := json.Marshal(about)
 	if err != nil {
 		return err
 	}
