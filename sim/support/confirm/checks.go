@@ -28,29 +28,37 @@ type row struct {
 	needed func(Facts) bool
 	// keepsNew reports whether the new result replaces the old one.
 	keepsNew func(old, new Facts) bool
-	// tries is how often a failure is played again before it does not count, because it may need luck. 0: once.
+	// tries is for a failure that may need luck. With 2, it counts if one of two replays shows it. The first replay that fails
+	// or gets a late write is the last. Without tries, there is one replay.
 	tries int
 }
 
-// table has the checks in their order. The cheap ones and those that other runs cannot disturb are before [Alone], for which
-// all other runs must end.
+// table has the checks in their order. A run gets a check if two things hold: its mode says in [Facts].Open that the first
+// sentence of the row's comment is true of it, and needed says that the check can change its findings. A new result gets the
+// checks above its row, and then those below.
+//
+// Those that need no quiet machine are before [Alone], for which all other runs must end. A new way to speed up runs needs no
+// row: it is one more shortcut. Any other new doubt is a row here, and in each mode that has it, an entry of Facts.Open and one of
+// [Mode].Do. Without the first the check is never done, and without the second the table stops at it.
+//
+// A question is a missing or changed result that only the user can excuse, such as a record that may be in a dead-letter topic.
 var table = []row{
-	// The run had a faster clock, or the test has aborted the transaction of a dead process. Play it without that.
+	// The run had a shortcut: a faster clock, or the test has aborted the transaction of a dead process. Play it without any.
 	{Check: WithoutShortcuts, needed: Facts.suspect, keepsNew: always},
 	// The baseline has fewer runs without faults than there are for this input. Judge the run by all of them.
 	{Check: FullBaseline, needed: finds(UsesBaseline), keepsNew: always},
 	// The result may depend on the order of the records. Judge the run by runs without faults that have its order.
 	{Check: SameOrder, needed: finds(UsesBaseline), keepsNew: changesFindings},
-	// No commit says when the program is done, and the run ended after a short rest. Play it with the long rest.
+	// No commit says when the program is done, and the run ended after a short time without writes. Play it with the long time.
 	{Check: FullRest, needed: anyRun, keepsNew: always, tries: 2},
 	// The run was ended at a loss, which it does not show any more. Play it to its end.
 	{Check: WholeRun, needed: func(f Facts) bool { return !f.breaks(props.KindLost) }, keepsNew: always},
 	// Other runs may have disturbed it, by their load or by a shared port. Play it while no other one goes on.
 	{Check: Alone, needed: Facts.suspect, keepsNew: always, tries: 2},
-	// The clock is real, so a field with the minute may have been the same in the whole baseline. Add a run to that.
+	// The clock is real, so a timestamp in minutes may have looked constant in the whole baseline. Add a run to that.
 	{Check: NewBaseline, needed: finds(OfState), keepsNew: noNewFailure},
-	// The run ended at its last commit, and a relay may still write. Play it again, and wait for what is missing.
-	{Check: LongWait, needed: finds(WaitingMends), keepsNew: waitedToSomeEnd},
+	// The run has not waited after its last commit, and an outbox relay may still write. Play it again, and wait for what is missing.
+	{Check: LongWait, needed: finds(WaitingMends), keepsNew: lateOrFailing},
 }
 
 // finds returns whether a run has a finding of some kinds. Each check may answer a question.
@@ -73,8 +81,8 @@ func changesFindings(old, new Facts) bool {
 	return !unchanged && noNewFailure(old, new)
 }
 
-// waitedToSomeEnd also leaves the old result if the new run has held without any late write. That run only had more luck.
-func waitedToSomeEnd(old, new Facts) bool {
+// lateOrFailing also leaves the old result if the new run has held without any late write. That run only had more luck.
+func lateOrFailing(old, new Facts) bool {
 	return changesFindings(old, new) && (new.Late || len(new.Broken) > 0)
 }
 
