@@ -3,12 +3,24 @@ const readline = require("readline");
 
 const [kind, host, port, user] = process.argv.slice(2);
 
+// After a real deadlock, MySQL says in its next OK that the session's state has changed, and names no change. The proxy rolls
+// back by a statement of its own, whose OK takes that notice. A notice with a change is still compared.
+function dropEmptyNotice(ok) {
+  const stateChanged = 0x4000;
+  const noChange = { systemVariables: {}, schema: null, gtids: [], trackStateChange: null };
+  if (JSON.stringify(ok.stateChanges) === JSON.stringify(noChange)) {
+    delete ok.stateChanges;
+    ok.serverStatus &= ~stateChanged;
+  }
+}
+
 async function withMySQL() {
   const at = host[0] === "/" ? { socketPath: host } : { host, port };
   const db = await require("mysql2/promise").createConnection({ ...at, user, database: "shop", multipleStatements: true });
   db.on("error", () => {});
   return async (sql, args) => {
     const [rows, fields] = await (args ? db.execute(sql, args) : db.query(sql));
+    dropEmptyNotice(rows);
     return [rows, fields?.flat().map((f) => f && [f.name, f.columnType, f.schema])];
   };
 }
