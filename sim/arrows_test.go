@@ -36,6 +36,8 @@ var arrows = []struct {
 	{"sim/support/tables", []string{"model", "sim/decode", "sim/rows", "sim/support/sqltext"}},
 	{"sim/support/keeper", []string{"sim/support/scratch"}},
 	{"sim/support/replication", []string{"model"}},
+	{"sim/support/confirm", []string{"model", "props"}},
+	{"sim/support/staging", []string{"sim/rule"}},
 	{"sim/support/...", nil},
 	{"sim/decode/...", []string{"sim/decode"}},
 	{"sim/rows", []string{"model", "sim/decode", "sim/tap"}},

@@ -27,7 +27,7 @@ import (
 )
 
 // longWait is a variable for the tests, which have many programs that lose records.
-var longWait = exec.LongWait
+var longWait = campaign.LongWait
 
 func (p *program) execCommand() *cobra.Command {
 	t := exec.Program{Config: exec.Config{LongWait: longWait}}

@@ -15,8 +15,17 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/rule/collect"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/scratch"
+)
+
+const (
+	// LongWait is for how long a run waits for a missing write after its last commit. It outlasts a relay that looks for work
+	// every ten seconds.
+	LongWait = 15 * time.Second
+	// AuditEvery is how often it reads its sinks meanwhile.
+	AuditEvery = time.Second
 )
 
 // Run is one run and its verdict.
@@ -116,3 +125,14 @@ func (r *Run) Clean() {
 
 // Forget removes the files of the run.
 func (r *Run) Forget() { scratch.Remove(string(r.Folder)) }
+
+// SentOf returns the input of a run as rules get it.
+func SentOf(traffic sim.Traffic) (sent collect.Sent) {
+	for _, in := range slices.Concat(traffic.Lookups, traffic.Inputs) {
+		sent.Inputs = append(sent.Inputs, engine.Input(in))
+	}
+	for _, ask := range traffic.Asks {
+		sent.Asks = append(sent.Asks, engine.Ask(ask))
+	}
+	return sent
+}

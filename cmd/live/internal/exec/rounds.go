@@ -35,7 +35,7 @@ func (t *Program) planRounds() {
 	}
 }
 
-// roundsOpen reports whether rounds are possible, and have not mostly been in vain.
+// roundsOpen reports whether rounds are possible, and have not mostly been wasted.
 func roundsOpen(b *Baseline, s *shared) bool {
 	return b.rounds != nil && s.wastedRounds.Load() < 3+s.usefulRounds.Load()
 }

@@ -51,16 +51,6 @@ func (a *attempt) checksRules(w sim.World) bool {
 	return len(a.config.Hop.Rules) > 0 && w.Input != nil && !a.reference
 }
 
-func sentOf(traffic sim.Traffic) (sent collect.Sent) {
-	for _, in := range slices.Concat(traffic.Lookups, traffic.Inputs) {
-		sent.Inputs = append(sent.Inputs, engine.Input(in))
-	}
-	for _, ask := range traffic.Asks {
-		sent.Asks = append(sent.Asks, engine.Ask(ask))
-	}
-	return sent
-}
-
 // checkRules returns the result of each rule, if the run has come to rest.
 func (a *attempt) checkRules(ctx context.Context, h *model.History) (results []model.Event) {
 	if a.rules.kept == nil || a.base.stuck(h) || endedEarly(h) {

@@ -116,7 +116,7 @@ func (a *attempt) play(ctx context.Context, w sim.World, pace sim.Pace, s schedu
 		w.Drained = a.finished(ctx, w)
 	}
 	w.Closing = func(h *model.History) []model.Event { return a.closing(ctx, h) }
-	a.World, a.rules.sent = w.WithDefaults(), sentOf(a.Traffic)
+	a.World, a.rules.sent = w.WithDefaults(), campaign.SentOf(a.Traffic)
 	if a.rules.withoutProgram {
 		a.removeProgram()
 	}

@@ -30,7 +30,7 @@ type shared struct {
 	usefulRounds, wastedRounds atomic.Int64 // rounds after the first that counted, and those that were played again
 	withdrawn                  atomic.Int64 // suspicions that a consumer has stopped
 	unreset                    atomic.Bool  // --sink has printed rows that are not judged
-	unconfirmed                atomic.Bool  // a run has waited in vain for a confirmation of the replication stream
+	unconfirmed                atomic.Bool  // a run has waited for a confirmation of the replication stream, and none came
 
 	mu      sync.Mutex
 	late    time.Duration             // the longest wait that has mended a run

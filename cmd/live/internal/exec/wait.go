@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/servers"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/supervise"
 	"github.com/hopcheck/hopcheck/model"
@@ -14,14 +15,8 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/confirm"
 )
 
-// LongWait is the usual value of [Program].LongWait. It outlasts a relay that looks for work every ten seconds.
-const LongWait = 15 * time.Second
-
-const (
-	auditEvery = time.Second // while a run waits
-	// mostWaits ends the wait for a program that never comes to rest, as a multiple of its length.
-	mostWaits = 4
-)
+// mostWaits ends the wait for a program that never comes to rest, as a multiple of its length.
+const mostWaits = 4
 
 // waiting keeps the program of a run alive after its last commit, while something is missing. A relay or a sweeper may
 // still write it. A program without commits has its own wait: see [sim.World.Hasty].
@@ -60,7 +55,7 @@ func (a *attempt) waits(ctx context.Context) bool {
 	case quiet >= w.length || waited >= mostWaits*w.length:
 		w.served = true
 		return false
-	case a.watch != nil, time.Since(w.looked) < auditEvery, quiet < auditEvery/2, a.lacks(ctx):
+	case a.watch != nil, time.Since(w.looked) < campaign.AuditEvery, quiet < campaign.AuditEvery/2, a.lacks(ctx):
 		return true
 	}
 	a.Late = true

@@ -149,7 +149,7 @@ func (c *confirming) lateness() time.Duration { return max(c.about.stated().Paus
 
 // waitFor returns the length of the wait. It is short for a failure that an earlier run has confirmed, as in shrinking.
 func (c *confirming) waitFor(broken []props.Broken) time.Duration {
-	long := max(longWait, 2*c.about.stated().Pause)
+	long := max(campaign.LongWait, 2*c.about.stated().Pause)
 	if c.known.hasFailure(c.s, broken) {
 		return min(2*c.lateness(), long)
 	}

@@ -27,7 +27,7 @@ func TestWaiting(t *testing.T) {
 		"each write prolongs the wait": {writes: []int{10, 20}, complete: never, ends: 35, expired: true},
 	} {
 		second, h := 0, new(model.History)
-		w := waiting{look: func() (*model.History, bool, time.Duration) { return h, second < c.complete, longWait }}
+		w := waiting{look: func() (*model.History, bool, time.Duration) { return h, second < c.complete, campaign.LongWait }}
 		for ; second < never; second++ {
 			at := time.Duration(second) * time.Second
 			if slices.Contains(c.writes, second) {

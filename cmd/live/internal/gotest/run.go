@@ -93,11 +93,7 @@ func (r *run) ruleResults(ctx context.Context, h *model.History) (results []mode
 
 // forRules returns what rules see of the run.
 func (r *run) forRules(ctx context.Context, h *model.History) (*rule.Run, error) {
-	var sent collect.Sent
-	for _, in := range slices.Concat(r.Traffic.Lookups, r.Traffic.Inputs) {
-		sent.Inputs = append(sent.Inputs, engine.Input(in))
-	}
-	seen, err := r.kept.Run(h, sent, *r.World.Rows)
+	seen, err := r.kept.Run(h, campaign.SentOf(r.Traffic), *r.World.Rows)
 	if err != nil {
 		return nil, err
 	}

@@ -3,14 +3,9 @@ package gotest
 import (
 	"time"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/engine"
-)
-
-const (
-	// longWait outlasts a relay that looks for work every ten seconds.
-	longWait   = 15 * time.Second
-	auditEvery = time.Second
 )
 
 // waiting keeps the program of a run alive after its last commit, while a late write may mend the run.
@@ -29,7 +24,7 @@ type waiting struct {
 // goesOn is called again and again after the run has drained, until it returns false.
 func (w *waiting) goesOn(now time.Time) bool {
 	first := w.began.IsZero()
-	if !first && now.Sub(w.looked) < auditEvery {
+	if !first && now.Sub(w.looked) < campaign.AuditEvery {
 		return true
 	}
 	h, lacks, length := w.look()
