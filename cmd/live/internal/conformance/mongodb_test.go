@@ -18,7 +18,7 @@ type mongoCase struct {
 	// Op is as in a call, without "mongo-". Word is that of the fault.
 	Op, Word  string
 	Unordered bool
-	// First is "insert" or "find": the command on the collection inbox that begins a transaction. Without it, there is none.
+	// If First is "insert" or "find", the write is in a transaction that begins with that command on the collection inbox.
 	First string
 	// Timeout gives the write a wtimeout.
 	Timeout bool
