@@ -144,6 +144,7 @@ func (p *program) execCommand() *cobra.Command {
 	fl.StringVar(&t.Out, "out", "exec", "folder for the table, and the files of a run that breaks the guarantee")
 	startFlags(fl, &t.Start)
 	isolationFlags(fl, &t.Start)
+	p.withClock(c, &t.Start)
 	withSecrets(c)
 	withTimeout(c)
 	p.withResults(c, &t, &o, &several)

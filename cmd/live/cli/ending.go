@@ -9,12 +9,12 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/clock"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/exec"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/sim"
@@ -32,7 +32,7 @@ func withTimeout(c *cobra.Command) {
 		if *limit > 0 {
 			// The context has no deadline, because a connection would fail by it before the context has ended.
 			ctx, cancel := context.WithCancelCause(c.Context())
-			defer time.AfterFunc(*limit, func() { cancel(&sim.Interruption{By: fmt.Sprint("--timeout ", *limit)}) }).Stop()
+			defer clock.RealAfterFunc(*limit, func() { cancel(&sim.Interruption{By: fmt.Sprint("--timeout ", *limit)}) })()
 			c.SetContext(ctx)
 		}
 		return run(c, args)
@@ -41,7 +41,7 @@ func withTimeout(c *cobra.Command) {
 
 // endExec prints the outcome of `live exec`, or returns its error. After an interruption, an error means nothing.
 func (p *program) endExec(ctx context.Context, t *exec.Program, out *campaign.Outcome, err error, again []string) error {
-	if err != nil && ctx.Err() == nil {
+	if err != nil && ctx.Err() == nil || clock.Left() {
 		return err
 	}
 	if out == nil {

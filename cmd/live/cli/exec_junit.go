@@ -32,7 +32,9 @@ func (p *program) withResults(c *cobra.Command, t *exec.Program, o *campaign.Opt
 	flag := c.Flags().String("junit", "", "file for the result as JUnit XML (default: junit.xml in the folder of --out)")
 	began := time.Now()
 	save := func(err error) error {
-		p.misused = nil
+		if p.misused = nil; p.delegated {
+			return nil
+		}
 		if _, missing := os.Stat(t.Out); missing != nil && *flag == "" {
 			return nil // wrong flags leave no folder behind
 		} else if missing == nil && p.reported.line == nil {

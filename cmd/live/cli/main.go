@@ -37,7 +37,7 @@ type streams struct{ out, err io.Writer }
 
 // run runs the command in args and returns its exit status.
 func run(ctx context.Context, args []string, to streams) int {
-	p := &program{streams: to}
+	p := &program{streams: to, args: args}
 	root := p.root()
 	defer keepConfig(root)()
 	command, rest, _ := root.Find(args)
@@ -60,10 +60,13 @@ func run(ctx context.Context, args []string, to streams) int {
 // program is what all commands share.
 type program struct {
 	streams
+	args []string // the command line
 	json bool
 	dir  string
 
 	reported reported
+	// delegated says that another process gives the results of `live exec`: see [program.withClock].
+	delegated bool
 	// misused replaces the results of an earlier `live exec`. It is nil once that is done.
 	misused func(args []string)
 }

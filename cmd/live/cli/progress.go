@@ -5,6 +5,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/clock"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/exec"
 	"github.com/hopcheck/hopcheck/cmd/simrun/screen"
 	"github.com/hopcheck/hopcheck/sim/support/secret"
@@ -17,12 +18,12 @@ var logEvery = 10 * time.Second
 // It is safe for concurrent use.
 func (p *program) progressLog() func(line func() string) {
 	var mu sync.Mutex
-	logs, logged := !screen.Terminal(p.err) && !p.json, time.Now()
+	logs, logged := !screen.Terminal(p.err) && !p.json, clock.Real()
 	return func(line func() string) {
 		mu.Lock()
 		defer mu.Unlock()
-		if logs && time.Since(logged) >= logEvery {
-			logged = time.Now()
+		if logs && clock.RealSince(logged) >= logEvery {
+			logged = clock.Real()
 			fmt.Fprintln(p.err, line())
 		}
 	}
@@ -35,9 +36,9 @@ func (p *program) gauge() (clear func(), tell func(doing string)) {
 
 // gaugeWith is gauge with a log, which also gets each line.
 func (p *program) gaugeWith(log func(line func() string)) (clear func(), tell func(doing string)) {
-	g, began := screen.NewGauge(p.err), time.Now()
+	g, began := screen.NewGauge(p.err), clock.Real()
 	return g.Clear, func(doing string) {
-		line := fmt.Sprintf("%.0f s: %s", time.Since(began).Seconds(), doing)
+		line := fmt.Sprintf("%.0f s: %s", clock.RealSince(began).Seconds(), doing)
 		g.Say(line)
 		log(func() string { return line })
 	}

@@ -49,6 +49,7 @@ func (a *attempt) endsEarly(ctx context.Context, s supervise.Status) bool {
 	stop.At = max(stop.At, s.Advanced, s.Now-time.Since(a.seen.last))
 	stopped = stopped && !s.Drained && a.uncommitted(s) > 0
 	a.show(s, stop, stopped)
+	a.watchClock(s)
 	if a.series != nil {
 		a.series.Stalls(stopped && s.Now-stop.At > max(waits.Long, a.config.LongWait)+glimpse) // by then, a loss has ended it
 	}

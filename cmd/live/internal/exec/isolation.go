@@ -13,6 +13,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/clock"
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/reach"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/seal"
@@ -47,7 +48,12 @@ func (t *Program) isolate() error {
 		seal.None: "warning: isolation: none%s. The program can reach every server that its settings name. It is stopped at " +
 			"the first foreign connection that the test can see",
 	}[s.Isolation], why)
-	s.announce = sync.OnceFunc(func() { s.warn(line) })
+	s.announce = sync.OnceFunc(func() {
+		if !clock.Left() {
+			s.warn(s.clockLine())
+			s.warn(line)
+		}
+	})
 	return nil
 }
 

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/clock"
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/round"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/servers"
@@ -67,8 +68,11 @@ type attempt struct {
 	rules   ruling
 	wait    waiting  // for late writes
 	end     earlyEnd // whether it may end before it has drained, and whether it has
-	output  []string
-	culprit string // see toBlame
+	// stall begins anew at each progress. advanced is the time of the last one.
+	stall    clock.Stall
+	advanced time.Duration
+	output   []string
+	culprit  string // see toBlame
 }
 
 // shortcuts save time. Each can harm a correct program, such as one that commits an open transaction after its restart, so
@@ -103,7 +107,9 @@ func (a *attempt) play(ctx context.Context, w sim.World, pace sim.Pace, s schedu
 		a.Next = func() (*supervise.Round, bool) { return a.next(ctx) }
 	}
 	if w.Input == nil {
-		a.Liveness, w.Drained = a.site.connectIn(), a.started
+		a.Liveness, w.Drained = a.site.connectIn(), func(v *model.View) bool {
+			return a.started(v) && (!clock.Jumps() || !a.course.takes || a.stall.Jumped) // so a busy process is found before the table
+		}
 	} else {
 		var before []byte // what --sink prints
 		if a.config.Sink != "" {

@@ -27,9 +27,11 @@ type Start struct {
 	// Isolation is "" for the best one, until Open. The user sets Allow and Refuse of Guard.
 	Isolation seal.Level
 	Guard     reach.Guard
+	// WhyRealClock is "" if the clock jumps.
+	WhyRealClock string
 
 	warn     func(text string)
-	announce func() // prints the isolation, once
+	announce func() // prints the clock and the isolation, once
 	trust    trust.Folder
 	noTLS    bool
 	board    *switchboard.Board
@@ -50,6 +52,9 @@ func (t *Program) Open(warn func(text string), stop context.CancelFunc) (end fun
 	}
 	if err = t.isolate(); err == nil && t.Port != "" && s.Isolation != seal.OwnNetwork {
 		err = exit.Failed(programs.AwaitFree("", t.Port))
+	}
+	if err == nil {
+		err = s.startClock()
 	}
 	if err != nil {
 		end()

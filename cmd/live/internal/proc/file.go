@@ -5,6 +5,7 @@ import (
 	"os"
 	"sync"
 	"time"
+	_ "unsafe" // for go:linkname
 
 	"golang.org/x/sys/unix"
 
@@ -15,15 +16,13 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 )
 
-// Now returns CLOCK_MONOTONIC: the time since some moment in the past, the same for all
-// processes of this machine.
-func Now() time.Duration {
-	var t unix.Timespec
-	if err := unix.ClockGettime(unix.CLOCK_MONOTONIC, &t); err != nil {
-		panic("proc: no monotonic clock: " + err.Error())
-	}
-	return time.Duration(t.Nano())
-}
+// Now returns the monotonic clock: the time since some moment in the past, the same for all processes of a test.
+func Now() time.Duration { return time.Duration(nanotime()) }
+
+// nanotime makes no call that the clock that jumps would have to stop. Go keeps it for other packages: see go.dev/issue/67401.
+//
+//go:linkname nanotime runtime.nanotime
+func nanotime() int64
 
 // FileConfig says which process a file of events is about. If Proc is "", each event says it. Began is when the
 // run began, by [Now].

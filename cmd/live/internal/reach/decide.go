@@ -39,6 +39,9 @@ func (r *Run) Decide(c Connection) Decision {
 	if d.Do = q.action(d.Key != ""); d.Do == Pass && web(q.server.Protocol) && d.Key == "" {
 		d.Key = q.provided(q.atUsual).Key
 	}
+	if d.Do == Pass && q.forbidden() {
+		return Decision{Do: Refuse}
+	}
 	return d
 }
 

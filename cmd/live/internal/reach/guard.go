@@ -14,6 +14,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/sockets"
 	"github.com/hopcheck/hopcheck/model"
 )
 
@@ -27,6 +28,8 @@ type Guard struct {
 	Say func(text string)
 	// Stop is called at each refusal that ends the test.
 	Stop func()
+	// Forbids, if set, is asked before a server outside the test gets a connection that the rules let pass.
+	Forbids func(Server) bool
 	// Dial connects to a server that may pass, to ask for its protocol. It is usually [Dial].
 	Dial func(Address) (net.Conn, error)
 
@@ -87,6 +90,9 @@ func (g *Guard) Owns(port uint16) { note(g, &g.ports, port) }
 // Mock prints once that the program reaches a web server of the user, through the test.
 func (g *Guard) Mock(a Address) {
 	s := Server{a, HTTP}
+	if g.Forbids != nil && g.Forbids(s) {
+		return
+	}
 	note(g, &g.outside, s.String())
 	note(g, &g.reached, s.String())
 	g.sayOnce("passed", s, "the program reaches %s, outside the test: it is taken for your mock", s)
@@ -229,9 +235,21 @@ func (q question) replaced() {
 	}
 }
 
+// forbidden asks Forbids, unless the address is one of this machine at which nothing listens.
+func (q question) forbidden() bool {
+	if q.Forbids == nil || q.Vacant {
+		return false
+	}
+	absent := q.real.Local() && !q.real.unix() && q.Stage != Passing && len(sockets.AtPort(os.Getpid(), q.real.Port)) == 0
+	return !absent && q.Forbids(q.server)
+}
+
+// OfSystem reports whether it is a socket by which libraries log, or look up users and names.
+func (s Server) OfSystem() bool { return s.Protocol == "" && systemSocket.MatchString(s.Host) }
+
 // passed prints a server outside the test.
 func (q question) passed() {
-	if q.server.Protocol == "" && systemSocket.MatchString(q.server.Host) {
+	if q.server.OfSystem() {
 		return
 	}
 	text := fmt.Sprintf("%s reaches %s, outside the test: %s", cmp.Or(q.Who, "the program"), q.server, q.passes())

@@ -51,7 +51,7 @@ func probe(server net.Conn, name string) string {
 
 // probed returns the question with what its server says about itself.
 func (q question) probed() question {
-	if q.server.Protocol != "" {
+	if q.server.Protocol != "" || q.forbidden() {
 		return q
 	}
 	q.probing.Lock() // other connections wait for the answer

@@ -1,0 +1,16 @@
+// Package clock runs a command, and all processes that it starts, on one clock that jumps forward whenever all of them wait.
+// So an outage of three minutes costs only the processor time that the processes need in it.
+//
+// There are three processes:
+//
+//	the caller of [Run]    stays on the real clock. It can do the work itself if the command has to leave the clock
+//	the tracer             is the clock: see package tracer
+//	the command            and its descendants are on the clock. There, package time has the time that jumps
+//
+// A test has one clock, and not one for each run: the brokers of all runs are in one process, and some databases serve
+// several runs.
+//
+// # Reading order
+//
+// run.go is for the caller, inside.go and stall.go for the command, and real.go for both.
+package clock

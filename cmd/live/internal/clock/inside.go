@@ -1,0 +1,26 @@
+package clock
+
+import (
+	"sync"
+	"time"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/clock/tracer"
+)
+
+var jumps = sync.OnceValue(func() bool { return tracer.Ask(tracer.Present, 0, "") })
+
+// Jumps reports whether this process is the command of [Run]. If not, the other functions of this file do nothing.
+func Jumps() bool { return jumps() }
+
+// Start lets the clock jump. From now on, no process may wait for one outside, except during a [Hold].
+func Start() { tracer.Ask(tracer.Start, 0, "") }
+
+// Hold keeps the clock from jumping for some real time.
+func Hold(d time.Duration) { tracer.Ask(tracer.Hold, d, "") }
+
+// Leave makes [Run] return [Unavailable]. The clock jumps no more, and this process gets SIGTERM.
+func Leave(why string) { tracer.Ask(tracer.Leave, 0, why) }
+
+// Left reports whether Leave was called, or a process has done something that the clock cannot follow. The command should
+// then end without a result.
+func Left() bool { return tracer.Ask(tracer.Left, 0, "") }

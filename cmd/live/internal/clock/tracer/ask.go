@@ -1,0 +1,51 @@
+//go:build linux && amd64
+
+package tracer
+
+import (
+	"time"
+	"unsafe"
+
+	"golang.org/x/sys/unix"
+)
+
+// mark has two uses in a call of clock_gettime. As a third argument, it asks for the real time. As the ID of the clock, it makes
+// the call a [Request]. Without a tracer, the kernel refuses that ID.
+const mark = 0x686f7063
+
+// Now returns the real CLOCK_MONOTONIC, also in a traced process.
+func Now() time.Duration {
+	now, _ := realTime(unix.CLOCK_MONOTONIC) // this clock exists
+	return now
+}
+
+func realTime(clock int32) (_ time.Duration, ok bool) {
+	var ts unix.Timespec
+	_, _, errno := unix.RawSyscall(unix.SYS_CLOCK_GETTIME, uintptr(clock), uintptr(unsafe.Pointer(&ts)), mark)
+	return time.Duration(ts.Nano()), errno == 0
+}
+
+// Ask sends a request, and reports whether a tracer has said yes.
+func Ask(r Request, d time.Duration, text string) bool {
+	answer, _, _ := unix.RawSyscall6(unix.SYS_CLOCK_GETTIME, mark, 0, uintptr(r), uintptr(d),
+		uintptr(unsafe.Pointer(unsafe.StringData(text))), uintptr(len(text)))
+	return int64(answer) > 0 // -1 after an error
+}
+
+// serve answers a request of the command.
+func (t *tracer) serve(c *call) {
+	answer := int64(1)
+	switch Request(c.args[2]) {
+	case Start:
+		t.started = true
+	case Hold:
+		t.heldUntil = max(t.heldUntil, now()+time.Duration(c.args[3]))
+	case Leave:
+		why := make([]byte, min(c.args[5], 4096))
+		c.readBytes(c.args[4], why)
+		t.leave(string(why))
+	case Left:
+		answer = int64(len(t.end.Left))
+	}
+	c.skip(answer)
+}

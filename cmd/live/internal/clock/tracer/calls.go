@@ -1,0 +1,122 @@
+//go:build linux && amd64
+
+package tracer
+
+import "golang.org/x/sys/unix"
+
+// timedCall is a system call that waits with a timeout.
+type timedCall struct {
+	timeout int // the index of that argument
+	form    form
+	// expired is its error when the time is over. 0: it returns 0.
+	expired unix.Errno
+	// deadline returns the ID of its clock, and whether the timeout is a point in time. Nil: it is a duration.
+	deadline func(args [6]uint64) (clock int32, absolute bool)
+	// remains is the argument at which it writes the time that is left when a signal comes. 0: it has none.
+	remains int
+	// only limits the calls that are stopped.
+	only condition
+}
+
+// form says how a call gets its timeout.
+type form int
+
+const (
+	inTimespec form = iota
+	inTimeval
+	inMilliseconds
+	ofReceiving // SO_RCVTIMEO of the socket in its first argument
+	ofSending   // SO_SNDTIMEO
+)
+
+// The operations of futex that wait and can be interrupted, and its flag for CLOCK_REALTIME.
+const futexOp, futexWait, futexWaitBitset, futexRealTime = 0x7f, 0, 9, 0x100
+
+func futexDeadline(args [6]uint64) (int32, bool) {
+	if args[1]&futexRealTime != 0 {
+		return unix.CLOCK_REALTIME, args[1]&futexOp != futexWait
+	}
+	return unix.CLOCK_MONOTONIC, args[1]&futexOp != futexWait
+}
+
+func sleepDeadline(args [6]uint64) (int32, bool) {
+	return int32(args[0]), args[1]&unix.TIMER_ABSTIME != 0
+}
+func byDate([6]uint64) (int32, bool) { return unix.CLOCK_REALTIME, true }
+
+func byClockIn(arg int) func([6]uint64) (int32, bool) {
+	return func(args [6]uint64) (int32, bool) { return int32(args[arg]), true }
+}
+
+var timedCalls = map[uint64]*timedCall{
+	unix.SYS_FUTEX:       {timeout: 3, expired: unix.ETIMEDOUT, deadline: futexDeadline, only: oneOf(1, futexOp, futexWait, futexWaitBitset)},
+	unix.SYS_FUTEX_WAITV: {timeout: 3, expired: unix.ETIMEDOUT, deadline: byClockIn(4)},
+	unix.SYS_FUTEX_WAIT:  {timeout: 4, expired: unix.ETIMEDOUT, deadline: byClockIn(5)},
+
+	unix.SYS_NANOSLEEP:       {timeout: 0, remains: 1, only: isNot(1, ofGoRuntime)},
+	unix.SYS_CLOCK_NANOSLEEP: {timeout: 2, remains: 3, deadline: sleepDeadline},
+
+	unix.SYS_POLL:         {timeout: 2, form: inMilliseconds},
+	unix.SYS_PPOLL:        {timeout: 2, remains: 2},
+	unix.SYS_SELECT:       {timeout: 4, remains: 4, form: inTimeval},
+	unix.SYS_PSELECT6:     {timeout: 4, remains: 4},
+	unix.SYS_EPOLL_WAIT:   {timeout: 3, form: inMilliseconds},
+	unix.SYS_EPOLL_PWAIT:  {timeout: 3, form: inMilliseconds},
+	unix.SYS_EPOLL_PWAIT2: {timeout: 3},
+
+	unix.SYS_RT_SIGTIMEDWAIT: {timeout: 2, expired: unix.EAGAIN},
+	unix.SYS_SEMTIMEDOP:      {timeout: 3, expired: unix.EAGAIN},
+	unix.SYS_IO_GETEVENTS:    {timeout: 4},
+	unix.SYS_MQ_TIMEDSEND:    {timeout: 4, expired: unix.ETIMEDOUT, deadline: byDate},
+	unix.SYS_MQ_TIMEDRECEIVE: {timeout: 4, expired: unix.ETIMEDOUT, deadline: byDate},
+
+	unix.SYS_READ: receives, unix.SYS_READV: receives, unix.SYS_RECVFROM: receives, unix.SYS_RECVMSG: receives,
+	unix.SYS_ACCEPT: receives, unix.SYS_ACCEPT4: receives,
+	unix.SYS_WRITE: sends, unix.SYS_WRITEV: sends, unix.SYS_SENDTO: sends, unix.SYS_SENDMSG: sends,
+}
+
+var receives, sends = &timedCall{form: ofReceiving, expired: unix.EAGAIN}, &timedCall{form: ofSending, expired: unix.EAGAIN}
+
+func (k *timedCall) onSocket() bool { return k.form == ofReceiving || k.form == ofSending }
+
+// countsDown reports whether the kernel writes the time that is left into the timeout, and repeats an interrupted call with that.
+func (k *timedCall) countsDown() bool { return k.remains != 0 && k.remains == k.timeout }
+
+// otherCalls are stopped too.
+var otherCalls = map[uint64]struct {
+	handle func(*tracer, *call)
+	only   condition
+}{
+	unix.SYS_CLOCK_GETTIME: {(*tracer).clockGettime, isNot(2, mark)},
+	unix.SYS_GETTIMEOFDAY:  {handle: (*tracer).gettimeofday},
+	unix.SYS_TIME:          {handle: (*tracer).timeInSeconds},
+
+	unix.SYS_ALARM:            {handle: (*tracer).setAlarm},
+	unix.SYS_SETITIMER:        {(*tracer).setitimer, oneOf(0, allBits, unix.ITIMER_REAL)},
+	unix.SYS_GETITIMER:        {(*tracer).getitimer, oneOf(0, allBits, unix.ITIMER_REAL)},
+	unix.SYS_TIMER_SETTIME:    {handle: (*tracer).posixTimer},
+	unix.SYS_TIMER_GETTIME:    {handle: (*tracer).posixTimer},
+	unix.SYS_TIMER_GETOVERRUN: {handle: (*tracer).posixTimer},
+	unix.SYS_TIMER_DELETE:     {handle: (*tracer).posixTimer},
+	unix.SYS_TIMERFD_SETTIME:  {handle: (*tracer).setTimerfd},
+
+	unix.SYS_SOCKET:     {(*tracer).newSocket, oneOf(0, allBits, unix.AF_INET, unix.AF_INET6)},
+	unix.SYS_SETSOCKOPT: {(*tracer).setSocketOption, oneOf(2, allBits, unix.TCP_NODELAY, unix.SO_RCVTIMEO, unix.SO_SNDTIMEO)},
+
+	// The timeouts and the work of a ring cannot be seen. Programs do without, as on an older system.
+	unix.SYS_IO_URING_SETUP: {handle: func(_ *tracer, c *call) { c.skip(-int64(unix.ENOSYS)) }},
+	unix.SYS_PTRACE:         {handle: func(t *tracer, c *call) { t.cannotFollow(c.thread, "uses ptrace, as a debugger does") }},
+}
+
+// entered handles a call that the filter has stopped.
+func (t *tracer) entered(th *thread) {
+	c := th.call()
+	if c == nil || th.injects {
+		return
+	}
+	if kind := timedCalls[c.number]; kind != nil {
+		t.beginWait(c, kind)
+	} else if other, ok := otherCalls[c.number]; ok {
+		other.handle(t, c)
+	}
+}

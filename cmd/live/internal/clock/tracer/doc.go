@@ -1,0 +1,16 @@
+// Package tracer is the clock of package clock, for Linux on amd64. It needs no root, and no change of a program.
+//
+// The time of the traced processes is the real time plus one number, which only grows. To them, a jump looks like a machine
+// that has stalled for a moment.
+//
+//   - They read the time through the vDSO. Each process gets functions there that add the number.
+//   - A seccomp filter stops each system call that has a timeout or sets a timer. The tracer notes when it is due, and ends it then.
+//   - If no thread runs, the number grows to the next timeout, or up to 80 ms beyond it, so that one jump serves many timers.
+//
+// # Reading order
+//
+// launch.go: the tracer's process. ask.go: what the command can ask of it. loop.go: the stops of threads. calls.go: the
+// table of system calls, and filter.go: the filter that is made of it. waits.go: timeouts. jump.go: when all wait, and how far the clock jumps.
+// vdso.go: reading the time. timers.go and timerfd.go: timers of the kernel. sockets.go: their timeouts, and bytes that are under way.
+// process.go and thread.go: ptrace and /proc. alarm.go: how the tracer sleeps.
+package tracer

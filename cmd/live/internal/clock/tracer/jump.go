@@ -1,0 +1,152 @@
+//go:build linux && amd64
+
+package tracer
+
+import (
+	"bytes"
+	"strconv"
+	"time"
+
+	"golang.org/x/sys/unix"
+)
+
+const (
+	longestJump = time.Second
+	// The pause between two looks at the threads is a quarter of the time since the last jump, within these bounds.
+	shortestPause, longestPause = 100 * time.Microsecond, 10 * time.Millisecond
+)
+
+// mayJump is false while the command ends, so that its timeouts for cleaning up are real.
+func (t *tracer) mayJump() bool {
+	return t.started && t.end.Left == "" && !t.interrupted && t.endedAt == 0 && now() >= t.heldUntil
+}
+
+// tryJump moves the clock to the next timeout, if all threads wait.
+func (t *tracer) tryJump() {
+	began := now()
+	if t.mayJump() && t.allWait() {
+		if by := t.nextJump(); by > 0 {
+			t.jump(by)
+			t.nextLook = now() + shortestPause
+			return
+		}
+	}
+	const share = 4
+	t.nextLook = now() + min(max((began-t.jumped)/share, (now()-began)*share, shortestPause), longestPause)
+}
+
+func (t *tracer) jump(by time.Duration) {
+	t.ahead += by
+	for _, p := range t.processes {
+		t.vdso.setAhead(p, t.ahead)
+	}
+	t.shiftTimerfds(by)
+	t.endDue(true)
+	t.jumped = now()
+}
+
+// nextJump returns how far the clock can jump. It is 0 if a thread is about to wake: it could see the new time in one process, and then
+// the old time in another.
+func (t *tracer) nextJump() time.Duration {
+	const perProcess = 3 * time.Microsecond
+	real, latest := now(), never
+	done := real + time.Duration(len(t.processes))*perProcess
+	for _, p := range t.processes {
+		for _, th := range p.threads {
+			if w := th.wait; w != nil && !th.paused {
+				if w.byKernel <= done || w.until <= real+t.ahead {
+					return 0
+				}
+				latest = min(latest, w.latest)
+			}
+		}
+		latest = min(latest, p.nextTimer()+mostLate, real+t.ahead+p.nextTimerfd()+mostLate)
+	}
+	return min(latest-now()-t.ahead, longestJump)
+}
+
+// allWait reports whether there is a moment at which no thread runs, is ready to run, or waits for a disk or the tracer.
+func (t *tracer) allWait() bool {
+	if t.busy != nil && !t.waits(t.busy) {
+		return false
+	}
+	before := t.cpuTime()
+	for _, p := range t.processes {
+		for _, th := range p.threads {
+			if !t.waits(th) {
+				t.busy = th
+				return false
+			}
+		}
+		if p.looksUp() {
+			return false
+		}
+	}
+	// A thread may have woken one that was looked at before, and then begun to wait. If so, it has used the processor.
+	stopped, _ := t.handleNext(-1, unix.WNOHANG)
+	return !stopped && t.cpuTime() == before
+}
+
+func (t *tracer) cpuTime() (sum time.Duration) {
+	for _, p := range t.processes {
+		sum += p.cpuTime()
+	}
+	return sum
+}
+
+// waits reports whether a thread sleeps until a timeout or another thread wakes it. It also forgets a wait that has ended.
+func (t *tracer) waits(th *thread) bool {
+	var buffer [192]byte
+	n, errno := transfer(unix.SYS_PREAD64, th.state, buffer[:], 0)
+	if errno != 0 {
+		if letter := th.letter(); letter == 'S' || letter == 'T' {
+			t.leave("this system does not show what the process " + th.name() + " waits for")
+		}
+		return th.letter() == 'Z'
+	}
+	in, blocked := parseCall(buffer[:n])
+	switch {
+	case !blocked || th.interrupted:
+		return false
+	case th.paused:
+		return th.pid != t.command // that is Ctrl-Z
+	case in.number == unix.SYS_NANOSLEEP && in.args[1] == ofGoRuntime:
+		return t.sleepsInGoRuntime(th, in)
+	case th.waitsIn(in):
+		return true
+	}
+	th.dropWait(now() + t.ahead)
+	if kind := timedCalls[in.number]; kind != nil && !kind.onSocket() || in.number == unix.SYS_WAITID || in.number == unix.SYS_WAIT4 {
+		return true
+	}
+	if prints := in.number == unix.SYS_WRITE && in.args[0] <= 2; prints && th.pid == t.command { // to a pager, which is outside
+		return false
+	}
+	letter := th.letter()
+	return letter == 'S' || letter == 'Z'
+}
+
+// parseCall reads /proc/PID/syscall: see proc(5). A thread that is blocked outside of a call has the number -1.
+func parseCall(line []byte) (in invocation, blocked bool) {
+	word, line, blocked := bytes.Cut(line, []byte(" 0x"))
+	number, _ := strconv.Atoi(string(word))
+	in.number = uint64(number)
+	for i := 0; blocked && number >= 0 && i < len(in.args); i++ {
+		word, line, _ = bytes.Cut(line, []byte(" 0x"))
+		in.args[i], _ = strconv.ParseUint(string(word), 16, 64)
+	}
+	return in, blocked
+}
+
+// letter returns the state of a thread as ps shows it. One that is gone counts as a zombie.
+func (th *thread) letter() byte {
+	if th.stat <= 0 {
+		th.stat, _ = unix.Open(th.path("task/", th.id, "/stat"), unix.O_RDONLY|unix.O_CLOEXEC, 0)
+	}
+	var start [48]byte
+	n, _ := transfer(unix.SYS_PREAD64, th.stat, start[:], 0)
+	if at := bytes.LastIndexByte(start[:max(n, 0)], ')'); at > 0 {
+		return start[at+2]
+	}
+	return 'Z'
+}

@@ -1,0 +1,23 @@
+//go:build !linux || !amd64
+
+package tracer
+
+import (
+	"context"
+	"os/exec"
+	"runtime"
+	"time"
+)
+
+// Run says that this machine has only the real clock.
+func Run(context.Context, *exec.Cmd) (End, error) {
+	return End{Left: "the clock that jumps needs linux/amd64, and this is " + runtime.GOOS + "/" + runtime.GOARCH}, nil
+}
+
+// Ask reports that there is no tracer.
+func Ask(Request, time.Duration, string) bool { return false }
+
+var began = time.Now()
+
+// Now returns the time since some moment.
+func Now() time.Duration { return time.Since(began) }

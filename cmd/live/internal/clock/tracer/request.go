@@ -1,0 +1,19 @@
+package tracer
+
+// End is how a command has ended.
+type End struct {
+	Status int    // 128 + N after signal N
+	Left   string // why it could not stay on the clock, or ""
+}
+
+// Request is something that the command asks of its tracer. Package clock has a function for each.
+type Request int
+
+// The requests.
+const (
+	Present Request = iota
+	Start
+	Hold
+	Leave
+	Left
+)

@@ -1,0 +1,88 @@
+//go:build linux && amd64
+
+package tracer
+
+import (
+	"os"
+	"slices"
+	"sync"
+	"time"
+
+	"golang.org/x/sys/unix"
+)
+
+// Between processes of one machine, the kernel wakes the receiver before a write returns. So no bytes are under way when all threads
+// wait, with two exceptions. Nagle's algorithm holds bytes back for 40 ms of real time, so it is turned off. And a name server is
+// outside, so the clock waits for it.
+
+// lookup is a UDP socket that may wait for a name server. A resolver closes it when it has the response.
+type lookup struct {
+	fd     int64
+	socket string
+	until  time.Duration
+}
+
+// lookUpIn is the default timeout of resolvers.
+const lookUpIn = 5 * time.Second
+
+var machinesNetwork = sync.OnceValue(func() string { return (&process{pid: os.Getpid()}).link("ns/net") })
+
+// nonZero returns the address of an int that is not 0: the beginning of an ELF file.
+func (p *process) nonZero() uint64 { return p.vdso }
+
+func (t *tracer) newSocket(c *call) {
+	c.atReturn = func(c *call) {
+		switch fd, kind := c.result(), int32(c.args[1])&^(unix.SOCK_NONBLOCK|unix.SOCK_CLOEXEC); {
+		case fd < 0:
+		case kind == unix.SOCK_STREAM: // the connections of a listener inherit the option
+			c.inject(invocation{unix.SYS_SETSOCKOPT, [6]uint64{uint64(fd), unix.IPPROTO_TCP, unix.TCP_NODELAY, c.nonZero(), 4}}, func(int64) {})
+		case kind == unix.SOCK_DGRAM && c.link("ns/net") == machinesNetwork():
+			c.lookups = append(c.lookups, lookup{fd, c.link("fd/", fd), now() + lookUpIn})
+		}
+	}
+}
+
+// looksUp reports whether the process may wait for a name server.
+func (p *process) looksUp() bool {
+	p.lookups = slices.DeleteFunc(p.lookups, func(l lookup) bool { return now() > l.until || p.link("fd/", l.fd) != l.socket })
+	return len(p.lookups) > 0
+}
+
+func (t *tracer) setSocketOption(c *call) {
+	switch level, option := int32(c.args[1]), int32(c.args[2]); {
+	case level == unix.IPPROTO_TCP && option == unix.TCP_NODELAY:
+		if value := [4]byte{}; c.readBytes(c.args[3], value[:]) && value == [4]byte{} {
+			c.replace(3, c.nonZero())
+		}
+	case level == unix.SOL_SOCKET && option != unix.TCP_NODELAY && !c.timedSockets:
+		if timeout, ok := c.readTime(c.args[3], timeval); ok && timeout > 0 {
+			c.atReturn = t.filterSockets
+		}
+	}
+}
+
+// filterSockets gives all threads of a process [socketFilter].
+func (t *tracer) filterSockets(c *call) {
+	const flags = unix.SECCOMP_FILTER_FLAG_TSYNC | unix.SECCOMP_FILTER_FLAG_SPEC_ALLOW
+	c.inject(invocation{unix.SYS_SECCOMP, [6]uint64{unix.SECCOMP_SET_MODE_FILTER, flags, t.vdso.address(c.process, filterAt)}}, func(result int64) {
+		if c.timedSockets = true; result != 0 {
+			t.cannotFollow(c.thread, "has a socket with a timeout, and takes no further seccomp filter")
+		}
+	})
+}
+
+// socketTimeout returns 0 if the file of a call is no socket, or has no timeout.
+func (t *tracer) socketTimeout(c *call, of form) (timeout time.Duration) {
+	option := unix.SO_RCVTIMEO
+	if of == ofSending {
+		option = unix.SO_SNDTIMEO
+	}
+	if !c.borrow(int(int32(c.args[0])), func(ours int) {
+		if value, err := unix.GetsockoptTimeval(ours, unix.SOL_SOCKET, option); err == nil {
+			timeout = time.Duration(value.Nano())
+		}
+	}) {
+		t.cannotFollow(c.thread, "has a socket with a timeout"+cannotBorrow)
+	}
+	return timeout
+}

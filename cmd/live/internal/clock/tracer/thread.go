@@ -1,0 +1,128 @@
+//go:build linux && amd64
+
+package tracer
+
+import (
+	"time"
+	"unsafe"
+
+	"golang.org/x/sys/unix"
+)
+
+// thread is a traced thread.
+type thread struct {
+	*process
+	id    int
+	state int // the file /proc/PID/task/ID/syscall
+	stat  int // the file beside it, once it is needed
+
+	wait        *wait         // the last one with a timeout, or nil. It may have ended since
+	slack       time.Duration // see [thread.lateness]
+	interrupted bool          // PTRACE_INTERRUPT has not stopped it yet
+	paused      bool          // by SIGSTOP
+
+	atReturn func(*call) // of the call that it is in, or nil
+	injects  bool        // that call is ours
+}
+
+// invocation is a system call with its arguments.
+type invocation struct {
+	number uint64
+	args   [6]uint64
+}
+
+// call is the system call at whose beginning or end a thread is stopped.
+type call struct {
+	*thread
+	invocation
+	registers unix.PtraceRegs
+}
+
+func ptrace(request, id int, data uintptr) error {
+	if _, _, errno := unix.RawSyscall6(unix.SYS_PTRACE, uintptr(request), uintptr(id), 0, data, 0, 0); errno != 0 {
+		return errno
+	}
+	return nil
+}
+
+// exchange is ptrace with a pointer. It fails only if the thread has been killed.
+func (th *thread) exchange(request int, size uintptr, data unsafe.Pointer) bool {
+	_, _, errno := unix.RawSyscall6(unix.SYS_PTRACE, uintptr(request), uintptr(th.id), size, uintptr(data), 0, 0)
+	return errno == 0
+}
+
+// call returns nil if the thread has been killed.
+func (th *thread) call() *call {
+	c := &call{thread: th}
+	r := &c.registers
+	if !th.exchange(unix.PTRACE_GETREGS, 0, unsafe.Pointer(r)) {
+		return nil
+	}
+	c.invocation = invocation{r.Orig_rax, [6]uint64{r.Rdi, r.Rsi, r.Rdx, r.R10, r.R8, r.R9}}
+	return c
+}
+
+// save gives the thread the changes of the call.
+func (c *call) save() {
+	r, a := &c.registers, c.args
+	r.Orig_rax, r.Rdi, r.Rsi, r.Rdx, r.R10, r.R8, r.R9 = c.number, a[0], a[1], a[2], a[3], a[4], a[5]
+	c.exchange(unix.PTRACE_SETREGS, 0, unsafe.Pointer(r))
+}
+
+func (c *call) result() int64 { return int64(c.registers.Rax) }
+
+func (c *call) setResult(result int64) {
+	c.registers.Rax = uint64(result)
+	c.save()
+}
+
+// skip answers a call in the place of the kernel.
+func (c *call) skip(result int64) {
+	c.number = ^uint64(0)
+	c.setResult(result)
+}
+
+// replace gives the kernel another argument. The program expects its register to be unchanged afterwards.
+func (c *call) replace(arg int, value uint64) {
+	own := c.args[arg]
+	c.args[arg], c.atReturn = value, func(c *call) {
+		c.args[arg] = own
+		c.save()
+	}
+	c.save()
+}
+
+// inject follows a call that has returned by another one, which the program does not notice. done gets its result.
+func (c *call) inject(next invocation, done func(result int64)) {
+	const instruction = 2 // the length of SYSCALL
+	var blocked uint64
+	all, injected := ^blocked, *c
+	c.exchange(unix.PTRACE_GETSIGMASK, 8, unsafe.Pointer(&blocked))
+	c.exchange(unix.PTRACE_SETSIGMASK, 8, unsafe.Pointer(&all)) // a handler must not run in between
+	injected.invocation, injected.registers.Rip = next, c.registers.Rip-instruction
+	injected.setResult(int64(next.number))
+	c.injects, c.atReturn = true, func(*call) { // this is the stop at its beginning
+		c.atReturn = func(end *call) {
+			c.injects = false
+			c.save()
+			c.exchange(unix.PTRACE_SETSIGMASK, 8, unsafe.Pointer(&blocked))
+			done(end.result())
+		}
+	}
+}
+
+// returned handles the stop that atReturn has asked for.
+func (th *thread) returned() {
+	f, c := th.atReturn, th.call()
+	if th.atReturn = nil; f != nil && c != nil {
+		f(c)
+	}
+}
+
+func (th *thread) resume(signal unix.Signal) {
+	request := unix.PTRACE_CONT
+	if th.atReturn != nil {
+		request = unix.PTRACE_SYSCALL
+	}
+	_ = ptrace(request, th.id, uintptr(signal)) // it may have been killed
+}

@@ -1,0 +1,98 @@
+//go:build linux && amd64
+
+package tracer
+
+import (
+	"slices"
+	"time"
+	"unsafe"
+
+	"golang.org/x/sys/unix"
+)
+
+// A timerfd stays a timer of the kernel. The tracer borrows it, and takes each jump off the time that is left.
+
+func timerSpec(first, every time.Duration) *unix.ItimerSpec {
+	return &unix.ItimerSpec{Value: unix.NsecToTimespec(int64(first)), Interval: unix.NsecToTimespec(int64(every))}
+}
+
+// setTimerfd sets the timer itself, because the kernel would reach a point in time too late.
+func (t *tracer) setTimerfd(c *call) {
+	fd, flags := int(int32(c.args[0])), int(int32(c.args[1]))
+	first, every, valid := c.readTimer(c.args[2], timespec)
+	if flags&unix.TFD_TIMER_ABSTIME != 0 && first != 0 {
+		first = max(first-t.ahead, 1)
+	}
+	allowed := c.borrow(fd, func(ours int) {
+		var old unix.ItimerSpec
+		if valid && unix.TimerfdSettime(ours, flags, timerSpec(first, every), &old) == nil {
+			c.writeTimes(c.args[3], timespec, time.Duration(old.Interval.Nano()), time.Duration(old.Value.Nano()))
+			c.skip(0)
+		}
+	})
+	if !allowed {
+		t.cannotFollow(c.thread, "has a timerfd"+cannotBorrow)
+	} else if !slices.Contains(c.timerfds, fd) {
+		c.timerfds = append(c.timerfds, fd)
+	}
+}
+
+// armedTimerfds calls each for the timers that will expire, and forgets the others.
+func (p *process) armedTimerfds(each func(fd int, left, every time.Duration)) {
+	p.timerfds = slices.DeleteFunc(p.timerfds, func(fd int) bool {
+		var times unix.ItimerSpec
+		p.borrow(fd, func(ours int) { _ = unix.TimerfdGettime(ours, &times) }) // it may be another file by now
+		left, every := time.Duration(times.Value.Nano()), time.Duration(times.Interval.Nano())
+		if left > 0 {
+			each(fd, left, every)
+		}
+		return left == 0 && every == 0
+	})
+}
+
+// nextTimerfd returns in how much time the next one expires.
+func (p *process) nextTimerfd() time.Duration {
+	next := never
+	p.armedTimerfds(func(_ int, left, _ time.Duration) { next = min(next, left) })
+	return next
+}
+
+// shiftTimerfds reads all timers before it changes one, because a parent and its child may have the same.
+func (t *tracer) shiftTimerfds(by time.Duration) {
+	var changes []func()
+	for _, p := range t.processes {
+		p.armedTimerfds(func(fd int, left, every time.Duration) {
+			var unread uint64
+			if every > 0 {
+				field(p.text("fdinfo/", fd), "ticks:", &unread)
+			}
+			at := now() + left - by
+			changes = append(changes, func() {
+				p.borrow(fd, func(ours int) {
+					if err := moveTimerfd(ours, at-now(), every, unread); err == unix.ENOTTY {
+						t.leave("the process " + p.name() + " has a timerfd that repeats, and this system cannot change its count")
+					}
+				})
+			})
+		})
+	}
+	for _, change := range changes {
+		change()
+	}
+}
+
+// moveTimerfd keeps the count of expirations that were not read, which setting a timer clears.
+func moveTimerfd(fd int, left, every time.Duration, unread uint64) error {
+	const setTicks = 0x40085400 // TFD_IOC_SET_TICKS
+	if left <= 0 && every > 0 {
+		passed := -left/every + 1
+		left, unread = left+passed*every, unread+uint64(passed)
+	}
+	if err := unix.TimerfdSettime(fd, 0, timerSpec(max(left, 1), every), nil); err != nil || unread == 0 {
+		return err
+	}
+	if _, _, errno := unix.RawSyscall(unix.SYS_IOCTL, uintptr(fd), setTicks, uintptr(unsafe.Pointer(&unread))); errno != 0 {
+		return errno
+	}
+	return nil
+}

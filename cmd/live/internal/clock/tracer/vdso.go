@@ -1,0 +1,156 @@
+//go:build linux && amd64
+
+package tracer
+
+import (
+	"bytes"
+	"debug/elf"
+	"encoding/binary"
+	"errors"
+	"os"
+	"slices"
+	"time"
+
+	"golang.org/x/sys/unix"
+)
+
+// Runtimes read the time through the vDSO, a small library that Linux maps into each process. Its last bytes are not used
+// at run time. Each process gets these things there:
+const (
+	aheadAt   = 0x000 // the sum of all jumps, in nanoseconds. The functions follow
+	pollingAt = 0x090 // the constant pollEvery, as a timespec
+	filterAt  = 0x0a0 // a sock_fprog for socketFilter, and its code
+	room      = 0x140
+)
+
+var functionAt = map[string]uint64{"__vdso_clock_gettime": 0x08, "__vdso_gettimeofday": 0x43, "__vdso_time": 0x71}
+
+const functions = "" +
+	// clock_gettime:
+	"\xba\x63\x70\x6f\x68" + //         mov edx, mark
+	"\xb8\xe4\x00\x00\x00\x0f\x05" + // mov eax, SYS_clock_gettime; syscall
+	"\x31\xd2" + //                     xor edx, edx
+	"\x85\xc0\x75\x28" + //             test eax, eax; jnz end
+	"\x85\xff\x78\x24" + //             test edi, edi; js end          (as in the function jumps)
+	"\x8d\x4f\xfe" + //                 lea ecx, [rdi-2]
+	"\x83\xf9\x01\x76\x1c" + //         cmp ecx, 1; jbe end
+	"\x48\x8b\x05\xd3\xff\xff\xff" + // mov rax, [ahead]
+	"\x48\x03\x46\x08" + //             add rax, [rsi+8]
+	"\xb9\x00\xca\x9a\x3b" + //         mov ecx, 1000000000
+	"\x48\xf7\xf1" + //                 div rcx
+	"\x48\x01\x06\x48\x89\x56\x08" + // add [rsi], rax; mov [rsi+8], rdx
+	"\x31\xc0\xc3" + //                 xor eax, eax; end: ret
+	// gettimeofday:
+	"\x31\xc0" + //                     xor eax, eax
+	"\x48\x85\xf6\x74\x03" + //         test rsi, rsi; jz +3
+	"\x48\x89\x06" + //                 mov [rsi], rax                 (the time zone)
+	"\x48\x85\xff\x74\x1e" + //         test rdi, rdi; jz end
+	"\x48\x89\xfe\x31\xff" + //         mov rsi, rdi; xor edi, edi
+	"\xe8\xac\xff\xff\xff" + //         call clock_gettime
+	"\x48\x8b\x46\x08\x31\xd2" + //     mov rax, [rsi+8]; xor edx, edx
+	"\xb9\xe8\x03\x00\x00" + //         mov ecx, 1000
+	"\x48\xf7\xf1\x48\x89\x46\x08" + // div rcx; mov [rsi+8], rax
+	"\x31\xc0\xc3" + //                 xor eax, eax; end: ret
+	// time:
+	"\x49\x89\xf8\x48\x83\xec\x10" + // mov r8, rdi; sub rsp, 16
+	"\x48\x89\xe6\x31\xff" + //         mov rsi, rsp; xor edi, edi
+	"\xe8\x86\xff\xff\xff" + //         call clock_gettime
+	"\x58\x59" + //                     pop rax; pop rcx
+	"\x4d\x85\xc0\x74\x03" + //         test r8, r8; jz end
+	"\x49\x89\x00\xc3" //               mov [r8], rax; end: ret
+
+// vdso has offsets in that library. It is the same in all programs of 64 bits.
+type vdso struct {
+	entries map[string]uint64 // of the functions
+	ours    uint64            // of the bytes that we use
+}
+
+func readVDSO() (*vdso, error) {
+	const page = 4096
+	own, image := openProcess(os.Getpid()), make([]byte, 16*page)
+	defer unix.Close(own.memory)
+	own.readBytes(own.vdso, image) // it is shorter
+	file, err := elf.NewFile(bytes.NewReader(image))
+	if err != nil {
+		return nil, err
+	}
+	symbols, err := file.DynamicSymbols()
+	if err != nil {
+		return nil, err
+	}
+	size := binary.LittleEndian.Uint64(image[0x28:]) + 64*uint64(len(file.Sections)) // the section headers come last
+	v := &vdso{entries: make(map[string]uint64), ours: (size+page-1)/page*page - room}
+	for _, s := range symbols {
+		if functionAt[s.Name] != 0 {
+			v.entries[s.Name] = s.Value
+		}
+	}
+	if len(v.entries) != len(functionAt) || slices.ContainsFunc(file.Progs, func(p *elf.Prog) bool { return p.Vaddr+p.Memsz > v.ours }) {
+		return nil, errors.New("it has an unknown layout")
+	}
+	return v, nil
+}
+
+// patch gives a new program our functions.
+func (v *vdso) patch(p *process, ahead time.Duration) bool {
+	ours, filter := make([]byte, room), socketFilter()
+	binary.LittleEndian.PutUint64(ours[aheadAt:], uint64(ahead))
+	copy(ours[aheadAt+8:], functions)
+	copy(ours[pollingAt:], encodeTimes(timespec, pollEvery))
+	binary.LittleEndian.PutUint64(ours[filterAt:], uint64(len(filter)))
+	binary.LittleEndian.PutUint64(ours[filterAt+8:], v.address(p, filterAt+16))
+	_, err := binary.Encode(ours[filterAt+16:], binary.LittleEndian, filter)
+	ok := err == nil && p.vdso != 0 && p.writeBytes(v.address(p, 0), ours)
+	for name, at := range v.entries {
+		const jmp, length = 0xe9, 5
+		ok = ok && p.writeBytes(p.vdso+at, binary.LittleEndian.AppendUint32([]byte{jmp}, uint32(v.ours+functionAt[name]-at-length)))
+	}
+	return ok
+}
+
+func (v *vdso) address(p *process, offset uint64) uint64 { return p.vdso + v.ours + offset }
+
+func (v *vdso) setAhead(p *process, ahead time.Duration) {
+	var b [8]byte
+	binary.LittleEndian.PutUint64(b[:], uint64(ahead))
+	p.writeBytes(v.address(p, aheadAt), b[:])
+}
+
+// jumps reports whether a clock jumps. Those that count processor time do not.
+func jumps(clock int32) bool {
+	return clock >= 0 && clock != unix.CLOCK_PROCESS_CPUTIME_ID && clock != unix.CLOCK_THREAD_CPUTIME_ID
+}
+
+// monotonic converts a point in time on some clock to CLOCK_MONOTONIC. The result is never too early.
+func monotonic(clock int32, at time.Duration) time.Duration {
+	if clock == unix.CLOCK_MONOTONIC {
+		return at
+	}
+	other, _ := realTime(clock) // if there is no such clock, the call fails
+	return at - other + Now()
+}
+
+// The other functions are for programs that ask the kernel for the time directly.
+
+func (t *tracer) clockGettime(c *call) {
+	if clock := int32(c.args[0]); clock == mark && c.pid == t.command {
+		t.serve(c)
+	} else if at, ok := realTime(clock); ok && jumps(clock) && c.writeTimes(c.args[1], timespec, at+t.ahead) {
+		c.skip(0)
+	}
+}
+
+func (t *tracer) date() time.Duration { return time.Duration(time.Now().UnixNano()) + t.ahead }
+
+func (t *tracer) gettimeofday(c *call) {
+	if c.writeTimes(c.args[0], timeval, t.date()) {
+		c.replace(0, 0) // the kernel adds the time zone
+	}
+}
+
+func (t *tracer) timeInSeconds(c *call) {
+	seconds := uint64(t.date() / time.Second)
+	if c.args[0] == 0 || c.writeBytes(c.args[0], binary.LittleEndian.AppendUint64(nil, seconds)) {
+		c.skip(int64(seconds))
+	}
+}

@@ -1,0 +1,205 @@
+//go:build linux && amd64
+
+package tracer
+
+import (
+	"time"
+
+	"golang.org/x/sys/unix"
+)
+
+const (
+	// mostLate is how far a jump may go beyond a timeout. Of the 100 ms that are promised, the rest is for the scheduler.
+	mostLate = 80 * time.Millisecond
+	// slackStep is what each short wait adds to the slack of its thread.
+	slackStep = 500 * time.Microsecond
+	// pollEvery is the shortest wait of a thread that polls. KafkaJS always has a timer of 1 ms, and a dozen such processes would never
+	// all wait at the same moment.
+	pollEvery = 20 * time.Millisecond
+)
+
+// wait is a call with a timeout. The kernel keeps that timeout, so the tracer ends the call only if the clock has jumped.
+type wait struct {
+	invocation
+	kind *timedCall
+	// These are on the clock. It ends at until, and a jump may go up to latest.
+	began, until, latest time.Duration
+	// byKernel is when the kernel ends it.
+	byKernel time.Duration
+	absolute bool
+}
+
+// lateness returns by how much a timeout of the thread may be late. It is more for a thread that polls, which would need many short
+// jumps. For example, its first sleep of 5 ms takes up to 10 ms, its 40th up to 30 ms, and each from the 150th on up to 85 ms.
+func (th *thread) lateness(timeout time.Duration) time.Duration {
+	return min(max(timeout, 0)+th.slack, mostLate)
+}
+
+// dropWait forgets the last wait of a thread, at a time on the clock.
+func (th *thread) dropWait(at time.Duration) {
+	if w := th.wait; w != nil && w.until <= at && w.until-w.began < mostLate {
+		th.slack = min(th.slack+slackStep, mostLate)
+	}
+	th.wait = nil
+}
+
+// beginWait notes when a call will time out.
+func (t *tracer) beginWait(c *call, kind *timedCall) {
+	real := now()
+	w := &wait{invocation: c.invocation, kind: kind, began: real + t.ahead}
+	c.dropWait(w.began)
+	timeout, ok := t.timeoutOf(c, kind)
+	clock := int32(unix.CLOCK_MONOTONIC)
+	if kind.deadline != nil {
+		clock, w.absolute = kind.deadline(c.args)
+	}
+	if !ok || timeout == 0 || !jumps(clock) {
+		return
+	}
+	if w.absolute {
+		timeout = monotonic(clock, timeout) - w.began
+	}
+	w.latest = w.began + timeout + c.lateness(timeout)
+	if polls := c.slack == mostLate && timeout > 0 && timeout < pollEvery/2; polls && t.mayJump() && t.lengthen(c, w) {
+		timeout = pollEvery
+	}
+	if w.until, w.byKernel = w.began+timeout, real+timeout; w.absolute {
+		w.byKernel = w.until // the kernel's clock is behind
+	}
+	c.wait, t.nextDue = w, min(t.nextDue, t.due(w))
+	if c.number == unix.SYS_NANOSLEEP {
+		exemptGoRuntime(c)
+	}
+}
+
+func (k *timedCall) unit() time.Duration {
+	if k.form == inTimeval {
+		return timeval
+	}
+	return timespec
+}
+
+func (t *tracer) timeoutOf(c *call, kind *timedCall) (time.Duration, bool) {
+	switch arg := c.args[kind.timeout]; {
+	case kind.onSocket():
+		return t.socketTimeout(c, kind.form), true
+	case kind.form == inMilliseconds:
+		return time.Duration(int32(arg)) * time.Millisecond, true
+	default:
+		return c.readTime(arg, kind.unit())
+	}
+}
+
+// lengthen gives a call the timeout pollEvery, and reports whether that is possible.
+func (t *tracer) lengthen(c *call, w *wait) bool {
+	switch kind := w.kind; {
+	case w.absolute:
+		return t.ahead > pollEvery
+	case kind.onSocket():
+		return false
+	case kind.countsDown():
+		return c.writeTimes(c.args[kind.timeout], kind.unit(), pollEvery)
+	case kind.form == inMilliseconds:
+		c.replace(kind.timeout, uint64(pollEvery/time.Millisecond))
+	default:
+		c.replace(kind.timeout, t.vdso.address(c.process, pollingAt))
+	}
+	return true
+}
+
+// due returns when the tracer has to end a wait.
+func (t *tracer) due(w *wait) time.Duration {
+	if at := w.until - t.ahead; at < w.byKernel {
+		return at
+	}
+	return never
+}
+
+// waitsIn reports whether a call of the thread is its wait. After a signal, the kernel goes on with some calls under another number.
+func (th *thread) waitsIn(in invocation) bool {
+	w := th.wait
+	return w != nil && (in.number == w.number || in.number == unix.SYS_RESTART_SYSCALL) && (in.args == w.args || th.atReturn != nil)
+}
+
+// endDue interrupts the waits whose time has come, and fires such timers. checked says that each wait is known to go on.
+func (t *tracer) endDue(checked bool) {
+	const again = 2 * time.Millisecond
+	real := now()
+	t.nextDue = never
+	for _, p := range t.processes {
+		t.fireTimers(p)
+		for _, th := range p.threads {
+			if th.wait == nil || th.interrupted || th.paused {
+				continue
+			}
+			if due := t.due(th.wait); due > real {
+				t.nextDue = min(t.nextDue, due)
+			} else if !checked && !t.waits(th) { // it may not have got to its call yet
+				t.nextDue = min(t.nextDue, real+again)
+			} else if th.wait != nil {
+				th.interrupted = ptrace(unix.PTRACE_INTERRUPT, th.id, 0) == nil
+			}
+		}
+	}
+}
+
+// The results by which the kernel notes that it may repeat a call: see linux/errno.h.
+const restartFirst, restartAlways, restartLast = -512, -513, -516
+
+// woken handles a stop that may have interrupted the wait of a thread. If its time has come, the call times out.
+func (t *tracer) woken(th *thread, byUs bool) {
+	w := th.wait
+	if w == nil || th.injects {
+		return
+	}
+	c, at := th.call(), now()+t.ahead
+	if c == nil {
+		return
+	}
+	failed := int64(c.number) >= 0 && c.result() == -int64(unix.EINTR)
+	if !th.waitsIn(c.invocation) {
+		if failed && byUs { // it had just gone on to another call
+			c.setResult(restartAlways)
+		}
+		t.nextDue = min(t.nextDue, t.due(w)) // or the kernel is about to repeat the call
+		return
+	}
+	if !failed && (c.result() > restartFirst || c.result() < restartLast) {
+		th.dropWait(at)
+		return
+	}
+	left, unit := max(w.until-at, 0), w.kind.unit()
+	if w.kind.remains != 0 && !w.absolute {
+		c.writeTimes(c.args[w.kind.remains], unit, (left + unit - 1).Truncate(unit))
+	}
+	if left > 0 {
+		t.nextDue = min(t.nextDue, t.due(w))
+	} else if th.dropWait(at); !w.kind.countsDown() {
+		c.setResult(-int64(w.kind.expired))
+	}
+}
+
+// ofGoRuntime marks a nanosleep of Go's scheduler, in the place of a pointer for the time that is left.
+const ofGoRuntime = 1
+
+// exemptGoRuntime lets further calls of runtime.usleep pass the filter. Go's monitor thread makes thousands in a second, none longer than
+// 10 ms, and no timer of a program uses it. It ignores the result, so one byte of its code can set the mark.
+func exemptGoRuntime(c *call) {
+	// mul edx; mov [rsp+8], rax; mov rdi, rsp; mov esi, 0; mov eax, SYS_nanosleep; syscall
+	const usleep, pointerAt = "\xf7\xe2\x48\x89\x44\x24\x08\x48\x89\xe7\xbe\x00\x00\x00\x00\xb8\x23\x00\x00\x00\x0f\x05", 11
+	code, at := make([]byte, len(usleep)), c.registers.Rip-uint64(len(usleep))
+	if c.readBytes(at, code) && string(code) == usleep {
+		c.writeBytes(at+pointerAt, []byte{ofGoRuntime})
+	}
+}
+
+// sleepsInGoRuntime handles such a call, and reports whether the clock may jump. A short one is part of work. A longer one ends at
+// the next jump, because the monitor may have to hand work to another thread.
+func (t *tracer) sleepsInGoRuntime(th *thread, in invocation) bool {
+	const short = 100 * time.Microsecond
+	length, _ := th.readTime(in.args[0], timespec)
+	if at := now() + t.ahead; length > short {
+		th.wait = &wait{invocation: in, kind: timedCalls[in.number], began: at, until: at + length, latest: at + mostLate, byKernel: never}
+	}
+	return length > short
+}

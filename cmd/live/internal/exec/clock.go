@@ -1,0 +1,52 @@
+package exec
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/clock"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/reach"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/supervise"
+)
+
+// startClock lets the clock jump from now on, if the test is on such a clock. Its servers must have been downloaded.
+func (s *Start) startClock() error {
+	if !clock.Jumps() {
+		return nil
+	}
+	if !s.isolated() {
+		const why = "without isolation, the test cannot see whether the program waits for a server outside"
+		clock.Leave(why)
+		return clock.Unavailable(why)
+	}
+	s.Guard.Forbids = func(server reach.Server) bool {
+		if server.OfSystem() { // it only looks up a user or a name
+			clock.Hold(time.Second)
+			return false
+		}
+		clock.Leave(fmt.Sprintf("%s is outside the test", server))
+		return true
+	}
+	clock.Start()
+	return nil
+}
+
+// clockLine says which clock is in force.
+func (s *Start) clockLine() string {
+	if clock.Jumps() {
+		return "clock: jumping. Whenever all processes of the test wait, their time jumps to the next timeout"
+	}
+	return "clock: real (" + s.WhyRealClock + ")"
+}
+
+// watchClock ends the test on the jumping clock if a process of the run keeps it from jumping, although it has no work.
+func (a *attempt) watchClock(s supervise.Status) {
+	if !clock.Jumps() {
+		return
+	}
+	if !a.course.takes || s.Advanced != a.advanced {
+		a.stall, a.advanced = clock.Stall{}, s.Advanced
+	} else if name := a.stall.Busy(a.fence.processes); name != "" {
+		clock.Leave("the process " + name + " is busy all the time, so the clock cannot jump")
+	}
+}
