@@ -4,6 +4,7 @@ package tracer
 
 import (
 	"bytes"
+	"cmp"
 	"strconv"
 	"time"
 
@@ -62,7 +63,19 @@ func (t *tracer) nextJump() time.Duration {
 		}
 		latest = min(latest, p.nextTimer()+mostLate, real+t.ahead+p.nextTimerfd()+mostLate)
 	}
-	return min(latest-now()-t.ahead, longestJump)
+	return min(cmp.Or(t.lastTimeout(latest), latest)-real-t.ahead, longestJump)
+}
+
+// lastTimeout returns the last end of a long wait up to a time on the clock, or 0. A jump beyond it would be late for nothing.
+func (t *tracer) lastTimeout(upTo time.Duration) (last time.Duration) {
+	for _, p := range t.processes {
+		for _, th := range p.threads {
+			if w := th.wait; w != nil && !th.paused && !w.short() && w.until <= upTo {
+				last = max(last, w.until)
+			}
+		}
+	}
+	return last
 }
 
 // allWait reports whether there is a moment at which no thread runs, is ready to run, or waits for a disk or the tracer.

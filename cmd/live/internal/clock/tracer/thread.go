@@ -3,7 +3,6 @@
 package tracer
 
 import (
-	"time"
 	"unsafe"
 
 	"golang.org/x/sys/unix"
@@ -12,14 +11,14 @@ import (
 // thread is a traced thread.
 type thread struct {
 	*process
+	lateness
 	id    int
 	state int // the file /proc/PID/task/ID/syscall
 	stat  int // the file beside it, once it is needed
 
-	wait        *wait         // the last one with a timeout, or nil. It may have ended since
-	slack       time.Duration // see [thread.lateness]
-	interrupted bool          // PTRACE_INTERRUPT has not stopped it yet
-	paused      bool          // by SIGSTOP
+	wait        *wait // the last one with a timeout, or nil. It may have ended since
+	interrupted bool  // PTRACE_INTERRUPT has not stopped it yet
+	paused      bool  // by SIGSTOP
 
 	atReturn func(*call) // of the call that it is in, or nil
 	injects  bool        // that call is ours

@@ -8,16 +8,6 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-const (
-	// mostLate is how far a jump may go beyond a timeout. Of the 100 ms that are promised, the rest is for the scheduler.
-	mostLate = 80 * time.Millisecond
-	// slackStep is what each short wait adds to the slack of its thread.
-	slackStep = 500 * time.Microsecond
-	// pollEvery is the shortest wait of a thread that polls. KafkaJS always has a timer of 1 ms, and a dozen such processes would never
-	// all wait at the same moment.
-	pollEvery = 20 * time.Millisecond
-)
-
 // wait is a call with a timeout. The kernel keeps that timeout, so the tracer ends the call only if the clock has jumped.
 type wait struct {
 	invocation
@@ -29,16 +19,12 @@ type wait struct {
 	absolute bool
 }
 
-// lateness returns by how much a timeout of the thread may be late. It is more for a thread that polls, which would need many short
-// jumps. For example, its first sleep of 5 ms takes up to 10 ms, its 40th up to 30 ms, and each from the 150th on up to 85 ms.
-func (th *thread) lateness(timeout time.Duration) time.Duration {
-	return min(max(timeout, 0)+th.slack, mostLate)
-}
+func (w *wait) short() bool { return w.until-w.began <= shortWait }
 
 // dropWait forgets the last wait of a thread, at a time on the clock.
 func (th *thread) dropWait(at time.Duration) {
-	if w := th.wait; w != nil && w.until <= at && w.until-w.began < mostLate {
-		th.slack = min(th.slack+slackStep, mostLate)
+	if w := th.wait; w != nil && w.until <= at {
+		th.timedOut(w.until-w.began, at-w.until)
 	}
 	th.wait = nil
 }
@@ -59,8 +45,8 @@ func (t *tracer) beginWait(c *call, kind *timedCall) {
 	if w.absolute {
 		timeout = monotonic(clock, timeout) - w.began
 	}
-	w.latest = w.began + timeout + c.lateness(timeout)
-	if polls := c.slack == mostLate && timeout > 0 && timeout < pollEvery/2; polls && t.mayJump() && t.lengthen(c, w) {
+	w.latest = w.began + timeout + c.allowed(timeout)
+	if c.polls(timeout) && t.mayJump() && t.lengthen(c, w) {
 		timeout = pollEvery
 	}
 	if w.until, w.byKernel = w.began+timeout, real+timeout; w.absolute {

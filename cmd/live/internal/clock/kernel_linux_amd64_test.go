@@ -1,0 +1,175 @@
+package clock
+
+import (
+	"context"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"maps"
+	"net"
+	"os"
+	"os/signal"
+	"runtime"
+	"slices"
+	"strconv"
+	"sync"
+	"syscall"
+	"time"
+	"unsafe"
+
+	"golang.org/x/sys/unix"
+)
+
+// waits are ways to wait for some time, by their names.
+type waits map[string]func(time.Duration)
+
+func init() {
+	roles["kernel"], roles["go"] = kernelWaits.measure, goWaits.measure
+	roles["alarm"] = waits{"alarm": func(d time.Duration) {
+		time.Sleep(d % time.Second) // it has only whole seconds
+		signalled(unix.SIGALRM, func() { must(unix.Alarm(uint(d / time.Second))) })
+	}}.measure
+}
+
+// measure is like the programs in testdata.
+func (all waits) measure(args []string) {
+	var running sync.WaitGroup
+	for i, name := range slices.Sorted(maps.Keys(all)) {
+		due := time.UnixMilli(int64(must(strconv.Atoi(args[0])) + 110*i))
+		running.Go(func() {
+			runtime.LockOSThread() // so that signals for others do not interrupt it
+			check(unix.PthreadSigmask(unix.SIG_BLOCK, &unix.Sigset_t{Val: [16]uint64{^uint64(1 << (ignored - 1))}}, nil))
+			all[name](time.Until(due))
+			fmt.Println(name, due.UnixMilli(), time.Now().UnixMilli())
+		})
+	}
+	running.Wait()
+}
+
+var goWaits = waits{
+	"Sleep":  time.Sleep,
+	"Ticker": func(d time.Duration) { <-time.Tick(d) },
+	"context": func(d time.Duration) {
+		ctx, cancel := context.WithTimeout(context.Background(), d)
+		defer cancel()
+		<-ctx.Done()
+	},
+	"deadline": func(d time.Duration) {
+		l := must(net.Listen("tcp", "127.0.0.1:0")).(*net.TCPListener)
+		check(l.SetDeadline(time.Now().Add(d)))
+		fails(os.ErrDeadlineExceeded, second(l.Accept()))
+	},
+}
+
+func second[T any](_ T, err error) error { return err }
+
+func fails(want, got error) {
+	if !errors.Is(got, want) {
+		panic(fmt.Sprintf("got %v, want %v", got, want))
+	}
+}
+
+func spec(d time.Duration) *unix.Timespec { return new(unix.NsecToTimespec(int64(d))) }
+func val(d time.Duration) *unix.Timeval   { return new(unix.NsecToTimeval(int64(d))) }
+func millis(d time.Duration) int          { return int(d.Milliseconds() + 1) }
+
+// in returns a point in time. It asks the kernel, and not the vDSO.
+func in(clock int32, d time.Duration) *unix.Timespec {
+	var now unix.Timespec
+	check(unix.ClockGettime(clock, &now))
+	return spec(time.Duration(now.Nano()) + d)
+}
+
+//go:uintptrescapes
+func call(want unix.Errno, number, a, b, c, d uintptr) {
+	_, _, errno := unix.Syscall6(number, a, b, c, d, 0, 1)
+	fails(want, errno)
+}
+
+func futex(op uintptr, timeout *unix.Timespec) {
+	call(unix.ETIMEDOUT, unix.SYS_FUTEX, uintptr(unsafe.Pointer(new(int32))), op, 0, uintptr(unsafe.Pointer(timeout)))
+}
+
+func signalled(s os.Signal, arm func()) {
+	got := make(chan os.Signal, 1)
+	signal.Notify(got, s)
+	arm()
+	<-got
+}
+
+// ignored interrupts a wait only in a traced process. The kernel then repeats the call.
+const ignored = unix.SIGWINCH
+
+func disturb(d time.Duration) {
+	thread := unix.Gettid()
+	signal.Ignore(ignored)
+	time.AfterFunc(d/2, func() { check(unix.Tgkill(os.Getpid(), thread, ignored)) })
+}
+
+func posixTimer(s unix.Signal, flags uintptr, at *unix.Timespec) {
+	signalled(s, func() {
+		event, id := [16]int32{2: int32(s)}, int32(0)
+		call(0, unix.SYS_TIMER_CREATE, unix.CLOCK_REALTIME, uintptr(unsafe.Pointer(&event)), uintptr(unsafe.Pointer(&id)), 0)
+		call(0, unix.SYS_TIMER_SETTIME, uintptr(id), flags, uintptr(unsafe.Pointer(&unix.ItimerSpec{Value: *at})), 0)
+	})
+}
+
+// timerfd waits for some expirations. It begins to read after a pause.
+func timerfd(flags int, times unix.ItimerSpec, pause time.Duration, want uint64) {
+	fd := must(unix.TimerfdCreate(unix.CLOCK_MONOTONIC, 0))
+	check(unix.TimerfdSettime(fd, flags, &times, nil))
+	time.Sleep(pause)
+	for got, b := uint64(0), make([]byte, 8); got < want; got += binary.NativeEndian.Uint64(b) {
+		must(unix.Read(fd, b))
+	}
+}
+
+// fullSocket can neither send nor receive.
+func fullSocket(option int, d time.Duration) int {
+	fd := must(unix.Socketpair(unix.AF_UNIX, unix.SOCK_STREAM, 0))[0]
+	for unix.Send(fd, make([]byte, 1<<16), unix.MSG_DONTWAIT) == nil {
+	}
+	check(unix.SetsockoptTimeval(fd, unix.SOL_SOCKET, option, val(d)))
+	return fd
+}
+
+var kernelWaits = waits{
+	"nanosleep":           func(d time.Duration) { check(unix.Nanosleep(spec(d), nil)) },
+	"nanosleep-disturbed": func(d time.Duration) { disturb(d); check(unix.Nanosleep(spec(d), spec(0))) },
+	"clock_nanosleep":     func(d time.Duration) { check(unix.ClockNanosleep(unix.CLOCK_MONOTONIC, 0, spec(d), nil)) },
+	"clock_nanosleep-until": func(d time.Duration) {
+		disturb(d)
+		check(unix.ClockNanosleep(unix.CLOCK_BOOTTIME, unix.TIMER_ABSTIME, in(unix.CLOCK_BOOTTIME, d), nil))
+	},
+	"futex":             func(d time.Duration) { futex(0, spec(d)) },
+	"futex-until":       func(d time.Duration) { disturb(d); futex(9, in(unix.CLOCK_MONOTONIC, d)) },
+	"futex-until-date":  func(d time.Duration) { futex(9|256, in(unix.CLOCK_REALTIME, d)) },
+	"poll":              func(d time.Duration) { disturb(d); call(0, unix.SYS_POLL, 0, 0, uintptr(millis(d)), 0) },
+	"ppoll":             func(d time.Duration) { must(unix.Ppoll(nil, spec(d), nil)) },
+	"select":            func(d time.Duration) { must(syscall.Select(0, nil, nil, nil, (*syscall.Timeval)(val(d)))) },
+	"pselect-disturbed": func(d time.Duration) { disturb(d); must(unix.Pselect(0, nil, nil, nil, spec(d), nil)) },
+	"epoll_wait": func(d time.Duration) {
+		must(unix.EpollWait(must(unix.EpollCreate1(0)), make([]unix.EpollEvent, 1), millis(d)))
+	},
+	"sigtimedwait": func(d time.Duration) {
+		call(unix.EAGAIN, unix.SYS_RT_SIGTIMEDWAIT, uintptr(unsafe.Pointer(new(uint64))), 0, uintptr(unsafe.Pointer(spec(d))), 8)
+	},
+	"setitimer": func(d time.Duration) {
+		signalled(unix.SIGALRM, func() { must(unix.Setitimer(unix.ItimerReal, unix.Itimerval{Value: *val(d)})) })
+	},
+	"POSIX-timer":       func(d time.Duration) { posixTimer(unix.SIGUSR1, 0, spec(d)) },
+	"POSIX-timer-until": func(d time.Duration) { posixTimer(unix.SIGUSR2, unix.TIMER_ABSTIME, in(unix.CLOCK_REALTIME, d)) },
+	"timerfd":           func(d time.Duration) { timerfd(0, unix.ItimerSpec{Value: *spec(d)}, 0, 1) },
+	"timerfd-until": func(d time.Duration) {
+		timerfd(unix.TFD_TIMER_ABSTIME, unix.ItimerSpec{Value: *in(unix.CLOCK_MONOTONIC, d)}, 0, 1)
+	},
+	"timerfd-repeating": func(d time.Duration) {
+		timerfd(0, unix.ItimerSpec{Value: *spec(d/10 + 1), Interval: *spec(d/10 + 1)}, d/2, 10)
+	},
+	"SO_RCVTIMEO": func(d time.Duration) {
+		fails(unix.EAGAIN, second(unix.Read(fullSocket(unix.SO_RCVTIMEO, d), []byte{0})))
+	},
+	"SO_SNDTIMEO": func(d time.Duration) {
+		fails(unix.EAGAIN, second(unix.Write(fullSocket(unix.SO_SNDTIMEO, d), []byte{0})))
+	},
+}
