@@ -38,6 +38,8 @@ type Campaign struct {
 	Part CampaignPart
 	// For ends a simulated campaign after so much real time. Without Schedules, it runs until then.
 	For time.Duration
+	// Outage, if set, replaces [Hop].Outage. It also works for other worlds.
+	Outage time.Duration
 	// EveryFault replaces the random schedules of a simulation by all single faults, as an [Exploration] has them.
 	EveryFault bool
 	// Shard is the part to run: some kinds of fault in the table, and a share of Schedules. Default: the whole.
@@ -100,6 +102,7 @@ func (c Campaign) RunOn(runner Runner) (*Report, error) {
 // finish gives the report its conclusion, and the failure its story.
 func (r *hunt) finish() *Report {
 	r.explain(r.report.Failure)
+	r.closeBounds()
 	r.report.Conclusion = r.conclude(r.report)
 	r.report.Conclusion.Warnings = append(r.report.Conclusion.Warnings, r.unfired...)
 	return r.report
@@ -182,6 +185,7 @@ func (r *hunt) room() int {
 func (c Campaign) begin(t *testing.T) *hunt { return c.beginOn(simulator(t, c.World)) }
 
 func (c Campaign) beginOn(runner Runner) *hunt {
+	c.World.hop.outage = c.outage()
 	return &hunt{
 		Campaign: c, runner: runner, w: c.World.WithDefaults(), began: time.Now(), asked: make(map[string]bool),
 		report: &Report{

@@ -7,7 +7,6 @@ import (
 	"math/bits"
 	"slices"
 	"strconv"
-	"time"
 
 	"pgregory.net/rapid"
 
@@ -79,18 +78,13 @@ func (r *hunt) draw(seed uint64, n int) {
 	})
 }
 
-// longestFault bounds how long a random fault lasts in real time.
-const longestFault = 14 * time.Second
-
 func (r *hunt) drawOne(c schedule.Chooser) schedule.Schedule {
 	seed := uint64(c.Intn("seed", 1<<20))
 	o := r.options()
 	o = schedule.DrawSwarm(c, o).Narrow(o)
 	s := r.schedule(seed, slices.DeleteFunc(schedule.Draw(c, r.alphabet, o), r.w.acceptsFault))
 	for i := range s.Faults {
-		if a := &s.Faults[i].Action; !r.runner.Exact {
-			a.For = min(a.For, longestFault)
-		}
+		s.Faults[i].Action.For = r.drawnTime(s.Faults[i].Action.For)
 	}
 	inputs := slices.DeleteFunc(r.inputs(), func(input string) bool { return input == schedule.Flood }) // it costs as much as many runs
 	if len(inputs) > 0 {

@@ -14,7 +14,7 @@ import (
 func (r *hunt) newPlan() *aim.Plan {
 	o := aim.Options{
 		Verbs: r.tableVerbs(), Changes: r.w.Changes, Inputs: r.inputs(), RealTime: !r.runner.Exact,
-		Accepted: r.w.acceptsFault, Shard: r.Shard,
+		Accepted: r.w.acceptsFault, Shard: r.Shard, Jumps: r.runner.Jumps, Long: r.wantsLong(), Outage: r.outage(),
 	}
 	if r.w.MaxFaults < usualFaults {
 		o.MaxFaults = r.w.MaxFaults
@@ -65,6 +65,7 @@ func (r *hunt) inputs() []string {
 func (r *hunt) fillTable() {
 	var pending []*aim.Trial
 	for r.plan.Left() > 0 && r.room() > r.keptForDraws() && (r.found == nil || r.KeepGoing) {
+		r.beginLong()
 		pending = r.playSome(r.plan.Next(pending, min(r.room(), max(r.runner.AtOnce, 1))), r.enter)
 	}
 }

@@ -16,6 +16,9 @@ func (c Campaign) settings() string {
 	}
 	w := c.World.WithDefaults()
 	text := fmt.Sprintf("seed %d, schedules %d, for %v, every fault %t, without %v", c.Seed, c.Schedules, c.For, c.EveryFault, w.Without)
+	if c.outage() > 0 {
+		text += fmt.Sprint(", outage ", c.outage())
+	}
 	if t := w.tally(); t != nil {
 		text += fmt.Sprintf(", topic %s, claims %q, processes %d", t.d.Topic, t.d.Claims, len(w.Procs()))
 	}

@@ -76,6 +76,9 @@ type Hop struct {
 	Changes []string
 	// Without names risks that you accept, such as "leader" for a producer with acks=1: see [Risks].
 	Without []string
+	// Outage is for how long a server is down, default 3 minutes. A lower value also shortens delays and pauses. It is
+	// between a second and a day.
+	Outage time.Duration
 	// Servers are the web services that the program calls, by address: "payments:80". All runs use the same
 	// handlers, so these must not keep state.
 	Servers map[string]http.Handler
@@ -196,7 +199,7 @@ func (h Hop) withDefaults() Hop {
 // world returns the hop as a world. Every topic that the program asks for is created.
 func (h Hop) world(name string) World {
 	w := World{
-		Name: name, hop: hopAdditions{partitions: h.Partitions, requested: h.requested}, Services: h.Services, Date: h.Date,
+		Name: name, hop: hopAdditions{partitions: h.Partitions, requested: h.requested, outage: h.Outage}, Services: h.Services, Date: h.Date,
 		Processes: h.processes(),
 		Naming:    NamingBy(h.reader()),
 		Faults:    Faults{Changes: h.Changes, Without: h.Without},

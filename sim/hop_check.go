@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"time"
 )
 
 // The limits of a hop. A run keeps all its events in memory.
@@ -22,6 +23,9 @@ func (h Hop) check() error {
 		if n.is < 1 || n.is > n.most {
 			return wrongf("%s is %d: want 1 to %d", n.field, n.is, n.most)
 		}
+	}
+	if h.Outage != 0 && (h.Outage < time.Second || h.Outage > 24*time.Hour) {
+		return wrongf("%s is %v: want 1s to 24h", outageField, h.Outage)
 	}
 	for _, c := range h.Claims {
 		if all := allClaims(); !slices.Contains(all, c) {

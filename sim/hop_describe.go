@@ -36,6 +36,8 @@ type HopDescription struct {
 	IDs      int  // how many were given out
 	// Requested are the faults in [Hop].With. An earlier release sets and reads only Hangs.
 	Requested []string `json:",omitempty"`
+	// Outage is as in [Hop].
+	Outage time.Duration `json:",omitempty"`
 	// Services are those of the hop as JSON, by their protocols.
 	Services map[string]json.RawMessage
 	// Holdings are as in [FoundHop]. Doubt is set if a run without faults lacks a record that the others have.
@@ -50,7 +52,7 @@ type HopDescription struct {
 
 // World returns a world that can judge runs on real servers. It does not have the program, so it cannot run.
 func (d HopDescription) World() World {
-	h := Hop{Claims: d.Claims, Replicas: d.Replicas, Without: d.Without, requested: d.Requested}
+	h := Hop{Claims: d.Claims, Replicas: d.Replicas, Without: d.Without, Outage: d.Outage, requested: d.Requested}
 	if d.Hangs {
 		h.requested = including(h.requested, Hang)
 	}
@@ -145,7 +147,7 @@ func (h Hop) description(t *testing.T, opts []Option) (about description, err er
 	about.Staging.HasRelay, about.Staging.Changes = h.Relay != nil, h.Changes
 	about.HopDescription = HopDescription{
 		Name: w.Name, Topics: w.Topics, Groups: w.Groups, Replicas: w.Processes[0].Replicas, Claims: h.Claims, Without: h.Without,
-		Requested: w.hop.requested, Hangs: slices.Contains(w.hop.requested, Hang),
+		Requested: w.hop.requested, Hangs: slices.Contains(w.hop.requested, Hang), Outage: h.Outage,
 		Delivery: d.Delivery, Ordered: d.ordered, Schedule: schedule.Schedule{World: w.Name, Seed: 1}, IDs: w.Rows.Count,
 		Holdings: d.holdings, Doubt: d.lostAtOnePace(), Services: make(map[string]json.RawMessage),
 	}

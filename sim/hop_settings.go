@@ -51,6 +51,7 @@ var (
 	partitionsField = field("Partitions", "--partitions")
 	replicasField   = field("Replicas", "--replicas")
 	withField       = field("With", "--with")
+	outageField     = field("Outage", "--outage")
 	restField       = field("Rest", "--rest")
 	requestField    = field("Request", "--request")
 	relayField      = field("Relay", "--relay")

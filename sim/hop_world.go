@@ -24,6 +24,8 @@ type hopAdditions struct {
 	linger time.Duration
 	// requested are the faults in Hop.With, such as [Hang].
 	requested []string
+	// outage is Hop.Outage.
+	outage time.Duration
 	// locates says that events get the lines of the user's code.
 	locates bool
 

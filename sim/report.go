@@ -41,6 +41,8 @@ type Report struct {
 	// Table says which faults each kind of request has met. It is set when a campaign that fills one has ended,
 	// and also for Progress if runs are not exact.
 	Table *cover.Table `json:"table,omitempty"`
+	// Bounds say how long and how often faults have struck, and what was left out.
+	Bounds cover.Bounds `json:"bounds,omitzero"`
 	// Planned is how many schedules the table needs, as far as that is known. It grows with each new kind of request.
 	Planned int `json:"planned,omitempty"`
 	// Missed counts the faults that did not strike, because their event did not come.

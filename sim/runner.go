@@ -21,8 +21,15 @@ type Runner struct {
 	// Inputs are the values of Schedule.Input that it knows beside "".
 	Inputs []string
 	// Exact says that runs are fast, and that a schedule gives the same history each time. Otherwise the campaign has
-	// fewer and shorter faults, and by default no random ones.
+	// fewer faults, and by default no random ones.
 	Exact bool
+	// Jumps says that runs which are not exact are on a clock that jumps, so waiting costs little. Otherwise faults last
+	// seconds, and only a strict hop or a stated outage gets those of minutes, at the end of the table.
+	Jumps bool
+	// Workers returns how many runs can go on side by side. Nil: one.
+	Workers func() int
+	// Announce, if set, gets a sentence with the expected time before the faults of minutes begin on the real clock.
+	Announce func(text string)
 	// Draw, if set, returns the faults of each random schedule, if runs are not exact.
 	Draw func(seed uint64, a schedule.Alphabet) ([]schedule.Fault, error)
 	// ShrinkFor is the time for shrinking a schedule, if runs are not exact.
@@ -34,6 +41,9 @@ type Runner struct {
 	// [model.History.Locate]. It may do so too for the runs without faults that the story compares with.
 	Locate func(f *Failure, calm []*model.History)
 }
+
+// waits reports whether the user has to wait for as long as a fault lasts.
+func (r Runner) waits() bool { return !r.Exact && !r.Jumps }
 
 // simulator returns the runner for virtual time.
 func simulator(t *testing.T, w World) Runner {

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/pflag"
 
@@ -21,20 +22,27 @@ import (
 	"github.com/hopcheck/hopcheck/sim/story"
 )
 
+// defaultOutage is a variable for the tests, which have no time for faults of minutes.
+var defaultOutage time.Duration
+
 // campaignFlags adds the flags that exec and run share.
 func campaignFlags(fl *pflag.FlagSet, o *campaign.Options) {
 	fl.DurationVar(&o.For, "for", 0, "start runs for this long: those of the table, then random ones")
 	fl.StringSliceVar(&o.Without, "without", nil, "risks that you accept, which are not tested: "+strings.Join(sim.Risks(), ", "))
+	fl.DurationVar(&o.Outage, "outage", defaultOutage, "for how long a server is down (default: 3m). A lower value also shortens delays and pauses")
 	fl.BoolVar(&o.KeepGoing, "keep-going", false, "fill the table even after a failure, and list all problems")
 	fl.IntVar(&o.Workers, "workers", 0, "runs at once (default: up to 12 for each core, or 4 on a cluster)")
 }
 
 // ofCampaign are the flags that choose schedules. A replay does not need them.
-var ofCampaign = []string{"for", "without", "keep-going", "workers", "seed", "kills", "crashes", "pauses", "outages", "shard", "fast-clock"}
+var ofCampaign = []string{"for", "without", "outage", "keep-going", "workers", "seed", "kills", "crashes", "pauses", "outages", "shard", "fast-clock"}
 
 func checkCampaign(fl *pflag.FlagSet, o campaign.Options) error {
 	if o.For < 0 || fl.Changed("workers") && o.Workers < 1 {
 		return exit.Wrong("--for and --workers: want more than 0")
+	}
+	if o.Outage != 0 && (o.Outage < time.Second || o.Outage > 24*time.Hour) {
+		return exit.Wrong("--outage %v: want 1s to 24h", o.Outage)
 	}
 	for _, name := range o.Without {
 		if all := sim.Risks(); !slices.Contains(all, name) {
@@ -74,6 +82,8 @@ type reportLine struct {
 	TablePage string       `json:"table_page,omitempty"`
 	Markdown  string       `json:"markdown,omitempty"` // the file with the table of a pipeline's hops
 	Warnings  []string     `json:"warnings,omitempty"`
+	// Bounds say how far the test has gone.
+	Bounds cover.Bounds `json:"bounds,omitzero"`
 	// Errors are those that the program meets in runs without faults.
 	Errors []string `json:"errors,omitempty"`
 	// Interrupted is set if a signal or a time limit has ended the test.
@@ -99,7 +109,7 @@ type reportLine struct {
 func reportOf(kind string, out *campaign.Outcome, as paste, path ...string) reportLine {
 	end := out.Conclusion
 	l := reportLine{
-		Kind: kind, Verdict: string(end.Status), Why: end.Reason, Warnings: end.Warnings, Answers: end.Answers,
+		Kind: kind, Verdict: string(end.Status), Why: end.Reason, Warnings: end.Warnings, Answers: end.Answers, Bounds: out.Bounds,
 		Runs: out.Runs, WallS: milli(out.Took.Seconds()), Table: out.Table, Saved: out.Saved, Errors: end.Errors, Interrupted: out.Interrupted,
 	}
 	l.ask(end.Questions, as)
@@ -157,6 +167,9 @@ func (p *program) report(title string, whole any, l reportLine, verdict func(scr
 			all = append(all, l.Why)
 		} else {
 			all = append(all, verdict(colour))
+		}
+		if l.Verdict == held {
+			all[len(all)-1] += l.Bounds.Lines()
 		}
 		if open := l.Interrupted.Lines(); open != "" {
 			all = append(all, strings.TrimSpace(open))

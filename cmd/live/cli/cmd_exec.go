@@ -207,7 +207,7 @@ func (p *program) exec(ctx context.Context, t *exec.Program, o campaign.Options,
 		return err
 	}
 	tell, clear, warn := p.execProgress(t)
-	o.Tell, o.Asked = tell, askEarly(flagsFor, warn)
+	o.Tell, o.Announce, o.Asked = tell, warn, askEarly(flagsFor, warn)
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	end, err := t.Open(warn, stop)

@@ -98,7 +98,7 @@ func (f runFlags) check(fl *pflag.FlagSet) error {
 		all = append(all, unused(fl, "on a test, which has its own input and the faults of the table",
 			"world", "mutant", "events", "rate", "pauses", "outages"))
 	case f.For == 0:
-		all = append(all, unused(fl, "on a world without --for", "without", "keep-going"))
+		all = append(all, unused(fl, "on a world without --for", "without", "outage", "keep-going"))
 		fallthrough
 	default:
 		all = append(all, unused(fl, "on a world, which has one run at a time", "workers"))

@@ -39,7 +39,7 @@ func execGroups() []flagGroup {
 		{"Input", "record input request id key header lookup records partitions schema key-schema bare registry"},
 		{"Databases and other sinks", databases + "migrate web sink reset"},
 		{"What must hold", "claim rule rule-command strict results dead-letters ignore temporary latest rows varying idempotency-key filters"},
-		{"Faults and runs", "kills for timeout keep-going with without schedule saved seed workers shard fast-clock"},
+		{"Faults and runs", "kills for timeout keep-going with without outage schedule saved seed workers shard fast-clock"},
 		{"Reports", "out json junit"},
 		{"Network", "isolation allow refuse kafka-port s3-port ca-file"},
 		{"Your own Kafka cluster", "brokers command-config yes"},

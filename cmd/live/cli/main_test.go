@@ -32,7 +32,7 @@ func TestMain(m *testing.M) {
 		os.Exit(1)
 	}
 	if os.Getenv(waitsLong) == "" {
-		longWait = time.Second
+		longWait, defaultOutage = time.Second, 10*time.Second
 	}
 	if os.Getenv(asProgram) != "" {
 		Main(greeting)

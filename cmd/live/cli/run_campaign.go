@@ -39,7 +39,8 @@ func (p *program) testPackage(ctx context.Context, f runFlags, pkg string, given
 	}
 	var clear func()
 	clear, f.Tell = p.gaugeWith(p.progressLog())
-	f.Asked = askEarly(nil, func(text string) { clear(); fmt.Fprintln(p.err, "live:", text) })
+	f.Announce = func(text string) { clear(); fmt.Fprintln(p.err, "live:", text) }
+	f.Asked = askEarly(nil, f.Announce)
 	var last *campaign.Run
 	g := gotest.Program{
 		Package: pkg, Name: f.test, Target: at, Out: f.out, Safety: f.safety, Liveness: f.liveness,
@@ -84,6 +85,7 @@ func (p *program) testWorld(ctx context.Context, f runFlags, first supervise.Opt
 		}
 	}
 	f.Tell = func(string) {} // each run has its own gauge
+	f.Announce = func(text string) { fmt.Fprintln(p.err, "live:", text) }
 	out, err := s.Test(ctx, f.Options)
 	if err != nil {
 		return err

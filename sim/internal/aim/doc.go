@@ -8,6 +8,7 @@
 // # Reading order
 //
 // recipes.go: the columns, and their faults with times and likelihood; a new one is a row there. plan.go: which run,
-// and when. trial.go: where they aim, and what counts for a cell. steps.go: the requests in a history. names.go: their
+// and when. times.go: how long faults last on each clock.
+// trial.go: where they aim, and what counts for a cell. steps.go: the requests in a history. names.go: their
 // rows. faults.go: from a recipe to faults.
 package aim

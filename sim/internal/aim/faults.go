@@ -23,8 +23,8 @@ type target struct {
 }
 
 // faults returns the faults of a recipe, or nil if they are not possible here.
-func (t target) faults(r *recipe) (all []schedule.Fault) {
-	text, possible := r.text(t.plan.RealTime), true
+func (t target) faults(r *recipe, long bool) (all []schedule.Fault) {
+	text, possible := t.plan.text(r, long), true
 	text = os.Expand(text, func(name string) string {
 		value, ok := t.fill(name, strings.Contains(text, "$answer"))
 		possible = possible && ok
@@ -217,7 +217,7 @@ func (t target) peer(ops ...string) *model.Event {
 func (t target) behind() string {
 	e := t.peer(t.Op)
 	if at, ok := where(e); ok && slices.Contains(t.plan.Verbs, "pause") {
-		return fmt.Sprintf("pause %s at %s for 50s;", who(e), at)
+		return fmt.Sprintf("pause %s at %s for %v;", who(e), at, t.plan.atMost(50*time.Second))
 	}
 	return ""
 }

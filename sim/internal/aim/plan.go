@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
@@ -26,6 +27,11 @@ type Options struct {
 	Accepted func(schedule.Fault) bool
 	// RealTime says that runs are slow, and do not repeat exactly.
 	RealTime bool
+	// Jumps says that their clock jumps, so faults last as long as in a simulation. Otherwise they are short, and Long repeats
+	// them at the end with their full time.
+	Jumps, Long bool
+	// Outage is for how long a server is down, and bounds delays and pauses. 0: as the recipes say.
+	Outage time.Duration
 	// Shard has some of the recipes, and all error paths that these lead to.
 	Shard shard.Shard
 }
@@ -44,6 +50,8 @@ type Plan struct {
 	rows      []*row
 	queue     []*Trial
 	elsewhere []*Trial // of other shards
+	long      []*Trial // that wait for [Plan.BeginLong]
+	shortened int
 	begun     bool
 	// newGroup says that a group has no offsets at first, so its first requests matter.
 	newGroup bool
@@ -51,6 +59,7 @@ type Plan struct {
 
 type row struct {
 	name, kind string
+	server     string
 	class      class
 	cells      map[string]*cover.Cell // by column, if it applies
 	// planned counts the runs from which faults were aimed at the row, by turn.
@@ -76,6 +85,7 @@ type Trial struct {
 	turn     int    // see inTurns
 	depth    int    // how many recipes it combines
 	via      []Cell // of the trials whose faults it has too
+	long     bool   // it takes minutes on the real clock, so no other trial builds on it
 }
 
 // goal is a cell for which a trial may count.
@@ -165,7 +175,11 @@ func (p *Plan) expand(from *Trial, h *model.History, steps []*step) {
 		before := len(p.queue)
 		for i := range recipes {
 			if round, ok := p.round(&recipes[i], from, r, turn); ok && recipes[i].of&s.class != 0 {
-				p.plan(aiming{from, h, steps, r, [2]int{round, i}}, alike)
+				a := aiming{from: from, history: h, steps: steps, row: r, rank: [2]int{round, i}}
+				p.plan(a, alike)
+				if a.long = p.hasLong(&recipes[i]); a.long {
+					p.plan(a, alike)
+				}
 			}
 		}
 		if len(p.queue) > before {
@@ -242,7 +256,7 @@ func (p *Plan) row(name string) *row {
 }
 
 func (p *Plan) addRow(s *step) *row {
-	r := &row{name: s.row, kind: s.kind, class: s.class, cells: make(map[string]*cover.Cell)}
+	r := &row{name: s.row, kind: s.kind, server: serverOf(s.Event), class: s.class, cells: make(map[string]*cover.Cell)}
 	for _, column := range columns {
 		if p.applies(column, s) {
 			r.cells[column] = &cover.Cell{Fault: column, Verdict: cover.NotTried}
@@ -253,7 +267,7 @@ func (p *Plan) addRow(s *step) *row {
 }
 
 // Left returns how many trials are planned. Their runs may add more.
-func (p *Plan) Left() int { return len(p.queue) }
+func (p *Plan) Left() int { return len(p.queue) + len(p.long) }
 
 // inTurns returns the queue. In real time, the programs of a world take turns within each recipe: a test of 8 runs must not
 // spend them all on the first one.
@@ -301,7 +315,7 @@ func (p *Plan) Done(t *Trial, o Outcome) (met []Cell) {
 			p.queue = append(p.queue, g.again)
 		}
 	}
-	if len(o.Broken) == 0 && (t.depth == 0 || t.goals[0].recipe.level != single) {
+	if len(o.Broken) == 0 && !t.long && (t.depth == 0 || t.goals[0].recipe.level != single) {
 		p.expand(t, o.History, steps)
 	}
 	return met
@@ -310,7 +324,7 @@ func (p *Plan) Done(t *Trial, o Outcome) (met []Cell) {
 // Table returns the table so far.
 func (p *Plan) Table() *cover.Table {
 	open, used := make(map[*cover.Cell]bool), make(map[string]*cover.Cell)
-	for _, t := range slices.Concat(p.queue, p.elsewhere) {
+	for _, t := range slices.Concat(p.queue, p.long, p.elsewhere) {
 		for _, g := range t.goals {
 			open[g.row.cells[g.recipe.column]] = true
 		}

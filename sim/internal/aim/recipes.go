@@ -3,7 +3,6 @@ package aim
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 )
 
@@ -43,10 +42,12 @@ type recipe struct {
 	// faults are lines of a schedule, with semicolons between them and the placeholders of [target.fill]. If one of
 	// these has no value for a request, the recipe is not used there.
 	faults string
-	// live replaces faults in real time, if that needs other lines. It is mostly "".
-	live string
-	// lasts is the value of the placeholder $time. short replaces it in real time, where minutes are too long, unless it is 0.
+	// quick replaces faults if there is no time to wait for a session timeout. It is mostly "".
+	quick string
+	// lasts is the value of the placeholder $time. short is its value where minutes are too long: see [Options.timeOf].
 	lasts, short time.Duration
+	// settable says that Options.Outage replaces lasts. It only shortens other times.
+	settable bool
 	// onRequest is the verb of the faults, if a campaign uses it only on request: see [OnRequest].
 	onRequest string
 	// at chooses the request. Nil: one with the highest stake.
@@ -55,15 +56,6 @@ type recipe struct {
 	fits func(target) bool
 	// flowing says that input must go on coming after the fault. alone says that other replicas must be spared.
 	flowing, alone bool
-}
-
-// text returns the lines of the recipe for a simulation or for real time. All placeholders but $time are still in them.
-func (r *recipe) text(realTime bool) string {
-	text, lasts := r.faults, r.lasts
-	if realTime {
-		text, lasts = cmp.Or(r.live, text), cmp.Or(r.short, lasts)
-	}
-	return strings.ReplaceAll(text, "$time", lasts.String())
 }
 
 // OnRequest returns the verbs that a campaign uses only if the user asks for them.
@@ -111,15 +103,15 @@ var recipes = []recipe{
 	{column: noResponse, level: usual, of: writes | commits | reads, faults: "lose $me $answer"},
 	{
 		column: paused, level: usual, of: writes | commits, faults: "pause $me at $event for $time", alone: true,
-		live: "evict $replaceable at $event; pause $me at $event for $time", lasts: 50 * time.Second, short: 8 * time.Second,
+		quick: "evict $replaceable at $event; pause $me at $event for $time", lasts: 50 * time.Second, short: 8 * time.Second,
 	},
 	{column: rebalance, level: usual, of: writes | commits, faults: "evict $member at $event"},
 	// A member that is told so but not removed would hold up its group for a session timeout.
-	{column: refused, level: usual, of: commits, faults: "error $me $event $final", live: "evict $member at $event"},
+	{column: refused, level: usual, of: commits, faults: "error $me $event $final", quick: "evict $member at $event"},
 	{column: late, level: usual, of: commits, faults: "delay $me $event by $commit; crash $me after $event"},
 	{
 		column: down, level: usual, of: writes | commits | reads, faults: "down $me at $event for $time unavailable",
-		lasts: 3 * time.Minute, short: 10 * time.Second,
+		lasts: UsualOutage, short: shortOutage, settable: true,
 	},
 	{
 		column: slow, level: usual, of: writes | commits | reads, faults: "delay $me $event by $time",
@@ -141,7 +133,7 @@ var recipes = []recipe{
 	{column: slow, level: extra, of: writes, faults: "down $me at $event for $time slow", lasts: time.Minute},
 	{column: down, level: extra, of: writes | reads, faults: "down $me at $event for $time throttled", lasts: time.Minute},
 	{column: down, level: extra, of: writes | reads, faults: "down $me at $event for $time refuses", lasts: time.Minute},
-	{column: down, level: extra, of: writes | reads, faults: "down $me at $event for $time hangs", lasts: 3 * time.Minute},
+	{column: down, level: extra, of: writes | reads, faults: "down $me at $event for $time hangs", lasts: UsualOutage, settable: true},
 	{column: down, level: extra, of: writes | commits, faults: "outage $me at $answer for $time", lasts: 14 * time.Second},
 	{column: down, level: extra, of: writes, faults: "database $me at $event crashes"},
 	// A cooperative consumer gives up nothing at $rejoin. Here it loses its partitions, and gets them back.
@@ -152,7 +144,7 @@ var recipes = []recipe{
 	{column: refused, level: single, of: writes, faults: "error $me $event read-only", fits: target.firstWrite},
 	{
 		column: refused, level: single, of: writes, faults: "down $me at $event for $time partial-bulk",
-		lasts: time.Minute, short: 10 * time.Second, fits: target.Bulk,
+		lasts: time.Minute, short: shortOutage, fits: target.Bulk,
 	},
 	{
 		column: down, level: single, of: writes | reads, faults: "down $me at $event for $time closed-port",

@@ -25,7 +25,7 @@ func TestRecipesParse(t *testing.T) {
 			"commit": "1s", "final": "denied", "forbidden": "denied", "retriable": "denied",
 			"refusals": whole, "rejoin": whole, "dropped": whole, "latecomer": whole,
 		}
-		text := os.Expand(r.text(false)+";"+r.text(true), func(name string) string { return values[name] })
+		text := os.Expand(Options{}.text(&r, false)+";"+Options{RealTime: true}.text(&r, false), func(name string) string { return values[name] })
 		for line := range strings.SplitSeq(text, ";") {
 			if _, err := schedule.ParseFault(line); err != nil {
 				t.Errorf("%s: %v", line, err)

@@ -16,6 +16,7 @@ type aiming struct {
 	steps   []*step
 	row     *row
 	rank    [2]int
+	long    bool
 }
 
 // plan adds a trial for one of some requests of the same kind.
@@ -38,13 +39,26 @@ func (p *Plan) plan(a aiming, alike []*step) {
 	if p.RealTime && a.from.depth == 0 { // the next run may have fewer requests
 		t.goals[0].again = p.trial(a, first(alike))
 	}
-	for _, same := range p.queue {
+	switch {
+	case !a.long:
+		p.queue = withTrial(p.queue, t)
+	case !p.Shard.Has(a.rank[1]):
+	case p.Long:
+		p.long = withTrial(p.long, t)
+	default:
+		p.shortened++
+	}
+}
+
+// withTrial adds a trial to others, or its goals to the one that has the same schedule.
+func withTrial(all []*Trial, t *Trial) []*Trial {
+	for _, same := range all {
 		if s := same.Schedule; s.Seed == t.Schedule.Seed && s.Input == t.Schedule.Input && slices.Equal(s.Faults, t.Schedule.Faults) {
 			same.goals = append(same.goals, t.goals...)
-			return
+			return all
 		}
 	}
-	p.queue = append(p.queue, t)
+	return append(all, t)
 }
 
 // choose returns a request with the highest stake. It is after a third of the run if possible: the program has state
@@ -72,7 +86,7 @@ func (p *Plan) choose(alike []*step, from *Trial) *step {
 // trial returns the schedule that aims a recipe at a request, or nil if that is not possible.
 func (p *Plan) trial(a aiming, s *step) *Trial {
 	r := &recipes[a.rank[1]]
-	faults := target{s, p, a.history.Events()}.faults(r)
+	faults := target{s, p, a.history.Events()}.faults(r, a.long)
 	if faults == nil || p.MaxFaults > 0 && len(a.from.Schedule.Faults)+len(faults) > p.MaxFaults {
 		return nil
 	}
@@ -81,7 +95,7 @@ func (p *Plan) trial(a aiming, s *step) *Trial {
 		g.faults = faults[:1]
 	}
 	g.before = kindBefore(a.steps, g.at)
-	t := &Trial{Schedule: a.from.Schedule, goals: []goal{g}, rank: a.rank, depth: a.from.depth + 1, via: a.from.Way().Cells}
+	t := &Trial{Schedule: a.from.Schedule, goals: []goal{g}, rank: a.rank, depth: a.from.depth + 1, via: a.from.Way().Cells, long: a.long}
 	t.Schedule.Faults = slices.Clone(t.Schedule.Faults)
 	for _, f := range faults {
 		replicas := []string{f.At.Proc}

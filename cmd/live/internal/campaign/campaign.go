@@ -26,6 +26,11 @@ type Options struct {
 	KeepGoing bool
 	Workers   int // runs at once
 	Shard     shard.Shard
+	// Jumps says that the runs are on a clock that jumps, so waiting costs little.
+	Jumps bool
+	// Outage is as in [sim.Campaign], and Announce as in [sim.Runner].
+	Outage   time.Duration
+	Announce func(text string)
 	// Replay is a schedule that runs instead of a campaign.
 	Replay *schedule.Schedule
 	// Saved run before a campaign.
@@ -93,7 +98,7 @@ func (s Subject) Test(ctx context.Context, o Options) (*Outcome, error) {
 	defer r.pool.close()
 	report, err := r.campaign().RunOn(sim.Runner{
 		Play: open.playAll(r), AtOnce: r.atOnce(), Inputs: s.Inputs, Draw: s.Draw, ShrinkFor: s.ShrinkFor, Reference: s.Reference,
-		Locate: r.locate,
+		Locate: r.locate, Jumps: o.Jumps, Workers: r.pool.size, Announce: o.Announce,
 	})
 	if err != nil {
 		if !errors.As(err, new(exit.Error)) { // those of runs have a status
@@ -125,7 +130,7 @@ func (r *runner) campaign() sim.Campaign {
 	w.Evidence = nil // no report shows it
 	c := sim.Campaign{
 		World: w, Mutant: r.Mutant, Seed: r.Seed, Schedules: r.Schedules, KeepGoing: r.KeepGoing, Shard: r.Shard, Saved: r.Saved,
-		Asked: r.Asked,
+		Asked: r.Asked, Outage: r.Outage,
 		Progress: func(so *sim.Report) bool {
 			r.soFar = so
 			return so.Schedules == 1 || !r.late() // at least one run has a fault

@@ -78,6 +78,13 @@ func (p *pool) offer(batch []schedule.Schedule) []*job {
 	return slices.Clone(p.jobs)
 }
 
+// size returns how many runs can go on at once.
+func (p *pool) size() int {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.workers
+}
+
 // close ends all runs.
 func (p *pool) close() { p.offer(nil) }
 

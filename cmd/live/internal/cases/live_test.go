@@ -15,6 +15,9 @@ import (
 	"github.com/hopcheck/hopcheck/sim/s3"
 )
 
+// shortFaults saves minutes in each strict case. A later flag replaces it.
+const shortFaults = "--outage=10s"
+
 // liveExec plays a case by `live exec`. The program is this binary: see TestMain.
 func liveExec(t *testing.T, c *testCase) result {
 	live, dir := built(t, liveCommand), c.project(t, "program")
@@ -23,7 +26,7 @@ func liveExec(t *testing.T, c *testCase) result {
 		t.Fatal(err)
 	}
 	defer enter(waiting)()
-	args := slices.Concat([]string{live, "exec", "--json", "--out", filepath.Join(dir, "exec")}, c.flags[inExec])
+	args := slices.Concat([]string{live, "exec", shortFaults, "--json", "--out", filepath.Join(dir, "exec")}, c.flags[inExec])
 	return resultOf(t, execute(t, dir, nil, append(args, "--", self, asProgram, c.hop.Program)...))
 }
 
@@ -45,7 +48,7 @@ func runPackage(t *testing.T, test string, variables []string, flags ...string) 
 	variables = append(variables, "HOPCHECK_BROKERS="+broker.Address(), "HOPCHECK_S3_ENDPOINT="+store.URL,
 		"HOPCHECK_S3_BUCKET=staging", "AWS_REGION=us-east-1", "AWS_ACCESS_KEY_ID=test", "AWS_SECRET_ACCESS_KEY=test")
 	dir := t.TempDir()
-	args := []string{live, "run", programs, "--run", test, "--json", "--out", dir, "--dir", filepath.Join(dir, "no-stack")}
+	args := []string{live, "run", programs, "--run", test, shortFaults, "--json", "--out", dir, "--dir", filepath.Join(dir, "no-stack")}
 	return execute(t, root, variables, append(args, flags...)...)
 }
 

@@ -47,7 +47,7 @@ func (r *run) strike(l *life, line string) (lsn string) {
 		r.standing, r.calm = until, proc.Now()-r.Began+a.For
 	}
 	if a.Do == schedule.Down && until.After(r.upAt) {
-		r.upAt = until
+		r.upAt, r.downFor = until, a.For
 	}
 	r.mu.Unlock()
 	switch a.Do {
@@ -80,11 +80,15 @@ func (l *life) killLate() {
 	}
 }
 
-// sinkDown reports whether a fault still keeps a sink down. Faults do not end before it is back.
-func (r *run) sinkDown() bool {
+// shortFault is the longest fault that the usual waits of a run allow for.
+const shortFault = 15 * time.Second
+
+// lasting reports whether faults must not end yet, even after Safety: a sink is down, or its client still backs off. A
+// program of a user gets each other fault in full, too.
+func (r *run) lasting() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return time.Now().Before(r.upAt)
+	return time.Now().Before(r.upAt) || r.Program != nil && time.Now().Before(r.standing) || r.look.backsOff()
 }
 
 // outage cuts off all processes from the brokers for d, or until faults end, as in a simulation: their connections

@@ -33,6 +33,7 @@ type look struct {
 	young   time.Duration
 	advance engine.Advance
 	rest    engine.Rest
+	backOff engine.BackOff
 }
 
 // Times of a look.
@@ -51,6 +52,7 @@ func (r *run) newLook() *look {
 	return &look{
 		world: r.World, began: r.Began, events: follow(r.Folder), view: view,
 		reader: r.reader, doubted: make(map[string]bool), young: r.pace().young, rest: engine.Rest{Patience: r.World.Rest},
+		backOff: engine.BackOff{Beyond: shortFault},
 	}
 }
 
@@ -75,6 +77,9 @@ func (l *look) drained(ctx context.Context) (bool, error) {
 	return l.world.Drained(l.view), nil
 }
 
+// backsOff reports whether a client may still sleep after a long outage.
+func (l *look) backsOff() bool { return proc.Now()-l.began < l.backOff.Until() }
+
 // read applies the new events.
 func (l *look) read() error { return l.events.read(proc.Now()-l.began-l.young, l.apply) }
 
@@ -83,6 +88,7 @@ func (l *look) apply(e *model.Event) {
 	l.view.Apply(e)
 	l.advance.Apply(e)
 	l.rest.Apply(e)
+	l.backOff.Apply(e)
 	if l.refused == "" {
 		l.refused = refusal(e)
 	}
@@ -163,7 +169,7 @@ func (r *run) drive(ctx context.Context) (bool, error) {
 			wait = max(wait, r.look.advance.Wrote+pace.quiet-at)
 		}
 		over := !since.IsZero() && now.Sub(since) >= wait
-		if !over && now.Before(ends) && (healed || !struck) || r.sinkDown() {
+		if !over && now.Before(ends) && (healed || !struck) || r.lasting() {
 			continue
 		}
 		if healed {
@@ -197,7 +203,7 @@ func (r *run) drained(ctx context.Context) (drained, struck bool, err error) {
 	r.mu.Unlock()
 	if err == nil && ready {
 		drained, err = r.look.drained(ctx)
-	} else if err == nil && r.Settled != nil {
+	} else if err == nil {
 		err = r.look.read()
 	}
 	if err == nil && r.Settled != nil && r.Settled(r.status(drained)) {

@@ -84,9 +84,21 @@ func (r *run) supervise(replica string) {
 		select {
 		case <-r.stopping.Done():
 			return
-		case <-time.After(r.pace().restart * engine.Restart(number) / 100):
+		case <-time.After(r.restartIn(number)):
 		}
 	}
+}
+
+// restartIn returns how long after the end of a life the next one starts. In a long outage, quick restarts save no time.
+func (r *run) restartIn(number int) time.Duration {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	usual := engine.Restart(number)
+	wait := r.pace().restart * usual / 100
+	if r.downFor > shortFault {
+		wait = max(wait, min(usual, time.Until(r.upAt)))
+	}
+	return wait
 }
 
 // await serves a life until it has ended, and returns its error.

@@ -47,7 +47,7 @@ type Options struct {
 	// Started is called with the process ID of each life, possibly concurrently.
 	Started func(pid int)
 	// Settled is called many times a second, by the goroutine that passes events to Progress. If it returns true, the run
-	// ends with the alert [EndedEarly]. With it, Progress gets events also while input comes or a fault lasts.
+	// ends with the alert [EndedEarly].
 	Settled func(Status) bool
 	// Quick starts a dead process again soon, and ends the run soon after the world has drained.
 	Quick bool
@@ -110,6 +110,7 @@ type run struct {
 	standing  time.Time       // until when a fault lasts
 	calm      time.Duration   // see [Status]
 	upAt      time.Time       // until when a sink is down
+	downFor   time.Duration   // and for how long in all
 	away      time.Duration   // until when no process reaches a broker, by [proc.Now]
 	fed       bool            // all input is produced
 	err       error           // why the run cannot go on

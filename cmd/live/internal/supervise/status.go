@@ -30,7 +30,7 @@ func (r *run) status(drained bool) Status {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	s.Fed, s.Calm = r.fed, r.calm
+	s.Fed, s.Calm = r.fed, max(r.calm, r.look.backOff.Until())
 	return s
 }
 
