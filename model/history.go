@@ -36,6 +36,9 @@ const Print = "print"
 // server carried out first.
 const RealTime = "real-time"
 
+// JumpingClock is the Note of that event if the processes were on a clock that jumps whenever all of them wait.
+const JumpingClock = "jumping clock"
+
 // RealTime reports whether h is of a run on real servers: see the constant [RealTime].
 func (h *History) RealTime() bool {
 	return len(h.events) > 0 && h.events[0].Kind == Note && h.events[0].Op == RealTime

@@ -164,7 +164,7 @@ func (f *finder) findSettle() error {
 	}
 	d := f.d.learn(early)
 	complete := d.any(withIDs) && !f.Filters && len(props.Lost(d.Delivery).Check(early)) == 0
-	f.w.hop.settle = run.LongSettle
+	f.w.hop.settle = engine.LongSettle
 	if err := f.again(); err != nil {
 		return err
 	}

@@ -11,7 +11,6 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/input"
-	"github.com/hopcheck/hopcheck/sim/internal/run"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
@@ -75,7 +74,7 @@ func (p *paces) at(pace Pace) World {
 		}
 	}
 	if p.lingers && len(w.Services) > 0 { // a database may hold work for a relay
-		w.hop.linger = run.LongSettle
+		w.hop.linger = engine.LongSettle
 	}
 	if pace == SlowPace {
 		w.hop.later = anotherDay

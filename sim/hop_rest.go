@@ -12,9 +12,9 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/run"
 )
 
-// The least times of rest, in virtual and in real time.
+// The least times of rest, on a clock that jumps and on the real one.
 var (
-	simulatedRest = engine.Patience{Short: 5 * time.Second, Long: 5 * time.Minute}
+	simulatedRest = engine.Patience{Short: 5 * time.Second, Long: engine.LongWait}
 	realRest      = engine.Patience{Short: 2 * time.Second, Long: 30 * time.Second}
 )
 
@@ -39,7 +39,7 @@ func neverCommits(h *model.History) (got bool) {
 // findRest is findTopics for a program that is judged when its output has come to rest. It finds how long that takes.
 func (f *finder) findRest() error {
 	least, real := simulatedRest, f.seen.RealTime()
-	if real {
+	if real && f.seen.Events()[0].Note != model.JumpingClock {
 		least = realRest
 	}
 	least.Long = cmp.Or(f.Rest, least.Long)

@@ -25,7 +25,7 @@ func (w World) WithDefaults() World {
 		w.Safety = 2 * time.Minute
 	}
 	if w.Liveness == 0 {
-		w.Liveness = 5 * time.Minute
+		w.Liveness = engine.LongWait
 	}
 	if w.Brokers == 0 {
 		w.Brokers = 1

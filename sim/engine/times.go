@@ -10,6 +10,10 @@ const (
 	Settle = time.Second
 	// Grace is the time between asking a process to stop and killing it.
 	Grace = 30 * time.Second
+	// LongWait is for how long a program must do nothing before it is stuck, or a write is missing. The real clock has shorter times.
+	LongWait = 5 * time.Minute
+	// LongSettle is for how long a first run waits for writes that nothing has announced, such as those of an outbox relay.
+	LongSettle = 30 * time.Second
 )
 
 // Restart returns how long after the end of a life the next one starts. Lives count from 1.

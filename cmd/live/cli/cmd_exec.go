@@ -27,7 +27,7 @@ import (
 )
 
 // longWait is a variable for the tests, which have many programs that lose records.
-var longWait = campaign.LongWait
+var longWait = exec.LongWait()
 
 func (p *program) execCommand() *cobra.Command {
 	t := exec.Program{Config: exec.Config{LongWait: longWait}}

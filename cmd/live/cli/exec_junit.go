@@ -8,11 +8,11 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/clock"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/exec"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/junit"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
@@ -30,7 +30,7 @@ type reported struct {
 // test before it begins, and after each error, so that CI never shows them.
 func (p *program) withResults(c *cobra.Command, t *exec.Program, o *campaign.Options, several *pipeline) {
 	flag := c.Flags().String("junit", "", "file for the result as JUnit XML (default: junit.xml in the folder of --out)")
-	began := time.Now()
+	began := clock.Real()
 	save := func(err error) error {
 		if p.misused = nil; p.delegated {
 			return nil
@@ -43,7 +43,7 @@ func (p *program) withResults(c *cobra.Command, t *exec.Program, o *campaign.Opt
 			_ = saveShard(t, *o, nil) // a test that begins reports that error
 		}
 		suite, path := suiteOf(statedClaims(t.Hop), p.reported, err), cmp.Or(*flag, filepath.Join(t.Out, "junit.xml"))
-		suite.Seconds = milli(time.Since(began).Seconds())
+		suite.Seconds = milli(clock.RealSince(began).Seconds())
 		return cmp.Or(os.MkdirAll(filepath.Dir(path), 0o777), schedule.WriteFile(path, suite.Write))
 	}
 	p.misused = func(args []string) {

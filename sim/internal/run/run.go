@@ -38,9 +38,6 @@ const (
 // once would stop virtual time.
 const refusedAfter = 250 * time.Millisecond
 
-// LongSettle is the settle time for a program that writes after it commits.
-const LongSettle = 30 * time.Second
-
 // Play runs w once under a schedule, in virtual time. An error means that the run could not be finished. The caller
 // has checked both, and that a changed Go has built the program. Do not call Play concurrently. It does not fail t.
 // Until t ends or [Unsteady] is called, the process has one scheduler, and collects garbage only between runs.
@@ -327,7 +324,7 @@ func (r *run) drive() bool {
 				wait = max(wait, r.world.Linger)
 			}
 			if g.healed && r.advance.Busy(doneAt.Sub(g.start), engine.Settle) {
-				wait = max(wait, g.start.Add(r.advance.Wrote+LongSettle).Sub(drainedAt))
+				wait = max(wait, g.start.Add(r.advance.Wrote+engine.LongSettle).Sub(drainedAt))
 			}
 			next = earlier(next, drainedAt.Add(wait))
 		}

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/clock"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
@@ -106,7 +107,7 @@ func (s Subject) Test(ctx context.Context, o Options) (*Outcome, error) {
 		}
 		return nil, err
 	}
-	out := &Outcome{Report: report, Runs: max(report.Schedules-1, 0), Took: time.Since(r.began)}
+	out := &Outcome{Report: report, Runs: max(report.Schedules-1, 0), Took: clock.RealSince(r.began)}
 	if o.Replay != nil || out.Failure != nil && out.Failure.File != "" {
 		out.Runs = max(out.Runs, 1)
 	}

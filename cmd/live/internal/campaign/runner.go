@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/clock"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/program"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
@@ -29,7 +30,7 @@ type runner struct {
 }
 
 func newRunner(ctx context.Context, s Subject, o Options) *runner {
-	r := &runner{Subject: s, Options: o, ctx: ctx, began: time.Now(), broken: make(map[*model.History]*Run)}
+	r := &runner{Subject: s, Options: o, ctx: ctx, began: clock.Real(), broken: make(map[*model.History]*Run)}
 	r.pool = &pool{
 		ctx: ctx, workers: max(o.Workers, 1), keepGoing: o.KeepGoing, late: r.late, discard: r.discard, changed: make(chan struct{}, 1),
 		shares: s.Shares,
@@ -54,7 +55,7 @@ func (p played) failed() bool  { return p.err != nil || len(p.run.Broken) > 0 }
 func (p played) suspect() bool { return p.err != nil || p.run.Suspect() }
 
 // late reports whether the time for new runs is over.
-func (r *runner) late() bool { return r.For > 0 && time.Since(r.began) > r.For }
+func (r *runner) late() bool { return r.For > 0 && clock.RealSince(r.began) > r.For }
 
 // playAll is Play of a [sim.Runner]. Runs go on after it has returned, until the next call or [pool.close].
 func (r *runner) playAll(batch []schedule.Schedule) ([]*sim.Result, error) {

@@ -6,12 +6,16 @@ import (
 	"runtime"
 	"strconv"
 	"strings"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/clock"
 )
 
 // How many runs go on at once for each core. They mostly wait. On a cluster there are fewer, because others use it too.
 const (
 	perCore, mostWorkers            = 12, 32
 	perCoreOnCluster, mostOnCluster = 4, 16
+	// On a clock that jumps they do not wait, but each one that works holds up the time of all others.
+	perCoreIfJumping = 3
 )
 
 // WorkersFor returns how many runs can go on at once, if each needs so many bytes of memory. 0: that is not known.
@@ -19,6 +23,9 @@ func WorkersFor(bytes int64, cluster bool) int {
 	n := min(runtime.GOMAXPROCS(0)*perCore, mostWorkers)
 	if cluster || bytes == 0 {
 		n = min(runtime.GOMAXPROCS(0)*perCoreOnCluster, mostOnCluster)
+	}
+	if clock.Jumps() {
+		n = min(runtime.GOMAXPROCS(0)*perCoreIfJumping, n)
 	}
 	return int(max(min(int64(n), freeMemory()/2/max(bytes, 1)), 1))
 }

@@ -9,7 +9,7 @@ import (
 
 var jumps = sync.OnceValue(func() bool { return tracer.Ask(tracer.Present, 0, "") })
 
-// Jumps reports whether this process is the command of [Run]. If not, the other functions of this file do nothing.
+// Jumps reports whether this process is on the clock. If not, the other functions of this file do nothing.
 func Jumps() bool { return jumps() }
 
 // Start lets the clock jump. From now on, no process may wait for one outside, except during a [Hold].

@@ -4,9 +4,11 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/clock"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/reach"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/supervise"
+	"github.com/hopcheck/hopcheck/sim/engine"
 )
 
 // startClock lets the clock jump from now on, if the test is on such a clock. Its servers must have been downloaded.
@@ -30,6 +32,17 @@ func (s *Start) startClock() error {
 	clock.Start()
 	return nil
 }
+
+// byClock returns one of two times. If the clock jumps, a test can wait for as long as a simulation does.
+func byClock(real, jumping time.Duration) time.Duration {
+	if clock.Jumps() {
+		return jumping
+	}
+	return real
+}
+
+// LongWait returns the default of that field of [Config].
+func LongWait() time.Duration { return byClock(campaign.LongWait, engine.LongWait) }
 
 // clockLine says which clock is in force.
 func (s *Start) clockLine() string {

@@ -11,7 +11,7 @@ import (
 )
 
 // mostLocating is how long a replay may take until the request comes whose line is wanted.
-const mostLocating = 90 * time.Second
+var mostLocating = byClock(90*time.Second, time.Hour)
 
 // locating is a replay that only looks for the line of a request. It is not judged.
 type locating struct {

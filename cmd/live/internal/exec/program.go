@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/clock"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/waits"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
@@ -68,6 +69,7 @@ func (t *Program) Stored() (int, time.Duration) {
 // Test runs a campaign. Only the folder of its failure stays.
 func (t *Program) Test(ctx context.Context, o campaign.Options) (out *campaign.Outcome, err error) {
 	t.shared.board.Until(ctx)
+	o.Jumps = clock.Jumps()
 	o.Tell("without faults")
 	t.checked.newBaseline = make(chan struct{}, 1)
 	t.shared.listsAll.Store(o.KeepGoing)

@@ -170,7 +170,7 @@ func (a *attempt) finished(ctx context.Context, w sim.World) func(*model.View) b
 	var looked time.Time
 	return func(v *model.View) bool {
 		seen := a.seen
-		if a.config.Sink != "" && time.Since(looked) > lookEvery {
+		if a.config.Sink != "" && time.Since(looked) > max(lookEvery, byClock(0, time.Since(seen.last)/10)) {
 			out, _ := a.printed(ctx) // it may have nothing to print yet
 			seen.wrote(PrintedSink, w.Rows.IDs("", out))
 			looked = time.Now()

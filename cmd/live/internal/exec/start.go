@@ -14,6 +14,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/switchboard"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/trust"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
+	"github.com/hopcheck/hopcheck/sim/engine"
 )
 
 // StartTimeout is the default time until a program must read a topic: a JVM on a busy machine needs half of it.
@@ -149,4 +150,6 @@ func (s *Start) yield() error {
 func (s *Start) connectIn() time.Duration { return cmp.Or(s.Timeout, StartTimeout) }
 
 // finishIn is the time until a program must have processed all records.
-func (s *Start) finishIn() time.Duration { return 2 * max(s.Timeout, StartTimeout) }
+func (s *Start) finishIn() time.Duration {
+	return max(2*s.Timeout, byClock(2*StartTimeout, engine.LongWait))
+}

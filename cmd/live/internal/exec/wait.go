@@ -12,6 +12,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/support/confirm"
 )
 
@@ -55,7 +56,7 @@ func (a *attempt) waits(ctx context.Context) bool {
 	case quiet >= w.length || waited >= mostWaits*w.length:
 		w.served = true
 		return false
-	case a.watch != nil, time.Since(w.looked) < campaign.AuditEvery, quiet < campaign.AuditEvery/2, a.lacks(ctx):
+	case a.watch != nil, time.Since(w.looked) < max(campaign.AuditEvery, byClock(0, quiet/2)), quiet < campaign.AuditEvery/2, a.lacks(ctx):
 		return true
 	}
 	a.Late = true
@@ -69,6 +70,7 @@ func (a *attempt) beginWait(ctx context.Context) bool {
 	w.began, w.length = time.Now(), a.config.LongWait
 	switch late := a.shared.sawLate(0); {
 	case a.watch != nil:
+		w.length = min(w.length, engine.LongSettle)
 		return a.hasDatabase() && a.linger(ctx)
 	case a.reference:
 		return a.hasDatabase() && a.lacks(ctx)

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// Every is how often to count while there are no events. The time of a line is late by at most this much.
+// Every is how often to count while there are no events.
 const Every = 100 * time.Millisecond
 
 // Counter notes when a log grows. A nil one does nothing. It is not safe for concurrent use.
@@ -15,7 +15,8 @@ type Counter struct {
 	log, times *os.File
 	buffer     []byte
 	lines      int
-	unfinished bool // the log does not end with a line break
+	grew       time.Duration // the time of the last line
+	unfinished bool          // the log does not end with a line break
 }
 
 // timesOf returns the file with the notes about a log. Each line has a time in nanoseconds, and a number of lines.
@@ -38,6 +39,15 @@ func (c *Counter) Count(at time.Duration) {
 	if c != nil && c.read() {
 		c.note(at)
 	}
+}
+
+// Pause returns when to count again. The time of a line is late by at most this much: up to a second after a long silence.
+// Its place among the events is always exact.
+func (c *Counter) Pause(at time.Duration) time.Duration {
+	if c == nil {
+		return time.Second
+	}
+	return min(max((at-c.grew)/20, Every), time.Second)
 }
 
 // End is the last Count. It also counts a line without a line break.
@@ -65,5 +75,6 @@ func (c *Counter) read() bool {
 }
 
 func (c *Counter) note(at time.Duration) {
+	c.grew = at
 	_, _ = fmt.Fprintln(c.times, int64(at), c.lines) // no verdict depends on it
 }

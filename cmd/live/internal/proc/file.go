@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/clock"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/printed"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/stacks"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/worlds"
@@ -50,8 +51,10 @@ type File struct {
 
 // NewFile creates the file. It returns an error if the file exists.
 func NewFile(c FileConfig) (*File, error) {
-	// Lines must survive a kill of the process and a crash of the machine.
-	flags := os.O_CREATE | os.O_EXCL | os.O_APPEND | os.O_WRONLY | unix.O_DSYNC
+	flags := os.O_CREATE | os.O_EXCL | os.O_APPEND | os.O_WRONLY
+	if !clock.Jumps() { // the servers may outlast a crash of this machine, and then the run can still be audited
+		flags |= unix.O_DSYNC
+	}
 	f, err := os.OpenFile(c.Path, flags, 0o644)
 	if err != nil {
 		return nil, fmt.Errorf("making the events of %s life %d: %w", c.Proc, c.Life, err)
@@ -80,9 +83,11 @@ func (f *File) End(last ...model.Event) {
 
 // countOutput gives a time to lines that no event follows soon. It does not return.
 func (f *File) countOutput() {
-	for range time.Tick(printed.Every) {
+	for pause := printed.Every; ; time.Sleep(pause) {
 		f.mu.Lock()
-		f.Output.Count(Now() - f.Began)
+		at := Now() - f.Began
+		f.Output.Count(at)
+		pause = f.Output.Pause(at)
 		f.mu.Unlock()
 	}
 }

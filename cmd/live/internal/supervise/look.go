@@ -139,7 +139,7 @@ func (r *run) drive(ctx context.Context) (bool, error) {
 		select {
 		case <-ctx.Done():
 			return false, fmt.Errorf("interrupted: %w", ctx.Err())
-		case <-time.After(pace.look):
+		case <-time.After(r.nextLook()):
 		}
 		drained, struck, err := r.drained(ctx)
 		if err == nil && !drained {

@@ -26,7 +26,7 @@ func (r *run) driveRounds(ctx context.Context, all *sync.WaitGroup) (drained boo
 		}
 		next, wait := r.Next()
 		for ; wait && ctx.Err() == nil; next, wait = r.Next() {
-			time.Sleep(r.pace().look)
+			time.Sleep(r.nextLook())
 			if err := r.look.read(); err != nil {
 				return false, err
 			}

@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/audit"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/clock"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/proc"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/stack"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/worlds"
@@ -49,7 +50,7 @@ type Options struct {
 	// Settled is called many times a second, by the goroutine that passes events to Progress. If it returns true, the run
 	// ends with the alert [EndedEarly].
 	Settled func(Status) bool
-	// Quick starts a dead process again soon, and ends the run soon after the world has drained.
+	// Quick starts a dead process again soon, and ends the run soon after the world has drained. That is only for the real clock.
 	Quick bool
 	// Leaves removes a dead process from its groups, so that they do not wait for the session timeout.
 	Leaves bool
@@ -80,10 +81,23 @@ type Options struct {
 type pace struct{ look, young, settle, quiet, restart time.Duration }
 
 func (o *Options) pace() pace {
-	if o.Quick {
-		return pace{50 * time.Millisecond, 50 * time.Millisecond, 200 * time.Millisecond, 2 * time.Second, 5}
+	const often = 50 * time.Millisecond
+	switch {
+	case clock.Jumps():
+		return pace{often, often, engine.Settle, engine.Quiet, 100}
+	case o.Quick:
+		return pace{often, often, 200 * time.Millisecond, 2 * time.Second, 5}
 	}
 	return pace{lookEvery, young, engine.Settle, engine.Quiet, 100}
+}
+
+// nextLook returns when to look at the run again. On a clock that jumps, looks are most of what a long wait costs.
+func (r *run) nextLook() time.Duration {
+	const share = 10
+	if idle := proc.Now() - r.Began - r.look.advance.At; clock.Jumps() && r.look.advance.At > 0 {
+		return min(max(idle/share, r.pace().look), time.Second)
+	}
+	return r.pace().look
 }
 
 // run is a run while it goes on.
@@ -229,7 +243,7 @@ func (r *run) prepare(ctx context.Context) error {
 		Path: r.Folder.Events("supervisor", 1), Began: r.Began, Names: r.names(),
 	})
 	if err == nil {
-		r.own.Record(model.Event{Kind: model.Note, Op: model.RealTime})
+		r.own.Record(model.Event{Kind: model.Note, Op: model.RealTime, Note: map[bool]string{true: model.JumpingClock}[clock.Jumps()]})
 	}
 	return err
 }

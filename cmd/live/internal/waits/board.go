@@ -13,6 +13,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/clock"
 )
 
 // Long is how long a wait lasts before it is explained.
@@ -29,6 +31,16 @@ type Wait struct {
 	More func() string
 	// Urgent explains the wait at once.
 	Urgent bool
+
+	shown time.Time // since when the run has had this For, in real time
+}
+
+// lasted returns for how long the user has waited.
+func (w Wait) lasted() time.Duration {
+	if clock.Jumps() {
+		return min(time.Since(w.Since), clock.RealSince(w.shown))
+	}
+	return time.Since(w.Since)
 }
 
 // Board has the waits of the open runs of a test. It is safe for concurrent use.
@@ -67,7 +79,7 @@ func (b *Board) change(f func()) {
 
 // Open adds a run. Its name is the subject of a sentence.
 func (b *Board) Open(name string) *Run {
-	r := &Run{board: b, name: name, wait: Wait{For: "its servers", Since: time.Now()}}
+	r := &Run{board: b, name: name, wait: Wait{For: "its servers", Since: time.Now(), shown: clock.Real()}}
 	b.change(func() { b.runs = append(b.runs, r) })
 	return r
 }
@@ -84,22 +96,22 @@ func (r *Run) Rename(name string) { r.board.change(func() { r.name = name }) }
 // Set replaces the wait of the run, and reports whether it has explained it. Call it again and again.
 func (r *Run) Set(w Wait) bool {
 	r.board.change(func() {
-		if w.For == r.wait.For {
-			w.Since = cmp.Or(w.Since, r.wait.Since)
+		if w.shown = clock.Real(); w.For == r.wait.For {
+			w.Since, w.shown = cmp.Or(w.Since, r.wait.Since), r.wait.shown
 		}
 		w.Since = cmp.Or(w.Since, time.Now())
 		r.wait = w
 	})
-	return (w.Urgent || time.Since(w.Since) >= Long) && r.explain(w)
+	return (w.Urgent || w.lasted() >= Long) && r.explain(w)
 }
 
 // Block notes a call that keeps the run from going on, until end is called.
 func (r *Run) Block(what, advice string) (end func()) {
-	w := &Wait{For: what, Advice: advice, Since: time.Now()}
+	w := &Wait{For: what, Advice: advice, Since: time.Now(), shown: clock.Real()}
 	r.board.change(func() { r.blocks = append(r.blocks, w) })
-	timer := time.AfterFunc(Long, func() { r.explain(*w) })
+	stop := clock.RealAfterFunc(Long, func() { r.explain(*w) })
 	return func() {
-		timer.Stop()
+		stop()
 		r.board.change(func() { r.blocks = slices.DeleteFunc(r.blocks, func(other *Wait) bool { return other == w }) })
 	}
 }
@@ -142,7 +154,7 @@ func (r *Run) now() Wait {
 }
 
 func (r *Run) sentence(w Wait) string {
-	return fmt.Sprintf("%s has waited %.0f s for %s", r.name, time.Since(w.Since).Seconds(), w.For)
+	return fmt.Sprintf("%s has waited %.0f s for %s", r.name, w.lasted().Seconds(), w.For)
 }
 
 func (b *Board) longestFirst() []*Run {

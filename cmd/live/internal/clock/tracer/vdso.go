@@ -133,7 +133,7 @@ func monotonic(clock int32, at time.Duration) time.Duration {
 // The other functions are for programs that ask the kernel for the time directly.
 
 func (t *tracer) clockGettime(c *call) {
-	if clock := int32(c.args[0]); clock == mark && c.pid == t.command {
+	if clock := int32(c.args[0]); clock == mark {
 		t.serve(c)
 	} else if at, ok := realTime(clock); ok && jumps(clock) && c.writeTimes(c.args[1], timespec, at+t.ahead) {
 		c.skip(0)
