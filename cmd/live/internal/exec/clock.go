@@ -52,14 +52,19 @@ func (s *Start) clockLine() string {
 	return "clock: real (" + s.WhyRealClock + ")"
 }
 
-// watchClock ends the test on the jumping clock if a process of the run keeps it from jumping, although it has no work.
+// watchClock names a process of the run that keeps the clock from jumping, although it makes no progress. If it is busy even
+// without input, no wait of the test would be short, so the test leaves that clock. Some clients spin only while a response is late.
 func (a *attempt) watchClock(s supervise.Status) {
 	if !clock.Jumps() {
 		return
 	}
 	if !a.course.takes || s.Advanced != a.advanced {
 		a.stall, a.advanced = clock.Stall{}, s.Advanced
-	} else if name := a.stall.Busy(a.fence.processes); name != "" {
+	} else if name := a.stall.Busy(a.fence.processes); name != "" && a.World.Input == nil {
 		clock.Leave("the process " + name + " is busy all the time, so the clock cannot jump")
+	} else if name != "" && !a.shared.busy.has(name) {
+		a.shared.busy.add(name)
+		a.site.warn(fmt.Sprintf("the process %s has been busy for %v without progress, in %s\n  The clock cannot jump meanwhile, so all "+
+			"runs go on in real time", name, clock.MostBusy, a.place.Name()))
 	}
 }

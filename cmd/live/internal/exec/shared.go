@@ -24,6 +24,7 @@ type shared struct {
 	questions set // that are confirmed, by what they ask
 	waited    set // schedules that have broken a property after the long wait
 	problems  set // that are confirmed: see [Baseline.problemsIn]
+	busy      set // names of processes that have kept the clock from jumping
 	// failed says that the campaign has its failure, and only shrinks it or fills the table. With listsAll, it reports each problem.
 	failed, listsAll atomic.Bool
 
