@@ -68,6 +68,16 @@ func init() {
 			must(conn.Read([]byte{0}))
 		})
 	}
+	roles["spinner"] = func([]string) {
+		go func() { // like the heartbeats of a client
+			for range time.Tick(100 * time.Millisecond) {
+			}
+		}()
+		for began := time.Now(); time.Since(began) < time.Minute; {
+			_, _, _ = unix.Syscall(unix.SYS_POLL, 0, 0, 0)
+		}
+	}
+	roles["spins"] = func([]string) { jumpsDuring(func() { check(role("spinner").Run()) }) }
 	roles["hold"] = func([]string) { jumpsDuring(func() { Hold(time.Hour); time.Sleep(200 * time.Millisecond) }) }
 	roles["paused"] = func([]string) {
 		jumpsDuring(func() { // the child must not end before it goes on
@@ -85,7 +95,9 @@ func TestWhenItJumps(t *testing.T) {
 			must(slow.WriteTo([]byte{1}, from))
 		}
 	}()
-	for name, want := range map[string]bool{"bytes": false, "processes": false, "disk": false, "name-server": false, "hold": false, "paused": true} {
+	for name, want := range map[string]bool{
+		"bytes": false, "processes": false, "disk": false, "name-server": false, "hold": false, "paused": true, "spins": true,
+	} {
 		t.Run(name, func(t *testing.T) {
 			if got := onClock(t, name, slow.LocalAddr().String(), t.TempDir()); got != fmt.Sprint(want) {
 				t.Errorf("it has jumped: %s", got)

@@ -116,6 +116,7 @@ func (t *tracer) entered(th *thread) {
 	}
 	if kind := timedCalls[c.number]; kind != nil {
 		t.beginWait(c, kind)
+		t.countPolls(c)
 	} else if other, ok := otherCalls[c.number]; ok {
 		other.handle(t, c)
 	}

@@ -11,7 +11,7 @@
 //
 // launch.go: the tracer's process. ask.go: what the command can ask of it. loop.go: the stops of threads. calls.go: the
 // table of system calls, and filter.go: the filter that is made of it. waits.go: timeouts, and lateness.go: how late they may be.
-// jump.go: when all wait, and how far the clock jumps.
+// spin.go: timeouts of 0. jump.go: when all wait, and how far the clock jumps.
 // vdso.go: reading the time. timers.go and timerfd.go: timers of the kernel. sockets.go: their timeouts, and bytes that are under way.
 // process.go and thread.go: ptrace and /proc. alarm.go: how the tracer sleeps.
 package tracer

@@ -88,13 +88,19 @@ func installFilter() error {
 	return nil
 }
 
-// socketFilter stops each read and write. That is slow, so only a process that sets the timeout of a socket gets it.
-func socketFilter() condition {
+// filterOf stops all calls of some forms. That is slow, so only a process that needs such a filter gets it.
+func filterOf(forms ...form) condition {
 	var numbers []uint32
 	for number, kind := range timedCalls {
-		if kind.onSocket() {
+		if slices.Contains(forms, kind.form) {
 			numbers = append(numbers, uint32(number))
 		}
 	}
 	return slices.Concat(loadNumber(), among(numbers...), condition{stop})
+}
+
+// addFilter gives all threads of a process one of the filters in its vDSO, after a call has returned.
+func (t *tracer) addFilter(c *call, at uint64, done func(result int64)) {
+	const flags = unix.SECCOMP_FILTER_FLAG_TSYNC | unix.SECCOMP_FILTER_FLAG_SPEC_ALLOW
+	c.inject(invocation{unix.SYS_SECCOMP, [6]uint64{unix.SECCOMP_SET_MODE_FILTER, flags, t.vdso.address(c.process, at)}}, done)
 }

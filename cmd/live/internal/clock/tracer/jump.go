@@ -40,6 +40,7 @@ func (t *tracer) jump(by time.Duration) {
 	t.ahead += by
 	for _, p := range t.processes {
 		t.vdso.setAhead(p, t.ahead)
+		p.rests()
 	}
 	t.shiftTimerfds(by)
 	t.endDue(true)
@@ -81,6 +82,7 @@ func (t *tracer) lastTimeout(upTo time.Duration) (last time.Duration) {
 // allWait reports whether there is a moment at which no thread runs, is ready to run, or waits for a disk or the tracer.
 func (t *tracer) allWait() bool {
 	if t.busy != nil && !t.waits(t.busy) {
+		t.suspect(t.busy.process)
 		return false
 	}
 	before := t.cpuTime()

@@ -20,6 +20,8 @@ type process struct {
 	memory  int    // the file /proc/PID/mem
 	vdso    uint64 // the address
 	threads []*thread
+	used    time.Duration // the last result of cpuTime
+	spin
 
 	timers   []*timer
 	timerfds []int
@@ -120,8 +122,8 @@ func (p *process) name() string { return strings.TrimSpace(p.text("comm")) }
 
 // cpuTime returns for how long its threads have run. The ID of that clock is as in clock_getcpuclockid(3).
 func (p *process) cpuTime() time.Duration {
-	used, _ := realTime(int32(^p.pid<<3 | 2))
-	return used
+	p.used, _ = realTime(int32(^p.pid<<3 | 2))
+	return p.used
 }
 
 // transfer is pread or pwrite. It does not tell Go's scheduler, which would cost more than the call.

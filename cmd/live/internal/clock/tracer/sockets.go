@@ -61,10 +61,9 @@ func (t *tracer) setSocketOption(c *call) {
 	}
 }
 
-// filterSockets gives all threads of a process [socketFilter].
+// filterSockets stops each read and write of a process from now on.
 func (t *tracer) filterSockets(c *call) {
-	const flags = unix.SECCOMP_FILTER_FLAG_TSYNC | unix.SECCOMP_FILTER_FLAG_SPEC_ALLOW
-	c.inject(invocation{unix.SYS_SECCOMP, [6]uint64{unix.SECCOMP_SET_MODE_FILTER, flags, t.vdso.address(c.process, filterAt)}}, func(result int64) {
+	t.addFilter(c, socketFilterAt, func(result int64) {
 		if c.timedSockets = true; result != 0 {
 			t.cannotFollow(c.thread, "has a socket with a timeout, and takes no further seccomp filter")
 		}

@@ -17,10 +17,11 @@ import (
 // Runtimes read the time through the vDSO, a small library that Linux maps into each process. Its last bytes are not used
 // at run time. Each process gets these things there:
 const (
-	aheadAt   = 0x000 // the sum of all jumps, in nanoseconds. The functions follow
-	pollingAt = 0x090 // the constant pollEvery, as a timespec
-	filterAt  = 0x0a0 // a sock_fprog for socketFilter, and its code
-	room      = 0x140
+	aheadAt        = 0x000 // the sum of all jumps, in nanoseconds. The functions follow
+	pollingAt      = 0x090 // the constant pollEvery, as a timespec
+	socketFilterAt = 0x0a0 // a sock_fprog, and its code
+	pollFilterAt   = 0x140 // another one
+	room           = 0x1a0
 )
 
 var functionAt = map[string]uint64{"__vdso_clock_gettime": 0x08, "__vdso_gettimeofday": 0x43, "__vdso_time": 0x71}
@@ -93,14 +94,19 @@ func readVDSO() (*vdso, error) {
 
 // patch gives a new program our functions.
 func (v *vdso) patch(p *process, ahead time.Duration) bool {
-	ours, filter := make([]byte, room), socketFilter()
+	ours, ok := make([]byte, room), p.vdso != 0
 	binary.LittleEndian.PutUint64(ours[aheadAt:], uint64(ahead))
 	copy(ours[aheadAt+8:], functions)
 	copy(ours[pollingAt:], encodeTimes(timespec, pollEvery))
-	binary.LittleEndian.PutUint64(ours[filterAt:], uint64(len(filter)))
-	binary.LittleEndian.PutUint64(ours[filterAt+8:], v.address(p, filterAt+16))
-	_, err := binary.Encode(ours[filterAt+16:], binary.LittleEndian, filter)
-	ok := err == nil && p.vdso != 0 && p.writeBytes(v.address(p, 0), ours)
+	putFilter := func(at, end uint64, filter condition) {
+		binary.LittleEndian.PutUint64(ours[at:], uint64(len(filter)))
+		binary.LittleEndian.PutUint64(ours[at+8:], v.address(p, at+16))
+		_, err := binary.Encode(ours[at+16:end], binary.LittleEndian, filter)
+		ok = ok && err == nil
+	}
+	putFilter(socketFilterAt, pollFilterAt, filterOf(ofReceiving, ofSending))
+	putFilter(pollFilterAt, room, filterOf(inMilliseconds))
+	ok = ok && p.writeBytes(v.address(p, 0), ours)
 	for name, at := range v.entries {
 		const jmp, length = 0xe9, 5
 		ok = ok && p.writeBytes(p.vdso+at, binary.LittleEndian.AppendUint32([]byte{jmp}, uint32(v.ours+functionAt[name]-at-length)))

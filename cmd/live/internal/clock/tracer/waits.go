@@ -17,6 +17,7 @@ type wait struct {
 	// byKernel is when the kernel ends it.
 	byKernel time.Duration
 	absolute bool
+	forced   bool // its own timeout is 0: see spin.go
 }
 
 func (w *wait) short() bool { return w.until-w.began <= shortWait }
@@ -39,7 +40,10 @@ func (t *tracer) beginWait(c *call, kind *timedCall) {
 	if kind.deadline != nil {
 		clock, w.absolute = kind.deadline(c.args)
 	}
-	if !ok || timeout == 0 || !jumps(clock) {
+	if w.forced = timeout == 0 && kind.form == inMilliseconds && t.mayJump() && c.spins() && t.lengthen(c, w); w.forced {
+		timeout = pollEvery
+	}
+	if !ok || timeout <= 0 || !jumps(clock) {
 		return
 	}
 	if w.absolute {
@@ -104,7 +108,10 @@ func (t *tracer) due(w *wait) time.Duration {
 // waitsIn reports whether a call of the thread is its wait. After a signal, the kernel goes on with some calls under another number.
 func (th *thread) waitsIn(in invocation) bool {
 	w := th.wait
-	return w != nil && (in.number == w.number || in.number == unix.SYS_RESTART_SYSCALL) && (in.args == w.args || th.atReturn != nil)
+	if w == nil || in.number != w.number && in.number != unix.SYS_RESTART_SYSCALL {
+		return false
+	}
+	return in.args == w.args || th.atReturn != nil // then it has not returned, but may have another timeout
 }
 
 // endDue interrupts the waits whose time has come, and fires such timers. checked says that each wait is known to go on.
