@@ -102,6 +102,7 @@ func (d Delivery) read(h *model.History) *ledger {
 	l.nameSinks()
 	l.attribute()
 	l.dropRejects()
+	l.keepExpired()
 	return l
 }
 
