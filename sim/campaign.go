@@ -73,6 +73,7 @@ func (c Campaign) Run(t *testing.T) (*Report, error) {
 	if err := canRun(); err != nil {
 		return nil, err
 	}
+	c.World.hop.outage = c.outage()
 	return c.RunOn(simulator(t, c.World))
 }
 
@@ -93,7 +94,11 @@ func (c Campaign) RunOn(runner Runner) (*Report, error) {
 		run = r.replay
 	}
 	defer r.keepForHalt()()
-	if err := r.unlessInterrupted(run()); err != nil {
+	err := run()
+	if err == nil {
+		r.searchBound(r.report.Failure)
+	}
+	if err := r.unlessInterrupted(err); err != nil {
 		return nil, err
 	}
 	return r.finish(), nil

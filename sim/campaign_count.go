@@ -14,6 +14,7 @@ func (r *hunt) count(res *Result, s schedule.Schedule) {
 	rep.Schedules++
 	rep.Missed += len(res.Unfired)
 	r.settings.See(res.History)
+	rep.Bounds.See(res.History)
 	rep.VirtualS += res.Virtual.Seconds()
 	for where, n := range res.Kills {
 		rep.Kills[where] += n

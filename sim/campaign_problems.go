@@ -60,7 +60,12 @@ func (r *hunt) diagnose(res *Result, s schedule.Schedule, cells []aim.Cell) {
 	r.report.Problems = nil
 	places := make(map[string]int)
 	for i, one := range r.symptoms {
-		if at, known := places[one.key()]; known {
+		at, known := places[one.key()]
+		if one.Cause == nil && hasDowntime(one.Schedule) && !known { // it is a kill too, but may hide the cause
+			at = slices.IndexFunc(r.report.Problems, func(p Problem) bool { return slices.Contains(p.Broken, one.Broken[0]) })
+			known = at >= 0
+		}
+		if known {
 			p := &r.report.Problems[at]
 			p.Broken, p.Cells, r.symptoms[i].res = withNew(p.Broken, one.Broken), withNew(p.Cells, one.Cells), nil
 			p.Witnesses = joined(p.Witnesses, one.Witnesses)

@@ -33,7 +33,7 @@ func (r *hunt) tableVerbs() []string {
 	for _, verb := range schedule.VerbNames() {
 		wanted := len(r.w.Verbs) == 0 && !slices.Contains(drawn, verb)
 		if slices.Contains(onRequest, verb) {
-			wanted = slices.Contains(r.w.hop.requested, verb)
+			wanted = slices.Contains(r.w.hop.requested, verb) || wanted && verb == Downtime && r.w.isHop() && !r.runner.waits()
 		}
 		if wanted && r.can(verb) {
 			verbs = including(verbs, verb)

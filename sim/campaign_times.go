@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"math"
+	"slices"
 	"time"
 )
 
@@ -11,7 +12,9 @@ import (
 func (c Campaign) outage() time.Duration { return cmp.Or(c.Outage, c.World.hop.outage) }
 
 // wantsLong reports whether faults must have their full time even on the real clock.
-func (r *hunt) wantsLong() bool { return r.outage() > 0 || r.tally != nil && r.tally.d.Strict }
+func (r *hunt) wantsLong() bool {
+	return r.outage() > 0 || r.tally != nil && r.tally.d.Strict || slices.Contains(r.w.hop.requested, Downtime)
+}
 
 // beginLong lets the long faults begin if the table has no others left.
 func (r *hunt) beginLong() {
@@ -40,6 +43,9 @@ func (r *hunt) drawnTime(d time.Duration) time.Duration {
 func (r *hunt) closeBounds() {
 	b := &r.report.Bounds
 	b.Leave(r.w.Without...)
+	if r.plan != nil && r.w.isHop() && r.runner.waits() && r.can(Downtime) && !slices.Contains(r.plan.Verbs, Downtime) {
+		b.Leave("downtime (on the real clock, only on request)")
+	}
 	switch {
 	case r.plan == nil || r.plan.Shortened() == 0:
 	case r.wantsLong():

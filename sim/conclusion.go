@@ -188,7 +188,7 @@ func (c Campaign) ShardResult(name string, report *Report, tally *Tally) shard.R
 	}
 	facts := c.facts(report)
 	r.Verdict, r.Says, r.Unseen = shard.VerdictOf(end.Status), end.Reason, facts.Unseen
-	r.Schedules, r.Faults, r.Table = report.Schedules, report.Faults, report.Table
+	r.Schedules, r.Faults, r.Table, r.Bounds = report.Schedules, report.Faults, report.Table, report.Bounds
 	r.Warnings = c.World.setupWarnings()
 	if report.Faults == 0 {
 		r.Unseen = append(r.Unseen, "a fault")

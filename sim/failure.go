@@ -35,6 +35,7 @@ func (f *Failure) Message(replay string) string {
 		told = story.Tell(f.Result.History, f.Broken[0])
 	}
 	writeWitnesses(&b, f.Broken)
+	b.WriteString(f.boundLine())
 	verdict := "broken"
 	if !f.Repeats {
 		verdict = "unstable"
@@ -70,6 +71,9 @@ func (f *Failure) Message(replay string) string {
 			b.WriteString(why + "\n")
 		}
 		fmt.Fprintf(&b, "To accept this risk, add to the Hop, or to Faults of the World:\n  Without: []string{%q},\n", risk)
+		if risk == Downtime && f.Bound != nil {
+			fmt.Fprintf(&b, "To test only what it survives, add instead:\n  Outage: %.0f * time.Second,\n", f.Bound.Outage().Seconds())
+		}
 	}
 	b.WriteString("\n")
 	fmt.Fprintf(&b, "replay: %s\n", replay)
@@ -80,7 +84,15 @@ func (f *Failure) Message(replay string) string {
 func (f *Failure) brief() string {
 	var b strings.Builder
 	writeWitnesses(&b, f.Broken)
+	b.WriteString(f.boundLine())
 	return fmt.Sprintf("%sbroken: %s, by this schedule:\n%s", &b, f.Property, f.Schedule)
+}
+
+func (f *Failure) boundLine() string {
+	if f.Bound == nil {
+		return ""
+	}
+	return f.Bound.Says + "\n"
 }
 
 func writeWitnesses(b *strings.Builder, broken []props.Broken) {

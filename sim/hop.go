@@ -45,7 +45,7 @@ type Hop struct {
 	// If you leave it out, some runs get a flood of about a thousand.
 	Records int
 	// With adds unusual records to each run: [Tombstones], [Unreadable], [Unstorable], [Large], [Aborted], [Resent].
-	// [Hang] adds a fault instead.
+	// [Hang] and [Downtime] add a fault instead.
 	With []string
 	// Date is the time at which each simulated run begins, default 2000-01-01. Set it if the program compares the times in
 	// its records with the clock. Use a fixed date: with time.Now(), a saved schedule does not repeat.
@@ -76,8 +76,8 @@ type Hop struct {
 	Changes []string
 	// Without names risks that you accept, such as "leader" for a producer with acks=1: see [Risks].
 	Without []string
-	// Outage is for how long a server is down, default 3 minutes. A lower value also shortens delays and pauses. It is
-	// between a second and a day.
+	// Outage is for how long a server is down, default 3 minutes, and the program, default 10 minutes. A lower value also
+	// shortens delays and pauses. It is between a second and a day.
 	Outage time.Duration
 	// Servers are the web services that the program calls, by address: "payments:80". All runs use the same
 	// handlers, so these must not keep state.

@@ -27,6 +27,10 @@ const (
 // program without a timeout is then stuck.
 const Hang = "hang"
 
+// Downtime is a fault: all replicas of a program are killed, and stay down for 10 minutes, or for [Hop].Outage. A simulation
+// has it unless Without names it. On the real clock, With must name it.
+const Downtime = "downtime"
+
 // OncePerEvent claims [ExactlyOnce], and that an event that is sent twice has its effect once. It adds [Resent] to the
 // input.
 const OncePerEvent Claim = props.OncePerEventClaim

@@ -45,3 +45,6 @@ type hopAdditions struct {
 	// referee judges the runs. It is nil for runs without faults, from which it learns.
 	referee *referee
 }
+
+// isHop reports whether a [Hop] has made the world.
+func (w World) isHop() bool { return w.hop.partitions > 0 }

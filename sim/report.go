@@ -90,6 +90,9 @@ type Failure struct {
 	NotShrunk bool `json:"not_shrunk,omitempty"`
 	// Story explains the first of Broken. It is nil if that is about no record and no row of a hop.
 	Story *story.Story `json:"story,omitempty"`
+	// Bound is set if the failure of a hop needs a fault that lasts for some time. It is not searched for on the real clock, or in
+	// a replay.
+	Bound *Bound `json:"bound,omitempty"`
 	// Table is that of the campaign, if it has one.
 	Table *cover.Table `json:"-"`
 	// Columns is how wide the lines of [Failure.Message] may be, 0 for 118.
@@ -98,6 +101,8 @@ type Failure struct {
 	//
 	// Deprecated: Use Property.
 	Promise string `json:"-"`
+
+	atAnyLength bool // it also happens if its longest fault is short
 }
 
 // Merge adds the counts of o to r, which must be empty or of the same world. If both have a Failure, Problems or a Table,
@@ -111,6 +116,7 @@ func (r *Report) Merge(o *Report) {
 	r.Singles += o.Singles
 	r.SinglesOf += o.SinglesOf
 	r.Table, r.Planned = cmp.Or(r.Table, o.Table), max(r.Planned, o.Planned)
+	r.Bounds.Join(o.Bounds)
 	r.VirtualS += o.VirtualS
 	add(&r.Kills, o.Kills)
 	add(&r.Seen, o.Seen)

@@ -51,14 +51,20 @@ func (w World) options(crashes bool) schedule.Options {
 	return o
 }
 
-// Accepts reports whether a schedule has a risk that Without names.
+// Accepts reports whether a schedule has a risk that Without names, or a fault that lasts longer than [Hop].Outage.
 func (w World) Accepts(s schedule.Schedule) bool {
-	return slices.Contains(w.Without, s.Input) || slices.ContainsFunc(s.Faults, w.acceptsFault)
+	return slices.Contains(w.Without, s.Input) || slices.ContainsFunc(s.Faults, w.acceptsFault) ||
+		w.hop.outage > 0 && longest(s.Faults).Action.For > w.hop.outage
 }
 
 func (w World) acceptsFault(f schedule.Fault) bool {
 	return slices.Contains(w.Without, f.Verb) || slices.Contains(w.Without, f.Action.Code) ||
+		f.Verb == Downtime && slices.Contains(w.Without, "crash") ||
 		f.Rejects() && slices.Contains(w.Without, rejection) || f.Applied() > 0 && slices.Contains(w.Without, schedule.Partial)
+}
+
+func hasDowntime(s schedule.Schedule) bool {
+	return slices.ContainsFunc(s.Faults, func(f schedule.Fault) bool { return f.Verb == Downtime })
 }
 
 // weakAcks returns the setting of a write that a failing leader has acknowledged in a run: "acks=1", "acks=0" or "".
@@ -81,6 +87,9 @@ func (f *Failure) Risk() (name, why string) {
 	}
 	if why := f.keptReadOnly(); why != "" {
 		return schedule.ReadOnly, why
+	}
+	if !f.atAnyLength && hasDowntime(f.Schedule) {
+		return Downtime, "The program stayed down. A marker, a lease or a transaction may have expired meanwhile."
 	}
 	// A final error may only have caused a restart, and then any restart loses the record.
 	byError := f.Story == nil || f.Story.Cause == nil || slices.Contains([]string{cause.GoesOn, cause.GivesUp, cause.NoWait}, f.Story.Cause.Name)

@@ -20,8 +20,8 @@ func (w World) forRun(s schedule.Schedule) run.World {
 
 		Identify: w.Identify, Describe: w.Describe, Classify: w.Classify, Rows: w.Rows,
 
-		Date: w.begins(), Later: w.hop.later, Safety: w.Safety, Liveness: w.Liveness, WaitsForProgress: w.hop.partitions > 0,
-		Drained: w.Drained, Rest: w.Rest, Settle: w.hop.settle, Linger: w.hop.linger,
+		Date: w.begins(), Later: w.hop.later, Safety: w.Safety, Liveness: w.Liveness, WaitsForProgress: w.isHop(),
+		Drained: w.Drained, Rest: w.Rest, Settle: w.hop.settle, Linger: w.hop.linger, Outage: w.hop.outage,
 	}
 	if w.hop.locates {
 		r.Lines = lines.New()

@@ -30,6 +30,8 @@ type Runner struct {
 	Workers func() int
 	// Announce, if set, gets a sentence with the expected time before the faults of minutes begin on the real clock.
 	Announce func(text string)
+	// SQLServer is what messages call the server that gets SQL statements, default "the database".
+	SQLServer string
 	// Draw, if set, returns the faults of each random schedule, if runs are not exact.
 	Draw func(seed uint64, a schedule.Alphabet) ([]schedule.Fault, error)
 	// ShrinkFor is the time for shrinking a schedule, if runs are not exact.
@@ -49,7 +51,7 @@ func (r Runner) waits() bool { return !r.Exact && !r.Jumps }
 func simulator(t *testing.T, w World) Runner {
 	w = w.WithDefaults()
 	return Runner{
-		Exact: true, Inputs: w.hop.inputs,
+		Exact: true, Inputs: w.hop.inputs, SQLServer: "PostgreSQL",
 		Play: func(one []schedule.Schedule) ([]*Result, error) {
 			res, err := Run(t, w, one[0])
 			return []*Result{res}, err

@@ -1,14 +1,74 @@
 package cover
 
 import (
+	"fmt"
 	"slices"
 	"strings"
+	"time"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
 // Bounds say how far a campaign has gone. "Held" says nothing about what lies beyond. The zero value is ready to use.
 type Bounds struct {
+	// The longest times, in seconds, for which a server was down, a message was late, and the program stayed down.
+	OutageS   float64 `json:"outage_s"`
+	DelayS    float64 `json:"delay_s"`
+	DowntimeS float64 `json:"downtime_s"`
+	// Refusals is how many requests of one kind and one process got an error in a row, outside of outages.
+	Refusals int `json:"refusals_in_a_row"`
+	// Replicas is the highest number of replicas of one program.
+	Replicas int `json:"replicas"`
 	// LeftOut are the accepted risks, and the faults that the test had no time for.
 	LeftOut []string `json:"left_out,omitempty"`
+}
+
+// See widens the bounds by the faults that have struck in a run.
+func (b *Bounds) See(h *model.History) {
+	events, refused, replicas := h.Events(), make(map[schedule.Point]int), make(map[string][]string)
+	for i := range events {
+		e := &events[i]
+		if e.Kind == model.Start {
+			program := props.HopOf(e.Proc)
+			replicas[program] = including(replicas[program], e.Proc)
+			b.Replicas = max(b.Replicas, len(replicas[program]))
+		}
+		if !e.Kind.Injected() {
+			continue
+		}
+		f, _ := schedule.ParseFault(e.Note) // other notes widen nothing
+		switch a := f.Action; {
+		case a.Do == schedule.Outage, a.Do == schedule.Down && a.Code != schedule.Slow && a.Code != schedule.PartialBulk:
+			b.OutageS = max(b.OutageS, lasted(events[i:], a.For))
+		case a.Do == schedule.Delay:
+			b.DelayS = max(b.DelayS, lasted(events[i:], a.For))
+		case a.Do == schedule.Downtime:
+			b.DowntimeS = max(b.DowntimeS, lasted(events[i:], a.For))
+		case a.Do == schedule.Answer:
+			before := f.At
+			before.Nth--
+			refused[f.At] = refused[before] + 1
+			b.Refusals = max(b.Refusals, refused[f.At])
+		}
+	}
+}
+
+// lasted returns the seconds of a fault at the first event. The end of all faults may cut it short.
+func lasted(events []model.Event, planned time.Duration) float64 {
+	end := 0
+	for end < len(events)-1 && events[end].Kind != model.Heal {
+		end++
+	}
+	return min(planned, (events[end].At - events[0].At).Round(time.Second)).Seconds()
+}
+
+// Join widens the bounds by those of another part of the campaign.
+func (b *Bounds) Join(o Bounds) {
+	b.OutageS, b.DelayS, b.DowntimeS = max(b.OutageS, o.OutageS), max(b.DelayS, o.DelayS), max(b.DowntimeS, o.DowntimeS)
+	b.Refusals, b.Replicas = max(b.Refusals, o.Refusals), max(b.Replicas, o.Replicas)
+	b.Leave(o.LeftOut...)
 }
 
 // Leave adds to LeftOut.
@@ -16,10 +76,34 @@ func (b *Bounds) Leave(what ...string) {
 	b.LeftOut = slices.Compact(slices.Sorted(slices.Values(slices.Concat(b.LeftOut, what))))
 }
 
-// Lines returns the bounds for people. Each line is indented, and comes after a newline.
+// Lines returns the bounds for people. Each line is indented, and comes after a newline. The zero value has none.
 func (b Bounds) Lines() (text string) {
+	if b.Replicas > 0 {
+		text = "\n  up to: " + strings.Join([]string{
+			timed("a server down for ", b.OutageS, "no outage"), timed("a delay of ", b.DelayS, "no delay"),
+			timed("the program down for ", b.DowntimeS, "no downtime"),
+			counted(b.Refusals, "refusal") + " in a row", counted(b.Replicas, "replica"),
+		}, ", ")
+	}
 	if len(b.LeftOut) > 0 {
 		text += "\n  left out: " + strings.Join(b.LeftOut, ", ")
 	}
 	return text
+}
+
+func timed(what string, seconds float64, none string) string {
+	switch minutes := int(seconds / 60); {
+	case seconds == 0:
+		return none
+	case float64(60*minutes) == seconds:
+		return fmt.Sprint(what, minutes, "m")
+	}
+	return fmt.Sprintf("%s%.6gs", what, seconds)
+}
+
+func counted(n int, noun string) string {
+	if n != 1 {
+		noun += "s"
+	}
+	return fmt.Sprint(n, " ", noun)
 }

@@ -53,7 +53,7 @@ type Faults interface {
 	// Operate changes groups or topics, as an operator or a broker does.
 	Operate(f schedule.Fault) (waits bool)
 	Database(f schedule.Fault) (waits bool)
-	// Kill ends the process before the crossing has taken effect.
+	// Kill ends the process before the crossing has taken effect. For a downtime, it ends the other replicas too.
 	Kill(f schedule.Fault) (waits bool)
 }
 
@@ -113,7 +113,7 @@ func (c *Crossing) Strike(run Faults) (waits bool) {
 		case schedule.Deploy:
 			run.Mark(model.Fault, f)
 			run.(Surroundings).Deploy(c.life.overlaps())
-		case schedule.Kill:
+		case schedule.Kill, schedule.Downtime:
 			if a.After {
 				c.Dies = &f
 			} else {

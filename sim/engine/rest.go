@@ -96,10 +96,9 @@ func (r *Rest) Apply(e *model.Event) {
 	case e.Proc == Feeder:
 	case e.Kind == model.Crash, e.Kind == model.Start && e.Life == 1, e.Kind == model.Exit && !Succeeded(e):
 		r.starting[e.Proc] = true
-		clear(r.steps)
-		r.disturb(e.At)
+		fallthrough
 	case e.Kind == model.Fault, e.Kind == model.Pause, e.Kind == model.Stop:
-		f, _ := schedule.ParseFault(e.Note) // the stop of a deploy is no fault, and takes no time
+		f, _ := schedule.ParseFault(e.Note) // an event that is no fault takes no time
 		clear(r.steps)
 		r.disturb(e.At + f.Action.For)
 	case e.Kind == model.Exit, e.Kind == model.Start: // once after each fault: a job may be started again and again

@@ -10,6 +10,8 @@ const (
 	Settle = time.Second
 	// Grace is the time between asking a process to stop and killing it.
 	Grace = 30 * time.Second
+	// UsualOutage is for how long a server is down by default. Many programs retry for a minute or two.
+	UsualOutage = 3 * time.Minute
 )
 
 // Restart returns how long after the end of a life the next one starts. Lives count from 1.
@@ -19,3 +21,6 @@ func Restart(life int) time.Duration {
 
 // NotDrained is the alert of a run that did not process all input in time.
 const NotDrained = "not-drained"
+
+// WithProgram is the note of the crash of a replica that dies because a downtime has struck another one.
+const WithProgram = "the whole program is down"

@@ -27,6 +27,7 @@ const (
 	Leader             // the leader fails before its followers have the records of a Produce request
 	Deploy             // the next life starts, and this one is asked to end when that has joined its group
 	Hang               // the call never arrives, and its connection stays open and silent
+	Downtime           // as Kill, but all replicas of the program die, and none starts for Action.For
 )
 
 // verbs has every kind of fault, sorted by name. For a new one, follow "Add a fault" in docs/contributing.md.
@@ -91,6 +92,13 @@ var verbs = []Verb{
 				did: "answered bulk requests with 200 and refused some of their items, for DURATION from EVENT on",
 			},
 		},
+	},
+	{
+		Name: "downtime", Do: Downtime, since: 4, undrawn: true, endsLife: true,
+		Usage:    "downtime PROC life N before|after KIND OP N for DURATION",
+		Says:     "the program stays down: all its replicas die, and none starts until the time is over",
+		did:      "killed it just before|after EVENT, and kept the program down for DURATION",
+		variants: fixed(Action{For: 10 * time.Minute}, Action{After: true, For: 10 * time.Minute}),
 	},
 	{
 		Name: "error", Do: Answer, doName: "answer", endsLife: true,

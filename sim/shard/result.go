@@ -54,6 +54,8 @@ type Result struct {
 	Faults    int          `json:"faults"`
 	Answers   []Answer     `json:"answers,omitempty"`
 	Table     *cover.Table `json:"table,omitempty"`
+	// Bounds are empty in a result of an earlier release.
+	Bounds cover.Bounds `json:"bounds,omitzero"`
 	// Warnings say how the test differs from production, as in the version of a client.
 	Warnings []string `json:"warnings,omitempty"`
 
@@ -124,6 +126,9 @@ func (r Result) String() string {
 	text := fmt.Sprintf("%s: %s, %d schedules, %d faults\n", r.Name, r.Verdict, r.Schedules, r.Faults)
 	for _, a := range r.Answers {
 		text += fmt.Sprintf("  %-13s  %s%s\n", a.Claim, a.Verdict, a.More)
+	}
+	if lines := r.Bounds.Lines(); lines != "" && r.Verdict == Held {
+		text += lines[1:] + "\n"
 	}
 	if r.Says != "" {
 		text += strings.TrimSpace(r.Says) + "\n"

@@ -13,6 +13,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/cause"
 	"github.com/hopcheck/hopcheck/sim/internal/effort"
 	"github.com/hopcheck/hopcheck/sim/postgres/server/servertest"
+	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
 var schedulesFlag = flag.Int("cures.schedules", 10, "for how many new schedules a cured program must hold; 0: a whole campaign")
@@ -41,6 +42,7 @@ var mistakes = []mistake{
 	{"storesAndSends", cause.DualWrite, storesAndSends, []string{"also for a record that is known", "an outbox"}, "log: parcel 47"},
 	{"keepsLatest", cause.StaleWrite, keepsLatest, []string{"only if it is newer"}, "goes on after the pause"},
 	{"weighs", cause.NotIdempotent, weighs, []string{"store its ID in the same transaction"}, "at the end: grams="},
+	{"sweeps", cause.ShortMemory, sweeps, []string{"longer than the retention"}, "killed, and down for 10m"},
 	{"inserts", cause.NotIdempotent, inserts, []string{"skip a known ID (PostgreSQL: ON CONFLICT DO NOTHING;"}, "error 23505"},
 	{"charges", cause.NotIdempotent, charges, []string{"idempotency key"}, "delivered again"},
 	{"copies", cause.NotIdempotent, copies, []string{"a Kafka transaction"}, "delivered again"},
@@ -132,5 +134,18 @@ func TestOwnIDAndSecretKey(t *testing.T) {
 	}
 	if all, err := json.Marshal(f); err != nil || strings.Contains(string(all), token) {
 		t.Errorf("%v: the failure has the token:\n%s", err, f.Message(""))
+	}
+}
+
+// TestExpiredRowsAreNotLost has a program that deletes the markers of committed records after a downtime.
+func TestExpiredRowsAreNotLost(t *testing.T) {
+	fault := schedule.MustFault("downtime program/0 life 1 after request OffsetCommit 1 for 10m")
+	for want, stated := range map[sim.Status][]sim.Sink{sim.Held: nil, sim.Broken: {{Name: "table inbox", Role: sim.Results}}} {
+		h := sweeps(uncured)
+		h.Replicas, h.Strict, h.Sinks = 1, true, stated
+		r := run(t, h, sim.Campaign{Replay: &sim.Saved{Schedule: schedule.Schedule{World: t.Name(), Seed: 1, Faults: []schedule.Fault{fault}}}})
+		if r.Conclusion.Status != want {
+			t.Errorf("with the statements %v: want %s, got %+v", stated, want, r.Conclusion)
+		}
 	}
 }

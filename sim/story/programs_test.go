@@ -17,6 +17,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/internal/parcels"
+	"github.com/hopcheck/hopcheck/sim/postgres"
 )
 
 // Each function of this file returns a program with one mistake, or with the named cure for it.
@@ -320,4 +321,17 @@ func joinsLate(cure string) sim.Hop {
 		start = start.AtStart()
 	}
 	return each(job.label, kgo.ConsumeResetOffset(start))
+}
+
+// sweeps deletes old markers when it starts.
+func sweeps(cure string) sim.Hop {
+	age := map[bool]string{true: "5 minutes", false: "8 days"}[cure == uncured]
+	h := claiming(sim.ExactlyOnce, storing(func(j job) {
+		if j.sql("begin"); j.isNew() {
+			j.sql("insert into payments values ($1)", j.ID)
+		}
+		j.sql("commit")
+	}, "delete from inbox where at < now() - interval '"+age+"'"))
+	h.Services = []sim.Service{postgres.SQL("create table inbox (id text primary key, at timestamptz default now()); create table payments (id text)")}
+	return h
 }

@@ -29,7 +29,8 @@ var defaultOutage time.Duration
 func campaignFlags(fl *pflag.FlagSet, o *campaign.Options) {
 	fl.DurationVar(&o.For, "for", 0, "start runs for this long: those of the table, then random ones")
 	fl.StringSliceVar(&o.Without, "without", nil, "risks that you accept, which are not tested: "+strings.Join(sim.Risks(), ", "))
-	fl.DurationVar(&o.Outage, "outage", defaultOutage, "for how long a server is down (default: 3m). A lower value also shortens delays and pauses")
+	fl.DurationVar(&o.Outage, "outage", defaultOutage, "for how long a server is down (default: 3m), and the program (default: 10m). "+
+		"A lower value also shortens delays and pauses")
 	fl.BoolVar(&o.KeepGoing, "keep-going", false, "fill the table even after a failure, and list all problems")
 	fl.IntVar(&o.Workers, "workers", 0, "runs at once (default: up to 12 for each core, or 4 on a cluster)")
 }
@@ -65,18 +66,19 @@ const notTested = string(sim.NotTested)
 
 // reportLine is what --json prints of each campaign.
 type reportLine struct {
-	Kind    string   `json:"kind"`    // exec, or campaign for `live run`
-	Verdict string   `json:"verdict"` // held, broken, not tested
-	Broken  []string `json:"broken,omitempty"`
-	Witness string   `json:"witness,omitempty"`
-	Runs    int      `json:"runs"`
-	Fault   string   `json:"fault,omitempty"`
-	Risk    string   `json:"risk,omitempty"` // the value of --without that accepts the failure
-	File    string   `json:"file,omitempty"`
-	Page    string   `json:"page,omitempty"` // the picture of the history
-	Again   string   `json:"again,omitempty"`
-	WallS   float64  `json:"wall_s"`
-	Why     string   `json:"why,omitempty"` // it was not tested
+	Kind    string     `json:"kind"`    // exec, or campaign for `live run`
+	Verdict string     `json:"verdict"` // held, broken, not tested
+	Broken  []string   `json:"broken,omitempty"`
+	Witness string     `json:"witness,omitempty"`
+	Runs    int        `json:"runs"`
+	Fault   string     `json:"fault,omitempty"`
+	Risk    string     `json:"risk,omitempty"`  // the value of --without that accepts the failure
+	Bound   *sim.Bound `json:"bound,omitempty"` // how long a fault must last for the failure
+	File    string     `json:"file,omitempty"`
+	Page    string     `json:"page,omitempty"` // the picture of the history
+	Again   string     `json:"again,omitempty"`
+	WallS   float64    `json:"wall_s"`
+	Why     string     `json:"why,omitempty"` // it was not tested
 	// A replay has no table.
 	Table     *cover.Table `json:"table,omitempty"`
 	TablePage string       `json:"table_page,omitempty"`

@@ -19,7 +19,7 @@ func (l *reportLine) fail(out *campaign.Outcome, as paste) {
 	f := out.Failure
 	l.Broken, l.Witness = brokenNames(slices.Concat(f.Broken, f.Result.Broken)), f.Broken[0].Witness
 	l.File, l.Page, l.Fault = out.Failed.Folder.History(), out.Failed.Folder.Picture(), campaign.Sentences(f.Schedule)
-	l.failed = f
+	l.failed, l.Bound = f, f.Bound
 	l.Risk, _ = f.Risk()
 	l.Advice, l.Story, l.Problems = sim.Advice(f.Broken[0], as), f.Story, out.Problems
 	l.schedule = filepath.Join(string(out.Failed.Folder), "schedule")
@@ -32,6 +32,9 @@ func (l reportLine) failure(f *sim.Failure, sinks string) string {
 	if l.Runs > 0 {
 		text = fmt.Sprintf(", run %d broke it (%.0f s)\n  %s\n  the test %s", max(f.Nth-1, 1), l.WallS, l.Witness,
 			campaign.Describe(f.Schedule)) + errorOfDatabase(f.Result.History)
+	}
+	if f.Bound != nil {
+		text += "\n  " + f.Bound.Says
 	}
 	stuck := func(b props.Broken) bool { return b.Kind() == props.KindStuck }
 	if i := slices.IndexFunc(f.Result.Broken, stuck); i >= 0 && !stuck(f.Broken[0]) {
@@ -46,6 +49,9 @@ func (l reportLine) failure(f *sim.Failure, sinks string) string {
 			text += "\n  " + why
 		}
 		text += "\n  To accept this risk, add --without " + risk
+		if risk == sim.Downtime && f.Bound != nil {
+			text += fmt.Sprintf(". To test only what it survives, add --outage %.0fs", f.Bound.Outage().Seconds())
+		}
 	}
 	return text + l.adviceLines()
 }

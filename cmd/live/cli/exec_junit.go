@@ -74,6 +74,7 @@ func suiteOf(claims []sim.Claim, r reported, err error) junit.Suite {
 		r.title, r.text = "live exec", cmp.Or(err, errors.New(notTested)).Error()
 	}
 	suite, why := junit.Suite{Name: r.title, Output: l.Table.String() + r.text}, junit.Because(r.text)
+	suite.Properties = l.boundProperties()
 	if l.Why != "" { // the text may begin with a warning
 		why.Message = junit.Because(l.Why).Message
 	}
@@ -109,6 +110,23 @@ func suiteOf(claims []sim.Claim, r reported, err error) junit.Suite {
 		suite.Cases[max(unknown, 0)].Warning = unanswered + l.asked // the answer may have the name of another claim
 	}
 	return suite
+}
+
+// boundProperties returns the bounds of a verdict under their names in JSON, or nil if it has none.
+func (l reportLine) boundProperties() *[]junit.Property {
+	of := func(name string, value any) junit.Property {
+		return junit.Property{Name: name, Value: fmt.Sprint(value)}
+	}
+	switch b := l.Bounds; {
+	case l.Verdict == held:
+		return &[]junit.Property{
+			of("outage_s", b.OutageS), of("delay_s", b.DelayS), of("downtime_s", b.DowntimeS),
+			of("refusals_in_a_row", b.Refusals), of("replicas", b.Replicas), of("left_out", strings.Join(b.LeftOut, "; ")),
+		}
+	case l.Bound != nil:
+		return &[]junit.Property{of("fault", l.Bound.Fault), of("fails_s", l.Bound.FailsS), of("survives_s", l.Bound.SurvivesS)}
+	}
+	return nil
 }
 
 // failureOf returns a witness with a report. That may tell only of another claim, and some viewers show no message.

@@ -176,8 +176,11 @@ func (p *Plan) expand(from *Trial, h *model.History, steps []*step) {
 		for i := range recipes {
 			if round, ok := p.round(&recipes[i], from, r, turn); ok && recipes[i].of&s.class != 0 {
 				a := aiming{from: from, history: h, steps: steps, row: r, rank: [2]int{round, i}}
-				p.plan(a, alike)
-				if a.long = p.hasLong(&recipes[i]); a.long {
+				long := p.hasLong(&recipes[i])
+				if !long || recipes[i].short > 0 {
+					p.plan(a, alike)
+				}
+				if a.long = long; long {
 					p.plan(a, alike)
 				}
 			}

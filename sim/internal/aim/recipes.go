@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"time"
+
+	"github.com/hopcheck/hopcheck/sim/engine"
 )
 
 // The columns of the table.
@@ -58,7 +60,8 @@ type recipe struct {
 	flowing, alone bool
 }
 
-// OnRequest returns the verbs that a campaign uses only if the user asks for them.
+// OnRequest returns the verbs that a campaign uses only if the user asks for them. For downtime, that is so only on the
+// real clock.
 func OnRequest() (verbs []string) {
 	for _, r := range recipes {
 		if r.onRequest != "" && !slices.Contains(verbs, r.onRequest) {
@@ -111,7 +114,7 @@ var recipes = []recipe{
 	{column: late, level: usual, of: commits, faults: "delay $me $event by $commit; crash $me after $event"},
 	{
 		column: down, level: usual, of: writes | commits | reads, faults: "down $me at $event for $time unavailable",
-		lasts: UsualOutage, short: shortOutage, settable: true,
+		lasts: engine.UsualOutage, short: shortOutage, settable: true,
 	},
 	{
 		column: slow, level: usual, of: writes | commits | reads, faults: "delay $me $event by $time",
@@ -133,7 +136,7 @@ var recipes = []recipe{
 	{column: slow, level: extra, of: writes, faults: "down $me at $event for $time slow", lasts: time.Minute},
 	{column: down, level: extra, of: writes | reads, faults: "down $me at $event for $time throttled", lasts: time.Minute},
 	{column: down, level: extra, of: writes | reads, faults: "down $me at $event for $time refuses", lasts: time.Minute},
-	{column: down, level: extra, of: writes | reads, faults: "down $me at $event for $time hangs", lasts: UsualOutage, settable: true},
+	{column: down, level: extra, of: writes | reads, faults: "down $me at $event for $time hangs", lasts: engine.UsualOutage, settable: true},
 	{column: down, level: extra, of: writes | commits, faults: "outage $me at $answer for $time", lasts: 14 * time.Second},
 	{column: down, level: extra, of: writes, faults: "database $me at $event crashes"},
 	// A cooperative consumer gives up nothing at $rejoin. Here it loses its partitions, and gets them back.
@@ -160,12 +163,22 @@ var recipes = []recipe{
 
 	{column: refused, level: single, of: writes, faults: "error $me $event internal", fits: target.hasWriteErrors},
 	{column: noResponse, level: single, of: writes, faults: "error $me $answer internal", fits: target.atMongo},
+
+	{
+		column: killed, level: single, of: commits, faults: "downtime $me before $event for $time",
+		lasts: usualDowntime, settable: true, onRequest: "downtime",
+	},
+	{
+		column: killed, level: single, of: writes, faults: "downtime $me after $event for $time",
+		lasts: usualDowntime, settable: true, onRequest: "downtime",
+	},
 }
 
 // byLikelihood has the kinds of fault, those first that production has most often. "final" is an error that a retry
 // does not cure. A failing leader is last, so that a loss by acks=1 hides no other mistake.
 var byLikelihood = []string{
-	"crash", "down", "outage", "stop", "deploy", "database", "evict", "pause", "delay", "lose", "error", "hang", "change", "final", "leader",
+	"crash", "down", "outage", "stop", "deploy", "database", "evict", "pause", "delay", "lose", "error", "downtime", "hang",
+	"change", "final", "leader",
 }
 
 // applies reports whether a column has a meaning for a kind of request.

@@ -11,8 +11,8 @@ import (
 )
 
 const (
-	// UsualOutage is for how long a server is down by default. Many programs retry for a minute or two.
-	UsualOutage = 3 * time.Minute
+	// usualDowntime outlasts usual transaction timeouts, leases and short memories of duplicates.
+	usualDowntime = 10 * time.Minute
 	// shortOutage is the longest fault that is not kept for the end on the real clock.
 	shortOutage = 10 * time.Second
 )
@@ -55,7 +55,8 @@ func serverOf(e *model.Event) string {
 }
 
 // BeginLong lets the long trials begin if no others are left. It returns how many begin, and for how long their faults keep
-// so many workers busy. Each server gets one outage. Further trials run only if they add no time to that.
+// so many workers busy. Each server gets one outage, and all that was requested runs. Further trials run
+// only if they add no time to that.
 func (p *Plan) BeginLong(workers int) (trials int, takes time.Duration) {
 	if len(p.queue) > 0 || len(p.long) == 0 {
 		return 0, 0
@@ -73,14 +74,17 @@ func (p *Plan) BeginLong(workers int) (trials int, takes time.Duration) {
 	var others []*Trial
 	served := make(map[string]bool)
 	for _, t := range p.long {
-		if g := t.goals[0]; g.recipe.settable && !served[g.row.server] {
+		switch g := t.goals[0]; {
+		case g.recipe.onRequest != "":
+			begin(t)
+		case g.recipe.settable && !served[g.row.server]:
 			served[g.row.server] = true
 			begin(t)
-		} else {
+		default:
 			others = append(others, t)
 		}
 	}
-	limit := max(slices.Max(busy), cmp.Or(p.Outage, UsualOutage))
+	limit := max(slices.Max(busy), cmp.Or(p.Outage, engine.UsualOutage))
 	for _, t := range others {
 		if busy[0]+lasts(t) <= limit {
 			begin(t)

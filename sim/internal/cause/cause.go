@@ -24,6 +24,7 @@ const (
 	DualWrite     = "dual write"
 	MarkerFirst   = "marker before the work"
 	NotIdempotent = "a write that is not idempotent"
+	ShortMemory   = "a short memory of duplicates"
 	KeyCollides   = "an idempotency key that collides"
 	StaleWrite    = "a stale write after a rebalance"
 	Poison        = "a poison record"
@@ -57,6 +58,8 @@ var All = []Cause{
 		"or write a dead letter and commit only if that has worked.", goesOn},
 	{MarkerFirst, "Write the marker in the same transaction as the work. If the work may happen twice, it is enough to write it after the work.", markerFirst},
 	{DualWrite, "Make the second write also for a record that is known, or put it into an outbox in the same transaction as the first.", dualWrite},
+	{ShortMemory, "Keep the marker of a record for as long as the record can come again: until its offset is committed, " +
+		"or longer than the retention of the topic.", shortMemory},
 	{NotIdempotent, "Let a repeated record change nothing: store its ID in the same transaction and skip a known ID " +
 		"(PostgreSQL: ON CONFLICT DO NOTHING; MySQL: ON DUPLICATE KEY UPDATE; MongoDB: an upsert), " +
 		"or send the ID as the idempotency key. From topic to topic, use a Kafka transaction.", notIdempotent},

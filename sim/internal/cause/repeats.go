@@ -3,7 +3,9 @@ package cause
 import (
 	"slices"
 	"strings"
+	"time"
 
+	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/internal/trace"
 )
@@ -30,6 +32,8 @@ func notIdempotent(c *trace.Case) *Finding {
 		switch {
 		case c.OfState() && !adds(c, first, again):
 			continue
+		case downBetween(c, first, again): // it may be idempotent for a shorter time
+			continue
 		case len(between.In(trace.Delivery)) > 1 || c.Is(props.KindResent):
 			why = "The record is delivered twice"
 		case slices.ContainsFunc(c.Run.Steps.Where(again.With).Before(again), (*trace.Step).Failed):
@@ -45,6 +49,38 @@ func notIdempotent(c *trace.Case) *Finding {
 		return f
 	}
 	return nil
+}
+
+// downBetween reports whether a program has stayed down between two steps.
+func downBetween(c *trace.Case, first, second *trace.Step) bool {
+	return slices.ContainsFunc(c.Run.Steps.After(first).Before(second), func(s *trace.Step) bool { return s.Downtime() > 0 })
+}
+
+func shortMemory(c *trace.Case) *Finding {
+	if !c.Is(props.KindDuplicate) && (!c.OfState() || len(c.Missing()) > 0) {
+		return nil
+	}
+	for _, again := range c.Extra() {
+		first := c.Steps.Like(again).Where((*trace.Step).Effective).First()
+		work := c.Extra().Where(func(s *trace.Step) bool { return s.Shape != again.Shape }).First()
+		if work != nil && again.Named && forgotten(c, first, again) {
+			return found(trace.Steps{again, first, work}, "%s marks the record. When it comes again %v later, that marker is gone, and %s takes effect again.",
+				first.Name(), (again.At - first.At).Round(time.Second), work.Name())
+		}
+	}
+	return nil
+}
+
+// forgotten reports whether a row was gone when a step wrote it again. A row that the program removes by the record's ID is a lock.
+func forgotten(c *trace.Case, first, again *trace.Step) bool {
+	return downBetween(c, first, again) && slices.ContainsFunc(again.Changes, func(second *trace.Change) bool {
+		unlocks := func(s *trace.Step) bool {
+			return s.Named && slices.ContainsFunc(s.Changes, func(one *trace.Change) bool { return one.Place == second.Place && one.Does == model.Removes }) &&
+				len(s.Parts) > 0
+		}
+		expired := second.Note == model.CheckedKey && trace.Mention(second.Place, c.OwnID()) >= 0
+		return second.Before != nil && (second.Before.Does == model.Removes || expired) && !slices.ContainsFunc(c.Steps, unlocks)
+	})
 }
 
 // adds reports whether a repeated write leaves more than the first one has: a new row, or other values. Values that a

@@ -36,6 +36,25 @@ func (r *run) recycles() (until time.Duration) {
 	return until
 }
 
+// backOff follows the retries of a simulated run.
+type backOff struct {
+	engine.BackOff
+	followed int // events
+}
+
+// backsOff returns until when a client may still sleep after an outage that the user has made longer.
+func (r *run) backsOff() time.Duration {
+	if r.world.Outage <= engine.UsualOutage {
+		return 0
+	}
+	b := &r.backOff
+	b.Beyond = engine.UsualOutage
+	for events := r.gate.hist.Events(); b.followed < len(events); b.followed++ {
+		b.Apply(&events[b.followed])
+	}
+	return b.Until()
+}
+
 // leads notes the server behind an address.
 func (n *sealed) leads(address, server string) {
 	n.mu.Lock()

@@ -38,6 +38,9 @@ const (
 // once would stop virtual time.
 const refusedAfter = 250 * time.Millisecond
 
+// startApart is the time between the starts of two processes, so that their timers do not coincide.
+const startApart = 1700 * time.Microsecond
+
 // LongSettle is the settle time for a program that writes after it commits.
 const LongSettle = 30 * time.Second
 
@@ -88,6 +91,7 @@ type run struct {
 	last     last
 	advance  engine.Advance
 	resting  resting
+	backOff  backOff
 	followed int            // events that advance has got
 	kills    map[string]int // crashes by boundary event, "after request OffsetCommit"
 
@@ -99,7 +103,8 @@ type run struct {
 	err     error       // of the run itself, not of a program
 	feeder  *kgo.Client // nil: no input
 
-	away time.Time // until then, the brokers are down; under mu
+	away   time.Time            // until then, the brokers are down; under mu
+	backAt map[string]time.Time // until then, a program stays down; under mu
 
 	running sync.WaitGroup // goroutines of lives, dead ones too
 }
@@ -148,7 +153,6 @@ func (r *run) start(t Traffic) {
 		r.asks.Add(a)
 	}
 	go r.feed(t.Inputs)
-	// Processes start a little apart, so that their timers do not coincide.
 	apart := 1300 * time.Microsecond
 	if t.Lookups { // a program may read them once, when it starts
 		apart += time.Second
@@ -160,7 +164,7 @@ func (r *run) start(t Traffic) {
 		for i := range p.Replicas {
 			rep := &replica{run: r, process: p, index: i}
 			time.AfterFunc(apart, rep.supervise)
-			apart += 1700 * time.Microsecond
+			apart += startApart
 		}
 	}
 }
@@ -171,7 +175,7 @@ var eventsBefore int
 func newRun(w World, s schedule.Schedule) (*run, error) {
 	r := &run{
 		world: w, network: new(memnet.Network), uploads: new(s3.Uploads),
-		stopping: make(chan struct{}), kills: make(map[string]int),
+		stopping: make(chan struct{}), kills: make(map[string]int), backAt: make(map[string]time.Time),
 	}
 	r.sealed = &sealed{run: r, behind: make(map[string]string)}
 	overlay.Begin(s.Seed, r.sealed)
@@ -299,9 +303,9 @@ func (r *run) drive() bool {
 		r.quiet()
 		g.collect()
 		now := time.Now()
-		resumes := g.resume() // before processes do anything else
-		recycled := r.recycles()
-		if !r.drained() || g.standing() || !g.healed && now.Sub(g.start) < recycled {
+		resumes := g.resume()                     // before processes do anything else
+		echoes := max(r.recycles(), r.backsOff()) // until then, clients may still recover from a fault
+		if !r.drained() || g.standing() || !g.healed && now.Sub(g.start) < echoes {
 			drainedAt, doneAt = time.Time{}, time.Time{}
 		} else if drainedAt.IsZero() {
 			drainedAt, doneAt = now, cmp.Or(doneAt, now)
@@ -316,7 +320,7 @@ func (r *run) drive() bool {
 		case g.healed:
 			next = healedAt.Add(r.world.Liveness + max(0, r.advanced().Sub(healedAt)))
 		default:
-			next = g.start.Add(max(r.world.Safety, g.upAt, recycled))
+			next = g.start.Add(max(r.world.Safety, g.upAt, echoes))
 		}
 		if !drainedAt.IsZero() && !r.last.began() {
 			wait := cmp.Or(r.world.Settle, engine.Settle)

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
@@ -88,6 +89,9 @@ func (s strike) Kill(f schedule.Fault) bool {
 	if !s.at.life.over {
 		s.run.kills[engine.Where(f)]++
 		s.run.crash(s.at.life, f.String())
+		if f.Action.Do == schedule.Downtime {
+			s.run.keepDown(props.HopOf(f.At.Proc), f.Action.For)
+		}
 	}
 	return true
 }

@@ -83,12 +83,7 @@ type replica struct {
 // supervise starts life after life until the work is done or the run is over.
 func (r *replica) supervise() {
 	var old *life // of the last deploy
-	for number := 1; ; number++ {
-		select {
-		case <-r.run.stopping:
-			return
-		default:
-		}
+	for number := 1; r.mayStart(); number++ {
 		l, ended := r.begin(number)
 		beside := old != nil && old.tap.Alive()
 		if beside && old.tap.Number == number-1 {

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/rows"
@@ -81,9 +82,21 @@ func (s *Step) Statement() string {
 	return s.Key
 }
 
+// Downtime returns for how long the program stays down after this step, if it is that fault.
+func (s *Step) Downtime() time.Duration {
+	if s.Kind != model.Crash {
+		return 0
+	}
+	f, _ := schedule.ParseFault(s.Note) // other crashes take no time
+	return f.Action.For
+}
+
 func (s *Step) upset() string {
 	switch s.Kind {
 	case model.Crash:
+		if d := s.Downtime(); d > 0 {
+			return "killed, and down for " + d.String()
+		}
 		return "killed"
 	case model.Stop:
 		return "gets SIGTERM"

@@ -39,6 +39,11 @@ var Programs = map[string]Program{
 	"drops-letter":    consumer(inTurn(each(orElse(put, deadLetter, nothing)), commit)),
 	"needs-letter":    consumer(inTurn(each(orElse(put, deadLetter)), commit)),
 
+	"minute-and-drops": consumer(inTurn(each(orElse(forAMinute(put), nothing)), withNewTimeout(commit))),
+	"minute-and-exits": consumer(inTurn(each(forAMinute(put)), withNewTimeout(commit))),
+	"short-memory":     consumer(inTurn(each(onceWithin(5*time.Minute)), commit)),
+	"long-memory":      consumer(inTurn(each(onceWithin(8*24*time.Hour)), commit)),
+
 	"inbox-apart":  withInbox(false),
 	"inbox-atomic": withInbox(true),
 	"marks-first":  consumer(inTurn(each(unlessMarked(send)), commit)),

@@ -13,7 +13,7 @@ type Settings struct {
 	Program           string // a name in Programs
 	Claims            []sim.Claim
 	Records, Replicas int
-	Without           []string
+	With, Without     []string
 	Sinks             []sim.Sink
 	Postgres          string // the schema, or "" for no database
 	Redis, Toy        bool

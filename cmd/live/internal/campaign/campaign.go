@@ -47,10 +47,11 @@ type Subject struct {
 	Mutant string
 	// Out is the folder that remembers the cells that have failed, so that the next test tries them first. "": none.
 	Out string
-	// Inputs, Draw, ShrinkFor, Reference and Locate are as in [sim.Runner].
+	// Inputs, Draw, ShrinkFor, SQLServer, Reference and Locate are as in [sim.Runner].
 	Inputs    []string
 	Draw      func(seed uint64, a schedule.Alphabet) ([]schedule.Fault, error)
 	ShrinkFor time.Duration
+	SQLServer string
 	Reference *model.History
 	Locate    func(*sim.Failure, []*model.History)
 	// Play runs a schedule. Several calls may run at once.
@@ -98,7 +99,7 @@ func (s Subject) Test(ctx context.Context, o Options) (*Outcome, error) {
 	defer r.pool.close()
 	report, err := r.campaign().RunOn(sim.Runner{
 		Play: open.playAll(r), AtOnce: r.atOnce(), Inputs: s.Inputs, Draw: s.Draw, ShrinkFor: s.ShrinkFor, Reference: s.Reference,
-		Locate: r.locate, Jumps: o.Jumps, Workers: r.pool.size, Announce: o.Announce,
+		Locate: r.locate, Jumps: o.Jumps, Workers: r.pool.size, Announce: o.Announce, SQLServer: s.SQLServer,
 	})
 	if err != nil {
 		if !errors.As(err, new(exit.Error)) { // those of runs have a status

@@ -96,6 +96,20 @@ func (r *Run) Result() *sim.Result {
 	}
 }
 
+// SQLServer names the run's server for SQL. It returns "" if there is none, or there are several kinds.
+func (r *Run) SQLServer() string {
+	var names []string
+	for _, f := range r.Program.Fronts {
+		if f.Protocol == "PostgreSQL" || f.Protocol == "MySQL" {
+			names = append(names, f.Protocol)
+		}
+	}
+	if len(slices.Compact(names)) != 1 {
+		return ""
+	}
+	return names[0]
+}
+
 // Suspect reports whether other runs may have disturbed this one.
 func (r *Run) Suspect() bool { return len(r.Broken) > 0 || r.endedEarly() }
 

@@ -79,6 +79,16 @@ var options = map[string]func(c *testCase, value string) error{
 		c.flag(inExec, "--strict")
 		return oneOf(value, "yes")
 	},
+	"long faults": func(c *testCase, value string) error {
+		c.flag(inExec, "--outage=0")
+		c.flag(inRun, "--outage=0")
+		return oneOf(value, "yes")
+	},
+	"with": func(c *testCase, value string) error {
+		c.hop.With = append(c.hop.With, value)
+		c.flag(inExec, "--with", value)
+		return oneOf(value, sim.Downtime)
+	},
 	"runs": func(c *testCase, value string) error { // a simulation has time for the whole table
 		_, err := count(value)
 		c.flag(inExec, "--kills", value)

@@ -157,7 +157,8 @@ func (t *Program) subject(ctx context.Context, o campaign.Options) campaign.Subj
 		Shares: func(s schedule.Schedule) bool {
 			return roundsOpen(t.baseline(), &t.shared) && t.baseline().rounds.Has(s)
 		},
-		Locate: func(f *sim.Failure, _ []*model.History) { t.locate(ctx, f, o.Tell) },
+		SQLServer: t.first.SQLServer(),
+		Locate:    func(f *sim.Failure, _ []*model.History) { t.locate(ctx, f, o.Tell) },
 	}
 }
 

@@ -11,8 +11,16 @@ import (
 type Suite struct {
 	Name    string  `xml:"name,attr"`
 	Seconds float64 `xml:"time,attr"`
-	Cases   []Case  `xml:"testcase"`
-	Output  string  `xml:"system-out,omitempty"`
+	// Properties may be nil.
+	Properties *[]Property `xml:"properties>property"`
+	Cases      []Case      `xml:"testcase"`
+	Output     string      `xml:"system-out,omitempty"`
+}
+
+// Property is a fact about a suite.
+type Property struct {
+	Name  string `xml:"name,attr"`
+	Value string `xml:"value,attr"`
 }
 
 // Case is one test. It has passed if it has no Failure and no Error, and is not Skipped.

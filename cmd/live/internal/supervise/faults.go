@@ -13,6 +13,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/proc"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/target"
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
@@ -46,7 +47,7 @@ func (r *run) strike(l *life, line string) (lsn string) {
 	if healing.Err() == nil && until.After(r.standing) {
 		r.standing, r.calm = until, proc.Now()-r.Began+a.For
 	}
-	if a.Do == schedule.Down && until.After(r.upAt) {
+	if (a.Do == schedule.Down || a.Do == schedule.Downtime) && until.After(r.upAt) {
 		r.upAt, r.downFor = until, a.For
 	}
 	r.mu.Unlock()
@@ -60,6 +61,8 @@ func (r *run) strike(l *life, line string) (lsn string) {
 		case <-healing.Done():
 		}
 		l.signal(syscall.SIGCONT)
+	case schedule.Downtime:
+		r.keepDown(l, a.For)
 	case schedule.Outage:
 		r.outage(a.For)
 	case schedule.Database:
@@ -75,15 +78,30 @@ func (l *life) killLate() {
 	select {
 	case <-l.gone:
 	case <-time.After(engine.Grace):
-		l.late.Store(true)
-		l.signal(syscall.SIGKILL)
+		l.kill("grace period over")
+	}
+}
+
+// keepDown kills the other replicas of a life that is about to die, and lets none start for some time.
+func (r *run) keepDown(l *life, d time.Duration) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.backAt == nil {
+		r.backAt = make(map[string]time.Time)
+	}
+	program := props.HopOf(l.replica)
+	r.backAt[program] = time.Now().Add(d)
+	for _, other := range r.lives {
+		if other != l && props.HopOf(other.replica) == program {
+			other.kill(engine.WithProgram)
+		}
 	}
 }
 
 // shortFault is the longest fault that the usual waits of a run allow for.
 const shortFault = 15 * time.Second
 
-// lasting reports whether faults must not end yet, even after Safety: a sink is down, or its client still backs off. A
+// lasting reports whether faults must not end yet, even after Safety: a sink or a program is down, or a client still backs off. A
 // program of a user gets each other fault in full, too.
 func (r *run) lasting() bool {
 	r.mu.Lock()

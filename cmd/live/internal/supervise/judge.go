@@ -155,7 +155,7 @@ func VerdictOf(w sim.World, s schedule.Schedule, h *model.History, ended bool) V
 		case e.Kind == model.Crash:
 			if f, err := schedule.ParseFault(e.Note); err == nil {
 				v.Where[engine.Where(f)]++
-			} else {
+			} else if e.Note != engine.WithProgram {
 				v.Others++
 			}
 		case e.Kind == model.Observe && e.Op == "object":

@@ -17,6 +17,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/proc"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/program"
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/engine"
 )
 
@@ -26,8 +27,8 @@ type life struct {
 	replica string
 	number  int
 	cmd     *exec.Cmd
-	late    atomic.Bool   // killed because it did not stop in time
-	gone    chan struct{} // closed when it has ended and its messages are handled
+	killed  atomic.Pointer[string] // why the run has killed it
+	gone    chan struct{}          // closed when it has ended and its messages are handled
 
 	joined   chan struct{} // closed when it is in a consumer group
 	deployed atomic.Bool   // a deploy replaces it
@@ -46,6 +47,12 @@ func (l *life) Alive() bool {
 
 // signal sends a signal to the process and to those that it has started, if they still run.
 func (l *life) signal(s syscall.Signal) { _ = syscall.Kill(-l.cmd.Process.Pid, s) }
+
+// kill kills the process. why becomes the note of its crash.
+func (l *life) kill(why string) {
+	l.killed.Store(&why)
+	l.signal(syscall.SIGKILL)
+}
 
 // supervise starts a replica, and again whenever it ends, until its work is done or the run is over.
 func (r *run) supervise(replica string) {
@@ -142,7 +149,7 @@ func (r *run) begin(replica string, number int, old *life) (*life, error) {
 		Wire: proc.NewWire(out, in), replica: replica, number: number, cmd: cmd,
 		gone: make(chan struct{}), joined: make(chan struct{}), replaced: make(chan struct{}),
 	}
-	r.mu.Lock() // killAll and heal either find this life, or are seen here
+	r.lockWhenUp(props.HopOf(replica)) // killAll, keepDown and heal either find this life, or are seen here
 	defer r.mu.Unlock()
 	switch {
 	case r.stopping.Err() != nil:
@@ -161,6 +168,18 @@ func (r *run) begin(replica string, number int, old *life) (*life, error) {
 		r.Started(cmd.Process.Pid)
 	}
 	return l, nil
+}
+
+// lockWhenUp takes r.mu when a program is not kept down, or the run is over.
+func (r *run) lockWhenUp(program string) {
+	for r.mu.Lock(); r.stopping.Err() == nil && time.Now().Before(r.backAt[program]); r.mu.Lock() {
+		left := time.Until(r.backAt[program])
+		r.mu.Unlock()
+		select {
+		case <-r.stopping.Done():
+		case <-time.After(left):
+		}
+	}
 }
 
 // hear handles the messages of a life until it has ended.
@@ -204,8 +223,8 @@ func (r *run) end(l *life, err error) {
 		return // the run has killed it at its end, or its events say how it ended
 	}
 	note := fmt.Sprintf("ended from outside: %v", err)
-	if l.late.Load() {
-		note = "grace period over"
+	if why := l.killed.Load(); why != nil {
+		note = *why
 	}
 	r.own.Record(model.Event{Kind: model.Crash, Proc: l.replica, Life: l.number, Note: note})
 }

@@ -105,15 +105,16 @@ type run struct {
 	mu        sync.Mutex
 	healing   context.Context // done when faults end
 	endFaults context.CancelFunc
-	lives     []*life         // that run
-	unfired   map[string]bool // faults
-	standing  time.Time       // until when a fault lasts
-	calm      time.Duration   // see [Status]
-	upAt      time.Time       // until when a sink is down
-	downFor   time.Duration   // and for how long in all
-	away      time.Duration   // until when no process reaches a broker, by [proc.Now]
-	fed       bool            // all input is produced
-	err       error           // why the run cannot go on
+	lives     []*life              // that run
+	unfired   map[string]bool      // faults
+	standing  time.Time            // until when a fault lasts
+	calm      time.Duration        // see [Status]
+	upAt      time.Time            // until when a sink or a program is down
+	downFor   time.Duration        // and for how long in all
+	backAt    map[string]time.Time // until when a program stays down
+	away      time.Duration        // until when no process reaches a broker, by [proc.Now]
+	fed       bool                 // all input is produced
+	err       error                // why the run cannot go on
 	asks      *engine.Asks
 	begins    chan struct{} // see awaitStart
 }

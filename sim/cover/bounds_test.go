@@ -1,0 +1,33 @@
+package cover
+
+import (
+	"testing"
+	"time"
+
+	"github.com/hopcheck/hopcheck/model"
+)
+
+func TestBounds(t *testing.T) {
+	var sum Bounds
+	for healed, faults := range map[time.Duration][]string{
+		time.Hour: {"down p/0 life 1 at call put 1 for 3m unavailable", "down p/0 life 1 at call put 2 for 5m slow"},
+		40 * time.Second: {
+			"delay p/0 life 1 call put 9 by 70s",
+			"error p/0 life 1 call put 1 denied", "error p/0 life 1 call put 2 denied", "error p/0 life 1 call put 4 denied",
+		},
+	} {
+		h, part := new(model.History), Bounds{LeftOut: []string{"leader"}}
+		h.Append(model.Event{Kind: model.Start, Proc: "p/0"})
+		h.Append(model.Event{Kind: model.Start, Proc: "relay/0"})
+		for _, line := range faults {
+			h.Append(model.Event{Kind: model.Fault, Note: line})
+		}
+		h.Append(model.Event{Kind: model.Heal, At: healed})
+		part.See(h)
+		sum.Join(part)
+	}
+	const want = "\n  up to: a server down for 3m, a delay of 40s, no downtime, 2 refusals in a row, 1 replica\n  left out: leader"
+	if got := sum.Lines(); got != want {
+		t.Errorf("got%s\nwant%s", got, want)
+	}
+}
