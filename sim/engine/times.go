@@ -12,6 +12,10 @@ const (
 	Grace = 30 * time.Second
 	// UsualOutage is for how long a server is down by default. Many programs retry for a minute or two.
 	UsualOutage = 3 * time.Minute
+	// LongWait is for how long a program must do nothing before it is stuck, or a write is missing. The real clock has shorter times.
+	LongWait = 5 * time.Minute
+	// LongSettle is for how long a first run waits for writes that nothing has announced, such as those of an outbox relay.
+	LongSettle = 30 * time.Second
 )
 
 // Restart returns how long after the end of a life the next one starts. Lives count from 1.

@@ -27,7 +27,7 @@ import (
 )
 
 // longWait is a variable for the tests, which have many programs that lose records.
-var longWait = campaign.LongWait
+var longWait = exec.LongWait()
 
 func (p *program) execCommand() *cobra.Command {
 	t := exec.Program{Config: exec.Config{LongWait: longWait}}
@@ -145,6 +145,7 @@ func (p *program) execCommand() *cobra.Command {
 	fl.StringVar(&t.Out, "out", "exec", "folder for the table, and the files of a run that breaks the guarantee")
 	startFlags(fl, &t.Start)
 	isolationFlags(fl, &t.Start)
+	p.withClock(c, &t.Start)
 	withSecrets(c)
 	withTimeout(c)
 	p.withResults(c, &t, &o, &several)

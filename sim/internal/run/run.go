@@ -41,9 +41,6 @@ const refusedAfter = 250 * time.Millisecond
 // startApart is the time between the starts of two processes, so that their timers do not coincide.
 const startApart = 1700 * time.Microsecond
 
-// LongSettle is the settle time for a program that writes after it commits.
-const LongSettle = 30 * time.Second
-
 // Play runs w once under a schedule, in virtual time. An error means that the run could not be finished. The caller
 // has checked both, and that a changed Go has built the program. Do not call Play concurrently. It does not fail t.
 // Until t ends or [Unsteady] is called, the process has one scheduler, and collects garbage only between runs.
@@ -331,7 +328,7 @@ func (r *run) drive() bool {
 				wait = max(wait, r.world.Linger)
 			}
 			if g.healed && r.advance.Busy(doneAt.Sub(g.start), engine.Settle) {
-				wait = max(wait, g.start.Add(r.advance.Wrote+LongSettle).Sub(drainedAt))
+				wait = max(wait, g.start.Add(r.advance.Wrote+engine.LongSettle).Sub(drainedAt))
 			}
 			next = earlier(next, drainedAt.Add(wait))
 		}

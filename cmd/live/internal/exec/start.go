@@ -14,6 +14,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/switchboard"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/trust"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
+	"github.com/hopcheck/hopcheck/sim/engine"
 )
 
 // StartTimeout is the default time until a program must read a topic: a JVM on a busy machine needs half of it.
@@ -27,9 +28,11 @@ type Start struct {
 	// Isolation is "" for the best one, until Open. The user sets Allow and Refuse of Guard.
 	Isolation seal.Level
 	Guard     reach.Guard
+	// WhyRealClock is "" if the clock jumps.
+	WhyRealClock string
 
 	warn     func(text string)
-	announce func() // prints the isolation, once
+	announce func() // prints the clock and the isolation, once
 	trust    trust.Folder
 	noTLS    bool
 	board    *switchboard.Board
@@ -50,6 +53,9 @@ func (t *Program) Open(warn func(text string), stop context.CancelFunc) (end fun
 	}
 	if err = t.isolate(); err == nil && t.Port != "" && s.Isolation != seal.OwnNetwork {
 		err = exit.Failed(programs.AwaitFree("", t.Port))
+	}
+	if err == nil {
+		err = s.startClock()
 	}
 	if err != nil {
 		end()
@@ -144,4 +150,6 @@ func (s *Start) yield() error {
 func (s *Start) connectIn() time.Duration { return cmp.Or(s.Timeout, StartTimeout) }
 
 // finishIn is the time until a program must have processed all records.
-func (s *Start) finishIn() time.Duration { return 2 * max(s.Timeout, StartTimeout) }
+func (s *Start) finishIn() time.Duration {
+	return max(2*s.Timeout, byClock(2*StartTimeout, engine.LongWait))
+}
