@@ -7,12 +7,14 @@ import (
 	"time"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/clock"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/servers"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/supervise"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/confirm"
 )
 
@@ -90,7 +92,9 @@ func (a *attempt) concurrent() bool { return a.series != nil && a.series.Concurr
 // hasWaited reports whether the long wait would add nothing to the verdict.
 func (a *attempt) hasWaited(ctx context.Context) bool {
 	s := a.shared
-	if known := s.waited.has(a.Schedule.String()); known || !s.failed.Load() {
+	// The search for the bound of a failure reports its runs, so they must be confirmed.
+	mayBeBound := clock.Jumps() && slices.ContainsFunc(a.Schedule.Faults, func(f schedule.Fault) bool { return f.Action.For > 0 })
+	if known := s.waited.has(a.Schedule.String()); known || !s.failed.Load() || mayBeBound {
 		return known
 	}
 	if !s.listsAll.Load() {
