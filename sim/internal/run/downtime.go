@@ -1,20 +1,21 @@
 package run
 
 import (
+	"path"
 	"time"
 
-	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/engine"
 )
 
-// keepDown kills all replicas of a program, and lets none start for some time. Faults do not end before that.
-func (r *run) keepDown(program string, d time.Duration) {
+// keepDown kills a replica and all others of its program, and lets none start for some time. Faults do not end before that.
+func (r *run) keepDown(replica string, d time.Duration) {
+	program := path.Dir(replica)
 	r.mu.Lock()
 	r.backAt[program] = time.Now().Add(d)
 	r.mu.Unlock()
 	r.gate.upAt = max(r.gate.upAt, time.Since(r.gate.start)+d)
 	for _, l := range r.known() {
-		if props.HopOf(l.tap.Proc) == program {
+		if path.Dir(l.tap.Proc) == program {
 			r.crash(l, engine.WithProgram)
 		}
 	}

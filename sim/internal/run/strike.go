@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/hopcheck/hopcheck/model"
-	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
@@ -90,7 +89,7 @@ func (s strike) Kill(f schedule.Fault) bool {
 		s.run.kills[engine.Where(f)]++
 		s.run.crash(s.at.life, f.String())
 		if f.Action.Do == schedule.Downtime {
-			s.run.keepDown(props.HopOf(f.At.Proc), f.Action.For)
+			s.run.keepDown(f.At.Proc, f.Action.For)
 		}
 	}
 	return true
