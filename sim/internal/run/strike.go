@@ -88,6 +88,9 @@ func (s strike) Kill(f schedule.Fault) bool {
 	if !s.at.life.over {
 		s.run.kills[engine.Where(f)]++
 		s.run.crash(s.at.life, f.String())
+		if f.Action.Do == schedule.Downtime {
+			s.run.keepDown(f.At.Proc, f.Action.For)
+		}
 	}
 	return true
 }
