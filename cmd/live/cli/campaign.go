@@ -32,7 +32,7 @@ func campaignFlags(fl *pflag.FlagSet, o *campaign.Options) {
 	fl.DurationVar(&o.Outage, "outage", defaultOutage, "for how long a server is down (default: 3m), and the program (default: 10m). "+
 		"A lower value also shortens delays and pauses")
 	fl.BoolVar(&o.KeepGoing, "keep-going", false, "fill the table even after a failure, and list all problems")
-	fl.IntVar(&o.Workers, "workers", 0, "runs at once (default: up to 12 for each core, or 4 on a cluster)")
+	fl.IntVar(&o.Workers, "workers", 0, "runs at once (default: for each core up to 3 if the clock jumps, 12 on the real clock, or 4 on a cluster)")
 }
 
 // ofCampaign are the flags that choose schedules. A replay does not need them.
@@ -78,7 +78,8 @@ type reportLine struct {
 	Page    string     `json:"page,omitempty"` // the picture of the history
 	Again   string     `json:"again,omitempty"`
 	WallS   float64    `json:"wall_s"`
-	Why     string     `json:"why,omitempty"` // it was not tested
+	ClockS  float64    `json:"clock_s,omitempty"` // WallS with the jumps of the clock
+	Why     string     `json:"why,omitempty"`     // it was not tested
 	// A replay has no table.
 	Table     *cover.Table `json:"table,omitempty"`
 	TablePage string       `json:"table_page,omitempty"`
@@ -133,6 +134,14 @@ func reportOf(kind string, out *campaign.Outcome, as paste, path ...string) repo
 	return l
 }
 
+// took says for how long the campaign has run.
+func (l reportLine) took() string {
+	if l.ClockS < l.WallS+60 {
+		return fmt.Sprintf("%.0f s", l.WallS)
+	}
+	return fmt.Sprintf("%.0f s; %s on the program's clock", l.WallS, screen.Plural(int(l.ClockS/60), "minute"))
+}
+
 // answers returns a line for each claim of a hop, and for what is known of the other guarantees. So many faults have
 // struck while a record was being processed.
 func (l reportLine) answers(faults int, colour screen.Palette) string {
@@ -140,8 +149,8 @@ func (l reportLine) answers(faults int, colour screen.Palette) string {
 	for _, a := range l.Answers {
 		switch {
 		case a.Claimed && a.Verdict == held:
-			claimed = append(claimed, fmt.Sprintf("%s in %s; %s struck while a record was being processed (%.0f s)%s",
-				colour.Good(string(a.Claim)+": held"), screen.Plural(l.Runs, "run"), screen.Plural(faults, "fault"), l.WallS, a.More))
+			claimed = append(claimed, fmt.Sprintf("%s in %s; %s struck while a record was being processed (%s)%s",
+				colour.Good(string(a.Claim)+": held"), screen.Plural(l.Runs, "run"), screen.Plural(faults, "fault"), l.took(), a.More))
 		case a.Verdict == "no":
 			others = append(others, fmt.Sprintf("%s: no, and not claimed%s", a.Claim, a.More))
 		case a.Verdict != held || a.Claim == sim.SameState: // a few runs say little about the other claims

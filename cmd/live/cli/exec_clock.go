@@ -65,6 +65,8 @@ func whyRealClock(fl *pflag.FlagSet) (why string) {
 		return "--fast-clock"
 	case value("brokers") != "":
 		return "the cluster of --brokers is outside the test"
+	case fl.Changed("allow"):
+		return "the servers of --allow are outside the test"
 	}
 	fl.Visit(func(f *pflag.Flag) {
 		for _, word := range flagWords(f) {

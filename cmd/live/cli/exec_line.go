@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/clock"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/exec"
 	"github.com/hopcheck/hopcheck/cmd/simrun/screen"
 	"github.com/hopcheck/hopcheck/model"
@@ -26,6 +27,9 @@ type execLine struct {
 	// Isolation is "network", "filter" or "none". Outside are the servers outside the test that the program has reached.
 	Isolation string   `json:"isolation"`
 	Outside   []string `json:"outside,omitempty"`
+	// Clock is "jumping", or "real" with a reason.
+	Clock        string `json:"clock"`
+	WhyRealClock string `json:"why_real_clock,omitempty"`
 	// Holdings are the sinks after the run that broke a claim, or else without faults.
 	Holdings []props.Holding `json:"holdings,omitempty"`
 	Unless   string          `json:"unless,omitempty"` // the flag that corrects an inference on which the verdict rests
@@ -41,6 +45,9 @@ func execLineOf(t *exec.Program, out *campaign.Outcome) execLine {
 		l.Holdings, l.Kills, l.Faults = out.Conclusion.Holdings, out.InHand.Kills, out.InHand.Faults
 	}
 	l.Isolation, l.Outside = string(t.Start.Isolation), t.Start.Guard.Outside()
+	if l.Clock, l.WhyRealClock = realClock, t.Start.WhyRealClock; clock.Jumps() {
+		l.Clock, l.ClockS = jumpingClock, milli(l.WallS+clock.Ahead().Seconds())
+	}
 	for _, sink := range t.Found().Sinks { // scripts know the lines of --sink as objects
 		l.Sinks = append(l.Sinks, strings.Replace(sink, exec.PrintedSink, "objects", 1))
 	}

@@ -55,11 +55,14 @@ func scheduleWith(t *testing.T, fault string) string {
 
 func TestExecAbortsForTheDead(t *testing.T) {
 	t.Parallel()
-	diary := filepath.Join(t.TempDir(), "diary")
-	l, stderr, status := runExec(t, consumerThat(t, "transacts "+diary), "--records", "6", "--claim", "exactly-once",
-		"--schedule", scheduleWith(t, "crash program/0 life 1 before request EndTxn 1"))
-	if met, _ := os.ReadFile(diary); status != 0 || string(met) != "ended" {
-		t.Errorf("status %d, the transaction was %q: %+v %s", status, met, l, stderr)
+	for _, flag := range []string{"--clock=real", "--clock="} {
+		diary := filepath.Join(t.TempDir(), "diary")
+		l, stderr, status := runExec(t, consumerThat(t, "transacts "+diary), flag, "--records", "6", "--claim", "exactly-once",
+			"--schedule", scheduleWith(t, "crash program/0 life 1 before request EndTxn 1"))
+		want := map[string]string{realClock: "ended", jumpingClock: "open"}[l.Clock]
+		if met, _ := os.ReadFile(diary); status != 0 || string(met) != want {
+			t.Errorf("status %d, the transaction was %q: %+v %s", status, met, l, stderr)
+		}
 	}
 }
 

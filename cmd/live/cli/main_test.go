@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/hopcheck/hopcheck/cmd/internal/effort"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/clock"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/stack"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/worlds"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
@@ -32,7 +33,7 @@ func TestMain(m *testing.M) {
 		os.Exit(1)
 	}
 	if os.Getenv(waitsLong) == "" {
-		longWait, defaultOutage = time.Second, 10*time.Second
+		longWait, defaultOutage, clock.MostBusy = time.Second, 10*time.Second, 5*time.Second
 	}
 	if os.Getenv(asProgram) != "" {
 		Main(greeting)

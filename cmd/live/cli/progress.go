@@ -89,7 +89,8 @@ func (p *program) execProgress(t *exec.Program) (tell func(doing string), clear 
 	return tell, func() { pause(); erase() }, func(text string) {
 		mu.Lock()
 		defer mu.Unlock()
-		erase()
-		fmt.Fprintln(p.err, "live:", secret.Known(text))
+		if erase(); !clock.Left() { // or the test begins again, and says it then
+			fmt.Fprintln(p.err, "live:", secret.Known(text))
+		}
 	}
 }

@@ -44,6 +44,16 @@ func byClock(real, jumping time.Duration) time.Duration {
 // LongWait returns the default of that field of [Config].
 func LongWait() time.Duration { return byClock(campaign.LongWait, engine.LongWait) }
 
+// leavesAfter returns when the test removes a dead process from its group. If the clock jumps, the usual session timeout of 45 s comes
+// first. One of 10 minutes would look like a stuck consumer.
+func leavesAfter() time.Duration { return byClock(0, time.Minute) }
+
+// unisolated is told of a command that runs without isolation, because it has a word such as sudo.
+func (s *Start) unisolated(who, word string) {
+	clock.Leave(who + " has " + word)
+	s.Guard.Unisolated(who, word)
+}
+
 // clockLine says which clock is in force.
 func (s *Start) clockLine() string {
 	if clock.Jumps() {

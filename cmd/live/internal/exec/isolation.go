@@ -13,7 +13,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/clock"
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/reach"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/seal"
@@ -49,10 +48,8 @@ func (t *Program) isolate() error {
 			"the first foreign connection that the test can see",
 	}[s.Isolation], why)
 	s.announce = sync.OnceFunc(func() {
-		if !clock.Left() {
-			s.warn(s.clockLine())
-			s.warn(line)
-		}
+		s.warn(s.clockLine())
+		s.warn(line)
 	})
 	return nil
 }

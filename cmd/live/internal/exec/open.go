@@ -2,12 +2,10 @@ package exec
 
 import (
 	"context"
-	"os"
 	"path/filepath"
 	"slices"
 	"time"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/clock"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/proc"
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/round"
@@ -59,7 +57,7 @@ func (a *attempt) open(ctx context.Context, w sim.World, s schedule.Schedule) (e
 	ends = append(ends, servers.Close)
 	a.Options = supervise.Options{
 		Schedule: s, Folder: proc.Folder(filepath.Join(a.config.Out, id)), Safety: a.site.finishIn(), Liveness: a.site.finishIn(),
-		Quick: true, Leaves: !clock.Jumps() || os.Getenv("XLEAVE") != "", Inherit: servers.Fronts, Progress: a, NewGroups: a.config.NewGroup, NoOverlap: a.site.untraced(), Listens: a.traits.listens,
+		Quick: true, Leaves: true, LeavesAfter: leavesAfter(), Inherit: servers.Fronts, Progress: a, NewGroups: a.config.NewGroup, NoOverlap: a.site.untraced(), Listens: a.traits.listens,
 		Prepare: a.reset, Started: a.fence.started, Settled: func(s supervise.Status) bool { return a.endsEarly(ctx, s) },
 		Awaits: a.awaited(),
 	}
@@ -97,6 +95,6 @@ func (a *attempt) shell(who, command string, writes bool, more []string) (*progr
 	shared.Dir = ""
 	return shared.Shell(programs.ShellConfig{
 		Command: command, Topics: names.Topics(), Objects: names.Objects(), Env: more, Writes: writes,
-		Who: who, Unisolated: a.site.Guard.Unisolated, Parent: a.site.parentOfCommands,
+		Who: who, Unisolated: a.site.unisolated, Parent: a.site.parentOfCommands,
 	})
 }

@@ -1,0 +1,129 @@
+package cli
+
+import (
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"os/exec"
+	"strings"
+	"testing"
+
+	"github.com/hopcheck/hopcheck/cmd/internal/effort"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/seal/sealtest"
+	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
+)
+
+// needsClock skips a test on a machine whose clock cannot jump.
+func needsClock(t *testing.T, l execLine) {
+	t.Helper()
+	if strings.Contains(l.WhyRealClock, "this system") || strings.Contains(l.WhyRealClock, "without isolation") {
+		sealtest.Skip(t, l.WhyRealClock)
+	}
+}
+
+func TestExecChoosesItsClock(t *testing.T) {
+	t.Parallel()
+	mock := httptest.NewServer(http.NotFoundHandler())
+	t.Cleanup(mock.Close)
+	program := consumerThat(t, "topic")
+	after := func(command string) []string { return []string{"bash", "-c", command + " exec " + shell(program...)} }
+	run := func(t *testing.T, command []string, flag string) (execLine, string) {
+		l, stderr, status := runExec(t, command, flag, "--records=4", withFault(t, "crash program/0 life 1 after request Produce 2"))
+		if status != 0 {
+			t.Fatalf("status %d: %s", status, stderr)
+		}
+		return l, stderr
+	}
+	l, stderr := run(t, program, "--clock=")
+	if needsClock(t, l); l.Clock != jumpingClock || !strings.HasPrefix(stderr, "live: clock: jumping") || l.ClockS <= l.WallS {
+		t.Errorf("by default: %+v\n%s", l, stderr)
+	}
+	for why, c := range map[string]struct {
+		command []string
+		flag    string
+	}{
+		"--clock real":                          {program, "--clock=real"},
+		"the process bash is busy all the time": {after("while :; do :; done &"), "--clock="},
+		"is outside the test":                   {after(`printf 'GET / HTTP/1.0\r\n\r\n' >/dev/tcp/` + strings.Replace(mock.Listener.Addr().String(), ":", "/", 1) + ";"), "--clock="},
+	} {
+		t.Run(why, func(t *testing.T) {
+			effort.WholeOnly(t, "is_outside_the_test")
+			t.Parallel()
+			l, stderr := run(t, c.command, c.flag)
+			wantAll(t, l.WhyRealClock, why)
+			wantAll(t, stderr, "live: clock: "+l.Clock+" ("+l.WhyRealClock+")")
+		})
+	}
+}
+
+func TestExecRefusesClock(t *testing.T) {
+	t.Parallel()
+	for flags, want := range map[string]string{
+		"--clock=fast":                     "--clock fast: want jumping or real",
+		"--clock=jumping --isolation=none": "--clock jumping does not work here",
+	} {
+		if _, stderr, status := runExec(t, []string{"true"}, strings.Fields(flags)...); status == 0 || !strings.Contains(stderr, want) {
+			t.Errorf("%s: status %d, %s", flags, status, stderr)
+		}
+	}
+}
+
+// TestExecTimeoutIsReal has a downtime that is longer than the timeout of the test.
+func TestExecTimeoutIsReal(t *testing.T) {
+	t.Parallel()
+	l, stderr, status := runExec(t, consumerThat(t, "topic"), "--clock=jumping", "--timeout=5m", "--records=4",
+		scheduleOfVersion4(t, "downtime program/0 life 1 after request Produce 2 for 10m"))
+	if needsClock(t, execLine{WhyRealClock: stderr}); status != 0 || l.Bounds.DowntimeS != 600 {
+		t.Errorf("status %d, %+v, %s", status, l, stderr)
+	}
+}
+
+func scheduleOfVersion4(t *testing.T, fault string) string {
+	return "--schedule=" + savedAs(t, "schedule", "version 4\nworld program\nseed 1\n"+fault+"\n")
+}
+
+// TestExecLongFaults has programs whose mistake shows only after some time, and their corrections.
+func TestExecLongFaults(t *testing.T) {
+	installed, drivers := os.Getenv("HOPCHECK_EXEC"), os.Getenv("HOPCHECK_DATABASES")
+	if installed == "" || drivers == "" {
+		t.Skip("`.ci/more clock` runs this")
+	}
+	t.Setenv("NODE_PATH", installed+"/node_modules")
+	t.Setenv(waitsLong, "1")
+	jars, classes := installed+"/jars/*", t.TempDir()
+	if out, err := exec.Command("javac", "-cp", jars, "-d", classes, "testdata/clock/Ship.java").CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	web := []string{"--web=SHIP_URL"}
+	for name, c := range map[string]struct {
+		flags, command []string
+		wrong, right   string
+		seconds        float64 // in its source
+	}{
+		"Node": {web, []string{"node", "testdata/clock/ship.js"}, "skips", "exits", 30},
+		"Java": {web, []string{"java", "-cp", jars + ":" + classes, "Ship"}, "skips", "exits", 150},
+		"Go":   {nil, consumerThat(t, "")[:2], "alike minute-and-drops", "alike minute-and-exits", 60},
+		"Python": {
+			[]string{"--postgres=testdata/clock/schema.sql", "--claim=exactly-once"},
+			[]string{drivers + "/python/bin/python", "testdata/clock/payments.py"}, "wrong", "right", 300,
+		},
+	} {
+		t.Run(name+"/wrong", func(t *testing.T) {
+			l, stderr, status := runExec(t, append(c.command, c.wrong), append(c.flags, "--strict")...)
+			b := l.Bound
+			if status != exit.Broken || b == nil {
+				t.Fatalf("status %d, %+v, %s", status, l, stderr)
+			}
+			// A restart, or the pause before the last try, is part of the program's time.
+			if t.Log(b.Says); b.FailsS < 0.8*c.seconds || b.SurvivesS > 1.1*c.seconds || b.SurvivesS < 0.9*b.FailsS {
+				t.Errorf("want a bound near %.0f s", c.seconds)
+			}
+		})
+		t.Run(name+"/right", func(t *testing.T) {
+			l, stderr, status := runExec(t, append(c.command, c.right), append(c.flags, "--strict")...)
+			if t.Log(l.Runs, "runs", l.took(), l.Warnings); status != 0 || l.Bounds.OutageS != 180 || l.Bounds.DowntimeS != 600 {
+				t.Errorf("status %d, %+v, %s", status, l, stderr)
+			}
+		})
+	}
+}
