@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/hopcheck/hopcheck/sim"
+	. "github.com/hopcheck/hopcheck/sim/internal/parcels"
 	"github.com/hopcheck/hopcheck/sim/redis"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/testdata/alike"
@@ -94,4 +95,15 @@ func TestOutageOnEachClock(t *testing.T) {
 	if f := test("tries-and-drops", false, true).Failure; f == nil || f.Bound != nil || searched != 1 {
 		t.Errorf("a failure that needs no time: %+v after %d more runs", f, searched)
 	}
+}
+
+// TestLongerOutage has a client that sleeps for 14 minutes after the server is back.
+func TestLongerOutage(t *testing.T) {
+	doubles := EachParcel(func(j *Job, p Parcel) {
+		for pause := time.Second; j.Failed(func() { charging(j, p) }) && j.Ctx.Err() == nil; pause *= 2 {
+			time.Sleep(pause)
+		}
+	})
+	under := striking(t, sim.Hop{Run: doubles, Records: 4, Replicas: 1, Outage: 20 * time.Minute})
+	under("down P at call http 2 for 20m unavailable", "")
 }
