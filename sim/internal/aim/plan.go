@@ -247,6 +247,8 @@ func (p *Plan) round(r *recipe, from *Trial, at *row, turn int) (round int, ok b
 		round = lastRound
 	case p.RealTime && r.faults == refusedAgain: // frameworks give up by default, and a slow program's error paths come late
 		round = firstRound
+	case p.Jumps && r.column == killed && r.of == commits: // one run shows a short memory, and a program that is down needs no CPU
+		round = int(always)
 	}
 	return round, ok
 }
