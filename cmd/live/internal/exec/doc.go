@@ -3,7 +3,7 @@
 // # From the command to the verdict
 //
 //  1. Package cli makes a [Config] of the flags and of hopcheck.yaml. start.go prepares what all runs share, such as the
-//     isolation, and migrate.go runs --migrate.
+//     isolation, and migrate.go runs --migrate. clock.go has what differs if the test is on the clock that jumps.
 //  2. find.go plays the program without faults: first without input, and then with it. watch.go ends such a run if it is
 //     hopeless, and advice.go says why. The result is a [Baseline].
 //  3. program.go gives package campaign the function that plays a schedule. That package plays the table of faults, with
@@ -11,7 +11,7 @@
 //  4. run.go plays one run. It gets the Config and the Baseline as values, and has only shared.go in common with other runs.
 //     open.go starts its servers, and input.go gives it records.
 //  5. The run ends when all records are committed. If it lacks a write then and runs alone, wait.go keeps it going until the write
-//     comes, or for 15 s. So it needs no check "long wait". early_end.go ends a run with uncommitted records if its consumer has
+//     comes, or for [LongWait]. So it needs no check "long wait". early_end.go ends a run with uncommitted records if its consumer has
 //     stopped or has committed past a lost one. reasons.go says what a run waits for.
 //  6. audit.go reads its sinks, and rules.go adds the results of rules. Its history is then judged by the Baseline.
 //  7. If it breaks a property or has a new question, it does not count yet. It goes through the checks in
