@@ -10,7 +10,12 @@ import (
 var began, beganReally = time.Now(), tracer.Now()
 
 // Real is [time.Now] without the jumps. It is for all times that a person waits for.
-func Real() time.Time { return began.Add(tracer.Now() - beganReally) }
+func Real() time.Time {
+	if !Jumps() {
+		return time.Now()
+	}
+	return began.Add(tracer.Now() - beganReally)
+}
 
 // RealSince is [time.Since] for a result of [Real].
 func RealSince(t time.Time) time.Duration { return Real().Sub(t) }

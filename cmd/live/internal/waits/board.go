@@ -97,15 +97,19 @@ func (r *Run) Rename(name string) { r.board.change(func() { r.name = name }) }
 func (r *Run) Name() string { return r.name }
 
 // Set replaces the wait of the run, and reports whether it has explained it. Call it again and again.
+//
+// On a clock that jumps, a run beside others waits for their work, so its own reason would mislead.
 func (r *Run) Set(w Wait) bool {
+	beside := false
 	r.board.change(func() {
+		beside = clock.Jumps() && len(r.board.runs) > 1
 		if w.shown = clock.Real(); w.For == r.wait.For {
 			w.Since, w.shown = cmp.Or(w.Since, r.wait.Since), r.wait.shown
 		}
 		w.Since = cmp.Or(w.Since, time.Now())
 		r.wait = w
 	})
-	return (w.Urgent || w.lasted() >= Long) && r.explain(w)
+	return (w.Urgent || !beside && w.lasted() >= Long) && r.explain(w)
 }
 
 // Block notes a call that keeps the run from going on, until end is called.
