@@ -2,7 +2,9 @@
 
 package tracer
 
-import "golang.org/x/sys/unix"
+import (
+	"golang.org/x/sys/unix"
+)
 
 // timedCall is a system call that waits with a timeout.
 type timedCall struct {
@@ -29,8 +31,8 @@ const (
 	ofSending   // SO_SNDTIMEO
 )
 
-// The operations of futex that wait and can be interrupted, and its flag for CLOCK_REALTIME.
-const futexOp, futexWait, futexWaitBitset, futexRealTime = 0x7f, 0, 9, 0x100
+// The operations of futex that wait and can be interrupted, and its flags.
+const futexOp, futexWait, futexWaitBitset, futexPrivate, futexRealTime = 0x7f, 0, 9, 0x80, 0x100
 
 func futexDeadline(args [6]uint64) (int32, bool) {
 	if args[1]&futexRealTime != 0 {

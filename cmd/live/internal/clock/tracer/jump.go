@@ -86,20 +86,33 @@ func (t *tracer) allWait() bool {
 		return false
 	}
 	before := t.cpuTime()
-	for _, p := range t.processes {
-		for _, th := range p.threads {
-			if !t.waits(th) {
-				t.busy = th
+	for _, hasRun := range []bool{true, false} { // a busy thread is most likely in a process that has run
+		for _, p := range t.processes {
+			if hasRun {
+				p.hasRun = p.used != p.checkedAt
+			}
+			if p.hasRun == hasRun && !t.allWaitIn(p) {
 				return false
 			}
-		}
-		if p.looksUp() {
-			return false
 		}
 	}
 	// A thread may have woken one that was looked at before, and then begun to wait. If so, it has used the processor.
 	stopped, _ := t.handleNext(-1, unix.WNOHANG)
 	return !stopped && t.cpuTime() == before
+}
+
+// allWaitIn looks at the threads of one process. If none has run since the last look, none has woken another one, so those that wait
+// for a lock of the process still do. A signal from outside goes to the first thread.
+func (t *tracer) allWaitIn(p *process) bool {
+	for _, th := range p.threads {
+		unchanged := !p.hasRun && th.awaitsSibling && !th.interrupted && th.id != p.pid && len(p.timers) == 0
+		if !unchanged && !t.waits(th) {
+			t.busy = th
+			return false
+		}
+	}
+	p.checkedAt = p.used
+	return !p.looksUp()
 }
 
 func (t *tracer) cpuTime() (sum time.Duration) {
@@ -120,6 +133,7 @@ func (t *tracer) waits(th *thread) bool {
 		return th.letter() == 'Z'
 	}
 	in, blocked := parseCall(buffer[:n])
+	th.awaitsSibling = in.number == unix.SYS_FUTEX && in.args[1]&futexPrivate != 0
 	switch {
 	case !blocked || th.interrupted:
 		return false

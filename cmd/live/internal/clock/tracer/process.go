@@ -16,11 +16,13 @@ import (
 
 // process is one program of a traced process: exec makes a new one. It can be killed at any moment, so each access may fail.
 type process struct {
-	pid     int
-	memory  int    // the file /proc/PID/mem
-	vdso    uint64 // the address
-	threads []*thread
-	used    time.Duration // the last result of cpuTime
+	pid       int
+	memory    int    // the file /proc/PID/mem
+	vdso      uint64 // the address
+	threads   []*thread
+	used      time.Duration // the last result of cpuTime
+	checkedAt time.Duration // that time when all its threads were last seen to wait
+	hasRun    bool          // since then
 	spin
 
 	timers   []*timer

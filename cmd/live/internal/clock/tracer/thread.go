@@ -16,9 +16,10 @@ type thread struct {
 	state int // the file /proc/PID/task/ID/syscall
 	stat  int // the file beside it, once it is needed
 
-	wait        *wait // the last one with a timeout, or nil. It may have ended since
-	interrupted bool  // PTRACE_INTERRUPT has not stopped it yet
-	paused      bool  // by SIGSTOP
+	wait          *wait // the last one with a timeout, or nil. It may have ended since
+	interrupted   bool  // PTRACE_INTERRUPT has not stopped it yet
+	paused        bool  // by SIGSTOP
+	awaitsSibling bool  // at the last look, it waited for another thread of its process
 
 	atReturn func(*call) // of the call that it is in, or nil
 	injects  bool        // that call is ours
