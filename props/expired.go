@@ -1,6 +1,7 @@
 package props
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -21,16 +22,25 @@ func (l *ledger) keepExpired() {
 	}
 }
 
-// expired reports whether a removed row was old, was removed as part of a range, and would have stayed without faults.
+// expired reports whether a removed row was old, was removed by comparing a time, and would have stayed without faults.
 func (l *ledger) expired(r *row) bool {
 	removal := l.event(r.until)
-	if l.Reference == nil || removal.At-l.event(r.Seq).At < leastAge || !strings.ContainsAny(noRange.Replace(removal.Key), "<>") {
+	if l.Reference == nil || removal.At-l.event(r.Seq).At < leastAge || !comparesTimes(removal.Key) {
 		return false
 	}
 	known := l.learnt(r.Target)
 	return known.Keeps && !known.Latest && l.role(r.Target) == Results && !l.statement(r.Target).results() &&
 		!slices.ContainsFunc(r.of, func(s *source) bool { return l.later(s, deletes) })
 }
+
+// comparesTimes reports whether a statement of SQL has a range of times. One of offsets, as a program deletes it after a restart, can
+// be a mistake that loses rows.
+func comparesTimes(statement string) bool {
+	_, condition, _ := strings.Cut(strings.ToLower(noRange.Replace(statement)), "where")
+	return strings.ContainsAny(condition, "<>") && aboutTime.MatchString(condition)
+}
+
+var aboutTime = regexp.MustCompile(`now\(|interval|time|date|expir|until|(_at|edat|_on|ed|seen|\bat|\bts|_ts|\bday)\W*[<>]`)
 
 // noRange removes the operators of SQL that only look like those of a range.
 var noRange = strings.NewReplacer("<>", "", "->>", "", "->", "", "@>", "", "<@", "")

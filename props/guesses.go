@@ -92,7 +92,7 @@ var guesses = []Guess{
 	// learn.go, removed.go
 	{If: "they overwrite or remove rows", Then: "that is no loss", Override: "`Latest`, a rule"},
 	// expired.go
-	{If: "a statement of SQL deletes a range of rows that are older than 30 s", Then: "they have expired, and are not lost", Override: "`Role`"},
+	{If: "a statement of SQL deletes rows that are older than 30 s, by comparing a time", Then: "they have expired, and are not lost", Override: "`Role`"},
 	// upserts.go
 	{If: "a sink has one place for each value of a field of the input", Then: "it keeps the latest record of each value", Override: "a rule"},
 	{If: "records of two partitions overwrite each other at places named by offset", Then: "that is a loss", Override: "`Latest`"},

@@ -143,11 +143,13 @@ func (p *pool) await(tell func([]schedule.Schedule)) (ended []*job) {
 }
 
 // wanted returns the jobs up to the first one that probably ends the campaign, or shows that runs disturb each other. A failure
-// does not wait for jobs that stall.
+// does not wait for jobs that stall, or whose failure would have more faults.
 func (p *pool) wanted() []*job {
 	for i, j := range p.jobs {
 		if j.ended && (j.err != nil || j.suspect() && (!p.keepGoing || !j.failed())) {
-			return slices.DeleteFunc(slices.Clone(p.jobs[:i+1]), func(other *job) bool { return j.failed() && other.stalls && !other.ended })
+			return slices.DeleteFunc(slices.Clone(p.jobs[:i+1]), func(other *job) bool {
+				return j.failed() && !other.ended && (other.stalls || len(other.Faults) > len(j.Faults))
+			})
 		}
 	}
 	return p.jobs
