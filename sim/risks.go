@@ -11,8 +11,9 @@ import (
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
-// Two of the [Risks].
+// Some of the [Risks].
 const (
+	fencing       = "fencing"
 	rejection     = "rejection"
 	leaderFailure = "leader"
 )
@@ -20,10 +21,10 @@ const (
 // Risks returns what Without of a [Hop] or a [World] can name: each verb of a schedule, the inputs "bursts", "backlog"
 // and "flood", and "rejection": a write gets a final error, such as INVALID_RECORD or the status 400.
 // "read-only", "closed-port" and "partial-bulk" are the faults with these words. "partial" is a database that applies only
-// the first writes of a call.
+// the first writes of a call. "fencing" is a final error for the commit of a transaction, as after its timeout.
 func Risks() []string {
 	return append(schedule.VerbNames(), rejection, schedule.Bursts, schedule.Backlog, schedule.Flood,
-		schedule.ReadOnly, schedule.ClosedPort, schedule.PartialBulk, schedule.Partial)
+		schedule.ReadOnly, schedule.ClosedPort, schedule.PartialBulk, schedule.Partial, fencing)
 }
 
 func (w World) checkRisks() error {
@@ -59,8 +60,12 @@ func (w World) Accepts(s schedule.Schedule) bool {
 
 func (w World) acceptsFault(f schedule.Fault) bool {
 	return slices.Contains(w.Without, f.Verb) || slices.Contains(w.Without, f.Action.Code) ||
-		f.Verb == Downtime && slices.Contains(w.Without, "crash") ||
+		f.Verb == Downtime && slices.Contains(w.Without, "crash") || fences(f) && slices.Contains(w.Without, fencing) ||
 		f.Rejects() && slices.Contains(w.Without, rejection) || f.Applied() > 0 && slices.Contains(w.Without, schedule.Partial)
+}
+
+func fences(f schedule.Fault) bool {
+	return f.At.Op == "EndTxn" && slices.Contains(schedule.Finals(f.At), f.Action.Code)
 }
 
 func hasDowntime(s schedule.Schedule) bool {
@@ -95,6 +100,9 @@ func (f *Failure) Risk() (name, why string) {
 	byError := f.Story == nil || f.Story.Cause == nil || slices.Contains([]string{cause.GoesOn, cause.GivesUp, cause.NoWait}, f.Story.Cause.Name)
 	if byError && slices.ContainsFunc(f.Schedule.Faults, schedule.Fault.Rejects) && props.KindOf(f.Property) == props.KindLost {
 		return rejection, "A request got a final error. Stop before the commit, try again, or write a dead letter."
+	}
+	if byError && slices.ContainsFunc(f.Schedule.Faults, fences) && props.KindOf(f.Property) == props.KindLost {
+		return fencing, "The broker has aborted the transaction, as it does after transaction.timeout.ms. Process its records again."
 	}
 	return "", ""
 }

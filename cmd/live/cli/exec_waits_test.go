@@ -102,7 +102,7 @@ func TestExecWaitsLong(t *testing.T) {
 	} {
 		t.Run(how, func(t *testing.T) {
 			t.Parallel()
-			command, flags := node, strings.Split(c.flag, "\n")
+			command, flags := node, append(strings.Split(c.flag, "\n"), "--clock=real") // on the other one, no wait is long
 			if !strings.HasPrefix(how, "node") {
 				command, flags = []string{installed + "/python/bin/python", "testdata/waits/shipper.py", how}, append(flags, "--web=SHIP_URL")
 			}
@@ -127,7 +127,7 @@ func TestExecKafkaConnect(t *testing.T) {
 		return []string{"java", "-cp", jars + "/*", "org.apache.kafka.connect.cli.ConnectStandalone", properties, "sink.properties"}
 	}
 	const stopped = "Kafka Connect has stopped its task orders-0"
-	flags := []string{"--kills=8", "--postgres=schema.sql"}
+	flags := []string{"--kills=8", "--postgres=schema.sql", "--clock=real"} // only that clock needs the advice on the timer
 	out, _ := execApart(t, worker("worker.properties"), flags...)
 	wantAll(t, out, stopped)
 	wantNone(t, out, "--request")

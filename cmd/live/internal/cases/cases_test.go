@@ -19,6 +19,8 @@ import (
 
 var playAll = flag.Bool("cases.all", false, "play every case in every mode")
 
+var realClock = flag.Bool("cases.real", false, "give `live exec` the real clock, with the faults that it has on the other one")
+
 // whole reports whether more is asked for than the short tests. Then no case may be skipped for what it needs.
 func whole() bool { return *playAll || effort.Pick(false, true) }
 

@@ -27,6 +27,9 @@ func liveExec(t *testing.T, c *testCase) result {
 	}
 	defer enter(waiting)()
 	args := slices.Concat([]string{live, "exec", shortFaults, "--json", "--out", filepath.Join(dir, "exec")}, c.flags[inExec])
+	if *realClock {
+		args = append(args, "--clock=real", "--with="+sim.Downtime)
+	}
 	return resultOf(t, execute(t, dir, nil, append(args, "--", self, asProgram, c.hop.Program)...))
 }
 
