@@ -127,3 +127,12 @@ func TestExecLongFaults(t *testing.T) {
 		})
 	}
 }
+
+// TestExecShortRest has a rest that is shorter than the session timeout of the dead process.
+func TestExecShortRest(t *testing.T) {
+	t.Parallel()
+	l, stderr, status := runExec(t, consumerThat(t, "topic"), "--rest=5s", "--records=4", withFault(t, "crash program/0 life 1 before request Produce 2"))
+	if status != 0 {
+		t.Errorf("status %d, %+v, %s", status, l, stderr)
+	}
+}

@@ -130,6 +130,27 @@ func init() {
 	}
 }
 
+func init() {
+	roles["other-user"] = func([]string) {
+		cmd := exec.Command("sh", "-c", "sleep 30 | cat")
+		cmd.Dir, cmd.SysProcAttr = "/", &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: 65534, Gid: 65534}}
+		jumpsDuring(func() { check(cmd.Run()) })
+	}
+}
+
+// TestOtherUser is root in a container that starts PostgreSQL.
+func TestOtherUser(t *testing.T) {
+	needsClock(t)
+	docker, cmd, out := sealtest.NewThread(t), role("other-user"), new(strings.Builder)
+	if err := docker.Do(func() error { return unix.Prctl(unix.PR_CAPBSET_DROP, unix.CAP_SYS_PTRACE, 0, 0, 0) }); err != nil {
+		sealtest.Skip(t, "this needs root")
+	}
+	cmd.Stdout = out
+	if err := docker.Do(func() error { return second(Run(t.Context(), cmd)) }); err != nil || out.String() != "true\n" {
+		t.Errorf("%v; it has jumped: %s", err, out)
+	}
+}
+
 // TestWithoutPtrace starts a clock in a process that is traced already, as under a debugger.
 func TestWithoutPtrace(t *testing.T) {
 	needsClock(t)

@@ -1,6 +1,7 @@
 package exec
 
 import (
+	"context"
 	"fmt"
 	"time"
 
@@ -9,10 +10,12 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/reach"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/supervise"
 	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/postgres/server"
 )
 
-// startClock lets the clock jump from now on, if the test is on such a clock. Its servers must have been downloaded.
-func (s *Start) startClock() error {
+// startClock lets the clock jump from now on, if the test is on such a clock.
+func (t *Program) startClock() error {
+	s := &t.Start
 	if !clock.Jumps() {
 		return nil
 	}
@@ -29,6 +32,9 @@ func (s *Start) startClock() error {
 		clock.Leave(fmt.Sprintf("%s is outside the test", server))
 		return true
 	}
+	if t.given("rule") { // a download of PostgreSQL needs real time. An error comes again at the first rule
+		_, _ = server.Obtain(context.Background())
+	}
 	clock.Start()
 	return nil
 }
@@ -44,9 +50,20 @@ func byClock(real, jumping time.Duration) time.Duration {
 // LongWait returns the default of that field of [Config].
 func LongWait() time.Duration { return byClock(campaign.LongWait, engine.LongWait) }
 
-// leavesAfter returns when the test removes a dead process from its group. If the clock jumps, the usual session timeout of 45 s comes
-// first. One of 10 minutes would look like a stuck consumer.
-func leavesAfter() time.Duration { return byClock(0, time.Minute) }
+// awaitsTimeouts reports whether the session and the transaction of a dead process time out by themselves. That takes up to a minute
+// by default, and with a short --rest it would look like a loss.
+func (c *Config) awaitsTimeouts() bool {
+	return clock.Jumps() && (c.Hop.Rest == 0 || c.Hop.Rest >= 2*time.Minute)
+}
+
+// leavesAfter returns when the test removes a dead process from its group. A session timeout of 10 minutes would look like a stuck
+// consumer.
+func (c *Config) leavesAfter() time.Duration {
+	if c.awaitsTimeouts() {
+		return time.Minute
+	}
+	return 0
+}
 
 // unisolated is told of a command that runs without isolation, because it has a word such as sudo.
 func (s *Start) unisolated(who, word string) {

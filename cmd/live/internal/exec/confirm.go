@@ -7,7 +7,6 @@ import (
 	"sync"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/clock"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/supervise"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/model"
@@ -55,7 +54,7 @@ func (t *Program) playConfirmed(ctx context.Context, s schedule.Schedule, in *ca
 	if t.checked.fullRest.has(s.String()) {
 		w.Rest, in = w.Rest.Full(), nil
 	} else if !t.checked.withoutShortcuts.has(s.String()) && t.checked.trustsShortcuts() {
-		a.shortcuts = shortcuts{clock: t.FastClock, aborts: !clock.Jumps()}
+		a.shortcuts = shortcuts{clock: t.FastClock, aborts: !t.awaitsTimeouts()}
 	}
 	if in != nil {
 		a.series = &series{Worker: in, current: s}

@@ -55,7 +55,7 @@ func (t *Program) Open(warn func(text string), stop context.CancelFunc) (end fun
 		err = exit.Failed(programs.AwaitFree("", t.Port))
 	}
 	if err == nil {
-		err = s.startClock()
+		err = t.startClock()
 	}
 	if err != nil {
 		end()

@@ -13,5 +13,5 @@
 // table of system calls, and filter.go: the filter that is made of it. waits.go: timeouts, and lateness.go: how late they may be.
 // spin.go: timeouts of 0. jump.go: when all wait, and how far the clock jumps.
 // vdso.go: reading the time. timers.go and timerfd.go: timers of the kernel. sockets.go: their timeouts, and bytes that are under way.
-// process.go and thread.go: ptrace and /proc. alarm.go: how the tracer sleeps.
+// process.go and thread.go: ptrace and /proc. users.go: processes of other users. alarm.go: how the tracer sleeps.
 package tracer

@@ -125,13 +125,13 @@ func (t *tracer) cpuTime() (sum time.Duration) {
 // waits reports whether a thread sleeps until a timeout or another thread wakes it. It also forgets a wait that has ended.
 func (t *tracer) waits(th *thread) bool {
 	var buffer [192]byte
+	undo := th.asOwner()
 	n, errno := transfer(unix.SYS_PREAD64, th.state, buffer[:], 0)
+	undo()
 	if errno != 0 {
-		if letter := th.letter(); letter == 'S' || letter == 'T' {
-			t.leave("this system does not show what the process " + th.name() + " waits for")
-		}
-		return th.letter() == 'Z'
+		return t.hidden(th)
 	}
+	th.hiddenSince = 0
 	in, blocked := parseCall(buffer[:n])
 	th.awaitsSibling = in.number == unix.SYS_FUTEX && in.args[1]&futexPrivate != 0
 	switch {
@@ -148,7 +148,8 @@ func (t *tracer) waits(th *thread) bool {
 	if kind := timedCalls[in.number]; kind != nil && !kind.onSocket() || in.number == unix.SYS_WAITID || in.number == unix.SYS_WAIT4 {
 		return true
 	}
-	if prints := in.number == unix.SYS_WRITE && in.args[0] <= 2; prints && th.pid == t.command { // to a pager, which is outside
+	// The command may wait for a process outside: a pager, or another test that has a lock.
+	if prints := in.number == unix.SYS_WRITE && in.args[0] <= 2; th.pid == t.command && (prints || in.number == unix.SYS_FLOCK) {
 		return false
 	}
 	letter := th.letter()

@@ -35,6 +35,7 @@ type tracer struct {
 
 	traces      bool // the command has begun
 	started     bool // it allows jumps
+	forking     int  // how many children share its memory
 	heldUntil   time.Duration
 	interrupted bool // it has got SIGINT or SIGTERM
 	end         End
@@ -93,6 +94,9 @@ func (t *tracer) stopped(id, event int, signal unix.Signal) {
 	case unix.PTRACE_EVENT_CLONE, unix.PTRACE_EVENT_FORK, unix.PTRACE_EVENT_VFORK:
 		if child, err := unix.PtraceGetEventMsg(id); err == nil {
 			t.thread(int(child)) // it counts from now on, although it has not run yet
+		}
+		if event == unix.PTRACE_EVENT_VFORK && th.pid == t.command {
+			t.forks(th)
 		}
 	case unix.PTRACE_EVENT_STOP:
 		t.woken(th, byUs)

@@ -17,8 +17,9 @@ import (
 // process is one program of a traced process: exec makes a new one. It can be killed at any moment, so each access may fail.
 type process struct {
 	pid       int
-	memory    int    // the file /proc/PID/mem
-	vdso      uint64 // the address
+	memory    int          // the file /proc/PID/mem
+	vdso      uint64       // the address
+	owner     *unix.Stat_t // nil unless asOwner is needed
 	threads   []*thread
 	used      time.Duration // the last result of cpuTime
 	checkedAt time.Duration // that time when all its threads were last seen to wait
@@ -35,8 +36,16 @@ type process struct {
 func openProcess(pid int) *process {
 	const vdsoAddress = 33 // AT_SYSINFO_EHDR
 	p := &process{pid: pid}
-	p.memory, _ = unix.Open(p.path("mem"), unix.O_RDWR|unix.O_CLOEXEC, 0) // after an error, each use fails
-	for aux, _ := os.ReadFile(p.path("auxv")); len(aux) >= 16; aux = aux[16:] {
+	open := func() (err error) { // after an error, each use fails
+		defer p.asOwner()()
+		p.memory, err = unix.Open(p.path("mem"), unix.O_RDWR|unix.O_CLOEXEC, 0)
+		return err
+	}
+	if owner := new(unix.Stat_t); open() == unix.EACCES && unix.Stat(p.path(), owner) == nil {
+		p.owner = owner
+		_ = open()
+	}
+	for aux := []byte(p.text("auxv")); len(aux) >= 16; aux = aux[16:] {
 		if binary.LittleEndian.Uint64(aux) == vdsoAddress {
 			p.vdso = binary.LittleEndian.Uint64(aux[8:])
 		}
@@ -111,11 +120,13 @@ func (p *process) path(name ...any) string {
 }
 
 func (p *process) text(name ...any) string {
+	defer p.asOwner()()
 	text, _ := os.ReadFile(p.path(name...))
 	return string(text)
 }
 
 func (p *process) link(name ...any) string {
+	defer p.asOwner()()
 	to, _ := os.Readlink(p.path(name...))
 	return to
 }

@@ -3,6 +3,7 @@
 package tracer
 
 import (
+	"time"
 	"unsafe"
 
 	"golang.org/x/sys/unix"
@@ -12,9 +13,10 @@ import (
 type thread struct {
 	*process
 	lateness
-	id    int
-	state int // the file /proc/PID/task/ID/syscall
-	stat  int // the file beside it, once it is needed
+	id          int
+	state       int           // the file /proc/PID/task/ID/syscall
+	stat        int           // the file beside it, once it is needed
+	hiddenSince time.Duration // 0 if state can be read
 
 	wait          *wait // the last one with a timeout, or nil. It may have ended since
 	interrupted   bool  // PTRACE_INTERRUPT has not stopped it yet

@@ -1,0 +1,18 @@
+package sim
+
+import (
+	"testing"
+
+	"github.com/hopcheck/hopcheck/sim/schedule"
+)
+
+func TestWithoutFencing(t *testing.T) {
+	w := World{Faults: Faults{Without: []string{fencing}}}
+	for event, want := range map[string]bool{
+		"EndTxn 1 INVALID_PRODUCER_EPOCH": true, "EndTxn 1 COORDINATOR_NOT_AVAILABLE": false, "Produce 1 INVALID_RECORD": false,
+	} {
+		if f, err := schedule.ParseFault("error program/0 life 1 request " + event); err != nil || w.acceptsFault(f) != want {
+			t.Errorf("%s: %v, want %v", event, err, want)
+		}
+	}
+}
