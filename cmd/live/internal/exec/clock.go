@@ -50,19 +50,10 @@ func byClock(real, jumping time.Duration) time.Duration {
 // LongWait returns the default of that field of [Config].
 func LongWait() time.Duration { return byClock(campaign.LongWait, engine.LongWait) }
 
-// awaitsTimeouts reports whether the session and the transaction of a dead process time out by themselves. That takes up to a minute
+// awaitsTimeouts reports whether the transaction of a dead process stays open until its timeout. That is a minute
 // by default, and with a short --rest it would look like a loss.
 func (c *Config) awaitsTimeouts() bool {
 	return clock.Jumps() && (c.Hop.Rest == 0 || c.Hop.Rest >= 2*time.Minute)
-}
-
-// leavesAfter returns when the test removes a dead process from its group. A session timeout of 10 minutes would look like a stuck
-// consumer.
-func (c *Config) leavesAfter() time.Duration {
-	if c.awaitsTimeouts() {
-		return time.Minute
-	}
-	return 0
 }
 
 // unisolated is told of a command that runs without isolation, because it has a word such as sudo.

@@ -97,7 +97,7 @@ func (a *attempt) timed(plan input.Plan, s schedule.Schedule, pace sim.Pace) (al
 	for i, at := range input.Times(s.Input, len(all), span, s.Seed) {
 		// A new group that has skipped records commits past them only if more come after its restart.
 		if a.config.NewGroup && len(s.Faults) > 0 && i >= max(len(all)-input.Keys, len(all)/2) {
-			at += 2*a.base.startup + leastPatience + a.config.leavesAfter()
+			at += 2*a.base.startup + leastPatience + byClock(0, engine.Restart(1))
 		}
 		if a.config.Hop.Request != "" && span > 0 {
 			at += a.base.startup

@@ -80,7 +80,7 @@ func (a *attempt) nextRound(ctx context.Context) (_ *supervise.Round, wait bool)
 			s.waiting = time.Now()
 		}
 		a.place.Set(waits.Wait{For: "the program to read again"})
-		return nil, time.Since(s.waiting) < byClock(firstPatience, 2*time.Minute)+3*a.base.startup
+		return nil, time.Since(s.waiting) < byClock(firstPatience, time.Minute)+3*a.base.startup
 	}
 	h, err := a.soFar(ctx)
 	if err != nil {

@@ -216,11 +216,8 @@ func (r *run) end(l *life, err error) {
 	if r.Aborts != nil && !over {
 		r.abort(events)
 	}
-	if r.Leaves && r.LeavesAfter == 0 || over { // then the groups can be removed soon
+	if r.Leaves || over { // then the groups can be removed soon
 		r.leave(events)
-	} else if r.Leaves {
-		later := time.AfterFunc(r.LeavesAfter, func() { r.leave(events) })
-		context.AfterFunc(r.stopping, func() { later.Stop() })
 	}
 	if over || said(events) {
 		return // the run has killed it at its end, or its events say how it ended

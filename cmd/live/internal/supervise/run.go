@@ -52,9 +52,8 @@ type Options struct {
 	Settled func(Status) bool
 	// Quick starts a dead process again soon, and ends the run soon after the world has drained. That is only for the real clock.
 	Quick bool
-	// Leaves removes a dead process from its groups, so that they do not wait for the session timeout. It does so LeavesAfter its death.
-	Leaves      bool
-	LeavesAfter time.Duration
+	// Leaves removes a dead process from its groups, so that they do not wait for the session timeout.
+	Leaves bool
 	// Aborts, if set, has the open transactions of a dead process aborted at once. It is called for each.
 	Aborts func()
 	// NewGroups leaves the groups of a program without committed offsets. AwaitsFetch lets the times of the input
