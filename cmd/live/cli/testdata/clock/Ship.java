@@ -18,7 +18,9 @@ class Ship {
         .POST(HttpRequest.BodyPublishers.ofString(order)).build();
     for (long until = System.currentTimeMillis() + 150_000; System.currentTimeMillis() < until; Thread.sleep(3000)) {
       try {
-        if (HTTP.send(request, HttpResponse.BodyHandlers.discarding()).statusCode() / 100 == 2) return true;
+        if (HTTP.send(request, HttpResponse.BodyHandlers.discarding()).statusCode() / 100 == 2) {
+          return true;
+        }
       } catch (IOException e) {
         System.err.println(e);
       }
@@ -32,7 +34,9 @@ class Ship {
     consumer.subscribe(List.of("orders"));
     while (true) {
       for (var order : consumer.poll(Duration.ofSeconds(1))) {
-        if (!ship(order.value()) && args[0].equals("exits")) System.exit(1);
+        if (!ship(order.value()) && args[0].equals("exits")) {
+          System.exit(1);
+        }
       }
     }
   }
