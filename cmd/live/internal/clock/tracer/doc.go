@@ -9,9 +9,10 @@
 //
 // # Reading order
 //
-// launch.go: the tracer's process. ask.go: what the command can ask of it. loop.go: the stops of threads. calls.go: the
-// table of system calls, and filter.go: the filter that is made of it. waits.go: timeouts, and lateness.go: how late they may be.
-// spin.go: timeouts of 0. jump.go: when all wait, and how far the clock jumps.
-// vdso.go: reading the time. timers.go and timerfd.go: timers of the kernel. sockets.go: their timeouts, and bytes that are under way.
-// process.go and thread.go: ptrace and /proc. users.go: processes of other users. alarm.go: how the tracer sleeps.
+//   - launch.go: the tracer's process. ask.go: what the command can ask of it. loop.go: the stops of threads.
+//   - calls.go: the table of system calls. filter.go: the filter that is made of it. vdso.go: reading the time.
+//   - waits.go: timeouts. lateness.go: how late they may be. spin.go: timeouts of 0.
+//   - jump.go: whether all wait, and how far the clock jumps.
+//   - timers.go and timerfd.go: timers of the kernel. sockets.go: their timeouts, and bytes that are under way.
+//   - process.go and thread.go: ptrace and /proc. users.go: processes of other users. alarm.go: how the tracer sleeps.
 package tracer
