@@ -10,7 +10,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-var began, beganAt = time.Now(), Now()
+// The kernel's time is read first. Otherwise a pause between both readings would put [now] ahead, and timers could fire early.
+var beganAt, began = Now(), time.Now()
 
 // now is [Now] without a system call, for the tracer itself.
 func now() time.Duration { return beganAt + time.Since(began) }
