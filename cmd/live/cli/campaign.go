@@ -30,7 +30,7 @@ func campaignFlags(fl *pflag.FlagSet, o *campaign.Options) {
 	fl.DurationVar(&o.For, "for", 0, "start runs for this long: those of the table, then random ones")
 	fl.StringSliceVar(&o.Without, "without", nil, "risks that you accept, which are not tested: "+strings.Join(sim.Risks(), ", "))
 	fl.DurationVar(&o.Outage, "outage", defaultOutage, "for how long a server is down (default: 3m), and the program (default: 10m). "+
-		"A lower value also shortens delays and pauses")
+		"A lower value also shortens delays and pauses. On the real clock, the default is 10s for a server unless the test is strict")
 	fl.BoolVar(&o.KeepGoing, "keep-going", false, "fill the table even after a failure, and list all problems")
 	fl.IntVar(&o.Workers, "workers", 0, "runs at once (default: for each core up to 3 if the clock jumps, 12 on the real clock, or 4 on a cluster)")
 }

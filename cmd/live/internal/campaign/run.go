@@ -96,7 +96,7 @@ func (r *Run) Result() *sim.Result {
 	}
 }
 
-// SQLServer names the run's server for SQL. It returns "" if there is none, or there are several kinds.
+// SQLServer returns "PostgreSQL" or "MySQL" if the run has exactly one of these two kinds of server, and "" otherwise.
 func (r *Run) SQLServer() string {
 	var names []string
 	for _, f := range r.Program.Fronts {

@@ -7,8 +7,7 @@
 //	the tracer             is the clock: see package tracer
 //	the command            and its descendants are on the clock. There, package time has the time that jumps
 //
-// A test has one clock, and not one for each run: the brokers of all runs are in one process, and some databases serve
-// several runs.
+// A test has one clock, and not one for each run: the brokers of all runs are in one process.
 //
 // # Reading order
 //

@@ -20,7 +20,7 @@ import (
 // Now returns the monotonic clock: the time since some moment in the past, the same for all processes of a test.
 func Now() time.Duration { return time.Duration(nanotime()) }
 
-// nanotime makes no call that the clock that jumps would have to stop. Go keeps it for other packages: see go.dev/issue/67401.
+// nanotime reads the vDSO. The tracer of package clock would stop a plain system call. Go keeps it for other packages: see go.dev/issue/67401.
 //
 //go:linkname nanotime runtime.nanotime
 func nanotime() int64

@@ -93,7 +93,7 @@ func (r *Run) Close() {
 // Rename gives the run the name of its next round.
 func (r *Run) Rename(name string) { r.board.change(func() { r.name = name }) }
 
-// Name is for the goroutine that calls Rename.
+// Name returns the name of the run. Call it only from the goroutine that calls Rename.
 func (r *Run) Name() string { return r.name }
 
 // Set replaces the wait of the run, and reports whether it has explained it. Call it again and again.

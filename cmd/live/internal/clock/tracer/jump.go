@@ -97,7 +97,7 @@ func (t *tracer) allWait() bool {
 		}
 	}
 	// A thread may have woken one that was looked at before, and then begun to wait. If so, it has used the processor.
-	stopped, _ := t.handleNext(-1, unix.WNOHANG)
+	stopped, _ := t.handleNext(unix.WNOHANG)
 	return !stopped && t.cpuTime() == before
 }
 

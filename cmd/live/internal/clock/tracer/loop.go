@@ -52,16 +52,17 @@ func (t *tracer) run() {
 			t.tryJump()
 		}
 		t.alarm.ringBy(min(t.nextDue, t.nextLook))
-		if _, err := t.handleNext(-1, 0); err == unix.ECHILD {
+		if _, err := t.handleNext(0); err == unix.ECHILD {
 			return
 		}
 	}
 }
 
-// handleNext handles one stop or end of a thread, and reports whether there was one. Its arguments are those of wait4.
-func (t *tracer) handleNext(which int, flags uintptr) (bool, unix.Errno) {
+// handleNext handles one stop or end of a thread, and reports whether there was one. Its flags are those of wait4.
+func (t *tracer) handleNext(flags uintptr) (bool, unix.Errno) {
+	const anyThread = ^uintptr(0) // -1
 	var status unix.WaitStatus
-	id, _, errno := unix.RawSyscall6(unix.SYS_WAIT4, uintptr(which), uintptr(unsafe.Pointer(&status)), flags|unix.WALL|unix.WNOTHREAD, 0, 0, 0)
+	id, _, errno := unix.RawSyscall6(unix.SYS_WAIT4, anyThread, uintptr(unsafe.Pointer(&status)), flags|unix.WALL|unix.WNOTHREAD, 0, 0, 0)
 	if errno != 0 || id == 0 {
 		return false, errno
 	}

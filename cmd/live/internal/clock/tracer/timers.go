@@ -82,7 +82,7 @@ func (p *process) readTimer(address uint64, unit time.Duration) (first, every ti
 	return first, every, ok && valid
 }
 
-// In the next functions, the kernel gets each call with a wrong argument, and answers with the fitting error.
+// If a call has an invalid argument, the next functions leave it to the kernel, which returns the error.
 
 func (t *tracer) setTimer(c *call, k *timer, unit time.Duration, to, old uint64, absolute bool) {
 	if first, every, ok := c.readTimer(to, unit); ok && c.writeTimes(old, unit, k.every, t.left(k)) {
