@@ -33,6 +33,7 @@ var arrows = []struct {
 	{"sim/bus", []string{"hops/...", "model", "sim/tap"}},
 	{"sim/internal/memnet", nil},
 	{"sim/internal/verdict", nil},
+	{"sim/internal/situation", []string{"model"}},
 	{"sim/support/tables", []string{"model", "sim/decode", "sim/rows", "sim/support/sqltext"}},
 	{"sim/support/keeper", []string{"sim/support/scratch"}},
 	{"sim/support/replication", []string{"model"}},
@@ -65,7 +66,7 @@ var arrows = []struct {
 		"sim/engine", "model", "props", "sim", "sim/classic", "sim/draw", "sim/overlay", "sim/s3",
 		"sim/cover", "sim/internal/aim", "sim/internal/crew", "sim/internal/lines", "sim/internal/memnet", "sim/shard", "sim/request", "sim/serve",
 		"sim/internal/dates", "sim/internal/run", "sim/internal/verdict", "sim/decode", "sim/input", "sim/login", "sim/rows", "sim/schedule", "sim/tap",
-		"sim/rule/...", "sim/story", "sim/internal/cause", "sim/internal/trouble",
+		"sim/rule/...", "sim/story", "sim/internal/cause", "sim/internal/trouble", "sim/internal/situation",
 	}},
 	{"cmd/simrun/cli", []string{
 		"cmd/internal/merge", "cmd/simrun/...", "model", "props", "sim", "sim/cover", "sim/draw", "sim/overlay", "sim/schedule", "sim/shard",

@@ -173,6 +173,7 @@ func (r *hunt) closeTable() {
 	if r.plan != nil {
 		r.report.Table = r.plan.Table()
 		r.report.Table.Settings, r.report.Table.Without = r.settings, r.w.Without
+		r.report.Table.Strict = r.tally != nil && r.tally.d.Strict
 	}
 }
 

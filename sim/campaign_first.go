@@ -71,7 +71,7 @@ func (r *hunt) failedFirst() {
 			return
 		}
 		pending = r.playSome(pending, func(t *aim.Trial, res *Result) {
-			if left--; len(r.broken(res)) == 0 || weakAcks(t.Schedule, res.History) != "" {
+			if left--; len(r.broken(res)) == 0 || weakAcks(res.History) != "" {
 				plan.Done(t, r.outcome(res))
 				return
 			}

@@ -144,7 +144,7 @@ func (r *hunt) causesIn(res *Result, s schedule.Schedule) func(props.Broken) *st
 // preferLikeliest makes the likeliest run of the first problem the failure. A loss by acks=1 replaces no other failure.
 func (r *hunt) preferLikeliest() {
 	if len(r.symptoms) > 0 {
-		if first := r.symptoms[0]; weakAcks(first.Schedule, first.res.History) == "" {
+		if first := r.symptoms[0]; weakAcks(first.res.History) == "" {
 			r.property = first.Broken[0]
 			r.fail(first.res, first.Schedule, first.nth)
 		}

@@ -95,7 +95,7 @@ func (r *hunt) enter(t *aim.Trial, res *Result) {
 	switch {
 	case r.found != nil:
 		r.count(res, s)
-	case len(r.broken(res)) > 0 && weakAcks(s, h) != "":
+	case len(r.broken(res)) > 0 && weakAcks(h) != "":
 		if r.count(res, s); r.postponed == nil {
 			r.postponed = &Failure{Found: s, Result: res, Nth: r.report.Schedules}
 		}

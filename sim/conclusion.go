@@ -84,6 +84,9 @@ func (c Campaign) conclude(r *Report) *Conclusion {
 		r.Table.Flow = c.tally.flow(c.World.WithDefaults(), r)
 	}
 	end.Warnings = append(end.Warnings, c.World.setupWarnings()...)
+	if !facts.Shard && end.Status != Broken {
+		end.Warnings = append(end.Warnings, r.Table.Warnings()...)
+	}
 	if facts.Shard && end.Status != Broken {
 		end.Warnings = append(end.Warnings, fmt.Sprintf("this is only shard %s: `simrun merge` or `live merge` gives the verdict", c.Shard))
 	}
@@ -112,7 +115,7 @@ func (c Campaign) facts(r *Report) Facts {
 	if c.tally != nil {
 		f.Unjudged = cmp.Or(f.Unjudged, c.tally.neverUsed())
 		if !f.Shard {
-			f.Unjudged = cmp.Or(f.Unjudged, c.tally.untouched())
+			f.Unjudged = cmp.Or(f.Unjudged, c.tally.untouched(), r.Table.Untested())
 		}
 	}
 	return f

@@ -7,6 +7,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/cover"
 	"github.com/hopcheck/hopcheck/sim/internal/cause"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
@@ -22,6 +23,7 @@ const (
 // and "flood", and "rejection": a write gets a final error, such as INVALID_RECORD or the status 400.
 // "read-only", "closed-port" and "partial-bulk" are the faults with these words. "partial" is a database that applies only
 // the first writes of a call. "fencing" is a final error for the commit of a transaction, as after its timeout.
+// Without can also name the gaps of a row of the table: see [cover.GapRisk].
 func Risks() []string {
 	return append(schedule.VerbNames(), rejection, schedule.Bursts, schedule.Backlog, schedule.Flood,
 		schedule.ReadOnly, schedule.ClosedPort, schedule.PartialBulk, schedule.Partial, fencing)
@@ -29,7 +31,7 @@ func Risks() []string {
 
 func (w World) checkRisks() error {
 	for _, name := range w.Without {
-		if !slices.Contains(Risks(), name) {
+		if !slices.Contains(Risks(), name) && !strings.HasPrefix(name, cover.GapRisk) {
 			return fmt.Errorf("world %q: Without: no risk is %q%s; there are %s", w.Name, name,
 				schedule.DidYouMean(name, Risks()), strings.Join(Risks(), ", "))
 		}
@@ -73,10 +75,10 @@ func hasDowntime(s schedule.Schedule) bool {
 }
 
 // weakAcks returns the setting of a write that a failing leader has acknowledged in a run: "acks=1", "acks=0" or "".
-func weakAcks(s schedule.Schedule, h *model.History) string {
-	for _, f := range s.Faults {
+func weakAcks(h *model.History) string {
+	for _, s := range schedule.Strikes(h) {
 		for i := range h.Events() {
-			if e := &h.Events()[i]; f.Verb == leaderFailure && schedule.PointOf(e) == f.At && e.Acks() != "all" {
+			if e := &h.Events()[i]; s.Fault.Verb == leaderFailure && schedule.PointOf(e) == s.At && e.Acks() != "all" {
 				return "acks=" + e.Acks()
 			}
 		}
@@ -87,7 +89,7 @@ func weakAcks(s schedule.Schedule, h *model.History) string {
 // Risk returns one of [Risks] if the failure needs a fault that some programs accept on purpose, and sentences that
 // explain it. Otherwise both are "".
 func (f *Failure) Risk() (name, why string) {
-	if acks := weakAcks(f.Schedule, f.Result.History); acks != "" {
+	if acks := weakAcks(f.Result.History); acks != "" {
 		return leaderFailure, "The producer has " + acks + ", so a write is lost if its leader fails before the followers have it. Set acks=all."
 	}
 	if why := f.keptReadOnly(); why != "" {
@@ -127,5 +129,5 @@ func (f *Failure) keptReadOnly() (why string) {
 
 // Postponed reports whether any other failure would be reported instead: this one is only due to the setting acks.
 func (f *Failure) Postponed() bool {
-	return f.Result != nil && weakAcks(f.Schedule, f.Result.History) != ""
+	return f.Result != nil && weakAcks(f.Result.History) != ""
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/internal/situation"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
@@ -28,6 +29,7 @@ type Bounds struct {
 // See widens the bounds by the faults that have struck in a run.
 func (b *Bounds) See(h *model.History) {
 	events, refused, replicas := h.Events(), make(map[schedule.Point]int), make(map[string][]string)
+	var last schedule.Point // that was refused
 	for i := range events {
 		e := &events[i]
 		if e.Kind == model.Start {
@@ -48,8 +50,10 @@ func (b *Bounds) See(h *model.History) {
 			b.DowntimeS = max(b.DowntimeS, lasted(events[i:], a.For))
 		case a.Do == schedule.Answer:
 			before := f.At
-			before.Nth--
-			refused[f.At] = refused[before] + 1
+			if before.Nth--; before.Nth == 0 && before.Op == last.Op && strings.HasSuffix(before.Among, situation.Retry) {
+				before = last // the refusal that has led to the first retry
+			}
+			refused[f.At], last = refused[before]+1, f.At
 			b.Refusals = max(b.Refusals, refused[f.At])
 		}
 	}

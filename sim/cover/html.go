@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"html"
 	"io"
+	"net/url"
 	"strings"
 
 	"github.com/hopcheck/hopcheck/sim/schedule"
@@ -44,13 +45,16 @@ func (t *Table) HTML() string {
 		}
 	}
 	b.WriteString("</tr></table><p>Capitals mark a broken claim. Select a cell to see its schedule.</p>")
-	for _, note := range t.notes() {
+	for _, note := range append(t.notes(), t.Warnings()...) {
 		put(&b, "<p>%s%s.</p>", strings.ToUpper(note[:1]), note[1:])
 	}
 	return b.String() + "</section>"
 }
 
 func (c Cell) writeHTML(b *strings.Builder, id, row string) {
+	if c.Unplanned {
+		c.Verdict = "not planned"
+	}
 	if c.Schedule == nil {
 		put(b, "<td><span>%s</span></td>", c.Verdict)
 		return
@@ -64,9 +68,9 @@ func (c Cell) writeHTML(b *strings.Builder, id, row string) {
 	}
 	put(b, `<td><button class="%s" popovertarget="%s">%s</button><div popover id="%[2]s"><h3>%[4]s, %s: %[3]s</h3>`,
 		class, id, c.Verdict, row, c.Fault)
-	text := c.Schedule.String() // names in a schedule have no characters that a URL reserves
+	text := c.Schedule.String()
 	put(b, `<p>The test %s.</p><pre>%s</pre><p><a download="%s" href="data:text/plain,%s">Save the schedule</a></p></div></td>`,
-		schedule.Sentences(c.Schedule.Faults), text, id+schedule.Ending, strings.NewReplacer(" ", "%20", "\n", "%0A").Replace(text))
+		schedule.Sentences(c.Schedule.Faults), text, id+schedule.Ending, (&url.URL{Path: text}).EscapedPath())
 }
 
 // WriteHTML writes a page that has a verdict as text, and the table.

@@ -8,7 +8,7 @@ func Join(tables []*Table, whole bool) *Table {
 	if tables = slices.DeleteFunc(slices.Clone(tables), func(t *Table) bool { return t == nil }); len(tables) == 0 {
 		return nil
 	}
-	sum := &Table{Settings: tables[0].Settings, Without: tables[0].Without}
+	sum := &Table{Settings: tables[0].Settings, Without: tables[0].Without, Strict: tables[0].Strict}
 	var names []string
 	cells := make(map[[2]string][]Cell)
 	for _, t := range tables {
@@ -47,8 +47,16 @@ func joined(column string, parts []Cell, whole bool) Cell {
 		} else if sum.Verdict == NoSuch {
 			sum.Verdict = c.Verdict
 		}
+		if c.Gap != nil && (sum.Gap == nil || c.Gap.Serious) {
+			sum.Gap = c.Gap
+		}
 	}
-	if sum.Verdict == OK && !whole {
+	if sum.Gap != nil && sum.Runs > 0 { // another shard has struck the request
+		sum.Gap = &Gap{Why: sum.Gap.Why}
+	}
+	planned := slices.ContainsFunc(parts, func(c Cell) bool { return c.Verdict != NoSuch && !c.Unplanned })
+	sum.Unplanned = sum.Verdict == NotTried && !planned
+	if sum.Verdict == OK && (!whole || sum.Gap != nil) {
 		sum.Verdict = Partly
 	}
 	return sum

@@ -17,6 +17,8 @@ type Table struct {
 	Left int `json:"left"`
 	// Without are the risks that the user has accepted.
 	Without []string `json:"without,omitempty"`
+	// Strict says that a serious [Gap] fails the test.
+	Strict bool `json:"strict,omitempty"`
 	// Flow is set for a pipeline.
 	Flow *Flow `json:"flow,omitempty"`
 }
@@ -40,14 +42,18 @@ type Cell struct {
 	Unclaimed []string `json:"unclaimed,omitempty"`
 	// Schedule is a run that shows the verdict. It is nil if Runs is 0.
 	Schedule *schedule.Schedule `json:"schedule,omitempty"`
+	// Gap is nil if the cell lacks nothing, or its schedules have not run.
+	Gap *Gap `json:"gap,omitempty"`
+	// Unplanned says that a cell which was not tried has no schedule, so it is no gap.
+	Unplanned bool `json:"unplanned,omitempty"`
 }
 
 // The verdicts of cells in which no property broke.
 const (
 	OK       = "ok"        // all planned schedules ran, and the fault struck
-	Partly   = "partly"    // it struck, but the campaign ended before all schedules of the cell ran
+	Partly   = "partly"    // it struck, but the campaign ended before all schedules of the cell ran, or it has a gap
 	Unknown  = "unknown"   // it struck, but what became of some record is not known
-	NotTried = "not tried" // it did not strike
+	NotTried = "not tried" // it did not strike, or not in the situation that the cell stands for
 	NoSuch   = "-"         // there is no such fault for this request
 )
 

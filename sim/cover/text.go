@@ -32,7 +32,7 @@ func (t *Table) Text(width int) string {
 		block = slices.Clone(names)
 	}
 	for _, i := range columns {
-		next := t.column(t.Columns[i], func(r Row) string { return r.Cells[i].Verdict })
+		next := t.column(t.Columns[i], func(r Row) string { return r.Cells[i].word() })
 		if block == nil || len(block[0])+len(next[0]) > width {
 			flush()
 		}
@@ -41,11 +41,28 @@ func (t *Table) Text(width int) string {
 		}
 	}
 	flush()
+	if slices.ContainsFunc(columns, t.hasUnplanned) {
+		b.WriteString("  " + unplannedNote + "\n")
+	}
 	b.WriteString(list("not tried:", untried, width) + list("no fault at:", rows, width))
 	for _, note := range t.notes() {
 		b.WriteString("  " + note + "\n")
 	}
 	return b.String() + flow
+}
+
+const unplannedNote = ". is not planned: the fault is not possible there, or is tested only on the usual path"
+
+// word returns what a table shows of the cell.
+func (c Cell) word() string {
+	if c.Unplanned {
+		return "."
+	}
+	return c.Verdict
+}
+
+func (t *Table) hasUnplanned(column int) bool {
+	return slices.ContainsFunc(t.Rows, func(r Row) bool { return r.Cells[column].Unplanned })
 }
 
 // Filling returns the table in one short line, for a campaign that goes on: "[oo+.. o....]". A word is a
@@ -57,7 +74,7 @@ func (t *Table) Filling() string {
 		for _, c := range r.Cells {
 			mark := "."
 			switch {
-			case c.Verdict == NoSuch:
+			case c.Verdict == NoSuch || c.Unplanned:
 				continue
 			case len(c.Broken) > 0:
 				mark = "X"

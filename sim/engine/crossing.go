@@ -33,9 +33,9 @@ func (c *Crossing) Meet(life *Progress, plan *schedule.Plan) {
 	c.life = life
 	c.count(life)
 	if plan != nil {
-		c.faults = plan.At(schedule.Point{
-			Proc: c.Life.Proc, Life: c.Life.Number, Kind: c.Event.Kind, Op: c.Event.Op, Nth: c.nth,
-		})
+		e := c.event()
+		e.Proc, e.Life = c.Life.Proc, c.Life.Number
+		c.faults = plan.Meet(e)
 	}
 }
 

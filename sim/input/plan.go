@@ -40,6 +40,15 @@ func (p Plan) Draw() []engine.Input {
 // Spreads reports whether records without a key go to all partitions in turn. Otherwise they fill one at a time.
 func Spreads(shape string) bool { return shape != "" && shape != schedule.Steady }
 
+// lane returns that of a record without a key. In turn, records 0 and 8 would go to the same one of 2 partitions, and both
+// have the {n} 0.
+func (p Plan) lane(n int) int32 {
+	if p.Shape == schedule.Mixed {
+		n = n%Keys + n/Keys
+	}
+	return int32(n + 1)
+}
+
 func (p Plan) records() (all []engine.Input) {
 	flood := p.Shape == schedule.Flood
 	if flood {
@@ -48,7 +57,7 @@ func (p Plan) records() (all []engine.Input) {
 	for size := 0; len(all) < p.Records+ExtraIDs(p.With) && (!flood || size < floodBytes); {
 		in := p.Record(len(all))
 		if in.Topic = p.Topic; in.Key == nil && (Spreads(p.Shape) || len(p.With)+len(in.Related) > 0) {
-			in.Lane = int32(len(all) + 1)
+			in.Lane = p.lane(len(all))
 		}
 		all, size = append(all, in), size+len(in.Value)
 	}

@@ -20,6 +20,8 @@
 // these events in one life of the process. Life 1 is the time before its first restart. CODE is one of
 // [KafkaErrors] or [StoreErrors].
 //
+// After the last N, among "ROW" lets it count only some requests: see [Point].
+//
 // A fault names an event and not a time. So the same file still works after small changes of the program, and on
 // real servers.
 //
@@ -32,6 +34,6 @@
 // # Reading order
 //
 // fault.go: Point, Action and Fault. verbs.go: the kinds of fault. schedule.go, parse.go, words.go, file.go: the
-// file. codes.go: the values of CODE. alphabet.go, draw.go, swarm.go: random schedules. shrink.go. plan.go: the
+// file. codes.go: the values of CODE. alphabet.go, draw.go, swarm.go: random schedules. shrink.go. plan.go, among.go: the
 // faults during a run.
 package schedule

@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/internal/situation"
 )
 
 // kinds lists the boundary events in the order in which a message meets them.
@@ -20,6 +22,9 @@ type Point struct {
 	Kind model.Kind // request or reply for Kafka, call or return for any other server
 	Op   string     // Kafka API ("Produce") or call ("put")
 	Nth  int        // n-th event of this kind and op in this life, from 1
+	// Among, if set, lets Nth count only some requests. It is named like a row of the table: "Produce invoices",
+	// "POST api:80/orders/* (retry)". A response then has the number of its request.
+	Among string
 }
 
 // PointOf returns the point of a boundary event (see [model.Kind.Boundary]).
@@ -32,13 +37,20 @@ func PointOf(e *model.Event) Point {
 func (p Point) String() string { return p.owner() + " " + p.event() }
 
 func (p Point) owner() string { return fmt.Sprintf("%s life %d", p.Proc, p.Life) }
-func (p Point) event() string { return fmt.Sprintf("%s %s %d", p.Kind, p.Op, p.Nth) }
+func (p Point) event() string { return fmt.Sprintf("%s %s %s", p.Kind, p.Op, p.number()) }
+
+func (p Point) number() string {
+	if p.Among == "" {
+		return strconv.Itoa(p.Nth)
+	}
+	return fmt.Sprintf("%d among %q", p.Nth, p.Among)
+}
 
 func (p Point) produces() bool { return p.Kind == model.Request && p.Op == "Produce" }
 
 // simpler returns the points to try instead of p, simplest first. Neither Life
-// nor Nth is ever greater than in p, and one of them is smaller: that is what
-// makes shrinking end.
+// nor Nth is ever greater than in p, and one of them is smaller, or Among is
+// shorter: that is what makes shrinking end.
 func (p Point) simpler() []Point {
 	var out []Point
 	add := func(life, nth int) {
@@ -56,6 +68,10 @@ func (p Point) simpler() []Point {
 	// would cost a run for each occurrence in between.
 	for step := p.Nth / 2; step >= 1; step /= 2 {
 		add(p.Life, p.Nth-step)
+	}
+	if kind, label := situation.Cut(p.Among); label != "" { // then the fault that leads to a retry may not be needed
+		p.Among = kind
+		out = append(out, p)
 	}
 	return out
 }

@@ -6,7 +6,8 @@ const (
 	Bursts  = "bursts"  // several at once, with pauses between them
 	Backlog = "backlog" // all at once
 	Flood   = "flood"   // all at once, and more than one poll returns
+	Mixed   = "mixed"   // as Steady, but records without a key go to all partitions, also those with the same {n}
 )
 
-// Inputs returns the ways in which input can come, mildest first.
-func Inputs() []string { return []string{Steady, Bursts, Backlog, Flood} }
+// Inputs returns the ways in which input can come.
+func Inputs() []string { return []string{Steady, Bursts, Backlog, Flood, Mixed} }

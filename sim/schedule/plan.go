@@ -3,22 +3,34 @@ package schedule
 import (
 	"slices"
 	"sync"
+
+	"github.com/hopcheck/hopcheck/model"
 )
 
 // Plan has the faults of one run. The run asks it at each boundary event. It is safe for concurrent use.
 type Plan struct {
-	mu      sync.Mutex
-	faults  []Fault
-	fired   []bool
-	waiting map[Point][]int // point -> faults there that have not fired, in order
+	// Rename, if set, gives an event the names that the history has, such as topics without the prefix of the run.
+	Rename func(*model.Event)
+
+	counters map[model.Incarnation]*counter // where a point has Among. NewPlan fills the map
+	mu       sync.Mutex
+	faults   []Fault
+	fired    []bool
+	waiting  map[Point][]int // point -> faults there that have not fired, in order
 }
 
 // NewPlan returns a plan of the faults, none of which has fired.
 func NewPlan(faults []Fault) *Plan {
 	p := &Plan{faults: slices.Clone(faults), fired: make([]bool, len(faults)),
-		waiting: make(map[Point][]int, len(faults))}
+		waiting: make(map[Point][]int, len(faults)), counters: make(map[model.Incarnation]*counter)}
 	for i, f := range faults {
 		p.waiting[f.At] = append(p.waiting[f.At], i)
+		if in := (model.Incarnation{Proc: f.At.Proc, Life: f.At.Life}); f.At.Among != "" {
+			if p.counters[in] == nil {
+				p.counters[in] = newCounter()
+			}
+			p.counters[in].watch(f.At)
+		}
 	}
 	return p
 }
@@ -28,14 +40,43 @@ func NewPlan(faults []Fault) *Plan {
 func (p *Plan) At(at Point) []Fault {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	indexes, ok := p.waiting[at]
-	if !ok {
-		return nil
+	return p.fire(at)
+}
+
+// Meet is [Plan.At] for all points of a boundary event, also those with Among. Call it once for each, before the event is
+// recorded.
+func (p *Plan) Meet(e model.Event) []Fault {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	c := p.counters[e.Incarnation()]
+	if c == nil || len(p.waiting) == 0 {
+		return p.fire(PointOf(&e))
 	}
-	delete(p.waiting, at)
-	faults := make([]Fault, len(indexes))
-	for i, index := range indexes {
-		faults[i], p.fired[index] = p.faults[index], true
+	named := e
+	if p.Rename != nil {
+		p.Rename(&named)
+	}
+	return p.fire(append(c.meet(&named), PointOf(&e))...)
+}
+
+// See takes each event of a process when it is recorded. [Plan.Meet] learns from them what has come before a request.
+func (p *Plan) See(e *model.Event) {
+	if c := p.counters[e.Incarnation()]; c != nil {
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		c.see(e)
+	}
+}
+
+func (p *Plan) fire(points ...Point) (faults []Fault) {
+	var indexes []int
+	for _, at := range points {
+		indexes = append(indexes, p.waiting[at]...)
+		delete(p.waiting, at)
+	}
+	slices.Sort(indexes)
+	for _, i := range indexes {
+		faults, p.fired[i] = append(faults, p.faults[i]), true
 	}
 	return faults
 }

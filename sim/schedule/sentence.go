@@ -9,13 +9,14 @@ import (
 	"time"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/internal/situation"
 	"github.com/hopcheck/hopcheck/sim/support/replication"
 )
 
 // Sentence says what a test did to a process, without the subject: "killed it just after its second OffsetCommit".
 func (f Fault) Sentence() string {
 	v, _ := verb(f.Verb)
-	event := fmt.Sprintf("its %s %s", ordinal(f.At.Nth), operation(f.At.Op))
+	event := fmt.Sprintf("its %s %s", ordinal(f.At.Nth), f.At.subject())
 	if f.At.Kind == model.Reply || f.At.Kind == model.Return {
 		event = "the response to " + event
 	}
@@ -29,6 +30,21 @@ func (f Fault) Sentence() string {
 	}
 	return strings.NewReplacer("EVENT", event, "DURATION", rounded(f.Action.For).String(), "CODE", f.Action.Code, "ERROR", f.errorName(),
 		"before|after", map[bool]string{false: "before", true: "after"}[f.Action.After]).Replace(text)
+}
+
+// subject names the requests that a point counts.
+func (p Point) subject() string {
+	switch kind, label := situation.Cut(p.Among); label {
+	case situation.Retry:
+		return "retry of " + kind
+	case situation.Shutdown:
+		return kind + " after SIGTERM"
+	case situation.Rebalance:
+		return kind + " in a rebalance"
+	case situation.AfterError:
+		return kind + " after an error"
+	}
+	return cmp.Or(p.Among, operation(p.Op))
 }
 
 // operation returns the usual name for the Op of an event.

@@ -10,12 +10,17 @@ const Version = 4
 
 func (s Schedule) version() int {
 	version := 1
-	if s.Input != "" {
+	if s.Input == Mixed {
+		version = 4
+	} else if s.Input != "" {
 		version = 2
 	}
 	for _, f := range s.Faults {
 		v, _ := verb(f.Verb)
 		version = max(version, v.since, f.word().since)
+		if f.At.Among != "" {
+			version = max(version, 4)
+		}
 	}
 	return version
 }

@@ -47,7 +47,7 @@ type reader struct {
 }
 
 // newReader cuts a line into words. A # at its beginning, or alone as a word,
-// starts a comment; "#2" does not, since it is likely to be meant.
+// starts a comment; "#2" does not, since it is likely to be meant. Text in double quotes is one word.
 func newReader(line string) *reader {
 	w := &reader{}
 	for i := 0; i < len(line); {
@@ -58,6 +58,9 @@ func newReader(line string) *reader {
 		n := strings.IndexAny(line[i:], blanks)
 		if n < 0 {
 			n = len(line) - i
+		}
+		if quoted, err := strconv.QuotedPrefix(line[i:]); err == nil && line[i] == '"' {
+			n = len(quoted)
 		}
 		word := line[i : i+n]
 		if word == "#" || (len(w.words) == 0 && word[0] == '#') {
@@ -76,7 +79,7 @@ func (w *reader) owner() (proc string, life int) {
 	return proc, w.count("the number of a life")
 }
 
-// event reads "KIND OP N" into p.
+// event reads "KIND OP N" into p, and "among" with its text if that follows.
 func (w *reader) event(p *Point) {
 	names := make([]string, len(kinds))
 	for i, k := range kinds {
@@ -88,6 +91,20 @@ func (w *reader) event(p *Point) {
 		w.wrong(p.Op, "an API of Kafka, such as Produce", DidYouMean(p.Op, kafkaAPIs))
 	}
 	p.Nth = w.count("an occurrence")
+	if w.err == nil && !w.atEnd() && w.words[w.next] == "among" {
+		w.next++
+		p.Among = w.among()
+	}
+}
+
+func (w *reader) among() string {
+	const what = `a kind of request in double quotes, such as "Produce invoices (retry)"`
+	s := w.word(what)
+	text, _ := strconv.Unquote(s) // "" after an error
+	if w.err == nil && (s[0] != '"' || text == "" || text != model.Printable(text)) {
+		w.wrong(s, what, "")
+	}
+	return w.ifFine(text)
 }
 
 // name reads a name. Error messages call it what.

@@ -64,8 +64,11 @@ func merged(parts []Result) Result {
 	if first.Verdict != Held {
 		facts.Unjudged = fmt.Sprintf("shard %s: %s", first.Shard, strings.TrimSpace(first.Says))
 	}
+	if sum.Table = cover.Join(tables, whole); whole && !facts.Broken {
+		facts.Unjudged, sum.Warnings = cmp.Or(facts.Unjudged, sum.Table.Untested()), slices.Concat(sum.Warnings, sum.Table.Warnings())
+	}
 	status, reason := facts.Decide()
-	sum.Table, sum.Verdict, sum.Says = cover.Join(tables, whole), VerdictOf(status), cmp.Or(facts.Unjudged, reason)
+	sum.Verdict, sum.Says = VerdictOf(status), cmp.Or(facts.Unjudged, reason)
 	if sum.Verdict != Held {
 		sum.Answers = slices.DeleteFunc(sum.Answers, func(a Answer) bool { return a.Verdict != "no" })
 	}

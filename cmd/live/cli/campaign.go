@@ -46,7 +46,7 @@ func checkCampaign(fl *pflag.FlagSet, o campaign.Options) error {
 		return exit.Wrong("--outage %v: want 1s to 24h", o.Outage)
 	}
 	for _, name := range o.Without {
-		if all := sim.Risks(); !slices.Contains(all, name) {
+		if all := sim.Risks(); !slices.Contains(all, name) && !strings.HasPrefix(name, cover.GapRisk) {
 			return exit.Wrong("--without: no risk is %q%s; there are %s", name, schedule.DidYouMean(name, all), strings.Join(all, ", "))
 		}
 	}

@@ -9,6 +9,7 @@
 //
 // recipes.go: the columns, and their faults with times and likelihood; a new one is a row there. plan.go: which run,
 // and when. times.go: how long faults last on each clock.
-// trial.go: where they aim, and what counts for a cell. steps.go: the requests in a history. names.go: their
-// rows. faults.go: from a recipe to faults.
+// trial.go: at which request they aim. point.go: how a schedule names it. goal.go: whether a run counts for its cell, and the
+// next try. conditions.go: what must happen meanwhile. rows.go: the table, with its error paths and gaps. steps.go: the
+// requests in a history. names.go: their kinds. faults.go: from a recipe to faults.
 package aim

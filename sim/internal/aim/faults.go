@@ -18,8 +18,8 @@ import (
 // target is a request in a run.
 type target struct {
 	*step
-	plan   *Plan
-	events []model.Event
+	plan *Plan
+	*run
 }
 
 // faults returns the faults of a recipe, or nil if they are not possible here.
@@ -73,6 +73,12 @@ func (t target) firstWrite() bool {
 	return true
 }
 
+// races reports whether the request is about the input, and its program has several replicas or makes several calls at once.
+func (t target) races() bool {
+	return t.stake >= withInput && (len(t.plan.replicas(t.Proc)) > 1 ||
+		slices.ContainsFunc(t.steps, func(s *step) bool { return s.crowded && s.Proc == t.Proc }))
+}
+
 // locks reports whether the request is a query that can wait for a lock.
 func (t target) locks() bool { return tables.Locks(t.Event) }
 
@@ -108,15 +114,16 @@ func (t target) fill(name string, answer bool) (string, bool) {
 	case "replaceable": // by another member
 		return who(t.Event), p.members[t.Proc] && len(p.replicas(t.Proc)) > 1
 	case "event":
-		return where(t.Event)
+		return eventAt(t.point()), true
 	case "statement", "locking": // of a database
-		text, _ := where(t.Event)
+		text := eventAt(t.point())
 		if model.DatabaseOf(t.Op) == model.Mongo { // it has no deadlocks
 			return text, name == "statement"
 		}
 		return text, model.DatabaseOf(t.Op) == model.SQL && (name == "statement" || t.Op != model.SQL+"commit")
 	case "answer":
-		return where(t.next(t.Event, func(e *model.Event) bool { return e.Of == t.Seq }))
+		at, ok := t.answer()
+		return eventAt(at), ok
 	case "cause":
 		return where(t.cause)
 	case "producer": // the start of an idempotent one
@@ -140,7 +147,10 @@ func (t target) fill(name string, answer bool) (string, bool) {
 	case "forbidden": // another final error
 		return schedule.Finals(at)[1], true
 	case "refusals":
-		return t.refusals(), t.path == retry
+		return t.refusals(schedule.Finals(at)[0]), t.path == retry
+	case "repeats":
+		code := t.firstError()
+		return t.refusals(code), code != "" && code != schedule.Finals(at)[0]
 	case "behind":
 		return t.behind(), true
 	case "rejoin":
@@ -159,7 +169,7 @@ func where(e *model.Event) (string, bool) {
 	if e == nil {
 		return "", false
 	}
-	return fmt.Sprintf("%s %s %d", e.Kind, e.Op, e.Nth), true
+	return eventAt(schedule.PointOf(e)), true
 }
 
 // next returns the first such event of the same incarnation after another, or nil.
@@ -180,26 +190,58 @@ func (t target) lead() time.Duration {
 	return ((t.At - t.cause.At) / 2).Truncate(time.Millisecond)
 }
 
-// untilCommit returns a delay that lasts beyond the commit of the request's record, or else beyond the next commit.
+// commitMargin is how long a late request waits beyond the time of the commit.
+const commitMargin = 1500 * time.Millisecond
+
+// untilCommit returns a delay that lasts beyond the commit of the request's record, or else beyond the next commit. In real time, a
+// timer for commits may have only just started in the next run. So the delay is its whole period.
 func (t target) untilCommit() time.Duration {
-	const margin = 1500 * time.Millisecond
-	commit := t.next(t.Event, func(e *model.Event) bool {
-		return classOf(e) == commits && (t.record == nil || slices.ContainsFunc(e.Parts, func(p model.Part) bool {
-			return p.Topic == t.record.Topic && p.Partition == t.record.Partition && p.Offset > t.record.Offset
-		}))
-	})
-	return (cmp.Or(commit, t.Event).At - t.At + margin).Round(time.Second)
+	commit, from := cmp.Or(t.next(t.Event, t.commitsRecord), t.Event), t.At
+	if t.plan.RealTime && commit.At-t.At > time.Second/2 {
+		began := false
+		for i := range t.events[:t.Seq] {
+			if e := &t.events[i]; e.Incarnation() == t.Incarnation() && (classOf(e) == commits || !began && slices.Contains(joins, e.Op)) {
+				from, began = max(e.At, t.At-usualCommits), true
+			}
+		}
+	}
+	return (commit.At - from + commitMargin).Round(time.Second)
+}
+
+// usualCommits is the default of auto.commit.interval.ms.
+const usualCommits = 5 * time.Second
+
+// commitsRecord reports whether an event commits the record of the step, or any if that is not known.
+func (s *step) commitsRecord(e *model.Event) bool {
+	return classOf(e) == commits && (s.record == nil || slices.ContainsFunc(e.Parts, func(p model.Part) bool {
+		return p.Topic == s.record.Topic && p.Partition == s.record.Partition && p.Offset > s.record.Offset
+	}))
 }
 
 // tries is how many retries in a row are refused. Frameworks give up after up to ten.
 const tries = 12
 
-func (t target) refusals() string {
+// refusals gives an error to the request and to its retries.
+func (t target) refusals(code string) string {
 	var lines []string
-	for at := schedule.PointOf(t.Event); at.Nth < t.Nth+tries; at.Nth++ {
-		lines = append(lines, fmt.Sprintf("error %s %s", at, schedule.Finals(at)[0]))
+	for at := t.point(); len(lines) < tries; at.Nth++ {
+		lines = append(lines, fmt.Sprintf("error %s %s", at, code))
 	}
 	return strings.Join(lines, ";")
+}
+
+// firstError returns the code of the fault that has made a program repeat a call, or "". A Kafka client has a timeout instead
+// of a number of tries.
+func (t target) firstError() string {
+	if t.path != retry || t.Kind != model.Call || t.cause.Of == 0 {
+		return ""
+	}
+	for _, s := range t.strikes {
+		if s.Fault.Action.Do == schedule.Answer && s.At == schedule.PointOf(&t.events[t.cause.Of-1]) {
+			return s.Fault.Action.Code
+		}
+	}
+	return ""
 }
 
 // peer returns the first such request of another replica, or nil.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/internal/situation"
 )
 
 // mostNames is how many rows one operation gets on one server. If there are more, the names are data.
@@ -19,30 +20,33 @@ type namer struct {
 }
 
 // names returns the kinds of a request: one, or for a Produce one for each topic.
-func (n *namer) names(e *model.Event) (all []string) {
-	switch {
-	case e.Op == "Produce":
-		for _, p := range e.Parts {
-			all = append(all, n.few(e.Op, e.Op+" "+p.Topic))
+func (n *namer) names(e *model.Event) []string {
+	all, family := kindsOf(e, n.delivery, n.keys), e.Op
+	if e.Op == model.HTTP {
+		family = e.Meaning().Sink
+	}
+	for i, name := range all {
+		all[i] = n.few(family, name)
+	}
+	return all
+}
+
+// patterns is names for a schedule: without the names that the user has stated, and without "(others)".
+func (n *namer) patterns(e *model.Event) []string {
+	return kindsOf(e, props.Delivery{Reference: n.delivery.Reference}, n.keys)
+}
+
+// kindsOf returns the names of a request, with * for what varies in a path.
+func kindsOf(e *model.Event, d props.Delivery, keys map[string]bool) []string {
+	if e.Kind == model.Call {
+		switch address := d.AddressOf(e, keys); {
+		case e.Op == model.HTTP:
+			return []string{address}
+		case address != "" && e.Command() == "":
+			return []string{strings.TrimSpace(e.Op + strings.TrimPrefix(address, model.ObjectStore))}
 		}
-		return slices.Compact(all)
-	case e.Kind == model.Request:
-		return []string{e.Op}
 	}
-	sink, address := e.Meaning().Sink, n.delivery.AddressOf(e, n.keys)
-	switch {
-	case e.Op == model.HTTP:
-		return []string{n.few(sink, address)}
-	case e.Command() != "":
-		return []string{n.few(e.Op, e.Command())}
-	case address != "":
-		return []string{n.few(e.Op, e.Op+strings.TrimPrefix(address, model.ObjectStore))}
-	case sink != e.Op:
-		return []string{n.few(e.Op, e.Op+" "+sink)}
-	case e.Op == "exec" || e.Op == "query":
-		return []string{n.few(e.Op, e.Op+" "+beginning(e.Key))}
-	}
-	return []string{e.Op}
+	return situation.Names(e)
 }
 
 func (n *namer) few(family, name string) string {
@@ -53,13 +57,4 @@ func (n *namer) few(family, name string) string {
 		n.known[family] = append(n.known[family], name)
 	}
 	return model.Printable(strings.TrimSpace(name))
-}
-
-// beginning returns the first words of a statement, before any value: "INSERT INTO invoices".
-func beginning(statement string) string {
-	if i := strings.IndexAny(statement, "0123456789('\"$?="); i >= 0 {
-		statement = statement[:i]
-	}
-	words := strings.Fields(statement)
-	return strings.Join(words[:min(len(words), 3)], " ")
 }

@@ -3,13 +3,11 @@ package aim
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
-	"github.com/hopcheck/hopcheck/sim/cover"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/shard"
 )
@@ -57,26 +55,6 @@ type Plan struct {
 	newGroup bool
 }
 
-type row struct {
-	name, kind string
-	server     string
-	class      class
-	cells      map[string]*cover.Cell // by column, if it applies
-	// planned counts the runs from which faults were aimed at the row, by turn.
-	planned [mostSends]int
-	// refusals counts those among them from which a final error was aimed at it.
-	refusals int
-	// ways are the recipes that have led to it, if it appears only under faults.
-	ways []*recipe
-}
-
-// newWay reports whether a trial reaches a row of an error path by another fault than before. Other code may send the
-// request then: the first write after SIGTERM can be the rest of a batch, or a last flush.
-func (r *row) newWay(t *Trial) bool {
-	const most = 4
-	return t.depth == 1 && len(r.ways) > 0 && len(r.ways) < most && !slices.Contains(r.ways, t.goals[0].recipe)
-}
-
 // Trial is a planned schedule.
 type Trial struct {
 	Schedule schedule.Schedule
@@ -88,14 +66,12 @@ type Trial struct {
 	long     bool   // it takes minutes on the real clock, so no other trial builds on it
 }
 
-// goal is a cell for which a trial may count.
-type goal struct {
-	row    *row
-	recipe *recipe
-	faults []schedule.Fault // that must strike
-	at     schedule.Point   // the request
-	before string           // the kind of the request before it with the same operation
-	again  *Trial           // to run if they do not strike
+// beginsWith reports whether the first fault of a trial is of a column.
+func (t *Trial) beginsWith(column string) bool {
+	if len(t.via) > 0 {
+		return t.via[0].Fault == column
+	}
+	return len(t.goals) > 0 && t.goals[0].recipe.column == column
 }
 
 // Outcome is what a run has shown.
@@ -132,7 +108,8 @@ func (p *Plan) Learn(s schedule.Schedule, h *model.History) {
 			p.queue = append(p.queue, &Trial{Schedule: other, rank: [2]int{otherInput + i, -1}})
 		}
 	}
-	p.expand(&Trial{Schedule: s}, h, p.steps(h, false))
+	t := &Trial{Schedule: s}
+	p.expand(t, p.read(t, h))
 	if p.RealTime {
 		p.refuseFirst()
 	}
@@ -151,31 +128,26 @@ func (p *Plan) refuseFirst() {
 }
 
 // expand plans trials that add faults to the schedule of a run.
-func (p *Plan) expand(from *Trial, h *model.History, steps []*step) {
-	for i := range h.Events() {
-		if e := &h.Events()[i]; slices.Contains(joins, e.Op) {
-			p.members[e.Proc] = true
-		}
-	}
-	for _, alike := range kinds(steps, from.depth == 0) {
+func (p *Plan) expand(from *Trial, in *run) {
+	for _, alike := range kinds(in.steps, from.depth == 0) {
 		s := alike[0]
 		r := p.row(s.row)
-		if r == nil && from.depth > 1 && s.path != "" {
-			continue // the error path of an error path
-		}
-		if r == nil {
-			r = p.addRow(s)
-		} else if from.depth > 0 && !r.newWay(from) {
+		switch {
+		case r == nil && p.worthRow(s, from):
+			r = p.addRow(s, from.depth)
+		case r == nil, from.depth > 0 && !r.newWay(from):
 			continue
+		case from.depth == 0 && len(r.ways) > 0: // other input causes it without a fault
+			r.handler, r.ways, r.planned = false, nil, [mostSends]int{}
 		}
 		turn := s.turn
 		if from.depth > 0 {
-			turn, r.ways = 0, append(r.ways, from.goals[0].recipe)
+			turn, r.ways = 0, append(r.ways, r.wayOf(from))
 		}
 		before := len(p.queue)
 		for i := range recipes {
 			if round, ok := p.round(&recipes[i], from, r, turn); ok && recipes[i].of&s.class != 0 {
-				a := aiming{from: from, history: h, steps: steps, row: r, rank: [2]int{round, i}}
+				a := aiming{from: from, run: in, row: r, rank: [2]int{round, i}}
 				long := p.hasLong(&recipes[i])
 				if !long || recipes[i].short > 0 {
 					p.plan(a, alike)
@@ -213,19 +185,18 @@ func kinds(steps []*step, turns bool) (all [][]*step) {
 	return all
 }
 
-// mostDepth is how many recipes a schedule combines at most: a fault, one at the retry, and one at the dead letter.
-const mostDepth = 3
-
 // round says whether a recipe is used for a kind of request in some run, and when.
 func (p *Plan) round(r *recipe, from *Trial, at *row, turn int) (round int, ok bool) {
 	round, input, earlier := int(r.level), from.Schedule.Input, at.planned[turn]
 	switch {
 	case r.level == single:
 		round, ok = int(usual), from.depth+turn+earlier == 0
+	case r.faults == refusedAlike, from.depth > 1 && at.path == retry:
+		round, ok = errorPath+1, r.faults == refusedAlike || r.faults == refusedAgain
 	case from.depth > 0 && earlier > 0:
-		round, ok = errorPath+1, r.rejects() && (!p.RealTime || at.refusals < 2) // there, chance decides which runs end first
+		round, ok = errorPath+1, r.rejects() && (!p.RealTime || at.handler || at.refusals < 2) // there, chance decides which runs end first
 	case from.depth > 0:
-		round, ok = errorPath+2*round, from.depth < mostDepth && (r.level == always || r.level == usual && !p.RealTime)
+		round, ok = errorPath+2*round, r.level == always || r.level == usual && (!p.RealTime || at.handler && r.handlers)
 	case turn > 0:
 		round, ok = round+otherInput, earlier == 0 && input == "" && (r.level == always || r.column == refused && !p.RealTime)
 	case p.RealTime && r.flowing && slices.Contains(p.Inputs, schedule.Steady):
@@ -245,30 +216,14 @@ func (p *Plan) round(r *recipe, from *Trial, at *row, turn int) (round int, ok b
 	switch {
 	case r.column == leader:
 		round = lastRound
+	case p.RealTime && r.column == race: // one short run, and no other cell shows such a mistake
+		round = int(always)
 	case p.RealTime && r.faults == refusedAgain: // frameworks give up by default, and a slow program's error paths come late
 		round = firstRound
 	case p.Jumps && r.column == killed && r.of == commits: // one run shows a short memory, and a program that is down needs no CPU
 		round = int(always)
 	}
 	return round, ok
-}
-
-func (p *Plan) row(name string) *row {
-	if i := slices.IndexFunc(p.rows, func(r *row) bool { return r.name == name }); i >= 0 {
-		return p.rows[i]
-	}
-	return nil
-}
-
-func (p *Plan) addRow(s *step) *row {
-	r := &row{name: s.row, kind: s.kind, server: serverOf(s.Event), class: s.class, cells: make(map[string]*cover.Cell)}
-	for _, column := range columns {
-		if p.applies(column, s) {
-			r.cells[column] = &cover.Cell{Fault: column, Verdict: cover.NotTried}
-		}
-	}
-	p.rows = append(p.rows, r)
-	return r
 }
 
 // Left returns how many trials are planned. Their runs may add more.
@@ -311,44 +266,15 @@ func (p *Plan) Next(pending []*Trial, n int) []*Trial {
 // cells for which the run counts.
 func (p *Plan) Done(t *Trial, o Outcome) (met []Cell) {
 	p.queue = slices.DeleteFunc(p.queue, func(other *Trial) bool { return other == t })
-	steps := p.steps(o.History, t.depth == 1 && t.goals[0].recipe.column == rebalance)
+	in := p.read(t, o.History)
 	for _, g := range t.goals {
-		if g.met(o.History, steps) {
+		if p.settle(g, in, len(o.Broken) > 0) {
 			g.row.cells[g.recipe.column].Add(t.Schedule, o.Broken, o.Unclaimed, o.Unknown)
 			met = append(met, g.cell())
-		} else if g.again != nil {
-			p.queue = append(p.queue, g.again)
 		}
 	}
 	if len(o.Broken) == 0 && !t.long && (t.depth == 0 || t.goals[0].recipe.level != single) {
-		p.expand(t, o.History, steps)
+		p.expand(t, in)
 	}
 	return met
-}
-
-// Table returns the table so far.
-func (p *Plan) Table() *cover.Table {
-	open, used := make(map[*cover.Cell]bool), make(map[string]*cover.Cell)
-	for _, t := range slices.Concat(p.queue, p.long, p.elsewhere) {
-		for _, g := range t.goals {
-			open[g.row.cells[g.recipe.column]] = true
-		}
-	}
-	for _, r := range p.rows {
-		maps.Copy(used, r.cells)
-	}
-	t := &cover.Table{Left: p.Left()}
-	t.Columns = slices.DeleteFunc(slices.Clone(columns), func(name string) bool { return used[name] == nil })
-	for _, r := range p.rows {
-		line := cover.Row{Name: r.name}
-		for _, column := range t.Columns {
-			c := *cmp.Or(r.cells[column], &cover.Cell{Fault: column, Verdict: cover.NoSuch})
-			if c.Verdict == cover.OK && open[r.cells[column]] {
-				c.Verdict = cover.Partly
-			}
-			line.Cells = append(line.Cells, c)
-		}
-		t.Rows = append(t.Rows, line)
-	}
-	return t
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/engine"
 )
 
@@ -19,19 +20,20 @@ const (
 	rebalance  = "rebalance"
 	down       = "down"
 	slow       = "slow"
+	race       = "race"
 	deploy     = "deploy"
 	change     = "change"
 	leader     = "leader"
 )
 
-var columns = []string{killed, sigterm, refused, noResponse, late, paused, rebalance, down, slow, deploy, change, leader}
+var columns = []string{killed, sigterm, refused, noResponse, late, paused, rebalance, down, slow, race, deploy, change, leader}
 
 // level says how often a recipe is used.
 type level int
 
 const (
 	always level = iota // with each input, and on each error path
-	usual               // with two inputs; on error paths only in a simulation
+	usual               // with two inputs; on error paths only in a simulation, but see recipe.handlers
 	extra               // with one input, and only in a simulation
 	single              // with one input, also in real time. The error paths that it leads to get no rows
 )
@@ -56,6 +58,10 @@ type recipe struct {
 	at func([]*step) *step
 	// fits says at which requests the faults have a meaning. Nil: at all.
 	fits func(target) bool
+	// needs is what must happen while the fault lasts. Nil: it is enough that the fault strikes its request.
+	needs *condition
+	// handlers says that dead letters, retry topics and compensations get the recipe also in real time.
+	handlers bool
 	// flowing says that input must go on coming after the fault. alone says that other replicas must be spared.
 	flowing, alone bool
 }
@@ -77,18 +83,23 @@ func (r *recipe) rejects() bool { return r.level == always && r.column == refuse
 func first(all []*step) *step { return all[0] }
 func last(all []*step) *step  { return all[len(all)-1] }
 
+// firstWithInput leaves out the requests with which a program sets itself up, unless there are no others.
+func firstWithInput(all []*step) *step {
+	return all[max(slices.IndexFunc(all, func(s *step) bool { return s.stake >= withInput }), 0)]
+}
+
 // longestWait returns the request that comes longest after its cause.
 func longestWait(all []*step) *step {
 	return slices.MaxFunc(all, func(a, b *step) int { return cmp.Compare(target{step: a}.lead(), target{step: b}.lead()) })
 }
 
-// refusedAgain are the faults that show whether a program gives up after some retries.
-const refusedAgain = "$refusals"
+// The faults that show whether a program gives up after some retries: a final error each time, or the error that it has had.
+const refusedAgain, refusedAlike = "$refusals", "$repeats"
 
 // recipes are in the order in which they run: those that find most mistakes come first.
 var recipes = []recipe{
 	{column: killed, of: writes | commits, faults: "crash $me after $event"},
-	{column: late, of: writes, faults: "delay $me $event by $commit; crash $me before $event"},
+	{column: late, of: writes, faults: "delay $me $event by $commit; crash $me before $event", needs: commitsChance},
 	{column: killed, of: writes | commits, faults: "crash $me before $event"},
 	{column: refused, of: writes | reads, faults: "error $me $event $final"},
 	{column: sigterm, of: writes, faults: "stop $running at $event"},
@@ -103,9 +114,9 @@ var recipes = []recipe{
 	{column: sigterm, level: usual, of: writes | commits, faults: "stop $running at $cause $meanwhile", flowing: true},
 	{column: rebalance, level: usual, of: writes | commits, faults: "$rejoin", flowing: true},
 	{column: rebalance, level: usual, of: writes | commits, faults: "$latecomer", flowing: true, alone: true},
-	{column: noResponse, level: usual, of: writes | commits | reads, faults: "lose $me $answer"},
+	{column: noResponse, level: usual, of: writes | commits | reads, faults: "lose $me $answer", handlers: true},
 	{
-		column: paused, level: usual, of: writes | commits, faults: "pause $me at $event for $time", alone: true,
+		column: paused, level: usual, of: writes | commits, faults: "pause $me at $event for $time", alone: true, needs: successor,
 		quick: "evict $replaceable at $event; pause $me at $event for $time", lasts: 50 * time.Second, short: 8 * time.Second,
 	},
 	{column: rebalance, level: usual, of: writes | commits, faults: "evict $member at $event"},
@@ -114,11 +125,11 @@ var recipes = []recipe{
 	{column: late, level: usual, of: commits, faults: "delay $me $event by $commit; crash $me after $event"},
 	{
 		column: down, level: usual, of: writes | commits | reads, faults: "down $me at $event for $time unavailable",
-		lasts: engine.UsualOutage, short: shortOutage, settable: true,
+		lasts: engine.UsualOutage, short: shortOutage, settable: true, handlers: true,
 	},
 	{
 		column: slow, level: usual, of: writes | commits | reads, faults: "delay $me $event by $time",
-		lasts: 70 * time.Second, short: 5 * time.Second,
+		lasts: 70 * time.Second, short: 5 * time.Second, needs: overtaker, handlers: true,
 	},
 	{column: deploy, level: usual, of: writes | commits, faults: "deploy $member at $event", flowing: true},
 
@@ -142,7 +153,7 @@ var recipes = []recipe{
 	// A cooperative consumer gives up nothing at $rejoin. Here it loses its partitions, and gets them back.
 	{column: rebalance, level: extra, of: writes, faults: "$dropped", at: longestWait},
 
-	{column: leader, level: usual, of: writes, faults: "leader $me at $event"},
+	{column: leader, level: usual, of: writes, faults: "leader $me at $event", handlers: true},
 
 	{column: refused, level: single, of: writes, faults: "error $me $event read-only", fits: target.firstWrite},
 	{
@@ -172,6 +183,13 @@ var recipes = []recipe{
 		column: killed, level: single, of: writes, faults: "downtime $me after $event for $time",
 		lasts: usualDowntime, settable: true, onRequest: "downtime",
 	},
+
+	{column: refused, level: usual, of: writes | reads, faults: refusedAlike},
+	// The first write creates its row. The delay is below the 5 s for which many programs wait.
+	{
+		column: race, level: single, of: writes, faults: "delay $me $event by $time", lasts: 4500 * time.Millisecond,
+		at: first, fits: target.races, alone: true, needs: competitor,
+	},
 }
 
 // byLikelihood has the kinds of fault, those first that production has most often. "final" is an error that a retry
@@ -186,6 +204,8 @@ func (p *Plan) applies(column string, s *step) bool {
 	switch column {
 	case leader:
 		return s.Op == "Produce"
+	case race:
+		return s.Kind == model.Call && s.class == writes
 	case change:
 		return s.class != reads && len(p.Changes) > 0 && s.path == ""
 	case sigterm:

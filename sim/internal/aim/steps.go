@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/internal/situation"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/serve"
 	"github.com/hopcheck/hopcheck/sim/support/replication"
@@ -21,15 +22,13 @@ const (
 
 // Why a request is not an ordinary one. It ends the name of its row.
 const (
-	retry       = " (retry)"
-	atShutdown  = " (shutdown)"
-	inRebalance = " (rebalance)"
+	retry       = situation.Retry
+	atShutdown  = situation.Shutdown
+	inRebalance = situation.Rebalance
+	afterError  = situation.AfterError
 )
 
-// mostTurns is how many requests of one kind are told apart for one record, such as a debit and a credit.
-const mostTurns = 3
-
-// mostSends is the same for a protocol that we do not read.
+// mostSends is how many requests are told apart for one record in a protocol that we do not read.
 const mostSends = 6
 
 // turnsOf returns how many requests without IDs are told apart. All statements in a protocol that we do not read are of
@@ -38,16 +37,18 @@ func turnsOf(e *model.Event) int {
 	if e.Op == serve.Sends {
 		return mostSends
 	}
-	return mostTurns
+	return len(situation.Turns)
 }
 
 // step is a request at which faults can be aimed.
 type step struct {
 	*model.Event
-	kind  string
-	row   string // kind and path
-	path  string // retry, atShutdown, inRebalance or ""
-	class class
+	situation situation.Situation
+	kind      string
+	part      int    // the index of its kind among those of the event
+	row       string // kind and path
+	path      string // retry, atShutdown, inRebalance, afterError or ""
+	class     class
 	// turn counts the earlier requests of its kind for the same record.
 	turn int
 	// cause is the response that led to it: the Fetch with its record, or the error before a retry. It may be nil.
@@ -56,6 +57,8 @@ type step struct {
 	record *fetched
 	// stake is higher if a fault here is more likely to show a mistake.
 	stake int
+	// crowded says that its process waits for another call. healed says that faults have ended.
+	crowded, healed bool
 }
 
 // fetched is an input record in a process.
@@ -66,55 +69,78 @@ type fetched struct {
 
 // process is what one incarnation has done so far.
 type process struct {
+	*situation.Process
 	records   map[string]*fetched // by ID
 	fetch     *model.Event        // the last one with records
 	open      *model.Event        // the first one since the last commit
 	committed map[model.Position]int64
-	turns     map[[2]string]int       // by kind and ID
-	unnamed   map[string]int          // requests without IDs since the last Fetch or commit, by kind
-	places    map[string]bool         // of calls
-	failed    map[string]*model.Event // the last response, if it is an error, by kind
-	path      string
-	since     int64 // the Seq at which path began
+	unnamed   map[string]int  // requests without IDs since the last Fetch or commit, by kind
+	places    map[string]bool // of calls
+	calls     map[int64]bool  // the steps among them that have not returned, by Seq
 	dead      bool
 }
 
-// steps returns the requests of a run that belong into the table, until faults end. Most faults cause a rebalance, so
-// its requests get rows of their own only if asked.
-func (p *Plan) steps(h *model.History, rebalances bool) (all []*step) {
+// run is a history as a plan reads it.
+type run struct {
+	events  []model.Event
+	steps   []*step // the requests that belong into the table
+	strikes []schedule.Strike
+}
+
+// read finds the requests of a trial's run. In a simulation, they end with the faults.
+func (p *Plan) read(t *Trial, h *model.History) *run {
+	r, healed := &run{events: h.Events(), strikes: strikes(h)}, false
 	processes := make(map[model.Incarnation]*process)
-	kinds := make(map[int64][]string) // by the Seq of a request
-	for i := range h.Events() {
-		e := &h.Events()[i]
-		if e.Kind == model.Heal && !p.RealTime { // there, faults end at once when the last one has struck
+	for i := range r.events {
+		e := &r.events[i]
+		if healed = healed || e.Kind == model.Heal; healed && !p.RealTime { // there, faults end at once when the last one has struck
 			break
 		}
 		if !slices.Contains(p.Procs, e.Proc) {
 			continue
 		}
+		if slices.Contains(joins, e.Op) {
+			p.members[e.Proc] = true
+		}
 		in := processes[e.Incarnation()]
 		if in == nil {
 			in = &process{
-				records: map[string]*fetched{}, committed: map[model.Position]int64{}, turns: map[[2]string]int{},
-				unnamed: map[string]int{}, places: map[string]bool{}, failed: map[string]*model.Event{},
+				Process: situation.NewProcess(), records: map[string]*fetched{}, committed: map[model.Position]int64{},
+				unnamed: map[string]int{}, places: map[string]bool{}, calls: map[int64]bool{},
 			}
 			processes[e.Incarnation()] = in
 		}
-		in.follow(e, kinds[e.Of], p.namer.keys)
 		if c := classOf(e); c != 0 && !in.dead && !e.Late() {
-			kinds[e.Seq] = p.namer.names(e)
-			for _, kind := range kinds[e.Seq] {
-				s := in.step(e, kind, c)
-				if s.path == inRebalance && !rebalances {
-					s.path = ""
-				}
-				s.kind = p.prefix(e.Proc) + kind
-				s.row = s.kind + s.path
-				all = append(all, s)
+			kinds := p.namer.names(e)
+			for part, of := range in.Sends(e, kinds) {
+				s := &step{Event: e, situation: of, kind: p.prefix(e.Proc) + kinds[part], part: part, class: c, healed: healed}
+				in.complete(s, r.events)
+				r.steps = append(r.steps, s)
 			}
 		}
+		in.follow(e, p.namer.keys)
 	}
-	return all
+	p.nameRows(t, r.steps)
+	return r
+}
+
+// nameRows gives each step its row. Most faults cause a rebalance or an error, so the requests after these get rows of their own
+// only if the trial is about that.
+func (p *Plan) nameRows(t *Trial, steps []*step) {
+	retried := make(map[int64]bool)
+	for _, s := range steps {
+		retried[s.situation.Repeats] = true
+	}
+	for _, s := range steps {
+		switch usual := p.row(s.kind); {
+		case s.path == inRebalance && !t.beginsWith(rebalance):
+			s.path = ""
+		case s.path != "" || s.class != writes || usual == nil || usual.handler:
+		case s.situation.Has(afterError) && !retried[s.situation.Follows] && t.beginsWith(refused): // it does not just begin again
+			s.path = afterError
+		}
+		s.row = s.kind + s.path
+	}
 }
 
 // prefix begins the rows of a process, if the world has several programs.
@@ -145,13 +171,10 @@ func classOf(e *model.Event) class {
 	return writes
 }
 
-// follow takes note of an event. For a response, kinds are those of its request.
-func (in *process) follow(e *model.Event, kinds []string, keys map[string]bool) {
-	for _, kind := range kinds {
-		if delete(in.failed, kind); failed(e) {
-			in.failed[kind] = e
-		}
-	}
+// follow takes note of an event.
+func (in *process) follow(e *model.Event, keys map[string]bool) {
+	in.See(e)
+	delete(in.calls, e.Of)
 	switch {
 	case e.Kind == model.Crash || e.Kind == model.Exit:
 		in.dead = true
@@ -165,20 +188,7 @@ func (in *process) follow(e *model.Event, kinds []string, keys map[string]bool) 
 				clear(in.unnamed)
 			}
 		}
-	case e.Kind == model.Stop || in.path == atShutdown:
-		in.path = atShutdown
-	case e.Kind == model.Reply && e.Op == "Heartbeat" && e.Err != "":
-		in.path, in.since = inRebalance, e.Seq
-	case e.Op == "OffsetFetch" || e.Kind == model.Reply && e.Op == "Heartbeat":
-		in.path = "" // not before: a cooperative consumer gives up partitions after SyncGroup
 	}
-}
-
-// failed reports whether a response is an error for the program. That an object or a row is missing is an answer.
-func failed(e *model.Event) bool {
-	return e.Outcome == model.Unknown || e.Err != "" && e.Outcome != model.Done ||
-		e.Op == model.HTTP && (strings.HasPrefix(e.Note, "5") || strings.HasPrefix(e.Note, "429")) ||
-		slices.ContainsFunc(e.Parts, func(p model.Part) bool { return p.Err != "" })
 }
 
 // What adds to the stake of a step.
@@ -189,20 +199,23 @@ const (
 	withInput   = 10
 )
 
-func (in *process) step(e *model.Event, kind string, c class) *step {
-	s := &step{Event: e, class: c, path: in.path, cause: in.open}
-	if c == commits {
+// complete fills in what follows from the earlier events of a step's process.
+func (in *process) complete(s *step, events []model.Event) {
+	s.path, s.cause = s.situation.Phase, in.open
+	if s.class == commits {
 		in.commit(s)
 	} else {
-		in.access(s, kind)
+		in.access(s)
 	}
-	if s.path == inRebalance && (s.cause == nil || s.cause.Seq > in.since) {
+	if s.path == inRebalance && (s.cause == nil || s.cause.Seq > s.situation.Since) {
 		s.path = "" // it is not about work that was in hand
 	}
-	if before := in.failed[kind]; before != nil && s.path != atShutdown && repeats(e, before) {
-		s.path, s.cause = retry, before
+	if s.situation.Has(retry) && s.path != atShutdown {
+		s.path, s.cause = retry, &events[s.situation.Repeats-1]
 	}
-	return s
+	if s.Kind == model.Call {
+		s.crowded, in.calls[s.Seq] = len(in.calls) > 0, true
+	}
 }
 
 func (in *process) commit(s *step) {
@@ -215,26 +228,19 @@ func (in *process) commit(s *step) {
 	clear(in.unnamed)
 }
 
-func (in *process) access(s *step, kind string) {
-	if in.fetch != nil {
+func (in *process) access(s *step) {
+	newest := s.situation.ID
+	if in.fetch != nil || newest != "" {
 		s.stake, s.cause = withInput, in.fetch
 	}
-	if place := kind + s.Key; in.places[place] {
+	if place := s.kind + s.Key; in.places[place] {
 		s.stake += usedPlace
 	} else {
 		in.places[place] = true
 	}
-	ids := idsOf(s.Event)
-	if len(ids) == 0 && in.fetch != nil {
-		s.turn = min(in.unnamed[kind], turnsOf(s.Event)-1)
-		in.unnamed[kind]++
-	}
-	newest := ""
-	for _, id := range ids { // an object may have older records too
-		if turn := min(in.turns[[2]string{kind, id}], mostTurns-1); newest == "" || turn < s.turn {
-			newest, s.turn = id, turn
-		}
-		in.turns[[2]string{kind, id}]++
+	if s.turn = s.situation.Turn; newest == "" && in.fetch != nil {
+		s.turn = min(in.unnamed[s.kind], turnsOf(s.Event)-1)
+		in.unnamed[s.kind]++
 	}
 	if s.record = in.records[newest]; s.record == nil {
 		return
@@ -253,26 +259,4 @@ func (in *process) access(s *step, kind string) {
 			s.stake += commitFirst
 		}
 	}
-}
-
-// repeats reports whether a request is about the same as an earlier response.
-func repeats(e, before *model.Event) bool {
-	if ids := idsOf(before); len(ids) > 0 && len(idsOf(e)) > 0 {
-		return slices.Contains(idsOf(e), ids[len(ids)-1])
-	}
-	if e.Kind == model.Call {
-		return e.Key == before.Key
-	}
-	return slices.EqualFunc(e.Parts, before.Parts, func(a, b model.Part) bool { return a.Offset == b.Offset })
-}
-
-func idsOf(e *model.Event) (ids []string) {
-	for _, p := range e.Parts {
-		for _, r := range p.Records {
-			if r.ID != "" {
-				ids = append(ids, r.ID)
-			}
-		}
-	}
-	return ids
 }

@@ -5,39 +5,29 @@ import (
 	"slices"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/internal/situation"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/tables"
 )
 
 // aiming is a recipe for a row, and the run in which its request is chosen.
 type aiming struct {
-	from    *Trial
-	history *model.History
-	steps   []*step
-	row     *row
-	rank    [2]int
-	long    bool
+	from *Trial
+	run  *run
+	row  *row
+	rank [2]int
+	long bool
 }
 
 // plan adds a trial for one of some requests of the same kind.
 func (p *Plan) plan(a aiming, alike []*step) {
 	r := &recipes[a.rank[1]]
-	if r.fits != nil {
-		alike = slices.DeleteFunc(slices.Clone(alike), func(s *step) bool { return !r.fits(target{s, p, a.history.Events()}) })
-	}
-	if a.row.cells[r.column] == nil || len(alike) == 0 {
+	if alike = p.fitting(r, a.run, alike); a.row.cells[r.column] == nil || len(alike) == 0 {
 		return
 	}
-	best := p.choose(alike, a.from)
-	if r.at != nil {
-		best = r.at(alike)
-	}
-	t := p.trial(a, best)
+	t := p.trial(a, p.choose(r, alike, a.from))
 	if t == nil {
 		return
-	}
-	if p.RealTime && a.from.depth == 0 { // the next run may have fewer requests
-		t.goals[0].again = p.trial(a, first(alike))
 	}
 	switch {
 	case !a.long:
@@ -61,19 +51,36 @@ func withTrial(all []*Trial, t *Trial) []*Trial {
 	return append(all, t)
 }
 
-// choose returns a request with the highest stake. It is after a third of the run if possible: the program has state
-// by then, and more input is to come. In real time only the first requests are alike in each run.
-func (p *Plan) choose(alike []*step, from *Trial) *step {
-	want := len(alike) / 3
+// fitting returns the requests at which a recipe has a meaning.
+func (p *Plan) fitting(r *recipe, in *run, alike []*step) []*step {
+	if r.fits == nil {
+		return alike
+	}
+	return slices.DeleteFunc(slices.Clone(alike), func(s *step) bool { return !r.fits(target{s, p, in}) })
+}
+
+// choose returns the request for a recipe. In real time only the first requests are alike in each run, and a batch may be
+// the only one in the next.
+func (p *Plan) choose(r *recipe, alike []*step, from *Trial) *step {
 	switch {
+	case r.at != nil:
+		return r.at(alike)
 	case from.depth > 0:
 		return first(alike)
-	case p.RealTime && from.Schedule.Input != schedule.Steady:
-		if i := slices.IndexFunc(alike, func(s *step) bool { return s.stake >= withInput }); i > 0 {
-			alike = alike[i:]
-		}
-		return alike[min(len(alike)/4, 1)]
+	case !p.RealTime || from.Schedule.Input == schedule.Steady || r.needs == overtaker && model.DatabaseOf(alike[0].Op) != "":
+		return highestStake(alike)
 	}
+	alike = alike[slices.Index(alike, firstWithInput(alike)):]
+	if slices.ContainsFunc(alike, func(s *step) bool { return s.Op == "Produce" && len(situation.IDs(s.Event)) > len(alike) }) {
+		return first(alike)
+	}
+	return alike[min(len(alike)/4, 1)]
+}
+
+// highestStake returns such a request. It is after a third of the run if possible: the program has state by then, and more
+// input is to come.
+func highestStake(alike []*step) *step {
+	want := len(alike) / 3
 	best := 0
 	for i, s := range alike {
 		if cmp.Or(s.stake-alike[best].stake, max(best-want, want-best)-max(i-want, want-i)) > 0 {
@@ -86,20 +93,38 @@ func (p *Plan) choose(alike []*step, from *Trial) *step {
 // trial returns the schedule that aims a recipe at a request, or nil if that is not possible.
 func (p *Plan) trial(a aiming, s *step) *Trial {
 	r := &recipes[a.rank[1]]
-	faults := target{s, p, a.history.Events()}.faults(r, a.long)
-	if faults == nil || p.MaxFaults > 0 && len(a.from.Schedule.Faults)+len(faults) > p.MaxFaults {
+	at := target{s, p, a.run}
+	input := a.from.Schedule.Input
+	if r.column == race || r.alone && p.RealTime && len(p.replicas(s.Proc)) > 1 { // a backlog goes to the replica that starts first
+		input = p.steady()
+	}
+	return p.trialFor(goal{
+		row: a.row, recipe: r, from: a.from, rank: a.rank, long: a.long, faults: at.faults(r, a.long), input: input, at: at.point(),
+	})
+}
+
+// steady returns the input whose records come one after the other, to all partitions.
+func (p *Plan) steady() string {
+	switch {
+	case p.namer.keys[""] && slices.Contains(p.Inputs, schedule.Bursts): // the runner knows shapes
+		return schedule.Mixed
+	case slices.Contains(p.Inputs, schedule.Steady):
+		return schedule.Steady
+	}
+	return ""
+}
+
+// trialFor returns the trial that adds the faults of a goal to those that lead to its row, or nil if that is not possible.
+func (p *Plan) trialFor(g goal) *Trial {
+	from := g.from
+	if g.faults == nil || p.MaxFaults > 0 && len(from.Schedule.Faults)+len(g.faults) > p.MaxFaults {
 		return nil
 	}
-	g := goal{row: a.row, recipe: r, faults: faults, at: schedule.PointOf(s.Event)}
-	if len(faults) == tries { // a program may stop after the first refusal
-		g.faults = faults[:1]
-	}
-	g.before = kindBefore(a.steps, g.at)
-	t := &Trial{Schedule: a.from.Schedule, goals: []goal{g}, rank: a.rank, depth: a.from.depth + 1, via: a.from.Way().Cells, long: a.long}
-	t.Schedule.Faults = slices.Clone(t.Schedule.Faults)
-	for _, f := range faults {
+	t := &Trial{Schedule: from.Schedule, goals: []goal{g}, rank: g.rank, depth: from.depth + 1, via: from.Way().Cells, long: g.long}
+	t.Schedule.Faults, t.Schedule.Input = slices.Clone(t.Schedule.Faults), g.input
+	for _, f := range g.faults {
 		replicas := []string{f.At.Proc}
-		if p.RealTime && !r.alone { // chance decides which replica gets the records
+		if p.RealTime && !g.recipe.alone { // chance decides which replica gets the records
 			replicas = p.replicas(f.At.Proc)
 		}
 		for _, f.At.Proc = range replicas {
@@ -111,54 +136,18 @@ func (p *Plan) trial(a aiming, s *step) *Trial {
 	return t
 }
 
-// kindBefore returns the kind of the last request before a point that has its operation, or "".
-func kindBefore(steps []*step, at schedule.Point) string {
-	at.Nth--
-	if i := slices.IndexFunc(steps, func(s *step) bool { return schedule.PointOf(s.Event) == at }); i >= 0 {
-		return steps[i].kind
-	}
-	return ""
-}
-
-// met reports whether the faults of a goal have struck in a run, and at its kind of request.
-func (g goal) met(h *model.History, steps []*step) bool {
-	struck := Struck(h)
-	for _, want := range g.faults {
-		if !slices.ContainsFunc(struck, func(f schedule.Fault) bool {
-			at := f.At
-			f.At.Proc = want.At.Proc // any replica will do
-			return f == want && (want.At != g.at || !h.RealTime() || g.isAt(steps, at))
-		}) {
-			return false
-		}
-	}
-	return true
-}
-
-// isAt reports whether the request at a point is of the goal's kind. A history lacks a request before which its process
-// was killed, so then the one before it must be as planned.
-func (g goal) isAt(steps []*step, at schedule.Point) bool {
-	there := false
-	for _, s := range steps {
-		if schedule.PointOf(s.Event) == at {
-			if there = true; s.kind == g.row.kind {
-				return true
-			}
-		}
-	}
-	return !there && kindBefore(steps, at) == g.before
-}
-
 // Struck returns the faults that have taken effect in a run.
 func Struck(h *model.History) (all []schedule.Fault) {
-	for i := range h.Events() {
-		if e := &h.Events()[i]; e.Kind.Injected() {
-			if f, err := schedule.ParseFault(e.Note); err == nil && (f.Applied() == 0 || failedInPart(h.Events()[i:], f.At)) {
-				all = append(all, f)
-			}
-		}
+	for _, s := range strikes(h) {
+		all = append(all, s.Fault)
 	}
 	return all
+}
+
+func strikes(h *model.History) []schedule.Strike {
+	return slices.DeleteFunc(schedule.Strikes(h), func(s schedule.Strike) bool {
+		return s.Fault.Applied() > 0 && !failedInPart(h.Events()[s.Note.Seq:], s.At)
+	})
 }
 
 // failedInPart reports whether the call at a point has got an error. A procedure may end before the write that was to fail.

@@ -26,12 +26,20 @@ func (t *Trial) Way() Way {
 	if len(t.goals) == 0 {
 		return Way{Input: t.Schedule.Input}
 	}
-	return Way{t.Schedule.Input, append(slices.Clone(t.via), t.goals[0].cell())}
+	return Way{t.input(), append(slices.Clone(t.via), t.goals[0].cell())}
+}
+
+// input returns that of the run without faults from which a trial descends. A goal may have another one.
+func (t *Trial) input() string {
+	for len(t.goals) > 0 {
+		t = t.goals[0].from
+	}
+	return t.Schedule.Input
 }
 
 // on reports whether a trial is on a way. So is the same fault on an error path after its end: a fix often adds a retry.
 func (t *Trial) on(w Way) bool {
-	if t.Schedule.Input != w.Input {
+	if t.input() != w.Input {
 		return false
 	}
 	if len(t.goals) == 0 || len(w.Cells) == 0 {

@@ -380,5 +380,6 @@ func (g *gate) record(l *tap.Life, e model.Event) *model.Event {
 	engine.HideTokens(&e)
 	recorded := g.hist.Append(e)
 	g.view.Apply(recorded)
+	g.plan.See(recorded)
 	return recorded
 }

@@ -108,9 +108,11 @@ func (r *Run) readSteps() {
 	for i := range events {
 		if e := &events[i]; e.Of != 0 {
 			responses[e.Of] = e
-		} else if e.Kind == model.Fault {
-			f, _ := schedule.ParseFault(e.Note) // another note has no Op
-			errorsAt[f.At] = errorsAt[f.At] || model.DatabaseOf(f.At.Op) == model.Mongo && f.Action.Do == schedule.Answer && !f.Closes()
+		}
+	}
+	for _, s := range schedule.Strikes(r.History) {
+		if model.DatabaseOf(s.At.Op) == model.Mongo && s.Fault.Action.Do == schedule.Answer && !s.Fault.Closes() {
+			errorsAt[s.At] = true
 		}
 	}
 	last := make(map[model.Incarnation]*Step)

@@ -42,6 +42,15 @@ type job struct {
 
 func (j *job) waits() bool { return j.by == nil && !j.ended }
 
+// places counts the events at which the job has faults.
+func (j *job) places() int {
+	all := make(map[schedule.Point]bool)
+	for _, f := range j.Faults {
+		all[f.At] = true
+	}
+	return len(all)
+}
+
 // ErrOwnRun is returned for a round that must be played again as a run of its own.
 var ErrOwnRun = errors.New("the schedule needs its own run")
 
@@ -143,12 +152,12 @@ func (p *pool) await(tell func([]schedule.Schedule)) (ended []*job) {
 }
 
 // wanted returns the jobs up to the first one that probably ends the campaign, or shows that runs disturb each other. A failure
-// does not wait for jobs that stall, or whose failure would have more faults.
+// does not wait for jobs that stall, or whose failure would have faults at more events.
 func (p *pool) wanted() []*job {
 	for i, j := range p.jobs {
 		if j.ended && (j.err != nil || j.suspect() && (!p.keepGoing || !j.failed())) {
 			return slices.DeleteFunc(slices.Clone(p.jobs[:i+1]), func(other *job) bool {
-				return j.failed() && !other.ended && (other.stalls || len(other.Faults) > len(j.Faults))
+				return j.failed() && !other.ended && (other.stalls || other.places() > j.places())
 			})
 		}
 	}

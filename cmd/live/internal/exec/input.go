@@ -71,7 +71,7 @@ func spanOf(s schedule.Schedule, pace sim.Pace) time.Duration {
 	switch {
 	case pace == sim.SlowPace:
 		return slowInput
-	case s.Input == schedule.Steady || s.Input == schedule.Bursts:
+	case s.Input == schedule.Steady || s.Input == schedule.Bursts || s.Input == schedule.Mixed:
 		return steadyInput
 	}
 	return 0

@@ -102,8 +102,7 @@ func (f *File) write(e model.Event) int64 {
 	if f.Proc != "" { // the supervisor's own file is about all processes
 		e.Proc, e.Life = f.Proc, f.Life
 	}
-	f.Names.PlainEvent(&e)
-	hideSecrets(&e)
+	f.rename(&e)
 	f.Probe.See(&e)
 	line, err := e.MarshalJSON()
 	if err == nil {
@@ -111,6 +110,12 @@ func (f *File) write(e model.Event) int64 {
 	}
 	f.must(err)
 	return f.seq
+}
+
+// rename takes the prefix of the run and all credentials out of an event.
+func (f *File) rename(e *model.Event) {
+	f.Names.PlainEvent(e)
+	hideSecrets(e)
 }
 
 // must ends this process if what has happened could not be written.

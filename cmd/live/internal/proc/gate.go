@@ -101,6 +101,22 @@ func (g *Gate) Heal() {
 	}})
 }
 
+// record writes an event, and shows it to the plan.
+func (g *Gate) record(e model.Event) int64 {
+	e.Seq = g.File.Record(e)
+	g.show(e)
+	return e.Seq
+}
+
+func (g *Gate) show(e model.Event) {
+	if e.Proc, e.Life = g.File.Proc, g.File.Life; g.Plan != nil {
+		g.Plan.See(&e)
+	}
+}
+
+// stopping tells the plan of SIGTERM. In a deploy, it is the supervisor that records the signal.
+func (g *Gate) stopping() { g.put(arrival{do: func() { g.show(model.Event{Kind: model.Stop}) }}) }
+
 func (g *Gate) put(a arrival) {
 	g.mu.Lock()
 	g.arrived = append(g.arrived, a)
@@ -183,10 +199,10 @@ func (g *Gate) decide(h *held) bool {
 	}
 	if h.Gone() { // the process does not wait for h any more, but a response still says what was done
 		if e, ok := h.Unheard(g.life); ok {
-			g.File.Record(e)
+			g.record(e)
 		}
 		h.Settle(tap.Verdict{Do: tap.Drop})
-	} else if h.Record(g.File.Record); g.File.Probe.Holds(h.Seq) {
+	} else if h.Record(g.record); g.File.Probe.Holds(h.Seq) {
 		g.probed = h
 		g.Plan = nil // the program must live to be asked
 		return true
@@ -223,7 +239,7 @@ func (g *Gate) stop(h *held) {
 
 // Mark implements [engine.Faults]. It returns when the supervisor has done its part.
 func (h *held) Mark(k model.Kind, f schedule.Fault) {
-	h.gate.File.Record(model.Event{Kind: k, Note: f.String()})
+	h.gate.record(model.Event{Kind: k, Note: f.String()})
 	h.gate.Sup.Strike(f)
 }
 

@@ -78,7 +78,7 @@ func (l Life) Run(ctx context.Context) error {
 	sup := &link{wire: wire, done: make(chan Message, 1), asks: make(chan *engine.Ask)}
 	sup.away.Store(int64(l.Away))
 	gate := NewGate(GateConfig{
-		File: file, Plan: schedule.NewPlan(s.Faults), Sup: sup, Die: die,
+		File: file, Plan: newPlan(s, file), Sup: sup, Die: die,
 		Stop:   func() { _ = syscall.Kill(os.Getpid(), syscall.SIGTERM) }, // cannot fail
 		Downs:  l.Folder.downs(s.Faults),
 		Deploy: func(overlap bool) { wire.Send(Message{Op: Deploys, Overlap: overlap}) },
@@ -86,6 +86,7 @@ func (l Life) Run(ctx context.Context) error {
 			return operate(ctx, m.Target, life, f)
 		},
 	})
+	context.AfterFunc(ctx, gate.stopping)
 	sup.life = tap.NewLife(l.Proc, l.Number, gate, names.Boundary(world))
 	var ends []func() // not called if the process is killed
 	env := sim.Env{
@@ -153,7 +154,13 @@ func (l Life) newFile(m Manifest) (*File, error) {
 func (l Life) rearm(gate *Gate) {
 	s, err := l.Folder.Schedule()
 	gate.File.must(err)
-	gate.put(arrival{do: func() { gate.Plan, gate.Downs = schedule.NewPlan(s.Faults), l.Folder.downs(s.Faults) }})
+	gate.put(arrival{do: func() { gate.Plan, gate.Downs = newPlan(s, gate.File), l.Folder.downs(s.Faults) }})
+}
+
+func newPlan(s schedule.Schedule, file *File) *schedule.Plan {
+	plan := schedule.NewPlan(s.Faults)
+	plan.Rename = file.rename
+	return plan
 }
 
 // servers gives a process the run's servers, behind its tap.

@@ -75,7 +75,7 @@ func (o *Origin) Shift(faults []schedule.Fault) []schedule.Fault {
 	faults = slices.Clone(faults)
 	for i := range faults {
 		if at, l := &faults[i].At, o.lives[faults[i].At.Proc]; l != nil {
-			if at.Life == 1 {
+			if at.Life == 1 && at.Among == "" { // the plan of each round counts those anew
 				at.Nth += l.counts[sort{at.Kind, at.Op}]
 			}
 			at.Life += l.number - 1
@@ -87,7 +87,7 @@ func (o *Origin) Shift(faults []schedule.Fault) []schedule.Fault {
 // back is the reverse of Shift for one point.
 func (o *Origin) back(at schedule.Point) schedule.Point {
 	if l := o.lives[at.Proc]; l != nil {
-		if at.Life == l.number {
+		if at.Life == l.number && at.Among == "" {
 			at.Nth = max(at.Nth-l.counts[sort{at.Kind, at.Op}], 0)
 		}
 		at.Life -= l.number - 1

@@ -10,16 +10,20 @@ import (
 )
 
 // awaitFetch returns when each partition of the first topic was fetched. By then a consumer has chosen where it starts.
+// It waits a little longer for replicas that have not read yet, unless a fault may keep them from that.
 func (r *run) awaitFetch() error {
+	const forReplicas = 10 * time.Second // a member learns of a rebalance within 3 s, and a cooperative one needs two
 	topic, fetched := r.World.Topics[0], make(map[int32]bool)
+	readers, wanted := make(map[string]bool), 0
+	var until time.Time
 	var polls Polls
 	events, over := follow(r.Folder), time.After(r.Safety/2)
-	for len(fetched) < int(topic.Partitions) {
+	for len(fetched) < int(topic.Partitions) || len(readers) < wanted && time.Now().Before(until) {
 		select {
 		case <-r.stopping.Done():
 			return nil
 		case <-over:
-			if r.NewGroups { // it would be accused of records from before its start
+			if r.NewGroups && len(fetched) < int(topic.Partitions) { // it would be accused of records from before its start
 				return fmt.Errorf("the program did not read all partitions of %s within %v", topic.Name, r.Safety/2)
 			}
 			return nil
@@ -29,8 +33,14 @@ func (r *run) awaitFetch() error {
 			polled := polls.Apply(e) && r.World.Rest.Long > 0
 			for _, p := range e.Parts {
 				if e.Kind == model.Request && (e.Op == "Fetch" || polled) && p.Topic == topic.Name {
-					fetched[p.Partition] = true
+					fetched[p.Partition], readers[e.Proc] = true, true
 				}
+			}
+			if e.Kind.Injected() {
+				until = time.Now()
+			} else if readers[e.Proc] && until.IsZero() {
+				p, _, _ := r.World.Process(e.Proc) // it runs, so it exists
+				wanted, until = min(p.Replicas, int(topic.Partitions)), time.Now().Add(forReplicas)
 			}
 		})
 		if err != nil {

@@ -1,0 +1,71 @@
+package cover
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// Gap says that a fault has not met the situation that its cell stands for, although the test has tried to arrange that.
+type Gap struct {
+	Why string `json:"why"`
+	// Serious says that the request is a write that came in each try, and has met no kill, or no refusal.
+	Serious bool `json:"serious,omitempty"`
+}
+
+// GapRisk begins an accepted risk that names a row: "gap:Produce parcels-dlq". The gaps of that row are then no
+// warnings, and do not fail a strict test.
+const GapRisk = "gap:"
+
+// gaps calls f for each cell with a gap that is not accepted. The table may be nil.
+func (t *Table) gaps(f func(row string, c Cell)) {
+	if t == nil {
+		return
+	}
+	for _, r := range t.Rows {
+		for _, c := range r.Cells {
+			if c.Gap != nil && !slices.Contains(t.Without, gapRisk(r.Name)) {
+				f(r.Name, c)
+			}
+		}
+	}
+}
+
+// gapRisk leaves out the characters that have a meaning in a list of flags or in a shell's quotes.
+func gapRisk(row string) string {
+	return GapRisk + strings.NewReplacer(",", "", `"`, "", "'", "").Replace(row)
+}
+
+// Warnings names the cells that have a gap, in one sentence for each row and reason.
+func (t *Table) Warnings() (all []string) {
+	var order [][2]string
+	faults := make(map[[2]string][]string)
+	t.gaps(func(row string, c Cell) {
+		key := [2]string{row, c.Gap.Why}
+		if faults[key] = append(faults[key], strconv.Quote(c.Fault)); len(faults[key]) == 1 {
+			order = append(order, key)
+		}
+	})
+	for _, key := range order {
+		all = append(all, fmt.Sprintf("a gap in the table, %s at %s: %s", strings.Join(faults[key], ", "), key[0], key[1]))
+	}
+	return all
+}
+
+// Untested says why a strict test with this table has not held, and how to accept that. It returns "" unless the
+// table is complete and has a serious gap.
+func (t *Table) Untested() string {
+	var lacks, flags, fields []string
+	t.gaps(func(row string, c Cell) {
+		if c.Gap.Serious && t.Strict && t.Left == 0 {
+			lacks = append(lacks, fmt.Sprintf("the fault %q never struck the write %s: %s", c.Fault, row, c.Gap.Why))
+			flags, fields = including(flags, "--without '"+gapRisk(row)+"'"), including(fields, strconv.Quote(gapRisk(row)))
+		}
+	})
+	if lacks == nil {
+		return ""
+	}
+	return fmt.Sprintf("%s. To accept that: %s, or in Go, Without: []string{%s}",
+		strings.Join(lacks, "; "), strings.Join(flags, " "), strings.Join(fields, ", "))
+}

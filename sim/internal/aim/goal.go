@@ -1,0 +1,139 @@
+package aim
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/hopcheck/hopcheck/sim/schedule"
+)
+
+// goal is a cell for which a trial may count.
+type goal struct {
+	row    *row
+	recipe *recipe
+	from   *Trial // whose faults lead to the row
+	rank   [2]int
+	long   bool
+
+	faults []schedule.Fault // that it adds
+	input  string
+	at     schedule.Point // the request
+	// tried counts the runs that have not earned the cell, and came those among them that had a request of the row.
+	tried, came int
+}
+
+// result is what the trials of one recipe have reached at a row.
+type result struct {
+	earned bool
+	// lack says why the last try of a goal has not earned the cell. provoked says that the request came in each try.
+	lack     string
+	provoked bool
+}
+
+// mostTries is how many runs a goal gets.
+const mostTries = 3
+
+// Why a fault has not struck.
+const (
+	didNotCome = "the request did not come again"
+	cameLate   = "the request came only after faults had ended"
+	missed     = "the request came, but not where the fault waited for it"
+)
+
+// settle reports whether a run counts for a goal. If it does not, the goal gets another try, or its cell a gap.
+func (p *Plan) settle(g goal, in *run, broken bool) (counts bool) {
+	got := cmp.Or(g.row.results[g.recipe], new(result))
+	g.row.results[g.recipe] = got
+	alike := p.fitting(g.recipe, in, slices.DeleteFunc(slices.Clone(in.steps), func(s *step) bool { return s.row != g.row.name }))
+	next, lack := g, ""
+	switch strike, unstruck := g.struck(in); {
+	case unstruck == nil:
+		s := newScene(p, g, in, strike, alike)
+		if needs := g.recipe.needs; broken || needs == nil || g.from.depth > 0 || needs.met(s) {
+			got.earned = true
+			return true
+		}
+		lack, next.faults = g.recipe.needs.lack, slices.Clone(g.faults)
+		g.recipe.needs.arrange(s, &next)
+	case broken || g.impossible(*unstruck, in):
+		return false
+	case len(alike) == 0:
+		lack = didNotCome
+	default:
+		lack, next = p.aimAgain(g, in, alike)
+	}
+	if next.tried++; !got.earned && !p.tryAgain(g, next) {
+		got.lack, got.provoked = lack, got.provoked || next.came == next.tried
+	}
+	return false
+}
+
+// aimAgain aims a goal at the first request of its row in a run that it has missed.
+func (p *Plan) aimAgain(g goal, in *run, alike []*step) (lack string, next goal) {
+	at := target{firstWithInput(alike), p, in}
+	if faults := at.faults(g.recipe, g.long); faults != nil { // otherwise it is no request for this fault
+		g.faults, g.at = faults, at.point()
+		g.came++
+	}
+	if at.healed {
+		return cameLate, g
+	}
+	return missed, g
+}
+
+// tryAgain plans the next try of a goal, and reports whether there is one. A simulation would only repeat the same run.
+func (p *Plan) tryAgain(last, next goal) bool {
+	most := mostTries
+	if g := last; g.long || g.row.path != "" && !g.row.handler && !(g.row.needs(g.recipe) && next.came > 0) {
+		most-- // it takes minutes, or chance decides whether the request comes
+	}
+	same := last.input == next.input && slices.Equal(last.faults, next.faults)
+	t := p.trialFor(next)
+	if next.tried >= most || t == nil || same && !p.RealTime {
+		return false
+	}
+	p.queue = append(p.queue, t)
+	return true
+}
+
+// struck returns the strike of the goal's longest fault, or else a fault that has not struck a request of its kind.
+func (g goal) struck(in *run) (longest schedule.Strike, unstruck *schedule.Fault) {
+	needed := g.faults
+	if len(needed) == tries { // a program may stop after the first refusal
+		needed = needed[:1]
+	}
+	for _, want := range needed {
+		i := slices.IndexFunc(in.strikes, func(s schedule.Strike) bool {
+			return atAnyReplica(s.Fault, want) && (want.At != g.at || want.At.Among != "" || in.mayBe(s.At, g.row.kind))
+		})
+		if i < 0 {
+			return longest, &want
+		}
+		if want.Action.For >= longest.Fault.Action.For {
+			longest = in.strikes[i]
+		}
+	}
+	return longest, nil
+}
+
+func atAnyReplica(a, b schedule.Fault) bool {
+	a.At.Proc, b.At.Proc = program(a.At.Proc), program(b.At.Proc)
+	return a == b
+}
+
+// mayBe reports whether the request at a point may be of a kind. A history lacks a request before which its process was killed.
+func (r *run) mayBe(at schedule.Point, kind string) bool {
+	there := func(s *step) bool { return schedule.PointOf(s.Event) == at }
+	return !slices.ContainsFunc(r.steps, there) || slices.ContainsFunc(r.steps, func(s *step) bool { return there(s) && s.kind == kind })
+}
+
+// impossible reports whether a fault that has not struck has no meaning here. Either its request came, and no server would
+// send it this error. Or an earlier fault has held the request back until the program gave it up.
+func (g goal) impossible(f schedule.Fault, in *run) bool {
+	if held := g.faults[0]; held != f && held.At == f.At {
+		return true
+	}
+	return f.Action.Do == schedule.Answer && f.At.Op == g.at.Op && !f.Rejects() && slices.ContainsFunc(in.steps, func(s *step) bool {
+		return s.row == g.row.name && !s.healed && in.pointAmong(s, g.at.Among) == g.at
+	})
+}

@@ -1,0 +1,90 @@
+package aim
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/internal/situation"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+)
+
+// point returns the place of a fault at the request. If other requests with its operation could take its number in the next run,
+// the point counts only those that are like it.
+func (t target) point() schedule.Point {
+	plain := schedule.PointOf(t.Event)
+	for _, s := range t.strikes {
+		if s.At == plain && s.Fault.Action.For == 0 { // such as the request at which SIGTERM has come
+			return s.Fault.At
+		}
+	}
+	label := t.path
+	if label == "" && t.situation.ID != "" && t.rivals(func(s *step) bool { return s.kind == t.kind && !s.situation.Has(t.turnLabel()) }) &&
+		len(t.strikes) == 0 {
+		label = t.turnLabel()
+	}
+	if label == "" && !t.rivals(func(s *step) bool { return s.kind != t.kind }) && !t.plan.row(t.row).handler {
+		return plain
+	}
+	const longest = schedule.MaxLine / 4
+	kind := strings.ReplaceAll(t.plan.namer.patterns(t.Event)[t.part], ";", "*") // recipes have semicolons between their lines
+	if !t.is(kind) || len(kind) > longest || kind != model.Printable(kind) {
+		return plain
+	}
+	return t.pointAmong(t.step, kind+label)
+}
+
+func (s *step) turnLabel() string { return situation.Turns[s.situation.Turn] }
+
+// rivals reports whether the program has such a request with the same operation.
+func (t target) rivals(such func(*step) bool) bool {
+	return slices.ContainsFunc(t.steps, func(s *step) bool { return s.Op == t.Op && such(s) && program(s.Proc) == program(t.Proc) })
+}
+
+// is reports whether the request is among those that a point counts.
+func (s *step) is(among string) bool {
+	kind, label := situation.Cut(among)
+	return s.situation.Has(label) && situation.Fits(kind, situation.Names(s.Event)[s.part])
+}
+
+// pointAmong returns the point of a request among some others, or among all if that is "".
+func (r *run) pointAmong(s *step, among string) schedule.Point {
+	at := schedule.PointOf(s.Event)
+	if among == "" {
+		return at
+	}
+	at.Among, at.Nth = among, 0
+	for _, other := range r.steps {
+		if other.Op == s.Op && other.Nth <= s.Nth && other.Incarnation() == s.Incarnation() && other.is(among) &&
+			!(strings.HasSuffix(among, atShutdown) && r.stoppedAt(other)) {
+			at.Nth++
+		}
+	}
+	return at
+}
+
+// stoppedAt reports whether SIGTERM has come at a request. The history has it after the signal, but it was counted before.
+func (r *run) stoppedAt(s *step) bool {
+	return slices.ContainsFunc(r.strikes, func(k schedule.Strike) bool {
+		return k.Fault.Action == schedule.Action{Do: schedule.Stop} && k.At == schedule.PointOf(s.Event)
+	})
+}
+
+// answer returns the place of a fault at the response.
+func (t target) answer() (schedule.Point, bool) {
+	response := t.next(t.Event, func(e *model.Event) bool { return e.Of == t.Seq })
+	if response == nil {
+		return schedule.Point{}, false
+	}
+	at := t.point()
+	if at.Kind = response.Kind; at.Among == "" {
+		at.Nth = response.Nth
+	}
+	return at, true
+}
+
+// eventAt returns the words of a schedule for the event of a point.
+func eventAt(at schedule.Point) string {
+	return strings.TrimPrefix(at.String(), fmt.Sprintf("%s life %d ", at.Proc, at.Life))
+}
