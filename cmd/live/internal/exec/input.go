@@ -79,6 +79,9 @@ func spanOf(s schedule.Schedule, pace sim.Pace) time.Duration {
 
 // timed returns the records of a plan with their times, and lets the run wait for them.
 func (a *attempt) timed(plan input.Plan, s schedule.Schedule, pace sim.Pace) (all []sim.Input) {
+	if s.Input == schedule.Mixed { // with other input, the producer chooses the partitions
+		plan.Shape = s.Input
+	}
 	for _, in := range plan.Draw() {
 		all = append(all, sim.Input(in))
 	}
