@@ -6,6 +6,8 @@ import (
 	"math"
 	"slices"
 	"time"
+
+	"github.com/hopcheck/hopcheck/sim/cover"
 )
 
 // outage returns for how long the user wants outages to last, or 0.
@@ -43,6 +45,9 @@ func (r *hunt) drawnTime(d time.Duration) time.Duration {
 func (r *hunt) closeBounds() {
 	b := &r.report.Bounds
 	b.Leave(r.w.Without...)
+	if r.tally != nil && r.report.Failure == nil {
+		b.Join(cover.Bounds{NotProtected: r.tally.d.gaps.Unprotected, ProtectionUnknown: r.tally.d.gaps.Unknown})
+	}
 	if r.plan != nil && r.w.isHop() && r.runner.waits() && r.can(Downtime) && !slices.Contains(r.plan.Verbs, Downtime) {
 		b.Leave("downtime (on the real clock, only on request)")
 	}

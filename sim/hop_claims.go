@@ -10,6 +10,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/serve"
+	"github.com/hopcheck/hopcheck/sim/support/protect"
 )
 
 // delivery is what a hop does in runs without faults.
@@ -23,6 +24,7 @@ type delivery struct {
 	unfed, copied []string
 	doubt         string // in place of runs, if another process has made them: see lostAtOnePace
 	future        future
+	gaps          protect.Gaps
 
 	last *atomic.Pointer[reviewed] // may be nil: see review
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/rows"
 	"github.com/hopcheck/hopcheck/sim/rule"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/protect"
 	"github.com/hopcheck/hopcheck/sim/support/staging"
 )
 
@@ -43,6 +44,8 @@ type HopDescription struct {
 	// Holdings are as in [FoundHop]. Doubt is set if a run without faults lacks a record that the others have.
 	Holdings []props.Holding
 	Doubt    string
+	// These two are as in the bounds of a [Report].
+	NotProtected, ProtectionUnknown []string `json:",omitempty"`
 
 	// If one of these is set, the fields above are not. Calls is how often the test calls CheckHop, if that is more
 	// than once. NotTested is the text of an [ErrNotTested].
@@ -67,6 +70,7 @@ func (d HopDescription) World() World {
 		w.Classify = input.Classify
 	}
 	judge := delivery{Delivery: d.Delivery, holdings: d.Holdings, ordered: d.Ordered, doubt: d.Doubt}
+	judge.gaps = protect.Gaps{Unprotected: d.NotProtected, Unknown: d.ProtectionUnknown}
 	if d.Holdings == nil { // the test was built with an earlier release
 		judge.holdings = d.Delivery.Account(new(model.History)).Sinks
 	}
@@ -150,6 +154,7 @@ func (h Hop) description(t *testing.T, opts []Option) (about description, err er
 		Requested: w.hop.requested, Hangs: slices.Contains(w.hop.requested, Hang), Outage: h.Outage,
 		Delivery: d.Delivery, Ordered: d.ordered, Schedule: schedule.Schedule{World: w.Name, Seed: 1}, IDs: w.Rows.Count,
 		Holdings: d.holdings, Doubt: d.lostAtOnePace(), Services: make(map[string]json.RawMessage),
+		NotProtected: d.gaps.Unprotected, ProtectionUnknown: d.gaps.Unknown,
 	}
 	for _, s := range h.Services {
 		if about.Services[s.Protocol()], err = json.Marshal(s); err != nil {

@@ -31,8 +31,7 @@ func (h Hop) World(t *testing.T) (World, error) {
 func (h *Hop) find(t *testing.T) (World, delivery, error) {
 	w, d, err := h.findBy(nameOf(t), simulated(t, 1))
 	if err == nil {
-		d.Blind, err = findBlindRules(t, w)
-		w.hop.referee.Blind = d.Blind
+		err = d.findGaps(t, w)
 	}
 	return w, d, err
 }

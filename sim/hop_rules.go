@@ -14,6 +14,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/rule"
 	"github.com/hopcheck/hopcheck/sim/rule/collect"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/protect"
 )
 
 // Rule says what is right for a program: see package rule, and Rule of package sim/postgres.
@@ -50,7 +51,7 @@ func (d delivery) ofRules() (all []guarantee) {
 }
 
 // playForRules is [run.Play] for a world with rules. If the run comes to rest, it passes what rules see to use.
-func playForRules(t *testing.T, w World, s schedule.Schedule, use func(*rule.Run, *model.History) error) (*run.Result, error) {
+func playForRules(t *testing.T, w World, s schedule.Schedule, use func(protect.End) error) (*run.Result, error) {
 	world, kept := w.forRun(s), new(collect.Collector)
 	if world.Keeper = kept; w.hop.serve != nil {
 		world.Outside = func() any { return w.hop.serve(kept) }
@@ -65,12 +66,18 @@ func playForRules(t *testing.T, w World, s schedule.Schedule, use func(*rule.Run
 		return nil, err
 	}
 	var servers []rule.Server
+	end := protect.End{History: res.History, Seen: seen}
 	for _, service := range res.Services {
 		if server, ok := service.(rule.Server); ok {
 			servers = append(servers, server)
 		}
+		if database, ok := service.(interface {
+			Undo(context.Context, string, []string) (func() error, error)
+		}); ok {
+			end.Undo = database.Undo
+		}
 	}
-	return res, collect.With(servers, seen, func() error { return use(seen, res.History) })
+	return res, collect.With(servers, seen, func() error { return use(end) })
 }
 
 // playAndCheckRules is [run.Play], and adds the result of each rule to the history.
@@ -78,8 +85,9 @@ func playAndCheckRules(t *testing.T, w World, s schedule.Schedule) (*run.Result,
 	if len(w.hop.rules) == 0 {
 		return run.Play(t, w.forRun(s), s)
 	}
-	res, err := playForRules(t, w, s, func(seen *rule.Run, h *model.History) error {
-		results, err := collect.Judge(context.Background(), w.hop.rules, seen)
+	res, err := playForRules(t, w, s, func(end protect.End) error {
+		h := end.History
+		results, err := collect.Judge(context.Background(), w.hop.rules, end.Seen)
 		for _, e := range results {
 			e.At = h.Events()[h.Len()-1].At
 			h.Append(e)
@@ -92,12 +100,35 @@ func playAndCheckRules(t *testing.T, w World, s schedule.Schedule) (*run.Result,
 	return res, err
 }
 
-// findBlindRules finds the rules that cannot see a loss. It gives the input to a program that does nothing.
-func findBlindRules(t *testing.T, w World) (blind []string, err error) {
-	if len(w.hop.rules) == 0 {
-		return nil, nil
-	}
+// findGaps finds the rules that cannot see a loss, and the writes that nothing protects.
+func (d *delivery) findGaps(t *testing.T, w World) (err error) {
 	w = w.WithDefaults()
+	test := protect.Test{
+		Runs: d.runs, Delivery: d.Delivery, Holdings: d.holdings, Procs: w.Procs(), Claimed: w.Properties, Questions: d.open,
+		Rules: w.hop.rules,
+	}
+	test.Play = func(withProgram bool, look func(protect.End)) error {
+		w := w
+		if !withProgram {
+			w = w.withoutProgram()
+		} else if len(w.Services) > 0 { // a database may hold work for a relay
+			w.hop.linger = engine.LongSettle
+		}
+		_, err := playForRules(t, w, schedule.Schedule{World: w.Name, Seed: 1}, func(end protect.End) error {
+			look(end)
+			return nil
+		})
+		return err
+	}
+	if d.Blind, err = test.Blind(context.Background()); err == nil {
+		d.gaps = test.Gaps(context.Background())
+	}
+	w.hop.referee.Blind, w.hop.referee.gaps = d.Blind, d.gaps
+	return err
+}
+
+// withoutProgram returns a world that gives its input to a program that does nothing.
+func (w World) withoutProgram() World {
 	w.Processes = []Process{{Name: w.Processes[0].Name, Replicas: 1, Run: func(ctx context.Context, env Env) error {
 		for a, ok := env.Inbox.Next(ctx); ok; a, ok = env.Inbox.Next(ctx) {
 			env.Inbox.Answer(a, model.Done)
@@ -105,16 +136,17 @@ func findBlindRules(t *testing.T, w World) (blind []string, err error) {
 		return nil
 	}}}
 	w.Drained, w.Rest = nil, engine.Patience{}
-	_, err = playForRules(t, w, schedule.Schedule{World: w.Name, Seed: 1}, func(seen *rule.Run, _ *model.History) error {
-		blind = collect.Blind(context.Background(), w.hop.rules, seen)
-		return nil
-	})
-	return blind, err
+	return w
 }
 
 // SetBlind notes the rules that also hold if the program writes nothing. A caller of [Hop.Find] finds them itself.
 func (f *FoundHop) SetBlind(rules []string) {
 	f.Delivery.Blind, f.World.hop.referee.Blind = rules, rules
+}
+
+// SetUnprotected notes kinds of write for the bounds of a report. A caller of [Hop.Find] finds them itself.
+func (f *FoundHop) SetUnprotected(unprotected, unknown []string) {
+	f.World.hop.referee.gaps = protect.Gaps{Unprotected: unprotected, Unknown: unknown}
 }
 
 const cannotSeeLoss = "also holds if the program writes nothing, so it cannot see a loss"

@@ -23,6 +23,10 @@ type Bounds struct {
 	Replicas int `json:"replicas"`
 	// LeftOut are the accepted risks, and the faults that the test had no time for.
 	LeftOut []string `json:"left_out,omitempty"`
+	// NotProtected are the kinds of write whose loss no claim or rule would notice, named as the rows of a [Table].
+	// ProtectionUnknown are those for which that could not be found out.
+	NotProtected      []string `json:"not_protected,omitempty"`
+	ProtectionUnknown []string `json:"protection_unknown,omitempty"`
 }
 
 // See widens the bounds by the faults that have struck in a run.
@@ -69,11 +73,19 @@ func (b *Bounds) Join(o Bounds) {
 	b.OutageS, b.DelayS, b.DowntimeS = max(b.OutageS, o.OutageS), max(b.DelayS, o.DelayS), max(b.DowntimeS, o.DowntimeS)
 	b.Refusals, b.Replicas = max(b.Refusals, o.Refusals), max(b.Replicas, o.Replicas)
 	b.Leave(o.LeftOut...)
+	b.NotProtected = sortedUnion(b.NotProtected, o.NotProtected)
+	b.ProtectionUnknown = slices.DeleteFunc(sortedUnion(b.ProtectionUnknown, o.ProtectionUnknown), func(write string) bool {
+		return slices.Contains(b.NotProtected, write)
+	})
+}
+
+func sortedUnion(a, b []string) []string {
+	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(a, b))))
 }
 
 // Leave adds to LeftOut.
 func (b *Bounds) Leave(what ...string) {
-	b.LeftOut = slices.Compact(slices.Sorted(slices.Values(slices.Concat(b.LeftOut, what))))
+	b.LeftOut = sortedUnion(b.LeftOut, what)
 }
 
 // Lines returns the bounds for people. Each line is indented, and comes after a newline. The zero value has none.
@@ -87,6 +99,12 @@ func (b Bounds) Lines() (text string) {
 	}
 	if len(b.LeftOut) > 0 {
 		text += "\n  left out: " + strings.Join(b.LeftOut, ", ")
+	}
+	for _, write := range b.NotProtected {
+		text += "\n  not protected: no claim or rule would notice if " + write + " were lost"
+	}
+	if len(b.ProtectionUnknown) > 0 {
+		text += "\n  not known to be protected: " + strings.Join(b.ProtectionUnknown, ", ")
 	}
 	return text
 }

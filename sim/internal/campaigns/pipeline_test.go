@@ -125,6 +125,9 @@ func TestPipelines(t *testing.T) {
 			effort.WholeOnly(t, "passes_on", "saga_loses")
 			report := pipelineReport(t, sim.Hop{Pipeline: c.programs, Claims: []sim.Claim{c.claim}}, "crash")
 			flow, failure := report.Table.Flow, ""
+			if b := report.Bounds; len(b.NotProtected)+len(b.ProtectionUnknown) > 0 {
+				t.Errorf("the claim protects each write:%s", b.Lines())
+			}
 			var got []string
 			for _, hop := range append(flow.Hops, flow.Whole) {
 				got = append(got, hop.Guarantee)

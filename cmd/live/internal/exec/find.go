@@ -59,8 +59,8 @@ func (t *Program) Find(ctx context.Context) error {
 		t.learnFrom(t.first.seen)
 		t.learn(func(b *Baseline) { b.runs = found.Runs })
 		t.Start.board.Settle()
-		if err = t.findBlindRules(ctx); err == nil {
-			return t.addRuns(ctx, found.Runs)
+		if err = t.findGaps(ctx); err == nil {
+			return nil
 		}
 	}
 	if t.first != nil {

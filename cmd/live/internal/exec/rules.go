@@ -13,9 +13,11 @@ import (
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/postgres"
+	"github.com/hopcheck/hopcheck/sim/postgres/journal"
 	"github.com/hopcheck/hopcheck/sim/postgres/server"
 	"github.com/hopcheck/hopcheck/sim/rule"
 	"github.com/hopcheck/hopcheck/sim/rule/collect"
+	"github.com/hopcheck/hopcheck/sim/support/protect"
 )
 
 // ReadRules returns the rules of --rule and --rule-command. It starts no server.
@@ -44,7 +46,9 @@ type ruling struct {
 	err            error // of the last check
 
 	withoutProgram bool // the run only looks for blind rules
-	blind          []string
+	// look replaces the check of the rules after the processes have ended. It may be nil.
+	look  func(protect.End)
+	ended bool
 }
 
 func (a *attempt) checksRules(w sim.World) bool {
@@ -60,11 +64,12 @@ func (a *attempt) checkRules(ctx context.Context, h *model.History) (results []m
 	seen, err := a.forRules(ctx, h)
 	switch {
 	case err != nil:
-	case a.rules.withoutProgram:
-		for i := range seen.Input { // as if a program had answered each request with 2xx
-			seen.Input[i].Accepted = true
+	case a.rules.look != nil && a.rules.ended:
+		whole := new(model.History)
+		for _, e := range slices.Concat(h.Events(), a.held) {
+			whole.Append(e)
 		}
-		a.rules.blind = collect.Blind(ctx, a.config.Hop.Rules, seen)
+		a.rules.look(protect.End{History: whole, Seen: seen, Undo: journal.Undo})
 	default:
 		results, err = collect.Judge(ctx, a.config.Hop.Rules, seen)
 	}
@@ -111,15 +116,29 @@ func (a *attempt) forRules(ctx context.Context, h *model.History) (*rule.Run, er
 	})
 }
 
-// findBlindRules finds the rules that cannot see a loss, in a run that has the input but not the program.
-func (t *Program) findBlindRules(ctx context.Context) error {
-	if len(t.Hop.Rules) == 0 {
-		return nil
+// findGaps finds the rules that cannot see a loss, completes the baseline, and finds the writes that nothing protects.
+func (t *Program) findGaps(ctx context.Context) error {
+	f := t.Found()
+	test := protect.Test{
+		Runs: f.Runs, Delivery: f.Delivery, Holdings: f.Holdings, Procs: f.World.Procs(), Claimed: f.World.Properties,
+		Questions: sim.QuestionsIn, Rules: t.Hop.Rules,
 	}
-	a, err := t.playAs(ctx, &attempt{rules: ruling{withoutProgram: true}}, t.Found().World, sim.UsualPace, noFaults)
-	a.Forget()
-	t.learn(func(b *Baseline) { b.found.SetBlind(a.rules.blind) })
-	return err
+	test.Play = func(withProgram bool, look func(protect.End)) error {
+		a, err := t.playAs(ctx, &attempt{rules: ruling{withoutProgram: !withProgram, look: look}}, f.World, sim.UsualPace, noFaults)
+		a.Forget()
+		return err
+	}
+	blind, err := test.Blind(ctx)
+	if err != nil {
+		return err
+	}
+	t.learn(func(b *Baseline) { b.found.SetBlind(blind) })
+	if err := t.addRuns(ctx, f.Runs); err != nil {
+		return err
+	}
+	gaps := test.Gaps(ctx)
+	t.learn(func(b *Baseline) { b.found.SetUnprotected(gaps.Unprotected, gaps.Unknown) })
+	return nil
 }
 
 // removeProgram lets a run end as soon as its input is in the topics.

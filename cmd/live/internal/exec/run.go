@@ -136,6 +136,7 @@ func (a *attempt) play(ctx context.Context, w sim.World, pace sim.Pace, s schedu
 	}
 	if err := a.Play(ctx, func() error {
 		a.place.Set(waits.Wait{For: "the audit of its sinks"})
+		a.rules.ended = true
 		return a.collect(ctx)
 	}); err != nil {
 		return err

@@ -1,0 +1,100 @@
+package protect
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/rule"
+	"github.com/hopcheck/hopcheck/sim/rule/collect"
+)
+
+// askRules checks the rules without each of some kinds of write.
+func (t *Test) askRules(ctx context.Context, end End, rows []string) map[string]finding {
+	hold := func(seen *rule.Run) bool { return len(collect.Blind(ctx, t.Rules, seen)) == len(t.Rules) }
+	if !hold(end.Seen) {
+		return nil
+	}
+	found := make(map[string]finding)
+	for _, l := range t.losses(end.History) {
+		if !l.exact || !slices.Contains(rows, l.row) {
+			continue
+		}
+		seen, redo := *end.Seen, func() error { return nil }
+		whole := t.takeFromLists(l, end.History, &seen)
+		if seen.DatabaseURL != "" && end.Undo != nil && model.DatabaseOf(l.first.Op) == model.SQL {
+			var marks []string
+			for _, e := range l.versions {
+				marks = append(marks, e.LSN)
+			}
+			if back, err := end.Undo(ctx, seen.DatabaseURL, marks); err == nil {
+				whole, redo = true, back
+			}
+		}
+		if !hold(&seen) {
+			found[l.row] = noticed
+		} else if whole {
+			found[l.row] = unnoticed
+		}
+		if redo() != nil {
+			break
+		}
+	}
+	return found
+}
+
+// takeFromLists takes a loss out of the lists of a run. It returns false if a rule may still see some of it.
+func (t *Test) takeFromLists(l *loss, h *model.History, seen *rule.Run) bool {
+	before := *seen
+	seen.Output = without(seen.Output, func(r rule.Record) bool { return l.hasRecord(r.Topic, r.Partition, r.Offset) })
+	seen.Objects = without(seen.Objects, func(e rule.Entry) bool { return l.places[objectPlace(e.Key)] })
+	seen.Requests = without(seen.Requests, func(r rule.Request) bool { return l.places[r.Method+" "+r.Host+r.Path] })
+	for _, e := range h.Events() {
+		if e.Op == model.Table && l.events[e.Seq] {
+			seen.Fakes = without(seen.Fakes, func(row rule.Entry) bool { return model.TableIn(model.SQL, row.Name) == e.Sink })
+		}
+	}
+	if model.DatabaseOf(l.first.Op) == "" {
+		size := func(r *rule.Run) int { return len(r.Output) + len(r.Objects) + len(r.Requests) + len(r.Fakes) }
+		return size(seen) < size(&before)
+	}
+	// A function or a command may ask the server itself.
+	return t.takeTables(l, h, seen) && !slices.ContainsFunc(t.Rules, func(r rule.Rule) bool { return r.Reads == nil })
+}
+
+// takeTables is takeFromLists for Redis, MySQL and MongoDB. A history has no whole values, so it can only put a table back
+// to its first state. That is right if no other write to the table stays.
+func (t *Test) takeTables(l *loss, h *model.History, seen *rule.Run) bool {
+	database := model.DatabaseOf(l.first.Op)
+	shared := slices.ContainsFunc(h.Events(), func(e model.Event) bool {
+		return e.Op == model.RowVersion && l.places[e.Sink] && e.LSN != "" && !l.events[e.Seq]
+	})
+	read := func(name string) bool {
+		return slices.ContainsFunc(t.Rules, func(r rule.Rule) bool { return r.Reads == nil || r.Reads(name) })
+	}
+	if database == model.Redis {
+		keys := len(seen.Redis)
+		seen.Redis = without(seen.Redis, func(key rule.Entry) bool {
+			return !shared && slices.ContainsFunc(l.versions, func(e *model.Event) bool {
+				return strings.HasPrefix(e.Place+" ", key.Key+" ") || strings.HasPrefix(e.Place, key.Key+"[")
+			})
+		})
+		return len(seen.Redis) < keys || !read("redis")
+	}
+	found := false
+	seen.Stored = slices.Clone(seen.Stored)
+	for i, table := range seen.Stored {
+		if !slices.ContainsFunc(l.versions, func(e *model.Event) bool { return strings.EqualFold(e.Sink, model.TableIn(database, table.Name)) }) {
+			continue
+		}
+		if shared && read(table.Name) {
+			return false
+		}
+		found, seen.Stored[i].Rows = true, []any{}
+		if at := slices.IndexFunc(t.untouched, func(first rule.Table) bool { return first.Name == table.Name }); at >= 0 {
+			seen.Stored[i].Rows = t.untouched[at].Rows
+		}
+	}
+	return found
+}
