@@ -1,6 +1,7 @@
 package cases
 
 import (
+	"cmp"
 	"context"
 	"flag"
 	"runtime"
@@ -51,6 +52,7 @@ type result struct {
 	broken    []string          // claims or properties
 	answers   map[string]string // verdicts by claim
 	table     *cover.Table
+	bounds    cover.Bounds
 	histories []string // paths
 	output    string
 }
@@ -111,6 +113,9 @@ func (c *testCase) play(t *testing.T, mode string) {
 	r := players[mode](t, c)
 	c.compareEnd(t, mode, r)
 	c.compareClaims(t, r)
+	if got := cmp.Or(strings.Join(r.bounds.NotProtected, ", "), "nothing"); c.exposed != "" && (got != c.exposed || len(r.bounds.ProtectionUnknown) > 0) {
+		t.Errorf("want that %s is not protected, got:%s", c.exposed, r.bounds.Lines())
+	}
 	if c.fullTable && (r.table == nil || len(r.table.Rows) == 0 || r.table.Left > 0) {
 		t.Errorf("the table is not filled:\n%s", r.table)
 	}

@@ -31,7 +31,8 @@ func checkHop(t *testing.T, c *testCase) result {
 	defer enter(simulating)()
 	args := slices.Concat([]string{test, "-test.v", "-test.run", "^" + hopTest + "$", "-hopcheck.report", "."}, c.flags[inTest])
 	end := execute(t, dir, c.variables(t), args...)
-	r := result{output: end.all(), answers: make(map[string]string), table: reportedTable(t, dir)}
+	r := result{output: end.all(), answers: make(map[string]string)}
+	r.table, r.bounds = reported(t, dir)
 	for _, m := range brokenLine.FindAllStringSubmatch(r.output, -1) {
 		r.broken = append(r.broken, m[1])
 	}
@@ -57,10 +58,13 @@ func checkHop(t *testing.T, c *testCase) result {
 	return r
 }
 
-// reportedTable returns the table that -hopcheck.report has written, or nil.
-func reportedTable(t *testing.T, dir string) *cover.Table {
+// reported returns what -hopcheck.report has written, if anything.
+func reported(t *testing.T, dir string) (*cover.Table, cover.Bounds) {
 	t.Helper()
-	var report struct{ Table *cover.Table }
+	var report struct {
+		Table  *cover.Table
+		Bounds cover.Bounds
+	}
 	text, err := os.ReadFile(filepath.Join(dir, hopTest+".json"))
 	if err == nil {
 		err = json.Unmarshal(text, &report)
@@ -68,5 +72,5 @@ func reportedTable(t *testing.T, dir string) *cover.Table {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		t.Fatal(err)
 	}
-	return report.Table
+	return report.Table, report.Bounds
 }

@@ -36,6 +36,7 @@ type testCase struct {
 	answers   map[string]string // verdicts by claim
 	says      []string
 	fullTable bool
+	exposed   string // the writes that are not protected
 }
 
 // claims are the keys whose value is a verdict.
@@ -120,6 +121,8 @@ func (c *testCase) set(key, value string) (err error) {
 		err = oneOf(value, "0", "1", "4")
 	case key == "says":
 		c.says = append(c.says, value)
+	case key == "not protected":
+		c.exposed = value
 	case key == "table":
 		c.fullTable, err = true, oneOf(value, "filled")
 	default:

@@ -61,6 +61,7 @@ type liveLine struct {
 	Broken              []string
 	Answers             []sim.Answer
 	Table               *cover.Table
+	Bounds              cover.Bounds
 }
 
 // resultOf reads the output of --json: `live run` has a line for each run, and both commands end with one for the campaign.
@@ -79,6 +80,7 @@ func resultOf(t *testing.T, end ending) result {
 			continue
 		}
 		r.verdict, r.broken, r.table, r.output = l.Verdict, l.Broken, l.Table, r.output+withoutTable(text)
+		r.bounds = l.Bounds
 		for _, a := range l.Answers {
 			r.answers[string(a.Claim)] = a.Verdict
 		}
