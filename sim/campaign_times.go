@@ -46,7 +46,7 @@ func (r *hunt) closeBounds() {
 	b := &r.report.Bounds
 	b.Leave(r.w.Without...)
 	if r.tally != nil && r.report.Failure == nil {
-		b.Join(cover.Bounds{NotProtected: r.tally.d.gaps.Unprotected, ProtectionUnknown: r.tally.d.gaps.Unknown})
+		b.Join(cover.Bounds{NotProtected: r.tally.d.protection.Unprotected, ProtectionUnknown: r.tally.d.protection.Unknown})
 	}
 	if r.plan != nil && r.w.isHop() && r.runner.waits() && r.can(Downtime) && !slices.Contains(r.plan.Verbs, Downtime) {
 		b.Leave("downtime (on the real clock, only on request)")

@@ -24,7 +24,7 @@ type delivery struct {
 	unfed, copied []string
 	doubt         string // in place of runs, if another process has made them: see lostAtOnePace
 	future        future
-	gaps          protect.Gaps
+	protection    protect.Findings
 
 	last *atomic.Pointer[reviewed] // may be nil: see review
 }

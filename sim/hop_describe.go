@@ -70,7 +70,7 @@ func (d HopDescription) World() World {
 		w.Classify = input.Classify
 	}
 	judge := delivery{Delivery: d.Delivery, holdings: d.Holdings, ordered: d.Ordered, doubt: d.Doubt}
-	judge.gaps = protect.Gaps{Unprotected: d.NotProtected, Unknown: d.ProtectionUnknown}
+	judge.protection = protect.Findings{Unprotected: d.NotProtected, Unknown: d.ProtectionUnknown}
 	if d.Holdings == nil { // the test was built with an earlier release
 		judge.holdings = d.Delivery.Account(new(model.History)).Sinks
 	}
@@ -154,7 +154,7 @@ func (h Hop) description(t *testing.T, opts []Option) (about description, err er
 		Requested: w.hop.requested, Hangs: slices.Contains(w.hop.requested, Hang), Outage: h.Outage,
 		Delivery: d.Delivery, Ordered: d.ordered, Schedule: schedule.Schedule{World: w.Name, Seed: 1}, IDs: w.Rows.Count,
 		Holdings: d.holdings, Doubt: d.lostAtOnePace(), Services: make(map[string]json.RawMessage),
-		NotProtected: d.gaps.Unprotected, ProtectionUnknown: d.gaps.Unknown,
+		NotProtected: d.protection.Unprotected, ProtectionUnknown: d.protection.Unknown,
 	}
 	for _, s := range h.Services {
 		if about.Services[s.Protocol()], err = json.Marshal(s); err != nil {

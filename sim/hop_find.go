@@ -31,7 +31,7 @@ func (h Hop) World(t *testing.T) (World, error) {
 func (h *Hop) find(t *testing.T) (World, delivery, error) {
 	w, d, err := h.findBy(nameOf(t), simulated(t, 1))
 	if err == nil {
-		err = d.findGaps(t, w)
+		err = d.findUnprotected(t, w)
 	}
 	return w, d, err
 }

@@ -100,8 +100,8 @@ func playAndCheckRules(t *testing.T, w World, s schedule.Schedule) (*run.Result,
 	return res, err
 }
 
-// findGaps finds the rules that cannot see a loss, and the writes that nothing protects.
-func (d *delivery) findGaps(t *testing.T, w World) (err error) {
+// findUnprotected finds the rules that cannot see a loss, and the writes that nothing protects.
+func (d *delivery) findUnprotected(t *testing.T, w World) (err error) {
 	w = w.WithDefaults()
 	test := protect.Test{
 		Runs: d.runs, Delivery: d.Delivery, Holdings: d.holdings, Procs: w.Procs(), Claimed: w.Properties, Questions: d.open,
@@ -121,9 +121,9 @@ func (d *delivery) findGaps(t *testing.T, w World) (err error) {
 		return err
 	}
 	if d.Blind, err = test.Blind(context.Background()); err == nil {
-		d.gaps = test.Gaps(context.Background())
+		d.protection = test.Find(context.Background())
 	}
-	w.hop.referee.Blind, w.hop.referee.gaps = d.Blind, d.gaps
+	w.hop.referee.Blind, w.hop.referee.protection = d.Blind, d.protection
 	return err
 }
 
@@ -146,7 +146,7 @@ func (f *FoundHop) SetBlind(rules []string) {
 
 // SetUnprotected notes kinds of write for the bounds of a report. A caller of [Hop.Find] finds them itself.
 func (f *FoundHop) SetUnprotected(unprotected, unknown []string) {
-	f.World.hop.referee.gaps = protect.Gaps{Unprotected: unprotected, Unknown: unknown}
+	f.World.hop.referee.protection = protect.Findings{Unprotected: unprotected, Unknown: unknown}
 }
 
 const cannotSeeLoss = "also holds if the program writes nothing, so it cannot see a loss"

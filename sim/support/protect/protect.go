@@ -17,7 +17,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/rule/collect"
 )
 
-// Test is a program, and all that judges it. Call [Test.Blind] and then [Test.Gaps]. It is not safe for concurrent use.
+// Test is a program, and all that judges it. Call [Test.Blind] and then [Test.Find]. It is not safe for concurrent use.
 type Test struct {
 	// Runs are those without faults that Delivery and Holdings come from.
 	Runs     []*model.History
@@ -43,9 +43,9 @@ type End struct {
 	Undo func(ctx context.Context, url string, marks []string) (redo func() error, err error)
 }
 
-// Gaps are kinds of write. Nothing would notice the loss of the Unprotected ones. For the Unknown ones, that could not be
+// Findings are kinds of write. Nothing would notice the loss of the Unprotected ones. For the Unknown ones, that could not be
 // found out.
-type Gaps struct{ Unprotected, Unknown []string }
+type Findings struct{ Unprotected, Unknown []string }
 
 // Blind returns the rules that also hold if the program writes nothing.
 func (t *Test) Blind(ctx context.Context) (names []string, err error) {
@@ -70,9 +70,9 @@ const (
 	noticed
 )
 
-// Gaps returns the kinds of write that are not shown to be protected. If the claims leave any and there are rules, it
+// Find returns the kinds of write that are not shown to be protected. If the claims leave any and there are rules, it
 // makes one run.
-func (t *Test) Gaps(ctx context.Context) (gaps Gaps) {
+func (t *Test) Find(ctx context.Context) (writes Findings) {
 	h, d := t.Runs[0], t.Delivery
 	if h.RealTime() || d.NeedsInput() { // as the runs of the campaign are judged
 		d.Reference = d.Learn(t.Runs...)
@@ -100,12 +100,12 @@ func (t *Test) Gaps(ctx context.Context) (gaps Gaps) {
 	for _, row := range open {
 		switch found[row] {
 		case unnoticed:
-			gaps.Unprotected = append(gaps.Unprotected, row)
+			writes.Unprotected = append(writes.Unprotected, row)
 		case unknown:
-			gaps.Unknown = append(gaps.Unknown, row)
+			writes.Unknown = append(writes.Unknown, row)
 		}
 	}
-	return gaps
+	return writes
 }
 
 // askClaims judges the history after a loss. asked are the questions without it.

@@ -59,7 +59,7 @@ func (t *Program) Find(ctx context.Context) error {
 		t.learnFrom(t.first.seen)
 		t.learn(func(b *Baseline) { b.runs = found.Runs })
 		t.Start.board.Settle()
-		if err = t.findGaps(ctx); err == nil {
+		if err = t.findUnprotected(ctx); err == nil {
 			return nil
 		}
 	}

@@ -116,8 +116,8 @@ func (a *attempt) forRules(ctx context.Context, h *model.History) (*rule.Run, er
 	})
 }
 
-// findGaps finds the rules that cannot see a loss, completes the baseline, and finds the writes that nothing protects.
-func (t *Program) findGaps(ctx context.Context) error {
+// findUnprotected finds the rules that cannot see a loss, completes the baseline, and finds the writes that nothing protects.
+func (t *Program) findUnprotected(ctx context.Context) error {
 	f := t.Found()
 	test := protect.Test{
 		Runs: f.Runs, Delivery: f.Delivery, Holdings: f.Holdings, Procs: f.World.Procs(), Claimed: f.World.Properties,
@@ -136,8 +136,8 @@ func (t *Program) findGaps(ctx context.Context) error {
 	if err := t.addRuns(ctx, f.Runs); err != nil {
 		return err
 	}
-	gaps := test.Gaps(ctx)
-	t.learn(func(b *Baseline) { b.found.SetUnprotected(gaps.Unprotected, gaps.Unknown) })
+	protection := test.Find(ctx)
+	t.learn(func(b *Baseline) { b.found.SetUnprotected(protection.Unprotected, protection.Unknown) })
 	return nil
 }
 
