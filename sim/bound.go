@@ -156,11 +156,7 @@ func (r *hunt) serverAt(h *model.History, at schedule.Point) string {
 	if at.Kind == model.Request || at.Kind == model.Reply {
 		return "Kafka"
 	}
-	for _, s := range schedule.Strikes(h) {
-		if s.Fault.At == at {
-			at = s.At
-		}
-	}
+	at = struckAt(h, at)
 	name := map[string]string{model.SQL: cmp.Or(r.runner.SQLServer, "the database"), model.Redis: "Redis", model.Mongo: "MongoDB"}[model.DatabaseOf(at.Op)]
 	if i := slices.IndexFunc(h.Events(), func(e model.Event) bool { return schedule.PointOf(&e) == at }); i >= 0 {
 		name = engine.ServerOf(&h.Events()[i], name)

@@ -59,7 +59,17 @@ func pointsNear(f schedule.Fault, distance int, h *model.History, a schedule.Alp
 	if f.Action.Code != "" || f.Action.Do == schedule.Leader { // possible only for its own operation
 		return near
 	}
-	return append(near, pointsAround(at, distance, h)...)
+	return append(near, pointsAround(struckAt(h, at), distance, h)...)
+}
+
+// struckAt returns the point of a fault without Among, if the fault has struck in a run.
+func struckAt(h *model.History, at schedule.Point) schedule.Point {
+	for _, s := range schedule.Strikes(h) {
+		if s.Fault.At == at {
+			return s.At
+		}
+	}
+	return at
 }
 
 // pointsAround returns the events of the same life that come so many after and before at. Heartbeats and empty

@@ -35,7 +35,7 @@ const (
 	always level = iota // with each input, and on each error path
 	usual               // with two inputs; on error paths only in a simulation, but see recipe.handlers
 	extra               // with one input, and only in a simulation
-	single              // with one input, also in real time. The error paths that it leads to get no rows
+	single              // with one input, also in real time. Of the error paths that it leads to, only handlers get rows
 )
 
 // recipe is one schedule for a cell.

@@ -41,7 +41,7 @@ func (r *row) wayOf(t *Trial) way {
 // request then: the first write after SIGTERM can be the rest of a batch, or a last flush. A dead letter can follow a
 // rejection, or the last retry.
 func (r *row) newWay(t *Trial) bool {
-	most, leads := 4, t.depth == 1
+	most, leads := 4, t.depth == 1 && t.goals[0].recipe.level != single
 	if g := t.goals[0]; r.handler {
 		plain := t.depth == 1 || t.depth == 2 && g.row.path == retry
 		most, leads = 8, plain && !slices.Contains([]string{killed, late}, g.recipe.column)
@@ -57,6 +57,9 @@ const mostDepth = 5
 
 // worthRow reports whether a new kind of request gets a row. On the error path of an error path, only handlers and their retries do.
 func (p *Plan) worthRow(s *step, from *Trial) bool {
+	if from.depth == 1 && from.goals[0].recipe.level == single {
+		return s.class == writes && s.path == ""
+	}
 	if from.depth <= 1 {
 		return true
 	}
