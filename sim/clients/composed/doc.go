@@ -20,7 +20,7 @@
 //
 // agree_test.go: the test. program_test.go: what a program consists of. count_test.go: what lost and repeated mean.
 // process_test.go: how a program runs. faults_test.go: its schedules. To add a part, add a row to a table in
-// clients_test.go, stores_test.go or encodings_test.go.
+// stores_test.go, encodings_test.go or ../internal/client.
 //
 // verdicts_test.go: the tests of jobs. jobs_test.go: what a job consists of. guards_test.go and databases_test.go: its other
 // parts. To add a job, add a file such as job_balances_test.go. Both tests play their runs by trial_test.go, and read them

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/hopcheck/hopcheck/sim/clients/internal/client"
 )
 
 // process is one start of a program.
@@ -40,11 +42,31 @@ type write struct {
 	body   []byte
 }
 
+// run consumes until ctx ends or an error occurs.
+func (p *process) run(ctx context.Context) error {
+	kafka, err := client.Open[p.Client](client.Options{
+		Broker: broker, Group: group, Topics: []string{input},
+		Batch: p.Batch, Linger: time.Duration(p.Batch-1) * 400 * time.Millisecond, ByTimer: p.Commits == byTimer,
+		Async: p.Async, AllAcks: p.AllAcks,
+		ByKey: slices.ContainsFunc(p.Sinks, func(s sink) bool { return s.Store == "changelog topic" }),
+	})
+	if err != nil {
+		return err
+	}
+	defer kafka.Close()
+	p.produce = func(topic, key string, value []byte) error { return kafka.Produce(ctx, topic, key, value) }
+	defer p.startRelay(ctx)()
+	return kafka.Consume(ctx, func(records []client.Record, commit func(context.Context) error) error {
+		var batch []order
+		for _, r := range records {
+			batch = append(batch, parse(r.Value, r.Partition, r.Offset))
+		}
+		return p.handle(ctx, batch, func() error { return commit(ctx) })
+	})
+}
+
 // handle writes and commits a batch. An error ends the process.
 func (p *process) handle(ctx context.Context, batch []order, commit func() error) error {
-	if len(batch) == 0 {
-		return nil
-	}
 	work := func() error {
 		return retry(ctx, p.OnError == retriesBatch, func() error { return p.writeAll(ctx, batch) })
 	}

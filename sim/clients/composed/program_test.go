@@ -11,6 +11,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/clients/internal/client"
 )
 
 // program is a consumer, as a list of its parts.
@@ -128,7 +129,7 @@ func names[T any](table map[string]T) []string { return slices.Sorted(maps.Keys(
 
 // consumer draws the parts that every program has.
 func consumer(t *rapid.T) program {
-	return program{Client: pick(t, names(clients)...), Replicas: pick(t, 1, 1, 2), Batch: pick(t, 1, 3, 5)}
+	return program{Client: pick(t, names(client.Open)...), Replicas: pick(t, 1, 1, 2), Batch: pick(t, 1, 3, 5)}
 }
 
 // programs composes programs that state everything, or nothing.
@@ -197,7 +198,7 @@ func (p program) hop(l *ledger) sim.Hop {
 	h := sim.Hop{
 		Records: 8, Replicas: p.Replicas, Record: l.record, Fakes: l.fakes(p),
 		Run: func(ctx context.Context) error {
-			return clients[p.Client](ctx, &process{program: p, ledger: l, counts: make(map[string]int)})
+			return (&process{program: p, ledger: l, counts: make(map[string]int)}).run(ctx)
 		},
 	}
 	h.Services = slices.Concat(l.sqlServices(p), l.redis(p))
