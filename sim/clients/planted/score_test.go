@@ -38,6 +38,9 @@ func TestScore(t *testing.T) {
 			t.Run(language+"."+mistake, func(t *testing.T) { s.playSample(t, tools, language, mistake) })
 		}
 	}
+	if len(s.lines) == 0 {
+		t.Fatal("no program was played: check the pattern of -run")
+	}
 	fmt.Printf("\n%s\n\n", strings.Join(s.lines, "\n"))
 	for _, name := range slices.Sorted(maps.Keys(s.tallies)) {
 		fmt.Printf("%s: %d of %d\n", name, s.tallies[name].right, s.tallies[name].played)
