@@ -67,6 +67,8 @@ func TestStuckEdges(t *testing.T) {
 	newerDone = strings.Replace(newerDone, "done", "done of="+strconv.Itoa(first), 1)
 	proptest.Edges(t, props.Stuck(delivery), []proptest.Edge{
 		{"one record is left", after(commits("0", "1"), alert, log, commit), []string{"up to @1 of 2"}},
+		{"an older commit arrives after the last has failed", after("2s p/0 life 1 fault note=down", newer, commits("0", "1"), alert, log, commit,
+			"300s - observe object key=k "+both), nil},
 		{"moved back by another member", after(commits("0", "2"), commits("1", "1"), alert, log, commit), nil},
 		{"moved back at the same time", after(newer, older, olderDone, newerDone, alert, log, commit), nil},
 	})

@@ -25,7 +25,7 @@ func (d Delivery) lastCommitFailed(h *model.History, partition int32, end int64)
 			case e.Op == "Fetch" && len(p.Records) > 0:
 				asked, idle = false, false
 			case e.Kind == model.Request && e.Op == "OffsetCommit" && e.Group == d.Group:
-				asked = !healed && p.Offset >= end
+				asked = !healed && (asked || p.Offset >= end) // an older commit that was delayed may come last
 				idle = idle && !healed
 			}
 		}
