@@ -34,7 +34,8 @@ func markerFirst(c *trace.Case) *Finding {
 
 func dualWrite(c *trace.Case) *Finding {
 	if first, second := c.Steps.Where((*trace.Step).Effective).Last(), c.Missing().First(); c.Is(props.KindPartial) &&
-		first != nil && second != nil && first.Server() != second.Server() && !fromLog(c, second) {
+		first != nil && second != nil && first.Server() != second.Server() && !fromLog(c, second) &&
+		props.HopOf(first.Proc) == props.HopOf(second.Proc) { // a relay is no part of the request
 		return found(trace.Steps{first, second}, "%s and %s are not in one transaction, and the request ends between them.", first.Name(), second.Name())
 	}
 	l := lossOf(c)
