@@ -2,6 +2,7 @@ package cover
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -37,18 +38,18 @@ func gapRisk(row string) string {
 	return GapRisk + strings.NewReplacer(",", "", `"`, "", "'", "").Replace(row)
 }
 
-// Warnings names the cells that have a gap, in one sentence for each row and reason.
+// Warnings names the cells that have a gap, in one sentence for each reason.
 func (t *Table) Warnings() (all []string) {
-	var order [][2]string
-	faults := make(map[[2]string][]string)
+	cells := make(map[string]string)
 	t.gaps(func(row string, c Cell) {
-		key := [2]string{row, c.Gap.Why}
-		if faults[key] = append(faults[key], strconv.Quote(c.Fault)); len(faults[key]) == 1 {
-			order = append(order, key)
+		at := " at " + row + "; "
+		if earlier, sameRow := strings.CutSuffix(cells[c.Gap.Why], at); sameRow {
+			cells[c.Gap.Why] = earlier + ", "
 		}
+		cells[c.Gap.Why] += strconv.Quote(c.Fault) + at
 	})
-	for _, key := range order {
-		all = append(all, fmt.Sprintf("a gap in the table, %s at %s: %s", strings.Join(faults[key], ", "), key[0], key[1]))
+	for _, why := range slices.Sorted(maps.Keys(cells)) {
+		all = append(all, "gaps in the table, because "+why+": "+strings.TrimSuffix(cells[why], "; "))
 	}
 	return all
 }

@@ -81,6 +81,18 @@ func (p *Plan) fire(points ...Point) (faults []Fault) {
 	return faults
 }
 
+// Awaited reports whether a fault is aimed at a row, and is not a further one of several in a row. A run waits longer for its request,
+// because work on an error path can come long after the last commit.
+func (f Fault) Awaited(all []Fault) bool {
+	f.At.Nth--
+	return f.At.Among != "" && !slices.Contains(all, f)
+}
+
+// Awaits reports whether such a fault has not fired: see [Fault.Awaited].
+func (p *Plan) Awaits() bool {
+	return len(p.counters) > 0 && slices.ContainsFunc(p.Unfired(), func(f Fault) bool { return f.Awaited(p.faults) })
+}
+
 // Unfired returns the faults that have not fired, in the order of the schedule. After a run, these are the faults
 // that did nothing, because their event did not come, or came after faults had stopped.
 func (p *Plan) Unfired() []Fault {

@@ -79,6 +79,23 @@ func (t target) races() bool {
 		slices.ContainsFunc(t.steps, func(s *step) bool { return s.crowded && s.Proc == t.Proc }))
 }
 
+// firstAtServer reports whether the request is of the first kind that its program writes to its server for the input.
+func (t target) firstAtServer() bool {
+	i := slices.IndexFunc(t.steps, func(s *step) bool {
+		return s.class == writes && s.stake >= withInput && program(s.Proc) == program(t.Proc) && serverOf(s.Event) == serverOf(t.Event)
+	})
+	return i >= 0 && t.steps[i].kind == t.kind
+}
+
+// expectsNoDuplicateKey reports whether the request is an INSERT on the usual path, and each INSERT of the run has ON CONFLICT or ON
+// DUPLICATE KEY. Drivers have one class of error for all constraints, which another program may rightly take for a duplicate.
+func (t target) expectsNoDuplicateKey() bool {
+	return t.Op == model.SQL+"insert" && t.stake >= withInput && len(t.strikes) == 0 && !t.rivals(func(s *step) bool {
+		text := strings.ToLower(s.Key)
+		return !strings.Contains(text, "on conflict") && !strings.Contains(text, "on duplicate key")
+	})
+}
+
 // locks reports whether the request is a query that can wait for a lock.
 func (t target) locks() bool { return tables.Locks(t.Event) }
 

@@ -193,6 +193,10 @@ func (p *Plan) round(r *recipe, from *Trial, at *row, turn int) (round int, ok b
 		round, ok = int(usual), from.depth+turn+earlier == 0
 	case r.faults == refusedAlike, from.depth > 1 && at.path == retry:
 		round, ok = errorPath+1, r.faults == refusedAlike || r.faults == refusedAgain
+	case at.path == atRestart:
+		round, ok = errorPath+1, r.rejects()
+	case from.depth > 0 && earlier > 0 && r.handlers && r.lasts > 0:
+		round, ok = errorPath+2, at.changesOutage()
 	case from.depth > 0 && earlier > 0:
 		round, ok = errorPath+1, r.rejects() && (!p.RealTime || at.handler || at.refusals < 2) // there, chance decides which runs end first
 	case from.depth > 0:

@@ -19,12 +19,12 @@ func (t target) point() schedule.Point {
 			return s.Fault.At
 		}
 	}
-	label := t.path
+	label := strings.TrimSuffix(t.path, atRestart) // the number of the life says that
 	if label == "" && t.situation.ID != "" && t.rivals(func(s *step) bool { return s.kind == t.kind && !s.situation.Has(t.turnLabel()) }) &&
 		len(t.strikes) == 0 {
 		label = t.turnLabel()
 	}
-	if label == "" && !t.rivals(func(s *step) bool { return s.kind != t.kind }) && !t.plan.row(t.row).handler {
+	if t.Op == rewind || label == "" && !t.rivals(func(s *step) bool { return s.kind != t.kind }) && !t.plan.row(t.row).handler {
 		return plain
 	}
 	const longest = schedule.MaxLine / 4

@@ -48,7 +48,7 @@ type recipe struct {
 	faults string
 	// quick replaces faults if there is no time to wait for a session timeout. It is mostly "".
 	quick string
-	// lasts is the value of the placeholder $time. short is its value where minutes are too long: see [Options.timeOf].
+	// lasts is the value of the placeholder $time, and twice that of $half. short is its value where minutes are too long: see [Options.timeOf].
 	lasts, short time.Duration
 	// settable says that Options.Outage replaces lasts. It only shortens other times.
 	settable bool
@@ -190,6 +190,12 @@ var recipes = []recipe{
 		column: race, level: single, of: writes, faults: "delay $me $event by $time", lasts: 4500 * time.Millisecond,
 		at: first, fits: target.races, alone: true, needs: competitor,
 	},
+	// By then a circuit breaker is open, or partitions are paused. The other replicas meet a rebalance in that state.
+	{
+		column: sigterm, level: single, of: writes, faults: "down $me at $event for $time unavailable; stop $me at $event plus $half",
+		lasts: 90 * time.Second, short: shortOutage, fits: target.firstAtServer, alone: true,
+	},
+	{column: refused, level: usual, of: writes, faults: "error $me $event invalid", fits: target.expectsNoDuplicateKey},
 }
 
 // byLikelihood has the kinds of fault, those first that production has most often. "final" is an error that a retry
@@ -201,6 +207,9 @@ var byLikelihood = []string{
 
 // applies reports whether a column has a meaning for a kind of request.
 func (p *Plan) applies(column string, s *step) bool {
+	if s.Op == rewind {
+		return column == slow
+	}
 	switch column {
 	case leader:
 		return s.Op == "Produce"

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/hopcheck/hopcheck/sim/cover"
+	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
 // row is a kind of request, on its usual path or on another one.
@@ -27,14 +28,22 @@ type row struct {
 // way is a fault that leads to an error path.
 type way struct {
 	recipe *recipe
-	at     *row // only for a handler, which each write may call in its own way
+	at     *row // only for a handler or a restart, which each write may reach in its own way
+	outage bool // a server is down meanwhile
 }
 
 func (r *row) wayOf(t *Trial) way {
-	if g := t.goals[0]; r.handler {
-		return way{g.recipe, g.row}
+	if g := t.goals[0]; r.handler || r.path == atRestart {
+		return way{g.recipe, g.row, slices.ContainsFunc(t.Schedule.Faults, func(f schedule.Fault) bool { return f.Action.Do == schedule.Down })}
 	}
 	return way{recipe: t.goals[0].recipe}
+}
+
+// changesOutage reports whether the newest way to a handler is its first one in an outage, or its first one without. A fallback can be
+// down together with the first server, and a slow compensation arrives too late only if the work goes on.
+func (r *row) changesOutage() bool {
+	last := len(r.ways) - 1
+	return r.handler && !slices.ContainsFunc(r.ways[:last], func(w way) bool { return w.outage == r.ways[last].outage })
 }
 
 // newWay reports whether a trial reaches a row of an error path by another fault than before. Other code may send the
@@ -44,7 +53,7 @@ func (r *row) newWay(t *Trial) bool {
 	most, leads := 4, t.depth == 1 && t.goals[0].recipe.level != single
 	if g := t.goals[0]; r.handler {
 		plain := t.depth == 1 || t.depth == 2 && g.row.path == retry
-		most, leads = 8, plain && !slices.Contains([]string{killed, late}, g.recipe.column)
+		most, leads = 8, plain && !slices.Contains([]string{killed, late}, g.recipe.column) && (g.recipe.column != sigterm || g.recipe.level != single)
 	} else if r.path == retry && g.recipe.column == refused {
 		most = 8
 	}
@@ -58,7 +67,7 @@ const mostDepth = 5
 // worthRow reports whether a new kind of request gets a row. On the error path of an error path, only handlers and their retries do.
 func (p *Plan) worthRow(s *step, from *Trial) bool {
 	if from.depth == 1 && from.goals[0].recipe.level == single {
-		return s.class == writes && s.path == ""
+		return s.class == writes && s.path == "" && from.goals[0].recipe.column != sigterm
 	}
 	if from.depth <= 1 {
 		return true
@@ -78,7 +87,7 @@ func (p *Plan) row(name string) *row {
 func (p *Plan) addRow(s *step, depth int) *row {
 	r := &row{
 		name: s.row, kind: s.kind, path: s.path, server: serverOf(s.Event), class: s.class,
-		handler: depth > 0 && s.class == writes && (s.path == "" || s.path == afterError),
+		handler: depth > 0 && (s.class == writes || s.Op == rewind) && (s.path == "" || s.path == afterError),
 		cells:   make(map[string]*cover.Cell), results: make(map[*recipe]*result),
 	}
 	for _, column := range columns {

@@ -26,7 +26,12 @@ const (
 	atShutdown  = situation.Shutdown
 	inRebalance = situation.Rebalance
 	afterError  = situation.AfterError
+	// atRestart is for what a process reads before its first record, such as a checkpoint, after a kill has cut off a write.
+	atRestart = " (restart)"
 )
+
+// rewind is the request by which a program goes back to its committed offsets after it has aborted a transaction.
+const rewind = "OffsetFetch"
 
 // mostSends is how many requests are told apart for one record in a protocol that we do not read.
 const mostSends = 6
@@ -47,7 +52,7 @@ type step struct {
 	kind      string
 	part      int    // the index of its kind among those of the event
 	row       string // kind and path
-	path      string // retry, atShutdown, inRebalance, afterError or ""
+	path      string // retry, atShutdown, inRebalance, afterError, atRestart or ""
 	class     class
 	// turn counts the earlier requests of its kind for the same record.
 	turn int
@@ -77,6 +82,7 @@ type process struct {
 	unnamed   map[string]int  // requests without IDs since the last Fetch or commit, by kind
 	places    map[string]bool // of calls
 	calls     map[int64]bool  // the steps among them that have not returned, by Seq
+	aborted   bool            // its last transaction, and it has not joined its group since
 	dead      bool
 }
 
@@ -87,14 +93,14 @@ type run struct {
 	strikes []schedule.Strike
 }
 
-// read finds the requests of a trial's run. In a simulation, they end with the faults.
+// read finds the requests of a trial's run.
 func (p *Plan) read(t *Trial, h *model.History) *run {
 	r, healed := &run{events: h.Events(), strikes: strikes(h)}, false
 	processes := make(map[model.Incarnation]*process)
 	for i := range r.events {
 		e := &r.events[i]
-		if healed = healed || e.Kind == model.Heal; healed && !p.RealTime { // there, faults end at once when the last one has struck
-			break
+		if healed = healed || e.Kind == model.Heal; healed && !p.RealTime && p.namer.delivery.Topic == "" {
+			break // a world that is no hop may now read its results
 		}
 		if !slices.Contains(p.Procs, e.Proc) {
 			continue
@@ -110,18 +116,36 @@ func (p *Plan) read(t *Trial, h *model.History) *run {
 			}
 			processes[e.Incarnation()] = in
 		}
-		if c := classOf(e); c != 0 && !in.dead && !e.Late() {
+		c := classOf(e)
+		if in.aborted && e.Kind == model.Request && e.Op == rewind {
+			c = reads
+		}
+		if c != 0 && !in.dead && !e.Late() {
 			kinds := p.namer.names(e)
 			for part, of := range in.Sends(e, kinds) {
 				s := &step{Event: e, situation: of, kind: p.prefix(e.Proc) + kinds[part], part: part, class: c, healed: healed}
 				in.complete(s, r.events)
-				r.steps = append(r.steps, s)
+				if !healed || p.RealTime || p.lateHandler(t, s) { // in real time, faults end as soon as the last one has struck
+					r.steps = append(r.steps, s)
+				}
 			}
 		}
 		in.follow(e, p.namer.keys)
 	}
 	p.nameRows(t, r.steps)
 	return r
+}
+
+// lateHandler reports whether a request after the end of faults is a write that only a fault has caused. A run waits for it if a
+// fault is aimed there.
+func (p *Plan) lateHandler(t *Trial, s *step) bool {
+	r := p.row(s.kind)
+	return t.depth > 0 && s.class == writes && s.path == "" && s.situation.ID != "" && (r == nil || r.handler)
+}
+
+// recovers reports whether a restarted process reads data before its first record.
+func (s *step) recovers() bool {
+	return s.Life > 1 && s.class == reads && s.stake < withInput && s.Meaning().Sink != s.Op && model.Verb(s.Op) != "define"
 }
 
 // nameRows gives each step its row. Most faults cause a rebalance or an error, so the requests after these get rows of their own
@@ -135,6 +159,8 @@ func (p *Plan) nameRows(t *Trial, steps []*step) {
 		switch usual := p.row(s.kind); {
 		case s.path == inRebalance && !t.beginsWith(rebalance):
 			s.path = ""
+		case s.path == "" && t.beginsWith(late) && s.recovers():
+			s.path = atRestart
 		case s.path != "" || s.class != writes || usual == nil || usual.handler:
 		case s.situation.Has(afterError) && !retried[s.situation.Follows] && t.beginsWith(refused): // it does not just begin again
 			s.path = afterError
@@ -178,6 +204,8 @@ func (in *process) follow(e *model.Event, keys map[string]bool) {
 	switch {
 	case e.Kind == model.Crash || e.Kind == model.Exit:
 		in.dead = true
+	case e.Op == "EndTxn" || e.Op == "JoinGroup":
+		in.aborted = e.Note == "abort"
 	case e.Kind == model.Reply && e.Op == "Fetch":
 		for _, part := range e.Parts {
 			for _, r := range part.Records {

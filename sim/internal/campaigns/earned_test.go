@@ -126,8 +126,8 @@ func TestPauseOutlastsLongSession(t *testing.T) {
 			without = allBut("pause", "evict")
 		}
 		r := campaignOf(t, hopOfParcels(EachParcel((*Job).Label, kgo.SessionTimeout(4*time.Minute)), without...), sim.Campaign{Seed: 1, Part: sim.TableOnly})
-		const warning = `a gap in the table, "paused" at Produce labels: no other replica took over during the pause`
-		if slices.Contains(r.Conclusion.Warnings, warning) == evicts {
+		const warning = `gaps in the table, because no other replica took over during the pause: "paused" at Produce labels`
+		if strings.Contains(fmt.Sprint(r.Conclusion.Warnings), warning) == evicts {
 			t.Errorf("with evict: %v\n%s%q", evicts, r.Table, r.Conclusion.Warnings)
 		}
 	}

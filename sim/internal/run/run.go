@@ -311,6 +311,7 @@ func (r *run) drive() bool {
 			return true
 		}
 		var next time.Time // end of this phase, if nothing new happens
+		awaits := false    // the request of a fault
 		switch {
 		case r.last.began():
 			next = r.last.until
@@ -318,13 +319,16 @@ func (r *run) drive() bool {
 			next = healedAt.Add(r.world.Liveness + max(0, r.advanced().Sub(healedAt)))
 		default:
 			next = g.start.Add(max(r.world.Safety, g.upAt, echoes))
+			if awaits = r.world.WaitsForProgress && g.plan.Awaits(); awaits {
+				next = next.Add(r.world.Liveness)
+			}
 		}
 		if !drainedAt.IsZero() && !r.last.began() {
 			wait := cmp.Or(r.world.Settle, engine.Settle)
 			if !g.healed && len(g.plan.Unfired()) > 0 {
 				wait = engine.Quiet
 			}
-			if g.healed {
+			if g.healed || awaits {
 				wait = max(wait, r.world.Linger)
 			}
 			if g.healed && r.advance.Busy(doneAt.Sub(g.start), engine.Settle) {

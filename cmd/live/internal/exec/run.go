@@ -105,6 +105,7 @@ func (a *attempt) play(ctx context.Context, w sim.World, pace sim.Pace, s schedu
 	a.Program.ShortLifetimes = round.Demotes(s)
 	if a.hasRounds = a.shares(); w.Input != nil && (w.Rest.Long == 0 || a.config.Members != nil) {
 		a.Next = func() (*supervise.Round, bool) { return a.next(ctx) }
+		a.Owes = func(waited time.Duration) bool { return waited < min(a.config.LongWait, longestOwed) && a.lacks(ctx) }
 	}
 	if w.Input == nil {
 		a.Liveness, w.Drained = a.site.connectIn(), func(v *model.View) bool {

@@ -21,6 +21,9 @@ import (
 // mostWaits ends the wait for a program that never comes to rest, as a multiple of its length.
 const mostWaits = 4
 
+// longestOwed is for how long a fault waits for a missing write after the last commit.
+const longestOwed = 2 * time.Minute
+
 // waiting keeps the program of a run alive after its last commit, while something is missing. A relay or a sweeper may
 // still write it. A program without commits has its own wait: see [sim.World.Hasty].
 type waiting struct {

@@ -121,6 +121,10 @@ func (c *confirming) play(mustWait bool) result {
 		return h, lacks, c.waitFor(soFar.Broken)
 	}}
 	if r.delivery.Rest == 0 {
+		r.Owes = func(waited time.Duration) bool {
+			_, lacks, length := wait.look()
+			return lacks && waited < length
+		}
 		r.Next = func() (*supervise.Round, bool) {
 			skips := wait.began.IsZero() && !mustWait && c.concurrent() && c.lateness() == 0
 			return nil, !skips && wait.goesOn(time.Now())

@@ -109,6 +109,14 @@ func (r *run) lasting() bool {
 	return time.Now().Before(r.upAt) || r.Program != nil && time.Now().Before(r.standing) || r.look.backsOff()
 }
 
+// awaitsRequest reports whether a world that has drained may still send the request of a fault.
+func (r *run) awaitsRequest(waited time.Duration) bool {
+	r.mu.Lock()
+	awaits := slices.ContainsFunc(r.Schedule.Faults, func(f schedule.Fault) bool { return r.unfired[f.String()] && f.Awaited(r.Schedule.Faults) })
+	r.mu.Unlock()
+	return awaits && r.Owes != nil && r.Owes(waited)
+}
+
 // outage cuts off all processes from the brokers for d, or until faults end, as in a simulation: their connections
 // break, and new ones fail. The brokers keep running.
 func (r *run) outage(d time.Duration) {

@@ -134,6 +134,7 @@ func (r *run) drive(ctx context.Context) (bool, error) {
 	ends, pace := time.Now().Add(r.Safety), r.pace()
 	var since time.Time // when it was first drained
 	var doubt doubt
+	var owed time.Duration // how long it has waited for a missing write
 	healed := false
 	for {
 		select {
@@ -174,6 +175,10 @@ func (r *run) drive(ctx context.Context) (bool, error) {
 		}
 		if healed {
 			return !since.IsZero(), nil
+		}
+		if over && !struck && r.awaitsRequest(owed) {
+			owed, since = owed+wait, now
+			continue
 		}
 		r.tell("faults end")
 		r.heal()

@@ -70,6 +70,9 @@ type Options struct {
 	// Next is called when the world has drained, and may let the same processes go on with another round. Nil: the run
 	// ends. If it says to wait, it is called again when the run has seen more events.
 	Next func() (_ *Round, wait bool)
+	// Owes reports whether a world that has drained for some time may still make a missing write. A fault then goes on waiting for
+	// its request. It may be nil.
+	Owes func(drainedFor time.Duration) bool
 	// Inherit are files that each process inherits, from descriptor 3.
 	Inherit []*os.File
 	// Progress becomes Outside of the [model.View], and gets each event there. Nil: that of the example's
