@@ -277,7 +277,7 @@ func (p *Plan) Done(t *Trial, o Outcome) (met []Cell) {
 			met = append(met, g.cell())
 		}
 	}
-	if len(o.Broken) == 0 && !t.long && (t.depth == 0 || t.goals[0].recipe.onRequest == "") {
+	if len(o.Broken) == 0 && !t.long && (t.depth == 0 || t.goals[0].recipe.leadsOn()) {
 		p.expand(t, in)
 	}
 	return met

@@ -24,7 +24,10 @@ func (t target) point() schedule.Point {
 		len(t.strikes) == 0 {
 		label = t.turnLabel()
 	}
-	if t.Op == rewind || label == "" && !t.rivals(func(s *step) bool { return s.kind != t.kind }) && !t.plan.row(t.row).handler {
+	if t.Op == situation.Rewind {
+		label = afterError
+	}
+	if label == "" && !t.rivals(func(s *step) bool { return s.kind != t.kind }) && !t.plan.row(t.row).handler {
 		return plain
 	}
 	const longest = schedule.MaxLine / 4

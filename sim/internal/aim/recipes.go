@@ -3,10 +3,12 @@ package aim
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/internal/situation"
 )
 
 // The columns of the table.
@@ -79,6 +81,11 @@ func OnRequest() (verbs []string) {
 
 // rejects reports whether the recipe is one of the main ones with a final error.
 func (r *recipe) rejects() bool { return r.level == always && r.column == refused }
+
+// leadsOn reports whether further faults are added to those of the recipe. Not so if it is costly, or combines two already.
+func (r *recipe) leadsOn() bool {
+	return r.onRequest == "" && (r.level != single || !strings.Contains(r.faults, ";"))
+}
 
 func first(all []*step) *step { return all[0] }
 func last(all []*step) *step  { return all[len(all)-1] }
@@ -190,10 +197,15 @@ var recipes = []recipe{
 		column: race, level: single, of: writes, faults: "delay $me $event by $time", lasts: 4500 * time.Millisecond,
 		at: first, fits: target.races, alone: true, needs: competitor,
 	},
-	// By then a circuit breaker is open, or partitions are paused. The other replicas meet a rebalance in that state.
+	// After 45 s of an outage, a circuit breaker is open, or partitions are paused. Then SIGTERM comes, or the partitions of
+	// another replica, whose session has ended.
 	{
 		column: sigterm, level: single, of: writes, faults: "down $me at $event for $time unavailable; stop $me at $event plus $half",
 		lasts: 90 * time.Second, short: shortOutage, fits: target.firstAtServer, alone: true,
+	},
+	{
+		column: rebalance, level: single, of: writes, faults: "down $me at $event for $time unavailable; pause $replaceable at $event for $time",
+		lasts: 90 * time.Second, fits: target.firstAtServer, alone: true,
 	},
 	{column: refused, level: usual, of: writes, faults: "error $me $event invalid", fits: target.expectsNoDuplicateKey},
 }
@@ -207,7 +219,7 @@ var byLikelihood = []string{
 
 // applies reports whether a column has a meaning for a kind of request.
 func (p *Plan) applies(column string, s *step) bool {
-	if s.Op == rewind {
+	if s.Op == situation.Rewind {
 		return column == slow
 	}
 	switch column {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/hopcheck/hopcheck/sim/cover"
+	"github.com/hopcheck/hopcheck/sim/internal/situation"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
@@ -53,7 +54,7 @@ func (r *row) newWay(t *Trial) bool {
 	most, leads := 4, t.depth == 1 && t.goals[0].recipe.level != single
 	if g := t.goals[0]; r.handler {
 		plain := t.depth == 1 || t.depth == 2 && g.row.path == retry
-		most, leads = 8, plain && !slices.Contains([]string{killed, late}, g.recipe.column) && (g.recipe.column != sigterm || g.recipe.level != single)
+		most, leads = 8, plain && !slices.Contains([]string{killed, late}, g.recipe.column)
 	} else if r.path == retry && g.recipe.column == refused {
 		most = 8
 	}
@@ -67,7 +68,7 @@ const mostDepth = 5
 // worthRow reports whether a new kind of request gets a row. On the error path of an error path, only handlers and their retries do.
 func (p *Plan) worthRow(s *step, from *Trial) bool {
 	if from.depth == 1 && from.goals[0].recipe.level == single {
-		return s.class == writes && s.path == "" && from.goals[0].recipe.column != sigterm
+		return s.class == writes && s.path == ""
 	}
 	if from.depth <= 1 {
 		return true
@@ -87,7 +88,7 @@ func (p *Plan) row(name string) *row {
 func (p *Plan) addRow(s *step, depth int) *row {
 	r := &row{
 		name: s.row, kind: s.kind, path: s.path, server: serverOf(s.Event), class: s.class,
-		handler: depth > 0 && (s.class == writes || s.Op == rewind) && (s.path == "" || s.path == afterError),
+		handler: depth > 0 && (s.class == writes || s.Op == situation.Rewind) && (s.path == "" || s.path == afterError),
 		cells:   make(map[string]*cover.Cell), results: make(map[*recipe]*result),
 	}
 	for _, column := range columns {

@@ -30,9 +30,6 @@ const (
 	atRestart = " (restart)"
 )
 
-// rewind is the request by which a program goes back to its committed offsets after it has aborted a transaction.
-const rewind = "OffsetFetch"
-
 // mostSends is how many requests are told apart for one record in a protocol that we do not read.
 const mostSends = 6
 
@@ -82,7 +79,6 @@ type process struct {
 	unnamed   map[string]int  // requests without IDs since the last Fetch or commit, by kind
 	places    map[string]bool // of calls
 	calls     map[int64]bool  // the steps among them that have not returned, by Seq
-	aborted   bool            // its last transaction, and it has not joined its group since
 	dead      bool
 }
 
@@ -117,7 +113,7 @@ func (p *Plan) read(t *Trial, h *model.History) *run {
 			processes[e.Incarnation()] = in
 		}
 		c := classOf(e)
-		if in.aborted && e.Kind == model.Request && e.Op == rewind {
+		if in.Rewinds(e) {
 			c = reads
 		}
 		if c != 0 && !in.dead && !e.Late() {
@@ -204,8 +200,6 @@ func (in *process) follow(e *model.Event, keys map[string]bool) {
 	switch {
 	case e.Kind == model.Crash || e.Kind == model.Exit:
 		in.dead = true
-	case e.Op == "EndTxn" || e.Op == "JoinGroup":
-		in.aborted = e.Note == "abort"
 	case e.Kind == model.Reply && e.Op == "Fetch":
 		for _, part := range e.Parts {
 			for _, r := range part.Records {

@@ -68,6 +68,7 @@ func (s Situation) Has(label string) bool {
 type Process struct {
 	phase    string
 	since    int64
+	abort    int64 // the Seq of that of its last transaction, until it joins its group again
 	turns    map[subject]int
 	failed   map[subject]int64  // the errors after which no retry has come
 	troubled map[string]trouble // by ID
@@ -102,10 +103,21 @@ func NewProcess() *Process {
 	}
 }
 
+// Rewind is the request by which a program goes back to its committed offsets.
+const Rewind = "OffsetFetch"
+
+// Rewinds reports whether the next event is such a request after an aborted transaction. It has the label AfterError.
+func (p *Process) Rewinds(e *model.Event) bool {
+	return p.abort != 0 && e.Kind == model.Request && e.Op == Rewind
+}
+
 // Sends takes a request or call before [Process.See] does, and returns its situation among the requests of each kind.
 func (p *Process) Sends(e *model.Event, kinds []string) (all []Situation) {
 	r, common := &request{names: Names(e), ids: IDs(e)}, Situation{Phase: p.phase, Since: p.since}
 	p.unsent[number{e.Op, e.Nth}] = r
+	if p.Rewinds(e) {
+		common.Follows = p.abort
+	}
 	for _, id := range r.ids {
 		if t := p.troubled[id]; slices.Equal(t.names, r.names) {
 			delete(p.troubled, id)
@@ -161,6 +173,10 @@ func (p *Process) See(e *model.Event) {
 		for _, id := range IDs(e) { // their processing begins again
 			delete(p.troubled, id)
 		}
+	case e.Op == "EndTxn" && e.Note == "abort":
+		p.abort = e.Seq
+	case e.Op == "EndTxn" || e.Op == "JoinGroup":
+		p.abort = 0
 	case e.Kind == model.Stop || p.phase == Shutdown:
 		p.phase = Shutdown
 	case e.Kind == model.Reply && e.Op == "Heartbeat" && e.Err != "":
