@@ -1,7 +1,6 @@
 package aim
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/hopcheck/hopcheck/sim/schedule"
@@ -12,6 +11,7 @@ type goal struct {
 	row    *row
 	recipe *recipe
 	from   *Trial // whose faults lead to the row
+	turn   int    // of its request on the usual path
 	rank   [2]int
 	long   bool
 
@@ -22,8 +22,10 @@ type goal struct {
 	tried, came int
 }
 
-// result is what the trials of one recipe have reached at a row.
+// result is what the trials of one recipe have reached at a row, for one turn.
 type result struct {
+	recipe *recipe
+	turn   int
 	earned bool
 	// lack says why the last try of a goal has not earned the cell. provoked says that the request came in each try.
 	lack     string
@@ -42,8 +44,7 @@ const (
 
 // settle reports whether a run counts for a goal. If it does not, the goal gets another try, or its cell a gap.
 func (p *Plan) settle(g goal, in *run, broken bool) (counts bool) {
-	got := cmp.Or(g.row.results[g.recipe], new(result))
-	g.row.results[g.recipe] = got
+	got := g.row.result(g.recipe, g.turn)
 	alike := p.fitting(g.recipe, in, slices.DeleteFunc(slices.Clone(in.steps), func(s *step) bool { return s.row != g.row.name }))
 	next, lack := g, ""
 	switch strike, unstruck := g.struck(in); {
@@ -62,7 +63,8 @@ func (p *Plan) settle(g goal, in *run, broken bool) (counts bool) {
 	default:
 		lack, next = p.aimAgain(g, in, alike)
 	}
-	if next.tried++; !got.earned && !p.tryAgain(g, next) {
+	wanted := !got.earned || g.row.handler // each way to a handler may be other code
+	if next.tried++; wanted && !p.tryAgain(g, next) {
 		got.lack, got.provoked = lack, got.provoked || next.came == next.tried
 	}
 	return false
@@ -70,10 +72,16 @@ func (p *Plan) settle(g goal, in *run, broken bool) (counts bool) {
 
 // aimAgain aims a goal at the first request of its row in a run that it has missed.
 func (p *Plan) aimAgain(g goal, in *run, alike []*step) (lack string, next goal) {
+	if i := slices.IndexFunc(alike, func(s *step) bool { return s.turn == g.turn }); i > 0 {
+		alike = alike[i:]
+	}
 	at := target{firstWithInput(alike), p, in}
+	at.awaited = at.healed
 	if faults := at.faults(g.recipe, g.long); faults != nil { // otherwise it is no request for this fault
 		g.faults, g.at = faults, at.point()
-		g.came++
+		if !at.healed || at.situation.ID != "" { // no run waits for a cleanup by a timer
+			g.came++
+		}
 	}
 	if at.healed {
 		return cameLate, g
@@ -84,8 +92,9 @@ func (p *Plan) aimAgain(g goal, in *run, alike []*step) (lack string, next goal)
 // tryAgain plans the next try of a goal, and reports whether there is one. A simulation would only repeat the same run.
 func (p *Plan) tryAgain(last, next goal) bool {
 	most := mostTries
-	if g := last; g.long || g.row.path != "" && !g.row.handler && !(g.row.needs(g.recipe) && next.came > 0) {
-		most-- // it takes minutes, or chance decides whether the request comes
+	byChance, mayBeSerious := last.row.path != "" && !last.row.handler, last.row.needs(last.recipe) && next.came > 0
+	if last.long || byChance && !mayBeSerious {
+		most--
 	}
 	same := last.input == next.input && slices.Equal(last.faults, next.faults)
 	t := p.trialFor(next)

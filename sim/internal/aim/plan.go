@@ -147,7 +147,7 @@ func (p *Plan) expand(from *Trial, in *run) {
 		before := len(p.queue)
 		for i := range recipes {
 			if round, ok := p.round(&recipes[i], from, r, turn); ok && recipes[i].of&s.class != 0 {
-				a := aiming{from: from, run: in, row: r, rank: [2]int{round, i}}
+				a := aiming{from: from, run: in, row: r, turn: turn, rank: [2]int{round, i}}
 				long := p.hasLong(&recipes[i])
 				if !long || recipes[i].short > 0 {
 					p.plan(a, alike)

@@ -19,15 +19,8 @@ func (t target) point() schedule.Point {
 			return s.Fault.At
 		}
 	}
-	label := strings.TrimSuffix(t.path, atRestart) // the number of the life says that
-	if label == "" && t.situation.ID != "" && t.rivals(func(s *step) bool { return s.kind == t.kind && !s.situation.Has(t.turnLabel()) }) &&
-		len(t.strikes) == 0 {
-		label = t.turnLabel()
-	}
-	if t.Op == situation.Rewind {
-		label = afterError
-	}
-	if label == "" && !t.rivals(func(s *step) bool { return s.kind != t.kind }) && !t.plan.row(t.row).handler {
+	label, ordinary := t.label(), !t.awaited && !t.plan.row(t.row).handler
+	if label == "" && ordinary && !t.rivals(func(s *step) bool { return s.kind != t.kind }) {
 		return plain
 	}
 	const longest = schedule.MaxLine / 4
@@ -38,7 +31,20 @@ func (t target) point() schedule.Point {
 	return t.pointAmong(t.step, kind+label)
 }
 
-func (s *step) turnLabel() string { return situation.Turns[s.situation.Turn] }
+// label returns what sets the request apart from others of its kind, or "".
+func (t target) label() string {
+	switch turn := situation.Turns[t.situation.Turn]; {
+	case t.Op == situation.Rewind:
+		return afterError
+	case t.path == atRestart: // the number of the life says that
+		return ""
+	case t.path != "" || t.situation.ID == "" || len(t.strikes) > 0: // a fault repeats records, and so changes their turns
+		return t.path
+	case t.rivals(func(s *step) bool { return s.kind == t.kind && !s.situation.Has(turn) }):
+		return turn
+	}
+	return ""
+}
 
 // rivals reports whether the program has such a request with the same operation.
 func (t target) rivals(such func(*step) bool) bool {

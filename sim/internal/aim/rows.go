@@ -17,7 +17,7 @@ type row struct {
 	handler bool
 	cells   map[string]*cover.Cell // by column, if it applies
 	// results has each recipe that has run here.
-	results map[*recipe]*result
+	results []*result
 	// planned counts the runs from which faults were aimed at the row, by turn.
 	planned [mostSends]int
 	// refusals counts those among them from which a final error was aimed at it.
@@ -89,7 +89,7 @@ func (p *Plan) addRow(s *step, depth int) *row {
 	r := &row{
 		name: s.row, kind: s.kind, path: s.path, server: serverOf(s.Event), class: s.class,
 		handler: depth > 0 && (s.class == writes || s.Op == situation.Rewind) && (s.path == "" || s.path == afterError),
-		cells:   make(map[string]*cover.Cell), results: make(map[*recipe]*result),
+		cells:   make(map[string]*cover.Cell),
 	}
 	for _, column := range columns {
 		if p.applies(column, s) {
@@ -142,12 +142,20 @@ func (r *row) cell(column string, open bool) cover.Cell {
 	return c
 }
 
+func (r *row) result(of *recipe, turn int) *result {
+	i := slices.IndexFunc(r.results, func(got *result) bool { return got.recipe == of && got.turn == turn })
+	if i < 0 {
+		i, r.results = len(r.results), append(r.results, &result{recipe: of, turn: turn})
+	}
+	return r.results[i]
+}
+
 // gap says what a cell lacks, or returns nil. Once it has a run, only its main recipes count.
 func (r *row) gap(column string) (gap *cover.Gap) {
 	empty := r.cells[column].Runs == 0
-	for i := range recipes {
-		recipe, got := &recipes[i], r.results[&recipes[i]]
-		if recipe.column != column || got == nil || got.earned || got.lack == "" {
+	for _, got := range r.results {
+		recipe := got.recipe
+		if recipe.column != column || got.earned || got.lack == "" {
 			continue
 		}
 		main := (recipe.level == always || recipe.needs != nil) && (r.path == "" || r.handler)

@@ -61,6 +61,8 @@ type step struct {
 	stake int
 	// crowded says that its process waits for another call. healed says that faults have ended.
 	crowded, healed bool
+	// awaited says that the next run must wait for it: see [schedule.Fault.Awaited].
+	awaited bool
 }
 
 // fetched is an input record in a process.

@@ -15,6 +15,7 @@ type aiming struct {
 	from *Trial
 	run  *run
 	row  *row
+	turn int
 	rank [2]int
 	long bool
 }
@@ -99,7 +100,8 @@ func (p *Plan) trial(a aiming, s *step) *Trial {
 		input = p.steady()
 	}
 	return p.trialFor(goal{
-		row: a.row, recipe: r, from: a.from, rank: a.rank, long: a.long, faults: at.faults(r, a.long), input: input, at: at.point(),
+		row: a.row, recipe: r, from: a.from, turn: a.turn, rank: a.rank, long: a.long,
+		faults: at.faults(r, a.long), input: input, at: at.point(),
 	})
 }
 
