@@ -34,7 +34,9 @@ func (c *counter) meet(e *model.Event) (all []Point) {
 			at.Kind = e.Kind
 			all = append(all, at)
 		}
-		delete(c.open, e.Of)
+		if delete(c.open, e.Of); situation.Delivers(e) {
+			all = append(all, c.next(e, situation.Deliveries))
+		}
 		return all
 	}
 	kinds := slices.DeleteFunc(slices.Clone(c.kinds[e.Op]), func(kind string) bool {
@@ -42,10 +44,8 @@ func (c *counter) meet(e *model.Event) (all []Point) {
 	})
 	for i, s := range c.Sends(e, kinds) {
 		for _, label := range append(situation.Labels(), "") {
-			if at := (Point{Proc: e.Proc, Life: e.Life, Kind: e.Kind, Op: e.Op, Among: kinds[i] + label}); s.Has(label) {
-				c.counts[at]++
-				at.Nth = c.counts[at]
-				all = append(all, at)
+			if s.Has(label) {
+				all = append(all, c.next(e, kinds[i]+label))
 			}
 		}
 	}
@@ -53,6 +53,13 @@ func (c *counter) meet(e *model.Event) (all []Point) {
 		c.unsent[PointOf(e)] = all
 	}
 	return all
+}
+
+func (c *counter) next(e *model.Event, among string) Point {
+	at := Point{Proc: e.Proc, Life: e.Life, Kind: e.Kind, Op: e.Op, Among: among}
+	c.counts[at]++
+	at.Nth = c.counts[at]
+	return at
 }
 
 func (c *counter) see(e *model.Event) {

@@ -66,3 +66,13 @@ func TestAmongFindsItsRequest(t *testing.T) {
 		}
 	}
 }
+
+func TestAmongSkipsEmptyFetches(t *testing.T) {
+	plan := schedule.NewPlan([]schedule.Fault{schedule.MustFault(`stop p/0 life 1 at reply Fetch 2 among "Fetch with records"`)})
+	for i, records := range []int{0, 3, 0, 1, 1} {
+		e := model.Event{Proc: "p/0", Life: 1, Kind: model.Reply, Op: "Fetch", Nth: i + 1, Parts: []model.Part{{Records: make([]model.Record, records)}}}
+		if faults := plan.Meet(e); (len(faults) == 1) != (e.Nth == 4) {
+			t.Errorf("Fetch %d gets %v", e.Nth, faults)
+		}
+	}
+}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/internal/situation"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/serve"
 	"github.com/hopcheck/hopcheck/sim/support/replication"
@@ -142,6 +143,9 @@ func (t target) fill(name string, answer bool) (string, bool) {
 		at, ok := t.answer()
 		return eventAt(at), ok
 	case "cause":
+		if p.RealTime && t.cause != nil && situation.Delivers(t.cause) {
+			return eventAt(t.delivery()), true
+		}
 		return where(t.cause)
 	case "producer": // the start of an idempotent one
 		return "reply InitProducerID 1", t.Op == "Produce" && t.Producer != 0

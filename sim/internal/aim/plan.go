@@ -189,6 +189,8 @@ func kinds(steps []*step, turns bool) (all [][]*step) {
 func (p *Plan) round(r *recipe, from *Trial, at *row, turn int) (round int, ok bool) {
 	round, input, earlier := int(r.level), from.Schedule.Input, at.planned[turn]
 	switch {
+	case r.column == race: // only some input shows that a program makes several calls at once
+		round, ok = int(usual), from.depth+turn == 0 && !slices.ContainsFunc(at.results, func(got *result) bool { return got.recipe == r })
 	case r.level == single:
 		round, ok = int(usual), from.depth+turn+earlier == 0
 	case r.faults == refusedAlike, from.depth > 1 && at.path == retry:

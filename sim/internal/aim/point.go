@@ -93,6 +93,18 @@ func (t target) answer() (schedule.Point, bool) {
 	return at, true
 }
 
+// delivery returns the place of a fault at the Fetch that has caused the request.
+func (t target) delivery() schedule.Point {
+	at := schedule.PointOf(t.cause)
+	at.Among, at.Nth = situation.Deliveries, 0
+	for i := range t.events[:t.cause.Seq] {
+		if e := &t.events[i]; situation.Delivers(e) && e.Incarnation() == t.Incarnation() {
+			at.Nth++
+		}
+	}
+	return at
+}
+
 // eventAt returns the words of a schedule for the event of a point.
 func eventAt(at schedule.Point) string {
 	return strings.TrimPrefix(at.String(), fmt.Sprintf("%s life %d ", at.Proc, at.Life))

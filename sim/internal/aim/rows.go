@@ -16,7 +16,7 @@ type row struct {
 	// handler says that only the handling of a fault sends the request: a dead letter, a record for a retry topic, a compensation.
 	handler bool
 	cells   map[string]*cover.Cell // by column, if it applies
-	// results has each recipe that has run here.
+	// results has each recipe that was planned here.
 	results []*result
 	// planned counts the runs from which faults were aimed at the row, by turn.
 	planned [mostSends]int
@@ -142,6 +142,7 @@ func (r *row) cell(column string, open bool) cover.Cell {
 	return c
 }
 
+// result adds one if there is none yet.
 func (r *row) result(of *recipe, turn int) *result {
 	i := slices.IndexFunc(r.results, func(got *result) bool { return got.recipe == of && got.turn == turn })
 	if i < 0 {

@@ -30,6 +30,7 @@ func (p *Plan) plan(a aiming, alike []*step) {
 	if t == nil {
 		return
 	}
+	a.row.result(r, a.turn)
 	switch {
 	case !a.long:
 		p.queue = withTrial(p.queue, t)

@@ -23,6 +23,14 @@ const (
 // that of all later requests.
 var Turns = []string{" (first for its record)", " (second for its record)", " (later for its record)"}
 
+// Deliveries names the responses to Fetch that have records. They have their own numbers, because time decides how many others come.
+const Deliveries = "Fetch with records"
+
+// Delivers reports whether an event is among the Deliveries.
+func Delivers(e *model.Event) bool {
+	return e.Kind == model.Reply && e.Op == "Fetch" && slices.ContainsFunc(e.Parts, func(p model.Part) bool { return len(p.Records) > 0 })
+}
+
 // Labels returns all labels.
 func Labels() []string { return append([]string{Retry, Shutdown, Rebalance, AfterError}, Turns...) }
 

@@ -51,6 +51,9 @@ var Programs = map[string]Program{
 	"toy-last":     consumer(inTurn(commit, each(toToy))),
 	"sets-key":     consumer(inTurn(each(setKey), commit)),
 
+	"creates-or-drops": consumer(inTurn(each(toSensor(nothing)), commit)),
+	"creates-or-adds":  consumer(inTurn(each(toSensor(addReading)), commit)),
+
 	"adds-to-sum":    consumer(inTurn(addToSum, commit)),
 	"sums-and-notes": consumer(inTurn(inTurn(addToSum, noteWithoutID), commit)),
 

@@ -15,6 +15,7 @@ type Settings struct {
 	Records, Replicas int
 	With, Without     []string
 	Sinks             []sim.Sink
+	Input             []sim.Samples
 	Postgres          string // the schema, or "" for no database
 	Redis, Toy        bool
 	Strict            bool

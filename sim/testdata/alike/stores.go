@@ -70,6 +70,36 @@ func unlessMarked(h handler) handler {
 	}
 }
 
+// toSensor adds an order to the key of its sensor, and creates that if it is missing. tooLate is called if another replica has
+// created it meanwhile.
+func toSensor(tooLate handler) handler {
+	return func(b batch) error {
+		known, err := b.redis("EXISTS", b.sensor())
+		if err != nil {
+			return err
+		}
+		if known == ":1" {
+			return addReading(b)
+		}
+		created, err := b.redis("SETNX", b.sensor(), string(b.orders[0].Value)+"\n")
+		if err == nil && created == ":0" {
+			return tooLate(b)
+		}
+		return err
+	}
+}
+
+func addReading(b batch) error {
+	_, err := b.redis("APPEND", b.sensor(), string(b.orders[0].Value)+"\n")
+	return err
+}
+
+func (b batch) sensor() string {
+	var order struct{ Sensor int }
+	_ = json.Unmarshal(b.orders[0].Value, &order) // the test writes JSON
+	return fmt.Sprint("sensor:", order.Sensor)
+}
+
 // missing is the response of Redis for a value that is not there.
 const missing = "$-1"
 

@@ -32,6 +32,11 @@ var options = map[string]func(c *testCase, value string) error{
 		c.flag(inExec, "--records", value)
 		return err
 	},
+	"keyless": func(c *testCase, value string) error {
+		c.hop.Input = []sim.Samples{{Value: value, Key: "null"}}
+		c.flag(inExec, "--record", value, "--key", "null")
+		return nil
+	},
 	"replicas": func(c *testCase, value string) (err error) {
 		c.hop.Replicas, err = count(value)
 		c.flag(inExec, "--replicas", value)
