@@ -82,7 +82,7 @@ func (r *hunt) searchBound(f *Failure) {
 func (r *hunt) tryLength(f *Failure, fault schedule.Fault, d time.Duration) (fails, survives bool) {
 	changed := func(faults ...schedule.Fault) (all []schedule.Fault) {
 		for _, one := range faults {
-			if sameAtAnyReplica(one, fault) {
+			if aim.SameAtAnyReplica(one, fault) {
 				one.Action.For = d
 			}
 			all = append(all, one)
@@ -97,15 +97,10 @@ func (r *hunt) tryLength(f *Failure, fault schedule.Fault, d time.Duration) (fai
 	}
 	struck := aim.Struck(res.History)
 	missed := func(want schedule.Fault) bool {
-		return !slices.ContainsFunc(struck, func(got schedule.Fault) bool { return sameAtAnyReplica(got, want) })
+		return !slices.ContainsFunc(struck, func(got schedule.Fault) bool { return aim.SameAtAnyReplica(got, want) })
 	}
 	return slices.Contains(Verdict(res.Broken), f.Property) && !missed(changed(fault)[0]),
 		len(res.Broken) == 0 && !r.w.doubtful(res.History) && !slices.ContainsFunc(changed(aim.Struck(f.Result.History)...), missed)
-}
-
-func sameAtAnyReplica(a, b schedule.Fault) bool {
-	a.At.Proc, b.At.Proc = props.HopOf(a.At.Proc), props.HopOf(b.At.Proc)
-	return a == b
 }
 
 // guessBound returns times just after and before the first step of the witness while the fault lasted, such as the commit of a

@@ -69,9 +69,8 @@ var words = []struct {
 
 // Add counts a run in which the fault has struck. It keeps the first schedule with the worst verdict.
 func (c *Cell) Add(s schedule.Schedule, broken, unclaimed []string, unknown bool) {
-	union := func(a, b []string) []string { return slices.Compact(slices.Sorted(slices.Values(slices.Concat(a, b)))) }
 	c.Runs++
-	c.Broken, c.Unclaimed = union(c.Broken, broken), union(c.Unclaimed, unclaimed)
+	c.Broken, c.Unclaimed = sortedUnion(c.Broken, broken), sortedUnion(c.Unclaimed, unclaimed)
 	if verdict := c.verdict(unknown || c.Verdict == Unknown); verdict != c.Verdict {
 		c.Verdict, c.Schedule = verdict, &s
 	}

@@ -40,8 +40,8 @@ func (p Plan) Draw() []engine.Input {
 // Spreads reports whether records without a key go to all partitions in turn. Otherwise they fill one at a time.
 func Spreads(shape string) bool { return shape != "" && shape != schedule.Steady }
 
-// lane returns that of a record without a key. In turn, records 0 and 8 would go to the same one of 2 partitions, and both
-// have the {n} 0.
+// lane chooses the partition of a record without a key. Records 0 and 8 both have the {n} 0. With 2 partitions, they go to the
+// same one, unless the input is mixed.
 func (p Plan) lane(n int) int32 {
 	if p.Shape == schedule.Mixed {
 		n = n%Keys + n/Keys

@@ -43,7 +43,7 @@ func (c *counter) meet(e *model.Event) (all []Point) {
 		return !slices.ContainsFunc(situation.Names(e), func(name string) bool { return situation.Fits(kind, name) })
 	})
 	for i, s := range c.Sends(e, kinds) {
-		for _, label := range append(situation.Labels(), "") {
+		for _, label := range situation.Labels {
 			if s.Has(label) {
 				all = append(all, c.next(e, kinds[i]+label))
 			}

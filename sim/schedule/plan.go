@@ -81,8 +81,8 @@ func (p *Plan) fire(points ...Point) (faults []Fault) {
 	return faults
 }
 
-// Awaited reports whether a fault is aimed at a row, and is not a further one of several in a row. A run waits longer for its request,
-// because work on an error path can come long after the last commit.
+// Awaited reports whether a run waits longer for the request of a fault: work on an error path can come long after the last
+// commit. The fault must have [Point].Among. Of 12 consecutive refusals in all, only the first is awaited.
 func (f Fault) Awaited(all []Fault) bool {
 	f.At.Nth--
 	return f.At.Among != "" && !slices.Contains(all, f)
@@ -90,7 +90,14 @@ func (f Fault) Awaited(all []Fault) bool {
 
 // Awaits reports whether such a fault has not fired: see [Fault.Awaited].
 func (p *Plan) Awaits() bool {
-	return len(p.counters) > 0 && slices.ContainsFunc(p.Unfired(), func(f Fault) bool { return f.Awaited(p.faults) })
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for i, f := range p.faults { // a simulation asks at each event, so this does not call Unfired, which allocates
+		if !p.fired[i] && f.Awaited(p.faults) {
+			return true
+		}
+	}
+	return false
 }
 
 // Unfired returns the faults that have not fired, in the order of the schedule. After a run, these are the faults

@@ -28,7 +28,8 @@ var defaultOutage time.Duration
 // campaignFlags adds the flags that exec and run share.
 func campaignFlags(fl *pflag.FlagSet, o *campaign.Options) {
 	fl.DurationVar(&o.For, "for", 0, "start runs for this long: those of the table, then random ones")
-	fl.StringSliceVar(&o.Without, "without", nil, "risks that you accept, which are not tested: "+strings.Join(sim.Risks(), ", "))
+	fl.StringSliceVar(&o.Without, "without", nil, "risks that you accept, which are not tested: "+strings.Join(sim.Risks(), ", ")+
+		". gap:ROW accepts the gaps in a row of the table")
 	fl.DurationVar(&o.Outage, "outage", defaultOutage, "for how long a server is down (default: 3m), and the program (default: 10m). "+
 		"A lower value also shortens delays and pauses. On the real clock, the default is 10s for a server unless the test is strict")
 	fl.BoolVar(&o.KeepGoing, "keep-going", false, "fill the table even after a failure, and list all problems")

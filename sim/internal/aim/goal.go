@@ -92,7 +92,7 @@ func (p *Plan) aimAgain(g goal, in *run, alike []*step) (lack string, next goal)
 // tryAgain plans the next try of a goal, and reports whether there is one. A simulation would only repeat the same run.
 func (p *Plan) tryAgain(last, next goal) bool {
 	most := mostTries
-	byChance, mayBeSerious := last.row.path != "" && !last.row.handler, last.row.needs(last.recipe) && next.came > 0
+	byChance, mayBeSerious := last.row.path != "" && !last.row.handler, last.row.essential(last.recipe) && next.came > 0
 	if last.long || byChance && !mayBeSerious {
 		most--
 	}
@@ -113,7 +113,7 @@ func (g goal) struck(in *run) (longest schedule.Strike, unstruck *schedule.Fault
 	}
 	for _, want := range needed {
 		i := slices.IndexFunc(in.strikes, func(s schedule.Strike) bool {
-			return atAnyReplica(s.Fault, want) && (want.At != g.at || want.At.Among != "" || in.mayBe(s.At, g.row.kind))
+			return SameAtAnyReplica(s.Fault, want) && (want.At != g.at || want.At.Among != "" || in.mayBe(s.At, g.row.kind))
 		})
 		if i < 0 {
 			return longest, &want
@@ -125,7 +125,8 @@ func (g goal) struck(in *run) (longest schedule.Strike, unstruck *schedule.Fault
 	return longest, nil
 }
 
-func atAnyReplica(a, b schedule.Fault) bool {
+// SameAtAnyReplica reports whether two faults differ at most in the replica that they strike.
+func SameAtAnyReplica(a, b schedule.Fault) bool {
 	a.At.Proc, b.At.Proc = program(a.At.Proc), program(b.At.Proc)
 	return a == b
 }

@@ -142,7 +142,7 @@ func (r *row) cell(column string, open bool) cover.Cell {
 	return c
 }
 
-// result adds one if there is none yet.
+// result returns the result of a recipe for one turn. The first call creates it, which marks the recipe as planned.
 func (r *row) result(of *recipe, turn int) *result {
 	i := slices.IndexFunc(r.results, func(got *result) bool { return got.recipe == of && got.turn == turn })
 	if i < 0 {
@@ -160,7 +160,7 @@ func (r *row) gap(column string) (gap *cover.Gap) {
 			continue
 		}
 		main := (recipe.level == always || recipe.needs != nil) && (r.path == "" || r.handler)
-		serious := empty && r.needs(recipe) && got.provoked
+		serious := empty && r.essential(recipe) && got.provoked
 		if gap == nil && (empty || main) || serious {
 			gap = &cover.Gap{Why: got.lack, Serious: serious}
 		}
@@ -168,7 +168,7 @@ func (r *row) gap(column string) (gap *cover.Gap) {
 	return gap
 }
 
-// needs reports whether a recipe is a kill or a refusal of a write. Without these, a verdict says little.
-func (r *row) needs(recipe *recipe) bool {
+// essential reports whether a recipe is a kill or a refusal of a write. Without these, a verdict says little.
+func (r *row) essential(recipe *recipe) bool {
 	return r.class == writes && recipe.level == always && (recipe.column == killed || recipe.column == refused)
 }

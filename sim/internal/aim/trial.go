@@ -79,8 +79,8 @@ func (p *Plan) choose(r *recipe, alike []*step, from *Trial) *step {
 	return alike[min(len(alike)/4, 1)]
 }
 
-// highestStake returns such a request. It is after a third of the run if possible: the program has state by then, and more
-// input is to come.
+// highestStake returns a request with the highest stake. It is after a third of the run if possible: the program has state by then,
+// and more input is to come.
 func highestStake(alike []*step) *step {
 	want := len(alike) / 3
 	best := 0

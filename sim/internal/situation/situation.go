@@ -31,17 +31,13 @@ func Delivers(e *model.Event) bool {
 	return e.Kind == model.Reply && e.Op == "Fetch" && slices.ContainsFunc(e.Parts, func(p model.Part) bool { return len(p.Records) > 0 })
 }
 
-// Labels returns all labels.
-func Labels() []string { return append([]string{Retry, Shutdown, Rebalance, AfterError}, Turns...) }
+// Labels are all labels. The last is "", which every request has.
+var Labels = slices.Concat([]string{Retry, Shutdown, Rebalance, AfterError}, Turns, []string{""})
 
 // Cut splits "Produce invoices (retry)" into its kind and its label, which may be "".
 func Cut(row string) (kind, label string) {
-	for _, label := range Labels() {
-		if kind, ok := strings.CutSuffix(row, label); ok {
-			return kind, label
-		}
-	}
-	return row, ""
+	label = Labels[slices.IndexFunc(Labels, func(label string) bool { return strings.HasSuffix(row, label) })]
+	return strings.TrimSuffix(row, label), label
 }
 
 // Situation is that of one request.
@@ -76,7 +72,7 @@ func (s Situation) Has(label string) bool {
 type Process struct {
 	phase    string
 	since    int64
-	abort    int64 // the Seq of that of its last transaction, until it joins its group again
+	abort    int64 // the Seq of the EndTxn that aborted its last transaction. It is 0 after a commit or a JoinGroup
 	turns    map[subject]int
 	failed   map[subject]int64  // the errors after which no retry has come
 	troubled map[string]trouble // by ID

@@ -7,6 +7,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/internal/aim"
+	"github.com/hopcheck/hopcheck/sim/internal/situation"
 	"github.com/hopcheck/hopcheck/sim/support/replication"
 )
 
@@ -67,9 +68,7 @@ func (l *loss) readBy(e *model.Event) bool {
 // mayBeMarker reports whether the loss has the first write for the first record, and that write can tell the program that
 // it knows the record, as an inbox does. Such a loss shows only when a record comes again.
 func (l *loss) mayBeMarker(h *model.History, writes []aim.Write) bool {
-	fetched := slices.IndexFunc(h.Events(), func(e model.Event) bool {
-		return e.Op == "Fetch" && slices.ContainsFunc(e.Parts, func(p model.Part) bool { return len(p.Records) > 0 })
-	})
+	fetched := slices.IndexFunc(h.Events(), func(e model.Event) bool { return situation.Delivers(&e) })
 	i := slices.IndexFunc(writes, func(w aim.Write) bool { return w.Seq > int64(fetched) })
 	return i >= 0 && writes[i].Row == l.row && (l.first.Op == "putif" || model.DatabaseOf(l.first.Op) != "" && !l.updates)
 }
