@@ -112,12 +112,12 @@ func (j judge) fate(s *source) Fate {
 	var short []string // sinks
 	for _, sink := range j.all {
 		if role := j.role(sink); role == Results || role == DeadLetters {
-			if j.compare(&f, s, sink) {
+			if j.compare(&f, s, sink) || j.lacksChange(&f, s, sink) {
 				short = append(short, sink)
 			}
 		}
 	}
-	if len(dead) > 0 && len(results) > 0 && s.resent == nil && j.Reference != nil && len(want.Rows[dead[0].Target]) == 0 {
+	if len(dead) > 0 && len(results) > 0 && s.resent == nil && len(s.events) < 2 && j.Reference != nil && len(want.Rows[dead[0].Target]) == 0 {
 		if own := j.besides(dead[0], results); len(own) > 0 {
 			j.repeat(&f, repeat{says: "a result in " + own[0].Target + " and a dead letter in " + dead[0].Target, rows: []*row{own[0], dead[0]}}, dead[:1])
 		}
@@ -146,6 +146,7 @@ func (j judge) fate(s *source) Fate {
 	}
 	j.askIfSetAside(&f, s)
 	j.askIfDecidedAgain(&f, s)
+	j.nameEvent(&f, s, short)
 	return f
 }
 
@@ -195,6 +196,9 @@ func (j judge) allowed(s *source, sink string) (least, most int, rows []fields) 
 		if least = len(rows); least > 0 && !known.Latest {
 			most = least
 		}
+	}
+	if j.role(sink) == DeadLetters { // each event may have one
+		most = max(most, len(s.events))
 	}
 	if known.Latest || len(rows) != most {
 		rows = nil

@@ -26,7 +26,8 @@ func (j judge) due(s *source) bool {
 	if j.Rest > 0 {
 		return j.rested
 	}
-	return s.Offset < j.audit.Committed(j.Group, s.Topic, s.Partition).Offset
+	open := func(s *source) bool { return s.Offset >= j.audit.Committed(j.Group, s.Topic, s.Partition).Offset }
+	return !open(s) && !slices.ContainsFunc(s.events, open)
 }
 
 func (d Delivery) lostAtRest() Property {

@@ -18,6 +18,8 @@ type Delivery struct {
 	Reads []string
 	// Joins are further topics that get input. Records in them are not effects either.
 	Joins []string `json:",omitempty"`
+	// Entities says that input records with the same ID are the events of one entity, in Topic and in Joins.
+	Entities bool `json:",omitempty"`
 	// Compacted says that the topic is compacted: records that compaction removed need no effect.
 	Compacted bool
 	// Always are sinks, named as in [Effect].Sink. A record must have an effect in all of them, or one in any
@@ -228,7 +230,8 @@ func (d Delivery) checkLost(h *model.History) (f Findings) {
 		}
 		commit, next := d.passed(commits, r.Position)
 		i := slices.IndexFunc(all, func(l *lostTo) bool {
-			return l.commit == commit && l.first.Position.Partition == r.Position.Partition && l.first.lacks == r.lacks
+			return l.commit == commit && l.first.Position.Topic == r.Position.Topic && l.first.Position.Partition == r.Position.Partition &&
+				l.first.lacks == r.lacks
 		})
 		if i < 0 {
 			i = len(all)
@@ -242,7 +245,7 @@ func (d Delivery) checkLost(h *model.History) (f Findings) {
 		if len(l.offsets) > 1 {
 			has = "have"
 		}
-		missing := fmt.Sprintf("%s/%d%s %s %s. ", d.Topic, l.first.Position.Partition, list(ranges(l.offsets)), has, l.first.lacks)
+		missing := fmt.Sprintf("%s/%d%s %s %s. ", l.first.Position.Topic, l.first.Position.Partition, list(ranges(l.offsets)), has, l.first.lacks)
 		if d.Rest > 0 {
 			read, seq := lastRead(h, l.first.Position)
 			f.Add(fmt.Sprintf("%s%s. The output has rested for %v", missing, read, d.Rest), append(l.seqs, seq)...)

@@ -65,7 +65,7 @@ func (l *ledger) otherValues(sink string) (all []deviation) {
 			}
 			is := held[i].Fields[name]
 			all = append(all, deviation{
-				field: name, seqs: []int64{s.seq, held[i].Since}, repeats: beyond(is, values[0]) || len(held) > len(want.Rows[sink]),
+				field: name, seqs: []int64{s.seq, held[i].Since}, repeats: beyond(is, values[0]) || len(held) > len(want.Rows[sink]) || l.changedAgain(s, sink, name),
 				witness: fmt.Sprintf("%s, for %s: %s is %s; without faults it is %s", held[i].Place, s.Position, name,
 					cmp.Or(is, "missing"), strings.Join(values, " or ")),
 			})
@@ -117,7 +117,8 @@ func (l *ledger) otherState(sink string, want state) (all []deviation) {
 				}
 				one := deviation{field: field, witness: sink + differs(kind, field, cell, is, should, absent), repeats: beyond(is, should)}
 				if r := last[cell]; r != nil {
-					one.seqs, one.repeats = []int64{r.Seq}, one.repeats || r.writtenAgain() || l.deletedLate(r)
+					one.seqs, one.repeats = []int64{r.Seq}, one.repeats || r.writtenAgain() || l.deletedLate(r) ||
+						slices.ContainsFunc(r.of, func(s *source) bool { return l.changedAgain(s, sink, field) })
 				}
 				all = append(all, one)
 			}

@@ -97,6 +97,9 @@ var guesses = []Guess{
 	{If: "a sink has one place for each value of a field of the input", Then: "it keeps the latest record of each value", Override: "a rule"},
 	{If: "records of two partitions overwrite each other at places named by offset", Then: "that is a loss", Override: "`Latest`"},
 	{If: "records with different keys overwrite each other in objects or in a fake", Then: "that may be a loss", Override: "`Latest`, `Role`", Asks: true},
+	// entities.go
+	{If: "without faults, the events of an entity give a field the same values each time", Then: "a missing value is a lost event", Override: "`Latest`, `Varying`"},
+	{If: "the row ends right, but events came from several topics or the row had other values", Then: "a missing value may have been skipped", Override: "`Latest`, a rule", Asks: true},
 	// memory.go
 	{If: "rows depend on earlier records, such as every tenth one", Then: "they may differ after a fault", Override: "`Role`", Asks: true},
 	// elsewhere.go

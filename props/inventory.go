@@ -31,6 +31,9 @@ type Holding struct {
 	Database bool `json:"database,omitempty"`
 	// Atomic: it is a topic or a table, and the input is HTTP requests. [Partial] looks at it.
 	Atomic bool `json:"atomic,omitempty"`
+	// Entities: Records counts entities. Changes: their events change their rows, so [EventsInOrder] looks at it.
+	Entities bool `json:"entities,omitempty"`
+	Changes  bool `json:"changes,omitempty"`
 	// Unsure names the rows whose loss would not be found, if it is only some: "overwritten rows".
 	Unsure string `json:"unsure,omitempty"`
 	// Unread says why it may have more rows.
@@ -47,7 +50,7 @@ func (l *ledger) inventory() (all []Holding) {
 		one := Holding{
 			Name: sink, Role: role, Stated: l.statement(sink).Name, Counted: l.counted(sink), Compared: known.Values,
 			Unread: known.Unread, Varying: known.LeftOut, Aside: known.Aside, Unsure: l.unsure(sink),
-			Database: l.inDatabase(sink), Atomic: known.Atomic,
+			Database: l.inDatabase(sink), Atomic: known.Atomic, Entities: l.Entities, Changes: known.Changes,
 		}
 		records, others := make(map[*source]bool), 0
 		for _, r := range l.bySink[sink] {
@@ -86,6 +89,8 @@ func (l *ledger) unsure(sink string) string {
 	switch known := l.learnt(sink); {
 	case known.Collides:
 		return "overwritten rows"
+	case known.Changes && (known.Folds || l.statement(sink).Latest):
+		return overwrittenEvents
 	case l.remembers(sink):
 		return "rows that depend on earlier records"
 	case !l.counted(sink) && len(known.Summaries) == 0:
@@ -109,9 +114,14 @@ func (s learnt) inWords(stated Sink, now Holding) (words []string) {
 	case s.Least == s.Most && (now.Records == 0 || now.Rows-now.Others > s.Most*now.Records):
 		words = append(words, "a record has "+plural(s.Most, "row")+" without faults")
 	case s.Least == s.Most:
-		words = append(words, plural(s.Most, "row")+" for each record")
+		words = append(words, plural(s.Most, "row")+" for each "+now.unit())
 	default:
 		words = append(words, fmt.Sprintf("%d to %d rows, as the record has without faults", s.Least, s.Most))
+	}
+	if s.Changes && (s.Folds || stated.Latest) {
+		words = append(words, "only the last change of each field is required")
+	} else if s.Changes {
+		words = append(words, "each change by an event is required")
 	}
 	if s.By != "" && s.By != anyField {
 		words = append(words, "it keeps the latest record for each "+s.By)
@@ -137,16 +147,24 @@ func (h Holding) String() string {
 	return model.Printable(text)
 }
 
+// unit names what has one ID.
+func (h Holding) unit() string {
+	if h.Entities {
+		return "entity"
+	}
+	return "record"
+}
+
 func (h Holding) contents() string {
 	switch {
 	case h.Rows == 0 && h.Records == 0:
 		return "empty"
 	case h.Rows == 0:
-		return "empty, after it had rows for " + plural(h.Records, "record")
+		return "empty, after it had rows for " + plural(h.Records, h.unit())
 	case !h.IDs || h.Records == 0:
 		return plural(h.Rows, "row") + " without IDs"
 	}
-	text := plural(h.Rows-h.Others, "row") + " for " + plural(h.Records, "record")
+	text := plural(h.Rows-h.Others, "row") + " for " + plural(h.Records, h.unit())
 	if h.Others > 0 {
 		text += ", and " + plural(h.Others, "row") + " for no record"
 	}

@@ -61,6 +61,7 @@ func (d Delivery) LearnWithTail(tail *model.History, runs ...*model.History) *Re
 		s.findCommon(sink)
 		s.findUnread(sink)
 		s.findState(sink)
+		s.findTrails(sink)
 	}
 	s.findAlternatives()
 	ref.all.Exact = true

@@ -38,6 +38,7 @@ type keyOf struct {
 type source struct {
 	model.Position
 	id, key   string
+	digest    string
 	seq       int64
 	rank      int // of its ID. Runs with the same input may have other IDs, but in the same order
 	tombstone bool
@@ -47,6 +48,8 @@ type source struct {
 	unusual   bool    // it is of a kind that was requested, such as a large record
 	optional  bool    // it is unstorable, so the program may skip it
 	refused   bool    // a server has dropped a write with its ID, because it knew the idempotency key
+
+	events []*source // of its entity, in their order, beginning with itself. Nil if records are no events
 
 	answer *model.Event // of an HTTP request, or nil
 }
@@ -79,7 +82,8 @@ type row struct {
 	placed  bool // its call has a place, such as an idempotency key
 	blank   bool // it stands for a call whose data is not known
 
-	rewrites int // how often its place got a row with the same IDs again
+	rewrites int       // how often its place got a row with the same IDs again
+	versions []version // what it was each time, if records are events of entities
 
 	line string // rows have an order if line and Sink are the same
 	nth  int64  // position in the line
@@ -95,6 +99,7 @@ func (d Delivery) read(h *model.History) *ledger {
 	}
 	l.readRequests()
 	l.readInput()
+	l.readEvents()
 	l.readTopics()
 	l.readCalls(l.readTables())
 	l.readVersions()
@@ -108,7 +113,7 @@ func (d Delivery) read(h *model.History) *ledger {
 
 func (l *ledger) readInput() {
 	for e := range model.Appends(l.h, l.Topic) {
-		s := &source{Position: e.Position(), id: e.Record.ID, key: e.Record.Key, seq: e.Event.Seq}
+		s := &source{Position: e.Position(), id: e.Record.ID, key: e.Record.Key, digest: e.Record.Digest, seq: e.Event.Seq}
 		s.tombstone, s.unusual = e.Record.Digest == emptyDigest, e.Record.Class != ""
 		s.optional = e.Record.Class == model.InputUnstorable && l.with(model.InputUnstorable)
 		if strings.Contains(s.id, And) { // it refers to earlier records
@@ -118,7 +123,7 @@ func (l *ledger) readInput() {
 			l.aborted = append(l.aborted, s)
 			continue
 		}
-		if first := l.byID[s.id]; first != nil && !s.tombstone && l.with(model.InputResent) {
+		if first := l.byID[s.id]; first != nil && !s.tombstone && l.with(model.InputResent) && (!l.Entities || first.digest == s.digest) {
 			first.resent = s
 		}
 		if at := (keyOf{s.key, s.Partition}); s.key != "" {
@@ -160,6 +165,7 @@ func (l *ledger) add(like row, data []model.SinkRow) []*row {
 		if r.SinkRow = one; one.ID != "" {
 			r.ids = strings.Split(one.ID, And)
 		}
+		l.keepVersion(&r, r.Since)
 		l.rows = append(l.rows, &r)
 	}
 	return slices.Clip(l.rows[first:])

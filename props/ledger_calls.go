@@ -152,6 +152,7 @@ func (l *ledger) replace(at slot, like row, data []model.SinkRow, removes bool) 
 		r := same[0]
 		r.SinkRow, r.Seq, r.Replaced, r.until = one, like.Seq, false, 0
 		r.rewrites++
+		l.keepVersion(r, like.Since)
 		before[one.ID], c.rows = same[1:], append(c.rows, r)
 	}
 }

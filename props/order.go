@@ -45,13 +45,16 @@ func Stale(d Delivery) Property {
 // Ordered reports whether two records with the same key have effects whose order can be compared. If not,
 // [Reordered] and [Stale] find nothing.
 func (d Delivery) Ordered(h *model.History) bool {
-	return slices.ContainsFunc(d.of(h).read(h).lines(), func(line []placed) bool {
+	l := d.of(h).read(h)
+	return l.hasEventOrder() || slices.ContainsFunc(l.lines(), func(line []placed) bool {
 		return line[0].from.Offset != line[len(line)-1].from.Offset
 	})
 }
 
-func (d Delivery) checkReordered(h *model.History) (f Findings) {
-	for _, line := range d.of(h).read(h).lines() {
+func (d Delivery) checkReordered(h *model.History) Findings {
+	l := d.of(h).read(h)
+	f := l.eventsOutOfOrder(func(c comparison) bool { return c.swapped })
+	for _, line := range l.lines() {
 		last := line[0]
 		for _, e := range line {
 			if e.from.Offset < last.from.Offset && !e.repeat && !d.comesAgain(e) {
@@ -68,7 +71,7 @@ func (d Delivery) checkReordered(h *model.History) (f Findings) {
 
 func (d Delivery) checkStale(h *model.History) Findings {
 	l := d.of(h).read(h)
-	f := l.staleDeletes()
+	f := append(l.staleDeletes(), l.eventsOutOfOrder(func(c comparison) bool { return !c.ends })...)
 	for _, line := range l.lines() {
 		last := line[len(line)-1]
 		latest := slices.MaxFunc(line, func(a, b placed) int { return cmp.Compare(a.from.Offset, b.from.Offset) })

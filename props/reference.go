@@ -63,12 +63,18 @@ type learnt struct {
 	Stored    bool     `json:"stored,omitempty"`    // it is in a database
 	Complete  bool     `json:"complete,omitempty"`  // it is uncounted, but some run has a row of every record
 	Keeps     bool     `json:"keeps,omitempty"`     // it removes a row only for a later record of its key
+
+	Changes  bool     `json:"changes,omitempty"`  // the events of an entity change its row
+	Folds    bool     `json:"folds,omitempty"`    // several events may make one change
+	Unsteady []string `json:"unsteady,omitempty"` // fields whose changes the events alone do not decide
 }
 
 // expected is what one record has.
 type expected struct {
 	Rows   map[string][]fields `json:"rows,omitempty"`   // by sink; nil: no run shows an effect
 	Silent bool                `json:"silent,omitempty"` // some run shows no effect
+	// Trails has the changes that the events of an entity make, by sink.
+	Trails map[string]trail `json:"trails,omitempty"`
 }
 
 type fields = map[string]string
@@ -94,7 +100,7 @@ func (r *Reference) General() *Reference {
 // [Reference.General] finds lost and repeated records for any input.
 func (d Delivery) Uniform() bool {
 	l := d.read(new(model.History))
-	return d.Reference != nil && !d.Filters && !d.Reference.all.Mixed && !slices.ContainsFunc(l.results(), func(sink string) bool {
+	return d.Reference != nil && !d.Filters && !d.Entities && !d.Reference.all.Mixed && !slices.ContainsFunc(l.results(), func(sink string) bool {
 		s := l.learnt(sink)
 		return !s.Uncounted && (s.Least != 1 || s.Most != 1)
 	})
@@ -211,7 +217,9 @@ func (l *ledger) results() []string {
 
 // plural returns a number with its noun: "2 rows".
 func plural(n int, noun string) string {
-	if n != 1 {
+	if n != 1 && noun == "entity" {
+		noun = "entities"
+	} else if n != 1 {
 		noun += "s"
 	}
 	return fmt.Sprintf("%d %s", n, noun)

@@ -46,9 +46,13 @@ func (d Delivery) stateExample(id, balance string) string {
 			Rows: []model.SinkRow{{ID: id, Fields: fields{"balance": balance}}}})
 		return h
 	}
-	plain, h := Delivery{Topic: d.Topic, Group: d.Group}, with(balance)
-	plain.Reference = plain.Learn(with("827"))
-	h.Append(plain.Note(h))
+	return Delivery{Topic: d.Topic, Group: d.Group}.example(with(balance), with("827"))
+}
+
+// example returns a history as text, with the reference that a run without faults gives.
+func (d Delivery) example(h, withoutFaults *model.History) string {
+	d.Reference = d.Learn(withoutFaults)
+	h.Append(d.Note(h))
 	var text strings.Builder
 	_ = h.WriteText(&text) // a builder takes all
 	return text.String()

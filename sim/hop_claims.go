@@ -24,6 +24,7 @@ type delivery struct {
 	unfed, copied []string
 	doubt         string // in place of runs, if another process has made them: see lostAtOnePace
 	future        future
+	entityHint    *words // proposes to make entities of the samples, or nil
 	protection    protect.Findings
 
 	last *atomic.Pointer[reviewed] // may be nil: see review
@@ -118,7 +119,17 @@ func (d delivery) guarantees() (all []guarantee) {
 		add(d.any(withTotals), props.SameTotals, SameState, ExactlyOnce, AtLeastOnce)
 	}
 	add(d.any(withValues), props.SameValues, SameState)
-	return slices.Concat(all, d.ofRequests(), d.ofKinds(), d.ofTemporaries(), d.ofHops())
+	return slices.Concat(all, d.ofRequests(), d.ofEntities(), d.ofKinds(), d.ofTemporaries(), d.ofHops())
+}
+
+// eventsInOrder is part of [AtLeastOnce] for entities: an event is as good as lost if an earlier one overwrites its change.
+const eventsInOrder Claim = "events in order"
+
+func (d delivery) ofEntities() []guarantee {
+	if !d.any(func(h props.Holding) bool { return h.Changes }) {
+		return nil
+	}
+	return []guarantee{{eventsInOrder, d.claims(AtLeastOnce, ExactlyOnce, InOrder), props.EventsInOrder(d.Delivery)}}
 }
 
 // nothingLeft is what a hop must guarantee if it states that a sink is [Temporary].

@@ -91,6 +91,8 @@ func (f *finder) findShapes() error {
 	switch {
 	case f.d.Rest > 0:
 		all.noFlood, all.hop.flood = "no commits show how fast the program is", 0
+	case f.d.Entities:
+		all.noFlood, all.hop.flood = "its records are events of entities", 0
 	case f.flood == 0:
 		all.noFlood = "Hop.Records says how many records a run has"
 	case len(flood(rand.New(rand.NewPCG(1, 1)))) <= f.Records:

@@ -46,8 +46,8 @@ func (r *referee) run(t *testing.T, w World, s schedule.Schedule) (*Result, erro
 		return nil, err
 	}
 	c, by := confirming{referee: r, t: t, s: s, paces: p, known: r.referencesOf(name)}, r.Delivery
-	if c.left = []Pace{BacklogPace, UsualPace, SlowPace}; s.Input == schedule.Flood {
-		slices.Reverse(c.left) // what a flood loses, a backlog of its size loses too
+	if c.left = []Pace{BacklogPace, UsualPace, SlowPace}; s.Input == schedule.Flood || r.Entities {
+		slices.Reverse(c.left) // what a flood loses, a backlog of its size loses too. And a backlog may mix up events
 	}
 	if r.infers() && r.NeedsInput() {
 		if c.known.short == nil {

@@ -109,6 +109,9 @@ func (pace Pace) Of(all []Input, partitions int) []Input {
 		}
 		return spaced(all, slowGapFor(len(all)))
 	}
+	for i, in := range all {
+		all[i] = Input(input.Together(engine.Input(in)))
+	}
 	return spaced(all, 0)
 }
 

@@ -58,7 +58,14 @@ func ofInput(err error) error {
 
 // findSource completes the input, now that its topic is known.
 func (f *finder) findSource() error {
-	f.w.hop.source, f.d.Joins = f.source, slices.Clone(f.source.Further)
+	f.w.hop.source, f.d.Joins, f.d.Entities = f.source, slices.Clone(f.source.Further), f.source.HasEntities()
+	if f.d.Entities && f.Request != "" {
+		return wrongf("%s is for records, and the input is HTTP requests", entityField)
+	}
+	if first, second, field := f.source.SharedID(); field != "" {
+		f.d.entityHint = new(wordsf("%s and %s have the same %s, but got different IDs. If they are events of one entity, say so by %s",
+			first, second, field, words{"Input", fmt.Sprintf("Entity: %q in Hop.Input", field), "--entity " + field}))
+	}
 	for _, topic := range f.d.Joins {
 		f.w.addTopic(topic)
 	}
@@ -110,6 +117,9 @@ func (h *Hop) findBy(name string, run runner) (World, delivery, error) {
 func (d delivery) inputNotes() (all []words) {
 	for _, topic := range d.copied {
 		all = append(all, wordsf("%s got a copy of each record, because %s alone had no effect. Give it samples by %s", topic, d.Topic, inputField))
+	}
+	if d.entityHint != nil {
+		all = append(all, *d.entityHint)
 	}
 	for _, topic := range d.unfed {
 		all = append(all, wordsf("the program also reads %s, which got no records. Give it samples by %s", topic, inputField))

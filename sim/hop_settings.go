@@ -56,6 +56,7 @@ var (
 	requestField    = field("Request", "--request")
 	relayField      = field("Relay", "--relay")
 	inputField      = field("Input", "--input TOPIC=FILE or --lookup")
+	entityField     = words{"Input", "Entity in Hop.Input", "--entity"}
 	sinksField      = field("Sinks", "--results or --rows")
 	resultsField    = field("Sinks", "--results")
 	keyField        = field("Sinks", "--idempotency-key")

@@ -174,7 +174,7 @@ func (t *Tally) answers() []Answer {
 	if d.ordered {
 		all = append(all, t.answer(InOrder), t.answer(LatestWins))
 	}
-	return slices.Concat(all, t.answersTo(d.ofRequests(), d.ofKinds(), d.ofTemporaries()), d.blindWrites(), []Answer{state}, t.hopAnswers())
+	return slices.Concat(all, t.answersTo(d.ofRequests(), d.ofEntities(), d.ofKinds(), d.ofTemporaries()), d.blindWrites(), []Answer{state}, t.hopAnswers())
 }
 
 func (t *Tally) answersTo(lists ...[]guarantee) (all []Answer) {

@@ -6,7 +6,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
-// Related is a record in another topic that belongs to an [Input], such as the payment of an order. A run has both or
+// Related is a record that belongs to an [Input], such as the payment of an order in another topic. A run has both or
 // neither, also when its input is shrunk.
 type Related struct {
 	Topic string

@@ -7,6 +7,8 @@ import (
 	"slices"
 )
 
+var errSeveralTopics = errors.New("there are samples for several topics: name the topic of each")
+
 // Load reads the samples of a hop. The test judges the records of one topic: the given one, or else that of the first
 // samples that are no lookup. own says that the caller makes these records: see [Source.Complete].
 func Load(all []Samples, topic string, own bool) (*Source, error) {
@@ -17,19 +19,27 @@ func Load(all []Samples, topic string, own bool) (*Source, error) {
 	}
 	var judged Samples
 	if first >= 0 {
-		judged, all = all[first], slices.Delete(slices.Clone(all), first, first+1)
+		judged = all[first]
 	}
 	s.Topic = cmp.Or(topic, judged.Topic)
 	judged.Topic = s.Topic
+	var err error
 	switch {
 	case own && first >= 0:
-		return nil, errors.New("both a function and samples make the records of the same topic")
+		err = errors.New("both a function and samples make the records of the same topic")
+	case judged.Entity != "":
+		all, err = s.loadEntities(all)
+	case slices.ContainsFunc(all, func(s Samples) bool { return s.Entity != "" }):
+		err = errors.New("the samples of the first topic do not say to which entity they belong: name that field for them too")
 	case own:
 		s.judged = []template{{keyed: true}}
 	default:
-		if err := s.loadJudged(judged); err != nil {
-			return nil, err
+		if err = s.loadJudged(judged); first >= 0 {
+			all = slices.Delete(slices.Clone(all), first, first+1)
 		}
+	}
+	if err != nil {
+		return nil, err
 	}
 	for _, more := range all {
 		if err := s.loadFurther(more); err != nil {
@@ -60,7 +70,7 @@ func (s *Source) loadJudged(from Samples) (err error) {
 func (s *Source) loadFurther(from Samples) error {
 	switch {
 	case from.Topic == "":
-		return errors.New("there are samples for several topics: name the topic of each")
+		return errSeveralTopics
 	case from.Topic == s.Topic || slices.Contains(s.Further, from.Topic):
 		return fmt.Errorf("topic %s has samples twice: put them into one file", from.Topic)
 	}

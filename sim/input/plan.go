@@ -32,7 +32,9 @@ func (p Plan) Draw() []engine.Input {
 	all := p.records()
 	n := max(0, len(all)-ExtraIDs(p.With))
 	for i, at := range Times(p.Shape, n, p.Span, p.Seed) {
-		all[i].At = p.Begin + at
+		if all[i].At = p.Begin + at; p.Shape == schedule.Backlog {
+			all[i] = Together(all[i])
+		}
 	}
 	return p.mix(all[:n], all[n:])
 }

@@ -33,6 +33,10 @@ type Samples struct {
 	// Lookup says that the program looks things up in this topic, so its records come first. Without an ID or a mark
 	// of one, each sample is written once, as it is.
 	Lookup bool
+	// Entity is a field such as "order_id", written as for ID. Samples with the same value there are the events of one
+	// entity: they get the same ID and key, and come in their order, also from several Samples. ID then names further
+	// fields that must be unique, such as "event_id".
+	Entity string
 }
 
 // DefaultValue is the value of a record if nothing is stated.

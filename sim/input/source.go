@@ -88,13 +88,14 @@ func (s *Source) Record(id string, n int) engine.Input {
 	return s.Complete(engine.Input{Key: r.Key, Value: r.Value, Headers: r.Headers}, id, n)
 }
 
-// Complete adds to a record its partners in other topics, and encodes them all.
+// Complete adds to a record the later events of its entity and its partners in other topics, and encodes them all.
 func (s *Source) Complete(in engine.Input, id string, n int) engine.Input {
 	in.Related = slices.Clone(in.Related)
 	for i, own := range in.Related {
 		r := s.encoded(template{}, own.Topic, tap.Raw{Key: own.Key, Value: own.Value})
 		in.Related[i].Key, in.Related[i].Value = r.Key, r.Value
 	}
+	in.Related = append(in.Related, s.laterEvents(s.judged[n%len(s.judged)], in.Key, id, n)...)
 	for _, more := range s.related {
 		t := more.partners[n%len(more.partners)]
 		if t.value == nil {

@@ -24,6 +24,12 @@ type template struct {
 	keyBytes   int  // the key is a binary number of this size
 	// was is the ID that the sample had, and form what it has now: "A-17" and "A-{id}".
 	was, form string
+	idAt      string // the first place of the ID
+
+	// entity is the place that says to which entity it belongs, and unique are those whose values no other entity has.
+	entity string
+	unique []string
+	later  []template // the events that follow it
 }
 
 // mark returns a mark of the ID that the template has, or "".
@@ -37,7 +43,8 @@ func (t template) mark() string {
 
 func (t template) small() bool {
 	has := func(text []byte) bool { return bytes.Contains(text, []byte(intMark)) }
-	return has(t.key) || has(t.value) || slices.ContainsFunc(t.headers, func(h tap.Header) bool { return has(h.Value) })
+	return has(t.key) || has(t.value) || slices.ContainsFunc(t.later, template.small) ||
+		slices.ContainsFunc(t.headers, func(h tap.Header) bool { return has(h.Value) })
 }
 
 // identified returns t with the ID in some places: see [Samples].ID. If form is not "", the first place gets that.
@@ -60,7 +67,7 @@ func (t template) identified(places, form string) (template, error) {
 		if err != nil {
 			return t, err
 		}
-		t.was, t.form, form = cmp.Or(t.was, was), cmp.Or(t.form, is), ""
+		t.was, t.form, t.idAt, form = cmp.Or(t.was, was), cmp.Or(t.form, is), cmp.Or(t.idAt, place), ""
 	}
 	return t, nil
 }

@@ -7,6 +7,8 @@ type Story struct {
 	// Beside is the title of the left column, such as "without faults". If it is "", there is nothing to compare with.
 	Beside string `json:"beside,omitempty"`
 	Lines  []Line `json:"lines"`
+	// Entity has a line for each event of the record's entity, and then for each write with its ID. It is nil for other records.
+	Entity []string `json:"entity,omitempty"`
 	// Decisive is the Seq of the request or call whose line of code is the place to look, or 0.
 	Decisive int64 `json:"decisive,omitempty"`
 	// Hop is the program at fault in a pipeline, if that is known. Blame says what it does.

@@ -22,13 +22,13 @@ func Tell(h *model.History, broken props.Broken, calm ...*model.History) *Story 
 	}
 	t, s := teller{Case: c}, &Story{Subject: shown(subject(c)), Beside: beside(c)}
 	widen := t.narrow(s)
-	if f := cause.Find(c); f != nil && (c.Run.Hop.Pipeline == nil || s.Hop != "") {
+	if f := cause.Find(c); f != nil && !c.Guessed && (c.Run.Hop.Pipeline == nil || s.Hop != "") {
 		t.shows, s.Cause = f.Steps, t.describe(f)
 	} else {
 		t.shows = t.odd()
 	}
 	widen()
-	s.Lines = t.lines()
+	s.Lines, s.Entity = t.lines(), t.entity()
 	decisive := t.shows.Where(func(step *trace.Step) bool {
 		return t.here(step) && step.Kind.Boundary() && step.Role != trace.Delivery
 	})

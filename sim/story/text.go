@@ -24,7 +24,12 @@ func (s *Story) Text(columns int) string {
 	columns = max(columns, narrowest)
 	var b strings.Builder
 	b.WriteString(strings.Join(fit.Wrap("what happened to "+s.Subject+":", columns), "\n") + "\n")
-	s.writeColumns(&b, columns)
+	if s.writeColumns(&b, columns); s.Entity != nil {
+		b.WriteString("its entity:\n")
+	}
+	for _, line := range s.Entity {
+		b.WriteString("  " + strings.Join(fit.Wrap(line, columns-4), "\n    ") + "\n")
+	}
 	label := func(name, text string) {
 		const indent = "       "
 		fmt.Fprintf(&b, "%-*s%s\n", len(indent), name, strings.Join(fit.Wrap(text, columns-len(indent)), "\n"+indent))

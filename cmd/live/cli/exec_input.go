@@ -19,6 +19,7 @@ import (
 type inputFlags struct {
 	record                             string
 	files, lookups, ids, keys, headers []string
+	entities                           []string
 	schemas                            schemaFlags
 }
 
@@ -29,6 +30,8 @@ func (f *inputFlags) add(fl *pflag.FlagSet) {
 	fl.StringArrayVar(&f.lookups, "lookup", nil, "`TOPIC=FILE` with records that the program looks up. They come first, as they are")
 	fl.StringArrayVar(&f.ids, "id", nil, "`[TOPIC=]FIELD` of the samples that gets the ID: order.id, key or header:NAME, several "+
 		"with commas (default id)")
+	fl.StringArrayVar(&f.entities, "entity", nil, "`[TOPIC=]FIELD` that the events of one entity share, such as order_id. Samples "+
+		"with the same value get the same ID and key, and come in their order")
 	fl.StringArrayVar(&f.keys, "key", nil, "`[TOPIC=]KEY` of each record: {id}, user-{n}, {.field}, long:{id} or null "+
 		"(default: that of the sample, or key-{n})")
 	fl.StringArrayVar(&f.headers, "header", nil, "`[TOPIC=]NAME=VALUE` of a header of each record, with marks as in --key")
@@ -73,6 +76,7 @@ func (f *inputFlags) samples(from string) ([]sim.Samples, error) {
 		all = slices.Insert(all, 0, sim.Samples{Topic: from, Value: f.record})
 	}
 	apply(all, f.ids, func(s *sim.Samples, text string) { s.ID = text })
+	apply(all, f.entities, func(s *sim.Samples, text string) { s.Entity = text })
 	apply(all, f.keys, func(s *sim.Samples, text string) { s.Key = text })
 	apply(all, f.headers, func(s *sim.Samples, text string) { s.Headers = append(s.Headers, text) })
 	return all, nil
@@ -83,12 +87,11 @@ func apply(all []sim.Samples, values []string, set func(*sim.Samples, string)) {
 	var own []func() // these win
 	for _, text := range values {
 		topic, rest, found := strings.Cut(text, "=")
-		if i := slices.IndexFunc(all, func(s sim.Samples) bool { return s.Topic == topic }); found && i >= 0 {
-			own = append(own, func() { set(&all[i], rest) })
-			continue
-		}
+		named := found && slices.ContainsFunc(all, func(s sim.Samples) bool { return s.Topic == topic })
 		for i, s := range all {
-			if !s.Lookup && s.File+s.Value != "" {
+			if named && s.Topic == topic {
+				own = append(own, func() { set(&all[i], rest) })
+			} else if !named && !s.Lookup && s.File+s.Value != "" {
 				set(&all[i], text)
 			}
 		}

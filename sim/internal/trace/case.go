@@ -94,6 +94,11 @@ func (r *Run) twinOf(one *Record) *Record {
 	if other := cmp.Or(r.byID[one.ID], r.at[one.Position]); other != nil && same(other) {
 		return other
 	}
+	if n := slices.Index(one.Entity, one); n >= 0 { // its offset depends on the pace
+		if i := slices.IndexFunc(r.Records, func(other *Record) bool { return slices.Index(other.Entity, other) == n && same(other) }); i >= 0 {
+			return r.Records[i]
+		}
+	}
 	if other := r.at[one.Position]; other != nil && one.Fields != nil && maps.Equal(other.Fields, one.Fields) {
 		return other
 	}
@@ -108,7 +113,8 @@ func (r *Run) typical(not *Record) (best *Record) {
 		if r.Hop.Pipeline != nil && !r.Faulty {                        // each program gets it
 			from = min(from, 0)
 		}
-		if one == not || one.Class != not.Class || from < 0 || len(one.Steps[:from].In(Delivery)) < from || slices.ContainsFunc(one.Steps, (*Step).Failed) {
+		if one == not || one.Class != not.Class || slices.Index(one.Entity, one) != slices.Index(not.Entity, not) ||
+			from < 0 || len(one.Steps[:from].In(Delivery)) < from || slices.ContainsFunc(one.Steps, (*Step).Failed) {
 			continue
 		}
 		var way strings.Builder

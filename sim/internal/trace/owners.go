@@ -20,8 +20,9 @@ type hand struct {
 	did map[*Record]map[string]int
 	// leads has the shapes with which the work for a record has begun.
 	leads  map[string]bool
-	failed *Step // its last failed step, if no write has worked and no record has come since
-	early  bool  // its last read or write was for a record that is committed
+	wrote  map[*Record]bool // the events of entities for which it has written since their delivery
+	failed *Step            // its last failed step, if no write has worked and no record has come since
+	early  bool             // its last read or write was for a record that is committed
 }
 
 // delivered is a record at a position, which may be in a topic for retries.
@@ -72,7 +73,7 @@ func (r *Run) follow(seen func(*Step, *hand)) {
 	for i, s := range r.Steps {
 		h := hands[s.Incarnation()]
 		if h == nil {
-			h = &hand{did: map[*Record]map[string]int{}, leads: map[string]bool{}}
+			h = &hand{did: map[*Record]map[string]int{}, leads: map[string]bool{}, wrote: map[*Record]bool{}}
 			hands[s.Incarnation()] = h
 		}
 		switch s.Records, s.Named = nil, true; s.Role {
@@ -105,7 +106,7 @@ func (r *Run) deliver(s *Step, h *hand) {
 	for _, got := range s.Part.Records {
 		at := position(s.Part.Topic, s.Part.Partition, got)
 		one := r.at[at]
-		if at.Topic != r.Hop.Topic {
+		if !slices.Contains(r.inputTopics(), at.Topic) {
 			one = r.byID[got.ID]
 		}
 		if one == nil || at.Offset < from {
@@ -114,6 +115,7 @@ func (r *Run) deliver(s *Step, h *hand) {
 		if h.did[one] != nil {
 			h.open = slices.DeleteFunc(h.open, func(d delivered) bool { return d.at == at })
 		}
+		delete(h.wrote, one)
 		s.Records, h.open, h.did[one] = with(s.Records, one), append(h.open, delivered{one, at}), map[string]int{}
 	}
 }
@@ -152,7 +154,10 @@ func with(all []*Record, more ...*Record) []*Record {
 }
 
 func (r *Run) work(s *Step, h *hand, next Steps) {
-	if s.Records = r.named(s); s.Role == Seal {
+	for _, one := range r.named(s) {
+		s.Records = append(s.Records, h.eventOf(one, s))
+	}
+	if s.Role == Seal {
 		if r.Hop.Request != "" && len(s.Records) > 0 { // other requests have their own transactions at the same time
 			h.inTx = nil
 		}

@@ -38,7 +38,12 @@ type Record struct {
 	Fields          map[string]string // as in [model.SinkRow]
 	Steps           Steps             // without those of the role Upset
 
-	form string // of its ID: see rows.InForm
+	// Entity has the events of its entity, with itself, or is nil. Guessed says that some write may be for another of them.
+	Entity  []*Record
+	Guessed bool
+
+	form     string // of its ID: see rows.InForm
+	appended int64
 }
 
 // Done returns the first commit that has passed the record, or nil.
@@ -52,7 +57,10 @@ func Of(h *model.History, hop props.Delivery) *Run {
 	}
 	r.Faulty = r.LastEvent(func(e *model.Event) bool { return e.Kind.Injected() }) != nil
 	r.Unfinished = r.LastEvent(func(e *model.Event) bool { return e.Kind == model.Alert && e.Proc == "" && e.Op == engine.NotDrained })
-	r.readInput()
+	for _, topic := range r.inputTopics() {
+		r.readInput(topic)
+	}
+	r.joinEvents()
 	r.readSteps()
 	r.readChanges()
 	r.readTransactions()
@@ -62,8 +70,8 @@ func Of(h *model.History, hop props.Delivery) *Run {
 	return r
 }
 
-func (r *Run) readInput() {
-	for e := range model.Inputs(r.History, r.Hop.Topic) {
+func (r *Run) readInput(topic string) {
+	for e := range model.Inputs(r.History, topic) {
 		at := position(e.Topic, e.Partition, *e.Record)
 		if r.at[at] != nil {
 			continue
@@ -71,7 +79,7 @@ func (r *Run) readInput() {
 		id := slices.Max(strings.Split(e.Record.ID, props.And)) // it may refer to earlier records
 		one := r.byID[id]                                       // an event that was sent twice has one story
 		if one == nil || one.Digest != e.Record.Digest {
-			one = &Record{Position: at, ID: id, Key: e.Record.Key, Digest: e.Record.Digest, Class: e.Record.Class}
+			one = &Record{Position: at, ID: id, Key: e.Record.Key, Digest: e.Record.Digest, Class: e.Record.Class, appended: e.Event.Seq}
 			if one.Digest == tap.Digest(nil) && at.Topic != model.HTTPRequests {
 				one.Class = model.InputTombstones
 			}
@@ -81,7 +89,7 @@ func (r *Run) readInput() {
 			r.byID[id] = one
 		}
 	}
-	for _, log := range r.Audit.Topic(r.Hop.Topic) {
+	for _, log := range r.Audit.Topic(topic) {
 		e := r.event(log.Seq)
 		for _, row := range e.Rows {
 			if one := r.at[log.Position(row.Offset)]; one != nil && one.Fields == nil {

@@ -105,6 +105,9 @@ func (a *attempt) timed(plan input.Plan, s schedule.Schedule, pace sim.Pace) (al
 		if a.config.Hop.Request != "" && span > 0 {
 			at += a.base.startup
 		}
+		if span == 0 {
+			all[i] = sim.Input(input.Together(engine.Input(all[i])))
+		}
 		if all[i].At = at; i < plan.Records {
 			a.seen.ids[rows.ID(first+i)] = false
 		}

@@ -1,0 +1,83 @@
+package trace
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/hopcheck/hopcheck/model"
+)
+
+// The events of an entity have one ID. So the ID of a step leads to the entity, and its other values to the event.
+
+// inputTopics returns the topics whose records have stories of their own.
+func (r *Run) inputTopics() []string {
+	if r.Hop.Entities {
+		return append([]string{r.Hop.Topic}, r.Hop.Joins...)
+	}
+	return []string{r.Hop.Topic}
+}
+
+// joinEvents gives each record the events of its entity.
+func (r *Run) joinEvents() {
+	if !r.Hop.Entities {
+		return
+	}
+	slices.SortStableFunc(r.Records, func(a, b *Record) int { return int(a.appended - b.appended) })
+	entities := make(map[string][]*Record)
+	for _, one := range r.Records {
+		entities[one.ID] = append(entities[one.ID], one)
+	}
+	for _, one := range r.Records {
+		if one.ID != "" && len(entities[one.ID]) > 1 {
+			one.Entity = entities[one.ID]
+		}
+	}
+}
+
+// OwnFields returns the fields of an event whose values no other event of its entity has, as in "type=paid".
+func (r *Record) OwnFields() (all []string) {
+	for _, name := range slices.Sorted(maps.Keys(r.Fields)) {
+		shared := slices.ContainsFunc(r.Entity, func(other *Record) bool {
+			return other != r && slices.Contains(slices.Collect(maps.Values(other.Fields)), r.Fields[name])
+		})
+		if !shared && r.Fields[name] != "" {
+			all = append(all, strings.TrimPrefix(name, model.Outer)+"="+r.Fields[name])
+		}
+	}
+	return all
+}
+
+// hasValueOf reports whether a step has a value that only this event of an entity has.
+func (s *Step) hasValueOf(event *Record) bool {
+	return slices.ContainsFunc(event.OwnFields(), func(field string) bool {
+		_, value, _ := strings.Cut(field, "=")
+		has := func(row model.SinkRow) bool { return slices.Contains(slices.Collect(maps.Values(row.Fields)), value) }
+		return slices.ContainsFunc(s.Rows, has) || strings.Contains(s.Key, "'"+value+"'") ||
+			slices.ContainsFunc(s.Changes, func(c *Change) bool { return slices.ContainsFunc(c.Rows, has) })
+	})
+}
+
+// eventOf returns the event of an entity for which a process takes a step. If the step has values of several, as an UPDATE of
+// a whole row does, it is for the last one. Without such values, it is for the first one that has no write yet.
+func (h *hand) eventOf(first *Record, s *Step) *Record {
+	if first.Entity == nil {
+		return first
+	}
+	got := prefer(prefer(first.Entity, func(event *Record) bool { return h.did[event] != nil }), h.holds)
+	if named := only(got, s.hasValueOf); len(named) > 0 && s.Role == Write {
+		h.wrote[named[len(named)-1]] = true
+		return named[len(named)-1]
+	}
+	event := got[len(got)-1]
+	if open := only(got, func(event *Record) bool { return !h.wrote[event] }); len(open) > 0 {
+		event = open[0]
+	}
+	if s.Role == Write {
+		h.wrote[event] = s.Applied()
+		for _, one := range got {
+			one.Guessed = one.Guessed || len(got) > 1
+		}
+	}
+	return event
+}
