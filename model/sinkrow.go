@@ -17,6 +17,9 @@ type SinkRow struct {
 	// Fields are its values as text, by their paths: "customer.name". An ID is written as "{id}", and a long or
 	// secret value as "#" and a digest. Names that begin with [Outer] are not of the data itself: "@key", "@path".
 	Fields map[string]string `json:"fields,omitempty"`
+	// Drawn are values that its database has made up, such as numbers from a sequence, and foreign keys to them. They are
+	// written like Fields. A rollback changes them, so they only say which rows belong together.
+	Drawn map[string]string `json:"drawn,omitempty"`
 	// Opaque says that the data is binary and its format is not known for sure. It may have more IDs.
 	Opaque bool `json:"opaque,omitempty"`
 	// Err says why the data could not be read. It may have any rows.

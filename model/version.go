@@ -3,6 +3,7 @@ package model
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -13,18 +14,20 @@ import (
 // is a line "version N" before the first event. It is no part of [History.Digest].
 //
 // Version 2 adds the fields Sink, Place, Does, Rows and Setting of an [Event], and the note [Claims]. Version 3 adds the
-// field Source.
-const Version = 3
+// field Source, and version 4 the field Drawn of a [SinkRow].
+const Version = 4
 
 // version returns the oldest format that can hold h.
 func (h *History) version() int {
 	oldest := 1
 	for i := range h.events {
-		if h.events[i].Source != "" {
-			return 3
-		}
-		if h.events[i].described() {
-			oldest = 2
+		switch e := &h.events[i]; {
+		case slices.ContainsFunc(e.Rows, func(r SinkRow) bool { return r.Drawn != nil }):
+			return 4
+		case e.Source != "":
+			oldest = 3
+		case e.described():
+			oldest = max(oldest, 2)
 		}
 	}
 	return oldest

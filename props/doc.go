@@ -45,6 +45,7 @@
 //
 // props.go first. For a consumer: delivery.go has the properties, ledger.go reads a history into rows, learn.go finds
 // what runs without faults agree on, and account.go and same_state.go compare a run with that. guesses.go lists what
-// they assume, and question.go asks where that is not enough. entities.go and trails.go judge events that share an ID.
+// they assume, and question.go asks where that is not enough. entities.go and trails.go judge events that share an ID,
+// and links.go follows IDs that a program makes up.
 // The other files stand alone.
 package props

@@ -106,6 +106,8 @@ var guesses = []Guess{
 	{If: "each record goes to exactly one of several sinks", Then: "two of them are a duplicate, and another one may be right", Override: "`Role`", Asks: true},
 	// mentions.go
 	{If: "a row has two or three IDs, and one of them gives each record a row", Then: "it counts only for that record", Override: "a rule"},
+	// links.go
+	{If: "each row without an ID has a value that the rows of exactly one record have", Then: "it is a made-up ID, and the row belongs to that record", Override: "`Link`"},
 	// sink_names.go
 	{If: "a part of a path has a digit or a key, looks random, or has many values", Then: "such paths are one sink", Override: "`Name`"},
 	// ledger_calls.go

@@ -76,6 +76,9 @@ func (l *ledger) inventory() (all []Holding) {
 			if l.Reference.all.Sinks[sink] == nil {
 				one.Inferred = []string{"written only under faults"}
 			}
+			if words := l.linkWords(sink); words != "" {
+				one.Inferred = append(one.Inferred, words)
+			}
 			if owner := l.owner(sink); owner != "" {
 				one.Inferred = append(one.Inferred, "a row counts for its "+owner+" ID")
 			}

@@ -26,7 +26,7 @@ func (d Delivery) LearnWithTail(tail *model.History, runs ...*model.History) *Re
 	if d.Reference != nil {
 		s.before, ref.all.Folders = d.Reference.all.Sinks, d.Reference.all.Folders
 		ref.all.Owners, ref.all.Either = d.Reference.all.Owners, d.Reference.all.Either
-		ref.all.Ordered = d.Reference.all.Exact
+		ref.all.Ordered, ref.all.Links = d.Reference.all.Exact, d.Reference.all.Links
 		for name, known := range s.before {
 			ref.all.Sinks[name] = new(*known)
 		}
@@ -62,6 +62,7 @@ func (d Delivery) LearnWithTail(tail *model.History, runs ...*model.History) *Re
 		s.findUnread(sink)
 		s.findState(sink)
 		s.findTrails(sink)
+		s.findUnlinked(sink)
 	}
 	s.findAlternatives()
 	ref.all.Exact = true
@@ -112,6 +113,7 @@ func (s *study) findSinks() {
 	}
 	if s.before == nil {
 		s.findOwners()
+		s.findLinks()
 	}
 	all := make(map[string][]*row)
 	for _, l := range s.runs {

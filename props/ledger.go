@@ -83,7 +83,7 @@ type row struct {
 	blank   bool // it stands for a call whose data is not known
 
 	rewrites int       // how often its place got a row with the same IDs again
-	versions []version // what it was each time, if records are events of entities
+	versions []version // what it was each time, if records are events of entities or IDs are linked
 
 	line string // rows have an order if line and Sink are the same
 	nth  int64  // position in the line
@@ -105,6 +105,7 @@ func (d Delivery) read(h *model.History) *ledger {
 	l.readVersions()
 	l.readObjects()
 	l.nameSinks()
+	l.followLinks()
 	l.attribute()
 	l.dropRejects()
 	l.keepExpired()

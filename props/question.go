@@ -43,7 +43,7 @@ func (d Delivery) Review(h *model.History) Review {
 		r.Questions = WithQuestions(r.Questions, f.asks...)
 	}
 	if l.audit.Ran() && unfinished(h) == nil {
-		r.Questions = WithQuestions(r.Questions, l.askLeftovers()...)
+		r.Questions = WithQuestions(r.Questions, slices.Concat(l.askLeftovers(), l.askOrphans())...)
 	}
 	if r.Compared {
 		r.Questions = WithQuestions(r.Questions, l.askValues()...)

@@ -20,6 +20,7 @@ type reference struct {
 	Mixed   bool               `json:"mixed,omitempty"`  // some records are dead letters
 	Owners  map[string]string  `json:"owners,omitempty"` // by sink: which ID of a row is that of its record
 	Either  [][]string         `json:"either,omitempty"` // sinks of which a record has exactly one
+	Links   []link             `json:"links,omitempty"`  // each may need those before it
 
 	// These hold only for the input of the runs.
 	Exact   bool             `json:"exact,omitempty"`
@@ -64,6 +65,8 @@ type learnt struct {
 	Complete  bool     `json:"complete,omitempty"`  // it is uncounted, but some run has a row of every record
 	Keeps     bool     `json:"keeps,omitempty"`     // it removes a row only for a later record of its key
 
+	Unlinked *link `json:"unlinked,omitempty"` // it has no IDs, but this link would fit its values
+
 	Changes  bool     `json:"changes,omitempty"`  // the events of an entity change its row
 	Folds    bool     `json:"folds,omitempty"`    // several events may make one change
 	Unsteady []string `json:"unsteady,omitempty"` // fields whose changes the events alone do not decide
@@ -85,6 +88,7 @@ func (r *Reference) MarshalJSON() ([]byte, error) { return json.Marshal(&r.all) 
 // UnmarshalJSON implements json.Unmarshaler.
 func (r *Reference) UnmarshalJSON(text []byte) error {
 	err := json.Unmarshal(text, &r.all)
+	r.all.Links = slices.DeleteFunc(r.all.Links, func(one link) bool { return len(one.From) == 0 })
 	maps.DeleteFunc(r.all.Sinks, func(_ string, s *learnt) bool { return s == nil })
 	return err
 }

@@ -39,6 +39,9 @@ type Sink struct {
 	// Key names the field or the header of a request that has its idempotency key: "payment.key". The server carries out
 	// only the first request with each key.
 	Key string `json:"key,omitempty"`
+	// Link names the field that has an ID which a program has made up for the record: "order_id". Another row must have
+	// both IDs. [NoLink] says that no field does.
+	Link string `json:"link,omitempty"`
 }
 
 // results reports whether s says that the sink holds results.
@@ -122,7 +125,7 @@ func (d Delivery) about(name string) (all Sink) {
 		if s.Role != "" {
 			all.Role = s.Role
 		}
-		all.Rows, all.Key = cmp.Or(s.Rows, all.Rows), cmp.Or(s.Key, all.Key)
+		all.Rows, all.Key, all.Link = cmp.Or(s.Rows, all.Rows), cmp.Or(s.Key, all.Key), cmp.Or(s.Link, all.Link)
 	}
 	return all
 }

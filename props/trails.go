@@ -35,7 +35,7 @@ type version struct {
 }
 
 func (l *ledger) keepVersion(r *row, seq int64) {
-	if n := len(r.versions); l.Entities && (n == 0 || !maps.Equal(r.versions[n-1].fields, r.Fields)) {
+	if n := len(r.versions); (l.Entities || l.links() != nil) && (n == 0 || !maps.Equal(r.versions[n-1].fields, r.Fields)) {
 		r.versions = append(r.versions, version{r.Fields, seq})
 	}
 }

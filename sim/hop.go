@@ -42,7 +42,7 @@ type Hop struct {
 	// further topics, each record has a partner there with the same ID.
 	Input []Samples
 	// Records is how many records a run has, default 40. They come one every half second, in bursts, or all at once.
-	// If you leave it out, some runs get a flood of about a thousand.
+	// If you leave it out, some runs get a flood of about a thousand. With [Samples].Entity, it counts entities.
 	Records int
 	// With adds unusual records to each run: [Tombstones], [Unreadable], [Unstorable], [Large], [Aborted], [Resent].
 	// [Hang] and [Downtime] add a fault instead.
@@ -127,6 +127,9 @@ const (
 	Ignored     = props.Ignored     // logs, metrics, markers
 	Temporary   = props.Temporary   // it must be empty at the end, as an outbox
 )
+
+// NoLink says in [Sink].Link that no field links its rows to records.
+const NoLink = props.NoLink
 
 // Claim is a delivery guarantee.
 type Claim string

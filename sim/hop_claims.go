@@ -217,6 +217,17 @@ func (d delivery) hasKeys() error {
 	return nil
 }
 
+// hasLinks returns an error if a stated link leads to no record.
+func (d delivery) hasLinks() error {
+	for _, s := range d.Sinks {
+		if s.Link != "" && s.Link != NoLink && !slices.ContainsFunc(d.holdings, func(h props.Holding) bool { return s.Names(h.Name) && h.IDs }) {
+			return wrongf("%s: %s in %s links nothing. Each row there needs a value in that field which the rows of exactly one "+
+				"record have too\nwithout faults:%s", linkField, s.Link, s.Name, props.HoldingLines(d.holdings))
+		}
+	}
+	return nil
+}
+
 // waived returns the sinks and the fields that statements take out of the test.
 func (d delivery) waived() (names []string) {
 	for _, h := range d.holdings {

@@ -267,7 +267,7 @@ func (f *finder) findSinks() error {
 		}
 	}
 	f.d = d
-	err := cmp.Or(f.d.sinksWork(), f.d.produces(), f.d.hasKeys(), f.d.testable())
+	err := cmp.Or(f.d.sinksWork(), f.d.produces(), f.d.hasKeys(), f.d.hasLinks(), f.d.testable())
 	f.d.Reference = f.d.Reference.General()
 	return err
 }

@@ -65,6 +65,9 @@ func (t *Tally) doubtAbout(hop string, kinds ...props.Kind) string {
 	switch {
 	case !d.infers():
 		return "only rules are stated. Add a claim"
+	case !has(judged) && has(withoutIDs):
+		return "no row that it writes has the ID of a record, or a made-up ID that an earlier row has beside it. Put the ID into a field " +
+			"that is passed on, or say what is right in a rule"
 	case !has(judged):
 		return "it writes nothing that can be judged"
 	case asked >= 0:

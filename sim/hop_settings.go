@@ -60,6 +60,7 @@ var (
 	sinksField      = field("Sinks", "--results or --rows")
 	resultsField    = field("Sinks", "--results")
 	keyField        = field("Sinks", "--idempotency-key")
+	linkField       = field("Sinks", "--link")
 	rulesField      = field("Rules", "--rule")
 	rowsField       = field("Sinks", "--rows")
 

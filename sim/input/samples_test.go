@@ -108,3 +108,42 @@ func TestFurtherTopics(t *testing.T) {
 		}
 	}
 }
+
+func TestEntities(t *testing.T) {
+	type s = input.Samples
+	const order, payment = `{"no":"A-1","id":"ev-7","state":"new"} `, `{"no":"A-1","id":"ev-8","state":"paid"} `
+	for name, c := range map[string]struct {
+		from []s
+		want string
+	}{
+		"events":  {[]s{{File: order + payment, Entity: "no"}}, `"A-ID" {"no":"A-ID","id":"ev-ID-1","state":"new"}; "A-ID" {"no":"A-ID","id":"ev-ID-2","state":"paid"}`},
+		"mixed":   {[]s{{File: `{"no":1,"a":1} {"no":2,"a":2} {"no":1,"a":3} {"no":2,"a":4}`, Entity: "no"}}, `"INT" {"no":INT,"a":2}; "INT" {"no":INT,"a":4}`},
+		"own key": {[]s{{File: `{"no":"a","by":"ann"} {"no":"a"}`, Entity: "no", Key: "{.by}"}}, `"ann" {"no":"ID","by":"ann"}; "ann" {"no":"ID"}`},
+		"unique in some": {
+			[]s{{File: `{"no":"a"} {"no":"a","pay":"` + someUUID + `","n":5} {"no":"a","pay":"` + someUUID + `","n":6}`, Entity: "no", ID: "pay, n"}},
+			`"ID" {"no":"ID"}; "ID" {"no":"ID","pay":"00000001-c0de-4a1d-8a1d-1dID","n":ID02}; "ID" {"no":"ID","pay":"00000001-c0de-4a1d-8a1d-1dID","n":ID03}`,
+		},
+		"two topics": {
+			[]s{{Topic: "orders", File: `{"no":"A-1"}`, Entity: "no"}, {Topic: "p", File: `{"of":"A-1"}`, Entity: "of"}, {Topic: "orders", File: `{"no":"A-1","x":1}`, Entity: "no"}},
+			`"A-ID" {"no":"A-ID"}; "A-ID" {"of":"A-ID"}; "A-ID" {"no":"A-ID","x":1}`,
+		},
+
+		"no field":   {[]s{{File: order + "\n" + `{"id":1}`, Entity: "no"}}, `file0:2 has no text or number in a field no, so it belongs to no entity; it has ["id"]`},
+		"no unique":  {[]s{{File: `{"no":1} {"no":1}`, Entity: "no", ID: "event"}}, `file0:1 has no text or number in a field event, nor has a later sample; it has ["no"]`},
+		"not shared": {[]s{{File: order + payment, Entity: "id"}}, "file0:1: no two samples have the same id, so no entity has several events. Give the events of one entity the same value there, or name that field as the ID"},
+		"no samples": {[]s{{Entity: "no"}}, "an entity needs samples: give a file with its events, in their order"},
+		"too many":   {[]s{{File: strings.Repeat(order+"\n", 21), Entity: "no"}}, "file0:21: an entity has at most 20 events. Leave some out, or name a field that fewer samples share"},
+		"begins elsewhere": {
+			[]s{{Topic: "orders", File: order, Entity: "no"}, {Topic: "p", File: `{"no":"B-2"}`, Entity: "no"}},
+			"file1:1: the first event of B-2 is in topic p. Each entity must begin in the first topic, orders",
+		},
+		"only further": {
+			[]s{{Topic: "orders", File: order}, {Topic: "p", File: payment, Entity: "no"}},
+			"the samples of the first topic do not say to which entity they belong: name that field for them too",
+		},
+	} {
+		if got := second(t, c.from...); got != c.want {
+			t.Errorf("%s:\n got %s\nwant %s", name, got, c.want)
+		}
+	}
+}

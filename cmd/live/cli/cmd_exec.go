@@ -247,7 +247,8 @@ func (p *program) exec(ctx context.Context, t *exec.Program, o campaign.Options,
 		if stored > 0 { // else it writes only sums
 			seen = fmt.Sprintf(", %d stored, %.1f s", stored, took.Seconds())
 		}
-		fmt.Fprintf(p.out, "%swithout faults: %d records%s%s\n", flowLines(t), t.Hop.Records, seen, props.HoldingLines(t.Found().Holdings))
+		unit := map[bool]string{true: "entities", false: "records"}[t.Found().Delivery.Entities]
+		fmt.Fprintf(p.out, "%swithout faults: %d %s%s%s\n", flowLines(t), t.Hop.Records, unit, seen, props.HoldingLines(t.Found().Holdings))
 	}
 	out, err := t.Test(ctx, o)
 	if clear(); t.Refused() != nil {

@@ -36,9 +36,9 @@ func execGroups() []flagGroup {
 	}
 	return []flagGroup{
 		{"The program", "config only replicas relay from group new-group start-timeout rest"},
-		{"Input", "record input request id key header lookup records partitions schema key-schema bare registry"},
+		{"Input", "record input request id entity key header lookup records partitions schema key-schema bare registry"},
 		{"Databases and other sinks", databases + "migrate web sink reset"},
-		{"What must hold", "claim rule rule-command strict results dead-letters ignore temporary latest rows varying idempotency-key filters"},
+		{"What must hold", "claim rule rule-command strict results dead-letters ignore temporary latest rows varying idempotency-key link filters"},
 		{"Faults and runs", "kills for timeout keep-going with without outage schedule saved seed workers shard clock fast-clock"},
 		{"Reports", "out json junit"},
 		{"Network", "isolation allow refuse kafka-port s3-port ca-file"},

@@ -117,7 +117,7 @@ func findProgram(dir, name string) error {
 // ofWhole are the keys of a file that do not apply to one of its programs alone, and ofInput those that apply only to the
 // first one.
 var (
-	ofWhole = []string{"claim", "rule", "rule-command", "results", "rows", "temporary", "idempotency-key", "saved"}
+	ofWhole = []string{"claim", "rule", "rule-command", "results", "rows", "temporary", "idempotency-key", "link", "saved"}
 	ofInput = []string{"from", "request"}
 )
 

@@ -69,6 +69,10 @@ func statementFlags(fl *pflag.FlagSet, hop *sim.Hop) {
 		name, field := cutLast(text)
 		return sim.Sink{Name: name, Key: field}, nil
 	})
+	add("link", "SINK=FIELD", "field with an ID that a program has made up for the record, or none", func(text string) (sim.Sink, error) {
+		name, field := cutLast(text)
+		return sim.Sink{Name: name, Link: field}, nil
+	})
 	fl.BoolVar(&hop.Strict, "strict", false, "end as not tested if the verdict would rest on a guess (default with rules)")
 	fl.BoolVar(&hop.Filters, "filters", false, "the program skips some records on purpose: those without an effect in runs "+
 		"without faults")
@@ -101,6 +105,8 @@ func flagsFor(all []props.Correction) string {
 			words = append(words, "--rows", fmt.Sprintf("%s=%d", s.Name, s.Rows))
 		case s.Key != "":
 			words = append(words, "--idempotency-key", s.Name+"="+s.Key)
+		case s.Link != "":
+			words = append(words, "--link", s.Name+"="+s.Link)
 		default:
 			words = append(words, "--latest", s.Name)
 		}

@@ -1,6 +1,7 @@
 package trace
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -107,7 +108,7 @@ func (r *Run) deliver(s *Step, h *hand) {
 		at := position(s.Part.Topic, s.Part.Partition, got)
 		one := r.at[at]
 		if !slices.Contains(r.inputTopics(), at.Topic) {
-			one = r.byID[got.ID]
+			one = r.byID[cmp.Or(got.ID, r.linked[at.String()])]
 		}
 		if one == nil || at.Offset < from {
 			continue

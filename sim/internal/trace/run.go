@@ -28,6 +28,8 @@ type Run struct {
 	byID map[string]*Record
 	at   map[model.Position]*Record
 	keys map[string]bool
+	// linked has the IDs of the records in the topics between programs, by position. They may have only a made-up one.
+	linked map[string]string
 }
 
 // Record is an input record, or an HTTP request that is input.
@@ -61,6 +63,7 @@ func Of(h *model.History, hop props.Delivery) *Run {
 		r.readInput(topic)
 	}
 	r.joinEvents()
+	r.readLinks()
 	r.readSteps()
 	r.readChanges()
 	r.readTransactions()
@@ -95,6 +98,18 @@ func (r *Run) readInput(topic string) {
 			if one := r.at[log.Position(row.Offset)]; one != nil && one.Fields == nil {
 				one.Fields, one.form = row.Fields, e.Setting
 			}
+		}
+	}
+}
+
+func (r *Run) readLinks() {
+	if r.Hop.Pipeline == nil {
+		return
+	}
+	r.linked = make(map[string]string)
+	for id, effects := range r.Hop.Effects(r.History) {
+		for _, e := range effects {
+			r.linked[e.Place] = max(r.linked[e.Place], id)
 		}
 	}
 }

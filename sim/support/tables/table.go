@@ -80,9 +80,10 @@ func named(columns []string, values map[string]any) string {
 
 // decode returns the rows in a row of the table: one, unless a column holds a batch. It changes values.
 func (t *Table) decode(reader rows.Reader, values map[string]any) []model.SinkRow {
-	key := t.key(values)
+	key, drawn := t.key(values), make(map[string]any)
 	for column, value := range values {
 		if slices.Contains(t.Drawn, column) && len(reader.IDs("", fmt.Append(nil, value))) == 0 {
+			drawn[column] = value
 			delete(values, column)
 		} else if text, _ := value.(string); strings.HasPrefix(text, `\x`) {
 			if data, err := hex.DecodeString(text[2:]); err == nil {
@@ -90,9 +91,9 @@ func (t *Table) decode(reader rows.Reader, values map[string]any) []model.SinkRo
 			}
 		}
 	}
-	found := reader.Columns(values)
+	found, aside := reader.Columns(values), reader.Columns(drawn)[0].Fields
 	for i := range found {
-		found[i].Key = key
+		found[i].Key, found[i].Drawn = key, aside
 	}
 	return found
 }
