@@ -104,6 +104,7 @@ type judge struct {
 func (j judge) fate(s *source) Fate {
 	f := Fate{ID: s.id, Position: s.Position, appended: s.seq, answer: s.answer}
 	results, dead := j.rowsAs(s, Results), j.rowsAs(s, DeadLetters)
+	dead = slices.DeleteFunc(dead, func(r *row) bool { return j.abandoned(s, r.Target) })
 	for _, r := range slices.Concat(results, dead) {
 		f.Effects = append(f.Effects, r.Effect)
 	}
@@ -127,6 +128,8 @@ func (j judge) fate(s *source) Fate {
 	}
 	f.Repeated, f.fallback, f.short = len(f.repeats) > 0, j.fallback(s, short), short
 	switch {
+	case s.failed() && j.staged(s):
+		j.concludeBrokenOff(&f, s, dead, short)
 	case f.DeadLetter:
 		j.askIfParked(&f, s, dead, short)
 		f.lacks = ""
@@ -146,6 +149,7 @@ func (j judge) fate(s *source) Fate {
 	}
 	j.askIfSetAside(&f, s)
 	j.askIfDecidedAgain(&f, s)
+	j.nameRequest(&f, s)
 	return f
 }
 
@@ -236,6 +240,9 @@ func (j judge) compare(f *Fate, s *source, sink string) bool {
 		} else if tooMany && extra == nil {
 			f.ask(j.askResults(KindDuplicate, seen, sink))
 		}
+	}
+	if j.staged(s) {
+		least, most, missing, extra = j.inStages(f, s, sink, counts{least, most, missing, extra})
 	}
 	if len(extra) > 0 && j.statement(sink).Latest && (held[0].style == topic || held[0].style == appended) {
 		extra = nil // the user says that its readers see only the last one

@@ -49,6 +49,8 @@ type Delivery struct {
 	Rest time.Duration `json:",omitempty"`
 	// Request is such as "POST /orders" if Topic is [model.HTTPRequests]. It needs Rest.
 	Request string `json:",omitempty"`
+	// Stages has one for each request, if Request is a sequence: see [Delivery.LearnStages].
+	Stages []Stage `json:",omitempty"`
 	// Pipeline is set if there are several programs. It needs Rest.
 	Pipeline *Pipeline `json:",omitempty"`
 }

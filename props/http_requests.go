@@ -42,12 +42,19 @@ func (l *ledger) readRequests() {
 				l.byID[id].key = n.Record.Key
 			}
 		}
+		if s := l.byID[n.Record.ID]; s != nil {
+			s.follow(n.Event)
+		}
 	}
 }
 
-// failed reports whether s is a request without 2xx. It may have effects, and need not.
+// failed reports whether s is a request without 2xx, or a sequence whose last request has none. It may have effects, and need not.
 func (s *source) failed() bool {
-	return s.Topic == model.HTTPRequests && (s.answer == nil || s.answer.Outcome != model.Done)
+	if s.Topic != model.HTTPRequests || s.answer == nil {
+		return s.Topic == model.HTTPRequests
+	}
+	nth, of := s.answer.InSequence()
+	return s.answer.Outcome != model.Done || nth < of
 }
 
 // atomic reports whether [Partial] looks at a sink. Objects and calls before a transaction are no mistake.
@@ -58,8 +65,17 @@ func (l *ledger) atomic(sink string) bool {
 
 // concludeFailed decides whether a request without 2xx is done in part. short are the sinks where it lacks rows.
 func (j judge) concludeFailed(f *Fate, s *source, short []string) {
-	short = slices.DeleteFunc(short, func(sink string) bool { return !j.atomic(sink) })
-	has := slices.DeleteFunc(j.rowsAs(s, Results), func(r *row) bool { return !j.atomic(r.Target) })
+	var has []string
+	for _, r := range j.rowsAs(s, Results) {
+		has = append(has, r.Target)
+	}
+	j.concludePartial(f, s, has, short)
+}
+
+// concludePartial is given the sinks where a request without 2xx has rows, and those where it lacks some.
+func (j judge) concludePartial(f *Fate, s *source, has, short []string) {
+	loose := func(sink string) bool { return !j.atomic(sink) }
+	has, short = slices.DeleteFunc(has, loose), slices.DeleteFunc(short, loose)
 	if f.lacks = ""; len(short) == 0 || len(has) == 0 || !j.rested {
 		return
 	}
@@ -68,9 +84,9 @@ func (j judge) concludeFailed(f *Fate, s *source, short []string) {
 	}
 	// Sinks that are surely no logs come first.
 	lacking := short[max(0, slices.IndexFunc(short, func(sink string) bool { return !j.mayBeLog(sink) }))]
-	having := has[max(0, slices.IndexFunc(has, func(r *row) bool { return !j.mayBeLog(r.Target) }))].Target
+	having := has[max(0, slices.IndexFunc(has, func(sink string) bool { return !j.mayBeLog(sink) }))]
 	lacks := "none"
-	if j.has(s, lacking) > 0 {
+	if j.has(s, lacking) > j.stage(s.accepted, lacking).Most {
 		lacks = "too few"
 	}
 	lacks = fmt.Sprintf("an effect in %s and %s in %s", having, lacks, lacking)

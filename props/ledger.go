@@ -48,7 +48,9 @@ type source struct {
 	optional  bool    // it is unstorable, so the program may skip it
 	refused   bool    // a server has dropped a write with its ID, because it knew the idempotency key
 
-	answer *model.Event // of an HTTP request, or nil
+	answer   *model.Event // of an HTTP request, or nil
+	sequence []exchange   // if it is several HTTP requests
+	accepted int          // how many of these got 2xx
 }
 
 // style is how a sink keeps rows.

@@ -108,18 +108,7 @@ func match(want []fields, got []*row, carried []string) (missing int, extra []*r
 	if len(want) < 2 {
 		return 0, nil, false
 	}
-	names := slices.DeleteFunc(fieldNames(want), func(name string) bool {
-		values := column(want, name)
-		return slices.Contains(carried, name) ||
-			slices.ContainsFunc(got, func(r *row) bool { return !slices.Contains(values, r.Fields[name]) })
-	})
-	kind := func(f fields) string {
-		var b strings.Builder
-		for _, name := range names {
-			b.WriteString(f[name] + "\x00")
-		}
-		return b.String()
-	}
+	kind := kindsOf(want, got, carried)
 	left := make(map[string]int)
 	for _, f := range want {
 		left[kind(f)]++
@@ -136,4 +125,20 @@ func match(want []fields, got []*row, carried []string) (missing int, extra []*r
 		}
 	}
 	return len(want) - len(got) + len(extra), extra, true
+}
+
+// kindsOf returns a function that tells rows apart, by the fields that [match] uses.
+func kindsOf(want []fields, got []*row, carried []string) func(fields) string {
+	names := slices.DeleteFunc(fieldNames(want), func(name string) bool {
+		values := column(want, name)
+		return slices.Contains(carried, name) ||
+			slices.ContainsFunc(got, func(r *row) bool { return !slices.Contains(values, r.Fields[name]) })
+	})
+	return func(f fields) string {
+		var b strings.Builder
+		for _, name := range names {
+			b.WriteString(f[name] + "\x00")
+		}
+		return b.String()
+	}
 }

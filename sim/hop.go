@@ -45,7 +45,7 @@ type Hop struct {
 	// If you leave it out, some runs get a flood of about a thousand.
 	Records int
 	// With adds unusual records to each run: [Tombstones], [Unreadable], [Unstorable], [Large], [Aborted], [Resent].
-	// [Hang] and [Downtime] add a fault instead.
+	// [Hang] and [Downtime] add a fault instead, and [Retries] is for Request.
 	With []string
 	// Date is the time at which each simulated run begins, default 2000-01-01. Set it if the program compares the times in
 	// its records with the clock. Use a fixed date: with time.Now(), a saved schedule does not repeat.
@@ -53,7 +53,8 @@ type Hop struct {
 
 	// Request makes HTTP requests the input, instead of records: "POST /orders", or "POST :8080/orders" if the program
 	// listens at several ports. Headers, an empty line and a body may follow, with {id} for the ID. The default body is
-	// the value of a record. Each request is sent once, and must have its effects if it gets 2xx.
+	// the value of a record. Each request is sent once, and must have its effects if it gets 2xx. The text may be an .http
+	// file with a sequence of requests, such as a login, an order and its payment: see docs/producers.md.
 	// With [InOrder] or [LatestWins], requests with the same value for the mark {n} follow each other.
 	Request string
 	// Relay is a second program, such as the relay of an outbox. One process runs it, and gets faults too.
@@ -110,6 +111,7 @@ type Hop struct {
 	source      *input.Source
 	anyReplicas bool     // Replicas is the default
 	requested   []string // the faults that With had
+	retries     bool     // With had Retries
 	unclaimed   bool     // Claims is the default
 	flood       int      // records in a flood, 0 if Records was stated
 }

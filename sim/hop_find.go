@@ -53,7 +53,7 @@ func (h *Hop) findAsStated(name string, play runner) (World, delivery, error) {
 	}
 	for _, step := range []func() error{
 		f.findInput, f.findSource, f.orderRequests, f.findTopics, f.findJoins, f.findSettle, f.startsAgain, f.findSinks,
-		f.connect, f.claimAtomic, f.addKinds, f.findShapes,
+		f.connect, f.findStages, f.claimAtomic, f.addKinds, f.findShapes,
 	} {
 		if err := step(); err != nil {
 			return f.w, f.d, f.withFuture(explained(err, f.seen))

@@ -24,6 +24,8 @@ func (h Hop) checkSource() error {
 		return wrongf("%s is %v: want a time above 0", restField, h.Rest)
 	case h.Request == "" && slices.Contains(h.Claims, AllOrNothing):
 		return wrongf("%s: %q needs %s. A record of a topic must have all its rows anyway", claimsField, AllOrNothing, requestField)
+	case h.Request == "" && h.retries:
+		return wrongf("%s: %q needs %s. For records that a producer sends twice, use %q", withField, Retries, requestField, Resent)
 	case h.Request == "":
 		return nil
 	case h.Topic != "" || h.Group != "" || len(h.With) > 0:
@@ -38,7 +40,7 @@ func (h Hop) checkSource() error {
 // findListener is the end of findInput for a program that gets requests.
 func (f *finder) findListener() error {
 	t, _ := request.Parse(f.Request) // see checkSource
-	f.d.Topic, f.d.Request, f.w.hop.request = model.HTTPRequests, t.String(), t.String()
+	f.d.Topic, f.d.Request, f.w.hop.caller = model.HTTPRequests, t.String(), caller{requests: t.Names(), retries: f.retries}
 	if !slices.ContainsFunc(f.seen.Events(), func(e model.Event) bool { return e.Op == model.Listens }) {
 		where := "any port"
 		if t.Port != "" {
@@ -76,14 +78,17 @@ func (f *finder) orderRequests() error {
 func accepts(h *model.History) error {
 	accepted, refused, first := 0, 0, ""
 	for n := range model.Notes(h, "answer") {
-		if n.Event.Outcome == model.Done {
-			accepted++
-		} else {
+		if nth, of := n.Event.InSequence(); n.Event.Outcome != model.Done {
 			refused, first = refused+1, cmp.Or(first, n.Event.Note)
+		} else if nth == of {
+			accepted++
 		}
 	}
 	if accepted > 1 || accepted > refused {
 		return nil
+	}
+	if err := breaksOff(h); err != nil {
+		return err
 	}
 	answer := wordsf("%s", model.Printable(first))
 	if first == "" {

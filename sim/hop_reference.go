@@ -24,6 +24,7 @@ const (
 	SlowPace                // one by one, the last partition first; in a simulation on another day, with another seed
 	HalfPace                // half of the records, at once
 	TailPace                // the last records, at once
+	PartPace                // all sequences of HTTP requests at once; most of them stop before their last request
 )
 
 const (

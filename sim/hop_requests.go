@@ -33,8 +33,7 @@ func SendRequests(ctx context.Context, t request.Template, dial request.Dial) {
 	env.Report(model.Listens, nil, "")
 	busy := make(chan struct{}, requestsAtOnce)
 	send := func(a Ask) {
-		var o model.Outcome
-		o, a.Says = t.Send(dial, engine.Ask(a))
+		o := t.SendNext(dial, (*engine.Ask)(&a))
 		if env.Inbox.Answer(a, o); o != model.Done {
 			time.Sleep(afterRefusal)
 		}
@@ -97,11 +96,12 @@ func (w World) Route(t Traffic) Traffic {
 		ids, _ := identify(tap.Raw{Topic: in.Topic, Key: in.Key, Value: in.Value, Headers: in.Headers})
 		a := Ask{
 			Process: w.Processes[0].Name, At: in.At, Topic: in.Topic, ID: slices.Max(strings.Split(ids, props.And)),
-			Value: in.Value, Headers: in.Headers, Once: true, Says: w.hop.request,
+			Value: in.Value, Headers: in.Headers, Once: true,
 		}
 		if w.hop.ordered != nil {
 			a.Key, _ = w.hop.ordered.Key(a.ID, in.Key)
 		}
+		a.Says, a.Sequence = w.hop.caller.begin(len(routed.Asks))
 		routed.Asks = append(routed.Asks, a)
 	}
 	return routed

@@ -108,6 +108,7 @@ func (h *Hop) findBy(name string, run runner) (World, delivery, error) {
 
 // inputNotes say beside a verdict what was assumed about the input, and what was not tried.
 func (d delivery) inputNotes() (all []words) {
+	all = d.idleRequests()
 	for _, topic := range d.copied {
 		all = append(all, wordsf("%s got a copy of each record, because %s alone had no effect. Give it samples by %s", topic, d.Topic, inputField))
 	}

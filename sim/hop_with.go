@@ -43,6 +43,9 @@ func (h Hop) withImplied() Hop {
 			h.With = slices.DeleteFunc(slices.Clone(h.With), func(kind string) bool { return kind == verb })
 		}
 	}
+	if slices.Contains(h.With, Retries) {
+		h.retries, h.With = true, slices.DeleteFunc(slices.Clone(h.With), func(kind string) bool { return kind == Retries })
+	}
 	if slices.Contains(h.Claims, OncePerEvent) {
 		h.Claims, h.With = including(h.Claims, ExactlyOnce), including(h.With, Resent)
 	}
@@ -60,7 +63,8 @@ func (h Hop) checkWith() error {
 	for _, kind := range h.With {
 		if !slices.Contains(input.Kinds(), kind) {
 			faults := strings.Join(aim.OnRequest(), `" or "`)
-			return wrongf(`%s: no kind of input is %q; there are %q, and the fault "%s"`, withField, kind, input.Kinds(), faults)
+			return wrongf(`%s: no kind of input is %q; there are %q, and the fault "%s", and %q for requests`,
+				withField, kind, input.Kinds(), faults, Retries)
 		}
 	}
 	if len(h.With) > 0 {

@@ -32,8 +32,8 @@ type hopAdditions struct {
 	// inputs are the values of Schedule.Input that the world has beside "". shapes makes their records.
 	inputs []string
 	shapes *shapes
-	// request is Says of the HTTP requests.
-	request string
+	// caller says which HTTP requests are sent for each input.
+	caller caller
 	// ordered gives them their keys. Nil: they have no order.
 	ordered *request.Template
 	source  *input.Source

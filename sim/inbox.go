@@ -25,7 +25,7 @@ func (i *inbox) Next(ctx context.Context) (Ask, bool) {
 
 // Answer implements [Inbox].
 func (i *inbox) Answer(a Ask, o model.Outcome) {
-	if i.asks.Answer(i.life, a.ID, o) {
+	if i.asks.Answered(i.life, engine.Ask(a), o) {
 		i.life.Note(engine.Ask(a).Note("answer", o))
 	}
 }

@@ -275,4 +275,6 @@ type Ask struct {
 	// Says is a line for the history, about the request or, for [Inbox].Answer, about its answer.
 	Says    string   `json:",omitempty"`
 	Headers []Header `json:",omitempty"`
+	// Sequence is for the HTTP requests of a [Hop]. Leave it empty.
+	Sequence engine.Sequence `json:",omitzero"`
 }

@@ -25,6 +25,7 @@ type Ask struct {
 	Once       bool         `json:",omitempty"`
 	Says       string       `json:",omitempty"`
 	Headers    []tap.Header `json:",omitempty"`
+	Sequence   Sequence     `json:",omitzero"`
 }
 
 // Note returns the event of an ask for the history. Op is "ask" when a process gets it, and "answer" when the
@@ -34,7 +35,7 @@ func (a Ask) Note(op string, o model.Outcome) model.Event {
 	part.Records = []model.Record{{
 		Offset: -1, ID: a.ID, Key: string(a.Key), Digest: tap.Digest(a.Value),
 	}}
-	return model.Event{Kind: model.Note, Op: op, Outcome: o, Parts: []model.Part{part}, Note: a.Says}
+	return model.Event{Kind: model.Note, Op: op, Outcome: o, Parts: []model.Part{part}, Note: a.Says, Key: a.Sequence.place()}
 }
 
 // Replica returns the name of a replica in histories and schedules: "landing/0".
@@ -159,14 +160,21 @@ func (a *Asks) behind(p *pending) bool {
 }
 
 // Answer takes the outcome of an ask and reports whether l is alive and works on it.
-func (a *Asks) Answer(l Life, id string, o model.Outcome) bool {
+func (a *Asks) Answer(l Life, id string, o model.Outcome) bool { return a.Answered(l, Ask{ID: id}, o) }
+
+// Answered is [Asks.Answer] for an ask that may be a sequence. It has the values of the response, and its status in Says.
+func (a *Asks) Answered(l Life, ask Ask, o model.Outcome) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	i := slices.IndexFunc(a.open, func(p *pending) bool { return p.ID == id && p.taken == l })
+	i := slices.IndexFunc(a.open, func(p *pending) bool { return p.ID == ask.ID && p.taken == l })
 	if i < 0 || !l.Alive() {
 		return false
 	}
 	switch p := a.open[i]; {
+	case o == model.Done && p.goesOn(ask.Sequence):
+		p.retry(0)
+	case (o == model.NotDone || o == model.Unknown && ask.Says == "") && ask.Sequence.Retries > 0 && p.repeats():
+		p.retry(askAfterDeath)
 	case o != model.Done && !p.Once:
 		p.retry(askAfterRefuse)
 	case p.Again:
@@ -179,14 +187,14 @@ func (a *Asks) Answer(l Life, id string, o model.Outcome) bool {
 	return true
 }
 
-// Orphan makes the asks of a dead life due again, except those that come once.
+// Orphan makes the asks of a dead life due again, except those that come once and have no retry left.
 func (a *Asks) Orphan(l Life) { a.OrphanUnless(l, func(string) bool { return true }) }
 
 // OrphanUnless is [Asks.Orphan] for a life that may have died before an ask reached it. got reports whether it did.
 func (a *Asks) OrphanUnless(l Life, got func(id string) bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.open = slices.DeleteFunc(a.open, func(p *pending) bool { return p.taken == l && p.Once && got(p.ID) })
+	a.open = slices.DeleteFunc(a.open, func(p *pending) bool { return p.taken == l && p.Once && got(p.ID) && !p.repeats() })
 	for _, p := range a.open {
 		if p.taken == l {
 			p.retry(askAfterDeath)

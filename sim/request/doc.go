@@ -1,5 +1,6 @@
-// Package request makes the HTTP requests that are the input of a producer. template.go reads a template, and send.go
-// sends one request. Simulation and live mode use the same code, with their own ways to connect.
+// Package request makes the HTTP requests that are the input of a producer. file.go cuts an .http file into requests,
+// template.go reads each, and variables.go resolves their variables. send.go sends one request, and values.go carries
+// values from its response to later requests. Simulation and live mode use the same code, with their own ways to connect.
 //
 // This package is not for users of Hopcheck.
 package request

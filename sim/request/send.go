@@ -6,10 +6,11 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"io"
+	"maps"
 	"net"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -27,24 +28,33 @@ var ErrNotListening = errors.New("the program does not listen")
 
 const (
 	timeout    = 30 * time.Second // until a caller closes its connection
+	readBytes  = 1 << 20          // of a body in which values are looked for
 	shownBytes = 200              // of the body of a refusal
 )
 
-// Send sends the request with the ID and the headers of a, once and on a new connection. Its Value is the body, unless
-// the template has one.
+// Send is [Template.SendNext] for a caller that needs nothing of the response but its status.
+func (t Template) Send(dial Dial, a engine.Ask) (o model.Outcome, status string) {
+	o = t.SendNext(dial, &a)
+	return o, a.Says
+}
+
+// SendNext sends the next request of a's sequence with its ID and its headers, once and on a new connection. Its Value is
+// the body, unless the template has one. a gets the values of the response that later requests need.
 //
 // The outcome is [model.Done] for 2xx. Any other response does not say how much was done, so it is [model.Unknown].
-// status is such as "202 Accepted", for a refusal with the beginning of its body, and "" if no response came.
-func (t Template) Send(dial Dial, a engine.Ask) (o model.Outcome, status string) {
+// a.Says becomes such as "202 Accepted", for a refusal with the beginning of its body, and "" if no response came.
+func (t Template) SendNext(dial Dial, a *engine.Ask) model.Outcome {
 	ctx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
-	req, err := t.fill(ctx, a)
+	req, err := t.all()[a.Sequence.Accepted].fill(ctx, *a)
 	if err != nil {
-		return model.NotDone, "nothing: " + err.Error()
+		a.Says, a.Sequence.Retries = "nothing: "+hide(err.Error(), a.Sequence.Secrets), 0
+		return model.NotDone
 	}
 	conn, err := dial()
 	if err != nil {
-		return model.NotDone, "nothing: " + err.Error()
+		a.Says = "nothing: " + err.Error()
+		return model.NotDone
 	}
 	defer conn.Close()
 	once := &http.Transport{
@@ -53,22 +63,26 @@ func (t Template) Send(dial Dial, a engine.Ask) (o model.Outcome, status string)
 	}
 	resp, err := once.RoundTrip(req)
 	if err != nil {
-		return model.Unknown, ""
+		a.Says = ""
+		return model.Unknown
 	}
 	defer resp.Body.Close()
 	// The status counts even if the body breaks off. To close the connection before its end would cancel the handler.
-	start, _ := io.ReadAll(io.LimitReader(resp.Body, shownBytes))
+	body, _ := io.ReadAll(io.LimitReader(resp.Body, readBytes))
 	_, _ = io.Copy(io.Discard, resp.Body)
-	if status = strings.TrimSpace(resp.Status); resp.StatusCode/100 == 2 {
-		return model.Done, status
+	if a.Says = strings.TrimSpace(resp.Status); resp.StatusCode/100 == 2 {
+		t.keep(&a.Sequence, resp, body)
+		return model.Done
 	}
 	if strings.Contains(resp.Header.Get("Content-Type"), "html") {
-		start = nil
+		body = nil
 	}
-	if why := cmp.Or(resp.Header.Get("Location"), strings.Join(strings.Fields(string(start)), " ")); why != "" {
-		status += " (" + strings.ToValidUTF8(why, "") + ")"
+	start := hide(string(body), a.Sequence.Secrets) // before it is cut, or a part of a token would stay
+	start = strings.Join(strings.Fields(start[:min(len(start), shownBytes)]), " ")
+	if why := cmp.Or(hide(resp.Header.Get("Location"), a.Sequence.Secrets), start); why != "" {
+		a.Says += " (" + strings.ToValidUTF8(why, "") + ")"
 	}
-	return model.Unknown, status
+	return model.Unknown
 }
 
 // Key returns what the request with an ID has for the mark {n}, or else the key of its record if that is its body.
@@ -76,9 +90,9 @@ func (t Template) Send(dial Dial, a engine.Ask) (o model.Outcome, status string)
 func (t Template) Key(id string, ofRecord []byte) (key []byte, marked bool) {
 	const mark = "{n}"
 	switch {
-	case strings.Contains(fmt.Sprint(t.Path, t.Header, t.Body), mark):
+	case strings.Contains(t.Text(), mark):
 		return []byte(fillFor(id, mark)), true
-	case t.takesRecord():
+	case t.UsesRecord():
 		return ofRecord, false
 	}
 	return nil, false
@@ -90,7 +104,10 @@ func fillFor(id, text string) string {
 }
 
 func (t Template) fill(ctx context.Context, a engine.Ask) (*http.Request, error) {
-	with, body := func(text string) string { return fillFor(a.ID, text) }, a.Value
+	if err := t.lacks(a.Sequence); err != nil {
+		return nil, err
+	}
+	with, body := func(text string) string { return t.withValues(fillFor(a.ID, text), a) }, a.Value
 	if !t.takesRecord() {
 		body = []byte(with(t.Body))
 	}
@@ -105,6 +122,11 @@ func (t Template) fill(ctx context.Context, a engine.Ask) (*http.Request, error)
 	}
 	for _, h := range a.Headers {
 		req.Header.Add(h.Key, string(h.Value))
+	}
+	if req.Header.Get("Cookie") == "" {
+		for _, name := range slices.Sorted(maps.Keys(a.Sequence.Cookies)) {
+			req.AddCookie(&http.Cookie{Name: name, Value: a.Sequence.Cookies[name]})
+		}
 	}
 	if req.Header.Get("Content-Type") == "" && json.Valid(body) {
 		req.Header.Set("Content-Type", "application/json")

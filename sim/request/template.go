@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"net/url"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode/utf8"
@@ -22,60 +23,82 @@ type Template struct {
 	Host, Port string
 	Path       string // with the query
 	Header     http.Header
-	Body       string // "": the value of a record
+	Body       string // "": the value of a record, unless the request is part of a sequence
+	// Later are the requests that follow this one in a sequence.
+	Later []Template
+
+	inSequence bool
+	values     []value // of the whole file. A placeholder has the index of one
 }
+
+// recordMark is the body of the request in a sequence that takes the value of a record.
+const recordMark = "{record}"
 
 var (
 	firstLine  = regexp.MustCompile(`^([A-Za-z]+)\s+(?:(\w+)://)?([^/\s]*)(/\S*)?(?:\s+HTTP/[\d.]+)?$`)
 	headerLine = regexp.MustCompile(`^([\w.-]+):\s*([^\x00-\x1f]*)$`)
-	variable   = regexp.MustCompile(`\{\{\s*[\w$.-]+\s*\}\}`)
-	// afterBody fits what editors do with the response: a script, a file to save it in, or a link to an earlier one.
-	afterBody = regexp.MustCompile(`^(>\s*\{%|> +\S+\.js$|>>!? +\S+\.\w+$|<> +\S+$|\?\? +(status|header|body|js|duration) )`)
-	// elsewhere fits a script that prepares the request, and a body that is in another file.
-	elsewhere = regexp.MustCompile(`^<(\s*\{%|(@\w*)? +[^<>]*[./][^<>]*$)`)
 )
 
-// Parse reads one request in the form of an .http file: a line such as "POST /orders" or "POST :8080/orders", headers,
-// an empty line, and the body. Only the first line is needed. Comments before the body begin with # or //. A script
-// that handles the response is left out.
-func Parse(text string) (t Template, err error) {
+// Parse reads the text of an .http file, and returns its first request. A request is a line such as "POST /orders" or
+// "POST :8080/orders", headers, an empty line, and the body. Only the first line is needed. A line that begins with ###
+// separates requests. Comments before the body begin with # or //. variables.go says what {{name}} can stand for.
+func Parse(text string) (Template, error) {
 	if !utf8.ValidString(text) || strings.Contains(text, "\x00") {
-		return t, errors.New("the text is not UTF-8")
+		return Template{}, errors.New("the text is not UTF-8")
 	}
-	lines := strings.Split(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(strings.TrimPrefix(text, "\ufeff")), "\n")
+	f, err := split(text)
+	if err != nil {
+		return Template{}, err
+	}
+	if len(f.requests) == 0 {
+		return Template{}, new(Template).readFirst("")
+	}
+	all := make([]Template, len(f.requests))
+	for i, b := range f.requests {
+		if all[i], err = f.template(i); err != nil {
+			return Template{}, err
+		}
+		if all[i].Host != all[0].Host {
+			return Template{}, b.head[0].wrong(fmt.Errorf("this request goes to %s, and the first one to %s. All go to the program "+
+				"under test: give them the same host and port", all[i].Host, all[0].Host))
+		}
+	}
+	for i := range all {
+		all[i].inSequence, all[i].values = len(all) > 1, f.values
+	}
+	t := all[0]
+	switch t.Later = all[1:]; {
+	case t.UsesRecord() || t.hasID():
+		return t, nil
+	case t.inSequence:
+		return t, errors.New("no request has {id}, {uuid} or {int} where the ID belongs, or the body " + recordMark)
+	}
+	return t, errors.New("the request has no {id}, {uuid} or {int} where its ID belongs")
+}
+
+// template reads the request with an index.
+func (f *file) template(i int) (t Template, err error) {
 	var body []string
-	ended, handles := false, false
-	for i, whole := range lines {
-		switch line := strings.TrimSpace(whole); {
-		case t.Method != "" && strings.HasPrefix(line, "###"):
-			ended = true
-		case body == nil && (strings.HasPrefix(line, "#") || strings.HasPrefix(line, "//")), line == "" && t.Method == "":
-		case ended && line != "":
-			err = errors.New("a second request: keep only one")
-		case handles, t.Method != "" && afterBody.MatchString(line):
-			handles = true
-		case elsewhere.MatchString(line):
-			err = errors.New("scripts and other files are not read: write the whole request here")
-		case variable.MatchString(line):
-			err = fmt.Errorf("%s has no value: write the value, or {id} for the ID", variable.FindString(line))
-		case t.Method == "":
-			err = t.readFirst(line)
-		case body != nil || line == "":
-			body = append(body, whole)
+	b := f.requests[i]
+	for n, l := range slices.Concat(b.head, b.body) {
+		text, err := f.expand(l.text, use{request: i, line: l.number})
+		switch {
+		case err != nil:
+		case n == 0:
+			err = t.readFirst(text)
+		case n < len(b.head):
+			err = t.readHeader(text)
+		case anotherRequest.MatchString(text) && !strings.Contains(t.Header.Get("Content-Type"), "multipart/"):
+			err = errors.New("a request begins in the body of another: put a line ### before it")
 		default:
-			err = t.readHeader(line)
+			body = append(body, text)
 		}
 		if err != nil {
-			return t, fmt.Errorf("line %d: %w", i+1, err)
+			return t, l.wrong(err)
 		}
 	}
 	t.Body = bodyOf(body, t.Header.Get("Content-Type"))
-	switch {
-	case t.Method == "":
-		return t, t.readFirst("")
-	case !t.takesRecord() && !t.hasID():
-		return t, errors.New("the request has no {id}, {uuid} or {int} where its ID belongs")
-	}
+	f.markSecrets(t.Header)
 	return t, nil
 }
 
@@ -99,8 +122,11 @@ func bodyOf(lines []string, contentType string) string {
 
 func (t *Template) readFirst(line string) error {
 	m := firstLine.FindStringSubmatch(line)
+	if m != nil && placeholder.MatchString(m[3]) {
+		return errors.New("a value of a response cannot be the host or begin the path: write the path, as in /orders/{{id}}")
+	}
 	if m == nil || m[4] == "" && !strings.Contains(m[3], ":") {
-		return fmt.Errorf(`want a method and a path, such as "POST /orders" or "POST :8080/orders", not %.60q`, line)
+		return fmt.Errorf(`want a method and a path, such as "POST /orders" or "POST :8080/orders", not %.60q`, shown(line))
 	}
 	if m[2] != "" && m[2] != "http" {
 		return fmt.Errorf("requests are sent by http, not by %s", m[2])
@@ -131,18 +157,40 @@ func (t *Template) readHeader(line string) error {
 	return nil
 }
 
+// all returns the requests of the sequence that t begins.
+func (t Template) all() []Template { return append([]Template{t}, t.Later...) }
+
+// Text returns all requests with the values of their file variables, and so with their credentials.
+func (t Template) Text() string {
+	var b strings.Builder
+	for _, r := range t.all() {
+		fmt.Fprintf(&b, "%s http://%s%s\n", r.Method, r.Host, r.Path)
+		_ = r.Header.Write(&b) // a builder takes all
+		fmt.Fprintf(&b, "\n%s\n", r.Body)
+	}
+	return b.String()
+}
+
 func (t Template) hasID() bool {
-	text := fmt.Sprint(t.Path, t.Header, t.Body)
-	return input.Fill(text, rows.ID(0), 0) != input.Fill(text, rows.ID(1), 0)
+	return input.Fill(t.Text(), rows.ID(0), 0) != input.Fill(t.Text(), rows.ID(1), 0)
 }
 
-// takesRecord reports whether the body is the value of a record.
+// UsesRecord reports whether the body of some request is the value of a record.
+func (t Template) UsesRecord() bool { return slices.ContainsFunc(t.all(), Template.takesRecord) }
+
+// takesRecord reports whether the body of this request is the value of a record.
 func (t Template) takesRecord() bool {
-	return t.Body == "" && t.Method != http.MethodGet && t.Method != http.MethodHead
+	return t.Body == recordMark || t.Body == "" && !t.inSequence && t.Method != http.MethodGet && t.Method != http.MethodHead
 }
 
-// String returns the method and the path. It leaves out the query, which may have a secret.
-func (t Template) String() string {
-	path, _, _ := strings.Cut(t.Path, "?")
-	return t.Method + " /" + secret.Known(strings.TrimPrefix(path, "/"))
+// Names returns the method and the path of each request. It leaves out the query, which may have a secret.
+func (t Template) Names() (all []string) {
+	for _, r := range t.all() {
+		path, _, _ := strings.Cut(r.Path, "?")
+		all = append(all, r.Method+" /"+secret.Known(shown(strings.TrimPrefix(path, "/"))))
+	}
+	return all
 }
+
+// String returns the [Template.Names] in one line.
+func (t Template) String() string { return strings.Join(t.Names(), ", ") }

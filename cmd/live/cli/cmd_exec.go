@@ -117,7 +117,7 @@ func (p *program) execCommand() *cobra.Command {
 		"latest-wins, same-state, once-per-event or all-or-nothing, several with commas "+
 		"(default: at-least-once, and the same state of tables without IDs; with rules, none)")
 	fl.StringVar(&with, "with", "", "unusual records to add: tombstones, unreadable, unstorable, large, aborted or resent; "+
-		"or the faults hang and, on the real clock, downtime. Several with commas")
+		"or the faults hang and, on the real clock, downtime; or retries, to repeat a request that got no response. Several with commas")
 	databases.add(fl, &t.Migrate)
 	fl.StringVar(&t.Reset, "reset", "", "shell command that restores the first state of your own database before each run, so that "+
 		"the sums that --sink prints can be compared")

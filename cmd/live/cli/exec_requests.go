@@ -17,7 +17,7 @@ import (
 // producerFlags adds the flags for programs without group commits. [readRequest] must follow.
 func producerFlags(fl *pflag.FlagSet, t *exec.Program) {
 	fl.String("request", "", "send HTTP requests instead of records: 'POST /orders', 'POST :8080/orders', or "+
-		"@FILE with headers and a body. The default body is that of --record or --input")
+		"@FILE.http with headers and a body, or with a sequence of requests. The default body is that of --record or --input")
 	fl.StringVar(&t.Relay, "relay", "", "shell command of a second program, such as the relay of an outbox")
 	fl.DurationVar(&t.Hop.Rest, "rest", 0, "judge the program when it has written nothing new for so long, not by its commits "+
 		"(default 30s for a program without commits)")
@@ -40,12 +40,14 @@ func readRequest(fl *pflag.FlagSet, t *exec.Program) error {
 		text, from = string(content), path
 	}
 	template, err := request.Parse(text)
-	secret.Learn(text, "http://"+template.Host+template.Path)
+	secret.Learn(text, template.Text())
 	t.Hop.Request, t.Port = text, template.Port
 	switch {
 	case err != nil:
 		return exit.Wrong("%s: %w", from, err)
-	case template.Body != "" && (fl.Changed("record") || fl.Changed("input")):
+	case len(template.Later) > 0 && !template.UsesRecord() && (fl.Changed("record") || fl.Changed("input")):
+		return exit.Wrong("%s: --record and --input have no use. Write {record} as the body of the request that takes them", from)
+	case template.Body != "" && !template.UsesRecord() && (fl.Changed("record") || fl.Changed("input")):
 		return exit.Wrong("%s has a body, so --record and --input have no use", from)
 	case template.Port != "" && t.Hop.Replicas > 1:
 		return exit.Wrong("--replicas: only one process can listen at port %s. Leave it out of --request, and let the program "+

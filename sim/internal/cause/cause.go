@@ -95,6 +95,9 @@ func found(steps trace.Steps, format string, args ...any) *Finding {
 
 // Find returns the cause of a failure, or nil if none fits for certain.
 func Find(c *trace.Case) *Finding {
+	if c = c.OfOneRequest(); c == nil {
+		return nil
+	}
 	for _, one := range All {
 		if f := one.find(c); f != nil {
 			f.Cause = one

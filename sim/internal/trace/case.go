@@ -80,7 +80,7 @@ func (c Case) about(one *Record) *Case {
 // that run too.
 func (c *Case) wentWell(twin *Record, in *Run) bool {
 	deliveries := twin.Steps.In(Delivery).Where(func(s *Step) bool {
-		return s.Part.Topic == twin.Topic && (in.Hop.Pipeline == nil || s.With(twin.Steps[0]))
+		return s.Part.Topic == twin.Topic && s.begins() && (in.Hop.Pipeline == nil || s.With(twin.Steps[0]))
 	})
 	if len(deliveries) != 1 || in.Unfinished != nil && twin.Done() == nil {
 		return false
@@ -104,8 +104,8 @@ func (r *Run) twinOf(one *Record) *Record {
 func (r *Run) typical(not *Record) (best *Record) {
 	times, most := make(map[string]int), 0
 	for _, one := range r.Records {
-		from := slices.Index(one.Steps, one.Steps.In(Delivery).Last()) // it may have been fetched before, and not begun
-		if r.Hop.Pipeline != nil && !r.Faulty {                        // each program gets it
+		from := slices.Index(one.Steps, one.Steps.In(Delivery).Where((*Step).begins).Last()) // it may have been fetched before, and not begun
+		if r.Hop.Pipeline != nil && !r.Faulty {                                              // each program gets it
 			from = min(from, 0)
 		}
 		if one == not || one.Class != not.Class || from < 0 || len(one.Steps[:from].In(Delivery)) < from || slices.ContainsFunc(one.Steps, (*Step).Failed) {

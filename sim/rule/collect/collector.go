@@ -179,10 +179,10 @@ func (s Sent) appended(h *model.History) (all []placed, err error) {
 	return all, nil
 }
 
-// accepted reports whether the HTTP request with an ID got 2xx.
+// accepted reports whether the HTTP request with an ID got 2xx, or all requests of its sequence.
 func accepted(h *model.History, id string) bool {
 	for n := range model.Notes(h, "answer") {
-		if n.Record.ID == id && n.Event.Outcome == model.Done {
+		if nth, of := n.Event.InSequence(); nth == of && n.Record.ID == id && n.Event.Outcome == model.Done {
 			return true
 		}
 	}

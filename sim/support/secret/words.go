@@ -51,7 +51,7 @@ var (
 	option   = regexp.MustCompile(`(?i)^--?` + credential + `$`)
 	variable = regexp.MustCompile(`(?is)^` + credential + `=` + scheme + `(?P<value>.+)`)
 	// harmless values are switches, or name the place of the credential.
-	harmless = regexp.MustCompile(`(?i)^(true|false|none|yes|no|on|off|0|1|--.*|\$\w+|\$[({].*)$`)
+	harmless = regexp.MustCompile(`(?i)^(true|false|none|yes|no|on|off|0|1|--.*|\$\w+|\$[({].*|\{\{.*)$`)
 )
 
 func compile(patterns ...string) (all []*regexp.Regexp) {

@@ -137,8 +137,10 @@ func (l *link) Next(ctx context.Context) (sim.Ask, bool) {
 
 // Answer implements [sim.Inbox].
 func (l *link) Answer(a sim.Ask, o model.Outcome) {
+	answered := engine.Ask{ID: a.ID, Says: a.Says, Sequence: a.Sequence}
+	LearnSecrets(answered)
 	l.life.Note(engine.Ask(a).Note("answer", o))
-	l.wire.Send(Message{Op: Answers, ID: a.ID, Outcome: o})
+	l.wire.Send(Message{Op: Answers, ID: a.ID, Ask: &answered, Outcome: o})
 }
 
 // dial dials a broker by f, unless the brokers are away.

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
 
@@ -42,6 +43,13 @@ func (w *Wire) briefed(m *Manifest) error {
 	m.Program = first.Program
 	m.Program.Target = m.Target
 	return nil
+}
+
+// LearnSecrets lets this process hide the tokens that responses have given to a caller. A program may log them.
+func LearnSecrets(a engine.Ask) {
+	for _, text := range a.Sequence.Secrets {
+		secret.Add(secret.Value{Text: text, Name: "token"})
+	}
 }
 
 // hideSecrets takes credentials out of an event. Its IDs and rows have been read before.

@@ -1,6 +1,7 @@
 package supervise
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -199,7 +200,9 @@ func (r *run) hear(l *life) {
 		case proc.Joined:
 			close(l.joined)
 		case proc.Answers:
-			r.asks.Answer(l, m.ID, m.Outcome)
+			answered := cmp.Or(m.Ask, &engine.Ask{ID: m.ID}) // a test of an earlier release sends only the ID
+			proc.LearnSecrets(*answered)
+			r.asks.Answered(l, *answered, m.Outcome)
 		}
 	}
 }
