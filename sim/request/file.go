@@ -32,7 +32,7 @@ func (l line) wrong(err error) error { return fmt.Errorf("line %d: %w", l.number
 var (
 	nameLine       = regexp.MustCompile(`^(?:#+|//+)\s*@name(?:\s*=\s*|\s+)(\S+)`)
 	definition     = regexp.MustCompile(`^@([\pL\d_.-]+)\s*=\s*(.*)$`)
-	anotherRequest = regexp.MustCompile(`^(GET|POST|PUT|PATCH|DELETE) +(/|:\d|http://)\S*( +HTTP/[\d.]+)?\s*$`)
+	anotherRequest = regexp.MustCompile(`^(GET|POST|PUT|PATCH|DELETE) +\S*[/{]\S*( +HTTP/[\d.]+)?\s*$`)
 	// afterBody fits what editors do with the response: a script, a file to save it in, or a link to an earlier one.
 	afterBody = regexp.MustCompile(`^(>\s*\{%|> +\S+\.js$|>>!? +\S+\.\w+$|<> +\S+$|\?\? +(status|header|body|js|duration) )`)
 	// elsewhere fits a script that prepares the request, and a body that is in another file.

@@ -87,7 +87,7 @@ func TestBadTemplates(t *testing.T) {
 		"POST /o\nKey: {{key}}":    "line 2: {{key}} has no value",
 		"POST /{id}\n\n< ./o.json": "line 3: scripts and other files",
 		"< {% x() %}\nPOST /o":     "line 1: scripts and other files",
-		"POST /o\n###\nPOST /p":    "line 3: a second request",
+		"POST /o\n###\nPOST /p":    "no request has {id}",
 		"\xff\xfeP\x00O\x00S\x00":  "not UTF-8",
 	} {
 		if _, err := request.Parse(template); err == nil || !strings.Contains(err.Error(), want) {

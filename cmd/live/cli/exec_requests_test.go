@@ -19,7 +19,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 )
 
-// withoutCommits is a program that "serves" requests, or else keeps its offsets in a folder. If it is "early", it answers
+// withoutCommits is a program that "serves" requests, "sells" by a sequence of them, or else keeps its offsets in a folder. If it is "early", it answers
 // or saves before the broker has the record.
 func withoutCommits(servers string, words []string) error {
 	ctx, early := context.Background(), slices.Contains(words, "early")
@@ -36,6 +36,9 @@ func withoutCommits(servers string, words []string) error {
 				w.WriteHeader(http.StatusServiceUnavailable)
 			}
 		}))
+	}
+	if words[0] == "sells" {
+		return selling(client, early)
 	}
 	file := func(partition int32) string { return fmt.Sprint(os.ExpandEnv(words[0]), "/", partition) }
 	for p := range int32(2) {
@@ -97,6 +100,9 @@ func TestExecBadRequests(t *testing.T) {
 		"is in use":                        {"--request", "POST " + other.Addr().String() + "/orders", "--isolation", "none"},
 		"only one process":                 {"--request", "POST " + other.Addr().String() + "/orders", "--replicas", "2"},
 		"has a body":                       {"--request", "POST /\n\n{id}", "--record", "{id}"},
+		"Write {record} as the body":       {"--request", "POST /login\n###\nPOST /{id}", "--record", "{id}"},
+		`"retries" needs --request`:        {"--with", "retries"},
+		"line 2: {{token}} has no value":   {"--request", "POST /\nAuthorization: Bearer {{token}}"},
 		"with --request the input":         {"--request", "POST /", "--from", "orders"},
 		"needs --request":                  {"--claim", "all-or-nothing"},
 		"--rest is -1s":                    {"--rest", "-1s"},

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -87,6 +88,51 @@ func checkingOut(create, pay emit) sim.Hop {
 	}}
 }
 
+// cancelling returns a shop that writes to another topic if an order is not paid in a minute.
+func cancelling() sim.Hop {
+	h := checkingOut(emitsAndWaits, emitsAndWaits)
+	h.Claims, h.Strict = []sim.Claim{sim.ExactlyOnce}, true
+	h.Run = func(ctx context.Context) error {
+		var paid sync.Map
+		return checkingOut(func(ctx context.Context, c *kgo.Client, ref, event string) error {
+			time.AfterFunc(time.Minute, func() {
+				if _, is := paid.Load(ref); !is {
+					_ = sendsAndWaits(ctx, c, eventTo("cancellations", ref, "cancelled"))
+				}
+			})
+			return emitsAndWaits(ctx, c, ref, event)
+		}, func(ctx context.Context, c *kgo.Client, ref, event string) error {
+			paid.Store(ref, true)
+			return emitsAndWaits(ctx, c, ref, event)
+		}).Run(ctx)
+	}
+	return h
+}
+
+// withBilling adds a correct second program, which copies the events of a shop.
+func withBilling(h sim.Hop) sim.Hop {
+	h.Run, h.Pipeline = nil, []sim.Program{{Name: "shop", Run: h.Run}, {Name: "billing", Run: func(ctx context.Context) error {
+		c, err := kgo.NewClient(kgo.SeedBrokers("kafka:9092"), kgo.ConsumeTopics("orders"), kgo.ConsumerGroup("billing"), kgo.DisableAutoCommit())
+		if err != nil {
+			return err
+		}
+		defer c.Close()
+		for ctx.Err() == nil {
+			for _, r := range c.PollFetches(ctx).Records() {
+				if err := sendsAndWaits(ctx, c, &kgo.Record{Topic: "invoices", Value: r.Value}); err != nil {
+					return err
+				}
+				if err := c.CommitRecords(ctx, r); err != nil {
+					return err
+				}
+			}
+		}
+		return nil
+	}}}
+	h.Replicas = 0
+	return h
+}
+
 func TestSequences(t *testing.T) {
 	twoTopics := func(ctx context.Context, c *kgo.Client, ref, event string) error {
 		if err := emitsAndWaits(ctx, c, ref, event); err != nil {
@@ -96,15 +142,22 @@ func TestSequences(t *testing.T) {
 	}
 	atomic, single := checkingOut(emitsAndWaits, twoTopics), checkingOut(emitsAndWaits, emitsAndWaits)
 	atomic.Claims, single.Claims = []sim.Claim{sim.AllOrNothing}, []sim.Claim{sim.ExactlyOnce}
+	routed := checkingOut(func(ctx context.Context, c *kgo.Client, ref, event string) error {
+		return sendsAndWaits(ctx, c, eventTo(fmt.Sprint("orders-", ref[len(ref)-1]%2), ref, event))
+	}, emitsAndWaits)
 	for name, c := range map[string]struct {
 		hop  sim.Hop
 		want string
 	}{
-		"correct":            {single, ""},
-		"loses the order":    {checkingOut(swallowsErrors, emitsAndWaits), "in topic orders for POST /orders (2 of 3)"},
-		"loses the payment":  {checkingOut(emitsAndWaits, swallowsErrors), "no effect in topic orders for POST /orders/{{number}}/pay (3 of 3)"},
-		"two topics":         {checkingOut(emitsAndWaits, twoTopics), ""},
-		"two topics, atomic": {atomic, "an effect in topic orders and none in topic payments for POST /orders/{{number}}/pay"},
+		"correct":               {single, ""},
+		"loses the order":       {checkingOut(swallowsErrors, emitsAndWaits), "in topic orders for POST /orders (2 of 3)"},
+		"loses the payment":     {checkingOut(emitsAndWaits, swallowsErrors), "no effect in topic orders for POST /orders/{{number}}/pay (3 of 3)"},
+		"a topic by the ID":     {routed, ""},
+		"cancels unpaid orders": {cancelling(), ""},
+		"in a pipeline":         {withBilling(checkingOut(emitsAndWaits, emitsAndWaits)), ""},
+		"in a pipeline, loses":  {withBilling(checkingOut(swallowsErrors, emitsAndWaits)), "shop"},
+		"two topics":            {checkingOut(emitsAndWaits, twoTopics), ""},
+		"two topics, atomic":    {atomic, "an effect in topic orders and none in topic payments for POST /orders/{{number}}/pay"},
 	} {
 		t.Run(name, func(t *testing.T) { wantAtRest(t, c.hop, c.want) })
 	}
@@ -137,10 +190,6 @@ func playFaults(t *testing.T, h sim.Hop, faults ...string) (res *sim.Result, his
 
 func TestSequenceBreaksOff(t *testing.T) {
 	const refuse = "error program/0 life 1 request Produce %d MESSAGE_TOO_LARGE"
-	cancels := func(ctx context.Context, c *kgo.Client, ref, event string) error {
-		return emitsAndWaits(ctx, c, ref, event)
-	}
-	_, _ = cancels, time.Second
 	for name, c := range map[string]struct {
 		create emit
 		faults []string
@@ -175,5 +224,44 @@ func TestSequencesNotTested(t *testing.T) {
 		if _, err := h.World(t); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v, want %q", err, want)
 		}
+	}
+}
+
+// TestRetries has a shop that passes the key of a request on to a payment service, or makes a new one for each try.
+func TestRetries(t *testing.T) {
+	charging := func(passesKey bool) sim.Hop {
+		return checkingOut(emitsAndWaits, func(ctx context.Context, _ *kgo.Client, ref, _ string) error {
+			req, _ := http.NewRequestWithContext(ctx, http.MethodPost, "http://payments/charges", strings.NewReader(ref))
+			if req.Header.Set("Idempotency-Key", ref); !passesKey {
+				req.Header.Set("Idempotency-Key", ref+" "+time.Now().String())
+			}
+			resp, err := http.DefaultClient.Do(req)
+			if err != nil {
+				return err
+			}
+			return resp.Body.Close()
+		})
+	}
+	for name, c := range map[string]struct {
+		passesKey bool
+		with      []string
+		want      string
+	}{
+		"same key":            {true, []string{sim.Retries}, ""},
+		"new key":             {false, []string{sim.Retries}, "has 2 effects in POST payments:80/charges"},
+		"new key, no retries": {false, nil, ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			h := charging(c.passesKey)
+			h.With, h.Claims = c.with, []sim.Claim{sim.ExactlyOnce}
+			h.Servers = map[string]http.Handler{"payments:80": http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})}
+			res, history := playFaults(t, h, "crash program/0 life 1 after call http 1")
+			if got := fmt.Sprint(res.Broken); (len(res.Broken) == 0) != (c.want == "") || !strings.Contains(got, c.want) {
+				t.Errorf("broken: %s, want %q", got, c.want)
+			}
+			if paid := strings.Count(history, "note answer done key=3/3"); (paid == h.Records) != (c.with != nil) {
+				t.Errorf("%d of %d payments got 2xx", paid, h.Records)
+			}
+		})
 	}
 }
