@@ -51,7 +51,9 @@ type source struct {
 
 	events []*source // of its entity, in their order, beginning with itself. Nil if records are no events
 
-	answer *model.Event // of an HTTP request, or nil
+	answer   *model.Event // of an HTTP request, or nil
+	sequence []exchange   // if it is several HTTP requests
+	accepted int          // how many of these got 2xx
 }
 
 // style is how a sink keeps rows.
