@@ -50,6 +50,7 @@ type Fate struct {
 	underWay   []repeat // to another program of a pipeline
 	short      []string // the sinks that lack its rows
 	asks       []Question
+	withheld   []Deed // from programs that share a group
 }
 
 // ask notes a question. If it is about a loss, that loss is in doubt.
@@ -88,6 +89,7 @@ func (l *ledger) account() (a Account) {
 	for _, s := range l.sources {
 		a.Records = append(a.Records, j.fate(s))
 	}
+	j.checkSharedGroups(a.Records)
 	return a
 }
 

@@ -15,6 +15,8 @@ type Pipeline struct {
 	Hops []Hop
 	// Steps are the writes for one record, in their order without faults.
 	Steps []Step
+	// Shared are the consumer groups in which several of the programs read one topic.
+	Shared []SharedGroup `json:",omitempty"`
 }
 
 // Hop is one program of a [Pipeline]. Its processes have its name: "billing/0".
@@ -83,7 +85,7 @@ func (p *Pipeline) called(sink string) string {
 
 // Connect returns the pipeline of some programs, from a run without faults. d must have a Reference.
 func (d Delivery) Connect(h *model.History, hops []Hop) *Pipeline {
-	p := &Pipeline{Hops: slices.Clone(hops), Steps: d.read(h).steps()}
+	p := &Pipeline{Hops: slices.Clone(hops), Steps: d.read(h).steps(), Shared: sharedGroups(h)}
 	reads := func(hop, sink string) {
 		i := slices.IndexFunc(p.Hops, func(h Hop) bool { return h.Name == hop })
 		ofOthers := sink == d.Input() || slices.ContainsFunc(p.Writers(sink), func(writer string) bool { return writer != hop })

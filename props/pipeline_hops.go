@@ -18,6 +18,8 @@ type Deed struct {
 	Kind Kind
 	// From is the hop from which it has got the record twice, or "".
 	From string `json:",omitempty"`
+	// Shares is such as "the group alarms with archive" if the hop has lost the record because another one has got it.
+	Shares string `json:",omitempty"`
 	// ID is that of the record, and "" for a sum. Sink is where it shows, and Witness how.
 	ID, Sink, Witness string `json:"-"`
 
@@ -32,6 +34,9 @@ const (
 
 // String returns a sentence without its full stop, such as "billing repeats a record, and shipping absorbs that".
 func (d Deed) String() string {
+	if d.Shares != "" {
+		return d.Hop + " never gets the record, because it shares " + d.Shares
+	}
 	return strings.NewReplacer("HOP", d.Hop, "FROM", d.From).Replace(map[Kind]string{
 		KindLost: "HOP gets the record, and loses it", KindStuck: "HOP does not finish the record",
 		KindDuplicate: "HOP gets the record once, and repeats it", KindTotals: "HOP gets each record once, and ends with other values",
@@ -111,7 +116,9 @@ func (l *ledger) rowsBy(s Step, rows []*row) []*row {
 // losses follows each missing row of a record back to the last hop that has got the record.
 func (l *ledger) losses(f Fate) (all []Deed) {
 	p, kind := l.Pipeline, KindLost
-	if f.lacks == "" || !f.Lost && unfinished(l.h) == nil {
+	if f.withheld != nil {
+		return f.withheld
+	} else if f.lacks == "" || !f.Lost && unfinished(l.h) == nil {
 		return nil
 	} else if !f.Lost {
 		kind = KindStuck

@@ -107,6 +107,8 @@ type Hop struct {
 	// warning, and passes. Rules turn it on.
 	Strict bool
 
+	renewing []renewal
+
 	source      *input.Source
 	anyReplicas bool     // Replicas is the default
 	requested   []string // the faults that With had

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -38,6 +39,7 @@ func (h *Hop) find(t *testing.T) (World, delivery, error) {
 
 // findAsStated is [Hop.findBy] with the stated input only.
 func (h *Hop) findAsStated(name string, play runner) (World, delivery, error) {
+	stated := *h
 	*h = h.withDefaults()
 	if err := h.loadSamples(); err != nil {
 		return World{}, delivery{}, err
@@ -46,7 +48,7 @@ func (h *Hop) findAsStated(name string, play runner) (World, delivery, error) {
 		return World{}, delivery{}, err
 	}
 	f := finder{Hop: *h, w: h.world(name)}
-	f.play = func(w World, pace Pace) (*model.History, error) { return play(w.Synced(), pace) } // play may be the user's
+	f.play = f.watchingGroups(func(w World, pace Pace) (*model.History, error) { return play(w.Synced(), pace) }) // play may be the user's
 	f.d.Delivery = props.Delivery{
 		Compacted: strings.Contains(h.Config["cleanup.policy"], "compact"), Sinks: h.Sinks, Filters: h.Filters,
 		Claims: claimNames(h.Claims), Rules: ruleNames(h.Rules), Strict: h.Strict,
@@ -55,7 +57,10 @@ func (h *Hop) findAsStated(name string, play runner) (World, delivery, error) {
 		f.findInput, f.findSource, f.orderRequests, f.findTopics, f.findJoins, f.findSettle, f.startsAgain, f.findSinks,
 		f.connect, f.claimAtomic, f.addKinds, f.findShapes,
 	} {
-		if err := step(); err != nil {
+		if err := step(); errors.Is(err, errNewGroup) {
+			*h, h.renewing = stated, f.renewing
+			return h.findAsStated(name, play)
+		} else if err != nil {
 			return f.w, f.d, f.withFuture(explained(err, f.seen))
 		}
 	}
@@ -89,7 +94,7 @@ func (f *finder) again() (err error) {
 	if f.seen, err = f.play(f.paces.at(UsualPace), UsualPace); err != nil {
 		return err
 	}
-	return startsOnce(before, f.seen)
+	return cmp.Or(startsOnce(before, f.seen), CommitsElsewhere(f.seen))
 }
 
 // findInput runs the program without records.
@@ -103,7 +108,10 @@ func (f *finder) findInput() (err error) {
 		return err
 	}
 	if f.Request != "" {
-		return f.findListener()
+		if err := f.findListener(); err != nil {
+			return err
+		}
+		return f.findNewGroups(idle)
 	}
 	if f.d.Topic, err = f.inputTopic(f.seen); err != nil {
 		return cmp.Or(run.MissingServer(f.seen), err)
@@ -111,7 +119,7 @@ func (f *finder) findInput() (err error) {
 	f.w.Topics = []Topic{{Name: f.d.Topic, Partitions: f.Partitions, Configs: f.Config}}
 	f.w.Input = f.input(f.d.Topic)
 	f.w.addStatedTopics(f.Sinks)
-	return nil
+	return f.findNewGroups(idle)
 }
 
 // findTopics runs the program with records, until it has shown all topics that it reads and all its groups. A run

@@ -78,8 +78,50 @@ func (f *finder) findPipeline() error {
 		}
 		known = len(reads)
 	}
+	if f.seen.RealTime() && f.Rest == 0 && stillWorking(f.seen) { // that run had only a short rest
+		if err := f.findRestWith(allCommitted(model.Audit(f.seen).Commits, f.d.Topic)); err != nil {
+			return err
+		}
+	}
 	f.d.Reads, f.w.Drained = f.ownTopics(), allCommitted(model.Audit(f.seen).Commits, f.d.Topic)
 	return nil
+}
+
+// stillWorking reports whether a run may have ended before some program was done: it has not fetched the last record of
+// one of its partitions, or has written nothing since it last got records.
+func stillWorking(h *model.History) bool {
+	type reader struct {
+		program, topic string
+		partition      int32
+	}
+	next, owes := make(map[reader]int64), make(map[string]bool)
+	for i := range h.Events() {
+		e := &h.Events()[i]
+		program := props.HopOf(e.Proc)
+		if e.Op == "Produce" || e.Kind == model.Call && e.Meaning().Does != model.Reads {
+			owes[program] = false
+		}
+		for _, p := range e.Parts {
+			if e.Op == "Fetch" && len(p.Records) > 0 {
+				at := reader{program, p.Topic, p.Partition}
+				next[at], owes[program] = max(next[at], p.Records[len(p.Records)-1].Offset+1), true
+			}
+		}
+	}
+	audit := model.Audit(h)
+	for at, offset := range next {
+		if owes[at.program] {
+			return true
+		}
+		if log := audit.Log(at.topic, at.partition); log != nil {
+			for r := range log.Committed() {
+				if r.Offset >= offset {
+					return true
+				}
+			}
+		}
+	}
+	return false
 }
 
 // ownTopics returns those that only one program reads and writes, such as one for retries.

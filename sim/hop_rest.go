@@ -21,7 +21,8 @@ var (
 // restsAtOnce reports whether the run without input has shown that no commit will say when the program is done.
 func (f *finder) restsAtOnce() bool {
 	reads, groups := reading(f.seen)
-	return f.Request != "" || f.Relay != nil || f.Rest > 0 || f.Group == "" && len(groups) == 0 && slices.Contains(reads, f.d.Topic)
+	return f.Request != "" || f.Relay != nil || f.Rest > 0 || f.renewing != nil ||
+		f.Group == "" && len(groups) == 0 && slices.Contains(reads, f.d.Topic)
 }
 
 // neverCommits reports whether a program has got records and has not failed, but has not tried to commit.
@@ -37,21 +38,26 @@ func neverCommits(h *model.History) (got bool) {
 }
 
 // findRest is findTopics for a program that is judged when its output has come to rest. It finds how long that takes.
-func (f *finder) findRest() error {
+func (f *finder) findRest() error { return f.findRestWith(nil) }
+
+// findRestWith is findRest. If drained is set, the run waits for that, and then for the longest rest.
+func (f *finder) findRestWith(drained func(*model.View) bool) error {
 	least, real := simulatedRest, f.seen.RealTime()
 	if real && f.seen.Events()[0].Note != model.JumpingClock {
 		least = realRest
 	}
 	least.Long = cmp.Or(f.Rest, least.Long)
-	if f.w.Rest = least.Full(); real && f.Rest == 0 {
+	if f.w.Rest = least.Full(); real && f.Rest == 0 && drained == nil {
 		f.w.Rest = engine.Patience{Short: 3 * least.Short, Long: least.Long, Expects: true}
 	}
 	joins := len(model.Requests(f.seen, "JoinGroup", "ConsumerGroupHeartbeat")) > 0
-	if f.Request == "" && !joins && f.anyReplicas && f.Pipeline == nil { // each would read all partitions
+	if f.Request == "" && (!joins || f.renewing != nil) && f.anyReplicas && f.Pipeline == nil { // each would read all partitions
 		f.w.Processes[0].Replicas = 1
 	}
-	_, f.w.Groups = reading(f.seen)
-	f.w.Drained = func(*model.View) bool { return true }
+	f.w.Groups, f.w.Drained = f.lastingGroups(), drained
+	if drained == nil {
+		f.w.Drained = func(*model.View) bool { return true }
+	}
 	if err := f.again(); err != nil {
 		return err
 	}

@@ -26,6 +26,8 @@ type hopAdditions struct {
 	requested []string
 	// outage is Hop.Outage.
 	outage time.Duration
+	// newGroups is for [World.NewGroups].
+	newGroups bool
 	// locates says that events get the lines of the user's code.
 	locates bool
 

@@ -32,6 +32,8 @@ const (
 	SkipsCommit   = "no commit for a skipped record"
 	WipesAtStart  = "removes its data at each start"
 	StartsAtEnd   = "starts at the end"
+	SharedGroup   = "two programs share a group"
+	NewGroup      = "a new group at each start"
 )
 
 // Cause is a usual mistake.
@@ -43,6 +45,8 @@ type Cause struct {
 
 // All are the causes. The first one that fits counts.
 var All = []Cause{
+	{SharedGroup, "Give each program its own group ID.", sharedGroup},
+	{NewGroup, "Use the same group ID at each start, and let a group without a committed offset start at the beginning.", newGroup},
 	{WipesAtStart, "Keep the data at a start: create a table only if it is missing.", wipesAtStart},
 	{StartsAtEnd, "Let a group without a committed offset start at the beginning: auto.offset.reset=earliest, or the same in your client.", startsAtEnd},
 	{KeyCollides, "Make the key from the ID of the event, or from topic, partition and offset together.", keyCollides},

@@ -60,7 +60,7 @@ func (a *attempt) feed(source *input.Source, pace sim.Pace, earlier []byte) rows
 		return a.timed(plan, s, pace)
 	}
 	a.Traffic.Inputs = a.inputs(a.Schedule, pace, 0)
-	a.AwaitsFetch = spanOf(a.Schedule, pace) > 0 || a.config.NewGroup
+	a.AwaitsFetch = spanOf(a.Schedule, pace) > 0 || a.NewGroups
 	a.feedFurther(source)
 	return reader
 }

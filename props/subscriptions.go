@@ -1,0 +1,60 @@
+package props
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/hopcheck/hopcheck/model"
+)
+
+// Subscription says that a process reads a topic as a member of a consumer group.
+type Subscription struct {
+	model.Incarnation
+	// Topic is "" for a member that has fetched nothing, as when its group has more members than partitions.
+	Group, Topic string
+}
+
+// Subscriptions returns those of a run, in the order in which the processes have joined their groups. A process reads a
+// topic for a group if it fetches the topic, and asks for or commits the group's offsets in it.
+func Subscriptions(h *model.History) (all []Subscription) {
+	var members []Subscription
+	fetches, offsets := make(map[model.Incarnation][]string), make(map[Subscription]bool)
+	for i := range h.Events() {
+		e := &h.Events()[i]
+		member := Subscription{Incarnation: e.Incarnation(), Group: e.Group}
+		if (e.Op == "JoinGroup" || e.Op == "ConsumerGroupHeartbeat") && e.Group != "" && !slices.Contains(members, member) {
+			members = append(members, member)
+		}
+		for _, p := range e.Parts {
+			if e.Op == "OffsetFetch" || strings.HasSuffix(e.Op, "OffsetCommit") {
+				offsets[Subscription{member.Incarnation, e.Group, p.Topic}] = true
+			} else if e.Op == "Fetch" && !slices.Contains(fetches[member.Incarnation], p.Topic) {
+				fetches[member.Incarnation] = append(fetches[member.Incarnation], p.Topic)
+			}
+		}
+	}
+	for _, s := range members {
+		if fetches[s.Incarnation] == nil {
+			all = append(all, s)
+		}
+		for _, s.Topic = range fetches[s.Incarnation] {
+			if offsets[s] {
+				all = append(all, s)
+			}
+		}
+	}
+	return all
+}
+
+// Renews reports whether the process of s has read its topic before, but only in other groups than it does now. now has
+// the subscriptions of the run of s.
+func (s Subscription) Renews(before, now []Subscription) (known bool) {
+	for _, old := range before {
+		if old.Proc == s.Proc && old.Topic == s.Topic && s.Topic != "" {
+			if known = true; slices.Contains(now, Subscription{s.Incarnation, old.Group, s.Topic}) {
+				return false
+			}
+		}
+	}
+	return known
+}

@@ -1,0 +1,115 @@
+package sim
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+)
+
+// A program may make up a new consumer group at each start. No commit then says which records it is done with, so it is
+// judged at rest.
+
+// renewal says that a program reads a topic in a new group at each start.
+type renewal struct{ program, topic string }
+
+func renewalOf(s props.Subscription) renewal { return renewal{props.HopOf(s.Proc), s.Topic} }
+
+// errNewGroup ends the search for what a program does, because that has relied on its group. The search begins again.
+var errNewGroup = errors.New("the program has a new group at each start")
+
+// NewGroups reports whether the program of a [Hop] reads its input in a new consumer group at each start. The input must
+// then wait for its first Fetch: it cannot be blamed for earlier records.
+func (w World) NewGroups() bool { return w.hop.newGroups }
+
+// watchingGroups returns a runner that compares the groups of each run with those of the first one.
+func (f *finder) watchingGroups(play runner) runner {
+	var first []props.Subscription
+	return func(w World, pace Pace) (*model.History, error) {
+		h, err := play(w, pace)
+		if err != nil || h == nil {
+			return h, err
+		}
+		now, known := props.Subscriptions(h), len(f.renewing)
+		for _, s := range now {
+			if f.mayRenew(s) && s.Renews(first, now) && !slices.Contains(f.renewing, renewalOf(s)) {
+				f.renewing = append(f.renewing, renewalOf(s))
+			}
+		}
+		if !slices.ContainsFunc(first, f.mayRenew) {
+			first = now
+		}
+		if len(f.renewing) > known && !w.hop.setup {
+			return nil, errNewGroup
+		}
+		return h, nil
+	}
+}
+
+// mayRenew reports whether a run would wait for the commits of a subscription, and the user has not named its group.
+func (f *finder) mayRenew(s props.Subscription) bool {
+	return f.Group == "" && s.Topic != "" && (f.Pipeline != nil || s.Topic == f.d.Topic)
+}
+
+// findNewGroups starts the program once more without input, if its group looks made up: the name has a digit, or its
+// replicas differ in it. A run with records would show that too, but only after it has waited in vain for the old group.
+func (f *finder) findNewGroups(idle World) error {
+	all := slices.DeleteFunc(props.Subscriptions(f.seen), func(s props.Subscription) bool { return !f.mayRenew(s) })
+	if f.renewing == nil && slices.ContainsFunc(all, func(s props.Subscription) bool {
+		return strings.ContainsAny(s.Group, "0123456789") || slices.ContainsFunc(all, func(other props.Subscription) bool {
+			return renewalOf(other) == renewalOf(s) && other.Proc != s.Proc && other.Group != s.Group
+		})
+	}) {
+		pace := UsualPace
+		if !f.seen.RealTime() { // with another seed and date
+			pace, idle.hop.later = SlowPace, anotherDay
+		}
+		if f.Request == "" {
+			idle.Topics = slices.Clone(idle.Topics)
+			idle.addTopic(f.d.Topic)
+		}
+		if _, err := f.play(idle, pace); err != nil {
+			return err
+		}
+	}
+	f.w.hop.newGroups = f.renewing != nil && f.Request == ""
+	return nil
+}
+
+// lastingGroups returns the groups of the last run that the next one will have too.
+func (f *finder) lastingGroups() []string {
+	_, groups := reading(f.seen)
+	for _, s := range props.Subscriptions(f.seen) {
+		if slices.Contains(f.renewing, renewalOf(s)) {
+			groups = slices.DeleteFunc(groups, func(group string) bool { return group == s.Group })
+		}
+	}
+	return groups
+}
+
+// CommitsElsewhere returns an [ErrNotTested] if, in a run without faults, a group commits none of the topics that its
+// members read, but one that they do not read. Otherwise it returns nil.
+func CommitsElsewhere(h *model.History) error {
+	subscriptions, commits := props.Subscriptions(h), model.Requests(h, "OffsetCommit", "TxnOffsetCommit")
+	for _, s := range subscriptions {
+		reads, _ := readingOf(h, props.HopOf(s.Proc))
+		var committed []string
+		for _, x := range commits {
+			if x.Request.Group == s.Group && props.HopOf(x.Request.Proc) == props.HopOf(s.Proc) {
+				for _, p := range x.Request.Parts {
+					committed = including(committed, p.Topic)
+				}
+			}
+		}
+		if s.Topic != "" && committed != nil && !slices.ContainsFunc(committed, func(topic string) bool { return slices.Contains(reads, topic) }) {
+			return fmt.Errorf("%w: %s commits to a topic that it does not read. It reads %s, and commits offsets of %s. So the group %s "+
+				"never advances, and each restart delivers all records again. Commit each offset under the topic of its record: "+
+				"docs/causes.md#commits-to-a-topic-that-it-does-not-read", ErrNotTested, s.Proc, model.Printable(s.Topic),
+				model.Printable(strings.Join(committed, " and ")), model.Printable(s.Group))
+		}
+	}
+	return nil
+}
