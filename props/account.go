@@ -148,6 +148,7 @@ func (j judge) fate(s *source) Fate {
 	}
 	j.askIfSetAside(&f, s)
 	j.askIfDecidedAgain(&f, s)
+	j.askAboutDecisions(&f)
 	return f
 }
 

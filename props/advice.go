@@ -11,10 +11,13 @@ type Correction struct {
 	// checked. Both are empty in the answers to a [Question].
 	If       string `json:"if"`
 	Uncovers string `json:"uncovers,omitempty"`
-	// Sink is the statement, unless it is Filters or Claims: see [Delivery].
+	// Sink is the statement, unless it is Filters or Claims (see [Delivery]), or a rule.
 	Sink    Sink     `json:"sink,omitzero"`
 	Filters bool     `json:"filters,omitempty"`
 	Claims  []string `json:"claims,omitempty"`
+	// Rule is the name of a rule to add, and Query its SQL.
+	Rule  string `json:"rule,omitempty"`
+	Query string `json:"query,omitempty"`
 }
 
 // AnyField stands in the Key of a [Correction] if no field looks like an idempotency key.

@@ -101,6 +101,10 @@ var guesses = []Guess{
 	{If: "rows depend on earlier records, such as every tenth one", Then: "they may differ after a fault", Override: "`Role`", Asks: true},
 	// elsewhere.go
 	{If: "each record goes to exactly one of several sinks", Then: "two of them are a duplicate, and another one may be right", Override: "`Role`", Asks: true},
+	// branches.go
+	{If: "in a pipeline, each record that comes to a program goes on to exactly one of its sinks", Then: "that is a decision, and another branch may be right", Override: "a rule", Asks: true},
+	// shared_groups.go
+	{If: "two programs read a topic in one group, and write the same sinks", Then: "they may share the work. With different sinks, a record that one never gets is lost", Override: "`Rows`, a rule", Asks: true},
 	// mentions.go
 	{If: "a row has two or three IDs, and one of them gives each record a row", Then: "it counts only for that record", Override: "a rule"},
 	// sink_names.go

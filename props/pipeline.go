@@ -17,6 +17,8 @@ type Pipeline struct {
 	Steps []Step
 	// Shared are the consumer groups in which several of the programs read one topic.
 	Shared []SharedGroup `json:",omitempty"`
+	// Decisions are where it branches: see [Delivery.Decisions].
+	Decisions []Decision `json:",omitempty"`
 }
 
 // Hop is one program of a [Pipeline]. Its processes have its name: "billing/0".

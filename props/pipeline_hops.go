@@ -118,6 +118,8 @@ func (l *ledger) losses(f Fate) (all []Deed) {
 	p, kind := l.Pipeline, KindLost
 	if f.withheld != nil {
 		return f.withheld
+	} else if deeds := l.lossesAtBranches(f); deeds != nil {
+		return deeds
 	} else if f.lacks == "" || !f.Lost && unfinished(l.h) == nil {
 		return nil
 	} else if !f.Lost {

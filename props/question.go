@@ -24,6 +24,8 @@ type Question struct {
 	Fails []Kind `json:"fails,omitempty"`
 	// Blocks says that runs without faults show the same. Nothing can be tested until it is answered.
 	Blocks bool `json:"blocks,omitempty"`
+
+	sink string // if it asks whether the rows of a record there matter
 }
 
 // Review is all that a run shows beside its broken properties.
@@ -103,7 +105,7 @@ func (l *ledger) askResults(about Kind, seen, sink string) Question {
 			all = append(all, other)
 		}
 	}
-	q.Yes, q.No = stating(Results, all...), stating(Ignored, sink)
+	q.Yes, q.No, q.sink = stating(Results, all...), stating(Ignored, sink), sink
 	return q
 }
 

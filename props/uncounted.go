@@ -37,7 +37,7 @@ func (j judge) askIfUncounted(f *Fate, s *source) {
 		}
 		q := ask(about, f.seen("%s in %s, where runs without faults disagree on the rows of a record", plural(has, "row"), sink),
 			"Do the rows of each record in %s matter?", sink)
-		if q.No = stating(Ignored, sink); known.Complete && known.Most == 1 {
+		if q.No, q.sink = stating(Ignored, sink), sink; known.Complete && known.Most == 1 {
 			q.Yes = []Correction{{Sink: Sink{Name: sink, Rows: 1}}}
 		}
 		f.ask(q)

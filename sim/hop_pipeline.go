@@ -158,6 +158,7 @@ func (f *finder) connect() error {
 		hops = append(hops, props.Hop{Name: p.Name, Claims: claimNames(p.Claims)})
 	}
 	f.d.Pipeline = f.d.Connect(f.seen, hops)
+	f.d.Pipeline.Decisions = f.d.Decisions(f.d.runs...)
 	for _, p := range f.Pipeline {
 		if f.d.writes(p.Name, judged) || p.Claims == nil {
 			continue

@@ -127,12 +127,14 @@ const RulesPage = "docs/verdicts.md#rules"
 // QuestionLines returns the questions with both answers, each after a newline. paste returns the statements of an answer
 // as the user writes them. Nil: as fields of a [Hop].
 func QuestionLines(open []Question, paste func([]props.Correction) string) (text string) {
-	if paste == nil {
-		paste = goStatements
-	}
 	answer := func(all []props.Correction) string {
-		if len(all) == 0 {
+		switch {
+		case len(all) == 0:
 			return "say it in a rule"
+		case paste == nil:
+			return goStatements(all)
+		case all[0].Rule != "":
+			return fmt.Sprintf("%s, with this in %s.sql:%s", paste(all), all[0].Rule, indented(all[0].Query))
 		}
 		return paste(all)
 	}
@@ -144,6 +146,9 @@ func QuestionLines(open []Question, paste func([]props.Correction) string) (text
 	}
 	return text
 }
+
+// indented returns a text on lines of its own, below an answer.
+func indented(text string) string { return strings.ReplaceAll("\n"+text, "\n", "\n    ") }
 
 // Advice returns what follows a failure that may rest on a guess: first a rule, then the statement that corrects the guess.
 // It returns "" for any other failure. paste is as in [QuestionLines].
@@ -169,6 +174,8 @@ func goStatements(all []props.Correction) string {
 		switch s := c.Sink; {
 		case c.Filters:
 			fields = append(fields, "Filters: true,")
+		case c.Rule != "":
+			fields = append(fields, fmt.Sprintf("Rules: []sim.Rule{postgres.Rule(%q, `%s`)},", c.Rule, indented(c.Query)))
 		case c.Claims != nil:
 			fields = append(fields, fmt.Sprintf("Claims: []sim.Claim{%s},", goClaims(c.Claims)))
 		case s.Role != "":

@@ -48,6 +48,8 @@ var mistakes = []mistake{
 	{"copies", cause.NotIdempotent, copies, []string{"a Kafka transaction"}, "delivered again"},
 	{"weightless", cause.Poison, weightless, []string{"dead-letter topic"}, "more steps like these"},
 	{"joinsLate", cause.StartsAtEnd, joinsLate, []string{"start at the beginning"}, "has no committed offset yet"},
+	{"renames", cause.NewGroup, renames, []string{"the same group ID"}, "behind this record"},
+	{"shares", cause.SharedGroup, shares, []string{"its own group ID"}, "never gets the record, because it shares the group billing"},
 	{"skipsKnown", cause.SkipsCommit, skipsKnown, []string{"also if you skip it"}, "log: known: 47"},
 	{"idles", cause.Stops, idles, []string{"Exit the process"}, "keeps its partitions"},
 	{"outlives", cause.Stops, outlives, []string{"Exit the process"}, "the program waits at programs_test.go:"},

@@ -32,7 +32,8 @@ func Tell(h *model.History, broken props.Broken, calm ...*model.History) *Story 
 	decisive := t.shows.Where(func(step *trace.Step) bool {
 		return t.here(step) && step.Kind.Boundary() && step.Role != trace.Delivery
 	})
-	if step := cmp.Or(decisive.First(), c.Done()); step != nil && step.Kind.Boundary() {
+	// The steps of a shared group are those of the other program, whose code is right.
+	if step := cmp.Or(decisive.First(), c.Done()); step != nil && step.Kind.Boundary() && (s.Cause == nil || s.Cause.Name != cause.SharedGroup) {
 		s.Decisive = step.Seq
 	}
 	return s

@@ -89,6 +89,8 @@ func flagsFor(all []props.Correction) string {
 		switch s := c.Sink; {
 		case c.Filters:
 			words = append(words, "--filters")
+		case c.Rule != "":
+			words = append(words, "--rule", c.Rule+".sql")
 		case c.Claims != nil:
 			words = append(words, "--claim", strings.ReplaceAll(strings.Join(c.Claims, ","), " ", "-"))
 		case s.Role != "":

@@ -39,6 +39,9 @@ func consume(how string) error {
 	if habits, ok := strings.CutPrefix(how, "habits "); ok {
 		return withHabits(servers, strings.Fields(habits))
 	}
+	if words, ok := strings.CutPrefix(how, "stage "); ok {
+		return asStage(servers, strings.Fields(words))
+	}
 	if diary, ok := strings.CutPrefix(how, "transacts "); ok {
 		return transacting(servers, diary)
 	}

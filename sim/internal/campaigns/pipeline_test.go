@@ -24,8 +24,13 @@ type work func(context.Context, *kgo.Client, *kgo.Record) error
 
 // stage returns a program that reads some topics, and does all its work for each record.
 func stage(name, topics string, all ...work) sim.Program {
+	return stageIn(name, name, topics, all...)
+}
+
+// stageIn is stage with a consumer group that is not the program's name.
+func stageIn(group, name, topics string, all ...work) sim.Program {
 	return sim.Program{Name: name, Run: func(ctx context.Context) error {
-		c, err := kgo.NewClient(kgo.SeedBrokers("kafka:9092"), kgo.ConsumerGroup(name), kgo.ConsumeTopics(strings.Fields(topics)...), kgo.DisableAutoCommit())
+		c, err := kgo.NewClient(kgo.SeedBrokers("kafka:9092"), kgo.ConsumerGroup(group), kgo.ConsumeTopics(strings.Fields(topics)...), kgo.DisableAutoCommit())
 		if err != nil {
 			return err
 		}

@@ -164,7 +164,7 @@ func AsJSON(v any) string {
 
 // Member joins the group billing.
 func Member(more ...kgo.Opt) (*kgo.Client, error) {
-	return kgo.NewClient(append(more, kgo.SeedBrokers("kafka:9092"), kgo.ConsumerGroup("billing"),
+	return kgo.NewClient(append(append([]kgo.Opt{kgo.ConsumerGroup("billing")}, more...), kgo.SeedBrokers("kafka:9092"),
 		kgo.ConsumeTopics("orders"), kgo.DisableAutoCommit(), kgo.BlockRebalanceOnPoll())...)
 }
 
