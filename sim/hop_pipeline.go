@@ -102,8 +102,11 @@ func stillWorking(h *model.History) bool {
 			owes[program] = false
 		}
 		for _, p := range e.Parts {
-			if e.Op == "Fetch" && len(p.Records) > 0 {
-				at := reader{program, p.Topic, p.Partition}
+			switch at := (reader{program, p.Topic, p.Partition}); {
+			case e.Op != "Fetch":
+			case e.Kind == model.Request:
+				next[at] = max(next[at], p.Offset)
+			case len(p.Records) > 0:
 				next[at], owes[program] = max(next[at], p.Records[len(p.Records)-1].Offset+1), true
 			}
 		}

@@ -27,6 +27,7 @@ func shares(cure string) sim.Hop {
 		own = append(own, kgo.ConsumerGroup("tracking"))
 	}
 	h := posting(nil)
+	h.Record = nil // the default keys reach both partitions
 	h.Run, h.Pipeline = nil, []sim.Program{
 		{Name: "labels", Run: each(job.label).Run}, {Name: "tracking", Run: each(func(j job) { j.post() }, own...).Run},
 	}
