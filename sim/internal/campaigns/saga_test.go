@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/jackc/pgx/v5"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/hopcheck/hopcheck/sim"
@@ -111,5 +112,35 @@ func TestSagaDecisions(t *testing.T) {
 				})
 			}
 		})
+	}
+}
+
+// TestSagaWithTable has a branch that ends in a table, where the ID has a prefix.
+func TestSagaWithTable(t *testing.T) {
+	effort.WholeOnly(t)
+	servertest.Need(t)
+	inserts := func(ctx context.Context, _ *kgo.Client, r *kgo.Record) error {
+		db, err := pgx.Connect(ctx, "postgres://app@db/shop?sslmode=disable")
+		if err != nil {
+			return err
+		}
+		defer db.Close(ctx)
+		_, err = db.Exec(ctx, `insert into parcels values ('for-' || ($1::jsonb->>'id')) on conflict do nothing`, string(r.Value))
+		return err
+	}
+	h := saga("", "", "")
+	h.Services = []sim.Service{postgres.SQL("create table parcels (name text primary key)")}
+	h.Pipeline = []sim.Program{stage("stock", "orders", grants(8, "reserved", "sold-out"), commits), stage("shipping", "reserved", inserts, commits)}
+	open := tableOf(t, h).Conclusion.Questions
+	if len(open) != 1 || !strings.Contains(open[0].Asks, "each of topic reserved in table parcels") || open[0].Yes == nil {
+		t.Fatal(sim.QuestionLines(open, nil))
+	}
+	h.Rules, h.Claims = []sim.Rule{postgres.Rule(open[0].Yes[0].Rule, open[0].Yes[0].Query)}, []sim.Claim{sim.AtLeastOnce}
+	if end := tableOf(t, h).Conclusion; end.Status != sim.Held {
+		t.Errorf("%+v", end)
+	}
+	h.Pipeline[1] = stage("shipping", "reserved", commits, inserts)
+	if f := tableOf(t, h).Failure; f == nil || f.Story.Hop != "shipping" {
+		t.Errorf("want a failure in shipping: %+v", f)
 	}
 }
