@@ -93,17 +93,18 @@ func (f *finder) lastingGroups() []string {
 // CommitsElsewhere returns an [ErrNotTested] if, in a run without faults, a group commits none of the topics that its
 // members read, but one that they do not read. Otherwise it returns nil.
 func CommitsElsewhere(h *model.History) error {
-	subscriptions, commits := props.Subscriptions(h), model.Requests(h, "OffsetCommit", "TxnOffsetCommit")
-	for _, s := range subscriptions {
-		reads, _ := readingOf(h, props.HopOf(s.Proc))
-		var committed []string
-		for _, x := range commits {
-			if x.Request.Group == s.Group && props.HopOf(x.Request.Proc) == props.HopOf(s.Proc) {
-				for _, p := range x.Request.Parts {
-					committed = including(committed, p.Topic)
-				}
+	commits := make(map[[2]string][]string) // topics, by program and group
+	for i := range h.Events() {
+		if e := &h.Events()[i]; e.Kind == model.Request && strings.HasSuffix(e.Op, "OffsetCommit") {
+			for _, p := range e.Parts {
+				by := [2]string{props.HopOf(e.Proc), e.Group}
+				commits[by] = including(commits[by], p.Topic)
 			}
 		}
+	}
+	for _, s := range props.Subscriptions(h) {
+		reads, _ := readingOf(h, props.HopOf(s.Proc))
+		committed := commits[[2]string{props.HopOf(s.Proc), s.Group}]
 		if s.Topic != "" && committed != nil && !slices.ContainsFunc(committed, func(topic string) bool { return slices.Contains(reads, topic) }) {
 			return fmt.Errorf("%w: %s commits to a topic that it does not read. It reads %s, and commits offsets of %s. So the group %s "+
 				"never advances, and each restart delivers all records again. Commit each offset under the topic of its record: "+

@@ -39,7 +39,9 @@ func asStage(servers string, words []string) error {
 			if has("commits-elsewhere") {
 				r.Topic = "subscription"
 			}
-			err = client.CommitRecords(ctx, r)
+			if err = client.CommitRecords(ctx, r); has("goes-on") {
+				err = nil
+			}
 		}
 	}
 	return err
@@ -83,9 +85,11 @@ func TestExecNewGroupAtEachStart(t *testing.T) {
 
 func TestExecCommitsElsewhere(t *testing.T) {
 	effort.WholeOnly(t)
-	l, stderr, _ := runExec(t, consumerThat(t, "stage pusher orders pushed commits-elsewhere"), "--kills=1", "--records=8")
-	if l.Verdict == held || !strings.Contains(l.Why+stderr, "It reads orders, and commits offsets of subscription") {
-		t.Errorf("%+v\n%s", l, stderr)
+	for _, afterError := range []string{"exits", "goes-on"} {
+		l, stderr, status := runExec(t, consumerThat(t, "stage pusher orders pushed commits-elsewhere "+afterError), "--kills=1", "--records=8")
+		if status != exit.Undecided || !strings.Contains(l.Why+stderr, "It reads orders, and commits offsets of subscription") {
+			t.Errorf("%s: status %d, %s\n%s", afterError, status, l.Why, stderr)
+		}
 	}
 }
 

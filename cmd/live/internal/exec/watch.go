@@ -32,6 +32,7 @@ type watch struct {
 	why  error // it was stopped
 
 	conduct engine.Conduct
+	groups  model.History // only the events about groups, and the requests to fetch
 	reports map[string]bool
 	exits   int // of the program, since the last progress
 	written int
@@ -87,7 +88,9 @@ func (w *watch) attach() {
 func (w *watch) look(s supervise.Status, stop waits.Stop, stopped bool) {
 	w.why = cmp.Or(w.why, w.learnLog())
 	if w.lookAtSockets(); w.why == nil && s.Fed {
-		w.why = cmp.Or(w.hopeless(s.Drained), w.relayFails(s))
+		if w.why = cmp.Or(w.hopeless(s.Drained), w.relayFails(s)); w.why != nil {
+			w.why = cmp.Or(sim.CommitsElsewhere(&w.groups), w.why)
+		}
 	}
 	if w.why == nil && (stopped || w.traits.connect && !w.course.takes || w.config.relaysByConnect()) && time.Since(w.searched) > time.Second {
 		log := w.logOf(cmp.Or(stop.Proc, w.course.proc), cmp.Or(stop.Life, w.course.life))
@@ -128,7 +131,9 @@ func (w *watch) relayFails(s supervise.Status) error {
 func (w *watch) Apply(e *model.Event) {
 	before := w.course.advance.At
 	w.attempt.Apply(e)
-	w.conduct.Apply(e)
+	if w.conduct.Apply(e); e.Group != "" && e.Op != "Heartbeat" || e.Op == "Fetch" && e.Kind == model.Request {
+		w.groups.Append(*e)
+	}
 	if w.course.advance.At != before || w.seen.written != w.written {
 		w.exits, w.written = 0, w.seen.written
 	}
