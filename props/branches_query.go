@@ -58,7 +58,7 @@ func (l *ledger) selectIDs(sink, more string, runs []*ledger) string {
 	field, around := idField(all)
 	var id string
 	switch {
-	case field == "" || !plainPath.MatchString(name):
+	case field == "" || !plainPath.MatchString(name) || l.hasMadeUpID(sink):
 		return ""
 	case kind == TopicSink && strings.Contains(field, "."):
 		id = "v#>>'{" + strings.ReplaceAll(field, ".", ",") + "}'"

@@ -169,7 +169,7 @@ func (l *ledger) eventsOutOfOrder(such func(comparison) bool) (f Findings) {
 			c := found[i]
 			late, name := s.event(c.late.Event)
 			overtaker, _ := s.event(c.overtaker.Event)
-			f.Add(fmt.Sprintf("%s (%s of its entity) has an effect after the later %s: in %s, %s is %s; without faults it is %s",
+			f.Add(fmt.Sprintf("%s (%s of its entity) has an effect after the later %s: in %s, %s is %s; if events come one by one, it is %s",
 				late.Position, name, overtaker.Position, sink, c.field, inTurn(c.got), inTurn(c.want)), late.seq, overtaker.seq, c.late.seq)
 		}
 	}

@@ -29,7 +29,11 @@ func (l *ledger) readRequests() {
 	if l.Topic != model.HTTPRequests {
 		return
 	}
+	asked := make(map[string]string) // the last request with each ID
 	for n := range model.Notes(l.h, "ask", "answer") {
+		if l.readResponse(asked[n.Record.ID], n.Event); n.Event.Op == "ask" {
+			asked[n.Record.ID] = n.Event.Note
+		}
 		switch id := n.Record.ID; {
 		case id == "":
 		case l.byID[id] == nil:

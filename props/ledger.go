@@ -25,8 +25,10 @@ type ledger struct {
 	rows   []*row
 	bySink map[string][]*row // without requests
 	places map[slot]*contents
-	stated map[string]Sink // by the name of the sink
-	roles  map[string]Role
+	// responses are those to HTTP requests that are input.
+	responses []*row
+	stated    map[string]Sink // by the name of the sink
+	roles     map[string]Role
 }
 
 type keyOf struct {

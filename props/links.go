@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/hopcheck/hopcheck/model"
 )
 
 // A program may make up an ID that later programs use in place of the record's. A row with both IDs links them. Runs without
@@ -42,6 +44,18 @@ func (r *row) linkable() fields {
 
 func (r *row) value(field string) string { return cmp.Or(r.Fields[field], r.Drawn[field]) }
 
+// responseTo begins the name of the responses to one HTTP request. They are no sink, but they may have both IDs.
+const responseTo = "the response to "
+
+// readResponse keeps what a response says about made-up IDs.
+func (l *ledger) readResponse(request string, answer *model.Event) {
+	for _, data := range answer.Rows {
+		l.responses = append(l.responses, &row{
+			Effect: Effect{Target: responseTo + request, Since: answer.Seq}, SinkRow: data, ids: []string{data.ID},
+		})
+	}
+}
+
 // owner is a record that has got a made-up ID, by the write with this Seq.
 type owner struct {
 	id  string
@@ -52,8 +66,8 @@ type owner struct {
 func (l *ledger) madeUp(from ...fieldIn) map[string][]owner {
 	all := make(map[string][]owner)
 	for _, f := range from {
-		for _, r := range l.bySink[f.Sink] {
-			if len(r.ids) != 1 || l.byID[r.ids[0]] == nil {
+		for _, r := range slices.Concat(l.bySink[f.Sink], l.responses) {
+			if r.Target != f.Sink || len(r.ids) != 1 || l.byID[r.ids[0]] == nil {
 				continue
 			}
 			for _, v := range append(slices.Clip(r.versions), version{r.linkable(), r.Since}) {
@@ -119,6 +133,13 @@ func (l *ledger) links() []link {
 		return nil
 	}
 	return l.Reference.all.Links
+}
+
+// hasMadeUpID reports whether a field of a sink looks like the ID of the input, but has another one: see row.hide.
+func (l *ledger) hasMadeUpID(sink string) bool {
+	return slices.ContainsFunc(l.links(), func(one link) bool {
+		return one.Sink == sink || slices.ContainsFunc(one.From, func(f fieldIn) bool { return f.Sink == sink })
+	})
 }
 
 // hide replaces the made-up ID in a field of a row with a record, and its copies in fields with the name of an ID.
@@ -201,7 +222,7 @@ func (s *study) linkFor(sink string) (best link, sure bool) {
 
 // fieldsWith returns where rows with one ID have a value that the input does not have, the first write first.
 func (l *ledger) fieldsWith(value string) (all []fieldIn) {
-	rows := slices.DeleteFunc(slices.Clone(l.rows), func(r *row) bool { return r.request || len(r.ids) != 1 || l.byID[r.ids[0]] == nil })
+	rows := slices.DeleteFunc(slices.Concat(l.rows, l.responses), func(r *row) bool { return r.request || len(r.ids) != 1 || l.byID[r.ids[0]] == nil })
 	slices.SortStableFunc(rows, func(a, b *row) int { return cmp.Compare(a.Since, b.Since) })
 	for _, r := range rows {
 		for name, has := range r.linkable() {
@@ -236,6 +257,9 @@ var (
 	idName    = regexp.MustCompile(`(?i)(id|key|ref|reference|number|no|code)$`)
 	nonLetter = regexp.MustCompile(`[^a-z]+`)
 )
+
+// NamesID reports whether a field is named like an ID, such as order_id or reference.
+func NamesID(field string) bool { return idName.MatchString(field) }
 
 func lastName(field string) string {
 	return nonLetter.ReplaceAllString(strings.ToLower(field[strings.LastIndex(field, ".")+1:]), "")
@@ -289,15 +313,32 @@ func (l *ledger) linkWords(sink string) string {
 	return ""
 }
 
+// unanswered counts the HTTP requests whose made-up ID is not known, because only their response would have had it.
+func (l *ledger) unanswered() (n int) {
+	if !slices.ContainsFunc(l.links(), func(one link) bool { return len(one.From) == 1 && strings.HasPrefix(one.From[0].Sink, responseTo) }) {
+		return 0
+	}
+	for _, s := range l.sources {
+		if s.failed() {
+			n++
+		}
+	}
+	return n
+}
+
 // askOrphans asks about rows whose made-up ID belongs to no record. The program may have sent it on and then died before it
 // stored it, so the row may be a duplicate, or part of a request that failed.
 func (l *ledger) askOrphans() (all []Question) {
 	for _, one := range l.links() {
-		i := slices.IndexFunc(l.bySink[one.Sink], func(r *row) bool { return !r.Replaced && len(r.ids) == 0 })
-		if i < 0 || l.role(one.Sink) != Results {
+		orphans := slices.DeleteFunc(slices.Clone(l.bySink[one.Sink]), func(r *row) bool { return r.Replaced || len(r.ids) > 0 })
+		ids := make(map[string]bool)
+		for _, r := range orphans {
+			ids[r.value(one.Field)] = true
+		}
+		if len(ids) <= l.unanswered() || l.role(one.Sink) != Results {
 			continue
 		}
-		seen := fmt.Sprintf("%s has a row (%s) whose %s is nowhere as %s", one.Sink, l.bySink[one.Sink][i].Place, one.Field, one.From[0])
+		seen := fmt.Sprintf("%s has a row (%s) whose %s is nowhere as %s", one.Sink, orphans[0].Place, one.Field, one.From[0])
 		q := ask(KindDuplicate, seen, "May %s have rows that belong to no record?", one.Sink)
 		q.About, q.Yes = append(q.About, KindPartial), []Correction{{Sink: Sink{Name: one.Sink, Link: NoLink}}}
 		all = append(all, q)

@@ -35,7 +35,11 @@ func (a Ask) Note(op string, o model.Outcome) model.Event {
 	part.Records = []model.Record{{
 		Offset: -1, ID: a.ID, Key: string(a.Key), Digest: tap.Digest(a.Value),
 	}}
-	return model.Event{Kind: model.Note, Op: op, Outcome: o, Parts: []model.Part{part}, Note: a.Says, Key: a.Sequence.place()}
+	e := model.Event{Kind: model.Note, Op: op, Outcome: o, Parts: []model.Part{part}, Note: a.Says, Key: a.Sequence.place()}
+	if o == model.Done && len(a.Sequence.MadeUp) > 0 {
+		e.Rows = []model.SinkRow{{ID: a.ID, Fields: a.Sequence.MadeUp}}
+	}
+	return e
 }
 
 // Replica returns the name of a replica in histories and schedules: "landing/0".

@@ -20,6 +20,9 @@ type Sequence struct {
 	Lacks   map[int]string    `json:",omitempty"`
 	Cookies map[string]string `json:",omitempty"`
 	Secrets []string          `json:",omitempty"`
+
+	// MadeUp are the fields of the last response that may be IDs, as in [model.SinkRow]. They go into the history.
+	MadeUp map[string]string `json:"-"`
 }
 
 // place returns the Key of the notes of the current request.

@@ -72,6 +72,7 @@ func (t Template) SendNext(dial Dial, a *engine.Ask) model.Outcome {
 	_, _ = io.Copy(io.Discard, resp.Body)
 	if a.Says = strings.TrimSpace(resp.Status); resp.StatusCode/100 == 2 {
 		t.keep(&a.Sequence, resp, body)
+		a.Sequence.MadeUp = madeUpIDs(resp.Header, body, a.Sequence.Secrets)
 		return model.Done
 	}
 	if strings.Contains(resp.Header.Get("Content-Type"), "html") {

@@ -60,6 +60,26 @@ func TestPipelineCalls(t *testing.T) {
 }
 
 // TestPipelineShop follows docs/pipelines.md.
+// TestPipelineTickets has a login, an ID that the first program makes up, and a cancellation.
+func TestPipelineTickets(t *testing.T) {
+	if os.Getenv("HOPCHECK_SHOP") == "" {
+		t.Skip("`.ci/more pipelines` runs this")
+	}
+	dir := t.TempDir()
+	mustRun(t, "cp", "-R", "../../../docs/tickets/.", dir)
+	t.Chdir(dir)
+	mustRun(t, "python3", "-m", "venv", ".venv")
+	mustRun(t, ".venv/bin/pip", "install", "-q", "--disable-pip-version-check", "-r", "requirements.txt")
+	blames(t, "gate")
+	mustRun(t, "sed", "-i.wrong", "s/pass  # the mistake/raise/", "gate.py")
+	flow := blames(t, "").Table.Flow
+	for i, hop := range append(flow.Hops, flow.Whole) {
+		if want := []string{"at least once", "exactly once"}[i/2]; hop.Guarantee != want {
+			t.Errorf("%s guarantees %s, want %s", hop.Name, hop.Guarantee, want)
+		}
+	}
+}
+
 func TestPipelineShop(t *testing.T) {
 	if os.Getenv("HOPCHECK_SHOP") == "" {
 		t.Skip("`.ci/more pipelines` runs this")

@@ -150,7 +150,7 @@ func TestEntities(t *testing.T) {
 		},
 		"shipped before paid": {
 			handle: func(o orders) error { return o.byType(o.set) }, broken: "reordered/orders-events",
-			says: []string{"orders/0@1 (event 2 of 3 of its entity) has an effect after the later orders/0@2", "status is created, then shipped, then paid; without faults it is created, then paid, then shipped"},
+			says: []string{"orders/0@1 (event 2 of 3 of its entity) has an effect after the later orders/0@2", "status is created, then shipped, then paid; if events come one by one, it is created, then paid, then shipped"},
 		},
 		"any order ends right": {handle: func(o orders) error { return o.byType(o.advance) }},
 		"folds a poll":         {handle: orders.folded},

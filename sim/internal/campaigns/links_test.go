@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"math/rand/v2"
+	"net/http"
 	"strings"
 	"testing"
 
@@ -141,5 +142,37 @@ func TestSerialIDs(t *testing.T) {
 	}
 	if _, err := find(sim.Sink{Name: "table visits", Link: "customer_id"}); err == nil || !strings.Contains(err.Error(), "customer_id in table visits links nothing") {
 		t.Errorf("an ID that records share must link nothing: %v", err)
+	}
+}
+
+// TestResponseLinks has a service whose response is the only place with both IDs.
+func TestResponseLinks(t *testing.T) {
+	for want, do := range map[string]emit{"": emitsAndWaits, "lost/http:requests": swallowsErrors} {
+		h := sim.Hop{Request: "POST /orders", Records: 6, Replicas: 1, Strict: true, Without: allBut("crash", "error")}
+		h.Run = func(ctx context.Context) error {
+			client, err := kgo.NewClient(kgo.SeedBrokers("kafka:9092"))
+			if err != nil {
+				return err
+			}
+			defer client.Close()
+			server := &http.Server{Addr: ":8080", Handler: http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+				id := random(nil)
+				if err := do(ctx, client, id, "created"); err != nil {
+					w.WriteHeader(http.StatusServiceUnavailable)
+					return
+				}
+				w.Header().Set("Location", "/orders/"+id)
+			})}
+			context.AfterFunc(ctx, func() { _ = server.Close() })
+			return server.ListenAndServe()
+		}
+		r, got := campaignOf(t, h, sim.Campaign{Seed: 1, Part: sim.TableOnly}), ""
+		if r.Failure != nil {
+			got = r.Failure.Property
+		}
+		linked := strings.Contains(props.HoldingLines(r.Conclusion.Holdings), "linked by ref, which is @location.id in the response to POST /orders")
+		if got != want || !linked || want == "" && r.Conclusion.Status != sim.Held {
+			t.Errorf("%q is broken, want %q: %+v", got, want, r.Conclusion)
+		}
 	}
 }

@@ -53,13 +53,25 @@ func (s *Step) hasValueOf(event *Record) bool {
 	return slices.ContainsFunc(event.OwnFields(), func(field string) bool {
 		_, value, _ := strings.Cut(field, "=")
 		has := func(row model.SinkRow) bool { return slices.Contains(slices.Collect(maps.Values(row.Fields)), value) }
-		return slices.ContainsFunc(s.Rows, has) || strings.Contains(s.Key, "'"+value+"'") ||
-			slices.ContainsFunc(s.Changes, func(c *Change) bool { return slices.ContainsFunc(c.Rows, has) })
+		if len(s.Changes) > 0 {
+			return slices.ContainsFunc(s.Changes, func(c *Change) bool { return c.sets(value) })
+		}
+		return slices.ContainsFunc(s.Rows, has) || strings.Contains(s.Key, "'"+value+"'")
 	})
 }
 
-// eventOf returns the event of an entity for which a process takes a step. If the step has values of several, as an UPDATE of
-// a whole row does, it is for the last one. Without such values, it is for the first one that has no write yet.
+// sets reports whether a change gives some field a value that it did not have.
+func (c *Change) sets(value string) bool {
+	for name, now := range c.Fields() {
+		if now == value && c.Before.Fields()[name] != value {
+			return true
+		}
+	}
+	return false
+}
+
+// eventOf returns the event of an entity for which a process takes a step. If the step has values of several, as a PUT of
+// a whole order does, it is for the last one. Without such values, it is for the first one that has no write yet.
 func (h *hand) eventOf(first *Record, s *Step) *Record {
 	if first.Entity == nil {
 		return first

@@ -1,0 +1,1 @@
+create table tickets (code text primary key, state text not null);
