@@ -143,7 +143,7 @@ func (d Delivery) checkStuck(h *model.History) (f Findings) {
 				continue // no commit, but nothing is left to process
 			}
 			end := log.End
-			if d.with(model.InputAborted) {
+			if d.with(model.InputAborted) || view.HasLater(d.Topic, log.Partition) {
 				end = view.InputEnd(d.Topic, log.Partition)
 			}
 			asked, idle := d.lastCommitFailed(h, log.Partition, end)

@@ -36,10 +36,11 @@ var guesses = []Guess{
 		role: DeadLetters, why: "by its name",
 		fits: func(_ *ledger, sink string, _ *learnt) bool { return NamesDeadLetters(sink) },
 	}, {
-		If: "a topic is `GROUP-*-changelog`", Then: "it is ignored", Override: "`Role`",
+		If: "a topic is `GROUP-*-changelog` or `changelog__GROUP--*`", Then: "it is ignored", Override: "`Role`",
 		role: Ignored, why: "the state of a stream processor, by its name",
 		fits: func(l *ledger, sink string, _ *learnt) bool {
-			return strings.HasPrefix(sink, "topic "+l.Group+"-") && strings.HasSuffix(sink, "-changelog")
+			return strings.HasPrefix(sink, "topic "+l.Group+"-") && strings.HasSuffix(sink, "-changelog") ||
+				strings.HasPrefix(sink, "topic changelog__"+l.Group+"--")
 		},
 	}, {
 		If:   "a sink without IDs is named offset, checkpoint, cursor, watermark, lease or lock, and the program is judged at rest",

@@ -108,10 +108,11 @@ type Hop struct {
 	Strict bool
 
 	source      *input.Source
-	anyReplicas bool     // Replicas is the default
-	requested   []string // the faults that With had
-	unclaimed   bool     // Claims is the default
-	flood       int      // records in a flood, 0 if Records was stated
+	anyReplicas bool         // Replicas is the default
+	requested   []string     // the faults that With had
+	later       *input.Later // nil, unless records must close its windows
+	unclaimed   bool         // Claims is the default
+	flood       int          // records in a flood, 0 if Records was stated
 }
 
 // Sink is a statement about a place where a program writes: see [props.Sink].

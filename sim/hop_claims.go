@@ -9,6 +9,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/input"
 	"github.com/hopcheck/hopcheck/sim/serve"
 	"github.com/hopcheck/hopcheck/sim/support/protect"
 )
@@ -25,6 +26,8 @@ type delivery struct {
 	doubt         string // in place of runs, if another process has made them: see lostAtOnePace
 	future        future
 	protection    protect.Findings
+	input         []Input      // of the first run
+	later         *input.Later // nil, unless records must close its windows
 
 	last *atomic.Pointer[reviewed] // may be nil: see review
 }

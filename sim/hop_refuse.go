@@ -45,8 +45,11 @@ func (h Hop) refuseFields() error {
 	return nil
 }
 
-// refuseSinks returns a refusal for a sink that no audit of real servers can read.
+// refuseSinks returns a refusal for a sink that no audit of real servers can read, or that is written only after later records.
 func (d delivery) refuseSinks() error {
+	if d.later != nil {
+		return refusal{"windows of event time", "test the binary of the program by `live exec`"}
+	}
 	for _, sink := range d.sinks() {
 		served := slices.ContainsFunc(d.holdings, func(h props.Holding) bool { return h.Sink == sink && h.Database })
 		if kind, _ := props.SplitSink(sink); !served && sink != "objects" && kind != props.TopicSink {

@@ -58,6 +58,10 @@ func ofInput(err error) error {
 
 // findSource completes the input, now that its topic is known.
 func (f *finder) findSource() error {
+	if slices.Contains(f.requested, Wipe) && !f.seen.RealTime() {
+		return wrongf("%s: a simulation has no files for the fault %q. Use `live exec --state FOLDER --with %s`", withField, Wipe, Wipe)
+	}
+	f.sendLater()
 	f.w.hop.source, f.d.Joins = f.source, slices.Clone(f.source.Further)
 	for _, topic := range f.d.Joins {
 		f.w.addTopic(topic)
@@ -67,6 +71,7 @@ func (f *finder) findSource() error {
 
 // findJoins finds the further topics that get input, and those that the program reads in vain.
 func (f *finder) findJoins() error {
+	f.d.input = f.paces.first
 	written := make(map[string]bool)
 	for _, x := range model.Applied(model.Requests(f.seen, "Produce")) {
 		for _, p := range x.Request.Parts {
@@ -85,9 +90,9 @@ func (f *finder) findJoins() error {
 	return nil
 }
 
-// findBy is find with another way to run a world without faults. A program that writes nothing, and reads topics
+// findJoined is [Hop.findBy] without later records. A program that writes nothing, and reads topics
 // without input, may be a join. It gets a second try, with each record in all of these topics.
-func (h *Hop) findBy(name string, run runner) (World, delivery, error) {
+func (h *Hop) findJoined(name string, run runner) (World, delivery, error) {
 	join := *h
 	w, d, err := h.findAsStated(name, run)
 	if !errors.As(err, new(NoEffect)) || len(d.unfed) == 0 {
@@ -114,5 +119,5 @@ func (d delivery) inputNotes() (all []words) {
 	for _, topic := range d.unfed {
 		all = append(all, wordsf("the program also reads %s, which got no records. Give it samples by %s", topic, inputField))
 	}
-	return all
+	return append(all, d.windowNotes()...)
 }

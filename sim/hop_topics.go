@@ -13,7 +13,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/topics"
 )
 
-var ownName = regexp.MustCompile(`-(changelog|repartition)$|(?i:[._-]retry([._-]?\d+\w*)?)$`)
+var ownName = regexp.MustCompile(`-(changelog|repartition)$|^(changelog|repartition)__|(?i:[._-]retry([._-]?\d+\w*)?)$`)
 
 // OwnTopic reports whether a name is a usual one for a topic that a program fills itself: for state, to repartition,
 // to retry, or for dead letters. Such a topic gets the input of a hop only if the program reads no other.
@@ -86,7 +86,7 @@ func passedThrough(seen *model.History, input string) []string {
 	reads, _ := reading(seen)
 	audit := model.Audit(seen)
 	return slices.DeleteFunc(reads, func(topic string) bool {
-		return topic == input || strings.HasSuffix(topic, "-changelog") || readAlone(audit, topic)
+		return topic == input || strings.HasSuffix(topic, "-changelog") || strings.HasPrefix(topic, "changelog__") || readAlone(audit, topic)
 	})
 }
 

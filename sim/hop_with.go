@@ -31,6 +31,10 @@ const Hang = "hang"
 // has it unless Without names it. On the real clock, With must name it.
 const Downtime = "downtime"
 
+// Wipe is a fault of `live exec --with`: a process is killed, and starts again with empty folders of --state. A simulation
+// has no files, and refuses it.
+const Wipe = "wipe"
+
 // OncePerEvent claims [ExactlyOnce], and that an event that is sent twice has its effect once. It adds [Resent] to the
 // input.
 const OncePerEvent Claim = props.OncePerEventClaim

@@ -62,7 +62,7 @@ func (w World) Accepts(s schedule.Schedule) bool {
 
 func (w World) acceptsFault(f schedule.Fault) bool {
 	return slices.Contains(w.Without, f.Verb) || slices.Contains(w.Without, f.Action.Code) ||
-		f.Verb == Downtime && slices.Contains(w.Without, "crash") || fences(f) && slices.Contains(w.Without, fencing) ||
+		(f.Verb == Downtime || f.Verb == Wipe) && slices.Contains(w.Without, "crash") || fences(f) && slices.Contains(w.Without, fencing) ||
 		f.Rejects() && slices.Contains(w.Without, rejection) || f.Applied() > 0 && slices.Contains(w.Without, schedule.Partial)
 }
 
@@ -97,6 +97,9 @@ func (f *Failure) Risk() (name, why string) {
 	}
 	if !f.atAnyLength && hasDowntime(f.Schedule) {
 		return Downtime, "The program stayed down. A marker, a lease or a transaction may have expired meanwhile."
+	}
+	if slices.ContainsFunc(f.Schedule.Faults, func(f schedule.Fault) bool { return f.Verb == Wipe }) {
+		return Wipe, "The program lost its state on disk. Restore that from a changelog topic, or give each replica a volume that outlives it."
 	}
 	// A final error may only have caused a restart, and then any restart loses the record.
 	byError := f.Story == nil || f.Story.Cause == nil || slices.Contains([]string{cause.GoesOn, cause.GivesUp, cause.NoWait}, f.Story.Cause.Name)

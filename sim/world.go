@@ -259,6 +259,8 @@ type Input struct {
 	Headers []Header `json:",omitempty"`
 	// Related are its partners in other topics, for a program that joins them.
 	Related []Related `json:",omitempty"`
+	// Timestamp is that of the Kafka record. Zero is the time at which it is sent. A [Hop] sets it itself.
+	Timestamp time.Time `json:",omitzero"`
 }
 
 // Ask is a request of an application to a process.

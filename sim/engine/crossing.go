@@ -113,7 +113,7 @@ func (c *Crossing) Strike(run Faults) (waits bool) {
 		case schedule.Deploy:
 			run.Mark(model.Fault, f)
 			run.(Surroundings).Deploy(c.life.overlaps())
-		case schedule.Kill, schedule.Downtime:
+		case schedule.Kill, schedule.Downtime, schedule.Wipe:
 			if a.After {
 				c.Dies = &f
 			} else {

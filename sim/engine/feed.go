@@ -25,6 +25,7 @@ type Input struct {
 	Kind       string
 	Headers    []tap.Header
 	Related    []Related
+	Timestamp  time.Time
 }
 
 // Feed writes each input when it is due, until stopping is closed. The run began at began. The client needs
@@ -39,6 +40,7 @@ func Feed(stopping <-chan struct{}, client *kgo.Client, began time.Time, inputs 
 		case <-ctx.Done():
 		}
 	}()
+	delayLast(inputs)
 	slices.SortStableFunc(inputs, func(a, b Input) int { return cmp.Compare(a.At, b.At) })
 	for len(inputs) > 0 {
 		at, n := inputs[0].At, 1
@@ -86,7 +88,7 @@ func abort(ctx context.Context, like *kgo.Client, inputs []Input) error {
 func appendAll(ctx context.Context, client *kgo.Client, inputs []Input) error {
 	errs := make([]error, len(inputs))
 	for i, in := range inputs {
-		r := &kgo.Record{Topic: in.Topic, Key: in.Key, Value: in.Value, Partition: in.Lane}
+		r := &kgo.Record{Topic: in.Topic, Key: in.Key, Value: in.Value, Partition: in.Lane, Timestamp: in.Timestamp}
 		for _, h := range in.Headers {
 			r.Headers = append(r.Headers, kgo.RecordHeader(h))
 		}

@@ -64,7 +64,10 @@ func (p Plan) mix(usual, aborted []engine.Input) (all []engine.Input) {
 	for i, next := range usual {
 		add := func(kind string, like engine.Input, key, value []byte) {
 			if p.has(kind) {
-				all = append(all, engine.Input{At: next.At, Topic: p.Topic, Key: key, Value: value, Headers: like.Headers, Lane: like.Lane, Kind: kind})
+				all = append(all, engine.Input{
+					At: next.At, Topic: p.Topic, Key: key, Value: value, Headers: like.Headers, Lane: like.Lane, Kind: kind,
+					Timestamp: like.Timestamp,
+				})
 			}
 		}
 		if i == min(n/8, 5) { // early, because each transaction divides a backlog
@@ -128,6 +131,8 @@ func (p Plan) withoutIDs(key []byte) []byte {
 // Classify is a [tap.Classify] that marks unusual records in a history, so that a failure can name them.
 func Classify(r tap.Raw) (class, cell string) {
 	switch {
+	case slices.ContainsFunc(r.Headers, func(h tap.Header) bool { return h.Key == laterHeader }):
+		class = model.InputLater
 	case r.Value == nil:
 		class = model.InputTombstones
 	case string(r.Value) == unreadable:

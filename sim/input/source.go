@@ -29,6 +29,8 @@ type Source struct {
 	// Lookups some of these.
 	Topic            string
 	Further, Lookups []string
+	// Later adds records that close windows, unless it is nil. Set it before Bind.
+	Later *Later
 
 	judged, fixed []template
 	related       []related
@@ -91,10 +93,7 @@ func (s *Source) Record(id string, n int) engine.Input {
 // Complete adds to a record its partners in other topics, and encodes them all.
 func (s *Source) Complete(in engine.Input, id string, n int) engine.Input {
 	in.Related = slices.Clone(in.Related)
-	for i, own := range in.Related {
-		r := s.encoded(template{}, own.Topic, tap.Raw{Key: own.Key, Value: own.Value})
-		in.Related[i].Key, in.Related[i].Value = r.Key, r.Value
-	}
+	from := make([]template, len(in.Related)) // of each partner, for errors
 	for _, more := range s.related {
 		t := more.partners[n%len(more.partners)]
 		if t.value == nil {
@@ -104,18 +103,25 @@ func (s *Source) Complete(in engine.Input, id string, n int) engine.Input {
 		if !t.keyed {
 			r.Key = in.Key
 		}
-		r = s.encoded(t, more.topic, r)
+		from = append(from, t)
 		in.Related = append(in.Related, engine.Related{After: more.after, Topic: more.topic, Key: r.Key, Value: r.Value, Headers: r.Headers})
 	}
+	in = s.withLater(engine.Input{Key: in.Key, Value: in.Value, Headers: in.Headers, Related: in.Related}, id, n)
+	from = append(from, make([]template, len(in.Related)-len(from))...)
+	for i, partner := range in.Related {
+		r := s.encoded(from[i], partner.Topic, tap.Raw{Key: partner.Key, Value: partner.Value})
+		in.Related[i].Key, in.Related[i].Value = r.Key, r.Value
+	}
 	r := s.encoded(s.judged[n%len(s.judged)], s.Topic, tap.Raw{Key: in.Key, Value: in.Value})
-	return engine.Input{Key: r.Key, Value: r.Value, Headers: in.Headers, Related: in.Related}
+	in.Key, in.Value = r.Key, r.Value
+	return in
 }
 
 // Fixed returns the records that each run begins with.
 func (s *Source) Fixed() (all []engine.Input) {
 	for n, t := range s.fixed {
 		r := s.encoded(t, t.topic, s.keep(t.fill(rows.ID(n), n)))
-		all = append(all, engine.Input{Topic: t.topic, Key: r.Key, Value: r.Value, Headers: r.Headers})
+		all = append(all, engine.Input{Topic: t.topic, Key: r.Key, Value: r.Value, Headers: r.Headers, Timestamp: s.lookupTime()})
 	}
 	return all
 }

@@ -96,7 +96,7 @@ func compareKinds(a, b model.Kind) int {
 // The same holds for calls and returns.
 type Action struct {
 	Do    Do
-	After bool // Kill and Downtime: after the event took effect, not before it
+	After bool // Kill, Downtime and Wipe: after the event took effect, not before it
 	// For is how long a Pause, Delay, Outage, Down or Downtime lasts, and how long after the event a Stop comes. Time is
 	// virtual in a simulation, and real on real servers.
 	For time.Duration

@@ -28,6 +28,7 @@ const (
 	Deploy             // the next life starts, and this one is asked to end when that has joined its group
 	Hang               // the call never arrives, and its connection stays open and silent
 	Downtime           // as Kill, but all replicas of the program die, and none starts for Action.For
+	Wipe               // as Kill, and the next life finds its folders of `live exec --state` empty
 )
 
 // verbs has every kind of fault, sorted by name. For a new one, follow "Add a fault" in docs/contributing.md.
@@ -189,6 +190,13 @@ var verbs = []Verb{
 		Says:     "the process is asked to end, as by SIGTERM, or so much later, with work in its buffers",
 		did:      "sent it SIGTERM at EVENT[, DURATION later]",
 		variants: fixed(Action{}, Action{For: 100 * time.Millisecond}, Action{For: 2 * time.Second}),
+	},
+	{
+		Name: "wipe", Do: Wipe, since: 5, undrawn: true, endsLife: true,
+		Usage:    "wipe PROC life N before|after KIND OP N",
+		Says:     "the process dies, and starts again without its state on disk, as a pod without a volume",
+		did:      "killed it just before|after EVENT, and emptied its state on disk",
+		variants: fixed(Action{}, Action{After: true}),
 	},
 }
 

@@ -6,7 +6,7 @@ import "fmt"
 // can hold a schedule as the first line, "version N". A file without that line has version 1.
 //
 // docs/failures.md says what each version adds.
-const Version = 4
+const Version = 5
 
 func (s Schedule) version() int {
 	version := 1

@@ -117,10 +117,11 @@ func (p *program) execCommand() *cobra.Command {
 		"latest-wins, same-state, once-per-event or all-or-nothing, several with commas "+
 		"(default: at-least-once, and the same state of tables without IDs; with rules, none)")
 	fl.StringVar(&with, "with", "", "unusual records to add: tombstones, unreadable, unstorable, large, aborted or resent; "+
-		"or the faults hang and, on the real clock, downtime. Several with commas")
+		"or the faults hang, wipe (with --state) and, on the real clock, downtime. Several with commas")
 	databases.add(fl, &t.Migrate)
 	fl.StringVar(&t.Reset, "reset", "", "shell command that restores the first state of your own database before each run, so that "+
 		"the sums that --sink prints can be compared")
+	fl.StringArrayVar(&t.State, "state", nil, "`FOLDER` in which the program keeps state. Each run and each replica gets its own, empty at first")
 	rules.declare(fl)
 	statementFlags(fl, &t.Hop)
 	producerFlags(fl, &t)

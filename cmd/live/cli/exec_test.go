@@ -66,6 +66,9 @@ func consume(how string) error {
 	if file, ok := strings.CutPrefix(how, "settings "); ok {
 		return withSettings(file)
 	}
+	if way, ok := strings.CutPrefix(how, "windows "); ok {
+		return inWindows(servers, way)
+	}
 	if how == "database" {
 		return consumeOnce(servers)
 	}
@@ -89,6 +92,9 @@ func consume(how string) error {
 	}
 	if when, ok := strings.CutPrefix(how, "relays "); ok {
 		return withRelay(client, when)
+	}
+	if words := strings.SplitN(how, " ", 3); words[0] == "keeps" {
+		return keepingState(client, words[1], words[2])
 	}
 	if how == "services" {
 		return markAndCharge(client)

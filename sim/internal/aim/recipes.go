@@ -106,6 +106,8 @@ const refusedAgain, refusedAlike = "$refusals", "$repeats"
 // recipes are in the order in which they run: those that find most mistakes come first.
 var recipes = []recipe{
 	{column: killed, of: writes | commits, faults: "crash $me after $event"},
+	{column: killed, of: commits, faults: "wipe $me after $event", onRequest: "wipe", at: firstWithInput, flowing: true},
+	{column: killed, of: writes, faults: "wipe $me after $event", onRequest: "wipe", flowing: true},
 	{column: late, of: writes, faults: "delay $me $event by $commit; crash $me before $event", needs: commitsChance},
 	{column: killed, of: writes | commits, faults: "crash $me before $event"},
 	{column: refused, of: writes | reads, faults: "error $me $event $final"},
@@ -213,7 +215,7 @@ var recipes = []recipe{
 // byLikelihood has the kinds of fault, those first that production has most often. "final" is an error that a retry
 // does not cure. A failing leader is last, so that a loss by acks=1 hides no other mistake.
 var byLikelihood = []string{
-	"crash", "down", "outage", "stop", "deploy", "database", "evict", "pause", "delay", "lose", "error", "downtime", "hang",
+	"crash", "down", "outage", "stop", "deploy", "database", "evict", "pause", "delay", "lose", "error", "downtime", "wipe", "hang",
 	"change", "final", "leader",
 }
 

@@ -154,6 +154,7 @@ func (s Sent) appended(h *model.History) (all []placed, err error) {
 	for _, in := range s.Inputs {
 		inputs = append(inputs, engine.WithRelated(in)...)
 	}
+	inputs = slices.DeleteFunc(inputs, func(in engine.Input) bool { return in.Kind == model.InputLater }) // they have no effects
 	slices.SortStableFunc(inputs, func(a, b engine.Input) int { return cmp.Compare(a.At, b.At) })
 	waiting := make(map[[2]string][]model.Entry) // by topic and digest
 	for i, in := range inputs {

@@ -20,6 +20,7 @@
 //     from step 4 again. A failure that two such replays do not show becomes a warning, unless a late write explains it.
 //  8. Package sim shrinks a failure that stays, locate.go finds its line, and package cli prints the verdict.
 //
+// state.go has --state, and notices files that pass from one run to the next.
 // pipeline.go has what several programs need, and replication.go and connect.go what a relay needs that reads the log of
 // PostgreSQL.
 package exec

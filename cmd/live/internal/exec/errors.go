@@ -38,7 +38,14 @@ func (t *Program) Explained(err error) string {
 	if t.shared.unreset.Load() {
 		text += "\n" + unreset
 	}
-	return text + t.first.watch.account()
+	if t.misledByState { // the first run has nothing to do with it
+		return text + "\nIts " + t.leak()
+	}
+	text += t.first.watch.account()
+	if leak := t.leak(); leak != "" {
+		text += "\nIts " + leak
+	}
+	return text
 }
 
 // readOutput keeps the lines that the program printed before its first restart.

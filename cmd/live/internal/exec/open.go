@@ -64,7 +64,7 @@ func (a *attempt) open(ctx context.Context, w sim.World, s schedule.Schedule) (e
 	c := a.site.reaching(a.others, a.fence, servers.Target, a.config.Hop.Partitions)
 	c.Args, c.State, c.Replicas, c.Java = a.config.Command, a.state(), replicas, a.java()
 	c.Request, c.Port, c.Relay, c.Keys = a.config.Hop.Request, a.base.port, relay, a.config.Hop.Keys()
-	c.Dir, c.Members = a.config.Dir, a.config.members(w)
+	c.Dir, c.Members, c.Volumes = a.config.Dir, a.config.members(w), a.volumes()
 	a.Manifest = proc.Manifest{ID: id, Target: servers.Target, Choice: worlds.Choice{World: w.Name, Program: c}}
 	shell := func(who, command string, writes bool) (s *programs.Shell) {
 		if command == "" || err != nil {

@@ -30,6 +30,8 @@ type Program struct {
 	first *attempt       // at the usual pace. The campaign gets it as its first run
 	// triedArchive says that a run was to make the class archive. refusedLate says that the guard has ended only a run after the verdict.
 	triedArchive, refusedLate bool
+	// misledByState says that a run without faults has gone wrong after it read the files of an earlier one.
+	misledByState bool
 }
 
 // baseline returns the newest one.
@@ -53,10 +55,11 @@ func (t *Program) play(ctx context.Context, w sim.World, pace sim.Pace, s schedu
 // playAs is play for a run whose purpose is set. Until the baseline can judge, it learns from each run.
 func (t *Program) playAs(ctx context.Context, a *attempt, w sim.World, pace sim.Pace, s schedule.Schedule) (*attempt, error) {
 	a.config, a.base, a.site, a.shared = t.Config, *t.baseline(), &t.Start, &t.shared
-	err := a.play(ctx, w, pace, s)
-	if a.base.judge == nil {
-		t.learn(func(b *Baseline) { b.traits = a.traits })
+	if a.base.judge != nil {
+		return a, a.play(ctx, w, pace, s)
 	}
+	err := t.playWatchingState(ctx, a, func(ctx context.Context) error { return a.play(ctx, w, pace, s) })
+	t.learn(func(b *Baseline) { b.traits = a.traits })
 	return a, err
 }
 
@@ -119,6 +122,9 @@ func (t *Program) Test(ctx context.Context, o campaign.Options) (out *campaign.O
 		out.Warn(slices.Concat(t.checked.allWarnings(), t.shared.logWarnings(), t.Found().FlagNotes)...)
 		if t.shared.unreset.Load() {
 			out.Warn(unreset)
+		}
+		if leak := t.leak(); leak != "" {
+			out.Warn(leak)
 		}
 	}
 	return out, err

@@ -29,7 +29,7 @@ func (t *Program) planRounds() {
 	ownRows := b.anyInput() && round.Separable(b.first) && seen.visible && !d.Compacted && len(d.Rules) == 0
 	oneProcess := len(b.found.World.Procs()) == max(len(t.Members), 1)
 	endsAtCommit := d.Rest == 0 || t.Members != nil && !seen.log.reads
-	plainInput := !t.NewGroup && len(source.Further)+len(source.Lookups) == 0 && b.records == t.Hop.Records
+	plainInput := !t.NewGroup && len(source.Further)+len(source.Lookups) == 0 && source.Later == nil && b.records == t.Hop.Records
 	if ownRows && oneProcess && endsAtCommit && plainInput {
 		t.learn(func(b *Baseline) { b.rounds = new(round.NewFit(b.first)) })
 	}
@@ -54,6 +54,7 @@ type series struct {
 // Apply takes the next event of a run.
 func (a *attempt) Apply(e *model.Event) {
 	a.course.Apply(e)
+	a.files.apply(a, e)
 	if a.seen.Apply(e); a.series != nil {
 		a.series.origin.Apply(e)
 		takes := e.Kind == model.Request && e.Op == "Fetch" || e.Op == model.Listens || a.course.takes && a.seen.log.reads

@@ -39,12 +39,13 @@ type attempt struct {
 	shared *shared
 
 	// What it is for. With none of these, it is judged.
-	reference bool       // the baseline learns from it
-	order     *ordering  // nil: that of its pace
-	watch     *watch     // nil after the first runs
-	recording *recording // nil: it makes no class archive
-	locating  *locating  // nil: it looks for no line
-	series    *series    // nil outside of a pool
+	reference bool        // the baseline learns from it
+	order     *ordering   // nil: that of its pace
+	watch     *watch      // nil after the first runs
+	files     *stateWatch // nil after [Program.Find]
+	recording *recording  // nil: it makes no class archive
+	locating  *locating   // nil: it looks for no line
+	series    *series     // nil outside of a pool
 	shortcuts shortcuts
 
 	*campaign.Run

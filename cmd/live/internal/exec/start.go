@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/disk"
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/reach"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/seal"
@@ -36,7 +37,9 @@ type Start struct {
 	trust    trust.Folder
 	noTLS    bool
 	board    *switchboard.Board
-	taken    set // usual ports at which something else listens
+	taken    set         // usual ports at which something else listens
+	volumes  []string    // the absolute paths of --state
+	files    *disk.Watch // for state elsewhere; it may be nil
 
 	mu     sync.Mutex
 	parent *seal.Keeper // see parentOfCommands
@@ -53,6 +56,11 @@ func (t *Program) Open(warn func(text string), stop context.CancelFunc) (end fun
 	}
 	if err = t.isolate(); err == nil && t.Port != "" && s.Isolation != seal.OwnNetwork {
 		err = exit.Failed(programs.AwaitFree("", t.Port))
+	}
+	if err == nil {
+		var remove func()
+		remove, err = t.openState()
+		end = func() { s.close(); remove() }
 	}
 	if err == nil {
 		err = t.startClock()

@@ -5,12 +5,14 @@ import (
 	"net"
 	"net/netip"
 	"slices"
+	"strings"
 	"sync"
 	"syscall"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/reach"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/seal"
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/serve"
 )
 
@@ -84,7 +86,12 @@ func (a *access) keep(l net.Listener) {
 }
 
 // start starts a program in the process group of this process. It follows open.
-func (a *access) start(c seal.Command) (*seal.Process, error) {
+func (a *access) start(c seal.Command) (_ *seal.Process, err error) {
+	if a.Volumes.Paths != nil && a.Network != "" { // a command with sudo runs outside
+		if c.Mounts, err = a.Volumes.Mounts(a.replica()); err != nil {
+			return nil, err
+		}
+	}
 	if c.Group = syscall.Getpgrp(); a.Isolation == "" || a.Isolation == seal.None {
 		return a.Network.Start(c, nil)
 	}
@@ -97,6 +104,18 @@ func (a *access) start(c seal.Command) (*seal.Process, error) {
 		}
 		return a.router.Admit(to)
 	})
+}
+
+// replica returns the name of the process in schedules, such as "program/0". A shell has that of the first one.
+func (a *access) replica() string {
+	if a.shell && a.Members != nil {
+		return engine.Replica(a.Members[0].Name, 0)
+	} else if a.shell {
+		return engine.Replica(World, 0)
+	}
+	instance := a.env.Instance // "program-0"
+	dash := strings.LastIndex(instance, "-")
+	return instance[:dash] + "/" + instance[dash+1:]
 }
 
 func (a *access) listensAt(address netip.AddrPort) bool {

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"syscall"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/disk"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/seal"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/target"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/trust"
@@ -20,6 +21,8 @@ type Command struct {
 	Args []string `json:"args"`
 	// State is a folder for the program's files. It outlives the program's processes, but not the run.
 	State string `json:"state"`
+	// Volumes are its own folders at other paths.
+	Volumes disk.Volumes `json:"volumes,omitzero"`
 	// Test says that the program is the binary of a Go test that calls [sim.CheckHop]. It reaches its servers by
 	// any address. Dir is the folder of its package. For another program, it is an absolute path or "".
 	Test bool   `json:"test,omitempty"`

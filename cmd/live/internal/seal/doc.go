@@ -19,5 +19,6 @@
 // level.go, process.go and network.go have the API. filter_linux.go installs the filter, connects_linux.go answers its
 // notifications, and socket_linux.go or detour_linux.go connects the socket of another process.
 // keeper_linux.go starts the keeper,
-// inside_linux.go is its program, orphans_linux.go ends what it has started, and names.go resolves names.
+// inside_linux.go is its program, orphans_linux.go ends what it has started, mount_linux.go gives a program its own folders,
+// and names.go resolves names.
 package seal

@@ -13,12 +13,15 @@ import (
 
 // startFiltered starts a command with the filter, and returns the file for its notifications.
 //
-// A filter belongs to a thread, and a child inherits it. So one thread takes the filter, starts the command and ends.
-func startFiltered(cmd *exec.Cmd) (notifications *os.File, err error) {
+// A filter and mounts belong to a thread, and a child inherits them. So one thread takes them, starts the command and ends.
+func startFiltered(cmd *exec.Cmd, mounts []Mount) (notifications *os.File, err error) {
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
 		runtime.LockOSThread() // never unlocked, so no other goroutine gets this thread
+		if err = mountAll(mounts); err != nil {
+			return
+		}
 		if notifications, err = install(); err != nil {
 			err = fmt.Errorf("installing a seccomp filter: %w", err)
 		} else if err = cmd.Start(); err != nil {

@@ -19,6 +19,6 @@ func KeepPrograms(string) (*Keeper, error) { return nil, nil }
 // AdoptOrphans needs Linux. Elsewhere, descendants are killed when the program has ended.
 func AdoptOrphans() {}
 
-func probe(Network) error                       { return errNeedsLinux }
-func startFiltered(*exec.Cmd) (*os.File, error) { return nil, errNeedsLinux }
-func answer(*os.File, Network, Admit)           {}
+func probe(Network) error                                { return errNeedsLinux }
+func startFiltered(*exec.Cmd, []Mount) (*os.File, error) { return nil, errNeedsLinux }
+func answer(*os.File, Network, Admit)                    {}

@@ -20,11 +20,16 @@ type Command struct {
 	Stdout, Stderr *os.File `json:"-"`
 	// Stdin may be nil.
 	Stdin *os.File `json:"-"`
+	// Mounts need a [Network] and a filter. Only this program and its children see them.
+	Mounts []Mount
 	// Group is the process group that it joins. 0 gives it a new one.
 	Group int
 	// Parent is from [KeepPrograms], or nil. It starts a program in the network of this machine, instead of this process.
 	Parent *Keeper `json:"-"`
 }
+
+// Mount shows the folder From in the place of the folder At. Both paths are absolute.
+type Mount struct{ From, At string }
 
 func (c Command) cmd() *exec.Cmd {
 	cmd := exec.Command(c.Args[0], c.Args[1:]...)
@@ -86,7 +91,7 @@ func (n Network) Start(c Command, admit Admit) (*Process, error) {
 func startHere(c Command, filtered bool) (_ *Process, notifications *os.File, err error) {
 	cmd := c.cmd()
 	if filtered {
-		notifications, err = startFiltered(cmd)
+		notifications, err = startFiltered(cmd, c.Mounts)
 	} else {
 		err = cmd.Start()
 	}

@@ -18,12 +18,15 @@ import (
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
-// canStop refuses faults that stop a database outside the local stack, and those that wait until offsets expire.
+// canStop refuses faults that stop a database outside the local stack, that wait until offsets expire, or that have no folder to empty.
 func (r *run) canStop() error {
 	for _, f := range r.Schedule.Faults {
 		if f.Action.Do == schedule.Database && r.database == "" {
 			return fmt.Errorf("only a database of the local stack is stopped, and this is another: "+
 				"leave the fault out: %s", f)
+		}
+		if f.Action.Do == schedule.Wipe && (r.Program == nil || r.Program.Volumes.Paths == nil) {
+			return fmt.Errorf("this fault empties the folders of `live exec --state`: name one, or leave the fault out: %s", f)
 		}
 		if f.Action.Code == schedule.ExpiresOffsets {
 			return fmt.Errorf("offsets expire after a week, and only simulation can wait: leave the fault out: %s", f)
@@ -63,6 +66,8 @@ func (r *run) strike(l *life, line string) (lsn string) {
 		l.signal(syscall.SIGCONT)
 	case schedule.Downtime:
 		r.keepDown(l, a.For)
+	case schedule.Wipe:
+		l.wipes.Store(true)
 	case schedule.Outage:
 		r.outage(a.For)
 	case schedule.Database:
@@ -95,6 +100,18 @@ func (r *run) keepDown(l *life, d time.Duration) {
 		if other != l && props.HopOf(other.replica) == program {
 			other.kill(engine.WithProgram)
 		}
+	}
+}
+
+// wipe takes its state on disk from a life that has ended, if that fault has struck it.
+func (r *run) wipe(l *life) {
+	if !l.wipes.Load() {
+		return
+	}
+	if err := r.Program.Volumes.Wipe(l.replica, l.number); err != nil {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		r.err = fmt.Errorf("emptying the folders of --state: %w", err)
 	}
 }
 

@@ -28,6 +28,7 @@ type life struct {
 	number  int
 	cmd     *exec.Cmd
 	killed  atomic.Pointer[string] // why the run has killed it
+	wipes   atomic.Bool            // the next life finds its folders of --state empty
 	gone    chan struct{}          // closed when it has ended and its messages are handled
 
 	joined   chan struct{} // closed when it is in a consumer group
@@ -113,6 +114,7 @@ func (r *run) await(l *life) error {
 	r.hear(l)
 	err := l.cmd.Wait()
 	l.signal(syscall.SIGKILL) // processes that it has left behind
+	r.wipe(l)
 	printed.Clean(r.Folder.Log(l.replica, l.number))
 	close(l.gone)
 	r.end(l, err)

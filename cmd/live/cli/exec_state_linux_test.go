@@ -1,0 +1,107 @@
+package cli
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/hopcheck/hopcheck/cmd/internal/effort"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/seal"
+	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
+)
+
+func needsNetwork(t *testing.T) {
+	t.Helper()
+	if level, why := seal.Best(t.TempDir()); level != seal.OwnNetwork {
+		t.Skip(why)
+	}
+}
+
+// TestExecStateLeaks follows the advice for a program that finds the files of an earlier run.
+func TestExecStateLeaks(t *testing.T) {
+	needsNetwork(t)
+	t.Chdir(t.TempDir())
+	for _, how := range []string{"refuses", "skips"} {
+		t.Run(how, func(t *testing.T) {
+			effort.WholeOnly(t, "refuses")
+			l, stderr, status := runExec(t, consumerThat(t, "keeps "+how+" "+how), "--kills", "1", "--records", "8")
+			if status != exit.Undecided || !strings.HasSuffix(l.Why, "add --state ./"+how) {
+				t.Fatalf("status %d, %+v, %s", status, l, stderr)
+			}
+			file := filepath.Join(how, "0")
+			before, err := os.ReadFile(file)
+			if err != nil {
+				t.Fatal(err)
+			}
+			l, stderr, status = runExec(t, consumerThat(t, "keeps "+how+" "+how), "--kills", "1", "--records", "8", "--state", "./"+how)
+			if status != 0 || l.Verdict != held || strings.Contains(fmt.Sprint(l.Warnings), "state on disk") {
+				t.Errorf("status %d, %+v, %s", status, l, stderr)
+			}
+			if after, _ := os.ReadFile(file); string(after) != string(before) {
+				t.Errorf("the user's file had %q, and has %q", before, after)
+			}
+		})
+	}
+}
+
+// TestExecWipe has programs that number the orders of a partition. Both survive a kill, and one needs its file for that.
+func TestExecWipe(t *testing.T) {
+	needsNetwork(t)
+	t.Parallel()
+	for name, c := range map[string]struct {
+		how, verb string
+		status    int
+	}{
+		"needs its file": {"skips", "wipe", exit.Broken},
+		"keeps its file": {"skips", "crash", 0},
+		"restores":       {"restores", "wipe", 0},
+	} {
+		t.Run(name, func(t *testing.T) {
+			effort.WholeOnly(t, "needs_its_file", "restores")
+			t.Parallel()
+			dir := t.TempDir()
+			state, plan := filepath.Join(dir, "new", "state"), filepath.Join(dir, "schedule")
+			text := "version 5\nworld program\nseed 1\n" + c.verb + " program/0 life 1 after request OffsetCommit 2\n"
+			if err := os.WriteFile(plan, []byte(text), 0o600); err != nil {
+				t.Fatal(err)
+			}
+			l, stderr, status := runExec(t, consumerThat(t, "keeps "+c.how+" "+state),
+				"--state", state, "--records", "8", "--claim", "same-state", "--schedule", plan)
+			if status != c.status || status == exit.Broken && !strings.Contains(l.Fault, "emptied its state on disk") {
+				t.Errorf("status %d, %+v, %s", status, l, stderr)
+			}
+			if _, err := os.Stat(filepath.Dir(state)); err == nil {
+				t.Error("the folder that the test has made is still there")
+			}
+		})
+	}
+}
+
+// TestExecStateOfReplicas has a program that locks its folder, as RocksDB does.
+func TestExecStateOfReplicas(t *testing.T) {
+	effort.WholeOnly(t)
+	needsNetwork(t)
+	t.Parallel()
+	state := t.TempDir()
+	l, stderr, status := runExec(t, consumerThat(t, "keeps restores "+state), "--state", state, "--replicas", "2", "--with", "wipe", "--kills", "3")
+	if status != 0 || l.Verdict != held || strings.Contains(stderr, "exiting") {
+		t.Errorf("status %d, %+v, %s", status, l, stderr)
+	}
+}
+
+func TestExecBadState(t *testing.T) {
+	needsNetwork(t)
+	t.Parallel()
+	for want, flags := range map[string][]string{
+		"--state doc.go: this is a file": {"--state", "doc.go"},
+		"a folder that has only state":   {"--state", ".."},
+		"needs the isolation network":    {"--state", "state", "--isolation", "none"},
+		"name one, as in --state":        {"--with", "wipe"},
+	} {
+		if _, stderr, status := runExec(t, consumerThat(t, "ends"), flags...); status != exit.Misused || !strings.Contains(stderr, want) {
+			t.Errorf("%q: status %d, %q, want %q", flags, status, stderr, want)
+		}
+	}
+}

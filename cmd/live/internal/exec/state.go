@@ -1,0 +1,143 @@
+package exec
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/disk"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/seal"
+	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/engine"
+)
+
+// ownFolder is the cure where --state cannot help.
+const ownFolder = "keep its state in the folder $HOPCHECK_DIR, with $HOPCHECK_REPLICA in the name"
+
+// dirs returns the working directories of the programs.
+func (c *Config) dirs() (all []string) {
+	for _, m := range c.Members {
+		all = append(all, cmp.Or(m.Dir, "."))
+	}
+	if all == nil {
+		return []string{cmp.Or(c.Dir, ".")}
+	}
+	return slices.Compact(slices.Sorted(slices.Values(all)))
+}
+
+// openState prepares the folders of --state, and the watch for state in other places. Call remove also after an error.
+func (t *Program) openState() (remove func(), err error) {
+	s := &t.Start
+	switch {
+	case t.State == nil && slices.Contains(t.Hop.With, sim.Wipe):
+		return func() {}, exit.Wrong("--with %s empties the folders of --state: name one, as in --state ./state", sim.Wipe)
+	case t.State != nil && s.Isolation != seal.OwnNetwork:
+		return func() {}, exit.Wrong("--state needs the isolation %s, and this test has %s. Let the program %s", seal.OwnNetwork, s.Isolation, ownFolder)
+	}
+	own := []string{t.Out, s.board.Dir, string(s.trust)}
+	if s.volumes, remove, err = disk.Prepare(t.State, t.dirs(), own); err != nil {
+		return remove, exit.Wrong("%w", err)
+	}
+	for _, stream := range []string{"/proc/self/fd/1", "/proc/self/fd/2"} { // the user may follow our output in a file
+		if path, err := os.Readlink(stream); err == nil {
+			own = append(own, path)
+		}
+	}
+	if t.Reset == "" { // otherwise the user restores the state
+		s.files = disk.NewWatch(t.dirs(), slices.Concat(own, s.volumes))
+	}
+	return remove, nil
+}
+
+// volumes returns the folders of --state for this run.
+func (a *attempt) volumes() disk.Volumes {
+	if a.site.volumes == nil {
+		return disk.Volumes{}
+	}
+	return disk.Volumes{Paths: a.site.volumes, Dir: filepath.Join(filepath.Dir(a.state()), "volumes")}
+}
+
+// leak says which state has passed from one run to the next, and what helps. It returns "" if none has.
+func (t *Program) leak() string {
+	if t.Start.files == nil {
+		return ""
+	}
+	l, found := t.Start.files.Leak()
+	// The command of --sink reads the program's output, and a test allows for the rows of earlier runs there.
+	if !found || t.Sink != "" && !t.misledByState {
+		return ""
+	}
+	cure := "Let the program " + ownFolder + ", or remove it before each run by --reset"
+	if l.Folders != nil && t.Start.Isolation == seal.OwnNetwork {
+		cure = "To give each run and each replica its own empty folder there, add --state " + strings.Join(l.Folders, " --state ")
+	}
+	return fmt.Sprintf("state on disk passes from run to run: one run changed %s, and a later one read it. Each run has new "+
+		"topics, so that state does not fit them. %s", l.File, cure)
+}
+
+// stateWatch follows a run without faults, and ends it if the state of an earlier run makes the program crash.
+type stateWatch struct {
+	files   *disk.Watch
+	stop    context.CancelFunc
+	looked  time.Time
+	crashes int
+	stopped bool
+}
+
+// apply takes the next event of a run. Without a watch, it does nothing.
+func (w *stateWatch) apply(a *attempt, e *model.Event) {
+	if w == nil {
+		return
+	}
+	if time.Since(w.looked) > lookEvery || e.Op == "Produce" || strings.HasSuffix(e.Op, "OffsetCommit") {
+		w.files.See(a.fence.processes())
+		w.looked = time.Now()
+	}
+	if e.Kind != model.Exit || engine.Succeeded(e) || a.watch != nil { // that watch ends its run itself
+		return
+	}
+	if w.crashes++; w.crashes >= mostExits*len(a.World.Procs()) {
+		if _, w.stopped = w.files.Leak(); w.stopped {
+			w.stop()
+		}
+	}
+}
+
+// playWatchingState plays a run of [Program.Find]. It returns an error if the program has read the files of an earlier run, and then
+// has done worse than in its first run with records. Such a run is no reference, and later losses would not be real.
+func (t *Program) playWatchingState(ctx context.Context, a *attempt, play func(context.Context) error) error {
+	files := t.Start.files
+	if files == nil {
+		return play(ctx)
+	}
+	watched, stop := context.WithCancel(ctx)
+	defer stop()
+	a.files = &stateWatch{files: files, stop: stop}
+	files.Begin()
+	err := play(watched)
+	files.End()
+	if _, leaked := files.Leak(); !leaked || ctx.Err() != nil || a.watch != nil {
+		return err
+	}
+	worse := fmt.Sprintf("ended %d times", a.files.crashes)
+	switch first := t.first; {
+	case a.files.stopped:
+	case err != nil:
+		return err
+	case a.base.stuck(a.History) && !a.base.stuck(first.History):
+		worse = "did not commit all records"
+	case a.seen.written < len(a.seen.ids) && first.seen.written == len(first.seen.ids):
+		worse = fmt.Sprintf("wrote only %d of %d records", a.seen.written, len(a.seen.ids))
+	default:
+		return nil
+	}
+	t.misledByState = true
+	return fmt.Errorf("%w: in a later run without faults, the program %s", sim.ErrNotTested, worse)
+}

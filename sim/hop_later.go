@@ -1,0 +1,113 @@
+package sim
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/input"
+	"github.com/hopcheck/hopcheck/sim/internal/dates"
+	"github.com/hopcheck/hopcheck/sim/tap"
+)
+
+// windowsEndIn outlasts a window of a day with a grace period of a day. It is less than the usual retention of a topic, because
+// the usual records are that old: a broker refuses timestamps from the future.
+const windowsEndIn = 3 * 24 * time.Hour
+
+// findBy is find with another way to run a world without faults. A program that leaves the end of its input unwritten may
+// wait for a window of event time to end. It gets a second try, with later records.
+func (h *Hop) findBy(name string, run runner) (World, delivery, error) {
+	stated := *h
+	w, d, err := h.findJoined(name, run)
+	silent := errors.As(err, new(NoEffect))
+	if h.Request != "" || len(d.runs) == 0 || !silent && (err != nil || d.runs[0].RealTime() || !d.leavesOpen()) {
+		return w, d, err
+	}
+	later := h.laterFor(w, d)
+	try := func(by time.Duration) (Hop, World, delivery, bool) {
+		h, later := stated, later
+		later.By, h.later = by, &later
+		w, d, err := h.findJoined(name, run)
+		return h, w, d, err == nil && !d.leavesOpen() && (!silent || !stalled(d.runs[0]))
+	}
+	closing, closed, found, helps := try(windowsEndIn)
+	if helps && !silent { // If any further records help, it waits for a full batch. Later ones would hide that mistake.
+		_, _, _, anyHelp := try(0)
+		helps = !anyHelp
+	}
+	if !helps {
+		return w, d, err
+	}
+	*h, found.later = closing, closing.later
+	return closed, found, nil
+}
+
+// leavesOpen reports whether some run without faults looks as if its last windows had not ended: it has written or
+// committed nothing for the last record of each partition.
+func (d delivery) leavesOpen() bool {
+	return slices.ContainsFunc(d.runs, func(h *model.History) bool {
+		if stalled(h) {
+			return !slices.ContainsFunc(h.Events(), func(e model.Event) bool { return e.Kind == model.Exit && !engine.Succeeded(&e) })
+		}
+		account := d.Account(h)
+		if !d.any(withIDs) {
+			return d.any(judged) && !slices.ContainsFunc(account.Sinks, func(s props.Holding) bool { return s.Role == Results && s.Rows > 0 })
+		}
+		written := make(map[int32]bool) // of the last record
+		for _, f := range account.Records {
+			written[f.Position.Partition] = len(f.Effects) > 0
+		}
+		return !d.Filters && len(written) > 0 && !slices.Contains(slices.Collect(maps.Values(written)), true)
+	})
+}
+
+// laterFor returns the later records for a hop, from its runs without them.
+func (h *Hop) laterFor(w World, d delivery) input.Later {
+	now := w.begins()
+	if d.runs[0].RealTime() {
+		now = time.Now()
+	}
+	later := input.Later{
+		Timestamp: now.Truncate(24 * time.Hour).Add(-windowsEndIn), Fields: make(map[string]time.Time),
+		Uncommitted: d.Rest > 0 || slices.ContainsFunc(d.runs, stalled),
+	}
+	var all []dates.Date
+	for _, first := range d.input {
+		for _, in := range engine.WithRelated(engine.Input(first)) {
+			all = append(all, dates.InJSON(h.reader().RecordJSON(tap.Raw{Topic: in.Topic, Value: in.Value}))...)
+		}
+	}
+	for _, date := range dates.Latest(all) {
+		if date.Sure {
+			later.Fields[date.Field] = date.Time
+		}
+	}
+	return later
+}
+
+// sendLater adds the later records to the input, if the hop has them.
+func (f *finder) sendLater() {
+	if f.source.Later = f.later; f.later != nil && f.later.Uncommitted {
+		f.w.Classify = input.Classify
+	}
+}
+
+// windowNotes say that the input has later records.
+func (d delivery) windowNotes() []words {
+	if d.later == nil {
+		return nil
+	}
+	where := "its timestamp"
+	for _, field := range slices.Sorted(maps.Keys(d.later.Fields)) {
+		where += " and in " + strings.TrimPrefix(field, "value.")
+	}
+	text := fmt.Sprintf("the program writes when a window ends, so each run ends with a later record for each record: the same key, and "+
+		"%.0f days later in %s. These are not judged", d.later.By.Hours()/24, where)
+	return []words{{inGo: text, inExec: text}}
+}
