@@ -98,16 +98,12 @@ func (f *finder) sendLater() {
 	}
 }
 
-// windowNotes say that the input has later records.
-func (d delivery) windowNotes() []words {
-	if d.later == nil {
-		return nil
-	}
+// laterWarning says that the input has later records.
+func laterWarning(later *input.Later) string {
 	where := "its timestamp"
-	for _, field := range slices.Sorted(maps.Keys(d.later.Fields)) {
+	for _, field := range slices.Sorted(maps.Keys(later.Fields)) {
 		where += " and in " + strings.TrimPrefix(field, "value.")
 	}
-	text := fmt.Sprintf("the program writes when a window ends, so each run ends with a later record for each record: the same key, and "+
-		"%.0f days later in %s. These are not judged", d.later.By.Hours()/24, where)
-	return []words{{inGo: text, inExec: text}}
+	return fmt.Sprintf("the program writes when a window ends, so the test sends each record again at the end of a run: with its key, a new ID, and "+
+		"%.0f days later in %s. These later records are not judged", later.By.Hours()/24, where)
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/internal/effort"
 	"github.com/hopcheck/hopcheck/sim/testdata/tumbling"
 )
 
@@ -42,6 +43,7 @@ func TestWindowsClose(t *testing.T) {
 		"short sums":        {tumbling.Program{Window: 2 * time.Second, Sums: true}, "3 days later"},
 	} {
 		t.Run(name, func(t *testing.T) {
+			effort.WholeOnly(t, "two_seconds", "a_day,_by_a_field")
 			r := windowReport(t, windowed(c.Program))
 			if said := strings.Join(r.Conclusion.Warnings, "\n"); r.Conclusion.Status != sim.Held || !strings.Contains(said, c.says) {
 				t.Errorf("the correct program: %+v, %+v", r.Conclusion, r.Failure)
@@ -49,8 +51,6 @@ func TestWindowsClose(t *testing.T) {
 			c.Forgets = true
 			if f := windowReport(t, windowed(c.Program)).Failure; f == nil || len(f.Schedule.Faults) == 0 {
 				t.Errorf("want a kill that loses an open window, got %+v", f)
-			} else {
-				t.Log(f.Property, f.Result.Broken[0].Witness)
 			}
 		})
 	}

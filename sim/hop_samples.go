@@ -119,5 +119,5 @@ func (d delivery) inputNotes() (all []words) {
 	for _, topic := range d.unfed {
 		all = append(all, wordsf("the program also reads %s, which got no records. Give it samples by %s", topic, inputField))
 	}
-	return append(all, d.windowNotes()...)
+	return all
 }

@@ -98,9 +98,6 @@ func (f *Failure) Risk() (name, why string) {
 	if !f.atAnyLength && hasDowntime(f.Schedule) {
 		return Downtime, "The program stayed down. A marker, a lease or a transaction may have expired meanwhile."
 	}
-	if slices.ContainsFunc(f.Schedule.Faults, func(f schedule.Fault) bool { return f.Verb == Wipe }) {
-		return Wipe, "The program lost its state on disk. Restore that from a changelog topic, or give each replica a volume that outlives it."
-	}
 	// A final error may only have caused a restart, and then any restart loses the record.
 	byError := f.Story == nil || f.Story.Cause == nil || slices.Contains([]string{cause.GoesOn, cause.GivesUp, cause.NoWait}, f.Story.Cause.Name)
 	if byError && slices.ContainsFunc(f.Schedule.Faults, schedule.Fault.Rejects) && props.KindOf(f.Property) == props.KindLost {

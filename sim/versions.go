@@ -25,11 +25,14 @@ func versions() string {
 	return strings.Join(append(all, runtime.Version()), ", ")
 }
 
-// setupWarnings say how a simulation differs from production: in the versions of clients, and in its date.
+// setupWarnings say how a simulation differs from production: in the versions of clients, in its date, and by later records.
 func (w World) setupWarnings() []string {
 	all, _ := shipped.Warnings()
 	if r := w.hop.referee; r != nil && r.future.warning != "" {
 		all = append(all, r.future.warning)
+	}
+	if r := w.hop.referee; r != nil && r.later != nil {
+		all = append(all, laterWarning(r.later))
 	}
 	return all
 }

@@ -3,5 +3,5 @@
 // This package is not for users of Hopcheck.
 //
 // Read samples.go first: it has what a user states. file.go and kcat.go read samples, template.go puts marks where the
-// ID belongs, and a [Source] fills them in. A [Plan] adds times and unusual records.
+// ID belongs, and a [Source] fills them in. A [Plan] adds times and unusual records, and later.go those that close windows.
 package input

@@ -37,6 +37,7 @@ func TestVersionOfAFault(t *testing.T) {
 		"down p life 1 at call http 1 for 2s closed-port":  3,
 		"down p life 1 at call http 1 for 2s partial-bulk": 3,
 		"error p life 1 call sql-insert 1 read-only":       3,
+		"wipe p life 1 after request Produce 1":            5,
 		"hang p life 1 at call http 1":                     3,
 		"error p life 1 call sql-insert 1 partial-3":       4,
 	} {

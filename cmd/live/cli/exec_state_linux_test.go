@@ -72,8 +72,8 @@ func TestExecWipe(t *testing.T) {
 			if status != c.status || status == exit.Broken && !strings.Contains(l.Fault, "emptied its state on disk") {
 				t.Errorf("status %d, %+v, %s", status, l, stderr)
 			}
-			if _, err := os.Stat(filepath.Dir(state)); err == nil {
-				t.Error("the folder that the test has made is still there")
+			if left, err := os.ReadDir(state); err != nil || len(left) > 0 {
+				t.Errorf("the user's folder has %v: %v", left, err)
 			}
 		})
 	}

@@ -48,15 +48,8 @@ func (v Volumes) Wipe(replica string, life int) error {
 // Prepare checks the paths of --state, and returns them as absolute ones. A relative path begins at each of dirs, where
 // the programs run. No path may hide one of these, or one of needed.
 //
-// A mount needs a folder, so Prepare creates those that are missing. remove deletes them again if they are empty. Call
-// it also after an error.
-func Prepare(stated, dirs, needed []string) (paths []string, remove func(), err error) {
-	var made []string
-	remove = func() {
-		for _, dir := range slices.Backward(made) {
-			_ = os.Remove(dir) // it stays if it has files
-		}
-	}
+// A mount needs a folder, so Prepare creates those that are missing. They stay, because another test may use them.
+func Prepare(stated, dirs, needed []string) (paths []string, err error) {
 	for _, name := range stated {
 		for _, dir := range dirs {
 			path := name
@@ -65,15 +58,15 @@ func Prepare(stated, dirs, needed []string) (paths []string, remove func(), err 
 			}
 			path = resolved(path)
 			if err := check(path, slices.Concat(dirs, needed)); err != nil {
-				return nil, remove, fmt.Errorf("--state %s: %w", name, err)
+				return nil, fmt.Errorf("--state %s: %w", name, err)
 			}
-			if made, err = makeAll(made, path); err != nil {
-				return nil, remove, fmt.Errorf("--state %s: %w. Create this folder, or let the program use $HOPCHECK_DIR", name, err)
+			if err := os.MkdirAll(path, 0o755); err != nil {
+				return nil, fmt.Errorf("--state %s: %w. Create this folder, or let the program use $HOPCHECK_DIR", name, err)
 			}
 			paths = append(paths, path)
 		}
 	}
-	return outermost(paths), remove, nil
+	return outermost(paths), nil
 }
 
 func check(path string, needed []string) error {
@@ -86,20 +79,6 @@ func check(path string, needed []string) error {
 		}
 	}
 	return nil
-}
-
-// makeAll creates a folder and its parents, and appends those that are new to made.
-func makeAll(made []string, path string) (_ []string, err error) {
-	if _, err := os.Stat(path); !errors.Is(err, fs.ErrNotExist) {
-		return made, err
-	}
-	if made, err = makeAll(made, filepath.Dir(path)); err != nil {
-		return made, err
-	}
-	if err := os.Mkdir(path, 0o755); err != nil {
-		return made, err
-	}
-	return append(made, path), nil
 }
 
 // resolved returns an absolute path without symbolic links, as far as it exists.

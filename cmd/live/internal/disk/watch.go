@@ -17,7 +17,7 @@ const mostEntries, mostFiles = 20_000, 500
 
 // noState are names of folders and files that have code, caches of tools, or settings of the user.
 var noState = regexp.MustCompile(`^(\.(git|cache|npm|m2|gradle|idea|venv)|node_modules|site-packages|__pycache__|hsperfdata_.*|go-build.*|` +
-	`target|build|.*\.(pyc|class|jar|so|log))$`)
+	`target|build|.*\.(pyc|class|jar|jsa|so|log))$`)
 
 // Watch finds files that one run has changed and a later one reads. It sees changes in the working directories, and in files
 // that a process keeps open for writing. It needs Linux, and runs that go on one at a time. It is safe for concurrent use.
@@ -134,7 +134,7 @@ func (w *Watch) folderOf(file string) string {
 	shared := slices.Concat(w.dirs, []string{resolved(os.TempDir()), "/tmp", "/var/tmp", "/var/lib", "/var", "/", home})
 	folder := ""
 	for dir := filepath.Dir(file); !slices.ContainsFunc(shared, func(s string) bool { return within(s, dir) }); dir = filepath.Dir(dir) {
-		if folder != "" && w.hasOtherFiles(dir) {
+		if hasCode(dir) {
 			break
 		}
 		folder = dir
@@ -142,13 +142,12 @@ func (w *Watch) folderOf(file string) string {
 	return folder
 }
 
-// hasOtherFiles reports whether a folder directly has a file that no run has changed, such as source code.
-func (w *Watch) hasOtherFiles(dir string) bool {
+var sourceFile = regexp.MustCompile(`\.(py|js|mjs|cjs|ts|go|java|kt|scala|rb|rs|cs|php|sh|jar|dll)$`)
+
+// hasCode reports whether a folder directly has files of a program, which --state would hide.
+func hasCode(dir string) bool {
 	entries, _ := os.ReadDir(dir) // it may be gone
-	return slices.ContainsFunc(entries, func(e fs.DirEntry) bool {
-		info, err := e.Info()
-		return err == nil && info.Mode().IsRegular() && info.Size() > 0 && !w.changed[filepath.Join(dir, e.Name())]
-	})
+	return slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return sourceFile.MatchString(e.Name()) })
 }
 
 // inner returns a path without its working directory, if it has one.

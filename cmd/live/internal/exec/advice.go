@@ -100,7 +100,8 @@ func (w *watch) recordAdvice() string {
 // effectAdvice is for a program that takes its records, and writes nothing that the test sees.
 func (t *Program) effectAdvice() string {
 	return t.unlessGiven("input", t.unlessGiven("record", ". Say by --record what the program understands")) +
-		cmp.Or(t.unlessGiven("sink", ". If it writes elsewhere, say by --sink how to see that"), ". Your --sink has printed no ID either")
+		cmp.Or(t.unlessGiven("sink", ". If it writes elsewhere, say by --sink how to see that"), ". Your --sink has printed no ID either") +
+		t.unlessGiven("rest", ". If it writes by a slow timer, say by --rest how long to wait")
 }
 
 // envelope is a record as the JsonConverter of Kafka Connect reads it by default.

@@ -38,12 +38,11 @@ func (t *Program) Explained(err error) string {
 	if t.shared.unreset.Load() {
 		text += "\n" + unreset
 	}
-	if t.misledByState { // the first run has nothing to do with it
-		return text + "\nIts " + t.leak()
+	if !t.misledByState { // then the first run has nothing to do with it
+		text += t.first.watch.account()
 	}
-	text += t.first.watch.account()
 	if leak := t.leak(); leak != "" {
-		text += "\nIts " + leak
+		text += "\n" + leak
 	}
 	return text
 }

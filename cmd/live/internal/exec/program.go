@@ -74,6 +74,10 @@ func (t *Program) Test(ctx context.Context, o campaign.Options) (out *campaign.O
 	t.shared.board.Until(ctx)
 	o.Jumps = clock.Jumps()
 	o.Tell("without faults")
+	leak := t.leak()
+	if leak != "" { // at once, because it may keep runs from ending
+		t.Start.warn("warning: " + leak)
+	}
 	t.checked.newBaseline = make(chan struct{}, 1)
 	t.shared.listsAll.Store(o.KeepGoing)
 	if err := t.addKinds(ctx); err != nil {
@@ -123,7 +127,7 @@ func (t *Program) Test(ctx context.Context, o campaign.Options) (out *campaign.O
 		if t.shared.unreset.Load() {
 			out.Warn(unreset)
 		}
-		if leak := t.leak(); leak != "" {
+		if leak != "" {
 			out.Warn(leak)
 		}
 	}

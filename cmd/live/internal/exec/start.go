@@ -58,9 +58,7 @@ func (t *Program) Open(warn func(text string), stop context.CancelFunc) (end fun
 		err = exit.Failed(programs.AwaitFree("", t.Port))
 	}
 	if err == nil {
-		var remove func()
-		remove, err = t.openState()
-		end = func() { s.close(); remove() }
+		err = t.openState()
 	}
 	if err == nil {
 		err = t.startClock()

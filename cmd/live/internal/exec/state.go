@@ -32,18 +32,18 @@ func (c *Config) dirs() (all []string) {
 	return slices.Compact(slices.Sorted(slices.Values(all)))
 }
 
-// openState prepares the folders of --state, and the watch for state in other places. Call remove also after an error.
-func (t *Program) openState() (remove func(), err error) {
+// openState prepares the folders of --state, and the watch for state in other places.
+func (t *Program) openState() (err error) {
 	s := &t.Start
 	switch {
 	case t.State == nil && slices.Contains(t.Hop.With, sim.Wipe):
-		return func() {}, exit.Wrong("--with %s empties the folders of --state: name one, as in --state ./state", sim.Wipe)
+		return exit.Wrong("--with %s empties the folders of --state: name one, as in --state ./state", sim.Wipe)
 	case t.State != nil && s.Isolation != seal.OwnNetwork:
-		return func() {}, exit.Wrong("--state needs the isolation %s, and this test has %s. Let the program %s", seal.OwnNetwork, s.Isolation, ownFolder)
+		return exit.Wrong("--state needs the isolation %s, and this test has %s. Let the program %s", seal.OwnNetwork, s.Isolation, ownFolder)
 	}
 	own := []string{t.Out, s.board.Dir, string(s.trust)}
-	if s.volumes, remove, err = disk.Prepare(t.State, t.dirs(), own); err != nil {
-		return remove, exit.Wrong("%w", err)
+	if s.volumes, err = disk.Prepare(t.State, t.dirs(), own); err != nil {
+		return exit.Wrong("%w", err)
 	}
 	for _, stream := range []string{"/proc/self/fd/1", "/proc/self/fd/2"} { // the user may follow our output in a file
 		if path, err := os.Readlink(stream); err == nil {
@@ -53,7 +53,7 @@ func (t *Program) openState() (remove func(), err error) {
 	if t.Reset == "" { // otherwise the user restores the state
 		s.files = disk.NewWatch(t.dirs(), slices.Concat(own, s.volumes))
 	}
-	return remove, nil
+	return nil
 }
 
 // volumes returns the folders of --state for this run.
@@ -70,15 +70,14 @@ func (t *Program) leak() string {
 		return ""
 	}
 	l, found := t.Start.files.Leak()
-	// The command of --sink reads the program's output, and a test allows for the rows of earlier runs there.
-	if !found || t.Sink != "" && !t.misledByState {
+	if !found || strings.Contains(t.Sink, filepath.Base(l.File)) && !t.misledByState { // --sink may print the rows of earlier runs
 		return ""
 	}
 	cure := "Let the program " + ownFolder + ", or remove it before each run by --reset"
 	if l.Folders != nil && t.Start.Isolation == seal.OwnNetwork {
 		cure = "To give each run and each replica its own empty folder there, add --state " + strings.Join(l.Folders, " --state ")
 	}
-	return fmt.Sprintf("state on disk passes from run to run: one run changed %s, and a later one read it. Each run has new "+
+	return fmt.Sprintf("the program's state on disk passes from run to run: one run changed %s, and a later one read it. Each run has new "+
 		"topics, so that state does not fit them. %s", l.File, cure)
 }
 
@@ -96,7 +95,7 @@ func (w *stateWatch) apply(a *attempt, e *model.Event) {
 	if w == nil {
 		return
 	}
-	if time.Since(w.looked) > lookEvery || e.Op == "Produce" || strings.HasSuffix(e.Op, "OffsetCommit") {
+	if time.Since(w.looked) > lookEvery/4 {
 		w.files.See(a.fence.processes())
 		w.looked = time.Now()
 	}
@@ -129,8 +128,10 @@ func (t *Program) playWatchingState(ctx context.Context, a *attempt, play func(c
 	worse := fmt.Sprintf("ended %d times", a.files.crashes)
 	switch first := t.first; {
 	case a.files.stopped:
-	case err != nil:
+	case err != nil || t.Sink != "": // that command may be the reader
 		return err
+	case a.beginsAnew() != nil: // the caller reports that
+		return nil
 	case a.base.stuck(a.History) && !a.base.stuck(first.History):
 		worse = "did not commit all records"
 	case a.seen.written < len(a.seen.ids) && first.seen.written == len(first.seen.ids):
