@@ -79,6 +79,19 @@ func TestExecWipe(t *testing.T) {
 	}
 }
 
+// TestExecTableWipes has a program whose numbers begin again without its file.
+func TestExecTableWipes(t *testing.T) {
+	effort.WholeOnly(t)
+	needsNetwork(t)
+	t.Parallel()
+	state := t.TempDir()
+	l, stderr, status := runExec(t, consumerThat(t, "keeps skips "+state),
+		"--state", state, "--with", "wipe", "--claim", "same-state", "--records", "8", "--kills", "8")
+	if status != exit.Broken || !strings.Contains(l.Fault, "emptied its state on disk") {
+		t.Errorf("status %d, %+v, %s", status, l, stderr)
+	}
+}
+
 // TestExecStateOfReplicas has a program that locks its folder, as RocksDB does.
 func TestExecStateOfReplicas(t *testing.T) {
 	effort.WholeOnly(t)
