@@ -45,7 +45,7 @@ type Hop struct {
 	// If you leave it out, some runs get a flood of about a thousand. With [Samples].Entity, it counts entities.
 	Records int
 	// With adds unusual records to each run: [Tombstones], [Unreadable], [Unstorable], [Large], [Aborted], [Resent].
-	// [Hang] and [Downtime] add a fault instead, and [Retries] is for Request.
+	// [Hang], [Downtime] and [Wipe] add a fault instead, and [Retries] is for Request.
 	With []string
 	// Date is the time at which each simulated run begins, default 2000-01-01. Set it if the program compares the times in
 	// its records with the clock. Use a fixed date: with time.Now(), a saved schedule does not repeat.
@@ -111,11 +111,12 @@ type Hop struct {
 	renewing []renewal
 
 	source      *input.Source
-	anyReplicas bool     // Replicas is the default
-	requested   []string // the faults that With had
-	retries     bool     // With had Retries
-	unclaimed   bool     // Claims is the default
-	flood       int      // records in a flood, 0 if Records was stated
+	anyReplicas bool         // Replicas is the default
+	requested   []string     // the faults that With had
+	retries     bool         // With had Retries
+	later       *input.Later // nil, unless records must close its windows
+	unclaimed   bool         // Claims is the default
+	flood       int          // records in a flood, 0 if Records was stated
 }
 
 // Sink is a statement about a place where a program writes: see [props.Sink].

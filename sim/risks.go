@@ -62,7 +62,7 @@ func (w World) Accepts(s schedule.Schedule) bool {
 
 func (w World) acceptsFault(f schedule.Fault) bool {
 	return slices.Contains(w.Without, f.Verb) || slices.Contains(w.Without, f.Action.Code) ||
-		f.Verb == Downtime && slices.Contains(w.Without, "crash") || fences(f) && slices.Contains(w.Without, fencing) ||
+		(f.Verb == Downtime || f.Verb == Wipe) && slices.Contains(w.Without, "crash") || fences(f) && slices.Contains(w.Without, fencing) ||
 		f.Rejects() && slices.Contains(w.Without, rejection) || f.Applied() > 0 && slices.Contains(w.Without, schedule.Partial)
 }
 

@@ -161,24 +161,16 @@ func (s *Source) HasEntities() bool {
 	return slices.ContainsFunc(s.judged, func(t template) bool { return len(t.later) > 0 })
 }
 
-// laterEvents returns the events that follow the first one of an entity, each [Lag] after the one before.
-func (s *Source) laterEvents(first template, key []byte, id string, n int) (all []engine.Related) {
-	for i, t := range first.later {
-		t.key, t.keyBytes = nil, 0
-		topic, r := cmp.Or(t.topic, s.Topic), s.keep(t.fill(id, n))
-		r.Key = key
-		r = s.encoded(t, topic, r)
-		all = append(all, engine.Related{After: time.Duration(i+1) * Lag, Topic: topic, Key: r.Key, Value: r.Value, Headers: r.Headers})
-	}
-	return all
+// event returns the one that follows so many others of its entity, each by [Lag]. It has the key of the first.
+func (s *Source) event(t template, after int, key []byte, id string, n int) engine.Related {
+	t.key, t.keyBytes = nil, 0
+	r := s.keep(t.fill(id, n))
+	return engine.Related{After: time.Duration(after) * Lag, Topic: cmp.Or(t.topic, s.Topic), Key: key, Value: r.Value, Headers: r.Headers}
 }
 
 // Together returns an input whose events in one topic come at the same time, as in a backlog. An event in another topic
 // still waits for the one before it, because only time gives them an order.
 func Together(in engine.Input) engine.Input {
-	if !slices.ContainsFunc(in.Related, func(r engine.Related) bool { return r.Topic == in.Topic }) {
-		return in
-	}
 	in.Related = slices.Clone(in.Related)
 	for i := 0; i < len(in.Related) && in.Related[i].Topic == in.Topic; i++ {
 		in.Related[i].After = 0

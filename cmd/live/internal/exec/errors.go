@@ -38,7 +38,13 @@ func (t *Program) Explained(err error) string {
 	if t.shared.unreset.Load() {
 		text += "\n" + unreset
 	}
-	return text + t.first.watch.account()
+	if !t.misledByState { // then the first run has nothing to do with it
+		text += t.first.watch.account()
+	}
+	if leak := t.leak(); leak != "" {
+		text += "\n" + leak
+	}
+	return text
 }
 
 // readOutput keeps the lines that the program printed before its first restart.
