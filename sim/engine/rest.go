@@ -45,6 +45,7 @@ type Rest struct {
 	streamer string            // the process that has last begun a replication stream. Only that ends its next start
 	requests bool              // the input is HTTP requests
 	named    bool              // some write had an ID
+	unnamed  int               // records without an ID that the programs have produced. It is below 0 once one had an ID
 }
 
 // mostRepeats is how many writes of one ID to one sink are new.
@@ -58,7 +59,7 @@ func (r *Rest) Wait() time.Duration {
 	if len(r.starting) > 0 {
 		return max(r.Long, longestStart)
 	}
-	if r.Expects && r.Owes() {
+	if r.Expects && r.Owes() && !r.usesOwnIDs() {
 		return r.Long
 	}
 	return r.Short
@@ -76,6 +77,10 @@ func (r *Rest) Owes() bool {
 	}
 	return false
 }
+
+// usesOwnIDs reports whether the program has produced a record for each HTTP request, but none with the ID of one. It then makes up
+// its own IDs, and no record with that of a request will come.
+func (r *Rest) usesOwnIDs() bool { return r.requests && r.unnamed >= len(r.owed) }
 
 // Apply takes the next event of a run.
 func (r *Rest) Apply(e *model.Event) {
@@ -169,7 +174,15 @@ func (r *Rest) write(e *model.Event) {
 		if topic != "" || !r.requests {
 			r.owed[id] = false
 		}
+		if topic != "" {
+			r.unnamed = -1
+		}
 	})
+	for _, p := range e.Parts {
+		if e.Op == "Produce" && p.Err == "" && r.unnamed >= 0 {
+			r.unnamed += len(p.Records)
+		}
+	}
 	if !r.named && !r.requests && len(r.owed) > 0 && r.isNew(len(r.owed), e.Op, sink, "") { // it may write sums
 		r.progress(e.At)
 	}
