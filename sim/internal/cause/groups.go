@@ -26,40 +26,48 @@ func sharedGroup(c *trace.Case) *Finding {
 }
 
 func newGroup(c *trace.Case) *Finding {
-	all, done := props.Subscriptions(c.Run.History), c.Done()
-	deed := c.Run.Hop.AtFault(c.Run.History, c.Broken, c.ID)
+	all, deed := props.Subscriptions(c.Run.History), c.Run.Hop.AtFault(c.Run.History, c.Broken, c.ID)
 	for i, s := range all {
 		earlier := slices.DeleteFunc(slices.Clone(all[:i]), func(old props.Subscription) bool { return old.Life == s.Life })
 		if !s.Renews(earlier, all) || deed != nil && deed.Hop != props.HopOf(s.Proc) {
 			continue
 		}
-		again := c.Steps.In(trace.Delivery).Where(func(d *trace.Step) bool { return d.Incarnation() == s.Incarnation && d.Part.Topic == s.Topic })
-		if c.Is(props.KindDuplicate) && done != nil && len(again.After(done)) > 0 {
-			return found(trace.Steps{again.First()}, "The record was committed. After its restart, %s is in the new group %s, and gets it again.", s.Proc, s.Group)
-		}
-		if from, behind := beginsBehind(c, s); behind && done == nil && len(c.Missing()) > 0 {
+		from, at, committed := resumes(c, s)
+		switch again := c.Steps.In(trace.Delivery).Where(func(d *trace.Step) bool { return d.Incarnation() == s.Incarnation }); {
+		case c.Is(props.KindDuplicate) && committed && len(again) > 0:
+			return found(again[:1], "The record was committed. After its restart, %s is in the new group %s, and gets it again.", s.Proc, s.Group)
+		case from > at && !committed && len(c.Missing()) > 0:
 			return found(c.Missing()[:1], "After its restart, %s is in the new group %s. So it begins at offset %d, behind this record.", s.Proc, s.Group, from)
 		}
 	}
 	return nil
 }
 
-// beginsBehind returns where a subscriber first fetches the partition that has the record, and whether that is behind it.
-func beginsBehind(c *trace.Case, s props.Subscription) (offset int64, behind bool) {
-	begun := make(map[int32]bool)
-	for _, x := range model.Requests(c.Run.History, "Fetch") {
-		for _, p := range x.Request.Parts {
-			log := c.Run.Audit.Log(p.Topic, p.Partition)
-			if x.Request.Incarnation() != s.Incarnation || p.Topic != s.Topic || begun[p.Partition] || log == nil {
-				continue
-			}
-			begun[p.Partition] = true
-			for r := range log.Committed() {
-				if r.Offset < p.Offset && trace.Mention(r.ID, c.ID) >= 0 {
-					return p.Offset, true
-				}
+// resumes returns where a subscriber first fetches the partition that has the record, the offset of the record, and whether its
+// process had committed the record before, in any group. Such commits are no steps, because the program is judged at rest.
+func resumes(c *trace.Case, s props.Subscription) (from, at int64, committed bool) {
+	record, known := positionIn(c, s.Topic)
+	for _, x := range model.Requests(c.Run.History, "Fetch", "OffsetCommit") {
+		i := slices.IndexFunc(x.Request.Parts, func(p model.Part) bool { return p.Topic == record.Topic && p.Partition == record.Partition })
+		switch {
+		case i < 0 || !known || x.Request.Proc != s.Proc:
+		case x.Request.Op == "OffsetCommit":
+			committed = committed || x.Request.Parts[i].Offset > record.Offset && len(model.Applied([]model.Exchange{x})) > 0
+		case x.Request.Life == s.Life:
+			return x.Request.Parts[i].Offset, record.Offset, committed
+		}
+	}
+	return 0, 0, false
+}
+
+// positionIn returns where a topic first has the record.
+func positionIn(c *trace.Case, topic string) (model.Position, bool) {
+	for _, log := range c.Run.Audit.Topic(topic) {
+		for r := range log.Committed() {
+			if trace.Mention(r.ID, c.ID) >= 0 {
+				return log.Position(r.Offset), true
 			}
 		}
 	}
-	return 0, false
+	return model.Position{}, false
 }
