@@ -88,6 +88,9 @@ type Hop struct {
 	// Services are the databases and the schema registry of the program, such as postgres.Files("migrations") of package
 	// sim/postgres. It reaches them at any address, with any login.
 	Services []Service
+	// FirstRows is a file of SQL for the PostgreSQL among them, with marks such as {id}. It runs once for each ID of the input,
+	// before the program starts. Its rows are not effects, until the program changes them.
+	FirstRows string
 
 	// Sinks are statements about where the program writes, such as {Name: "topic logs", Role: Ignored}. What they
 	// leave open is inferred, and the verdict says how.

@@ -52,7 +52,7 @@ func (h *Hop) findAsStated(name string, play runner) (World, delivery, error) {
 		Claims: claimNames(h.Claims), Rules: ruleNames(h.Rules), Strict: h.Strict,
 	}
 	for _, step := range []func() error{
-		f.findInput, f.findSource, f.orderRequests, f.findTopics, f.findJoins, f.findSettle, f.startsAgain, f.findSinks,
+		f.readFirstRows, f.findInput, f.findSource, f.orderRequests, f.findTopics, f.findJoins, f.findSettle, f.startsAgain, f.findSinks,
 		f.connect, f.findStages, f.claimAtomic, f.addKinds, f.findShapes,
 	} {
 		if err := step(); err != nil {

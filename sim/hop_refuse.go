@@ -31,6 +31,7 @@ func (h Hop) refuseFields() error {
 	}{
 		{h.Pipeline != nil, refusal{"Hop.Pipeline", "name the binaries under `programs:` in hopcheck.yaml, and run `live exec`"}},
 		{h.Request != "", refusal{"Hop.Request", "test the binary of the program by `live exec --request`"}},
+		{h.FirstRows != "", refusal{"Hop.FirstRows", "test the binary of the program by `live exec --first-rows`"}},
 		{len(h.Servers) > 0, refusal{"Hop.Servers", "test the binary of the program by `live exec --web`"}},
 		{len(h.Fakes) > 0, refusal{"Hop.Fakes", "test the binary of the program by `live exec --web` or `--sink`"}},
 		{len(h.Formats) > 0, refusal{"Hop.Formats", "test the binary of the program by `live exec`, with a `--sink` that prints the rows"}},

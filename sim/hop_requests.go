@@ -93,9 +93,8 @@ func (w World) Route(t Traffic) Traffic {
 			routed.Inputs = append(routed.Inputs, in)
 			continue
 		}
-		ids, _ := identify(tap.Raw{Topic: in.Topic, Key: in.Key, Value: in.Value, Headers: in.Headers})
 		a := Ask{
-			Process: w.Processes[0].Name, At: in.At, Topic: in.Topic, ID: slices.Max(strings.Split(ids, props.And)),
+			Process: w.Processes[0].Name, At: in.At, Topic: in.Topic, ID: ownID(identify, in),
 			Value: in.Value, Headers: in.Headers, Once: true,
 		}
 		if w.hop.ordered != nil {
@@ -105,6 +104,12 @@ func (w World) Route(t Traffic) Traffic {
 		routed.Asks = append(routed.Asks, a)
 	}
 	return routed
+}
+
+// ownID returns the ID of an input, or "". Its other IDs refer to earlier ones.
+func ownID(identify tap.Identify, in Input) string {
+	ids, _ := identify(tap.Raw{Topic: in.Topic, Key: in.Key, Value: in.Value, Headers: in.Headers})
+	return slices.Max(strings.Split(ids, props.And))
 }
 
 // serving returns Run of a simulated program that gets requests.

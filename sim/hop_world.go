@@ -6,6 +6,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/input"
 	"github.com/hopcheck/hopcheck/sim/request"
 	"github.com/hopcheck/hopcheck/sim/rule/collect"
+	"github.com/hopcheck/hopcheck/sim/serve"
 )
 
 // hopAdditions is what a hop adds to its [World]. A copy of the world has its own, so that one run can differ from the
@@ -37,6 +38,8 @@ type hopAdditions struct {
 	// ordered gives them their keys. Nil: they have no order.
 	ordered *request.Template
 	source  *input.Source
+	// firstRows is the file of Hop.FirstRows, or nil.
+	firstRows *serve.FirstRows
 
 	// rules are checked at the end of each run. serve is World.Outside for such a run, or nil.
 	rules []Rule

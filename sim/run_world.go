@@ -43,10 +43,11 @@ func (w World) trafficForRun(s schedule.Schedule) (run.Traffic, error) {
 	if err != nil {
 		return run.Traffic{}, err
 	}
+	first := w.FirstRows(t.Inputs)
 	t = w.Route(t)
 	all := run.Traffic{
 		Asks: make([]engine.Ask, len(t.Asks)), Inputs: make([]engine.Input, 0, len(t.Lookups)+len(t.Inputs)),
-		Lookups: len(t.Lookups) > 0,
+		Lookups: len(t.Lookups) > 0, FirstRows: first,
 	}
 	for i, a := range t.Asks {
 		all.Asks[i] = engine.Ask(a)

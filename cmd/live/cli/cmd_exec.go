@@ -119,6 +119,7 @@ func (p *program) execCommand() *cobra.Command {
 	fl.StringVar(&with, "with", "", "unusual records to add: tombstones, unreadable, unstorable, large, aborted or resent; "+
 		"or the faults hang and, on the real clock, downtime; or retries, to repeat a request that got no response. Several with commas")
 	databases.add(fl, &t.Migrate)
+	fl.StringVar(&t.Hop.FirstRows, "first-rows", "", "SQL `file` for --postgres that runs once for each ID of the input, with marks such as {id}")
 	fl.StringVar(&t.Reset, "reset", "", "shell command that restores the first state of your own database before each run, so that "+
 		"the sums that --sink prints can be compared")
 	rules.declare(fl)

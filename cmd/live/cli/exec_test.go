@@ -60,6 +60,9 @@ func consume(how string) error {
 	if strings.HasPrefix(how, "joins") {
 		return joining(servers, how != "joins")
 	}
+	if strings.HasPrefix(how, "pays") {
+		return paying(servers, how != "pays")
+	}
 	if words, ok := strings.CutPrefix(how, "uncommitted "); ok {
 		return withoutCommits(servers, strings.Fields(words))
 	}

@@ -118,6 +118,7 @@ func play(w World, s schedule.Schedule) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
+	r.fillServices(traffic.FirstRows)
 	r.slowSpinners(traffic)
 	r.start(traffic)
 	drained := r.drive()

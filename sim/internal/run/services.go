@@ -35,6 +35,21 @@ func (r *run) startServices(seed uint64) error {
 	return nil
 }
 
+// fillServices gives the database its rows for the input.
+func (r *run) fillServices(rows *serve.FirstRows) {
+	if rows == nil {
+		return
+	}
+	for _, in := range r.services {
+		if database, ok := in.(serve.Filler); ok {
+			r.quiet()
+			r.failed(database.Fill(*rows))
+			return
+		}
+	}
+	r.failed(fmt.Errorf("%s needs a database: add a PostgreSQL to Hop.Services", rows.File))
+}
+
 // serviceFor returns the service for a connection that begins with these bytes, or nil.
 func (r *run) serviceFor(first []byte) serve.Instance {
 	for _, in := range r.services {

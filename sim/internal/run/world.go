@@ -101,8 +101,10 @@ type Env struct {
 
 // Traffic is the input of a run.
 type Traffic struct {
-	Asks   []engine.Ask
-	Inputs []engine.Input
+	// FirstRows is nil if the input needs no rows in a database.
+	FirstRows *serve.FirstRows
+	Asks      []engine.Ask
+	Inputs    []engine.Input
 	// Lookups says that Inputs begin with records that must be written before the processes start.
 	Lookups bool
 }

@@ -74,6 +74,12 @@ func Install(query Query) error {
 	return nil
 }
 
+// firstMark is the mark of the entries that are no writes of the program.
+const firstMark = "first"
+
+// AllFirst is a statement that makes first rows of all that was written so far: [Read] gives them no ID.
+const AllFirst = "update _hopcheck.journal set mark = '" + firstMark + "'"
+
 // Altered reports whether the schema was changed since [Install]. It knows that only if a superuser called Install.
 func Altered(query Query) (bool, error) {
 	found, err := query("select from _hopcheck.journal where relation = 0 limit 1")

@@ -31,11 +31,11 @@ func Read(query Query, reader *rows.Reader) ([]model.Event, error) {
 				written = append(written, t)
 			}
 		} else if i := slices.IndexFunc(written, func(t *table) bool { return t.OID == row[0] }); i >= 0 {
-			log.Apply(&written[i].Table, row[1], row[2], row[3])
+			written[i].take(log, row[1], row[2], row[3])
 		}
 	}
 	for _, t := range written {
-		if !t.Large {
+		if !t.Large && (t.changed || !t.filled) {
 			log.Become(&t.Table, "", t.Rows)
 		}
 	}
@@ -48,4 +48,17 @@ type table struct {
 	OID string
 	// Rows are those at the end, as JSON, unless the table is large.
 	Rows []string
+
+	filled, changed bool // by the file of first rows, and by the program
+}
+
+// take takes an entry of the journal.
+func (t *table) take(log *tables.Log, mark, before, after string) {
+	if mark == firstMark {
+		t.filled = true
+		t.Give(after)
+		return
+	}
+	t.changed = true
+	log.Apply(&t.Table, mark, before, after)
 }

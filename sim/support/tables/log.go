@@ -46,6 +46,9 @@ func (l *Log) Apply(t *Table, mark, before, after string) {
 	if was != "" && (after == "" || place != "" && place != was) {
 		l.add(t, mark, was, nil)
 	}
+	if was == "" && after == "" && t.given[before] { // nothing else would show that its record has had an effect
+		l.add(t, mark, "deleted "+cmp.Or(t.place(parse(before)), l.number()), t.decode(l.reader, parse(before)))
+	}
 	if after == "" {
 		return
 	}
@@ -56,7 +59,13 @@ func (l *Log) Apply(t *Table, mark, before, after string) {
 	if place = cmp.Or(place, was); place == "" {
 		place = l.number()
 	}
-	l.add(t, mark, place, t.decode(l.reader, values))
+	found := t.decode(l.reader, values)
+	if mark == "" && t.given[after] {
+		for i := range found {
+			found[i].ID = ""
+		}
+	}
+	l.add(t, mark, place, found)
 	t.places[after] = append(t.places[after], place)
 }
 

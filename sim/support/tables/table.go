@@ -26,6 +26,16 @@ type Table struct {
 	first  map[string][]model.SinkRow // of a large table, by place. It is nil at a place that the run has found empty
 	places map[string][]string        // of the rows so far, by their JSON
 	last   map[string]string          // the JSON of the last row with each primary key
+	given  map[string]bool            // see Give
+}
+
+// Give says that the test itself has written a row, which is JSON. So it is no effect, whatever ID it has, unless the program
+// writes it too. If the program deletes it, the log has it at a place such as "deleted row id=7".
+func (t *Table) Give(row string) {
+	if t.given == nil {
+		t.given = make(map[string]bool)
+	}
+	t.given[row] = true
 }
 
 // Key is a unique key.

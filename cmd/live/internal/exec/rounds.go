@@ -65,7 +65,8 @@ func (a *attempt) Apply(e *model.Event) {
 
 // shares reports whether the run may get further rounds.
 func (a *attempt) shares() bool {
-	return a.series != nil && roundsOpen(&a.base, a.shared) && a.Schedule.Input != schedule.Flood && !round.Demotes(a.Schedule)
+	return a.series != nil && roundsOpen(&a.base, a.shared) && a.Schedule.Input != schedule.Flood && !round.Demotes(a.Schedule) &&
+		a.config.Hop.FirstRows == "" // a later round would lack its rows
 }
 
 // nextRound returns the next round of a run, after it has judged the one that has drained. If that is not a plain success, the run ends.

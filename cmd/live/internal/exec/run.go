@@ -119,6 +119,9 @@ func (a *attempt) play(ctx context.Context, w sim.World, pace sim.Pace, s schedu
 		a.fresh = a.config.Reset != "" || len(bytes.TrimSpace(before)) == 0
 		w.Naming = sim.NamingBy(a.feed(w.Source(), pace, before))
 		w.Naming.Classify = w.Classify
+		if err := a.others.Fill(ctx, w.FirstRows(a.Traffic.Inputs)); err != nil {
+			return exit.Wrong("--first-rows: %w", err)
+		}
 		a.Traffic, a.AwaitsFetch = w.Route(a.Traffic), a.AwaitsFetch || w.Rest.Long > 0
 		w.Drained = a.finished(ctx, w)
 	}

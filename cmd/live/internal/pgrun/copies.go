@@ -16,6 +16,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/postgres/schema"
 	"github.com/hopcheck/hopcheck/sim/postgres/server"
 	"github.com/hopcheck/hopcheck/sim/rows"
+	"github.com/hopcheck/hopcheck/sim/serve"
 )
 
 // Original is a server of which each run gets a copy. On one server, the databases of runs would need made-up names, and
@@ -163,6 +164,17 @@ func (c *Copy) Written(ctx context.Context, reader *rows.Reader) (events []model
 		return err
 	})
 	return events, err
+}
+
+// Fill runs a file for each ID of the input. Call it before the program writes anything.
+func (c *Copy) Fill(ctx context.Context, rows serve.FirstRows) error {
+	return c.use(ctx, func(conn *pgconn.PgConn) error {
+		run := func(sql string) error { return conn.Exec(ctx, sql).Close() }
+		if err := schema.LoadEach(rows, run); err != nil {
+			return err
+		}
+		return run(journal.AllFirst)
+	})
 }
 
 // use calls f with a connection to the database, whose name stays meanwhile.

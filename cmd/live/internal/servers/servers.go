@@ -7,12 +7,14 @@ import (
 	"net"
 	"net/http"
 	"path/filepath"
+	"slices"
 
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/rows"
 	"github.com/hopcheck/hopcheck/sim/rule"
 	"github.com/hopcheck/hopcheck/sim/rule/collect"
+	"github.com/hopcheck/hopcheck/sim/serve"
 )
 
 // Server starts a server of the program for one run, such as a database. Several runs call it at once.
@@ -39,6 +41,8 @@ type Served struct {
 	Socket string
 	// Files is the folder with the data of a server that only this run has, or "". It may be in memory.
 	Files string
+	// Fill runs a file for each ID of the input, before the program starts.
+	Fill func(context.Context, serve.FirstRows) error
 	// Holds returns what the server holds, after all processes have ended.
 	Holds func(context.Context, *rows.Reader) ([]model.Event, error)
 	// Show adds the server to what rules see. The program may still run.
@@ -108,6 +112,18 @@ func (all All) Memory() (bytes int64) {
 		})
 	}
 	return bytes
+}
+
+// Fill gives the database its rows for the input. rows may be nil.
+func (all All) Fill(ctx context.Context, rows *serve.FirstRows) error {
+	if rows == nil {
+		return nil
+	}
+	able := slices.DeleteFunc(slices.Clone(all), func(s Served) bool { return s.Fill == nil })
+	if len(able) != 1 {
+		return fmt.Errorf("%s needs one PostgreSQL, and the test has %d: give --postgres once for all programs", rows.File, len(able))
+	}
+	return able[0].Fill(ctx, *rows)
 }
 
 // Holds returns the events for the audit.

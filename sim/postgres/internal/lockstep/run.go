@@ -3,13 +3,17 @@ package lockstep
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"math/rand/v2"
 	"sync"
+	"time"
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/postgres/journal"
 	"github.com/hopcheck/hopcheck/sim/postgres/proxy"
+	"github.com/hopcheck/hopcheck/sim/postgres/schema"
 	"github.com/hopcheck/hopcheck/sim/serve"
+	"github.com/hopcheck/hopcheck/sim/support/sqltext"
 )
 
 // run is the database during one run. The program's connections only queue their work, and Step does it.
@@ -36,6 +40,25 @@ func (*run) Accepts(first []byte) bool { return serve.Recognize("", first).Name 
 
 // Serve implements [serve.Instance].
 func (r *run) Serve(link serve.Link) { proxy.Serve(link, r) }
+
+// Fill implements [serve.Filler].
+func (r *run) Fill(rows serve.FirstRows) error {
+	b, err := r.cluster.backend(nil)
+	if err != nil {
+		return err
+	}
+	defer r.cluster.stage.release(b, true)
+	if err := cmp.Or(r.cluster.setClock(time.Now(), time.Now()), b.do(fmt.Sprintf("select setseed(%v)", r.rng.Float64()))); err != nil {
+		return err
+	}
+	if err := schema.LoadEach(rows, func(sql string) error {
+		_, err := b.query(sqltext.ByNow(sql))
+		return err
+	}); err != nil {
+		return err
+	}
+	return b.do(journal.AllFirst)
+}
 
 // Abort makes the run fail, because the program needs what a simulation lacks.
 func (r *run) Abort(err error) { r.later(func() { r.check(err) }) }
