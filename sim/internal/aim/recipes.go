@@ -106,8 +106,9 @@ const refusedAgain, refusedAlike = "$refusals", "$repeats"
 // recipes are in the order in which they run: those that find most mistakes come first.
 var recipes = []recipe{
 	{column: killed, of: writes | commits, faults: "crash $me after $event"},
-	{column: killed, of: commits, faults: "wipe $me after $event", onRequest: "wipe", at: firstWithInput, flowing: true},
-	{column: killed, of: writes, faults: "wipe $me after $event", onRequest: "wipe", flowing: true},
+	{column: killed, of: writes | commits, faults: "wipe $me after $event", onRequest: "wipe"},
+	// A backlog may be done at the first commit. Then no later record needs the state.
+	{column: killed, of: commits, faults: "wipe $me after $event", onRequest: "wipe", flowing: true},
 	{column: late, of: writes, faults: "delay $me $event by $commit; crash $me before $event", needs: commitsChance},
 	{column: killed, of: writes | commits, faults: "crash $me before $event"},
 	{column: refused, of: writes | reads, faults: "error $me $event $final"},
