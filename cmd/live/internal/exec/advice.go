@@ -84,7 +84,7 @@ func (w *watch) recordAdvice() string {
 	errors := strings.Join(waits.Errors(w.output), "\n")
 	stated := w.config.given("record") || w.config.given("input")
 	switch failed := w.exits > 0 || w.traits.connect && len(w.errors) > 0; {
-	case !failed || !w.course.delivered || !aboutData.MatchString(errors):
+	case !failed || !w.course.delivered || !aboutData.MatchString(errors) || w.site.leaks():
 		return ""
 	case strings.Contains(errors, "schemas.enable"):
 		return "Its JsonConverter needs a schema in each record, with the columns of your table. For example: " +

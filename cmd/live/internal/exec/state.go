@@ -64,6 +64,15 @@ func (a *attempt) volumes() disk.Volumes {
 	return disk.Volumes{Paths: a.site.volumes, Dir: filepath.Join(filepath.Dir(a.state()), "volumes")}
 }
 
+// leaks reports whether a run has read a file that an earlier one has changed.
+func (s *Start) leaks() bool {
+	if s.files == nil {
+		return false
+	}
+	_, found := s.files.Leak()
+	return found
+}
+
 // leak says which state has passed from one run to the next, and what helps. It returns "" if none has.
 func (t *Program) leak() string {
 	if t.Start.files == nil {
@@ -122,7 +131,7 @@ func (t *Program) playWatchingState(ctx context.Context, a *attempt, play func(c
 	files.Begin()
 	err := play(watched)
 	files.End()
-	if _, leaked := files.Leak(); !leaked || ctx.Err() != nil || a.watch != nil {
+	if !t.Start.leaks() || ctx.Err() != nil || a.watch != nil {
 		return err
 	}
 	worse := fmt.Sprintf("ended %d times", a.files.crashes)
