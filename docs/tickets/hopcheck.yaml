@@ -1,5 +1,6 @@
 request: '@booking.http'
 records: 12
+rest: 30s # no program has a longer timer
 claim: exactly-once # from end to end: one booking, one ticket
 
 programs:
