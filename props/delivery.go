@@ -20,6 +20,8 @@ type Delivery struct {
 	Joins []string `json:",omitempty"`
 	// Entities says that input records with the same ID are the events of one entity, in Topic and in Joins.
 	Entities bool `json:",omitempty"`
+	// Windows says that each run has the same windows of event time, and later records that close them. So the same rows are due.
+	Windows bool `json:",omitempty"`
 	// Compacted says that the topic is compacted: records that compaction removed need no effect.
 	Compacted bool
 	// Always are sinks, named as in [Effect].Sink. A record must have an effect in all of them, or one in any

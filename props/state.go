@@ -179,7 +179,7 @@ func (s *study) findState(sink string) {
 		states = statesOf(s.runs, sink)
 	}
 	if s.before[sink] == nil {
-		known.Gathers = !slices.ContainsFunc(s.runs, func(l *ledger) bool { return !l.gathers(sink) })
+		known.Gathers = !s.runs[0].Windows && !slices.ContainsFunc(s.runs, func(l *ledger) bool { return !l.gathers(sink) })
 		known.Aside = !known.IDs && !slices.ContainsFunc(s.runs, func(l *ledger) bool { return l.keepsState(sink) })
 	}
 	shorter := statesOf(s.shorter, sink)

@@ -102,6 +102,7 @@ var stated = map[string]struct {
 	}, cannotTest + "Hop.Date"},
 	"Changes expire": {func(h *Hop) { h.Changes = []string{"expires-offsets"} }, cannotTest + `"expires-offsets" in Hop.Changes`},
 	"Request":        {func(h *Hop) { h.Request = "POST /orders" }, cannotTest + "Hop.Request"},
+	"FirstRows":      {func(h *Hop) { h.FirstRows = "order.sql" }, cannotTest + "Hop.FirstRows"},
 	"Pipeline":       {func(h *Hop) { h.Pipeline = []Program{{Name: "one", Run: idle}} }, cannotTest + "Hop.Pipeline"},
 	"Servers":        {func(h *Hop) { h.Servers = map[string]http.Handler{"pay:80": http.NotFoundHandler()} }, cannotTest + "Hop.Servers"},
 	"Fakes":          {func(h *Hop) { h.Fakes = map[string]func() Fake{"pay:80": nil} }, cannotTest + "Hop.Fakes"},

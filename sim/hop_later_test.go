@@ -56,6 +56,15 @@ func TestWindowsClose(t *testing.T) {
 	}
 }
 
+// TestRepeatedWindow has a program that writes a window, and then commits. A kill in between writes the same sums again.
+func TestRepeatedWindow(t *testing.T) {
+	h := windowed(tumbling.Program{Window: time.Hour, Sums: true})
+	h.Claims = []sim.Claim{sim.ExactlyOnce}
+	if r := windowReport(t, h); r.Failure == nil || len(r.Failure.Schedule.Faults) == 0 {
+		t.Errorf("want a kill that repeats a window, got %+v", r.Conclusion)
+	}
+}
+
 // TestFullBatchIsNoWindow has a program that never writes its last batch. Later records would hide that.
 func TestFullBatchIsNoWindow(t *testing.T) {
 	r := windowReport(t, windowed(tumbling.Program{Window: time.Hour, Batch: 3}))

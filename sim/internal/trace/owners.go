@@ -198,7 +198,11 @@ func (r *Run) work(s *Step, h *hand, next Steps) {
 // named returns the records whose IDs some steps have.
 func (r *Run) named(steps ...*Step) (all []*Record) {
 	for _, s := range steps {
-		for _, id := range s.ids() {
+		ids := s.ids()
+		if len(ids) == 0 && s.Kind == model.Call {
+			ids = r.writes[s.Seq]
+		}
+		for _, id := range ids {
 			all = with(all, r.byID[id])
 		}
 	}

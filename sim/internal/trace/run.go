@@ -30,6 +30,7 @@ type Run struct {
 	keys map[string]bool
 	// linked has the IDs of the records in the topics between programs, by position. They may have only a made-up one.
 	linked map[string]string
+	writes map[int64][]string // the same for the rows that a call has written, by its Seq
 }
 
 // Record is an input record, or an HTTP request that is input.
@@ -106,10 +107,13 @@ func (r *Run) readLinks() {
 	if r.Hop.Pipeline == nil {
 		return
 	}
-	r.linked = make(map[string]string)
+	r.linked, r.writes = make(map[string]string), make(map[int64][]string)
 	for id, effects := range r.Hop.Effects(r.History) {
 		for _, e := range effects {
 			r.linked[e.Place] = max(r.linked[e.Place], id)
+			for _, seq := range []int64{e.Since, r.event(e.Seq).Of} { // its first write and its last
+				r.writes[seq] = slices.Compact(slices.Sorted(slices.Values(append(r.writes[seq], id))))
+			}
 		}
 	}
 }
