@@ -119,7 +119,7 @@ func (p *program) execCommand() *cobra.Command {
 	fl.StringVar(&with, "with", "", "unusual records to add: tombstones, unreadable, unstorable, large, aborted or resent; "+
 		"or the faults hang, wipe (with --state) and, on the real clock, downtime; or retries, to repeat a request that got no response. Several with commas")
 	databases.add(fl, &t.Migrate)
-	fl.StringVar(&t.Hop.FirstRows, "first-rows", "", "SQL `file` for --postgres that runs once for each ID of the input, with marks such as {id}")
+	fl.StringVar(&t.Hop.FirstRows, "first-rows", "", "`file` of SQL, or COLLECTION.json, with rows that each ID of the input needs. It has marks such as {id}")
 	fl.StringVar(&t.Reset, "reset", "", "shell command that restores the first state of your own database before each run, so that "+
 		"the sums that --sink prints can be compared")
 	fl.StringArrayVar(&t.State, "state", nil, "`FOLDER` in which the program keeps state. Each run and each replica gets its own, empty at first")

@@ -69,8 +69,9 @@ func (f *databaseFlags) openAll(ctx context.Context, t *exec.Program, o campaign
 	if err = programs.open(ctx, t, all, f.hasTables()); err == nil { // first, so that its own gets DATABASE_URL
 		err = f.open(ctx, all, false)
 	}
-	if t.Servers = append(t.Servers, all.Servers...); err == nil && t.Hop.FirstRows != "" && t.Members == nil && !f.flags.Changed("postgres") {
-		err = exit.Wrong("--first-rows needs --postgres, with the schema or with \"empty\"")
+	if t.Servers = append(t.Servers, all.Servers...); err == nil && t.Hop.FirstRows != "" && t.Members == nil &&
+		!slices.ContainsFunc([]string{"postgres", "mysql", "mongodb"}, f.flags.Changed) {
+		err = exit.Wrong("--first-rows needs --postgres, --mysql or --mongodb, with the schema or with \"empty\"")
 	}
 	for _, line := range all.Said {
 		fmt.Fprintln(os.Stderr, "live:", line)

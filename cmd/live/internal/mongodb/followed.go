@@ -48,6 +48,11 @@ func (r *run) follow(ctx context.Context, used map[string]database, events []bso
 			if err := f.readFirst(ctx, r.Database(database).Collection(name), events[i:]); err != nil {
 				return nil, fmt.Errorf("reading the first documents of the collection %s: %w", name, err)
 			}
+			if name == r.given.collection {
+				for _, d := range f.texts() {
+					f.Give(d)
+				}
+			}
 		}
 		if _, madeUp := proxy.Get[any](e, "documentKey", "_id").(bson.ObjectID); madeUp && kindOf(e) == "insert" {
 			all[spaceOf(e, "ns")].Drawn = []string{"_id"}

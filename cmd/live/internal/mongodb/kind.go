@@ -64,7 +64,7 @@ func (c *campaign) serve(ctx context.Context, about servers.Run) (servers.Served
 			}
 			return r.written(ctx, reader)
 		},
-		Tables: r.forRules, Files: r.image.files.Path,
+		Tables: r.forRules, Files: r.image.files.Path, Fill: r.give, Documents: true,
 		Close: r.close,
 	}, nil
 }

@@ -36,6 +36,11 @@ func TestServer(t *testing.T) {
 		"writes": writesHaveTheirCalls, "random": agreesWithClient, "errors": driverRetries,
 		"names": seesItsNames, "batches": batchesFailInPart, "transactions": faultsInTransactions, "after": errorsAfterWrites,
 		"uuids": readsLegacyUUIDs,
+		"first rows": func(t *testing.T, r *serverstest.Run, db *mongo.Database) {
+			r.GivesFirstRows(t, "orders.json", `{"_id": "{id}", "paid": false}`, func(id string) error {
+				return errOf(db.Collection("orders").UpdateByID(t.Context(), id, bson.M{"$set": bson.M{"paid": true}}))
+			})
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

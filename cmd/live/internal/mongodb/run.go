@@ -29,6 +29,7 @@ type run struct {
 	mu     sync.Mutex
 	image  image
 	used   map[string]database
+	given  given
 	failed error // of the test, in use
 }
 
@@ -96,6 +97,9 @@ func (r *run) use(ctx context.Context, name string) error {
 	}
 	var d database
 	err := r.fill(ctx, name)
+	if err == nil {
+		err = r.insertGiven(ctx, name)
+	}
 	if err == nil {
 		d.counts, err = count(ctx, r.Database(name))
 	}

@@ -126,7 +126,7 @@ func (c *campaign) serve(_ context.Context, run servers.Run) (servers.Served, er
 			}
 			return s.written(reader)
 		},
-		Tables: s.forRules, Files: s.files.Path,
+		Tables: s.forRules, Files: s.files.Path, Fill: s.fill,
 		Close: func() {
 			_ = names.Close()
 			s.stop()

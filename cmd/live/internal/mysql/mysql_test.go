@@ -33,6 +33,12 @@ func TestServer(t *testing.T) {
 	for name, test := range map[string]func(*testing.T, *serverstest.Run, *client.Conn){
 		"writes": writesHaveTheirCalls, "types": typesAreRead, "random": agreesWithClient, "errors": errorsEndTransactions,
 		"values": valuesAreAsWritten, "savepoint": savepointUndoesRows, "schema": schemaHasMoved, "large": largeTableHasOnlyChanges,
+		"first rows": func(t *testing.T, r *serverstest.Run, conn *client.Conn) {
+			check(t, run(conn, "create table orders (id bigint primary key, paid bool)"))
+			r.GivesFirstRows(t, "order.sql", "insert into orders values ({id}, false);", func(id string) error {
+				return run(conn, "update orders set paid = true where id = "+id)
+			})
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -115,8 +115,9 @@ type server struct {
 	installed
 	files, process *keeper.Folder
 
-	mu   sync.Mutex // for one connection of the test at a time
-	home home
+	mu     sync.Mutex // for one connection of the test at a time
+	home   home
+	filled int // writes in the binlog that are those of fill
 }
 
 // startFrom starts a server with a copy of some files.

@@ -26,6 +26,8 @@ func (s *server) written(reader *rows.Reader) ([]model.Event, error) {
 	log := tables.NewLog(model.SQL, reader)
 	err := s.with(func(conn *client.Conn) error {
 		early, logErr := s.readBinlog()
+		filled := early[:min(s.filled, len(early))]
+		early = early[len(filled):]
 		c, err := readCatalog(conn)
 		if err := cmp.Or(logErr, err, c.readKeys(conn, early)); err != nil {
 			return err
@@ -43,6 +45,8 @@ func (s *server) written(reader *rows.Reader) ([]model.Event, error) {
 			return err
 		}
 		x := &texts{conn: conn, known: make(map[[2]string]string)}
+		c.give(x, filled)
+		all = all[len(filled):]
 		for _, w := range all {
 			if t := c[w.name]; t != nil {
 				log.Apply(&t.Table, w.mark, t.text(x, w.before), t.text(x, w.after))

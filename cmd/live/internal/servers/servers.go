@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
 	"github.com/hopcheck/hopcheck/model"
@@ -43,6 +44,8 @@ type Served struct {
 	Files string
 	// Fill runs a file for each ID of the input, before the program starts.
 	Fill func(context.Context, serve.FirstRows) error
+	// Documents says that this file is JSON, and not SQL.
+	Documents bool
 	// Holds returns what the server holds, after all processes have ended.
 	Holds func(context.Context, *rows.Reader) ([]model.Event, error)
 	// Show adds the server to what rules see. The program may still run.
@@ -119,9 +122,13 @@ func (all All) Fill(ctx context.Context, rows *serve.FirstRows) error {
 	if rows == nil {
 		return nil
 	}
-	able := slices.DeleteFunc(slices.Clone(all), func(s Served) bool { return s.Fill == nil })
+	documents, needs := strings.HasPrefix(strings.ToLower(filepath.Ext(rows.File)), ".json"), "--postgres or --mysql"
+	if documents {
+		needs = "--mongodb"
+	}
+	able := slices.DeleteFunc(slices.Clone(all), func(s Served) bool { return s.Fill == nil || s.Documents != documents })
 	if len(able) != 1 {
-		return fmt.Errorf("%s needs one PostgreSQL, and the test has %d: give --postgres once for all programs", rows.File, len(able))
+		return fmt.Errorf("%s needs one database, and the test has %d for it: give %s once, for all programs", rows.File, len(able), needs)
 	}
 	return able[0].Fill(ctx, *rows)
 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"net"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -120,6 +121,30 @@ func (r *Run) call(ctx context.Context, c tap.Call) error {
 		return &tap.Refused{Code: word}
 	}
 	return err
+}
+
+// GivesFirstRows fills a database for two IDs from a file, and lets the program change the row of the first. Only that one may
+// then be an effect.
+func (r *Run) GivesFirstRows(t *testing.T, name, text string, change func(id string) error) {
+	t.Helper()
+	file := serve.FirstRows{File: filepath.Join(t.TempDir(), name), Text: text}
+	Check(t, os.WriteFile(file.File, []byte(text), 0o600))
+	for n := range 2 {
+		file.Each = append(file.Each, func(text string) string { return strings.ReplaceAll(text, "{id}", rows.ID(n)) })
+	}
+	Check(t, r.Fill(t.Context(), file))
+	Check(t, change(rows.ID(0)))
+	events, err := r.Holds(t.Context(), new(rows.Reader))
+	Check(t, err)
+	var ids []string
+	for _, e := range events {
+		for _, row := range e.Rows {
+			ids = append(ids, row.ID)
+		}
+	}
+	if ids = slices.Compact(slices.Sorted(slices.Values(ids))); !slices.Equal(ids, []string{"", rows.ID(0)}) {
+		t.Errorf("the rows have the IDs %q", ids)
+	}
 }
 
 // Written returns what the judge gets: a line for each committed write, such as "INSERT paid > table paid row id=1", and
