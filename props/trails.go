@@ -91,7 +91,7 @@ func (l *ledger) causeOf(s *source, value string, seq int64) int {
 
 // byLaterEvent reports whether an event after the first one changes something.
 func (t trail) byLaterEvent() bool {
-	return slices.ContainsFunc(slices.Collect(maps.Values(t.Fields)), func(all []change) bool { return last(all).Event > 0 })
+	return slices.ContainsFunc(slices.Collect(maps.Values(t.Fields)), func(all []change) bool { return len(all) > 0 && last(all).Event > 0 })
 }
 
 // comparison says how the values of a field differ from those without faults. The examples have the values a, b, c there.

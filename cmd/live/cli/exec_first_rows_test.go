@@ -9,7 +9,6 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"github.com/hopcheck/hopcheck/cmd/internal/effort"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/sim/postgres/server/servertest"
 )
@@ -41,7 +40,7 @@ func paying(servers string, careless bool) error {
 }
 
 func TestExecFirstRows(t *testing.T) {
-	effort.WholeOnly(t)
+	onlyInMore(t)
 	t.Parallel()
 	servertest.Need(t)
 	const order = "insert into orders values ('{id}', 'c-{n}', false)"

@@ -12,7 +12,6 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"github.com/hopcheck/hopcheck/cmd/internal/effort"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 )
 
@@ -62,7 +61,7 @@ func withStages(t *testing.T, programs ...string) {
 }
 
 func TestExecSharedGroup(t *testing.T) {
-	effort.WholeOnly(t)
+	onlyInMore(t)
 	withStages(t, "intake: intake orders alarms", "pager: alarms alarms pages", "archive: alarms alarms entries")
 	l, stderr, status := runExec(t, nil, "--kills=1")
 	if status != exit.Broken || l.Story == nil || l.Story.Cause == nil || l.Story.Cause.Name != "two programs share a group" {
@@ -73,7 +72,7 @@ func TestExecSharedGroup(t *testing.T) {
 }
 
 func TestExecNewGroupAtEachStart(t *testing.T) {
-	effort.WholeOnly(t)
+	onlyInMore(t)
 	l, stderr, status := runExec(t, consumerThat(t, "stage index orders indexed renames from-end"), "--kills=3", "--records=8")
 	if status != exit.Broken || l.Story == nil || l.Story.Cause == nil || l.Story.Cause.Name != "a new group at each start" {
 		t.Errorf("status %d, %+v\n%s", status, l, stderr)
@@ -84,7 +83,7 @@ func TestExecNewGroupAtEachStart(t *testing.T) {
 }
 
 func TestExecCommitsElsewhere(t *testing.T) {
-	effort.WholeOnly(t)
+	onlyInMore(t)
 	for _, afterError := range []string{"exits", "goes-on"} {
 		l, stderr, status := runExec(t, consumerThat(t, "stage pusher orders pushed commits-elsewhere "+afterError), "--kills=1", "--records=8")
 		if status != exit.Undecided || !strings.Contains(l.Why+stderr, "It reads orders, and commits offsets of subscription") {
@@ -95,7 +94,7 @@ func TestExecCommitsElsewhere(t *testing.T) {
 
 // TestExecSlowLastHop has a program whose first write comes long after the others have come to rest.
 func TestExecSlowLastHop(t *testing.T) {
-	effort.WholeOnly(t)
+	onlyInMore(t)
 	withStages(t, "billing: billing orders paid", "shipping: shipping paid parcels warms-up")
 	if whole := blames(t, "", "--kills=1").Table.Flow.Whole; !slices.Equal(whole.Writes, []string{"topic parcels"}) {
 		t.Errorf("the pipeline ends in %q", whole.Writes)
@@ -103,7 +102,7 @@ func TestExecSlowLastHop(t *testing.T) {
 }
 
 func TestExecSagaQuestion(t *testing.T) {
-	effort.WholeOnly(t)
+	onlyInMore(t)
 	withStages(t, "stock: stock orders reserved,sold-out", "shipping: shipping reserved parcels")
 	l, stderr, _ := runExec(t, nil, "--kills=4")
 	if len(l.Questions) != 1 || l.Questions[0].IfYes != "--rule reserved-or-sold-out.sql --claim at-least-once" {

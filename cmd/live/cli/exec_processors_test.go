@@ -13,7 +13,6 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"github.com/hopcheck/hopcheck/cmd/internal/effort"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/sim/testdata/tumbling"
 )
@@ -59,10 +58,11 @@ func inWindows(servers, how string) error {
 
 // TestExecWindows has programs that write nothing until a later record comes. One commits what it has only in memory.
 func TestExecWindows(t *testing.T) {
+	onlyInMore(t)
 	t.Parallel()
 	for how, want := range map[string]int{"forgets": exit.Broken, "waits": 0} {
 		t.Run(how, func(t *testing.T) {
-			effort.WholeOnly(t)
+			onlyInMore(t)
 			t.Parallel()
 			l, stderr, status := runExec(t, consumerThat(t, "windows "+how), "--kills", "3", "--records", "16")
 			if status != want || l.Kills == 0 || !strings.Contains(fmt.Sprint(l.Warnings), "writes when a window ends") {

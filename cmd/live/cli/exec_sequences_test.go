@@ -13,7 +13,6 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"github.com/hopcheck/hopcheck/cmd/internal/effort"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 )
 
@@ -70,7 +69,7 @@ func selling(client *kgo.Client, early bool) error {
 }
 
 func TestExecSequences(t *testing.T) {
-	effort.WholeOnly(t)
+	onlyInMore(t)
 	t.Parallel()
 	const (
 		beforeOrder = "delay program/0 life 1 request Produce 1 by 1s\ncrash program/0 life 1 before request Produce 1\n"

@@ -81,7 +81,7 @@ func TestExecWipe(t *testing.T) {
 
 // TestExecTableWipes has a program whose numbers begin again without its file.
 func TestExecTableWipes(t *testing.T) {
-	effort.WholeOnly(t)
+	onlyInMore(t)
 	needsNetwork(t)
 	t.Parallel()
 	state := t.TempDir()
@@ -94,7 +94,7 @@ func TestExecTableWipes(t *testing.T) {
 
 // TestExecStateOfReplicas has a program that locks its folder, as RocksDB does.
 func TestExecStateOfReplicas(t *testing.T) {
-	effort.WholeOnly(t)
+	onlyInMore(t)
 	needsNetwork(t)
 	t.Parallel()
 	state := t.TempDir()
