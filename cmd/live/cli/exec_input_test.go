@@ -23,10 +23,11 @@ const sampleFiles = "../../../sim/testdata/records/"
 
 func TestInputFlags(t *testing.T) {
 	for _, c := range []struct{ from, flags, want string }{
-		{"", "--key {id} --header a=b=c", `[{  {"id":"{id}"}  {id} [a=b=c] false}]`},
-		{"", "--id p=of --id no --input o=x --input p=y --header p=a=b", "[{o x  no  [] false} {p y  of  [a=b] false}]"},
-		{"o", "--input p=y --record {id}", "[{o  {id}   [] false} {p y    [] false}]"},
-		{"", "--input x --id no --lookup c=y --key c={.name}", "[{ x  no  [] false} {c y   {.name} [] true}]"},
+		{"", "--key {id} --header a=b=c", `[{  {"id":"{id}"}  {id} [a=b=c] false }]`},
+		{"", "--id p=of --id no --input o=x --input p=y --header p=a=b", "[{o x  no  [] false } {p y  of  [a=b] false }]"},
+		{"o", "--input p=y --record {id}", "[{o  {id}   [] false } {p y    [] false }]"},
+		{"", "--input x --id no --lookup c=y --key c={.name}", "[{ x  no  [] false } {c y   {.name} [] true }]"},
+		{"", "--input o=x --input p=y --input o=z --entity no --entity o=of", "[{o x    [] false of} {p y    [] false no} {o z    [] false of}]"},
 		{"", "--input x --record {id}", "--record and --input are both for the same topic: give one"},
 	} {
 		var f inputFlags

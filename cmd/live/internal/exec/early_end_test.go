@@ -43,7 +43,7 @@ func TestRecordAdvice(t *testing.T) {
 		{"PermissionError: /var/log/app", "", true, ""},
 	} {
 		config := Config{Given: func(flag string) bool { return strings.Contains(c.given, flag) }}
-		w := watch{attempt: &attempt{config: config, output: []string{c.log}, course: course{delivered: c.delivered}}, exits: mostExits}
+		w := watch{attempt: &attempt{site: new(Start), config: config, output: []string{c.log}, course: course{delivered: c.delivered}}, exits: mostExits}
 		var flags []string
 		for word := range strings.FieldsSeq(w.recordAdvice()) {
 			if strings.HasPrefix(word, "--") {
