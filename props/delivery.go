@@ -20,7 +20,7 @@ type Delivery struct {
 	Joins []string `json:",omitempty"`
 	// Entities says that input records with the same ID are the events of one entity, in Topic and in Joins.
 	Entities bool `json:",omitempty"`
-	// Windows says that each run has the same windows of event time, and later records that close them. So the same rows are due.
+	// Windows says that each run has the same windows of event time, and must write the rows of each exactly once.
 	Windows bool `json:",omitempty"`
 	// Compacted says that the topic is compacted: records that compaction removed need no effect.
 	Compacted bool

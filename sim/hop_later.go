@@ -93,7 +93,8 @@ func (h *Hop) laterFor(w World, d delivery) input.Later {
 
 // sendLater adds the later records to the input, if the hop has them.
 func (f *finder) sendLater() {
-	if f.source.Later, f.d.later, f.d.Windows = f.later, f.later, f.later != nil; f.later != nil && f.later.Uncommitted {
+	f.d.Windows = f.later != nil && f.d.claims(ExactlyOnce) // at least once allows a window to be written again
+	if f.source.Later, f.d.later = f.later, f.later; f.later != nil && f.later.Uncommitted {
 		f.w.Classify = input.Classify
 	}
 }
