@@ -15,19 +15,30 @@ func (t teller) entity() (lines []string) {
 		own := event.OwnFields()
 		lines = append(lines, shown(fmt.Sprintf("event %d: %s %s", i+1, event.Position, strings.Join(own[:min(len(own), mostFields)], " "))))
 	}
-	writes := t.Run.Steps.In(trace.Write).Where(func(s *trace.Step) bool { return slices.ContainsFunc(t.Entity, s.Concerns) })
-	for i, s := range writes[:min(len(writes), mostWrites)] {
-		line := fmt.Sprintf("write %d: %s", i+1, s.Name())
-		if i := slices.IndexFunc(t.Entity, s.Concerns); !t.Entity[i].Guessed {
+	var writes []string
+	for _, s := range t.Run.Steps.In(trace.Write) {
+		i := slices.IndexFunc(t.Entity, s.Concerns)
+		if i < 0 {
+			continue
+		}
+		line := s.Name()
+		if !t.Entity[i].Guessed {
 			line += fmt.Sprintf(" for event %d", i+1)
 		}
-		if result := s.Result(); result != "" {
-			line += ": " + result
-		}
-		lines = append(lines, t.short(line))
+		writes = append(writes, t.short(strings.TrimSuffix(line+": "+s.Result(), ": ")))
 	}
-	if len(writes) > mostWrites {
-		lines = append(lines, "and "+trace.Count(len(writes)-mostWrites, "more write"))
+	for n, told := 0, 0; n < len(writes); told++ {
+		if told == mostWrites {
+			return append(lines, "and "+trace.Count(len(writes)-n, "more write"))
+		}
+		line, first := fmt.Sprintf("write %d: %s", n+1, writes[n]), n
+		for n < len(writes) && writes[n] == writes[first] {
+			n++
+		}
+		if n-first > 1 {
+			line += fmt.Sprintf(" (%d times)", n-first)
+		}
+		lines = append(lines, line)
 	}
 	return lines
 }
