@@ -38,7 +38,7 @@ type progress struct {
 	kind          func(fields) string
 	held          tally
 	stages        []tally // by the number of requests, from 0
-	before, after tally   // the request without 2xx. They are the same if there is none
+	before, after tally   // the request without 2xx. They are equal if all requests got 2xx
 }
 
 // staged reports whether s is a sequence whose stages are known.
