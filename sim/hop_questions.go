@@ -151,11 +151,15 @@ func QuestionLines(open []Question, paste func([]props.Correction) string) (text
 func indented(text string) string { return strings.ReplaceAll("\n"+text, "\n", "\n    ") }
 
 // Advice returns what follows a failure that may rest on a guess: first a rule, then the statement that corrects the guess.
-// It returns "" for any other failure. paste is as in [QuestionLines].
+// For a stuck program, it names the setting that waits longer. It returns "" for any other failure. paste is as in [QuestionLines].
 func Advice(b props.Broken, paste func([]props.Correction) string) string {
 	const aRule = "If this result is right for your program, say what is right in a rule: " + RulesPage
 	c := b.Unless
 	switch {
+	case b.Kind() == props.KindStuck && paste == nil:
+		return "If the program waits that long on purpose, let the test wait longer: add Rest: 2 * time.Hour to the Hop"
+	case b.Kind() == props.KindStuck:
+		return "If the program waits that long on purpose, let the test wait longer: add --rest 2h"
 	case c == nil && confirm.OfState(b.Kind()):
 		return aRule
 	case c == nil:

@@ -13,6 +13,8 @@ type Advance struct {
 	At time.Duration
 	// Wrote is the time of the last write with an ID. Writes that repeat for ever, such as snapshots, stop counting.
 	Wrote time.Duration
+	// Retries says whether the program waits on purpose.
+	Retries Retries
 
 	written   map[[2]string]bool       // by sink and ID
 	writes    map[[3]string]int        // by sink, place and ID
@@ -21,6 +23,7 @@ type Advance struct {
 
 // Apply takes the next event of a run.
 func (a *Advance) Apply(e *model.Event) {
+	a.Retries.Apply(e)
 	if e.Kind == model.Return && e.Err == "" || e.Kind == model.Request && e.Op == "Produce" { // acks=0 has no response
 		for i := range e.Parts {
 			a.count(e, &e.Parts[i])

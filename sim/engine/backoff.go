@@ -50,7 +50,6 @@ func (b *BackOff) Apply(e *model.Event) {
 
 // Until returns by when the next retry must have come, as a time since the run began. It is 0 if none is due.
 func (b *BackOff) Until() time.Duration {
-	const growth = 10 // of a pause from one retry to the next, at most
 	if len(b.refused) == 0 {
 		return 0
 	}

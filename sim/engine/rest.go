@@ -39,6 +39,7 @@ type Rest struct {
 	Pause time.Duration
 
 	since    time.Duration
+	retries  Retries
 	starting map[string]bool   // processes that have done nothing since they died or first started
 	steps    map[[3]string]int // since the last fault, by operation, sink and ID
 	owed     map[string]bool   // IDs of the input, and whether they still have no write
@@ -59,8 +60,8 @@ func (r *Rest) Wait() time.Duration {
 	if len(r.starting) > 0 {
 		return max(r.Long, longestStart)
 	}
-	if r.Expects && r.Owes() && !r.usesOwnIDs() {
-		return r.Long
+	if r.Long > 0 && r.Short == r.Long || r.Expects && r.Owes() && !r.usesOwnIDs() {
+		return r.retries.Patience(r.Long, r.Long == LongWait)
 	}
 	return r.Short
 }
@@ -87,7 +88,7 @@ func (r *Rest) Apply(e *model.Event) {
 	if r.steps == nil {
 		r.starting, r.steps, r.owed = map[string]bool{}, map[[3]string]int{}, map[string]bool{}
 	}
-	if e.Op == replication.Start {
+	if r.retries.Apply(e); e.Op == replication.Start {
 		r.streamer = e.Proc
 	}
 	acts := e.Kind == model.Request || e.Kind == model.Call || e.Op == model.Listens

@@ -88,12 +88,12 @@ func (f Fault) Awaited(all []Fault) bool {
 	return f.At.Among != "" && !slices.Contains(all, f)
 }
 
-// Awaits reports whether such a fault has not fired: see [Fault.Awaited].
+// Awaits reports whether a fault is awaited among those that have not fired: see [Fault.Awaited].
 func (p *Plan) Awaits() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for i, f := range p.faults { // a simulation asks at each event, so this does not call Unfired, which allocates
-		if !p.fired[i] && f.Awaited(p.faults) {
+		if !p.fired[i] && f.At.Among != "" {
 			return true
 		}
 	}

@@ -100,6 +100,7 @@ var waits = []struct{ what, dir, name, realDir, realName string }{
 	{what: "the command of `--migrate` may run", dir: execDir, name: "longestMigration"},
 	{what: "`live exec` waits before it explains a wait, in real time", dir: "cmd/live/internal/waits", name: "Long"},
 	{"a program that commits gets this time without a new write before a write counts as missing", engineDir, "LongWait", campaignDir, "LongWait"},
+	{what: "a record may wait in a retry topic, unless the clock is real", dir: engineDir, name: "longestRetry"},
 	{what: "a process may run after SIGTERM before it is killed", dir: engineDir, name: "Grace"},
 	{what: "a deploy waits for the new process to join its group", dir: engineDir, name: "JoinIn"},
 	{what: "the old and the new process of a deploy then run side by side", dir: engineDir, name: "sideBySide"},
@@ -167,7 +168,7 @@ func auditReasons(s *source, p *page) {
 func checks(s *source, p *page) {
 	confirm := s.in("sim/support/confirm")
 	p.text("# Checks that confirm a failure\n\nA run that fails or raises a new question [does not count at once](../inference.md#confirming-a-failure). " +
-		"It gets each check whose doubt applies to it, in this order.")
+		"It gets each check whose doubt applies to it, in this order. A replay that holds removes no doubt by itself.")
 	rows := [][]string{{"Check", "The doubt, and what the test does", "Tries"}}
 	for _, check := range elements(confirm.declared("table")) {
 		rows = append(rows, []string{confirm.text(field(check, "Check")), confirm.commentAbove(check), cmp.Or(confirm.text(field(check, "tries")), "1")})

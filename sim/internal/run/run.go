@@ -317,20 +317,23 @@ func (r *run) drive() bool {
 		case r.last.began():
 			next = r.last.until
 		case g.healed:
-			next = healedAt.Add(r.world.Liveness + max(0, r.advanced().Sub(healedAt)))
+			next = healedAt.Add(r.patience(r.world.Liveness) + max(0, r.advanced().Sub(healedAt)))
 		default:
-			next = g.start.Add(max(r.world.Safety, g.upAt, echoes))
-			if awaits = r.world.WaitsForProgress && g.plan.Awaits(); awaits {
-				next = next.Add(r.world.Liveness)
+			ends := max(r.world.Safety, g.upAt, echoes)
+			if awaits = r.world.WaitsForProgress && g.plan.Awaits(); awaits { // refusals go on while the program still tries
+				ends = max(ends, r.progress().Retries.Refused) + r.world.Liveness
 			}
+			next = g.start.Add(ends)
 		}
 		if !drainedAt.IsZero() && !r.last.began() {
 			wait := cmp.Or(r.world.Settle, engine.Settle)
 			if !g.healed && len(g.plan.Unfired()) > 0 {
 				wait = engine.Quiet
 			}
-			if g.healed || awaits {
-				wait = max(wait, r.world.Linger)
+			if r.world.Linger > 0 && g.healed {
+				wait = max(wait, r.patience(r.world.Linger))
+			} else if r.world.Linger > 0 && awaits {
+				wait = max(wait, r.world.Linger+max(0, g.start.Add(r.progress().Retries.Refused).Sub(drainedAt)))
 			}
 			if g.healed && r.advance.Busy(doneAt.Sub(g.start), engine.Settle) {
 				wait = max(wait, g.start.Add(r.advance.Wrote+engine.LongSettle).Sub(drainedAt))
@@ -366,12 +369,22 @@ func (r *run) drive() bool {
 
 // advanced returns when the programs last made progress. Without World.WaitsForProgress, the deadline is fixed.
 func (r *run) advanced() time.Time {
+	return r.gate.start.Add(r.progress().At + 3*r.world.Rest.Long) // each of a few repeated writes begins a new rest
+}
+
+// patience prolongs a wait for a program that will try again.
+func (r *run) patience(usual time.Duration) time.Duration {
+	return r.progress().Retries.Patience(usual, true)
+}
+
+// progress returns r.advance with all events so far.
+func (r *run) progress() *engine.Advance {
 	if r.world.WaitsForProgress {
 		for events := r.gate.hist.Events(); r.followed < len(events); r.followed++ {
 			r.advance.Apply(&events[r.followed])
 		}
 	}
-	return r.gate.start.Add(r.advance.At + 3*r.world.Rest.Long) // each of a few repeated writes begins a new rest
+	return &r.advance
 }
 
 func earlier(a, b time.Time) time.Time {
@@ -423,7 +436,7 @@ func (r *run) finish(drained bool) {
 	}
 	if !drained {
 		r.gate.record(nil, model.Event{
-			Kind: model.Alert, Op: engine.NotDrained, Note: r.world.Liveness.String(), Source: r.world.Lines.Waits(ids),
+			Kind: model.Alert, Op: engine.NotDrained, Note: r.patience(r.world.Liveness).String(), Source: r.world.Lines.Waits(ids),
 		})
 	}
 	close(r.stopping)

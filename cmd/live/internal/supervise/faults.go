@@ -129,7 +129,7 @@ func (r *run) lasting() bool {
 // awaitsRequest reports whether a world that has drained may still send the request of a fault.
 func (r *run) awaitsRequest(waited time.Duration) bool {
 	r.mu.Lock()
-	awaits := slices.ContainsFunc(r.Schedule.Faults, func(f schedule.Fault) bool { return r.unfired[f.String()] && f.Awaited(r.Schedule.Faults) })
+	awaits := slices.ContainsFunc(r.Schedule.Faults, func(f schedule.Fault) bool { return r.unfired[f.String()] && f.At.Among != "" })
 	r.mu.Unlock()
 	return awaits && r.Owes != nil && r.Owes(waited)
 }

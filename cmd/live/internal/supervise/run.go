@@ -73,6 +73,8 @@ type Options struct {
 	// Owes reports whether a world that has drained for some time may still make a missing write. A fault then goes on waiting for
 	// its request. It may be nil.
 	Owes func(drainedFor time.Duration) bool
+	// Hasty is called when a world has had its short rest. If it reports true, the run goes on for the long one. It may be nil.
+	Hasty func() bool
 	// Inherit are files that each process inherits, from descriptor 3.
 	Inherit []*os.File
 	// Progress becomes Outside of the [model.View], and gets each event there. Nil: that of the example's
@@ -306,7 +308,7 @@ func (r *run) play(ctx context.Context) error {
 	}
 	if !drained {
 		r.own.Record(model.Event{
-			Kind: model.Alert, Op: engine.NotDrained, Note: r.Liveness.String(),
+			Kind: model.Alert, Op: engine.NotDrained, Note: r.patience().String(),
 		})
 		return nil
 	}
