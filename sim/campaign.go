@@ -95,6 +95,9 @@ func (c Campaign) RunOn(runner Runner) (*Report, error) {
 	}
 	defer r.keepForHalt()()
 	err := run()
+	if f := r.report.Failure; err == nil && f != nil && runner.Repeats != nil {
+		f.Repeats = runner.Repeats(f)
+	}
 	if err == nil {
 		r.searchBound(r.report.Failure)
 	}
@@ -109,6 +112,9 @@ func (r *hunt) finish() *Report {
 	if f := r.report.Failure; f != nil {
 		r.explain(f)
 		f.Others, f.KeptGoing = r.others(f), r.KeepGoing
+	}
+	if r.runner.Doubts != nil && r.report.Failure == nil {
+		r.report.Doubts = r.runner.Doubts()
 	}
 	r.closeBounds()
 	r.report.Conclusion = r.conclude(r.report)

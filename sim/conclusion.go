@@ -70,7 +70,12 @@ func (c Campaign) conclude(r *Report) *Conclusion {
 	case facts.Gap() != "":
 		end.Holdings = c.tally.Holdings()
 	default:
-		end.Holdings, end.Answers = c.tally.Holdings(), c.tally.Answers()
+		end.Holdings, end.Answers = c.tally.Holdings(), withDoubts(c.tally.Answers(), r.Doubts)
+	}
+	for _, doubt := range r.Doubts {
+		if doubt.Witness != end.Reason {
+			end.Warnings = append(end.Warnings, doubt.Witness)
+		}
 	}
 	if c.tally != nil && (r.Failure == nil || r.Interrupted != nil) {
 		if end.Questions = c.tally.questions(); end.Status == Held {
@@ -93,6 +98,19 @@ func (c Campaign) conclude(r *Report) *Conclusion {
 	return end
 }
 
+// withDoubts makes the claims unknown that a doubt concerns. A doubt that fits none of them, as for a rule, concerns all.
+func withDoubts(all []Answer, doubts []props.Broken) []Answer {
+	for _, doubt := range doubts {
+		fits := func(a Answer) bool { return a.Claimed && concerns([]props.Kind{doubt.Kind()}, a.Claim) }
+		for i, a := range all {
+			if a.Verdict == answerHeld && (fits(a) || !a.Claimed || !slices.ContainsFunc(all, fits)) {
+				all[i].Verdict, all[i].More = answerUnknown, ": a run broke "+doubt.Property+", and the test itself may be the reason"
+			}
+		}
+	}
+	return all
+}
+
 // facts returns what a report shows. A replay is one run, so it need not show all that a campaign must.
 func (c Campaign) facts(r *Report) Facts {
 	f := Facts{Broken: r.Failure != nil, Schedules: r.Schedules, Shard: c.Shard.Of() > 1}
@@ -102,6 +120,9 @@ func (c Campaign) facts(r *Report) Facts {
 	f.Idle = r.InHand != nil && r.InHand.Faults == 0 && c.Schedules != 1
 	if c.tally != nil {
 		f.Untestable, f.Unjudged = c.tally.blocked(), c.tally.unjudged()
+	}
+	if len(r.Doubts) > 0 && (c.tally == nil || c.tally.d.Strict) {
+		f.Unjudged = r.Doubts[0].Witness
 	}
 	if c.Replay != nil {
 		return f

@@ -9,6 +9,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
 	. "github.com/hopcheck/hopcheck/sim/internal/parcels"
 	"github.com/hopcheck/hopcheck/sim/schedule"
@@ -139,6 +140,27 @@ func TestSettingErrors(t *testing.T) {
 		class := map[[2]bool]string{{true, false}: "wrong", {false, true}: "not tested"}[[2]bool{e.Wrong, errors.Is(err, sim.ErrNotTested)}]
 		if got := fmt.Sprintf("%s %s: %s", e.Setting, class, sim.WithFlags(err)); !strings.HasPrefix(got, want) || !strings.Contains(err.Error(), c.inGo) {
 			t.Errorf("%s\nwant %s\n%v\nwant %s", got, want, err, c.inGo)
+		}
+	}
+}
+
+// TestDoubtIsNotHeld has a correct program, and a runner that has seen a loss which it cannot explain.
+func TestDoubtIsNotHeld(t *testing.T) {
+	for strict, want := range map[bool]sim.Status{true: sim.NotTested, false: sim.Held} {
+		w := worldOf(t, sim.Hop{Run: EachParcel((*Job).Label), Strict: strict})
+		r, err := sim.Campaign{World: w, Replay: new(savedFault(w, "saved", afterCommit))}.RunOn(sim.Runner{
+			Exact: true,
+			Play: func(one []schedule.Schedule) ([]*sim.Result, error) {
+				res, err := sim.Run(t, w, one[0])
+				return []*sim.Result{res}, err
+			},
+			Doubts: func() []props.Broken { return []props.Broken{{Property: "lost/orders", Witness: "they share a file"}} },
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if end := r.Conclusion; end.Status != want || end.Answers[0].Verdict != "unknown" || !strings.Contains(fmt.Sprint(end.Reason, end.Warnings), "share a file") {
+			t.Errorf("strict %t: %+v", strict, end)
 		}
 	}
 }

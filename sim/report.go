@@ -58,6 +58,8 @@ type Report struct {
 	Conclusion *Conclusion `json:"conclusion,omitempty"`
 	// FailedCells is for Campaign.First of the next campaign.
 	FailedCells FailedCells `json:"-"`
+	// Doubts are as in [Runner].
+	Doubts []props.Broken `json:"doubts,omitempty"`
 }
 
 // Counterexample is a run that breaks a property: the one with the fewest faults so far.
@@ -84,7 +86,7 @@ type Failure struct {
 	Broken []props.Broken `json:"broken"`
 	// Repeats reports whether a second run of Schedule gave the same history. If not, the program keeps something
 	// between runs, such as a package variable, or uses something outside the simulation. In a replay it is always
-	// true.
+	// true. For real processes, see [Runner].
 	Repeats bool `json:"repeats"`
 	// NotShrunk says that the campaign was interrupted. Schedule is then as it was found, and Repeats was not checked.
 	NotShrunk bool `json:"not_shrunk,omitempty"`
@@ -118,6 +120,7 @@ func (r *Report) Merge(o *Report) {
 	r.Schedules += o.Schedules
 	r.Faults += o.Faults
 	r.Missed += o.Missed
+	r.Doubts = slices.Concat(r.Doubts, o.Doubts)
 	r.Singles += o.Singles
 	r.SinglesOf += o.SinglesOf
 	r.Table, r.Planned = cmp.Or(r.Table, o.Table), max(r.Planned, o.Planned)

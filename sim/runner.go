@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/internal/aim"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
@@ -42,6 +43,11 @@ type Runner struct {
 	// Locate, if set, finds the lines of the user's code for a failure with a story, and puts them into its history with
 	// [model.History.Locate]. It may do so too for the runs without faults that the story compares with.
 	Locate func(f *Failure, calm []*model.History)
+	// Repeats, if set, reports whether each replay of a failure has shown it, if runs are not exact. It may play some.
+	Repeats func(*Failure) bool
+	// Doubts, if set, returns what runs have broken that neither count nor are explained. Each witness says why. These claims
+	// are unknown, and a strict test is [NotTested].
+	Doubts func() []props.Broken
 }
 
 // waits reports whether the user has to wait for as long as a fault lasts.

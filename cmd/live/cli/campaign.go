@@ -101,6 +101,9 @@ type reportLine struct {
 	// Story explains the failure. Problems are all failures by their cause, with --keep-going.
 	Story    *story.Story  `json:"story,omitempty"`
 	Problems []sim.Problem `json:"problems,omitempty"`
+	// Replays says how often the schedule of the failure has shown it again. Earlier are the faults that the same run had before.
+	Replays campaign.Replays `json:"replays,omitzero"`
+	Earlier string           `json:"earlier_faults,omitempty"`
 	// Others are as in [sim.Failure].
 	Others []string `json:"others,omitempty"`
 

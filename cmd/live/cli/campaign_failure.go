@@ -20,6 +20,7 @@ func (l *reportLine) fail(out *campaign.Outcome, as paste) {
 	l.Broken, l.Witness = brokenNames(slices.Concat(f.Broken, f.Result.Broken)), f.Broken[0].Witness
 	l.File, l.Page, l.Fault = out.Failed.Folder.History(), out.Failed.Folder.Picture(), campaign.Sentences(f.Schedule)
 	l.failed, l.Bound, l.Others = f, f.Bound, f.Others
+	l.Replays, l.Earlier = out.Replays, schedule.Sentences(out.Failed.After)
 	l.Risk, _ = f.Risk()
 	l.Advice, l.Story, l.Problems = sim.Advice(f.Broken[0], as), f.Story, out.Problems
 	l.schedule = filepath.Join(string(out.Failed.Folder), "schedule")
@@ -40,7 +41,7 @@ func (l reportLine) failure(f *sim.Failure, sinks string) string {
 	if i := slices.IndexFunc(f.Result.Broken, stuck); i >= 0 && !stuck(f.Broken[0]) {
 		text += "\n  it is also stuck: " + f.Result.Broken[i].Witness
 	}
-	text += sinks
+	text += l.replayLines() + sinks
 	if told := strings.Trim(f.Story.Text(screen.Width()), "\n"); told != "" {
 		text += "\n\n" + told + "\n"
 	}
@@ -57,6 +58,20 @@ func (l reportLine) failure(f *sim.Failure, sinks string) string {
 		return text + l.adviceLines() + "\n" + others
 	}
 	return text + l.adviceLines()
+}
+
+// replayLines says how often a replay has shown the failure. Each line comes after a newline.
+func (l reportLine) replayLines() (text string) {
+	if l.Earlier != "" {
+		text = "\n  earlier in the same run, with other records, the test " + l.Earlier + ". The history has these faults too, and a replay does not"
+	}
+	if l.Replays.Played > 0 {
+		text += fmt.Sprintf("\n  %d of %s showed it", l.Replays.Showed, screen.Plural(l.Replays.Played, "replay"))
+	}
+	if l.Replays.Showed < l.Replays.Played {
+		text += ". It needs a race or a rare path, so the history is the proof, and a replay that holds does not show a fix"
+	}
+	return text
 }
 
 // errorOfDatabase returns a line with the first error that a database has made for a fault, or "".

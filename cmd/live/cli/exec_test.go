@@ -93,6 +93,9 @@ func consume(how string) error {
 	if how == "quits" {
 		return quitAfterError(client)
 	}
+	if when, ok := strings.CutPrefix(how, "rarely "); ok {
+		return losingRarely(client, when)
+	}
 	if how == "turns" {
 		return countTurns(client)
 	}

@@ -19,6 +19,8 @@ const (
 	Alone            Check = "alone"
 	NewBaseline      Check = "new baseline"
 	LongWait         Check = "long wait"
+	// WithShortcuts has no row. It is the control of [WithoutShortcuts].
+	WithShortcuts Check = "with shortcuts"
 )
 
 // row is one check.
@@ -28,9 +30,11 @@ type row struct {
 	needed func(Facts) bool
 	// keepsNew reports whether the new result replaces the old one.
 	keepsNew func(old, new Facts) bool
-	// tries is for a failure that may need luck. With 2, it counts if one of two replays shows it. The first replay that fails
-	// or gets a late write is the last. Without tries, there is one replay.
+	// tries is for a check that plays the schedule again, because a failure may need a race. With 2, it counts if one of two
+	// replays shows it. The first replay that fails or gets a late write is the last. If none does, the doubt remains.
 	tries int
+	// control plays the schedule as the first time. If that fails in all tries, it was no race, and no doubt remains.
+	control Check
 }
 
 // table has the checks in their order. A run gets a check if two things hold: its mode says in [Facts].Open that the first
@@ -44,7 +48,8 @@ type row struct {
 // A question is a missing or changed result that only the user can excuse, such as a record that may be in a dead-letter topic.
 var table = []row{
 	// The run had a shortcut: a faster clock, or the test has aborted the transaction of a dead process. Play it without any.
-	{Check: WithoutShortcuts, needed: Facts.suspect, keepsNew: always},
+	// The shortcut explains a failure only if it fails again each time with it.
+	{Check: WithoutShortcuts, needed: Facts.suspect, keepsNew: always, tries: 2, control: WithShortcuts},
 	// The baseline has fewer runs without faults than there are for this input. Judge the run by all of them.
 	{Check: FullBaseline, needed: finds(UsesBaseline), keepsNew: always},
 	// The result may depend on the order of the records. Judge the run by runs without faults that have its order.
@@ -53,12 +58,13 @@ var table = []row{
 	{Check: FullRest, needed: anyRun, keepsNew: always, tries: 2},
 	// The run was ended at a loss, which it does not show any more. Play it to its end.
 	{Check: WholeRun, needed: func(f Facts) bool { return !f.breaks(props.KindLost) }, keepsNew: always},
-	// Other runs may have disturbed it, by their load or by a shared port. Play it while no other one goes on.
+	// Other runs may have disturbed it: it has not finished on a busy machine, or they share files or a server outside the test.
+	// Play it while no other one goes on.
 	{Check: Alone, needed: Facts.suspect, keepsNew: always, tries: 2},
 	// The clock is real, so a timestamp in minutes may have looked constant in the whole baseline. Add a run to that.
 	{Check: NewBaseline, needed: finds(OfState), keepsNew: noNewFailure},
 	// The run has not waited after its last commit, and an outbox relay may still write. Play it again, and wait for what is missing.
-	{Check: LongWait, needed: finds(WaitingMends), keepsNew: lateOrFailing},
+	{Check: LongWait, needed: finds(WaitingMends), keepsNew: unlessLuck, tries: 2},
 }
 
 // finds returns whether a run has a finding of some kinds. Each check may answer a question.
@@ -81,9 +87,16 @@ func changesFindings(old, new Facts) bool {
 	return !unchanged && noNewFailure(old, new)
 }
 
-// lateOrFailing also leaves the old result if the new run has held without any late write. That run only had more luck.
-func lateOrFailing(old, new Facts) bool {
-	return changesFindings(old, new) && (new.Late || len(new.Broken) > 0)
+// unlessLuck also leaves a question if the new run has none, without any late write. That run only had more luck.
+func unlessLuck(old, new Facts) bool {
+	return changesFindings(old, new) && (new.Late || len(old.Broken) > 0)
+}
+
+// Violations returns the findings that a busy machine cannot cause by itself: all but those that say that a program is stuck.
+func Violations(broken []props.Broken) []props.Broken {
+	return slices.DeleteFunc(slices.Clone(broken), func(b props.Broken) bool {
+		return slices.Contains([]props.Kind{props.KindStuck, props.KindDrains, props.KindCrashLoop}, b.Kind())
+	})
 }
 
 // OfState reports whether a kind of property compares values with the baseline.

@@ -17,7 +17,7 @@ type Facts struct {
 	Failed, Unsure bool
 	// Late says that it has got a write that a shorter run would lack.
 	Late bool
-	// Open are the checks whose doubt applies to it, such as [Alone] if other runs went on beside it.
+	// Open are the checks whose doubt applies to it, such as [Alone] if it has shared files with other runs.
 	Open []Check
 }
 
@@ -47,6 +47,9 @@ type Step struct {
 	Kept  bool
 	// Cleared says that the run failed before the check, and not afterwards. Unexplained says that no late write is the reason.
 	Cleared, Unexplained bool
+	// InDoubt says that the run had [Violations], and that its replays may only have had more luck. Broke is then the first of
+	// these. The run accuses nobody, but the test has not held.
+	InDoubt bool
 }
 
 // Run returns the result that counts for a run, and the checks that have led to it.
@@ -97,8 +100,22 @@ func (c *confirmation[R]) check(r row, above []row, old R, was Facts) (R, Facts)
 	}
 	step.Cleared = was.fails() && !now.fails()
 	step.Unexplained = step.Cleared && !now.Late
+	if seen := Violations(was.Broken); step.Unexplained && r.tries > 0 && len(seen) > 0 && !c.explains(r, old) {
+		step.InDoubt, step.Broke = true, seen[0]
+	}
 	c.steps = append(c.steps, step)
 	return result, now
+}
+
+// explains reports whether the control of a row shows the failure of a run each time.
+func (c *confirmation[R]) explains(r row, old R) bool {
+	control := c.Do[r.control]
+	for range r.tries {
+		if control == nil || len(Violations(c.Facts(control(old)).Broken)) == 0 {
+			return false
+		}
+	}
+	return true
 }
 
 // Unjudged returns a history without the note that says how it is judged, so that it can get another one.

@@ -46,7 +46,8 @@ func TestRun(t *testing.T) {
 		"a run that holds needs nothing":      {[]string{"holds: without shortcuts, full baseline, same order, alone, new baseline, long wait"}, 0, false},
 		"a late relay":                        {[]string{"lost: long wait", "long wait > holds late"}, 1, false},
 		"a true loss keeps its short run":     {[]string{"lost: long wait", "long wait > lost late"}, 0, false},
-		"luck in the long wait is no excuse":  {[]string{"lost: long wait", "long wait > holds"}, 0, false},
+		"luck in the long wait is no excuse":  {[]string{"lost: long wait", "long wait > holds", "long wait > lost"}, 0, false},
+		"nor does it answer a question":       {[]string{"asks: long wait", "long wait > holds"}, 0, false},
 		"a loss that the wait has changed":    {[]string{"lost-1: long wait", "long wait > lost-2"}, 1, false},
 		"no wait mends a duplicate":           {[]string{"twice: long wait, new baseline"}, 0, false},
 		"no baseline mends a stuck program":   {[]string{"stuck: full baseline, same order, new baseline, long wait"}, 0, false},
@@ -54,7 +55,7 @@ func TestRun(t *testing.T) {
 		"a question that waiting answers":     {[]string{"asks: alone, long wait", "long wait > holds late"}, 1, false},
 		"a question never becomes a failure":  {[]string{"asks: same order, long wait", "same order > sum", "long wait > lost late"}, 0, false},
 		"a field with the minute":             {[]string{"sum: new baseline", "new baseline > holds"}, 1, true},
-		"an error with shortcuts":             {[]string{"error: without shortcuts", "without shortcuts > holds"}, 1, true},
+		"an error with shortcuts":             {[]string{"error: without shortcuts", "without shortcuts > holds", "without shortcuts > holds"}, 2, true},
 		"an error in a check is reported":     {[]string{"asks: long wait", "long wait > error"}, 1, false},
 		"a failure that needs luck":           {[]string{"lost: alone", "alone > holds", "alone > lost"}, 2, false},
 		"a run that others have disturbed":    {[]string{"lost: alone", "alone > holds", "alone > holds"}, 2, true},
@@ -101,5 +102,35 @@ func TestRunStopsAtCheckOfAnother(t *testing.T) {
 	m.Do[NewBaseline] = func(string) string { return "sum: alone" } // that result does not stay, so its stop does not count
 	if got, steps := Run(m, "asks: new baseline, long wait"); got != "holds late" {
 		t.Error(got, fmt.Sprint(steps))
+	}
+}
+
+// TestDoubts has a failure that no replay shows. Only an explanation removes the doubt.
+func TestDoubts(t *testing.T) {
+	for _, c := range []struct{ first, replay, control, want string }{
+		{"lost", "holds", "", "counts"},
+		{"lost: alone", "holds", "", "in doubt"},
+		{"stuck twice: alone", "holds", "", "in doubt"},
+		{"lost: full rest", "holds", "", "in doubt"},
+		{"lost: long wait", "holds", "", "in doubt"},
+		{"lost: without shortcuts", "holds", "holds", "in doubt"},
+		{"lost: without shortcuts", "holds", "lost", "explained"},
+		{"lost: alone", "holds late", "", "explained"},
+		{"stuck: alone", "holds", "", "explained"},
+		{"sum: same order", "holds", "", "explained"},
+	} {
+		m := Mode[string]{Facts: factsOf, Do: map[Check]func(string) string{WithShortcuts: func(string) string { return c.control }}}
+		for _, r := range table {
+			m.Do[r.Check] = func(string) string { return c.replay }
+		}
+		got := "explained"
+		if stays, steps := Run(m, c.first); stays == c.first {
+			got = "counts"
+		} else if steps[0].InDoubt && steps[0].Broke.Kind() != props.KindStuck {
+			got = "in doubt"
+		}
+		if got != c.want {
+			t.Errorf("%+v: %s", c, got)
+		}
 	}
 }

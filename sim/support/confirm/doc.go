@@ -11,6 +11,9 @@
 //   - A check either plays the schedule again, or judges the same run by another baseline. The mode does that work.
 //   - The new result first gets the checks above that row. Then the row says which of the two results stays.
 //
+// A failure without such a doubt counts, even if no replay shows it: a race does not repeat on demand. For the same reason, a
+// replay that holds removes no doubt by itself: see [Step].InDoubt.
+//
 // The package has no clock and no I/O. To add a check, add a row, and in each mode that can have that doubt, a line in its
 // Facts and a function in its [Mode].Do: sim/hop_confirm.go, cmd/live/internal/exec/confirm.go and
 // cmd/live/internal/gotest/confirm.go.

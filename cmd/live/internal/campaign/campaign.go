@@ -75,7 +75,8 @@ type Subject struct {
 type Outcome struct {
 	*sim.Report
 	// Failed is the run of the Failure.
-	Failed *Run
+	Failed  *Run
+	Replays Replays
 	// Runs counts schedules, without the first one of a campaign.
 	Runs int
 	Took time.Duration
@@ -101,6 +102,7 @@ func (s Subject) Test(ctx context.Context, o Options) (*Outcome, error) {
 	report, err := r.campaign().RunOn(sim.Runner{
 		Play: open.playAll(r), AtOnce: r.atOnce(), Inputs: s.Inputs, Draw: s.Draw, ShrinkFor: s.ShrinkFor, Reference: s.Reference,
 		Locate: r.locate, Jumps: o.Jumps, Workers: r.pool.size, Announce: o.Announce, SQLServer: s.SQLServer,
+		Repeats: r.repeats, Doubts: r.allDoubts,
 	})
 	if err != nil {
 		if !errors.As(err, new(exit.Error)) { // those of runs have a status
@@ -120,7 +122,10 @@ func (s Subject) Test(ctx context.Context, o Options) (*Outcome, error) {
 	if out.Warn(r.warnings...); out.Failure == nil {
 		return out, nil
 	}
-	out.Failed = r.broken[out.Failure.Result.History]
+	out.Failed, out.Replays = r.broken[out.Failure.Result.History], r.replaysOf(out.Failure)
+	if out.Failed.Whole != nil {
+		out.Failed.showWhole(out.Failure, s.Reference)
+	}
 	r.compare(out.Failure)
 	return out, exit.Failed(cmp.Or(out.Failed.save(out.Failure), out.SaveProblems(string(out.Failed.Folder))))
 }

@@ -3,6 +3,7 @@
 //
 // # Reading order
 //
-// campaign.go: the campaign and its outcome. runner.go: which results count. pool.go: several runs at once, and
-// workers.go: how many. pace.go: fewer, while they disturb each other. run.go: one run. interrupt.go: what is left open after Ctrl-C.
+// campaign.go: the campaign and its outcome. runner.go plays its schedules, and replays.go says which failures count.
+// pool.go: several runs at once, and workers.go: how many. pace.go: fewer, while they disturb each other.
+// run.go: one run. interrupt.go: what is left open after Ctrl-C.
 package campaign

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/hopcheck/hopcheck/model"
-	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
@@ -61,7 +60,7 @@ func TestQuestionWaitsForFailure(t *testing.T) {
 				w.Fails()
 				close(fails)
 				if <-raised; breaks {
-					return runOf(props.Broken{}), nil
+					return runOf(stuck), nil
 				}
 				return runOf(), nil
 			},

@@ -17,6 +17,7 @@ type pool struct {
 	ctx       context.Context
 	play      func(context.Context, schedule.Schedule, *Worker) (*Run, error)
 	discard   func(played)
+	abandon   func(played)                 // gets the results that the campaign has not taken
 	late      func() bool                  // no more runs may begin
 	shares    func(schedule.Schedule) bool // see [Subject]
 	keepGoing bool
@@ -39,6 +40,7 @@ type job struct {
 	own        bool // it has tested nothing as a round
 	stalls     bool // it may need minutes to end
 	failing    bool // it has broken a property, which its worker checks
+	lacks      bool // it is in the long wait for a write, and will fail without it
 }
 
 func (j *job) waits() bool { return j.by == nil && !j.ended }
@@ -83,7 +85,7 @@ func (p *pool) offer(batch []schedule.Schedule) []*job {
 	}
 	defer p.mu.Unlock()
 	for _, j := range old {
-		p.discard(j.played)
+		p.abandon(j.played)
 	}
 	return slices.Clone(p.jobs)
 }
@@ -131,7 +133,11 @@ func (p *pool) await(tell func([]schedule.Schedule)) (ended []*job) {
 	defer p.mu.Unlock()
 	for {
 		wanted := p.wanted()
-		p.interrupt(slices.DeleteFunc(slices.Clone(p.jobs), func(j *job) bool { return slices.Contains(wanted, j) }))
+		// What a run has seen may not happen again, so it goes on unless the test fails anyway.
+		fails := slices.ContainsFunc(wanted, func(j *job) bool { return j.ended && j.certain() })
+		p.interrupt(slices.DeleteFunc(slices.Clone(p.jobs), func(j *job) bool {
+			return slices.Contains(wanted, j) || !fails && (j.failing || j.lacks)
+		}))
 		ended = slices.DeleteFunc(slices.Clone(wanted), func(j *job) bool { return !j.ended })
 		sure := slices.DeleteFunc(slices.Clone(ended), func(j *job) bool { return j.suspect() })
 		if len(sure) > 0 && !p.late() { // the campaign ends with the first results that are late
@@ -156,6 +162,9 @@ func (p *pool) await(tell func([]schedule.Schedule)) (ended []*job) {
 // does not wait for jobs that stall, or whose failure would have faults at more events.
 func (p *pool) wanted() []*job {
 	for i, j := range p.jobs {
+		if j.lacks && !p.keepGoing { // later runs would only slow down its clock
+			return p.jobs[:i+1]
+		}
 		if j.ended && (j.err != nil || j.suspect() && (!p.keepGoing || !j.failed())) {
 			return slices.DeleteFunc(slices.Clone(p.jobs[:i+1]), func(other *job) bool {
 				return j.failed() && !other.ended && (other.stalls || other.places() > j.places())
@@ -237,7 +246,7 @@ func (p *pool) undisturbed() string {
 func (p *pool) confirming() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return slices.ContainsFunc(p.jobs, func(j *job) bool { return j.ended && j.failed() || j.by != nil && (j.stalls || j.failing) })
+	return slices.ContainsFunc(p.jobs, func(j *job) bool { return j.ended && j.failed() || j.by != nil && (j.stalls || j.failing || j.lacks) })
 }
 
 // end takes the result of the worker's last job. If that has none, it waits again.
@@ -247,7 +256,8 @@ func (w *Worker) end(result played) {
 	defer w.signal()
 	j := w.job
 	j.by, w.busy = nil, slices.DeleteFunc(w.busy, func(other *Worker) bool { return other == w })
-	if own := errors.Is(result.err, ErrOwnRun); own || w.stopped {
+	j.failing, j.lacks = false, false
+	if own := errors.Is(result.err, ErrOwnRun); own || w.stopped && (result.err != nil || !result.failed()) {
 		j.own = j.own || own
 		w.discard(result)
 	} else {
@@ -277,7 +287,15 @@ func (w *Worker) Fails() {
 	w.job.failing = true
 }
 
-// Concurrent reports whether other runs or rounds may have disturbed this one. It is then played alone if it fails.
+// Lacks says whether the run is in the long wait for a write, and will fail without it.
+func (w *Worker) Lacks(lacks bool) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.job.lacks = lacks
+	w.signal()
+}
+
+// Concurrent reports whether other runs have gone on beside this one, or other rounds before it.
 func (w *Worker) Concurrent() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -13,10 +13,12 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/supervise"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/rule/collect"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/story"
 	"github.com/hopcheck/hopcheck/sim/support/scratch"
 )
 
@@ -39,8 +41,14 @@ type Run struct {
 	Late bool
 	// Keeper gets the data of the audit. It may be nil.
 	Keeper engine.Keeper
-	// After are the faults of earlier rounds, if it is a later round of a run. Then it has no files.
+	// After are the faults of earlier rounds, if it is a later round of a run. If it has failed, Whole is the verdict on all
+	// rounds. Otherwise it has no files.
 	After []schedule.Fault
+	Whole *supervise.Verdict
+	// Shared says what it has in common with other runs, such as a file, or is "". It is set if the run has failed.
+	Shared string
+	// Doubts are what earlier runs of its schedule have broken: see [Doubt].
+	Doubts []props.Broken
 }
 
 // ErrInterrupted is the error of a run whose context has ended.
@@ -126,10 +134,22 @@ func (r *Run) earlyExit() *model.Event {
 	return &events[first]
 }
 
+// showWhole puts all rounds of the run into its failure, because an earlier one may have the cause.
+func (r *Run) showWhole(f *sim.Failure, calm *model.History) {
+	r.Verdict = *r.Whole
+	f.Result, f.Broken = r.Result(), slices.DeleteFunc(slices.Clone(r.Broken), func(b props.Broken) bool { return b.Property != f.Property })
+	f.Story = story.Tell(r.History, f.Broken[0], calm)
+}
+
 // save writes the history again with its sources, and the picture with the story and the table of the campaign.
 func (r *Run) save(f *sim.Failure) error {
 	page := r.World.Page(r.History, f.Property)
 	page.Schedule, page.Table, page.Told = r.Schedule.String(), f.Table, f.Story
+	if r.Whole != nil { // the file counts requests from the first round, and a replay has only this one
+		if err := r.Folder.SetSchedule(r.Schedule); err != nil {
+			return err
+		}
+	}
 	return cmp.Or(schedule.WriteFile(r.Folder.History(), r.History.WriteJSONL), schedule.WriteFile(r.Folder.Picture(), page.WriteHTML))
 }
 

@@ -13,7 +13,6 @@ import (
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/story"
-	"github.com/hopcheck/hopcheck/sim/support/confirm"
 )
 
 // runner plays the schedules of one campaign.
@@ -27,13 +26,16 @@ type runner struct {
 	soFar    *sim.Report // nil before the first run
 	ended    int         // runs, also those that the report does not count
 	warnings []string
-	unasked  []sim.Question // while a failure is being confirmed
+	doubts   []props.Broken
+	replays  map[string]*Replays // by the text of each schedule that has failed
+	unasked  []sim.Question      // while a failure is being confirmed
 }
 
 func newRunner(ctx context.Context, s Subject, o Options) *runner {
 	r := &runner{Subject: s, Options: o, ctx: ctx, began: clock.Real(), broken: make(map[*model.History]*Run)}
+	r.replays = make(map[string]*Replays)
 	r.pool = &pool{
-		ctx: ctx, pace: paceOf(o.Workers), keepGoing: o.KeepGoing, late: r.late, discard: r.discard, changed: make(chan struct{}, 1),
+		ctx: ctx, pace: paceOf(o.Workers), keepGoing: o.KeepGoing, late: r.late, discard: r.discard, abandon: r.abandon, changed: make(chan struct{}, 1),
 		shares: s.Shares,
 		play: func(ctx context.Context, s schedule.Schedule, w *Worker) (*Run, error) {
 			if r.PlayIn != nil {
@@ -64,6 +66,7 @@ func (r *runner) playAll(batch []schedule.Schedule) ([]*sim.Result, error) {
 	r.ask()
 	ended := r.pool.await(r.announce)
 	for i, j := range ended {
+		r.countReplay(j.Schedule, j.played)
 		if j.concurrent && j.suspect() && r.ctx.Err() == nil {
 			j.played = r.alone(j.Schedule, j.played)
 		} else if !j.suspect() {
@@ -73,6 +76,7 @@ func (r *runner) playAll(batch []schedule.Schedule) ([]*sim.Result, error) {
 		if err != nil {
 			r.discard(j.played)
 		} else {
+			r.doubts = append(r.doubts, j.run.Doubts...)
 			err = r.Accept(r.ctx, j.run)
 		}
 		if err != nil {
@@ -108,46 +112,9 @@ func (r *runner) say(text string) {
 	}
 }
 
-// alone does that check of package confirm. Runs can disturb each other through a shared port or file, or by their load, and
-// a round by what it leaves in the process. If the run is fine alone, fewer runs go on at once for a while.
-func (r *runner) alone(s schedule.Schedule, first played) played {
-	r.Tell("again, alone: " + Describe(s))
-	if first.err == nil && r.Confirms != nil && r.Confirms(r.ctx, first.run) {
-		return first
-	}
-	last := first
-	replay := func(played) played {
-		r.discard(last)
-		last.run, last.err = r.Play(r.ctx, s)
-		return last
-	}
-	_, steps := confirm.Run(confirm.Mode[played]{Facts: played.facts, Do: map[confirm.Check]func(played) played{confirm.Alone: replay}}, first)
-	if !last.suspect() && !last.run.Late { // else the first run may only have ended too soon
-		r.say(r.pool.disturbed(first))
-	}
-	if step := steps[0]; step.Unexplained && first.err == nil {
-		how := "beside other runs"
-		if len(first.run.After) > 0 {
-			how = "after other faults in the same run (" + schedule.Sentences(first.run.After) + ")"
-		}
-		r.warnings = append(r.warnings, fmt.Sprintf("a run broke %s %s, but held twice alone, so it does not count. "+
-			"The test %s: %s", step.Broke.Property, how, Describe(s), step.Broke.Witness))
-	}
-	return last
-}
-
-// facts describes a run that has had all other checks.
-func (p played) facts() confirm.Facts {
-	f := confirm.Facts{Failed: p.err != nil, Open: []confirm.Check{confirm.Alone}}
-	if p.err == nil {
-		f.Broken, f.Unsure, f.Late = p.run.Broken, p.run.endedEarly(), p.run.Late
-	}
-	return f
-}
-
 // locate is Locate of a [sim.Runner]. Other runs end first, because they may share a port or a sink with its run.
 func (r *runner) locate(f *sim.Failure, calm []*model.History) {
-	if r.Locate != nil {
+	if r.Locate != nil && r.broken[f.Result.History].Whole == nil { // a new process would send that request from another line
 		r.pool.close()
 		r.Locate(f, calm)
 	}

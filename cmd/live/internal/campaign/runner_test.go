@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"testing"
 
@@ -17,15 +18,19 @@ import (
 func TestTogether(t *testing.T) {
 	for name, c := range map[string]struct {
 		breaks    []bool
+		kind      props.Kind
+		shared    string
 		keepGoing bool
 		want      string
 	}{
-		"holds":         {[]bool{false}, false, "broken [], 3 workers, 0 warnings"},
-		"breaks alone":  {[]bool{true, true}, false, "broken [2], 3 workers, 0 warnings"},
-		"needs luck":    {[]bool{true, false, true}, false, "broken [2], 3 workers, 0 warnings"},
-		"was disturbed": {[]bool{true, false, false}, false, "broken [], 1 workers, 1 warnings"},
-		"is confirmed":  {[]bool{true}, false, "broken [2], 3 workers, 0 warnings"},
-		"keeps going":   {[]bool{true, true}, true, "broken [2], 3 workers, 0 warnings"},
+		"holds":         {[]bool{false}, "lost", "", false, "broken [], 3 workers, 0 warnings, 0 doubts"},
+		"breaks alone":  {[]bool{true, true}, "lost", "", false, "broken [2], 3 workers, 0 warnings, 0 doubts"},
+		"needs luck":    {[]bool{true, false, true}, "lost", "a file", false, "broken [2], 3 workers, 0 warnings, 0 doubts"},
+		"never repeats": {[]bool{true, false, false}, "lost", "", false, "broken [2], 3 workers, 0 warnings, 0 doubts"},
+		"shares a file": {[]bool{true, false, false}, "lost", "a file", false, "broken [], 1 workers, 0 warnings, 1 doubts"},
+		"was slowed":    {[]bool{true, false, false}, "stuck", "", false, "broken [], 1 workers, 1 warnings, 0 doubts"},
+		"is confirmed":  {[]bool{true}, "stuck", "", false, "broken [2], 3 workers, 0 warnings, 0 doubts"},
+		"keeps going":   {[]bool{true, true}, "lost", "", true, "broken [2], 3 workers, 0 warnings, 0 doubts"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var open atomic.Int32 // runs that are neither accepted nor dropped
@@ -43,14 +48,14 @@ func TestTogether(t *testing.T) {
 				run := &Run{Verdict: supervise.Verdict{History: new(model.History)}}
 				if s.Seed == 2 {
 					if c.breaks[0] {
-						run.Broken = []props.Broken{{Property: "lost/orders"}}
+						run.Broken, run.Shared = []props.Broken{{Property: c.kind.Of("orders")}}, c.shared
 					}
 					c.breaks = c.breaks[1:]
 				}
 				return run, ctx.Err()
 			}
 			broken, err := playUntilBroken(r, 3)
-			got := fmt.Sprintf("broken %v, %d workers, %d warnings", broken, r.pool.size(), len(r.warnings))
+			got := fmt.Sprintf("broken %v, %d workers, %d warnings, %d doubts", broken, r.pool.size(), len(r.warnings), len(r.doubts))
 			if err != nil || got != c.want || open.Load() != 0 || len(c.breaks) > 0 {
 				t.Errorf("%s, want %s; %d runs left over, %d not played, %v", got, c.want, open.Load(), len(c.breaks), err)
 			}
@@ -81,6 +86,8 @@ func playUntilBroken(r *runner, n uint64) (broken []uint64, _ error) {
 	}
 	return broken, nil
 }
+
+var stuck = props.Broken{Property: "stuck/orders"}
 
 func runOf(broken ...props.Broken) *Run {
 	return &Run{Verdict: supervise.Verdict{History: new(model.History), Broken: broken}}
@@ -116,7 +123,7 @@ func TestStalledRun(t *testing.T) {
 				w.Ready()
 				<-ctx.Done()
 			}
-			return runOf(props.Broken{}), ctx.Err()
+			return runOf(stuck), ctx.Err()
 		},
 		Confirms: func(context.Context, *Run) bool { return true },
 		Accept:   func(context.Context, *Run) error { return nil },
@@ -139,10 +146,13 @@ func TestRounds(t *testing.T) {
 			return runOf(), map[bool]error{true: ErrOwnRun}[later]
 		}},
 		"breaks alone too": {want: "[[1 2 3] [3]]", broken: 1, third: func(bool) (*Run, error) { return runOf(props.Broken{}), nil }},
-		"breaks only there": {want: "[[1 2 3] [3] [3] [4] [5]]", warning: 1, third: func(later bool) (*Run, error) {
+		"loses only there": {want: "[[1 2 3] [3] [3]]", broken: 1, third: func(later bool) (*Run, error) {
+			return map[bool]*Run{true: runOf(props.Broken{Property: "lost/orders"}), false: runOf()}[later], nil
+		}},
+		"is stuck only there": {want: "[[1 2 3] [3] [3] [4] [5]]", warning: 1, third: func(later bool) (*Run, error) {
 			run := runOf()
 			if later {
-				run.Broken, run.After = make([]props.Broken, 1), make([]schedule.Fault, 1)
+				run.Broken, run.After = []props.Broken{stuck}, make([]schedule.Fault, 1)
 				run.After[0], _ = schedule.ParseFault("crash program/0 life 1 after request Produce 1")
 			}
 			return run, nil
@@ -191,5 +201,33 @@ func TestStartOrder(t *testing.T) {
 		if !slices.Equal(got, want) {
 			t.Errorf("beside %d runs: got %v, want %v", busy, got, want)
 		}
+	}
+}
+
+// TestLossOutlivesFalseAlarm has a second run that waits for a lost write, while the first one is stuck only beside it.
+func TestLossOutlivesFalseAlarm(t *testing.T) {
+	waits, looked := make(chan struct{}), make(chan struct{})
+	r := newRunner(t.Context(), Subject{
+		PlayIn: func(ctx context.Context, s schedule.Schedule, w *Worker) (*Run, error) {
+			if w.Ready(); s.Seed == 1 {
+				<-waits
+				return runOf(stuck), nil
+			}
+			w.Lacks(true)
+			close(waits)
+			<-looked
+			return runOf(props.Broken{Property: "lost/orders"}), ctx.Err()
+		},
+		Play:   func(context.Context, schedule.Schedule) (*Run, error) { return runOf(), nil },
+		Accept: func(context.Context, *Run) error { return nil },
+	}, Options{Workers: 2})
+	release := sync.OnceFunc(func() { close(looked) })
+	r.Tell = func(string) {
+		if len(r.pool.jobs) > 0 && r.pool.jobs[0].ended {
+			release()
+		}
+	}
+	if broken, err := playUntilBroken(r, 2); err != nil || !slices.Equal(broken, []uint64{2}) {
+		t.Errorf("broken %v, %v", broken, err)
 	}
 }

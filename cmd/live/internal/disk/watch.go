@@ -66,7 +66,7 @@ func (w *Watch) See(pids []string) {
 		links, _ := filepath.Glob("/proc/" + pid + "/fd/*") // it may have ended
 		for _, link := range links {
 			path, _ := os.Readlink(link)
-			if !filepath.IsAbs(path) || withinAny(path, w.skipped) || slices.ContainsFunc(strings.Split(w.inner(path), "/"), noState.MatchString) {
+			if !filepath.IsAbs(path) || !w.mayBeState(path) {
 				continue
 			}
 			if mode, err := os.Lstat(link); err == nil && mode.Mode()&0o200 != 0 { // the link has the mode of the descriptor
@@ -74,6 +74,10 @@ func (w *Watch) See(pids []string) {
 			}
 		}
 	}
+}
+
+func (w *Watch) mayBeState(path string) bool {
+	return !withinAny(path, w.skipped) && !slices.ContainsFunc(strings.Split(w.inner(path), "/"), noState.MatchString)
 }
 
 // End is called when the processes of the run have ended.

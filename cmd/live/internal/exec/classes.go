@@ -11,8 +11,8 @@ import (
 	"github.com/hopcheck/hopcheck/sim"
 )
 
-// archive is the class archive of a program on the JVM. A run without faults makes it. Only runs that are repeated if
-// they fail use it, so no failure rests on it.
+// archive is the class archive of a program on the JVM. A run without faults makes it. Only runs beside others use it. If a
+// JVM does not start with it, that run is repeated alone.
 type archive struct {
 	jvms []classes.JVM // of the first runs
 	file string        // "" until it exists

@@ -3,7 +3,6 @@ package exec
 import (
 	"context"
 	"fmt"
-	"slices"
 	"sync"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
@@ -18,14 +17,13 @@ import (
 
 // checked has what the checks of earlier runs have shown. It is safe for concurrent use.
 type checked struct {
-	// A schedule that has needed one of these checks is played as that check would play it.
-	withoutShortcuts, fullRest set
+	// A schedule that has needed this check is played as that check would play it.
+	withoutShortcuts set
 	// newBaseline is full while a run has that check. Many runs have the same question, so they take turns.
 	newBaseline chan struct{}
 
-	mu       sync.Mutex
-	misled   int // runs that have failed only with shortcuts
-	warnings []string
+	mu     sync.Mutex
+	misled int // runs that have failed only with shortcuts
 }
 
 // mostMisled is after how many such runs the shortcuts are left out.
@@ -45,23 +43,22 @@ type confirming struct {
 	ctx     context.Context
 	worker  *campaign.Worker // nil outside of a pool
 	played  []*attempt
-	hasTurn bool // at newBaseline
+	common  string // see Shared of [campaign.Run]
+	hasTurn bool   // at newBaseline
 }
 
 // playConfirmed plays a schedule, and returns the run that counts for it. The worker may be nil.
 func (t *Program) playConfirmed(ctx context.Context, s schedule.Schedule, in *campaign.Worker) (*attempt, error) {
 	a, w := new(attempt), t.Found().World
-	if t.checked.fullRest.has(s.String()) {
-		w.Rest, in = w.Rest.Full(), nil
-	} else if !t.checked.withoutShortcuts.has(s.String()) && t.checked.trustsShortcuts() {
+	if !t.checked.withoutShortcuts.has(s.String()) && t.checked.trustsShortcuts() {
 		a.shortcuts = shortcuts{clock: t.FastClock, aborts: !t.awaitsTimeouts()}
 	}
 	if in != nil {
 		a.series = &series{Worker: in, current: s}
 	}
 	_, err := t.playAs(ctx, a, w, sim.UsualPace, s)
-	if a.series != nil && a.series.number > 0 { // a later round that fails is played alone
-		return a, a.endRounds(err)
+	if a.series != nil && a.series.number > 0 {
+		return t.endRounds(ctx, a, err)
 	}
 	return t.confirmed(ctx, a, err, in)
 }
@@ -71,10 +68,12 @@ func (t *Program) confirmed(ctx context.Context, a *attempt, err error, in *camp
 	c := &confirming{Program: t, ctx: ctx, worker: in}
 	if in != nil && len(a.Broken) > 0 {
 		in.Fails()
+		c.common = t.sharedBy(a)
 	}
 	end, steps := confirm.Run(confirm.Mode[judgedRun]{Facts: c.facts, Do: map[confirm.Check]func(judgedRun) judgedRun{
 		confirm.WithoutShortcuts: c.replay, confirm.SameOrder: c.judgeInOrder, confirm.FullRest: c.restFully,
 		confirm.WholeRun: c.playWhole, confirm.NewBaseline: c.addToBaseline, confirm.LongWait: c.replay,
+		confirm.WithShortcuts: c.replayWithShortcuts,
 	}}, c.take(a, err))
 	if end.err == nil && end.history != end.History {
 		end.err = conclude(end.Run, t.Found().World, end.history)
@@ -92,7 +91,11 @@ func (t *Program) confirmed(ctx context.Context, a *attempt, err error, in *camp
 			other.Forget()
 		}
 	}
-	t.checked.note(a.Schedule, steps, t.Found().World)
+	t.checked.note(a.Schedule, steps)
+	end.Shared, end.Doubts = c.common, campaign.DoubtsOf(steps, a.Schedule)
+	if end.err == nil && end.wait.served && len(end.Broken) > 0 && (!end.concurrent() || end.Disturbance(c.common) == "") {
+		t.shared.waited.add(a.Schedule.String())
+	}
 	return end.attempt, end.err
 }
 
@@ -111,7 +114,7 @@ func (c *confirming) facts(j judgedRun) (f confirm.Facts) {
 		}
 	}
 	if j.err != nil || j.end.stopped {
-		f.Failed, f.Unsure = j.err != nil, j.end.stopped
+		f.Failed, f.Unsure, f.Broken = j.err != nil, j.end.stopped, confirm.Violations(j.broken)
 		open(confirm.WithoutShortcuts, j.hadShortcuts())
 		return f
 	}
@@ -122,7 +125,7 @@ func (c *confirming) facts(j judgedRun) (f confirm.Facts) {
 	open(confirm.SameOrder, j.Schedule.Input != schedule.Flood && b.orderMatters(j.history, f)) // of a flood, no values are compared
 	open(confirm.FullRest, j.World.Hasty(j.history))
 	open(confirm.WholeRun, j.end.lost)
-	open(confirm.Alone, c.worker != nil && c.worker.Concurrent())
+	open(confirm.Alone, c.worker != nil && c.worker.Concurrent() && j.Disturbance(c.common) != "")
 	open(confirm.NewBaseline, true)
 	open(confirm.LongWait, j.World.Rest.Long == 0 && !j.wait.served && !b.stuck(j.history))
 	return f
@@ -131,6 +134,10 @@ func (c *confirming) facts(j judgedRun) (f confirm.Facts) {
 // replay plays a schedule again outside of the pool. Such a run has no shortcuts, and waits for what it lacks.
 func (c *confirming) replay(j judgedRun) judgedRun {
 	return c.take(c.play(c.ctx, c.Found().World, sim.UsualPace, j.Schedule))
+}
+
+func (c *confirming) replayWithShortcuts(j judgedRun) judgedRun {
+	return c.take(c.playAs(c.ctx, &attempt{shortcuts: j.shortcuts}, c.Found().World, sim.UsualPace, j.Schedule))
 }
 
 func (c *confirming) restFully(j judgedRun) judgedRun {
@@ -187,19 +194,13 @@ func conclude(r *campaign.Run, w sim.World, h *model.History) (err error) {
 }
 
 // note takes the checks that a schedule has had.
-func (c *checked) note(s schedule.Schedule, steps []confirm.Step, w sim.World) {
+func (c *checked) note(s schedule.Schedule, steps []confirm.Step) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, step := range steps {
-		switch step.Check {
-		case confirm.WithoutShortcuts:
+		if step.Check == confirm.WithoutShortcuts {
 			if c.withoutShortcuts.add(s.String()); step.Unexplained {
 				c.misled++
-			}
-		case confirm.FullRest:
-			if c.fullRest.add(s.String()); step.Unexplained {
-				c.warnings = append(c.warnings, fmt.Sprintf("a run broke %s after %v of rest, but held twice with %v, so it does not "+
-					"count. The test %s", step.Broke.Property, w.Rest.Short, w.Rest.Long, campaign.Describe(s)))
 			}
 		}
 	}
@@ -211,13 +212,30 @@ func (c *checked) trustsShortcuts() bool {
 	return c.misled < mostMisled
 }
 
-// allWarnings returns one for each kind of run that has not counted.
+// allWarnings says how many runs the shortcuts have misled.
 func (c *checked) allWarnings() []string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.misled == 0 {
-		return c.warnings
+		return nil
 	}
-	return append(slices.Clip(c.warnings), fmt.Sprintf("%d of the runs failed with a faster clock, or after the test had aborted the "+
-		"transaction of a dead process. They held without that, so they do not count", c.misled))
+	return []string{fmt.Sprintf("%d of the runs failed with a faster clock, or after the test had aborted the "+
+		"transaction of a dead process. They held without that, so they do not count", c.misled)}
+}
+
+// sharedBy says what a run has in common with other runs beside the machine, or returns "".
+func (t *Program) sharedBy(a *attempt) string {
+	s := &t.Start
+	switch outside := s.Guard.Outside(); {
+	case t.atOnce == 1:
+	case !s.isolated():
+		return "without isolation, the test cannot see what they share"
+	case len(outside) > 0:
+		return "they share " + outside[0]
+	case s.files != nil:
+		if file := s.files.Shared(a.Program.Created); file != "" {
+			return "they share files such as " + file + ", which --state or $HOPCHECK_DIR would keep apart"
+		}
+	}
+	return ""
 }

@@ -31,6 +31,8 @@ type earlyEnd struct {
 	brief, whole bool
 	// stopped and lost say why it has ended early. After stopped, it must not count.
 	stopped, lost bool
+	// lacks says that a later round shows a loss, which another run may not.
+	lacks bool
 
 	suspicion *waits.Wait // that was printed
 	audited   audited
@@ -60,7 +62,7 @@ func (a *attempt) endsEarly(ctx context.Context, s supervise.Status) bool {
 	if !judgedByCommits || a.end.whole || !s.Ready() || a.uncommitted(s) == 0 {
 		return false
 	}
-	if stopped && s.Now-max(stop.At, s.Calm) >= glimpse && a.cannotConfirm() {
+	if stopped && s.Now-max(stop.At, s.Calm) >= glimpse && a.cannotConfirm(ctx) {
 		a.end.stopped = true
 	} else if a.locating == nil && !a.end.brief {
 		a.end.lost = a.hasLost(ctx, s, stopped && stop.Left && stop.At-a.course.acted < closesIn)
@@ -69,11 +71,19 @@ func (a *attempt) endsEarly(ctx context.Context, s supervise.Status) bool {
 }
 
 // cannotConfirm reports whether the long wait for a stopped consumer belongs to another run.
-func (a *attempt) cannotConfirm() bool {
+func (a *attempt) cannotConfirm(ctx context.Context) bool {
 	if a.locating != nil {
 		return !a.Folder.Stacks().Held()
 	}
-	return a.end.brief || a.hadShortcuts() || a.series != nil && a.series.number > 0
+	if a.end.brief || a.hadShortcuts() {
+		return true
+	}
+	if a.series == nil || a.series.number == 0 || a.end.lacks {
+		return false
+	}
+	h, err := a.roundSoFar(ctx)
+	a.end.lacks = err == nil && slices.ContainsFunc(a.base.found.World.Judge(h), isLoss)
+	return !a.end.lacks
 }
 
 // show puts the wait of a run on the board.
@@ -118,7 +128,7 @@ func (a *attempt) show(s supervise.Status, stop waits.Stop, stopped bool) {
 // has committed all records. left says that it has closed its consumer.
 func (a *attempt) hasLost(ctx context.Context, s supervise.Status, left bool) bool {
 	quiet := min(a.idle(s), time.Since(a.seen.stirred))
-	now := audited{a.seen.stirred, s.Advanced, left, quiet >= max(a.config.LongWait, a.base.patience)}
+	now := audited{a.seen.stirred, s.Advanced, left, quiet >= max(a.patience(a.config.LongWait), a.base.patience)}
 	waited := a.shared.waited.has(a.Schedule.String())
 	if now == a.end.audited || !a.seen.commits || !a.course.takes || quiet < a.base.patience || !now.long && !waited {
 		return false

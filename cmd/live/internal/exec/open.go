@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/disk"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/proc"
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/round"
@@ -65,6 +66,7 @@ func (a *attempt) open(ctx context.Context, w sim.World, s schedule.Schedule) (e
 	c.Args, c.State, c.Replicas, c.Java = a.config.Command, a.state(), replicas, a.java()
 	c.Request, c.Port, c.Relay, c.Keys = a.config.Hop.Request, a.base.port, relay, a.config.Hop.Keys()
 	c.Dir, c.Members, c.Volumes = a.config.Dir, a.config.members(w), a.volumes()
+	c.Created = disk.Journal{File: filepath.Join(a.site.board.Dir, "created"), Run: id}
 	a.Manifest = proc.Manifest{ID: id, Target: servers.Target, Choice: worlds.Choice{World: w.Name, Program: c}}
 	shell := func(who, command string, writes bool) (s *programs.Shell) {
 		if command == "" || err != nil {

@@ -26,6 +26,7 @@ type Program struct {
 	newest  atomic.Pointer[Baseline]
 	shared  shared
 	checked checked
+	atOnce  int // runs, at most
 
 	idle  *model.History // without records and committed offsets
 	first *attempt       // at the usual pace. The campaign gets it as its first run
@@ -105,6 +106,7 @@ func (t *Program) Test(ctx context.Context, o campaign.Options) (out *campaign.O
 		return nil, err
 	}
 	o.Workers = t.workers(o)
+	t.atOnce = o.Workers
 	t.planRounds()
 	subject := t.subject(ctx, o)
 	subject.Accept = func(_ context.Context, r *campaign.Run) error {

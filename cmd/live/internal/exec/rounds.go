@@ -14,11 +14,15 @@ import (
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/rows"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
 // mostRounds is how many schedules share a run. Each round reads the output of all earlier ones again.
 const mostRounds = 10
+
+// mostWasted is by how many the rounds that must be played again may outnumber those that count.
+const mostWasted = 3
 
 // planRounds decides whether the program's runs can have several rounds. Each record must have its own rows, each
 // program one process, and the input one place. If the records were made to outlast the first commit, they may not outlast
@@ -37,7 +41,7 @@ func (t *Program) planRounds() {
 
 // roundsOpen reports whether rounds are possible, and have not mostly been wasted.
 func roundsOpen(b *Baseline, s *shared) bool {
-	return b.rounds != nil && s.wastedRounds.Load() < 3+s.usefulRounds.Load()
+	return b.rounds != nil && s.wastedRounds.Load() < mostWasted+s.usefulRounds.Load()
 }
 
 // series is the part of a run that belongs to a pool.
@@ -74,7 +78,7 @@ func (a *attempt) shares() bool {
 func (a *attempt) nextRound(ctx context.Context) (_ *supervise.Round, wait bool) {
 	s := a.series
 	lacks := a.seen.written < len(a.seen.ids) && a.config.Hop.Request == "" // a request that has failed needs no write
-	if !roundsOpen(&a.base, a.shared) || s.number+1 == mostRounds || lacks || !s.HasMore(a.base.rounds.Has) {
+	if !roundsOpen(&a.base, a.shared) || s.number+1 == mostRounds || lacks || a.wait.served || !s.HasMore(a.base.rounds.Has) {
 		return nil, false
 	}
 	if !a.takesInput() {
@@ -132,7 +136,7 @@ func (a *attempt) lastRound(h *model.History) *campaign.Run {
 
 // counts reports whether a round without a failure says as much as a run of its own. Values can depend on earlier rounds.
 func (a *attempt) counts(r *campaign.Run) bool {
-	if len(a.shared.newQuestions(r.History)) > 0 || a.base.found.World.Hasty(r.History) {
+	if len(a.shared.newQuestions(r.History)) > 0 || a.World.Hasty(r.History) {
 		return false
 	}
 	found := a.base.found
@@ -143,13 +147,38 @@ func (a *attempt) counts(r *campaign.Run) bool {
 		})
 }
 
-// endRounds replaces a run that had several rounds by its last one. A failure there is repeated alone, so no files stay.
-func (a *attempt) endRounds(err error) error {
-	if a.Forget(); err == nil && !a.end.stopped {
-		if a.Run = a.lastRound(a.History); len(a.Broken) > 0 && !a.base.found.World.Hasty(a.History) || !a.end.lost && a.counts(a.Run) {
-			return nil
+// endRounds returns the run that counts for the last round of one that had several. Its files stay only if it has failed.
+func (t *Program) endRounds(ctx context.Context, a *attempt, err error) (*attempt, error) {
+	all := a.Run
+	if err == nil && !a.end.stopped {
+		a.Run = a.lastRound(all.History)
+		inAll := !slices.ContainsFunc(a.Broken, func(b props.Broken) bool { return !slices.Contains(sim.Verdict(all.Broken), b.Property) })
+		switch {
+		case len(a.Broken) == 0 && !a.end.lost && a.counts(a.Run):
+			all.Forget()
+			return a, nil
+		case len(a.Broken) == 0 || !inAll:
+		case a.knowsValues():
+			a.shared.wastedRounds.Add(mostWasted)
+		default:
+			a.Manifest, a.Folder, a.Whole = all.Manifest, all.Folder, &all.Verdict
+			if end, err := t.confirmed(ctx, a, nil, a.series.Worker); err != nil || end != a || len(a.Broken) > 0 {
+				return end, err
+			}
 		}
 	}
+	all.Forget()
 	a.shared.wastedRounds.Add(1)
-	return campaign.ErrOwnRun
+	return a, campaign.ErrOwnRun
+}
+
+// knowsValues reports whether the program has skipped a whole round because its records differ from earlier ones only in their IDs.
+// That can be so if no two records of a run without faults are that much alike, and no later round has held.
+func (a *attempt) knowsValues() bool {
+	source, values := a.base.found.World.Source(), make(map[string]bool)
+	for i := range a.base.records {
+		values[string(source.Record(rows.ID(0), i).Value)] = true
+	}
+	return len(values) == a.base.records && a.shared.usefulRounds.Load() == 0 &&
+		!slices.ContainsFunc(a.base.found.Delivery.Account(a.History).Records, func(f props.Fate) bool { return !f.Lost })
 }

@@ -106,7 +106,12 @@ func (a *attempt) play(ctx context.Context, w sim.World, pace sim.Pace, s schedu
 	a.Program.ShortLifetimes = round.Demotes(s)
 	if a.hasRounds = a.shares(); w.Input != nil && (w.Rest.Long == 0 || a.config.Members != nil) {
 		a.Next = func() (*supervise.Round, bool) { return a.next(ctx) }
-		a.Owes = func(waited time.Duration) bool { return waited < min(a.config.LongWait, longestOwed) && a.lacks(ctx) }
+		a.Owes = func(waited time.Duration) bool {
+			return waited < a.patience(min(a.config.LongWait, longestOwed)) && a.lacks(ctx)
+		}
+	}
+	if a.base.judge != nil && !a.reference && a.locating == nil {
+		a.Hasty = func() bool { return a.needsFullRest(ctx) }
 	}
 	if w.Input == nil {
 		a.Liveness, w.Drained = a.site.connectIn(), func(v *model.View) bool {
@@ -146,9 +151,7 @@ func (a *attempt) play(ctx context.Context, w sim.World, pace sim.Pace, s schedu
 	}); err != nil {
 		return err
 	}
-	if a.dropIdleEnd(); a.wait.served && len(a.Broken) > 0 && !a.reference && (a.series == nil || a.series.number == 0) {
-		a.shared.waited.add(s.String())
-	}
+	a.dropIdleEnd()
 	return cmp.Or(a.rules.err, a.learnLog())
 }
 

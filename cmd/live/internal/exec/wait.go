@@ -64,7 +64,9 @@ func (a *attempt) waits(ctx context.Context) bool {
 	case a.watch != nil, time.Since(w.looked) < max(campaign.AuditEvery, byClock(0, quiet/2)), quiet < campaign.AuditEvery/2, a.lacks(ctx):
 		return true
 	}
-	a.Late = true
+	if a.Late = true; a.series != nil {
+		a.series.Lacks(false)
+	}
 	a.shared.sawLate(waited)
 	return false
 }
@@ -72,7 +74,7 @@ func (a *attempt) waits(ctx context.Context) bool {
 // beginWait reports whether a run that has just drained must wait.
 func (a *attempt) beginWait(ctx context.Context) bool {
 	w := &a.wait
-	w.began, w.length = time.Now(), a.config.LongWait
+	w.began, w.length = time.Now(), a.patience(a.config.LongWait)
 	switch late := a.shared.sawLate(0); {
 	case a.watch != nil:
 		w.length = min(w.length, engine.LongSettle)
@@ -83,10 +85,42 @@ func (a *attempt) beginWait(ctx context.Context) bool {
 		if w.length, w.served = min(2*late, w.length), true; late == 0 {
 			return false
 		}
-	case late == 0 && a.concurrent(): // if it fails, the campaign repeats it alone
-		return false
+	case late == 0 && a.concurrent():
+		return a.waitsBesideOthers(ctx)
 	}
 	return a.lacks(ctx)
+}
+
+// waitsBesideOthers reports whether a run lacks something that only its own wait can decide, because a replay may not show it.
+// Questions, and values that depend on the order of the records, first get cheaper checks.
+func (a *attempt) waitsBesideOthers(ctx context.Context) bool {
+	found, byOrder := a.lacking(ctx)
+	if len(found.Broken) == 0 || a.hadShortcuts() || byOrder && !slices.ContainsFunc(found.Broken, isLoss) {
+		return false
+	}
+	if byOrder {
+		a.series.Fails()
+	} else {
+		a.series.Lacks(true)
+	}
+	return true
+}
+
+// patience prolongs a wait for a program that will try again.
+func (a *attempt) patience(usual time.Duration) time.Duration {
+	return a.course.advance.Retries.Patience(usual, clock.Jumps())
+}
+
+// needsFullRest is Hasty of a run.
+func (a *attempt) needsFullRest(ctx context.Context) bool {
+	h, err := a.roundSoFar(ctx)
+	if err != nil || a.hadShortcuts() || !a.World.Hasty(h) { // after an error, it fails again at the end
+		return false
+	}
+	if a.World.Rest, a.wait.served = a.World.Rest.Full(), true; a.series != nil && len(a.World.Judge(h)) > 0 {
+		a.series.Fails()
+	}
+	return true
 }
 
 // concurrent reports whether other runs have gone on beside this one.
@@ -114,22 +148,32 @@ func (a *attempt) hasDatabase() bool {
 
 // lacks reports whether a later write may mend the run.
 func (a *attempt) lacks(ctx context.Context) bool {
-	defer func() { a.wait.looked = time.Now() }()
 	if a.reference {
+		a.wait.looked = time.Now()
 		return !a.hasAllSteps()
 	}
+	found, _ := a.lacking(ctx)
+	return len(found.Broken)+len(found.Questions) > 0
+}
+
+// lacking returns the findings so far, if a later write may mend them. byOrder says that the order of the records may explain them.
+func (a *attempt) lacking(ctx context.Context) (_ confirm.Facts, byOrder bool) {
+	defer func() { a.wait.looked = time.Now() }()
 	h, err := a.roundSoFar(ctx)
 	if err != nil {
-		return false // it fails again at the end
+		return confirm.Facts{}, false // it fails again at the end
 	}
 	b := &a.base
 	found := a.shared.findings(b.found.World.Judge(h), h)
-	if b.orderMatters(h, found) {
+	if byOrder = b.orderMatters(h, found); byOrder {
 		if ordered, err := b.inOrder(h, a.playedInOrder); err == nil {
-			found = a.shared.findings(b.found.World.Judge(ordered), ordered)
+			found, byOrder = a.shared.findings(b.found.World.Judge(ordered), ordered), false
 		}
 	}
-	return confirm.Needs(confirm.LongWait, found) && !b.stuck(h)
+	if !confirm.Needs(confirm.LongWait, found) || b.stuck(h) {
+		return confirm.Facts{}, false
+	}
+	return found, byOrder
 }
 
 // playedInOrder returns a run without faults that has had an order. A run cannot start another.

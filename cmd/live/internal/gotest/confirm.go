@@ -64,6 +64,7 @@ func (g *Program) playAndConfirm(ctx context.Context, s schedule.Schedule, w *ca
 	if waited && end.err == nil && len(end.Broken) == 0 {
 		g.known.addQuestions(sim.QuestionsIn(end.History))
 	}
+	end.Doubts = campaign.DoubtsOf(steps, s)
 	return end.Run, end.err
 }
 
@@ -71,7 +72,7 @@ func (c *confirming) concurrent() bool { return c.worker != nil && c.worker.Conc
 
 func (c *confirming) facts(r result) confirm.Facts {
 	f := c.findings(r)
-	if c.concurrent() { // package campaign does that check, and calls Play again
+	if c.concurrent() && (r.err != nil || r.Disturbance("") != "") { // package campaign does that check, and calls Play again
 		f.Open = append(f.Open, confirm.Alone)
 	}
 	return f
@@ -102,8 +103,7 @@ func (c *confirming) findings(r result) confirm.Facts {
 	return f
 }
 
-// play plays the schedule once. Waiting within the run saves playing it again. But beside other runs a failure is played again
-// anyway, so there it waits only if it must, or if the program is known to write late.
+// play plays the schedule once. It waits for what it lacks, because a replay may not show the same.
 func (c *confirming) play(mustWait bool) result {
 	r := &run{Run: &campaign.Run{Options: c.options(c.about, c.s)}, delivery: c.about.Delivery}
 	if len(r.delivery.Rules) > 0 {
@@ -117,7 +117,9 @@ func (c *confirming) play(mustWait bool) result {
 		}
 		soFar := result{Run: &campaign.Run{Options: r.Options, Verdict: supervise.VerdictOf(r.World, c.s, h, true)}}
 		soFar, lacks = c.needsWait(soFar)
-		lookErr = soFar.err
+		if lookErr = soFar.err; c.worker != nil && len(soFar.Broken) > 0 {
+			c.worker.Fails()
+		}
 		return h, lacks, c.waitFor(soFar.Broken)
 	}}
 	if r.delivery.Rest == 0 {
@@ -125,10 +127,7 @@ func (c *confirming) play(mustWait bool) result {
 			_, lacks, length := wait.look()
 			return lacks && waited < length
 		}
-		r.Next = func() (*supervise.Round, bool) {
-			skips := wait.began.IsZero() && !mustWait && c.concurrent() && c.lateness() == 0
-			return nil, !skips && wait.goesOn(time.Now())
-		}
+		r.Next = func() (*supervise.Round, bool) { return nil, wait.goesOn(time.Now()) }
 	}
 	err := r.play(c.ctx, c.servers.Servers)
 	if r.Late = lookErr == nil && wait.mendedAfter > 0; r.Late {

@@ -23,6 +23,8 @@ type Command struct {
 	State string `json:"state"`
 	// Volumes are its own folders at other paths.
 	Volumes disk.Volumes `json:"volumes,omitzero"`
+	// Created gets the files that it creates, if it is isolated.
+	Created disk.Journal `json:"created,omitzero"`
 	// Test says that the program is the binary of a Go test that calls [sim.CheckHop]. It reaches its servers by
 	// any address. Dir is the folder of its package. For another program, it is an absolute path or "".
 	Test bool   `json:"test,omitempty"`
@@ -107,7 +109,10 @@ func (c Command) run(ctx context.Context) error {
 	if c.Isolation == seal.Filter { // some systems let a process read only the memory of its descendants
 		seal.AdoptOrphans()
 	}
-	p, err := a.start(seal.Command{Args: args, Env: own, Dir: c.Dir, Stdout: os.Stderr, Stderr: os.Stderr}) // the log of this process
+	p, err := a.start(seal.Command{
+		Args: args, Env: own, Dir: c.Dir, Creates: c.Created.Writer(),
+		Stdout: os.Stderr, Stderr: os.Stderr, // the log of this process
+	})
 	if err != nil {
 		return fmt.Errorf(Ended+"%w", err)
 	}

@@ -21,8 +21,10 @@ import (
 type notification struct {
 	id     uint64
 	thread uint32
-	_      [3]uint32 // flags, the number of the call, the architecture
-	_      uint64    // the instruction pointer
+	_      uint32 // flags
+	call   uint32
+	_      uint32 // the architecture
+	_      uint64 // the instruction pointer
 	args   [6]uint64
 }
 
@@ -43,7 +45,7 @@ type connects struct {
 }
 
 // answer serves a filter until its file is closed, or no process has it any more.
-func answer(notifications *os.File, in Network, admit Admit) {
+func answer(notifications *os.File, in Network, admit Admit, creates func(string)) {
 	c := &connects{network: in, admit: admit, detours: detours{listeners: make(map[place]listener)}}
 	defer c.detours.close()
 	c.file, _ = notifications.SyscallConn() // it fails only for nil
@@ -54,7 +56,11 @@ func answer(notifications *os.File, in Network, admit Admit) {
 		}
 		go func() {
 			r := reply{id: n.id, flags: unix.SECCOMP_USER_NOTIF_FLAG_CONTINUE}
-			if errno, decided := c.decide(n); decided {
+			if n.call != unix.SYS_CONNECT {
+				if path := created(n); path != "" && creates != nil && c.waits(n) {
+					creates(path)
+				}
+			} else if errno, decided := c.decide(n); decided {
 				r = reply{id: n.id, errno: -int32(errno)}
 			}
 			_ = c.ioctl(unix.SECCOMP_IOCTL_NOTIF_SEND, unsafe.Pointer(&r)) // the program may have been killed

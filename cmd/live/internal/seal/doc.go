@@ -17,7 +17,8 @@
 // # Reading order
 //
 // level.go, process.go and network.go have the API. filter_linux.go installs the filter, connects_linux.go answers its
-// notifications, and socket_linux.go or detour_linux.go connects the socket of another process.
+// notifications, and socket_linux.go or detour_linux.go connects the socket of another process. creates_linux.go
+// reads the paths of new files.
 // keeper_linux.go starts the keeper,
 // inside_linux.go is its program, orphans_linux.go ends what it has started, mount_linux.go gives a program its own folders,
 // and names.go resolves names.

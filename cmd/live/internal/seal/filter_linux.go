@@ -68,8 +68,8 @@ func install() (*os.File, error) {
 	return os.NewFile(fd, "notifications"), err
 }
 
-// filter returns a BPF program that reports each connect. Two other ways to connect fail as on a system without them,
-// so clients do without: io_uring, and sending with TCP Fast Open.
+// filter returns a BPF program that reports each connect, and each open that may create a file. Two other ways to connect fail
+// as on a system without them, so clients do without: io_uring, and sending with TCP Fast Open.
 func filter(arch uint32) []unix.SockFilter {
 	const number, architecture, arguments = 0, 4, 16 // offsets in seccomp_data
 	load := func(offset uint32) unix.SockFilter {
@@ -91,6 +91,10 @@ func filter(arch uint32) []unix.SockFilter {
 	for _, send := range []struct{ call, flags uint32 }{{unix.SYS_SENDTO, 3}, {unix.SYS_SENDMSG, 2}} {
 		code = append(code, unless(unix.BPF_JEQ, send.call, 4), load(arguments+8*send.flags),
 			unless(unix.BPF_JSET, unix.MSG_FASTOPEN, 1), result(unix.SECCOMP_RET_ERRNO|uint32(unix.EOPNOTSUPP)), allow)
+	}
+	for _, open := range opens() {
+		code = append(code, unless(unix.BPF_JEQ, open.call, 4), load(arguments+8*(open.path+1)),
+			unless(unix.BPF_JSET, unix.O_CREAT, 1), result(unix.SECCOMP_RET_USER_NOTIF), allow)
 	}
 	// Programs of 32 bits have other numbers for their calls, and pass.
 	code = append([]unix.SockFilter{load(architecture), unless(unix.BPF_JEQ, arch, uint8(len(code)))}, code...)

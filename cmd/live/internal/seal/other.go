@@ -21,4 +21,4 @@ func AdoptOrphans() {}
 
 func probe(Network) error                                { return errNeedsLinux }
 func startFiltered(*exec.Cmd, []Mount) (*os.File, error) { return nil, errNeedsLinux }
-func answer(*os.File, Network, Admit)                    {}
+func answer(*os.File, Network, Admit, func(string))      {}

@@ -22,6 +22,8 @@ type Command struct {
 	Stdin *os.File `json:"-"`
 	// Mounts need a [Network] and a filter. Only this program and its children see them.
 	Mounts []Mount
+	// Creates, if set, gets the absolute path of each file that a program with a filter opens with O_CREAT, while it waits.
+	Creates func(path string) `json:"-"`
 	// Group is the process group that it joins. 0 gives it a new one.
 	Group int
 	// Parent is from [KeepPrograms], or nil. It starts a program in the network of this machine, instead of this process.
@@ -82,7 +84,7 @@ func (n Network) Start(c Command, admit Admit) (*Process, error) {
 	p, notifications, err := start(c, admit != nil)
 	if err == nil && notifications != nil {
 		p.closers = append(p.closers, notifications.Close)
-		go answer(notifications, n, admit)
+		go answer(notifications, n, admit, c.Creates)
 	}
 	return p, err
 }
