@@ -123,9 +123,6 @@ func (s Subject) Test(ctx context.Context, o Options) (*Outcome, error) {
 		return out, nil
 	}
 	out.Failed, out.Replays = r.broken[out.Failure.Result.History], r.replaysOf(out.Failure)
-	if out.Failed.Whole != nil {
-		out.Failed.showWhole(out.Failure, s.Reference)
-	}
 	r.compare(out.Failure)
 	return out, exit.Failed(cmp.Or(out.Failed.save(out.Failure), out.SaveProblems(string(out.Failed.Folder))))
 }

@@ -18,7 +18,6 @@ import (
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/rule/collect"
 	"github.com/hopcheck/hopcheck/sim/schedule"
-	"github.com/hopcheck/hopcheck/sim/story"
 	"github.com/hopcheck/hopcheck/sim/support/scratch"
 )
 
@@ -41,10 +40,10 @@ type Run struct {
 	Late bool
 	// Keeper gets the data of the audit. It may be nil.
 	Keeper engine.Keeper
-	// After are the faults of earlier rounds, if it is a later round of a run. If it has failed, Whole is the verdict on all
+	// After are the faults of earlier rounds, if it is a later round of a run. If it has failed, Whole is the history of all
 	// rounds. Otherwise it has no files.
 	After []schedule.Fault
-	Whole *supervise.Verdict
+	Whole *model.History
 	// Shared says what it has in common with other runs, such as a file, or is "". It is set if the run has failed.
 	Shared string
 	// Doubts are what earlier runs of its schedule have broken: see [Doubt].
@@ -134,23 +133,32 @@ func (r *Run) earlyExit() *model.Event {
 	return &events[first]
 }
 
-// showWhole puts all rounds of the run into its failure, because an earlier one may have the cause.
-func (r *Run) showWhole(f *sim.Failure, calm *model.History) {
-	r.Verdict = *r.Whole
-	f.Result, f.Broken = r.Result(), slices.DeleteFunc(slices.Clone(r.Broken), func(b props.Broken) bool { return b.Property != f.Property })
-	f.Story = story.Tell(r.History, f.Broken[0], calm)
-}
-
 // save writes the history again with its sources, and the picture with the story and the table of the campaign.
 func (r *Run) save(f *sim.Failure) error {
 	page := r.World.Page(r.History, f.Property)
 	page.Schedule, page.Table, page.Told = r.Schedule.String(), f.Table, f.Story
-	if r.Whole != nil { // the file counts requests from the first round, and a replay has only this one
-		if err := r.Folder.SetSchedule(r.Schedule); err != nil {
-			return err
+	err := cmp.Or(schedule.WriteFile(r.Folder.History(), cmp.Or(r.Whole, r.History).WriteJSONL), schedule.WriteFile(r.Folder.Picture(), page.WriteHTML))
+	if err != nil || r.Whole == nil {
+		return err
+	}
+	if told := f.Story; told != nil { // it tells only of the last round, and must point into the saved history
+		told.Decisive = r.inWhole(told.Decisive)
+		for i := range told.Lines {
+			told.Lines[i].Seq = r.inWhole(told.Lines[i].Seq)
 		}
 	}
-	return cmp.Or(schedule.WriteFile(r.Folder.History(), r.History.WriteJSONL), schedule.WriteFile(r.Folder.Picture(), page.WriteHTML))
+	return r.Folder.SetSchedule(r.Schedule) // that file has counted requests from the first round
+}
+
+// inWhole returns the Seq in Whole for one in the history of the last round, or 0 for 0.
+func (r *Run) inWhole(seq int64) int64 {
+	if seq == 0 {
+		return 0
+	}
+	want := &r.History.Events()[seq-1]
+	return 1 + int64(slices.IndexFunc(r.Whole.Events(), func(e model.Event) bool {
+		return e.At == want.At && e.Proc == want.Proc && e.Kind == want.Kind && e.Op == want.Op && e.Place == want.Place
+	}))
 }
 
 // Clean removes what the run has made on servers that others use, too. It also works after an interrupt.

@@ -161,7 +161,7 @@ func (t *Program) endRounds(ctx context.Context, a *attempt, err error) (*attemp
 		case a.knowsValues():
 			a.shared.wastedRounds.Add(mostWasted)
 		default:
-			a.Manifest, a.Folder, a.Whole = all.Manifest, all.Folder, &all.Verdict
+			a.Manifest, a.Folder, a.Whole = all.Manifest, all.Folder, all.History
 			if end, err := t.confirmed(ctx, a, nil, a.series.Worker); err != nil || end != a || len(a.Broken) > 0 {
 				return end, err
 			}
