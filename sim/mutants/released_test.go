@@ -33,6 +33,7 @@ var releases = []release{
 	{name: "0d95034", schedules: 56, histories: 6, exact: true},
 	{name: "19b40a5", schedules: 6, histories: 6, exact: true},
 	{name: "146d2420", schedules: 4, histories: 4, exact: true},
+	{name: "83f92f2b", schedules: 2, histories: 2, exact: true},
 }
 
 func (r release) files(t *testing.T, ending string, want int) []string {
@@ -210,6 +211,9 @@ func TestReleasedHops(t *testing.T) {
 		{"146d2420/hops/exec-mongodb", "e8cfb835fc921b32", "lost/orders"},
 		{"146d2420/hops/exec-mysql", "e3e782b3f96214cb", "lost/orders"},
 		{"146d2420/hops/exec-postgres", "89769fcf65a67bd5", "lost/orders"},
+		{"83f92f2b/hops/test-mixed", "59c39d6af5918fed", "lost/orders"},
+		{"83f92f2b/hops/exec-partial", "c615e1bb1cf4263e", "totals/orders"},
+		{"83f92f2b/hops/exec-wipe", "938f97c34e0ad9df", "values/orders"},
 	} {
 		t.Run(hop.path, func(t *testing.T) {
 			base := filepath.Join("testdata", "released", hop.path)

@@ -42,8 +42,14 @@ func TestReleasedConfig(t *testing.T) {
 
 // TestReleasedPrograms reads a file with each key that a program can have under `programs:`.
 func TestReleasedPrograms(t *testing.T) {
+	for release, build := range map[string]string{"146d2420": "", "83f92f2b": " --build=npm ci"} {
+		t.Run(release, func(t *testing.T) { readsPrograms(t, release, build) })
+	}
+}
+
+func readsPrograms(t *testing.T, release, build string) {
 	var read pipeline
-	if _, err := readConfig(execWith(t, nil), "testdata/released/config/146d2420/programs/hopcheck.yaml", nil, &read); err != nil {
+	if _, err := readConfig(execWith(t, nil), "testdata/released/config/"+release+"/programs/hopcheck.yaml", nil, &read); err != nil {
 		t.Fatal(err)
 	}
 	var got []string
@@ -56,7 +62,8 @@ func TestReleasedPrograms(t *testing.T) {
 	want := []string{
 		"orders: LOG_LEVEL=debug python orders.py --migrate=alembic upgrade head --port=8080 --postgres=schema.sql --postgres=migrations " +
 			"--postgres-port=15432 --redis=true --redis-port=16379 --request=POST /orders",
-		"billing: node billing.js --claim=at-least-once --dir=" + above + " --from=orders --mongodb=empty --mongodb-port=17017 --mysql=empty " +
+		"billing: node billing.js" + build + " --claim=at-least-once --dir=" + above +
+			" --from=orders --mongodb=empty --mongodb-port=17017 --mysql=empty " +
 			`--mysql-port=13306 --record={"order":"{id}"} --replicas=2`,
 	}
 	if diff := cmp.Diff(want, got); diff != "" {

@@ -15,7 +15,12 @@ const writtenBySpark = "../../../hops/testdata/spark/tile"
 func TestReleased(t *testing.T) {
 	newOrders(t, nil)
 	bin := t.TempDir()
-	if err := os.Symlink(consumerThat(t, "")[0], filepath.Join(bin, "billing")); err != nil {
+	// A link would not do: live does not look for lines of code in its own executable.
+	billing, err := os.ReadFile(consumerThat(t, "")[0])
+	if err == nil {
+		err = os.WriteFile(filepath.Join(bin, "billing"), billing, 0o700)
+	}
+	if err != nil {
 		t.Fatal(err)
 	}
 	t.Setenv("PATH", bin+string(os.PathListSeparator)+os.Getenv("PATH"))

@@ -20,7 +20,7 @@ import (
 // events of its processes must give the saved history, and that the saved result.
 func TestReleasedFolders(t *testing.T) {
 	folders, _ := filepath.Glob("testdata/released/*/*")
-	if len(folders) < 4 {
+	if len(folders) < 5 {
 		t.Fatalf("want a folder of each release, got %q", folders)
 	}
 	for _, dir := range folders {
@@ -59,7 +59,7 @@ func opensWhole(t *testing.T, dir string) {
 		}
 	}
 	if m.Program != nil {
-		losesRecord(t, s, saved, h)
+		losesRecord(t, s, execFaults[filepath.Base(filepath.Dir(dir))], saved, h)
 		return
 	}
 	type result struct {
@@ -82,14 +82,17 @@ func opensWhole(t *testing.T, dir string) {
 	}
 }
 
+// execFaults has the number of faults in each release's folder of `live exec`.
+var execFaults = map[string]int{"19b40a5": 1, "146d2420": 1, "83f92f2b": 2}
+
 // losesRecord checks a folder of `live exec`, which has no result, and stays only after a failure.
-func losesRecord(t *testing.T, s schedule.Schedule, saved, merged *model.History) {
+func losesRecord(t *testing.T, s schedule.Schedule, faults int, saved, merged *model.History) {
 	if merged.Digest() != saved.Digest() {
 		t.Errorf("the events give the digest %s, but the saved history has %s", merged.Digest(), saved.Digest())
 	}
 	w, _ := sim.HopIn(merged)
 	v := VerdictOf(w, s, merged, true)
-	if len(v.Broken) == 0 || v.Broken[0].Property != "lost/orders" || len(s.Faults) != 1 || len(v.Unfired) > 0 {
+	if len(v.Broken) == 0 || v.Broken[0].Property != "lost/orders" || len(s.Faults) != faults || len(v.Unfired) > 0 {
 		t.Errorf("broken %v; of the faults %v, %v did not strike", v.Broken, s.Faults, v.Unfired)
 	}
 }
