@@ -23,7 +23,8 @@ func (c Command) withJava(environment []string, replica int) ([]string, error) {
 	const variable = "JAVA_TOOL_OPTIONS="
 	var options []string
 	if c.Java.Quick {
-		options = append(options, "-XX:TieredStopAtLevel=1")
+		// The first option alone shrinks the code cache from its usual 240 MB to 48 MB.
+		options = append(options, "-XX:TieredStopAtLevel=1", "-XX:ReservedCodeCacheSize=240m")
 	}
 	if c.Java.Archive != "" {
 		options = append(options, c.Java.Archive)
