@@ -21,13 +21,14 @@ var apis = []kmsg.Key{
 	kmsg.ApiVersions, kmsg.CreateTopics, kmsg.DeleteTopics, kmsg.DeleteRecords, kmsg.InitProducerID,
 	kmsg.OffsetForLeaderEpoch, kmsg.AddPartitionsToTxn, kmsg.AddOffsetsToTxn, kmsg.EndTxn, kmsg.TxnOffsetCommit,
 	kmsg.DescribeConfigs, kmsg.CreatePartitions, kmsg.DeleteGroups, kmsg.OffsetDelete, kmsg.DescribeCluster,
-	kmsg.ConsumerGroupHeartbeat, kmsg.ConsumerGroupDescribe,
+	kmsg.ConsumerGroupHeartbeat, kmsg.ConsumerGroupDescribe, kmsg.IncrementalAlterConfigs, kmsg.ListTransactions,
+	kmsg.DescribeTransactions, kmsg.DescribeProducers,
 }
 
 // named are the fields of requests that hold names.
 var named = []string{
 	"Topic", "TopicNames", "SubscribedTopicNames", "Group", "Groups", "TransactionalID", "TransactionID",
-	"CoordinatorKey", "CoordinatorKeys",
+	"TransactionalIDs", "CoordinatorKey", "CoordinatorKeys",
 }
 
 // offered reports whether a program can use an API.
@@ -44,16 +45,34 @@ func (n names) add(name string) string {
 	return string(n) + name
 }
 
+// addToPattern puts the prefix into a regular expression, if there is one.
+func (n names) addToPattern(pattern *string) {
+	if pattern != nil && *pattern != "" {
+		*pattern = topics.WithPrefix(string(n), *pattern)
+	}
+}
+
+// hasPrefix reports whether each run has its own resources of a type. The others belong to the whole cluster.
+func hasPrefix(t kmsg.ConfigResourceType) bool {
+	return t == kmsg.ConfigResourceTypeTopic || t == kmsg.ConfigResourceTypeGroupConfig
+}
+
 // request puts the prefix into a request.
 func (n names) request(req kmsg.Request) {
 	switch q := req.(type) {
 	case *kmsg.ConsumerGroupHeartbeatRequest:
-		if q.SubscribedTopicRegex != nil && *q.SubscribedTopicRegex != "" {
-			*q.SubscribedTopicRegex = topics.WithPrefix(string(n), *q.SubscribedTopicRegex)
-		}
+		n.addToPattern(q.SubscribedTopicRegex)
+	case *kmsg.ListTransactionsRequest:
+		n.addToPattern(q.TransactionalIDPattern)
 	case *kmsg.DescribeConfigsRequest:
 		for i := range q.Resources {
-			if r := &q.Resources[i]; r.ResourceType == kmsg.ConfigResourceTypeTopic {
+			if r := &q.Resources[i]; hasPrefix(r.ResourceType) {
+				r.ResourceName = n.add(r.ResourceName)
+			}
+		}
+	case *kmsg.IncrementalAlterConfigsRequest:
+		for i := range q.Resources {
+			if r := &q.Resources[i]; hasPrefix(r.ResourceType) {
 				r.ResourceName = n.add(r.ResourceName)
 			}
 		}

@@ -37,12 +37,16 @@ func fill(v reflect.Value, text string) {
 func TestNames(t *testing.T) {
 	others := []string{
 		"ClientSoftwareName", "ClientSoftwareVersion", "ClusterID", "ConfigNames", "InstanceID", "MemberID", "Metadata",
-		"Name", "Protocol", "ProtocolType", "Rack", "RackID", "Reason", "ServerAssignor", "StatesFilter", "TypesFilter", "Value",
+		"Name", "Protocol", "ProtocolType", "Rack", "RackID", "Reason", "ServerAssignor", "StateFilters", "StatesFilter",
+		"TypesFilter", "Value",
 	}
 	for _, api := range apis {
 		req := kmsg.RequestForKey(int16(api))
 		fill(reflect.ValueOf(req).Elem(), "orders")
-		if c, ok := req.(*kmsg.DescribeConfigsRequest); ok {
+		switch c := req.(type) {
+		case *kmsg.DescribeConfigsRequest:
+			c.Resources[0].ResourceType = kmsg.ConfigResourceTypeTopic
+		case *kmsg.IncrementalAlterConfigsRequest:
 			c.Resources[0].ResourceType = kmsg.ConfigResourceTypeTopic
 		}
 		names("run.").request(req)

@@ -46,6 +46,8 @@ type rewriter struct {
 type asked struct {
 	key, version int16
 	all          bool // topics
+	// refused has the results for the resources that the broker does not get.
+	refused []kmsg.IncrementalAlterConfigsResponseResource
 }
 
 // request returns a request as the broker gets it, or nil if it has answered it.
@@ -78,6 +80,9 @@ func (r *rewriter) request(frame []byte) ([]byte, error) {
 		a.all = m.Topics == nil || a.version == 0 && len(m.Topics) == 0
 		m.AllowAutoTopicCreation = m.AllowAutoTopicCreation && r.create != nil
 	}
+	if alter, ok := req.(*kmsg.IncrementalAlterConfigsRequest); ok {
+		a.refused = refuseShared(alter)
+	}
 	r.names.request(req)
 	if topics := askedFor(req); len(topics) > 0 {
 		if err := r.exist(topics); err != nil {
@@ -88,6 +93,23 @@ func (r *rewriter) request(frame []byte) ([]byte, error) {
 		r.ask(id, a)
 	}
 	return sizedAgain(req.AppendTo(slices.Clip(frame[:begin]))), nil
+}
+
+// refuseShared removes the changes that would affect other users of the cluster, and returns an error for each.
+func refuseShared(req *kmsg.IncrementalAlterConfigsRequest) (refused []kmsg.IncrementalAlterConfigsResponseResource) {
+	var own []kmsg.IncrementalAlterConfigsRequestResource
+	for _, r := range req.Resources {
+		if hasPrefix(r.ResourceType) && r.ResourceName != "" {
+			own = append(own, r)
+			continue
+		}
+		refused = append(refused, kmsg.IncrementalAlterConfigsResponseResource{
+			ResourceType: r.ResourceType, ResourceName: r.ResourceName, ErrorCode: kerr.ClusterAuthorizationFailed.Code,
+			ErrorMessage: kmsg.StringPtr("Hopcheck lets a program change only the settings of its topics and groups"),
+		})
+	}
+	req.Resources = own
+	return refused
 }
 
 // askedFor returns the topics that a request asks for by name. A KIP-848 member may name them only in its heartbeat.
@@ -151,7 +173,8 @@ func (r *rewriter) response(frame []byte) ([]byte, error) {
 	return sizedAgain(resp.AppendTo(out)), nil
 }
 
-// change replaces the addresses of brokers with ours, and leaves out topics and groups of others.
+// change replaces the addresses of brokers with ours, leaves out topics, groups and transactions of others, and adds
+// what was refused here.
 func (r *rewriter) change(resp kmsg.Response, a asked) (err error) {
 	ours := func(host *string, port *int32) {
 		if *host != "" && err == nil {
@@ -187,6 +210,12 @@ func (r *rewriter) change(resp kmsg.Response, a asked) (err error) {
 		}
 	case *kmsg.ListGroupsResponse:
 		p.Groups = slices.DeleteFunc(p.Groups, func(g kmsg.ListGroupsResponseGroup) bool { return !r.names.ours(g.Group) })
+	case *kmsg.ListTransactionsResponse:
+		p.TransactionStates = slices.DeleteFunc(p.TransactionStates, func(s kmsg.ListTransactionsResponseTransactionState) bool {
+			return !r.names.ours(s.TransactionalID)
+		})
+	case *kmsg.IncrementalAlterConfigsResponse:
+		p.Resources = append(p.Resources, a.refused...)
 	}
 	return err
 }
