@@ -48,35 +48,23 @@ func fetchReply(n *Names, _ kmsg.Request, p kmsg.Response, e *model.Event) {
 	}
 }
 
-// fetchBlank names the partitions only before version 7, where an error has no other place. In later versions,
-// they would have to fit the fetch session, which is not known here.
+// fetchBlank leaves the session ID at 0, which ends a fetch session. The broker has not seen this request, so it would
+// refuse the next one of that session.
 func fetchBlank(q kmsg.Request, p kmsg.Response) {
-	resp := p.(*kmsg.FetchResponse)
-	if resp.Version >= 7 {
-		return
-	}
-	for _, t := range q.(*kmsg.FetchRequest).Topics {
-		rt := kmsg.NewFetchResponseTopic()
-		rt.Topic = t.Topic
-		for _, tp := range t.Partitions {
-			rp := kmsg.NewFetchResponseTopicPartition()
-			rp.Partition, rp.HighWatermark = tp.Partition, -1
-			rt.Partitions = append(rt.Partitions, rp)
-		}
-		resp.Topics = append(resp.Topics, rt)
-	}
+	fetchSession(nil).after(q.(*kmsg.FetchRequest)).fill(p)
 }
 
+// fetchFail puts an error into each partition. Clients take one at the top for an error of the fetch session.
 func fetchFail(p kmsg.Response, code int16) {
 	resp := p.(*kmsg.FetchResponse)
-	if len(resp.Topics) == 0 {
-		resp.ErrorCode = code
+	if len(resp.Topics) == 0 || resp.Version >= 7 && ofFetchSession(code) {
+		resp.ErrorCode, resp.Topics = code, nil
 		return
 	}
 	for _, t := range resp.Topics {
 		for i := range t.Partitions {
 			t.Partitions[i].ErrorCode = code
-			t.Partitions[i].RecordBatches = nil
+			t.Partitions[i].RecordBatches = []byte{} // librdkafka cannot read null here
 		}
 	}
 }

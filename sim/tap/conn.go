@@ -10,6 +10,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/internal/memnet"
 )
@@ -27,6 +29,7 @@ type Conn struct {
 	changed sync.Cond // for readers
 	partial []byte    // the beginning of a request frame
 	asked   map[int32]sent
+	session fetchSession
 	out     [][]byte // frames that passed, for the broker
 	in      []byte   // frames that passed, for the process
 	held    int      // replies that wait at the gate
@@ -107,6 +110,10 @@ func (c *Conn) request(frame []byte) *Crossing {
 		x.Event.Setting = model.FrameworkSetting + framework
 	}
 	c.begun = true
+	if fetch, ok := s.req.(*kmsg.FetchRequest); ok {
+		c.session = c.session.after(fetch)
+		s.session = c.session
+	}
 	s.crossing, x.Corr, x.Request = x, s.corr, s.req
 	x.gone = func() bool { return c.silent.Load() || c.isClosed() && !c.isLate(x.Corr) }
 	x.given = func() bool { return c.isClosed() && c.isLate(x.Corr) }

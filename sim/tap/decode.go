@@ -42,6 +42,7 @@ type sent struct {
 	req          kmsg.Request // nil where it could not be decoded
 	replies      bool         // false for a Produce with acks=0
 	crossing     *Crossing    // the request itself
+	session      fetchSession // of a Fetch
 }
 
 const undecodable = "undecodable"
@@ -128,7 +129,7 @@ func (s sent) refuse(code string) []byte {
 	if !known || s.req == nil {
 		return nil
 	}
-	if resp := ErrorResponse(s.req, number); resp != nil {
+	if resp := s.errorResponse(number); resp != nil {
 		return s.frame(resp)
 	}
 	return nil
@@ -138,16 +139,21 @@ func (s sent) refuse(code string) []byte {
 // codes. If the code is 0, it is a response without errors. It returns nil for an API that this package cannot
 // answer with an error.
 func ErrorResponse(req kmsg.Request, code int16) kmsg.Response {
-	a, ok := apis[req.Key()]
+	return sent{req: req}.errorResponse(code)
+}
+
+func (s sent) errorResponse(code int16) kmsg.Response {
+	a, ok := apis[s.req.Key()]
 	if !ok || a.fail == nil {
 		return nil
 	}
-	resp := req.ResponseKind()
+	resp := s.req.ResponseKind()
+	s.session.fill(resp)
 	if a.blank != nil {
-		a.blank(req, resp)
+		a.blank(s.req, resp)
 	}
 	if code != 0 {
-		a.fail(resp, possibleCode(req, code))
+		a.fail(resp, possibleCode(s.req, code))
 	}
 	return resp
 }
@@ -160,6 +166,7 @@ func (s sent) spoil(frame []byte, code string) []byte {
 	if !ok || !known || resp == nil || a.fail == nil {
 		return nil
 	}
+	s.session.fill(resp)
 	a.fail(resp, possibleCode(s.req, number))
 	return s.frame(resp)
 }
