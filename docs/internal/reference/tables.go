@@ -174,3 +174,36 @@ func checks(s *source, p *page) {
 	}
 	p.table(rows)
 }
+
+func limits(s *source, p *page) {
+	p.text("# Lists of limits\n\n[The guide](../limits.md) says what works where.")
+	p.text("## What `live run` refuses\nIt refuses a Go test with writes by `Env.Call`, with an option that it does not take, or with one " +
+		"of these. `Hop.Date` is refused only if the results depend on it.")
+	sim, rows := s.in("sim"), [][]string{{"The test has", "Advice or reason"}}
+	for _, refusal := range nodes[*ast.CompositeLit](sim) {
+		if refusal.Type == nil || types.ExprString(refusal.Type) != "refusal" || len(refusal.Elts) != 2 {
+			continue
+		}
+		_, fixed := refusal.Elts[0].(*ast.BasicLit)
+		_, shared := refusal.Elts[1].(*ast.Ident) // the advice for options, or for an older command
+		if fixed && !shared {
+			rows = append(rows, sim.texts(refusal))
+		}
+	}
+	p.table(rows)
+
+	p.text("## Kafka APIs of `live exec`\nA program can log in by SASL, and use these APIs if the brokers have them. No other API works.")
+	var apis []string
+	for _, api := range elements(s.in("cmd/live/internal/program").declared("apis")) {
+		apis = append(apis, "- "+strings.TrimPrefix(types.ExprString(api), "kmsg."))
+	}
+	slices.Sort(apis)
+	p.text("%s", strings.Join(apis, "\n"))
+
+	p.text("## JVM options that prevent a class archive\nA JVM starts without an archive, and so more slowly, if its arguments or " +
+		"variables match this regular expression. `\\x00@` is a file of options.")
+	classes := s.in("cmd/live/internal/classes")
+	if compile, ok := classes.declared("conflicts").(*ast.CallExpr); ok {
+		p.text("```\n%s\n```", classes.text(compile.Args[0]))
+	}
+}
