@@ -2,7 +2,7 @@ package schema
 
 import (
 	"errors"
-	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/hopcheck/hopcheck/sim/support/sqltext"
@@ -25,14 +25,8 @@ func (r *reader) ours(text string) bool {
 	return strings.Contains(text, "postgres")
 }
 
-// aboutUsers fits the shapes of statements that are left out: the program is root of a server without replicas.
-var aboutUsers = regexp.MustCompile(`^((create|alter|drop)( or replace)? (user|role)|grant|revoke|flush privileges|set (password|default role)|` +
-	`set @@(global\.gtid_purged|session\.sql_log_bin)|change (master|replication))\b`)
-
-// definer finds the owner of a trigger, a view or a routine, who does not exist here.
-var definer = regexp.MustCompile("(?i)\\bdefiner\\s*=\\s*[`'\"]?[^@\\s]+@[^\\s*]+")
-
 func (r *reader) statementsOfMySQL(name string, line int, sql string) error {
+	first := len(r.all)
 	counted, inSystem := 0, false // a dump of all databases has the database mysql
 	for s := range sqltext.EachMySQL(sql) {
 		line, counted = line+strings.Count(sql[counted:s.From], "\n"), s.From
@@ -44,14 +38,16 @@ func (r *reader) statementsOfMySQL(name string, line int, sql string) error {
 		switch {
 		case inSystem && !s.Begins("set") && !strings.HasPrefix(shape, "create database"): // its users would replace root
 			continue
-		case aboutUsers.MatchString(shape) && !swallows.MatchString(strings.ReplaceAll(shape, "create view", "")): // that is also a right
+		case aboutServer.MatchString(shape) && !swallows.MatchString(strings.ReplaceAll(shape, "create view", "")): // that is also a right
 			continue
 		case strings.HasPrefix(shape, "source "), strings.HasPrefix(shape, `\`):
 			return refuse("%s:%d: this is a command of the client mysql, not SQL", name, line)
-		case strings.HasPrefix(shape, "create "):
-			one.SQL = definer.ReplaceAllString(one.SQL, "")
 		}
+		one.SQL = withoutOrigin(one.SQL, shape)
 		r.all = append(r.all, one)
+	}
+	if database := nameOfDump(sql, r.all[first:]); database != "" { // the caller gives its database the first name that a statement uses
+		r.all = slices.Insert(r.all, first, Statement{File: name, Line: line, SQL: "SHOW TABLES FROM `" + strings.ReplaceAll(database, "`", "``") + "`"})
 	}
 	return nil
 }

@@ -5,7 +5,7 @@
 //
 // # Reading order
 //
-// kind.go: the campaign and its runs. server.go starts a server, and and zones.go and schema.go fill it. rename.go gives
+// kind.go: the campaign and its runs. server.go starts a server, and zones.go, schema.go and dialect.go fill it. rename.go gives
 // its database the program's name. written.go returns the committed rows: binlog.go reads them, values.go their values, and
 // catalog.go their keys. rules.go has the tables for rules. variables.go leads the program there. Package proxy makes the
 // calls, and needs splits.go for one fault.

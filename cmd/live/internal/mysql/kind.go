@@ -74,9 +74,11 @@ func open(_ context.Context, w servers.Wanted) (opened servers.Opened, err error
 	if err := s.with(loadZones); err != nil {
 		return opened, fmt.Errorf("loading the time zones: %w", err)
 	}
-	if err := s.with(func(conn *client.Conn) error { return s.home.create(conn, statements) }); err != nil {
+	d := make(dialect)
+	if err := s.with(func(conn *client.Conn) error { return s.home.create(conn, statements, d) }); err != nil {
 		return opened, fmt.Errorf("%w\n  %s", err, opened.Says)
 	}
+	opened.Says += d.warning()
 	return opened, c.adopt(s)
 }
 

@@ -163,10 +163,12 @@ func largeTableHasOnlyChanges(t *testing.T, r *serverstest.Run, conn *client.Con
 	}
 }
 
-// TestDumpNamesItsDatabase has a trigger as mariadb-dump keeps it, and bytes that are no UTF-8.
+// TestDumpNamesItsDatabase has a trigger as mariadb-dump keeps it, and bytes that are no UTF-8. It also has
+// the quotes of ANSI, and a lock that lacks a table.
 func TestDumpNamesItsDatabase(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "dump.sql")
 	check(t, os.WriteFile(file, []byte("create table audit (b blob); create table invoices (b blob); insert into audit values (_binary '\xff\\0');\n"+
+		"set sql_mode = ansi; create view v as select b from audit; lock tables audit write; delete from invoices; unlock tables;\n"+
 		"/*!50003 CREATE*/ /*!50003 TRIGGER `billing`.`t` AFTER INSERT ON `billing`.`invoices` FOR EACH ROW insert into audit values (new.b) */;"), 0o600))
 	s := serverstest.Open(t, "MySQL", file)
 	conn := connect(t, s.Start(t, false))

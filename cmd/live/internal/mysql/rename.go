@@ -17,9 +17,10 @@ func (h *home) rename(conn *client.Conn, name string) error {
 	}
 	// A dump changes the settings of its session, and needs them afterwards.
 	session, sessionErr := query(conn, "select @@sql_mode, @@collation_database")
+	modeErr := run(conn, "set sql_mode = ''") // it decides which quotes a view is shown with
 	objects, objectsErr := objectsIn(conn)
 	listed, err := query(conn, "select table_name from information_schema.tables where table_schema = database() and table_type <> 'VIEW'")
-	if err := cmp.Or(sessionErr, objectsErr, err); err != nil {
+	if err := cmp.Or(sessionErr, modeErr, objectsErr, err); err != nil {
 		return err
 	}
 	statements := []string{"unlock tables", "create database " + to + " collate " + session[0][1]}

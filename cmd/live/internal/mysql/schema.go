@@ -1,6 +1,7 @@
 package mysql
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -27,13 +28,13 @@ type home struct {
 func quoted(name string) string { return "`" + strings.ReplaceAll(name, "`", "``") + "`" }
 
 // create runs the schema in a new database.
-func (h *home) create(conn *client.Conn, statements schema.Schema) error {
+func (h *home) create(conn *client.Conn, statements schema.Schema, d dialect) error {
 	h.filled = len(statements) > 0
 	if err := run(conn, "set sql_log_bin = 0", "set names utf8mb4", "create database "+quoted(h.name), "use "+quoted(h.name)); err != nil {
 		return err
 	}
 	for _, s := range statements {
-		if err := h.load(conn, s.SQL); err != nil {
+		if err := h.load(conn, s.SQL, d); err != nil {
 			return fmt.Errorf("%s:%d: %w", s.File, s.Line, err)
 		}
 	}
@@ -49,28 +50,41 @@ func (h *home) create(conn *client.Conn, statements schema.Schema) error {
 	return dropIfEmpty(conn, unused)
 }
 
-// unknownDatabase fits the errors for a database that does not exist, and for a table that may be in one.
-var unknownDatabase = regexp.MustCompile(`^ERROR (?:1049 .*Unknown database '(.+)'|1146 .*Table '([^.]+)\..*' doesn't exist)$`)
+var (
+	// unknownDatabase fits the errors for a database that does not exist, and for a table or a function that may be in one.
+	unknownDatabase = regexp.MustCompile(`^ERROR (?:1049 .*Unknown database '(.+)'|1146 .*Table '([^.]+)\..*' doesn't exist|` +
+		`1305 .*FUNCTION ([^.]+)\..* does not exist)$`)
+	// altersDatabase fits what a dump has around a routine that is older than the collation of its database. The error of
+	// MariaDB for it has only the name of a file.
+	altersDatabase = regexp.MustCompile("(?i)^alter\\s+(?:database|schema)\\s+(?:`([^`]+)`|\"([^\"]+)\"|(\\S+))\\s+(?:default|char|collate)")
+)
+
+// databaseIn returns the name that one of these finds, or "".
+func databaseIn(pattern *regexp.Regexp, text string) string {
+	if found := pattern.FindStringSubmatch(text); found != nil {
+		return cmp.Or(found[1:]...)
+	}
+	return ""
+}
 
 // load runs a statement of the schema. If it names a database that does not exist, that is the one into which the file is
 // meant to be loaded, as by `mysql shop < dump.sql` or by MYSQL_DATABASE in Docker.
-func (h *home) load(conn *client.Conn, sql string) error {
-	err := run(conn, sql)
+func (h *home) load(conn *client.Conn, sql string, d dialect) error {
+	err := d.run(conn, sql)
 	if err == nil {
 		return nil
 	}
-	found := unknownDatabase.FindStringSubmatch(err.Error())
-	if found == nil || exists(conn, found[1]+found[2]) {
+	switch name := cmp.Or(databaseIn(unknownDatabase, err.Error()), databaseIn(altersDatabase, sql)); {
+	case name == "" || exists(conn, name):
+	case h.named:
+		err = run(conn, "create database "+quoted(name))
+	default:
+		err = h.rename(conn, name)
+	}
+	if err != nil {
 		return err
 	}
-	name := found[1] + found[2]
-	if h.named {
-		return run(conn, "create database "+quoted(name), sql)
-	}
-	if err := h.rename(conn, name); err != nil {
-		return err
-	}
-	return run(conn, sql)
+	return d.run(conn, sql)
 }
 
 func exists(conn *client.Conn, database string) bool {
