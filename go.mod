@@ -43,6 +43,7 @@ require (
 	golang.org/x/term v0.43.0
 	golang.org/x/text v0.41.0
 	google.golang.org/protobuf v1.34.2
+	mvdan.cc/sh/v3 v3.7.0
 	pgregory.net/rapid v1.1.0
 	software.sslmate.com/src/go-pkcs12 v0.5.0
 )

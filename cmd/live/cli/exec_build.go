@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -45,7 +46,7 @@ func (p *pipeline) builds(top string) []exec.Build {
 func (p *program) build(ctx context.Context, all []exec.Build, variables []string) error {
 	for _, b := range all {
 		if !p.json {
-			fmt.Fprintln(p.err, "live: build:", secret.Command(b.Command)[0])
+			fmt.Fprintln(p.err, "live: build:", strings.TrimSpace(secret.Command(b.Command)[0]))
 		}
 		if err := b.Run(ctx, variables); err != nil {
 			return err

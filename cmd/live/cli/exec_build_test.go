@@ -19,7 +19,8 @@ func TestBuild(t *testing.T) {
 		status                int
 	}{
 		{"dir: sub\nbuild: echo built$FOR_PROGRAM >>../log\ncommand: ./none # guess: why\nenv: [FOR_PROGRAM=1]", "", "built", "hopcheck.yaml:3: command: why", exit.Misused},
-		{"build: echo $((6*7)); exit 5 # guess: why\ncommand: sh", "", "", "exit status 5\n  42\n`live init` has guessed", exit.NotRun},
+		{"build: echo $((6*7)); exit 5 # guess: why\ncommand: sh", "", "", "exit status 5\n  42\nEach command of this script must succeed. After one that may fail, write `|| true`\n`live init` has guessed", exit.NotRun},
+		{"build: |\n  echo a >>log\n  false && echo b >>log\n  echo c >>log\ncommand: ./none", "", "a", "the build failed, so nothing was tested", exit.NotRun},
 		{"dir: none\ncommand: sh", "", "", "dir: none is no folder", exit.Misused},
 		{pipeline, "", "top sub c", `no program "./none"`, exit.Misused},
 		{pipeline, "--only=b", "top sub", `no program "./none"`, exit.Misused},

@@ -5,8 +5,10 @@ import (
 	"fmt"
 	"os"
 	osexec "os/exec"
+	"strings"
 	"syscall"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/script"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
@@ -22,7 +24,7 @@ func (b Build) Run(ctx context.Context, variables []string) error {
 	}
 	defer os.Remove(log.Name())
 	defer log.Close()
-	c := osexec.CommandContext(ctx, "sh", "-c", b.Command)
+	c := osexec.CommandContext(ctx, "sh", "-c", script.Strict(b.Command))
 	c.Dir, c.Env, c.Stdout, c.Stderr, c.SysProcAttr = b.Dir, variables, log, log, &syscall.SysProcAttr{Setpgid: true}
 	c.Cancel = func() error { return syscall.Kill(-c.Process.Pid, syscall.SIGKILL) }
 	if err = c.Run(); err == nil {
@@ -31,5 +33,6 @@ func (b Build) Run(ctx context.Context, variables []string) error {
 		return exit.With(exit.Undecided, fmt.Errorf("not tested: the build did not finish: %w", context.Cause(ctx)))
 	}
 	printed, _ := os.ReadFile(log.Name()) // the status says enough
-	return exit.Failed(fmt.Errorf("the build failed, so nothing was tested: %s: %w%s", secret.Command(b.Command)[0], err, bothEnds(printed)))
+	return exit.Failed(fmt.Errorf("the build failed, so nothing was tested: %s: %w%s%s",
+		strings.TrimSpace(secret.Command(b.Command)[0]), err, bothEnds(printed), script.Advice(b.Command)))
 }
