@@ -1,0 +1,65 @@
+package exec
+
+import (
+	"context"
+	"crypto/sha256"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
+	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/bounded"
+	"github.com/hopcheck/hopcheck/sim/support/secret"
+)
+
+// identity returns a digest of the commands of a test, and of what it claims.
+func (c *Config) identity() string {
+	sorted := func(claims []sim.Claim) []sim.Claim { return slices.Sorted(slices.Values(claims)) }
+	parts := []any{secret.Command(c.Command...), secret.Command(c.Relay), c.Dir, sorted(c.Hop.Claims)}
+	for _, m := range c.Members {
+		parts = append(parts, secret.Command(m.Args...), m.Dir, sorted(m.Claims))
+	}
+	for _, r := range c.Hop.Rules {
+		parts = append(parts, r.Name)
+	}
+	return fmt.Sprintf("%.8x\n", sha256.Sum256(fmt.Appendf(nil, "%q", parts)))
+}
+
+// testAfterEarlier runs a campaign, which begins with the cells that failed last time only if that was the same test. Otherwise
+// it would say that they "now hold", although nothing was mended.
+func (c *Config) testAfterEarlier(ctx context.Context, s campaign.Subject, o campaign.Options) (*campaign.Outcome, error) {
+	if o.Replay == nil && c.forgetOtherTest(s.World.Name) != nil {
+		s.Out = ""
+	}
+	out, err := s.Test(ctx, o)
+	if o.Replay == nil && s.Out != "" {
+		c.signFailedCells(s.World.Name)
+	}
+	return out, err
+}
+
+// identityFile says which test the failed cells beside it are from.
+func (c *Config) identityFile(world string) string { return filepath.Join(c.Out, world+".failed-test") }
+
+func (c *Config) forgetOtherTest(world string) error {
+	if earlier, _ := bounded.ReadFile(c.identityFile(world), bounded.Settings); string(earlier) == c.identity() {
+		return nil
+	}
+	withoutFailures := sim.Report{World: world, Conclusion: &sim.Conclusion{Status: sim.Held}}
+	return withoutFailures.SaveFailedCells(c.Out)
+}
+
+// signFailedCells ignores errors, because the cells only save time.
+func (c *Config) signFailedCells(world string) {
+	if _ = os.Remove(c.identityFile(world)); sim.LoadFailedCells(c.Out, world) == nil {
+		return
+	}
+	_ = schedule.WriteFile(c.identityFile(world), func(w io.Writer) error {
+		_, err := io.WriteString(w, c.identity())
+		return err
+	})
+}
