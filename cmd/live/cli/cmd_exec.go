@@ -122,7 +122,7 @@ func (p *program) execCommand() *cobra.Command {
 	fl.StringVar(&t.Hop.FirstRows, "first-rows", "", "`file` of SQL, or COLLECTION.json, with rows that each ID of the input needs. It has marks such as {id}")
 	fl.StringVar(&t.Reset, "reset", "", "shell command that restores the first state of your own database before each run, so that "+
 		"the sums that --sink prints can be compared")
-	fl.StringArrayVar(&t.State, "state", nil, "`FOLDER` in which the program keeps state. Each run and each replica gets its own, empty at first")
+	fl.StringArrayVar(&t.State, "state", nil, "`FOLDER` in which the program keeps state, relative to --dir. Each run and each replica gets its own, empty at first")
 	rules.declare(fl)
 	statementFlags(fl, &t.Hop)
 	producerFlags(fl, &t)

@@ -1,11 +1,13 @@
 package cli
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 
 	"github.com/spf13/cobra"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/place"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/target"
 )
 
@@ -13,9 +15,12 @@ import (
 type configFlag struct{}
 
 func (configFlag) Set(path string) error {
-	path, err := filepath.Abs(path)
+	path, err := place.Of(path, place.From{})
+	if err == nil {
+		path, err = filepath.Abs(path)
+	}
 	if err != nil {
-		return err
+		return fmt.Errorf("want a file: %w", err)
 	}
 	return os.Setenv(target.ConfigName, path)
 }

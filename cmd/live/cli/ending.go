@@ -16,6 +16,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/clock"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/exec"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/place"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/support/secret"
@@ -84,6 +85,7 @@ func findResults(c *cobra.Command, args []string) {
 		return nil
 	})
 	if path, _ := fl.GetString("config"); path != "" || fl.NArg() == 0 {
-		_, _ = readConfig(c, cmp.Or(path, usualConfig), nil, new(pipeline)) // the first mistake has been reported
+		path, _ = place.Of(cmp.Or(path, usualConfig), place.From{})
+		_, _ = readConfig(c, path, nil, new(pipeline)) // the first mistake has been reported
 	}
 }

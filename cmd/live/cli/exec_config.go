@@ -32,7 +32,7 @@ func startFlags(fl *pflag.FlagSet, s *exec.Start) {
 }
 
 // withConfig lets exec take its flags, its program and saved schedules from files.
-func (p *program) withConfig(c *cobra.Command, o *campaign.Options, several *pipeline) {
+func (p *program) withConfig(c *cobra.Command, t *exec.Program, o *campaign.Options, several *pipeline) {
 	fl, run := c.Flags(), c.RunE
 	path := fl.String("config", "", "YAML file with flags, the command and its env (default: "+usualConfig+", if no program is named)")
 	fl.StringVar(&several.only, "only", "", "test only this `program` of those in the file")
@@ -40,9 +40,16 @@ func (p *program) withConfig(c *cobra.Command, o *campaign.Options, several *pip
 	saved := fl.String("saved", usualSaved, "folder with schedules that run first")
 	_ = fl.SetAnnotation("claim", options.Commas, nil) // these flags exist
 	_ = fl.SetAnnotation("with", options.Commas, nil)
+	// The other paths wait for the variables of the file.
+	c.PersistentPreRunE = func(*cobra.Command, []string) error { return placeFlag(fl, fl.Lookup("config"), nil) }
 	c.RunE = func(c *cobra.Command, args []string) (err error) {
 		if _, err := os.Stat(usualConfig); err == nil && len(args) == 0 {
 			_ = fl.Set("config", cmp.Or(*path, usualConfig))
+		} else if err == nil && !fl.Changed("config") {
+			warning, state := unusedConfig()
+			if several.warnings = []string{warning}; !fl.Changed("state") {
+				t.Protected = state
+			}
 		}
 		if *path != "" {
 			if args, err = readConfig(c, *path, args, several); err != nil {
@@ -51,7 +58,7 @@ func (p *program) withConfig(c *cobra.Command, o *campaign.Options, several *pip
 		} else if err := unused(fl, "without a file that has `programs:`", "only"); err != nil {
 			return err
 		}
-		if err := several.findDir(); err != nil {
+		if err := cmp.Or(placeFlags(fl), several.findDir()); err != nil {
 			return exit.Wrong("%w", err)
 		}
 		if !clock.Jumps() { // else the process that started this one has said it
@@ -114,5 +121,5 @@ func readConfig(c *cobra.Command, path string, args []string, several *pipeline)
 	if len(args) == 0 {
 		args = slices.Concat(file.Command, alone.Args)
 	}
-	return args, c.ValidateFlagGroups()
+	return args, cmp.Or(several.placeMembers(), c.ValidateFlagGroups())
 }

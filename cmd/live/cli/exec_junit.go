@@ -35,6 +35,7 @@ func (p *program) withResults(c *cobra.Command, t *exec.Program, o *campaign.Opt
 		if p.misused = nil; p.delegated {
 			return nil
 		}
+		_ = placeFlags(c.Flags()) // after an early error, they are still as typed
 		if _, missing := os.Stat(t.Out); missing != nil && *flag == "" {
 			return nil // wrong flags leave no folder behind
 		} else if missing == nil && p.reported.line == nil {
@@ -55,7 +56,7 @@ func (p *program) withResults(c *cobra.Command, t *exec.Program, o *campaign.Opt
 		_ = save(errors.New("the test ended without a verdict: see its log")) // an error comes again at the end
 		return test(c, args)
 	}
-	p.withConfig(c, o, several)
+	p.withConfig(c, t, o, several)
 	run := c.RunE
 	c.RunE = func(c *cobra.Command, args []string) error {
 		err := run(c, args)

@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"os"
 	osexec "os/exec"
 	"path/filepath"
@@ -74,10 +73,7 @@ func (p *pipeline) read(path string) error {
 			return err
 		}
 		p.warnings = append(p.warnings, file.Warnings...)
-		m.Name, m.at, m.Args = program.Name, program.At, file.Command
-		for _, name := range slices.Sorted(maps.Keys(file.Env)) {
-			m.Env = append(m.Env, name+"="+file.Env[name])
-		}
+		m.Name, m.at, m.Args, m.Env = program.Name, program.At, file.Command, file.Variables()
 		secret.Learn(append(m.Args, m.Migrate, m.build)...)
 		secret.LearnVariables(m.Env)
 		if err := m.check(p.members); err != nil {
@@ -92,7 +88,7 @@ func (m *member) check(earlier []*member) (err error) {
 	if m.Claims, err = parseClaims(m.claims); err != nil {
 		return err
 	}
-	if m.Dir, err = folder(m.Dir); m.port != 0 {
+	if m.port != 0 {
 		m.Port = fmt.Sprint(m.port)
 	}
 	switch {
@@ -101,7 +97,24 @@ func (m *member) check(earlier []*member) (err error) {
 	case m.port != 0 && (m.Replicas > 1 || slices.ContainsFunc(earlier, func(other *member) bool { return other.port == m.port })):
 		return fmt.Errorf("only one process can listen at port %d. Give it one replica and its own port, which it gets in $PORT", m.port)
 	}
-	return err
+	return nil
+}
+
+// placeMembers turns the paths of the programs into places. The variables of the file must be set.
+func (p *pipeline) placeMembers() error {
+	for _, m := range p.members {
+		err := placeFlags(m.flags, m.Env...)
+		if err == nil {
+			m.Dir, err = folder(m.Dir)
+		}
+		if err != nil {
+			return fmt.Errorf("%s: %s: %w", m.at, m.Name, err)
+		}
+		if m.Name == p.only {
+			p.dir = m.Dir
+		}
+	}
+	return nil
 }
 
 // folder returns the absolute path of the value of dir.
@@ -124,7 +137,7 @@ func (p *pipeline) findDir() (err error) {
 func findProgram(dir, name string) error {
 	path := name
 	if strings.Contains(name, "/") && !filepath.IsAbs(name) && dir != "" {
-		path = filepath.Join(dir, name)
+		path = dir + "/" + name // Join would be wrong for ../name, if dir is a link
 	}
 	if _, err := osexec.LookPath(path); err != nil {
 		return exit.Wrong("no program %q: %w", name, errors.Unwrap(err))
@@ -156,7 +169,7 @@ func (p *pipeline) alone(fl *pflag.FlagSet) (_ *member, ignored []string, err er
 	if !fl.Changed("saved") { // those schedules are for all programs
 		err = cmp.Or(err, setAsFile(fl, "saved", ""))
 	}
-	if p.dir, ignored = m.Dir, ofWhole; i > 0 {
+	if ignored = ofWhole; i > 0 {
 		ignored = slices.Concat(ofWhole, ofInput)
 	}
 	return m, ignored, err

@@ -30,13 +30,19 @@ func (f *schemaFlags) add(fl *pflag.FlagSet) {
 		"SCHEMA_REGISTRY_URL (default "+usualRegistry+" with --schema), or off")
 }
 
+// fileAndMessage splits shop.proto#Order.
+func fileAndMessage(text string) (file, message string) {
+	if file, message, found := strings.Cut(text, ".proto#"); found {
+		return file + ".proto", message
+	}
+	return text, ""
+}
+
 func (f *schemaFlags) setOn(t *exec.Program) error {
 	var all []registry.Schema
 	for i, text := range slices.Concat(f.values, f.keys) {
 		s := registry.Schema{Key: i >= len(f.values), Bare: f.bare}
-		if file, message, found := strings.Cut(text, ".proto#"); found {
-			text, s.Message = file+".proto", message
-		}
+		text, s.Message = fileAndMessage(text)
 		s.Topic, s.File = topicAndFile(text)
 		all = append(all, s)
 	}

@@ -79,7 +79,8 @@ func (p *program) root() *cobra.Command {
 		Long: "Exec tests a Kafka program in any language under crashes and faults. It needs no\n" +
 			"cluster. Audit finds lost and repeated records in your real data. Run takes a Go\n" +
 			"test to real servers: those of staging, or local ones that up starts.",
-		RunE: func(c *cobra.Command, _ []string) error { return c.Help() },
+		RunE:              func(c *cobra.Command, _ []string) error { return c.Help() },
+		PersistentPreRunE: func(c *cobra.Command, _ []string) error { return placeFlags(c.Flags()) },
 	}
 	root.PersistentFlags().BoolVar(&p.json, "json", false, "print one JSON object a line")
 	root.PersistentFlags().Var(configFlag{}, "command-config", "client.properties with the login at your own Kafka cluster")

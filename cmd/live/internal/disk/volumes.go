@@ -10,8 +10,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
-	"strings"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/place"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/seal"
 )
 
@@ -45,28 +45,26 @@ func (v Volumes) Wipe(replica string, life int) error {
 	return nil
 }
 
-// Prepare checks the paths of --state, and returns them as absolute ones. A relative path begins at each of dirs, where
-// the programs run. No path may hide one of these, or one of needed.
+// Used reports whether some replica has anything in its folder for a path.
+func (v Volumes) Used(path string) bool {
+	i := slices.IndexFunc(v.Paths, func(outer string) bool { return place.Within(path, outer) })
+	found, _ := fs.Glob(os.DirFS(v.Dir), "*/*/"+strconv.Itoa(i)+"-*/*") // the pattern is valid
+	return len(found) > 0
+}
+
+// Prepare adds more paths to those of [Volumes]. They are results of [place.Real]. None may hide one of needed.
 //
 // A mount needs a folder, so Prepare creates those that are missing. They stay, because another test may use them.
-func Prepare(stated, dirs, needed []string) (paths []string, err error) {
-	for _, name := range stated {
-		for _, dir := range dirs {
-			path := name
-			if !filepath.IsAbs(name) {
-				path = filepath.Join(dir, name)
-			}
-			path = resolved(path)
-			if err := check(path, slices.Concat(dirs, needed)); err != nil {
-				return nil, fmt.Errorf("--state %s: %w", name, err)
-			}
-			if err := os.MkdirAll(path, 0o755); err != nil {
-				return nil, fmt.Errorf("--state %s: %w. Create this folder, or let the program use $HOPCHECK_DIR", name, err)
-			}
-			paths = append(paths, path)
+func Prepare(paths, more, needed []string) ([]string, error) {
+	for _, path := range more {
+		if err := check(path, needed); err != nil {
+			return nil, err
+		}
+		if err := os.MkdirAll(path, 0o755); err != nil {
+			return nil, fmt.Errorf("%w. Create this folder, or let the program use $HOPCHECK_DIR", err)
 		}
 	}
-	return outermost(paths), nil
+	return outermost(slices.Concat(paths, more)), nil
 }
 
 func check(path string, needed []string) error {
@@ -74,32 +72,15 @@ func check(path string, needed []string) error {
 		return errors.New("this is a file. Name a folder that has only state, or let the program keep the file in $HOPCHECK_DIR")
 	}
 	for _, other := range needed {
-		if within(resolved(other), path) {
+		if place.Within(place.Real(other), path) {
 			return fmt.Errorf("the program would find this folder empty, but the test needs %s. Name a folder that has only state", other)
 		}
 	}
 	return nil
 }
 
-// resolved returns an absolute path without symbolic links, as far as it exists.
-func resolved(path string) string {
-	path, _ = filepath.Abs(path) // it fails only without a working directory
-	if target, err := filepath.EvalSymlinks(path); err == nil {
-		return target
-	}
-	if parent := filepath.Dir(path); parent != path {
-		return filepath.Join(resolved(parent), filepath.Base(path))
-	}
-	return path
-}
-
-// within reports whether a path is dir, or below it.
-func within(path, dir string) bool {
-	return path == dir || strings.HasPrefix(path, strings.TrimSuffix(dir, "/")+"/")
-}
-
 func withinAny(path string, dirs []string) bool {
-	return slices.ContainsFunc(dirs, func(dir string) bool { return within(path, dir) })
+	return slices.ContainsFunc(dirs, func(dir string) bool { return place.Within(path, dir) })
 }
 
 // outermost sorts paths, and leaves out those that are within another one.

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/place"
 )
 
 // The limits of a watch: entries of one search, and files whose reads it follows.
@@ -41,10 +43,10 @@ type stamp struct {
 func NewWatch(dirs, skipped []string) *Watch {
 	w := &Watch{changed: make(map[string]bool), leaked: make(map[string]bool)}
 	for _, dir := range dirs {
-		w.dirs = append(w.dirs, resolved(dir))
+		w.dirs = append(w.dirs, place.Real(dir))
 	}
 	for _, path := range append(skipped, "/dev", "/proc", "/sys") {
-		w.skipped = append(w.skipped, resolved(path))
+		w.skipped = append(w.skipped, place.Real(path))
 	}
 	return w
 }
@@ -101,6 +103,19 @@ func (w *Watch) collect() {
 	}
 }
 
+// Changed returns one of the files that have changed during the runs so far, or "". The watch may be nil.
+func (w *Watch) Changed() string {
+	if w == nil {
+		return ""
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if len(w.changed) == 0 {
+		return ""
+	}
+	return w.short(slices.Min(slices.Collect(maps.Keys(w.changed))))
+}
+
 // Leak is state that has passed from one run to a later one.
 type Leak struct {
 	// File is one of the files. Folders have all of them, or are nil if some file has no folder of its own. Paths in the
@@ -131,9 +146,9 @@ func (w *Watch) Leak() (l Leak, found bool) {
 // folderOf returns the folder that --state should name for a file, or "" if the file lies directly in a folder with other things.
 func (w *Watch) folderOf(file string) string {
 	home, _ := os.UserHomeDir() // "" fits no file
-	shared := slices.Concat(w.dirs, []string{resolved(os.TempDir()), "/tmp", "/var/tmp", "/var/lib", "/var", "/", home})
+	shared := slices.Concat(w.dirs, []string{place.Real(os.TempDir()), "/tmp", "/var/tmp", "/var/lib", "/var", "/", home})
 	folder := ""
-	for dir := filepath.Dir(file); !slices.ContainsFunc(shared, func(s string) bool { return within(s, dir) }); dir = filepath.Dir(dir) {
+	for dir := filepath.Dir(file); !slices.ContainsFunc(shared, func(s string) bool { return place.Within(s, dir) }); dir = filepath.Dir(dir) {
 		if hasCode(dir) {
 			break
 		}

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strconv"
 	"testing"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/place"
 )
 
 func write(t *testing.T, path string) {
@@ -56,7 +58,7 @@ func TestWatch(t *testing.T) {
 }
 
 func TestWatchOutsideTheWorkingDirectory(t *testing.T) {
-	w, other := NewWatch([]string{t.TempDir()}, nil), resolved(t.TempDir())
+	w, other := NewWatch([]string{t.TempDir()}, nil), place.Real(t.TempDir())
 	file := filepath.Join(other, "MANIFEST")
 	w.Begin()
 	write(t, file)
@@ -72,7 +74,7 @@ func TestWatchOutsideTheWorkingDirectory(t *testing.T) {
 	if _, err := os.ReadFile(file); err != nil {
 		t.Fatal(err)
 	}
-	if got, _ := w.Leak(); got.File != file || len(got.Folders) != 1 || !within(file, got.Folders[0]) {
+	if got, _ := w.Leak(); got.File != file || len(got.Folders) != 1 || !place.Within(file, got.Folders[0]) {
 		t.Errorf("got %+v", got)
 	}
 }

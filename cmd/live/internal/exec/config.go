@@ -21,6 +21,8 @@ type Config struct {
 	Out     string           // for the folders of runs
 	Brokers *target.Target   // nil: each run has a broker of its own
 	Servers []servers.Server // beside Kafka and S3
+	// Protected are absolute paths that are treated as State where that is possible. They are from a file of options that is not used.
+	Protected []string
 	// NewGroup leaves the group without committed offsets. NoFlood says that the user has chosen Hop.Records.
 	NewGroup, NoFlood bool
 	// Relay is a shell command for Hop.Relay. Port gets the requests; "": a free one for each life.

@@ -42,6 +42,8 @@ func (t *Program) Find(ctx context.Context) error {
 				return nil, err
 			}
 			t.learn(func(b *Baseline) { b.starts = t.first.seen.starts })
+		} else {
+			t.checkVolumes(t.first)
 		}
 		if t.Hop.Request != "" { // a producer may connect only for its first request
 			t.idle = t.first.History

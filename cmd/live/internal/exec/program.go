@@ -116,12 +116,13 @@ func (t *Program) Test(ctx context.Context, o campaign.Options) (out *campaign.O
 		t.shared.accept(t.baseline(), r.History, r.Schedule)
 		return nil
 	}
-	if out, err = subject.Test(ctx, o); err == nil {
+	if out, err = t.testAfterEarlier(ctx, subject, o); err == nil {
 		t.seeStart(out)
 		out.Warn(slices.Concat(t.checked.allWarnings(), t.shared.logWarnings(), t.Found().FlagNotes)...)
 		if t.shared.unreset.Load() {
 			out.Warn(unreset)
 		}
+		out.Warn(t.Start.emptyState...)
 		if leak != "" {
 			out.Warn(leak)
 		}

@@ -40,6 +40,9 @@ type Start struct {
 	taken    set         // usual ports at which something else listens
 	volumes  []string    // the absolute paths of --state
 	files    *disk.Watch // for state elsewhere; it may be nil
+	// uncheckedState has the places of each --state until [Program.checkVolumes], and emptyState its warnings.
+	uncheckedState [][]string
+	emptyState     []string
 
 	mu     sync.Mutex
 	parent *seal.Keeper // see parentOfCommands

@@ -23,17 +23,14 @@ const ownFolder = "keep its state in the folder $HOPCHECK_DIR, with $HOPCHECK_RE
 
 // dirs returns the working directories of the programs.
 func (c *Config) dirs() (all []string) {
-	for _, m := range c.Members {
-		all = append(all, cmp.Or(m.Dir, "."))
-	}
-	if all == nil {
-		return []string{cmp.Or(c.Dir, ".")}
+	for _, from := range c.origins() {
+		all = append(all, cmp.Or(from.Dir, "."))
 	}
 	return slices.Compact(slices.Sorted(slices.Values(all)))
 }
 
 // openState prepares the folders of --state, and the watch for state in other places.
-func (t *Program) openState() (err error) {
+func (t *Program) openState() error {
 	s := &t.Start
 	switch {
 	case t.State == nil && slices.Contains(t.Hop.With, sim.Wipe):
@@ -42,8 +39,8 @@ func (t *Program) openState() (err error) {
 		return exit.Wrong("--state needs the isolation %s, and this test has %s. Let the program %s", seal.OwnNetwork, s.Isolation, ownFolder)
 	}
 	own := []string{t.Out, s.board.Dir, string(s.trust)}
-	if s.volumes, err = disk.Prepare(t.State, t.dirs(), own); err != nil {
-		return exit.Wrong("%w", err)
+	if err := t.openVolumes(append(t.dirs(), own...)); err != nil {
+		return err
 	}
 	for _, stream := range []string{"/proc/self/fd/1", "/proc/self/fd/2"} { // the user may follow our output in a file
 		if path, err := os.Readlink(stream); err == nil {
@@ -54,14 +51,6 @@ func (t *Program) openState() (err error) {
 		s.files = disk.NewWatch(t.dirs(), slices.Concat(own, s.volumes))
 	}
 	return nil
-}
-
-// volumes returns the folders of --state for this run.
-func (a *attempt) volumes() disk.Volumes {
-	if a.site.volumes == nil {
-		return disk.Volumes{}
-	}
-	return disk.Volumes{Paths: a.site.volumes, Dir: filepath.Join(filepath.Dir(a.state()), "volumes")}
 }
 
 // leaks reports whether a run has read a file that an earlier one has changed.

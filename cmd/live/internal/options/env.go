@@ -2,12 +2,16 @@ package options
 
 import (
 	"cmp"
+	"maps"
 	"os"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/place"
 )
 
 // expandKey says whether ${NAME} in env stands for a variable. Without it, values are passed on as typed: a password or a
@@ -49,12 +53,8 @@ func (r *reader) variables(env *yaml.Node) error {
 	return nil
 }
 
-var (
-	// wish fits what was probably meant as a variable.
-	wish = regexp.MustCompile(`\$\{\w+(:?-[^}]*)?\}|\$[A-Z_]{2,}`)
-	// reference fits $$, $NAME, ${NAME} and ${NAME:-default}, and the beginning of any other form with braces.
-	reference = regexp.MustCompile(`\$\$|\$([A-Za-z_]\w*)|\$\{(\w+)(?:(:?-)([^${}]*))?\}|\$\{`)
-)
+// wish fits what was probably meant as a variable.
+var wish = regexp.MustCompile(`\$\{\w+(:?-[^}]*)?\}|\$[A-Z_]{2,}`)
 
 func (r *reader) variable(name, value string, at *yaml.Node) (err error) {
 	warn := func(format string, args ...any) {
@@ -69,29 +69,18 @@ func (r *reader) variable(name, value string, at *yaml.Node) (err error) {
 		warn("%s is passed on as typed, with its $. To insert the variables of your shell, add `%s: true` at the top. "+
 			"To keep the text, add `%[2]s: false`", name, expandKey)
 	case r.expand != nil && *r.expand:
-		value, err = r.expanded(name, value, at)
+		if value, err = place.Expand(name, value, os.LookupEnv); err != nil {
+			return r.wrong(at, "%v", err)
+		}
 	}
 	r.Env[name] = value
-	return err
+	return nil
 }
 
-// expanded replaces references as a shell does, but refuses a variable that is not set.
-func (r *reader) expanded(name, value string, at *yaml.Node) (_ string, err error) {
-	value = reference.ReplaceAllStringFunc(value, func(text string) string {
-		found := reference.FindStringSubmatch(text)
-		variable, operator := found[1]+found[2], found[3]
-		inserted, set := os.LookupEnv(variable)
-		switch {
-		case text == "$$":
-			return "$"
-		case variable == "":
-			err = r.wrong(at, "%s: want ${NAME} or ${NAME:-default}, or $$ for a $", name)
-		case operator != "" && !set, operator == ":-" && inserted == "":
-			return found[4]
-		case !set:
-			err = r.wrong(at, "%s needs the variable %s, which is not set. Set it, write ${%[2]s:-default}, or write $$ for a $", name, variable)
-		}
-		return inserted
-	})
-	return value, err
+// Variables returns Env as NAME=value, sorted by name.
+func (f File) Variables() (all []string) {
+	for _, name := range slices.Sorted(maps.Keys(f.Env)) {
+		all = append(all, name+"="+f.Env[name])
+	}
+	return all
 }
