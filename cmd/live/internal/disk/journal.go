@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"sync"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/place"
 )
 
 // Journal is a file in which the runs of a test note where their programs create files. It also has the files that live too
@@ -61,7 +63,7 @@ func (w *Watch) Shared(j Journal) string {
 		}
 	}
 	for _, path := range own {
-		if others[placeOf(path)] && w.mayBeState(path) && w.mayBeState(resolved(path)) {
+		if others[placeOf(path)] && w.mayBeState(path) && w.mayBeState(place.Real(path)) {
 			return w.short(path)
 		}
 	}

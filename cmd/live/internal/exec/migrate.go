@@ -11,7 +11,6 @@ import (
 	"time"
 
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/script"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/servers"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/worlds"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
@@ -86,7 +85,7 @@ func (t *Program) migrate(ctx context.Context, m Member) error {
 	}
 	var connected atomic.Bool
 	shell, err := command.Shell(programs.ShellConfig{
-		Command: "exec 2>&1; " + script.Strict(m.Migrate), Topics: names.Topics(), Objects: names.Objects(), Env: noTelemetry, Writes: true,
+		Command: "exec 2>&1; " + m.Migrate, Topics: names.Topics(), Objects: names.Objects(), Env: noTelemetry, Writes: true,
 		Own: m.Env, Confined: true, Started: f.started, Who: "the command of --migrate", Parent: t.Start.parentOfCommands,
 		Calls: func(e model.Event) { connected.CompareAndSwap(false, model.DatabaseOf(e.Op) != "") },
 	})
@@ -102,7 +101,7 @@ func (t *Program) migrate(ctx context.Context, m Member) error {
 	}
 	switch {
 	case err != nil:
-		return fmt.Errorf("%w%s%s", err, bothEnds(printed), script.Advice(m.Migrate))
+		return fmt.Errorf("%w%s", err, bothEnds(printed))
 	case !connected.Load():
 		return fmt.Errorf("the command has not used a database of this test. Let it take the address from a variable, such as "+
 			"DATABASE_URL%s", bothEnds(printed))

@@ -10,7 +10,6 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/proc"
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/round"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/script"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/servers"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/supervise"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/target"
@@ -78,7 +77,7 @@ func (a *attempt) open(ctx context.Context, w sim.World, s schedule.Schedule) (e
 		}
 		return s
 	}
-	a.sink, a.resets = shell("the command of --sink", a.config.Sink, false), shell("the command of --reset", script.Strict(a.config.Reset), true)
+	a.sink, a.resets = shell("the command of --sink", a.config.Sink, false), shell("the command of --reset", a.config.Reset, true)
 	return end, err
 }
 

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/script"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/support/secret"
@@ -28,14 +27,11 @@ func (a *attempt) reset(ctx context.Context) error {
 		return err
 	}
 	_, err := a.runShell(ctx, "--reset", a.resets)
-	if err == nil {
-		return nil
-	}
-	if a.World.Input == nil && ctx.Err() == nil {
+	if err != nil && a.World.Input == nil && ctx.Err() == nil {
 		fmt.Fprintf(os.Stderr, "live: %v\nlive: starting the program all the same: it may create what is missing\n", secret.Known(err.Error()))
 		return nil
 	}
-	return fmt.Errorf("%w%s", err, script.Advice(a.config.Reset))
+	return err
 }
 
 // apart gives the rows without IDs their own sink, if they are reset, or if exactly once is claimed. Among rows with IDs, a wrong
