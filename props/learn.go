@@ -22,6 +22,7 @@ func (d Delivery) Learn(runs ...*model.History) *Reference { return d.LearnWithT
 // and values depend on earlier records.
 func (d Delivery) LearnWithTail(tail *model.History, runs ...*model.History) *Reference {
 	ref := &Reference{reference{Sinks: map[string]*learnt{}}}
+	defer recordLesson(d, tail, runs, ref)
 	s := study{ref: &ref.all}
 	if d.Reference != nil {
 		s.before, ref.all.Folders = d.Reference.all.Sinks, d.Reference.all.Folders

@@ -68,6 +68,7 @@ const mostWitnesses = 10
 // Judge checks the properties against h, in the order given. It returns at most 10 Broken for each property, the
 // earliest ones. The Witness of the last one then says how many more there are.
 func Judge(h *model.History, all []Property) []Broken {
+	recordRun(h)
 	var broken []Broken
 	for _, p := range all {
 		found := p.Check(h)

@@ -22,6 +22,7 @@ var arrows = []struct {
 	{"model/specs", []string{"model", "model/check"}},
 	{"model/...", nil},
 	{"props", []string{"model"}},
+	{"props/internal/recorded", nil},
 	{"props/proptest", []string{"model", "props"}},
 	// The example: the only packages here that know the programs in hops.
 	{"sim/worlds/properties", []string{"model", "props"}},
