@@ -83,7 +83,7 @@ func (n *InHand) addPipeline(h *model.History) {
 		switch e := &h.Events()[i]; {
 		case slices.ContainsFunc(e.Parts, func(p model.Part) bool { return len(p.Records) > 0 }):
 			busy[e.Incarnation()] = true
-		case e.Kind == model.Reply && e.Op == "OffsetCommit" && e.Outcome == model.Done:
+		case e.Kind == model.Reply && (e.Op == "OffsetCommit" || e.Op == "EndTxn" && e.Note == "commit") && e.Outcome == model.Done:
 			delete(busy, e.Incarnation())
 		case e.Kind.Injected() && busy[e.Incarnation()]:
 			if n.Faults++; e.Kind == model.Crash {
