@@ -49,6 +49,7 @@ type Fate struct {
 	repeats    []repeat
 	underWay   []repeat // to another program of a pipeline
 	short      []string // the sinks that lack its rows
+	expired    []string // those that lack only rows which were deleted
 	asks       []Question
 	withheld   []Deed // from programs that share a group
 }
@@ -121,7 +122,7 @@ func (j judge) fate(s *source) Fate {
 		}
 	}
 	if len(dead) > 0 && len(results) > 0 && s.resent == nil && len(s.events) < 2 && j.Reference != nil && len(want.Rows[dead[0].Target]) == 0 {
-		if own := j.besides(dead[0], results); len(own) > 0 {
+		if own := j.replacedByLetters(s, dead, results); len(own) > 0 {
 			j.repeat(&f, repeat{says: "a result in " + own[0].Target + " and a dead letter in " + dead[0].Target, rows: []*row{own[0], dead[0]}}, dead[:1])
 		}
 	}
@@ -129,7 +130,10 @@ func (j judge) fate(s *source) Fate {
 		j.repeat(&f, repeat{says: "a result both in " + two[0].Target + " and in " + two[1].Target, rows: two}, two[1:])
 	}
 	f.Repeated, f.fallback, f.short = len(f.repeats) > 0, j.fallback(s, short), short
-	switch {
+	switch unexcused := j.unexcused(s, dead, short); {
+	case len(unexcused) > 0:
+		f.short, f.lacks = unexcused, "no effect in "+list(unexcused)+", and no dead letter of its own"
+		j.conclude(&f, s, unexcused)
 	case s.failed() && j.staged(s):
 		j.concludeBrokenOff(&f, s, dead, short)
 	case f.DeadLetter:
@@ -140,7 +144,7 @@ func (j judge) fate(s *source) Fate {
 	case s.failed():
 		j.concludeFailed(&f, s, short)
 	case len(short) == 0 && j.due(s) && j.lacksOnlyLogs(s): // compare has asked about them
-	case !j.hasResult(s, j.resultSinks):
+	case !j.hasResult(s, j.resultSinks) && len(f.expired) == 0:
 		j.lacksAll(&f, s, short)
 		j.conclude(&f, s, j.all)
 	case len(short) > 0:
@@ -149,10 +153,11 @@ func (j judge) fate(s *source) Fate {
 		j.askIfUnmarked(&f, s)
 		j.askIfUncounted(&f, s)
 	}
+	j.askIfExpired(&f, s)
 	j.askIfSetAside(&f, s)
 	j.askIfDecidedAgain(&f, s)
 	j.askAboutDecisions(&f)
-	j.nameEvent(&f, s, short)
+	j.nameEvent(&f, s, f.short)
 	j.nameRequest(&f, s)
 	return f
 }
@@ -204,7 +209,11 @@ func (j judge) allowed(s *source, sink string) (least, most int, rows []fields) 
 			most = least
 		}
 	}
-	if j.role(sink) == DeadLetters { // each event may have one
+	if j.role(sink) == DeadLetters { // each event and each partner may have one
+		held, _ := s.in(sink)
+		if partners, _ := j.ofPartners(s, held); partners > 0 {
+			most = max(most, len(j.letters(s, held)))
+		}
 		most = max(most, len(s.events))
 	}
 	if known.Latest || len(rows) != most {
@@ -273,6 +282,10 @@ func (j judge) compare(f *Fate, s *source, sink string) bool {
 		return false
 	}
 	if missing == 0 || j.role(sink) == DeadLetters && j.succeeded(s) {
+		return false
+	}
+	if missing <= len(j.expired(s, sink)) {
+		f.expired = append(f.expired, sink)
 		return false
 	}
 	if slices.Contains(j.logs, sink) && !s.failed() {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"math/big"
 	"slices"
 	"strings"
 
@@ -15,7 +14,7 @@ import (
 type deviation struct {
 	field, witness string
 	seqs           []int64
-	// repeats says that it is what a record causes if it is processed twice: a number is further from 0, or an old row was
+	// repeats says that it is what a record causes if it is processed twice: a number has gone too far, or an old row was
 	// written again. At least once allows that.
 	repeats bool
 	// ofRows says that a whole row is missing or extra, so its fields are not in question.
@@ -42,7 +41,7 @@ func (l *ledger) differences(sink string) []deviation {
 	if known.Markers && l.guessed(sink, Ignored) {
 		return l.otherState(sink, l.Reference.all.States[sink])
 	}
-	if !known.Values || l.role(sink) != Results || l.unread(sink, false) != "" {
+	if !known.Values || l.role(sink) != Results || l.unread(sink, false) != "" || l.purged(sink) {
 		return nil
 	}
 	if found := l.otherValues(sink); len(found) > 0 {
@@ -67,19 +66,13 @@ func (l *ledger) otherValues(sink string) (all []deviation) {
 			}
 			is := held[i].Fields[name]
 			all = append(all, deviation{
-				field: name, seqs: []int64{s.seq, held[i].Since}, repeats: beyond(is, values[0]) || len(held) > len(want.Rows[sink]) || l.changedAgain(s, sink, name),
+				field: name, seqs: []int64{s.seq, held[i].Since}, repeats: fromZero.beyond(is, values[0]) || len(held) > len(want.Rows[sink]) || l.changedAgain(s, sink, name),
 				witness: fmt.Sprintf("%s, for %s: %s is %s; without faults it is %s", held[i].Place, s.Position, name,
 					cmp.Or(is, "missing"), strings.Join(values, " or ")),
 			})
 		}
 	}
 	return all
-}
-
-// beyond reports whether both are numbers with the same sign, and the first is further from 0. No value is 0.
-func beyond(is, should string) bool {
-	a, b := number(cmp.Or(is, "0")), number(cmp.Or(should, "0"))
-	return a != nil && b != nil && a.Sign()*b.Sign() >= 0 && new(big.Rat).Abs(a).Cmp(new(big.Rat).Abs(b)) > 0
 }
 
 // otherState finds the measures of a sink that differ from the reference, of the first kind that has any.
@@ -91,7 +84,7 @@ func (l *ledger) otherState(sink string, want state) (all []deviation) {
 	maps.Copy(got, l.filled(sink, l.learnt(sink).LeftOut))
 	// If each run without faults fits into one window, it is not known whether a second window would write the new total,
 	// or only its own part.
-	if l.learnt(sink).Gathers && (want.sameIn(got, lastOf) || want.sameIn(got, sumOf)) {
+	if l.learnt(sink).Gathers && (want.sameIn(got, lastOf) || want.sameIn(got, sumOf)) || want.sameIn(got, sumOf) && l.keyedByTime(sink) {
 		return nil
 	}
 	if l.unwritten(sink) {
@@ -117,7 +110,7 @@ func (l *ledger) otherState(sink string, want state) (all []deviation) {
 				if is == should || kind == filledIn && (is == "" || should == "") { // a missing row is a loss, and no value
 					continue
 				}
-				one := deviation{field: field, witness: sink + differs(kind, field, cell, is, should, absent), repeats: beyond(is, should)}
+				one := deviation{field: field, witness: sink + differs(kind, field, cell, is, should, absent), repeats: l.learnt(sink).Trends[name].beyond(is, should)}
 				if r := last[cell]; r != nil {
 					one.seqs, one.repeats = []int64{r.Seq}, one.repeats || r.writtenAgain() || l.deletedLate(r) ||
 						slices.ContainsFunc(r.of, func(s *source) bool { return l.changedAgain(s, sink, field) })

@@ -41,11 +41,18 @@
 // Fill in a [Property]. Its Check collects what it finds in [Findings]. Package model has functions that read a
 // history. Test the property with one small history that holds and one that breaks it.
 //
-// # Reading order
+// # From a history to a verdict
 //
-// props.go first. For a consumer: delivery.go has the properties, ledger.go reads a history into rows, learn.go finds
-// what runs without faults agree on, and account.go and same_state.go compare a run with that. guesses.go lists what
-// they assume, and question.go asks where that is not enough. entities.go and trails.go judge events that share an ID,
-// and links.go follows IDs that a program makes up.
-// The other files stand alone.
+// props.go has the types. The properties of a [Delivery] are in delivery.go, order.go and same_state.go, and share these steps:
+//
+//  1. ledger*.go read a history into input records and rows. sink_names.go, mentions.go and links.go say to which sink and which
+//     record a row belongs.
+//  2. learn.go finds what runs without faults agree on: the [Reference]. guesses.go lists what it assumes.
+//  3. account.go counts the rows of each record, and differences.go compares values. entities.go does so for events that share an
+//     ID, and http_*.go for requests.
+//  4. loss.go decides whether a missing row is lost. dead_letters.go, elsewhere.go and expired.go have what may excuse it.
+//  5. question.go asks where only a guess would do that, and pipeline_hops.go names the program at fault.
+//
+// testdata/recorded has runs that test all steps without a program. The properties in stored.go, exactly_once.go, commits.go,
+// producers.go, transactions.go and visible.go need none of them.
 package props

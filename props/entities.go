@@ -52,27 +52,6 @@ func (d Delivery) eventsExample(states ...string) string {
 	return Delivery{Topic: d.Topic, Group: d.Group, Entities: true}.example(with(states...), with("paid", "shipped"))
 }
 
-// readEvents gives each source the events of its entity.
-func (l *ledger) readEvents() {
-	if !l.Entities {
-		return
-	}
-	for _, topic := range append([]string{l.Topic}, l.Joins...) {
-		for e := range model.Appends(l.h, topic) {
-			s := l.byID[e.Record.ID]
-			if s == nil || s.resent != nil && s.resent.Position == e.Position() || e.Event.Seq < s.seq { // a lookup comes first
-				continue
-			}
-			if !slices.ContainsFunc(s.events, func(known *source) bool { return known.Position == e.Position() }) {
-				s.events = append(s.events, &source{Position: e.Position(), id: s.id, key: e.Record.Key, seq: e.Event.Seq})
-			}
-		}
-	}
-	for _, s := range l.sources {
-		slices.SortStableFunc(s.events, func(a, b *source) int { return cmp.Compare(a.seq, b.seq) })
-	}
-}
-
 // event returns an event of the entity by its number, and its name: "event 2 of 3".
 func (s *source) event(n int) (*source, string) {
 	n = max(min(n, len(s.events)-1), 0)
@@ -129,16 +108,21 @@ func (l *ledger) mayBeOvertaken(s *source) bool {
 	return slices.ContainsFunc(s.events, func(e *source) bool { return e.Topic != s.Topic })
 }
 
-// nameEvent makes the fate of a lost entity that of its first event whose change is missing in some sinks.
+// nameEvent makes the fate of a lost entity that of its first event whose change is missing in some sinks, and that
+// is no dead letter.
 func (j judge) nameEvent(f *Fate, s *source, short []string) {
 	if !f.Lost || len(s.events) < 2 {
 		return
 	}
-	first := len(s.events)
+	first, dead := len(s.events), j.letters(s, j.rowsAs(s, DeadLetters))
 	for _, sink := range short {
 		for _, c := range j.comparisons(s, sink) {
-			if c.missing != nil {
-				first = min(first, c.missing.Event)
+			for _, want := range c.want {
+				event, _ := s.event(want.Event)
+				missing := c.missing != nil && (want == *c.missing || !slices.Contains(valuesOf(c.got), want.Value))
+				if missing && !slices.Contains(dead, event) {
+					first = min(first, want.Event)
+				}
 			}
 		}
 	}

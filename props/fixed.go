@@ -15,7 +15,7 @@ func (s *study) findFixed(sink string, states []state) {
 
 // askFixed asks about those that differ. The ledger must be one that compares.
 func (l *ledger) askFixed(sink string) (all []Question) {
-	if l.role(sink) != Results || l.unread(sink, false) != "" || positionName.MatchString(sink) {
+	if l.role(sink) != Results || l.unread(sink, false) != "" || positionName.MatchString(sink) || l.learnt(sink).Values && l.keyedByTime(sink) {
 		return nil
 	}
 	for _, d := range l.otherState(sink, l.Reference.all.Fixed[sink]) {

@@ -93,7 +93,7 @@ var guesses = []Guess{
 	// learn.go, removed.go
 	{If: "they overwrite or remove rows", Then: "that is no loss", Override: "`Latest`, a rule"},
 	// expired.go
-	{If: "a statement of SQL deletes rows that are older than 30 s, by comparing a time", Then: "they have expired, and are not lost", Override: "`Role`"},
+	{If: "a run deletes rows from a database that runs without faults keep", Then: "they may have expired. A TTL index says so, if their records have other results", Override: "`Expires`, `Role`", Asks: true},
 	// upserts.go
 	{If: "a sink has one place for each value of a field of the input", Then: "it keeps the latest record of each value", Override: "a rule"},
 	{If: "records of two partitions overwrite each other at places named by offset", Then: "that is a loss", Override: "`Latest`"},
@@ -117,11 +117,11 @@ var guesses = []Guess{
 	{If: "a part of a path has a digit or a key, looks random, or has many values", Then: "such paths are one sink", Override: "`Name`"},
 	// ledger_calls.go
 	{If: "a POST has the header `Idempotency-Key`", Then: "only the first accepted request with that key adds rows", Override: "`Key`"},
-	// differences.go
-	{If: "a number is further from 0 than without faults, as 402 for 201", Then: "a record was repeated, and not lost", Override: "`SameState`, a rule"},
+	// trends.go
+	{If: "a number has gone further than without faults, as a sum of 402 for 201, or a stock of 959 for 960", Then: "a record was repeated, and not lost", Override: "`SameState`, a rule"},
 	// state.go
 	{If: "a number under a key of a topic depends on earlier records", Then: "it is a running total, and may be sent again", Override: "`Latest`, a rule"},
-	{If: "a topic or a server gets a few rows for many records", Then: "either its last values or its sums must be the same", Override: "a rule"},
+	{If: "a topic or a server gets a few rows for many records, or the keys of a table depend on the clock", Then: "either its last values or its sums must be the same", Override: "a rule"},
 	{If: "a value is the same with half of the input", Then: "it may be a login or a setting", Override: "`Varying`, a rule", Asks: true},
 	{If: "an amount that the program reads back differs only with two replicas", Then: "one replica is right", Override: "`Varying`"},
 	{

@@ -94,6 +94,8 @@ func (l *ledger) unsure(sink string) string {
 		return "overwritten rows"
 	case known.Changes && (known.Folds || l.statement(sink).Latest):
 		return overwrittenEvents
+	case l.statement(sink).Expires:
+		return "deleted rows"
 	case l.remembers(sink):
 		return "rows that depend on earlier records"
 	case !l.counted(sink) && len(known.Summaries) == 0:

@@ -63,6 +63,7 @@ func (d Delivery) LearnWithTail(tail *model.History, runs ...*model.History) *Re
 		s.findUnread(sink)
 		s.findState(sink)
 		s.findTrails(sink)
+		s.findUnjoined(sink)
 		s.findUnlinked(sink)
 	}
 	s.findAlternatives()
@@ -135,6 +136,7 @@ func (s *study) findSinks() {
 		known.Atomic, known.Stored = s.runs[0].atomic(sink), rows[0].stored
 		glance := known != now && len(s.runs) == 1 && !s.ref.Ordered // its one pace may be that at which rows are lost
 		known.Keeps = (known == now || known.Keeps) && !known.Emptied && (glance || s.keeps(sink))
+		known.Grows = (known == now || known.Grows) && known.Stored && !known.IDs && !slices.ContainsFunc(rows, func(r *row) bool { return r.Replaced })
 		s.ref.Sinks[sink] = known
 	}
 }

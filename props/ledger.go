@@ -19,8 +19,8 @@ type ledger struct {
 	sources []*source // with an ID, each ID once, in the order of their appends
 	aborted []*source // not among the sources
 	byID    map[string]*source
-	byKey   map[keyOf][]*source // also those without an ID
-	input   map[[2]int64]fields // by partition and offset: see fieldsOf
+	byKey   map[keyOf][]*source       // also those without an ID
+	input   map[model.Position]fields // see fieldsOf
 
 	rows   []*row
 	bySink map[string][]*row // without requests
@@ -51,7 +51,8 @@ type source struct {
 	optional  bool    // it is unstorable, so the program may skip it
 	refused   bool    // a server has dropped a write with its ID, because it knew the idempotency key
 
-	events []*source // of its entity, in their order, beginning with itself. Nil if records are no events
+	kin    []*source // the records with its ID, in their order, beginning with itself. Nil without entities and joins
+	events []*source // the same, if they are those of an entity
 
 	answer   *model.Event // of an HTTP request, or nil
 	sequence []exchange   // if it is several HTTP requests
@@ -103,7 +104,7 @@ func (d Delivery) read(h *model.History) *ledger {
 	}
 	l.readRequests()
 	l.readInput()
-	l.readEvents()
+	l.readKin()
 	l.readTopics()
 	l.readCalls(l.readTables())
 	l.readVersions()
@@ -112,7 +113,6 @@ func (d Delivery) read(h *model.History) *ledger {
 	l.followLinks()
 	l.attribute()
 	l.dropRejects()
-	l.keepExpired()
 	return l
 }
 

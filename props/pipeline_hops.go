@@ -3,6 +3,7 @@ package props
 import (
 	"cmp"
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -71,7 +72,7 @@ func (d Delivery) Deeds(h *model.History) []Deed {
 	if d.Pipeline == nil {
 		return nil
 	}
-	if last := lastDeeds.Load(); last != nil && last.h == h && last.events == h.Len() {
+	if last := lastDeeds.Load(); last != nil && last.h == h && last.events == h.Len() && reflect.DeepEqual(last.by, d) {
 		return last.all
 	}
 	l := d.of(h).read(h)
@@ -80,7 +81,7 @@ func (d Delivery) Deeds(h *model.History) []Deed {
 		all = slices.Concat(all, l.losses(f), l.repetitions(f))
 	}
 	all = l.withTotals(all)
-	lastDeeds.Store(&foundDeeds{h, h.Len(), all})
+	lastDeeds.Store(&foundDeeds{d, h, h.Len(), all})
 	return all
 }
 
@@ -88,6 +89,7 @@ func (d Delivery) Deeds(h *model.History) []Deed {
 var lastDeeds atomic.Pointer[foundDeeds]
 
 type foundDeeds struct {
+	by     Delivery
 	h      *model.History
 	events int
 	all    []Deed

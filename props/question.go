@@ -19,8 +19,8 @@ type Question struct {
 	No  []Correction `json:"no,omitempty"`
 	// About are the kinds of property that it leaves open.
 	About []Kind `json:"about"`
-	// Fails are those of About that would be broken but for the name of a sink. If one is claimed, the test is not tested,
-	// strict or not.
+	// Fails are those of About that would be broken but for the name of a sink, or because the only result was deleted. If one is
+	// claimed, the test is not tested, strict or not.
 	Fails []Kind `json:"fails,omitempty"`
 	// Blocks says that runs without faults show the same. Nothing can be tested until it is answered.
 	Blocks bool `json:"blocks,omitempty"`
@@ -176,7 +176,9 @@ func (l *ledger) askValues() (all []Question) {
 	same := Correction{Claims: append(claims, SameStateClaim)}
 	for _, sink := range slices.DeleteFunc(l.sinks(), l.Pipeline.Link) {
 		found := l.differences(sink)
-		if len(found) == 0 {
+		if l.purged(sink) {
+			all = WithQuestions(all, l.askIfPurged(sink)...)
+		} else if len(found) == 0 {
 			all = WithQuestions(all, l.askFixed(sink)...)
 		}
 		for _, d := range found {

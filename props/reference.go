@@ -65,6 +65,10 @@ type learnt struct {
 	Complete  bool     `json:"complete,omitempty"`  // it is uncounted, but some run has a row of every record
 	Keeps     bool     `json:"keeps,omitempty"`     // it removes a row only for a later record of its key
 
+	Grows    bool             `json:"grows,omitempty"`    // it is in a database, has no IDs, and no row is removed
+	Unjoined bool             `json:"unjoined,omitempty"` // a record gets a row there without its partner
+	Trends   map[string]trend `json:"trends,omitempty"`   // by measure
+
 	Unlinked *link `json:"unlinked,omitempty"` // it has no IDs, but this link would fit its values
 
 	Changes  bool     `json:"changes,omitempty"`  // the events of an entity change its row

@@ -42,6 +42,8 @@ type Sink struct {
 	// Link names the field that has an ID which a program has made up for the record: "order_id". Another row must have
 	// both IDs. [NoLink] says that no field does.
 	Link string `json:"link,omitempty"`
+	// Expires says that the program or its database may delete rows there, as old ones of an inbox. They must still be written.
+	Expires bool `json:"expires,omitempty"`
 }
 
 // results reports whether s says that the sink holds results.
@@ -122,7 +124,7 @@ func (d Delivery) about(name string) (all Sink) {
 			continue
 		}
 		all.Name, all.Latest, all.Varying = s.Name, all.Latest || s.Latest, append(all.Varying, s.Varying...)
-		if s.Role != "" {
+		if all.Expires = all.Expires || s.Expires; s.Role != "" {
 			all.Role = s.Role
 		}
 		all.Rows, all.Key, all.Link = cmp.Or(s.Rows, all.Rows), cmp.Or(s.Key, all.Key), cmp.Or(s.Link, all.Link)

@@ -225,7 +225,9 @@ func (s *study) findState(sink string) {
 		}
 		known.Unstable = append(slices.Clip(known.Unstable), name)
 	}
-	s.findFixed(sink, states)
+	if s.findFixed(sink, states); len(shorter) > 0 && s.before[sink] == nil {
+		known.Trends = trendsOf(shorter[0], stable)
+	}
 	if s.before[sink] == nil {
 		varying = slices.DeleteFunc(varying, func(f string) bool { return f == "" || !inner(f) || slices.Contains(compared, f) })
 		known.LeftOut = slices.Compact(slices.Sorted(slices.Values(varying)))

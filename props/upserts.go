@@ -4,6 +4,8 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+
+	"github.com/hopcheck/hopcheck/model"
 )
 
 // Records with different keys may overwrite each other. That is meant if the sink keeps the latest by some field of the
@@ -15,14 +17,16 @@ const anyField = "*"
 // fieldsOf returns the fields of an input record, or nil if the audit has not read it.
 func (l *ledger) fieldsOf(s *source) fields {
 	if l.input == nil {
-		l.input = make(map[[2]int64]fields)
-		for _, log := range l.audit.Topic(l.Topic) {
-			for _, r := range l.event(log.Seq).Rows {
-				l.input[[2]int64{int64(log.Partition), r.Offset}] = r.Fields
+		l.input = make(map[model.Position]fields)
+		for _, topic := range append([]string{l.Topic}, l.Joins...) {
+			for _, log := range l.audit.Topic(topic) {
+				for _, r := range l.event(log.Seq).Rows {
+					l.input[log.Position(r.Offset)] = r.Fields
+				}
 			}
 		}
 	}
-	return l.input[[2]int64{int64(s.Partition), s.Offset}]
+	return l.input[s.Position]
 }
 
 // findUpserts adds to the behaviour of a sink why records with different keys replace each other there. fixed says that

@@ -187,6 +187,8 @@ func goStatements(all []props.Correction) string {
 			sinks = append(sinks, fmt.Sprintf("{Name: %q, Rows: %d}", s.Name, s.Rows))
 		case s.Key != "":
 			sinks = append(sinks, fmt.Sprintf("{Name: %q, Key: %q}", s.Name, s.Key))
+		case s.Expires:
+			sinks = append(sinks, fmt.Sprintf("{Name: %q, Expires: true}", s.Name))
 		case s.Link != "":
 			sinks = append(sinks, fmt.Sprintf("{Name: %q, Link: %q}", s.Name, s.Link))
 		default:

@@ -53,6 +53,9 @@ func statementFlags(fl *pflag.FlagSet, hop *sim.Hop) {
 	add("latest", "SINK", "sink that keeps only the latest row of each key", func(name string) (sim.Sink, error) {
 		return sim.Sink{Name: name, Latest: true}, nil
 	})
+	add("expires", "SINK", "table or collection whose old rows may be deleted, such as an inbox", func(name string) (sim.Sink, error) {
+		return sim.Sink{Name: name, Expires: true}, nil
+	})
 	add("rows", "SINK=N", "how many rows each record must have in a sink", func(text string) (sim.Sink, error) {
 		name, number := cutLast(text)
 		n, err := strconv.Atoi(number)
@@ -107,6 +110,8 @@ func flagsFor(all []props.Correction) string {
 			words = append(words, "--rows", fmt.Sprintf("%s=%d", s.Name, s.Rows))
 		case s.Key != "":
 			words = append(words, "--idempotency-key", s.Name+"="+s.Key)
+		case s.Expires:
+			words = append(words, "--expires", s.Name)
 		case s.Link != "":
 			words = append(words, "--link", s.Name+"="+s.Link)
 		default:
