@@ -40,12 +40,19 @@ func isolated(args []string) {
 	first := time.Now().Add(time.Minute)
 	p := must(network.Start(seal.Command{
 		Args: append(args[1:], fmt.Sprint(first.UnixMilli())), Env: os.Environ(), Stdout: os.Stdout, Stderr: os.Stderr,
-	}, func(seal.Destination) seal.Answer { return seal.Answer{Errno: unix.ECONNREFUSED} }))
+	}, func(seal.Destination) seal.Answer {
+		if args[2] == "kernel" { // it connects to its own listeners
+			return seal.Answer{}
+		}
+		return seal.Answer{Errno: unix.ECONNREFUSED}
+	}))
 	time.Sleep(time.Until(first) - 2*time.Second)
 	began := Real()
 	check(p.Wait())
 	fmt.Println(RealSince(began).Milliseconds(), Ahead() > 31*time.Second)
 }
+
+const nobody = 65534
 
 // asUser returns a command of a user other than root, in a folder that has this binary and testdata.
 func asUser(t *testing.T) func(args ...string) *exec.Cmd {
@@ -58,7 +65,6 @@ func asUser(t *testing.T) func(args ...string) *exec.Cmd {
 		check(os.CopyFS(filepath.Join(dir, filepath.Base(from)), os.DirFS(from)))
 	}
 	return func(args ...string) *exec.Cmd {
-		const nobody = 65534
 		cmd := exec.Command(args[0], args[1:]...)
 		if cmd.Dir = dir; os.Geteuid() == 0 {
 			cmd.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: nobody, Gid: nobody}}

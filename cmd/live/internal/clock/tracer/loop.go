@@ -3,9 +3,7 @@
 package tracer
 
 import (
-	"fmt"
 	"math"
-	"os"
 	"time"
 	"unsafe"
 
@@ -144,16 +142,10 @@ func (t *tracer) executed(pid int) {
 	}
 	if !t.vdso.patch(th.process, t.ahead) {
 		t.cannotFollow(th, "has a clock that this system does not let the test change")
-	} else if needsOtherUser(pid) {
-		t.cannotFollow(th, "needs the rights of another user, which a traced process cannot get")
+	} else if rights := th.missingRights(); rights != "" {
+		t.cannotFollow(th, "needs "+rights+", which a traced process cannot get")
 	}
 	t.traces = true
-}
-
-// needsOtherUser reports whether a program has the setuid bit, as sudo has.
-func needsOtherUser(pid int) bool {
-	var file unix.Stat_t
-	return os.Geteuid() != 0 && unix.Stat(fmt.Sprint("/proc/", pid, "/exe"), &file) == nil && file.Mode&unix.S_ISUID != 0
 }
 
 // cannotFollow leaves the clock because of what a stopped thread does. If it has been killed, that explains any error.
