@@ -34,6 +34,7 @@ func init() {
 // measure is like the programs in testdata.
 func (all waits) measure(args []string) {
 	var running sync.WaitGroup
+	signal.Ignore(ignored)
 	for i, name := range slices.Sorted(maps.Keys(all)) {
 		due := time.UnixMilli(int64(must(strconv.Atoi(args[0])) + 110*i))
 		running.Go(func() {
@@ -97,12 +98,11 @@ func signalled(s os.Signal, arm func()) {
 	<-got
 }
 
-// ignored interrupts a wait only in a traced process. The kernel then repeats the call.
+// ignored interrupts a wait only in a traced process. The program must not notice that.
 const ignored = unix.SIGWINCH
 
 func disturb(d time.Duration) {
 	thread := unix.Gettid()
-	signal.Ignore(ignored)
 	time.AfterFunc(d/2, func() { check(unix.Tgkill(os.Getpid(), thread, ignored)) })
 }
 
@@ -125,12 +125,59 @@ func timerfd(flags int, times unix.ItimerSpec, pause time.Duration, want uint64)
 }
 
 // fullSocket can neither send nor receive.
-func fullSocket(option int, d time.Duration) int {
+func fullSocket() int {
 	fd := must(unix.Socketpair(unix.AF_UNIX, unix.SOCK_STREAM, 0))[0]
 	for unix.Send(fd, make([]byte, 1<<16), unix.MSG_DONTWAIT) == nil {
 	}
-	check(unix.SetsockoptTimeval(fd, unix.SOL_SOCKET, option, val(d)))
 	return fd
+}
+
+// expireAt sets a timeout of a socket. The first one of a process costs a seccomp filter, which takes long on a busy machine. So the
+// time that is left is computed after that.
+func expireAt(due time.Time, fd, option int) {
+	check(unix.SetsockoptTimeval(fd, unix.SOL_SOCKET, option, val(time.Hour)))
+	check(unix.SetsockoptTimeval(fd, unix.SOL_SOCKET, option, val(time.Until(due))))
+}
+
+func onFullSocket(option int, use func(fd int) error) func(time.Duration) {
+	return func(d time.Duration) {
+		due, fd := time.Now().Add(d), fullSocket()
+		expireAt(due, fd, option)
+		fails(unix.EAGAIN, use(fd))
+	}
+}
+
+func read(fd int) error { return second(unix.Read(fd, []byte{0})) }
+
+// oneMessage calls recvmmsg or sendmmsg.
+func oneMessage(number uintptr) func(fd int) error {
+	return func(fd int) error {
+		messages := [2]unix.Msghdr{{Iov: &unix.Iovec{Base: new(byte), Len: 1}, Iovlen: 1}} // the length follows the first
+		_, _, errno := unix.Syscall6(number, uintptr(fd), uintptr(unsafe.Pointer(&messages)), 1, 0, 0, 0)
+		return errno
+	}
+}
+
+// connect waits for a listener whose backlog is full.
+func connect(family int, address unix.Sockaddr, want error) func(time.Duration) {
+	socket := func() int { return must(unix.Socket(family, unix.SOCK_STREAM, 0)) }
+	return func(d time.Duration) {
+		due, listener, fd := time.Now().Add(d), socket(), socket()
+		check(errors.Join(unix.Bind(listener, address), unix.Listen(listener, 0)))
+		to := must(unix.Getsockname(listener))
+		check(unix.Connect(socket(), to))
+		expireAt(due, fd, unix.SO_SNDTIMEO)
+		fails(want, unix.Connect(fd, to))
+	}
+}
+
+// lockWithPriority waits for a futex with priority inheritance that the parent process has.
+func lockWithPriority(op uintptr, until *unix.Timespec) {
+	call(unix.ETIMEDOUT, unix.SYS_FUTEX, uintptr(unsafe.Pointer(new(int32(os.Getppid())))), op, 0, uintptr(unsafe.Pointer(until)))
+}
+
+func epollWait(d time.Duration) {
+	must(unix.EpollWait(must(unix.EpollCreate1(0)), make([]unix.EpollEvent, 1), millis(d)))
 }
 
 var kernelWaits = waits{
@@ -141,16 +188,24 @@ var kernelWaits = waits{
 		disturb(d)
 		check(unix.ClockNanosleep(unix.CLOCK_BOOTTIME, unix.TIMER_ABSTIME, in(unix.CLOCK_BOOTTIME, d), nil))
 	},
-	"futex":             func(d time.Duration) { futex(0, spec(d)) },
-	"futex-until":       func(d time.Duration) { disturb(d); futex(9, in(unix.CLOCK_MONOTONIC, d)) },
-	"futex-until-date":  func(d time.Duration) { futex(9|256, in(unix.CLOCK_REALTIME, d)) },
-	"poll":              func(d time.Duration) { disturb(d); call(0, unix.SYS_POLL, 0, 0, uintptr(millis(d)), 0) },
-	"ppoll":             func(d time.Duration) { must(unix.Ppoll(nil, spec(d), nil)) },
-	"select":            func(d time.Duration) { must(syscall.Select(0, nil, nil, nil, (*syscall.Timeval)(val(d)))) },
-	"pselect-disturbed": func(d time.Duration) { disturb(d); must(unix.Pselect(0, nil, nil, nil, spec(d), nil)) },
-	"epoll_wait": func(d time.Duration) {
-		must(unix.EpollWait(must(unix.EpollCreate1(0)), make([]unix.EpollEvent, 1), millis(d)))
+	"futex":                func(d time.Duration) { futex(0, spec(d)) },
+	"futex-until":          func(d time.Duration) { disturb(d); futex(9, in(unix.CLOCK_MONOTONIC, d)) },
+	"futex-until-date":     func(d time.Duration) { futex(9|256, in(unix.CLOCK_REALTIME, d)) },
+	"poll":                 func(d time.Duration) { disturb(d); call(0, unix.SYS_POLL, 0, 0, uintptr(millis(d)), 0) },
+	"ppoll":                func(d time.Duration) { must(unix.Ppoll(nil, spec(d), nil)) },
+	"select":               func(d time.Duration) { must(syscall.Select(0, nil, nil, nil, (*syscall.Timeval)(val(d)))) },
+	"pselect-disturbed":    func(d time.Duration) { disturb(d); must(unix.Pselect(0, nil, nil, nil, spec(d), nil)) },
+	"epoll_wait":           epollWait,
+	"epoll_wait-disturbed": func(d time.Duration) { disturb(d); epollWait(d) },
+	"epoll_wait-endless": func(d time.Duration) {
+		due, poll, event := time.Now().Add(d), must(unix.EpollCreate1(0)), must(unix.Eventfd(0, 0))
+		check(unix.EpollCtl(poll, unix.EPOLL_CTL_ADD, event, &unix.EpollEvent{Events: unix.EPOLLIN}))
+		time.AfterFunc(time.Until(due), func() { must(unix.Write(event, []byte{1, 7: 0})) })
+		disturb(d)
+		must(unix.EpollWait(poll, make([]unix.EpollEvent, 1), -1))
 	},
+	"futex-lock":    func(d time.Duration) { lockWithPriority(6, in(unix.CLOCK_REALTIME, d)) },
+	"futex-requeue": func(d time.Duration) { futex(11|128, in(unix.CLOCK_MONOTONIC, d)) },
 	"sigtimedwait": func(d time.Duration) {
 		call(unix.EAGAIN, unix.SYS_RT_SIGTIMEDWAIT, uintptr(unsafe.Pointer(new(uint64))), 0, uintptr(unsafe.Pointer(spec(d))), 8)
 	},
@@ -166,10 +221,14 @@ var kernelWaits = waits{
 	"timerfd-repeating": func(d time.Duration) {
 		timerfd(0, unix.ItimerSpec{Value: *spec(d/10 + 1), Interval: *spec(d/10 + 1)}, d/2, 10)
 	},
-	"SO_RCVTIMEO": func(d time.Duration) {
-		fails(unix.EAGAIN, second(unix.Read(fullSocket(unix.SO_RCVTIMEO, d), []byte{0})))
-	},
-	"SO_SNDTIMEO": func(d time.Duration) {
-		fails(unix.EAGAIN, second(unix.Write(fullSocket(unix.SO_SNDTIMEO, d), []byte{0})))
-	},
+	"SO_RCVTIMEO":           onFullSocket(unix.SO_RCVTIMEO, read),
+	"SO_RCVTIMEO-disturbed": onFullSocket(unix.SO_RCVTIMEO, func(fd int) error { disturb(time.Minute); return read(fd) }),
+	"SO_SNDTIMEO":           onFullSocket(unix.SO_SNDTIMEO, func(fd int) error { return second(unix.Write(fd, []byte{0})) }),
+	"recvmmsg":              onFullSocket(unix.SO_RCVTIMEO, oneMessage(unix.SYS_RECVMMSG)),
+	"sendmmsg":              onFullSocket(unix.SO_SNDTIMEO, oneMessage(unix.SYS_SENDMMSG)),
+	"sendfile": onFullSocket(unix.SO_SNDTIMEO, func(fd int) error {
+		return second(unix.Sendfile(fd, must(unix.Open("/proc/self/exe", unix.O_RDONLY, 0)), nil, 1))
+	}),
+	"connect-TCP":  connect(unix.AF_INET, &unix.SockaddrInet4{Addr: [4]byte{127, 0, 0, 1}}, unix.EINPROGRESS),
+	"connect-Unix": connect(unix.AF_UNIX, &unix.SockaddrUnix{}, unix.EAGAIN),
 }

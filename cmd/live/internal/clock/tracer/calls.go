@@ -27,15 +27,21 @@ const (
 	inTimespec form = iota
 	inTimeval
 	inMilliseconds
-	ofReceiving // SO_RCVTIMEO of the socket in its first argument
-	ofSending   // SO_SNDTIMEO
+	ofReceiving  // SO_RCVTIMEO of the socket in its first argument
+	ofSending    // SO_SNDTIMEO
+	ofConnecting // the same, but no filter stops the call: see seeConnect
 )
 
 // The operations of futex that wait and can be interrupted, and its flags.
-const futexOp, futexWait, futexWaitBitset, futexPrivate, futexRealTime = 0x7f, 0, 9, 0x80, 0x100
+const (
+	futexWait, futexLockPI, futexWaitBitset, futexWaitRequeuePI, futexLockPI2 = 0, 6, 9, 11, 13
+	futexOp, futexPrivate, futexRealTime                                      = 0x7f, 0x80, 0x100
+)
+
+var futexWaits = oneOf(1, futexOp, futexWait, futexLockPI, futexWaitBitset, futexWaitRequeuePI, futexLockPI2)
 
 func futexDeadline(args [6]uint64) (int32, bool) {
-	if args[1]&futexRealTime != 0 {
+	if args[1]&futexRealTime != 0 || args[1]&futexOp == futexLockPI {
 		return unix.CLOCK_REALTIME, args[1]&futexOp != futexWait
 	}
 	return unix.CLOCK_MONOTONIC, args[1]&futexOp != futexWait
@@ -51,7 +57,7 @@ func byClockIn(arg int) func([6]uint64) (int32, bool) {
 }
 
 var timedCalls = map[uint64]*timedCall{
-	unix.SYS_FUTEX:       {timeout: 3, expired: unix.ETIMEDOUT, deadline: futexDeadline, only: oneOf(1, futexOp, futexWait, futexWaitBitset)},
+	unix.SYS_FUTEX:       {timeout: 3, expired: unix.ETIMEDOUT, deadline: futexDeadline, only: futexWaits},
 	unix.SYS_FUTEX_WAITV: {timeout: 3, expired: unix.ETIMEDOUT, deadline: byClockIn(4)},
 	unix.SYS_FUTEX_WAIT:  {timeout: 4, expired: unix.ETIMEDOUT, deadline: byClockIn(5)},
 
@@ -73,13 +79,15 @@ var timedCalls = map[uint64]*timedCall{
 	unix.SYS_MQ_TIMEDRECEIVE: {timeout: 4, expired: unix.ETIMEDOUT, deadline: byDate},
 
 	unix.SYS_READ: receives, unix.SYS_READV: receives, unix.SYS_RECVFROM: receives, unix.SYS_RECVMSG: receives,
-	unix.SYS_ACCEPT: receives, unix.SYS_ACCEPT4: receives,
+	unix.SYS_ACCEPT: receives, unix.SYS_ACCEPT4: receives, unix.SYS_RECVMMSG: receives,
 	unix.SYS_WRITE: sends, unix.SYS_WRITEV: sends, unix.SYS_SENDTO: sends, unix.SYS_SENDMSG: sends,
+	unix.SYS_SENDMMSG: sends, unix.SYS_SENDFILE: sends,
+	unix.SYS_CONNECT: {form: ofConnecting, expired: unix.EINPROGRESS},
 }
 
 var receives, sends = &timedCall{form: ofReceiving, expired: unix.EAGAIN}, &timedCall{form: ofSending, expired: unix.EAGAIN}
 
-func (k *timedCall) onSocket() bool { return k.form == ofReceiving || k.form == ofSending }
+func (k *timedCall) onSocket() bool { return k.form >= ofReceiving }
 
 // countsDown reports whether the kernel writes the time that is left into the timeout, and repeats an interrupted call with that.
 func (k *timedCall) countsDown() bool { return k.remains != 0 && k.remains == k.timeout }

@@ -144,7 +144,9 @@ func (t *tracer) waits(th *thread) bool {
 	case th.waitsIn(in):
 		return true
 	}
-	th.dropWait(now() + t.ahead)
+	if th.dropWait(now() + t.ahead); in.number == unix.SYS_CONNECT && th.timedSockets {
+		t.seeConnect(th, in)
+	}
 	if kind := timedCalls[in.number]; kind != nil && !kind.onSocket() || in.number == unix.SYS_WAITID || in.number == unix.SYS_WAIT4 {
 		return true
 	}

@@ -109,21 +109,11 @@ func (t *tracer) stopped(id, event int, signal unix.Signal) {
 		} else {
 			pass = t.signalled(th, signal)
 		}
-		t.woken(th, byUs)
+		if t.woken(th, byUs); pass != 0 {
+			t.hideIgnored(th, pass)
+		}
 	}
 	th.resume(pass)
-}
-
-// signalled returns the signal that a thread gets. The command gets Ctrl-C only once, although the caller passes it on too.
-func (t *tracer) signalled(th *thread, signal unix.Signal) unix.Signal {
-	if th.pid != t.command || signal != unix.SIGINT && signal != unix.SIGTERM {
-		return signal
-	}
-	if t.interrupted {
-		return 0
-	}
-	t.interrupted = true
-	return signal
 }
 
 // executed puts a new program on the clock.

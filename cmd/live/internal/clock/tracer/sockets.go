@@ -73,7 +73,7 @@ func (t *tracer) filterSockets(c *call) {
 // socketTimeout returns 0 if the file of a call is no socket, or has no timeout.
 func (t *tracer) socketTimeout(c *call, of form) (timeout time.Duration) {
 	option := unix.SO_RCVTIMEO
-	if of == ofSending {
+	if of != ofReceiving {
 		option = unix.SO_SNDTIMEO
 	}
 	if !c.borrow(int(int32(c.args[0])), func(ours int) {
@@ -85,3 +85,19 @@ func (t *tracer) socketTimeout(c *call, of form) (timeout time.Duration) {
 	}
 	return timeout
 }
+
+var connectsToPath = &timedCall{form: ofConnecting, expired: unix.EAGAIN}
+
+// seeConnect begins the wait of a thread that is blocked in connect. The filter of isolation takes precedence over ours for that call:
+// see seccomp(2). But the tracer looks at each thread before a jump.
+func (t *tracer) seeConnect(th *thread, in invocation) {
+	kind := timedCalls[in.number]
+	if family := [2]byte{}; th.readBytes(in.args[1], family[:]) && family[0] == unix.AF_UNIX {
+		kind = connectsToPath
+	}
+	if t.beginWait(&call{thread: th, invocation: in}, kind); th.wait != nil {
+		th.wait.socket = th.socketOf(in)
+	}
+}
+
+func (p *process) socketOf(in invocation) string { return p.link("fd/", int32(in.args[0])) }

@@ -20,7 +20,7 @@ const (
 	aheadAt        = 0x000 // the sum of all jumps, in nanoseconds. The functions follow
 	pollingAt      = 0x090 // the constant pollEvery, as a timespec
 	socketFilterAt = 0x0a0 // a sock_fprog, and its code
-	pollFilterAt   = 0x140 // another one
+	pollFilterAt   = 0x148 // another one
 	room           = 0x1a0
 )
 

@@ -17,7 +17,9 @@ type wait struct {
 	// byKernel is when the kernel ends it.
 	byKernel time.Duration
 	absolute bool
-	forced   bool // its own timeout is 0: see spin.go
+	forced   bool   // its own timeout is 0: see spin.go
+	repeats  bool   // the thread is about to make the call again: see signals.go
+	socket   string // of a connect, to tell it from a later one with the same arguments
 }
 
 func (w *wait) short() bool { return w.until-w.began <= shortWait }
@@ -32,6 +34,9 @@ func (th *thread) dropWait(at time.Duration) {
 
 // beginWait notes when a call will time out.
 func (t *tracer) beginWait(c *call, kind *timedCall) {
+	if t.resumeWait(c) {
+		return
+	}
 	real := now()
 	w := &wait{invocation: c.invocation, kind: kind, began: real + t.ahead}
 	c.dropWait(w.began)
@@ -108,7 +113,7 @@ func (t *tracer) due(w *wait) time.Duration {
 // waitsIn reports whether a call of the thread is its wait. After a signal, the kernel goes on with some calls under another number.
 func (th *thread) waitsIn(in invocation) bool {
 	w := th.wait
-	if w == nil || in.number != w.number && in.number != unix.SYS_RESTART_SYSCALL {
+	if w == nil || in.number != w.number && in.number != unix.SYS_RESTART_SYSCALL || w.socket != "" && w.socket != th.socketOf(in) {
 		return false
 	}
 	return in.args == w.args || th.atReturn != nil // then it has not returned, but may have another timeout
@@ -137,7 +142,7 @@ func (t *tracer) endDue(checked bool) {
 }
 
 // The results by which the kernel notes that it may repeat a call: see linux/errno.h.
-const restartFirst, restartAlways, restartLast = -512, -513, -516
+const restartFirst, restartAlways, restartUnlessHandled, restartLast = -512, -513, -514, -516
 
 // woken handles a stop that may have interrupted the wait of a thread. If its time has come, the call times out.
 func (t *tracer) woken(th *thread, byUs bool) {
