@@ -110,6 +110,16 @@ var otherCalls = map[uint64]struct {
 	unix.SYS_TIMER_DELETE:     {handle: (*tracer).posixTimer},
 	unix.SYS_TIMERFD_SETTIME:  {handle: (*tracer).setTimerfd},
 
+	unix.SYS_STAT:       {handle: readsTimes(1, inStat)},
+	unix.SYS_LSTAT:      {handle: readsTimes(1, inStat)},
+	unix.SYS_FSTAT:      {handle: readsTimes(1, inStat)},
+	unix.SYS_NEWFSTATAT: {handle: readsTimes(2, inStat)},
+	unix.SYS_STATX:      {handle: readsTimes(4, inStatx)},
+	unix.SYS_UTIME:      {handle: (*tracer).utime},
+	unix.SYS_UTIMES:     {handle: setsTimes(1, timeval)},
+	unix.SYS_FUTIMESAT:  {handle: setsTimes(2, timeval)},
+	unix.SYS_UTIMENSAT:  {handle: setsTimes(2, timespec)},
+
 	unix.SYS_SOCKET:     {(*tracer).newSocket, oneOf(0, allBits, unix.AF_INET, unix.AF_INET6)},
 	unix.SYS_SETSOCKOPT: {(*tracer).setSocketOption, oneOf(2, allBits, unix.TCP_NODELAY, unix.SO_RCVTIMEO, unix.SO_SNDTIMEO)},
 

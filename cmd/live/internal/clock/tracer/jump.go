@@ -26,7 +26,8 @@ func (t *tracer) mayJump() bool {
 func (t *tracer) tryJump() {
 	began := now()
 	if t.mayJump() && t.allWait() {
-		if by := t.nextJump(); by > 0 {
+		stamp := t.stampFile.next()
+		if by := t.nextJump(); by > 0 && t.stamps.jump(stamp, by) {
 			t.jump(by)
 			t.nextLook = now() + shortestPause
 			return

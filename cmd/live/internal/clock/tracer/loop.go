@@ -31,6 +31,10 @@ type tracer struct {
 	jumped            time.Duration // the last time
 	busy              *thread       // the last one that has kept the clock from jumping, or nil
 
+	stamps    stamps
+	stampFile stampFile
+	chosen    map[time.Duration]bool // dates of files that are no stamps
+
 	traces      bool // the command has begun
 	started     bool // it allows jumps
 	forking     int  // how many children share its memory

@@ -159,10 +159,14 @@ func (p *process) writeBytes(address uint64, b []byte) bool {
 // The units of the fraction in a timespec and a timeval.
 const timespec, timeval = time.Nanosecond, time.Microsecond
 
+const (
+	timeSize    = 16      // of both, in bytes
+	mostSeconds = 1 << 32 // 136 years, so that sums do not overflow
+)
+
 // readTime reads a timespec or a timeval, and reports whether it is valid.
 func (p *process) readTime(address uint64, unit time.Duration) (time.Duration, bool) {
-	const mostSeconds = 1 << 32 // 136 years, so that sums do not overflow
-	var b [16]byte
+	var b [timeSize]byte
 	ok := p.readBytes(address, b[:])
 	seconds, fraction := int64(binary.LittleEndian.Uint64(b[:])), binary.LittleEndian.Uint64(b[8:])
 	// select takes more than a million microseconds.
