@@ -204,25 +204,3 @@ func TestBusyProcessIsNamed(t *testing.T) {
 		t.Errorf("got %q", got)
 	}
 }
-
-func init() {
-	roles["counts"] = func([]string) {
-		Start()
-		go func() { // a jump to this timer would make the other one 70% late
-			for {
-				_ = unix.Nanosleep(spec(170*time.Millisecond), nil)
-			}
-		}()
-		for range 600 {
-			for left := spec(100 * time.Millisecond); unix.Nanosleep(left, left) != nil; {
-			}
-		}
-		fmt.Println(Ahead())
-	}
-}
-
-func TestSleepsAddUp(t *testing.T) {
-	if jumped := must(time.ParseDuration(onClock(t, "counts"))); jumped <= time.Second || jumped > 66*time.Second+100*time.Millisecond {
-		t.Errorf("the clock has jumped by %v in 600 sleeps of 100 ms", jumped)
-	}
-}

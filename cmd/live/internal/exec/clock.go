@@ -96,3 +96,15 @@ func (a *attempt) watchClock(s supervise.Status) {
 			"runs go on in real time", name, clock.MostBusy, a.place.Name()))
 	}
 }
+
+// tellStretching says in a verdict how the clock may have changed it. The bounds also reach a verdict that is merged from shards.
+func tellStretching(out *campaign.Outcome) {
+	names, to := clock.Stretched()
+	if names == "" {
+		return
+	}
+	out.Bounds.Leave("exact sleeps in " + names)
+	out.Warn(fmt.Sprintf("%s always has a timer of a few milliseconds, so the clock has made its sleeps up to %v longer. That matters only if "+
+		"the program measures time by counting short sleeps: faults then seem shorter to it, and its pauses take longer. Test such a program "+
+		"with --clock real", names, to))
+}

@@ -25,10 +25,10 @@ func realTime(clock int32) (_ time.Duration, ok bool) {
 	return time.Duration(ts.Nano()), errno == 0
 }
 
-// Ask sends a request, and reports whether a tracer has said yes.
-func Ask(r Request, d time.Duration, text string) bool {
+// Ask sends a request, and reports whether a tracer has said yes. The tracer reads or fills text.
+func Ask(r Request, d time.Duration, text []byte) bool {
 	answer, _, _ := unix.RawSyscall6(unix.SYS_CLOCK_GETTIME, mark, 0, uintptr(r), uintptr(d),
-		uintptr(unsafe.Pointer(unsafe.StringData(text))), uintptr(len(text)))
+		uintptr(unsafe.Pointer(unsafe.SliceData(text))), uintptr(len(text)))
 	return int64(answer) > 0 // -1 after an error
 }
 
@@ -46,6 +46,9 @@ func (t *tracer) serve(c *call) {
 		t.leave(string(why))
 	case Left:
 		answer = int64(len(t.end.Left))
+	case Stretched:
+		titles := []byte(t.pollerTitles())
+		c.writeBytes(c.args[4], titles[:min(uint64(len(titles)), c.args[5])])
 	}
 	c.skip(answer)
 }

@@ -5,14 +5,18 @@
 //
 //   - They read the time through the vDSO. Each process gets functions there that add the number.
 //   - A seccomp filter stops each system call that has a timeout or sets a timer. The tracer notes when it is due, and ends it then.
+//   - It also stops each call that reads the times of a file. The tracer adds what the number was at those times.
 //   - If no thread runs, the number grows to the next timeout, or up to 80 ms beyond it, so that one jump serves many timers.
 //
 // # Reading order
 //
 //   - launch.go: the tracer's process. ask.go: what the command can ask of it. loop.go: the stops of threads.
 //   - calls.go: the table of system calls. filter.go: the filter that is made of it. vdso.go: reading the time.
-//   - waits.go: timeouts. lateness.go: how late they may be. spin.go: timeouts of 0.
+//   - waits.go: timeouts. lateness.go: how late they may be. pollers.go: endless short ones. spin.go: timeouts of 0.
+//   - signals.go: signals that interrupt a wait.
+//   - files.go: calls that read or set the times of files. stamps.go: how those times are converted.
 //   - jump.go: whether all wait, and how far the clock jumps.
 //   - timers.go and timerfd.go: timers of the kernel. sockets.go: their timeouts, and bytes that are under way.
-//   - process.go and thread.go: ptrace and /proc. users.go: processes of other users. alarm.go: how the tracer sleeps.
+//   - process.go and thread.go: ptrace and /proc. users.go: processes of other users. rights.go: programs that need more rights.
+//   - alarm.go: how the tracer sleeps.
 package tracer

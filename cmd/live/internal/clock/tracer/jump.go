@@ -68,11 +68,12 @@ func (t *tracer) nextJump() time.Duration {
 	return min(cmp.Or(t.lastTimeout(latest), latest)-real-t.ahead, longestJump)
 }
 
-// lastTimeout returns the last end of a long wait up to a time on the clock, or 0. A jump beyond it would be late for nothing.
+// lastTimeout returns the last end of a wait that is not stretched, up to a time on the clock, or 0.
+// A jump beyond it would be late for nothing.
 func (t *tracer) lastTimeout(upTo time.Duration) (last time.Duration) {
 	for _, p := range t.processes {
 		for _, th := range p.threads {
-			if w := th.wait; w != nil && !th.paused && !w.short() && w.until <= upTo {
+			if w := th.wait; w != nil && !th.paused && !w.stretched && w.until <= upTo {
 				last = max(last, w.until)
 			}
 		}

@@ -88,7 +88,7 @@ func trace(caller *os.File, group string, command []string) End {
 	runtime.GOMAXPROCS(2)                                             // the loop keeps one, also while it sleeps
 	signal.Notify(make(chan os.Signal, 1), unix.SIGINT, unix.SIGTERM) // a CI job may send these to each process
 	_ = os.WriteFile("/proc/self/comm", []byte(asTracer), 0)          // only for ps and top
-	t := &tracer{threads: make(map[int]*thread), chosen: make(map[time.Duration]bool)}
+	t := &tracer{threads: make(map[int]*thread), pollers: make(map[string]bool), chosen: make(map[time.Duration]bool)}
 	var err error
 	if t.vdso, err = readVDSO(); err != nil {
 		return End{Left: "the vDSO of this system cannot be changed: " + err.Error()}

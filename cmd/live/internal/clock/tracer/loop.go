@@ -28,8 +28,9 @@ type tracer struct {
 	ahead time.Duration // the sum of all jumps
 	// nextDue is when a wait or a timer may be due, and nextLook when to look again whether all threads wait.
 	nextDue, nextLook time.Duration
-	jumped            time.Duration // the last time
-	busy              *thread       // the last one that has kept the clock from jumping, or nil
+	jumped            time.Duration   // the last time
+	busy              *thread         // the last one that has kept the clock from jumping, or nil
+	pollers           map[string]bool // by their titles
 
 	stamps    stamps
 	stampFile stampFile

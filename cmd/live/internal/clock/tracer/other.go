@@ -15,7 +15,7 @@ func Run(context.Context, *exec.Cmd) (End, error) {
 }
 
 // Ask reports that there is no tracer.
-func Ask(Request, time.Duration, string) bool { return false }
+func Ask(Request, time.Duration, []byte) bool { return false }
 
 var began = time.Now()
 

@@ -63,7 +63,10 @@ func (t *tracer) thread(id int) *thread {
 	if !field(string(status), "Tgid:", &pid) || !field(string(status), "PPid:", &parent) || strings.Contains(string(status), "TracerPid:\t0\n") {
 		return nil
 	}
-	th := &thread{id: id}
+	th := &thread{id: id, lateness: lateness{share: driftShare}}
+	if pid == t.command {
+		th.share = commandsDriftShare
+	}
 	if pid == id {
 		th.process = t.newProcess(pid, t.threads[parent])
 	} else if first := t.thread(pid); first != nil {

@@ -1,5 +1,10 @@
 package tracer
 
+import "time"
+
+// StretchedTo is how long each wait of a thread that polls may take.
+const StretchedTo = 50 * time.Millisecond
+
 // End is how a command has ended.
 type End struct {
 	Status int    // 128 + N after signal N
@@ -16,4 +21,5 @@ const (
 	Hold
 	Leave
 	Left
+	Stretched
 )

@@ -13,6 +13,7 @@ import (
 type thread struct {
 	*process
 	lateness
+	polling
 	id          int
 	state       int           // the file /proc/PID/task/ID/syscall
 	stat        int           // the file beside it, once it is needed

@@ -15,19 +15,20 @@ type wait struct {
 	// These are on the clock. It ends at until, and a jump may go up to latest.
 	began, until, latest time.Duration
 	// byKernel is when the kernel ends it.
-	byKernel time.Duration
-	absolute bool
-	forced   bool   // its own timeout is 0: see spin.go
-	repeats  bool   // the thread is about to make the call again: see signals.go
-	socket   string // of a connect, to tell it from a later one with the same arguments
+	byKernel  time.Duration
+	absolute  bool
+	forced    bool   // its own timeout is 0: see spin.go
+	stretched bool   // see pollers.go
+	repeats   bool   // the thread is about to make the call again: see signals.go
+	socket    string // of a connect, to tell it from a later one with the same arguments
 }
-
-func (w *wait) short() bool { return w.until-w.began <= shortWait }
 
 // dropWait forgets the last wait of a thread, at a time on the clock.
 func (th *thread) dropWait(at time.Duration) {
 	if w := th.wait; w != nil && w.until <= at {
-		th.timedOut(w.until-w.began, at-w.until)
+		if th.count(w.until - w.began); !w.stretched {
+			th.timedOut(w.until-w.began, at-w.until)
+		}
 	}
 	th.wait = nil
 }
@@ -55,7 +56,10 @@ func (t *tracer) beginWait(c *call, kind *timedCall) {
 		timeout = monotonic(clock, timeout) - w.began
 	}
 	w.latest = w.began + timeout + c.allowed(timeout)
-	if c.polls(timeout) && t.mayJump() && t.lengthen(c, w) {
+	if w.stretched = w.forced || t.stretches(c.thread, timeout); w.stretched {
+		w.latest = w.began + max(2*timeout, StretchedTo)
+	}
+	if w.stretched && c.tiny >= laterStreak && timeout > 0 && timeout < tinyWait && t.mayJump() && t.lengthen(c, w) {
 		timeout = pollEvery
 	}
 	if w.until, w.byKernel = w.began+timeout, real+timeout; w.absolute {
@@ -197,7 +201,7 @@ func (t *tracer) sleepsInGoRuntime(th *thread, in invocation) bool {
 	const short = 100 * time.Microsecond
 	length, _ := th.readTime(in.args[0], timespec)
 	if at := now() + t.ahead; length > short {
-		th.wait = &wait{invocation: in, kind: timedCalls[in.number], began: at, until: at + length, latest: at + mostLate, byKernel: never}
+		th.wait = &wait{invocation: in, kind: timedCalls[in.number], began: at, until: at + length, latest: at + mostLate, byKernel: never, stretched: true}
 	}
 	return length > short
 }

@@ -1,0 +1,87 @@
+package clock
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"runtime"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"golang.org/x/sys/unix"
+)
+
+func nanosleep(d time.Duration) {
+	runtime.LockOSThread()
+	for left := spec(d); unix.Nanosleep(left, left) != nil; {
+	}
+}
+
+// sleeper is a role that takes a number of sleeps, and the milliseconds of each.
+func sleeper(sleep func(time.Duration)) func([]string) {
+	return func(args []string) {
+		for range must(strconv.Atoi(args[0])) {
+			sleep(must(time.ParseDuration(args[1] + "ms")))
+		}
+	}
+}
+
+func init() {
+	roles["nanosleep"], roles["Sleep"] = sleeper(nanosleep), sleeper(time.Sleep)
+	// This prints how far the clock has jumped during a program, which a busy machine can only lessen, and what was stretched.
+	roles["counts"] = func(command []string) {
+		Start()
+		go func() { // a jump to this timer would make a sleep of 100 ms 70% late
+			for {
+				nanosleep(170 * time.Millisecond)
+			}
+		}()
+		check(exec.Command(command[0], command[1:]...).Run())
+		names, _ := Stretched()
+		fmt.Println(Ahead(), names)
+	}
+}
+
+func jumpedDuring(t *testing.T, command ...string) (_ time.Duration, stretched string) {
+	jumped, stretched, _ := strings.Cut(onClock(t, append([]string{"counts"}, command...)...), " ")
+	return must(time.ParseDuration(jumped)), stretched
+}
+
+func TestSleepsAddUp(t *testing.T) {
+	const sleeps = 600
+	for name, command := range map[string][]string{
+		"kernel": {must(os.Executable()), "nanosleep"},
+		"Go":     {must(os.Executable()), "Sleep"},
+		"Python": {"python3", "-c", "import sys, time\nfor _ in range(int(sys.argv[1])): time.sleep(int(sys.argv[2]) / 1000)"},
+		"Node":   {"node", "-e", "let [, n, ms] = process.argv; (function next() { if (n--) setTimeout(next, ms) })()"},
+	} {
+		for _, ms := range []int{1, 10, 100} {
+			t.Run(fmt.Sprint(name, "/", ms), func(t *testing.T) {
+				if _, err := exec.LookPath(command[0]); err != nil {
+					t.Skip("`.ci/more clock` installs it")
+				}
+				sum := time.Duration(sleeps*ms) * time.Millisecond
+				most := sum + sum/100 + 100*time.Millisecond
+				if name == "Go" || name == "Node" { // they wait in whole milliseconds, so on any clock a sleep may take one more
+					most += sleeps * time.Millisecond
+				}
+				jumped, stretched := jumpedDuring(t, append(command, fmt.Sprint(sleeps), fmt.Sprint(ms))...)
+				if t.Log(jumped); jumped > most || ms == 100 && jumped <= time.Second || stretched != "" {
+					t.Errorf("the clock has jumped by %v in sleeps of %v in all, and has stretched %q", jumped, sum, stretched)
+				}
+			})
+		}
+	}
+}
+
+// TestEndlessPollingIsNamed has two lives of a program. Only the second has enough stretched sleeps for the time that must pass.
+func TestEndlessPollingIsNamed(t *testing.T) {
+	poller := t.TempDir() + "/poller"
+	check(os.Symlink(must(os.Executable()), poller))
+	jumped, stretched := jumpedDuring(t, "sh", "-ec", `"$0" nanosleep 10020 0.001; "$0" nanosleep 600 1`, poller)
+	if stretched != "poller" || jumped < 2*time.Second {
+		t.Errorf("the clock has jumped by %v, and has stretched %q", jumped, stretched)
+	}
+}
