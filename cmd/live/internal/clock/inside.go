@@ -26,10 +26,12 @@ func Leave(why string) { tracer.Ask(tracer.Leave, 0, []byte(why)) }
 // then end without a result.
 func Left() bool { return tracer.Ask(tracer.Left, 0, nil) }
 
-// Stretched names the processes that have polled so often that their waits were made longer, and says up to which time. Without
-// any, it returns "".
-func Stretched() (names string, to time.Duration) {
+// StretchedTo is how long a stretched wait may take.
+const StretchedTo = tracer.StretchedTo
+
+// Stretched names the processes that have polled so often that their waits were made longer. Without any, it returns "".
+func Stretched() string {
 	text := make([]byte, 1024)
 	tracer.Ask(tracer.Stretched, 0, text)
-	return strings.TrimRight(string(text), "\x00"), tracer.StretchedTo
+	return strings.TrimRight(string(text), "\x00")
 }

@@ -39,8 +39,7 @@ func init() {
 			}
 		}()
 		check(exec.Command(command[0], command[1:]...).Run())
-		names, _ := Stretched()
-		fmt.Println(Ahead(), names)
+		fmt.Println(Ahead(), Stretched())
 	}
 }
 

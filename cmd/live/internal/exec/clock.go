@@ -97,14 +97,13 @@ func (a *attempt) watchClock(s supervise.Status) {
 	}
 }
 
-// tellStretching says in a verdict how the clock may have changed it. The bounds also reach a verdict that is merged from shards.
-func tellStretching(out *campaign.Outcome) {
-	names, to := clock.Stretched()
+// tellStretching adds the result of [clock.Stretched] to a verdict. The bounds also reach a verdict that is merged from shards.
+func tellStretching(out *campaign.Outcome, names string) {
 	if names == "" {
 		return
 	}
 	out.Bounds.Leave("exact sleeps in " + names)
 	out.Warn(fmt.Sprintf("%s always has a timer of a few milliseconds, so the clock has made its sleeps up to %v longer. That matters only if "+
 		"the program measures time by counting short sleeps: faults then seem shorter to it, and its pauses take longer. Test such a program "+
-		"with --clock real", names, to))
+		"with --clock real", names, clock.StretchedTo))
 }

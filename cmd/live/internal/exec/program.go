@@ -118,7 +118,7 @@ func (t *Program) Test(ctx context.Context, o campaign.Options) (out *campaign.O
 	}
 	if out, err = subject.Test(ctx, o); err == nil {
 		t.seeStart(out)
-		tellStretching(out)
+		tellStretching(out, clock.Stretched())
 		out.Warn(slices.Concat(t.checked.allWarnings(), t.shared.logWarnings(), t.Found().FlagNotes)...)
 		if t.shared.unreset.Load() {
 			out.Warn(unreset)
