@@ -26,7 +26,8 @@ func (t *tracer) mayJump() bool {
 func (t *tracer) tryJump() {
 	began := now()
 	if t.mayJump() && t.allWait() {
-		if by := t.nextJump(); by > 0 {
+		stamp := t.stampFile.next()
+		if by := t.nextJump(); by > 0 && t.stamps.jump(stamp, by) {
 			t.jump(by)
 			t.nextLook = now() + shortestPause
 			return
@@ -67,11 +68,12 @@ func (t *tracer) nextJump() time.Duration {
 	return min(cmp.Or(t.lastTimeout(latest), latest)-real-t.ahead, longestJump)
 }
 
-// lastTimeout returns the last end of a long wait up to a time on the clock, or 0. A jump beyond it would be late for nothing.
+// lastTimeout returns the last end of a wait that is not stretched, up to a time on the clock, or 0.
+// A jump beyond it would be late for nothing.
 func (t *tracer) lastTimeout(upTo time.Duration) (last time.Duration) {
 	for _, p := range t.processes {
 		for _, th := range p.threads {
-			if w := th.wait; w != nil && !th.paused && !w.short() && w.until <= upTo {
+			if w := th.wait; w != nil && !th.paused && !w.stretched && w.until <= upTo {
 				last = max(last, w.until)
 			}
 		}
@@ -144,7 +146,9 @@ func (t *tracer) waits(th *thread) bool {
 	case th.waitsIn(in):
 		return true
 	}
-	th.dropWait(now() + t.ahead)
+	if th.dropWait(now() + t.ahead); in.number == unix.SYS_CONNECT && th.timedSockets {
+		t.seeConnect(th, in)
+	}
 	if kind := timedCalls[in.number]; kind != nil && !kind.onSocket() || in.number == unix.SYS_WAITID || in.number == unix.SYS_WAIT4 {
 		return true
 	}

@@ -3,9 +3,7 @@
 package tracer
 
 import (
-	"fmt"
 	"math"
-	"os"
 	"time"
 	"unsafe"
 
@@ -30,8 +28,13 @@ type tracer struct {
 	ahead time.Duration // the sum of all jumps
 	// nextDue is when a wait or a timer may be due, and nextLook when to look again whether all threads wait.
 	nextDue, nextLook time.Duration
-	jumped            time.Duration // the last time
-	busy              *thread       // the last one that has kept the clock from jumping, or nil
+	jumped            time.Duration   // the last time
+	busy              *thread         // the last one that has kept the clock from jumping, or nil
+	pollers           map[string]bool // by their titles
+
+	stamps    stamps
+	stampFile stampFile
+	chosen    map[time.Duration]bool // dates of files that are no stamps
 
 	traces      bool // the command has begun
 	started     bool // it allows jumps
@@ -111,21 +114,11 @@ func (t *tracer) stopped(id, event int, signal unix.Signal) {
 		} else {
 			pass = t.signalled(th, signal)
 		}
-		t.woken(th, byUs)
+		if t.woken(th, byUs); pass != 0 {
+			t.hideIgnored(th, pass)
+		}
 	}
 	th.resume(pass)
-}
-
-// signalled returns the signal that a thread gets. The command gets Ctrl-C only once, although the caller passes it on too.
-func (t *tracer) signalled(th *thread, signal unix.Signal) unix.Signal {
-	if th.pid != t.command || signal != unix.SIGINT && signal != unix.SIGTERM {
-		return signal
-	}
-	if t.interrupted {
-		return 0
-	}
-	t.interrupted = true
-	return signal
 }
 
 // executed puts a new program on the clock.
@@ -144,16 +137,10 @@ func (t *tracer) executed(pid int) {
 	}
 	if !t.vdso.patch(th.process, t.ahead) {
 		t.cannotFollow(th, "has a clock that this system does not let the test change")
-	} else if needsOtherUser(pid) {
-		t.cannotFollow(th, "needs the rights of another user, which a traced process cannot get")
+	} else if rights := th.missingRights(); rights != "" {
+		t.cannotFollow(th, "needs "+rights+", which a traced process cannot get")
 	}
 	t.traces = true
-}
-
-// needsOtherUser reports whether a program has the setuid bit, as sudo has.
-func needsOtherUser(pid int) bool {
-	var file unix.Stat_t
-	return os.Geteuid() != 0 && unix.Stat(fmt.Sprint("/proc/", pid, "/exe"), &file) == nil && file.Mode&unix.S_ISUID != 0
 }
 
 // cannotFollow leaves the clock because of what a stopped thread does. If it has been killed, that explains any error.

@@ -63,7 +63,10 @@ func (t *tracer) thread(id int) *thread {
 	if !field(string(status), "Tgid:", &pid) || !field(string(status), "PPid:", &parent) || strings.Contains(string(status), "TracerPid:\t0\n") {
 		return nil
 	}
-	th := &thread{id: id}
+	th := &thread{id: id, lateness: lateness{share: driftShare}}
+	if pid == t.command {
+		th.share = commandsDriftShare
+	}
 	if pid == id {
 		th.process = t.newProcess(pid, t.threads[parent])
 	} else if first := t.thread(pid); first != nil {
@@ -159,10 +162,14 @@ func (p *process) writeBytes(address uint64, b []byte) bool {
 // The units of the fraction in a timespec and a timeval.
 const timespec, timeval = time.Nanosecond, time.Microsecond
 
+const (
+	timeSize    = 16      // of both, in bytes
+	mostSeconds = 1 << 32 // 136 years, so that sums do not overflow
+)
+
 // readTime reads a timespec or a timeval, and reports whether it is valid.
 func (p *process) readTime(address uint64, unit time.Duration) (time.Duration, bool) {
-	const mostSeconds = 1 << 32 // 136 years, so that sums do not overflow
-	var b [16]byte
+	var b [timeSize]byte
 	ok := p.readBytes(address, b[:])
 	seconds, fraction := int64(binary.LittleEndian.Uint64(b[:])), binary.LittleEndian.Uint64(b[8:])
 	// select takes more than a million microseconds.
