@@ -100,12 +100,12 @@ var reserved = []struct {
 }{
 	{"github.com/twmb/franz-go/pkg/kfake", []string{"sim/internal/run"}},
 	{module + "sim/internal/run", []string{"sim"}},
-	{"github.com/bufbuild/...", []string{"sim/registry", "cmd/live/internal/survey/sample"}},
+	{"github.com/bufbuild/...", []string{"sim/registry", "cmd/live/internal/config/survey/sample"}},
 	{"github.com/alicebob/...", []string{"sim/redis"}},
 	{"pgregory.net/rapid", []string{"sim"}},
 	{"github.com/aws/...", []string{"cmd/live/..."}},
-	{"github.com/go-mysql-org/...", []string{"cmd/live/internal/mysql/..."}},
-	{"go.mongodb.org/...", []string{"cmd/live/internal/mongodb/..."}},
+	{"github.com/go-mysql-org/...", []string{"cmd/live/internal/servers/mysql/..."}},
+	{"go.mongodb.org/...", []string{"cmd/live/internal/servers/mongodb/..."}},
 	{"github.com/jackc/...", []string{"cmd/live/...", "sim/postgres/..."}},
 }
 

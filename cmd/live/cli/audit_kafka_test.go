@@ -18,8 +18,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/stack"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/target"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/local"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/target"
 )
 
 // copyExactlyOnce copies "in" to "out" in transactions, and aborts each seventh. It drops the record "planted".
@@ -66,7 +66,7 @@ func TestAuditOnKafka(t *testing.T) {
 	o.client, err = at.Client()
 	o.must(err)
 	defer o.client.Close()
-	o.must(stack.CreateTopics(t.Context(), o.client, stack.Topic{Name: "in", Partitions: 4}, stack.Topic{Name: "out", Partitions: 3}))
+	o.must(local.CreateTopics(t.Context(), o.client, local.Topic{Name: "in", Partitions: 4}, local.Topic{Name: "out", Partitions: 3}))
 	ctx, stop := context.WithCancel(t.Context())
 	var running sync.WaitGroup
 	defer running.Wait()
@@ -125,7 +125,7 @@ func twentyAudits(t *testing.T, dir string, lost int) {
 
 // auditorRights gives a user the rights of `live acl` one by one.
 func auditorRights(t *testing.T, dir string) {
-	s, err := stack.Open(dir)
+	s, err := local.Open(dir)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -18,7 +18,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/export"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/audit/export"
 )
 
 // newLetters has the empty topics "in" and "out", for records whose IDs are letters.

@@ -6,10 +6,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/proc"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/supervise"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/target"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/worlds"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/target"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/proc"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/supervise"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/worlds"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 )
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/compare"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/audit/compare"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 )
 

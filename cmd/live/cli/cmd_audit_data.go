@@ -11,8 +11,8 @@ import (
 	"runtime/debug"
 	"time"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/compare"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/export"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/audit/compare"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/audit/export"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/cmd/simrun/screen"
 )

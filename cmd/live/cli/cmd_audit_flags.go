@@ -10,7 +10,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/compare"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/audit/compare"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 )
 

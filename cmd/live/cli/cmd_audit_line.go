@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/compare"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/audit/compare"
 	"github.com/hopcheck/hopcheck/model"
 )
 

@@ -8,7 +8,7 @@ import (
 	"os"
 	"unicode/utf8"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/compare"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/audit/compare"
 )
 
 // savedRecord is a line of the file of --save.

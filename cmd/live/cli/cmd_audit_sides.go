@@ -13,9 +13,9 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/compare"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/s3store"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/target"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/audit/compare"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/s3store"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/target"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 )
 

@@ -14,8 +14,8 @@ import (
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/options"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/survey"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/config/options"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/config/survey"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/sim/support/halt"
 )

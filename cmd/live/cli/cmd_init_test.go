@@ -13,7 +13,7 @@ import (
 	"github.com/spf13/pflag"
 	"go.yaml.in/yaml/v3"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/options"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/config/options"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/sim/support/halt"
 )

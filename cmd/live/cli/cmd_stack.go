@@ -10,13 +10,13 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/stack"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/local"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/cmd/simrun/screen"
 )
 
 func (p *program) upCommand() *cobra.Command {
-	var o stack.Options
+	var o local.Options
 	c := &cobra.Command{
 		Use:     "up",
 		Example: "--brokers 1\n--kafka-only --install",
@@ -32,8 +32,8 @@ func (p *program) upCommand() *cobra.Command {
 	}
 	p.addDir(c)
 	c.Flags().IntVar(&o.Brokers, "brokers", 3,
-		fmt.Sprintf("brokers of the Kafka cluster, 1 to %d", stack.MaxBrokers))
-	c.Flags().StringVar(&o.Kafka, "kafka", stack.DefaultKafka, "version of Kafka to fetch")
+		fmt.Sprintf("brokers of the Kafka cluster, 1 to %d", local.MaxBrokers))
+	c.Flags().StringVar(&o.Kafka, "kafka", local.DefaultKafka, "version of Kafka to fetch")
 	c.Flags().BoolVar(&o.KafkaOnly, "kafka-only", false,
 		"start no PostgreSQL and no S3 server: enough for worlds that store nothing")
 	c.Flags().BoolVar(&o.Install, "install", false,
@@ -41,9 +41,9 @@ func (p *program) upCommand() *cobra.Command {
 	return c
 }
 
-func (p *program) up(ctx context.Context, o stack.Options) error {
-	if o.Brokers < 1 || o.Brokers > stack.MaxBrokers {
-		return exit.Wrong("--brokers %d: want 1 to %d", o.Brokers, stack.MaxBrokers)
+func (p *program) up(ctx context.Context, o local.Options) error {
+	if o.Brokers < 1 || o.Brokers > local.MaxBrokers {
+		return exit.Wrong("--brokers %d: want 1 to %d", o.Brokers, local.MaxBrokers)
 	}
 	began := time.Now()
 	clear, tell := p.gauge()
@@ -51,7 +51,7 @@ func (p *program) up(ctx context.Context, o stack.Options) error {
 		tell = func(doing string) { fmt.Fprintln(p.err, "live:", doing) }
 	}
 	o.Dir, o.Tell = p.dir, tell
-	s, err := stack.Up(ctx, o)
+	s, err := local.Up(ctx, o)
 	clear()
 	if err != nil && ctx.Err() != nil && errors.Is(err, context.Canceled) {
 		return exit.With(exit.Undecided, errors.New("interrupted; what was started is stopped: "+
@@ -74,7 +74,7 @@ func (p *program) envCommand() *cobra.Command {
 		Long:  "Env prints the variables that lead to the local stack: eval \"$(live env)\".",
 		Args:  cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
-			s, err := stack.Open(p.dir)
+			s, err := local.Open(p.dir)
 			if err != nil {
 				return exit.Failed(err)
 			}
@@ -90,8 +90,8 @@ func (p *program) envCommand() *cobra.Command {
 }
 
 // titles are the names of the servers for users.
-var titles = map[stack.Kind]string{
-	stack.Kafka: "Apache Kafka", stack.Postgres: "PostgreSQL", stack.S3: "versitygw (S3)",
+var titles = map[local.Kind]string{
+	local.Kafka: "Apache Kafka", local.Postgres: "PostgreSQL", local.S3: "versitygw (S3)",
 }
 
 // environmentLine is what `up --json` prints.
@@ -103,7 +103,7 @@ type environmentLine struct {
 }
 
 // printUp prints the environment as shell commands, and the rest as shell comments.
-func (p *program) printUp(st stack.State, dir string, took time.Duration) error {
+func (p *program) printUp(st local.State, dir string, took time.Duration) error {
 	l := environmentLine{
 		Kind: "environment", Dir: dir, WallS: milli(took.Seconds()), Env: make(map[string]string),
 	}
@@ -145,7 +145,7 @@ type serverLine struct {
 }
 
 func (p *program) status(ctx context.Context) error {
-	s, err := stack.Open(p.dir)
+	s, err := local.Open(p.dir)
 	if err != nil {
 		return exit.Failed(err)
 	}
@@ -212,8 +212,8 @@ type downLine struct {
 }
 
 func (p *program) down(ctx context.Context, keep bool) error {
-	s, err := stack.Open(p.dir)
-	if stack.Absent(err) {
+	s, err := local.Open(p.dir)
+	if local.Absent(err) {
 		return p.say(downLine{Kind: "down", Dir: p.dir}, "nothing is up in "+p.dir)
 	}
 	if err != nil {

@@ -7,8 +7,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/place"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/target"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/target"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/place"
 )
 
 // configFlag is --command-config. It sets a variable, because the environment is where servers are looked for.

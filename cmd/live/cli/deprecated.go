@@ -11,9 +11,9 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/compare"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/target"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/tile"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/audit/compare"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/audit/tile"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/target"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 )
 

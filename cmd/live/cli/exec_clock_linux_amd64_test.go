@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/hopcheck/hopcheck/cmd/internal/effort"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/seal/sealtest"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/seal/sealtest"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 )
 

@@ -12,11 +12,11 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/clock"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/config/options"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/exec"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/options"
-	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/clock"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/campaign"
+	programs "github.com/hopcheck/hopcheck/cmd/live/internal/run/program"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/sim"
 )

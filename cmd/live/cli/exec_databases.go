@@ -10,13 +10,13 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/exec"
-	_ "github.com/hopcheck/hopcheck/cmd/live/internal/mongodb" // --mongodb
-	_ "github.com/hopcheck/hopcheck/cmd/live/internal/mysql"   // --mysql
-	"github.com/hopcheck/hopcheck/cmd/live/internal/reach"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/reach"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/campaign"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/waits"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/servers"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/waits"
+	_ "github.com/hopcheck/hopcheck/cmd/live/internal/servers/mongodb" // --mongodb
+	_ "github.com/hopcheck/hopcheck/cmd/live/internal/servers/mysql"   // --mysql
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 )
 

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/pgrun"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/pgrun"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/sim"
 	pgserver "github.com/hopcheck/hopcheck/sim/postgres/server"

@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/exec"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/web"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/servers/web"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 )
 

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/hopcheck/hopcheck/cmd/internal/effort"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/seal"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/seal"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 )
 

@@ -6,8 +6,8 @@ import (
 	"os"
 	"slices"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/options"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/place"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/config/options"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/place"
 )
 
 // unusedConfig returns the warning for a hopcheck.yaml that a command has turned off, and the existing folders of its `state`.

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/stack"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/local"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 )
 
@@ -21,7 +21,7 @@ import (
 const promptly = 5 * time.Second
 
 // ends has runs end whose only broker is away.
-func ends(t *testing.T, s *stack.Stack) {
+func ends(t *testing.T, s *local.Stack) {
 	t.Setenv("HOPCHECK_BROKERS", "") // the stack's, whatever else is there
 	out := runsOf(s)
 	broker := stateOf(t, s).Servers[0]
@@ -87,7 +87,7 @@ func endedSaying(t *testing.T, cmd *exec.Cmd, status int, want string) {
 
 // oneOfThree has one of three brokers go for good: the run drains without it, and cannot be
 // judged.
-func oneOfThree(t *testing.T, s *stack.Stack) {
+func oneOfThree(t *testing.T, s *local.Stack) {
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
 	t.Setenv("HOPCHECK_BROKERS", "")

@@ -24,9 +24,9 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/pgstore"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/stack"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/target"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/local"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/pgstore"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/target"
 )
 
 // userSecret is the password of users made here, of both kinds.
@@ -40,7 +40,7 @@ type mistake struct {
 }
 
 // checks has every mistake found by a check of all servers, which leaves nothing behind.
-func checks(t *testing.T, s *stack.Stack) {
+func checks(t *testing.T, s *local.Stack) {
 	makeStoreUsers(t, s)
 	makeRoles(t, s)
 	mistakes := append(kafkaMistakes(t, s), storeMistakes(t, s)...)
@@ -75,7 +75,7 @@ func checks(t *testing.T, s *stack.Stack) {
 }
 
 // setEnvironment names the stack's servers, as a user would their own.
-func setEnvironment(t *testing.T, s *stack.Stack, over map[string]string) {
+func setEnvironment(t *testing.T, s *local.Stack, over map[string]string) {
 	t.Helper()
 	for _, v := range environment(t, s) {
 		t.Setenv(v.Name, v.Value)
@@ -85,13 +85,13 @@ func setEnvironment(t *testing.T, s *stack.Stack, over map[string]string) {
 	}
 }
 
-func environment(t *testing.T, s *stack.Stack) []stack.Variable {
+func environment(t *testing.T, s *local.Stack) []local.Variable {
 	t.Helper()
 	st := stateOf(t, s)
 	return st.Environment()
 }
 
-func kafkaMistakes(t *testing.T, s *stack.Stack) []mistake {
+func kafkaMistakes(t *testing.T, s *local.Stack) []mistake {
 	t.Helper()
 	mute, err := net.Listen("tcp", "127.0.0.1:0") // takes connections, as the system does
 	if err != nil {
@@ -115,7 +115,7 @@ func kafkaMistakes(t *testing.T, s *stack.Stack) []mistake {
 	}
 }
 
-func storeMistakes(t *testing.T, s *stack.Stack) []mistake {
+func storeMistakes(t *testing.T, s *local.Stack) []mistake {
 	t.Helper()
 	st := stateOf(t, s)
 	login := func(user, secret string) map[string]string {
@@ -139,18 +139,18 @@ func storeMistakes(t *testing.T, s *stack.Stack) []mistake {
 	}
 }
 
-func storeClient(t *testing.T, s *stack.Stack) *s3.Client {
+func storeClient(t *testing.T, s *local.Stack) *s3.Client {
 	t.Helper()
 	return s3.New(s3.Options{
 		BaseEndpoint: aws.String(variable(t, s, "HOPCHECK_S3_ENDPOINT")),
-		Region:       stack.S3Region, UsePathStyle: true,
+		Region:       local.S3Region, UsePathStyle: true,
 		Credentials: aws.CredentialsProviderFunc(func(context.Context) (aws.Credentials, error) {
 			return rootOfStore(t, s), nil
 		}),
 	})
 }
 
-func rootOfStore(t *testing.T, s *stack.Stack) aws.Credentials {
+func rootOfStore(t *testing.T, s *local.Stack) aws.Credentials {
 	t.Helper()
 	return aws.Credentials{
 		AccessKeyID:     variable(t, s, "AWS_ACCESS_KEY_ID"),
@@ -159,7 +159,7 @@ func rootOfStore(t *testing.T, s *stack.Stack) aws.Credentials {
 }
 
 // makeStoreUsers makes users who may do a part of what a run does.
-func makeStoreUsers(t *testing.T, s *stack.Stack) {
+func makeStoreUsers(t *testing.T, s *local.Stack) {
 	t.Helper()
 	const statement = `{"Effect": "Allow", "Principal": {"AWS": ["%s"]},
 		"Action": [%s], "Resource": ["arn:aws:s3:::hopcheck", "arn:aws:s3:::hopcheck/*"]}`
@@ -176,7 +176,7 @@ func makeStoreUsers(t *testing.T, s *stack.Stack) {
 		}
 	}
 	_, err := storeClient(t, s).PutBucketPolicy(t.Context(), &s3.PutBucketPolicyInput{
-		Bucket: aws.String(stack.S3Bucket),
+		Bucket: aws.String(local.S3Bucket),
 		Policy: aws.String(`{"Version": "2012-10-17", "Statement": [` +
 			strings.Join(statements, ",") + `]}`),
 	})
@@ -186,7 +186,7 @@ func makeStoreUsers(t *testing.T, s *stack.Stack) {
 }
 
 // makeStoreUser is by versitygw's own interface, which asks for S3's signature.
-func makeStoreUser(t *testing.T, s *stack.Stack, name string) {
+func makeStoreUser(t *testing.T, s *local.Stack, name string) {
 	t.Helper()
 	body := []byte("<Account><Access>" + name + "</Access><Secret>" + userSecret +
 		"</Secret><Role>user</Role></Account>")
@@ -199,7 +199,7 @@ func makeStoreUser(t *testing.T, s *stack.Stack, name string) {
 	digest := hex.EncodeToString(sum[:])
 	req.Header.Set("X-Amz-Content-Sha256", digest)
 	err = v4.NewSigner().SignHTTP(t.Context(), rootOfStore(t, s), req, digest, "s3",
-		stack.S3Region, time.Now())
+		local.S3Region, time.Now())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -214,14 +214,14 @@ func makeStoreUser(t *testing.T, s *stack.Stack, name string) {
 }
 
 // databaseURL is that of the stack for another user.
-func databaseURL(t *testing.T, s *stack.Stack, user, database string) string {
+func databaseURL(t *testing.T, s *local.Stack, user, database string) string {
 	t.Helper()
 	st := stateOf(t, s)
 	return "postgres://" + user + ":" + userSecret + "@" + st.Servers[1].Address + "/" +
 		database + "?sslmode=disable"
 }
 
-func databaseMistakes(t *testing.T, s *stack.Stack) []mistake {
+func databaseMistakes(t *testing.T, s *local.Stack) []mistake {
 	t.Helper()
 	st := stateOf(t, s)
 	as := func(user, database string) map[string]string {
@@ -247,7 +247,7 @@ func databaseMistakes(t *testing.T, s *stack.Stack) []mistake {
 }
 
 // makeRoles makes roles who may do a part of what a run does.
-func makeRoles(t *testing.T, s *stack.Stack) {
+func makeRoles(t *testing.T, s *local.Stack) {
 	t.Helper()
 	conn, err := pgx.Connect(t.Context(), variable(t, s, "DATABASE_URL"))
 	if err != nil {
@@ -271,7 +271,7 @@ func makeRoles(t *testing.T, s *stack.Stack) {
 }
 
 // walLevel has the database started with a log that cannot be decoded.
-func walLevel(t *testing.T, s *stack.Stack) {
+func walLevel(t *testing.T, s *local.Stack) {
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
 	if err := s.Kill(ctx, "postgres"); err != nil {
@@ -318,7 +318,7 @@ func walLevel(t *testing.T, s *stack.Stack) {
 
 // untouched wants nothing of what was checked to be left, but for the one object that
 // its user could not remove.
-func untouched(t *testing.T, s *stack.Stack) {
+func untouched(t *testing.T, s *local.Stack) {
 	t.Helper()
 	setEnvironment(t, s, nil)
 	to, err := target.Find(t.TempDir())

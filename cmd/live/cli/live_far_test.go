@@ -14,12 +14,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/stack"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/local"
 )
 
 // TestFar has a store that takes 20 ms for each request, and a run that was killed and whose folder is gone.
 func TestFar(t *testing.T) {
-	s, err := stack.Open(ownStack(t))
+	s, err := local.Open(ownStack(t))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -12,13 +12,13 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/stack"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/local"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 )
 
 // fullDisk has the disk of the object store fill up while a world runs: the run says so
 // in one line and does not blame the hop, and nothing is lost.
-func fullDisk(t *testing.T, s *stack.Stack) {
+func fullDisk(t *testing.T, s *local.Stack) {
 	if os.Geteuid() != 0 {
 		t.Skip("only root can give the object store a small disk")
 	}
@@ -45,7 +45,7 @@ func fullDisk(t *testing.T, s *stack.Stack) {
 
 // smallDisk gives the object store a disk of its own with room for a thousand objects, until
 // the test ends.
-func smallDisk(t *testing.T, s *stack.Stack, disk string) {
+func smallDisk(t *testing.T, s *local.Stack, disk string) {
 	t.Helper()
 	if err := s.Kill(t.Context(), "s3"); err != nil {
 		t.Fatal(err)

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/stack"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/local"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 )
 
@@ -36,7 +36,7 @@ func TestHop(t *testing.T) {
 // TestExecCluster has programs that know nothing of a run use a cluster of several brokers, and leave nothing there.
 func TestExecCluster(t *testing.T) {
 	dir := ownStack(t)
-	s, err := stack.Open(dir)
+	s, err := local.Open(dir)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,7 +9,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/stack"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/local"
 	"github.com/hopcheck/hopcheck/sim/wire"
 )
 
@@ -18,7 +18,7 @@ const answersTopic = "answers"
 
 // kafkaAnswers asks Apache Kafka what TestKfake asks the brokers of a simulation. Each subtest has
 // the name of what kfake by itself does, and Kafka must not.
-func kafkaAnswers(t *testing.T, s *stack.Stack) {
+func kafkaAnswers(t *testing.T, s *local.Stack) {
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
 	seed := stateOf(t, s).Servers[0].Address
@@ -27,7 +27,7 @@ func kafkaAnswers(t *testing.T, s *stack.Stack) {
 		t.Fatal(err)
 	}
 	defer cl.Close()
-	err = stack.CreateTopics(ctx, cl, stack.Topic{Name: answersTopic, Partitions: 2})
+	err = local.CreateTopics(ctx, cl, local.Topic{Name: answersTopic, Partitions: 2})
 	if err != nil {
 		t.Fatal(err)
 	}

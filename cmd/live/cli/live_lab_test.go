@@ -7,11 +7,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/stack"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/local"
 )
 
 // claims has every claim of the hop table shown on real servers.
-func claims(t *testing.T, s *stack.Stack) {
+func claims(t *testing.T, s *local.Stack) {
 	shown := 0
 	for line := range strings.Lines(live(t, 0, "lab", "--dir", s.Dir(), "--out", t.TempDir(), "--json")) {
 		var l labLine

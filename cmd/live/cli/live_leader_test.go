@@ -14,7 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/stack"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/local"
 )
 
 // TestLiveLeaderFails shows on Apache Kafka what the fault leader makes up. A leader dies before its followers have two
@@ -29,7 +29,7 @@ func TestLiveLeaderFails(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "stack")
 	t.Cleanup(func() { _ = command(context.Background(), "down", "--dir", dir).Run() })
 	live(t, 0, "up", "--kafka-only", "--dir", dir)
-	s, err := stack.Open(dir)
+	s, err := local.Open(dir)
 	must(err)
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
@@ -41,7 +41,7 @@ func TestLiveLeaderFails(t *testing.T) {
 		return cl
 	}
 	all, one := client(), client(kgo.RequiredAcks(kgo.LeaderAck()), kgo.DisableIdempotentWrite())
-	must(stack.CreateTopics(ctx, all, stack.Topic{Name: topic, Partitions: 1}))
+	must(local.CreateTopics(ctx, all, local.Topic{Name: topic, Partitions: 1}))
 	for _, cl := range []*kgo.Client{one, all} { // both know the leader after this
 		must(cl.ProduceSync(ctx, kgo.StringRecord("before")).FirstErr())
 	}

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/stack"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/local"
 	"github.com/hopcheck/hopcheck/sim/mutants"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
@@ -46,7 +46,7 @@ var simulatedAlone = map[string]string{
 // parities has saved schedules run on real servers after simulation. The steady ones must
 // get the same verdict on every property; with -live.mutants, every mutant must break a
 // property that it breaks in simulation.
-func parities(t *testing.T, s *stack.Stack) {
+func parities(t *testing.T, s *local.Stack) {
 	t.Setenv("HOPCHECK_BROKERS", "")
 	var files []string
 	for _, name := range steady {
@@ -110,7 +110,7 @@ func simulate(t *testing.T, files []string) []string {
 }
 
 // compareLive runs live parity, and returns what it says of each schedule.
-func compareLive(t *testing.T, s *stack.Stack, files []string) []parityLine {
+func compareLive(t *testing.T, s *local.Stack, files []string) []parityLine {
 	t.Helper()
 	cmd := command(t.Context(), append([]string{"parity", "--dir", s.Dir(), "--out", runsOf(s),
 		"--json", "--workers", "8", "--safety", "70s", "--liveness", "1m"}, files...)...)

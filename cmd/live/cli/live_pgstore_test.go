@@ -10,8 +10,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/pgstore"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/stack"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/local"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/pgstore"
 	"github.com/hopcheck/hopcheck/sim/worlds/database"
 )
 
@@ -21,7 +21,7 @@ type realServer struct {
 	kill, start func(context.Context) error
 }
 
-func serverOf(t *testing.T, s *stack.Stack) realServer {
+func serverOf(t *testing.T, s *local.Stack) realServer {
 	return realServer{
 		url:   variable(t, s, "DATABASE_URL"),
 		kill:  func(ctx context.Context) error { return s.Kill(ctx, "postgres") },

@@ -14,7 +14,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/pgstore"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/pgstore"
 	"github.com/hopcheck/hopcheck/sim/worlds/database"
 )
 

@@ -8,11 +8,11 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/stack"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/local"
 )
 
 // postgres has a committed row and a logical slot outlive a SIGKILL of the server.
-func postgres(t *testing.T, s *stack.Stack) {
+func postgres(t *testing.T, s *local.Stack) {
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
 	url := variable(t, s, "DATABASE_URL")
@@ -52,7 +52,7 @@ func postgres(t *testing.T, s *stack.Stack) {
 	databases(t, serverOf(t, s))
 }
 
-func variable(t *testing.T, s *stack.Stack, name string) string {
+func variable(t *testing.T, s *local.Stack, name string) string {
 	t.Helper()
 	st := stateOf(t, s)
 	for _, v := range st.Environment() {

@@ -10,14 +10,14 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/stack"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/local"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 )
 
 // rights has users with ACLs for names that begin with hopcheck- run a world that needs Kafka
 // alone: one with all rights that it takes, and one who may not join groups or have
 // transactions.
-func rights(t *testing.T, s *stack.Stack) {
+func rights(t *testing.T, s *local.Stack) {
 	kafkaAlone := map[string]string{
 		"HOPCHECK_SASL_MECHANISM": "SCRAM-SHA-512", "HOPCHECK_SASL_PASSWORD": userSecret,
 		"HOPCHECK_S3_ENDPOINT": "", "HOPCHECK_S3_BUCKET": "", "AWS_REGION": "",

@@ -18,14 +18,14 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/stack"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/worlds"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/local"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/worlds"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/model"
 )
 
 // runs has worlds run with three SIGKILLs each, then one that is killed itself.
-func runs(t *testing.T, s *stack.Stack) {
+func runs(t *testing.T, s *local.Stack) {
 	t.Setenv("HOPCHECK_BROKERS", "") // the stack's, whatever else is there
 	out := runsOf(s)
 	t.Run("worlds", func(t *testing.T) {
@@ -50,7 +50,7 @@ func runs(t *testing.T, s *stack.Stack) {
 
 // runLive runs a command that judges, and returns what it printed of its last run: a world
 // that was brought runs once more, to show where it can die.
-func runLive(t *testing.T, s *stack.Stack, args ...string) runLine {
+func runLive(t *testing.T, s *local.Stack, args ...string) runLine {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
@@ -119,7 +119,7 @@ func wellFormed(t *testing.T, l runLine) {
 }
 
 // lostObject has somebody remove an object of a run that was kept: the audit must see it.
-func lostObject(t *testing.T, s *stack.Stack, out string) {
+func lostObject(t *testing.T, s *local.Stack, out string) {
 	l := runLive(t, s, "run", "--world", "landing", "--crashes", "0", "--events", "40",
 		"--keep", "--out", out)
 	if l.Verdict != "held" {
@@ -143,7 +143,7 @@ func lostObject(t *testing.T, s *stack.Stack, out string) {
 
 // killedItself has `live run` killed in the middle: nothing goes on, what it left can be
 // judged and removed.
-func killedItself(t *testing.T, s *stack.Stack, out string) {
+func killedItself(t *testing.T, s *local.Stack, out string) {
 	before, err := os.ReadDir(out)
 	if err != nil {
 		t.Fatal(err)
@@ -228,7 +228,7 @@ func eventually(t *testing.T, what string, is func() bool) {
 }
 
 // cleaned has a run removed and wants nothing of it left, and all that is not of it.
-func cleaned(t *testing.T, s *stack.Stack, id, out string) {
+func cleaned(t *testing.T, s *local.Stack, id, out string) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
@@ -238,7 +238,7 @@ func cleaned(t *testing.T, s *stack.Stack, id, out string) {
 	}
 	defer cl.Close()
 	other := "hopcheck-" + id + "0.learning.progress" // of a run whose id begins like ours
-	if err := stack.CreateTopics(ctx, cl, stack.Topic{Name: other, Partitions: 1}); err != nil {
+	if err := local.CreateTopics(ctx, cl, local.Topic{Name: other, Partitions: 1}); err != nil {
 		t.Fatal(err)
 	}
 	outside := opened(t, storeConfig(t, s, "hopcheck-"+id+"0/"))

@@ -13,13 +13,13 @@ import (
 
 	"github.com/aws/aws-sdk-go-v2/aws"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/s3store"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/stack"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/local"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/s3store"
 	"github.com/hopcheck/hopcheck/sim/contract"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
-func storeConfig(t *testing.T, s *stack.Stack, prefix string) s3store.Config {
+func storeConfig(t *testing.T, s *local.Stack, prefix string) s3store.Config {
 	t.Helper()
 	return s3store.Config{
 		Endpoint: variable(t, s, "HOPCHECK_S3_ENDPOINT"),
@@ -38,7 +38,7 @@ func opened(t *testing.T, c s3store.Config) *s3store.Store {
 	return store
 }
 
-func objects(t *testing.T, s *stack.Stack) {
+func objects(t *testing.T, s *local.Stack) {
 	stores := 0
 	t.Run("contract", func(t *testing.T) {
 		contract.Store(t, func(t *testing.T) tap.Store {
@@ -101,7 +101,7 @@ func (l *lossy) Do(req *http.Request) (*http.Response, error) {
 }
 
 // lostReplies has conditional puts that were stored come back without an answer.
-func lostReplies(t *testing.T, s *stack.Stack) {
+func lostReplies(t *testing.T, s *local.Stack) {
 	wire := &lossy{Client: &http.Client{}}
 	c := storeConfig(t, s, "lost/")
 	c.Client = wire
@@ -130,7 +130,7 @@ func lostReplies(t *testing.T, s *stack.Stack) {
 }
 
 // cannotReach wants a clear line for each thing that can be wrong.
-func cannotReach(t *testing.T, s *stack.Stack) {
+func cannotReach(t *testing.T, s *local.Stack) {
 	right := storeConfig(t, s, "")
 	if err := opened(t, right).Reach(t.Context()); err != nil {
 		t.Error(err)
@@ -139,7 +139,7 @@ func cannotReach(t *testing.T, s *stack.Stack) {
 	bucket.Bucket = "none"
 	endpoint.Endpoint = "http://127.0.0.1:1"
 	credentials.Credentials = aws.Credentials{
-		AccessKeyID: stack.S3AccessKey, SecretAccessKey: "wrong",
+		AccessKeyID: local.S3AccessKey, SecretAccessKey: "wrong",
 	}
 	for want, c := range map[string]s3store.Config{
 		"there is no bucket none":     bucket,
@@ -154,7 +154,7 @@ func cannotReach(t *testing.T, s *stack.Stack) {
 }
 
 // killObjects has an object outlive a SIGKILL of the server.
-func killObjects(t *testing.T, s *stack.Stack) {
+func killObjects(t *testing.T, s *local.Stack) {
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
 	store := opened(t, storeConfig(t, s, "kill/"))

@@ -18,7 +18,7 @@ import (
 
 	"github.com/parquet-go/parquet-go"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/compare"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/audit/compare"
 )
 
 // sparkSession is testdata/spark/session.py in processes of its own.

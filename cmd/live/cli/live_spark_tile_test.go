@@ -16,9 +16,9 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/compare"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/s3store"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/stack"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/audit/compare"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/local"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/s3store"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/hops"
 	"github.com/hopcheck/hopcheck/sim/bus"
@@ -37,7 +37,7 @@ const (
 // sparkTile has a real Spark read hop 3's tile, and write one of its own in a query that
 // is killed between files and sink log; `live audit` judges it, and finds what
 // was then damaged.
-func sparkTile(t *testing.T, s *stack.Stack) {
+func sparkTile(t *testing.T, s *local.Stack) {
 	python, jars := os.Getenv("HOPCHECK_PYSPARK"), os.Getenv("HOPCHECK_SPARK_KAFKA")
 	if python == "" {
 		t.Skip("needs Java 17, HOPCHECK_PYSPARK, the path of a Python with pyspark, and " +
@@ -110,8 +110,8 @@ func (l *sparkLab) client(t *testing.T, opts ...kgo.Opt) *kgo.Client {
 func (l *sparkLab) fill(ctx context.Context, t *testing.T) {
 	t.Helper()
 	cl := l.client(t)
-	topic := stack.Topic{Name: sparkTopic, Partitions: 3}
-	if err := stack.CreateTopics(ctx, cl, topic); err != nil {
+	topic := local.Topic{Name: sparkTopic, Partitions: 3}
+	if err := local.CreateTopics(ctx, cl, topic); err != nil {
 		t.Fatal(err)
 	}
 	l.produce(ctx, t, cl, sparkRecords-sparkCommitted)

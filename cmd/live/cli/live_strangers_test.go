@@ -15,23 +15,23 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/stack"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/target"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/local"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/target"
 )
 
 // strangers wants nothing of the stack to be open to other users of the machine: they can
 // connect to its ports, but have no password.
-func strangers(t *testing.T, s *stack.Stack) {
+func strangers(t *testing.T, s *local.Stack) {
 	st := stateOf(t, s)
 	for _, srv := range st.Servers {
 		t.Run(srv.Name, func(t *testing.T) {
 			switch srv.Kind {
-			case stack.Kafka:
+			case local.Kafka:
 				noKafka(t, srv.Address)
 				noKafka(t, srv.Controller)
-			case stack.Postgres:
+			case local.Postgres:
 				noPostgres(t, srv.Address)
-			case stack.S3:
+			case local.S3:
 				noObjects(t, srv.Address)
 			}
 			noPassword(t, srv.Password)
@@ -69,7 +69,7 @@ func noPostgres(t *testing.T, address string) {
 func noObjects(t *testing.T, address string) {
 	t.Helper()
 	for _, method := range []string{http.MethodGet, http.MethodPut} {
-		url := "http://" + address + "/" + stack.S3Bucket + "/key"
+		url := "http://" + address + "/" + local.S3Bucket + "/key"
 		req, err := http.NewRequestWithContext(t.Context(), method, url, nil)
 		if err != nil {
 			t.Fatal(err)

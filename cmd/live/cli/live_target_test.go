@@ -25,8 +25,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/stack"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/target"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/local"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/target"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
@@ -57,7 +57,7 @@ func TestTarget(t *testing.T) {
 	write(t, keys, ca.issue(t))
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
-	s, err := stack.Up(ctx, stack.Options{
+	s, err := local.Up(ctx, local.Options{
 		Dir: filepath.Join(base, "stack"), Brokers: 1,
 		Certificate: keys,
 	})
@@ -80,7 +80,7 @@ func TestTarget(t *testing.T) {
 }
 
 // makeLearner makes a user who may do everything, as a superuser may.
-func makeLearner(t *testing.T, s *stack.Stack) {
+func makeLearner(t *testing.T, s *local.Stack) {
 	t.Helper()
 	makeUser(t, s, secureUser, securePassword)
 	allow(t, s, secureUser, kadm.NewACLs().Topics("*").Groups("*").TransactionalIDs("*").
@@ -88,7 +88,7 @@ func makeLearner(t *testing.T, s *stack.Stack) {
 }
 
 // makeUser makes a user of the brokers, who logs in by SCRAM and may do nothing.
-func makeUser(t *testing.T, s *stack.Stack, name, password string) {
+func makeUser(t *testing.T, s *local.Stack, name, password string) {
 	t.Helper()
 	for _, by := range []kadm.ScramMechanism{kadm.ScramSha256, kadm.ScramSha512} {
 		made, err := admin(t, s).AlterUserSCRAMs(t.Context(), nil, []kadm.UpsertSCRAM{
@@ -104,7 +104,7 @@ func makeUser(t *testing.T, s *stack.Stack, name, password string) {
 }
 
 // allow gives a user rights.
-func allow(t *testing.T, s *stack.Stack, name string, what *kadm.ACLBuilder) {
+func allow(t *testing.T, s *local.Stack, name string, what *kadm.ACLBuilder) {
 	t.Helper()
 	made, err := admin(t, s).CreateACLs(t.Context(), what.Allow("User:"+name).AllowHosts("*"))
 	if err != nil {
@@ -117,7 +117,7 @@ func allow(t *testing.T, s *stack.Stack, name string, what *kadm.ACLBuilder) {
 	}
 }
 
-func admin(t *testing.T, s *stack.Stack) *kadm.Client {
+func admin(t *testing.T, s *local.Stack) *kadm.Client {
 	t.Helper()
 	cl, err := kgo.NewClient(loggedIn(t, s)...)
 	if err != nil {
@@ -194,7 +194,7 @@ func (a authority) issue(t *testing.T) []byte {
 }
 
 // secured has clients of the secure listener.
-func secured(t *testing.T, s *stack.Stack, ca string) {
+func secured(t *testing.T, s *local.Stack, ca string) {
 	st := stateOf(t, s)
 	secure := []string{st.Servers[0].Secure}
 	right := target.Target{
@@ -309,7 +309,7 @@ func throughTap(t *testing.T, to target.Target, password string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := stack.CreateTopics(ctx, cl, stack.Topic{Name: topic, Partitions: 1}); err != nil {
+	if err := local.CreateTopics(ctx, cl, local.Topic{Name: topic, Partitions: 1}); err != nil {
 		t.Fatal(err)
 	}
 	record := &kgo.Record{Topic: topic, Value: []byte("through")}

@@ -17,7 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/stack"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/local"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 )
 
@@ -53,7 +53,7 @@ func TestLive(t *testing.T) {
 	})
 	out := live(t, 0, "up", "--dir", dir)
 	t.Logf("up:\n%s", out)
-	s, err := stack.Open(dir)
+	s, err := local.Open(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -96,7 +96,7 @@ func TestLive(t *testing.T) {
 }
 
 // runsOf is the folder of what runs on the stack leave; it is kept where a test fails.
-func runsOf(s *stack.Stack) string { return filepath.Join(filepath.Dir(s.Dir()), "run") }
+func runsOf(s *local.Stack) string { return filepath.Join(filepath.Dir(s.Dir()), "run") }
 
 // live runs live as a program and returns what it printed.
 func live(t *testing.T, status int, args ...string) string {
@@ -117,7 +117,7 @@ func liveWithin(t *testing.T, limit time.Duration, status int, args ...string) s
 	return out.String()
 }
 
-func stateOf(t *testing.T, s *stack.Stack) stack.State {
+func stateOf(t *testing.T, s *local.Stack) local.State {
 	t.Helper()
 	st, err := s.State()
 	if err != nil {
@@ -127,7 +127,7 @@ func stateOf(t *testing.T, s *stack.Stack) stack.State {
 }
 
 // processOf returns the process of a server, 0 for none.
-func processOf(t *testing.T, s *stack.Stack, name string) int {
+func processOf(t *testing.T, s *local.Stack, name string) int {
 	t.Helper()
 	all, err := s.Status(t.Context())
 	if err != nil {
@@ -162,7 +162,7 @@ func leftovers(t *testing.T, id, dir string) []string {
 }
 
 // loggedIn returns the options of a client of the stack's brokers.
-func loggedIn(t *testing.T, s *stack.Stack) []kgo.Opt {
+func loggedIn(t *testing.T, s *local.Stack) []kgo.Opt {
 	t.Helper()
 	login := plain.Auth{
 		User: variable(t, s, "HOPCHECK_SASL_USER"), Pass: variable(t, s, "HOPCHECK_SASL_PASSWORD"),
@@ -174,7 +174,7 @@ func loggedIn(t *testing.T, s *stack.Stack) []kgo.Opt {
 }
 
 // kafka writes and reads a topic of three replicas while one broker is away.
-func kafka(t *testing.T, s *stack.Stack) {
+func kafka(t *testing.T, s *local.Stack) {
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
 	const topic, each = "learning.progress", 50
@@ -184,11 +184,11 @@ func kafka(t *testing.T, s *stack.Stack) {
 		t.Fatal(err)
 	}
 	defer cl.Close()
-	topics := stack.Topic{Name: topic, Partitions: 3}
-	if err := stack.CreateTopics(ctx, cl, topics); err != nil {
+	topics := local.Topic{Name: topic, Partitions: 3}
+	if err := local.CreateTopics(ctx, cl, topics); err != nil {
 		t.Fatal(err)
 	}
-	err = stack.CreateTopics(ctx, cl, topics)
+	err = local.CreateTopics(ctx, cl, topics)
 	if err == nil || !strings.Contains(err.Error(), "TOPIC_ALREADY_EXISTS") {
 		t.Errorf("the topic is made a second time: %v", err)
 	}
@@ -220,7 +220,7 @@ func kafka(t *testing.T, s *stack.Stack) {
 	if err := s.Start(ctx, "kafka-2"); err != nil {
 		t.Fatal(err)
 	}
-	if err := stack.InSync(ctx, cl, topic); err != nil {
+	if err := local.InSync(ctx, cl, topic); err != nil {
 		t.Fatal(err)
 	}
 	if after := processOf(t, s, "kafka-2"); after == 0 || after == before {

@@ -14,9 +14,9 @@ import (
 	"time"
 
 	"github.com/hopcheck/hopcheck/cmd/internal/effort"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/clock"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/stack"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/worlds"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/local"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/clock"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/worlds"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 )
 
@@ -130,9 +130,9 @@ func TestMissingPrograms(t *testing.T) {
 // TestEnvironmentIsForAShell has what up prints read by a shell.
 func TestEnvironmentIsForAShell(t *testing.T) {
 	var out bytes.Buffer
-	st := stack.State{Servers: []stack.Server{
-		{Name: "kafka-1", Kind: stack.Kafka, Address: "127.0.0.1:1", Password: "it's $PATH"},
-		{Name: "s3", Kind: stack.S3, Address: "127.0.0.1:2"},
+	st := local.State{Servers: []local.Server{
+		{Name: "kafka-1", Kind: local.Kafka, Address: "127.0.0.1:1", Password: "it's $PATH"},
+		{Name: "s3", Kind: local.S3, Address: "127.0.0.1:2"},
 	}}
 	p := &program{streams: streams{out: &out}}
 	if err := p.printUp(st, "it's a folder\nfalse", 0); err != nil {

@@ -6,8 +6,8 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/options"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/place"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/config/options"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/place"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 )
 

@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/target"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/target"
 )
 
 // TestReleasedConfig reads the files in testdata/released/config/RELEASE, which together have each key of that release.

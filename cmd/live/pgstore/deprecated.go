@@ -1,4 +1,4 @@
-// Package pgstore forwards to cmd/live/internal/pgstore.
+// Package pgstore forwards to cmd/live/internal/cluster/pgstore.
 //
 // This package is not for users of Hopcheck.
 //
@@ -8,11 +8,11 @@ package pgstore
 import (
 	"context"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/pgstore"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/pgstore"
 	"github.com/hopcheck/hopcheck/sim/worlds/database"
 )
 
-// The types of package cmd/live/internal/pgstore.
+// The types of package cmd/live/internal/cluster/pgstore.
 type (
 	// Config is [pgstore.Config].
 	Config = pgstore.Config

@@ -1,13 +1,13 @@
-// Package s3store forwards to cmd/live/internal/s3store.
+// Package s3store forwards to cmd/live/internal/cluster/s3store.
 //
 // This package is not for users of Hopcheck.
 //
 // Deprecated: Use the command live, or cli.Main of package cmd/live/cli.
 package s3store
 
-import "github.com/hopcheck/hopcheck/cmd/live/internal/s3store"
+import "github.com/hopcheck/hopcheck/cmd/live/internal/cluster/s3store"
 
-// The types of package cmd/live/internal/s3store.
+// The types of package cmd/live/internal/cluster/s3store.
 type (
 	// Config is [s3store.Config].
 	Config = s3store.Config

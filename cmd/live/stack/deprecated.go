@@ -1,4 +1,4 @@
-// Package stack forwards to cmd/live/internal/stack.
+// Package stack forwards to cmd/live/internal/cluster/local.
 //
 // This package is not for users of Hopcheck.
 //
@@ -10,70 +10,70 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/stack"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/local"
 )
 
-// The types of package cmd/live/internal/stack.
+// The types of package cmd/live/internal/cluster/local.
 type (
-	// Command is [stack.Command].
-	Command = stack.Command
-	// Health is [stack.Health].
-	Health = stack.Health
-	// Kind is [stack.Kind].
-	Kind = stack.Kind
-	// Missing is [stack.Missing].
-	Missing = stack.Missing
-	// Need is [stack.Need].
-	Need = stack.Need
-	// Options is [stack.Options].
-	Options = stack.Options
-	// Owner is [stack.Owner].
-	Owner = stack.Owner
-	// Server is [stack.Server].
-	Server = stack.Server
-	// Stack is [stack.Stack].
-	Stack = stack.Stack
-	// State is [stack.State].
-	State = stack.State
-	// Topic is [stack.Topic].
-	Topic = stack.Topic
-	// Variable is [stack.Variable].
-	Variable = stack.Variable
+	// Command is [local.Command].
+	Command = local.Command
+	// Health is [local.Health].
+	Health = local.Health
+	// Kind is [local.Kind].
+	Kind = local.Kind
+	// Missing is [local.Missing].
+	Missing = local.Missing
+	// Need is [local.Need].
+	Need = local.Need
+	// Options is [local.Options].
+	Options = local.Options
+	// Owner is [local.Owner].
+	Owner = local.Owner
+	// Server is [local.Server].
+	Server = local.Server
+	// Stack is [local.Stack].
+	Stack = local.Stack
+	// State is [local.State].
+	State = local.State
+	// Topic is [local.Topic].
+	Topic = local.Topic
+	// Variable is [local.Variable].
+	Variable = local.Variable
 )
 
-// The constants of package cmd/live/internal/stack.
+// The constants of package cmd/live/internal/cluster/local.
 const (
-	DefaultKafka = stack.DefaultKafka
-	Kafka        = stack.Kafka
-	MaxBrokers   = stack.MaxBrokers
-	Postgres     = stack.Postgres
-	S3           = stack.S3
-	S3AccessKey  = stack.S3AccessKey
-	S3Bucket     = stack.S3Bucket
-	S3Region     = stack.S3Region
+	DefaultKafka = local.DefaultKafka
+	Kafka        = local.Kafka
+	MaxBrokers   = local.MaxBrokers
+	Postgres     = local.Postgres
+	S3           = local.S3
+	S3AccessKey  = local.S3AccessKey
+	S3Bucket     = local.S3Bucket
+	S3Region     = local.S3Region
 )
 
-// The errors of package cmd/live/internal/stack.
+// The errors of package cmd/live/internal/cluster/local.
 var (
-	ErrBusy = stack.ErrBusy
-	ErrUp   = stack.ErrUp
+	ErrBusy = local.ErrBusy
+	ErrUp   = local.ErrUp
 )
 
-// Absent calls [stack.Absent].
-func Absent(err error) bool { return stack.Absent(err) }
+// Absent calls [local.Absent].
+func Absent(err error) bool { return local.Absent(err) }
 
-// CreateTopics calls [stack.CreateTopics].
+// CreateTopics calls [local.CreateTopics].
 func CreateTopics(ctx context.Context, cl *kgo.Client, topics ...Topic) error {
-	return stack.CreateTopics(ctx, cl, topics...)
+	return local.CreateTopics(ctx, cl, topics...)
 }
 
-// InSync calls [stack.InSync].
+// InSync calls [local.InSync].
 func InSync(ctx context.Context, cl *kgo.Client, topics ...string) error {
-	return stack.InSync(ctx, cl, topics...)
+	return local.InSync(ctx, cl, topics...)
 }
 
-// Open calls [stack.Open].
-func Open(dir string) (*Stack, error) { return stack.Open(dir) }
+// Open calls [local.Open].
+func Open(dir string) (*Stack, error) { return local.Open(dir) }
 
-// Up calls [stack.Up].
-func Up(ctx context.Context, o Options) (*Stack, error) { return stack.Up(ctx, o) }
+// Up calls [local.Up].
+func Up(ctx context.Context, o Options) (*Stack, error) { return local.Up(ctx, o) }

@@ -1,13 +1,13 @@
-// Package target forwards to cmd/live/internal/target.
+// Package target forwards to cmd/live/internal/cluster/target.
 //
 // This package is not for users of Hopcheck.
 //
 // Deprecated: Use the command live, or cli.Main of package cmd/live/cli.
 package target
 
-import "github.com/hopcheck/hopcheck/cmd/live/internal/target"
+import "github.com/hopcheck/hopcheck/cmd/live/internal/cluster/target"
 
-// The types of package cmd/live/internal/target.
+// The types of package cmd/live/internal/cluster/target.
 type (
 	// Needs is [target.Needs].
 	Needs = target.Needs

@@ -1,4 +1,4 @@
-// Package worlds forwards to cmd/live/internal/worlds.
+// Package worlds forwards to cmd/live/internal/run/worlds.
 //
 // This package is not for users of Hopcheck.
 //
@@ -6,11 +6,11 @@
 package worlds
 
 import (
-	"github.com/hopcheck/hopcheck/cmd/live/internal/worlds"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/worlds"
 	"github.com/hopcheck/hopcheck/sim"
 )
 
-// The types of package cmd/live/internal/worlds.
+// The types of package cmd/live/internal/run/worlds.
 type (
 	// Choice is [worlds.Choice].
 	Choice = worlds.Choice

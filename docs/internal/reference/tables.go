@@ -98,7 +98,7 @@ var waits = []struct{ what, dir, name, realDir, realName string }{
 	{what: "`live exec` waits for the program to take input, unless you set `--start-timeout`", dir: execDir, name: "StartTimeout"},
 	{what: "`live exec` waits for the first commit of a group", dir: execDir, name: "commitIn"},
 	{what: "the command of `--migrate` may run", dir: execDir, name: "longestMigration"},
-	{what: "`live exec` waits before it explains a wait, in real time", dir: "cmd/live/internal/waits", name: "Long"},
+	{what: "`live exec` waits before it explains a wait, in real time", dir: "cmd/live/internal/run/waits", name: "Long"},
 	{"a program that commits gets this time without a new write before a write counts as missing", engineDir, "LongWait", campaignDir, "LongWait"},
 	{what: "a record may wait in a retry topic, unless the clock is real", dir: engineDir, name: "longestRetry"},
 	{what: "a process may run after SIGTERM before it is killed", dir: engineDir, name: "Grace"},
@@ -109,7 +109,7 @@ var waits = []struct{ what, dir, name, realDir, realName string }{
 	{what: "the records that end a window are later than the usual records", dir: "sim", name: "windowsEndIn"},
 }
 
-const execDir, campaignDir, engineDir = "cmd/live/internal/exec", "cmd/live/internal/campaign", "sim/engine"
+const execDir, campaignDir, engineDir = "cmd/live/internal/exec", "cmd/live/internal/run/campaign", "sim/engine"
 
 func timeouts(s *source, p *page) {
 	p.text("# Timeouts\n\nThese times are on [the clock of the test](../clock.md). [Faults](faults.md#how-long-faults-last) have their own.")
@@ -195,7 +195,7 @@ func limits(s *source, p *page) {
 
 	p.text("## Kafka APIs of `live exec`\nA program can log in by SASL, and use these APIs if the brokers have them. No other API works.")
 	var apis []string
-	for _, api := range elements(s.in("cmd/live/internal/program").declared("apis")) {
+	for _, api := range elements(s.in("cmd/live/internal/run/program").declared("apis")) {
 		apis = append(apis, "- "+strings.TrimPrefix(types.ExprString(api), "kmsg."))
 	}
 	slices.Sort(apis)
@@ -203,7 +203,7 @@ func limits(s *source, p *page) {
 
 	p.text("## JVM options that prevent a class archive\nA JVM starts without an archive, and so more slowly, if its arguments or " +
 		"variables match this regular expression. `\\x00@` is a file of options.")
-	classes := s.in("cmd/live/internal/classes")
+	classes := s.in("cmd/live/internal/runtimes/classes")
 	if compile, ok := classes.declared("conflicts").(*ast.CallExpr); ok {
 		p.text("```\n%s\n```", classes.text(compile.Args[0]))
 	}

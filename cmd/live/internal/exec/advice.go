@@ -11,9 +11,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/reach"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/seal"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/waits"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/reach"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/seal"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/waits"
 )
 
 // account returns the last output of the program, what it did, and the flag that is most likely missing.

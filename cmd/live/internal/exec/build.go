@@ -8,7 +8,7 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/script"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/config/script"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/sim/support/secret"
 )

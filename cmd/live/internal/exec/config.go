@@ -3,8 +3,8 @@ package exec
 import (
 	"time"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/target"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/servers"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/target"
 	"github.com/hopcheck/hopcheck/sim"
 )
 

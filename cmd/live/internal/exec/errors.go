@@ -6,7 +6,7 @@ import (
 	"os"
 	"strings"
 
-	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
+	programs "github.com/hopcheck/hopcheck/cmd/live/internal/run/program"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/engine"
 )

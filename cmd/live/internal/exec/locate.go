@@ -6,8 +6,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/stacks"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/supervise"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/supervise"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/runtimes/backtrace"
 	"github.com/hopcheck/hopcheck/sim"
 )
 
@@ -16,7 +16,7 @@ var mostLocating = byClock(90*time.Second, time.Hour)
 
 // locating is a replay that only looks for the line of a request. It is not judged.
 type locating struct {
-	request *stacks.Request
+	request *backtrace.Request
 	within  time.Duration
 	tell    func(doing string)
 	source  string
@@ -25,7 +25,7 @@ type locating struct {
 // locate gives a source to the decisive request of a failure, and to the next one that shows its cause, such as the commit after a
 // failed call. The runtime of the program must be one that can be asked.
 func (t *Program) locate(ctx context.Context, f *sim.Failure, tell func(doing string)) {
-	if !t.baseline().hasStacks && t.Members == nil && !stacks.CanAsk(t.Command[0]) {
+	if !t.baseline().hasStacks && t.Members == nil && !backtrace.CanAsk(t.Command[0]) {
 		return
 	}
 	h, first := f.Result.History, f.Story.Decisive
@@ -33,7 +33,7 @@ func (t *Program) locate(ctx context.Context, f *sim.Failure, tell func(doing st
 		return
 	}
 	for _, line := range slices.Backward(f.Story.Lines) {
-		if line.Marked && stacks.RequestAt(h, line.Seq) != nil && h.Events()[line.Seq-1].Op != h.Events()[first-1].Op {
+		if line.Marked && backtrace.RequestAt(h, line.Seq) != nil && h.Events()[line.Seq-1].Op != h.Events()[first-1].Op {
 			t.locateAt(ctx, f, line.Seq, tell)
 			return
 		}
@@ -43,7 +43,7 @@ func (t *Program) locate(ctx context.Context, f *sim.Failure, tell func(doing st
 // locateAt plays a failure again for the request with a Seq. It reports whether the program has shown a source.
 func (t *Program) locateAt(ctx context.Context, f *sim.Failure, seq int64, tell func(doing string)) bool {
 	h := f.Result.History
-	request := stacks.RequestAt(h, seq)
+	request := backtrace.RequestAt(h, seq)
 	if request == nil || t.Refused() != nil {
 		return false
 	}
@@ -64,7 +64,7 @@ func (t *Program) locateAt(ctx context.Context, f *sim.Failure, seq int64, tell 
 
 // play plays a run until the program has been asked for its stacks, or the request can no longer come.
 func (l *locating) play(ctx context.Context, o supervise.Options) {
-	ctx, stop := context.WithTimeout(ctx, l.within+stacks.AskFor)
+	ctx, stop := context.WithTimeout(ctx, l.within+backtrace.AskFor)
 	var running sync.WaitGroup
 	defer running.Wait()
 	defer stop()

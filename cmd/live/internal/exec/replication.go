@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/waits"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/waits"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/schedule"

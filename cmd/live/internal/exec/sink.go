@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
+	programs "github.com/hopcheck/hopcheck/cmd/live/internal/run/program"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/rule"

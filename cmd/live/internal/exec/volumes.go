@@ -5,9 +5,9 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/disk"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/place"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/seal"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/disk"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/place"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/seal"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 )
 

@@ -9,13 +9,13 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/clock"
-	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/sockets"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/stacks"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/supervise"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/waits"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/clock"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sockets"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/campaign"
+	programs "github.com/hopcheck/hopcheck/cmd/live/internal/run/program"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/supervise"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/waits"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/runtimes/backtrace"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/engine"
@@ -182,7 +182,7 @@ func (w *watch) lookAtProcesses(first int) (bytes int64) {
 		w.traits.connect = w.traits.connect || strings.Contains(string(args), "org.apache.kafka.connect.cli.")
 		w.traits.archive.see(pid)
 		w.cpu[pid] = max(w.cpu[pid], campaign.CPUOf(pid))
-		w.traits.hasStacks = w.traits.hasStacks || stacks.CanAsk("/proc/"+pid+"/exe")
+		w.traits.hasStacks = w.traits.hasStacks || backtrace.CanAsk("/proc/"+pid+"/exe")
 	}
 	return bytes
 }

@@ -11,8 +11,8 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/campaign"
-	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/campaign"
+	programs "github.com/hopcheck/hopcheck/cmd/live/internal/run/program"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/schedule"

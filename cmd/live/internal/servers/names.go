@@ -5,7 +5,7 @@ import (
 	"net"
 	"net/rpc"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/sockets"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sockets"
 )
 
 // Names returns the database of a run that stands for one that a program names, or its URL. It may have to create it. A proxy asks

@@ -4,7 +4,7 @@ import (
 	"context"
 	"encoding/json"
 
-	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
+	programs "github.com/hopcheck/hopcheck/cmd/live/internal/run/program"
 	"github.com/hopcheck/hopcheck/sim/registry"
 	"github.com/hopcheck/hopcheck/sim/serve"
 )

@@ -12,9 +12,9 @@ import (
 	"strings"
 	"sync/atomic"
 
-	programs "github.com/hopcheck/hopcheck/cmd/live/internal/program"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/reach"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/web"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/reach"
+	programs "github.com/hopcheck/hopcheck/cmd/live/internal/run/program"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/servers/web"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/rows"
 	"github.com/hopcheck/hopcheck/sim/rule/collect"

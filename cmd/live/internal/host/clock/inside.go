@@ -1,0 +1,37 @@
+package clock
+
+import (
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/clock/tracer"
+)
+
+var jumps = sync.OnceValue(func() bool { return tracer.Ask(tracer.Present, 0, nil) })
+
+// Jumps reports whether this process is on the clock. If not, the other functions of this file do nothing.
+func Jumps() bool { return jumps() }
+
+// Start lets the clock jump. From now on, no process may wait for one outside, except during a [Hold].
+func Start() { tracer.Ask(tracer.Start, 0, nil) }
+
+// Hold keeps the clock from jumping for some real time.
+func Hold(d time.Duration) { tracer.Ask(tracer.Hold, d, nil) }
+
+// Leave makes [Run] return [Unavailable]. The clock jumps no more, and this process gets SIGTERM.
+func Leave(why string) { tracer.Ask(tracer.Leave, 0, []byte(why)) }
+
+// Left reports whether Leave was called, or a process has done something that the clock cannot follow. The command should
+// then end without a result.
+func Left() bool { return tracer.Ask(tracer.Left, 0, nil) }
+
+// StretchedTo is how long a stretched wait may take.
+const StretchedTo = tracer.StretchedTo
+
+// Stretched names the processes that have polled so often that their waits were made longer. Without any, it returns "".
+func Stretched() string {
+	text := make([]byte, 1024)
+	tracer.Ask(tracer.Stretched, 0, text)
+	return strings.TrimRight(string(text), "\x00")
+}

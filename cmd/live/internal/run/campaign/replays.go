@@ -1,0 +1,180 @@
+package campaign
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/supervise"
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/confirm"
+)
+
+// Replays says how often a schedule was played again after it had failed, and how many of these runs failed too.
+type Replays struct {
+	Played int `json:"played"`
+	Showed int `json:"showed"`
+}
+
+// mostReplays is how often a failure that counts is played again, until it shows.
+const mostReplays = 2
+
+// countReplay takes each run of a schedule.
+func (r *runner) countReplay(s schedule.Schedule, p played) {
+	switch count := r.replays[s.String()]; {
+	case p.err != nil:
+	case count != nil:
+		if count.Played++; p.failed() {
+			count.Showed++
+		}
+	case p.failed():
+		r.replays[s.String()] = new(Replays)
+	}
+}
+
+// replaysOf returns the replays of a failure.
+func (r *runner) replaysOf(f *sim.Failure) Replays {
+	if count := r.replays[r.broken[f.Result.History].Schedule.String()]; count != nil {
+		return *count
+	}
+	return Replays{}
+}
+
+// playAgain plays a schedule outside of the pool.
+func (r *runner) playAgain(s schedule.Schedule) (p played) {
+	r.Tell("again, alone: " + Describe(s))
+	p.run, p.err = r.Play(r.ctx, s)
+	r.countReplay(s, p)
+	return p
+}
+
+// Disturbance says how runs beside this one can have caused its failure, or returns "". shared is what they have in common.
+func (r *Run) Disturbance(shared string) string {
+	const oneByOne = ". To rule that out, add --workers 1"
+	late := slices.ContainsFunc(r.History.Events(), func(e model.Event) bool { return supervise.Unfinished(&e) && e.Op != supervise.EndedEarly })
+	switch {
+	case late || r.endedEarly() || len(confirm.Violations(r.Broken)) < len(r.Broken):
+		return "other runs may have kept the program from finishing" + oneByOne
+	case shared != "":
+		return "it ran beside other runs, and " + shared + oneByOne
+	}
+	return ""
+}
+
+// Doubt returns a finding that does not count, with the reason in its witness. [Run].Doubts has those of a schedule.
+func Doubt(b props.Broken, s schedule.Schedule, why string) props.Broken {
+	return props.Broken{Property: b.Property, Witness: fmt.Sprintf("a run broke %s, and no replay has shown that again. The test %s: %s. "+
+		"It is unknown whether the program is wrong, because %s", b.Property, Describe(s), b.Witness, why)}
+}
+
+// DoubtsOf returns the doubts that remain after the checks of a schedule.
+func DoubtsOf(steps []confirm.Step, s schedule.Schedule) (all []props.Broken) {
+	for _, step := range steps {
+		why := "that run has not waited its full time for late writes"
+		if step.Check == confirm.WithoutShortcuts {
+			why = "that run had a faster clock, or the test has aborted the transaction of a dead process"
+		}
+		if step.InDoubt {
+			all = append(all, Doubt(step.Broke, s, why))
+		}
+	}
+	return all
+}
+
+// alone returns the run that counts for one that is suspect, and has had other runs beside it, or other rounds before it.
+func (r *runner) alone(s schedule.Schedule, first played) played {
+	switch {
+	case first.certain():
+		if again, shows := r.reproduce(s, first.run); shows { // that run has only the faults of its schedule
+			r.discard(first)
+			return again
+		}
+		return first
+	case first.err == nil && r.Confirms != nil && r.Confirms(r.ctx, first.run):
+		return first
+	}
+	return r.checkAlone(s, first)
+}
+
+// certain reports whether a run has a failure that counts, whatever has gone on beside it.
+func (p played) certain() bool {
+	return p.err == nil && len(p.run.Broken) > 0 && p.run.Disturbance(p.run.Shared) == ""
+}
+
+// reproduce returns a replay that breaks the same property as a run, if one does.
+func (r *runner) reproduce(s schedule.Schedule, first *Run) (_ played, shows bool) {
+	for i := 0; i < mostReplays && r.ctx.Err() == nil; i++ {
+		again := r.playAgain(s)
+		if again.err == nil && slices.Contains(sim.Verdict(again.run.Broken), first.Broken[0].Property) {
+			return again, true
+		}
+		r.discard(again)
+	}
+	return played{}, false
+}
+
+// repeats is Repeats of a [sim.Runner]. A stuck program is not played again, because that takes minutes.
+func (r *runner) repeats(f *sim.Failure) bool {
+	first := r.broken[f.Result.History]
+	if isNew := r.Replay == nil && f.File == ""; isNew && r.replaysOf(f).Played == 0 && r.Drop != nil && first.Disturbance("") == "" {
+		r.pool.close()
+		again, _ := r.reproduce(first.Schedule, first)
+		r.discard(again)
+	}
+	count := r.replaysOf(f)
+	return count.Showed == count.Played
+}
+
+// checkAlone does that check of package confirm. If the run is fine alone, fewer runs go on at once for a while.
+func (r *runner) checkAlone(s schedule.Schedule, first played) played {
+	last := first
+	replay := func(played) played {
+		r.discard(last)
+		last = r.playAgain(s)
+		return last
+	}
+	_, steps := confirm.Run(confirm.Mode[played]{Facts: played.facts, Do: map[confirm.Check]func(played) played{confirm.Alone: replay}}, first)
+	if !last.suspect() && !last.run.Late { // else the first run may only have ended too soon
+		r.say(r.pool.disturbed(first))
+	}
+	switch step := steps[0]; {
+	case step.InDoubt:
+		r.doubts = append(r.doubts, Doubt(step.Broke, s, first.run.Disturbance(first.run.Shared)))
+	case step.Unexplained && first.err == nil:
+		how := "beside other runs"
+		if len(first.run.After) > 0 {
+			how = "after other faults in the same run (" + schedule.Sentences(first.run.After) + ")"
+		}
+		r.warnings = append(r.warnings, fmt.Sprintf("a run was stuck %s, but held twice alone. A busy machine can cause that, so it "+
+			"does not count. The test %s: %s", how, Describe(s), step.Broke.Witness))
+	}
+	return last
+}
+
+// facts describes a run that has had all other checks.
+func (p played) facts() confirm.Facts {
+	f := confirm.Facts{Failed: p.err != nil, Open: []confirm.Check{confirm.Alone}}
+	if p.err == nil {
+		f.Broken, f.Unsure, f.Late = p.run.Broken, p.run.endedEarly(), p.run.Late
+	}
+	return f
+}
+
+// abandon takes a run whose result the campaign no longer asks for, as when its time is over.
+func (r *runner) abandon(p played) {
+	if r.discard(p); p.run == nil || p.err != nil || r.ctx.Err() != nil { // an interrupted test lists its open runs itself
+		return
+	}
+	r.doubts = append(r.doubts, p.run.Doubts...)
+	if seen := confirm.Violations(p.run.Broken); len(seen) > 0 {
+		r.doubts = append(r.doubts, Doubt(seen[0], p.run.Schedule, "the test has ended before that run was checked"))
+	}
+}
+
+// allDoubts is Doubts of a [sim.Runner].
+func (r *runner) allDoubts() []props.Broken {
+	r.pool.close()
+	return r.doubts
+}

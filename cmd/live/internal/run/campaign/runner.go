@@ -1,0 +1,182 @@
+package campaign
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/clock"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/program"
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/story"
+)
+
+// runner plays the schedules of one campaign.
+type runner struct {
+	Subject
+	Options
+	ctx      context.Context
+	began    time.Time
+	pool     *pool
+	broken   map[*model.History]*Run
+	soFar    *sim.Report // nil before the first run
+	ended    int         // runs, also those that the report does not count
+	warnings []string
+	doubts   []props.Broken
+	replays  map[string]*Replays // by the text of each schedule that has failed
+	unasked  []sim.Question      // while a failure is being confirmed
+}
+
+func newRunner(ctx context.Context, s Subject, o Options) *runner {
+	r := &runner{Subject: s, Options: o, ctx: ctx, began: clock.Real(), broken: make(map[*model.History]*Run)}
+	r.replays = make(map[string]*Replays)
+	r.pool = &pool{
+		ctx: ctx, pace: paceOf(o.Workers), keepGoing: o.KeepGoing, late: r.late, discard: r.discard, abandon: r.abandon, changed: make(chan struct{}, 1),
+		shares: s.Shares,
+		play: func(ctx context.Context, s schedule.Schedule, w *Worker) (*Run, error) {
+			if r.PlayIn != nil {
+				return r.PlayIn(ctx, s, w)
+			}
+			w.Ready()
+			return r.Play(ctx, s)
+		},
+	}
+	return r
+}
+
+// played is the end of a run.
+type played struct {
+	run *Run
+	err error
+}
+
+func (p played) failed() bool  { return p.err != nil || len(p.run.Broken) > 0 }
+func (p played) suspect() bool { return p.err != nil || p.run.Suspect() }
+
+// late reports whether the time for new runs is over.
+func (r *runner) late() bool { return r.For > 0 && clock.RealSince(r.began) > r.For }
+
+// playAll is Play of a [sim.Runner]. Runs go on after it has returned, until the next call or [pool.close].
+func (r *runner) playAll(batch []schedule.Schedule) ([]*sim.Result, error) {
+	results, jobs := make([]*sim.Result, len(batch)), r.pool.offer(batch)
+	r.ask()
+	ended := r.pool.await(r.announce)
+	for i, j := range ended {
+		r.countReplay(j.Schedule, j.played)
+		if j.concurrent && j.suspect() && r.ctx.Err() == nil {
+			j.played = r.alone(j.Schedule, j.played)
+		} else if !j.suspect() {
+			r.say(r.pool.undisturbed())
+		}
+		err := j.err
+		if err != nil {
+			r.discard(j.played)
+		} else {
+			r.doubts = append(r.doubts, j.run.Doubts...)
+			err = r.Accept(r.ctx, j.run)
+		}
+		if err != nil {
+			for _, other := range ended[i+1:] {
+				r.discard(other.played)
+			}
+			return nil, err
+		}
+		if j.failed() {
+			r.broken[j.run.History] = j.run
+		}
+		r.ended++
+		results[slices.Index(jobs, j)] = j.run.Result()
+	}
+	return results, nil
+}
+
+// ask passes questions on, unless a run has failed or may have. The user would press Ctrl-C to answer them, and miss the failure.
+func (r *runner) ask(more ...sim.Question) {
+	if r.unasked = append(r.unasked, more...); r.Asked == nil || len(r.broken) > 0 || r.pool.confirming() {
+		return
+	}
+	for _, q := range r.unasked {
+		r.Asked(q)
+	}
+	r.unasked = nil
+}
+
+// say prints a text, unless it is "".
+func (r *runner) say(text string) {
+	if text != "" && r.Announce != nil {
+		r.Announce(text)
+	}
+}
+
+// locate is Locate of a [sim.Runner]. Other runs end first, because they may share a port or a sink with its run.
+func (r *runner) locate(f *sim.Failure, calm []*model.History) {
+	if r.Locate != nil && r.broken[f.Result.History].Whole == nil { // a new process would send that request from another line
+		r.pool.close()
+		r.Locate(f, calm)
+	}
+}
+
+// compare tells the story of a replay again, beside a run without faults, if the test has had none.
+func (r *runner) compare(f *sim.Failure) {
+	if f.Story == nil || r.Replay == nil || r.Reference != nil || len(f.Schedule.Faults) == 0 {
+		return
+	}
+	s := f.Schedule
+	s.Faults, s.Digest = nil, ""
+	r.Tell("once more without faults, to compare")
+	calm, err := r.Play(r.ctx, s)
+	if r.discard(played{run: calm}); err == nil { // otherwise the story stays shorter
+		f.Story = story.Tell(f.Result.History, f.Broken[0], calm.History)
+	}
+}
+
+func (r *runner) discard(p played) {
+	if p.run != nil && r.Drop != nil {
+		r.Drop(p.run)
+	}
+}
+
+// announce tells how far the campaign is, and what runs.
+func (r *runner) announce(running []schedule.Schedule) {
+	var which, table string
+	switch so := r.soFar; {
+	case so == nil:
+	case so.Failure != nil && so.Failure.Table != nil:
+		which = "shrinking: "
+	case so.Schedules == 1 && r.ended > 1+len(r.Saved):
+		which = fmt.Sprintf("the cells that failed last time, run %d: ", r.ended-len(r.Saved))
+	case so.Table != nil && so.Table.Left > 0 && r.Schedules == 0:
+		which, table = fmt.Sprintf("run %d of at least %d: ", so.Schedules, so.Planned-1), so.Table.Filling()+" "
+	default:
+		which = fmt.Sprintf("run %d: ", so.Schedules)
+	}
+	if len(running) == 1 {
+		r.Tell(which + table + Describe(running[0]))
+	} else {
+		r.Tell(fmt.Sprint(which, table, len(running), " at once"))
+	}
+}
+
+// Sentences says the faults of a schedule. It names the programs of `live exec` if there are several.
+func Sentences(s schedule.Schedule) string {
+	if s.World == program.World && slices.ContainsFunc(s.Faults, func(f schedule.Fault) bool { return props.HopOf(f.At.Proc) != program.World }) {
+		return schedule.NamedSentences(s.Faults)
+	}
+	return schedule.Sentences(s.Faults)
+}
+
+// Describe says what a test did in a run, without the subject.
+func Describe(s schedule.Schedule) string {
+	text := Sentences(s)
+	if text == "" {
+		text = "caused no fault"
+	}
+	if s.Input != "" {
+		text += " (input: " + s.Input + ")"
+	}
+	return text
+}

@@ -1,0 +1,233 @@
+package campaign
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/supervise"
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+)
+
+// TestTogether plays three schedules at once. The second one breaks a property in some of its runs.
+func TestTogether(t *testing.T) {
+	for name, c := range map[string]struct {
+		breaks    []bool
+		kind      props.Kind
+		shared    string
+		keepGoing bool
+		want      string
+	}{
+		"holds":         {[]bool{false}, "lost", "", false, "broken [], 3 workers, 0 warnings, 0 doubts"},
+		"breaks alone":  {[]bool{true, true}, "lost", "", false, "broken [2], 3 workers, 0 warnings, 0 doubts"},
+		"needs luck":    {[]bool{true, false, true}, "lost", "a file", false, "broken [2], 3 workers, 0 warnings, 0 doubts"},
+		"never repeats": {[]bool{true, false, false}, "lost", "", false, "broken [2], 3 workers, 0 warnings, 0 doubts"},
+		"shares a file": {[]bool{true, false, false}, "lost", "a file", false, "broken [], 1 workers, 0 warnings, 1 doubts"},
+		"was slowed":    {[]bool{true, false, false}, "stuck", "", false, "broken [], 1 workers, 1 warnings, 0 doubts"},
+		"is confirmed":  {[]bool{true}, "stuck", "", false, "broken [2], 3 workers, 0 warnings, 0 doubts"},
+		"keeps going":   {[]bool{true, true}, "lost", "", true, "broken [2], 3 workers, 0 warnings, 0 doubts"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var open atomic.Int32 // runs that are neither accepted nor dropped
+			r := newRunner(t.Context(), Subject{}, Options{Workers: 3, KeepGoing: c.keepGoing, Tell: func(string) {}})
+			all := make(chan struct{}) // closed when the first run of each has begun
+			var begun atomic.Int32
+			r.Confirms = func(context.Context, *Run) bool { return name == "is confirmed" }
+			r.Drop = func(*Run) { open.Add(-1) }
+			r.Accept = func(context.Context, *Run) error { open.Add(-1); return nil }
+			r.Play = func(ctx context.Context, s schedule.Schedule) (*Run, error) {
+				if open.Add(1); begun.Add(1) == 3 {
+					close(all)
+				}
+				<-all
+				run := &Run{Verdict: supervise.Verdict{History: new(model.History)}}
+				if s.Seed == 2 {
+					if c.breaks[0] {
+						run.Broken, run.Shared = []props.Broken{{Property: c.kind.Of("orders")}}, c.shared
+					}
+					c.breaks = c.breaks[1:]
+				}
+				return run, ctx.Err()
+			}
+			broken, err := playUntilBroken(r, 3)
+			got := fmt.Sprintf("broken %v, %d workers, %d warnings, %d doubts", broken, r.pool.size(), len(r.warnings), len(r.doubts))
+			if err != nil || got != c.want || open.Load() != 0 || len(c.breaks) > 0 {
+				t.Errorf("%s, want %s; %d runs left over, %d not played, %v", got, c.want, open.Load(), len(c.breaks), err)
+			}
+		})
+	}
+}
+
+// playUntilBroken offers schedules with the seeds 1 to n as a campaign does, and returns the seeds that broke a property.
+func playUntilBroken(r *runner, n uint64) (broken []uint64, _ error) {
+	defer r.pool.close()
+	var pending []schedule.Schedule
+	for i := range n {
+		pending = append(pending, schedule.Schedule{Seed: i + 1})
+	}
+	for len(pending) > 0 && (len(broken) == 0 || r.KeepGoing) {
+		results, err := r.playAll(pending)
+		if err != nil {
+			return nil, err
+		}
+		for i, res := range slices.Backward(results) {
+			if res != nil && len(res.Broken) > 0 {
+				broken = append(broken, pending[i].Seed)
+			}
+			if res != nil {
+				pending = slices.Delete(pending, i, i+1)
+			}
+		}
+	}
+	return broken, nil
+}
+
+var stuck = props.Broken{Property: "stuck/orders"}
+
+func runOf(broken ...props.Broken) *Run {
+	return &Run{Verdict: supervise.Verdict{History: new(model.History), Broken: broken}}
+}
+
+// TestLongRun has a first run that ends only when the campaign has got the results of all others.
+func TestLongRun(t *testing.T) {
+	others, accepted := make(chan struct{}), 0
+	r := newRunner(t.Context(), Subject{
+		Play: func(_ context.Context, s schedule.Schedule) (*Run, error) {
+			if s.Seed == 1 {
+				<-others
+			}
+			return runOf(), nil
+		},
+		Accept: func(context.Context, *Run) error {
+			if accepted++; accepted == 5 {
+				close(others)
+			}
+			return nil
+		},
+	}, Options{Workers: 2, Tell: func(string) {}})
+	if broken, err := playUntilBroken(r, 6); err != nil || len(broken) > 0 || accepted != 6 {
+		t.Errorf("%d accepted, broken %v, %v", accepted, broken, err)
+	}
+}
+
+// TestStalledRun has a first run that never ends. The failure of the second one does not wait for it.
+func TestStalledRun(t *testing.T) {
+	r := newRunner(t.Context(), Subject{
+		PlayIn: func(ctx context.Context, s schedule.Schedule, w *Worker) (*Run, error) {
+			if w.Stalls(s.Seed == 1); s.Seed == 1 {
+				w.Ready()
+				<-ctx.Done()
+			}
+			return runOf(stuck), ctx.Err()
+		},
+		Confirms: func(context.Context, *Run) bool { return true },
+		Accept:   func(context.Context, *Run) error { return nil },
+	}, Options{Workers: 2, Tell: func(string) {}})
+	if broken, err := playUntilBroken(r, 2); err != nil || !slices.Equal(broken, []uint64{2}) {
+		t.Errorf("broken %v, %v", broken, err)
+	}
+}
+
+// TestRounds has one run at a time, which takes every schedule that it can get as its next round.
+func TestRounds(t *testing.T) {
+	for name, c := range map[string]struct {
+		third   func(later bool) (*Run, error) // nil: it holds
+		want    string
+		broken  int
+		warning int
+	}{
+		"hold": {want: "[[1 2 3 4 5]]"},
+		"tests nothing": {want: "[[1 2 3] [3 4 5]]", third: func(later bool) (*Run, error) {
+			return runOf(), map[bool]error{true: ErrOwnRun}[later]
+		}},
+		"breaks alone too": {want: "[[1 2 3] [3]]", broken: 1, third: func(bool) (*Run, error) { return runOf(props.Broken{}), nil }},
+		"loses only there": {want: "[[1 2 3] [3] [3]]", broken: 1, third: func(later bool) (*Run, error) {
+			return map[bool]*Run{true: runOf(props.Broken{Property: "lost/orders"}), false: runOf()}[later], nil
+		}},
+		"is stuck only there": {want: "[[1 2 3] [3] [3] [4] [5]]", warning: 1, third: func(later bool) (*Run, error) {
+			run := runOf()
+			if later {
+				run.Broken, run.After = []props.Broken{stuck}, make([]schedule.Fault, 1)
+				run.After[0], _ = schedule.ParseFault("crash program/0 life 1 after request Produce 1")
+			}
+			return run, nil
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var runs [][]uint64
+			play := func(_ context.Context, s schedule.Schedule, w *Worker) (*Run, error) {
+				runs = append(runs, nil)
+				for seeds := &runs[len(runs)-1]; ; {
+					run, err := runOf(), error(nil)
+					if *seeds = append(*seeds, s.Seed); s.Seed == 3 && c.third != nil {
+						run, err = c.third(len(*seeds) > 1)
+					}
+					more := w != nil && err == nil && len(run.Broken) == 0
+					if more {
+						s, more = w.Next(run, func(schedule.Schedule) bool { return true })
+					}
+					if !more {
+						return run, err
+					}
+				}
+			}
+			r := newRunner(t.Context(), Subject{
+				PlayIn: play, Play: func(ctx context.Context, s schedule.Schedule) (*Run, error) { return play(ctx, s, nil) },
+				Accept: func(context.Context, *Run) error { return nil },
+			}, Options{Workers: 1, Tell: func(string) {}})
+			broken, err := playUntilBroken(r, 5)
+			if fmt.Sprint(runs) != c.want || err != nil || len(broken) != c.broken || len(r.warnings) != c.warning {
+				t.Errorf("runs %v, want %s; broken %v, %v, %q", runs, c.want, broken, err, r.warnings)
+			}
+		})
+	}
+}
+
+// TestStartOrder has odd schedules that can be rounds. They get a new process first only while few runs go on.
+func TestStartOrder(t *testing.T) {
+	p := &pool{shares: func(s schedule.Schedule) bool { return s.Seed%2 == 1 }}
+	jobs := p.offer([]schedule.Schedule{{Seed: 1}, {Seed: 2}, {Seed: 3}, {Seed: 4}})
+	for busy, want := range map[int][]uint64{1: {1, 2, 3, 4}, 2: {2, 4, 1, 3}} {
+		p.busy = make([]*Worker, busy)
+		var got []uint64
+		for _, j := range p.startOrder(jobs) {
+			got = append(got, j.Seed)
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("beside %d runs: got %v, want %v", busy, got, want)
+		}
+	}
+}
+
+// TestLossOutlivesFalseAlarm has a second run that waits for a lost write, while the first one is stuck only beside it.
+func TestLossOutlivesFalseAlarm(t *testing.T) {
+	waits, looked := make(chan struct{}), make(chan struct{})
+	r := newRunner(t.Context(), Subject{
+		PlayIn: func(ctx context.Context, s schedule.Schedule, w *Worker) (*Run, error) {
+			if w.Ready(); s.Seed == 1 {
+				<-waits
+				return runOf(stuck), nil
+			}
+			w.Lacks(true)
+			close(waits)
+			<-looked
+			return runOf(props.Broken{Property: "lost/orders"}), ctx.Err()
+		},
+		Play:   func(context.Context, schedule.Schedule) (*Run, error) { return runOf(), nil },
+		Accept: func(context.Context, *Run) error { return nil },
+	}, Options{Workers: 2})
+	release := sync.OnceFunc(func() { close(looked) })
+	r.Tell = func(string) {
+		if len(r.pool.jobs) > 0 && r.pool.jobs[0].ended {
+			release()
+		}
+	}
+	if broken, err := playUntilBroken(r, 2); err != nil || !slices.Equal(broken, []uint64{2}) {
+		t.Errorf("broken %v, %v", broken, err)
+	}
+}

@@ -1,0 +1,100 @@
+package supervise
+
+import (
+	"fmt"
+	"math"
+	"time"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/proc"
+	"github.com/hopcheck/hopcheck/model"
+)
+
+// awaitFetch returns when each partition of the first topic was fetched. By then a consumer has chosen where it starts.
+// It waits a little longer for replicas that have not read yet, unless a fault may keep them from that.
+func (r *run) awaitFetch() error {
+	const forReplicas = 10 * time.Second // a member learns of a rebalance within 3 s, and a cooperative one needs two
+	topic, fetched := r.World.Topics[0], make(map[int32]bool)
+	readers, wanted := make(map[string]bool), 0
+	var until time.Time
+	var polls Polls
+	events, over := follow(r.Folder), time.After(r.Safety/2)
+	for len(fetched) < int(topic.Partitions) || len(readers) < wanted && time.Now().Before(until) {
+		select {
+		case <-r.stopping.Done():
+			return nil
+		case <-over:
+			if r.NewGroups && len(fetched) < int(topic.Partitions) { // it would be accused of records from before its start
+				return fmt.Errorf("the program did not read all partitions of %s within %v", topic.Name, r.Safety/2)
+			}
+			return nil
+		case <-time.After(r.pace().look):
+		}
+		err := events.read(math.MaxInt64, func(e *model.Event) {
+			polled := polls.Apply(e) && r.World.Rest.Long > 0
+			for _, p := range e.Parts {
+				if e.Kind == model.Request && (e.Op == "Fetch" || polled) && p.Topic == topic.Name {
+					fetched[p.Partition], readers[e.Proc] = true, true
+				}
+			}
+			if e.Kind.Injected() {
+				until = time.Now()
+			} else if readers[e.Proc] && until.IsZero() {
+				p, _, _ := r.World.Process(e.Proc) // it runs, so it exists
+				wanted, until = min(p.Replicas, int(topic.Partitions)), time.Now().Add(forReplicas)
+			}
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// awaitStart closes r.begins when the input may begin: see Options.Awaits.
+func (r *run) awaitStart() {
+	defer close(r.begins)
+	began, events := time.Now(), follow(r.Folder)
+	for ready := r.Awaits == nil; !ready; {
+		select {
+		case <-r.stopping.Done():
+			return
+		case <-time.After(r.pace().look):
+		}
+		// The run reads the same files, and reports their errors.
+		_ = events.read(math.MaxInt64, func(e *model.Event) { ready = ready || r.Awaits(e) })
+	}
+	r.asks.Postpone(time.Since(began))
+}
+
+// inputWaits reports whether the input waits for a process that may still start.
+func (r *run) inputWaits() bool {
+	select {
+	case <-r.begins:
+		return false
+	default:
+		return proc.Now()-r.Began < r.Safety
+	}
+}
+
+// Polls recognizes a program that watches the ends of partitions, and fetches only when they have grown, as Spark does.
+type Polls struct {
+	asked map[model.Position]int
+	group bool
+}
+
+// Apply takes the next event of a run, and reports whether it is such a poll.
+func (s *Polls) Apply(e *model.Event) (polls bool) {
+	const toStart = 4 // other clients ask so often before their first Fetch
+	if s.group = s.group || e.Group != ""; s.group || e.Kind != model.Request || e.Op != "ListOffsets" {
+		return false
+	}
+	if s.asked == nil {
+		s.asked = make(map[model.Position]int)
+	}
+	for _, p := range e.Parts {
+		at := model.Position{Topic: p.Topic, Partition: p.Partition}
+		s.asked[at]++
+		polls = polls || s.asked[at] > toStart
+	}
+	return polls
+}

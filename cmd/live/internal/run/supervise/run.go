@@ -1,0 +1,349 @@
+package supervise
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kerr"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/local"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/clock"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/proc"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/remains"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/worlds"
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+)
+
+// The times of a run.
+const (
+	// lookEvery is how often the run checks whether the world has drained.
+	lookEvery = 500 * time.Millisecond
+	lookIn    = 10 * time.Second // for the answers of the servers
+	lastIn    = 10 * time.Minute // for the last readers: a distant store is slow
+	setupIn   = time.Minute
+)
+
+// Options describe a run. Tell and the fields after it are optional.
+type Options struct {
+	proc.Manifest
+	World    sim.World // the world that Choice names
+	Schedule schedule.Schedule
+	Traffic  sim.Traffic // the input, and when it comes
+	Folder   proc.Folder
+	// Safety bounds the time in which faults strike, Liveness that in which the world must
+	// drain after they end.
+	Safety, Liveness time.Duration
+	// Tell is called with what is being done.
+	Tell func(doing string)
+	// Started is called with the process ID of each life, possibly concurrently.
+	Started func(pid int)
+	// Settled is called many times a second, by the goroutine that passes events to Progress. If it returns true, the run
+	// ends with the alert [EndedEarly].
+	Settled func(Status) bool
+	// Quick starts a dead process again soon, and ends the run soon after the world has drained. That is only for the real clock.
+	Quick bool
+	// Leaves removes a dead process from its groups, so that they do not wait for the session timeout.
+	Leaves bool
+	// Aborts, if set, has the open transactions of a dead process aborted at once. It is called for each.
+	Aborts func()
+	// NewGroups leaves the groups of a program without committed offsets. AwaitsFetch lets the times of the input
+	// begin when it reads the first topic.
+	NewGroups, AwaitsFetch bool
+	// Awaits gets the events of the run until it reports that the input may begin. It may be nil.
+	Awaits func(*model.Event) bool
+	// NoOverlap lets a deploy end the old life first, because the connections of two lives cannot be told apart.
+	NoOverlap bool
+	// Listens says that the program opens a port, which two lives may not be able to share.
+	Listens bool
+	// Prepare is called when the folder and the topics exist, before any process starts.
+	Prepare func(context.Context) error
+	// Next is called when the world has drained, and may let the same processes go on with another round. Nil: the run
+	// ends. If it says to wait, it is called again when the run has seen more events.
+	Next func() (_ *Round, wait bool)
+	// Owes reports whether a world that has drained for some time may still make a missing write. A fault then goes on waiting for
+	// its request. It may be nil.
+	Owes func(drainedFor time.Duration) bool
+	// Hasty is called when a world has had its short rest. If it reports true, the run goes on for the long one. It may be nil.
+	Hasty func() bool
+	// Inherit are files that each process inherits, from descriptor 3.
+	Inherit []*os.File
+	// Progress becomes Outside of the [model.View], and gets each event there. Nil: that of the example's
+	// database.
+	Progress any
+}
+
+// pace has the waiting times of a run. restart is in percent of [engine.Restart].
+type pace struct{ look, young, settle, quiet, restart time.Duration }
+
+func (o *Options) pace() pace {
+	const often = 50 * time.Millisecond
+	switch {
+	case clock.Jumps():
+		return pace{often, often, engine.Settle, engine.Quiet, 100}
+	case o.Quick:
+		return pace{often, often, 200 * time.Millisecond, 2 * time.Second, 5}
+	}
+	return pace{lookEvery, young, engine.Settle, engine.Quiet, 100}
+}
+
+// nextLook returns when to look at the run again. On a clock that jumps, looks are most of what a long wait costs.
+func (r *run) nextLook() time.Duration {
+	const share = 10
+	if idle := proc.Now() - r.Began - r.look.advance.At; clock.Jumps() && r.look.advance.At > 0 {
+		return min(max(idle/share, r.pace().look), time.Second)
+	}
+	return r.pace().look
+}
+
+// run is a run while it goes on.
+type run struct {
+	Options
+	ctx      context.Context // ends early when the run is interrupted
+	reader   *remains.Reader
+	own      *proc.File // the events of the supervisor itself
+	look     *look
+	playing  time.Time // since when
+	stack    *local.Stack
+	database string // the server of the stack that faults may stop, "" for none
+
+	stopping context.Context // done at the end
+	stop     context.CancelFunc
+
+	hurting sync.Mutex // held while a fault has stopped the database
+
+	mu        sync.Mutex
+	healing   context.Context // done when faults end
+	endFaults context.CancelFunc
+	lives     []*life              // that run
+	unfired   map[string]bool      // faults
+	standing  time.Time            // until when a fault lasts
+	calm      time.Duration        // see [Status]
+	upAt      time.Time            // until when a sink or a program is down
+	downFor   time.Duration        // and for how long in all
+	backAt    map[string]time.Time // until when a program stays down
+	away      time.Duration        // until when no process reaches a broker, by [proc.Now]
+	fed       bool                 // all input is produced
+	err       error                // why the run cannot go on
+	asks      *engine.Asks
+	begins    chan struct{} // see awaitStart
+}
+
+// Run runs a world to its end, ready for [Judge]. An error means that the run failed or was interrupted. When Run
+// returns, all processes have ended. Topics, groups and objects are still there for the audit.
+func Run(ctx context.Context, o Options) (err error) {
+	o.Began = proc.Now()
+	r := &run{Options: o, ctx: ctx}
+	r.stopping, r.stop = context.WithCancel(context.Background())
+	r.arm()
+	if err := r.connect(ctx); err != nil {
+		return err // nothing is made yet
+	}
+	defer r.reader.Close()
+	if err := o.Folder.Make(o.Manifest, o.Schedule); err != nil {
+		return err
+	}
+	release, err := o.Folder.Lock()
+	if err != nil {
+		return err
+	}
+	defer release()
+	if err := r.prepare(ctx); err != nil {
+		return err
+	}
+	if o.Prepare != nil {
+		if err := o.Prepare(ctx); err != nil {
+			return err
+		}
+	}
+	r.tell("running")
+	if err := r.play(ctx); err != nil {
+		return err
+	}
+	o.Ended = true
+	return o.Folder.Write(o.Manifest)
+}
+
+func (r *run) tell(doing string) {
+	if r.Tell != nil {
+		r.Tell(doing)
+	}
+}
+
+// connect checks all servers. It refuses faults that would stop a database outside the local stack.
+func (r *run) connect(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, setupIn)
+	defer cancel()
+	if err := r.Target.Check(ctx, r.names().Objects(), r.Needs(r.Target)); err != nil {
+		return err
+	}
+	if r.Target.Stack != "" {
+		var err error
+		if r.stack, err = local.Open(r.Target.Stack); err != nil {
+			return err
+		}
+		st, err := r.stack.State()
+		if err != nil {
+			return err
+		}
+		for _, srv := range st.Servers {
+			if srv.Kind == local.Postgres && srv.Address == r.Target.DatabaseHost {
+				r.database = srv.Name
+			}
+		}
+	}
+	if err := r.canStop(); err != nil {
+		return err
+	}
+	var err error
+	if r.reader, err = remains.Open(r.World, r.ID, r.Target); err != nil {
+		return err
+	}
+	r.look = r.newLook()
+	return nil
+}
+
+func (r *run) names() worlds.Names { return worlds.Names{ID: r.ID} }
+
+// prepare makes what the processes need.
+func (r *run) prepare(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, setupIn)
+	defer cancel()
+	r.tell("creating topics")
+	var topics []local.Topic
+	for _, t := range r.World.Topics {
+		topics = append(topics, local.Topic{
+			Name: r.names().Of(t.Name), Partitions: t.Partitions, Configs: t.Configs,
+		})
+	}
+	if err := local.CreateTopics(ctx, r.reader.Client, topics...); err != nil {
+		return err
+	}
+	if r.Program != nil && !r.NewGroups {
+		if err := r.begun(ctx); err != nil {
+			return err
+		}
+	}
+	for _, key := range slices.Sorted(maps.Keys(r.World.Stored)) {
+		if _, err := r.reader.Store.Put(ctx, key, r.World.Stored[key]); err != nil {
+			return fmt.Errorf("storing what a run begins with: %w", err)
+		}
+	}
+	if db := r.reader.Database(); db != nil {
+		r.tell("creating tables")
+		if err := db.Create(ctx); err != nil {
+			return err
+		}
+	}
+	var err error
+	r.own, err = proc.NewFile(proc.FileConfig{
+		Path: r.Folder.Events("supervisor", 1), Began: r.Began, Names: r.names(),
+	})
+	if err == nil {
+		r.own.Record(model.Event{Kind: model.Note, Op: model.RealTime, Note: map[bool]string{true: model.JumpingClock}[clock.Jumps()]})
+	}
+	return err
+}
+
+// begun commits the beginning of every partition, as if the groups had worked before. So a program gets the first
+// records even if it would start at the end, and from all partitions at once.
+func (r *run) begun(ctx context.Context) error {
+	begin := make(kadm.Offsets)
+	for _, t := range r.World.Topics {
+		for p := range t.Partitions {
+			begin.AddOffset(r.names().Of(t.Name), p, 0, -1)
+		}
+	}
+	for _, group := range r.World.Groups {
+		for {
+			err := kadm.NewClient(r.reader.Client).CommitAllOffsets(ctx, r.names().Of(group), begin)
+			if err == nil {
+				break
+			}
+			if !kerr.IsRetriable(err) || ctx.Err() != nil { // the coordinator may not know a new topic yet
+				return fmt.Errorf("committing the first offsets of group %s: %w", group, err)
+			}
+			time.Sleep(lookEvery / 10)
+		}
+	}
+	return nil
+}
+
+// play starts everything, waits until the world has drained, and ends all processes.
+func (r *run) play(ctx context.Context) error {
+	var all sync.WaitGroup
+	defer all.Wait()
+	r.playing = time.Now()
+	r.asks = engine.NewAsks(r.playing, r.World.Procs())
+	r.addAsks()
+	defer func() {
+		r.stop()
+		r.heal()
+		r.killAll()
+	}()
+	r.begins = make(chan struct{})
+	all.Go(r.awaitStart)
+	if stocked := r.startFeeder(&all, 1); len(r.Traffic.Lookups) > 0 {
+		select {
+		case <-stocked:
+		case <-ctx.Done():
+		}
+	}
+	r.start(&all, false)
+	drained, err := r.driveRounds(ctx, &all)
+	if err == errSettled {
+		r.own.Record(model.Event{Kind: model.Alert, Op: EndedEarly})
+		return nil
+	} else if err != nil {
+		return err
+	}
+	if !drained {
+		r.own.Record(model.Event{
+			Kind: model.Alert, Op: engine.NotDrained, Note: r.patience().String(),
+		})
+		return nil
+	}
+	return r.readLast(ctx)
+}
+
+// start starts the replicas of the processes with this value of Last.
+func (r *run) start(all *sync.WaitGroup, last bool) {
+	for _, p := range r.World.Processes {
+		for i := range p.Replicas {
+			if p.Last == last {
+				all.Go(func() { r.supervise(engine.Replica(p.Name, i)) })
+			}
+		}
+	}
+}
+
+// readLast runs the processes that read the result.
+func (r *run) readLast(ctx context.Context) error {
+	r.tell("reading")
+	ended := make(chan struct{})
+	go func() {
+		defer close(ended)
+		var all sync.WaitGroup
+		r.start(&all, true)
+		all.Wait()
+	}()
+	select {
+	case <-ended:
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		return r.err // a reader that could not start has read nothing
+	case <-time.After(lastIn):
+		return errors.New("the last readers have not come to an end")
+	case <-ctx.Done():
+		return fmt.Errorf("interrupted: %w", ctx.Err())
+	}
+}

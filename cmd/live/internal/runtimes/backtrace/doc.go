@@ -1,0 +1,6 @@
+// Package backtrace finds the line of an unchanged program that waits for a request. A failure is played once more, the
+// request is held back, and Python, Node, Go or the JVM is asked for the stacks of its threads.
+//
+// Read request.go (which request is held), probe.go (when the program is asked) and source.go (what its stacks show).
+// scripts.go, golang.go and java.go ask the runtimes, and clients.go knows the functions in which client libraries wait.
+package backtrace
