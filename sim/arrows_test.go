@@ -161,7 +161,17 @@ func listed(t *testing.T, format string) []string {
 	return lines
 }
 
+// groups are the folders of cmd/live/internal. Each may import only those before it.
+var groups = []string{"host", "runtimes", "cluster", "run", "servers", "audit", "config", "exec", "gotest", "junit", "tests"}
+
+func groupOf(path string) int {
+	return slices.IndexFunc(groups, func(group string) bool { return fits("cmd/live/internal/"+group+"/...", path) })
+}
+
 func mayImport(importer, ours string) bool {
+	if fits("cmd/live/internal/...", importer) {
+		return groupOf(importer) >= max(groupOf(ours), 0)
+	}
 	for _, row := range arrows {
 		if fits(row.importer, importer) {
 			return fitsAny(row.may, ours) || row.may != nil && fits("sim/support/...", ours) && fitsAny([]string{"sim/...", "cmd/..."}, importer)

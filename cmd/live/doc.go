@@ -19,9 +19,14 @@
 //
 // # Reading order
 //
-// Package cli has the commands. Package stack starts the local servers, target finds the servers of a run, worlds
-// its world. Packages supervise and proc run it, with program for other languages. Packages seal and reach decide
-// the connections of such a program. Package audit reads the result.
-// Package campaign makes a series of runs: of a command from package exec, or of a Go test from package gotest, with
-// the databases and web services of package servers. Package compare is for existing data.
+// Package cli has the commands. Below internal, exec tests a program in any language, and gotest one from a Go test. They use these
+// groups of packages, each of which imports only those before it:
+//
+//   - host: the clock, the files and the network of a test.
+//   - runtimes: what is special about Java, Python, Node and Go.
+//   - cluster: the local servers of `live up`, and those of staging.
+//   - run: campaigns, and one run with its processes.
+//   - servers: databases and web services.
+//   - audit: `live audit`.
+//   - config: hopcheck.yaml and `live init`.
 package main
