@@ -168,7 +168,9 @@ func TestOwnIDAndSecretKey(t *testing.T) {
 // TestExpiredRowsAreNotLost has a program that deletes the markers of committed records after a downtime.
 func TestExpiredRowsAreNotLost(t *testing.T) {
 	fault := schedule.MustFault("downtime program/0 life 1 after request OffsetCommit 1 for 10m")
-	for want, stated := range map[sim.Status][]sim.Sink{sim.Held: nil, sim.Broken: {{Name: "table inbox", Role: sim.Results}}} {
+	for want, stated := range map[sim.Status][]sim.Sink{
+		sim.NotTested: nil, sim.Held: {{Name: "table inbox", Expires: true}}, sim.Broken: {{Name: "table inbox", Role: sim.Results}},
+	} {
 		h := sweeps(uncured)
 		h.Replicas, h.Strict, h.Sinks = 1, true, stated
 		r := run(t, h, sim.Campaign{Replay: &sim.Saved{Schedule: schedule.Schedule{World: t.Name(), Seed: 1, Faults: []schedule.Fault{fault}}}})

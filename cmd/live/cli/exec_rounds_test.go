@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"fmt"
 	"net"
 	"path/filepath"
 	"runtime"
@@ -41,10 +40,10 @@ func TestExecRounds(t *testing.T) {
 			}
 		}
 	})
-	t.Run("a loss by earlier rounds is a warning", func(t *testing.T) {
+	t.Run("a loss by earlier rounds counts", func(t *testing.T) {
 		effort.WholeOnly(t)
 		l, status := test(t, "tires", "--kills", "2")
-		if status != 0 || l.Runs != 2 || !strings.Contains(fmt.Sprint(l.Warnings), "after other faults in the same run") {
+		if status != exit.Broken || l.Runs != 2 || l.Replays.Played != 2 || l.Replays.Showed != 0 || !strings.Contains(l.Earlier, "killed it") {
 			t.Fail()
 		}
 	})

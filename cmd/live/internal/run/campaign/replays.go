@@ -91,6 +91,9 @@ func (r *runner) alone(s schedule.Schedule, first played) played {
 			r.discard(first)
 			return again
 		}
+		if r.ctx.Err() != nil { // the report of the interruption lists this run
+			first.err = ErrInterrupted
+		}
 		return first
 	case first.err == nil && r.Confirms != nil && r.Confirms(r.ctx, first.run):
 		return first
