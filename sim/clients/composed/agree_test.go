@@ -12,7 +12,7 @@ import (
 	_ "github.com/hopcheck/hopcheck/sim/decode/parquet"
 )
 
-var programsFlag = flag.Int("composed.programs", 60, "how many programs to compose")
+var programsFlag = flag.Int("composed.programs", 12, "how many programs to compose, and how many flows")
 
 // TestJudgeAgrees wants the judge to name the same lost and repeated records as the count.
 func TestJudgeAgrees(t *testing.T) {

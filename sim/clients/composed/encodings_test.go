@@ -18,6 +18,9 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 )
 
+// asInput is a further format, for one order: the record as it came.
+const asInput = "as the input"
+
 // formats turn rows into bytes.
 var formats = map[string]func([]row) []byte{
 	"JSON lines": func(rows []row) (b []byte) {

@@ -21,7 +21,7 @@ func (p program) faults(calm *model.History) *rapid.Generator[[]schedule.Fault] 
 	var points []schedule.Point
 	for _, e := range calm.Events() {
 		aimed := e.Kind == model.Call || e.Kind == model.Return || e.Op == "Produce" || e.Op == "OffsetCommit"
-		if aimed && e.Kind.Boundary() && strings.HasPrefix(e.Proc, "program/") {
+		if aimed && e.Kind.Boundary() && strings.HasPrefix(e.Proc, "program") {
 			weight := 1
 			if p.Job != "" && slices.Contains(decisive, e.Op) {
 				weight = 4

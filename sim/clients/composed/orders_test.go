@@ -26,6 +26,9 @@ type order struct {
 	Trial    bool   `json:"trial"`   // programs with a filter skip it
 	Invalid  bool   `json:"invalid"` // programs that validate reject it
 
+	// Step tells apart the records or requests that have one ID.
+	Step string `json:"step,omitempty"`
+
 	partition int32
 	offset    int64
 }
@@ -51,6 +54,14 @@ var entries = map[string]func(order) []string{
 	"one per item":     func(o order) []string { return []string{"book", "lamp", "chair"}[:o.Items] },
 }
 
+// entriesOf names the rows of an order in a sink. Each step has its own, but for the result of a join.
+func (s sink) entriesOf(o order) []string {
+	if o.Step == "" || s.Joined {
+		return entries[s.Entries](o)
+	}
+	return []string{o.Step}
+}
+
 // record is the Hop.Record of all programs.
 func (l *ledger) record(id string, rng *rand.Rand) sim.Input {
 	n := must(strconv.ParseInt(id, 10, 64))
@@ -59,15 +70,17 @@ func (l *ledger) record(id string, rng *rand.Rand) sim.Input {
 		Express: n%3 != 0, Trial: n%5 == 2, Invalid: n%7 == 3,
 	}
 	value := must(json.Marshal(o))
-	l.Lock()
-	defer l.Unlock()
-	l.orders[digest(value)] = o
+	l.parse(value, 0, 0)
 	return sim.Input{Key: []byte(o.Customer), Value: value}
 }
 
-func parse(value []byte, partition int32, offset int64) order {
+// parse reads an input, and notes it for the count.
+func (l *ledger) parse(value []byte, partition int32, offset int64) order {
 	o := order{partition: partition, offset: offset}
 	check(json.Unmarshal(value, &o))
+	l.Lock()
+	defer l.Unlock()
+	l.orders[digest(value)] = o
 	return o
 }
 

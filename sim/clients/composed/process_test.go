@@ -1,8 +1,10 @@
 package composed
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
+	"encoding/json"
 	"fmt"
 	"slices"
 	"sync"
@@ -19,6 +21,23 @@ type process struct {
 
 	mu     sync.Mutex
 	counts map[string]int
+
+	joining sync.Mutex
+	waiting map[string]string // by ID: the step that waits in memory
+}
+
+// main returns the function that starts a process.
+func (p program) main(l *ledger) func(context.Context) error {
+	return func(ctx context.Context) error {
+		return (&process{program: p, ledger: l, counts: make(map[string]int), waiting: make(map[string]string)}).run(ctx)
+	}
+}
+
+func (p program) topics() []string {
+	if p.Reads == nil {
+		return []string{input}
+	}
+	return p.Reads
 }
 
 // extras are values beside the ID that can differ when a row is written again.
@@ -44,22 +63,29 @@ type write struct {
 
 // run consumes until ctx ends or an error occurs.
 func (p *process) run(ctx context.Context) error {
-	kafka, err := client.Open[p.Client](client.Options{
-		Broker: broker, Group: group, Topics: []string{input},
+	options := client.Options{
+		Broker: broker, Group: cmp.Or(p.Name, group), Topics: p.topics(),
 		Batch: p.Batch, Linger: time.Duration(p.Batch-1) * 400 * time.Millisecond, ByTimer: p.Commits == byTimer,
 		Async: p.Async, AllAcks: p.AllAcks,
 		ByKey: slices.ContainsFunc(p.Sinks, func(s sink) bool { return s.Store == "changelog topic" }),
-	})
+	}
+	if p.Serves {
+		options.Group = ""
+	}
+	kafka, err := client.Open[p.Client](options)
 	if err != nil {
 		return err
 	}
 	defer kafka.Close()
 	p.produce = func(topic, key string, value []byte) error { return kafka.Produce(ctx, topic, key, value) }
 	defer p.startRelay(ctx)()
+	if p.Serves {
+		return p.serve(ctx)
+	}
 	return kafka.Consume(ctx, func(records []client.Record, commit func(context.Context) error) error {
 		var batch []order
 		for _, r := range records {
-			batch = append(batch, parse(r.Value, r.Partition, r.Offset))
+			batch = append(batch, p.ledger.parse(r.Value, r.Partition, r.Offset))
 		}
 		return p.handle(ctx, batch, func() error { return commit(ctx) })
 	})
@@ -67,8 +93,12 @@ func (p *process) run(ctx context.Context) error {
 
 // handle writes and commits a batch. An error ends the process.
 func (p *process) handle(ctx context.Context, batch []order, commit func() error) error {
+	write := p.writeAll
+	if p.Joins != "" {
+		write = p.join
+	}
 	work := func() error {
-		return retry(ctx, p.OnError == retriesBatch, func() error { return p.writeAll(ctx, batch) })
+		return retry(ctx, p.OnError == retriesBatch, func() error { return write(ctx, batch) })
 	}
 	return inTurn(work, commit, p.Commits == beforeWriting)
 }
@@ -113,6 +143,10 @@ func (p *process) writeAll(ctx context.Context, batch []order) error {
 // try does a write for some orders, and handles its error.
 func (p *process) try(ctx context.Context, orders []order, do func() error) error {
 	err := retry(ctx, p.OnError == retriesWrite, do)
+	if err != nil && p.OnError == retriesLater {
+		time.AfterFunc(2*time.Second, func() { _ = do() })
+		return nil
+	}
 	if err == nil || p.OnError == goesOn {
 		return nil
 	}
@@ -140,7 +174,7 @@ func retry(ctx context.Context, wanted bool, do func() error) error {
 // writes makes the rows of some orders, groups them, and encodes them.
 func (p *process) writes(s sink, orders []order) (all []write) {
 	for _, o := range orders {
-		written := entries[s.Entries](o)
+		written := s.entriesOf(o)
 		if s.Twice && o.Express {
 			written = slices.Repeat(written, 2)
 		}
@@ -158,7 +192,11 @@ func (p *process) writes(s sink, orders []order) (all []write) {
 	}
 	for i := range all {
 		w := &all[i]
-		w.body = formats[s.Format](w.rows)
+		if s.Format == asInput {
+			w.body = must(json.Marshal(w.orders[0]))
+		} else {
+			w.body = formats[s.Format](w.rows)
+		}
 		for _, name := range s.Wrappers {
 			w.body = wrappers[name](w.body)
 		}

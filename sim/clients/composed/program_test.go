@@ -1,7 +1,6 @@
 package composed
 
 import (
-	"context"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -40,6 +39,12 @@ type program struct {
 	LogsAll    bool   `json:",omitzero"` // it also gets one if an order succeeds
 	RelayEvery int    `json:",omitzero"` // seconds
 	KeepsSent  bool   `json:",omitzero"` // rows of the outbox are marked as sent, and not deleted
+
+	// These are for a program of a flow.
+	Name   string   `json:",omitzero"` // in a pipeline. It is also its group
+	Reads  []string `json:",omitzero"` // default: the input topic
+	Serves bool     `json:",omitzero"` // it takes HTTP requests instead. To commit is to answer with 200
+	Joins  string   `json:",omitzero"` // where a record waits for its partner
 }
 
 // When a program commits.
@@ -54,6 +59,7 @@ const (
 	exits        = "exits"
 	retriesWrite = "retries the write"
 	retriesBatch = "retries the batch"
+	retriesLater = "retries in the background"
 	goesOn       = "goes on"
 	parks        = "writes dead letters"
 	reports      = "reports it and goes on"
@@ -71,6 +77,8 @@ type sink struct {
 	Extra    string   `json:",omitzero"`
 	Express  bool     `json:",omitzero"` // only express orders go here
 	Twice    bool     `json:",omitzero"` // by mistake, each row of an express order is written twice
+	Step     string   `json:",omitzero"` // only this step goes here
+	Joined   bool     `json:",omitzero"` // it is written when both partners are there
 }
 
 // What a sink is for.
@@ -105,8 +113,8 @@ func (p program) bills(o order) bool { return !p.rejects(o) && !(p.Filters && o.
 // due returns the entries that an order should have in a sink if nothing fails.
 func (p program) due(s sink, o order) []string {
 	if s.Purpose == trail || s.Purpose == deadLetters && p.rejects(o) ||
-		s.Purpose == results && p.bills(o) && (o.Express || !s.Express) {
-		return entries[s.Entries](o)
+		s.Purpose == results && p.bills(o) && (o.Express || !s.Express) && (s.Step == "" || s.Step == o.Step) {
+		return s.entriesOf(o)
 	}
 	return nil
 }
@@ -166,7 +174,7 @@ func programs(states bool) *rapid.Generator[program] {
 }
 
 func resultSink(t *rapid.T, name string, states, express bool) sink {
-	possible := slices.DeleteFunc(names(stores), func(name string) bool { return stores[name].stated && !states })
+	possible := slices.DeleteFunc(names(stores), func(name string) bool { return stores[name].mirror || stores[name].stated && !states })
 	s := sink{
 		Name: name, Purpose: results, Express: express, Store: pick(t, append(possible, "topic", "topic", "topic")...),
 		Entries: pick(t, append(names(entries), "one")...), Format: pick(t, names(formats)...),
@@ -196,10 +204,7 @@ func (s sink) rows() int {
 // hop returns the program as its author would give it to a test.
 func (p program) hop(l *ledger) sim.Hop {
 	h := sim.Hop{
-		Records: 8, Replicas: p.Replicas, Record: l.record, Fakes: l.fakes(p),
-		Run: func(ctx context.Context) error {
-			return (&process{program: p, ledger: l, counts: make(map[string]int)}).run(ctx)
-		},
+		Records: 8, Replicas: p.Replicas, Record: l.record, Fakes: l.fakes(p), Run: p.main(l),
 	}
 	h.Services = slices.Concat(l.sqlServices(p), l.redis(p))
 	switch {

@@ -70,12 +70,14 @@ func (l *ledger) store(w http.ResponseWriter, r *http.Request) {
 	path, unique := strings.CutPrefix(r.URL.Path, "/unique")
 	sink, name, _ := strings.Cut(path[1:], "/")
 	switch {
+	case r.Method == http.MethodDelete: // it leaves a tombstone
+		body = digest([]byte(path))
 	case unique:
 		name = l.rowsOf([]string{body})[0].ID
 	case r.Method == http.MethodPost:
 		name = r.Header.Get("Idempotency-Key")
 	}
-	l.keep(sink, name, body, r.Method == http.MethodPut)
+	l.keep(sink, name, body, r.Method != http.MethodPost)
 }
 
 // keep stores the digest of a body under a name, or if that is "" under a new one.

@@ -1,6 +1,7 @@
 package composed
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -30,6 +31,7 @@ var sqlStores = map[string]store{
 	"SQL upsert by customer": {
 		name: "table sql.%s", per: oneOrder, write: inSQL(insertBody(byCustomer)), holds: everInSQL, latest: true,
 	},
+	"SQL upsert and delete": {name: "table sql.%s", per: oneOrder, write: inSQL(upsertOrDelete), holds: everInSQL, mirror: true},
 }
 
 func init() { maps.Copy(stores, sqlStores) }
@@ -66,6 +68,14 @@ func insertBody(name func(write) string) sqlWriter {
 	}
 }
 
+func upsertOrDelete(ctx context.Context, db *pgx.Conn, w write) error {
+	if w.orders[0].Step != deleted {
+		return insertBody(byID)(ctx, db, w)
+	}
+	_, err := db.Exec(ctx, fmt.Sprintf("delete from sql.%s as d%s where name = $1", w.sink, digest(w.body)), digest([]byte(byID(w))))
+	return err
+}
+
 // tryThenInsert writes twice, and takes one of these back.
 func tryThenInsert(ctx context.Context, db *pgx.Conn, w write) error {
 	return pgx.BeginFunc(ctx, db, func(tx pgx.Tx) error {
@@ -82,8 +92,9 @@ func tryThenInsert(ctx context.Context, db *pgx.Conn, w write) error {
 }
 
 func everInSQL(e outcome, table string) (digests []string) {
-	for _, done := range e.history.Events() {
-		if rest, ok := strings.CutPrefix(done.Key, "insert into sql."+table+" as d"); ok && done.Note != "" {
+	applied := func(a, b model.Event) int { return cmp.Compare(a.Took(), b.Took()) } // a response can be late
+	for _, done := range slices.SortedFunc(slices.Values(e.history.Events()), applied) {
+		if _, rest, ok := strings.Cut(done.Key, " sql."+table+" as d"); ok && done.Note != "" {
 			digests = append(digests, strings.Fields(rest)[0])
 		}
 	}

@@ -22,8 +22,9 @@ type store struct {
 	latest bool     // it keeps the latest write for each customer
 	stated bool     // it only works with a statement, or with a fake that reports what it holds
 	text   bool     // it takes only JSON
+	mirror bool     // it has one row for each entity, which events change and delete
 	write  writer
-	// holds returns the digests of the writes that a sink holds after a run. With latest: that it ever held.
+	// holds returns the digests of the writes that a sink holds after a run. With latest or mirror: that it ever held.
 	holds func(e outcome, sink string) []string
 }
 
@@ -57,6 +58,7 @@ var stores = map[string]store{
 	"PUT by customer": {
 		name: "PUT api:80/%s/*", per: oneOrder, write: at("PUT", "api/", byCustomer), holds: everOnServer, latest: true,
 	},
+	"PUT and DELETE": {name: "PUT api:80/%s/*", per: oneOrder, write: putOrDelete, holds: everOnServer, mirror: true},
 
 	"insert by Env.Call": {name: "rows %s", per: anyWrite, write: call("insert", nil), holds: onServer, text: true},
 	"upsert by Env.Call": {
@@ -106,6 +108,16 @@ func at(method, prefix string, name func(write) string) writer {
 	return func(ctx context.Context, _ *process, w write) error {
 		return request(ctx, method, prefix+w.sink+"/"+name(w), w.body, "")
 	}
+}
+
+// putOrDelete notes the rows of a DELETE under its path, because it has no body.
+func putOrDelete(ctx context.Context, p *process, w write) error {
+	path := "/" + w.sink + "/" + byID(w)
+	if w.orders[0].Step != deleted {
+		return request(ctx, "PUT", "api"+path, w.body, "")
+	}
+	p.ledger.note([]byte(path), w.rows)
+	return request(ctx, "DELETE", "api"+path, nil, "")
 }
 
 func request(ctx context.Context, method, url string, body []byte, idempotencyKey string) error {

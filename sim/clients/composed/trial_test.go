@@ -9,6 +9,9 @@ import (
 	"strings"
 	"testing"
 
+	"pgregory.net/rapid"
+
+	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/schedule"
@@ -61,12 +64,19 @@ func seed(number, run int) int {
 type played struct {
 	*sim.Result
 	outcome
-	world sim.World
-	about string // the program, the schedule, and the flags that repeat the run
+	world  sim.World
+	faulty bool   // its schedule has faults
+	about  string // the program, the schedule, and the flags that repeat the run
+}
+
+// subject is a program or a flow.
+type subject interface {
+	hop(*ledger) sim.Hop
+	faults(calm *model.History) *rapid.Generator[[]schedule.Fault]
 }
 
 // play yields the runs of a program. It fails the test if one has no verdict.
-func (tr trial) play(t *testing.T, p program) iter.Seq[played] {
+func (tr trial) play(t *testing.T, p subject) iter.Seq[played] {
 	return func(yield func(played) bool) {
 		l := newLedger()
 		w, err := p.hop(l).World(t)
@@ -91,7 +101,7 @@ func (tr trial) play(t *testing.T, p program) iter.Seq[played] {
 				return
 			}
 			checkStory(t, res, calm, about(run))
-			if !yield(played{res, l.outcome(res.History), w, about(run)}) {
+			if !yield(played{res, l.outcome(res.History), w, run > 1, about(run)}) {
 				return
 			}
 		}

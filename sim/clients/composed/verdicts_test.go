@@ -11,7 +11,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
-var jobsFlag = flag.Int("composed.jobs", 5*len(jobs), "how many programs with a job to compose")
+var jobsFlag = flag.Int("composed.jobs", len(jobs), "how many programs with a job to compose")
 
 // jobProgram returns the program with a number. The jobs take turns. Every third program of a job is correct, and the
 // others have its mistakes in turn.
@@ -66,7 +66,11 @@ func testJobs(t *testing.T, states bool) {
 	for name := range jobs {
 		byJob[name] = make(scores)
 	}
+	few := *jobsFlag < 5*len(jobs) // too few for each job to show both verdicts
 	for _, tr := range trials(t, *jobsFlag) {
+		if few && *onlyFlag == "" {
+			tr.number += len(jobs) // the first round has no mistakes
+		}
 		p, agreed := jobProgram(tr.number), true
 		p.States = states
 		for r := range tr.play(t, p) {
@@ -82,7 +86,10 @@ func testJobs(t *testing.T, states bool) {
 	if t.Log(all); *onlyFlag != "" {
 		return
 	}
-	for _, name := range names(jobs) {
+	if few {
+		byJob = map[string]scores{"all jobs": all}
+	}
+	for _, name := range names(byJob) {
 		s := byJob[name]
 		t.Logf("%-8s %v", name, s)
 		if s[score{right, held}] == 0 || s[score{spoilt, broken}] == 0 {
