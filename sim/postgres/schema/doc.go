@@ -9,5 +9,5 @@
 //
 // files.go: which files of a folder run, and in which order. undo.go: what undoes a migration. text.go: the statements
 // of a file. server.go: those about the server. tools.go: transactions and conditions. schema.go runs the result.
-// mysql.go has what differs for MySQL.
+// clean.go has the DROP statements of pg_dump --clean. mysql.go has what differs for MySQL.
 package schema

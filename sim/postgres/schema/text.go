@@ -65,12 +65,18 @@ func (r *reader) statements(name string, line int, sql string) error {
 	if r.mySQL {
 		return r.statementsOfMySQL(name, line, sql)
 	}
-	counted := 0
+	counted, previous := 0, 0
+	cleaning := false // between the title of a dump and its first object
 	for s, ok := sqltext.Next(sql, 0); ok; s, ok = sqltext.Next(sql, s.To) {
 		line, counted = line+strings.Count(sql[counted:s.From], "\n"), s.From
 		one := Statement{File: name, Line: line, SQL: sql[s.From:s.To]}
-		switch shape := s.Shape(); {
-		case harmless.MatchString(one.SQL):
+		shape := s.Shape()
+		cleaning = (cleaning || dumpTitle.MatchString(sql[previous:s.From])) && (prepares.MatchString(shape) || cleans.MatchString(shape))
+		if cleaning && cleans.MatchString(shape) {
+			one.SQL = attempt(one.SQL)
+		}
+		switch {
+		case harmless.MatchString(one.SQL), cleaning && dropsLanguage.MatchString(shape):
 		case connects.MatchString(one.SQL):
 			r.reconnect(one)
 		case strings.Contains(shape, `\`) && ofPsql.MatchString(shape):
@@ -91,6 +97,7 @@ func (r *reader) statements(name string, line int, sql string) error {
 				return err
 			}
 		}
+		previous = s.To
 	}
 	return nil
 }
