@@ -1,12 +1,17 @@
 package props
 
 import (
-	"fmt"
+	"cmp"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props/internal/baseline"
+	"github.com/hopcheck/hopcheck/props/internal/diff"
+	"github.com/hopcheck/hopcheck/props/internal/excuse"
+	"github.com/hopcheck/hopcheck/props/internal/list"
+	"github.com/hopcheck/hopcheck/props/internal/observe"
 )
 
 // Delivery describes a program that reads a topic as a consumer group. For each record it leaves an effect: a
@@ -60,292 +65,125 @@ type Delivery struct {
 }
 
 // And joins the IDs of the records that one effect belongs to: "id1+id2".
-const And = "+"
+const And = observe.And
 
-// Lost requires at-least-once processing: each record below the committed offset of the group has all its rows at
-// the end, or a dead letter. A record that retention removed before it was read is lost too, unless a process called Env.Alert after it
-// was written.
-//
-// It concludes nothing if anything could not be read at the end, and nothing about records without an ID or of
-// aborted transactions.
-func Lost(d Delivery) Property {
-	if d.Rest > 0 {
-		return d.lostAtRest()
+// Input names where the first program gets records: "topic orders" or "POST /orders".
+func (d Delivery) Input() string { return cmp.Or(d.Request, "topic "+d.Topic) }
+
+// program returns d in the form that the stages of the judge take.
+func (d Delivery) program() *baseline.Program {
+	p := &baseline.Program{
+		Input: observe.Input{Topic: d.Topic, Reads: d.Reads, Joins: d.Joins, With: d.With, Entities: d.Entities},
+		Group: d.Group, Request: d.Request, Rest: d.Rest, Compacted: d.Compacted, Windows: d.Windows, Filters: d.Filters,
+		Claims: d.Claims, Rules: d.Rules, PerEvent: slices.Contains(d.Claims, OncePerEventClaim), Pipeline: d.Pipeline.inner(),
+		Statements: list.Map(d.Sinks, Sink.inner), Stages: list.Map(d.Stages, Stage.inner), Ref: &cmp.Or(d.Reference, new(Reference)).all,
 	}
-	return Property{
-		Name:   KindLost.Of(d.Topic),
-		Says:   "Every record of " + d.Topic + " below the committed offset of " + d.Group + " has an effect.",
-		Topics: []string{d.Topic},
-		Groups: []string{d.Group},
-		Check:  func(h *model.History) []Broken { return d.checkLost(h) },
-		Holds:  Fill(deliveryHolds, "TOPIC", d.Topic, "GROUP", d.Group),
-		Breaks: Fill(lostBreaks, "TOPIC", d.Topic, "GROUP", d.Group),
+	if d.Reference == nil {
+		p.Plain, p.Always, p.Times = true, d.Always, d.Times
 	}
+	return p
 }
 
-// Duplicate requires at-most-once processing: no record has more effects in a sink than d allows. If an
-// effect replaces another, such as an object with the same key or a repeated PUT request, that is not a duplicate.
-// Records of the topic with the same ID count as one.
-func Duplicate(d Delivery) Property {
-	return Property{
-		Name:   KindDuplicate.Of(d.Topic),
-		Says:   "No record of " + d.Topic + " has an effect twice.",
-		Topics: []string{d.Topic},
-		Check:  func(h *model.History) []Broken { return d.checkDuplicate(h) },
-		Holds:  Fill(deliveryHolds, "TOPIC", d.Topic, "GROUP", d.Group),
-		Breaks: Fill(duplicateBreaks, "TOPIC", d.Topic, "GROUP", d.Group),
-	}
+// read applies the Reference of d to a history.
+func (d Delivery) read(h *model.History) *baseline.Run { return baseline.Read(d.program(), h) }
+
+// run applies the reference that the history has for its own input, if it has one.
+func (d Delivery) run(h *model.History) *baseline.Run { return d.of(h).read(h) }
+
+// Effect is a row that a program wrote for a record: see [Delivery].
+type Effect struct {
+	Sink  string // where it went: "topic invoices", "objects", "POST payments:80", or the Op of another call
+	Place string // which one it is there: an offset, the key of an object, a request
+	Seq   int64  // Seq of the event that shows it
+	// Replaced says that the row was overwritten or removed, as it should be in a sink that keeps the latest record
+	// of each key. [Lost] counts such an effect, [Duplicate] does not.
+	Replaced bool
+	// Target is the sink with its path, as a [Sink] names it: "objects lake/*.json", "POST payments:80/charges".
+	Target string
+	// Since is the Seq of the request or call that wrote the row, if that is known, and otherwise Seq.
+	Since int64
 }
 
-// Stuck requires that the group commits all records of the topic within World.Liveness after faults have stopped:
-// 5 minutes by default. For a Hop, this time begins anew whenever the program makes progress. Time is virtual in a
-// simulation. No record may stay in one of d.Reads either.
-//
-// World.Drained must wait for these commits. If it reports true before, the run ends, and Stuck finds nothing.
-func Stuck(d Delivery) Property {
-	if d.Rest > 0 {
-		return d.stuckAtRest()
-	}
-	return Property{
-		Name:   KindStuck.Of(d.Topic),
-		Says:   "After faults stop, " + d.Group + " processes all records of " + d.Topic + ".",
-		Topics: []string{d.Topic},
-		Groups: []string{d.Group},
-		Check:  func(h *model.History) []Broken { return d.checkStuck(h) },
-		Holds:  Fill(deliveryHolds, "TOPIC", d.Topic, "GROUP", d.Group),
-		Breaks: Fill(stuckBreaks, "TOPIC", d.Topic, "GROUP", d.Group),
-	}
+func effectOf(r *observe.Row) Effect {
+	return Effect{Sink: r.Server, Place: r.Place, Seq: r.Seq, Replaced: r.Replaced, Target: r.Sink, Since: r.Since}
 }
 
-func (d Delivery) checkStuck(h *model.History) (f Findings) {
-	for i := range h.Events() {
-		e := &h.Events()[i]
-		if e.Kind != model.Alert || e.Proc != "" || e.Op != "not-drained" {
-			continue
-		}
-		audit, view, fates := model.Audit(h), model.NewView(), d.Account(h).Records
-		reached := make(map[int32]int64) // a commit that moves backwards later undoes no work: see CommitMonotonic
-		for i := range h.Events() {
-			next := &h.Events()[i]
-			view.Apply(next)
-			// Of two commits that are under way at once, the view has only the later request.
-			commits := next.Kind == model.Reply && next.Op == "OffsetCommit" && next.Group == d.Group && next.Outcome == model.Done
-			for _, p := range next.Parts {
-				if p.Topic != d.Topic {
-					continue
-				}
-				reached[p.Partition] = max(reached[p.Partition], view.Committed(d.Group, d.Topic, p.Partition))
-				if commits && p.Err == "" {
-					reached[p.Partition] = max(reached[p.Partition], p.Offset)
-				}
+// Effects returns the effects that exist at the end, by the ID of their record. It leaves out records of aborted
+// or open transactions, calls that were refused or only read, and rows that were deleted or overwritten. But see
+// [Effect].Replaced.
+func (d Delivery) Effects(h *model.History) map[string][]Effect {
+	run, all := d.run(h), make(map[string][]Effect)
+	for _, r := range run.Rows {
+		for _, id := range r.IDs {
+			if rec := run.ByID[id]; !r.Request && (r.Held() || rec != nil && run.Of(r).Counts(r, rec)) {
+				all[id] = append(all[id], effectOf(r))
 			}
 		}
-		for _, log := range audit.Topic(d.Topic) {
-			commit := audit.Committed(d.Group, d.Topic, log.Partition)
-			left := func(r Fate) bool {
-				return r.Position.Partition == log.Partition && r.lacks != "" && log.At(r.Position.Offset) != nil
-			}
-			if commit.Offset < 0 && !slices.ContainsFunc(fates, left) && slices.ContainsFunc(fates, Fate.written) {
-				continue // no commit, but nothing is left to process
-			}
-			end := log.End
-			if d.with(model.InputAborted) || view.HasLater(d.Topic, log.Partition) {
-				end = view.InputEnd(d.Topic, log.Partition)
-			}
-			asked, idle := d.lastCommitFailed(h, log.Partition, end)
-			if !slices.ContainsFunc(fates, left) && (asked || idle && slices.ContainsFunc(fates, Fate.written)) {
-				continue
-			}
-			if done := max(commit.Offset, reached[log.Partition]); done < end {
-				f.Add(fmt.Sprintf("%s after faults had ended, %s had committed %s/%d up to @%d of %d%s", e.Note,
-					d.Group, d.Topic, log.Partition, done, end, obstacles(h, log.Position(done))+lastExit(h)), e.Seq, commit.Seq, log.Seq)
-			}
-		}
-		for _, r := range fates {
-			if r.Waits != "" {
-				f.Add(fmt.Sprintf("%s after faults had ended, %s still waited in topic %s%s", e.Note, r.Position, r.Waits,
-					lastExit(h)), e.Seq, r.appended)
-			}
-		}
-	}
-	return f
-}
-
-// lastExit describes the last exit of a process with an error.
-func lastExit(h *model.History) string {
-	for i := len(h.Events()) - 1; i >= 0; i-- {
-		if e := &h.Events()[i]; e.Kind == model.Exit && e.Err != "" {
-			return fmt.Sprintf("; %s ended at %s: %s", e.Proc, clock(e.At), e.Err)
-		}
-	}
-	return ""
-}
-
-const stuckBreaks = `
-1 300s - alert not-drained note=5m0s
-2 300s - observe log [TOPIC/0 @0 end=2 {@0 id=a} {@1 id=b}]
-3 300s - observe commit group=GROUP [TOPIC/0 @1]
-`
-
-const deliveryHolds = `
-1 1s world/0 life 1 request Produce 1 [TOPIC/0 {id=a} {id=b}]
-2 1s world/0 life 1 reply Produce 1 done of=1 [TOPIC/0 @0 {@0 id=a} {@1 id=b}]
-3 2s p/0 life 1 request OffsetCommit 1 group=GROUP [TOPIC/0 @1]
-4 2s p/0 life 1 reply OffsetCommit 1 done of=3 group=GROUP [TOPIC/0 @1]
-5 9s - observe log [TOPIC/0 @0 end=2 {@0 id=a} {@1 id=b}]
-6 9s - observe log [sink/0 @0 end=1 {@0 id=a}]
-7 9s - observe commit group=GROUP [TOPIC/0 @1]
-`
-
-const lostBreaks = `
-1 1s world/0 life 1 request Produce 1 [TOPIC/0 {id=a} {id=b}]
-2 1s world/0 life 1 reply Produce 1 done of=1 [TOPIC/0 @0 {@0 id=a} {@1 id=b}]
-3 2s p/0 life 1 request OffsetCommit 1 group=GROUP [TOPIC/0 @2]
-4 2s p/0 life 1 reply OffsetCommit 1 done of=3 group=GROUP [TOPIC/0 @2]
-5 3s p/0 life 1 crash
-6 9s - observe log [TOPIC/0 @0 end=2 {@0 id=a} {@1 id=b}]
-7 9s - observe log [sink/0 @0 end=1 {@0 id=a}]
-8 9s - observe commit group=GROUP [TOPIC/0 @2]
-`
-
-const duplicateBreaks = `
-1 1s world/0 life 1 request Produce 1 [TOPIC/0 {id=a}]
-2 1s world/0 life 1 reply Produce 1 done of=1 [TOPIC/0 @0 {@0 id=a}]
-3 9s - observe log [TOPIC/0 @0 end=1 {@0 id=a}]
-4 9s - observe log [sink/0 @0 end=2 {@0 id=a} {@1 id=a}]
-5 9s - observe commit group=GROUP [TOPIC/0 @1]
-`
-
-// lostTo has the records that one commit passed, and that lack the same.
-type lostTo struct {
-	first   Fate
-	commit  *model.Event // nil: no commit is known
-	next    int64
-	offsets []int64
-	seqs    []int64
-}
-
-func (d Delivery) checkLost(h *model.History) (f Findings) {
-	commits := model.Applied(model.Requests(h, "OffsetCommit", "TxnOffsetCommit"))
-	var all []*lostTo
-	for _, r := range d.Account(h).Records {
-		if !r.Lost {
-			continue
-		}
-		commit, next := d.passed(commits, r.Position)
-		i := slices.IndexFunc(all, func(l *lostTo) bool {
-			return l.commit == commit && l.first.Position.Topic == r.Position.Topic && l.first.Position.Partition == r.Position.Partition &&
-				l.first.lacks == r.lacks
-		})
-		if i < 0 {
-			i = len(all)
-			all = append(all, &lostTo{first: r, commit: commit, next: next})
-		}
-		all[i].offsets = append(all[i].offsets, r.Position.Offset)
-		all[i].seqs = append(all[i].seqs, r.appended, r.Overwritten)
-	}
-	for _, l := range all {
-		has := "has"
-		if len(l.offsets) > 1 {
-			has = "have"
-		}
-		missing := fmt.Sprintf("%s/%d%s %s %s. ", l.first.Position.Topic, l.first.Position.Partition, list(ranges(l.offsets)), has, l.first.lacks)
-		if d.Rest > 0 {
-			read, seq := lastRead(h, l.first.Position)
-			f.Add(fmt.Sprintf("%s%s. The output has rested for %v", missing, read, d.Rest), append(l.seqs, seq)...)
-		} else if l.commit == nil {
-			f.Add(missing+"The committed offset of "+d.Group+" is higher", l.seqs...)
-		} else {
-			f.Add(fmt.Sprintf("%s%s committed offset %d at %s%s", missing, l.commit.Proc, l.next, clock(l.commit.At),
-				end(h, l.commit)), append(l.seqs, l.commit.Seq)...)
-		}
-		f[len(f)-1].Unless = l.first.unlessLost
-		if last, apart := &f[len(f)-1], d.apart(h, l.first.ID); apart != "" {
-			last.Witness, last.Unless = last.Witness+apart, nil
-		}
-	}
-	return f
-}
-
-// passed returns the first commit that moved the group past a record, and the offset in it.
-func (d Delivery) passed(commits []model.Exchange, at model.Position) (*model.Event, int64) {
-	for _, x := range commits {
-		for _, p := range x.Request.Parts {
-			if x.Request.Group == d.Group && p.Topic == at.Topic && p.Partition == at.Partition &&
-				p.Offset > at.Offset {
-				return x.Request, p.Offset
-			}
-		}
-	}
-	return nil, 0
-}
-
-// end says how the process that sent an event ended, if it did.
-func end(h *model.History, e *model.Event) string {
-	for i := range h.Events() {
-		later := &h.Events()[i]
-		if later.Seq <= e.Seq || later.Incarnation() != e.Incarnation() {
-			continue
-		}
-		switch later.Kind {
-		case model.Crash:
-			return " and was killed at " + clock(later.At)
-		case model.Exit:
-			return " and ended at " + clock(later.At)
-		}
-	}
-	return ""
-}
-
-func (d Delivery) checkDuplicate(h *model.History) (f Findings) {
-	for _, r := range d.Account(h).Records {
-		for _, x := range r.repeats {
-			var places []string
-			seqs := []int64{r.appended}
-			for _, one := range x.rows {
-				places, seqs = append(places, one.Place), append(seqs, one.Seq)
-			}
-			if places = slices.Compact(places); len(places) == 1 && len(x.rows) > 1 { // as for two calls in the same millisecond
-				places[0] += ", each time"
-			}
-			f.Add(fmt.Sprintf("%s has %s: %s", r.name(), x.says, list(places)), seqs...)
-			f[len(f)-1].Unless = x.unless
-		}
-	}
-	return f
-}
-
-// clock returns a time as text for people.
-func clock(at time.Duration) string { return at.Round(time.Millisecond).String() }
-
-// ranges names offsets: "@3", or "@3 to @9" for three or more in a row.
-func ranges(offsets []int64) (all []string) {
-	offsets = slices.Sorted(slices.Values(offsets))
-	for len(offsets) > 0 {
-		n := 1
-		for n < len(offsets) && offsets[n] == offsets[0]+int64(n) {
-			n++
-		}
-		if n < 3 {
-			n = 1
-		}
-		text := fmt.Sprintf("@%d", offsets[0])
-		if n > 1 {
-			text += fmt.Sprintf(" to @%d", offsets[n-1])
-		}
-		all, offsets = append(all, text), offsets[n:]
 	}
 	return all
 }
 
-// list joins words as in English: "a, b and c".
-func list(all []string) string {
-	const most = 6
-	if more := len(all) - most; more > 0 {
-		all = append(slices.Clone(all[:most]), fmt.Sprintf("%d more", more))
+// Call returns the [Effect].Sink and Place of a call to a server, from its event of kind [model.Return]. Place is
+// "" if the call was refused or only reads, such as GET. Two calls with the same Place are one effect, such as a
+// repeated PUT.
+func Call(e *model.Event) (sink, place string) { return e.Meaning().Sink, observe.PlaceOf(e) }
+
+// AddressOf returns where an HTTP request or a call to the object store goes, with the variable parts of the path
+// taken out as in the names of sinks. The call may be one that reads or fails. keys are those of the input records.
+// For other events it returns "".
+func (d Delivery) AddressOf(e *model.Event, keys map[string]bool) string {
+	d.Reference = cmp.Or(d.Reference, new(Reference))
+	switch server := e.Meaning().Sink; {
+	case e.Op == model.HTTP:
+		return d.program().SinkAt(server, strings.TrimPrefix(e.Key, server), keys)
+	case server == model.ObjectStore:
+		return d.program().SinkAt(server, " "+e.Key, keys)
 	}
-	if len(all) == 1 {
-		return all[0]
+	return ""
+}
+
+// TargetOf returns a function that gives the [Effect].Target of a call in h that writes, and "" for other events.
+func (d Delivery) TargetOf(h *model.History) func(*model.Event) string {
+	targets := make(map[string]string)
+	for _, r := range d.run(h).Rows {
+		targets[r.Server+r.Path] = r.Sink
 	}
-	return strings.Join(all[:len(all)-1], ", ") + " and " + all[len(all)-1]
+	return func(e *model.Event) string {
+		switch m := e.Meaning(); {
+		case e.Kind != model.Call && e.Kind != model.Return:
+			return ""
+		case e.Op == model.HTTP:
+			return targets[e.Key]
+		case m.Sink == model.ObjectStore:
+			return targets[m.Sink+" "+m.Place]
+		default:
+			return targets[m.Sink]
+		}
+	}
+}
+
+// Orders returns in which order a run has processed its records. A result may depend on that: the first order gets the last
+// goods. Each record is the rank of its ID, from 0 for the lowest.
+//
+// If the work on two records overlaps, there are two orders: by first write, and by commit. known is false if some record has
+// no write with its ID. Such a record is placed where it was first fetched.
+func (d Delivery) Orders(h *model.History) (orders [][]int, known bool) { return d.run(h).Orders() }
+
+// Ordered reports whether two records with the same key have effects whose order can be compared. If not,
+// [Reordered] and [Stale] find nothing.
+func (d Delivery) Ordered(h *model.History) bool { return diff.HasOrder(d.run(h)) }
+
+// Compares reports whether [SameTotals] and [SameValues] judge a run. They need a [Reference] for its input. They do
+// not judge it if input was left or removed, if a partition was added, or if it has a fallback or other dead
+// letters than the reference.
+func (d Delivery) Compares(h *model.History) bool { return d.exact(h) && excuse.Compares(d.run(h)) }
+
+// OtherState reports whether some value in a history differs from the reference.
+func (d Delivery) OtherState(h *model.History) bool {
+	return d.Compares(h) && list.Any(d.run(h).Sinks, func(k *baseline.Sink) bool { return diff.Values(k) != nil })
+}
+
+// exact reports whether the reference of a history may be for its input. If not, there is no need to read it for its values.
+func (d Delivery) exact(h *model.History) bool {
+	return d.Reference != nil && d.of(h).Reference.all.Exact
 }

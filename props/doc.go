@@ -43,16 +43,18 @@
 //
 // # From a history to a verdict
 //
-// props.go has the types. The properties of a [Delivery] are in delivery.go, order.go and same_state.go, and share these steps:
+// The properties of a [Delivery] share five stages. Each is a package in internal, and imports only those before it. The example is a
+// transfer that should write a debit and a credit, and has written only the debit.
 //
-//  1. ledger*.go read a history into input records and rows. sink_names.go, mentions.go and links.go say to which sink and which
-//     record a row belongs.
-//  2. learn.go finds what runs without faults agree on: the [Reference]. guesses.go lists what it assumes.
-//  3. account.go counts the rows of each record, and differences.go compares values. entities.go does so for events that share an
-//     ID, and http_*.go for requests.
-//  4. loss.go decides whether a missing row is lost. dead_letters.go, elsewhere.go and expired.go have what may excuse it.
-//  5. question.go asks where only a guess would do that, and pipeline_hops.go names the program at fault.
+//  1. observe reads the history into facts: "orders/0@7 is input; a committed INSERT has written a row with its ID".
+//  2. baseline says what should be there, from statements and from runs without faults: "that row is in table entries, which holds
+//     results; there the record must have a debit and a credit, and may have no more".
+//  3. diff subtracts. Missing is must minus observed, and extra is observed minus may: "the credit is missing". It also compares
+//     values and order.
+//  4. excuse decides by one ordered table whether that is broken, excused or a [Question]: "the offset is committed, and there is no
+//     dead letter: lost".
+//  5. explain has the words, the advice and the program at fault: "orders/0@7 has 1 of 2 rows in table entries".
 //
-// testdata/recorded has runs that test all steps without a program. The properties in stored.go, exactly_once.go, commits.go,
-// producers.go, transactions.go and visible.go need none of them.
+// This package only converts between their types and the released ones. [Guesses] lists what they assume. testdata/recorded has runs
+// that test all stages without a program. The other properties, such as [NoLoss], compare offsets and need no stage.
 package props

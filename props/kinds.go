@@ -1,6 +1,10 @@
 package props
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/hopcheck/hopcheck/props/internal/baseline"
+)
 
 // Kind says what a property checks, whatever topic it is about. It is the part of the name before the slash: the
 // kind of "lost/orders" is "lost". Saved tables and results have only names, so the name alone decides.
@@ -54,16 +58,12 @@ const (
 
 // SplitSink returns the kind of a sink and the rest of its name: "topic" and "invoices". A name of one word has no kind.
 func SplitSink(name string) (kind SinkKind, rest string) {
-	if first, rest, ok := strings.Cut(name, " "); ok {
-		return SinkKind(first), rest
-	}
-	return "", name
+	first, rest := baseline.Split(name)
+	return SinkKind(first), rest
 }
 
 // Kind returns the kind of the sink.
-func (h Holding) Kind() SinkKind { return sinkKind(h.Name) }
-
-func sinkKind(name string) SinkKind {
-	kind, _ := SplitSink(name)
+func (h Holding) Kind() SinkKind {
+	kind, _ := SplitSink(h.Name)
 	return kind
 }

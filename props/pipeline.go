@@ -2,11 +2,15 @@ package props
 
 import (
 	"cmp"
-	"maps"
+	"reflect"
 	"slices"
 	"strings"
+	"sync/atomic"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props/internal/baseline"
+	"github.com/hopcheck/hopcheck/props/internal/explain"
+	"github.com/hopcheck/hopcheck/props/internal/list"
 )
 
 // Pipeline describes several programs, of which one reads what another writes. The IDs of the input pass through all of
@@ -33,115 +37,163 @@ type Hop struct {
 // Step says that a hop writes to a sink.
 type Step struct{ Hop, Sink string }
 
-// HopOf returns the name of the program that a process runs.
-func HopOf(proc string) string {
-	name, _, _ := strings.Cut(proc, "/")
-	return name
+// shape converts the hops and the steps. The pipeline may be nil.
+func (p *Pipeline) shape() *baseline.Pipeline {
+	if p == nil {
+		return nil
+	}
+	return &baseline.Pipeline{
+		Hops:  list.Map(p.Hops, func(h Hop) baseline.Hop { return baseline.Hop(h) }),
+		Steps: list.Map(p.Steps, func(s Step) baseline.Step { return baseline.Step(s) }),
+	}
 }
 
-// Input names where the first program gets records: "topic orders" or "POST /orders".
-func (d Delivery) Input() string { return cmp.Or(d.Request, "topic "+d.Topic) }
+func (p *Pipeline) inner() *baseline.Pipeline {
+	all := p.shape()
+	if p != nil {
+		all.Shared = list.Map(p.Shared, func(g SharedGroup) baseline.SharedGroup { return baseline.SharedGroup(g) })
+		all.Decisions = list.Map(p.Decisions, func(d Decision) baseline.Decision {
+			branches := list.Map(append([]Branch{d.Branch}, d.Then...), func(b Branch) baseline.Branch { return baseline.Branch(b) })
+			return baseline.Decision{Branches: branches, Rule: d.Rule(), Query: d.Query}
+		})
+	}
+	return all
+}
+
+// HopOf returns the name of the program that a process runs.
+func HopOf(proc string) string { return baseline.HopOf(proc) }
 
 // Writes returns the sinks of a hop.
-func (p *Pipeline) Writes(hop string) (sinks []string) {
-	for _, s := range p.Steps {
-		if s.Hop == hop {
-			sinks = append(sinks, s.Sink)
-		}
-	}
-	return sinks
-}
+func (p *Pipeline) Writes(hop string) (sinks []string) { return p.shape().Writes(hop) }
 
 // Writers returns the hops that write to a sink.
-func (p *Pipeline) Writers(sink string) (hops []string) {
-	for _, s := range p.Steps {
-		if s.Sink == sink {
-			hops = append(hops, s.Hop)
-		}
-	}
-	return hops
-}
+func (p *Pipeline) Writers(sink string) (hops []string) { return p.shape().Writers(sink) }
 
 // Link reports whether a sink only leads to other programs that write something: a topic, or requests to one of them. If
 // that is true of all sinks, the last one counts as the end. The pipeline may be nil.
-func (p *Pipeline) Link(sink string) bool {
-	if p == nil || len(p.Steps) == 0 {
-		return false
-	}
-	leadsOn := func(sink string) bool {
-		return (sinkKind(sink) == TopicSink || p.called(sink) != "") &&
-			slices.ContainsFunc(p.Hops, func(h Hop) bool { return slices.Contains(h.Reads, sink) && p.Writes(h.Name) != nil })
-	}
-	return leadsOn(sink) && (sink != p.Steps[len(p.Steps)-1].Sink || slices.ContainsFunc(p.Steps, func(s Step) bool { return !leadsOn(s.Sink) }))
-}
-
-// called returns the hop that gets the requests of a sink such as "POST billing:8081/invoices", or "".
-func (p *Pipeline) called(sink string) string {
-	method, address := SplitSink(sink)
-	host, _, _ := strings.Cut(address, ":")
-	if string(method) == strings.ToUpper(string(method)) && slices.ContainsFunc(p.Hops, func(h Hop) bool { return h.Name == host }) {
-		return host
-	}
-	return ""
-}
+func (p *Pipeline) Link(sink string) bool { return p.shape().LeadsOn(sink) }
 
 // Connect returns the pipeline of some programs, from a run without faults. d must have a Reference.
 func (d Delivery) Connect(h *model.History, hops []Hop) *Pipeline {
-	p := &Pipeline{Hops: slices.Clone(hops), Steps: d.read(h).steps(), Shared: sharedGroups(h)}
-	reads := func(hop, sink string) {
-		i := slices.IndexFunc(p.Hops, func(h Hop) bool { return h.Name == hop })
-		ofOthers := sink == d.Input() || slices.ContainsFunc(p.Writers(sink), func(writer string) bool { return writer != hop })
-		if i >= 0 && ofOthers && !slices.Contains(p.Hops[i].Reads, sink) {
-			p.Hops[i].Reads = append(p.Hops[i].Reads, sink)
-		}
+	p := baseline.Connect(d.read(h), (&Pipeline{Hops: hops}).shape().Hops)
+	return &Pipeline{
+		Hops:  list.Map(p.Hops, func(h baseline.Hop) Hop { return Hop(h) }),
+		Steps: list.Map(p.Steps, func(s baseline.Step) Step { return Step(s) }), Shared: sharedGroups(h),
 	}
-	for i := range h.Events() {
-		switch e := &h.Events()[i]; {
-		case e.OfHTTPRequest():
-			reads(HopOf(e.Proc), d.Input())
-		case e.Kind == model.Call && model.Verb(e.Op) != "" && e.Meaning().Does == model.Reads: // as the relay of an outbox does
-			reads(HopOf(e.Proc), e.Sink)
-		case e.Kind == model.Request && e.Op == "Fetch":
-			for _, part := range e.Parts {
-				reads(HopOf(e.Proc), "topic "+part.Topic)
+}
+
+// Branch says that, without faults, each record with a row in one of From has rows in exactly one of To. From may have
+// [Delivery.Input].
+type Branch struct{ From, To []string }
+
+// Decision is a [Branch] with several sinks to choose from.
+type Decision struct {
+	Branch
+	// Then are the branches with one sink that follow from it, such as a parcel for each paid order.
+	Then []Branch `json:",omitempty"`
+	// Query is the SQL of a rule that requires all that. It is "" if some sink has no column with the ID.
+	Query string `json:",omitempty"`
+}
+
+// Rule returns the name of the rule that answers the question about the decision: "paid-or-declined".
+func (d Decision) Rule() string { return explain.RuleName(d.To) }
+
+// Decisions returns those of d.Pipeline, from its runs without faults. It returns nil unless they explain each sink that gets
+// only some records: the answers would leave a loss in another one unchecked.
+func (d Delivery) Decisions(runs ...*model.History) []Decision {
+	all, convert := list.Map(runs, d.read), func(b baseline.Branch) Branch { return Branch(b) }
+	return list.Map(baseline.Decisions(all), func(d baseline.Decision) Decision {
+		return Decision{convert(d.Branches[0]), list.Map(d.Branches[1:], convert), explain.Query(d, all)}
+	})
+}
+
+// Deed is what one hop of a [Pipeline] has done with a record in a run.
+type Deed struct {
+	Hop string
+	// Kind is [KindLost], [KindDuplicate] or [KindTotals] if the hop has caused that itself. It is [KindStuck] if the record
+	// waits there, and else [PassesOn] or [Absorbs].
+	Kind Kind
+	// From is the hop from which it has got the record twice, or "".
+	From string `json:",omitempty"`
+	// Shares is such as "the group alarms with archive" if the hop has lost the record because another one has got it.
+	Shares string `json:",omitempty"`
+	// ID is that of the record, and "" for a sum. Sink is where it shows, and Witness how.
+	ID, Sink, Witness string `json:"-"`
+
+	seqs []int64
+}
+
+// What a hop can do with a record that it gets twice.
+const (
+	PassesOn Kind = "passes-on"
+	Absorbs  Kind = "absorbs"
+)
+
+// String returns a sentence without its full stop, such as "billing repeats a record, and shipping absorbs that".
+func (d Deed) String() string {
+	return explain.Deed{Step: baseline.Step{Hop: d.Hop}, Kind: string(d.Kind), From: d.From, Shares: d.Shares}.String()
+}
+
+// OfHop requires that one hop of d.Pipeline does not lose a record, repeat one, or end with wrong sums: kind is [KindLost],
+// [KindDuplicate] or [KindTotals]. The hop is judged by what it gets. If billing sends an invoice twice and shipping
+// sends two parcels, only billing has repeated a record.
+func OfHop(d Delivery, hop string, kind Kind) Property {
+	does := map[Kind]string{KindLost: "loses no record", KindDuplicate: "repeats no record", KindTotals: "has the right sums of the records"}
+	return Property{
+		Name: kind.OfHop(hop), Says: "The program " + hop + " " + does[kind] + " that it gets.", Topics: []string{d.Topic},
+		Check: func(h *model.History) []Broken {
+			var f Findings
+			for _, deed := range d.Deeds(h) {
+				if deed.Hop == hop && deed.Kind == kind {
+					f.Add(deed.Witness, deed.seqs...)
+				}
 			}
-		}
+			return f
+		},
 	}
-	for _, s := range p.Steps {
-		reads(p.called(s.Sink), s.Sink)
-	}
-	return p
 }
 
-// steps returns who writes where, in the order of the first writes with an ID. Sinks without IDs are last: they may
-// have been written before any input.
-func (l *ledger) steps() []Step {
-	first := make(map[Step]int64)
-	for _, r := range l.rows {
-		s, at := Step{l.writer(r), r.Target}, r.Since
-		if len(r.of) == 0 {
-			at += int64(l.h.Len())
-		}
-		if s.Hop != "" && !r.request && (l.role(s.Sink) != Ignored || sinkKind(s.Sink) == TopicSink) {
-			first[s] = min(cmp.Or(first[s], at), at)
-		}
+// OfHop returns the name of the property of this kind for one hop of a pipeline: "lost/@billing".
+func (k Kind) OfHop(name string) string { return k.Of("@" + name) }
+
+// Deeds says where in d.Pipeline each loss and each duplicate of a run begins and ends. Do not change the result.
+func (d Delivery) Deeds(h *model.History) []Deed {
+	if d.Pipeline == nil {
+		return nil
 	}
-	return slices.SortedFunc(maps.Keys(first), func(a, b Step) int { return cmp.Or(cmp.Compare(first[a], first[b]), cmp.Compare(a.Sink, b.Sink)) })
+	if last := lastDeeds.Load(); last != nil && last.h == h && last.events == h.Len() && reflect.DeepEqual(last.by, d) {
+		return last.all
+	}
+	all := list.Map(explain.Deeds(d.run(h)), func(d explain.Deed) Deed {
+		return Deed{d.Hop, Kind(d.Kind), d.From, d.Shares, d.ID, d.Sink, d.Witness, d.Seqs}
+	})
+	lastDeeds.Store(&foundDeeds{d, h, h.Len(), all})
+	return all
 }
 
-// writer returns the hop that has written a row, or "" if that is not known. The rows of an object may be known only from the
-// end of the run.
-func (l *ledger) writer(r *row) string {
-	by := l.event(r.Since).Proc
-	for i := l.h.Len() - 1; i >= 0 && by == "" && r.style == object; i-- {
-		if e := &l.h.Events()[i]; e.Kind == model.Call && e.Key == r.Place && e.Meaning().Does == model.Replaces {
-			by = e.Proc
-		}
-	}
-	return HopOf(by)
+// lastDeeds saves work: each hop has three properties that need the same ones.
+var lastDeeds atomic.Pointer[foundDeeds]
+
+type foundDeeds struct {
+	by     Delivery
+	h      *model.History
+	events int
+	all    []Deed
 }
 
-// besides returns the rows that the writer of another row has written, and all of them if there is only one program.
-func (l *ledger) besides(other *row, rows []*row) []*row {
-	return slices.DeleteFunc(slices.Clone(rows), func(r *row) bool { return l.Pipeline != nil && l.writer(r) != l.writer(other) })
+// AtFault returns the deed that explains how a record breaks a property, or nil.
+func (d Delivery) AtFault(h *model.History, b Broken, id string) *Deed {
+	all := d.Deeds(h)
+	for _, fits := range []func(Deed) bool{
+		func(x Deed) bool { return x.Witness != "" && strings.HasPrefix(b.Witness, x.Witness) },
+		func(x Deed) bool { return x.ID == id && (x.Kind == KindLost || x.Kind == KindStuck) },
+		func(x Deed) bool {
+			return b.Kind() == KindRule && cmp.Or(x.ID, id) == id && x.Kind != Absorbs && !d.Pipeline.Link(x.Sink)
+		},
+	} {
+		if i := slices.IndexFunc(all, fits); i >= 0 {
+			return &all[i]
+		}
+	}
+	return nil
 }

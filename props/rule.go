@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props/internal/explain"
 )
 
 // Rule requires that the user's rule with this name has found no bad row: see [model.Rule]. It concludes nothing if the
@@ -37,6 +38,6 @@ func checkRule(h *model.History, name string) (f Findings) {
 	if bad > len(rows) {
 		rows = append(rows, "...")
 	}
-	f.Add(fmt.Sprintf("the rule %q finds %s: %s", name, plural(bad, "bad row"), strings.Join(rows, "; ")), e.Seq)
+	f.Add(fmt.Sprintf("the rule %q finds %s: %s", name, explain.Plural(bad, "bad row"), strings.Join(rows, "; ")), e.Seq)
 	return f
 }

@@ -1,11 +1,12 @@
 package props
 
 import (
-	"cmp"
-	"slices"
 	"strings"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props/internal/baseline"
+	"github.com/hopcheck/hopcheck/props/internal/explain"
+	"github.com/hopcheck/hopcheck/props/internal/list"
 )
 
 // Role says what the rows of a sink mean for their records.
@@ -46,88 +47,90 @@ type Sink struct {
 	Expires bool `json:"expires,omitempty"`
 }
 
-// results reports whether s says that the sink holds results.
-func (s Sink) results() bool { return s.Role == Results || s.Role == "" && s.Rows > 0 }
+// NoLink in [Sink].Link forbids a link.
+const NoLink = baseline.NoLink
+
+func (s Sink) inner() baseline.Statement {
+	return baseline.Statement{Name: s.Name, Role: string(s.Role), Rows: s.Rows, Latest: s.Latest, Varying: s.Varying, Key: s.Key, Link: s.Link, Expires: s.Expires}
+}
+
+func sinkOf(s baseline.Statement) Sink {
+	return Sink{s.Name, Role(s.Role), s.Rows, s.Latest, s.Varying, s.Key, s.Link, s.Expires}
+}
 
 // Names reports whether s is about the sink or place with this name. Both may have a control character as it is, or as
 // reports show it: see [model.Printable].
-func (s Sink) Names(name string) bool {
-	s.Name, name = model.Printable(s.Name), model.Printable(name)
-	first, rest, _ := strings.Cut(name, " ")
-	folder := strings.TrimSuffix(s.Name, "/") + "/*"
-	return glob(s.Name, name) || glob(folder, name) || glob(s.Name, rest) || glob(folder, rest) ||
-		s.Name == first && first == model.ObjectStore
+func (s Sink) Names(name string) bool { return baseline.Names(s.Name, name) }
+
+// Holding says what a sink holds at the end of a run, and how it is judged.
+type Holding struct {
+	// Name is the [Effect].Target of its rows, and Sink their Effect.Sink, if the run has any.
+	Name string `json:"name"`
+	Sink string `json:"-"`
+	Role Role   `json:"role"`
+	// Stated is the Name of the [Sink] that is about it, if there is one.
+	Stated string `json:"stated,omitempty"`
+	// Rows is how many it holds. Records is how many input records have been there.
+	Rows    int `json:"rows"`
+	Records int `json:"records"`
+	// Others is how many of Rows belong to no input record, if it has IDs.
+	Others int `json:"others,omitempty"`
+	// IDs: its rows have IDs. Counted: it is known how many rows of a record are too many. Compared: it has values
+	// for [SameTotals] or [SameValues].
+	IDs      bool `json:"ids"`
+	Counted  bool `json:"counted"`
+	Compared bool `json:"compared"`
+	// Aside: it has no IDs and may hold no results, as with lookups or metrics by POST. Only [SameValues] compares it.
+	Aside bool `json:"aside,omitempty"`
+	// Database: it is a table or a kind of key in a real database.
+	Database bool `json:"database,omitempty"`
+	// Atomic: it is a topic or a table, and the input is HTTP requests. [Partial] looks at it.
+	Atomic bool `json:"atomic,omitempty"`
+	// Entities: Records counts entities. Changes: their events change their rows, so [EventsInOrder] looks at it.
+	Entities bool `json:"entities,omitempty"`
+	Changes  bool `json:"changes,omitempty"`
+	// Unsure names the rows whose loss would not be found, if it is only some: "overwritten rows".
+	Unsure string `json:"unsure,omitempty"`
+	// Unread says why it may have more rows.
+	Unread string `json:"unread,omitempty"`
+	// Inferred is what runs without faults have shown, in words. Varying are the fields that are not compared.
+	Inferred []string `json:"inferred,omitempty"`
+	Varying  []string `json:"varying,omitempty"`
 }
 
-// glob reports whether text fits a pattern in which * stands for any text.
-func glob(pattern, text string) bool {
-	parts := strings.Split(pattern, "*")
-	text, ok := strings.CutPrefix(text, parts[0])
-	if len(parts) == 1 {
-		return ok && text == ""
+func holdingOf(k *baseline.Sink) Holding {
+	c := explain.ContentsOf(k)
+	h := Holding{
+		Name: k.Name, Role: Role(k.Role), Stated: k.Stated.Name, Rows: c.Rows, Records: c.Records, Others: c.Others, IDs: c.IDs, Entities: c.Entities,
+		Counted: k.Counted(), Compared: k.Values, Aside: k.Aside, Database: k.InDatabase(), Atomic: k.Atomic, Changes: k.Changes,
+		Unsure: explain.Unsure(k), Unread: k.Unread,
 	}
-	for i := 1; ok && i < len(parts)-1; i++ {
-		_, text, ok = strings.Cut(text, parts[i])
+	if h.Inferred, h.Varying = explain.Inferred(k); k.Rows != nil {
+		h.Sink = list.Last(k.Rows).Server
 	}
-	return ok && strings.HasSuffix(text, parts[len(parts)-1])
+	return h
 }
 
-func isTopic(sink string) bool { return sinkKind(sink) == TopicSink }
-
-func (l *ledger) role(sink string) Role {
-	role, known := l.roles[sink]
-	if !known {
-		role, _ = l.roleAndReason(sink)
-		l.roles[sink] = role
+// String returns one line: "topic ledger: 80 rows for 40 records (inferred: 2 rows for each record)".
+func (h Holding) String() string {
+	text := h.Name + ": " + explain.Contents{Rows: h.Rows, Records: h.Records, Others: h.Others, IDs: h.IDs, Entities: h.Entities}.String()
+	text += map[Role]string{DeadLetters: ", dead letters", Ignored: ", ignored", Temporary: ", temporary"}[h.Role]
+	if len(h.Inferred) > 0 {
+		text += " (inferred: " + strings.Join(h.Inferred, "; ") + ")"
 	}
-	return role
+	if len(h.Varying) > 0 {
+		text += "; not compared: " + explain.List(h.Varying)
+	}
+	if h.Unread != "" && h.Role != Ignored {
+		text += "; " + h.Unread
+	}
+	return model.Printable(text)
 }
 
-// roleAndReason also says why a role other than [Results] was inferred.
-func (l *ledger) roleAndReason(sink string) (Role, string) {
-	stated := l.statement(sink)
-	switch {
-	case stated.results():
-		return Results, ""
-	case stated.Role != "":
-		return stated.Role, ""
-	case l.Reference == nil && (len(l.Always) == 0 || slices.Contains(l.Always, sink)):
-		return Results, ""
-	case l.Reference == nil:
-		return DeadLetters, ""
+// HoldingLines returns an indented line for each sink, each after a newline.
+func HoldingLines(all []Holding) (text string) {
+	for _, h := range all {
+		text += "\n  " + h.String()
 	}
-	if g := l.guessRole(sink); g != nil {
-		return g.role, g.why
-	}
-	return Results, ""
-}
-
-// statement returns what the user has said about a sink.
-func (l *ledger) statement(sink string) Sink {
-	s, known := l.stated[sink]
-	if !known {
-		s = l.about(sink)
-		l.stated[sink] = s
-	}
-	return s
-}
-
-// varies reports whether Varying has a field, or the object that it is in.
-func (s Sink) varies(field string) bool {
-	return slices.ContainsFunc(s.Varying, func(name string) bool { return field == name || strings.HasPrefix(field, name+".") })
-}
-
-// about joins the statements about a sink or place. The first one wins.
-func (d Delivery) about(name string) (all Sink) {
-	for _, s := range slices.Backward(d.Sinks) {
-		if !s.Names(name) {
-			continue
-		}
-		all.Name, all.Latest, all.Varying = s.Name, all.Latest || s.Latest, append(all.Varying, s.Varying...)
-		if all.Expires = all.Expires || s.Expires; s.Role != "" {
-			all.Role = s.Role
-		}
-		all.Rows, all.Key, all.Link = cmp.Or(s.Rows, all.Rows), cmp.Or(s.Key, all.Key), cmp.Or(s.Link, all.Link)
-	}
-	return all
+	return text
 }

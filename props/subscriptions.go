@@ -58,3 +58,31 @@ func (s Subscription) Renews(before, now []Subscription) (known bool) {
 	}
 	return known
 }
+
+// SharedGroup is a consumer group in which several programs of a [Pipeline] read one topic.
+type SharedGroup struct {
+	Group, Topic string
+	Hops         []string
+}
+
+// sharedGroups finds them in a run without faults. A member that has fetched nothing may want any topic of its group.
+func sharedGroups(h *model.History) (all []SharedGroup) {
+	subscriptions := Subscriptions(h)
+	fetches := func(hop string) bool {
+		return slices.ContainsFunc(subscriptions, func(s Subscription) bool { return HopOf(s.Proc) == hop && s.Topic != "" })
+	}
+	for _, s := range subscriptions {
+		shared := SharedGroup{Group: s.Group, Topic: s.Topic}
+		for _, other := range subscriptions {
+			if hop := HopOf(other.Proc); other.Group == s.Group && (other.Topic == s.Topic || !fetches(hop)) {
+				shared.Hops = append(shared.Hops, hop)
+			}
+		}
+		shared.Hops = slices.Compact(slices.Sorted(slices.Values(shared.Hops)))
+		known := slices.ContainsFunc(all, func(g SharedGroup) bool { return g.Group == s.Group && g.Topic == s.Topic })
+		if len(shared.Hops) > 1 && s.Topic != "" && !known {
+			all = append(all, shared)
+		}
+	}
+	return all
+}

@@ -21,8 +21,7 @@ var arrows = []struct {
 	// A history from anywhere gets the same verdict.
 	{"model/specs", []string{"model", "model/check"}},
 	{"model/...", nil},
-	{"props", []string{"model"}},
-	{"props/internal/recorded", nil},
+	{"props", []string{"model", "props/internal/..."}},
 	{"props/proptest", []string{"model", "props"}},
 	// The example: the only packages here that know the programs in hops.
 	{"sim/worlds/properties", []string{"model", "props"}},
@@ -168,7 +167,13 @@ func groupOf(path string) int {
 	return slices.IndexFunc(groups, func(group string) bool { return fits("cmd/live/internal/"+group+"/...", path) })
 }
 
+// stages are the packages of props/internal. Each may import only model, and those before it.
+var stages = []string{"recorded", "list", "observe", "baseline", "diff", "excuse", "explain"}
+
 func mayImport(importer, ours string) bool {
+	if stage, ok := strings.CutPrefix(importer, "props/internal/"); ok {
+		return ours == "model" || slices.Contains(stages[:max(slices.Index(stages, stage), 0)], strings.TrimPrefix(ours, "props/internal/"))
+	}
 	if fits("cmd/live/internal/...", importer) {
 		return groupOf(importer) >= max(groupOf(ours), 0)
 	}

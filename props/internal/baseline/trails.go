@@ -1,0 +1,173 @@
+package baseline
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/hopcheck/hopcheck/props/internal/list"
+	"github.com/hopcheck/hopcheck/props/internal/observe"
+)
+
+// The events of an entity have one ID, so the entity is one record. Rows that its events add are counted like any others.
+// A row that they change is compared version by version.
+
+// Trail is what the events of one entity do to a sink: the values that each field gets, in their order.
+type Trail struct {
+	Fields map[string][]Change `json:"fields"`
+	// InPlace says that a row is changed. Ordered says that the values have an order: they are versions of one row, records
+	// in one partition, or calls to one server.
+	InPlace bool `json:"in_place,omitempty"`
+	Ordered bool `json:"ordered,omitempty"`
+}
+
+// Change is a new value of a field.
+type Change struct {
+	Value string `json:"value"`
+	Event int    `json:"event,omitempty"` // the number of its cause, from 0
+	Seq   int64  `json:"-"`
+}
+
+// Values returns that of each change.
+func Values(all []Change) []string { return list.Map(all, func(c Change) string { return c.Value }) }
+
+// DeletedField gets a value when no row of an entity is left.
+const DeletedField = "(deleted)"
+
+// Trail returns that of an entity.
+func (k *Sink) Trail(rec *record) Trail {
+	held, gone := k.Held(rec), k.Gone(rec)
+	rows := slices.Concat(gone, held)
+	all := slices.Concat(list.Map(rows, func(r *row) []observe.Version { return r.Versions })...)
+	added := list.All(rows, func(r *row) bool { return r.Slot == nil && r.Line != "" && r.Line == rows[0].Line })
+	t := Trail{Fields: map[string][]Change{}, InPlace: len(all) > len(rows), Ordered: len(rows) == 1 || added}
+	if len(rows) > 1 {
+		slices.SortStableFunc(all, func(a, b observe.Version) int { return cmp.Compare(a.Seq, b.Seq) })
+	}
+	add := func(field, value string, seq int64) {
+		if known := t.Fields[field]; known == nil && value != "" || known != nil && list.Last(known).Value != value {
+			t.Fields[field] = append(known, Change{value, k.Run.causeOf(rec, value, seq), seq})
+		}
+	}
+	for _, v := range all {
+		for _, name := range append(list.Keys(t.Fields), list.Keys(v.Fields)...) {
+			add(name, v.Fields[name], v.Seq)
+		}
+	}
+	if held == nil && gone != nil && list.Last(gone).Slot.Removed > 0 {
+		add(DeletedField, "yes", list.Last(gone).Until)
+		t.InPlace = true
+	}
+	return t
+}
+
+// causeOf returns the number of the event that has caused a write. That is the last one before it if events come one by one.
+// A slow program may have got further ones meanwhile, so an event that has the written value wins.
+func (run *Run) causeOf(rec *record, value string, seq int64) (n int) {
+	for i := 0; i < len(rec.Events) && run.Event(rec.Events[i].Seq).Took() <= seq; i++ {
+		if n = i; rec.Events[i].Topic == run.Topic && rec.Events[i].HasValue(value) {
+			break
+		}
+	}
+	return n
+}
+
+// Comparison says how the values of a field differ from those without faults. The examples have the values a, b, c there.
+type Comparison struct {
+	Trail     // without faults
+	Field     string
+	Want, Got []Change
+
+	Missing *Change // the first value that it never got: b for a, c
+	Foreign bool    // it got a value that it should not have
+	Other   bool    // that is a text. A number may be a sum with a duplicate
+	Ends    bool    // its last value is right
+	Swapped bool    // some value came before an earlier one, and not again after it: a, c, b
+	// Late came after Overtaker, and should not have. They are nil if no value came too late.
+	Late, Overtaker *Change
+}
+
+// Compare compares each field of t with that of another trail.
+func (t Trail) Compare(other Trail) []*Comparison {
+	names := list.Filter(list.Keys(t.Fields), func(field string) bool { return len(t.Fields[field]) > 0 })
+	return list.Map(names, func(field string) *Comparison { return t.compare(field, other) })
+}
+
+func (t Trail) compare(field string, other Trail) *Comparison {
+	c := &Comparison{Trail: t, Field: field, Want: t.Fields[field], Got: other.Fields[field]}
+	want, got, left := Values(c.Want), Values(c.Got), Values(c.Got)
+	foreign := list.Without(got, append(Values(c.Want), ""))
+	c.Foreign, c.Other = foreign != nil, !list.All(foreign, decimal.MatchString)
+	shifted := c.Foreign && !c.Other && len(got) >= len(want) // a sum has had enough changes, but a duplicate has shifted it
+	for i := 0; i < len(want) && c.Missing == nil && !shifted; i++ {
+		if at := slices.Index(left, want[i]); at < 0 {
+			c.Missing = &c.Want[i]
+		} else if t.Ordered && t.InPlace { // a field may get the same value twice
+			left = slices.Delete(left, at, at+1)
+		}
+	}
+	if c.Ends = c.Missing == nil; t.Ordered {
+		c.Ends = got != nil && list.Last(got) == list.Last(want)
+	}
+	next := 0
+	for i := 0; i < len(got) && !c.Foreign; i++ {
+		if next < len(want) && got[i] == want[next] {
+			next++
+		}
+		if before, now := slices.Index(want, got[max(i-1, 0)]), slices.Index(want, got[i]); now >= 0 && now < before {
+			c.Late, c.Overtaker = &Change{got[i], c.Want[now].Event, c.Got[i].Seq}, &c.Want[before]
+		}
+	}
+	c.Swapped = !c.Foreign && next < len(want)
+	return c
+}
+
+// LastOnly reports whether only the last change of each field is required.
+func (k *Sink) LastOnly() bool { return k.Folds || k.Stated.Latest }
+
+// findTrails finds what the events of each entity do to a sink. The run in which they came furthest apart shows it. The others
+// only show which values depend on something else. If they lack a value or end with an old one, that is not learned as normal:
+// the program may mix up events that it gets together.
+func (l lesson) findTrails() {
+	if l.first.Role != Results || l.By != "" || l.Collides {
+		return
+	}
+	trails := make(map[int]Trail) // by rank
+	for rank, samples := range l.samples {
+		if samples != nil && len(samples[0].rec.Events) > 1 {
+			best := slices.MaxFunc(samples, func(a, b sample) int { return cmp.Compare(a.spread(), b.spread()) })
+			trails[rank] = best.run.Sink(l.name).Trail(best.rec)
+			for _, x := range samples {
+				l.noteUnsteady(trails[rank].Compare(x.run.Sink(l.name).Trail(x.rec)))
+			}
+		}
+	}
+	for rank, t := range trails {
+		maps.DeleteFunc(t.Fields, func(field string, _ []Change) bool {
+			return slices.Contains(l.Unsteady, field) || l.first.Stated.varies(field)
+		})
+		if want := &l.ref.Records[rank]; len(t.Fields) > 0 {
+			want.Trails = maps.Collect(maps.All(want.Trails))
+			want.Trails[l.name], l.Changes = t, l.Changes || t.InPlace
+		}
+	}
+}
+
+// spread returns the time from the first event of an entity to its last, in whole seconds: real runs differ by less.
+func (x sample) spread() time.Duration {
+	return (x.run.Event(list.Last(x.rec.Events).Seq).At - x.run.Event(x.rec.Events[0].Seq).At).Round(time.Second)
+}
+
+// noteUnsteady notes in which ways two runs without faults differ for one entity.
+func (l lesson) noteUnsteady(all []*Comparison) {
+	for _, c := range all {
+		switch {
+		case slices.Contains(l.Unsteady, c.Field):
+		case c.Foreign, c.Got != nil && !c.Ends && number(list.Last(c.Got).Value) != nil: // a count of writes ends lower if several events make one
+			l.Unsteady = append(slices.Clip(l.Unsteady), c.Field)
+		case c.Missing != nil && c.Ends && c.InPlace:
+			l.Folds = true
+		}
+	}
+}

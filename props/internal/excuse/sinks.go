@@ -1,0 +1,134 @@
+package excuse
+
+import (
+	"strings"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props/internal/baseline"
+	"github.com/hopcheck/hopcheck/props/internal/diff"
+	"github.com/hopcheck/hopcheck/props/internal/list"
+	"github.com/hopcheck/hopcheck/props/internal/observe"
+)
+
+// This file decides about differences that belong to a sink, and to no single record.
+
+// Compares reports whether the values of a run must be those of its baseline. A fallback or a dead letter excuses them.
+func Compares(run *baseline.Run) bool { return processedAll(run) && diff.Detours(run) == nil }
+
+// processedAll reports whether a run has processed the same input as its baseline.
+func processedAll(run *baseline.Run) bool {
+	missed := func(rec *observe.Record) bool {
+		return rec.Failed() || rec.Topic != model.HTTPRequests && rec.InLog() == nil && rec.Fetches() == nil
+	}
+	return run.Exact() && run.Audit.Ran() && len(run.Audit.Failed) == 0 && !list.Any(run.Records, missed) && !run.Saw(func(e *model.Event) bool {
+		if e == run.Unfinished && e.Op == "not-drained" && run.Rest == 0 { // it may be at rest all the same: see lastCommitFailed
+			return Stuck(run) != nil
+		}
+		return e.Kind == model.Alert && e.Proc == "" || e.Kind == model.Fault && strings.HasSuffix(e.Note, "adds-partition")
+	})
+}
+
+// stateKind returns the property that compares the values of a sink.
+func stateKind(k *sink) string {
+	if k.IDs || k.Aside || k.Guess == baseline.OnlyMarkers {
+		return Values
+	}
+	return Totals
+}
+
+// WrongValues returns those of a sink that break [Totals] or [Values], in a run that [Compares].
+func WrongValues(k *sink, kind string) []diff.Value {
+	if stateKind(k) != kind || k.Role != baseline.Results || k.MayBeLog {
+		return nil
+	}
+	return diff.Values(k)
+}
+
+// Left returns the rows in sinks that must be empty at the end.
+func Left(run *baseline.Run) []*row {
+	return list.Filter(run.Rows, func(r *row) bool {
+		return finished(run) && r.Held() && !r.Request && run.Of(r).Stated.Role == baseline.Temporary
+	})
+}
+
+func finished(run *baseline.Run) bool { return run.Audit.Ran() && run.Unfinished == nil }
+
+// Questions returns all that the user can answer about a run, whose records have these verdicts.
+func Questions(run *baseline.Run, records []*Verdict) (all []*Question) {
+	broken := make(map[string]bool)
+	for _, v := range records {
+		all = append(all, list.Filter(v.Questions, func(q *Question) bool { return q.Reason > Stopping })...)
+		broken[Lost], broken[Duplicate] = broken[Lost] || v.Lost, broken[Duplicate] || v.Repeats != nil
+	}
+	for _, k := range run.Sinks {
+		if k.Emptied && finished(run) && k.Left() != nil && k.Stated.Role == "" && !baseline.PositionName.MatchString(k.Name) {
+			all = append(all, &Question{Reason: Leftover, Sink: k, Row: k.Left()[0], About: []string{Lost}})
+		}
+	}
+	// The program may have sent an ID on and died before it stored it. So the row may be a duplicate, or part of a request that failed.
+	for _, link := range run.Ref.Links {
+		if k, rows := run.Sink(link.Sink), diff.Orphans(run, link); rows != nil && finished(run) && k.Role == baseline.Results {
+			all = append(all, &Question{Reason: Orphan, Sink: k, Row: rows[0], About: []string{Duplicate, Partial}})
+		}
+	}
+	// If a record is lost, a question about a value could only show the same.
+	return append(all, list.Filter(aboutValues(run), func(q *Question) bool { return len(q.About) > 1 || !broken[q.About[0]] })...)
+}
+
+// aboutValues asks about the values that differ. If only a guessed dead letter or fallback would excuse them, it asks about that.
+func aboutValues(run *baseline.Run) (all []*Question) {
+	detours := list.Map(diff.Detours(run), run.Of)
+	if !processedAll(run) || !list.All(detours, func(k *sink) bool { return k.Guessed(k.Role) }) {
+		return nil
+	}
+	for _, k := range run.Sinks {
+		if !k.LeadsOn() {
+			all = append(all, valuesIn(k)...)
+		}
+	}
+	for i := 0; detours != nil && i < len(all); i++ {
+		all[i] = &Question{Reason: Fallback, Sink: detours[0], Value: all[i].Value, About: []string{all[i].About[0], Totals, Values}}
+		if detours[0].Role == baseline.DeadLetters {
+			all[i].Reason = DeadLetters
+		}
+	}
+	return all
+}
+
+func valuesIn(k *sink) []*Question {
+	ask := func(found []diff.Value, why Reason, fails []string, also ...string) []*Question {
+		return list.Map(found, func(v diff.Value) *Question {
+			about := map[bool]string{false: Lost, true: Duplicate}[v.Repeats && why != Expired]
+			return &Question{Reason: why, Sink: k, Value: &v, About: append([]string{about}, also...), Fails: fails}
+		})
+	}
+	switch found, others := diff.Values(k), k.Run.Results != nil; {
+	case diff.Purged(k) && (k.Stated.Expires || others && expiresByItself(k)):
+	case diff.Purged(k):
+		return ask(diff.Measures(k, k.Run.Ref.States[k.Name]), Expired, map[bool][]string{false: {Lost, Totals, Values}}[others], Totals, Values)
+	case k.Role != baseline.Results:
+		return ask(found, Markers, nil, Values)
+	case found != nil && k.MayBeLog:
+		return ask(found, Log, []string{stateKind(k)}, stateKind(k))
+	case found != nil:
+		return ask(found, Differs, nil)
+	case k.Unreadable(false) == "" && !baseline.PositionName.MatchString(k.Name) && !(k.Values && k.KeyedByTime()):
+		return ask(diff.Measures(k, k.Run.Ref.Fixed[k.Name]), Fixed, nil, Values)
+	}
+	return nil
+}
+
+// UnwrittenDatabases asks about each database to which nothing is committed, unless a statement is about it.
+func UnwrittenDatabases(run *baseline.Run) (all []*Question) {
+	for _, db := range []struct{ key, kind string }{{model.SQL, "table"}, {model.Redis, observe.Keys}, {model.Mongo, "collection"}} {
+		has := func(op string) bool {
+			return run.Saw(func(e *model.Event) bool { return e.Kind == model.Observe && e.Op == op && e.Key == db.key })
+		}
+		known := list.Any(run.Sinks, func(k *sink) bool { return k.Stored && k.Is(db.kind) }) ||
+			list.Any(run.Statements, func(s baseline.Statement) bool { return strings.HasPrefix(s.Name, db.kind+" ") })
+		if !run.Plain && !known && has(model.Table) && !has(model.RowVersion) {
+			all = append(all, &Question{Reason: Unwritten, Sink: run.Sink(db.kind + " *"), About: []string{Lost}})
+		}
+	}
+	return all
+}

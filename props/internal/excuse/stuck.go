@@ -1,0 +1,85 @@
+package excuse
+
+import (
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props/internal/baseline"
+	"github.com/hopcheck/hopcheck/props/internal/list"
+)
+
+// Backlog is work that a program has not finished in time: a partition, a record, or for requests neither.
+type Backlog struct {
+	Alert     *model.Event
+	Log       *model.Log // the group has committed it only up to Done, and not to End
+	Done, End int64
+	Record    *Verdict
+	Taken     int // how many records or requests there were
+}
+
+// Stuck returns the backlogs of a run.
+func Stuck(run *baseline.Run) (all []Backlog) {
+	if run.Rest > 0 {
+		return stuckAtRest(run)
+	}
+	alert := run.First(func(e *model.Event) bool { return e.Kind == model.Alert && e.Proc == "" && e.Op == "not-drained" })
+	if alert == nil {
+		return nil
+	}
+	records := Records(run)
+	for _, log := range run.Audit.Topic(run.Topic) {
+		done, end := run.Progress(run.Group, &log)
+		asked, idle := lastCommitFailed(run, log.Partition, end)
+		idle = idle || run.Audit.Committed(run.Group, run.Topic, log.Partition).Offset < 0
+		excused := asked || idle && list.Any(records, (*Verdict).Written)
+		left := list.Any(records, func(v *Verdict) bool { return v.Partition == log.Partition && v.Lacks != nil && v.InLog() != nil })
+		if done < end && (left || !excused) {
+			all = append(all, Backlog{Alert: alert, Log: &log, Done: done, End: end})
+		}
+	}
+	for _, v := range list.Filter(records, func(v *Verdict) bool { return v.Waits != "" }) {
+		all = append(all, Backlog{Alert: alert, Record: v})
+	}
+	return all
+}
+
+func stuckAtRest(run *baseline.Run) []Backlog {
+	if run.Unfinished == nil {
+		return nil
+	}
+	records := Records(run)
+	b := Backlog{Alert: run.Unfinished, Taken: len(records), Record: list.Find(records, func(v *Verdict) bool { return v.Lacks != nil })}
+	refuses := run.Request != "" && (run.Pipeline == nil || b.Taken < len(run.Ref.Records))
+	if b.Record == nil && b.Taken > 0 && !refuses {
+		return nil // it goes on writing, but nothing is left to process
+	}
+	return []Backlog{b}
+}
+
+// lastCommitFailed reports whether a fault explains why the end of a partition is not committed. Many programs do not
+// repeat a commit, because the next one covers it. At the end of the input there is no next one.
+//
+// Either the program has asked for that commit, or it got no records after the last fault. It must not have failed
+// or tried in vain since faults ended.
+func lastCommitFailed(run *baseline.Run, partition int32, end int64) (asked, idle bool) {
+	var faulty, healed bool
+	for e := range run.Events {
+		switch {
+		case e.Kind == model.Fault || e.Kind == model.Pause:
+			faulty, idle = true, true
+		case e.Kind == model.Heal:
+			healed = true
+		case e.Kind == model.Exit && e.Err != "" && healed:
+			return false, false
+		}
+		for _, p := range e.Parts {
+			switch {
+			case p.Topic != run.Topic || p.Partition != partition:
+			case e.Op == "Fetch" && len(p.Records) > 0:
+				asked, idle = false, false
+			case e.Kind == model.Request && e.Op == "OffsetCommit" && e.Group == run.Group:
+				asked = !healed && (asked || p.Offset >= end) // an older commit that was delayed may come last
+				idle = idle && !healed
+			}
+		}
+	}
+	return faulty && asked, idle
+}

@@ -1,0 +1,186 @@
+package explain
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props/internal/baseline"
+	"github.com/hopcheck/hopcheck/props/internal/diff"
+	"github.com/hopcheck/hopcheck/props/internal/excuse"
+	"github.com/hopcheck/hopcheck/props/internal/list"
+	"github.com/hopcheck/hopcheck/props/internal/observe"
+)
+
+// This file has the findings of all properties but those of records.go.
+
+func finding(seqs []int64, format string, args ...any) Finding {
+	return Finding{Witness: fmt.Sprintf(format, args...), Seqs: seqs}
+}
+
+// Stuck describes the work that a run has not finished.
+func Stuck(run *baseline.Run) []Finding {
+	return list.Map(excuse.Stuck(run), func(b excuse.Backlog) Finding {
+		f, exit := finding(nil, "the program had not finished"), ""
+		switch {
+		case b.Log != nil:
+			f = finding([]int64{run.Audit.Committed(run.Group, run.Topic, b.Log.Partition).Seq, b.Log.Seq}, "%s had committed %s/%d up to @%d of %d%s",
+				run.Group, run.Topic, b.Log.Partition, b.Done, b.End, obstacles(run, b.Log.Position(b.Done)))
+		case run.Rest <= 0:
+			f = finding([]int64{b.Record.Seq}, "%s still waited in topic %s", b.Record, b.Record.Waits)
+		case b.Record != nil:
+			f.Witness += fmt.Sprintf(": %s has %s", b.Record, has(run, b.Record.Lacks))
+		case run.Request != "":
+			f.Witness += ": it had taken " + Plural(b.Taken, "request")
+		}
+		for e := range run.Events {
+			if e.Kind == model.Exit && e.Err != "" {
+				exit = fmt.Sprintf("; %s ended at %s: %s", e.Proc, clock(e.At), e.Err)
+			}
+		}
+		return finding(append(f.Seqs, b.Alert.Seq), "%s after faults had ended, %s%s", b.Alert.Note, f.Witness, exit)
+	})
+}
+
+// obstacles names the unusual records of a partition from an offset on, the first of each kind.
+func obstacles(run *baseline.Run, from model.Position) string {
+	var all []string
+	left := map[string]string{
+		model.InputTombstones: "a tombstone", model.InputUnreadable: "an unreadable record", model.InputLarge: "a large record",
+		model.InputAborted: "of an aborted transaction", model.InputUnstorable: "a record with a value that a database may refuse",
+	}
+	for e := range model.Appends(run.History, from.Topic) {
+		kind := e.Record.Class
+		if e.Event.AbortsInput() {
+			kind = model.InputAborted
+		} else if e.Record.Digest == observe.EmptyDigest {
+			kind = model.InputTombstones
+		}
+		if e.Partition == from.Partition && e.Record.Offset >= from.Offset && left[kind] != "" {
+			all, left[kind] = append(all, e.Position().String()+" is "+left[kind]), ""
+		}
+	}
+	if all == nil {
+		return ""
+	}
+	return "; " + List(all)
+}
+
+// Left describes the rows in sinks that must be empty.
+func Left(run *baseline.Run) []Finding {
+	return list.Map(excuse.Left(run), func(r *row) Finding { return finding([]int64{r.Since}, "%s is left in %s", r.Place, r.Sink) })
+}
+
+// Aborted describes the records of aborted transactions that the program has processed.
+func Aborted(run *baseline.Run) []Finding {
+	return list.Map(diff.AbortedReads(run), func(a diff.AbortedRead) Finding {
+		why := "The program asks for isolation.level=read_committed, but its client library does not drop aborted records"
+		if a.Fetch != 0 {
+			why = "The program fetched it with isolation.level=read_uncommitted: set read_committed"
+		}
+		if a.Row == nil {
+			return finding([]int64{a.Record.Seq, a.Fetch}, "%s is of an aborted transaction. %s", a.Record, why)
+		}
+		return finding([]int64{a.Record.Seq, a.Fetch, a.Row.Since}, "%s is of an aborted transaction, and has an effect in %s. %s", a.Record, a.Row.Sink, why)
+	})
+}
+
+// Reordered describes the first effects that came after those of later records or events.
+func Reordered(run *baseline.Run) []Finding {
+	return append(lateEvents(run, func(c *baseline.Comparison) bool { return c.Swapped }), list.Map(diff.Reordered(run), func(e diff.Late) Finding {
+		return finding([]int64{e.Seq, e.Record.Seq, e.Later.Seq}, "%s has its effect (%s) after %s, and both have key %s", e.Record, e.Place, e.Later, e.Record.Key)
+	})...)
+}
+
+// Stale describes the keys and entities whose last effect is not that of their last record.
+func Stale(run *baseline.Run) []Finding {
+	last := func(e diff.Late, seq int64, is string) Finding {
+		return finding([]int64{seq, e.Record.Seq, e.Later.Seq}, "the last effect of key %s (%s) is %s %s, but %s came later", e.Record.Key, e.Place, is, e.Record, e.Later)
+	}
+	return slices.Concat(
+		list.Map(diff.StaleDeletes(run), func(e diff.Late) Finding { return last(e, e.Slot.Removed, "the delete for") }),
+		lateEvents(run, func(c *baseline.Comparison) bool { return !c.Ends }),
+		list.Map(diff.Stale(run), func(e diff.Late) Finding { return last(e, e.Seq, "that of") }))
+}
+
+// Overwritten describes the entities whose row ends with the value of an earlier event, because a later one came first.
+func Overwritten(run *baseline.Run) []Finding {
+	return lateEvents(run, func(c *baseline.Comparison) bool { return c.InPlace && c.Swapped && !c.Ends })
+}
+
+func lateEvents(run *baseline.Run, such func(*baseline.Comparison) bool) []Finding {
+	inTurn := func(all []baseline.Change) string {
+		return strings.Join(list.Map(all, func(c baseline.Change) string { return cmp.Or(c.Value, "empty") }), ", then ")
+	}
+	return list.Map(diff.LateEvents(run, such), func(d *diff.Diff) Finding {
+		c, late, later := d.Change, d.Record.Event(d.Change.Late.Event), d.Record.Event(d.Change.Overtaker.Event)
+		return finding([]int64{late.Seq, later.Seq, c.Late.Seq}, "%s %s has an effect after the later %s: in %s, %s is %s; if events come one by one, it is %s",
+			late, whichEvent(d.Record, late), later, d.Sink, c.Field, inTurn(c.Got), inTurn(c.Want))
+	})
+}
+
+// Resent describes the events whose second copy has had an effect.
+func Resent(run *baseline.Run) (all []Finding) {
+	add := func(rec *observe.Record, r *row, unless *Correction, did string) {
+		all = append(all, Finding{fmt.Sprintf("%s and %s are one event, and it %s", rec, rec.Resent, did), []int64{rec.Seq, rec.Resent.Seq, r.Since}, unless})
+	}
+	twice, over := diff.Resent(run)
+	for _, d := range twice {
+		add(d.Record, d.Extra[0], unlessKeyed(d), fmt.Sprintf("has %d effects in %s, not %d", len(d.Rows), d.Sink, d.May.Size))
+	}
+	for _, e := range over {
+		add(e.Record, e.Row, nil, fmt.Sprintf("was written again over the later %s (%s)", e.Later, e.Place))
+	}
+	return all
+}
+
+// WrongValues describes those that break [excuse.Totals] or [excuse.Values].
+func WrongValues(run *baseline.Run, kind string) (all []Finding) {
+	if !excuse.Compares(run) {
+		return nil
+	}
+	once := ""
+	if rec := list.Find(run.Records, func(rec *observe.Record) bool { return rec.Resent != nil }); rec != nil && run.PerEvent {
+		once = fmt.Sprintf(", if each event comes once. Here %s came again as %s", rec, rec.Resent)
+	}
+	for _, k := range slices.DeleteFunc(slices.Clone(run.Sinks), (*sink).LeadsOn) {
+		for _, v := range excuse.WrongValues(k, kind) {
+			all = append(all, Finding{value(v) + once, v.Seqs, unlessVarying(k, v.Field)})
+		}
+	}
+	return all
+}
+
+// value says how a value differs.
+func value(v diff.Value) string {
+	where, what, is, should, absent := v.Sink.Name, "the number of rows", v.Is, strings.Join(v.Should, " or "), "0"
+	switch {
+	case v.Record != nil:
+		where, what, is, absent = fmt.Sprintf("%s, for %s", v.Row.Place, v.Record), v.Field, cmp.Or(is, "missing"), ""
+	case v.Measure == "":
+		return where + " gets no committed write; without faults it does"
+	case v.Measure == baseline.LastOf, v.Measure == baseline.FilledIn:
+		where, what, is, should = strings.TrimSuffix(where+", at "+v.Cell, ", at "), v.Field, only(is, should), only(should, is)
+		absent = map[bool]string{false: "missing", true: "unchanged or missing"}[v.Sink.OnlyChanges()]
+	case v.Measure == baseline.SumOf:
+		what = "the sum of " + v.Field
+	case v.Field == model.Outer+"key" && strings.HasPrefix(v.Cell, "#"): // a digest tells the reader nothing
+		what += " with one of its keys"
+	case v.Measure != baseline.RowsIn:
+		what += " with " + v.Field + " " + v.Cell
+	}
+	return fmt.Sprintf("%s: %s is %s; without faults it is %s", where, what, cmp.Or(is, absent), cmp.Or(should, absent))
+}
+
+// only returns the values in a cell that another lacks, or "".
+func only(values, others string) string {
+	left := strings.Split(values, baseline.Between)
+	for other := range strings.SplitSeq(others, baseline.Between) {
+		if i := slices.Index(left, other); i >= 0 {
+			left = slices.Delete(left, i, i+1)
+		}
+	}
+	return List(left)
+}

@@ -1,0 +1,247 @@
+package explain
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props/internal/baseline"
+	"github.com/hopcheck/hopcheck/props/internal/diff"
+	"github.com/hopcheck/hopcheck/props/internal/excuse"
+	"github.com/hopcheck/hopcheck/props/internal/list"
+	"github.com/hopcheck/hopcheck/props/internal/observe"
+)
+
+// has says what a record has, after the word "has": "no effect in topic invoices".
+func has(run *baseline.Run, d *diff.Diff) string {
+	switch {
+	case d.Kind == diff.Lacks:
+		return lacks(run, d)
+	case d.Kind == diff.Partial && d.Sinks[0].Count(d.Record) > d.Sinks[0].Stage(d.Record.Accepted).Most:
+		return fmt.Sprintf("an effect in %s and too few in %s", d.Having[0], d.Sinks[0])
+	case d.Kind == diff.Partial:
+		return fmt.Sprintf("an effect in %s and none in %s", d.Having[0], d.Sinks[0])
+	case d.Kind == diff.Both && d.Sink.Guessed(baseline.DeadLetters):
+		return fmt.Sprintf("a result in %s and a row in %s", d.Rows[0].Sink, d.Sink)
+	case d.Kind == diff.Both && d.Sink.Role == baseline.DeadLetters:
+		return fmt.Sprintf("a result in %s and a dead letter in %s", d.Rows[0].Sink, d.Sink)
+	case d.Kind == diff.Both:
+		return fmt.Sprintf("a result both in %s and in %s", d.Rows[0].Sink, d.Sink)
+	case d.Kind == diff.Extra && len(d.Rows) <= d.May.Size:
+		return "the same row twice in " + d.Sink.Name
+	case d.Kind == diff.Extra && d.May.Size > 1:
+		return fmt.Sprintf("%d effects in %s, not %d", len(d.Rows), d.Sink, d.May.Size)
+	case d.Kind == diff.Extra:
+		return fmt.Sprintf("%d effects in %s", len(d.Rows), d.Sink)
+	case d.Kind == diff.Unchanged && d.Change.Field == baseline.DeletedField:
+		return fmt.Sprintf("no effect in %s, where its row was not deleted", d.Sink)
+	case d.Kind == diff.Unchanged:
+		return fmt.Sprintf("no effect in %s, where %s never became %s", d.Sink, d.Change.Field, cmp.Or(d.Change.Missing.Value, "empty"))
+	case d.Kind == diff.Deleted:
+		return fmt.Sprintf("no effect in %s any more", d.Sink)
+	case d.Kind == diff.Unmarked:
+		return fmt.Sprintf("no row in %s, which may be only markers", d.Sink)
+	case d.Kind == diff.SetAside:
+		return "a result"
+	case d.Kind == diff.Missing && (d.Has > 0 || d.Sink.MayBeLog):
+		return fmt.Sprintf("%d of %s in %s", d.Must.Size-d.Missing, Plural(d.Must.Size, "row"), d.Sink)
+	}
+	return "no effect in " + d.Sink.Name
+}
+
+func lacks(run *baseline.Run, d *diff.Diff) string {
+	sinks := d.Sinks
+	if sinks == nil {
+		sinks = run.StatedResults()
+	}
+	switch {
+	case d.Removed != nil:
+		return fmt.Sprintf("no effect in %s any more: %s was overwritten or removed", d.Removed.Sink, d.Removed.Place)
+	case d.NoLetter:
+		return "no effect in " + List(sinks) + ", and no dead letter of its own"
+	case !d.Nothing:
+		return has(run, d.First)
+	case len(sinks) == 1, sinks != nil && d.Record.Rows != nil:
+		return "no effect in " + List(sinks)
+	}
+	return "no effect anywhere"
+}
+
+// Subject is what a sentence about a record names. For a lost entity that is one of its events, and for a sequence one of its requests.
+type Subject struct {
+	model.Position
+	Overwritten int64 // Seq of the call that replaced or removed a row that it lacks, or 0
+
+	seq      int64
+	response *model.Event
+	lacks    string
+}
+
+// SubjectOf returns that of a record.
+func SubjectOf(v *verdict) Subject {
+	s := Subject{Position: v.Position, seq: v.Seq, response: v.Response}
+	if v.Lacks == nil {
+		return s
+	}
+	if s.lacks = has(v.Run, v.Lacks); v.Lacks.Removed != nil {
+		s.Overwritten = v.Lacks.Removed.Until
+	}
+	switch n := len(v.Events); {
+	case v.Withheld != nil, !v.Lost && !v.Partial:
+	case v.Run.Staged(v.Record):
+		s.nameRequest(v)
+	case n > 1 && v.FirstLackingEvent(v.Lacks.Sinks) == n:
+		s.lacks += fmt.Sprintf(" (for all %d events of its entity)", n)
+	case n > 1:
+		event := v.Event(v.FirstLackingEvent(v.Lacks.Sinks))
+		s.Position, s.seq, s.lacks = event.Position, event.Seq, s.lacks+" "+whichEvent(v.Record, event)
+	}
+	return s
+}
+
+func whichEvent(entity, event *observe.Record) string {
+	return fmt.Sprintf("(event %d of %d of its entity)", slices.Index(entity.Events, event)+1, len(entity.Events))
+}
+
+func (s *Subject) nameRequest(v *verdict) {
+	nth := min(v.Accepted+1, len(v.Sequence))
+	if v.Lost {
+		nth = slices.Min(append(list.Map(v.Lacks.Sinks, func(k *sink) int { return k.FirstLacking(v.Record) }), v.Accepted))
+		switch sinks := list.Filter(v.Lacks.Sinks, func(k *sink) bool { return k.FirstLacking(v.Record) == nth }); {
+		case sinks == nil, s.Overwritten != 0:
+		case list.Any(sinks, func(k *sink) bool { return k.Count(v.Record) > k.Stage(nth-1).Most }):
+			s.lacks = "too few effects in " + List(sinks)
+		default:
+			s.lacks = "no effect in " + List(sinks)
+		}
+	}
+	x := v.Sequence[max(nth, 1)-1]
+	s.seq, s.response, s.lacks = x.Request.Seq, x.Response, fmt.Sprintf("%s for %s (%d of %d)", s.lacks, x.Request.Note, nth, len(v.Run.Stages))
+}
+
+// name returns "record orders/0@7" or "request 4700000007".
+func (s Subject) name() string {
+	if s.Topic == model.HTTPRequests {
+		return s.String()
+	}
+	return "record " + s.String()
+}
+
+// Lost describes the lost records of a run. Those that one commit has passed, and that lack the same, are one finding.
+func Lost(run *baseline.Run) []Finding {
+	lost := list.Filter(excuse.Records(run), func(v *verdict) bool { return v.Lost })
+	switch {
+	case lost == nil, run.Rest > 0 && run.Pipeline != nil:
+		return list.Map(lost, lostInPipeline)
+	case run.Rest > 0 && run.Request != "":
+		return list.Map(lost, request)
+	}
+	commits, groups, order := model.Applied(model.Requests(run.History, "OffsetCommit", "TxnOffsetCommit")), map[loss][]*verdict{}, []loss(nil)
+	for _, v := range lost {
+		l := lossOf(SubjectOf(v), run.Group, commits)
+		if groups[l] = append(groups[l], v); len(groups[l]) == 1 {
+			order = append(order, l)
+		}
+	}
+	return list.Map(order, func(l loss) Finding { return l.describe(run, groups[l]) })
+}
+
+// loss is what some lost records have in common.
+type loss struct {
+	partition, lacks string
+	commit           *model.Event // the first that moved the group past them, to next. Nil: no commit is known
+	next             int64
+}
+
+func lossOf(s Subject, group string, commits []model.Exchange) loss {
+	l := loss{partition: fmt.Sprintf("%s/%d", s.Topic, s.Partition), lacks: s.lacks}
+	for _, x := range slices.Backward(commits) {
+		for _, p := range x.Request.Parts {
+			if x.Request.Group == group && p.Topic == s.Topic && p.Partition == s.Partition && p.Offset > s.Offset {
+				l.commit, l.next = x.Request, p.Offset
+			}
+		}
+	}
+	return l
+}
+
+func (l loss) describe(run *baseline.Run, all []*verdict) (f Finding) {
+	var offsets []int64
+	for _, s := range list.Map(all, SubjectOf) {
+		offsets, f.Seqs = append(offsets, s.Offset), append(f.Seqs, s.seq, s.Overwritten)
+	}
+	why, seq := "The committed offset of "+run.Group+" is higher", int64(0)
+	if run.Rest > 0 {
+		why, seq = lastRead(run, SubjectOf(all[0]).Position)
+		why += fmt.Sprintf(". The output has rested for %v", run.Rest)
+	} else if l.commit != nil {
+		why, seq = fmt.Sprintf("%s committed offset %d at %s%s", l.commit.Proc, l.next, clock(l.commit.At), ending(run, l.commit)), l.commit.Seq
+	}
+	verb, partner := map[bool]string{true: "has", false: "have"}[len(all) == 1], apart(run, all[0].ID)
+	if partner == "" {
+		f.Unless = unlessLost(all[0])
+	}
+	f.Witness, f.Seqs = fmt.Sprintf("%s%s %s %s. %s%s", l.partition, List(ranges(offsets)), verb, l.lacks, why, partner), append(f.Seqs, seq)
+	return f
+}
+
+// lastRead says which process last asked for a record and got it, and how it ended. A response may begin earlier, with a whole batch.
+func lastRead(run *baseline.Run, at model.Position) (text string, seq int64) {
+	beyond := func(p model.Part) bool {
+		return p.Topic == at.Topic && p.Partition == at.Partition && p.Offset > at.Offset
+	}
+	for f := range run.Fetches {
+		if e := f.Response; f.Position == at && !list.Any(f.Request.Parts, beyond) {
+			text, seq = fmt.Sprintf("%s last read @%d at %s%s", e.Proc, at.Offset, clock(e.At), ending(run, e)), e.Seq
+		}
+	}
+	return cmp.Or(text, fmt.Sprintf("No process read @%d", at.Offset)), seq
+}
+
+// apart says so if no replica has fetched both a record and its partner in a join. Otherwise it returns "".
+func apart(run *baseline.Run, id string) string {
+	for _, topic := range run.Joins {
+		got := make(map[string][]string) // replicas by topic
+		for f := range run.Fetches {
+			if f.ID == id {
+				got[f.Topic] = append(got[f.Topic], f.Request.Proc)
+			}
+		}
+		if own, other := got[run.Topic], got[topic]; own != nil && other != nil && len(list.Without(own, other)) == len(own) {
+			return fmt.Sprintf(". Its partner in %s went to %s. A join within one process needs the same keys and the range "+
+				"assignor, or one replica", topic, other[0])
+		}
+	}
+	return ""
+}
+
+// Partial describes the failed requests that have only some of their rows.
+func Partial(run *baseline.Run) []Finding {
+	return list.Map(list.Filter(excuse.Records(run), func(v *verdict) bool { return v.Partial }), request)
+}
+
+func request(v *verdict) Finding {
+	s := SubjectOf(v)
+	last, did := v.Run.Event(s.seq), "did not answer"
+	if s.response != nil && s.response.Note != "" {
+		last, did = s.response, "answered "+s.response.Note+" at "+clock(s.response.At)
+	}
+	seqs := append(list.Map(slices.Concat(v.Results, v.Dead), func(r *row) int64 { return r.Since }), s.seq, last.Seq)
+	return Finding{fmt.Sprintf("%s has %s, after %v of rest. %s %s%s", s, s.lacks, v.Run.Rest, last.Proc, did, ending(v.Run, last)), seqs, unlessLost(v)}
+}
+
+// Repeated describes the records with too many rows.
+func Repeated(run *baseline.Run) (all []Finding) {
+	for _, v := range excuse.Records(run) {
+		for _, d := range v.Repeats {
+			s, places := SubjectOf(v), slices.Compact(list.Map(d.Rows, func(r *row) string { return r.Place }))
+			if len(places) == 1 && len(d.Rows) > 1 { // as for two calls in the same millisecond
+				places[0] += ", each time"
+			}
+			seqs := append(list.Map(d.Rows, func(r *row) int64 { return r.Seq }), s.seq)
+			all = append(all, Finding{fmt.Sprintf("%s has %s: %s", s.name(), has(run, d), List(places)), seqs, unlessKeyed(d)})
+		}
+	}
+	return all
+}

@@ -1,0 +1,99 @@
+// Package observe is stage 1 of the judge. It reads a history into facts: the input records, and each row that has reached a server,
+// with the events that wrote and removed it. It knows how servers behave, and nothing about what the program should do.
+//
+// Change it for a new kind of server or input, or if a write counts that has not taken effect.
+package observe
+
+import (
+	"slices"
+
+	"github.com/hopcheck/hopcheck/model"
+)
+
+// Input says where a program gets its records. The fields are those of props.Delivery.
+type Input struct {
+	Topic              string
+	Reads, Joins, With []string
+	Entities           bool
+}
+
+// Has reports whether a kind of input was requested, such as [model.InputResent].
+func (in Input) Has(kind string) bool { return slices.Contains(in.With, kind) }
+
+// Run has the facts of one history. It is not safe for concurrent use.
+type Run struct {
+	History *model.History
+	Audit   model.Audited
+	// Unfinished is the event that the run has not drained in time or was ended at a loss, or nil.
+	Unfinished *model.Event
+
+	Records []*Record // with an ID, each ID once, in the order of their appends
+	Aborted []*Record // not among Records
+	ByID    map[string]*Record
+	ByKey   map[Key][]*Record // also those without an ID
+
+	Rows      []*Row
+	Responses []*Row // to HTTP requests that are input. They are in no sink, but may have IDs that the program has made up
+
+	in      Input
+	slots   map[address]*Slot
+	fields  map[model.Position]Fields
+	fetches map[model.Position][]Fetch
+}
+
+// Read reads a history. keyAt names the field with the idempotency key of the requests to an address, or returns "".
+func Read(h *model.History, in Input, keyAt func(address string) string) *Run {
+	run := &Run{History: h, Audit: model.Audit(h), in: in, ByID: map[string]*Record{}, ByKey: map[Key][]*Record{}, slots: map[address]*Slot{}}
+	run.Unfinished = run.First(func(e *model.Event) bool {
+		return e.Kind == model.Alert && e.Proc == "" && (e.Op == "not-drained" || e.Op == "ended-early")
+	})
+	run.readRequests()
+	run.readRecords()
+	run.readKin()
+	run.readTopics()
+	run.readCalls(run.readTables(), keyAt)
+	run.readVersions()
+	run.readObjects()
+	return run
+}
+
+// Event returns an event by its Seq.
+func (run *Run) Event(seq int64) *model.Event { return &run.History.Events()[seq-1] }
+
+// Events yields all events.
+func (run *Run) Events(yield func(*model.Event) bool) {
+	run.First(func(e *model.Event) bool { return !yield(e) })
+}
+
+// First returns the first event that fits, or nil.
+func (run *Run) First(fits func(*model.Event) bool) *model.Event {
+	for events, i := run.History.Events(), 0; i < len(events); i++ {
+		if fits(&events[i]) {
+			return &events[i]
+		}
+	}
+	return nil
+}
+
+// Saw reports whether some event fits.
+func (run *Run) Saw(fits func(*model.Event) bool) bool { return run.First(fits) != nil }
+
+// Fetch says that a process has got a record.
+type Fetch struct {
+	model.Exchange
+	model.Position
+	ID string
+}
+
+// Fetches yields each record in the response to a Fetch.
+func (run *Run) Fetches(yield func(Fetch) bool) {
+	for _, x := range model.Applied(model.Requests(run.History, "Fetch")) {
+		for _, p := range x.Response.Parts {
+			for _, r := range p.Records {
+				if !yield(Fetch{x, model.Position{Topic: p.Topic, Partition: p.Partition, Offset: r.Offset}, r.ID}) {
+					return
+				}
+			}
+		}
+	}
+}
