@@ -138,10 +138,9 @@ func (k *Sink) Once(rec *record) (must, may int) {
 		}
 	}
 	if k.Role == DeadLetters { // each event and each partner may have one
-		if carried := Carried(rec, k.Held(rec)); k.Run.Partners(carried) > 0 {
-			may = max(may, len(carried))
+		if carried := Carried(rec, k.Held(rec)); rec.Events != nil || k.Run.Partners(carried) > 0 {
+			may = max(may, min(len(carried), len(rec.Kin)))
 		}
-		may = max(may, len(rec.Events))
 	}
 	if k.Latest {
 		must = min(must, 1)

@@ -35,14 +35,21 @@ func Values(all []Change) []string { return list.Map(all, func(c Change) string 
 // DeletedField gets a value when no row of an entity is left.
 const DeletedField = "(deleted)"
 
-// Trail returns that of an entity.
-func (k *Sink) Trail(rec *record) Trail {
+// trail returns that of an entity. With deletes, each delete of its row gives all these fields the value DeletedField.
+func (k *Sink) trail(rec *record, deletes []string) Trail {
 	held, gone := k.Held(rec), k.Gone(rec)
 	rows := slices.Concat(gone, held)
 	all := slices.Concat(list.Map(rows, func(r *row) []observe.Version { return r.Versions })...)
 	added := list.All(rows, func(r *row) bool { return r.Slot == nil && r.Line != "" && r.Line == rows[0].Line })
 	t := Trail{Fields: map[string][]Change{}, InPlace: len(all) > len(rows), Ordered: len(rows) == 1 || added}
-	if len(rows) > 1 {
+	if deletes != nil && rows != nil && rows[0].Slot != nil {
+		gap := fields{}
+		for _, name := range deletes {
+			gap[name] = DeletedField
+		}
+		all = append(all, list.Map(rows[0].Slot.Removals, func(seq int64) observe.Version { return observe.Version{Fields: gap, Seq: seq} })...)
+	}
+	if len(rows) > 1 || deletes != nil {
 		slices.SortStableFunc(all, func(a, b observe.Version) int { return cmp.Compare(a.Seq, b.Seq) })
 	}
 	add := func(field, value string, seq int64) {
@@ -66,7 +73,7 @@ func (k *Sink) Trail(rec *record) Trail {
 // A slow program may have got further ones meanwhile, so an event that has the written value wins.
 func (run *Run) causeOf(rec *record, value string, seq int64) (n int) {
 	for i := 0; i < len(rec.Events) && run.Event(rec.Events[i].Seq).Took() <= seq; i++ {
-		if n = i; rec.Events[i].Topic == run.Topic && rec.Events[i].HasValue(value) {
+		if n = i; rec.Events[i].HasValue(value) {
 			break
 		}
 	}
@@ -88,8 +95,38 @@ type Comparison struct {
 	Late, Overtaker *Change
 }
 
-// Compare compares each field of t with that of another trail.
-func (t Trail) Compare(other Trail) []*Comparison {
+// Compare compares each field that the events of an entity set. If they end by deleting its one row, that is the last value of each
+// field. So "created, (deleted), paid" is out of order, and lacks nothing.
+func (k *Sink) Compare(rec *record, want Trail) []*Comparison {
+	end := want.Fields[DeletedField]
+	oneSlot := len(slices.Compact(list.Map(slices.Concat(k.Gone(rec), k.Held(rec)), func(r *row) *observe.Slot { return r.Slot }))) < 2
+	if len(end) == 0 || !want.Ordered || len(want.Fields) < 2 || !oneSlot {
+		return want.compareAll(k.trail(rec, nil))
+	}
+	want.Fields = maps.Clone(want.Fields)
+	delete(want.Fields, DeletedField)
+	for name, all := range want.Fields {
+		want.Fields[name] = append(slices.Clip(all), Change{Value: DeletedField, Event: end[0].Event})
+	}
+	return want.compareAll(k.trail(rec, list.Keys(want.Fields)))
+}
+
+// Deletes reports whether a change of the field is the delete of the row.
+func (c *Comparison) Deletes(one Change) bool {
+	return c.Field == DeletedField || one.Value == DeletedField
+}
+
+// Cause returns the event that alone can have made a change, or nil. A number may be a count, which any event raises.
+func (c *Comparison) Cause(rec *record, one Change) *record {
+	if c.Deletes(one) {
+		return rec.Event(one.Event)
+	} else if decimal.MatchString(one.Value) || one.Value == "true" || one.Value == "false" {
+		return nil
+	}
+	return rec.OnlyWith(one.Value)
+}
+
+func (t Trail) compareAll(other Trail) []*Comparison {
 	names := list.Filter(list.Keys(t.Fields), func(field string) bool { return len(t.Fields[field]) > 0 })
 	return list.Map(names, func(field string) *Comparison { return t.compare(field, other) })
 }
@@ -137,9 +174,9 @@ func (l lesson) findTrails() {
 	for rank, samples := range l.samples {
 		if samples != nil && len(samples[0].rec.Events) > 1 {
 			best := slices.MaxFunc(samples, func(a, b sample) int { return cmp.Compare(a.spread(), b.spread()) })
-			trails[rank] = best.run.Sink(l.name).Trail(best.rec)
+			trails[rank] = best.run.Sink(l.name).trail(best.rec, nil)
 			for _, x := range samples {
-				l.noteUnsteady(trails[rank].Compare(x.run.Sink(l.name).Trail(x.rec)))
+				l.noteUnsteady(trails[rank].compareAll(x.run.Sink(l.name).trail(x.rec, nil)))
 			}
 		}
 	}

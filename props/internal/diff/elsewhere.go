@@ -99,8 +99,10 @@ func (o Outcome) InTwoSinks(complete bool) (all []*Diff) {
 			all = append(all, &Diff{Kind: Both, Record: o.Record, Sink: o.Run.Of(b), Rows: []*row{a, b}, Extra: []*row{b}})
 		}
 	}
-	if len(o.Dead) > 0 && o.Resent == nil && len(o.Events) < 2 && !o.Run.Plain && len(o.Want.Rows[o.Dead[0].Sink]) == 0 {
-		add(list.Find(o.Results, func(r *row) bool { return oneWriter(r, o.Dead[0]) && !(o.Run.Of(r).Unjoined && o.onlyPartnersDead()) }), o.Dead[0])
+	for _, letter := range o.Dead {
+		if all == nil && o.Resent == nil && !o.Run.Plain && len(o.Want.Rows[letter.Sink]) == 0 {
+			add(list.Find(o.Results, func(r *row) bool { return oneWriter(r, letter) && o.sameCause(r, letter) }), letter)
+		}
 	}
 	add(o.twoResults(complete))
 	return all

@@ -6,6 +6,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/props/internal/baseline"
 	"github.com/hopcheck/hopcheck/props/internal/list"
+	"github.com/hopcheck/hopcheck/props/internal/observe"
 )
 
 // Changes compares each field that the events of an entity set in a sink. Those that lack the earliest events come first.
@@ -14,7 +15,7 @@ func Changes(k *sink, rec *record) []*baseline.Comparison {
 	if !known || rec.Events == nil {
 		return nil
 	}
-	all, none := want.Compare(k.Trail(rec)), &baseline.Change{Event: len(rec.Events)}
+	all, none := k.Compare(rec, want), &baseline.Change{Event: len(rec.Events)}
 	slices.SortStableFunc(all, func(a, b *baseline.Comparison) int {
 		return cmp.Or(a.Missing, none).Event - cmp.Or(b.Missing, none).Event
 	})
@@ -38,33 +39,55 @@ func (o Outcome) unchanged(k *sink) []*Diff {
 // uncovered reports whether the record has dead letters, and lacks more in a sink than they carry. Several records have one ID if
 // they are the events of an entity, or the partners of a join. What the others among them cause is still required.
 func (o Outcome) uncovered(k *sink) bool {
-	if len(o.Dead) > 0 && len(o.Events) > 1 {
-		return o.withoutEffect(k) > len(baseline.Carried(o.Record, o.Dead))
-	}
-	return o.onlyPartnersDead() && k.Unjoined && k.Count(o.Record) == 0
-}
-
-func (o Outcome) onlyPartnersDead() bool {
 	carried := baseline.Carried(o.Record, o.Dead)
-	return carried != nil && o.Run.Partners(carried) == len(carried)
+	if carried != nil && len(o.Events) > 1 {
+		e, unclear := o.eventsIn(k), list.Without(carried, o.Events)
+		return e.lacking > len(list.Without(carried, e.applied)) || len(list.Without(e.absent, carried)) > len(unclear)
+	}
+	return carried != nil && o.Run.Partners(carried) == len(carried) && k.Unjoined && k.Count(o.Record) == 0
 }
 
-// withoutEffect counts the events of an entity of whose changes a sink has none. A value that runs without faults do not have, such
-// as a sum that lacks one event, is the effect of one of them.
-func (o Outcome) withoutEffect(k *sink) int {
-	var all, seen []int // events
+// events says what a sink shows of the events of an entity.
+type events struct {
+	// lacking counts those of whose changes it has none. A value that runs without faults do not have, such as a sum that lacks one
+	// event, is the effect of one of them.
+	lacking int
+	// These are certain, because only one event has the value: "paid".
+	applied, absent []*record
+}
+
+func (o Outcome) eventsIn(k *sink) (e events) {
+	var all, seen []int
 	mayFold, unusual := k.LastOnly() || o.MayBeOvertaken(), 0
 	for _, c := range Changes(k, o.Record) {
 		got := baseline.Values(c.Got)
-		needless := c.Field == baseline.DeletedField && k.Held(o.Record) == nil || mayFold && c.InPlace && got != nil
 		for _, want := range c.Want {
-			if all = append(all, want.Event); needless || slices.Contains(got, want.Value) {
+			has, needless := slices.Contains(got, want.Value), c.Deletes(want) && k.Held(o.Record) == nil || mayFold && c.InPlace && got != nil
+			if all = append(all, want.Event); has || needless {
 				seen = append(seen, want.Event)
+			}
+			if cause := c.Cause(o.Record, want); cause != nil && has {
+				e.applied = append(e.applied, cause)
+			} else if cause != nil && !needless && !c.Other && !slices.Contains(e.absent, cause) {
+				e.absent = append(e.absent, cause)
 			}
 		}
 		unusual = max(unusual, len(list.Without(got, baseline.Values(c.Want))))
 	}
-	return len(list.Without(list.Set(all), seen)) - unusual
+	e.lacking, e.absent = len(list.Without(list.Set(all), seen))-unusual, list.Without(e.absent, e.applied)
+	return e
+}
+
+// sameCause reports whether a result is one of the very record that a dead letter carries, and not of another one with its ID.
+func (o Outcome) sameCause(result, letter *row) bool {
+	k, carried := o.Run.Of(result), baseline.Carried(o.Record, []*row{letter})[0]
+	switch copied := baseline.Carried(o.Record, []*row{result})[0]; {
+	case len(o.Events) > 1:
+		return slices.Contains(o.eventsIn(k).applied, carried)
+	case carried != nil && copied != nil && copied != carried: // the other half of a join, unless it has both
+		return list.Any(observe.Data(result.Fields), func(name string) bool { return o.OnlyWith(result.Fields[name]) == carried }) && !k.Unjoined
+	}
+	return !k.Unjoined || o.Run.Partners([]*record{carried}) == 0
 }
 
 // FirstLackingEvent returns the number of the first event whose change is missing in some sinks, and that is no dead letter.
@@ -88,7 +111,9 @@ func (o Outcome) FirstLackingEvent(sinks []*sink) int {
 func LateEvents(run *baseline.Run, such func(*baseline.Comparison) bool) (all []*Diff) {
 	for _, rec := range run.Records {
 		for _, k := range run.Results {
-			c := list.Find(Changes(k, rec), func(c *baseline.Comparison) bool { return c.Ordered && c.Missing == nil && c.Late != nil && such(c) })
+			// The field that changes most often shows it best.
+			fields := slices.SortedStableFunc(slices.Values(Changes(k, rec)), func(a, b *baseline.Comparison) int { return len(b.Want) - len(a.Want) })
+			c := list.Find(fields, func(c *baseline.Comparison) bool { return c.Ordered && c.Missing == nil && c.Late != nil && such(c) })
 			if c != nil && !HasOther(k, rec) && run.Due(rec) && run.Effects(rec, baseline.DeadLetters) == nil {
 				all = append(all, &Diff{Record: rec, Sink: k, Change: c})
 			}

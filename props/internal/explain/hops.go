@@ -30,6 +30,8 @@ const (
 func (d Deed) String() string {
 	if d.Shares != "" {
 		return d.Hop + " never gets the record, because it shares " + d.Shares
+	} else if d.Kind == excuse.Duplicate && d.From != "" {
+		return d.From + " repeats a record, and " + d.Hop + " repeats it further"
 	}
 	return strings.NewReplacer("HOP", d.Hop, "FROM", d.From).Replace(map[string]string{
 		excuse.Lost: "HOP gets the record, and loses it", stuck: "HOP does not finish the record",
@@ -145,11 +147,14 @@ func repetitions(v *verdict, compares bool) (all []Deed) {
 	}
 	for _, s := range p.Steps {
 		deed := Deed{Step: s, Kind: absorbs, ID: v.ID, Finding: Finding{Seqs: []int64{subject.seq}}}
+		copies, counted := 1, v.Resent == nil // the most that the hop can have got. Only a topic shows all of them
 		for _, from := range list.Filter(feeding(p, s), func(from step) bool { return repeatOf(from) != nil }) {
-			deed.From = from.Hop
+			deed.From, counted = from.Hop, counted && v.Run.Sink(from.Sink).Is("topic")
+			copies *= max(1, v.Run.Sink(from.Sink).Count(v.Record))
 		}
 		if d := repeatOf(s); d != nil {
-			if deed.Kind, deed.Witness = excuse.Duplicate, subject.name()+" has "+has(v.Run, d); deed.From != "" || v.Resent != nil {
+			own := counted && (deed.From == "" || d.Kind == diff.Extra && writtenBy(v.Run, s, d.Rows) > copies*d.May.Size)
+			if deed.Kind, deed.Witness = excuse.Duplicate, subject.name()+" has "+has(v.Run, d); !own {
 				deed.Kind, deed.From = passesOn, cmp.Or(deed.From, "the input")
 			}
 		}

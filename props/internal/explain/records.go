@@ -34,7 +34,7 @@ func has(run *baseline.Run, d *diff.Diff) string {
 		return fmt.Sprintf("%d effects in %s, not %d", len(d.Rows), d.Sink, d.May.Size)
 	case d.Kind == diff.Extra:
 		return fmt.Sprintf("%d effects in %s", len(d.Rows), d.Sink)
-	case d.Kind == diff.Unchanged && d.Change.Field == baseline.DeletedField:
+	case d.Kind == diff.Unchanged && d.Change.Deletes(*d.Change.Missing):
 		return fmt.Sprintf("no effect in %s, where its row was not deleted", d.Sink)
 	case d.Kind == diff.Unchanged:
 		return fmt.Sprintf("no effect in %s, where %s never became %s", d.Sink, d.Change.Field, cmp.Or(d.Change.Missing.Value, "empty"))

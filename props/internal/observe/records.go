@@ -122,6 +122,14 @@ func (rec *Record) HasValue(value string) bool {
 	return slices.Contains(slices.Collect(maps.Values(rec.Fields())), value)
 }
 
+// OnlyWith returns the one record among Kin that has a value, or nil.
+func (rec *Record) OnlyWith(value string) *Record {
+	if all := list.Filter(rec.Kin, func(one *Record) bool { return one.HasValue(value) }); len(all) == 1 && value != "" {
+		return all[0]
+	}
+	return nil
+}
+
 // Fetches returns when processes got the record.
 func (rec *Record) Fetches() []Fetch {
 	if run := rec.run; run.fetches == nil {

@@ -61,8 +61,9 @@ type Version struct {
 
 // Slot is an object, a URL or a key, where a write replaces the one before.
 type Slot struct {
-	Rows    []*Row
-	Removed int64 // Seq of the last call that removed it
+	Rows     []*Row
+	Removals []int64 // Seq of each call that removed it
+	Removed  int64   // the last of them, or 0
 }
 
 type address struct{ server, name string }
@@ -149,7 +150,7 @@ func (run *Run) add(like Row, data ...model.SinkRow) []*Row {
 func (run *Run) replace(at address, like Row, removes bool, data ...model.SinkRow) {
 	s := cmp.Or(run.slots[at], new(Slot))
 	if run.slots[at] = s; removes {
-		s.Removed = like.Since
+		s.Removed, s.Removals = like.Since, append(s.Removals, like.Since)
 	}
 	before := make(map[string][]*Row, len(s.Rows))
 	for _, r := range s.Rows {
