@@ -286,63 +286,39 @@ const seenOnceBreaks = `
 //
 // Deprecated: Write a [Sometimes] of your own.
 func SometimesPaused() Sometimes {
-	return Sometimes{
-		Name: "paused/any",
-		Says: "A process was paused.",
-		Seen: func(h *model.History) bool {
-			return anyEvent(h, func(e *model.Event) bool { return e.Kind == model.Pause })
-		},
-	}
+	return someEvent("paused/any", "A process was paused.", func(_ *model.History, e *model.Event) bool { return e.Kind == model.Pause })
 }
 
 // SometimesLostReply requires that the response to a request that took effect is lost.
 //
 // Deprecated: Write a [Sometimes] of your own.
 func SometimesLostReply() Sometimes {
-	return Sometimes{
-		Name: "lost-reply/any",
-		Says: "The answer to something that was done got lost.",
-		Seen: func(h *model.History) bool {
-			return anyEvent(h, func(e *model.Event) bool {
-				answer := e.Kind == model.Reply || e.Kind == model.Return
-				return answer && e.Outcome == model.Unknown && e.Err == "" &&
-					!slices.ContainsFunc(e.Parts, func(p model.Part) bool { return p.Err != "" })
-			})
-		},
-	}
+	return someEvent("lost-reply/any", "The answer to something that was done got lost.", func(_ *model.History, e *model.Event) bool {
+		answer := e.Kind == model.Reply || e.Kind == model.Return
+		return answer && e.Outcome == model.Unknown && e.Err == "" &&
+			!slices.ContainsFunc(e.Parts, func(p model.Part) bool { return p.Err != "" })
+	})
 }
 
 // SometimesServerCrash requires that the fault "database" strikes.
 //
 // Deprecated: Write a [Sometimes] of your own.
 func SometimesServerCrash() Sometimes {
-	return Sometimes{
-		Name: "server-crash/database",
-		Says: "The database's server crashed and recovered.",
-		Seen: func(h *model.History) bool {
-			return anyEvent(h, func(e *model.Event) bool {
-				return e.Kind == model.Fault && strings.HasPrefix(e.Note, "database ")
-			})
-		},
-	}
+	return someEvent("server-crash/database", "The database's server crashed and recovered.", func(_ *model.History, e *model.Event) bool {
+		return e.Kind == model.Fault && strings.HasPrefix(e.Note, "database ")
+	})
 }
 
 // SometimesStaleGeneration requires that a broker refuses a commit because of its generation or member.
 //
 // Deprecated: Write a [Sometimes] of your own.
 func SometimesStaleGeneration() Sometimes {
-	return Sometimes{
-		Name: "stale-generation/any",
-		Says: "A commit of a member that the group had gone on without was refused.",
-		Seen: func(h *model.History) bool {
-			return anyEvent(h, func(e *model.Event) bool {
-				commit := e.Op == "TxnOffsetCommit" || e.Op == "OffsetCommit"
-				return e.Kind == model.Reply && commit && !madeUp(h, e) &&
-					anyError(e, "ILLEGAL_GENERATION", "STALE_MEMBER_EPOCH", "UNKNOWN_MEMBER_ID",
-						"FENCED_MEMBER_EPOCH") != ""
-			})
-		},
-	}
+	return someEvent("stale-generation/any", "A commit of a member that the group had gone on without was refused.", func(h *model.History, e *model.Event) bool {
+		commit := e.Op == "TxnOffsetCommit" || e.Op == "OffsetCommit"
+		return e.Kind == model.Reply && commit && !madeUp(h, e) &&
+			anyError(e, "ILLEGAL_GENERATION", "STALE_MEMBER_EPOCH", "UNKNOWN_MEMBER_ID",
+				"FENCED_MEMBER_EPOCH") != ""
+	})
 }
 
 // SometimesRebalanceInTransaction requires that a member of the group is rebalanced while it has a transaction open.

@@ -43,14 +43,13 @@
 //
 // # From a history to a verdict
 //
-// The properties of a [Delivery] share five stages. Each is a package in internal, and imports only those before it. The example is a
-// transfer that should write a debit and a credit, and has written only the debit.
+// The properties of a [Delivery] share five stages. Each is a package in internal, and imports only those before it. A sink is a
+// place where the program writes, and a row is one thing that it writes there. The example is a transfer that has written only its debit.
 //
 //  1. observe reads the history into facts: "orders/0@7 is input; a committed INSERT has written a row with its ID".
-//  2. baseline says what should be there, from statements and from runs without faults: "that row is in table entries, which holds
-//     results; there the record must have a debit and a credit, and may have no more".
-//  3. diff subtracts. Missing is must minus observed, and extra is observed minus may: "the credit is missing". It also compares
-//     values and order.
+//  2. baseline says what should be there, from each [Sink] of the user and from runs without faults: "that row is in table entries,
+//     which holds results; there the record must have a debit and a credit, and may have no more".
+//  3. diff compares the rows with these bounds: "the credit is missing". It also compares values and order.
 //  4. excuse decides by one ordered table whether that is broken, excused or a [Question]: "the offset is committed, and there is no
 //     dead letter: lost".
 //  5. explain has the words, the advice and the program at fault: "orders/0@7 has 1 of 2 rows in table entries".

@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"sort"
 	"strings"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props/internal/list"
 )
 
 // ExactlyOnce requires that each record of input below the committed offset of group has exactly one committed
@@ -121,21 +123,9 @@ func (c *onceCheck) ahead(log *model.Log, commit model.GroupOffset) {
 	}
 }
 
-func (d derivation) places() string {
-	var names []string
-	for _, x := range d {
-		names = append(names, x.place())
-	}
-	return strings.Join(names, ", ")
-}
+func (d derivation) places() string { return strings.Join(list.Map(d, derived.place), ", ") }
 
-func (d derivation) seqs() []int64 {
-	var seqs []int64
-	for _, x := range d {
-		seqs = append(seqs, x.log.Seq)
-	}
-	return seqs
-}
+func (d derivation) seqs() []int64 { return list.Map(d, func(x derived) int64 { return x.log.Seq }) }
 
 // refused describes an input record that must not have output.
 func refused(r *model.Record) string {
@@ -246,31 +236,19 @@ func derive(h *model.History, audit model.Audited, input, output string) (deriva
 
 // of returns the records that were made from the record at p.
 func (d derivation) of(p model.Position) derivation {
-	from, _ := slices.BinarySearchFunc(d, p, func(x derived, p model.Position) int {
-		return comparePositions(x.from, p)
-	})
-	to := from
-	for to < len(d) && d[to].from == p {
-		to++
-	}
-	return d[from:to]
+	return equalRange(d, func(x derived) int { return comparePositions(x.from, p) })
 }
 
 // sure returns the records that are committed and still in the log.
-func (d derivation) sure() derivation {
-	if !slices.ContainsFunc(d, func(x derived) bool { return !x.sure }) {
-		return d
-	}
-	var sure derivation
-	for i := range d {
-		if d[i].sure {
-			sure = append(sure, d[i])
-		}
-	}
-	return sure
-}
+func (d derivation) sure() derivation { return list.Filter(d, func(x derived) bool { return x.sure }) }
 
 func comparePositions(a, b model.Position) int {
 	return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition),
 		cmp.Compare(a.Offset, b.Offset))
+}
+
+// equalRange returns the elements of a sorted list for which compare returns 0.
+func equalRange[T any](sorted []T, compare func(T) int) []T {
+	from := sort.Search(len(sorted), func(i int) bool { return compare(sorted[i]) >= 0 })
+	return sorted[from:sort.Search(len(sorted), func(i int) bool { return compare(sorted[i]) > 0 })]
 }

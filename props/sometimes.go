@@ -2,6 +2,8 @@ package props
 
 import (
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props/internal/list"
+	"github.com/hopcheck/hopcheck/props/internal/observe"
 )
 
 // SometimesRecords requires a record in the topic. Package sim adds it for each topic that a property judges.
@@ -21,15 +23,9 @@ func SometimesRecords(topic string) Sometimes {
 // SometimesCommits requires a committed offset of the group, which must be in World.Groups. Package sim adds it
 // for each group that a property judges.
 func SometimesCommits(group string) Sometimes {
-	return Sometimes{
-		Name: "commits/" + group,
-		Says: "Group " + group + ", which World.Groups names, has committed an offset.",
-		Seen: func(h *model.History) bool {
-			return anyEvent(h, func(e *model.Event) bool {
-				return e.Kind == model.Observe && e.Op == "commit" && e.Group == group && e.Parts[0].Offset >= 0
-			})
-		},
-	}
+	return someEvent("commits/"+group, "Group "+group+", which World.Groups names, has committed an offset.", func(_ *model.History, e *model.Event) bool {
+		return e.Kind == model.Observe && e.Op == "commit" && e.Group == group && e.Parts[0].Offset >= 0
+	})
 }
 
 // SometimesResend requires two records with the same ID in the topic.
@@ -38,20 +34,8 @@ func SometimesResend(topic string) Sometimes {
 		Name: "resend/" + topic,
 		Says: "An id has two copies in the log of " + topic + ".",
 		Seen: func(h *model.History) bool {
-			seen := make(map[string]bool)
-			for _, log := range model.Audit(h).Topic(topic) {
-				for i := range log.Records {
-					r := &log.Records[i]
-					if r.Kind != model.Data || r.ID == "" {
-						continue
-					}
-					if seen[r.ID] {
-						return true
-					}
-					seen[r.ID] = true
-				}
-			}
-			return false
+			ids := list.Without(idsIn(h, topic, model.Data), []string{""})
+			return len(list.Set(ids)) < len(ids)
 		},
 	}
 }
@@ -115,13 +99,7 @@ func SometimesReturned(group string) Sometimes {
 
 // SometimesCrash requires that a process is killed.
 func SometimesCrash() Sometimes {
-	return Sometimes{
-		Name: "crash/any",
-		Says: "A process was killed.",
-		Seen: func(h *model.History) bool {
-			return anyEvent(h, func(e *model.Event) bool { return e.Kind == model.Crash })
-		},
-	}
+	return someEvent("crash/any", "A process was killed.", func(_ *model.History, e *model.Event) bool { return e.Kind == model.Crash })
 }
 
 // SometimesRejected requires a record in the dead-letter topic.
@@ -133,26 +111,28 @@ func SometimesRejected(dlq string) Sometimes {
 			for range model.Appends(h, dlq) {
 				return true
 			}
-			for _, log := range model.Audit(h).Topic(dlq) {
-				for i := range log.Records {
-					if log.Records[i].Kind == model.Data {
-						return true
-					}
-				}
-			}
-			return false
+			return idsIn(h, dlq, model.Data) != nil
 		},
 	}
 }
 
-func anyEvent(h *model.History, is func(*model.Event) bool) bool {
-	events := h.Events()
-	for i := range events {
-		if is(&events[i]) {
-			return true
+// idsIn returns the ID of each record of one kind that a topic has at the end.
+func idsIn(h *model.History, topic string, kind model.RecordKind) (ids []string) {
+	for _, log := range model.Audit(h).Topic(topic) {
+		for _, r := range list.Filter(log.Records, func(r model.Record) bool { return r.Kind == kind }) {
+			ids = append(ids, r.ID)
 		}
 	}
-	return false
+	return ids
+}
+
+// someEvent requires one event that fits.
+func someEvent(name, says string, fits func(*model.History, *model.Event) bool) Sometimes {
+	return Sometimes{name, says, func(h *model.History) bool { return anyEvent(h, func(e *model.Event) bool { return fits(h, e) }) }}
+}
+
+func anyEvent(h *model.History, is func(*model.Event) bool) bool {
+	return (&observe.Run{History: h}).Saw(is)
 }
 
 // SometimesAborted requires a record of an aborted transaction in the topic.
@@ -160,31 +140,16 @@ func SometimesAborted(topic string) Sometimes {
 	return Sometimes{
 		Name: "aborted/" + topic,
 		Says: "A transaction that wrote to " + topic + " was aborted.",
-		Seen: func(h *model.History) bool {
-			for _, log := range model.Audit(h).Topic(topic) {
-				for i := range log.Records {
-					if log.Records[i].Kind == model.Aborted {
-						return true
-					}
-				}
-			}
-			return false
-		},
+		Seen: func(h *model.History) bool { return idsIn(h, topic, model.Aborted) != nil },
 	}
 }
 
 // SometimesFenced requires that a process gets a response which says that it is fenced, such as PRODUCER_FENCED.
 // An error that a fault of the schedule returned does not count.
 func SometimesFenced() Sometimes {
-	return Sometimes{
-		Name: "fenced/any",
-		Says: "A producer or a member was fenced and got to know.",
-		Seen: func(h *model.History) bool {
-			return anyEvent(h, func(e *model.Event) bool {
-				return e.Outcome != model.Unknown && fence(e) != "" && !madeUp(h, e)
-			})
-		},
-	}
+	return someEvent("fenced/any", "A producer or a member was fenced and got to know.", func(h *model.History, e *model.Event) bool {
+		return e.Outcome != model.Unknown && fence(e) != "" && !madeUp(h, e)
+	})
 }
 
 // madeUp reports whether a fault made the response, so that no broker got the request.
@@ -195,14 +160,8 @@ func madeUp(h *model.History, answer *model.Event) bool {
 
 // SometimesLostEnd requires that a broker ends a transaction, but the process never gets the response to EndTxn.
 func SometimesLostEnd() Sometimes {
-	return Sometimes{
-		Name: "lost-end/any",
-		Says: "The answer to an EndTxn that took effect got lost.",
-		Seen: func(h *model.History) bool {
-			return anyEvent(h, func(e *model.Event) bool {
-				return e.Kind == model.Reply && e.Op == "EndTxn" &&
-					e.Outcome == model.Unknown && e.Err == ""
-			})
-		},
-	}
+	return someEvent("lost-end/any", "The answer to an EndTxn that took effect got lost.", func(_ *model.History, e *model.Event) bool {
+		return e.Kind == model.Reply && e.Op == "EndTxn" &&
+			e.Outcome == model.Unknown && e.Err == ""
+	})
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props/internal/list"
 )
 
 // NoLoss requires that a program which stores records in objects loses none. Each record of topic below the
@@ -71,12 +72,12 @@ func checkLoss(h *model.History, topic, group, dlq string) (f Findings) {
 			}
 			at := log.Position(r.Offset)
 			found, letters := stored.at(log.Partition, r.Offset), letters.of(at)
-			line := found.holding(r.ID)
+			line := list.Find(found, func(x line) bool { return x.kind == model.Data && x.id == r.ID })
 			switch {
-			case line != nil && len(letters) > 0:
+			case line.object != nil && len(letters) > 0:
 				f.Add(fmt.Sprintf("%s (id %s) is in both: object %s and dead letter %s", at, r.ID,
 					line.object.Key, letters[0].place()), log.Seq, commit.Seq, line.object.Seq, letters[0].log.Seq)
-			case line == nil && len(letters) == 0 && complete:
+			case line.object == nil && len(letters) == 0 && complete:
 				f.Add(fmt.Sprintf("%s (id %s) is in neither object nor dead letter, and the committed offset of %s is %d%s",
 					at, r.ID, group, commit.Offset, found.instead()), log.Seq, commit.Seq)
 			}
@@ -137,24 +138,7 @@ func linesOf(audit model.Audited, topic string) lines {
 
 // at returns the lines of this partition and offset.
 func (l lines) at(partition int32, offset int64) lines {
-	from, _ := slices.BinarySearchFunc(l, offset, func(x line, offset int64) int {
-		return cmp.Or(cmp.Compare(x.partition, partition), cmp.Compare(x.offset, offset))
-	})
-	to := from
-	for to < len(l) && l[to].partition == partition && l[to].offset == offset {
-		to++
-	}
-	return l[from:to]
-}
-
-// holding returns the first line with the data of id, or nil.
-func (l lines) holding(id string) *line {
-	for i := range l {
-		if l[i].kind == model.Data && l[i].id == id {
-			return &l[i]
-		}
-	}
-	return nil
+	return equalRange(l, func(x line) int { return cmp.Or(cmp.Compare(x.partition, partition), cmp.Compare(x.offset, offset)) })
 }
 
 // OneObjectPerOffset requires that each record is stored at most once in all objects, with the ID that it has in

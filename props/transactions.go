@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props/internal/list"
 )
 
 // NoExternalCallInTransaction requires that a process calls no store and no database during a Kafka
@@ -236,12 +237,7 @@ func anyError(e *model.Event, errs ...string) string {
 	if slices.Contains(errs, e.Err) {
 		return e.Err
 	}
-	for i := range e.Parts {
-		if slices.Contains(errs, e.Parts[i].Err) {
-			return e.Parts[i].Err
-		}
-	}
-	return ""
+	return list.Find(e.Parts, func(p model.Part) bool { return slices.Contains(errs, p.Err) }).Err
 }
 
 // fence returns the error by which a response says that the process is fenced, or "". A producer without a
