@@ -121,7 +121,7 @@ func (t *Program) Test(ctx context.Context, o campaign.Options) (out *campaign.O
 	if out, err = t.testAfterEarlier(ctx, subject, o); err == nil {
 		t.seeStart(out)
 		tellStretching(out, clock.Stretched())
-		out.Warn(slices.Concat(t.checked.allWarnings(), t.shared.logWarnings(), t.Found().FlagNotes)...)
+		out.Warn(slices.Concat(t.checked.allWarnings(), t.shared.logWarnings(), t.ageWarnings(), t.Found().FlagNotes)...)
 		if t.shared.unreset.Load() {
 			out.Warn(unreset)
 		}

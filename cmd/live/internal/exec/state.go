@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/clock"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/disk"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/seal"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
@@ -139,4 +140,15 @@ func (t *Program) playWatchingState(ctx context.Context, a *attempt, play func(c
 	}
 	t.misledByState = true
 	return fmt.Errorf("%w: in a later run without faults, the program %s", sim.ErrNotTested, worse)
+}
+
+// ageWarnings names the folders in which the jumping clock may give files a wrong age.
+func (t *Program) ageWarnings() (all []string) {
+	for _, dir := range append(t.dirs(), t.Out) {
+		if kind := disk.ForeignTimes(dir); kind != "" && clock.Jumps() && all == nil {
+			all = append(all, dir+" is on "+kind+", where the jumping clock may give a file a wrong age. If the program depends on the age "+
+				"of files, test it with --clock real")
+		}
+	}
+	return all
 }

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+	"time"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/place"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/seal"
@@ -29,7 +30,11 @@ func (v Volumes) of(replica string) string { return filepath.Join(v.Dir, replica
 func (v Volumes) Mounts(replica string) (all []seal.Mount, err error) {
 	for i, path := range v.Paths {
 		own := filepath.Join(v.of(replica), strconv.Itoa(i)+"-"+filepath.Base(path))
-		if err := os.MkdirAll(own, 0o700); err != nil {
+		if _, err = os.Stat(own); err != nil {
+			second := time.Now().Truncate(time.Second) // see Used
+			err = errors.Join(os.MkdirAll(own, 0o700), os.Chtimes(own, second, second))
+		}
+		if err != nil {
 			return nil, fmt.Errorf("making a folder for --state: %w", err)
 		}
 		all = append(all, seal.Mount{From: own, At: path})
@@ -45,11 +50,16 @@ func (v Volumes) Wipe(replica string, life int) error {
 	return nil
 }
 
-// Used reports whether some replica has anything in its folder for a path.
+// Used reports whether some replica has had anything in its folder for a path. A spool is empty again at the end, but its
+// time is no longer a whole second.
 func (v Volumes) Used(path string) bool {
 	i := slices.IndexFunc(v.Paths, func(outer string) bool { return place.Within(path, outer) })
-	found, _ := fs.Glob(os.DirFS(v.Dir), "*/*/"+strconv.Itoa(i)+"-*/*") // the pattern is valid
-	return len(found) > 0
+	found, _ := fs.Glob(os.DirFS(v.Dir), "*/*/"+strconv.Itoa(i)+"-*") // the pattern is valid
+	return slices.ContainsFunc(found, func(own string) bool {        
+		files, _ := os.ReadDir(filepath.Join(v.Dir, own))
+		info, err := os.Stat(filepath.Join(v.Dir, own))
+		return len(files) > 0 || err == nil && info.ModTime().Nanosecond() != 0
+	})
 }
 
 // Prepare adds more paths to those of [Volumes]. They are results of [place.Real]. None may hide one of needed.

@@ -198,7 +198,8 @@ func (r *run) hear(l *life) {
 		case proc.WantsAsk:
 			go func() { l.Send(proc.Message{Op: proc.Asks, Ask: r.nextAsk(l)}) }()
 		case proc.Deploys:
-			r.deploy(l, m.Overlap)
+			// The volume of a replica belongs to one process at a time, as in a StatefulSet.
+			r.deploy(l, m.Overlap && (r.Program == nil || r.Program.Volumes.Paths == nil))
 		case proc.Joined:
 			close(l.joined)
 		case proc.Answers:
