@@ -29,6 +29,9 @@ type SinkRow struct {
 // Outer begins the name of a field that says where a row is: see [SinkRow].
 const Outer = "@"
 
+// DigestOfDigits begins the digest of a long value that is a time, or a number with a prefix such as "INV-". Such values can agree by chance.
+const DigestOfDigits = "#n"
+
 // KeyField returns the name under which the rows of a request have a digest of its idempotency key, if the user has said
 // that the key is in this field or header.
 func KeyField(name string) string { return Outer + "once." + name }

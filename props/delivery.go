@@ -146,7 +146,7 @@ func (d Delivery) AddressOf(e *model.Event, keys map[string]bool) string {
 func (d Delivery) TargetOf(h *model.History) func(*model.Event) string {
 	targets := make(map[string]string)
 	for _, r := range d.run(h).Rows {
-		targets[r.Server+r.Path] = r.Sink
+		targets[r.Server+r.Path], _, _ = baseline.CutState(r.Sink)
 	}
 	return func(e *model.Event) string {
 		switch m := e.Meaning(); {

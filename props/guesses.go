@@ -31,7 +31,7 @@ var guesses = []Guess{
 		If:   "a sink is written only under faults",
 		Then: "a topic or an object has dead letters. Another one is ignored, or may be a fallback if it gets the data of a missing row", Override: "`Role`", Asks: true,
 	}, {
-		If:   "a fault sends a record to a sink named failed, rejected, parked, poison, quarantine or unprocessed",
+		If:   "a fault sends a record to a sink named failed, rejected, parked, poison, quarantine or unprocessed, or a rejection leaves its row in a new state",
 		Then: "it may have dead letters", Override: "`Role`", Asks: true,
 	}, {
 		If:   "keys in Redis have one plain value, the program checks them, and it has other results",

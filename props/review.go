@@ -34,6 +34,8 @@ type Fate struct {
 	Unread  bool
 	// DeadLetter: it has one. Filtered: the program skips it on purpose.
 	DeadLetter, Filtered bool
+	// Parked is such as "table outbox where status = 'FAILED'" if it is lost in that state, which only a rejection would excuse.
+	Parked string
 	// Waits is the topic of [Delivery].Reads in which it waits for its rows.
 	Waits string
 	// Effects are its results and dead letters, and Extra those among them that are too many.
@@ -45,7 +47,7 @@ type Fate struct {
 func fateOf(v *excuse.Verdict) Fate {
 	s := explain.SubjectOf(v)
 	f := Fate{
-		ID: v.ID, Position: s.Position, Lost: v.Lost, Repeated: v.Repeats != nil, Partial: v.Partial, Unknown: v.Unknown, Waits: v.Waits,
+		ID: v.ID, Position: s.Position, Lost: v.Lost, Repeated: v.Repeats != nil, Partial: v.Partial, Unknown: v.Unknown, Waits: v.Waits, Parked: s.Parked,
 		DeadLetter: len(v.Dead) > 0, Filtered: v.Filtered, Effects: list.Map(slices.Concat(v.Results, v.Dead), effectOf), Overwritten: s.Overwritten,
 	}
 	for _, d := range v.Repeats {
@@ -97,8 +99,8 @@ type Question struct {
 	No  []Correction `json:"no,omitempty"`
 	// About are the kinds of property that it leaves open.
 	About []Kind `json:"about"`
-	// Fails are those of About that would be broken but for the name of a sink, or because the only result was deleted. If one is
-	// claimed, the test is not tested, strict or not.
+	// Fails are those of About that would be broken but for the name of a sink or the state of a row, or because the only result was
+	// deleted. If one is claimed, the test is not tested, strict or not.
 	Fails []Kind `json:"fails,omitempty"`
 	// Blocks says that runs without faults show the same. Nothing can be tested until it is answered.
 	Blocks bool `json:"blocks,omitempty"`

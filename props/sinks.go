@@ -1,6 +1,8 @@
 package props
 
 import (
+	"fmt"
+	"regexp"
 	"strings"
 
 	"github.com/hopcheck/hopcheck/model"
@@ -27,6 +29,9 @@ const (
 type Sink struct {
 	// Name is as a verdict prints it: "topic invoices", "objects lake/*.json", "POST payments:80/charges",
 	// "table charges". The first word and the end of a path can be left out, and * stands for any text.
+	//
+	// With the role [DeadLetters], it can name a state of rows: "table outbox where status = 'FAILED'". That excuses only a record
+	// that a server has refused for good.
 	Name string `json:"name"`
 	// Role is what its rows mean. If you give some sinks the role [Results], each record needs a row in one of these.
 	Role Role `json:"role,omitempty"`
@@ -61,6 +66,24 @@ func sinkOf(s baseline.Statement) Sink {
 // Names reports whether s is about the sink or place with this name. Both may have a control character as it is, or as
 // reports show it: see [model.Printable].
 func (s Sink) Names(name string) bool { return baseline.Names(s.Name, name) }
+
+// notAName fits a list, a URL, a condition without "where", and a topic with a character that Kafka forbids.
+var notAName = regexp.MustCompile(`^\s|\s$|^(\S+ )?\S+, |^(\w+ )?https?://|^(table|collection) .*[=<>']|^\S+ (\S+ )?(=|is) |^topic .*[^\w.*-]`)
+
+// CheckName returns an error if no sink can have the Name.
+func (s Sink) CheckName() error {
+	switch name, state, found := baseline.CutState(s.Name); {
+	case notAName.MatchString(name):
+		return fmt.Errorf(`%q cannot be the name of a sink. Name one as the verdict prints it, such as "topic invoices" or "POST pay:80/charges". `+
+			`Dead letters can also be "table outbox where status = 'FAILED'"`, s.Name)
+	case found && s.Role != DeadLetters:
+		return fmt.Errorf(`%q: only a statement about dead letters can have "where"`, s.Name)
+	case found && !baseline.ValidState(state):
+		return fmt.Errorf(`%q: after "where", want conditions such as status = 'FAILED', status in (8, 9), tries >= 10 or failed_at is not null, `+
+			`joined by "and"`, s.Name)
+	}
+	return nil
+}
 
 // Holding says what a sink holds at the end of a run, and how it is judged.
 type Holding struct {

@@ -68,7 +68,7 @@ var arrows = []struct {
 		"sim/engine", "model", "props", "sim", "sim/classic", "sim/draw", "sim/overlay", "sim/s3",
 		"sim/cover", "sim/internal/aim", "sim/internal/crew", "sim/internal/lines", "sim/internal/memnet", "sim/shard", "sim/request", "sim/serve",
 		"sim/internal/dates", "sim/internal/run", "sim/internal/verdict", "sim/decode", "sim/input", "sim/login", "sim/rows", "sim/schedule", "sim/tap",
-		"sim/rule/...", "sim/story", "sim/internal/cause", "sim/internal/trouble", "sim/internal/situation",
+		"sim/rule/...", "sim/story", "sim/internal/cause", "sim/internal/trouble", "sim/internal/situation", "sim/internal/spelling",
 	}},
 	{"cmd/simrun/cli", []string{
 		"cmd/internal/merge", "cmd/simrun/...", "model", "props", "sim", "sim/cover", "sim/draw", "sim/overlay", "sim/schedule", "sim/shard",

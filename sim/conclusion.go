@@ -88,6 +88,9 @@ func (c Campaign) conclude(r *Report) *Conclusion {
 	if c.tally != nil && c.tally.d.Pipeline != nil && r.Table != nil && !facts.Shard {
 		r.Table.Flow = c.tally.flow(c.World.WithDefaults(), r)
 	}
+	if c.tally != nil && !facts.Shard {
+		end.Warnings = append(end.Warnings, unmatched(c.tally.d.Sinks, slices.Concat(end.Holdings, c.tally.Holdings()))...)
+	}
 	end.Warnings = append(end.Warnings, c.World.setupWarnings()...)
 	if !facts.Shard && end.Status != Broken {
 		end.Warnings = append(end.Warnings, r.Table.Warnings()...)

@@ -36,6 +36,8 @@ func (h Hop) check() error {
 		switch roles := []Role{Results, DeadLetters, Ignored, Temporary}; {
 		case s.Name == "":
 			return wrongf(`%s: a sink has no name, such as "topic invoices"`, sinksField)
+		case s.CheckName() != nil:
+			return wrongf("%s: %v", sinksField, s.CheckName())
 		case s.Role != "" && !slices.Contains(roles, s.Role):
 			return wrongf("%s: %s has the role %q; there are %q", sinksField, s.Name, s.Role, roles)
 		case s.Rows < 0, s.Rows > 0 && s.Role != "" && s.Role != Results:

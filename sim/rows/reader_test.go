@@ -88,3 +88,16 @@ func TestTable(t *testing.T) {
 		t.Error("rows without exported fields look empty")
 	}
 }
+
+// TestLongValues wants a digest that tells times and counters from other texts. The name of a state stays readable.
+func TestLongValues(t *testing.T) {
+	for text, ofDigits := range map[string]bool{
+		"2026-01-05T10:00:00.123Z": true, "Mon, 05 Jan 2026 10:00:00 GMT": true, "INVOICE-2026-000017": true,
+		"TRK3fa9c04be17d22": false, "7c9e6679-7425-40de-944b-e07fc1f90ae7": false, "ada_augusta_lovelace": false,
+	} {
+		got := reader.Object("k", []byte(`{"v":"`+text+`","state":"PERMANENTLY_FAILED","password":"CORRECT_HORSE_STAPLE"}`))[0].Fields
+		if got["v"][0] != '#' || strings.HasPrefix(got["v"], model.DigestOfDigits) != ofDigits || got["state"] != "PERMANENTLY_FAILED" || got["password"][0] != '#' {
+			t.Errorf("%s: %v", text, got)
+		}
+	}
+}

@@ -93,7 +93,7 @@ func (r Reader) set(n *node, name, text string, longest int) {
 		longest = 0
 	}
 	n.ids = append(n.ids, ids...)
-	n.fields = append(n.fields, [2]string{cmp.Or(name, "value"), shown(neutral(text, ids), longest)})
+	n.fields = append(n.fields, [2]string{cmp.Or(name, "value"), shownValue(neutral(text, ids), longest)})
 }
 
 // open adds the data that is encoded in a field, and reports whether there is any.

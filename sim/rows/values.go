@@ -2,10 +2,12 @@ package rows
 
 import (
 	"encoding/json"
+	"regexp"
 	"strconv"
 	"strings"
 	"unicode"
 
+	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
@@ -22,6 +24,25 @@ func shown(text string, longest int) string {
 		return text
 	}
 	return "#" + tap.Digest([]byte(text))[:8]
+}
+
+var (
+	// constant fits the name of a state, such as PERMANENTLY_FAILED. It is no token, and no name of a person.
+	constant = regexp.MustCompile(`^[A-Z]{2,12}(_[A-Z]{2,12}){1,3}$`)
+	// ofDigits fits a date or a time of day, a number, and a number behind a word.
+	ofDigits = regexp.MustCompile(`\d:\d\d|^\d{4}-\d\d-\d\d|^[A-Za-z]*[-_ ][-\d.]+$|^[A-Za-z]*000\d+$|^[-\d.TZ]+$`)
+)
+
+// shownValue is shown for the value of a field. If longest is 0, it tells nothing about the text.
+func shownValue(text string, longest int) string {
+	switch {
+	case len(text) <= longest || longest == 0 || len(text) > longestName:
+	case constant.MatchString(text):
+		return text
+	case ofDigits.MatchString(text):
+		return model.DigestOfDigits + shown(text, longest)[1:]
+	}
+	return shown(text, longest)
 }
 
 // rounded drops the last digits of a fraction. They depend on the order in which a sum was added up.

@@ -3,6 +3,8 @@ package schedule
 import (
 	"fmt"
 	"strings"
+
+	"github.com/hopcheck/hopcheck/sim/internal/spelling"
 )
 
 // DidYouMean returns ` (did you mean "crash"?)` for a word that is close to one
@@ -13,7 +15,7 @@ func DidYouMean(word string, choices []string) string {
 		return ""
 	}
 	for _, c := range choices {
-		if d := editDistance(strings.ToLower(word), strings.ToLower(c)); d < least {
+		if d := spelling.Distance(strings.ToLower(word), strings.ToLower(c)); d < least {
 			best, least = c, d
 		}
 	}
@@ -21,25 +23,4 @@ func DidYouMean(word string, choices []string) string {
 		return ""
 	}
 	return fmt.Sprintf(" (did you mean %q?)", best)
-}
-
-// editDistance is the number of bytes to insert, remove or change.
-func editDistance(a, b string) int {
-	row := make([]int, len(b)+1)
-	for j := range row {
-		row[j] = j
-	}
-	for i := range len(a) {
-		diagonal := row[0]
-		row[0] = i + 1
-		for j := range len(b) {
-			change := diagonal
-			if a[i] != b[j] {
-				change++
-			}
-			diagonal = row[j+1]
-			row[j+1] = min(change, row[j]+1, row[j+1]+1)
-		}
-	}
-	return row[len(b)]
 }

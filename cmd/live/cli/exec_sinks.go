@@ -29,6 +29,9 @@ func (f *statementFlag) Set(text string) error {
 	if err != nil || s.Name == "" {
 		return fmt.Errorf("want %s, where SINK is such as 'topic invoices'", f.form)
 	}
+	if err := s.CheckName(); err != nil {
+		return err
+	}
 	*f.to, f.given = append(*f.to, s), append(f.given, text)
 	return nil
 }
@@ -44,7 +47,7 @@ func statementFlags(fl *pflag.FlagSet, hop *sim.Hop) {
 	}
 	for role, usage := range map[sim.Role]string{
 		sim.Results:     "sink of results, such as 'topic invoices': each record needs a row in one of these",
-		sim.DeadLetters: "sink whose rows excuse missing results",
+		sim.DeadLetters: `sink whose rows excuse missing results, or their state: "table outbox where status = 'FAILED'"`,
 		sim.Ignored:     "sink that is not judged, such as 'topic logs'",
 		sim.Temporary:   "sink that must be empty at the end, such as 'table outbox'",
 	} {

@@ -61,6 +61,7 @@ func Learn(p Program, tail *model.History, runs []*model.History) *Reference {
 		l.findUnread()
 		l.findState()
 		l.findTrails()
+		l.findPhases()
 		if l.findUnjoined(); s.before == nil {
 			l.Unlinked, _ = s.linkFor(k)
 		}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props/internal/list"
 	"github.com/hopcheck/hopcheck/props/internal/observe"
 )
@@ -65,7 +66,7 @@ func (s *study) linkFor(k *Sink) (best *Link, sure bool) {
 		from := list.Filter(k.Run.fieldsWith(to.Value(k.Rows[0])), func(f FieldIn) bool {
 			return list.All(s.runs, func(run *Run) bool { return run.mayLink(f, to) })
 		})
-		switch alike := list.Filter(from, func(f FieldIn) bool { return namesFit(f, to, k.Rows[0]) }); {
+		switch alike := list.Filter(from, func(f FieldIn) bool { return oneID(f, to, k.Rows) }); {
 		case alike != nil:
 			return &Link{to, alike}, true
 		case from != nil && k.Stated.Link != "":
@@ -108,13 +109,21 @@ func (f FieldIn) lastName() string {
 	return strings.Join(letters.FindAllString(strings.ToLower(list.Last(strings.Split(f.Field, "."))), -1), "")
 }
 
-// namesFit reports whether two fields with the same values are one ID. For a text it is enough that one is named like an ID. Two
-// counters also agree, so numbers must be named after the same thing, as id in table orders and order_id are.
-func namesFit(from, to FieldIn, example *row) bool {
-	if number(to.Value(example)) == nil {
-		return IDName.MatchString(from.Field) || IDName.MatchString(to.Field)
+// longTexts reports whether some values are too many and too different to agree by chance. A text of 16 bytes or more is known only
+// by its digest, which tells whether it is a time or a number. A shorter one must have 8 bytes, and letters that differ: not "LABEL-0007".
+func longTexts(values []string) bool {
+	forms := list.Set(list.Map(values, func(v string) string { return digits.ReplaceAllString(v, "0") }))
+	return len(list.Set(values)) > 3 && 2*len(forms) > len(list.Set(values)) &&
+		list.All(values, func(v string) bool { return len(v) >= 8 && !strings.HasPrefix(v, model.DigestOfDigits) })
+}
+
+// oneID reports whether two fields with the same values are one ID. Long texts are. For other texts it is enough that one field is
+// named like an ID. Two counters also agree, so numbers must be named after the same thing, as id in table orders and order_id are.
+func oneID(from, to FieldIn, rows []*row) bool {
+	if number(to.Value(rows[0])) == nil {
+		return IDName.MatchString(from.Field) || IDName.MatchString(to.Field) || longTexts(list.Map(rows, to.Value))
 	}
-	ownSerial := example.Stored && to.lastName() == "id"
+	ownSerial := rows[0].Stored && to.lastName() == "id"
 	return !ownSerial && IDName.MatchString(to.Field) && list.Any(from.meanings(), func(name string) bool { return slices.Contains(to.meanings(), name) })
 }
 

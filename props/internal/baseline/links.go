@@ -67,6 +67,7 @@ func (run *Run) attribute() {
 		}
 	}
 	run.Attribute()
+	run.park()
 }
 
 // linked returns all fields with a made-up ID.
@@ -145,3 +146,6 @@ func (run *Run) follow(link Link) {
 		}
 	}
 }
+
+// MayLink reports whether the values of the sink fit a link that is not certain.
+func (k *Sink) MayLink() bool { return k.Unlinked != nil && len(k.Unlinked.From) > 0 }

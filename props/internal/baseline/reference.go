@@ -56,7 +56,8 @@ type Learnt struct {
 	Unjoined bool             `json:"unjoined,omitempty"` // a record gets a row there without its partner
 	Trends   map[string]Trend `json:"trends,omitempty"`   // by measure
 
-	Unlinked *Link `json:"unlinked,omitempty"` // it has no IDs, but this link would fit its values
+	Phases   []Phase `json:"phases,omitempty"`   // of the rows of records in a database
+	Unlinked *Link   `json:"unlinked,omitempty"` // it has no IDs, but this link would fit its values
 
 	Changes  bool     `json:"changes,omitempty"`  // the events of an entity change its row
 	Folds    bool     `json:"folds,omitempty"`    // several events may make one change

@@ -15,6 +15,7 @@ type Sink struct {
 	*Learnt // empty unless Known
 	Run     *Run
 	Name    string
+	Whole   string // Name without a state: see parked.go
 	Rows    []*row // without requests
 	Stated  Statement
 	Known   bool // runs without faults write to it
@@ -36,6 +37,7 @@ const (
 	UnderFaults
 	OnlyMarkers
 	AlwaysEmptied
+	UnusualState
 )
 
 func (k *Sink) role() (string, Guess) {
@@ -46,6 +48,8 @@ func (k *Sink) role() (string, Guess) {
 		return Results, 0
 	case run.Plain:
 		return DeadLetters, 0
+	case !k.Known && k.Whole != k.Name:
+		return DeadLetters, UnusualState
 	case DeadName.MatchString(k.Name):
 		return DeadLetters, NamedDead
 	case strings.HasPrefix(k.Name, "topic "+run.Group+"-") && strings.HasSuffix(k.Name, "-changelog"),
@@ -97,6 +101,7 @@ func (run *Run) add(name string, rows []*row) *Sink {
 		}
 	}
 	k.Latest, run.byName[name] = k.Learnt.Latest || k.Stated.Latest, k
+	k.Whole, _, _ = CutState(name)
 	k.Role, k.Guess = k.role()
 	return k
 }

@@ -35,7 +35,11 @@ func (s Statement) varies(field string) bool {
 
 // Names reports whether a statement with this pattern as its Name is about a sink or place.
 func Names(pattern, name string) bool {
-	pattern, name = model.Printable(pattern), model.Printable(name)
+	pattern, want, _ := CutState(model.Printable(pattern))
+	name, state, _ := CutState(model.Printable(name))
+	if state != want {
+		return false
+	}
 	first, rest, _ := strings.Cut(name, " ")
 	folder := strings.TrimSuffix(pattern, "/") + "/*"
 	return glob(pattern, name) || glob(folder, name) || glob(pattern, rest) || glob(folder, rest) || pattern == first && first == model.ObjectStore

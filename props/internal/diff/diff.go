@@ -74,6 +74,9 @@ func Of(run *baseline.Run, rec *record) Outcome {
 	// not paid in time. That is no dead letter.
 	dead := slices.DeleteFunc(run.Effects(rec, baseline.DeadLetters), func(r *row) bool {
 		k := run.Of(r)
+		if k.IsState() { // nor is a good record that an outage has parked
+			return !rec.Rejected() && run.Faulty() && k.Wanted(rec) == nil && (run.Exact() || !k.Known)
+		}
 		return run.Staged(rec) && rec.Failed() && k.Guessed(k.Role) && k.Stage(rec.Accepted).Most+k.Stage(rec.Accepted+1).Most > 0
 	})
 	return Outcome{rec, run, run.Expected(rec), run.Effects(rec, baseline.Results), dead}

@@ -82,6 +82,8 @@ func (o Outcome) eventsIn(k *sink) (e events) {
 func (o Outcome) sameCause(result, letter *row) bool {
 	k, carried := o.Run.Of(result), baseline.Carried(o.Record, []*row{letter})[0]
 	switch copied := baseline.Carried(o.Record, []*row{result})[0]; {
+	case o.Run.Of(letter).IsState() && result.Style == letter.Style: // the data beside a row of an outbox stays
+		return false
 	case len(o.Events) > 1:
 		return slices.Contains(o.eventsIn(k).applied, carried)
 	case carried != nil && copied != nil && copied != carried: // the other half of a join, unless it has both

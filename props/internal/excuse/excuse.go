@@ -39,6 +39,7 @@ const (
 
 	Log         // it has the name of a log
 	DeadLetters // it may have dead letters
+	Parked      // it is an unusual state of the row of a record that a server has refused
 	Memory      // see baseline.Memory
 	Uneven      // see baseline.Uneven
 	Markers     // it may have only markers
@@ -56,8 +57,11 @@ const (
 	Leftover    // it has rows at the end, and none without faults
 	Orphan      // it has rows whose made-up ID belongs to no record
 	Differs     // it has another value
+	Unlinked    // the same, but its rows may belong to records
 	Fixed       // the same, but that value may not depend on the input
 	Unwritten   // it is a whole database without a committed write
+
+	Reasons // is their number
 )
 
 // Question is a difference that only the user can decide. About, Fails and Blocks are as in props.Question.
@@ -164,14 +168,28 @@ func (v *Verdict) ask(condition bool, why Reason, k *sink, d *diff.Diff) bool {
 		} else if d.Kind == diff.Partial && why == Log {
 			q.About[0] = Partial
 		}
-		// A name alone must not let a test pass. Nor must the deletion of the only result.
-		if why == Log || why == DeadLetters && k.Role != baseline.DeadLetters && d.Kind == diff.Lacks || why == Expired && !v.Written() {
+		if q.failsAnyTest(v) {
 			q.Fails = q.About
 		}
 		v.Questions = append(v.Questions, q)
 	}
 	return condition
 }
+
+// failsAnyTest reports whether no test may pass while a question is open: it rests on a name, on the state of a row in place of
+// another sink's result, or on the deletion of the only result.
+func (q *Question) failsAnyTest(v *Verdict) bool {
+	switch q.Reason {
+	case DeadLetters:
+		return q.Sink.Role != baseline.DeadLetters && q.Diff.Kind == diff.Lacks
+	case Parked:
+		return list.Any(q.Diff.Sinks, func(k *sink) bool { return k.Name != q.Sink.Whole })
+	}
+	return q.Reason == Log || q.Reason == Expired && !v.Written()
+}
+
+// deadIn returns the reason for a question whether a sink has dead letters.
+func deadIn(k *sink) Reason { return map[bool]Reason{false: DeadLetters, true: Parked}[k.IsState()] }
 
 // Doubt returns why the loss of the record cannot be concluded, or nil.
 func (v *Verdict) Doubt() *Question {

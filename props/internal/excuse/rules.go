@@ -92,7 +92,7 @@ func onItsWay(v *Verdict, d *diff.Diff) bool {
 // repeatedByGuess: one of the sinks may have no results and no dead letters.
 func repeatedByGuess(v *Verdict, d *diff.Diff) bool {
 	return list.Any([]*sink{d.Sink, v.Run.Of(d.Rows[0])}, func(k *sink) bool {
-		return v.ask(k.Guessed(baseline.DeadLetters), DeadLetters, k, d) || v.ask(isLog(k), Log, k, d)
+		return v.ask(k.Guessed(baseline.DeadLetters), deadIn(k), k, d) || v.ask(isLog(k), Log, k, d)
 	})
 }
 
@@ -131,7 +131,7 @@ func deadLetter(v *Verdict, d *diff.Diff) bool {
 		return false
 	}
 	guessed := list.All(v.Dead, func(r *row) bool { return v.Run.Of(r).Guessed(baseline.DeadLetters) })
-	v.ask(guessed && d.Kind == diff.Lacks && v.Run.Due(v.Record), DeadLetters, v.Run.Of(v.Dead[0]), d)
+	v.ask(guessed && d.Kind == diff.Lacks && v.Run.Due(v.Record), deadIn(v.Run.Of(v.Dead[0])), v.Run.Of(v.Dead[0]), d)
 	return true
 }
 
@@ -181,9 +181,13 @@ func unread(v *Verdict, d *diff.Diff) bool {
 }
 
 // staging: the record is in a sink that is empty without faults. If that is a table at rest, no relay will take it any more.
+// And if the user has said which of its rows are dead letters, the others excuse nothing.
 func staging(v *Verdict, d *diff.Diff) bool {
 	r := list.Find(v.Run.Effects(v.Record, baseline.Temporary), (*row).Held)
-	return r != nil && v.ask(v.Run.Of(r).Guessed(baseline.Temporary) && !(v.Run.Rested() && r.Stored), Staging, v.Run.Of(r), d)
+	if r == nil || v.Run.Rested() && r.Stored || v.Run.Of(r).StatedStates() != nil {
+		return false
+	}
+	return v.ask(v.Run.Of(r).Guessed(baseline.Temporary), Staging, v.Run.Of(r), d)
 }
 
 // elsewhere: it lacks only rows that not all records have, and has its result in another sink than without faults.
@@ -240,7 +244,7 @@ func (v *Verdict) overwrittenIn(d *diff.Diff) (in *sink) {
 // writeFailed reports whether the run has no fault, and a write with the ID of the record has failed.
 func (v *Verdict) writeFailed() bool {
 	has := func(p model.Part) bool { return list.Any(p.Records, func(r model.Record) bool { return r.ID == v.ID }) }
-	return !v.Run.Saw(func(e *model.Event) bool { return e.Kind.Injected() }) && v.Run.Saw(func(e *model.Event) bool {
+	return !v.Run.Faulty() && v.Run.Saw(func(e *model.Event) bool {
 		refused := e.Err != "" || e.Outcome == model.NotDone || list.Any(e.Parts, func(p model.Part) bool { return p.Err != "" })
 		writes := e.Kind == model.Reply && e.Op == "Produce" || e.Kind == model.Return && e.Meaning().Does != model.Reads
 		return writes && refused && list.Any(e.Parts, has)

@@ -1,6 +1,7 @@
 package excuse
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/hopcheck/hopcheck/model"
@@ -67,7 +68,8 @@ func Questions(run *baseline.Run, records []*Verdict) (all []*Question) {
 	}
 	// The program may have sent an ID on and died before it stored it. So the row may be a duplicate, or part of a request that failed.
 	for _, link := range run.Ref.Links {
-		if k, rows := run.Sink(link.Sink), diff.Orphans(run, link); rows != nil && finished(run) && k.Role == baseline.Results {
+		k, rows := run.Sink(link.Sink), diff.Orphans(run, link)
+		if rows != nil && finished(run) && k.Role == baseline.Results && !slices.Contains(k.Stated.Varying, link.Field) {
 			all = append(all, &Question{Reason: Orphan, Sink: k, Row: rows[0], About: []string{Duplicate, Partial}})
 		}
 	}
@@ -89,7 +91,7 @@ func aboutValues(run *baseline.Run) (all []*Question) {
 	for i := 0; detours != nil && i < len(all); i++ {
 		all[i] = &Question{Reason: Fallback, Sink: detours[0], Value: all[i].Value, About: []string{all[i].About[0], Totals, Values}}
 		if detours[0].Role == baseline.DeadLetters {
-			all[i].Reason = DeadLetters
+			all[i].Reason = deadIn(detours[0])
 		}
 	}
 	return all
@@ -110,6 +112,8 @@ func valuesIn(k *sink) []*Question {
 		return ask(found, Markers, nil, Values)
 	case found != nil && k.MayBeLog:
 		return ask(found, Log, []string{stateKind(k)}, stateKind(k))
+	case found != nil && k.MayLink():
+		return ask(found, Unlinked, nil)
 	case found != nil:
 		return ask(found, Differs, nil)
 	case k.Unreadable(false) == "" && !baseline.PositionName.MatchString(k.Name) && !(k.Values && k.KeyedByTime()):

@@ -68,6 +68,9 @@ func unlessLost(v *verdict) *Correction {
 	if d := list.Find(v.Short, func(d *diff.Diff) bool { return d.Change != nil && d.Change.Ends }); d != nil {
 		return &Correction{If: "only the last state of an entity counts", Uncovers: overwrittenEvents, Sink: statement{Name: d.Sink.Name, Latest: true}}
 	}
+	if state := v.Run.Parked(v.Record); state != "" && v.Rejected() && len(v.Dead) == 0 {
+		return &Correction{If: "the rows of " + state + " are dead letters", Uncovers: "records with such a row", Sink: statement{Name: state, Role: baseline.DeadLetters}}
+	}
 	for _, k := range list.Map(v.Rows, v.Run.Of) {
 		if unstated := k.Role == baseline.Ignored && k.Guess != 0; unstated && !k.Known && !k.Is("topic") && !baseline.ReportName.MatchString(k.Name) {
 			return &Correction{If: k.Name + " holds dead letters", Uncovers: "records with a row there", Sink: statement{Name: k.Name, Role: baseline.DeadLetters}}
@@ -79,6 +82,8 @@ func unlessLost(v *verdict) *Correction {
 // unlessVarying is for a field that differs from the baseline.
 func unlessVarying(k *sink, field string) *Correction {
 	switch keyed := k.Keeping(observe.Topic) && k.Rows[0].Cell != ""; {
+	case k.MayLink():
+		return &Correction{If: fmt.Sprintf("%s is %s", k.Unlinked.FieldIn, k.Unlinked.From[0]), Uncovers: "its totals", Sink: statement{Name: k.Name, Link: k.Unlinked.Field}}
 	case keyed && !k.IDs && !k.Stated.Latest && !k.Running:
 		return &Correction{If: "only the last record of each key counts", Uncovers: "its earlier records", Sink: statement{Name: k.Name, Latest: true}}
 	case observe.Inner(field) && baseline.AttemptName.MatchString(field):

@@ -58,6 +58,8 @@ func seenOfRecord(run *baseline.Run, q *excuse.Question) string {
 		if d.Extra == nil {
 			return fmt.Sprintf("%s, and a row in %s", strings.Replace(text, "no effect anywhere", "no result", 1), k)
 		}
+	case excuse.Parked:
+		return fmt.Sprintf("been refused by a server for good. Its row ends in a state that no row of %s has without faults", k.Whole)
 	case excuse.Stopping:
 		return fmt.Sprintf("%s in %s, and without faults sequences that end there differ in that", rows, k)
 	case excuse.Memory:
@@ -124,7 +126,7 @@ func Ask(run *baseline.Run, q *excuse.Question) (asks string, yes, no []Correcti
 	case excuse.Decided:
 		return say("May a repeated record decide %s in %s again?", List(k.Decided), k), stating(statement{Varying: k.Decided}, k), nil
 	case excuse.Orphan:
-		return say("May %s have rows that belong to no record?", k), stating(statement{Link: baseline.NoLink}, k), nil
+		return say("May %s have rows that belong to no record?", k), stating(statement{Varying: []string{linkOf(k).Field}}, k), nil
 	case excuse.Unwritten:
 		name := map[string]string{"table *": "database", "keys *": "Redis", "collection *": "MongoDB"}[k.Name]
 		return say("Does the program only read its %s?", name), stating(ignored, k), stating(results, k)
@@ -135,6 +137,14 @@ func Ask(run *baseline.Run, q *excuse.Question) (asks string, yes, no []Correcti
 		return say("Do the rows of each record in %s matter?", k), yes, stating(ignored, k)
 	case excuse.DeadLetters:
 		return askDeadLetters(k)
+	case excuse.Parked:
+		if no = holdsResults(run.Sink(k.Whole)); run.Sink(k.Whole).Role != baseline.Results {
+			no = stating(statement{Role: run.Sink(k.Whole).Role}, run.Sink(k.Whole))
+		}
+		return say("Are the rows of %s dead letters?", k), stating(statement{Role: baseline.DeadLetters}, k), no
+	case excuse.Unlinked:
+		asks = say("Is %s the same thing as %s?", k.Unlinked.FieldIn, k.Unlinked.From[0])
+		return asks, stating(statement{Link: k.Unlinked.Field}, k), stating(statement{Link: baseline.NoLink}, k)
 	case excuse.Shared:
 		return askShared(q.Diff.Share)
 	case excuse.Branch:

@@ -71,7 +71,8 @@ func lacks(run *baseline.Run, d *diff.Diff) string {
 // Subject is what a sentence about a record names. For a lost entity that is one of its events, and for a sequence one of its requests.
 type Subject struct {
 	model.Position
-	Overwritten int64 // Seq of the call that replaced or removed a row that it lacks, or 0
+	Overwritten int64  // Seq of the call that replaced or removed a row that it lacks, or 0
+	Parked      string // see props.Fate
 
 	seq      int64
 	response *model.Event
@@ -96,6 +97,12 @@ func SubjectOf(v *verdict) Subject {
 	case n > 1:
 		event := v.Event(v.FirstLackingEvent(v.Lacks.Sinks))
 		s.Position, s.seq, s.lacks = event.Position, event.Seq, s.lacks+" "+whichEvent(v.Record, event)
+	}
+	if state := v.Run.Parked(v.Record); v.Lost && state != "" && !v.Rejected() {
+		if s.Parked = state; v.Run.Sink(state).Rows != nil { // its row only seems to be missing
+			s.lacks = "no result"
+		}
+		s.lacks += ", and a row in " + state + ", although no server has refused it for good"
 	}
 	return s
 }

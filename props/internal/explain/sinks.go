@@ -63,6 +63,7 @@ var guesses = map[baseline.Guess]string{
 	baseline.NamedPosition:  "how far the program has come, by its name",
 	baseline.UnderFaults:    "written only under faults",
 	baseline.OnlyMarkers:    "markers or locks: they hold no data, and the results are elsewhere",
+	baseline.UnusualState:   "no row has this state without faults",
 	baseline.AlwaysEmptied:  "empty at the end of runs without faults",
 }
 
@@ -93,7 +94,7 @@ func Inferred(k *sink) (words, varying []string) {
 	add(!by && k.Latest && !k.Stated.Latest, "later rows replace earlier ones")
 	if link := linkOf(k); link.From != nil {
 		add(true, fmt.Sprintf("linked by %s, which is %s", link.Field, link.From[0]))
-	} else if link := k.Unlinked; link != nil && len(link.From) > 0 {
+	} else if link := k.Unlinked; k.MayLink() {
 		add(true, fmt.Sprintf("%s has the values of %s, but that may be chance: state the link if it is one", link.Field, link.From[0]))
 	}
 	add(owner != "", "a row counts for its "+owner+" ID")

@@ -35,10 +35,11 @@ type Run struct {
 	Rows      []*Row
 	Responses []*Row // to HTTP requests that are input. They are in no sink, but may have IDs that the program has made up
 
-	in      Input
-	slots   map[address]*Slot
-	fields  map[model.Position]Fields
-	fetches map[model.Position][]Fetch
+	in       Input
+	slots    map[address]*Slot
+	fields   map[model.Position]Fields
+	fetches  map[model.Position][]Fetch
+	rejected map[string]int64 // by ID: the last request
 }
 
 // Read reads a history. keyAt names the field with the idempotency key of the requests to an address, or returns "".

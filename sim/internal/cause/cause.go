@@ -19,6 +19,7 @@ const (
 	ResumesLate   = "resumes too late"
 	NoWait        = "does not wait for the response"
 	GoesOn        = "goes on after an error"
+	ParksGood     = "parks a good record"
 	GivesUp       = "gives up after some tries"
 	WeakAcks      = "weak acks"
 	NoFlush       = "no flush at shutdown"
@@ -61,6 +62,8 @@ var All = []Cause{
 	{StateBehind, "Write each change of the state to a changelog topic, in the transaction of the results.", stateBehind},
 	{KeyCollides, "Make the key from the ID of the event, or from topic, partition and offset together.", keyCollides},
 	{WeakAcks, "Set acks=all in the producer.", weakAcks},
+	{ParksGood, "Count a try, or park a row, only if a server refuses the record itself, as with MESSAGE_TOO_LARGE or the status 400. " +
+		"After a timeout, an outage or a restart, leave the row waiting and try again.", parksGood},
 	{ConfirmsFirst, "Confirm a position only after the broker has acknowledged each record up to it. Turn off automatic confirmations.", confirmsFirst},
 	{ResumesLate, "Use a slot that is not temporary, and resume at its confirmed position: start at 0/0, not at the end of the log.", resumesLate},
 	{PassesNumber, "Do not read above the last number or time: they are not committed in their order. Select the rows that are not " +

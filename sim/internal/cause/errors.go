@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/internal/trace"
 )
 
@@ -89,4 +90,22 @@ func (l *loss) instead(failed trace.Steps) *trace.Step {
 // hasCode reports whether the error of a step begins with one of some codes.
 func hasCode(s *trace.Step, codes ...string) bool {
 	return slices.ContainsFunc(codes, func(code string) bool { return strings.HasPrefix(s.Refusal(), code) })
+}
+
+// parksGood finds a record whose row is left in a state of failure, although no server has refused the record itself.
+func parksGood(c *trace.Case) *Finding {
+	if !c.Is(props.KindLost) {
+		return nil
+	}
+	for _, f := range c.Run.Hop.Account(c.Run.History).Records {
+		sink, state, parked := strings.Cut(f.Parked, " where ")
+		mark := c.Steps.Where(func(s *trace.Step) bool {
+			return slices.ContainsFunc(s.Changes, func(change *trace.Change) bool { return change.Sink == sink })
+		}).Last()
+		if f.ID == c.ID && parked && mark != nil {
+			failed := c.Steps.Before(mark).Where((*trace.Step).Failed).Last()
+			return found(trace.Steps{mark, failed}, "No server has refused the record for good, and still %s leaves its row with %s.", mark.Name(), state)
+		}
+	}
+	return nil
 }

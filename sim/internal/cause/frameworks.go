@@ -71,7 +71,7 @@ var frameworkCures = []struct {
 
 	{relay, MarkerFirst, nil, "Write the marker after the work.", "Mark a row, or move your position past it, only after the broker has acknowledged its record."},
 	{relay, GoesOn, nil, "After an error, do not count the record as sent.", "Mark a row, or move your position past it, only if its send has got no error. " +
-		"Keep a row that the broker refuses for good as a dead letter."},
+		"Keep a row that the broker refuses for good as a dead letter, for example with the status FAILED."},
 	{relay, NotIdempotent, nil, "Put the ID of the event into each record, and let the consumers skip a known ID.",
 		`It sends a row again if it dies before it has marked it. So claim only "at least once" for its topic.`},
 }
