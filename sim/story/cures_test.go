@@ -65,6 +65,7 @@ var mistakes = []mistake{
 	{"countsUp", cause.PassesNumber, countsUp, []string{"Select the rows that are not sent yet"}, "asks only for newer rows"},
 	{"relayMarksFirst", cause.MarkerFirst, relayMarksFirst, []string{"after the work"}, "With a relay: Mark a row, or move your position past it, only after"},
 	{"relayGoesOn", cause.GoesOn, relayGoesOn, []string{"do not count the record as sent"}, "With a relay: Mark a row, or move your position past it, only if"},
+	{"parksAfterTen", cause.ParksGood, parksAfterTen, []string{"only if a server refuses the record itself"}, "leaves its row with status = 'FAILED'"},
 	{"relayRepeats", cause.NotIdempotent, relayRepeats, []string{"skip a known ID"}, `claim only "at least once"`},
 	{"parksAndCommits", cause.NoWait, parksAndCommits, []string{"before you commit"}, "Produce orders-dlq has not succeeded"},
 	{"finishesOutOfOrder", cause.CommitsFirst, finishesOutOfOrder, []string{"the first one that is not finished"}, "was finished first"},
@@ -99,7 +100,7 @@ func run(t *testing.T, h sim.Hop, c sim.Campaign) *sim.Report {
 func TestCures(t *testing.T) {
 	for _, m := range mistakes {
 		t.Run(m.name, func(t *testing.T) {
-			effort.WholeOnly(t, "storesAndSends", "triesOnce", "outlives")
+			effort.WholeOnly(t, "triesOnce", "outlives")
 			if slices.Contains(slow, m.name) && *schedulesFlag == fewSchedules {
 				t.Skip("`.ci/more cures` runs this")
 			}

@@ -24,8 +24,8 @@ func ofTheRecord(err error) bool {
 	return errors.Is(err, kerr.InvalidRecord) || errors.Is(err, kerr.MessageTooLarge)
 }
 
-// parking has a relay that gives a row some status after so many errors that count.
-func parking(status string, tries int, counts func(error) bool, stated ...sim.Sink) sim.Hop {
+// countingTries has a relay that gives a row some status after so many errors that count.
+func countingTries(status string, tries int, counts func(error) bool, stated ...sim.Sink) sim.Hop {
 	h := serving(job.enqueue, relaying("where status = 'NEW'", func(j job) {
 		ctx, cancel := context.WithTimeout(j.Ctx, time.Second)
 		defer cancel()
@@ -44,7 +44,7 @@ func parking(status string, tries int, counts func(error) bool, stated ...sim.Si
 }
 
 func parksAfterTen(cure string) sim.Hop {
-	return parking("FAILED", 10, func(err error) bool { return cure == uncured || ofTheRecord(err) }, failedRows...)
+	return countingTries("FAILED", 10, func(err error) bool { return cure == uncured || ofTheRecord(err) }, failedRows...)
 }
 
 // tracking sends on only a number that it makes up.
@@ -67,23 +67,23 @@ func TestAdviceLeadsToTheVerdict(t *testing.T) {
 		hop         sim.Hop
 		fault, want string
 	}{
-		"parked":          {parking("FAILED", 1, ofTheRecord), rejected, "not tested: the verdict would rest on a guess. Are the rows of " + failedRows[0].Name},
-		"parked, stated":  {parking("FAILED", 1, ofTheRecord, failedRows...), rejected, "held: |status = 'FAILED': 1 row for 1 record, dead letters"},
-		"marked as sent":  {parking("SENT", 1, ofTheRecord, failedRows...), rejected, "has no effect in topic labels"},
-		"a typing error":  {parking("FAILED", 1, ofTheRecord, typo), rejected, `not tested: |has matched no row in any run. The nearest sink is "table outbox"`},
+		"parked":          {countingTries("FAILED", 1, ofTheRecord), rejected, "not tested: the verdict would rest on a guess. Are the rows of " + failedRows[0].Name},
+		"parked, stated":  {countingTries("FAILED", 1, ofTheRecord, failedRows...), rejected, "held: |status = 'FAILED': 1 row for 1 record, dead letters"},
+		"marked as sent":  {countingTries("SENT", 1, ofTheRecord, failedRows...), rejected, "has no effect in topic labels"},
+		"a typing error":  {countingTries("FAILED", 1, ofTheRecord, typo), rejected, `not tested: |has matched no row in any run. The nearest sink is "table outbox"`},
 		"label left out":  {tracking(false), "crash program/0 life 1 before request Produce 2", "has no effect in topic labels"},
 		"label sent anew": {tracking(true), "crash program/0 life 1 after request Produce 2", "held: |linked by tracking"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			s, err := schedule.Parse("world w\nseed 1\n" + c.fault)
+			fault, err := schedule.ParseFault(c.fault)
 			if err != nil {
 				t.Fatal(err)
 			}
-			c.hop.Name, c.hop.Replicas = "w", 1
-			r := run(t, c.hop, sim.Campaign{Replay: &s})
+			c.hop.Replicas = 1
+			r := run(t, c.hop, sim.Campaign{Replay: &sim.Saved{Schedule: schedule.Schedule{Seed: 1, Faults: []schedule.Fault{fault}}}})
 			got := fmt.Sprint(r.Conclusion.Status, ": ", r.Conclusion.Reason, r.Conclusion.Warnings, props.HoldingLines(r.Conclusion.Holdings))
 			if r.Failure != nil {
-				got = r.Failure.Broken.Witness
+				got = r.Failure.Broken[0].Witness
 			}
 			for part := range strings.SplitSeq(c.want, "|") {
 				if !strings.Contains(got, part) {
