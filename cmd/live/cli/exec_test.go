@@ -105,6 +105,9 @@ func consume(how string) error {
 	if words := strings.SplitN(how, " ", 3); words[0] == "keeps" {
 		return keepingState(client, words[1], words[2])
 	}
+	if database, ok := strings.CutPrefix(how, "inserts "); ok {
+		return insertAndCommit(client, database)
+	}
 	if how == "services" {
 		return markAndCharge(client)
 	}
