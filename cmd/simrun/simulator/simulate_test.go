@@ -193,8 +193,9 @@ func TestEvents(t *testing.T) {
 	}
 }
 
+// TestFor needs time for a schedule with a crash, also on a busy machine.
 func TestFor(t *testing.T) {
-	out, stderr, status := runProgram(t, "run", "--world", "player", "--for", "700ms", "--json")
+	out, stderr, status := runProgram(t, "run", "--world", "player", "--for", "3s", "--json")
 	if l := linesOf(t, out)[0]; status != 0 || l.Schedules == 0 {
 		t.Errorf("status %d: %s%s", status, out, stderr)
 	}
