@@ -211,6 +211,7 @@ func (l meteredLog) read(
 // ten times the batches need no more. (What grows is the list of parts, by some
 // hundred bytes each: see BenchmarkTileCompaction.)
 func TestTileMemory(t *testing.T) {
+	wholeOnly(t)
 	const most, slack = 2000, 100 << 10
 	var write, read, all [2]int64
 	for i, batches := range []int{10, 40} {

@@ -92,6 +92,7 @@ func TestTileRecoversFromEveryCall(t *testing.T) {
 }
 
 func TestTileRecoversFromSeveralCrashes(t *testing.T) {
+	wholeOnly(t)
 	rapid.Check(t, func(rt *rapid.T) {
 		var all []strike
 		for range rapid.IntRange(1, 6).Draw(rt, "processes") {
@@ -111,6 +112,7 @@ func TestTileRecoversFromSeveralCrashes(t *testing.T) {
 // Two runs on one checkpoint, however they overlap: each batch has one winner,
 // the other run stops and says so, and the sums are exact.
 func TestTileTwoRuns(t *testing.T) {
+	wholeOnly(t)
 	conflicts := 0
 	rapid.Check(t, func(rt *rapid.T) {
 		slow := rapid.SliceOfN(rapid.IntRange(0, 150), 0, 8).Draw(rt, "slow calls")

@@ -25,6 +25,7 @@ func campaign(t *testing.T, c sim.Campaign) *sim.Report {
 }
 
 func TestRightHopHolds(t *testing.T) {
+	effort.WholeOnly(t)
 	r := campaign(t, sim.Campaign{World: copierWorld(2, copier), Seed: 3, Schedules: 200})
 	if r.Failure != nil {
 		t.Fatal(r.Failure.Message("not saved"))

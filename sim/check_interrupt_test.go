@@ -14,6 +14,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/internal/effort"
 	"github.com/hopcheck/hopcheck/sim/support/halt"
 )
 
@@ -73,6 +74,7 @@ func cutReport(t *testing.T, dir string) (r sim.Report) {
 }
 
 func TestInterruptedTestLeavesItsResults(t *testing.T) {
+	effort.WholeOnly(t)
 	const incomplete = "the table is not complete"
 	for _, c := range []struct {
 		kind, timeout string

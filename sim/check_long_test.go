@@ -12,6 +12,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/internal/effort"
 	"github.com/hopcheck/hopcheck/sim/shard"
 )
 
@@ -66,6 +67,7 @@ func reportIn(t *testing.T, dir string) (r sim.Report) {
 }
 
 func TestCoresChangeNoResult(t *testing.T) {
+	effort.WholeOnly(t)
 	run := func(kind, workers string) (result, own string) {
 		dir := t.TempDir()
 		out, passed := checkLong(t, dir, kind, "-hopcheck.schedules=510", "-hopcheck.workers="+workers)

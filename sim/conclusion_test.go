@@ -11,6 +11,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/internal/effort"
 	. "github.com/hopcheck/hopcheck/sim/internal/parcels"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
@@ -40,6 +41,7 @@ func reportOf(t *testing.T, c sim.Campaign) *sim.Report {
 }
 
 func TestSavedFailureComesFirst(t *testing.T) {
+	effort.WholeOnly(t)
 	w := worldOf(t, sim.Hop{Run: commitFirst((*Job).Label)})
 	all := []sim.Saved{
 		savedFault(w, "idle", "crash # after request OffsetCommit 500"), savedFault(w, "first", afterCommit), savedFault(w, "second", afterCommit),

@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/internal/effort"
 )
 
 // Bill writes an invoice for each order, and waits for it.
@@ -39,6 +40,7 @@ func order(id string, rng *rand.Rand) sim.Input {
 }
 
 func TestBillInOrder(t *testing.T) {
+	effort.WholeOnly(t)
 	claims := []sim.Claim{sim.AtLeastOnce, sim.InOrder}
 	sim.CheckHop(t, sim.Hop{Run: Bill, Claims: claims})
 }

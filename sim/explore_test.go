@@ -11,6 +11,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/internal/effort"
 )
 
 // TestExploreShout is the test of the example, as far as there is time here.
@@ -43,6 +44,7 @@ func explored(t *testing.T, e sim.Exploration) *sim.Explored {
 // TestExploreAllCrashes wants the right copier to survive each single crash, and each of
 // them to strike.
 func TestExploreAllCrashes(t *testing.T) {
+	effort.WholeOnly(t)
 	w := oneCopier(24, copier)
 	x := explored(t, sim.Exploration{World: w})
 	if x.Failure != nil {
@@ -104,6 +106,7 @@ func TestExplorePairs(t *testing.T) {
 // strike, no two of them the same, and the same number in parts. There are some 3,000,
 // which takes too long here.
 func TestExploreEveryPairOnce(t *testing.T) {
+	effort.WholeOnly(t)
 	w := oneCopier(1, copier)
 	runs, most := make(map[string]int), 0
 	w.Sometimes = []props.Sometimes{{Name: "crashes", Seen: func(h *model.History) bool {

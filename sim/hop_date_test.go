@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/internal/effort"
 	"github.com/hopcheck/hopcheck/sim/internal/parcels"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
@@ -31,6 +32,7 @@ func byDate(fields, before, after string) sim.Hop {
 }
 
 func TestInputFromTheFuture(t *testing.T) {
+	effort.WholeOnly(t)
 	const at, advice = `"at":"2025-03-01T09:00:00+01:00"`, "Date: time.Date(2025, 3, 1, 8, 1, 0, 0, time.UTC),"
 	for name, c := range map[string]struct {
 		fields, before, after string

@@ -51,12 +51,10 @@ func keeping(buffer int) func(context.Context) error {
 }
 
 func TestShapesOverflowBuffers(t *testing.T) {
+	effort.WholeOnly(t)
 	for buffer, loses := range map[int][]string{
 		3: {schedule.Bursts, schedule.Backlog, schedule.Flood}, 15: {schedule.Backlog, schedule.Flood}, 500: {schedule.Flood}, 5000: nil,
 	} {
-		if effort.Pick(buffer >= 500, false) {
-			continue
-		}
 		w := worldOfHop(t, sim.Hop{Run: keeping(buffer)})
 		for _, shape := range schedule.Inputs() {
 			want := ""
@@ -116,6 +114,7 @@ func TestKeylessInputIsSpread(t *testing.T) {
 }
 
 func TestWhoGetsAFlood(t *testing.T) {
+	effort.WholeOnly(t)
 	taking := func(poll, record time.Duration) func(context.Context) error {
 		return Polling(func(j *Job) {
 			time.Sleep(poll + record*time.Duration(len(j.Parcels)))

@@ -43,7 +43,7 @@ func TestWindowsClose(t *testing.T) {
 		"short sums":        {tumbling.Program{Window: 2 * time.Second, Sums: true}, "3 days later"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			effort.WholeOnly(t, "two_seconds", "a_day,_by_a_field")
+			effort.WholeOnly(t, "two_seconds")
 			r := windowReport(t, windowed(c.Program))
 			if said := strings.Join(r.Conclusion.Warnings, "\n"); r.Conclusion.Status != sim.Held || !strings.Contains(said, c.says) {
 				t.Errorf("the correct program: %+v, %+v", r.Conclusion, r.Failure)
@@ -58,6 +58,7 @@ func TestWindowsClose(t *testing.T) {
 
 // TestRepeatedWindow has a program that writes a window, and then commits. A kill in between writes the same sums again.
 func TestRepeatedWindow(t *testing.T) {
+	effort.WholeOnly(t)
 	h := windowed(tumbling.Program{Window: time.Hour, Sums: true})
 	h.Claims = []sim.Claim{sim.ExactlyOnce}
 	if r := windowReport(t, h); r.Failure == nil || len(r.Failure.Schedule.Faults) == 0 {
@@ -67,6 +68,7 @@ func TestRepeatedWindow(t *testing.T) {
 
 // TestFullBatchIsNoWindow has a program that never writes its last batch. Later records would hide that.
 func TestFullBatchIsNoWindow(t *testing.T) {
+	effort.WholeOnly(t)
 	r := windowReport(t, windowed(tumbling.Program{Window: time.Hour, Batch: 3}))
 	if r.Failure == nil || len(r.Failure.Schedule.Faults) > 0 {
 		t.Errorf("want a failure without faults, got %+v", r.Conclusion)

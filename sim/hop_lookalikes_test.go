@@ -175,7 +175,7 @@ func TestLookalikes(t *testing.T) {
 		})}, "crash # before request OffsetCommit 1", "", "at least once held\n"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			effort.WholeOnly(t, "fallback_is_never_used", "balance_is_sent_again", "balance_is_wrong", "manifest", "manifest_without_data")
+			effort.WholeOnly(t, "manifest", "manifest_without_data")
 			w, f, res := runUnder(t, c.hop, c.faults)
 			tally := sim.TallyOf(w)
 			tally.Add(res.History)

@@ -103,7 +103,7 @@ func TestQuestions(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			effort.WholeOnly(t, "dead_letter", "left", "smaller_value", "filter")
+			effort.WholeOnly(t, "filter")
 			_, _, res := runUnder(t, c.hop, c.faults)
 			open := sim.QuestionsIn(reread(t, res.History))
 			if len(res.Broken) > 0 || len(open) != 1 || open[0].Asks != c.asks || open[0].Blocks != (c.faults == "") {
@@ -128,6 +128,7 @@ func TestQuestions(t *testing.T) {
 
 // TestRowsRaiseNoQuestionOfFields has a row without an ID for each record, beside one with the ID.
 func TestRowsRaiseNoQuestionOfFields(t *testing.T) {
+	effort.WholeOnly(t)
 	seat := func(j *Job, p Parcel) {
 		j.Send("seats", p.Depot, `{"zone":"front","depot":%q,"grams":%d}`, p.Depot, p.Grams)
 	}
@@ -248,6 +249,7 @@ func conclude(t *testing.T, h sim.Hop) (*sim.Conclusion, int) {
 
 // TestQuestionEndsTheTest wants a warning, a failure of a strict test, and a failure at once without faults.
 func TestQuestionEndsTheTest(t *testing.T) {
+	effort.WholeOnly(t)
 	const asks = "Is topic parked a dead-letter topic?"
 	end, _ := conclude(t, sim.Hop{Run: EachParcel(orDeadLetter)})
 	if end.Status != sim.Held || end.Answers[0].Verdict != "unknown" || len(end.Warnings) != 1 || !strings.HasSuffix(end.Warnings[0], asks) {
@@ -305,6 +307,7 @@ func charging(key func(Parcel) string) sim.Hop {
 }
 
 func TestStatedKey(t *testing.T) {
+	effort.WholeOnly(t)
 	byID := charging(func(p Parcel) string { return "a charge for the parcel " + p.ID })
 	_, f, _ := runUnder(t, byID, beforeCommit)
 	const offer = `Sinks: []sim.Sink{{Name: "POST api:80/charges", Key: "payment.idempotency_key"}},`
@@ -371,6 +374,7 @@ func TestNothingLeftToJudge(t *testing.T) {
 }
 
 func TestVaryingObject(t *testing.T) {
+	effort.WholeOnly(t)
 	for field, holds := range map[string]bool{"meta": true, "meta.nth": true, "met": false} {
 		_, f, _ := runUnder(t, sim.Hop{
 			Claims: []sim.Claim{sim.SameState}, Sinks: []sim.Sink{{Name: "*", Varying: []string{field}}},

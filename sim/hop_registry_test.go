@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sr"
 
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/internal/effort"
 	. "github.com/hopcheck/hopcheck/sim/internal/parcels"
 	"github.com/hopcheck/hopcheck/sim/registry"
 )
@@ -74,6 +75,7 @@ func TestSchemas(t *testing.T) {
 		}, same},
 	} {
 		t.Run(name, func(t *testing.T) {
+			effort.WholeOnly(t, "Avro", "bare_Protobuf")
 			h := sim.Hop{Input: []sim.Samples{{File: "orders.jsonl", ID: "order_id"}}, Services: []sim.Service{registry.New(c.schemas...)}}
 			losesOnlyIfWrong(t, h, func(wrong bool) func(context.Context) error {
 				return eachRecord(wrong, func(j *Job, r *kgo.Record) error {

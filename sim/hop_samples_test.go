@@ -15,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/internal/effort"
 	. "github.com/hopcheck/hopcheck/sim/internal/parcels"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
@@ -105,6 +106,7 @@ func TestFormsOfIDs(t *testing.T) {
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {
+			effort.WholeOnly(t, "number_as_key")
 			losesOnlyIfWrong(t, c.hop, func(wrong bool) func(context.Context) error { return eachRecord(wrong, c.do) })
 		})
 	}

@@ -195,6 +195,7 @@ var wrongPrograms = map[string]struct {
 func TestWrongPrograms(t *testing.T) {
 	for name, c := range wrongPrograms {
 		t.Run(name, func(t *testing.T) {
+			effort.WholeOnly(t, "sum", "one_of_two_rows", "filter_hides_no_loss", "error_report_is_no_dead_letter")
 			w, f, res := runUnder(t, c.hop, c.faults)
 			if f == nil {
 				t.Fatal("it held")
@@ -309,7 +310,7 @@ func summaryOf(t *testing.T, h sim.Hop, schedules int) string {
 func TestCorrectPrograms(t *testing.T) {
 	for name, c := range correctPrograms {
 		t.Run(name, func(t *testing.T) {
-			effort.WholeOnly(t, "filter", "dead_letters", "summary_of_each_batch", "fake_absorbs_repeats", "format_of_its_own")
+			effort.WholeOnly(t, "filter", "fake_absorbs_repeats", "format_of_its_own")
 			if !strings.Contains(summaryOf(t, c.hop, *verdictSchedules), c.says) {
 				t.Errorf("the verdict does not say %q", c.says)
 			}

@@ -137,8 +137,7 @@ func TestKindsOfInput(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			effort.WholeOnly(t, "skips", "parks", "mirrors", "idempotent", "deduplicates", "exits_at_tombstone", "skips_large",
-				"drops_the_rest", "reads_aborted", "repeats", "sums_twice", "goes_back", "third_effect")
+			effort.WholeOnly(t, "skips", "idempotent", "sums_twice", "exits_at_tombstone")
 			w := worldOfHop(t, small(c.hop))
 			if c.fault != "" {
 				wantVerdict(t, runShape(t, w, "", c.fault), c.breaks, c.says)

@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/internal/effort"
 	. "github.com/hopcheck/hopcheck/sim/internal/parcels"
 )
 
@@ -44,6 +45,7 @@ func TestRefusalsGoOn(t *testing.T) {
 
 // TestRetryTopicMayWait has a program whose retry topic has a delay.
 func TestRetryTopicMayWait(t *testing.T) {
+	effort.WholeOnly(t)
 	for _, c := range []struct {
 		delay, rest time.Duration
 		stuck       bool

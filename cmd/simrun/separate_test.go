@@ -4,6 +4,8 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"github.com/hopcheck/hopcheck/cmd/internal/effort"
 )
 
 // TestSeparate has a service that ships an older client than Hopcheck needs, alone and in a workspace. A small module stands
@@ -13,6 +15,7 @@ func TestSeparate(t *testing.T) {
 	const goMod = "module shop\n\ngo 1.22\n\nrequire " + pgx + " v5.0.0\n\nreplace " + pgx + " => ./pgx\n"
 	for _, work := range []string{"off", "auto"} {
 		t.Run(work, func(t *testing.T) {
+			effort.WholeOnly(t, "off")
 			inFolder(t, map[string]string{
 				"go.mod": goMod, "go.work": "go 1.22\nuse .\n", "main.go": "package main\nimport _ \"" + pgx + "\"\nfunc main() {}\n",
 				"pgx/go.mod": "module " + pgx + "\n", "pgx/pgx.go": "package pgx\n",

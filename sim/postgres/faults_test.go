@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/internal/effort"
 	"github.com/hopcheck/hopcheck/sim/postgres"
 	"github.com/hopcheck/hopcheck/sim/postgres/server/servertest"
 )
@@ -44,6 +45,7 @@ func skipsAtLock(ctx context.Context, db *pgx.Conn, o order) error {
 
 // TestTableHasFaultsInsideCalls uses a table with many first rows.
 func TestTableHasFaultsInsideCalls(t *testing.T) {
+	effort.WholeOnly(t)
 	servertest.Need(t)
 	for fault, store := range map[string]func(context.Context, *pgx.Conn, order) error{
 		"partial-1": pay(true), "deadlock": skipsAtLock, "": pay(false),

@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/internal/effort"
 	"github.com/hopcheck/hopcheck/sim/postgres"
 	"github.com/hopcheck/hopcheck/sim/postgres/server/servertest"
 )
@@ -52,6 +53,7 @@ func TestFirstRows(t *testing.T) {
 		"swallows a delete":  {remove, true, "has no effect in table orders"},
 	} {
 		t.Run(name, func(t *testing.T) {
+			effort.WholeOnly(t, "swallows_an_update")
 			w, err := paying(t, unpaidOrder, c.statement, c.careless).World(t)
 			if err != nil {
 				t.Fatal(err)

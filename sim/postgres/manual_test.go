@@ -116,6 +116,7 @@ func TestManual(t *testing.T) {
 		"inbox": {Run: consumer(inbox), Claims: once}, "inbox alone": {Run: consumer(inboxAlone)},
 	} {
 		t.Run(name, func(t *testing.T) {
+			effort.WholeOnly(t, "insert")
 			h.Record, h.Records, h.Services = record, 8, []sim.Service{postgres.Files("testdata/schema.sql")}
 			w, err := h.World(t)
 			if err != nil {

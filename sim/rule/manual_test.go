@@ -53,7 +53,7 @@ func TestExamples(t *testing.T) {
 			if !strings.Contains(text(t, "../../docs/verdicts.md"), text(t, file)) {
 				t.Errorf("the manual lacks the query of %s", file)
 			}
-			effort.WholeOnly(t, "sums", "payments")
+			effort.WholeOnly(t, "payments")
 			f := campaign(t, world(t, program(true), postgres.RuleFiles(file)...), 0).Failure
 			if f == nil || f.Property != "rule/"+name || len(f.Schedule.Faults) == 0 || !f.Repeats {
 				t.Errorf("the wrong program gives %+v", f)

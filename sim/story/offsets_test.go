@@ -13,6 +13,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/internal/cause"
+	"github.com/hopcheck/hopcheck/sim/internal/effort"
 	"github.com/hopcheck/hopcheck/sim/internal/parcels"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
@@ -61,6 +62,7 @@ func countsOffsets(cure string) sim.Hop {
 
 // TestOtherLags has programs whose commits stay behind for other reasons, also just before a gap or the last record.
 func TestOtherLags(t *testing.T) {
+	effort.WholeOnly(t)
 	for every := 2; every <= 4; every++ {
 		h := amongAborted(func(j *parcels.Job, r *kgo.Record) {
 			partition := fmt.Sprint(r.Partition)

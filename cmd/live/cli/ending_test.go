@@ -11,6 +11,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/hopcheck/hopcheck/cmd/internal/effort"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 )
 
@@ -22,6 +23,7 @@ func resultsIn(dir string) (junit, page string) {
 
 // TestExecCtrlC interrupts a long test as soon as it shows a question.
 func TestExecCtrlC(t *testing.T) {
+	effort.WholeOnly(t)
 	t.Parallel()
 	dir := t.TempDir()
 	args := []string{"exec", "--json", "--kafka-port=0", "--s3-port=0", "--records=4", "--redis", "--for=5m", "--out", dir}
@@ -50,6 +52,7 @@ func TestExecCtrlC(t *testing.T) {
 
 // TestExecLeavesNoEarlierResult lets a test reach its time limit in its first run. The next test ends at its start.
 func TestExecLeavesNoEarlierResult(t *testing.T) {
+	effort.WholeOnly(t)
 	t.Parallel()
 	dir := t.TempDir()
 	start := func(flag string) int {

@@ -22,6 +22,7 @@ func needsClock(t *testing.T, l execLine) {
 }
 
 func TestExecChoosesItsClock(t *testing.T) {
+	effort.WholeOnly(t)
 	t.Parallel()
 	mock := httptest.NewServer(http.NotFoundHandler())
 	t.Cleanup(mock.Close)
@@ -47,7 +48,6 @@ func TestExecChoosesItsClock(t *testing.T) {
 		"is outside the test":                   {after(`printf 'GET / HTTP/1.0\r\n\r\n' >/dev/tcp/` + strings.Replace(mock.Listener.Addr().String(), ":", "/", 1) + ";"), "--clock="},
 	} {
 		t.Run(why, func(t *testing.T) {
-			effort.WholeOnly(t, "is_outside_the_test")
 			t.Parallel()
 			l, stderr := run(t, c.command, c.flag)
 			wantAll(t, l.WhyRealClock, why)
@@ -70,6 +70,7 @@ func TestExecRefusesClock(t *testing.T) {
 
 // TestExecTimeoutIsReal has a downtime that is longer than the timeout of the test.
 func TestExecTimeoutIsReal(t *testing.T) {
+	effort.WholeOnly(t)
 	t.Parallel()
 	l, stderr, status := runExec(t, consumerThat(t, "topic"), "--clock=jumping", "--timeout=5m", "--records=4",
 		scheduleOfVersion4(t, "downtime program/0 life 1 after request Produce 2 for 10m"))
@@ -130,6 +131,7 @@ func TestExecLongFaults(t *testing.T) {
 
 // TestExecShortRest has a rest that is shorter than the session timeout of the dead process.
 func TestExecShortRest(t *testing.T) {
+	effort.WholeOnly(t)
 	t.Parallel()
 	l, stderr, status := runExec(t, consumerThat(t, "topic"), "--rest=5s", "--records=4", withFault(t, "crash program/0 life 1 before request Produce 2"))
 	if status != 0 {

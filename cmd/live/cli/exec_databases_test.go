@@ -30,12 +30,13 @@ type execCase struct {
 	says    string
 }
 
-func runCases(t *testing.T, fault string, cases map[string]execCase) {
+// runCases runs each case. The short form has only wrong uses, and the cases that are named.
+func runCases(t *testing.T, fault string, cases map[string]execCase, short ...string) {
 	plan := savedAs(t, "schedule", "world program\nseed 1\n"+fault+"\n")
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
-			if name == "correct" || name == "missing" {
-				effort.WholeOnly(t)
+			if c.status != exit.Misused {
+				effort.WholeOnly(t, short...)
 			}
 			t.Parallel()
 			l, stderr, status := runExec(t, consumerThat(t, c.program), append(c.flags, "--records", "10", "--schedule", plan)...)
@@ -60,7 +61,7 @@ func TestExecPostgres(t *testing.T) {
 		"mistake":    {"topic", with("create table a (\n b txt)"), exit.NotRun, `schema.sql:2: ERROR: type "txt"`},
 		"URL":        {"topic", []string{"--postgres", "postgres:///shop"}, exit.Misused, "use --sink and --reset"},
 		"port alone": {"topic", []string{"--postgres-port", "1"}, exit.Misused, "without --postgres"},
-	})
+	}, "wrong", "mistake")
 }
 
 func TestExecReset(t *testing.T) {
@@ -71,5 +72,5 @@ func TestExecReset(t *testing.T) {
 		"missing": {"topic", []string{"--sink=echo 100"}, 0, "add --reset"},
 		"fails":   {counts, []string{sink, "--reset=echo denied >&2; false"}, exit.NotRun, "--reset: exit status 1: denied"},
 		"shared":  {counts, []string{sink, "--reset=true", "--workers=2"}, exit.Misused, "under another run"},
-	})
+	}, "fails")
 }

@@ -128,6 +128,7 @@ func listen(file string) bool {
 
 // TestExecFaults runs a program behind a start script that passes no signal on.
 func TestExecFaults(t *testing.T) {
+	effort.WholeOnly(t)
 	t.Parallel()
 	for name, c := range map[string]struct {
 		habits, faults string
@@ -150,7 +151,6 @@ func TestExecFaults(t *testing.T) {
 		"late, waits":  {"", "delay P request Produce 2 by 1s\ncrash P before request Produce 2", 0, "start 2"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			effort.WholeOnly(t, "acks=1")
 			t.Parallel()
 			plan, diary := filepath.Join(t.TempDir(), "schedule"), filepath.Join(t.TempDir(), "diary")
 			text := "world program\nseed 1\n" + strings.ReplaceAll(c.faults, " P ", " program/0 life 1 ") + "\n"

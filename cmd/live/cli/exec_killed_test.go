@@ -8,12 +8,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hopcheck/hopcheck/cmd/internal/effort"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 )
 
 // TestExecAfterKill wants the next test to remove the folders of a killed one, but not those of a failure or of a test
 // that goes on.
 func TestExecAfterKill(t *testing.T) {
+	effort.WholeOnly(t)
 	t.Parallel()
 	temp, err := os.MkdirTemp("/tmp", "") // with a longer path, the folder for sockets would be elsewhere
 	if err != nil {

@@ -40,7 +40,7 @@ func TestExecOutside(t *testing.T) {
 	} {
 		for _, r := range c.runners {
 			t.Run(fmt.Sprint(name, " as ", r), func(t *testing.T) {
-				effort.WholeOnly(t, "refused_as_root", "printed_as_nobody")
+				effort.WholeOnly(t, "refused_as_root")
 				t.Parallel()
 				c.test(o.newSite(t, r))
 			})

@@ -45,10 +45,10 @@ func TestExecReport(t *testing.T) {
 
 // TestExecNewGroup wants a program that starts at the end to lose records by a kill, and none before.
 func TestExecNewGroup(t *testing.T) {
+	effort.WholeOnly(t)
 	t.Parallel()
 	for start, want := range map[string]int{"latest": exit.Broken, "earliest": 0} {
 		t.Run(start, func(t *testing.T) {
-			effort.WholeOnly(t, "latest")
 			t.Parallel()
 			l, stderr, status := runExec(t, consumerThat(t, "habits "+os.DevNull+" "+start), "--new-group", "--kills", "1")
 			if status != want || l.Runs != 1 || len(l.Warnings) > 0 {
@@ -65,6 +65,7 @@ func TestExecNewGroup(t *testing.T) {
 
 // TestExecSentences wants a replay to name its fault, its input, and the flag that accepts its risk.
 func TestExecSentences(t *testing.T) {
+	effort.WholeOnly(t)
 	t.Parallel()
 	for name, c := range map[string]struct{ lines, says, risk, cause string }{
 		"ignores-error": {
@@ -75,7 +76,6 @@ func TestExecSentences(t *testing.T) {
 		"acks-one": {"input flood\nleader program/0 life 1 at request Produce 50", "50th Produce (input: flood)\n", "leader", "weak acks"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			effort.WholeOnly(t, "ignores-error")
 			t.Parallel()
 			plan := filepath.Join(t.TempDir(), "schedule")
 			if err := os.WriteFile(plan, []byte("world program\nseed 1\n"+c.lines+"\n"), 0o600); err != nil {

@@ -88,6 +88,7 @@ func TestExecAtRest(t *testing.T) {
 }
 
 func TestExecBadRequests(t *testing.T) {
+	effort.WholeOnly(t)
 	t.Parallel()
 	other, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

@@ -15,6 +15,7 @@ import (
 // TestExecRounds has one run at a time. Each schedule so far kills the program once, so it has a third life only in a
 // later round.
 func TestExecRounds(t *testing.T) {
+	effort.WholeOnly(t)
 	t.Parallel()
 	test := func(t *testing.T, habit string, flags ...string) (execLine, int) {
 		t.Parallel()
@@ -41,7 +42,6 @@ func TestExecRounds(t *testing.T) {
 		}
 	})
 	t.Run("a loss by earlier rounds counts", func(t *testing.T) {
-		effort.WholeOnly(t)
 		l, status := test(t, "tires", "--kills", "2")
 		if status != exit.Broken || l.Runs != 2 || l.Replays.Played != 2 || l.Replays.Showed != 0 || !strings.Contains(l.Earlier, "killed it") {
 			t.Fail()
@@ -51,6 +51,7 @@ func TestExecRounds(t *testing.T) {
 
 // TestExecFixedPort has two replicas in each of several runs, which all connect to one port.
 func TestExecFixedPort(t *testing.T) {
+	effort.WholeOnly(t)
 	if runtime.GOOS != "linux" {
 		t.Skip("only Linux says which process has a socket")
 	}

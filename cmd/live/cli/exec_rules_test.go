@@ -22,6 +22,7 @@ func counts(table, text string, n int) string {
 }
 
 func TestExecBrokenRule(t *testing.T) {
+	effort.WholeOnly(t)
 	t.Parallel()
 	const password = "x7Qp2LmN9vRt"
 	report := filepath.Join(t.TempDir(), "junit.xml")
@@ -41,6 +42,7 @@ func TestExecBrokenRule(t *testing.T) {
 }
 
 func TestJUnitHasEachRule(t *testing.T) {
+	effort.WholeOnly(t)
 	t.Parallel()
 	report := filepath.Join(t.TempDir(), "junit.xml")
 	_, stderr, status := runExec(t, consumerThat(t, "topic"), "--records=2", "--junit", report,
@@ -99,6 +101,7 @@ func TestExecQueries(t *testing.T) {
 }
 
 func TestExecMistakesInRules(t *testing.T) {
+	effort.WholeOnly(t)
 	t.Parallel()
 	runCases(t, "", map[string]execCase{
 		"no file":    {"topic", []string{"--rule", filepath.Join(os.DevNull, "a.sql")}, exit.Misused, "a.sql: mistake in the rule"},

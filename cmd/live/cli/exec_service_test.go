@@ -107,6 +107,7 @@ func TestExecFromFiles(t *testing.T) {
 
 // TestExecGivesUp has programs that cannot get a verdict. None waits for its hour to start.
 func TestExecGivesUp(t *testing.T) {
+	effort.WholeOnly(t)
 	t.Parallel()
 	foreign, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

@@ -58,7 +58,7 @@ func TestExecSinks(t *testing.T) {
 		"too many":        {"commit", "after", []string{"--replicas", "5000"}, exit.Misused, "--replicas is 5000: want 1 to"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			effort.WholeOnly(t, "dead_letters", "bad_statement", "too_many")
+			effort.WholeOnly(t, "bad_statement", "too_many")
 			t.Parallel()
 			plan := filepath.Join(t.TempDir(), "schedule")
 			text := "world program\nseed 1\ncrash program/0 life 1 " + c.kill + " request OffsetCommit 2\n"

@@ -54,6 +54,7 @@ func scheduleWith(t *testing.T, fault string) string {
 }
 
 func TestExecAbortsForTheDead(t *testing.T) {
+	effort.WholeOnly(t)
 	t.Parallel()
 	for _, flag := range []string{"--clock=real", "--clock="} {
 		diary := filepath.Join(t.TempDir(), "diary")

@@ -21,11 +21,11 @@ func needsNetwork(t *testing.T) {
 
 // TestExecStateLeaks follows the advice for a program that finds the files of an earlier run.
 func TestExecStateLeaks(t *testing.T) {
+	effort.WholeOnly(t)
 	needsNetwork(t)
 	t.Chdir(t.TempDir())
 	for _, how := range []string{"refuses", "skips"} {
 		t.Run(how, func(t *testing.T) {
-			effort.WholeOnly(t, "refuses")
 			l, stderr, status := runExec(t, consumerThat(t, "keeps "+how+" "+how), "--kills", "1", "--records", "8")
 			if status != exit.Undecided || !strings.HasSuffix(l.Why, "add --state ./"+how) {
 				t.Fatalf("status %d, %+v, %s", status, l, stderr)
@@ -48,6 +48,7 @@ func TestExecStateLeaks(t *testing.T) {
 
 // TestExecWipe has programs that number the orders of a partition. Both survive a kill, and one needs its file for that.
 func TestExecWipe(t *testing.T) {
+	effort.WholeOnly(t)
 	needsNetwork(t)
 	t.Parallel()
 	for name, c := range map[string]struct {
@@ -59,7 +60,6 @@ func TestExecWipe(t *testing.T) {
 		"restores":       {"restores", "wipe", 0},
 	} {
 		t.Run(name, func(t *testing.T) {
-			effort.WholeOnly(t, "needs_its_file", "restores")
 			t.Parallel()
 			dir := t.TempDir()
 			state, plan := filepath.Join(dir, "new", "state"), filepath.Join(dir, "schedule")

@@ -41,6 +41,7 @@ func minding(servers string, kinds []string) error {
 }
 
 func TestExecWith(t *testing.T) {
+	effort.WholeOnly(t)
 	t.Parallel()
 	for _, c := range []struct{ minds, flag, broken, says string }{
 		{"aborted unreadable", "--with=tombstones,unreadable,large,aborted,resent", "", ""},
@@ -49,7 +50,6 @@ func TestExecWith(t *testing.T) {
 		{"aborted unreadable", "--claim=once-per-event", "once per event", "are one event"},
 	} {
 		t.Run(c.flag, func(t *testing.T) {
-			effort.WholeOnly(t, "--with=aborted")
 			t.Parallel()
 			l, stderr, status := runExec(t, consumerThat(t, "minds "+c.minds), "--kills", "2", c.flag)
 			want := 0

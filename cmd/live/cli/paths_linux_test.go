@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hopcheck/hopcheck/cmd/internal/effort"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 )
 
@@ -52,6 +53,7 @@ func TestExecStateProtects(t *testing.T) {
 
 // TestExecStateStaysEmpty also has a file of options that is turned off on purpose.
 func TestExecStateStaysEmpty(t *testing.T) {
+	effort.WholeOnly(t)
 	needsNetwork(t)
 	t.Chdir(t.TempDir())
 	writeOptions(t, usualConfig, "command: other")

@@ -8,11 +8,14 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/hopcheck/hopcheck/cmd/internal/effort"
 )
 
 // TestUser builds the command of docs/worlds.md as its reader does, and runs it. It knows
 // the reader's world, and none of this module's.
 func TestUser(t *testing.T) {
+	effort.WholeOnly(t)
 	dir := t.TempDir()
 	env := slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "HOPCHECK_") })
 	run := func(status int, name string, args ...string) string {

@@ -30,6 +30,7 @@ func surveyOf(t *testing.T, out string) cli.WorldResult {
 
 // TestExplore wants every single crash of a world to be run, by any number of workers.
 func TestExplore(t *testing.T) {
+	effort.WholeOnly(t)
 	order := []string{"explore", "--world", "player", "--verb", "crash", "--json"}
 	out, stderr, status := runProgram(t, append(order, "--workers", "1")...)
 	if status != 0 || stderr != "" {
@@ -41,9 +42,6 @@ func TestExplore(t *testing.T) {
 		want.Kills < want.One-5 { // few find that the life has ended by itself
 		t.Errorf("got %s", out)
 	}
-	if effort.Pick(true, false) {
-		return // TestWorkers compares workers too
-	}
 	three, _, _ := runProgram(t, append(order, "--workers", "3")...)
 	if diff := cmp.Diff(want, surveyOf(t, three)); diff != "" {
 		t.Errorf("three workers differ from one (-one +three):\n%s", diff)
@@ -52,6 +50,7 @@ func TestExplore(t *testing.T) {
 
 // TestExplorePairs goes on to the first pairs of faults and is stopped by its limit.
 func TestExplorePairs(t *testing.T) {
+	effort.WholeOnly(t)
 	const limit = 190
 	order := []string{"explore", "--world", "player", "--verb", "crash", "--faults", "2",
 		"--limit", "190"}

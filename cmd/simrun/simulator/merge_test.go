@@ -14,6 +14,7 @@ import (
 
 // TestShards wants from all shards the result of one machine, and from fewer never "held".
 func TestShards(t *testing.T) {
+	effort.WholeOnly(t)
 	for _, test := range []struct {
 		call    string
 		differs []string
@@ -23,7 +24,6 @@ func TestShards(t *testing.T) {
 		{"explore --world player --verb crash", []string{"Schedules", "Wanted", "VirtualS"}},
 	} {
 		t.Run(test.call, func(t *testing.T) {
-			effort.WholeOnly(t, "explore_--world_player_--verb_crash")
 			whole, _, _ := runProgram(t, strings.Fields(test.call+" --json")...)
 			merge := []string{"merge", "--json"}
 			for i := 3; i > 0; i-- {

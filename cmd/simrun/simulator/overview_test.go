@@ -26,6 +26,7 @@ func mainOfFive() {
 }
 
 func TestOverview(t *testing.T) {
+	effort.WholeOnly(t)
 	t.Setenv(fiveWorlds, "1")
 	out, stderr, status := runProgram(t, "--schedules", "6")
 	if status != 0 || strings.Count(out, "\n") > 23 || regexp.MustCompile(`.{81}`).MatchString(out) {
@@ -36,9 +37,6 @@ func TestOverview(t *testing.T) {
 		t.Errorf("want a guarantee and a crash for each of five hops:\n%s", out)
 	}
 	for flag, want := range map[string]string{"--details": "hop  world", "--json": `{"kind":"world"`} {
-		if effort.Pick(flag == "--details", false) {
-			continue // TestTour has that table too
-		}
 		if out, _, status := runProgram(t, "--schedules", "6", flag); status != 0 || !strings.HasPrefix(out, want) {
 			t.Errorf("%s: status %d:\n%s", flag, status, out)
 		}

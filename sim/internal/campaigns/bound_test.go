@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/internal/effort"
 	. "github.com/hopcheck/hopcheck/sim/internal/parcels"
 	"github.com/hopcheck/hopcheck/sim/redis"
 	"github.com/hopcheck/hopcheck/sim/schedule"
@@ -38,6 +39,7 @@ func wantBound(t *testing.T, f *sim.Failure, about float64, says string) {
 
 // TestShortMemory has two replicas, so both must stay down.
 func TestShortMemory(t *testing.T) {
+	effort.WholeOnly(t)
 	test := func(program string, outage time.Duration, saved ...sim.Saved) *sim.Report {
 		h := sim.Hop{Claims: []sim.Claim{sim.ExactlyOnce}, Services: []sim.Service{redis.New()}, Outage: outage}
 		r, err := sim.Campaign{World: withOnly(t, program, h, "crash", sim.Downtime), Seed: 1, Part: sim.TableOnly, Saved: saved}.Run(t)
@@ -61,6 +63,7 @@ func TestShortMemory(t *testing.T) {
 
 // TestOutageOnEachClock lets simulations stand in for the runs of live mode.
 func TestOutageOnEachClock(t *testing.T) {
+	effort.WholeOnly(t)
 	var announced string
 	var searched int // runs after the first failure
 	test := func(program string, strict, jumps bool) *sim.Report {

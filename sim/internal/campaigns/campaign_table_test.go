@@ -122,7 +122,7 @@ func TestCellShowsMistake(t *testing.T) {
 		{"careless flush at shutdown", "POST api:80/labels (shutdown)", "refused", buffering("", "shutdown"), nil},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			effort.WholeOnly(t, "logs_the_error", "no_flush_at_shutdown")
+			effort.WholeOnly(t, "no_flush_at_shutdown")
 			for seed := range *tableSeeds {
 				r := campaignOf(t, hopOfParcels(c.run, c.without...), sim.Campaign{Seed: seed + 1, Part: sim.TableOnly})
 				if !slices.ContainsFunc(r.Table.Rows, func(row cover.Row) bool {
@@ -136,8 +136,9 @@ func TestCellShowsMistake(t *testing.T) {
 }
 
 func TestTableOfCorrectProgram(t *testing.T) {
+	effort.WholeOnly(t)
 	const leastDraws = 30 // random schedules that follow the table by default
-	r := campaignOf(t, hopOfParcels(buffering("", ""), effort.Pick([]string{"bursts", "backlog", "flood"}, nil)...), sim.Campaign{Seed: 1})
+	r := campaignOf(t, hopOfParcels(buffering("", "")), sim.Campaign{Seed: 1})
 	if r.Failure != nil {
 		t.Fatal(r.Failure.Message(""))
 	}
@@ -155,8 +156,8 @@ func TestTableOfCorrectProgram(t *testing.T) {
 
 // TestKeepGoing also replays the schedule of each cell.
 func TestKeepGoing(t *testing.T) {
-	h := hopOfParcels(EachParcel(func(j *Job, p Parcel) { j.Failed(func() { j.MustPost("/labels", p) }) }),
-		append([]string{"bursts", "backlog", "pause"}, effort.Pick([]string{"flood", "delay", "deploy", "evict"}, nil)...)...)
+	effort.WholeOnly(t)
+	h := hopOfParcels(EachParcel(func(j *Job, p Parcel) { j.Failed(func() { j.MustPost("/labels", p) }) }), "bursts", "backlog", "pause")
 	short, whole := campaignOf(t, h, sim.Campaign{Seed: 1}), campaignOf(t, h, sim.Campaign{Seed: 1, KeepGoing: true})
 	verdict := func(r *sim.Report, column string) string { return r.Table.Cell("POST api:80/labels", column).Verdict }
 	if verdict(short, "down") != cover.NotTried || verdict(whole, "down") != "LOST" || verdict(whole, "paused") != cover.NotTried ||
@@ -198,6 +199,7 @@ func TestFaultThatMissesDoesNotCount(t *testing.T) {
 }
 
 func TestAcceptedRisks(t *testing.T) {
+	effort.WholeOnly(t)
 	acksOne := func(swallows bool) func(context.Context) error {
 		return func(ctx context.Context) error {
 			producer, err := kgo.NewClient(kgo.RequiredAcks(kgo.LeaderAck()), kgo.DisableIdempotentWrite())
@@ -272,6 +274,7 @@ func TestTableFindsStaleWrite(t *testing.T) {
 
 // Too few schedules for the table leave a fifth for random ones. Just enough fill the table.
 func TestFewSchedulesHaveRandomOnes(t *testing.T) {
+	effort.WholeOnly(t)
 	hop := hopOfParcels(EachParcel(labelling), "delay", "deploy", "down", "error", "evict", "leader", "lose", "outage", "pause", "stop")
 	needed := campaignOf(t, hop, sim.Campaign{Part: sim.TableOnly}).Schedules
 	if r := campaignOf(t, hop, sim.Campaign{Schedules: needed}); r.Table.Left > 0 {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/internal/effort"
 	. "github.com/hopcheck/hopcheck/sim/internal/parcels"
 )
 
@@ -75,6 +76,7 @@ func TestDeployFences(t *testing.T) {
 
 // TestDeployLoses has a program that takes itself for the only writer of an object, and reads it only when it starts.
 func TestDeployLoses(t *testing.T) {
+	effort.WholeOnly(t)
 	under := striking(t, sim.Hop{Replicas: 1, Run: func(ctx context.Context) error {
 		start := Job{Ctx: ctx}
 		all := start.Get("lake/all")

@@ -105,6 +105,7 @@ func TestDown(t *testing.T) {
 
 // TestDownKafka: only the topic, or only commits, fail.
 func TestDownKafka(t *testing.T) {
+	effort.WholeOnly(t)
 	exits := striking(t, sim.Hop{Run: EachParcel(labelling)})
 	for _, op := range []string{"Produce", "OffsetCommit"} {
 		for _, mode := range []string{"unavailable", "refuses", "hangs", "slow"} {

@@ -17,6 +17,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/cover"
+	"github.com/hopcheck/hopcheck/sim/internal/effort"
 	. "github.com/hopcheck/hopcheck/sim/internal/parcels"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
@@ -44,6 +45,7 @@ func allBut(verbs ...string) []string {
 
 // TestErrorPaths has programs that give up in one place. If they end there instead, they hold.
 func TestErrorPaths(t *testing.T) {
+	effort.WholeOnly(t)
 	fails := func(j *Job, tries int, step func()) bool {
 		for range tries {
 			if !j.Failed(step) {
@@ -82,6 +84,7 @@ func TestErrorPaths(t *testing.T) {
 }
 
 func TestCompensationGetsItsRow(t *testing.T) {
+	effort.WholeOnly(t)
 	r := campaignOf(t, hopOfParcels(atOnce(func(j *Job, p Parcel) {
 		if j.MustPost("/stock", p); j.Failed(func() { j.Label(p) }) {
 			j.MustPost("/stock", p)
@@ -95,6 +98,7 @@ func TestCompensationGetsItsRow(t *testing.T) {
 
 // TestRaceOfReplicas has records without a key. Only the creation of a depot's object is not safe.
 func TestRaceOfReplicas(t *testing.T) {
+	effort.WholeOnly(t)
 	for _, wrong := range []bool{true, false} {
 		h := hopOfParcels(EachParcel(func(j *Job, p Parcel) {
 			store, key := sim.EnvOf(j.Ctx).Objects, fmt.Sprint("depots/", p.Grams)
@@ -120,6 +124,7 @@ func TestRaceOfReplicas(t *testing.T) {
 }
 
 func TestPauseOutlastsLongSession(t *testing.T) {
+	effort.WholeOnly(t)
 	for _, evicts := range []bool{true, false} {
 		without := allBut("pause")
 		if evicts {
@@ -135,6 +140,7 @@ func TestPauseOutlastsLongSession(t *testing.T) {
 
 // TestGapAtDeadLetter has a runner whose refusals of the dead letter miss so many times.
 func TestGapAtDeadLetter(t *testing.T) {
+	effort.WholeOnly(t)
 	const always, accepted = math.MaxInt, "gap:Produce parcels-dlq"
 	for _, c := range []struct {
 		strict, accepts bool

@@ -168,7 +168,7 @@ func TestEntities(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			effort.WholeOnly(t, "correct", "swallows_an_error", "shipped_before_paid")
+			effort.WholeOnly(t, "shipped_before_paid")
 			h := c.hop
 			h.Run, h.Input = ordersProgram(c.handle, "orders"), []sim.Samples{eventsIn(t, "orders", created+paid+shipped)}
 			if c.topics {

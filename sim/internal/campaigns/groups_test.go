@@ -24,6 +24,7 @@ func withKills(t *testing.T, h sim.Hop) *sim.Report {
 
 // TestSharedGroupWithOneSink has two programs in one group that write one topic. They may share the work or not.
 func TestSharedGroupWithOneSink(t *testing.T) {
+	effort.WholeOnly(t)
 	h := sim.Hop{Rest: time.Minute, Pipeline: []sim.Program{
 		stageIn("alarms", "pager", "orders", sends("notices"), commits), stageIn("alarms", "mailer", "orders", sends("notices"), commits),
 	}}
@@ -64,6 +65,7 @@ func TestGroupWithTwoTopics(t *testing.T) {
 
 // TestNewGroupFromTheBeginning has programs that read all records again at each start. They lose none, but repeat them.
 func TestNewGroupFromTheBeginning(t *testing.T) {
+	effort.WholeOnly(t)
 	renaming := func(topic string, group func() string) func(context.Context) error {
 		return func(ctx context.Context) error {
 			return stageIn(group(), "", topic, sends("indexed"), commits).Run(ctx)
@@ -80,7 +82,6 @@ func TestNewGroupFromTheBeginning(t *testing.T) {
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			effort.WholeOnly(t, "letters")
 			if end := withKills(t, h).Conclusion; end.Status != sim.Held || len(end.Questions) > 0 {
 				t.Errorf("%+v", end)
 			}
@@ -93,6 +94,7 @@ func TestNewGroupFromTheBeginning(t *testing.T) {
 }
 
 func TestCommitsToAnotherTopic(t *testing.T) {
+	effort.WholeOnly(t)
 	under := func(topic string) sim.Program {
 		return stage("billing", "orders", sends("paid"), func(ctx context.Context, c *kgo.Client, r *kgo.Record) error {
 			return c.CommitRecords(ctx, &kgo.Record{Topic: topic, Partition: r.Partition, Offset: r.Offset})

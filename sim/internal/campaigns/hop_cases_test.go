@@ -370,7 +370,7 @@ func TestHops(t *testing.T) {
 	}
 	for _, p := range programs {
 		t.Run(p.name, func(t *testing.T) {
-			effort.WholeOnly(t, "pool", "table-first", "batching", "working-careless", "partitions", "removed-noticing", "skipping", "same-instance", "latest", "compacted-counted", "store", "store-first", "produce", "call-first", "post")
+			effort.WholeOnly(t, "store", "store-first", "produce", "post", "latest")
 			h := p.also
 			h.Run, h.Topic, h.Group = p.run, "orders", "billing"
 			h.Servers = map[string]http.Handler{"payments:80": ok}

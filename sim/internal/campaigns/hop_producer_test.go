@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/internal/effort"
 	. "github.com/hopcheck/hopcheck/sim/internal/parcels"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
@@ -95,6 +96,7 @@ func TestProducers(t *testing.T) {
 		"two topics, atomic": {atomic, "has an effect in topic orders and none in topic payments"},
 	} {
 		t.Run(name, func(t *testing.T) { wantAtRest(t, c.hop, c.want) })
+		effort.WholeOnly(t, "waits", "answers_first")
 	}
 }
 
@@ -156,6 +158,7 @@ func TestSlowIsNotLost(t *testing.T) {
 }
 
 func TestRequestsInOrder(t *testing.T) {
+	effort.WholeOnly(t)
 	keyed := func(later bool) sim.Hop {
 		return ingesting(func(ctx context.Context, c *kgo.Client, r *kgo.Record) error {
 			send := func() error {

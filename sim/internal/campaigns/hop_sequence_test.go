@@ -13,6 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/internal/effort"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
@@ -160,6 +161,7 @@ func TestSequences(t *testing.T) {
 		"two topics, atomic":    {atomic, "an effect in topic orders and none in topic payments for POST /orders/{{number}}/pay"},
 	} {
 		t.Run(name, func(t *testing.T) { wantAtRest(t, c.hop, c.want) })
+		effort.WholeOnly(t, "correct", "loses_the_order")
 	}
 }
 

@@ -40,6 +40,7 @@ func ships(ctx context.Context, _ *kgo.Client, r *kgo.Record) error {
 }
 
 func TestMadeUpIDs(t *testing.T) {
+	effort.WholeOnly(t)
 	shop := func(newID func(*kgo.Record) string, shipping ...work) []sim.Program {
 		return []sim.Program{
 			stage("orders", "orders", renames("orders", "order_id", newID), sends("placed"), commits),
@@ -71,7 +72,6 @@ func TestMadeUpIDs(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			effort.WholeOnly(t, "last_hop_loses")
 			if c.hop.Claims == nil {
 				c.hop.Claims = []sim.Claim{sim.ExactlyOnce}
 			}
@@ -96,6 +96,7 @@ func TestMadeUpIDs(t *testing.T) {
 
 // TestSerialIDs has tables in which all serial numbers are equal. Only the one that is named after the order is a link.
 func TestSerialIDs(t *testing.T) {
+	effort.WholeOnly(t)
 	servertest.Need(t)
 	const schema = `create table orders (id serial primary key, request text, customer_id text);
 		create table items (id serial primary key, order_id int unique); create table visits (id serial primary key, customer_id text);

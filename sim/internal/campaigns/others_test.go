@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/internal/effort"
 	. "github.com/hopcheck/hopcheck/sim/internal/parcels"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
@@ -22,6 +23,7 @@ func ignoresErrors(j *Job, p Parcel) {
 }
 
 func TestWeakAcksComeFirstAndHideNothing(t *testing.T) {
+	effort.WholeOnly(t)
 	said := ""
 	w := worldWith(t, EachParcel(ignoresErrors, acks1...), "leader", "crash", "error", "rejection")
 	r, played := counted(t, sim.Campaign{World: w}, sim.Runner{Exact: true, Announce: func(text string) { said += text }})
@@ -40,6 +42,7 @@ func TestWeakAcksComeFirstAndHideNothing(t *testing.T) {
 }
 
 func TestOtherProblems(t *testing.T) {
+	effort.WholeOnly(t)
 	commitsFirst := Polling(func(j *Job) {
 		j.Commit()
 		for _, p := range j.Parcels {

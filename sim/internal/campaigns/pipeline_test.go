@@ -143,7 +143,7 @@ func TestPipelines(t *testing.T) {
 			"", "lost/orders payments commits first"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			effort.WholeOnly(t, "passes_on", "saga_loses")
+			effort.WholeOnly(t, "passes_on")
 			report := pipelineReport(t, sim.Hop{Pipeline: c.programs, Claims: []sim.Claim{c.claim}}, "crash")
 			flow, failure := report.Table.Flow, ""
 			if b := report.Bounds; len(b.NotProtected)+len(b.ProtectionUnknown) > 0 {
@@ -188,6 +188,7 @@ func pipelineReport(t *testing.T, hop sim.Hop, verb string) *sim.Report {
 
 // TestPipelineDeadLetter has a record with a result of one program and a dead letter of the next. That is no duplicate.
 func TestPipelineDeadLetter(t *testing.T) {
+	effort.WholeOnly(t)
 	report := pipelineReport(t, sim.Hop{Claims: []sim.Claim{sim.ExactlyOnce}, Pipeline: []sim.Program{
 		stage("billing", "orders", stores("invoices", true), sends("paid"), commits),
 		stage("shipping", "paid", orParks(stores("parcels", true), "paid.dlq"), commits),

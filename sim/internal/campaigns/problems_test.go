@@ -12,6 +12,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/internal/effort"
 	. "github.com/hopcheck/hopcheck/sim/internal/parcels"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
@@ -50,6 +51,7 @@ func posting(n int) func(context.Context) error {
 }
 
 func TestProblemHasItsLikeliestFault(t *testing.T) {
+	effort.WholeOnly(t)
 	w := worldWith(t, trying(1, func(j *Job, p Parcel) { j.Put("labels/"+p.ID, p.ID) }), "error", "rejection", "down")
 	r, _ := counted(t, sim.Campaign{World: w, KeepGoing: true}, sim.Runner{Exact: true})
 	if err := r.SaveProblems(t.TempDir()); err != nil {
@@ -83,6 +85,7 @@ func TestLossDoesNotHideStuck(t *testing.T) {
 }
 
 func TestBacklogAloneBlamesNoFault(t *testing.T) {
+	effort.WholeOnly(t)
 	w := worldWith(t, Polling(func(j *Job) {
 		if len(j.Parcels) > 5 {
 			j.Err = errors.New("too many at once")
@@ -100,6 +103,7 @@ func TestBacklogAloneBlamesNoFault(t *testing.T) {
 }
 
 func TestFailedCellsComeFirst(t *testing.T) {
+	effort.WholeOnly(t)
 	dir, said := t.TempDir(), ""
 	test := func(run func(context.Context) error, schedules int) (*sim.Report, []schedule.Schedule) {
 		w := worldWith(t, run, "crash", "error", "rejection")
@@ -149,6 +153,7 @@ func TestFailedCellsComeFirst(t *testing.T) {
 }
 
 func TestEachWayToAFailureHasItsStory(t *testing.T) {
+	effort.WholeOnly(t)
 	w := worldWith(t, posting(1), "down")
 	long, err := sim.Campaign{World: w, Seed: 1, Schedules: 500}.Run(t)
 	if err != nil || long.Failure == nil {

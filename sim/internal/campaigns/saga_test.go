@@ -76,6 +76,7 @@ func tableOf(t *testing.T, h sim.Hop) *sim.Report {
 // TestSagaDecisions wants one question for each decision. With the rules of the answers, the correct saga holds, and a loss in
 // any program is found.
 func TestSagaDecisions(t *testing.T) {
+	effort.WholeOnly(t)
 	for name, c := range map[string]struct {
 		soldOut, declined string
 		rules             []string
@@ -84,7 +85,6 @@ func TestSagaDecisions(t *testing.T) {
 		"one topic":  {"cancelled", "cancelled", []string{"cancelled-or-paid", "cancelled-or-shipped"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			effort.WholeOnly(t, "own_topics")
 			open := tableOf(t, saga("", c.soldOut, c.declined)).Conclusion.Questions
 			text := sim.QuestionLines(open, nil)
 			if t.Log(text); len(open) != len(c.rules) {
@@ -99,7 +99,6 @@ func TestSagaDecisions(t *testing.T) {
 			}
 			for _, careless := range []string{"none", "stock", "payments", "shipping"} {
 				t.Run(careless, func(t *testing.T) {
-					effort.WholeOnly(t)
 					servertest.Need(t)
 					h := saga(careless, c.soldOut, c.declined)
 					h.Rules, h.Claims = rules, []sim.Claim{sim.AtLeastOnce}

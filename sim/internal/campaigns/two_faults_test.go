@@ -16,6 +16,7 @@ import (
 
 // TestSecondFaultOnErrorPath has programs that meet an error which only two faults together cause. The wrong form goes on.
 func TestSecondFaultOnErrorPath(t *testing.T) {
+	effort.WholeOnly(t)
 	for _, c := range []struct {
 		name, row, column string
 		verbs             []string
@@ -27,7 +28,6 @@ func TestSecondFaultOnErrorPath(t *testing.T) {
 		{"spool", "POST api:80/late-dlq", "refused", []string{"error"}, spooling},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			effort.WholeOnly(t, "breaker")
 			for _, wrong := range []bool{true, false} {
 				h := hopOfParcels(c.program(func(j *Job) {
 					if !wrong {

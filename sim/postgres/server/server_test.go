@@ -17,6 +17,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"github.com/hopcheck/hopcheck/sim/internal/effort"
 	"github.com/hopcheck/hopcheck/sim/postgres/server"
 	"github.com/hopcheck/hopcheck/sim/postgres/server/servertest"
 )
@@ -123,6 +124,7 @@ func TestNothingIsLeft(t *testing.T) {
 }
 
 func TestDamagedCache(t *testing.T) {
+	effort.WholeOnly(t)
 	servertest.Need(t)
 	programs, err := server.Obtain(t.Context())
 	must(t, err)

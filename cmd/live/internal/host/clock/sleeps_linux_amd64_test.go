@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/hopcheck/hopcheck/cmd/internal/effort"
 )
 
 func nanosleep(d time.Duration) {
@@ -58,6 +60,7 @@ func TestSleepsAddUp(t *testing.T) {
 	} {
 		for _, ms := range []int{1, 10, 100} {
 			t.Run(fmt.Sprint(name, "/", ms), func(t *testing.T) {
+				effort.WholeOnly(t, "100")
 				if _, err := exec.LookPath(command[0]); err != nil {
 					t.Skip("`.ci/more clock` installs it")
 				}

@@ -14,6 +14,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/hopcheck/hopcheck/cmd/internal/effort"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/seal"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/seal/sealtest"
 )
@@ -89,6 +90,7 @@ func TestTimers(t *testing.T) {
 		{"JVM", "java Timers", "javac Timers.java", 5},
 	} {
 		t.Run(program.name, func(t *testing.T) {
+			effort.WholeOnly(t, "kernel", "alarm", "Go", "Python")
 			if out, err := command("sh", "-c", program.needs).CombinedOutput(); err != nil && os.Getenv("HOPCHECK_DATABASES") == "" {
 				t.Skipf("`.ci/more clock` installs what is missing: %s", out)
 			}

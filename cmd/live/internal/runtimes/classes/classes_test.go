@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/hopcheck/hopcheck/cmd/internal/effort"
 )
 
 const waits = `class Waits { public static void main(String[] a) throws Exception { System.out.println("ready"); System.in.read(); } }`
@@ -34,6 +36,7 @@ func start(t *testing.T, options, classPath string) (pid, printed string) {
 }
 
 func TestArchive(t *testing.T) {
+	effort.WholeOnly(t)
 	if _, err := exec.LookPath("javac"); err != nil || runtime.GOOS != "linux" {
 		t.Skip("it needs Linux and a JDK")
 	}

@@ -12,6 +12,7 @@ import (
 	"go.mongodb.org/mongo-driver/v2/mongo"
 	"go.mongodb.org/mongo-driver/v2/mongo/options"
 
+	"github.com/hopcheck/hopcheck/cmd/internal/effort"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/servers"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/servers/mongodb/proxy"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/servers/serverstest"
@@ -21,6 +22,7 @@ import (
 // TestManyFirstDocuments has a run that shows the name of the database and must begin again. The next begins with the
 // documents, and the judge gets only what it has changed.
 func TestManyFirstDocuments(t *testing.T) {
+	effort.WholeOnly(t)
 	t.Parallel()
 	var lines strings.Builder
 	for id := range tables.MostFirstRows + 1 {
@@ -54,6 +56,7 @@ func TestManyFirstDocuments(t *testing.T) {
 
 // TestLargeSetup wants runs not to copy the oplog of a migration, unless the program may have stored a position in it.
 func TestLargeSetup(t *testing.T) {
+	effort.WholeOnly(t)
 	t.Parallel()
 	s, ctx := serverstest.Open(t, "MongoDB"), t.Context()
 	large := bson.M{"text": strings.Repeat("x", 2<<20)}
