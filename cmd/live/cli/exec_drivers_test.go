@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hopcheck/hopcheck/cmd/internal/effort"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/pgrun"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/sim"
@@ -62,6 +63,48 @@ func testVariants(t *testing.T, command string, flags []string, variants ...vari
 			}
 		})
 	}
+}
+
+// driverCase is a command, the last arguments of its wrong and its correct form, and the fault that shows the mistake.
+type driverCase struct {
+	flags                                []string
+	command, wrong, right, fault, breaks string
+}
+
+// testSchedules gives each wrong program its fault. Its correction gets the same fault, or a campaign in the long form.
+func testSchedules(t *testing.T, cases map[string]driverCase) {
+	for name, c := range cases {
+		t.Run(name, func(t *testing.T) {
+			if !strings.HasPrefix(name, "rule") {
+				c.flags = append(c.flags, "--claim="+once)
+			}
+			saved := savedAs(t, "schedule", "world program\nseed 1\n"+c.fault+"\n")
+			l, stderr, status := runExec(t, strings.Fields(c.command+" "+c.wrong), append(c.flags, "--schedule="+saved)...)
+			if !slices.Contains(l.Broken, c.breaks) {
+				t.Errorf("the wrong program: status %d, broken %q, %s %s", status, l.Broken, l.Why, stderr)
+			}
+			faults := effort.Pick("--schedule="+saved, "--kills=8")
+			if l, stderr, status = runExec(t, strings.Fields(c.command+" "+c.right), append(c.flags, faults)...); l.Verdict != "held" {
+				t.Errorf("the correct program: status %d, %s %s %s %s", status, l.Witness, l.Fault, l.Why, stderr)
+			}
+		})
+	}
+}
+
+func TestPostgresSchedules(t *testing.T) {
+	classes := t.TempDir()
+	t.Setenv("CLASSPATH", withDrivers(t)+"/jars/*:"+classes)
+	mustRun(t, "javac", "-parameters", "-d", classes, "WithJdbc.java", "WithJpa.java")
+	schema, empty := []string{"--postgres=schema.sql"}, []string{"--postgres=empty"}
+	const crash = "crash program/0 life 1 "
+	testSchedules(t, map[string]driverCase{
+		"psycopg": {schema, "python with_psycopg.py", "early", "upsert", crash + "before call sql-commit 2", "at least once"},
+		"asyncpg": {schema, "python with_asyncpg.py", "apart", "inbox", crash + "before call sql-update 2", "same state"},
+		"node":    {empty, "node with_pg.js", "unawaited", "upsert", "delay program/0 life 1 call sql-insert 1 by 10s\n" + crash + "after request OffsetCommit 1", "at least once"},
+		"JDBC":    {schema, "java billing.WithJdbc", "early", "upsert", crash + "before call sql-commit 1", "at least once"},
+		"JPA": {append(empty, "--start-timeout=3m"), "java billing.WithJpa --retries=true", "", "--checks=true",
+			crash + "before request OffsetCommit 1", "exactly once"},
+	})
 }
 
 func TestDriversOfPostgres(t *testing.T) {

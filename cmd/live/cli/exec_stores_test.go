@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"slices"
 	"strings"
 	"testing"
 )
@@ -36,10 +35,7 @@ func TestStoresTables(t *testing.T) {
 func TestStoresSchedules(t *testing.T) {
 	mustRun(t, "javac", "-parameters", "-d", withStores(t), "../databases/WithJdbc.java", "WithSpringData.java")
 	const me = " program/0 life 1 "
-	for name, c := range map[string]struct {
-		flags                                []string
-		command, wrong, right, fault, breaks string
-	}{
+	testSchedules(t, map[string]driverCase{
 		"mysql2":   {withMySQL, "node billing.js mysql2", "swallow", "upsert", "error" + me + "call sql-insert 2 deadlock", "at least once"},
 		"JDBC":     {withMySQL, "java billing.WithJdbc", "early", "upsert", "crash" + me + "before call sql-commit 1", "at least once"},
 		"Mongoose": {withMongoDB, "node billing.js mongoose", "swallow", "upsert", "error" + me + "call mongo-modify 2 denied", "at least once"},
@@ -48,21 +44,7 @@ func TestStoresSchedules(t *testing.T) {
 			"lose" + me + "return sql-commit 2", "balance"},
 		"rule on documents": {append(withMongoDB, "--rule=documents.sql"), "python with_pymongo.py", "apart", "inbox",
 			"crash" + me + "after call mongo-update 3", "documents"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			if !strings.HasPrefix(name, "rule") {
-				c.flags = append(c.flags, "--claim="+once)
-			}
-			saved := savedAs(t, "schedule", "world program\nseed 1\n"+c.fault+"\n")
-			l, stderr, status := runExec(t, strings.Fields(c.command+" "+c.wrong), append(c.flags, "--schedule="+saved)...)
-			if !slices.Contains(l.Broken, c.breaks) {
-				t.Errorf("the wrong program: status %d, broken %q, %s %s", status, l.Broken, l.Why, stderr)
-			}
-			if l, stderr, status = runExec(t, strings.Fields(c.command+" "+c.right), append(c.flags, "--kills=8")...); l.Verdict != "held" {
-				t.Errorf("the correct program: status %d, %s %s %s %s", status, l.Witness, l.Fault, l.Why, stderr)
-			}
-		})
-	}
+	})
 }
 
 // TestStoresManyDocuments has a program that uses its database only for a record. The first run is soon at rest, so it would end
