@@ -67,8 +67,19 @@ func (d delivery) tally() *Tally {
 	t := &Tally{d: d, calm: d.runs, broken: make(map[string]string), unsure: make(map[string]bool)}
 	t.seen.Doubt = d.lostAtOnePace()
 	t.seen.Unread = t.seen.Doubt != ""
-	t.seen.add(sightings{Doubt: d.future.doubt})
+	t.seen.add(sightings{Doubt: d.future.doubt, Questions: d.droppedWithoutFaults()})
 	return t
+}
+
+// droppedWithoutFaults asks about a sink in which each record has a row in one run without faults, and some record has none in
+// another. That may be a rare race, which no later run shows again. Only this question has Rows as its answer, and does not block.
+func (d delivery) droppedWithoutFaults() (all []Question) {
+	for i := 0; i < len(d.runs) && d.any(uncounted); i++ {
+		all = append(all, d.open(d.runs[i])...)
+	}
+	return slices.DeleteFunc(all, func(q Question) bool {
+		return q.Blocks || len(q.Yes) == 0 || q.Yes[0].Sink.Rows == 0 || !slices.Contains(q.About, props.KindLost)
+	})
 }
 
 // lostAtOnePace describes a record that is missing in one of the runs without faults, or returns "". No schedule
