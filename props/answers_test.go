@@ -180,7 +180,7 @@ func TestEachQuestionHasATrueAnswer(t *testing.T) {
 		}
 	}
 	for i, p := range pairs {
-		m, asked := made{p.d, p.handle}, []props.Question(nil)
+		m, asked := made{Delivery: p.d, handle: p.handle}, []props.Question(nil)
 		for _, wrong := range []bool{false, true} {
 			d, h := m.test(wrong)
 			asked = append(asked, d.QuestionsFor(h, p.why)...)

@@ -3,28 +3,35 @@ package props_test
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/props/internal/list"
+	"github.com/hopcheck/hopcheck/props/internal/observe"
 )
 
 // turn is what a made-up program knows while it handles one record. Its methods add to the history.
 type turn struct {
 	n, event, run, before int  // the record, the event of its entity, the run, and how many records the program has had
-	fault                 bool // it strikes record 2 of the run that is judged
+	judged, fault         bool // it is the run that is judged, and its record 2
 	wrong                 bool // the fault has struck, and this is the wrong program
+
+	key string // of the records that it produces
 
 	h       *model.History
 	logs    map[string]*model.Event
 	objects map[string]model.Event
+	lags    map[string]int64 // how many records of a topic are not committed
 }
 
 // made is a program whose histories are written without any server.
 type made struct {
 	props.Delivery
-	handle func(turn)
+	handle  func(turn)
+	strikes model.Kind // default: a fault
+	keyed   bool       // the records 2 and 5 have the key "cy"
 }
 
 func (t turn) id() string { return fmt.Sprint(100 + t.n) }
@@ -45,11 +52,20 @@ func (t turn) rows(pairs []string) []model.SinkRow {
 func (t turn) produce(topic string, pairs ...string) []model.Part {
 	log := cmp.Or(t.logs[topic], &model.Event{Kind: model.Observe, Op: "log", Parts: []model.Part{{Topic: topic, Stable: -1}}})
 	rows, p := t.rows(pairs), &log.Parts[0]
-	one := []model.Part{{Topic: topic, Offset: p.End, Records: []model.Record{{Offset: p.End, ID: rows[0].ID}}}}
+	one := []model.Part{{Topic: topic, Offset: p.End, Records: []model.Record{{Offset: p.End, ID: rows[0].ID, Key: t.key}}}}
 	rows[0].Offset = p.End
+	if slices.Contains(pairs, "tombstone") {
+		one[0].Records[0].Digest = observe.EmptyDigest
+	}
 	t.logs[topic], log.Rows, p.Records, p.End = log, append(log.Rows, rows...), append(p.Records, one[0].Records...), p.End+1
 	t.h.Append(model.Event{Proc: "a/0", Life: 1, Kind: model.Reply, Op: "Produce", Parts: one})
 	return one
+}
+
+func (t turn) fetch(parts []model.Part) {
+	proc := []string{"a/0", "b/0"}[t.n%2]
+	t.h.Append(model.Event{Proc: proc, Life: 1, Kind: model.Request, Op: "Fetch"})
+	t.h.Append(model.Event{Proc: proc, Life: 1, Kind: model.Reply, Op: "Fetch", Of: int64(t.h.Len()), Parts: parts})
 }
 
 // unless produces a record if nothing keeps the program from it.
@@ -87,24 +103,28 @@ var steps = []string{"created", "paid", "shipped"}
 // history returns a run with some of the records. An entity has three events, of which the second one is in a topic of Joins.
 func (m made) history(t turn, from, to int) *model.History {
 	t.h, t.logs, t.objects = new(model.History), map[string]*model.Event{}, map[string]model.Event{}
-	topics, faulty, wrong := []string{m.Topic}, t.fault, t.wrong
+	t.lags = map[string]int64{}
+	topics, wrong := []string{m.Topic}, t.wrong
 	if m.Entities {
 		topics = []string{m.Topic, cmp.Or(cmp.Or(m.Joins...), m.Topic), m.Topic}
 	}
 	for t.n = from; t.n < to; t.n++ {
-		if t.before, t.fault, t.wrong = t.n-from, faulty && t.n == 2, wrong && t.n == 2; t.fault {
-			t.h.Append(model.Event{Kind: model.Fault})
+		if t.before, t.fault, t.wrong = t.n-from, t.judged && t.n == 2, wrong && t.n == 2; t.fault {
+			t.h.Append(model.Event{Kind: cmp.Or(m.strikes, model.Fault)})
 		}
 		for t.event = range topics {
-			parts, proc := t.produce(topics[t.event], "step="+steps[t.event]), []string{"a/0", "b/0"}[t.n%2]
-			t.h.Append(model.Event{Proc: proc, Life: 1, Kind: model.Request, Op: "Fetch"})
-			t.h.Append(model.Event{Proc: proc, Life: 1, Kind: model.Reply, Op: "Fetch", Of: int64(t.h.Len()), Parts: parts})
+			if m.keyed {
+				t.key = []string{"ann", "ben", "cy"}[t.n%3]
+			}
+			if m.Request == "" {
+				t.fetch(t.produce(topics[t.event], "step="+steps[t.event]))
+			}
 			m.handle(t)
 		}
 	}
 	for _, topic := range list.Keys(t.logs) {
 		t.h.Append(*t.logs[topic])
-		t.h.Append(model.Event{Kind: model.Observe, Op: "commit", Group: m.Group, Parts: []model.Part{{Topic: topic, Offset: t.logs[topic].Parts[0].End}}})
+		t.h.Append(model.Event{Kind: model.Observe, Op: "commit", Group: m.Group, Parts: []model.Part{{Topic: topic, Offset: t.logs[topic].Parts[0].End - t.lags[topic]}}})
 	}
 	for _, key := range list.Keys(t.objects) {
 		t.h.Append(t.objects[key])
@@ -114,7 +134,7 @@ func (m made) history(t turn, from, to int) *model.History {
 
 // test learns the baseline with some further statements, and returns a run with a fault.
 func (m made) test(wrong bool, stated ...props.Correction) (props.Delivery, *model.History) {
-	if m.Topic, m.Group = "orders", "g"; m.Claims == nil {
+	if m.Topic, m.Group = cmp.Or(m.Topic, "orders"), "g"; m.Claims == nil {
 		m.Claims = []string{"at least once"}
 	}
 	for _, c := range stated {
@@ -130,5 +150,5 @@ func (m made) test(wrong bool, stated ...props.Correction) (props.Delivery, *mod
 		}
 	}
 	m.Reference = m.LearnWithTail(m.history(turn{}, 4, 8), m.history(turn{}, 0, 8), m.history(turn{run: 1}, 0, 8), m.history(turn{}, 0, 4))
-	return m.Delivery, m.history(turn{fault: true, wrong: wrong}, 0, 8)
+	return m.Delivery, m.history(turn{judged: true, wrong: wrong}, 0, 8)
 }

@@ -4,16 +4,20 @@ import (
 	"encoding/json"
 	"flag"
 	"fmt"
+	"hash/crc32"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/props/internal/list"
 	"github.com/hopcheck/hopcheck/props/internal/recorded"
 )
 
@@ -57,6 +61,12 @@ func (c change) read(text string) (*model.History, props.Delivery) {
 
 // learn returns the run of a recorded file, with a reference that today's judge has learnt.
 func (c change) learn(name string) (props.Delivery, *model.History) {
+	d, h, _ := c.learnWithRuns(name)
+	return d, h
+}
+
+// learnWithRuns also returns the first runs without faults.
+func (c change) learnWithRuns(name string) (_ props.Delivery, _ *model.History, calm []*model.History) {
 	file := must(recorded.Read(filepath.Join(recordedDir, name+recorded.Ending)))
 	var reference *props.Reference
 	with := func(d props.Delivery) props.Delivery {
@@ -75,6 +85,7 @@ func (c change) learn(name string) (props.Delivery, *model.History) {
 		for i, text := range lesson.Runs {
 			runs[i], _ = c.read(text)
 		}
+		calm = choose(calm == nil, runs, calm)
 		tail, _ := c.read(lesson.Tail)
 		if reference = with(d).LearnWithTail(tail, runs...); lesson.General {
 			reference = reference.General()
@@ -83,7 +94,7 @@ func (c change) learn(name string) (props.Delivery, *model.History) {
 	h, d := c.read(file.Run)
 	d = with(d)
 	h.Append(d.Note(h))
-	return d, h
+	return d, h, calm
 }
 
 // claimed has the kinds of property that each claim needs.
@@ -122,6 +133,9 @@ func judged(d props.Delivery, h *model.History) (verdict, sentences string) {
 	for _, p := range all {
 		if found := props.Judge(h, []props.Property{p}); len(found) > 0 {
 			sentences += fmt.Sprintf("\n  %s (%d): %s", p.Name, len(found), found[0].Witness)
+			if found[0].Unless != nil {
+				sentences += fmt.Sprintf("\n    unless %s", must(json.Marshal(found[0].Unless)))
+			}
 			if slices.Contains(kinds, string(p.Kind())) || strings.HasSuffix(p.Name, "-events") {
 				broken = append(broken, string(p.Kind()))
 			}
@@ -130,9 +144,13 @@ func judged(d props.Delivery, h *model.History) (verdict, sentences string) {
 	verdict = "holds"
 	for _, q := range review.Questions {
 		sentences += fmt.Sprintf("\n  question %v: %s %s", q.About, q.Asks, q.Seen)
+		sentences += fmt.Sprintf("\n    fails %v%s %s", q.Fails, choose(q.Blocks, ", blocks", ""), must(json.Marshal([][]props.Correction{q.Yes, q.No})))
 		if slices.ContainsFunc(q.About, func(k props.Kind) bool { return slices.Contains(kinds, string(k)) }) {
 			verdict = "asks"
 		}
+	}
+	if i := slices.IndexFunc(review.Records, func(f props.Fate) bool { return f.Doubt != "" }); i >= 0 && review.Questions == nil {
+		sentences += "\n  doubt: " + review.Records[i].Doubt
 	}
 	for _, deed := range d.Deeds(h) {
 		if line := "\n  " + deed.String(); !strings.Contains(sentences, line) {
@@ -143,6 +161,16 @@ func judged(d props.Delivery, h *model.History) (verdict, sentences string) {
 		verdict = strings.Join(slices.Compact(broken), " ")
 	}
 	return verdict, sentences + props.HoldingLines(review.Sinks)
+}
+
+// learnt describes what the judge has learnt beside its verdict. The checksum changes with any part of the baseline.
+func learnt(d props.Delivery, h *model.History, calm []*model.History) string {
+	text := fmt.Sprintf("\n  baseline %08x, has an order: %t\n", crc32.ChecksumIEEE(must(json.Marshal(d.Reference))), d.Ordered(h))
+	if d.Pipeline != nil {
+		hops := list.Map(d.Pipeline.Hops, func(h props.Hop) props.Hop { return props.Hop{Name: h.Name} })
+		text += fmt.Sprintf("  %v %q\n", *d.Connect(calm[0], hops), d.Decisions(calm...))
+	}
+	return text
 }
 
 // labels returns the name of each recorded file, with its right verdict.
@@ -159,18 +187,25 @@ func TestRecorded(t *testing.T) {
 	if files := must(filepath.Glob(filepath.Join(recordedDir, "*", "*"+recorded.Ending))); len(files) == 0 || len(files) != len(labels()) {
 		t.Errorf("%d files have %d labels", len(files), len(labels()))
 	}
-	var said strings.Builder
-	for _, label := range labels() {
-		verdict, sentences := judged(change{}.learn(label[0]))
-		if fmt.Fprintln(&said, label[0]+sentences); verdict != label[1] {
-			t.Errorf("%s: %s, want %s%s", label[0], verdict, label[1], sentences)
-		}
+	var all sync.WaitGroup
+	said, cores := make([]string, len(labels())), make(chan bool, runtime.GOMAXPROCS(0))
+	for i, label := range labels() {
+		all.Go(func() {
+			cores <- true
+			defer func() { <-cores }()
+			d, h, calm := change{}.learnWithRuns(label[0])
+			verdict, sentences := judged(d, h)
+			if said[i] = label[0] + sentences + learnt(d, h, calm); verdict != label[1] {
+				t.Errorf("%s: %s, want %s%s", label[0], verdict, label[1], sentences)
+			}
+		})
 	}
+	all.Wait()
 	path := filepath.Join(recordedDir, "sentences.txt")
 	if *update {
-		must(0, os.WriteFile(path, []byte(said.String()), 0o666))
+		must(0, os.WriteFile(path, []byte(strings.Join(said, "")), 0o666))
 	}
-	if diff := cmp.Diff(string(must(os.ReadFile(path))), said.String()); diff != "" {
+	if diff := cmp.Diff(string(must(os.ReadFile(path))), strings.Join(said, "")); diff != "" {
 		t.Errorf("the judge says something else. If that is right, add -update:\n%s", diff)
 	}
 }

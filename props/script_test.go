@@ -1,0 +1,93 @@
+package props_test
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+
+	"github.com/hopcheck/hopcheck/model"
+)
+
+// scripted returns a program from lines such as "send invoices cents=5; row inbox $ID". The first one is for each record. In the run
+// that is judged, a line such as "2: send dlq" replaces it for record 2. "*2:" does so in all runs, and "b2:" in one of the baseline.
+func scripted(text string) func(turn) {
+	return func(t turn) {
+		lines := strings.Split(text, " | ")
+		line := lines[0]
+		for _, other := range lines[1:] {
+			when, instead, _ := strings.Cut(other, ":")
+			for _, n := range []string{fmt.Sprint(t.n), fmt.Sprintf("%d.%d", t.n, t.event)} {
+				if when == n && t.judged || when == "*"+n || when == "b"+n && t.run == 1 {
+					line = instead
+				}
+			}
+		}
+		line = strings.NewReplacer("$ID", t.id(), "$KEY", t.key, "$STEP", steps[t.event], "$LABEL", label(t.n), "$N", fmt.Sprint(t.before+1),
+			"$WORD", strings.Repeat("x", t.n+1), "$PREV", fmt.Sprint(100+max(t.n-1, t.n-t.before)), "$RUN", fmt.Sprint(t.run)).Replace(line)
+		for command := range strings.SplitSeq(line, ";") {
+			if words := strings.Fields(command); len(words) > 0 {
+				t.do(words[0], append(words[1:], "")[0], words[min(2, len(words)):])
+			}
+		}
+	}
+}
+
+// do carries out a command. Most end with the fields of a row.
+func (t turn) do(verb, name string, rest []string) {
+	call := model.Event{Proc: "a/0", Life: 1, Kind: model.Return, Op: name, Rows: t.rows(rest)}
+	own := []model.Part{{Topic: model.HTTPRequests, Records: []model.Record{{ID: t.id()}}}}
+	switch verb {
+	case "as": // another record: "as 2 send invoices"
+		t.n = must(strconv.Atoi(name))
+		t.do(rest[0], rest[1], rest[2:])
+	case "send":
+		t.produce(name, rest...)
+	case "names": // one row has several IDs
+		t.h.Append(model.Event{Proc: "a/0", Life: 1, Kind: model.Return, Op: name, Rows: []model.SinkRow{{ID: strings.Join(rest, "+")}}})
+	case "again": // the record is delivered again
+		t.fetch([]model.Part{{Topic: "orders", Records: []model.Record{{Offset: int64(t.before), ID: t.id()}}}})
+	case "aborted":
+		parts := t.produce(name)
+		t.logs[name].Parts[0].Records[parts[0].Offset].Kind = model.Aborted
+		t.fetch(parts)
+	case "trim": // retention removes all that a topic has
+		p := &t.logs[name].Parts[0]
+		p.Offset, p.Records = p.End, nil
+	case "lag":
+		t.lags[name]++
+	case "refused":
+		t.refused(name)
+	case "row":
+		t.upsertAt(name, rest[0], rest[1:]...)
+	case "delete":
+		t.h.Append(model.Event{Kind: model.Observe, Op: model.RowVersion, Key: model.SQL, Sink: "table " + name, Place: "row " + rest[0], Does: model.Removes})
+	case "sql": // a statement that changes nothing
+		call.Op, call.Sink = model.SQL+"update", "table "+name
+		t.h.Append(model.Event{Kind: model.Observe, Op: model.Table, Key: model.SQL})
+		t.h.Append(call)
+	case "put":
+		t.put(name)
+	case "garbled":
+		t.objects[name] = model.Event{Kind: model.Observe, Op: "object", Key: name, Rows: []model.SinkRow{{Opaque: true}}}
+	case "call":
+		if name != "insert" {
+			call.Rows = nil
+		}
+		t.h.Append(call)
+	case "POST", "PUT", "PATCH", "DELETE", "once", "bulk":
+		call.Op, call.Key, call.Note = model.HTTP, choose(verb < "a", verb, "POST")+" api:80/"+name, "200 OK"
+		if call.Place = choose(verb == "once", strings.Join(rest, ""), ""); verb == "bulk" {
+			call.Rows = t.rows([]string{model.BulkAction + "=" + rest[0], model.BulkVersion + "=" + rest[2]})
+			call.Rows[0].Key = rest[1]
+		}
+		t.h.Append(call)
+	case "ask": // the name is such as 1/2 in a sequence
+		t.h.Append(model.Event{Proc: "a/0", Life: 1, Kind: model.Note, Op: "ask", Key: name, Note: "POST /" + name, Parts: own})
+	case "ok":
+		t.h.Append(model.Event{Proc: "a/0", Life: 1, Kind: model.Note, Op: "answer", Key: name, Note: "200 OK", Outcome: model.Done, Parts: own})
+	case "event": // in the text form, without its number and time
+		t.h.Append(must(model.Read(strings.NewReader("1 0s " + name + " " + strings.Join(rest, " ") + "\n"))).Events()[0])
+	default:
+		panic(verb)
+	}
+}
