@@ -78,6 +78,7 @@ var pairs = []pair{
 	{excuse.DeadLetters, no, usual, func(t turn) { t.unless(!t.fault, "notes"); t.unless(t.wrong, "invoices") }},
 	{excuse.Parked, yes, usual, relay(final, "status=NEW", "status=SENT", "status=FAILED", "status=SENT")},
 	{excuse.Parked, yes, usual, relay(final, "status=NEW", "deleted", "status=FAILED", "status=NEW")},
+	{excuse.Parked, yes, usual, relay(final, "due=NOW", "deleted", "", "due=NOW")},
 	{excuse.Parked, yes, usual, relay(final, "code=0", "code=1", "code=9", "code=1")},
 	{excuse.Parked, yes, usual, relay(final, "dead=false", "dead=false sent=NOW", "dead=true", "dead=false")},
 	{excuse.Parked, yes, usual, relay(final, "tries=0", "tries=0 sent=NOW", "tries=1 gave_up=noon", "tries=1 sent=noon")},
@@ -219,6 +220,7 @@ func TestStatesOfRows(t *testing.T) {
 	long := fmt.Sprintf("status=#%.4x", sha256.Sum256([]byte("gave up for ever and ever")))
 	for _, c := range []struct{ code, ends, where, verdict, says string }{
 		{final, "status=FAILED", "", "asks", "Are the rows of table outbox where status = 'FAILED' dead letters?"},
+		{final, "status=FAILED http=400", "", "asks", "Are the rows of table outbox where status = 'FAILED' dead letters?"},
 		{final, "status=SENT error=x", "", "lost", ""},
 		{final, "status=NEW", "", "lost", ""},
 		{final, "status=NEW", "status != 'SENT' and status <> 'FAILED'", "lost", ""},
@@ -231,7 +233,7 @@ func TestStatesOfRows(t *testing.T) {
 		{"REQUEST_TIMED_OUT", "status=FAILED", "", "lost", "a row in table outbox where status = 'FAILED', although no server has refused it"},
 		{"REQUEST_TIMED_OUT", "status=FAILED", "status = 'FAILED'", "lost", "no result, and a row in table outbox where status = 'FAILED', although"},
 	} {
-		m := made{handle: relay(c.code, "status=NEW", "status=SENT", c.ends, "")}
+		m := made{handle: relay(c.code, "status=NEW", "status=SENT http=200", c.ends, "")}
 		if c.where != "" {
 			m.Claims, m.Sinks = []string{"exactly once"}, []props.Sink{{Name: "outbox where " + c.where, Role: props.DeadLetters}}
 		}

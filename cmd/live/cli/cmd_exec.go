@@ -173,7 +173,9 @@ var bare = regexp.MustCompile(`^[\w@%+=:,./-]+$`)
 func shell(words ...string) string {
 	var all []string
 	for _, w := range words {
-		if !bare.MatchString(w) {
+		if strings.Contains(w, " = '") && !strings.ContainsAny(w, "\"$`\\!") { // as people quote a condition of SQL
+			w = `"` + w + `"`
+		} else if !bare.MatchString(w) {
 			w = "'" + strings.ReplaceAll(w, "'", `'\''`) + "'"
 		}
 		all = append(all, w)

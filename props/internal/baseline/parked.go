@@ -157,7 +157,9 @@ func (k *Sink) unusualState(r *row) (state string, clear bool) {
 	if signs == nil && list.Any(k.Phases, func(p Phase) bool { return p.End && p.fits(r, counts) }) {
 		return "", false
 	}
-	return cmp.Or(strings.Join(signs, " and "), strings.Join(hints, " and ")), signs != nil
+	// The status says it, and not the code of the error beside it, which the next record may not have. A status is never null.
+	status := list.Find(signs, func(sign string) bool { return !slices.Contains(Column(phases, strings.Fields(sign)[0]), "") && strings.HasSuffix(sign, "'") })
+	return cmp.Or(status, strings.Join(signs, " and "), strings.Join(hints, " and ")), signs != nil
 }
 
 // StatedStates returns the states that the user has named for the dead letters in the sink.
