@@ -118,3 +118,17 @@ func TestExecBadState(t *testing.T) {
 		}
 	}
 }
+
+// TestExecDeployWithState has a program that notes if another process has its folder.
+func TestExecDeployWithState(t *testing.T) {
+	needsNetwork(t)
+	t.Parallel()
+	state, shared := t.TempDir(), filepath.Join(t.TempDir(), "shared")
+	locks := fmt.Sprintf(`exec 9>%q/lock; flock -n 9 || touch %q; exec "$@"`, state, shared)
+	plan := savedAs(t, "schedule", "version 2\nworld program\nseed 1\ndeploy program/0 life 1 at request OffsetCommit 1\n")
+	l, stderr, status := runExec(t, append([]string{"sh", "-c", locks, "sh"}, consumerThat(t, "keeps skips "+state)...),
+		"--state", state, "--records", "6", "--schedule", plan)
+	if _, err := os.Stat(shared); status != 0 || err == nil {
+		t.Errorf("two processes had one folder: %t. Status %d, %+v, %s", err == nil, status, l, stderr)
+	}
+}
