@@ -4,6 +4,7 @@ package main
 
 import (
 	"bytes"
+	"strings"
 	"syscall"
 	"testing"
 	"time"
@@ -12,8 +13,19 @@ import (
 )
 
 // interrupted runs the program, sends what Ctrl-C sends, to it and its workers alike,
-// while there is much to do, and returns what it printed.
-func interrupted(t *testing.T, args ...string) string {
+// while there is much to do, and returns what it printed. On a busy machine, the signal may come
+// before the first schedule has ended. It is then sent later.
+func interrupted(t *testing.T, args ...string) (out string) {
+	t.Helper()
+	for wait := 1500 * time.Millisecond; wait < 30*time.Second; wait *= 2 {
+		if out = interruptedAfter(t, wait, args); !strings.Contains(out, " after 0 ") {
+			break
+		}
+	}
+	return out
+}
+
+func interruptedAfter(t *testing.T, wait time.Duration, args []string) string {
 	t.Helper()
 	cmd := command(t, args...)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
@@ -22,7 +34,7 @@ func interrupted(t *testing.T, args ...string) string {
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
-	time.Sleep(1500 * time.Millisecond)
+	time.Sleep(wait)
 	if err := syscall.Kill(-cmd.Process.Pid, syscall.SIGINT); err != nil {
 		t.Fatal(err)
 	}
