@@ -158,7 +158,9 @@ func (k *Sink) unusualState(r *row) (state string, clear bool) {
 		return "", false
 	}
 	// The status says it, and not the code of the error beside it, which the next record may not have. A status is never null.
-	status := list.Find(signs, func(sign string) bool { return !slices.Contains(Column(phases, strings.Fields(sign)[0]), "") && strings.HasSuffix(sign, "'") })
+	status := list.Find(signs, func(sign string) bool {
+		return !slices.Contains(Column(phases, strings.Fields(sign)[0]), "") && strings.HasSuffix(sign, "'")
+	})
 	return cmp.Or(status, strings.Join(signs, " and "), strings.Join(hints, " and ")), signs != nil
 }
 

@@ -55,7 +55,7 @@ func (v Volumes) Wipe(replica string, life int) error {
 func (v Volumes) Used(path string) bool {
 	i := slices.IndexFunc(v.Paths, func(outer string) bool { return place.Within(path, outer) })
 	found, _ := fs.Glob(os.DirFS(v.Dir), "*/*/"+strconv.Itoa(i)+"-*") // the pattern is valid
-	return slices.ContainsFunc(found, func(own string) bool {        
+	return slices.ContainsFunc(found, func(own string) bool {
 		files, _ := os.ReadDir(filepath.Join(v.Dir, own))
 		info, err := os.Stat(filepath.Join(v.Dir, own))
 		return len(files) > 0 || err == nil && info.ModTime().Nanosecond() != 0
