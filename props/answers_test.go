@@ -229,6 +229,7 @@ func TestStatesOfRows(t *testing.T) {
 		{final, "status=FAILED", "status=DEAD", "lost", ""},
 		{final, long, "status = 'gave up for ever and ever'", "holds", ""},
 		{final, "status=NEW tries=10", "tries >= 10", "holds", ""},
+		{final, "status=NEW tries=10", "tries > 10", "lost", ""},
 		{final, "status=NEW tries=9", "tries >= 10", "lost", ""},
 		{"REQUEST_TIMED_OUT", "status=FAILED", "", "lost", "a row in table outbox where status = 'FAILED', although no server has refused it"},
 		{"REQUEST_TIMED_OUT", "status=FAILED", "status = 'FAILED'", "lost", "no result, and a row in table outbox where status = 'FAILED', although"},

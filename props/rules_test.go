@@ -108,6 +108,7 @@ var rules = []struct {
 		"send invoices; send h-sums-changelog | 2: send invoices => lost",
 		"send invoices; row locks $ID; delete locks $ID | 2: send invoices; row locks $ID => holds",
 		"put lake/$ID | 2: garbled lake/9 => holds: doubt: lake/9 has binary data",
+		`send a; send alerts; send logs | 2: send a; send logs => asks: "topic a","role":"result"}}],[`,
 		// Names.
 		"POST v1/users/$WORD | 2: => lost: POST api:80/v1/users/*: 7 rows",
 		"POST $WORD | *6: POST x | *7: POST x => holds: POST api:80/xxxxxx: 1 row",
@@ -127,7 +128,9 @@ var rules = []struct {
 		"send invoices at=$RUN | 2: send invoices => asks: at is empty; without faults it is set",
 		"send invoices attempts=1 | 2: send invoices attempts=2 => asks: attempts may differ after a fault",
 		"row ticks $WORD - n=1 | 7: row ticks $WORD - n=1; delete ticks x => asks: May the program delete rows of table ticks",
+		"row t $ID s=new; row t $ID s=sold | *1: row t $ID s=free | b1: row t $ID s=sold | b3: row t $ID s=free => holds: not compared: s",
 		// Stuck.
+		"send invoices | 2: | 7: send invoices; event - observe log [orders/1 @0 end=1 {@0}]; " + late + " => lost",
 		"send invoices | 7: lag orders; event a/0 life 1 exit - not-done err=boom; " + late + " => stuck: up to @7 of 8; a/0 ended at 0s: boom",
 		"send invoices | 7: send invoices; lag orders; " + late + " => stuck",
 		"send invoices | 7: send invoices; lag orders; event - fault; " + late + " => holds",
