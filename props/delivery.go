@@ -180,7 +180,11 @@ func (d Delivery) Compares(h *model.History) bool { return d.exact(h) && excuse.
 
 // OtherState reports whether some value in a history differs from the reference.
 func (d Delivery) OtherState(h *model.History) bool {
-	return d.Compares(h) && list.Any(d.run(h).Sinks, func(k *baseline.Sink) bool { return diff.Values(k) != nil })
+	if !d.exact(h) {
+		return false
+	}
+	run := d.run(h)
+	return excuse.Compares(run) && list.Any(run.Sinks, func(k *baseline.Sink) bool { return diff.Values(k) != nil })
 }
 
 // exact reports whether the reference of a history may be for its input. If not, there is no need to read it for its values.

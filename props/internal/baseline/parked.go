@@ -97,10 +97,11 @@ func (p Phase) fits(r *row, but []string) bool {
 
 // findPhases keeps the values that most rows have at some time, such as NEW and SENT.
 func (l lesson) findPhases() {
-	rows := slices.Concat(list.Map(l.all, func(k *Sink) []*row { return k.Rows })...)
-	if rows = list.Filter(rows, func(r *row) bool { return r.Of != nil && (r.Stored || r.Style == observe.Table) }); !l.fresh {
+	if !l.fresh {
 		return
 	}
+	rows := slices.Concat(list.Map(l.all, func(k *Sink) []*row { return k.Rows })...)
+	rows = list.Filter(rows, func(r *row) bool { return r.Of != nil && (r.Stored || r.Style == observe.Table) })
 	having := make(map[[2]string]int)
 	for _, r := range rows {
 		for _, name := range list.Keys(versionsOf(r)...) {
@@ -157,7 +158,7 @@ func (k *Sink) unusualState(r *row) (state string, clear bool) {
 	if signs == nil && list.Any(k.Phases, func(p Phase) bool { return p.End && p.fits(r, counts) }) {
 		return "", false
 	}
-	// The status says it, and not the code of the error beside it, which the next record may not have. A status is never null.
+	// Prefer a word that is never null, such as a status. An error code beside it may differ for the next record.
 	status := list.Find(signs, func(sign string) bool {
 		return !slices.Contains(Column(phases, strings.Fields(sign)[0]), "") && strings.HasSuffix(sign, "'")
 	})
@@ -217,7 +218,9 @@ func (run *Run) Parked(rec *record) string {
 	return cmp.Or(list.Map(list.Filter(rec.Rows, (*row).Held), func(r *row) string {
 		if k := run.Of(r); k.IsState() {
 			return k.Name
-		} else if state, _ := k.unusualState(r); k.Phases != nil && state != "" {
+		} else if k.Phases == nil {
+			return ""
+		} else if state, _ := k.unusualState(r); state != "" {
 			return k.Name + " where " + state
 		}
 		return ""

@@ -10,7 +10,7 @@ import (
 	"github.com/hopcheck/hopcheck/props/internal/observe"
 )
 
-// Sink is one place where the program writes: its rows in a run, and all that is known of it.
+// Sink is a topic, a table or another place that the program writes to. It has the rows of one run, the user's statement and the baseline.
 type Sink struct {
 	*Learnt // empty unless Known
 	Run     *Run
