@@ -3,10 +3,12 @@ package props
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props/internal/list"
 )
 
 // CommitWithinResolved requires that a record is stored before its offset is committed. When the group commits,
@@ -27,26 +29,8 @@ func CommitWithinResolved(topic, group, dlq string) Property {
 		Topics: []string{topic},
 		Groups: []string{group},
 		Check:  func(h *model.History) []Broken { return checkResolved(h, topic, group, dlq) },
-		Holds:  Fill(resolvedHolds, "TOPIC", topic, "GROUP", group),
-		Breaks: Fill(resolvedBreaks, "TOPIC", topic, "GROUP", group),
-	}
+	}.withExamples("TOPIC", topic, "GROUP", group)
 }
-
-const resolvedHolds = `
-1 1s world/0 life 1 reply Produce 1 done [TOPIC/0 @0 {@0 id=ev-1} {@1 id=ev-2}]
-2 2s landing/0 life 1 call put 1 key=a digest=d1 [TOPIC/0 {@0 id=ev-1}]
-3 2s landing/0 life 1 return put 1 done key=a digest=d1 [TOPIC/0 {@0 id=ev-1}]
-4 3s landing/0 life 1 request OffsetCommit 1 group=GROUP [TOPIC/0 @1]
-5 3s landing/0 life 1 reply OffsetCommit 1 unknown group=GROUP [TOPIC/0 @1]
-`
-
-const resolvedBreaks = `
-1 1s world/0 life 1 reply Produce 1 done [TOPIC/0 @0 {@0 id=ev-1} {@1 id=ev-2}]
-2 2s landing/0 life 1 request OffsetCommit 1 group=GROUP [TOPIC/0 @1]
-3 2s landing/0 life 1 reply OffsetCommit 1 done group=GROUP [TOPIC/0 @1]
-4 3s landing/0 life 1 call put 1 key=a digest=d1 [TOPIC/0 {@0 id=ev-1}]
-5 3s landing/0 life 1 return put 1 done key=a digest=d1 [TOPIC/0 {@0 id=ev-1}]
-`
 
 // content is what a put stores: a key, and the digest of the bytes.
 type content struct{ key, digest string }
@@ -55,34 +39,25 @@ func checkResolved(h *model.History, topic, group, dlq string) (f Findings) {
 	logs := knownLogs(h, topic)
 	since := resolvedSince(h, logs, topic, dlq)
 	next, told := make(map[int32]int), make(map[int32]int) // by partition: indexes in log.Records
-	for _, commit := range model.Applied(model.Requests(h, "OffsetCommit")) {
-		for _, p := range commit.Response.Parts {
-			log := logs[p.Partition]
-			if commit.Response.Group != group || p.Topic != topic || p.Err != "" || log == nil {
-				continue
+	for _, c := range commitsOf(h, group) {
+		log, at := logs[c.Partition], next[c.Partition]
+		if c.Topic != topic || log == nil {
+			continue
+		}
+		if log.Seq != 0 && log.End >= 0 && c.Offset > log.End {
+			f.Add(fmt.Sprintf("%s committed %s, past the end of the log at %d", c.Request.Proc, c.Position, log.End), c.Request.Seq, c.Response.Seq, log.Seq)
+		}
+		for ; at < len(log.Records); at++ {
+			r := &log.Records[at]
+			if seq, ok := since[log.Position(r.Offset)]; r.Kind == model.Data && r.Offset >= log.Start && !(ok && seq <= c.Request.Seq) {
+				break
 			}
-			if log.Seq != 0 && log.End >= 0 && p.Offset > log.End {
-				f.Add(fmt.Sprintf("%s committed %s, past the end of the log at %d", commit.Request.Proc,
-					log.Position(p.Offset), log.End), commit.Request.Seq, commit.Response.Seq, log.Seq)
-			}
-			at := next[p.Partition]
-			for ; at < len(log.Records); at++ {
-				r := &log.Records[at]
-				seq, ok := since[log.Position(r.Offset)]
-				if r.Kind == model.Data && r.Offset >= log.Start && !(ok && seq <= commit.Request.Seq) {
-					break
-				}
-			}
-			next[p.Partition] = at
-			// Report a gap once, for the first commit that passed it.
-			if at == len(log.Records) || told[p.Partition] > at || log.Records[at].Offset >= p.Offset {
-				continue
-			}
-			told[p.Partition] = at + 1
-			gap := &log.Records[at]
+		}
+		// Report a gap once, for the first commit that passed it.
+		if next[c.Partition] = at; at < len(log.Records) && told[c.Partition] <= at && log.Records[at].Offset < c.Offset {
+			told[c.Partition] = at + 1
 			f.Add(fmt.Sprintf("%s committed %s when %s (id %s) was in no object and no dead letter",
-				commit.Request.Proc, log.Position(p.Offset), log.Position(gap.Offset), gap.ID),
-				commit.Request.Seq, commit.Response.Seq, log.Seq)
+				c.Request.Proc, c.Position, log.Position(log.Records[at].Offset), log.Records[at].ID), c.Request.Seq, c.Response.Seq, log.Seq)
 		}
 	}
 	return f
@@ -141,8 +116,7 @@ func resolvedSince(
 		stored(put.Response, put.Request.Seq)
 	}
 	called := make(map[content]*model.Event) // all puts, applied or not
-	for i := range h.Events() {
-		e := &h.Events()[i]
+	for e := range events(h) {
 		switch {
 		case e.Kind == model.Call && (e.Op == "put" || e.Op == "putif"):
 			called[content{e.Key, e.Digest}] = e
@@ -170,44 +144,19 @@ func CommitMonotonic(group string) Property {
 		Says:   "The committed offsets of " + group + " never move backwards.",
 		Groups: []string{group},
 		Check:  func(h *model.History) []Broken { return checkMonotonic(h, group) },
-		Holds:  Fill(monotonicHolds, "GROUP", group),
-		Breaks: Fill(monotonicBreaks, "GROUP", group),
-	}
+	}.withExamples("GROUP", group)
 }
-
-const monotonicHolds = `
-1 1s landing/0 life 1 request OffsetCommit 1 group=GROUP [t/0 @5]
-2 1s landing/0 life 1 reply OffsetCommit 1 done group=GROUP [t/0 @5]
-3 2s landing/1 life 1 request OffsetCommit 1 group=GROUP [t/0 @5]
-4 2s landing/1 life 1 reply OffsetCommit 1 done group=GROUP [t/0 @5]
-5 3s landing/0 life 1 request OffsetCommit 2 group=GROUP [t/0 @4]
-6 3s landing/0 life 1 reply OffsetCommit 2 not-done group=GROUP [t/0 @4 err=FENCED_MEMBER_EPOCH]
-`
-
-const monotonicBreaks = `
-1 1s landing/0 life 1 request OffsetCommit 1 group=GROUP [t/0 @5]
-2 1s landing/0 life 1 reply OffsetCommit 1 done group=GROUP [t/0 @5]
-3 2s landing/1 life 1 request OffsetCommit 1 group=GROUP [t/0 @4]
-4 2s landing/1 life 1 reply OffsetCommit 1 unknown group=GROUP [t/0 @4]
-`
 
 // keptPartitions explains a commit that moved backwards, if the history shows this cause: the group removed the
 // member, which joined again and kept its partitions. This happens with franz-go's cooperative balancer
 // (docs/decisions/0005-eager-classic-landing.md).
 func keptPartitions(h *model.History, commit *model.Event) string {
 	removed, kept := false, false
-	for _, e := range h.Events() {
-		if e.Seq > commit.Seq {
-			break
+	for _, e := range h.Events()[:commit.Seq] {
+		if e.Kind == model.Reply && e.Op == "JoinGroup" && e.Group == commit.Group && e.Incarnation() == commit.Incarnation() {
+			removed = removed || e.Err == "UNKNOWN_MEMBER_ID"
+			kept = removed && strings.HasPrefix(e.Note, "cooperative")
 		}
-		if e.Kind != model.Reply || e.Op != "JoinGroup" || e.Group != commit.Group ||
-			e.Incarnation() != commit.Incarnation() {
-			continue
-		}
-		if e.Err == "UNKNOWN_MEMBER_ID" {
-			removed = true
-		}
-		kept = removed && strings.HasPrefix(e.Note, "cooperative")
 	}
 	if !kept {
 		return ""
@@ -217,68 +166,36 @@ func keptPartitions(h *model.History, commit *model.Event) string {
 		"kgo.ServerSideBalancer()"
 }
 
-// highest is the highest applied commit of a partition so far.
-type highest struct{ offset, seq int64 }
-
-// partitionName is a partition as a key: its Offset is always 0.
-type partitionName = model.Position
-
 func checkMonotonic(h *model.History, group string) (f Findings) {
-	byAsk := slices.DeleteFunc(model.Applied(model.Requests(h, "OffsetCommit")),
-		func(s model.Exchange) bool { return s.Response.Group != group })
-	strays := make(map[partitionName]int64)
-	byAsk = slices.DeleteFunc(byAsk, func(s model.Exchange) bool {
-		stray := s.Request.Late() && slices.ContainsFunc(byAsk, func(again model.Exchange) bool {
-			return again.Request.Seq < s.Request.Seq && sameCommit(again.Request, s.Request)
+	all := commitsOf(h, group)
+	strays := list.Filter(all, func(c commit) bool {
+		return c.Request.Late() && list.Any(all, func(first commit) bool {
+			return first.Request.Seq < c.Request.Seq && sameCommit(first.Request, c.Request)
 		})
-		for _, p := range s.Request.Parts {
-			if at := (partitionName{Topic: p.Topic, Partition: p.Partition}); stray {
-				strays[at] = p.Offset
-			}
-		}
-		return stray
 	})
-	answered := slices.Clone(byAsk)
-	slices.SortStableFunc(answered, func(a, b model.Exchange) int {
-		return cmp.Compare(a.Response.Seq, b.Response.Seq)
-	})
-	most := make(map[partitionName]highest)
-	take := func(e *model.Event) {
-		for i := range e.Parts {
-			p := &e.Parts[i]
-			at := partitionName{Topic: p.Topic, Partition: p.Partition}
-			if was, ok := most[at]; p.Err == "" && (!ok || p.Offset > was.offset) {
-				most[at] = highest{p.Offset, e.Seq}
+	all = list.Without(all, strays)
+	answered := slices.SortedStableFunc(slices.Values(all), func(a, b commit) int { return cmp.Compare(a.Response.Seq, b.Response.Seq) })
+	highest := make(map[model.Position]commit) // by partition
+	// above returns a higher commit that was answered before an event. It must be called in the order of events.
+	above := func(at model.Position, seq int64) (commit, bool) {
+		for ; len(answered) > 0 && answered[0].Response.Seq < seq; answered = answered[1:] {
+			if in := (model.Position{Topic: answered[0].Topic, Partition: answered[0].Partition}); highest[in].Response == nil || answered[0].Offset > highest[in].Offset {
+				highest[in] = answered[0]
 			}
 		}
+		was, ok := highest[model.Position{Topic: at.Topic, Partition: at.Partition}]
+		return was, ok && was.Offset > at.Offset
 	}
-	for _, s := range byAsk {
-		for len(answered) > 0 && answered[0].Response.Seq < s.Request.Seq {
-			take(answered[0].Response)
-			answered = answered[1:]
+	for _, c := range all {
+		if was, ok := above(c.Position, c.Request.Seq); ok {
+			f.Add(fmt.Sprintf("%s committed %s after %d had been committed%s", c.Request.Proc, c.Position, was.Offset, keptPartitions(h, c.Request)),
+				was.Response.Seq, c.Request.Seq, c.Response.Seq)
 		}
-		for i := range s.Response.Parts {
-			p := &s.Response.Parts[i]
-			was, ok := most[partitionName{Topic: p.Topic, Partition: p.Partition}]
-			if ok && p.Err == "" && p.Offset < was.offset {
-				f.Add(fmt.Sprintf("%s committed %s after %d had been committed%s", s.Request.Proc,
-					place(p.Topic, p.Partition, p.Offset), was.offset, keptPartitions(h, s.Request)),
-					was.seq, s.Request.Seq, s.Response.Seq)
-			}
-		}
-	}
-	for _, s := range answered {
-		take(s.Response)
 	}
 	for _, c := range model.Audit(h).Commits {
-		at := partitionName{Topic: c.Topic, Partition: c.Partition}
-		was, ok := most[at]
-		if stray, late := strays[at]; late && stray == c.Offset {
-			continue
-		}
-		if ok && c.Group == group && c.Offset >= 0 && c.Offset < was.offset {
-			f.Add(fmt.Sprintf("the audit found %s after %d had been committed",
-				place(c.Topic, c.Partition, c.Offset), was.offset), was.seq, c.Seq)
+		at := model.Position{Topic: c.Topic, Partition: c.Partition, Offset: c.Offset}
+		if was, ok := above(at, math.MaxInt64); ok && c.Group == group && c.Offset >= 0 && !list.Any(strays, func(s commit) bool { return s.Position == at }) {
+			f.Add(fmt.Sprintf("the audit found %s after %d had been committed", at, was.Offset), was.Response.Seq, c.Seq)
 		}
 	}
 	return f

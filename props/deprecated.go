@@ -34,47 +34,25 @@ func Drains(topic, group string) Property {
 					}
 				}
 				commit := audit.Committed(group, topic, log.Partition)
-				if last < 0 || commit.Offset > last || setBack(h, commit, last) {
-					continue
+				if last >= 0 && commit.Offset <= last && !setBack(h, commit, last) {
+					f.Add(fmt.Sprintf("the last record of %s/%d is at %d, and %s has %s", topic, log.Partition, last, group, committed(commit)), log.Seq, commit.Seq)
 				}
-				has := fmt.Sprintf("committed %d", commit.Offset)
-				if commit.Offset < 0 {
-					has = "no commit"
-				}
-				f.Add(fmt.Sprintf("the last record of %s/%d is at %d, and %s has %s",
-					topic, log.Partition, last, group, has), log.Seq, commit.Seq)
 			}
 			return f
 		},
-		Holds:  Fill(drainsHolds, "TOPIC", topic, "GROUP", group),
-		Breaks: Fill(drainsBreaks, "TOPIC", topic, "GROUP", group),
-	}
+	}.withExamples("TOPIC", topic, "GROUP", group)
 }
 
 // setBack reports whether the group had committed past last, and has the offset end only because of a late request.
 func setBack(h *model.History, end model.GroupOffset, last int64) bool {
 	passed, late := false, false
-	for _, x := range model.Applied(model.Requests(h, "OffsetCommit")) {
-		for _, p := range x.Response.Parts {
-			if x.Response.Group == end.Group && p.Topic == end.Topic && p.Partition == end.Partition && p.Err == "" {
-				passed = p.Offset > last || passed && x.Request.Late()
-				late = x.Request.Late() && p.Offset == end.Offset
-			}
+	for _, c := range commitsOf(h, end.Group) {
+		if c.Topic == end.Topic && c.Partition == end.Partition {
+			passed, late = c.Offset > last || passed && c.Request.Late(), c.Request.Late() && c.Offset == end.Offset
 		}
 	}
 	return passed && late
 }
-
-const drainsHolds = `
-1 9s - observe log [TOPIC/0 @0 end=3 {@0 id=ev-1} {@1 id=ev-2} {@2 commit}]
-2 9s - observe log [TOPIC/1 @0 end=0]
-3 9s - observe commit group=GROUP [TOPIC/0 @2]
-`
-
-const drainsBreaks = `
-1 9s - observe log [TOPIC/0 @0 end=3 {@0 id=ev-1} {@1 id=ev-2} {@2 commit}]
-2 9s - observe commit group=GROUP [TOPIC/0 @1]
-`
 
 // AllAnswered requires that each request of an application gets the answer [model.Done] in the end.
 //
@@ -100,22 +78,8 @@ func AllAnswered() Property {
 			}
 			return f
 		},
-		Holds:  Fill(answeredHolds),
-		Breaks: Fill(answeredBreaks),
-	}
+	}.withExamples()
 }
-
-const answeredHolds = `
-1 1s player/0 life 1 note ask [""/-1 {id=ev-1}]
-2 2s player/0 life 1 crash
-3 3s player/0 life 2 note ask [""/-1 {id=ev-1}]
-4 4s player/0 life 2 note answer done [""/-1 {id=ev-1}]
-`
-
-const answeredBreaks = `
-1 1s player/0 life 1 note ask [""/-1 {id=ev-1}]
-2 2s player/0 life 1 note answer unknown [""/-1 {id=ev-1}]
-`
 
 // AckedOffsetsUnique requires that no two sends are acknowledged with the same partition and offset. One send may be
 // acknowledged twice.
@@ -155,24 +119,8 @@ func AckedOffsetsUnique(topic string) Property {
 			}
 			return f
 		},
-		Holds:  Fill(uniqueHolds, "TOPIC", topic),
-		Breaks: Fill(uniqueBreaks, "TOPIC", topic),
-	}
+	}.withExamples("TOPIC", topic)
 }
-
-const uniqueHolds = `
-1 1s player/0 life 1 note send [TOPIC/-1 {id=ev-1}]
-2 1s player/0 life 1 note send [TOPIC/-1 {id=ev-1}]
-3 2s player/0 life 1 note ack done [TOPIC/0 {@0 id=ev-1}]
-4 2s player/0 life 1 note ack done [TOPIC/0 {@1 id=ev-1}]
-`
-
-const uniqueBreaks = `
-1 1s player/0 life 1 note send [TOPIC/-1 {id=ev-1}]
-2 1s player/0 life 1 note send [TOPIC/-1 {id=ev-1}]
-3 2s player/0 life 1 note ack done [TOPIC/0 {@0 id=ev-1}]
-4 2s player/0 life 1 note ack done [TOPIC/0 {@0 id=ev-1}]
-`
 
 // OneOwner requires that only the process which last got the producer ID of a transactional ID commits its
 // transactions. It does not judge aborts.
@@ -203,30 +151,8 @@ func OneOwner() Property {
 			}
 			return f
 		},
-		Holds:  Fill(ownerHolds),
-		Breaks: Fill(ownerBreaks),
-	}
+	}.withExamples()
 }
-
-const ownerHolds = `
-1 1s validated/0 life 1 request InitProducerID 1 txn=v-0
-2 1s validated/0 life 1 reply InitProducerID 1 done of=1 producer=1 epoch=0 txn=v-0
-3 2s validated/0 life 1 request EndTxn 1 producer=1 epoch=0 txn=v-0 note=commit
-4 2s validated/0 life 1 reply EndTxn 1 unknown of=3 producer=1 epoch=0 txn=v-0 note=commit
-5 3s validated/0 life 1 request EndTxn 2 producer=1 epoch=1 txn=v-0 note=commit
-6 4s validated/0 life 2 request InitProducerID 1 txn=v-0
-7 4s validated/0 life 2 reply InitProducerID 1 done of=6 producer=1 epoch=3 txn=v-0
-8 9s validated/0 life 1 reply EndTxn 2 done of=5 producer=1 epoch=1 txn=v-0 note=commit
-`
-
-const ownerBreaks = `
-1 1s validated/0 life 1 request InitProducerID 1 txn=v-0
-2 1s validated/0 life 1 reply InitProducerID 1 done of=1 producer=1 epoch=0 txn=v-0
-3 2s validated/1 life 1 request InitProducerID 1 txn=v-0
-4 2s validated/1 life 1 reply InitProducerID 1 done of=3 producer=1 epoch=1 txn=v-0
-5 3s validated/0 life 1 request EndTxn 1 producer=1 epoch=0 txn=v-0 note=commit
-6 3s validated/0 life 1 reply EndTxn 1 done of=5 producer=1 epoch=0 txn=v-0 note=commit
-`
 
 // SeenOnce requires that processes whose name begins with proc see no two committed records of output that were made
 // from the same input. It does not check whether they see all records.
@@ -266,21 +192,8 @@ func SeenOnce(output, proc string) Property {
 			}
 			return f
 		},
-		Holds:  Fill(seenOnceHolds, "OUTPUT", output, "READER", proc+"/0"),
-		Breaks: Fill(seenOnceBreaks, "OUTPUT", output, "READER", proc+"/0"),
-	}
+	}.withExamples("OUTPUT", output, "READER", proc+"/0")
 }
-
-const seenOnceHolds = `
-1 1s READER life 1 note seen [OUTPUT/0 {@0 id=ev-1 from=in/0@5}]
-2 2s READER life 1 note seen [OUTPUT/0 {@2 id=ev-1 from=in/0@6}]
-3 3s READER life 2 note seen [OUTPUT/0 {@2 id=ev-1 from=in/0@6}]
-`
-
-const seenOnceBreaks = `
-1 1s READER life 1 note seen [OUTPUT/0 {@0 id=ev-1 from=in/0@5}]
-2 2s READER life 2 note seen [OUTPUT/1 {@0 id=ev-1 from=in/0@5}]
-`
 
 // SometimesPaused requires that a process is paused.
 //

@@ -29,98 +29,57 @@ func ExactlyOnce(input, output, group string) Property {
 			"Rejected records, and those not below that offset, have none.",
 		Topics: []string{input},
 		Groups: []string{group},
-		Check: func(h *model.History) []Broken {
-			c := onceCheck{
-				h: h, audit: model.Audit(h), input: input, output: output, group: group,
-			}
-			c.run()
-			return c.Findings
-		},
-		Holds:  Fill(onceHolds, "INPUT", input, "OUTPUT", output, "GROUP", group),
-		Breaks: Fill(onceBreaks, "INPUT", input, "OUTPUT", output, "GROUP", group),
-	}
+		Check:  func(h *model.History) []Broken { return checkOnce(h, input, output, group) },
+	}.withExamples("INPUT", input, "OUTPUT", output, "GROUP", group)
 }
 
-const onceHolds = `
-1 9s - observe log [INPUT/0 @0 end=4 {@0 id=ev-1} {@1 class=no-json} {@2 id=ev-2} {@3 id=ev-3}]
-2 9s - observe log [OUTPUT/0 @0 end=5 {@0 aborted id=ev-1 from=INPUT/0@0} {@1 abort} {@2 id=ev-1 from=INPUT/0@0} {@3 id=ev-2 from=INPUT/0@2} {@4 commit}]
-3 9s - observe commit group=GROUP [INPUT/0 @3]
-`
-
-const onceBreaks = `
-1 9s - observe log [INPUT/0 @0 end=4 {@0 id=ev-1} {@1 class=no-json} {@2 id=ev-2} {@3 id=ev-3}]
-2 9s - observe log [OUTPUT/0 @0 end=2 {@0 id=ev-1 from=INPUT/0@0} {@1 id=ev-1 from=INPUT/0@0}]
-3 9s - observe log [OUTPUT/1 @0 end=1 {@0 id=ev-3 from=INPUT/0@3}]
-4 9s - observe commit group=GROUP [INPUT/0 @3]
-`
-
-type onceCheck struct {
-	h     *model.History
-	audit model.Audited
-	Findings
-	input, output, group string
-	derived              derivation
-	complete             bool // derived has all records: the output was read completely
-}
-
-func (c *onceCheck) run() {
-	logs := c.audit.Topic(c.input)
-	c.derived, c.complete = derive(c.h, c.audit, c.input, c.output)
-	unread := c.audit.GroupUnread(c.group)
-	for i := range logs {
-		log := &logs[i]
-		commit := c.audit.Committed(c.group, c.input, log.Partition)
-		if commit.Seq == 0 && unread {
+func checkOnce(h *model.History, input, output, group string) (f Findings) {
+	audit := model.Audit(h)
+	all, complete := derive(h, audit, input, output)
+	for _, log := range audit.Topic(input) {
+		commit := audit.Committed(group, input, log.Partition)
+		if commit.Seq == 0 && audit.GroupUnread(group) {
 			continue
 		}
-		for j := range log.Records {
-			r := &log.Records[j]
-			if r.Offset >= log.Start && r.Offset < commit.Offset {
-				c.below(log, r, commit)
+		for i, r := range log.Records {
+			switch at := log.Position(r.Offset); {
+			case r.Offset < log.Start || r.Offset >= commit.Offset:
+			case r.Kind == model.Data && r.Class == "" && complete && len(all.of(at)) == 0:
+				f.Add(fmt.Sprintf("%s (id %s) has no committed record in %s, and %s committed %d", at, r.ID, output, group, commit.Offset), log.Seq, commit.Seq)
+			default:
+				checkCopies(&log, &log.Records[i], all.of(at).sure(), &f)
 			}
 		}
-		c.ahead(log, commit)
+		for _, d := range all {
+			if d.sure && d.from.Partition == log.Partition && d.from.Offset >= max(commit.Offset, 0) {
+				f.Add(fmt.Sprintf("%s (id %s) is in the output at %s, ahead of %s, which has %s", d.from, d.record.ID, d.place(), group, committed(commit)),
+					d.log.Seq, commit.Seq)
+			}
+		}
 	}
+	return f
 }
 
-// below checks a record below the committed offset.
-func (c *onceCheck) below(log *model.Log, r *model.Record, commit model.GroupOffset) {
-	at := log.Position(r.Offset)
-	of := c.derived.of(at)
-	copies := of.sure()
-	accepted := r.Kind == model.Data && r.Class == ""
-	switch {
-	case !accepted && len(copies) > 0:
-		c.Add(fmt.Sprintf("%s became %s, and the input holds %s there", at, copies.places(),
-			refused(r)), append(copies.seqs(), log.Seq)...)
-	case accepted && len(of) == 0 && c.complete:
-		c.Add(fmt.Sprintf("%s (id %s) has no committed record in %s, and %s committed %d",
-			at, r.ID, c.output, c.group, commit.Offset), log.Seq, commit.Seq)
-	case accepted && len(copies) > 1:
-		c.Add(fmt.Sprintf("%s (id %s) has %d committed records: %s", at, r.ID, len(copies),
-			copies.places()), append(copies.seqs(), log.Seq)...)
+// checkCopies checks the output of a record below the committed offset.
+func checkCopies(log *model.Log, r *model.Record, copies derivation, f *Findings) {
+	at, accepted := log.Position(r.Offset), r.Kind == model.Data && r.Class == ""
+	if !accepted && len(copies) > 0 {
+		f.Add(fmt.Sprintf("%s became %s, and the input holds %s there", at, copies.places(), refused(r)), append(copies.seqs(), log.Seq)...)
+	} else if len(copies) > 1 {
+		f.Add(fmt.Sprintf("%s (id %s) has %d committed records: %s", at, r.ID, len(copies), copies.places()), append(copies.seqs(), log.Seq)...)
 	}
 	for _, d := range copies {
 		if is := d.record; accepted && (is.ID != r.ID || is.Key != r.Key || is.Digest != r.Digest) {
-			c.Add(fmt.Sprintf("%s (id %s) became %s with %s", at, r.ID, d.place(),
-				difference(r, is)), log.Seq, d.log.Seq)
+			f.Add(fmt.Sprintf("%s (id %s) became %s with %s", at, r.ID, d.place(), difference(r, is)), log.Seq, d.log.Seq)
 		}
 	}
 }
 
-// ahead reports output of records that are not below the committed offset.
-func (c *onceCheck) ahead(log *model.Log, commit model.GroupOffset) {
-	for _, d := range c.derived {
-		if d.sure && d.from.Partition == log.Partition && d.from.Offset >= max(commit.Offset, 0) {
-			has := fmt.Sprintf("committed %d", commit.Offset)
-			if commit.Offset < 0 {
-				has = "no commit"
-			}
-			c.Add(fmt.Sprintf("%s (id %s) is in the output at %s, ahead of %s, which has %s",
-				d.from, d.record.ID, d.place(), c.group, has),
-				d.log.Seq, commit.Seq)
-		}
+func committed(c model.GroupOffset) string {
+	if c.Offset < 0 {
+		return "no commit"
 	}
+	return fmt.Sprintf("committed %d", c.Offset)
 }
 
 func (d derivation) places() string { return strings.Join(list.Map(d, derived.place), ", ") }
@@ -157,43 +116,21 @@ func OrderPerPartition(input, output string) Property {
 		Says: "The committed records of each partition of " + output + " that were made from one " +
 			"partition of " + input + " are in the order of that partition, without duplicates.",
 		Topics: []string{input, output},
-		Check: func(h *model.History) []Broken {
-			var f Findings
-			for _, log := range model.Audit(h).Topic(output) {
-				checkOrder(&log, input, &f)
-			}
-			return f
-		},
-		Holds:  Fill(orderHolds, "INPUT", input, "OUTPUT", output),
-		Breaks: Fill(orderBreaks, "INPUT", input, "OUTPUT", output),
-	}
+		Check:  func(h *model.History) []Broken { return checkOrder(h, input, output) },
+	}.withExamples("INPUT", input, "OUTPUT", output)
 }
 
-const orderHolds = `
-1 9s - observe log [OUTPUT/0 @0 end=3 {@0 from=INPUT/0@4} {@1 from=INPUT/1@3} {@2 from=INPUT/0@7}]
-2 9s - observe log [OUTPUT/1 @0 end=1 {@0 from=INPUT/0@2}]
-`
-
-const orderBreaks = `
-1 9s - observe log [OUTPUT/0 @0 end=2 {@0 from=INPUT/0@4} {@1 from=INPUT/0@3}]
-`
-
-func checkOrder(log *model.Log, input string, f *Findings) {
-	last := make(map[int32]*model.Record)
-	for r := range log.Committed() {
-		if r.From.Topic != input {
-			continue
-		}
-		before := last[r.From.Partition]
-		last[r.From.Partition] = r
-		if before != nil && r.From.Offset <= before.From.Offset {
-			f.Add(fmt.Sprintf("%s comes from %s, after %s from %s",
-				log.Position(r.Offset),
-				r.From,
-				log.Position(before.Offset),
-				before.From), log.Seq)
+func checkOrder(h *model.History, input, output string) (f Findings) {
+	for _, log := range model.Audit(h).Topic(output) {
+		last := make(map[int32]*model.Record)
+		for _, r := range list.Filter(slices.Collect(log.Committed()), func(r *model.Record) bool { return r.From.Topic == input }) {
+			if before := last[r.From.Partition]; before != nil && r.From.Offset <= before.From.Offset {
+				f.Add(fmt.Sprintf("%s comes from %s, after %s from %s", log.Position(r.Offset), r.From, log.Position(before.Offset), before.From), log.Seq)
+			}
+			last[r.From.Partition] = r
 		}
 	}
+	return f
 }
 
 // derived is one record of an output topic that says which record of an input topic
@@ -214,14 +151,9 @@ type derivation []derived
 // retention removed the record, so that only its Produce response shows it, or its transaction has not ended.
 func derive(h *model.History, audit model.Audited, input, output string) (derivation, bool) {
 	var all derivation
-	logs := audit.Topic(output)
-	for i := range logs {
-		log := &logs[i]
-		for j := range log.Records {
-			r := &log.Records[j]
-			if r.Kind == model.Data && r.From.Topic == input {
-				all = append(all, derived{r.From, log, r, !log.IsOpen(r)})
-			}
+	for log, r := range recordsIn(audit, output) {
+		if r.Kind == model.Data && r.From.Topic == input {
+			all = append(all, derived{r.From, log, r, !log.IsOpen(r)})
 		}
 	}
 	for a := range model.Appends(h, output) {
@@ -231,7 +163,7 @@ func derive(h *model.History, audit model.Audited, input, output string) (deriva
 		}
 	}
 	slices.SortStableFunc(all, func(a, b derived) int { return comparePositions(a.from, b.from) })
-	return all, len(logs) > 0 && !audit.LogUnread(output)
+	return all, len(audit.Topic(output)) > 0 && !audit.LogUnread(output)
 }
 
 // of returns the records that were made from the record at p.

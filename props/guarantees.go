@@ -56,7 +56,7 @@ func Lost(d Delivery) Property {
 		return d.property(KindLost, explain.Lost, says, d.restExample(true, "a"), d.restExample(true, "other"))
 	}
 	p := d.property(KindLost, explain.Lost, "Every record of "+d.Topic+" below the committed offset of "+d.Group+" has an effect.",
-		d.fill(deliveryHolds), d.fill(lostBreaks))
+		d.fill(history("delivery holds")), d.fill(history("lost breaks")))
 	p.Groups = []string{d.Group}
 	return p
 }
@@ -65,7 +65,7 @@ func Lost(d Delivery) Property {
 // effect replaces another, such as an object with the same key or a repeated PUT request, that is not a duplicate.
 // Records of the topic with the same ID count as one.
 func Duplicate(d Delivery) Property {
-	return d.property(KindDuplicate, explain.Repeated, "No record of "+d.Topic+" has an effect twice.", d.fill(deliveryHolds), d.fill(duplicateBreaks))
+	return d.property(KindDuplicate, explain.Repeated, "No record of "+d.Topic+" has an effect twice.", d.fill(history("delivery holds")), d.fill(history("duplicate breaks")))
 }
 
 // Stuck requires that the group commits all records of the topic within World.Liveness after faults have stopped:
@@ -74,7 +74,7 @@ func Duplicate(d Delivery) Property {
 //
 // World.Drained must wait for these commits. If it reports true before, the run ends, and Stuck finds nothing.
 func Stuck(d Delivery) Property {
-	p := d.property(KindStuck, explain.Stuck, "After faults stop, "+d.Group+" processes all records of "+d.Topic+".", d.fill(deliveryHolds), d.fill(stuckBreaks))
+	p := d.property(KindStuck, explain.Stuck, "After faults stop, "+d.Group+" processes all records of "+d.Topic+".", d.fill(history("delivery holds")), d.fill(history("stuck breaks")))
 	if p.Groups = []string{d.Group}; d.Rest > 0 {
 		p.Says, p.Topics, p.Groups = "After faults stop, the program takes all input, and its output comes to rest.", nil, nil
 		p.Holds, p.Breaks = "1 0s - heal\n", "1 0s - heal\n2 300s - alert not-drained note=5m0s\n"
@@ -106,7 +106,7 @@ func Partial(d Delivery) Property {
 // the same [Effect].Sink. It concludes nothing about records without a key.
 func Reordered(d Delivery) Property {
 	return d.property(KindReordered, explain.Reordered, "Records of "+d.Topic+" with the same key have their effects in their order.",
-		d.fill(orderedHolds), d.fill(orderedBreaks))
+		d.fill(history("order holds")), d.fill(history("order breaks")))
 }
 
 // Stale requires that the last effect of each key belongs to its last record. In the end, an object has the last
@@ -115,7 +115,7 @@ func Reordered(d Delivery) Property {
 // It compares the same effects as [Reordered], but only the last one counts. The effects 1, 2, 1 break Stale and
 // not Reordered. The effects 2, 1, 2 break Reordered and not Stale.
 func Stale(d Delivery) Property {
-	return d.property(KindStale, explain.Stale, "The last effect of each key in "+d.Topic+" is that of its last record.", d.fill(orderedHolds), d.fill(orderedBreaks))
+	return d.property(KindStale, explain.Stale, "The last effect of each key in "+d.Topic+" is that of its last record.", d.fill(history("order holds")), d.fill(history("order breaks")))
 }
 
 // EventsInOrder requires that the row of an entity does not end with the value of an earlier event because a later one

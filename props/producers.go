@@ -1,6 +1,7 @@
 package props
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/hopcheck/hopcheck/model"
@@ -21,26 +22,8 @@ func AckedIsStored(topic string) Property {
 			": an acked one at its acked offset, an answered one at least once.",
 		Topics: []string{topic},
 		Check:  func(h *model.History) []Broken { return checkAcked(h, topic) },
-		Holds:  Fill(ackedHolds, "TOPIC", topic),
-		Breaks: Fill(ackedBreaks, "TOPIC", topic),
-	}
+	}.withExamples("TOPIC", topic)
 }
-
-const ackedHolds = `
-1 1s player/0 life 1 note ask [""/-1 {id=ev-1}]
-2 1s player/0 life 1 note send [TOPIC/-1 {id=ev-1}]
-3 2s player/0 life 1 note ack done [TOPIC/0 {@0 id=ev-1}]
-4 2s player/0 life 1 note answer done [""/-1 {id=ev-1}]
-5 9s - observe log [TOPIC/0 @0 end=1 {@0 id=ev-1}]
-`
-
-const ackedBreaks = `
-1 1s player/0 life 1 note ask [""/-1 {id=ev-1}]
-2 1s player/0 life 1 note send [TOPIC/-1 {id=ev-1}]
-3 2s player/0 life 1 note ack done [TOPIC/0 {@0 id=ev-1}]
-4 2s player/0 life 1 note answer done [""/-1 {id=ev-1}]
-5 9s - observe log [TOPIC/0 @0 end=1 {@0 id=ev-2}]
-`
 
 func checkAcked(h *model.History, topic string) (f Findings) {
 	audit := model.Audit(h)
@@ -80,10 +63,8 @@ func checkAcked(h *model.History, topic string) (f Findings) {
 // storedIDs returns the IDs of the records that are in the topic, or were until retention removed them.
 func storedIDs(h *model.History, audit model.Audited, topic string) map[string]bool {
 	stored := make(map[string]bool)
-	for _, log := range audit.Topic(topic) {
-		for _, r := range log.Records {
-			stored[r.ID] = stored[r.ID] || r.Kind == model.Data
-		}
+	for _, r := range recordsIn(audit, topic) {
+		stored[r.ID] = stored[r.ID] || r.Kind == model.Data
 	}
 	for a := range model.Appends(h, topic) {
 		if log := audit.Log(topic, a.Partition); log != nil && a.Record.Offset < log.Start {
@@ -109,66 +90,32 @@ func NotDoneIsSo(topic string) Property {
 		Says:   "A record that was reported to an application as not done is not in the log of " + topic + ".",
 		Topics: []string{topic},
 		Check:  func(h *model.History) []Broken { return checkDenied(h, topic) },
-		Holds:  Fill(deniedHolds, "TOPIC", topic),
-		Breaks: Fill(deniedBreaks, "TOPIC", topic),
-	}
+	}.withExamples("TOPIC", topic)
 }
-
-const deniedHolds = `
-1 1s player/0 life 1 note ask [""/-1 {id=ev-1}]
-2 1s player/0 life 1 note send [TOPIC/-1 {id=ev-1}]
-3 2s player/0 life 1 note answer not-done [""/-1 {id=ev-1}]
-4 3s player/0 life 1 note ask [""/-1 {id=ev-1}]
-5 3s player/0 life 1 note send [TOPIC/-1 {id=ev-1}]
-6 4s player/0 life 1 note answer done [""/-1 {id=ev-1}]
-7 9s - observe log [TOPIC/0 @0 end=1 {@0 id=ev-1}]
-`
-
-const deniedBreaks = `
-1 1s player/0 life 1 note ask [""/-1 {id=ev-1}]
-2 1s player/0 life 1 note send [TOPIC/-1 {id=ev-1}]
-3 2s player/0 life 1 note answer not-done [""/-1 {id=ev-1}]
-4 9s - observe log [TOPIC/0 @0 end=1 {@0 id=ev-1}]
-`
 
 func checkDenied(h *model.History, topic string) (f Findings) {
 	type asked struct {
 		model.Incarnation
 		id string
 	}
-	type tally struct {
-		allowed, copies int
-		seq             int64 // of the last not-done answer
-	}
 	open := make(map[asked]int) // sends since the last "ask"
-	tallies := make(map[string]tally)
+	allowed, denied := make(map[string]int), make(map[string]int64)
 	for n := range model.Notes(h, "ask", "send", "answer") {
-		key := asked{n.Event.Incarnation(), n.Record.ID}
-		t := tallies[key.id]
-		switch {
+		switch key := (asked{n.Event.Incarnation(), n.Record.ID}); {
 		case n.Event.Op == "ask":
 			open[key] = 0
 		case n.Event.Op == "send" && n.Topic == topic:
 			open[key]++
-			t.allowed++
+			allowed[key.id]++
 		case n.Event.Op == "answer" && n.Event.Outcome == model.NotDone:
-			t.allowed -= open[key]
-			t.seq = n.Event.Seq
+			allowed[key.id] -= open[key]
+			denied[key.id] = n.Event.Seq
 		}
-		tallies[key.id] = t
 	}
-	for _, log := range model.Audit(h).Topic(topic) {
-		for i := range log.Records {
-			r := &log.Records[i]
-			t, told := tallies[r.ID]
-			if !told || t.seq == 0 || r.Kind != model.Data {
-				continue
-			}
-			t.copies++
-			tallies[r.ID] = t
-			if t.copies > t.allowed {
-				f.Add(fmt.Sprintf("id %s was said to be not done, and stands at %s",
-					r.ID, log.Position(r.Offset)), t.seq, log.Seq)
+	for log, r := range recordsIn(model.Audit(h), topic) {
+		if denied[r.ID] != 0 && r.Kind == model.Data {
+			if allowed[r.ID]--; allowed[r.ID] < 0 {
+				f.Add(fmt.Sprintf("id %s was said to be not done, and stands at %s", r.ID, log.Position(r.Offset)), denied[r.ID], log.Seq)
 			}
 		}
 	}
@@ -186,61 +133,25 @@ func NoUnaskedAppend(topic string) Property {
 		Says:   "The log of " + topic + " has no more copies of a record than were sent.",
 		Topics: []string{topic},
 		Check:  func(h *model.History) []Broken { return checkUnasked(h, topic) },
-		Holds:  Fill(unaskedHolds, "TOPIC", topic),
-		Breaks: Fill(unaskedBreaks, "TOPIC", topic),
-	}
+	}.withExamples("TOPIC", topic)
 }
 
-const unaskedHolds = `
-1 1s player/0 life 1 note send [TOPIC/-1 {id=ev-1}]
-2 2s player/0 life 1 note send [TOPIC/-1 {id=ev-1}]
-3 9s - observe log [TOPIC/0 @0 end=2 {@0 id=ev-1} {@1 id=ev-1}]
-`
-
-const unaskedBreaks = `
-1 1s player/0 life 1 note send [TOPIC/-1 {id=ev-1}]
-2 9s - observe log [TOPIC/0 @0 end=2 {@0 id=ev-1} {@1 id=ev-1}]
-`
-
 func checkUnasked(h *model.History, topic string) (f Findings) {
-	type tally struct {
-		sent, copies int
-		seq          int64 // of the last send
-	}
-	tallies := make(map[string]tally)
+	sent, copies, last := make(map[string]int), make(map[string]int), make(map[string]int64)
 	for n := range model.Notes(h, "send") {
-		if n.Topic == topic {
-			t := tallies[n.Record.ID]
-			tallies[n.Record.ID] = tally{sent: t.sent + 1, seq: n.Event.Seq}
+		if id := n.Record.ID; n.Topic == topic {
+			sent[id], last[id] = sent[id]+1, n.Event.Seq
 		}
 	}
-	for _, log := range model.Audit(h).Topic(topic) {
-		for i := range log.Records {
-			r := &log.Records[i]
-			if r.ID == "" || r.Kind != model.Data && r.Kind != model.Aborted {
-				continue
-			}
-			t := tallies[r.ID]
-			t.copies++
-			tallies[r.ID] = t
-			if t.copies > t.sent {
-				f.Add(fmt.Sprintf("%s is copy %d of id %s, which was sent %s",
-					log.Position(r.Offset), t.copies, r.ID, times(t.sent)),
-					t.seq, log.Seq)
+	for log, r := range recordsIn(model.Audit(h), topic) {
+		if r.ID != "" && (r.Kind == model.Data || r.Kind == model.Aborted) {
+			if copies[r.ID]++; copies[r.ID] > sent[r.ID] {
+				times := cmp.Or(map[int]string{0: "never", 1: "once"}[sent[r.ID]], fmt.Sprint(sent[r.ID], " times"))
+				f.Add(fmt.Sprintf("%s is copy %d of id %s, which was sent %s", log.Position(r.Offset), copies[r.ID], r.ID, times), last[r.ID], log.Seq)
 			}
 		}
 	}
 	return f
-}
-
-func times(n int) string {
-	switch n {
-	case 0:
-		return "never"
-	case 1:
-		return "once"
-	}
-	return fmt.Sprintf("%d times", n)
 }
 
 // Identity requires that every record in the log has the ID of a request. It finds programs that create a new ID
@@ -254,20 +165,8 @@ func Identity(topic string) Property {
 		Says:   "Every id in the log of " + topic + " is one that an application asked for.",
 		Topics: []string{topic},
 		Check:  func(h *model.History) []Broken { return checkIdentity(h, topic) },
-		Holds:  Fill(identityHolds, "TOPIC", topic),
-		Breaks: Fill(identityBreaks, "TOPIC", topic),
-	}
+	}.withExamples("TOPIC", topic)
 }
-
-const identityHolds = `
-1 1s player/0 life 1 note ask [""/-1 {id=ev-1}]
-2 9s - observe log [TOPIC/0 @0 end=2 {@0 id=ev-1} {@1 id=ev-1}]
-`
-
-const identityBreaks = `
-1 1s player/0 life 1 note ask [""/-1 {id=ev-1}]
-2 9s - observe log [TOPIC/0 @0 end=2 {@0 id=ev-1} {@1 id=ev-1-again}]
-`
 
 func checkIdentity(h *model.History, topic string) (f Findings) {
 	asked := make(map[string]bool)
@@ -279,16 +178,13 @@ func checkIdentity(h *model.History, topic string) (f Findings) {
 	if len(asked) == 0 {
 		return
 	}
-	for _, log := range model.Audit(h).Topic(topic) {
-		for i := range log.Records {
-			r := &log.Records[i]
-			if asked[r.ID] || r.Kind != model.Data && r.Kind != model.Aborted {
-				continue
-			}
-			asked[r.ID] = true // report each ID once
-			f.Add(fmt.Sprintf("%s has id %q, which no application asked for",
-				log.Position(r.Offset), r.ID), log.Seq)
+	for log, r := range recordsIn(model.Audit(h), topic) {
+		if asked[r.ID] || r.Kind != model.Data && r.Kind != model.Aborted {
+			continue
 		}
+		asked[r.ID] = true // report each ID once
+		f.Add(fmt.Sprintf("%s has id %q, which no application asked for",
+			log.Position(r.Offset), r.ID), log.Seq)
 	}
 	return f
 }
@@ -304,26 +200,9 @@ func NoSilentDrop() Property {
 		Name: "no-silent-drop/lives",
 		Says: "A process that exits without an error has answered every request " +
 			"and knows the outcome of every record that it sent.",
-		Check:  func(h *model.History) []Broken { return checkDrops(h) },
-		Holds:  Fill(dropHolds),
-		Breaks: Fill(dropBreaks),
-	}
+		Check: func(h *model.History) []Broken { return checkDrops(h) },
+	}.withExamples()
 }
-
-const dropHolds = `
-1 1s player/0 life 1 note ask [""/-1 {id=ev-1}]
-2 1s player/0 life 1 note send [t/-1 {id=ev-1}]
-3 2s player/0 life 1 note ack unknown err="client closed" [t/-1 {id=ev-1}]
-4 2s player/0 life 1 note answer unknown [""/-1 {id=ev-1}]
-5 2s player/0 life 1 exit - done
-`
-
-const dropBreaks = `
-1 1s player/0 life 1 note ask [""/-1 {id=ev-1}]
-2 1s player/0 life 1 note answer done [""/-1 {id=ev-1}]
-3 1s player/0 life 1 note send [t/-1 {id=ev-1}]
-4 2s player/0 life 1 exit - done
-`
 
 // errand is what a process must finish: a request to answer, or a record to send.
 type errand struct {
@@ -334,32 +213,24 @@ type errand struct {
 
 func checkDrops(h *model.History) (f Findings) {
 	exits := make(map[model.Incarnation]int64)
-	events := h.Events()
-	for i := range events {
-		if e := &events[i]; e.Kind == model.Exit && e.Outcome == model.Done {
+	for e := range events(h) {
+		if e.Kind == model.Exit && e.Outcome == model.Done {
 			exits[e.Incarnation()] = e.Seq
 		}
 	}
-	if len(exits) == 0 {
-		return
+	of := func(n model.Entry) errand {
+		return errand{n.Event.Incarnation(), n.Event.Op == "send" || n.Event.Op == "ack", n.Topic, n.Record.ID}
 	}
 	open := make(map[errand]int)
-	for n := range model.Notes(h, "ask", "answer", "send", "ack") {
-		e := errand{
-			n.Event.Incarnation(), n.Event.Op == "send" || n.Event.Op == "ack", n.Topic, n.Record.ID,
-		}
-		if _, ended := exits[e.Incarnation]; !ended {
-			continue
-		}
-		if n.Event.Op == "ask" || n.Event.Op == "send" {
-			open[e]++
-		} else {
-			open[e]--
-		}
+	for n := range model.Notes(h, "ask", "send") {
+		open[of(n)]++
+	}
+	for n := range model.Notes(h, "answer", "ack") {
+		open[of(n)]--
 	}
 	for n := range model.Notes(h, "ask", "send") {
-		e := errand{n.Event.Incarnation(), n.Event.Op == "send", n.Topic, n.Record.ID}
-		if open[e] <= 0 {
+		e := of(n)
+		if open[e] <= 0 || exits[e.Incarnation] == 0 {
 			continue
 		}
 		open[e]--

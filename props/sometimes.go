@@ -3,7 +3,6 @@ package props
 import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props/internal/list"
-	"github.com/hopcheck/hopcheck/props/internal/observe"
 )
 
 // SometimesRecords requires a record in the topic. Package sim adds it for each topic that a property judges.
@@ -118,8 +117,8 @@ func SometimesRejected(dlq string) Sometimes {
 
 // idsIn returns the ID of each record of one kind that a topic has at the end.
 func idsIn(h *model.History, topic string, kind model.RecordKind) (ids []string) {
-	for _, log := range model.Audit(h).Topic(topic) {
-		for _, r := range list.Filter(log.Records, func(r model.Record) bool { return r.Kind == kind }) {
+	for _, r := range recordsIn(model.Audit(h), topic) {
+		if r.Kind == kind {
 			ids = append(ids, r.ID)
 		}
 	}
@@ -129,10 +128,6 @@ func idsIn(h *model.History, topic string, kind model.RecordKind) (ids []string)
 // someEvent requires one event that fits.
 func someEvent(name, says string, fits func(*model.History, *model.Event) bool) Sometimes {
 	return Sometimes{name, says, func(h *model.History) bool { return anyEvent(h, func(e *model.Event) bool { return fits(h, e) }) }}
-}
-
-func anyEvent(h *model.History, is func(*model.Event) bool) bool {
-	return (&observe.Run{History: h}).Saw(is)
 }
 
 // SometimesAborted requires a record of an aborted transaction in the topic.

@@ -26,61 +26,33 @@ func NoLoss(topic, group, dlq string) Property {
 		Topics: []string{topic},
 		Groups: []string{group},
 		Check:  func(h *model.History) []Broken { return checkLoss(h, topic, group, dlq) },
-		Holds:  Fill(lossHolds, "TOPIC", topic, "GROUP", group, "DLQ", dlq),
-		Breaks: Fill(lossBreaks, "TOPIC", topic, "GROUP", group, "DLQ", dlq),
-	}
+	}.withExamples("TOPIC", topic, "GROUP", group, "DLQ", dlq)
 	if dlq == "" {
-		p.Holds = Fill(lossHoldsPlain, "TOPIC", topic, "GROUP", group)
+		p.Holds = Fill(history("no-loss holds without dead letters"), "TOPIC", topic, "GROUP", group)
 	}
 	return p
 }
-
-const lossHolds = `
-1 9s - observe log [TOPIC/0 @0 end=3 {@0 id=ev-1} {@1 id=ev-2} {@2 id=ev-3}]
-2 9s - observe log [DLQ/0 @0 end=1 {@0 id=ev-2 from=TOPIC/0@1}]
-3 9s - observe commit group=GROUP [TOPIC/0 @2]
-4 9s - observe object key=a [TOPIC/0 {@0 id=ev-1} {@1 reject}]
-`
-
-const lossHoldsPlain = `
-1 9s - observe log [TOPIC/0 @0 end=2 {@0 id=ev-1} {@1 id=ev-2}]
-2 9s - observe commit group=GROUP [TOPIC/0 @1]
-3 9s - observe object key=a [TOPIC/0 {@0 id=ev-1}]
-`
-
-const lossBreaks = `
-1 9s - observe log [TOPIC/0 @0 end=3 {@0 id=ev-1} {@1 id=ev-2} {@2 id=ev-3}]
-2 9s - observe commit group=GROUP [TOPIC/0 @2]
-3 9s - observe object key=a [TOPIC/0 {@0 id=ev-1} {@1 reject}]
-4 9s - observe log [DLQ/0 @0 end=0]
-`
 
 func checkLoss(h *model.History, topic, group, dlq string) (f Findings) {
 	audit := model.Audit(h)
 	stored := linesOf(audit, topic)
 	letters, read := derive(h, audit, topic, dlq)
 	complete := !audit.ObjectsUnread() && (dlq == "" || read) // if not, a missing record may exist
-	for _, log := range audit.Topic(topic) {
+	for log, r := range recordsIn(audit, topic) {
 		commit := audit.Committed(group, topic, log.Partition)
-		for i := range log.Records {
-			r := &log.Records[i]
-			if r.Offset >= commit.Offset {
-				break
-			}
-			if r.Kind != model.Data || r.Offset < log.Start {
-				continue
-			}
-			at := log.Position(r.Offset)
-			found, letters := stored.at(log.Partition, r.Offset), letters.of(at)
-			line := list.Find(found, func(x line) bool { return x.kind == model.Data && x.id == r.ID })
-			switch {
-			case line.object != nil && len(letters) > 0:
-				f.Add(fmt.Sprintf("%s (id %s) is in both: object %s and dead letter %s", at, r.ID,
-					line.object.Key, letters[0].place()), log.Seq, commit.Seq, line.object.Seq, letters[0].log.Seq)
-			case line.object == nil && len(letters) == 0 && complete:
-				f.Add(fmt.Sprintf("%s (id %s) is in neither object nor dead letter, and the committed offset of %s is %d%s",
-					at, r.ID, group, commit.Offset, found.instead()), log.Seq, commit.Seq)
-			}
+		if r.Offset >= commit.Offset || r.Kind != model.Data || r.Offset < log.Start {
+			continue
+		}
+		at := log.Position(r.Offset)
+		found, letters := stored.at(log.Partition, r.Offset), letters.of(at)
+		line := list.Find(found, func(x line) bool { return x.kind == model.Data && x.id == r.ID })
+		switch {
+		case line.object != nil && len(letters) > 0:
+			f.Add(fmt.Sprintf("%s (id %s) is in both: object %s and dead letter %s", at, r.ID,
+				line.object.Key, letters[0].place()), log.Seq, commit.Seq, line.object.Seq, letters[0].log.Seq)
+		case line.object == nil && len(letters) == 0 && complete:
+			f.Add(fmt.Sprintf("%s (id %s) is in neither object nor dead letter, and the committed offset of %s is %d%s",
+				at, r.ID, group, commit.Offset, found.instead()), log.Seq, commit.Seq)
 		}
 	}
 	return f
@@ -110,23 +82,11 @@ type line struct {
 type lines []line
 
 // linesOf returns the records of a topic in all audited objects.
-func linesOf(audit model.Audited, topic string) lines {
-	n := 0
-	for i := range audit.Objects {
-		for j := range audit.Objects[i].Parts {
-			n += len(audit.Objects[i].Parts[j].Records)
-		}
-	}
-	all := make(lines, 0, n)
-	for i := range audit.Objects {
-		o := &audit.Objects[i]
-		for j := range o.Parts {
-			if o.Parts[j].Topic != topic {
-				continue
-			}
-			for k := range o.Parts[j].Records {
-				r := &o.Parts[j].Records[k]
-				all = append(all, line{o.Parts[j].Partition, r.Offset, r.Kind, r.ID, o})
+func linesOf(audit model.Audited, topic string) (all lines) {
+	for i, o := range audit.Objects {
+		for _, p := range list.Filter(o.Parts, func(p model.Part) bool { return p.Topic == topic }) {
+			for _, r := range p.Records {
+				all = append(all, line{p.Partition, r.Offset, r.Kind, r.ID, &audit.Objects[i]})
 			}
 		}
 	}
@@ -153,22 +113,8 @@ func OneObjectPerOffset(topic string) Property {
 			"with the id that the log has at its offset.",
 		Topics: []string{topic},
 		Check:  func(h *model.History) []Broken { return checkOneObject(model.Audit(h), topic) },
-		Holds:  Fill(oneObjectHolds, "TOPIC", topic),
-		Breaks: Fill(oneObjectBreaks, "TOPIC", topic),
-	}
+	}.withExamples("TOPIC", topic)
 }
-
-const oneObjectHolds = `
-1 9s - observe log [TOPIC/0 @0 end=2 {@0 id=ev-1} {@1 id=ev-2}]
-2 9s - observe object key=a [TOPIC/0 {@0 id=ev-1}]
-3 9s - observe object key=b [TOPIC/0 {@1 id=ev-2}]
-`
-
-const oneObjectBreaks = `
-1 9s - observe log [TOPIC/0 @0 end=2 {@0 id=ev-1} {@1 id=ev-2}]
-2 9s - observe object key=a [TOPIC/0 {@0 id=ev-1}]
-3 9s - observe object key=b [TOPIC/0 {@0 id=ev-1} {@1 id=ev-2}]
-`
 
 func checkOneObject(audit model.Audited, topic string) (f Findings) {
 	data := slices.DeleteFunc(linesOf(audit, topic), func(x line) bool { return x.kind != model.Data })

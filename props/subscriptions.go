@@ -19,8 +19,7 @@ type Subscription struct {
 func Subscriptions(h *model.History) (all []Subscription) {
 	var members []Subscription
 	fetches, offsets := make(map[model.Incarnation][]string), make(map[Subscription]bool)
-	for i := range h.Events() {
-		e := &h.Events()[i]
+	for e := range events(h) {
 		member := Subscription{Incarnation: e.Incarnation(), Group: e.Group}
 		if (e.Op == "JoinGroup" || e.Op == "ConsumerGroupHeartbeat") && e.Group != "" && !slices.Contains(members, member) {
 			members = append(members, member)

@@ -21,34 +21,14 @@ func NoExternalCallInTransaction() Property {
 		Name: "no-external-call-in-transaction/lives",
 		Says: "No process calls a store or a database between the first request of a transaction " +
 			"and the response to its end.",
-		Check:  func(h *model.History) []Broken { return checkCalls(h) },
-		Holds:  Fill(callHolds),
-		Breaks: Fill(callBreaks),
-	}
+		Check: func(h *model.History) []Broken { return checkCalls(h) },
+	}.withExamples()
 }
-
-const callHolds = `
-1 1s validated/0 life 1 request Produce 1 producer=1 epoch=0 txn=v-0 [out/0 seq=0 {id=ev-1}]
-2 1s landing/0 life 1 call put 1 key=a digest=d1
-3 1s validated/0 life 1 reply Produce 1 done of=1 producer=1 epoch=0 txn=v-0 [out/0 @0 {@0 id=ev-1}]
-4 2s validated/0 life 1 request EndTxn 1 producer=1 epoch=0 txn=v-0 note=commit
-5 2s validated/0 life 1 reply EndTxn 1 done of=4 producer=1 epoch=0 txn=v-0 note=commit
-6 3s validated/0 life 1 call put 1 key=a digest=d1
-`
-
-const callBreaks = `
-1 1s validated/0 life 1 request Produce 1 producer=1 epoch=0 txn=v-0 [out/0 seq=0 {id=ev-1}]
-2 1s validated/0 life 1 call put 1 key=a digest=d1
-3 2s validated/0 life 1 request EndTxn 1 producer=1 epoch=0 txn=v-0 note=commit
-4 2s validated/0 life 1 reply EndTxn 1 done of=3 producer=1 epoch=0 txn=v-0 note=commit
-`
 
 func checkCalls(h *model.History) (f Findings) {
 	open := make(opened)
 	told := make(map[*model.Event]bool)
-	events := h.Events()
-	for i := range events {
-		e := &events[i]
+	for e := range events(h) {
 		open.take(e)
 		if e.Kind != model.Call {
 			continue
@@ -75,32 +55,13 @@ func OffsetsOnlyInTransactions(group string) Property {
 		Groups: []string{group},
 		Check: func(h *model.History) []Broken {
 			var f Findings
-			for _, s := range model.Applied(model.Requests(h, "OffsetCommit")) {
-				for _, p := range s.Response.Parts {
-					if s.Response.Group == group && p.Err == "" {
-						f.Add(fmt.Sprintf("%s committed %s without a transaction", s.Request.Incarnation(),
-							place(p.Topic, p.Partition, p.Offset)), s.Request.Seq, s.Response.Seq)
-					}
-				}
+			for _, c := range commitsOf(h, group) {
+				f.Add(fmt.Sprintf("%s committed %s without a transaction", c.Request.Incarnation(), c.Position), c.Request.Seq, c.Response.Seq)
 			}
 			return f
 		},
-		Holds:  Fill(onlyHolds, "GROUP", group),
-		Breaks: Fill(onlyBreaks, "GROUP", group),
-	}
+	}.withExamples("GROUP", group)
 }
-
-const onlyHolds = `
-1 1s validated/0 life 1 request TxnOffsetCommit 1 producer=1 epoch=0 group=GROUP txn=v-0 [in/0 @4]
-2 1s validated/0 life 1 reply TxnOffsetCommit 1 done of=1 producer=1 epoch=0 group=GROUP txn=v-0 [in/0 @4]
-3 2s validated/0 life 1 request OffsetCommit 1 group=GROUP [in/0 @4]
-4 2s validated/0 life 1 reply OffsetCommit 1 not-done of=3 group=GROUP [in/0 @4 err=ILLEGAL_GENERATION]
-`
-
-const onlyBreaks = `
-1 2s validated/0 life 1 request OffsetCommit 1 group=GROUP [in/0 @4]
-2 2s validated/0 life 1 reply OffsetCommit 1 done of=1 group=GROUP [in/0 @4]
-`
 
 // FencedStops requires that a process gives up when it is fenced. After PRODUCER_FENCED,
 // INVALID_PRODUCER_EPOCH or FENCED_INSTANCE_ID it does not ask for a producer ID for any transactional ID,
@@ -113,29 +74,14 @@ func FencedStops() Property {
 		Name: "fenced-stops/lives",
 		Says: "A process that was told that it is fenced sends no InitProducerID " +
 			"for a transactional id until it is restarted.",
-		Check:  func(h *model.History) []Broken { return checkFenced(h) },
-		Holds:  Fill(fencedHolds),
-		Breaks: Fill(fencedBreaks),
-	}
+		Check: func(h *model.History) []Broken { return checkFenced(h) },
+	}.withExamples()
 }
-
-const fencedHolds = `
-1 1s validated/0 life 1 reply Produce 1 not-done producer=1 epoch=0 txn=v-0 [out/0 err=INVALID_PRODUCER_EPOCH]
-2 2s validated/0 life 1 exit - not-done err=fenced
-3 3s validated/0 life 2 request InitProducerID 1 txn=v-0
-`
-
-const fencedBreaks = `
-1 1s validated/0 life 1 reply EndTxn 1 not-done err=PRODUCER_FENCED producer=1 epoch=0 txn=v-0 note=commit
-2 2s validated/0 life 1 request InitProducerID 2 txn=v-0
-`
 
 func checkFenced(h *model.History) (f Findings) {
 	fenced := make(map[model.Incarnation]*model.Event)
 	hidden := make(map[model.Incarnation]*model.Event) // by an abort
-	events := h.Events()
-	for i := range events {
-		e := &events[i]
+	for e := range events(h) {
 		of := e.Incarnation()
 		switch {
 		case e.Kind == model.Request && e.Op == "InitProducerID" && e.TxnID != "":

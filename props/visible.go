@@ -3,6 +3,8 @@ package props
 import (
 	"cmp"
 	"fmt"
+	"maps"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -24,22 +26,8 @@ func NoAbortedVisible(output string, proc string) Property {
 			"or a control record, and each reader sees a partition in the order of its offsets.",
 		Topics: []string{output},
 		Check:  func(h *model.History) []Broken { return checkVisible(h, output, proc) },
-		Holds:  Fill(visibleHolds, "OUTPUT", output, "READER", cmp.Or(proc, "reader")+"/0"),
-		Breaks: Fill(visibleBreaks, "OUTPUT", output, "READER", cmp.Or(proc, "reader")+"/0"),
-	}
+	}.withExamples("OUTPUT", output, "READER", cmp.Or(proc, "reader")+"/0")
 }
-
-const visibleHolds = `
-1 1s READER life 1 note seen [OUTPUT/0 {@2 id=ev-1}]
-2 2s READER life 2 note seen [OUTPUT/0 {@2 id=ev-1}]
-3 9s - observe log [OUTPUT/0 @0 end=4 {@0 aborted id=ev-1} {@1 abort} {@2 id=ev-1} {@3 commit}]
-`
-
-const visibleBreaks = `
-1 1s READER life 1 note seen [OUTPUT/0 {@0 id=ev-1}]
-2 2s READER life 1 note seen [OUTPUT/0 {@2 id=ev-1}]
-3 9s - observe log [OUTPUT/0 @0 end=4 {@0 aborted id=ev-1} {@1 abort} {@2 id=ev-1} {@3 commit}]
-`
 
 func checkVisible(h *model.History, output, proc string) (f Findings) {
 	type view struct {
@@ -84,120 +72,56 @@ func checkVisible(h *model.History, output, proc string) (f Findings) {
 // The measured time can be too short, but not too long: the LSO is only known from fetches and from the end of the
 // run.
 func LSOProgress(output string, bound time.Duration) Property {
-	times := []string{
-		"OUTPUT", output, "SOON", seconds(bound / 2), "LATE", seconds(bound + 2*time.Second),
-	}
 	return Property{
 		Name: "lso-progress/" + output,
 		Says: "Where the last stable offset of " + output + " is below the end it moves within " +
 			bound.String() + ".",
 		Topics: []string{output},
-		Check: func(h *model.History) []Broken {
-			c := lsoCheck{
-				output: output, bound: bound,
-				at: make(map[model.Position]int), written: make(map[model.Position]moment),
-			}
-			c.run(h)
-			return c.Findings
-		},
-		Holds:  Fill(lsoHolds, times...),
-		Breaks: Fill(lsoBreaks, times...),
-	}
+		Check:  func(h *model.History) []Broken { return checkStalls(h, output, bound) },
+	}.withExamples("OUTPUT", output, "SOON", seconds(bound/2), "LATE", seconds(bound+2*time.Second))
 }
-
-const lsoHolds = `
-1 0s reader/0 life 1 reply Fetch 1 done [OUTPUT/0 end=2 stable=0]
-2 SOON reader/0 life 1 reply Fetch 2 done [OUTPUT/0 end=4 stable=0]
-3 LATE reader/0 life 1 reply Fetch 3 done [OUTPUT/0 end=5 stable=5]
-4 LATE - observe log [OUTPUT/0 @0 end=7 stable=5]
-`
-
-const lsoBreaks = `
-1 1s reader/0 life 1 reply Fetch 1 done [OUTPUT/0 end=2 stable=0]
-2 LATE - observe log [OUTPUT/0 @0 end=2 stable=0]
-`
 
 // seconds is a time as histories print it.
 func seconds(d time.Duration) string {
 	return strconv.FormatFloat(d.Seconds(), 'f', -1, 64) + "s"
 }
 
-// moment is a time, and the Seq of the event that shows it.
-type moment struct {
-	at  time.Duration
-	seq int64
-}
-
-// stall is a time in which the last stable offset stayed below the end and did not move.
+// stall is a time in which the last stable offset stayed below the end and did not move. A response was true at some time after its
+// request. So that no stall is measured too long, it lasts from the first response to the last request.
 type stall struct {
-	stable      model.Position
+	first, last *model.Event
+	asked       time.Duration
 	end         int64
-	since, till moment
 }
 
-type lsoCheck struct {
-	Findings
-	output  string
-	bound   time.Duration
-	stalls  []stall
-	at      map[model.Position]int // index in stalls
-	written map[model.Position]moment
-}
-
-func (c *lsoCheck) run(h *model.History) {
-	events := h.Events()
-	for i := range events {
-		e := &events[i]
-		switch {
-		case e.Err != "":
-		case e.Kind == model.Reply && e.Op == "Fetch":
-			asked := moment{e.At, e.Seq}
-			if e.Of > 0 && e.Of < e.Seq {
-				asked.at = events[e.Of-1].At
-			}
-			c.sight(e, asked)
-		case e.Kind == model.Observe && e.Op == "log":
-			c.sight(e, moment{e.At, e.Seq})
-		case e.Kind == model.Reply && e.Op == "Produce" && e.TxnID != "":
-			for j := range e.Parts {
-				p := &e.Parts[j]
-				at := model.Position{Topic: p.Topic, Partition: p.Partition, Offset: p.Offset}
-				if _, ok := c.written[at]; !ok && p.Topic == c.output && p.Err == "" {
-					c.written[at] = moment{e.At, e.Seq}
+func checkStalls(h *model.History, output string, bound time.Duration) (f Findings) {
+	stalls, written := make(map[model.Position]stall), make(map[model.Position]*model.Event)
+	for e := range events(h) {
+		for _, p := range e.Parts {
+			switch at, asked := (model.Position{Partition: p.Partition, Offset: p.Offset}), e.At; {
+			case e.Err != "" || p.Err != "" || p.Topic != output:
+			case e.Kind == model.Reply && e.Op == "Produce" && e.TxnID != "":
+				written[at] = cmp.Or(written[at], e)
+			case p.Stable < 0 || p.Stable >= p.End:
+			case e.Kind == model.Reply && e.Op == "Fetch", e.Kind == model.Observe && e.Op == "log":
+				if at.Offset = p.Stable; e.Of > 0 && e.Of < e.Seq {
+					asked = h.Events()[e.Of-1].At
+				}
+				if s, ok := stalls[at]; !ok || asked > s.asked {
+					stalls[at] = stall{cmp.Or(s.first, e), e, asked, p.End}
 				}
 			}
 		}
 	}
-	for _, s := range c.stalls {
-		if w, ok := c.written[s.stable]; ok && w.at < s.since.at {
-			s.since = w
+	for _, at := range slices.SortedFunc(maps.Keys(stalls), comparePositions) {
+		s := stalls[at]
+		if w := written[at]; w != nil && w.At < s.first.At {
+			s.first = w
 		}
-		if lasted := s.till.at - s.since.at; lasted > c.bound {
-			c.Add(fmt.Sprintf("the last stable offset of %s/%d stood at %d for %s, below the end "+
-				"at %d", c.output, s.stable.Partition, s.stable.Offset, lasted, s.end),
-				s.since.seq, s.till.seq)
-		}
-	}
-}
-
-// sight updates the stalls with the last stable offsets in an event. They were true at some time between asked and
-// the event. So that no stall is measured too long, it begins at the first event and ends at the last asked.
-func (c *lsoCheck) sight(e *model.Event, asked moment) {
-	for i := range e.Parts {
-		p := &e.Parts[i]
-		if p.Topic != c.output || p.Err != "" || p.Stable < 0 || p.Stable >= p.End {
-			continue
-		}
-		stable := model.Position{Topic: p.Topic, Partition: p.Partition, Offset: p.Stable}
-		at, ok := c.at[stable]
-		if !ok {
-			at = len(c.stalls)
-			c.at[stable] = at
-			c.stalls = append(c.stalls, stall{stable: stable, since: moment{e.At, e.Seq}})
-		}
-		s := &c.stalls[at]
-		if !ok || asked.at > s.till.at {
-			s.till, s.end = asked, p.End
+		if lasted := s.asked - s.first.At; lasted > bound {
+			f.Add(fmt.Sprintf("the last stable offset of %s/%d stood at %d for %s, below the end at %d", output, at.Partition, at.Offset, lasted, s.end),
+				s.first.Seq, s.last.Seq)
 		}
 	}
+	return f
 }

@@ -2,6 +2,7 @@ package props
 
 import (
 	"cmp"
+	_ "embed"
 	"fmt"
 	"slices"
 	"strings"
@@ -11,58 +12,25 @@ import (
 	"github.com/hopcheck/hopcheck/props/internal/observe"
 )
 
-// This file has Holds and Breaks for the properties in guarantees.go.
+//go:embed examples.txt
+var examples string
+
+// history returns one of the examples by its heading.
+func history(name string) string {
+	_, rest, _ := strings.Cut(examples, "== "+name+"\n")
+	text, _, _ := strings.Cut(rest, "== ")
+	return text
+}
+
+// withExamples gives a property the Holds and Breaks of its kind. pairs are as for [Fill].
+func (p Property) withExamples(pairs ...string) Property {
+	p.Holds, p.Breaks = Fill(history(string(p.Kind())+" holds"), pairs...), Fill(history(string(p.Kind())+" breaks"), pairs...)
+	return p
+}
 
 func (d Delivery) fill(history string) string {
 	return Fill(history, "TOPIC", d.Topic, "GROUP", d.Group)
 }
-
-const deliveryHolds = `
-1 1s world/0 life 1 request Produce 1 [TOPIC/0 {id=a} {id=b}]
-2 1s world/0 life 1 reply Produce 1 done of=1 [TOPIC/0 @0 {@0 id=a} {@1 id=b}]
-3 2s p/0 life 1 request OffsetCommit 1 group=GROUP [TOPIC/0 @1]
-4 2s p/0 life 1 reply OffsetCommit 1 done of=3 group=GROUP [TOPIC/0 @1]
-5 9s - observe log [TOPIC/0 @0 end=2 {@0 id=a} {@1 id=b}]
-6 9s - observe log [sink/0 @0 end=1 {@0 id=a}]
-7 9s - observe commit group=GROUP [TOPIC/0 @1]
-`
-
-const lostBreaks = `
-1 1s world/0 life 1 request Produce 1 [TOPIC/0 {id=a} {id=b}]
-2 1s world/0 life 1 reply Produce 1 done of=1 [TOPIC/0 @0 {@0 id=a} {@1 id=b}]
-3 2s p/0 life 1 request OffsetCommit 1 group=GROUP [TOPIC/0 @2]
-4 2s p/0 life 1 reply OffsetCommit 1 done of=3 group=GROUP [TOPIC/0 @2]
-5 3s p/0 life 1 crash
-6 9s - observe log [TOPIC/0 @0 end=2 {@0 id=a} {@1 id=b}]
-7 9s - observe log [sink/0 @0 end=1 {@0 id=a}]
-8 9s - observe commit group=GROUP [TOPIC/0 @2]
-`
-
-const duplicateBreaks = `
-1 1s world/0 life 1 request Produce 1 [TOPIC/0 {id=a}]
-2 1s world/0 life 1 reply Produce 1 done of=1 [TOPIC/0 @0 {@0 id=a}]
-3 9s - observe log [TOPIC/0 @0 end=1 {@0 id=a}]
-4 9s - observe log [sink/0 @0 end=2 {@0 id=a} {@1 id=a}]
-5 9s - observe commit group=GROUP [TOPIC/0 @1]
-`
-
-const stuckBreaks = `
-1 300s - alert not-drained note=5m0s
-2 300s - observe log [TOPIC/0 @0 end=2 {@0 id=a} {@1 id=b}]
-3 300s - observe commit group=GROUP [TOPIC/0 @1]
-`
-
-const orderedHolds = `
-1 1s world/0 life 1 request Produce 1 [TOPIC/0 {id=a key=k} {id=b key=k}]
-2 1s world/0 life 1 reply Produce 1 done of=1 [TOPIC/0 @0 {@0 id=a key=k} {@1 id=b key=k}]
-3 9s - observe log [sink/0 @0 end=4 {@0 id=a} {@1 id=b} {@2 id=a} {@3 id=b}]
-`
-
-const orderedBreaks = `
-1 1s world/0 life 1 request Produce 1 [TOPIC/0 {id=a key=k} {id=b key=k}]
-2 1s world/0 life 1 reply Produce 1 done of=1 [TOPIC/0 @0 {@0 id=a key=k} {@1 id=b key=k}]
-3 9s - observe log [sink/0 @0 end=2 {@0 id=b} {@1 id=a}]
-`
 
 const resentInput = `
 1 1s world/0 life 1 reply Produce 1 done [TOPIC/0 @0 {@0 id=a} {@1 id=a}]
