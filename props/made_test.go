@@ -29,9 +29,10 @@ type turn struct {
 // made is a program whose histories are written without any server.
 type made struct {
 	props.Delivery
-	handle  func(turn)
-	strikes model.Kind // default: a fault
-	keyed   bool       // the records 2 and 5 have the key "cy"
+	handle   func(turn)
+	strikes  model.Kind // default: a fault
+	overlaps bool       // a further run without faults is like the first, and the second has two replicas
+	keyed    bool       // the records 2 and 5 have the key "cy"
 }
 
 func (t turn) id() string { return fmt.Sprint(100 + t.n) }
@@ -149,6 +150,11 @@ func (m made) test(wrong bool, stated ...props.Correction) (props.Delivery, *mod
 			m.Sinks = append(m.Sinks, c.Sink)
 		}
 	}
-	m.Reference = m.LearnWithTail(m.history(turn{}, 4, 8), m.history(turn{}, 0, 8), m.history(turn{run: 1}, 0, 8), m.history(turn{}, 0, 4))
+	runs := []*model.History{m.history(turn{}, 0, 8), m.history(turn{run: 1}, 0, 8), m.history(turn{}, 0, 4)}
+	if m.overlaps {
+		runs[1].Append(model.Event{Proc: "a/1", Life: 1, Kind: model.Start})
+		runs = append(runs, runs[0])
+	}
+	m.Reference = m.LearnWithTail(m.history(turn{}, 4, 8), runs...)
 	return m.Delivery, m.history(turn{judged: true, wrong: wrong}, 0, 8)
 }

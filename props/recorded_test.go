@@ -21,7 +21,7 @@ import (
 	"github.com/hopcheck/hopcheck/props/internal/recorded"
 )
 
-var update = flag.Bool("update", false, "write testdata/recorded/sentences.txt. The labels stay")
+var update = flag.Bool("update", false, "write what the judge says into testdata. The right verdicts stay")
 
 const recordedDir = "testdata/recorded"
 
@@ -163,10 +163,12 @@ func judged(d props.Delivery, h *model.History) (verdict, sentences string) {
 	return verdict, sentences + props.HoldingLines(review.Sinks)
 }
 
-// learnt describes what the judge has learnt beside its verdict. The checksum changes with any part of the baseline.
+// learnt describes what the judge has learnt beside its verdict. The checksums change with any part of the baseline, and of what became of a record.
 func learnt(d props.Delivery, h *model.History, calm []*model.History) string {
-	text := fmt.Sprintf("\n  baseline %08x, has an order: %t\n", crc32.ChecksumIEEE(must(json.Marshal(d.Reference))), d.Ordered(h))
-	if d.Pipeline != nil {
+	sum := func(all ...any) uint32 { return crc32.ChecksumIEEE(must(json.Marshal(all))) }
+	orders, known := d.Orders(h)
+	text := fmt.Sprintf("\n  baseline %08x, account %08x, has an order: %t\n", sum(d.Reference, d.Stages), sum(d.Review(h), orders, known), d.Ordered(h))
+	if d.Pipeline != nil && calm != nil {
 		hops := list.Map(d.Pipeline.Hops, func(h props.Hop) props.Hop { return props.Hop{Name: h.Name} })
 		text += fmt.Sprintf("  %v %q\n", *d.Connect(calm[0], hops), d.Decisions(calm...))
 	}
@@ -201,7 +203,10 @@ func TestRecorded(t *testing.T) {
 		})
 	}
 	all.Wait()
-	path := filepath.Join(recordedDir, "sentences.txt")
+	compareSaid(t, filepath.Join(recordedDir, "sentences.txt"), said)
+}
+
+func compareSaid(t *testing.T, path string, said []string) {
 	if *update {
 		must(0, os.WriteFile(path, []byte(strings.Join(said, "")), 0o666))
 	}

@@ -2,6 +2,7 @@ package props_test
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -34,12 +35,14 @@ func sequences(text string) made {
 	return m
 }
 
-// rules has the smallest program for each rule of the judge, and for the case just beside it. A case is a script, then "=>" and the
-// right verdict, and after a colon a part of what the judge must say. The claim is exactly once, unless the program has one.
-var rules = []struct {
+type group struct {
 	made
 	cases []string
-}{
+}
+
+// rules has the smallest program for each rule of the judge, and for the case just beside it. A case is a script, then "=>" and the
+// right verdict, and after a colon a part of what the judge must say. The claim is exactly once, unless the program has one.
+var rules = []group{
 	{made{}, []string{
 		// Transactions of calls.
 		"call begin; call insert; call commit | 2: call begin; call insert; call rollback => lost",
@@ -269,18 +272,22 @@ func prefixed(start string, ends ...string) []string {
 }
 
 func TestRules(t *testing.T) {
-	for _, r := range rules {
+	var all []string
+	for _, r := range slices.Concat(rules, meetings) {
 		for _, c := range r.cases {
 			text, want, _ := strings.Cut(c, "=> ")
 			want, says, _ := strings.Cut(want, ": ")
 			if r.handle = scripted(text); r.Claims == nil {
 				r.Claims = []string{"exactly once"}
 			}
-			if verdict, said := judged(r.test(false)); verdict != want || !strings.Contains(said, says) {
+			d, h := r.test(false)
+			verdict, said := judged(d, h)
+			if all = append(all, text+said+learnt(d, h, nil)); verdict != want || !strings.Contains(said, says) {
 				t.Errorf("%s\ngot %s%s", c, verdict, said)
 			}
 		}
 	}
+	compareSaid(t, "testdata/rules.txt", all)
 }
 
 func TestOrders(t *testing.T) {

@@ -2,6 +2,7 @@ package props_test
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -12,7 +13,7 @@ import (
 // that is judged, a line such as "2: send dlq" replaces it for record 2. "*2:" does so in all runs, and "b2:" in one of the baseline.
 func scripted(text string) func(turn) {
 	return func(t turn) {
-		lines := strings.Split(text, " | ")
+		lines := strings.Split(" "+text, " | ")
 		line := lines[0]
 		for _, other := range lines[1:] {
 			when, instead, _ := strings.Cut(other, ":")
@@ -32,6 +33,8 @@ func scripted(text string) func(turn) {
 	}
 }
 
+func (t turn) last() *model.Event { return &t.h.Events()[t.h.Len()-1] }
+
 // do carries out a command. Most end with the fields of a row.
 func (t turn) do(verb, name string, rest []string) {
 	call := model.Event{Proc: "a/0", Life: 1, Kind: model.Return, Op: name, Rows: t.rows(rest)}
@@ -40,6 +43,39 @@ func (t turn) do(verb, name string, rest []string) {
 	case "as": // another record: "as 2 send invoices"
 		t.n = must(strconv.Atoi(name))
 		t.do(rest[0], rest[1], rest[2:])
+	case "by": // another process or key: "by b/0 send mails", "key k send totals"
+		t.do(rest[0], rest[1], rest[2:])
+		t.last().Proc = name
+	case "key":
+		t.key = name
+		t.do(rest[0], rest[1], rest[2:])
+	case "status": // of the last request. "fault" says that the test has made it
+		t.last().Kind, t.last().Outcome = model.Call, choose(len(rest) > 0, model.NotDone, "")
+		t.h.Append(model.Event{Kind: model.Return, Op: model.HTTP, Key: t.last().Key, Of: t.last().Seq, Note: name})
+	case "class": // of the input record. It must come first
+		t.last().Parts[0].Records[0].Class = name
+	case "unfetched":
+		t.last().Parts = nil
+	case "redis":
+		t.upsertAt(name, rest[0], rest[1:]...)
+		delete(t.last().Rows[0].Fields, "id")
+		t.last().Key, t.last().Sink, t.last().Note = model.Redis, "keys "+name+":*", choose(name == "set", model.SetMember, model.CheckedKey)
+	case "mongo": // the last row is a document
+		t.last().Key, t.last().Sink = model.Mongo, "collection "+name
+	case "called": // the last row has a known statement
+		t.last().LSN = fmt.Sprint(t.h.Len())
+		t.do("sql", name, nil)
+		t.last().LSN = fmt.Sprint(t.h.Len() - 2)
+	case "fake": // a server that shows its table at the end. The name is the key of the row, which "gone" removes
+		t.do("POST", "rows", nil)
+		rows := slices.DeleteFunc(t.objects[""].Rows, func(r model.SinkRow) bool { return r.Key == name })
+		call.Rows[0].Key = name
+		t.objects[""] = model.Event{Kind: model.Observe, Op: model.Table, Key: ":80", Sink: "table f", Rows: choose(slices.Contains(rest, "gone"), rows, append(rows, call.Rows...))}
+	case "sealed":
+		t.objects[name] = model.Event{Kind: model.Observe, Op: "object", Key: name, Rows: []model.SinkRow{{ID: call.Rows[0].ID, Err: "encrypted"}}}
+	case "remove":
+		t.h.Append(model.Event{Proc: "a/0", Life: 1, Kind: model.Return, Op: "delete", Key: name})
+		delete(t.objects, name)
 	case "send":
 		t.produce(name, rest...)
 	case "names": // one row has several IDs
@@ -74,11 +110,11 @@ func (t turn) do(verb, name string, rest []string) {
 			call.Rows = nil
 		}
 		t.h.Append(call)
-	case "POST", "PUT", "PATCH", "DELETE", "once", "bulk":
+	case "GET", "POST", "PUT", "PATCH", "DELETE", "once", "bulk":
 		call.Op, call.Key, call.Note = model.HTTP, choose(verb < "a", verb, "POST")+" api:80/"+name, "200 OK"
 		if call.Place = choose(verb == "once", strings.Join(rest, ""), ""); verb == "bulk" {
 			call.Rows = t.rows([]string{model.BulkAction + "=" + rest[0], model.BulkVersion + "=" + rest[2]})
-			call.Rows[0].Key = rest[1]
+			call.Rows[0].Key = strings.Trim(rest[1], "-")
 		}
 		t.h.Append(call)
 	case "ask": // the name is such as 1/2 in a sequence

@@ -13,8 +13,7 @@ import (
 var forGood = regexp.MustCompile(`^(invalid|denied|INVALID_RECORD|MESSAGE_TOO_LARGE|RECORD_LIST_TOO_LARGE|TOPIC_AUTHORIZATION_FAILED|` +
 	`40[02-6]|41[0345]|422|22\w{3}|2350[23]|23514|1048|1264|1292|1366|1406|1452|3140|3819|4025|121)\b`)
 
-// Rejected reports whether a server has refused a request for the record for good. A request without IDs may be for any record that
-// was sent before it. An unusual record may be refused by the client itself.
+// Rejected reports whether a server has refused a request for the record for good. An unusual record may be refused by the client itself.
 func (rec *Record) Rejected() bool {
 	if run := rec.run; run.rejected == nil {
 		run.rejected = make(map[string]int64)
@@ -34,8 +33,13 @@ func refuses(e *model.Event) bool {
 	return e.Kind == model.Return && (forGood.MatchString(e.Err) || e.Op == model.HTTP && forGood.MatchString(e.Note))
 }
 
+// reject takes a request without IDs to be for any earlier record. Such a request, or a read, counts only if a fault has refused it.
+// Otherwise a lookup that always gets 404 would excuse every record that an outage parks.
 func (run *Run) reject(request *model.Event) {
 	ids := list.Map(list.Filter(rowsOf(request), identified), func(r model.SinkRow) string { return r.ID })
+	if request.Outcome != model.NotDone && (ids == nil || request.Meaning().Does == model.Reads) {
+		return
+	}
 	for id := range strings.SplitSeq(strings.Join(ids, And), And) {
 		run.rejected[id] = request.Seq
 	}
