@@ -121,6 +121,7 @@ func (t turn) do(verb, name string, rest []string) {
 		t.h.Append(model.Event{Proc: "a/0", Life: 1, Kind: model.Note, Op: "ask", Key: name, Note: "POST /" + name, Parts: own})
 	case "ok":
 		t.h.Append(model.Event{Proc: "a/0", Life: 1, Kind: model.Note, Op: "answer", Key: name, Note: "200 OK", Outcome: model.Done, Parts: own})
+		t.last().Rows = choose(len(rest) > 0, call.Rows, nil)
 	case "event": // in the text form, without its number and time
 		t.h.Append(must(model.Read(strings.NewReader("1 0s " + name + " " + strings.Join(rest, " ") + "\n"))).Events()[0])
 	default:

@@ -64,6 +64,7 @@ func TestSleepsAddUp(t *testing.T) {
 				if _, err := exec.LookPath(command[0]); err != nil {
 					t.Skip("`.ci/more clock` installs it")
 				}
+				t.Setenv("GORACE", "atexit_sleep_ms=0") // with the race detector, a program sleeps a second before it exits
 				sum := time.Duration(sleeps*ms) * time.Millisecond
 				most := sum + sum/100 + 100*time.Millisecond
 				if name == "Go" || name == "Node" { // they wait in whole milliseconds, so on any clock a sleep may take one more
