@@ -34,6 +34,7 @@ var arrows = []struct {
 	{"sim/internal/memnet", nil},
 	{"sim/internal/verdict", nil},
 	{"sim/internal/situation", []string{"model"}},
+	{"sim/internal/crashes", []string{"model", "props", "sim/internal/situation"}},
 	{"sim/support/tables", []string{"model", "sim/decode", "sim/rows", "sim/support/sqltext"}},
 	{"sim/support/keeper", []string{"sim/support/scratch"}},
 	{"sim/support/replication", []string{"model"}},
@@ -66,7 +67,7 @@ var arrows = []struct {
 	// What users import.
 	{"sim/...", []string{
 		"sim/engine", "model", "props", "sim", "sim/classic", "sim/draw", "sim/overlay", "sim/s3",
-		"sim/cover", "sim/internal/aim", "sim/internal/crew", "sim/internal/lines", "sim/internal/memnet", "sim/shard", "sim/request", "sim/serve",
+		"sim/cover", "sim/internal/aim", "sim/internal/crashes", "sim/internal/crew", "sim/internal/lines", "sim/internal/memnet", "sim/shard", "sim/request", "sim/serve",
 		"sim/internal/dates", "sim/internal/run", "sim/internal/verdict", "sim/decode", "sim/input", "sim/login", "sim/rows", "sim/schedule", "sim/tap",
 		"sim/rule/...", "sim/story", "sim/internal/cause", "sim/internal/trouble", "sim/internal/situation", "sim/internal/spelling",
 	}},

@@ -14,7 +14,7 @@ import (
 func (r *hunt) newPlan() *aim.Plan {
 	o := aim.Options{
 		Verbs: r.tableVerbs(), Changes: r.w.Changes, Inputs: r.inputs(), RealTime: !r.runner.Exact,
-		Accepted: r.w.acceptsFault, Shard: r.Shard, Jumps: r.runner.Jumps, Long: r.wantsLong(), Outage: r.outage(),
+		Accepted: r.w.acceptsFault, Shard: r.Shard, Jumps: r.runner.Jumps, Long: r.wantsLong(), Outage: r.outage(), Disk: r.runner.Disk,
 	}
 	if r.w.MaxFaults < usualFaults {
 		o.MaxFaults = r.w.MaxFaults
@@ -107,10 +107,16 @@ func (r *hunt) enter(t *aim.Trial, res *Result) {
 
 func (r *hunt) outcome(res *Result) aim.Outcome {
 	h := res.History
-	return aim.Outcome{
+	o := aim.Outcome{
 		History: h, Broken: Verdict(res.Broken), Unclaimed: Verdict(props.Judge(h, r.w.Measured)),
 		Unknown: r.w.doubtful(h) || r.w.uncompared(h),
 	}
+	if r.tally != nil {
+		o.Records = r.tally.d.review(h).Records
+	} else if d := r.w.hop.referee; d != nil {
+		o.Records = d.review(h).Records
+	}
+	return o
 }
 
 // uncompared reports whether a hop claims values, and those of a run could not be compared, as after a dead letter.

@@ -244,7 +244,7 @@ func (t *Tally) text(w World, report *Report) string {
 	for _, a := range report.Conclusion.Answers {
 		fmt.Fprintf(&b, "\n  %-13s  %s%s", a.Claim, a.Verdict, a.More)
 	}
-	b.WriteString(report.Bounds.Lines())
+	b.WriteString(report.Table.CrashLines() + report.Bounds.Lines())
 	for _, name := range w.Procs() {
 		if report.Evidence[name] == 0 && t.d.Rest == 0 {
 			fmt.Fprintf(&b, "\n  %s never owned a partition", name)

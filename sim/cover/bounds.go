@@ -122,10 +122,3 @@ func timed(what string, seconds float64, none string) string {
 	}
 	return fmt.Sprintf("%s%.6gs", what, seconds)
 }
-
-func counted(n int, noun string) string {
-	if n != 1 {
-		noun += "s"
-	}
-	return fmt.Sprint(n, " ", noun)
-}

@@ -51,11 +51,14 @@ func (t *Table) Warnings() (all []string) {
 	for _, why := range slices.Sorted(maps.Keys(cells)) {
 		all = append(all, "gaps in the table, because "+why+": "+strings.TrimSuffix(cells[why], "; "))
 	}
+	if gap := t.crashGap(); gap != "" {
+		all = append(all, gap)
+	}
 	return all
 }
 
 // Untested says why a strict test with this table has not held, and how to accept that. It returns "" unless the
-// table is complete and has a serious gap.
+// table is complete and has a serious gap, or no kill has met a state in which a record is committed and not stored.
 func (t *Table) Untested() string {
 	var lacks, flags, fields []string
 	t.gaps(func(row string, c Cell) {
@@ -64,6 +67,9 @@ func (t *Table) Untested() string {
 			flags, fields = including(flags, "--without '"+gapRisk(row)+"'"), including(fields, strconv.Quote(gapRisk(row)))
 		}
 	})
+	if gap := t.crashGap(); gap != "" && t.Strict {
+		lacks, flags, fields = append(lacks, gap), append(flags, "--without "+crashRisk), append(fields, strconv.Quote(crashRisk))
+	}
 	if lacks == nil {
 		return ""
 	}

@@ -30,7 +30,7 @@ func (t *Table) HTML() string {
 		return ""
 	}
 	var b strings.Builder
-	b.WriteString(style + t.Flow.html() + `<section class="cover"><h2>What was tried</h2>`)
+	b.WriteString(style + t.Flow.html() + t.Crashes.html() + `<section class="cover"><h2>What was tried</h2>`)
 	if s := t.Settings.String(); s != "" {
 		put(&b, "<p>Settings: %s</p>", s)
 	}

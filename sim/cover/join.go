@@ -12,7 +12,7 @@ func Join(tables []*Table, whole bool) *Table {
 	var names []string
 	cells := make(map[[2]string][]Cell)
 	for _, t := range tables {
-		sum.Left += t.Left
+		sum.Left, sum.Crashes = sum.Left+t.Left, sum.Crashes.join(t.Crashes)
 		for _, r := range t.Rows {
 			names = including(names, r.Name)
 			for _, c := range r.Cells {
@@ -31,7 +31,7 @@ func Join(tables []*Table, whole bool) *Table {
 	return sum
 }
 
-func including(all []string, one string) []string {
+func including[T comparable](all []T, one T) []T {
 	if slices.Contains(all, one) {
 		return all
 	}

@@ -21,6 +21,8 @@ type Table struct {
 	Strict bool `json:"strict,omitempty"`
 	// Flow is set for a pipeline.
 	Flow *Flow `json:"flow,omitempty"`
+	// Crashes is set for a hop or a pipeline.
+	Crashes *Crashes `json:"crashes,omitempty"`
 }
 
 // Row is one kind of request, such as "Produce invoices" or "POST payments:80/charges (retry)".

@@ -43,6 +43,14 @@ func (p Point) subject() string {
 		return kind + " in a rebalance"
 	case situation.AfterError:
 		return kind + " after an error"
+	case situation.Committed:
+		return kind + " for a committed record"
+	case situation.Overtaken:
+		return kind + " for an overtaken record"
+	case situation.Unwritten:
+		return kind + " for a record without a write"
+	case situation.Written:
+		return kind + " for a record with a write"
 	}
 	return cmp.Or(p.Among, operation(p.Op))
 }

@@ -24,8 +24,8 @@ func TestRows(t *testing.T) {
 			}
 		}
 	}
-	if newest != Version {
-		t.Errorf("the newest verb or word has version %d, but Version is %d", newest, Version)
+	if newest = max(newest, Schedule{Faults: []Fault{{At: Point{Among: "Produce a (after its commit)"}}}}.version()); newest != Version {
+		t.Errorf("the newest verb, word or label has version %d, but Version is %d", newest, Version)
 	}
 }
 

@@ -1,12 +1,17 @@
 package schedule
 
-import "fmt"
+import (
+	"fmt"
+	"slices"
+
+	"github.com/hopcheck/hopcheck/sim/internal/situation"
+)
 
 // Version is the newest format of schedule files that [Parse] understands. [Schedule.Save] writes the oldest one that
 // can hold a schedule as the first line, "version N". A file without that line has version 1.
 //
 // docs/schedules.md and docs/reference/faults.md say what each version adds.
-const Version = 5
+const Version = 6
 
 func (s Schedule) version() int {
 	version := 1
@@ -18,7 +23,9 @@ func (s Schedule) version() int {
 	for _, f := range s.Faults {
 		v, _ := verb(f.Verb)
 		version = max(version, v.since, f.word().since)
-		if f.At.Among != "" {
+		if _, label := situation.Cut(f.At.Among); slices.Contains(situation.OfProgress, label) {
+			version = 6
+		} else if f.At.Among != "" {
 			version = max(version, 4)
 		}
 	}

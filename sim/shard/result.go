@@ -127,7 +127,7 @@ func (r Result) String() string {
 	for _, a := range r.Answers {
 		text += fmt.Sprintf("  %-13s  %s%s\n", a.Claim, a.Verdict, a.More)
 	}
-	if lines := r.Bounds.Lines(); lines != "" && r.Verdict == Held {
+	if lines := r.Table.CrashLines() + r.Bounds.Lines(); lines != "" && r.Verdict == Held {
 		text += lines[1:] + "\n"
 	}
 	if r.Says != "" {

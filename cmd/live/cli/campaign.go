@@ -186,7 +186,7 @@ func (p *program) report(title string, whole any, l reportLine, verdict func(scr
 			all = append(all, verdict(colour))
 		}
 		if l.Verdict == held {
-			all[len(all)-1] += l.Bounds.Lines()
+			all[len(all)-1] += l.Table.CrashLines() + l.Bounds.Lines()
 		}
 		if open := l.Interrupted.Lines(); open != "" {
 			all = append(all, strings.TrimSpace(open))

@@ -5,11 +5,14 @@
 // stake, and aims each kind of fault at it. A run with a fault may show further kinds, such as a retry. The plan then
 // adds a second fault to the schedule of that run.
 //
+// Each run of a hop also shows crash states: see package crashes. A state that no kill has met gets one.
+//
 // # Reading order
 //
 // recipes.go: the columns, and their faults with times and likelihood; a new one is a row there. plan.go: which run,
 // and when. settings.go: which come first because of the program's settings. times.go: how long faults last on each clock.
 // trial.go: at which request they aim. point.go: how a schedule names it. goal.go: whether a run counts for its cell, and the
 // next try. conditions.go: what must happen meanwhile. rows.go: the table, with its error paths and gaps. steps.go: the
-// requests in a history. names.go: their kinds. faults.go: from a recipe to faults.
+// requests in a history. names.go: their kinds. faults.go: from a recipe to faults. states.go: the crash states, and what kills
+// have done there. kills.go: the trials for them.
 package aim

@@ -30,6 +30,8 @@ type Options struct {
 	Jumps, Long bool
 	// Outage is for how long a server is down, and bounds delays and pauses. 0: as the recipes say.
 	Outage time.Duration
+	// Disk says that the programs keep files.
+	Disk bool
 	// Shard has some of the recipes, and all error paths that these lead to.
 	Shard shard.Shard
 }
@@ -46,6 +48,7 @@ type Plan struct {
 	namer     namer
 	members   map[string]bool // replicas in a consumer group
 	rows      []*row
+	states    *states // nil if the world is no hop
 	queue     []*Trial
 	elsewhere []*Trial // of other shards
 	long      []*Trial // that wait for [Plan.BeginLong]
@@ -62,6 +65,8 @@ type Plan struct {
 type Trial struct {
 	Schedule schedule.Schedule
 	goals    []goal
+	kills    *kill // in place of goals
+	begun    bool
 	rank     [2]int // round and recipe
 	turn     int    // see inTurns
 	depth    int    // how many recipes it combines
@@ -82,6 +87,7 @@ type Outcome struct {
 	History           *model.History
 	Broken, Unclaimed []string
 	Unknown           bool
+	Records           []props.Fate
 }
 
 // New returns a plan without rows. [Plan.Learn] adds them.
@@ -114,6 +120,7 @@ func (p *Plan) Learn(s schedule.Schedule, h *model.History) {
 	t := &Trial{Schedule: s}
 	in := p.read(t, h)
 	p.seeSettings(h, in)
+	p.seeStates(t, in, Outcome{History: h})
 	p.expand(t, in)
 	if p.RealTime {
 		p.refuseFirst()
@@ -151,7 +158,7 @@ func (p *Plan) expand(from *Trial, in *run) {
 		}
 		before := len(p.queue)
 		for i := range recipes {
-			if round, ok := p.round(&recipes[i], from, r, turn); ok && recipes[i].of&s.class != 0 {
+			if round, ok := p.round(&recipes[i], from, r, turn); ok && recipes[i].of&s.class != 0 && !p.replaced(&recipes[i], r, turn) {
 				round = p.hurry(round, i, from, target{firstWithInput(alike), p, in})
 				a := aiming{from: from, run: in, row: r, turn: turn, rank: [2]int{round, i}}
 				long := p.hasLong(&recipes[i])
@@ -171,7 +178,7 @@ func (p *Plan) expand(from *Trial, in *run) {
 		}
 	}
 	p.queue = slices.DeleteFunc(p.queue, func(t *Trial) bool {
-		others := t.depth == 1 && !p.Shard.Has(t.rank[1])
+		others := t.depth == 1 && t.kills == nil && !p.Shard.Has(t.rank[1])
 		if others {
 			p.elsewhere = append(p.elsewhere, t)
 		}
@@ -270,7 +277,7 @@ func (p *Plan) Next(pending []*Trial, n int) []*Trial {
 	slices.SortStableFunc(p.queue, func(a, b *Trial) int { return slices.Compare(a.rank[:], b.rank[:]) })
 	for _, t := range p.inTurns() {
 		if len(pending) < n && !slices.Contains(pending, t) {
-			pending = append(pending, t)
+			pending, t.begun = append(pending, t), true
 		}
 	}
 	// Most pending ones still wait for a core, so early rounds go before error paths. They find more mistakes, and their
@@ -284,6 +291,9 @@ func (p *Plan) Next(pending []*Trial, n int) []*Trial {
 func (p *Plan) Done(t *Trial, o Outcome) (met []Cell) {
 	p.queue = slices.DeleteFunc(p.queue, func(other *Trial) bool { return other == t })
 	in := p.read(t, o.History)
+	if p.seeStates(t, in, o); t.kills != nil {
+		return p.enterKill(t, in, o)
+	}
 	for _, g := range t.goals {
 		if p.settle(g, in, len(o.Broken) > 0) {
 			g.row.cells[g.recipe.column].Add(t.Schedule, o.Broken, o.Unclaimed, o.Unknown)

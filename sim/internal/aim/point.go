@@ -13,22 +13,36 @@ import (
 // point returns the place of a fault at the request. If other requests with its operation could take its number in the next run,
 // the point counts only those that are like it.
 func (t target) point() schedule.Point {
-	plain := schedule.PointOf(t.Event)
-	for _, s := range t.strikes {
-		if s.At == plain && s.Fault.Action.For == 0 { // such as the request at which SIGTERM has come
-			return s.Fault.At
-		}
+	plain, struck := t.struckPoint(func(f schedule.Fault) bool { return f.Action.For == 0 })
+	if struck {
+		return plain
 	}
 	label, ordinary := t.label(), !t.awaited && !t.plan.row(t.row).handler
 	if label == "" && ordinary && !t.rivals(func(s *step) bool { return s.kind != t.kind }) {
 		return plain
 	}
-	const longest = schedule.MaxLine / 4
-	kind := strings.ReplaceAll(t.plan.namer.patterns(t.Event)[t.part], ";", "*") // recipes have semicolons between their lines
-	if !t.is(kind) || len(kind) > longest || kind != model.Printable(kind) {
-		return plain
+	if kind, ok := t.pattern(); ok {
+		return t.pointAmong(t.step, kind+label)
 	}
-	return t.pointAmong(t.step, kind+label)
+	return plain
+}
+
+// struckPoint returns the point of such a fault that has struck the request, as SIGTERM may have. Otherwise it returns the plain one.
+func (t target) struckPoint(such func(schedule.Fault) bool) (at schedule.Point, struck bool) {
+	at = schedule.PointOf(t.Event)
+	for _, s := range t.strikes {
+		if s.At == at && such(s.Fault) {
+			return s.Fault.At, true
+		}
+	}
+	return at, false
+}
+
+// pattern returns the kind of the request, and whether a schedule can name it.
+func (t target) pattern() (kind string, ok bool) {
+	const longest = schedule.MaxLine / 4
+	kind = strings.ReplaceAll(t.plan.namer.patterns(t.Event)[t.part], ";", "*") // recipes have semicolons between their lines
+	return kind, t.is(kind) && len(kind) <= longest && kind == model.Printable(kind)
 }
 
 // label returns what sets the request apart from others of its kind, or "".

@@ -103,6 +103,8 @@ func longestWait(all []*step) *step {
 // The faults that show whether a program gives up after some retries: a final error each time, or the error that it has had.
 const refusedAgain, refusedAlike = "$refusals", "$repeats"
 
+const killedBefore = "crash $me before $event"
+
 // recipes are in the order in which they run: those that find most mistakes come first.
 var recipes = []recipe{
 	{column: killed, of: writes | commits, faults: "crash $me after $event"},
@@ -110,7 +112,7 @@ var recipes = []recipe{
 	// A backlog may be done at the first commit. Then no later record needs the state.
 	{column: killed, of: commits, faults: "wipe $me after $event", onRequest: "wipe", flowing: true},
 	{column: late, of: writes, faults: "delay $me $event by $commit; crash $me before $event", needs: commitsChance},
-	{column: killed, of: writes | commits, faults: "crash $me before $event"},
+	{column: killed, of: writes | commits, faults: killedBefore},
 	{column: refused, of: writes | reads, faults: "error $me $event $final"},
 	{column: sigterm, of: writes, faults: "stop $running at $event"},
 	{column: refused, of: writes, faults: refusedAgain},
@@ -143,7 +145,7 @@ var recipes = []recipe{
 	},
 	{column: deploy, level: usual, of: writes | commits, faults: "deploy $member at $event", flowing: true},
 
-	{column: killed, level: extra, of: writes | commits, faults: "crash $me before $event", at: first},
+	{column: killed, level: extra, of: writes | commits, faults: killedBefore, at: first},
 	{column: killed, level: extra, of: writes | commits, faults: "crash $me after $event", at: first},
 	{column: refused, level: extra, of: writes, faults: "error $me $event $final", at: first},
 	{column: refused, level: extra, of: writes, faults: "error $me $event $forbidden", at: last},

@@ -108,7 +108,7 @@ func (p *Plan) Table() *cover.Table {
 			open[g.row.cells[g.recipe.column]] = true
 		}
 	}
-	t := &cover.Table{Left: p.Left()}
+	t := &cover.Table{Left: p.Left(), Crashes: p.states.summary(len(p.Procs) > 0 && p.prefix(p.Procs[0]) == "")}
 	for _, r := range p.rows {
 		line := cover.Row{Name: r.name}
 		for _, column := range columns {

@@ -88,6 +88,7 @@ type process struct {
 type run struct {
 	events  []model.Event
 	steps   []*step // the requests that belong into the table
+	every   []*step // also those after faults have ended
 	strikes []schedule.Strike
 }
 
@@ -123,6 +124,7 @@ func (p *Plan) read(t *Trial, h *model.History) *run {
 			for part, of := range in.Sends(e, kinds) {
 				s := &step{Event: e, situation: of, kind: p.prefix(e.Proc) + kinds[part], part: part, class: c, healed: healed}
 				in.complete(s, r.events)
+				r.every = append(r.every, s)
 				if !healed || p.RealTime || p.lateHandler(t, s) { // in real time, faults end as soon as the last one has struck
 					r.steps = append(r.steps, s)
 				}

@@ -45,12 +45,16 @@ func (p *Plan) plan(a aiming, alike []*step) {
 // withTrial adds a trial to others, or its goals to the one that has the same schedule.
 func withTrial(all []*Trial, t *Trial) []*Trial {
 	for _, same := range all {
-		if s := same.Schedule; s.Seed == t.Schedule.Seed && s.Input == t.Schedule.Input && slices.Equal(s.Faults, t.Schedule.Faults) {
+		if same.kills == nil && sameRun(same.Schedule, t.Schedule) {
 			same.goals = append(same.goals, t.goals...)
 			return all
 		}
 	}
 	return append(all, t)
+}
+
+func sameRun(a, b schedule.Schedule) bool {
+	return a.Seed == b.Seed && a.Input == b.Input && slices.Equal(a.Faults, b.Faults)
 }
 
 // fitting returns the requests at which a recipe has a meaning.

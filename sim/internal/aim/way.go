@@ -23,7 +23,9 @@ type Way struct {
 
 // Way returns the way to a trial.
 func (t *Trial) Way() Way {
-	if len(t.goals) == 0 {
+	if t.kills != nil {
+		return Way{t.input(), append(slices.Clone(t.via), Cell{t.kills.row, killed})}
+	} else if len(t.goals) == 0 {
 		return Way{Input: t.Schedule.Input}
 	}
 	return Way{t.input(), append(slices.Clone(t.via), t.goals[0].cell())}
@@ -31,8 +33,10 @@ func (t *Trial) Way() Way {
 
 // input returns that of the run without faults from which a trial descends. A goal may have another one.
 func (t *Trial) input() string {
-	for len(t.goals) > 0 {
-		t = t.goals[0].from
+	if t.kills != nil {
+		return t.kills.from.input()
+	} else if len(t.goals) > 0 {
+		return t.goals[0].from.input()
 	}
 	return t.Schedule.Input
 }
@@ -41,6 +45,9 @@ func (t *Trial) input() string {
 func (t *Trial) on(w Way) bool {
 	if t.input() != w.Input {
 		return false
+	}
+	if t.kills != nil {
+		return slices.Equal(t.Way().Cells, w.Cells)
 	}
 	if len(t.goals) == 0 || len(w.Cells) == 0 {
 		return len(t.goals) == 0

@@ -32,7 +32,7 @@ func Delivers(e *model.Event) bool {
 }
 
 // Labels are all labels. The last is "", which every request has.
-var Labels = slices.Concat([]string{Retry, Shutdown, Rebalance, AfterError}, Turns, []string{""})
+var Labels = slices.Concat([]string{Retry, Shutdown, Rebalance, AfterError}, OfProgress, Turns, []string{""})
 
 // Cut splits "Produce invoices (retry)" into its kind and its label, which may be "".
 func Cut(row string) (kind, label string) {
@@ -53,6 +53,8 @@ type Situation struct {
 	// ID is that of its newest record, or "". Turn counts the earlier requests of its kind for that record.
 	ID   string
 	Turn int
+
+	progress [4]bool // by the labels in OfProgress
 }
 
 // Has reports whether a label is true of the request. "" always is.
@@ -64,12 +66,15 @@ func (s Situation) Has(label string) bool {
 		return s.Repeats != 0
 	case AfterError:
 		return s.Follows != 0 && s.Repeats == 0
+	case Committed, Overtaken, Unwritten, Written:
+		return s.progress[slices.Index(OfProgress, label)]
 	}
 	return s.ID != "" && label == Turns[s.Turn]
 }
 
 // Process follows one incarnation.
 type Process struct {
+	records  progress
 	phase    string
 	since    int64
 	abort    int64 // the Seq of the EndTxn that aborted its last transaction. It is 0 after a commit or a JoinGroup
@@ -104,6 +109,7 @@ func NewProcess() *Process {
 	return &Process{
 		turns: map[subject]int{}, failed: map[subject]int64{}, troubled: map[string]trouble{},
 		unsent: map[number]*request{}, open: map[int64]*request{},
+		records: progress{map[string]model.Position{}, map[string]bool{}, map[model.Position]int64{}, map[lane]int64{}},
 	}
 }
 
@@ -133,6 +139,7 @@ func (p *Process) Sends(e *model.Event, kinds []string) (all []Situation) {
 		s, about := common, p.subjectOf(e, kind, r.ids)
 		s.Repeats, r.subjects = p.failed[about], append(r.subjects, about)
 		delete(p.failed, about)
+		s.progress = p.records.sends(kind, r.ids)
 		for _, id := range r.ids { // an object may have older records too
 			if turn := min(p.turns[subject{kind, id}], len(Turns)-1); s.ID == "" || turn < s.Turn {
 				s.ID, s.Turn = id, turn
@@ -163,6 +170,7 @@ func (p *Process) subjectOf(e *model.Event, kind string, ids []string) subject {
 
 // See takes each event of the process, as the history has it.
 func (p *Process) See(e *model.Event) {
+	p.records.see(e)
 	if e.Kind == model.Request || e.Kind == model.Call {
 		if n := (number{e.Op, e.Nth}); p.unsent[n] != nil {
 			p.open[e.Seq] = p.unsent[n]

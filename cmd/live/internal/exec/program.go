@@ -190,8 +190,8 @@ func (t *Program) subject(ctx context.Context, o campaign.Options) campaign.Subj
 		Shares: func(s schedule.Schedule) bool {
 			return roundsOpen(t.baseline(), &t.shared) && t.baseline().rounds.Has(s)
 		},
-		SQLServer: t.first.SQLServer(),
-		Locate:    func(f *sim.Failure, _ []*model.History) { t.locate(ctx, f, o.Tell) },
+		SQLServer: t.first.SQLServer(), Disk: t.State != nil,
+		Locate: func(f *sim.Failure, _ []*model.History) { t.locate(ctx, f, o.Tell) },
 	}
 }
 

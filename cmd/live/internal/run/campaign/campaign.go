@@ -48,11 +48,12 @@ type Subject struct {
 	Mutant string
 	// Out is the folder that remembers the cells that have failed, so that the next test tries them first. "": none.
 	Out string
-	// Inputs, Draw, ShrinkFor, SQLServer, Reference and Locate are as in [sim.Runner].
+	// Inputs, Draw, ShrinkFor, SQLServer, Disk, Reference and Locate are as in [sim.Runner].
 	Inputs    []string
 	Draw      func(seed uint64, a schedule.Alphabet) ([]schedule.Fault, error)
 	ShrinkFor time.Duration
 	SQLServer string
+	Disk      bool
 	Reference *model.History
 	Locate    func(*sim.Failure, []*model.History)
 	// Play runs a schedule. Several calls may run at once.
@@ -102,7 +103,7 @@ func (s Subject) Test(ctx context.Context, o Options) (*Outcome, error) {
 	report, err := r.campaign().RunOn(sim.Runner{
 		Play: open.playAll(r), AtOnce: r.atOnce(), Inputs: s.Inputs, Draw: s.Draw, ShrinkFor: s.ShrinkFor, Reference: s.Reference,
 		Locate: r.locate, Jumps: o.Jumps, Workers: r.pool.size, Announce: o.Announce, SQLServer: s.SQLServer,
-		Repeats: r.repeats, Doubts: r.allDoubts,
+		Repeats: r.repeats, Doubts: r.allDoubts, Disk: s.Disk,
 	})
 	if err != nil {
 		if !errors.As(err, new(exit.Error)) { // those of runs have a status

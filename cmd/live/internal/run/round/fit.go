@@ -44,7 +44,8 @@ func NewFit(h *model.History) Fit {
 }
 
 // Has reports whether a schedule can be a later round. Its faults must be at the requests that records cause. A delay
-// that has to outlast a commit is measured from the start of the process, so it does not fit.
+// that has to outlast a commit is measured from the start of the process, so it does not fit. Nor does a kill that counts
+// more than two requests of its kind: the 25th record of a round is not the 25th of the process.
 func (f Fit) Has(s schedule.Schedule) bool {
 	does := func(do schedule.Do) bool {
 		return slices.ContainsFunc(s.Faults, func(fault schedule.Fault) bool { return fault.Action.Do == do })
@@ -53,7 +54,8 @@ func (f Fit) Has(s schedule.Schedule) bool {
 		!slices.ContainsFunc(s.Faults, func(fault schedule.Fault) bool {
 			at := fault.At
 			kafka := at.Kind == model.Request || at.Kind == model.Reply
-			return at.Life == 1 && (f.setup[operation{at.Proc, at.Op}] || schedule.Frequent(at.Op) ||
+			counts := fault.Action.Do == schedule.Kill && at.Among != "" && at.Nth > 2
+			return at.Life == 1 && (counts || f.setup[operation{at.Proc, at.Op}] || schedule.Frequent(at.Op) ||
 				kafka && !schedule.Decides(model.Request, at.Op))
 		})
 }
