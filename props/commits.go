@@ -194,7 +194,8 @@ func checkMonotonic(h *model.History, group string) (f Findings) {
 	}
 	for _, c := range model.Audit(h).Commits {
 		at := model.Position{Topic: c.Topic, Partition: c.Partition, Offset: c.Offset}
-		if was, ok := above(at, math.MaxInt64); ok && c.Group == group && c.Offset >= 0 && !list.Any(strays, func(s commit) bool { return s.Position == at }) {
+		late := list.Filter(strays, func(s commit) bool { return s.Topic == c.Topic && s.Partition == c.Partition })
+		if was, ok := above(at, math.MaxInt64); ok && c.Group == group && c.Offset >= 0 && (late == nil || list.Last(late).Offset != c.Offset) {
 			f.Add(fmt.Sprintf("the audit found %s after %d had been committed", at, was.Offset), was.Response.Seq, c.Seq)
 		}
 	}

@@ -21,7 +21,6 @@ type states struct {
 	all        []*state
 	known      map[crashes.Target]*state // nil for one that the bound has cut
 	counts     [urgencies]int
-	cut        [urgencies]int
 }
 
 // urgency orders the kills in states.
@@ -123,7 +122,7 @@ func (p *Plan) stateOf(span *crashes.Span, t *Trial) *state {
 			s.urgency = usualOne
 		}
 		if all.counts[s.urgency]++; all.counts[s.urgency] > mostStates {
-			s, all.cut[s.urgency] = nil, all.cut[s.urgency]+1
+			s = nil
 		} else {
 			all.all = append(all.all, s)
 		}
@@ -178,10 +177,7 @@ func (all *states) summary(oneProgram bool) *cover.Crashes {
 	if all == nil || len(all.all) == 0 {
 		return nil
 	}
-	c := &cover.Crashes{Moments: all.moments, Incomplete: all.incomplete, CutEarly: all.cut[early]}
-	for _, n := range all.cut {
-		c.Cut += n
-	}
+	c := &cover.Crashes{Moments: all.moments, Incomplete: all.incomplete, Cut: len(all.known) - len(all.all), CutEarly: max(all.counts[early]-mostStates, 0)}
 	named := func(s crashes.State) cover.State {
 		return cover.State{Program: map[bool]string{false: s.Program}[oneProgram], Facts: s.Facts(), Early: s.Early}
 	}
