@@ -31,7 +31,7 @@ func sleeper(sleep func(time.Duration)) func([]string) {
 }
 
 func init() {
-	roles["nanosleep"], roles["Sleep"] = sleeper(nanosleep), sleeper(time.Sleep)
+	roles["nanosleep"], roles["Sleep"], roles["ticks"] = sleeper(nanosleep), sleeper(time.Sleep), countTicks
 	// This prints how far the clock has jumped during a program, which a busy machine can only lessen, and what was stretched.
 	roles["counts"] = func(command []string) {
 		Start()
@@ -86,5 +86,28 @@ func TestEndlessPollingIsNamed(t *testing.T) {
 	jumped, stretched := jumpedDuring(t, "sh", "-ec", `"$0" nanosleep 10020 0.001; "$0" nanosleep 600 1`, poller)
 	if stretched != "poller" || jumped < 2*time.Second {
 		t.Errorf("the clock has jumped by %v, and has stretched %q", jumped, stretched)
+	}
+}
+
+// TestTimerfdExpiresDuringJump wakes up to 1 ms before each expiration, so that some of them would fall into the next jump.
+func TestTimerfdExpiresDuringJump(t *testing.T) {
+	if got := onClock(t, "ticks"); got != "" {
+		t.Error(got)
+	}
+}
+
+func countTicks([]string) {
+	const every, ticks = 10 * time.Second, 500
+	Start()
+	fd, first := must(unix.TimerfdCreate(unix.CLOCK_MONOTONIC, 0)), in(unix.CLOCK_MONOTONIC, every)
+	check(unix.TimerfdSettime(fd, unix.TFD_TIMER_ABSTIME, &unix.ItimerSpec{Value: *first, Interval: *spec(every)}, nil))
+	for n, b := time.Duration(0), make([]byte, 8); n < ticks; n++ {
+		due := time.Duration(first.Nano()) + n*every
+		for unix.ClockNanosleep(unix.CLOCK_MONOTONIC, unix.TIMER_ABSTIME, spec(due-n*time.Millisecond/ticks), nil) != nil {
+		}
+		must(unix.Read(fd, b))
+		if early := due - time.Duration(in(unix.CLOCK_MONOTONIC, 0).Nano()); b[0] != 1 || early > 0 {
+			fmt.Printf("expiration %d came %d times, and %v early\n", n, b[0], early)
+		}
 	}
 }

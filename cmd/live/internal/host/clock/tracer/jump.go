@@ -63,7 +63,11 @@ func (t *tracer) nextJump() time.Duration {
 				latest = min(latest, w.latest)
 			}
 		}
-		latest = min(latest, p.nextTimer()+mostLate, real+t.ahead+p.nextTimerfd()+mostLate)
+		timerfd := p.nextTimerfd()
+		if timerfd == 0 {
+			return 0
+		}
+		latest = min(latest, p.nextTimer()+mostLate, real+t.ahead+timerfd+mostLate)
 	}
 	return min(cmp.Or(t.lastTimeout(latest), latest)-real-t.ahead, longestJump)
 }

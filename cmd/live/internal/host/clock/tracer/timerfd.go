@@ -50,10 +50,16 @@ func (p *process) armedTimerfds(each func(fd int, left, every time.Duration)) {
 	})
 }
 
-// nextTimerfd returns in how much time the next one expires.
+// nextTimerfd returns in how much time the next one expires, or 0 if the clock must wait for that. The kernel cannot read and move a
+// timer in one step, and an expiration in between would count twice. So of a period of 5 s, no jump begins in the last 50 ms.
 func (p *process) nextTimerfd() time.Duration {
+	const share, most = 100, 100 * time.Millisecond
 	next := never
-	p.armedTimerfds(func(_ int, left, _ time.Duration) { next = min(next, left) })
+	p.armedTimerfds(func(_ int, left, every time.Duration) {
+		if next = min(next, left); left < min(every/share, most) {
+			next = 0
+		}
+	})
 	return next
 }
 
