@@ -55,6 +55,8 @@ var rules = []group{
 		"once pay k=$ID | *2: once pay k=100 => lost",
 		"POST pay dedup_key=7 | 2: POST pay dedup_key=7; POST pay dedup_key=7 => duplicate: dedup_key",
 		"PUT orders/$ID | 2: PUT orders/$ID; PUT orders/$ID => holds",
+		"POST a; PUT b/$ID | *2: POST a; PUT b/$ID; DELETE b/$ID; PUT b/$ID | 2: POST a; PUT b/$ID; DELETE b/$ID => lost",
+		"POST a; PUT b/$ID | *2: POST a; PUT b/$ID; DELETE b/$ID -; PUT b/$ID | 2: POST a; PUT b/$ID; DELETE b/$ID - => lost",
 		"PUT orders/$ID | 3: PUT orders/$ID; PUT orders/102 => duplicate lost: was overwritten or removed",
 		"bulk _bulk index $ID 1 | 2: bulk _bulk index $ID 1; bulk _bulk index $ID 1 => holds",
 		"bulk _bulk script $ID 1 | 2: bulk _bulk script $ID 1; bulk _bulk script $ID 1 => duplicate",

@@ -93,6 +93,18 @@ var resolvedEdges = []proptest.Edge{
 }
 
 func TestCommitMonotonicEdges(t *testing.T) {
+	const twoLate = `
+1 1s landing/0 life 1 request OffsetCommit 1 group=g [t/0 @3]
+2 1s landing/0 life 1 reply OffsetCommit 1 done group=g [t/0 @3]
+3 2s landing/0 life 1 request OffsetCommit 2 group=g [t/0 @5]
+4 2s landing/0 life 1 reply OffsetCommit 2 done group=g [t/0 @5]
+5 3s landing/0 life 1 request OffsetCommit 3 group=g [t/0 @9]
+6 3s landing/0 life 1 reply OffsetCommit 3 done group=g [t/0 @9]
+7 4s landing/0 life 1 request OffsetCommit 4 unknown group=g [t/0 @3]
+8 4s landing/0 life 1 reply OffsetCommit 4 unknown group=g [t/0 @3]
+9 5s landing/0 life 1 request OffsetCommit 5 unknown group=g [t/0 @5]
+10 5s landing/0 life 1 reply OffsetCommit 5 unknown group=g [t/0 @5]
+11 9s - observe commit group=g `
 	proptest.Edges(t, props.CommitMonotonic("g"), []proptest.Edge{
 		{"the answer of a paused process comes late", `
 1 1s landing/0 life 1 request OffsetCommit 1 group=g [t/0 @5]
@@ -114,6 +126,8 @@ func TestCommitMonotonicEdges(t *testing.T) {
 4 1s landing/0 life 1 reply OffsetCommit 4 not-done err=NOT_COORDINATOR group=g [t/0 @4]
 5 1s landing/0 life 1 reply OffsetCommit 5 not-done group=g [t/0 @4 err=ILLEGAL_GENERATION]
 `, nil},
+		{"the audit finds the last late request", twoLate + "[t/0 @5]\n", nil},
+		{"the audit finds an earlier one", twoLate + "[t/0 @3]\n", []string{"the audit found t/0@3 after 9 had been committed"}},
 		{"the audit finds less", `
 1 1s landing/0 life 1 reply OffsetCommit 1 done group=g [t/0 @5]
 2 9s - observe commit group=g [t/0 @4]

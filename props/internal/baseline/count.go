@@ -48,7 +48,7 @@ func (k *Sink) Count(rec *record) int {
 
 // Counts reports whether a row is an effect of a record: it is there, or it was right to replace it.
 func (k *Sink) Counts(r *row, rec *record) bool {
-	if !r.Replaced || rec.Events != nil && slices.Contains(r.Slot.Removals, r.Since) { // a DELETE has worked, even if an old event undoes it
+	if !r.Replaced || rec.Events != nil && r.Removal() { // a DELETE has worked, even if an old event undoes it
 		return true
 	}
 	meant := k.AnyKey || k.Stated.Latest || k.Latest && r.Slot.HasKey(rec.Key) || r.Slot.Removed > 0 && rec.DeletedLater()

@@ -184,7 +184,7 @@ func unread(v *Verdict, d *diff.Diff) bool {
 // And if the user has said which of its rows are dead letters, the others excuse nothing.
 func staging(v *Verdict, d *diff.Diff) bool {
 	r := list.Find(v.Run.Effects(v.Record, baseline.Temporary), (*row).Held)
-	if r == nil || v.Run.Rested() && r.Stored || v.Run.Of(r).StatedStates() != nil {
+	if r == nil || r.Removal() && !r.Stored || v.Run.Rested() && r.Stored || v.Run.Of(r).StatedStates() != nil {
 		return false
 	}
 	return v.ask(v.Run.Of(r).Guessed(baseline.Temporary), Staging, v.Run.Of(r), d)

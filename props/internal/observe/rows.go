@@ -98,6 +98,9 @@ func (r *Row) Emptied() bool {
 	return r.Slot != nil && r.Slot.Removed >= r.Since && len(r.Slot.Rows) == 0
 }
 
+// Removal reports whether it stands for a request that removes, such as an HTTP DELETE with an ID in its path.
+func (r *Row) Removal() bool { return r.Slot != nil && slices.Contains(r.Slot.Removals, r.Since) }
+
 // Deleted reports whether a database has removed this very row, and nothing has taken its place.
 func (r *Row) Deleted() bool {
 	return r.Stored && r.Replaced && r.Slot.Removed == r.Until && len(r.Slot.Rows) == 0
