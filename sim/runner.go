@@ -27,7 +27,7 @@ type Runner struct {
 	// Jumps says that runs which are not exact are on a clock that jumps, so waiting costs little. Otherwise faults last
 	// seconds, and only a strict hop or a stated outage gets those of minutes, at the end of the table.
 	Jumps bool
-	// Disk says that the programs keep files across restarts. No history shows these, so crash states replace no other kills.
+	// Disk says that the programs keep files, or other results that no request shows, so crash states replace no other kills.
 	Disk bool
 	// Workers returns how many runs can go on side by side. Nil: one.
 	Workers func() int

@@ -118,7 +118,7 @@ func (l *loss) overtaker() (later *trace.Record) {
 // cutOff reports whether the process was killed or has failed after the commit, with the record still in its queue: the record has met no
 // error, and no later one of its partition has been written.
 func (l *loss) cutOff(ended *trace.Step) bool {
-	if ended == nil || len(l.errors()) > 0 || !l.Same || len(l.Steps.In(trace.Delivery)) != 1 {
+	if ended == nil || len(l.errors()) > 0 || !l.Same && !l.alwaysWritten() || len(l.Steps.In(trace.Delivery)) != 1 {
 		return false
 	}
 	own := l.Run.Steps.Where(l.done.With)
@@ -127,6 +127,12 @@ func (l *loss) cutOff(ended *trace.Step) bool {
 		return slices.ContainsFunc(s.Records, func(one *trace.Record) bool { return one.Partition == l.Partition && one.Offset > l.Offset })
 	}
 	return (ended.Kind == model.Crash || slices.ContainsFunc(own, failsLater)) && !slices.ContainsFunc(own.Like(l.write), passes)
+}
+
+// alwaysWritten reports whether each record has the write if there is no fault, so the program filters none.
+func (l *loss) alwaysWritten() bool {
+	lacks := func(one *trace.Record) bool { return one.Done() != nil && len(one.Steps.Like(l.write)) == 0 }
+	return len(l.Calm) > 0 && !slices.ContainsFunc(l.Calm, func(run *trace.Run) bool { return slices.ContainsFunc(run.Records, lacks) })
 }
 
 // closesAfterError returns the exit of a process that does no more work after an error, but commits and ends by itself.

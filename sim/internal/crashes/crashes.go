@@ -31,6 +31,12 @@ func (s State) Facts() []string {
 	return strings.FieldsFunc(s.facts, func(r rune) bool { return r == '\n' })
 }
 
+// received is the only fact of a record before its first write.
+const received = "received"
+
+// Untouched reports whether nothing is written or committed for the record.
+func (s State) Untouched() bool { return s.facts == received }
+
 // Finished reports whether the program is done with the record.
 func (s State) Finished() bool { return s.Committed && !s.Early }
 

@@ -42,6 +42,7 @@ var programs = []program{
 	{"write", "swap write", false},
 	{"write put", "put done write", true},
 	{"write put", "write put remove put done", false},
+	{"write put", "write put done remove put", true},
 	{"put", "put", false},
 	{"put", "commit put", true},
 }

@@ -30,7 +30,7 @@ func (r *record) note(seq int64) {
 			now.facts += "in " + k.name + " (write " + strconv.Itoa(k.most) + ")\n"
 		}
 	}
-	now.facts = cmp.Or(now.facts+r.committed, "received")
+	now.facts = cmp.Or(now.facts+r.committed, received)
 	if n := len(r.life); n == 0 || r.life[n-1].State != now.State || r.life[n-1].holder != now.holder {
 		r.life = append(r.life, now)
 	}

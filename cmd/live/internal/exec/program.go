@@ -190,7 +190,7 @@ func (t *Program) subject(ctx context.Context, o campaign.Options) campaign.Subj
 		Shares: func(s schedule.Schedule) bool {
 			return roundsOpen(t.baseline(), &t.shared) && t.baseline().rounds.Has(s)
 		},
-		SQLServer: t.first.SQLServer(), Disk: t.State != nil,
+		SQLServer: t.first.SQLServer(), Disk: t.State != nil || t.Sink != "",
 		Locate: func(f *sim.Failure, _ []*model.History) { t.locate(ctx, f, o.Tell) },
 	}
 }

@@ -108,8 +108,13 @@ func (p played) certain() bool {
 
 // reproduce returns a replay that breaks the same property as a run, if one does.
 func (r *runner) reproduce(s schedule.Schedule, first *Run) (_ played, shows bool) {
-	for i := 0; i < mostReplays && r.ctx.Err() == nil; i++ {
-		again := r.playAgain(s)
+	tries := slices.Repeat([]schedule.Schedule{s}, mostReplays)
+	// In its third round of 40 records, a process meets its 100th record. A new one needs a flood for that.
+	if s.Input = schedule.Flood; first.Whole != nil && slices.Contains(r.Inputs, s.Input) {
+		tries = append(tries, s)
+	}
+	for ; len(tries) > 0 && r.ctx.Err() == nil; tries = tries[1:] {
+		again := r.playAgain(tries[0])
 		if again.err == nil && slices.Contains(sim.Verdict(again.run.Broken), first.Broken[0].Property) {
 			return again, true
 		}
@@ -121,6 +126,7 @@ func (r *runner) reproduce(s schedule.Schedule, first *Run) (_ played, shows boo
 // repeats is Repeats of a [sim.Runner]. A stuck program is not played again, because that takes minutes.
 func (r *runner) repeats(f *sim.Failure) bool {
 	first := r.broken[f.Result.History]
+	f.Schedule.Input = first.Schedule.Input // it may have taken a flood to reproduce
 	if isNew := r.Replay == nil && f.File == ""; isNew && r.replaysOf(f).Played == 0 && r.Drop != nil && first.Disturbance("") == "" {
 		r.pool.close()
 		again, _ := r.reproduce(first.Schedule, first)

@@ -231,3 +231,22 @@ func TestLossOutlivesFalseAlarm(t *testing.T) {
 		t.Errorf("broken %v, %v", broken, err)
 	}
 }
+
+// TestLaterRoundIsReplayedWithFlood has a loss that needs more records in one process than a usual run has.
+func TestLaterRoundIsReplayedWithFlood(t *testing.T) {
+	lost := props.Broken{Property: "lost/orders"}
+	r := newRunner(t.Context(), Subject{Inputs: schedule.Inputs(), Play: func(_ context.Context, s schedule.Schedule) (*Run, error) {
+		run := runOf()
+		if run.Schedule = s; s.Input == schedule.Flood {
+			run.Broken = []props.Broken{lost}
+		}
+		return run, nil
+	}}, Options{Tell: func(string) {}})
+	for whole, want := range map[*model.History]string{nil: "", new(model.History): schedule.Flood} {
+		first := runOf(lost)
+		first.Whole = whole
+		if got := r.alone(schedule.Schedule{}, played{run: first}); !got.failed() || got.run.Schedule.Input != want {
+			t.Errorf("the run that counts has the input %q, want %q, and breaks %v", got.run.Schedule.Input, want, got.run.Broken)
+		}
+	}
+}
