@@ -45,7 +45,7 @@ func (p *player) play(all []schedule.Schedule) ([]*sim.Result, error) {
 // TestAgainstBruteForce compares the few kills that real processes get with a kill before every event of a run.
 func TestAgainstBruteForce(t *testing.T) {
 	for _, sink := range effort.Pick([]string{"web"}, []string{"web", "topic"}) {
-		for _, g := range effort.Pick([]program{programs[7], programs[8], programs[13]}, programs) {
+		for _, g := range effort.Pick([]program{programs[7], programs[8]}, programs) {
 			t.Run(fmt.Sprint(sink, ": ", g.usual, ", or ", g.rare), func(t *testing.T) {
 				w := g.world(t, sink, 10, 12)
 				few, every := &player{t, w, 0, map[string]bool{}}, &player{t, w, 0, map[string]bool{}}

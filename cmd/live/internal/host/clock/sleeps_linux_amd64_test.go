@@ -97,7 +97,8 @@ func TestTimerfdExpiresDuringJump(t *testing.T) {
 }
 
 func countTicks([]string) {
-	const every, ticks = 10 * time.Second, 500
+	const every = 10 * time.Second
+	ticks := effort.Pick[time.Duration](100, 500)
 	Start()
 	fd, first := must(unix.TimerfdCreate(unix.CLOCK_MONOTONIC, 0)), in(unix.CLOCK_MONOTONIC, every)
 	check(unix.TimerfdSettime(fd, unix.TFD_TIMER_ABSTIME, &unix.ItimerSpec{Value: *first, Interval: *spec(every)}, nil))
