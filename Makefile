@@ -5,6 +5,8 @@ GO ?= go
 FUZZTIME ?= 20s
 # Tests of live mode often wait, so more packages run at once than there are cores.
 JOBS ?= $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 2)))
+# The linker and the simulations are faster with fewer garbage collections.
+GOGC ?= 300
 DIST ?= dist
 PARTS ?= postgres-cost
 TARGETS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64
@@ -15,7 +17,7 @@ help: ## list the targets
 
 .PHONY: test
 test: ## run the tests that need only Go; long ones in a short form, unless HOPCHECK_TESTS=whole
-	$(GO) test -vet=off -p $(JOBS) -timeout 1h ./...
+	GOGC=$(GOGC) $(GO) test -vet=off -p $(JOBS) -timeout 1h ./...
 
 .PHONY: run
 run: ## print what the five example programs guarantee
