@@ -3,6 +3,7 @@ package cli
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -18,6 +19,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/exec"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/campaign"
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/run/program"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/worker"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/servers"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/props"
@@ -102,7 +104,14 @@ func (p *program) execCommand() *cobra.Command {
 			t.Given = c.Flags().Changed
 			var opened servers.Campaign
 			defer opened.Close()
-			if err := databases.openAll(c.Context(), &t, o, &several, &opened); err != nil {
+			open := func(prepared []json.RawMessage) error {
+				opened.Shared, t.Prepared = prepared, opened.Share
+				return databases.openAll(c.Context(), &t, o, &several, &opened)
+			}
+			if worker.Is() {
+				return t.Work(c.Context(), open)
+			}
+			if err := open(nil); err != nil {
 				return p.endExec(c.Context(), &t, nil, t.WithGuesses(err), nil)
 			}
 			return p.exec(c.Context(), &t, o, repeated(c))

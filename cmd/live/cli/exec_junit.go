@@ -15,6 +15,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/clock"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/junit"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/campaign"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/worker"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/schedule"
@@ -32,7 +33,7 @@ func (p *program) withResults(c *cobra.Command, t *exec.Program, o *campaign.Opt
 	flag := c.Flags().String("junit", "", "file for the result as JUnit XML (default: junit.xml in the folder of --out)")
 	began := clock.Real()
 	save := func(err error) error {
-		if p.misused = nil; p.delegated {
+		if p.misused = nil; p.delegated || worker.Is() {
 			return nil
 		}
 		_ = placeFlags(c.Flags()) // after an early error, they are still as typed

@@ -46,7 +46,7 @@ func execLineOf(t *exec.Program, out *campaign.Outcome) execLine {
 	}
 	l.Isolation, l.Outside = string(t.Start.Isolation), t.Start.Guard.Outside()
 	if l.Clock, l.WhyRealClock = realClock, t.Start.WhyRealClock; clock.Jumps() {
-		l.Clock, l.ClockS = jumpingClock, milli(l.WallS+clock.Ahead().Seconds())
+		l.Clock, l.ClockS = jumpingClock, milli(l.WallS+t.Jumped().Seconds())
 	}
 	for _, sink := range t.Found().Sinks { // scripts know the lines of --sink as objects
 		l.Sinks = append(l.Sinks, strings.Replace(sink, exec.PrintedSink, "objects", 1))

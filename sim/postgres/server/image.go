@@ -11,7 +11,10 @@ import (
 )
 
 // Image has the files of a server. It is safe for concurrent use.
-type Image struct{ files fs.FS }
+type Image struct {
+	files fs.FS
+	zip   *os.File
+}
 
 // Image copies the files of a server that has no work. A copy starts as after a crash: sooner after a CHECKPOINT, and
 // with no rows in unlogged tables.
@@ -23,9 +26,27 @@ func (s *Server) Image() (Image, error) {
 	if err != nil {
 		return Image{}, fmt.Errorf("copying the files of PostgreSQL: %w", err)
 	}
-	size, _ := file.Seek(0, io.SeekCurrent) // zip refuses 0
+	return imageIn(file)
+}
+
+func imageIn(file *os.File) (Image, error) {
+	size, _ := file.Seek(0, io.SeekEnd) // zip refuses 0
 	files, err := zip.NewReader(file, size)
-	return Image{files}, err
+	return Image{files, file}, err
+}
+
+// MarshalText returns a name for the image. On Linux, it is valid in other processes as long as this one has the image.
+func (i Image) MarshalText() ([]byte, error) {
+	return fmt.Appendf(nil, "/proc/%d/fd/%d", os.Getpid(), i.zip.Fd()), nil
+}
+
+// UnmarshalText opens the image with such a name.
+func (i *Image) UnmarshalText(name []byte) error {
+	file, err := os.Open(string(name))
+	if err == nil {
+		*i, err = imageIn(file)
+	}
+	return err
 }
 
 // Start is as the function [Start], for a server that begins with the image.

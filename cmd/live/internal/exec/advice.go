@@ -75,7 +75,7 @@ func (w *watch) advice(servers []reach.Server) string {
 
 // requestAdvice is for a program that has listened for a while, and shows no sign of a consumer.
 func (w *watch) requestAdvice() string {
-	if len(w.listens) == 0 || len(w.seen.reads) > 0 || w.why != nil || w.config.Hop.Request != "" || w.traits.connect ||
+	if len(w.listens) == 0 || len(w.seen.reads) > 0 || w.why != nil || w.config.Hop.Request != "" || w.traits.Connect ||
 		w.course.members.Joined() || w.seen.ends > 0 || time.Since(w.listening) < min(otherPortAfter, w.site.connectIn()/2) {
 		return ""
 	}
@@ -86,7 +86,7 @@ func (w *watch) requestAdvice() string {
 func (w *watch) recordAdvice() string {
 	errors := strings.Join(waits.Errors(w.output), "\n")
 	stated := w.config.given("record") || w.config.given("input")
-	switch failed := w.exits > 0 || w.traits.connect && len(w.errors) > 0; {
+	switch failed := w.exits > 0 || w.traits.Connect && len(w.errors) > 0; {
 	case !w.course.delivered || w.site.leaks():
 		return ""
 	case wantsUUID.MatchString(strings.Join(w.output, "\n")) && !isUUID.MatchString(w.World.Source().Example()):

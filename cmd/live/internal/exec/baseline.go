@@ -22,32 +22,31 @@ type Baseline struct {
 	runs  []*model.History
 	judge *props.Delivery
 
-	port     string        // that gets the requests: that of the Config, or the one at which the program listens
-	records  int           // in each run
-	patience time.Duration // for the next write, after the last commit
-	startup  time.Duration // until the program reads
-	steps    float64       // of [activity], for each record
-
-	// These are of the first run at the usual pace.
-	first         *model.History
-	commitsRarely bool
+	first *model.History // at the usual pace
 	// rounds says which schedules can share a run. It is nil if none can.
 	rounds *round.Fit
 }
 
-// traits are what the first runs show of the program's processes. A run begins with those of its baseline, and adds to its
-// own copy.
+// traits are what the first runs show of the program. A run begins with those of its baseline, and adds to its own copy.
+// Workers get them as JSON.
 type traits struct {
-	memory    int64         // bytes that one replica has needed
-	servers   int64         // bytes that the servers of a run need
-	cpu       time.Duration // that the processes of a run have needed
-	listens   bool          // at some port
-	onJVM     bool
-	hasStacks bool // its runtime can be asked for them
-	connect   bool // it is Kafka Connect
+	Port          string        // that gets the requests: that of the Config, or the one at which the program listens
+	Records       int           // in each run
+	Patience      time.Duration // for the next write, after the last commit
+	Startup       time.Duration // until the program reads
+	Steps         float64       // of [activity], for each record
+	CommitsRarely bool
+
+	Memory    int64         // bytes that one replica has needed
+	Servers   int64         // bytes that the servers of a run need
+	CPU       time.Duration // that the processes of a run have needed
+	Listens   bool          // at some port
+	OnJVM     bool
+	HasStacks bool // its runtime can be asked for them
+	Connect   bool // it is Kafka Connect
 	archive   archive
-	log       logReader
-	starts    starts // of the programs of a pipeline
+	Log       logReader
+	Starts    starts // of the programs of a pipeline
 }
 
 // anyInput reports whether the claims can be judged without a reference for the same input.

@@ -66,7 +66,7 @@ func (a *attempt) dumpClasses(ctx context.Context) {
 
 // java returns how the JVMs of a run are started.
 func (a *attempt) java() programs.Java {
-	j := programs.Java{Quick: a.traits.onJVM, OwnTemp: a.traits.onJVM && a.base.hasChangelog()}
+	j := programs.Java{Quick: a.traits.OnJVM, OwnTemp: a.traits.OnJVM && a.base.hasChangelog()}
 	if file := a.traits.archive.file; a.recording != nil {
 		j.Archive = classes.Record
 	} else if file != "" && a.concurrent() {

@@ -14,8 +14,8 @@ import (
 	"github.com/hopcheck/hopcheck/sim/postgres/server"
 )
 
-// startClock lets the clock jump from now on, if the test is on such a clock.
-func (t *Program) startClock() error {
+// prepareClock sees that no run waits for a server outside, if the test is on a clock that jumps. That jumps only during runs.
+func (t *Program) prepareClock() error {
 	s := &t.Start
 	if !clock.Jumps() {
 		return nil
@@ -36,7 +36,6 @@ func (t *Program) startClock() error {
 	if t.given("rule") { // a download of PostgreSQL needs real time. An error comes again at the first rule
 		_, _ = server.Obtain(context.Background())
 	}
-	clock.Start()
 	return nil
 }
 
@@ -50,11 +49,7 @@ func byClock(real, jumping time.Duration) time.Duration {
 
 // forFault is the wait for the end of a long fault, such as an outage.
 func forFault() waits.Wait {
-	w := waits.Wait{For: "the end of a fault", Advice: "That is normal: such a fault must outlast the timeouts of clients"}
-	if clock.Jumps() {
-		w.Advice += ". The clock jumps only while all runs wait, so others that work or restart slow it down"
-	}
-	return w
+	return waits.Wait{For: "the end of a fault", Advice: "That is normal: such a fault must outlast the timeouts of clients"}
 }
 
 // LongWait returns the default of that field of [Config].
@@ -92,8 +87,8 @@ func (a *attempt) watchClock(s supervise.Status) {
 		clock.Leave("the process " + name + " is busy all the time, so the clock cannot jump")
 	} else if name != "" && !a.shared.busy.has(name) {
 		a.shared.busy.add(name)
-		a.site.warn(fmt.Sprintf("the process %s has been busy for %v without progress, in %s\n  The clock cannot jump meanwhile, so all "+
-			"runs go on in real time", name, clock.MostBusy, a.place.Name()))
+		a.site.warn(fmt.Sprintf("the process %s has been busy for %v without progress, in %s\n  The clock cannot jump meanwhile, so that "+
+			"run goes on in real time", name, clock.MostBusy, a.place.Name()))
 	}
 }
 

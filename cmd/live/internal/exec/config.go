@@ -1,6 +1,7 @@
 package exec
 
 import (
+	"encoding/json"
 	"time"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/target"
@@ -21,6 +22,8 @@ type Config struct {
 	Out     string           // for the folders of runs
 	Brokers *target.Target   // nil: each run has a broker of its own
 	Servers []servers.Server // beside Kafka and S3
+	// Prepared returns what the runs of the databases among them begin with, for a worker.
+	Prepared func() []json.RawMessage
 	// Protected are absolute paths that are treated as State where that is possible. They are from a file of options that is not used.
 	Protected []string
 	// NewGroup leaves the group without committed offsets. NoFlood says that the user has chosen Hop.Records.

@@ -2,6 +2,7 @@ package exec
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"sync"
 
@@ -41,22 +42,25 @@ type judgedRun struct {
 type confirming struct {
 	*Program
 	ctx     context.Context
-	worker  *campaign.Worker // nil outside of a pool
+	worker  pool // nil outside of a pool
 	played  []*attempt
 	common  string // see Shared of [campaign.Run]
 	hasTurn bool   // at newBaseline
 }
 
 // playConfirmed plays a schedule, and returns the run that counts for it. The worker may be nil.
-func (t *Program) playConfirmed(ctx context.Context, s schedule.Schedule, in *campaign.Worker) (*attempt, error) {
+func (t *Program) playConfirmed(ctx context.Context, s schedule.Schedule, in pool) (*attempt, error) {
 	a, w := new(attempt), t.Found().World
 	if !t.checked.withoutShortcuts.has(s.String()) && t.checked.trustsShortcuts() {
 		a.shortcuts = shortcuts{clock: t.FastClock, aborts: !t.awaitsTimeouts()}
 	}
 	if in != nil {
-		a.series = &series{Worker: in, current: s}
+		a.series = &series{pool: in, current: s}
 	}
 	_, err := t.playAs(ctx, a, w, sim.UsualPace, s)
+	if errors.Is(err, campaign.ErrOwnRun) { // its worker has died
+		return a, err
+	}
 	if a.series != nil && a.series.number > 0 {
 		return t.endRounds(ctx, a, err)
 	}
@@ -64,7 +68,7 @@ func (t *Program) playConfirmed(ctx context.Context, s schedule.Schedule, in *ca
 }
 
 // confirmed returns the run that counts for one that has ended, and removes the files of the others.
-func (t *Program) confirmed(ctx context.Context, a *attempt, err error, in *campaign.Worker) (*attempt, error) {
+func (t *Program) confirmed(ctx context.Context, a *attempt, err error, in pool) (*attempt, error) {
 	c := &confirming{Program: t, ctx: ctx, worker: in}
 	if in != nil && len(a.Broken) > 0 {
 		in.Fails()

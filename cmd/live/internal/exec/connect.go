@@ -11,14 +11,14 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/scratch"
 )
 
-// worker matches the start of a standalone worker of Kafka Connect, and the name of its properties.
-var worker = regexp.MustCompile(`(?:ConnectStandalone|connect-standalone(?:\.sh)?)['"]?\s+('[^']+'|"[^"]+"|[^\s;&|]+)`)
+// connectWorker matches the start of a standalone worker of Kafka Connect, and the name of its properties.
+var connectWorker = regexp.MustCompile(`(?:ConnectStandalone|connect-standalone(?:\.sh)?)['"]?\s+('[^']+'|"[^"]+"|[^\s;&|]+)`)
 
-func (c *Config) relaysByConnect() bool { return worker.MatchString(c.Relay) }
+func (c *Config) relaysByConnect() bool { return connectWorker.MatchString(c.Relay) }
 
 // relaysByDebezium reports whether the worker has Debezium's connector. It uses Kafka long before it shows that.
 func (c *Config) relaysByDebezium() bool {
-	parts := worker.Split(c.Relay, 2)
+	parts := connectWorker.Split(c.Relay, 2)
 	return len(parts) == 2 && slices.ContainsFunc(strings.Fields(parts[1]), func(word string) bool {
 		properties, _ := fileOf(word) // not each word is a file
 		return bytes.Contains(properties, []byte("postgresql.PostgresConnector"))
@@ -38,7 +38,7 @@ func fileOf(word string) ([]byte, error) {
 // with a new file for its offsets: those of another run would make it skip changes. Call end also after an error.
 func ownOffsets(command string) (_ string, end func(), err error) {
 	end = func() {}
-	at := worker.FindStringSubmatchIndex(command)
+	at := connectWorker.FindStringSubmatchIndex(command)
 	if at == nil {
 		return command, end, nil
 	}

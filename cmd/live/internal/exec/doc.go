@@ -8,6 +8,7 @@
 //     hopeless, and advice.go says why. The result is a [Baseline].
 //  3. program.go gives package campaign the function that plays a schedule. That package plays the table of faults, with
 //     several runs at once. rounds.go lets several schedules share one start of the program.
+//     planner.go gives each run its own clock, in a further process: worker.go. messages.go has what these two say.
 //  4. run.go plays one run. It gets the Config and the Baseline as values, and has only shared.go in common with other runs.
 //     open.go starts its servers, and input.go gives it records.
 //  5. The run ends when all records are committed. If it lacks a write then, wait.go keeps it going until the write

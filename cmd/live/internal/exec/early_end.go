@@ -116,7 +116,7 @@ func (a *attempt) show(s supervise.Status, stop waits.Stop, stopped bool) {
 			return waits.Quote(log)
 		},
 	}
-	if a.traits.connect {
+	if a.traits.Connect {
 		w.Advice = fmt.Sprintf("The test waits up to %v for the task to come back", a.site.finishIn())
 	}
 	if a.place.Set(w) {
@@ -128,9 +128,9 @@ func (a *attempt) show(s supervise.Status, stop waits.Stop, stopped bool) {
 // has committed all records. left says that it has closed its consumer.
 func (a *attempt) hasLost(ctx context.Context, s supervise.Status, left bool) bool {
 	quiet := min(a.idle(s), time.Since(a.seen.stirred))
-	now := audited{a.seen.stirred, s.Advanced, left, quiet >= max(a.patience(a.config.LongWait), a.base.patience)}
+	now := audited{a.seen.stirred, s.Advanced, left, quiet >= max(a.patience(a.config.LongWait), a.base.Patience)}
 	waited := a.shared.waited.has(a.Schedule.String())
-	if now == a.end.audited || !a.seen.commits || !a.course.takes || quiet < a.base.patience || !now.long && !waited {
+	if now == a.end.audited || !a.seen.commits || !a.course.takes || quiet < a.base.Patience || !now.long && !waited {
 		return false
 	}
 	a.end.audited = now

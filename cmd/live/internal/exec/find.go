@@ -18,9 +18,11 @@ import (
 func (t *Program) Find(ctx context.Context) error {
 	scratch.Sweep(t.Out)
 	t.learn(func(b *Baseline) {
-		b.records, b.patience, b.port = t.Hop.Records, firstPatience, cmp.Or(b.port, t.Port)
+		b.Records, b.Patience, b.Port = t.Hop.Records, firstPatience, cmp.Or(b.Port, t.Port)
 	})
-	found, err := t.Hop.FindPaced(programs.World, func(w sim.World, pace sim.Pace) (_ *model.History, err error) {
+	t.findings = nil
+	found, err := t.Hop.FindPaced(programs.World, func(w sim.World, pace sim.Pace) (h *model.History, err error) {
+		defer func() { t.findings = append(t.findings, h) }()
 		if pace != sim.UsualPace {
 			t.learnFrom(t.first.seen)
 			if pace == sim.BacklogPace && t.Hop.Replicas == 1 {
@@ -41,7 +43,7 @@ func (t *Program) Find(ctx context.Context) error {
 			if err := t.first.unstarted(); err != nil {
 				return nil, err
 			}
-			t.learn(func(b *Baseline) { b.starts = t.first.seen.starts })
+			t.learn(func(b *Baseline) { b.Starts = t.first.seen.starts })
 		} else {
 			t.checkVolumes(t.first)
 		}
@@ -77,8 +79,8 @@ var noFaults = schedule.Schedule{World: programs.World, Seed: 1}
 // learnFrom sets how long later runs wait for the program.
 func (t *Program) learnFrom(seen *activity) {
 	t.learn(func(b *Baseline) {
-		b.patience, b.startup = max(leastPatience, 2*seen.pause), seen.fetched.Sub(seen.began)
-		b.steps = float64(len(seen.steps)) / float64(len(seen.ids))
+		b.Patience, b.Startup = max(leastPatience, 2*seen.pause), seen.fetched.Sub(seen.began)
+		b.Steps = float64(len(seen.steps)) / float64(max(len(seen.ids), 1))
 	})
 }
 
@@ -102,10 +104,15 @@ func (t *Program) addRuns(ctx context.Context, runs []*model.History, paces ...s
 		}
 		runs = append(slices.Clip(runs), h)
 	}
+	t.judgeBy(runs)
+	return nil
+}
+
+// judgeBy takes the reference of the baseline from some runs without faults.
+func (t *Program) judgeBy(runs []*model.History) {
 	d := t.Found().Delivery
 	d.Reference = d.Learn(runs...)
 	t.learn(func(b *Baseline) { b.runs, b.judge = runs, &d })
-	return nil
 }
 
 // replaceRuns makes a baseline of new runs, after the input has changed.

@@ -33,16 +33,16 @@ func (t *Program) outlastTimer(ctx context.Context) error {
 	const most = 1000
 	seen := t.first.seen
 	needed := min(int((seen.committed.Sub(seen.first)+time.Second)/seen.perRecord()), most)
-	if seen.visible || min(seen.committed.Sub(seen.last), seen.committed.Sub(seen.first)) < time.Second || needed <= t.baseline().records {
+	if seen.visible || min(seen.committed.Sub(seen.last), seen.committed.Sub(seen.first)) < time.Second || needed <= t.baseline().Records {
 		return nil
 	}
-	t.learn(func(b *Baseline) { b.records = needed })
+	t.learn(func(b *Baseline) { b.Records = needed })
 	return t.replaceRuns(ctx)
 }
 
 // feed gives a run its records, and returns a reader for their IDs and those of later rounds.
 func (a *attempt) feed(source *input.Source, pace sim.Pace, earlier []byte) rows.Reader {
-	plan := input.Plan{Topic: source.Topic, Records: a.base.records, With: a.base.found.Delivery.With}
+	plan := input.Plan{Topic: source.Topic, Records: a.base.Records, With: a.base.found.Delivery.With}
 	if a.Schedule.Input == schedule.Flood {
 		plan.Records = input.FloodSize(int(a.config.Hop.Partitions))
 	}
@@ -100,10 +100,10 @@ func (a *attempt) timed(plan input.Plan, s schedule.Schedule, pace sim.Pace) (al
 	for i, at := range input.Times(s.Input, len(all), span, s.Seed) {
 		// A new group that has skipped records commits past them only if more come after its restart.
 		if a.config.NewGroup && len(s.Faults) > 0 && i >= max(len(all)-input.Keys, len(all)/2) {
-			at += 2*a.base.startup + leastPatience + byClock(0, engine.Restart(1))
+			at += 2*a.base.Startup + leastPatience + byClock(0, engine.Restart(1))
 		}
 		if a.config.Hop.Request != "" && span > 0 {
-			at += a.base.startup
+			at += a.base.Startup
 		}
 		if span == 0 {
 			all[i] = sim.Input(input.Together(engine.Input(all[i])))
@@ -136,14 +136,22 @@ func wholeBlocks(n int) int { return (n + idBlock - 1) / idBlock * idBlock }
 // newIDs returns a reader for n IDs. Each run has new ones, because the program's output may still have those of earlier
 // runs. Their last digits stay, for programs that look at them.
 func (s *shared) newIDs(reader rows.Reader, n int, earlier []byte) rows.Reader {
-	const ids = 9_000_000
-	s.nextID.CompareAndSwap(0, time.Now().UnixMilli()/500*idBlock%ids)
-	size := int64(wholeBlocks(n))
-	for range ids / size {
-		reader.First, reader.Count = int((s.nextID.Add(size)-size)%ids), n
+	for range allIDs / wholeBlocks(n) {
+		reader.First, reader.Count = s.reserveIDs(wholeBlocks(n)), n
 		if len(reader.IDs("", earlier)) == 0 {
 			break
 		}
 	}
 	return reader
+}
+
+const allIDs = 9_000_000
+
+// reserveIDs returns the first of n IDs that no other run has.
+func (s *shared) reserveIDs(n int) int {
+	if s.planner != nil {
+		return s.planner.ask(report{WantsIDs: n}).FirstID
+	}
+	s.nextID.CompareAndSwap(0, time.Now().UnixMilli()/500*idBlock%allIDs)
+	return int((s.nextID.Add(int64(n)) - int64(n)) % allIDs)
 }

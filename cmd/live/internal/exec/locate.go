@@ -25,7 +25,7 @@ type locating struct {
 // locate gives a source to the decisive request of a failure, and to the next one that shows its cause, such as the commit after a
 // failed call. The runtime of the program must be one that can be asked.
 func (t *Program) locate(ctx context.Context, f *sim.Failure, tell func(doing string)) {
-	if !t.baseline().hasStacks && t.Members == nil && !backtrace.CanAsk(t.Command[0]) {
+	if !t.baseline().HasStacks && t.Members == nil && !backtrace.CanAsk(t.Command[0]) {
 		return
 	}
 	h, first := f.Result.History, f.Story.Decisive

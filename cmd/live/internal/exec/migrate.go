@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/clock"
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/run/program"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/worlds"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/servers"
@@ -61,6 +62,8 @@ func (t *Program) runMigration(ctx context.Context, m Member) error {
 
 // migrate gives the command the servers and the isolation of a run.
 func (t *Program) migrate(ctx context.Context, m Member) error {
+	clock.Start()
+	defer clock.Stop()
 	names := worlds.Names{ID: worlds.NewID(time.Now())}
 	all, err := servers.Open(ctx, t.Servers, servers.Run{ID: names.ID, Setup: true})
 	if err != nil {

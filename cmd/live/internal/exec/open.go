@@ -45,7 +45,7 @@ func (a *attempt) open(ctx context.Context, w sim.World, s schedule.Schedule) (e
 		return end, err
 	}
 	if a.watch != nil {
-		a.traits.servers = a.others.Memory()
+		a.traits.Servers = a.others.Memory()
 	}
 	a.fence, err = a.site.newFence(a.others.Fronts(), a.others.Sockets(), a.watch != nil)
 	if ends = append(ends, a.others.Close, a.fence.close); err != nil {
@@ -58,15 +58,15 @@ func (a *attempt) open(ctx context.Context, w sim.World, s schedule.Schedule) (e
 	ends = append(ends, servers.Close)
 	a.Options = supervise.Options{
 		Schedule: s, Folder: proc.Folder(filepath.Join(a.config.Out, id)), Safety: a.site.finishIn(), Liveness: a.site.finishIn(),
-		Quick: true, Leaves: true, Inherit: servers.Fronts, Progress: a, NewGroups: a.config.NewGroup || w.NewGroups(), NoOverlap: a.site.untraced(), Listens: a.traits.listens,
+		Quick: true, Leaves: true, Inherit: servers.Fronts, Progress: a, NewGroups: a.config.NewGroup || w.NewGroups(), NoOverlap: a.site.untraced(), Listens: a.traits.Listens,
 		Prepare: a.reset, Started: a.fence.started, Settled: func(s supervise.Status) bool { return a.endsEarly(ctx, s) },
 		Awaits: a.awaited(),
 	}
 	c := a.site.reaching(a.others, a.fence, servers.Target, a.config.Hop.Partitions)
 	c.Args, c.State, c.Replicas, c.Java = a.config.Command, a.state(), replicas, a.java()
-	c.Request, c.Port, c.Relay, c.Keys = a.config.Hop.Request, a.base.port, relay, a.config.Hop.Keys()
+	c.Request, c.Port, c.Relay, c.Keys = a.config.Hop.Request, a.base.Port, relay, a.config.Hop.Keys()
 	c.Dir, c.Members, c.Volumes = a.config.Dir, a.config.members(w), a.volumes()
-	c.Created = disk.Journal{File: filepath.Join(a.site.board.Dir, "created"), Run: id}
+	c.Created = disk.Journal{File: a.site.created, Run: id}
 	a.Manifest = proc.Manifest{ID: id, Target: servers.Target, Choice: worlds.Choice{World: w.Name, Program: c}}
 	shell := func(who, command string, writes bool) (s *programs.Shell) {
 		if command == "" || err != nil {

@@ -43,7 +43,7 @@ func (t *Program) playInOrder(ctx context.Context, order []int) (h *model.Histor
 	w := b.found.World
 	w.Processes = slices.Clone(w.Processes)
 	w.Processes[0].Replicas = 1
-	for _, span := range []time.Duration{slowInput, max(4*slowInput, 2*t.first.seen.perRecord()*time.Duration(b.records))} {
+	for _, span := range []time.Duration{slowInput, max(4*slowInput, 2*t.first.seen.perRecord()*time.Duration(b.Records))} {
 		a := &attempt{reference: true, order: &ordering{order, min(span, t.Start.finishIn()/2)}}
 		_, err := t.playAs(ctx, a, w, sim.SlowPace, noFaults)
 		if a.Forget(); err != nil {

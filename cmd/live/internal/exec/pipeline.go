@@ -57,7 +57,7 @@ type starts map[string]*starting
 type starting struct {
 	acted                 time.Time // when it last made a new kind of request
 	did                   []string
-	joins, reads, listens bool
+	Joins, Reads, Listens bool
 }
 
 // Apply takes the next event of a run.
@@ -70,18 +70,18 @@ func (all starts) Apply(e *model.Event) {
 	if all[name] = s; !slices.Contains(s.did, e.Op) {
 		s.did, s.acted = append(s.did, e.Op), time.Now()
 	}
-	s.joins, s.reads, s.listens = s.joins || e.Group != "", s.reads || e.Op == "Fetch", s.listens || e.Op == model.Listens
+	s.Joins, s.Reads, s.Listens = s.Joins || e.Group != "", s.Reads || e.Op == "Fetch", s.Listens || e.Op == model.Listens
 }
 
 // unready returns a program that has not shown yet how it takes input, in a run without input, and what it lacks.
 func (a *attempt) unready() (name, lacks string) {
 	for i, m := range a.config.Members {
 		switch s := a.seen.starts[m.Name]; {
-		case (m.Port != "" || i == 0 && a.config.Hop.Request != "") && (s == nil || !s.listens):
-			return m.Name, "does not listen at port " + cmp.Or(m.Port, a.base.port, "$PORT")
+		case (m.Port != "" || i == 0 && a.config.Hop.Request != "") && (s == nil || !s.Listens):
+			return m.Name, "does not listen at port " + cmp.Or(m.Port, a.base.Port, "$PORT")
 		case s == nil:
 			return m.Name, "makes no request to a server of the test"
-		case !s.reads && (s.joins || time.Since(s.acted) < joinsIn):
+		case !s.Reads && (s.Joins || time.Since(s.acted) < joinsIn):
 			return m.Name, "reads no topic"
 		}
 	}
@@ -104,10 +104,10 @@ func (a *attempt) unstarted() error {
 // awaited returns a function that reports when the input may come. It waits for a reader of the log, and for each program of a pipeline: a call to one that
 // does not listen yet would fail without a fault.
 func (a *attempt) awaited() func(*model.Event) bool {
-	if a.rules.withoutProgram || !a.traits.log.early && (a.config.Members == nil || a.traits.starts == nil) {
+	if a.rules.withoutProgram || !a.traits.Log.Early && (a.config.Members == nil || a.traits.Starts == nil) {
 		return nil
 	}
-	streams, now := !a.traits.log.early, make(starts)
+	streams, now := !a.traits.Log.Early, make(starts)
 	return func(e *model.Event) bool {
 		now.Apply(e)
 		streams = streams || replication.HasRead(e)
@@ -118,7 +118,7 @@ func (a *attempt) awaited() func(*model.Event) bool {
 // starting returns a program that has not come as far as in the run without input, or "".
 func (a *attempt) starting(now starts) string {
 	for _, m := range a.config.Members {
-		if usual, s := a.traits.starts[m.Name], now[m.Name]; usual != nil && (s == nil || usual.reads && !s.reads || usual.listens && !s.listens) {
+		if usual, s := a.traits.Starts[m.Name], now[m.Name]; usual != nil && (s == nil || usual.Reads && !s.Reads || usual.Listens && !s.Listens) {
 			return m.Name
 		}
 	}

@@ -24,7 +24,7 @@ const firstRandom = 32768
 
 // sharesPorts reports whether the runs of a program would need the same port.
 func (t *Program) sharesPorts() bool {
-	fixed := t.baseline().port != "" || slices.ContainsFunc(t.Members, func(m Member) bool { return m.Port != "" })
+	fixed := t.baseline().Port != "" || slices.ContainsFunc(t.Members, func(m Member) bool { return m.Port != "" })
 	return fixed && t.Start.Isolation != seal.OwnNetwork || t.Start.untraced()
 }
 
@@ -40,7 +40,7 @@ func (p ownPorts) Error() string {
 func (w *watch) otherPorts() error {
 	ports := slices.DeleteFunc(slices.Sorted(maps.Keys(w.listens)), func(p uint16) bool { return p >= firstRandom })
 	switch {
-	case w.config.Hop.Request == "" || w.config.Members != nil || w.base.port != "" || w.World.Input != nil || w.seen.listens || len(ports) == 0:
+	case w.config.Hop.Request == "" || w.config.Members != nil || w.base.Port != "" || w.World.Input != nil || w.seen.listens || len(ports) == 0:
 	case w.elsewhere.IsZero():
 		w.elsewhere = time.Now()
 	case time.Since(w.elsewhere) > otherPortAfter:
@@ -53,7 +53,7 @@ func (w *watch) otherPorts() error {
 // port that no program states. Otherwise it returns "".
 func (a *attempt) seenPort(name string) string {
 	i := slices.IndexFunc(a.config.Members, func(m Member) bool { return m.Name == name && m.Port != "" })
-	if s := a.seen.starts[name]; i < 0 || a.watch == nil || s != nil && s.listens || time.Since(a.watch.listening) < otherPortAfter {
+	if s := a.seen.starts[name]; i < 0 || a.watch == nil || s != nil && s.Listens || time.Since(a.watch.listening) < otherPortAfter {
 		return ""
 	}
 	for _, port := range slices.Sorted(maps.Keys(a.watch.listens)) {
@@ -85,7 +85,7 @@ func (t *Program) playAtPort(ctx context.Context, w sim.World) (*attempt, error)
 	if ports, _ := err.(ownPorts); len(ports) == 1 && t.Hop.Replicas == 1 {
 		a.Forget()
 		port := fmt.Sprint(ports[0])
-		t.learn(func(b *Baseline) { b.port = port })
+		t.learn(func(b *Baseline) { b.Port = port })
 		text := "the program listens at port " + port + ", so the requests go there"
 		if t.sharesPorts() {
 			text += ". If it takes $PORT, several runs can go on at once"

@@ -26,10 +26,12 @@ type Program struct {
 	newest  atomic.Pointer[Baseline]
 	shared  shared
 	checked checked
+	clocks  clocks
 	atOnce  int // runs, at most
 
-	idle  *model.History // without records and committed offsets
-	first *attempt       // at the usual pace. The campaign gets it as its first run
+	findings []*model.History // of the runs of [sim.Hop.FindPaced], in their order
+	idle     *model.History   // without records and committed offsets
+	first    *attempt         // at the usual pace. The campaign gets it as its first run
 	// triedArchive says that a run was to make the class archive. refusedLate says that the guard has ended only a run after the verdict.
 	triedArchive, refusedLate bool
 	// misledByState says that a run without faults has gone wrong after it read the files of an earlier one.
@@ -58,7 +60,7 @@ func (t *Program) play(ctx context.Context, w sim.World, pace sim.Pace, s schedu
 func (t *Program) playAs(ctx context.Context, a *attempt, w sim.World, pace sim.Pace, s schedule.Schedule) (*attempt, error) {
 	a.config, a.base, a.site, a.shared = t.Config, *t.baseline(), &t.Start, &t.shared
 	if a.base.judge != nil {
-		return a, a.play(ctx, w, pace, s)
+		return a, t.playOnOwnClock(ctx, a, w, pace, s)
 	}
 	err := t.playWatchingState(ctx, a, func(ctx context.Context) error { return a.play(ctx, w, pace, s) })
 	t.learn(func(b *Baseline) { b.traits = a.traits })
@@ -108,6 +110,7 @@ func (t *Program) Test(ctx context.Context, o campaign.Options) (out *campaign.O
 	o.Workers = t.workers(o)
 	t.atOnce = o.Workers
 	t.planRounds()
+	defer t.clocks.end()
 	subject := t.subject(ctx, o)
 	subject.Accept = func(_ context.Context, r *campaign.Run) error {
 		if len(r.Broken) == 0 {
@@ -120,7 +123,7 @@ func (t *Program) Test(ctx context.Context, o campaign.Options) (out *campaign.O
 	}
 	if out, err = t.testAfterEarlier(ctx, subject, o); err == nil {
 		t.seeStart(out)
-		tellStretching(out, clock.Stretched())
+		tellStretching(out, t.shared.stretchedNames())
 		out.Warn(slices.Concat(t.checked.allWarnings(), t.shared.logWarnings(), t.ageWarnings(), t.Found().FlagNotes)...)
 		if t.shared.unreset.Load() {
 			out.Warn(unreset)
@@ -136,9 +139,9 @@ func (t *Program) Test(ctx context.Context, o campaign.Options) (out *campaign.O
 // workers returns how many runs go on at once. If these are fewer than usual, it says why.
 func (t *Program) workers(o campaign.Options) int {
 	b := t.baseline()
-	needs := campaign.Needs{Memory: b.memory * int64(len(t.Found().World.Procs())), CPU: b.cpu, Took: t.first.Took}
+	needs := campaign.Needs{Memory: b.Memory * int64(len(t.Found().World.Procs())), CPU: b.CPU, Took: t.first.Took}
 	if needs.Memory > 0 { // else it is not known
-		needs.Memory += b.servers
+		needs.Memory += b.Servers
 	}
 	n, why := campaign.WorkersFor(needs, t.Brokers != nil)
 	switch {
@@ -160,7 +163,7 @@ func (t *Program) confirmFirst(ctx context.Context) (err error) {
 	note := func() {
 		seen := t.first.seen
 		t.learn(func(b *Baseline) {
-			b.first, b.commitsRarely = t.first.History, seen.committed.Sub(seen.first) >= waits.Long
+			b.first, b.CommitsRarely = t.first.History, seen.committed.Sub(seen.first) >= waits.Long
 		})
 	}
 	if err := conclude(t.first.Run, t.Found().World, t.judgeAgain(judgedRun{attempt: t.first, history: t.first.History}).history); err != nil {
@@ -176,7 +179,7 @@ func (t *Program) confirmFirst(ctx context.Context) (err error) {
 // subject returns the program for a campaign, without Accept.
 func (t *Program) subject(ctx context.Context, o campaign.Options) campaign.Subject {
 	var reused atomic.Bool
-	play := func(ctx context.Context, s schedule.Schedule, w *campaign.Worker) (*campaign.Run, error) {
+	play := func(ctx context.Context, s schedule.Schedule, w pool) (*campaign.Run, error) {
 		if o.Replay == nil && !saved(o.Saved, s) && !reused.Swap(true) {
 			return t.first.Run, nil
 		}
@@ -186,7 +189,10 @@ func (t *Program) subject(ctx context.Context, o campaign.Options) campaign.Subj
 	return campaign.Subject{
 		World: t.Found().World, Inputs: t.inputs(), ShrinkFor: min(3*t.first.Took, time.Minute),
 		Out: t.Out, Reference: t.first.History, Drop: (*campaign.Run).Forget, Confirms: t.consumerStopsAlone,
-		Play: func(ctx context.Context, s schedule.Schedule) (*campaign.Run, error) { return play(ctx, s, nil) }, PlayIn: play,
+		Play: func(ctx context.Context, s schedule.Schedule) (*campaign.Run, error) { return play(ctx, s, nil) },
+		PlayIn: func(ctx context.Context, s schedule.Schedule, w *campaign.Worker) (*campaign.Run, error) {
+			return play(ctx, s, w)
+		},
 		Shares: func(s schedule.Schedule) bool {
 			return roundsOpen(t.baseline(), &t.shared) && t.baseline().rounds.Has(s)
 		},

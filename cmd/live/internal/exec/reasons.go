@@ -125,11 +125,11 @@ func (a *attempt) forRecords(s supervise.Status) waits.Wait {
 	case time.Since(w.Since) < waits.Long/2:
 		w.For, w.Since = "the program to process its records", time.Time{}
 		w.Advice = a.config.unlessGiven("records", "It makes progress. Fewer --records shorten each run")
-	case wrote && (len(a.Schedule.Faults) == 0 || c.refused || a.base.commitsRarely):
+	case wrote && (len(a.Schedule.Faults) == 0 || c.refused || a.base.CommitsRarely):
 		w.For, w.Advice = "a commit", a.commitAdvice()
 	case a.watch != nil:
 		w.For, w.More = "a write or a commit", a.watch.accountSoFar
-		if a.traits.connect {
+		if a.traits.Connect {
 			w.Advice = a.commitAdvice()
 		}
 	default:
@@ -152,7 +152,7 @@ func (a *attempt) commitAdvice() string {
 	switch {
 	case len(a.Schedule.Faults) > 0 && a.course.refused:
 		return "A fault has made its last commit fail, so it gets time to try again"
-	case a.traits.connect:
+	case a.traits.Connect:
 		return "Kafka Connect commits by a timer, once a minute by default, and each run waits for it. To shorten that, set " +
 			"offset.flush.interval.ms=1000 in the properties of the worker"
 	}

@@ -18,9 +18,9 @@ var errReplicates = errors.New("the program uses logical replication")
 
 // logReader is what the first runs have shown of a program or a relay that reads the log of PostgreSQL.
 type logReader struct {
-	database string // as it calls it. "": it uses no replication
-	// early says that it reads the log before any input. Input then waits for that: a new slot has no earlier changes.
-	early bool
+	Database string // as it calls it. "": it uses no replication
+	// Early says that it reads the log before any input. Input then waits for that: a new slot has no earlier changes.
+	Early bool
 }
 
 // logReading is how far such a program is in one run.
@@ -47,22 +47,22 @@ func (l *logReading) Apply(e *model.Event) {
 
 // learnLog takes note of a run. It returns an error if the run was not prepared for replication, and has used it.
 func (a *attempt) learnLog() error {
-	known, seen := &a.traits.log, &a.seen.log
-	switch unprepared := known.database == "" && seen.database != ""; {
+	known, seen := &a.traits.Log, &a.seen.log
+	switch unprepared := known.Database == "" && seen.database != ""; {
 	case unprepared && a.base.runs != nil:
 		return fmt.Errorf("%w: the first runs had ended before replication began. Add a longer --rest", sim.ErrNotTested)
 	case unprepared:
-		known.database = seen.database
+		known.Database = seen.database
 		return errReplicates
 	case a.watch != nil && a.World.Input == nil && seen.reads:
-		known.early = true
+		known.Early = true
 	}
 	return a.keptPosition()
 }
 
 // awaitsStream reports whether the run waits for the program to begin to read the log.
 func (a *attempt) awaitsStream() bool {
-	expected := a.traits.log.early || a.World.Input == nil && (a.traits.log.database != "" || a.config.relaysByDebezium())
+	expected := a.traits.Log.Early || a.World.Input == nil && (a.traits.Log.Database != "" || a.config.relaysByDebezium())
 	return expected && !a.seen.log.reads && !a.rules.withoutProgram
 }
 

@@ -33,7 +33,7 @@ func (t *Program) planRounds() {
 	ownRows := b.anyInput() && round.Separable(b.first) && seen.visible && !d.Compacted && len(d.Rules) == 0
 	oneProcess := len(b.found.World.Procs()) == max(len(t.Members), 1)
 	endsAtCommit := d.Rest == 0 || t.Members != nil && !seen.log.reads
-	plainInput := !t.NewGroup && len(source.Further)+len(source.Lookups) == 0 && source.Later == nil && b.records == t.Hop.Records
+	plainInput := !t.NewGroup && len(source.Further)+len(source.Lookups) == 0 && source.Later == nil && b.Records == t.Hop.Records
 	if ownRows && oneProcess && endsAtCommit && plainInput {
 		t.learn(func(b *Baseline) { b.rounds = new(round.NewFit(b.first)) })
 	}
@@ -44,9 +44,20 @@ func roundsOpen(b *Baseline, s *shared) bool {
 	return b.rounds != nil && s.wastedRounds.Load() < mostWasted+s.usefulRounds.Load()
 }
 
+// pool is a [campaign.Worker], or the way to one in the planner.
+type pool interface {
+	Ready()
+	Stalls(bool)
+	Fails()
+	Lacks(bool)
+	Concurrent() bool
+	HasMore(fits func(schedule.Schedule) bool) bool
+	Next(last *campaign.Run, fits func(schedule.Schedule) bool) (schedule.Schedule, bool)
+}
+
 // series is the part of a run that belongs to a pool.
 type series struct {
-	*campaign.Worker
+	pool
 	origin  round.Origin      // of the next round
 	began   time.Duration     // the origin of this round
 	current schedule.Schedule // as the campaign has it
@@ -78,7 +89,7 @@ func (a *attempt) shares() bool {
 func (a *attempt) nextRound(ctx context.Context) (_ *supervise.Round, wait bool) {
 	s := a.series
 	lacks := a.seen.written < len(a.seen.ids) && a.config.Hop.Request == "" // a request that has failed needs no write
-	if !roundsOpen(&a.base, a.shared) || s.number+1 == mostRounds || lacks || a.wait.served || !s.HasMore(a.base.rounds.Has) {
+	if s.number+1 == mostRounds || lacks || a.wait.served || !a.hasMore() {
 		return nil, false
 	}
 	if !a.takesInput() {
@@ -86,27 +97,37 @@ func (a *attempt) nextRound(ctx context.Context) (_ *supervise.Round, wait bool)
 			s.waiting = time.Now()
 		}
 		a.place.Set(waits.Wait{For: "the program to read again"})
-		return nil, time.Since(s.waiting) < byClock(firstPatience, time.Minute)+3*a.base.startup
+		return nil, time.Since(s.waiting) < byClock(firstPatience, time.Minute)+3*a.base.Startup
 	}
 	h, err := a.soFar(ctx)
 	if err != nil {
 		return nil, false // it fails again at the end
 	}
 	last := a.lastRound(h)
-	if last.Suspect() || !a.counts(last) || !round.Separable(last.History) {
+	if last.Suspect() || !a.counts(last) || !round.Separable(last.History) || !a.beginRound(last, s.origin.At) {
 		return nil, false
 	}
-	next, ok := s.Next(last, a.base.rounds.Has)
-	if !ok {
-		return nil, false
-	}
-	a.shared.usefulRounds.Add(int64(min(s.number, 1)))
-	s.earlier = append(s.earlier, s.current.Faults...)
-	s.current, s.number, s.began, s.waiting = next, s.number+1, s.origin.At, time.Time{}
 	a.seen.nextRound()
 	a.wait = waiting{}
-	a.place.Rename(runName(next))
-	return &supervise.Round{Faults: s.origin.Shift(next.Faults), Inputs: a.inputs(next, sim.UsualPace, s.number)}, false
+	return &supervise.Round{Faults: s.origin.Shift(s.current.Faults), Inputs: a.inputs(s.current, sim.UsualPace, s.number)}, false
+}
+
+// hasMore reports whether the pool has a schedule for another round.
+func (a *attempt) hasMore() bool {
+	return roundsOpen(&a.base, a.shared) && a.series.HasMore(a.base.rounds.Has)
+}
+
+// beginRound gives the pool the result of a round, if that has a schedule for the next one. at is the origin of that round.
+func (a *attempt) beginRound(last *campaign.Run, at time.Duration) bool {
+	s := a.series
+	next, ok := s.Next(last, a.base.rounds.Has)
+	if ok {
+		a.shared.usefulRounds.Add(int64(min(s.number, 1)))
+		s.earlier = append(s.earlier, s.current.Faults...)
+		s.current, s.number, s.began, s.waiting = next, s.number+1, at, time.Time{}
+		a.place.Rename(runName(next))
+	}
+	return ok
 }
 
 // takesInput reports whether each program waits for input as it does after its start.
@@ -115,8 +136,8 @@ func (a *attempt) takesInput() bool {
 	if a.config.Members == nil {
 		return now.Reads(engine.Replica(programs.World, 0))
 	}
-	for name, usual := range a.traits.starts {
-		if proc := engine.Replica(name, 0); usual.reads && !now.Reads(proc) || usual.listens && !now.Listens(proc) {
+	for name, usual := range a.traits.Starts {
+		if proc := engine.Replica(name, 0); usual.Reads && !now.Reads(proc) || usual.Listens && !now.Listens(proc) {
 			return false
 		}
 	}
@@ -125,10 +146,15 @@ func (a *attempt) takesInput() bool {
 
 // lastRound returns the last round of a history as a run without files.
 func (a *attempt) lastRound(h *model.History) *campaign.Run {
-	s := a.series
-	if s.number > 0 {
+	if s := a.series; s.number > 0 {
 		h = round.Cut(h, s.began)
 	}
+	return a.roundOf(h)
+}
+
+// roundOf is lastRound for the history of that round alone.
+func (a *attempt) roundOf(h *model.History) *campaign.Run {
+	s := a.series
 	r := &campaign.Run{Verdict: supervise.VerdictOf(a.World, s.current, h, true), After: slices.Clone(s.earlier)}
 	r.Schedule, r.World = s.current, a.World
 	return r
@@ -162,7 +188,7 @@ func (t *Program) endRounds(ctx context.Context, a *attempt, err error) (*attemp
 			a.shared.wastedRounds.Add(mostWasted)
 		default:
 			a.Manifest, a.Folder, a.Whole = all.Manifest, all.Folder, all.History
-			if end, err := t.confirmed(ctx, a, nil, a.series.Worker); err != nil || end != a || len(a.Broken) > 0 {
+			if end, err := t.confirmed(ctx, a, nil, a.series.pool); err != nil || end != a || len(a.Broken) > 0 {
 				return end, err
 			}
 		}
@@ -176,9 +202,9 @@ func (t *Program) endRounds(ctx context.Context, a *attempt, err error) (*attemp
 // That can be so if no two records of a run without faults are that much alike, and no later round has held.
 func (a *attempt) knowsValues() bool {
 	source, values := a.base.found.World.Source(), make(map[string]bool)
-	for i := range a.base.records {
+	for i := range a.base.Records {
 		values[string(source.Record(rows.ID(0), i).Value)] = true
 	}
-	return len(values) == a.base.records && a.shared.usefulRounds.Load() == 0 &&
+	return len(values) == a.base.Records && a.shared.usefulRounds.Load() == 0 &&
 		!slices.ContainsFunc(a.base.found.Delivery.Account(a.History).Records, func(f props.Fate) bool { return !f.Lost })
 }

@@ -87,6 +87,8 @@ func (a *attempt) hadShortcuts() bool { return a.shortcuts.clock != "" || a.abor
 
 // play runs the program once.
 func (a *attempt) play(ctx context.Context, w sim.World, pace sim.Pace, s schedule.Schedule) error {
+	clock.Start()
+	defer clock.Stop()
 	a.Run, a.traits, a.seen = new(campaign.Run), a.base.traits, newActivity()
 	end, err := a.open(ctx, w, s)
 	defer end()
@@ -202,13 +204,13 @@ func (a *attempt) finished(ctx context.Context, w sim.World) func(*model.View) b
 			seen.drained = time.Now()
 		}
 		complete := seen.written == len(seen.ids) && a.hasAllSteps()
-		return complete || min(time.Since(seen.last), time.Since(seen.drained)) > a.base.patience
+		return complete || min(time.Since(seen.last), time.Since(seen.drained)) > a.base.Patience
 	}
 }
 
 // hasAllSteps reports whether the records have reached as many sinks as in the first run.
 func (a *attempt) hasAllSteps() bool {
-	return float64(len(a.seen.steps)) >= a.base.steps*float64(len(a.seen.ids))
+	return float64(len(a.seen.steps)) >= a.base.Steps*float64(len(a.seen.ids))
 }
 
 // state is the folder for files of the program.

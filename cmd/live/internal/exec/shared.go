@@ -3,10 +3,12 @@ package exec
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/clock"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/waits"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
@@ -17,14 +19,17 @@ import (
 )
 
 // shared is all that the runs of a test tell each other, mostly so that no wait is paid for twice. It is safe for concurrent use.
+// Each worker has its own, and [notes] keep them alike.
 type shared struct {
-	board  waits.Board
-	nextID atomic.Int64
+	planner *working // nil unless this process is a worker
+	board   waits.Board
+	nextID  atomic.Int64
 
 	questions set // that are confirmed, by what they ask
 	waited    set // schedules that have broken a property after the long wait
 	problems  set // that are confirmed: see [Baseline.problemsIn]
 	busy      set // names of processes that have kept the clock from jumping
+	stretched set // names of threads: see [clock.Stretched]
 	// failed says that the campaign has its failure, and only shrinks it or fills the table. With listsAll, it reports each problem.
 	failed, listsAll atomic.Bool
 
@@ -46,6 +51,24 @@ func (s *set) add(text string) { s.members.Store(text, true) }
 func (s *set) has(text string) bool {
 	_, has := s.members.Load(text)
 	return has
+}
+
+func (s *set) sorted() (all []string) {
+	for text := range s.members.Range {
+		all = append(all, text.(string))
+	}
+	slices.Sort(all)
+	return all
+}
+
+// stretchedNames is [clock.Stretched] for all clocks that this process has heard of.
+func (s *shared) stretchedNames() string {
+	for name := range strings.SplitSeq(clock.Stretched(), ", ") {
+		if name != "" {
+			s.stretched.add(name)
+		}
+	}
+	return strings.Join(s.stretched.sorted(), ", ")
 }
 
 // sawLate notes a wait that has mended a run, and returns the longest one so far.

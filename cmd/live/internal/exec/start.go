@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"path/filepath"
 	"sync"
 	"time"
 
@@ -37,6 +38,7 @@ type Start struct {
 	trust    trust.Folder
 	noTLS    bool
 	board    *switchboard.Board
+	created  string      // the file of the [disk.Journal]
 	taken    set         // usual ports at which something else listens
 	volumes  []string    // the absolute paths of --state
 	files    *disk.Watch // for state elsewhere; it may be nil
@@ -52,8 +54,7 @@ type Start struct {
 // must end: see [Program.Refused]. Call end after the last run.
 func (t *Program) Open(warn func(text string), stop context.CancelFunc) (end func(), err error) {
 	s := &t.Start
-	s.warn, s.Guard.Say, s.Guard.Stop, s.Guard.OwnDatabase = warn, warn, stop, t.Sink != "" || t.Reset != ""
-	s.Guard.Dial, t.shared.board.Say = reach.Dial, warn
+	t.reportTo(warn, stop)
 	if end, err = s.open(); err != nil {
 		return nil, err
 	}
@@ -64,7 +65,7 @@ func (t *Program) Open(warn func(text string), stop context.CancelFunc) (end fun
 		err = t.openState()
 	}
 	if err == nil {
-		err = t.startClock()
+		err = t.prepareClock()
 	}
 	if err != nil {
 		end()
@@ -75,6 +76,12 @@ func (t *Program) Open(warn func(text string), stop context.CancelFunc) (end fun
 			"configuration, it will read and write there, and not in this test", s.Ports.Kafka))
 	}
 	return end, nil
+}
+
+func (t *Program) reportTo(warn func(text string), stop func()) {
+	s := &t.Start
+	s.warn, s.Guard.Say, s.Guard.Stop, s.Guard.OwnDatabase = warn, warn, stop, t.Sink != "" || t.Reset != ""
+	s.Guard.Dial, t.shared.board.Say = reach.Dial, warn
 }
 
 // isolated reports whether each connection of the program is decided before it is made.
@@ -97,7 +104,8 @@ func (s *Start) open() (end func(), err error) {
 		s.trust.Remove()
 		return nil, exit.Failed(err)
 	}
-	return s.close, nil
+	s.created = filepath.Join(s.board.Dir, "created")
+	return func() { s.close(); s.trust.Remove() }, nil
 }
 
 func (s *Start) close() {
@@ -105,7 +113,6 @@ func (s *Start) close() {
 		s.parent.Close()
 	}
 	s.board.Close()
-	s.trust.Remove()
 }
 
 // parentOfCommands returns the process that starts commands such as --sink outside the network of a run. It ends all

@@ -95,7 +95,7 @@ func (w *watch) look(s supervise.Status, stop waits.Stop, stopped bool) {
 			w.why = cmp.Or(sim.CommitsElsewhere(&w.groups), w.why)
 		}
 	}
-	if w.why == nil && (stopped || w.traits.connect && !w.course.takes || w.config.relaysByConnect()) && time.Since(w.searched) > time.Second {
+	if w.why == nil && (stopped || w.traits.Connect && !w.course.takes || w.config.relaysByConnect()) && time.Since(w.searched) > time.Second {
 		log := w.logOf(cmp.Or(stop.Proc, w.course.proc), cmp.Or(stop.Life, w.course.life))
 		if w.config.relaysByConnect() {
 			log = w.logOf(relay, 1)
@@ -154,7 +154,7 @@ func (w *watch) lookAtSockets() {
 	}
 	life, parent := w.fence.newest()
 	for _, port := range sockets.Below(parent).Listens {
-		w.listening, w.traits.listens = cmp.Or(w.listening, time.Now()), true
+		w.listening, w.traits.Listens = cmp.Or(w.listening, time.Now()), true
 		if w.listens[port] = true; port < firstRandom {
 			w.fence.Owns(port)
 		}
@@ -170,19 +170,19 @@ func (w *watch) lookAtSockets() {
 	if clock.Jumps() { // then a run is never idle, and this also counts the work of the clock and the servers
 		cpu = max(cpu, clock.RealSince(w.began))
 	}
-	w.traits.memory, w.traits.cpu, w.looked = max(w.traits.memory, bytes), max(w.traits.cpu, cpu), time.Now()
+	w.traits.Memory, w.traits.CPU, w.looked = max(w.traits.Memory, bytes), max(w.traits.CPU, cpu), time.Now()
 }
 
 // lookAtProcesses returns how much memory a process and its descendants need, and learns their runtime and their use of the processor.
 func (w *watch) lookAtProcesses(first int) (bytes int64) {
 	for _, pid := range sockets.Family(first) {
 		name, _ := os.ReadFile("/proc/" + pid + "/comm") // it may have ended
-		bytes, w.traits.onJVM = bytes+campaign.MemoryOf(pid), w.traits.onJVM || string(name) == "java\n"
+		bytes, w.traits.OnJVM = bytes+campaign.MemoryOf(pid), w.traits.OnJVM || string(name) == "java\n"
 		args, _ := os.ReadFile("/proc/" + pid + "/cmdline")
-		w.traits.connect = w.traits.connect || strings.Contains(string(args), "org.apache.kafka.connect.cli.")
+		w.traits.Connect = w.traits.Connect || strings.Contains(string(args), "org.apache.kafka.connect.cli.")
 		w.traits.archive.see(pid)
 		w.cpu[pid] = max(w.cpu[pid], campaign.CPUOf(pid))
-		w.traits.hasStacks = w.traits.hasStacks || backtrace.CanAsk("/proc/"+pid+"/exe")
+		w.traits.HasStacks = w.traits.HasStacks || backtrace.CanAsk("/proc/"+pid+"/exe")
 	}
 	return bytes
 }

@@ -34,12 +34,16 @@ type Wanted struct {
 	Service json.RawMessage
 	Staging func() (string, error)
 	Keep    bool
+	// Shared is the result of [Opened].Share in another process of the test, or nil. The server then needs no preparation.
+	Shared json.RawMessage
 }
 
 // Opened is a [Kind] during one campaign. Close may be nil.
 type Opened struct {
 	Serve Server
 	Close func()
+	// Share returns what each run begins with, as a value for JSON. It stays valid until Close. Nil: runs begin with nothing.
+	Share func() any
 	// Says is a line for the user about the server, or "".
 	Says string
 }
@@ -72,17 +76,19 @@ func (k Kind) Flag() string {
 type Campaign struct {
 	Servers []Server
 	// Said has what the user must know of them.
-	Said   []string
-	closes []func()
+	Said []string
+	// Shared is the result of Share in another process, which has added the same servers in the same order. It may be nil.
+	Shared []json.RawMessage
+	opened []Opened
 }
 
 // Add opens a server. The error has an exit status.
 func (c *Campaign) Add(ctx context.Context, k Kind, w Wanted) error {
-	opened, err := k.Open(ctx, w)
-	if opened.Close != nil {
-		c.closes = append(c.closes, opened.Close)
+	if len(c.opened) < len(c.Shared) {
+		w.Shared = c.Shared[len(c.opened)]
 	}
-	if err == nil {
+	opened, err := k.Open(ctx, w)
+	if c.opened = append(c.opened, opened); err == nil {
 		c.Servers = append(c.Servers, opened.Serve)
 		if opened.Says != "" && !slices.Contains(c.Said, opened.Says) {
 			c.Said = append(c.Said, opened.Says)
@@ -93,9 +99,22 @@ func (c *Campaign) Add(ctx context.Context, k Kind, w Wanted) error {
 	return err
 }
 
+// Share returns what the runs of each server begin with. Call it after the last run without input.
+func (c *Campaign) Share() []json.RawMessage {
+	all := make([]json.RawMessage, len(c.opened))
+	for i, o := range c.opened {
+		if o.Share != nil {
+			all[i], _ = json.Marshal(o.Share()) // these are plain values
+		}
+	}
+	return all
+}
+
 // Close ends the servers.
 func (c *Campaign) Close() {
-	for _, end := range c.closes {
-		end()
+	for _, o := range c.opened {
+		if o.Close != nil {
+			o.Close()
+		}
 	}
 }

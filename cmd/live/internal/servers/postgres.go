@@ -39,7 +39,7 @@ func openPostgres(ctx context.Context, w Wanted) (_ Opened, err error) {
 		if staging, err = w.Staging(); err == nil {
 			err = json.Unmarshal(w.Service, &tables)
 		}
-	} else if len(w.Paths) > 0 {
+	} else if len(w.Paths) > 0 && w.Shared == nil {
 		if tables, err = schema.Read(w.Paths...); err != nil {
 			err = exit.Wrong("%w", err)
 		}
@@ -54,8 +54,12 @@ func openPostgres(ctx context.Context, w Wanted) (_ Opened, err error) {
 		return Opened{Serve: p.serve, Close: func() { p.drop(p.Template) }}, p.Load(ctx, tables)
 	}
 	p := &ownPostgres{front: front}
-	p.original, err = pgrun.NewOriginal(ctx, tables)
-	return Opened{Serve: p.serve}, err
+	if w.Shared != nil {
+		err = json.Unmarshal(w.Shared, &p.original)
+	} else {
+		p.original, err = pgrun.NewOriginal(ctx, tables)
+	}
+	return Opened{Serve: p.serve, Share: func() any { return p.original }}, err
 }
 
 // servePostgres serves a front whose Server is a socket for [Names] in the folder of a server, or else the name of a database

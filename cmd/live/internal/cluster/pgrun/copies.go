@@ -20,12 +20,12 @@ import (
 )
 
 // Original is a server of which each run gets a copy. On one server, the databases of runs would need made-up names, and
-// would share the names of replication slots.
+// would share the names of replication slots. It can go to another process as JSON.
 type Original struct {
-	database string
-	image    server.Image
-	// unlogs and slots are statements that restore what an image lacks.
-	unlogs, slots []string
+	Database string
+	Image    server.Image
+	// Unlogs and Slots are statements that restore what an image lacks.
+	Unlogs, Slots []string
 	copies        atomic.Int32
 }
 
@@ -77,22 +77,22 @@ const unloggedJournal = `alter table _hopcheck.journal set unlogged; alter table
 //
 // A copy starts as after a crash, which empties unlogged tables. So those with rows are logged in between.
 func (c *Copy) Keep() (*Original, error) {
-	o, admin, own := &Original{database: c.Database()}, Server(c.URL(upkeep)), Server(c.URL(c.Database()))
+	o, admin, own := &Original{Database: c.Database()}, Server(c.URL(upkeep)), Server(c.URL(c.Database()))
 	_, endErr := admin.run("select pg_terminate_backend(pid, 60000) from pg_stat_activity where datname <> '" + upkeep + "'")
 	slots, slotsErr := own.run(`select format('select pg_create_logical_replication_slot(%L, %L, false, %L)', slot_name, plugin, two_phase)
 		from pg_replication_slots where not temporary and database = current_database()`)
 	unlogged, err := own.run(`select c.oid::regclass from _hopcheck.relations join pg_class c using (oid)
 		where c.relkind = 'r' and relpersistence = 'u' and pg_relation_size(c.oid) > 0 order by c.oid`)
-	err, o.slots = cmp.Or(endErr, slotsErr, err), slices.Concat(slots...)
+	err, o.Slots = cmp.Or(endErr, slotsErr, err), slices.Concat(slots...)
 	for _, table := range slices.Concat(unlogged...) { // one that refers to another is created later, and must be unlogged earlier
 		_, failed := own.run("alter table " + table + " set logged")
-		err, o.unlogs = cmp.Or(err, failed), slices.Insert(o.unlogs, 0, "alter table "+table+" set unlogged")
+		err, o.Unlogs = cmp.Or(err, failed), slices.Insert(o.Unlogs, 0, "alter table "+table+" set unlogged")
 	}
 	if err == nil {
 		_, err = admin.run("select pg_drop_replication_slot(slot_name) from pg_replication_slots; checkpoint")
 	}
 	if err == nil {
-		o.image, err = c.Image()
+		o.Image, err = c.Image()
 	}
 	if err != nil {
 		return nil, fmt.Errorf("keeping the database for later runs: %w", err)
@@ -102,22 +102,22 @@ func (c *Copy) Keep() (*Original, error) {
 
 // Copy starts a server with the database and its slots, which have no changes yet. It is safe for concurrent use.
 func (o *Original) Copy(ctx context.Context) (*Copy, error) {
-	s, err := o.image.Start(settings...)
+	s, err := o.Image.Start(settings...)
 	if err != nil {
 		return nil, err
 	}
-	c := &Copy{Server: s, database: o.database}
+	c := &Copy{Server: s, database: o.Database}
 	err = c.use(ctx, func(conn *pgconn.PgConn) (err error) {
 		run := func(statements []string) {
 			for _, sql := range statements {
 				err = cmp.Or(err, conn.Exec(ctx, sql).Close())
 			}
 		}
-		run(o.unlogs)
+		run(o.Unlogs)
 		err = cmp.Or(err, journal.Install(journal.On(ctx, conn)))
 		// Records may have the IDs of transactions and their positions. These must not seem to be the same in each run.
 		run(slices.Repeat([]string{"select pg_current_xact_id()"}, int(o.copies.Add(1)%8)))
-		run(o.slots)
+		run(o.Slots)
 		return err
 	})
 	if err != nil {

@@ -7,7 +7,7 @@
 //	the tracer             is the clock: see package tracer
 //	the command            and its descendants are on the clock. There, package time has the time that jumps
 //
-// A test has one clock, and not one for each run: the brokers of all runs are in one process.
+// A process can have only one time. So for a further clock, the command starts a [Copy] of itself.
 //
 // # Reading order
 //

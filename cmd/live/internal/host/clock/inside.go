@@ -16,6 +16,16 @@ func Jumps() bool { return jumps() }
 // Start lets the clock jump. From now on, no process may wait for one outside, except during a [Hold].
 func Start() { tracer.Ask(tracer.Start, 0, nil) }
 
+// Stop undoes one call of Start. The clock jumps while there have been more calls of Start than of Stop.
+func Stop() { tracer.Ask(tracer.Stop, 0, nil) }
+
+// Copy starts the command again, on a clock of its own that begins at the time of this one. The standard output of the copy is a
+// connection to a Unix socket. That closes when all processes of the copy have ended. If Copy reports true, the connection is waiting.
+func Copy(socket string) bool { return tracer.Ask(tracer.Copy, 0, []byte(socket)) }
+
+// IsCopy reports whether this process is on the clock of such a copy.
+func IsCopy() bool { return tracer.Ask(tracer.IsCopy, 0, nil) }
+
 // Hold keeps the clock from jumping for some real time.
 func Hold(d time.Duration) { tracer.Ask(tracer.Hold, d, nil) }
 

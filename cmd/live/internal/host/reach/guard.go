@@ -104,12 +104,14 @@ func (g *Guard) Unisolated(who, word string) {
 		"its settings name, and the test does not see that", who, word)
 }
 
-// note adds a value to one of the guard's lists, unless that has it.
-func note[T comparable](g *Guard, list *[]T, value T) {
+// note adds values to one of the guard's lists, unless that has them.
+func note[T comparable](g *Guard, list *[]T, values ...T) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if !slices.Contains(*list, value) {
-		*list = append(*list, value)
+	for _, value := range values {
+		if !slices.Contains(*list, value) {
+			*list = append(*list, value)
+		}
 	}
 }
 

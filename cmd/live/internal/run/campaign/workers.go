@@ -18,8 +18,6 @@ import (
 const (
 	perCore, mostWorkers            = 12, 32
 	perCoreOnCluster, mostOnCluster = 4, 16
-	// On a clock that jumps they do not wait, but each one that works holds up the time of all others.
-	perCoreIfJumping = 3
 )
 
 // Needs is what one run needs. A field is 0 if it is not known.
@@ -39,8 +37,8 @@ func WorkersFor(run Needs, cluster bool) (n int, why string) {
 	if cluster || run.Memory == 0 {
 		n = min(cores*perCoreOnCluster, mostOnCluster)
 	}
-	if clock.Jumps() {
-		n, run.Took = min(cores*perCoreIfJumping, n), 0
+	if clock.Jumps() { // then a run leaves its core idle only between its threads
+		n, run.Took = min(cores+(cores+1)/2, mostWorkers), 0
 	}
 	if run.CPU > 0 {
 		if finish := int(math.Ceil(float64(cores) * float64(run.Took+slack) / float64(run.CPU))); finish < n {

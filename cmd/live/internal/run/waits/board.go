@@ -24,13 +24,13 @@ const Long = 10 * time.Second
 type Wait struct {
 	// For follows the words "waits for". It has no numbers, because waits with the same text are explained only once.
 	For   string
-	Since time.Time // zero: since the run has had this For
+	Since time.Time `json:"-"` // zero: since the run has had this For
 	// Count says in a few words how much has come, for the line of progress. It may be "".
 	Count string
 	// State says how far the program is, and Advice what would shorten the wait. They are sentences, and may be "".
 	State, Advice string
 	// More returns further lines, each after a line break. It may be nil.
-	More func() string
+	More func() string `json:"-"`
 	// Urgent explains the wait at once.
 	Urgent bool
 
@@ -49,6 +49,8 @@ func (w Wait) lasted() time.Duration {
 type Board struct {
 	// Say prints an explanation.
 	Say func(text string)
+	// Forward, if set, gets each wait of Set for the board of another process, which explains it.
+	Forward func(Wait)
 
 	mu   sync.Mutex
 	test context.Context
@@ -100,8 +102,12 @@ func (r *Run) Name() string { return r.name }
 
 // Set replaces the wait of the run, and reports whether it has explained it. Call it again and again.
 //
-// On a clock that jumps, a run beside others waits for their work, so its own reason would mislead.
+// On a clock that jumps, a run beside others waits for the processor, so its own reason would mislead.
 func (r *Run) Set(w Wait) bool {
+	if r.board.Forward != nil {
+		r.board.Forward(w)
+		return false
+	}
 	beside := false
 	r.board.change(func() {
 		beside = clock.Jumps() && len(r.board.runs) > 1

@@ -21,6 +21,7 @@ type campaign struct {
 
 	imaging sync.Mutex // while image is copied or replaced
 	image   image
+	lent    []image // to other processes
 
 	mu      sync.Mutex
 	wanted  []string          // the databases that a run has lacked
@@ -31,7 +32,9 @@ type campaign struct {
 func (c *campaign) close() {
 	c.imaging.Lock()
 	defer c.imaging.Unlock()
-	c.image.remove()
+	for _, im := range append(c.lent, c.image) {
+		im.remove()
+	}
 	c.first.close()
 }
 

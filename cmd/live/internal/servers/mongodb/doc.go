@@ -2,7 +2,8 @@
 //
 // # Reading order
 //
-// kind.go registers it. campaign.go keeps the files that each run begins with, image.go copies and changes them, and
+// kind.go registers it, and shared.go passes it to a worker.
+// campaign.go keeps the files that each run begins with, image.go copies and changes them, and
 // server.go starts a server on them. run.go serves one run.
 //
 // files.go, formats.go and archive.go read the first documents, and first.go keeps and loads them.

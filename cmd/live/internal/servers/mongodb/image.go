@@ -16,6 +16,8 @@ type image struct {
 	files *keeper.Folder
 	// filled are the databases that have got their first documents.
 	filled []string
+	// shared says that another process uses the files too, so remove leaves them.
+	shared bool
 }
 
 // data is the folder of the server in that of an image.
@@ -36,12 +38,12 @@ func (im image) copy() (image, error) {
 		files.Remove()
 		return im, fmt.Errorf("copying the files of MongoDB: %w", err)
 	}
-	return image{im.installed, files, slices.Clone(im.filled)}, nil
+	return image{im.installed, files, slices.Clone(im.filled), false}, nil
 }
 
 // remove removes the files.
 func (im image) remove() {
-	if im.files != nil {
+	if im.files != nil && !im.shared {
 		im.files.Remove()
 	}
 }

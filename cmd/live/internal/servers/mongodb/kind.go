@@ -40,9 +40,12 @@ func open(ctx context.Context, w servers.Wanted) (opened servers.Opened, err err
 	if c.first, err = newFirst(); err != nil {
 		return opened, err
 	}
-	opened = servers.Opened{Serve: c.serve, Close: c.close}
+	opened = servers.Opened{Serve: c.serve, Share: c.share, Close: c.close}
 	if err := c.first.read(w.Paths); err != nil {
 		return opened, exit.Wrong("%w", err)
+	}
+	if w.Shared != nil {
+		return opened, c.take(w.Shared)
 	}
 	return opened, c.prepare(ctx)
 }

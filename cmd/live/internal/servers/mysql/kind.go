@@ -3,6 +3,7 @@ package mysql
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"fmt"
 	"io"
 	"net"
@@ -53,6 +54,9 @@ type campaign struct {
 
 func open(_ context.Context, w servers.Wanted) (opened servers.Opened, err error) {
 	c := &campaign{port: w.Port, home: home{name: redirect.Login}}
+	if w.Shared != nil {
+		return servers.Opened{Serve: c.serve}, c.take(w.Shared)
+	}
 	var statements schema.Schema
 	if len(w.Paths) > 0 {
 		if statements, err = schema.ReadMySQL(w.Paths...); err != nil {
@@ -65,7 +69,7 @@ func open(_ context.Context, w servers.Wanted) (opened servers.Opened, err error
 	if c.files, err = c.initialize(); err != nil {
 		return opened, err
 	}
-	opened = servers.Opened{Serve: c.serve, Close: func() { c.files.Remove() }, Says: c.choice()}
+	opened = servers.Opened{Serve: c.serve, Share: c.share, Close: func() { c.files.Remove() }, Says: c.choice()}
 	s, err := c.start()
 	if err != nil {
 		return opened, err
@@ -80,6 +84,30 @@ func open(_ context.Context, w servers.Wanted) (opened servers.Opened, err error
 	}
 	opened.Says += d.warning()
 	return opened, c.adopt(s)
+}
+
+// shared is a campaign on its way to another process.
+type shared struct {
+	Files, Database string
+	Named, Filled   bool
+	Large           []string
+}
+
+func (c *campaign) share() any {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	return shared{c.files.Path, c.home.name, c.home.named, c.home.filled, c.home.large}
+}
+
+// take uses the files of another process, which removes them.
+func (c *campaign) take(text []byte) (err error) {
+	var s shared
+	if err := json.Unmarshal(text, &s); err != nil {
+		return err
+	}
+	c.files, c.home = &keeper.Folder{Path: s.Files}, home{s.Database, s.Named, s.Filled, s.Large}
+	c.installed, err = find()
+	return err
 }
 
 func (c *campaign) start() (*server, error) {

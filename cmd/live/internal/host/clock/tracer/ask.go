@@ -37,13 +37,22 @@ func (t *tracer) serve(c *call) {
 	answer := int64(1)
 	switch Request(c.args[2]) {
 	case Start:
-		t.started = true
+		t.starts++
+		t.jumped, t.nextLook = now(), 0
+	case Stop:
+		t.starts--
+	case Copy:
+		if t.copy(c.sent()) != nil {
+			answer = 0
+		}
+	case IsCopy:
+		if !t.Copy {
+			answer = 0
+		}
 	case Hold:
 		t.heldUntil = max(t.heldUntil, now()+time.Duration(c.args[3]))
 	case Leave:
-		why := make([]byte, min(c.args[5], 4096))
-		c.readBytes(c.args[4], why)
-		t.leave(string(why))
+		t.leave(c.sent())
 	case Left:
 		answer = int64(len(t.end.Left))
 	case Stretched:
@@ -51,4 +60,11 @@ func (t *tracer) serve(c *call) {
 		c.writeBytes(c.args[4], titles[:min(uint64(len(titles)), c.args[5])])
 	}
 	c.skip(answer)
+}
+
+// sent returns the text of a request.
+func (c *call) sent() string {
+	text := make([]byte, min(c.args[5], 4096))
+	c.readBytes(c.args[4], text)
+	return string(text)
 }

@@ -19,7 +19,7 @@ const (
 
 // mayJump is false while the command ends, so that its timeouts for cleaning up are real.
 func (t *tracer) mayJump() bool {
-	return t.started && t.end.Left == "" && !t.interrupted && t.endedAt == 0 && now() >= t.heldUntil
+	return t.starts > 0 && t.end.Left == "" && !t.interrupted && t.endedAt == 0 && now() >= t.heldUntil
 }
 
 // tryJump moves the clock to the next timeout, if all threads wait.

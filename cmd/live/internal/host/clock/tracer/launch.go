@@ -13,7 +13,6 @@ import (
 	"os/signal"
 	"runtime"
 	"slices"
-	"strconv"
 	"syscall"
 	"time"
 
@@ -43,9 +42,22 @@ func init() {
 }
 
 // Run is clock.Run.
-func Run(ctx context.Context, cmd *exec.Cmd) (end End, err error) {
+func Run(ctx context.Context, cmd *exec.Cmd) (End, error) { return origin{}.launch(ctx, cmd) }
+
+// origin is what a tracer begins with.
+type origin struct {
+	Group int // of processes, for the command
+	// The tracer of a copy goes on from the state of the first one.
+	Copy    bool          `json:",omitempty"`
+	Ahead   time.Duration `json:",omitempty"`
+	Pollers []string      `json:",omitempty"`
+}
+
+func (o origin) launch(ctx context.Context, cmd *exec.Cmd) (end End, err error) {
+	o.Group = unix.Getpgrp()
+	from, _ := json.Marshal(o) // it has only plain values
 	tracer := &exec.Cmd{
-		Path: self, Args: slices.Concat([]string{asTracer, strconv.Itoa(unix.Getpgrp()), cmd.Path}, cmd.Args), Env: cmd.Env,
+		Path: self, Args: slices.Concat([]string{asTracer, string(from), cmd.Path}, cmd.Args), Env: cmd.Env,
 		Stdin: cmd.Stdin, Stdout: cmd.Stdout, Stderr: cmd.Stderr,
 		SysProcAttr: &syscall.SysProcAttr{Setpgid: true}, // it must survive a SIGKILL to our group, so that servers can clean up
 	}
@@ -84,19 +96,19 @@ func startLinked(cmd *exec.Cmd) (*os.File, error) {
 }
 
 // trace is the program of the tracer. The command joins the process group of the caller, so it has the terminal.
-func trace(caller *os.File, group string, command []string) End {
+func trace(caller *os.File, from string, command []string) End {
 	runtime.GOMAXPROCS(2)                                             // the loop keeps one, also while it sleeps
 	signal.Notify(make(chan os.Signal, 1), unix.SIGINT, unix.SIGTERM) // a CI job may send these to each process
 	_ = os.WriteFile("/proc/self/comm", []byte(asTracer), 0)          // only for ps and top
-	t := &tracer{threads: make(map[int]*thread), pollers: make(map[string]bool), chosen: make(map[time.Duration]bool)}
+	t := &tracer{line: command, threads: make(map[int]*thread), pollers: make(map[string]bool), chosen: make(map[time.Duration]bool)}
 	var err error
 	if t.vdso, err = readVDSO(); err != nil {
 		return End{Left: "the vDSO of this system cannot be changed: " + err.Error()}
 	}
-	pgid, _ := strconv.Atoi(group)
+	_ = json.Unmarshal([]byte(from), &t.origin) // this program has written it
 	cmd := &exec.Cmd{
 		Path: self, Args: append([]string{asCommand}, command...), Stdin: os.Stdin, Stdout: os.Stdout, Stderr: os.Stderr,
-		SysProcAttr: &syscall.SysProcAttr{Setpgid: true, Pgid: pgid},
+		SysProcAttr: &syscall.SysProcAttr{Setpgid: true, Pgid: t.Group},
 	}
 	link, err := startLinked(cmd)
 	if err == nil {
@@ -108,6 +120,7 @@ func trace(caller *os.File, group string, command []string) End {
 	if err != nil {
 		return End{Left: "the tracer did not start: " + err.Error()}
 	}
+	t.inherit()
 	t.command = cmd.Process.Pid
 	_, _ = link.Read(make([]byte, 1)) // its exec is over. If it has died, ptrace says so
 	if err := ptrace(unix.PTRACE_SEIZE, t.command, unix.PTRACE_O_TRACECLONE|unix.PTRACE_O_TRACEFORK|unix.PTRACE_O_TRACEVFORK|
@@ -125,6 +138,7 @@ func trace(caller *os.File, group string, command []string) End {
 		}
 	}()
 	t.run()
+	t.awaitCopies()
 	if why, _ := io.ReadAll(link); len(why) > 0 {
 		return End{Left: string(why)}
 	}

@@ -4,6 +4,7 @@ package tracer
 
 import (
 	"math"
+	"sync"
 	"time"
 	"unsafe"
 
@@ -19,6 +20,10 @@ const (
 // tracer has the state of the clock. Only the first thread uses it. Times are on CLOCK_MONOTONIC: the real one, unless a comment
 // says "on the clock".
 type tracer struct {
+	origin
+	line   []string // the path and the arguments of the command
+	copies sync.WaitGroup
+
 	vdso      *vdso
 	alarm     *alarm
 	command   int // its process ID
@@ -37,7 +42,7 @@ type tracer struct {
 	chosen    map[time.Duration]bool // dates of files that are no stamps
 
 	traces      bool // the command has begun
-	started     bool // it allows jumps
+	starts      int  // above 0, it allows jumps
 	forking     int  // how many children share its memory
 	heldUntil   time.Duration
 	interrupted bool // it has got SIGINT or SIGTERM

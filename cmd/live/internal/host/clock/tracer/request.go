@@ -22,4 +22,7 @@ const (
 	Leave
 	Left
 	Stretched
+	Stop
+	Copy
+	IsCopy
 )

@@ -1,0 +1,56 @@
+//go:build linux && amd64
+
+package tracer
+
+import (
+	"context"
+	"maps"
+	"os"
+	"os/exec"
+	"slices"
+	"time"
+
+	"golang.org/x/sys/unix"
+)
+
+// copy starts the command once more, under a tracer of its own. The command cannot do that, because its children stay on its clock.
+func (t *tracer) copy(socket string) error {
+	fd, err := unix.Socket(unix.AF_UNIX, unix.SOCK_STREAM|unix.SOCK_CLOEXEC, 0)
+	if err != nil {
+		return err
+	}
+	link := os.NewFile(uintptr(fd), socket)
+	if err := unix.Connect(fd, &unix.SockaddrUnix{Name: socket}); err != nil {
+		_ = link.Close()
+		return err
+	}
+	from := origin{Copy: true, Ahead: t.ahead, Pollers: slices.Collect(maps.Keys(t.pollers))}
+	t.copies.Go(func() { // on another thread, so the loop does not see this child
+		defer link.Close() // that is how the command learns of any failure
+		_, _ = from.launch(context.Background(), &exec.Cmd{Path: t.line[0], Args: t.line[1:], Stdin: os.Stdin, Stdout: link})
+	})
+	return nil
+}
+
+// inherit takes the state of the first tracer. A database that was prepared there must not find itself in its own past.
+func (t *tracer) inherit() {
+	for _, title := range t.Pollers {
+		t.pollers[title] = true
+	}
+	if t.ahead = t.Ahead; t.ahead > 0 {
+		t.stamps.jump(t.stampFile.next(), t.ahead)
+	}
+}
+
+// awaitCopies gives the copies time to clean up. Their tracers kill them when this process exits.
+func (t *tracer) awaitCopies() {
+	ended := make(chan struct{})
+	go func() {
+		t.copies.Wait()
+		close(ended)
+	}()
+	select {
+	case <-ended:
+	case <-time.After(cleanUpIn):
+	}
+}
