@@ -16,6 +16,7 @@ import (
 	"github.com/go-mysql-org/go-mysql/client"
 	wire "github.com/go-mysql-org/go-mysql/mysql"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/cache"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/servers"
 	"github.com/hopcheck/hopcheck/sim/support/keeper"
 )
@@ -94,6 +95,12 @@ func (in installed) initialize() (*keeper.Folder, error) {
 	if err != nil {
 		return nil, err
 	}
+	kept, made := cache.Open(files.Path), filepath.Join(files.Path, data)
+	key, unread := cache.Key(fmt.Sprint("mysql 1 ", in.settings(new(keeper.Folder))), in.path)
+	if dir := kept.Get(key); dir != "" && os.CopyFS(made, os.DirFS(dir)) == nil {
+		return files, nil
+	}
+	_ = os.RemoveAll(made) // a part of a copy. If it stays, the server says so
 	command := files.Command(in.path, append(in.settings(files), append(asRoot(), "--initialize-insecure")...)...)
 	if in.mariaDB {
 		script := filepath.Join(in.path, "../../scripts/mariadb-install-db")
@@ -106,6 +113,9 @@ func (in installed) initialize() (*keeper.Folder, error) {
 	if err := command.Run(); err != nil {
 		defer files.Remove()
 		return nil, fmt.Errorf("%s: %w: %s", command.Path, err, files.Printed())
+	}
+	if unread == nil { // without the cache, the next test is only slower
+		_, _ = kept.Make(key, func(dir string) error { return os.CopyFS(dir, os.DirFS(made)) })
 	}
 	return files, nil
 }
