@@ -108,6 +108,10 @@ func (s jsonString) MarshalJSON() ([]byte, error) {
 }
 
 func (s *jsonString) UnmarshalJSON(b []byte) error {
+	if b[0] == '"' && bytes.IndexByte(b, '\\') < 0 && utf8.Valid(b) { // most strings need no second decoder
+		*s = jsonString(b[1 : len(b)-1])
+		return nil
+	}
 	if b[0] == '"' || b[0] == 'n' { // a string or null
 		return json.Unmarshal(b, (*string)(s))
 	}

@@ -33,7 +33,7 @@ func campaignFlags(fl *pflag.FlagSet, o *campaign.Options) {
 	fl.DurationVar(&o.Outage, "outage", defaultOutage, "for how long a server is down (default: 3m), and the program (default: 10m). "+
 		"A lower value also shortens delays and pauses. On the real clock, the default is 10s for a server unless the test is strict")
 	fl.BoolVar(&o.KeepGoing, "keep-going", false, "fill the table even after a failure, and list all problems")
-	fl.IntVar(&o.Workers, "workers", 0, "runs at once (default: for each core up to 3 if the clock jumps, 12 on the real clock, or 4 on a cluster)")
+	fl.IntVar(&o.Workers, "workers", 0, "runs at once (default: for each core up to 1.5 if the clock jumps, 12 on the real clock, or 4 on a cluster)")
 }
 
 // ofCampaign are the flags that choose schedules. A replay does not need them.

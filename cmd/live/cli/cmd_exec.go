@@ -97,11 +97,12 @@ func (p *program) execCommand() *cobra.Command {
 					return exit.Wrong("--fast-clock: %w", err)
 				}
 			}
-			if t.Replays = o.Replay != nil; kills > 0 {
+			if kills > 0 {
 				o.Schedules = 1 + kills
 			}
 			t.Command, t.Hop.Without, t.NoFlood = args, o.Without, c.Flags().Changed("records")
 			t.Given = c.Flags().Changed
+			collectRarely()
 			var opened servers.Campaign
 			defer opened.Close()
 			open := func(prepared []json.RawMessage) error {
@@ -224,6 +225,11 @@ func (p *program) exec(ctx context.Context, t *exec.Program, o campaign.Options,
 	}
 	tell, clear, warn := p.execProgress(t)
 	o.Tell, o.Announce, o.Asked = tell, warn, askEarly(flagsFor, warn)
+	o.Found = func(b props.Broken, s schedule.Schedule) {
+		if !p.json {
+			warn(plainWords(t, fmt.Sprintf("a run has broken %q: the test %s. The details follow", brokenClaim(t, b.Property), campaign.Describe(s))))
+		}
+	}
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	end, err := t.Open(warn, stop)

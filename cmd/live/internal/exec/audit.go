@@ -42,9 +42,21 @@ func (a *attempt) closing(ctx context.Context, h *model.History) []model.Event {
 
 // soFar returns the history that the run would have if it ended now.
 func (a *attempt) soFar(ctx context.Context) (*model.History, error) {
+	if a.audit.history != nil {
+		return a.audit.history, nil
+	}
 	if err := a.collect(ctx); err != nil {
 		return nil, err
 	}
-	h, err := supervise.History(ctx, a.Folder, a.ID, a.World, a.Target, a.Keeper)
-	return h, cmp.Or(err, a.rules.err)
+	h, err := supervise.History(ctx, a.Written, a.ID, a.World, a.Target, a.Keeper)
+	if err = cmp.Or(err, a.rules.err); err == nil && a.audit.shared {
+		a.audit.history = h
+	}
+	return h, err
+}
+
+// sharedAudit has the result of soFar while a run makes several decisions at one moment.
+type sharedAudit struct {
+	shared  bool
+	history *model.History
 }

@@ -44,7 +44,6 @@ type traits struct {
 	OnJVM     bool
 	HasStacks bool // its runtime can be asked for them
 	Connect   bool // it is Kafka Connect
-	archive   archive
 	Log       logReader
 	Starts    starts // of the programs of a pipeline
 }

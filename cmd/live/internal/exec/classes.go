@@ -2,75 +2,149 @@ package exec
 
 import (
 	"context"
+	"maps"
+	"os"
 	"path/filepath"
 	"slices"
+	"sync"
+	"time"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/cache"
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/run/program"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/runtimes/classes"
-	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
 )
 
-// archive is the class archive of a program on the JVM. A run without faults makes it. Only runs beside others use it. If a
-// JVM does not start with it, that run is repeated alone.
-type archive struct {
-	jvms []classes.JVM // of the first runs
-	file string        // "" until it exists
+// quickStarts lets the programs of a test start sooner, if they are on the JVM. Each has the name of its folder for state.
+// It is safe for concurrent use.
+type quickStarts struct {
+	cache   func() *cache.Cache
+	stop    []context.CancelFunc
+	dumping sync.WaitGroup
+
+	mu      sync.Mutex
+	off     bool
+	ready   map[string]programs.Quicker
+	seen    map[string]seenJVM // without an archive, in the first runs
+	skipped map[string]bool    // it gets no new archive: one is being made, or some JVM of it may refuse our options
 }
 
-// see notes a process of a first run.
-func (c *archive) see(pid string) {
-	if jvm, ok := classes.Look(pid); ok && !slices.Contains(c.jvms, jvm) {
-		c.jvms = append(slices.Clip(c.jvms), jvm)
+type seenJVM struct {
+	classes.JVM
+	pid string
+}
+
+// openQuickStarts prepares what the commands alone show: the jar of Spring Boot, and the archive of an earlier test.
+func (t *Program) openQuickStarts() {
+	q := &t.Start.quick
+	q.ready, q.seen, q.skipped = make(map[string]programs.Quicker), make(map[string]seenJVM), make(map[string]bool)
+	q.cache = sync.OnceValue(func() *cache.Cache { return cache.Open(t.Start.board.Dir) })
+	for _, m := range append([]Member{{Member: programs.Member{Name: stateFolder, Args: t.Command, Dir: t.Dir}}}, t.Members...) {
+		if jvm, ok := classes.Of(m.Args, m.Dir, slices.Concat(os.Environ(), m.Env)); ok && jvm.Allows() {
+			t.learn(func(b *Baseline) { b.OnJVM = true })
+			var quicker programs.Quicker
+			if jvm, ok = jvm.Extracted(q.cache()); ok {
+				quicker.Jar = jvm.Args[slices.Index(jvm.Args, "-jar")+1]
+			}
+			quicker.Options = jvm.Cached(q.cache())
+			q.ready[m.Name] = quicker
+		}
 	}
 }
 
-// recording is the part of a run that makes the archive.
-type recording struct {
-	history *model.History // before the dump, which may end the JVM
+// close ends the making of archives.
+func (q *quickStarts) close() {
+	for _, stop := range q.stop {
+		stop()
+	}
+	q.dumping.Wait()
 }
 
-// playRecorded plays a run for the reference, and makes the archive at its end. It returns nil if a usual run is needed.
-func (t *Program) playRecorded(ctx context.Context, w sim.World, pace sim.Pace) *attempt {
-	b := t.baseline()
-	// Only runs beside others use it, and only a run that ends at its commits can make it.
-	useless := t.Replays || t.Alone || t.Relay != "" || w.Rest.Long > 0 && t.Members == nil
-	if t.triedArchive || b.judge != nil || useless || len(b.archive.jvms) != 1 {
+// awaitArchives waits until they are made. Beside the runs of a campaign that would take long, and each of their starts twice as long.
+func (t *Program) awaitArchives(ctx context.Context) {
+	const longest = 3 * time.Minute
+	ctx, stop := context.WithTimeout(ctx, longest)
+	defer stop()
+	defer context.AfterFunc(ctx, t.Start.quick.close)()
+	place := t.shared.board.Open("the test")
+	defer place.Close()
+	defer place.Block("the JVM to write its class archive", "That is done once for each build, and later runs start sooner")()
+	t.Start.quick.dumping.Wait()
+}
+
+// see notes a process of a first run. A build tool starts the program, so the last JVM counts.
+func (q *quickStarts) see(pid string) {
+	jvm, ok := classes.Look(pid)
+	name := filepath.Base(jvm.Variable(programs.StateName))
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if ok && !q.off && q.ready[name].Options == "" && q.seen[name].pid != pid {
+		q.seen[name], q.skipped[name] = seenJVM{jvm, pid}, q.skipped[name] || !jvm.Allows()
+	}
+}
+
+// of returns how the programs of a run start. If lists is not "", those without an archive list their classes in that folder.
+func (q *quickStarts) of(lists string) map[string]programs.Quicker {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if q.off {
 		return nil
 	}
-	if t.triedArchive = true; !b.archive.jvms[0].CanDump(ctx) {
-		return nil
+	all := maps.Clone(q.ready)
+	for name := range q.seen {
+		if lists != "" && all[name].Options == "" && !q.skipped[name] {
+			all[name] = programs.Quicker{Jar: all[name].Jar, Options: classes.List(lists)}
+		}
 	}
-	a, err := t.playAs(ctx, &attempt{reference: true, recording: new(recording)}, w, pace, noFaults)
-	if a.Forget(); err != nil || a.recording.history == nil {
-		return nil
-	}
-	a.History = a.recording.history
-	return a
+	return all
 }
 
-// dumpClasses makes the archive, if the run is to do that. It must have drained.
-func (a *attempt) dumpClasses(ctx context.Context) {
-	if a.recording == nil {
-		return
+// archive gives each JVM of a first run its archive: from the cache, or else from its list. That takes longer than a start, so the
+// other first runs go on meanwhile. Without an archive, a program only starts more slowly.
+func (q *quickStarts) archive(lists string) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	use := func(name, options string) { q.ready[name] = programs.Quicker{Jar: q.ready[name].Jar, Options: options} }
+	for name, jvm := range q.seen {
+		switch {
+		case q.off || q.skipped[name] || q.ready[name].Options != "":
+		case lists == "":
+			use(name, jvm.Cached(q.cache()))
+		default:
+			ctx, stop := context.WithCancel(context.Background())
+			q.stop, q.skipped[name] = append(q.stop, stop), true
+			q.dumping.Go(func() {
+				options, _ := jvm.Archive(ctx, q.cache(), lists, jvm.pid)
+				q.mu.Lock()
+				defer q.mu.Unlock()
+				use(name, options)
+			})
+		}
 	}
-	defer a.place.Block("the JVM to write its class archive", "That is done once, and later runs start sooner")()
-	a.recording.history, _ = a.soFar(ctx) // without it, a usual run follows
-	pids := slices.DeleteFunc(a.fence.processes(), func(pid string) bool { jvm, _ := classes.Look(pid); return jvm == "" })
-	c, file := &a.traits.archive, filepath.Join(a.site.board.Dir, "classes.jsa")
-	// A build tool starts the program, so that one is the last. Without an archive, it only starts more slowly.
-	if len(pids) > 0 && c.jvms[0].Dump(ctx, pids[len(pids)-1], file) == nil {
-		c.file = file
+}
+
+// giveUp lets all programs start as the user has said, and reports whether that changes a jar.
+func (q *quickStarts) giveUp() bool {
+	for _, quicker := range q.of("") {
+		if quicker.Jar != "" {
+			q.mu.Lock()
+			defer q.mu.Unlock()
+			q.off = true
+			return true
+		}
 	}
+	return false
+}
+
+// classLists returns the folder in which the JVMs of a run list their classes, or "". With input, they load most of them.
+func (a *attempt) classLists(w sim.World) string {
+	if a.watch == nil || w.Input == nil {
+		return ""
+	}
+	return a.site.board.Dir
 }
 
 // java returns how the JVMs of a run are started.
-func (a *attempt) java() programs.Java {
-	j := programs.Java{Quick: a.traits.OnJVM, OwnTemp: a.traits.OnJVM && a.base.hasChangelog()}
-	if file := a.traits.archive.file; a.recording != nil {
-		j.Archive = classes.Record
-	} else if file != "" && a.concurrent() {
-		j.Archive = classes.Use(file)
-	}
-	return j
+func (a *attempt) java(w sim.World) programs.Java {
+	return programs.Java{Quick: a.traits.OnJVM, OwnTemp: a.traits.OnJVM && a.base.hasChangelog(), Of: a.site.quick.of(a.classLists(w))}
 }

@@ -33,8 +33,6 @@ type Config struct {
 	Port  string
 	// Alone says that runs share something, so only one can go on at a time.
 	Alone bool
-	// Replays says that the test has only one schedule.
-	Replays bool
 	// FastClock is the library that gives the program a faster clock in runs with faults, or "".
 	FastClock string
 	// LongWait is for how long a program that has committed all records must write nothing before something is missing.

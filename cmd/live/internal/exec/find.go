@@ -39,6 +39,7 @@ func (t *Program) Find(ctx context.Context) error {
 		if err := cmp.Or(t.first.bypassed(), t.first.noStream()); err != nil {
 			return nil, err
 		}
+		t.Start.quick.archive(t.first.classLists(w))
 		if w.Input == nil {
 			if err := t.first.unstarted(); err != nil {
 				return nil, err
@@ -57,6 +58,10 @@ func (t *Program) Find(ctx context.Context) error {
 	})
 	t.learn(func(b *Baseline) { b.found = found })
 	if errors.Is(err, errReplicates) || err != nil && ctx.Err() == nil && t.Start.Guard.OpenVacant() {
+		return t.Find(ctx)
+	}
+	if err != nil && ctx.Err() == nil && t.first != nil && t.first.seen.ends > 0 && t.Start.quick.giveUp() {
+		t.Start.warn("the program has ended when it was started from its extracted jar. The test tries again with the jar as it is")
 		return t.Find(ctx)
 	}
 	if err == nil {
@@ -85,9 +90,6 @@ func (t *Program) learnFrom(seen *activity) {
 }
 
 func (t *Program) withoutFaults(ctx context.Context, w sim.World, pace sim.Pace) (*model.History, error) {
-	if a := t.playRecorded(ctx, w, pace); a != nil {
-		return a.History, a.beginsAnew()
-	}
 	a, err := t.playAs(ctx, &attempt{reference: true}, w, pace, noFaults)
 	if a.Forget(); err != nil {
 		return nil, err

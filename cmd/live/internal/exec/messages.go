@@ -11,6 +11,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/seal"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/trust"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/proc"
+	programs "github.com/hopcheck/hopcheck/cmd/live/internal/run/program"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/waits"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/engine"
@@ -52,6 +53,7 @@ type setup struct {
 type job struct {
 	Schedule string
 	Aborts   bool // see [shortcuts]
+	Quicker  map[string]programs.Quicker
 	// Baseline is nil if that of the worker's last run is still the newest.
 	Baseline *sentBaseline
 }

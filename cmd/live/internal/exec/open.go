@@ -63,7 +63,7 @@ func (a *attempt) open(ctx context.Context, w sim.World, s schedule.Schedule) (e
 		Awaits: a.awaited(),
 	}
 	c := a.site.reaching(a.others, a.fence, servers.Target, a.config.Hop.Partitions)
-	c.Args, c.State, c.Replicas, c.Java = a.config.Command, a.state(), replicas, a.java()
+	c.Args, c.State, c.Replicas, c.Java = a.config.Command, a.state(), replicas, a.java(w)
 	c.Request, c.Port, c.Relay, c.Keys = a.config.Hop.Request, a.base.Port, relay, a.config.Hop.Keys()
 	c.Dir, c.Members, c.Volumes = a.config.Dir, a.config.members(w), a.volumes()
 	c.Created = disk.Journal{File: a.site.created, Run: id}

@@ -129,7 +129,7 @@ func (t *Program) playIn(ctx context.Context, w *remote, a *attempt) (_ *result,
 			t.findings, found.Delivery.Blind, found.World.Source().Later,
 		}})
 	}
-	next := &job{Schedule: a.Schedule.String(), Aborts: a.shortcuts.aborts}
+	next := &job{Schedule: a.Schedule.String(), Aborts: a.shortcuts.aborts, Quicker: t.Start.quick.of("")}
 	if b := t.baseline(); b != w.base {
 		w.base, next.Baseline = b, &sentBaseline{b.traits, b.runs, b.first, b.rounds != nil, b.digest()}
 	}

@@ -32,8 +32,8 @@ type Program struct {
 	findings []*model.History // of the runs of [sim.Hop.FindPaced], in their order
 	idle     *model.History   // without records and committed offsets
 	first    *attempt         // at the usual pace. The campaign gets it as its first run
-	// triedArchive says that a run was to make the class archive. refusedLate says that the guard has ended only a run after the verdict.
-	triedArchive, refusedLate bool
+	// refusedLate says that the guard has ended only a run after the verdict.
+	refusedLate bool
 	// misledByState says that a run without faults has gone wrong after it read the files of an earlier one.
 	misledByState bool
 }
@@ -106,6 +106,9 @@ func (t *Program) Test(ctx context.Context, o campaign.Options) (out *campaign.O
 		o.Replay, o.Saved = nil, nil // a campaign reports its first run
 	} else if err := t.outlastTimer(ctx); err != nil {
 		return nil, err
+	}
+	if o.Replay == nil && len(t.first.Broken) == 0 {
+		t.awaitArchives(ctx)
 	}
 	o.Workers = t.workers(o)
 	t.atOnce = o.Workers

@@ -43,7 +43,6 @@ type attempt struct {
 	order     *ordering   // nil: that of its pace
 	watch     *watch      // nil after the first runs
 	files     *stateWatch // nil after [Program.Find]
-	recording *recording  // nil: it makes no class archive
 	locating  *locating   // nil: it looks for no line
 	series    *series     // nil outside of a pool
 	shortcuts shortcuts
@@ -66,6 +65,7 @@ type attempt struct {
 	behind  bool          // a program of a pipeline has not committed all records
 	aborted atomic.Bool   // the test has aborted a transaction
 	held    []model.Event // what the servers beside Kafka and S3 held at the last audit
+	audit   sharedAudit
 	rules   ruling
 	wait    waiting  // for late writes
 	end     earlyEnd // whether it may end before it has drained, and whether it has
@@ -143,6 +143,7 @@ func (a *attempt) play(ctx context.Context, w sim.World, pace sim.Pace, s schedu
 		defer a.Clean()
 	}
 	if a.locating != nil {
+		a.Written = supervise.EventsIn(a.Folder)
 		a.locating.play(ctx, a.Options)
 		return nil
 	}
@@ -213,8 +214,10 @@ func (a *attempt) hasAllSteps() bool {
 	return float64(len(a.seen.steps)) >= a.base.Steps*float64(len(a.seen.ids))
 }
 
+const stateFolder = "state"
+
 // state is the folder for files of the program.
 func (a *attempt) state() string {
-	path, _ := filepath.Abs(filepath.Join(string(a.Folder), "state")) // it fails only if no folder can be made either
+	path, _ := filepath.Abs(filepath.Join(string(a.Folder), stateFolder)) // it fails only if no folder can be made either
 	return path
 }

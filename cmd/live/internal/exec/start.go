@@ -37,6 +37,7 @@ type Start struct {
 	announce func() // prints the clock and the isolation, once
 	trust    trust.Folder
 	noTLS    bool
+	quick    quickStarts
 	board    *switchboard.Board
 	created  string      // the file of the [disk.Journal]
 	taken    set         // usual ports at which something else listens
@@ -71,6 +72,7 @@ func (t *Program) Open(warn func(text string), stop context.CancelFunc) (end fun
 		end()
 		return nil, err
 	}
+	t.openQuickStarts()
 	if !s.isolated() && s.Ports.KafkaTaken() {
 		warn(fmt.Sprintf("warning: something else listens at port %d. If the program has that port in its source or its "+
 			"configuration, it will read and write there, and not in this test", s.Ports.Kafka))
@@ -109,7 +111,7 @@ func (s *Start) open() (end func(), err error) {
 }
 
 func (s *Start) close() {
-	if s.parent != nil {
+	if s.quick.close(); s.parent != nil {
 		s.parent.Close()
 	}
 	s.board.Close()

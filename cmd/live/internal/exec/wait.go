@@ -40,10 +40,12 @@ type waiting struct {
 
 // next decides what a run that has drained does: it waits, gets another round, or ends.
 func (a *attempt) next(ctx context.Context) (_ *supervise.Round, wait bool) {
+	a.audit.shared = true
+	defer func() { a.audit = sharedAudit{} }()
 	if a.wait.over = a.wait.over || a.World.Rest.Long > 0 || !a.waits(ctx); !a.wait.over {
 		return nil, true
 	}
-	if a.dumpClasses(ctx); !a.hasRounds {
+	if !a.hasRounds {
 		return nil, false
 	}
 	return a.nextRound(ctx)

@@ -180,7 +180,7 @@ func (w *watch) lookAtProcesses(first int) (bytes int64) {
 		bytes, w.traits.OnJVM = bytes+campaign.MemoryOf(pid), w.traits.OnJVM || string(name) == "java\n"
 		args, _ := os.ReadFile("/proc/" + pid + "/cmdline")
 		w.traits.Connect = w.traits.Connect || strings.Contains(string(args), "org.apache.kafka.connect.cli.")
-		w.traits.archive.see(pid)
+		w.site.quick.see(pid)
 		w.cpu[pid] = max(w.cpu[pid], campaign.CPUOf(pid))
 		w.traits.HasStacks = w.traits.HasStacks || backtrace.CanAsk("/proc/"+pid+"/exe")
 	}

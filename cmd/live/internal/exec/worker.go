@@ -165,7 +165,7 @@ func (w *working) play(ofWorker, ofRun context.Context, j *job) error {
 		return err
 	}
 	a, ahead := &attempt{series: &series{pool: w, current: s}, shortcuts: shortcuts{aborts: j.Aborts}}, clock.Ahead()
-	w.run, w.status, w.shown = a, jobStatus{}, ""
+	w.run, w.status, w.shown, w.t.Start.quick.ready = a, jobStatus{}, "", j.Quicker
 	_, err = w.t.playAs(ofRun, a, w.t.Found().World, sim.UsualPace, s)
 	if clock.Left() || ofWorker.Err() != nil {
 		a.Forget()

@@ -66,7 +66,7 @@ func (r *run) soFar(ctx context.Context) (*model.History, error) {
 	if err := r.beginAudit(ctx); err != nil {
 		return nil, err
 	}
-	h, err := supervise.History(ctx, r.Folder, r.ID, r.World, r.Target, r.Keeper)
+	h, err := supervise.History(ctx, r.Written, r.ID, r.World, r.Target, r.Keeper)
 	return h, cmp.Or(err, r.ruleErr)
 }
 

@@ -45,7 +45,10 @@ const (
 	upkeep = "template1"
 )
 
-var settings = []string{"wal_level=logical", "min_wal_size=2MB", "max_wal_size=16MB"}
+var settings = []string{
+	"wal_level=logical", "min_wal_size=2MB", "max_wal_size=16MB",
+	"bgwriter_delay=10s", "max_logical_replication_workers=0", // each timer and each process costs time on the clock that jumps
+}
 
 // NewOriginal loads a schema into a new server.
 func NewOriginal(ctx context.Context, tables schema.Schema) (*Original, error) {

@@ -9,7 +9,7 @@ import (
 
 // addressForms are the ways to write an address. [origin.fromParts] says what becomes of each group. All text between the
 // groups is fixed.
-var addressForms = []*regexp.Regexp{
+var addressForms = []large{
 	whole(`(?:jdbc:|r2dbc:(?:pool:)?)?(?P<scheme>[A-Za-z][\w+]*)://(?:(?P<login>[^/?#;]*)@)?(?P<hosts>[^/?#;@]+)(?P<path>/[^?#;@]*)?` +
 		`(?P<parameters>[?;#][^@]*)?`),
 	whole(`(?:(?P<login>.*)@)?tcp\((?P<hosts>[^()@]+)\)(?P<path>/[^?@]*)(?P<parameters>\?[^@]*)?`), // Go's driver for MySQL
@@ -51,12 +51,12 @@ func (from origin) rebuilt(text string) (string, bool) {
 
 func (from origin) rebuiltOne(text string) (string, bool) {
 	for _, form := range addressForms {
-		if at := form.FindStringSubmatchIndex(text); at != nil {
-			return from.fromParts(text, form.SubexpNames(), at)
+		if at := form().FindStringSubmatchIndex(text); at != nil {
+			return from.fromParts(text, form().SubexpNames(), at)
 		}
 	}
-	if at := unclearURL.FindStringSubmatchIndex(text); at != nil && from == public {
-		return from.fromParts(text, unclearURL.SubexpNames(), at)
+	if at := unclearURL().FindStringSubmatchIndex(text); at != nil && from == public {
+		return from.fromParts(text, unclearURL().SubexpNames(), at)
 	}
 	return "", false
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/clock"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/shard"
@@ -38,6 +39,8 @@ type Options struct {
 	Saved []sim.Saved
 	// Asked is as in [sim.Campaign].
 	Asked func(sim.Question)
+	// Found gets the first failure as soon as it is certain, before its replays. It may be nil.
+	Found func(props.Broken, schedule.Schedule)
 	// Tell is called with what is being done. It must be set.
 	Tell func(doing string)
 }

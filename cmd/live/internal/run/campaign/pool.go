@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/clock"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
@@ -109,13 +110,17 @@ func (p *pool) interrupt(jobs []*job) {
 	}
 }
 
-// wait gives up the lock until something has changed, or a second has passed.
+// wait gives up the lock until something has changed, or it is time to tell the progress again.
 func (p *pool) wait() {
 	p.mu.Unlock()
 	defer p.mu.Lock()
+	every := time.Second
+	if clock.Jumps() {
+		every = time.Minute
+	}
 	select {
 	case <-p.changed:
-	case <-time.After(time.Second):
+	case <-time.After(every):
 	}
 }
 
@@ -162,7 +167,7 @@ func (p *pool) await(tell func([]schedule.Schedule)) (ended []*job) {
 // does not wait for jobs that stall, or whose failure would have faults at more events.
 func (p *pool) wanted() []*job {
 	for i, j := range p.jobs {
-		if j.lacks && !p.keepGoing { // later runs would only slow down its clock
+		if j.lacks && !p.keepGoing { // later runs would only take the processor from it
 			return p.jobs[:i+1]
 		}
 		if j.ended && (j.err != nil || j.suspect() && (!p.keepGoing || !j.failed())) {

@@ -62,6 +62,7 @@ func Play(ctx context.Context, o supervise.Options) (*Run, error) {
 // Play plays the run, and calls ended between it and its audit.
 func (r *Run) Play(ctx context.Context, ended func() error) error {
 	began := time.Now()
+	r.Written = supervise.EventsIn(r.Folder)
 	o := r.Options
 	o.Tell = func(doing string) {
 		if ctx.Err() == nil {
@@ -76,7 +77,7 @@ func (r *Run) Play(ctx context.Context, ended func() error) error {
 		err = ended()
 	}
 	if err == nil {
-		r.Verdict, err = supervise.Judge(ctx, r.Folder, r.World, r.Target, r.Keeper)
+		r.Verdict, err = supervise.Judge(ctx, r.Written, r.World, r.Target, r.Keeper)
 	}
 	switch r.Took = time.Since(began); {
 	case err == nil:

@@ -66,7 +66,9 @@ func (r *runner) playAll(batch []schedule.Schedule) ([]*sim.Result, error) {
 	r.ask()
 	ended := r.pool.await(r.announce)
 	for i, j := range ended {
-		r.countReplay(j.Schedule, j.played)
+		if r.countReplay(j.Schedule, j.played); j.certain() {
+			r.found(j.run)
+		}
 		if j.concurrent && j.suspect() && r.ctx.Err() == nil {
 			j.played = r.alone(j.Schedule, j.played)
 		} else if !j.suspect() {
@@ -86,12 +88,21 @@ func (r *runner) playAll(batch []schedule.Schedule) ([]*sim.Result, error) {
 			return nil, err
 		}
 		if j.failed() {
+			r.found(j.run)
 			r.broken[j.run.History] = j.run
 		}
 		r.ended++
 		results[slices.Index(jobs, j)] = j.run.Result()
 	}
 	return results, nil
+}
+
+// found passes on the first failure of a run with faults. Its replays, its bound and its line may take minutes.
+func (r *runner) found(failed *Run) {
+	if tell := r.Found; tell != nil && r.ctx.Err() == nil && len(failed.Schedule.Faults) > 0 {
+		r.Found = nil
+		tell(failed.Broken[0], failed.Schedule)
+	}
 }
 
 // ask passes questions on, unless a run has failed or may have. The user would press Ctrl-C to answer them, and miss the failure.

@@ -37,6 +37,9 @@ func TestTogether(t *testing.T) {
 			r := newRunner(t.Context(), Subject{}, Options{Workers: 3, KeepGoing: c.keepGoing, Tell: func(string) {}})
 			all := make(chan struct{}) // closed when the first run of each has begun
 			var begun atomic.Int32
+			var foundIn []int // runs of the second schedule
+			runs := len(c.breaks)
+			r.Found = func(props.Broken, schedule.Schedule) { foundIn = append(foundIn, runs-len(c.breaks)) }
 			r.Confirms = func(context.Context, *Run) bool { return name == "is confirmed" }
 			r.Drop = func(*Run) { open.Add(-1) }
 			r.Accept = func(context.Context, *Run) error { open.Add(-1); return nil }
@@ -47,7 +50,7 @@ func TestTogether(t *testing.T) {
 				<-all
 				run := &Run{Verdict: supervise.Verdict{History: new(model.History)}}
 				if s.Seed == 2 {
-					if c.breaks[0] {
+					if run.Schedule.Faults = make([]schedule.Fault, 1); c.breaks[0] {
 						run.Broken, run.Shared = []props.Broken{{Property: c.kind.Of("orders")}}, c.shared
 					}
 					c.breaks = c.breaks[1:]
@@ -55,6 +58,9 @@ func TestTogether(t *testing.T) {
 				return run, ctx.Err()
 			}
 			broken, err := playUntilBroken(r, 3)
+			if len(foundIn) != len(broken) || len(broken) > 0 && (foundIn[0] == 1) != (c.shared == "") {
+				t.Errorf("the failure is told after the runs %v: want once, as soon as it is certain", foundIn)
+			}
 			got := fmt.Sprintf("broken %v, %d workers, %d warnings, %d doubts", broken, r.pool.size(), len(r.warnings), len(r.doubts))
 			if err != nil || got != c.want || open.Load() != 0 || len(c.breaks) > 0 {
 				t.Errorf("%s, want %s; %d runs left over, %d not played, %v", got, c.want, open.Load(), len(c.breaks), err)

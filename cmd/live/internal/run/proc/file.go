@@ -87,7 +87,9 @@ func (f *File) countOutput() {
 		f.mu.Lock()
 		at := Now() - f.Began
 		f.Output.Count(at)
-		pause = f.Output.Pause(at)
+		if pause = f.Output.Pause(at); clock.Jumps() { // there, each count costs a jump
+			pause = time.Second
+		}
 		f.mu.Unlock()
 	}
 }

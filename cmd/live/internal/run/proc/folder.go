@@ -32,6 +32,9 @@ type Manifest struct {
 	Hold *backtrace.Request `json:"hold,omitempty"`
 }
 
+// Temporary reports whether it is a run of `live exec`. Other runs can be audited after a kill.
+func (m Manifest) Temporary() bool { return m.Program != nil && !m.Program.Test }
+
 // Folder is the folder of one run.
 type Folder string
 
@@ -60,7 +63,7 @@ func (f Folder) Make(m Manifest, s schedule.Schedule) error {
 		err = os.Mkdir(string(f), 0o700)
 	}
 	if err == nil {
-		if m.Program != nil && !m.Program.Test { // other runs can be audited after a kill
+		if m.Temporary() {
 			scratch.Claim(string(f))
 		}
 		err = os.Mkdir(f.in("lives"), 0o700)

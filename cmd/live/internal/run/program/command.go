@@ -94,7 +94,7 @@ func (c Command) run(ctx context.Context) error {
 	env := c.env(ctx)
 	a := c.newAccess(env, false)
 	a.obey(ctx)
-	args, own, err := a.open(c.Args, os.Environ())
+	args, own, err := a.open(c.withJar(), os.Environ())
 	if err != nil {
 		return err
 	}

@@ -16,7 +16,7 @@ func TestWithJava(t *testing.T) {
 	got, err := c.withJava(own, 1)
 	dir := filepath.Join(c.State, ".tmp-1")
 	_, missing := os.Stat(dir)
-	want := `JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -Djava.io.tmpdir="` + dir + `" -Da=2`
+	want := `JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:-UsePerfData -Djava.io.tmpdir="` + dir + `" -Da=2`
 	if err != nil || missing != nil || got[2] != want {
 		t.Errorf("got %q, %v, %v; want %q", got, err, missing, want)
 	}

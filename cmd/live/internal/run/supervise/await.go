@@ -17,7 +17,7 @@ func (r *run) awaitFetch() error {
 	readers, wanted := make(map[string]bool), 0
 	var until time.Time
 	var polls Polls
-	events, over := follow(r.Folder), time.After(r.Safety/2)
+	events, over := follow(r.Written), time.After(r.Safety/2)
 	for len(fetched) < int(topic.Partitions) || len(readers) < wanted && time.Now().Before(until) {
 		select {
 		case <-r.stopping.Done():
@@ -53,7 +53,7 @@ func (r *run) awaitFetch() error {
 // awaitStart closes r.begins when the input may begin: see Options.Awaits.
 func (r *run) awaitStart() {
 	defer close(r.begins)
-	began, events := time.Now(), follow(r.Folder)
+	began, events := time.Now(), follow(r.Written)
 	for ready := r.Awaits == nil; !ready; {
 		select {
 		case <-r.stopping.Done():

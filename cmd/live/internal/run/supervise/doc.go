@@ -3,5 +3,5 @@
 // events of all processes into one history.
 //
 // Read run.go (a run from start to end), replica.go (the processes), feed.go, faults.go, look.go (when a run is over),
-// rounds.go (when it goes on), follow.go and judge.go (the result).
+// rounds.go (when it goes on), events.go, follow.go and judge.go (the result).
 package supervise

@@ -1,18 +1,12 @@
 package supervise
 
 import (
-	"bytes"
 	"cmp"
-	"errors"
 	"fmt"
-	"io"
 	"math"
-	"os"
-	"path/filepath"
 	"slices"
 	"time"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/run/proc"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
@@ -20,18 +14,12 @@ import (
 // follower reads the events of all processes while they run, in the order of their common clock. It is not safe
 // for concurrent use.
 type follower struct {
-	lives string // pattern of their files
-	files map[string]*tail
+	from  *Events
+	taken map[string]int // events, by file
 	// waiting are events that are too young: an earlier one may still be on its way to the disk.
 	waiting []merged
 	seqs    map[place]int64 // in the history, of requests and calls without a response yet
 	next    int64
-}
-
-// tail says how far a file of events was read.
-type tail struct {
-	at   int64 // bytes
-	last int64 // Seq of the last event
 }
 
 // place names an event by its file and its Seq there.
@@ -46,22 +34,25 @@ type merged struct {
 	e    model.Event
 }
 
-func follow(f proc.Folder) *follower {
-	return &follower{
-		lives: f.Lives(), files: make(map[string]*tail), seqs: make(map[place]int64),
-	}
+func follow(from *Events) *follower {
+	return &follower{from: from, taken: make(map[string]int), seqs: make(map[place]int64)}
 }
 
 // merge returns the events of all processes as one history, in the order of their common clock: see package proc.
 // Events of one life keep their order, so a request always comes before its response. If a kill cut off the last
 // line of a file, it is left out, because that event has not taken effect.
-func merge(f proc.Folder, names *tap.Names) (*model.History, error) {
-	h, all := new(model.History), follow(f)
+func merge(from *Events, names *tap.Names) (*model.History, error) {
+	h, all := new(model.History), follow(from)
 	if err := all.load(); err != nil {
 		return h, err
 	}
-	all.waiting = withOutput(f, all.waiting)
+	all.waiting = withOutput(from.folder, all.waiting)
+	h.Grow(len(all.waiting))
 	all.pass(math.MaxInt64, func(e *model.Event) {
+		e.Parts = slices.Clone(e.Parts) // others read the same records, and Rename changes them
+		for i := range e.Parts {
+			e.Parts[i].Records = slices.Clone(e.Parts[i].Records)
+		}
 		names.Rename(e)
 		h.Append(*e)
 	})
@@ -79,18 +70,20 @@ func (f *follower) read(until time.Duration, each func(*model.Event)) error {
 
 // load adds all new events to those that wait.
 func (f *follower) load() error {
-	paths, err := filepath.Glob(f.lives)
+	paths, err := f.from.paths()
 	if err != nil {
 		return fmt.Errorf("looking for the events of a run: %w", err)
 	}
 	for _, path := range paths {
-		events, err := f.more(path)
+		events, err := f.from.of(path)
 		if err != nil {
 			return fmt.Errorf("reading the events of a life: %w", err)
 		}
-		for _, e := range events {
+		f.waiting = slices.Grow(f.waiting, len(events)-f.taken[path])
+		for _, e := range events[f.taken[path]:] {
 			f.waiting = append(f.waiting, merged{path, e})
 		}
+		f.taken[path] = len(events)
 	}
 	slices.SortStableFunc(f.waiting, func(a, b merged) int { return cmp.Compare(a.e.At, b.e.At) })
 	return nil
@@ -114,48 +107,4 @@ func (f *follower) pass(until time.Duration, each func(*model.Event)) {
 		n++
 	}
 	f.waiting = slices.Delete(f.waiting, 0, n)
-}
-
-// more returns the events that a file got since it was last read.
-func (f *follower) more(path string) ([]model.Event, error) {
-	t := f.files[path]
-	if t == nil {
-		t = new(tail)
-		f.files[path] = t
-	}
-	file, err := os.Open(path)
-	if err != nil {
-		return nil, err
-	}
-	defer file.Close()
-	b, err := io.ReadAll(io.NewSectionReader(file, t.at, math.MaxInt64-t.at))
-	if err != nil {
-		return nil, err
-	}
-	events, whole, err := parseEvents(path, b, t.last)
-	t.at += int64(whole)
-	t.last += int64(len(events))
-	return events, err
-}
-
-// parseEvents parses the complete lines of b, which come after the event with the Seq last. whole is their length.
-func parseEvents(file string, b []byte, last int64) (events []model.Event, whole int, err error) {
-	b = b[:bytes.LastIndexByte(b, '\n')+1]
-	for line := range bytes.Lines(b) {
-		n := last + int64(len(events)) + 1
-		var e model.Event
-		err := e.UnmarshalJSON(line)
-		switch {
-		case err != nil:
-		case e.Seq != n:
-			err = fmt.Errorf("seq %d: events are missing", e.Seq)
-		case len(events) > 0 && e.At < events[len(events)-1].At:
-			err = errors.New("the clock went back")
-		}
-		if err != nil {
-			return events, 0, fmt.Errorf("%s:%d: %w", file, n, err)
-		}
-		events = append(events, e)
-	}
-	return events, len(b), nil
 }

@@ -51,7 +51,7 @@ func TestFollow(t *testing.T) {
 		t.Fatal(err)
 	}
 	a, b := f.Events("a/0", 1), f.Events("b/0", 1)
-	follower := follow(f)
+	follower := follow(EventsIn(f))
 	var got []string
 	read := func(ms int) {
 		t.Helper()
@@ -98,7 +98,7 @@ func TestFollowRefuses(t *testing.T) {
 	}
 	path := f.Events("a/0", 1)
 	appendEvents(t, path, put(1, 0, 1, "a"))
-	follower := follow(f)
+	follower := follow(EventsIn(f))
 	none := func(*model.Event) {}
 	if err := follower.read(time.Hour, none); err != nil {
 		t.Fatal(err)

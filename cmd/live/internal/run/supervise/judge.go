@@ -47,7 +47,8 @@ type Verdict struct {
 // Judge merges the events of all processes, audits the servers, writes the history and judges it. If the run was
 // interrupted, it leaves out properties about the end. servers are those of the run, with credentials. w is the
 // world of the run, from [worlds.Choice.Find] or with more details. keeper gets the data of the audit, and may be nil.
-func Judge(ctx context.Context, f proc.Folder, w sim.World, servers target.Target, keeper engine.Keeper) (v Verdict, err error) {
+func Judge(ctx context.Context, events *Events, w sim.World, servers target.Target, keeper engine.Keeper) (v Verdict, err error) {
+	f := events.folder
 	m, err := f.Manifest()
 	if err != nil {
 		return v, err
@@ -56,11 +57,13 @@ func Judge(ctx context.Context, f proc.Folder, w sim.World, servers target.Targe
 	if err != nil {
 		return v, err
 	}
-	h, err := History(ctx, f, m.ID, w, servers, keeper)
+	h, err := History(ctx, events, m.ID, w, servers, keeper)
 	if err != nil {
 		return v, err
 	}
-	if v, err = Conclude(f, w, s, h, m.Ended); err != nil {
+	if m.Temporary() { // only the failure of its campaign stays, and that writes these files itself
+		v = VerdictOf(w, s, h, m.Ended)
+	} else if v, err = Conclude(f, w, s, h, m.Ended); err != nil {
 		return v, err
 	}
 	if len(v.Broken) > 0 && !draws(s) {
@@ -74,7 +77,7 @@ func Judge(ctx context.Context, f proc.Folder, w sim.World, servers target.Targe
 }
 
 // History returns the events of the run with an ID so far, and what the servers hold now.
-func History(ctx context.Context, f proc.Folder, id string, w sim.World, servers target.Target, keeper engine.Keeper) (*model.History, error) {
+func History(ctx context.Context, events *Events, id string, w sim.World, servers target.Target, keeper engine.Keeper) (*model.History, error) {
 	ctx, cancel := context.WithTimeout(ctx, auditIn)
 	defer cancel()
 	reader, err := remains.Open(w, id, servers)
@@ -86,7 +89,7 @@ func History(ctx context.Context, f proc.Folder, id string, w sim.World, servers
 	if left, err := reader.Left(ctx); err != nil || len(left) == 0 && len(w.Topics) > 0 {
 		return nil, cmp.Or(err, fmt.Errorf("run %s has no topics any more: it was removed", id))
 	}
-	h, err := merge(f, reader.Names)
+	h, err := merge(events, reader.Names)
 	if err != nil {
 		return nil, err
 	}

@@ -50,7 +50,7 @@ func (r *run) newLook() *look {
 		view.Outside = database.NewProgress()
 	}
 	return &look{
-		world: r.World, began: r.Began, events: follow(r.Folder), view: view,
+		world: r.World, began: r.Began, events: follow(r.Written), view: view,
 		reader: r.reader, doubted: make(map[string]bool), young: r.pace().young, rest: engine.Rest{Patience: r.World.Rest},
 		backOff: engine.BackOff{Beyond: shortFault},
 	}

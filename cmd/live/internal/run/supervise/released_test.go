@@ -51,7 +51,7 @@ func opensWhole(t *testing.T, dir string) {
 	must(err)
 	saved, err := model.Read(bytes.NewReader(read(f.History())))
 	must(err)
-	h, err := merge(f, worlds.Names{ID: m.ID}.Boundary(w))
+	h, err := merge(EventsIn(f), worlds.Names{ID: m.ID}.Boundary(w))
 	must(err)
 	for _, e := range saved.Events() {
 		if e.Kind == model.Observe || e.Op == model.Claims { // in the place of the servers and the campaign

@@ -215,7 +215,7 @@ func (r *run) end(l *life, err error) {
 	r.mu.Lock()
 	r.lives = slices.DeleteFunc(r.lives, func(other *life) bool { return other == l })
 	r.mu.Unlock()
-	events, over := told(r.Folder.Events(l.replica, l.number)), r.stopping.Err() != nil
+	events, over := r.Written.ofEnded(r.Folder.Events(l.replica, l.number)), r.stopping.Err() != nil
 	r.asks.OrphanUnless(l, func(id string) bool {
 		return slices.ContainsFunc(events, func(e model.Event) bool { return e.Op == "ask" && len(e.Parts) > 0 && e.Parts[0].Records[0].ID == id })
 	})
@@ -248,13 +248,6 @@ func (r *run) leave(events []model.Event) {
 	ctx, cancel := context.WithTimeout(context.Background(), leaveIn)
 	defer cancel()
 	_ = p.Evict(ctx, r.reader.Client) // if it fails, they wait for the session timeout
-}
-
-// told returns the events of a life that is over, from its file.
-func told(path string) []model.Event {
-	b, _ := os.ReadFile(path) // none if it died before it wrote any
-	events, _, _ := parseEvents(path, b, 0)
-	return events
 }
 
 // said reports whether a life's own events say how it ended.

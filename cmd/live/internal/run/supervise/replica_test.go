@@ -37,12 +37,12 @@ func TestSaid(t *testing.T) {
 			if err := os.WriteFile(path, text[:len(text)-test.cut], 0o644); err != nil {
 				t.Fatal(err)
 			}
-			if got := said(told(path)); got != test.want {
+			if got := said(EventsIn("").ofEnded(path)); got != test.want {
 				t.Errorf("got %v", got)
 			}
 		})
 	}
-	if said(told(filepath.Join(t.TempDir(), "none"))) {
+	if said(EventsIn("").ofEnded(filepath.Join(t.TempDir(), "none"))) {
 		t.Error("a life without a file said how it ended")
 	}
 }

@@ -1,6 +1,7 @@
 package supervise
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -45,6 +46,8 @@ type Options struct {
 	Safety, Liveness time.Duration
 	// Tell is called with what is being done.
 	Tell func(doing string)
+	// Written are the events in Folder. A caller that also reads them saves time by setting this.
+	Written *Events
 	// Started is called with the process ID of each life, possibly concurrently.
 	Started func(pid int)
 	// Settled is called many times a second, by the goroutine that passes events to Progress. If it returns true, the run
@@ -96,13 +99,18 @@ func (o *Options) pace() pace {
 	return pace{lookEvery, young, engine.Settle, engine.Quiet, 100}
 }
 
-// nextLook returns when to look at the run again. On a clock that jumps, looks are most of what a long wait costs.
+// nextLook returns when to look at the run again. On a clock that jumps, looks are most of what a long wait costs. So
+// after 10 s without progress it looks once a second, and after 5 minutes every 10 s.
 func (r *run) nextLook() time.Duration {
-	const share = 10
-	if idle := proc.Now() - r.Began - r.look.advance.At; clock.Jumps() && r.look.advance.At > 0 {
-		return min(max(idle/share, r.pace().look), time.Second)
+	idle := proc.Now() - r.Began - r.look.advance.At
+	longest := min(max(idle/30, time.Second), 10*time.Second)
+	if r.look.advance.At == 0 { // the program starts
+		longest /= 5
 	}
-	return r.pace().look
+	if !clock.Jumps() {
+		return r.pace().look
+	}
+	return min(max(idle/10, r.pace().look), longest)
 }
 
 // run is a run while it goes on.
@@ -141,7 +149,7 @@ type run struct {
 // Run runs a world to its end, ready for [Judge]. An error means that the run failed or was interrupted. When Run
 // returns, all processes have ended. Topics, groups and objects are still there for the audit.
 func Run(ctx context.Context, o Options) (err error) {
-	o.Began = proc.Now()
+	o.Began, o.Written = proc.Now(), cmp.Or(o.Written, EventsIn(o.Folder))
 	r := &run{Options: o, ctx: ctx}
 	r.stopping, r.stop = context.WithCancel(context.Background())
 	r.arm()

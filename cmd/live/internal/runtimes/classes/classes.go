@@ -1,75 +1,107 @@
-// Package classes makes a class archive of a program on the JVM. With it, the JVM need not parse and verify the same
+// Package classes lets a program on the JVM start sooner. With a class archive, the JVM need not parse and verify the same
 // classes again at each of the many starts in a test.
 //
-// classes.go has all of it: [Look] at a running JVM, start the next one with [Record], let it [JVM.Dump], and give later
-// ones [Use].
+// classes.go finds the [JVM] of a command or a process. boot.go extracts the jar of Spring Boot, because an archive cannot have
+// the classes of a jar in a jar. archive.go makes the archive, and manifest.go reads what a jar says of itself.
 package classes
 
 import (
-	"context"
-	"fmt"
+	"cmp"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"time"
+	"slices"
+	"strings"
 )
 
-// Record has the options with which a JVM can dump its classes.
-const Record = records + quiet
+// JVM is a command that starts one.
+type JVM struct {
+	Java      string // the path of that program, without links
+	Dir       string
+	Args, Env []string
+}
 
-const (
-	records = "-XX:+RecordDynamicDumpInfo" // since JDK 17
-	quiet   = " -Xlog:cds*=off"            // keeps the JVM's remarks on the archive out of the program's log
-)
+// Of returns the JVM of a command, if its first word is one. dir is "" for the working directory.
+func Of(args []string, dir string, env []string) (j JVM, ok bool) {
+	if len(args) == 0 || filepath.Base(args[0]) != "java" {
+		return j, false
+	}
+	j = JVM{Args: args, Env: env}
+	j.Dir, _ = filepath.Abs(dir) // after an error, the program cannot start either
+	j.Dir, _ = filepath.EvalSymlinks(j.Dir)
+	if j.Java = j.path(args[0]); args[0] == "java" {
+		j.Java, _ = exec.LookPath("java")
+	}
+	j.Java, _ = filepath.EvalSymlinks(j.Java)
+	return j, args[0] != "java" || j.Variable("PATH") == os.Getenv("PATH")
+}
 
-// Use returns the options for an archive that exists. A JVM with another class path ignores it.
-func Use(file string) string { return `-XX:SharedArchiveFile="` + file + `"` + quiet }
-
-// within bounds each command.
-const within = time.Minute
-
-// JVM is the folder with the commands java and jcmd.
-type JVM string
-
-// conflicts matches options with which a JVM may refuse ours, or die of the signal that jcmd sends. A file of options
-// (@file) may have any of them.
-var conflicts = regexp.MustCompile(`-Xshare|-Xrs|-XX:[+-]?\w*(Shared[AC]|Archive|AOT|Attach|Signal|Compressed|Compact|ZGC|OptionsFile)|` +
-	`-(java)?agent(lib|path)?:|--(patch|upgrade|limit)-module|\x00@`)
-
-// Look returns the JVM of a process, or "" if its options do not allow an archive. ok is false if the process is no JVM.
+// Look returns the JVM of a process, if it is one.
 func Look(pid string) (j JVM, ok bool) {
 	dir := "/proc/" + pid
+	if j.Java, _ = os.Readlink(dir + "/exe"); filepath.Base(j.Java) != "java" {
+		return j, false
+	}
 	args, _ := os.ReadFile(dir + "/cmdline") // if the process has ended, so has its link
 	variables, _ := os.ReadFile(dir + "/environ")
-	java, _ := os.Readlink(dir + "/exe")
-	if ok = filepath.Base(java) == "java"; !ok || conflicts.Match(args) || conflicts.Match(variables) {
-		return "", ok
-	}
-	return JVM(filepath.Dir(java)), true
+	j.Args, j.Env = strings.Split(string(args), "\x00"), strings.Split(string(variables), "\x00")
+	j.Dir, _ = os.Readlink(dir + "/cwd")
+	return j, j.Dir != "" && len(args) > 0 && len(variables) > 0
 }
 
-// CanDump reports whether the JVM starts with [Record], and has jcmd.
-func (j JVM) CanDump(ctx context.Context) bool {
-	_, err := os.Stat(filepath.Join(string(j), "jcmd"))
-	return j != "" && err == nil && j.run(ctx, "java", records, "-version") == nil
+// Variable returns the value of one in its environment.
+func (j JVM) Variable(name string) string {
+	for _, v := range slices.Backward(j.Env) {
+		if value, ok := strings.CutPrefix(v, name+"="); ok {
+			return value
+		}
+	}
+	return ""
 }
 
-// Dump lets a process write its classes to a file. The process may not survive that. JDK 17 writes none if a class has
-// come from a folder and not from a jar.
-func (j JVM) Dump(ctx context.Context, pid, file string) error {
-	if err := j.run(ctx, "jcmd", pid, "VM.cds", "dynamic_dump", `"`+file+`"`); err != nil {
-		return err
-	}
-	_, err := os.Stat(file) // jcmd has status 0 even if the JVM has refused
-	return err
+// conflicts matches options with which a JVM may refuse ours. A file of options (@file) may have any of them.
+var conflicts = regexp.MustCompile(`-Xshare|-XX:[+-]?\w*(Shared[AC]|Archive|AOT|Compressed|Compact|ZGC|OptionsFile)|` +
+	`-(java)?agent(lib|path)?:|--(patch|upgrade|limit)-module|\x00@`)
+
+var since11 = regexp.MustCompile(`JAVA_VERSION="(1[1-9]|[2-9]\d)`)
+
+// Allows reports whether its version and its options allow an archive.
+func (j JVM) Allows() bool {
+	release, _ := os.ReadFile(j.release()) // without it, the version is unknown
+	return since11.Match(release) && !conflicts.MatchString(strings.Join(slices.Concat(j.Args, j.Env), "\x00"))
 }
 
-func (j JVM) run(ctx context.Context, name string, args ...string) error {
-	ctx, cancel := context.WithTimeout(ctx, within)
-	defer cancel()
-	if out, err := exec.CommandContext(ctx, filepath.Join(string(j), name), args...).CombinedOutput(); err != nil {
-		return fmt.Errorf("%s: %w: %s", name, err, out)
+func (j JVM) release() string { return filepath.Join(j.Java, "../../release") }
+
+func (j JVM) path(name string) string {
+	if filepath.IsAbs(name) {
+		return name
 	}
-	return nil
+	return filepath.Join(j.Dir, name)
+}
+
+// withValue are the options whose value is the next word.
+var withValue = regexp.MustCompile(`^(-jar|-cp|-classpath|-p|--(class|module)-path|--add-[a-z]+|--enable-native-access)$`)
+
+// valueAt returns the index of the value of an option, or 0. The arguments of the program do not count.
+func (j JVM) valueAt(names ...string) (at int) {
+	for i := 1; i+1 < len(j.Args) && strings.HasPrefix(j.Args[i], "-"); i++ {
+		if slices.Contains(names, j.Args[i]) {
+			at = i + 1
+		}
+		if j.Args[i] == "-jar" {
+			break
+		} else if withValue.MatchString(j.Args[i]) {
+			i++
+		}
+	}
+	return at
+}
+
+func (j JVM) classPath() []string {
+	if at := cmp.Or(j.valueAt("-jar"), j.valueAt("-cp", "-classpath", "--class-path")); at > 0 {
+		return filepath.SplitList(j.Args[at])
+	}
+	return filepath.SplitList(j.Variable("CLASSPATH"))
 }

@@ -45,6 +45,10 @@ func (t *tracer) serve(c *call) {
 		if t.copy(c.sent()) != nil {
 			answer = 0
 		}
+	case Ignore:
+		if th := t.threads[int(c.args[3])]; th != nil {
+			th.ignored = true
+		}
 	case IsCopy:
 		if !t.Copy {
 			answer = 0

@@ -55,6 +55,9 @@ func (t *tracer) nextJump() time.Duration {
 	real, latest := now(), never
 	done := real + time.Duration(len(t.processes))*perProcess
 	for _, p := range t.processes {
+		if p.ignored {
+			continue
+		}
 		for _, th := range p.threads {
 			if w := th.wait; w != nil && !th.paused {
 				if w.byKernel <= done || w.until <= real+t.ahead {
@@ -87,7 +90,7 @@ func (t *tracer) lastTimeout(upTo time.Duration) (last time.Duration) {
 
 // allWait reports whether there is a moment at which no thread runs, is ready to run, or waits for a disk or the tracer.
 func (t *tracer) allWait() bool {
-	if t.busy != nil && !t.waits(t.busy) {
+	if t.busy != nil && !t.busy.ignored && !t.waits(t.busy) {
 		t.suspect(t.busy.process)
 		return false
 	}
@@ -97,7 +100,7 @@ func (t *tracer) allWait() bool {
 			if hasRun {
 				p.hasRun = p.used != p.checkedAt
 			}
-			if p.hasRun == hasRun && !t.allWaitIn(p) {
+			if p.hasRun == hasRun && !p.ignored && !t.allWaitIn(p) {
 				return false
 			}
 		}
@@ -110,10 +113,11 @@ func (t *tracer) allWait() bool {
 // allWaitIn looks at the threads of one process. If none has run since the last look, none has woken another one, so those that wait
 // for a lock of the process still do. A signal from outside goes to the first thread.
 func (t *tracer) allWaitIn(p *process) bool {
-	for _, th := range p.threads {
+	for i, th := range p.threads {
 		unchanged := !p.hasRun && th.awaitsSibling && !th.interrupted && th.id != p.pid && len(p.timers) == 0
 		if !unchanged && !t.waits(th) {
-			t.busy = th
+			copy(p.threads[1:], p.threads[:i]) // few threads of a process work, so the next look begins with these
+			t.busy, p.threads[0] = th, th
 			return false
 		}
 	}
@@ -123,7 +127,9 @@ func (t *tracer) allWaitIn(p *process) bool {
 
 func (t *tracer) cpuTime() (sum time.Duration) {
 	for _, p := range t.processes {
-		sum += p.cpuTime()
+		if !p.ignored {
+			sum += p.cpuTime()
+		}
 	}
 	return sum
 }

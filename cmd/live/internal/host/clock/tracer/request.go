@@ -25,4 +25,5 @@ const (
 	Stop
 	Copy
 	IsCopy
+	Ignore
 )
