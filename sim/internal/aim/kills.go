@@ -55,7 +55,7 @@ func (p *Plan) queueKill(s *state, k kill) {
 		return
 	}
 	t := &Trial{Schedule: k.Schedule, kills: &k, rank: [2]int{killRounds[s.urgency], len(recipes)}, depth: k.from.depth + 1, via: k.from.Way().Cells}
-	if p.RealTime && s.urgency == early {
+	if rare := s.urgency == usualOne && k.Input == schedule.Flood; p.RealTime && (s.urgency == early || rare) {
 		t.rank = [2]int{firstRound, -1}
 	}
 	p.queue, s.tried, s.trial = append(p.queue, t), append(s.tried, k.Schedule), t

@@ -113,7 +113,9 @@ func (p *Plan) Learn(s schedule.Schedule, h *model.History) {
 		p.namer.delivery, _ = props.DeliveryIn(h)
 		for i, input := range p.Inputs {
 			other := s
-			other.Input = input
+			if other.Input = input; p.RealTime && input == schedule.Flood { // one run shows the crash states of rare paths
+				i = 0
+			}
 			p.queue = append(p.queue, &Trial{Schedule: other, rank: [2]int{otherInput + i, -1}})
 		}
 	}

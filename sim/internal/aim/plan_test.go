@@ -2,6 +2,7 @@ package aim
 
 import (
 	"cmp"
+	"slices"
 	"testing"
 
 	"github.com/hopcheck/hopcheck/model"
@@ -34,5 +35,20 @@ func TestRetriesAreRefusedEarlyInRealTime(t *testing.T) {
 	p.Done(refusal, Outcome{History: inserts("denied")})
 	if s := p.Next(pending[1:], 4)[0].Schedule; len(s.Faults) != 1+tries {
 		t.Errorf("the second schedule does not refuse the retries:\n%s", s)
+	}
+}
+
+func TestRarePathsComeEarlyInRealTime(t *testing.T) {
+	inputs := []string{schedule.Steady, schedule.Bursts, schedule.Flood}
+	p := New(Options{Procs: []string{"program/0"}, Verbs: schedule.DefaultVerbs(), RealTime: true, Inputs: inputs})
+	p.Learn(schedule.Schedule{World: "program"}, inserts())
+	rare := &state{urgency: usualOne}
+	p.queueKill(rare, kill{Schedule: schedule.Schedule{Input: schedule.Flood, Seed: 2}, from: new(Trial)})
+	all := p.Next(nil, 1000)
+	first := func(input string) int {
+		return slices.IndexFunc(all[1:], func(one *Trial) bool { return one.Schedule.Input == input })
+	}
+	if all[0] != rare.trial || first(schedule.Flood) < 0 || first(schedule.Flood) > first(schedule.Bursts) {
+		t.Errorf("the kill is at %d, the flood at %d, and bursts at %d", slices.Index(all, rare.trial), first(schedule.Flood), first(schedule.Bursts))
 	}
 }

@@ -123,8 +123,9 @@ func (l *loss) cutOff(ended *trace.Step) bool {
 	}
 	own := l.Run.Steps.Where(l.done.With)
 	failsLater := func(s *trace.Step) bool { return s.Failed() && s.Ended() > l.done.Seq }
-	passes := func(s *trace.Step) bool {
-		return slices.ContainsFunc(s.Records, func(one *trace.Record) bool { return one.Partition == l.Partition && one.Offset > l.Offset })
+	passes := func(s *trace.Step) bool { // not if both writes were in a transaction that was cut off
+		return (s.Effective() || len(l.tries) == 0) &&
+			slices.ContainsFunc(s.Records, func(one *trace.Record) bool { return one.Partition == l.Partition && one.Offset > l.Offset })
 	}
 	return (ended.Kind == model.Crash || slices.ContainsFunc(own, failsLater)) && !slices.ContainsFunc(own.Like(l.write), passes)
 }
