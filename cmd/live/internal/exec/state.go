@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/cache"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/clock"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/disk"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/seal"
@@ -47,6 +48,9 @@ func (t *Program) openState() error {
 		if path, err := os.Readlink(stream); err == nil {
 			own = append(own, path)
 		}
+	}
+	if dir, err := cache.Dir(); err == nil { // a CI job may have it in the working directory
+		own = append(own, dir)
 	}
 	if t.Reset == "" { // otherwise the user restores the state
 		s.files = disk.NewWatch(t.dirs(), slices.Concat(own, s.volumes))

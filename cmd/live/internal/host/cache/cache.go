@@ -38,11 +38,16 @@ type Cache struct {
 	held []*os.File
 }
 
+// Dir returns the folder of the user's cache, which may not exist.
+func Dir() (string, error) {
+	home, err := os.UserCacheDir()
+	return filepath.Join(home, "hopcheck", "prepared"), err
+}
+
 // Open returns the user's cache. If that cannot be written, the entries are in the folder instead, which must exist.
 func Open(instead string) *Cache {
 	const writable = 2
-	home, err := os.UserCacheDir()
-	dir := filepath.Join(home, "hopcheck", "prepared")
+	dir, err := Dir()
 	if err != nil || os.MkdirAll(dir, 0o700) != nil || syscall.Access(dir, writable) != nil {
 		dir = instead
 	}

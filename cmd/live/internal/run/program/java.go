@@ -1,6 +1,7 @@
 package program
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -15,6 +16,8 @@ type Java struct {
 	// OwnTemp gives each replica its own temporary folder, in the state of its run. By default, Kafka Streams keeps its
 	// stores there, and locks them.
 	OwnTemp bool `json:"own_temp,omitempty"`
+	// Archive has the options for a class archive of all programs, or is "".
+	Archive string `json:"archive,omitempty"`
 	// Of has what differs between programs, by the name of their folder State.
 	Of map[string]Quicker `json:"of,omitempty"`
 }
@@ -45,7 +48,7 @@ func (c Command) withJava(environment []string, replica int) ([]string, error) {
 		// thread 20 times a second.
 		options = append(options, "-XX:TieredStopAtLevel=1", "-XX:ReservedCodeCacheSize=240m", "-XX:-UsePerfData")
 	}
-	if own := c.quicker().Options; own != "" {
+	if own := cmp.Or(c.quicker().Options, c.Java.Archive); own != "" {
 		options = append(options, own)
 	}
 	if c.Java.OwnTemp {

@@ -25,9 +25,13 @@ func (t *tracer) copy(socket string) error {
 		return err
 	}
 	from := origin{Copy: true, Ahead: t.ahead, Pollers: slices.Collect(maps.Keys(t.pollers))}
+	again := &exec.Cmd{Path: t.line[0], Args: t.line[1:], Stdout: link}
+	if in, err := os.Stdin.Stat(); err == nil && in.Mode().IsRegular() { // a flag may name /dev/stdin. A terminal would stop the copy
+		again.Stdin = os.Stdin
+	}
 	t.copies.Go(func() { // on another thread, so the loop does not see this child
 		defer link.Close() // that is how the command learns of any failure
-		_, _ = from.launch(context.Background(), &exec.Cmd{Path: t.line[0], Args: t.line[1:], Stdin: os.Stdin, Stdout: link})
+		_, _ = from.launch(context.Background(), again)
 	})
 	return nil
 }
