@@ -173,9 +173,11 @@ func (v *Verdict) searched(d *diff.Diff) []*sink {
 // unread: the row may be in data that could not be read. But a record that is found without faults does not hide in a sink that
 // never shows IDs.
 func unread(v *Verdict, d *diff.Diff) bool {
+	// The baseline does not list the records of a flood, but it says in which sinks each one must be.
+	found := v.Want.Rows != nil || !v.Run.Exact() && list.Any(d.Sinks, func(k *sink) bool { return k.IDs && k.Least > 0 })
 	return v.ask(len(v.Run.Audit.Failed) > 0, Unread, nil, d) || list.Any(v.Run.Sinks, func(k *sink) bool {
 		trusted := k.Sealed && k.Unread == "" && k.Least > 0 && k.Named()
-		result := k.Role == baseline.Results && slices.Contains(v.searched(d), k) && (k.IDs || v.Want.Rows == nil)
+		result := k.Role == baseline.Results && slices.Contains(v.searched(d), k) && (k.IDs || !found)
 		return v.ask((result && !trusted || k.Role == baseline.DeadLetters) && k.Unread+k.Unreadable(false) != "", Unread, k, d)
 	})
 }
