@@ -124,3 +124,17 @@ func TestRowOfALongPoll(t *testing.T) {
 		t.Error(s.Text(100))
 	}
 }
+
+// TestCommitOfRarePath has a line of the program that commits before a Produce. Only if a fault has held that Produce back is it known
+// that the program had sent it.
+func TestCommitOfRarePath(t *testing.T) {
+	commitsAtLine := strings.Replace(commits, "group=g", "source=main.go:64 group=g", 1)
+	for want, events := range map[string][]string{
+		cause.CommitsFirst: {commitsAtLine, "crash"},
+		cause.NoWait:       {`fault note="delay p/0 life 1 request Produce 1 by 2s"`, commitsAtLine, "crash"},
+	} {
+		if s := Tell(history(t, events...), lost, history(t, sends, commits)); s.Cause == nil || s.Cause.Name != want {
+			t.Errorf("want %q:\n%s", want, s.Text(100))
+		}
+	}
+}

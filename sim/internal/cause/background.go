@@ -61,8 +61,11 @@ func (l *loss) sendsInBackground() bool {
 	if source := l.waiter(); source != "" || l.done.OfHTTPRequest() {
 		return source == model.Background
 	}
-	// A line of the program commits, and it does so after the write was sent, unless that is held up.
-	if usual := l.Usual.Done(); usual != nil && l.write.Seq < usual.Seq && len(l.errors()) == 0 && l.done.Source != "" && l.done.Source != model.Background {
+	// A line of the program commits, and it does so after the write was sent, unless that is held up. If nothing holds it up, a rare
+	// path may have committed before it sent anything.
+	heldUp := len(l.tries) > 0 || slices.ContainsFunc(l.Run.Steps, func(s *trace.Step) bool { return s.Delays() || s.MayHide(l.write) })
+	byLine := l.done.Source != "" && l.done.Source != model.Background
+	if usual := l.Usual.Done(); usual != nil && l.write.Seq < usual.Seq && len(l.errors()) == 0 && byLine && heldUp {
 		return true
 	}
 	during, all := 0, 0

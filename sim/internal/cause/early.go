@@ -116,7 +116,7 @@ func (l *loss) overtaker() (later *trace.Record) {
 }
 
 // cutOff reports whether the process was killed or has failed after the commit, with the record still in its queue: the record has met no
-// error, and no later one of its partition has been written.
+// error, and no later one of its partition has been written, unless the program makes several such calls at once.
 func (l *loss) cutOff(ended *trace.Step) bool {
 	if ended == nil || len(l.errors()) > 0 || !l.Same && !l.alwaysWritten() || len(l.Steps.In(trace.Delivery)) != 1 {
 		return false
@@ -127,7 +127,17 @@ func (l *loss) cutOff(ended *trace.Step) bool {
 		return (s.Effective() || len(l.tries) == 0) &&
 			slices.ContainsFunc(s.Records, func(one *trace.Record) bool { return one.Partition == l.Partition && one.Offset > l.Offset })
 	}
-	return (ended.Kind == model.Crash || slices.ContainsFunc(own, failsLater)) && !slices.ContainsFunc(own.Like(l.write), passes)
+	return (ended.Kind == model.Crash || slices.ContainsFunc(own, failsLater)) && (!slices.ContainsFunc(own.Like(l.write), passes) || overlap(own.Like(l.write)))
+}
+
+// overlap reports whether a call begins before the one before it has returned.
+func overlap(steps trace.Steps) bool {
+	for i := 1; i < len(steps); i++ {
+		if before := steps[i-1]; before.Kind == model.Call && before.Response != nil && steps[i].Seq < before.Ended() {
+			return true
+		}
+	}
+	return false
 }
 
 // alwaysWritten reports whether each record has the write if there is no fault, so the program filters none.

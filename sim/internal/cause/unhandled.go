@@ -15,7 +15,7 @@ func unhandled(c *trace.Case) *Finding {
 		return nil
 	}
 	if slices.ContainsFunc(l.Steps, (*trace.Step).Effective) || slices.ContainsFunc(l.Steps.Where(l.done.With), (*trace.Step).Works) ||
-		!l.hadTime() || l.mayHaveTried() {
+		!l.hadTime() || l.mayHaveTried() || l.mayHaveSkipped() {
 		return nil
 	}
 	f := found(trace.Steps{l.done, l.write}, "%s gets the record and commits past it, without a try of %s.", l.done.Proc, l.write.Name())
@@ -49,5 +49,13 @@ func (l *loss) mayHaveTried() bool {
 			return s.Seq > l.done.Seq && recovered == nil // the record may still wait behind it
 		}
 		return s.Ended() < l.last[0].Seq || s.Seq > l.done.Seq
+	})
+}
+
+// mayHaveSkipped reports whether a write without IDs has changed nothing while the process had the record. It may have found a marker
+// of the record, such as a hash.
+func (l *loss) mayHaveSkipped() bool {
+	return slices.ContainsFunc(l.Run.Steps.Where(l.done.With).After(l.last[0]).Before(l.done), func(s *trace.Step) bool {
+		return s.Role == trace.Write && !s.Named && s.Applied() && !s.Effective()
 	})
 }

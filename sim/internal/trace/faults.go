@@ -21,6 +21,11 @@ func (s *Step) Hangs() bool {
 	return s.does(func(a schedule.Action) bool { return a.Do == schedule.Hang })
 }
 
+// Delays reports whether the step is a fault that holds a request back.
+func (s *Step) Delays() bool {
+	return s.does(func(a schedule.Action) bool { return a.Do == schedule.Delay })
+}
+
 // GivesErrors reports whether the step is a fault by which a server refuses requests.
 func (s *Step) GivesErrors() bool {
 	return s.does(func(a schedule.Action) bool {
