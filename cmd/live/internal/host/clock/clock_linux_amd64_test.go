@@ -97,7 +97,7 @@ func TestWhenItJumps(t *testing.T) {
 	}()
 	for name, want := range map[string]bool{
 		"bytes": false, "processes": false, "disk": false, "name-server": false, "hold": false, "paused": true, "spins": true,
-		"stops": false, "ignores": true,
+		"stops": false, "outside": true,
 	} {
 		t.Run(name, func(t *testing.T) {
 			if got := onClock(t, name, slow.LocalAddr().String(), t.TempDir()); got != fmt.Sprint(want) {

@@ -1,11 +1,14 @@
 package clock
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"net"
+	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 )
@@ -30,14 +33,34 @@ func init() {
 		check(busy.Process.Kill())
 	}
 	roles["stops"] = func([]string) { jumpsDuring(func() { Stop(); time.Sleep(200 * time.Millisecond) }) }
-	roles["ignores"] = func([]string) {
+	// The clock jumps beside a busy program, until that is stopped.
+	roles["outside"] = func(args []string) {
 		jumpsDuring(func() {
-			busy := exec.Command("sh", "-c", "while :; do :; done")
-			check(busy.Start())
-			Ignore(busy.Process.Pid)
-			time.Sleep(10 * time.Second)
-			check(busy.Process.Kill())
+			ctx, stop := context.WithCancel(context.Background())
+			time.AfterFunc(10*time.Second, stop)
+			if Outside(ctx, filepath.Join(args[1], "s"), "", nil, []string{"sh", "-c", "while :; do :; done"}) == nil {
+				panic("a killed program has no error")
+			}
 		})
+	}
+	roles["runs-outside"] = func(args []string) {
+		run := func(script string) error {
+			return Outside(context.Background(), filepath.Join(args[0], "s"), args[0], []string{"NAME=status"}, []string{"sh", "-c", script})
+		}
+		fmt.Println(run("grep TracerPid /proc/self/status >$NAME"), run("exit 3"), strings.Fields(string(must(os.ReadFile(filepath.Join(args[0], "status"))))))
+	}
+	// A program under test could leave its isolation in this way.
+	roles["child-runs-outside"] = func(args []string) { check(role("asks-for-outside", args[0]).Run()) }
+	roles["asks-for-outside"] = func(args []string) {
+		fmt.Println(Outside(context.Background(), filepath.Join(args[0], "s"), "", nil, []string{"true"}))
+	}
+}
+
+func TestOutside(t *testing.T) {
+	for name, want := range map[string]string{"runs-outside": "<nil> exit status 3 [TracerPid: 0]", "child-runs-outside": "the clock has not started true"} {
+		if got := onClock(t, name, t.TempDir()); got != want {
+			t.Errorf("%s: got %q, want %q", name, got, want)
+		}
 	}
 }
 

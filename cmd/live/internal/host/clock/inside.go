@@ -26,9 +26,6 @@ func Copy(socket string) bool { return tracer.Ask(tracer.Copy, 0, []byte(socket)
 // IsCopy reports whether this process is on the clock of such a copy.
 func IsCopy() bool { return tracer.Ask(tracer.IsCopy, 0, nil) }
 
-// Ignore lets the clock jump while a child works. No process may wait for that child with a timeout.
-func Ignore(pid int) { tracer.Ask(tracer.Ignore, time.Duration(pid), nil) }
-
 // Hold keeps the clock from jumping for some real time.
 func Hold(d time.Duration) { tracer.Ask(tracer.Hold, d, nil) }
 

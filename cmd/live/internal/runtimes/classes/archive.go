@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"net/url"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -52,14 +51,13 @@ func (j JVM) Archive(ctx context.Context, in *cache.Cache, lists, pid string) (s
 		return "", err
 	}
 	dir, err := in.Make(key, func(dir string) error {
-		dump := exec.CommandContext(ctx, j.Java, "-Xshare:dump", "-XX:SharedClassListFile="+list, "-XX:-UsePerfData",
-			"-XX:SharedArchiveFile="+filepath.Join(dir, archiveName), "-XX:ErrorFile="+filepath.Join(dir, "error"), "-cp", classPath)
-		dump.Dir, dump.Env = j.Dir, slices.DeleteFunc(slices.Clone(j.Env), func(v string) bool { return !keptForDump.MatchString(v) })
-		if err := dump.Start(); err != nil {
-			return err
+		dump := []string{
+			j.Java, "-Xshare:dump", "-XX:SharedClassListFile=" + list, "-XX:-UsePerfData",
+			"-XX:SharedArchiveFile=" + filepath.Join(dir, archiveName), "-XX:ErrorFile=" + filepath.Join(dir, "error"), "-cp", classPath,
 		}
-		clock.Ignore(dump.Process.Pid)
-		if err := dump.Wait(); err != nil {
+		env := slices.DeleteFunc(slices.Clone(j.Env), func(v string) bool { return !keptForDump.MatchString(v) })
+		// The JVM calls stat for each class and jar, and a tracer would stop each of these calls.
+		if err := clock.Outside(ctx, list+".socket", j.Dir, env, dump); err != nil {
 			return err
 		}
 		if now, _, _ := j.key(); now != key {

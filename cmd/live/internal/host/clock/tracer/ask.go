@@ -42,12 +42,12 @@ func (t *tracer) serve(c *call) {
 	case Stop:
 		t.starts--
 	case Copy:
-		if t.copy(c.sent()) != nil {
+		if !t.beside(c, t.copy()) {
 			answer = 0
 		}
-	case Ignore:
-		if th := t.threads[int(c.args[3])]; th != nil {
-			th.ignored = true
+	case Outside:
+		if !t.beside(c, runOutside) {
+			answer = 0
 		}
 	case IsCopy:
 		if !t.Copy {

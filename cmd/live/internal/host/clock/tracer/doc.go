@@ -11,7 +11,7 @@
 // # Reading order
 //
 //   - launch.go: the tracer's process. ask.go: what the command can ask of it. loop.go: the stops of threads.
-//   - copies.go: further tracers for the same command.
+//   - copies.go: further tracers for the same command. outside.go: programs without a tracer.
 //   - calls.go: the table of system calls. filter.go: the filter that is made of it. vdso.go: reading the time.
 //   - waits.go: timeouts. lateness.go: how late they may be. pollers.go: endless short ones. spin.go: timeouts of 0.
 //   - signals.go: signals that interrupt a wait.

@@ -55,9 +55,6 @@ func (t *tracer) nextJump() time.Duration {
 	real, latest := now(), never
 	done := real + time.Duration(len(t.processes))*perProcess
 	for _, p := range t.processes {
-		if p.ignored {
-			continue
-		}
 		for _, th := range p.threads {
 			if w := th.wait; w != nil && !th.paused {
 				if w.byKernel <= done || w.until <= real+t.ahead {
@@ -90,7 +87,7 @@ func (t *tracer) lastTimeout(upTo time.Duration) (last time.Duration) {
 
 // allWait reports whether there is a moment at which no thread runs, is ready to run, or waits for a disk or the tracer.
 func (t *tracer) allWait() bool {
-	if t.busy != nil && !t.busy.ignored && !t.waits(t.busy) {
+	if t.busy != nil && !t.waits(t.busy) {
 		t.suspect(t.busy.process)
 		return false
 	}
@@ -100,7 +97,7 @@ func (t *tracer) allWait() bool {
 			if hasRun {
 				p.hasRun = p.used != p.checkedAt
 			}
-			if p.hasRun == hasRun && !p.ignored && !t.allWaitIn(p) {
+			if p.hasRun == hasRun && !t.allWaitIn(p) {
 				return false
 			}
 		}
@@ -127,9 +124,7 @@ func (t *tracer) allWaitIn(p *process) bool {
 
 func (t *tracer) cpuTime() (sum time.Duration) {
 	for _, p := range t.processes {
-		if !p.ignored {
-			sum += p.cpuTime()
-		}
+		sum += p.cpuTime()
 	}
 	return sum
 }

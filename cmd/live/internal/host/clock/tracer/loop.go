@@ -139,7 +139,6 @@ func (t *tracer) executed(pid int) {
 	}
 	if old != nil {
 		th.keepTimersOf(old.process)
-		th.ignored = old.ignored
 	}
 	if !t.vdso.patch(th.process, t.ahead) {
 		t.cannotFollow(th, "has a clock that this system does not let the test change")

@@ -24,7 +24,6 @@ type process struct {
 	used      time.Duration // the last result of cpuTime
 	checkedAt time.Duration // that time when all its threads were last seen to wait
 	hasRun    bool          // since then
-	ignored   bool          // the clock jumps even while it runs
 	spin
 
 	timers   []*timer

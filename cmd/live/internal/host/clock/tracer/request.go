@@ -25,5 +25,11 @@ const (
 	Stop
 	Copy
 	IsCopy
-	Ignore
+	Outside
 )
+
+// Job is a program that is to run outside of the clock.
+type Job struct {
+	Dir       string
+	Env, Args []string
+}

@@ -136,7 +136,7 @@ func (t *tracer) endDue(checked bool) {
 			}
 			if due := t.due(th.wait); due > real {
 				t.nextDue = min(t.nextDue, due)
-			} else if (!checked || p.ignored) && !t.waits(th) { // it may not have got to its call yet
+			} else if !checked && !t.waits(th) { // it may not have got to its call yet
 				t.nextDue = min(t.nextDue, real+again)
 			} else if th.wait != nil {
 				th.interrupted = ptrace(unix.PTRACE_INTERRUPT, th.id, 0) == nil
