@@ -44,7 +44,7 @@ func (t *Program) outlastTimer(ctx context.Context) error {
 func (a *attempt) feed(source *input.Source, pace sim.Pace, earlier []byte) rows.Reader {
 	plan := input.Plan{Topic: source.Topic, Records: a.base.Records, With: a.base.found.Delivery.With}
 	if a.Schedule.Input == schedule.Flood {
-		plan.Records = input.FloodSize(int(a.config.Hop.Partitions))
+		plan.Records = input.FloodSize(int(a.config.Hop.Partitions)) + 1 // so one batch has an odd size
 	}
 	a.Program.SmallIDs = source.Small() || strings.Contains(a.config.Hop.Request, "{int}")
 	n := plan.Records + input.ExtraIDs(plan.With)

@@ -40,6 +40,8 @@ type GateConfig struct {
 	Operate func(life *engine.Progress, f schedule.Fault) model.Event
 	Deploy  func(overlap bool) // see [engine.Surroundings]
 	Downs   string             // the file of the sinks that are down
+	// Latency is for how long each write of a record is on its way, before the history and the faults see it.
+	Latency time.Duration
 }
 
 // Gate is the [tap.Gate] of one life, in real time. It records crossings in the order of their arrival, carries
@@ -67,11 +69,21 @@ type arrival struct {
 type held struct {
 	engine.Crossing
 	gate *Gate
-	late time.Duration // how long a fault delays it
+	late time.Duration // how long it is delayed
+	due  time.Time     // the end of its latency
 }
 
 func (g *Gate) hold(c *tap.Crossing) *held {
-	return &held{Crossing: engine.Crossing{Crossing: c}, gate: g}
+	h := &held{Crossing: engine.Crossing{Crossing: c}, gate: g}
+	if g.Latency > 0 && writesRecord(&c.Event) {
+		h.due = time.Now().Add(g.Latency)
+	}
+	return h
+}
+
+func writesRecord(e *model.Event) bool {
+	return e.Kind == model.Request && e.Op == "Produce" ||
+		e.Kind == model.Call && e.Meaning().Does != model.Reads && slices.ContainsFunc(e.Parts, func(p model.Part) bool { return len(p.Records) > 0 })
 }
 
 // NewGate returns a gate. Nothing passes until [Gate.Run].
@@ -186,10 +198,13 @@ func (g *Gate) release(stream uint64) {
 	delete(g.held, stream)
 }
 
-// decide carries out the faults for h and lets it pass. If a fault delays h, it returns false.
+// decide carries out the faults for h and lets it pass. If h is delayed, it returns false.
 func (g *Gate) decide(h *held) bool {
 	if g.probed != nil && g.probed.Stream == h.Stream {
 		return true
+	}
+	if h.late = time.Until(h.due); h.late > 0 {
+		return false
 	}
 	if !h.Gone() {
 		h.Meet(g.life, g.Plan)

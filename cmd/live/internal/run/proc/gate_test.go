@@ -11,6 +11,8 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/proc"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/worlds"
@@ -194,4 +196,22 @@ func TestOverIsOver(t *testing.T) {
 	<-b.dead
 	b.gate.Note(b.life, model.Event{Kind: model.Note, Op: "ack"})
 	b.want("crash  ")
+}
+
+// TestLatency has a write of a record, and a call that the program makes a moment later without waiting for it.
+func TestLatency(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := newBench(t)
+		b.gate.Latency = time.Second
+		go func() {
+			write := model.Event{Op: "insert", Parts: []model.Part{{Records: []model.Record{{ID: "a"}}}}}
+			_ = b.life.Call(t.Context(), tap.Call{Event: write, Apply: func(context.Context, *model.Event) error { return nil }})
+		}()
+		time.Sleep(time.Millisecond)
+		if err := b.put("offsets"); err != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(time.Second)
+		b.want("call put ", "return put done", "call insert ", "return insert done")
+	})
 }

@@ -79,8 +79,8 @@ func (l Life) Run(ctx context.Context) error {
 	sup.away.Store(int64(l.Away))
 	gate := NewGate(GateConfig{
 		File: file, Plan: newPlan(s, file), Sup: sup, Die: die,
-		Stop:   func() { _ = syscall.Kill(os.Getpid(), syscall.SIGTERM) }, // cannot fail
-		Downs:  l.Folder.downs(s.Faults),
+		Stop:  func() { _ = syscall.Kill(os.Getpid(), syscall.SIGTERM) }, // cannot fail
+		Downs: l.Folder.downs(s.Faults), Latency: l.latency(s),
 		Deploy: func(overlap bool) { wire.Send(Message{Op: Deploys, Overlap: overlap}) },
 		Operate: func(life *engine.Progress, f schedule.Fault) model.Event {
 			return operate(ctx, m.Target, life, f)
@@ -128,6 +128,15 @@ func (l Life) Run(ctx context.Context) error {
 		err = ErrAgain
 	}
 	return err
+}
+
+// latency lets the writes of a flood take a moment, as on a network. A commit that does not wait for one of them then arrives first,
+// and shows a crash state.
+func (l Life) latency(s schedule.Schedule) time.Duration {
+	if s.Input != schedule.Flood || l.Number > 1 {
+		return 0
+	}
+	return 2 * time.Millisecond
 }
 
 // newFile creates the file for the events of the life, and begins to count its output.
