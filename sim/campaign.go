@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"math"
 	"testing"
 	"time"
@@ -265,7 +266,7 @@ func (r *hunt) schedule(seed uint64, faults []schedule.Fault) schedule.Schedule 
 func (r *hunt) judge(res *Result, s schedule.Schedule) bool {
 	shrinking := r.found != nil
 	broken := r.broken(res)
-	if !shrinking {
+	if s.Input = cmp.Or(res.Input, s.Input); !shrinking {
 		r.count(res, s)
 	} else {
 		r.shrinks++

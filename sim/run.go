@@ -27,6 +27,8 @@ type Result struct {
 	Kills map[string]int `json:"kills,omitempty"`
 	// Unfired are the faults that did nothing, because their event did not come.
 	Unfired []schedule.Fault `json:"unfired,omitempty"`
+	// Input replaces that of the schedule, unless it is "". A [Runner] may have needed other input to show a failure again.
+	Input string `json:"-"`
 
 	crashes bool // whether the server in World.Outside can crash
 }

@@ -126,7 +126,6 @@ func (r *runner) reproduce(s schedule.Schedule, first *Run) (_ played, shows boo
 // repeats is Repeats of a [sim.Runner]. A stuck program is not played again, because that takes minutes.
 func (r *runner) repeats(f *sim.Failure) bool {
 	first := r.broken[f.Result.History]
-	f.Schedule.Input = first.Schedule.Input // it may have taken a flood to reproduce
 	if isNew := r.Replay == nil && f.File == ""; isNew && r.replaysOf(f).Played == 0 && r.Drop != nil && first.Disturbance("") == "" {
 		r.pool.close()
 		again, _ := r.reproduce(first.Schedule, first)

@@ -97,7 +97,7 @@ func (r *Run) Begun() bool {
 // Result returns the run as a campaign needs it.
 func (r *Run) Result() *sim.Result {
 	return &sim.Result{
-		History: r.History, Broken: r.Broken, Kills: r.Where,
+		History: r.History, Broken: r.Broken, Kills: r.Where, Input: r.Schedule.Input,
 		Unfired: slices.DeleteFunc(slices.Clone(r.Schedule.Faults), func(f schedule.Fault) bool {
 			return !slices.Contains(r.Unfired, f.String())
 		}),
