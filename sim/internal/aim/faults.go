@@ -204,11 +204,22 @@ func (t target) next(after *model.Event, such func(*model.Event) bool) *model.Ev
 }
 
 // lead returns half of the time between the cause and the request.
-func (t target) lead() time.Duration {
-	if t.cause == nil {
+func (t target) lead() time.Duration { return t.halfWait().Truncate(t.plan.precision()) }
+
+func (s *step) halfWait() time.Duration {
+	if s.cause == nil {
 		return 0
 	}
-	return ((t.At - t.cause.At) / 2).Truncate(time.Millisecond)
+	return ((s.At - s.cause.At) / 2).Truncate(time.Millisecond)
+}
+
+// precision returns by how much the time between two events may differ in the next run. In real time, SIGTERM after 7 ms and after 9 ms
+// are the same fault.
+func (o Options) precision() time.Duration {
+	if o.RealTime {
+		return 50 * time.Millisecond
+	}
+	return time.Millisecond
 }
 
 // commitMargin is how long a late request waits beyond the time of the commit.

@@ -20,6 +20,8 @@ type goal struct {
 	at     schedule.Point // the request
 	// tried counts the runs that have not earned the cell, and came those among them that had a request of the row.
 	tried, came int
+	// then are trials that are planned once a run has counted for the goal.
+	then []*Trial
 }
 
 // result is what the trials of one recipe have reached at a row, for one turn.

@@ -179,12 +179,32 @@ func (p *Plan) expand(from *Trial, in *run) {
 			r.refusals++
 		}
 	}
+	if p.RealTime {
+		p.tryRebalanceOnce(from)
+	}
 	p.queue = slices.DeleteFunc(p.queue, func(t *Trial) bool {
 		others := t.depth == 1 && t.kills == nil && !p.Shard.Has(t.rank[1])
 		if others {
 			p.elsewhere = append(p.elsewhere, t)
 		}
 		return others
+	})
+}
+
+// tryRebalanceOnce lets the trials at the requests in the rebalance of a run wait for the first of them. A real process may have had work
+// at that heartbeat only by chance. Then each trial would cost some starts, and meet nothing.
+func (p *Plan) tryRebalanceOnce(from *Trial) {
+	var first *goal
+	p.queue = slices.DeleteFunc(p.queue, func(t *Trial) bool {
+		switch {
+		case len(t.goals) != 1 || t.goals[0].from != from || t.goals[0].row.path != inRebalance:
+			return false
+		case first == nil:
+			first = &t.goals[0]
+			return false
+		}
+		first.then = append(first.then, t)
+		return true
 	})
 }
 
@@ -299,7 +319,7 @@ func (p *Plan) Done(t *Trial, o Outcome) (met []Cell) {
 	for _, g := range t.goals {
 		if p.settle(g, in, len(o.Broken) > 0) {
 			g.row.cells[g.recipe.column].Add(t.Schedule, o.Broken, o.Unclaimed, o.Unknown)
-			met = append(met, g.cell())
+			met, p.queue = append(met, g.cell()), append(p.queue, g.then...)
 		}
 	}
 	if len(o.Broken) == 0 && !t.long && (t.depth == 0 || t.goals[0].recipe.leadsOn()) {

@@ -38,6 +38,43 @@ func TestRetriesAreRefusedEarlyInRealTime(t *testing.T) {
 	}
 }
 
+// TestRebalanceIsTriedOnce has a process that writes in a rebalance. Further faults come there only if the next run does so too.
+func TestRebalanceIsTriedOnce(t *testing.T) {
+	const row = "INSERT" + inRebalance
+	play := func(trial *Trial, writes bool) Outcome {
+		run := newScript()
+		run.add(0, model.Request, "JoinGroup", "")
+		run.add(1, model.Reply, "Fetch", "a")
+		run.add(2, model.Request, "Heartbeat", "")
+		if trial != nil {
+			run.strike(model.Fault, trial.Schedule.Faults[0])
+			run.add(2, model.Reply, "Heartbeat", "")
+			run.Events()[run.Len()-1].Err = "REBALANCE_IN_PROGRESS"
+		}
+		if writes && trial != nil && len(trial.Schedule.Faults) > 1 {
+			run.strike(model.Fault, trial.Schedule.Faults[1])
+		}
+		if writes {
+			run.add(2, model.Call, model.SQL+"insert", "a")
+		}
+		return Outcome{History: &run.History}
+	}
+	for _, again := range []bool{false, true} {
+		p := New(Options{Procs: []string{"program/0"}, Verbs: schedule.DefaultVerbs(), RealTime: true})
+		p.Learn(schedule.Schedule{World: "program"}, play(nil, true).History)
+		rejoin := trialOf(t, p, Cell{"INSERT", rebalance})
+		p.Done(rejoin, play(rejoin, true))
+		planned := func(column string) bool {
+			return slices.ContainsFunc(p.queue, func(t *Trial) bool { return len(t.goals) > 0 && t.goals[0].cell() == Cell{row, column} })
+		}
+		early := planned(sigterm)
+		first := trialOf(t, p, Cell{row, killed})
+		if p.Done(first, play(first, again)); early || planned(sigterm) != again {
+			t.Errorf("the write comes again: %v. SIGTERM there is planned at first: %v, and then: %v", again, early, planned(sigterm))
+		}
+	}
+}
+
 func TestRarePathsComeEarlyInRealTime(t *testing.T) {
 	inputs := []string{schedule.Steady, schedule.Bursts, schedule.Flood}
 	p := New(Options{Procs: []string{"program/0"}, Verbs: schedule.DefaultVerbs(), RealTime: true, Inputs: inputs})

@@ -97,7 +97,7 @@ func firstWithInput(all []*step) *step {
 
 // longestWait returns the request that comes longest after its cause.
 func longestWait(all []*step) *step {
-	return slices.MaxFunc(all, func(a, b *step) int { return cmp.Compare(target{step: a}.lead(), target{step: b}.lead()) })
+	return slices.MaxFunc(all, func(a, b *step) int { return cmp.Compare(a.halfWait(), b.halfWait()) })
 }
 
 // The faults that show whether a program gives up after some retries: a final error each time, or the error that it has had.

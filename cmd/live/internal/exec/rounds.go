@@ -19,7 +19,7 @@ import (
 )
 
 // mostRounds is how many schedules share a run. Each round reads the output of all earlier ones again.
-const mostRounds = 10
+const mostRounds = 20
 
 // mostWasted is by how many the rounds that must be played again may outnumber those that count.
 const mostWasted = 3

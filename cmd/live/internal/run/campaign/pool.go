@@ -37,11 +37,12 @@ type job struct {
 	played
 	by         *Worker // nil unless it runs
 	ended      bool
-	concurrent bool // other runs or rounds may have disturbed it
-	own        bool // it has tested nothing as a round
-	stalls     bool // it may need minutes to end
-	failing    bool // it has broken a property, which its worker checks
-	lacks      bool // it is in the long wait for a write, and will fail without it
+	concurrent bool    // other runs or rounds may have disturbed it
+	own        bool    // it has tested nothing as a round
+	room       *Worker // that ends its run, because the job needs a new process
+	stalls     bool    // it may need minutes to end
+	failing    bool    // it has broken a property, which its worker checks
+	lacks      bool    // it is in the long wait for a write, and will fail without it
 }
 
 func (j *job) waits() bool { return j.by == nil && !j.ended }
@@ -307,14 +308,23 @@ func (w *Worker) Concurrent() bool {
 	return w.job.concurrent
 }
 
-// spare returns a job that can be the worker's next round, or nil.
+// spare returns the job for the worker's next round, or nil. If the next job needs a new process, one worker makes room for it. Otherwise
+// it would wait behind all later rounds.
 func (w *Worker) spare(fits func(schedule.Schedule) bool) *job {
-	wanted := w.wanted()
-	i := slices.IndexFunc(wanted, func(j *job) bool { return j.waits() && !j.own && fits(j.Schedule) })
-	if i < 0 || w.stopped || w.noRounds || w.late() {
+	if w.stopped || w.noRounds || w.late() {
 		return nil
 	}
-	return wanted[i]
+	for _, j := range w.wanted() {
+		switch {
+		case !j.waits():
+		case !j.own && fits(j.Schedule):
+			return j
+		case j.room == w || !slices.Contains(w.busy, j.room):
+			j.room = w
+			return nil
+		}
+	}
+	return nil
 }
 
 // HasMore reports whether there is a schedule for another round.

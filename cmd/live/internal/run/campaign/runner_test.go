@@ -251,8 +251,20 @@ func TestLaterRoundIsReplayedWithFlood(t *testing.T) {
 	for whole, want := range map[*model.History]string{nil: "", new(model.History): schedule.Flood} {
 		first := runOf(lost)
 		first.Whole = whole
-		if got := r.alone(schedule.Schedule{}, played{run: first}); !got.failed() || got.run.Schedule.Input != want {
+		if got := r.alone(schedule.Schedule{}, played{run: first}); !got.failed() || got.run.Result().Input != want {
 			t.Errorf("the run that counts has the input %q, want %q, and breaks %v", got.run.Schedule.Input, want, got.run.Broken)
 		}
+	}
+}
+
+// TestRoomForNewProcess has two runs, and a next schedule that cannot be a round. One run ends for it, and the other one goes on.
+func TestRoomForNewProcess(t *testing.T) {
+	p := &pool{late: func() bool { return false }}
+	jobs := p.offer([]schedule.Schedule{{Input: schedule.Flood}, {Seed: 2}})
+	first, second := &Worker{pool: p}, &Worker{pool: p}
+	p.busy = []*Worker{first, second}
+	fits := func(s schedule.Schedule) bool { return s.Input == "" }
+	if first.HasMore(fits) || second.spare(fits) != jobs[1] || first.HasMore(fits) {
+		t.Error("only the first run must end")
 	}
 }

@@ -43,21 +43,25 @@ func NewFit(h *model.History) Fit {
 	return f
 }
 
-// Has reports whether a schedule can be a later round. Its faults must be at the requests that records cause. A delay
-// that has to outlast a commit is measured from the start of the process, so it does not fit. Nor does a kill that counts
-// more than two requests of its kind: the 25th record of a round is not the 25th of the process.
+// Has reports whether a schedule can be a later round.
 func (f Fit) Has(s schedule.Schedule) bool {
-	does := func(do schedule.Do) bool {
-		return slices.ContainsFunc(s.Faults, func(fault schedule.Fault) bool { return fault.Action.Do == do })
+	return len(s.Faults) > 0 && s.Input != schedule.Flood && !Demotes(s) && !Splits(s) && !slices.ContainsFunc(s.Faults, f.needsNewProcess)
+}
+
+// needsNewProcess reports whether a fault would strike elsewhere in a later round. It must be at a request that records cause, or at their
+// delivery. And a kill must not count far: the 25th record of a round is not the 25th of the process.
+func (f Fit) needsNewProcess(fault schedule.Fault) bool {
+	at := fault.At
+	switch kafka := at.Kind == model.Request || at.Kind == model.Reply; {
+	case at.Life > 1:
+		return false
+	case fault.Action.Do == schedule.Kill && at.Among != "" && at.Nth > 2:
+		return true
+	case at.Op == "Fetch":
+		return at.Among == "" // it also counts those without records
+	default:
+		return f.setup[operation{at.Proc, at.Op}] || schedule.Frequent(at.Op) || kafka && !schedule.Decides(model.Request, at.Op)
 	}
-	return len(s.Faults) > 0 && s.Input != schedule.Flood && !Demotes(s) && !Splits(s) && !(does(schedule.Delay) && does(schedule.Kill)) &&
-		!slices.ContainsFunc(s.Faults, func(fault schedule.Fault) bool {
-			at := fault.At
-			kafka := at.Kind == model.Request || at.Kind == model.Reply
-			counts := fault.Action.Do == schedule.Kill && at.Among != "" && at.Nth > 2
-			return at.Life == 1 && (counts || f.setup[operation{at.Proc, at.Op}] || schedule.Frequent(at.Op) ||
-				kafka && !schedule.Decides(model.Request, at.Op))
-		})
 }
 
 // Struck reports whether a round has had the faults of its schedule. Of errors in a row, the first is enough, because a
