@@ -69,8 +69,16 @@ func (n *namer) name(x *Exchange) (statement, model.Event) {
 		}
 	}
 	main := n.main(x, all)
-	main.Parts = partsOf(all)
+	main.Parts, main.Opens = partsOf(all), main.Op != "begin" && leavesOpen(all)
 	return main, n.tx.Event(main.Statement, ids)
+}
+
+// leavesOpen reports whether some statements begin a transaction, and do not end it. JDBC sends BEGIN together with the first statement.
+func leavesOpen(all []statement) (open bool) {
+	for _, s := range all {
+		open = s.Op == "begin" || open && s.Op != "commit" && s.Op != "rollback"
+	}
+	return open
 }
 
 // follow returns the statements that a message runs, and the values that it has. The server refuses a damaged one.

@@ -30,7 +30,7 @@ type Statement struct {
 	// Op is its verb, such as "insert". Shape is its text without values. Table may be "".
 	Op, Table, Shape string
 	Weight           Weight
-	// Opens says that it begins a transaction without a BEGIN.
+	// Opens says that it begins a transaction, although it is not named BEGIN.
 	Opens bool
 	// Locks says that it reads rows, and waits for their locks.
 	Locks bool
