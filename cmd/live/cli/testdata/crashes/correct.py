@@ -99,7 +99,8 @@ def transactions():
     for batch in batches():
         producer.begin_transaction()
         ends = {r.partition(): TopicPartition(r.topic(), r.partition(), r.offset() + 1) for r in batch}
-        producer.send_offsets_to_transaction(list(ends.values()), consumer.consumer_group_metadata())
+        # Without a timeout, this call can hang for ever after a broken connection: github.com/confluentinc/librdkafka/issues/5511
+        producer.send_offsets_to_transaction(list(ends.values()), consumer.consumer_group_metadata(), 30)
         for record in batch:
             producer.produce("invoices", record.value())
         producer.commit_transaction()
