@@ -89,3 +89,21 @@ func TestRarePathsComeEarlyInRealTime(t *testing.T) {
 		t.Errorf("the kill is at %d, the flood at %d, and bursts at %d", slices.Index(all, rare.trial), first(schedule.Flood), first(schedule.Bursts))
 	}
 }
+
+func TestOffsetsFirstInATransaction(t *testing.T) {
+	for commit, want := range map[string]string{"OffsetCommit": "Produce out", "TxnOffsetCommit": ""} {
+		h, txn := new(model.History), map[string]string{"TxnOffsetCommit": "x"}[commit]
+		for _, e := range []model.Event{
+			{Kind: model.Reply, Op: "Fetch", Parts: []model.Part{{Topic: "in", Records: []model.Record{{ID: "a"}}}}},
+			{Kind: model.Request, Op: commit, TxnID: txn, Parts: []model.Part{{Topic: "in", Offset: 1}}},
+			{Kind: model.Request, Op: "Produce", TxnID: txn, Parts: []model.Part{{Topic: "out", Records: []model.Record{{ID: "a"}}}}},
+		} {
+			e.Proc, e.Life, e.Nth = "program/0", 1, 1
+			h.Append(e)
+		}
+		p := New(Options{Procs: []string{"program/0"}, Verbs: schedule.DefaultVerbs()})
+		if p.Learn(schedule.Schedule{World: "program"}, h); p.CommittedFirst() != want {
+			t.Errorf("after %s: %q is committed first", commit, p.CommittedFirst())
+		}
+	}
+}

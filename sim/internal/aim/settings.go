@@ -34,7 +34,7 @@ func (p *Plan) seeSettings(h *model.History, in *run) {
 	p.startsAtEnd = p.startsAtEnd || slices.Contains(seen.Start, "end")
 	written := make(map[model.Position]bool)
 	for _, s := range in.steps {
-		if s.class != writes || s.record == nil {
+		if s.class != writes || s.record == nil || s.TxnID != "" { // a transaction may send its offsets first
 			continue
 		}
 		if !written[s.record.Position] && s.stake >= withInput+commitFirst && p.committedFirst == "" {

@@ -99,8 +99,7 @@ def transactions():
     for batch in batches():
         producer.begin_transaction()
         ends = {r.partition(): TopicPartition(r.topic(), r.partition(), r.offset() + 1) for r in batch}
-        # Without a timeout, this call can hang for ever after a broken connection: github.com/confluentinc/librdkafka/issues/5511
-        producer.send_offsets_to_transaction(list(ends.values()), consumer.consumer_group_metadata(), 30)
+        producer.send_offsets_to_transaction(list(ends.values()), consumer.consumer_group_metadata())
         for record in batch:
             producer.produce("invoices", record.value())
         producer.commit_transaction()
