@@ -94,7 +94,8 @@ def at_most_once():
 
 def transactions():
     """The offsets are sent before the records. Any error ends the process."""
-    producer = Producer({"bootstrap.servers": "localhost:9092", "transactional.id": "loader"})
+    # After a new bootstrap, send_offsets_to_transaction can hang for ever: github.com/confluentinc/librdkafka/issues/5511
+    producer = Producer({"bootstrap.servers": "localhost:9092", "transactional.id": "loader", "metadata.recovery.strategy": "none"})
     producer.init_transactions()
     for batch in batches():
         producer.begin_transaction()
