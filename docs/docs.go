@@ -15,16 +15,32 @@ import (
 // block is a block of code, after its language.
 var block = regexp.MustCompile("(?ms)^ *```(\\w*)\n(.*?)^ *```$")
 
-// Commands returns what asks for the help of each command in README.md and docs/*.md that calls one of the
+// Pages returns the paths of README.md and of the manual's pages, without those that are generated.
+func Pages(root string) ([]string, error) {
+	all := []string{filepath.Join(root, "README.md")}
+	for _, folder := range []string{"tutorials", "guides", "reference", "explanations"} {
+		found, err := filepath.Glob(filepath.Join(root, "docs", folder, "*.md"))
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, slices.DeleteFunc(found, func(path string) bool {
+			text, _ := os.ReadFile(path) // the caller gets that error
+			return strings.Contains(string(text), "<!-- Generated")
+		})...)
+	}
+	return all, nil
+}
+
+// Commands returns what asks for the help of each command in the [Pages] that calls one of the
 // programs, with the flags that it has there. Root is the folder of the repository.
 func Commands(root string, programs ...string) (all [][]string, err error) {
-	pages, err := filepath.Glob(filepath.Join(root, "docs", "*.md"))
+	pages, err := Pages(root)
 	if err != nil {
 		return nil, err
 	}
 	call := regexp.MustCompile(`(?m)(?:^|[ /(])(?:` + strings.Join(programs, "|") + `)((?: (?:'[^'\n]*'|[^\s#)"'])+)*)`)
 	word := regexp.MustCompile(`(?:'[^']*'|[^\s'])+`)
-	for _, path := range append(pages, filepath.Join(root, "README.md")) {
+	for _, path := range pages {
 		text, err := os.ReadFile(path)
 		if err != nil {
 			return nil, err

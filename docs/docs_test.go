@@ -59,7 +59,7 @@ func anchors(t *testing.T, path string) (all []string) {
 		t.Fatal(err)
 	}
 	for _, m := range heading.FindAllStringSubmatch(block.ReplaceAllString(string(text), ""), -1) {
-		plain := marks.ReplaceAllString(strings.ToLower(m[1]), "")
+		plain := marks.ReplaceAllString(strings.ToLower(link.ReplaceAllString(m[1], "")), "")
 		all = append(all, strings.ReplaceAll(plain, " ", "-"))
 	}
 	return all
@@ -72,8 +72,12 @@ func TestCode(t *testing.T) {
 	for _, text := range files(t, ".go") {
 		code.WriteString(indent.ReplaceAllString(text, ""))
 	}
+	pages, err := Pages("..")
+	if err != nil {
+		t.Fatal(err)
+	}
 	for path, text := range files(t, ".md") {
-		if strings.Count(path, "/") > 2 { // decisions and findings show parts
+		if !slices.Contains(pages, path) { // decisions and findings show parts
 			continue
 		}
 		for _, m := range block.FindAllStringSubmatch(text, -1) {

@@ -21,7 +21,7 @@ const (
 
 // TestPackages wants each public package to say whether it is for users, and the manual to list those that are.
 func TestPackages(t *testing.T) {
-	const path = "../docs/install.md"
+	const path = "../docs/guides/install.md"
 	var want []string
 	for name, comment := range publicPackages(t) {
 		lines := strings.Split(comment, "\n")

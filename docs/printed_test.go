@@ -8,36 +8,30 @@ import (
 	"testing"
 )
 
-// released are the addresses that messages of releases print. They must work for as long as those releases are in use.
-var released = []string{
-	"docs/exec.md", "docs/verdicts.md#rules",
-	// The causes of 146d2420.
-	"docs/causes.md#commits-first",
-	"docs/causes.md#confirms-first",
-	"docs/causes.md#resumes-too-late",
-	"docs/causes.md#does-not-wait-for-the-response",
-	"docs/causes.md#goes-on-after-an-error",
-	"docs/causes.md#gives-up-after-some-tries",
-	"docs/causes.md#weak-acks",
-	"docs/causes.md#no-flush-at-shutdown",
-	"docs/causes.md#dual-write",
-	"docs/causes.md#marker-before-the-work",
-	"docs/causes.md#a-write-that-is-not-idempotent",
-	"docs/causes.md#an-idempotency-key-that-collides",
-	"docs/causes.md#a-stale-write-after-a-rebalance",
-	"docs/causes.md#a-poison-record",
-	"docs/causes.md#a-consumer-that-stops-while-its-process-lives",
-	"docs/causes.md#no-commit-for-a-skipped-record",
-	"docs/causes.md#removes-its-data-at-each-start",
-	"docs/causes.md#starts-at-the-end",
+// released returns the addresses that messages of releases print. They must work for as long as those releases are in use.
+func released() []string {
+	all := []string{"docs/exec.md", "docs/reach.md", "docs/verdicts.md#rules"}
+	for cause := range strings.FieldsSeq(releasedCauses) {
+		all = append(all, "docs/causes.md#"+cause)
+	}
+	return all
 }
+
+const releasedCauses = `
+commits-first confirms-first resumes-too-late does-not-wait-for-the-response goes-on-after-an-error gives-up-after-some-tries
+weak-acks no-flush-at-shutdown dual-write marker-before-the-work a-write-that-is-not-idempotent a-short-memory-of-duplicates
+an-idempotency-key-that-collides a-stale-write-after-a-rebalance a-poison-record a-consumer-that-stops-while-its-process-lives
+no-progress-after-an-error members-that-evict-each-other commits-without-any-write an-event-before-its-commit
+passes-a-number-that-commits-later state-without-a-changelog no-commit-for-a-skipped-record commits-one-too-low
+waits-at-a-gap-in-the-offsets starts-at-the-end a-new-group-at-each-start two-programs-share-a-group
+commits-to-a-topic-that-it-does-not-read removes-its-data-at-each-start how-the-cures-are-tested`
 
 var address = regexp.MustCompile(`\bdocs/[\w/-]+\.md(#[\w-]+)?`)
 
 // TestAddresses wants each address that a message prints, or that a comment names, to lead to a page and a heading.
 // TestEachCauseHasATestAndASection in sim/story does that for the causes, whose addresses are computed.
 func TestAddresses(t *testing.T) {
-	named := map[string][]string{"a release": released}
+	named := map[string][]string{"a release": released()}
 	for path, text := range files(t, ".go") {
 		named[path] = address.FindAllString(text, -1)
 	}

@@ -4,6 +4,7 @@ import (
 	"flag"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/hopcheck/hopcheck/docs/internal/reference"
@@ -31,8 +32,8 @@ func TestReference(t *testing.T) {
 	}
 	found, _ := filepath.Glob("reference/*")
 	for _, path := range found {
-		if pages[filepath.Base(path)] == "" {
-			t.Errorf("docs/%s is not generated: move it or delete it", path)
+		if text, _ := os.ReadFile(path); pages[filepath.Base(path)] == "" && strings.Contains(string(text), "<!-- Generated") {
+			t.Errorf("docs/%s is no longer generated: delete it", path)
 		}
 	}
 }

@@ -15,7 +15,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
-// docs/worlds.md refers to this.
+// docs/guides/worlds.md refers to this.
 
 // orders is a fake of the shop's database: a table with the price of each order, by id.
 type orders struct {

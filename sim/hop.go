@@ -55,13 +55,13 @@ type Hop struct {
 	// Request makes HTTP requests the input, instead of records: "POST /orders", or "POST :8080/orders" if the program
 	// listens at several ports. Headers, an empty line and a body may follow, with {id} for the ID. The default body is
 	// the value of a record. Each request is sent once, and must have its effects if it gets 2xx. The text may be an .http
-	// file with a sequence of requests, such as a login, an order and its payment: see docs/producers.md.
+	// file with a sequence of requests, such as a login, an order and its payment: see docs/guides/producers.md.
 	// With [InOrder] or [LatestWins], requests with the same value for the mark {n} follow each other.
 	Request string
 	// Relay is a second program, such as the relay of an outbox. One process runs it, and gets faults too.
 	Relay func(ctx context.Context) error
 	// Pipeline replaces Run by several programs, of which one reads what another writes. The first one gets the input.
-	// Claims are then about the whole, and the report says what each program guarantees: see docs/pipelines.md.
+	// Claims are then about the whole, and the report says what each program guarantees: see docs/guides/pipelines.md.
 	Pipeline []Program
 	// Rest is for how long a program must have written nothing new before something counts as lost. If you set it, or
 	// Request or Relay, commits do not matter. Default for these, and for a program that never commits: 5 minutes.

@@ -30,7 +30,7 @@ func newIndex() sim.Fake {
 	}
 }
 
-// TestIndex is the example of docs/web.md. The program repeats requests, and the index absorbs them.
+// TestIndex is the example of docs/guides/web.md. The program repeats requests, and the index absorbs them.
 func TestIndex(t *testing.T) {
 	sim.CheckHop(t, sim.Hop{
 		Run: indexOrders, Claims: []sim.Claim{sim.ExactlyOnce}, Records: 10,

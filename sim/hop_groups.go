@@ -108,7 +108,7 @@ func CommitsElsewhere(h *model.History) error {
 		if s.Topic != "" && committed != nil && !slices.ContainsFunc(committed, func(topic string) bool { return slices.Contains(reads, topic) }) {
 			return fmt.Errorf("%w: %s commits to a topic that it does not read. It reads %s, and commits offsets of %s. So the group %s "+
 				"never advances, and each restart delivers all records again. Commit each offset under the topic of its record: "+
-				"docs/causes.md#commits-to-a-topic-that-it-does-not-read", ErrNotTested, s.Proc, model.Printable(s.Topic),
+				"docs/reference/causes.md#commits-to-a-topic-that-it-does-not-read", ErrNotTested, s.Proc, model.Printable(s.Topic),
 				model.Printable(strings.Join(committed, " and ")), model.Printable(s.Group))
 		}
 	}

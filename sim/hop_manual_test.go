@@ -12,7 +12,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
-// TestInputOfManual has the fields that docs/input.md shows.
+// TestInputOfManual has the fields that docs/guides/input.md shows.
 func TestInputOfManual(t *testing.T) {
 	copies := func(wrong bool) func(context.Context) error {
 		return eachRecord(wrong, func(j *parcels.Job, r *kgo.Record) error {

@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// docs/start.md begins with this program, and shows all that CheckHop says of it. README.md shows some of these lines.
+// docs/tutorials/start.md begins with this program, and shows all that CheckHop says of it. README.md shows some of these lines.
 
 // Bill writes an invoice for each order.
 func Bill(ctx context.Context) error {
@@ -30,7 +30,7 @@ func Bill(ctx context.Context) error {
 
 func TestBill(t *testing.T) {
 	pages := make(map[string]string)
-	for _, path := range []string{"../README.md", "../docs/start.md"} {
+	for _, path := range []string{"../README.md", "../docs/tutorials/start.md"} {
 		text, err := os.ReadFile(path)
 		if err != nil {
 			t.Fatal(err)
@@ -60,8 +60,8 @@ func TestBill(t *testing.T) {
 		if strings.Contains(line, "VERSIONS") || strings.Contains(line, "digest") {
 			continue
 		}
-		if !strings.Contains(pages["../docs/start.md"], strings.TrimRight(line, " \n")) {
-			t.Fatalf("docs/start.md does not show %q. The text is now:\n%s", line, got)
+		if !strings.Contains(pages["../docs/tutorials/start.md"], strings.TrimRight(line, " \n")) {
+			t.Fatalf("docs/tutorials/start.md does not show %q. The text is now:\n%s", line, got)
 		}
 	}
 	for part := range strings.SplitSeq(strings.Split(pages["../README.md"], "```\n")[1], "...\n") {

@@ -14,7 +14,7 @@
 // # Results
 //
 // A shell can read the output of up: eval "$(live up)". With --json, commands print one object per line. Its
-// fields are in package cli. Progress goes to standard error. docs/ci.md has the exit statuses, which are the
+// fields are in package cli. Progress goes to standard error. docs/guides/ci.md has the exit statuses, which are the
 // same for all commands.
 //
 // # Reading order

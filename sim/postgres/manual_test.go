@@ -18,7 +18,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/postgres/server/servertest"
 )
 
-// These are the programs of docs/databases.md.
+// These are the programs of docs/guides/databases.md.
 
 const url = "postgres://app:secret@db.example.com/shop?sslmode=verify-full"
 
@@ -106,7 +106,7 @@ func TestUpsert(t *testing.T) {
 
 func TestManual(t *testing.T) {
 	servertest.Need(t)
-	page, err := os.ReadFile("../../docs/databases.md")
+	page, err := os.ReadFile("../../docs/guides/databases.md")
 	if err != nil {
 		t.Fatal(err)
 	}

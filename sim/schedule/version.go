@@ -11,7 +11,7 @@ import (
 // Version is the newest format of schedule files that [Parse] understands. [Schedule.Save] writes the oldest one that
 // can hold a schedule as the first line, "version N". A file without that line has version 1.
 //
-// docs/schedules.md and docs/reference/faults.md say what each version adds.
+// docs/reference/schedules.md and docs/reference/faults.md say what each version adds.
 const Version = 6
 
 func (s Schedule) version() int {

@@ -132,7 +132,7 @@ func TestCures(t *testing.T) {
 }
 
 func TestEachCauseHasATestAndASection(t *testing.T) {
-	page, err := os.ReadFile("../../docs/causes.md")
+	page, err := os.ReadFile("../../docs/reference/causes.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -152,7 +152,7 @@ func TestEachCauseHasATestAndASection(t *testing.T) {
 		}
 		_, section, _ := strings.Cut(string(page), "\n## "+strings.ToUpper(c.Name[:1])+c.Name[1:]+"\n")
 		if section, _, _ = strings.Cut(section, "\n## "); !strings.Contains(strings.Join(strings.Fields(section), " "), c.Cure) {
-			t.Errorf("docs/causes.md needs a section %q with this cure: %s", c.Name, c.Cure)
+			t.Errorf("docs/reference/causes.md needs a section %q with this cure: %s", c.Name, c.Cure)
 		}
 	}
 }

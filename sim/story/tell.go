@@ -121,7 +121,7 @@ func (t teller) describe(f *cause.Finding) *Cause {
 	}
 	return &Cause{
 		Name: f.Name, Why: t.short(f.Why), Cure: f.Cure, Client: f.Client, Setting: f.Setting,
-		Page: "docs/causes.md#" + strings.ReplaceAll(f.Name, " ", "-"),
+		Page: "docs/reference/causes.md#" + strings.ReplaceAll(f.Name, " ", "-"),
 	}
 }
 

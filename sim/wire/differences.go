@@ -19,7 +19,7 @@ type Difference struct {
 	Week bool
 }
 
-// Differences are the known ones. docs/limits.md says what they mean for a program.
+// Differences are the known ones. docs/explanations/limits.md says what they mean for a program.
 var Differences = []Difference{
 	{Name: "TwoLeaders", Kafka: 1,
 		Ask: func(ctx context.Context, c Cluster, name, _ string) (any, error) {

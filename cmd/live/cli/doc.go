@@ -6,7 +6,7 @@
 // This package is for users of Hopcheck.
 //
 // A world is a [sim.World]: Kafka programs and the properties that must hold. The command run runs worlds on real
-// servers and kills their programs. `live help` lists all commands, and docs/live.md explains them.
+// servers and kills their programs. `live help` lists all commands, and docs/guides/live.md explains them.
 //
 // Read main.go and the cmd_*.go files (the commands), plan.go (what a run will do) and run_line.go (its result),
 // then campaign.go and exec_line.go (the report of a campaign).

@@ -14,7 +14,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
-// TestExecCures plays each file testdata/cures/PROGRAM/CAUSE.schedule, without and with the cure of docs/clients.md.
+// TestExecCures plays each file testdata/cures/PROGRAM/CAUSE.schedule, without and with the cure of docs/reference/clients.md.
 func TestExecCures(t *testing.T) {
 	clients, spring, frameworks := os.Getenv("HOPCHECK_EXEC"), os.Getenv("HOPCHECK_DATABASES"), os.Getenv("HOPCHECK_CURES")
 	if clients == "" || spring == "" || frameworks == "" {
@@ -82,10 +82,10 @@ func playCure(t *testing.T, file string, want int, command []string, args ...str
 
 func cureInManual(t *testing.T, client, mistake string, nth int) string {
 	t.Helper()
-	page, err := os.ReadFile("../../../docs/clients.md")
+	page, err := os.ReadFile("../../../docs/reference/clients.md")
 	rows := regexp.MustCompile(`\| `+client+` \| `+mistake+` \| (.+) \|`).FindAllSubmatch(page, -1)
 	if len(rows) <= nth {
-		t.Fatalf("docs/clients.md has no row for %s and %q: %v", client, mistake, err)
+		t.Fatalf("docs/reference/clients.md has no row for %s and %q: %v", client, mistake, err)
 	}
 	return strings.ReplaceAll(string(rows[nth][1]), "`", "")
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 )
 
-// TestExecLanguages has a wrong and a right program in each language: those in Python are in docs/exec.md.
+// TestExecLanguages has a wrong and a right program in each language: those in Python are in docs/tutorials/exec.md.
 // HOPCHECK_EXEC is where .ci/more has installed their Kafka clients.
 func TestExecLanguages(t *testing.T) {
 	installed := os.Getenv("HOPCHECK_EXEC")
@@ -18,7 +18,7 @@ func TestExecLanguages(t *testing.T) {
 		t.Skip("`.ci/more exec` runs this")
 	}
 	t.Setenv("NODE_PATH", filepath.Join(installed, "node_modules"))
-	page, err := os.ReadFile("../../../docs/exec.md")
+	page, err := os.ReadFile("../../../docs/tutorials/exec.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -59,7 +59,7 @@ func TestPipelineCalls(t *testing.T) {
 	blames(t, "", "--only=billing", "--kills=2")
 }
 
-// TestPipelineShop follows docs/pipelines.md.
+// TestPipelineShop follows docs/guides/pipelines.md.
 // TestPipelineTickets has a login, an ID that the first program makes up, and a cancellation.
 func TestPipelineTickets(t *testing.T) {
 	if os.Getenv("HOPCHECK_SHOP") == "" {

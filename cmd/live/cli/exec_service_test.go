@@ -148,7 +148,7 @@ func TestExecGivesUp(t *testing.T) {
 
 // TestConfigOfDocs reads the file of the manual.
 func TestConfigOfDocs(t *testing.T) {
-	page, err := os.ReadFile("../../../docs/programs.md")
+	page, err := os.ReadFile("../../../docs/guides/programs.md")
 	_, text, _ := strings.Cut(string(page), "```yaml\n")
 	text, _, _ = strings.Cut(text, "```")
 	path := filepath.Join(t.TempDir(), usualConfig)

@@ -12,7 +12,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/internal/effort"
 )
 
-// TestUser builds the command of docs/worlds.md as its reader does, and runs it. It knows
+// TestUser builds the command of docs/guides/worlds.md as its reader does, and runs it. It knows
 // the reader's world, and none of this module's.
 func TestUser(t *testing.T) {
 	effort.WholeOnly(t)

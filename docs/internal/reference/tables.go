@@ -11,7 +11,7 @@ import (
 
 func faults(s *source, p *page) {
 	schedule, aim := s.in("sim/schedule"), s.in("sim/internal/aim")
-	p.text("# Faults and their times\n\n## Faults of a schedule\nEach is a line of [a schedule file](../schedules.md), which explains the " +
+	p.text("# Faults and their times\n\n## Faults of a schedule\nEach is a line of [a schedule file](schedules.md), which explains the " +
 		"words in capitals. The last column has the first version of the file format that has the fault, or one of its words.")
 	rows := [][]string{{"Line", "What happens", "Version"}}
 	for _, verb := range elements(schedule.declared("verbs")) {
@@ -24,9 +24,9 @@ func faults(s *source, p *page) {
 	}
 	p.table(rows)
 
-	p.text("## How long faults last\nThese are the faults of [the fault table](../campaign.md) that have a fixed time. \"Full time\" is for " +
+	p.text("## How long faults last\nThese are the faults of [the fault table](../explanations/campaign.md) that have a fixed time. \"Full time\" is for " +
 		"simulations and the jumping clock. On the real clock, a fault has its short time if there is one, and its full time only " +
-		"[at the end of some tests](../campaign.md#how-long-faults-last).")
+		"[at the end of some tests](../explanations/campaign.md#how-long-faults-last).")
 	rows = [][]string{{"Column", "Faults", "Full time", "Short time", "Only in simulations", "`--outage` replaces the time"}}
 	for _, recipe := range elements(aim.declared("recipes")) {
 		if field(recipe, "lasts") == nil {
@@ -65,10 +65,10 @@ func withoutRepeats(rows [][]string) (all [][]string) {
 
 func guesses(s *source, p *page) {
 	props := s.in("props")
-	p.text("# Guesses of the judge\n\nThe judge assumes these things about [sinks and rows](../inference.md) unless you state otherwise. " +
+	p.text("# Guesses of the judge\n\nThe judge assumes these things about [sinks and rows](../explanations/inference.md) unless you state otherwise. " +
 		"A sink holds results unless a guess gives it another role, and the first such guess decides. \"Asks\" means that the guess raises " +
-		"[a question](../verdicts.md#questions) whenever it would excuse a run. The last column has " +
-		"[the statement](../verdicts.md#statements) that overrides it.")
+		"[a question](../guides/verdicts.md#questions) whenever it would excuse a run. The last column has " +
+		"[the statement](../guides/verdicts.md#statements) that overrides it.")
 	rows := [][]string{{"If", "Then", "Asks", "Statement"}}
 	for _, g := range elements(props.declared("guesses")) {
 		rows = append(rows, []string{
@@ -81,7 +81,7 @@ func guesses(s *source, p *page) {
 func servers(s *source, p *page) {
 	serve := s.in("sim/serve")
 	p.text("# Servers that a test recognizes\n\nA test recognizes these protocols, so that it can " +
-		"[lead a connection to its own server](../reach.md), or name the server that it lacks. Each test provides Kafka and S3, and " +
+		"[lead a connection to its own server](../explanations/reach.md), or name the server that it lacks. Each test provides Kafka and S3, and " +
 		"`live exec` also provides the schema registry without a flag.")
 	rows := [][]string{{"Protocol", "Usual ports", "URL schemes", "`live exec` provides it with", "If a simulation has no such server"}}
 	for _, protocol := range elements(serve.declared("protocols")) {
@@ -112,7 +112,7 @@ var waits = []struct{ what, dir, name, realDir, realName string }{
 const execDir, campaignDir, engineDir = "cmd/live/internal/exec", "cmd/live/internal/run/campaign", "sim/engine"
 
 func timeouts(s *source, p *page) {
-	p.text("# Timeouts\n\nThese times are on [the clock of the test](../clock.md). [Faults](faults.md#how-long-faults-last) have their own.")
+	p.text("# Timeouts\n\nThese times are on [the clock of the test](../explanations/clock.md). [Faults](faults.md#how-long-faults-last) have their own.")
 	of := func(dir, name string) string { return s.in(dir).duration(s.in(dir).declared(name)) }
 	rows := [][]string{{"For how long", "Time", "On the real clock, if it differs"}}
 	for _, w := range waits {
@@ -134,7 +134,7 @@ func timeouts(s *source, p *page) {
 }
 
 func properties(s *source, p *page) {
-	p.text("# Properties of package `props`\n\nIn [a world](../worlds.md), you choose from these. `go doc github.com/hopcheck/hopcheck/props NAME` " +
+	p.text("# Properties of package `props`\n\nIn [a world](../guides/worlds.md), you choose from these. `go doc github.com/hopcheck/hopcheck/props NAME` " +
 		"also says what each one cannot conclude.")
 	props := s.in("props")
 	for _, kind := range []struct{ result, title string }{
@@ -155,7 +155,7 @@ func properties(s *source, p *page) {
 
 func auditReasons(s *source, p *page) {
 	cli := s.in("cmd/live/cli")
-	p.text("# Why an audit does not judge a record\n\nWith `--json`, `reasons` of [an audit](../audit.md#records-that-are-not-judged) divides the number " +
+	p.text("# Why an audit does not judge a record\n\nWith `--json`, `reasons` of [an audit](../guides/audit.md#records-that-are-not-judged) divides the number " +
 		"`not_judged`. The message has the details in the place of the words in braces.")
 	rows := [][]string{{"Reason", "The records", "The audit can still pass"}}
 	for _, reason := range elements(cli.declared("reasons")) {
@@ -167,7 +167,7 @@ func auditReasons(s *source, p *page) {
 
 func checks(s *source, p *page) {
 	confirm := s.in("sim/support/confirm")
-	p.text("# Checks that confirm a failure\n\nA run that fails or raises a new question [does not count at once](../inference.md#confirming-a-failure). " +
+	p.text("# Checks that confirm a failure\n\nA run that fails or raises a new question [does not count at once](../explanations/inference.md#confirming-a-failure). " +
 		"It gets each check whose doubt applies to it, in this order. A replay that holds removes no doubt by itself.")
 	rows := [][]string{{"Check", "The doubt, and what the test does", "Tries"}}
 	for _, check := range elements(confirm.declared("table")) {
@@ -177,7 +177,7 @@ func checks(s *source, p *page) {
 }
 
 func limits(s *source, p *page) {
-	p.text("# Lists of limits\n\n[The guide](../limits.md) says what works where.")
+	p.text("# Lists of limits\n\n[The guide](../explanations/limits.md) says what works where.")
 	p.text("## What `live run` refuses\nIt refuses a Go test with writes by `Env.Call`, with an option that it does not take, or with one " +
 		"of these. `Hop.Date` is refused only if the results depend on it.")
 	sim, rows := s.in("sim"), [][]string{{"The test has", "Advice or reason"}}

@@ -104,7 +104,7 @@ func TestVerdicts(t *testing.T) {
 	}
 }
 
-// TestOutbox has the programs that docs/producers.md refers to.
+// TestOutbox has the programs that docs/guides/producers.md refers to.
 func TestOutbox(t *testing.T) {
 	if servertest.Need(t); !*all {
 		t.Skip("`.ci/more producers` runs this")

@@ -243,7 +243,7 @@ func TestAcceptedRisks(t *testing.T) {
 	}
 }
 
-// patientBill is the corrected consumer of docs/start.md.
+// patientBill is the corrected consumer of docs/tutorials/start.md.
 func patientBill(ctx context.Context) error {
 	client, err := kgo.NewClient(kgo.SeedBrokers("kafka:9092"), kgo.ConsumerGroup("billing"), kgo.ConsumeTopics("orders"))
 	if err != nil {

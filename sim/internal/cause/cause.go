@@ -12,7 +12,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/trace"
 )
 
-// The names of the causes. docs/causes.md has a section for each.
+// The names of the causes. docs/reference/causes.md has a section for each.
 const (
 	CommitsFirst    = "commits first"
 	ConfirmsFirst   = "confirms first"

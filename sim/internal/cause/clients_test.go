@@ -42,7 +42,7 @@ func wantSchedules(t *testing.T, program, cause string, least int) {
 }
 
 func TestClientCuresInManual(t *testing.T) {
-	page, err := os.ReadFile(repository + "docs/clients.md")
+	page, err := os.ReadFile(repository + "docs/reference/clients.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -54,6 +54,6 @@ func TestClientCuresInManual(t *testing.T) {
 		want += fmt.Sprintf("| %s | %s | %s |\n", c.framework, c.cause, c.setting)
 	}
 	if !strings.Contains(strings.ReplaceAll(string(page), "`", ""), want+"\n") {
-		t.Errorf("apart from its backticks, docs/clients.md must have this table:\n%s", want)
+		t.Errorf("apart from its backticks, docs/reference/clients.md must have this table:\n%s", want)
 	}
 }

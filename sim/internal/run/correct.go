@@ -12,7 +12,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
-// corrections answer requests that kfake answers differently from Apache Kafka (docs/limits.md). They need no
+// corrections answer requests that kfake answers differently from Apache Kafka (docs/explanations/limits.md). They need no
 // lock: kfake calls one at a time, and while one of them sends a request itself, the gate holds back all others.
 //
 // kfake_test.go also runs without the corrections, and fails when kfake no longer needs one.

@@ -34,7 +34,7 @@ func TestKfake(t *testing.T) {
 				}
 			}
 			t.Error("kfake by itself answers as Apache Kafka does by now. Delete its correction " +
-				"(sim/internal/run/correct.go), or its line in docs/limits.md")
+				"(sim/internal/run/correct.go), or its line in docs/explanations/limits.md")
 		})
 	}
 }

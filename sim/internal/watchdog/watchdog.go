@@ -100,7 +100,7 @@ func end(name, why string, s schedule.Schedule) {
 	}
 	fmt.Fprintf(os.Stderr, "hopcheck: %s cannot end: %s.\n"+
 		"Virtual time moves only while all goroutines wait for a timer, the network or each other.\n"+
-		"`live exec -- COMMAND` tests the program as it is, in real time: docs/exec.md\n"+
+		"`live exec -- COMMAND` tests the program as it is, in real time: docs/tutorials/exec.md\n"+
 		"the schedule and the goroutines of this run: %s\n", name, why, save(text))
 	halt.Abandon("a run that cannot end: " + why)
 	os.Exit(3)

@@ -155,7 +155,7 @@ func (t *Program) workers(o campaign.Options) int {
 	case t.Alone:
 		n, why = 1, "--reset would change the sink under another run"
 	case t.sharesPorts():
-		n, why = 1, "they would need the same port. With its own network, each run has all ports: see docs/reach.md"
+		n, why = 1, "they would need the same port. With its own network, each run has all ports: see docs/explanations/reach.md"
 	case o.Workers > 0:
 		return o.Workers
 	}

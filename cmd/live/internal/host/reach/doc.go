@@ -1,5 +1,5 @@
 // Package reach decides where each connection of a program under `live exec` leads: to a server of the test, to a server
-// outside of it, or nowhere. docs/reach.md has the rules.
+// outside of it, or nowhere. docs/explanations/reach.md has the rules.
 //
 // The process that has started the program has a [Router]. That gets each connection from package seal, reads its first
 // bytes, and asks the [Guard] what to do. The guard is in the process of `live exec`. So it can print each server once,
