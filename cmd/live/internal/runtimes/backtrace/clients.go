@@ -53,10 +53,10 @@ const (
 		kafkaGo + `\(\*Reader\)\.(CommitMessages|Close)|` + confluentGo + `\(\*Consumer\)\.(Commit\w*|Close)`
 	goQueries  = `(database/sql|github\.com/jackc/pgx\S*)\.\(\*(DB|Tx|dbTx|Stmt|Conn|Pool|Rows?|baseRows|batchResults)\)\.[A-Z]\w*`
 	goCommands = `github\.com/(go-)?redis/\S*\.\(\*baseClient\)\.process\w*|github\.com/gomodule/redigo/redis\.\(\*conn\)\.Do\w*`
-	goRequests = `net/http\.\(\*Client\)\.do`
+	goRequests = `net/http\.\(\*(Client\)\.do|Transport\)\.RoundTrip)`
 	goMongo    = `go\.mongodb\.org/mongo-driver\S*/mongo\.\(\*Collection\)\.\w+`
 
-	nodeQueries  = `(pg|pg-pool|postgres|mysql2):(query|execute|then)`
+	nodeQueries  = `(pg|pg-pool|postgres|mysql2):(query|execute|then)|(knex|sequelize|typeorm|drizzle-orm|kysely):_?(query|execute(Query)?)`
 	nodeCommands = `(ioredis|@redis/client):sendCommand`
 	nodeRequests = `(node|undici|node-fetch):fetch|(axios|undici):_?request|@smithy/smithy-client:send`
 	nodeMongo    = `mongodb:((insert|update|replace|delete)(One|Many)|bulkWrite|findOne\w*)`

@@ -11,10 +11,13 @@ const { isMainThread } = require('worker_threads');
 
 const STARTED_IN = process.cwd();
 const DEEPEST = 40; // frames
-const pending = new Map(); // by promise: {stack, root, children}
+const pending = new Map(); // by promise: {stack, root, children, cause, settled}
+// A builder of queries runs one when it is awaited, in a later job. So no stack of the query has a line of the user.
+const BUILDERS = /^(knex|sequelize|typeorm|drizzle-orm|kysely|objection):/;
+let running; // what pending has for the promise whose job runs
 
 function onInit(promise, parent) {
-  const made = { root: !parent, children: [] };
+  const made = { root: !parent, children: [], cause: running };
   const limit = Error.stackTraceLimit;
   Error.stackTraceLimit = DEEPEST;
   Error.captureStackTrace(made, onInit);
@@ -54,6 +57,14 @@ function awaited(made) {
   });
 }
 
+// throughBuilder returns the stack of a query, followed by that of the pending await that has caused it, or else nothing.
+function throughBuilder(made) {
+  if (!framesOf(made).some((frame) => BUILDERS.test(frame.library))) return undefined;
+  let cause = made.cause;
+  for (let steps = 0; cause && steps < DEEPEST && (cause.settled || depthOf(cause) < 0); steps++) cause = cause.cause;
+  return cause && !cause.settled && depthOf(cause) >= 0 ? [...framesOf(made), ...framesOf(cause).slice(depthOf(cause))] : undefined;
+}
+
 // stacks returns one for each line of the user that has called a library, with all functions in which that call is pending.
 // The other promises of libraries follow, unless they belong to such a call.
 function stacks() {
@@ -61,7 +72,7 @@ function stacks() {
   const others = [];
   for (const made of pending.values()) {
     const depth = depthOf(made);
-    if (depth < 0) others.push(framesOf(made));
+    if (depth < 0) others.push(throughBuilder(made) || framesOf(made));
     if (depth <= 0) continue;
     const { line } = framesOf(made)[depth];
     calls.set(line, [...(calls.get(line) || []), made]);
@@ -104,7 +115,15 @@ function serve() {
 
 if (isMainThread && promiseHooks) {
   if (process.setSourceMapsEnabled) process.setSourceMapsEnabled(true); // for the lines of TypeScript
-  promiseHooks.createHook({ init: onInit, settled: (promise) => pending.delete(promise) });
+  promiseHooks.createHook({
+    init: onInit,
+    before: (promise) => { running = pending.get(promise); },
+    after: () => { running = undefined; },
+    settled: (promise) => {
+      if (pending.has(promise)) pending.get(promise).settled = true;
+      pending.delete(promise);
+    },
+  });
   fs.writeFileSync(path.join(__dirname, `${process.pid}.answers`), '');
   serve();
 }

@@ -62,6 +62,8 @@ func TestAsksNode(t *testing.T) {
 	const library = `async function sendBatch() { await null; return new Promise(() => {}) }
 async function commitOffsets() { await null; await new Promise(() => {}) }
 module.exports = { send: async () => { return sendBatch() }, commitOffsets, autoCommitOffsets: async () => { await commitOffsets() } }`
+	const builder = `async function query() { await new Promise(() => {}) }
+module.exports = { update: () => ({ then(done) { (async () => { await null; await query() })().then(done) } }) }`
 	for _, c := range []struct{ op, line, want string }{
 		{"Produce", "await k.send()", "app.js:3 < app.js:5"},
 		{"Produce", "return k.send()", "app.js:3 < app.js:5"},
@@ -72,9 +74,10 @@ module.exports = { send: async () => { return sendBatch() }, commitOffsets, auto
 		{"Produce", "await k.commitOffsets()", ""},
 		{"OffsetCommit", "k.send(); await null;\nawait k.commitOffsets()", "app.js:4"},
 		{"OffsetCommit", "setTimeout(k.autoCommitOffsets)", model.Background},
+		{"sql-update", "await require('knex').update()", "app.js:3"},
 	} {
 		t.Run(c.line, func(t *testing.T) {
-			f := inFolder(t, map[string]string{"node_modules/kafkajs/index.js": library, "app.js": "const k = require('kafkajs')\n" +
+			f := inFolder(t, map[string]string{"node_modules/kafkajs/index.js": library, "node_modules/knex/index.js": builder, "app.js": "const k = require('kafkajs')\n" +
 				"async function handle() {\n" + c.line + "\n}\nhandle(); setInterval(() => console.log('ready'), 20)\n"})
 			started(t, "node", "app.js")
 			threads, answered := f.askScripts(1, time.Now().Add(time.Minute))

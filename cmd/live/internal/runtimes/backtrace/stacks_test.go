@@ -24,6 +24,7 @@ func TestSourceOf(t *testing.T) {
 		{"sql-commit", "psycopg.connection.wait a:1; psycopg.connection.wait a:2", ""},
 		{"sql-commit", "psycopg.connection.wait a:1; psycopg.connection.wait", ""},
 		{"sql-commit", "? a:1", ""},
+		{model.HTTP, "net/http.(*persistConn).roundTrip net/http.(*Transport).RoundTrip elastic.Perform a:1", "a:1"},
 		{"Produce", "cimpl.Producer.flush a:1; cimpl.Consumer.poll a:2", "a:1"},
 		{"Produce", "cimpl.Consumer.poll a:2", model.Background},
 		{"Produce", "cimpl.Producer.poll a:1", ""},
