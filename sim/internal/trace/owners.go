@@ -184,7 +184,9 @@ func (r *Run) work(s *Step, h *hand, next Steps) {
 		h.current, h.early = s.Records, !h.holds(s.Records[0])
 	}
 	if s.Role == Write && (s.Kind == model.Call && s.Op != model.HTTP || s.TxnID != "") && model.DatabaseOf(s.Op) != model.Redis {
-		h.inTx = with(h.inTx, s.Records...)
+		if h.inTx = with(h.inTx, s.Records...); s.Failed() && s.disconnected() { // the next COMMIT is of another connection
+			h.inTx = slices.DeleteFunc(h.inTx, func(one *Record) bool { return slices.Contains(s.Records, one) })
+		}
 	}
 	for _, one := range s.Records {
 		if did := h.did[one]; did != nil && s.Applied() {

@@ -145,10 +145,15 @@ func (s *Step) Result() string {
 	return s.success()
 }
 
+// disconnected reports whether a fault has closed the connection of a call to a database.
+func (s *Step) disconnected() bool {
+	f := schedule.Fault{At: schedule.PointOf(s.Event), Action: schedule.Action{Do: schedule.Answer, Code: s.Refusal()}}
+	return s.Response != nil && s.Response.Note == "" && f.Closes()
+}
+
 // answerOfFault returns what the program has got from a database for the word of a schedule.
 func (s *Step) answerOfFault() string {
-	f := schedule.Fault{At: schedule.PointOf(s.Event), Action: schedule.Action{Do: schedule.Answer, Code: s.Refusal()}}
-	if s.Response.Note == "" && f.Closes() {
+	if s.disconnected() {
 		return "the connection is closed"
 	}
 	return "error " + cmp.Or(s.Response.Note, s.Refusal())
