@@ -9,6 +9,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/input"
+	"github.com/hopcheck/hopcheck/sim/request"
 	"github.com/hopcheck/hopcheck/sim/rows"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
@@ -43,7 +44,13 @@ func (h Hop) schemas() input.Schemas {
 
 // loadSamples reads the files of the input.
 func (h *Hop) loadSamples() (err error) {
-	if h.source, err = input.Load(h.Input, h.Topic, h.Record != nil); err == nil {
+	h.source, err = input.Load(h.Input, h.Topic, h.Record != nil)
+	if t, wrong := request.Parse(h.Request); errors.Is(err, input.ErrNoID) && wrong == nil && t.HasID() {
+		keyed := slices.Clone(h.Input)
+		keyed[0].ID = "key" // no request has that
+		h.source, err = input.Load(keyed, h.Topic, h.Record != nil)
+	}
+	if err == nil {
 		h.Topic, err = h.source.Topic, h.source.Bind(h.source.Topic, h.schemas())
 	}
 	return ofInput(err)

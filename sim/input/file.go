@@ -17,13 +17,18 @@ func ReadText(path string) ([]byte, error) { return bounded.ReadText(path) }
 
 // readFile returns the samples in a file. The topic chooses among the records of kcat, and may be "".
 func readFile(path, topic string) ([]template, error) {
+	if isBinaryFile(path) {
+		return readBinary(path)
+	}
 	text, err := ReadText(path)
 	if err != nil {
 		return nil, err
 	}
 	text = withoutStatusLines(text)
 	found, err := documents(text)
-	if err != nil {
+	if err != nil && len(found) == 0 && !bytes.ContainsAny(bytes.TrimSpace(text)[:1], "{[") {
+		return nil, fmt.Errorf("%s is not JSON. For another format, %s", path, AsBytes)
+	} else if err != nil {
 		return nil, fmt.Errorf("%s:%d is not JSON: %w", path, lineOfError(text, found), err)
 	}
 	var all []template

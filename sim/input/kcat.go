@@ -22,8 +22,10 @@ func (t *template) unwrapKcat() error {
 		return nil
 	}
 	t.topic, t.keyed, t.key, t.value = string(content(line.Topic)), true, content(line.Key), content(line.Payload)
-	if len(t.value) > 0 && t.value[0] == 0 {
-		return errors.New("the value is binary. Give it as JSON, as kcat -s value=avro prints it, and name its schema")
+	if zeroFirst := len(t.value) > 0 && t.value[0] == 0; zeroFirst && markIn(t.value) != "" {
+		t.value = bytesOf(line.Payload)
+	} else if zeroFirst {
+		return errors.New("the value is binary. Give it as JSON, as kcat -s value=avro prints it, and name its schema. Or " + AsBytes)
 	}
 	switch {
 	case len(t.key) == 8 && t.key[0] == 0:

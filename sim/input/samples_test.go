@@ -74,7 +74,7 @@ func TestSamples(t *testing.T) {
 		"kcat Avro":   {s{File: kcat + `"headers":{"v":["1"]},"key":{"id":7},"payload":{"id":7}}`}, `"{\"id\":INT}" {"id":INT} [{v 1}]`},
 		"kcat number": {s{File: kcat + `"key":"\u0000\u0000\u0000` + "\xc8" + `","payload":"{\"id\":200}"}`}, `"\x7fg\x18u" {"id":INT}`},
 
-		"kcat binary": {s{File: kcat + `"payload":"\u0000\u0001"}`}, "file0:1: the value is binary. Give it as JSON, as kcat -s value=avro prints it, and name its schema"},
+		"kcat binary": {s{File: kcat + `"payload":"\u0000\u0001"}`}, "file0:1: the value is binary. Give it as JSON, as kcat -s value=avro prints it, and name its schema. Or " + input.AsBytes},
 		"no field":    {s{File: "\n" + `{"no":1}`, ID: "order.no"}, `file0:2 has no text or number in a field order.no; it has ["no"]`},
 		"no ID":       {s{File: `{"no":1}`}, `file0:1 has no field id and no {id}: say which field gets the ID; it has ["no"]`},
 		"text":        {s{File: "{\"id\":1}\n\norder 1"}, "file0:3 is not JSON: invalid character 'o' looking for beginning of value"},

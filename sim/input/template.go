@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"encoding/binary"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -56,7 +57,7 @@ func (t template) identified(places, form string) (template, error) {
 	}
 	if places == "" {
 		if t.form = t.mark(); t.form == "" && t.value != nil {
-			return t, fmt.Errorf("%s has no field id and no %s: say which field gets the ID%s", t.where, idMark, t.choices())
+			return t, noID{t}
 		}
 		if marked := slices.DeleteFunc(leaves(t.value), func(s span) bool { return markIn(s.in(t.value)) == "" }); len(marked) == 1 {
 			t.form = string(content(marked[0].in(t.value)))
@@ -72,6 +73,20 @@ func (t template) identified(places, form string) (template, error) {
 		t.was, t.form, t.idAt, form = cmp.Or(t.was, was), cmp.Or(t.form, is), cmp.Or(t.idAt, place), ""
 	}
 	return t, nil
+}
+
+// ErrNoID is the cause of an error if a sample has no place for the ID.
+var ErrNoID = errors.New("no place for the ID")
+
+type noID struct{ of template }
+
+func (noID) Unwrap() error { return ErrNoID }
+
+func (e noID) Error() string {
+	if isBinary(e.of.value) {
+		return fmt.Sprintf("%s has no %s: write these 4 bytes where the 10 digits of the ID belong, or give the ID to the key or a header", e.of.where, idMark)
+	}
+	return fmt.Sprintf("%s has no field id and no %s: say which field gets the ID%s", e.of.where, idMark, e.of.choices())
 }
 
 // put gives the ID to one place, and to the copies that the sample has of it.

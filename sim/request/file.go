@@ -66,6 +66,8 @@ func split(text string) (*file, error) {
 			b.head, f.requests = []line{l}, append(f.requests, b)
 		case b.body != nil || l.text == "":
 			b.body = append(b.body, line{whole, l.number})
+		case len(b.head) == 1 && strings.ContainsAny(l.text[:1], "?&/"):
+			b.head[0].text = continued(b.head[0].text, l.text)
 		default:
 			b.head = append(b.head, l)
 		}
@@ -74,6 +76,12 @@ func split(text string) (*file, error) {
 		}
 	}
 	return f, nil
+}
+
+// continued returns the first line of a request with a further line of its path or its query.
+func continued(first, more string) string {
+	first, _, _ = strings.Cut(first, " HTTP/")
+	return strings.TrimSpace(first) + more
 }
 
 func isComment(text string) bool {

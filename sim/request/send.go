@@ -10,6 +10,7 @@ import (
 	"maps"
 	"net"
 	"net/http"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -104,6 +105,9 @@ func fillFor(id, text string) string {
 	return input.Fill(text, id, n)
 }
 
+// isForm matches such as "id=1&item=book".
+var isForm = regexp.MustCompile(`^[\w.%\[\]-]+=[^\s&]*(&[\w.%\[\]-]+=[^\s&]*)*$`)
+
 func (t Template) fill(ctx context.Context, a engine.Ask) (*http.Request, error) {
 	if err := t.lacks(a.Sequence); err != nil {
 		return nil, err
@@ -129,8 +133,12 @@ func (t Template) fill(ctx context.Context, a engine.Ask) (*http.Request, error)
 			req.AddCookie(&http.Cookie{Name: name, Value: a.Sequence.Cookies[name]})
 		}
 	}
-	if req.Header.Get("Content-Type") == "" && json.Valid(body) {
+	switch {
+	case req.Header.Get("Content-Type") != "":
+	case json.Valid(body):
 		req.Header.Set("Content-Type", "application/json")
+	case isForm.Match(body):
+		req.Header.Set("Content-Type", "application/x-www-form-urlencoded")
 	}
 	req.Host = cmp.Or(req.Header.Get("Host"), req.Host)
 	return req, nil

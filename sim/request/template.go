@@ -68,7 +68,7 @@ func Parse(text string) (Template, error) {
 	}
 	t := all[0]
 	switch t.Later = all[1:]; {
-	case t.UsesRecord() || t.hasID():
+	case t.UsesRecord() || t.HasID():
 		return t, nil
 	case t.inSequence:
 		return t, errors.New("no request has {id}, {uuid} or {int} where the ID belongs, or the body " + recordMark)
@@ -102,7 +102,17 @@ func (f *file) template(i int) (t Template, err error) {
 	return t, nil
 }
 
-var formBreak = regexp.MustCompile(`\s*\n\s*&\s*|\s*&\s*\n\s*`)
+// formOf returns a form without the blanks and line ends around its names and values.
+func formOf(body string) string {
+	fields := strings.Split(body, "&")
+	for i, field := range fields {
+		if name, value, found := strings.Cut(field, "="); found {
+			field = strings.TrimSpace(name) + "=" + strings.TrimSpace(value)
+		}
+		fields[i] = strings.TrimSpace(field)
+	}
+	return strings.Join(fields, "&")
+}
 
 // bodyOf joins lines as their content type needs it, whatever line ends the file has.
 func bodyOf(lines []string, contentType string) string {
@@ -112,7 +122,7 @@ func bodyOf(lines []string, contentType string) string {
 	case strings.HasPrefix(kind, "multipart/"):
 		return strings.ReplaceAll(body+"\n", "\n", "\r\n")
 	case strings.Contains(kind, "x-www-form-urlencoded"):
-		return formBreak.ReplaceAllString(body, "&")
+		return formOf(body)
 	case strings.Contains(kind, "ndjson"):
 		return body + "\n"
 	default:
@@ -171,7 +181,8 @@ func (t Template) Text() string {
 	return b.String()
 }
 
-func (t Template) hasID() bool {
+// HasID reports whether some request has a mark for the ID, so that its record needs none.
+func (t Template) HasID() bool {
 	return input.Fill(t.Text(), rows.ID(0), 0) != input.Fill(t.Text(), rows.ID(1), 0)
 }
 

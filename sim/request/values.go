@@ -3,6 +3,7 @@ package request
 import (
 	"bytes"
 	"crypto/sha256"
+	"encoding/binary"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -11,6 +12,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/hopcheck/hopcheck/sim/engine"
 )
@@ -21,12 +23,36 @@ type value struct {
 	header string   // "": it is in the body
 	path   []string // in JSON; none: the whole body
 	secret bool
+	// made returns a value that is made up, from a number that depends on the ID. Nil: it is a UUID.
+	made func(random uint64) string
 
 	usedBy, line int
 }
 
-// madeUp is value.from of a UUID.
+// madeUp is value.from of a value that no response has.
 const madeUp = -1
+
+// dynamic returns value.made for a variable that editors compute, or nil.
+func dynamic(name string) func(random uint64) string {
+	now := func(layout string) func(uint64) string {
+		return func(uint64) string { return time.Now().UTC().Format(layout) }
+	}
+	low, high := int64(0), int64(1000)
+	switch name = strings.Join(strings.Fields(name), " "); name {
+	case "$timestamp":
+		return func(uint64) string { return fmt.Sprint(time.Now().Unix()) }
+	case "$isoTimestamp", "$datetime iso8601", "$localDatetime iso8601":
+		return now("2006-01-02T15:04:05.000Z")
+	case "$datetime rfc1123", "$localDatetime rfc1123":
+		return now(http.TimeFormat)
+	case "$randomInt", "$random.integer":
+	default:
+		if _, err := fmt.Sscanf(strings.NewReplacer("$random.integer(", "$randomInt ", ",", " ", ")", "").Replace(name), "$randomInt %d %d", &low, &high); err != nil || high-low <= 0 {
+			return nil
+		}
+	}
+	return func(random uint64) string { return fmt.Sprint(low + int64(random%uint64(high-low))) }
+}
 
 // keep gives s the cookies of a response, and the values that later requests take from it.
 func (t Template) keep(s *engine.Sequence, resp *http.Response, body []byte) {
@@ -123,6 +149,9 @@ func (t Template) withValues(text string, a engine.Ask) string {
 			return a.Sequence.Values[i]
 		}
 		b := sha256.Sum256(fmt.Appendf(nil, "%s %d", a.ID, i))
+		if made := t.values[i].made; made != nil {
+			return made(binary.BigEndian.Uint64(b[:]))
+		}
 		b[6], b[8] = b[6]&0x0f|0x40, b[8]&0x3f|0x80 // version 4
 		return fmt.Sprintf("%x-%x-%x-%x-%x", b[:4], b[4:6], b[6:8], b[8:10], b[10:16])
 	})

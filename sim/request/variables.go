@@ -18,6 +18,7 @@ import (
 //   - a file variable: @name = value
 //   - a part of the response to a named request, as in the REST Client of VS Code: {{login.response.body.$.token}}
 //   - a new UUID: {{$guid}}, {{$uuid}} or {{$random.uuid}}
+//   - the time or a number, such as {{$timestamp}}: see dynamic
 //
 // A file variable is replaced at once. The others become placeholders, such as {{3:token}}, which values.go fills.
 
@@ -70,12 +71,21 @@ func (f *file) resolve(name string, at use) (string, error) {
 		return f.expand(defined.text, at)
 	case name == "$guid" || name == "$uuid" || name == "$random.uuid":
 		return f.add(value{from: madeUp}, name, at), nil
+	case dynamic(name) != nil:
+		return f.add(value{from: madeUp, made: dynamic(name)}, name, at), nil
 	case strings.HasPrefix(name, "$") || strings.HasPrefix(name, "%"):
 		return "", fmt.Errorf("{{%s}} has no value here: write the value, or {id} for the ID", name)
 	case strings.Contains(name, ".response.") || strings.Contains(name, ".request."):
 		return f.fromNamed(name, at)
 	}
-	return "", fmt.Errorf(`{{%s}} has no value: add a line "@%[1]s = VALUE" before the first request, or write {id} for the ID`, name)
+	return "", noValue(name)
+}
+
+// noValue is the name of a variable that is not defined.
+type noValue string
+
+func (name noValue) Error() string {
+	return fmt.Sprintf(`{{%s}} has no value: add a line "@%[1]s = VALUE" before the first request, or write {id} for the ID`, string(name))
 }
 
 // sets returns the expression that the script of a response gives to a variable.

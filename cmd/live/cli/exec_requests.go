@@ -10,7 +10,6 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/request"
-	"github.com/hopcheck/hopcheck/sim/support/bounded"
 	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
 
@@ -33,11 +32,11 @@ func readRequest(fl *pflag.FlagSet, t *exec.Program) error {
 	}
 	text, from := fl.Lookup("request").Value.String(), "--request"
 	if path, ok := strings.CutPrefix(text, "@"); ok {
-		content, err := bounded.ReadFile(path, bounded.Settings)
+		content, err := request.ReadFile(path)
 		if err != nil {
 			return exit.Wrong("--request: %w", err)
 		}
-		text, from = string(content), path
+		text, from = content, path
 	}
 	template, err := request.Parse(text)
 	secret.Learn(text, template.Text())

@@ -1,0 +1,114 @@
+package request
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/hopcheck/hopcheck/sim/support/bounded"
+)
+
+// bodyFile matches a line that stands for the text of another file.
+var bodyFile = regexp.MustCompile(`(?m)^<(?:@\w*)? +([^<>\n]*[./][^<>\n]*?)[ \t]*$`)
+
+// ReadFile returns the text of an .http file for [Parse], with all that editors take from other files: each body after "<", and the
+// variables of http-client.env.json.
+func ReadFile(path string) (string, error) {
+	text, err := readText(path)
+	if err != nil {
+		return "", err
+	}
+	text = bodyFile.ReplaceAllStringFunc(text, func(line string) string {
+		name := bodyFile.FindStringSubmatch(line)[1]
+		if !filepath.IsAbs(name) {
+			name = filepath.Join(filepath.Dir(path), name)
+		}
+		body, unread := readText(name)
+		if unread != nil {
+			err = cmp.Or(err, fmt.Errorf("%s: the body %q: %w", path, line, unread))
+		}
+		return strings.TrimSuffix(body, "\n")
+	})
+	if err != nil {
+		return "", err
+	}
+	return withEnvironment(text, filepath.Dir(path))
+}
+
+func readText(path string) (string, error) {
+	if _, err := bounded.ReadFile(path, bounded.Settings); err != nil {
+		return "", err
+	}
+	text, err := bounded.ReadText(path)
+	return strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(text)), err
+}
+
+// withEnvironment defines the variables that a text lacks, after its last line.
+func withEnvironment(text, dir string) (string, error) {
+	var values map[string]string
+	for {
+		_, err := Parse(text)
+		lacking, ok := errors.AsType[noValue](err)
+		if !ok {
+			return text, nil
+		}
+		if values == nil {
+			if values, err = environment(dir); err != nil {
+				return "", err
+			}
+		}
+		value, has := values[string(lacking)]
+		if delete(values, string(lacking)); !has || strings.ContainsAny(value, "\r\n") {
+			return text, nil // Parse says what to do
+		}
+		text += fmt.Sprintf("\n###\n@%s = %s", string(lacking), value)
+	}
+}
+
+// environmentFiles are those of the JetBrains editors. The second has the secrets.
+var environmentFiles = []string{"http-client.env.json", "http-client.private.env.json"}
+
+// environment returns the variables of the only environment in a folder, or of the one for tests or development.
+func environment(dir string) (map[string]string, error) {
+	const shared = "$shared"
+	all := make(map[string]map[string]string)
+	for _, name := range environmentFiles {
+		text, err := readText(filepath.Join(dir, name))
+		var read map[string]json.RawMessage
+		if errors.Is(err, fs.ErrNotExist) {
+			continue
+		} else if err == nil && json.Unmarshal([]byte(text), &read) != nil { // its error may quote a secret
+			err = fmt.Errorf("%s is no JSON object", filepath.Join(dir, name))
+		}
+		if err != nil {
+			return nil, err
+		}
+		for env, fields := range read {
+			for key, field := range fieldsOf(fields) {
+				all[env] = own(all[env])
+				all[env][key], _ = value{}.in(nil, field) // without a path, it has no error
+			}
+		}
+	}
+	names := slices.DeleteFunc(slices.Sorted(maps.Keys(all)), func(name string) bool { return name == shared })
+	for _, usual := range []string{"test", "local", "dev", "development"} {
+		if i := slices.IndexFunc(names, func(name string) bool { return strings.EqualFold(name, usual) }); i >= 0 {
+			names = names[i : i+1]
+		}
+	}
+	if len(names) > 1 {
+		return nil, fmt.Errorf(`%s has the environments %q: add one that is named "test"`, filepath.Join(dir, environmentFiles[0]), names)
+	}
+	values := own(all[shared])
+	for _, name := range names {
+		maps.Copy(values, all[name])
+	}
+	return values, nil
+}
