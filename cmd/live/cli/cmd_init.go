@@ -83,14 +83,18 @@ func (p *program) writeConfig(ctx context.Context, names []string, schema []byte
 		return exit.Failed(err)
 	}
 	result := initLine{File: usualConfig, Programs: found.Programs, Notes: found.Notes}
-	said := append([]string{"wrote " + usualConfig + " for " + strings.Join(found.Programs, ", ")}, found.Notes...)
+	const mostNotes = 8
+	said := append([]string{"wrote " + usualConfig + " for " + strings.Join(found.Programs, ", ")}, found.Notes[:min(len(found.Notes), mostNotes)]...)
+	if more := len(found.Notes) - mostNotes; more > 0 {
+		said = append(said, fmt.Sprintf("... and %d more, at the top of the file", more))
+	}
 	for i, line := range strings.Split(initHeader+found.Text, "\n") {
 		if strings.Contains(line, options.Mark) {
 			result.Marked = append(result.Marked, i+1)
 			said = append(said, fmt.Sprintf("%s:%d: %s", usualConfig, i+1, strings.TrimSpace(line)))
 		}
 	}
-	return p.say(result, strings.Join(said, "\n  ")+"\nnext: complete the file, check its guesses, install what its commands need, and run live exec")
+	return p.say(result, strings.Join(said, "\n  ")+"\nnext: complete the file, install what the commands need, and run live exec. It says what else the file lacks")
 }
 
 // asker returns a function that asks at a terminal. An answer may have the single quotes of the examples.

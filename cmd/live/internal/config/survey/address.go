@@ -3,13 +3,13 @@ package survey
 import (
 	"strings"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/config/survey/repo"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/servers/web"
-	"github.com/hopcheck/hopcheck/sim/support/lazy"
 )
 
 // addressForms are the ways to write an address. [origin.fromParts] says what becomes of each group. All text between the
 // groups is fixed.
-var addressForms = []lazy.Regexp{
+var addressForms = []repo.Pattern{
 	whole(`(?:jdbc:|r2dbc:(?:pool:)?)?(?P<scheme>[A-Za-z][\w+]*)://(?:(?P<login>[^/?#;]*)@)?(?P<hosts>[^/?#;@]+)(?P<path>/[^?#;@]*)?` +
 		`(?P<parameters>[?;#][^@]*)?`),
 	whole(`(?:(?P<login>.*)@)?tcp\((?P<hosts>[^()@]+)\)(?P<path>/[^?@]*)(?P<parameters>\?[^@]*)?`), // Go's driver for MySQL
@@ -51,12 +51,12 @@ func (from origin) rebuilt(text string) (string, bool) {
 
 func (from origin) rebuiltOne(text string) (string, bool) {
 	for _, form := range addressForms {
-		if at := form().FindStringSubmatchIndex(text); at != nil {
-			return from.fromParts(text, form().SubexpNames(), at)
+		if at := form.Compiled().FindStringSubmatchIndex(text); at != nil {
+			return from.fromParts(text, form.Compiled().SubexpNames(), at)
 		}
 	}
-	if at := unclearURL().FindStringSubmatchIndex(text); at != nil && from == public {
-		return from.fromParts(text, unclearURL().SubexpNames(), at)
+	if at := unclearURL.Compiled().FindStringSubmatchIndex(text); at != nil && from == public {
+		return from.fromParts(text, unclearURL.Compiled().SubexpNames(), at)
 	}
 	return "", false
 }
@@ -137,7 +137,7 @@ func (from origin) path(text string, trusted, isWeb bool) string {
 }
 
 // harmlessPairs keeps those of some NAME=VALUE that would be copied as variables. It stops where it cannot read on.
-func harmlessPairs(text string, pair lazy.Regexp) string {
+func harmlessPairs(text string, pair repo.Pattern) string {
 	var kept strings.Builder
 	first := pair.FindStringSubmatch(text)
 	for found := first; found != nil && (found[1] != "" || kept.Len() == 0); found = pair.FindStringSubmatch(text) {

@@ -48,6 +48,11 @@ func (r *repository) readCompose(ctx context.Context) {
 			r.services[name], r.fileOf[name] = s, strings.Join(parts, " and ")
 		}
 	}
+	for _, name := range []string{"compose.yaml", "compose.yml", "docker-compose.yaml", "docker-compose.yml"} {
+		if file := ".devcontainer/" + name; r.development == nil && r.IsFile(file) {
+			r.development, r.developmentFile = r.servicesOf(ctx, types.IncludeConfig{Path: []string{file}}, nil, make(map[string]bool)), file
+		}
+	}
 	for i, file := range r.composeFiles {
 		for _, parts := range r.fileOf {
 			if strings.HasPrefix(parts, file+" and ") {

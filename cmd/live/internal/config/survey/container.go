@@ -45,7 +45,7 @@ func (r *repository) containerOf(s types.ServiceConfig) *container {
 		if lower := path.Join(path.Dir(c.dockerfile), "dockerfile"); path.Base(c.dockerfile) == "Dockerfile" && !r.IsFile(c.dockerfile) && r.IsFile(lower) {
 			c.dockerfile = lower // as Docker does
 		}
-		c.Stage, c.stated = *image.Read(cmp.Or(b.DockerfileInline, r.Text(c.dockerfile)), c.context, b.Target, args), c.dockerfile
+		c.Stage, c.stated = *image.Read(cmp.Or(b.DockerfileInline, r.Text(c.dockerfile)), c.context, b.Target, args, r.IsFile), c.dockerfile
 	}
 	c.WorkDir = cmp.Or(s.WorkingDir, c.WorkDir)
 	for _, v := range s.Volumes {

@@ -2,7 +2,6 @@ package survey
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"path"
 	"slices"
@@ -11,14 +10,13 @@ import (
 	"github.com/compose-spec/compose-go/v2/types"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/config/survey/repo"
-	"github.com/hopcheck/hopcheck/sim/support/lazy"
 )
 
 // database is a kind of server that a test provides.
 type database struct {
 	key string
 	// words are in its images, URLs and variables. drivers are in manifests.
-	words, drivers lazy.Regexp
+	words, drivers repo.Pattern
 	// value is that of its key, if it needs no schema.
 	value any
 }
@@ -36,7 +34,7 @@ func (d database) runsIn(s types.ServiceConfig) bool {
 
 // servers returns the services of this kind that a program names.
 func (r *repository) servers(p *program, d database) []string {
-	words := re(`[^\w.-]+`)().Split(strings.Join(slices.Collect(maps.Values(p.settings)), " "), -1)
+	words := re(`[^\w.-]+`).Compiled().Split(strings.Join(slices.Collect(maps.Values(p.settings)), " "), -1)
 	return repo.Where(slices.Sorted(maps.Keys(r.services)), func(name string) bool {
 		_, needed := p.service.DependsOn[name]
 		return d.runsIn(r.services[name]) && (needed || slices.Contains(words, name))
@@ -45,7 +43,11 @@ func (r *repository) servers(p *program, d database) []string {
 
 // url returns the host and the database of a program's first URL of this kind, or "".
 func (d database) url(p *program) string {
-	for _, u := range append(p.urls(), urlsIn(p.source)...) {
+	urls := p.urls()
+	for _, text := range p.source {
+		urls = append(urls, urlsIn(text)...)
+	}
+	for _, u := range urls {
 		if d.words.MatchString(u.scheme) {
 			return u.host + u.path
 		}
@@ -97,6 +99,7 @@ func (r *repository) sharing(d database) (first []*program) {
 var (
 	// migratesItself fits tools that run SQL files at the start, and would fail if the test had run them before.
 	migratesItself = re(`flyway|liquibase|goose\.Up|migrate\.New|Database\.Migrate|migrationsRun: true|SPRING_SQL_INIT_MODE:always`)
+	migrationsOff  = re(`(FLYWAY|LIQUIBASE)_ENABLED:false`)
 	createsTables  = re(`(?i)create table|create_all|AutoMigrate|\.sync\(|synchronize: true|DDL_AUTO:(update|create)|GENERATE_DDL:true|EnsureCreated|(GENERATION|STRATEGY):(update|create|drop-and)`)
 	migrations     = re(`^(.*?\b(?i:migrations?|migrate))/`)
 	sqlFile        = re(`\.sql$`)
@@ -110,10 +113,9 @@ func (r *repository) schema(d database, users ...*program) line {
 	var paths []string
 	made := false
 	for _, p := range users {
-		text := fmt.Sprint(p.Libraries, p.source, p.settings)
 		migrate, _ := r.migrate(p)
-		byTool := migrate != "" || migratesItself.MatchString(text)
-		made = made || byTool || createsTables.MatchString(text)
+		byTool := migrate != "" || p.has(migratesItself) && !p.has(migrationsOff)
+		made = made || byTool || p.has(createsTables)
 		found := r.mounted(p, d)
 		if len(found) == 0 && !byTool {
 			found = r.tables(p.Files)

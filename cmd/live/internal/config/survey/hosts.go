@@ -18,13 +18,14 @@ const allowOrRefuse = "If a program connects to it, add `allow` or `refuse`."
 type address struct{ scheme, host, port, path string }
 
 var (
-	anyURL = re(`([a-z][a-z0-9+]*)://(?:[^\s"']*@)?([\w.-]+)(?::(\d+))?(/[\w-]*)?`)
+	anyURL   = re(`([a-z][a-z0-9+]*)://(?:[^\s"']*@)?([\w.-]+)(?::(\d+))?(/[\w-]*)?`)
+	ofServer = re(`(^|_)(DB|DATABASE|DATASOURCE|JDBC|PG|POSTGRES\w*|MYSQL|MONGO\w*|REDIS|KAFKA|AMQP|RABBIT\w*)_`)
 	// noStub fits the settings whose servers a test has, or a program does not call.
 	noStub = re(`SCHEMA_?REGISTRY|S3|MINIO|AWS_ENDPOINT|BROKER|BOOTSTRAP|PROXY|OTEL|OTLP|ZIPKIN|JAEGER|SENTRY|CORS|ORIGIN|^ASPNETCORE_|APICURIO|SWAGGER|OPENAPI`)
 )
 
 func urlsIn(text string) (all []address) {
-	for _, found := range anyURL.FindAllStringSubmatch(text, -1) {
+	for _, found := range anyURL.FindAllStringSubmatch(text) {
 		all = append(all, address{found[1], found[2], found[3], found[4]})
 	}
 	return all
@@ -51,7 +52,11 @@ func (r *repository) noteDrivers() {
 	for _, d := range otherDrivers {
 		driver := re(`(?i)` + d[1])
 		if users := repo.Where(r.programs, func(p *program) bool { return driver.MatchString(p.Libraries) }); users != nil {
-			r.Note("%s has a driver for %s, which the test cannot provide. %s", users[0].name, d[0], allowOrRefuse)
+			advice := allowOrRefuse
+			if d[0] == "Elasticsearch" || d[0] == "OpenSearch" {
+				advice = "It speaks HTTP, so a stub can stand in for it: add the variable with its URL to `web`."
+			}
+			r.Note("%s has a driver for %s, which the test cannot provide. %s", users[0].name, d[0], advice)
 		}
 	}
 }
@@ -59,6 +64,9 @@ func (r *repository) noteDrivers() {
 // stubs returns the web services in the settings. It sets the ports of programs that others call, and notes other servers.
 func (r *repository) stubs() (all []string) {
 	for _, p := range r.programs {
+		all = append(all, repo.Where(p.lacks, func(name string) bool {
+			return strings.HasSuffix(name, "_URL") && !noStub.MatchString(name) && !ofServer.MatchString(name)
+		})...)
 		for _, u := range p.urls() {
 			where := publicText(strings.TrimSuffix(u.host+":"+u.port, ":"))
 			if u.scheme != "http" && u.scheme != "https" {

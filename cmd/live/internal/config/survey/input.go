@@ -2,7 +2,7 @@ package survey
 
 import (
 	"cmp"
-	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -24,26 +24,32 @@ func (r *repository) input() []line {
 	var topics, listeners []string
 	registry := false
 	for _, p := range r.programs {
-		registry = registry || usesRegistry.MatchString(fmt.Sprint(p.Libraries, p.source, p.settings))
+		registry = registry || p.has(usesRegistry)
 		listeners = append(listeners, repo.Where(r.listeners(p), func(file string) bool { return !slices.Contains(listeners, file) })...)
 		topics = append(topics, p.topics()...)
 	}
+	first := r.programs[0]
 	if topics = repo.Unique(topics); len(r.programs) > 1 {
 		all = append(all, r.open("from", "the topic at which input enters", topics...))
+	} else if first.has(topicPattern) {
+		all = append(all, r.open("from", "a topic that fits the pattern to which "+first.name+" subscribes"))
+	}
+	if headers := repo.Unique(r.codeOf(listeners).Groups(readsHeader)); headers != nil {
+		r.Note("The code that takes the records reads the header %s. If records need that, add `header: %s=VALUE`.", strings.Join(headers, ", "), headers[0])
 	}
 	schemas := samples.Schemas()
 	if used := repo.Where(schemas, func(s string) bool { return samples.UsedIn(s, r.Text(listeners...)) }); len(used) == 1 {
 		schemas = used
 	}
-	found := samples.Record(topics)
+	found := samples.Record(topics, r.knowsFields)
 	if len(schemas) == 1 {
 		found = cmp.Or(samples.OfSchema(schemas[0]), found)
 	}
 	all = append(all, r.record(found, listeners, topics))
-	switch len(schemas) {
-	case 0:
+	switch {
+	case len(schemas) == 0 && !r.codeOf(listeners).Has(decodesAvro):
 		return all
-	case 1:
+	case len(schemas) == 1:
 		all = append(all, line{"schema", schemas, guess("it encodes the record. Remove this line if the input is JSON")})
 	default:
 		all = append(all, r.open("schema", "the schema of the input. Remove this line if that is JSON", schemas...))
@@ -52,6 +58,18 @@ func (r *repository) input() []line {
 		all = append(all, line{"bare", true, guess("no program seems to use a schema registry")})
 	}
 	return all
+}
+
+// knowsFields reports whether a fixture may be of the input's type: the programs name at least half of its fields, or their listeners
+// read no field that it lacks.
+func (r *repository) knowsFields(names []string) bool {
+	known := repo.Where(names, func(name string) bool {
+		word := re(`(?i)\b` + strings.ReplaceAll(regexp.QuoteMeta(strings.ToValidUTF8(name, "")), "_", "_?") + `\b`)
+		return slices.ContainsFunc(r.programs, func(p *program) bool { return p.source.Has(word) })
+	})
+	return 2*len(known) >= len(names) || !slices.ContainsFunc(r.programs, func(p *program) bool {
+		return slices.ContainsFunc(r.codeOf(r.listeners(p)).Groups(readsField), func(name string) bool { return !slices.Contains(names, name) })
+	})
 }
 
 func proposed(s sample.Sample) string { return guess("a proposal from " + s.File + ", " + marks) }
@@ -99,7 +117,7 @@ var (
 func (r *repository) routes(p *program) (all []string) {
 	for _, file := range repo.Named(p.Files, toolchains.Source) {
 		text := r.Text(file)
-		for _, at := range postPath().FindAllStringIndex(text, -1) {
+		for _, at := range postPath.Compiled().FindAllStringIndex(text, -1) {
 			prefix := append(repo.Groups(classPath, text[:at[0]]), "")[0]
 			prefix = strings.ReplaceAll(prefix, "[controller]", strings.TrimSuffix(repo.Stem(file), "Controller"))
 			all = append(all, "/"+strings.Trim(strings.Trim(prefix, "/")+"/"+strings.Trim(repo.Last(postPath, text[at[0]:at[1]]), "/"), "/"))
@@ -114,6 +132,11 @@ var (
 	usesRegistry = re(`(?i)schema.?registry|franz-go/pkg/sr|apicurio|srclient|kafka-(avro|protobuf)-serializer`)
 	listens      = re(`@(Kafka|Stream)Listener|@Incoming|(Event|Message)Pattern\(|eachMessage|eachBatch|\.(subscriber|agent|stream)\("|\.(Read|Fetch)Message\(|` +
 		`ConsumeClaim|PollFetches|\.Consume\(|\.poll\(|KafkaConsumer\(`)
+	topicPattern = re(`[sS]ubscribe\((\[r?["']\^|pattern ?=|Pattern\.|\{\s*topics?: ?\[?/)|topicPattern ?=|ConsumeRegex\(`)
+	decodesAvro  = re(`(?i:avro)\w*\.(schemaless_reader|Unmarshal|Type|NewCodec)|DatumReader|Avro\w*Deserializer`)
+	// These have a name in a group.
+	readsHeader = re(`(?i)headers?(?:\(\)[^\n"']{0,16})?(?:\.get\(|\[|\.lastHeader\()["']([\w.-]+)["']|@Header\((?:\w+ ?= ?)?"([\w.-]+)"`)
+	readsField  = re(`[\w)\]]\[["'](\w+)["']\]`)
 	// topicInSource has a topic that is read in a group.
 	topicInSource = re(`(?:KafkaListener\([^)]*topics ?= ?[{\[]?|(?:Event|Message)Pattern\(|KafkaConsumer\(\s*|[sS]ubscribe\((?:\[|\{\s*topics?: ?\[?)?)["']([\w.-]+)["']`)
 )
@@ -127,7 +150,7 @@ func (r *repository) listeners(p *program) []string {
 
 // topics returns those that a program may read.
 func (p *program) topics() []string {
-	all := repo.Groups(topicInSource, p.source)
+	all := p.source.Groups(topicInSource)
 	for name, value := range p.settings {
 		if strings.Contains(name, "TOPIC") && !noTopic.MatchString(value) && !ofOutput.MatchString(name) {
 			topic, _ := public.shown(name, value)

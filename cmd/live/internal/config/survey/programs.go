@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"path"
 	"slices"
 	"strings"
 
@@ -17,17 +16,17 @@ type program struct {
 	toolchains.App
 	*container
 	name          string
-	source        string // the text of its files with code, without lines of comments
+	source        repo.Code
 	start         start
 	env, settings map[string]string
 	envFrom       []string // the files that env is from
+	lacks         []string // variables that it needs
 	replicas      int
 	port          string // at which other programs call it
 }
 
 var (
-	imports      = re(`(?m)^\s*(import|from|using|use) .*|require\(.*|^\} from .*`)
-	commentLines = re(`(?m)^[ \t]*(/\*(?s:.*?)\*/|//.*|#( .*)?$)`)
+	importsKafka = re(`(?m)(^\s*(import|from|using|use) |require\(|^\} from ).*(?i:kafka|sarama|franz-go|faust|quixstreams)`)
 	validName    = re(`[a-z].{0,35}`)
 	noName       = re(`[^a-z0-9]+`)
 
@@ -43,7 +42,7 @@ var (
 func (r *repository) findPrograms(only []string) error {
 	var names []string
 	for _, p := range r.candidates() {
-		if p.source = commentLines.ReplaceAllString(r.Text(repo.Named(p.Files, toolchains.Source)...), ""); !r.usesKafka(p) {
+		if p.source = r.codeOf(p.Files); !r.usesKafka(p) {
 			continue
 		}
 		p.name = cmp.Or(validName.FindString(noName.ReplaceAllString(strings.ToLower(p.name), "-")), "program")
@@ -61,6 +60,7 @@ func (r *repository) findPrograms(only []string) error {
 	}
 	if len(only) == 0 {
 		r.dropTools()
+		r.dropCrowd()
 	}
 	if len(r.programs) == 0 {
 		r.Note("Found no program that uses Kafka in this folder.")
@@ -83,15 +83,15 @@ func (r *repository) usesKafka(p *program) bool {
 	case p.Stack == "Go": // those are its own imports
 		return library
 	case p.Loose && p.service.Name == "":
-		return usesKafka.MatchString(fmt.Sprint(imports.FindAllString(p.source, -1)))
-	case !library && !usesKafka.MatchString(fmt.Sprint(imports.FindAllString(p.source, -1), p.service.Environment)):
+		return p.source.Has(importsKafka)
+	case !library && !p.source.Has(importsKafka) && !usesKafka.MatchString(fmt.Sprint(p.service.Environment)):
 		return false
-	case usesKafka.MatchString(p.source):
+	case p.source.Has(usesKafka):
 		return true
-	case p.Loose || p.source == "":
+	case p.Loose || p.source == nil:
 		return false
 	default: // a framework or a library of another repository may hide the client
-		return library && (consumes.MatchString(p.source) || p.Stack == "Quarkus") || usesKafka.MatchString(r.Text(repo.Named(p.Files, springFile)...))
+		return library && (p.source.Has(consumes) || p.Stack == "Quarkus") || usesKafka.MatchString(r.Text(repo.Named(p.Files, springFile)...))
 	}
 }
 
@@ -110,45 +110,7 @@ func (r *repository) add(p *program) {
 	r.noteRequired(p)
 }
 
-// dropTools leaves out what only people start.
-func (r *repository) dropTools() {
-	r.leaveOut("it seems to be a tool or an example", func(p *program) bool {
-		return p.service.Name == "" && (aside.MatchString(p.Home+"/") || p.Loose && aside.MatchString(p.Entry)) // com/example is a package
-	})
-	r.leaveOut("the Dockerfile beside it builds another package", func(p *program) bool {
-		return p.Stack == "Go" && p.dockerfile == "" && p.service.Name == "" && slices.ContainsFunc(r.programs, func(other *program) bool {
-			return other.dockerfile != "" && path.Dir(other.dockerfile) == p.Home && other.Home != p.Home && slices.Contains(other.goPackages, other.Home)
-		})
-	})
-	r.leaveOut("it is a script that no compose file starts", func(p *program) bool {
-		return p.service.Name == "" && p.Loose && p.stated == "" && slices.ContainsFunc(r.programs, func(other *program) bool {
-			// A web server often leaves its consumer to a command that people start.
-			return other.service.Name != "" && (!consumes.MatchString(p.source) ||
-				other.Home == p.Home && consumes.MatchString(other.source) && !takesHTTP.MatchString(other.source) && !strings.HasSuffix(other.Entry, "manage.py"))
-		})
-	})
-}
-
-// makesUpRecords reports whether a program seems to have no input. The test gives the input.
-func (r *repository) makesUpRecords(p *program) bool {
-	return !consumes.MatchString(p.source) && !p.isEntrance() && !slices.ContainsFunc(databases, func(d database) bool { return r.uses(p, d) })
-}
-
-// leaveOut removes some programs, unless they are all.
-func (r *repository) leaveOut(why string, unfit func(*program) bool) {
-	kept := slices.DeleteFunc(slices.Clone(r.programs), unfit)
-	if len(kept) == 0 {
-		return
-	}
-	for _, p := range r.programs {
-		if !slices.Contains(kept, p) {
-			r.Note("%s is left out: %s.", p.name, why)
-		}
-	}
-	r.programs = kept
-}
-
 // isEntrance reports whether the input of a program seems to be HTTP requests.
 func (p *program) isEntrance() bool {
-	return takesHTTP.MatchString(p.source) && produces.MatchString(p.source) && !consumes.MatchString(p.source)
+	return p.source.Has(takesHTTP) && p.source.Has(produces) && !p.source.Has(consumes)
 }

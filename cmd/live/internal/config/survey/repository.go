@@ -8,7 +8,6 @@ import (
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/config/survey/repo"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/config/yamlfile"
-	"github.com/hopcheck/hopcheck/sim/support/lazy"
 )
 
 // repository is what was found so far.
@@ -18,13 +17,17 @@ type repository struct {
 	// composeFiles are in the order in which they count. fileOf has that of each service.
 	composeFiles []string
 	fileOf       map[string]string
-	leftOut      []string // files with a mistake
-	programs     []*program
-	ask          func(question string) string
-	stop         func(why error) // ends Propose
+	// development are the services of a development container, from developmentFile. They are no programs.
+	development     types.Services
+	developmentFile string
+	leftOut         []string // files with a mistake
+	programs        []*program
+	code            map[string]string // see codeOf
+	ask             func(question string) string
+	stop            func(why error) // ends Propose
 }
 
-var re = lazy.MustCompile
+var re = repo.Compile
 
 // placeOfError is all that we repeat of a parser's error. The rest may quote a secret.
 var placeOfError = re(`\bline \d+|\bservices[.\[][\w.\]-]+`)

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hopcheck/hopcheck/sim/support/lazy"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/config/survey/repo"
 	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
 
@@ -31,9 +31,9 @@ const (
 )
 
 // whole returns a form that must fit all of a text.
-func whole(form string) lazy.Regexp { return re(`^(?:` + form + `)$`) }
+func whole(form string) repo.Pattern { return re(`^(?:` + form + `)$`) }
 
-func listOf(form string) lazy.Regexp { return whole(form + `(?:, ?` + form + `)*`) }
+func listOf(form string) repo.Pattern { return whole(form + `(?:, ?` + form + `)*`) }
 
 var (
 	isSwitch = whole(`(?i:true|false)`)
@@ -47,8 +47,8 @@ var (
 
 // kind is a sort of setting that is no secret: how its name ends, and which values it has.
 type kind struct {
-	name  lazy.Regexp
-	value lazy.Regexp
+	name  repo.Pattern
+	value repo.Pattern
 }
 
 // kinds are all that is copied from a private file, beside switches, tiny numbers and the parts of an address.

@@ -21,7 +21,7 @@ var (
 	forPeople = re(`(?i)(^|[._/ -])(debug\w*|tests?|testing|e2e|ci|tools?|native\w*|load\w*|bench\w*)($|[._/ -])`)
 	runsTests = re(`\b(pytest|jest|locust|(npm|yarn|go|mvnw?|gradlew?|dotnet|manage\.py)( run)? test)\b`)
 	// aside fits the folders of what is usually no part of the product.
-	aside = re(`(?i)(^|/)(scripts?|tools?|examples?|samples?|docs?|bench\w*|load.?tests?|hack|notebooks?)/|[_-]test[_-][^/]*$`)
+	aside = re(`(?i)(^|/)(scripts?|tools?|utils|examples?|samples?|docs?|bench\w*|load.?tests?|hack|notebooks?)/|[_-]test[_-][^/]*$`)
 )
 
 // candidates returns a program for each service that has one, and then the other programs.

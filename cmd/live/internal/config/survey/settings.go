@@ -62,7 +62,7 @@ func (r *repository) settings(p *program) map[string]string {
 	for _, name := range slices.Sorted(maps.Keys(p.env)) {
 		given[asVariable(name)] = p.env[name]
 	}
-	for _, found := range settingFlag.FindAllStringSubmatch(p.start.command, -1) {
+	for _, found := range settingFlag.FindAllStringSubmatch(p.start.command) {
 		given[asVariable(found[1])] = found[2]
 	}
 	var grown growth
@@ -103,7 +103,7 @@ func asVariable(key string) string {
 
 func springDocuments(file, text string) (all []map[string]string, _ error) {
 	if path.Ext(file) == ".properties" {
-		for _, document := range nextDocument().Split(text, -1) {
+		for _, document := range nextDocument.Compiled().Split(text, -1) {
 			read, err := (&properties.Loader{Encoding: properties.UTF8, DisableExpansion: true}).LoadBytes([]byte(document))
 			if err != nil {
 				return nil, err

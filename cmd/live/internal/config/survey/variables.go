@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/compose-spec/compose-go/v2/dotenv"
+	"github.com/compose-spec/compose-go/v2/types"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/config/survey/repo"
 )
@@ -153,9 +154,35 @@ func (r *repository) environment(p *program) map[string]string {
 		}
 	}
 	take(stated, r.fileOf[p.service.Name])
+	if len(all) == 0 {
+		variables, file := r.ofDevelopment(p)
+		take(variables, file)
+	}
 	maps.DeleteFunc(all, func(name, _ string) bool { return ofContainer.MatchString(name) })
 	r.leaveOutUnfit(p, all)
 	return all
+}
+
+// ofDevelopment returns the variables that a development container has, with its paths translated, and their file.
+func (r *repository) ofDevelopment(p *program) (all map[string]string, file string) {
+	all = make(map[string]string)
+	for _, name := range slices.Sorted(maps.Keys(r.development)) {
+		c := r.containerOf(r.development[name])
+		if !slices.ContainsFunc(c.service.Volumes, func(v types.ServiceVolumeConfig) bool {
+			return v.Type == types.VolumeTypeBind && repo.Relative(r.Root, v.Source) == "."
+		}) {
+			continue // it is a server
+		}
+		for variable, value := range c.service.Environment {
+			if value == nil {
+				continue
+			}
+			if all[variable] = shownIfKnown(variable, *value); path.IsAbs(*value) && r.copyOf(c, *value) != "" {
+				all[variable] = repo.Relative(p.start.dir, r.copyOf(c, *value))
+			}
+		}
+	}
+	return all, r.developmentFile
 }
 
 // basisOfEnv is certain only if a program's service names all files of its variables. An example need not have the real values.
@@ -210,17 +237,23 @@ func (r *repository) leaveOutUnfit(p *program, all map[string]string) {
 var (
 	// These have the name of a variable without a default in a group: in settings, and in source.
 	requiredSetting = re(`\$\{([A-Z][A-Z\d_]+)\}`)
-	requiredInCode  = re(`environ\[["'](\w+)["']\](?:[^ ]| [^=])|getOrThrow(?:<\w+>)?\(["']([A-Z\d_]+)|env:"(\w+),required|` +
+	// readsVariable has the name of a function whose first statements read the variable that its first parameter names.
+	readsVariable  = re(`(?:def|func|function) (\w+)\(\w+.*\n(?:.*\n){0,2}?.*(?:(?:environ(?:\.get)?|[gG]etenv|LookupEnv)[(\[]|process\.env\[)[a-z]`)
+	requiredInCode = re(`environ\[["'](\w+)["']\](?:[^ ]| [^=])|getOrThrow(?:<\w+>)?\(["']([A-Z\d_]+)|env:"(\w+),required|` +
 		`env(?:config)?:"(\w+)" (?:env-)?required|@Value\("\\?\$\{([A-Z][A-Z\d_]+)\}`)
 )
 
 // noteRequired names the variables without which a program does not start.
 func (r *repository) noteRequired(p *program) {
-	names := repo.Groups(requiredInCode, p.source)
+	names := p.source.Groups(requiredInCode)
+	for _, reader := range repo.Unique(p.source.Groups(readsVariable)) {
+		names = append(names, p.source.Groups(re(`\b`+reader+`\(["']([A-Z][A-Z\d_]+)["']\)`))...)
+	}
 	for _, value := range p.settings {
 		names = append(names, repo.Groups(requiredSetting, value)...)
 	}
 	if names = repo.Where(repo.Unique(names), func(name string) bool { return p.settings[name] == "" || strings.Contains(p.settings[name], "${") }); names != nil {
 		r.Note("%s seems to need these variables, which have no value here: %s.", p.name, strings.Join(names, ", "))
 	}
+	p.lacks = names
 }

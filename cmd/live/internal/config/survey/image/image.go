@@ -32,6 +32,7 @@ type Stage struct {
 type copied struct {
 	to, source string
 	stage      *Stage
+	file       bool // the source is known to be no folder
 }
 
 var (
@@ -44,8 +45,9 @@ var (
 // mostInstructions bounds the work of [Stage.Source], and longestValue that of variables that double each other.
 const mostInstructions, longestValue = 300, 4096
 
-// Read returns the stage of a Dockerfile with some name, or else the last. context is the folder that it copies from.
-func Read(text, context, target string, args map[string]string) *Stage {
+// Read returns the stage of a Dockerfile with some name, or else the last. context is the folder that it copies from, in a
+// repository that has the files for which exists is true.
+func Read(text, context, target string, args map[string]string, exists func(file string) bool) *Stage {
 	stages, s, variables := make(map[string]*Stage), new(Stage), make(map[string]string)
 	text = continued.ReplaceAllString(comment.ReplaceAllString(text+"\n", ""), " ")
 	for _, found := range instruction.FindAllStringSubmatch(text, mostInstructions) {
@@ -67,7 +69,7 @@ func Read(text, context, target string, args map[string]string) *Stage {
 		case verb == "WORKDIR":
 			s.WorkDir = s.Absolute(strings.Trim(words[0], `"`))
 		case verb == "COPY" || verb == "ADD":
-			s.copy(words, context, stages)
+			s.copy(words, context, stages, exists)
 		case verb == "RUN":
 			s.Runs = append(s.Runs, strings.Join(words, " "))
 		case verb == "CMD":
@@ -134,7 +136,7 @@ func (s *Stage) Absolute(name string) string {
 	return path.Join("/", s.WorkDir, name)
 }
 
-func (s *Stage) copy(words []string, context string, stages map[string]*Stage) {
+func (s *Stage) copy(words []string, context string, stages map[string]*Stage, exists func(file string) bool) {
 	var from *Stage
 	var paths []string
 	for _, w := range words {
@@ -151,6 +153,8 @@ func (s *Stage) copy(words []string, context string, stages map[string]*Stage) {
 		c := copied{to: s.Absolute(paths[len(paths)-1]), source: path.Join(context, paths[i]), stage: from}
 		if from != nil {
 			c.source = path.Join("/", paths[i])
+		} else if c.file = exists(c.source); c.file && (strings.HasSuffix(paths[len(paths)-1], "/") || c.to == s.Absolute(".")) {
+			c.to = path.Join(c.to, path.Base(c.source))
 		}
 		s.copies = append(s.copies, c)
 	}
@@ -177,7 +181,7 @@ func (s *Stage) sources(name string, steps *int) (all []string) {
 		source := path.Join(c.source, rest)
 		if fits, _ := path.Match(path.Base(c.source), rest); fits && path.Ext(rest) != "" && rest != "." { // one file, into a folder
 			source = path.Join(path.Dir(c.source), rest)
-		} else if strings.Contains(c.source, "*") || isFile.MatchString(c.source) && rest != "." {
+		} else if strings.Contains(c.source, "*") || (c.file || isFile.MatchString(c.source)) && rest != "." {
 			continue
 		}
 		if c.stage == nil {

@@ -10,7 +10,7 @@ import (
 )
 
 // Named returns the files whose last part fits.
-func Named(files []string, name lazy.Regexp) []string {
+func Named(files []string, name Pattern) []string {
 	return Where(files, func(f string) bool { return name.MatchString(path.Base(f)) })
 }
 
@@ -51,8 +51,8 @@ func Upwards(dir string) []string {
 func Stem(file string) string { return strings.TrimSuffix(path.Base(file), path.Ext(file)) }
 
 // Groups returns the first group that is not empty of each match.
-func Groups(form lazy.Regexp, text string) (all []string) {
-	for _, found := range form.FindAllStringSubmatch(text, -1) {
+func Groups(form Pattern, text string) (all []string) {
+	for _, found := range form.FindAllStringSubmatch(text) {
 		if i := slices.IndexFunc(found[1:], func(group string) bool { return group != "" }); i >= 0 {
 			all = append(all, found[1+i])
 		}
@@ -61,7 +61,7 @@ func Groups(form lazy.Regexp, text string) (all []string) {
 }
 
 // Last returns the last of [Groups], or "".
-func Last(form lazy.Regexp, text string) string {
+func Last(form Pattern, text string) string {
 	all := append([]string{""}, Groups(form, text)...)
 	return all[len(all)-1]
 }

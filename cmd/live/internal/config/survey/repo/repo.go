@@ -22,6 +22,9 @@ type Tree struct {
 	// Files are those of the programs, and OfTests those of their tests. Files near the root come first.
 	Files, OfTests []string
 	Notes          []string
+
+	texts   map[string]string
+	regular map[string]bool
 }
 
 // LargestFile is the limit of [Tree.Text] for each file, in bytes.
@@ -74,32 +77,53 @@ func (t *Tree) Has(dir, name string) bool {
 
 // IsFile reports whether a path is that of a regular file.
 func (t *Tree) IsFile(name string) bool {
-	info, err := os.Stat(filepath.Join(t.Root, name))
-	return err == nil && info.Mode().IsRegular()
+	is, known := t.regular[name]
+	if !known {
+		if t.regular == nil {
+			t.regular = make(map[string]bool)
+		}
+		info, err := os.Stat(filepath.Join(t.Root, name))
+		is = err == nil && info.Mode().IsRegular()
+		t.regular[name] = is
+	}
+	return is
 }
 
 // Text returns the lines of those files that exist.
 func (t *Tree) Text(names ...string) string {
 	var all []string
 	for _, name := range names {
-		file := filepath.Join(t.Root, name)
-		if info, err := os.Stat(file); err != nil || !info.Mode().IsRegular() {
-			continue
-		} else if info.Size() > LargestFile {
-			t.Note("%s is left out, because it is larger than 1 MiB.", name)
-			continue
+		if t.texts == nil {
+			t.texts = make(map[string]string)
 		}
-		text, err := bounded.ReadText(file)
-		if err != nil {
-			t.Note("%s cannot be read.", name)
+		text, known := t.texts[name]
+		if !known {
+			if text, known = t.read(name); !known {
+				continue
+			}
 		}
-		all = append(all, strings.ReplaceAll(strings.ReplaceAll(string(text), "\r\n", "\n"), "\r", "\n"))
+		t.texts[name], all = text, append(all, text)
 	}
 	return strings.Join(all, "\n")
 }
 
+func (t *Tree) read(name string) (_ string, exists bool) {
+	file := filepath.Join(t.Root, name)
+	if info, err := os.Stat(file); err != nil || !info.Mode().IsRegular() {
+		return "", false
+	} else if info.Size() > LargestFile {
+		t.Note("%s is left out, because it is larger than 1 MiB.", name)
+		return "", false
+	}
+	text, err := bounded.ReadText(file)
+	if err != nil {
+		t.Note("%s cannot be read.", name)
+	}
+	return strings.ReplaceAll(strings.ReplaceAll(string(text), "\r\n", "\n"), "\r", "\n"), true
+}
+
 // Containing returns the files whose text fits.
-func (t *Tree) Containing(files []string, text lazy.Regexp) []string {
+func (t *Tree) Containing(files []string, text Pattern) []string {
 	return Where(files, func(f string) bool { return text.MatchString(t.Text(f)) })
 }
 

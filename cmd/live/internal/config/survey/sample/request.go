@@ -35,7 +35,7 @@ func (f Finder) Request(home string, routes []string) Sample {
 	files := slices.Concat(f.Files, f.OfTests)
 	for _, file := range slices.Concat(repo.Named(files, httpFile), repo.Named(files, readme)) {
 		text := f.Text(file)
-		for _, found := range slices.Concat(httpRequest().FindAllStringSubmatchIndex(text, 50), curlRequest().FindAllStringSubmatchIndex(text, 50)) {
+		for _, found := range slices.Concat(httpRequest.Compiled().FindAllStringSubmatchIndex(text, 50), curlRequest.Compiled().FindAllStringSubmatchIndex(text, 50)) {
 			add(file, text[found[2]:found[3]], firstJSON(text[found[1]:]))
 		}
 	}

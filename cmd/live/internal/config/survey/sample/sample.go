@@ -11,7 +11,6 @@ import (
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/config/survey/repo"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/config/yamlfile"
-	"github.com/hopcheck/hopcheck/sim/support/lazy"
 )
 
 // Finder finds samples.
@@ -28,7 +27,7 @@ type Sample struct {
 	File    string
 }
 
-var re = lazy.MustCompile
+var re = repo.Compile
 
 // parse returns the first document of JSON or YAML, or an empty node. Nodes keep the order of the fields.
 func parse(text string) *yaml.Node {
@@ -82,7 +81,7 @@ func fields(n *yaml.Node) func(func(string, *yaml.Node) bool) {
 var (
 	isUUID = re(`^[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}$`)
 	// idNames fit the fields that may get the ID, the best first.
-	idNames = []lazy.Regexp{re(`(?i)^(id|uuid)$`), re(`(_id|Id|ID)$`), re(`(?i)name|title|message|text|description|reference|key|code`)}
+	idNames = []repo.Pattern{re(`(?i)^(id|uuid)$`), re(`(_id|Id|ID)$`), re(`(?i)name|title|message|text|description|reference|key|code`)}
 )
 
 // longest is the most bytes of a sample.
@@ -150,7 +149,8 @@ var (
 )
 
 // Record returns a record from a fixture or a README, or one made from a JSON Schema. A file with the name of a topic comes first.
-func (f Finder) Record(topics []string) Sample {
+// A fixture counts only if the names of its fields fit.
+func (f Finder) Record(topics []string, fits func(fields []string) bool) Sample {
 	all := repo.Named(slices.Concat(f.Files, f.OfTests), jsonFile)
 	ofTopic := func(file string) bool {
 		plain := func(name string) string {
@@ -161,9 +161,15 @@ func (f Finder) Record(topics []string) Sample {
 		})
 	}
 	all = slices.Concat(repo.Where(all, ofTopic), repo.Where(all, fixture.MatchString))
-	for _, file := range repo.Where(all, func(file string) bool { return !noFixture.MatchString(file) }) {
+	const mostFixtures = 30 // each needs a search through the source
+	fixtures := repo.Where(all, func(file string) bool { return !noFixture.MatchString(file) })
+	for _, file := range fixtures[:min(len(fixtures), mostFixtures)] {
 		if object := firstJSON(f.Text(file)); at(object, "$schema").Kind == 0 {
-			if s := f.sample(object, file); s.Body != "" {
+			var names []string
+			for name := range fields(object) {
+				names = append(names, name)
+			}
+			if s := f.sample(object, file); s.Body != "" && fits(names) {
 				return s
 			}
 		}
@@ -187,7 +193,7 @@ func (f Finder) Record(topics []string) Sample {
 func (f Finder) nearCommand(file string) Sample {
 	const soon = 400 // bytes
 	text := f.Text(file)
-	for _, found := range sendsRecord().FindAllStringIndex(text, 20) {
+	for _, found := range sendsRecord.Compiled().FindAllStringIndex(text, 20) {
 		rest := text[strings.LastIndex(text[:found[0]], "\n")+1:]
 		if i := strings.Index(rest, "{"); i >= 0 && i < soon {
 			if s := f.sample(firstJSON(rest[i:]), file); s.Body != "" {

@@ -102,9 +102,41 @@ func (f *finder) goCommands(a *App) (build, start string) {
 	if source != "." {
 		source = "./" + source
 	}
+	if target, output := f.makeTarget(a.Dir, source); target != "" {
+		return "make " + target, repo.Quoted(output)
+	}
 	build = "go build "
 	if goRequires.MatchString(f.Text(path.Join(a.Dir, "go.mod"))) && !f.Has(a.Dir, "go.sum") && !f.Has(a.Dir, "vendor") && f.Above(a.Dir, "go.work") == "" {
 		build += "-mod=mod " // or it refuses to write the missing go.sum
 	}
 	return build + repo.Quoted("-o", binary, source), repo.Quoted(binary)
+}
+
+var (
+	// makeRule has a target and its commands.
+	makeRule     = re(`(?m)^([\w-]+):.*\n((?:\t.*\n)+)`)
+	makeVariable = re(`(?m)^(\w+) *[:?]?= *(.*)`)
+	// plainBuild has the flags of one go build, and builtTo the file that it makes.
+	plainBuild = re(`^\t@?(?:\w+=\S+ )*go build (.*)\n$`)
+	builtTo    = re(`(?:^| )-o ([\w./-]+)(?: |$)`)
+	lastPath   = re(` (\.[\w./-]*)$`)
+)
+
+// makeTarget returns the target of a Makefile that only builds a package, with flags that the program may need. output is its binary.
+func (f *finder) makeTarget(dir, source string) (target, output string) {
+	text := f.Text(path.Join(dir, "Makefile")) + "\n"
+	var values []string
+	for _, v := range makeVariable.FindAllStringSubmatch(text) {
+		values = append(values, "$("+v[1]+")", v[2], "${"+v[1]+"}", v[2])
+	}
+	expand := strings.NewReplacer(values...).Replace
+	for _, rule := range makeRule.FindAllStringSubmatch(text) {
+		command := expand(rule[2])
+		flags, binary := repo.Last(plainBuild, command), repo.Last(builtTo, strings.TrimSpace(command))
+		built := cmp.Or(repo.Last(lastPath, strings.Replace(flags, "-o "+binary, "", 1)), ".")
+		if binary != "" && strings.Contains(flags, "-X ") && !strings.Contains(command, "GOOS") && path.Clean(built) == path.Clean(source) {
+			return rule[1], path.Dir(binary) + "/" + path.Base(binary)
+		}
+	}
+	return "", ""
 }

@@ -63,7 +63,7 @@ func (f *finder) nodeImports(file string) []string {
 	}
 	top := f.Above(path.Dir(file), "tsconfig.json", "tsconfig.base.json")
 	top = cmp.Or(f.Above(path.Dir(file), "nest-cli.json", "nx.json"), top, ".")
-	aliases := nodeAlias.FindAllStringSubmatch(f.Text(path.Join(top, "tsconfig.json"), path.Join(top, "tsconfig.base.json")), -1)
+	aliases := nodeAlias.FindAllStringSubmatch(f.Text(path.Join(top, "tsconfig.json"), path.Join(top, "tsconfig.base.json")))
 	f.imports[file] = nil
 	for _, name := range repo.Groups(nodeImport, f.Text(file)) {
 		places := []string{path.Join(top, name)}

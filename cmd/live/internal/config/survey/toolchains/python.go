@@ -38,7 +38,7 @@ func PythonFile(t *repo.Tree, dir, module string) string {
 // eachImport gives a function each file that a file imports, and the folder at which the module's name begins. That is "" for a
 // relative import.
 func (f *finder) eachImport(file string, visit func(imported, root string)) {
-	for _, found := range pythonImport.FindAllStringSubmatch(f.Text(file), -1) {
+	for _, found := range pythonImport.FindAllStringSubmatch(f.Text(file)) {
 		from := strings.TrimLeft(found[1], ".")
 		modules, roots := []string{from}, append(repo.Upwards(path.Dir(file)), path.Join(f.owner(file), "src"))
 		for _, name := range dottedName.FindAllString(found[2]+found[3], -1) {
@@ -88,10 +88,32 @@ func (f *finder) pythonPrograms([]string) (all []App) {
 			all = append(all, f.pythonApp(file))
 		}
 	}
+	all = append(all, f.pythonScripts(all)...)
 	for _, file := range repo.Where(files, func(file string) bool { return imported[file] && saysNothing.MatchString(repo.Stem(file)) }) {
 		covered := slices.ContainsFunc(all, func(a App) bool { return slices.Contains(a.Files, file) && saysNothing.MatchString(repo.Stem(a.Entry)) })
 		if !covered && (pythonGuard.MatchString(f.Text(file)) || f.pythonServer(file) != "") { // its own modules import it
 			all = append(all, f.pythonApp(file))
+		}
+	}
+	return all
+}
+
+var (
+	scriptsSection = re(`(?m)^\[(?:project|tool\.poetry)\.scripts\]\n((?:[^\[\n].*\n|\n)*)`)
+	// scriptLine has a command and its module.
+	scriptLine = re(`(?m)^([\w-]+) *= *["']([\w.]+):`)
+)
+
+// pythonScripts returns the commands that a pyproject.toml installs, unless their files are programs already.
+func (f *finder) pythonScripts(known []App) (all []App) {
+	for _, manifest := range repo.Named(f.Files, re(`^pyproject\.toml$`)) {
+		for _, line := range scriptLine.FindAllStringSubmatch(repo.Last(scriptsSection, f.Text(manifest)+"\n")) {
+			entry := cmp.Or(PythonFile(f.Tree, path.Dir(manifest), line[2]), PythonFile(f.Tree, path.Join(path.Dir(manifest), "src"), line[2]))
+			if entry != "" && !slices.ContainsFunc(slices.Concat(known, all), func(a App) bool { return a.Entry == entry }) {
+				a := f.pythonApp(entry)
+				a.Name, a.Start, a.Stated = line[1], line[1], manifest
+				all = append(all, a)
+			}
 		}
 	}
 	return all
@@ -126,7 +148,7 @@ func (f *finder) pythonApp(entry string) App {
 func (f *finder) pythonServer(file string) string {
 	text := f.Text(file)
 	var object, kind string
-	for _, found := range pythonObject.FindAllStringSubmatch(text, -1) {
+	for _, found := range pythonObject.FindAllStringSubmatch(text) {
 		if object == "" || found[1] == "app" {
 			object, kind = found[1], found[2]
 		}
@@ -147,6 +169,9 @@ func (f *finder) pythonServer(file string) string {
 }
 
 func (f *finder) pythonCommands(a *App) (build, start string) {
+	if a.Stated != "" {
+		return "", a.Start
+	}
 	if dir := f.Above(path.Dir(a.Entry), "manage.py"); dir != "" && djangoCommand.MatchString(a.Entry) {
 		a.Dir = dir
 		return "", "python3 manage.py " + repo.Quoted(repo.Stem(a.Entry))

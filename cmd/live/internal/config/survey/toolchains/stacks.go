@@ -10,7 +10,6 @@ import (
 	"strings"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/config/survey/repo"
-	"github.com/hopcheck/hopcheck/sim/support/lazy"
 )
 
 // App is a program that can be started. It need not use Kafka.
@@ -39,7 +38,7 @@ type App struct {
 type stack struct {
 	name string
 	// manifest fits the name of the file by which it is recognized.
-	manifest lazy.Regexp
+	manifest repo.Pattern
 	// find returns the programs of all such files.
 	find func(f *finder, manifests []string) []App
 	// commands returns what builds a program and what starts it.
@@ -47,7 +46,7 @@ type stack struct {
 	compiled bool
 }
 
-var re = lazy.MustCompile
+var re = repo.Compile
 
 // table has the stacks. Of two rows that find a program in one folder, the first counts.
 var table = []stack{
