@@ -41,6 +41,7 @@ var arrows = []struct {
 	{"sim/support/confirm", []string{"model", "props"}},
 	{"sim/support/staging", []string{"sim/rule"}},
 	{"sim/support/protect", []string{"model", "props", "sim/internal/aim", "sim/internal/situation", "sim/rule/...", "sim/serve", "sim/support/replication"}},
+	{"sim/support/report", []string{"sim/cover", "sim/draw", "sim/story"}},
 	{"sim/support/...", nil},
 	{"sim/decode/...", []string{"sim/decode"}},
 	{"sim/rows", []string{"model", "sim/decode", "sim/tap"}},

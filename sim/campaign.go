@@ -136,6 +136,7 @@ func (r *hunt) savedAndNew() error {
 		}
 		r.preferLikeliest()
 		r.report.Failure.Table = r.report.Table
+		r.preferEveryday()
 		r.backlogAlone()
 		err := r.shrink()
 		r.shrunk = err == nil && r.err == nil
@@ -243,6 +244,9 @@ type hunt struct {
 	// postponed is the first loss by acks=1. It would hide other mistakes, so it counts only if there are none.
 	postponed  *Failure
 	leaderHeld bool // a run has lost a write by acks=1, and no record
+
+	// triedEveryday says that the final errors of the failure were replaced, and atAnyError that a record was lost then too.
+	triedEveryday, atAnyError bool
 
 	backlogHeld bool                        // in a run without faults
 	symptoms    []symptom                   // the likeliest first

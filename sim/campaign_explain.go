@@ -18,11 +18,11 @@ func (r *hunt) explain(f *Failure) {
 	}
 	calm := r.withoutFaults(f.Schedule)
 	f.Broken = cause.StuckFirst(f.Result.History, f.Broken)
-	f.Story = story.Tell(f.Result.History, f.Broken[0], calm...)
-	r.tryPassingError(f)
+	f.Story = r.agreeWithTable(story.Tell(f.Result.History, f.Broken[0], calm...), f.Schedule)
+	r.checkOffer(f)
 	if r.runner.Locate != nil && (f.Story != nil || r.runner.Exact) { // a simulation always ends with the run that failed
 		r.runner.Locate(f, calm)
-		f.Story = story.Tell(f.Result.History, f.Broken[0], calm...)
+		f.Story = r.agreeWithTable(story.Tell(f.Result.History, f.Broken[0], calm...), f.Schedule)
 	}
 }
 

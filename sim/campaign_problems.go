@@ -72,6 +72,9 @@ func (r *hunt) diagnose(res *Result, s schedule.Schedule, cells []aim.Cell) {
 			continue
 		}
 		places[one.key()], one.Cells = len(places), withNew(nil, one.Cells)
+		if one.res != nil {
+			one.History = one.res.History
+		}
 		r.report.Problems = append(r.report.Problems, one.Problem)
 	}
 }
@@ -99,10 +102,13 @@ func (r *hunt) symptomsOf(res *Result, s schedule.Schedule) (all []symptom) {
 	if len(broken) == 0 {
 		return nil
 	}
-	causeOf := r.causesIn(res, s)
+	tell := r.storiesOf(res, s)
 	for _, name := range withNew([]string{leading(res.History, broken)}, Verdict(broken)) {
 		b := broken[slices.IndexFunc(broken, func(b props.Broken) bool { return b.Property == name })]
-		p := Problem{Cause: causeOf(b), Broken: []string{name}, Schedule: s, Witness: b.Witness, Witnesses: map[string]string{name: b.Witness}}
+		p := Problem{Story: tell(b), Broken: []string{name}, Schedule: s, Witness: b.Witness, Witnesses: map[string]string{name: b.Witness}}
+		if p.Story != nil {
+			p.Cause = p.Story.Cause
+		}
 		all = append(all, symptom{p, res, r.report.Schedules})
 	}
 	for i := len(all) - 1; i >= 0; i-- {
@@ -117,10 +123,10 @@ func (r *hunt) symptomsOf(res *Result, s schedule.Schedule) (all []symptom) {
 	return all
 }
 
-// causesIn returns a function that finds the cause of what a run breaks, or nil.
-func (r *hunt) causesIn(res *Result, s schedule.Schedule) func(props.Broken) *story.Cause {
+// storiesOf returns a function that explains what a run breaks, or returns nil.
+func (r *hunt) storiesOf(res *Result, s schedule.Schedule) func(props.Broken) *story.Story {
 	if _, ofHop := props.DeliveryIn(res.History); !ofHop {
-		return func(props.Broken) *story.Cause { return nil }
+		return func(props.Broken) *story.Story { return nil }
 	}
 	without, _ := calmer(s)
 	input := fmt.Sprint(without.Seed, " ", without.Input)
@@ -133,11 +139,8 @@ func (r *hunt) causesIn(res *Result, s schedule.Schedule) func(props.Broken) *st
 	if r.runner.Exact && r.runner.Locate != nil { // some causes show only in the lines. In real time, they take too long
 		r.runner.Locate(&Failure{Schedule: s, Result: res, Broken: res.Broken}, nil)
 	}
-	return func(b props.Broken) *story.Cause {
-		if told := story.Tell(res.History, b, r.compared[input]...); told != nil {
-			return told.Cause
-		}
-		return nil
+	return func(b props.Broken) *story.Story {
+		return r.agreeWithTable(story.Tell(res.History, b, r.compared[input]...), s)
 	}
 }
 

@@ -28,6 +28,9 @@ type Problem struct {
 	File     string            `json:"file,omitempty"`
 	// Witnesses has one for each of Broken, by its name. They may be from different runs.
 	Witnesses map[string]string `json:"-"`
+	// History is that of the run of Schedule, and Story explains it. Both may be nil.
+	History *model.History `json:"-"`
+	Story   *story.Story   `json:"-"`
 }
 
 // CellName names a cell of the table by its row and its column, such as "Produce invoices" and "killed".
@@ -60,10 +63,7 @@ func (r *Report) ProblemsText(columns int, replay func(file string) string) stri
 		lines := fit.Wrap(model.Printable(text), max(cmp.Or(columns, shownColumns)-len(indent), len(indent)))
 		fmt.Fprintf(&b, "   %-9s%s\n", name+":", strings.Join(lines, "\n"+indent))
 	}
-	if r.Table == nil && r.Failure != nil || r.Table != nil && r.Table.Left > 0 {
-		b.WriteString("at least ")
-	}
-	fmt.Fprintf(&b, "%s:\n", count(len(r.Problems), "problem"))
+	b.WriteString(r.problemsHead() + "\n")
 	for i, p := range r.Problems {
 		fmt.Fprintf(&b, "\n%d. %s\n", i+1, model.Printable(p.title()))
 		field("breaks", strings.Join(p.Broken, ", "))
@@ -85,6 +85,30 @@ func (r *Report) ProblemsText(columns int, replay func(file string) string) stri
 		}
 	}
 	return b.String()
+}
+
+func (r *Report) problemsHead() string {
+	if r.Table == nil && r.Failure != nil || r.Table != nil && r.Table.Left > 0 {
+		return "at least " + count(len(r.Problems), "problem") + ":"
+	}
+	return count(len(r.Problems), "problem") + ":"
+}
+
+// problemLists returns [Report.ProblemsText] and two shorter forms, or nil if there are no problems.
+func (r *Report) problemLists(columns int, replay func(file string) string) []string {
+	if len(r.Problems) == 0 {
+		return nil
+	}
+	const end = "\none failure in detail:"
+	short, shortest := r.problemsHead(), r.problemsHead()
+	for i, p := range r.Problems {
+		line := "\n" + fit.Cut(model.Printable(fmt.Sprintf("%d. %s: %s", i+1, p.title(), p.when(r.Table != nil && r.Table.Flow != nil))), columns)
+		if short, shortest = short+line, shortest+line; p.Cause != nil {
+			short += "\n   cure: " + strings.Join(fit.Wrap(p.Cause.Cure, max(columns-9, 9)), "\n         ")
+		}
+	}
+	const rest = "\nThe report has the picture and the replay command of each. One failure in detail:"
+	return []string{r.ProblemsText(columns, replay) + end, short + rest, shortest + rest}
 }
 
 func (p Problem) title() string {

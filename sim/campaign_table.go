@@ -91,7 +91,7 @@ func (r *hunt) enter(t *aim.Trial, res *Result) {
 	}
 	r.report.Planned = r.report.Schedules + 1 + r.plan.Left()
 	if !r.runner.Exact { // for Progress. A simulation would spend too much of its time here
-		r.report.Table = r.plan.Table()
+		r.report.Table, r.report.Queued = r.plan.Table(), r.plan.Queued()
 	}
 	switch {
 	case r.found != nil:

@@ -5,9 +5,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
-	"os"
 	"regexp"
-	"strings"
 	"testing"
 	"time"
 
@@ -113,55 +111,7 @@ func (e *watchedTest) publish(t testing.TB, report *Report) {
 	if err := errors.Join(report.SaveFailedCells(pages), report.SaveProblems(pages)); err != nil {
 		t.Logf("hopcheck: %v", err)
 	}
-	if f := report.Failure; f != nil {
-		verdict := append(report.interruptWarnings(), "broken: "+f.Property+". This must hold: "+f.Says)
-		if report.Interrupted != nil {
-			verdict = append(verdict, f.brief()+report.openLines())
-		}
-		saveReport(t, strings.Join(verdict, "\n"), report)
-	} else {
-		announce(t, e.c.text(report), report)
-	}
-	end(t, e.c.World, report)
-}
-
-// text describes a campaign in which no property broke.
-func (c Campaign) text(r *Report) string {
-	text := fmt.Sprintf("%s %s: %d schedules, %d kills, %d faults", c.World.Name, r.Conclusion.Status, r.Schedules, sum(r.Kills), r.Faults)
-	if len(r.Conclusion.Answers) > 0 {
-		text = c.tally.text(c.World, r)
-	}
-	if c.EveryFault {
-		text += fmt.Sprintf("\nsingle faults: %d of %d were tried", r.Singles, r.SinglesOf)
-	}
-	return strings.Join(append([]string{text + r.Conclusion.ErrorLines()}, r.Conclusion.Warnings...), "\n")
-}
-
-// end fails t, unless the report has held.
-func end(t testing.TB, w World, r *Report) {
-	t.Helper()
-	if r.Failure != nil || r.Table == nil { // otherwise they stand above the table
-		for _, warning := range r.Conclusion.Warnings {
-			t.Log(warning)
-		}
-	}
-	questions := r.openLines()
-	switch r.Conclusion.Status {
-	case Broken:
-		if more := r.Conclusion.ErrorLines() + questions; more != "" {
-			t.Log(more)
-		}
-		failed(t, w, r)
-	case NotTested:
-		t.Fatalf("%s: %s%s", NotTested, r.Conclusion.Reason, questions)
-	case Held:
-		if questions != "" {
-			if t.Log(questions); !testing.Verbose() { // the log of a test that passes is not shown
-				fmt.Printf("warning: the verdict of %s is unknown%s\n", t.Name(), questions)
-			}
-			Annotate(os.Stdout, t.Name(), questions)
-		}
-	}
+	e.c.end(t, report)
 }
 
 // prepare returns the campaign that options and flags ask for. It returns false if there is none to run, because a
@@ -208,32 +158,6 @@ func frameOf(t testing.TB) *testing.T {
 	return tt
 }
 
-// failed saves the schedule of a failure, its history and its picture, and fails t with it.
-func failed(t testing.TB, w World, r *Report) {
-	t.Helper()
-	f := r.Failure
-	path, err := keep(f)
-	if err != nil {
-		t.Fatalf("%s\nsaving the schedule: %v", f.Message("not saved"), err)
-		return
-	}
-	text := failureText(w, f, replayCommand(t.Name(), path))
-	if len(r.Problems) > 0 {
-		text = "\n" + r.ProblemsText(0, func(file string) string { return replayCommand(t.Name(), file) }) + "\none failure in detail:" + text
-	}
-	Summarize(t.Name(), strings.TrimSpace(text))
-	t.Fatal(text)
-}
-
-// failureText saves the picture of a failure and returns the message. Its last line is the path of the picture.
-func failureText(w World, f *Failure, replay string) string {
-	page, err := savePage(w, f)
-	if err != nil {
-		page = err.Error()
-	}
-	return fmt.Sprintf("\n%spicture: %s", f.Message(replay), page)
-}
-
 func seedSet() bool {
 	set := false
 	flag.Visit(func(f *flag.Flag) { set = set || f.Name == "hopcheck.seed" })
@@ -260,7 +184,7 @@ func (c Campaign) replay(t *testing.T, path string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	end(t, c.World, report)
+	c.end(t, report)
 }
 
 func clockSeed() uint64 { return uint64(time.Now().UnixNano()) }

@@ -108,7 +108,7 @@ func TestKilledTestLeavesNoEarlierResult(t *testing.T) {
 	pictures, _ := filepath.Glob(filepath.Join(dir, "testdata/failures/*.html"))
 	time.Sleep(50 * time.Millisecond) // the times of files are coarse
 	check(t, dir, "killed", flags...)
-	if now := cutReport(t, dir).Conclusion.Status; held != sim.Held || now != sim.NotTested || len(later) != 2 || len(pictures) != 1 {
+	if now := cutReport(t, dir).Conclusion.Status; held != sim.Held || now != sim.NotTested || len(later) != 3 || len(pictures) != 1 {
 		t.Errorf("first %s with %v and %v, then %s", held, later, pictures, now)
 	}
 	for _, path := range append(later, pictures...) {

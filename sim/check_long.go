@@ -12,6 +12,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/sim/internal/crew"
 	"github.com/hopcheck/hopcheck/sim/shard"
+	"github.com/hopcheck/hopcheck/sim/support/report"
 )
 
 // The flags for long campaigns.
@@ -95,15 +96,17 @@ func (c Campaign) runOnCores(t *testing.T) (*Report, error) {
 			fmt.Fprintf(os.Stderr, "hopcheck: %s: a question is open, and the test goes on: %s\n", t.Name(), q.Asks)
 		}
 	}
-	began, next := time.Now(), 10*time.Second
+	began, next := time.Now(), report.LogEvery
 	c.Progress = func(r *Report) bool {
-		if took := time.Since(began); took > next {
-			next = took + max(10*time.Second, took/10)
-			of := ""
+		if so := (report.Progress{Phase: count(r.Schedules, "schedule"), Took: time.Since(began)}); so.Took > next {
 			if r.Planned > r.Schedules {
-				of = fmt.Sprint(" of at least ", r.Planned)
+				so.Left = time.Duration(float64(so.Took) * float64(r.Planned-r.Schedules) / float64(r.Schedules))
 			}
-			fmt.Fprintf(os.Stderr, "hopcheck: %s: %d%s schedules after %v\n", t.Name(), r.Schedules, of, took.Round(time.Second))
+			if c.For > 0 && (so.Left == 0 || c.For-so.Took < so.Left || c.Schedules == 0 && !c.EveryFault) {
+				so.Left = c.For - so.Took
+			}
+			next = so.Took + max(report.LogEvery, so.Took/10)
+			fmt.Fprintf(os.Stderr, "hopcheck: %s: %s\n", t.Name(), so)
 		}
 		return true
 	}

@@ -57,7 +57,7 @@ func check(t *testing.T, dir, world string, flags ...string) (out string, passed
 func has(t *testing.T, out string, texts ...string) {
 	t.Helper()
 	for _, want := range texts {
-		if !strings.Contains(out, want) {
+		if !strings.Contains(out, want) && !strings.Contains(strings.Join(strings.Fields(out), " "), want) { // a long line is wrapped
 			t.Errorf("lacks %q:\n%s", want, out)
 		}
 	}

@@ -289,7 +289,7 @@ func Explore(t testing.TB, w World, faults int, opts ...Option) {
 	x.Conclusion = &Conclusion{Warnings: append(saved.report.savedWarnings(), x.interruptWarnings()...)}
 	facts := Facts{Broken: x.Failure != nil, Schedules: x.Schedules, Interrupted: x.Interrupted != nil}
 	x.Conclusion.Status, x.Conclusion.Reason = facts.Decide()
-	end(t, w, &x.Report)
+	Campaign{World: w}.end(t, &x.Report)
 	t.Log("hopcheck: " + x.Says())
 }
 

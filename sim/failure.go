@@ -29,29 +29,46 @@ const (
 // Message describes the failure for people: what was seen, the broken property, the shrunk schedule, and the
 // story or else the events that show it. Pass the command that runs the schedule again: it is the last line.
 func (f *Failure) Message(replay string) string {
+	columns := cmp.Or(f.Columns, shownColumns)
 	var b strings.Builder
-	told := f.Story
-	if told == nil && len(f.Broken) > 0 {
-		told = story.Tell(f.Result.History, f.Broken[0])
+	b.WriteString(f.seen() + f.verdict())
+	writeSinks(&b, f.Result.History, f.Broken)
+	if f.Table != nil && len(f.Found.Faults) > 0 {
+		b.WriteString("\n" + f.Table.Text(columns))
 	}
+	fmt.Fprintf(&b, "\n%s\n%s%s%s\n%sreplay: %s\n", f.scheduleText(), f.story().Text(columns), f.excerpt(columns), f.offer(),
+		f.OthersText(columns, keepGoingInGo), replay)
+	return b.String()
+}
+
+const keepGoingInGo = "-hopcheck.keep-going (--keep-going for simrun run)"
+
+// Each text of the following methods ends with a newline, or is "".
+
+// seen returns the witnesses, and how long the fault must last.
+func (f *Failure) seen() string {
+	var b strings.Builder
 	writeWitnesses(&b, f.Broken)
 	b.WriteString(f.boundLine())
-	verdict := "broken"
 	if !f.Repeats {
-		verdict = "unstable"
 		b.WriteString("another run of this schedule gave another history: the program keeps something between " +
 			"runs,\nor looks outside of them\n")
 	}
-	fmt.Fprintf(&b, "%s: %s. This must hold: %s\n", verdict, f.Property, model.Printable(f.Says))
+	return b.String()
+}
+
+func (f *Failure) verdict() string {
+	word := map[bool]string{true: "broken", false: "unstable"}[f.Repeats]
+	text := fmt.Sprintf("%s: %s. This must hold: %s\n", word, f.Property, model.Printable(f.Says))
 	for _, name := range Verdict(f.Result.Broken) {
 		if name != f.Property {
-			fmt.Fprintf(&b, "also broken: %s\n", name)
+			text += "also broken: " + name + "\n"
 		}
 	}
-	writeSinks(&b, f.Result.History, f.Broken)
-	if f.Table != nil && len(f.Found.Faults) > 0 {
-		b.WriteString("\n" + f.Table.Text(cmp.Or(f.Columns, shownColumns)))
-	}
+	return text
+}
+
+func (f *Failure) scheduleText() string {
 	name := "schedule"
 	if f.Nth > 0 {
 		name = fmt.Sprintf("schedule %d", f.Nth)
@@ -60,24 +77,45 @@ func (f *Failure) Message(replay string) string {
 	if n := len(f.Found.Faults); n > len(f.Schedule.Faults) {
 		faults += fmt.Sprintf(", reduced from %d", n)
 	}
-	fmt.Fprintf(&b, "\n%s (%s; with %s):\n", name, faults, versions())
+	var b strings.Builder
+	fmt.Fprintf(&b, "%s (%s; with %s):\n", name, faults, versions())
 	writeSchedule(&b, f.Schedule)
-	if b.WriteString("\n" + told.Text(cmp.Or(f.Columns, shownColumns))); told == nil {
-		b.WriteString("what happened (> marks the lines that show it):\n")
-		writeExcerpt(&b, f.Result.History, f.Broken, cmp.Or(f.Columns, shownColumns))
-	}
-	if risk, why := f.Risk(); risk != "" {
-		if told == nil || told.Cause == nil {
-			b.WriteString(why + "\n")
-		}
-		fmt.Fprintf(&b, "To accept this risk, add to the Hop, or to Faults of the World:\n  Without: []string{%q},\n", risk)
-		if risk == Downtime && f.Bound != nil {
-			fmt.Fprintf(&b, "To test only what it survives, add instead:\n  Outage: %.0f * time.Second,\n", f.Bound.Outage().Seconds())
-		}
-	}
-	b.WriteString("\n" + f.OthersText(f.Columns, "-hopcheck.keep-going (--keep-going for simrun run)"))
-	fmt.Fprintf(&b, "replay: %s\n", replay)
 	return b.String()
+}
+
+// excerpt returns the events that show a failure without a story.
+func (f *Failure) excerpt(columns int) string {
+	if f.story() != nil {
+		return ""
+	}
+	var b strings.Builder
+	b.WriteString("what happened (> marks the lines that show it):\n")
+	writeExcerpt(&b, f.Result.History, f.Broken, columns)
+	return b.String()
+}
+
+// offer says how to accept the risk of the failure in Go.
+func (f *Failure) offer() (text string) {
+	risk, why := f.Risk()
+	if risk == "" {
+		return ""
+	}
+	if told := f.story(); told == nil || told.Cause == nil {
+		text = why + "\n"
+	}
+	text += fmt.Sprintf("To accept this risk, add to the Hop, or to Faults of the World:\n  Without: []string{%q},\n", risk)
+	if risk == Downtime && f.Bound != nil {
+		text += fmt.Sprintf("To test only what it survives, add instead:\n  Outage: %.0f * time.Second,\n", f.Bound.Outage().Seconds())
+	}
+	return text
+}
+
+// story returns that of the campaign, or else what the history alone tells. It may be nil.
+func (f *Failure) story() *story.Story {
+	if f.Story == nil && len(f.Broken) > 0 {
+		return story.Tell(f.Result.History, f.Broken[0])
+	}
+	return f.Story
 }
 
 // brief describes the failure without its history.

@@ -53,8 +53,12 @@ func TestBill(t *testing.T) {
 	if w, ok := HopIn(history); !ok || !slices.Contains(Verdict(w.Judge(history)), "lost/orders") {
 		t.Error("its history does not say by itself what is lost")
 	}
-	got := strings.Replace(failureText(w, r.Failure, "go test -run '^TestBill$' . -hopcheck.replay "+
-		"testdata/schedules/TestBill-1.schedule"), versions(), "VERSIONS", 1)
+	if err := savePage(w, r.Failure); err != nil { // README.md has a screenshot of it
+		t.Fatal(err)
+	}
+	result := Campaign{World: w}.result(t.Name(), r, "go test -run '^TestBill$' . -hopcheck.replay testdata/schedules/TestBill-1.schedule")
+	result.Page = "testdata/failures/TestBill.report.html"
+	got := strings.Replace(result.Screen(shownColumns, 1, nil)+"\n", versions(), "VERSIONS", 1)
 	for line := range strings.Lines(got) {
 		// Versions change, and so does the digest of what they do.
 		if strings.Contains(line, "VERSIONS") || strings.Contains(line, "digest") {

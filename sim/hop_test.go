@@ -20,7 +20,7 @@ func TestOrders(t *testing.T) {
 	t.Setenv("GITHUB_STEP_SUMMARY", page)
 	sim.CheckHop(t, sim.Hop{Run: storeOrders}, effort.Pick([]sim.Option{sim.Schedules(10)}, nil)...)
 	text, err := os.ReadFile(page)
-	if err != nil || !strings.Contains(string(text), "### TestOrders\n```\norders -> ") {
+	if err != nil || !strings.HasPrefix(string(text), "### TestOrders\n```\n") || !strings.Contains(string(text), "\norders -> ") {
 		t.Errorf("the summary of the job says: %s, %v", text, err)
 	}
 }

@@ -8,6 +8,8 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/support/report"
 )
 
 // Tally collects what runs that broke no claim have shown of a hop. A [Campaign] keeps one, for its [Conclusion].
@@ -131,6 +133,8 @@ type Answer struct {
 	// Verdict is "held", "no", "unknown" or "not judged". More follows it in a sentence, with its punctuation.
 	Verdict string `json:"verdict"`
 	More    string `json:"more,omitempty"`
+	// Moot says that it is not claimed and cannot apply, as with an order of results that have no keys. Only a log has it.
+	Moot bool `json:"-"`
 }
 
 // The verdicts of an [Answer].
@@ -142,7 +146,25 @@ const (
 )
 
 // Answers returns one for each guarantee. If no record was lost, it says "exactly once" for "at most once".
-func (t *Tally) Answers() []Answer { return t.withQuestions(t.answers()) }
+func (t *Tally) Answers() []Answer {
+	all, keyless := t.withQuestions(t.answers()), t.keyless()
+	for i, a := range all {
+		all[i].Moot = !a.Claimed && (a.Verdict == answerNotJudged && a.Claim != AllOrNothing || keyless && (a.Claim == InOrder || a.Claim == LatestWins))
+	}
+	return all
+}
+
+// keyless reports whether all results are records without a key. Kafka keeps no order of these.
+func (t *Tally) keyless() bool {
+	if len(t.calm) == 0 || t.d.any(func(h props.Holding) bool { return h.IDs && h.Kind() != props.TopicSink }) {
+		return false
+	}
+	return !slices.ContainsFunc(t.calm[0].Events(), func(e model.Event) bool {
+		return e.Kind == model.Request && e.Op == "Produce" && e.Proc != engine.Feeder && slices.ContainsFunc(e.Parts, func(p model.Part) bool {
+			return slices.ContainsFunc(p.Records, func(r model.Record) bool { return r.Key != "" })
+		})
+	})
+}
 
 // answers is [Tally.Answers] if each guess is right.
 func (t *Tally) answers() []Answer {
@@ -179,7 +201,7 @@ func (t *Tally) answers() []Answer {
 		}
 	}
 	if least.Verdict == answerNotJudged && d.claims(ExactlyOnce) {
-		most = Answer{ExactlyOnce, true, state.Verdict, "; judged as " + string(SameState) + d.uncovered(ExactlyOnce)}
+		most = Answer{Claim: ExactlyOnce, Claimed: true, Verdict: state.Verdict, More: "; judged as " + string(SameState) + d.uncovered(ExactlyOnce)}
 	}
 	all := append(stated, least, most)
 	if d.ordered {
@@ -201,20 +223,20 @@ func (t *Tally) answer(c Claim) Answer {
 		switch {
 		case g.claim != c:
 		case t.broken[g.Name] != "":
-			return Answer{c, false, answerNo, ": " + t.broken[g.Name]}
+			return Answer{Claim: c, Verdict: answerNo, More: ": " + t.broken[g.Name]}
 		case t.unsure[g.Name]:
-			return Answer{c, false, answerUnknown, ": runs without faults disagree for some input; claim it to test it"}
+			return Answer{Claim: c, Verdict: answerUnknown, More: ": runs without faults disagree for some input; claim it to test it"}
 		default:
-			a = Answer{c, a.Claimed || g.claimed, answerHeld, t.d.uncovered(c)}
+			a = Answer{Claim: c, Claimed: a.Claimed || g.claimed, Verdict: answerHeld, More: t.d.uncovered(c)}
 		}
 	}
 	return a
 }
 
 // shrinkExamples replaces the witness of each guarantee that is not claimed and broke by that of the smallest schedule.
-func (t *Tally) shrinkExamples(frame *testing.T, w World, report *Report) error {
+func (t *Tally) shrinkExamples(frame *testing.T, w World, r *Report) error {
 	for _, p := range w.Measured {
-		found, broke := report.Measured[p.Name]
+		found, broke := r.Measured[p.Name]
 		if !broke {
 			continue
 		}
@@ -223,7 +245,7 @@ func (t *Tally) shrinkExamples(frame *testing.T, w World, report *Report) error 
 			return err
 		}
 		if t.unsure[p.Name] = len(f.Broken) == 0; t.unsure[p.Name] {
-			report.Table.Doubt(p.Name)
+			r.Table.Doubt(p.Name)
 			delete(t.broken, p.Name)
 			continue
 		}
@@ -236,28 +258,32 @@ func (t *Tally) shrinkExamples(frame *testing.T, w World, report *Report) error 
 	return nil
 }
 
-// text describes a campaign in which no claim broke.
-func (t *Tally) text(w World, report *Report) string {
-	var b strings.Builder
-	fmt.Fprintf(&b, "%s: %d schedules, %d kills, %d records", t.d, report.Schedules, sum(report.Kills),
-		report.Evidence[recordsJudged])
-	for _, a := range report.Conclusion.Answers {
-		fmt.Fprintf(&b, "\n  %-13s  %s%s", a.Claim, a.Verdict, a.More)
+// describe adds the answers and the notes of a campaign in which no claim broke to its result.
+func (t *Tally) describe(result *report.Result, w World, r *Report) {
+	var claimed []string
+	result.Unclaimed = []string{fmt.Sprintf("%s: %d schedules, %d kills, %d records", t.d, r.Schedules, sum(r.Kills), r.Evidence[recordsJudged])}
+	for _, a := range r.Conclusion.Answers {
+		switch line := fmt.Sprintf("  %-13s  %s%s", a.Claim, a.Verdict, a.More); {
+		case a.Claimed:
+			claimed = append(claimed, line)
+		case !a.Moot:
+			result.Unclaimed = append(result.Unclaimed, line)
+		default:
+			result.Logged = append(result.Logged, line)
+		}
 	}
-	b.WriteString(report.Table.CrashLines() + report.Bounds.Lines())
+	result.Verdict = strings.Join(claimed, "\n")
 	for _, name := range w.Procs() {
-		if report.Evidence[name] == 0 && t.d.Rest == 0 {
-			fmt.Fprintf(&b, "\n  %s never owned a partition", name)
+		if r.Evidence[name] == 0 && t.d.Rest == 0 {
+			result.Notes = append(result.Notes, name+" never owned a partition")
 		}
 	}
 	for _, note := range t.d.inputNotes() {
-		b.WriteString("\n  " + note.inGo)
+		result.Notes = append(result.Notes, note.inGo)
 	}
-	b.WriteString("\nwithout faults:" + props.HoldingLines(t.d.holdings))
-	if len(t.seen.Faulty) > 0 {
-		b.WriteString("\nin some other run:" + props.HoldingLines(t.seen.Faulty))
+	for i := len(t.d.holdings); i < len(result.Sinks); i++ {
+		result.Sinks[i] += "; only after a fault"
 	}
-	return b.String()
 }
 
 // writeSinks writes what the sinks of a hop hold after a failure, and the advice if it may rest on a guess.

@@ -93,7 +93,7 @@ func withOptions(t *testing.T, name string, flags ...string) (r optionsResult) {
 }
 
 func TestOptionKeepGoing(t *testing.T) {
-	const incomplete = "the table is not complete"
+	const incomplete = "The test stopped at its first failure"
 	stops, goes := withOptions(t, "stops"), withOptions(t, "keeps going")
 	for _, r := range []optionsResult{stops, goes} {
 		if r.passed || r.report.Failure == nil {

@@ -47,18 +47,27 @@ func makePages() error {
 	return cmp.Or(os.MkdirAll(pages, 0o777), os.WriteFile(filepath.Join(pages, ".gitignore"), []byte("*\n"), 0o666))
 }
 
-// savePage writes the history of a run and its picture, and returns the path of the picture.
-func savePage(w World, f *Failure) (string, error) {
-	s, h := f.Schedule, f.Result.History
+// pageBase returns the path of the history and the picture of a failure, without an ending.
+func pageBase(s schedule.Schedule) string {
+	return filepath.Join(pages, fmt.Sprintf("%s-%d", s.World, s.Seed))
+}
+
+// savePage writes the history of a run and its picture.
+func savePage(w World, f *Failure) error {
+	base, h := pageBase(f.Schedule), f.Result.History
 	if err := makePages(); err != nil {
-		return "", err
+		return err
 	}
-	base := filepath.Join(pages, fmt.Sprintf("%s-%d", s.World, s.Seed))
-	page := w.Page(h, f.Property)
-	page.Schedule, page.Table = s.String(), f.Table
-	page.Told = cmp.Or(f.Story, page.Told) // only the campaign has runs without faults to compare with
 	if err := schedule.WriteFile(base+schedule.HistoryEnding, h.WriteJSONL); err != nil {
-		return "", err
+		return err
 	}
-	return base + ".html", schedule.WriteFile(base+".html", page.WriteHTML)
+	return schedule.WriteFile(base+".html", f.page(w).WriteHTML)
+}
+
+// page returns the picture of a failure in world w.
+func (f *Failure) page(w World) draw.Page {
+	page := w.Page(f.Result.History, f.Property)
+	page.Schedule, page.Table = f.Schedule.String(), f.Table
+	page.Told = cmp.Or(f.Story, page.Told) // only the campaign has runs without faults to compare with
+	return page
 }

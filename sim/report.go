@@ -45,6 +45,8 @@ type Report struct {
 	Bounds cover.Bounds `json:"bounds,omitzero"`
 	// Planned is how many schedules the table needs, as far as that is known. It grows with each new kind of request.
 	Planned int `json:"planned,omitempty"`
+	// Queued are the schedules that the table still needs, as far as they are known. It is set for Progress if runs are not exact.
+	Queued []schedule.Schedule `json:"-"`
 	// Missed counts the faults that did not strike, because their event did not come.
 	Missed int `json:"missed,omitempty"`
 	// SinglesOf is how many faults Campaign.EveryFault has, and Singles how many of them were tried.

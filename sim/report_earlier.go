@@ -23,8 +23,9 @@ func (e *watchedTest) forgetEarlier() {
 	}
 	forgetReports()
 	forgetPictures(nameOf(e.t))
-	for _, ending := range []string{".html", ".json"} {
+	for _, ending := range []string{".html", ".json", ".log"} {
 		removeIfOld(filepath.Join(pages, nameOf(e.t)+interruptedEnding+ending))
+		removeIfOld(filepath.Join(pages, nameOf(e.t)+reportEnding+ending))
 	}
 	e.saveUntested(e.t, "it ended without a verdict: see its log")
 }
@@ -48,6 +49,7 @@ var forgetReports = sync.OnceFunc(func() {
 		if top, _, _ := strings.Cut(of.Test, "/"); of.Package == testPackage() && of.File == f.Name() && chosen.MatchString(top) {
 			removeIfOld(base + ".json")
 			removeIfOld(base + ".html")
+			removeIfOld(base + ".log")
 		}
 	}
 })

@@ -14,25 +14,10 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/crew"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/halt"
+	"github.com/hopcheck/hopcheck/sim/support/report"
 )
 
-var reportFlag = flag.String("hopcheck.report", "", "folder in which each test writes its table, as a page and as JSON")
-
-// announce logs the verdict of a campaign in which nothing broke, with its table.
-func announce(t testing.TB, verdict string, r *Report) {
-	t.Helper()
-	withTable := func() string { return strings.TrimSpace(verdict + "\n" + r.Table.String()) }
-	if t.Log(withTable()); r.Conclusion.Status == NotTested { // in the log, the reason comes last
-		verdict += fmt.Sprintf("\n%s: %s", NotTested, r.Conclusion.Reason)
-	}
-	Summarize(t.Name(), withTable()+r.openLines())
-	saveReport(t, verdict+r.openLines(), r)
-}
-
-// openLines returns the open runs and questions, each line after a newline.
-func (r *Report) openLines() string {
-	return r.Interrupted.Lines() + QuestionLines(r.Conclusion.Questions, nil)
-}
+var reportFlag = flag.String("hopcheck.report", "", "folder in which each test writes its report, as a page, a log and JSON")
 
 // saveUntested writes the files of a test without a report. So no merge passes without it.
 func (e *watchedTest) saveUntested(t testing.TB, why string) {
@@ -40,7 +25,7 @@ func (e *watchedTest) saveUntested(t testing.TB, why string) {
 	r := &Report{World: e.c.World.Name, Conclusion: new(Conclusion)}
 	r.Conclusion.Status, r.Conclusion.Reason = Facts{Untestable: why}.Decide()
 	e.saveShard(t, r)
-	saveReport(t, fmt.Sprintf("%s: %s", NotTested, why), r)
+	saveReport(t, &report.Result{Title: t.Name(), Kind: report.Unknown, Verdict: fmt.Sprintf("%s: %s", NotTested, why)}, r)
 }
 
 // reportOwner says in the JSON of a report which test has written it, and under which name.
@@ -53,33 +38,43 @@ type reportOwner struct {
 // interruptedEnding follows the name of an interrupted test, in the names of its files in [pages].
 const interruptedEnding = ".interrupted"
 
-// saveReport writes the files that -hopcheck.report asks for. An interrupted test writes them without that flag, too.
-func saveReport(t testing.TB, verdict string, r *Report) {
+// reportEnding follows the name of a test that has failed, in the names of its page and its log in [pages].
+const reportEnding = ".report"
+
+// saveReport writes the page of a result, its log and the report as JSON, and sets its Page. They go to the folder of -hopcheck.report.
+// Without that flag, only a test that has failed or was interrupted has them.
+func saveReport(t testing.TB, result *report.Result, r *Report) {
 	t.Helper()
 	base := filepath.Join(*reportFlag, nameOf(t))
 	var err error
 	switch {
-	case crew.Joined() != nil, *replayFlag != "", *reportFlag == "" && r.Interrupted == nil:
+	case crew.Joined() != nil:
 		return
-	case *reportFlag == "":
-		base, err = filepath.Join(pages, nameOf(t)+interruptedEnding), makePages()
-		t.Log("the results so far: " + base + ".html")
-	default:
+	case *reportFlag != "" && *replayFlag == "":
 		err = os.MkdirAll(*reportFlag, 0o777)
+	case r.Interrupted != nil:
+		base, err = filepath.Join(pages, nameOf(t)+interruptedEnding), makePages()
+	case r.Failure != nil:
+		base, err = filepath.Join(pages, nameOf(t)+reportEnding), makePages()
+	default:
+		return
 	}
 	owned := struct {
 		*Report
 		reportOwner
 	}{r, reportOwner{testPackage(), t.Name(), filepath.Base(base) + ".json"}}
-	if err == nil {
+	if result.Page = base + ".html"; err == nil {
 		err = errors.Join(
-			schedule.WriteFile(base+".html", func(w io.Writer) error { return r.Table.WriteHTML(w, t.Name(), verdict) }),
-			schedule.WriteFile(base+".json", func(w io.Writer) error { return json.NewEncoder(w).Encode(owned) }))
+			schedule.WriteFile(result.Page, result.WriteHTML),
+			schedule.WriteFile(base+".log", func(w io.Writer) error { _, err := fmt.Fprintln(w, result.Log()); return err }))
+	}
+	if err == nil && !strings.HasSuffix(base, reportEnding) {
+		err = schedule.WriteFile(base+".json", func(w io.Writer) error { return json.NewEncoder(w).Encode(owned) })
 	}
 	if err != nil {
-		t.Errorf("-hopcheck.report: %v", err)
+		t.Errorf("writing the report: %v", err)
 	}
 	if r.Interrupted != nil && r.Interrupted.By == halt.CtrlC {
-		showAtTerminal(fmt.Sprintf("%s of %s:\n%s%s\npage: %s.html", t.Name(), testPackage(), r.Table, verdict, base))
+		showAtTerminal(fmt.Sprintf("%s of %s:\n%s", t.Name(), testPackage(), result.Screen(shownColumns, 1, nil)))
 	}
 }

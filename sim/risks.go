@@ -1,7 +1,6 @@
 package sim
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -9,7 +8,6 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/cover"
-	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/internal/cause"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
@@ -115,42 +113,6 @@ func (f *Failure) Risk() (name, why string) {
 
 func (f *Failure) lostByRejection() bool {
 	return slices.ContainsFunc(f.Schedule.Faults, schedule.Fault.Rejects) && props.KindOf(f.Property) == props.KindLost
-}
-
-// tryPassingError plays a loss by a final error again: with an error that passes at once, and with a server that is down for a
-// while. If either loses a record too, accepting final errors would only lead to the next failure.
-func (r *hunt) tryPassingError(f *Failure) {
-	// In a simulation, the lines of code can still change the cause, and so the risk.
-	if risk, _ := f.Risk(); !f.lostByRejection() || f.NotShrunk || risk != rejection && !r.runner.Exact {
-		return
-	}
-	lasts := cmp.Or(r.w.hop.outage, engine.UsualOutage)
-	if r.runner.waits() {
-		lasts = min(lasts, engine.Quiet)
-	}
-	once := func(final schedule.Fault) schedule.Fault {
-		final.Action.Code = schedule.Retriable(final.At)
-		return final
-	}
-	down := func(final schedule.Fault) schedule.Fault {
-		return schedule.Fault{Verb: "down", At: final.At, Action: schedule.Action{Do: schedule.Down, For: lasts, Code: schedule.Unavailable}}
-	}
-	f.atAnyError = r.losesWith(f.Schedule, once) || r.losesWith(f.Schedule, down)
-}
-
-// losesWith reports whether a record is lost if each final error of s is replaced. An accepted risk is not tried.
-func (r *hunt) losesWith(s schedule.Schedule, replace func(final schedule.Fault) schedule.Fault) bool {
-	s.Faults, s.Digest = slices.Clone(s.Faults), ""
-	for i, fault := range s.Faults {
-		if !fault.Rejects() {
-			continue
-		}
-		if s.Faults[i] = replace(fault); r.w.acceptsFault(s.Faults[i]) {
-			return false
-		}
-	}
-	res, err := r.play(s)
-	return err == nil && slices.ContainsFunc(res.Broken, func(b props.Broken) bool { return b.Kind() == props.KindLost })
 }
 
 // keptReadOnly explains a program that is stuck because it tries a read-only connection again and again, or returns "".

@@ -29,7 +29,7 @@ func (c *Crashes) html() string {
 	for _, s := range c.States {
 		programs = including(programs, s.Program)
 	}
-	put(&b, `<section class="cover"><h2>The life of a record</h2><p>%s. A dashed state appears only after a fault.</p>`, strings.Join(c.sentences(), "; "))
+	put(&b, `<section class="cover life"><h2>The life of a record</h2><p>%s. A dashed state appears only after a fault.</p>`, strings.Join(c.sentences(), "; "))
 	for _, name := range programs {
 		if name != "" {
 			put(&b, "<h3>%s</h3>", name)

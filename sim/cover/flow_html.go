@@ -21,15 +21,19 @@ func (f *Flow) html() string {
 		return ""
 	}
 	var b strings.Builder
-	b.WriteString(`<section class="cover"><h2>What each hop guarantees</h2>` + f.drawing() + "<table><tr>")
+	b.WriteString(`<section class="cover"><h2>What each hop guarantees</h2>` + f.drawing() + "<table><thead><tr>")
 	for _, name := range flowHead {
 		put(&b, `<th scope="col">%s</th>`, name)
 	}
+	b.WriteString("</tr></thead>")
 	for _, h := range f.rows() {
-		put(&b, "</tr>\n"+`<tr><th scope="row">%s</th><td>%s</td><td style="white-space: normal">%s</td><td>%s</td>`+
-			`<td style="white-space: normal">%s</td>`, h.cells()...)
+		put(&b, "\n"+`<tr><th scope="row">%s</th>`, h.Name)
+		for i, text := range h.cells()[1:] {
+			put(&b, `<td data-column="%s">%s</td>`, flowHead[i+1], text)
+		}
+		b.WriteString("</tr>")
 	}
-	b.WriteString("</tr></table>")
+	b.WriteString("</table>")
 	for _, note := range f.Notes {
 		put(&b, "<p>%s.</p>", note)
 	}

@@ -5,23 +5,37 @@ import (
 	"html"
 	"io"
 	"net/url"
+	"slices"
 	"strings"
 
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
+// style lets a table fit each screen. On a narrow one, each row becomes a block in which each cell names its fault.
 const style = `<style>
-.cover { overflow-x: auto; margin: 16px 0 }
+.cover { margin: 16px 0; container-type: inline-size }
+.cover > svg { display: block; width: revert-layer; max-width: 100%; height: auto }
 .cover table { border-collapse: collapse }
-.cover th, .cover td { padding: 4px 10px; text-align: left; white-space: nowrap; border-bottom: 1px solid #8884 }
-.cover td > span { opacity: .7 }
-.cover td > button { font: inherit; color: inherit; border: 0; border-radius: 4px; padding: 1px 8px; cursor: pointer;
-  background: #8883; text-decoration: underline dotted }
+.cover th, .cover td { padding: 4px 8px; text-align: left; border-bottom: 1px solid #8884; overflow-wrap: anywhere }
+.cover th[scope=col], .cover td > * { overflow-wrap: normal }
+.cover th[scope=row] { font-weight: 400; overflow-wrap: anywhere; min-width: 11em }
+.cover td > span { opacity: .8 }
+.cover td > button { font: inherit; color: inherit; border: 0; border-radius: 4px; padding: 1px 8px; cursor: pointer; background: #8883 }
 .cover td > button.ok { background: #2a54 }
 .cover td > button.unclaimed { background: #e905 }
 .cover td > button.broken { background: #b91c1c; color: #fff; font-weight: 600 }
-.cover [popover] { max-width: 90vw; padding: 8px 20px; border: 1px solid #888; border-radius: 8px; white-space: normal }
+.cover summary { margin: 8px 0; cursor: pointer }
+.cover [popover] { max-width: 90vw; padding: 8px 20px; border: 1px solid #888; border-radius: 8px; overflow-wrap: anywhere }
 .cover [popover]::backdrop { background: #0005 }
+@media (prefers-color-scheme: dark) { .life > svg { filter: invert(.9) hue-rotate(180deg) } }
+@container (max-width: 1100px) {
+  .cover table, .cover tbody { display: block }
+  .cover thead, .cover td:empty { display: none }
+  .cover tbody tr { display: flex; flex-wrap: wrap; gap: 4px 14px; padding: 8px 0; border-bottom: 1px solid #8884 }
+  .cover th, .cover td { padding: 0; border: 0 }
+  .cover th[scope=row] { flex-basis: 100%; font-weight: 600 }
+  .cover td::before { content: attr(data-column) " "; opacity: .8 }
+}
 </style>`
 
 // HTML returns the table as a part of a page. A cell opens its schedule, without a script. A nil table gives "".
@@ -31,32 +45,58 @@ func (t *Table) HTML() string {
 	}
 	var b strings.Builder
 	b.WriteString(style + t.Flow.html() + t.Crashes.html() + `<section class="cover"><h2>What was tried</h2>`)
-	if s := t.Settings.String(); s != "" {
-		put(&b, "<p>Settings: %s</p>", s)
+	tried, rows := t.triedRows()
+	usual, folded := tried.byPath()
+	if len(usual) > 0 {
+		t.writeRows(&b, usual)
+		b.WriteString("<p>Capitals mark a broken claim. Select a cell to see its schedule.</p>")
 	}
-	b.WriteString(`<table><tr><th scope="col">request</th>`)
-	for _, name := range t.Columns {
-		put(&b, `<th scope="col">%s</th>`, name)
+	if len(folded) > 0 {
+		put(&b, "<details><summary>%s, of retries, shutdowns and the like: %s</summary>", counted(len(folded), "more row"), verdictsOf(folded))
+		t.writeRows(&b, folded)
+		b.WriteString("</details>")
 	}
-	for i, r := range t.Rows {
-		put(&b, "</tr>\n"+`<tr><th scope="row">%s</th>`, r.Name)
-		for j, c := range r.Cells {
-			c.writeHTML(&b, fmt.Sprintf("cell-%d-%d", i, j), r.Name)
+	_, columns := tried.shown()
+	for _, list := range []struct {
+		head  string
+		items []string
+	}{{"Not tried", columns}, {"No fault at", rows}, {"Settings", []string{t.Settings.String()}}} {
+		if text := strings.Join(list.items, ", "); text != "" {
+			put(&b, "<p>%s: %s.</p>", list.head, text)
 		}
 	}
-	b.WriteString("</tr></table><p>Capitals mark a broken claim. Select a cell to see its schedule.</p>")
 	for _, note := range append(t.notes(), t.Warnings()...) {
 		put(&b, "<p>%s%s.</p>", strings.ToUpper(note[:1]), note[1:])
 	}
 	return b.String() + "</section>"
 }
 
+// writeRows writes some rows, with the columns in which they have met a fault.
+func (t *Table) writeRows(b *strings.Builder, rows []Row) {
+	columns, _ := (&Table{Columns: t.Columns, Rows: rows}).shown()
+	b.WriteString(`<table><thead><tr><th scope="col">request</th>`)
+	for _, j := range columns {
+		put(b, `<th scope="col">%s</th>`, t.Columns[j])
+	}
+	b.WriteString("</tr></thead>")
+	for _, r := range rows {
+		put(b, "\n"+`<tr><th scope="row">%s</th>`, r.Name)
+		for _, j := range columns {
+			put(b, `<td data-column="%s">`, t.Columns[j])
+			r.Cells[j].writeHTML(b, fmt.Sprintf("cell-%d-%d", slices.IndexFunc(t.Rows, func(other Row) bool { return other.Name == r.Name }), j), r.Name)
+			b.WriteString("</td>")
+		}
+		b.WriteString("</tr>")
+	}
+	b.WriteString("</table>")
+}
+
 func (c Cell) writeHTML(b *strings.Builder, id, row string) {
-	if c.Unplanned {
-		c.Verdict = "not planned"
+	if c.Unplanned || c.Verdict == NoSuch {
+		return
 	}
 	if c.Schedule == nil {
-		put(b, "<td><span>%s</span></td>", c.Verdict)
+		put(b, "<span>%s</span>", c.Verdict)
 		return
 	}
 	class := c.Verdict
@@ -66,10 +106,10 @@ func (c Cell) writeHTML(b *strings.Builder, id, row string) {
 	case len(c.Unclaimed) > 0:
 		class = "unclaimed"
 	}
-	put(b, `<td><button class="%s" popovertarget="%s">%s</button><div popover id="%[2]s"><h3>%[4]s, %s: %[3]s</h3>`,
+	put(b, `<button class="%s" popovertarget="%s">%s</button><div popover id="%[2]s"><h3>%[4]s, %s: %[3]s</h3>`,
 		class, id, c.Verdict, row, c.Fault)
 	text := c.Schedule.String()
-	put(b, `<p>The test %s.</p><pre>%s</pre><p><a download="%s" href="data:text/plain,%s">Save the schedule</a></p></div></td>`,
+	put(b, `<p>The test %s.</p><pre>%s</pre><p><a download="%s" href="data:text/plain,%s">Save the schedule</a></p></div>`,
 		schedule.Sentences(c.Schedule.Faults), text, id+schedule.Ending, (&url.URL{Path: text}).EscapedPath())
 }
 

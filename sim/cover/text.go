@@ -23,6 +23,20 @@ func (t *Table) Text(width int) string {
 	flow := t.Flow.Text(width)
 	t, rows := t.triedRows()
 	columns, untried := t.shown()
+	b.WriteString(t.grid(columns, Cell.word, width))
+	if slices.ContainsFunc(columns, t.hasUnplanned) {
+		b.WriteString("  " + unplannedNote + "\n")
+	}
+	b.WriteString(list("not tried:", untried, width) + list("no fault at:", rows, width))
+	for _, note := range t.notes() {
+		b.WriteString("  " + note + "\n")
+	}
+	return b.String() + flow
+}
+
+// grid returns some columns, each line with its newline. Those that do not fit into the width go into a further block.
+func (t *Table) grid(columns []int, word func(Cell) string, width int) string {
+	var b strings.Builder
 	names := t.column("", func(r Row) string { return r.Name })
 	var block []string
 	flush := func() {
@@ -32,7 +46,7 @@ func (t *Table) Text(width int) string {
 		block = slices.Clone(names)
 	}
 	for _, i := range columns {
-		next := t.column(t.Columns[i], func(r Row) string { return r.Cells[i].word() })
+		next := t.column(t.Columns[i], func(r Row) string { return word(r.Cells[i]) })
 		if block == nil || len(block[0])+len(next[0]) > width {
 			flush()
 		}
@@ -41,14 +55,7 @@ func (t *Table) Text(width int) string {
 		}
 	}
 	flush()
-	if slices.ContainsFunc(columns, t.hasUnplanned) {
-		b.WriteString("  " + unplannedNote + "\n")
-	}
-	b.WriteString(list("not tried:", untried, width) + list("no fault at:", rows, width))
-	for _, note := range t.notes() {
-		b.WriteString("  " + note + "\n")
-	}
-	return b.String() + flow
+	return b.String()
 }
 
 const unplannedNote = ". is not planned: the fault is not possible there, or is tested only on the usual path"
@@ -68,6 +75,8 @@ func (t *Table) hasUnplanned(column int) bool {
 // Filling returns the table in one short line, for a campaign that goes on: "[oo+.. o....]". A word is a
 // row. In it, o is a cell that is ok, + one that broke a guarantee that is not claimed, X one that broke a claim, ? one
 // that is unknown, and a dot one that is not finished.
+//
+// Deprecated: No command prints this any more. Use [Table.Brief].
 func (t *Table) Filling() string {
 	var b strings.Builder
 	for _, r := range t.Rows {
@@ -152,7 +161,11 @@ func (t *Table) notes() (all []string) {
 		all = append(all, "accepted risks: "+strings.Join(t.Without, ", "))
 	}
 	if t.Left > 0 {
-		all = append(all, fmt.Sprintf("the table is not complete: at least %d of its schedules did not run", t.Left))
+		all = append(all, t.leftNote())
 	}
 	return all
+}
+
+func (t *Table) leftNote() string {
+	return fmt.Sprintf("the table is not complete: at least %d of its schedules did not run", t.Left)
 }

@@ -3,7 +3,6 @@ package draw
 import (
 	"fmt"
 	"html"
-	"slices"
 	"strings"
 
 	"github.com/hopcheck/hopcheck/model"
@@ -62,17 +61,18 @@ func (p Page) toldHTML() string {
 		m.put("<dt>Hop</dt><dd><b>%s</b> is at fault: %s.</dd>", s.Hop, s.Blame)
 	}
 	if c := s.Cause; c != nil {
-		m.put("<dt>Cause</dt><dd><b>%s.</b> %s</dd>", c.Name, c.Why)
+		m.put("<dt>Cause</dt><dd><b>%s.</b> %s</dd>", c.Name, c.Why+c.OrText())
 	} else {
 		m.put("<dt>Cause</dt><dd>Not known. None of the usual mistakes fits this history for certain.</dd>")
 	}
-	if i := slices.IndexFunc(s.Lines, func(l story.Line) bool {
-		return l.Seq != 0 && l.Seq == s.Decisive && l.Source != "" && l.Source != model.Background
-	}); i >= 0 {
-		m.put("<dt>Line</dt><dd><code>%s</code></dd>", strings.ReplaceAll(s.Lines[i].Source, model.CalledFrom, ", called from "))
+	if line := s.Line(); line != "" {
+		m.put("<dt>Line</dt><dd><code>%s</code></dd>", line)
 	}
 	if c := s.Cause; c != nil {
-		if m.put("<dt>Cure</dt><dd>%s</dd>", c.Cure); c.Setting != "" {
+		if m.put("<dt>Cure</dt><dd>%s</dd>", c.Cure); c.Or != nil {
+			m.put("<dd><b>For “%s”:</b> %s</dd>", c.Or.Name, c.Or.Cure)
+		}
+		if c.Setting != "" {
 			m.put("<dd><b>With %s:</b> %s</dd>", c.Client, c.Setting)
 		}
 		m.put(`<dd class="dim">See %s</dd>`, c.Page)

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/support/logline"
 )
 
 // Conduct sums up what a program did in a run that leaves nothing to judge. The zero value is ready to use.
@@ -123,6 +124,9 @@ func lastWords(printed []string) (last []string) {
 	const lines, columns = 10, 300
 	for _, line := range slices.Backward(printed) {
 		line = colours.ReplaceAllString(line, "")
+		if strings.HasPrefix(line, "{") {
+			line = logline.Message(line)
+		}
 		words := strings.TrimSpace(line)
 		if words == "" || words != line && (strings.HasPrefix(words, "at ") || strings.HasPrefix(words, "... ")) {
 			continue

@@ -107,6 +107,7 @@ func TestBrowser(t *testing.T) {
 		}
 	}
 	write("story", withStory())
+	writeReports(t, dir)
 	write("empty", draw.Page{History: new(model.History)})
 	script, err := filepath.Abs("testdata/browser/check.mjs")
 	if err != nil {

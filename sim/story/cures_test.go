@@ -40,6 +40,8 @@ var mistakes = []mistake{
 	{"triesThrice", cause.GivesUp, trying(3), []string{"exit the process without a commit", "write a dead letter"}, "fails 3 times"},
 	{"triesOnce", cause.GoesOn, trying(1), []string{"try again until it works", "exit the process without a commit", "write a dead letter"}, "> POST api:80/parcels: error 503"},
 	{"triesUntilCancelled", cause.GivesUp, triesUntilCancelled, []string{"exit the process"}, "fails 3 times"},
+	{"cancelsAtShutdown", cause.Cancelled, cancelsAtShutdown, []string{"Do not commit a record whose work"}, "the program stops trying"},
+	{"postsFailedOnesLast", cause.Overtaken, postsFailedOnesLast, []string{"hold back the later records"}, "goes on with a later record"},
 	{"marksAndWeighs", cause.MarkerFirst, marksAndWeighs, []string{"in the same transaction"}, "> (no INSERT depots)"},
 	{"marksAndSends", cause.MarkerFirst, marksAndSends, []string{"after the work"}, "> SELECT inbox: 1 row"},
 	{"storesAndSends", cause.DualWrite, storesAndSends, []string{"also for a record that is known", "an outbox"}, "log: parcel 47"},

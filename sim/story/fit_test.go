@@ -2,6 +2,7 @@ package story_test
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"strings"
 	"testing"
@@ -92,5 +93,32 @@ func TestStartsWithoutItsServer(t *testing.T) {
 	}
 	if s := replay(t, h, "down program/0 life 1 at call http 2 for 60s unavailable").Story; s.Cause.Name != cause.Stalls {
 		t.Error(s.Text(120))
+	}
+}
+
+// TestEverydayFaultIsTold has a program that drops a parcel after the status 400, and after a timeout. The table has that status first.
+func TestEverydayFaultIsTold(t *testing.T) {
+	f := run(t, posting(func(j job) {
+		for running := j.Ctx; j.Err == nil; time.Sleep(time.Second) {
+			ctx, cancel := context.WithTimeout(running, 10*time.Second)
+			try := &parcels.Job{Ctx: ctx}
+			status := try.Request(http.MethodPost, "/parcels", j.ID)
+			late := errors.Is(ctx.Err(), context.DeadlineExceeded)
+			if cancel(); try.Err == nil || status == http.StatusBadRequest || late {
+				return
+			}
+			j.Err = running.Err()
+		}
+	}), sim.Campaign{}).Failure
+	if risk, _ := f.Risk(); risk != "" || !f.Found.Faults[0].Rejects() || len(f.Schedule.Faults) != 1 || f.Schedule.Faults[0].Verb != "timeout" {
+		t.Errorf("found by %v:\n%s", f.Found.Faults, f.Message(""))
+	}
+}
+
+// TestTwoCauses has SIGTERM just before an error. One run cannot show whether the program skips a parcel only then.
+func TestTwoCauses(t *testing.T) {
+	f := replay(t, cancelsAtShutdown(uncured), "stop program/0 life 1 at call http 1", "error program/0 life 1 call http 1 unavailable")
+	if c := f.Story.Cause; c.Name != cause.GoesOn || c.Or == nil || !strings.Contains(f.Story.Text(1000), `also fits "commits cancelled work"`) {
+		t.Error(f.Message(""))
 	}
 }

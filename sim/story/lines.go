@@ -8,6 +8,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/internal/trace"
+	"github.com/hopcheck/hopcheck/sim/support/fit"
 )
 
 // mostLines is how long a story may be, so that it fits one screen with its cause.
@@ -33,7 +34,7 @@ func (t teller) lines() []Line {
 		}
 		all = slices.Insert(all, at, log)
 	}
-	all = shorten(append(all, t.ending()...), firstFault(steps))
+	all = shorten(append(all, t.ending()...), firstFault(steps), mostLines)
 	for i := range all {
 		line := &all[i]
 		line.Usual, line.Here, line.Source = t.short(line.Usual), t.short(line.Here), shown(line.Source)
@@ -162,7 +163,7 @@ func firstFault(steps trace.Steps) int64 {
 }
 
 // shorten leaves out the lines that are farthest from the marked ones, until the story fits. The log and the fault stay.
-func shorten(all []Line, fault int64) []Line {
+func shorten(all []Line, fault int64, most int) []Line {
 	distance := make([]int, len(all))
 	for i := range all {
 		distance[i] = min(i, len(all)-1-i)
@@ -173,7 +174,7 @@ func shorten(all []Line, fault int64) []Line {
 		}
 	}
 	short := all
-	for limit := mostLines; len(short) > mostLines && limit >= 0; limit-- {
+	for limit := mostLines; len(short) > most && limit >= 0; limit-- {
 		short = nil
 		for i := 0; i < len(all); i++ {
 			far := 0
@@ -184,8 +185,51 @@ func shorten(all []Line, fault int64) []Line {
 				short = append(short, all[i])
 				continue
 			}
-			short, i = append(short, Line{Here: fmt.Sprintf("... %d steps", far)}), i+far-1
+			short, i = append(short, leftOut(all[i:i+far])), i+far-1
 		}
 	}
 	return short
+}
+
+// leftOut returns the line that stands for some others. These may stand for several steps too.
+func leftOut(lines []Line) Line {
+	const format = "... %d steps"
+	steps := 0
+	for _, l := range lines {
+		n := 1
+		_, _ = fmt.Sscanf(l.Here, format, &n) // any other line is one step
+		steps += n
+	}
+	return Line{Here: fmt.Sprintf(format, steps)}
+}
+
+// LongestName is how many letters of a name a [Story.Brief] keeps.
+const LongestName = 36
+
+// Brief returns a copy of the story with about so many lines, with short names, and without those of its entity. The marked ones and the log stay,
+// unless the number is 0: then only the first three marked lines do. The story may be nil.
+func (s *Story) Brief(lines int) *Story {
+	if s == nil {
+		return nil
+	}
+	brief := *s
+	if brief.Entity, brief.Lines = nil, shorten(s.Lines, -1, lines); lines == 0 {
+		const most = 3
+		marked := 0
+		brief.Lines = slices.DeleteFunc(slices.Clone(s.Lines), func(l Line) bool {
+			if l.Marked {
+				marked++
+			}
+			return (!l.Marked || marked > most && l.Source == "") && (l.Seq == 0 || l.Seq != s.Decisive)
+		})
+	}
+	brief.Lines = slices.Clone(brief.Lines)
+	for i := range brief.Lines {
+		brief.Lines[i].Usual, brief.Lines[i].Here = fit.Names(brief.Lines[i].Usual, LongestName), fit.Names(brief.Lines[i].Here, LongestName)
+	}
+	if s.Cause != nil {
+		brief.Cause = new(*s.Cause)
+		brief.Cause.Why = fit.Names(s.Cause.Why, LongestName)
+	}
+	return &brief
 }

@@ -335,3 +335,47 @@ func sweeps(cure string) sim.Hop {
 	h.Services = []sim.Service{postgres.SQL("create table inbox (id text primary key, at timestamptz default now()); create table payments (id text)")}
 	return h
 }
+
+// cancelsAtShutdown tries for ever, but takes SIGTERM for a reason to skip the parcel.
+func cancelsAtShutdown(cure string) sim.Hop {
+	return posting(func(j job) {
+		running := j.Ctx
+		if j.Err != nil {
+			return
+		}
+		j.Ctx = context.WithoutCancel(running)
+		defer func() { j.Ctx = running }()
+		for j.Failed(func() { j.post() }) {
+			select {
+			case <-time.After(5 * time.Second):
+			case <-running.Done():
+				if cure == uncured {
+					j.Commit()
+				}
+				j.Err = running.Err()
+				return
+			}
+		}
+	})
+}
+
+// postsFailedOnesLast repeats a parcel that has failed after the others of its poll.
+func postsFailedOnesLast(cure string) sim.Hop {
+	h := posting(nil)
+	h.Records = 20
+	h.Run = parcels.Polling(func(j *parcels.Job) {
+		for open := j.Parcels; len(open) > 0 && j.Ctx.Err() == nil; {
+			one := job{Job: j, Parcel: open[0]}
+			switch {
+			case !j.Failed(func() { one.post(one.ID) }):
+				open = open[1:]
+			case cure == uncured:
+				open = append(open[1:], open[0])
+				fallthrough
+			default:
+				time.Sleep(time.Second)
+			}
+		}
+	})
+	return claiming(sim.InOrder, h)
+}

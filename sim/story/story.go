@@ -1,5 +1,7 @@
 package story
 
+import "github.com/hopcheck/hopcheck/model"
+
 // Story is what happened to one record or row in a run that broke a property.
 type Story struct {
 	// Subject is such as "record 0b0e7a52 (checkout/1@1)", or "row c1 of table balances".
@@ -11,6 +13,9 @@ type Story struct {
 	Entity []string `json:"entity,omitempty"`
 	// Decisive is the Seq of the request or call whose line of code is the place to look, or 0.
 	Decisive int64 `json:"decisive,omitempty"`
+	// Missing is the Seq of a write that the record lacks, in the history Usual, or 0. Its line is the next best place.
+	Missing int64          `json:"-"`
+	Usual   *model.History `json:"-"`
 	// Hop is the program at fault in a pipeline, if that is known. Blame says what it does.
 	Hop   string `json:"hop,omitempty"`
 	Blame string `json:"blame,omitempty"`
@@ -44,5 +49,15 @@ type Cause struct {
 	Client  string `json:"client,omitempty"`
 	Setting string `json:"setting,omitempty"`
 	// Page is where the manual explains it.
+	Page string `json:"page"`
+	// Or is nil unless a second cause fits the history too.
+	Or *OtherCause `json:"or,omitempty"`
+}
+
+// OtherCause has the fields of a [Cause] that need no more evidence. Why may be "".
+type OtherCause struct {
+	Name string `json:"name"`
+	Why  string `json:"why,omitempty"`
+	Cure string `json:"cure"`
 	Page string `json:"page"`
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/internal/cause"
 	"github.com/hopcheck/hopcheck/sim/internal/trace"
+	"github.com/hopcheck/hopcheck/sim/support/lazy"
 	"github.com/hopcheck/hopcheck/sim/support/replication"
 	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
@@ -38,6 +39,9 @@ func Tell(h *model.History, broken props.Broken, calm ...*model.History) *Story 
 	setting := s.Cause != nil && slices.Contains([]string{cause.SharedGroup, cause.SlowPoll, cause.Evictions, cause.StateBehind}, s.Cause.Name)
 	if step := cmp.Or(decisive.First(), c.Done()); step != nil && step.Kind.Boundary() && !setting {
 		s.Decisive = step.Seq
+	}
+	if write := t.shows.Where(func(step *trace.Step) bool { return !t.here(step) && step.Role == trace.Write }).First(); write != nil && !setting {
+		s.Missing, s.Usual = write.Seq, c.UsualRun.History
 	}
 	return s
 }
@@ -119,10 +123,15 @@ func (t teller) describe(f *cause.Finding) *Cause {
 			f.Why = strings.ReplaceAll(f.Why, s.Name(), t.missingName(s))
 		}
 	}
-	return &Cause{
-		Name: f.Name, Why: t.short(f.Why), Cure: f.Cure, Client: f.Client, Setting: f.Setting,
-		Page: "docs/reference/causes.md#" + strings.ReplaceAll(f.Name, " ", "-"),
+	c := &Cause{Name: f.Name, Why: t.short(f.Why), Cure: f.Cure, Client: f.Client, Setting: f.Setting, Page: pageOf(f.Name)}
+	if f.Or != "" {
+		c.Or = &OtherCause{Name: f.Or, Why: t.short(f.OrWhy), Cure: cause.Named(f.Or).Cure, Page: pageOf(f.Or)}
 	}
+	return c
+}
+
+func pageOf(cause string) string {
+	return "docs/reference/causes.md#" + strings.ReplaceAll(cause, " ", "-")
 }
 
 // missingName returns the name that a step of the usual record would have for this one, which may have another ID and key.
@@ -143,8 +152,11 @@ func (t teller) short(text string) string {
 			text = strings.ReplaceAll(text, one.OwnID(), start+"-...")
 		}
 	}
-	return shown(text)
+	return shown(hash().ReplaceAllString(text, "$1..."))
 }
+
+// hash matches a digest, whose first letters are enough to tell it from another.
+var hash = lazy.MustCompile(`\b([0-9a-f]{8})[0-9a-f]{32,}\b`)
 
 // shown returns text of a program without control characters and credentials.
 func shown(text string) string { return model.Printable(secret.Known(text)) }

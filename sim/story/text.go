@@ -38,15 +38,18 @@ func (s *Story) Text(columns int) string {
 		label("hop:", s.Hop+" is at fault: "+s.Blame+".")
 	}
 	if c := s.Cause; c != nil {
-		label("cause:", c.Name+". "+c.Why)
+		label("cause:", c.Name+". "+c.Why+c.OrText())
 	} else {
 		label("cause:", "not known. None of the usual mistakes fits this history for certain.")
 	}
-	if s.line() != "" {
-		label("line:", s.line())
+	if s.Line() != "" {
+		label("line:", s.Line())
 	}
 	if c := s.Cause; c != nil {
-		if label("cure:", c.Cure); c.Setting != "" {
+		if label("cure:", c.Cure); c.Or != nil {
+			label("", fmt.Sprintf("For %q: %s", c.Or.Name, c.Or.Cure))
+		}
+		if c.Setting != "" {
 			label("", "With "+c.Client+": "+c.Setting)
 		}
 		label("", "See "+c.Page)
@@ -54,15 +57,32 @@ func (s *Story) Text(columns int) string {
 	return b.String()
 }
 
-// line says where the program takes the decisive step, or returns "". After a call that has failed, it also names the commit.
-func (s *Story) line() string {
+// OrText returns a sentence that names the second cause, after a blank, or "".
+func (c *Cause) OrText() string {
+	if c.Or == nil {
+		return ""
+	}
+	return fmt.Sprintf(" The history also fits %q.", c.Or.Name)
+}
+
+// Line says where the program takes the decisive step, or returns "". After a call that has failed, it also names the commit. If that
+// step has no line of the program, it names that of another step that shows the cause.
+func (s *Story) Line() string {
 	i := slices.IndexFunc(s.Lines, func(l Line) bool { return l.Seq == s.Decisive && l.Seq != 0 })
 	if i < 0 {
 		return ""
 	}
-	if s.Lines[i].Source == model.Background {
-		step, _, _ := strings.Cut(s.Lines[i].Here, ": ")
-		return fmt.Sprintf("none. %q comes from %s of the client or framework.", step, model.Background)
+	if own := func(l Line) bool { return l.Marked && l.Source != "" && l.Source != model.Background }; !own(Line{Marked: true, Source: s.Lines[i].Source}) {
+		text, why := "none", ""
+		if s.Lines[i].Source == model.Background {
+			why = fmt.Sprintf(". %q comes from %s of the client or framework.", s.Lines[i].step(), model.Background)
+		}
+		if other := slices.IndexFunc(s.Lines, own); other >= 0 {
+			text = strings.ReplaceAll(s.Lines[other].Source, model.CalledFrom, ", called from ") + ", for " + s.Lines[other].step()
+		} else if why == "" {
+			return ""
+		}
+		return text + why
 	}
 	text := strings.ReplaceAll(s.Lines[i].Source, model.CalledFrom, ", called from ")
 	for _, l := range s.Lines[i+1:] {
@@ -72,6 +92,15 @@ func (s *Story) line() string {
 		}
 	}
 	return text
+}
+
+// step returns the name of a step without its result.
+func (l Line) step() string {
+	if strings.HasPrefix(l.Here, "(no ") {
+		return strings.TrimSuffix(strings.TrimPrefix(l.Here, "(no "), ")")
+	}
+	step, _, _ := strings.Cut(l.Here, ": ")
+	return step
 }
 
 func (s *Story) writeColumns(b *strings.Builder, columns int) {

@@ -1,11 +1,7 @@
 package cli
 
 import (
-	"cmp"
-	"errors"
 	"fmt"
-	"io"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -83,8 +79,9 @@ type reportLine struct {
 	Why     string     `json:"why,omitempty"`     // it was not tested
 	// A replay has no table.
 	Table     *cover.Table `json:"table,omitempty"`
-	TablePage string       `json:"table_page,omitempty"`
-	Markdown  string       `json:"markdown,omitempty"` // the file with the table of a pipeline's hops
+	TablePage string       `json:"table_page,omitempty"` // the same page as Report, under its earlier name
+	Report    string       `json:"report,omitempty"`     // the page with the whole result
+	Markdown  string       `json:"markdown,omitempty"`   // the file with the table of a pipeline's hops
 	Warnings  []string     `json:"warnings,omitempty"`
 	// Bounds say how far the test has gone.
 	Bounds cover.Bounds `json:"bounds,omitzero"`
@@ -114,7 +111,7 @@ type reportLine struct {
 	replay, published replayer
 }
 
-// reportOf returns the line of a campaign. The page of its table will be at path.
+// reportOf returns the line of a campaign. Its page will be at path.
 func reportOf(kind string, out *campaign.Outcome, as paste, path ...string) reportLine {
 	end := out.Conclusion
 	l := reportLine{
@@ -124,6 +121,9 @@ func reportOf(kind string, out *campaign.Outcome, as paste, path ...string) repo
 	l.ask(end.Questions, as)
 	if l.Table != nil || l.Interrupted != nil {
 		l.TablePage = filepath.Join(path...)
+	}
+	if l.TablePage != "" || out.Failure != nil {
+		l.Report = filepath.Join(path...)
 	}
 	if l.Table != nil && l.Table.Flow != nil {
 		l.Markdown = filepath.Join(filepath.Dir(l.TablePage), flowFile)
@@ -138,85 +138,4 @@ func reportOf(kind string, out *campaign.Outcome, as paste, path ...string) repo
 		l.fail(out, as)
 	}
 	return l
-}
-
-// took says for how long the campaign has run.
-func (l reportLine) took() string {
-	if l.ClockS < l.WallS+60 {
-		return fmt.Sprintf("%.0f s", l.WallS)
-	}
-	return fmt.Sprintf("%.0f s; %s on the program's clock", l.WallS, screen.Plural(int(l.ClockS/60), "minute"))
-}
-
-// answers returns a line for each claim of a hop, and for what is known of the other guarantees. So many faults have
-// struck while a record was being processed.
-func (l reportLine) answers(faults int, colour screen.Palette) string {
-	var claimed, others []string
-	for _, a := range l.Answers {
-		switch {
-		case a.Claimed && a.Verdict == held:
-			claimed = append(claimed, fmt.Sprintf("%s in %s; %s struck while a record was being processed (%s)%s",
-				colour.Good(string(a.Claim)+": held"), screen.Plural(l.Runs, "run"), screen.Plural(faults, "fault"), l.took(), a.More))
-		case a.Verdict == "no":
-			others = append(others, fmt.Sprintf("%s: no, and not claimed%s", a.Claim, a.More))
-		case a.Verdict != held || a.Claim == sim.SameState: // a few runs say little about the other claims
-			others = append(others, fmt.Sprintf("%s: %s%s", a.Claim, a.Verdict, a.More))
-		}
-	}
-	return strings.Join(append(claimed, others...), "\n")
-}
-
-// report prints the end of a campaign, writes its page and GitHub's summary, and returns the exit status. whole is
-// the line that contains l. verdict is its text, in some colours.
-func (p *program) report(title string, whole any, l reportLine, verdict func(screen.Palette) string) error {
-	text := func(colour screen.Palette, again replayer) string {
-		var all []string
-		if len(l.Errors) > 0 {
-			all = append(all, strings.TrimSpace((&sim.Conclusion{Errors: l.Errors}).ErrorLines()))
-		}
-		for _, w := range l.Warnings {
-			all = append(all, strings.TrimSpace(screen.Fold("warning: "+w, "  ")))
-		}
-		if len(l.Problems) > 0 {
-			all = append(all, "\n"+l.problemsText(l.Problems, again), "one failure in detail:")
-		}
-		if l.Verdict == notTested {
-			all = append(all, l.Why)
-		} else {
-			all = append(all, verdict(colour))
-		}
-		if l.Verdict == held {
-			all[len(all)-1] += l.Table.CrashLines() + l.Bounds.Lines()
-		}
-		if open := l.Interrupted.Lines(); open != "" {
-			all = append(all, strings.TrimSpace(open))
-		}
-		if l.asked != "" {
-			all = append(all, l.asked)
-		}
-		if l.Markdown != "" {
-			all = append(all, "  hops, as Markdown: "+l.Markdown)
-		}
-		if l.Verdict == broken {
-			all = append(all, left(l.File, l.Page), colour.Head("replay: "+again.of(l.schedule)))
-		} else if l.TablePage != "" {
-			all = append(all, "  table: "+l.TablePage)
-		}
-		return savedLines(l.Saved) + strings.Join(all, "\n")
-	}
-	published := text(false, cmp.Or(l.published, l.replay))
-	p.reported = reported{title, published, whole}
-	sim.Summarize(title, l.Table.String()+published)
-	if l.Verdict == held && l.asked != "" {
-		sim.Annotate(p.err, title, l.asked) // GitHub reads both streams, and standard output may be JSON
-	}
-	err := p.say(whole, l.Table.Text(screen.Width())+text(screen.Colours(p.out), l.replay))
-	if l.TablePage != "" { // also if Ctrl-C has ended the reader of the output
-		write := func(w io.Writer) error { return l.Table.WriteHTML(w, title, published) }
-		err = cmp.Or(err, exit.Failed(cmp.Or(os.MkdirAll(filepath.Dir(l.TablePage), 0o777), schedule.WriteFile(l.TablePage, write))))
-	}
-	if l.Markdown != "" {
-		err = cmp.Or(err, exit.Failed(os.WriteFile(l.Markdown, []byte(l.Table.Flow.Markdown()), 0o666)))
-	}
-	return errors.Join(err, exit.With(map[string]int{broken: exit.Broken, notTested: exit.Undecided}[l.Verdict], nil))
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/report"
 )
 
 // fail adds the failure of a campaign to its line.
@@ -26,52 +27,53 @@ func (l *reportLine) fail(out *campaign.Outcome, as paste) {
 	l.schedule = filepath.Join(string(out.Failed.Folder), "schedule")
 }
 
-// failure returns what follows the name of a broken claim: when it broke, how, by which faults, and why. sinks are
-// lines about these, each after a newline.
-func (l reportLine) failure(f *sim.Failure, sinks string) string {
-	text := ", even without faults\n  " + l.Witness
+// when follows the name of a broken claim.
+func (l reportLine) when() string {
+	if l.Runs == 0 {
+		return ", even without faults"
+	}
+	return fmt.Sprintf(", run %d broke it (%s)", max(l.failed.Nth-1, 1), screen.Span(l.WallS))
+}
+
+// explain says how the claim broke, by which faults, and what would accept that. more are further lines.
+func (l reportLine) explain(r *report.Result, more []string) {
+	f, seen := l.failed, l.Witness
 	if l.Runs > 0 {
-		text = fmt.Sprintf(", run %d broke it (%.0f s)\n  %s\n  the test %s", max(f.Nth-1, 1), l.WallS, l.Witness,
-			campaign.Describe(f.Schedule)) + errorOfDatabase(f.Result.History)
+		seen += "\n  the test " + campaign.Describe(f.Schedule) + errorOfDatabase(f.Result.History)
 	}
 	if f.Bound != nil {
-		text += "\n  " + f.Bound.Says
+		seen += "\n  " + f.Bound.Says
 	}
 	stuck := func(b props.Broken) bool { return b.Kind() == props.KindStuck }
 	if i := slices.IndexFunc(f.Result.Broken, stuck); i >= 0 && !stuck(f.Broken[0]) {
-		text += "\n  it is also stuck: " + f.Result.Broken[i].Witness
+		seen += "\n  it is also stuck: " + f.Result.Broken[i].Witness
 	}
-	text += l.replayLines() + sinks
-	if told := strings.Trim(f.Story.Text(screen.Width()), "\n"); told != "" {
-		text += "\n\n" + told + "\n"
+	if l.Earlier != "" {
+		seen += "\n  earlier in the same run, with other records, the test " + l.Earlier + ". The history has these faults too, and a replay does not"
 	}
-	if risk, why := f.Risk(); risk != "" {
-		if f.Story == nil || f.Story.Cause == nil {
-			text += "\n  " + why
-		}
-		text += "\n  To accept this risk, add --without " + risk
-		if risk == sim.Downtime && f.Bound != nil {
-			text += fmt.Sprintf(". To test only what it survives, add --outage %.0fs", f.Bound.Outage().Seconds())
-		}
+	switch replays := fmt.Sprintf("%d of %s showed it", l.Replays.Showed, screen.Plural(l.Replays.Played, "replay")); {
+	case l.Replays.Showed < l.Replays.Played:
+		seen += "\n  " + replays + ". It needs a race or a rare path, so the history is the proof, and a replay that holds does not show a fix"
+	case l.Replays.Played > 0:
+		r.Logged = append(r.Logged, replays)
 	}
-	if others := strings.TrimSpace(f.OthersText(screen.Width(), "--keep-going")); others != "" {
-		return text + l.adviceLines() + "\n" + others
-	}
-	return text + l.adviceLines()
+	r.Failure.Seen, r.Failure.Story = strings.Join(append([]string{seen}, more...), "\n  "), f.Story
+	r.Failure.Offers, r.Failure.Others = offer(f)+l.Advice, f.OthersText(screen.Width(), "--keep-going")
 }
 
-// replayLines says how often a replay has shown the failure. Each line comes after a newline.
-func (l reportLine) replayLines() (text string) {
-	if l.Earlier != "" {
-		text = "\n  earlier in the same run, with other records, the test " + l.Earlier + ". The history has these faults too, and a replay does not"
+// offer returns lines with the flag that accepts the risk of a failure, or "".
+func offer(f *sim.Failure) (text string) {
+	risk, why := f.Risk()
+	if risk == "" {
+		return ""
 	}
-	if l.Replays.Played > 0 {
-		text += fmt.Sprintf("\n  %d of %s showed it", l.Replays.Showed, screen.Plural(l.Replays.Played, "replay"))
+	if f.Story == nil || f.Story.Cause == nil {
+		text = why + "\n"
 	}
-	if l.Replays.Showed < l.Replays.Played {
-		text += ". It needs a race or a rare path, so the history is the proof, and a replay that holds does not show a fix"
+	if text += "To accept this risk, add --without " + risk; risk == sim.Downtime && f.Bound != nil {
+		text += fmt.Sprintf(". To test only what it survives, add --outage %.0fs", f.Bound.Outage().Seconds())
 	}
-	return text
+	return text + "\n"
 }
 
 // errorOfDatabase returns a line with the first error that a database has made for a fault, or "".

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -112,10 +113,17 @@ func (p *program) execCommand() *cobra.Command {
 			if worker.Is() {
 				return t.Work(c.Context(), open)
 			}
-			if err := open(nil); err != nil {
-				return p.endExec(c.Context(), &t, nil, t.WithGuesses(err), nil)
+			talk := p.openConsole(filepath.Join(t.Out, logFile), t.WaitsFor)
+			talk.printed = len(several.warnings) + len(several.builds(c.Flags().Lookup("build").Value.String()))
+			if err = open(nil); err != nil {
+				err = p.endExec(c.Context(), &t, nil, t.WithGuesses(err), nil)
+			} else {
+				err = p.exec(c.Context(), &t, o, repeated(c))
 			}
-			return p.exec(c.Context(), &t, o, repeated(c))
+			if err != nil && p.reported.line == nil {
+				talk.finish(secret.Known(err.Error()))
+			}
+			return err
 		},
 	}
 	fl := c.Flags()
@@ -154,7 +162,7 @@ func (p *program) execCommand() *cobra.Command {
 	fl.IntVar(&kills, "kills", 0, "how many runs to make, unless one breaks the guarantee (default: all that the table needs)")
 	c.MarkFlagsMutuallyExclusive("kills", "for")
 	fl.StringVar(&file, "schedule", "", "run this schedule alone, which an earlier run has saved")
-	fl.StringVar(&t.Out, "out", "exec", "folder for the table, and the files of a run that breaks the guarantee")
+	fl.StringVar(&t.Out, "out", "exec", "folder for the report, the log, and the files of a run that breaks the guarantee")
 	startFlags(fl, &t.Start)
 	isolationFlags(fl, &t.Start)
 	p.withClock(c, &t.Start)
@@ -223,16 +231,18 @@ func (p *program) exec(ctx context.Context, t *exec.Program, o campaign.Options,
 	if err := saveShard(t, o, nil); err != nil {
 		return err
 	}
-	tell, clear, warn := p.execProgress(t)
-	o.Tell, o.Announce, o.Asked = tell, warn, askEarly(flagsFor, warn)
+	c := p.console
+	tell, clear, found := c.tell, c.clear, ""
+	o.Tell = func(doing string) { tell(found + doing) }
+	o.Expect, o.Announce, o.Note, o.Asked = c.expect, c.warn, c.note, askEarly(flagsFor, c.warn)
 	o.Found = func(b props.Broken, s schedule.Schedule) {
-		if !p.json {
-			warn(plainWords(t, fmt.Sprintf("a run has broken %q: the test %s. The details follow", brokenClaim(t, b.Property), campaign.Describe(s))))
-		}
+		found = fmt.Sprintf("a run has broken %q; ", brokenClaim(t, b.Property))
+		c.note(plainWords(t, found+"the test "+campaign.Describe(s)))
 	}
+	outer := ctx // a refused connection does not end it
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	end, err := t.Open(warn, stop)
+	end, err := t.Open(c.warn, c.note, stop)
 	if err != nil {
 		return err
 	}
@@ -246,30 +256,28 @@ func (p *program) exec(ctx context.Context, t *exec.Program, o campaign.Options,
 			return p.endExec(ctx, t, nil, t.WithGuesses(err), again)
 		}
 	}
-	tell("without faults")
+	tell(firstRuns)
 	err = t.Find(ctx)
 	clear()
+	explained := func(text string, err error) string {
+		defer clear()
+		return text + t.Lacks(outer, err, tell)
+	}
 	switch setting, _ := errors.AsType[*sim.SettingError](err); {
 	case t.Refused() != nil:
-		return t.Refused()
+		return exit.Failed(errors.New(explained(t.Refused().Error(), t.Refused())))
 	case err == nil:
 	case errors.As(err, new(exit.Error)) || ctx.Err() != nil:
 		return p.endExec(ctx, t, nil, err, again)
 	case setting != nil && setting.Wrong:
 		return exit.Wrong("%s", sim.WithFlags(err))
 	case errors.Is(err, sim.ErrNotTested):
-		return p.reportExec(t, campaign.Untestable(secret.Known(t.Explained(err))), again)
+		return p.reportExec(t, campaign.Untestable(secret.Known(explained(t.Explained(err), err))), again)
 	default:
-		return exit.Failed(errors.New(t.Explained(err)))
+		return exit.Failed(errors.New(explained(t.Explained(err), err)))
 	}
-	if stored, took := t.Stored(); !p.json {
-		seen := ""
-		if stored > 0 { // else it writes only sums
-			seen = fmt.Sprintf(", %d stored, %.1f s", stored, took.Seconds())
-		}
-		unit := map[bool]string{true: "entities", false: "records"}[t.Found().Delivery.Entities]
-		fmt.Fprintf(p.out, "%swithout faults: %d %s%s%s\n", flowLines(t), t.Hop.Records, unit, seen, props.HoldingLines(t.Found().Holdings))
-	}
+	p.introduce(t)
+	tell(firstRuns)
 	out, err := t.Test(ctx, o)
 	if clear(); t.Refused() != nil {
 		return t.Refused()
@@ -278,6 +286,19 @@ func (p *program) exec(ctx context.Context, t *exec.Program, o campaign.Options,
 		err = saveShard(t, o, out)
 	}
 	return p.endExec(ctx, t, out, err, again)
+}
+
+// introduce says what the program reads and writes.
+func (p *program) introduce(t *exec.Program) {
+	seen := ""
+	if stored, took := t.Stored(); stored > 0 { // else it writes only sums
+		seen = fmt.Sprintf(", %d stored, %.1f s", stored, took.Seconds())
+	}
+	unit := map[bool]string{true: "entities", false: "records"}[t.Found().Delivery.Entities]
+	if !p.json {
+		p.console.print(p.out, strings.TrimSpace(flowLines(t)))
+	}
+	p.console.note(fmt.Sprintf("without faults: %d %s%s%s", t.Hop.Records, unit, seen, props.HoldingLines(t.Found().Holdings)))
 }
 
 // execSchedule loads the file of --schedule, if there is one.

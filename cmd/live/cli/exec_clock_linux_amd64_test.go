@@ -36,7 +36,7 @@ func TestExecChoosesItsClock(t *testing.T) {
 		return l, stderr
 	}
 	l, stderr := run(t, program, "--clock=")
-	if needsClock(t, l); l.Clock != jumpingClock || !strings.HasPrefix(stderr, "live: clock: jumping") || l.ClockS <= l.WallS {
+	if needsClock(t, l); l.Clock != jumpingClock || strings.Contains(stderr, "clock:") || l.ClockS <= l.WallS {
 		t.Errorf("by default: %+v\n%s", l, stderr)
 	}
 	for why, c := range map[string]struct {
@@ -51,7 +51,9 @@ func TestExecChoosesItsClock(t *testing.T) {
 			t.Parallel()
 			l, stderr := run(t, c.command, c.flag)
 			wantAll(t, l.WhyRealClock, why)
-			wantAll(t, stderr, "live: clock: "+l.Clock+" ("+l.WhyRealClock+")")
+			if said := strings.Contains(stderr, "live: clock: "+l.Clock+" ("+l.WhyRealClock+")"); said == (c.flag == "--clock=real") {
+				t.Errorf("want the reason on the screen unless the user has asked for that clock:\n%s", stderr)
+			}
 		})
 	}
 }

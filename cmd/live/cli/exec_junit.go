@@ -41,7 +41,10 @@ func (p *program) withResults(c *cobra.Command, t *exec.Program, o *campaign.Opt
 			return nil // wrong flags leave no folder behind
 		} else if missing == nil && p.reported.line == nil {
 			forgetPage(filepath.Join(t.Out, "table.html"), "live exec")
-			forgetFlow(t.Out)
+			forgetPage(reportPage(t), "live exec")
+			if forgetFlow(t.Out); p.console == nil {
+				forgetLog(filepath.Join(t.Out, logFile))
+			}
 			_ = saveShard(t, *o, nil) // a test that begins reports that error
 		}
 		suite, path := suiteOf(statedClaims(t.Hop), p.reported, err), cmp.Or(*flag, filepath.Join(t.Out, "junit.xml"))
@@ -161,15 +164,4 @@ func claimsOf(stated []sim.Claim, l execLine) []string {
 	}
 	slices.Sort(names)
 	return slices.Compact(names)
-}
-
-// savedLines says which saved schedules have held, and which one has not.
-func savedLines(all []sim.SavedResult) string {
-	var text strings.Builder
-	for _, s := range all {
-		if s.Untested == "" {
-			fmt.Fprintf(&text, "saved schedule %s: %s\n", s.File, map[bool]string{false: held, true: broken}[s.Broke])
-		}
-	}
-	return text.String()
 }

@@ -3,16 +3,17 @@ package cli
 import (
 	"cmp"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/exec"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/clock"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/campaign"
-	"github.com/hopcheck/hopcheck/cmd/simrun/screen"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/support/report"
 	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
 
@@ -43,6 +44,9 @@ func execLineOf(t *exec.Program, out *campaign.Outcome) execLine {
 	l := execLine{reportLine: reportOf("exec", out, flagsFor, t.Out, "table.html"), Topic: t.Found().Topic, Group: t.Found().Group}
 	if l.Holdings = t.Found().Holdings; out.InHand != nil { // the campaign has begun
 		l.Holdings, l.Kills, l.Faults = out.Conclusion.Holdings, out.InHand.Kills, out.InHand.Faults
+	}
+	if l.Report != "" {
+		l.Report = reportPage(t)
 	}
 	l.Isolation, l.Outside = string(t.Start.Isolation), t.Start.Guard.Outside()
 	if l.Clock, l.WhyRealClock = realClock, t.Start.WhyRealClock; clock.Jumps() {
@@ -143,11 +147,10 @@ func (p *program) caught(t *exec.Program, out *campaign.Outcome, l execLine, aga
 		l.Problems[i].Broken, l.Problems[i].Witness = claims, plainWords(t, problem.Witness)
 	}
 	l.Unfinished = t.Unfinished(out.Failure.Result.History)
-	text := l.failure(out.Failure, strings.Join(append([]string{""}, l.Unfinished...), "\n  ")+props.HoldingLines(l.Holdings))
 	if c := out.Failure.Broken[0].Unless; c != nil {
 		l.Unless = flagsFor([]props.Correction{*c})
 	}
-	return p.report(execTitle(t), l, l.reportLine, func(colour screen.Palette) string { return colour.Bad(l.Broken[0]+": no") + text })
+	return p.report(out, words{title: execTitle(t), verdict: l.Broken[0] + ": no", seen: l.Unfinished}, l, l.reportLine)
 }
 
 // reportExec prints the conclusion of a campaign. again is the command line without the program.
@@ -159,7 +162,10 @@ func (p *program) reportExec(t *exec.Program, out *campaign.Outcome, again []str
 	for i, a := range l.Answers {
 		l.Answers[i].More = plainWords(t, a.More)
 	}
-	return p.report(execTitle(t), l, l.reportLine, func(colour screen.Palette) string {
-		return strings.TrimSpace(l.answers(l.Faults, colour) + props.HoldingLines(l.Holdings[len(t.Found().Holdings):]))
-	})
+	return p.report(out, words{title: execTitle(t), faults: l.Faults}, l, l.reportLine)
+}
+
+// reportPage returns the path of the page with the result.
+func reportPage(t *exec.Program) string {
+	return ownPath(filepath.Join(t.Out, "report.html"), report.Mark)
 }

@@ -69,7 +69,7 @@ func replaced(s *site) {
 	r := s.exec(0, with, "--postgres=schema.sql", "--redis", "--web="+with.Web)
 	s.reached()
 	level := map[bool]string{false: "network", true: "filter"}[s.docker]
-	s.saidOnce(r, "isolation: "+level, "Kafka at "+with.Kafka+" is replaced", "PostgreSQL at "+with.Postgres+" is replaced")
+	s.saidOnce(r, "Kafka at "+with.Kafka+" is replaced", "PostgreSQL at "+with.Postgres+" is replaced")
 	if len(r.Sinks) != 4 || r.Isolation != level || len(r.Outside) > 0 {
 		s.Errorf("want a topic, a table, keys and requests, and nothing outside: %+v", r.execLine)
 	}

@@ -37,9 +37,10 @@ func TestExecReport(t *testing.T) {
 	if status != 0 {
 		t.Fatalf("status %d, %s%s", status, out, stderr)
 	}
-	for _, text := range []string{out, textOf(t, filepath.Join(dir, "summary")), textOf(t, filepath.Join(dir, "table.html"))} {
-		wantAll(t, text, "acks=all, idempotent, read_uncommitted, starts at the end", "Produce invoices", "twice", "not tried",
-			"risks: leader", "warning: a new group", "--new-group", "at least once: held in 1 run;")
+	shown := []string{"Produce invoices", "twice", "not tried", "not complete", "left out: leader", "warning: a new group", "--new-group", "at least once: held in 1 run ("}
+	wantAll(t, out, shown...)
+	for _, file := range []string{"summary", "table.html", "report.html", "details.log"} {
+		wantAll(t, textOf(t, filepath.Join(dir, file)), append(shown, "acks=all, idempotent, read_uncommitted, starts at the end", "risks: leader")...)
 	}
 }
 

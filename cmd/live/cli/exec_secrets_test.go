@@ -52,7 +52,7 @@ func wantNoSecret(t *testing.T, dir string, files ...string) {
 			return err
 		}
 		text := textOf(t, path)
-		if e.Name() == "picture.html" {
+		if packed.MatchString(text) {
 			r, err := gzip.NewReader(base64.NewDecoder(base64.StdEncoding, strings.NewReader(packed.FindString(text))))
 			if err != nil {
 				return err
@@ -96,10 +96,10 @@ func TestExecSecrets(t *testing.T) {
 	if status != exit.Broken || strings.Contains(before+stderr, "S3CR") {
 		t.Fatalf("status %d\n%s%s", status, out, stderr)
 	}
-	wantAll(t, before, "4 records, 4 stored", "has no effect in POST HOOK_URL/services/*/*/*/*/*")
+	wantAll(t, before, "reads orders", "has no effect in POST HOOK_URL/services/*/*/*/*/*")
 	wantAll(t, replay, shell(args...), "Bearer S3CRhdr", "PGPASSWORD=S3CRreset")
 	wantAll(t, fmt.Sprint(heard.Load()), path, strings.Join(args, " "), "Bearer S3CRhdr")
-	wantNoSecret(t, dir, "history.jsonl", "picture.html", "table.html", "junit.xml", "summary", "run.json", ".shard.json", ".log")
+	wantNoSecret(t, dir, "history.jsonl", "picture.html", "table.html", "report.html", "details.log", "junit.xml", "summary", "run.json", ".shard.json", ".log")
 }
 
 // TestExecSecretsOfRequests also looks at --json.

@@ -9,6 +9,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -98,7 +99,8 @@ func TestExecFromFiles(t *testing.T) {
 					t.Errorf("%+v\n%s", c, printed)
 				}
 			}
-			if campaign := strings.Contains(printed, "table.html"); campaign != (want == 0) || strings.Contains(printed, "--records") {
+			campaign := regexp.MustCompile(`(?m)^  Produce invoices +(ok|twice|LOST)`).MatchString(printed)
+			if campaign != (want == 0) || regexp.MustCompile(`(?m)^replay: .*--records`).MatchString(printed) {
 				t.Errorf("want a campaign only after the saved schedule has held, and no flag of the file in a replay:\n%s", printed)
 			}
 		})

@@ -17,7 +17,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim"
 )
 
-// stepByStep does some steps for each order: "commit", "count" in a file, or TOPIC:WORD for a record.
+// stepByStep does some steps for each order: "commit", "count" in a file, TOPIC:WORD for a record, or even:TOPIC for every second one.
 func stepByStep(client *kgo.Client, steps []string) (err error) {
 	ctx, file := context.Background(), filepath.Join(os.Getenv("HOPCHECK_DIR"), "count")
 	for err == nil {
@@ -26,6 +26,10 @@ func stepByStep(client *kgo.Client, steps []string) (err error) {
 				switch topic, word, _ := strings.Cut(steps[i], ":"); topic {
 				case "commit":
 					err = client.CommitRecords(ctx, r)
+				case "even":
+					if r.Offset%2 == 0 {
+						err = client.ProduceSync(ctx, &kgo.Record{Topic: word, Value: r.Value}).FirstErr()
+					}
 				case "count":
 					text, _ := os.ReadFile(file) // it may not exist
 					n, _ := strconv.Atoi(string(text))

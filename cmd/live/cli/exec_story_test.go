@@ -15,6 +15,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/cover"
 	"github.com/hopcheck/hopcheck/sim/story"
+	"github.com/hopcheck/hopcheck/sim/support/report"
 )
 
 // withFaults returns the flag for a schedule.
@@ -101,7 +102,9 @@ func TestProblemsOfAnIncompleteTable(t *testing.T) {
 func TestALossDoesNotHideStuck(t *testing.T) {
 	both := []props.Broken{{Property: "lost/in"}, {Property: "stuck/in", Witness: "g had committed in/0 up to @2 of 20"}}
 	f := &sim.Failure{Broken: both[:1], Result: &sim.Result{History: new(model.History), Broken: both}}
-	wantAll(t, reportLine{}.failure(f, ""), "it is also stuck: "+both[1].Witness)
+	r := report.Result{Failure: new(report.Failure)}
+	reportLine{failed: f}.explain(&r, nil)
+	wantAll(t, r.Failure.Seen, "it is also stuck: "+both[1].Witness)
 }
 
 // TestJUnitHasEachProblem has a claim that only the second problem breaks.

@@ -65,6 +65,7 @@ type program struct {
 	json bool
 	dir  string
 
+	console  *console // of a campaign
 	reported reported
 	// delegated says that another process gives the results of `live exec`: see [program.withClock].
 	delegated bool

@@ -30,14 +30,6 @@ func (l *reportLine) ask(open []sim.Question, as paste) {
 	}
 }
 
-// adviceLines returns the advice under a failure, each line after a newline.
-func (l reportLine) adviceLines() string {
-	if l.Advice == "" {
-		return ""
-	}
-	return strings.ReplaceAll("\n"+l.Advice, "\n", "\n  ")
-}
-
 // askEarly returns a function that shows a question while the test goes on. The user may not want to wait for the end.
 func askEarly(as paste, warn func(text string)) func(sim.Question) {
 	return func(q sim.Question) {

@@ -37,10 +37,9 @@ func (p *program) testPackage(ctx context.Context, f runFlags, pkg string, given
 	if err != nil {
 		return err
 	}
-	var clear func()
-	clear, f.Tell = p.gaugeWith(p.progressLog())
-	f.Announce = func(text string) { clear(); fmt.Fprintln(p.err, "live:", text) }
-	f.Asked = askEarly(nil, f.Announce)
+	c := p.runConsole(&f, f.test)
+	clear := c.clear
+	f.Asked = askEarly(nil, c.warn)
 	var last *campaign.Run
 	g := gotest.Program{
 		Package: pkg, Name: f.test, Target: at, Out: f.out, Safety: f.safety, Liveness: f.liveness,
@@ -84,8 +83,8 @@ func (p *program) testWorld(ctx context.Context, f runFlags, first supervise.Opt
 			return s.Faults, err
 		}
 	}
+	p.runConsole(&f, first.Choice.World)
 	f.Tell = func(string) {} // each run has its own gauge
-	f.Announce = func(text string) { fmt.Fprintln(p.err, "live:", text) }
 	out, err := s.Test(ctx, f.Options)
 	if err != nil {
 		return err
@@ -116,18 +115,24 @@ func (p *program) reportRuns(f runFlags, name string, out *campaign.Outcome, mor
 		l.replay = replayer{before: strings.TrimSpace(f.again + more)}
 		l.Again = l.replay.of(l.schedule)
 	}
-	return p.report(name, campaignLine{l, name}, l, func(colour screen.Palette) string {
-		if out.Failure != nil {
-			return colour.Bad(name+": broken: "+l.Broken[0]) + l.failure(out.Failure, "")
-		}
-		verdict := colour.Good(name + ": held")
-		if len(l.Questions) > 0 {
-			verdict = colour.Doubt(name + ": unknown")
-		}
-		text := fmt.Sprintf("%s in %s (%.0f s)", verdict, screen.Plural(l.Runs, "run"), l.WallS)
-		if len(l.Answers) > 0 {
-			text = l.answers(out.InHand.Faults, colour) + "\n" + text
-		}
-		return strings.TrimSpace(text)
-	})
+	w := words{title: name}
+	switch {
+	case out.Failure != nil:
+		w.verdict = name + ": broken: " + l.Broken[0]
+	case len(l.Questions) > 0:
+		w.verdict = fmt.Sprintf("%s: unknown in %s (%s)", name, screen.Plural(l.Runs, "run"), screen.Span(l.WallS))
+	default:
+		w.verdict = fmt.Sprintf("%s: held in %s (%s)", name, screen.Plural(l.Runs, "run"), screen.Span(l.WallS))
+	}
+	if out.InHand != nil {
+		w.faults = out.InHand.Faults
+	}
+	return p.report(out, w, campaignLine{l, name}, l)
+}
+
+// runConsole lets the campaign of a world or a test talk.
+func (p *program) runConsole(f *runFlags, name string) *console {
+	c := p.openConsole(strings.TrimSuffix(runPage(f.out, name), ".html")+".log", func() string { return "" })
+	f.Tell, f.Expect, f.Announce, f.Note = c.tell, c.expect, c.warn, c.note
+	return c
 }

@@ -285,6 +285,14 @@ func (p *Plan) SeesWrites() bool {
 // Left returns how many trials are planned. Their runs may add more.
 func (p *Plan) Left() int { return len(p.queue) + len(p.long) }
 
+// Queued returns the schedules of these trials.
+func (p *Plan) Queued() (all []schedule.Schedule) {
+	for _, t := range slices.Concat(p.queue, p.long) {
+		all = append(all, t.Schedule)
+	}
+	return all
+}
+
 // inTurns returns the queue. In real time, the programs of a world take turns within each recipe: a test of 8 runs must not
 // spend them all on the first one.
 func (p *Plan) inTurns() []*Trial {

@@ -81,7 +81,7 @@ func (l *loss) sendsInBackground() bool {
 			}
 		}
 	}
-	return during >= 3 && 4*during > all
+	return during >= 3 && 4*during > all && l.sendsSeveral() // else its commit may be the one that it does not wait for
 }
 
 // sendsSeveral reports whether the program sends the result of a record before the one before it in its partition has a

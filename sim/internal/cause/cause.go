@@ -47,6 +47,8 @@ const (
 	OneBehind       = "commits one too low"
 	OldLogin        = "a login that has expired"
 	IdleConnection  = "a connection that was closed while idle"
+	Cancelled       = "commits cancelled work"
+	Overtaken       = "goes on after a failed row"
 	WaitsAtGap      = "waits at a gap in the offsets"
 )
 
@@ -76,6 +78,8 @@ var All = []Cause{
 		"sent yet, and mark or delete each one after the broker has acknowledged it.", passesNumber},
 	{EventFirst, "Insert the event into an outbox in the same transaction as the data, and let a relay send it. Sending it after the commit " +
 		"is not enough: the process can die between the two.", eventFirst},
+	{Cancelled, "Do not commit a record whose work the shutdown has cancelled, nor a later one of its partition. It then comes again " +
+		"after the restart.", cancelled},
 	{NoFlush, "At shutdown, finish or flush the open writes before the last commit. Do not commit a record whose write was skipped or cancelled.", noFlush},
 	{NoWait, "Wait for the response to each write, and check its error, before you commit the offset or answer the request.", noWait},
 	{CommitsFirst, "Commit an offset only after each write of its record has got a response without an error. " +
@@ -90,6 +94,7 @@ var All = []Cause{
 	{NotIdempotent, "Let a repeated record change nothing: store its ID in the same transaction and skip a known ID " +
 		"(PostgreSQL: ON CONFLICT DO NOTHING; MySQL: ON DUPLICATE KEY UPDATE; MongoDB: an upsert), " +
 		"or send the ID as the idempotency key. From topic to topic, use a Kafka transaction.", notIdempotent},
+	{Overtaken, "After a write has failed, hold back the later records of its key until it has succeeded.", overtaken},
 	{StaleWrite, "Store the offset or a version in the row, and let the write succeed only if it is newer.", staleWrite},
 	{OldLogin, "Log in again before the token expires, and also after the status 401. Or exit the process at that status.", oldLogin},
 	{IdleConnection, "After an error of a connection, open a new one and send the request again. Or close idle connections before the server does.",
@@ -115,8 +120,8 @@ type Finding struct {
 	// Why says what shows it. Steps are those that do, the decisive one first. They may be of the run without faults.
 	Why   string
 	Steps trace.Steps
-	// Or is another cause that the run does not rule out, and that the same cure covers.
-	Or string
+	// Or is another cause that the run does not rule out. OrWhy may say what would show it.
+	Or, OrWhy string
 	// Hop is the program of a pipeline that has made the mistake, if the record ends in another one.
 	Hop string
 	// Client is the program's client or framework, and Setting its cure. Both are "" if none of its defaults is to blame.
@@ -127,6 +132,11 @@ type Finding struct {
 
 func found(steps trace.Steps, format string, args ...any) *Finding {
 	return &Finding{Why: fmt.Sprintf(format, args...), Steps: slices.DeleteFunc(steps, func(s *trace.Step) bool { return s == nil })}
+}
+
+// Named returns the cause with a name.
+func Named(name string) Cause {
+	return All[slices.IndexFunc(All, func(c Cause) bool { return c.Name == name })]
 }
 
 // Find returns the cause of a failure, or nil if none fits for certain.

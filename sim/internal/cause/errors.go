@@ -44,6 +44,7 @@ func givesUp(c *trace.Case) *Finding {
 	if l.done.OfHTTPRequest() {
 		f.Cure = l.afterError(failed)
 	}
+	l.orCancelled(f, failed)
 	return f
 }
 
@@ -75,6 +76,7 @@ func goesOn(c *trace.Case) *Finding {
 	if f.Steps[0].Op == "Produce" && (l.waiter() == "" || l.Run.History.RealTime()) { // even a flush may not tell the program of the error
 		f.Or = NoWait
 	}
+	l.orCancelled(f, failed)
 	return f
 }
 

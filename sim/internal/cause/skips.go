@@ -25,7 +25,7 @@ func markerFirst(c *trace.Case) *Finding {
 	if left == nil {
 		return relayMarksFirst(c)
 	}
-	if left.Server() != l.write.Server() && l.storesData() {
+	if left.Server() != l.write.Server() && l.storesData() && !l.onlyMarks(left) {
 		return nil
 	}
 	marker, work := left.Name(), cmp.Or(c.Missing().Where(c.Names).First(), l.write)
@@ -53,6 +53,14 @@ func dualWrite(c *trace.Case) *Finding {
 	}
 	return found(trace.Steps{finds, l.write}, "%s is stored before %s, and no transaction covers both. The next attempt finds "+
 		"the first write, and skips the second.", left.Name(), l.write.Name())
+}
+
+// onlyMarks reports whether the judge takes all that a step has changed for markers, such as a hash of the record.
+func (l *loss) onlyMarks(s *trace.Step) bool {
+	sinks := l.Run.Hop.Account(l.Run.History).Sinks
+	return len(s.Changes) > 0 && !slices.ContainsFunc(s.Changes, func(c *trace.Change) bool {
+		return !slices.ContainsFunc(sinks, func(k props.Holding) bool { return k.Name == c.Sink && k.Role == props.Ignored })
+	})
 }
 
 // storesData reports whether the record has stored more than a marker: a value of its own beside its ID, its ID under

@@ -3,7 +3,11 @@
 // This package is not for users of Hopcheck.
 package fit
 
-import "unicode/utf8"
+import (
+	"unicode/utf8"
+
+	"github.com/hopcheck/hopcheck/sim/support/lazy"
+)
 
 // Cut returns at most so many letters of a text.
 func Cut(text string, most int) string {
@@ -29,3 +33,15 @@ func Wrap(text string, columns int) (lines []string) {
 	}
 	return append(lines, string(rest))
 }
+
+// Names shortens each word of more than so many letters in its middle, such as the key of an object. A line of code stays whole.
+func Names(text string, most int) string {
+	return word.ReplaceAllStringFunc(text, func(name string) string {
+		if letters := []rune(name); len(letters) > most && !lineOfCode.MatchString(name) {
+			return string(letters[:most/2-2]) + "..." + string(letters[len(letters)-most/2+1:])
+		}
+		return name
+	})
+}
+
+var word, lineOfCode = lazy.MustCompile(`\S+`), lazy.MustCompile(`\.\w+:\d+\W*$`)

@@ -29,7 +29,7 @@ func Message(line string) string {
 	if json.Unmarshal([]byte(line), &fields) != nil {
 		return strings.Join(strings.Fields(thread.ReplaceAllString(line, "")), " ")
 	}
-	text, err := field(fields, "msg", "message", "event", "@m", "Message", "text"), field(fields, "error", "err", "exception", "error.message")
+	text, err := field(fields, "msg", "message", "event", "@m", "Message", "text"), field(fields, "error", "err", "exception", "error.message", "errors")
 	if text != "" && !strings.Contains(text, err) {
 		text += ": " + err
 	}
@@ -37,10 +37,13 @@ func Message(line string) string {
 	return strings.TrimSpace(level + " " + cmp.Or(text, err, line))
 }
 
-// field returns the first line of the first of some fields that has text. An object has its text in "message".
+// field returns the first line of the first of some fields that has text. An object has its text in "message", and a list in its first item.
 func field(fields map[string]any, names ...string) string {
 	for _, name := range names {
 		value := fields[name]
+		if list, ok := value.([]any); ok && len(list) > 0 {
+			value = list[0]
+		}
 		if inner, ok := value.(map[string]any); ok {
 			value = inner["message"]
 		}

@@ -14,6 +14,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/reach"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/seal"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/waits"
+	"github.com/hopcheck/hopcheck/sim/input"
 )
 
 // account returns the last output of the program, what it did, and the flag that is most likely missing.
@@ -91,6 +92,8 @@ func (w *watch) recordAdvice() string {
 		return ""
 	case wantsUUID.MatchString(strings.Join(w.output, "\n")) && !isUUID.MatchString(w.World.Source().Example()):
 		return `Its log asks for a UUID. In a sample, {uuid} is the ID of the record in that form: --record '{"id":"{uuid}"}'`
+	case failed && len(w.config.Hop.Input) > 0 && strings.Contains(w.config.Hop.Input[0].Value, `\x`):
+		return `The record has \x as two letters. For other bytes, ` + input.AsBytes + ", and name it by --input"
 	case !failed || !aboutData.MatchString(errors):
 		return ""
 	case strings.Contains(errors, "schemas.enable"):

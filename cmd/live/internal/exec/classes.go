@@ -68,7 +68,7 @@ func (t *Program) awaitArchives(ctx context.Context) {
 	defer context.AfterFunc(ctx, t.Start.quick.close)()
 	place := t.shared.board.Open("the test")
 	defer place.Close()
-	defer place.Block("the JVM to write its class archive", "That is done once for each build, and later runs start sooner")()
+	defer place.Block("the JVM to write its class archive, once for each build", "")()
 	t.Start.quick.dumping.Wait()
 }
 

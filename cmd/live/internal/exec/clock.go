@@ -49,7 +49,7 @@ func byClock(real, jumping time.Duration) time.Duration {
 
 // forFault is the wait for the end of a long fault, such as an outage.
 func forFault() waits.Wait {
-	return waits.Wait{For: "the end of a fault", Advice: "That is normal: such a fault must outlast the timeouts of clients"}
+	return waits.Wait{For: "the end of a fault", State: "That is normal: such a fault must outlast the timeouts of clients"}
 }
 
 // LongWait returns the default of that field of [Config].

@@ -41,6 +41,8 @@ type Config struct {
 	Guesses []string
 	// Given reports whether the user has set a flag. It may be nil.
 	Given func(flag string) bool
+
+	stubs []string // the names of the web services
 }
 
 func (c *Config) given(flag string) bool { return c.Given != nil && c.Given(flag) }

@@ -195,7 +195,7 @@ func (t *Program) Unfinished(h *model.History) (lines []string) {
 	}
 	if records := screen.Plural(unread, "record"); stopped {
 		lines = append(lines, fmt.Sprintf("it stopped with %s unread: the process lives, but it %s", records, stop.Text()))
-	} else if endedEarly(h) {
+	} else if endedEarly(h) && unread > 0 {
 		lines = append(lines, fmt.Sprintf("the run ended at this loss, with %s unread", records))
 	}
 	if task := waits.StoppedTask(log); task != "" {

@@ -44,6 +44,7 @@ func (t *Program) Find(ctx context.Context) error {
 			if err := t.first.unstarted(); err != nil {
 				return nil, err
 			}
+			t.noteJobs()
 			t.learn(func(b *Baseline) { b.Starts = t.first.seen.starts })
 		} else {
 			t.checkVolumes(t.first)
@@ -62,6 +63,9 @@ func (t *Program) Find(ctx context.Context) error {
 	}
 	if err != nil && ctx.Err() == nil && t.first != nil && t.first.seen.ends > 0 && t.Start.quick.giveUp() {
 		t.Start.warn("the program has ended when it was started from its extracted jar. The test tries again with the jar as it is")
+		return t.Find(ctx)
+	}
+	if err != nil && ctx.Err() == nil && t.first != nil && t.first.seen.ends > 0 && t.withhold() {
 		return t.Find(ctx)
 	}
 	if err == nil {

@@ -13,6 +13,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/clock"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/reach"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/seal"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sockets"
@@ -48,8 +49,9 @@ func (t *Program) isolate() error {
 			"the first foreign connection that the test can see",
 	}[s.Isolation], why)
 	s.announce = sync.OnceFunc(func() {
-		s.warn(s.clockLine())
-		s.warn(line)
+		say := map[bool]func(string){true: s.warn, false: s.note}
+		say[!clock.Jumps() && !strings.HasPrefix(s.WhyRealClock, "--")](s.clockLine()) // the user knows of a flag
+		say[s.Isolation == seal.None](line)
 	})
 	return nil
 }

@@ -8,7 +8,9 @@ import (
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/supervise"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/runtimes/backtrace"
+	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
 // mostLocating is how long a replay may take until the request comes whose line is wanted.
@@ -23,26 +25,35 @@ type locating struct {
 }
 
 // locate gives a source to the decisive request of a failure, and to the next one that shows its cause, such as the commit after a
-// failed call. The runtime of the program must be one that can be asked.
+// failed call. If neither is a line of the program, it looks for the missing write in a run without faults.
+// The runtime of the program must be one that can be asked.
 func (t *Program) locate(ctx context.Context, f *sim.Failure, tell func(doing string)) {
 	if !t.baseline().HasStacks && t.Members == nil && !backtrace.CanAsk(t.Command[0]) {
 		return
 	}
 	h, first := f.Result.History, f.Story.Decisive
-	if !t.locateAt(ctx, f, first, tell) {
-		return
+	own := func(seq int64) bool {
+		return seq > 0 && h.Events()[seq-1].Source != "" && h.Events()[seq-1].Source != model.Background
 	}
-	for _, line := range slices.Backward(f.Story.Lines) {
-		if line.Marked && backtrace.RequestAt(h, line.Seq) != nil && h.Events()[line.Seq-1].Op != h.Events()[first-1].Op {
-			t.locateAt(ctx, f, line.Seq, tell)
-			return
+	if t.locateAt(ctx, h, f.Schedule, first, tell) {
+		for _, line := range slices.Backward(f.Story.Lines) {
+			if line.Marked && backtrace.RequestAt(h, line.Seq) != nil && h.Events()[line.Seq-1].Op != h.Events()[first-1].Op {
+				if t.locateAt(ctx, h, f.Schedule, line.Seq, tell); own(line.Seq) {
+					return
+				}
+				break
+			}
 		}
+	}
+	if usual := f.Story.Usual; !own(first) && usual == h {
+		t.locateAt(ctx, h, f.Schedule, f.Story.Missing, tell)
+	} else if !own(first) && usual != nil {
+		t.locateAt(ctx, usual, noFaults, f.Story.Missing, tell)
 	}
 }
 
-// locateAt plays a failure again for the request with a Seq. It reports whether the program has shown a source.
-func (t *Program) locateAt(ctx context.Context, f *sim.Failure, seq int64, tell func(doing string)) bool {
-	h := f.Result.History
+// locateAt plays the schedule of a history again for the request with a Seq. It reports whether the program has shown a source.
+func (t *Program) locateAt(ctx context.Context, h *model.History, s schedule.Schedule, seq int64, tell func(doing string)) bool {
 	request := backtrace.RequestAt(h, seq)
 	if request == nil || t.Refused() != nil {
 		return false
@@ -52,7 +63,7 @@ func (t *Program) locateAt(ctx context.Context, f *sim.Failure, seq int64, tell 
 		return false
 	}
 	a := &attempt{locating: &locating{request: request, within: min(e.At+t.Start.connectIn()/2, mostLocating), tell: tell}}
-	_, _ = t.playAs(ctx, a, t.Found().World, sim.UsualPace, f.Schedule) // after an error, the story has no line
+	_, _ = t.playAs(ctx, a, t.Found().World, sim.UsualPace, s) // after an error, the story has no line
 	a.Forget()
 	h.Locate(seq, a.locating.source)
 	if err := t.Refused(); err != nil {
@@ -75,7 +86,7 @@ func (l *locating) play(ctx context.Context, o supervise.Options) {
 		_ = supervise.Run(ctx, o) // it is interrupted, if all goes well
 	})
 	for asked := false; !asked && ctx.Err() == nil && (folder.Held() || time.Since(began) < l.within); {
-		l.tell("once more, to find the line of the program")
+		l.tell("finding the line of the program")
 		time.Sleep(lookEvery)
 		l.source, asked = folder.Source()
 	}

@@ -39,6 +39,7 @@ type setup struct {
 	Isolation seal.Level
 	Trust     trust.Folder
 	NoTLS     bool
+	Withheld  []string
 	Volumes   []string
 	Created   string
 	CrashLog  string

@@ -86,7 +86,7 @@ func (s *Start) reaching(others servers.All, f *fence, own target.Target, partit
 	return &programs.Command{
 		Target: own, Partitions: partitions, Fronts: s.frontsOf(others), Board: s.board.Dir, Ports: s.listen(),
 		Isolation: s.Isolation, Guard: f.socket, Network: f.network, NoProxy: s.noProxy(others.Fronts()),
-		Trust: s.trust, NoTLS: s.noTLS,
+		Trust: s.trust, NoTLS: s.noTLS, Withheld: s.withheld,
 	}
 }
 

@@ -133,7 +133,7 @@ func (t *Program) playIn(ctx context.Context, w *remote, a *attempt) (_ *result,
 			return nil, err
 		}
 		w.Send(instruction{Setup: &setup{
-			t.Prepared(), s.Isolation, s.trust, s.noTLS, s.volumes, s.created, t.crashLog(),
+			t.Prepared(), s.Isolation, s.trust, s.noTLS, s.withheld, s.volumes, s.created, t.crashLog(),
 			t.findings, found.Delivery.Blind, found.World.Source().Later,
 		}})
 	}

@@ -79,7 +79,6 @@ func (t *Program) Stored() (int, time.Duration) {
 func (t *Program) Test(ctx context.Context, o campaign.Options) (out *campaign.Outcome, err error) {
 	t.shared.board.Until(ctx)
 	o.Jumps = clock.Jumps()
-	o.Tell("without faults")
 	leak := t.leak()
 	if leak != "" { // at once, because it may keep runs from ending
 		t.Start.warn("warning: " + leak)
@@ -160,7 +159,7 @@ func (t *Program) workers(o campaign.Options) int {
 		return o.Workers
 	}
 	if why != "" && o.Replay == nil && len(t.first.Broken) == 0 {
-		t.Start.warn(screen.Plural(n, "run") + " at a time, because " + why)
+		t.Start.note(screen.Plural(n, "run") + " at a time, because " + why)
 	}
 	return n
 }
@@ -221,7 +220,7 @@ func (t *Program) seeStart(out *campaign.Outcome) {
 		settings = &out.Table.Settings
 	}
 	if settings.See(t.idle); slices.Contains(settings.Start, "end") && !t.NewGroup && t.Found().Group != "" {
-		out.Warn("a new group of this program starts at the end, so it loses records if it dies " +
-			"before its first commit. This test committed offset 0 for it. Set auto.offset.reset=earliest, or test it by --new-group")
+		out.Warn("a new group of this program starts at the end, so a crash before its first commit loses records. " +
+			"The test gave it offset 0. Set auto.offset.reset=earliest, or test it by --new-group")
 	}
 }

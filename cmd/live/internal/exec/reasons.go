@@ -114,7 +114,7 @@ func (a *attempt) forStart(s supervise.Status) waits.Wait {
 		w.For, w.Since = "the group to assign partitions", timeOf(s, max(a.course.joined, s.Calm))
 		w.Advice = "It may wait for an earlier member. A lower session.timeout.ms shortens this"
 	default:
-		w.Advice = "Each run and each restart needs this time. A quicker start or more cores shorten the test"
+		w.State += ". Each run and each restart needs this time. A quicker start or more cores shorten the test"
 	}
 	return w
 }
@@ -126,9 +126,13 @@ func (a *attempt) forRecords(s supervise.Status) waits.Wait {
 	switch wrote := seen.written == len(seen.ids) || seen.written == 0 && seen.visible || !seen.commits && seen.written > 0; {
 	case time.Since(w.Since) < waits.Long/2:
 		w.For, w.Since = "the program to process its records", time.Time{}
-		w.Advice = a.config.unlessGiven("records", "It makes progress. Fewer --records shorten each run")
+		w.State += a.config.unlessGiven("records", ". It makes progress. Fewer --records shorten each run")
 	case wrote && (len(a.Schedule.Faults) == 0 || c.refused || a.base.CommitsRarely):
-		w.For, w.Advice = "a commit", a.commitAdvice()
+		if w.For = "a commit"; len(a.Schedule.Faults) > 0 && c.refused {
+			w.State += ". A fault has made its last commit fail, so it gets time to try again"
+		} else {
+			w.Advice = a.commitAdvice()
+		}
 	case a.watch != nil:
 		w.For, w.More = "a write or a commit", a.watch.accountSoFar
 		if a.traits.Connect {
@@ -151,10 +155,7 @@ func (a *attempt) records(s supervise.Status) string {
 }
 
 func (a *attempt) commitAdvice() string {
-	switch {
-	case len(a.Schedule.Faults) > 0 && a.course.refused:
-		return "A fault has made its last commit fail, so it gets time to try again"
-	case a.traits.Connect:
+	if a.traits.Connect {
 		return "Kafka Connect commits by a timer, once a minute by default, and each run waits for it. To shorten that, set " +
 			"offset.flush.interval.ms=1000 in the properties of the worker"
 	}

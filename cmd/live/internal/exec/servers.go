@@ -22,6 +22,9 @@ func (c *Config) AddRegistry(schemas []registry.Schema, port string) {
 // AddWeb gives the program web services.
 func (t *Program) AddWeb(services []web.Service) {
 	t.instantWeb = len(services) > 0 && !slices.ContainsFunc(services, func(s web.Service) bool { return !s.Instant })
+	for _, s := range services {
+		t.stubs = append(t.stubs, s.Name())
+	}
 	w := servers.Web{Guard: &t.Start.Guard, Printed: t.Sink != "", BesideProxy: t.Start.besideProxy}
 	t.Servers = append(t.Servers, w.Servers(services)...)
 }

@@ -2,10 +2,12 @@ package exec
 
 import (
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/seal"
+	"github.com/hopcheck/hopcheck/sim/support/lazy"
 )
 
 // WithGuesses adds [Config.Guesses] to an error of the start.
@@ -35,4 +37,24 @@ func (w *watch) takenPortAdvice() string {
 		return "Its port is in use on this machine, perhaps by another copy of it. Stop that, or give the program another port"
 	}
 	return "Its port is in use, by its relay or by a server of the test. Give the program another port, or move that server, as by --s3-port"
+}
+
+// unknownProperty is what librdkafka says of a setting.
+var unknownProperty = lazy.MustCompile(`No such configuration property: \W*(brokers|schema\.registry\.url)\b`)
+
+// withhold is for a program that gives each variable KAFKA_* to its client, which refuses some of those that the test sets. It reports
+// whether the next run lacks one more.
+func (t *Program) withhold() bool {
+	t.first.readOutput()
+	found := unknownProperty.FindStringSubmatch(strings.Join(t.first.output, "\n"))
+	if found == nil {
+		return false
+	}
+	name := "KAFKA_" + strings.ToUpper(strings.ReplaceAll(found[1], ".", "_"))
+	if _, own := os.LookupEnv(name); own || slices.Contains(t.Start.withheld, name) {
+		return false
+	}
+	t.Start.withheld = append(t.Start.withheld, name)
+	t.Start.note("the program's client refuses the variable " + name + " of the test, so it no longer gets that")
+	return true
 }

@@ -37,11 +37,13 @@ type Start struct {
 	announce func() // prints the clock and the isolation, once
 	trust    trust.Folder
 	noTLS    bool
+	withheld []string // see withhold
 	quick    quickStarts
 	board    *switchboard.Board
-	created  string      // the file of the [disk.Journal]
-	taken    set         // usual ports at which something else listens
-	volumes  []string    // the absolute paths of --state
+	created  string   // the file of the [disk.Journal]
+	taken    set      // usual ports at which something else listens
+	volumes  []string // the absolute paths of --state
+	note     func(text string)
 	files    *disk.Watch // for state elsewhere; it may be nil
 	// uncheckedState has the places of each --state until [Program.checkVolumes], and emptyState its warnings.
 	uncheckedState [][]string
@@ -51,11 +53,11 @@ type Start struct {
 	parent *seal.Keeper // see parentOfCommands
 }
 
-// Open prepares the runs of a program. warn gets what the user must know before the end. stop is called if the test
-// must end: see [Program.Refused]. Call end after the last run.
-func (t *Program) Open(warn func(text string), stop context.CancelFunc) (end func(), err error) {
+// Open prepares the runs of a program. warn gets what the user must know before the end, and note what is only for
+// the log. stop is called if the test must end: see [Program.Refused]. Call end after the last run.
+func (t *Program) Open(warn, note func(text string), stop context.CancelFunc) (end func(), err error) {
 	s := &t.Start
-	t.reportTo(warn, stop)
+	t.reportTo(warn, note, stop)
 	if end, err = s.open(); err != nil {
 		return nil, err
 	}
@@ -80,10 +82,10 @@ func (t *Program) Open(warn func(text string), stop context.CancelFunc) (end fun
 	return end, nil
 }
 
-func (t *Program) reportTo(warn func(text string), stop func()) {
+func (t *Program) reportTo(warn, note func(text string), stop func()) {
 	s := &t.Start
 	s.warn, s.Guard.Say, s.Guard.Stop, s.Guard.OwnDatabase = warn, warn, stop, t.Sink != "" || t.Reset != ""
-	s.Guard.Dial, t.shared.board.Say = reach.Dial, warn
+	s.Guard.Dial, s.note, t.shared.board.Say, t.shared.board.Note = reach.Dial, note, warn, note
 }
 
 // isolated reports whether each connection of the program is decided before it is made.

@@ -47,6 +47,10 @@ type watch struct {
 	searched  time.Time // its log, for a stopped task
 	// errors are lines of the log that why quotes.
 	errors []string
+	// succeeds says of each program that has ended whether its status was 0. refusals are the errors of its SQL.
+	succeeds map[string]bool
+	refusals []string
+	asked    []string // stubs, by GET
 }
 
 var errUntrusted = errors.New("the program uses TLS, and does not accept the servers of the test. Let it trust the CA in the " +
@@ -59,7 +63,7 @@ func (t *Program) playWatched(ctx context.Context, w sim.World) (*attempt, error
 	defer stop()
 	a := new(attempt)
 	a.watch = &watch{
-		attempt: a, stop: stop, began: clock.Real(),
+		attempt: a, stop: stop, began: clock.Real(), succeeds: make(map[string]bool),
 		reports: make(map[string]bool), listens: make(map[uint16]bool), cpu: make(map[string]time.Duration),
 	}
 	_, err := t.playAs(watched, a, w, sim.UsualPace, noFaults)
@@ -134,6 +138,7 @@ func (w *watch) relayFails(s supervise.Status) error {
 func (w *watch) Apply(e *model.Event) {
 	before := w.course.advance.At
 	w.attempt.Apply(e)
+	w.seeEnds(e)
 	if w.conduct.Apply(e); e.Group != "" && e.Op != "Heartbeat" || e.Op == "Fetch" && e.Kind == model.Request {
 		w.groups.Append(*e)
 	}

@@ -86,9 +86,9 @@ func (w *working) prepare(from *setup) error {
 		_, _ = debug.SetCrashOutput(log, debug.CrashOptions{}), log.Close()
 	}
 	t, s := w.t, &w.t.Start
-	t.reportTo(func(text string) { w.tell(report{Warning: text}) }, w.interrupt)
+	t.reportTo(func(text string) { w.tell(report{Warning: text}) }, func(string) {}, w.interrupt)
 	t.shared.planner, t.shared.board.Forward, s.announce = w, w.show, func() {}
-	s.Isolation, s.trust, s.noTLS, s.volumes, s.created = from.Isolation, from.Trust, from.NoTLS, from.Volumes, from.Created
+	s.Isolation, s.trust, s.noTLS, s.withheld, s.volumes, s.created = from.Isolation, from.Trust, from.NoTLS, from.Withheld, from.Volumes, from.Created
 	return t.prepareClock()
 }
 

@@ -24,7 +24,7 @@ async function open(name, options = {}) {
   page.on('pageerror', e => problems.push(`${name}: ${e.stack}`));
   page.on('request', r => r.url().startsWith('file:') || problems.push(`${name}: asks for ${r.url()}`));
   await page.goto(pathToFileURL(join(pages, name + '.html')).href);
-  await page.waitForSelector('body[data-drawn]');
+  for (const frame of page.frames().slice(name.startsWith('report') ? 1 : 0)) await frame.waitForSelector('body[data-drawn]');
   return page;
 }
 const cursor = page => page.locator('#events .on');
@@ -127,6 +127,31 @@ const checks = {
       const marks = await Promise.all(['log', 'read', 'kept', 'lost', 'bg'].map(c => colour(page, c)));
       marks.sort((a, b) => a - b).forEach((m, i) => assert.ok(i === 0 || m - marks[i - 1] > 9, `${colorScheme}: ${marks}`));
     }
+  },
+  async 'a report cuts nothing off at 1,280 and 400 px, and is readable in light and in dark'() {
+    for (const name of ['report-held', 'report-broken']) for (const width of [1280, 400]) for (const colorScheme of ['light', 'dark']) {
+      const page = await open(name, { colorScheme, viewport: { width, height: 800 } }), where = `${name}, ${width} px, ${colorScheme}`;
+      assert.ok((await page.locator('h1').boundingBox()).y < 200, where);
+      assert.equal(await page.locator('img').count(), 0);
+      for (const summary of await page.locator('.cover summary').all()) await summary.click();
+      assert.deepEqual(await page.$$eval('h1, p, pre:not(.log), dd, svg, td, th, iframe', (all, width) =>
+        all.filter(e => e.getBoundingClientRect().right > width).map(e => e.outerHTML.slice(0, 80)), width), [], where);
+      assert.doesNotMatch(await page.locator('.cover table').last().textContent(), /not planned/);
+      assert.ok(await page.locator('.life svg').isVisible(), where);
+      const [text, ground, verdict] = await Promise.all(['fg', 'bg', name.slice(7)].map(c => colour(page, c)));
+      assert.ok(Math.abs(text - ground) > 150 && Math.abs(verdict - ground) > 100 && ground > 128 === (colorScheme === 'light'), where);
+    }
+  },
+  async 'a report has its bounds, the schedule of a cell, and the whole picture of each problem'() {
+    const held = await open('report-held', { viewport: { width: 400, height: 800 } });
+    assert.match(await held.locator('#bounds').textContent(), /up to.*a server down for 3m/);
+    await held.locator('.cover td > button').first().click();
+    assert.match(await held.locator(':popover-open').textContent(), /The test killed/);
+    const page = await open('report-broken');
+    assert.deepEqual((await page.locator('.problem h2').allTextContents()).map(h => h.split(': ')[1]).sort(), ['commits first', 'goes on after an error',
+      'no flush at shutdown']);
+    await page.waitForFunction(() => [...document.querySelectorAll('iframe')].every(f => f.contentDocument.documentElement.offsetHeight <= f.clientHeight));
+    for (const frame of page.frames().slice(1)) assert.ok(await frame.locator('#picture path.lost').count() > 0);
   },
   async 'every control has a label'() {
     const page = await open('commit-first');

@@ -155,6 +155,13 @@ func (r *reader) texts(key, value *yaml.Node) (all []string, _ error) {
 			return nil, r.wrong(item, "%s: want a text or a list of texts. Put JSON, and any text with a colon, in single quotes", key.Value)
 		case item.Tag == "!!null":
 			return nil, r.wrong(key, "%s has no value", key.Value)
+		case item.Tag == "!!binary":
+			var decoded string
+			if item.Decode(&decoded) != nil {
+				return nil, r.wrong(item, "%s: want Base64 after !!binary", key.Value)
+			}
+			all = append(all, decoded)
+			continue
 		}
 		all = append(all, item.Value)
 	}

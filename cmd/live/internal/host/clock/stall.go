@@ -5,6 +5,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/clock/tracer"
 )
 
 // MostBusy is how much processor time a process may use between two jumps, although it has no work. A JVM compiles for some
@@ -57,5 +59,6 @@ func cpuTime(pid string) (name string, used time.Duration) {
 		ticks, _ := strconv.Atoi(field)
 		used += time.Duration(ticks) * tick
 	}
-	return stat[:end], used
+	words, _ := os.ReadFile("/proc/" + pid + "/cmdline")
+	return tracer.Name(string(words), stat[:end]), used
 }

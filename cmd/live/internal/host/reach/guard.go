@@ -50,6 +50,7 @@ type Guard struct {
 	reached   []string // those of outside that the program has reached
 	missed    []Server
 	refusals  []string
+	refused   []Server // those that refusals are about
 	lookups   map[string]lookup
 }
 
@@ -61,6 +62,20 @@ func (g *Guard) Err() error {
 		return nil
 	}
 	return errors.New(strings.Join(g.refusals, "\nAlso, "))
+}
+
+// Refused returns the servers of these refusals.
+func (g *Guard) Refused() []Server {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return slices.Clone(g.refused)
+}
+
+// Forget drops the refusals, and the servers that were missed, before the program is started with other servers.
+func (g *Guard) Forget() {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.refusals, g.refused, g.missed = nil, nil, nil
 }
 
 // Reached returns the servers outside the test that the program has reached.
@@ -281,6 +296,7 @@ func (q question) refused() {
 	if flag := q.server.Flag(false); flag != "" {
 		lines = append(lines, "  to give the program one of the test, add "+flag)
 	}
+	note(q.Guard, &q.Guard.refused, q.server)
 	q.end(append(lines, "  to let it reach the real one, add --allow "+q.server.Address.String(),
 		"  if it can do without, add --refuse "+q.server.Address.String())...)
 }

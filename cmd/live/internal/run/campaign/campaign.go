@@ -41,8 +41,11 @@ type Options struct {
 	Asked func(sim.Question)
 	// Found gets the first failure as soon as it is certain, before its replays. It may be nil.
 	Found func(props.Broken, schedule.Schedule)
-	// Tell is called with what is being done. It must be set.
-	Tell func(doing string)
+	// Tell gets what is being done, and Expect the time that is left, or 0 if that is not known. Note gets what is only for
+	// the log. Tell must be set.
+	Tell   func(doing string)
+	Expect func(left time.Duration)
+	Note   func(text string)
 }
 
 // Subject is what a campaign tests.

@@ -44,7 +44,8 @@ func (r *runner) replaysOf(f *sim.Failure) Replays {
 
 // playAgain plays a schedule outside of the pool.
 func (r *runner) playAgain(s schedule.Schedule) (p played) {
-	r.Tell("again, alone: " + Describe(s))
+	r.Tell("repeating a run")
+	r.Note("again, alone: " + Describe(s))
 	p.run, p.err = r.Play(r.ctx, s)
 	r.countReplay(s, p)
 	return p

@@ -25,6 +25,7 @@ type runner struct {
 	broken   map[*model.History]*Run
 	soFar    *sim.Report // nil before the first run
 	ended    int         // runs, also those that the report does not count
+	estimate estimate
 	warnings []string
 	doubts   []props.Broken
 	replays  map[string]*Replays // by the text of each schedule that has failed
@@ -33,7 +34,13 @@ type runner struct {
 
 func newRunner(ctx context.Context, s Subject, o Options) *runner {
 	r := &runner{Subject: s, Options: o, ctx: ctx, began: clock.Real(), broken: make(map[*model.History]*Run)}
-	r.replays = make(map[string]*Replays)
+	if r.Expect == nil {
+		r.Expect = func(time.Duration) {}
+	}
+	if r.Note == nil {
+		r.Note = func(string) {}
+	}
+	r.replays, r.estimate = make(map[string]*Replays), estimate{shares: s.Shares, waits: !o.Jumps}
 	r.pool = &pool{
 		ctx: ctx, pace: paceOf(o.Workers), keepGoing: o.KeepGoing, late: r.late, discard: r.discard, abandon: r.abandon, changed: make(chan struct{}, 1),
 		shares: s.Shares,
@@ -92,9 +99,20 @@ func (r *runner) playAll(batch []schedule.Schedule) ([]*sim.Result, error) {
 			r.broken[j.run.History] = j.run
 		}
 		r.ended++
+		if r.Note("the test " + Describe(j.Schedule) + outcomeOf(j.run)); r.ended > 1 { // the first one has run before
+			r.estimate.ended(j.Schedule)
+		}
 		results[slices.Index(jobs, j)] = j.run.Result()
 	}
 	return results, nil
+}
+
+// outcomeOf ends the line of a run in the log.
+func outcomeOf(run *Run) string {
+	if len(run.Broken) == 0 {
+		return ": ok"
+	}
+	return ": broke " + run.Broken[0].Property
 }
 
 // found passes on the first failure of a run with faults. Its replays, its bound and its line may take minutes.
@@ -116,10 +134,10 @@ func (r *runner) ask(more ...sim.Question) {
 	r.unasked = nil
 }
 
-// say prints a text, unless it is "".
+// say logs a text, unless it is "".
 func (r *runner) say(text string) {
-	if text != "" && r.Announce != nil {
-		r.Announce(text)
+	if text != "" {
+		r.Note(text)
 	}
 }
 
@@ -138,7 +156,7 @@ func (r *runner) compare(f *sim.Failure) {
 	}
 	s := f.Schedule
 	s.Faults, s.Digest = nil, ""
-	r.Tell("once more without faults, to compare")
+	r.Tell("running once without faults, to compare")
 	calm, err := r.Play(r.ctx, s)
 	if r.discard(played{run: calm}); err == nil { // otherwise the story stays shorter
 		f.Story = story.Tell(f.Result.History, f.Broken[0], calm.History)
@@ -151,25 +169,22 @@ func (r *runner) discard(p played) {
 	}
 }
 
-// announce tells how far the campaign is, and what runs.
+// announce tells how far the campaign is.
 func (r *runner) announce(running []schedule.Schedule) {
-	var which, table string
+	phase, left := "testing faults", time.Duration(0)
 	switch so := r.soFar; {
+	case r.Replay != nil:
+		phase = "replaying the schedule"
 	case so == nil:
 	case so.Failure != nil && so.Failure.Table != nil:
-		which = "shrinking: "
+		phase = "looking for its smallest schedule"
 	case so.Schedules == 1 && r.ended > 1+len(r.Saved):
-		which = fmt.Sprintf("the cells that failed last time, run %d: ", r.ended-len(r.Saved))
-	case so.Table != nil && so.Table.Left > 0 && r.Schedules == 0:
-		which, table = fmt.Sprintf("run %d of at least %d: ", so.Schedules, so.Planned-1), so.Table.Filling()+" "
+		phase = "trying what failed last time"
 	default:
-		which = fmt.Sprintf("run %d: ", so.Schedules)
+		phase, left = fmt.Sprintf("%s, run %d", phase, so.Schedules), r.timeLeft(len(running))
 	}
-	if len(running) == 1 {
-		r.Tell(which + table + Describe(running[0]))
-	} else {
-		r.Tell(fmt.Sprint(which, table, len(running), " at once"))
-	}
+	r.Expect(left)
+	r.Tell(phase)
 }
 
 // Sentences says the faults of a schedule. It names the programs of `live exec` if there are several.

@@ -67,7 +67,10 @@ func (a *access) open(args, own []string) (_, _ []string, err error) {
 	if a.Test {
 		own = append(own, sim.BrokerEnv+"="+kafka.String())
 	}
-	return args, own, nil
+	return args, slices.DeleteFunc(own, func(variable string) bool {
+		name, _, _ := strings.Cut(variable, "=")
+		return slices.Contains(a.Withheld, name)
+	}), nil
 }
 
 // listen returns a listener at a free port of the program's localhost.

@@ -43,6 +43,8 @@ type Command struct {
 	// Trust has the CA of its servers. NoTLS asks it to use no TLS for Kafka.
 	Trust trust.Folder `json:"trust,omitempty"`
 	NoTLS bool         `json:"no_tls,omitempty"`
+	// Withheld are variables of the test that the program must not get.
+	Withheld []string `json:"withheld,omitempty"`
 	// Partitions is how many partitions a topic gets if the program asks for it and it does not exist.
 	Partitions int32 `json:"partitions"`
 	// Fronts lead to its other servers.

@@ -137,6 +137,7 @@ func (r *run) begin(replica string, number int, old *life) (*life, error) {
 	}
 	cmd := exec.Command(self, "process", "--run", string(r.Folder), "--proc", replica,
 		"--life", strconv.Itoa(number))
+	cmd.Args[0] = os.Args[0] // for ps and for messages
 	cmd.Env = append(os.Environ(), r.Target.Environment()...)
 	if old != nil {
 		cmd.Env = append(cmd.Env, fmt.Sprintf("%s=%d", program.BesideEnv, old.cmd.Process.Pid))

@@ -47,8 +47,8 @@ func (w Wait) lasted() time.Duration {
 
 // Board has the waits of the open runs of a test. It is safe for concurrent use.
 type Board struct {
-	// Say prints an explanation.
-	Say func(text string)
+	// Say prints the explanation of a wait that the user can act on, by its advice or its further lines. Note gets any other.
+	Say, Note func(text string)
 	// Forward, if set, gets each wait of Set for the board of another process, which explains it.
 	Forward func(Wait)
 
@@ -148,13 +148,18 @@ func (r *Run) explain(w Wait) bool {
 	if w.State != "" {
 		text += "\n  " + w.State
 	}
+	more := ""
 	if w.More != nil {
-		text += w.More()
+		more = w.More()
 	}
 	if w.Advice != "" {
-		text += "\n  " + w.Advice
+		more += "\n  " + w.Advice
 	}
-	b.Say(text)
+	if more == "" {
+		b.Note(text)
+	} else {
+		b.Say(text + more)
+	}
 	return true
 }
 

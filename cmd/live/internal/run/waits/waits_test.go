@@ -14,7 +14,7 @@ import (
 func TestBoard(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		said := make(chan string, 100)
-		b := Board{Say: func(text string) { said <- text }}
+		b := Board{Say: func(text string) { said <- text }, Note: func(text string) { said <- "only in the log: " + text }}
 		test, interrupt := context.WithCancel(t.Context())
 		b.Until(test)
 		one, two := b.Open("one"), b.Open("two")
@@ -31,7 +31,7 @@ func TestBoard(t *testing.T) {
 		end()
 		one.Close()
 		two.Close()
-		if len(said) != 2 || <-said != "one has waited 10 s for a commit\n  Commit sooner" || <-said != "one has waited 10 s for --sink" {
+		if len(said) != 2 || <-said != "one has waited 10 s for a commit\n  Commit sooner" || <-said != "only in the log: one has waited 10 s for --sink" {
 			t.Error("want one explanation for each kind of long wait")
 		}
 		want := []string{"two has waited 41 s for a commit. Commit sooner", "one has waited 11 s for --sink"}

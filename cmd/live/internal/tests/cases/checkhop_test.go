@@ -22,7 +22,8 @@ const hopTest = "TestCase"
 var (
 	brokenLine  = regexp.MustCompile(`(?m)^\s*(?:also )?broken: (\w+/[\w-]+)`)
 	answerLine  = regexp.MustCompile(`(?m)^ +(\w+(?: \w+)+)  +(held|no|unknown|not judged)\b`)
-	pictureLine = regexp.MustCompile(`(?m)^\s*picture: (\S+)\.html$`)
+	reportLine  = regexp.MustCompile(`(?m)^\s*report: (\S+)\.html$`)
+	historyLine = regexp.MustCompile(`(?m)^history: (\S+)$`)
 )
 
 // checkHop plays a case in a simulation. A test fails with status 1 for any reason, so the log must say which it is.
@@ -39,10 +40,15 @@ func checkHop(t *testing.T, c *testCase) result {
 	for _, m := range answerLine.FindAllStringSubmatch(r.output, -1) {
 		r.answers[m[1]] = m[2]
 	}
-	switch picture := pictureLine.FindStringSubmatch(r.output); {
+	switch page := reportLine.FindStringSubmatch(r.output); {
 	case end.status == 0:
-	case end.status == 1 && len(r.broken) > 0 && picture != nil:
-		r.status, r.histories = exit.Broken, []string{filepath.Join(dir, picture[1]+".history.jsonl")}
+	case end.status == 1 && len(r.broken) > 0 && page != nil:
+		log, _ := os.ReadFile(filepath.Join(dir, page[1]+".log"))
+		history := historyLine.FindSubmatch(log)
+		if history == nil {
+			t.Fatalf("the log names no history:\n%s", log)
+		}
+		r.status, r.histories = exit.Broken, []string{filepath.Join(dir, string(history[1]))}
 		return r
 	case end.status == 1 && strings.Contains(r.output, "not tested: "):
 		r.status = exit.Undecided

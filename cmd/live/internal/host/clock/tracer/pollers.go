@@ -55,7 +55,7 @@ func (p *polling) count(timeout time.Duration) {
 // title names a thread for people.
 func (th *thread) title() string {
 	process, own := th.name(), strings.TrimSpace(th.text("task/", th.id, "/comm"))
-	if own == process {
+	if own == strings.TrimSpace(th.text("comm")) {
 		return process
 	}
 	return process + " (thread " + own + ")"

@@ -134,7 +134,7 @@ func (p *process) link(name ...any) string {
 	return to
 }
 
-func (p *process) name() string { return strings.TrimSpace(p.text("comm")) }
+func (p *process) name() string { return Name(p.text("cmdline"), p.text("comm")) }
 
 // cpuTime returns for how long its threads have run. The ID of that clock is as in clock_getcpuclockid(3).
 func (p *process) cpuTime() time.Duration {

@@ -1,0 +1,101 @@
+package cli
+
+import (
+	"flag"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/seal"
+	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
+	"github.com/hopcheck/hopcheck/sim/support/report"
+)
+
+var updateScreens = flag.Bool("screens.update", false, "rewrite testdata/screens")
+
+// wantScreen compares a text with its golden file, and wants it to fit so many lines.
+func wantScreen(t *testing.T, name, got string, most int) {
+	t.Helper()
+	path := filepath.Join(screens, name+".golden")
+	if *updateScreens {
+		if err := os.WriteFile(path, []byte(got), 0o666); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if diff := cmp.Diff(textOf(t, path), got); diff != "" || strings.Count(got, "\n") > most {
+		t.Errorf("%d lines (-want +got), rewritten with -screens.update:\n%s", strings.Count(got, "\n"), diff)
+	}
+}
+
+var screens, _ = filepath.Abs("testdata/screens")
+
+// varying matches what differs from run to run: numbers with their units, and so the widths of columns.
+var varying = regexp.MustCompile(`\d[\d.,]*(m?s\b)?|  +`)
+
+// TestScreens has a few runs on the real clock, one at a time, because these are alike on all machines.
+func TestScreens(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		steps        string
+		status, most int
+		flags        []string
+	}{
+		"pass":     {"invoices:paid commit", 0, report.PassLines, nil},
+		"loss":     {"commit invoices:paid", exit.Broken, report.FailureLines, nil},
+		"question": {"even:invoices commit", exit.Undecided, report.FailureLines, []string{"--strict", "--without", "downtime"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			dir := t.TempDir()
+			out, stderr, status := runHere(t, slices.Concat([]string{"exec", "--out", dir, "--clock=real", "--workers=1", "--kills=1", "--records=8",
+				"--partitions=1"}, c.flags, []string{"--"}, consumerThat(t, "steps "+c.steps))...)
+			if lines := strings.Count(out+stderr, "\n"); status != c.status || lines > c.most {
+				t.Errorf("status %d after %d lines:\n%s%s", status, lines, stderr, out)
+			}
+			wantAll(t, textOf(t, filepath.Join(dir, "details.log")), "clock: real", "settings: acks=all")
+			out = regexp.MustCompile(`(?m)^.*( reads orders)|^(replay:).*|^(line: ).*|\S+_test\.go:\d+|\(background\)`).ReplaceAllString(out, "$1$2$3")
+			out = strings.ReplaceAll(out, dir, "exec")
+			wantScreen(t, name, varying.ReplaceAllStringFunc(regexp.MustCompile(`(?m) +$`).ReplaceAllString(out, ""), func(found string) string {
+				return map[bool]string{true: "  ", false: "N"}[found[0] == ' ']
+			}), c.most)
+		})
+	}
+}
+
+// TestScreenOfAFailedStart has a program that names one missing variable at a time.
+func TestScreenOfAFailedStart(t *testing.T) {
+	t.Parallel()
+	dir := folderFor(t, seal.OwnNetwork)
+	cmd, said := execIn(t, dir, "--", "sh", "-c", `for name in SHOP_BROKERS SHOP_TOPIC SHOP_PAYMENTS_URL SHOP_KEY_FILE; do
+		printenv $name >/dev/null || { echo "$name is not set"; exit 1; }; done`)
+	if _ = cmd.Run(); cmd.ProcessState.ExitCode() != exit.NotRun {
+		t.Errorf("status %d", cmd.ProcessState.ExitCode())
+	}
+	text := said.String()
+	wantScreen(t, "failed-start", text[max(strings.Index(text, "live: the program"), 0):], report.FailureLines) // the real clock has a line before
+}
+
+// TestOwnFilesStay has a report and a log of another tool in the folder of --out.
+func TestOwnFilesStay(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	for _, name := range []string{"report.html", "details.log"} {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte("mine"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	out, stderr, status := runHere(t, append([]string{"exec", "--out", dir, "--kills", "1", "--"}, consumerThat(t, "topic")...)...)
+	if status != 0 || textOf(t, filepath.Join(dir, "report.html"))+textOf(t, filepath.Join(dir, "details.log")) != "minemine" {
+		t.Fatalf("status %d: %s%s", status, out, stderr)
+	}
+	wantAll(t, out, "report: "+filepath.Join(dir, "hopcheck-report.html"))
+	wantAll(t, textOf(t, filepath.Join(dir, "hopcheck-details.log")), "at least once: held")
+	if textOf(t, filepath.Join(dir, "table.html")) != textOf(t, filepath.Join(dir, "hopcheck-report.html")) {
+		t.Error("the released name has another page")
+	}
+}

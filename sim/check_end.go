@@ -1,0 +1,74 @@
+package sim
+
+import (
+	"fmt"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/report"
+)
+
+// end prints and saves the result of a campaign, and fails t unless it has held.
+func (c Campaign) end(t testing.TB, r *Report) {
+	t.Helper()
+	replay := ""
+	if f := r.Failure; f != nil {
+		path, err := keep(f)
+		if err != nil {
+			t.Fatalf("%s\nsaving the schedule: %v", f.Message("not saved"), err)
+			return
+		}
+		if err := savePage(c.World, f); err != nil {
+			t.Logf("hopcheck: %v", err)
+		}
+		replay = replayCommand(t.Name(), path)
+	}
+	result := c.result(t.Name(), r, replay)
+	saveReport(t, &result, r)
+	if c.Replay == nil || r.Failure != nil {
+		Summarize(t.Name(), result.Log())
+	}
+	const ofGoTest = 1 // line, with the place of the call
+	text := "\n" + result.Screen(shownColumns, ofGoTest, nil)
+	if r.Conclusion.Status != Held {
+		t.Fatal(text)
+		return
+	}
+	if t.Log(text); result.Open != "" {
+		if !testing.Verbose() { // the log of a test that passes is not shown
+			fmt.Printf("warning: the verdict of %s is unknown%s\n", t.Name(), result.Open)
+		}
+		Annotate(os.Stdout, t.Name(), result.Open)
+	}
+}
+
+// result returns what `go test` shows of a report. replay is the command for its failure.
+func (c Campaign) result(test string, r *Report, replay string) report.Result {
+	result := r.Result(c.World, shownColumns, func(file string) string { return replayCommand(test, file) })
+	result.Title, result.Open = test, r.Interrupted.Lines()+QuestionLines(r.Conclusion.Questions, nil)
+	if f := r.Failure; f != nil {
+		shown := result.Failure
+		shown.Seen, shown.Schedule, shown.Excerpt = f.seen(), f.scheduleText(), f.excerpt(shownColumns)
+		shown.Offers, shown.Others = f.offer()+Advice(f.Broken[0], nil), f.OthersText(shownColumns, keepGoingInGo)
+		result.Logged = []string{"history: " + pageBase(f.Schedule) + schedule.HistoryEnding, "picture: " + pageBase(f.Schedule) + ".html"}
+		result.Verdict, result.Replay = strings.TrimSpace(f.verdict()), replay
+		result.Problems[0].Seen, result.Problems[0].Replay = shown.Seen+shown.Schedule+shown.Offers, replay
+		return result
+	}
+	summary := fmt.Sprintf("%s %s: %d schedules, %d kills, %d faults", c.World.Name, r.Conclusion.Status, r.Schedules, sum(r.Kills), r.Faults)
+	if result.Verdict = summary; len(r.Conclusion.Answers) > 0 && c.tally != nil {
+		c.tally.describe(&result, c.World, r)
+	}
+	if c.EveryFault {
+		result.Notes = append(result.Notes, fmt.Sprintf("single faults: %d of %d were tried", r.Singles, r.SinglesOf))
+	}
+	if r.Conclusion.Status == NotTested {
+		if len(r.Conclusion.Answers) > 0 {
+			result.Unclaimed = append(result.Unclaimed, result.Verdict)
+		}
+		result.Verdict = fmt.Sprintf("%s: %s", NotTested, r.Conclusion.Reason)
+	}
+	return result
+}

@@ -1,0 +1,54 @@
+package sim
+
+import (
+	"cmp"
+
+	"github.com/hopcheck/hopcheck/sim/support/report"
+)
+
+// Result returns what all commands show of a report of world w in the same words, in lines of so many columns. It is for the
+// commands of this module, which add the verdict. replay returns the command that runs the schedule in a file.
+func (r *Report) Result(w World, columns int, replay func(file string) string) report.Result {
+	end := r.Conclusion
+	result := report.Result{Kind: report.Unknown, Table: r.Table, Errors: end.Errors, Warnings: end.Warnings}
+	for _, sink := range end.Holdings {
+		result.Sinks = append(result.Sinks, sink.String())
+	}
+	if end.Status == Held {
+		result.Bounds = &r.Bounds
+	}
+	if end.Status == Held && len(end.Questions) == 0 {
+		result.Kind = report.Held
+	}
+	f := r.Failure
+	if f == nil {
+		return result
+	}
+	result.Kind, result.Failure = report.Broken, &report.Failure{Story: f.story(), List: r.problemLists(columns, replay)}
+	if len(f.Found.Faults) == 0 { // the table has not begun
+		result.Table = nil
+	}
+	told := report.Problem{Picture: f.page(w)}
+	if s := result.Failure.Story; s != nil && s.Cause != nil {
+		told.Title = s.Cause.Name
+	}
+	result.Problems = []report.Problem{told}
+	for _, p := range r.Problems {
+		one := report.Problem{Seen: p.Witness + "\n" + p.when(r.Table != nil && r.Table.Flow != nil)}
+		if p.Cause != nil {
+			one.Title = p.Cause.Name
+		}
+		if one.Title == told.Title && (one.Title != "" || p.Schedule.String() == f.Found.String()) {
+			continue
+		}
+		if p.File != "" && replay != nil {
+			one.Replay = replay(p.File)
+		}
+		if p.History != nil {
+			one.Picture = w.Page(p.History, "")
+			one.Picture.Schedule, one.Picture.Told = p.Schedule.String(), cmp.Or(p.Story, one.Picture.Told)
+		}
+		result.Problems = append(result.Problems, one)
+	}
+	return result
+}

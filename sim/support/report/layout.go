@@ -1,0 +1,121 @@
+package report
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/hopcheck/hopcheck/sim/support/fit"
+)
+
+// part is a piece of a result. No text of it ends with a newline, and "" takes no line.
+type part struct {
+	whole string   // for the log
+	forms []string // for the screen, the longest first
+	worth int      // parts of more worth get room first
+}
+
+// always is a part that is never shortened.
+func always(text string) part { return part{whole: text, forms: []string{text}} }
+
+// logged is a part that only the log has.
+func logged(text string) part { return part{whole: text, forms: []string{""}} }
+
+// gap is an empty line.
+const gap = " "
+
+func height(text string) int {
+	if text == "" {
+		return 0
+	}
+	return strings.Count(text, "\n") + 1
+}
+
+// fitted joins parts into at most so many lines, unless their shortest forms need more.
+func fitted(parts []part, most int) string {
+	texts, order := make([]string, len(parts)), make([]int, len(parts))
+	for i, p := range parts {
+		texts[i], order[i] = p.forms[len(p.forms)-1], i
+	}
+	slices.SortStableFunc(order, func(a, b int) int { return parts[b].worth - parts[a].worth })
+	for _, i := range order {
+		for _, texts[i] = range parts[i].forms {
+			if height(joined(texts)) <= most {
+				break
+			}
+		}
+	}
+	return joined(texts)
+}
+
+// joined returns lines without two gaps in a row, and without one at an end.
+func joined(texts []string) string {
+	texts = slices.Compact(slices.DeleteFunc(slices.Clone(texts), func(text string) bool { return text == "" }))
+	return strings.Trim(strings.ReplaceAll("\n"+strings.Join(texts, "\n")+"\n", "\n"+gap+"\n", "\n\n"), "\n")
+}
+
+// wrapped breaks each line of a text that is too wide, and indents its rest by 2 more.
+func wrapped(text string, columns int) string { return clipped(text, columns, 0) }
+
+// clipped is [wrapped] with at most so many rows for each line, 0 for any number.
+func clipped(text string, columns, rows int) string {
+	var all []string
+	for line := range strings.SplitSeq(text, "\n") {
+		rest := strings.TrimLeft(line, " ")
+		indent := line[:min(len(line)-len(rest), columns/2)]
+		pieces := []string{rest}
+		if len(fit.Wrap(line, columns)) > 1 {
+			pieces = fit.Wrap(rest, columns-len(indent)-2)
+		}
+		if rows > 0 && len(pieces) > rows {
+			last := fit.Cut(strings.Join(pieces[rows-1:], " "), columns-len(indent)-2)
+			if end := strings.LastIndex(last, ". "); end > 0 { // half a sentence says nothing
+				last = last[:end] + ". ..."
+			}
+			pieces = append(pieces[:rows-1], last)
+		}
+		all = append(all, indent+strings.Join(pieces, "\n  "+indent))
+	}
+	return strings.Join(all, "\n")
+}
+
+// list is a part with some items. If there is no room, each is cut, and then the last ones are only counted.
+func list(items []string, noun string, columns, worth int) part {
+	whole := strings.Join(items, "\n")
+	p := part{whole, []string{wrapped(whole, columns), clipped(whole, columns, 2)}, worth}
+	for shown := len(items); shown > 0; shown-- {
+		var lines []string
+		for _, item := range items[:shown] {
+			lines = append(lines, fit.Cut(item[:len(item)-len(strings.TrimLeft(item, " "))]+strings.Join(strings.Fields(item), " "), columns))
+		}
+		if shown < len(items) {
+			lines = append(lines, fmt.Sprintf("  ... and %s, in the report", counted(len(items)-shown, "more "+noun)))
+		}
+		p.forms = append(p.forms, strings.Join(lines, "\n"))
+	}
+	return p
+}
+
+// or adds a last form.
+func (p part) or(text string) part {
+	if p.whole != "" {
+		p.forms = append(p.forms, text)
+	}
+	return p
+}
+
+func counted(n int, noun string) string {
+	if n == 1 {
+		return "1 " + noun
+	}
+	return fmt.Sprintf("%d %ss", n, noun)
+}
+
+func prefixed(prefix string, items []string) (all []string) {
+	for _, item := range items {
+		all = append(all, prefix+item)
+	}
+	return all
+}
+
+func trimmed(text string) string { return strings.Trim(text, "\n") }
