@@ -53,6 +53,9 @@ func (l reportLine) result(out *campaign.Outcome, w words, again replayer) repor
 		if before, last, found := strings.Cut(l.Why, "\n\n"+notTested+": "); found { // the reason begins an account that has its own end
 			r.Verdict, account = notTested+": "+last, strings.TrimPrefix(before, notTested+": ")
 		}
+		if strings.Contains(r.Verdict, "interrupted by --timeout") && l.Runs > 0 {
+			account += "\nFor a verdict, raise --timeout, or say by --for how long to test."
+		}
 		r.Open = strings.TrimSpace(r.Open + "\n" + account)
 	case broken:
 		l.explain(&r, w.seen)
