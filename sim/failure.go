@@ -100,7 +100,7 @@ func (f *Failure) offer() (text string) {
 	if risk == "" {
 		return ""
 	}
-	if told := f.story(); told == nil || told.Cause == nil {
+	if told := f.story(); told == nil || told.Cause == nil || risk == schedule.ReadOnly { // no cure speaks of the pool
 		text = why + "\n"
 	}
 	text += fmt.Sprintf("To accept this risk, add to the Hop, or to Faults of the World:\n  Without: []string{%q},\n", risk)

@@ -67,7 +67,7 @@ func offer(f *sim.Failure) (text string) {
 	if risk == "" {
 		return ""
 	}
-	if f.Story == nil || f.Story.Cause == nil {
+	if f.Story == nil || f.Story.Cause == nil || risk == schedule.ReadOnly { // no cure speaks of the pool
 		text = why + "\n"
 	}
 	if text += "To accept this risk, add --without " + risk; risk == sim.Downtime && f.Bound != nil {

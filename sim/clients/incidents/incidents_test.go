@@ -111,6 +111,7 @@ func TestReadOnlyConnection(t *testing.T) {
 	const kept = "pool_max_conn_lifetime=100h"
 	wantIncidents(t, withTable(t), "error read-only", map[string]incident{
 		"keeps it":            {inserting(kept, time.Hour, insists), "keeps using the read-only connection"},
+		"gets its cause":      {inserting(kept, time.Hour, insists), "cause: no progress after an error"},
 		"lifetime of an hour": {inserting("", time.Hour, insists), ""},
 		"closes it": {inserting(kept, time.Hour, func(_ *Job, db *pgxpool.Pool, _ Parcel, err error) bool {
 			if strings.Contains(err.Error(), "25006") {
