@@ -9,11 +9,10 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/internal/trace"
-	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
 // ofSession are the errors that a connection or a producer keeps giving once it has failed.
-var ofSession = []string{schedule.ReadOnly, "25P02", "INVALID_PRODUCER_EPOCH", "PRODUCER_FENCED", "INVALID_TXN_STATE", "OUT_OF_ORDER_SEQUENCE_NUMBER"}
+var ofSession = []string{"read-only", "25P02", "INVALID_PRODUCER_EPOCH", "PRODUCER_FENCED", "INVALID_TXN_STATE", "OUT_OF_ORDER_SEQUENCE_NUMBER"}
 
 // stalls finds a process that lives until the end, and that has written nothing since an error, although work is waiting.
 func stalls(c *trace.Case) *Finding {

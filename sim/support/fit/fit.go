@@ -4,9 +4,8 @@
 package fit
 
 import (
+	"regexp"
 	"unicode/utf8"
-
-	"github.com/hopcheck/hopcheck/sim/support/lazy"
 )
 
 // Cut returns at most so many letters of a text.
@@ -44,4 +43,4 @@ func Names(text string, most int) string {
 	})
 }
 
-var word, lineOfCode = lazy.MustCompile(`\S+`), lazy.MustCompile(`\.\w+:\d+\W*$`)
+var word, lineOfCode = regexp.MustCompile(`\S+`), regexp.MustCompile(`\.\w+:\d+\W*$`)
