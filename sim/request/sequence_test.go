@@ -113,7 +113,7 @@ func TestBadSequences(t *testing.T) {
 		named + "POST /{{a.request.body.$.x}}":          "line 4: {{a.request.body.$.x}} is not read",
 		named + "GET {{a.response.headers.Location}}":   "line 4: a value of a response cannot be the host",
 		named + "POST http://login:80/b":                "line 4: this request goes to login:80, and the first one to localhost",
-		named + "POST /b\n\n{{$processEnv HOME}}":         "line 6: {{$processEnv HOME}} has no value here",
+		named + "POST /b\n\n{{$processEnv HOME}}":       "line 6: {{$processEnv HOME}} has no value here",
 		"POST /{id}\n\n{}\n\nPOST /b":                   "line 5: a request begins in the body of another: put a line ###",
 		"POST /{id}\n\n> {% x() %}\n\nPOST {{b}}":       "line 5: a request follows another: put a line ###",
 		"@a = 1\n@a = 2\nPOST /{{a}}":                   "line 2: @a has another value in line 1",
