@@ -122,7 +122,7 @@ func questionWarnings(open []Question) (all []string) {
 }
 
 // RulesPage is where the manual says how to write a rule.
-const RulesPage = "docs/guides/verdicts.md#rules"
+const RulesPage = "docs/verdicts.md#rules"
 
 // QuestionLines returns the questions with both answers, each after a newline. paste returns the statements of an answer
 // as the user writes them. Nil: as fields of a [Hop].
