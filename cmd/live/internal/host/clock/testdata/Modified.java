@@ -2,7 +2,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 
-/** Copies a file with its times, and prints when it was written. See files_linux_amd64_test.go. */
+/** Copies a file with its times, and prints when it was written. See files_linux_test.go. */
 public final class Modified {
     private Modified() {
     }

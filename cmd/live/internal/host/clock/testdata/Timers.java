@@ -3,7 +3,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** Sets timers that are due 110 ms apart, from the time in its argument on. See timers_linux_amd64_test.go. */
+/** Sets timers that are due 110 ms apart, from the time in its argument on. See timers_linux_test.go. */
 public final class Timers {
     private static long next;
 

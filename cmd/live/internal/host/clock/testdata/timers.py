@@ -1,4 +1,4 @@
-"""Sets timers that are due 110 ms apart, from the time in its argument on. See timers_linux_amd64_test.go."""
+"""Sets timers that are due 110 ms apart, from the time in its argument on. See timers_linux_test.go."""
 import asyncio
 import os
 import select

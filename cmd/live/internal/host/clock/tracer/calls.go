@@ -1,8 +1,10 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package tracer
 
 import (
+	"maps"
+
 	"golang.org/x/sys/unix"
 )
 
@@ -16,6 +18,8 @@ type timedCall struct {
 	deadline func(args [6]uint64) (clock int32, absolute bool)
 	// remains is the argument at which it writes the time that is left when a signal comes. 0: it has none.
 	remains int
+	// fails says that it ends with EINTR even if the signal has no handler.
+	fails bool
 	// only limits the calls that are stopped.
 	only condition
 }
@@ -56,7 +60,13 @@ func byClockIn(arg int) func([6]uint64) (int32, bool) {
 	return func(args [6]uint64) (int32, bool) { return int32(args[arg]), true }
 }
 
-var timedCalls = map[uint64]*timedCall{
+// joined adds the calls of this processor to those that all have.
+func joined[V any](own, all map[uint64]V) map[uint64]V {
+	maps.Copy(all, own)
+	return all
+}
+
+var timedCalls = joined(ownTimedCalls, map[uint64]*timedCall{
 	unix.SYS_FUTEX:       {timeout: 3, expired: unix.ETIMEDOUT, deadline: futexDeadline, only: futexWaits},
 	unix.SYS_FUTEX_WAITV: {timeout: 3, expired: unix.ETIMEDOUT, deadline: byClockIn(4)},
 	unix.SYS_FUTEX_WAIT:  {timeout: 4, expired: unix.ETIMEDOUT, deadline: byClockIn(5)},
@@ -64,17 +74,14 @@ var timedCalls = map[uint64]*timedCall{
 	unix.SYS_NANOSLEEP:       {timeout: 0, remains: 1, only: isNot(1, ofGoRuntime)},
 	unix.SYS_CLOCK_NANOSLEEP: {timeout: 2, remains: 3, deadline: sleepDeadline, only: isNot(4, mark)},
 
-	unix.SYS_POLL:         {timeout: 2, form: inMilliseconds},
 	unix.SYS_PPOLL:        {timeout: 2, remains: 2},
-	unix.SYS_SELECT:       {timeout: 4, remains: 4, form: inTimeval},
 	unix.SYS_PSELECT6:     {timeout: 4, remains: 4},
-	unix.SYS_EPOLL_WAIT:   {timeout: 3, form: inMilliseconds},
-	unix.SYS_EPOLL_PWAIT:  {timeout: 3, form: inMilliseconds},
-	unix.SYS_EPOLL_PWAIT2: {timeout: 3},
+	unix.SYS_EPOLL_PWAIT:  {timeout: 3, form: inMilliseconds, fails: true},
+	unix.SYS_EPOLL_PWAIT2: {timeout: 3, fails: true},
 
-	unix.SYS_RT_SIGTIMEDWAIT: {timeout: 2, expired: unix.EAGAIN},
-	unix.SYS_SEMTIMEDOP:      {timeout: 3, expired: unix.EAGAIN},
-	unix.SYS_IO_GETEVENTS:    {timeout: 4},
+	unix.SYS_RT_SIGTIMEDWAIT: {timeout: 2, expired: unix.EAGAIN, fails: true},
+	unix.SYS_SEMTIMEDOP:      {timeout: 3, expired: unix.EAGAIN, fails: true},
+	unix.SYS_IO_GETEVENTS:    {timeout: 4, fails: true},
 	unix.SYS_MQ_TIMEDSEND:    {timeout: 4, expired: unix.ETIMEDOUT, deadline: byDate},
 	unix.SYS_MQ_TIMEDRECEIVE: {timeout: 4, expired: unix.ETIMEDOUT, deadline: byDate},
 
@@ -83,7 +90,7 @@ var timedCalls = map[uint64]*timedCall{
 	unix.SYS_WRITE: sends, unix.SYS_WRITEV: sends, unix.SYS_SENDTO: sends, unix.SYS_SENDMSG: sends,
 	unix.SYS_SENDMMSG: sends, unix.SYS_SENDFILE: sends,
 	unix.SYS_CONNECT: {form: ofConnecting, expired: unix.EINPROGRESS},
-}
+})
 
 var receives, sends = &timedCall{form: ofReceiving, expired: unix.EAGAIN}, &timedCall{form: ofSending, expired: unix.EAGAIN}
 
@@ -92,32 +99,28 @@ func (k *timedCall) onSocket() bool { return k.form >= ofReceiving }
 // countsDown reports whether the kernel writes the time that is left into the timeout, and repeats an interrupted call with that.
 func (k *timedCall) countsDown() bool { return k.remains != 0 && k.remains == k.timeout }
 
-// otherCalls are stopped too.
-var otherCalls = map[uint64]struct {
+// otherCall is a call that is stopped too.
+type otherCall struct {
 	handle func(*tracer, *call)
 	only   condition
-}{
+}
+
+var otherCalls = joined(ownOtherCalls, map[uint64]otherCall{
 	unix.SYS_CLOCK_GETTIME: {(*tracer).clockGettime, isNot(2, mark)},
 	unix.SYS_GETTIMEOFDAY:  {handle: (*tracer).gettimeofday},
-	unix.SYS_TIME:          {handle: (*tracer).timeInSeconds},
 
-	unix.SYS_ALARM:            {handle: (*tracer).setAlarm},
 	unix.SYS_SETITIMER:        {(*tracer).setitimer, oneOf(0, allBits, unix.ITIMER_REAL)},
 	unix.SYS_GETITIMER:        {(*tracer).getitimer, oneOf(0, allBits, unix.ITIMER_REAL)},
 	unix.SYS_TIMER_SETTIME:    {handle: (*tracer).posixTimer},
 	unix.SYS_TIMER_GETTIME:    {handle: (*tracer).posixTimer},
 	unix.SYS_TIMER_GETOVERRUN: {handle: (*tracer).posixTimer},
 	unix.SYS_TIMER_DELETE:     {handle: (*tracer).posixTimer},
+	unix.SYS_TIMERFD_CREATE:   {handle: (*tracer).newTimerfd},
 	unix.SYS_TIMERFD_SETTIME:  {handle: (*tracer).setTimerfd},
 
-	unix.SYS_STAT:       {handle: readsTimes(1, inStat)},
-	unix.SYS_LSTAT:      {handle: readsTimes(1, inStat)},
 	unix.SYS_FSTAT:      {handle: readsTimes(1, inStat)},
 	unix.SYS_NEWFSTATAT: {handle: readsTimes(2, inStat)},
 	unix.SYS_STATX:      {handle: readsTimes(4, inStatx)},
-	unix.SYS_UTIME:      {handle: (*tracer).utime},
-	unix.SYS_UTIMES:     {handle: setsTimes(1, timeval)},
-	unix.SYS_FUTIMESAT:  {handle: setsTimes(2, timeval)},
 	unix.SYS_UTIMENSAT:  {handle: setsTimes(2, timespec)},
 
 	unix.SYS_SOCKET:     {(*tracer).newSocket, oneOf(0, allBits, unix.AF_INET, unix.AF_INET6)},
@@ -126,7 +129,7 @@ var otherCalls = map[uint64]struct {
 	// The timeouts and the work of a ring cannot be seen. Programs do without, as on an older system.
 	unix.SYS_IO_URING_SETUP: {handle: func(_ *tracer, c *call) { c.skip(-int64(unix.ENOSYS)) }},
 	unix.SYS_PTRACE:         {handle: func(t *tracer, c *call) { t.cannotFollow(c.thread, "uses ptrace, as a debugger does") }},
-}
+})
 
 // entered handles a call that the filter has stopped.
 func (t *tracer) entered(th *thread) {
@@ -135,7 +138,9 @@ func (t *tracer) entered(th *thread) {
 		return
 	}
 	if kind := timedCalls[c.number]; kind != nil {
+		th.watched = forgetsCalls
 		t.beginWait(c, kind)
+		t.inheritTimeouts(c)
 		t.countPolls(c)
 	} else if other, ok := otherCalls[c.number]; ok {
 		other.handle(t, c)

@@ -1,4 +1,4 @@
-// Package tracer is the clock of package clock, for Linux on amd64. It needs no root, and no change of a program.
+// Package tracer is the clock of package clock, for Linux on amd64 and arm64. It needs no root, and no change of a program.
 //
 // The time of the traced processes is the real time plus one number, which only grows. To them, a jump looks like a machine
 // that has stalled for a moment.
@@ -11,7 +11,7 @@
 // # Reading order
 //
 //   - launch.go: the tracer's process. ask.go: what the command can ask of it. loop.go: the stops of threads.
-//   - copies.go: further tracers for the same command. outside.go: programs without a tracer.
+//   - check.go: a trial at the start. copies.go: further tracers for the same command. outside.go: programs without a tracer.
 //   - calls.go: the table of system calls. filter.go: the filter that is made of it. vdso.go: reading the time.
 //   - waits.go: timeouts. lateness.go: how late they may be. pollers.go: endless short ones. spin.go: timeouts of 0.
 //   - upkeep.go: timeouts that no program sees. signals.go: signals that interrupt a wait.
@@ -19,5 +19,5 @@
 //   - jump.go: whether all wait, and how far the clock jumps.
 //   - timers.go and timerfd.go: timers of the kernel. sockets.go: their timeouts, and bytes that are under way.
 //   - process.go and thread.go: ptrace and /proc. users.go: processes of other users. rights.go: programs that need more rights.
-//   - alarm.go: how the tracer sleeps.
+//   - alarm.go: how the tracer sleeps. cpu_linux_*.go: all that depends on the processor.
 package tracer

@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package tracer
 
@@ -30,7 +30,7 @@ func readsTimes(arg int, layout statLayout) func(*tracer, *call) {
 	return func(t *tracer, c *call) {
 		c.atReturn = func(c *call) {
 			times, at := make([]byte, timeSize*layout.count), c.args[arg]+layout.at
-			if c.result() == 0 && c.readBytes(at, times) && t.convertTimes(times, layout) {
+			if c.result == 0 && c.readBytes(at, times) && t.convertTimes(times, layout) {
 				c.writeBytes(at, times)
 			}
 		}

@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package tracer
 
@@ -50,13 +50,17 @@ func isNot(arg int, value uint32) condition {
 	return condition{load(at), branch(unix.BPF_JEQ, value, 0, 3), load(at + 4), branch(unix.BPF_JEQ, 0, 0, 1), allow}
 }
 
+func nonZero(arg int) condition {
+	return condition{load(argumentsAt + 8*arg), branch(unix.BPF_JGT, 0, 1, 0), allow}
+}
+
 func positive(arg int) condition {
 	return condition{load(argumentsAt + 8*arg), branch(unix.BPF_JSET, 1<<31, 1, 0), branch(unix.BPF_JGT, 0, 1, 0), allow}
 }
 
 // loadNumber begins a filter. Programs of 32 bits have other numbers, and leave the clock at their start.
 func loadNumber() condition {
-	return slices.Concat(condition{load(architectureAt)}, among(unix.AUDIT_ARCH_X86_64), condition{load(numberAt)})
+	return slices.Concat(condition{load(architectureAt)}, among(architecture), condition{load(numberAt)})
 }
 
 // installFilter gives this thread the filter that all traced processes inherit.
@@ -66,9 +70,15 @@ func installFilter() error {
 		stopped[number] = other.only
 	}
 	for number, kind := range timedCalls {
-		if kind.form == inMilliseconds {
+		switch endlessToo := forgetsCalls && kind.fails; { // see repeat
+		case kind.onSocket():
+		case kind.form == inMilliseconds && endlessToo:
+			stopped[number] = nonZero(kind.timeout)
+		case kind.form == inMilliseconds:
 			stopped[number] = positive(kind.timeout)
-		} else if !kind.onSocket() {
+		case endlessToo:
+			stopped[number] = kind.only
+		default:
 			stopped[number] = slices.Concat(kind.only, isNot(kind.timeout, 0))
 		}
 	}

@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package tracer
 
@@ -115,7 +115,7 @@ func (t *tracer) allWait() bool {
 func (t *tracer) allWaitIn(p *process) bool {
 	for i, th := range p.threads {
 		unchanged := !p.hasRun && th.awaitsSibling && !th.interrupted && th.id != p.pid && len(p.timers) == 0
-		if !unchanged && !t.waits(th) {
+		if !unchanged && (!t.waits(th) || th.wakes()) {
 			copy(p.threads[1:], p.threads[:i]) // few threads of a process work, so the next look begins with these
 			t.busy, p.threads[0] = th, th
 			return false
@@ -124,6 +124,10 @@ func (t *tracer) allWaitIn(p *process) bool {
 	p.checkedAt = p.used
 	return !p.looksUp()
 }
+
+// wakes reports whether a thread has been woken. Until its core takes it, /proc/PID/syscall still shows its call, and an idle core of a
+// virtual machine can need milliseconds for that: see TASK_WAKING in kernel/sched/core.c.
+func (th *thread) wakes() bool { return th.letter() == 'R' }
 
 func (t *tracer) cpuTime() (sum time.Duration) {
 	for _, p := range t.processes {
@@ -153,6 +157,8 @@ func (t *tracer) waits(th *thread) bool {
 		return t.sleepsInGoRuntime(th, in)
 	case th.waitsIn(in):
 		return true
+	case forgetsCalls && in.number == noCall && th.letter() != 'Z': // it may be about to repeat its call
+		return false
 	}
 	if th.dropWait(now() + t.ahead); in.number == unix.SYS_CONNECT && th.timedSockets {
 		t.seeConnect(th, in)

@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package tracer
 
@@ -21,13 +21,17 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/halt"
 )
 
-// self is this program, even if its file was replaced meanwhile. Under one of the other two names, it has that role.
-const self, asTracer, asCommand = "/proc/self/exe", "hopcheck-clock", "hopcheck-clock-start"
+// self is this program, even if its file was replaced meanwhile. Under one of the other names, it has that role.
+const self, asTracer, asCommand, asCheck = "/proc/self/exe", "hopcheck-clock", "hopcheck-clock-start", "hopcheck-clock-check"
 
 // These programs start before main, so that each program that imports this package has them. Init runs on the first thread,
 // and ptrace needs always the same one.
 func init() {
 	const inherited = 3
+	if len(os.Args) == 1 && os.Args[0] == asCheck {
+		tryWaits()
+		os.Exit(0)
+	}
 	if len(os.Args) < 3 || os.Args[0] != asTracer && os.Args[0] != asCommand {
 		return
 	}
@@ -42,7 +46,12 @@ func init() {
 }
 
 // Run is clock.Run.
-func Run(ctx context.Context, cmd *exec.Cmd) (End, error) { return origin{}.launch(ctx, cmd) }
+func Run(ctx context.Context, cmd *exec.Cmd) (End, error) {
+	if why := check(ctx); why != "" {
+		return End{Left: why}, nil
+	}
+	return origin{}.launch(ctx, cmd)
+}
 
 // origin is what a tracer begins with.
 type origin struct {
@@ -100,7 +109,10 @@ func trace(caller *os.File, from string, command []string) End {
 	runtime.GOMAXPROCS(2)                                             // the loop keeps one, also while it sleeps
 	signal.Notify(make(chan os.Signal, 1), unix.SIGINT, unix.SIGTERM) // a CI job may send these to each process
 	_ = os.WriteFile("/proc/self/comm", []byte(asTracer), 0)          // only for ps and top
-	t := &tracer{line: command, threads: make(map[int]*thread), pollers: make(map[string]bool), chosen: make(map[time.Duration]bool)}
+	t := &tracer{
+		line: command, threads: make(map[int]*thread), pollers: make(map[string]bool), chosen: make(map[time.Duration]bool),
+		socketTimeouts: make(map[socketOption]time.Duration),
+	}
 	var err error
 	if t.vdso, err = readVDSO(); err != nil {
 		return End{Left: "the vDSO of this system cannot be changed: " + err.Error()}

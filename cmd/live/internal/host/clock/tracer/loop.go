@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package tracer
 
@@ -36,6 +36,8 @@ type tracer struct {
 	jumped            time.Duration   // the last time
 	busy              *thread         // the last one that has kept the clock from jumping, or nil
 	pollers           map[string]bool // by their titles
+
+	socketTimeouts map[socketOption]time.Duration
 
 	stamps    stamps
 	stampFile stampFile
@@ -97,6 +99,7 @@ func (t *tracer) stopped(id, event int, signal unix.Signal) {
 	}
 	byUs, pass := th.interrupted && signal == unix.SIGTRAP, unix.Signal(0)
 	th.interrupted, th.paused = false, false // each stop uses up an interrupt
+	th.begins = event == unix.PTRACE_EVENT_SECCOMP
 
 	switch event {
 	case unix.PTRACE_EVENT_SECCOMP:
@@ -117,9 +120,11 @@ func (t *tracer) stopped(id, event int, signal unix.Signal) {
 	case 0:
 		if signal == unix.SIGTRAP|0x80 {
 			th.returned()
-		} else {
-			pass = t.signalled(th, signal)
+			t.woken(th, false)
+			t.unwatch(th)
+			break
 		}
+		pass = t.signalled(th, signal)
 		if t.woken(th, byUs); pass != 0 {
 			t.hideIgnored(th, pass)
 		}

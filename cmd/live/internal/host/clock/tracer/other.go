@@ -1,4 +1,4 @@
-//go:build !linux || !amd64
+//go:build !linux || !(amd64 || arm64)
 
 package tracer
 
@@ -11,7 +11,7 @@ import (
 
 // Run says that this machine has only the real clock.
 func Run(context.Context, *exec.Cmd) (End, error) {
-	return End{Left: "the clock that jumps needs linux/amd64, and this is " + runtime.GOOS + "/" + runtime.GOARCH}, nil
+	return End{Left: "the clock that jumps needs Linux on amd64 or arm64, and this is " + runtime.GOOS + "/" + runtime.GOARCH}, nil
 }
 
 // Ask reports that there is no tracer.

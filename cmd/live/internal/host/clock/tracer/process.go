@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package tracer
 
@@ -200,5 +200,3 @@ func (p *process) borrow(fd int, use func(ours int)) (allowed bool) {
 	}
 	return err != unix.EPERM && err != unix.ENOSYS
 }
-
-const cannotBorrow = ", and this system does not allow pidfd_getfd. In Docker, add --cap-add SYS_PTRACE"

@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package tracer
 
@@ -28,15 +28,35 @@ func (t *tracer) hideIgnored(th *thread, signal unix.Signal) {
 	if c == nil {
 		return
 	}
-	failed := c.result() == -int64(unix.EINTR) && (timedCalls[c.number] != nil || c.number == unix.SYS_SEMOP)
 	switch {
-	case failed && th.ignores(signal):
-		if c.setResult(restartUnlessHandled); th.waitsIn(c.invocation) {
-			w.repeats, w.byKernel = true, never // the kernel begins its timeout anew
-			t.nextDue = min(t.nextDue, t.due(w))
-		}
+	case c.interruptedBySignal() && th.ignores(signal):
+		t.repeat(c)
 	case w != nil && w.repeats:
 		w.repeats = th.ignores(signal) // after a handler, the call fails after all
+	}
+}
+
+func (c *call) interruptedBySignal() bool {
+	return c.result == -int64(unix.EINTR) && (timedCalls[c.number] != nil || c.number == unix.SYS_SEMOP)
+}
+
+// repeat lets the kernel make a call again, unless a handler runs first.
+func (t *tracer) repeat(c *call) {
+	if c.setResult(restartUnlessHandled); c.waitsIn(c.invocation) {
+		c.wait.repeats, c.wait.byKernel = true, never // the kernel begins its timeout anew
+		t.nextDue = min(t.nextDue, t.due(c.wait))
+	}
+}
+
+// unwatch handles the end of a watched call. It is the last stop at which the call can be repeated, and it does not show the signal yet.
+func (t *tracer) unwatch(th *thread) {
+	if !th.watched {
+		return
+	}
+	th.watched = false
+	if c := th.call(); c != nil && !th.injects && c.interruptedBySignal() {
+		t.repeat(c)
+		_ = ptrace(unix.PTRACE_INTERRUPT, th.id, 0) // the kernel looks at that result only if something is pending
 	}
 }
 

@@ -1,8 +1,9 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package tracer
 
 import (
+	"bytes"
 	"os"
 	"slices"
 	"sync"
@@ -32,7 +33,7 @@ func (p *process) nonZero() uint64 { return p.vdso }
 
 func (t *tracer) newSocket(c *call) {
 	c.atReturn = func(c *call) {
-		switch fd, kind := c.result(), int32(c.args[1])&^(unix.SOCK_NONBLOCK|unix.SOCK_CLOEXEC); {
+		switch fd, kind := c.result, int32(c.args[1])&^(unix.SOCK_NONBLOCK|unix.SOCK_CLOEXEC); {
 		case fd < 0:
 		case kind == unix.SOCK_STREAM: // the connections of a listener inherit the option
 			c.inject(invocation{unix.SYS_SETSOCKOPT, [6]uint64{uint64(fd), unix.IPPROTO_TCP, unix.TCP_NODELAY, c.nonZero(), 4}}, func(int64) {})
@@ -54,11 +55,50 @@ func (t *tracer) setSocketOption(c *call) {
 		if value := [4]byte{}; c.readBytes(c.args[3], value[:]) && value == [4]byte{} {
 			c.replace(3, c.nonZero())
 		}
-	case level == unix.SOL_SOCKET && option != unix.TCP_NODELAY && !c.timedSockets:
-		if timeout, ok := c.readTime(c.args[3], timeval); ok && timeout > 0 {
-			c.atReturn = t.filterSockets
+	case level == unix.SOL_SOCKET && option != unix.TCP_NODELAY:
+		timeout, valid := c.readTime(c.args[3], timeval)
+		key := socketOption{c.socketOf(c.invocation), ofReceiving}
+		if option == unix.SO_SNDTIMEO {
+			key.of = ofSending
+		}
+		c.atReturn = func(c *call) {
+			if c.result != 0 {
+				return
+			}
+			if !valid || timeout == 0 {
+				delete(t.socketTimeouts, key)
+			} else if t.socketTimeouts[key] = timeout; !c.timedSockets {
+				t.filterSockets(c)
+			}
 		}
 	}
+}
+
+// socketOption names a timeout. The tracer remembers these, because a container does not allow it to ask the socket.
+type socketOption struct {
+	socket string // "socket:[4711]"
+	of     form
+}
+
+// inheritTimeouts gives a TCP connection those of its listener, as the kernel does.
+func (t *tracer) inheritTimeouts(c *call) {
+	if c.number != unix.SYS_ACCEPT && c.number != unix.SYS_ACCEPT4 {
+		return
+	}
+	c.atReturn = func(c *call) {
+		for _, of := range []form{ofReceiving, ofSending} {
+			if timeout := t.socketTimeout(c, of); timeout > 0 && c.result >= 0 && c.isTCP(c.result) {
+				t.socketTimeouts[socketOption{c.link("fd/", c.result), of}] = timeout
+			}
+		}
+	}
+}
+
+func (p *process) isTCP(fd int64) bool {
+	defer p.asOwner()()
+	var protocol [32]byte
+	_, _ = unix.Getxattr(p.path("fd/", fd), "system.sockprotoname", protocol[:]) // the process may have closed it
+	return bytes.Contains(protocol[:], []byte("TCP"))
 }
 
 // filterSockets stops each read and write of a process from now on.
@@ -71,19 +111,8 @@ func (t *tracer) filterSockets(c *call) {
 }
 
 // socketTimeout returns 0 if the file of a call is no socket, or has no timeout.
-func (t *tracer) socketTimeout(c *call, of form) (timeout time.Duration) {
-	option := unix.SO_RCVTIMEO
-	if of != ofReceiving {
-		option = unix.SO_SNDTIMEO
-	}
-	if !c.borrow(int(int32(c.args[0])), func(ours int) {
-		if value, err := unix.GetsockoptTimeval(ours, unix.SOL_SOCKET, option); err == nil {
-			timeout = time.Duration(value.Nano())
-		}
-	}) {
-		t.cannotFollow(c.thread, "has a socket with a timeout"+cannotBorrow)
-	}
-	return timeout
+func (t *tracer) socketTimeout(c *call, of form) time.Duration {
+	return t.socketTimeouts[socketOption{c.socketOf(c.invocation), min(of, ofSending)}]
 }
 
 var connectsToPath = &timedCall{form: ofConnecting, expired: unix.EAGAIN}
@@ -96,7 +125,7 @@ func (t *tracer) seeConnect(th *thread, in invocation) {
 		kind = connectsToPath
 	}
 	if t.beginWait(&call{thread: th, invocation: in}, kind); th.wait != nil {
-		th.wait.socket = th.socketOf(in)
+		th.wait.socket, th.wait.unstopped = th.socketOf(in), true
 	}
 }
 

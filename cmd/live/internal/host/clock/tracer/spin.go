@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package tracer
 
@@ -33,7 +33,7 @@ func (t *tracer) suspect(p *process) {
 func (t *tracer) countPolls(c *call) {
 	if c.suspected && !c.counted && c.atReturn == nil {
 		c.atReturn = func(c *call) {
-			if c.result() >= 0 && !c.counted {
+			if c.result >= 0 && !c.counted {
 				c.counted = true
 				t.addFilter(c, pollFilterAt, func(int64) {})
 			}

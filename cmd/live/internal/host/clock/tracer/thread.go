@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package tracer
 
@@ -27,6 +27,11 @@ type thread struct {
 
 	atReturn func(*call) // of the call that it is in, or nil
 	injects  bool        // that call is ours
+	begins   bool        // the filter has stopped it, so its call has no result yet
+
+	// These are only needed if forgetsCalls.
+	watched  bool   // it also stops at the end of its call
+	firstArg uint64 // of that call
 }
 
 // invocation is a system call with its arguments.
@@ -35,11 +40,15 @@ type invocation struct {
 	args   [6]uint64
 }
 
+const noCall = ^uint64(0) // the number -1
+
 // call is the system call at whose beginning or end a thread is stopped.
 type call struct {
 	*thread
 	invocation
+	result    int64
 	registers unix.PtraceRegs
+	forgotten bool // see forgetsCalls
 }
 
 func ptrace(request, id int, data uintptr) error {
@@ -57,32 +66,20 @@ func (th *thread) exchange(request int, size uintptr, data unsafe.Pointer) bool 
 
 // call returns nil if the thread has been killed.
 func (th *thread) call() *call {
-	c := &call{thread: th}
-	r := &c.registers
-	if !th.exchange(unix.PTRACE_GETREGS, 0, unsafe.Pointer(r)) {
-		return nil
+	if c := (&call{thread: th}); c.load() {
+		return c
 	}
-	c.invocation = invocation{r.Orig_rax, [6]uint64{r.Rdi, r.Rsi, r.Rdx, r.R10, r.R8, r.R9}}
-	return c
+	return nil
 }
-
-// save gives the thread the changes of the call.
-func (c *call) save() {
-	r, a := &c.registers, c.args
-	r.Orig_rax, r.Rdi, r.Rsi, r.Rdx, r.R10, r.R8, r.R9 = c.number, a[0], a[1], a[2], a[3], a[4], a[5]
-	c.exchange(unix.PTRACE_SETREGS, 0, unsafe.Pointer(r))
-}
-
-func (c *call) result() int64 { return int64(c.registers.Rax) }
 
 func (c *call) setResult(result int64) {
-	c.registers.Rax = uint64(result)
+	c.result = result
 	c.save()
 }
 
 // skip answers a call in the place of the kernel.
 func (c *call) skip(result int64) {
-	c.number = ^uint64(0)
+	c.number = noCall
 	c.setResult(result)
 }
 
@@ -98,34 +95,35 @@ func (c *call) replace(arg int, value uint64) {
 
 // inject follows a call that has returned by another one, which the program does not notice. done gets its result.
 func (c *call) inject(next invocation, done func(result int64)) {
-	const instruction = 2 // the length of SYSCALL
 	var blocked uint64
 	all, injected := ^blocked, *c
 	c.exchange(unix.PTRACE_GETSIGMASK, 8, unsafe.Pointer(&blocked))
 	c.exchange(unix.PTRACE_SETSIGMASK, 8, unsafe.Pointer(&all)) // a handler must not run in between
-	injected.invocation, injected.registers.Rip = next, c.registers.Rip-instruction
-	injected.setResult(int64(next.number))
+	injected.invocation = next
+	injected.stepBack()
 	c.injects, c.atReturn = true, func(*call) { // this is the stop at its beginning
 		c.atReturn = func(end *call) {
 			c.injects = false
 			c.save()
 			c.exchange(unix.PTRACE_SETSIGMASK, 8, unsafe.Pointer(&blocked))
-			done(end.result())
+			done(end.result)
 		}
 	}
 }
 
 // returned handles the stop that atReturn has asked for.
 func (th *thread) returned() {
-	f, c := th.atReturn, th.call()
-	if th.atReturn = nil; f != nil && c != nil {
-		f(c)
+	if f := th.atReturn; f != nil {
+		th.atReturn = nil
+		if c := th.call(); c != nil {
+			f(c)
+		}
 	}
 }
 
 func (th *thread) resume(signal unix.Signal) {
 	request := unix.PTRACE_CONT
-	if th.atReturn != nil {
+	if th.atReturn != nil || th.watched {
 		request = unix.PTRACE_SYSCALL
 	}
 	_ = ptrace(request, th.id, uintptr(signal)) // it may have been killed

@@ -1,8 +1,9 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package tracer
 
 import (
+	"path/filepath"
 	"slices"
 	"time"
 	"unsafe"
@@ -14,6 +15,13 @@ import (
 
 func timerSpec(first, every time.Duration) *unix.ItimerSpec {
 	return &unix.ItimerSpec{Value: unix.NsecToTimespec(int64(first)), Interval: unix.NsecToTimespec(int64(every))}
+}
+
+// newTimerfd gives MongoDB none, so that it needs no rights in a container. It then waits with timeouts, as on an older system.
+func (t *tracer) newTimerfd(c *call) {
+	if filepath.Base(c.link("exe")) == "mongod" {
+		c.skip(-int64(unix.ENOSYS))
+	}
 }
 
 // setTimerfd sets the timer itself, because the kernel would reach a point in time too late.
@@ -31,7 +39,7 @@ func (t *tracer) setTimerfd(c *call) {
 		}
 	})
 	if !allowed {
-		t.cannotFollow(c.thread, "has a timerfd"+cannotBorrow)
+		t.cannotFollow(c.thread, "has a timerfd, and this system does not allow pidfd_getfd. In Docker, add --cap-add SYS_PTRACE")
 	} else if !slices.Contains(c.timerfds, fd) {
 		c.timerfds = append(c.timerfds, fd)
 	}

@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package tracer
 
@@ -24,50 +24,14 @@ const (
 	room           = 0x1a0
 )
 
-var functionAt = map[string]uint64{"__vdso_clock_gettime": 0x08, "__vdso_gettimeofday": 0x43, "__vdso_time": 0x71}
-
-const functions = "" +
-	// clock_gettime:
-	"\xba\x63\x70\x6f\x68" + //         mov edx, mark
-	"\xb8\xe4\x00\x00\x00\x0f\x05" + // mov eax, SYS_clock_gettime; syscall
-	"\x31\xd2" + //                     xor edx, edx
-	"\x85\xc0\x75\x28" + //             test eax, eax; jnz end
-	"\x85\xff\x78\x24" + //             test edi, edi; js end          (as in the function jumps)
-	"\x8d\x4f\xfe" + //                 lea ecx, [rdi-2]
-	"\x83\xf9\x01\x76\x1c" + //         cmp ecx, 1; jbe end
-	"\x48\x8b\x05\xd3\xff\xff\xff" + // mov rax, [ahead]
-	"\x48\x03\x46\x08" + //             add rax, [rsi+8]
-	"\xb9\x00\xca\x9a\x3b" + //         mov ecx, 1000000000
-	"\x48\xf7\xf1" + //                 div rcx
-	"\x48\x01\x06\x48\x89\x56\x08" + // add [rsi], rax; mov [rsi+8], rdx
-	"\x31\xc0\xc3" + //                 xor eax, eax; end: ret
-	// gettimeofday:
-	"\x31\xc0" + //                     xor eax, eax
-	"\x48\x85\xf6\x74\x03" + //         test rsi, rsi; jz +3
-	"\x48\x89\x06" + //                 mov [rsi], rax                 (the time zone)
-	"\x48\x85\xff\x74\x1e" + //         test rdi, rdi; jz end
-	"\x48\x89\xfe\x31\xff" + //         mov rsi, rdi; xor edi, edi
-	"\xe8\xac\xff\xff\xff" + //         call clock_gettime
-	"\x48\x8b\x46\x08\x31\xd2" + //     mov rax, [rsi+8]; xor edx, edx
-	"\xb9\xe8\x03\x00\x00" + //         mov ecx, 1000
-	"\x48\xf7\xf1\x48\x89\x46\x08" + // div rcx; mov [rsi+8], rax
-	"\x31\xc0\xc3" + //                 xor eax, eax; end: ret
-	// time:
-	"\x49\x89\xf8\x48\x83\xec\x10" + // mov r8, rdi; sub rsp, 16
-	"\x48\x89\xe6\x31\xff" + //         mov rsi, rsp; xor edi, edi
-	"\xe8\x86\xff\xff\xff" + //         call clock_gettime
-	"\x58\x59" + //                     pop rax; pop rcx
-	"\x4d\x85\xc0\x74\x03" + //         test r8, r8; jz end
-	"\x49\x89\x00\xc3" //               mov [r8], rax; end: ret
-
 // vdso has offsets in that library. It is the same in all programs of 64 bits.
 type vdso struct {
-	entries map[string]uint64 // of the functions
-	ours    uint64            // of the bytes that we use
+	entries []elf.Symbol // of the functions
+	ours    uint64       // of the bytes that we use
 }
 
 func readVDSO() (*vdso, error) {
-	const page = 4096
+	const page = 4096 // the smallest one. The kernel maps at least as much with larger ones
 	own, image := openProcess(os.Getpid()), make([]byte, 16*page)
 	defer unix.Close(own.memory)
 	own.readBytes(own.vdso, image) // it is shorter
@@ -80,10 +44,10 @@ func readVDSO() (*vdso, error) {
 		return nil, err
 	}
 	size := binary.LittleEndian.Uint64(image[0x28:]) + 64*uint64(len(file.Sections)) // the section headers come last
-	v := &vdso{entries: make(map[string]uint64), ours: (size+page-1)/page*page - room}
+	v := &vdso{ours: (size+page-1)/page*page - room}
 	for _, s := range symbols {
 		if functionAt[s.Name] != 0 {
-			v.entries[s.Name] = s.Value
+			v.entries = append(v.entries, s)
 		}
 	}
 	if len(v.entries) != len(functionAt) || slices.ContainsFunc(file.Progs, func(p *elf.Prog) bool { return p.Vaddr+p.Memsz > v.ours }) {
@@ -107,9 +71,8 @@ func (v *vdso) patch(p *process, ahead time.Duration) bool {
 	putFilter(socketFilterAt, pollFilterAt, filterOf(ofReceiving, ofSending))
 	putFilter(pollFilterAt, room, filterOf(inMilliseconds))
 	ok = ok && p.writeBytes(v.address(p, 0), ours)
-	for name, at := range v.entries {
-		const jmp, length = 0xe9, 5
-		ok = ok && p.writeBytes(p.vdso+at, binary.LittleEndian.AppendUint32([]byte{jmp}, uint32(v.ours+functionAt[name]-at-length)))
+	for _, s := range v.entries {
+		ok = ok && p.writeBytes(p.vdso+s.Value, jumpBy(v.ours+functionAt[s.Name]-s.Value, s.Size))
 	}
 	return ok
 }

@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package tracer
 
@@ -20,6 +20,7 @@ type wait struct {
 	forced    bool   // its own timeout is 0: see spin.go
 	stretched bool   // see pollers.go
 	repeats   bool   // the thread is about to make the call again: see signals.go
+	unstopped bool   // the filter has not stopped its call
 	socket    string // of a connect, to tell it from a later one with the same arguments
 }
 
@@ -164,7 +165,7 @@ func (t *tracer) woken(th *thread, byUs bool) {
 	if c == nil {
 		return
 	}
-	failed := int64(c.number) >= 0 && c.result() == -int64(unix.EINTR)
+	failed := int64(c.number) >= 0 && c.result == -int64(unix.EINTR)
 	if !th.waitsIn(c.invocation) {
 		if failed && byUs { // it had just gone on to another call
 			c.setResult(restartAlways)
@@ -172,7 +173,7 @@ func (t *tracer) woken(th *thread, byUs bool) {
 		t.nextDue = min(t.nextDue, t.due(w)) // or the kernel is about to repeat the call
 		return
 	}
-	if !failed && (c.result() > restartFirst || c.result() < restartLast) {
+	if !failed && (c.result > restartFirst || c.result < restartLast) {
 		th.dropWait(at)
 		return
 	}
@@ -191,13 +192,11 @@ func (t *tracer) woken(th *thread, byUs bool) {
 const ofGoRuntime = 1
 
 // exemptGoRuntime lets further calls of runtime.usleep pass the filter. Go's monitor thread makes thousands in a second, none longer than
-// 10 ms, and no timer of a program uses it. It ignores the result, so one byte of its code can set the mark.
+// 10 ms, and no timer of a program uses it. It ignores the result, so one instruction can set the mark.
 func exemptGoRuntime(c *call) {
-	// mul edx; mov [rsp+8], rax; mov rdi, rsp; mov esi, 0; mov eax, SYS_nanosleep; syscall
-	const usleep, pointerAt = "\xf7\xe2\x48\x89\x44\x24\x08\x48\x89\xe7\xbe\x00\x00\x00\x00\xb8\x23\x00\x00\x00\x0f\x05", 11
-	code, at := make([]byte, len(usleep)), c.registers.Rip-uint64(len(usleep))
+	code, at := make([]byte, len(usleep)), c.registers.PC()-uint64(len(usleep))
 	if c.readBytes(at, code) && string(code) == usleep {
-		c.writeBytes(at+pointerAt, []byte{ofGoRuntime})
+		c.writeBytes(at+markAt, []byte(markUsleep))
 	}
 }
 
@@ -207,7 +206,8 @@ func (t *tracer) sleepsInGoRuntime(th *thread, in invocation) bool {
 	const short = 100 * time.Microsecond
 	length, _ := th.readTime(in.args[0], timespec)
 	if at := now() + t.ahead; length > short {
-		th.wait = &wait{invocation: in, kind: timedCalls[in.number], began: at, until: at + length, latest: at + mostLate, byKernel: never, stretched: true}
+		th.wait = &wait{invocation: in, kind: timedCalls[in.number], began: at, until: at + length, latest: at + mostLate, byKernel: never,
+			stretched: true, unstopped: true}
 	}
 	return length > short
 }

@@ -7,7 +7,6 @@ import (
 	"runtime"
 	"strings"
 	"testing"
-	"unsafe"
 
 	"golang.org/x/sys/unix"
 )
@@ -75,27 +74,4 @@ func (thread Thread) ip(commands string) error {
 		}
 		return nil
 	})
-}
-
-// LikeDocker forbids this thread and its children two things that Docker's default seccomp profile forbids: making a
-// user namespace, and pidfd_getfd.
-func LikeDocker() error {
-	const load, equal, has, result = unix.BPF_LD | unix.BPF_W | unix.BPF_ABS, unix.BPF_JMP | unix.BPF_JEQ, unix.BPF_JMP | unix.BPF_JSET, unix.BPF_RET
-	code := []unix.SockFilter{
-		{Code: load, K: 0}, // the number of the call
-		{Code: equal, K: unix.SYS_PIDFD_GETFD, Jt: 3},
-		{Code: equal, K: unix.SYS_CLONE, Jf: 3},
-		{Code: load, K: 16}, // its flags
-		{Code: has, K: unix.CLONE_NEWUSER, Jf: 1},
-		{Code: result, K: unix.SECCOMP_RET_ERRNO | uint32(unix.EPERM)},
-		{Code: result, K: unix.SECCOMP_RET_ALLOW},
-	}
-	if err := unix.Prctl(unix.PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0); err != nil {
-		return err
-	}
-	program := &unix.SockFprog{Len: uint16(len(code)), Filter: &code[0]}
-	if _, _, errno := unix.Syscall(unix.SYS_SECCOMP, unix.SECCOMP_SET_MODE_FILTER, 0, uintptr(unsafe.Pointer(program))); errno != 0 {
-		return errno
-	}
-	return nil
 }

@@ -1,3 +1,5 @@
+//go:build amd64 || arm64
+
 package cli
 
 import (
@@ -5,6 +7,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"os/exec"
+	"slices"
 	"strings"
 	"testing"
 
@@ -138,5 +141,34 @@ func TestExecShortRest(t *testing.T) {
 	l, stderr, status := runExec(t, consumerThat(t, "topic"), "--rest=5s", "--records=4", withFault(t, "crash program/0 life 1 before request Produce 2"))
 	if status != 0 {
 		t.Errorf("status %d, %+v, %s", status, l, stderr)
+	}
+}
+
+// TestExecMinuteOfRetries needs no campaign, so the guest of `.ci/more arm64` can run it. HOPCHECK_PYTHON is a Python with confluent-kafka.
+func TestExecMinuteOfRetries(t *testing.T) {
+	effort.WholeOnly(t)
+	t.Parallel()
+	goProgram, python := consumerThat(t, "")[:2:2], []string{os.Getenv("HOPCHECK_PYTHON"), "testdata/clock/ship.py"}
+	topicDown := []string{scheduleOfVersion4(t, "down program/0 life 1 at request Produce 1 for 3m unavailable")}
+	webDown := []string{"--web=SHIP_URL", "--schedule=testdata/clock/web-down.schedule"}
+	for name, c := range map[string]struct {
+		flags, command []string
+		status         int
+	}{
+		"Go/wrong":     {topicDown, append(goProgram, "alike minute-and-drops"), exit.Broken},
+		"Go/right":     {topicDown, append(goProgram, "alike minute-and-exits"), 0},
+		"Python/wrong": {webDown, append(python, "skips"), exit.Broken},
+		"Python/right": {webDown, append(python, "exits"), 0},
+	} {
+		t.Run(name, func(t *testing.T) {
+			if c.command[0] == "" {
+				t.Skip("`.ci/more arm64` runs this")
+			}
+			l, stderr, status := runExec(t, c.command, append(c.flags, "--clock=jumping", "--records=6")...)
+			if needsClock(t, execLine{WhyRealClock: stderr}); status != c.status || l.ClockS < 180 || status != 0 && !slices.Contains(l.Broken, "at least once") {
+				t.Errorf("status %d, %+v, %s", status, l, stderr)
+			}
+			t.Log(l.Verdict, l.took())
+		})
 	}
 }

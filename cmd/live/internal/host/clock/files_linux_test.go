@@ -1,3 +1,5 @@
+//go:build amd64 || arm64
+
 package clock
 
 import (
@@ -8,21 +10,25 @@ import (
 	"strings"
 	"testing"
 	"time"
-	"unsafe"
 
 	"golang.org/x/sys/unix"
 )
 
+var statCalls = []func(name string, s *unix.Stat_t){
+	func(name string, s *unix.Stat_t) { check(unix.Fstatat(unix.AT_FDCWD, name, s, 0)) },
+	func(name string, s *unix.Stat_t) {
+		file := must(os.Open(name))
+		check(errors.Join(unix.Fstat(int(file.Fd()), s), file.Close()))
+	},
+}
+
 // modified returns the mtime of a file. All calls that read it must agree on all times.
 func modified(name string) time.Time {
 	var x unix.Statx_t
-	var all [4]unix.Stat_t
-	file, path := must(os.Open(name)), must(unix.BytePtrFromString(name))
-	check(errors.Join(unix.Statx(unix.AT_FDCWD, name, 0, unix.STATX_ALL, &x), unix.Fstatat(unix.AT_FDCWD, name, &all[0], 0),
-		unix.Fstat(int(file.Fd()), &all[1]), file.Close()))
-	call(0, unix.SYS_STAT, uintptr(unsafe.Pointer(path)), uintptr(unsafe.Pointer(&all[2])), 0, 0)
-	call(0, unix.SYS_LSTAT, uintptr(unsafe.Pointer(path)), uintptr(unsafe.Pointer(&all[3])), 0, 0)
-	for i, s := range all {
+	check(unix.Statx(unix.AT_FDCWD, name, 0, unix.STATX_ALL, &x))
+	for i, stat := range statCalls {
+		var s unix.Stat_t
+		stat(name, &s)
 		got := [...]int64{s.Atim.Nano(), s.Mtim.Nano(), s.Ctim.Nano()}
 		if want := [...]int64{dateOf(x.Atime).UnixNano(), dateOf(x.Mtime).UnixNano(), dateOf(x.Ctime).UnixNano()}; got != want {
 			fmt.Println(name, "has", got, "in call", i, "and in statx", want)
@@ -59,11 +65,6 @@ var setters = map[string]func(name string, to time.Time) time.Time{
 	"futimesat": func(name string, to time.Time) time.Time {
 		v := unix.NsecToTimeval(to.UnixNano())
 		check(unix.Futimesat(unix.AT_FDCWD, name, []unix.Timeval{v, v}))
-		return time.Unix(v.Unix())
-	},
-	"utimes": func(name string, to time.Time) time.Time {
-		v := unix.NsecToTimeval(to.UnixNano())
-		call(0, unix.SYS_UTIMES, uintptr(unsafe.Pointer(must(unix.BytePtrFromString(name)))), uintptr(unsafe.Pointer(&[2]unix.Timeval{v, v})), 0, 0)
 		return time.Unix(v.Unix())
 	},
 	"utime": func(name string, to time.Time) time.Time {

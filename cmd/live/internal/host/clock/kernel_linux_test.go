@@ -1,3 +1,5 @@
+//go:build amd64 || arm64
+
 package clock
 
 import (
@@ -13,7 +15,6 @@ import (
 	"slices"
 	"strconv"
 	"sync"
-	"syscall"
 	"time"
 	"unsafe"
 
@@ -25,10 +26,6 @@ type waits map[string]func(time.Duration)
 
 func init() {
 	roles["kernel"], roles["go"] = kernelWaits.measure, goWaits.measure
-	roles["alarm"] = waits{"alarm": func(d time.Duration) {
-		time.Sleep(d % time.Second) // it has only whole seconds
-		signalled(unix.SIGALRM, func() { must(unix.Alarm(uint(d / time.Second))) })
-	}}.measure
 }
 
 // measure is like the programs in testdata.
@@ -158,6 +155,17 @@ func oneMessage(number uintptr) func(fd int) error {
 	}
 }
 
+// sendFile fills the socket further, because before Linux 6.5 some pages of a file fit into a full one.
+func sendFile(d time.Duration) {
+	due, fd, file := time.Now().Add(d), fullSocket(), must(unix.Open("/proc/self/exe", unix.O_RDONLY, 0))
+	send := func() error { return second(unix.Sendfile(fd, file, nil, os.Getpagesize())) }
+	for check(unix.SetNonblock(fd, true)); send() == nil; {
+	}
+	check(unix.SetNonblock(fd, false))
+	expireAt(due, fd, unix.SO_SNDTIMEO)
+	fails(unix.EAGAIN, send())
+}
+
 // connect waits for a listener whose backlog is full.
 func connect(family int, address unix.Sockaddr, want error) func(time.Duration) {
 	socket := func() int { return must(unix.Socket(family, unix.SOCK_STREAM, 0)) }
@@ -191,9 +199,7 @@ var kernelWaits = waits{
 	"futex":                func(d time.Duration) { futex(0, spec(d)) },
 	"futex-until":          func(d time.Duration) { disturb(d); futex(9, in(unix.CLOCK_MONOTONIC, d)) },
 	"futex-until-date":     func(d time.Duration) { futex(9|256, in(unix.CLOCK_REALTIME, d)) },
-	"poll":                 func(d time.Duration) { disturb(d); call(0, unix.SYS_POLL, 0, 0, uintptr(millis(d)), 0) },
 	"ppoll":                func(d time.Duration) { must(unix.Ppoll(nil, spec(d), nil)) },
-	"select":               func(d time.Duration) { must(syscall.Select(0, nil, nil, nil, (*syscall.Timeval)(val(d)))) },
 	"pselect-disturbed":    func(d time.Duration) { disturb(d); must(unix.Pselect(0, nil, nil, nil, spec(d), nil)) },
 	"epoll_wait":           epollWait,
 	"epoll_wait-disturbed": func(d time.Duration) { disturb(d); epollWait(d) },
@@ -226,9 +232,15 @@ var kernelWaits = waits{
 	"SO_SNDTIMEO":           onFullSocket(unix.SO_SNDTIMEO, func(fd int) error { return second(unix.Write(fd, []byte{0})) }),
 	"recvmmsg":              onFullSocket(unix.SO_RCVTIMEO, oneMessage(unix.SYS_RECVMMSG)),
 	"sendmmsg":              onFullSocket(unix.SO_SNDTIMEO, oneMessage(unix.SYS_SENDMMSG)),
-	"sendfile": onFullSocket(unix.SO_SNDTIMEO, func(fd int) error {
-		return second(unix.Sendfile(fd, must(unix.Open("/proc/self/exe", unix.O_RDONLY, 0)), nil, 1))
-	}),
+	"sendfile":              sendFile,
+	"accept-inherited": func(d time.Duration) {
+		due, listener, client := time.Now().Add(d), must(unix.Socket(unix.AF_INET, unix.SOCK_STREAM, 0)), must(unix.Socket(unix.AF_INET, unix.SOCK_STREAM, 0))
+		check(errors.Join(unix.Bind(listener, &unix.SockaddrInet4{Addr: [4]byte{127, 0, 0, 1}}), unix.Listen(listener, 1)))
+		expireAt(due, listener, unix.SO_RCVTIMEO)
+		check(unix.Connect(client, must(unix.Getsockname(listener))))
+		fd, _, err := unix.Accept(listener)
+		fails(unix.EAGAIN, read(must(fd, err)))
+	},
 	"connect-TCP":  connect(unix.AF_INET, &unix.SockaddrInet4{Addr: [4]byte{127, 0, 0, 1}}, unix.EINPROGRESS),
 	"connect-Unix": connect(unix.AF_UNIX, &unix.SockaddrUnix{}, unix.EAGAIN),
 }

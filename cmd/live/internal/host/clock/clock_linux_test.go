@@ -1,3 +1,5 @@
+//go:build amd64 || arm64
+
 package clock
 
 import (
@@ -74,7 +76,7 @@ func init() {
 			}
 		}()
 		for began := time.Now(); time.Since(began) < time.Minute; {
-			_, _, _ = unix.Syscall(unix.SYS_POLL, 0, 0, 0)
+			pollNow()
 		}
 	}
 	roles["spins"] = func([]string) { jumpsDuring(func() { check(role("spinner").Run()) }) }
@@ -121,6 +123,37 @@ func TestLeaves(t *testing.T) {
 		if why, _ := errors.AsType[Unavailable](err); !strings.Contains(string(why), want) {
 			t.Errorf("%s: got %v, want %q", name, err, want)
 		}
+	}
+}
+
+// TestKernelThatPretends has one that reports success for PTRACE_INTERRUPT, and does nothing.
+func TestKernelThatPretends(t *testing.T) {
+	needsClock(t)
+	const load, equal = unix.BPF_LD | unix.BPF_W | unix.BPF_ABS, unix.BPF_JMP | unix.BPF_JEQ
+	err := sealtest.NewThread(t).Do(func() error {
+		check(sealtest.Filter([]unix.SockFilter{
+			{Code: load, K: 0}, {Code: equal, K: unix.SYS_PTRACE, Jf: 3},
+			{Code: load, K: 16}, {Code: equal, K: unix.PTRACE_INTERRUPT, Jf: 1},
+			{Code: unix.BPF_RET, K: unix.SECCOMP_RET_ERRNO}, {Code: unix.BPF_RET, K: unix.SECCOMP_RET_ALLOW},
+		}))
+		return second(Run(t.Context(), role("nothing")))
+	})
+	if why, _ := errors.AsType[Unavailable](err); why != "the clock does not work on this system: a jump does not end a wait" {
+		t.Errorf("got %v", err)
+	}
+}
+
+func init() {
+	roles["socket-timeout"] = func([]string) { jumpsDuring(func() { kernelWaits["SO_RCVTIMEO"](30 * time.Second) }) }
+}
+
+func TestSocketTimeoutInDocker(t *testing.T) {
+	needsClock(t)
+	docker, cmd, out := sealtest.NewThread(t), role("socket-timeout"), new(strings.Builder)
+	check(docker.Do(sealtest.LikeDocker))
+	cmd.Stdout = out
+	if err := docker.Do(func() error { return second(Run(t.Context(), cmd)) }); err != nil || out.String() != "true\n" {
+		t.Errorf("%v; it has jumped: %s", err, out)
 	}
 }
 

@@ -1,3 +1,5 @@
+//go:build amd64 || arm64
+
 package clock
 
 import (
@@ -86,11 +88,14 @@ func TestTimers(t *testing.T) {
 		{"Go", "./self go", "true", len(goWaits)},
 		{"Python", "python3 timers.py", "python3 --version", 6},
 		{"librdkafka", "python3 timers.py librdkafka", "python3 -c 'import confluent_kafka'", 3},
+		{"musl", "./timers-musl", "musl-gcc -o timers-musl timers.c", 6},
 		{"Node", "node timers.js", "node --version", 3},
 		{"JVM", "java Timers", "javac Timers.java", 5},
 	} {
 		t.Run(program.name, func(t *testing.T) {
-			effort.WholeOnly(t, "kernel", "alarm", "Go", "Python")
+			if effort.WholeOnly(t, "kernel", "alarm", "Go", "Python"); program.name == "alarm" && !hasAlarm {
+				t.Skip("this processor has no such call")
+			}
 			if out, err := command("sh", "-c", program.needs).CombinedOutput(); err != nil && os.Getenv("HOPCHECK_DATABASES") == "" {
 				t.Skipf("`.ci/more clock` installs what is missing: %s", out)
 			}
