@@ -167,9 +167,11 @@ func (p *program) execCommand() *cobra.Command {
 	isolationFlags(fl, &t.Start)
 	p.withClock(c, &t.Start)
 	p.withBuild(c, &several)
+	p.withHost(c, &several)
 	withSecrets(c)
 	withTimeout(c)
 	p.withResults(c, &t, &o, &several)
+	p.withSystem(c)
 	return c
 }
 

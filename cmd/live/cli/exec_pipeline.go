@@ -139,7 +139,9 @@ func findProgram(dir, name string) error {
 	if strings.Contains(name, "/") && !filepath.IsAbs(name) && dir != "" {
 		path = dir + "/" + name // Join would be wrong for ../name, if dir is a link
 	}
-	if _, err := osexec.LookPath(path); err != nil {
+	if _, err := osexec.LookPath(path); err != nil && name == "sh" {
+		return exit.Wrong("the command needs a shell, and PATH has no sh: write it as a list, such as [/app/billing, --port, 8080]")
+	} else if err != nil {
 		return exit.Wrong("no program %q: %w", name, errors.Unwrap(err))
 	}
 	return nil

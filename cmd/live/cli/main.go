@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/container"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/worlds"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/cmd/simrun/screen"
@@ -22,6 +23,7 @@ import (
 // worlds, because a run starts the same program again for each process under test. If a world is invalid or its
 // name is taken, the status is 2.
 func Main(own ...sim.World) {
+	container.BeFirst()
 	for _, w := range own {
 		if err := worlds.Add(w); err != nil {
 			fmt.Fprintln(os.Stderr, "live:", err)

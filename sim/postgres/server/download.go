@@ -13,6 +13,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"syscall"
 	"time"
 
@@ -75,11 +76,26 @@ func installedOrPinned(ctx context.Context, mayDownload bool) (Programs, error) 
 		return programs, unusable
 	}
 	programs, err := pinned(ctx, mayDownload)
-	if err != nil {
+	if errors.Is(err, errMusl) {
+		return programs, fmt.Errorf("%w, and %w", unusable, err)
+	} else if err != nil {
 		err = fmt.Errorf("%w, and %w. Install PostgreSQL %d or later, or set %s to the folder above its bin",
 			unusable, err, Oldest, homeVariable)
 	}
 	return programs, err
+}
+
+var errMusl = errors.New("the download needs glibc, but this system has musl: on Alpine, run `apk add postgresql`")
+
+// hasOnlyMusl reports whether this system has musl and no glibc. Alpine may have the loader of glibc, but not its libraries.
+func hasOnlyMusl() bool {
+	has := func(patterns ...string) bool {
+		return slices.ContainsFunc(patterns, func(pattern string) bool {
+			found, _ := filepath.Glob(pattern) // the patterns are valid
+			return found != nil
+		})
+	}
+	return has("/etc/alpine-release") || has("/lib/ld-musl-*") && !has("/lib*/ld-linux-*")
 }
 
 // pinned returns the pinned version from the cache.
@@ -87,6 +103,9 @@ func pinned(ctx context.Context, mayDownload bool) (Programs, error) {
 	b, ok := builds[platform]
 	if !ok {
 		return Programs{}, errors.New("there is no download for " + platform)
+	}
+	if hasOnlyMusl() {
+		return Programs{}, errMusl
 	}
 	cache, err := downloadCache()
 	if err != nil {
@@ -111,7 +130,16 @@ func downloadCache() (string, error) {
 	if cache = filepath.Join(cache, "hopcheck", "postgres"); os.Geteuid() == 0 && (err != nil || !keeper.Reachable(cache)) {
 		return "/var/cache/hopcheck/postgres", nil
 	}
-	return cache, err
+	if err == nil && makeOpenFolder(cache) == nil {
+		return cache, nil
+	}
+	// The user of a container may have no home. Only the owner of a folder can set its mode.
+	cache = filepath.Join(os.TempDir(), fmt.Sprint("hopcheck-downloads-", os.Geteuid()))
+	_ = os.Mkdir(cache, 0o755) // it may exist
+	if info, err := os.Lstat(cache); os.Geteuid() == 0 || err != nil || !info.IsDir() || os.Chmod(cache, 0o755) != nil {
+		return "", errors.New("set XDG_CACHE_HOME to a folder that this user can write")
+	}
+	return cache, nil
 }
 
 // install creates home completely or not at all. Of several processes, one downloads and the others wait.

@@ -76,8 +76,8 @@ func New(s Server) (*Folder, error) {
 func parents() []string { return []string{memory, os.TempDir(), "/tmp"} }
 
 func suitable(parent string) bool {
-	return filepath.IsAbs(parent) && len(parent) <= longestParent && Reachable(parent) &&
-		(parent != memory || room(parent) >= memoryRoom)
+	inMemory := parent == memory || filepath.Dir(parent) == memory
+	return filepath.IsAbs(parent) && len(parent) <= longestParent && Reachable(parent) && (!inMemory || room(parent) >= memoryRoom)
 }
 
 func (f *Folder) create(prefix string) (err error) {
@@ -87,7 +87,8 @@ func (f *Folder) create(prefix string) (err error) {
 		}
 	}
 	if f.Path == "" {
-		return cmp.Or(err, errors.New("no place for temporary files: set TMPDIR to a short path that every user can reach"))
+		return fmt.Errorf("a database has no place for its files (%w): set TMPDIR to a short path that every user can reach, or in Docker "+
+			"add --tmpfs /tmp", cmp.Or(err, errors.New("none fits")))
 	}
 	if f.log, err = os.Create(filepath.Join(f.Path, logFile)); err != nil {
 		return err

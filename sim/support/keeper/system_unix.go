@@ -3,13 +3,19 @@
 package keeper
 
 import (
+	"errors"
 	"io/fs"
 	"os"
 	"syscall"
 )
 
 // ErrSystem is nil where servers can run.
-var ErrSystem error
+var ErrSystem = func() error {
+	if _, err := os.Stat("/bin/sh"); err != nil {
+		return errors.New("a database needs a shell, and there is no /bin/sh: test in an image that has one, such as the build stage of yours")
+	}
+	return nil
+}()
 
 // detached runs a process as the owner and in a session of its own, which signals to our group do not reach.
 func (o Owner) detached() *syscall.SysProcAttr {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"net/netip"
 	"regexp"
 	"slices"
 	"strconv"
@@ -46,6 +45,10 @@ func (w *watch) accountWith(otherwise string) string {
 	text := w.conduct.Text(shown, facts...)
 	if advice := cmp.Or(w.advice(servers), otherwise); advice != "" {
 		text += "\n" + advice
+	}
+	if names := unresolved(w.output); names != nil && w.site.Isolation == seal.Filter {
+		text += "\nWithout its own network, each host name must resolve. In Docker, add --add-host " +
+			strings.Join(names, ":127.0.0.1 --add-host ") + ":127.0.0.1. Elsewhere, add this line to /etc/hosts: 127.0.0.1 " + strings.Join(names, " ")
 	}
 	return text
 }
@@ -131,7 +134,7 @@ func (s *Start) adviceFor(server reach.Server, provided bool) string {
 	case !provided && !s.Guard.OwnDatabase:
 		text = append(text, ownDatabase)
 	}
-	if _, noIP := netip.ParseAddr(server.Host); !server.Local() && (!s.isolated() || s.Isolation == seal.Filter && noIP != nil) {
+	if !server.Local() && !s.isolated() {
 		text = append(text, "without its own network, the program must take the address from a variable, or use localhost")
 	}
 	return strings.Join(text, "; ")
@@ -165,4 +168,22 @@ func unreached(output []string) (all []reach.Server) {
 		}
 	}
 	return all
+}
+
+// cannotResolve has the words of resolvers and clients. One of its groups is the host name.
+var cannotResolve = regexp.MustCompile(strings.ReplaceAll(`lookup NAME(?: on \S+:53:|: no such host)|getaddrinfo E[A-Z_]+ NAME|`+
+	`(?:UnknownHostException:|DNS (?:lookup|resolution) failed for) NAME|(?:[Ff]ailed to resolve|resolve host|translate host name|server host) ['"]NAME|`+
+	`NAME:\d+\W+(?:Errno -[23]\] |ssl:\w+ \[)?(?:Name or service not known|Name does not resolve|Temporary failure in name resolution)`,
+	"NAME", `([A-Za-z][\w-]*(?:\.[\w-]+)*)`))
+
+// unresolved returns the host names that a program could not look up.
+func unresolved(output []string) (names []string) {
+	for _, line := range output {
+		for _, found := range cannotResolve.FindAllStringSubmatch(line, -1) {
+			if name := cmp.Or(found[1:]...); !slices.Contains(names, name) {
+				names = append(names, name)
+			}
+		}
+	}
+	return names
 }

@@ -20,3 +20,25 @@ func TestUnreached(t *testing.T) {
 		}
 	}
 }
+
+func TestUnresolved(t *testing.T) {
+	for line, want := range map[string]string{
+		"unable to dial: dial tcp: lookup kafka on 127.0.0.11:53: no such host":                         "[kafka]",
+		"dial tcp: lookup db.shop.svc: no such host":                                                    "[db.shop.svc]",
+		"Connection error: getaddrinfo EAI_AGAIN kafka-1":                                               "[kafka-1]",
+		"kafka:9092/bootstrap: Failed to resolve 'kafka:9092': Name or service not known":               "[kafka]",
+		"Couldn't resolve server kafka:9092 from bootstrap.servers as DNS resolution failed for kafka":  "[kafka]",
+		"DNS lookup failed for broker:29092, exception was [Errno -2] Name or service not known":        "[broker]",
+		"Caused by: java.net.UnknownHostException: postgres":                                            "[postgres]",
+		`could not translate host name "db" to address`:                                                 "[db]",
+		"Error -3 connecting to redis:6379. Temporary failure in name resolution.":                      "[redis]",
+		"ServerSelectionTimeoutError: mongo:27017: [Errno -2] Name or service not known (configured as": "[mongo]",
+		"customer lookup failed: timeout":                                                               "[]",
+		"failed to resolve dependencies":                                                                "[]",
+		"dial tcp 127.0.0.1:6379: connect: connection refused":                                          "[]",
+	} {
+		if got := fmt.Sprint(unresolved([]string{line})); got != want {
+			t.Errorf("%s: got %s, want %s", line, got, want)
+		}
+	}
+}

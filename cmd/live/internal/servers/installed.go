@@ -7,6 +7,8 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+
+	"github.com/hopcheck/hopcheck/sim/support/keeper"
 )
 
 // ErrNotInstalled is in an error of [Installed].
@@ -15,6 +17,9 @@ var ErrNotInstalled = errors.New("not installed")
 // Installed returns the path of the first of some programs: in the folder bin of a variable if that is set, or else in
 // PATH and in the folders of packages. The error ends with the advice.
 func Installed(variable string, names []string, advice string) (string, error) {
+	if keeper.ErrSystem != nil {
+		return "", keeper.ErrSystem
+	}
 	folders := filepath.SplitList(os.Getenv("PATH"))
 	for _, pattern := range []string{"/usr/sbin", "/usr/libexec", "/usr/local/mysql/bin", "/opt/homebrew/opt/*/bin", "/usr/local/opt/*/bin"} {
 		found, _ := filepath.Glob(pattern) // the patterns are valid
