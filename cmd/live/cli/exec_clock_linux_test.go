@@ -149,14 +149,14 @@ func TestExecMinuteOfRetries(t *testing.T) {
 	effort.WholeOnly(t)
 	t.Parallel()
 	goProgram, python := consumerThat(t, "")[:2:2], []string{os.Getenv("HOPCHECK_PYTHON"), "testdata/clock/ship.py"}
-	topicDown := []string{scheduleOfVersion4(t, "down program/0 life 1 at request Produce 1 for 3m unavailable")}
+	s3Down := []string{"--schedule=testdata/clock/s3-down.schedule"}
 	webDown := []string{"--web=SHIP_URL", "--schedule=testdata/clock/web-down.schedule"}
 	for name, c := range map[string]struct {
 		flags, command []string
 		status         int
 	}{
-		"Go/wrong":     {topicDown, append(goProgram, "alike minute-and-drops"), exit.Broken},
-		"Go/right":     {topicDown, append(goProgram, "alike minute-and-exits"), 0},
+		"Go/wrong":     {s3Down, append(goProgram, "alike minute-and-drops"), exit.Broken},
+		"Go/right":     {s3Down, append(goProgram, "alike minute-and-exits"), 0},
 		"Python/wrong": {webDown, append(python, "skips"), exit.Broken},
 		"Python/right": {webDown, append(python, "exits"), 0},
 	} {

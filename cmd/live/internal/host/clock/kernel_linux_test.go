@@ -53,8 +53,8 @@ var goWaits = waits{
 		<-ctx.Done()
 	},
 	"deadline": func(d time.Duration) {
-		l := must(net.Listen("tcp", "127.0.0.1:0")).(*net.TCPListener)
-		check(l.SetDeadline(time.Now().Add(d)))
+		due, l := time.Now().Add(d), must(net.Listen("tcp", "127.0.0.1:0")).(*net.TCPListener) // the first Listen takes long
+		check(l.SetDeadline(due))
 		fails(os.ErrDeadlineExceeded, second(l.Accept()))
 	},
 }
