@@ -115,7 +115,7 @@ func (t *tracer) allWait() bool {
 func (t *tracer) allWaitIn(p *process) bool {
 	for i, th := range p.threads {
 		unchanged := !p.hasRun && th.awaitsSibling && !th.interrupted && th.id != p.pid && len(p.timers) == 0
-		if !unchanged && (!t.waits(th) || th.wakes()) {
+		if !unchanged && (!t.waits(th) || forgetsCalls && th.wakes()) {
 			copy(p.threads[1:], p.threads[:i]) // few threads of a process work, so the next look begins with these
 			t.busy, p.threads[0] = th, th
 			return false
@@ -126,7 +126,8 @@ func (t *tracer) allWaitIn(p *process) bool {
 }
 
 // wakes reports whether a thread has been woken. Until its core takes it, /proc/PID/syscall still shows its call, and an idle core of a
-// virtual machine can need milliseconds for that: see TASK_WAKING in kernel/sched/core.c.
+// virtual machine can need milliseconds for that: see TASK_WAKING in kernel/sched/core.c. Where each wait stops at its end, the
+// tracer wakes a thread just before most looks. Elsewhere this is rare, and the test would cost a sixth more with MongoDB.
 func (th *thread) wakes() bool { return th.letter() == 'R' }
 
 func (t *tracer) cpuTime() (sum time.Duration) {
