@@ -53,7 +53,8 @@ func keeping(buffer int) func(context.Context) error {
 func TestShapesOverflowBuffers(t *testing.T) {
 	effort.WholeOnly(t)
 	for buffer, loses := range map[int][]string{
-		3: {schedule.Bursts, schedule.Backlog, schedule.Flood}, 15: {schedule.Backlog, schedule.Flood}, 500: {schedule.Flood}, 5000: nil,
+		3:  {schedule.Bursts, schedule.Gaps, schedule.Quiet, schedule.Backlog, schedule.Flood},
+		15: {schedule.Backlog, schedule.Flood}, 500: {schedule.Flood}, 5000: nil,
 	} {
 		w := worldOfHop(t, sim.Hop{Run: keeping(buffer)})
 		for _, shape := range schedule.Inputs() {
@@ -133,8 +134,8 @@ func TestWhoGetsAFlood(t *testing.T) {
 	}{
 		"quick":        {sim.Hop{Run: taking(0, 20*time.Millisecond)}, ""},
 		"slow polls":   {sim.Hop{Run: taking(5*time.Second, 0)}, ""},
-		"slow records": {sim.Hop{Run: taking(0, 150*time.Millisecond)}, "too slow"},
-		"very slow":    {sim.Hop{Run: taking(0, time.Second)}, "too slow"},
+		"slow records": {sim.Hop{Run: taking(0, 150*time.Millisecond)}, ""},
+		"very slow":    {sim.Hop{Run: taking(0, time.Second)}, ""},
 		"stated":       {sim.Hop{Run: taking(0, 0), Records: 40}, "Hop.Records"},
 		"examples":     {sim.Hop{Run: taking(0, 0), Record: forty}, "too few"},
 	} {
@@ -143,7 +144,15 @@ func TestWhoGetsAFlood(t *testing.T) {
 		if slices.Contains(inputs, schedule.Flood) != (c.why == "") || !strings.Contains(noFlood, c.why) {
 			t.Errorf("%s: %v, because %q", name, inputs, noFlood)
 		}
-		if res := runShape(t, w, inputs[len(inputs)-1], "crash # before request OffsetCommit 1"); len(res.Broken) > 0 {
+		largest := schedule.Backlog
+		if name == "very slow" { // one poll of a flood takes it 19 minutes, without a write or a commit
+			if got := strings.Join(sim.Verdict(runShape(t, w, schedule.Flood).Broken), " "); got != "stuck/orders" {
+				t.Errorf("%s: a flood broke %q", name, got)
+			}
+		} else if c.why == "" {
+			largest = schedule.Flood
+		}
+		if res := runShape(t, w, largest, "crash # before request OffsetCommit 1"); len(res.Broken) > 0 {
 			t.Errorf("%s: %v", name, res.Broken)
 		}
 	}

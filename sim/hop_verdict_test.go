@@ -291,7 +291,8 @@ var correctPrograms = map[string]struct {
 	"sum that is not claimed": {sim.Hop{Run: EachParcel(func(j *Job, p Parcel) {
 		addUp(false)(j, p)
 		j.Put("done/"+p.ID, "")
-	})}, "held; it does not cover objects weights/*\n  exactly once   no: see same state\n  same state     no: "},
+	})}, "exactly once   no: see same state\n  same state     no: objects weights/*, at weights/south: Grams is 626; without faults it is 313\n" +
+		"                 crash program/0 life 1 after call put 1 among \"put weights/*\"\n  at least once  held; it does not cover objects weights/*"},
 }
 
 // summaryOf returns what CheckHop says of a program that holds.
