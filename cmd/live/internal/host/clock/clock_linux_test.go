@@ -75,7 +75,8 @@ func init() {
 			for range time.Tick(100 * time.Millisecond) {
 			}
 		}()
-		for began := time.Now(); time.Since(began) < time.Minute; {
+		// In an emulator, the first 2,000 polls can take minutes.
+		for began := Real(); RealSince(began) < 10*time.Minute && time.Since(began) < RealSince(began)+time.Second; {
 			pollNow()
 		}
 	}

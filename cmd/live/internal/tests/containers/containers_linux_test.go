@@ -124,6 +124,13 @@ func TestWhatCannotWork(t *testing.T) {
 	}
 }
 
+// TestDownloadWithoutHome has no mirror at that address, but shows where the files would go.
+func TestDownloadWithoutHome(t *testing.T) {
+	dir, image := project(t, map[string]string{"hopcheck.yaml": inGuide("yaml"), "schema.sql": "create table a (id text);"}), debian(map[string]string{"billing.py": ""})
+	image.Env = append(image.Env, "HOPCHECK_POSTGRES_DOWNLOAD=always", "HOPCHECK_POSTGRES_MIRROR=http://127.0.0.1:1")
+	wantEnd(t, dockerRun(t, dir, image, "--user", "1000"), exit.NotRun, "into /tmp/hopcheck-downloads-1000/", "connection refused")
+}
+
 func TestUnknownHost(t *testing.T) {
 	wantEnd(t, dockerRun(t, project(t, map[string]string{"hopcheck.yaml": "command: /billing right"}), scratch()), exit.NotRun, strings.Join(addHost, " "))
 }
