@@ -70,17 +70,22 @@ func init() {
 			must(conn.Read([]byte{0}))
 		})
 	}
-	roles["spinner"] = func([]string) {
+	roles["spinner"] = func(args []string) {
+		poll := map[string]func(){"poll": pollNow, "ppoll": func() { _, _ = unix.Ppoll(nil, spec(0), nil) }}[args[0]]
 		go func() { // like the heartbeats of a client
 			for range time.Tick(100 * time.Millisecond) {
 			}
 		}()
-		// In an emulator, the first 2,000 polls can take minutes.
-		for began := Real(); RealSince(began) < 10*time.Minute && time.Since(began) < RealSince(began)+time.Second; {
-			pollNow()
+		// In an emulator, the first 2,000 polls can take a minute.
+		for began := Real(); RealSince(began) < 3*time.Minute && time.Since(began) < RealSince(began)+time.Second; {
+			poll()
+		}
+		if Ahead() < time.Second {
+			panic("the clock has not jumped while this process was spinning")
 		}
 	}
-	roles["spins"] = func([]string) { jumpsDuring(func() { check(role("spinner").Run()) }) }
+	roles["spins"] = func([]string) { jumpsDuring(func() { check(role("spinner", "poll").Run()) }) }
+	roles["spins-in-ppoll"] = func([]string) { jumpsDuring(func() { check(role("spinner", "ppoll").Run()) }) }
 	roles["hold"] = func([]string) { jumpsDuring(func() { Hold(time.Hour); time.Sleep(200 * time.Millisecond) }) }
 	roles["paused"] = func([]string) {
 		jumpsDuring(func() { // the child must not end before it goes on
@@ -100,7 +105,7 @@ func TestWhenItJumps(t *testing.T) {
 	}()
 	for name, want := range map[string]bool{
 		"bytes": false, "processes": false, "disk": false, "name-server": false, "hold": false, "paused": true, "spins": true,
-		"stops": false, "outside": true,
+		"spins-in-ppoll": true, "stops": false, "outside": true,
 	} {
 		t.Run(name, func(t *testing.T) {
 			if got := onClock(t, name, slow.LocalAddr().String(), t.TempDir()); got != fmt.Sprint(want) {

@@ -92,12 +92,13 @@ func TestEndlessPollingIsNamed(t *testing.T) {
 	}
 }
 
-// TestUpkeepWaitsLonger has ten sleeps of 100 ms. The name of the file becomes that of the thread.
+// TestUpkeepWaitsLonger has five sleeps of 1 s, because the kernel still ends each one after that real time. The name
+// of the file becomes that of the thread.
 func TestUpkeepWaitsLonger(t *testing.T) {
 	for name, longer := range map[string]bool{"G1 Service": true, "G1 Server": false} {
 		program := t.TempDir() + "/" + name
 		check(os.Symlink(must(os.Executable()), program))
-		if jumped, stretched := jumpedDuring(t, program, "nanosleep", "10", "100"); jumped > 10*time.Second != longer || stretched != "" {
+		if jumped, stretched := jumpedDuring(t, program, "nanosleep", "5", "1000"); jumped > 10*time.Second != longer || stretched != "" {
 			t.Errorf("%s: the clock has jumped by %v, and has stretched %q", name, jumped, stretched)
 		}
 	}

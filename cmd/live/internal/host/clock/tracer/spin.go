@@ -5,6 +5,8 @@ package tracer
 import (
 	"slices"
 	"time"
+
+	"golang.org/x/sys/unix"
 )
 
 // Some clients wait by polling their sockets with a timeout of 0, again and again. kafka-python does that for 25 s while a commit is
@@ -39,6 +41,11 @@ func (t *tracer) countPolls(c *call) {
 			}
 		}
 	}
+}
+
+// isPoll reports whether a call counts. arm64 has no poll, only ppoll, which the filter stops in every process.
+func (c *call) isPoll(kind *timedCall) bool {
+	return kind.form == inMilliseconds || c.number == unix.SYS_PPOLL && c.counted
 }
 
 // spins counts a poll with the timeout 0, and reports whether it is to wait.

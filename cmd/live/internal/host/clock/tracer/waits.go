@@ -47,7 +47,7 @@ func (t *tracer) beginWait(c *call, kind *timedCall) {
 	if kind.deadline != nil {
 		clock, w.absolute = kind.deadline(c.args)
 	}
-	if w.forced = timeout == 0 && kind.form == inMilliseconds && t.mayJump() && c.spins() && t.lengthen(c, w); w.forced {
+	if w.forced = ok && timeout == 0 && c.isPoll(kind) && t.mayJump() && c.spins() && t.lengthen(c, w); w.forced {
 		timeout = pollEvery
 	}
 	if !ok || timeout <= 0 || !jumps(clock) {
