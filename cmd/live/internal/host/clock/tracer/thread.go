@@ -29,8 +29,8 @@ type thread struct {
 	injects  bool        // that call is ours
 	begins   bool        // the filter has stopped it, so its call has no result yet
 
-	// These are only needed if forgetsCalls.
-	watched  bool   // it also stops at the end of its call
+	watched bool // it also stops at the end of its call: see forgetsCalls
+	//lint:ignore U1000 only arm64 needs it
 	firstArg uint64 // of that call
 }
 
@@ -48,6 +48,7 @@ type call struct {
 	invocation
 	result    int64
 	registers unix.PtraceRegs
+	//lint:ignore U1000 only arm64 needs it
 	forgotten bool // see forgetsCalls
 }
 
