@@ -32,6 +32,8 @@ func init() {
 func (all waits) measure(args []string) {
 	var running sync.WaitGroup
 	signal.Ignore(ignored)
+	// The first Notify of a signal waits for other threads, which would make a timer begin late.
+	signal.Notify(make(chan os.Signal, 1), unix.SIGALRM, unix.SIGUSR1, unix.SIGUSR2)
 	for i, name := range slices.Sorted(maps.Keys(all)) {
 		due := time.UnixMilli(int64(must(strconv.Atoi(args[0])) + 110*i))
 		running.Go(func() {
