@@ -29,8 +29,8 @@ func (p *program) withSystem(c *cobra.Command) {
 	}
 }
 
-// withHost finds folders that can be written, and ends a test that needs a shell where there is none. It must run after the file of
-// options is read.
+// withHost chooses writable folders for temporary files and for the results. It returns an error if a flag needs a shell and PATH
+// has no sh. It must run after hopcheck.yaml is read.
 func (p *program) withHost(c *cobra.Command, several *pipeline) {
 	test := c.RunE
 	c.RunE = func(c *cobra.Command, args []string) error {
