@@ -56,6 +56,8 @@ type Campaign struct {
 	workers int
 	crew    *crew.Crew // nil: this process works alone
 	tally   *Tally     // nil until it runs, and if it tests no hop
+	// replaysInput says that Replay needs no fault: it tests a shape of input, such as a flood, whose right results are known.
+	replaysInput bool
 }
 
 // CampaignPart is one half of a campaign. Both begin with runs without faults.

@@ -46,6 +46,8 @@ type SavedResult struct {
 
 // replay plays Campaign.Replay.
 func (r *hunt) replay() error {
+	s := r.Replay.Schedule
+	r.replaysInput = len(s.Faults) == 0 && s.Input != "" && r.runner.Omits[s.Input] == ""
 	again, f, err := r.playSaved(*r.Replay)
 	if err != nil {
 		return err

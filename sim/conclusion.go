@@ -120,7 +120,7 @@ func (c Campaign) facts(r *Report) Facts {
 	if r.Interrupted != nil {
 		f.Interrupted, f.InterruptedBy = true, r.Interrupted.By
 	}
-	f.Idle = r.InHand != nil && r.InHand.Faults == 0 && c.Schedules != 1
+	f.Idle = r.InHand != nil && r.InHand.Faults == 0 && c.Schedules != 1 && !c.replaysInput
 	if c.tally != nil {
 		f.Untestable, f.Unjudged = c.tally.blocked(), c.tally.unjudged()
 	}
