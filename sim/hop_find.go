@@ -72,6 +72,7 @@ func (h *Hop) findAsStated(name string, play runner) (World, delivery, error) {
 		f.d.Claims = append(f.d.Claims, string(sameTotals))
 	}
 	f.d.claim(&f.w)
+	f.w.hop.perRecord = engine.TimePerRecord(f.d.runs...)
 	f.d.last = new(atomic.Pointer[reviewed])
 	f.w.hop.referee, f.w.hop.rules = &referee{delivery: f.d, uniform: f.d.Uniform(), asked: make(map[string]bool)}, h.Rules
 	f.w.watch(f.d)

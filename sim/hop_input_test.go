@@ -145,15 +145,26 @@ func TestWhoGetsAFlood(t *testing.T) {
 			t.Errorf("%s: %v, because %q", name, inputs, noFlood)
 		}
 		largest := schedule.Backlog
-		if name == "very slow" { // one poll of a flood takes it 19 minutes, without a write or a commit
-			if got := strings.Join(sim.Verdict(runShape(t, w, schedule.Flood).Broken), " "); got != "stuck/orders" {
-				t.Errorf("%s: a flood broke %q", name, got)
-			}
-		} else if c.why == "" {
+		if c.why == "" && name != "very slow" { // its first commit in a flood comes after faults have ended: see TestLongPollIsNotStuck
 			largest = schedule.Flood
 		}
 		if res := runShape(t, w, largest, "crash # before request OffsetCommit 1"); len(res.Broken) > 0 {
 			t.Errorf("%s: %v", name, res.Broken)
+		}
+	}
+}
+
+// One poll of a flood takes this program 9 minutes, without a write or a commit. franz-go has no limit for that.
+func TestLongPollIsNotStuck(t *testing.T) {
+	for hangs, want := range map[bool]string{false: "", true: "stuck/orders"} {
+		w := worldOfHop(t, sim.Hop{Partitions: 1, Run: Polling(func(j *Job) {
+			if time.Sleep(time.Duration(len(j.Parcels)) * time.Second); hangs && len(j.Parcels) > 100 {
+				<-j.Ctx.Done()
+			}
+			j.Send("labels", "", "%s", AsJSON(j.Parcels))
+		})})
+		if got := strings.Join(sim.Verdict(runShape(t, w, schedule.Flood).Broken), " "); got != want {
+			t.Errorf("hangs=%v: broke %q, want %q", hangs, got, want)
 		}
 	}
 }

@@ -23,6 +23,8 @@ type hopAdditions struct {
 	later time.Duration
 	// linger is how long a drained world goes on after faults have ended, if that is longer than settle.
 	linger time.Duration
+	// perRecord is the [engine.TimePerRecord] of the first runs.
+	perRecord time.Duration
 	// requested are the faults in Hop.With, such as [Hang].
 	requested []string
 	// outage is Hop.Outage.

@@ -19,6 +19,7 @@ type Advance struct {
 	written   map[[2]string]bool       // by sink and ID
 	writes    map[[3]string]int        // by sink, place and ID
 	committed map[model.Position]int64 // by partition of the input
+	fetched   map[model.Position]int64 // the offset after the last record that a Fetch has returned
 }
 
 // Apply takes the next event of a run.
@@ -29,11 +30,15 @@ func (a *Advance) Apply(e *model.Event) {
 			a.count(e, &e.Parts[i])
 		}
 	}
-	if e.Kind != model.Reply && e.Kind != model.Return || e.Err != "" || e.Op == "Fetch" {
+	if e.Kind != model.Reply && e.Kind != model.Return || e.Err != "" {
 		return
 	}
 	if a.written == nil {
-		a.written, a.committed = make(map[[2]string]bool), make(map[model.Position]int64)
+		a.written, a.committed, a.fetched = make(map[[2]string]bool), make(map[model.Position]int64), make(map[model.Position]int64)
+	}
+	if e.Op == "Fetch" {
+		a.seeFetch(e)
+		return
 	}
 	for i := range e.Parts {
 		p := &e.Parts[i]

@@ -77,11 +77,14 @@ func (r *Retries) seeTopic(e *model.Event, p *model.Part) {
 	}
 }
 
+// keepsExiting reports whether the program does not wait, but fails.
+func (r *Retries) keepsExiting() bool { return r.exits >= mostRepeats }
+
 // Patience returns for how long the program may do nothing, if that is usual for other programs. After a pause of 4 minutes
 // between two tries, it gets 40. With a record in a retry topic it gets 65, if waiting is cheap, as on a clock that jumps.
 func (r *Retries) Patience(usual time.Duration, cheap bool) time.Duration {
 	switch {
-	case r.exits >= mostRepeats: // it does not wait, it fails
+	case r.keepsExiting():
 		return usual
 	case cheap && len(r.parked) > 0:
 		return max(usual, longestRetry)

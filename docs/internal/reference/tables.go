@@ -128,7 +128,7 @@ func timeouts(s *source, p *page) {
 		"a program that is judged at rest gets this time without a new write, unless you set `--rest` or `Hop.Rest`",
 		sim.duration(field(sim.declared("simulatedRest"), "Long")), sim.duration(field(sim.declared("realRest"), "Long")),
 	}, []string{
-		"a program may make no progress after the last fault before it is stuck. In `live exec`, twice the `--start-timeout` counts if that is longer",
+		"a program may make no progress after the last fault before it is stuck. [Slow retries and long polls](../guides/waiting.md#slow-retries) get more. In `live exec`, twice the `--start-timeout` counts if that is longer",
 		of(engineDir, "LongWait"), exec.duration(twice),
 	}))
 }

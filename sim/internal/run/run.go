@@ -317,7 +317,7 @@ func (r *run) drive() bool {
 		case r.last.began():
 			next = r.last.until
 		case g.healed:
-			next = healedAt.Add(r.patience(r.world.Liveness) + max(0, r.advanced().Sub(healedAt)))
+			next = healedAt.Add(r.stuckAfter() + max(0, r.advanced().Sub(healedAt)))
 		default:
 			ends := max(r.world.Safety, g.upAt, echoes)
 			if awaits = r.world.WaitsForProgress && g.plan.Awaits(); awaits { // refusals go on while the program still tries
@@ -370,6 +370,11 @@ func (r *run) drive() bool {
 // advanced returns when the programs last made progress. Without World.WaitsForProgress, the deadline is fixed.
 func (r *run) advanced() time.Time {
 	return r.gate.start.Add(r.progress().At + 3*r.world.Rest.Long) // each of a few repeated writes begins a new rest
+}
+
+// stuckAfter returns for how long the programs may make no progress after faults have ended.
+func (r *run) stuckAfter() time.Duration {
+	return r.progress().Patience(r.world.Liveness, r.world.PerRecord, true)
 }
 
 // patience prolongs a wait for a program that will try again.
@@ -436,7 +441,7 @@ func (r *run) finish(drained bool) {
 	}
 	if !drained {
 		r.gate.record(nil, model.Event{
-			Kind: model.Alert, Op: engine.NotDrained, Note: r.patience(r.world.Liveness).String(), Source: r.world.Lines.Waits(ids),
+			Kind: model.Alert, Op: engine.NotDrained, Note: r.stuckAfter().String(), Source: r.world.Lines.Waits(ids),
 		})
 	}
 	close(r.stopping)

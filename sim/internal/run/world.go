@@ -56,6 +56,8 @@ type World struct {
 	Date             time.Time
 	Later            time.Duration
 	Safety, Liveness time.Duration
+	// PerRecord is the [engine.TimePerRecord] of the program, or 0.
+	PerRecord time.Duration
 	// ClosesIdle says that brokers and web services close idle connections.
 	ClosesIdle bool
 	// Outage is for how long the user wants outages to last, or 0.

@@ -35,6 +35,7 @@ type traits struct {
 	Records       int           // in each run
 	Patience      time.Duration // for the next write, after the last commit
 	Startup       time.Duration // until the program reads
+	PerRecord     time.Duration // see [engine.TimePerRecord]
 	Steps         float64       // of [activity], for each record
 	CommitsRarely bool
 

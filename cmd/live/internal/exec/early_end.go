@@ -107,7 +107,7 @@ func (a *attempt) show(s supervise.Status, stop waits.Stop, stopped bool) {
 		For: "a consumer that seems to have stopped", Since: timeOf(s, stop.At), Count: a.count(s),
 		State: fmt.Sprintf("Suspicion: the process lives, but it %s. %s", stop.Text(), a.records(s)),
 		Advice: fmt.Sprintf("It may only back off, so the test waits up to %v. A program that exits when its consumer stops "+
-			"is restarted at once", a.site.finishIn()),
+			"is restarted at once", a.stuckAfter()),
 		More: func() string {
 			log := a.logOf(stop.Proc, stop.Life)
 			if task := waits.StoppedTask(log); task != "" {
@@ -117,7 +117,7 @@ func (a *attempt) show(s supervise.Status, stop waits.Stop, stopped bool) {
 		},
 	}
 	if a.traits.Connect {
-		w.Advice = fmt.Sprintf("The test waits up to %v for the task to come back", a.site.finishIn())
+		w.Advice = fmt.Sprintf("The test waits up to %v for the task to come back", a.stuckAfter())
 	}
 	if a.place.Set(w) {
 		a.end.suspicion = &w

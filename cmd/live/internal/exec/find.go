@@ -9,6 +9,7 @@ import (
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/run/program"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/scratch"
 )
@@ -70,7 +71,7 @@ func (t *Program) Find(ctx context.Context) error {
 	}
 	if err == nil {
 		t.learnFrom(t.first.seen)
-		t.learn(func(b *Baseline) { b.runs = found.Runs })
+		t.learn(func(b *Baseline) { b.runs, b.PerRecord = found.Runs, engine.TimePerRecord(found.Runs...) })
 		t.Start.board.Settle()
 		if err = t.findUnprotected(ctx); err == nil {
 			return nil

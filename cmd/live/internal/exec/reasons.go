@@ -140,7 +140,7 @@ func (a *attempt) forRecords(s supervise.Status) waits.Wait {
 		}
 	default:
 		w.For, w.More = "the program to go on", a.lastErrors
-		w.Advice = fmt.Sprintf("It counts as stuck after %v without progress. If it backs off, a shorter pause shortens this", a.site.finishIn())
+		w.Advice = fmt.Sprintf("It counts as stuck after %v without progress. If it backs off, a shorter pause shortens this", a.stuckAfter())
 	}
 	return w
 }

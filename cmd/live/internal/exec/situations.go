@@ -75,13 +75,15 @@ func (a *attempt) excuseSlowness() {
 
 // against says why a campaign does not have a situation, or which flag adds it. It returns "" if there is no reason.
 func (t *Program) against(name string) string {
-	flood := t.first.seen.perRecord() * time.Duration(input.FloodSize(int(t.Hop.Partitions)))
+	flood := time.Duration(input.FloodSize(int(t.Hop.Partitions)))
+	// The time between writes says nothing about a program that writes once, at the end of a poll.
+	slow := flood*t.first.seen.perRecord() >= longestFlood || flood*t.baseline().PerRecord >= t.Start.finishIn()
 	switch {
 	case t.Hop.Request != "":
 		return "the input is HTTP requests"
 	case name == schedule.Flood && t.NoFlood:
 		return "--records is set"
-	case !clock.Jumps() && (name == schedule.Quiet || name == schedule.Flood && flood >= longestFlood):
+	case !clock.Jumps() && (name == schedule.Quiet || name == schedule.Flood && slow):
 		return "too long on the real clock"
 	case name == schedule.Quiet && !t.Hop.Strict && len(t.Hop.Rules) == 0:
 		return "--strict"

@@ -108,6 +108,11 @@ func (a *attempt) waitsBesideOthers(ctx context.Context) bool {
 	return true
 }
 
+// stuckAfter returns for how long the program may now make no progress.
+func (a *attempt) stuckAfter() time.Duration {
+	return a.course.advance.Patience(a.site.finishIn(), a.base.PerRecord, clock.Jumps())
+}
+
 // patience prolongs a wait for a program that will try again.
 func (a *attempt) patience(usual time.Duration) time.Duration {
 	return a.course.advance.Retries.Patience(usual, clock.Jumps())

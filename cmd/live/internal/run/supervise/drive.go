@@ -95,7 +95,7 @@ func (r *run) patience() time.Duration {
 	if r.Program == nil {
 		return r.Liveness
 	}
-	return r.look.advance.Retries.Patience(r.Liveness, clock.Jumps())
+	return r.look.advance.Patience(r.Liveness, r.PerRecord, clock.Jumps())
 }
 
 // restsLonger gives the long rest to a run that lacks something after the short one, and reports whether it does.

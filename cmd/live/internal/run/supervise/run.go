@@ -46,6 +46,8 @@ type Options struct {
 	Safety, Liveness time.Duration
 	// Tell is called with what is being done.
 	Tell func(doing string)
+	// PerRecord is the [engine.TimePerRecord] of the program.
+	PerRecord time.Duration
 	// Written are the events in Folder. A caller that also reads them saves time by setting this.
 	Written *Events
 	// Started is called with the process ID of each life, possibly concurrently.
