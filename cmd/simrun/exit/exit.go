@@ -61,6 +61,11 @@ func (e Error) Unwrap() error { return e.err }
 // examples is the template for the start of each help text. A line of Example has the arguments of one call.
 const examples = "{{range lines .Example}}{{if .}}  {{$.CommandPath}} {{.}}\n{{end}}{{end}}{{if .HasExample}}\n{{end}}"
 
+// cobra keeps these functions in one map without a lock, so Run must not add one.
+func init() {
+	cobra.AddTemplateFunc("lines", func(s string) []string { return strings.Split(s, "\n") })
+}
+
 // Run runs the command in args, prints its error, and returns the exit status. Errors of cobra itself have status
 // [Misused].
 func Run(ctx context.Context, root *cobra.Command, args []string) int {
@@ -69,7 +74,6 @@ func Run(ctx context.Context, root *cobra.Command, args []string) int {
 	root.Args = noCommand
 	root.SilenceErrors, root.SilenceUsage = true, true
 	root.Version = version()
-	cobra.AddTemplateFunc("lines", func(s string) []string { return strings.Split(s, "\n") })
 	root.SetHelpTemplate(examples + root.HelpTemplate())
 	root.SetUsageTemplate(strings.Replace(root.UsageTemplate(), ".HasExample", "false", 1))
 	root.CompletionOptions.HiddenDefaultCmd = true
