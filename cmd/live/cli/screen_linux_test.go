@@ -37,6 +37,9 @@ var screens, _ = filepath.Abs("testdata/screens")
 // varying matches what differs from run to run: numbers with their units, and so the widths of columns.
 var varying = regexp.MustCompile(`\d[\d.,]*(m?s\b)?|  +`)
 
+// timed matches a sentence with times. Their digits decide where its line breaks.
+var timed = regexp.MustCompile(`(?s)The program committed .*?killed\s+at\s+\S+`)
+
 // TestScreens has a few runs on the real clock, one at a time, because these are alike on all machines.
 func TestScreens(t *testing.T) {
 	t.Parallel()
@@ -60,6 +63,7 @@ func TestScreens(t *testing.T) {
 			wantAll(t, textOf(t, filepath.Join(dir, "details.log")), "clock: real", "settings: acks=all")
 			out = regexp.MustCompile(`(?m)^.*( reads orders)|^(replay:).*|^(line: ).*|\S+_test\.go:\d+|\(background\)`).ReplaceAllString(out, "$1$2$3")
 			out = strings.ReplaceAll(out, dir, "exec")
+			out = timed.ReplaceAllStringFunc(out, func(s string) string { return strings.Join(strings.Fields(s), " ") })
 			wantScreen(t, name, varying.ReplaceAllStringFunc(regexp.MustCompile(`(?m) +$`).ReplaceAllString(out, ""), func(found string) string {
 				return map[bool]string{true: "  ", false: "N"}[found[0] == ' ']
 			}), c.most)
