@@ -35,7 +35,7 @@ func wantScreen(t *testing.T, name, got string, most int) {
 var screens, _ = filepath.Abs("testdata/screens")
 
 // varying matches what differs from run to run: numbers with their units, and so the widths of columns.
-var varying = regexp.MustCompile(`\d[\d.,]*(m?s\b)?|  +`)
+var varying = regexp.MustCompile(`\d+m(\d+s)?\b|\d[\d.,]*(m?s\b)?|  +`)
 
 // timed matches a sentence with times. Their digits decide where its line breaks.
 var timed = regexp.MustCompile(`(?s)The program committed .*?killed\s+at\s+\S+`)
