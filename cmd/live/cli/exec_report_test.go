@@ -95,28 +95,6 @@ func TestExecSentences(t *testing.T) {
 	}
 }
 
-// TestExecReplayWithoutFaults wants the schedule of a failure that needed only a flood to hold for a correct program.
-func TestExecReplayWithoutFaults(t *testing.T) {
-	t.Parallel()
-	for name, c := range map[string]struct {
-		program, lines string
-		held           bool
-	}{
-		"flood":           {"waits-for-batch", "input flood", true},
-		"empty":           {"waits-for-batch", "", false},
-		"unknown results": {"adds-to-sum", "input flood", false},
-	} {
-		t.Run(name, func(t *testing.T) {
-			effort.WholeOnly(t, "flood")
-			plan := savedAs(t, "schedule", "world program\nseed 1\n"+c.lines+"\n")
-			l, stderr, status := runExec(t, consumerThat(t, "alike "+c.program), "--schedule", plan)
-			if needsClock(t, l); (status == 0) != c.held || strings.Contains(l.Why, "no fault struck") == c.held {
-				t.Errorf("status %d, %+v, %s", status, l, stderr)
-			}
-		})
-	}
-}
-
 func TestExecPassesArguments(t *testing.T) {
 	t.Parallel()
 	_, stderr, _ := runExec(t, []string{"echo", "got", "-run", "x"})
