@@ -145,7 +145,11 @@ func TestWhoGetsAFlood(t *testing.T) {
 			t.Errorf("%s: %v, because %q", name, inputs, noFlood)
 		}
 		largest := schedule.Backlog
-		if c.why == "" && name != "very slow" { // its first commit in a flood comes after faults have ended: see TestLongPollIsNotStuck
+		if name == "very slow" { // its first commit in a flood comes after faults have ended, so no crash can strike there
+			if res := runShape(t, w, schedule.Flood); len(res.Broken) > 0 {
+				t.Errorf("%s: a flood broke %v", name, res.Broken)
+			}
+		} else if c.why == "" {
 			largest = schedule.Flood
 		}
 		if res := runShape(t, w, largest, "crash # before request OffsetCommit 1"); len(res.Broken) > 0 {
