@@ -29,3 +29,24 @@ func TestOutpaced(t *testing.T) {
 		}
 	}
 }
+
+func TestFloodOnRealClock(t *testing.T) {
+	const tooLong = "too long on the real clock"
+	for name, c := range map[string]struct {
+		betweenWrites, perRecord time.Duration
+		want                     string
+	}{
+		"quick":                                 {time.Millisecond, time.Millisecond, ""},
+		"slow, with a write for each record":    {50 * time.Millisecond, 50 * time.Millisecond, tooLong},
+		"slow, with one write for a whole poll": {0, time.Second, tooLong},
+		"quick, but it has waited for input":    {0, 50 * time.Millisecond, ""},
+	} {
+		p := Program{first: &attempt{seen: new(activity)}}
+		p.Hop.Partitions = 2
+		p.first.seen.last = p.first.seen.first.Add(c.betweenWrites)
+		p.learn(func(b *Baseline) { b.PerRecord = c.perRecord })
+		if got := p.against(schedule.Flood); got != c.want {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}
