@@ -34,6 +34,7 @@ var releases = []release{
 	{name: "19b40a5", schedules: 6, histories: 6, exact: true},
 	{name: "146d2420", schedules: 4, histories: 4, exact: true},
 	{name: "83f92f2b", schedules: 2, histories: 2, exact: true},
+	{name: "edbc4de2", schedules: 1, histories: 1, exact: true},
 }
 
 func (r release) files(t *testing.T, ending string, want int) []string {
@@ -214,6 +215,10 @@ func TestReleasedHops(t *testing.T) {
 		{"83f92f2b/hops/test-mixed", "59c39d6af5918fed", "lost/orders"},
 		{"83f92f2b/hops/exec-partial", "c615e1bb1cf4263e", "totals/orders"},
 		{"83f92f2b/hops/exec-wipe", "938f97c34e0ad9df", "values/orders"},
+		{"edbc4de2/hops/test-gaps", "14f624f08b4a4518", "lost/orders"},
+		{"edbc4de2/hops/test-quiet", "85a3d825732fa88c", "lost/orders"},
+		{"edbc4de2/hops/test-s3", "d23ccb79e7ee0bfd", "lost/orders"},
+		{"edbc4de2/hops/test-states", "377a1f190610affd", "lost/orders"},
 	} {
 		t.Run(hop.path, func(t *testing.T) {
 			base := filepath.Join("testdata", "released", hop.path)

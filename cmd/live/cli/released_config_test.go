@@ -42,7 +42,7 @@ func TestReleasedConfig(t *testing.T) {
 
 // TestReleasedPrograms reads a file with each key that a program can have under `programs:`.
 func TestReleasedPrograms(t *testing.T) {
-	for release, build := range map[string]string{"146d2420": "", "83f92f2b": " --build=npm ci"} {
+	for release, build := range map[string]string{"146d2420": "", "83f92f2b": " --build=npm ci", "edbc4de2": " --build=npm ci"} {
 		t.Run(release, func(t *testing.T) { readsPrograms(t, release, build) })
 	}
 }
