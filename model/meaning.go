@@ -33,6 +33,9 @@ const ObjectStore = "objects"
 // HTTP is the Op of an HTTP request. Its Key is "POST payments:80/charges", and the Note of its result "200 OK".
 const HTTP = "http"
 
+// NotServed is the Op of a [Note] that a server of the test has answered "not implemented". Its Key names the request.
+const NotServed = "not-served"
+
 // Meaning says what a call does, and where.
 type Meaning struct {
 	Sink  string // [ObjectStore], "POST payments:80", or the name of another call
@@ -62,6 +65,7 @@ func (e *Event) Meaning() Meaning {
 var storeActions = map[string]Action{
 	"put": Replaces, "putif": Replaces, "delete": Removes, "get": Reads, "list": Reads,
 	"create-upload": Reads, "upload-part": Reads, "abort-upload": Reads, // only the put at the end is visible
+	"list-uploads": Reads, "list-parts": Reads, "get-tags": Reads, "put-tags": Reads, // tags are not rows
 }
 
 func (e *Event) httpMeaning() Meaning {

@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -21,12 +22,12 @@ type Client string
 
 var _ tap.Store = Client("")
 
-// asked is a request. want is an error status that is a valid response to it.
+// asked is a request. want has the error statuses that are valid responses to it.
 type asked struct {
 	method, key, query string
 	body               []byte
 	header             http.Header
-	want               int
+	want               []int
 }
 
 func (c Client) do(ctx context.Context, r asked) (resp *http.Response, body []byte, err error) {
@@ -43,7 +44,7 @@ func (c Client) do(ctx context.Context, r asked) (resp *http.Response, body []by
 	}
 	defer resp.Body.Close()
 	body, err = io.ReadAll(resp.Body)
-	if err == nil && resp.StatusCode >= http.StatusMultipleChoices && resp.StatusCode != r.want {
+	if err == nil && resp.StatusCode >= http.StatusMultipleChoices && !slices.Contains(r.want, resp.StatusCode) {
 		err = fmt.Errorf("%s %s: %s", r.method, r.key, resp.Status)
 	}
 	return resp, body, err
@@ -67,9 +68,10 @@ func (c Client) PutIf(ctx context.Context, key string, body []byte, etag string)
 		header = http.Header{"If-Match": {`"` + etag + `"`}}
 	}
 	resp, _, err := c.do(ctx, asked{
-		method: http.MethodPut, key: key, body: body, header: header, want: http.StatusPreconditionFailed,
+		method: http.MethodPut, key: key, body: body, header: header,
+		want: []int{http.StatusPreconditionFailed, http.StatusNotFound},
 	})
-	if err != nil || resp.StatusCode == http.StatusPreconditionFailed {
+	if err != nil || resp.StatusCode != http.StatusOK {
 		return false, "", err
 	}
 	return true, tagOf(resp), nil
@@ -77,7 +79,7 @@ func (c Client) PutIf(ctx context.Context, key string, body []byte, etag string)
 
 // Get implements [tap.Store].
 func (c Client) Get(ctx context.Context, key string) ([]byte, string, error) {
-	resp, body, err := c.do(ctx, asked{method: http.MethodGet, key: key, want: http.StatusNotFound})
+	resp, body, err := c.do(ctx, asked{method: http.MethodGet, key: key, want: []int{http.StatusNotFound}})
 	if err == nil && resp.StatusCode == http.StatusNotFound {
 		err = fmt.Errorf("%s: %w", key, fs.ErrNotExist)
 	}
@@ -110,6 +112,6 @@ func (c Client) List(ctx context.Context, prefix, after string, limit int) (keys
 
 // Delete implements [tap.Store].
 func (c Client) Delete(ctx context.Context, key string) error {
-	_, _, err := c.do(ctx, asked{method: http.MethodDelete, key: key, want: http.StatusNotFound})
+	_, _, err := c.do(ctx, asked{method: http.MethodDelete, key: key, want: []int{http.StatusNotFound}})
 	return err
 }

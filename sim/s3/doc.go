@@ -1,9 +1,11 @@
-// Package s3 answers the requests of S3 clients from a [tap.Store]. The key of an object begins with its bucket:
+// Package s3 answers the requests of S3 clients from a [Store]. The key of an object begins with its bucket:
 // "lake/orders/1".
 //
 // This package is not for users of Hopcheck.
 //
-// What a client sees follows the API reference of Amazon S3. Versions, metadata, access rights and
-// everything else that is not about the bytes of objects is left out. Requests for it are answered
-// with NotImplemented, except that metadata sent with an object is ignored.
+// What a client sees follows the API reference of Amazon S3. Every bucket exists, and signatures are not checked.
+// Versions, access rights and the settings of buckets are left out. A request for them is answered with
+// NotImplemented, and noted in the history.
+//
+// Read handler.go first, which has the list of operations, and then boundary.go, which makes calls of them.
 package s3

@@ -4,7 +4,7 @@ import (
 	"encoding/xml"
 	"errors"
 	"fmt"
-	"io/fs"
+	"io"
 	"maps"
 	"net/http"
 	"net/url"
@@ -12,17 +12,19 @@ import (
 	"strings"
 	"time"
 
+	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
 // Handler is an S3 server for one process. It is safe for concurrent use if the store is. If the outcome of a call
 // to the store is unknown, it closes the connection without a response.
 type Handler struct {
+	// Store keeps attributes if it is a [Store]. A [tap.Objects] brings its own Life and Describe.
 	Store    tap.Store
 	Uploads  *Uploads     // all handlers of one store share them
 	Life     *tap.Life    // the process whose boundary the requests cross; nil: none
 	Describe tap.Describe // see [tap.NewObjects]
-	Modified time.Time    // the time of every object, default 2000-01-01
+	Modified time.Time    // the date of objects whose store keeps none, default 2000-01-01
 }
 
 // request is one request while it is answered.
@@ -30,7 +32,7 @@ type request struct {
 	Handler
 	*http.Request
 	w           http.ResponseWriter
-	objects     *tap.Objects // Store, with every call over the boundary
+	store       Store // its calls pass no boundary
 	query       url.Values
 	body        []byte
 	bucket, key string
@@ -39,13 +41,21 @@ type request struct {
 
 // ServeHTTP implements http.Handler.
 func (h Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	q := &request{Handler: h, Request: r, w: w, query: r.URL.Query()}
-	q.objects = tap.NewObjects(h.Life, h.Store, h.Describe)
+	if tapped, ok := h.Store.(*tap.Objects); ok && h.Life == nil {
+		h.Life, h.Store, h.Describe = tapped.Unwrap()
+	}
+	q := &request{Handler: h, Request: r.Clone(r.Context()), w: w, query: r.URL.Query(), store: bare{h.Store}}
+	if store, ok := h.Store.(Store); ok {
+		q.store = store
+	}
 	q.bucket, q.key = place(r)
 	q.path = q.bucket + "/" + q.key
-	var err error
-	if q.body, err = payload(r); err == nil {
+	err := q.receive()
+	if err == nil {
 		err = q.serve()
+	}
+	if errors.Is(err, errNotImplemented) && h.Life != nil {
+		h.Life.Note(model.Event{Kind: model.Note, Op: model.NotServed, Key: q.name()})
 	}
 	if no, ok := refused(err); ok {
 		w.Header().Set("Content-Type", "application/xml")
@@ -57,12 +67,33 @@ func (h Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
+// receive reads and checks the request.
+func (q *request) receive() (err error) {
+	if q.Header.Get("Expect") != "" { // net/http leaves this out for an empty body, which confuses some clients
+		q.w.WriteHeader(http.StatusContinue)
+	}
+	if q.body, err = payload(q.Request); err != nil {
+		return err
+	}
+	if sent := q.Header.Get("Content-MD5"); sent != "" && sent != checksum("md5", q.body) {
+		return errDigest
+	}
+	return q.presigned()
+}
+
 func (q *request) serve() error {
+	region, service := q.signedFor()
+	if service != "s3" && service != "s3express" { // AWS_ENDPOINT_URL leads all services here
+		return errNotImplemented
+	}
+	q.w.Header().Set("X-Amz-Bucket-Region", region)
 	switch q.operation() {
-	case "HEAD bucket", "PUT bucket": // every bucket is there
+	case "GET service":
+		return q.listBuckets()
+	case "HEAD service", "HEAD bucket", "PUT bucket": // every bucket is there
 		return nil
 	case "GET bucket location":
-		return q.answer("LocationConstraint", "", nil) // us-east-1
+		return q.answer("LocationConstraint", strings.TrimPrefix(region, firstRegion), nil)
 	case "GET bucket":
 		return q.list()
 	case "POST bucket delete":
@@ -70,50 +101,82 @@ func (q *request) serve() error {
 	case "GET object", "HEAD object":
 		return q.get()
 	case "PUT object":
-		return q.tag(q.put(q.objects, q.body))
-	case "PUT object X-Amz-Copy-Source":
+		return q.put()
+	case "PUT object copy":
 		return q.copy()
 	case "DELETE object":
-		return q.gone(q.objects.Delete(q.Context(), q.path))
+		return q.gone(q.remove(q.path, q.Header.Get("If-Match")))
+	case "GET object tagging":
+		return q.getTags()
+	case "PUT object tagging":
+		return q.putTags()
+	case "DELETE object tagging":
+		return q.gone(q.setTags(""))
 	case "POST object uploads":
 		return q.createUpload()
 	case "PUT object partNumber uploadId":
-		return q.uploadPart()
+		return q.stored(q.writePart(q.body))
+	case "PUT object partNumber uploadId copy":
+		return q.copyPart()
 	case "POST object uploadId":
 		return q.completeUpload()
 	case "DELETE object uploadId":
 		return q.abortUpload()
+	case "GET object uploadId":
+		return q.listParts()
+	case "GET bucket uploads":
+		return q.listUploads()
 	}
-	return refusal{http.StatusNotImplemented, "NotImplemented"}
+	return errNotImplemented
 }
 
 // details are the parameters that do not change which operation a request asks for.
 var details = []string{
 	"x-id", "list-type", "prefix", "delimiter", "max-keys", "continuation-token", "start-after",
-	"marker", "encoding-type", "fetch-owner",
+	"marker", "encoding-type", "fetch-owner", "max-uploads", "key-marker", "upload-id-marker", "max-parts",
+	"part-number-marker", "AWSAccessKeyId", "Signature", "Expires",
+}
+
+// decisive are headers that change what a request does, and that no operation here follows.
+var decisive = []string{
+	"x-amz-write-offset-bytes", "x-amz-if-match-size", "x-amz-if-match-last-modified-time", "x-amz-if-match-initiated-time",
 }
 
 // operation returns the method and all parameters that are not details. So serve refuses a request with an unknown
 // parameter: if it were ignored, a correct program could fail.
 func (q *request) operation() string {
 	op := q.Method + " object"
-	if q.key == "" {
+	if q.bucket == "" {
+		op = q.Method + " service"
+	} else if q.key == "" {
 		op = q.Method + " bucket"
 	}
+	add := func(word string, applies bool) {
+		if applies {
+			op += " " + word
+		}
+	}
+	reads := q.Method == http.MethodGet || q.Method == http.MethodHead
 	for _, name := range slices.Sorted(maps.Keys(q.query)) {
-		// Every object is read as one part.
-		whole := name == "partNumber" && q.query.Get(name) == "1" && q.Method != http.MethodPut
-		if !whole && !slices.Contains(details, name) {
-			op += " " + name
-		}
+		whole := name == "partNumber" && q.query.Get(name) == "1" && reads // every object is read as one part
+		add(name, !whole && !slices.Contains(details, name) && !strings.HasPrefix(name, "response-"))
 	}
-	for name := range q.Header {
-		if strings.HasPrefix(name, "X-Amz-Copy-Source") ||
-			name == "If-Match" && q.Method == http.MethodDelete {
-			op += " " + name
-		}
+	for _, name := range decisive {
+		add(name, q.Header.Get(name) != "")
 	}
+	add("copy", q.Header.Get(copySource) != "")
+	add("versionId", strings.Contains(q.Header.Get(copySource), "?versionId="))
+	add("If-None-Match", !reads && q.Header.Get("If-None-Match") != "" && !q.condition().Absent)
+	add(q.algorithm(), q.algorithm() != "" && algorithms[q.algorithm()] == nil)
 	return op
+}
+
+// name returns what a user is told about a request that is not served.
+func (q *request) name() string {
+	if _, service := q.signedFor(); service != "s3" {
+		return fmt.Sprintf("the service %q of AWS", service)
+	}
+	return fmt.Sprintf("the request %q of S3", q.operation())
 }
 
 // place returns the bucket and the key. The bucket is in the path or in the host name: "lake.s3.example.com".
@@ -132,19 +195,15 @@ func (q *request) answer(name string, value any, err error) error {
 		return err
 	}
 	q.w.Header().Set("Content-Type", "application/xml")
-	return xml.NewEncoder(q.w).EncodeElement(value, xml.StartElement{Name: xml.Name{Local: name}})
-}
-
-// tag writes an entity tag, unless err is not nil.
-func (q *request) tag(etag string, err error) error {
-	if err == nil {
-		q.w.Header().Set("ETag", quoted(etag))
+	if _, err := io.WriteString(q.w, xml.Header); err != nil {
+		return err
 	}
-	return err
+	root := xml.Name{Space: "http://s3.amazonaws.com/doc/2006-03-01/", Local: name}
+	return xml.NewEncoder(q.w).EncodeElement(value, xml.StartElement{Name: root})
 }
 
-// quoted returns an entity tag with one pair of quotes. That of a real store has them already.
-func quoted(etag string) string { return `"` + strings.Trim(etag, `"`) + `"` }
+// parse reads the XML of the request, and reports whether it is valid.
+func (q *request) parse(into any) bool { return xml.Unmarshal(q.body, into) == nil }
 
 // gone writes the answer to a deletion, unless err is not nil.
 func (q *request) gone(err error) error {
@@ -152,43 +211,4 @@ func (q *request) gone(err error) error {
 		q.w.WriteHeader(http.StatusNoContent)
 	}
 	return err
-}
-
-// refusal is an error that S3 answers with.
-type refusal struct {
-	status int
-	code   string
-}
-
-// Error implements error.
-func (r refusal) Error() string { return "s3: " + r.code }
-
-// Refusal makes the outcome in the history "not-done", see [tap.Call].
-func (r refusal) Refusal() string { return r.code }
-
-// scheduled has the errors that a schedule can give as the result of a call, by their names there.
-var scheduled = map[string]string{
-	"unavailable":  "ServiceUnavailable",
-	"throttled":    "SlowDown",
-	"internal":     "InternalError",
-	"conflict":     "ConditionalRequestConflict",
-	"precondition": "PreconditionFailed",
-	"denied":       "AccessDenied",
-	"invalid":      "InvalidRequest",
-}
-
-// refused returns the S3 error for err, and false if the client gets no response.
-func refused(err error) (no refusal, ok bool) {
-	var r *tap.Refused
-	if errors.Is(err, fs.ErrNotExist) {
-		return refusal{http.StatusNotFound, "NoSuchKey"}, true
-	}
-	if errors.As(err, &r) {
-		code, ok := scheduled[r.Code]
-		if r.Status() == http.StatusTooManyRequests { // S3 does not use this status
-			return refusal{http.StatusServiceUnavailable, code}, ok
-		}
-		return refusal{r.Status(), code}, ok
-	}
-	return no, errors.As(err, &no)
 }

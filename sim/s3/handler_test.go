@@ -2,6 +2,7 @@ package s3_test
 
 import (
 	"context"
+	"crypto/md5"
 	"fmt"
 	"net/http/httptest"
 	"strings"
@@ -21,7 +22,12 @@ func parts(bodies ...string) string {
 	return "<CompleteMultipartUpload>" + b.String() + "</CompleteMultipartUpload>"
 }
 
-func tag(body string) string { return tap.Digest([]byte(body)) }
+func tag(body string) string { return fmt.Sprintf("%x", md5.Sum([]byte(body))) }
+
+// joined returns the entity tag of an object of two parts.
+func joined(first, second string) string {
+	return tag(fmt.Sprintf("%s%s", md5.Sum([]byte(first)), md5.Sum([]byte(second)))) + "-2"
+}
 
 // TestUploads: an object is there once its upload is complete, and an upload completes once.
 func TestUploads(t *testing.T) {
@@ -41,11 +47,11 @@ func TestUploads(t *testing.T) {
 		{"GET /lake?list-type=2", "", 200, "<KeyCount>0</KeyCount>"},
 		{"POST /lake/k?uploadId=1", parts(large, "a"), 400, "InvalidPart"},
 		{"POST /lake/k?uploadId=1", twice, 400, "InvalidPartOrder"},
-		{"POST /lake/k?uploadId=1", parts(large, "b"), 200, tag(large + "b")},
+		{"POST /lake/k?uploadId=1", parts(large, "b"), 200, joined(large, "b")},
 		{"GET /lake/k", "", 200, "xb"},
 
 		{"PUT /lake/k", "newer", 200, ""},
-		{"POST /lake/k?uploadId=1", parts(large, "b"), 200, tag(large + "b")}, // again
+		{"POST /lake/k?uploadId=1", parts(large, "b"), 200, joined(large, "b")}, // again
 		{"GET /lake/k", "", 200, "newer"},
 		{"DELETE /lake/k?uploadId=1", "", 404, "NoSuchUpload"},
 
@@ -58,7 +64,7 @@ func TestUploads(t *testing.T) {
 		{"POST /lake/k?uploadId=3", parts("c"), 404, "NoSuchUpload"},
 		{"GET /lake/k", "", 200, "newer"},
 
-		{"GET /lake/k?uploadId=2", "", 501, "NotImplemented"},
+		{"GET /lake/k?versionId=2", "", 501, "NotImplemented"},
 		{"GET /lake/k?partNumber=2", "", 501, "NotImplemented"},
 		{"DELETE /lake", "", 501, "NotImplemented"},
 	} {

@@ -2,74 +2,155 @@ package s3
 
 import (
 	"cmp"
-	"errors"
-	"io/fs"
+	"context"
+	"encoding/hex"
+	"net/url"
 	"strconv"
 	"strings"
-	"time"
 )
+
+// mostKeys is the limit for one listing, and for one deletion.
+const mostKeys = 1000
+
+// page is one page of a listing. Its keys are those of the store.
+type page struct {
+	prefix, delimiter string
+	last              string // the key or folder after which the listing goes on
+	room              int
+	objects           []Object
+	folders           []string
+	more              bool
+}
+
+// folderOf returns the common prefix that stands for a key, or "".
+func (p *page) folderOf(key string) string {
+	rest, below := strings.CutPrefix(key, p.prefix)
+	if name, _, found := strings.Cut(rest, p.delimiter); below && found && p.delimiter != "" {
+		return p.prefix + name + p.delimiter
+	}
+	return ""
+}
+
+func (p *page) next(ctx context.Context, store Store, limit int) ([]Object, error) {
+	after := p.last
+	if folder := p.folderOf(after); folder != "" {
+		after = folder + "\U0010ffff"
+	}
+	return store.Scan(ctx, p.prefix, after, limit)
+}
+
+// fill reads the page, and returns the keys that it has seen.
+func (p *page) fill(ctx context.Context, store Store) (keys []string, err error) {
+	for full := true; full && p.room > 0; { // a folder takes the room of one key
+		found, err := p.next(ctx, store, p.room)
+		if err != nil {
+			return nil, err
+		}
+		full, keys = len(found) == p.room, append(keys, keysOf(found)...)
+		for _, o := range found {
+			if folder := p.folderOf(o.Key); folder == "" {
+				p.objects, p.last, p.room = append(p.objects, o), o.Key, p.room-1
+			} else if folder != p.last {
+				p.folders, p.last, p.room = append(p.folders, folder), folder, p.room-1
+			}
+		}
+	}
+	if len(keys) == 0 {
+		return nil, nil
+	}
+	rest, err := p.next(ctx, store, 1)
+	p.more = len(rest) > 0
+	return keys, err
+}
 
 // listing is the response to both versions of ListObjects.
 type listing struct {
-	Name, Prefix, Delimiter string
-	KeyCount, MaxKeys       int
-	IsTruncated             bool
-	NextMarker              string `xml:",omitempty"`
-	NextContinuationToken   string `xml:",omitempty"`
-	Contents                []object
-	CommonPrefixes          []struct{ Prefix string }
+	Name, Prefix                        string
+	Delimiter, EncodingType, StartAfter string `xml:",omitempty"`
+	Marker, ContinuationToken           *string
+	NextMarker, NextContinuationToken   string `xml:",omitempty"`
+	KeyCount, MaxKeys                   int
+	IsTruncated                         bool
+	Contents                            []listed
+	CommonPrefixes                      []struct{ Prefix string }
 }
 
-type object struct {
-	Key          string
-	LastModified time.Time
-	ETag         string
-	Size         int
+type listed struct {
+	Key, LastModified, ETag, StorageClass string
+	Size                                  int
 }
 
 func (q *request) list() error {
-	l := listing{
-		Name: q.bucket, Prefix: q.query.Get("prefix"), Delimiter: q.query.Get("delimiter"),
-		MaxKeys: 1000,
+	limit, err := q.number("max-keys", mostKeys)
+	token, tokenErr := hex.DecodeString(q.query.Get("continuation-token"))
+	if err != nil || tokenErr != nil {
+		return errArgument
 	}
-	if n, err := strconv.Atoi(q.query.Get("max-keys")); err == nil {
-		l.MaxKeys = min(n, l.MaxKeys)
+	limit = min(limit, mostKeys)
+	p := page{
+		prefix: q.path + q.query.Get("prefix"), delimiter: q.query.Get("delimiter"), room: limit,
+		last: q.path + cmp.Or(string(token), q.query.Get("start-after"), q.query.Get("marker")),
 	}
-	after := cmp.Or(
-		q.query.Get("continuation-token"), q.query.Get("start-after"), q.query.Get("marker"))
-	keys, err := q.objects.List(q.Context(), q.path+l.Prefix, q.path+after, l.MaxKeys)
-	if err != nil {
+	if _, err := q.across(&call{page: &p}).List(q.Context(), p.prefix, p.last, limit); err != nil {
 		return err
 	}
-	for _, path := range keys {
-		key := strings.TrimPrefix(path, q.path)
-		dir, _, found := strings.Cut(key[len(l.Prefix):], l.Delimiter)
-		if found && l.Delimiter != "" {
-			dir = l.Prefix + dir + l.Delimiter
-			if end := dir + "\U0010ffff"; after != end { // the next page begins after all its keys
-				after = end
-				l.CommonPrefixes = append(l.CommonPrefixes, struct{ Prefix string }{dir})
-			}
-			continue
-		}
-		after = key
-		// Only the listing is a call over the boundary, so the rest is read from the store itself.
-		body, etag, err := q.Store.Get(q.Context(), path)
-		if err == nil {
-			l.Contents = append(l.Contents, object{key, q.modified(), quoted(etag), len(body)})
-		} else if !errors.Is(err, fs.ErrNotExist) { // deleted since it was listed
-			return err
-		}
+	l := listing{
+		Name: q.bucket, Prefix: q.shown(p.prefix), Delimiter: q.encoded(p.delimiter),
+		EncodingType: q.query.Get("encoding-type"), StartAfter: q.encoded(q.query.Get("start-after")),
+		KeyCount: limit - p.room, MaxKeys: limit, IsTruncated: p.more,
 	}
-	if len(keys) > 0 {
-		more, err := q.Store.List(q.Context(), q.path+l.Prefix, q.path+after, 1)
-		if err != nil {
-			return err
-		}
-		if l.IsTruncated = len(more) > 0; l.IsTruncated {
-			l.NextMarker, l.NextContinuationToken = after, after
-		}
+	if q.query.Has("continuation-token") {
+		l.ContinuationToken = new(q.query.Get("continuation-token"))
 	}
-	l.KeyCount = len(l.Contents) + len(l.CommonPrefixes)
+	if q.query.Get("list-type") != "2" {
+		if l.Marker = new(q.encoded(q.query.Get("marker"))); p.more {
+			l.NextMarker = q.shown(p.last)
+		}
+	} else if p.more {
+		l.NextContinuationToken = hex.EncodeToString([]byte(p.last[len(q.path):]))
+	}
+	for _, o := range p.objects {
+		l.Contents = append(l.Contents, listed{q.shown(o.Key), stamp(q.dateOf(o)), quoted(o.ETag), "STANDARD", o.Size})
+	}
+	for _, folder := range p.folders {
+		l.CommonPrefixes = append(l.CommonPrefixes, struct{ Prefix string }{q.shown(folder)})
+	}
 	return q.answer("ListBucketResult", l, nil)
+}
+
+// listBuckets names those that have objects.
+func (q *request) listBuckets() error {
+	p := page{delimiter: "/", room: mostKeys}
+	if _, err := q.across(&call{page: &p}).List(q.Context(), q.path, "", p.room); err != nil {
+		return err
+	}
+	type bucket struct{ Name, CreationDate string }
+	var all struct{ Buckets struct{ Bucket []bucket } }
+	for _, folder := range p.folders {
+		if !strings.HasPrefix(folder, "_") { // no bucket has such a name, so the test uses it for its own objects
+			all.Buckets.Bucket = append(all.Buckets.Bucket, bucket{strings.TrimSuffix(folder, "/"), stamp(q.dateOf(Object{}))})
+		}
+	}
+	return q.answer("ListAllMyBucketsResult", all, nil)
+}
+
+// number returns a parameter that must not be negative.
+func (q *request) number(name string, otherwise int) (int, error) {
+	n, err := strconv.Atoi(cmp.Or(q.query.Get(name), strconv.Itoa(otherwise)))
+	if err != nil || n < 0 {
+		return 0, errArgument
+	}
+	return n, nil
+}
+
+// shown returns a key of the store as a listing of its bucket has it.
+func (q *request) shown(key string) string { return q.encoded(key[len(q.path):]) }
+
+var asInPath = strings.NewReplacer("%2F", "/", "+", "%20")
+
+func (q *request) encoded(text string) string {
+	if q.query.Get("encoding-type") == "url" {
+		return asInPath.Replace(url.QueryEscape(text))
+	}
+	return text
 }

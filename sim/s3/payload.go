@@ -11,7 +11,7 @@ import (
 
 // payload returns the bytes of an object. Clients may cut them into signed chunks: see "Signature Calculations for
 // the Authorization Header: Transferring Payload in Multiple Chunks" in the API reference. Signatures are not
-// checked.
+// checked. A checksum that follows the chunks is added to the headers.
 func payload(r *http.Request) ([]byte, error) {
 	chunked := strings.Contains(r.Header.Get("Content-Encoding"), "aws-chunked") ||
 		strings.HasPrefix(r.Header.Get("X-Amz-Content-Sha256"), "STREAMING-")
@@ -30,7 +30,12 @@ func payload(r *http.Request) ([]byte, error) {
 			return nil, fmt.Errorf("reading a chunk of an object: %w", err)
 		}
 		if n == 0 {
-			_, err = io.Copy(io.Discard, in) // checksums
+			trailer, err := io.ReadAll(in)
+			for line := range strings.Lines(string(trailer)) {
+				if name, value, ok := strings.Cut(line, ":"); ok {
+					r.Header.Set(name, strings.TrimSpace(value))
+				}
+			}
 			return body, err
 		}
 		chunk := make([]byte, n+2) // with the end of the line

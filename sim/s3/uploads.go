@@ -1,143 +1,174 @@
 package s3
 
 import (
-	"encoding/xml"
+	"cmp"
+	"context"
 	"errors"
+	"fmt"
+	"io/fs"
 	"net/http"
 	"strconv"
 	"strings"
-	"sync"
 
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
-// Uploads are the multipart uploads to one store. They survive the processes that began them, and
-// are not visible before they are completed. The zero value is ready to use. It is safe for
-// concurrent use.
-type Uploads struct {
-	mu  sync.Mutex
-	all []*upload // the id of the first is 1
-}
+const (
+	minPart   = 5 << 20 // the smallest size of every part but the last, in bytes
+	mostParts = 10000
+)
 
-type upload struct {
-	parts map[int][]byte // by number
-	over  bool           // completed or aborted
-	etag  string         // of the object, if completed
-}
-
-// errNoUpload is the answer for an upload that does not exist, or is over.
-var errNoUpload = refusal{http.StatusNotFound, "NoSuchUpload"}
-
-// upload returns the upload that the request names, nil if it does not exist.
-func (q *request) upload() *upload {
-	q.Uploads.mu.Lock()
-	defer q.Uploads.mu.Unlock()
-	id, err := strconv.Atoi(q.query.Get("uploadId"))
-	if err != nil || id < 1 || id > len(q.Uploads.all) {
-		return nil
+// upload returns the one that the request names.
+func (q *request) upload(ctx context.Context) (upload, error) {
+	up, err := q.Uploads.find(ctx, q.query.Get("uploadId"))
+	if err == nil && up.Key != q.path {
+		err = errNoUpload
 	}
-	return q.Uploads.all[id-1]
+	return up, err
 }
 
-// step calls do, which changes an upload, as one call over the boundary. do returns an id or an
-// entity tag.
-func (q *request) step(
-	op string, body []byte, up *upload, do func() (string, error),
-) (string, error) {
-	path := q.path
-	if number := q.query.Get("partNumber"); number != "" {
-		path += "#" + number // parallel calls need different keys, or their order would not repeat
-	}
-	return q.objects.Write(q.Context(), op, path, body, func() (string, error) {
+// withUpload is a step that needs an open upload.
+func (q *request) withUpload(op string, body []byte, do func(context.Context, upload) (string, error)) error {
+	_, err := q.step(op, body, func(ctx context.Context) (string, error) {
 		q.Uploads.mu.Lock()
 		defer q.Uploads.mu.Unlock()
-		if up == nil || up.over {
-			return "", errNoUpload
+		up, err := q.upload(ctx)
+		if err != nil || up.closed {
+			return "", cmp.Or[error](err, errNoUpload)
 		}
-		return do()
+		return do(ctx, up)
 	})
+	return err
 }
 
 func (q *request) createUpload() error {
-	up := &upload{parts: make(map[int][]byte)}
-	id, err := q.step("create-upload", nil, up, func() (string, error) {
-		q.Uploads.all = append(q.Uploads.all, up)
-		return strconv.Itoa(len(q.Uploads.all)), nil
+	up := upload{Key: q.path, Began: now(), Header: q.attributes(), Algorithm: q.algorithm()}
+	if up.Algorithm != "" {
+		if up.ChecksumType = cmp.Or(q.Header.Get(checksumType), composite); up.Algorithm == "crc64nvme" {
+			up.ChecksumType = fullObject
+		}
+		q.w.Header().Set(checksumPrefix+"algorithm", strings.ToUpper(up.Algorithm))
+		q.w.Header().Set(checksumType, up.ChecksumType)
+	}
+	id, err := q.step("create-upload", nil, func(ctx context.Context) (_ string, err error) {
+		if up.ID, err = q.Uploads.newID(ctx); err != nil {
+			return "", err
+		}
+		return strconv.Itoa(up.ID), q.Uploads.save(ctx, openUploads, up)
 	})
 	return q.answer("InitiateMultipartUploadResult", struct {
-		ID string `xml:"UploadId"`
-	}{id}, err)
+		Bucket, Key string
+		ID          string `xml:"UploadId"`
+	}{q.bucket, q.key, id}, err)
 }
 
-func (q *request) uploadPart() error {
-	up := q.upload()
-	return q.tag(q.step("upload-part", q.body, up, func() (string, error) {
-		number, err := strconv.Atoi(q.query.Get("partNumber"))
-		up.parts[number] = q.body
-		return tap.Digest(q.body), err
-	}))
+// copyPart is two calls over the boundary, like copy.
+func (q *request) copyPart() error {
+	o, err := q.source()
+	if err != nil {
+		return err
+	}
+	if asked := q.Header.Get(copySource + "-Range"); asked != "" {
+		from, to, ok := span(asked, len(o.Body))
+		if !ok || from >= to || to > len(o.Body) {
+			return errArgument
+		}
+		o.Body = o.Body[from:to]
+	}
+	o, err = q.writePart(o.Body)
+	return q.answer("CopyPartResult", resultOf(o), err)
+}
+
+func (q *request) writePart(body []byte) (Object, error) {
+	number, err := q.number("partNumber", 0)
+	if err != nil || number < 1 || number > mostParts {
+		return Object{}, errArgument
+	}
+	o := Object{Body: body, Modified: now(), Header: make(map[string]string)}
+	err = q.withUpload("upload-part", body, func(ctx context.Context, up upload) (_ string, err error) {
+		addChecksum(o, cmp.Or(q.algorithm(), up.Algorithm))
+		if err := q.verify(o); err != nil {
+			return "", err
+		}
+		o.Key = up.part(number)
+		o.ETag, err = q.Uploads.store().Write(ctx, o, Condition{})
+		return tap.Digest(body), err
+	})
+	if err != nil {
+		return Object{}, err
+	}
+	return o, nil
 }
 
 func (q *request) abortUpload() error {
-	up := q.upload()
-	_, err := q.step("abort-upload", nil, up, func() (string, error) {
-		up.over = true
-		return "", nil
-	})
-	return q.gone(err)
+	return q.gone(q.withUpload("abort-upload", nil, func(ctx context.Context, up upload) (string, error) {
+		return "", q.Uploads.close(ctx, up)
+	}))
 }
 
 // completeUpload puts the object. If a client repeats the request because it got no response, it gets the same one
 // again, and the object is not put again.
 func (q *request) completeUpload() error {
-	var asked struct{ Part []part }
-	if err := xml.Unmarshal(q.body, &asked); err != nil {
-		return err
-	}
-	up := q.upload()
-	body, err := q.join(up, asked.Part)
+	o, err := q.join()
 	if err != nil {
 		return err
 	}
-	etag, err := q.step("put", body, up, func() (etag string, err error) {
-		etag, err = q.put(q.Store, body)
-		up.over, up.etag = err == nil, etag
-		return etag, err
-	})
-	if errors.Is(err, errNoUpload) && up.etag != "" {
-		etag, err = up.etag, nil
-	}
-	return q.answer("CompleteMultipartUploadResult",
-		struct{ Bucket, Key, ETag string }{q.bucket, q.key, quoted(etag)}, err)
-}
-
-// part names an uploaded part in the request that completes the upload.
-type part struct {
-	PartNumber int
-	ETag       string
-}
-
-// minPart is the smallest size of every part but the last, in bytes.
-const minPart = 5 << 20
-
-// join returns the bytes of the object that the parts make.
-func (q *request) join(up *upload, parts []part) (body []byte, err error) {
-	if up == nil {
-		return nil, errNoUpload
-	}
-	q.Uploads.mu.Lock()
-	defer q.Uploads.mu.Unlock()
-	for i, p := range parts {
-		bytes, ok := up.parts[p.PartNumber]
-		switch {
-		case !ok || strings.Trim(p.ETag, `"`) != tap.Digest(bytes):
-			return nil, refusal{http.StatusBadRequest, "InvalidPart"}
-		case i > 0 && p.PartNumber <= parts[i-1].PartNumber:
-			return nil, refusal{http.StatusBadRequest, "InvalidPartOrder"}
-		case i < len(parts)-1 && len(bytes) < minPart:
-			return nil, refusal{http.StatusBadRequest, "EntityTooSmall"}
+	condition := q.condition()
+	err = q.withUpload("put", o.Body, func(ctx context.Context, up upload) (_ string, err error) {
+		switch up.ETag, err = q.store.Write(ctx, o, condition); {
+		case errors.Is(err, fs.ErrNotExist):
+			return "", errNoKey // a refusal, so that the outcome is "not-done"
+		case errors.Is(err, ErrCondition):
+			return "", &tap.Refused{Code: "precondition"}
+		case err != nil:
+			return "", err
 		}
-		body = append(body, bytes...)
+		return recorded(q.store, up.ETag), q.Uploads.close(ctx, up)
+	})
+	if err != nil && !errors.Is(err, errNoUpload) {
+		return err
 	}
-	return body, nil
+	up, err := q.upload(q.Context())
+	if err == nil && up.ETag == "" { // it was aborted
+		err = errNoUpload
+	}
+	return q.answer("CompleteMultipartUploadResult", struct {
+		Location, Bucket, Key, ETag string
+		Checksum                    []element
+	}{"http://" + q.Host + q.URL.EscapedPath(), q.bucket, q.key, quoted(up.ETag), checksumElements(o)}, err)
+}
+
+// join returns the object that the parts in the request make.
+func (q *request) join() (Object, error) {
+	var asked struct{ Part []part }
+	if !q.parse(&asked) || len(asked.Part) == 0 {
+		return Object{}, errXML
+	}
+	up, err := q.upload(q.Context())
+	if err != nil {
+		return Object{}, err
+	}
+	o := Object{Key: q.path, Header: up.Header}
+	var parts []Object
+	for i, p := range asked.Part {
+		kept, err := q.Uploads.store().Read(q.Context(), up.part(p.PartNumber))
+		switch {
+		case err != nil && !errors.Is(err, fs.ErrNotExist):
+			return o, err
+		case err != nil || unquoted(p.ETag) != kept.ETag:
+			return o, refusal{http.StatusBadRequest, "InvalidPart"}
+		case i > 0 && p.PartNumber <= asked.Part[i-1].PartNumber:
+			return o, refusal{http.StatusBadRequest, "InvalidPartOrder"}
+		case i < len(asked.Part)-1 && kept.Size < minPart:
+			return o, refusal{http.StatusBadRequest, "EntityTooSmall"}
+		}
+		parts, o.Body = append(parts, kept), append(o.Body, kept.Body...)
+	}
+	o.ETag = fmt.Sprint(etagOf(sums("md5", parts)), "-", len(parts))
+	if up.ChecksumType == composite {
+		addComposite(o, up.Algorithm, parts)
+	} else {
+		addChecksum(o, up.Algorithm)
+	}
+	return o, q.verify(o)
 }

@@ -12,7 +12,10 @@ import (
 // decisive are the requests that commit offsets or append records. Calls are decisive except those in reading.
 var (
 	decisive = []string{"EndTxn", "OffsetCommit", "Produce", "TxnOffsetCommit"}
-	reading  = []string{"get", "list", "after", "begin", "sql-begin", "sql-select", "mongo-find", "mongo-aggregate"}
+	reading  = []string{
+		"get", "list", "get-tags", "list-uploads", "list-parts",
+		"after", "begin", "sql-begin", "sql-select", "mongo-find", "mongo-aggregate",
+	}
 )
 
 // Decides reports whether an event is a commit or a write that a process sends.

@@ -47,6 +47,9 @@ func NewObjects(life *Life, store Store, describe Describe) *Objects {
 	return &Objects{life: life, store: store, describe: describe}
 }
 
+// Unwrap returns the arguments of [NewObjects], for a server that makes its own calls over the same boundary.
+func (o *Objects) Unwrap() (*Life, Store, Describe) { return o.life, o.store, o.describe }
+
 // Put is [Store.Put] through the boundary.
 func (o *Objects) Put(ctx context.Context, key string, body []byte) (etag string, err error) {
 	return o.Write(ctx, "put", key, body, func() (string, error) {
