@@ -2,6 +2,7 @@ package sim_test
 
 import (
 	"context"
+	"crypto/md5"
 	"fmt"
 	"io"
 	"net/http"
@@ -10,7 +11,6 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
-	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
 // ask sends a request to S3 and returns the answer, or how it went wrong.
@@ -32,7 +32,7 @@ func ask(method, path, body string) string {
 // TestUploadOutlives has a process die between the parts of an upload and its end. The next life
 // completes it, and again as it gets no answer.
 func TestUploadOutlives(t *testing.T) {
-	const complete = "<CompleteMultipartUpload><Part><PartNumber>1</PartNumber><ETag>%s</ETag>" +
+	const complete = "<CompleteMultipartUpload><Part><PartNumber>1</PartNumber><ETag>%x</ETag>" +
 		"</Part></CompleteMultipartUpload>"
 	var answers []string
 	w := sim.World{
@@ -45,7 +45,7 @@ func TestUploadOutlives(t *testing.T) {
 			answers = []string{ask("GET", "lake/k", "")}
 			for range 2 {
 				answers = append(answers, ask("POST", "lake/k?uploadId=1",
-					fmt.Sprintf(complete, tap.Digest([]byte("body")))))
+					fmt.Sprintf(complete, md5.Sum([]byte("body")))))
 			}
 			return nil
 		}}},

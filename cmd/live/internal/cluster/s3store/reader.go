@@ -76,6 +76,7 @@ type download struct {
 
 	io.ReadCloser
 	etag *string
+	last *s3.GetObjectOutput
 	done int64 // bytes
 }
 
@@ -88,7 +89,7 @@ func (d *download) request() error {
 	if err != nil {
 		return d.store.failed("get", d.key, err)
 	}
-	d.ReadCloser, d.etag = out.Body, out.ETag
+	d.ReadCloser, d.etag, d.last = out.Body, out.ETag, out
 	if out.ContentRange == nil { // the whole object
 		_, err = io.CopyN(io.Discard, out.Body, d.done)
 	}

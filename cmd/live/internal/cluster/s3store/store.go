@@ -17,6 +17,8 @@ import (
 	awshttp "github.com/aws/aws-sdk-go-v2/aws/transport/http"
 	"github.com/aws/aws-sdk-go-v2/service/s3"
 	"github.com/aws/aws-sdk-go-v2/service/s3/types"
+
+	served "github.com/hopcheck/hopcheck/sim/s3"
 )
 
 // Config says where the objects are.
@@ -194,15 +196,21 @@ func (s *Store) head(ctx context.Context, key string) (string, error) {
 
 // Get returns the object and its entity tag, or an error that is fs.ErrNotExist.
 func (s *Store) Get(ctx context.Context, key string) (body []byte, etag string, err error) {
+	body, out, err := s.get(ctx, key)
+	if err != nil {
+		return nil, "", err
+	}
+	return body, aws.ToString(out.ETag), nil
+}
+
+func (s *Store) get(ctx context.Context, key string) ([]byte, *s3.GetObjectOutput, error) {
 	d := &download{ctx: ctx, store: s, key: key}
 	if err := d.request(); err != nil {
-		return nil, "", err
+		return nil, nil, err
 	}
 	defer func() { _ = d.Close() }() // the body that it has by then
-	if body, err = io.ReadAll(d); err != nil {
-		return nil, "", err
-	}
-	return body, aws.ToString(d.etag), nil
+	body, err := io.ReadAll(d)
+	return body, d.last, err
 }
 
 // mostKeys is what S3 returns for one listing at most.
@@ -211,36 +219,52 @@ const mostKeys = 1000
 // List returns up to limit keys with the prefix that sort after the given one, in
 // the order of their bytes. More than a thousand take several requests, between
 // which the store may change.
-func (s *Store) List(ctx context.Context, prefix, after string, limit int) ([]string, error) {
+func (s *Store) List(ctx context.Context, prefix, after string, limit int) (keys []string, err error) {
+	found, err := s.Scan(ctx, prefix, after, limit)
+	for _, o := range found {
+		keys = append(keys, o.Key)
+	}
+	return keys, err
+}
+
+// Scan implements [served.Store].
+func (s *Store) Scan(ctx context.Context, prefix, after string, limit int) (found []served.Object, _ error) {
 	in := &s3.ListObjectsV2Input{Bucket: s.bucket, Prefix: s.key(prefix), MaxKeys: aws.Int32(int32(min(limit, mostKeys)))}
 	if after != "" {
 		in.StartAfter = s.key(after)
 	}
-	var keys []string
-	for pages := s3.NewListObjectsV2Paginator(s.client, in); len(keys) < limit && pages.HasMorePages(); {
+	for pages := s3.NewListObjectsV2Paginator(s.client, in); len(found) < limit && pages.HasMorePages(); {
 		page, err := pages.NextPage(ctx, s.reading)
-		if err == nil && len(keys)+len(page.Contents) < limit && aws.ToBool(page.IsTruncated) && !pages.HasMorePages() {
+		if err == nil && len(found)+len(page.Contents) < limit && aws.ToBool(page.IsTruncated) && !pages.HasMorePages() {
 			err = errors.New("the listing is cut off, and has no continuation token")
 		}
 		if err != nil {
 			return nil, s.failed("list", prefix, err)
 		}
-		for _, o := range page.Contents[:min(len(page.Contents), limit-len(keys))] {
-			keys = append(keys, strings.TrimPrefix(aws.ToString(o.Key), s.config.Prefix))
+		for _, o := range page.Contents[:min(len(page.Contents), limit-len(found))] {
+			found = append(found, served.Object{
+				Key: strings.TrimPrefix(aws.ToString(o.Key), s.config.Prefix), Size: int(aws.ToInt64(o.Size)),
+				ETag: unquoted(o.ETag), Modified: aws.ToTime(o.LastModified),
+			})
 		}
 	}
-	return keys, nil
+	return found, nil
 }
 
 // Delete removes the object. An object that does not exist is no error. Errors are those of [Store.Put].
 func (s *Store) Delete(ctx context.Context, key string) error {
+	return s.Remove(ctx, key, served.Condition{})
+}
+
+// Remove implements [served.Store].
+func (s *Store) Remove(ctx context.Context, key string, c served.Condition) error {
 	ctx, cancel := context.WithTimeout(ctx, s.config.Patience)
 	defer cancel()
-	_, err := s.client.DeleteObject(ctx, &s3.DeleteObjectInput{Bucket: s.bucket, Key: s.key(key)})
-	if err = s.failed("delete", key, err); errors.Is(err, fs.ErrNotExist) {
+	_, err := s.client.DeleteObject(ctx, &s3.DeleteObjectInput{Bucket: s.bucket, Key: s.key(key), IfMatch: match(c)})
+	if err = s.failed("delete", key, err); errors.Is(err, fs.ErrNotExist) && c.Match == "" {
 		return nil
 	}
-	return err
+	return conditional(err)
 }
 
 func (s *Store) doubt(key string) string {

@@ -17,6 +17,7 @@ import (
 	msk "github.com/twmb/franz-go/pkg/sasl/aws"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/s3store"
+	served "github.com/hopcheck/hopcheck/sim/s3"
 )
 
 const (
@@ -70,6 +71,17 @@ func (t Target) bucket(prefix string) (*s3store.Store, error) {
 		return nil, errors.New("opening the object store: a run without a prefix would be all of the bucket")
 	}
 	return t.open(prefix, 0)
+}
+
+// Uploads returns the unfinished multipart uploads of a run. Our own store keeps them for all processes, in a second
+// bucket. With a real one, each process has its own.
+func (t Target) Uploads() (*served.Uploads, error) {
+	if t.variable(ownStoreName) == "" {
+		return new(served.Uploads), nil
+	}
+	t.Bucket = "uploads"
+	store, err := t.open("", 0)
+	return &served.Uploads{Shared: store}, err
 }
 
 // open opens the bucket. attempts is the default for reads; 0 for that of the SDK.
