@@ -20,6 +20,12 @@ var ErrLimit = errors.New("over the limit")
 // ErrText is the cause of an error if [Query.Raw] meets a line in no known format.
 var ErrText = errors.New("text in no known format")
 
+// ErrUnsupported is the cause of an error if the data may be intact, but has a format or codec that is not read.
+var ErrUnsupported = errors.New("not supported")
+
+// ErrImport is the cause of an error if the data needs a subpackage that the program does not import.
+var ErrImport = errors.New("add: import")
+
 // Decoder reads rows. The zero value works, and it is safe for concurrent use.
 type Decoder struct {
 	// Formats are tried before all others.
@@ -66,6 +72,17 @@ type Query struct {
 	// which only brackets and quotes are checked. All cells of CSV are strings. Any other line is an error.
 	// A row is valid only until yield returns.
 	Raw bool
+	// Choose, if set, gets the columns of a Parquet or Avro file before its first row. Its result replaces Fields.
+	Choose func(columns []Column) (fields []string, err error)
+}
+
+// Column is a field in the schema of a file.
+type Column struct {
+	Name string
+	// ID is the field ID, by which a table finds a renamed column; 0 if the file has no IDs.
+	ID int
+	// Fields are those of a struct, or of the structs that are the values of a list or map.
+	Fields []Column
 }
 
 // Scan is [Decoder.Rows] without keeping the rows. It stops at the first error of yield. After an error, the rows so

@@ -129,9 +129,9 @@ func refuse(data []byte) error {
 		switch {
 		case !hasPrefix(data, f.magic):
 		case f.subpackage == "":
-			return fmt.Errorf("the format %s is not supported", f.name)
+			return fmt.Errorf("the format %s is %w", f.name, ErrUnsupported)
 		default:
-			return fmt.Errorf(`to read %s, add: import _ "github.com/hopcheck/hopcheck/sim/decode/%s"`, f.name, f.subpackage)
+			return fmt.Errorf(`to read %s, %w _ "github.com/hopcheck/hopcheck/sim/decode/%s"`, f.name, ErrImport, f.subpackage)
 		}
 	}
 	return nil

@@ -19,7 +19,13 @@ import (
 //
 // Parquet is read from its end. Pass an [io.SectionReader] if you can, or else it is copied to a temporary file.
 func (d Decoder) Stream(name string, r io.Reader, fields []string, yield func(row any) error) error {
-	s := scan{Decoder: d, Query: Query{Fields: fields, Raw: true}, yield: yield}
+	return d.StreamQuery(name, r, Query{Fields: fields}, yield)
+}
+
+// StreamQuery is [Decoder.Stream] with a whole query. It always sets [Query.Raw].
+func (d Decoder) StreamQuery(name string, r io.Reader, q Query, yield func(row any) error) error {
+	q.Raw = true
+	s := scan{Decoder: d, Query: q, yield: yield}
 	return d.explain(s.stream(input{name: name}, r))
 }
 

@@ -7,11 +7,13 @@ import (
 	"fmt"
 	"io"
 	"math/big"
+	"strconv"
 	"strings"
 	"time"
 
 	"github.com/google/uuid"
 	"github.com/klauspost/compress/zstd"
+	"github.com/twmb/avro"
 	"github.com/twmb/avro/ocf"
 
 	"github.com/hopcheck/hopcheck/sim/decode"
@@ -21,9 +23,9 @@ func init() { decode.Register(decode.Format{Name: "Avro", Is: is, Scan: scan, St
 
 func is(_ string, data []byte) bool { return bytes.HasPrefix(data, []byte("Obj\x01")) }
 
-func scan(data []byte, _ decode.Query, limit int64, yield func(any) error) error {
+func scan(data []byte, q decode.Query, limit int64, yield func(any) error) error {
 	left := limit
-	return read(bytes.NewReader(data), int64(len(data)), limit, func(row any) error {
+	return read(bytes.NewReader(data), q, int64(len(data)), limit, func(row any) error {
 		if row = convert(row, &left); left < 0 {
 			return decode.ErrLimit
 		}
@@ -31,17 +33,22 @@ func scan(data []byte, _ decode.Query, limit int64, yield func(any) error) error
 	})
 }
 
-func stream(r io.Reader, _ decode.Query, limit int64, yield func(any) error) error {
-	return read(r, limit, limit, func(row any) error { return yield(convert(row, new(int64))) })
+func stream(r io.Reader, q decode.Query, limit int64, yield func(any) error) error {
+	return read(r, q, limit, limit, func(row any) error { return yield(convert(row, new(int64))) })
 }
 
 // read yields the rows as the library has them. A block may have packed bytes, and unpack to limit.
-func read(file io.Reader, packed, limit int64, yield func(any) error) error {
+func read(file io.Reader, q decode.Query, packed, limit int64, yield func(any) error) error {
 	r, err := ocf.NewReader(file, ocf.WithMaxBlockBytes(packed), ocf.WithMaxDecompressedBlockBytes(max(limit, 1)))
 	if err != nil {
-		return err
+		return cause(err)
 	}
 	defer r.Close()
+	if q.Choose != nil {
+		if _, err := q.Choose(fields(r.Schema().Root())); err != nil {
+			return err
+		}
+	}
 	for n := 1; ; n++ {
 		var row any
 		if err := r.Decode(&row); errors.Is(err, io.EOF) {
@@ -55,6 +62,26 @@ func read(file io.Reader, packed, limit int64, yield func(any) error) error {
 	}
 }
 
+// fields returns [decode.Column.Fields]. Iceberg writes the IDs, and writes some maps as arrays of keys and values.
+func fields(n *avro.SchemaNode) (columns []decode.Column) {
+	switch {
+	case n.Items != nil && n.LogicalType == "map" && len(n.Items.Fields) == 2:
+		return fields(&n.Items.Fields[1].Type)
+	case n.Items != nil:
+		return fields(n.Items)
+	case n.Values != nil:
+		return fields(n.Values)
+	}
+	for _, branch := range n.Branches {
+		columns = append(columns, fields(&branch)...)
+	}
+	for _, f := range n.Fields {
+		id, _ := strconv.Atoi(fmt.Sprint(f.Props["field-id"]))
+		columns = append(columns, decode.Column{Name: f.Name, ID: id, Fields: fields(&f.Type)})
+	}
+	return columns
+}
+
 // cause replaces the errors that name options of the library, which our users cannot set.
 func cause(err error) error {
 	switch {
@@ -62,6 +89,8 @@ func cause(err error) error {
 		return io.ErrUnexpectedEOF
 	case strings.Contains(err.Error(), "WithMaxDecompressedBlockBytes"), errors.Is(err, zstd.ErrDecoderSizeExceeded):
 		return decode.ErrLimit
+	case strings.Contains(err.Error(), "unknown codec"):
+		return fmt.Errorf("%w: %w", decode.ErrUnsupported, err)
 	}
 	return err
 }

@@ -18,6 +18,8 @@ import (
 	"github.com/parquet-go/parquet-go/encoding/rle"
 	"github.com/parquet-go/parquet-go/format"
 	"github.com/pierrec/lz4/v4"
+
+	"github.com/hopcheck/hopcheck/sim/decode"
 )
 
 // column reads the values of one column, page by page.
@@ -171,7 +173,7 @@ func (c *column) nextPage() error {
 		}
 		return c.load(v1.NumValues, v1.Encoding, repetitions, definitions, data)
 	}
-	return fmt.Errorf("the page type %v is not supported", h.Type)
+	return fmt.Errorf("the page type %v is %w", h.Type, decode.ErrUnsupported)
 }
 
 // cutLevels splits a page of version 1 after the levels that it begins with.
@@ -180,7 +182,7 @@ func cutLevels(data []byte, highest int, e format.Encoding) (levels, rest []byte
 		return nil, data, nil
 	}
 	if e != format.RLE {
-		return nil, data, fmt.Errorf("levels in the encoding %v are not supported", e)
+		return nil, data, fmt.Errorf("levels in the encoding %v are %w", e, decode.ErrUnsupported)
 	}
 	end := 4 + binary.LittleEndian.Uint32(data)
 	return data[4:end], data[end:], nil
@@ -318,6 +320,8 @@ func (f *file) decompress(codec format.CompressionCodec, data []byte, size int) 
 			}
 		}
 		page, err = f.zstd.DecodeAll(data, page)
+	case format.LZO:
+		err = fmt.Errorf("the compression LZO is %w", decode.ErrUnsupported)
 	default:
 		page, err = parquet.LookupCompressionCodec(codec).Decode(page, data)
 	}

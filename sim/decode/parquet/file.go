@@ -56,6 +56,12 @@ func (f *file) scan(q decode.Query, yield func(any) error) (err error) {
 		return err
 	}
 	schema := opened.Metadata().Schema
+	if q.Choose != nil {
+		whole := schema
+		if q.Fields, err = q.Choose(new(file).node(opened.Root(), &whole, nil).fields()); err != nil {
+			return err
+		}
+	}
 	root := f.node(opened.Root(), &schema, q.Fields)
 	var row map[string]any
 	for _, group := range opened.Metadata().RowGroups {

@@ -8,6 +8,8 @@ import (
 	"github.com/parquet-go/parquet-go"
 	"github.com/parquet-go/parquet-go/deprecated"
 	"github.com/parquet-go/parquet-go/format"
+
+	"github.com/hopcheck/hopcheck/sim/decode"
 )
 
 // node is a field of the schema. It puts its values together from the columns below it.
@@ -121,11 +123,32 @@ func (n *node) one() (any, error) {
 		}
 		return fields, nil
 	}
-	// Each element has a group around it, except in the lists of old writers.
-	if len(entry.children) == 1 && !entry.isList && entry.Name() != "array" && entry.Name() != n.Name()+"_tuple" {
+	if n.wrapsElements() {
 		for i, e := range entries {
 			entries[i] = e.(map[string]any)[entry.children[0].Name()]
 		}
 	}
 	return entries, nil
+}
+
+// wrapsElements reports whether each element of a list has a group around it. Old writers leave that out.
+func (n *node) wrapsElements() bool {
+	entry := n.children[0]
+	return len(entry.children) == 1 && !entry.isList && entry.Name() != "array" && entry.Name() != n.Name()+"_tuple"
+}
+
+// fields returns [decode.Column.Fields].
+func (n *node) fields() (columns []decode.Column) {
+	switch {
+	case n.isMap:
+		return n.children[0].children[1].fields()
+	case n.isList && n.wrapsElements():
+		return n.children[0].children[0].fields()
+	case n.isList:
+		return n.children[0].fields()
+	}
+	for _, child := range n.children {
+		columns = append(columns, decode.Column{Name: child.Name(), ID: child.ID(), Fields: child.fields()})
+	}
+	return columns
 }
