@@ -36,6 +36,7 @@ var arrows = []struct {
 	{"sim/internal/situation", []string{"model"}},
 	{"sim/internal/crashes", []string{"model", "props", "sim/internal/situation"}},
 	{"sim/support/tables", []string{"model", "sim/decode", "sim/rows", "sim/support/sqltext"}},
+	{"sim/support/lake", []string{"sim/decode"}},
 	{"sim/support/keeper", []string{"sim/support/scratch"}},
 	{"sim/support/replication", []string{"model"}},
 	{"sim/support/confirm", []string{"model", "props"}},
