@@ -106,6 +106,8 @@ type Event struct {
 	// Source is the line of the user's code that has made a request or call, such as "app.py:13", or [Background]. The
 	// alert that input was not processed in time has where the program waits. Only the run of a failure has sources.
 	Source string
+	// Lake is set in a call and in its result if they are about a table in the object store. The audit of a run sets it.
+	Lake *LakeCall
 }
 
 // Late reports whether a request has arrived after its process gave up on it or died: its outcome is Unknown.

@@ -45,6 +45,7 @@ type jsonEvent struct {
 	Setting    jsonString  `json:"setting,omitempty"`
 	Source     jsonString  `json:"source,omitempty"`
 	Rows       []SinkRow   `json:"rows,omitempty"`
+	Lake       *LakeCall   `json:"lake,omitempty"`
 }
 
 type jsonCount struct {

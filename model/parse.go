@@ -127,6 +127,8 @@ func (p *cursor) field(e *Event, name string) {
 		e.Does = Action(p.word(name))
 	case "setting":
 		e.Setting = p.word(name)
+	case "lake":
+		e.Lake = p.lake()
 	case "source":
 		e.Source = p.word(name)
 	case "rows":

@@ -144,6 +144,8 @@ func (e *Event) found() string {
 		return fmt.Sprintf("rule %q, bad rows: %d", e.Key, e.Count("bad"))
 	case e.Op == Table && e.Sink != "":
 		return fmt.Sprintf("%s, rows: %d", e.Sink, len(e.Rows))
+	case e.Op == BrokenTable:
+		return e.Sink + " is broken: " + e.Key + " " + e.Note
 	case e.Op == RowVersion && e.Does == Removes:
 		return e.Place + " was removed from " + e.Sink
 	case e.Op == RowVersion:

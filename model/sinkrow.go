@@ -54,8 +54,26 @@ const AllCalls = "calls"
 // a word of the LSN of the [Return] whose call wrote it, if one is known.
 //
 // Such a database also has a [Table] without rows, which says that calls to it are no effects. The Key of all these
-// events is [SQL], [Redis] or [Mongo].
+// events is [SQL], [Redis] or [Mongo]. See also [Lake].
 const RowVersion = "row-version"
+
+// Writers returns a function that finds the [Return] of the call that wrote a [RowVersion] of h. That is nil if it is not known.
+func Writers(h *History) func(version *Event) *Event {
+	all := make(map[[2]string]*Event) // by Key and LSN of the version
+	for i := range h.events {
+		e := &h.events[i]
+		if e.Kind != Return {
+			continue
+		}
+		for word := range strings.FieldsSeq(e.LSN) {
+			all[[2]string{DatabaseOf(e.Op), word}] = e
+		}
+		if e.CommitsTable() && e.Lake.Entry != "" {
+			all[[2]string{Lake, e.Lake.Entry}] = e
+		}
+	}
+	return func(version *Event) *Event { return all[[2]string{version.Key, version.LSN}] }
+}
 
 // OnlyChanges is the Note of each [RowVersion] of a table with many first rows. The history then lacks the first rows that
 // the run has not written. Of the others, it has only the fields that differ from their first state.
@@ -143,6 +161,10 @@ func appendMeaning(b []byte, e *Event) []byte {
 	b = appendString(b, "does", string(e.Does))
 	b = appendString(b, "setting", e.Setting)
 	b = appendString(b, "source", e.Source)
+	if e.Lake != nil {
+		call, _ := json.Marshal(e.Lake) // strings and numbers cannot fail
+		b = appendString(b, "lake", string(call))
+	}
 	if len(e.Rows) == 0 {
 		return b
 	}

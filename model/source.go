@@ -6,6 +6,6 @@ const Background = "a background thread"
 // CalledFrom stands in a Source between a line of code and the line that has called it: "app.py:14 < app.py:24".
 const CalledFrom = " < "
 
-// Locate sets the Source of an event. It is the only change that an event may get later: lines of code are looked up
+// Locate sets the Source of an event. It is the only change that an event may get after the audit: lines of code are looked up
 // only after a run has failed, and they do not change [History.Digest].
 func (h *History) Locate(seq int64, source string) { h.events[seq-1].Source = source }

@@ -14,18 +14,20 @@ import (
 // is a line "version N" before the first event. It is no part of [History.Digest].
 //
 // Version 2 adds the fields Sink, Place, Does, Rows and Setting of an [Event], and the note [Claims]. Version 3 adds the
-// field Source, and version 4 the field Drawn of a [SinkRow].
-const Version = 4
+// field Source, and version 4 the field Drawn of a [SinkRow]. Version 7 adds the field Lake. Only schedules have 5 and 6.
+const Version = 7
 
 // version returns the oldest format that can hold h.
 func (h *History) version() int {
 	oldest := 1
 	for i := range h.events {
 		switch e := &h.events[i]; {
+		case e.Lake != nil:
+			return 7
 		case slices.ContainsFunc(e.Rows, func(r SinkRow) bool { return r.Drawn != nil }):
-			return 4
+			oldest = 4
 		case e.Source != "":
-			oldest = 3
+			oldest = max(oldest, 3)
 		case e.described():
 			oldest = max(oldest, 2)
 		}

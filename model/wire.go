@@ -14,7 +14,7 @@ func toJSON(e *Event) *jsonEvent {
 		ETag: jsonString(e.ETag), Bytes: e.Bytes, LSN: jsonString(e.LSN),
 		Note: jsonString(e.Note),
 		Sink: jsonString(e.Sink), Place: jsonString(e.Place), Does: jsonString(e.Does), Rows: e.Rows,
-		Setting: jsonString(e.Setting), Source: jsonString(e.Source),
+		Setting: jsonString(e.Setting), Source: jsonString(e.Source), Lake: e.Lake,
 	}
 	for _, c := range e.Counts {
 		j.Counts = append(j.Counts, jsonCount{jsonString(c.Of), c.N})
@@ -59,7 +59,7 @@ func (j *jsonEvent) event() Event {
 		Key: string(j.Key), Digest: string(j.Digest),
 		ETag: string(j.ETag), Bytes: j.Bytes, LSN: string(j.LSN), Note: string(j.Note),
 		Sink: string(j.Sink), Place: string(j.Place), Does: Action(j.Does), Rows: j.Rows,
-		Setting: string(j.Setting), Source: string(j.Source),
+		Setting: string(j.Setting), Source: string(j.Source), Lake: j.Lake,
 	}
 	for _, c := range j.Counts {
 		e.Counts = append(e.Counts, Count{string(c.Of), c.N})

@@ -152,6 +152,8 @@ func (d Delivery) TargetOf(h *model.History) func(*model.Event) string {
 		switch m := e.Meaning(); {
 		case e.Kind != model.Call && e.Kind != model.Return:
 			return ""
+		case e.Lake != nil:
+			return targets[e.Lake.Table]
 		case e.Op == model.HTTP:
 			return targets[e.Key]
 		case m.Sink == model.ObjectStore:

@@ -26,6 +26,8 @@ const (
 	KindRule      Kind = "rule"       // [Rule]
 	KindDrains    Kind = "drains"     // all input of a world is processed
 	KindCrashLoop Kind = "crash-loop" // no process keeps restarting with the same error
+
+	KindBrokenTable Kind = "broken-table" // [BrokenTable]
 )
 
 // KindOf returns the kind of the property with this name, or "" if the name has no slash.

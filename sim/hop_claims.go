@@ -52,7 +52,7 @@ func uncounted(h props.Holding) bool  { return h.IDs && !h.Counted }
 func judged(h props.Holding) bool     { return h.IDs || withTotals(h) }
 
 func blindTable(h props.Holding) bool {
-	return withTotals(h) && (h.Database && (h.Kind() == props.TableSink || h.Kind() == props.CollectionSink) || h.Name == PrintedState)
+	return withTotals(h) && (h.Database && (h.Kind() == props.TableSink || h.Kind() == props.CollectionSink) || h.Name == PrintedState || inLake(h))
 }
 
 // sameTotals is [SameState] for sinks without IDs. It is claimed by default if one of them is a table: that each ID is
@@ -103,7 +103,7 @@ type guarantee struct {
 
 // guarantees returns all that can be judged.
 func (d delivery) guarantees() (all []guarantee) {
-	if all = d.ofRules(); !d.infers() {
+	if all = append(d.ofLakes(), d.ofRules()...); !d.infers() {
 		return slices.Concat(all, d.ofKinds(), d.ofTemporaries())
 	}
 	add := func(can bool, p func(props.Delivery) props.Property, claims ...Claim) {
@@ -162,6 +162,9 @@ func (d delivery) claim(w *World) {
 func (d delivery) testable() error {
 	no := func(format string, args ...any) error {
 		return errorf("%w: %s\nwithout faults:%s", ErrNotTested, wordsf(format, args...), props.HoldingLines(d.holdings))
+	}
+	if why := d.unreadTable(); why != "" {
+		return no("%s", why)
 	}
 	if !d.infers() && (len(d.holdings) > 0 || len(d.unfed) == 0) { // otherwise it may be a join
 		return nil

@@ -170,7 +170,7 @@ func (t *Tally) keyless() bool {
 func (t *Tally) answers() []Answer {
 	d, stated := t.d, t.ruleAnswers()
 	if !d.infers() {
-		return append(stated, t.answersTo(d.ofKinds(), d.ofTemporaries())...)
+		return append(stated, t.answersTo(d.ofKinds(), d.ofTemporaries(), d.ofLakes())...)
 	}
 	least, most, state := t.answer(AtLeastOnce), t.answer(AtMostOnce), t.answer(SameState)
 	if least.Verdict == answerHeld && t.seen.Doubt != "" {
@@ -207,7 +207,7 @@ func (t *Tally) answers() []Answer {
 	if d.ordered {
 		all = append(all, t.answer(InOrder), t.answer(LatestWins))
 	}
-	return slices.Concat(all, t.answersTo(d.ofRequests(), d.ofEntities(), d.ofKinds(), d.ofTemporaries()), d.blindWrites(), []Answer{state}, t.hopAnswers())
+	return slices.Concat(all, t.answersTo(d.ofRequests(), d.ofEntities(), d.ofKinds(), d.ofTemporaries(), d.ofLakes()), d.blindWrites(), []Answer{state}, t.hopAnswers())
 }
 
 func (t *Tally) answersTo(lists ...[]guarantee) (all []Answer) {

@@ -64,6 +64,7 @@ var words = []struct {
 	kind props.Kind
 	word string
 }{
+	{props.KindBrokenTable, "broken"},
 	{props.KindLost, "lost"}, {props.KindRule, "rule"}, {props.KindLeft, "left"}, {props.KindPartial, "half"}, {props.KindStuck, "stuck"}, {props.KindDrains, "stuck"},
 	{props.KindCrashLoop, "stuck"}, {props.KindDuplicate, "twice"}, {props.KindTotals, "differs"}, {props.KindValues, "differs"},
 	{props.KindStale, "stale"}, {props.KindReordered, "order"}, {props.KindResent, "twice"}, {props.KindAborted, "aborted"},

@@ -12,6 +12,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/internal/lakeaudit"
 	"github.com/hopcheck/hopcheck/sim/rows"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
@@ -27,6 +28,9 @@ type Audit struct {
 	AtOnce int
 	// Keeper gets all that is read, if there are Rows. It may be nil.
 	Keeper Keeper
+	// History is the run so far, with what its databases hold. With it and Rows, a table in the object store is read as its readers
+	// would, and the calls to it are described: see [model.LakeCall]. It may be nil. If not, only one Read may run at a time.
+	History *model.History
 }
 
 // Keeper keeps the data of an [Audit], of which events have only a part. Several goroutines may call it at once.
@@ -54,34 +58,63 @@ func (a Audit) Read(ctx context.Context, topics, groups []string) ([]model.Event
 			all = append(all, model.Event{Op: "commit", Group: group, Parts: []model.Part{part}})
 		}
 	}
-	const page = 1000
-	for after := ""; ; {
-		keys, err := a.Store.List(ctx, "", after, page)
-		if err != nil {
-			return nil, err
-		}
-		found := make([]model.Event, len(keys))
-		some, ctx := errgroup.WithContext(ctx)
-		some.SetLimit(max(a.AtOnce, 1))
-		for i, key := range keys {
-			some.Go(func() (err error) {
-				found[i], err = a.Object(ctx, key)
-				return err
-			})
-		}
-		if err := some.Wait(); err != nil {
-			return nil, err
-		}
-		all = append(all, found...)
-		if len(keys) == 0 {
-			break
-		}
-		after = keys[len(keys)-1]
+	objects, err := a.objects(ctx)
+	if err != nil {
+		return nil, err
 	}
+	all = append(all, objects...)
 	for i := range all {
 		all[i].Kind = model.Observe
 	}
 	return all, nil
+}
+
+// objects reads the object store.
+func (a Audit) objects(ctx context.Context) ([]model.Event, error) {
+	keys, err := a.keys(ctx)
+	if err != nil {
+		return nil, err
+	}
+	tables, keys, err := a.tables(ctx, keys)
+	if err != nil {
+		return nil, err
+	}
+	found := make([]model.Event, len(keys))
+	some, ctx := errgroup.WithContext(ctx)
+	some.SetLimit(max(a.AtOnce, 1))
+	for i, key := range keys {
+		some.Go(func() (err error) {
+			found[i], err = a.Object(ctx, key)
+			return err
+		})
+	}
+	if err := some.Wait(); err != nil {
+		return nil, err
+	}
+	return append(found, tables...), nil
+}
+
+func (a Audit) keys(ctx context.Context) (all []string, _ error) {
+	const page = 1000
+	for after := ""; ; after = all[len(all)-1] {
+		keys, err := a.Store.List(ctx, "", after, page)
+		if err != nil || len(keys) == 0 {
+			return all, err
+		}
+		all = append(all, keys...)
+	}
+}
+
+// tables reads the tables among some objects, and returns the keys of the other objects.
+func (a Audit) tables(ctx context.Context, keys []string) (_ []model.Event, plain []string, _ error) {
+	if a.History == nil || a.Rows == nil {
+		return nil, keys, nil
+	}
+	tables := lakeaudit.Audit{History: a.History, Store: a.Store, Rows: *a.Rows}
+	if a.Keeper != nil {
+		tables.Keep = a.Keeper.Object
+	}
+	return tables.Read(ctx, keys)
 }
 
 // Object reads an object, as an event without a kind. If there is none, the error is fs.ErrNotExist.

@@ -75,6 +75,15 @@ var mistakes = []mistake{
 	{"commitsOwnOffset", cause.OneBehind, commitsOwnOffset, []string{"plus 1"}, "keeps a lag of 1"},
 	{"countsOffsets", cause.WaitsAtGap, countsOffsets, []string{"Keep the offsets that were delivered"}, "> Produce labels progress_test.go:"},
 	{"outlives", cause.Stops, outlives, []string{"Exit the process"}, "the program waits at programs_test.go:"},
+	{"ignoresFailedCommit", cause.GoesOn, ignoresFailedCommit, []string{"exit the process without a commit"}, "no version of the table has it"},
+	{"appendsAgain", cause.NotIdempotent, appendsAgain, []string{"Keep the offsets in the table's commit", "merge by the ID"}, "> commit version"},
+	{"trustsOldOffsets", cause.NotIdempotent, trustsOldOffsets, []string{"also when you try again"}, "> commit version"},
+	{"checksThenPuts", cause.OverwritesCommit, checksThenPuts, []string{"If-None-Match"}, "not in the table at the end"},
+	{"cleansUp", cause.DeletesCommitted, cleansUp, []string{"Keep its files"}, "> delete a data file"},
+	{"numbersItsFiles", cause.ReusesFileName, numbersItsFiles, []string{"a name that never comes again"}, "> put a data file"},
+	{"overwritesAtFirst", cause.OverwritesRows, overwritesAtFirst, []string{"Append"}, "removes its row"},
+	{"namesAtRandom", cause.NotIdempotent, namesAtRandom, []string{"topic, partition and first offset"}, "delivered again"},
+	{"extendsObject", cause.NotIdempotent, extendsObject, []string{"Keep the last offset"}, "delivered again"},
 }
 
 // slow are the mistakes that are tested only if the flag is given.

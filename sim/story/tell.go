@@ -136,6 +136,9 @@ func pageOf(cause string) string {
 
 // missingName returns the name that a step of the usual record would have for this one, which may have another ID and key.
 func (t teller) missingName(usual *trace.Step) string {
+	if usual.CommitsTable() { // its version would be another
+		return "commit to " + model.LakeFolder(usual.Lake.Table)
+	}
 	name := usual.Name()
 	for _, pair := range [][2]string{{t.Usual.OwnID(), t.OwnID()}, {t.Usual.Key, t.Key}} {
 		if at := trace.Mention(name, pair[0]); at > 0 && strings.ContainsAny(name[at-1:at], ":/=-_") {

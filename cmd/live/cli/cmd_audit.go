@@ -97,7 +97,7 @@ func (p *program) audit(ctx context.Context, r pastRun) error {
 	}
 	var v supervise.Verdict
 	if err == nil {
-		v, err = supervise.Judge(ctx, supervise.EventsIn(f), w, m.Target, nil)
+		v, err = supervise.Judge(ctx, supervise.EventsIn(f), w, m.Target, supervise.Audit{})
 	}
 	if err != nil {
 		return exit.Failed(err)

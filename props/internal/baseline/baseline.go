@@ -8,6 +8,7 @@ package baseline
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/hopcheck/hopcheck/model"
@@ -56,6 +57,7 @@ type Run struct {
 func Read(p *Program, h *model.History) *Run {
 	run := &Run{Program: p, Run: observe.Read(h, p.Input, p.keyAt)}
 	run.Rows = slices.DeleteFunc(run.Rows, func(r *row) bool { return p.Plain && r.Blank })
+	run.dropUncommittedFiles()
 	run.nameSinks()
 	run.attribute()
 	if !p.Plain && (p.Has(model.InputUnreadable) || p.Has(model.InputTombstones) || p.Has(model.InputUnstorable)) {
@@ -66,6 +68,20 @@ func Read(p *Program, h *model.History) *Run {
 		run.findSinks()
 	}
 	return run
+}
+
+// dropUncommittedFiles removes the data files of each table of the baseline whose log this run has never begun. Its history cannot
+// tell them from plain objects.
+func (run *Run) dropUncommittedFiles() {
+	for name := range run.Ref.Sinks {
+		folder := model.LakeFolder(name)
+		if folder == "" || run.Saw(func(e *model.Event) bool { return e.Lake != nil && e.Lake.Table == name }) {
+			continue
+		}
+		run.Rows = slices.DeleteFunc(run.Rows, func(r *row) bool {
+			return r.Style == observe.Object && strings.HasPrefix(r.Place, folder+"/") && !DeadName.MatchString(r.Place)
+		})
+	}
 }
 
 // Exact reports whether the baseline is for the input of this run.

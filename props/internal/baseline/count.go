@@ -91,10 +91,27 @@ func (k *Sink) reachedBy(request *row) bool {
 // superseded reports whether a server has accepted a record, and its table has another one with the same value in a
 // field, which is newer or was sent later.
 func (k *Sink) superseded(rec *record, field string) bool {
-	return rec.Requests != nil && (k.Keeping(observe.Table) || k.InDatabase()) && list.Any(observe.Owners(k.Rows), func(other *record) bool {
-		return other.Fields()[field] == rec.Fields()[field] &&
-			(other.Rank > rec.Rank || list.Any(other.Requests, func(r *row) bool { return r.Since >= rec.Requests[0].Since }))
+	return k.mayHaveGot(rec) && (k.Keeping(observe.Table) || k.InDatabase()) && list.Any(observe.Owners(k.Rows), func(other *record) bool {
+		return other.Fields()[field] == rec.Fields()[field] && (other.Rank > rec.Rank || k.sentAfter(other, rec))
 	})
+}
+
+// mayHaveGot reports whether a record may have been sent to a table. A merge into a lake happens in the program, so no
+// request shows a record that loses against another one.
+func (k *Sink) mayHaveGot(rec *record) bool {
+	if k.Keeping(observe.Lake) {
+		return rec.Fetches() != nil
+	}
+	return rec.Requests != nil
+}
+
+// sentAfter reports whether a record came to a table together with one that it may have got, or later.
+func (k *Sink) sentAfter(other, rec *record) bool {
+	if k.Keeping(observe.Lake) {
+		mayFollow := other.Partition != rec.Partition || k.Gone(rec) != nil // a batch keeps the order within a partition
+		return mayFollow && list.Any(k.Held(other), func(r *row) bool { return r.Since > rec.Fetches()[0].Response.Seq })
+	}
+	return list.Any(other.Requests, func(r *row) bool { return r.Since >= rec.Requests[0].Since })
 }
 
 // erased reports whether a requested tombstone may have removed a record from a table that shows only its end.

@@ -33,9 +33,12 @@ func (l lesson) findKeeping() {
 	}))
 }
 
+// keysUnknown reports whether a table does not show which row has replaced which.
+func keysUnknown(style observe.Style) bool { return style == observe.Table || style == observe.Lake }
+
 // replacing finds out whether a sink replaces rows as a rule.
 func (l lesson) replacing(style observe.Style) (b Learnt) {
-	fixed, always, replaces, stated, table := true, true, false, l.first.Stated.Latest, style == observe.Table
+	fixed, always, replaces, stated, table := true, true, false, l.first.Stated.Latest, keysUnknown(style)
 	var skipped []*record
 	cells := make(map[int]string) // by rank
 	for _, k := range l.all {
@@ -94,14 +97,18 @@ func displaced(k *Sink, table bool) []*record {
 	return list.Filter(k.Run.Records, func(rec *record) bool {
 		gone := k.Gone(rec)
 		overwritten := gone != nil && gone[0].Slot.Rows != nil && !gone[0].Slot.HasKey(rec.Key)
-		return k.Held(rec) == nil && !rec.DeletedLater() && (overwritten || table && rec.Requests != nil && !k.followed(rec))
+		return k.Held(rec) == nil && !rec.DeletedLater() && (overwritten || table && k.mayHaveGot(rec) && !k.followed(rec))
 	})
 }
 
 // keepsBy reports whether a sink has one place for each value of a field of the input, and several places.
 func keepsBy(k *Sink, table bool, field string) bool {
 	places, values, pairs := make(map[string]bool), make(map[string]bool), make(map[[2]string]bool)
-	for _, r := range k.Rows {
+	rows := k.Rows
+	if table {
+		rows = k.Left()
+	}
+	for _, r := range rows {
 		for _, rec := range r.Of {
 			if value, has := rec.Fields()[field]; has {
 				places[r.Place], values[value], pairs[[2]string{r.Place, value}] = true, true, true

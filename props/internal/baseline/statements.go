@@ -42,6 +42,9 @@ func Names(pattern, name string) bool {
 	}
 	first, rest, _ := strings.Cut(name, " ")
 	folder := strings.TrimSuffix(pattern, "/") + "/*"
+	if table := model.LakeFolder(name); table != "" && Names(strings.TrimPrefix(pattern, "s3://"), model.ObjectStore+" "+table+"/") {
+		return true // a statement about all objects in the folder of a table is about the table
+	}
 	return glob(pattern, name) || glob(folder, name) || glob(pattern, rest) || glob(folder, rest) || pattern == first && first == model.ObjectStore
 }
 

@@ -82,7 +82,8 @@ func Stale(run *baseline.Run) []Late {
 	inTable := func(r *row) bool { return r.Style == observe.Table }
 	return list.Map(list.Filter(lines(run), func(line []Late) bool {
 		return list.Last(line).late(run) && !list.Any(line, func(e Late) bool {
-			return e.Record == list.Last(line).Later && (e.Style == observe.Object && e.Held() || e.Request && list.Any(e.Record.Rows, inTable))
+			inFiles := e.Style == observe.Object || e.Style == observe.Lake
+			return e.Record == list.Last(line).Later && (inFiles && e.Held() || e.Request && list.Any(e.Record.Rows, inTable))
 		})
 	}), list.Last)
 }

@@ -32,6 +32,9 @@ func PlaceOf(e *model.Event) string {
 func (run *Run) readCalls(known []string, keyAt func(string) string) {
 	added := make(map[address]bool)
 	for _, e := range run.committedCalls() {
+		if e.Lake != nil { // the table says which rows it has
+			continue
+		}
 		m, data := e.Meaning(), rowsOf(e)
 		if m.Sink == model.ObjectStore {
 			run.putObject(m.Place, e, m.Does == model.Removes)
@@ -166,6 +169,9 @@ func older(item, held model.SinkRow) bool {
 }
 
 func (run *Run) putObject(key string, e *model.Event, removes bool) {
+	if strings.HasSuffix(key, "/") && e.Bytes == 0 { // Hadoop and Arrow mark folders in this way
+		return
+	}
 	r := Row{Style: Object, Server: model.ObjectStore, Path: " " + key, Place: key, Cell: key, Seq: e.Seq, Since: e.Took(), Line: key, Nth: e.Took()}
 	run.replace(address{model.ObjectStore, key}, r, removes, rowsOf(e)...)
 }

@@ -28,21 +28,18 @@ func (run *Run) readTables() (servers []string) {
 
 // readVersions applies the committed writes of databases: see [model.RowVersion].
 func (run *Run) readVersions() {
-	writers := make(map[[2]string]*model.Event) // by database and word
-	for e := range run.Events {
-		if e.Kind == model.Return {
-			for word := range strings.FieldsSeq(e.LSN) {
-				writers[[2]string{model.DatabaseOf(e.Op), word}] = e
-			}
-		}
-	}
+	writerOf := model.Writers(run.History)
 	for e := range run.Events {
 		if e.Kind != model.Observe || e.Op != model.RowVersion {
 			continue
 		}
 		r := Row{Style: Resource, Stored: true, Server: e.Sink, Place: e.Place, Seq: e.Seq, Since: e.Seq, Line: e.Sink, Nth: e.Seq}
-		if by := writers[[2]string{e.Key, e.LSN}]; by != nil {
+		by := writerOf(e)
+		if by != nil {
 			r.Seq, r.Since = by.Seq, by.Took()
+		}
+		if e.Key == model.Lake {
+			r.inLake(by)
 		}
 		if len(e.Rows) > 0 {
 			r.Cell = e.Rows[0].Key
@@ -57,6 +54,9 @@ func (run *Run) readVersions() {
 
 // committed returns when the transaction that wrote a row ended, or when the row was written if it had none.
 func (run *Run) committed(r *Row) int64 {
+	if r.Style == Lake {
+		return r.Since
+	}
 	for seq, by := r.Since+1, run.Event(r.Since).Incarnation(); r.Stored && seq <= int64(run.History.Len()); seq++ {
 		switch e := run.Event(seq); {
 		case e.Kind != model.Call || e.Incarnation() != by:

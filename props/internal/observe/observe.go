@@ -54,6 +54,7 @@ func Read(h *model.History, in Input, keyAt func(address string) string) *Run {
 	run.readTopics()
 	run.readCalls(run.readTables(), keyAt)
 	run.readVersions()
+	run.joinLakeRows()
 	run.readObjects()
 	return run
 }

@@ -37,6 +37,9 @@ func refuses(e *model.Event) bool {
 // Otherwise a lookup that always gets 404 would excuse every record that an outage parks.
 func (run *Run) reject(request *model.Event) {
 	ids := list.Map(list.Filter(rowsOf(request), identified), func(r model.SinkRow) string { return r.ID })
+	if request.CommitsTable() {
+		ids = request.Lake.IDs
+	}
 	if request.Outcome != model.NotDone && (ids == nil || request.Meaning().Does == model.Reads) {
 		return
 	}

@@ -21,6 +21,7 @@ const (
 	Resource       // calls that replace or remove, and the rows of a real database
 	Object
 	Table // of a fake, which shows only its end
+	Lake  // a table in the object store
 )
 
 // Row is one thing that a program has written: a record in a topic, a row of a table, a line of an object, a request.

@@ -125,9 +125,15 @@ func (t target) hasInternalErrors() bool {
 	return t.Op == model.HTTP || t.atMongo() && slices.Contains([]string{"insert", "update", "delete", "bulk"}, model.Verb(t.Op))
 }
 
+// commitsOverHTTP reports whether the request commits a table in S3 or at a REST catalog. A catalog in SQL gets the faults of its database.
+func (t target) commitsOverHTTP() bool { return t.CommitsTable() && model.DatabaseOf(t.Op) == "" }
+
+// commitsWithCondition reports whether such a commit gets the status 409 if another one is under way.
+func (t target) commitsWithCondition() bool { return t.commitsOverHTTP() && t.Op != "put" }
+
 // dials reports whether the request can have a connection. A call to a fake has no port that could be closed.
 func (t target) dials() bool {
-	return t.Op == model.HTTP || t.Op == serve.Sends || model.DatabaseOf(t.Op) != "" || t.Meaning().Sink == model.ObjectStore
+	return t.Op == model.HTTP || t.Op == serve.Sends || model.DatabaseOf(t.Op) != "" || t.Meaning().Sink == model.ObjectStore || t.Lake != nil
 }
 
 // fill returns the value of a placeholder, and whether it has one. answer says that an error replaces the response.

@@ -21,6 +21,9 @@ type namer struct {
 
 // names returns the kinds of a request: one, or for a Produce one for each topic.
 func (n *namer) names(e *model.Event) []string {
+	if e.Lake != nil {
+		return []string{lakeKind(e)}
+	}
 	all, family := kindsOf(e, n.delivery, n.keys), e.Op
 	if e.Op == model.HTTP {
 		family = e.Meaning().Sink
@@ -47,6 +50,23 @@ func kindsOf(e *model.Event, d props.Delivery, keys map[string]bool) []string {
 		}
 	}
 	return situation.Names(e)
+}
+
+// lakeKind names a call to a table in the object store: "commit to lake/orders". Its client makes all calls for one commit, and gives the
+// program one result. So the reads are one kind, and so are the writes of all files without rows.
+func lakeKind(e *model.Event) string {
+	folder := model.LakeFolder(e.Lake.Table)
+	switch {
+	case e.CommitsTable():
+		return "commit to " + folder
+	case e.PutsDataFile():
+		return "put data file in " + folder
+	case classOf(e) == reads:
+		return "read " + folder
+	case e.Meaning().Does == model.Removes:
+		return "delete in " + folder
+	}
+	return "put metadata in " + folder
 }
 
 func (n *namer) few(family, name string) string {

@@ -224,6 +224,10 @@ var recipes = []recipe{
 		lasts: time.Minute, short: shortOutage, input: schedule.Flood, fits: target.firstOfAll, at: firstWithInput,
 	},
 	{column: refused, level: single, of: writes | reads, faults: "error $me $event unauthorized", fits: target.hasCredentials},
+
+	// A client that takes a stored commit of a table for a failed one commits again, or deletes its files.
+	{column: noResponse, level: single, of: writes, faults: "error $me $answer $retriable", fits: target.commitsOverHTTP},
+	{column: refused, level: single, of: writes, faults: "error $me $event conflict", fits: target.commitsWithCondition},
 }
 
 // byLikelihood has the kinds of fault, those first that production has most often. "final" is an error that a retry

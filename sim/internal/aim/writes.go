@@ -29,6 +29,7 @@ func Writes(h *model.History, d props.Delivery, procs []string) (all []Write) {
 				}
 			}
 		case classOf(e) != writes:
+		case e.Lake != nil && !e.Lake.Commit: // its commit stands for it
 		case e.Op == "Produce":
 			for _, part := range e.Parts {
 				one := &model.Event{Op: e.Op, Parts: []model.Part{part}}

@@ -50,6 +50,11 @@ const (
 	Cancelled       = "commits cancelled work"
 	Overtaken       = "goes on after a failed row"
 	WaitsAtGap      = "waits at a gap in the offsets"
+
+	DeletesCommitted = "deletes a committed file"
+	ReusesFileName   = "reuses the name of a file"
+	OverwritesCommit = "overwrites a commit"
+	OverwritesRows   = "overwrites earlier rows"
 )
 
 // Cause is a usual mistake.
@@ -61,6 +66,13 @@ type Cause struct {
 
 // All are the causes. The first one that fits counts.
 var All = []Cause{
+	{DeletesCommitted, "After a timeout or a status 5xx, a commit may be stored. Keep its files then: a file that is in no version " +
+		"does no harm.", deletesCommitted},
+	{ReusesFileName, "Give each file of a table a name that never comes again, not even after a restart, such as a UUID.", reusesFileName},
+	{OverwritesCommit, "Put each entry of the log with If-None-Match: *, and take the next version after the status 412. " +
+		"A check before the PUT is not enough.", overwritesCommit},
+	{OverwritesRows, "Append, or merge by the ID of the record. Overwrite a table or a partition only with all rows of the version " +
+		"on which the commit builds.", overwritesRows},
 	{SharedGroup, "Give each program its own group ID.", sharedGroup},
 	{NewGroup, "Use the same group ID at each start, and let a group without a committed offset start at the beginning.", newGroup},
 	{WipesAtStart, "Keep the data at a start: create a table only if it is missing.", wipesAtStart},

@@ -70,6 +70,7 @@ func goesOn(c *trace.Case) *Finding {
 	if last := l.instead(failed); last != nil {
 		f = found(trace.Steps{last, first, l.done}, "%s fails, and so does %s in its place. Still %s.", first.Name(), last.Name(), l.isDone())
 	}
+	f.Why += l.inNoVersion()
 	if f.Cure = l.afterError(failed); l.done.Commits() && l.done.Part.Topic == l.Topic && l.done.Part.Offset > l.Offset+1 {
 		f.Why += fmt.Sprintf(" The commit of offset %d also covers this record, at offset %d.", l.done.Part.Offset, l.Offset)
 	}

@@ -32,6 +32,10 @@ func (l *loss) afterError(failed trace.Steps) string {
 // againstRepeat returns the cure for a write that takes effect twice, or "" for the usual one.
 func againstRepeat(c *trace.Case, first, again *trace.Step) string {
 	switch {
+	case again.CommitsTable():
+		return againstSecondCommit(again)
+	case again.Server() == model.ObjectStore:
+		return againstSecondObject(first, again)
 	case again.IdempotencyKey() != first.IdempotencyKey():
 		return "Make the idempotency key from the ID of the record, so that each try has the same one."
 	case first.PartlyAccepted() && again.With(first) && len(c.Steps.In(trace.Delivery).After(first).Before(again)) == 0:

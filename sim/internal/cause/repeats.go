@@ -1,6 +1,7 @@
 package cause
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -45,6 +46,9 @@ func notIdempotent(c *trace.Case) *Finding {
 			continue
 		}
 		f := found(trace.Steps{again, first}, "%s, and %s takes effect again.", why, again.Name())
+		if again.CommitsTable() {
+			f.Why = fmt.Sprintf("%s, and both version %d and version %d add its row.", why, first.Lake.Version, again.Lake.Version)
+		}
 		if f.Cure = againstRepeat(c, first, again); again.IdempotencyKey() != first.IdempotencyKey() {
 			f.Why += " Its idempotency key is another one each time."
 		}

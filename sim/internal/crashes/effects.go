@@ -19,6 +19,8 @@ type effects struct {
 	commits map[int64][]model.Part
 	ends    map[int64]end     // of each write in a transaction
 	linked  map[string]string // the IDs of records between the programs of a pipeline, by position
+	// dataFiles are the calls that have stored a data file of a table in the object store.
+	dataFiles map[int64]bool
 
 	incomplete bool
 }
@@ -30,7 +32,10 @@ type end struct {
 }
 
 func (r *Reader) effectsOf(h *model.History) *effects {
-	fx := &effects{changes: map[int64][]props.Change{}, commits: map[int64][]model.Part{}, ends: transactions(h), linked: map[string]string{}}
+	fx := &effects{
+		changes: map[int64][]props.Change{}, commits: map[int64][]model.Part{}, ends: transactions(h),
+		linked: map[string]string{}, dataFiles: map[int64]bool{},
+	}
 	for _, c := range r.Delivery.Changes(h) {
 		switch {
 		case h.Events()[c.Seq-1].Kind == model.Observe:
@@ -48,6 +53,9 @@ func (r *Reader) effectsOf(h *model.History) *effects {
 		e := &h.Events()[i]
 		if fx.incomplete = fx.incomplete || e.Op == replication.Confirm; e.Kind == model.Reply && e.Err == "" {
 			fx.addReply(e, r.Delivery.Reads)
+		}
+		if e.Kind == model.Return && e.Err == "" && e.PutsDataFile() {
+			fx.dataFiles[e.Took()] = true
 		}
 	}
 	return fx

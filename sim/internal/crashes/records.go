@@ -31,6 +31,7 @@ type sink struct {
 	writes, most int
 	last         int64 // Seq of the last write
 	open         bool  // a write is in an open transaction
+	inFile       bool  // a data file of this table has it
 }
 
 func (r *record) in(name string) *sink {
@@ -112,7 +113,7 @@ func (rs *records) touch(p *process, r *record) {
 	if rs.changed = append(rs.changed, r); p.ended == 0 && r.holder != p {
 		r.holder = p
 		for _, k := range r.sinks {
-			k.open = false
+			k.open, k.inFile = false, false
 		}
 	}
 }
@@ -202,6 +203,9 @@ func (rs *records) send(p *process, e *model.Event) {
 	for _, closeOne := range rs.closing[e.Seq] {
 		closeOne()
 	}
+	if rs.dataFiles[e.Seq] {
+		rs.putDataFile(p, e)
+	}
 	var guessed []string
 	for _, c := range rs.changes[e.Seq] {
 		if c.IDs == nil && !slices.Contains(guessed, c.Sink) {
@@ -236,6 +240,17 @@ func (rs *records) begin(p *process, e *model.Event, tx end) {
 			rs.touch(p, r)
 			r.in(name).open = true
 			rs.closing[tx.seq] = append(rs.closing[tx.seq], func() { r.in(name).open, rs.changed = false, append(rs.changed, r) })
+		}
+	}
+}
+
+// putDataFile takes a file that only a commit can make part of its table.
+func (rs *records) putDataFile(p *process, e *model.Event) {
+	for _, id := range idsIn(e.Parts) {
+		r := rs.find(p, id, e.Lake.Table)
+		if k := r.in(e.Lake.Table); k.most == 0 { // else a merge copies its row
+			rs.touch(p, r)
+			k.inFile = true
 		}
 	}
 }

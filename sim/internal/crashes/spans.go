@@ -21,6 +21,8 @@ func (r *record) note(seq int64) {
 		switch now.writes += k.most; {
 		case k.most == 0 && k.open:
 			now.facts += "uncommitted in " + k.name + "\n"
+		case k.most == 0 && k.inFile:
+			now.facts += "written, but in no version of " + k.name + "\n"
 		case k.most == 0:
 		case k.rows == 0:
 			now.facts += "removed from " + k.name + "\n"

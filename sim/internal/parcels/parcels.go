@@ -25,6 +25,7 @@ type Parcel struct {
 	Grams int    `json:"grams"`
 	Depot string `json:"-"`
 	At    int64  `json:"-"` // the offset
+	In    int32  `json:"-"` // the partition
 }
 
 // NewParcel is for sim.Hop.Record.
@@ -54,7 +55,7 @@ func Polling(do func(*Job), opts ...kgo.Opt) func(context.Context) error {
 		for ctx.Err() == nil && j.Err == nil {
 			j.Parcels = nil
 			for _, r := range client.PollFetches(ctx).Records() {
-				p := Parcel{Depot: string(r.Key), At: r.Offset}
+				p := Parcel{Depot: string(r.Key), At: r.Offset, In: r.Partition}
 				_ = json.Unmarshal(r.Value, &p) // a tombstone has no ID
 				j.Parcels = append(j.Parcels, p)
 			}

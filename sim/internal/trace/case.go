@@ -150,6 +150,9 @@ func (c *Case) Missing() Steps {
 
 // data names what a write sends.
 func (s *Step) data() string {
+	if s.Lake != nil { // each try has new names and times
+		return ""
+	}
 	if s.Part == nil || len(s.Part.Records) == 0 {
 		return s.Digest
 	}
@@ -183,6 +186,9 @@ func (c *Case) Names(s *Step) bool {
 	sinks := []string{s.Meaning().Sink}
 	if s.Part != nil {
 		sinks = []string{"topic " + s.Part.Topic, fmt.Sprintf("%s/%d", s.Part.Topic, s.Part.Partition)}
+	}
+	if s.CommitsTable() {
+		sinks = []string{s.Lake.Table}
 	}
 	for _, change := range s.Changes {
 		sinks = append(sinks, change.Sink)

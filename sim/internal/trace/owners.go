@@ -177,6 +177,7 @@ func (r *Run) work(s *Step, h *hand, next Steps) {
 	if s.Named = len(s.Records) > 0; !s.Named {
 		s.Records = r.infer(s, h, next)
 	}
+	s.Records = only(s.Records, func(one *Record) bool { return !h.onlyCopies(s, one) })
 	if s.Role == Chore {
 		return
 	}
@@ -215,6 +216,9 @@ func (r *Run) named(steps ...*Step) (all []*Record) {
 func (s *Step) Has(one *Record) bool { return one.ID != "" && slices.Contains(s.ids(), one.ID) }
 
 func (s *Step) ids() (all []string) {
+	if s.Lake != nil && !s.PutsDataFile() { // logs and manifests have the lowest and the highest ID of each file
+		return s.Lake.IDs
+	}
 	parts := s.Parts
 	if replication.Reads(s.Op) && s.Response != nil {
 		parts = s.Response.Parts

@@ -66,6 +66,7 @@ func Of(h *model.History, hop props.Delivery) *Run {
 	r.joinEvents()
 	r.readLinks()
 	r.readSteps()
+	r.nameTables()
 	r.readChanges()
 	r.readTransactions()
 	r.groupTransactions(model.SQL)
@@ -218,6 +219,8 @@ var chores = strings.Fields(`sql-connect sql-prepare sql-ping sql-session sql-re
 
 func roleOf(call *model.Event) Role {
 	switch does := call.Meaning().Does; {
+	case call.Lake != nil:
+		return lakeRole(call)
 	case does == model.BeginsTx || slices.Contains(chores, call.Op):
 		return Chore
 	case does == model.CommitsTx || model.Verb(call.Op) == "commit":
@@ -230,12 +233,11 @@ func roleOf(call *model.Event) Role {
 
 // readChanges gives each call to a database the rows that it has changed.
 func (r *Run) readChanges() {
-	writers, last, stored := map[[2]string]*Step{}, map[[2]string]*Change{}, map[string]bool{}
+	writerOf, byResponse := model.Writers(r.History), map[*model.Event]*Step{}
+	last, stored := map[[2]string]*Change{}, map[string]bool{}
 	for _, s := range r.Steps {
 		if s.Response != nil {
-			for word := range strings.FieldsSeq(s.Response.LSN) {
-				writers[[2]string{model.DatabaseOf(s.Op), word}] = s
-			}
+			byResponse[s.Response] = s
 		}
 	}
 	for i := range r.History.Events() {
@@ -246,13 +248,13 @@ func (r *Run) readChanges() {
 		case e.Op == model.RowVersion:
 			row := [2]string{e.Sink, e.Place}
 			last[row] = &Change{e, last[row]}
-			if s := writers[[2]string{e.Key, e.LSN}]; s != nil {
+			if s := byResponse[writerOf(e)]; s != nil && (s.Lake == nil || e.Key == model.Lake) {
 				s.Changes, s.Role = append(s.Changes, last[row]), Write // a SELECT can call a function that writes
 			}
 		}
 	}
 	for _, s := range r.Steps {
-		s.Stored = stored[model.DatabaseOf(s.Op)]
+		s.Stored = stored[model.DatabaseOf(s.Op)] || s.Lake != nil
 	}
 }
 

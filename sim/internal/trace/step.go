@@ -42,12 +42,13 @@ type Step struct {
 	// Shape is the same for steps that do the same for different records, such as "INSERT orders".
 	Shape string
 
-	tx      Steps // all of its transaction in SQL, if they are known
-	aborted bool  // its transaction in Kafka or in a fake was not committed
-	erred   bool  // it is done, and its response has an error all the same
-	killed  bool  // its process is killed before its next step
-	dropped bool  // the server knew its idempotency key
-	partly  bool  // other items of its bulk request were refused
+	tx      Steps  // all of its transaction in SQL, if they are known
+	aborted bool   // its transaction in Kafka or in a fake was not committed
+	erred   bool   // it is done, and its response has an error all the same
+	killed  bool   // its process is killed before its next step
+	dropped bool   // the server knew its idempotency key
+	partly  bool   // other items of its bulk request were refused
+	ofTable string // " of lake/orders", if its name must say which table it is about
 }
 
 // Change is a committed write to one row of a database.

@@ -12,6 +12,9 @@ import (
 // subject returns the record that shows a failure best, or nil. It reads the witness as a person would, so it also works
 // for the rules and properties of users.
 func (c *Case) subject() *Record {
+	if c.Is(props.KindBrokenTable) {
+		return c.ofBrokenFile()
+	}
 	named := c.mentioned()
 	// The witness of a stuck group lists its unusual records, whichever of them is to blame.
 	if c.Stuck() && (len(named) == 0 || (named[0].Class != "" || c.Run.rightlySkipped(named[0])) && c.Run.Hop.Pipeline == nil) {

@@ -58,6 +58,8 @@ func (s *Step) Name() string {
 		return "Produce " + s.Part.Topic
 	case s.Op == "EndTxn":
 		return s.Note + " the transaction"
+	case s.Lake != nil:
+		return s.lakeName()
 	case s.Op == model.HTTP:
 		return s.Key
 	case database == model.Redis:
@@ -74,7 +76,7 @@ func (s *Step) Name() string {
 func (s *Step) Statement() string {
 	const kept = 100 // letters of a statement in a history
 	switch {
-	case model.Verb(s.Op) == "" || s.Sink == "" || s.Key == "":
+	case model.Verb(s.Op) == "" || s.Sink == "" || s.Key == "" || s.Lake != nil:
 		return s.Name()
 	case len(s.Key) >= kept:
 		return s.Key[:strings.LastIndex(s.Key, " ")+1] + "..."
@@ -172,6 +174,9 @@ func (s *Step) success() string {
 		return r.Note
 	case r.Err != "":
 		return "not found"
+	case s.CommitsTable() && s.Lake.Entry == "":
+		return "not in the table at the end"
+	case s.Lake != nil:
 	case count != nil && r.LSN != "" && !s.Effective() && s.tx != nil && len(s.tx.In(Seal).Where((*Step).Applied)) == 0:
 		return Count(count[1], "row") + ", never committed"
 	case count != nil:
@@ -202,6 +207,10 @@ func (r *Run) shape(s *Step) string {
 		return "delivery " + s.Part.Topic
 	case s.Role == Commit:
 		return "commit " + s.Part.Topic
+	case s.CommitsTable():
+		return "commit to " + s.Lake.Table
+	case s.Lake != nil:
+		return s.Name() + " of " + s.Lake.Table
 	case model.DatabaseOf(s.Op) != "" && s.Sink != "":
 		return s.Command()
 	case s.Kind != model.Call:

@@ -109,5 +109,5 @@ func UsesBaseline(kind props.Kind) bool {
 
 // WaitingMends reports whether a later write may mend a kind of property.
 func WaitingMends(kind props.Kind) bool {
-	return OfState(kind) || slices.Contains([]props.Kind{props.KindLost, props.KindStale, props.KindLeft, props.KindRule}, kind)
+	return OfState(kind) || slices.Contains([]props.Kind{props.KindLost, props.KindStale, props.KindLeft, props.KindRule, props.KindBrokenTable}, kind)
 }

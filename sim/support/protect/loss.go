@@ -53,6 +53,8 @@ func placeOf(w aim.Write) string {
 	switch m := w.Meaning(); {
 	case w.Topic != "":
 		return topicPlace(w.Topic)
+	case w.Lake != nil:
+		return w.Lake.Table
 	case w.Op == model.HTTP:
 		return w.Key
 	case m.Sink == model.ObjectStore:
@@ -97,7 +99,9 @@ func lossOf(h *model.History, first aim.Write, writes []aim.Write) *loss {
 			take(e, func(w aim.Write) bool { return reaches(w.Event, e.Key) })
 		}
 	}
-	if database := model.DatabaseOf(first.Op); database != "" {
+	if first.Lake != nil {
+		l.takeVersions(h, model.Lake)
+	} else if database := model.DatabaseOf(first.Op); database != "" {
 		l.takeVersions(h, database)
 	}
 	return l
@@ -121,19 +125,14 @@ func (l *loss) takeVersions(h *model.History, database string) {
 		exists, inserted bool
 		lost             []*model.Event
 	}
-	writers, rows, wrote := make(map[string]*model.Event), make(map[[2]string]*row), false
+	writerOf, rows, wrote := model.Writers(h), make(map[[2]string]*row), false
 	l.updates = true
 	for i := range h.Events() {
 		e := &h.Events()[i]
-		if e.Kind == model.Return && model.DatabaseOf(e.Op) == database {
-			for mark := range strings.FieldsSeq(e.LSN) {
-				writers[mark] = e
-			}
-		}
 		if e.Op != model.RowVersion || e.Key != database {
 			continue
 		}
-		at, by := [2]string{e.Sink, e.Place}, writers[e.LSN]
+		at, by := [2]string{e.Sink, e.Place}, writerOf(e)
 		if rows[at] == nil {
 			rows[at] = new(row)
 		}

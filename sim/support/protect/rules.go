@@ -23,7 +23,7 @@ func (t *Test) askRules(ctx context.Context, end End, rows []string) map[string]
 		}
 		seen, redo := *end.Seen, func() error { return nil }
 		whole := t.takeFromLists(l, end.History, &seen)
-		if seen.DatabaseURL != "" && end.Undo != nil && model.DatabaseOf(l.first.Op) == model.SQL {
+		if seen.DatabaseURL != "" && end.Undo != nil && model.DatabaseOf(l.first.Op) == model.SQL && l.first.Lake == nil {
 			var marks []string
 			for _, e := range l.versions {
 				marks = append(marks, e.LSN)
@@ -47,6 +47,10 @@ func (t *Test) askRules(ctx context.Context, end End, rows []string) map[string]
 // takeFromLists takes a loss out of the lists of a run. It returns false if a rule may still see some of it.
 func (t *Test) takeFromLists(l *loss, h *model.History, seen *rule.Run) bool {
 	before := *seen
+	if table := l.first.Lake; table != nil {
+		seen.Objects = without(seen.Objects, func(e rule.Entry) bool { return e.Key == model.LakeFolder(table.Table) })
+		return len(seen.Objects) < len(before.Objects)
+	}
 	seen.Output = without(seen.Output, func(r rule.Record) bool { return l.hasRecord(r.Topic, r.Partition, r.Offset) })
 	seen.Objects = without(seen.Objects, func(e rule.Entry) bool { return l.places[objectPlace(e.Key)] })
 	seen.Requests = without(seen.Requests, func(r rule.Request) bool { return l.places[r.Method+" "+r.Host+r.Path] })

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"slices"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/supervise"
 	"github.com/hopcheck/hopcheck/model"
@@ -17,7 +16,7 @@ func (a *attempt) collect(ctx context.Context) (err error) {
 		a.rules.kept = new(collect.Collector)
 		a.Keeper = a.rules.kept
 	}
-	a.held, err = a.others.Holds(ctx, a.World.Rows)
+	a.Databases, err = a.others.Holds(ctx, a.World.Rows)
 	if err = cmp.Or(err, a.toldApart()); err != nil || a.config.Sink == "" || a.World.Input == nil {
 		return err
 	}
@@ -25,7 +24,7 @@ func (a *attempt) collect(ctx context.Context) (err error) {
 	if err != nil && !a.rules.withoutProgram { // without the program, its file may be missing
 		return err
 	}
-	if a.held = append(a.held, a.config.apart(a.table(out))...); a.rules.kept == nil || len(bytes.TrimSpace(out)) == 0 {
+	if a.Databases = append(a.Databases, a.config.apart(a.table(out))...); a.rules.kept == nil || len(bytes.TrimSpace(out)) == 0 {
 		return nil
 	}
 	return a.rules.kept.Table(*a.World.Rows, printedTable, out)
@@ -33,7 +32,7 @@ func (a *attempt) collect(ctx context.Context) (err error) {
 
 // closing ends an audit: it returns the last events of a history.
 func (a *attempt) closing(ctx context.Context, h *model.History) []model.Event {
-	events := slices.Concat(a.held, a.checkRules(ctx, h))
+	events := a.checkRules(ctx, h)
 	if a.base.judge == nil {
 		return events
 	}
@@ -48,7 +47,7 @@ func (a *attempt) soFar(ctx context.Context) (*model.History, error) {
 	if err := a.collect(ctx); err != nil {
 		return nil, err
 	}
-	h, err := supervise.History(ctx, a.Written, a.ID, a.World, a.Target, a.Keeper)
+	h, err := supervise.History(ctx, a.Written, a.ID, a.World, a.Target, a.Audit)
 	if err = cmp.Or(err, a.rules.err); err == nil && a.audit.shared {
 		a.audit.history = h
 	}

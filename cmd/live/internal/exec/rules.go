@@ -66,7 +66,7 @@ func (a *attempt) checkRules(ctx context.Context, h *model.History) (results []m
 	case err != nil:
 	case a.rules.look != nil && a.rules.ended:
 		whole := new(model.History)
-		for _, e := range slices.Concat(h.Events(), a.held) {
+		for _, e := range h.Events() { // a copy, because h gets further events
 			whole.Append(e)
 		}
 		a.rules.look(protect.End{History: whole, Seen: seen, Undo: journal.Undo})

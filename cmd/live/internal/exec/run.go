@@ -60,11 +60,10 @@ type attempt struct {
 
 	// What it has shown so far.
 	traits  traits
-	seen    *activity     // what it has written
-	course  course        // what its processes are doing
-	behind  bool          // a program of a pipeline has not committed all records
-	aborted atomic.Bool   // the test has aborted a transaction
-	held    []model.Event // what the servers beside Kafka and S3 held at the last audit
+	seen    *activity   // what it has written
+	course  course      // what its processes are doing
+	behind  bool        // a program of a pipeline has not committed all records
+	aborted atomic.Bool // the test has aborted a transaction
 	audit   sharedAudit
 	rules   ruling
 	wait    waiting  // for late writes

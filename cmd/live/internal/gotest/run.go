@@ -29,8 +29,7 @@ type run struct {
 	checkRules func(context.Context, *rule.Run) ([]model.Event, error)
 
 	others servers.All // beside Kafka and S3
-	// Of the last audit: what these servers held, the data for rules, and the error of a rule.
-	held    []model.Event
+	// Of the last audit: the data for rules, and the error of a rule.
 	kept    *collect.Collector
 	ruleErr error
 }
@@ -46,7 +45,7 @@ func (r *run) play(ctx context.Context, wanted []servers.Server) (err error) {
 	r.World.Naming = sim.NamingBy(r.World.Rows.With(r.Program.Schemas()))
 	r.World.Naming.Classify = classify
 	r.World = r.World.WithDefaults()
-	r.World.Closing = func(h *model.History) []model.Event { return slices.Concat(r.held, r.ruleResults(ctx, h), note(h)) }
+	r.World.Closing = func(h *model.History) []model.Event { return slices.Concat(r.ruleResults(ctx, h), note(h)) }
 	err = r.Play(ctx, func() error { return r.beginAudit(ctx) })
 	return cmp.Or(err, r.ruleErr)
 }
@@ -57,7 +56,7 @@ func (r *run) beginAudit(ctx context.Context) (err error) {
 		r.kept = new(collect.Collector)
 		r.Keeper = r.kept
 	}
-	r.held, err = r.others.Holds(ctx, r.World.Rows)
+	r.Databases, err = r.others.Holds(ctx, r.World.Rows)
 	return err
 }
 
@@ -66,7 +65,7 @@ func (r *run) soFar(ctx context.Context) (*model.History, error) {
 	if err := r.beginAudit(ctx); err != nil {
 		return nil, err
 	}
-	h, err := supervise.History(ctx, r.Written, r.ID, r.World, r.Target, r.Keeper)
+	h, err := supervise.History(ctx, r.Written, r.ID, r.World, r.Target, r.Audit)
 	return h, cmp.Or(err, r.ruleErr)
 }
 

@@ -38,8 +38,8 @@ type Run struct {
 	Doing string
 	// Late says that it lacked something when it had drained, and got it in a longer wait.
 	Late bool
-	// Keeper gets the data of the audit. It may be nil.
-	Keeper engine.Keeper
+	// Audit is set anew before each one.
+	supervise.Audit
 	// After are the faults of earlier rounds, if it is a later round of a run. If it has failed, Whole is the history of all
 	// rounds. Otherwise it has no files.
 	After []schedule.Fault
@@ -77,7 +77,7 @@ func (r *Run) Play(ctx context.Context, ended func() error) error {
 		err = ended()
 	}
 	if err == nil {
-		r.Verdict, err = supervise.Judge(ctx, r.Written, r.World, r.Target, r.Keeper)
+		r.Verdict, err = supervise.Judge(ctx, r.Written, r.World, r.Target, r.Audit)
 	}
 	switch r.Took = time.Since(began); {
 	case err == nil:

@@ -44,10 +44,18 @@ type Verdict struct {
 	Objects int `json:"objects"`
 }
 
+// Audit is what the caller adds to the audit of a run. The zero value adds nothing.
+type Audit struct {
+	// Databases is what the servers beside Kafka and S3 hold.
+	Databases []model.Event
+	// Keeper gets the data of the audit. It may be nil.
+	Keeper engine.Keeper
+}
+
 // Judge merges the events of all processes, audits the servers, writes the history and judges it. If the run was
 // interrupted, it leaves out properties about the end. servers are those of the run, with credentials. w is the
-// world of the run, from [worlds.Choice.Find] or with more details. keeper gets the data of the audit, and may be nil.
-func Judge(ctx context.Context, events *Events, w sim.World, servers target.Target, keeper engine.Keeper) (v Verdict, err error) {
+// world of the run, from [worlds.Choice.Find] or with more details.
+func Judge(ctx context.Context, events *Events, w sim.World, servers target.Target, audit Audit) (v Verdict, err error) {
 	f := events.folder
 	m, err := f.Manifest()
 	if err != nil {
@@ -57,7 +65,7 @@ func Judge(ctx context.Context, events *Events, w sim.World, servers target.Targ
 	if err != nil {
 		return v, err
 	}
-	h, err := History(ctx, events, m.ID, w, servers, keeper)
+	h, err := History(ctx, events, m.ID, w, servers, audit)
 	if err != nil {
 		return v, err
 	}
@@ -77,7 +85,7 @@ func Judge(ctx context.Context, events *Events, w sim.World, servers target.Targ
 }
 
 // History returns the events of the run with an ID so far, and what the servers hold now.
-func History(ctx context.Context, events *Events, id string, w sim.World, servers target.Target, keeper engine.Keeper) (*model.History, error) {
+func History(ctx context.Context, events *Events, id string, w sim.World, servers target.Target, audit Audit) (*model.History, error) {
 	ctx, cancel := context.WithTimeout(ctx, auditIn)
 	defer cancel()
 	reader, err := remains.Open(w, id, servers)
@@ -85,7 +93,7 @@ func History(ctx context.Context, events *Events, id string, w sim.World, server
 		return nil, err
 	}
 	defer reader.Close()
-	reader.KeepIn(keeper)
+	reader.KeepIn(audit.Keeper)
 	if left, err := reader.Left(ctx); err != nil || len(left) == 0 && len(w.Topics) > 0 {
 		return nil, cmp.Or(err, fmt.Errorf("run %s has no topics any more: it was removed", id))
 	}
@@ -99,13 +107,18 @@ func History(ctx context.Context, events *Events, id string, w sim.World, server
 	if err := local.InSync(limit, reader.Client, reader.Topics()...); err != nil {
 		return nil, err
 	}
-	seen, err := reader.Observe(ctx)
-	if err != nil {
-		return nil, fmt.Errorf("the audit: %w", err)
-	}
 	last := time.Duration(0) // the end of the run: the audit may be days later
 	if n := h.Len(); n > 0 {
 		last = h.Events()[n-1].At
+	}
+	for _, e := range audit.Databases { // first, because one of them may be the catalog of a table in S3
+		e.At = last
+		h.Append(e)
+	}
+	reader.History = h
+	seen, err := reader.Observe(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("the audit: %w", err)
 	}
 	for _, e := range seen {
 		e.At = last

@@ -33,6 +33,8 @@ const (
 	commands = `redis\..*|io\.lettuce\.core\.\S*\.await\w*|org\.redisson\.command\.CommandAsyncService\.get`
 	requests = `(http\.client|httpcore|aiohttp\.client)\..*|jdk\.internal\.net\.http\.HttpClientImpl\.send|` +
 		`sun\.net\.www\.http\.HttpClient\.parseHTTP|okhttp3\.\S*RealCall\..*|org\.apache\.(http|hc)\.\S*\.execute`
+	// These write objects in threads of Rust or C++.
+	lakes = `(deltalake|pyiceberg|pyarrow)\..*`
 	sends = `(pymysql|MySQLdb|mysql\.connector)\..*|pymongo\.(\w+\.)?collection\..*|` +
 		`(com\.mysql\.cj|org\.mariadb)\.jdbc\.\S*\.(execute\w*|commit)|com\.mongodb\.client\..*`
 )
@@ -65,13 +67,14 @@ const (
 var (
 	transaction = anyOf(transacts, goTransacts, nodeClient+`(commit|abort|sendOffsets)`)
 	request     = anyOf(requests, goRequests, nodeRequests)
+	store       = anyOf(requests, lakes, goRequests, nodeRequests)
 
 	waits = map[string]functions{
 		"Produce":      anyOf(produces, goProduces, goTransacts, nodeClient+`send(Batch)?`),
 		"OffsetCommit": anyOf(commits, goCommits, nodeClient+`commit(Offsets\w*)?`), "EndTxn": transaction, "TxnOffsetCommit": transaction,
 		model.SQL: anyOf(queries, sends, goQueries, nodeQueries), model.Mongo: anyOf(sends, goMongo, nodeMongo),
 		model.Redis: anyOf(commands, goCommands, nodeCommands), "send": anyOf(sends),
-		model.HTTP: request, "put": request, "putif": request, "delete": request,
+		model.HTTP: request, "catalog-commit": request, "put": store, "putif": store, "delete": store,
 	}
 )
 

@@ -1,0 +1,102 @@
+package lakeaudit
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/rows"
+	"github.com/hopcheck/hopcheck/sim/support/lake"
+)
+
+const (
+	catalogPrefix = "_catalog/"
+	catalogTables = "_catalog/tables/"
+	catalogOps    = "catalog-"
+	catalogCommit = "catalog-commit"
+)
+
+// The tables of Iceberg's SQL and JDBC catalogs, and the column that names the current metadata of a table.
+const (
+	sqlTables     = "iceberg_tables"
+	sqlNamespaces = "iceberg_namespace_properties"
+	sqlLocation   = "metadata_location"
+)
+
+func inSQLTable(e *model.Event, name string) bool {
+	return e.Sink == model.TableIn(model.SQL, name) || strings.HasSuffix(e.Sink, "."+name)
+}
+
+// commitsInSQL reports whether a call tries to set the current metadata of a table.
+func commitsInSQL(e *model.Event) bool {
+	verb := model.Verb(e.Op)
+	return (verb == "update" || verb == "insert") && inSQLTable(e, sqlTables)
+}
+
+// readCatalogs gives each Iceberg table its current metadata. The file with the highest number may be of a failed commit.
+func (l *layout) readCatalogs(ctx context.Context, a Audit, keys []string) error {
+	hasCatalog := l.readSQLCatalog(a.History, a.Rows)
+	for _, key := range keys {
+		hasCatalog = hasCatalog || strings.HasPrefix(key, catalogPrefix)
+		if !strings.HasPrefix(key, catalogTables) {
+			continue
+		}
+		location, _, err := a.Store.Get(ctx, key)
+		if err != nil {
+			return fmt.Errorf("reading the Iceberg catalog: %w", err)
+		}
+		metadata := lake.KeyOf(string(location))
+		if t := l.tableOf(metadata); t != nil {
+			t.current = metadata
+		}
+	}
+	for _, t := range l.tables {
+		t.hasCatalog = hasCatalog
+	}
+	return nil
+}
+
+// readSQLCatalog reports whether the run has such a catalog. It takes the catalog's rows out of the history, because they
+// are no results.
+func (l *layout) readSQLCatalog(h *model.History, reader rows.Reader) (found bool) {
+	files := l.metadataByValue(reader)
+	if len(files) == 0 {
+		return false
+	}
+	writerOf, tableAt := model.Writers(h), make(map[string]*table)
+	for i := range h.Events() {
+		e := &h.Events()[i]
+		if e.Op != model.RowVersion || !inSQLTable(e, sqlTables) && !inSQLTable(e, sqlNamespaces) {
+			continue
+		}
+		if t := tableAt[e.Place]; t != nil {
+			t.current = ""
+		}
+		for _, row := range e.Rows {
+			metadata := files[row.Fields[sqlLocation]]
+			if t := l.tableOf(metadata); t != nil {
+				tableAt[e.Place], t.current = t, metadata
+				t.commits[metadata] = writerOf(e)
+			}
+		}
+		found, e.Rows = true, nil
+	}
+	return found
+}
+
+// metadataByValue returns the keys of all metadata files by what a history has of their locations: a digest.
+func (l *layout) metadataByValue(reader rows.Reader) map[string]string {
+	files := make(map[string]string)
+	for _, t := range l.tables {
+		for _, key := range l.known {
+			if role, _ := t.Role(key); role != lake.MetadataFile {
+				continue
+			}
+			for _, scheme := range []string{"s3://", "s3a://", "s3n://"} {
+				files[reader.Columns(map[string]any{sqlLocation: scheme + key})[0].Fields[sqlLocation]] = key
+			}
+		}
+	}
+	return files
+}

@@ -1,0 +1,175 @@
+package story_test
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/internal/parcels"
+	"github.com/hopcheck/hopcheck/sim/internal/parcels/delta"
+)
+
+// The programs of this file write to a lake.
+
+func toLake(claim sim.Claim, do func(*parcels.Job)) sim.Hop {
+	return sim.Hop{Run: parcels.Polling(do), Record: parcels.NewParcel, Records: 12, Claims: []sim.Claim{claim}}
+}
+
+func ignoresFailedCommit(cure string) sim.Hop {
+	return toLake(sim.AtLeastOnce, func(j *parcels.Job) {
+		written := false
+		delta.Change(j, func(d *delta.Table) string {
+			defer func() { written = j.Err == nil }()
+			return d.Append()
+		})
+		if written && cure == uncured && j.Ctx.Err() == nil {
+			j.Err = nil
+		}
+	})
+}
+
+func appendsAgain(cure string) sim.Hop {
+	change := map[string]func(*delta.Table) string{
+		uncured:                                  (*delta.Table).Append,
+		"Keep the offsets in the table's commit": (*delta.Table).AppendOnce,
+		"merge by the ID":                        delta.MergeBy(func(p parcels.Parcel) string { return p.ID }),
+	}[cure]
+	return toLake(sim.ExactlyOnce, func(j *parcels.Job) { delta.Change(j, change) })
+}
+
+// trustsOldOffsets commits the same actions again if another writer has come first.
+func trustsOldOffsets(cure string) sim.Hop {
+	return toLake(sim.ExactlyOnce, func(j *parcels.Job) {
+		actions := ""
+		delta.Change(j, func(d *delta.Table) string {
+			if actions == "" || cure != uncured {
+				actions = d.AppendOnce()
+			}
+			return actions
+		})
+	})
+}
+
+func checksThenPuts(cure string) sim.Hop {
+	return toLake(sim.AtLeastOnce, func(j *parcels.Job) {
+		if cure != uncured {
+			delta.Change(j, (*delta.Table).Append)
+			return
+		}
+		add := delta.Load(j).Append()
+		d := delta.Load(j)
+		j.Put(d.NextKey(), d.Entry(add))
+	})
+}
+
+func cleansUp(cure string) sim.Hop {
+	return toLake(sim.AtLeastOnce, func(j *parcels.Job) {
+		name := delta.NewFile()
+		if j.Failed(func() { delta.Change(j, func(d *delta.Table) string { return d.Write(name, j.Parcels) }) }) {
+			if cure == uncured {
+				j.Remove(delta.Folder + "/" + name)
+			}
+			j.Err = errors.New("the commit has failed")
+		}
+	})
+}
+
+func numbersItsFiles(cure string) sim.Hop {
+	h := toLake(sim.AtLeastOnce, func(j *parcels.Job) {
+		j.Memory["files"]++
+		name := fmt.Sprintf("part-%d.parquet", j.Memory["files"])
+		if cure != uncured {
+			name = delta.NewFile()
+		}
+		delta.Change(j, func(d *delta.Table) string { return d.Write(name, j.Parcels) })
+	})
+	h.Replicas = 1
+	return h
+}
+
+// overwritesAtFirst creates its table by the first write after each start.
+func overwritesAtFirst(cure string) sim.Hop {
+	h := toLake(sim.AtLeastOnce, func(j *parcels.Job) {
+		j.Memory["polls"]++
+		delta.Change(j, func(d *delta.Table) string {
+			if j.Memory["polls"] == 1 && cure == uncured {
+				return d.RemoveAll() + d.Append()
+			}
+			return d.Append()
+		})
+	})
+	h.Replicas = 1
+	return h
+}
+
+func namesAtRandom(cure string) sim.Hop {
+	h := toLake(sim.ExactlyOnce, func(j *parcels.Job) { j.Put("lake/raw/0"+rand.Text(), lines(j.Parcels)) })
+	if cure != uncured {
+		h.Run = landsOnce
+	}
+	return h
+}
+
+func lines(all []parcels.Parcel) (text string) {
+	for _, p := range all {
+		text += parcels.AsJSON(p) + "\n"
+	}
+	return text
+}
+
+// landsOnce has input without gaps, so the lines of an object say where it ends.
+func landsOnce(ctx context.Context) error {
+	client, err := parcels.Member()
+	if err != nil {
+		return err
+	}
+	defer client.CloseAllowingRebalance()
+	j, next := &parcels.Job{Ctx: ctx}, map[int32]int64{}
+	for ; ctx.Err() == nil && j.Err == nil; client.AllowRebalance() {
+		client.PollFetches(ctx).EachPartition(func(p kgo.FetchTopicPartition) {
+			for i, first := range p.Records {
+				if first.Offset >= next[p.Partition] {
+					next[p.Partition] = land(j, p.Records[i:])
+				}
+			}
+			last := &kgo.Record{Topic: p.Topic, Partition: p.Partition, Offset: next[p.Partition] - 1, LeaderEpoch: -1}
+			if len(p.Records) > 0 {
+				j.Try(func() error { return client.CommitRecords(ctx, last) })
+			}
+		})
+	}
+	return j.Err
+}
+
+// land returns the offset after the object that begins with the first of some records.
+func land(j *parcels.Job, all []*kgo.Record) int64 {
+	key, body := fmt.Sprintf("lake/raw/%s/%d/%d", all[0].Topic, all[0].Partition, all[0].Offset), ""
+	for _, r := range all {
+		body += string(r.Value) + "\n"
+	}
+	j.Try(func() error {
+		_, _, err := sim.EnvOf(j.Ctx).Objects.PutIf(j.Ctx, key, []byte(body), "")
+		return err
+	})
+	return all[0].Offset + int64(strings.Count(j.Get(key), "\n"))
+}
+
+// extendsObject has one object for each partition. Each line ends with its offset.
+func extendsObject(cure string) sim.Hop {
+	h := toLake(sim.ExactlyOnce, func(j *parcels.Job) {
+		for _, p := range j.Parcels {
+			key := fmt.Sprint("lake/raw/", p.In)
+			body := j.Get(key)
+			if end := fmt.Sprintf(`"offset":%d}`, p.At); cure == uncured || !strings.Contains(body, end) {
+				j.Put(key, fmt.Sprintf("%s{\"id\":%q,%s\n", body, p.ID, end))
+			}
+		}
+	})
+	h.Replicas = 1
+	return h
+}
