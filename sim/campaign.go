@@ -112,6 +112,7 @@ func (c Campaign) RunOn(runner Runner) (*Report, error) {
 
 // finish gives the report its conclusion, and the failure its story.
 func (r *hunt) finish() *Report {
+	r.report.excuse()
 	if f := r.report.Failure; f != nil {
 		r.explain(f)
 		f.Others, f.KeptGoing = r.others(f), r.KeepGoing

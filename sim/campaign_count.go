@@ -5,6 +5,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
@@ -13,6 +14,7 @@ func (r *hunt) count(res *Result, s schedule.Schedule) {
 	rep := r.report
 	rep.Schedules++
 	rep.Missed += len(res.Unfired)
+	rep.NotServed.Add(engine.NotServedIn(res.History)...)
 	r.settings.See(res.History)
 	rep.Bounds.See(res.History)
 	if r.tally != nil && r.runner.Omits[s.Input] == "" { // otherwise the run cannot show a loss
@@ -47,6 +49,17 @@ func (r *hunt) count(res *Result, s schedule.Schedule) {
 	}
 	r.failing = r.failing || len(r.broken(res)) > 0
 	r.tell()
+}
+
+// excuse takes back a failure whose run has met a limit of the test's servers, and the table that shows it.
+func (r *Report) excuse() {
+	if r.Failure == nil || r.Failure.Result == nil {
+		return
+	}
+	if limits := engine.NotServedIn(r.Failure.Result.History); len(limits) > 0 {
+		r.Excused = limits.Excuse() + r.Failure.brief()
+		r.Failure, r.Problems, r.Table = nil, nil, nil
+	}
 }
 
 // measure counts a run for the guarantees that are not claimed, and for those that may remain unknown.

@@ -72,6 +72,9 @@ func (c Campaign) conclude(r *Report) *Conclusion {
 	default:
 		end.Holdings, end.Answers = c.tally.Holdings(), withDoubts(c.tally.Answers(), r.Doubts)
 	}
+	if len(r.NotServed) > 0 && r.Excused == "" {
+		end.Warnings = append(end.Warnings, r.NotServed.String())
+	}
 	for _, doubt := range r.Doubts {
 		if doubt.Witness != end.Reason {
 			end.Warnings = append(end.Warnings, doubt.Witness)
@@ -124,6 +127,7 @@ func (c Campaign) facts(r *Report) Facts {
 	if c.tally != nil {
 		f.Untestable, f.Unjudged = c.tally.blocked(), c.tally.unjudged()
 	}
+	f.Untestable = cmp.Or(r.Excused, f.Untestable)
 	if len(r.Doubts) > 0 && (c.tally == nil || c.tally.d.Strict) {
 		f.Unjudged = r.Doubts[0].Witness
 	}

@@ -35,6 +35,9 @@ func explained(err error, h *model.History) error {
 	if errors.Is(err, errReadsNothing) && ending(h).inGo == "" {
 		text += "\nIf it produces from HTTP requests, set Hop.Request, such as \"POST /orders\""
 	}
+	if limits := engine.NotServedIn(h); len(limits) > 0 {
+		return fmt.Errorf("%w: %s%w%s", ErrNotTested, limits.Excuse(), err, text)
+	}
 	return fmt.Errorf("%w%s", err, text)
 }
 

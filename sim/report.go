@@ -6,6 +6,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/cover"
+	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/story"
 )
@@ -62,6 +63,10 @@ type Report struct {
 	FailedCells FailedCells `json:"-"`
 	// Doubts are as in [Runner].
 	Doubts []props.Broken `json:"doubts,omitempty"`
+	// NotServed are requests that the servers of the test do not implement. If a run with one of them has broken a
+	// property, Excused says so, and there is no Failure.
+	NotServed engine.NotServed `json:"not_served,omitempty"`
+	Excused   string           `json:"excused,omitempty"`
 }
 
 // Counterexample is a run that breaks a property: the one with the fewest faults so far.
@@ -123,6 +128,8 @@ func (r *Report) Merge(o *Report) {
 	r.Faults += o.Faults
 	r.Missed += o.Missed
 	r.Doubts = slices.Concat(r.Doubts, o.Doubts)
+	r.NotServed.Add(o.NotServed...)
+	r.Excused = cmp.Or(r.Excused, o.Excused)
 	r.Singles += o.Singles
 	r.SinglesOf += o.SinglesOf
 	r.Table, r.Planned = cmp.Or(r.Table, o.Table), max(r.Planned, o.Planned)

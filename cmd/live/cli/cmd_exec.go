@@ -273,7 +273,7 @@ func (p *program) exec(ctx context.Context, t *exec.Program, o campaign.Options,
 		return p.endExec(ctx, t, nil, err, again)
 	case setting != nil && setting.Wrong:
 		return exit.Wrong("%s", sim.WithFlags(err))
-	case errors.Is(err, sim.ErrNotTested):
+	case errors.Is(err, sim.ErrNotTested) || t.MetLimit():
 		return p.reportExec(t, campaign.Untestable(secret.Known(explained(t.Explained(err), err))), again)
 	default:
 		return exit.Failed(errors.New(explained(t.Explained(err), err)))

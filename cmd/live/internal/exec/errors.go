@@ -27,6 +27,9 @@ func (a *attempt) unconnected() error {
 // Explained returns the text of an error of [Program.Find], with what the user can do, and what the program did.
 func (t *Program) Explained(err error) string { return t.explained(err) + guessLines(t.Guesses) }
 
+// MetLimit reports whether an error of [Program.Find] has followed a request that the test does not serve.
+func (t *Program) MetLimit() bool { return t.first != nil && len(t.first.watch.limits) > 0 }
+
 func (t *Program) explained(err error) string {
 	text := sim.WithFlags(err)
 	if t.first == nil {
@@ -36,6 +39,9 @@ func (t *Program) explained(err error) string {
 		text = fmt.Sprintf("the program reads %s, but writes no ID of its records to any server of the test. Each "+
 			"record is such as %s%s", silent.Topic, t.Found().World.Source().Example(), t.effectAdvice())
 		text = strings.Join(append([]string{text}, t.Found().FlagNotes...), "\n")
+	}
+	if t.MetLimit() {
+		text = t.first.watch.limits.Excuse() + text
 	}
 	if t.shared.unreset.Load() {
 		text += "\n" + unreset

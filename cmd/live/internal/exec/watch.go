@@ -33,6 +33,7 @@ type watch struct {
 	why  error // it was stopped
 
 	conduct engine.Conduct
+	limits  engine.NotServed
 	groups  model.History // only the events about groups, and the requests to fetch
 	reports map[string]bool
 	exits   int // of the program, since the last progress
@@ -139,6 +140,7 @@ func (w *watch) Apply(e *model.Event) {
 	before := w.course.advance.At
 	w.attempt.Apply(e)
 	w.seeEnds(e)
+	w.limits.Apply(e)
 	if w.conduct.Apply(e); e.Group != "" && e.Op != "Heartbeat" || e.Op == "Fetch" && e.Kind == model.Request {
 		w.groups.Append(*e)
 	}
