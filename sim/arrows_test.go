@@ -60,7 +60,7 @@ var arrows = []struct {
 	// One run knows neither hops nor campaigns, so it does not import sim.
 	{"sim/internal/run", []string{
 		"model", "sim/classic", "sim/engine", "sim/internal/memnet", "sim/login", "sim/overlay", "sim/request", "sim/rows",
-		"sim/s3", "sim/schedule", "sim/serve", "sim/tap", "sim/internal/lines", "sim/internal/watchdog",
+		"sim/catalog", "sim/s3", "sim/schedule", "sim/serve", "sim/tap", "sim/internal/lines", "sim/internal/watchdog",
 	}},
 	{"sim/internal/watchdog", []string{"sim/internal/lines", "sim/overlay", "sim/schedule"}},
 	// An explanation reads only histories.

@@ -173,7 +173,9 @@ func (q *request) operation() string {
 
 // name returns what a user is told about a request that is not served.
 func (q *request) name() string {
-	if _, service := q.signedFor(); service != "s3" {
+	if _, service := q.signedFor(); service == "glue" {
+		return "the catalog AWS Glue"
+	} else if service != "s3" {
 		return fmt.Sprintf("the service %q of AWS", service)
 	}
 	return fmt.Sprintf("the request %q of S3", q.operation())

@@ -13,7 +13,7 @@ import (
 var (
 	decisive = []string{"EndTxn", "OffsetCommit", "Produce", "TxnOffsetCommit"}
 	reading  = []string{
-		"get", "list", "get-tags", "list-uploads", "list-parts",
+		"get", "list", "get-tags", "list-uploads", "list-parts", "catalog-load",
 		"after", "begin", "sql-begin", "sql-select", "mongo-find", "mongo-aggregate",
 	}
 )

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/catalog"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/internal/memnet"
 	"github.com/hopcheck/hopcheck/sim/s3"
@@ -69,6 +70,12 @@ func (n *sealed) route(l *life, address string, first []byte) func(serve.Link) {
 			n.leads(address, model.ObjectStore)
 		}
 		return func(link serve.Link) { serve.Handle(link.Program, objects) }
+	case serve.Catalog:
+		tables := catalog.Server{Store: n.run.world.Objects}
+		if l != nil {
+			tables.Life = l.tap
+		}
+		return tables.Serve
 	}
 	return nil
 }

@@ -127,6 +127,7 @@ func (f *fence) close() {
 func (s *Start) provided(fronts []programs.Front) []reach.Provided {
 	all := []reach.Provided{
 		{Key: serve.Kafka, Protocol: serve.Kafka, Usual: s.Ports.Kafka}, {Key: serve.S3, Protocol: serve.S3, Usual: s.Ports.S3},
+		{Key: serve.Catalog, Protocol: serve.Catalog},
 	}
 	for _, f := range fronts {
 		usual, _ := strconv.ParseUint(f.Usual, 10, 16) // 0 for none

@@ -296,6 +296,9 @@ func (q question) refused() {
 	if flag := q.server.Flag(false); flag != "" {
 		lines = append(lines, "  to give the program one of the test, add "+flag)
 	}
+	if q.server.otherCatalog() {
+		lines = append(lines, "  "+Named(q.server.Protocol).Advice)
+	}
 	note(q.Guard, &q.Guard.refused, q.server)
 	q.end(append(lines, "  to let it reach the real one, add --allow "+q.server.Address.String(),
 		"  if it can do without, add --refuse "+q.server.Address.String())...)

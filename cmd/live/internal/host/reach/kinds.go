@@ -68,6 +68,9 @@ func (s Server) String() string {
 	return s.Protocol + " at " + s.Address.String()
 }
 
+// otherCatalog reports whether it is a catalog whose tables a test cannot read.
+func (s Server) otherCatalog() bool { return s.Protocol == serve.Glue || s.Protocol == serve.Hive }
+
 // Flag returns what lets the test provide the server, or "". ports adds the flag that makes the test listen at its port.
 func (s Server) Flag(ports bool) string {
 	p := Named(s.Protocol)

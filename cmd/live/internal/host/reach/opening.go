@@ -81,7 +81,7 @@ func recognizable(first []byte) bool {
 		return false
 	case beginsTLS(first):
 		return len(first) >= 5 && len(first)-5 >= int(binary.BigEndian.Uint16(first[3:]))
-	case protocol == HTTP || protocol == serve.S3 || protocol == serve.Registry:
+	case web(protocol):
 		return bytes.Contains(first, []byte("\r\n\r\n"))
 	case len(first) >= 8 || first[0] != 0:
 		return true
@@ -129,7 +129,7 @@ func (c *Connection) recognize(first []byte) {
 }
 
 func web(protocol string) bool {
-	return protocol == HTTP || protocol == serve.S3 || protocol == serve.Registry
+	return slices.Contains([]string{HTTP, serve.S3, serve.Registry, serve.Catalog, serve.Glue}, protocol)
 }
 
 // greetsAsMySQL looks for the first packet of a server: its size, the number 0, version 10 of the protocol, and a digit of

@@ -97,6 +97,8 @@ func (q question) passes() string {
 		return ""
 	case q.server.Protocol == socks && !q.Command: // it leads to servers that we do not see
 		return ""
+	case q.server.otherCatalog() && !q.Command: // it would outlive the objects of the run
+		return ""
 	case q.server.Local():
 		return "it is on this machine"
 	case q.Command:

@@ -63,8 +63,12 @@ func (a *access) open(args, own []string) (_, _ []string, err error) {
 	if args, own, err = a.openFronts(args, own); err != nil {
 		return nil, nil, err
 	}
+	catalog, err := a.openCatalog("http://" + store.String())
+	if err != nil {
+		return nil, nil, err
+	}
 	own = slices.Concat(environment(own, kafka.String(), "http://"+store.String()), a.noProxy(), a.security(), []string{StateName + "=" + a.State})
-	if a.Test {
+	if own = append(own, catalog); a.Test {
 		own = append(own, sim.BrokerEnv+"="+kafka.String())
 	}
 	return args, slices.DeleteFunc(own, func(variable string) bool {
