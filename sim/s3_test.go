@@ -11,15 +11,17 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
 // ask sends a request to S3 and returns the answer, or how it went wrong.
-func ask(method, path, body string) string {
+func ask(method, path, body string, ifMatch ...string) string {
 	req, err := http.NewRequest(method, "http://s3.example.com/"+path, strings.NewReader(body))
 	if err != nil {
 		return err.Error()
 	}
 	req.Header.Set("Authorization", "AWS4-HMAC-SHA256")
+	req.Header["If-Match"] = ifMatch
 	resp, err := http.DefaultClient.Do(req)
 	if err != nil {
 		return err.Error()
@@ -74,5 +76,32 @@ func TestS3Pages(t *testing.T) {
 	under(t, w)
 	if !strings.Contains(got, "<NextContinuationToken>1</") {
 		t.Errorf("got %s", got)
+	}
+}
+
+// TestS3TagsInHistories: a client uses MD5, and the history has digests, on which saved schedules rest.
+func TestS3TagsInHistories(t *testing.T) {
+	done := false
+	res := under(t, sim.World{
+		Name: "tags",
+		Processes: []sim.Process{{Name: "one", Run: func(context.Context, sim.Env) error {
+			ask("PUT", "lake/k", "a")
+			for range 2 {
+				ask("PUT", "lake/k", "b", fmt.Sprintf("%x", md5.Sum([]byte("a"))))
+			}
+			done = ask("GET", "lake/k", "") != ""
+			return nil
+		}}},
+		Drained: func(*model.View) bool { return done },
+	})
+	var got []string
+	for _, e := range res.History.Events() {
+		if e.Kind == model.Call || e.Kind == model.Return {
+			got = append(got, e.Op+" "+e.ETag+e.Err)
+		}
+	}
+	const calls = "put ,put %s,putif %[1]s,putif %s,putif %[1]s,putif precondition,get ,get %[2]s"
+	if strings.Join(got, ",") != fmt.Sprintf(calls, tap.Digest([]byte("a")), tap.Digest([]byte("b"))) {
+		t.Error(got)
 	}
 }

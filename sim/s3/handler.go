@@ -197,11 +197,14 @@ func (q *request) answer(name string, value any, err error) error {
 		return err
 	}
 	q.w.Header().Set("Content-Type", "application/xml")
-	if _, err := io.WriteString(q.w, xml.Header); err != nil {
+	var text strings.Builder
+	root := xml.Name{Space: "http://s3.amazonaws.com/doc/2006-03-01/", Local: name}
+	if err := xml.NewEncoder(&text).EncodeElement(value, xml.StartElement{Name: root}); err != nil {
 		return err
 	}
-	root := xml.Name{Space: "http://s3.amazonaws.com/doc/2006-03-01/", Local: name}
-	return xml.NewEncoder(q.w).EncodeElement(value, xml.StartElement{Name: root})
+	// S3 writes the quotes of an entity tag in this way, and not each client has a whole parser.
+	_, err = io.WriteString(q.w, xml.Header+strings.ReplaceAll(text.String(), "&#34;", "&quot;"))
+	return err
 }
 
 // parse reads the XML of the request, and reports whether it is valid.

@@ -3,7 +3,6 @@ package s3
 import (
 	"cmp"
 	"context"
-	"encoding/hex"
 	"net/url"
 	"strconv"
 	"strings"
@@ -82,14 +81,14 @@ type listed struct {
 
 func (q *request) list() error {
 	limit, err := q.number("max-keys", mostKeys)
-	token, tokenErr := hex.DecodeString(q.query.Get("continuation-token"))
+	token, tokenErr := url.PathUnescape(q.query.Get("continuation-token"))
 	if err != nil || tokenErr != nil {
 		return errArgument
 	}
 	limit = min(limit, mostKeys)
 	p := page{
 		prefix: q.path + q.query.Get("prefix"), delimiter: q.query.Get("delimiter"), room: limit,
-		last: q.path + cmp.Or(string(token), q.query.Get("start-after"), q.query.Get("marker")),
+		last: q.path + cmp.Or(token, q.query.Get("start-after"), q.query.Get("marker")),
 	}
 	if _, err := q.across(&call{page: &p}).List(q.Context(), p.prefix, p.last, limit); err != nil {
 		return err
@@ -107,7 +106,7 @@ func (q *request) list() error {
 			l.NextMarker = q.shown(p.last)
 		}
 	} else if p.more {
-		l.NextContinuationToken = hex.EncodeToString([]byte(p.last[len(q.path):]))
+		l.NextContinuationToken = url.PathEscape(p.last[len(q.path):]) // XML cannot hold each character
 	}
 	for _, o := range p.objects {
 		l.Contents = append(l.Contents, listed{q.shown(o.Key), stamp(q.dateOf(o)), quoted(o.ETag), "STANDARD", o.Size})

@@ -107,6 +107,27 @@ func TestServed(t *testing.T) {
 	}
 }
 
+func TestListingReadsNoObject(t *testing.T) {
+	var behind s3.Memory
+	for i := range 100 {
+		behind.Import(s3.Object{Key: fmt.Sprint("objects/lake/", i), Body: []byte(digits)})
+	}
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if !r.URL.Query().Has("list-type") {
+			t.Error(r.URL)
+		}
+		s3.Handler{Store: &behind}.ServeHTTP(w, r)
+	}))
+	defer server.Close()
+	store, err := s3store.New(s3store.Config{Endpoint: server.URL, Region: "us-east-1", Bucket: "objects", Credentials: key})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := send(s3.Handler{Store: tap.NewObjects(nil, store, nil)}, "GET /lake", ""); strings.Count(got, etag) != 100 {
+		t.Error(got)
+	}
+}
+
 func send(h http.Handler, request, body string) string {
 	lines := strings.Split(request, "|")
 	method, target, _ := strings.Cut(lines[0], " ")
