@@ -81,8 +81,8 @@ func guesses(s *source, p *page) {
 func servers(s *source, p *page) {
 	serve := s.in("sim/serve")
 	p.text("# Servers that a test recognizes\n\nA test recognizes these protocols, so that it can " +
-		"[lead a connection to its own server](../explanations/reach.md), or name the server that it lacks. Each test provides Kafka and S3, and " +
-		"`live exec` also provides the schema registry without a flag.")
+		"[lead a connection to its own server](../explanations/reach.md), or name the server that it lacks. Each test provides Kafka, S3 and " +
+		"an Iceberg catalog. `live exec` also provides the schema registry without a flag.")
 	rows := [][]string{{"Protocol", "Usual ports", "URL schemes", "`live exec` provides it with", "If a simulation has no such server"}}
 	for _, protocol := range elements(serve.declared("protocols")) {
 		rows = append(rows, []string{
