@@ -38,5 +38,5 @@ func (n NotServed) String() string {
 
 // Excuse returns what stands before the text of a failure.
 func (n NotServed) Excuse() string {
-	return n.String() + ". This limit of Hopcheck may be the reason for what followed:\n"
+	return n.String() + ". This limit of Hopcheck may be why its run failed\n"
 }

@@ -41,7 +41,7 @@ func (t *Program) explained(err error) string {
 		text = strings.Join(append([]string{text}, t.Found().FlagNotes...), "\n")
 	}
 	if t.MetLimit() {
-		text = t.first.watch.limits.Excuse() + text
+		text = fmt.Sprintf("%v: %s%s", sim.ErrNotTested, t.first.watch.limits.Excuse(), text)
 	}
 	if t.shared.unreset.Load() {
 		text += "\n" + unreset
