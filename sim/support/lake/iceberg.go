@@ -31,7 +31,7 @@ func readIceberg(s *Snapshot) (err error) {
 	}
 	for i, snapshot := range b.line {
 		b.rank[snapshot.ID] = i + 1
-		s.Lags = s.Lags || snapshot.says("kafka.connect.")
+		s.Lags = s.Lags || snapshot.says("kafka.connect.", "flink.")
 	}
 	current := b.line[len(b.line)-1]
 	if folder, _ := path.Split(KeyOf(current.List)); s.src.Copied {

@@ -17,15 +17,12 @@ import (
 	"github.com/hopcheck/hopcheck/sim/decode"
 )
 
-const (
-	metadataSuffix  = `(?:\.gz)?\.metadata\.json(?:\.gz)?$`
-	manifestPattern = `(?:snap-\d+-\d+-` + uuidPattern + `|` + uuidPattern + `-m\d+)\.avro$`
-)
+const metadataSuffix = `(?:\.gz)?\.metadata\.json(?:\.gz)?$`
 
 var (
-	icebergSign = regexp.MustCompile(`/metadata/(?:(?:v\d+|\d{5,}-` + uuidPattern + `)` + metadataSuffix + `|` +
-		manifestPattern + `)`)
-	icebergVersion = regexp.MustCompile(`^v?(\d+)(?:-` + uuidPattern + `)?` + metadataSuffix)
+	icebergSign     = regexp.MustCompile(`/metadata/(?:v\d+|\d{5,}-` + uuidPattern + `)` + metadataSuffix)
+	icebergManifest = regexp.MustCompile(`(/metadata)?/(snap-\d+-\d+-` + uuidPattern + `|` + uuidPattern + `-m\d+)\.avro$`)
+	icebergVersion  = regexp.MustCompile(`^v?(\d+)(?:-` + uuidPattern + `)?` + metadataSuffix)
 )
 
 func icebergRole(name string) (Role, int64) {
@@ -35,7 +32,7 @@ func icebergRole(name string) (Role, int64) {
 	}
 	switch ext := path.Ext(name); {
 	case Hidden(name), strings.HasSuffix(name, "-deletes"+ext):
-	case inMetadata && ext == ".avro":
+	case ext == ".avro" && (inMetadata || icebergManifest.MatchString("/"+name)):
 		return Manifest, 0
 	case !inMetadata && (ext == ".parquet" || ext == ".avro" || ext == ".orc"):
 		return DataFile, 0
@@ -58,7 +55,7 @@ func (s store) currentMetadata() (string, error) {
 		return s.src.Current, nil
 	}
 	numbered := make(map[int64]string)
-	for key, name := range s.below("metadata/") {
+	for key, name := range s.below("") {
 		if role, version := icebergRole(name); role == MetadataFile {
 			if !strings.HasPrefix(name, "metadata/v") {
 				return "", ErrNoCatalog // also if a catalog has taken over a Hadoop table

@@ -20,7 +20,7 @@ type Snapshot struct {
 
 	// Current is the key of Iceberg's metadata file.
 	Current string
-	// Lags: Iceberg's sink for Kafka Connect writes the table. It commits its group's offsets before the table.
+	// Lags: Iceberg's sink for Kafka Connect or Flink writes the table. They may commit offsets before the table.
 	Lags bool
 	// Expiring: Spark has compacted its log, and with the option retention it then drops old files without a trace.
 	// Expired: that is likely, because the log has fewer files than batches.

@@ -135,6 +135,9 @@ func (k *spark) locate(uri string) string {
 		return key
 	}
 	var likely string
+	if name, inside := strings.CutPrefix(key, k.key("")); inside {
+		likely = name
+	}
 	for name := partitioned(key); name != ""; _, name, _ = strings.Cut(name, "/") {
 		if depth := strings.Count(name, "/"); k.listed[k.key(name)] != "" {
 			k.depth = depth

@@ -19,7 +19,7 @@ const (
 type format struct {
 	name string
 	// A key shows a table if it matches sign, which begins where the root ends. Each such key contains word, which
-	// is faster to look for.
+	// is faster to look for. A word with a slash at its end is the folder of the log.
 	word string
 	sign *regexp.Regexp
 	// role gets a name below the root.
@@ -33,10 +33,11 @@ const uuidPattern = `[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}`
 var formats = []format{
 	{Delta, deltaLog, regexp.MustCompile("/" + deltaLog), deltaRole, readDelta},
 	{Spark, sparkLog, regexp.MustCompile("/" + sparkLog), sparkRole, readSpark},
-	{"Hudi", ".hoodie", regexp.MustCompile(`/\.hoodie/`), nil, nil},
-	{"Paimon", "/schema-", regexp.MustCompile(`/schema/schema-0$`), nil, nil},
+	{"Hudi", ".hoodie/", regexp.MustCompile(`/\.hoodie/`), nil, nil},
+	{"Paimon", "schema/", regexp.MustCompile(`/schema/schema-0$`), nil, nil},
 	{"DuckLake", "/ducklake-", regexp.MustCompile(`(/[^/=]+=[^/]*)*/ducklake-` + uuidPattern + `\.parquet$`), nil, nil},
-	{Iceberg, "metadata", icebergSign, icebergRole, readIceberg},
+	{Iceberg, "metadata/", icebergSign, icebergRole, readIceberg},
+	{Iceberg, ".avro", icebergManifest, icebergRole, readIceberg}, // write.metadata.path may name any folder
 }
 
 // Table is a folder whose log says which rows count.
@@ -61,6 +62,16 @@ func Find(keys []string) []Table {
 		}
 	}
 	return slices.SortedFunc(maps.Values(found), func(a, b Table) int { return strings.Compare(a.Root, b.Root) })
+}
+
+// LogFolders returns the folders below a root whose files [Find] needs.
+func LogFolders() (names []string) {
+	for _, f := range formats {
+		if name, ok := strings.CutSuffix(f.word, "/"); ok {
+			names = append(names, name)
+		}
+	}
+	return names
 }
 
 // String returns a name such as "Delta table s3://lake/orders".
