@@ -85,7 +85,10 @@ func (a *dataAudit) notes(r compare.Result) (notes []string) {
 	add(r.To.Count[compare.Tombstone], "tombstones in %s are skipped", a.To)
 	add(r.To.Count[compare.Anonymous], "entries of %s have no %s, and are skipped", a.To, a.toID)
 	add(r.To.Count[compare.Unreadable], "entries of %s cannot be read, such as %v", a.To, r.To.Cause)
-	if len(r.Stalled) > 0 && a.group == "" && !a.from.isTable() {
+	if r.To.Behind && a.group != "" {
+		notes = append(notes, "the group's offsets are not used, because they may be ahead of this version of the table")
+	}
+	if len(r.Stalled) > 0 && a.group == "" && !a.from.isTable() && !r.To.Behind {
 		notes = append(notes, "with --group, the audit can tell whether such records are lost")
 	}
 	if r.From.Denied || r.To.Denied {

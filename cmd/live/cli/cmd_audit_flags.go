@@ -49,7 +49,7 @@ func (f *dataFlags) add(fl *pflag.FlagSet) {
 	f.within, f.share = period(time.Minute), shareFlag{1, 1}
 	fl.StringVar(&f.from.name, "from", "", "topic whose records must have an effect, or a postgres:// URL")
 	fl.StringVar(&f.to.name, "to", "", "where the effects are: a topic, s3://BUCKET/PREFIX, a folder or file with a / in "+
-		"its name, or a postgres:// URL")
+		"its name, the metadata file of an Iceberg table, or a postgres:// URL")
 	for name, side := range map[string]*sideFlags{"from": &f.from, "to": &f.to} {
 		fl.StringVar(&side.table, name+"-table", "", "table in the database of --"+name+", or else of DATABASE_URL")
 		fl.StringVar(&side.query, name+"-query", "", "a SELECT instead of --"+name+"-table")

@@ -37,7 +37,7 @@ type dataLine struct {
 	Old      int           `json:"old,omitempty"`      // the effect may be gone
 	Doubtful int           `json:"doubtful,omitempty"` // repeated, unless a record with the same ID is gone
 	Alone    int           `json:"alone,omitempty"`    // effects without a record
-	Missing  []string      `json:"missing,omitempty"`  // files that a sink log names
+	Missing  []string      `json:"missing,omitempty"`  // files that the log of a table names
 	First    []finding     `json:"first,omitempty"`
 	When     []compare.Bin `json:"when,omitempty"`
 	// Records is the sum of Matched, Lost, Repeated, Waiting and NotJudged.
@@ -152,7 +152,7 @@ func (l dataLine) printFindings(b *strings.Builder) {
 		}
 	}
 	if len(l.Missing) > 0 {
-		fmt.Fprintf(b, "missing: %d files that the sink log names\n  %s\n", len(l.Missing), strings.Join(l.Missing, "\n  "))
+		fmt.Fprintf(b, "missing: %d files that the table's log names\n  %s\n", len(l.Missing), strings.Join(l.Missing, "\n  "))
 	}
 }
 

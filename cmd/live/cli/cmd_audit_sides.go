@@ -17,6 +17,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/s3store"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/target"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
+	"github.com/hopcheck/hopcheck/sim/support/lake"
 )
 
 // bucketScheme begins the name of a folder in a bucket.
@@ -137,25 +138,35 @@ func (a *dataAudit) folder(ctx context.Context) (_ *compare.Folder, err error) {
 	local := strings.TrimPrefix(f.Path, "file://")
 	if isFile(local) {
 		f.Files, f.Only = compare.Disk(filepath.Dir(local)), filepath.Base(local)
-		return f, nil
-	}
-	if f.Files, err = openFolder(a.at, f.Path, true); err != nil {
+	} else if f.Files, err = openFolder(a.at, f.Path, true); err != nil {
 		return nil, err
 	}
-	bucket, ok := f.Files.(s3store.Reader)
-	if !ok {
-		local, err = filepath.Abs(local)
-		return f, cmp.Or(err, compare.RefusePart(ctx, local, func(dir string) compare.Files { return compare.Disk(dir) }))
+	if disk, ok := f.Files.(compare.Disk); ok {
+		f.Near = nearOnDisk
+		f.Key, err = filepath.Abs(string(disk))
+		return f, err
 	}
-	open := func(dir string) compare.Files {
-		return s3store.Reader{Store: bucket.Store, Folder: strings.TrimLeft(dir+"/", "/")}
+	bucket := f.Files.(s3store.Reader)
+	if !strings.HasSuffix(f.Path, "/") && bucket.IsObject(ctx) {
+		bucket.Folder, f.Only = path.Split(strings.TrimSuffix(bucket.Folder, "/"))
 	}
-	key := strings.TrimSuffix(bucket.Folder, "/")
-	if dir, name := path.Split(key); !strings.HasSuffix(f.Path, "/") && bucket.IsObject(ctx) {
-		f.Files, f.Only = open(strings.TrimSuffix(dir, "/")), name
-		return f, nil
+	name, _, _ := strings.Cut(lake.KeyOf(f.Path), "/")
+	f.Files, f.Key = bucket, strings.TrimSuffix(name+"/"+bucket.Folder, "/")
+	f.Near = func(key string) (compare.Files, error) {
+		folder, ok := strings.CutPrefix(key, name+"/")
+		if !ok {
+			return nil, fmt.Errorf("the audit reads only the bucket %s", name)
+		}
+		return s3store.Reader{Store: bucket.Store, Folder: folder}, nil
 	}
-	return f, compare.RefusePart(ctx, "/"+key, open)
+	return f, nil
+}
+
+func nearOnDisk(key string) (compare.Files, error) {
+	if !filepath.IsAbs(key) {
+		return nil, errors.New("it is in a bucket, and not in this copy: give --to the table in the bucket")
+	}
+	return compare.Disk(key), nil
 }
 
 func isFile(path string) bool {

@@ -56,7 +56,9 @@ func (a Audit) Plan(ctx context.Context) (p Plan, err error) {
 	if p.To, err = a.surveyEffects(ctx); err != nil {
 		return p, err
 	}
-	p.To = a.withStatements(p.To)
+	if p.To = a.withStatements(p.To); p.To.Behind {
+		p.Committed = nil
+	}
 	p.From, err = a.From.Survey(ctx)
 	return p, err
 }
@@ -117,6 +119,9 @@ func (a Audit) Run(ctx context.Context) (r Result, err error) {
 		if p.To, err = a.surveyAgain(ctx, a.Within-time.Since(planned)); err != nil {
 			return r, err
 		}
+		if p.To.Behind {
+			return r, fmt.Errorf("%w: %s may get the rows that it lacks in a later version. Add --from-time", ErrStuck, a.To)
+		}
 		return a.judge(ctx, from, p)
 	}
 	r.Stalled, err = a.stalled(ctx, r, p)
@@ -164,7 +169,7 @@ func (a Audit) judge(ctx context.Context, from *Side, p Plan) (r Result, err err
 // stalled returns the partitions in which records are overdue, and which did not advance during the audit.
 func (a Audit) stalled(ctx context.Context, r Result, p Plan) (stalls []Backlog, err error) {
 	var now map[int32]int64
-	if a.Committed != nil && len(r.backlogs) > 0 {
+	if p.Committed != nil && len(r.backlogs) > 0 {
 		if now, err = a.Committed(ctx); err != nil {
 			return nil, err
 		}

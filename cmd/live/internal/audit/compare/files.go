@@ -9,7 +9,8 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
-	"strings"
+
+	"github.com/hopcheck/hopcheck/sim/support/lake"
 )
 
 // Files is a folder with all that is below it, on a disk or in a bucket. Names are
@@ -37,7 +38,7 @@ func (f Disk) List(ctx context.Context, dir string) (names []string, err error) 
 	}
 	for _, e := range entries {
 		name, isDir := path.Join(dir, e.Name()), e.IsDir()
-		if e.Type() == fs.ModeSymlink && !hidden(name) {
+		if e.Type() == fs.ModeSymlink && !lake.Hidden(name) {
 			if isDir, err = f.follow(name); errors.Is(err, fs.SkipDir) {
 				continue
 			} else if err != nil {
@@ -69,7 +70,7 @@ func (f Disk) follow(link string) (isDir bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	if name, _ := filepath.Rel(root, target); name == "." || filepath.IsLocal(name) && !hidden(filepath.ToSlash(name)) {
+	if name, _ := filepath.Rel(root, target); name == "." || filepath.IsLocal(name) && !lake.Hidden(filepath.ToSlash(name)) {
 		return false, fs.SkipDir
 	}
 	info, err := os.Stat(target)
@@ -89,16 +90,4 @@ func (f Disk) Open(ctx context.Context, name string) (io.ReadCloser, error) {
 		return nil, err
 	}
 	return os.Open(f.path(name))
-}
-
-// hidden reports whether most readers, such as Hadoop and Spark, ignore a file: a name on its path begins with a
-// dot or an underscore. Folders for columns, such as _day=1, are not hidden.
-func hidden(name string) bool {
-	for part := range strings.SplitSeq(name, "/") {
-		if strings.HasPrefix(part, ".") ||
-			strings.HasPrefix(part, "_") && !strings.Contains(part, "=") {
-			return true
-		}
-	}
-	return false
 }

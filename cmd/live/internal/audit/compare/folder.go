@@ -15,21 +15,28 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/hopcheck/hopcheck/sim/decode"
+	"github.com/hopcheck/hopcheck/sim/support/lake"
 )
 
 // Folder is a [Source] with the rows of files: Parquet, Avro, JSON and CSV with a header, also compressed.
-// If a file sink of Spark has written a log there, only files in the log count, as for Spark.
+// If it is a table of package lake, only the committed rows count.
 type Folder struct {
 	Files Files
 	// Path is the folder as the user names it.
 	Path string
-	// Only is the one file to read; "" for all.
+	// Key is the folder as package lake names it. Near opens another folder of the same bucket or disk, by its key with
+	// a slash at the end. Set both or neither.
+	Key  string
+	Near func(key string) (Files, error)
+	// Only is the one file to read; "" for all. A metadata file of Iceberg stands for its table.
 	Only string
 	ID   ID
 	// Topic: if rows name a topic and an offset, only those with this topic count.
 	Topic string
 
-	names []string
+	names    []string
+	snapshot *lake.Snapshot // of the last survey
+	outdated bool           // Only may no longer be the current metadata file
 }
 
 // String implements [Source].
@@ -40,46 +47,55 @@ func (f *Folder) Place(e Entry) string {
 	return fmt.Sprintf("%s row %d", f.names[e.Partition], e.Offset+1)
 }
 
-// Survey implements [Source].
-func (f *Folder) Survey(ctx context.Context) (Extent, error) {
-	if f.Only != "" {
-		return Extent{Files: []string{f.Only}}, nil
-	}
-	x, err := survey(ctx, f.Files)
-	if err != nil {
-		err = fmt.Errorf("%s: %w", f, err)
-	}
-	return x, err
-}
+// fileReader hands on the rows of the file with a number in [Extent.Files].
+type fileReader func(ctx context.Context, n int32, add func(Item) error) error
 
 // Scan implements [Source].
-func (f *Folder) Scan(ctx context.Context, x Extent, part Part, take Take) error {
-	f.names = x.Files
+func (f *Folder) Scan(ctx context.Context, x Extent, part Part, take Take) (err error) {
+	if f.names = x.Files; part.Earlier {
+		return nil
+	}
+	read := f.plainReader(x)
+	if x.Lake.Format != "" {
+		if read, err = f.tableReader(ctx, x); err != nil {
+			return err
+		}
+	}
 	some, ctx := errgroup.WithContext(ctx)
 	some.SetLimit(atOnce)
 	for n, name := range x.Files {
-		if !part.has(n) || part.Earlier {
+		if !part.has(n) {
 			continue
 		}
 		some.Go(func() error {
 			out := batcher{take: func(items []Item, steps int64) error { return errors.Join(ctx.Err(), take(items, steps)) }}
-			file, err := f.Files.Open(ctx, name)
-			switch {
-			case errors.Is(err, fs.ErrNotExist) && x.Logged:
-				err = out.add(Item{Kind: Vanished, Entry: Entry{Partition: int32(n)}})
-			case errors.Is(err, fs.ErrNotExist):
-				err = errors.New("it was removed during the audit: try again when no files are being rewritten")
-			case err == nil:
-				defer file.Close()
-				err = f.rows(name, int32(n), file, out.add)
-			}
-			if err != nil {
+			if err := read(ctx, int32(n), out.add); err != nil {
 				return fmt.Errorf("%s: reading %s: %w", f, name, err)
 			}
 			return out.flush(1)
 		})
 	}
 	return some.Wait()
+}
+
+var errRemoved = errors.New("it was removed during the audit: try again when no files are being rewritten")
+
+func vanished(file int32) Item { return Item{Kind: Vanished, Entry: Entry{Partition: file}} }
+
+func (f *Folder) plainReader(x Extent) fileReader {
+	return func(ctx context.Context, n int32, add func(Item) error) error {
+		file, err := f.Files.Open(ctx, x.Files[n])
+		switch {
+		case errors.Is(err, fs.ErrNotExist) && x.Logged:
+			return add(vanished(n))
+		case errors.Is(err, fs.ErrNotExist):
+			return errRemoved
+		case err != nil:
+			return err
+		}
+		defer file.Close()
+		return f.rows(x.Files[n], n, file, add)
+	}
 }
 
 // rows hands on the rows of a file.

@@ -17,7 +17,7 @@ type Side struct {
 	Count [kinds]int
 	// Cause says where the first unreadable item is, and why it cannot be read.
 	Cause error
-	// Missing are files that a sink log names and that are not there.
+	// Missing are files that the log of a table names and that are not there.
 	Missing []string
 
 	// These are not judged, but may explain why an ID has more or fewer effects.

@@ -98,15 +98,18 @@ func (k Kind) String() string {
 
 // Extent is what a source held at one time, and how it removes data.
 type Extent struct {
-	Partitions []Span   `json:"partitions,omitempty"` // of a topic, by number
-	Files      []string `json:"files,omitempty"`
+	Partitions []Span      `json:"partitions,omitempty"` // of a topic, by number
+	Files      []string    `json:"files,omitempty"`
+	Lake       LakeVersion `json:"lake,omitzero"`
+	// Behind: effects of records that the group has committed may be in a later version.
+	Behind bool `json:"behind,omitempty"`
 
 	// Removed is at most how many records retention has removed. Expires is the second up to which that is expected.
 	Removed int64  `json:"removed"`
 	Expires uint32 `json:"expires"`
 	// Stated: the user has said so, and no newer record is removed.
 	Stated bool `json:"stated"`
-	// Logged: a sink log names the files. Expiring: the log may have dropped old ones.
+	// Logged: the log of a table names the files. Expiring: the log may have dropped old ones.
 	Logged   bool `json:"logged"`
 	Expiring bool `json:"expiring"`
 	// Compacted: a record may replace one with the same key. Denied: that is assumed, for lack of a right.

@@ -1,0 +1,111 @@
+package cli
+
+import (
+	"archive/zip"
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"io/fs"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+)
+
+// lakeTable copies a table that a real library has written to dir/table, and sends a record for each of its rows.
+// It returns what --to needs below dir, and the number of rows.
+func (o orders) lakeTable(name string) (dir, to string, rows int) {
+	archive, err := zip.OpenReader("../../../sim/support/lake/testdata/tables.zip")
+	o.must(err)
+	defer archive.Close()
+	files, err := fs.Sub(archive, name)
+	o.must(err)
+	dir, to = o.TempDir(), "/table"
+	o.must(os.CopyFS(dir, files))
+	var want struct {
+		Current string
+		Rows    []json.RawMessage
+	}
+	text, err := fs.ReadFile(files, "want.json")
+	o.must(err)
+	o.must(json.Unmarshal(text, &want))
+	for _, row := range want.Rows {
+		o.put(kgo.Record{Topic: "in", Value: row, Timestamp: time.Now().Add(-time.Hour)})
+	}
+	if o.commit(); want.Current != "" {
+		to += "/metadata/" + want.Current
+	}
+	return dir, to, len(want.Rows)
+}
+
+// serveBucket makes a folder the bucket "lake".
+func (o orders) serveBucket(dir string) {
+	routes := http.NewServeMux()
+	routes.Handle("/lake/table/", http.StripPrefix("/lake", http.FileServer(http.Dir(dir))))
+	routes.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
+		fmt.Fprint(w, "<L>")
+		_ = fs.WalkDir(os.DirFS(dir), ".", func(key string, entry fs.DirEntry, err error) error {
+			if err == nil && !entry.IsDir() && strings.HasPrefix(key, r.FormValue("prefix")) {
+				fmt.Fprintf(w, "<Contents><Key>%s</Key></Contents>", key)
+			}
+			return err
+		})
+		fmt.Fprint(w, "</L>")
+	})
+	store := httptest.NewServer(routes)
+	o.Cleanup(store.Close)
+	for name, value := range map[string]string{
+		"AWS_ENDPOINT_URL_S3": store.URL, "AWS_REGION": "eu-west-1", "AWS_ACCESS_KEY_ID": "a", "AWS_SECRET_ACCESS_KEY": "hunter2",
+		"AWS_EC2_METADATA_DISABLED": "true", "AWS_IGNORE_CONFIGURED_ENDPOINT_URLS": "false",
+	} {
+		o.Setenv(name, value)
+	}
+}
+
+func TestAuditLake(t *testing.T) {
+	for name, inner := range map[string]string{
+		"deltalake-22": "region=north", "spark-delta-1": "_delta_log", "spark-sink-1": "region=north",
+		"pyiceberg-39": "data", "spark-iceberg-0": "metadata",
+	} {
+		t.Run(name, func(t *testing.T) {
+			o := newLetters(t)
+			dir, to, rows := o.lakeTable(name)
+			o.serveBucket(dir)
+			for _, place := range []string{dir, "s3://lake"} {
+				o.expect(0, fmt.Sprint("all ", rows), "--group=g", "--to", place+to)
+				o.expect(3, "table "+place+"/table, whose log", "--to", place+"/")
+				o.expect(3, "table "+place+"/table, whose log", "--to", place+"/table/"+inner)
+			}
+			export := t.TempDir()
+			o.expect(0, "", "--to", dir+to, "--export", export, "--share=0/1")
+			o.expect(0, fmt.Sprint(rows, " effects"), "--to", dir+to, "--export", export, "--share=1/1")
+		})
+	}
+}
+
+// TestAuditGroupAheadOfIceberg has a committed record without a row. It is lost only if the table cannot be behind.
+func TestAuditGroupAheadOfIceberg(t *testing.T) {
+	const waits = "the group's offsets are not used"
+	o := newLetters(t)
+	dir, to, _ := o.lakeTable("pyiceberg-39")
+	o.send("in", 0, 5*time.Minute, "a")
+	o.commit()
+	o.expect(3, "the file that the catalog names", "--to", dir+"/table")
+	o.expect(0, waits, "--group=g", "--to", dir+to) // a failed commit has left a newer file
+	o.expect(4, waits, "--group=g", "--to", dir+to, "--within=1m")
+
+	current, err := os.ReadFile(dir + to)
+	o.must(err)
+	newest := filepath.Dir(dir+to) + "/v99.metadata.json"
+	o.must(os.WriteFile(newest, current, 0o600))
+	o.expect(1, "1 lost", "--group=g", "--to", newest)
+
+	byConnect := bytes.ReplaceAll(current, []byte(`"offsets"`), []byte(`"kafka.connect.offsets.control.g"`))
+	o.must(os.WriteFile(newest, byConnect, 0o600))
+	o.expect(0, waits, "--group=g", "--to", newest)
+}

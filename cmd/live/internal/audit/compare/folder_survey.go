@@ -1,0 +1,105 @@
+package compare
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/hopcheck/hopcheck/sim/support/lake"
+)
+
+// Visible returns the names of the files that readers of a folder read: those of its log, if it is a table.
+func Visible(ctx context.Context, files Files) ([]string, error) {
+	x, err := (&Folder{Files: files}).survey(ctx)
+	return x.Files, err
+}
+
+// Survey implements [Source].
+func (f *Folder) Survey(ctx context.Context) (x Extent, err error) {
+	const looks = 5 // a writer may remove a file of its log that it has just compacted or replaced
+	for range looks {
+		if x, err = f.survey(ctx); !errors.Is(err, fs.ErrNotExist) {
+			break
+		}
+	}
+	if errors.Is(err, lake.ErrNoCatalog) {
+		err = errNoCatalog
+	}
+	if err != nil {
+		err = fmt.Errorf("%s: %w", f, err)
+	}
+	return x, err
+}
+
+var errNoCatalog = errors.New("only the catalog of an Iceberg table knows its current version, because the newest " +
+	"metadata file may be a commit that failed. Give --to the file that the catalog names: table.metadata_location in " +
+	"PyIceberg, metadata_location in Glue, Hive and iceberg_tables, or the last file of TABLE.metadata_log_entries in Spark")
+
+func (f *Folder) survey(ctx context.Context) (Extent, error) {
+	if f.Only != "" && !isMetadata(f.Only) {
+		return Extent{Files: []string{f.Only}}, nil
+	}
+	names, err := f.Files.List(ctx, "")
+	if err != nil {
+		return Extent{}, err
+	}
+	keys := keysOf(f.key(), names)
+	if f.Only != "" {
+		return f.surveyTable(ctx, lake.Iceberg, keys)
+	}
+	tables := lake.Find(keys)
+	if at := slices.IndexFunc(tables, func(t lake.Table) bool { return t.Root == f.key() }); at >= 0 {
+		return f.surveyTable(ctx, tables[at].Format, keys)
+	}
+	if len(tables) == 0 {
+		tables = f.tablesAbove(ctx)
+	}
+	if len(tables) > 0 { // to read all files would invent and hide findings
+		return Extent{}, fmt.Errorf("it has files of the %s, whose log says which rows count: give --to that table", tables[0])
+	}
+	if names = slices.DeleteFunc(names, lake.Hidden); len(names) == 0 {
+		return Extent{}, errors.New("no file is there")
+	}
+	return Extent{Files: names}, nil
+}
+
+// isMetadata reports whether a file has the name of a metadata file of Iceberg.
+func isMetadata(name string) bool {
+	return strings.Contains(name, ".metadata.json") && len(lake.Find([]string{"/metadata/" + name})) > 0
+}
+
+func (f *Folder) key() string { return cmp.Or(f.Key, ".") }
+
+func keysOf(folder string, names []string) []string {
+	keys := make([]string, len(names))
+	for i, name := range names {
+		keys[i] = folder + "/" + name
+	}
+	return keys
+}
+
+// inner matches the folders that a table has below its root, also those with random names.
+var inner = regexp.MustCompile(`(/data(/[01]+)*|/_change_data|/[[:alnum:]]{2})?(/[^/=]+=[^/]*)*$`)
+
+// tablesAbove returns the tables of which the folder is a part.
+func (f *Folder) tablesAbove(ctx context.Context) []lake.Table {
+	var keys []string
+	highest := inner.ReplaceAllString(f.Key, "")
+	for root := f.Key; root != highest; {
+		root = root[:strings.LastIndex(root, "/")]
+		above, err := f.Near(root + "/")
+		if err != nil {
+			break
+		}
+		for _, log := range lake.LogFolders() {
+			names, _ := above.List(ctx, log) // the user may have no right above the folder
+			keys = append(keys, keysOf(root, names)...)
+		}
+	}
+	return slices.DeleteFunc(lake.Find(keys), func(t lake.Table) bool { return !strings.HasPrefix(f.Key, t.Root+"/") })
+}
