@@ -33,6 +33,9 @@ type Audited struct {
 	Seen    int           // number of events of kind Observe
 }
 
+// FirstObject is the Note of an object that is at the end of a run as it was at the beginning. Its event has no rows.
+const FirstObject = "first"
+
 // GroupOffset is a committed offset: the next one that a group would read.
 type GroupOffset struct {
 	Group, Topic string

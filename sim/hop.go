@@ -92,6 +92,9 @@ type Hop struct {
 	// FirstRows is a file of SQL for the PostgreSQL among them, with marks such as {id}. It runs once for each ID of the input,
 	// before the program starts. Its rows are not effects, until the program changes them.
 	FirstRows string
+	// Objects is a folder with the objects that S3 has when a run begins. Its subfolders are the buckets. These objects are not
+	// effects, until the program changes them.
+	Objects string
 
 	// Sinks are statements about where the program writes, such as {Name: "topic logs", Role: Ignored}. What they
 	// leave open is inferred, and the verdict says how.

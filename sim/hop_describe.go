@@ -148,6 +148,9 @@ func (h Hop) description(t *testing.T, opts []Option) (about description, err er
 	if d.Rest > 0 && h.Rest == 0 {
 		d.Rest = max(realRest.Long, w.Rest.Short)
 	}
+	if about.Staging.First, err = engine.FirstObjects(h.Objects); err != nil {
+		return about, err
+	}
 	about.Staging.HasRelay, about.Staging.Changes = h.Relay != nil, h.Changes
 	about.HopDescription = HopDescription{
 		Name: w.Name, Topics: w.Topics, Groups: w.Groups, Replicas: w.Processes[0].Replicas, Claims: h.Claims, Without: h.Without,

@@ -89,6 +89,7 @@ var stated = map[string]struct {
 	"Changes":    {func(h *Hop) { h.Changes = []string{"adds-partition"} }, `"Changes":["adds-partition"]`},
 	"Without":    {func(h *Hop) { h.Without = []string{"leader"} }, `"Without":["leader"]`},
 	"Services":   {func(h *Hop) { h.Services = []Service{redis.New()} }, `"Services":{"` + redis.Protocol},
+	"Objects":    {func(h *Hop) { h.Objects = "testdata/alike/objects" }, "settings/rates.json"},
 	"Sinks":      {func(h *Hop) { h.Sinks = []Sink{{Name: "topic logs", Role: Ignored}} }, "topic logs"},
 	"Filters":    {func(h *Hop) { h.Filters = true }, `"Filters":true`},
 	"Claims":     {func(h *Hop) { h.Claims = []Claim{InOrder, ExactlyOnce}; h.Records = 20 }, `"Claims":["in order","exactly once"]`},
@@ -112,6 +113,7 @@ var stated = map[string]struct {
 
 func TestStagingTakesOrRefusesEachField(t *testing.T) {
 	t.Setenv(staging.Env, staging.Describe)
+	t.Setenv(staging.FirstEnv, "1")
 	for field := range reflect.TypeFor[Hop]().Fields() {
 		if _, known := stated[field.Name]; field.IsExported() && !known {
 			t.Errorf("Hop.%s: describe it for `live run` in hop_describe.go, or refuse it in hop_refuse.go. Then add it here", field.Name)
@@ -134,7 +136,7 @@ func TestStagingTakesOrRefusesEachField(t *testing.T) {
 // TestEarlierLiveGetsNoRules has a command that would leave out the rules and the relay in silence.
 func TestEarlierLiveGetsNoRules(t *testing.T) {
 	t.Setenv(staging.Env, "")
-	for _, name := range []string{"Rules", "Relay"} {
+	for _, name := range []string{"Rules", "Relay", "Objects"} {
 		if got := onStaging(t, stated[name].change); !strings.HasPrefix(got, cannotTest+"Hop."+name) {
 			t.Errorf("%s: %.200s", name, got)
 		}

@@ -55,8 +55,8 @@ func (h *Hop) findAsStated(name string, play runner) (World, delivery, error) {
 		Claims: claimNames(h.Claims), Rules: ruleNames(h.Rules), Strict: h.Strict,
 	}
 	for _, step := range []func() error{
-		f.readFirstRows, f.findInput, f.findSource, f.orderRequests, f.findTopics, f.findJoins, f.findSettle, f.startsAgain, f.findSinks,
-		f.connect, f.findStages, f.claimAtomic, f.addKinds, f.findShapes,
+		f.readFirstRows, f.readObjects, f.findInput, f.findSource, f.emptyInput, f.orderRequests, f.findTopics, f.findJoins,
+		f.findSettle, f.startsAgain, f.findSinks, f.connect, f.findStages, f.claimAtomic, f.addKinds, f.findShapes,
 	} {
 		if err := step(); errors.Is(err, errNewGroup) {
 			*h, h.renewing = stated, f.renewing
@@ -102,7 +102,7 @@ func (f *finder) again() (err error) {
 // findInput runs the program without records.
 func (f *finder) findInput() (err error) {
 	idle := f.w
-	idle.hop.setup = true
+	idle.hop.setup = func(kept *engine.First) { f.w.First = kept }
 	idle.addStatedTopics(f.Sinks)
 	idle.Safety, idle.Liveness = 30*time.Second, time.Second
 	idle.Drained = func(*model.View) bool { return false }

@@ -42,7 +42,7 @@ func (f *finder) watchingGroups(play runner) runner {
 		if !slices.ContainsFunc(first, f.mayRenew) {
 			first = now
 		}
-		if len(f.renewing) > known && !w.hop.setup {
+		if len(f.renewing) > known && w.hop.setup == nil {
 			return nil, errNewGroup
 		}
 		return h, nil

@@ -38,6 +38,7 @@ func (h Hop) refuseFields() error {
 		{slices.Contains(h.Changes, schedule.ExpiresOffsets), refusal{`"expires-offsets" in Hop.Changes`, "it takes a week on real brokers"}},
 		{earlierLive && len(h.Rules) > 0, refusal{"Hop.Rules", upgrade}},
 		{earlierLive && h.Relay != nil, refusal{"Hop.Relay", upgrade}},
+		{os.Getenv(staging.FirstEnv) == "" && h.Objects != "", refusal{"Hop.Objects", upgrade}},
 	} {
 		if field.refused {
 			return field.refusal

@@ -95,6 +95,7 @@ func (f *finder) findJoins() error {
 		}
 	}
 	for _, log := range model.Audit(f.seen).Logs { // a write with acks=0 has no response
+		written[log.Topic] = written[log.Topic] || log.Start > 0 // it has first records
 		for range log.Committed() {
 			written[log.Topic] = true
 		}

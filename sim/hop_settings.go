@@ -54,6 +54,7 @@ var (
 	outageField     = field("Outage", "--outage")
 	restField       = field("Rest", "--rest")
 	requestField    = field("Request", "--request")
+	objectsField    = field("Objects", "--objects")
 	firstRowsField  = field("FirstRows", "--first-rows")
 	relayField      = field("Relay", "--relay")
 	inputField      = field("Input", "--input TOPIC=FILE or --lookup")

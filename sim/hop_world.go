@@ -3,6 +3,7 @@ package sim
 import (
 	"time"
 
+	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/input"
 	"github.com/hopcheck/hopcheck/sim/request"
 	"github.com/hopcheck/hopcheck/sim/rule/collect"
@@ -12,8 +13,8 @@ import (
 // hopAdditions is what a hop adds to its [World]. A copy of the world has its own, so that one run can differ from the
 // others.
 type hopAdditions struct {
-	// setup says that this is the first run of the hop, without input.
-	setup bool
+	// setup is nil, except in the first run of the hop, without input. A simulation tells it what later runs begin with.
+	setup func(*engine.First)
 	// partitions is how many partitions a topic gets that a program asks for and the world does not have. 0: such
 	// a topic is not created.
 	partitions int32

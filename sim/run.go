@@ -71,6 +71,9 @@ func runOnce(t *testing.T, w World, s schedule.Schedule) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
+	if w.hop.setup != nil {
+		w.hop.setup(res.Kept)
+	}
 	return &Result{
 		History: res.History, Drained: res.Drained, Virtual: res.Virtual, Kills: res.Kills, Unfired: res.Unfired,
 		crashes: res.OutsideCrashes,

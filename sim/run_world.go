@@ -16,7 +16,7 @@ func (w World) forRun(s schedule.Schedule) run.World {
 		Traffic: func() (run.Traffic, error) { return w.trafficForRun(s) },
 
 		Brokers: w.Brokers, BrokerConfigs: w.BrokerConfigs, NewPartitions: w.hop.partitions,
-		Objects: objects(w), Outside: w.Outside, Tables: tablesOf, Services: w.Services, Setup: w.hop.setup,
+		Objects: objects(w), Outside: w.Outside, Tables: tablesOf, Services: w.Services, Setup: w.hop.setup != nil, First: w.First,
 
 		Identify: w.Identify, Describe: w.Describe, Classify: w.Classify, Rows: w.Rows,
 
@@ -26,7 +26,7 @@ func (w World) forRun(s schedule.Schedule) run.World {
 	if w.hop.locates {
 		r.Lines = lines.New()
 	}
-	for _, t := range w.Topics {
+	for _, t := range w.AllTopics() {
 		r.Topics = append(r.Topics, run.Topic(t))
 	}
 	for _, p := range w.Processes {

@@ -62,6 +62,8 @@ type World struct {
 	Outside func() any
 	// Services are servers that each run gets anew, at any address: see [Hop].Services.
 	Services []Service
+	// First is what the stores hold when a run begins, or nil. A [Hop] sets it.
+	First *engine.First
 	// Date is the time at which each simulated run begins: see [Hop].Date.
 	Date time.Time
 

@@ -24,6 +24,10 @@ type Audit struct {
 	Store    tap.Store
 	Describe tap.Describe // may be nil
 	Rows     *rows.Reader // may be nil
+	// First is what the run began with, or nil. Events lack its records, and the rows of its objects.
+	First *First
+	// Prefix begins the names of the run's topics and groups at the brokers.
+	Prefix string
 	// AtOnce is how many objects are read at once, 0 for one after the other.
 	AtOnce int
 	// Keeper gets all that is read, if there are Rows. It may be nil.
@@ -129,6 +133,10 @@ func (a Audit) Object(ctx context.Context, key string) (model.Event, error) {
 	if a.Keeper != nil {
 		a.Keeper.Object(key, body)
 	}
+	if a.First.has(key, body) {
+		e.Note = model.FirstObject
+		return e, nil
+	}
 	if a.Describe != nil {
 		e.Parts, e.Counts = a.Describe(key, body)
 	}
@@ -209,7 +217,8 @@ func (a Audit) partition(
 	err := Fetch{Client: a.Client, Topic: topic, Partition: p}.Each(ctx, 0,
 		func(got *kmsg.FetchResponseTopicPartition, at int64) (int64, bool, error) {
 			if part.Offset < 0 {
-				part.Offset = got.LogStartOffset
+				part.Offset = max(got.LogStartOffset, min(a.firstEnd(p), got.HighWatermark))
+				at = max(at, part.Offset)
 			}
 			part.End, part.Stable = got.HighWatermark, got.LastStableOffset
 			if a.Rows != nil {

@@ -16,6 +16,7 @@ type journal struct {
 	keys    map[keyAt]*content
 	checked map[string]bool // keys that the program has asked for
 	changes []change
+	first   int // so many of the changes are from before the run
 	writes  int
 }
 

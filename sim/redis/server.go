@@ -18,6 +18,7 @@ type Server struct {
 	mu      sync.Mutex
 	data    *miniredis.Miniredis
 	journal *journal
+	diary   diary
 	aged    time.Time     // when times to live were last reduced
 	stopped bool          // no more keys expire
 	seen    []command     // in the command that runs now, with those of its script
@@ -28,7 +29,7 @@ type Server struct {
 // NewServer returns an empty server.
 func NewServer() *Server {
 	s := &Server{data: newMiniredis(), aged: time.Now(), changed: make(chan struct{})}
-	s.journal = newJournal(s.data)
+	s.journal, s.diary.clients = newJournal(s.data), make(map[*server.Peer]int)
 	s.data.Server().SetPreHook(s.see)
 	return s
 }
@@ -66,6 +67,7 @@ func (s *Server) dispatch(peer *server.Peer, c command) []command {
 		c = slices.Concat(c[:i], c[min(i+3, len(c)):])
 	}
 	s.seen = nil
+	s.diary.note(peer, c)
 	s.data.Server().Dispatch(peer, slices.Clone(c))
 	peer.Flush()
 	return s.seen
@@ -75,7 +77,7 @@ func (s *Server) dispatch(peer *server.Peer, c command) []command {
 func (s *Server) age() {
 	const stepForEachKey, longestStep = 20 * time.Microsecond, 100 * time.Millisecond
 	if passed := time.Since(s.aged); !s.stopped && passed >= min(stepForEachKey*time.Duration(len(s.journal.keys)), longestStep) {
-		s.aged = s.aged.Add(passed)
+		s.aged, s.diary.aged = s.aged.Add(passed), s.diary.aged+passed
 		s.data.FastForward(passed)
 		s.journal.forgetExpired()
 	}

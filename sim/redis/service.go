@@ -13,7 +13,7 @@ import (
 // Protocol is the name of the protocol.
 const Protocol = "Redis"
 
-// New returns a server for Hop.Services. It is empty when a run begins, and keys expire in virtual time. The program
+// New returns a server for Hop.Services. Each run has its own, and keys expire in virtual time. The program
 // reaches it at any address, with any login, with or without TLS.
 func New() serve.Service { return service{} }
 
@@ -49,6 +49,11 @@ func (in instance) End() ([]model.Event, error) {
 	in.server.stopClock()
 	return in.server.Holds(in.reader)
 }
+
+func (in instance) Save(isLock func(string, bool) bool) ([]byte, error) {
+	return in.server.Save(isLock)
+}
+func (in instance) Restore(saved []byte) error { return in.server.Restore(saved) }
 
 // Show implements [rule.Server].
 func (in instance) Show(run *rule.Run) (end func() error, err error) { return in.server.Show(run) }

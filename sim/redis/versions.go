@@ -14,7 +14,7 @@ import (
 func (j *journal) versions(reader *rows.Reader) []model.Event {
 	all := []model.Event{{Op: model.Table, Key: model.Redis}}
 	hashes := make(map[keyAt]map[string]string)
-	for _, c := range j.changes {
+	for _, c := range j.ofWrittenSinks() {
 		e := model.Event{Op: model.RowVersion, Key: model.Redis, LSN: c.write, Sink: c.sink(), Place: c.place(), Does: model.Replaces}
 		switch {
 		case c.kind == "hash" && len(reader.IDs("", []byte(c.key.name))) > 0:

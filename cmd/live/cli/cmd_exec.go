@@ -137,6 +137,7 @@ func (p *program) execCommand() *cobra.Command {
 	fl.StringVar(&with, "with", "", "unusual records to add: tombstones, unreadable, unstorable, large, aborted or resent; "+
 		"or the faults hang, adds-partition, wipe (with --state) and, on the real clock, downtime; or retries, to repeat a request that got no response. Several with commas")
 	databases.add(fl, &t.Migrate)
+	fl.StringVar(&t.Objects, "objects", "", "`folder` with the objects that S3 has when a run begins. Its subfolders are the buckets")
 	fl.StringVar(&t.Hop.FirstRows, "first-rows", "", "`file` of SQL, or COLLECTION.json, with rows that each ID of the input needs. It has marks such as {id}")
 	fl.StringVar(&t.Reset, "reset", "", "shell command that restores the first state of your own database before each run, so that "+
 		"the sums that --sink prints can be compared")
@@ -240,6 +241,9 @@ func (p *program) exec(ctx context.Context, t *exec.Program, o campaign.Options,
 	o.Found = func(b props.Broken, s schedule.Schedule) {
 		found = fmt.Sprintf("a run has broken %q; ", brokenClaim(t, b.Property))
 		c.note(plainWords(t, found+"the test "+campaign.Describe(s)))
+	}
+	if err := t.ReadObjects(); err != nil {
+		return err
 	}
 	outer := ctx // a refused connection does not end it
 	ctx, stop := context.WithCancel(ctx)

@@ -22,9 +22,8 @@ import (
 
 // databaseFlags are the flags of exec for databases.
 type databaseFlags struct {
-	flags   *pflag.FlagSet
-	kinds   []*kindFlags
-	migrate *string
+	flags *pflag.FlagSet
+	kinds []*kindFlags
 }
 
 // kindFlags are those of one kind, such as --postgres and --postgres-port.
@@ -36,7 +35,7 @@ type kindFlags struct {
 }
 
 func (f *databaseFlags) add(fl *pflag.FlagSet, migrate *string) {
-	f.flags, f.migrate = fl, migrate
+	f.flags = fl
 	for _, kind := range servers.Kinds() {
 		k := &kindFlags{Kind: kind}
 		switch {
@@ -52,12 +51,7 @@ func (f *databaseFlags) add(fl *pflag.FlagSet, migrate *string) {
 		f.kinds = append(f.kinds, k)
 	}
 	fl.StringVar(migrate, "migrate", "", "shell command that runs your migrations, such as 'alembic upgrade head'. It runs once, "+
-		"on the database of the test")
-}
-
-// hasTables reports whether the flags ask for a database that migrations can change.
-func (f *databaseFlags) hasTables() bool {
-	return slices.ContainsFunc(f.kinds, func(k *kindFlags) bool { return len(k.files) > 0 })
+		"on the databases, S3, Redis and topics of the test")
 }
 
 // openAll starts the databases of all programs, and those of each one.
@@ -66,8 +60,8 @@ func (f *databaseFlags) openAll(ctx context.Context, t *exec.Program, o campaign
 		return exit.Wrong("--workers %d: --reset would change the database under another run", o.Workers)
 	}
 	t.Alone = t.Alone || t.SharesSink()
-	if err = programs.open(ctx, t, all, f.hasTables()); err == nil { // first, so that its own gets DATABASE_URL
-		err = f.open(ctx, all, false)
+	if err = programs.open(ctx, t, all); err == nil { // first, so that its own gets DATABASE_URL
+		err = f.open(ctx, all)
 	}
 	if t.Servers = append(t.Servers, all.Servers...); err == nil && t.Hop.FirstRows != "" && t.Members == nil &&
 		!slices.ContainsFunc([]string{"postgres", "mysql", "mongodb"}, f.flags.Changed) {
@@ -79,11 +73,8 @@ func (f *databaseFlags) openAll(ctx context.Context, t *exec.Program, o campaign
 	return err
 }
 
-// open starts the databases that the flags ask for. others says that the program has one more.
-func (f *databaseFlags) open(ctx context.Context, all *servers.Campaign, others bool) (err error) {
-	if *f.migrate != "" && !f.hasTables() && !others {
-		return exit.Wrong("--migrate needs a database of the test: add its flag, such as --postgres empty. For a server of your own, use --reset")
-	}
+// open starts the databases that the flags ask for.
+func (f *databaseFlags) open(ctx context.Context, all *servers.Campaign) (err error) {
 	for _, k := range f.kinds {
 		if !k.set && len(k.files) == 0 {
 			err = unused(f.flags, "without --"+k.Flag(), k.Flag()+"-port")

@@ -37,7 +37,7 @@ func execGroups() []flagGroup {
 	return []flagGroup{
 		{"The program", "config only build dir replicas state relay from group new-group start-timeout rest"},
 		{"Input", "record input request id entity key header lookup records partitions schema key-schema bare registry"},
-		{"Databases and other sinks", databases + "migrate first-rows web sink reset"},
+		{"Databases and other sinks", databases + "migrate first-rows objects web sink reset"},
 		{"What must hold", "claim rule rule-command strict results dead-letters ignore temporary expires latest rows varying idempotency-key link filters"},
 		{"Faults and runs", "kills for timeout keep-going with without outage schedule saved seed workers shard clock fast-clock"},
 		{"Reports", "out json junit"},

@@ -51,11 +51,23 @@ func TestExecMigrate(t *testing.T) {
 		return []string{"--config", savedAs(t, "hopcheck.yaml", fmt.Sprintf("postgres: empty\nisolation: none\nmigrate: %q\n", command))}
 	}
 	runCases(t, "crash program/0 life 1 before call sql-update 2", map[string]execCase{
-		"correct":     {"inbox atomic", with(migrateAt(t, "$DATABASE_URL")), 0, "[table shop.accounts table shop.paid]"},
-		"fails":       {"topic", with("echo first; echo second >&2; exit 3"), exit.NotRun, "--migrate: exit status 3\n  first\n  second"},
-		"missing":     {"topic", with("true"), exit.NotRun, "has not used a database of this test"},
-		"no database": {"topic", []string{"--redis", "--migrate=true"}, exit.Misused, "such as --postgres empty"},
+		"correct": {"inbox atomic", with(migrateAt(t, "$DATABASE_URL")), 0, "[table shop.accounts table shop.paid]"},
+		"fails":   {"topic", with("echo first; echo second >&2; exit 3"), exit.NotRun, "--migrate: exit status 3\n  first\n  second"},
+		"missing": {"topic", with("true"), exit.NotRun, "has not used a database of this test"},
 	})
+}
+
+func TestExecFirstContents(t *testing.T) {
+	t.Parallel()
+	with := func(command string) []string {
+		return []string{"--redis", "--redis-port=0", "--isolation=none", "--strict", "--migrate", command}
+	}
+	runCases(t, "crash program/0 life 1 before request OffsetCommit 2", map[string]execCase{
+		"migrated":        {"alike needs-set-up", with(shell(consumerThat(t, "alike sets-up")...)), 0, "[topic invoices]"},
+		"no database":     {"topic", with("true"), exit.NotRun, "such as --postgres empty"},
+		"fills the input": {"topic", with(shell(consumerThat(t, "alike sends-order")...)), exit.Misused, "Add --from orders"},
+		"no objects":      {"topic", []string{"--objects", t.TempDir()}, exit.Misused, "has no objects"},
+	}, "migrated", "no database")
 }
 
 // TestExecMigrateStaysInside has the address of the team's database in a file, and even allows it.

@@ -209,7 +209,7 @@ func (p *pipeline) shareVariables(services []string) (err error) {
 }
 
 // open gives a test the programs, and starts their own databases. shared says that all of them have one.
-func (p *pipeline) open(ctx context.Context, t *exec.Program, all *servers.Campaign, shared bool) error {
+func (p *pipeline) open(ctx context.Context, t *exec.Program, all *servers.Campaign) error {
 	if t.Dir = p.dir; !p.whole() {
 		return nil
 	}
@@ -217,7 +217,7 @@ func (p *pipeline) open(ctx context.Context, t *exec.Program, all *servers.Campa
 		before := len(all.Servers)
 		err := findProgram(m.Dir, m.Args[0])
 		if err == nil {
-			err = m.databases.open(ctx, all, shared)
+			err = m.databases.open(ctx, all)
 		}
 		if err != nil {
 			return fmt.Errorf("%s: %s: %w", m.at, m.Name, err)

@@ -16,8 +16,8 @@ import (
 // Two more flags ask package place themselves: --command-config sets a variable at once, and --state has a place for each program.
 var pathFlags = map[string]func(value string) string{
 	"ca-file": wholePath, "checkpoint": wholePath, "config": wholePath, "dir": wholePath, "events": wholePath, "export": wholePath,
-	"first-rows": wholePath, "junit": wholePath, "mongodb": wholePath, "mysql": wholePath, "out": wholePath, "postgres": wholePath,
-	"rule": wholePath, "save": wholePath, "saved": wholePath, "schedule": wholePath, "tile": wholePath, "to": wholePath,
+	"first-rows": wholePath, "junit": wholePath, "mongodb": wholePath, "mysql": wholePath, "objects": wholePath, "out": wholePath,
+	"postgres": wholePath, "rule": wholePath, "save": wholePath, "saved": wholePath, "schedule": wholePath, "tile": wholePath, "to": wholePath,
 	"input": pathAfterTopic, "lookup": pathAfterTopic, "schema": pathAfterTopic, "key-schema": pathAfterTopic,
 	"request": func(value string) string {
 		if path, found := strings.CutPrefix(value, "@"); found {

@@ -180,8 +180,9 @@ func (run *Run) putObject(key string, e *model.Event, removes bool) {
 func (run *Run) readObjects() {
 	there := make(map[string]bool)
 	for _, o := range run.Audit.Objects {
-		there[o.Key] = true
-		run.putObject(o.Key, run.Event(o.Seq), false)
+		if there[o.Key] = true; run.Event(o.Seq).Note != model.FirstObject {
+			run.putObject(o.Key, run.Event(o.Seq), false)
+		}
 	}
 	for at := range run.slots {
 		if at.server == model.ObjectStore && !there[at.name] {

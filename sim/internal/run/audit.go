@@ -39,7 +39,7 @@ func (r *run) audit() error {
 	}
 	found, err := engine.Audit{
 		Client: r.admin, Names: r.gate.names, Store: r.world.Objects, Describe: r.world.Describe, Rows: r.world.Rows,
-		Keeper: r.world.Keeper, History: r.gate.hist,
+		Keeper: r.world.Keeper, History: r.gate.hist, First: r.world.First,
 	}.Read(ctx, topics, r.world.Groups)
 	if err != nil {
 		return err

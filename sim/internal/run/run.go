@@ -118,6 +118,7 @@ func play(w World, s schedule.Schedule) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
+	r.failed(r.fill())
 	r.fillServices(traffic.FirstRows)
 	r.slowSpinners(traffic)
 	r.start(traffic)
@@ -126,6 +127,7 @@ func play(w World, s schedule.Schedule) (*Result, error) {
 	r.finish(drained)
 	r.endServices()
 	auditErr := r.audit()
+	kept := r.keep()
 	r.close()
 	if r.err != nil {
 		return nil, fmt.Errorf("world %s, seed %d: %w", w.Name, s.Seed, r.err)
@@ -135,7 +137,7 @@ func play(w World, s schedule.Schedule) (*Result, error) {
 	}
 	w.Lines.Write(r.gate.hist)
 	res := &Result{
-		History: r.gate.hist, Drained: drained, Virtual: virtual,
+		History: r.gate.hist, Drained: drained, Virtual: virtual, Kept: kept,
 		Kills: r.kills, Unfired: r.gate.plan.Unfired(), Traffic: traffic, Services: r.services, spinner: r.spinner,
 	}
 	_, res.OutsideCrashes = r.outside.(crasher)

@@ -42,6 +42,7 @@ type World struct {
 	Services []serve.Service
 	// Setup is passed on to the services: see [serve.Run].
 	Setup bool
+	First *engine.First
 
 	Identify tap.Identify
 	Describe tap.Describe
@@ -127,6 +128,8 @@ type Result struct {
 	// Traffic is the input that the run has drawn. Services have ended, and hold their data until the next run.
 	Traffic  Traffic
 	Services []serve.Instance
+	// Kept is the World.First of later runs.
+	Kept *engine.First
 
 	spinner []uintptr
 }

@@ -7,11 +7,15 @@ package staging
 import (
 	"time"
 
+	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/rule"
 )
 
 // Env is the variable that tells the test its task. Releases of `live` that cannot check rules do not set it.
 const Env = "HOPCHECK_TASK"
+
+// FirstEnv is set by the releases of `live` that read [Description].First.
+const FirstEnv = "HOPCHECK_FIRST"
 
 // The values of [Env].
 const (
@@ -31,6 +35,8 @@ type Description struct {
 	// HasRelay and Changes are from the Hop.
 	HasRelay bool
 	Changes  []string
+	// First has the objects of Hop.Objects, or is nil.
+	First *engine.First `json:",omitempty"`
 	// Pause is the longest time before a write in a simulation without faults, if the program writes after its last commit.
 	Pause time.Duration
 

@@ -51,6 +51,12 @@ var Programs = map[string]Program{
 	"toy-last":     consumer(inTurn(commit, each(toToy))),
 	"sets-key":     consumer(inTurn(each(setKey), commit)),
 
+	"sets-up":      {func(ctx context.Context) error { return setUp(ctx, "orders-retry") }},
+	"sets-up-once": {setUpOnce},
+	"sends-order":  {func(ctx context.Context) error { return setUp(ctx, "orders") }},
+	"needs-set-up": needsSetUp,
+	"needs-rates":  consumer(inTurn(inTurn(readRates, each(put)), commit)),
+
 	"creates-or-drops": consumer(inTurn(each(toSensor(nothing)), commit)),
 	"creates-or-adds":  consumer(inTurn(each(toSensor(addReading)), commit)),
 

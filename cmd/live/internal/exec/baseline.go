@@ -38,6 +38,7 @@ type traits struct {
 	PerRecord     time.Duration // see [engine.TimePerRecord]
 	Steps         float64       // of [activity], for each record
 	CommitsRarely bool
+	Stores        *engine.First // what they hold when a run begins
 
 	Memory    int64         // bytes that one replica has needed
 	Servers   int64         // bytes that the servers of a run need

@@ -17,6 +17,7 @@ type Config struct {
 	Hop     sim.Hop
 	Sink    string           // a command that prints what the program has written, "" for none
 	Reset   string           // a command that runs before each run, "" for none
+	Objects string           // a folder with first objects, "" for none
 	Migrate string           // a command that creates the tables, "" for none
 	State   []string         // folders in which the program keeps files from one start to the next
 	Out     string           // for the folders of runs

@@ -31,6 +31,9 @@ func (t *Program) Find(ctx context.Context) error {
 			}
 			return t.withoutFaults(ctx, w, pace)
 		}
+		if err := t.migratedInput(w); err != nil {
+			return nil, err
+		}
 		if t.first != nil {
 			t.first.Forget()
 		}

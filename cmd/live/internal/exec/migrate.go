@@ -1,21 +1,27 @@
 package exec
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
+	"reflect"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/clock"
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/run/program"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/remains"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/worlds"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/servers"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/rows"
 	"github.com/hopcheck/hopcheck/sim/support/fit"
 	"github.com/hopcheck/hopcheck/sim/support/secret"
@@ -29,7 +35,17 @@ var noTelemetry = []string{
 	"DOTNET_CLI_TELEMETRY_OPTOUT=1",
 }
 
-// RunMigration runs each command Migrate. All runs begin with what it leaves in the databases. Call it between
+// ReadObjects reads the folder of --objects. Call it before [Program.RunMigration].
+func (t *Program) ReadObjects() error {
+	first, err := engine.FirstObjects(t.Objects)
+	if err != nil {
+		return exit.Wrong("--objects: %w", err)
+	}
+	t.learn(func(b *Baseline) { b.Stores = first })
+	return nil
+}
+
+// RunMigration runs each command Migrate. All runs begin with what it leaves in the stores. Call it between
 // [Program.Open] and [Program.Find].
 func (t *Program) RunMigration(ctx context.Context) error {
 	for _, m := range append([]Member{{Member: programs.Member{Dir: t.Dir}, Migrate: t.Migrate}}, t.Members...) {
@@ -96,21 +112,56 @@ func (t *Program) migrate(ctx context.Context, m Member) error {
 		return err
 	}
 	defer shell.Close()
+	stores, err := remains.Open(sim.World{First: t.baseline().Stores}, names.ID, own.Target)
+	if err != nil {
+		return err
+	}
+	defer stores.Close()
+	return t.keepMigration(ctx, shell, &connected, stores, all)
+}
+
+// keepMigration runs the command, and lets all runs begin with the result. connected says that it has called a database or Redis.
+func (t *Program) keepMigration(ctx context.Context, shell *programs.Shell, connected *atomic.Bool, stores *remains.Reader, all servers.All) error {
+	if err := cmp.Or(stores.CreateTopics(ctx), stores.Fill(ctx, all.Savers())); err != nil {
+		return err
+	}
+	before, err := stores.Keep(ctx, all.Savers(), true)
+	if err != nil {
+		return err
+	}
 	limited, cancel := context.WithTimeoutCause(ctx, longestMigration, fmt.Errorf("it did not end within %v", longestMigration))
 	defer cancel()
 	printed, err := shell.Printed(limited)
 	if !connected.Load() && limited.Err() == nil && t.Start.Guard.OpenVacant() {
 		printed, err = shell.Printed(limited)
 	}
-	switch {
-	case err != nil:
+	if err != nil {
 		return fmt.Errorf("%w%s", err, bothEnds(printed))
-	case !connected.Load():
-		return fmt.Errorf("the command has not used a database of this test. Let it take the address from a variable, such as "+
-			"DATABASE_URL%s", bothEnds(printed))
 	}
+	after, err := stores.Keep(ctx, all.Savers(), true)
+	if err != nil {
+		return err
+	}
+	if !connected.Load() && reflect.DeepEqual(before, after) {
+		return fmt.Errorf("the command has not used a database of this test, and has changed no object or topic. Let it take the address "+
+			"from a variable, such as DATABASE_URL or AWS_ENDPOINT_URL. A database needs its flag, such as --postgres empty. For a server "+
+			"of your own, use --reset%s", bothEnds(printed))
+	}
+	t.learn(func(b *Baseline) { b.Stores = after })
+	t.migrated = after.Topics
 	_, err = all.Holds(ctx, new(rows.Reader))
 	return err
+}
+
+// migratedInput returns an error if the first start has had records in the topic that gets the input of a world. It may have
+// stored their offsets, and would then skip the input.
+func (t *Program) migratedInput(w sim.World) error {
+	for _, topic := range t.migrated {
+		if topic.Name == t.inputOf(w) && t.Hop.Topic == "" && len(slices.Concat(topic.Partitions...)) > 0 {
+			return exit.Wrong("--migrate writes records to %s, which gets the input of the test. Add --from %[1]s to leave them out", topic.Name)
+		}
+	}
+	return nil
 }
 
 // bothEnds quotes the first and the last lines of an output. Java names the cause before a stack, and Python after it.

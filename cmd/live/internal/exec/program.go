@@ -14,6 +14,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/cover"
+	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/scratch"
 )
@@ -29,9 +30,10 @@ type Program struct {
 	clocks  clocks
 	atOnce  int // runs, at most
 
-	findings []*model.History // of the runs of [sim.Hop.FindPaced], in their order
-	idle     *model.History   // without records and committed offsets
-	first    *attempt         // at the usual pace. The campaign gets it as its first run
+	findings []*model.History    // of the runs of [sim.Hop.FindPaced], in their order
+	migrated []engine.FirstTopic // as --migrate has left them
+	idle     *model.History      // without records and committed offsets
+	first    *attempt            // at the usual pace. The campaign gets it as its first run
 	// refusedLate says that the guard has ended only a run after the verdict.
 	refusedLate bool
 	// instantWeb says that the program has web services, and that all of them answer at once.

@@ -118,11 +118,12 @@ func (a *attempt) play(ctx context.Context, w sim.World, pace sim.Pace, s schedu
 	if a.base.judge != nil && !a.reference && a.locating == nil {
 		a.Hasty = func() bool { return a.needsFullRest(ctx) }
 	}
-	if w.Input == nil {
+	if w.First = a.base.Stores.Without(a.config.inputOf(w)); w.Input == nil {
 		a.Liveness, w.Drained = a.site.connectIn(), func(v *model.View) bool {
 			return a.started(v) && (!clock.Jumps() || !a.course.takes || a.stall.Jumped) // so a busy process is found before the table
 		}
 	} else {
+		w.First = w.First.Without(w.Source().Further...)
 		var before []byte // what --sink prints
 		if a.config.Sink != "" {
 			before, _ = a.printed(ctx) // it may have nothing to print yet
@@ -157,8 +158,19 @@ func (a *attempt) play(ctx context.Context, w sim.World, pace sim.Pace, s schedu
 	}); err != nil {
 		return err
 	}
+	if w.Input == nil {
+		a.traits.Stores, err = a.Kept(ctx)
+	}
 	a.dropIdleEnd()
-	return cmp.Or(a.rules.err, a.learnLog())
+	return cmp.Or(exit.Failed(err), a.rules.err, a.learnLog())
+}
+
+// inputOf returns the topic that gets the input of a world, or "" if that is not known.
+func (c *Config) inputOf(w sim.World) string {
+	if w.Input == nil || c.Hop.Request != "" {
+		return c.Hop.Topic
+	}
+	return w.Topics[0].Name
 }
 
 // started reports whether a run without input has shown what the program reads. A stream processor first reads its

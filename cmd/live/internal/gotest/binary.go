@@ -54,6 +54,7 @@ func (b *binary) descriptionFile() string { return filepath.Join(b.dir, "about.j
 func (b *binary) commandFor(ctx context.Context, task string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, b.command.Args[0], b.command.Args[1:]...)
 	cmd.Dir, cmd.Env = b.command.Dir, append(os.Environ(), sim.DescribeEnv+"="+b.descriptionFile(), staging.Env+"="+task)
+	cmd.Env = append(cmd.Env, staging.FirstEnv+"=1")
 	return cmd
 }
 

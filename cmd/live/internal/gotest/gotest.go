@@ -37,6 +37,7 @@ type Program struct {
 	Given func(flag string) bool
 
 	servers servers.Campaign
+	first   *engine.First
 	binary  *binary
 	known   confirmed
 }
@@ -61,6 +62,7 @@ func (g *Program) Test(ctx context.Context, o campaign.Options) (*campaign.Outco
 	if about.NotTested != "" {
 		return campaign.Untestable(about.NotTested), nil
 	}
+	g.first = about.stated().First
 	defer g.servers.Close()
 	if err := g.openServices(ctx, about, o.Tell); err != nil {
 		return nil, err
@@ -136,6 +138,7 @@ func atEach(faults []schedule.Fault, replicas int) (all []schedule.Fault) {
 func (g *Program) options(about description, s schedule.Schedule) supervise.Options {
 	id, w, command := worlds.NewID(time.Now()), about.world(), g.binary.command
 	command.Replicas, command.Partitions, command.State = about.Replicas, about.Topics[0].Partitions, filepath.Join(g.binary.dir, id)
+	w.First = g.first.Without(about.Delivery.Topic).Without(about.Delivery.Joins...)
 	if about.hasRelay() {
 		command.Replicas, command.Relay = about.Replicas+1, g.binary.relayLine()
 	}

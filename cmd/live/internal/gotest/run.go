@@ -23,7 +23,7 @@ import (
 // run is one run of the program with the servers of its hop.
 type run struct {
 	*campaign.Run
-	setup    bool // it has no input
+	setup    func(*engine.First) // gets what later runs begin with. It is nil if the run has input
 	delivery props.Delivery
 	// checkRules is nil if the hop has no rules.
 	checkRules func(context.Context, *rule.Run) ([]model.Event, error)
@@ -36,18 +36,23 @@ type run struct {
 
 // play plays the run to its end, and judges it.
 func (r *run) play(ctx context.Context, wanted []servers.Server) (err error) {
-	if r.others, err = servers.Open(ctx, wanted, servers.Run{ID: r.ID, Setup: r.setup}); err != nil {
+	if r.others, err = servers.Open(ctx, wanted, servers.Run{ID: r.ID, Setup: r.setup != nil}); err != nil {
 		return exit.Failed(err)
 	}
 	defer r.others.Close()
 	classify, note := r.World.Classify, r.World.Closing
-	r.Program.Fronts = r.others.Fronts()
+	r.Program.Fronts, r.Savers = r.others.Fronts(), r.others.Savers()
 	r.World.Naming = sim.NamingBy(r.World.Rows.With(r.Program.Schemas()))
 	r.World.Naming.Classify = classify
 	r.World = r.World.WithDefaults()
 	r.World.Closing = func(h *model.History) []model.Event { return slices.Concat(r.ruleResults(ctx, h), note(h)) }
 	err = r.Play(ctx, func() error { return r.beginAudit(ctx) })
-	return cmp.Or(err, r.ruleErr)
+	if err != nil || r.setup == nil {
+		return cmp.Or(err, r.ruleErr)
+	}
+	kept, err := r.Kept(ctx)
+	r.setup(kept)
+	return exit.Failed(err)
 }
 
 // beginAudit reads the servers beside Kafka and S3.

@@ -55,7 +55,7 @@ func (g *Program) setUp(ctx context.Context, about description) error {
 	o.Progress = seen
 	o.World.Drained = func(*model.View) bool { return seen.begun || time.Since(began) > longest }
 	o.World.Rest = engine.Patience{}
-	r := &run{Run: &campaign.Run{Options: o}, setup: true}
+	r := &run{Run: &campaign.Run{Options: o}, setup: func(kept *engine.First) { g.first = kept }}
 	defer drop(r.Run)
 	return r.play(ctx, g.servers.Servers)
 }

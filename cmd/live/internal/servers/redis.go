@@ -18,13 +18,13 @@ import (
 
 func init() {
 	Register(Kind{
-		Protocol: redis.Protocol, Usage: "give the program an empty Redis in each run, and judge its keys",
+		Protocol: redis.Protocol, Usage: "give the program a new Redis in each run, and judge its keys",
 		Open:  func(_ context.Context, w Wanted) (Opened, error) { return Opened{Serve: Redis(w.Port)}, nil },
 		Proxy: programs.Proxy{Serve: func(_ programs.Front, l serve.Link) { redis.Proxy(l.Decrypted()) }},
 	})
 }
 
-// Redis gives each run an empty Redis. usual is the port for programs that ignore their variables, or "".
+// Redis gives each run a new Redis. usual is the port for programs that ignore their variables, or "".
 func Redis(usual string) Server {
 	return func(context.Context, Run) (Served, error) {
 		l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -40,6 +40,7 @@ func Redis(usual string) Server {
 			}},
 			Holds: func(_ context.Context, reader *rows.Reader) ([]model.Event, error) { return server.Holds(reader) },
 			Show:  func(to *rule.Run) { to.Redis = server.Entries() }, // a command reaches it by the front
+			Saver: server,
 			Close: func() { _ = l.Close() },
 		}, nil
 	}

@@ -12,6 +12,7 @@ import (
 
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/run/program"
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/rows"
 	"github.com/hopcheck/hopcheck/sim/rule"
 	"github.com/hopcheck/hopcheck/sim/rule/collect"
@@ -48,6 +49,8 @@ type Served struct {
 	Documents bool
 	// Holds returns what the server holds, after all processes have ended.
 	Holds func(context.Context, *rows.Reader) ([]model.Event, error)
+	// Saver is nil for a database, which keeps what a run without input has left when Holds is called.
+	Saver engine.Saver
 	// Show adds the server to what rules see. The program may still run.
 	Show func(*rule.Run)
 	// Tables returns all its tables, if rules cannot query the server itself. Only those with a wanted name need their rows.
@@ -97,6 +100,14 @@ func (all All) Sockets() (sockets []string) {
 		sockets = append(sockets, s.Socket)
 	}
 	return sockets
+}
+
+// Savers returns that of each server.
+func (all All) Savers() (savers []engine.Saver) {
+	for _, s := range all {
+		savers = append(savers, s.Saver)
+	}
+	return savers
 }
 
 // Memory returns about how many bytes the servers of the run need.

@@ -125,3 +125,6 @@ func (r *run) End() ([]model.Event, error) {
 	}
 	return events, err
 }
+
+// Kept reports after End whether later runs begin with what this one has left.
+func (r *run) Kept() bool { return r.Setup && r.origin.template != r.origin.loaded }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/local"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/pgstore"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/target"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/worlds"
@@ -34,6 +35,7 @@ func Open(w sim.World, id string, at target.Target) (*Reader, error) {
 	n := worlds.Names{ID: id}
 	r := &Reader{world: w, names: n}
 	r.Names, r.Describe, r.Rows, r.AtOnce = n.Boundary(w), n.Describe(w), w.Rows, engine.FarAtOnce
+	r.First, r.Prefix = w.First, n.Topics()
 	var err error
 	if r.Store, err = at.Store(n.Objects()); err != nil {
 		return nil, err
@@ -80,6 +82,15 @@ func (r *Reader) Topics() []string {
 		names = append(names, r.names.Of(t.Name))
 	}
 	return names
+}
+
+// CreateTopics creates those that the run begins with.
+func (r *Reader) CreateTopics(ctx context.Context) error {
+	var topics []local.Topic
+	for _, t := range r.world.AllTopics() {
+		topics = append(topics, local.Topic{Name: r.names.Of(t.Name), Partitions: t.Partitions, Configs: t.Configs})
+	}
+	return local.CreateTopics(ctx, r.Client, topics...)
 }
 
 // Observe reads everything and returns it as events of kind [model.Observe], without Seq

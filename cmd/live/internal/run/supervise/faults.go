@@ -191,6 +191,7 @@ func (r *run) heal() {
 func (o Options) Needs(t target.Target) target.Needs {
 	stores, known := o.Choice.Crosses("put", "putif", "get", "list")
 	transactions, _ := o.Choice.Crosses("EndTxn")
+	stores = stores || o.World.First != nil && len(o.World.First.Objects) > 0
 	return target.Needs{
 		Kafka: true, Groups: len(o.World.Groups) > 0, Transactions: transactions,
 		Objects:  stores || len(o.World.Stored) > 0 || !known && t.Bucket != "",

@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
-	"github.com/twmb/franz-go/pkg/kerr"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/local"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/clock"
@@ -72,6 +71,8 @@ type Options struct {
 	NoOverlap bool
 	// Listens says that the program opens a port, which two lives may not be able to share.
 	Listens bool
+	// Savers are those of the other servers of the run: see [engine.Audit.Fill].
+	Savers []engine.Saver
 	// Prepare is called when the folder and the topics exist, before any process starts.
 	Prepare func(context.Context) error
 	// Next is called when the world has drained, and may let the same processes go on with another round. Nil: the run
@@ -235,19 +236,16 @@ func (r *run) prepare(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, setupIn)
 	defer cancel()
 	r.tell("creating topics")
-	var topics []local.Topic
-	for _, t := range r.World.Topics {
-		topics = append(topics, local.Topic{
-			Name: r.names().Of(t.Name), Partitions: t.Partitions, Configs: t.Configs,
-		})
-	}
-	if err := local.CreateTopics(ctx, r.reader.Client, topics...); err != nil {
+	if err := r.reader.CreateTopics(ctx); err != nil {
 		return err
 	}
 	if r.Program != nil && !r.NewGroups {
 		if err := r.begun(ctx); err != nil {
 			return err
 		}
+	}
+	if err := r.reader.Fill(ctx, r.Savers); err != nil {
+		return err
 	}
 	for _, key := range slices.Sorted(maps.Keys(r.World.Stored)) {
 		if _, err := r.reader.Store.Put(ctx, key, r.World.Stored[key]); err != nil {
@@ -274,21 +272,14 @@ func (r *run) prepare(ctx context.Context) error {
 // records even if it would start at the end, and from all partitions at once.
 func (r *run) begun(ctx context.Context) error {
 	begin := make(kadm.Offsets)
-	for _, t := range r.World.Topics {
+	for _, t := range r.World.AllTopics()[:len(r.World.Topics)] {
 		for p := range t.Partitions {
 			begin.AddOffset(r.names().Of(t.Name), p, 0, -1)
 		}
 	}
 	for _, group := range r.World.Groups {
-		for {
-			err := kadm.NewClient(r.reader.Client).CommitAllOffsets(ctx, r.names().Of(group), begin)
-			if err == nil {
-				break
-			}
-			if !kerr.IsRetriable(err) || ctx.Err() != nil { // the coordinator may not know a new topic yet
-				return fmt.Errorf("committing the first offsets of group %s: %w", group, err)
-			}
-			time.Sleep(lookEvery / 10)
+		if err := r.reader.Commit(ctx, r.names().Of(group), begin); err != nil {
+			return fmt.Errorf("committing the first offsets of group %s: %w", group, err)
 		}
 	}
 	return nil

@@ -64,6 +64,11 @@ var options = map[string]func(c *testCase, value string) error{
 		c.flag(inExec, "--postgres", schemaFile)
 		return nil
 	},
+	"objects": func(c *testCase, value string) (err error) {
+		c.hop.Objects, err = filepath.Abs(filepath.Join(root, programs, value))
+		c.flag(inExec, "--objects", c.hop.Objects)
+		return err
+	},
 	"redis": func(c *testCase, value string) error {
 		c.hop.Redis = true
 		c.flag(inExec, "--redis", "--redis-port", "0") // other tests may need the usual port
