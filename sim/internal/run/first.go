@@ -4,26 +4,28 @@ import (
 	"context"
 	"slices"
 
+	"github.com/twmb/franz-go/pkg/kgo"
+
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/serve"
 )
 
 // fill gives the stores what the run begins with.
-func (r *run) fill() error {
-	ctx, cancel := context.WithTimeout(context.Background(), auditTime)
-	defer cancel()
-	return r.stores().Fill(ctx, r.savers())
+func (r *run) fill() {
+	if r.world.First != nil {
+		r.withStores(func(ctx context.Context, stores engine.Audit) error { return stores.Fill(ctx, r.savers()) })
+	}
 }
 
 // keep returns what later runs begin with: what this run has left, if a database has kept its part, and else the same as this run.
-func (r *run) keep() *engine.First {
+func (r *run) keep() (kept *engine.First) {
 	if !slices.ContainsFunc(r.services, hasKept) {
 		return r.world.First
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), auditTime)
-	defer cancel()
-	kept, err := r.stores().Keep(ctx, r.savers(), false)
-	r.failed(err)
+	r.withStores(func(ctx context.Context, stores engine.Audit) (err error) {
+		kept, err = stores.Keep(ctx, r.savers(), false)
+		return err
+	})
 	return kept
 }
 
@@ -32,8 +34,16 @@ func hasKept(in serve.Instance) bool {
 	return ok && database.Kept()
 }
 
-func (r *run) stores() engine.Audit {
-	return engine.Audit{Client: r.admin, Store: r.world.Objects, First: r.world.First}
+// withStores makes a new client, because the brokers need r.admin to answer requests about groups.
+func (r *run) withStores(use func(context.Context, engine.Audit) error) {
+	ctx, cancel := context.WithTimeout(context.Background(), auditTime)
+	defer cancel()
+	client, err := kgo.NewClient(r.admin.Opts()...)
+	if err == nil {
+		defer client.Close()
+		err = use(ctx, engine.Audit{Client: client, Store: r.world.Objects, First: r.world.First})
+	}
+	r.failed(err)
 }
 
 func (r *run) savers() []engine.Saver {

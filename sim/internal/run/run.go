@@ -118,7 +118,7 @@ func play(w World, s schedule.Schedule) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	r.failed(r.fill())
+	r.fill()
 	r.fillServices(traffic.FirstRows)
 	r.slowSpinners(traffic)
 	r.start(traffic)
