@@ -79,6 +79,9 @@ func Writers(h *History) func(version *Event) *Event {
 // the run has not written. Of the others, it has only the fields that differ from their first state.
 const OnlyChanges = "only-changes"
 
+// FirstKeys is the Note of the [Table] of a Redis that had keys when the run began.
+const FirstKeys = "first-keys"
+
 // The Note of a [RowVersion] of Redis can say what the row may be used for.
 const (
 	CheckedKey = "checked" // the program reads the key, or writes it only if it is missing

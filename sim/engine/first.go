@@ -44,7 +44,10 @@ func (a Audit) Keep(ctx context.Context, servers []Saver, migrated bool) (_ *Fir
 		return nil, fmt.Errorf("keeping the objects for later runs: %w", err)
 	}
 	isLock := func(key string, expires bool) bool { return !migrated && (expires || lockName.MatchString(key)) }
-	kept.Objects = slices.DeleteFunc(kept.Objects, func(o s3.Object) bool { return isLock(o.Key, false) && !a.First.has(o.Key, o.Body) })
+	kept.Objects = slices.DeleteFunc(kept.Objects, func(o s3.Object) bool {
+		bucket, key, _ := strings.Cut(o.Key, "/") // the entries of a catalog are in no bucket
+		return bucketName.MatchString(bucket) && isLock(key, false) && !a.First.has(o.Key, o.Body)
+	})
 	if kept.Topics, err = a.keepTopics(ctx, migrated); err != nil {
 		return nil, fmt.Errorf("keeping the topics for later runs: %w", err)
 	}

@@ -61,16 +61,16 @@ func TestWhatStays(t *testing.T) {
 	a := newStores(t, "one.", "rates", "counts-changelog", "connect-offsets")
 	a.send(t, "rates", "a")
 	a.send(t, "connect-offsets", "a")
-	for key := range strings.FieldsSeq("b/blocks b/leases/metadata/1 b/locks/1 b/writer.lease") {
+	for key := range strings.FieldsSeq("_catalog/leases box/blocks box/leases/metadata/1 box/locks/1 box/writer.lease") {
 		a.Store.(*s3.Memory).Import(s3.Object{Key: key})
 	}
-	const all = "[b/blocks b/leases/metadata/1 b/locks/1 b/writer.lease connect-offsets counts-changelog rates]"
+	const all = "[_catalog/leases box/blocks box/leases/metadata/1 box/locks/1 box/writer.lease connect-offsets counts-changelog rates]"
 	for _, c := range []struct {
 		name     string
 		migrated bool
 		want     string
 	}{
-		{"a start", false, "[b/blocks b/leases/metadata/1 rates]"},
+		{"a start", false, "[_catalog/leases box/blocks box/leases/metadata/1 rates]"},
 		{"a migration", true, all},
 		{"a start after it", false, all},
 	} {

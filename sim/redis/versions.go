@@ -13,6 +13,9 @@ import (
 // versions returns the changes as events. Each cell is a row, but a hash whose key has an ID is one row.
 func (j *journal) versions(reader *rows.Reader) []model.Event {
 	all := []model.Event{{Op: model.Table, Key: model.Redis}}
+	if j.first > 0 {
+		all[0].Note = model.FirstKeys
+	}
 	hashes := make(map[keyAt]map[string]string)
 	for _, c := range j.ofWrittenSinks() {
 		e := model.Event{Op: model.RowVersion, Key: model.Redis, LSN: c.write, Sink: c.sink(), Place: c.place(), Does: model.Replaces}

@@ -122,11 +122,14 @@ func valuesIn(k *sink) []*Question {
 	return nil
 }
 
-// UnwrittenDatabases asks about each database to which nothing is committed, unless a statement is about it.
+// UnwrittenDatabases asks about each database to which nothing is committed, unless a statement is about it. First keys
+// are a reason to have a Redis.
 func UnwrittenDatabases(run *baseline.Run) (all []*Question) {
 	for _, db := range []struct{ key, kind string }{{model.SQL, "table"}, {model.Redis, observe.Keys}, {model.Mongo, "collection"}} {
 		has := func(op string) bool {
-			return run.Saw(func(e *model.Event) bool { return e.Kind == model.Observe && e.Op == op && e.Key == db.key })
+			return run.Saw(func(e *model.Event) bool {
+				return e.Kind == model.Observe && e.Op == op && e.Key == db.key && e.Note != model.FirstKeys
+			})
 		}
 		known := list.Any(run.Sinks, func(k *sink) bool { return k.Stored && k.Is(db.kind) }) ||
 			list.Any(run.Statements, func(s baseline.Statement) bool { return strings.HasPrefix(s.Name, db.kind+" ") })

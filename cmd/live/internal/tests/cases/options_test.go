@@ -52,6 +52,11 @@ var options = map[string]func(c *testCase, value string) error{
 		c.flag(inExec, "--results", value)
 		return nil
 	},
+	"ignore": func(c *testCase, value string) error {
+		c.hop.Sinks = append(c.hop.Sinks, sim.Sink{Name: value, Role: sim.Ignored})
+		c.flag(inExec, "--ignore", value)
+		return nil
+	},
 	"rows": func(c *testCase, value string) error {
 		name, number, _ := strings.Cut(value, "=")
 		rows, err := count(number)
