@@ -174,6 +174,9 @@ func (f *finder) findSettle() error {
 	d := f.d.learn(early)
 	complete := d.any(withIDs) && !f.Filters && len(props.Lost(d.Delivery).Check(early)) == 0
 	f.w.hop.settle = engine.LongSettle
+	if engine.AwaitsTableCommit(early) {
+		f.w.hop.settle = engine.TableWait
+	}
 	if err := f.again(); err != nil {
 		return err
 	}

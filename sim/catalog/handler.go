@@ -101,9 +101,13 @@ func (s Server) call(l serve.Link, r *http.Request) (node, error) {
 	if !ok {
 		return nil, notImplemented("request", q.route)
 	}
+	does := model.Reads // as far as rows are concerned
+	if route.op == Commit {
+		does = model.Adds
+	}
 	var result node
 	err := l.Call(q.ctx, tap.Call{
-		Event:  model.Event{Op: route.op, Key: q.subject(), Does: model.Reads},
+		Event:  model.Event{Op: route.op, Key: q.subject(), Does: does},
 		Server: serve.Catalog, CloseIdle: func() { _ = l.Program.Close() },
 		Apply: func(_ context.Context, e *model.Event) (err error) {
 			result, err = route.do(q)

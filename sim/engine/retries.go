@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/internal/lakeaudit"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
@@ -19,6 +20,8 @@ const (
 type Retries struct {
 	// Refused is the time of the last error that a fault has made, or 0.
 	Refused time.Duration
+	// WritesTable says that the program writes to a table in the object store. It may try a commit only every few minutes.
+	WritesTable bool
 
 	pause   time.Duration            // before that error, if it has met a retry
 	readers map[string]string        // the program whose group reads a topic
@@ -37,6 +40,8 @@ func (r *Retries) Apply(e *model.Event) {
 			}
 			r.Refused = e.At
 		}
+	case e.Kind == model.Call:
+		r.WritesTable = r.WritesTable || lakeaudit.ShowsTable(e)
 	case e.Kind == model.Heal:
 		r.exits = 0
 	case e.Kind == model.Exit && !Succeeded(e):
@@ -88,6 +93,8 @@ func (r *Retries) Patience(usual time.Duration, cheap bool) time.Duration {
 		return usual
 	case cheap && len(r.parked) > 0:
 		return max(usual, longestRetry)
+	case cheap && r.WritesTable && usual >= LongWait:
+		usual = max(usual, TableWait)
 	}
 	return max(usual, min(growth*r.pause.Round(time.Second), longestRetry))
 }

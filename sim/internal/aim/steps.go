@@ -264,9 +264,13 @@ func (in *process) access(s *step) {
 	} else {
 		in.places[place] = true
 	}
-	if s.turn = s.situation.Turn; newest == "" && in.fetch != nil {
+	switch {
+	case s.Lake != nil && !s.Lake.Commit: // the program gets one result for all files of a commit
+	case newest == "" && in.fetch != nil:
 		s.turn = min(in.unnamed[s.kind], turnsOf(s.Event)-1)
 		in.unnamed[s.kind]++
+	default:
+		s.turn = s.situation.Turn
 	}
 	if s.record = in.records[newest]; s.record == nil {
 		return

@@ -33,7 +33,7 @@ func striking(t *testing.T, h sim.Hop) func(fault, broken string) []model.Event 
 			t.Fatal(err)
 		}
 		events := res.History.Events()
-		if !slices.ContainsFunc(events, func(e model.Event) bool { return e.Kind == model.Fault && e.Note == f.String() }) {
+		if !slices.ContainsFunc(events, func(e model.Event) bool { return e.Kind.Injected() && e.Note == f.String() }) {
 			t.Errorf("%s did not strike", f)
 		}
 		if got := strings.Join(sim.Verdict(res.Broken), ", "); got != broken {

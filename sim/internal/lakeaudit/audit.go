@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/catalog"
 	"github.com/hopcheck/hopcheck/sim/rows"
 	"github.com/hopcheck/hopcheck/sim/support/lake"
 	"github.com/hopcheck/hopcheck/sim/tap"
@@ -52,7 +53,7 @@ func (a Audit) Read(ctx context.Context, keys []string) (events []model.Event, p
 		}
 	}
 	for _, key := range keys {
-		if l.tableOf(key) == nil && l.engineFolder(key) == "" && !strings.HasPrefix(key, catalogPrefix) {
+		if l.tableOf(key) == nil && l.engineFolder(key) == "" && !strings.HasPrefix(key, catalog.Prefix) {
 			plain = append(plain, key)
 		}
 	}

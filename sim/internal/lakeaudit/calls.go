@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/catalog"
 	"github.com/hopcheck/hopcheck/sim/internal/situation"
 	"github.com/hopcheck/hopcheck/sim/support/lake"
 )
@@ -37,9 +38,6 @@ func (l *layout) describeCalls(h *model.History) {
 				l.applied(e, writers[e.Incarnation()])
 			}
 		}
-		if e.Op == catalogCommit && e.CommitsTable() {
-			e.Does = model.Adds
-		}
 	}
 }
 
@@ -49,7 +47,7 @@ func (l *layout) describe(e *model.Event, w *writer) *model.LakeCall {
 		_, version := t.Role(w.metadata)
 		return w.commit(t, version)
 	}
-	atCatalog := strings.HasPrefix(e.Op, catalogOps)
+	atCatalog := atRESTCatalog(e)
 	if !atCatalog && e.Meaning().Sink != model.ObjectStore {
 		return nil
 	}
@@ -64,7 +62,7 @@ func (l *layout) describe(e *model.Event, w *writer) *model.LakeCall {
 	switch {
 	case t == nil:
 		return nil
-	case e.Op == catalogCommit:
+	case e.Op == catalog.Commit:
 		return w.commit(t, t.lastAtCatalog+1)
 	case atCatalog || e.Op == "list":
 		return &model.LakeCall{Table: t.name}
@@ -97,7 +95,7 @@ func (l *layout) applied(e *model.Event, w *writer) {
 	t := l.tableOf(e.Key)
 	switch {
 	case t == nil:
-	case e.Op == catalogCommit:
+	case e.Op == catalog.Commit:
 		_, t.lastAtCatalog = t.Role(e.LSN)
 		t.commits[e.LSN] = e
 	case putsObject(e):

@@ -6,15 +6,9 @@ import (
 	"strings"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/catalog"
 	"github.com/hopcheck/hopcheck/sim/rows"
 	"github.com/hopcheck/hopcheck/sim/support/lake"
-)
-
-const (
-	catalogPrefix = "_catalog/"
-	catalogTables = "_catalog/tables/"
-	catalogOps    = "catalog-"
-	catalogCommit = "catalog-commit"
 )
 
 // The tables of Iceberg's SQL and JDBC catalogs, and the column that names the current metadata of a table.
@@ -38,8 +32,8 @@ func commitsInSQL(e *model.Event) bool {
 func (l *layout) readCatalogs(ctx context.Context, a Audit, keys []string) error {
 	hasCatalog := l.readSQLCatalog(a.History, a.Rows)
 	for _, key := range keys {
-		hasCatalog = hasCatalog || strings.HasPrefix(key, catalogPrefix)
-		if !strings.HasPrefix(key, catalogTables) {
+		hasCatalog = hasCatalog || strings.HasPrefix(key, catalog.Prefix)
+		if !strings.HasPrefix(key, catalog.TablesPrefix) {
 			continue
 		}
 		location, _, err := a.Store.Get(ctx, key)

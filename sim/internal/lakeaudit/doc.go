@@ -6,4 +6,5 @@
 //
 // Read audit.go first. calls.go describes the calls, and catalogs.go finds the current metadata of an Iceberg table. table.go
 // reads and checks one table, and versions.go finds the commit of each row. engines.go has files that are in no table and have no rows.
+// pending.go tells a run whether it should wait for a commit.
 package lakeaudit

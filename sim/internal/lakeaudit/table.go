@@ -6,12 +6,12 @@ import (
 	"errors"
 	"fmt"
 	"path"
-	"regexp"
 	"slices"
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/internal/situation"
 	"github.com/hopcheck/hopcheck/sim/support/lake"
+	"github.com/hopcheck/hopcheck/sim/support/lazy"
 )
 
 // table is one table in one run.
@@ -44,9 +44,9 @@ func newTable(found lake.Table) *table {
 
 var (
 	// ownFile fits what the formats keep beside logs and data files, after the folder of a table.
-	ownFile = regexp.MustCompile(`^/(_delta_log|_change_data|_spark_metadata|metadata|data)(/|$)|\.(bin|crc)$|/$|^$`)
+	ownFile = lazy.MustCompile(`^/(_delta_log|_change_data|_spark_metadata|metadata|data)(/|$)|\.(bin|crc)$|/$|^$`)
 	// variablePart fits the end of a key, from the first folder that may be a partition.
-	variablePart = regexp.MustCompile(`/[^/]*([=\d].*)?$`)
+	variablePart = lazy.MustCompile(`/[^/]*([=\d].*)?$`)
 )
 
 // roleOf returns "" if a key does not belong to the table. A program may keep other objects in its folder, such as dead letters.

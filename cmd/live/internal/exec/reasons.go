@@ -89,7 +89,7 @@ func (a *attempt) forLateWrites() waits.Wait {
 	return waits.Wait{
 		For: "late writes", Since: cmp.Or(a.seen.drained, a.seen.last),
 		State: fmt.Sprintf("All records are committed, but a buffer or an outbox relay may still write. The first run, and one that "+
-			"lacks something, ends after %v without a write", a.config.LongWait),
+			"lacks something, ends after %v without a write", a.patience(a.config.LongWait)),
 	}
 }
 

@@ -117,6 +117,8 @@ func (a *attempt) play(ctx context.Context, w sim.World, pace sim.Pace, s schedu
 	}
 	if a.base.judge != nil && !a.reference && a.locating == nil {
 		a.Hasty = func() bool { return a.needsFullRest(ctx) }
+	} else if a.ofBaseline() {
+		a.Hasty = func() bool { return a.hasUncommittedFiles(ctx) }
 	}
 	if w.First = a.base.Stores.Without(a.config.inputOf(w)); w.Input == nil {
 		a.Liveness, w.Drained = a.site.connectIn(), func(v *model.View) bool {

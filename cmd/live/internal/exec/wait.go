@@ -36,12 +36,17 @@ type waiting struct {
 	// early is the history of a first run before its wait, which had so many steps of [activity].
 	early *model.History
 	steps int
+
+	table tableWait
 }
 
 // next decides what a run that has drained does: it waits, gets another round, or ends.
 func (a *attempt) next(ctx context.Context) (_ *supervise.Round, wait bool) {
 	a.audit.shared = true
 	defer func() { a.audit = sharedAudit{} }()
+	if a.waitsForTable(ctx) {
+		return nil, true
+	}
 	if a.wait.over = a.wait.over || a.World.Rest.Long > 0 || !a.waits(ctx); !a.wait.over {
 		return nil, true
 	}
