@@ -60,12 +60,15 @@ func TestExecMigrate(t *testing.T) {
 func TestExecFirstContents(t *testing.T) {
 	t.Parallel()
 	with := func(command string) []string {
-		return []string{"--redis", "--redis-port=0", "--isolation=none", "--strict", "--migrate", command}
+		return []string{"--redis", "--redis-port=0", "--kafka-port=0", "--s3-port=0", "--isolation=none", "--strict", "--migrate", command}
+	}
+	by := func(program string) []string { // this binary prints the program's error, and always has status 1
+		return with(shell(consumerThat(t, "alike "+program)...) + " 2>&1 | grep -x '<nil>'")
 	}
 	runCases(t, "crash program/0 life 1 before request OffsetCommit 2", map[string]execCase{
-		"migrated":        {"alike needs-set-up", with(shell(consumerThat(t, "alike sets-up")...)), 0, "[topic invoices]"},
+		"migrated":        {"alike needs-set-up", by("sets-up"), 0, "[topic invoices]"},
 		"no database":     {"topic", with("true"), exit.NotRun, "such as --postgres empty"},
-		"fills the input": {"topic", with(shell(consumerThat(t, "alike sends-order")...)), exit.Misused, "Add --from orders"},
+		"fills the input": {"topic", by("sends-order"), exit.Misused, "Add --from orders"},
 		"no objects":      {"topic", []string{"--objects", t.TempDir()}, exit.Misused, "has no objects"},
 	}, "migrated", "no database")
 }
