@@ -112,20 +112,27 @@ func (t *Program) migrate(ctx context.Context, m Member) error {
 		return err
 	}
 	defer shell.Close()
-	stores, err := remains.Open(sim.World{First: t.baseline().Stores}, names.ID, own.Target)
+	w := sim.World{First: t.baseline().Stores}
+	stores, err := remains.Open(w, names.ID, own.Target)
 	if err != nil {
 		return err
 	}
 	defer stores.Close()
-	return t.keepMigration(ctx, shell, &connected, stores, all)
-}
-
-// keepMigration runs the command, and lets all runs begin with the result. connected says that it has called a database or Redis.
-func (t *Program) keepMigration(ctx context.Context, shell *programs.Shell, connected *atomic.Bool, stores *remains.Reader, all servers.All) error {
 	if err := cmp.Or(stores.CreateTopics(ctx), stores.Fill(ctx, all.Savers())); err != nil {
 		return err
 	}
-	before, err := stores.Keep(ctx, all.Savers(), true)
+	contents := func() (*engine.First, error) { return remains.Keep(ctx, w, names.ID, own.Target, all.Savers(), true) }
+	if err := t.keepMigration(ctx, shell, &connected, contents); err != nil {
+		return err
+	}
+	_, err = all.Holds(ctx, new(rows.Reader))
+	return err
+}
+
+// keepMigration runs the command, and lets all runs begin with the contents after it. connected says that it has called a database
+// or Redis.
+func (t *Program) keepMigration(ctx context.Context, shell *programs.Shell, connected *atomic.Bool, contents func() (*engine.First, error)) error {
+	before, err := contents()
 	if err != nil {
 		return err
 	}
@@ -138,7 +145,7 @@ func (t *Program) keepMigration(ctx context.Context, shell *programs.Shell, conn
 	if err != nil {
 		return fmt.Errorf("%w%s", err, bothEnds(printed))
 	}
-	after, err := stores.Keep(ctx, all.Savers(), true)
+	after, err := contents()
 	if err != nil {
 		return err
 	}
@@ -149,8 +156,7 @@ func (t *Program) keepMigration(ctx context.Context, shell *programs.Shell, conn
 	}
 	t.learn(func(b *Baseline) { b.Stores = after })
 	t.migrated = after.Topics
-	_, err = all.Holds(ctx, new(rows.Reader))
-	return err
+	return nil
 }
 
 // migratedInput returns an error if the first start has had records in the topic that gets the input of a world. It may have

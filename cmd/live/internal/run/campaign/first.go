@@ -15,12 +15,7 @@ func (r *Run) Kept(ctx context.Context) (*engine.First, error) {
 	if !slices.ContainsFunc(r.History.Events(), changesDatabase) {
 		return r.World.First, nil
 	}
-	reader, err := remains.Open(r.World, r.ID, r.Target)
-	if err != nil {
-		return nil, err
-	}
-	defer reader.Close()
-	return reader.Keep(ctx, r.Savers, false)
+	return remains.Keep(ctx, r.World, r.ID, r.Target, r.Savers, false)
 }
 
 // changesDatabase reports whether an event may have changed a table, a collection or their schema.

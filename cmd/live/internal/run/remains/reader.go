@@ -47,6 +47,16 @@ func Open(w sim.World, id string, at target.Target) (*Reader, error) {
 	return r, err
 }
 
+// Keep is [engine.Audit.Keep] by a new reader. One that was used may still have an old list of the topics.
+func Keep(ctx context.Context, w sim.World, id string, at target.Target, servers []engine.Saver, migrated bool) (*engine.First, error) {
+	r, err := Open(w, id, at)
+	if err != nil {
+		return nil, err
+	}
+	defer r.Close()
+	return r.Keep(ctx, servers, migrated)
+}
+
 // Tables returns the database of a run of w; nil if w has none. On real servers, Outside of a world can be nothing
 // else: see [worlds.Choice.Find].
 func Tables(w sim.World, id string, at target.Target) (*pgstore.Store, error) {
