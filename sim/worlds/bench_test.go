@@ -1,10 +1,10 @@
 package worlds
 
 import (
-	"runtime"
 	"testing"
 
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/internal/effort"
 )
 
 // BenchmarkSchedules runs random schedules of each world, as a campaign does:
@@ -13,7 +13,7 @@ func BenchmarkSchedules(b *testing.B) {
 	for _, e := range All() {
 		b.Run(e.Name, func(b *testing.B) {
 			virtual := 0.0
-			frame(b, func(t *testing.T) {
+			effort.Frame(b, func(t *testing.T) {
 				r, err := sim.Campaign{World: e.World, Seed: 1, Schedules: b.N}.Run(t)
 				if err != nil {
 					b.Fatal(err)
@@ -27,16 +27,5 @@ func BenchmarkSchedules(b *testing.B) {
 			b.ReportMetric(float64(b.N)/seconds, "schedules/s")
 			b.ReportMetric(virtual/seconds, "virtual-s/s")
 		})
-	}
-}
-
-// frame gives f the *testing.T that a run needs: a benchmark has none of its own.
-func frame(b *testing.B, f func(t *testing.T)) {
-	b.Helper()
-	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // a run wants one, a benchmark its own
-	ok := testing.RunTests(func(string, string) (bool, error) { return true, nil },
-		[]testing.InternalTest{{Name: b.Name(), F: f}})
-	if !ok {
-		b.Fatal("the run ended early")
 	}
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/effort"
 	. "github.com/hopcheck/hopcheck/sim/internal/parcels"
 	"github.com/hopcheck/hopcheck/sim/internal/parcels/delta"
+	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
 const deltaTable = "Delta table s3://" + delta.Folder
@@ -198,4 +199,35 @@ func TestOverwrittenTableDoesNotHold(t *testing.T) {
 	if err = errors.Join(err, runErr); err != nil || r.Conclusion.Status == sim.Held {
 		t.Errorf("%v: %+v", err, r)
 	}
+}
+
+// BenchmarkLakeCommits compares a whole run of 1,000 commits, with its audit and its judge, with one of 100.
+func BenchmarkLakeCommits(b *testing.B) {
+	var next int // the program does not read the log, which would take it quadratic time
+	h := toLake(func(j *Job) {
+		d := &delta.Table{Job: j}
+		if j.Get(d.NextKey()) == "" {
+			next = 0
+		}
+		for _, p := range j.Parcels {
+			d.Next, next = next, next+1
+			j.Put(d.NextKey(), d.Entry(d.Write(delta.NewFile(), []Parcel{p})))
+		}
+	})
+	secondsOfRun := func(t *testing.T, commits, runs int) float64 {
+		h.Records = commits
+		w, err := h.World(t)
+		if err != nil {
+			t.Fatal(err)
+		}
+		began := time.Now()
+		for range runs {
+			r, err := sim.Run(t, w, schedule.Schedule{World: w.Name, Seed: 1})
+			if err != nil || len(r.Broken) > 0 || next != commits {
+				t.Fatalf("%d of %d commits: %v", next, commits, err)
+			}
+		}
+		return time.Since(began).Seconds() / float64(runs)
+	}
+	effort.Frame(b, func(t *testing.T) { b.ReportMetric(secondsOfRun(t, 1000, b.N)/secondsOfRun(t, 100, 10*b.N), "times") })
 }

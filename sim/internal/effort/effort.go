@@ -1,5 +1,5 @@
 // Package effort lets long tests run in a short form, unless the environment has HOPCHECK_TESTS=whole.
-// Only tests import it.
+// It also lets benchmarks run simulations. Only tests import it.
 package effort
 
 import (

@@ -1,6 +1,8 @@
 // Package lake reads the committed rows of tables: Delta, Iceberg, and the file sink of Spark. It does no I/O of its
 // own and starts no goroutine. For Parquet and Avro, the program must import those subpackages of package decode.
 //
+// This package is not for users of Hopcheck.
+//
 //	for _, table := range lake.Find(keys) {
 //		snapshot, err := table.Read(lake.Source{Keys: keys, Open: open})
 //		...

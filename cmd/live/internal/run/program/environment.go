@@ -65,6 +65,7 @@ func environment(own []string, broker, store string) []string {
 	region := cmp.Or(os.Getenv("AWS_REGION"), "us-east-1")
 	return append(all, "AWS_ENDPOINT_URL="+store, "AWS_ENDPOINT_URL_S3="+store, "AWS_REGION="+region,
 		"AWS_DEFAULT_REGION="+region, "PYTHONUNBUFFERED=1",
+		"AWS_ALLOW_HTTP=true",              // for Rust's object_store, as in deltalake and Polars
 		"NPM_CONFIG_UPDATE_NOTIFIER=false") // or `npm start` would call its registry, and be refused
 }
 

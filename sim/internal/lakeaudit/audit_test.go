@@ -1,0 +1,95 @@
+package lakeaudit
+
+import (
+	"archive/zip"
+	"io/fs"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/catalog"
+	_ "github.com/hopcheck/hopcheck/sim/decode/avro"
+	_ "github.com/hopcheck/hopcheck/sim/decode/parquet"
+	"github.com/hopcheck/hopcheck/sim/rows"
+	"github.com/hopcheck/hopcheck/sim/s3"
+)
+
+// PyIceberg has written this table. Its last commit, with 6 more rows, was refused by the catalog.
+const (
+	icebergTable = "pyiceberg-39/table"
+	committed    = icebergTable + "/metadata/00011-935935a8-c611-4d4e-bb4f-37bdab312daf.metadata.json"
+	refused      = icebergTable + "/metadata/00011-d7cee6e2-efcc-4d4d-8374-c6f1f396fa64.metadata.json"
+)
+
+func icebergFiles(t *testing.T) map[string]string {
+	archive, err := zip.OpenReader("../../support/lake/testdata/tables.zip")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer archive.Close()
+	files := make(map[string]string)
+	for _, f := range archive.File {
+		if strings.HasPrefix(f.Name, icebergTable) {
+			body, err := fs.ReadFile(archive, f.Name)
+			if err != nil {
+				t.Fatal(err)
+			}
+			files[f.Name] = string(body)
+		}
+	}
+	return files
+}
+
+func read(t *testing.T, h *model.History, files map[string]string) (events []model.Event, plain []string) {
+	store, keys := new(s3.Memory), []string{}
+	for key, body := range files {
+		if _, err := store.Put(t.Context(), key, []byte(body)); err != nil {
+			t.Fatal(err)
+		}
+		keys = append(keys, key)
+	}
+	slices.Sort(keys)
+	events, plain, err := Audit{History: h, Store: store}.Read(t.Context(), keys)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return events, plain
+}
+
+func TestCatalogNamesTheVersion(t *testing.T) {
+	inSQL := func(h *model.History, _ map[string]string, location string) {
+		h.Append(model.Event{
+			Kind: model.Observe, Op: model.RowVersion, Sink: "table iceberg_tables", Place: "orders",
+			Rows: rows.Reader{}.Columns(map[string]any{"table_name": "orders", "metadata_location": location}),
+		})
+	}
+	inREST := func(_ *model.History, files map[string]string, location string) {
+		files[catalog.TablesPrefix+"shop/orders"] = location
+	}
+	for name, register := range map[string]func(*model.History, map[string]string, string){"SQL": inSQL, "REST": inREST} {
+		for metadata, want := range map[string]int{committed: 31, refused: 37} {
+			h, files := new(model.History), icebergFiles(t)
+			h.Append(model.Event{Kind: model.Call, Proc: "program/0", Op: "put", Key: refused})
+			register(h, files, "s3://"+metadata)
+			events, plain := read(t, h, files)
+			if len(events) != want || len(plain) > 0 {
+				t.Errorf("%s catalog: want %d rows and no plain objects, got %v and %v", name, want, events, plain)
+			}
+			if slices.ContainsFunc(h.Events(), func(e model.Event) bool { return e.Rows != nil }) {
+				t.Errorf("%s catalog: its own row is left for the judge", name)
+			}
+		}
+	}
+}
+
+func TestFilesOfSparkAreNoRows(t *testing.T) {
+	want := []string{"lake/orders/part-0.json", "lake/other/offsets/0"}
+	files := map[string]string{
+		want[0]: "", want[1]: "", "lake/orders/_SUCCESS": "", "lake/orders/_temporary/0/part-1.json": "",
+		"lake/job/metadata": "", "lake/job/offsets/0": "", "lake/job/state/0/0/1.delta": "",
+	}
+	if events, plain := read(t, new(model.History), files); len(events) > 0 || !slices.Equal(plain, want) {
+		t.Errorf("want only the objects %v, got %v and %v", want, plain, events)
+	}
+}
