@@ -65,7 +65,7 @@ func TestExecFirstContents(t *testing.T) {
 	by := func(program string) []string { // this binary prints the program's error, and always has status 1
 		return with(shell(consumerThat(t, "alike "+program)...) + " 2>&1 | grep -x '<nil>'")
 	}
-	runCases(t, "crash program/0 life 1 before request OffsetCommit 2", map[string]execCase{
+	runCases(t, "crash program/0 life 1 after request Produce 2", map[string]execCase{
 		"migrated":        {"alike needs-set-up", by("sets-up"), 0, "[topic invoices]"},
 		"no database":     {"topic", with("true"), exit.NotRun, "such as --postgres empty"},
 		"fills the input": {"topic", by("sends-order"), exit.Misused, "Add --from orders"},

@@ -51,6 +51,11 @@ func (g *Program) staging() (url string, err error) {
 func (g *Program) setUp(ctx context.Context, about description) error {
 	const longest = 30 * time.Second // as in a simulation
 	about.Replicas, about.Traffic = 1, sim.Traffic{}
+	// As in a simulation, the program may create its other topics itself.
+	about.Topics = slices.DeleteFunc(slices.Clone(about.Topics), func(t sim.Topic) bool {
+		stated := slices.ContainsFunc(about.Delivery.Sinks, func(s sim.Sink) bool { return s.Name == "topic "+t.Name })
+		return !stated && t.Name != about.Delivery.Topic
+	})
 	o, seen, began := g.options(about, schedule.Schedule{World: about.Name, Seed: 1}), new(reading), time.Now()
 	o.Progress = seen
 	o.World.Drained = func(*model.View) bool { return seen.begun || time.Since(began) > longest }
