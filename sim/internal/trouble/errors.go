@@ -86,6 +86,8 @@ func errorOf(e *model.Event) string {
 		return ""
 	case e.Op == model.HTTP && (strings.HasPrefix(e.Note, "4") || strings.HasPrefix(e.Note, "5")):
 		return "status " + strings.Fields(e.Note)[0]
+	case e.CommitsTable() && e.Lake.Version == 0: // "create if not exists" tries, and then loads the table
+		return ""
 	case e.Outcome == model.Done: // such as an object that is not there
 		return ""
 	}
