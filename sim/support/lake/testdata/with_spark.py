@@ -8,7 +8,7 @@ from typing import Any
 import pyarrow.parquet as pq
 from pyspark.sql import SparkSession
 
-from orders import SCHEMA, Orders
+from orders import SCHEMA, Orders, Row
 
 
 @functools.cache
@@ -96,36 +96,61 @@ def iceberg(root: Path, seed: int) -> dict[str, Any]:
         elif step == "partition":
             spark.sql(f"alter table {table} add partition field paid")
         elif step == "equal":
-            delete_equal(spark, r, api)
+            task = r.choice(tasks_of(spark, api))
+            names = r.choice([["id"], ["n"], ["region", "paid"], ["day"]])
+            kind = r.choice(["parquet", "avro"])
+            rows = [r.row(r.randrange(r.count)) for _ in range(5 if names == ["id"] else 1)]
+            deletes = equality_deletes(spark, api, task, kind, [{name: row[name] for name in names} for row in rows])
+            api.newRowDelta().addDeletes(deletes).commit()
         else:
             change(spark, r, table, step)
+    api.refresh()
+    if seed % 6 == 0:
+        upsert(spark, api)
     if seed % 5 == 0:  # a file that is in the table twice
-        api.refresh()
         api.newAppend().appendFile(api.newScan().planFiles().iterator().next().file()).commit()
     return want(spark.table(table))
 
 
-def delete_equal(spark: Any, r: Orders, table: Any) -> None:
-    """Commits an equality delete file in the partition of some data file, as Flink and Kafka Connect do."""
-    java = spark._jvm.org.apache.iceberg
+def tasks_of(spark: Any, table: Any) -> list[Any]:
+    """Returns a task of Iceberg's Java API for each data file."""
     tasks = spark._jvm.org.sparkproject.guava.collect.Lists.newArrayList(table.newScan().planFiles())
-    task = r.choice(sorted(tasks, key=lambda t: (t.spec().specId(), t.partition().toString())))
-    names = r.choice([["id"], ["n"], ["region", "paid"], ["day"]])
+    return sorted(tasks, key=lambda t: (t.spec().specId(), t.partition().toString()))
+
+
+def equality_deletes(spark: Any, table: Any, task: Any, kind: str, rows: list[Row]) -> Any:
+    """Writes a delete file for the partition of a task."""
+    java, names = spark._jvm.org.apache.iceberg, list(rows[0])
     ids = spark.sparkContext._gateway.new_array(spark._jvm.int, len(names))
     for i, name in enumerate(names):
         ids[i] = table.schema().findField(name).fieldId()
-    schema, kind = table.schema().select(names), java.FileFormat.fromString(r.choice(["parquet", "avro"]))
+    schema, kind = table.schema().select(names), java.FileFormat.fromString(kind)
     file = java.io.OutputFileFactory.builderFor(table, 0, 0).format(kind).build().newOutputFile()
     factory = java.data.GenericAppenderFactory(table.schema(), task.spec(), ids, schema, None)
     writer = factory.newEqDeleteWriter(file, kind, task.partition())
-    for _ in range(5 if names == ["id"] else 1):
-        row, record = r.row(r.randrange(r.count)), java.data.GenericRecord.create(schema)
-        row["day"] = spark._jvm.java.time.LocalDate.parse(str(row["day"]))
-        for name in names:
-            record.setField(name, row[name])
+    for row in rows:
+        record = java.data.GenericRecord.create(schema)
+        for name, value in row.items():
+            record.setField(name, spark._jvm.java.time.LocalDate.parse(str(value)) if name == "day" else value)
         writer.write(record)
     writer.close()
-    table.newRowDelta().addDeletes(writer.toDeleteFile()).commit()
+    return writer.toDeleteFile()
+
+
+def upsert(spark: Any, table: Any) -> None:
+    """Commits rows with both kinds of deletes, as Flink does. Only the position delete applies to these rows."""
+    java = spark._jvm.org.apache.iceberg
+    task = max(tasks_of(spark, table), key=lambda t: t.file().recordCount())
+    old = Path(task.file().location())
+    new = str(shutil.copy(old, old.with_stem("upsert")))
+    file = java.io.OutputFileFactory.builderFor(table, 0, 0).build().newOutputFile()
+    factory = java.data.GenericAppenderFactory(table.schema(), task.spec())
+    writer = factory.newPosDeleteWriter(file, task.file().format(), task.partition())
+    writer.write(java.deletes.PositionDelete.create().set(new, 0))
+    writer.close()
+    commit = table.newRowDelta().addRows(java.DataFiles.builder(task.spec()).copy(task.file()).withPath(new).build())
+    commit.addDeletes(equality_deletes(spark, table, task, "parquet", [{"n": n} for n in range(3)]))
+    commit.addDeletes(writer.toDeleteFile()).commit()
 
 
 def sink(root: Path, seed: int) -> dict[str, Any]:
