@@ -2,6 +2,7 @@ package model
 
 import (
 	"encoding/json"
+	"slices"
 	"strings"
 )
 
@@ -48,6 +49,26 @@ func (e *Event) CommitsTable() bool { return e.Lake != nil && e.Lake.Commit }
 // PutsDataFile reports whether a call tries to write a data file of such a table.
 func (e *Event) PutsDataFile() bool {
 	return e.Lake != nil && e.Lake.File == DataFile && e.Meaning().Does == Replaces
+}
+
+// IcebergControl returns the control topics of Iceberg's sink for Kafka Connect, and the groups that read them. There, its tasks
+// tell their coordinator about data files. The coordinator's group ends in "-coord", and each task has a new one, "cg-control-UUID".
+func IcebergControl(h *History) (topics, groups []string) {
+	var hasCoordinator bool
+	for i := range h.events {
+		e := &h.events[i]
+		hasCoordinator = hasCoordinator || strings.Contains(e.TxnID, "coordinator-txn-")
+		if !hasCoordinator || !strings.HasSuffix(e.Group, "-coord") && !strings.HasPrefix(e.Group, "cg-control-") {
+			continue
+		}
+		groups = append(groups, e.Group)
+		for _, p := range e.Parts {
+			topics = append(topics, p.Topic)
+		}
+	}
+	slices.Sort(topics)
+	slices.Sort(groups)
+	return slices.Compact(topics), slices.Compact(groups)
 }
 
 func (p *cursor) lake() *LakeCall {

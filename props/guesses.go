@@ -23,7 +23,7 @@ func Guesses() []Guess { return slices.Clone(guesses) }
 var guesses = []Guess{
 	// Roles: baseline/sinks.go
 	{If: "a sink's name has the word dlq, dlt or dead", Then: "it has dead letters", Override: "`Role`"},
-	{If: "a topic is `GROUP-*-changelog` or `changelog__GROUP--*`", Then: "it is ignored", Override: "`Role`"},
+	{If: "a topic is `GROUP-*-changelog`, `changelog__GROUP--*`, or read by the coordinator of Iceberg's sink", Then: "it is ignored", Override: "`Role`"},
 	{
 		If:   "a sink is named offset, checkpoint, cursor, watermark, lease or lock",
 		Then: "what is left there raises no question. It is ignored if it has no IDs, and the program is judged at rest", Override: "`Role`",

@@ -163,6 +163,9 @@ func readingBy(h *model.History, such func(proc string) bool) (topics, groups []
 	if len(read)+len(in) == 0 { // Spark fetches only when a topic has grown
 		read = watched
 	}
+	controlTopics, controlGroups := model.IcebergControl(h) // they are no input, and are never committed to their end
+	maps.DeleteFunc(read, func(topic string, _ bool) bool { return slices.Contains(controlTopics, topic) })
+	maps.DeleteFunc(in, func(group string, _ bool) bool { return slices.Contains(controlGroups, group) })
 	return slices.Sorted(maps.Keys(read)), slices.Sorted(maps.Keys(in))
 }
 

@@ -45,6 +45,8 @@ func (c *Conduct) Apply(e *model.Event) {
 			subject = e.Parts[0].Topic
 		}
 		c.in("Kafka").add(strings.TrimSpace(e.Op + " " + subject))
+	case e.Kind == model.Call && e.Meaning().Sink == e.Op:
+		c.in(c.protocolOf(e)).add(cmp.Or(e.Command(), e.Op))
 	case e.Kind == model.Call:
 		c.in(c.protocolOf(e)).add(cmp.Or(e.Command(), strings.TrimSpace(e.Op+" "+e.Meaning().Sink)))
 	case e.Kind == model.Return && e.Err != "":

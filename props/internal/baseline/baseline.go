@@ -50,13 +50,15 @@ type Run struct {
 	Sinks   []*Sink // of the run and of the baseline, by name
 	Results []*Sink // those that hold results with IDs
 
-	byName map[string]*Sink
+	byName        map[string]*Sink
+	controlTopics []string // see [model.IcebergControl]
 }
 
 // Read reads a history of a program.
 func Read(p *Program, h *model.History) *Run {
 	run := &Run{Program: p, Run: observe.Read(h, p.Input, p.keyAt)}
 	run.Rows = slices.DeleteFunc(run.Rows, func(r *row) bool { return p.Plain && r.Blank })
+	run.controlTopics, _ = model.IcebergControl(h)
 	run.dropUncommittedFiles()
 	run.nameSinks()
 	run.attribute()

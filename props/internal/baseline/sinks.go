@@ -33,6 +33,7 @@ type Guess int
 const (
 	NamedDead Guess = iota + 1
 	NamedChangelog
+	ControlTopic
 	NamedPosition
 	UnderFaults
 	OnlyMarkers
@@ -55,6 +56,8 @@ func (k *Sink) role() (string, Guess) {
 	case strings.HasPrefix(k.Name, "topic "+run.Group+"-") && strings.HasSuffix(k.Name, "-changelog"),
 		strings.HasPrefix(k.Name, "topic changelog__"+run.Group+"--"):
 		return Ignored, NamedChangelog
+	case slices.ContainsFunc(run.controlTopics, func(topic string) bool { return k.Name == "topic "+topic }):
+		return Ignored, ControlTopic
 	case run.Rest > 0 && !k.IDs && PositionName.MatchString(k.Name):
 		return Ignored, NamedPosition
 	case !k.Known && (k.Is("topic") || strings.HasPrefix(k.Name, model.ObjectStore) || k.InDatabase() && FailuresName.MatchString(k.Name)):

@@ -60,6 +60,7 @@ func Unsure(k *sink) string {
 var guesses = map[baseline.Guess]string{
 	baseline.NamedDead:      "by its name",
 	baseline.NamedChangelog: "the state of a stream processor, by its name",
+	baseline.ControlTopic:   "the control topic of Iceberg's sink",
 	baseline.NamedPosition:  "how far the program has come, by its name",
 	baseline.UnderFaults:    "written only under faults",
 	baseline.OnlyMarkers:    "markers or locks: they hold no data, and the results are elsewhere",

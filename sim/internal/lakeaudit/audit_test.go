@@ -3,6 +3,7 @@ package lakeaudit
 import (
 	"archive/zip"
 	"io/fs"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -67,7 +68,12 @@ func TestCatalogNamesTheVersion(t *testing.T) {
 	inREST := func(_ *model.History, files map[string]string, location string) {
 		files[catalog.TablesPrefix+"shop/orders"] = location
 	}
-	for name, register := range map[string]func(*model.History, map[string]string, string){"SQL": inSQL, "REST": inREST} {
+	inHadoop := func(_ *model.History, files map[string]string, location string) { // without its hint
+		current := files[strings.TrimPrefix(location, "s3://")]
+		maps.DeleteFunc(files, func(key, _ string) bool { return strings.HasSuffix(key, ".metadata.json") })
+		files[icebergTable+"/metadata/v9.metadata.json"], files[icebergTable+"/metadata/v10.metadata.json"] = "{}", current
+	}
+	for name, register := range map[string]func(*model.History, map[string]string, string){"SQL": inSQL, "REST": inREST, "Hadoop": inHadoop} {
 		for metadata, want := range map[string]int{committed: 31, refused: 37} {
 			h, files := new(model.History), icebergFiles(t)
 			h.Append(model.Event{Kind: model.Call, Proc: "program/0", Op: "put", Key: refused})

@@ -47,8 +47,27 @@ func (l *layout) readCatalogs(ctx context.Context, a Audit, keys []string) error
 	}
 	for _, t := range l.tables {
 		t.hasCatalog = hasCatalog
+		if t.Format == lake.Iceberg && t.current == "" {
+			t.current = t.lastOfHadoop(keys)
+		}
 	}
 	return nil
+}
+
+// lastOfHadoop returns the metadata with the highest number if the table is a Hadoop table, which has no catalog, or else "".
+// A kill can leave such a table without its version-hint.text, and its readers then do the same.
+func (t *table) lastOfHadoop(keys []string) (last string) {
+	var highest int64
+	for _, key := range keys {
+		switch role, version := t.Role(key); {
+		case role != lake.MetadataFile:
+		case !t.commitsByPut(key):
+			return ""
+		case version > highest:
+			last, highest = key, version
+		}
+	}
+	return last
 }
 
 // readSQLCatalog reports whether the run has such a catalog. It takes the catalog's rows out of the history, because they

@@ -155,6 +155,10 @@ func (a *attempt) records(s supervise.Status) string {
 }
 
 func (a *attempt) commitAdvice() string {
+	if a.traits.Connect && a.course.advance.Retries.WritesTable {
+		return "Iceberg's sink commits every 5 minutes by default, and each run waits for it. To shorten that, set " +
+			"iceberg.control.commit.interval-ms=10000 for the connector, and offset.flush.interval.ms=1000 for the worker"
+	}
 	if a.traits.Connect {
 		return "Kafka Connect commits by a timer, once a minute by default, and each run waits for it. To shorten that, set " +
 			"offset.flush.interval.ms=1000 in the properties of the worker"
