@@ -126,6 +126,8 @@ func changes(t *testing.T, visit func(field string, e Event)) {
 				f.SetZero()
 			case name == "Rows":
 				e.Rows = []SinkRow{{ID: "a"}}
+			case name == "Lake":
+				e.Lake = &LakeCall{Table: "Delta table s3://a", File: DataFile, Commit: true, Version: 3, IDs: []string{"a"}, Entry: "e", Offsets: true}
 			case name == "From":
 				f.SetZero()
 			default:

@@ -32,6 +32,8 @@ func Subscriptions(h *model.History) (all []Subscription) {
 			}
 		}
 	}
+	_, controlGroups := model.IcebergControl(h) // these read no input
+	members = slices.DeleteFunc(members, func(s Subscription) bool { return slices.Contains(controlGroups, s.Group) })
 	for _, s := range members {
 		if fetches[s.Incarnation] == nil {
 			all = append(all, s)

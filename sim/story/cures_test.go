@@ -81,6 +81,7 @@ var mistakes = []mistake{
 	{"checksThenPuts", cause.OverwritesCommit, checksThenPuts, []string{"If-None-Match"}, "not in the table at the end"},
 	{"cleansUp", cause.DeletesCommitted, cleansUp, []string{"Keep its files"}, "> delete a data file"},
 	{"numbersItsFiles", cause.ReusesFileName, numbersItsFiles, []string{"a name that never comes again"}, "> put a data file"},
+	{"renewsCheckpoint", cause.NewCheckpoint, renewsCheckpoint, []string{"the same checkpointLocation"}, "from 0 again"},
 	{"overwritesAtFirst", cause.OverwritesRows, overwritesAtFirst, []string{"Append"}, "removes its row"},
 	{"namesAtRandom", cause.NotIdempotent, namesAtRandom, []string{"topic, partition and first offset"}, "delivered again"},
 	{"extendsObject", cause.NotIdempotent, extendsObject, []string{"Keep the last offset"}, "delivered again"},

@@ -107,6 +107,41 @@ func overwritesAtFirst(cure string) sim.Hop {
 	return h
 }
 
+// renewsCheckpoint writes the files of Spark's checkpoint and of its file sink. Its checkpoint has whole batches in place of offsets.
+func renewsCheckpoint(cure string) sim.Hop {
+	h := toLake(sim.AtLeastOnce, nil)
+	h.Replicas, h.Without = 1, []string{"rebalance", "deploy"} // a query has one driver
+	h.Run = func(ctx context.Context) error {
+		checkpoint := "lake/job"
+		if cure == uncured {
+			checkpoint += "/0" + rand.Text()
+		}
+		return parcels.Polling(func(j *parcels.Job) {
+			if j.Get(checkpoint+"/metadata") == "" {
+				j.Put(checkpoint+"/metadata", "{}")
+			}
+			for n, isNew := 0, false; !isNew; n++ {
+				key := fmt.Sprint(checkpoint, "/offsets/", n)
+				batch := j.Get(key)
+				if isNew = batch == ""; isNew {
+					batch = lines(j.Parcels)
+					j.Put(key, batch)
+				}
+				toFileSink(j, n, batch)
+			}
+		})(ctx)
+	}
+	return h
+}
+
+func toFileSink(j *parcels.Job, n int, batch string) {
+	entry, file := fmt.Sprint("lake/parcels/_spark_metadata/", n), "lake/parcels/part-0"+rand.Text()+".json"
+	if j.Get(entry) == "" {
+		j.Put(file, batch)
+		j.Put(entry, fmt.Sprintf("v1\n{\"path\":\"s3a://%s\",\"size\":%d,\"action\":\"add\"}", file, len(batch)))
+	}
+}
+
 func namesAtRandom(cure string) sim.Hop {
 	h := toLake(sim.ExactlyOnce, func(j *parcels.Job) { j.Put("lake/raw/0"+rand.Text(), lines(j.Parcels)) })
 	if cure != uncured {

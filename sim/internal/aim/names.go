@@ -56,6 +56,9 @@ func kindsOf(e *model.Event, d props.Delivery, keys map[string]bool) []string {
 // program one result. So the reads are one kind, and so are the writes of all files without rows.
 func lakeKind(e *model.Event) string {
 	folder := model.LakeFolder(e.Lake.Table)
+	if i := strings.IndexAny(folder, "0123456789"); i >= 0 && !strings.Contains(e.Lake.Table, " table ") {
+		folder = folder[:strings.LastIndex(folder[:i], "/")+1] + "*" // an engine may have a folder for each batch or start
+	}
 	switch {
 	case e.CommitsTable():
 		return "commit to " + folder
@@ -63,10 +66,10 @@ func lakeKind(e *model.Event) string {
 		return "put data file in " + folder
 	case classOf(e) == reads:
 		return "read " + folder
-	case e.Meaning().Does == model.Removes:
-		return "delete in " + folder
+	case e.Meaning().Does == model.Removes && e.Lake.File == model.DataFile:
+		return "delete data file in " + folder
 	}
-	return "put metadata in " + folder
+	return "write metadata in " + folder
 }
 
 func (n *namer) few(family, name string) string {

@@ -55,6 +55,7 @@ const (
 	ReusesFileName   = "reuses the name of a file"
 	OverwritesCommit = "overwrites a commit"
 	OverwritesRows   = "overwrites earlier rows"
+	NewCheckpoint    = "a new checkpoint at each start"
 )
 
 // Cause is a usual mistake.
@@ -73,6 +74,7 @@ var All = []Cause{
 		"A check before the PUT is not enough.", overwritesCommit},
 	{OverwritesRows, "Append, or merge by the ID of the record. Overwrite a table or a partition only with all rows of the version " +
 		"on which the commit builds.", overwritesRows},
+	{NewCheckpoint, "Give the query the same checkpointLocation at each start, and keep that folder for as long as the table.", newCheckpoint},
 	{SharedGroup, "Give each program its own group ID.", sharedGroup},
 	{NewGroup, "Use the same group ID at each start, and let a group without a committed offset start at the beginning.", newGroup},
 	{WipesAtStart, "Keep the data at a start: create a table only if it is missing.", wipesAtStart},

@@ -1,8 +1,10 @@
 package cause
 
 import (
+	"path"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
@@ -56,6 +58,48 @@ func overwritesRows(c *trace.Case) *Finding {
 		return nil
 	}
 	return found(trace.Steps{removal}, "The record was stored. Version %d removes its row.", removal.Lake.Version)
+}
+
+func newCheckpoint(c *trace.Case) *Finding {
+	isOf := func(s *trace.Step, kind string) bool { return s.Lake != nil && strings.HasPrefix(s.Lake.Table, kind) }
+	begins := c.Run.Steps.Where(func(s *trace.Step) bool {
+		return isOf(s, "Spark checkpoint") && s.Meaning().Does == model.Replaces && path.Base(s.Key) == "metadata" && s.Applied()
+	})
+	again := begins.Last()
+	if again == nil || !c.Is(props.KindLost) && !c.Is(props.KindDuplicate) {
+		return nil
+	}
+	// A process with several queries may begin one late. Then it still reads the checkpoints of the others.
+	old := begins.First()
+	resumes := func(s *trace.Step) bool { return s.With(again) && isOf(s, old.Lake.Table) }
+	if old.Proc != again.Proc || slices.ContainsFunc(c.Run.Steps, resumes) {
+		return nil
+	}
+	return found(trace.Steps{again}, "After its restart, Spark does not know how far it has read, and numbers its batches from 0 again. "+
+		"Its file sink skips a batch whose number it has.")
+}
+
+// coordinatorStartsAtEnd is for Iceberg's sink for Kafka Connect: see [model.IcebergControl].
+func coordinatorStartsAtEnd(c *trace.Case) *Finding {
+	topics, groups := model.IcebergControl(c.Run.History)
+	put := c.Steps.Where((*trace.Step).PutsDataFile).Where((*trace.Step).Applied).Last()
+	if !c.Is(props.KindLost) || topics == nil || put == nil {
+		return nil
+	}
+	pastStart := func(p model.Part) bool { return slices.Contains(topics, p.Topic) && p.Offset > 0 }
+	for _, e := range c.Run.History.Events() {
+		restarted := e.Proc == put.Proc && e.Life > put.Life
+		switch {
+		case e.Op == "OffsetCommit" && slices.Contains(groups, e.Group):
+			return nil
+		case restarted && e.Kind == model.Reply && e.Op == "ListOffsets" && slices.ContainsFunc(e.Parts, pastStart):
+			f := found(trace.Steps{put}, "The topic %s has the name of this data file, but the coordinator has no committed offset there yet. "+
+				"After its restart, it begins at the end, and never commits the file.", topics[0])
+			f.Cure = "Set iceberg.kafka.auto.offset.reset=earliest for the connector."
+			return f
+		}
+	}
+	return nil
 }
 
 // inNoVersion returns a sentence for a loss whose data file is stored, or "".

@@ -14,6 +14,9 @@ import (
 // The causes of this file lose a record when a process starts.
 
 func startsAtEnd(c *trace.Case) *Finding {
+	if f := coordinatorStartsAtEnd(c); f != nil {
+		return f
+	}
 	if done := c.Done(); len(c.Missing()) == 0 || done != nil && len(c.Steps.In(trace.Delivery).Where(done.With)) > 0 {
 		return nil
 	}

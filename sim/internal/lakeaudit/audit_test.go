@@ -18,7 +18,8 @@ import (
 
 // PyIceberg has written this table. Its last commit, with 6 more rows, was refused by the catalog.
 const (
-	icebergTable = "pyiceberg-39/table"
+	warehouse    = "/tmp/lake-tables/" // its manifests have this location
+	icebergTable = warehouse + "pyiceberg-39/table"
 	committed    = icebergTable + "/metadata/00011-935935a8-c611-4d4e-bb4f-37bdab312daf.metadata.json"
 	refused      = icebergTable + "/metadata/00011-d7cee6e2-efcc-4d4d-8374-c6f1f396fa64.metadata.json"
 )
@@ -31,12 +32,12 @@ func icebergFiles(t *testing.T) map[string]string {
 	defer archive.Close()
 	files := make(map[string]string)
 	for _, f := range archive.File {
-		if strings.HasPrefix(f.Name, icebergTable) {
+		if strings.HasPrefix(warehouse+f.Name, icebergTable) {
 			body, err := fs.ReadFile(archive, f.Name)
 			if err != nil {
 				t.Fatal(err)
 			}
-			files[f.Name] = string(body)
+			files[warehouse+f.Name] = string(body)
 		}
 	}
 	return files
@@ -86,6 +87,16 @@ func TestCatalogNamesTheVersion(t *testing.T) {
 				t.Errorf("%s catalog: its own row is left for the judge", name)
 			}
 		}
+	}
+}
+
+func TestFilesOnDiskAreNotMissing(t *testing.T) {
+	metadata := "lake/orders/metadata/v1.metadata.json"
+	h := new(model.History)
+	h.Append(model.Event{Kind: model.Call, Proc: "program/0", Op: "put", Key: metadata})
+	events, _ := read(t, h, map[string]string{metadata: icebergFiles(t)[committed]})
+	if len(events) != 1 || events[0].Op != model.RowVersion || !strings.Contains(events[0].Rows[0].Err, "outside S3") {
+		t.Errorf("want a row that cannot be read, got %v", events)
 	}
 }
 

@@ -72,6 +72,9 @@ func (l *layout) describe(e *model.Event, w *writer) *model.LakeCall {
 		_, version := t.Role(key)
 		return w.commit(t, version)
 	}
+	if strings.HasSuffix(key, ".tmp") {
+		return &model.LakeCall{Table: t.name, File: "temporary file"}
+	}
 	return &model.LakeCall{Table: t.name, File: strings.TrimPrefix(string(t.roleOf(key)), "other ")}
 }
 

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"path"
 	"slices"
+	"strings"
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/internal/situation"
@@ -120,7 +121,10 @@ func (t *table) readRows(a Audit) (events []model.Event) {
 
 // problem returns the event for an error of the reader: the table is broken, or its rows are not known.
 func (t *table) problem(err error) model.Event {
-	if broken, is := errors.AsType[*lake.BrokenError](err); is {
+	switch broken, is := errors.AsType[*lake.BrokenError](err); {
+	case is && outsideS3(broken.Key):
+		err = &lake.UnsupportedError{What: "files outside S3, such as " + broken.Key}
+	case is:
 		return model.Event{Op: model.BrokenTable, Sink: t.name, Key: broken.Key, Note: model.Printable(broken.Problem)}
 	}
 	if unsupported, is := errors.AsType[*lake.UnsupportedError](err); is {
@@ -131,6 +135,8 @@ func (t *table) problem(err error) model.Event {
 	}
 	return t.rowVersion(t.name, "", []model.SinkRow{{Err: model.Printable(err.Error())}})
 }
+
+func outsideS3(key string) bool { return path.IsAbs(key) || strings.Contains(key, "://") }
 
 // rowVersion returns the event by which a commit gives a place some rows. With nil, it removes them.
 func (t *table) rowVersion(place, entry string, rows []model.SinkRow) model.Event {
