@@ -28,6 +28,7 @@ type Retries struct {
 	parked  map[model.Position]int64 // the last offset of each partition of a retry topic, until it is committed
 	sent    map[[2]string]int        // by retry topic and ID
 	exits   int                      // with an error, since faults have ended
+	control string                   // it is no retry topic: see [model.IcebergControl]
 }
 
 // Apply takes the next event of a run.
@@ -42,13 +43,15 @@ func (r *Retries) Apply(e *model.Event) {
 		}
 	case e.Kind == model.Call:
 		r.WritesTable = r.WritesTable || lakeaudit.ShowsTable(e)
+	case r.WritesTable && e.Op == "OffsetFetch" && len(e.Parts) > 0 && strings.HasSuffix(e.Group, "-coord"):
+		r.control = e.Parts[0].Topic
 	case e.Kind == model.Heal:
 		r.exits = 0
 	case e.Kind == model.Exit && !Succeeded(e):
 		r.exits++
 	case e.Kind == model.Reply && e.Err == "" && e.Proc != Feeder && e.Proc != "":
 		for i := range e.Parts {
-			if e.Parts[i].Err == "" {
+			if e.Parts[i].Err == "" && e.Parts[i].Topic != r.control {
 				r.seeTopic(e, &e.Parts[i])
 			}
 		}
