@@ -110,7 +110,7 @@ func overwritesAtFirst(cure string) sim.Hop {
 // renewsCheckpoint writes the files of Spark's checkpoint and of its file sink. Its checkpoint has whole batches in place of offsets.
 func renewsCheckpoint(cure string) sim.Hop {
 	h := toLake(sim.AtLeastOnce, nil)
-	h.Replicas, h.Without = 1, []string{"rebalance", "deploy"} // a query has one driver
+	h.Replicas, h.Without = 1, []string{"deploy"} // a query has one driver
 	h.Run = func(ctx context.Context) error {
 		checkpoint := "lake/job"
 		if cure == uncured {
