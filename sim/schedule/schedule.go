@@ -20,10 +20,12 @@ type Schedule struct {
 	// Input is one of [Inputs]. "": as the world has it, which for a hop is Steady in a simulation and Backlog in
 	// `live exec`.
 	Input string
+	// Records replace some records that the seed draws, in the order of their numbers.
+	Records []Record
 }
 
 // headers are the words that a header line begins with, in canonical order.
-var headers = []string{"version", "world", "mutant", "seed", "input", "only", "digest"}
+var headers = []string{"version", "world", "mutant", "seed", "input", "only", "record", "digest"}
 
 // String returns the schedule as the text of a file, always in the same form, without the [Version]. [Parse]
 // reads it.
@@ -40,6 +42,9 @@ func (s Schedule) String() string {
 	if s.Only != nil {
 		fmt.Fprintf(&b, "only %s\n", strings.Trim(fmt.Sprint(s.Only), "[]"))
 	}
+	for _, r := range s.Records {
+		fmt.Fprintln(&b, r)
+	}
 	if s.Digest != "" {
 		fmt.Fprintf(&b, "digest %s\n", s.Digest)
 	}
@@ -48,6 +53,11 @@ func (s Schedule) String() string {
 		b.WriteByte('\n')
 	}
 	return b.String()
+}
+
+// GoString returns the lines of the schedule in one, which is how rapid shows a drawn value.
+func (s Schedule) GoString() string {
+	return strings.ReplaceAll(strings.TrimSpace(s.String()), "\n", "; ")
 }
 
 // MarshalText returns the text of a file, for JSON.

@@ -24,6 +24,7 @@ func TestRows(t *testing.T) {
 			}
 		}
 	}
+	newest = max(newest, Schedule{Records: []Record{{}}}.version())
 	if newest = max(newest, Schedule{Faults: []Fault{{At: Point{Among: "Produce a (after its commit)"}}}}.version()); newest != Version {
 		t.Errorf("the newest verb, word or label has version %d, but Version is %d", newest, Version)
 	}

@@ -12,9 +12,12 @@ import (
 // can hold a schedule as the first line, "version N". A file without that line has version 1.
 //
 // docs/reference/schedules.md and docs/reference/faults.md say what each version adds.
-const Version = 6
+const Version = 7
 
 func (s Schedule) version() int {
+	if len(s.Records) > 0 {
+		return 7
+	}
 	version := cmp.Or(map[string]int{"": 1, Mixed: 4, Quiet: 6, Gaps: 6}[s.Input], 2)
 	for _, f := range s.Faults {
 		v, _ := verb(f.Verb)

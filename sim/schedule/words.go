@@ -47,7 +47,7 @@ type reader struct {
 }
 
 // newReader cuts a line into words. A # at its beginning, or alone as a word,
-// starts a comment; "#2" does not, since it is likely to be meant. Text in double quotes is one word.
+// starts a comment; "#2" does not, since it is likely to be meant. Text in double quotes or backquotes is one word.
 func newReader(line string) *reader {
 	w := &reader{}
 	for i := 0; i < len(line); {
@@ -59,7 +59,7 @@ func newReader(line string) *reader {
 		if n < 0 {
 			n = len(line) - i
 		}
-		if quoted, err := strconv.QuotedPrefix(line[i:]); err == nil && line[i] == '"' {
+		if quoted, err := strconv.QuotedPrefix(line[i:]); err == nil && line[i] != '\'' {
 			n = len(quoted)
 		}
 		word := line[i : i+n]
@@ -91,10 +91,18 @@ func (w *reader) event(p *Point) {
 		w.wrong(p.Op, "an API of Kafka, such as Produce", DidYouMean(p.Op, kafkaAPIs))
 	}
 	p.Nth = w.count("an occurrence")
-	if w.err == nil && !w.atEnd() && w.words[w.next] == "among" {
-		w.next++
+	if w.skips("among") {
 		p.Among = w.among()
 	}
+}
+
+// skips reads an optional word, and reports whether it was there.
+func (w *reader) skips(word string) bool {
+	there := w.err == nil && !w.atEnd() && w.words[w.next] == word
+	if there {
+		w.next++
+	}
+	return there
 }
 
 func (w *reader) among() string {
