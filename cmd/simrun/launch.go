@@ -1,8 +1,6 @@
 package main
 
 import (
-	"fmt"
-	"os"
 	"slices"
 	"strings"
 
@@ -30,9 +28,7 @@ func launch() error {
 	if err != nil {
 		return err
 	}
-	return overlay.RelaunchFrom(dir, simulator, func() {
-		fmt.Fprintln(os.Stderr, "simrun: building the simulator. This happens once, and can take a few minutes.")
-	})
+	return overlay.RelaunchFrom(dir, simulator, nil)
 }
 
 // inClone reports whether Hopcheck is the module of the working directory, or a part of its workspace.

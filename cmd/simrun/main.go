@@ -56,6 +56,7 @@ func run(args []string) error {
 	}
 	test := g.Command("test", args[1:]...)
 	test.Env = append(test.Env, variables...)
+	test.Env = append(test.Env, overlay.LauncherVariable+"="+os.Args[0])
 	test.Stdin, test.Stdout, test.Stderr = os.Stdin, os.Stdout, os.Stderr
 	signal.Notify(make(chan os.Signal, 1), os.Interrupt) // Ctrl-C reaches the tests too, which still report
 	return test.Run()

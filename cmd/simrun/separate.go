@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"io/fs"
 	"maps"
@@ -63,8 +64,9 @@ func separateTests() (root string, tests map[string]string) {
 func prepareTests() (g overlay.Go, variables []string, err error) {
 	root, tests := separateTests()
 	if len(tests) == 0 {
+		tested, _ := modulesOf(cmp.Or(root, "."), "-test", "./...") // go test reports what is wrong with the module
 		g, err = overlay.Prepare()
-		return g, nil, err
+		return g, []string{modulesVariable(tested)}, err
 	}
 	ships, err := modulesOf(root, "./...")
 	if err != nil {
@@ -91,13 +93,16 @@ func prepareTests() (g overlay.Go, variables []string, err error) {
 	for _, line := range differences { // go test does not show the verdict of a test that passes
 		fmt.Fprintln(os.Stderr, "simrun:", line)
 	}
+	return g, []string{shipped.Variable + "=" + strings.Join(differences, "\n"), modulesVariable(tested)}, nil
+}
+
+// modulesVariable tells a test the versions of its modules, which its binary does not have.
+func modulesVariable(versions map[string]string) string {
 	var modules []string
-	for _, path := range slices.Sorted(maps.Keys(tested)) {
-		modules = append(modules, path+" "+tested[path])
+	for _, path := range slices.Sorted(maps.Keys(versions)) {
+		modules = append(modules, path+" "+versions[path])
 	}
-	return g, []string{
-		shipped.Variable + "=" + strings.Join(differences, "\n"), overlay.ModulesVariable + "=" + strings.Join(modules, "\n"),
-	}, nil
+	return overlay.ModulesVariable + "=" + strings.Join(modules, "\n")
 }
 
 // modulesOf returns the version of each module that some packages are built from.

@@ -87,6 +87,8 @@ const (
 	modulesEnding = ".modules"
 	// ModulesVariable has the lines of [Modules] for a test.
 	ModulesVariable = "HOPCHECK_MODULES"
+	// LauncherVariable has the name by which the user has called simrun, if `simrun test` runs this test.
+	LauncherVariable = "HOPCHECK_LAUNCHER"
 )
 
 // Modules returns the modules that this program is built from, as "PATH VERSION".
@@ -139,6 +141,9 @@ func Relaunch(pkg string) error {
 		}
 		build = g.Command("install", pkg+"@"+version)
 		build.Env = append(build.Env, "GOBIN="+dir)
+	}
+	if _, err := os.Stat(filepath.Join(dir, name)); err != nil {
+		announce()
 	}
 	err = g.alone("", func() error {
 		out, err := build.CombinedOutput()

@@ -12,6 +12,10 @@ func (g Go) alone(made string, build func() error) error {
 	if _, err := os.Stat(made); err == nil {
 		return nil
 	}
+	if made != "" {
+		announce()
+	}
+	defer showProgress()()
 	dir := filepath.Dir(filepath.Dir(g.Overlay))
 	_ = os.MkdirAll(dir, 0o755) // build reports errors of the cache
 	if f, err := os.OpenFile(filepath.Join(dir, "lock"), os.O_CREATE|os.O_RDWR, 0o644); err == nil {

@@ -12,6 +12,6 @@
 // # Reading order
 //
 // changes.go, restart.go: every change, with its reason. _std: what is added to the standard library. prepare.go: the files
-// and the go command. again.go: builds the running program again. library.go, kafkago.go, _kafkago: the
+// and the go command. again.go: builds the running program again, and progress.go says so. library.go, kafkago.go, _kafkago: the
 // changes to segmentio/kafka-go, for modules that use it.
 package overlay

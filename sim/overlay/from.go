@@ -10,7 +10,7 @@ import (
 
 // RelaunchFrom is [Relaunch] for a package of the module in dir, whose files must never change. The module of the
 // working directory, its workspace and its GOFLAGS have no effect. The program is built once for each Go, and
-// building is called before that.
+// building is called before that, unless it is nil.
 func RelaunchFrom(dir, pkg string, building func()) error {
 	if os.Getenv(started) != "" {
 		return errStarted
@@ -24,7 +24,7 @@ func RelaunchFrom(dir, pkg string, building func()) error {
 	if runtime.GOOS == "windows" {
 		binary += ".exe"
 	}
-	if _, err := os.Stat(binary); err != nil {
+	if _, err := os.Stat(binary); err != nil && building != nil {
 		building()
 	}
 	err = g.alone(binary, func() error {

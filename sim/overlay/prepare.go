@@ -25,11 +25,20 @@ type Go struct {
 	module  string // the go.mod of the working directory
 	dir     string // where the go command runs; "": in the working directory
 	env     []string
+	// buildFlags come before those of the caller, which so override them.
+	buildFlags []string
 }
+
+// The first build compiles every package, so its speed matters. It is about a third faster without tables for debuggers, and
+// with fewer garbage collections in the compiler. The user's own GOFLAGS and GOGC win.
+const (
+	noDebugTables    = "-gcflags=all=-dwarf=false"
+	fewerCollections = "GOGC=400"
+)
 
 // Command returns `go COMMAND ARGS...` with the changed standard library.
 func (g Go) Command(command string, args ...string) *exec.Cmd {
-	args = append([]string{command, "-overlay", g.Overlay}, args...)
+	args = slices.Concat([]string{command, "-overlay", g.Overlay}, g.buildFlags, args)
 	cmd := exec.Command(filepath.Join(g.root, "bin", "go"), args...)
 	cmd.Dir, cmd.Env = g.dir, g.env
 	return cmd
@@ -61,11 +70,11 @@ func (g Go) fitting() (Go, error) {
 
 // prepare is Prepare for one toolchain, "" for that of the module.
 func (g Go) prepare(toolchain string) (Go, error) {
-	g.env = slices.Clone(g.env)
+	g.env = append([]string{fewerCollections}, g.env...) // the last value of a variable counts
 	if toolchain != "" {
 		g.env = append(g.env, "GOTOOLCHAIN="+toolchain)
 	}
-	ask := exec.Command("go", "env", "GOROOT", "GOVERSION", "GOMODCACHE", "GOMOD")
+	ask := exec.Command("go", "env", "GOROOT", "GOVERSION", "GOMODCACHE", "GOMOD", "GOFLAGS")
 	ask.Dir, ask.Env = g.dir, g.env
 	out, err := ask.Output()
 	if err != nil {
@@ -73,6 +82,9 @@ func (g Go) prepare(toolchain string) (Go, error) {
 	}
 	said := strings.Split(string(out), "\n")
 	g.root, g.Version, g.module = said[0], said[1], said[3]
+	if goflags := said[4]; !strings.Contains(goflags, "-gcflags") {
+		g.buildFlags = []string{noDebugTables}
+	}
 	cache, err := os.UserCacheDir()
 	if err != nil {
 		return g, fmt.Errorf("looking for the cache: %w", err)
@@ -188,7 +200,8 @@ func (g Go) write(dir string, files map[string]string) error {
 	if err := g.list(making, making, files); err != nil {
 		return err
 	}
-	try := Go{Overlay: filepath.Join(making, overlayName), root: g.root, dir: g.dir, env: g.env}
+	try := g
+	try.Overlay = filepath.Join(making, overlayName)
 	out, err := try.Command("build", "flag", "expvar", "net/http", "os/signal", "math/rand/v2").CombinedOutput()
 	if err != nil {
 		return unknown{fmt.Errorf("%s in %s: %w\n%s", g.Version, g.root, err, out)}
