@@ -4,9 +4,13 @@ import "github.com/hopcheck/hopcheck/sim/internal/run"
 
 // Broker is a Kafka broker in this process that other processes of this machine reach. It answers as the
 // brokers of simulations do, in real time.
+//
+// For Hopcheck's commands.
 type Broker struct{ broker *run.Broker }
 
 // NewBroker starts a broker on a free port.
+//
+// For Hopcheck's commands.
 func NewBroker() (*Broker, error) {
 	b, err := run.NewBroker()
 	if err != nil {

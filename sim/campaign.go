@@ -11,6 +11,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/cover"
 	"github.com/hopcheck/hopcheck/sim/internal/aim"
 	"github.com/hopcheck/hopcheck/sim/internal/crew"
+	"github.com/hopcheck/hopcheck/sim/internal/rapidcheck"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/shard"
 )
@@ -53,6 +54,7 @@ type Campaign struct {
 	Replay *Saved
 
 	log     func(format string, args ...any) // nil: none
+	rapid   rapidcheck.Flags                 // of a test
 	workers int
 	crew    *crew.Crew // nil: this process works alone
 	tally   *Tally     // nil until it runs, and if it tests no hop
@@ -61,6 +63,8 @@ type Campaign struct {
 }
 
 // CampaignPart is one half of a campaign. Both begin with runs without faults.
+//
+// For Hopcheck's commands.
 type CampaignPart string
 
 // The parts of a campaign.
@@ -81,6 +85,8 @@ func (c Campaign) Run(t *testing.T) (*Report, error) {
 }
 
 // RunOn is [Campaign.Run] with another way to play schedules, such as on real servers.
+//
+// For Hopcheck's commands.
 func (c Campaign) RunOn(runner Runner) (*Report, error) {
 	if c.tally == nil && c.Target == "" { // with a target, nothing is known of the other claims
 		c.tally = c.World.tally()
@@ -238,6 +244,7 @@ type hunt struct {
 	found        *schedule.Schedule // as drawn
 	best         schedule.Schedule  // the smallest so far
 	shrinks      int
+	shrinksSince time.Time // see shrinkTimeIsOver
 	noShrinking  bool
 	keptCause    string  // see whyStuck
 	shown        *Result // the run of best, if runs are not exact

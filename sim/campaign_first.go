@@ -14,12 +14,16 @@ import (
 )
 
 // FailedCells are the cells of the table in which an earlier campaign has failed: see Campaign.First.
+//
+// For Hopcheck's commands.
 type FailedCells []aim.Way
 
 func failedCellsPath(dir, world string) string { return filepath.Join(dir, world+".failed-cells") }
 
 // LoadFailedCells returns what [Report.SaveFailedCells] has written for a world. The cells only save time, so a file that
 // is missing or damaged gives none.
+//
+// For Hopcheck's commands.
 func LoadFailedCells(dir, world string) (c FailedCells) {
 	const mostBytes = 1 << 20
 	path := failedCellsPath(dir, world)
@@ -34,6 +38,8 @@ func LoadFailedCells(dir, world string) (c FailedCells) {
 
 // SaveFailedCells writes the cells that have failed to a file in dir. If the campaign has held, it removes that file.
 // Otherwise, as after the failure of a saved schedule, the file stays. Do not call it for a replay.
+//
+// For Hopcheck's commands.
 func (r *Report) SaveFailedCells(dir string) error {
 	switch path := failedCellsPath(dir, r.World); {
 	case len(r.FailedCells) > 0:

@@ -62,6 +62,8 @@ func (r *hunt) others(f *Failure) (all []string) {
 
 // OthersText lists f.Others in lines of so many columns, 0 for 118. If the table is not complete, it also names the flag that
 // fills it. Each line ends with a newline.
+//
+// For Hopcheck's commands.
 func (f *Failure) OthersText(columns int, keepGoing string) (text string) {
 	for _, other := range f.Others {
 		text += "  " + strings.Join(fit.Wrap(model.Printable(other), cmp.Or(columns, shownColumns)-4), "\n    ") + "\n"

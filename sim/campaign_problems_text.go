@@ -40,6 +40,8 @@ type CellName struct {
 }
 
 // SaveProblems writes the schedule of each problem into a folder, and sets its File.
+//
+// For Hopcheck's commands.
 func (r *Report) SaveProblems(dir string) error {
 	for i, p := range r.Problems {
 		path := fmt.Sprintf("%s-problem-%d%s", strings.TrimSuffix(schedulePath(dir, p.Schedule), schedule.Ending), i+1, schedule.Ending)
@@ -53,6 +55,8 @@ func (r *Report) SaveProblems(dir string) error {
 
 // ProblemsText describes r.Problems in lines of so many columns, 0 for 118. It is "" if there are none. replay returns
 // the command that runs the schedule in a file. A schedule without a file is printed instead.
+//
+// For Hopcheck's commands.
 func (r *Report) ProblemsText(columns int, replay func(file string) string) string {
 	if len(r.Problems) == 0 {
 		return ""

@@ -18,6 +18,8 @@ type Saved struct {
 }
 
 // LoadSaved returns the schedules of a world in a folder, in the order of their names.
+//
+// For Hopcheck's commands.
 func LoadSaved(dir, world string) (all []Saved, _ error) {
 	files, err := os.ReadDir(dir)
 	for _, f := range files {

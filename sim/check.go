@@ -3,36 +3,22 @@ package sim
 import (
 	"cmp"
 	"errors"
-	"flag"
-	"fmt"
-	"regexp"
 	"testing"
-	"time"
 
+	"github.com/hopcheck/hopcheck/sim/internal/rapidcheck"
 	"github.com/hopcheck/hopcheck/sim/internal/run"
-	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/halt"
-)
-
-// The flags of a test binary that uses Check.
-var (
-	replayFlag = flag.String("hopcheck.replay", "",
-		"replay this schedule file instead of running a campaign")
-	seedFlag = flag.Uint64("hopcheck.seed", 0,
-		"seed of the campaign; 0: a new one from the clock, which is printed")
-	schedulesFlag = flag.Int("hopcheck.schedules", 0,
-		"how many schedules to run; 0: what the test says")
-	keepGoingFlag = flag.Bool("hopcheck.keep-going", false, "fill the table even after a failure")
 )
 
 // Option changes what [Check], [CheckHop] and [Explore] do.
 type Option func(*Campaign)
 
 // Schedules sets how many schedules Check runs. The default is at least 100, and as many as the table needs.
+// The flags -rapid.checks and -hopcheck.schedules override it, and -short runs a fifth.
 func Schedules(n int) Option { return func(c *Campaign) { c.Schedules = n } }
 
 // Seed sets the seed of the schedules. The default is 1, so that a test runs the same schedules every time. The
-// flag -hopcheck.seed overrides it.
+// flags -rapid.seed and -hopcheck.seed override it.
 func Seed(seed uint64) Option { return func(c *Campaign) { c.Seed = seed } }
 
 // KeepGoing fills the table even after a failure and lists all problems, as the flag -hopcheck.keep-going does.
@@ -60,12 +46,16 @@ func (e *watchedTest) check(w World, opts []Option) {
 	if !ok {
 		return
 	}
+	c.takeShort()
 	c.tally = w.tally()
 	c.helpIfAsked(t)
 	e.c = c
 	e.saveShard(t, nil)
 	forgetPictures(w.Name)
-	c.Saved, c.First = loadSaved(t, w), LoadFailedCells(pages, w.Name)
+	c.Saved = loadSaved(t, w)
+	if c.seedOfFlags() == nil { // a seed must give the same schedules in the same order
+		c.First = LoadFailedCells(pages, w.Name)
+	}
 	report, err := c.runOnCores(t)
 	if err != nil {
 		e.fail(t, err)
@@ -126,6 +116,10 @@ func prepare(t testing.TB, w World, opts []Option) (*testing.T, Campaign, bool) 
 	if err := canRun(); err != nil {
 		t.Fatal(err)
 	}
+	var err error
+	if c.rapid, err = rapidcheck.ReadFlags(); err != nil {
+		t.Fatal(err)
+	}
 	if *replayFlag != "" {
 		c.replay(tt, *replayFlag)
 		return tt, c, false
@@ -133,17 +127,8 @@ func prepare(t testing.TB, w World, opts []Option) (*testing.T, Campaign, bool) 
 	for _, o := range opts {
 		o(&c)
 	}
-	if *schedulesFlag > 0 {
-		c.Schedules = *schedulesFlag
-	}
-	if err := c.takeLongFlags(tt); err != nil {
+	if err := c.takeFlags(tt); err != nil {
 		t.Fatal(err)
-	}
-	if seedSet() {
-		if c.Seed = *seedFlag; c.Seed == 0 {
-			c.Seed = clockSeed()
-		}
-		t.Logf("hopcheck: seed %d", c.Seed)
 	}
 	return tt, c, true
 }
@@ -157,34 +142,3 @@ func frameOf(t testing.TB) *testing.T {
 	}
 	return tt
 }
-
-func seedSet() bool {
-	set := false
-	flag.Visit(func(f *flag.Flag) { set = set || f.Name == "hopcheck.seed" })
-	return set
-}
-
-func replayCommand(test, path string) string {
-	return fmt.Sprintf("%s -run '^%s$' . -hopcheck.replay %s", testCommand(),
-		regexp.QuoteMeta(test), path)
-}
-
-// replay plays the schedule in a file instead of the campaign.
-func (c Campaign) replay(t *testing.T, path string) {
-	t.Helper()
-	s, err := schedule.Load(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if s.World != c.World.Name {
-		t.Skipf("%s is a schedule of world %s, not of %s", path, s.World, c.World.Name)
-	}
-	c.Replay = &Saved{path, s}
-	report, err := c.Run(t)
-	if err != nil {
-		t.Fatal(err)
-	}
-	c.end(t, report)
-}
-
-func clockSeed() uint64 { return uint64(time.Now().UnixNano()) }

@@ -15,7 +15,7 @@ func (c Campaign) end(t testing.TB, r *Report) {
 	t.Helper()
 	replay := ""
 	if f := r.Failure; f != nil {
-		path, err := keep(f)
+		path, err := c.keep(f)
 		if err != nil {
 			t.Fatalf("%s\nsaving the schedule: %v", f.Message("not saved"), err)
 			return
@@ -54,6 +54,9 @@ func (c Campaign) result(test string, r *Report, replay string) report.Result {
 		shown.Offers, shown.Others = f.offer()+Advice(f.Broken[0], nil), f.OthersText(shownColumns, keepGoingInGo)
 		result.Logged = []string{"history: " + pageBase(f.Schedule) + schedule.HistoryEnding, "picture: " + pageBase(f.Schedule) + ".html"}
 		result.Verdict, result.Replay = strings.TrimSpace(f.verdict()), replay
+		if c.Replay == nil {
+			result.BySeed = c.seedCommand(test)
+		}
 		result.Problems[0].Seen, result.Problems[0].Replay = shown.Seen+shown.Schedule+shown.Offers, replay
 		return result
 	}

@@ -103,7 +103,7 @@ func TestCheckBreaks(t *testing.T) {
 		t.Fatalf("saved %v", files)
 	}
 	replay := "-hopcheck.replay " + files[0]
-	has(t, out, "broken: stored/in", "replay: go test -run '^TestChecked$' . "+replay+"\n")
+	has(t, out, "broken: stored/in", "replay: go test -run '^TestChecked$' github.com/hopcheck/hopcheck/sim "+replay+"\n")
 
 	t.Run("the saved schedule first", func(t *testing.T) {
 		out, passed := check(t, dir, "wrong")

@@ -25,6 +25,8 @@ const (
 
 // Facts are for commands that add up results of their own. The method Decide returns their [Status], and the reason for
 // [NotTested]. Every verdict on a test comes from that method.
+//
+// For Hopcheck's commands.
 type Facts = verdict.Facts
 
 // ErrNotTested is the cause of an error if a program runs, but what it claims cannot be judged.
@@ -192,6 +194,8 @@ func (r *Report) Untested(w World) error {
 }
 
 // Undecided says why a history that breaks no property of [HopIn] has not held either, or returns "".
+//
+// For Hopcheck's commands.
 func Undecided(h *model.History) string {
 	saved, ok := deliveryIn(h)
 	if !ok {
@@ -206,6 +210,8 @@ func Undecided(h *model.History) string {
 
 // ShardResult returns what a shard of the campaign has found, under the name of its test. Report is nil if the campaign
 // has not ended. Tally is nil, unless the caller has counted the runs of a hop itself.
+//
+// For Hopcheck's commands.
 func (c Campaign) ShardResult(name string, report *Report, tally *Tally) shard.Result {
 	r := shard.Result{
 		Name: name, Shard: c.Shard, Settings: c.settings(), Verdict: shard.Undecided, Says: "it ended without a verdict: see its log",

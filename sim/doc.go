@@ -1,23 +1,33 @@
-// Package sim tests what a Kafka program guarantees when it is killed. It runs the program unchanged, in virtual
-// time, against Kafka brokers and an object store in memory.
+// Package sim tests what a Kafka program guarantees under crashes and faults. It runs the program unchanged, in virtual
+// time, against Kafka brokers (kfake) and an object store in memory.
 //
-// This package is for users of Hopcheck.
+// This package is for users of Hopcheck. Most tests need only these names:
+//
+//   - [CheckHop] tests a program, and fails with the smallest schedule of faults that breaks a claim.
+//   - [Hop] describes the program. Only its field Run is needed.
+//   - [Claim] is what it must guarantee, such as [AtLeastOnce] or [ExactlyOnce].
+//   - [Samples] make its input from real records: Topic, File, Value, ID, Key, Headers, Lookup, Entity.
+//   - [Input] is one record, if a function or a generator of rapid makes them instead.
+//   - [Sink] says what is right in a place where it writes: Name, Role, Rows, Latest, Varying, Key, Link, Expires.
+//
+// Names whose comment says "For Hopcheck's commands" are not needed in tests.
 //
 // # Test a consumer
-//
-// [CheckHop] tests a program that reads a topic and does something with each record:
 //
 //	func TestBill(t *testing.T) { sim.CheckHop(t, sim.Hop{Run: Bill, Strict: true}) }
 //
 // Bill is the program, a func(context.Context) error. It can use franz-go, IBM/sarama or segmentio/kafka-go, with
-// any broker address: every Kafka connection leads to the brokers in memory.
+// any broker address: every Kafka connection leads to the brokers in memory. The examples of [CheckHop] add a
+// database, S3 and a generator.
 //
-// The test aims each kind of fault at each kind of write and commit, which fills a table. Then it runs random
-// schedules. A schedule is a list of faults, such as a crash after the second commit. If a record is lost, the test
-// fails with the smallest schedule that shows it, and saves that schedule in testdata/schedules. Commit the file: later
-// tests run it first.
+// The test aims each kind of fault at each kind of write and commit, which fills a table. Then rapid draws random
+// schedules. A schedule is a list of faults, such as a crash after the second commit. The flags -rapid.seed,
+// -rapid.checks and -short work. To draw the schedules in your own rapid.Check, use [SimulateHop].
 //
-// [Hop] has fields for other records, producers, databases, web services further guarantees, and rules of your own.
+// # Repeat a failure
+//
+// A failure prints two commands: one finds it again by its seed, and one replays its schedule, which is saved in
+// testdata/schedules. Commit that file: later tests run it first. [Replay] does the same in code.
 //
 // # Test anything else
 //
@@ -36,8 +46,8 @@
 // # A changed Go
 //
 // A test that imports this package builds itself again when it starts, with a few lines of Go's standard library
-// changed. So the machine that runs the test needs the go command and the source code, in CI too. See package
-// overlay.
+// changed. So the machine that runs the test needs the go command and the source code, in CI too. `simrun test` builds
+// it in that way at once, and so compiles each package only once.
 //
 // # From CheckHop to the report
 //
@@ -45,13 +55,14 @@
 //
 //  1. hop_find.go runs the program without faults, and finds out what it reads and writes. hop_claims.go turns its
 //     claims into properties. The result is a World, and hop_world.go has what the hop adds to it.
-//  2. check.go reads options and flags, and starts a Campaign.
+//  2. check.go reads options, check_flags.go the flags, and they start a Campaign.
 //  3. campaign.go plays the saved schedules (campaign_saved.go), the table (campaign_table.go) and random schedules
 //     (campaign_draw.go). It plays them by a [Runner], so live mode uses the same code.
 //  4. run.go plays one schedule. Package sim/internal/run makes the history, and judge.go checks it. For a hop,
 //     hop_referee.go first learns what the same input gives without faults, hop_rules.go adds the results of rules, and
 //     hop_confirm.go does the checks by which package sim/support/confirm confirms a failure.
-//  5. campaign_count.go adds each run to the [Report], and to the [Tally] of a hop. shrink.go makes a failure small.
+//  5. campaign_count.go adds each run to the [Report], and to the [Tally] of a hop. shrink.go and
+//     shrink_values.go make a failure small.
 //  6. conclusion.go collects the facts, and package sim/internal/verdict decides: held, broken or not tested.
 //  7. check.go prints the [Conclusion], with hop_verdict.go or failure.go. check_interrupt.go does so after Ctrl-C too.
 package sim

@@ -8,6 +8,8 @@ import (
 )
 
 // Excerpt returns the events that explain what is broken, as in [Failure.Message]. A > marks those in broken.
+//
+// For Hopcheck's commands.
 func Excerpt(h *model.History, broken []props.Broken) string {
 	var b strings.Builder
 	writeExcerpt(&b, h, broken, shownColumns)

@@ -54,12 +54,16 @@ type Explored struct {
 }
 
 // Next says how many schedules there are that have the fault First and one more.
+//
+// For Hopcheck's commands.
 type Next struct {
 	First *schedule.Fault `json:"first,omitempty"` // nil for none
 	Of    int             `json:"of"`
 }
 
 // Part selects some of the schedules that Next counts: those with the numbers From to To-1, counted from 0.
+//
+// For Hopcheck's commands.
 type Part struct {
 	Next
 	From int `json:"from"`
@@ -88,6 +92,8 @@ func (e Exploration) Run(t *testing.T) (*Explored, error) {
 // RunParts runs some of the schedules, so that several processes can share an exploration. First call it without
 // parts: it runs the schedule without faults. Next of the result counts the schedules with one fault. Divide them
 // into parts, and run these in any process. Next of their results counts the schedules with two faults.
+//
+// For Hopcheck's commands.
 func (e Exploration) RunParts(t *testing.T, parts []Part) (*Explored, error) {
 	x, err := e.begin(t)
 	if err != nil {
@@ -289,7 +295,7 @@ func Explore(t testing.TB, w World, faults int, opts ...Option) {
 	x.Conclusion = &Conclusion{Warnings: append(saved.report.savedWarnings(), x.interruptWarnings()...)}
 	facts := Facts{Broken: x.Failure != nil, Schedules: x.Schedules, Interrupted: x.Interrupted != nil}
 	x.Conclusion.Status, x.Conclusion.Reason = facts.Decide()
-	Campaign{World: w}.end(t, &x.Report)
+	Campaign{World: w, Seed: c.Seed, rapid: c.rapid}.end(t, &x.Report)
 	t.Log("hopcheck: " + x.Says())
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/story"
+	"github.com/hopcheck/hopcheck/sim/support/fit"
 	"github.com/hopcheck/hopcheck/sim/support/logline"
 )
 
@@ -23,6 +24,7 @@ const (
 	shownHistory   = 22  // lines, also those for left-out events
 	shownOutput    = 4   // lines that the program printed
 	shownBefore    = 3   // events before each of the others
+	shownRecord    = 300 // characters
 	shownColumns   = 118 // if Failure.Columns is 0
 )
 
@@ -49,6 +51,7 @@ const keepGoingInGo = "-hopcheck.keep-going (--keep-going for simrun run)"
 func (f *Failure) seen() string {
 	var b strings.Builder
 	writeWitnesses(&b, f.Broken)
+	writeRecords(&b, f.Schedule.Records)
 	b.WriteString(f.boundLine())
 	if !f.Repeats {
 		b.WriteString("another run of this schedule gave another history: the program keeps something between " +
@@ -143,6 +146,19 @@ func writeWitnesses(b *strings.Builder, broken []props.Broken) {
 	}
 }
 
+// writeRecords writes the shrunk values of Hop.Generator. The longest come first: values that do not matter have shrunk most.
+func writeRecords(b *strings.Builder, records []schedule.Record) {
+	records = slices.Clone(records)
+	slices.SortStableFunc(records, func(a, b schedule.Record) int { return len(b.Content()) - len(a.Content()) })
+	for i, r := range records {
+		if i == shownWitnesses {
+			fmt.Fprintf(b, "... and %d more, in the saved schedule\n", len(records)-i)
+			return
+		}
+		fmt.Fprintf(b, "generated record: %s\n", fit.Cut(r.Content(), shownRecord))
+	}
+}
+
 func writeSchedule(b *strings.Builder, s schedule.Schedule) {
 	lines := strings.Split(strings.TrimSpace(s.String()), "\n")
 	for i, line := range lines {
@@ -150,7 +166,7 @@ func writeSchedule(b *strings.Builder, s schedule.Schedule) {
 			fmt.Fprintf(b, "    ... and %d more\n", len(lines)-i)
 			return
 		}
-		fmt.Fprintf(b, "    %s\n", line)
+		fmt.Fprintf(b, "    %s\n", fit.Cut(line, schedule.MaxLine))
 	}
 }
 

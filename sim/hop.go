@@ -12,6 +12,8 @@ import (
 	"testing"
 	"time"
 
+	"pgregory.net/rapid"
+
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/decode"
@@ -38,6 +40,9 @@ type Hop struct {
 	// header: see also [UUID] and [Int32]. The test fills in At and Topic. Default: the value {"id":"4700000001"}, and
 	// one of 8 keys. Records without an ID are for the program to skip, and are not judged.
 	Record func(id string, rng *rand.Rand) Input
+	// Generator is Record for a generator of rapid. The test then refuses the writes of each record once, and a
+	// failure shrinks the values too. Its saved schedule has them.
+	Generator func(id string) *rapid.Generator[Input]
 	// Input makes the records from samples instead, such as {File: "orders.jsonl", ID: "order_id"}. With samples of
 	// further topics, each record has a partner there with the same ID.
 	Input []Samples
@@ -126,7 +131,18 @@ type Hop struct {
 	flood       int          // records in a flood, 0 if Records was stated
 }
 
-// Sink is a statement about a place where a program writes: see [props.Sink].
+// Sink is a statement about a place where a program writes. Only Name is needed:
+//
+//	Name    string   // as a verdict prints it: "topic invoices", "table charges"
+//	Role    Role     // what its rows mean, such as DeadLetters or Ignored
+//	Rows    int      // how many rows each record must have there
+//	Latest  bool     // it keeps only the latest row of each key, so overwriting is no loss
+//	Varying []string // fields that may differ from a run without faults
+//	Key     string   // the field or header with the idempotency key of a request
+//	Link    string   // the field with an ID that the program has made up for the record
+//	Expires bool     // the program or its database may delete rows there
+//
+// [props.Sink] has the details: go doc props.Sink
 type Sink = props.Sink
 
 // Role says what the rows of a sink mean for their records.
@@ -203,7 +219,7 @@ func (h Hop) withDefaults() Hop {
 	if h.Strict = h.Strict || len(h.Rules) > 0; len(h.Claims) == 0 && (len(h.Rules) == 0 || h.claimsForPrograms()) {
 		h.Claims, h.unclaimed = []Claim{AtLeastOnce}, true
 	}
-	if h.Record == nil && len(h.Input) == 0 {
+	if !h.makesRecords() && len(h.Input) == 0 {
 		h.Record = func(id string, rng *rand.Rand) Input {
 			return Input{Key: fmt.Appendf(nil, "key-%d", rng.IntN(8)), Value: fmt.Appendf(nil, `{"id":%q}`, id)}
 		}
@@ -251,6 +267,8 @@ func (h Hop) reader() rows.Reader {
 }
 
 // Keys returns the fields and headers that Sinks name as idempotency keys.
+//
+// For Hopcheck's commands.
 func (h Hop) Keys() (names []string) {
 	for _, s := range h.Sinks {
 		if s.Key != "" {
@@ -261,6 +279,8 @@ func (h Hop) Keys() (names []string) {
 }
 
 // NamingBy returns the naming of a world whose records have the IDs of a [Hop].
+//
+// For Hopcheck's commands.
 func NamingBy(r rows.Reader) Naming {
 	return Naming{Identify: r.Identify, Describe: r.Describe, Rows: &r}
 }

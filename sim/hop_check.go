@@ -24,6 +24,9 @@ func (h Hop) check() error {
 			return wrongf("%s is %d: want 1 to %d", n.field, n.is, n.most)
 		}
 	}
+	if h.Record != nil && h.Generator != nil {
+		return wrongf("Hop.Record and Hop.Generator both make the records: remove one")
+	}
 	if h.Outage != 0 && (h.Outage < time.Second || h.Outage > 24*time.Hour) {
 		return wrongf("%s is %v: want 1s to 24h", outageField, h.Outage)
 	}

@@ -163,10 +163,14 @@ func (c *confirming) learnInOrder(j judgedRun) judgedRun {
 }
 
 // WaitingMends reports whether a later write may mend a property of this kind.
+//
+// For Hopcheck's commands.
 func WaitingMends(kind props.Kind) bool { return confirm.WaitingMends(kind) }
 
 // OrderMends returns a function that reports whether a run may keep a property of some kind by a reference in its own order
 // of the records. uniform is as [props.Delivery.Uniform] says.
+//
+// For Hopcheck's commands.
 func OrderMends(d props.Delivery, h *model.History, uniform bool) func(props.Kind) bool {
 	removed := sync.OnceValue(func() bool {
 		return slices.ContainsFunc(d.Account(h).Records, func(f props.Fate) bool { return f.Overwritten > 0 })

@@ -22,6 +22,8 @@ import (
 )
 
 // HopDescription is what [CheckHop] finds out about a program in runs without faults: see [DescribeEnv].
+//
+// For Hopcheck's commands.
 type HopDescription struct {
 	Name     string
 	Topics   []Topic

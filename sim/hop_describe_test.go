@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+	"pgregory.net/rapid"
 
 	"github.com/hopcheck/hopcheck/sim/decode"
 	"github.com/hopcheck/hopcheck/sim/internal/effort"
@@ -70,7 +71,12 @@ var stated = map[string]struct {
 	change func(*Hop)
 	want   string
 }{
-	"Run":   {func(h *Hop) { h.Run = copiesTo(func() string { return "bills" }) }, "topic bills"},
+	"Run": {func(h *Hop) { h.Run = copiesTo(func() string { return "bills" }) }, "topic bills"},
+	"Generator": {func(h *Hop) {
+		h.Generator = func(id string) *rapid.Generator[Input] {
+			return rapid.Just(Input{Key: []byte("abc"), Value: []byte(id)})
+		}
+	}, `"Key":"YWJj"`},
 	"Topic": {func(h *Hop) { h.Topic = "returns" }, "Hop.Topic"},
 	"Group": {func(h *Hop) { h.Group = "shipping" }, "Hop.Group"},
 	"Record": {func(h *Hop) {

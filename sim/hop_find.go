@@ -332,6 +332,8 @@ func (w *World) watch(d delivery) {
 
 // NoEffect is the error of [Hop.Find] and [Hop.World] if a program reads Topic, but writes nothing that has the ID
 // of a record, and no values that can be compared. Use errors.As to find it.
+//
+// For Hopcheck's commands.
 type NoEffect struct{ Topic string }
 
 // Error implements error.

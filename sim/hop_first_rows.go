@@ -28,6 +28,8 @@ func (f *finder) readFirstRows() error {
 
 // FirstRows returns the file of [Hop].FirstRows with each distinct ID of some input. It returns nil if there is no file or no ID.
 // A simulation calls it by itself.
+//
+// For Hopcheck's commands.
 func (w World) FirstRows(all []Input) *serve.FirstRows {
 	if w.hop.firstRows == nil {
 		return nil

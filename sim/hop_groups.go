@@ -23,6 +23,8 @@ var errNewGroup = errors.New("the program has a new group at each start")
 
 // NewGroups reports whether the program of a [Hop] reads its input in a new consumer group at each start. The input must
 // then wait for its first Fetch: it cannot be blamed for earlier records.
+//
+// For Hopcheck's commands.
 func (w World) NewGroups() bool { return w.hop.newGroups }
 
 // watchingGroups returns a runner that compares the groups of each run with those of the first one.
@@ -92,6 +94,8 @@ func (f *finder) lastingGroups() []string {
 
 // CommitsElsewhere returns an [ErrNotTested] if, in a run without faults, a group commits none of the topics that its
 // members read, but one that they do not read. Otherwise it returns nil.
+//
+// For Hopcheck's commands.
 func CommitsElsewhere(h *model.History) error {
 	commits := make(map[[2]string][]string) // topics, by program and group
 	for i := range h.Events() {

@@ -37,10 +37,11 @@ func (h Hop) plan(topic string, s schedule.Schedule, rng *rand.Rand) input.Plan 
 		Topic: topic, Records: h.Records, With: h.With, Shape: s.Input, Seed: s.Seed,
 		Begin: inputBegins, Span: time.Duration(h.Records) * inputGap, Reader: h.reader(),
 		Record: func(n int) engine.Input {
-			if h.Record == nil {
+			if !h.makesRecords() {
 				return h.source.Record(rows.ID(n), n)
 			}
-			return h.source.Complete(engine.Input(h.Record(rows.ID(n), rng)), rows.ID(n), n)
+			drawn := h.makeRecord(rows.ID(n), rng) // also if it is replaced, so that later records stay the same
+			return h.source.Complete(engine.Input(savedOr(s, n, drawn)), rows.ID(n), n)
 		},
 	}
 	if s.Input == schedule.Flood {
@@ -63,10 +64,13 @@ type shapes struct {
 
 // inputFor returns World.Input in the shape of a schedule. The world must be synced.
 func (w World) inputFor(s schedule.Schedule) (func(*rand.Rand) []Input, error) {
+	if err := w.checkRecords(s); err != nil {
+		return nil, err
+	}
 	switch all := w.hop.shapes; {
-	case s.Input == "":
+	case s.Input == "" && len(s.Records) == 0:
 		return w.Input, nil
-	case !slices.Contains(schedule.Inputs(), s.Input):
+	case s.Input != "" && !slices.Contains(schedule.Inputs(), s.Input):
 		return nil, fmt.Errorf("no input is %q; there are %q", s.Input, schedule.Inputs())
 	case all == nil:
 		return nil, fmt.Errorf("world %q has no input %q: it decides itself when its records come. Remove the line \"input\"", w.Name, s.Input)

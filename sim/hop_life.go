@@ -22,6 +22,8 @@ import (
 
 // The command cmd/live can run the program of a test on real servers. It starts the test with these environment
 // variables, and [CheckHop] reads them.
+//
+// For Hopcheck's commands.
 const (
 	// DescribeEnv names a file. CheckHop writes a [HopDescription] there, as JSON, and tests nothing. ScheduleEnv
 	// can name a schedule file for it.

@@ -7,9 +7,13 @@ import (
 
 // PrintedState is the sink with the rows without IDs in a database that `live exec --reset` restores, or of which
 // exactly once is claimed. It is judged like a table.
+//
+// For Hopcheck's commands.
 const PrintedState = "the state that --sink prints"
 
 // FoundHop is what [Hop.Find] finds out about a program.
+//
+// For Hopcheck's commands.
 type FoundHop struct {
 	// World has the claims of the hop in Properties, and the other guarantees in Measured.
 	World        World
@@ -31,12 +35,16 @@ type FoundHop struct {
 
 // Find runs a program without faults, first without records and then with them, to find out what it reads and
 // writes. run runs a world and returns its history. The error says why the program cannot be tested.
+//
+// For Hopcheck's commands.
 func (h Hop) Find(name string, run func(World) (*model.History, error)) (f FoundHop, err error) {
 	return h.FindPaced(name, func(w World, _ Pace) (*model.History, error) { return run(w) })
 }
 
 // FindPaced is [Hop.Find] for a caller that has its own timing: run also gets the pace of the world's input. For a
 // pace other than the usual one, it may return no history.
+//
+// For Hopcheck's commands.
 func (h Hop) FindPaced(name string, run func(World, Pace) (*model.History, error)) (f FoundHop, err error) {
 	w, d, err := h.findBy(name, run)
 	f = FoundHop{w, d.Topic, d.Group, d.Delivery, d.sinks(), make(map[string]Claim), d.holdings, d.runs, nil, nil, d.ordered}
@@ -55,6 +63,8 @@ func (f FoundHop) Tally() *Tally {
 }
 
 // Draft returns a world with the program, but without topics, input and properties.
+//
+// For Hopcheck's commands.
 func (h Hop) Draft(name string) World {
 	h = h.withDefaults()
 	h.Records, h.flood, h.With = 0, 0, nil // the input may have any IDs

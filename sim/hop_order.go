@@ -19,6 +19,8 @@ import (
 //
 // If the order of h is not known for sure, a run in the opposite order joins them. What depends on the order then differs
 // between the runs, and is not compared.
+//
+// For Hopcheck's commands.
 func LearnInOrder(d props.Delivery, h *model.History, play func(order []int) (*model.History, error)) (*props.Reference, error) {
 	orders, known := d.Orders(h)
 	var runs []*model.History
@@ -45,6 +47,8 @@ func (p *paces) inOrder(order []int) World {
 
 // Ordered returns some input at [SlowPace], in an order of [props.Delivery.Orders]. The order within a partition stays, so that
 // a program which mixes that up is not excused.
+//
+// For Hopcheck's commands.
 func Ordered(all []Input, partitions int, identify tap.Identify, order []int) []Input {
 	partition, known := partitionOf(all, partitions)
 	if !known {

@@ -67,6 +67,8 @@ func (d delivery) open(h *model.History) []Question {
 }
 
 // QuestionsIn returns the questions that a history of a hop leaves open about its claims.
+//
+// For Hopcheck's commands.
 func QuestionsIn(h *model.History) []Question {
 	saved, ok := deliveryIn(h)
 	if !ok {
@@ -122,10 +124,14 @@ func questionWarnings(open []Question) (all []string) {
 }
 
 // RulesPage is where the manual says how to write a rule.
+//
+// For Hopcheck's commands.
 const RulesPage = "docs/verdicts.md#rules"
 
 // QuestionLines returns the questions with both answers, each after a newline. paste returns the statements of an answer
 // as the user writes them. Nil: as fields of a [Hop].
+//
+// For Hopcheck's commands.
 func QuestionLines(open []Question, paste func([]props.Correction) string) (text string) {
 	answer := func(all []props.Correction) string {
 		switch {
@@ -152,6 +158,8 @@ func indented(text string) string { return strings.ReplaceAll("\n"+text, "\n", "
 
 // Advice returns what follows a failure that may rest on a guess: first a rule, then the statement that corrects the guess.
 // For a stuck program, it names the setting that waits longer. It returns "" for any other failure. paste is as in [QuestionLines].
+//
+// For Hopcheck's commands.
 func Advice(b props.Broken, paste func([]props.Correction) string) string {
 	const aRule = "If this result is right for your program, say what is right in a rule: " + RulesPage
 	c := b.Unless

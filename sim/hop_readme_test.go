@@ -3,6 +3,7 @@ package sim
 import (
 	"context"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -56,7 +57,8 @@ func TestBill(t *testing.T) {
 	if err := savePage(w, r.Failure); err != nil { // README.md has a screenshot of it
 		t.Fatal(err)
 	}
-	result := Campaign{World: w}.result(t.Name(), r, "go test -run '^TestBill$' . -hopcheck.replay testdata/schedules/TestBill-1.schedule")
+	result := Campaign{World: w}.result(t.Name(), r, "simrun test -run '^TestBill$' . -hopcheck.replay testdata/schedules/TestBill-1.schedule")
+	result.BySeed = "simrun test -run '^TestBill$' . -rapid.seed=1"
 	result.Page = "testdata/failures/TestBill.report.html"
 	got := strings.Replace(result.Screen(shownColumns, 1, nil)+"\n", versions(), "VERSIONS", 1)
 	for line := range strings.Lines(got) {
@@ -68,7 +70,11 @@ func TestBill(t *testing.T) {
 			t.Fatalf("docs/tutorials/start.md does not show %q. The text is now:\n%s", line, got)
 		}
 	}
-	for part := range strings.SplitSeq(strings.Split(pages["../README.md"], "```\n")[1], "...\n") {
+	shown := regexp.MustCompile("(?s)```\n(orders/0@.*?)```").FindStringSubmatch(pages["../README.md"])
+	if shown == nil {
+		t.Fatal("README.md does not show the failure")
+	}
+	for part := range strings.SplitSeq(shown[1], "...\n") {
 		if !strings.Contains(got, part) {
 			t.Errorf("README.md shows %q, but the text is now:\n%s", part, got)
 		}

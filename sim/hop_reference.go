@@ -15,6 +15,8 @@ import (
 )
 
 // Pace is how the input comes in a run without faults. What is the same at all paces must be so under faults too.
+//
+// For Hopcheck's commands.
 type Pace int
 
 // The paces. All but the usual one have one replica.
@@ -61,7 +63,7 @@ func pacesFor(w World, s schedule.Schedule) (p *paces, name string, err error) {
 	}
 	draw, err := w.inputFor(s)
 	p.world.Input = func(*rand.Rand) []Input { return draw(trafficRand(s.Seed)) } // also in a run with another seed
-	return p, fmt.Sprint(s.Seed, s.Only, s.Input), err
+	return p, fmt.Sprint(s.Seed, s.Only, s.Input, s.Records), err
 }
 
 func (p *paces) at(pace Pace) World {

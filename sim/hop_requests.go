@@ -25,6 +25,8 @@ const (
 
 // SendRequests sends a process of a hop its share of the HTTP requests, as soon as it listens. Pass the context of
 // [Hop].Run: no request is sent after it ends. A simulation calls it by itself.
+//
+// For Hopcheck's commands.
 func SendRequests(ctx context.Context, t request.Template, dial request.Dial) {
 	env := EnvOf(ctx)
 	if !awaitListener(ctx, dial) {
@@ -86,6 +88,8 @@ func (h Hop) processes() []Process {
 }
 
 // Route returns t with each input of [model.HTTPRequests] as a request to the first process.
+//
+// For Hopcheck's commands.
 func (w World) Route(t Traffic) Traffic {
 	routed, identify := Traffic{Asks: slices.Clip(t.Asks), Lookups: t.Lookups}, w.Synced().Identify
 	for _, in := range t.Inputs {

@@ -89,6 +89,8 @@ func (f *finder) tookInput() error {
 
 // Hasty reports whether a run lacks something, but has not waited for Rest.Long. Such a run proves nothing: repeat it
 // with Rest.Full. [Run] does that by itself.
+//
+// For Hopcheck's commands.
 func (w World) Hasty(h *model.History) bool {
 	if w.Rest.Short == w.Rest.Long || stalled(h) || w.Rest.After(h).Wait() >= w.Rest.Long {
 		return false

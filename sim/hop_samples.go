@@ -14,7 +14,18 @@ import (
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
-// Samples say what the records of a topic look like: see [input.Samples].
+// Samples say what the records of a topic look like. Each field may be left out:
+//
+//	Topic   string   // needed if the program reads several
+//	File    string   // JSON lines, a JSON array, or the output of kcat -J
+//	Value   string   // one value instead of a file, with marks such as {id}
+//	ID      string   // where a sample gets the ID: "order.id", "key" or "header:NAME"
+//	Key     string   // replaces the key of a sample
+//	Headers []string // "name=value"
+//	Lookup  bool     // the program looks things up in this topic, so its records come first
+//	Entity  string   // samples with the same value in this field are the events of one entity
+//
+// [input.Samples] has the details: go doc sim/input.Samples
 type Samples = input.Samples
 
 // Header is a header of a record.
@@ -30,6 +41,8 @@ func UUID(id string) string { return rows.UUID(id) }
 func Int32(id string) int32 { return rows.Int32(id) }
 
 // Source returns what makes the records of a hop, for a caller that chooses their IDs. It is nil in other worlds.
+//
+// For Hopcheck's commands.
 func (w World) Source() *input.Source { return w.hop.source }
 
 // schemas returns the schema registry among the services, or nil.
@@ -44,11 +57,11 @@ func (h Hop) schemas() input.Schemas {
 
 // loadSamples reads the files of the input.
 func (h *Hop) loadSamples() (err error) {
-	h.source, err = input.Load(h.Input, h.Topic, h.Record != nil)
+	h.source, err = input.Load(h.Input, h.Topic, h.makesRecords())
 	if t, wrong := request.Parse(h.Request); errors.Is(err, input.ErrNoID) && wrong == nil && t.HasID() {
 		keyed := slices.Clone(h.Input)
 		keyed[0].ID = "key" // no request has that
-		h.source, err = input.Load(keyed, h.Topic, h.Record != nil)
+		h.source, err = input.Load(keyed, h.Topic, h.makesRecords())
 	}
 	if err == nil {
 		h.Topic, err = h.source.Topic, h.source.Bind(h.source.Topic, h.schemas())

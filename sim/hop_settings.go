@@ -10,6 +10,8 @@ import (
 
 // SettingError is an error of [Hop.Find] that names a field of the [Hop]: one that is wrong, or one that would help.
 // Use errors.As to find it.
+//
+// For Hopcheck's commands.
 type SettingError struct {
 	// Setting is the first field that it names, such as "Topic".
 	Setting string
@@ -27,6 +29,8 @@ func (e *SettingError) Error() string { return e.err.Error() }
 func (e *SettingError) Unwrap() error { return e.err }
 
 // WithFlags returns the text of an error with the flags of `live exec` in place of the fields of a [Hop].
+//
+// For Hopcheck's commands.
 func WithFlags(err error) string {
 	if e, ok := errors.AsType[*SettingError](err); ok {
 		return strings.Replace(err.Error(), e.Error(), e.inExec, 1) // others may have added their own words

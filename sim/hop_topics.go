@@ -17,6 +17,8 @@ var ownName = regexp.MustCompile(`-(changelog|repartition)$|^(changelog|repartit
 
 // OwnTopic reports whether a name is a usual one for a topic that a program fills itself: for state, to repartition,
 // to retry, or for dead letters. Such a topic gets the input of a hop only if the program reads no other.
+//
+// For Hopcheck's commands.
 func OwnTopic(name string) bool { return ownName.MatchString(name) || props.NamesDeadLetters(name) }
 
 // inputTopic returns the topic to fill, from a run without input. A stated one is trusted: the program may begin to

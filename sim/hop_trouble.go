@@ -51,6 +51,8 @@ func topicAdvice(h *model.History) words {
 }
 
 // ErrorLines returns Errors under a heading, each line after a newline.
+//
+// For Hopcheck's commands.
 func (c *Conclusion) ErrorLines() string {
 	if len(c.Errors) == 0 {
 		return ""

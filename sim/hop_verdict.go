@@ -13,6 +13,8 @@ import (
 )
 
 // Tally collects what runs that broke no claim have shown of a hop. A [Campaign] keeps one, for its [Conclusion].
+//
+// For Hopcheck's commands.
 type Tally struct {
 	d      delivery
 	broken map[string]string // witnesses by property

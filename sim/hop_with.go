@@ -102,6 +102,8 @@ func (f *finder) addKinds() error {
 
 // ReferenceInput returns the part of some input from which a reference learns. Under [OncePerEvent] it has each
 // event once: a program that repeats an effect does so without faults too.
+//
+// For Hopcheck's commands.
 func (h Hop) ReferenceInput(all []Input) (kept []Input) {
 	for _, in := range all {
 		same := func(first Input) bool { return bytes.Equal(first.Key, in.Key) && bytes.Equal(first.Value, in.Value) }

@@ -10,6 +10,8 @@ import (
 
 // InHand counts the faults that struck while a record was being processed: the process had fetched it, but not
 // committed it. Kills are among Faults.
+//
+// For Hopcheck's commands.
 type InHand struct {
 	Faults int `json:"faults"`
 	Kills  int `json:"kills"`

@@ -121,6 +121,8 @@ type Failure struct {
 
 // Merge adds the counts of o to r, which must be empty or of the same world. If both have a Failure, Problems or a Table,
 // r keeps its own. The sum has no Conclusion.
+//
+// For Hopcheck's commands.
 func (r *Report) Merge(o *Report) {
 	r.Conclusion = nil
 	r.Events = slices.Compact(slices.Sorted(slices.Values(slices.Concat(r.Events, o.Events))))

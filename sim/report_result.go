@@ -8,6 +8,8 @@ import (
 
 // Result returns what all commands show of a report of world w in the same words, in lines of so many columns. It is for the
 // commands of this module, which add the verdict. replay returns the command that runs the schedule in a file.
+//
+// For Hopcheck's commands.
 func (r *Report) Result(w World, columns int, replay func(file string) string) report.Result {
 	end := r.Conclusion
 	result := report.Result{Kind: report.Unknown, Table: r.Table, Errors: end.Errors, Warnings: end.Warnings}

@@ -57,6 +57,8 @@ func (w World) options(crashes bool) schedule.Options {
 }
 
 // Accepts reports whether a schedule has a risk that Without names, or a fault that lasts longer than [Hop].Outage.
+//
+// For Hopcheck's commands.
 func (w World) Accepts(s schedule.Schedule) bool {
 	return slices.Contains(w.Without, s.Input) || slices.ContainsFunc(s.Faults, w.acceptsFault) ||
 		w.hop.outage > 0 && longest(s.Faults).Action.For > w.hop.outage
@@ -134,6 +136,8 @@ func (f *Failure) keptReadOnly() (why string) {
 }
 
 // Postponed reports whether any other failure would be reported instead: this one is only due to the setting acks.
+//
+// For Hopcheck's commands.
 func (f *Failure) Postponed() bool {
 	return f.Result != nil && weakAcks(f.Result.History) != ""
 }

@@ -11,6 +11,8 @@ import (
 )
 
 // Runner plays the schedules of a [Campaign], and says what it can do.
+//
+// For Hopcheck's commands.
 type Runner struct {
 	// Play runs some schedules, and returns a judged result for each. It may return when one has ended, with nil for
 	// others, and it may leave out the last ones. The next call begins with these, unless they are no longer needed.
@@ -76,6 +78,7 @@ func simulator(t *testing.T, w World) Runner {
 func (r *hunt) playSome(pending []*aim.Trial, done func(*aim.Trial, *Result)) (left []*aim.Trial) {
 	var batch []schedule.Schedule
 	for _, t := range pending {
+		r.logSchedule(t.Schedule)
 		batch = append(batch, t.Schedule)
 	}
 	var results []*Result
@@ -94,6 +97,7 @@ func (r *hunt) playSome(pending []*aim.Trial, done func(*aim.Trial, *Result)) (l
 
 // play runs one schedule.
 func (r *hunt) play(s schedule.Schedule) (*Result, error) {
+	r.logSchedule(s)
 	all, err := r.runner.Play([]schedule.Schedule{s})
 	if err != nil {
 		return nil, err

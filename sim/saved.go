@@ -43,12 +43,12 @@ func schedulePath(dir string, s schedule.Schedule) string {
 
 // keep returns the file with the schedule of a failure, which it saves if there is none. It replaces no file: one with
 // the same seed may guard against another bug.
-func keep(f *Failure) (string, error) {
+func (c Campaign) keep(f *Failure) (string, error) {
 	if f.File != "" {
 		return f.File, nil
 	}
 	s := f.Schedule
-	if f.NotShrunk { // the next test would only replay it
+	if f.NotShrunk || c.rapid.NoFailFile { // in savedSchedules, the next test would only replay it
 		return SaveSchedule(pages, s)
 	}
 	if err := os.MkdirAll(savedSchedules, 0o777); err != nil {

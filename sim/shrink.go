@@ -37,10 +37,21 @@ func (r *hunt) shrink() error {
 			break
 		}
 	}
+	if r.shown != nil { // not for the example of a guarantee that is not claimed
+		r.smallerValues()
+	}
 	if r.err != nil {
 		return r.err
 	}
 	return r.again()
+}
+
+// shrinkTimeIsOver reports whether the time of -rapid.shrinktime has passed since the first call.
+func (r *hunt) shrinkTimeIsOver() bool {
+	if r.shrinksSince.IsZero() {
+		r.shrinksSince = time.Now()
+	}
+	return r.rapid.ShrinkTime != nil && time.Since(r.shrinksSince) >= *r.rapid.ShrinkTime
 }
 
 // shrinkInTime shrinks a schedule whose runs take long and differ. The failure is the last run that broke the property,
@@ -114,7 +125,7 @@ func smallest(t *testing.T, w World, p props.Property, s schedule.Schedule) (*Fa
 
 // fails reports whether a schedule breaks the property. It returns false when the budget is used up.
 func (r *hunt) fails(s schedule.Schedule, budget *int) bool {
-	if *budget--; r.err != nil || *budget < 0 {
+	if *budget--; r.err != nil || *budget < 0 || r.shrinkTimeIsOver() {
 		return false
 	}
 	res, err := r.play(s)

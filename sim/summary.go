@@ -10,6 +10,8 @@ import (
 
 // Summarize adds a verdict to the page that GitHub Actions shows for a job, if the test runs there: see
 // https://docs.github.com/actions/reference/workflow-commands#adding-a-job-summary.
+//
+// For Hopcheck's commands.
 func Summarize(test, text string) {
 	path := os.Getenv("GITHUB_STEP_SUMMARY")
 	if path == "" {
@@ -29,6 +31,8 @@ func Summarize(test, text string) {
 
 // Annotate writes a warning that GitHub Actions shows beside a job that has passed, if the test runs there: see
 // https://docs.github.com/actions/reference/workflow-commands#setting-a-warning-message.
+//
+// For Hopcheck's commands.
 func Annotate(to io.Writer, test, warning string) {
 	if os.Getenv("GITHUB_ACTIONS") != "true" {
 		return

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"os"
 	"runtime"
 	"slices"
 	"strings"
@@ -39,7 +40,7 @@ func (w World) setupWarnings() []string {
 
 // testCommand returns the command that builds and runs this test.
 func testCommand() string {
-	if _, separate := shipped.Warnings(); separate {
+	if _, separate := shipped.Warnings(); separate || os.Getenv(overlay.LauncherVariable) == "simrun" {
 		return "simrun test"
 	}
 	return "go test"

@@ -120,6 +120,8 @@ func (w World) Procs() []string {
 
 // Process returns the process to which a replica such as "landing/0" belongs, and the number of the replica, from
 // 0. It returns an error if w has no such replica. Call it on the result of [World.WithDefaults].
+//
+// For Hopcheck's commands.
 func (w World) Process(replica string) (Process, int, error) {
 	for _, p := range w.Processes {
 		for i := range p.Replicas {

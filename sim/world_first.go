@@ -9,6 +9,8 @@ import (
 
 // AllTopics returns the topics that exist when a run begins: those of Topics, and then the others of First. If both have a topic,
 // it has the partitions and settings of First.
+//
+// For Hopcheck's commands.
 func (w World) AllTopics() []Topic {
 	all := slices.Clone(w.Topics)
 	for _, first := range cmp.Or(w.First, new(engine.First)).Topics {

@@ -316,6 +316,9 @@ func (p *program) execSchedule(fl *pflag.FlagSet, file string) (*schedule.Schedu
 	if err == nil && s.World != programs.World {
 		err = fmt.Errorf("%s is of world %s: `live run --schedule` plays it", file, s.World)
 	}
+	if err == nil && len(s.Records) > 0 {
+		err = fmt.Errorf("%s has lines \"record\", which only Go tests use: give the records by --input", file)
+	}
 	if err != nil {
 		return nil, exit.Wrong("%w", err)
 	}

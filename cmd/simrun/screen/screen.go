@@ -16,6 +16,7 @@ import (
 	"golang.org/x/term"
 
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
+	"github.com/hopcheck/hopcheck/sim/support/fit"
 )
 
 // Width returns how many columns lines may have: those of the terminal, or 100 without one.
@@ -238,12 +239,7 @@ func JSON[T any](w io.Writer, all ...T) error {
 }
 
 // Quoted returns s as a shell takes it: in quotes if necessary.
-func Quoted(s string) string {
-	if s != "" && !strings.ContainsAny(s, " \t\n'\"\\$`&|;<>()*?[]{}~#!") {
-		return s
-	}
-	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
-}
+func Quoted(s string) string { return fit.ShellWord(s) }
 
 // Gauge shows progress in one line of a terminal. It is safe for concurrent use.
 type Gauge struct {

@@ -14,5 +14,5 @@
 // trial.go: at which request they aim. point.go: how a schedule names it. goal.go: whether a run counts for its cell, and the
 // next try. conditions.go: what must happen meanwhile. rows.go: the table, with its error paths and gaps. steps.go: the
 // requests in a history. names.go: their kinds. faults.go: from a recipe to faults. states.go: the crash states, and what kills
-// have done there. kills.go: the trials for them.
+// have done there. kills.go: the trials for them. records.go: a refusal for each record.
 package aim

@@ -32,6 +32,8 @@ type Options struct {
 	Jumps, Long bool
 	// Outage is for how long a server is down, and bounds delays and pauses. 0: as the recipes say.
 	Outage time.Duration
+	// EachRecord asks for a refusal of the writes of each record.
+	EachRecord bool
 	// Disk says that the programs keep files.
 	Disk bool
 	// Shard has some of the recipes, and all error paths that these lead to.
@@ -131,6 +133,9 @@ func (p *Plan) Learn(s schedule.Schedule, h *model.History) {
 	p.seeSettings(h, in)
 	p.seeStates(t, in, Outcome{History: h})
 	p.expand(t, in)
+	if p.EachRecord {
+		p.refuseEachRecord(t, in)
+	}
 	if p.RealTime {
 		p.refuseFirst()
 	}

@@ -80,9 +80,14 @@ func Start(test string, nth, copies int, flags ...string) (*Crew, error) {
 // firstDir is the folder of the package. A test may leave it.
 var firstDir, _ = os.Getwd()
 
+// Pattern returns the value of -run that selects one test or subtest.
+func Pattern(test string) string {
+	return "^" + strings.ReplaceAll(regexp.QuoteMeta(test), "/", "$/^") + "$"
+}
+
 // arguments leaves out the flags of package testing, which name files of this process.
 func arguments(test string) []string {
-	all := []string{"-test.run=^" + strings.ReplaceAll(regexp.QuoteMeta(test), "/", "$/^") + "$"}
+	all := []string{"-test.run=" + Pattern(test)}
 	flag.Visit(func(f *flag.Flag) {
 		if !strings.HasPrefix(f.Name, "test.") || f.Name == "test.short" {
 			all = append(all, "-"+f.Name+"="+f.Value.String())

@@ -5,6 +5,7 @@ package fit
 
 import (
 	"regexp"
+	"strings"
 	"unicode/utf8"
 )
 
@@ -44,3 +45,11 @@ func Names(text string, most int) string {
 }
 
 var word, lineOfCode = regexp.MustCompile(`\S+`), regexp.MustCompile(`\.\w+:\d+\W*$`)
+
+// ShellWord returns s as a shell takes it: in quotes if necessary.
+func ShellWord(s string) string {
+	if s != "" && !strings.ContainsAny(s, " \t\n'\"\\$`&|;<>()*?[]{}~#!") {
+		return s
+	}
+	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
+}

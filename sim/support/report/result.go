@@ -50,8 +50,10 @@ type Result struct {
 	Failure  *Failure
 	Problems []Problem
 
-	// Replay is a command, and Page the path of the page.
-	Replay, Page string
+	// Replay is the command that repeats the failure by its file, and BySeed the one that finds it again.
+	Replay, BySeed string
+	// Page is the path of the page.
+	Page string
 	// Logged are lines that only the log has.
 	Logged []string
 }
@@ -144,6 +146,9 @@ func (r Result) parts(columns int) []part {
 		parts = append(parts, errors, warnings, always(gap), shrinking(worthList, f.List...), always(gap), seen, sinks, saved, notes)
 		if parts = append(parts, f.parts(columns)...); r.Open != "" {
 			parts = append(parts, open...)
+		}
+		if r.BySeed != "" {
+			parts = append(parts, always("seed:   "+r.BySeed))
 		}
 		parts = append(parts, always(map[bool]string{true: "replay: " + r.Replay}[r.Replay != ""]), always(page))
 	case r.Bounds == nil:

@@ -84,7 +84,7 @@ func (g *Program) runCampaign(ctx context.Context, about description, o campaign
 	saved, aims := *cmp.Or(o.Replay, new(schedule.Schedule)), false
 	play := func(ctx context.Context, s schedule.Schedule, w *campaign.Worker) (*campaign.Run, error) {
 		if aims {
-			s.Seed, s.Input, s.Only = saved.Seed, saved.Input, saved.Only
+			s.Seed, s.Input, s.Only, s.Records = saved.Seed, saved.Input, saved.Only, saved.Records
 		}
 		return g.playAndConfirm(ctx, s, w)
 	}

@@ -1,0 +1,236 @@
+package sim_test
+
+import (
+	"context"
+	"encoding/json"
+	"flag"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+	"pgregory.net/rapid"
+
+	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/internal/effort"
+	"github.com/hopcheck/hopcheck/sim/postgres/server/servertest"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+)
+
+func amounts(id string) *rapid.Generator[sim.Input] {
+	return rapid.Custom(func(t *rapid.T) sim.Input {
+		cents, note := rapid.IntRange(0, 100_000).Draw(t, "cents"), rapid.StringN(0, 8, -1).Draw(t, "note")
+		value, _ := json.Marshal(map[string]any{"id": id, "cents": cents, "note": note})
+		return sim.Input{Key: []byte(id), Value: value, Headers: []sim.Header{{Key: "source", Value: []byte("web")}}}
+	})
+}
+
+// dropLargeOrders needs no fault to lose an order above 90,000 cents.
+func dropLargeOrders(ctx context.Context) error {
+	return consumeOrders(ctx, func(client *kgo.Client, r *kgo.Record) error {
+		var order struct{ Cents int }
+		if err := json.Unmarshal(r.Value, &order); err != nil || order.Cents > 90_000 {
+			return err
+		}
+		return client.ProduceSync(ctx, &kgo.Record{Topic: "invoices", Value: r.Value}).FirstErr()
+	})
+}
+
+// TestWithRapid is what a user writes. It does nothing unless it is a child.
+func TestWithRapid(t *testing.T) {
+	switch os.Getenv(checked) {
+	case "":
+		t.Skip("other tests start this one in programs of their own")
+	case "ignores an error":
+		sim.CheckHop(t, sim.Hop{Run: billSmallOrders, Generator: amounts, Strict: true})
+	case "drops":
+		sim.CheckHop(t, sim.Hop{Run: dropLargeOrders, Generator: amounts, Sinks: []sim.Sink{{Name: "topic invoices", Rows: 1}}})
+	case "right":
+		sim.CheckHop(t, sim.Hop{Run: Bill, Generator: amounts, Strict: true})
+	case "own check":
+		s := sim.SimulateHop(t, sim.Hop{Run: Bill, Generator: amounts, Strict: true})
+		rapid.Check(t, func(t *rapid.T) { s.Run(t, s.Schedules().Draw(t, "schedule")) })
+	case "own check without a run":
+		s := sim.SimulateHop(t, sim.Hop{Run: Bill})
+		rapid.Check(t, func(t *rapid.T) { s.Schedules().Draw(t, "schedule") })
+	}
+}
+
+func withRapid(t *testing.T, dir, program string, flags ...string) (out string, passed bool) {
+	t.Helper()
+	return check(t, dir, program, append(flags, "-test.run=^TestWithRapid$")...)
+}
+
+func TestGeneratedValuesShrinkAndReplay(t *testing.T) {
+	effort.WholeOnly(t) // ExampleCheckHop_generator and TestSavedRecordDecides are the short form
+	for _, program := range []string{"ignores an error", "drops"} {
+		t.Run(program, func(t *testing.T) {
+			dir := t.TempDir()
+			out, _ := withRapid(t, dir, program)
+			has(t, out, "broken: lost/orders", `"cents":90001,`, `"note":""}`, "header `source` `web`")
+			files := saved(t, dir)
+			if len(files) != 1 {
+				t.Fatalf("saved %v", files)
+			}
+			out, _ = withRapid(t, dir, program, "-hopcheck.replay", files[0])
+			has(t, out, "same execution, event by event", "broken: lost/orders", `"cents":90001,`)
+
+			text, err := os.ReadFile(filepath.Join(dir, files[0]))
+			if err != nil {
+				t.Fatal(err)
+			}
+			smaller := strings.ReplaceAll(string(text), `"cents":90001`, `"cents":90000`)
+			if err := os.WriteFile(filepath.Join(dir, files[0]), []byte(smaller), 0o666); err != nil {
+				t.Fatal(err)
+			}
+			out, _ = withRapid(t, dir, program, "-hopcheck.replay", files[0])
+			if has(t, out, "another execution"); strings.Contains(out, "broken: ") {
+				t.Errorf("with 90,000 cents in the file:\n%s", out)
+			}
+		})
+	}
+}
+
+func TestSavedRecordDecides(t *testing.T) {
+	w, err := sim.Hop{Run: billSmallOrders, Generator: amounts, Replicas: 1, Records: 5}.World(t)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for cents, lost := range map[int]bool{90_000: false, 90_001: true} {
+		res, err := sim.Run(t, w, schedule.Schedule{
+			Seed: 1, Only: []int{2},
+			Records: []schedule.Record{{Number: 2, Value: fmt.Appendf(nil, `{"id":"4700000002","cents":%d}`, cents)}},
+			Faults:  []schedule.Fault{schedule.MustFault("error program/0 life 1 request Produce 1 INVALID_RECORD")},
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if (len(res.Broken) > 0) != lost || len(res.Unfired) > 0 {
+			t.Errorf("%d cents: broken %v, faults that did not strike %v", cents, res.Broken, res.Unfired)
+		}
+	}
+}
+
+func TestCorrectProgramHoldsWithRapid(t *testing.T) {
+	for _, program := range []string{"right", "own check"} {
+		if out, passed := withRapid(t, t.TempDir(), program, fmt.Sprint("-test.short=", effort.Pick(true, false)), "-rapid.seed=1"); !passed {
+			t.Errorf("%s:\n%s", program, out)
+		}
+	}
+}
+
+func TestOwnCheckGetsANewSeed(t *testing.T) {
+	drawn := func(flags ...string) string {
+		out, _ := withRapid(t, t.TempDir(), "own check", append(flags, "-rapid.checks=1", "-rapid.v")...)
+		return regexp.MustCompile(`start \(seed .*`).FindString(out)
+	}
+	if first, second := drawn(), drawn(); first == second {
+		t.Errorf("twice %q", first)
+	}
+	has(t, drawn("-rapid.seed=5"), "(seed 5)")
+}
+
+func TestOwnCheckWithoutARunFails(t *testing.T) {
+	out, _ := withRapid(t, t.TempDir(), "own check without a run")
+	has(t, out, "not tested: ", "--- FAIL")
+}
+
+func TestRecordsOfAScheduleMustFit(t *testing.T) {
+	w, err := sim.Hop{Run: Bill, Generator: amounts, Records: 5}.World(t)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for want, c := range map[string]struct {
+		world  sim.World
+		record schedule.Record
+	}{
+		"has no record 5":      {w, schedule.Record{Number: 5}},
+		"its related records":  {w, schedule.Record{Related: []byte("[")}},
+		"has no Hop.Generator": {shoutWorld, schedule.Record{}},
+	} {
+		_, err := sim.Run(t, c.world, schedule.Schedule{Records: []schedule.Record{c.record}})
+		has(t, fmt.Sprint(err), want)
+	}
+	_, err = sim.Hop{Run: Bill, Generator: amounts, Record: order}.World(t)
+	has(t, fmt.Sprint(err), "remove one")
+}
+
+// randomFaults returns the faults of the random schedules, which are the last 4 of 20.
+func randomFaults(t *testing.T, flags ...string) (all []string) {
+	t.Helper()
+	out, _ := check(t, t.TempDir(), "right", append(flags, "-rapid.v")...)
+	for _, m := range regexp.MustCompile(`hopcheck: running world copier; seed \d+(.*)`).FindAllStringSubmatch(out, -1) {
+		all = append(all, m[1])
+	}
+	if len(all) < 20 {
+		t.Fatalf("%d schedules:\n%s", len(all), out)
+	}
+	return all[len(all)-4:]
+}
+
+func TestRapidSeed(t *testing.T) {
+	first := randomFaults(t, "-rapid.seed=42")
+	if again := randomFaults(t, "-rapid.seed=42"); !slices.Equal(first, again) {
+		t.Errorf("one seed gives %q and %q", first, again)
+	}
+	if other := randomFaults(t, "-rapid.seed=7"); slices.Equal(first, other) {
+		t.Errorf("two seeds give %q", first)
+	}
+	if ours := randomFaults(t, "-hopcheck.seed=42", "-rapid.seed=7"); !slices.Equal(first, ours) {
+		t.Errorf("-hopcheck.seed does not win: %q, want %q", ours, first)
+	}
+}
+
+func TestRapidFlags(t *testing.T) {
+	for flags, want := range map[string]string{
+		"-rapid.checks=11":                        "copier held: 11 schedules",
+		"-rapid.checks=11 -hopcheck.schedules=12": "copier held: 12 schedules",
+		"-rapid.checks=110 -test.short":           "copier held: 22 schedules",
+		"-hopcheck.schedules=25 -test.short":      "copier held: 25 schedules",
+		"-rapid.checks=5 -rapid.log":              "\nhopcheck: running world copier; seed 3\n",
+		"-rapid.checks=0":                         "nothing would be tested",
+		"-rapid.failfile=a.fail":                  "-hopcheck.replay",
+		"-rapid.steps=5":                          "Hop.Records",
+		"-rapid.debug":                            "-hopcheck.report",
+		"-rapid.debugvis":                         "-hopcheck.report",
+	} {
+		out, passed := check(t, t.TempDir(), "right", strings.Fields(flags)...)
+		if has(t, out, want); passed != strings.Contains(want, "copier") {
+			t.Errorf("%s: passed: %t", flags, passed)
+		}
+	}
+}
+
+func TestFailureWithoutShrinkingAndSaving(t *testing.T) {
+	dir := t.TempDir()
+	out, _ := check(t, dir, "wrong", "-rapid.nofailfile", "-rapid.shrinktime=0")
+	has(t, out, "broken: stored/in", "-hopcheck.replay testdata/failures/")
+	if files := saved(t, dir); len(files) > 0 || strings.Contains(out, "    only ") {
+		t.Errorf("saved %v:\n%s", files, out)
+	}
+}
+
+func TestSeedRepeatsAFailure(t *testing.T) {
+	out, _ := check(t, t.TempDir(), "wrong", "-rapid.seed=0", "-rapid.checks=90")
+	command := regexp.MustCompile(`seed:   go test -run '\^TestChecked\$' \S+/sim (-rapid.seed=\d+ -rapid.checks=90)\n`).FindStringSubmatch(out)
+	found := regexp.MustCompile(`(?s)schedule \d+ \(.*digest \w+`).FindString(out)
+	if command == nil || found == "" {
+		t.Fatalf("no command, or no schedule:\n%s", out)
+	}
+	again, _ := check(t, t.TempDir(), "wrong", strings.Fields(command[1])...)
+	has(t, again, found)
+}
+
+// An Example cannot skip itself. This test runs before it.
+func TestDatabaseForTheExample(t *testing.T) {
+	t.Cleanup(func() {
+		if t.Skipped() {
+			_ = flag.Set("test.skip", "ExampleCheckHop_database")
+		}
+	})
+	servertest.Need(t)
+}

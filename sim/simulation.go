@@ -1,0 +1,135 @@
+package sim
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"pgregory.net/rapid"
+
+	"github.com/hopcheck/hopcheck/sim/internal/rapidcheck"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+)
+
+// Simulation runs a program under the schedules that your own [rapid.Check] draws. Rapid then shrinks a failure, saves it, and
+// says how to repeat it. Its schedules are all random. [CheckHop] also aims at each write and commit, and so finds more.
+//
+// If no property breaks, the test still fails at its end if its runs have shown nothing, as when no fault has struck.
+type Simulation struct {
+	hunt *hunt
+	// failed has the failures by their schedules. While rapid shrinks, it draws the same schedule many times.
+	failed map[string]*failureText
+}
+
+type failureText struct{ verdict, details string }
+
+// SimulateHop runs a program without faults, to learn at which requests faults can strike. It fails t if the program
+// cannot be tested. Call it before [rapid.Check]. t is as in [Check].
+func SimulateHop(t *testing.T, h Hop) *Simulation {
+	t.Helper()
+	w, err := h.World(t)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return Simulate(t, w)
+}
+
+// Simulate is [SimulateHop] for a world.
+func Simulate(t *testing.T, w World) *Simulation {
+	t.Helper()
+	r := Campaign{World: w, Seed: 1, Part: DrawsOnly, tally: w.tally()}.begin(t)
+	if err := r.w.checkRisks(); err != nil {
+		t.Fatal(err)
+	}
+	if err := r.scout(); err != nil {
+		t.Fatal(err)
+	}
+	s := &Simulation{hunt: r, failed: make(map[string]*failureText)}
+	if r.found != nil {
+		f := s.describe(r.shown, *r.found)
+		t.Fatal(f.details + f.verdict)
+	}
+	t.Cleanup(rapidcheck.NewSeed())
+	t.Cleanup(func() { s.conclude(t) })
+	return s
+}
+
+// Schedules returns a generator of schedules: some faults, and the seed of the input. They shrink towards fewer faults.
+func (s *Simulation) Schedules() *rapid.Generator[schedule.Schedule] {
+	// Each try of rapid costs a run. So it gets few choices to shrink: first which faults stay, then a number for the schedule.
+	const schedules, dropOneIn = 1 << 24, 16
+	return rapid.Custom(func(t *rapid.T) schedule.Schedule {
+		choose := rapidcheck.Chooser{T: t}
+		var stays [16]bool
+		for i := range stays {
+			stays[i] = choose.Intn("stays", dropOneIn) > 0
+		}
+		drawn := s.hunt.drawOne(schedule.Seeded(uint64(choose.Intn("schedule", schedules))))
+		var kept []schedule.Fault
+		for i, f := range drawn.Faults {
+			if stays[i%len(stays)] {
+				kept = append(kept, f)
+			}
+		}
+		drawn.Faults = kept
+		return drawn
+	})
+}
+
+// Run runs the program under a schedule, and fails t if a property breaks. Otherwise it returns the result, for
+// checks of your own.
+func (s *Simulation) Run(t rapid.TB, under schedule.Schedule) *Result {
+	t.Helper()
+	var res *Result
+	if s.failed[under.String()] == nil {
+		var err error
+		if res, err = s.hunt.play(under); err != nil {
+			t.Fatal(err)
+		}
+		s.hunt.count(res, under)
+		if len(res.Broken) > 0 {
+			s.failed[under.String()] = s.describe(res, under)
+		}
+	}
+	if f := s.failed[under.String()]; f != nil { // in one place, because rapid tells failures apart by their stacks
+		t.Log(f.details)
+		t.Fatal(f.verdict)
+	}
+	return res
+}
+
+// describe tells what a run has broken.
+func (s *Simulation) describe(res *Result, under schedule.Schedule) *failureText {
+	f := replayed(res, under).Failure(s.hunt.w, under)
+	report := Report{Failure: f}
+	report.excuse()
+	if report.Excused != "" {
+		return &failureText{verdict: fmt.Sprintf("%s: %s", NotTested, report.Excused)}
+	}
+	s.hunt.explain(f)
+	story := f.story().Text(shownColumns) + f.excerpt(shownColumns)
+	return &failureText{
+		verdict: strings.TrimSpace(f.verdict()),
+		details: fmt.Sprintf("\n%s\n%s\n%s%s", f.seen(), f.scheduleText(), story, f.offer()),
+	}
+}
+
+// conclude fails a test whose runs have shown nothing.
+func (s *Simulation) conclude(t *testing.T) {
+	if t.Failed() || t.Skipped() {
+		return
+	}
+	report := s.hunt.report
+	end := s.hunt.conclude(report)
+	switch {
+	case end.Status == NotTested:
+		t.Errorf("%s%s: %s", QuestionLines(end.Questions, nil), NotTested, end.Reason)
+	case report.Faults == 0:
+		t.Errorf("%s: no fault has struck in a call of Simulation.Run", NotTested)
+	case len(end.Questions) > 0: // the log of a test that passes is not shown
+		fmt.Printf("warning: the verdict of %s is unknown%s\n", t.Name(), QuestionLines(end.Questions, nil))
+	}
+	for _, warning := range end.Warnings {
+		t.Log("warning: " + warning)
+	}
+}
