@@ -5,19 +5,42 @@ GO ?= go
 FUZZTIME ?= 20s
 # Tests of live mode often wait, so more packages run at once than there are cores.
 JOBS ?= $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 2)))
-# The linker and the simulations are faster with fewer garbage collections.
-GOGC ?= 300
+# Compiling is faster with fewer garbage collections, and without tables for debuggers.
+export GOGC ?= 400
+export GOFLAGS := -gcflags=all=-dwarf=false $(shell $(GO) env GOFLAGS)
 DIST ?= dist
 PARTS ?= postgres-cost
 TARGETS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64
 
 .PHONY: help
 help: ## list the targets
-	@awk -F ':.*## ' '/^[a-z]+:.*## / {printf "make %-6s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "make %-9s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+
+TEST_FLAGS = -vet=off -p $(JOBS) -timeout 1h
+# The tests of the manual build the command live.
+LIVE = ./cmd/live/... ./docs/...
+NOT_LIVE = $(filter-out $(shell $(GO) list $(LIVE)),$(shell $(GO) list ./...))
+# Tests that import package sim need the overlay. `simrun test` builds them once, and `go test` would build them twice.
+IMPORTS_SIM = {{range .Deps}}{{if eq . "github.com/hopcheck/hopcheck/sim/internal/run"}}{{$$.ImportPath}}{{end}}{{end}}
+SIMULATING = $(shell $(GO) list -test -f '$(IMPORTS_SIM)' $(NOT_LIVE) | sed -n 's/\.test$$//p')
 
 .PHONY: test
-test: ## run the tests that need only Go; long ones in a short form, unless HOPCHECK_TESTS=whole
-	GOGC=$(GOGC) $(GO) test -vet=off -p $(JOBS) -timeout 1h ./...
+test: ## test the simulator, the models and the judge; long tests in a short form, unless HOPCHECK_TESTS=whole
+	@echo 'With an empty build cache, the first results come after some minutes.'
+	@$(GO) test $(TEST_FLAGS) $(filter-out $(SIMULATING),$(NOT_LIVE))
+	@$(GO) run ./cmd/simrun test $(TEST_FLAGS) $(SIMULATING)
+
+.PHONY: test-live
+test-live: ## test live mode and the manual, with the servers that are installed
+	$(GO) test $(TEST_FLAGS) $(LIVE)
+
+# These libraries are slow to compile, and live spends little time in them: the AWS SDK, and a JSON package of the MySQL client.
+UNOPTIMISED = $(foreach path,github.com/aws/... github.com/goccy/...,'-gcflags=$(path)=-N -l -dwarf=false')
+
+.PHONY: install
+install: ## install simrun and live; with an empty build cache, that is faster than go install
+	@echo 'With an empty build cache, this takes some minutes.'
+	$(GO) install -ldflags=-s $(UNOPTIMISED) ./cmd/simrun ./cmd/live
 
 .PHONY: run
 run: ## print what the five example programs guarantee
