@@ -162,6 +162,7 @@ func ExampleCheckHop_generator() {
 
 // Your own rapid.Check draws the schedules. The program does not wait for its writes.
 func ExampleSimulateHop() {
+	defer exampletest.WithFlag("rapid.shrinktime", "2s")()
 	exampletest.Run("TestBill", func(t *testing.T) {
 		billing := sim.SimulateHop(t, sim.Hop{Run: billWithoutWaiting})
 		rapid.Check(t, func(t *rapid.T) {

@@ -51,6 +51,11 @@ func Run(name string, test func(t *testing.T)) {
 	fmt.Println(map[bool]string{true: "PASS", false: "FAIL"}[passed])
 }
 
+// WithFlag stands for a flag of `go test`, until restore is called.
+func WithFlag(name, value string) (restore func()) {
+	return rapidcheck.SetFlags(map[string]string{name: value})
+}
+
 // runOnce runs a test once, whatever the flags of go test select.
 func runOnce(log *os.File, name string, test func(t *testing.T)) (passed bool) {
 	defer func(stdout *os.File) { os.Stdout = stdout }(os.Stdout)
