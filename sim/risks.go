@@ -20,11 +20,11 @@ const (
 )
 
 // Risks returns what Without of a [Hop] or a [World] can name: each verb of a schedule, the inputs "bursts", "backlog",
-// "flood", "quiet" and "gaps", and "rejection": a write gets a final error, such as INVALID_RECORD or the status 400.
+// "flood", "quiet" and "gaps" (offset gaps), and "rejection": a write gets a final error, such as INVALID_RECORD or the status 400.
 // "read-only", "closed-port", "partial-bulk", "hangs", "throttled" and "unauthorized" are the faults with these words. "partial" is a
 // database that applies only the first writes of a call. "fencing" is a final error for the commit of a transaction, as after its timeout.
 // "tombstones" leaves out those that samples or a compacted topic would bring.
-// Without can also name the gaps of a row of the table: see [cover.GapRisk].
+// Without can also name the untested cells in a row of the table: see [cover.UntestedRisk].
 func Risks() []string {
 	return append(schedule.VerbNames(), rejection, schedule.Bursts, schedule.Backlog, schedule.Flood,
 		schedule.ReadOnly, schedule.ClosedPort, schedule.PartialBulk, schedule.Partial, fencing, schedule.Quiet, schedule.Gaps,
@@ -33,7 +33,7 @@ func Risks() []string {
 
 func (w World) checkRisks() error {
 	for _, name := range w.Without {
-		if !slices.Contains(Risks(), name) && !strings.HasPrefix(name, cover.GapRisk) {
+		if !slices.Contains(Risks(), name) && !strings.HasPrefix(name, cover.UntestedRisk) && !strings.HasPrefix(name, cover.GapRisk) {
 			return fmt.Errorf("world %q: Without: no risk is %q%s; there are %s", w.Name, name,
 				schedule.DidYouMean(name, Risks()), strings.Join(Risks(), ", "))
 		}

@@ -16,3 +16,11 @@ func TestWithoutFencing(t *testing.T) {
 		}
 	}
 }
+
+func TestWithoutUntestedCells(t *testing.T) {
+	for risk, valid := range map[string]bool{"untested:Produce a": true, "gap:Produce a": true, "Produce a": false} {
+		if err := (World{Faults: Faults{Without: []string{risk}}}).checkRisks(); (err == nil) != valid {
+			t.Errorf("%s: %v", risk, err)
+		}
+	}
+}

@@ -125,13 +125,13 @@ func counted(n int, noun string) string {
 	return text + " " + noun
 }
 
-// crashRisk accepts the gaps in the crash states.
-const crashRisk = GapRisk + "crashes"
+// crashRisk accepts untested crash states.
+const crashRisk = UntestedRisk + "crashes"
 
 // crashGap names a state without a kill in which a record is committed and not stored, or returns "". It is enough if a kill has met
 // one in which even less is stored: that has shown whether the program finishes such a record after its restart.
 func (t *Table) crashGap() string {
-	if t == nil || t.Crashes == nil || slices.Contains(t.Without, crashRisk) {
+	if t == nil || t.Crashes == nil || t.accepts(crashRisk) {
 		return ""
 	}
 	for _, s := range t.Crashes.States {

@@ -28,8 +28,10 @@ func TestCrashGap(t *testing.T) {
 		if (table.Untested() != "") != c.gap || (table.Warnings() != nil) != c.gap || !strings.Contains(table.CrashLines(), c.says) {
 			t.Errorf("%s: %q %q%s", name, table.Untested(), table.Warnings(), table.CrashLines())
 		}
-		if table.Without = []string{"gap:crashes"}; table.Untested() != "" {
-			t.Errorf("%s: the risk is accepted, but %s", name, table.Untested())
+		for _, risk := range []string{"untested:crashes", "gap:crashes"} {
+			if table.Without = []string{risk}; table.Untested() != "" {
+				t.Errorf("%s: %s is accepted, but %s", name, risk, table.Untested())
+			}
 		}
 	}
 }

@@ -8,25 +8,34 @@ import (
 	"strings"
 )
 
-// Gap says that a fault has not met the situation that its cell stands for, although the test has tried to arrange that.
+// Gap marks an untested cell: its fault has not met the situation that the cell stands for, although the test has tried to
+// arrange that.
 type Gap struct {
 	Why string `json:"why"`
 	// Serious says that the request is a write that came in each try, and has met no kill, or no refusal.
 	Serious bool `json:"serious,omitempty"`
 }
 
-// GapRisk begins an accepted risk that names a row: "gap:Produce parcels-dlq". The gaps of that row are then no
-// warnings, and do not fail a strict test.
+// UntestedRisk begins an accepted risk that names a row: "untested:Produce parcels-dlq". The untested cells of that row are
+// then no warnings, and do not fail a strict test.
+const UntestedRisk = "untested:"
+
+// GapRisk is an earlier spelling of [UntestedRisk], with the same meaning.
 const GapRisk = "gap:"
 
-// gaps calls f for each cell with a gap that is not accepted. The table may be nil.
+// accepts reports whether Without names a risk that begins with [UntestedRisk], in either spelling.
+func (t *Table) accepts(risk string) bool {
+	return slices.Contains(t.Without, risk) || slices.Contains(t.Without, GapRisk+strings.TrimPrefix(risk, UntestedRisk))
+}
+
+// gaps calls f for each untested cell that is not accepted. The table may be nil.
 func (t *Table) gaps(f func(row string, c Cell)) {
 	if t == nil {
 		return
 	}
 	for _, r := range t.Rows {
 		for _, c := range r.Cells {
-			if c.Gap != nil && !slices.Contains(t.Without, gapRisk(r.Name)) {
+			if c.Gap != nil && !t.accepts(gapRisk(r.Name)) {
 				f(r.Name, c)
 			}
 		}
@@ -35,10 +44,10 @@ func (t *Table) gaps(f func(row string, c Cell)) {
 
 // gapRisk leaves out the characters that have a meaning in a list of flags or in a shell's quotes.
 func gapRisk(row string) string {
-	return GapRisk + strings.NewReplacer(",", "", `"`, "", "'", "").Replace(row)
+	return UntestedRisk + strings.NewReplacer(",", "", `"`, "", "'", "").Replace(row)
 }
 
-// Warnings names the cells that have a gap, in one sentence for each reason.
+// Warnings names the untested cells, in one sentence for each reason.
 func (t *Table) Warnings() (all []string) {
 	cells := make(map[string]string)
 	t.gaps(func(row string, c Cell) {
@@ -49,7 +58,7 @@ func (t *Table) Warnings() (all []string) {
 		cells[c.Gap.Why] += strconv.Quote(c.Fault) + at
 	})
 	for _, why := range slices.Sorted(maps.Keys(cells)) {
-		all = append(all, "gaps in the table, because "+why+": "+strings.TrimSuffix(cells[why], "; "))
+		all = append(all, "untested cells, because "+why+": "+strings.TrimSuffix(cells[why], "; "))
 	}
 	if gap := t.crashGap(); gap != "" {
 		all = append(all, gap)
@@ -58,7 +67,7 @@ func (t *Table) Warnings() (all []string) {
 }
 
 // Untested says why a strict test with this table has not held, and how to accept that. It returns "" unless the
-// table is complete and has a serious gap, or no kill has met a state in which a record is committed and not stored.
+// table is complete and has a serious [Gap], or no kill has met a state in which a record is committed and not stored.
 func (t *Table) Untested() string {
 	var lacks, flags, fields []string
 	t.gaps(func(row string, c Cell) {

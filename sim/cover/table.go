@@ -53,7 +53,7 @@ type Cell struct {
 // The verdicts of cells in which no property broke.
 const (
 	OK       = "ok"        // all planned schedules ran, and the fault struck
-	Partly   = "partly"    // it struck, but the campaign ended before all schedules of the cell ran, or it has a gap
+	Partly   = "partly"    // it struck, but the campaign ended before all schedules of the cell ran, or it has a [Gap]
 	Unknown  = "unknown"   // it struck, but what became of some record is not known
 	NotTried = "not tried" // it did not strike, or not in the situation that the cell stands for
 	NoSuch   = "-"         // there is no such fault for this request

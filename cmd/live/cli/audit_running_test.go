@@ -132,7 +132,7 @@ func TestAuditWithoutProgress(t *testing.T) {
 	o.expect(4, "no progress: 2 records wait from in/1@0", "--group=g")
 	o.expect(0, "2 of 4 records", "--within=3d")
 	o.trim("in", 1, 2)
-	o.expect(4, "2 offsets were removed from in before the group committed them", "--group=g")
+	o.expect(4, "2 offsets were removed from in before the group committed them: a lost range", "--group=g")
 }
 
 func TestAuditRetention(t *testing.T) {

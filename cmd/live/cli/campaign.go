@@ -25,7 +25,7 @@ var defaultOutage time.Duration
 func campaignFlags(fl *pflag.FlagSet, o *campaign.Options) {
 	fl.DurationVar(&o.For, "for", 0, "start runs for this long: those of the table, then random ones")
 	fl.StringSliceVar(&o.Without, "without", nil, "risks that you accept, which are not tested: "+strings.Join(sim.Risks(), ", ")+
-		". gap:ROW accepts the gaps in a row of the table")
+		". gaps is input with offset gaps. untested:ROW accepts the untested cells in a row of the table")
 	fl.DurationVar(&o.Outage, "outage", defaultOutage, "for how long a server is down (default: 3m), and the program (default: 10m). "+
 		"A lower value also shortens delays and pauses. On the real clock, the default is 10s for a server unless the test is strict")
 	fl.BoolVar(&o.KeepGoing, "keep-going", false, "fill the table even after a failure, and list all problems")
@@ -43,7 +43,7 @@ func checkCampaign(fl *pflag.FlagSet, o campaign.Options) error {
 		return exit.Wrong("--outage %v: want 1s to 24h", o.Outage)
 	}
 	for _, name := range o.Without {
-		if all := sim.Risks(); !slices.Contains(all, name) && !strings.HasPrefix(name, cover.GapRisk) {
+		if all := sim.Risks(); !slices.Contains(all, name) && !strings.HasPrefix(name, cover.UntestedRisk) && !strings.HasPrefix(name, cover.GapRisk) {
 			return exit.Wrong("--without: no risk is %q%s; there are %s", name, schedule.DidYouMean(name, all), strings.Join(all, ", "))
 		}
 	}

@@ -80,7 +80,7 @@ func (a *dataAudit) notes(r compare.Result) (notes []string) {
 	add(r.Count[compare.Waiting], "records are not processed yet, as far as can be seen")
 	add(r.InTransaction, "of them have an effect in an open transaction")
 	add(r.From.Count[compare.Uncommitted], "more records of %s are in an open transaction", a.From)
-	add(r.Overtaken, "offsets were removed from %s before the group committed them, and cannot be judged", a.From)
+	add(r.Overtaken, "offsets were removed from %s before the group committed them: a lost range, which cannot be judged", a.From)
 	add(r.Alone, "effects belong to no record that was read from %s", a.From)
 	add(r.To.Count[compare.Tombstone], "tombstones in %s are skipped", a.To)
 	add(r.To.Count[compare.Anonymous], "entries of %s have no %s, and are skipped", a.To, a.toID)

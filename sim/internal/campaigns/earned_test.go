@@ -131,7 +131,7 @@ func TestPauseOutlastsLongSession(t *testing.T) {
 			without = allBut("pause", "evict")
 		}
 		r := campaignOf(t, hopOfParcels(EachParcel((*Job).Label, kgo.SessionTimeout(4*time.Minute)), without...), sim.Campaign{Seed: 1, Part: sim.TableOnly})
-		const warning = `gaps in the table, because no other replica took over during the pause: "paused" at Produce labels`
+		const warning = `untested cells, because no other replica took over during the pause: "paused" at Produce labels`
 		if strings.Contains(fmt.Sprint(r.Conclusion.Warnings), warning) == evicts {
 			t.Errorf("with evict: %v\n%s%q", evicts, r.Table, r.Conclusion.Warnings)
 		}
@@ -141,7 +141,7 @@ func TestPauseOutlastsLongSession(t *testing.T) {
 // TestGapAtDeadLetter has a runner whose refusals of the dead letter miss so many times.
 func TestGapAtDeadLetter(t *testing.T) {
 	effort.WholeOnly(t)
-	const always, accepted = math.MaxInt, "gap:Produce parcels-dlq"
+	const always, accepted = math.MaxInt, "untested:Produce parcels-dlq"
 	for _, c := range []struct {
 		strict, accepts bool
 		misses          int

@@ -264,7 +264,7 @@ func noticing(ctx context.Context) error {
 	return Consume(ctx, func(ctx context.Context, client *kgo.Client, r *kgo.Record) error {
 		done := max(next[r.Partition], client.CommittedOffsets()[r.Topic][r.Partition].Offset)
 		if r.Offset > done {
-			sim.EnvOf(ctx).Alert("gap", fmt.Sprintf("%s/%d: from %d to %d", r.Topic, r.Partition, done, r.Offset))
+			sim.EnvOf(ctx).Alert("lost-range", fmt.Sprintf("%s/%d: from %d to %d", r.Topic, r.Partition, done, r.Offset))
 		}
 		next[r.Partition] = r.Offset + 1
 		return Store(ctx, client, r)
