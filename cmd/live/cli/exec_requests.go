@@ -19,7 +19,7 @@ func producerFlags(fl *pflag.FlagSet, t *exec.Program) {
 		"@FILE.http with headers and a body, or with a sequence of requests. The default body is that of --record or --input")
 	fl.StringVar(&t.Relay, "relay", "", "shell command of a second program, such as the relay of an outbox")
 	fl.DurationVar(&t.Hop.Rest, "rest", 0, "judge the program when it has written nothing new for so long, not by its commits "+
-		"(default 30s for a program without commits)")
+		"(default for a program without commits: 5m, or 30s on the real clock)")
 }
 
 // readRequest gives t the template of --request, and its relay.
