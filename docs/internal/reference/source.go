@@ -103,6 +103,9 @@ var units = map[string]time.Duration{
 	"time.Millisecond": time.Millisecond, "time.Second": time.Second, "time.Minute": time.Minute, "time.Hour": time.Hour,
 }
 
+// imported has the folders of the packages whose constants other packages use.
+var imported = map[string]string{"engine": engineDir, "model": "model", "schedule": "sim/schedule"}
+
 // value returns the value of a constant expression. That of nil is unknown.
 func (p *goPackage) value(e ast.Expr) constant.Value {
 	switch e := e.(type) {
@@ -120,8 +123,8 @@ func (p *goPackage) value(e ast.Expr) constant.Value {
 		if unit, ok := units[types.ExprString(e)]; ok {
 			return constant.MakeInt64(int64(unit))
 		}
-		if types.ExprString(e.X) == "engine" {
-			return p.in("sim/engine").value(e.Sel)
+		if dir, ok := imported[types.ExprString(e.X)]; ok {
+			return p.in(dir).value(e.Sel)
 		}
 	}
 	p.fail("%s: docs/internal/reference cannot compute %s", p.set.Position(e.Pos()), types.ExprString(e))

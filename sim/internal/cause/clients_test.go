@@ -47,13 +47,16 @@ func TestClientCuresInManual(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := "| Client | Cause | Cure |\n|---|---|---|\n"
+	for _, c := range All {
+		want += fmt.Sprintf("| any | %s | %s |\n", c.Name, c.Cure)
+	}
 	for _, c := range clientCures {
 		want += fmt.Sprintf("| %s | %s | %s |\n", c.client, c.cause, c.setting)
 	}
 	for _, c := range frameworkCures {
 		want += fmt.Sprintf("| %s | %s | %s |\n", c.framework, c.cause, c.setting)
 	}
-	if !strings.Contains(strings.ReplaceAll(string(page), "`", ""), want+"\n") {
-		t.Errorf("apart from its backticks, docs/reference/clients.md must have this table:\n%s", want)
+	if !strings.HasSuffix(string(page), want) {
+		t.Errorf("docs/reference/clients.md must end with this table:\n%s", want)
 	}
 }
