@@ -10,7 +10,10 @@ import (
 
 // released returns the addresses that messages of releases print. They must work for as long as those releases are in use.
 func released() []string {
-	all := []string{"docs/exec.md", "docs/reach.md", "docs/verdicts.md#rules"}
+	all := []string{
+		"docs/exec.md", "docs/reach.md", "docs/verdicts.md#rules",
+		"docs/tutorials/exec.md", "docs/explanations/reach.md", "docs/guides/containers.md",
+	}
 	for cause := range strings.FieldsSeq(releasedCauses) {
 		all = append(all, "docs/causes.md#"+cause)
 	}

@@ -47,7 +47,7 @@ func ExampleIdentity() {
 	// 2 9s - observe log [orders/0 @0 end=2 {@0 id=ev-1} {@1 id=ev-1-again}]
 }
 
-// docs/guides/worlds.md shows this one.
+// docs/guides/worlds.md refers to this one.
 
 var fewAlerts = props.Property{
 	Name: "few-alerts/all",

@@ -32,7 +32,7 @@ const (
 	Timeout            // the request or call never arrives, and its connection is silent for Action.For, and then breaks
 )
 
-// verbs has every kind of fault, sorted by name. For a new one, follow "Add a fault" in docs/explanations/contributing.md.
+// verbs has every kind of fault, sorted by name. For a new one, follow "Add a fault" in docs/contributing/README.md.
 var verbs = []Verb{
 	{
 		Name: "change", Do: Change, endsLife: true, needsGroup: true,

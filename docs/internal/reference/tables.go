@@ -24,9 +24,10 @@ func faults(s *source, p *page) {
 	}
 	p.table(rows)
 
-	p.text("## How long faults last\nThese are the faults of [the fault table](../explanations/campaign.md) that have a fixed time. \"Full time\" is for " +
+	p.text("## How long faults last\nThese are the faults of [the fault table](../explanations/campaign.md) that have a fixed time. " +
+		"Each row is a schedule of its own, so one fault can have several times. \"Full time\" is for " +
 		"simulations and the jumping clock. On the real clock, a fault has its short time if there is one, and its full time only " +
-		"[at the end of some tests](../explanations/campaign.md#how-long-faults-last).")
+		"[at the end of some tests](../explanations/clock.md#how-long-faults-last).")
 	rows = [][]string{{"Column", "Faults", "Full time", "Short time", "Only in simulations", "`--outage` replaces the time"}}
 	for _, recipe := range elements(aim.declared("recipes")) {
 		if field(recipe, "lasts") == nil {
@@ -34,12 +35,21 @@ func faults(s *source, p *page) {
 		}
 		level := field(recipe, "level")
 		rows = append(rows, []string{
-			aim.text(field(recipe, "column")), code(verbsOf(aim.text(field(recipe, "faults")))...),
+			aim.text(field(recipe, "column")), situationOf(aim, recipe),
 			aim.duration(field(recipe, "lasts")), aim.duration(field(recipe, "short")),
 			yes(level != nil && types.ExprString(level) == "extra"), yes(field(recipe, "settable") != nil),
 		})
 	}
 	p.table(withoutRepeats(rows))
+}
+
+// situationOf names the faults of a recipe, and its input if it has one of its own.
+func situationOf(aim *goPackage, recipe ast.Expr) string {
+	text := "`" + strings.Join(verbsOf(aim.text(field(recipe, "faults"))), "` together with `") + "`"
+	if input := aim.text(field(recipe, "input")); input != "" {
+		text += " during the input " + code(input)
+	}
+	return text
 }
 
 // verbsOf returns the verb of each fault of a recipe, with its mode if it has one.
@@ -65,7 +75,7 @@ func withoutRepeats(rows [][]string) (all [][]string) {
 
 func guesses(s *source, p *page) {
 	props := s.in("props")
-	p.text("# Guesses of the judge\n\nThe judge assumes these things about [sinks and rows](../explanations/inference.md) unless you state otherwise. " +
+	p.text("# Guesses of the judge\n\nThe judge assumes these things about [sinks and rows](../explanations/campaign.md#the-baseline) unless you state otherwise. " +
 		"A sink holds results unless a guess gives it another role, and the first such guess decides. \"Asks\" means that the guess raises " +
 		"[a question](../guides/verdicts.md#questions) whenever it would excuse a run. The last column has " +
 		"[the statement](../guides/verdicts.md#statements) that overrides it.")
@@ -129,7 +139,7 @@ func timeouts(s *source, p *page) {
 		"a program that is judged at rest gets this time without a new write, unless you set `--rest` or `Hop.Rest`",
 		sim.duration(field(sim.declared("simulatedRest"), "Long")), sim.duration(field(sim.declared("realRest"), "Long")),
 	}, []string{
-		"a program may make no progress after the last fault before it is stuck. [Slow retries and long polls](../guides/waiting.md#slow-retries) get more. In `live exec`, twice the `--start-timeout` counts if that is longer",
+		"a program may make no progress after the last fault before it is stuck. [Slow retries and long polls](../explanations/clock.md#how-long-a-test-waits) get more. In `live exec`, twice the `--start-timeout` counts if that is longer",
 		of(engineDir, "LongWait"), exec.duration(twice),
 	}))
 }
@@ -168,7 +178,7 @@ func auditReasons(s *source, p *page) {
 
 func checks(s *source, p *page) {
 	confirm := s.in("sim/support/confirm")
-	p.text("# Checks that confirm a failure\n\nA run that fails or raises a new question [does not count at once](../explanations/inference.md#confirming-a-failure). " +
+	p.text("# Checks that confirm a failure\n\nA run that fails or raises a new question [does not count at once](../explanations/campaign.md#confirming-a-failure). " +
 		"It gets each check whose doubt applies to it, in this order. A replay that holds removes no doubt by itself.")
 	rows := [][]string{{"Check", "The doubt, and what the test does", "Tries"}}
 	for _, check := range elements(confirm.declared("table")) {

@@ -8,7 +8,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 )
 
-// The count of a flow follows the manual: inference.md, input.md, producers.md and pipelines.md.
+// The count of a flow follows the manual: campaign.md, input.md, producers.md and pipelines.md.
 
 // What can go wrong with an ID.
 const (

@@ -48,7 +48,7 @@ func ForClient(h *model.History, proc, cause string) (client, setting string) {
 }
 
 // clientCures has a row where a default or a usual call of a client is the trap. The wire does not show which calls a
-// program makes, so a row says only what the client does. Each row needs a test: see docs/reference/clients.md.
+// program makes, so a row says only what the client does. Each row needs a test: see docs/contributing/README.md.
 var clientCures = []struct{ client, cause, setting string }{
 	{model.FranzGo, CommitsFirst, "By default, records can be committed as soon as you poll again. If other goroutines do the " +
 		"work, set kgo.AutoCommitMarks(), and call MarkCommitRecords after it, in the order of the offsets."},

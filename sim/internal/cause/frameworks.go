@@ -45,7 +45,7 @@ func inTransaction(s *trace.Step) bool { return s.TxnID != "" }
 func mayPass(s *trace.Step) bool       { return !lasts(s) }
 
 // frameworkCures come before those of the client. A row with fits is only for such a decisive step, and one with a cure has it in
-// place of the usual one. Each row needs a test: see docs/reference/clients.md.
+// place of the usual one. Each row needs a test: see docs/contributing/README.md.
 var frameworkCures = []struct {
 	framework, cause string
 	fits             func(*trace.Step) bool
