@@ -1,4 +1,4 @@
-// Package docs lets tests read the documentation.
+// Package docs carries the manual for the commands, and lets tests read the documentation.
 //
 // This package is not for users of Hopcheck.
 package docs

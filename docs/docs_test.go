@@ -28,12 +28,6 @@ func files(t *testing.T, ending string) map[string]string {
 	return all
 }
 
-var (
-	link    = regexp.MustCompile(`\]\(([^)#\s]*)#?([^)\s]*)\)`)
-	heading = regexp.MustCompile(`(?m)^#+ (.*)$`)
-	marks   = regexp.MustCompile(`[^\w\- ]`)
-)
-
 func TestLinks(t *testing.T) {
 	for path, text := range files(t, ".md") {
 		for _, m := range link.FindAllStringSubmatch(block.ReplaceAllString(text, ""), -1) {
@@ -53,16 +47,12 @@ func TestLinks(t *testing.T) {
 	}
 }
 
-func anchors(t *testing.T, path string) (all []string) {
+func anchors(t *testing.T, path string) []string {
 	text, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, m := range heading.FindAllStringSubmatch(block.ReplaceAllString(string(text), ""), -1) {
-		plain := marks.ReplaceAllString(strings.ToLower(link.ReplaceAllString(m[1], "")), "")
-		all = append(all, strings.ReplaceAll(plain, " ", "-"))
-	}
-	return all
+	return anchorsOf(string(text))
 }
 
 // TestCode wants each paragraph of Go code to stand in a Go file too, so that it compiles and runs.

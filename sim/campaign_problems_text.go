@@ -11,6 +11,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/story"
 	"github.com/hopcheck/hopcheck/sim/support/fit"
+	"github.com/hopcheck/hopcheck/sim/support/manual"
 )
 
 // Problem is one mistake of a program: all failures in the table that have the same cause. Failures without a known
@@ -73,9 +74,10 @@ func (r *Report) ProblemsText(columns int, replay func(file string) string) stri
 			field("cells", p.cells())
 		}
 		if c := p.Cause; c != nil {
-			if field("cure", c.Cure+" See "+c.Page); c.Setting != "" {
+			if field("cure", c.Cure); c.Setting != "" {
 				field("setting", c.Client+": "+c.Setting)
 			}
+			field("see", manual.Command(c.Page))
 		}
 		if p.File != "" && replay != nil {
 			fmt.Fprintf(&b, "   replay:  %s\n", replay(p.File))

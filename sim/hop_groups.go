@@ -8,6 +8,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/support/manual"
 )
 
 // A program may make up a new consumer group at each start. No commit then says which records it is done with, so it is
@@ -107,9 +108,9 @@ func CommitsElsewhere(h *model.History) error {
 		committed := commits[[2]string{props.HopOf(s.Proc), s.Group}]
 		if s.Topic != "" && committed != nil && !slices.ContainsFunc(committed, func(topic string) bool { return slices.Contains(reads, topic) }) {
 			return fmt.Errorf("%w: %s commits to a topic that it does not read. It reads %s, and commits offsets of %s. So the group %s "+
-				"never advances, and each restart delivers all records again. Commit each offset under the topic of its record: "+
-				"docs/reference/causes.md#commits-to-a-topic-that-it-does-not-read", ErrNotTested, s.Proc, model.Printable(s.Topic),
-				model.Printable(strings.Join(committed, " and ")), model.Printable(s.Group))
+				"never advances, and each restart delivers all records again. Commit each offset under the topic of its record. See: %s",
+				ErrNotTested, s.Proc, model.Printable(s.Topic), model.Printable(strings.Join(committed, " and ")), model.Printable(s.Group),
+				manual.Command("docs/reference/causes.md#commits-to-a-topic-that-it-does-not-read"))
 		}
 	}
 	return nil

@@ -9,6 +9,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/support/confirm"
+	"github.com/hopcheck/hopcheck/sim/support/manual"
 )
 
 // Question is what only the author of a program can say: see [props.Question].
@@ -142,7 +143,7 @@ func QuestionLines(open []Question, paste func([]props.Correction) string) (text
 		text += fmt.Sprintf("\nquestion: %s\n  %s\n  if yes:  %s\n  if no:   %s", q.Asks, q.Seen, answer(q.Yes), answer(q.No))
 	}
 	if text != "" {
-		text += "\nOr say what is right in a rule, and nothing is guessed: " + RulesPage
+		text += "\nOr say what is right in a rule. See: " + manual.Command(RulesPage)
 	}
 	return text
 }
@@ -153,7 +154,7 @@ func indented(text string) string { return strings.ReplaceAll("\n"+text, "\n", "
 // Advice returns what follows a failure that may rest on a guess: first a rule, then the statement that corrects the guess.
 // For a stuck program, it names the setting that waits longer. It returns "" for any other failure. paste is as in [QuestionLines].
 func Advice(b props.Broken, paste func([]props.Correction) string) string {
-	const aRule = "If this result is right for your program, say what is right in a rule: " + RulesPage
+	aRule := "If this result is right for your program, say so in a rule. See: " + manual.Command(RulesPage)
 	c := b.Unless
 	switch {
 	case b.Kind() == props.KindStuck && paste == nil:

@@ -1,5 +1,15 @@
 package main
 
-import "github.com/hopcheck/hopcheck/cmd/live/cli"
+import (
+	"os"
 
-func main() { cli.Main() }
+	"github.com/hopcheck/hopcheck/cmd/live/cli"
+	"github.com/hopcheck/hopcheck/docs"
+)
+
+func main() {
+	if status, answered := docs.Help("live", os.Args[1:], os.Stdout, os.Stderr); answered {
+		os.Exit(status)
+	}
+	cli.Main()
+}

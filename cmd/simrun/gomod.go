@@ -13,6 +13,7 @@ import (
 
 	"github.com/hopcheck/hopcheck"
 	"github.com/hopcheck/hopcheck/cmd/simrun/internal/source"
+	"github.com/hopcheck/hopcheck/docs"
 )
 
 // copied is where a user's module has Hopcheck, which is not published. A path inside the module works on every
@@ -122,8 +123,17 @@ func provide(root string, m goMod) (changed bool, err error) {
 	return changed, err
 }
 
-func copySource(root string) (changed bool, err error) {
+// sourceWithManual returns the files of the copy.
+func sourceWithManual() (source.Tree, error) {
 	tree, err := source.Of(hopcheck.Source)
+	if err != nil {
+		return nil, err
+	}
+	return tree, tree.Add(docs.Folder, docs.Manual)
+}
+
+func copySource(root string) (changed bool, err error) {
+	tree, err := sourceWithManual()
 	if err != nil {
 		return false, err
 	}

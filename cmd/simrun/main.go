@@ -2,6 +2,7 @@
 //
 //	go run ./cmd/simrun              what the five hops guarantee
 //	go run ./cmd/simrun help         the other commands
+//	go run ./cmd/simrun help docs    the pages of the manual
 //	go run ./cmd/simrun test ARGS    go test for tests that simulate, with flags such as -coverpkg
 //	go run ./cmd/simrun init         sets up go.mod and writes a first test of the program in this folder
 //	                                 with --separate, go.mod stays as it is
@@ -17,12 +18,16 @@ import (
 	"os/exec"
 	"os/signal"
 
+	"github.com/hopcheck/hopcheck/docs"
 	"github.com/hopcheck/hopcheck/sim/overlay"
 )
 
 const notRun = 3 // the simulator's exit status if it could not run
 
 func main() {
+	if status, answered := docs.Help("simrun", os.Args[1:], os.Stdout, os.Stderr); answered {
+		os.Exit(status)
+	}
 	err := run(os.Args[1:])
 	if ended, ok := err.(*exec.ExitError); ok { // go test has printed why; other errors are wrapped
 		os.Exit(ended.ExitCode())

@@ -7,6 +7,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/story"
+	"github.com/hopcheck/hopcheck/sim/support/manual"
 )
 
 // eventOf returns the event of a line of the story, or nil.
@@ -75,7 +76,7 @@ func (p Page) toldHTML() string {
 		if c.Setting != "" {
 			m.put("<dd><b>With %s:</b> %s</dd>", c.Client, c.Setting)
 		}
-		m.put(`<dd class="dim">See %s</dd>`, c.Page)
+		m.put(`<dd class="dim">See: <code>%s</code></dd>`, manual.Command(c.Page))
 	}
 	return m.String() + "</dl></section>"
 }

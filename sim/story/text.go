@@ -8,6 +8,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/support/fit"
+	"github.com/hopcheck/hopcheck/sim/support/manual"
 )
 
 const (
@@ -52,7 +53,7 @@ func (s *Story) Text(columns int) string {
 		if c.Setting != "" {
 			label("", "With "+c.Client+": "+c.Setting)
 		}
-		label("", "See "+c.Page)
+		label("see:", manual.Command(c.Page))
 	}
 	return b.String()
 }

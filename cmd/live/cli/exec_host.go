@@ -13,6 +13,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/container"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
+	"github.com/hopcheck/hopcheck/sim/support/manual"
 )
 
 // system is a variable for tests.
@@ -23,7 +24,7 @@ func (p *program) withSystem(c *cobra.Command) {
 	test := c.RunE
 	c.RunE = func(c *cobra.Command, args []string) error {
 		if system == "darwin" {
-			fmt.Fprintln(p.err, "live: macOS has no jumping clock and no isolation. For both, see docs/guides/containers.md")
+			fmt.Fprintln(p.err, "live: macOS has no jumping clock and no isolation. For both, see:", manual.Command("docs/guides/containers.md"))
 		}
 		return test(c, args)
 	}

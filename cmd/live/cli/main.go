@@ -16,6 +16,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/simrun/screen"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/support/halt"
+	"github.com/hopcheck/hopcheck/sim/support/manual"
 )
 
 // Main runs the command that the program's arguments name, with the worlds of this module and your own. It does
@@ -34,6 +35,9 @@ func Main(own ...sim.World) {
 	ctx, _ := halt.OnSignal()
 	os.Exit(run(ctx, os.Args[1:], streams{out: os.Stdout, err: os.Stderr}))
 }
+
+// A user of live may have neither Go nor simrun.
+func init() { manual.Program = "live" }
 
 // streams is where a command writes.
 type streams struct{ out, err io.Writer }
@@ -82,7 +86,8 @@ func (p *program) root() *cobra.Command {
 		Short:   "Test Kafka programs in any language, and find lost records",
 		Long: "Exec tests a Kafka program in any language under crashes and faults. It needs no\n" +
 			"cluster. Audit finds lost and repeated records in your real data. Run takes a Go\n" +
-			"test to real servers: those of staging, or local ones that up starts.",
+			"test to real servers: those of staging, or local ones that up starts.\n" +
+			"`live help docs` lists the pages of the manual.",
 		RunE:              func(c *cobra.Command, _ []string) error { return c.Help() },
 		PersistentPreRunE: func(c *cobra.Command, _ []string) error { return placeFlags(c.Flags()) },
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/overlay"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/halt"
+	"github.com/hopcheck/hopcheck/sim/support/manual"
 )
 
 // tick is the real time between two looks at a run. Most runs end before the first.
@@ -100,8 +101,8 @@ func end(name, why string, s schedule.Schedule) {
 	}
 	fmt.Fprintf(os.Stderr, "hopcheck: %s cannot end: %s.\n"+
 		"Virtual time moves only while all goroutines wait for a timer, the network or each other.\n"+
-		"`live exec -- COMMAND` tests the program as it is, in real time: docs/tutorials/exec.md\n"+
-		"the schedule and the goroutines of this run: %s\n", name, why, save(text))
+		"`live exec -- COMMAND` tests the program as it is, in real time. See: %s\n"+
+		"the schedule and the goroutines of this run: %s\n", name, why, manual.Command("docs/tutorials/exec.md"), save(text))
 	halt.Abandon("a run that cannot end: " + why)
 	os.Exit(3)
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/cover"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/manual"
 	"github.com/hopcheck/hopcheck/sim/support/scratch"
 )
 
@@ -156,7 +157,8 @@ func (t *Program) workers(o campaign.Options) int {
 	case t.Alone:
 		n, why = 1, "--reset would change the sink under another run"
 	case t.sharesPorts():
-		n, why = 1, "they would need the same port. With its own network, each run has all ports: see docs/explanations/reach.md"
+		n, why = 1, "they would need the same port. With its own network, each run has all ports. See: "+
+			manual.Command("docs/explanations/reach.md")
 	case o.Workers > 0:
 		return o.Workers
 	}

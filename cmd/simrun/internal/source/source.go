@@ -29,6 +29,15 @@ func Of(module fs.FS) (Tree, error) {
 	return t, err
 }
 
+// Add puts more files into a folder of the tree.
+func (t Tree) Add(folder string, files fs.FS) error {
+	more, err := read(files)
+	for name, content := range more {
+		t[filepath.ToSlash(filepath.Join(folder, name))] = content
+	}
+	return err
+}
+
 func read(from fs.FS) (Tree, error) {
 	t := make(Tree)
 	return t, fs.WalkDir(from, ".", func(path string, d fs.DirEntry, err error) error {
