@@ -34,7 +34,7 @@ func TestCopyIsComplete(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if changed, err := provide(root, goMod{}); err != nil || !changed {
+	if changed, err := (plan{root: root, copies: true}).apply(); err != nil || !changed {
 		t.Fatalf("changed %v, error %v", changed, err)
 	}
 	m, err := readGoMod()
@@ -80,6 +80,15 @@ func TestInitThatFailsLeavesTheModuleWorking(t *testing.T) {
 	}
 	if _, err := os.Stat(firstTestFile); err == nil {
 		t.Error("a test is left that cannot compile")
+	}
+}
+
+func TestApplyThatFailsRestoresGoMod(t *testing.T) {
+	const before = "module shop\n\ngo 1.26.0\n"
+	inFolder(t, map[string]string{"go.mod": before, firstTestFile: firstTestOf("billing")})
+	_, err := plan{root: "."}.apply() // without the copy
+	if text, _ := os.ReadFile("go.mod"); err == nil || string(text) != before {
+		t.Errorf("error %v, and go.mod is now:\n%s", err, text)
 	}
 }
 

@@ -31,6 +31,8 @@ func TestDelivery(t *testing.T) {
 
 const firstTestFile = "delivery_test.go"
 
+var errTestInTheWay = errors.New(firstTestFile + " is there already, and does not use Hopcheck: rename it")
+
 const initHelp = `Usage: simrun init [--separate]
 
 Init prepares the package in this folder for Hopcheck. It copies Hopcheck to
@@ -39,6 +41,7 @@ If no test here uses Hopcheck yet, it writes ` + firstTestFile + `.
 After you install a newer simrun, run it again to upgrade the copy.
 
 That can raise versions in go.mod, such as those of franz-go and pgx.
+Init prints each change first. On a terminal, it asks before it raises a version.
 With --separate, go.mod and go.sum stay as they are. The test is then hidden
 from the go command, and "simrun test" runs it.
 `
@@ -65,11 +68,11 @@ func initialise(args []string) error {
 	case uses:
 		return setUpForTests()
 	}
-	if err := writeFirstTest("", cmp.Or(pkg.Name, "main")); err != nil {
-		return err
+	if exists(firstTestFile) {
+		return errTestInTheWay
 	}
-	if _, err := setUpModule(); err != nil {
-		return errors.Join(err, os.Remove(firstTestFile))
+	if _, err := setUpModule(firstTestOf(cmp.Or(pkg.Name, "main")), standardConsole()); err != nil {
+		return err
 	}
 	fmt.Printf("%s is written. Start your consumer in it, then:\n  go test -run TestDelivery\n", firstTestFile)
 	return nil
@@ -77,7 +80,7 @@ func initialise(args []string) error {
 
 // setUpForTests sets up the module of a package whose tests use Hopcheck already.
 func setUpForTests() error {
-	changed, err := setUpModule()
+	changed, err := setUpModule("", standardConsole())
 	if err != nil {
 		return err
 	}
@@ -88,14 +91,49 @@ func setUpForTests() error {
 	return nil
 }
 
-func writeFirstTest(heading, pkg string) error {
+const resolving = "Resolving dependencies on a temporary copy of go.mod. This may download modules."
+
+// setUpModule says what it will change, writes the test unless that is "", and makes the module of the working directory
+// require Hopcheck. It reports whether the module has changed.
+func setUpModule(test string, user console) (changed bool, err error) {
+	if inClone() {
+		return false, writeFirstTest(test)
+	}
+	root, err := moduleRoot()
+	if err != nil {
+		return false, err
+	}
+	fmt.Fprintln(user.out, resolving)
+	p, err := makePlan(root, test)
+	if err != nil {
+		return false, err
+	}
+	if err := user.confirm(p); err != nil {
+		return false, err
+	}
+	if err := writeFirstTest(test); err != nil {
+		return false, err
+	}
+	if changed, err = p.apply(); err != nil && test != "" {
+		err = errors.Join(err, os.Remove(firstTestFile))
+	}
+	return changed, err
+}
+
+func firstTestOf(pkg string) string { return strings.Replace(firstTest, "PACKAGE", pkg, 1) }
+
+// writeFirstTest does nothing if the test is "".
+func writeFirstTest(test string) error {
+	if test == "" {
+		return nil
+	}
 	f, err := os.OpenFile(firstTestFile, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
 	if errors.Is(err, os.ErrExist) {
-		return fmt.Errorf("%s is there already, and does not use Hopcheck: rename it", firstTestFile)
+		return errTestInTheWay
 	}
 	if err != nil {
 		return err
 	}
-	_, err = f.WriteString(heading + strings.Replace(firstTest, "PACKAGE", pkg, 1))
+	_, err = f.WriteString(test)
 	return errors.Join(err, f.Close())
 }

@@ -135,7 +135,7 @@ func initSeparate(pkg string) error {
 		return err
 	}
 	if !slices.ContainsFunc(slices.Collect(maps.Keys(hiddenTests("."))), func(path string) bool { return filepath.Dir(path) == "." }) {
-		if err := writeFirstTest(hiddenLine+"\n\n", pkg); err != nil {
+		if err := writeFirstTest(hiddenLine + "\n\n" + firstTestOf(pkg)); err != nil {
 			return err
 		}
 		fmt.Printf("%s is written. Start your consumer in it. Its first line hides it from the go command.\n", firstTestFile)

@@ -56,8 +56,8 @@ func (t Tree) sum() string {
 	return fmt.Sprintf("%x", sum.Sum(nil)[:8])
 }
 
-// isIn reports whether dir has exactly these files.
-func (t Tree) isIn(dir string) bool {
+// IsIn reports whether dir has exactly these files.
+func (t Tree) IsIn(dir string) bool {
 	there, err := read(os.DirFS(dir))
 	return err == nil && maps.EqualFunc(t, there, slices.Equal)
 }
@@ -71,10 +71,10 @@ func (t Tree) Cached() (string, error) {
 	}
 	dir := filepath.Join(cache, "hopcheck", "source", t.sum())
 	_, missing := os.Stat(dir)
-	if t.isIn(dir) {
+	if t.IsIn(dir) {
 		return dir, nil
 	}
-	if err := t.write(dir, missing == nil); err != nil && !t.isIn(dir) { // else another process was faster
+	if err := t.write(dir, missing == nil); err != nil && !t.IsIn(dir) { // else another process was faster
 		return "", fmt.Errorf("writing Hopcheck's source to the cache: %w", err)
 	}
 	return dir, nil
@@ -83,7 +83,7 @@ func (t Tree) Cached() (string, error) {
 // Copy makes dir have the files, and reports whether that changed anything. It replaces an earlier copy, but
 // neither one that was edited nor any other files.
 func (t Tree) Copy(dir string) (changed bool, err error) {
-	if t.isIn(dir) {
+	if t.IsIn(dir) {
 		return false, nil
 	}
 	there, err := read(os.DirFS(dir))

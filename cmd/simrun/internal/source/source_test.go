@@ -18,7 +18,7 @@ func TestCopyUpgrades(t *testing.T) {
 		tree    Tree
 		changes bool
 	}{{older, true}, {older, false}, {newer, true}} {
-		if changed, err := step.tree.Copy(dir); err != nil || changed != step.changes || !step.tree.isIn(dir) {
+		if changed, err := step.tree.Copy(dir); err != nil || changed != step.changes || !step.tree.IsIn(dir) {
 			t.Errorf("step %d: changed %v, error %v", i, changed, err)
 		}
 	}
@@ -47,7 +47,7 @@ func TestCached(t *testing.T) {
 	}
 	whole := func() string {
 		dir, err := older.Cached()
-		if err != nil || !older.isIn(dir) {
+		if err != nil || !older.IsIn(dir) {
 			t.Errorf("%q is not complete, error %v", dir, err)
 		}
 		return dir
