@@ -11,16 +11,17 @@ import (
 	"strings"
 )
 
-// Manual has the pages for users. Only main packages import it, so that an edited page compiles little again.
+// Manual has the pages of all folders but decisions and findings, which is another module. Only main packages import it,
+// so that an edited page compiles little again.
 //
-//go:embed *.md tutorials/*.md guides/*.md reference/*.md explanations/*.md
+//go:embed *.md [^df]*/*.md
 var Manual embed.FS
 
 // Folder begins each address, such as "docs/reference/causes.md#commits-first".
 const Folder = "docs/"
 
-// moved begins a page that only links to its new address.
-const moved = "Earlier releases print this address."
+// moved marks a page that only links to its new address.
+const moved = "print this address. The page is now ["
 
 var (
 	link     = regexp.MustCompile(`\]\(([^)#\s]*)#?([^)\s]*)\)`)
@@ -41,7 +42,7 @@ func read(address string) (string, error) {
 		return "](" + path.Join(Folder, path.Dir(name), strings.TrimPrefix(to, "]("))
 	})
 	part, found := sectionAt(text, anchor)
-	if to := link.FindStringSubmatch(cmp.Or(part, text)); to != nil && strings.HasPrefix(text, moved) {
+	if to := link.FindStringSubmatch(cmp.Or(part, text)); to != nil && strings.Contains(text, moved) {
 		return read(to[1] + "#" + cmp.Or(to[2], anchor))
 	}
 	if !found {
@@ -56,7 +57,7 @@ func contents() (text string) {
 	below, _ := fs.Glob(Manual, "*/*.md")
 	for _, name := range slices.Concat(top, below) {
 		page, _ := Manual.ReadFile(name)
-		if all := sections(string(page)); len(all) > 0 && !strings.HasPrefix(string(page), moved) {
+		if all := sections(string(page)); len(all) > 0 && !strings.Contains(string(page), moved) {
 			text += fmt.Sprintf("  %-34s %s\n", Folder+name, all[0].title)
 		}
 	}
