@@ -15,16 +15,25 @@ const (
 
 // sent has the words for requests. Other requests are "sends NAME".
 var sent = map[string]string{
-	"Produce": "sends", "Fetch": "asks for", "OffsetCommit": "commits", "TxnOffsetCommit": "commits",
-	"EndTxn": "ends its transaction", "OffsetFetch": "asks what its group has committed",
+	"Produce": "produces to", "Fetch": "fetches", "OffsetCommit": "commits", "TxnOffsetCommit": "commits",
+	"EndTxn": "ends its transaction", "OffsetFetch": "fetches its committed offsets",
 	"JoinGroup": "joins its group", "LeaveGroup": "leaves its group",
 }
 
 // answered has the words for responses, unless the outcome is NotDone.
 var answered = map[string]string{
-	"Produce": "has appended", "Fetch": "gets", "OffsetCommit": "has committed",
+	"Produce": "has produced", "Fetch": "gets", "OffsetCommit": "has committed",
 	"TxnOffsetCommit": "has committed",
 }
+
+// acknowledged replaces those words if the process gets the response to a write, which took effect some time before.
+var acknowledged = map[string]string{
+	"Produce": "gets the ack for", "OffsetCommit": "gets the response to its commit of",
+	"TxnOffsetCommit": "gets the response to its commit of",
+}
+
+// inputProducer is the process that writes the input of a test.
+const inputProducer = "world/0"
 
 // Sentence returns the event in words, without its number and time: "billing/0 commits orders/0@20".
 func (e *Event) Sentence() string { return Printable(e.sentence()) }
@@ -41,31 +50,34 @@ func (e *Event) Handshake() bool { return e.Kind == Reply && handshakes[[2]strin
 
 func (e *Event) sentence() string {
 	who := e.Proc + " "
-	if e.Proc == "" {
+	switch e.Proc {
+	case "":
 		who = ""
+	case inputProducer:
+		who = "the input producer "
 	}
 	switch e.Kind {
 	case Start:
 		if e.Life > 1 {
-			return who + "starts again"
+			return who + "restarts"
 		}
 		return who + "starts"
 	case Crash:
 		return who + "is killed"
 	case Stop:
-		return who + "is asked to end"
+		return who + "gets SIGTERM"
 	case Exit:
 		return who + "ends" + after(": ", e.Err)
 	case Pause:
-		return who + "stands still"
+		return who + "is paused"
 	case Resume:
-		return who + "goes on"
+		return who + "resumes"
 	case Fault:
 		return "fault: " + e.Note
 	case Heal:
 		return "faults end"
 	case Alert:
-		return who + "calls an operator: " + e.Op + after(": ", e.Note)
+		return who + "raises an alert: " + e.Op + after(": ", e.Note)
 	case Observe:
 		return "at the end: " + e.found()
 	case Call:
@@ -87,7 +99,7 @@ func (e *Event) sentence() string {
 	case Request:
 		late := ""
 		if e.Late() {
-			late = "; that arrives only now, given up on"
+			late = "; it arrives after the client gave up"
 		}
 		if does, ok := sent[e.Op]; ok {
 			return who + does + e.about() + late
@@ -106,8 +118,8 @@ func (e *Event) sentence() string {
 		return who + handshakes[[2]string{e.Op, e.Err}]
 	}
 	if does, ok := answered[e.Op]; ok && e.Outcome != NotDone && (e.Op != "Produce" || e.Err == "") {
-		if e.Outcome == Done && e.Op != "Fetch" { // it took effect some time before
-			does = "learns that it " + does
+		if e.Outcome == Done {
+			does = cmp.Or(acknowledged[e.Op], does)
 		}
 		return who + does + e.about() + e.result()
 	}
@@ -124,13 +136,13 @@ func (e *Event) result() string {
 	err := strings.Join(slices.DeleteFunc(slices.Compact(errs), func(s string) bool { return s == "" }), ", ")
 	switch {
 	case e.Outcome == Unknown:
-		return ", and does not hear of it" + after(": ", err)
+		return ", but gets no response" + after(": ", err)
 	case err != "":
 		return " fails: " + err
 	case e.Kind == Return:
 		return " is done"
 	case e.Kind == Reply && answered[e.Op] == "":
-		return " is answered"
+		return " gets a response"
 	}
 	return ""
 }

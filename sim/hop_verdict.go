@@ -90,7 +90,7 @@ func (d delivery) lostAtOnePace() string {
 	for _, h := range d.runs {
 		for _, f := range d.Account(h).Records {
 			if f.Lost && len(f.Effects) == 0 {
-				return fmt.Sprintf("%s has no effect in a run without faults whose input came at another pace, such as all at "+
+				return fmt.Sprintf("%s has no effect in a run without faults whose input arrived with other timing, such as all at "+
 					"once. The program drops records then, or writes them in a way that cannot be read", f.Position)
 			}
 		}

@@ -15,14 +15,14 @@ func (s *landingState) String() string {
 	if s.Owner > 0 {
 		owner = "landing/" + strconv.Itoa(int(s.Owner)-1)
 	}
-	fmt.Fprintf(&b, "group at %d, owner %s, stored %s, dead %s",
+	fmt.Fprintf(&b, "committed offset %d, owner %s, stored %s, dead letters %s",
 		s.Commit, owner, offsets(s.Stored), offsets(s.Dead))
 	for i := range s.Members {
 		m := &s.Members[i]
 		if !m.Has {
 			continue
 		}
-		fmt.Fprintf(&b, "; landing/%d has polled to %d, settled %s, knows commit %d",
+		fmt.Fprintf(&b, "; landing/%d has polled to %d, processed %s, last known commit %d",
 			i, m.Next, offsets(m.Settled), m.Committed)
 		switch m.Waits {
 		case forPut:

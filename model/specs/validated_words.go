@@ -22,7 +22,7 @@ func (s *ValidatedState) String() string {
 	if s.Owner > 0 {
 		owner = validatedName(int(s.Owner) - 1)
 	}
-	fmt.Fprintf(&b, "group at %d, output at %d, owner %s", s.Commit, s.Output, owner)
+	fmt.Fprintf(&b, "committed offset %d, output at %d, owner %s", s.Commit, s.Output, owner)
 	for i := range s.Ids {
 		id := &s.Ids[i]
 		if *id == (validatedID{}) {

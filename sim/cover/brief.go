@@ -74,7 +74,7 @@ func (t *Table) brief(rows []Row, width int) string {
 		if c.Unplanned || c.Runs == 0 && t.Left > 0 {
 			return NoSuch
 		}
-		return c.Verdict
+		return c.label()
 	}
 	var left []string
 	for i := len(columns) - 1; i > 0 && strings.Count(shown.grid(columns, word, width), "\n") > len(rows)+1; i-- {
@@ -107,7 +107,7 @@ func verdictsOf(rows []Row) string {
 	for _, r := range rows {
 		for _, c := range r.Cells {
 			if c.Runs > 0 {
-				all = including(all, c.Verdict)
+				all = including(all, c.label())
 			}
 		}
 	}

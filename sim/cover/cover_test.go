@@ -33,6 +33,23 @@ func TestText(t *testing.T) {
 	}
 }
 
+func TestLegend(t *testing.T) {
+	cells := []Cell{{}, {Verdict: Partly, Runs: 1}}
+	cells[0].Add(seeded(1), nil, []string{"exactly once in out"}, false)
+	table := &Table{Columns: []string{"killed", "down"}, Rows: []Row{{"put", cells}}}
+	const want = `       killed   down
+  put  allowed  partly
+  allowed: broke only what is not guaranteed: exactly once in out
+  partly: nothing broke, but not all cases of this fault were tried
+`
+	if diff := cmp.Diff(want, table.Text(80)); diff != "" {
+		t.Error(diff)
+	}
+	if cells[0].Verdict != "weaker" || strings.Contains(table.HTML()+table.Brief(80)[0], "weaker") {
+		t.Errorf("want the released word in JSON alone; the verdict is %q", cells[0].Verdict)
+	}
+}
+
 func TestCellLeadsToItsWorstSchedule(t *testing.T) {
 	page := example().HTML()
 	for text, want := range map[string]bool{"seed 1": false, "seed 2": true, "seed 3": false, "seed 4": true, "<b>": false, "put &lt;b&gt;": true} {

@@ -65,7 +65,7 @@ func (t *Table) HTML() string {
 			put(&b, "<p>%s: %s.</p>", list.head, text)
 		}
 	}
-	for _, note := range append(t.notes(), t.Warnings()...) {
+	for _, note := range slices.Concat(t.legend(), t.notes(), t.Warnings()) {
 		put(&b, "<p>%s%s.</p>", strings.ToUpper(note[:1]), note[1:])
 	}
 	return b.String() + "</section>"
@@ -107,7 +107,7 @@ func (c Cell) writeHTML(b *strings.Builder, id, row string) {
 		class = "unclaimed"
 	}
 	put(b, `<button class="%s" popovertarget="%s">%s</button><div popover id="%[2]s"><h3>%[4]s, %s: %[3]s</h3>`,
-		class, id, c.Verdict, row, c.Fault)
+		class, id, c.label(), row, c.Fault)
 	text := c.Schedule.String()
 	put(b, `<p>The test %s.</p><pre>%s</pre><p><a download="%s" href="data:text/plain,%s">Save the schedule</a></p></div>`,
 		schedule.Sentences(c.Schedule.Faults), text, id+schedule.Ending, (&url.URL{Path: text}).EscapedPath())

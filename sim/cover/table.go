@@ -59,6 +59,9 @@ const (
 	NoSuch   = "-"         // there is no such fault for this request
 )
 
+// weaker is the verdict for a property of Unclaimed that has no word of its own. People see it as allowed.
+const weaker, allowed = "weaker", "allowed"
+
 // words has the verdict for each kind of property. The worst comes first.
 var words = []struct {
 	kind props.Kind
@@ -86,7 +89,7 @@ func (c *Cell) verdict(unknown bool) string {
 	case unknown:
 		return Unknown
 	case len(c.Unclaimed) > 0:
-		return word(c.Unclaimed, "weaker")
+		return word(c.Unclaimed, weaker)
 	}
 	return OK
 }

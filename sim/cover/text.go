@@ -28,7 +28,7 @@ func (t *Table) Text(width int) string {
 		b.WriteString("  " + unplannedNote + "\n")
 	}
 	b.WriteString(list("not tried:", untried, width) + list("no fault at:", rows, width))
-	for _, note := range t.notes() {
+	for _, note := range append(t.legend(), t.notes()...) {
 		b.WriteString("  " + note + "\n")
 	}
 	return b.String() + flow
@@ -65,7 +65,36 @@ func (c Cell) word() string {
 	if c.Unplanned {
 		return "."
 	}
+	return c.label()
+}
+
+// label returns the verdict for people.
+func (c Cell) label() string {
+	if c.Verdict == weaker {
+		return allowed
+	}
 	return c.Verdict
+}
+
+// legend explains the labels in the table that do not explain themselves.
+func (t *Table) legend() (lines []string) {
+	var unclaimed []string
+	partly := false
+	for _, r := range t.Rows {
+		for _, c := range r.Cells {
+			if c.Verdict == weaker {
+				unclaimed = sortedUnion(unclaimed, c.Unclaimed)
+			}
+			partly = partly || c.Verdict == Partly
+		}
+	}
+	if len(unclaimed) > 0 {
+		lines = append(lines, allowed+": broke only what is not guaranteed: "+strings.Join(unclaimed, ", "))
+	}
+	if partly {
+		lines = append(lines, Partly+": nothing broke, but not all cases of this fault were tried")
+	}
+	return lines
 }
 
 func (t *Table) hasUnplanned(column int) bool {

@@ -154,8 +154,8 @@ func TestMermaid(t *testing.T) {
     participant L0 as bill/0
     participant L1 as brokers
     Note over L0,L1: orders/0@1 has no effect anywhere. bill/0 committed offset 2 at 4s and was killed at 5s
-    L0->>L1: bill/0 sends bills/0 (a)
-    L1--xL0: bill/0 has appended bills/0@0 (a), and does not hear of it
+    L0->>L1: bill/0 produces to bills/0 (a)
+    L1--xL0: bill/0 has produced bills/0@0 (a), but gets no response
     L0->>L1: bill/0 commits offset 2 of orders/0
     Note over L0: bill/0 is killed
 `

@@ -105,7 +105,7 @@ var verbs = []Verb{
 	{
 		Name: "error", Do: Answer, doName: "answer", endsLife: true,
 		Usage:  "error PROC life N KIND OP N CODE",
-		Says:   "the message is answered with an error; a reply or return: applied all the same",
+		Says:   "the request fails with this error; at a reply or return, it has taken effect anyway",
 		did:    "gave it ERROR for EVENT",
 		refuse: refuseError,
 		words: map[string]word{
@@ -181,14 +181,14 @@ var verbs = []Verb{
 	{
 		Name: "pause", Do: Pause, endsLife: true,
 		Usage:    "pause PROC life N at KIND OP N for DURATION",
-		Says:     "the whole process stands still and sends no heartbeats, then goes on",
+		Says:     "the whole process freezes and sends no heartbeats, then resumes",
 		did:      "paused it for DURATION at EVENT",
 		variants: func(_ Point, o Options) []Action { return lasting(o.Pauses) },
 	},
 	{
 		Name: "stop", Do: Stop, endsLife: true,
 		Usage:    "stop PROC life N at KIND OP N [plus DURATION]",
-		Says:     "the process is asked to end, as by SIGTERM, or so much later, with work in its buffers",
+		Says:     "the process gets SIGTERM, at once or after DURATION, with work in its buffers",
 		did:      "sent it SIGTERM at EVENT[, DURATION later]",
 		variants: fixed(Action{}, Action{For: 100 * time.Millisecond}, Action{For: 2 * time.Second}),
 	},

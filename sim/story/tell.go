@@ -112,7 +112,7 @@ func beside(c *trace.Case) string {
 	case !c.Same:
 		return "another record"
 	case !c.Run.Faulty:
-		return "at another pace"
+		return "with other input timing"
 	}
 	return "without faults"
 }
