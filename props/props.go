@@ -60,6 +60,8 @@ type Evidence struct {
 	Name string
 	// Count returns how often the history shows it.
 	Count func(h *model.History) int
+	// Says is printed after the number, such as "rejected records". If it is "", Name is. JSON always has Name.
+	Says string
 }
 
 // mostWitnesses limits the output of a property if very much is broken.

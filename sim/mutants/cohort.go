@@ -21,28 +21,25 @@ func init() { later = append(later, registerCohort) }
 func registerCohort() {
 	register(Mutant{
 		Name: "equal-lsn", Case: "S20",
-		Says:   "the fold leaves out older changes, and applies one with an equal LSN again",
+		Says:   "the consumer skips older changes, but applies a change with an equal LSN again",
 		World:  withProcess(enrolledOnce(enrollmentPoller()), "cohort", apply(notOlder).run),
 		Breaks: "fold-equals-database",
 	})
 	register(Mutant{
 		Name: "no-fold", Case: "S20",
-		Says:   "every change that is read moves the seats, also one that came before",
+		Says:   "the consumer counts every change that it reads, duplicates too",
 		World:  withProcess(enrolledOnce(enrollmentPoller()), "cohort", apply(countEach).run),
 		Breaks: "fold-equals-database",
 	})
 	register(Mutant{
 		Name: "forgets-dropped", Case: "S36",
-		Says: "the fold removes who dropped, with the LSN of that: an older change that " +
-			"comes again enrolls them",
+		Says:   "the consumer deletes a dropped enrollment with its LSN, so a repeated older change restores it",
 		World:  withProcess(enrollmentPoller(), "cohort", apply(forget).run),
 		Breaks: "fold-equals-database",
 	})
 	register(Mutant{
 		Name: "row-lsn", Case: "A15",
-		Says: "each course remembers the LSN of the last row that changed it, and takes a " +
-			"change whose row has a smaller one for a copy: of two transactions at a time, " +
-			"the one that commits last may have written first",
+		Says:   "the consumer detects duplicates by row LSN instead of commit LSN, and drops changes of interleaved transactions",
 		World:  courseLSN((*cohortLife).rowLSN),
 		Breaks: "fold-equals-database",
 	})

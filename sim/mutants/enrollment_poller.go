@@ -21,35 +21,32 @@ func init() { later = append(later, registerEnrollmentPoller) }
 func registerEnrollmentPoller() {
 	register(Mutant{
 		Name: "mark-first", Case: "S19",
-		Says:   "the rows of a claim are marked as published before they are",
+		Says:   "outbox rows are marked as published before they are produced",
 		World:  withProcess(enrollmentPoller(), "poller", polling(func(db database.Client, _ sim.Env) hops.Outbox { return markFirst{db} })),
 		Breaks: "published-or-pending",
 	})
 	register(Mutant{
 		Name: "mark-sent", Case: "S31",
-		Says:   "rows are marked when the client has taken them, and nobody waits for the acks",
+		Says:   "outbox rows are marked as published without waiting for the acks",
 		World:  withProcess(enrollmentPoller(), "poller", markSent),
 		Breaks: "mark-within-acked",
 	})
 	register(Mutant{
 		Name: "last-id", Case: "A13",
-		Says: "rows are read from the last id on, and one that commits after a row with a " +
-			"greater id is passed for good",
+		Says:   "the poller reads rows above the last ID that it saw, and skips a lower ID that commits later",
 		World:  withProcess(enrollmentPoller(), "poller", polling(lastID)),
 		Breaks: "published-or-pending",
 	})
 	register(Mutant{
 		Name: "skip-locked-alone", Case: "S32",
-		Says: "two pollers skip each other's rows and lock no keys: one publishes a change " +
-			"of a key while the other has the one before in hand",
+		Says:   "two pollers use SKIP LOCKED without locking keys, so the changes of one key are reordered",
 		World:  withProcess(enrollmentPollers(), "poller", polling(func(db database.Client, _ sim.Env) hops.Outbox { return skipLocked{db} })),
 		Breaks: "order-per-key",
 	})
 	w := withProcess(enrolledOnce(enrollmentPoller()), "poller", inTransaction)
 	register(Mutant{
 		Name: "transaction-for-fold", Case: "S23",
-		Says: "a claim is published in a Kafka transaction, so the fold is taken to be " +
-			"needless: every change that is read moves the seats",
+		Says:   "outbox rows are published in a Kafka transaction, so the consumer wrongly expects no duplicates",
 		World:  withProcess(w, "cohort", apply(countEach).run),
 		Breaks: "fold-equals-database",
 	})

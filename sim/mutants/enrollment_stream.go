@@ -17,7 +17,7 @@ func init() { later = append(later, registerEnrollmentStream) }
 func registerEnrollmentStream() {
 	register(Mutant{
 		Name: "confirm-sent", Case: "S33",
-		Says:   "a change is confirmed when the client has taken it, and nobody waits for the ack",
+		Says:   "a change is confirmed to the replication slot without waiting for the ack",
 		World:  withProcess(enrollmentLog(), "publisher", confirmSent),
 		Breaks: "confirm-within-acked",
 	})
@@ -37,8 +37,7 @@ func registerEnrollmentStream() {
 	})
 	register(Mutant{
 		Name: "state-alone", Case: "S35",
-		Says: "the monitor calls for a slot that is lost or will be, and takes one that is " +
-			"reserved for fine, whatever it holds back",
+		Says:   "the monitor checks only the status of the replication slot, not how much WAL it retains",
 		World:  withProcess(enrollmentDown(), "monitor", stateAlone),
 		Breaks: "slot-alert",
 	})

@@ -30,8 +30,7 @@ func registerLanding() {
 	})
 	register(Mutant{
 		Name: "auto-commit", Case: "S2",
-		Says: "records are gathered in memory for a moment, while the client commits by " +
-			"itself what was polled",
+		Says:   "records are buffered in memory, while auto-commit commits all that was polled",
 		World:  with(landingOne(), autoCommit),
 		Breaks: "no-loss",
 	})
@@ -44,8 +43,7 @@ func registerLanding() {
 	})
 	register(Mutant{
 		Name: "commit-highest", Case: "A3",
-		Says: "records are stored side by side, and the highest offset that is done is " +
-			"committed, whatever is open below it",
+		Says:   "records are stored in parallel, and the highest finished offset is committed before lower ones finish",
 		World:  with(landingOne(), commitHighest),
 		Breaks: "commit-within-resolved",
 	})
@@ -58,7 +56,7 @@ func registerLanding() {
 	})
 	register(Mutant{
 		Name: "dlq-error-ignored", Case: "S4",
-		Says:   "a reject that could not be dead-lettered is logged and committed",
+		Says:   "a failed write to the dead-letter topic is only logged, and the offset is committed",
 		World:  with(landingOne(), dlqErrorIgnored),
 		Breaks: "no-loss",
 	})
@@ -84,8 +82,7 @@ func registerLanding() {
 	})
 	register(Mutant{
 		Name: "block-full", Case: "A4",
-		Says: "when a block is full it is stored without the record in hand, and the record " +
-			"in hand is committed",
+		Says:   "a full block is stored without the current record, but the offset of that record is committed",
 		World:  blocksOn(func(s tap.Store) tap.Store { return shortBlocks{s} }),
 		Breaks: "no-loss",
 	})
@@ -98,15 +95,13 @@ func registerLanding() {
 	})
 	register(Mutant{
 		Name: "cooperative-balancer", Case: "S37",
-		Says: "members of a classic group use franz-go's cooperative balancer, which is its default: " +
-			"one that was removed joins again and commits what it had in hand",
+		Says:   "with franz-go's default cooperative balancer, an evicted member rejoins and commits stale offsets",
 		World:  with(worlds.Landing("landing-classic", classicMembers), cooperative),
 		Breaks: "commit-monotonic",
 	})
 	register(Mutant{
 		Name: "counts-lines", Case: "S22",
-		Says: "the morning model counts lines where the product counts observations: a resend " +
-			"is one more",
+		Says:   "the daily report counts lines instead of distinct event IDs, so a resent event counts twice",
 		World:  withProcess(landingOne(), "course_day", countLines),
 		Breaks: "course-day",
 	})

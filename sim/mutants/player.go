@@ -39,13 +39,13 @@ func registerPlayer() {
 	})
 	register(Mutant{
 		Name: "error-is-failure", Case: "S9",
-		Says:   "the application is told not done when the promise has an error, whatever it says",
+		Says:   "every produce error is reported as \"not written\", even if the outcome is unknown",
 		World:  with(worlds.Player(), errorIsFailure),
 		Breaks: "not-done-is-so",
 	})
 	register(Mutant{
 		Name: "error-is-success", Case: "S9",
-		Says:   "the application is told done when the promise resolves, whatever it says",
+		Says:   "the produce callback reports success without checking its error",
 		World:  with(worlds.Player(), answerer{reads: func(error) model.Outcome { return model.Done }}.run),
 		Breaks: "acked-is-stored",
 	})

@@ -32,29 +32,25 @@ func registerTile() {
 	})
 	register(Mutant{
 		Name: "compact-delete-first", Case: "S26",
-		Says: "a compaction of the sink log removes the entries that it has read before it " +
-			"writes the one that stands for them",
+		Says:   "compaction of the sink log deletes the old entries before it writes the compacted one",
 		World:  tileOn("tile", tileOne, deleteThenCompact),
 		Breaks: "compact-safe",
 	})
 	register(Mutant{
 		Name: "exists-is-mine", Case: "S28",
-		Says: "an entry that is there already is taken for one's own, of which the reply was " +
-			"lost, whatever it says",
+		Says:   "the job treats an existing log entry as its own earlier write, without comparing the content",
 		World:  tileOn("tile-twins", tileTwins, existsIsMine),
 		Breaks: "one-winner",
 	})
 	register(Mutant{
 		Name: "sink-log-put", Case: "S29",
-		Says: "the entries of the logs are put over whatever is there: one run on a checkpoint " +
-			"replaces another's",
+		Says:   "log entries are written without put-if-absent, so two jobs on one checkpoint overwrite each other",
 		World:  tileOn("tile-twins", tileTwins, putOver),
 		Breaks: "batch-written-once",
 	})
 	register(Mutant{
 		Name: "no-sink-log", Case: "S30",
-		Says: "the tile has a checkpoint and no sink log: it commits what no reader can tell " +
-			"from garbage",
+		Says:   "the job has a checkpoint but no sink log, so readers cannot tell which files are committed",
 		World:  tileOn("tile", tileOne, noSinkLog),
 		Breaks: "drains",
 	})
@@ -74,8 +70,7 @@ func registerTile() {
 	})
 	register(Mutant{
 		Name: "window-named", Case: "S27",
-		Says: "a part is named after its window: so is the part of a later batch with a late " +
-			"event, which takes its place",
+		Says:   "a Parquet file is named after its time window, so a later batch with a late event overwrites it",
 		World:  tileOn("tile", tileOne, windowNamed),
 		Breaks: "tile-exact",
 	})
@@ -88,8 +83,7 @@ func registerTile() {
 	})
 	register(Mutant{
 		Name: "group-cursor", Case: "S21",
-		Says: "the next batch begins where a consumer group stands, which is committed after " +
-			"the batch, and not where the checkpoint ends",
+		Says:   "the next batch starts at the consumer group's committed offset, not at the checkpoint",
 		World:  withProcess(worlds.Tile("tile", tileOne), "tile", groupCursor),
 		Breaks: "ranges-touch",
 	})

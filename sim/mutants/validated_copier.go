@@ -38,15 +38,13 @@ func registerValidatedCopier() {
 	w.Verbs = killVerbs
 	register(Mutant{
 		Name: "random-transactional-id", Case: "A12",
-		Says: "every start makes up a transactional id, so that nobody ends the transaction " +
-			"that a dead program left open",
+		Says:   "each start uses a new transactional ID, so the open transaction of a crashed process blocks readers",
 		World:  w,
 		Breaks: "lso-progress",
 	})
 	register(Mutant{
 		Name: "reinitialise", Case: "S15",
-		Says: "who was fenced makes a new client with the same transactional id and goes on, " +
-			"which fences the one who owns it now",
+		Says:   "a fenced producer creates a new client with the same transactional ID, which fences its successor",
 		World:  withProcess(validatedTwo(), "validated", copying{}.reinitialising),
 		Breaks: "fenced-stops",
 	})
@@ -55,8 +53,7 @@ func registerValidatedCopier() {
 	// slowly.
 	register(Mutant{
 		Name: "shared-transactional-id", Case: "S14",
-		Says: "the transactional id is a constant of the program, two members of it run, and " +
-			"whoever is fenced takes the id back",
+		Says: "two instances share one transactional ID, and keep fencing each other",
 		World: withProcess(
 			worlds.Validated("validated-twins", worlds.ValidatedSetup{Replicas: 2, Twins: true}),
 			"validated", copying{id: "validator"}.reinitialising), // the mistake
@@ -64,8 +61,7 @@ func registerValidatedCopier() {
 	})
 	register(Mutant{
 		Name: "stale-rewind", Case: "A10",
-		Says: "a commit that was not answered in time counts as failed: the program aborts " +
-			"and goes on where the client believes that the group stands",
+		Says:   "a commit that timed out counts as failed: the program aborts, and rewinds to stale cached offsets",
 		World:  withProcess(validatedOne(), "validated", copying{ended: endInTime}.run),
 		Breaks: "exactly-once",
 	})

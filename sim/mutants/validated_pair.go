@@ -26,16 +26,14 @@ func registerValidatedPair() {
 	// the two, so either order is wrong.
 	register(Mutant{
 		Name: "commit-sync-after", Case: "S12",
-		Says: "the consumer commits its offsets itself when the transaction is committed: " +
-			"who dies in between carries the batch over twice",
+		Says: "offsets are committed after the transaction, not in it: a crash in between duplicates the batch",
 		World: withProcess(validatedOne(), "validated",
 			pairing{after: commitBeside}.run), // the mistake
 		Breaks: "offsets-only-in-transactions",
 	})
 	register(Mutant{
 		Name: "commit-sync-before", Case: "S12",
-		Says: "the consumer commits its offsets itself before the transaction is committed: " +
-			"who dies in between has lost the batch",
+		Says: "offsets are committed before the transaction, not in it: a crash in between loses the batch",
 		World: withProcess(validatedOne(), "validated",
 			pairing{before: commitBeside}.run), // the mistake
 		Breaks: "exactly-once",
@@ -49,9 +47,7 @@ func registerValidatedPair() {
 	})
 	register(Mutant{
 		Name: "generation-minus-one", Case: "A11",
-		Says: "the membership is kept by the rebalance listener, which clears it when " +
-			"partitions go: what is under way then is committed under generation -1, which " +
-			"no broker checks",
+		Says:   "a rebalance clears the group metadata, so offsets are committed with generation -1, which is not fenced",
 		World:  withProcess(validatedTwo(), "validated", minusOne),
 		Breaks: "exactly-once",
 	})

@@ -18,16 +18,14 @@ func init() { later = append(later, registerValidatedReaders) }
 func registerValidatedReaders() {
 	register(Mutant{
 		Name: "read-uncommitted", Case: "S13",
-		Says: "who reads the output leaves the isolation level at the client's default, and " +
-			"sees what was aborted",
+		Says: "the consumer of the output keeps the default isolation level, and reads aborted records",
 		World: withProcess(validatedOne(), "reader",
 			worlds.Reader(hops.ReadUncommitted)), // the mistake
 		Breaks: "no-aborted-visible",
 	})
 	register(Mutant{
 		Name: "lake-read-uncommitted", Case: "S18",
-		Says: "the output is landed in the object store by a hop that reads as the client " +
-			"does by default: what was aborted is stored, too",
+		Says:   "a consumer with read_uncommitted copies the output to the object store, aborted records too",
 		World:  validatedLake(kgo.ReadUncommitted()), // the mistake
 		Breaks: "one-object-per-offset",
 	})

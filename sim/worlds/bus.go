@@ -17,7 +17,7 @@ func init() { later = append(later, registerBus) }
 func registerBus() {
 	register(Entry{
 		World: Bus(), Hop: WholeBus, Heavy: true,
-		Claim: "each hop's own, and none that reaches past its row",
+		Claim: "that of each hop; there is no end-to-end guarantee",
 		Sized: busOf,
 		Points: slices.Concat(playerPoints(), Setup{Replicas: 2}.points(),
 			TileSetup{Replicas: 1}.points(), ValidatedSetup{Replicas: 2}.points(),
@@ -53,7 +53,7 @@ func busWith(n int, publish EnrollmentSetup, tile TileSetup) sim.World {
 		Validated("validated", ValidatedSetup{Replicas: 2}),
 		enrollment)
 	w.Name = "bus"
-	w.Says = "all five hops: from the player to course_day, and from the row to the fold"
+	w.Says = "all five hops together, with the consumers of their output"
 	w.Asks = func(rng *rand.Rand) []sim.Ask {
 		// Asks without a process go to the first one, the player.
 		return append(asks(published(rng, n), rng), publish.Asks(rng)...)

@@ -56,7 +56,7 @@ func registerEnrollment() {
 			Sized:  func(n int) sim.World { return Enrollment(name, s.sized(n)) },
 			Points: s.points(),
 			Spec:   "enrollment", At: s.Topology(),
-			Claim: "at-least-once publish, order per key kept; the fold equals the database",
+			Claim: "at-least-once publish, order per key kept; the consumer's state equals the database",
 		})
 	}
 }
@@ -140,18 +140,18 @@ func Enrollment(name string, s EnrollmentSetup) sim.World {
 }
 
 func (s EnrollmentSetup) says() string {
-	kind := "poller"
+	kind := "outbox poller"
 	if s.Log {
-		kind = "log publisher"
+		kind = "logical-replication publisher"
 	}
-	says := fmt.Sprintf("two registrars, 1 %s, the fold", kind)
+	says := fmt.Sprintf("2 writers, 1 %s, 1 consumer", kind)
 	if s.Publishers > 1 {
-		says = fmt.Sprintf("two registrars, %d %ss, the fold", s.Publishers, kind)
+		says = fmt.Sprintf("2 writers, %d %ss, 1 consumer", s.Publishers, kind)
 	}
 	if s.Away > 0 {
-		says += fmt.Sprintf("; nobody publishes for %s", s.Away)
+		says += fmt.Sprintf("; the publisher is down for %s", s.Away)
 	}
-	return says
+	return "publishes database changes to a topic: " + says
 }
 
 // Processes returns the programs of the world: the first is the application.

@@ -13,7 +13,7 @@ import (
 // copies counts the duplicates in a topic.
 func copies(topic string) props.Evidence {
 	return props.Evidence{
-		Name:  "copies in " + topic,
+		Name: "copies in " + topic, Says: "duplicates in " + topic,
 		Count: func(h *model.History) int { return len(twice(h, topic)) },
 	}
 }
@@ -41,7 +41,7 @@ func twice(h *model.History, topic string) (all []props.Broken) {
 // once returns "exactly once" as a property for World.Measured, for hops that only guarantee at least once.
 func once(topic string) []props.Property {
 	return []props.Property{{
-		Name: "exactly once in " + topic, Says: "No event stands twice in " + topic + ".", Topics: []string{topic},
+		Name: "exactly once in " + topic, Says: "No event appears twice in " + topic + ".", Topics: []string{topic},
 		Check: func(h *model.History) []props.Broken { return twice(h, topic) },
 	}}
 }
@@ -49,7 +49,7 @@ func once(topic string) []props.Property {
 // repeatedPuts counts the applied puts of a key that was put before. They leave no second object.
 func repeatedPuts() props.Evidence {
 	return props.Evidence{
-		Name: "repeated puts absorbed",
+		Name: "repeated puts absorbed", Says: "puts that rewrote an object",
 		Count: func(h *model.History) int {
 			n := 0
 			seen := make(map[string]bool)
@@ -84,9 +84,9 @@ func abortedCopies() props.Evidence {
 }
 
 // seenBy counts the records that the consumers of a process got.
-func seenBy(process string) props.Evidence {
+func seenBy(process, isolation string) props.Evidence {
 	return props.Evidence{
-		Name: "seen by " + process,
+		Name: "seen by " + process, Says: "records read with " + isolation,
 		Count: func(h *model.History) int {
 			n := 0
 			for i := range h.Events() {
@@ -102,9 +102,9 @@ func seenBy(process string) props.Evidence {
 }
 
 // reported adds up the counts with a matching name in the last note with this op.
-func reported(name, op string, match func(of string) bool) props.Evidence {
+func reported(name, says, op string, match func(of string) bool) props.Evidence {
 	return props.Evidence{
-		Name: name,
+		Name: name, Says: says,
 		Count: func(h *model.History) int {
 			var last []model.Count
 			for i := range h.Events() {
@@ -129,8 +129,8 @@ func courseDays() []props.Evidence {
 		return func(of string) bool { return strings.HasSuffix(of, word) }
 	}
 	return []props.Evidence{
-		reported("course_day lines", "course-day", ends(bus.LinesWord)),
-		reported("course_day distinct ids", "course-day", ends(bus.DistinctWord)),
+		reported("course_day lines", "stored records", "course-day", ends(bus.LinesWord)),
+		reported("course_day distinct ids", "distinct event IDs stored", "course-day", ends(bus.DistinctWord)),
 	}
 }
 
@@ -138,7 +138,7 @@ func courseDays() []props.Evidence {
 func seats() []props.Evidence {
 	return []props.Evidence{
 		{
-			Name: "enrolled in the database",
+			Name: "enrolled in the database", Says: "enrollments in the database",
 			Count: func(h *model.History) int {
 				n := 0
 				audit := model.Audit(h)
@@ -150,7 +150,7 @@ func seats() []props.Evidence {
 				return n
 			},
 		},
-		reported("seats in the fold", "cohort", func(of string) bool {
+		reported("seats in the fold", "enrollments in the consumer's state", "cohort", func(of string) bool {
 			return strings.HasPrefix(of, seatsOf)
 		}),
 	}
@@ -158,5 +158,5 @@ func seats() []props.Evidence {
 
 // tileCounts counts the records that the last reader of the tile found.
 func tileCounts() props.Evidence {
-	return reported("records in the tile", "tile-read", func(string) bool { return true })
+	return reported("records in the tile", "records counted in committed files", "tile-read", func(string) bool { return true })
 }

@@ -22,23 +22,23 @@ type Guarantee struct {
 func Guarantees() []Guarantee {
 	return []Guarantee{{
 		World: "player", Process: "player/0", Program: "player: application -> topic",
-		Holds:    "at least once for each event",
+		Holds:    "at least once",
 		Stronger: "exactly once", Copies: recordsIn(Progress, model.Data),
 	}, {
-		World: "landing-one", Process: "landing/0", Program: "landing: topic -> objects and dead letters",
-		Holds:    "at least once, and one object for each offset",
+		World: "landing-one", Process: "landing/0", Program: "landing: topic -> object store, dead-letter topic",
+		Holds:    "at least once, one object per offset",
 		Stronger: "exactly once for dead letters", Copies: recordsIn(ProgressDLQ, model.Data),
 	}, {
 		World: "tile", Process: "tile/0", Program: "tile: topic -> Parquet files",
-		Holds:    "exactly once in the files that the sink log lists",
-		Stronger: "exactly once in all files of the folder", Copies: countedInParts,
+		Holds:    "exactly once in committed files",
+		Stronger: "exactly once in all files", Copies: countedInParts,
 	}, {
 		World: "validated-one", Process: "validated/0", Program: "validated: topic -> topic, in transactions",
 		Holds:    "exactly once with read_committed",
 		Stronger: "exactly once with read_uncommitted", Copies: recordsIn(ValidatedTopic, model.Data, model.Aborted),
 	}, {
 		World: "enrollment", Process: "poller/0", Program: "enrollment: database -> topic",
-		Holds:    "at least once, in order for each key",
+		Holds:    "at least once, ordered per key",
 		Stronger: "exactly once", Copies: recordsIn(EnrollmentTopic, model.Data),
 	}}
 }

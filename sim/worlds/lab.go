@@ -24,11 +24,11 @@ func Labs() []Lab {
 			under("player", "lose player/0 life 1 reply Produce 1"), sendsFound,
 		},
 		{
-			1, "One event can have two offsets: its first copy was appended, and the player died before it heard.",
+			1, "One event can have two offsets: its first copy was appended, and the player was killed before the ack.",
 			under("player", "crash player/0 life 1 after request Produce 1"), copiesFound,
 		},
 		{
-			2, "A record that is landed twice is one object: landing died between its put and its commit.",
+			2, "A record that is stored twice is one object: landing was killed between its put and its commit.",
 			under("landing-one", "crash landing/0 life 1 after return put 1"), objectsFound,
 		},
 		{
@@ -36,7 +36,7 @@ func Labs() []Lab {
 			under("validated-one", "crash validated/0 life 1 before request EndTxn 1"), isolationFound,
 		},
 		{
-			4, "A producer whose transactional id another one has taken over is refused.",
+			4, "A producer whose transactional id another one has taken over is fenced.",
 			under("validated-twins"), fencingFound,
 		},
 	}
@@ -93,26 +93,26 @@ func copiesFound(h *model.History) (lines []string, shown bool) {
 }
 
 func objectsFound(h *model.History) (lines []string, shown bool) {
-	puts := make(map[string][]int) // the lives that put each key
+	puts := make(map[string]int) // by key
 	for _, put := range model.Applied(model.Calls(h, "put", "putif")) {
-		puts[put.Request.Key] = append(puts[put.Request.Key], put.Request.Life)
+		puts[put.Request.Key]++
 	}
 	audit := model.Audit(h)
 	repeated := 0
 	for i := range audit.Objects {
 		key := audit.Objects[i].Key
-		if len(puts[key]) < 2 {
+		if puts[key] < 2 {
 			continue
 		}
 		if repeated++; repeated <= most {
-			lines = append(lines, fmt.Sprintf("%s was put in the lives %v, and is one object", key, puts[key]))
+			lines = append(lines, fmt.Sprintf("%s was put %d times, and is one object", key, puts[key]))
 		}
 	}
 	committed := int64(0)
 	for _, p := range audit.Topic(Progress) {
 		committed += max(0, audit.Committed(LandingGroup, Progress, p.Partition).Offset)
 	}
-	return append(lines, fmt.Sprintf("%d objects; the group has committed %d offsets, rejects among them",
+	return append(lines, fmt.Sprintf("%d objects; the group has committed %d offsets, including dead letters",
 		len(audit.Objects), committed)), repeated > 0
 }
 
@@ -124,16 +124,16 @@ func isolationFound(h *model.History) (lines []string, shown bool) {
 				continue
 			}
 			if aborted++; aborted <= most {
-				lines = append(lines, fmt.Sprintf("%s/%d@%d (id %s) is of an aborted transaction",
+				lines = append(lines, fmt.Sprintf("%s/%d@%d (id %s) belongs to an aborted transaction",
 					ValidatedTopic, p.Partition, r.Offset, r.ID))
 			}
 		}
 	}
 	committed, uncommitted := copiesSeen(h, "reader/0"), copiesSeen(h, "uncommitted/0")
 	return append(lines,
-		fmt.Sprintf("read_uncommitted was handed %d records, %d of them a second copy of their input",
+		fmt.Sprintf("read_uncommitted read %d records, %d of them a second copy of their input",
 			uncommitted.records, uncommitted.repeats),
-		fmt.Sprintf("read_committed was handed %d records, %d of them a second copy",
+		fmt.Sprintf("read_committed read %d records, %d of them a second copy",
 			committed.records, committed.repeats),
 	), aborted > 0 && uncommitted.repeats > 0 && committed.records > 0 && committed.repeats == 0
 }
@@ -172,12 +172,12 @@ func fencingFound(h *model.History) (lines []string, shown bool) {
 			}
 		}
 		if err == "PRODUCER_FENCED" || err == "INVALID_PRODUCER_EPOCH" {
-			lines = append(lines, fmt.Sprintf("%s: %s of producer %d, epoch %d is answered %s",
+			lines = append(lines, fmt.Sprintf("%s: %s of producer %d, epoch %d fails with %s",
 				e.Proc, e.Op, e.Producer, e.Epoch, err))
 		}
 	}
 	committed := copiesSeen(h, "reader/0")
 	return append(lines[:min(most, len(lines))],
-		fmt.Sprintf("read_committed was handed %d records, %d of them a second copy",
+		fmt.Sprintf("read_committed read %d records, %d of them a second copy",
 			committed.records, committed.repeats)), len(lines) > 0 && committed.repeats == 0
 }

@@ -32,7 +32,7 @@ func registerLanding() {
 	} {
 		register(Entry{
 			World: Landing(name, s), Hop: 2,
-			Claim:  "at-least-once processing, one object per offset; rejects in the DLQ",
+			Claim:  "at-least-once processing, one object per offset; invalid records go to the dead-letter topic",
 			Points: s.points(), Spec: "landing", At: s.Topology(),
 		})
 	}
@@ -41,9 +41,9 @@ func registerLanding() {
 // members says how many members of a kind a world has.
 func members(n int, kind string) string {
 	if n == 1 {
-		return "1 " + kind + " member"
+		return "1 " + kind + " consumer"
 	}
-	return strconv.Itoa(n) + " " + kind + " members"
+	return strconv.Itoa(n) + " " + kind + " consumers"
 }
 
 // Setup is what differs between the landing worlds.
@@ -80,9 +80,9 @@ func (s Setup) Topology() specs.Topology {
 
 // Landing returns the world of hop 2 with this name.
 func Landing(name string, s Setup) sim.World {
-	says := members(s.Replicas, "landing")
+	says := "stores a topic in an object store: " + members(s.Replicas, "landing")
 	if s.Classic {
-		says += ", classic group"
+		says += ", classic group protocol"
 	}
 	if s.Naming == hops.Block {
 		says += ", one object per block of " + strconv.Itoa(BlockSize) + " offsets"

@@ -21,7 +21,7 @@ func registerPlayer() {
 	w := Player()
 	register(Entry{
 		World: w, Hop: 1,
-		Claim: "at-least-once per event id; no append that no send asked for",
+		Claim: "at-least-once per event id; the producer's own retries add no duplicates",
 		WithEvents: func(values [][]byte) sim.World {
 			w.Asks = func(*rand.Rand) []sim.Ask { return asks(sendable(values), nil) }
 			return w
@@ -65,8 +65,8 @@ func published(rng *rand.Rand, n int) [][]byte {
 func Player() sim.World {
 	return sim.World{
 		Name: "player",
-		Says: "two players publish what applications ask, " +
-			"and are asked again until they say done",
+		Says: "2 idempotent producers publish the events of applications, " +
+			"which retry until they get an ack",
 		Topics:    []sim.Topic{{Name: Progress, Partitions: partitions}},
 		Processes: []sim.Process{{Name: "player", Replicas: players, Run: RunPlayer}},
 		Asks:      func(rng *rand.Rand) []sim.Ask { return asks(published(rng, events), rng) },

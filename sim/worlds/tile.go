@@ -49,7 +49,7 @@ func registerTile() {
 		}
 		register(Entry{
 			World: Tile(name, s), Hop: 3, Spec: spec, At: tileTopology,
-			Claim:  "exactly-once for committed micro-batches, read through the sink log",
+			Claim:  "exactly-once for committed micro-batches, read through the sink log (_spark_metadata)",
 			Sized:  func(n int) sim.World { return Tile(name, s.sized(n)) },
 			Points: s.points(),
 		})
@@ -94,9 +94,9 @@ func (s TileSetup) sized(n int) TileSetup {
 // Tile returns the world of hop 3 with this name: the tiles, a reader that reads the sink log meanwhile, and one
 // that reads it at the end.
 func Tile(name string, s TileSetup) sim.World {
-	says := "1 tile"
+	says := "1 job"
 	if s.Replicas > 1 {
-		says = strconv.Itoa(s.Replicas) + " tiles on one checkpoint"
+		says = strconv.Itoa(s.Replicas) + " jobs on one checkpoint"
 	}
 	processes := []sim.Process{
 		{Name: "tile", Replicas: s.Replicas, Run: s.Run},
@@ -104,11 +104,11 @@ func Tile(name string, s TileSetup) sim.World {
 		{Name: "last-reader", Last: true, Run: ReadTileOnce},
 	}
 	if s.Actor != nil {
-		says += ", and an accident that it must stop at"
+		says += ", which must stop when its checkpoint or unread input is deleted"
 		processes = append(processes, sim.Process{Name: "accident", Run: s.Actor})
 	}
 	return sim.World{
-		Name: name, Says: says + "; readers through the sink log",
+		Name: name, Says: "aggregates a topic into Parquet files in micro-batches, as Spark does: " + says,
 		Topics:    []sim.Topic{{Name: Progress, Partitions: partitions}},
 		Processes: processes,
 		Input:     generated(tileEvents),

@@ -11,7 +11,7 @@ import (
 // orphans counts parts that are not in the sink log. Crashes left them, and no reader sees them.
 func orphans() props.Evidence {
 	return props.Evidence{
-		Name: "orphan parts never read",
+		Name: "orphan parts never read", Says: "uncommitted files",
 		Count: func(h *model.History) int {
 			named := make(map[string]bool)
 			parts := 0

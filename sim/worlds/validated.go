@@ -85,7 +85,7 @@ type ValidatedSetup struct {
 func Validated(name string, s ValidatedSetup) sim.World {
 	says := members(s.Replicas, "transactional")
 	if s.Classic {
-		says += ", classic group"
+		says += ", classic group protocol"
 	}
 	sometimes := []props.Sometimes{
 		props.SometimesCrash(),
@@ -93,11 +93,11 @@ func Validated(name string, s ValidatedSetup) sim.World {
 		props.SometimesLostEnd(),
 	}
 	if s.Twins {
-		says += " of one transactional id"
+		says += " with the same transactional ID"
 		sometimes = append(sometimes, props.SometimesFenced())
 	}
 	return sim.World{
-		Name: name, Says: says + ", and a reader at each isolation level",
+		Name: name, Says: "copies valid records to another topic: " + says + ", and a reader at each isolation level",
 		Topics: []sim.Topic{
 			{Name: Progress, Partitions: partitions},
 			{Name: ValidatedTopic, Partitions: partitions},
@@ -123,7 +123,7 @@ func Validated(name string, s ValidatedSetup) sim.World {
 		Sometimes: sometimes,
 		Summary: sim.Summary{
 			Evidence: []props.Evidence{
-				abortedCopies(), seenBy("uncommitted"), seenBy("reader"),
+				abortedCopies(), seenBy("uncommitted", "read_uncommitted"), seenBy("reader", "read_committed"),
 			},
 		},
 		Drained: caughtUp(ValidatedGroup),

@@ -21,7 +21,7 @@ import (
 func CourseDay(topic, group string) props.Property {
 	return props.Property{
 		Name: "course-day/" + topic,
-		Says: "Per course and day, course_day counts the accepted offsets of " + topic +
+		Says: "Per course and day, the daily report course_day counts the accepted offsets of " + topic +
 			" that " + group + " has committed, and their distinct ids.",
 		Check:  func(h *model.History) []props.Broken { return checkCourseDay(h, topic, group) },
 		Holds:  props.Fill(courseDayHolds, "TOPIC", topic, "GROUP", group),

@@ -21,8 +21,8 @@ import (
 func FoldEqualsDatabase(topic, prefix string, source Source) props.Property {
 	return props.Property{
 		Name: "fold-equals-database/" + topic,
-		Says: "The fold of " + topic + " below " + prefix +
-			" has for each key what its last published commit did, and as many seats.",
+		Says: "The state that the consumer of " + topic + " stores under " + prefix +
+			" has the last published change of each key, and the matching number of enrollments.",
 		Check:  func(h *model.History) []props.Broken { return checkFold(openChanges(h, topic, source), prefix) },
 		Holds:  props.Fill(foldHolds[source], "TOPIC", topic, "PREFIX/0", prefix+"/0"),
 		Breaks: props.Fill(foldBreaks[source], "TOPIC", topic, "PREFIX/0", prefix+"/0"),

@@ -21,7 +21,7 @@ var slotAlerts = []string{"slot-limit", "slot-unreserved", "slot-lost", "slot-mi
 func SlotAlert(limit int64, within time.Duration) props.Property {
 	return props.Property{
 		Name: "slot-alert/slot",
-		Says: fmt.Sprintf("An operator is called when the replication slot holds back more than "+
+		Says: fmt.Sprintf("An alert is raised when the replication slot holds back more than "+
 			"%d bytes, or is in danger, within %s.", limit, within),
 		Check:  func(h *model.History) []props.Broken { return checkSlot(h, limit, within) },
 		Holds:  props.Fill(slotHolds, "OVER", fmt.Sprint(limit+1), "LATE", late(within)),

@@ -20,7 +20,7 @@ import (
 func RangesTouch(topic, prefix string) props.Property {
 	return props.Property{
 		Name: "ranges-touch/" + prefix,
-		Says: "The ranges of " + topic + " that the batches of the tile " + prefix +
+		Says: "The ranges of " + topic + " that the batches of the job " + prefix +
 			" read have no gaps and no overlaps.",
 		Check:  func(h *model.History) []props.Broken { return checkTouch(openTile(h, prefix), topic) },
 		Holds:  tileText(touchHolds, topic, prefix),
@@ -106,7 +106,7 @@ func gap(topic string, p model.Part, batch int64, last reached) string {
 func BatchWrittenOnce(prefix string) props.Property {
 	return props.Property{
 		Name: "batch-written-once/" + prefix,
-		Says: "Each batch of the tile " + prefix + " is written to the sink log at most once, " +
+		Says: "Each batch of the job " + prefix + " is written to the sink log at most once, " +
 			"and its plan never changes.",
 		Check:  func(h *model.History) []props.Broken { return checkWrittenOnce(openTile(h, prefix)) },
 		Holds:  tileText(writtenHolds, "t", prefix),
@@ -169,7 +169,7 @@ func checkWrittenOnce(t *tileLog) (f props.Findings) {
 func OneWinner(prefix string) props.Property {
 	return props.Property{
 		Name: "one-winner/" + prefix,
-		Says: "Only one process writes each batch of the tile " + prefix + ", " +
+		Says: "Only one process writes each batch of the job " + prefix + ", " +
 			"and a process that finds the content of another stops writing to its logs.",
 		Check: func(h *model.History) []props.Broken {
 			var f props.Findings

@@ -26,7 +26,7 @@ import (
 func TileExact(topic, prefix string) props.Property {
 	return props.Property{
 		Name: "tile-exact/" + prefix,
-		Says: "Through its sink log the tile " + prefix + " counts each record of " + topic +
+		Says: "Through its sink log the job " + prefix + " counts each record of " + topic +
 			" in the ranges of its batches exactly once.",
 		Check: func(h *model.History) []props.Broken {
 			c := exactCheck{

@@ -22,7 +22,7 @@ import (
 func CompactSafe(prefix string) props.Property {
 	return props.Property{
 		Name: "compact-safe/" + prefix,
-		Says: "The sink log of the tile " + prefix + " loses no file when it is compacted, " +
+		Says: "The sink log of the job " + prefix + " loses no file when it is compacted, " +
 			"and no reader fails or counts less meanwhile.",
 		Check: func(h *model.History) []props.Broken {
 			var f props.Findings
@@ -122,7 +122,7 @@ const lastReader = "last-reader/"
 func ListedOrGarbage(prefix string) props.Property {
 	return props.Property{
 		Name: "listed-or-garbage/" + prefix,
-		Says: "In the end a reader of the tile " + prefix +
+		Says: "In the end a reader of the job " + prefix +
 			" counts the files that the sink log names, and no others.",
 		Check:  func(h *model.History) []props.Broken { return checkListed(h, prefix) },
 		Holds:  tileText(listedHolds, "t", prefix),
