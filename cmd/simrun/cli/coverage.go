@@ -84,7 +84,7 @@ func (p *program) printCoverage(world string, c *Coverage) {
 		}
 		switch {
 		case !s.Known:
-			name += " (histories only)"
+			name += " (only simulated)"
 		case s.Fault:
 			name += " (fault)"
 		}
@@ -94,10 +94,10 @@ func (p *program) printCoverage(world string, c *Coverage) {
 		c.Spec, world, walked, known)))
 	_ = t.Print(p.out, colour, "  ")
 	if len(c.Untold) > 0 {
-		fmt.Fprint(p.out, colour.Faint(screen.Fold("no history tells: "+strings.Join(c.Untold, ", "), "  ")))
+		fmt.Fprint(p.out, colour.Faint(screen.Fold("not visible in a run: "+strings.Join(c.Untold, ", "), "  ")))
 	}
 	if !c.Whole {
-		fmt.Fprint(p.out, colour.Faint(screen.Fold("of the steps that it can take, those of the first "+
+		fmt.Fprint(p.out, colour.Faint(screen.Fold("the list may lack steps: only those of the first "+
 			screen.Thousands(c.States)+" states are known", "  ")))
 	}
 }

@@ -23,8 +23,8 @@ coverage of specification landing by one: 1 of 3 actions
   put                         2,000
   look                        never
   crash (fault)               never
-  put fails (histories only)      1
-  no history tells: leave, rebalance
+  put fails (only simulated)      1
+  not visible in a run: leave, rebalance
 `
 	if diff := cmp.Diff(want, out.String()); diff != "" {
 		t.Errorf("(-want +got)\n%s", diff)

@@ -28,7 +28,7 @@ const (
 // eventsFlag adds the flag --events if a world can take events.
 func (p *program) eventsFlag(c *cobra.Command, path *string) {
 	if p.any(func(w World) bool { return w.WithEvents != nil }) {
-		c.Flags().StringVar(path, "events", "", "JSON Lines: every line is the value of one record")
+		c.Flags().StringVar(path, "events", "", "input file in JSON Lines: each line is the value of one record")
 	}
 }
 

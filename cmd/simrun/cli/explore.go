@@ -19,29 +19,28 @@ func (p *program) exploreCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:     "explore --world NAME... [--faults 1|2] [--verb NAME]...",
 		Example: "--world orders\n--world orders --faults 2 --verb crash",
-		Short:   "Run every schedule of one fault, then of two, and say whether that was all",
-		Long: "Explore runs a world with one workload, that of the seed: without faults;\n" +
-			"then with one fault at each boundary event that this showed; with --faults 2\n" +
-			"then with each pair of faults. It stops at the first broken property.\n" +
+		Short:   "Try every single fault, or every pair of faults, on one input",
+		Long: "Explore is an exhaustive search on the input that --seed generates. It runs a\n" +
+			"world without faults, and then once for each fault at each request and response\n" +
+			"of that run. It stops at the first broken property.\n" +
 			"\n" +
-			"The second fault of a pair stands at an event of the run with the first one,\n" +
-			"after that has struck. So it reaches what the first one brings about, such\n" +
-			"as the life after a crash; every pair that can strike is run, and is run\n" +
-			"once, in the order in which its faults strike. Two faults at one event are\n" +
-			"not tried. Durations and errors are those that run draws from.\n" +
+			"With --faults 2 it also tries every pair. The second fault comes at a later\n" +
+			"request or response of the run with the first fault, so it also hits retries and\n" +
+			"restarts. Each pair runs once. Two faults at the same point are not tried.\n" +
+			"Durations and error codes are those that the command run uses.\n" +
 			"\n" +
-			"One fault takes a minute in small worlds. Two take hours, so bound them:\n" +
-			"--verb crash leaves crashes alone, --limit ends early. With --shard, each machine\n" +
-			"runs a part of the single faults, and the pairs that begin with them.\n" +
+			"Single faults take a minute in small worlds. Pairs take hours, so limit them:\n" +
+			"--verb crash tries only crashes, and --limit ends early. With --shard, each\n" +
+			"machine runs a part of the single faults, and the pairs that begin with them.\n" +
 			"\n" +
-			"Status 0: held, and all schedules were run. 1: a property was broken. 4: held\n" +
-			"as far as it went, because of --limit or Ctrl-C.",
+			"Exit status 0: all schedules ran, and all properties held. 1: a property broke.\n" +
+			"4: nothing broke, but --limit or Ctrl-C ended the search early.",
 		Args: Args(0),
 		RunE: func(c *cobra.Command, _ []string) error { return p.explore(c.Context(), o) },
 	}
 	p.flags(c, &o)
-	Number(c, &o.faults, "faults", 1, 1, sim.MaxExplored, "most faults of a schedule, 1 or 2")
-	Number(c, &o.limit, "limit", 0, 0, maxSchedules, "schedules of each world at most; 0: all")
+	Number(c, &o.faults, "faults", 1, 1, sim.MaxExplored, "maximum faults per run, 1 or 2")
+	Number(c, &o.limit, "limit", 0, 0, maxSchedules, "maximum runs per world; 0: no limit")
 	c.Flags().StringArrayVar(&o.verbs, "verb", nil,
 		"only faults of this kind, may be repeated (default: all; see list faults)")
 	complete(c, "verb", schedule.VerbNames())

@@ -85,7 +85,6 @@ type order struct {
 	lasting   time.Duration // instead of schedules
 	coverage  bool
 	details   bool
-	overview  string // printed instead of the worlds
 
 	faults, limit int
 	verbs         []string
@@ -94,13 +93,13 @@ type order struct {
 // flags adds the flags that run and explore have in common.
 func (p *program) flags(c *cobra.Command, o *order) {
 	f := c.Flags()
-	f.StringArrayVar(&o.worlds, "world", nil, "world to run, may be repeated")
+	f.StringArrayVar(&o.worlds, "world", nil, "world to test, may be repeated (see: list worlds)")
 	if len(p.Mutants) > 0 {
-		f.StringVar(&o.mutant, "mutant", "", "run this wrong program in its world")
+		f.StringVar(&o.mutant, "mutant", "", "test this program with a known bug (see: list mutants)")
 		c.MarkFlagsMutuallyExclusive("world", "mutant")
 	}
-	f.Uint64Var(&o.seed, "seed", 1, "seed of the campaign")
-	f.StringVar(&o.out, "out", "out", "folder for what broke a property")
+	f.Uint64Var(&o.seed, "seed", 1, "seed for the random input and faults")
+	f.StringVar(&o.out, "out", "out", "folder for the files of a failed run")
 	Workers(c, &o.workers)
 	f.Var(shardFlag{&o.shard}, "shard", "run only this part, as in 2/4; the command merge adds up the parts")
 	var worlds, mutants []string

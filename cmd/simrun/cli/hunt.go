@@ -121,15 +121,13 @@ func (p *program) conclude(
 			return err
 		}
 	} else {
-		if fmt.Fprint(p.out, o.overview); o.overview == "" {
-			p.printWorlds(lines)
-		}
+		p.printWorlds(lines)
 		for _, line := range shown {
 			fmt.Fprintln(p.out, line)
 		}
 		for _, r := range lines {
 			if r.Table != nil && r.Property == "" && o.tables {
-				fmt.Fprintf(p.out, "\n%s, %s", r.fullName(), r.Table)
+				fmt.Fprintf(p.out, "\n%s: the result of each fault (column) at each write (row)\n%s", r.fullName(), r.Table)
 			}
 			if r.Coverage != nil {
 				p.printCoverage(r.Name, r.Coverage)

@@ -25,10 +25,10 @@ func (p *program) judgeCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:     "judge HISTORY [--world NAME]",
 		Example: "out/orders-1.history.jsonl\nout/orders-1.history.jsonl --world orders",
-		Short:   "Judge a saved history again by the properties of a world",
-		Long: "Judge reads a history, from simulation, live mode or elsewhere, and judges\n" +
-			"it by the properties of a world. Without --world it takes the world of the\n" +
-			"schedule beside it. A history that sim.CheckHop saved needs none.",
+		Short:   "Check the properties of a saved history, without running anything",
+		Long: "Judge reads a history, from a simulation, from real servers or from elsewhere,\n" +
+			"and checks the properties of a world on it. Without --world, it uses the world of\n" +
+			"the schedule file beside it. A history that sim.CheckHop saved needs no world.",
 		Args: Args(1),
 		RunE: func(_ *cobra.Command, args []string) error {
 			w, page, err := p.examine(args[0], world)
@@ -51,7 +51,7 @@ func (p *program) judgeCommand() *cobra.Command {
 			return exit.With(statusOf(r.Verdict), nil)
 		},
 	}
-	c.Flags().StringVar(&world, "world", "", "world whose properties to judge by")
+	c.Flags().StringVar(&world, "world", "", "world whose properties to check")
 	return c
 }
 
@@ -60,11 +60,11 @@ func (p *program) reportCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:     "report HISTORY [-o OUT]",
 		Example: "out/orders-1.history.jsonl\nout/orders-1.history.jsonl -o review.mmd",
-		Short:   "Draw a history",
-		Long: "Report draws a history: as a page that shows what became of each record\n" +
-			"(OUT.html), or its important part as a Mermaid sequence diagram (OUT.mmd) or, also\n" +
-			"without OUT, as text. It is judged by the properties of --world or of the world in\n" +
-			"the schedule beside the history.",
+		Short:   "Show a saved history as an HTML timeline, a sequence diagram or text",
+		Long: "Report shows a history. OUT.html is a timeline of each record. OUT.mmd is a\n" +
+			"Mermaid sequence diagram of the important events. Without -o, it prints text.\n" +
+			"It checks the properties of --world, or of the world in the schedule file beside\n" +
+			"the history.",
 		Args: Args(1),
 		RunE: func(_ *cobra.Command, args []string) error {
 			w, page, err := p.examine(args[0], world)
@@ -88,7 +88,7 @@ func (p *program) reportCommand() *cobra.Command {
 		},
 	}
 	c.Flags().StringVarP(&out, "out", "o", "", "file to write (default: standard output)")
-	c.Flags().StringVar(&world, "world", "", "world whose properties to judge by")
+	c.Flags().StringVar(&world, "world", "", "world whose properties to check")
 	return c
 }
 
@@ -207,7 +207,7 @@ func (p *program) writeJudged(to io.Writer, w sim.World, page draw.Page, r *Resu
 	if r.Story != nil {
 		fmt.Fprintf(to, "\n%s", r.Story.Text(screen.Width()))
 	} else if len(page.Broken) > 0 {
-		fmt.Fprintf(to, "\nhistory (> marks the witnesses):\n%s", sim.Excerpt(page.History, page.Broken))
+		fmt.Fprintf(to, "\nhistory (> marks the events that show the failure):\n%s", sim.Excerpt(page.History, page.Broken))
 	}
 	if r.Says != "" {
 		fmt.Fprintln(to, colour.Doubt(r.Says))

@@ -89,7 +89,7 @@ func (p *program) listCommand() *cobra.Command {
 	}
 	return &cobra.Command{
 		Use:       "list [" + strings.Join(words, "|") + "]",
-		Short:     "List what there is",
+		Short:     "List the " + strings.Join(words, ", "),
 		ValidArgs: words,
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) > 1 || len(args) == 1 && !slices.Contains(words, args[0]) {
@@ -133,7 +133,7 @@ func (p *program) printItems(all []Item) error {
 		default:
 			text += "\n" + colour.Faint(screen.FoldList(strings.Split(item.Where, ", "), "      "))
 		}
-		for _, says := range []string{item.Says, item.More} {
+		for _, says := range strings.Split(item.Says+"\n"+item.More, "\n") {
 			if says != "" {
 				text += screen.Fold(says, "      ")
 			}

@@ -22,11 +22,11 @@ func (p *program) mergeCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:     "merge RESULTS...",
 		Example: "shard-*.jsonl",
-		Short:   "Add up the results of shards",
+		Short:   "Combine the results of a test that was split with --shard",
 		Long: "Merge reads what run or explore printed with --shard and --json on each machine,\n" +
 			"or the folders that go test and live exec wrote for their shards,\n" +
 			"and gives one verdict. If a shard is missing or ended early, that is never \"held\".\n" +
-			"A shard that is given twice, or belongs to another campaign, is an error.",
+			"A shard that is given twice, or belongs to another test, is an error.",
 		RunE: func(_ *cobra.Command, files []string) error { return p.merge(files) },
 	}
 }

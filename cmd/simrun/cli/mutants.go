@@ -36,14 +36,14 @@ func (p *program) mutantsCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:     "mutants [NAME]...",
 		Example: "auto-commit\n--schedules 300",
-		Short:   "Run known-bad programs: each must be caught by its property",
-		Long: "Mutants runs each wrong program under schedules of faults until the property\n" +
-			"breaks that must catch it. One that is not caught is a failure.",
+		Short:   "Test programs with known bugs (mutants): each bug must be found",
+		Long: "A mutant is a program with a known bug. This command injects faults into each\n" +
+			"mutant until the expected property breaks. It fails if a bug is not found.",
 		RunE: func(c *cobra.Command, args []string) error { return p.mutants(c.Context(), o, args) },
 	}
-	Number(c, &o.schedules, "schedules", 1500, 1, maxSchedules, "schedules for each, at most")
-	Number(c, &o.seeds, "seeds", 1, 1, 1000, "campaigns for each, from --seed on (deprecated: raise --schedules)")
-	c.Flags().Uint64Var(&o.seed, "seed", 1, "seed of the campaigns")
+	Number(c, &o.schedules, "schedules", 1500, 1, maxSchedules, "maximum runs per mutant")
+	Number(c, &o.seeds, "seeds", 1, 1, 1000, "seeds per mutant, from --seed on (deprecated: raise --schedules)")
+	c.Flags().Uint64Var(&o.seed, "seed", 1, "seed for the random input and faults")
 	c.Flags().StringVar(&o.out, "out", "", "folder to save the shrunk schedules in (default: not saved)")
 	Workers(c, &o.workers)
 	return c
@@ -158,5 +158,5 @@ func (p *program) printMutants(all []*MutantResult) {
 		t.Row(below, row...)
 	}
 	_ = t.Print(p.out, colour, "")
-	fmt.Fprint(p.out, colour.Faint("\nschedule: that broke the property; faults: of that, shrunk\n")+missed)
+	fmt.Fprint(p.out, colour.Faint("\nschedule: the run that found the bug; faults: those left after shrinking\n")+missed)
 }

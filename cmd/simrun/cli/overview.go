@@ -3,7 +3,6 @@ package cli
 import (
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 
 	"github.com/hopcheck/hopcheck/cmd/simrun/pool"
@@ -22,11 +21,11 @@ type Guarantee struct {
 	Copies func(*model.History) map[string]int
 }
 
-// refutation is a crash that breaks a stronger claim. If none does, witness is empty.
+// refutation is a crash that breaks a stronger claim. If none does, duplicates is 0.
 type refutation struct {
-	crash   schedule.Fault
-	witness string
-	tried   int
+	crash      schedule.Fault
+	duplicates int
+	tried      int
 }
 
 // wantsOverview reports whether the flags ask for nothing that only the details have.
@@ -39,16 +38,18 @@ func allHeld(all []*subject) bool {
 	return !slices.ContainsFunc(all, func(s *subject) bool { return s.result(false).Verdict != held })
 }
 
-// overview returns the text for a campaign in which every world has held.
+// overview returns the text for a campaign in which every world has held. It has no times, so a seed always gives the same.
 func (p *program) overview(ctx context.Context, seed uint64, all []*subject) (string, error) {
 	workforce, err := pool.New(1)
 	if err != nil {
 		return "", err
 	}
 	byHop := make(map[string][]*WorldResult)
+	var results []*WorldResult
 	for _, s := range all {
 		w, _ := p.world(s.World) // it was found before
-		byHop[w.Hop] = append(byHop[w.Hop], s.result(false))
+		r := s.result(false)
+		results, byHop[w.Hop] = append(results, r), append(byHop[w.Hop], r)
 	}
 	colour, text := screen.Colours(p.out), ""
 	for _, g := range p.Overview {
@@ -60,15 +61,33 @@ func (p *program) overview(ctx context.Context, seed uint64, all []*subject) (st
 		if err != nil {
 			return "", fmt.Errorf("looking for a crash in world %s: %w", g.World, err)
 		}
-		text += colour.Head("hop "+w.Hop+", "+g.Program) + "\n"
-		text += fmt.Sprintf("  %s  %s (%s)\n", colour.Verdict(held), g.Holds, screen.Plural(summary("", byHop[w.Hop]).Schedules, "schedule"))
-		if r.witness == "" {
-			text += fmt.Sprintf("  ?     %s: not broken by %s\n", g.Stronger, screen.Plural(r.tried, "crash"))
-		} else {
-			text += fmt.Sprintf("  %s    %s: %s\n        %s\n", colour.Doubt("no"), g.Stronger, r.witness, colour.Faint(r.crash.String()))
-		}
+		text += fmt.Sprintf("%s\n  %s in %s: %s\n  %s\n", colour.Head("hop "+w.Hop+", "+g.Program),
+			colour.Verdict(held), screen.Plural(summary("", byHop[w.Hop]).Schedules, "run"), g.Holds, r.text(colour, g.Stronger))
 	}
-	return text, nil
+	total := summary("", results)
+	runs := screen.Plural(total.Schedules, "simulated run")
+	if together := summary("", byHop[allHops]).Schedules; together > 0 {
+		runs += " (" + screen.Thousands(together) + " across hops)"
+	}
+	return text + fmt.Sprintf("\nAll %s: %s, %s, %s, seed %d.\nNext: %s\n", colour.Verdict(held), runs,
+		screen.Plural(total.Struck, "fault"), screen.Plural(total.Kills, "kill"), seed, p.nextStep()), nil
+}
+
+// allHops is the Hop of a world that has them all.
+const allHops = "all"
+
+func (p *program) nextStep() string {
+	if p.isSimrun() {
+		return "`simrun run --mutant commit-first` finds a bug; `simrun help` has more."
+	}
+	return "`" + p.name + " run` tries every fault at every write; --details shows each world."
+}
+
+func (r refutation) text(colour screen.Palette, claim string) string {
+	if r.duplicates == 0 {
+		return fmt.Sprintf("%s is not guaranteed, but %s left no duplicate", claim, screen.Plural(r.tried, "kill"))
+	}
+	return fmt.Sprintf("%s %s: a kill after %s left %s", colour.Doubt("not"), claim, r.crash.At.Op, screen.Plural(r.duplicates, "duplicate"))
 }
 
 // refute kills the process after each of its writes and commits, the early ones first, until that breaks Stronger.
@@ -93,21 +112,17 @@ func (g Guarantee) refute(ctx context.Context, workforce *pool.Pool, seed uint64
 			return r, fmt.Errorf("%s breaks its guarantee: %s", r.crash, broken[0].Witness)
 		}
 		r.tried++
-		if r.witness = surplus(usual, g.Copies(crashed.Result.History)); r.witness != "" {
+		if r.duplicates = surplus(usual, g.Copies(crashed.Result.History)); r.duplicates > 0 {
 			break
 		}
 	}
 	return r, nil
 }
 
-// surplus describes a thing that has more copies than usual, or returns "".
-func surplus(usual, now map[string]int) string {
-	names := slices.Sorted(maps.Keys(usual))
-	slices.SortStableFunc(names, func(a, b string) int { return usual[a] - usual[b] }) // "2, not 1" is the clearest
-	for _, name := range names {
-		if now[name] > usual[name] {
-			return fmt.Sprintf("%d %s, not %d", now[name], name, usual[name])
-		}
+// surplus returns how many more copies there are than usual.
+func surplus(usual, now map[string]int) (n int) {
+	for name, copies := range usual {
+		n += max(0, now[name]-copies)
 	}
-	return ""
+	return n
 }

@@ -33,17 +33,16 @@ func (p *program) replayCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:     "replay SCHEDULE",
 		Example: "out/orders-1.schedule\nout/orders-1.schedule --out again",
-		Short:   "Run a schedule file and say whether it is the recorded execution",
-		Long: "Replay runs a schedule file in a new process, says whether the execution is\n" +
-			"the recorded one or where it first differs from the history beside the file,\n" +
-			"and gives the verdict of what ran now.",
+		Short:   "Repeat a saved run from its schedule file",
+		Long: "Replay runs a schedule file again, and checks the properties. It also says\n" +
+			"whether the run is identical to the saved one. If not, and the saved history is\n" +
+			"beside the file, it shows the first difference.",
 		Args: Args(1),
 		RunE: func(c *cobra.Command, args []string) error {
 			return p.replay(c.Context(), args[0], events, out, often)
 		},
 	}
-	c.Flags().StringVar(&out, "out", "", "folder to save what ran now in: the schedule with "+
-		"its history and page")
+	c.Flags().StringVar(&out, "out", "", "folder for the schedule, history and HTML timeline of this replay")
 	often.flags(c)
 	p.eventsFlag(c, &events)
 	return c
@@ -111,7 +110,7 @@ func (p *program) replay(ctx context.Context, path, events, out string, often re
 		fmt.Fprint(p.out, firstDifference(recorded, h))
 	}
 	if len(l.Unfired) > 0 {
-		fmt.Fprintln(p.out, "faults whose place never came:")
+		fmt.Fprintln(p.out, "faults that were not injected, because the run did not reach them:")
 		for _, f := range one.Result.Unfired {
 			fmt.Fprintf(p.out, "    %s\n", f)
 		}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/cmd/simrun/pool"
 )
 
@@ -19,8 +20,8 @@ const tourSchedules = 1500
 func (p *program) runs(c *cobra.Command, schedules int, labs []Lab, overview bool) *cobra.Command {
 	o := order{conform: true}
 	p.flags(c, &o)
-	Number(c, &o.schedules, "schedules", schedules, 1, maxSchedules, "schedules of each world; without this flag, more if its table needs them")
-	c.Flags().BoolVar(&o.keepGoing, "keep-going", false, "fill the table even after a failure")
+	Number(c, &o.schedules, "schedules", schedules, 1, maxSchedules, "runs per world; without this flag, more if the fault table needs them")
+	c.Flags().BoolVar(&o.keepGoing, "keep-going", false, "complete the fault table even after a failure")
 	c.Flags().DurationVar(&o.lasting, "for", 0, "run for this long instead of a number of schedules")
 	c.MarkFlagsMutuallyExclusive("schedules", "for")
 	if overview {
@@ -29,9 +30,9 @@ func (p *program) runs(c *cobra.Command, schedules int, labs []Lab, overview boo
 	p.eventsFlag(c, &o.events)
 	if p.any(func(w World) bool { return w.Walked != nil }) {
 		c.Flags().BoolVar(&o.conform, "conform", true,
-			"judge whether histories are behaviours of the specification")
+			"also check each run against the program's specification")
 		c.Flags().BoolVar(&o.coverage, "coverage", false,
-			"print how often histories take each step of the specification, and which never")
+			"print how often the runs took each step of the specification")
 	}
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		o.longer, o.tables = !c.Flags().Changed("schedules"), c.HasParent() || len(o.worlds) > 0 || len(p.Worlds) == 1
@@ -44,12 +45,12 @@ func (p *program) runCommand() *cobra.Command {
 	return p.runs(&cobra.Command{
 		Use:     "run [--world NAME]... [--schedules N | --for 30s]",
 		Example: "--world orders --for 1m\n--seed 7 --schedules 1000",
-		Short:   "Aim each fault at each write, then draw; stop at the first broken property of each world",
-		Long: "Run tests every world, or those that --world names. First each kind of write meets\n" +
-			"each kind of fault, which fills a table. Then it draws schedules at random,\n" +
-			"and runs them until a property of the world breaks. It shrinks that schedule,\n" +
-			"replays it, saves it with its history and a drawing, and prints what broke\n" +
-			"and how to see it again.",
+		Short:   "Try each fault at each write, then random faults, until a property breaks",
+		Long: "Run tests every world, or those that --world names. First it injects each kind\n" +
+			"of fault at each kind of write, and prints the results as the fault table. Then\n" +
+			"it runs random schedules. If a property breaks, it shrinks the schedule to the\n" +
+			"faults that matter, saves it with its history and an HTML timeline, and prints\n" +
+			"the command that replays it.",
 		Args: Args(0),
 	}, 200, nil, false)
 }
@@ -68,9 +69,10 @@ func (p *program) run(ctx context.Context, o order, labs []Lab) error {
 	}
 	err = p.hunt(ctx, o.workers, campaign, all)
 	if err == nil && ctx.Err() == nil && p.wantsOverview(o) && allHeld(all) {
-		if o.overview, err = p.overview(ctx, o.seed, all); err == nil {
-			more := "more: --details shows each world; `" + p.name + " run` tries every fault at every write"
-			return p.conclude(ctx, o, all, began, nil, []string{more})
+		var text string
+		if text, err = p.overview(ctx, o.seed, all); err == nil {
+			_, err = fmt.Fprint(p.out, text)
+			return exit.Failed(err)
 		} else if ctx.Err() != nil {
 			err = nil
 		}
@@ -80,7 +82,7 @@ func (p *program) run(ctx context.Context, o order, labs []Lab) error {
 		seen, err = p.labs(ctx, labs)
 	}
 	if campaign.Brief && o.lasting <= 0 {
-		seen = append(seen, "\nthis is a first look: `"+p.name+" run` tries every fault at every write, and prints the tables")
+		seen = append(seen, "\nthis is a first look: `"+p.name+" run` tries every fault at every write, and prints the results")
 	}
 	return p.conclude(ctx, o, all, began, err, seen)
 }
@@ -100,7 +102,7 @@ func (p *program) labs(ctx context.Context, labs []Lab) ([]string, error) {
 		}
 		lines, shown := l.Show(r.Result.History)
 		if all = append(all, lines...); !shown {
-			err = errors.Join(err, fmt.Errorf("%s does not show what it is for", name))
+			err = errors.Join(err, fmt.Errorf("%s does not show the behaviour that it should demonstrate", name))
 		}
 	}
 	if len(all) > 0 {

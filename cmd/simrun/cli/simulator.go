@@ -135,22 +135,35 @@ type program struct {
 	json     bool
 }
 
+// isSimrun is false for a user's own simulator.
+func (p *program) isSimrun() bool { return p.name == "simrun" }
+
+// terms explains the words that all commands use.
+const terms = `
+
+Terms:
+  world      a test setup: programs, topics, input and properties
+  property   a condition that every run must meet, such as "no record is lost"
+  schedule   the seed and the faults of one run; it repeats that run exactly
+  history    the log of all requests, responses and faults of one run`
+
 func (p *program) root() *cobra.Command {
 	root := &cobra.Command{
 		Use:     p.name,
 		Example: "--for 5m\nreplay out/orders-1.schedule",
-		Short:   "Crash Kafka programs in virtual time and judge what comes of it",
-		Long: "This program runs worlds of Kafka programs in virtual time, kills the programs\n" +
-			"where they touch the outside, and judges what comes of it. Without a command\n" +
-			"it runs a short campaign of every world.",
+		Short:   "Test Kafka programs under simulated crashes and faults",
+		Long: "This program simulates Kafka programs, injects crashes and other faults, and\n" +
+			"checks their guarantees. Without a command, it tests every world briefly.",
 	}
-	if p.name == "simrun" { // and not a user's simulator
+	if p.isSimrun() {
 		root.Example = "init\ntest -v\nrun --mutant dlq-error-ignored"
 		root.Long = "To test your own Go program, run `simrun init` in its folder, and then `go test`.\n" +
 			"Without a command, simrun simulates five example programs under crashes and\n" +
-			"faults, and prints what each guarantees. Most commands work on these examples."
+			"faults, and prints what each guarantees. Most commands work on these examples.\n" +
+			"`simrun help docs` lists the pages of the manual."
 	}
-	root.PersistentFlags().BoolVar(&p.json, "json", false, "print one JSON object a line")
+	root.Long += terms
+	root.PersistentFlags().BoolVar(&p.json, "json", false, "print one JSON object per line")
 	each := max(1, tourSchedules/max(1, len(p.Worlds))/pool.BatchSize) * pool.BatchSize
 	p.runs(root, each, p.Labs, len(p.Overview) > 0)
 	root.AddCommand(p.runCommand(), p.exploreCommand(), p.replayCommand(), p.judgeCommand(),

@@ -17,7 +17,7 @@ const indent = "     "
 func (p *program) printWorlds(all []*WorldResult) {
 	colour := screen.Colours(p.out)
 	t := screen.Table{Head: []string{
-		"hop>", "world", "schedules>", "one fault>", "two faults>", "kills>", "faults>", "broken>", "virtual>",
+		"hop>", "world", "schedules>", "one fault>", "two faults>", "kills>", "faults>", "broken>", "simulated>",
 		"verdict",
 	}}
 	for _, r := range all {
@@ -35,7 +35,7 @@ func (p *program) printWorlds(all []*WorldResult) {
 				row[4] = share(x.Two, x.TwoOf)
 			}
 		}
-		t.Row(r.below(colour, w.Claim), row...)
+		t.Row(r.below(colour, w), row...)
 	}
 	_ = t.Print(p.out, colour, "")
 	// After a failure, only that is of interest.
@@ -65,16 +65,13 @@ func share(n, of int) string {
 }
 
 // below returns the text below a world's row: its claim, the evidence, what broke, how much was explored.
-func (r *WorldResult) below(colour screen.Palette, claim string) string {
+func (r *WorldResult) below(colour screen.Palette, w World) string {
 	text := ""
-	if claim != "" && r.Mutant == "" && r.Explored == nil {
-		text += colour.Faint(screen.Fold(claim, indent))
+	if w.Claim != "" && r.Mutant == "" && r.Explored == nil {
+		text += colour.Faint(screen.Fold("guarantee: "+w.Claim, indent))
 	}
-	if len(r.Evidence) > 0 {
-		text += colour.Faint(screen.FoldList(counted(r.Evidence), indent))
-	}
-	for _, name := range slices.Sorted(maps.Keys(r.Measured)) {
-		text += colour.Faint(screen.Fold(name+": "+r.Measured[name], indent))
+	if r.Property == "" && r.Mutant == "" {
+		text += colour.Faint(r.counted(w) + r.notGuaranteed())
 	}
 	if r.Property != "" {
 		text += colour.Bad(screen.Fold("broken: "+r.Property+" by schedule "+screen.Thousands(r.Nth), indent))
@@ -93,13 +90,13 @@ func (r *WorldResult) below(colour screen.Palette, claim string) string {
 	switch {
 	case x.Exhausted:
 		most := screen.Plural(x.Bound, "fault")
-		text += colour.Faint(screen.Fold("exhausted: every schedule of up to "+most+", "+what, indent))
+		text += colour.Faint(screen.Fold("exhausted: ran every schedule with up to "+most+", "+what, indent))
 	case r.Property == "":
 		text += colour.Doubt(screen.Fold("not exhausted, faults "+what+": "+r.Says, indent))
 	}
 	if x.Idle > 0 {
 		text += colour.Faint(screen.Fold(screen.Plural(x.Idle, "schedule")+
-			" had a fault whose event did not come", indent))
+			" did not reach the point of a fault", indent))
 	}
 	if len(x.Unseen) > 0 && r.Property == "" {
 		text += colour.Faint(screen.Fold("never seen: "+strings.Join(x.Unseen, ", "), indent))
@@ -107,13 +104,33 @@ func (r *WorldResult) below(colour screen.Palette, claim string) string {
 	return text
 }
 
-// counted lists counts by name.
-func counted(counts map[string]int) []string {
-	var all []string
-	for _, name := range slices.Sorted(maps.Keys(counts)) {
-		all = append(all, name+" "+screen.Thousands(counts[name]))
+// counted lists the evidence, in the words of the world.
+func (r *WorldResult) counted(w World) string {
+	if len(r.Evidence) == 0 {
+		return ""
 	}
-	return all
+	says := make(map[string]string)
+	for _, e := range w.Evidence {
+		says[e.Name] = e.Says
+	}
+	var all []string
+	for _, name := range slices.Sorted(maps.Keys(r.Evidence)) {
+		all = append(all, screen.Thousands(r.Evidence[name])+" "+cmp.Or(says[name], name))
+	}
+	all[0] = "in all runs: " + all[0]
+	return screen.FoldList(all, indent)
+}
+
+// notGuaranteed lists the properties that may break, each with an example if it did.
+func (r *WorldResult) notGuaranteed() (text string) {
+	for _, name := range slices.Sorted(maps.Keys(r.Measured)) {
+		result := "It held in these runs."
+		if example, broke := strings.CutPrefix(r.Measured[name], "no: "); broke {
+			result = "Counterexample: " + example
+		}
+		text += screen.Fold("not guaranteed: "+name+". "+result, indent)
+	}
+	return text
 }
 
 // shownHits is how many boundary events are listed by name.
@@ -142,7 +159,7 @@ func hits(all []*WorldResult) string {
 	if len(items) == 0 {
 		items = []string{"none"}
 	}
-	text := screen.Plural(sum(at), "crash") + " at these boundary events:\n" + screen.FoldList(items, "  ")
+	text := screen.Plural(sum(at), "crash") + " just before or after:\n" + screen.FoldList(items, "  ")
 	slices.Sort(never)
 	never = slices.DeleteFunc(slices.Compact(never), func(event string) bool { return at[event] > 0 })
 	if len(never) > 0 {
@@ -153,6 +170,6 @@ func hits(all []*WorldResult) string {
 
 // totals returns a summary as text.
 func (p *program) totals(r *WorldResult) string {
-	return fmt.Sprintf("%s: %s, %s, %s virtual", screen.Colours(p.out).Verdict(r.Verdict),
+	return fmt.Sprintf("%s: %s, %s, %s simulated", screen.Colours(p.out).Verdict(r.Verdict),
 		screen.Plural(r.Schedules, "schedule"), screen.Plural(r.Kills, "kill"), screen.Span(float64(r.VirtualS)))
 }

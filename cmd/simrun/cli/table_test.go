@@ -6,6 +6,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
 )
 
@@ -16,28 +17,32 @@ func TestWorldTable(t *testing.T) {
 			KilledAt: map[string]int{"before request Produce": 20, "after request Produce": 10,
 				"after reply Metadata": 1},
 			Never:    []string{"reply Produce"},
-			Evidence: map[string]int{"copies": 12345},
+			Evidence: map[string]int{"copies": 12345, "ids": 2},
+			Measured: map[string]string{"once": "no: a is there twice", "order": held},
 		},
 		{
 			Result: Result{Name: "elsewhere", Mutant: "wrong", Verdict: broken, Property: "no-loss/x", Schedules: 7,
-				VirtualS: 61}, Nth: 7,
+				VirtualS: 61}, Nth: 7, Evidence: map[string]int{"ids": 0},
 		},
 		{Result: Result{Name: "third", Verdict: undecided, Schedules: 3, Says: "never seen in 3 schedules: crash/any"}},
 	}
 	var out bytes.Buffer
 	player := World{World: sim.World{Name: "player"}, Hop: "1", Claim: "at-least-once per event id"}
+	player.Evidence = []props.Evidence{{Name: "ids", Says: "event IDs"}}
 	p := &program{Simulator: &Simulator{Worlds: []World{player}}, out: &out}
 	p.printWorlds(lines)
 	out.WriteString(hits(lines))
-	want := `hop  world              schedules  kills  faults  broken  virtual  verdict
-  1  player                 1,200     31      90       0    3h12m  held
-     at-least-once per event id
-     copies 12,345
-     elsewhere (wrong)          7      0       0       1    1m01s  broken
+	want := `hop  world              schedules  kills  faults  broken  simulated  verdict
+  1  player                 1,200     31      90       0      3h12m  held
+     guarantee: at-least-once per event id
+     in all runs: 12,345 copies, 2 event IDs
+     not guaranteed: once. Counterexample: a is there twice
+     not guaranteed: order. It held in these runs.
+     elsewhere (wrong)          7      0       0       1      1m01s  broken
      broken: no-loss/x by schedule 7
-     third                      3      0       0       0       0s  undecided
+     third                      3      0       0       0         0s  undecided
 undecided: world third: never seen in 3 schedules: crash/any
-31 crashes at these boundary events:
+31 crashes just before or after:
   request Produce 30, reply Metadata 1
 no crash at:
   reply Produce
@@ -65,7 +70,7 @@ S1    commit-first  landing  no-loss            8       1
 A12   m             player   NOT CAUGHT         -       -
 A13   n             player   undecided          -       -
 
-schedule: that broke the property; faults: of that, shrunk
+schedule: the run that found the bug; faults: those left after shrinking
 not caught: m should break p/y, and 1,500 schedules did not
 `
 	if diff := cmp.Diff(want, out.String()); diff != "" {

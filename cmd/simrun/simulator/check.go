@@ -57,13 +57,13 @@ func checkCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:     "check [SPEC]... [--bug NAME | --bugs] [--set NAME=N]...",
 		Example: "landing\nlanding --bug commit-first",
-		Short:   "Explore the abstract specifications; show the shortest counterexample",
-		Long: "Check explores every state that a specification can reach within its bounds, and\n" +
-			"says whether its properties hold there. With a bug it must find one that breaks,\n" +
-			"and prints the shortest way to it. `simrun list specs` shows what there is\n" +
-			"and what --set can change.\n" +
-			"--lift makes a schedule of the counterexample and runs it, and what is around\n" +
-			"it, on the mutant that makes the same mistake.",
+		Short:   "Model-check the specifications, and print the shortest counterexample",
+		Long: "A specification is a small state machine that models a program. Check visits\n" +
+			"every state that it can reach within its bounds, and checks its properties.\n" +
+			"With --bug, a property must break, and check prints the shortest steps to that.\n" +
+			"`simrun list specs` shows the specifications, their bugs and their parameters.\n" +
+			"--lift turns the counterexample into a schedule, and runs it and similar ones on\n" +
+			"the Go program that has the same bug.",
 		RunE: func(c *cobra.Command, args []string) error {
 			if exact {
 				k.options.Engine = check.Exact
@@ -72,15 +72,15 @@ func checkCommand() *cobra.Command {
 		},
 	}
 	f := c.Flags()
-	f.StringVar(&k.bug, "bug", "", "give the specification this mistake")
-	f.BoolVar(&k.bugs, "bugs", false, "also check every mistake: each must break a property")
+	f.StringVar(&k.bug, "bug", "", "add this known bug to the specification")
+	f.BoolVar(&k.bugs, "bugs", false, "also check every known bug: each must break a property")
 	f.Var(&k.set, "set", "set a parameter, as in records=6; may be repeated")
 	f.BoolVar(&k.small, "small", false, "small bounds: a second or so each")
-	f.BoolVar(&exact, "exact", false, "keep whole states, not fingerprints")
+	f.BoolVar(&exact, "exact", false, "store whole states instead of their hashes")
 	f.IntVar(&k.options.Workers, "workers", runtime.NumCPU(), "goroutines of one search")
-	f.IntVar(&k.memory, "memory", check.DefaultMemory>>20, "MiB that one search may hold")
+	f.IntVar(&k.memory, "memory", check.DefaultMemory>>20, "memory limit of one search, in MiB")
 	f.DurationVar(&k.lasting, "for", 0, "give up on a search after this long")
-	f.BoolVar(&k.lift, "lift", false, "run the counterexample of a bug on the mutant that has it")
+	f.BoolVar(&k.lift, "lift", false, "reproduce the counterexample on the Go program with the same bug")
 	k.deprecatedFlags(c)
 	return c
 }
@@ -252,7 +252,7 @@ func (k checking) text(colour screen.Palette, all []checked) string {
 	}
 	var b strings.Builder
 	t := screen.Table{Head: []string{
-		"specification", "bug", "states>", "transitions>", "depth>", "steps>", "s>", "states/s>", "verdict",
+		"specification", "bug", "states>", "transitions>", "depth>", "steps>", "seconds>", "states/s>", "verdict",
 	}}
 	below := ""
 	for _, r := range all {
@@ -266,7 +266,7 @@ func (k checking) text(colour screen.Palette, all []checked) string {
 		t.Row("", r.Spec, r.Bug, screen.Thousands(int(r.States)), screen.Thousands(int(r.Transitions)),
 			fmt.Sprint(r.Depth), steps, fmt.Sprintf("%.1f", r.Seconds), screen.Thousands(int(r.Rate)), verdict)
 		if r.Collision > 1e-6 && r.Verdict == held {
-			below += fmt.Sprintf("%s: two states were taken for one with a probability of %.1g\n",
+			below += fmt.Sprintf("%s: a hash collision hid a state with a probability of %.1g\n",
 				r.Spec, r.Collision)
 		}
 		if !k.bugs || r.Bug == "" || len(all) <= 2 { // else the table is enough
@@ -313,7 +313,7 @@ func counterexample(colour screen.Palette, r specs.Report) string {
 		text += "    " + line + "\n"
 	}
 	if r.LiftedEnd != "" {
-		text += fmt.Sprintf("  and, if it passes:\n    %s\n", r.LiftedEnd)
+		text += fmt.Sprintf("  and, if later steps repair the damage:\n    %s\n", r.LiftedEnd)
 	}
 	return text
 }

@@ -69,7 +69,7 @@ func liftOne(ctx context.Context, r specs.Report) (*lift, error) {
 		l.Verdict, l.Why = noMutant, "no program in sim/mutants makes this mistake"
 		return l, nil
 	case !r.Liftable:
-		l.Verdict, l.Why = notLiftable, "nothing says how steps of "+r.Spec+" are faults of a world"
+		l.Verdict, l.Why = notLiftable, "the steps of "+r.Spec+" have no translation into faults"
 		return l, nil
 	}
 	m, err := mutants.Named(r.Mutant)
@@ -98,8 +98,8 @@ func (l *lift) search(ctx context.Context, around []schedule.Schedule) error {
 	}
 	l.Of, l.Tries, l.Idle = len(around), t.Runs, t.Idle
 	if l.witness(&t.Last) == "" {
-		l.Why = fmt.Sprintf("the property held under the lifted schedule and %s around it; "+
-			"%d of them named an event that never came", screen.Plural(l.Tries-1, "other"), l.Idle)
+		l.Why = fmt.Sprintf("the property held under the counterexample's schedule and %s like it; "+
+			"%d of them did not reach a fault", screen.Plural(l.Tries-1, "other"), l.Idle)
 		return nil
 	}
 	found := around[t.Runs-1]
@@ -167,9 +167,9 @@ func (l *lift) text(colour screen.Palette, r specs.Report) string {
 	if len(l.Also) > 0 {
 		text += screen.Fold("also broken: "+strings.Join(l.Also, ", "), "  ")
 	}
-	return text + screen.Fold(fmt.Sprintf("try %d of at most %d around the lifted schedule (%d named an "+
-		"event that never came); the property under the same schedule with the right program: %s; with the "+
-		"mutant and no faults: %s", l.Tries, l.Of, l.Idle, l.Right, l.Plain), "  ")
+	return text + screen.Fold(fmt.Sprintf("try %d of at most %d variants of the counterexample (%d did not "+
+		"reach a fault). The correct program under the same schedule: %s. The "+
+		"mutant without faults: %s", l.Tries, l.Of, l.Idle, l.Right, l.Plain), "  ")
 }
 
 // A lifted schedule counts events as the specification does, which has one partition and few records. A world has

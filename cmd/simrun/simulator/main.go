@@ -63,12 +63,12 @@ func steps(e worlds.Entry) (*cli.Coverage, error) {
 func listSpecs() []cli.Item {
 	var all []cli.Item
 	for _, e := range specs.All() {
-		more := strings.Join(e.Properties, " ")
+		more := strings.Join(e.Properties, "\n")
 		for _, set := range e.Params {
-			more += fmt.Sprintf(" --set %s=%d (%s).", set.Name, set.Default, set.Says)
+			more += fmt.Sprintf("\n--set %s=%d (%s).", set.Name, set.Default, set.Says)
 		}
 		for _, b := range e.Bugs {
-			more += fmt.Sprintf(" --bug %s: %s.", b.Name, b.Says)
+			more += fmt.Sprintf("\n--bug %s: %s.", b.Name, b.Says)
 		}
 		all = append(all, cli.Item{Kind: "spec", Name: e.Name, Says: e.Says, More: strings.TrimSpace(more)})
 	}
@@ -80,10 +80,10 @@ func eventsCommand() *cobra.Command {
 	var seed uint64
 	c := &cobra.Command{
 		Use:   "events [--lines N] [--seed S]",
-		Short: "Write sample events for --events, as a player's day brings them",
-		Long: "Events writes JSON Lines for --events: progress events with resends,\n" +
-			"values that the contract rejects, text beyond ASCII, and times out of\n" +
-			"order. A seed gives the same lines.",
+		Short: "Generate a sample input file for --events",
+		Long: "Events prints JSON Lines for --events: course-progress events, with duplicates,\n" +
+			"invalid values, non-ASCII text and timestamps out of order. The same seed gives\n" +
+			"the same lines.",
 		Args: cli.Args(0),
 		RunE: func(c *cobra.Command, _ []string) error {
 			var text strings.Builder
@@ -95,6 +95,6 @@ func eventsCommand() *cobra.Command {
 		},
 	}
 	cli.Number(c, &lines, "lines", 500, 1, 100_000, "how many lines")
-	c.Flags().Uint64Var(&seed, "seed", 1, "seed")
+	c.Flags().Uint64Var(&seed, "seed", 1, "seed for the random events")
 	return c
 }

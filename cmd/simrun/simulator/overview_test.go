@@ -29,12 +29,15 @@ func TestOverview(t *testing.T) {
 	effort.WholeOnly(t)
 	t.Setenv(fiveWorlds, "1")
 	out, stderr, status := runProgram(t, "--schedules", "6")
-	if status != 0 || strings.Count(out, "\n") > 23 || regexp.MustCompile(`.{81}`).MatchString(out) {
-		t.Fatalf("status %d, want 0 and at most 23 lines of 80 columns:\n%s%s", status, out, stderr)
+	if status != 0 || strings.Count(out, "\n") > 20 || len(strings.Fields(out)) > 170 || regexp.MustCompile(`.{81}`).MatchString(out) {
+		t.Fatalf("status %d, want 0 and at most 20 lines of 80 columns, and 170 words:\n%s%s", status, out, stderr)
 	}
-	refuted := regexp.MustCompile(`  no .*\n +crash .*\n`).FindAllString(out, -1)
+	refuted := regexp.MustCompile(`  not exactly once.*: a kill after \w+ left [1-9]\d* duplicates?\n`).FindAllString(out, -1)
 	if len(refuted) != 5 || strings.Count(out, "\n  held ") != 5 {
 		t.Errorf("want a guarantee and a crash for each of five hops:\n%s", out)
+	}
+	if again, _, _ := runProgram(t, "--schedules", "6", "--workers", "1"); again != out {
+		t.Errorf("a second run printed:\n%s\nand the first:\n%s", again, out)
 	}
 	for flag, want := range map[string]string{"--details": "hop  world", "--json": `{"kind":"world"`} {
 		if out, _, status := runProgram(t, "--schedules", "6", flag); status != 0 || !strings.HasPrefix(out, want) {
