@@ -14,7 +14,7 @@ func init() {
 	register(protocol[enrollment, enrollmentState]{
 		Entry: Entry{
 			Name: "enrollment",
-			Says: "a database's changes into a topic, by an outbox or by the log, and their fold",
+			Says: "a database's changes into a topic, by an outbox or logical replication, and their consumer's state (the fold)",
 			Properties: []string{
 				"What is marked or confirmed is in the topic.",
 				"The first copies of a key's changes are in the topic in the order of its commits.",
