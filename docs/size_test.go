@@ -14,6 +14,7 @@ const mostWords = 22000
 //
 //	cat $(grep -L '<!-- Generated' {tutorials,guides,explanations,reference}/*.md) | wc -w
 func TestSize(t *testing.T) {
+	const readmeWords = 900
 	pages, err := Pages("..")
 	if err != nil {
 		t.Fatal(err)
@@ -21,14 +22,17 @@ func TestSize(t *testing.T) {
 	var sizes strings.Builder
 	total := 0
 	for _, path := range pages {
-		if path == filepath.Join("..", "README.md") {
-			continue
-		}
 		text, err := os.ReadFile(path)
 		if err != nil {
 			t.Fatal(err)
 		}
 		words := len(strings.Fields(string(text)))
+		if path == filepath.Join("..", "README.md") {
+			if words >= readmeWords {
+				t.Errorf("README.md has %d words, want fewer than %d", words, readmeWords)
+			}
+			continue
+		}
 		total += words
 		fmt.Fprintf(&sizes, "%6d %s\n", words, path)
 	}
