@@ -20,9 +20,9 @@ TEST_FLAGS = -vet=off -p $(JOBS) -timeout 1h
 # The tests of the manual build the command live.
 LIVE = ./cmd/live/... ./docs/...
 NOT_LIVE = $(filter-out $(shell $(GO) list $(LIVE)),$(shell $(GO) list ./...))
-# Tests that import package sim need the overlay. `simrun test` builds them once, and `go test` would build them twice.
-IMPORTS_SIM = {{range .Deps}}{{if eq . "github.com/hopcheck/hopcheck/sim/internal/run"}}{{$$.ImportPath}}{{end}}{{end}}
-SIMULATING = $(shell $(GO) list -test -f '$(IMPORTS_SIM)' $(NOT_LIVE) | sed -n 's/\.test$$//p')
+# Tests that import the overlay need it, except those of the launcher. `simrun test` builds them once, and `go test` would build them twice.
+IMPORTS_OVERLAY = {{range .Deps}}{{if eq . "github.com/hopcheck/hopcheck/sim/overlay"}}{{$$.ImportPath}}{{end}}{{end}}
+SIMULATING = $(shell $(GO) list -test -f '$(IMPORTS_OVERLAY)' $(filter-out %/cmd/simrun,$(NOT_LIVE)) | sed -n 's/\.test$$//p')
 
 .PHONY: test
 test: ## test the simulator, the models and the judge; long tests in a short form, unless HOPCHECK_TESTS=whole

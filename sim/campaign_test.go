@@ -104,7 +104,7 @@ func TestCanary(t *testing.T) {
 	text := f.Message("type this")
 	for _, want := range []string{
 		"broken: canary. This must hold: Nothing ever happens.\n", "something happened\n",
-		"schedule 1 (0 faults; with ", "  >    1       0s  world/0 starts\n", "replay: type this\n",
+		"schedule 1 (0 faults; with ", "  >    1       0s  the input producer starts\n", "replay: type this\n",
 	} {
 		if !strings.Contains(text, want) {
 			t.Errorf("the message lacks %q:\n%s", want, text)

@@ -24,6 +24,7 @@ var (
 
 // takeFlags overrides the options of a test by rapid's flags, and both by ours.
 func (c *Campaign) takeFlags(t *testing.T) error {
+	t.Helper()
 	c.Schedules = cmp.Or(max(*schedulesFlag, 0), c.rapid.Checks, c.Schedules)
 	if err := c.takeLongFlags(t); err != nil {
 		return err

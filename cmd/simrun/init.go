@@ -74,7 +74,7 @@ func initialise(args []string) error {
 	if _, err := setUpModule(firstTestOf(cmp.Or(pkg.Name, "main")), standardConsole()); err != nil {
 		return err
 	}
-	fmt.Printf("%s is written. Start your consumer in it, then:\n  go test -run TestDelivery\n", firstTestFile)
+	fmt.Printf("%s is written. Start your consumer in it, then:\n  simrun test -run TestDelivery\n", firstTestFile)
 	return nil
 }
 
@@ -87,7 +87,7 @@ func setUpForTests() error {
 	if _, err := os.Stat(firstTestFile); err == nil && !changed {
 		return fmt.Errorf("%s is there already, and go.mod is up to date", firstTestFile)
 	}
-	fmt.Println("The module is set up. Now run:\n  go test")
+	fmt.Println("The module is set up. Now run:\n  simrun test")
 	return nil
 }
 
