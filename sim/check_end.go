@@ -27,6 +27,7 @@ func (c Campaign) end(t testing.TB, r *Report) {
 	}
 	result := c.result(t.Name(), r, replay)
 	saveReport(t, &result, r)
+	result.Page = shownPath(result.Page)
 	if c.Replay == nil || r.Failure != nil {
 		Summarize(t.Name(), result.Log())
 	}
@@ -56,6 +57,9 @@ func (c Campaign) result(test string, r *Report, replay string) report.Result {
 		result.Verdict, result.Replay = strings.TrimSpace(f.verdict()), replay
 		if c.Replay == nil {
 			result.BySeed = c.seedCommand(test)
+		}
+		if savedFailed := c.Replay == nil && f.File != ""; savedFailed && c.seedOfFlags() != nil {
+			shown.Seen += fmt.Sprintf("This is a saved schedule. The random schedules of seed %d run only when it holds, or is removed.\n", c.Seed)
 		}
 		result.Problems[0].Seen, result.Problems[0].Replay = shown.Seen+shown.Schedule+shown.Offers, replay
 		return result

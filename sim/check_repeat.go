@@ -86,21 +86,42 @@ func (c Campaign) replay(t *testing.T, path string) {
 }
 
 // inPackageOrModule finds the file of a flag. A test runs in the folder of its package, but the user may have typed the path in a
-// folder above it, up to the root of the module.
+// folder above it.
 func inPackageOrModule(path string) string {
-	exists := func(parts ...string) bool {
-		_, err := os.Stat(filepath.Join(parts...))
-		return err == nil
-	}
-	dir, err := os.Getwd()
-	if err != nil || filepath.IsAbs(path) || exists(path) {
+	if filepath.IsAbs(path) || exists(path) {
 		return path
 	}
-	for !exists(dir, "go.mod") && dir != filepath.Dir(dir) {
-		dir = filepath.Dir(dir)
-		if exists(dir, path) {
-			return filepath.Join(dir, path)
+	for _, dir := range foldersAbove() {
+		if there := filepath.Join(dir, path); exists(there) {
+			return there
 		}
 	}
 	return path
+}
+
+// shownPath returns a path of the test in a form that also works in the root of the module.
+func shownPath(path string) string {
+	whole, err := filepath.Abs(path)
+	if path == "" || err != nil || len(foldersAbove()) == 0 {
+		return path
+	}
+	return whole
+}
+
+// foldersAbove returns those above the working directory, up to the root of its module. Outside of a module it returns nil.
+func foldersAbove() (all []string) {
+	dir, _ := os.Getwd() // "" leads to no module
+	for !exists(filepath.Join(dir, "go.mod")) {
+		if dir == filepath.Dir(dir) {
+			return nil
+		}
+		dir = filepath.Dir(dir)
+		all = append(all, dir)
+	}
+	return all
+}
+
+func exists(path string) bool {
+	_, err := os.Stat(path)
+	return err == nil
 }

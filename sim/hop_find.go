@@ -341,5 +341,6 @@ func (n NoEffect) Error() string {
 	return fmt.Sprintf("the program reads %s, but none of the IDs in its records was found in what it "+
 		"wrote, in a run without faults, and no sums or counts that can be compared. Topics, objects, databases, HTTP requests and "+
 		"calls by EnvOf(ctx).Call were read. Local files are not simulated, and not read. If the program does not pass "+
-		"on what Hop.Record puts the ID in, put it elsewhere", n.Topic)
+		"on the field with the ID, or needs other fields, give it a real record in the Hop: "+
+		`Input: []sim.Samples{{File: "orders.jsonl", ID: "order_id"}}`, n.Topic)
 }

@@ -3,6 +3,7 @@ package sim_test
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"flag"
 	"fmt"
 	"os"
@@ -223,6 +224,20 @@ func TestSeedRepeatsAFailure(t *testing.T) {
 	}
 	again, _ := check(t, t.TempDir(), "wrong", strings.Fields(command[1])...)
 	has(t, again, found)
+}
+
+func TestFailureBelowTheRootOfAModule(t *testing.T) {
+	root := t.TempDir()
+	dir := filepath.Join(root, "billing")
+	if err := errors.Join(os.Mkdir(dir, 0o777), os.WriteFile(filepath.Join(root, "go.mod"), nil, 0o666)); err != nil {
+		t.Fatal(err)
+	}
+	out, _ := check(t, dir, "wrong")
+	has(t, out, filepath.Join(dir, "testdata/failures/TestChecked.report.html"))
+	out, _ = check(t, dir, "wrong", "-hopcheck.replay", filepath.Join("billing", saved(t, dir)[0]))
+	has(t, out, "same execution, event by event")
+	out, _ = check(t, dir, "wrong", "-rapid.seed=42")
+	has(t, out, "The random schedules of seed 42 run only when it holds")
 }
 
 // An Example cannot skip itself. This test runs before it.
