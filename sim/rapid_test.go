@@ -55,6 +55,19 @@ func TestWithRapid(t *testing.T) {
 	case "own check":
 		s := sim.SimulateHop(t, sim.Hop{Run: Bill, Generator: amounts, Strict: true})
 		rapid.Check(t, func(t *rapid.T) { s.Run(t, s.Schedules().Draw(t, "schedule")) })
+	case "own check with a setting":
+		batch := 0
+		s := sim.SimulateHop(t, sim.Hop{Replicas: 1, Records: 3, Run: func(ctx context.Context) error {
+			if batch >= 2 {
+				return billWithoutWaiting(ctx)
+			}
+			return Bill(ctx)
+		}})
+		refusal := schedule.MustFault("error program/0 life 1 request Produce 1 INVALID_RECORD")
+		rapid.Check(t, func(t *rapid.T) {
+			batch = rapid.IntRange(0, 2).Draw(t, "batch")
+			s.Run(t, schedule.Schedule{Seed: 1, Faults: []schedule.Fault{refusal}})
+		})
 	case "own check without a run":
 		s := sim.SimulateHop(t, sim.Hop{Run: Bill})
 		rapid.Check(t, func(t *rapid.T) { s.Schedules().Draw(t, "schedule") })
@@ -133,6 +146,11 @@ func TestOwnCheckGetsANewSeed(t *testing.T) {
 		t.Errorf("twice %q", first)
 	}
 	has(t, drawn("-rapid.seed=5"), "(seed 5)")
+}
+
+func TestOwnCheckBlamesOnlyASettingThatFails(t *testing.T) {
+	out, _ := withRapid(t, t.TempDir(), "own check with a setting")
+	has(t, out, "broken: lost/orders", "draw batch: 2")
 }
 
 func TestOwnCheckWithoutARunFails(t *testing.T) {

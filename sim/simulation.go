@@ -17,8 +17,8 @@ import (
 // If no property breaks, the test still fails at its end if its runs have shown nothing, as when no fault has struck.
 type Simulation struct {
 	hunt *hunt
-	// failed has the failures by their schedules. While rapid shrinks, it draws the same schedule many times.
-	failed map[string]*failureText
+	// described has the failures by schedule and digest. A story takes further runs, and rapid repeats a case while it shrinks.
+	described map[string]*failureText
 }
 
 type failureText struct{ verdict, details string }
@@ -44,7 +44,7 @@ func Simulate(t *testing.T, w World) *Simulation {
 	if err := r.scout(); err != nil {
 		t.Fatal(err)
 	}
-	s := &Simulation{hunt: r, failed: make(map[string]*failureText)}
+	s := &Simulation{hunt: r, described: make(map[string]*failureText)}
 	if r.found != nil {
 		f := s.describe(r.shown, *r.found)
 		t.Fatal(f.details + f.verdict)
@@ -60,7 +60,7 @@ func (s *Simulation) Schedules() *rapid.Generator[schedule.Schedule] {
 	const schedules, dropOneIn = 1 << 24, 16
 	return rapid.Custom(func(t *rapid.T) schedule.Schedule {
 		choose := rapidcheck.Chooser{T: t}
-		var stays [16]bool
+		var stays [4]bool
 		for i := range stays {
 			stays[i] = choose.Intn("stays", dropOneIn) > 0
 		}
@@ -80,20 +80,18 @@ func (s *Simulation) Schedules() *rapid.Generator[schedule.Schedule] {
 // checks of your own.
 func (s *Simulation) Run(t rapid.TB, under schedule.Schedule) *Result {
 	t.Helper()
-	var res *Result
-	if s.failed[under.String()] == nil {
-		var err error
-		if res, err = s.hunt.play(under); err != nil {
-			t.Fatal(err)
-		}
-		s.hunt.count(res, under)
-		if len(res.Broken) > 0 {
-			s.failed[under.String()] = s.describe(res, under)
-		}
+	res, err := s.hunt.play(under) // also for a known schedule: the test may have drawn other settings for the program
+	if err != nil {
+		t.Fatal(err)
 	}
-	if f := s.failed[under.String()]; f != nil { // in one place, because rapid tells failures apart by their stacks
-		t.Log(f.details)
-		t.Fatal(f.verdict)
+	s.hunt.count(res, under)
+	if len(res.Broken) > 0 {
+		key := under.String() + res.History.Digest()
+		if s.described[key] == nil {
+			s.described[key] = s.describe(res, under)
+		}
+		t.Log(s.described[key].details)
+		t.Fatal(s.described[key].verdict)
 	}
 	return res
 }
