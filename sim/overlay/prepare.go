@@ -29,7 +29,7 @@ type Go struct {
 	buildFlags []string
 }
 
-// The first build compiles every package, so its speed matters. It is about a third faster without tables for debuggers, and
+// The first build compiles every package, so its speed matters. It is faster without tables for debuggers, and
 // with fewer garbage collections in the compiler. The user's own GOFLAGS and GOGC win.
 const (
 	noDebugTables    = "-gcflags=all=-dwarf=false"
