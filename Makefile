@@ -27,6 +27,7 @@ SIMULATING = $(shell $(GO) list -test -f '$(IMPORTS_OVERLAY)' $(filter-out %/cmd
 .PHONY: test
 test: ## test the simulator, the models and the judge; long tests in a short form, unless HOPCHECK_TESTS=whole
 	@echo 'With an empty build cache, the first results come after some minutes.'
+	@$(GO) list -test ./... >/dev/null # make ignores its errors in the lists above, and would test nothing
 	@$(GO) test $(TEST_FLAGS) $(filter-out $(SIMULATING),$(NOT_LIVE))
 	@$(GO) run ./cmd/simrun test $(TEST_FLAGS) $(SIMULATING)
 
