@@ -219,7 +219,7 @@ func (r *hunt) needsFaults(s schedule.Schedule) bool {
 	}
 	budget := 1
 	s.Faults = nil
-	return !r.fails(s, &budget)
+	return !r.fails(s, &budget) && !r.shrinkTimeIsOver() // after that time, fails runs nothing
 }
 
 // again runs the smallest schedule twice and fills in the failure.
