@@ -51,7 +51,8 @@ var arrows = []struct {
 	{"sim/internal/lakeaudit", []string{"model", "sim/catalog", "sim/internal/situation", "sim/rows", "sim/tap"}},
 	{"sim/engine", []string{"model", "sim/internal/lakeaudit", "sim/rows", "sim/s3", "sim/schedule", "sim/tap"}},
 	{"sim/internal/dates", nil},
-	{"sim/input", []string{"model", "sim/engine", "sim/internal/dates", "sim/rows", "sim/schedule", "sim/tap"}},
+	{"sim/internal/variety", []string{"sim/tap"}},
+	{"sim/input", []string{"model", "sim/engine", "sim/internal/dates", "sim/internal/variety", "sim/rows", "sim/schedule", "sim/tap"}},
 	{"sim/registry", []string{"model", "sim/decode/...", "sim/input", "sim/rows", "sim/serve", "sim/tap"}},
 	{"sim/database", []string{"sim/worlds/database"}},
 	{"sim/postgres/...", []string{"model", "sim/decode", "sim/postgres/...", "sim/rows", "sim/rule", "sim/serve", "sim/tap"}},
@@ -73,7 +74,7 @@ var arrows = []struct {
 	{"sim/...", []string{
 		"sim/engine", "model", "props", "sim", "sim/classic", "sim/draw", "sim/overlay", "sim/s3",
 		"sim/cover", "sim/internal/aim", "sim/internal/crashes", "sim/internal/crew", "sim/internal/lines", "sim/internal/memnet", "sim/shard", "sim/request", "sim/serve",
-		"sim/internal/dates", "sim/internal/run", "sim/internal/verdict", "sim/decode", "sim/input", "sim/login", "sim/rows", "sim/schedule", "sim/tap",
+		"sim/internal/dates", "sim/internal/run", "sim/internal/variety", "sim/internal/verdict", "sim/decode", "sim/input", "sim/login", "sim/rows", "sim/schedule", "sim/tap",
 		"sim/rule/...", "sim/story", "sim/internal/cause", "sim/internal/trouble", "sim/internal/situation", "sim/internal/spelling",
 		"sim/internal/rapidcheck",
 	}},

@@ -233,6 +233,7 @@ type hunt struct {
 	report   *Report
 	plan     *aim.Plan // nil: there is no table
 	settings cover.Settings
+	records  recordChoice
 	// keptBefore is the value of the variable kept when the batches began.
 	keptBefore uint64
 	asked      map[string]bool // the questions that Asked has got

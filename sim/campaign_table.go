@@ -16,7 +16,7 @@ func (r *hunt) newPlan() *aim.Plan {
 		Verbs: r.tableVerbs(), Changes: r.w.Changes, Inputs: r.inputs(), RealTime: !r.runner.Exact,
 		Accepted: r.w.acceptsFault, Shard: r.Shard, Jumps: r.runner.Jumps, Long: r.wantsLong(), Outage: r.outage(), Disk: r.runner.Disk,
 	}
-	o.EachRecord = r.w.hasGenerator()
+	o.Records = func(s schedule.Schedule) aim.Records { return r.records.in(r.w, s, r.runner.Exact) }
 	o.WithoutFaults = slices.DeleteFunc(r.inputs(), func(input string) bool { return r.runner.Omits[input] == "" })
 	if r.w.MaxFaults < usualFaults {
 		o.MaxFaults = r.w.MaxFaults

@@ -211,7 +211,7 @@ func (h Hop) withDefaults() Hop {
 		h.Partitions = 2
 	}
 	if h.Records == 0 {
-		h.Records, h.flood = 40, input.FloodSize(int(h.Partitions))
+		h.Records, h.flood = input.DefaultRecords(h.Input, h.Topic, h.makesRecords()), input.FloodSize(int(h.Partitions))
 	}
 	if h.Replicas == 0 {
 		h.Replicas, h.anyReplicas = 2, true

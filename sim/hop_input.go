@@ -35,7 +35,7 @@ func (h Hop) shaped(topic string, s schedule.Schedule) func(*rand.Rand) []Input 
 func (h Hop) plan(topic string, s schedule.Schedule, rng *rand.Rand) input.Plan {
 	p := input.Plan{
 		Topic: topic, Records: h.Records, With: h.With, Shape: s.Input, Seed: s.Seed,
-		Begin: inputBegins, Span: time.Duration(h.Records) * inputGap, Reader: h.reader(),
+		Begin: inputBegins, Span: time.Duration(h.Records) * inputGap, Reader: h.reader(), Postpones: s.Postpones,
 		Record: func(n int) engine.Input {
 			if !h.makesRecords() {
 				return h.source.Record(rows.ID(n), n)
@@ -68,7 +68,7 @@ func (w World) inputFor(s schedule.Schedule) (func(*rand.Rand) []Input, error) {
 		return nil, err
 	}
 	switch all := w.hop.shapes; {
-	case s.Input == "" && len(s.Records) == 0:
+	case s.Input == "" && len(s.Records) == 0 && (all == nil || s.InputPauses() == 0):
 		return w.Input, nil
 	case s.Input != "" && !slices.Contains(schedule.Inputs(), s.Input):
 		return nil, fmt.Errorf("no input is %q; there are %q", s.Input, schedule.Inputs())

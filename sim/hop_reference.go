@@ -57,6 +57,7 @@ func pacesFor(w World, s schedule.Schedule) (p *paces, name string, err error) {
 	if !input.Spreads(s.Input) || s.Input != schedule.Flood && s.Input != schedule.Gaps && !w.hop.shapes.keyless {
 		s.Input = ""
 	}
+	s.Faults = nil // they can postpone records
 	p = &paces{world: w, only: s.Only, lingers: true}
 	if w.hop.referee != nil && w.hop.referee.claims(OncePerEvent) {
 		p.hop.Claims = []Claim{OncePerEvent}

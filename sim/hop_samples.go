@@ -64,6 +64,7 @@ func (h *Hop) loadSamples() (err error) {
 		h.source, err = input.Load(keyed, h.Topic, h.makesRecords())
 	}
 	if err == nil {
+		h.source.Choose(h.Records)
 		h.Topic, err = h.source.Topic, h.source.Bind(h.source.Topic, h.schemas())
 	}
 	return ofInput(err)

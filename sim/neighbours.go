@@ -36,6 +36,9 @@ func neighbours(faults []schedule.Fault, h *model.History, a schedule.Alphabet) 
 // pointsNear returns the places at a distance from that of f. At distance 0 is the most similar event of each
 // replica. Further away are earlier and later events of the same kind, and the events around it in h.
 func pointsNear(f schedule.Fault, distance int, h *model.History, a schedule.Alphabet) (near []schedule.Point) {
+	if f.At.ForRecord || f.At.AtStart() { // these find their request in a changed program too
+		return nil
+	}
 	name, _, _ := strings.Cut(f.At.Proc, "/")
 	at := f.At
 	for _, s := range a.Points {

@@ -17,18 +17,21 @@ const (
 	fencing       = "fencing"
 	rejection     = "rejection"
 	leaderFailure = "leader"
+	atStart       = "start"
+	eachRecord    = "each-record"
 )
 
 // Risks returns what Without of a [Hop] or a [World] can name: each verb of a schedule, the inputs "bursts", "backlog",
 // "flood", "quiet" and "gaps" (offset gaps), and "rejection": a write gets a final error, such as INVALID_RECORD or the status 400.
 // "read-only", "closed-port", "partial-bulk", "hangs", "throttled" and "unauthorized" are the faults with these words. "partial" is a
 // database that applies only the first writes of a call. "fencing" is a final error for the commit of a transaction, as after its timeout.
-// "tombstones" leaves out those that samples or a compacted topic would bring.
+// "tombstones" leaves out those that samples or a compacted topic would bring. "start" is a server that is down while the program
+// starts, and "each-record" the faults for the writes of each record.
 // Without can also name the untested cells in a row of the table: see [cover.UntestedRisk].
 func Risks() []string {
 	return append(schedule.VerbNames(), rejection, schedule.Bursts, schedule.Backlog, schedule.Flood,
 		schedule.ReadOnly, schedule.ClosedPort, schedule.PartialBulk, schedule.Partial, fencing, schedule.Quiet, schedule.Gaps,
-		schedule.Hangs, schedule.Throttled, schedule.Unauthorized, Tombstones)
+		schedule.Hangs, schedule.Throttled, schedule.Unauthorized, Tombstones, atStart, eachRecord)
 }
 
 func (w World) checkRisks() error {
@@ -65,9 +68,31 @@ func (w World) Accepts(s schedule.Schedule) bool {
 }
 
 func (w World) acceptsFault(f schedule.Fault) bool {
-	return slices.Contains(w.Without, f.Verb) || slices.Contains(w.Without, f.Action.Code) ||
-		(f.Verb == Downtime || f.Verb == Wipe) && slices.Contains(w.Without, "crash") || fences(f) && slices.Contains(w.Without, fencing) ||
-		f.Rejects() && slices.Contains(w.Without, rejection) || f.Applied() > 0 && slices.Contains(w.Without, schedule.Partial)
+	return slices.ContainsFunc(w.Without, func(risk string) bool { return hasRisk(f, risk) })
+}
+
+// hasRisk reports whether one of the [Risks] covers a fault.
+func hasRisk(f schedule.Fault, risk string) bool {
+	if risk == f.Verb || risk == f.Action.Code {
+		return true
+	}
+	switch risk {
+	case "crash":
+		return f.Verb == Downtime || f.Verb == Wipe
+	case "outage": // of all brokers
+		return f.At.AtStart() && f.At.Kind == model.Request
+	case fencing:
+		return fences(f)
+	case rejection:
+		return f.Rejects()
+	case schedule.Partial:
+		return f.Applied() > 0
+	case atStart:
+		return f.At.AtStart()
+	case eachRecord:
+		return f.At.ForRecord
+	}
+	return false
 }
 
 func fences(f schedule.Fault) bool {
@@ -98,6 +123,9 @@ func (f *Failure) Risk() (name, why string) {
 	}
 	if why := f.keptReadOnly(); why != "" {
 		return schedule.ReadOnly, why
+	}
+	if slices.ContainsFunc(f.Schedule.Faults, func(f schedule.Fault) bool { return f.At.AtStart() }) {
+		return atStart, "A server was away while the program started."
 	}
 	if !f.atAnyLength && hasDowntime(f.Schedule) {
 		return Downtime, "The program stayed down. A marker, a lease or a transaction may have expired meanwhile."

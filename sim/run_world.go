@@ -20,7 +20,8 @@ func (w World) forRun(s schedule.Schedule) run.World {
 
 		Identify: w.Identify, Describe: w.Describe, Classify: w.Classify, Rows: w.Rows,
 
-		Date: w.begins(), Later: w.hop.later, Safety: w.Safety + s.Idle(), Liveness: w.Liveness, WaitsForProgress: w.isHop(), ClosesIdle: s.Idle() > 0,
+		Date: w.begins(), Later: w.hop.later, Safety: w.Safety + s.Idle() + s.InputPauses(), Liveness: w.Liveness,
+		WaitsForProgress: w.isHop(), ClosesIdle: s.Idle() > 0,
 		Drained: w.Drained, Rest: w.Rest, Settle: w.hop.settle, Linger: w.hop.linger, Outage: w.hop.outage, PerRecord: w.hop.perRecord,
 	}
 	if w.hop.locates {

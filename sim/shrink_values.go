@@ -53,7 +53,7 @@ func (r *hunt) smallerValues() {
 // oneRecord tries whether one record is enough if the faults come at once. A refusal of the 12th write needs 11 earlier
 // records only to reach the one with the rare value.
 func (r *hunt) oneRecord() {
-	if len(r.best.Only) == 1 || len(r.best.Faults) != 1 {
+	if len(r.best.Only) == 1 || len(r.best.Faults) != 1 || r.best.Faults[0].At.ForRecord {
 		return
 	}
 	budget := trafficShrinks

@@ -109,7 +109,12 @@ func (c *Crossing) Strike(run Faults) (waits bool) {
 			c.verdict, c.Lag = tap.Verdict{Do: tap.Lose}, a.For
 		case schedule.Down:
 			run.Mark(model.Fault, f)
-			c.takeDown(run.(Surroundings), a)
+			c.takeDown(run.(Surroundings), f)
+		case schedule.Revoke:
+			if c.Event.Generation > 0 { // a member that joins or leaves has nothing to give up
+				run.Mark(model.Fault, f)
+				c.revoke()
+			}
 		case schedule.Leader:
 			run.Mark(model.Fault, f)
 			c.verdict = c.withoutLeader()
@@ -129,6 +134,9 @@ func (c *Crossing) Strike(run Faults) (waits bool) {
 	if around, ok := run.(Surroundings); ok && !waits {
 		waits = c.meetDowns(around)
 		c.meetDemotion(around)
+	}
+	if !waits {
+		c.endRevocation()
 	}
 	return waits
 }

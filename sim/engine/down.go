@@ -70,9 +70,21 @@ func (c *Crossing) sinks() (names []string) {
 	return names
 }
 
-func (c *Crossing) takeDown(run Surroundings, a schedule.Action) {
-	now := run.Now()
-	run.TakeDown(Down{Sinks: c.sinks(), Mode: a.Code, From: now, Until: now + a.For})
+// allBrokers is the sink of a fault at the first request of a process. It strikes each request to Kafka.
+const allBrokers = "all brokers"
+
+func (c *Crossing) takeDown(run Surroundings, f schedule.Fault) {
+	now, sinks := run.Now(), c.sinks()
+	if c.Event.Kind == model.Request && f.At.AtStart() {
+		sinks = []string{allBrokers}
+	}
+	run.TakeDown(Down{Sinks: sinks, Mode: f.Action.Code, From: now, Until: now + f.Action.For})
+}
+
+// goesTo reports whether the request or call goes to a sink that is down.
+func (c *Crossing) goesTo(d Down) bool {
+	down := func(sink string) bool { return slices.Contains(d.Sinks, sink) }
+	return c.Event.Kind == model.Request && down(allBrokers) || slices.ContainsFunc(c.sinks(), down)
 }
 
 // meetDowns does to the crossing what a sink that is down does, unless a fault has decided about it already. It
@@ -89,8 +101,7 @@ func (c *Crossing) meetDowns(run Surroundings) (waits bool) {
 		return false
 	}
 	for _, d := range slices.Backward(run.Downs()) { // the newest one counts
-		hit := func(sink string) bool { return slices.Contains(d.Sinks, sink) }
-		if now := run.Now(); now < d.Until && slices.ContainsFunc(c.sinks(), hit) {
+		if now := run.Now(); now < d.Until && c.goesTo(d) {
 			c.suffer(d, now)
 			break
 		}

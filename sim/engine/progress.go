@@ -24,6 +24,8 @@ type Progress struct {
 	members map[string]member  // by group
 	topics  map[string]bool    // that it reads
 	batches map[sequenced]bool // that have gone to a broker
+	// revoking has the heartbeats that are left after the fault revoke, by group.
+	revoking map[string]int
 
 	static, dynamic bool // it has asked to join a group with a group.instance.id, and without one
 	joined          chan struct{}
@@ -47,7 +49,8 @@ func NewProgress() *Progress {
 	joined := make(chan struct{})
 	return &Progress{
 		counts: make(map[sort]int), members: make(map[string]member), topics: make(map[string]bool),
-		batches: make(map[sequenced]bool), joined: joined, join: sync.OnceFunc(func() { close(joined) }),
+		batches: make(map[sequenced]bool), revoking: make(map[string]int),
+		joined: joined, join: sync.OnceFunc(func() { close(joined) }),
 	}
 }
 

@@ -19,6 +19,8 @@ type Plan struct {
 	Shape       string
 	Begin, Span time.Duration
 	Seed        uint64
+	// Postpones, if set, is [schedule.Schedule.Postpones].
+	Postpones func(record int) time.Duration
 	// With are some of [Kinds]. Record must then make [ExtraIDs] more records.
 	With []string
 	// Reader finds the IDs, which an unreadable record must not have.
@@ -33,6 +35,9 @@ func (p Plan) Draw() []engine.Input {
 	all := p.records()
 	n := max(0, len(all)-ExtraIDs(p.With))
 	for i, at := range Times(p.Shape, n, p.Span, p.Seed) {
+		if p.Postpones != nil {
+			at += p.Postpones(i)
+		}
 		if all[i].At = p.Begin + at; p.Shape == schedule.Backlog {
 			all[i] = Together(all[i])
 		} else if p.Shape == schedule.Gaps && all[i].Kind == "" {

@@ -16,6 +16,16 @@ const (
 // ID returns the ID of the record with this number, which must be below ten million.
 func ID(n int) string { return fmt.Sprintf("%s%07d", idStart, n) }
 
+// Number is the reverse of [ID]. It returns -1 for any other text.
+func Number(id string) int {
+	digits, isID := strings.CutPrefix(id, idStart)
+	n, err := strconv.Atoi(digits)
+	if !isID || err != nil || len(id) != idLength {
+		return -1
+	}
+	return n
+}
+
 // find yields the IDs in a text, in any of their forms.
 func (r Reader) find(text string, binary bool) iter.Seq[string] {
 	return func(yield func(string) bool) {

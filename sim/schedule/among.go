@@ -84,7 +84,7 @@ func Strikes(h *model.History) (all []Strike) {
 	for i := range h.Events() {
 		if e := &h.Events()[i]; e.Kind.Injected() {
 			if f, err := ParseFault(e.Note); err == nil {
-				all = append(all, Strike{f, e, plainPoint(f, h.Events()[:i], all)})
+				all = append(all, Strike{f, e, plainPoint(f, e, h.Events()[:i], all)})
 			}
 		}
 	}
@@ -93,9 +93,11 @@ func Strikes(h *model.History) (all []Strike) {
 
 // plainPoint returns the point of a fault without Among. Events get their numbers as they come, so the fault has struck the
 // one after all that were recorded or held back before it.
-func plainPoint(f Fault, before []model.Event, earlier []Strike) Point {
+func plainPoint(f Fault, note *model.Event, before []model.Event, earlier []Strike) Point {
 	at := f.At
-	if at.Among == "" {
+	if at.ForRecord {
+		at = Point{Proc: note.Proc, Life: note.Life, Kind: at.Kind, Op: at.Op}
+	} else if at.Among == "" {
 		return at
 	}
 	at.Among, at.Nth = "", 0

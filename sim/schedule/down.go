@@ -43,6 +43,8 @@ func Commits(op string) bool {
 // downModes returns the modes that are worth a try at p.
 func downModes(p Point) []string {
 	switch {
+	case p.Kind == model.Request && p.AtStart(): // all brokers
+		return []string{Refuses, Hangs}
 	case p.produces(), p.Kind == model.Request && Commits(p.Op): // outage breaks connections to brokers
 		return []string{Unavailable, Hangs, Slow}
 	case p.Kind != model.Call:
@@ -72,6 +74,8 @@ func refuseDown(f Fault) string {
 		return "Kafka throttles by late responses: use the mode slow"
 	case f.At.Kind == model.Request && f.Action.Code == ClosedPort:
 		return "the fault outage closes the ports of Kafka"
+	case f.At.Kind == model.Request && f.At.AtStart() && !slices.Contains(downModes(f.At), f.Action.Code):
+		return "at a start, Kafka has only the modes refuses and hangs"
 	case f.At.Op != model.HTTP && f.Action.Code == PartialBulk:
 		return "a bulk request is a call http"
 	}

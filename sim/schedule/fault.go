@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/hopcheck/hopcheck/model"
@@ -25,6 +26,10 @@ type Point struct {
 	// Among, if set, lets Nth count only some requests. It is named like a row of the table: "Produce invoices",
 	// "POST api:80/orders/* (retry)". A response then has the number of its request.
 	Among string
+	// ForRecord lets Nth count only the requests for one Record of the input, by its number from 0. Proc is then a program, such as
+	// "landing", and Life is 0. A fault strikes once, in the first process that gets there. See also [Schedule.Postpones].
+	ForRecord bool
+	Record    int
 }
 
 // PointOf returns the point of a boundary event (see [model.Kind.Boundary]).
@@ -36,7 +41,16 @@ func PointOf(e *model.Event) Point {
 // "landing/0 life 1 request OffsetCommit 2".
 func (p Point) String() string { return p.owner() + " " + p.event() }
 
-func (p Point) owner() string { return fmt.Sprintf("%s life %d", p.Proc, p.Life) }
+func (p Point) owner() string {
+	if p.ForRecord {
+		return fmt.Sprintf("%s record %d", p.Proc, p.Record)
+	}
+	return fmt.Sprintf("%s life %d", p.Proc, p.Life)
+}
+
+// AtStart reports whether the point counts only the requests with which a process starts.
+func (p Point) AtStart() bool { return strings.HasSuffix(p.Among, situation.Start) }
+
 func (p Point) event() string { return fmt.Sprintf("%s %s %s", p.Kind, p.Op, p.number()) }
 
 func (p Point) number() string {
@@ -48,10 +62,17 @@ func (p Point) number() string {
 
 func (p Point) produces() bool { return p.Kind == model.Request && p.Op == "Produce" }
 
+func (p Point) asksForAssignment() bool {
+	return p.Kind == model.Request && p.Op == "ConsumerGroupHeartbeat"
+}
+
 // simpler returns the points to try instead of p, simplest first. Neither Life
 // nor Nth is ever greater than in p, and one of them is smaller, or Among is
 // shorter: that is what makes shrinking end.
 func (p Point) simpler() []Point {
+	if p.ForRecord {
+		return nil
+	}
 	var out []Point
 	add := func(life, nth int) {
 		q := p
@@ -69,7 +90,7 @@ func (p Point) simpler() []Point {
 	for step := p.Nth / 2; step >= 1; step /= 2 {
 		add(p.Life, p.Nth-step)
 	}
-	if kind, label := situation.Cut(p.Among); label != "" { // then the fault that leads to a retry may not be needed
+	if kind, label := situation.Cut(p.Among); label != "" && !p.AtStart() { // then the fault that leads to a retry may not be needed
 		p.Among = kind
 		out = append(out, p)
 	}

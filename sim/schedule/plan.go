@@ -11,6 +11,13 @@ import (
 type Plan struct {
 	// Rename, if set, gives an event the names that the history has, such as topics without the prefix of the run.
 	Rename func(*model.Event)
+	// RecordNumber returns the number of the record with an ID, or -1. Points with ForRecord need it.
+	RecordNumber func(id string) int
+	// Claim is needed if each process has its own plan. It reports whether this process is the first that meets such a point.
+	Claim func(at Point, id string) bool
+
+	forRecords     []Point
+	recordCounters map[model.Incarnation]*recordCounter
 
 	counters map[model.Incarnation]*counter // where a point has Among. NewPlan fills the map
 	mu       sync.Mutex
@@ -23,8 +30,15 @@ type Plan struct {
 func NewPlan(faults []Fault) *Plan {
 	p := &Plan{faults: slices.Clone(faults), fired: make([]bool, len(faults)),
 		waiting: make(map[Point][]int, len(faults)), counters: make(map[model.Incarnation]*counter)}
+	p.recordCounters = make(map[model.Incarnation]*recordCounter)
 	for i, f := range faults {
 		p.waiting[f.At] = append(p.waiting[f.At], i)
+		if f.At.ForRecord {
+			if !slices.Contains(p.forRecords, f.At) {
+				p.forRecords = append(p.forRecords, f.At)
+			}
+			continue
+		}
 		if in := (model.Incarnation{Proc: f.At.Proc, Life: f.At.Life}); f.At.Among != "" {
 			if p.counters[in] == nil {
 				p.counters[in] = newCounter()
@@ -49,18 +63,27 @@ func (p *Plan) Meet(e model.Event) []Fault {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	c := p.counters[e.Incarnation()]
-	if c == nil || len(p.waiting) == 0 {
+	if c == nil && len(p.forRecords) == 0 || len(p.waiting) == 0 {
 		return p.fire(PointOf(&e))
 	}
 	named := e
 	if p.Rename != nil {
 		p.Rename(&named)
 	}
-	return p.fire(append(c.meet(&named), PointOf(&e))...)
+	points := append(p.meetRecords(&named), PointOf(&e))
+	if c != nil {
+		points = append(points, c.meet(&named)...)
+	}
+	return p.fire(points...)
 }
 
 // See takes each event of a process when it is recorded. [Plan.Meet] learns from them what has come before a request.
 func (p *Plan) See(e *model.Event) {
+	if len(p.forRecords) > 0 {
+		p.mu.Lock()
+		p.recordCounterOf(e).See(e)
+		p.mu.Unlock()
+	}
 	if c := p.counters[e.Incarnation()]; c != nil {
 		p.mu.Lock()
 		defer p.mu.Unlock()

@@ -74,7 +74,7 @@ func (s *Schedule) UnmarshalText(text []byte) (err error) {
 func (s Schedule) Check(procs []string) error {
 	for _, f := range s.Faults {
 		name := f.At.Proc
-		if slices.Contains(procs, name) {
+		if slices.ContainsFunc(procs, f.At.In) {
 			continue
 		}
 		there := slices.Sorted(slices.Values(procs))

@@ -20,10 +20,12 @@ func (f Fault) Sentence() string {
 	if f.At.Kind == model.Reply || f.At.Kind == model.Return {
 		event = "the response to " + event
 	}
-	if f.At.Life > 1 {
+	if f.At.ForRecord {
+		event += fmt.Sprint(" for record ", f.At.Record)
+	} else if f.At.Life > 1 {
 		event += fmt.Sprintf(" after its %s restart", ordinal(f.At.Life-1))
 	}
-	did := cmp.Or(f.didAtDatabase(), f.word().did, v.did)
+	did := cmp.Or(f.didAtStart(), f.didAtDatabase(), f.word().did, v.did)
 	text, optional, _ := strings.Cut(did, "[")
 	if f.Action.For > 0 {
 		text += strings.TrimSuffix(optional, "]")
@@ -32,9 +34,25 @@ func (f Fault) Sentence() string {
 		"before|after", map[bool]string{false: "before", true: "after"}[f.Action.After]).Replace(text)
 }
 
+// didAtStart returns the sentence for a server that is down while a process starts, or "".
+func (f Fault) didAtStart() string {
+	switch {
+	case f.Action.Do != Down || !f.At.AtStart():
+		return ""
+	case f.Action.Code == Hangs:
+		return "started it while a server did not respond, for DURATION from EVENT on"
+	}
+	return "started it while a server was down (CODE), for DURATION from EVENT on"
+}
+
 // subject names the requests that a point counts.
 func (p Point) subject() string {
 	switch kind, label := situation.Cut(p.Among); label {
+	case situation.Start:
+		if p.Kind == model.Request {
+			return "request to Kafka"
+		}
+		return operation(kind)
 	case situation.Retry:
 		return "retry of " + kind
 	case situation.Shutdown:

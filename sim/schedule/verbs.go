@@ -30,6 +30,7 @@ const (
 	Downtime           // as Kill, but all replicas of the program die, and none starts for Action.For
 	Wipe               // as Kill, and the next life finds its folders of `live exec --state` empty
 	Timeout            // the request or call never arrives, and its connection is silent for Action.For, and then breaks
+	Revoke             // a member of a KIP-848 group must give up all its partitions, and then joins again
 )
 
 // verbs has every kind of fault, sorted by name. For a new one, follow "Add a fault" in docs/contributing/README.md.
@@ -184,6 +185,24 @@ var verbs = []Verb{
 		Says:     "the whole process freezes and sends no heartbeats, then resumes",
 		did:      "paused it for DURATION at EVENT",
 		variants: func(_ Point, o Options) []Action { return lasting(o.Pauses) },
+	},
+	{
+		Name: "revoke", Do: Revoke, since: 7, undrawn: true, needsGroup: true,
+		Usage: "revoke PROC life N at request ConsumerGroupHeartbeat N",
+		Says:  "a member of a KIP-848 group gets an empty assignment; when it has given up its partitions, it must join again",
+		did:   "revoked its partitions at EVENT",
+		variants: func(p Point, _ Options) []Action {
+			if !p.asksForAssignment() {
+				return nil
+			}
+			return []Action{{}}
+		},
+		refuse: func(f Fault) string {
+			if !f.At.asksForAssignment() {
+				return "partitions are revoked only at a request ConsumerGroupHeartbeat. In a classic group, give a Heartbeat the error REBALANCE_IN_PROGRESS"
+			}
+			return ""
+		},
 	},
 	{
 		Name: "stop", Do: Stop, endsLife: true,

@@ -15,7 +15,7 @@ import (
 const Version = 7
 
 func (s Schedule) version() int {
-	if len(s.Records) > 0 {
+	if len(s.Records) > 0 || slices.ContainsFunc(s.Faults, func(f Fault) bool { return f.At.ForRecord || f.At.AtStart() }) {
 		return 7
 	}
 	version := cmp.Or(map[string]int{"": 1, Mixed: 4, Quiet: 6, Gaps: 6}[s.Input], 2)
@@ -23,7 +23,7 @@ func (s Schedule) version() int {
 		v, _ := verb(f.Verb)
 		version = max(version, v.since, f.word().since)
 		if _, label := situation.Cut(f.At.Among); slices.Contains(situation.OfProgress, label) {
-			version = 6
+			version = max(version, 6)
 		} else if f.At.Among != "" {
 			version = max(version, 4)
 		}

@@ -72,11 +72,17 @@ func newReader(line string) *reader {
 	return w
 }
 
-// owner reads "PROC life N".
-func (w *reader) owner() (proc string, life int) {
-	proc = w.name("the name of a process")
-	w.oneOf("life")
-	return proc, w.count("the number of a life")
+// owner reads "PROC life N" or "PROGRAM record N" into p.
+func (w *reader) owner(p *Point) {
+	p.Proc = w.name("the name of a process")
+	p.ForRecord = w.skips("record")
+	switch {
+	case !p.ForRecord:
+		w.oneOf("life")
+		p.Life = w.count("the number of a life")
+	case !w.skips("0"):
+		p.Record = w.count("the number of a record: 0, or else")
+	}
 }
 
 // event reads "KIND OP N" into p, and "among" with its text if that follows.

@@ -3,6 +3,7 @@ package tap
 import (
 	"strings"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/hopcheck/hopcheck/model"
@@ -72,9 +73,7 @@ func init() {
 	})
 	register(kmsg.ConsumerGroupHeartbeat.Int16(), api{
 		request: consumerHeartbeatRequest, reply: consumerHeartbeatReply,
-		fail: func(p kmsg.Response, code int16) {
-			p.(*kmsg.ConsumerGroupHeartbeatResponse).ErrorCode = code
-		},
+		blank: consumerHeartbeatBlank, fail: consumerHeartbeatFail,
 	})
 }
 
@@ -126,6 +125,23 @@ func consumerHeartbeatReply(n *Names, q kmsg.Request, p kmsg.Response, e *model.
 	}
 	SortParts(e.Parts)
 	answered(e, resp.ErrorCode)
+}
+
+// consumerHeartbeatBlank keeps the member and its epoch, as a revocation does.
+func consumerHeartbeatBlank(q kmsg.Request, p kmsg.Response) {
+	const usualInterval = 5000 // group.consumer.heartbeat.interval.ms
+	req, resp := q.(*kmsg.ConsumerGroupHeartbeatRequest), p.(*kmsg.ConsumerGroupHeartbeatResponse)
+	resp.MemberID, resp.MemberEpoch, resp.HeartbeatIntervalMillis = &req.MemberID, req.MemberEpoch, usualInterval
+}
+
+// consumerHeartbeatFail sets an error. KIP-848 has no REBALANCE_IN_PROGRESS: a member learns of a rebalance by its assignment.
+func consumerHeartbeatFail(p kmsg.Response, code int16) {
+	resp := p.(*kmsg.ConsumerGroupHeartbeatResponse)
+	if code == kerr.RebalanceInProgress.Code {
+		resp.Assignment = new(kmsg.NewConsumerGroupHeartbeatResponseAssignment())
+		return
+	}
+	resp.ErrorCode = code
 }
 
 func coordinatorReply(_ *Names, _ kmsg.Request, p kmsg.Response, e *model.Event) {

@@ -25,6 +25,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/input"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
@@ -103,6 +104,9 @@ func (p *program) execCommand() *cobra.Command {
 			}
 			t.Command, t.Hop.Without, t.NoFlood = args, o.Without, c.Flags().Changed("records")
 			t.Given = c.Flags().Changed
+			if !t.Given("records") {
+				t.Hop.Records = input.DefaultRecords(t.Hop.Input, t.Hop.Topic, false)
+			}
 			collectRarely()
 			var opened servers.Campaign
 			defer opened.Close()
@@ -148,7 +152,7 @@ func (p *program) execCommand() *cobra.Command {
 	services.declare(fl)
 	fl.StringVar(&t.Hop.Topic, "from", "", "topic to fill, if the program reads several")
 	fl.StringVar(&t.Hop.Group, "group", "", "consumer group to judge, if the program has several")
-	fl.IntVar(&t.Hop.Records, "records", 40, "records in each run, more if the program commits by a timer")
+	fl.IntVar(&t.Hop.Records, "records", 40, "records in each run, more for a long file of samples, or if the program commits by a timer")
 	fl.Int32Var(&t.Hop.Partitions, "partitions", 2, "partitions of each topic")
 	fl.IntVar(&t.Hop.Replicas, "replicas", 1, "processes that run the program, in one group")
 	fl.StringVar(&brokers, "brokers", "", "test on this Kafka cluster, host:port, instead of a broker of its own. The names of "+

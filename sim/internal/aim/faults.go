@@ -182,6 +182,12 @@ func (t target) fill(name string, answer bool) (string, bool) {
 		return schedule.Retriable(at), true
 	case "final":
 		return schedule.Finals(at)[0], !replication.Reads(t.Op) // a stream can only break
+	case "refusal": // a final error, unless that risk is accepted
+		final := schedule.Fault{Verb: "error", At: at, Action: schedule.Action{Do: schedule.Answer, Code: schedule.Finals(at)[0]}}
+		if p.Allows(final) {
+			return t.fill("final", answer)
+		}
+		return t.fill("retriable", answer)
 	case "forbidden": // another final error
 		return schedule.Finals(at)[1], true
 	case "refusals":
@@ -313,7 +319,7 @@ func (t target) behind() string {
 	return ""
 }
 
-func isHeartbeat(e *model.Event) bool { return e.Kind == model.Request && e.Op == "Heartbeat" }
+func isHeartbeat(e *model.Event) bool { return e.Kind == model.Request && situation.IsHeartbeat(e.Op) }
 
 // rejoin starts a rebalance between the cause and the request. A member learns of one only by a heartbeat, so its
 // records are held back until just before the next one.
@@ -326,6 +332,9 @@ func (t target) rejoin() (string, bool) {
 		return "", false
 	}
 	text := fmt.Sprintf("error %s REBALANCE_IN_PROGRESS", schedule.PointOf(beat))
+	if beat.Op == "ConsumerGroupHeartbeat" {
+		text = fmt.Sprintf("revoke %s at %s", who(beat), eventAt(schedule.PointOf(beat)))
+	}
 	if t.plan.RealTime && t.class == writes { // a delay can miss its moment there, so only commits get one
 		return text, true
 	}

@@ -14,6 +14,7 @@ type goal struct {
 	turn   int    // of its request on the usual path
 	rank   [2]int
 	long   bool
+	write  *recordWrite // only if its faults are for records
 
 	faults []schedule.Fault // that it adds
 	input  string

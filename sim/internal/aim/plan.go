@@ -32,8 +32,8 @@ type Options struct {
 	Jumps, Long bool
 	// Outage is for how long a server is down, and bounds delays and pauses. 0: as the recipes say.
 	Outage time.Duration
-	// EachRecord asks for a refusal of the writes of each record.
-	EachRecord bool
+	// Records returns those of a run without faults whose writes get their own faults. It may be nil.
+	Records func(schedule.Schedule) Records
 	// Disk says that the programs keep files.
 	Disk bool
 	// Shard has some of the recipes, and all error paths that these lead to.
@@ -56,6 +56,7 @@ type Plan struct {
 	queue     []*Trial
 	elsewhere []*Trial // of other shards
 	long      []*Trial // that wait for [Plan.BeginLong]
+	records   recordTrials
 	shortened int
 	begun     bool
 	// newGroup says that a group has no offsets at first, so its first requests matter.
@@ -80,7 +81,10 @@ type Trial struct {
 
 // final reports whether no other trial builds on this one. It takes too long for that, or differs from others only in its offsets.
 func (t *Trial) final() bool {
-	return t.long || t.Schedule.Input == schedule.Quiet || t.Schedule.Input == schedule.Gaps || len(t.goals) > 0 && t.goals[0].recipe.input != ""
+	if t.long || t.Schedule.Input == schedule.Quiet || t.Schedule.Input == schedule.Gaps {
+		return true
+	}
+	return len(t.goals) > 0 && (t.goals[0].recipe.input != "" || t.goals[0].recipe.of == starts)
 }
 
 // beginsWith reports whether the first fault of a trial is of a column.
@@ -101,7 +105,10 @@ type Outcome struct {
 
 // New returns a plan without rows. [Plan.Learn] adds them.
 func New(o Options) *Plan {
-	return &Plan{Options: o, members: map[string]bool{}, namer: namer{keys: map[string]bool{}, known: map[string][]string{}}}
+	return &Plan{
+		Options: o, members: map[string]bool{}, namer: namer{keys: map[string]bool{}, known: map[string][]string{}},
+		records: recordTrials{unrefused: map[refusal]bool{}},
+	}
 }
 
 // The rounds in which trials run, beside those that follow from the level of a recipe.
@@ -114,7 +121,8 @@ const (
 
 // Learn plans trials for the requests of a run without faults.
 func (p *Plan) Learn(s schedule.Schedule, h *model.History) {
-	if !p.begun {
+	first := !p.begun
+	if first {
 		p.begun = true
 		p.newGroup = slices.ContainsFunc(h.Events(), func(e model.Event) bool {
 			return e.Kind == model.Reply && e.Op == "OffsetFetch" && slices.ContainsFunc(e.Parts, func(p model.Part) bool { return p.Offset < 0 })
@@ -133,11 +141,14 @@ func (p *Plan) Learn(s schedule.Schedule, h *model.History) {
 	p.seeSettings(h, in)
 	p.seeStates(t, in, Outcome{History: h})
 	p.expand(t, in)
-	if p.EachRecord {
-		p.refuseEachRecord(t, in)
-	}
 	if p.RealTime {
 		p.refuseFirst()
+	}
+	if isHop := p.namer.delivery.Topic != ""; isHop && first {
+		p.planStart(t, in)
+	}
+	if p.Records != nil {
+		p.planRecords(t, h, in, p.Records(s))
 	}
 }
 
@@ -175,11 +186,7 @@ func (p *Plan) expand(from *Trial, in *run) {
 			if round, ok := p.round(&recipes[i], from, r, turn); ok && recipes[i].of&s.class != 0 && !p.replaced(&recipes[i], r, turn) {
 				round = p.hurry(round, i, from, target{firstWithInput(alike), p, in})
 				a := aiming{from: from, run: in, row: r, turn: turn, rank: [2]int{round, i}}
-				long := p.hasLong(&recipes[i])
-				if !long || recipes[i].short > 0 {
-					p.plan(a, alike)
-				}
-				if a.long = long; long {
+				for _, a.long = range p.lengthsOf(&recipes[i]) {
 					p.plan(a, alike)
 				}
 			}
@@ -339,6 +346,9 @@ func (p *Plan) Done(t *Trial, o Outcome) (met []Cell) {
 		return nil
 	}
 	in := p.read(t, o.History)
+	if len(t.goals) > 0 && t.goals[0].write != nil {
+		return p.enterRecords(t, in, o)
+	}
 	if p.seeStates(t, in, o); t.kills != nil {
 		return p.enterKill(t, in, o)
 	}

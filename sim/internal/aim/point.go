@@ -13,6 +13,13 @@ import (
 // point returns the place of a fault at the request. If other requests with its operation could take its number in the next run,
 // the point counts only those that are like it.
 func (t target) point() schedule.Point {
+	if t.path == atStart {
+		at := schedule.PointOf(t.Event)
+		if kind, ok := t.pattern(); ok {
+			at.Among, at.Nth = kind+atStart, 1
+		}
+		return at
+	}
 	plain, struck := t.struckPoint(func(f schedule.Fault) bool { return f.Action.For == 0 })
 	if struck {
 		return plain

@@ -228,12 +228,30 @@ var recipes = []recipe{
 	// A client that takes a stored commit of a table for a failed one commits again, or deletes its files.
 	{column: noResponse, level: single, of: writes, faults: "error $me $answer $retriable", fits: target.commitsOverHTTP},
 	{column: refused, level: single, of: writes, faults: "error $me $event conflict", fits: target.commitsWithCondition},
+
+	{
+		column: down, level: single, of: starts, faults: "down $me at $event for $time refuses",
+		lasts: engine.UsualOutage, short: shortOutage, settable: true, fits: target.atKafka,
+	},
+	{
+		column: down, level: single, of: starts, faults: "down $me at $event for $time closed-port",
+		lasts: engine.UsualOutage, short: shortOutage, settable: true, fits: target.dials,
+	},
+	{
+		column: down, level: single, of: starts, faults: "down $me at $event for $time unavailable",
+		lasts: engine.UsualOutage, short: shortOutage, settable: true, fits: target.hasOwnErrors,
+	},
+	{column: noResponse, level: single, of: starts, faults: "down $me at $event for $time hangs", lasts: engine.UsualOutage, settable: true},
+
+	{column: refused, level: single, of: eachRecord, faults: "error $me $event $refusal"},
+	// A branch may give up only after its retries.
+	{column: down, level: single, of: eachRecord, faults: "down $me at $event for $time unavailable", lasts: time.Minute},
 }
 
 // byLikelihood has the kinds of fault, those first that production has most often. "final" is an error that a retry
 // does not cure. A failing leader is last, so that a loss by acks=1 hides no other mistake.
 var byLikelihood = []string{
-	"crash", "down", "outage", "stop", "deploy", "database", "evict", "pause", "delay", "lose", "timeout", "error", "downtime", "wipe",
+	"crash", "down", "outage", "stop", "deploy", "database", "revoke", "evict", "pause", "delay", "lose", "timeout", "error", "downtime", "wipe",
 	"hang", "change", "final", "leader",
 }
 
@@ -241,6 +259,9 @@ var byLikelihood = []string{
 func (p *Plan) applies(column string, s *step) bool {
 	if s.Op == situation.Rewind {
 		return column == slow
+	}
+	if s.class == starts {
+		return column == down || column == noResponse
 	}
 	switch column {
 	case leader:

@@ -18,6 +18,8 @@ const (
 	writes class = 1 << iota
 	commits
 	reads
+	starts     // the first request to a server: see start.go
+	eachRecord // only of recipes: see records.go
 )
 
 // Why a request is not an ordinary one. It ends the name of its row.
@@ -26,6 +28,7 @@ const (
 	atShutdown  = situation.Shutdown
 	inRebalance = situation.Rebalance
 	afterError  = situation.AfterError
+	atStart     = situation.Start
 	// atRestart is for what a process reads before its first record, such as a checkpoint, after a kill has cut off a write.
 	atRestart = " (restart)"
 )
@@ -49,7 +52,7 @@ type step struct {
 	kind      string
 	part      int    // the index of its kind among those of the event
 	row       string // kind and path
-	path      string // retry, atShutdown, inRebalance, afterError, atRestart or ""
+	path      string // retry, atShutdown, inRebalance, afterError, atStart, atRestart or ""
 	class     class
 	// turn counts the earlier requests of its kind for the same record.
 	turn int
@@ -57,6 +60,8 @@ type step struct {
 	cause *model.Event
 	// record is the input that it is about, if that is known.
 	record *fetched
+	// ids are those of all records that it is for.
+	ids []string
 	// stake is higher if a fault here is more likely to show a mistake.
 	stake int
 	// crowded says that its process waits for another call. healed says that faults have ended.
@@ -74,6 +79,7 @@ type fetched struct {
 // process is what one incarnation has done so far.
 type process struct {
 	*situation.Process
+	inHand    situation.InHand
 	records   map[string]*fetched // by ID
 	fetch     *model.Event        // the last one with records
 	open      *model.Event        // the first one since the last commit
@@ -177,7 +183,13 @@ func (p *Plan) prefix(proc string) string {
 	return program(proc) + ": "
 }
 
-func program(proc string) string { return proc[:strings.LastIndex(proc, "/")] }
+// program returns the name of a process without the number of its replica, if it has one.
+func program(proc string) string {
+	if i := strings.LastIndex(proc, "/"); i >= 0 {
+		return proc[:i]
+	}
+	return proc
+}
 
 func (p *Plan) replicas(proc string) []string {
 	return slices.DeleteFunc(slices.Clone(p.Procs), func(other string) bool { return program(other) != program(proc) })
@@ -200,6 +212,7 @@ func classOf(e *model.Event) class {
 // follow takes note of an event.
 func (in *process) follow(e *model.Event, keys map[string]bool) {
 	in.See(e)
+	in.inHand.See(e)
 	delete(in.calls, e.Of)
 	switch {
 	case e.Kind == model.Crash || e.Kind == model.Exit:
@@ -227,7 +240,7 @@ const (
 
 // complete fills in what follows from the earlier events of a step's process.
 func (in *process) complete(s *step, events []model.Event) {
-	s.path, s.cause = s.situation.Phase, in.open
+	s.path, s.cause, s.ids = s.situation.Phase, in.open, in.inHand.RecordsOf(s.Event)
 	if s.class == commits {
 		in.commit(s)
 	} else {

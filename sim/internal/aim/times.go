@@ -46,6 +46,14 @@ func (o Options) text(r *recipe, long bool) string {
 // hasLong reports whether a recipe needs a long trial.
 func (o Options) hasLong(r *recipe) bool { return o.waits() && o.timeOf(r, true) > shortOutage }
 
+// lengthsOf returns for each trial of a recipe whether it is a long one.
+func (o Options) lengthsOf(r *recipe) []bool {
+	if o.hasLong(r) && r.short > 0 {
+		return []bool{false, true}
+	}
+	return []bool{o.hasLong(r)}
+}
+
 // serverOf names the server that gets a request.
 func serverOf(e *model.Event) string {
 	if e.Kind == model.Request {

@@ -26,15 +26,19 @@ func (p *Plan) plan(a aiming, alike []*step) {
 	if alike = p.fitting(r, a.run, alike); a.row.cells[r.column] == nil || len(alike) == 0 {
 		return
 	}
-	t := p.trial(a, p.choose(r, alike, a.from))
-	if t == nil {
-		return
+	if t := p.trial(a, p.choose(r, alike, a.from)); t != nil {
+		p.enqueue(t)
 	}
-	a.row.result(r, a.turn)
+}
+
+// enqueue adds a new trial to the plan.
+func (p *Plan) enqueue(t *Trial) {
+	g := t.goals[0]
+	g.row.result(g.recipe, g.turn)
 	switch {
-	case !a.long:
+	case !t.long:
 		p.queue = withTrial(p.queue, t)
-	case !p.Shard.Has(a.rank[1]):
+	case !p.Shard.Has(t.rank[1]):
 	case p.Long:
 		p.long = withTrial(p.long, t)
 	default:
@@ -131,7 +135,9 @@ func (p *Plan) trialFor(g goal) *Trial {
 	t.Schedule.Faults, t.Schedule.Input = slices.Clone(t.Schedule.Faults), g.input
 	for _, f := range g.faults {
 		replicas := []string{f.At.Proc}
-		if p.RealTime && !g.recipe.alone { // chance decides which replica gets the records
+		byChance := p.RealTime && !g.recipe.alone && !f.At.ForRecord // which replica gets the records
+		restarts := f.At.AtStart() && f.At.Life > 1                  // any replica may be the first
+		if byChance || restarts {
 			replicas = p.replicas(f.At.Proc)
 		}
 		for _, f.At.Proc = range replicas {

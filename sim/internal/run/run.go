@@ -22,6 +22,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/memnet"
 	"github.com/hopcheck/hopcheck/sim/internal/watchdog"
 	"github.com/hopcheck/hopcheck/sim/overlay"
+	"github.com/hopcheck/hopcheck/sim/rows"
 	"github.com/hopcheck/hopcheck/sim/s3"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/serve"
@@ -204,6 +205,7 @@ func newRun(w World, s schedule.Schedule) (*run, error) {
 		hist: new(model.History), view: model.NewView(), lines: w.Lines,
 		wake: make(chan struct{}, 1),
 	}
+	r.gate.plan.RecordNumber = rows.Number
 	r.gate.hist.Grow(eventsBefore + eventsBefore/4)
 	r.gate.view.Outside = r.outside
 	return r, r.startServices(s.Seed)

@@ -17,6 +17,8 @@ const (
 	Shutdown   = " (shutdown)"
 	Rebalance  = " (rebalance)"
 	AfterError = " (after an error)"
+	// Start is true until the process sends a request with a record, or a commit.
+	Start = " (start)"
 )
 
 // Turns are the labels of the requests of one kind for one record, such as a debit and a credit. The last one is also
@@ -32,7 +34,7 @@ func Delivers(e *model.Event) bool {
 }
 
 // Labels are all labels. The last is "", which every request has.
-var Labels = slices.Concat([]string{Retry, Shutdown, Rebalance, AfterError}, OfProgress, Turns, []string{""})
+var Labels = slices.Concat([]string{Retry, Shutdown, Rebalance, AfterError, Start}, OfProgress, Turns, []string{""})
 
 // Cut splits "Produce invoices (retry)" into its kind and its label, which may be "".
 func Cut(row string) (kind, label string) {
@@ -54,6 +56,7 @@ type Situation struct {
 	ID   string
 	Turn int
 
+	starts   bool
 	progress [4]bool // by the labels in OfProgress
 }
 
@@ -62,6 +65,8 @@ func (s Situation) Has(label string) bool {
 	switch label {
 	case "", s.Phase:
 		return true
+	case Start:
+		return s.starts
 	case Retry:
 		return s.Repeats != 0
 	case AfterError:
@@ -75,6 +80,8 @@ func (s Situation) Has(label string) bool {
 // Process follows one incarnation.
 type Process struct {
 	records  progress
+	works    bool         // see Start
+	assigned []model.Part // in a KIP-848 group
 	phase    string
 	since    int64
 	abort    int64 // the Seq of the EndTxn that aborted its last transaction. It is 0 after a commit or a JoinGroup
@@ -125,6 +132,8 @@ func (p *Process) Rewinds(e *model.Event) bool {
 func (p *Process) Sends(e *model.Event, kinds []string) (all []Situation) {
 	r, common := &request{names: Names(e), ids: IDs(e)}, Situation{Phase: p.phase, Since: p.since}
 	p.unsent[number{e.Op, e.Nth}] = r
+	p.works = p.works || len(r.ids) > 0 || e.Op == "OffsetCommit"
+	common.starts = !p.works
 	if p.Rewinds(e) {
 		common.Follows = p.abort
 	}
@@ -180,6 +189,7 @@ func (p *Process) See(e *model.Event) {
 		delete(p.open, e.Of)
 		p.answered(r, e)
 	}
+	heartbeat := e.Kind == model.Reply && IsHeartbeat(e.Op)
 	switch {
 	case e.Kind == model.Reply && e.Op == "Fetch" && len(p.troubled) > 0:
 		for _, id := range IDs(e) { // their processing begins again
@@ -191,11 +201,26 @@ func (p *Process) See(e *model.Event) {
 		p.abort = 0
 	case e.Kind == model.Stop || p.phase == Shutdown:
 		p.phase = Shutdown
-	case e.Kind == model.Reply && e.Op == "Heartbeat" && e.Err != "":
+	case heartbeat && (e.Err != "" || p.revokes(e)):
 		p.phase, p.since = Rebalance, e.Seq
-	case e.Op == "OffsetFetch" || e.Kind == model.Reply && e.Op == "Heartbeat":
+	case e.Op == "OffsetFetch" || heartbeat:
 		p.phase = "" // not before: a cooperative consumer gives up partitions after SyncGroup
 	}
+	if assigns(e) {
+		p.assigned = e.Parts
+	}
+}
+
+// IsHeartbeat reports whether a request is the heartbeat of a classic group or of a KIP-848 group.
+func IsHeartbeat(op string) bool { return op == "Heartbeat" || op == "ConsumerGroupHeartbeat" }
+
+func assigns(e *model.Event) bool { return e.Op == "ConsumerGroupHeartbeat" && e.Note == "assignment" }
+
+// revokes reports whether a response takes a partition from a member of a KIP-848 group.
+func (p *Process) revokes(e *model.Event) bool {
+	return assigns(e) && slices.ContainsFunc(p.assigned, func(had model.Part) bool {
+		return !slices.ContainsFunc(e.Parts, func(has model.Part) bool { return has.Topic == had.Topic && has.Partition == had.Partition })
+	})
 }
 
 func (p *Process) answered(r *request, response *model.Event) {

@@ -42,6 +42,7 @@ func (a *attempt) feed(source *input.Source, pace sim.Pace, earlier []byte) rows
 		n = mostRounds * wholeBlocks(n)
 	}
 	reader := a.shared.newIDs(a.Program.Reader(), n, earlier)
+	a.Program.FirstID, a.Program.IDsPerRound = reader.First, wholeBlocks(plan.Records)
 	a.inputs = func(s schedule.Schedule, pace sim.Pace, round int) []sim.Input {
 		plan.Reader = reader
 		plan.Reader.First += round * wholeBlocks(plan.Records)
@@ -50,7 +51,7 @@ func (a *attempt) feed(source *input.Source, pace sim.Pace, earlier []byte) rows
 		return a.timed(plan, s, pace)
 	}
 	a.Traffic.Inputs = a.inputs(a.Schedule, pace, 0)
-	a.AwaitsFetch = spanOf(a.Schedule, pace) > 0 || a.NewGroups
+	a.AwaitsFetch = spanOf(a.Schedule, pace)+a.Schedule.InputPauses() > 0 || a.NewGroups
 	a.feedFurther(source)
 	return reader
 }
@@ -72,6 +73,7 @@ func (a *attempt) timed(plan input.Plan, s schedule.Schedule, pace sim.Pace) (al
 	if s.Input == schedule.Mixed || s.Input == schedule.Gaps { // with other input, the producer chooses the partitions
 		plan.Shape = s.Input
 	}
+	plan.Postpones = s.Postpones
 	for _, in := range plan.Draw() {
 		all = append(all, sim.Input(in))
 	}
@@ -92,7 +94,10 @@ func (a *attempt) timed(plan input.Plan, s schedule.Schedule, pace sim.Pace) (al
 		if a.config.NewGroup && len(s.Faults) > 0 && i >= max(len(all)-input.Keys, len(all)/2) {
 			at += 2*a.base.Startup + leastPatience + byClock(0, engine.Restart(1))
 		}
-		if a.config.Hop.Request != "" && span > 0 {
+		if s.InputPauses() > 0 {
+			at += all[i].At
+		}
+		if a.config.Hop.Request != "" && span+s.InputPauses() > 0 {
 			at += a.base.Startup
 		}
 		if span == 0 {

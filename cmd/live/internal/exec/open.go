@@ -57,7 +57,8 @@ func (a *attempt) open(ctx context.Context, w sim.World, s schedule.Schedule) (e
 	}
 	ends = append(ends, servers.Close)
 	a.Options = supervise.Options{
-		Schedule: s, Folder: proc.Folder(filepath.Join(a.config.Out, id)), Safety: a.site.finishIn() + s.Idle(), Liveness: a.site.finishIn(),
+		Schedule: s, Folder: proc.Folder(filepath.Join(a.config.Out, id)),
+		Safety: a.site.finishIn() + s.Idle() + s.InputPauses(), Liveness: a.site.finishIn(),
 		Quick: true, Leaves: true, Inherit: servers.Fronts, Progress: a, NewGroups: a.config.NewGroup || w.NewGroups(), NoOverlap: a.site.untraced(), Listens: a.traits.Listens,
 		Prepare: a.reset, Started: a.fence.started, Settled: func(s supervise.Status) bool { return a.endsEarly(ctx, s) },
 		Awaits: a.awaited(), PerRecord: a.base.PerRecord, Savers: a.others.Savers(),

@@ -123,7 +123,7 @@ func atEach(faults []schedule.Fault, replicas int) (all []schedule.Fault) {
 	for _, f := range faults {
 		name, _, _ := strings.Cut(f.At.Proc, "/")
 		for i := range replicas {
-			if name != relay {
+			if name != relay && !f.At.ForRecord {
 				f.At.Proc = engine.Replica(name, i)
 			}
 			if !slices.Contains(all, f) {
@@ -145,6 +145,6 @@ func (g *Program) options(about description, s schedule.Schedule) supervise.Opti
 	return supervise.Options{
 		Manifest: proc.Manifest{ID: id, Target: g.Target, Choice: worlds.Choice{World: about.Name, Program: &command}},
 		World:    w, Schedule: s, Traffic: about.Traffic, Folder: proc.Folder(filepath.Join(g.Out, id)),
-		Safety: cmp.Or(g.Safety, w.Safety), Liveness: cmp.Or(g.Liveness, w.Liveness), Leaves: true,
+		Safety: cmp.Or(g.Safety, w.Safety) + s.InputPauses(), Liveness: cmp.Or(g.Liveness, w.Liveness), Leaves: true,
 	}
 }

@@ -78,7 +78,7 @@ func (l Life) Run(ctx context.Context) error {
 	sup := &link{wire: wire, done: make(chan Message, 1), asks: make(chan *engine.Ask)}
 	sup.away.Store(int64(l.Away))
 	gate := NewGate(GateConfig{
-		File: file, Plan: newPlan(s, file), Sup: sup, Die: die,
+		File: file, Plan: l.newPlan(m, s, file), Sup: sup, Die: die,
 		Stop:  func() { _ = syscall.Kill(os.Getpid(), syscall.SIGTERM) }, // cannot fail
 		Downs: l.Folder.downs(s.Faults), Latency: l.latency(s),
 		Deploy: func(overlap bool) { wire.Send(Message{Op: Deploys, Overlap: overlap}) },
@@ -114,7 +114,7 @@ func (l Life) Run(ctx context.Context) error {
 		<-gate.life.Joined()
 		wire.Send(Message{Op: Joined})
 	}()
-	go sup.read(gate.Heal, func() { l.rearm(gate) }, die) // without a supervisor, this process would never end
+	go sup.read(gate.Heal, func() { l.rearm(m, gate) }, die) // without a supervisor, this process would never end
 	err = call(l.Folder.withRefusals(ctx, sup.life), process, env)
 	file.Probe.Wait()
 	for _, f := range ends {
@@ -161,19 +161,6 @@ func (l Life) newFile(m Manifest) (*File, error) {
 		go file.countOutput()
 	}
 	return file, err
-}
-
-// rearm gives the gate the faults that the schedule has now.
-func (l Life) rearm(gate *Gate) {
-	s, err := l.Folder.Schedule()
-	gate.File.must(err)
-	gate.put(arrival{do: func() { gate.Plan, gate.Downs = newPlan(s, gate.File), l.Folder.downs(s.Faults) }})
-}
-
-func newPlan(s schedule.Schedule, file *File) *schedule.Plan {
-	plan := schedule.NewPlan(s.Faults)
-	plan.Rename = file.rename
-	return plan
 }
 
 // servers gives a process the run's servers, behind its tap.

@@ -60,6 +60,9 @@ type Command struct {
 	before  int      // replicas of other programs, whose listeners come first
 	// SmallIDs says that the IDs of records may be numbers of 32 bits.
 	SmallIDs bool `json:"small_ids,omitempty"`
+	// FirstID is the number in the ID of the first record. Each round begins IDsPerRound later, unless that is 0.
+	FirstID     int `json:"first_id,omitempty"`
+	IDsPerRound int `json:"ids_per_round,omitempty"`
 	// Keys are the fields and headers of its HTTP requests that have an idempotency key.
 	Keys []string `json:"keys,omitempty"`
 	// ShortLifetimes asks its pools to replace their connections soon.

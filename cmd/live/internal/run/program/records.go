@@ -31,3 +31,12 @@ func (s plainTopics) Decode(r tap.Raw) (key, value any) {
 	r.Topic = runPrefix.ReplaceAllString(r.Topic, "")
 	return s.Schemas.Decode(r)
 }
+
+// RecordNumber returns the number that the record with an ID has in its round, or -1.
+func (c *Command) RecordNumber(id string) int {
+	n := rows.Number(id) - c.FirstID
+	if n < 0 || c.IDsPerRound == 0 {
+		return max(n, -1)
+	}
+	return n % c.IDsPerRound
+}

@@ -53,8 +53,10 @@ func (f Fit) Has(s schedule.Schedule) bool {
 func (f Fit) needsNewProcess(fault schedule.Fault) bool {
 	at := fault.At
 	switch kafka := at.Kind == model.Request || at.Kind == model.Reply; {
-	case at.Life > 1:
+	case at.Life > 1, at.ForRecord:
 		return false
+	case at.AtStart():
+		return true
 	case fault.Action.Do == schedule.Kill && at.Among != "" && at.Nth > 2:
 		return true
 	case at.Op == "Fetch":

@@ -1,0 +1,118 @@
+package sim
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+
+	"github.com/hopcheck/hopcheck/sim/cover"
+	"github.com/hopcheck/hopcheck/sim/internal/aim"
+	"github.com/hopcheck/hopcheck/sim/internal/variety"
+	"github.com/hopcheck/hopcheck/sim/rows"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/tap"
+)
+
+// mostRefused is how many records of one input get their own faults.
+const mostRefused = 120
+
+// recordChoice chooses the records whose writes a campaign refuses. The zero value is ready to use.
+type recordChoice struct {
+	// all counts the records that should get a refusal, and chosen those that the plan has got.
+	all, chosen int
+	// unsent says that some samples are in no usual run.
+	unsent bool
+}
+
+// in returns the records for one run without faults. A simulation gets all records of its first input, and those of further inputs
+// if their values are new. Real processes get one record for each sample.
+func (c *recordChoice) in(w World, s schedule.Schedule, exact bool) aim.Records {
+	if w.hop.shapes == nil || slices.Contains(w.Without, eachRecord) {
+		return aim.Records{}
+	}
+	hop, d := w.hop.shapes.hop, w.hop.referee
+	values := hop.valuesIn(s)
+	distinct := distinctValues(values, !hop.makesRecords())
+	differ, first := len(distinct) > 1, c.all == 0
+	newValues := differ && (first || hop.makesRecords())
+	if !newValues && !(first && exact) {
+		return aim.Records{}
+	}
+	sent, _ := slices.BinarySearch(distinct, hop.Records)
+	var numbers []int
+	for _, n := range variety.Order(values[:min(len(values), hop.Records)], 0, mostRefused) {
+		if exact || slices.Contains(distinct, n) {
+			numbers = append(numbers, n)
+		}
+	}
+	c.unsent = sent < len(distinct)
+	c.all += len(distinct)
+	if exact {
+		c.all += hop.Records - sent
+		for n := len(values); n < hop.Records && len(numbers) < mostRefused; n++ { // the samples begin again
+			numbers = append(numbers, n)
+		}
+	}
+	c.chosen += len(numbers)
+	return aim.Records{Numbers: numbers, Differ: differ, Timed: d == nil || d.Rest > 0 || d.comparesValues()}
+}
+
+// valuesIn returns the samples of a hop, or else the records of a run. They do not differ by their IDs.
+func (h Hop) valuesIn(s schedule.Schedule) (all []tap.Raw) {
+	if !h.makesRecords() {
+		return h.source.Samples()
+	}
+	rng := trafficRand(s.Seed)
+	for n := range h.Records {
+		in := h.makeRecord(rows.ID(n), rng)
+		r := tap.Raw{Key: withoutID(in.Key, rows.ID(n)), Value: withoutID(in.Value, rows.ID(n))}
+		for _, header := range in.Headers {
+			r.Headers = append(r.Headers, Header{Key: header.Key, Value: withoutID(header.Value, rows.ID(n))})
+		}
+		all = append(all, r)
+	}
+	return all
+}
+
+func withoutID(text []byte, id string) []byte {
+	for _, form := range []string{rows.UUID(id), id, fmt.Sprint(rows.Int32(id))} {
+		text = bytes.ReplaceAll(text, []byte(form), []byte("0"))
+	}
+	return text
+}
+
+// distinctValues returns the indexes of the records that differ from all earlier ones.
+func distinctValues(all []tap.Raw, withKeys bool) (indexes []int) {
+	known := make(map[string]bool)
+	for i, r := range all {
+		text := fmt.Sprintf("%q %q", r.Value, r.Headers)
+		if withKeys {
+			text += string(r.Key)
+		}
+		if !known[text] {
+			known[text] = true
+			indexes = append(indexes, i)
+		}
+	}
+	return indexes
+}
+
+// untriedRecords says how many records or samples have met no refusal.
+func (r *hunt) untriedRecords() []cover.Untried {
+	if r.w.hop.shapes == nil && !slices.Contains(r.w.Without, eachRecord) {
+		return []cover.Untried{{What: eachRecord, Why: "the values of the input are not known"}}
+	}
+	left := r.records.all - r.records.chosen + r.plan.Unrefused()
+	if left == 0 || r.report.Failure != nil {
+		return nil
+	}
+	unit, setting := "records", recordsField.inGo
+	if !r.runner.Exact {
+		unit, setting = "samples", recordsField.inExec
+	}
+	why := fmt.Sprintf("no refusal for %d of %d %s", left, r.records.all, unit)
+	if r.records.unsent {
+		why += ", and a run has only some: " + setting
+	}
+	return []cover.Untried{{What: eachRecord, Why: why}}
+}
