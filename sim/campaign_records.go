@@ -100,7 +100,7 @@ func distinctValues(all []tap.Raw, withKeys bool) (indexes []int) {
 // untriedRecords says how many records or samples have met no refusal.
 func (r *hunt) untriedRecords() []cover.Untried {
 	if r.w.hop.shapes == nil && !slices.Contains(r.w.Without, eachRecord) {
-		return []cover.Untried{{What: eachRecord, Why: "the values of the input are not known"}}
+		return []cover.Untried{{What: eachRecord, Why: "only CheckHop and `live exec` have it"}}
 	}
 	left := r.records.all - r.records.chosen + r.plan.Unrefused()
 	if left == 0 || r.report.Failure != nil {

@@ -40,13 +40,13 @@ type Hop struct {
 	// header: see also [UUID] and [Int32]. The test fills in At and Topic. Default: the value {"id":"4700000001"}, and
 	// one of 8 keys. Records without an ID are for the program to skip, and are not judged.
 	Record func(id string, rng *rand.Rand) Input
-	// Generator is Record for a generator of rapid. The test then refuses the writes of each record once, and a
-	// failure shrinks the values too. Its saved schedule has them.
+	// Generator is Record for a generator of rapid. A failure then shrinks the values too. Its saved schedule has them.
 	Generator func(id string) *rapid.Generator[Input]
 	// Input makes the records from samples instead, such as {File: "orders.jsonl", ID: "order_id"}. With samples of
 	// further topics, each record has a partner there with the same ID.
 	Input []Samples
-	// Records is how many records a run has, default 40. They come one every half second, in bursts, or all at once.
+	// Records is how many records a run has, default 40, or up to 50 with more samples.
+	// They come one every half second, in bursts, or all at once.
 	// If you leave it out, some runs get a flood of about a thousand. With [Samples].Entity, it counts entities.
 	Records int
 	// With adds unusual records to each run: [Tombstones], [Unreadable], [Unstorable], [Large], [Aborted], [Resent].

@@ -96,6 +96,9 @@ func TestVerbs(t *testing.T) {
 		if v.Name == "down" || v.Name == "leader" || v.Name == "timeout" {
 			at.Kind = model.Request
 		}
+		if v.Name == "revoke" {
+			at.Kind, at.Op = model.Request, "ConsumerGroupHeartbeat"
+		}
 		all := v.All(at, schedule.Options{Changes: schedule.Changes()})
 		if len(all) == 0 {
 			t.Errorf("%s has no fault at %v", v.Name, at)

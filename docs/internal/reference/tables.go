@@ -49,7 +49,7 @@ func situationOf(aim *goPackage, recipe ast.Expr) string {
 	if input := aim.text(field(recipe, "input")); input != "" {
 		text += " during the input " + code(input)
 	}
-	return text
+	return text + map[string]string{"starts": " at the start", "eachRecord": " for an unusual record"}[types.ExprString(field(recipe, "of"))]
 }
 
 // verbsOf returns the verb of each fault of a recipe, with its mode if it has one.

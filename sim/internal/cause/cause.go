@@ -31,6 +31,7 @@ const (
 	StaleWrite      = "a stale write after a rebalance"
 	Poison          = "a poison record"
 	Stops           = "a consumer that stops while its process lives"
+	FailedStart     = "lives on after a failed start"
 	SkipsCommit     = "no commit for a skipped record"
 	WipesAtStart    = "removes its data at each start"
 	StartsAtEnd     = "starts at the end"
@@ -79,6 +80,7 @@ var All = []Cause{
 	{NewGroup, "Use the same group ID at each start, and let a group without a committed offset start at the beginning.", newGroup},
 	{WipesAtStart, "Keep the data at a start: create a table only if it is missing.", wipesAtStart},
 	{StartsAtEnd, "Let a group without a committed offset start at the beginning: auto.offset.reset=earliest, or the same in your client.", startsAtEnd},
+	{FailedStart, "Exit the process if a step of its start fails, or repeat that step until it works. Take no records before that.", failedStart},
 	{UnreadPartition, "Subscribe to the topic in a group, and let the client watch its partitions. If you assign them yourself, list them " +
 		"again every few minutes.", unreadPartition},
 	{StateBehind, "Write each change of the state to a changelog topic, in the transaction of the results.", stateBehind},

@@ -60,3 +60,12 @@ func (r *Run) FaultsBeside(steps Steps) (others Steps, all int) {
 func (s *Step) AddsPartition() bool {
 	return s.does(func(a schedule.Action) bool { return a.Code == schedule.AddsPartition })
 }
+
+// StrikesStart reports whether the step is a fault by which a server is away while its process starts.
+func (s *Step) StrikesStart() bool {
+	if s.Kind != model.Fault {
+		return false
+	}
+	f, err := schedule.ParseFault(s.Note)
+	return err == nil && f.At.AtStart()
+}

@@ -1,0 +1,32 @@
+package story_test
+
+import (
+	"context"
+	"log"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/hopcheck/hopcheck/sim"
+)
+
+// pingsOnce starts its consumer only if Kafka answers.
+func pingsOnce(cure string) sim.Hop {
+	h := each(job.label)
+	consume := h.Run
+	h.Run = func(ctx context.Context) error {
+		client, err := kgo.NewClient(kgo.SeedBrokers("kafka:9092"))
+		if err != nil {
+			return err
+		}
+		defer client.Close()
+		if err = client.Ping(ctx); err == nil {
+			return consume(ctx)
+		}
+		if cure == uncured {
+			log.Print("running without Kafka: ", err)
+			<-ctx.Done()
+		}
+		return err
+	}
+	return h
+}
