@@ -150,6 +150,9 @@ func (a *Asks) take(replica string, l Life) (*pending, time.Duration, <-chan str
 		left := time.Until(p.due)
 		if left <= 0 {
 			p.taken = l
+			if p.Topic == model.HTTPRequests && p.Sequence.FirstSent.IsZero() {
+				p.Sequence.FirstSent = time.Now()
+			}
 			return p, 0, nil
 		}
 		wait = min(wait, left)

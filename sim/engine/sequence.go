@@ -1,6 +1,9 @@
 package engine
 
-import "fmt"
+import (
+	"fmt"
+	"time"
+)
 
 // Sequence is what the caller knows about the HTTP requests with one ID. The caller outlives the process that it calls, so
 // the next request may go to the next incarnation. The zero value is one request that is sent once.
@@ -13,6 +16,8 @@ type Sequence struct {
 	// Retries is how often a request without a response is repeated, and Retried how often the current one was.
 	Retries int `json:",omitempty"`
 	Retried int `json:",omitempty"`
+	// FirstSent is the time of the first try of the current request, or zero before that.
+	FirstSent time.Time `json:",omitzero"`
 
 	// These come from responses, and must not be saved. Lacks says why a value is missing, and Secrets are the values that
 	// are credentials. Copies share them, so replace a map instead of changing it.
@@ -40,7 +45,7 @@ func (p *pending) goesOn(answered Sequence) bool {
 		return false
 	}
 	p.Sequence, p.Says = answered, answered.Requests[next]
-	p.Sequence.Accepted, p.Sequence.Retried = next, 0
+	p.Sequence.Accepted, p.Sequence.Retried, p.Sequence.FirstSent = next, 0, time.Time{}
 	return true
 }
 

@@ -2,6 +2,7 @@ package request
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/sha256"
 	"encoding/binary"
 	"encoding/json"
@@ -23,24 +24,26 @@ type value struct {
 	header string   // "": it is in the body
 	path   []string // in JSON; none: the whole body
 	secret bool
-	// made returns a value that is made up, from a number that depends on the ID. Nil: it is a UUID.
-	made func(random uint64) string
+	made   maker // of a value that is made up. Nil: it is a UUID
 
 	usedBy, line int
 }
+
+// maker returns a value from a number that depends on the ID, and from the time of the first try of its request.
+type maker func(random uint64, sent time.Time) string
 
 // madeUp is value.from of a value that no response has.
 const madeUp = -1
 
 // dynamic returns value.made for a variable that editors compute, or nil.
-func dynamic(name string) func(random uint64) string {
-	now := func(layout string) func(uint64) string {
-		return func(uint64) string { return time.Now().UTC().Format(layout) }
+func dynamic(name string) maker {
+	now := func(layout string) maker {
+		return func(_ uint64, sent time.Time) string { return sent.UTC().Format(layout) }
 	}
 	low, high := int64(0), int64(1000)
 	switch name = strings.Join(strings.Fields(name), " "); name {
 	case "$timestamp":
-		return func(uint64) string { return fmt.Sprint(time.Now().Unix()) }
+		return func(_ uint64, sent time.Time) string { return fmt.Sprint(sent.Unix()) }
 	case "$isoTimestamp", "$datetime iso8601", "$localDatetime iso8601":
 		return now("2006-01-02T15:04:05.000Z")
 	case "$datetime rfc1123", "$localDatetime rfc1123":
@@ -51,7 +54,7 @@ func dynamic(name string) func(random uint64) string {
 			return nil
 		}
 	}
-	return func(random uint64) string { return fmt.Sprint(low + int64(random%uint64(high-low))) }
+	return func(random uint64, _ time.Time) string { return fmt.Sprint(low + int64(random%uint64(high-low))) }
 }
 
 // keep gives s the cookies of a response, and the values that later requests take from it.
@@ -137,8 +140,8 @@ func (t Template) lacks(s engine.Sequence) error {
 	return nil
 }
 
-// withValues fills the placeholders of a text. A UUID depends only on the ID and on its place in the file, so a request that
-// is repeated has the same one.
+// withValues fills the placeholders of a text. A UUID depends only on the ID and on its place in the file, and a time is that of the
+// first try. So a request that is repeated has the same values.
 func (t Template) withValues(text string, a engine.Ask) string {
 	return placeholder.ReplaceAllStringFunc(text, func(found string) string {
 		i, _ := strconv.Atoi(placeholder.FindStringSubmatch(found)[1])
@@ -150,7 +153,7 @@ func (t Template) withValues(text string, a engine.Ask) string {
 		}
 		b := sha256.Sum256(fmt.Appendf(nil, "%s %d", a.ID, i))
 		if made := t.values[i].made; made != nil {
-			return made(binary.BigEndian.Uint64(b[:]))
+			return made(binary.BigEndian.Uint64(b[:]), cmp.Or(a.Sequence.FirstSent, time.Now()))
 		}
 		b[6], b[8] = b[6]&0x0f|0x40, b[8]&0x3f|0x80 // version 4
 		return fmt.Sprintf("%x-%x-%x-%x-%x", b[:4], b[4:6], b[6:8], b[8:10], b[10:16])
