@@ -6,6 +6,10 @@ import "strings"
 // request of a connection and a JoinGroup can have it.
 const ClientSetting = "client="
 
+// ClientIDSetting follows the client in that Setting if only its default client ID shows kafka-python. The ID of a consumer has
+// the release: "client=kafka-python;id=kafka-python-2.0.2".
+const ClientIDSetting = ";id="
+
 // The Kafka clients that a request can show.
 const (
 	FranzGo     = "franz-go"
@@ -41,7 +45,8 @@ const (
 func (h *History) ClientOf(proc string) (client string) {
 	unnamed := false
 	for i := range h.events {
-		switch name, shown := strings.CutPrefix(h.events[i].Setting, ClientSetting); {
+		name, shown := strings.CutPrefix(h.events[i].Setting, ClientSetting)
+		switch name, _, _ = strings.Cut(name, ClientIDSetting); {
 		case !shown || h.events[i].Proc != proc:
 		case name == UnnamedClient:
 			unnamed = true

@@ -7,11 +7,20 @@ import (
 )
 
 func TestHidesMarkers(t *testing.T) {
+	const python = model.KafkaPython + model.ClientIDSetting + "kafka-python-"
 	for _, c := range []struct {
 		clients []string
 		want    bool
 	}{
 		{nil, false},
+		{[]string{model.KafkaPython}, true},
+		{[]string{python + "1.4.7"}, false},
+		{[]string{python + "2.0.2", python + "producer-1"}, false},
+		{[]string{python + "producer-1"}, false},
+		{[]string{python + "producer-1", python + "2.0.6"}, true},
+		{[]string{python + "2.2.3"}, false},
+		{[]string{python + "2.2.3", model.KafkaPython}, true},
+		{[]string{python + "2.2.15"}, true},
 		{[]string{model.UnnamedClient}, false},
 		{[]string{model.Sarama}, true},
 		{[]string{model.KafkaGo}, false},

@@ -47,7 +47,8 @@ func (s sent) client(first bool) string {
 	return clientByID(s.clientID)
 }
 
-// clientByID knows the default IDs of the clients that give no name in ApiVersions, at least in older releases.
+// clientByID knows the default IDs of the clients that give no name in ApiVersions, at least in older releases. See also
+// [model.ClientIDSetting].
 func clientByID(id *string) string {
 	switch {
 	case id == nil:
@@ -60,7 +61,7 @@ func clientByID(id *string) string {
 	case strings.HasSuffix(*id, " (github.com/segmentio/kafka-go)"):
 		return model.KafkaGo
 	case strings.TrimRight(*id, "0123456789.") == "kafka-python-", strings.TrimRight(*id, "0123456789") == "kafka-python-producer-":
-		return model.KafkaPython
+		return model.KafkaPython + model.ClientIDSetting + *id
 	}
 	return ""
 }

@@ -57,3 +57,10 @@ func TestClient(t *testing.T) {
 		})
 	}
 }
+
+func TestReleaseOfKafkaPython(t *testing.T) {
+	id := "kafka-python-2.0.2"
+	if got := (sent{req: new(kmsg.ApiVersionsRequest), clientID: &id}).client(true); got != "kafka-python;id="+id {
+		t.Errorf("got %q", got)
+	}
+}

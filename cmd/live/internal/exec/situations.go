@@ -88,7 +88,7 @@ func (t *Program) against(name string) string {
 	case name == schedule.Quiet && !t.Hop.Strict && len(t.Hop.Rules) == 0:
 		return "--strict"
 	case name == schedule.Gaps && !engine.HidesMarkers(t.first.History):
-		return engine.ShowsMarkers
+		return engine.WhyNoGaps(t.first.History)
 	case name == schedule.Gaps && t.Brokers != nil:
 		return "it would need transactions on your cluster"
 	}

@@ -1,9 +1,11 @@
 package exec
 
 import (
+	"slices"
 	"testing"
 	"time"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/campaign"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/schedule"
@@ -48,5 +50,16 @@ func TestFloodOnRealClock(t *testing.T) {
 		if got := p.against(schedule.Flood); got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}
+	}
+}
+
+func TestNoGapsForOldKafkaPython(t *testing.T) {
+	const want = "offset gaps need transactions, and kafka-python 2.0.2 may deliver their markers as records"
+	p := Program{first: &attempt{seen: new(activity), Run: new(campaign.Run)}}
+	p.Hop.Partitions, p.first.History = 2, new(model.History)
+	p.first.History.Append(model.Event{Proc: "program/0", Op: "Fetch", Setting: "client=kafka-python;id=kafka-python-2.0.2"})
+	p.learn(func(*Baseline) {})
+	if all, omits := p.inputs(); slices.Contains(all, schedule.Gaps) || omits[schedule.Gaps] != want {
+		t.Errorf("the inputs are %q, without %q", all, omits)
 	}
 }
