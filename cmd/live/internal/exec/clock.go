@@ -21,7 +21,7 @@ func (t *Program) prepareClock() error {
 		return nil
 	}
 	if !s.isolated() {
-		const why = "without isolation, the test cannot see whether the program waits for a server outside"
+		why := "without isolation" + s.whyIsolation + ", the test cannot see whether the program waits for a server outside"
 		clock.Leave(why)
 		return clock.Unavailable(why)
 	}

@@ -42,6 +42,7 @@ func (t *Program) isolate() error {
 			why = " (" + err.Error() + ")"
 		}
 	}
+	s.whyIsolation = why
 	line := fmt.Sprintf(map[seal.Level]string{
 		seal.OwnNetwork: "isolation: network%s. Each run has its own, in which every host name and port leads to the test",
 		seal.Filter:     "isolation: filter%s. Each connection is checked first, but host names must resolve, and runs share ports",

@@ -33,6 +33,8 @@ type Start struct {
 	// WhyRealClock is "" if the clock jumps.
 	WhyRealClock string
 
+	whyIsolation string // why it is no better one, as " (reason)", or ""
+
 	warn     func(text string)
 	announce func() // prints the clock and the isolation, once
 	trust    trust.Folder

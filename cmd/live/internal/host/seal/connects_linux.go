@@ -143,12 +143,6 @@ func (c *connects) decide(n notification) (_ unix.Errno, decided bool) {
 	return result, true
 }
 
-func iovec(b []byte) []unix.Iovec {
-	v := unix.Iovec{Base: &b[0]}
-	v.SetLen(len(b))
-	return []unix.Iovec{v}
-}
-
 // destination reads the address of a call. It is empty unless the socket is a stream to an IP address or a path.
 // Resolvers connect UDP sockets only to sort addresses.
 func (s *theirs) destination(n notification) (to Destination, err error) {
@@ -167,7 +161,7 @@ func (s *theirs) destination(n notification) (to Destination, err error) {
 	}
 	raw := make([]byte, unix.SizeofSockaddrUnix+1) // the largest, and a 0 at its end
 	size = min(len(raw)-1, int(uint32(n.args[2])))
-	if _, err := unix.ProcessVMReadv(s.thread, iovec(raw), []unix.RemoteIovec{{Base: uintptr(n.args[1]), Len: size}}, 0); err != nil {
+	if err := reading.copy(s.thread, n.args[1], raw[:size]); err != nil {
 		return to, fmt.Errorf("reading the address of a connection: %w", err)
 	}
 	port := binary.BigEndian.Uint16(raw[2:])

@@ -29,9 +29,7 @@ func created(n notification) string {
 		}
 	}
 	raw := make([]byte, unix.PathMax)
-	first := len(raw) - int(address%uint64(len(raw))) // the next page may not exist
-	parts := []unix.RemoteIovec{{Base: uintptr(address), Len: first}, {Base: uintptr(address) + uintptr(first), Len: len(raw) - first}}
-	if _, err := unix.ProcessVMReadv(int(n.thread), iovec(raw), parts, 0); err != nil {
+	if reading.copy(int(n.thread), address, raw) != nil {
 		return ""
 	}
 	path := unix.ByteSliceToString(raw)

@@ -84,8 +84,7 @@ func (d *detours) lead(n notification, s theirs, in Network, to Destination) (ac
 		l = made.(listener)
 		d.listeners[at] = l
 	}
-	changed := addressOf(l, s.family)
-	_, err = unix.ProcessVMWritev(s.thread, iovec(changed), []unix.RemoteIovec{{Base: uintptr(n.args[1]) + family, Len: len(changed)}}, 0)
+	err = writing.copy(s.thread, n.args[1]+family, addressOf(l, s.family))
 	return func() net.Conn {
 		for _ = l.SetDeadline(time.Now().Add(acceptIn)); ; {
 			conn, err := l.Accept()

@@ -23,7 +23,8 @@ var dockersCapabilities = []uintptr{
 }
 
 // LikeDocker gives the programs that this thread starts the default rights of Docker: 14 capabilities, no new namespaces, no mounts,
-// and no files of other processes. ptrace stays allowed. The rest of Docker's seccomp profile, and AppArmor, are not imitated.
+// and no files of other processes. ptrace stays allowed, but as in Docker 20.10, process_vm_readv and process_vm_writev do not.
+// The rest of Docker's seccomp profile, and AppArmor, are not imitated.
 func LikeDocker() error {
 	const load, equal, has, result = unix.BPF_LD | unix.BPF_W | unix.BPF_ABS, unix.BPF_JMP | unix.BPF_JEQ, unix.BPF_JMP | unix.BPF_JSET, unix.BPF_RET
 	const namespaces = unix.CLONE_NEWNS | unix.CLONE_NEWCGROUP | unix.CLONE_NEWUTS | unix.CLONE_NEWIPC | unix.CLONE_NEWUSER |
@@ -32,7 +33,9 @@ func LikeDocker() error {
 		return unix.SockFilter{Code: result, K: unix.SECCOMP_RET_ERRNO | uint32(errno)}
 	}
 	code := []unix.SockFilter{{Code: load, K: 0}} // the number of the call
-	for _, number := range []uint32{unix.SYS_PIDFD_GETFD, unix.SYS_KCMP, unix.SYS_UNSHARE, unix.SYS_SETNS, unix.SYS_MOUNT} {
+	for _, number := range []uint32{
+		unix.SYS_PIDFD_GETFD, unix.SYS_KCMP, unix.SYS_UNSHARE, unix.SYS_SETNS, unix.SYS_MOUNT, unix.SYS_PROCESS_VM_READV, unix.SYS_PROCESS_VM_WRITEV,
+	} {
 		code = append(code, unix.SockFilter{Code: equal, K: number, Jf: 1}, fail(unix.EPERM))
 	}
 	code = append(code, []unix.SockFilter{
