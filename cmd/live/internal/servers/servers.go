@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/run/program"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/servers/web"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/rows"
@@ -34,6 +35,8 @@ type Run struct {
 	// Again ends the run without a result, and plays it again. A server calls it instead of letting the program wait for
 	// what it can prepare before the next run. It is nil after the first runs.
 	Again func()
+
+	tokens *web.Tokens // of all its web services
 }
 
 // Served is a [Server] during one run. Its functions may be nil.
@@ -75,6 +78,7 @@ type All []Served
 
 // Open starts servers for a run.
 func Open(ctx context.Context, servers []Server, run Run) (all All, err error) {
+	run.tokens = new(web.Tokens)
 	for _, open := range servers {
 		s, err := open(ctx, run)
 		if err != nil {

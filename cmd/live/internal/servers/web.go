@@ -52,7 +52,7 @@ func (t Web) Servers(services []web.Service) (all []Server) {
 
 func (t Web) server(s web.Service) Server {
 	return func(_ context.Context, run Run) (Served, error) {
-		served, err := serveWatched(t.announced(s), webFront(s), run.Requests)
+		served, err := serveWatched(run.tokens.Serve(t.announced(s)), webFront(s), run.Requests)
 		if s.Mock != nil && t.Printed {
 			served.Holds = func(context.Context, *rows.Reader) ([]model.Event, error) {
 				return []model.Event{{Op: model.Table, Key: s.Name()}}, nil
@@ -146,7 +146,7 @@ func (t Web) proxy(services []web.Service) Server {
 		var unnamed atomic.Pointer[string]
 		served, err := ServeHTTP(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			if i := slices.IndexFunc(services, func(s web.Service) bool { return s.Serves(&url.URL{Host: r.Host}) }); i >= 0 {
-				run.Requests.Watch(services[i].Name(), t.announced(services[i])).ServeHTTP(w, r)
+				run.Requests.Watch(services[i].Name(), run.tokens.Serve(t.announced(services[i]))).ServeHTTP(w, r)
 				return
 			}
 			unnamed.Store(&r.Host)

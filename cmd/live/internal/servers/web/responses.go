@@ -94,14 +94,15 @@ func (a response) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set(name, value)
 	}
 	w.WriteHeader(cmp.Or(a.Status, http.StatusOK))
-	_, _ = io.WriteString(w, placeholder.ReplaceAllStringFunc(withExpiry(body), func(mark string) string {
+	body = placeholder.ReplaceAllStringFunc(body, func(mark string) string {
 		name := strings.Trim(mark, "{}")
 		value := cmp.Or(r.PathValue(name), r.URL.Query().Get(name), mark)
 		if quoted, _ := json.Marshal(value); !text {
 			return string(quoted[1 : len(quoted)-1])
 		}
 		return value
-	}))
+	})
+	_, _ = io.WriteString(w, withExpiry(r, body))
 }
 
 // load reads a JSON object whose names are patterns of [http.ServeMux], and whose values are responses.

@@ -10,13 +10,17 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/lazy"
 )
 
-// A token of a stub ends with the time at which it expires. So each service can check it, and runs share no state.
+// The opaque token of a login ends with the time at which it expires, so an old one differs from a new one. [Tokens] has the others.
 const until, timeBase = "-hopcheck-until-", 36
 
 var (
-	tokenField = lazy.MustCompile(`("(?:access_?[tT]oken|id_?[tT]oken|token)"\s*:\s*"[^"]*)"`)
+	tokenField = lazy.MustCompile(`"(access_?[tT]oken|id_?[tT]oken|token)"\s*:\s*"([^"]*)"`)
 	lifetime   = lazy.MustCompile(`"expires_?[iI]n"\s*:\s*"?(\d{1,9})\b`)
 	expiry     = lazy.MustCompile(until + `([0-9a-z]+)`)
+	jwt        = lazy.MustCompile(`^(Bearer )?e[wy][\w=-]+\.[\w=-]*\.`)
+	loginPath  = lazy.MustCompile(`(?i)log[_-]?in|sign[_-]?in|authenticat|/o?auth2?(/|$)`)
+	// grant matches the grant types of RFC 6749 in a form or in JSON. Those of extensions are URIs.
+	grant = lazy.MustCompile(`\bgrant_type"?\s*[=:]\s*"?(client_credentials|password|refresh_token|authorization_code|urn|https?)\b`)
 )
 
 // loggedIn is the default response to a request for a token: see RFC 6749, section 5.1.
@@ -28,9 +32,11 @@ var tokenExpired = response{
 	Body: []byte(`{"error":"invalid_token","error_description":"The token has expired"}`),
 }
 
-// asksForToken reports whether a request is one of OAuth 2.0, with its parameters in the query, a form or JSON.
+// asksForToken reports whether a request is one of OAuth 2.0, with its parameters in the query, a form or JSON. The
+// standard fixes no path.
 func asksForToken(r *http.Request, body []byte) bool {
-	return r.URL.Query().Has("grant_type") || strings.HasSuffix(r.URL.Path, "token") && bytes.Contains(body, []byte("grant_type"))
+	atUsualPath := strings.Contains(strings.ToLower(r.URL.Path), "token") && bytes.Contains(body, []byte("grant_type"))
+	return r.URL.Query().Has("grant_type") || atUsualPath || grant.MatchString(string(body))
 }
 
 func (s stub) givesToken(r *http.Request) bool {
@@ -38,20 +44,29 @@ func (s stub) givesToken(r *http.Request) bool {
 	return ok && lifetime.MatchString(string(a.Body)) && tokenField.MatchString(string(a.Body))
 }
 
-// withExpiry marks the tokens in a body, if that says for how many seconds they are valid.
-func withExpiry(body string) string {
+// withExpiry lets the tokens in the body of a response expire, if that says for how many seconds they are valid.
+func withExpiry(r *http.Request, body string) string {
 	stated := lifetime.FindStringSubmatch(body)
 	if stated == nil {
 		return body
 	}
 	seconds, _ := strconv.ParseInt(stated[1], 10, 64) // nine digits fit
-	return tokenField.ReplaceAllString(body, "${1}"+until+strconv.FormatInt(time.Now().Unix()+seconds+1, timeBase)+`"`)
+	end := time.Now().Unix() + seconds + 1
+	return tokenField.ReplaceAllStringFunc(body, func(field string) string {
+		m := tokenField.FindStringSubmatch(field)
+		name, token := m[1], m[2]
+		if mayBeData := name == "token" && !loginPath.MatchString(r.URL.Path); mayBeData || jwt.MatchString(token) {
+			tokensOf(r).give(token, end)
+			return field
+		}
+		return strings.TrimSuffix(field, `"`) + until + strconv.FormatInt(end, timeBase) + `"`
+	})
 }
 
 // checkingTokens answers 401 to a request with a token that has expired. Otherwise h gets the token as the file has it.
 func checkingTokens(h http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		r, expired := r.Clone(r.Context()), false
+		r, expired := r.Clone(r.Context()), tokensOf(r).expiredIn(r)
 		unmarked := func(text string) string {
 			for _, mark := range expiry.FindAllStringSubmatch(text, -1) {
 				end, err := strconv.ParseInt(mark[1], timeBase, 64)

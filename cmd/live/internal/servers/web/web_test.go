@@ -144,3 +144,50 @@ func TestDelay(t *testing.T) {
 		}
 	}
 }
+
+func TestLoginAtAnyPath(t *testing.T) {
+	for request, want := range map[string]bool{
+		"/o/token/ grant_type=client_credentials": true, `/v1/auth {"grant_type": "refresh_token"}`: true,
+		"/as/x.oauth2 a=b&grant_type=urn%3Aietf%3Aparams%3Aoauth%3Agrant-type%3Ajwt-bearer": true,
+		"/token/ grant_type=own": true, `/grants {"grant_type": "research"}`: false, "/token card=1": false,
+	} {
+		path, body, _ := strings.Cut(request, " ")
+		w := httptest.NewRecorder()
+		stub{}.ServeHTTP(w, httptest.NewRequest("POST", path, strings.NewReader(body)))
+		if strings.Contains(w.Body.String(), "access_token") != want {
+			t.Errorf("%s: got %s", request, w.Body)
+		}
+	}
+}
+
+func TestUnchangedTokens(t *testing.T) {
+	for _, c := range []struct{ path, field, token string }{
+		{"/login", "access_token", "eyJhbGciOiJIUzI1NiJ9.eyJzdWIiOiJhIn0.c2ln-_Vk"}, {"/payments/authorize", "token", "cGF5+/8="},
+	} {
+		body := fmt.Sprintf(`{%q: %q, "expires_in": 600}`, c.field, c.token)
+		s, err := fromFile(t, fmt.Sprintf(`{%q: {"body": %s}}`, c.path, body))
+		if err != nil {
+			t.Fatal(err)
+		}
+		run := new(Tokens).Serve(s.Handler)
+		send := func(path, token string) *httptest.ResponseRecorder {
+			w, r := httptest.NewRecorder(), httptest.NewRequest("POST", path, strings.NewReader(c.token))
+			r.Header.Set("Authorization", "Bearer "+token)
+			run.ServeHTTP(w, r)
+			return w
+		}
+		synctest.Test(t, func(t *testing.T) {
+			for range 2 { // the second response renews it
+				if got := send(c.path, c.token).Body.String(); got != body {
+					t.Errorf("got %s, want %s", got, body)
+				}
+				time.Sleep(10 * time.Minute)
+				inTime := send("/orders", c.token).Code
+				time.Sleep(time.Second)
+				if late, asData := send("/orders", c.token).Code, send("/orders", "other").Code; inTime != 200 || late != 401 || asData != 200 {
+					t.Errorf("%s: %d in time, %d too late, %d as data", c.path, inTime, late, asData)
+				}
+			}
+		})
+	}
+}
