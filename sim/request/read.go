@@ -21,9 +21,14 @@ var bodyFile = regexp.MustCompile(`(?m)^<(?:@\w*)? +([^<>\n]*[./][^<>\n]*?)[ \t]
 // ReadFile returns the text of an .http file for [Parse], with all that editors take from other files: each body after "<", and the
 // variables of http-client.env.json.
 func ReadFile(path string) (string, error) {
-	text, err := readText(path)
-	if err != nil {
-		return "", err
+	text, _, err := ReadFileWithNote(path)
+	return text, err
+}
+
+// ReadFileWithNote is [ReadFile]. The note tells the user which variables are from which environment, without their values. It may be "".
+func ReadFileWithNote(path string) (text, note string, err error) {
+	if text, err = readText(path); err != nil {
+		return "", "", err
 	}
 	text = bodyFile.ReplaceAllStringFunc(text, func(line string) string {
 		name := bodyFile.FindStringSubmatch(line)[1]
@@ -37,9 +42,9 @@ func ReadFile(path string) (string, error) {
 		return strings.TrimSuffix(body, "\n")
 	})
 	if err != nil {
-		return "", err
+		return "", "", err
 	}
-	return withEnvironment(text, filepath.Dir(path))
+	return withEnvironment(text, path)
 }
 
 func readText(path string) (string, error) {
@@ -50,35 +55,61 @@ func readText(path string) (string, error) {
 	return strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(text)), err
 }
 
-// withEnvironment defines the variables that a text lacks, after its last line.
-func withEnvironment(text, dir string) (string, error) {
-	var values map[string]string
+// withEnvironment defines the variables that the text of a file lacks, after its last line.
+func withEnvironment(text, path string) (_, note string, _ error) {
+	var values map[string]setting
+	taken := make(map[string][]string) // by their source
 	for {
 		_, err := Parse(text)
 		lacking, ok := errors.AsType[noValue](err)
 		if !ok {
-			return text, nil
+			return text, noteOf(path, taken), nil
 		}
 		if values == nil {
-			if values, err = environment(dir); err != nil {
-				return "", err
+			if values, err = environment(filepath.Dir(path)); err != nil {
+				return "", "", err
 			}
 		}
-		value, has := values[string(lacking)]
-		if delete(values, string(lacking)); !has || strings.ContainsAny(value, "\r\n") {
-			return text, nil // Parse says what to do
+		name := string(lacking)
+		s, has := values[name]
+		if delete(values, name); !has || strings.ContainsAny(s.text, "\r\n") {
+			return text, "", nil // Parse says what to do
 		}
-		text += fmt.Sprintf("\n###\n@%s = %s", string(lacking), value)
+		if s.ofProduction {
+			return "", "", fmt.Errorf(`{{%s}} is only in %s, and a test takes no values of production: add one that is named "test"`, name, s.source)
+		}
+		text += fmt.Sprintf("\n###\n@%s = %s", name, s.text)
+		taken[s.source] = append(taken[s.source], "{{"+name+"}}")
 	}
 }
+
+func noteOf(path string, taken map[string][]string) string {
+	var parts []string
+	for _, source := range slices.Sorted(maps.Keys(taken)) {
+		parts = append(parts, strings.Join(taken[source], ", ")+" from "+source)
+	}
+	if parts == nil {
+		return ""
+	}
+	return path + " takes " + strings.Join(parts, ", and ")
+}
+
+// setting is the value of a variable in an environment.
+type setting struct {
+	text, source string
+	ofProduction bool
+}
+
+// production matches the names of environments whose credentials are real.
+var production = regexp.MustCompile(`(?i)(^|[^a-z])(prod|production|prd|live)($|[^a-z])`)
 
 // environmentFiles are those of the JetBrains editors. The second has the secrets.
 var environmentFiles = []string{"http-client.env.json", "http-client.private.env.json"}
 
 // environment returns the variables of the only environment in a folder, or of the one for tests or development.
-func environment(dir string) (map[string]string, error) {
+func environment(dir string) (map[string]setting, error) {
 	const shared = "$shared"
-	all := make(map[string]map[string]string)
+	all := make(map[string]map[string]setting)
 	for _, name := range environmentFiles {
 		text, err := readText(filepath.Join(dir, name))
 		var read map[string]json.RawMessage
@@ -93,7 +124,8 @@ func environment(dir string) (map[string]string, error) {
 		for env, fields := range read {
 			for key, field := range fieldsOf(fields) {
 				all[env] = own(all[env])
-				all[env][key], _ = value{}.in(nil, field) // without a path, it has no error
+				text, _ := value{}.in(nil, field) // without a path, it has no error
+				all[env][key] = setting{text, fmt.Sprintf("the environment %q of %s", env, filepath.Join(dir, name)), production.MatchString(env)}
 			}
 		}
 	}
@@ -108,7 +140,11 @@ func environment(dir string) (map[string]string, error) {
 	}
 	values := own(all[shared])
 	for _, name := range names {
-		maps.Copy(values, all[name])
+		for key, s := range all[name] {
+			if _, isShared := values[key]; !isShared || !s.ofProduction {
+				values[key] = s
+			}
+		}
 	}
 	return values, nil
 }

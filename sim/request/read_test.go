@@ -1,10 +1,12 @@
 package request
 
 import (
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
 	"regexp"
+	"strings"
 	"testing"
 
 	"github.com/hopcheck/hopcheck/sim/engine"
@@ -49,6 +51,28 @@ func TestAsEditorsSend(t *testing.T) {
 		}
 		if !regexp.MustCompile(want).MatchString(got) {
 			t.Errorf("%q gives %q, want %s", text, got, want)
+		}
+	}
+}
+
+func TestOnlyEnvironment(t *testing.T) {
+	for environments, want := range map[string]string{
+		`{"prod": {"key": "S3CR"}}`:                          `^ \{\{key\}\} is only in the environment "prod" of \S+private.env.json.*named "test"`,
+		`{"EU-Production": {"key": "S3CR"}}`:                 `only in the environment "EU-Production"`,
+		`{"products": {"key": "S3CR"}}`:                      `^\S+a.http takes \{\{key\}\} from the environment "products" of \S+private.env.json <nil>$`,
+		`{"prod": {"key": "S3CR"}, "$shared": {"key": "k"}}`: `from the environment "\$shared"`,
+		`{"prod": {"key": "S3CR"}, "test": {"key": "k"}}`:    `from the environment "test"`,
+		`{"prod": {"other": "S3CR"}}`:                        `^ <nil>$`,
+	} {
+		dir := t.TempDir()
+		for name, text := range map[string]string{"a.http": "POST /{id}?k={{key}}", environmentFiles[1]: environments} {
+			if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
+				t.Fatal(err)
+			}
+		}
+		_, note, err := ReadFileWithNote(filepath.Join(dir, "a.http"))
+		if got := fmt.Sprint(note, " ", err); !regexp.MustCompile(want).MatchString(got) || strings.Contains(got, "S3CR") {
+			t.Errorf("%s gives %q, want %s", environments, got, want)
 		}
 	}
 }

@@ -84,8 +84,8 @@ func (t Template) keep(s *engine.Sequence, resp *http.Response, body []byte) {
 }
 
 // own returns a copy that can be changed.
-func own[K comparable](m map[K]string) map[K]string {
-	copied := make(map[K]string)
+func own[K comparable, V any](m map[K]V) map[K]V {
+	copied := make(map[K]V)
 	maps.Copy(copied, m)
 	return copied
 }

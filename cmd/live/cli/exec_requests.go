@@ -32,9 +32,12 @@ func readRequest(fl *pflag.FlagSet, t *exec.Program) error {
 	}
 	text, from := fl.Lookup("request").Value.String(), "--request"
 	if path, ok := strings.CutPrefix(text, "@"); ok {
-		content, err := request.ReadFile(path)
+		content, note, err := request.ReadFileWithNote(path)
 		if err != nil {
 			return exit.Wrong("--request: %w", err)
+		}
+		if note != "" {
+			t.Start.Choices = append(t.Start.Choices, note)
 		}
 		text, from = content, path
 	}

@@ -53,6 +53,9 @@ func (t *Program) isolate() error {
 		say := map[bool]func(string){true: s.warn, false: s.note}
 		say[!clock.Jumps() && !strings.HasPrefix(s.WhyRealClock, "--")](s.clockLine()) // the user knows of a flag
 		say[s.Isolation == seal.None](line)
+		for _, choice := range s.Choices {
+			s.warn(choice)
+		}
 	})
 	return nil
 }

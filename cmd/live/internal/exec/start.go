@@ -32,11 +32,13 @@ type Start struct {
 	Guard     reach.Guard
 	// WhyRealClock is "" if the clock jumps.
 	WhyRealClock string
+	// Choices say what else the test has chosen for the user. They are printed before the first run.
+	Choices []string
 
 	whyIsolation string // why it is no better one, as " (reason)", or ""
 
 	warn     func(text string)
-	announce func() // prints the clock and the isolation, once
+	announce func() // prints the clock, the isolation and Choices, once
 	trust    trust.Folder
 	noTLS    bool
 	withheld []string // see withhold
