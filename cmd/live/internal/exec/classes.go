@@ -12,6 +12,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/cache"
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/run/program"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/runtimes/classes"
+	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
 )
 
@@ -29,6 +30,9 @@ type quickStarts struct {
 	skipped map[string]bool    // it gets no new archive: one is being made, or some JVM of it may refuse our options
 }
 
+// keepsJar is how the user prevents the extraction of a jar.
+const keepsJar = "java -Xshare:auto"
+
 type seenJVM struct {
 	classes.JVM
 	pid string
@@ -45,6 +49,8 @@ func (t *Program) openQuickStarts() {
 			var quicker programs.Quicker
 			if jvm, ok = jvm.Extracted(q.cache()); ok {
 				quicker.Jar = jvm.Args[slices.Index(jvm.Args, "-jar")+1]
+				t.Start.Choices = append(t.Start.Choices, filepath.Base(quicker.Jar)+" starts sooner from an extracted copy. If a library "+
+					"reads files beside the jar, use "+keepsJar)
 			}
 			quicker.Options = jvm.Cached(q.cache())
 			q.ready[m.Name] = quicker
@@ -123,17 +129,30 @@ func (q *quickStarts) archive(lists string) {
 	}
 }
 
-// giveUp lets all programs start as the user has said, and reports whether that changes a jar.
-func (q *quickStarts) giveUp() bool {
+// jars returns the extracted ones that are in use.
+func (q *quickStarts) jars() (all []string) {
 	for _, quicker := range q.of("") {
 		if quicker.Jar != "" {
-			q.mu.Lock()
-			defer q.mu.Unlock()
-			q.off = true
-			return true
+			all = append(all, quicker.Jar)
 		}
 	}
-	return false
+	return all
+}
+
+// giveUp lets all programs start as the user has said, if the first runs speak against an extracted jar. It returns why, or "".
+// ended says that these runs have failed, and that a program has ended in them.
+func (q *quickStarts) giveUp(ended bool) (why string) {
+	for _, jar := range q.jars() {
+		if name := classes.WrittenBeside(jar); name != "" {
+			why = "the program has written " + model.Printable(name) + " beside its extracted jar"
+		} else if ended {
+			why = "the program has ended when it was started from its extracted jar"
+		}
+	}
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	q.off = q.off || why != ""
+	return why
 }
 
 // classLists returns the folder in which the JVMs of a run list their classes, or "". With input, they load most of them.

@@ -65,11 +65,12 @@ func (t *Program) Find(ctx context.Context) error {
 	if errors.Is(err, errReplicates) || err != nil && ctx.Err() == nil && t.Start.Guard.OpenVacant() {
 		return t.Find(ctx)
 	}
-	if err != nil && ctx.Err() == nil && t.first != nil && t.first.seen.ends > 0 && t.Start.quick.giveUp() {
-		t.Start.warn("the program has ended when it was started from its extracted jar. The test tries again with the jar as it is")
+	ended := err != nil && ctx.Err() == nil && t.first != nil && t.first.seen.ends > 0
+	if why := t.Start.quick.giveUp(ended); why != "" && ctx.Err() == nil {
+		t.Start.warn(why + ". The test tries again with the jar as it is")
 		return t.Find(ctx)
 	}
-	if err != nil && ctx.Err() == nil && t.first != nil && t.first.seen.ends > 0 && t.withhold() {
+	if ended && t.withhold() {
 		return t.Find(ctx)
 	}
 	if err == nil {

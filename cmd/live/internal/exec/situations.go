@@ -35,6 +35,9 @@ func (t *Program) inputs() (all []string, omits map[string]string) {
 	if t.instantWeb && slices.Contains(all, schedule.Flood) { // 560 responses of 80 ms outlast a session of 30 s
 		omits["a flood with real response times"] = `"delay" in a file of --web`
 	}
+	if t.Start.quick.jars() != nil {
+		omits["the jar in its own folder"] = keepsJar
+	}
 	if t.State == nil {
 		omits[sim.Wipe] = "--with and --state"
 	}

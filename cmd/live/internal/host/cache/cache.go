@@ -107,6 +107,15 @@ func lock(entry string, how int) (*os.File, error) {
 	return f, nil
 }
 
+// inUse reports whether some process has got an entry.
+func inUse(entry string) bool {
+	f, err := lock(entry, syscall.LOCK_EX|syscall.LOCK_NB)
+	if err == nil {
+		_ = f.Close() // it was only locked
+	}
+	return errors.Is(err, syscall.EWOULDBLOCK)
+}
+
 // Get returns the folder of an entry, or "" if it is missing or damaged. Do not change its files.
 func (c *Cache) Get(key string) string {
 	entry := filepath.Join(c.dir, key)
@@ -158,6 +167,10 @@ func (c *Cache) add(key, made string) (string, error) {
 		return "", err
 	}
 	dir := c.Get(key)
+	for dir == "" && inUse(filepath.Join(c.dir, key)) { // it is damaged, but a program may still run from it
+		key += "_"
+		dir = c.Get(key)
+	}
 	if entry := filepath.Join(c.dir, key); dir == "" {
 		err, dir = cmp.Or(os.RemoveAll(entry), os.Rename(made, entry)), c.Get(key)
 	}

@@ -99,3 +99,20 @@ func TestWithoutHome(t *testing.T) {
 		t.Errorf("the entry is at %s", file)
 	}
 }
+
+// TestChangedEntryInUseStays has a program that writes into its entry, while another test wants that.
+func TestChangedEntryInUseStays(t *testing.T) {
+	first := &Cache{dir: t.TempDir(), most: mostBytes}
+	used := put(t, first, "key", "old")
+	if err := os.WriteFile(used, []byte("changed"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	second := &Cache{dir: first.dir, most: mostBytes}
+	if got := textOf(put(t, second, "key", "new")); got != "new" || textOf(used) != "changed" {
+		t.Errorf("the first has %q, and the second %q", textOf(used), got)
+	}
+	_ = first.held[0].Close()
+	if put(t, second, "key", "new"); textOf(used) != "new" {
+		t.Errorf("after its use, the entry has %q", textOf(used))
+	}
+}

@@ -3,6 +3,7 @@ package classes
 import (
 	"archive/zip"
 	"cmp"
+	"errors"
 	"io"
 	"io/fs"
 	"net/url"
@@ -25,8 +26,13 @@ var (
 	leftOut = regexp.MustCompile(`^(BOOT-INF/|org/springframework/boot/loader/|META-INF/([^/]+\.(SF|RSA|DSA|EC)|services/java\.nio\.file\.spi\.FileSystemProvider)$)`)
 )
 
+// libraryFolder is beside an extracted jar.
+const libraryFolder = "lib"
+
 // Extracted returns the JVM with a plain jar in the place of one of Spring Boot, and reports whether it has had one. The layout is that of
 // Spring's own tool. That exists only since version 3.3, and would run code of the program outside of the test's isolation.
+//
+// A program that asks where its jar is keeps that jar: see asksForPlace.
 func (j JVM) Extracted(in *cache.Cache) (_ JVM, ok bool) {
 	at := j.valueAt("-jar")
 	if at == 0 {
@@ -41,7 +47,7 @@ func (j JVM) Extracted(in *cache.Cache) (_ JVM, ok bool) {
 	if !launcher.MatchString(m.get("Main-Class")) || m.get("Start-Class") == "" || m.get("Class-Path") != "" {
 		return j, false
 	}
-	key, err := cache.Key("extracted 1 "+name, j.path(j.Args[at]))
+	key, err := cache.Key("extracted 2 "+name, j.path(j.Args[at]))
 	if err != nil {
 		return j, false
 	}
@@ -56,14 +62,17 @@ func (j JVM) Extracted(in *cache.Cache) (_ JVM, ok bool) {
 
 // extract writes the program to a jar, and its libraries to a folder beside that.
 func extract(from *zip.Reader, m manifest, jar string) error {
+	if asksForPlace(from) {
+		return errors.New("the program may use files beside its jar")
+	}
 	libraries, _ := fs.Sub(from, bootLibraries) // the name is valid
-	if err := os.CopyFS(filepath.Join(filepath.Dir(jar), "lib"), libraries); err != nil {
+	if err := os.CopyFS(filepath.Join(filepath.Dir(jar), libraryFolder), libraries); err != nil {
 		return err
 	}
 	classPath := "Class-Path:"
 	for _, f := range from.File { // the launcher has the same order
 		if name, ok := strings.CutPrefix(f.Name, bootLibraries+"/"); ok && !f.FileInfo().IsDir() {
-			classPath += " " + (&url.URL{Path: "lib/" + name}).EscapedPath()
+			classPath += " " + (&url.URL{Path: libraryFolder + "/" + name}).EscapedPath()
 		}
 	}
 	main := "Main-Class: " + m.get("Start-Class")

@@ -2,7 +2,8 @@
 // classes again at each of the many starts in a test.
 //
 // classes.go finds the [JVM] of a command or a process. boot.go extracts the jar of Spring Boot, because an archive cannot have
-// the classes of a jar in a jar. archive.go makes the archive, and manifest.go reads what a jar says of itself.
+// the classes of a jar in a jar. archive.go makes the archive, and manifest.go reads what a jar says of itself. beside.go finds
+// programs that use the folder of their jar.
 package classes
 
 import (
