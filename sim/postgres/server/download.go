@@ -107,46 +107,28 @@ func pinned(ctx context.Context, mayDownload bool) (Programs, error) {
 	if hasOnlyMusl() {
 		return Programs{}, errMusl
 	}
-	cache, err := downloadCache()
-	if err != nil {
-		return Programs{}, fmt.Errorf("there is no cache for a download: %w", err)
-	}
-	home := filepath.Join(cache, pinnedVersion+"-"+b.platform)
-	bin := filepath.Join(home, "bin")
-	if !hasServer(bin) {
-		if !mayDownload {
-			return Programs{}, errors.New(downloadVariable + "=off forbids a download")
-		}
-		if err := b.install(ctx, home); err != nil {
-			return Programs{}, fmt.Errorf("the download failed (%s can name a mirror): %w", mirrorVariable, err)
+	name, all := pinnedVersion+"-"+b.platform, caches()
+	for _, c := range all {
+		if bin := filepath.Join(c.dir, name, "bin"); c.trusted() && hasServer(bin) {
+			return inspect(ctx, bin)
 		}
 	}
-	return inspect(ctx, bin)
-}
-
-// downloadCache returns a folder from which the server's owner can run programs. Root's home is usually closed.
-func downloadCache() (string, error) {
-	cache, err := os.UserCacheDir()
-	if cache = filepath.Join(cache, "hopcheck", "postgres"); os.Geteuid() == 0 && (err != nil || !keeper.Reachable(cache)) {
-		return "/var/cache/hopcheck/postgres", nil
+	if !mayDownload {
+		return Programs{}, errors.New(downloadVariable + "=off forbids a download")
 	}
-	if err == nil && makeOpenFolder(cache) == nil {
-		return cache, nil
+	i := slices.IndexFunc(all, cache.prepare)
+	if i < 0 {
+		return Programs{}, errNoCache
 	}
-	// The user of a container may have no home. Only the owner of a folder can set its mode.
-	cache = filepath.Join(os.TempDir(), fmt.Sprint("hopcheck-downloads-", os.Geteuid()))
-	_ = os.Mkdir(cache, 0o755) // it may exist
-	if info, err := os.Lstat(cache); os.Geteuid() == 0 || err != nil || !info.IsDir() || os.Chmod(cache, 0o755) != nil {
-		return "", errors.New("set XDG_CACHE_HOME to a folder that this user can write")
+	home := filepath.Join(all[i].dir, name)
+	if err := b.install(ctx, home); err != nil {
+		return Programs{}, fmt.Errorf("the download failed (%s can name a mirror): %w", mirrorVariable, err)
 	}
-	return cache, nil
+	return inspect(ctx, filepath.Join(home, "bin"))
 }
 
 // install creates home completely or not at all. Of several processes, one downloads and the others wait.
 func (b build) install(ctx context.Context, home string) error {
-	if err := makeOpenFolder(filepath.Dir(home)); err != nil {
-		return err
-	}
 	held, err := keeper.Lock(filepath.Dir(home))
 	for errors.Is(err, syscall.EWOULDBLOCK) && ctx.Err() == nil {
 		time.Sleep(100 * time.Millisecond)

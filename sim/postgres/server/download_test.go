@@ -49,6 +49,7 @@ func bareMachine(t *testing.T, mirror http.HandlerFunc) *strings.Builder {
 	}
 	said := new(strings.Builder)
 	replace(t, &packaged, nil)
+	replace(t, &systemCache, cache+"/system")
 	replace[io.Writer](t, &announcements, said)
 	return said
 }

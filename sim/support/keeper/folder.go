@@ -88,7 +88,7 @@ func (f *Folder) create(prefix string) (err error) {
 	}
 	if f.Path == "" {
 		return fmt.Errorf("a database has no place for its files (%w): set TMPDIR to a short path that every user can reach, or in Docker "+
-			"add --tmpfs /tmp", cmp.Or(err, errors.New("none fits")))
+			"add --tmpfs /tmp:exec", cmp.Or(err, errors.New("none fits")))
 	}
 	if f.log, err = os.Create(filepath.Join(f.Path, logFile)); err != nil {
 		return err

@@ -33,5 +33,5 @@ func Temporary() (parent string, remove func(), err error) {
 			return parent, func() { scratch.Remove(dir) }, errors.Join(os.Chmod(dir, 0o711), os.Setenv("TMPDIR", dir))
 		}
 	}
-	return "", func() {}, errors.New("there is no folder for temporary files: set TMPDIR to one, or in Docker add --tmpfs /tmp")
+	return "", func() {}, errors.New("there is no folder for temporary files: set TMPDIR to one, or in Docker add --tmpfs /tmp:exec")
 }
