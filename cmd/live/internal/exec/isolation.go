@@ -42,6 +42,7 @@ func (t *Program) isolate() error {
 			why = " (" + err.Error() + ")"
 		}
 	}
+	s.whyIsolation = why
 	line := fmt.Sprintf(map[seal.Level]string{
 		seal.OwnNetwork: "isolation: network%s. Each run has its own, in which every host name and port leads to the test",
 		seal.Filter:     "isolation: filter%s. Each connection is checked first, but host names must resolve, and runs share ports",
@@ -52,6 +53,9 @@ func (t *Program) isolate() error {
 		say := map[bool]func(string){true: s.warn, false: s.note}
 		say[!clock.Jumps() && !strings.HasPrefix(s.WhyRealClock, "--")](s.clockLine()) // the user knows of a flag
 		say[s.Isolation == seal.None](line)
+		for _, choice := range s.Choices {
+			s.warn(choice)
+		}
 	})
 	return nil
 }

@@ -35,6 +35,9 @@ func (t *Program) inputs() (all []string, omits map[string]string) {
 	if t.instantWeb && slices.Contains(all, schedule.Flood) { // 560 responses of 80 ms outlast a session of 30 s
 		omits["a flood with real response times"] = `"delay" in a file of --web`
 	}
+	if t.Start.quick.jars() != nil {
+		omits["the jar in its own folder"] = keepsJar
+	}
 	if t.State == nil {
 		omits[sim.Wipe] = "--with and --state"
 	}
@@ -88,7 +91,7 @@ func (t *Program) against(name string) string {
 	case name == schedule.Quiet && !t.Hop.Strict && len(t.Hop.Rules) == 0:
 		return "--strict"
 	case name == schedule.Gaps && !engine.HidesMarkers(t.first.History):
-		return engine.ShowsMarkers
+		return engine.WhyNoGaps(t.first.History)
 	case name == schedule.Gaps && t.Brokers != nil:
 		return "it would need transactions on your cluster"
 	}
