@@ -76,7 +76,7 @@ func withEnvironment(text, path string) (_, note string, _ error) {
 			return text, "", nil // Parse says what to do
 		}
 		if s.ofProduction {
-			return "", "", fmt.Errorf(`{{%s}} is only in %s, and a test takes no values of production: add one that is named "test"`, name, s.source)
+			s.source += ` (that seems to be production: add an environment that is named "test")`
 		}
 		text += fmt.Sprintf("\n###\n@%s = %s", name, s.text)
 		taken[s.source] = append(taken[s.source], "{{"+name+"}}")
@@ -140,11 +140,7 @@ func environment(dir string) (map[string]setting, error) {
 	}
 	values := own(all[shared])
 	for _, name := range names {
-		for key, s := range all[name] {
-			if _, isShared := values[key]; !isShared || !s.ofProduction {
-				values[key] = s
-			}
-		}
+		maps.Copy(values, all[name])
 	}
 	return values, nil
 }

@@ -57,10 +57,10 @@ func TestAsEditorsSend(t *testing.T) {
 
 func TestOnlyEnvironment(t *testing.T) {
 	for environments, want := range map[string]string{
-		`{"prod": {"key": "S3CR"}}`:                          `^ \{\{key\}\} is only in the environment "prod" of \S+private.env.json.*named "test"`,
-		`{"EU-Production": {"key": "S3CR"}}`:                 `only in the environment "EU-Production"`,
+		`{"prod": {"key": "S3CR"}}`:                          `takes \{\{key\}\} from the environment "prod" of \S+private.env.json.*named "test"`,
+		`{"EU-Production": {"key": "S3CR"}}`:                 `"EU-Production".*seems to be production`,
 		`{"products": {"key": "S3CR"}}`:                      `^\S+a.http takes \{\{key\}\} from the environment "products" of \S+private.env.json <nil>$`,
-		`{"prod": {"key": "S3CR"}, "$shared": {"key": "k"}}`: `from the environment "\$shared"`,
+		`{"prod": {"pin": "S3CR"}, "$shared": {"key": "k"}}`: `from the environment "\$shared"`,
 		`{"prod": {"key": "S3CR"}, "test": {"key": "k"}}`:    `from the environment "test"`,
 		`{"prod": {"other": "S3CR"}}`:                        `^ <nil>$`,
 	} {
