@@ -46,7 +46,7 @@ func (p Property) onlyIf(possible func(*model.History) bool) Property {
 // was written.
 //
 // It concludes nothing if anything could not be read at the end, and nothing about records without an ID or of
-// aborted transactions.
+// aborted transactions. But an unreadable record needs a dead letter if it has one without faults.
 func Lost(d Delivery) Property {
 	if d.Rest > 0 {
 		says := "Every record of " + d.Topic + " has an effect when the output has come to rest."

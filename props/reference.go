@@ -29,7 +29,7 @@ func (r *Reference) UnmarshalJSON(text []byte) error {
 // General returns the part of r that does not depend on the input.
 func (r *Reference) General() *Reference {
 	all := r.all
-	all.Exact, all.Ordered, all.Records, all.States, all.Fixed = false, false, nil, nil, nil
+	all.Exact, all.Ordered, all.Records, all.States, all.Fixed, all.Anonymous = false, false, nil, nil, nil, nil
 	return &Reference{all}
 }
 
@@ -66,9 +66,9 @@ func (d Delivery) Uniform() bool {
 }
 
 // NeedsInput reports whether a Reference for the input of a run shows more than [Reference.General]: rows that depend on the
-// record, or values. These raise questions even if they are not claimed.
+// record, the dead letter of an unreadable one, or values. These raise questions even if they are not claimed.
 func (d Delivery) NeedsInput() bool {
-	return !d.Uniform() || d.hasSink(func(k *baseline.Sink) bool {
+	return !d.Uniform() || slices.Contains(d.With, model.InputUnreadable) || d.hasSink(func(k *baseline.Sink) bool {
 		return k.Role == baseline.Results && (k.Values || k.Uncounted || len(k.Fixed) > 0) || k.Markers && !k.IDs
 	})
 }

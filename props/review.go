@@ -62,7 +62,7 @@ func fateOf(v *excuse.Verdict) Fate {
 // Account compares what the sinks hold at the end of a run with what they should hold.
 func (d Delivery) Account(h *model.History) Account {
 	run := d.run(h)
-	return Account{list.Map(excuse.Records(run), fateOf), list.Map(run.Sinks, holdingOf)}
+	return Account{list.Map(excuse.Records(run), fateOf), holdingsOf(run)}
 }
 
 // Review is all that a run shows beside its broken properties.
@@ -78,7 +78,7 @@ type Review struct {
 func (d Delivery) Review(h *model.History) Review {
 	run := d.run(h)
 	records := excuse.Records(run)
-	return Review{Account{list.Map(records, fateOf), list.Map(run.Sinks, holdingOf)}, excuse.Compares(run), questionsOf(run, excuse.Questions(run, records))}
+	return Review{Account{list.Map(records, fateOf), holdingsOf(run)}, excuse.Compares(run), questionsOf(run, excuse.Questions(run, records))}
 }
 
 // Unwritten asks about each database of a run to which runs without faults commit nothing, unless a statement is about it.

@@ -3,6 +3,7 @@ package props
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/hopcheck/hopcheck/model"
@@ -119,6 +120,18 @@ type Holding struct {
 	// Inferred is what runs without faults have shown, in words. Varying are the fields that are not compared.
 	Inferred []string `json:"inferred,omitempty"`
 	Varying  []string `json:"varying,omitempty"`
+}
+
+// holdingsOf also has the sinks that only unusual records write to, if they have dead letters or are stated to be ignored.
+func holdingsOf(run *baseline.Run) []Holding {
+	all := list.Map(run.Sinks, holdingOf)
+	for _, name := range list.Without(list.Keys(run.AnonymousRows), list.Map(run.Sinks, (*baseline.Sink).String)) {
+		if k := run.AnonymousIn(name); k.HasDeadLetters() || k.Stated.Role == baseline.Ignored {
+			all = append(all, holdingOf(k))
+		}
+	}
+	slices.SortStableFunc(all, func(a, b Holding) int { return strings.Compare(a.Name, b.Name) })
+	return all
 }
 
 func holdingOf(k *baseline.Sink) Holding {

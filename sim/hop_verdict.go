@@ -285,6 +285,9 @@ func (t *Tally) describe(result *report.Result, w World, r *Report) {
 	}
 	for i := len(t.d.holdings); i < len(result.Sinks); i++ {
 		result.Sinks[i] += "; only after a fault"
+		if len(t.d.With) > 0 { // the first runs have none of these
+			result.Sinks[i] += " or an unusual record"
+		}
 	}
 }
 

@@ -49,6 +49,8 @@ type Run struct {
 	*Program
 	Sinks   []*Sink // of the run and of the baseline, by name
 	Results []*Sink // those that hold results with IDs
+	// AnonymousRows may be the dead letters and reports of unusual records, by sink: see anonymous.go.
+	AnonymousRows map[string][]*row
 
 	byName        map[string]*Sink
 	controlTopics []string // see [model.IcebergControl]
@@ -63,11 +65,7 @@ func Read(p *Program, h *model.History) *Run {
 	run.nameSinks()
 	run.attribute()
 	if !p.Plain && (p.Has(model.InputUnreadable) || p.Has(model.InputTombstones) || p.Has(model.InputUnstorable)) {
-		// The dead letters and reports of such records have no ID, and would pass for totals.
-		run.Rows = slices.DeleteFunc(run.Rows, func(r *row) bool {
-			return len(r.IDs) == 0 && r.Err == "" && !r.Opaque && (!run.Of(r).Known || run.Of(r).Role == DeadLetters)
-		})
-		run.findSinks()
+		run.separateAnonymous()
 	}
 	return run
 }

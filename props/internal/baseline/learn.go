@@ -67,6 +67,7 @@ func Learn(p Program, tail *model.History, runs []*model.History) *Reference {
 		}
 	}
 	s.findAlternatives()
+	s.findAnonymous()
 	s.ref.Exact = true
 	return s.ref
 }

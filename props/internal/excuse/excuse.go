@@ -76,6 +76,8 @@ type Question struct {
 	Row      *row
 	Decision baseline.Decision // of Branch
 	Replaces *Question         // of Branch
+
+	Shortfall *diff.Shortfall // if it is about records without an ID
 }
 
 // Verdict is what became of one record.

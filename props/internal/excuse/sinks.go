@@ -61,6 +61,8 @@ func Questions(run *baseline.Run, records []*Verdict) (all []*Question) {
 		all = append(all, list.Filter(v.Questions, func(q *Question) bool { return q.Reason > Stopping })...)
 		broken[Lost], broken[Duplicate] = broken[Lost] || v.Lost, broken[Duplicate] || v.Repeats != nil
 	}
+	_, ofAnonymous := Anonymous(run)
+	all = append(all, ofAnonymous...)
 	for _, k := range run.Sinks {
 		if k.Emptied && finished(run) && k.Left() != nil && k.Stated.Role == "" && !baseline.PositionName.MatchString(k.Name) {
 			all = append(all, &Question{Reason: Leftover, Sink: k, Row: k.Left()[0], About: []string{Lost}})

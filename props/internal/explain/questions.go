@@ -36,6 +36,10 @@ func Seen(run *baseline.Run, q *excuse.Question) string {
 		return fmt.Sprintf("%s has a row (%s) whose %s is nowhere as %s", k, q.Row.Place, linkOf(k).Field, linkOf(k).From[0])
 	case q.Reason == excuse.Overtaken:
 		return fmt.Sprintf("%s has %s. A later event has overwritten that field", q.Diff.Record.Event(q.Diff.Change.Missing.Event), has(run, q.Diff))
+	case q.Shortfall != nil && q.Shortfall.Sink == k:
+		return shortfall(q.Shortfall, "row")
+	case q.Shortfall != nil:
+		return shortfall(q.Shortfall, "dead letter") + ". The run also has a row in " + k.Name
 	case q.Diff != nil:
 		return fmt.Sprintf("%s has %s", q.Diff.Record, seenOfRecord(run, q))
 	case q.Reason == excuse.Expired:

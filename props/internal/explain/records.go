@@ -135,8 +135,11 @@ func (s Subject) name() string {
 	return "record " + s.String()
 }
 
-// Lost describes the lost records of a run. Those that one commit has passed, and that lack the same, are one finding.
-func Lost(run *baseline.Run) []Finding {
+// Lost describes the lost records of a run.
+func Lost(run *baseline.Run) []Finding { return append(lostWithIDs(run), lostAnonymous(run)...) }
+
+// lostWithIDs makes one finding of the records that one commit has passed, and that lack the same.
+func lostWithIDs(run *baseline.Run) []Finding {
 	lost := list.Filter(excuse.Records(run), func(v *verdict) bool { return v.Lost })
 	switch {
 	case lost == nil, run.Rest > 0 && run.Pipeline != nil:
@@ -178,19 +181,25 @@ func (l loss) describe(run *baseline.Run, all []*verdict) (f Finding) {
 	for _, s := range list.Map(all, SubjectOf) {
 		offsets, f.Seqs = append(offsets, s.Offset), append(f.Seqs, s.seq, s.Overwritten)
 	}
-	why, seq := "The committed offset of "+run.Group+" is higher", int64(0)
-	if run.Rest > 0 {
-		why, seq = lastRead(run, SubjectOf(all[0]).Position)
-		why += fmt.Sprintf(". The output has rested for %v", run.Rest)
-	} else if l.commit != nil {
-		why, seq = fmt.Sprintf("%s committed offset %d at %s%s", l.commit.Proc, l.next, clock(l.commit.At), ending(run, l.commit)), l.commit.Seq
-	}
+	why, seq := l.whyDue(run, SubjectOf(all[0]).Position)
 	verb, partner := map[bool]string{true: "has", false: "have"}[len(all) == 1], apart(run, all[0].ID)
 	if partner == "" {
 		f.Unless = unlessLost(all[0])
 	}
 	f.Witness, f.Seqs = fmt.Sprintf("%s%s %s %s. %s%s", l.partition, List(ranges(offsets)), verb, l.lacks, why, partner), append(f.Seqs, seq)
 	return f
+}
+
+// whyDue says what shows that the program is done with a lost record.
+func (l loss) whyDue(run *baseline.Run, at model.Position) (why string, seq int64) {
+	switch {
+	case run.Rest > 0:
+		why, seq = lastRead(run, at)
+		return why + fmt.Sprintf(". The output has rested for %v", run.Rest), seq
+	case l.commit != nil:
+		return fmt.Sprintf("%s committed offset %d at %s%s", l.commit.Proc, l.next, clock(l.commit.At), ending(run, l.commit)), l.commit.Seq
+	}
+	return "The committed offset of " + run.Group + " is higher", 0
 }
 
 // lastRead says which process last asked for a record and got it, and how it ended. A response may begin earlier, with a whole batch.

@@ -31,6 +31,8 @@ type Run struct {
 	Aborted []*Record // not among Records
 	ByID    map[string]*Record
 	ByKey   map[Key][]*Record // also those without an ID
+	// Anonymous are the unreadable records and the tombstones without an ID. They are not among Records.
+	Anonymous []*Record
 
 	Rows      []*Row
 	Responses []*Row // to HTTP requests that are input. They are in no sink, but may have IDs that the program has made up

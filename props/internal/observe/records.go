@@ -66,6 +66,10 @@ func (run *Run) readRecords() {
 		}
 		switch first := run.ByID[rec.ID]; {
 		case rec.ID == "":
+			known := list.Any(run.Anonymous, func(other *Record) bool { return other.Position == rec.Position })
+			if !known && (rec.Class == model.InputUnreadable || rec.Tombstone) {
+				run.Anonymous = append(run.Anonymous, rec)
+			}
 		case first == nil:
 			run.ByID[rec.ID], run.Records = rec, append(run.Records, rec)
 		case !rec.Tombstone && run.in.Has(model.InputResent) && (!run.in.Entities || first.digest == rec.digest):
