@@ -17,6 +17,10 @@ func (r *hunt) count(res *Result, s schedule.Schedule) {
 	rep.NotServed.Add(engine.NotServedIn(res.History)...)
 	r.settings.See(res.History)
 	rep.Bounds.See(res.History)
+	if r.tally != nil {
+		r.seeExpiries(res.History)
+		r.seeCopies(res.History)
+	}
 	if r.tally != nil && r.runner.Omits[s.Input] == "" { // otherwise the run cannot show a loss
 		if rep.Bounds.QuietS = max(rep.Bounds.QuietS, s.Idle().Seconds()); s.Input == schedule.Flood {
 			rep.Bounds.Backlog = max(rep.Bounds.Backlog, countInput(res.History, r.tally.d.Topic))

@@ -12,6 +12,7 @@ const (
 	mostRecords    = 100_000
 	mostPartitions = 1000
 	mostReplicas   = 100
+	longestOutage  = 24 * time.Hour
 )
 
 // check returns an error for a field that cannot be right.
@@ -27,7 +28,7 @@ func (h Hop) check() error {
 	if h.Record != nil && h.Generator != nil {
 		return wrongf("Hop.Record and Hop.Generator both make the records: remove one")
 	}
-	if h.Outage != 0 && (h.Outage < time.Second || h.Outage > 24*time.Hour) {
+	if h.Outage != 0 && (h.Outage < time.Second || h.Outage > longestOutage) {
 		return wrongf("%s is %v: want 1s to 24h", outageField, h.Outage)
 	}
 	for _, c := range h.Claims {

@@ -29,6 +29,10 @@ type Bounds struct {
 	LeftOut []string `json:"left_out,omitempty"`
 	// NotTried are the faults and the kinds of input that the plan of the test has not had, although no risk was accepted for them.
 	NotTried []Untried `json:"not_tried,omitempty"`
+	// Expiries were not tried either: they are longer than DowntimeS. Only the longest ones are kept.
+	Expiries []Expiry `json:"expiries_not_tried,omitempty"`
+	// MostCopies is zero if no single fault has caused a duplicate.
+	MostCopies Copies `json:"most_copies,omitzero"`
 	// NotProtected are the kinds of write whose loss no claim or rule would notice, named as the rows of a [Table].
 	// ProtectionUnknown are those for which that could not be found out.
 	NotProtected      []string `json:"not_protected,omitempty"`
@@ -41,10 +45,14 @@ type Untried struct {
 	Why  string `json:"why,omitempty"`
 }
 
-// NotTriedText lists NotTried, such as "tombstones, hang (--with); quiet (--strict)".
+// NotTriedText lists NotTried and Expiries, such as "tombstones, hang (--with); quiet (--strict)".
 func (b Bounds) NotTriedText() (text string) {
-	for i, one := range b.NotTried {
-		if text += one.What; i+1 < len(b.NotTried) && b.NotTried[i+1].Why == one.Why {
+	all := slices.Clone(b.NotTried)
+	for _, e := range b.Expiries {
+		all = append(all, e.untried())
+	}
+	for i, one := range all {
+		if text += one.What; i+1 < len(all) && all[i+1].Why == one.Why {
 			text += ", "
 		} else {
 			text += strings.TrimSuffix(" ("+one.Why+")", " ()") + "; "
@@ -100,6 +108,7 @@ func (b *Bounds) Join(o Bounds) {
 	b.OutageS, b.DelayS, b.DowntimeS = max(b.OutageS, o.OutageS), max(b.DelayS, o.DelayS), max(b.DowntimeS, o.DowntimeS)
 	b.Refusals, b.Replicas = max(b.Refusals, o.Refusals), max(b.Replicas, o.Replicas)
 	b.Backlog, b.QuietS = max(b.Backlog, o.Backlog), max(b.QuietS, o.QuietS)
+	b.Expiries, b.MostCopies = beyond(b.DowntimeS, slices.Concat(b.Expiries, o.Expiries)), b.MostCopies.most(o.MostCopies)
 	b.Leave(o.LeftOut...)
 	for _, one := range o.NotTried {
 		if !slices.Contains(b.NotTried, one) {
@@ -136,10 +145,11 @@ func (b Bounds) Lines() (text string) {
 	if b.QuietS > 0 {
 		text += timed(", no input for ", b.QuietS, "")
 	}
+	text += b.MostCopies.line()
 	if len(b.LeftOut) > 0 {
 		text += "\n  left out: " + strings.Join(b.LeftOut, ", ")
 	}
-	if len(b.NotTried) > 0 {
+	if len(b.NotTried)+len(b.Expiries) > 0 {
 		text += "\n  not tried: " + b.NotTriedText()
 	}
 	for _, write := range b.NotProtected {

@@ -40,3 +40,23 @@ func TestBoundsJoinWrites(t *testing.T) {
 		t.Errorf("got %s", b.Lines())
 	}
 }
+
+func TestBoundsJoinWhatWasSeen(t *testing.T) {
+	shards := []Bounds{
+		{Expiries: []Expiry{{"keys lock", 30, "--outage 1m"}}, MostCopies: Copies{2, "topic a", "crash"}},
+		{DowntimeS: 600},
+		{Expiries: []Expiry{{"keys ride:*", 3600, "--outage 61m"}, {"keys seen:*", 7 * 86400, ""}}, MostCopies: Copies{32, "topic b", "down"}},
+		{Expiries: []Expiry{{"keys cart:*", 1800, "--outage 31m"}}, MostCopies: Copies{3, "topic a", "pause"}},
+	}
+	for n, want := range map[int]string{2: "", 4: "\n  most copies: 32 of one record in topic b, by the fault: down\n  not tried: " +
+		"a downtime until keys seen:* expire after 168h (too long); a downtime until keys ride:* expire after 1h (--outage 61m)"} {
+		var forwards, backwards Bounds
+		for i := range n {
+			forwards.Join(shards[i])
+			backwards.Join(shards[n-1-i])
+		}
+		if forwards.Lines() != want || backwards.Lines() != want {
+			t.Errorf("%d shards:%s\nbackwards:%s", n, forwards.Lines(), backwards.Lines())
+		}
+	}
+}

@@ -4,8 +4,11 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"time"
 
 	"github.com/alicebob/miniredis/v2"
+
+	"github.com/hopcheck/hopcheck/sim/internal/expiry"
 )
 
 // journal finds out what commands change. It compares the keys that they name with what these held before, so it need
@@ -18,6 +21,7 @@ type journal struct {
 	changes []change
 	first   int // so many of the changes are from before the run
 	writes  int
+	expiry  expiry.Seconds
 }
 
 type keyAt struct {
@@ -27,9 +31,9 @@ type keyAt struct {
 
 // content is what a key holds.
 type content struct {
-	kind     string // as TYPE says, or "channel"
-	cells    []cell
-	volatile bool // it, or one of its fields, will expire
+	kind  string // as TYPE says, or "channel"
+	cells []cell
+	ttl   time.Duration // the longest of the key and its fields; 0: nothing expires
 }
 
 // cell is a string, a field of a hash, a member of a set, or an element of a list or a stream.
@@ -47,7 +51,7 @@ type change struct {
 }
 
 func newJournal(data *miniredis.Miniredis) *journal {
-	return &journal{data: data, dbs: []int{0}, keys: make(map[keyAt]*content), checked: make(map[string]bool)}
+	return &journal{data: data, dbs: []int{0}, keys: make(map[keyAt]*content), checked: make(map[string]bool), expiry: make(expiry.Seconds)}
 }
 
 // note records what commands have changed together. It returns the number of this write, or "" if it is no write.
@@ -109,6 +113,10 @@ func (j *journal) compare(at keyAt, by []command) {
 	if old == nil {
 		old = new(content)
 	}
+	if now.ttl > 0 {
+		sink := keySink + pattern(at.name)
+		j.expiry[sink] = max(j.expiry[sink], now.ttl.Round(time.Second).Seconds())
+	}
 	left := old.cells
 	if old.kind == now.kind {
 		left = carryOver(left, now)
@@ -163,7 +171,7 @@ func carryOver(old []cell, now *content) (gone []cell) {
 // forgetExpired drops what has expired. That is no write, so its rows stay.
 func (j *journal) forgetExpired() {
 	maps.DeleteFunc(j.keys, func(at keyAt, c *content) bool {
-		if !c.volatile {
+		if c.ttl <= 0 {
 			return false
 		}
 		db := j.data.DB(at.db)
@@ -177,7 +185,7 @@ func (j *journal) forgetExpired() {
 // read returns what a key holds now. The reads cannot fail, because its type is known.
 func (j *journal) read(at keyAt) *content {
 	db, key := j.data.DB(at.db), at.name
-	c := &content{kind: db.Type(key), volatile: db.TTL(key) > 0}
+	c := &content{kind: db.Type(key), ttl: db.TTL(key)}
 	var names []string
 	value := func(name string) string { return name }
 	switch c.kind {
@@ -194,7 +202,9 @@ func (j *journal) read(at keyAt) *content {
 	case "hash":
 		names, _ = db.HKeys(key)
 		value = func(name string) string { return db.HGet(key, name) }
-		c.volatile = c.volatile || slices.ContainsFunc(names, func(name string) bool { return db.HTTL(key, name) > 0 })
+		for _, name := range names {
+			c.ttl = max(c.ttl, db.HTTL(key, name))
+		}
 	case "zset":
 		scores, _ := db.SortedSet(key)
 		names = slices.Sorted(maps.Keys(scores))

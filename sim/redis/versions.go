@@ -12,7 +12,7 @@ import (
 
 // versions returns the changes as events. Each cell is a row, but a hash whose key has an ID is one row.
 func (j *journal) versions(reader *rows.Reader) []model.Event {
-	all := []model.Event{{Op: model.Table, Key: model.Redis}}
+	all := []model.Event{{Op: model.Table, Key: model.Redis, Setting: j.expiry.Setting()}}
 	if j.first > 0 {
 		all[0].Note = model.FirstKeys
 	}
