@@ -65,3 +65,12 @@ func rowsBySink(effects []props.Effect) map[string]int {
 	}
 	return rows
 }
+
+// unfilledQueue says that a flood does not show what a program does when its producer takes no more records. By default, that needs
+// 50,000 records with franz-go, 100,000 with librdkafka, and 32 MiB with Java.
+func (r *hunt) unfilledQueue() []cover.Untried {
+	if r.report.Bounds.Backlog == 0 || !slices.ContainsFunc(r.tally.Holdings(), func(h props.Holding) bool { return h.Kind() == props.TopicSink }) {
+		return nil
+	}
+	return []cover.Untried{{What: "a full producer queue", Why: "most are larger than a flood"}}
+}

@@ -66,3 +66,12 @@ func TestVerdictNamesExpiry(t *testing.T) {
 		t.Errorf("after that downtime:%s", got)
 	}
 }
+
+func TestFloodFillsNoQueue(t *testing.T) {
+	h := sim.Hop{Record: NewParcel, Partitions: 1, Replicas: 1, Run: keeping(1 << 20), Without: schedule.VerbNames()}
+	r, err := sim.Campaign{World: worldOfHop(t, h), Seed: 1, Part: sim.TableOnly}.Run(t)
+	if err != nil {
+		t.Fatal(err)
+	}
+	has(t, r.Bounds.Lines(), "a backlog of 560 records", "a full producer queue")
+}

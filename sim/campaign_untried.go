@@ -44,5 +44,5 @@ func (r *hunt) untried() (all []cover.Untried) {
 	for _, name := range slices.Sorted(maps.Keys(r.runner.Omits)) {
 		add(r.runner.Omits[name], slices.Concat(schedule.Situations(), schedule.VerbNames()), name)
 	}
-	return all
+	return append(all, r.unfilledQueue()...)
 }
