@@ -120,12 +120,12 @@ func prepare(t testing.TB, w World, opts []Option) (*testing.T, Campaign, bool) 
 	if c.rapid, err = rapidcheck.ReadFlags(); err != nil {
 		t.Fatal(err)
 	}
+	for _, o := range opts {
+		o(&c)
+	}
 	if *replayFlag != "" {
 		c.replay(tt, *replayFlag)
 		return tt, c, false
-	}
-	for _, o := range opts {
-		o(&c)
 	}
 	if err := c.takeFlags(tt); err != nil {
 		t.Fatal(err)

@@ -29,6 +29,16 @@ func TestChecked(t *testing.T) {
 		w.Processes[0].Run = hasty
 	case "canary":
 		w.Properties = append(w.Properties, always("canary"))
+	case "canary by option":
+		sim.Check(t, w, func(c *sim.Campaign) { c.World.Properties = append(c.World.Properties, always("canary")) })
+		return
+	case "explored", "explored strictly":
+		h := parking(false, "notes")
+		h.Records, h.Strict = 1, os.Getenv(checked) != "explored"
+		w = worldOfHop(t, h)
+		w.Verbs = []string{"error"}
+		sim.Explore(t, w, 1)
+		return
 	case "vacuous":
 		w.Sometimes = []props.Sometimes{{
 			Name: "eclipse", Says: "The sun was eclipsed.",
@@ -139,6 +149,22 @@ func TestCheckBreaks(t *testing.T) {
 		out, _ := check(t, dir, "right", "-hopcheck.replay", path)
 		has(t, out, "--- SKIP", "of world other, not of copier")
 	})
+}
+
+func TestReplayHasTheOptions(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "s.schedule")
+	if err := (schedule.Schedule{World: "copier"}).Save(path); err != nil {
+		t.Fatal(err)
+	}
+	out, _ := check(t, t.TempDir(), "canary by option", "-hopcheck.replay", path)
+	has(t, out, "broken: canary")
+}
+
+func TestExploreAsks(t *testing.T) {
+	for world, end := range map[string]string{"explored": "--- PASS", "explored strictly": "not tested"} {
+		out, _ := check(t, t.TempDir(), world)
+		has(t, out, "Is topic notes a dead-letter topic?", end)
+	}
 }
 
 func TestCheckCanary(t *testing.T) {

@@ -138,7 +138,7 @@ func (c Campaign) facts(r *Report) Facts {
 	}
 	f.Faults, f.Missed, f.Says = r.Faults, r.Missed, make(map[string]string)
 	for _, s := range c.World.WithDefaults().Sometimes {
-		if r.Seen[s.Name] == 0 {
+		if r.Seen[s.Name] == 0 && !c.explores {
 			f.Unseen, f.Says[s.Name] = append(f.Unseen, s.Name), s.Says
 		}
 	}

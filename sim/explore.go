@@ -77,11 +77,15 @@ func (x *Explored) Exhausted() bool {
 }
 
 // Run runs the exploration. For t and the error, see [Campaign.Run].
-func (e Exploration) Run(t *testing.T) (*Explored, error) {
+func (e Exploration) Run(t *testing.T) (*Explored, error) { return e.runWith(t, nil) }
+
+// runWith also adds the runs to a tally, unless that is nil.
+func (e Exploration) runWith(t *testing.T, tally *Tally) (*Explored, error) {
 	x, err := e.begin(t)
 	if err != nil {
 		return nil, err
 	}
+	x.hunt.tally = tally
 	x.plain()
 	for n := 0; n < len(x.Next); n++ { // Next grows with every single fault
 		x.part(Part{Next: x.Next[n], To: x.Next[n].Of})
@@ -135,7 +139,7 @@ func (e Exploration) begin(t *testing.T) (*explorer, error) {
 // over reports whether the exploration has to end.
 func (x *explorer) over() bool {
 	h := x.hunt
-	return h.err != nil || h.found != nil || h.report.Stopped ||
+	return h.err != nil || h.found != nil || h.report.Stopped || h.tally != nil && h.tally.blocked() != "" ||
 		x.Limit > 0 && h.report.Schedules >= x.Limit
 }
 
@@ -283,19 +287,21 @@ func Explore(t testing.TB, w World, faults int, opts ...Option) {
 	defer watchTest(tt).stop()
 	forgetPictures(w.Name)
 	c.Saved = loadSaved(tt, w)
+	whole := Campaign{World: w, Seed: c.Seed, rapid: c.rapid, tally: w.tally(), explores: true}
+	c.tally = whole.tally
 	saved, x := c.begin(tt), new(Explored)
 	f, err := saved.savedFirst()
 	saved.explain(f)
 	if x.Failure = f; f == nil && err == nil {
-		x, err = Exploration{World: w, Seed: c.Seed, Faults: faults, Limit: c.Schedules}.Run(tt)
+		x, err = Exploration{World: w, Seed: c.Seed, Faults: faults, Limit: c.Schedules}.runWith(tt, whole.tally)
 	}
 	if err != nil {
 		t.Fatal(err)
 	}
-	x.Conclusion = &Conclusion{Warnings: append(saved.report.savedWarnings(), x.interruptWarnings()...)}
-	facts := Facts{Broken: x.Failure != nil, Schedules: x.Schedules, Interrupted: x.Interrupted != nil}
-	x.Conclusion.Status, x.Conclusion.Reason = facts.Decide()
-	Campaign{World: w, Seed: c.Seed, rapid: c.rapid}.end(t, &x.Report)
+	x.Saved = saved.report.Saved
+	x.excuse()
+	x.Conclusion = whole.conclude(&x.Report)
+	whole.end(t, &x.Report)
 	t.Log("hopcheck: " + x.Says())
 }
 
