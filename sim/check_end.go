@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"strings"
@@ -37,11 +38,12 @@ func (c Campaign) end(t testing.TB, r *Report) {
 		t.Fatal(text)
 		return
 	}
-	if t.Log(text); result.Open != "" {
+	if t.Log(text); r.InDoubt() {
+		why := cmp.Or(result.Open, "\n"+result.Verdict)
 		if !testing.Verbose() { // the log of a test that passes is not shown
-			fmt.Printf("warning: the verdict of %s is unknown%s\n", t.Name(), result.Open)
+			fmt.Printf("warning: the verdict of %s is unknown%s\n", t.Name(), why)
 		}
-		Annotate(os.Stdout, t.Name(), result.Open)
+		Annotate(os.Stdout, t.Name(), why)
 	}
 }
 

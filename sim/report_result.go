@@ -2,9 +2,19 @@ package sim
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/hopcheck/hopcheck/sim/support/report"
 )
+
+// InDoubt reports whether a question or a doubt leaves a claim unknown. A test that is not strict then passes, but must not say "held".
+//
+// For Hopcheck's commands.
+func (r *Report) InDoubt() bool {
+	return len(r.Doubts) > 0 || len(r.Conclusion.Questions) > 0 || slices.ContainsFunc(r.Conclusion.Answers, Answer.inDoubt)
+}
+
+func (a Answer) inDoubt() bool { return a.Claimed && a.Verdict == answerUnknown }
 
 // Result returns what all commands show of a report of world w in the same words, in lines of so many columns. It is for the
 // commands of this module, which add the verdict. replay returns the command that runs the schedule in a file.
@@ -19,7 +29,7 @@ func (r *Report) Result(w World, columns int, replay func(file string) string) r
 	if end.Status == Held {
 		result.Bounds = &r.Bounds
 	}
-	if end.Status == Held && len(end.Questions) == 0 {
+	if end.Status == Held && !r.InDoubt() {
 		result.Kind = report.Held
 	}
 	f := r.Failure

@@ -119,7 +119,7 @@ func (p *program) reportRuns(f runFlags, name string, out *campaign.Outcome, mor
 	switch {
 	case out.Failure != nil:
 		w.verdict = name + ": broken: " + l.Broken[0]
-	case len(l.Questions) > 0:
+	case out.InDoubt():
 		w.verdict = fmt.Sprintf("%s: unknown in %s (%s)", name, screen.Plural(l.Runs, "run"), screen.Span(l.WallS))
 	default:
 		w.verdict = fmt.Sprintf("%s: held in %s (%s)", name, screen.Plural(l.Runs, "run"), screen.Span(l.WallS))
