@@ -75,16 +75,27 @@ func (f *finder) withFuture(err error) error {
 	return err
 }
 
+// datesToTry returns those that may have come in production. It does not read the real date, so that a test has the same result on
+// each day. Dates that have surely come are first. Among the others, the earliest is the likeliest to be the present.
+func datesToTry(all []dates.Date) []dates.Date {
+	const (
+		most         = 3    // runs, for each of both kinds
+		lastPastYear = 2026 // when this was released
+		firstFarYear = 2037 // a date from then on is meant to lie in the future
+	)
+	past := slices.DeleteFunc(slices.Clone(all), func(d dates.Date) bool { return d.Time.Year() > lastPastYear })
+	near := slices.DeleteFunc(slices.Clone(all), func(d dates.Date) bool { return d.Time.Year() <= lastPastYear || d.Time.Year() >= firstFarYear })
+	slices.SortStableFunc(near, func(a, b dates.Date) int { return a.Time.Compare(b.Time) })
+	return slices.Concat(past[:min(len(past), most)], near[:min(len(near), most)])
+}
+
 // findFuture runs the program at the dates of its input. What it writes only then would get no faults.
 func (f *finder) findFuture() error {
-	const most = 3 // runs
 	all := f.futureDates()
 	if len(all) > 0 && all[0].Sure {
 		f.d.future.warning = f.aboutFuture(all[0], "")
 	}
-	// A time that has not come in production either is meant to lie in the future.
-	all = slices.DeleteFunc(all, func(d dates.Date) bool { return d.Time.After(time.Now()) })
-	for _, d := range all[:min(len(all), most)] {
+	for _, d := range datesToTry(all) {
 		w := f.paces.at(UsualPace)
 		w.hop.later = justAfter(d).Sub(w.begins())
 		then, err := f.play(w, UsualPace)

@@ -44,6 +44,8 @@ func TestInputFromTheFuture(t *testing.T) {
 		"milliseconds":       {`"n":1740816000123`, "a", "a b", time.Time{}, "not tested", advice},
 		"a day":              {`"day":"2025-03-02","ends":"2150-01-01"`, "a", "a b", time.Time{}, "not tested", "2025, 3, 2, 0, 1"},
 		"two times":          {at + `,"ends":["2150-01-01T00:00:00Z"]`, "a", "a b", time.Time{}, "not tested", "(in value.at)"},
+		"whatever today is":  {`"at":"2036-12-01"`, "a", "a b", time.Time{}, "not tested", "2036, 12, 1"},
+		"the past first":     {at + `,"ends":"2036-12-01"`, "a", "a b", time.Time{}, "not tested", advice},
 		"no effect":          {at, "", "a", time.Time{}, "none of the IDs", advice},
 		"another sink":       {at, "a", "b", time.Time{}, "unknown", advice},
 		"no difference":      {at, "a", "a", time.Time{}, "held", advice},
