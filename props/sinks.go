@@ -125,7 +125,8 @@ type Holding struct {
 // holdingsOf also has the sinks that only unusual records write to, if they have dead letters or are stated to be ignored.
 func holdingsOf(run *baseline.Run) []Holding {
 	all := list.Map(run.Sinks, holdingOf)
-	for _, name := range list.Without(list.Keys(run.AnonymousRows), list.Map(run.Sinks, (*baseline.Sink).String)) {
+	names := list.Set(list.Keys(run.AnonymousRows), list.Keys(run.Ref.Anonymous))
+	for _, name := range list.Without(names, list.Map(run.Sinks, (*baseline.Sink).String)) {
 		if k := run.AnonymousIn(name); k.HasDeadLetters() || k.Stated.Role == baseline.Ignored {
 			all = append(all, holdingOf(k))
 		}

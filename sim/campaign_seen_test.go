@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -68,7 +69,8 @@ func TestVerdictNamesExpiry(t *testing.T) {
 }
 
 func TestFloodFillsNoQueue(t *testing.T) {
-	h := sim.Hop{Record: NewParcel, Partitions: 1, Replicas: 1, Run: keeping(1 << 20), Without: schedule.VerbNames()}
+	h := sim.Hop{Record: NewParcel, Partitions: 1, Replicas: 1, Run: keeping(1 << 20)}
+	h.Without = slices.DeleteFunc(schedule.VerbNames(), func(verb string) bool { return verb == "stop" })
 	r, err := sim.Campaign{World: worldOfHop(t, h), Seed: 1, Part: sim.TableOnly}.Run(t)
 	if err != nil {
 		t.Fatal(err)

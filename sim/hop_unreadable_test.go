@@ -74,6 +74,9 @@ func TestTableRefusesDeadLetterOfUnreadableRecord(t *testing.T) {
 		t.Fatal(err)
 	}
 	if warnings := fmt.Sprint(r.Conclusion.Warnings); r.Table.Cell("Produce orders.dlq", "refused").Verdict != "LOST" || strings.Contains(warnings, "no row") {
-		t.Errorf("%s%s", r.Table, warnings)
+		t.Fatalf("%s%s", r.Table, warnings)
+	}
+	if got := sim.HoldingLines(r.Conclusion.Holdings); !strings.Contains(got, "topic orders.dlq: empty") { // a replay has only these
+		t.Error(got)
 	}
 }
