@@ -43,6 +43,26 @@ func TestWaiting(t *testing.T) {
 	}
 }
 
+func TestWaitingForAProgramThatKeepsExiting(t *testing.T) {
+	h := new(model.History)
+	w := waiting{look: func() (*model.History, bool, time.Duration) { return h, true, campaign.LongWait }}
+	again := []model.Part{{Topic: "invoices", Records: []model.Record{{ID: "1"}}}}
+	for life := 1; w.goesOn(time.Unix(int64(10*life), 0)); life++ {
+		if life == 10 {
+			t.Fatal("the wait does not end")
+		}
+		for _, e := range []model.Event{
+			{Kind: model.Start}, {Kind: model.Request, Op: "Produce"}, {Kind: model.Reply, Op: "Produce", Parts: again}, {Kind: model.Exit, Err: "exit status 1"},
+		} {
+			e.At, e.Proc, e.Life = time.Duration(10*life)*time.Second, "program/0", life
+			h.Append(e)
+		}
+	}
+	if !w.expired {
+		t.Error("the missing row does not count")
+	}
+}
+
 func TestWhatAFailureConfirms(t *testing.T) {
 	with := func(verb string) schedule.Schedule { return schedule.Schedule{Faults: []schedule.Fault{{Verb: verb}}} }
 	lost, repeated := props.Broken{Property: "lost/orders"}, props.Broken{Property: "duplicate/orders"}

@@ -35,9 +35,30 @@ func (w *waiting) goesOn(now time.Time) bool {
 		w.mendedAfter = now.Sub(w.began)
 		return false
 	}
-	if last := (engine.Patience{}).After(h).Until(); last != w.lastWrite { // writes that repeat for ever do not move it
+	if last := lastNews(h); last != w.lastWrite {
 		w.lastWrite, w.wrote = last, now
 	}
 	w.expired = now.Sub(w.wrote) >= length
 	return !w.expired
+}
+
+// mostExits is how many exits of a process prolong the wait after the last fault.
+const mostExits = 3
+
+// lastNews returns a time that changes when a run does something new. Writes and restarts that repeat for ever do not move it.
+func lastNews(h *model.History) time.Duration {
+	var rest engine.Rest
+	exits := make(map[string]int)
+	for i := range h.Events() {
+		e := &h.Events()[i]
+		if e.Kind.Injected() || e.Kind == model.Heal {
+			clear(exits)
+		} else if e.Kind == model.Exit {
+			exits[e.Proc]++
+		}
+		if e.Kind != model.Exit || exits[e.Proc] <= mostExits {
+			rest.Apply(e)
+		}
+	}
+	return rest.Until()
 }
