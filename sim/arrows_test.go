@@ -41,6 +41,7 @@ var arrows = []struct {
 	{"sim/support/lake", []string{"sim/decode"}},
 	{"sim/support/keeper", []string{"sim/support/scratch"}},
 	{"sim/support/replication", []string{"model"}},
+	{"sim/support/offsets", []string{"model"}},
 	{"sim/support/confirm", []string{"model", "props"}},
 	{"sim/support/staging", []string{"sim/engine", "sim/rule"}},
 	{"sim/support/protect", []string{"model", "props", "sim/internal/aim", "sim/internal/situation", "sim/rule/...", "sim/serve", "sim/support/replication"}},

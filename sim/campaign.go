@@ -145,6 +145,7 @@ func (r *hunt) savedAndNew() error {
 		}
 		r.preferLikeliest()
 		r.report.Failure.Table = r.report.Table
+		r.preferLull()
 		r.preferEveryday()
 		r.backlogAlone()
 		err := r.shrink()

@@ -50,7 +50,7 @@ func (r *hunt) others(f *Failure) (all []string) {
 	case weak >= 0 && r.can(leaderFailure) && !r.leaderHeld:
 		all = append(all, "likely: the producer has acks="+r.settings.Acks[weak]+", so a write is lost if its leader fails. Set acks=all.")
 	}
-	if row := r.plan.CommittedFirst(); row != "" && !is(cause.CommitsFirst, cause.NoWait, cause.NoFlush) {
+	if row := r.plan.CommittedFirst(); row != "" && !is(cause.CommitsFirst, cause.NoWait, cause.NoFlush, cause.TooHigh) {
 		all = append(all, "likely: even without faults, a record is committed before "+row+", so a kill can lose it. Commit after the write.")
 	}
 	if slices.Contains(r.settings.Start, "end") && !is(cause.StartsAtEnd, cause.NewGroup) {

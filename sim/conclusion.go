@@ -88,7 +88,7 @@ func (c Campaign) conclude(r *Report) *Conclusion {
 		}
 	}
 	if len(end.Answers) > 0 {
-		end.Warnings = slices.Concat(end.Warnings, c.tally.d.ruleWarnings(), c.tally.d.hopWarnings())
+		end.Warnings = slices.Concat(end.Warnings, c.tally.d.ruleWarnings(), c.tally.d.hopWarnings(), c.tally.seen.Commits.warnings())
 	}
 	if c.tally != nil && c.tally.d.Pipeline != nil && r.Table != nil && !facts.Shard {
 		r.Table.Flow = c.tally.flow(c.World.WithDefaults(), r)

@@ -53,7 +53,7 @@ func keeping(buffer int) func(context.Context) error {
 func TestShapesOverflowBuffers(t *testing.T) {
 	effort.WholeOnly(t)
 	for buffer, loses := range map[int][]string{
-		3:  {schedule.Bursts, schedule.Gaps, schedule.Quiet, schedule.Backlog, schedule.Flood},
+		3:  {schedule.Bursts, schedule.Gaps, schedule.Quiet, schedule.Lull, schedule.Backlog, schedule.Flood},
 		15: {schedule.Backlog, schedule.Flood}, 500: {schedule.Flood}, 5000: nil,
 	} {
 		w := worldOfHop(t, sim.Hop{Run: keeping(buffer)})

@@ -32,12 +32,14 @@ type sightings struct {
 	Faulty    []props.Holding // sinks that the first runs without faults do not have
 	Questions []Question      // also about what is not claimed
 	Hops      hopSightings
+	Commits   commitSightings
 }
 
 func (s *sightings) add(more sightings) {
 	s.Compared += more.Compared
 	s.Ruled += more.Ruled
 	s.Hops.add(more.Hops)
+	s.Commits.add(more.Commits)
 	s.Questions = props.WithQuestions(s.Questions, more.Questions...)
 	s.Faulty = append(s.Faulty, otherSinks(more.Faulty, s.Faulty)...)
 	if more.Doubt != "" && (s.Doubt == "" || more.Unread && !s.Unread) {
@@ -111,6 +113,7 @@ func (t *Tally) Add(h *model.History) {
 	}
 	t.seen.add(sightings{Faulty: otherSinks(review.Sinks, t.d.holdings), Questions: slices.Concat(review.Questions, t.d.Unwritten(h))})
 	t.seen.Hops.add(t.d.hopsIn(h))
+	t.seen.add(t.d.commitsIn(h))
 	for _, f := range review.Records {
 		if f.Unread {
 			t.seen.add(sightings{Doubt: fmt.Sprintf("%s may be lost: %s", f.Position, f.Doubt), Unread: f.Unread})

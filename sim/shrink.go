@@ -96,6 +96,17 @@ func (r *hunt) backlogAlone() {
 	}
 }
 
+// preferLull tries the schedule that is aimed at a commit past the end of the log. In real time, another one has met such a commit
+// only by chance, as between two rounds of a run, and its replay would hold.
+func (r *hunt) preferLull() {
+	if r.runner.Exact || r.plan == nil || r.best.Input == schedule.Lull || r.causeName(r.shown) != cause.TooHigh {
+		return
+	}
+	if s, ok := r.plan.PastEnd(r.best, r.shown.History); ok {
+		r.adopt(s)
+	}
+}
+
 // says returns what a property requires.
 func (w World) says(property string) string {
 	for _, p := range w.AllProperties() {

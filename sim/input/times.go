@@ -10,13 +10,16 @@ import (
 // The sizes of a burst.
 const leastBurst, mostBurst = 4, 14
 
+// pauses are the times between the two halves of an input. A lull outlasts the usual timers for polls and commits.
+var pauses = map[string]time.Duration{schedule.Quiet: schedule.QuietTime, schedule.Lull: 20 * time.Second}
+
 // Times returns when each of n records comes, from 0 to less than span. The shape is one of [schedule.Inputs]; "" is
 // steady. The seed decides the sizes of bursts. A quiet time ignores span.
 func Times(shape string, n int, span time.Duration, seed uint64) []time.Duration {
 	all := make([]time.Duration, n)
-	if shape == schedule.Quiet {
+	if pause, has := pauses[shape]; has {
 		for i := n / 2; i < n; i++ {
-			all[i] = schedule.QuietTime
+			all[i] = pause
 		}
 		return all
 	}

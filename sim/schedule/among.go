@@ -37,6 +37,9 @@ func (c *counter) meet(e *model.Event) (all []Point) {
 		if delete(c.open, e.Of); situation.Delivers(e) {
 			all = append(all, c.next(e, situation.Deliveries))
 		}
+		if c.GetsCommitted(e) {
+			all = append(all, c.next(e, situation.Deliveries+situation.Committed))
+		}
 		return all
 	}
 	kinds := slices.DeleteFunc(slices.Clone(c.kinds[e.Op]), func(kind string) bool {

@@ -52,11 +52,15 @@ func (p *Plan) Meet(e model.Event) []Fault {
 	if c == nil || len(p.waiting) == 0 {
 		return p.fire(PointOf(&e))
 	}
-	named := e
+	return p.fire(append(c.meet(p.named(&e)), PointOf(&e))...)
+}
+
+func (p *Plan) named(e *model.Event) *model.Event {
 	if p.Rename != nil {
-		p.Rename(&named)
+		e = new(*e)
+		p.Rename(e)
 	}
-	return p.fire(append(c.meet(&named), PointOf(&e))...)
+	return e
 }
 
 // See takes each event of a process when it is recorded. [Plan.Meet] learns from them what has come before a request.
@@ -64,7 +68,7 @@ func (p *Plan) See(e *model.Event) {
 	if c := p.counters[e.Incarnation()]; c != nil {
 		p.mu.Lock()
 		defer p.mu.Unlock()
-		c.see(e)
+		c.see(p.named(e))
 	}
 }
 

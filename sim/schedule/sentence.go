@@ -44,6 +44,9 @@ func (p Point) subject() string {
 	case situation.AfterError:
 		return kind + " after an error"
 	case situation.Committed:
+		if kind == situation.Deliveries {
+			return "Fetch with a committed record"
+		}
 		return kind + " for a committed record"
 	case situation.Overtaken:
 		return kind + " for an overtaken record"

@@ -18,12 +18,12 @@ func (s Schedule) version() int {
 	if len(s.Records) > 0 {
 		return 7
 	}
-	version := cmp.Or(map[string]int{"": 1, Mixed: 4, Quiet: 6, Gaps: 6}[s.Input], 2)
+	version := cmp.Or(map[string]int{"": 1, Mixed: 4, Quiet: 6, Gaps: 6, Lull: 7}[s.Input], 2)
 	for _, f := range s.Faults {
 		v, _ := verb(f.Verb)
 		version = max(version, v.since, f.word().since)
 		if _, label := situation.Cut(f.At.Among); slices.Contains(situation.OfProgress, label) {
-			version = 6
+			version = max(version, 6)
 		} else if f.At.Among != "" {
 			version = max(version, 4)
 		}

@@ -15,4 +15,5 @@
 // next try. conditions.go: what must happen meanwhile. rows.go: the table, with its error paths and gaps. steps.go: the
 // requests in a history. names.go: their kinds. faults.go: from a recipe to faults. states.go: the crash states, and what kills
 // have done there. kills.go: the trials for them. records.go: a refusal for each record.
+// past_end.go: a kill after a commit past the end of the log.
 package aim

@@ -63,6 +63,7 @@ type Plan struct {
 	// startsAtEnd and committedFirst are settings that runs without faults have shown.
 	startsAtEnd    bool
 	committedFirst string
+	pastEnd        bool // the schedule of [Plan.PastEnd] is planned
 }
 
 // Trial is a planned schedule.
@@ -80,7 +81,8 @@ type Trial struct {
 
 // final reports whether no other trial builds on this one. It takes too long for that, or differs from others only in its offsets.
 func (t *Trial) final() bool {
-	return t.long || t.Schedule.Input == schedule.Quiet || t.Schedule.Input == schedule.Gaps || len(t.goals) > 0 && t.goals[0].recipe.input != ""
+	return t.long || slices.Contains([]string{schedule.Quiet, schedule.Gaps, schedule.Lull}, t.Schedule.Input) ||
+		len(t.goals) > 0 && t.goals[0].recipe.input != ""
 }
 
 // beginsWith reports whether the first fault of a trial is of a column.
@@ -131,6 +133,7 @@ func (p *Plan) Learn(s schedule.Schedule, h *model.History) {
 	t := &Trial{Schedule: s}
 	in := p.read(t, h)
 	p.seeSettings(h, in)
+	p.seeCommits(t, h)
 	p.seeStates(t, in, Outcome{History: h})
 	p.expand(t, in)
 	if p.EachRecord {
@@ -335,6 +338,7 @@ func (p *Plan) Next(pending []*Trial, n int) []*Trial {
 // cells for which the run counts.
 func (p *Plan) Done(t *Trial, o Outcome) (met []Cell) {
 	p.queue = slices.DeleteFunc(p.queue, func(other *Trial) bool { return other == t })
+	p.seeCommits(t, o.History)
 	if slices.Contains(p.WithoutFaults, t.Schedule.Input) {
 		return nil
 	}

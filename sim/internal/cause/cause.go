@@ -45,6 +45,7 @@ const (
 	StateBehind     = "state without a changelog"
 	PassesNumber    = "passes a number that commits later"
 	OneBehind       = "commits one too low"
+	TooHigh         = "commits too high"
 	OldLogin        = "a login that has expired"
 	IdleConnection  = "a connection that was closed while idle"
 	Cancelled       = "commits cancelled work"
@@ -92,6 +93,8 @@ var All = []Cause{
 		"sent yet, and mark or delete each one after the broker has acknowledged it.", passesNumber},
 	{EventFirst, "Insert the event into an outbox in the same transaction as the data, and let a relay send it. Sending it after the commit " +
 		"is not enough: the process can die between the two.", eventFirst},
+	{TooHigh, "Commit the offset of the last finished record of each partition plus 1. The position of a consumer has that 1 already. " +
+		"Never commit the high watermark.", tooHigh},
 	{Cancelled, "Do not commit a record whose work the shutdown has cancelled, nor a later one of its partition. It then comes again " +
 		"after the restart.", cancelled},
 	{NoFlush, "At shutdown, finish or flush the open writes before the last commit. Do not commit a record whose write was skipped or cancelled.", noFlush},

@@ -25,6 +25,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/s3"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/serve"
+	"github.com/hopcheck/hopcheck/sim/support/offsets"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
@@ -89,7 +90,8 @@ type run struct {
 	advance  engine.Advance
 	resting  resting
 	backOff  backOff
-	followed int            // events that advance has got
+	rejoin   offsets.Rejoin
+	followed int            // events that advance and rejoin have got
 	kills    map[string]int // crashes by boundary event, "after request OffsetCommit"
 
 	mu      sync.Mutex
@@ -340,6 +342,9 @@ func (r *run) drive() bool {
 			if g.healed && r.advance.Busy(doneAt.Sub(g.start), engine.Settle) {
 				wait = max(wait, g.start.Add(r.advance.Wrote+engine.LongSettle).Sub(drainedAt))
 			}
+			if g.healed {
+				wait = max(wait, g.start.Add(r.rejoin.Until()).Sub(drainedAt))
+			}
 			next = earlier(next, drainedAt.Add(wait))
 		}
 		if !now.Before(next) {
@@ -389,6 +394,7 @@ func (r *run) progress() *engine.Advance {
 	if r.world.WaitsForProgress {
 		for events := r.gate.hist.Events(); r.followed < len(events); r.followed++ {
 			r.advance.Apply(&events[r.followed])
+			r.rejoin.Apply(&events[r.followed])
 		}
 	}
 	return &r.advance

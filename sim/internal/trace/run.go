@@ -66,6 +66,7 @@ func Of(h *model.History, hop props.Delivery) *Run {
 	r.joinEvents()
 	r.readLinks()
 	r.readSteps()
+	r.readOvershoots()
 	r.nameTables()
 	r.readChanges()
 	r.readTransactions()

@@ -48,6 +48,7 @@ type Step struct {
 	killed  bool   // its process is killed before its next step
 	dropped bool   // the server knew its idempotency key
 	partly  bool   // other items of its bulk request were refused
+	excess  int64  // by how much its commit is past the end of the log
 	ofTable string // " of lake/orders", if its name must say which table it is about
 }
 

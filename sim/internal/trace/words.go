@@ -168,6 +168,8 @@ func (s *Step) success() string {
 	switch count := rowCount.FindStringSubmatch(r.Note); {
 	case s.aborted:
 		return "never committed"
+	case s.excess > 0:
+		return fmt.Sprint("past the end of the log at ", s.Part.Offset-s.excess)
 	case s.dropped:
 		return "ignored, its key is known"
 	case s.Op == model.HTTP:

@@ -50,7 +50,7 @@ func (a *attempt) feed(source *input.Source, pace sim.Pace, earlier []byte) rows
 		return a.timed(plan, s, pace)
 	}
 	a.Traffic.Inputs = a.inputs(a.Schedule, pace, 0)
-	a.AwaitsFetch = spanOf(a.Schedule, pace) > 0 || a.NewGroups
+	a.AwaitsFetch = spanOf(a.Schedule, pace) > 0 || a.NewGroups || a.Schedule.Input == schedule.Lull
 	a.feedFurther(source)
 	return reader
 }
@@ -69,7 +69,7 @@ func spanOf(s schedule.Schedule, pace sim.Pace) time.Duration {
 
 // timed returns the records of a plan with their times, and lets the run wait for them.
 func (a *attempt) timed(plan input.Plan, s schedule.Schedule, pace sim.Pace) (all []sim.Input) {
-	if s.Input == schedule.Mixed || s.Input == schedule.Gaps { // with other input, the producer chooses the partitions
+	if s.Input == schedule.Mixed || s.Input == schedule.Gaps || s.Input == schedule.Lull { // with other input, the producer chooses the partitions
 		plan.Shape = s.Input
 	}
 	for _, in := range plan.Draw() {

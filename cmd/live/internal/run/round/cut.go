@@ -9,6 +9,7 @@ import (
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/offsets"
 )
 
 // Cut returns the history of the last round of a run, whose origin is at a time. Lives, events and faults count from
@@ -22,6 +23,9 @@ func Cut(h *model.History, at time.Duration) *model.History {
 		} else if origin.Apply(e); e.Proc == engine.Feeder || e.OfHTTPRequest() {
 			earlier.add(e)
 		}
+	}
+	for _, c := range standingPastEnd(h, at) {
+		open[c.Request.Seq], open[c.Response.Seq] = true, true
 	}
 	cut, seqs := new(model.History), make(map[int64]int64)
 	for _, e := range h.Events() {
@@ -42,6 +46,17 @@ func Cut(h *model.History, at time.Duration) *model.History {
 		seqs[e.Seq] = cut.Append(e).Seq
 	}
 	return cut
+}
+
+// standingPastEnd returns the last commits before a time, if they are past the end of the log. They pass records of the next round.
+func standingPastEnd(h *model.History, at time.Duration) []offsets.Overshoot {
+	commits := offsets.Commits(h)
+	return slices.DeleteFunc(offsets.PastEnd(h), func(o offsets.Overshoot) bool {
+		return o.Request.At > at || slices.ContainsFunc(commits, func(c offsets.Commit) bool {
+			replaces := c.Request.Seq > o.Request.Seq && c.Request.Group == o.Request.Group && c.Topic == o.Topic && c.Partition == o.Partition
+			return replaces && c.Request.At <= at
+		})
+	})
 }
 
 // Separable reports whether every row in the sinks has an ID. [Cut] cannot tell which round wrote a row without one.

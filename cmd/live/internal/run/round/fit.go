@@ -75,7 +75,7 @@ func Struck(s schedule.Schedule, unfired []schedule.Fault) bool {
 
 // Alone reports whether a schedule shares its run with no other. Its input is judged in another way, or its faults outlast a round.
 func Alone(s schedule.Schedule) bool {
-	return slices.Contains(schedule.Situations(), s.Input) || Demotes(s) ||
+	return slices.Contains(schedule.Situations(), s.Input) || s.Input == schedule.Lull || Demotes(s) ||
 		slices.ContainsFunc(s.Faults, func(f schedule.Fault) bool { return f.Action.Do == schedule.Change })
 }
 

@@ -161,3 +161,12 @@ func TestRoundsOfPipeline(t *testing.T) {
 		}
 	}
 }
+
+func TestCutKeepsACommitPastTheEnd(t *testing.T) {
+	for offset, want := range map[string]int{"1": 1, "2": 2} {
+		h := proptest.History(t, strings.ReplaceAll(twoRounds, "group=g [orders/0 @1]", "group=g [orders/0 @"+offset+"]"))
+		if got := len(model.Applied(model.Requests(Cut(h, 5*time.Second), "OffsetCommit"))); got != want {
+			t.Errorf("after a commit of offset %s, the next round has %d commits, want %d", offset, got, want)
+		}
+	}
+}

@@ -54,7 +54,8 @@ func (r *run) drive(ctx context.Context) (bool, error) {
 		if at := proc.Now() - r.Began - now.Sub(since); r.Program != nil && drained && r.look.advance.Busy(at, pace.settle) {
 			wait = max(wait, r.look.advance.Wrote+pace.quiet-at)
 		}
-		over := !since.IsZero() && now.Sub(since) >= wait
+		rejoins := healed && r.Program != nil && r.look.rejoins()
+		over := !since.IsZero() && now.Sub(since) >= wait && !rejoins
 		until := ends
 		if healed {
 			until = ends.Add(r.patience() - r.Liveness)

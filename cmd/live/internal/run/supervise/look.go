@@ -15,6 +15,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/support/offsets"
 	"github.com/hopcheck/hopcheck/sim/worlds/database"
 )
 
@@ -35,6 +36,7 @@ type look struct {
 	advance engine.Advance
 	rest    engine.Rest
 	backOff engine.BackOff
+	rejoin  offsets.Rejoin
 }
 
 // Times of a look.
@@ -81,6 +83,9 @@ func (l *look) drained(ctx context.Context) (bool, error) {
 // backsOff reports whether a client may still sleep after a long outage.
 func (l *look) backsOff() bool { return proc.Now()-l.began < l.backOff.Until() }
 
+// rejoins reports whether a member that was paused may still commit stale offsets.
+func (l *look) rejoins() bool { return proc.Now()-l.began < l.rejoin.Until() }
+
 // read applies the new events.
 func (l *look) read() error { return l.events.read(proc.Now()-l.began-l.young, l.apply) }
 
@@ -90,6 +95,7 @@ func (l *look) apply(e *model.Event) {
 	l.advance.Apply(e)
 	l.rest.Apply(e)
 	l.backOff.Apply(e)
+	l.rejoin.Apply(e)
 	if l.refused == "" {
 		l.refused = refusal(e)
 	}

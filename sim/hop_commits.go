@@ -1,0 +1,39 @@
+package sim
+
+import (
+	"cmp"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/support/offsets"
+)
+
+// commitSightings describe the first wrong commit of each kind, or are "".
+type commitSightings struct{ PastEnd, Backwards string }
+
+func (s *commitSightings) add(more commitSightings) {
+	s.PastEnd, s.Backwards = cmp.Or(s.PastEnd, more.PastEnd), cmp.Or(s.Backwards, more.Backwards)
+}
+
+// commitsIn reads the commits of a run. One past the end of the log leaves a doubt, even if no run loses a record by it.
+func (d delivery) commitsIn(h *model.History) (seen sightings) {
+	if found := offsets.PastEnd(h); len(found) > 0 {
+		seen.Commits.PastEnd = found[0].String()
+		if d.Rest == 0 { // otherwise the program does not resume at its commits
+			seen.Doubt, seen.Unread = seen.Commits.PastEnd+", so a restart may skip records", d.Strict
+		}
+	} else if found := offsets.Backwards(h); len(found) > 0 {
+		seen.Commits.Backwards = found[0].String()
+	}
+	return seen
+}
+
+func (s commitSightings) warnings() (all []string) {
+	if s.PastEnd != "" {
+		all = append(all, "a commit is past the end of the log: "+s.PastEnd+". Commit the offset of the last finished record plus 1")
+	}
+	if s.Backwards != "" {
+		all = append(all, "a commit moved backwards after a rebalance: "+s.Backwards+", so those records can come again. "+
+			"Drop the offsets of a partition when it is revoked or lost")
+	}
+	return all
+}
