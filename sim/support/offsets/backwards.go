@@ -20,6 +20,7 @@ func (s Setback) String() string {
 }
 
 // Backwards returns the setbacks of a run. It does not compare commits in transactions, or two that were under way at once.
+// It leaves out kafka-go: its Reader does not tell a program of a rebalance, so each correct one would have setbacks.
 func Backwards(h *model.History) (all []Setback) {
 	type place struct {
 		group string
@@ -33,7 +34,7 @@ func Backwards(h *model.History) (all []Setback) {
 			all = append(all, Setback{c, before.Offset})
 		}
 	}
-	return all
+	return slices.DeleteFunc(all, func(s Setback) bool { return h.ClientOf(s.Request.Proc) == model.KafkaGo })
 }
 
 // afterRebalance reports whether a member has sent a commit after another was answered, and in another generation.
