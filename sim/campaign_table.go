@@ -17,6 +17,8 @@ func (r *hunt) newPlan() *aim.Plan {
 		Accepted: r.w.acceptsFault, Shard: r.Shard, Jumps: r.runner.Jumps, Long: r.wantsLong(), Outage: r.outage(), Disk: r.runner.Disk,
 	}
 	o.Records = func(s schedule.Schedule) aim.Records { return r.records.in(r.w, s, r.runner.Exact) }
+	knowsShapes := slices.Contains(r.runner.Inputs, schedule.Bursts)
+	o.Lull = knowsShapes && !slices.Contains(r.w.Without, schedule.Lull)
 	o.WithoutFaults = slices.DeleteFunc(r.inputs(), func(input string) bool { return r.runner.Omits[input] == "" })
 	if r.w.MaxFaults < usualFaults {
 		o.MaxFaults = r.w.MaxFaults

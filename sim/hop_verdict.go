@@ -9,6 +9,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/report"
 )
 
@@ -21,6 +22,8 @@ type Tally struct {
 	unsure map[string]bool   // properties that broke only by a short reference
 	seen   sightings
 	calm   []*model.History // runs without faults
+	// acceptsPastEnd says that a commit past the end of the log leaves no doubt.
+	acceptsPastEnd bool
 }
 
 // sightings are what the runs add to a tally. Other processes send theirs as JSON.
@@ -32,12 +35,14 @@ type sightings struct {
 	Faulty    []props.Holding // sinks that the first runs without faults do not have
 	Questions []Question      // also about what is not claimed
 	Hops      hopSightings
+	Commits   commitSightings
 }
 
 func (s *sightings) add(more sightings) {
 	s.Compared += more.Compared
 	s.Ruled += more.Ruled
 	s.Hops.add(more.Hops)
+	s.Commits.add(more.Commits)
 	s.Questions = props.WithQuestions(s.Questions, more.Questions...)
 	s.Faulty = append(s.Faulty, otherSinks(more.Faulty, s.Faulty)...)
 	if more.Doubt != "" && (s.Doubt == "" || more.Unread && !s.Unread) {
@@ -64,7 +69,9 @@ func (w World) tally() *Tally {
 			return nil
 		}
 	}
-	return w.hop.referee.tally()
+	t := w.hop.referee.tally()
+	t.acceptsPastEnd = slices.Contains(w.Without, schedule.Lull)
+	return t
 }
 
 func (d delivery) tally() *Tally {
@@ -111,6 +118,7 @@ func (t *Tally) Add(h *model.History) {
 	}
 	t.seen.add(sightings{Faulty: otherSinks(review.Sinks, t.d.holdings), Questions: slices.Concat(review.Questions, t.d.Unwritten(h))})
 	t.seen.Hops.add(t.d.hopsIn(h))
+	t.seen.add(t.commitsIn(h))
 	for _, f := range review.Records {
 		if f.Unread {
 			t.seen.add(sightings{Doubt: fmt.Sprintf("%s may be lost: %s", f.Position, f.Doubt), Unread: f.Unread})

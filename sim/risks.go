@@ -26,12 +26,13 @@ const (
 // "read-only", "closed-port", "partial-bulk", "hangs", "throttled" and "unauthorized" are the faults with these words. "partial" is a
 // database that applies only the first writes of a call. "fencing" is a final error for the commit of a transaction, as after its timeout.
 // "tombstones" leaves out those that samples or a compacted topic would bring. "start" is a server that is down while the program
-// starts, and "each-record" the faults for the writes of each record.
+// starts, and "each-record" the faults for the writes of each record. "lull" is the kill after a commit past the end of the log, which
+// then only gets a warning.
 // Without can also name the untested cells in a row of the table: see [cover.UntestedRisk].
 func Risks() []string {
 	return append(schedule.VerbNames(), rejection, schedule.Bursts, schedule.Backlog, schedule.Flood,
 		schedule.ReadOnly, schedule.ClosedPort, schedule.PartialBulk, schedule.Partial, fencing, schedule.Quiet, schedule.Gaps,
-		schedule.Hangs, schedule.Throttled, schedule.Unauthorized, Tombstones, atStart, eachRecord)
+		schedule.Hangs, schedule.Throttled, schedule.Unauthorized, Tombstones, atStart, eachRecord, schedule.Lull)
 }
 
 func (w World) checkRisks() error {

@@ -66,15 +66,20 @@ func (p *Plan) Meet(e model.Event) []Fault {
 	if c == nil && len(p.forRecords) == 0 || len(p.waiting) == 0 {
 		return p.fire(PointOf(&e))
 	}
-	named := e
-	if p.Rename != nil {
-		p.Rename(&named)
-	}
-	points := append(p.meetRecords(&named), PointOf(&e))
+	named := p.named(&e)
+	points := append(p.meetRecords(named), PointOf(&e))
 	if c != nil {
-		points = append(points, c.meet(&named)...)
+		points = append(points, c.meet(named)...)
 	}
 	return p.fire(points...)
+}
+
+func (p *Plan) named(e *model.Event) *model.Event {
+	if p.Rename != nil {
+		e = new(*e)
+		p.Rename(e)
+	}
+	return e
 }
 
 // See takes each event of a process when it is recorded. [Plan.Meet] learns from them what has come before a request.
@@ -87,7 +92,7 @@ func (p *Plan) See(e *model.Event) {
 	if c := p.counters[e.Incarnation()]; c != nil {
 		p.mu.Lock()
 		defer p.mu.Unlock()
-		c.see(e)
+		c.see(p.named(e))
 	}
 }
 

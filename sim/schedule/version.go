@@ -18,7 +18,7 @@ func (s Schedule) version() int {
 	if len(s.Records) > 0 || slices.ContainsFunc(s.Faults, func(f Fault) bool { return f.At.ForRecord || f.At.AtStart() }) {
 		return 7
 	}
-	version := cmp.Or(map[string]int{"": 1, Mixed: 4, Quiet: 6, Gaps: 6}[s.Input], 2)
+	version := cmp.Or(map[string]int{"": 1, Mixed: 4, Quiet: 6, Gaps: 6, Lull: 7}[s.Input], 2)
 	for _, f := range s.Faults {
 		v, _ := verb(f.Verb)
 		version = max(version, v.since, f.word().since)

@@ -34,6 +34,8 @@ type Options struct {
 	Outage time.Duration
 	// Records returns those of a run without faults whose writes get their own faults. It may be nil.
 	Records func(schedule.Schedule) Records
+	// Lull says that a schedule may have that input: see [Plan.PastEnd].
+	Lull bool
 	// Disk says that the programs keep files.
 	Disk bool
 	// Shard has some of the recipes, and all error paths that these lead to.
@@ -64,6 +66,7 @@ type Plan struct {
 	// startsAtEnd and committedFirst are settings that runs without faults have shown.
 	startsAtEnd    bool
 	committedFirst string
+	pastEnd        bool // the schedule of [Plan.PastEnd] is planned
 }
 
 // Trial is a planned schedule.
@@ -81,7 +84,7 @@ type Trial struct {
 
 // final reports whether no other trial builds on this one. It takes too long for that, or differs from others only in its offsets.
 func (t *Trial) final() bool {
-	if t.long || t.Schedule.Input == schedule.Quiet || t.Schedule.Input == schedule.Gaps {
+	if t.long || slices.Contains([]string{schedule.Quiet, schedule.Gaps, schedule.Lull}, t.Schedule.Input) {
 		return true
 	}
 	return len(t.goals) > 0 && (t.goals[0].recipe.input != "" || t.goals[0].recipe.of == starts)
@@ -139,6 +142,7 @@ func (p *Plan) Learn(s schedule.Schedule, h *model.History) {
 	t := &Trial{Schedule: s}
 	in := p.read(t, h)
 	p.seeSettings(h, in)
+	p.seeCommits(t, h)
 	p.seeStates(t, in, Outcome{History: h})
 	p.expand(t, in)
 	if p.RealTime {
@@ -342,6 +346,7 @@ func (p *Plan) Next(pending []*Trial, n int) []*Trial {
 // cells for which the run counts.
 func (p *Plan) Done(t *Trial, o Outcome) (met []Cell) {
 	p.queue = slices.DeleteFunc(p.queue, func(other *Trial) bool { return other == t })
+	p.seeCommits(t, o.History)
 	if slices.Contains(p.WithoutFaults, t.Schedule.Input) {
 		return nil
 	}
