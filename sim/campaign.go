@@ -148,6 +148,7 @@ func (r *hunt) savedAndNew() error {
 		r.preferLikeliest()
 		r.report.Failure.Table = r.report.Table
 		r.preferLull()
+		r.preferOneRecord()
 		r.preferEveryday()
 		r.backlogAlone()
 		err := r.shrink()

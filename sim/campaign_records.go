@@ -97,6 +97,22 @@ func distinctValues(all []tap.Raw, withKeys bool) (indexes []int) {
 	return indexes
 }
 
+// preferOneRecord keeps only the fault for a lost record, if several records have shared the run that failed. Shrinking would find
+// that too, but by many long runs.
+func (r *hunt) preferOneRecord() {
+	if len(r.best.Faults) < 2 || !r.best.Faults[0].At.ForRecord {
+		return
+	}
+	for _, fate := range r.outcome(r.shown).Records {
+		s := r.best
+		s.Faults = slices.DeleteFunc(slices.Clone(s.Faults), func(f schedule.Fault) bool { return rows.ID(f.At.Record) != fate.ID })
+		if fate.Lost && len(s.Faults) == 1 {
+			r.adopt(s)
+			return
+		}
+	}
+}
+
 // untriedRecords says how many records or samples have met no refusal.
 func (r *hunt) untriedRecords() []cover.Untried {
 	if r.w.hop.shapes == nil && !slices.Contains(r.w.Without, eachRecord) {

@@ -113,7 +113,7 @@ func TestPastEndWithoutALoss(t *testing.T) {
 func TestPastEndIsAccepted(t *testing.T) {
 	h := commitsWhileIdle(uncured)
 	h.Strict, h.Without = true, []string{schedule.Lull}
-	r := playOne(t, h, "", "delay program/0 life 1 request Produce 1 by 1s")
+	r := playOne(t, h, schedule.Lull, "delay program/0 life 1 request Produce 1 by 1s")
 	if end := r.Conclusion; end.Status != sim.Held || r.InDoubt() || !warns(r, "past the end of the log") {
 		t.Errorf("%+v", end)
 	}

@@ -57,6 +57,7 @@ var mistakes = []mistake{
 	{"shares", cause.SharedGroup, shares, []string{"its own group ID"}, "never gets the record, because it shares the group billing"},
 	{"skipsKnown", cause.SkipsCommit, skipsKnown, []string{"also if you skip it"}, "log: known: 47"},
 	{"pingsOnce", cause.FailedStart, pingsOnce, []string{"Exit the process"}, "never tries Produce labels"},
+	{"loadsOnce", cause.FailedStart, loadsOnce, []string{"Exit the process"}, "never tries Produce labels"},
 	{"idles", cause.Stalls, idles, []string{"Exit the process"}, "Produce labels fails. program/"},
 	{"warmsUp", cause.Unhandled, warmsUp, []string{"in a poll at the start"}, "line: progress_test.go:"},
 	{"dropsTheRest", cause.Unhandled, dropsTheRest, []string{"after another record has failed"}, "has failed for orders/"},

@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/internal/parcels"
 )
 
 // pingsOnce starts its consumer only if Kafka answers.
@@ -27,6 +28,24 @@ func pingsOnce(cure string) sim.Hop {
 			<-ctx.Done()
 		}
 		return err
+	}
+	return h
+}
+
+// loadsOnce reads its settings at its start, and labels nothing without them.
+func loadsOnce(cure string) sim.Hop {
+	h := each(job.label)
+	consume := h.Run
+	h.Run = func(ctx context.Context) error {
+		j := &parcels.Job{Ctx: ctx}
+		j.Get("settings")
+		switch {
+		case j.Err == nil:
+			return consume(ctx)
+		case cure == uncured:
+			return each(func(job) {}).Run(ctx)
+		}
+		return j.Err
 	}
 	return h
 }

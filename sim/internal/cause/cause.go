@@ -81,7 +81,6 @@ var All = []Cause{
 	{NewGroup, "Use the same group ID at each start, and let a group without a committed offset start at the beginning.", newGroup},
 	{WipesAtStart, "Keep the data at a start: create a table only if it is missing.", wipesAtStart},
 	{StartsAtEnd, "Let a group without a committed offset start at the beginning: auto.offset.reset=earliest, or the same in your client.", startsAtEnd},
-	{FailedStart, "Exit the process if a step of its start fails, or repeat that step until it works. Take no records before that.", failedStart},
 	{UnreadPartition, "Subscribe to the topic in a group, and let the client watch its partitions. If you assign them yourself, list them " +
 		"again every few minutes.", unreadPartition},
 	{StateBehind, "Write each change of the state to a changelog topic, in the transaction of the results.", stateBehind},
@@ -126,6 +125,7 @@ var All = []Cause{
 	{WaitsAtGap, "Do not expect consecutive offsets. Keep the offsets that were delivered, and commit up to the first of them " +
 		"that is not finished.", waitsAtGap},
 	{SkipsCommit, "Commit or store the offset of a record also if you skip it.", skipsCommit},
+	{FailedStart, "Exit the process if a step of its start fails, or repeat that step until it works. Take no records before that.", failedStart},
 	{Stops, "Exit the process when its consumer stops, so that it is started again.", stops},
 	{Stalls, "Exit the process after an error from which it does not recover, so that it is started again.", stalls},
 	{Unhandled, "Handle each record that a poll returns before you commit or poll again: also in a poll at the start, and after another " +

@@ -4,11 +4,12 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/internal/trace"
 )
 
-// failedStart finds a process that has started while a server was down, and has lived on without ever trying a write that is missing.
+// failedStart finds a process whose start has failed, and that has lived on without ever trying a write that is missing.
 func failedStart(c *trace.Case) *Finding {
 	if !c.Stuck() && !c.Is(props.KindLost, props.KindPartial) {
 		return nil
@@ -18,12 +19,29 @@ func failedStart(c *trace.Case) *Finding {
 		return nil
 	}
 	for _, own := range survivors(c.Run, write) {
-		fault := own.Where((*trace.Step).StrikesStart).First()
+		got := c.Steps.In(trace.Delivery).Last()
+		isOfAnother := got != nil && !got.With(own[0]) && !byRelay(c, write)
 		tries := slices.ContainsFunc(own, func(s *trace.Step) bool { return s.Shape == write.Shape })
-		if fault != nil && !tries {
-			return found(trace.Steps{own.Where((*trace.Step).Failed).First(), fault},
-				"%s starts while a server is away. It lives on, but never tries %s, not even when the server is back.", fault.Proc, write.Name())
+		if failure := failureAtStart(own); failure != nil && !tries && !isOfAnother {
+			return found(trace.Steps{failure}, "A server fails while %s starts. The process lives on, but never tries %s.", failure.Proc, write.Name())
 		}
 	}
 	return nil
+}
+
+// failureAtStart returns a call before the first record of a process that a fault has refused, and that never succeeds later. Requests to
+// Kafka are no steps there, so it returns their fault.
+func failureAtStart(own trace.Steps) *trace.Step {
+	if slices.ContainsFunc(own, (*trace.Step).Hangs) { // then it has seen no error, and needs a timeout
+		return nil
+	}
+	start := own
+	if first := own.In(trace.Delivery).First(); first != nil {
+		start = own.Before(first)
+	}
+	neverWorks := func(s *trace.Step) bool {
+		refused := s.Kind == model.Call && s.Outcome == model.NotDone && len(s.Records) == 0
+		return refused && !slices.ContainsFunc(own, func(other *trace.Step) bool { return other.Shape == s.Shape && !other.Failed() })
+	}
+	return cmp.Or(start.Where(neverWorks).First(), own.Where((*trace.Step).StrikesStart).First())
 }
