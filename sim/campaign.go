@@ -60,6 +60,8 @@ type Campaign struct {
 	tally   *Tally     // nil until it runs, and if it tests no hop
 	// replaysInput says that Replay needs no fault: it tests a shape of input, such as a flood, whose right results are known.
 	replaysInput bool
+	// replaysStart says that a fault of Replay has struck a start, where no record is being processed yet.
+	replaysStart bool
 	// explores says that the runs are those of [Explore], which need not show World.Sometimes.
 	explores bool
 }

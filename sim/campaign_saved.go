@@ -54,6 +54,7 @@ func (r *hunt) replay() error {
 	if err != nil {
 		return err
 	}
+	r.replaysStart = slices.ContainsFunc(schedule.Strikes(again.Result.History), func(s schedule.Strike) bool { return s.Fault.At.AtStart() })
 	r.count(again.Result, r.Replay.Schedule)
 	r.report.Failure = f
 	for _, f := range again.Result.Unfired {

@@ -125,7 +125,8 @@ func (c Campaign) facts(r *Report) Facts {
 	if r.Interrupted != nil {
 		f.Interrupted, f.InterruptedBy = true, r.Interrupted.By
 	}
-	f.Idle = r.InHand != nil && r.InHand.Faults == 0 && c.Schedules != 1 && !c.replaysInput
+	mustStrikeRecord := c.Schedules != 1 && !c.replaysInput && !c.replaysStart
+	f.Idle = mustStrikeRecord && r.InHand != nil && r.InHand.Faults == 0
 	if c.tally != nil {
 		f.Untestable, f.Unjudged = c.tally.blocked(), c.tally.unjudged()
 	}

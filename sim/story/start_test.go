@@ -3,10 +3,12 @@ package story_test
 import (
 	"context"
 	"log"
+	"testing"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/internal/cause"
 	"github.com/hopcheck/hopcheck/sim/internal/parcels"
 )
 
@@ -48,4 +50,18 @@ func loadsOnce(cure string) sim.Hop {
 		return j.Err
 	}
 	return h
+}
+
+func TestReplayOfAStart(t *testing.T) {
+	play := func(cure string) *sim.Report {
+		h := pingsOnce(cure)
+		h.Replicas = 1
+		return playOne(t, h, "", `down program/0 life 1 at request ApiVersions 1 among "ApiVersions (start)" for 10s refuses`)
+	}
+	if f := play(uncured).Failure; f == nil || f.Story.Cause == nil || f.Story.Cause.Name != cause.FailedStart {
+		t.Errorf("the wrong program: %v", f)
+	}
+	if end := play("Exit the process").Conclusion; end.Status != sim.Held {
+		t.Errorf("the correct program: %+v", end)
+	}
 }

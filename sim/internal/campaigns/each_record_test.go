@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/internal/effort"
 	. "github.com/hopcheck/hopcheck/sim/internal/parcels"
 	"github.com/hopcheck/hopcheck/sim/rows"
 	"github.com/hopcheck/hopcheck/sim/schedule"
@@ -89,6 +90,7 @@ func TestMistakeForOneRecord(t *testing.T) {
 		"gives up after a retry": {EachParcel(triesTwice), "down"},
 	} {
 		t.Run(name, func(t *testing.T) {
+			effort.WholeOnly(t, "hidden_by_a_later_exit", "gives_up_after_a_retry")
 			h := hopOfParcels(c.run, append(onlyVerbs(c.verb), "start")...)
 			h.Record, h.Replicas = oneHeavy, 1
 			f := campaignOf(t, h, sim.Campaign{Seed: 1, Part: sim.TableOnly}).Failure
@@ -117,6 +119,7 @@ func TestRecordsShareRuns(t *testing.T) {
 }
 
 func TestRareSampleInLongFile(t *testing.T) {
+	effort.WholeOnly(t)
 	var lines []string
 	for n := range 200 {
 		lines = append(lines, AsJSON(Parcel{ID: fmt.Sprint("P-", n), Grams: 100 + n}))
