@@ -59,7 +59,11 @@ func started(t *testing.T, s *Stack) int {
 	if err := s.launch(serverOf(t, s)); err != nil {
 		t.Fatal(err)
 	}
-	return running(t, s)
+	pid := running(t, s)
+	for tries := 0; tries < 500 && !alive(pid); tries++ { // during an exec, its environment is empty
+		time.Sleep(10 * time.Millisecond)
+	}
+	return pid
 }
 
 func serverOf(t *testing.T, s *Stack) Server {

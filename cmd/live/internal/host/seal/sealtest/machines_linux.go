@@ -18,15 +18,17 @@ type Thread chan func()
 func NewThread(t testing.TB) Thread {
 	thread := make(Thread)
 	t.Cleanup(func() { close(thread) })
+	serving := make(chan struct{})
 	var serve func()
 	serve = func() {
 		runtime.LockOSThread()              // never unlocked, so no other goroutine gets this thread
 		if unix.Gettid() == unix.Getpid() { // /proc/self shows the first thread, so it must stay as it is
 			defer runtime.UnlockOSThread()
 			go serve()
-			_ = thread.Do(func() error { return nil })
+			<-serving
 			return
 		}
+		close(serving)
 		for f := range thread {
 			f()
 		}
