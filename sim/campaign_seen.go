@@ -26,7 +26,8 @@ func (r *hunt) seeExpiries(h *model.History) {
 	r.report.Bounds.Join(seen)
 }
 
-// downtimeBeyond returns the setting for a downtime of at least so many seconds, or "" if there is none.
+// downtimeBeyond returns the setting for a downtime that outlasts an expiry: "--outage 61m" for 3,600 seconds. It returns "" for an
+// expiry above 24 hours, because no downtime can be that long.
 func (r *hunt) downtimeBeyond(seconds float64) string {
 	minutes := min(int(seconds/60)+1, int(longestOutage/time.Minute))
 	switch hasFlags := r.runner.With != ""; {
