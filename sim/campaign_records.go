@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/hopcheck/hopcheck/sim/cover"
 	"github.com/hopcheck/hopcheck/sim/internal/aim"
@@ -113,22 +114,29 @@ func (r *hunt) preferOneRecord() {
 	}
 }
 
-// untriedRecords says how many records or samples have met no refusal.
+// untriedRecords says how many records or samples have met no refusal, or no outage.
 func (r *hunt) untriedRecords() []cover.Untried {
 	if r.w.hop.shapes == nil && !slices.Contains(r.w.Without, eachRecord) {
 		return []cover.Untried{{What: eachRecord, Why: "only CheckHop and `live exec` have it"}}
 	}
 	left := r.records.all - r.records.chosen + r.plan.Unrefused()
-	if left == 0 || r.report.Failure != nil {
+	outages := r.plan.OutagesOverBudget()
+	if left+outages == 0 || r.report.Failure != nil {
 		return nil
 	}
 	unit, setting := "records", recordsField.inGo
 	if !r.runner.Exact {
 		unit, setting = "samples", recordsField.inExec
 	}
-	why := fmt.Sprintf("no refusal for %d of %d %s", left, r.records.all, unit)
-	if r.records.unsent {
-		why += ", and a run has only some: " + setting
+	var reasons []string
+	if outages > 0 {
+		reasons = append(reasons, fmt.Sprintf("no outage at %d of the writes of the most different %s", outages, unit))
 	}
-	return []cover.Untried{{What: eachRecord, Why: why}}
+	if left > 0 {
+		reasons = append(reasons, fmt.Sprintf("no refusal for %d of %d %s", left, r.records.all, unit))
+	}
+	if r.records.unsent {
+		reasons = append(reasons, "and a run has only some: "+setting)
+	}
+	return []cover.Untried{{What: eachRecord, Why: strings.Join(reasons, ", ")}}
 }

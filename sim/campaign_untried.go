@@ -44,5 +44,8 @@ func (r *hunt) untried() (all []cover.Untried) {
 	for _, name := range slices.Sorted(maps.Keys(r.runner.Omits)) {
 		add(r.runner.Omits[name], slices.Concat(schedule.Situations(), schedule.VerbNames()), name)
 	}
+	if why := r.plan.UntriedAtStart(); why != "" {
+		add(why, nil, atStart)
+	}
 	return slices.Concat(all, r.untriedRecords(), r.unfilledQueue())
 }

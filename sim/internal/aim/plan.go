@@ -67,6 +67,7 @@ type Plan struct {
 	startsAtEnd    bool
 	committedFirst string
 	pastEnd        bool // the schedule of [Plan.PastEnd] is planned
+	untriedAtStart string
 }
 
 // Trial is a planned schedule.

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
@@ -104,6 +105,21 @@ func TestOffsetsFirstInATransaction(t *testing.T) {
 		p := New(Options{Procs: []string{"program/0"}, Verbs: schedule.DefaultVerbs()})
 		if p.Learn(schedule.Schedule{World: "program"}, h); p.CommittedFirst() != want {
 			t.Errorf("after %s: %q is committed first", commit, p.CommittedFirst())
+		}
+	}
+}
+
+func TestSecondSQLServerAtTheStartIsTold(t *testing.T) {
+	for second, want := range map[string]string{"": "", "MySQL": "of PostgreSQL and MySQL, a program meets only its first one down"} {
+		h := new(model.History)
+		for i, server := range []string{"", second} {
+			h.Append(model.Event{Proc: "program/0", Life: 1, Kind: model.Call, Op: model.SQL + "connect", Key: server, Nth: i + 1})
+		}
+		h.Append(props.Delivery{Topic: "orders"}.Note(h))
+		p := New(Options{Procs: []string{"program/0"}, Verbs: schedule.DefaultVerbs()})
+		p.Learn(schedule.Schedule{World: "program"}, h)
+		if got := p.UntriedAtStart(); got != want {
+			t.Errorf("got %q, want %q", got, want)
 		}
 	}
 }

@@ -122,20 +122,25 @@ func (p *Plan) planRecords(from *Trial, h *model.History, in *run, of Records) {
 		for some := range slices.Chunk(numbers, size) {
 			for _, w := range all {
 				g := goal{row: p.row(w.first.row), recipe: r, from: from, rank: [2]int{errorPath + 1, i}, write: w}
-				g.faults = target{w.first, p, in}.faultsForRecords(r, w, some)
-				p.addRecordTrial(g)
+				faults, named := target{w.first, p, in}.faultsForRecords(r, w, some)
+				g.faults = faults
+				p.expectRefusals(g)
+				if named {
+					p.addRecordTrial(g)
+				}
 			}
 		}
 	}
 	p.releaseRecordTrials()
 }
 
-// faultsForRecords returns the fault of a recipe for each of some records that has a write.
-func (t target) faultsForRecords(r *recipe, w *recordWrite, numbers []int) (all []schedule.Fault) {
+// faultsForRecords returns the fault of a recipe for each of some records that has a write. named reports whether a schedule can
+// name that write.
+func (t target) faultsForRecords(r *recipe, w *recordWrite, numbers []int) (all []schedule.Fault, named bool) {
 	usual := t.faults(r, false)
 	kind, named := t.pattern()
-	if len(usual) != 1 || !named {
-		return nil
+	if len(usual) != 1 {
+		return nil, named
 	}
 	for _, n := range slices.Sorted(slices.Values(numbers)) {
 		f := usual[0]
@@ -144,7 +149,17 @@ func (t target) faultsForRecords(r *recipe, w *recordWrite, numbers []int) (all 
 			all = append(all, f)
 		}
 	}
-	return all
+	return all, named
+}
+
+// expectRefusals counts the refusals of a goal as left, until a run shows them.
+func (p *Plan) expectRefusals(g goal) {
+	if g.recipe.column != refused {
+		return
+	}
+	for _, f := range g.faults {
+		p.records.unrefused[refusal{g.from.Schedule.Seed, f.At}] = true
+	}
 }
 
 // addRecordTrial plans a run. If it counts against the budget, it waits for its turn.
@@ -152,11 +167,6 @@ func (p *Plan) addRecordTrial(g goal) {
 	t := p.trialFor(g)
 	if t == nil {
 		return
-	}
-	if g.recipe.column == refused {
-		for _, f := range g.faults {
-			p.records.unrefused[refusal{t.Schedule.Seed, f.At}] = true
-		}
 	}
 	if p.budgets(g) {
 		p.records.waiting = append(p.records.waiting, t)
@@ -248,4 +258,14 @@ func (p *Plan) Unrefused() int {
 		records[[2]uint64{r.seed, uint64(r.at.Record)}] = true
 	}
 	return len(records)
+}
+
+// OutagesOverBudget returns how many of the planned outages for single records the budget has left out.
+func (p *Plan) OutagesOverBudget() (n int) {
+	for _, t := range p.records.waiting {
+		if t.goals[0].recipe.lasts > 0 {
+			n++
+		}
+	}
+	return n
 }

@@ -3,6 +3,7 @@ package aim
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/hopcheck/hopcheck/model"
@@ -25,11 +26,31 @@ func (p *Plan) planStart(from *Trial, in *run) {
 			if !skipsOld {
 				p.addStartTrials(g, at, nil)
 			}
-			if kill := at.restart(); kill != nil && (skipsOld || !p.RealTime) {
+			switch kill := at.restart(); {
+			case kill == nil && skipsOld && at.faults(r, false) != nil:
+				p.untriedAtStart = "the first start must not be late, and a restart needs a crash"
+			case kill != nil && (skipsOld || !p.RealTime):
 				p.addStartTrials(g, at, kill)
 			}
 		}
 	}
+	if servers := sqlServers(in.events); len(servers) > 1 && p.untriedAtStart == "" {
+		p.untriedAtStart = "of " + strings.Join(servers, " and ") + ", a program meets only its first one down"
+	}
+}
+
+// UntriedAtStart says why some server is never down while a program starts. It returns "" if all are.
+func (p *Plan) UntriedAtStart() string { return p.untriedAtStart }
+
+// sqlServers returns the kinds of SQL server that a run has connected to. A schedule cannot tell their connections apart.
+func sqlServers(events []model.Event) (all []string) {
+	for i := range events {
+		e := &events[i]
+		if e.Kind == model.Call && e.Op == model.SQL+"connect" && !slices.Contains(all, e.ConnectsTo()) {
+			all = append(all, e.ConnectsTo())
+		}
+	}
+	return all
 }
 
 // addStartTrials plans a goal at the first start, or at the one after a kill.

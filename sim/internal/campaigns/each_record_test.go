@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
+	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
@@ -138,5 +139,14 @@ func TestRareSampleInLongFile(t *testing.T) {
 	}
 	if r := test((*Job).Label); r.Failure != nil || !strings.Contains(r.Bounds.Lines(), "no refusal for 150 of 200 records") {
 		t.Errorf("the correct program: %v%s", r.Failure, r.Bounds.Lines())
+	}
+}
+
+func TestWriteThatNoScheduleCanNameIsTold(t *testing.T) {
+	longPath := strings.Repeat("/labels", schedule.MaxLine/14)
+	post := func(j *Job, p Parcel) { j.Request(http.MethodPost, longPath, AsJSON(p)) }
+	r := campaignOf(t, hopOfParcels(EachParcel(post), onlyVerbs("error")...), sim.Campaign{Seed: 1, Part: sim.TableOnly})
+	if text := r.Bounds.NotTriedText(); r.Failure != nil || !strings.Contains(text, "no refusal for 72 of 72 records") {
+		t.Errorf("%v, not tried: %s", r.Failure, text)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net/http"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -77,5 +78,14 @@ func TestLateFirstStartIsNoLoss(t *testing.T) {
 	table := campaignOf(t, h, sim.Campaign{Seed: 1, Part: sim.TableOnly, KeepGoing: true}).Table
 	if c := table.Cell("Kafka (start)", "down"); c.Runs == 0 || len(c.Broken) > 0 {
 		t.Errorf("want a restart that holds: %+v\n%v", c, table)
+	}
+}
+
+func TestStartThatCannotBeTriedIsTold(t *testing.T) {
+	h := hopOfParcels(EachParcel((*Job).Label, kgo.ConsumeResetOffset(kgo.NewOffset().AtEnd())))
+	h.Replicas, h.Without = 1, append(onlyVerbs("down", "outage"), "each-record")
+	r := campaignOf(t, h, sim.Campaign{Seed: 1, Part: sim.TableOnly})
+	if text := r.Bounds.NotTriedText(); !strings.Contains(text, "start (the first start must not be late") {
+		t.Errorf("not tried: %s", text)
 	}
 }
