@@ -32,7 +32,7 @@ var arrows = []struct {
 	}},
 	{"sim/bus", []string{"hops/...", "model", "sim/tap"}},
 	{"sim/internal/memnet", nil},
-	{"sim/internal/parcels/delta", []string{"sim", "sim/decode/parquet", "sim/internal/parcels"}},
+	{"sim/internal/testprograms/delta", []string{"sim", "sim/decode/parquet", "sim/internal/testprograms"}},
 	{"sim/internal/verdict", nil},
 	{"sim/internal/rapidcheck", nil},
 	{"sim/internal/situation", []string{"model"}},
@@ -44,7 +44,7 @@ var arrows = []struct {
 	{"sim/support/offsets", []string{"model"}},
 	{"sim/support/confirm", []string{"model", "props"}},
 	{"sim/support/staging", []string{"sim/engine", "sim/rule"}},
-	{"sim/support/protect", []string{"model", "props", "sim/internal/aim", "sim/internal/situation", "sim/rule/...", "sim/serve", "sim/support/replication"}},
+	{"sim/support/protect", []string{"model", "props", "sim/internal/faultplan", "sim/internal/situation", "sim/rule/...", "sim/serve", "sim/support/replication"}},
 	{"sim/support/report", []string{"sim/cover", "sim/draw", "sim/story"}},
 	{"sim/support/...", nil},
 	{"sim/decode/...", []string{"sim/decode"}},
@@ -75,10 +75,10 @@ var arrows = []struct {
 	// What users import.
 	{"sim/...", []string{
 		"sim/engine", "model", "props", "sim", "sim/classic", "sim/draw", "sim/overlay", "sim/s3",
-		"sim/cover", "sim/internal/aim", "sim/internal/crashes", "sim/internal/crew", "sim/internal/lines", "sim/internal/memnet", "sim/shard", "sim/request", "sim/serve",
+		"sim/cover", "sim/internal/faultplan", "sim/internal/crashes", "sim/internal/workerpool", "sim/internal/lines", "sim/internal/memnet", "sim/shard", "sim/request", "sim/serve",
 		"sim/internal/dates", "sim/internal/run", "sim/internal/variety", "sim/internal/expiry",
 		"sim/internal/verdict", "sim/decode", "sim/input", "sim/login", "sim/rows", "sim/schedule", "sim/tap",
-		"sim/rule/...", "sim/story", "sim/internal/cause", "sim/internal/trouble", "sim/internal/situation", "sim/internal/spelling",
+		"sim/rule/...", "sim/story", "sim/internal/cause", "sim/internal/baselineerrors", "sim/internal/situation", "sim/internal/spelling",
 		"sim/internal/rapidcheck",
 	}},
 	{"cmd/simrun/cli", []string{
@@ -110,7 +110,7 @@ var reserved = []struct {
 }{
 	{"github.com/twmb/franz-go/pkg/kfake", []string{"sim/internal/run"}},
 	{module + "sim/internal/run", []string{"sim"}},
-	{"github.com/bufbuild/...", []string{"sim/registry", "cmd/live/internal/config/survey/sample"}},
+	{"github.com/bufbuild/...", []string{"sim/registry", "cmd/live/internal/config/projectscan/sample"}},
 	{"github.com/alicebob/...", []string{"sim/redis"}},
 	{"pgregory.net/rapid", []string{"sim", "sim/internal/rapidcheck"}},
 	{"github.com/aws/...", []string{"cmd/live/..."}},

@@ -10,7 +10,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/engine"
-	"github.com/hopcheck/hopcheck/sim/internal/aim"
+	"github.com/hopcheck/hopcheck/sim/internal/faultplan"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
@@ -48,7 +48,7 @@ func (r *hunt) searchBound(f *Failure) {
 	if f == nil || r.err != nil || r.Replay != nil || r.runner.waits() || !r.w.isHop() || !f.Repeats || len(f.Broken) == 0 {
 		return
 	}
-	fault := longest(aim.Struck(f.Result.History))
+	fault := longest(faultplan.Struck(f.Result.History))
 	low, high := time.Second, fault.Action.For
 	if high <= low {
 		return
@@ -82,7 +82,7 @@ func (r *hunt) searchBound(f *Failure) {
 func (r *hunt) tryLength(f *Failure, fault schedule.Fault, d time.Duration) (fails, survives bool) {
 	changed := func(faults ...schedule.Fault) (all []schedule.Fault) {
 		for _, one := range faults {
-			if aim.SameAtAnyReplica(one, fault) {
+			if faultplan.SameAtAnyReplica(one, fault) {
 				one.Action.For = d
 			}
 			all = append(all, one)
@@ -95,12 +95,12 @@ func (r *hunt) tryLength(f *Failure, fault schedule.Fault, d time.Duration) (fai
 	if res, r.err = r.play(s); r.err != nil {
 		return false, false
 	}
-	struck := aim.Struck(res.History)
+	struck := faultplan.Struck(res.History)
 	missed := func(want schedule.Fault) bool {
-		return !slices.ContainsFunc(struck, func(got schedule.Fault) bool { return aim.SameAtAnyReplica(got, want) })
+		return !slices.ContainsFunc(struck, func(got schedule.Fault) bool { return faultplan.SameAtAnyReplica(got, want) })
 	}
 	return slices.Contains(Verdict(res.Broken), f.Property) && !missed(changed(fault)[0]),
-		len(res.Broken) == 0 && !r.w.doubtful(res.History) && !slices.ContainsFunc(changed(aim.Struck(f.Result.History)...), missed)
+		len(res.Broken) == 0 && !r.w.doubtful(res.History) && !slices.ContainsFunc(changed(faultplan.Struck(f.Result.History)...), missed)
 }
 
 // guessBound returns times just after and before the first step of the witness while the fault lasted, such as the commit of a

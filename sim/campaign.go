@@ -9,9 +9,9 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/cover"
-	"github.com/hopcheck/hopcheck/sim/internal/aim"
-	"github.com/hopcheck/hopcheck/sim/internal/crew"
+	"github.com/hopcheck/hopcheck/sim/internal/faultplan"
 	"github.com/hopcheck/hopcheck/sim/internal/rapidcheck"
+	"github.com/hopcheck/hopcheck/sim/internal/workerpool"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/shard"
 )
@@ -56,8 +56,8 @@ type Campaign struct {
 	log     func(format string, args ...any) // nil: none
 	rapid   rapidcheck.Flags                 // of a test
 	workers int
-	crew    *crew.Crew // nil: this process works alone
-	tally   *Tally     // nil until it runs, and if it tests no hop
+	crew    *workerpool.Crew // nil: this process works alone
+	tally   *Tally           // nil until it runs, and if it tests no hop
 	// replaysInput says that Replay needs no fault: it tests a shape of input, such as a flood, whose right results are known.
 	replaysInput bool
 	// replaysStart says that a fault of Replay has struck a start, where no record is being processed yet.
@@ -237,7 +237,7 @@ type hunt struct {
 	scouted
 	began    time.Time
 	report   *Report
-	plan     *aim.Plan // nil: there is no table
+	plan     *faultplan.Plan // nil: there is no table
 	settings cover.Settings
 	records  recordChoice
 	// keptBefore is the value of the variable kept when the batches began.

@@ -5,7 +5,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/hopcheck/hopcheck/sim/internal/aim"
+	"github.com/hopcheck/hopcheck/sim/internal/faultplan"
 	"github.com/hopcheck/hopcheck/sim/internal/rapidcheck"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
@@ -29,7 +29,7 @@ func (r *hunt) draws() int {
 // drawInexact runs random schedules without rapid, which needs runs that repeat.
 func (r *hunt) drawInexact() {
 	c := schedule.Seeded(r.Shard.Seed(r.Seed, 0))
-	var pending []*aim.Trial
+	var pending []*faultplan.Trial
 	for r.draws() > 0 {
 		for len(pending) < min(r.draws(), max(r.runner.AtOnce, 1)) {
 			s := r.drawOne(c)
@@ -39,9 +39,9 @@ func (r *hunt) drawInexact() {
 					return
 				}
 			}
-			pending = append(pending, &aim.Trial{Schedule: s})
+			pending = append(pending, &faultplan.Trial{Schedule: s})
 		}
-		pending = r.playSome(pending, func(t *aim.Trial, res *Result) {
+		pending = r.playSome(pending, func(t *faultplan.Trial, res *Result) {
 			if r.found == nil {
 				r.judge(res, t.Schedule)
 			}

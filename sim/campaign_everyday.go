@@ -10,8 +10,8 @@ import (
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/cover"
 	"github.com/hopcheck/hopcheck/sim/engine"
-	"github.com/hopcheck/hopcheck/sim/internal/aim"
 	"github.com/hopcheck/hopcheck/sim/internal/cause"
+	"github.com/hopcheck/hopcheck/sim/internal/faultplan"
 	"github.com/hopcheck/hopcheck/sim/internal/situation"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/story"
@@ -82,7 +82,7 @@ func (r *hunt) tryEveryday(s schedule.Schedule, h *model.History) (schedule.Sche
 
 // preferEveryday replaces a loss by final errors with one by an everyday fault, if that has the same cause.
 func (r *hunt) preferEveryday() {
-	if !r.w.isHop() || props.KindOf(r.property) != props.KindLost || !slices.ContainsFunc(aim.Struck(r.shown.History), schedule.Fault.Rejects) {
+	if !r.w.isHop() || props.KindOf(r.property) != props.KindLost || !slices.ContainsFunc(faultplan.Struck(r.shown.History), schedule.Fault.Rejects) {
 		return
 	}
 	same := func(res *Result) string { // a client repeats only the errors that pass
@@ -113,7 +113,7 @@ func survivesErrors(t *cover.Table, s schedule.Schedule) bool {
 		_, label := situation.Cut(t.Rows[i].Name)
 		switch c := t.Cell(t.Rows[i].Name, column); {
 		case label != "" && label != situation.Retry, c.Unplanned, c.Verdict == cover.NoSuch:
-		case c.Verdict == cover.Unknown, label == "" && c.Runs == 0, len(c.Broken) > 0 && (c.Schedule == nil || !aim.ShutsDown(*c.Schedule)):
+		case c.Verdict == cover.Unknown, label == "" && c.Runs == 0, len(c.Broken) > 0 && (c.Schedule == nil || !faultplan.ShutsDown(*c.Schedule)):
 			return false
 		default:
 			tried = tried || c.Runs > len(c.Broken)

@@ -9,14 +9,14 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/hopcheck/hopcheck/sim/internal/aim"
+	"github.com/hopcheck/hopcheck/sim/internal/faultplan"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
 // FailedCells are the cells of the table in which an earlier campaign has failed: see Campaign.First.
 //
 // For Hopcheck's commands.
-type FailedCells []aim.Way
+type FailedCells []faultplan.Way
 
 func failedCellsPath(dir, world string) string { return filepath.Join(dir, world+".failed-cells") }
 
@@ -71,14 +71,14 @@ func (r *hunt) failedFirst() {
 	for i, h := range r.calm {
 		plan.Learn(r.schedule(r.Seed+uint64(i), nil), h)
 	}
-	var pending []*aim.Trial
+	var pending []*faultplan.Trial
 	runs, struck, weak := 0, 0, false
 	for r.found == nil && r.room() > 0 {
 		if pending = plan.NextOn(r.First, pending, min(most-runs, max(r.runner.AtOnce, 1))); len(pending) == 0 {
 			r.announce(firstResult(struck, weak, len(plan.NextOn(r.First, nil, 1)) > 0))
 			return
 		}
-		pending = r.playSome(pending, func(t *aim.Trial, res *Result) {
+		pending = r.playSome(pending, func(t *faultplan.Trial, res *Result) {
 			if runs++; len(r.broken(res)) == 0 || weakAcks(res.History) != "" {
 				weak = weak || len(r.broken(res)) > 0
 				if len(plan.Done(t, r.outcome(res))) > 0 || len(t.Schedule.Faults) == 0 {

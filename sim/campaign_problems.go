@@ -8,7 +8,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
-	"github.com/hopcheck/hopcheck/sim/internal/aim"
+	"github.com/hopcheck/hopcheck/sim/internal/faultplan"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/story"
 	"github.com/hopcheck/hopcheck/sim/support/confirm"
@@ -46,7 +46,7 @@ func echoes(property, other string) bool {
 }
 
 // diagnose notes the problems that the last counted run shows, if the campaign keeps going.
-func (r *hunt) diagnose(res *Result, s schedule.Schedule, cells []aim.Cell) {
+func (r *hunt) diagnose(res *Result, s schedule.Schedule, cells []faultplan.Cell) {
 	if !r.KeepGoing || len(res.Broken) == 0 {
 		return
 	}
@@ -56,7 +56,9 @@ func (r *hunt) diagnose(res *Result, s schedule.Schedule, cells []aim.Cell) {
 		}
 		r.symptoms = append(r.symptoms, found)
 	}
-	slices.SortStableFunc(r.symptoms, func(a, b symptom) int { return slices.Compare(aim.Rarity(a.Schedule), aim.Rarity(b.Schedule)) })
+	slices.SortStableFunc(r.symptoms, func(a, b symptom) int {
+		return slices.Compare(faultplan.Rarity(a.Schedule), faultplan.Rarity(b.Schedule))
+	})
 	r.report.Problems = nil
 	places := make(map[string]int)
 	for i, one := range r.symptoms {

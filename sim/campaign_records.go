@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/hopcheck/hopcheck/sim/cover"
-	"github.com/hopcheck/hopcheck/sim/internal/aim"
+	"github.com/hopcheck/hopcheck/sim/internal/faultplan"
 	"github.com/hopcheck/hopcheck/sim/internal/variety"
 	"github.com/hopcheck/hopcheck/sim/rows"
 	"github.com/hopcheck/hopcheck/sim/schedule"
@@ -27,9 +27,9 @@ type recordChoice struct {
 
 // in returns the records for one run without faults. A simulation gets all records of its first input, and those of further inputs
 // if their values are new. Real processes get one record for each sample.
-func (c *recordChoice) in(w World, s schedule.Schedule, exact bool) aim.Records {
+func (c *recordChoice) in(w World, s schedule.Schedule, exact bool) faultplan.Records {
 	if w.hop.shapes == nil || slices.Contains(w.Without, eachRecord) {
-		return aim.Records{}
+		return faultplan.Records{}
 	}
 	hop, d := w.hop.shapes.hop, w.hop.referee
 	values := hop.valuesIn(s)
@@ -37,7 +37,7 @@ func (c *recordChoice) in(w World, s schedule.Schedule, exact bool) aim.Records 
 	differ, first := len(distinct) > 1, c.all == 0
 	newValues := differ && (first || hop.makesRecords())
 	if !newValues && !(first && exact) {
-		return aim.Records{}
+		return faultplan.Records{}
 	}
 	sent, _ := slices.BinarySearch(distinct, hop.Records)
 	var numbers []int
@@ -55,7 +55,7 @@ func (c *recordChoice) in(w World, s schedule.Schedule, exact bool) aim.Records 
 		}
 	}
 	c.chosen += len(numbers)
-	return aim.Records{Numbers: numbers, Differ: differ, Timed: d == nil || d.Rest > 0 || d.comparesValues()}
+	return faultplan.Records{Numbers: numbers, Differ: differ, Timed: d == nil || d.Rest > 0 || d.comparesValues()}
 }
 
 // valuesIn returns the samples of a hop, or else the records of a run. They do not differ by their IDs.

@@ -5,18 +5,18 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
-	"github.com/hopcheck/hopcheck/sim/internal/aim"
+	"github.com/hopcheck/hopcheck/sim/internal/faultplan"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/confirm"
 )
 
 // newPlan returns an empty plan with all that the world allows and the runner can do.
-func (r *hunt) newPlan() *aim.Plan {
-	o := aim.Options{
+func (r *hunt) newPlan() *faultplan.Plan {
+	o := faultplan.Options{
 		Verbs: r.tableVerbs(), Changes: r.w.Changes, Inputs: r.inputs(), RealTime: !r.runner.Exact,
 		Accepted: r.w.acceptsFault, Shard: r.Shard, Jumps: r.runner.Jumps, Long: r.wantsLong(), Outage: r.outage(), Disk: r.runner.Disk,
 	}
-	o.Records = func(s schedule.Schedule) aim.Records { return r.records.in(r.w, s, r.runner.Exact) }
+	o.Records = func(s schedule.Schedule) faultplan.Records { return r.records.in(r.w, s, r.runner.Exact) }
 	knowsShapes := slices.Contains(r.runner.Inputs, schedule.Bursts)
 	o.Lull = knowsShapes && !slices.Contains(r.w.Without, schedule.Lull)
 	o.WithoutFaults = slices.DeleteFunc(r.inputs(), func(input string) bool { return r.runner.Omits[input] == "" })
@@ -28,12 +28,12 @@ func (r *hunt) newPlan() *aim.Plan {
 			o.Procs = append(o.Procs, name)
 		}
 	}
-	return aim.New(o)
+	return faultplan.New(o)
 }
 
 // tableVerbs returns the verbs of random schedules, and those that only the table has.
 func (r *hunt) tableVerbs() []string {
-	verbs, drawn, onRequest := r.options().Verbs, schedule.DefaultVerbs(), aim.OnRequest()
+	verbs, drawn, onRequest := r.options().Verbs, schedule.DefaultVerbs(), faultplan.OnRequest()
 	for _, verb := range schedule.VerbNames() {
 		wanted := len(r.w.Verbs) == 0 && !slices.Contains(drawn, verb)
 		if slices.Contains(onRequest, verb) {
@@ -67,7 +67,7 @@ func (r *hunt) inputs() []string {
 
 // fillTable runs the schedules of the plan.
 func (r *hunt) fillTable() {
-	var pending []*aim.Trial
+	var pending []*faultplan.Trial
 	for r.plan.Left() > 0 && r.room() > r.keptForDraws() && (r.found == nil || r.KeepGoing) {
 		r.beginLong()
 		pending = r.playSome(r.plan.Next(pending, min(r.room(), max(r.runner.AtOnce, 1))), r.enter)
@@ -84,7 +84,7 @@ func (r *hunt) keptForDraws() int {
 }
 
 // enter puts a run into the table and the report.
-func (r *hunt) enter(t *aim.Trial, res *Result) {
+func (r *hunt) enter(t *faultplan.Trial, res *Result) {
 	h, s := res.History, t.Schedule
 	cells := r.plan.Done(t, r.outcome(res))
 	if len(res.Broken) > 0 {
@@ -109,9 +109,9 @@ func (r *hunt) enter(t *aim.Trial, res *Result) {
 	r.diagnose(res, s, cells)
 }
 
-func (r *hunt) outcome(res *Result) aim.Outcome {
+func (r *hunt) outcome(res *Result) faultplan.Outcome {
 	h := res.History
-	o := aim.Outcome{
+	o := faultplan.Outcome{
 		History: h, Broken: Verdict(res.Broken), Unclaimed: Verdict(props.Judge(h, r.w.Measured)),
 		Unknown: r.w.doubtful(h) || r.w.uncompared(h),
 	}

@@ -7,7 +7,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/sim/cover"
 	"github.com/hopcheck/hopcheck/sim/input"
-	"github.com/hopcheck/hopcheck/sim/internal/aim"
+	"github.com/hopcheck/hopcheck/sim/internal/faultplan"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
@@ -29,7 +29,7 @@ func (r *hunt) untried() (all []cover.Untried) {
 		add(with, r.tally.d.With, input.Kinds()...)
 		add(with, r.plan.Changes, schedule.AddsPartition)
 	}
-	for _, verb := range aim.OnRequest() {
+	for _, verb := range faultplan.OnRequest() {
 		if verb != Downtime && (verb != Wipe || r.runner.Disk) { // a downtime is left out, like the other long faults
 			add(cmp.Or(r.runner.Omits[verb], with), r.plan.Verbs, verb)
 		}

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hopcheck/hopcheck/sim/internal/crew"
+	"github.com/hopcheck/hopcheck/sim/internal/workerpool"
 	"github.com/hopcheck/hopcheck/sim/support/halt"
 )
 
@@ -40,7 +40,7 @@ func beginTest(t *testing.T) *watchedTest {
 // watchTest watches for signals and for the time limit, until stop is called.
 func watchTest(t *testing.T) *watchedTest {
 	e := &watchedTest{t: t, stop: func() {}}
-	if crew.Joined() != nil {
+	if workerpool.Joined() != nil {
 		return e
 	}
 	ctx, unnotify := halt.OnSignal()

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hopcheck/hopcheck/sim/internal/crew"
+	"github.com/hopcheck/hopcheck/sim/internal/workerpool"
 	"github.com/hopcheck/hopcheck/sim/shard"
 	"github.com/hopcheck/hopcheck/sim/support/report"
 )
@@ -61,13 +61,13 @@ var begun = make(map[*testing.T]int)
 func passedOver(t *testing.T) bool {
 	begun[t]++
 	t.Cleanup(func() { delete(begun, t) })
-	joined := crew.Joined()
+	joined := workerpool.Joined()
 	return joined != nil && (joined.Test != t.Name() || joined.Nth != begun[t])
 }
 
 // helpIfAsked ends the test after its work, if this process is a copy.
 func (c Campaign) helpIfAsked(t *testing.T) {
-	if c.crew = crew.Joined(); c.crew != nil {
+	if c.crew = workerpool.Joined(); c.crew != nil {
 		c.begin(t).help()
 		t.SkipNow()
 	}
@@ -83,7 +83,7 @@ func (c Campaign) runOnCores(t *testing.T) (*Report, error) {
 	}
 	if c.workers > 1 && testing.CoverMode() == "" {
 		var err error
-		c.crew, err = crew.Start(t.Name(), begun[t], c.workers-1, fmt.Sprint("-hopcheck.seed=", c.Seed))
+		c.crew, err = workerpool.Start(t.Name(), begun[t], c.workers-1, fmt.Sprint("-hopcheck.seed=", c.Seed))
 		defer c.crew.End()
 		if err != nil {
 			t.Logf("hopcheck: not all cores are used: %v", err)

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hopcheck/hopcheck/sim/internal/crew"
+	"github.com/hopcheck/hopcheck/sim/internal/workerpool"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/fit"
 )
@@ -64,7 +64,7 @@ func commandFor(test string) string {
 	if pkg == info.Main.Path || !hasImportPath {
 		pkg = "."
 	}
-	return fmt.Sprintf("%s -run %s %s", command, fit.ShellWord(crew.Pattern(test)), pkg)
+	return fmt.Sprintf("%s -run %s %s", command, fit.ShellWord(workerpool.Pattern(test)), pkg)
 }
 
 // replay plays the schedule in a file instead of the campaign.

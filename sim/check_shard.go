@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hopcheck/hopcheck/sim/internal/crew"
+	"github.com/hopcheck/hopcheck/sim/internal/workerpool"
 )
 
 // settings returns what all shards must agree on, or "" if it is not known yet what they test.
@@ -28,7 +28,7 @@ func (c Campaign) settings() string {
 // saveShard writes the result of a shard. If report is nil, the file marks it as unfinished.
 func (e *watchedTest) saveShard(t testing.TB, report *Report) {
 	t.Helper()
-	if e.c.Shard.Of() == 1 || *reportFlag == "" || *replayFlag != "" || crew.Joined() != nil {
+	if e.c.Shard.Of() == 1 || *reportFlag == "" || *replayFlag != "" || workerpool.Joined() != nil {
 		return
 	}
 	name := testPackage() + "." + nameOf(t)

@@ -8,7 +8,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
-	"github.com/hopcheck/hopcheck/sim/internal/trouble"
+	"github.com/hopcheck/hopcheck/sim/internal/baselineerrors"
 	"github.com/hopcheck/hopcheck/sim/internal/verdict"
 	"github.com/hopcheck/hopcheck/sim/shard"
 )
@@ -63,7 +63,7 @@ func (c Campaign) conclude(r *Report) *Conclusion {
 	facts, end := c.facts(r), &Conclusion{Warnings: append(r.savedWarnings(), r.interruptWarnings()...)}
 	end.Status, end.Reason = facts.Decide()
 	if c.tally != nil {
-		end.Errors = trouble.Errors(c.tally.calm...)
+		end.Errors = baselineerrors.Errors(c.tally.calm...)
 	}
 	switch {
 	case c.tally == nil:

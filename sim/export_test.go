@@ -6,7 +6,7 @@ import (
 	"github.com/hopcheck/hopcheck/props"
 )
 
-// Tests that use package parcels are in package sim_test, because parcels imports sim. They need these.
+// Tests that use package testprograms are in package sim_test, because it imports sim. They need these.
 
 const InputGap = inputGap
 

@@ -11,7 +11,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/internal/effort"
-	"github.com/hopcheck/hopcheck/sim/internal/parcels"
+	"github.com/hopcheck/hopcheck/sim/internal/testprograms"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
@@ -20,7 +20,7 @@ var sampled = time.Date(2025, 3, 1, 8, 0, 0, 0, time.UTC)
 // byDate writes each record to some topics before the time of its sample, and to others from then on.
 func byDate(fields, before, after string) sim.Hop {
 	return sim.Hop{Records: 6, Input: []sim.Samples{{Value: `{"id":"{id}",` + fields + `}`}},
-		Run: parcels.EachParcel(func(j *parcels.Job, p parcels.Parcel) {
+		Run: testprograms.EachParcel(func(j *testprograms.Job, p testprograms.Parcel) {
 			topics := after
 			if time.Now().Before(sampled) {
 				topics = before
@@ -76,10 +76,10 @@ func TestInputFromTheFuture(t *testing.T) {
 func TestRunAtADate(t *testing.T) {
 	var stamp time.Time
 	w, err := sim.Hop{Date: sampled, Records: 6, Run: func(ctx context.Context) error {
-		return parcels.Consume(ctx, func(ctx context.Context, c *kgo.Client, r *kgo.Record) error {
+		return testprograms.Consume(ctx, func(ctx context.Context, c *kgo.Client, r *kgo.Record) error {
 			stamp = r.Timestamp
 			fmt.Println(time.Now())
-			return parcels.Store(ctx, c, r)
+			return testprograms.Store(ctx, c, r)
 		}, false)
 	}}.World(t)
 	if err != nil {
@@ -98,7 +98,7 @@ func TestVerdictNamesClientsThatAreNotShipped(t *testing.T) {
 	const line = "tested with jackc/pgx/v5 v5.9.2, but the service ships v5.5.0"
 	t.Setenv("HOPCHECK_NOT_SHIPPED", line)
 	for status, commitFirst := range map[sim.Status]bool{sim.Held: false, sim.Broken: true} {
-		w, err := sim.Hop{Records: 6, Replicas: 1, Run: func(ctx context.Context) error { return parcels.Consume(ctx, parcels.Store, commitFirst) }}.World(t)
+		w, err := sim.Hop{Records: 6, Replicas: 1, Run: func(ctx context.Context) error { return testprograms.Consume(ctx, testprograms.Store, commitFirst) }}.World(t)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -108,7 +108,7 @@ func TestVerdictNamesClientsThatAreNotShipped(t *testing.T) {
 			t.Fatal(err)
 		}
 		inShard := sim.Campaign{World: w}.ShardResult("test", r, nil).String()
-		if r.Conclusion.Status != status || !strings.Contains(parcels.AsJSON(r), line) || !strings.Contains(inShard, line) {
+		if r.Conclusion.Status != status || !strings.Contains(testprograms.AsJSON(r), line) || !strings.Contains(inShard, line) {
 			t.Errorf("want %s: %+v\n%s", status, r.Conclusion, inShard)
 		}
 	}

@@ -7,7 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/hopcheck/hopcheck/sim"
-	"github.com/hopcheck/hopcheck/sim/internal/parcels"
+	"github.com/hopcheck/hopcheck/sim/internal/testprograms"
 	"github.com/hopcheck/hopcheck/sim/registry"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
@@ -15,7 +15,7 @@ import (
 // TestInputOfManual has the fields that docs/guides/input.md shows.
 func TestInputOfManual(t *testing.T) {
 	copies := func(wrong bool) func(context.Context) error {
-		return eachRecord(wrong, func(j *parcels.Job, r *kgo.Record) error {
+		return eachRecord(wrong, func(j *testprograms.Job, r *kgo.Record) error {
 			j.Send("invoices", "all", "%s", r.Value)
 			return nil
 		})

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/hopcheck/hopcheck/sim"
-	"github.com/hopcheck/hopcheck/sim/internal/parcels"
+	"github.com/hopcheck/hopcheck/sim/internal/testprograms"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
@@ -23,7 +23,7 @@ func TestNotServedAtStart(t *testing.T) {
 // TestNotServedAfterFault has a program that asks for versions after a failed put, and then tries again or does not.
 func TestNotServedAfterFault(t *testing.T) {
 	for _, want := range []sim.Status{sim.Held, sim.NotTested} {
-		w, err := sim.Hop{Records: 4, Replicas: 1, Run: parcels.EachParcel(func(_ *parcels.Job, p parcels.Parcel) {
+		w, err := sim.Hop{Records: 4, Replicas: 1, Run: testprograms.EachParcel(func(_ *testprograms.Job, p testprograms.Parcel) {
 			for !strings.HasPrefix(ask("PUT", "lake/"+p.ID, p.ID), "200") {
 				if ask("GET", "lake?versions", ""); want == sim.NotTested {
 					return

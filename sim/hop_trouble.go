@@ -8,17 +8,17 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
-	"github.com/hopcheck/hopcheck/sim/internal/trouble"
+	"github.com/hopcheck/hopcheck/sim/internal/baselineerrors"
 )
 
 // sinksWork returns an error if a sink has never worked without faults. No later run would miss its rows.
 func (d delivery) sinksWork() error {
 	for _, h := range d.runs {
-		if line, name := trouble.MissingTopic(h); line != "" {
+		if line, name := baselineerrors.MissingTopic(h); line != "" {
 			return errorf("%w: without faults, the program reports a topic that does not exist:\n  %s\n%s", ErrNotTested, line, createTopic(name))
 		}
 	}
-	for _, r := range trouble.RefusingSinks(countInput(d.runs[0], d.Topic), d.runs...) {
+	for _, r := range baselineerrors.RefusingSinks(countInput(d.runs[0], d.Topic), d.runs...) {
 		ignored := slices.ContainsFunc(d.Sinks, func(s Sink) bool { return s.Role == Ignored && s.Names(r.Sink) })
 		if ignored || slices.ContainsFunc(d.holdings, func(h props.Holding) bool { return h.Name == r.Sink && h.Records > 0 }) {
 			continue
@@ -43,7 +43,7 @@ func createTopic(name string) words {
 
 // topicAdvice returns sentences to put after an error if the program lacks a topic, or else none.
 func topicAdvice(h *model.History) words {
-	line, name := trouble.MissingTopic(h)
+	line, name := baselineerrors.MissingTopic(h)
 	if line == "" {
 		return words{}
 	}

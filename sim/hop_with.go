@@ -9,7 +9,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/input"
-	"github.com/hopcheck/hopcheck/sim/internal/aim"
+	"github.com/hopcheck/hopcheck/sim/internal/faultplan"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
@@ -41,7 +41,7 @@ const OncePerEvent Claim = props.OncePerEventClaim
 
 // withImplied returns h with all that its claims imply. With then has only kinds of input.
 func (h Hop) withImplied() Hop {
-	for _, verb := range aim.OnRequest() {
+	for _, verb := range faultplan.OnRequest() {
 		if slices.Contains(h.With, verb) {
 			h.requested = including(h.requested, verb)
 			h.With = slices.DeleteFunc(slices.Clone(h.With), func(kind string) bool { return kind == verb })
@@ -78,7 +78,7 @@ func including[T comparable](all []T, one T) []T {
 func (h Hop) checkWith() error {
 	for _, kind := range h.With {
 		if !slices.Contains(input.Kinds(), kind) {
-			faults := strings.Join(append(aim.OnRequest(), schedule.AddsPartition), `" or "`)
+			faults := strings.Join(append(faultplan.OnRequest(), schedule.AddsPartition), `" or "`)
 			return wrongf(`%s: no kind of input is %q; there are %q, and the fault "%s", and %q for requests`,
 				withField, kind, input.Kinds(), faults, Retries)
 		}

@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/hopcheck/hopcheck/sim/internal/crew"
+	"github.com/hopcheck/hopcheck/sim/internal/workerpool"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
@@ -18,7 +18,7 @@ var processBegan = time.Now().Add(-20 * time.Millisecond)
 
 // forgetEarlier leaves no result of an earlier go test that could be taken for a new one, even after SIGKILL.
 func (e *watchedTest) forgetEarlier() {
-	if *replayFlag != "" || crew.Joined() != nil {
+	if *replayFlag != "" || workerpool.Joined() != nil {
 		return
 	}
 	forgetReports()

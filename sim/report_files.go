@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hopcheck/hopcheck/sim/internal/crew"
+	"github.com/hopcheck/hopcheck/sim/internal/workerpool"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/halt"
 	"github.com/hopcheck/hopcheck/sim/support/report"
@@ -48,7 +48,7 @@ func saveReport(t testing.TB, result *report.Result, r *Report) {
 	base := filepath.Join(*reportFlag, nameOf(t))
 	var err error
 	switch {
-	case crew.Joined() != nil:
+	case workerpool.Joined() != nil:
 		return
 	case *reportFlag != "" && *replayFlag == "":
 		err = os.MkdirAll(*reportFlag, 0o777)

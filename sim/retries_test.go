@@ -12,7 +12,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/internal/effort"
-	. "github.com/hopcheck/hopcheck/sim/internal/parcels"
+	. "github.com/hopcheck/hopcheck/sim/internal/testprograms"
 )
 
 // TestRefusalsGoOn has 13 refusals in a row, for programs that skip a record after some tries.

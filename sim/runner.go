@@ -6,7 +6,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
-	"github.com/hopcheck/hopcheck/sim/internal/aim"
+	"github.com/hopcheck/hopcheck/sim/internal/faultplan"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
@@ -75,7 +75,7 @@ func simulator(t *testing.T, w World) Runner {
 }
 
 // playSome plays some pending trials, passes each result to done, and returns the trials that are still pending.
-func (r *hunt) playSome(pending []*aim.Trial, done func(*aim.Trial, *Result)) (left []*aim.Trial) {
+func (r *hunt) playSome(pending []*faultplan.Trial, done func(*faultplan.Trial, *Result)) (left []*faultplan.Trial) {
 	var batch []schedule.Schedule
 	for _, t := range pending {
 		r.logSchedule(t.Schedule)

@@ -8,8 +8,8 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
-	"github.com/hopcheck/hopcheck/sim/internal/aim"
 	"github.com/hopcheck/hopcheck/sim/internal/cause"
+	"github.com/hopcheck/hopcheck/sim/internal/faultplan"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/story"
 )
@@ -57,7 +57,7 @@ func (r *hunt) shrinkTimeIsOver() bool {
 // shrinkInTime shrinks a schedule whose runs take long and differ. The failure is the last run that broke the property,
 // also if a later run cannot be finished.
 func (r *hunt) shrinkInTime() {
-	until, struck := time.Now().Add(r.runner.ShrinkFor), aim.Struck(r.shown.History)
+	until, struck := time.Now().Add(r.runner.ShrinkFor), faultplan.Struck(r.shown.History)
 	r.best.Faults = slices.DeleteFunc(slices.Clone(r.best.Faults), func(f schedule.Fault) bool { return !slices.Contains(struck, f) })
 	schedule.Shrink(r.best.Faults, func(faults []schedule.Fault) bool {
 		// Faults at one event are easy to read, and each further run makes the user wait: for minutes, if it is stuck.
@@ -91,7 +91,7 @@ func (r *hunt) backlogAlone() {
 	if s := r.best; worth && len(s.Faults) > 0 && slices.Contains(r.inputs(), schedule.Backlog) {
 		s.Faults, s.Only, s.Input = nil, nil, schedule.Backlog
 		if r.adopt(s) {
-			r.report.FailedCells = append(r.report.FailedCells, aim.Way{Input: s.Input})
+			r.report.FailedCells = append(r.report.FailedCells, faultplan.Way{Input: s.Input})
 		}
 	}
 }

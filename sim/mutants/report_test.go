@@ -8,22 +8,22 @@ import (
 
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/cover"
-	"github.com/hopcheck/hopcheck/sim/internal/parcels"
+	"github.com/hopcheck/hopcheck/sim/internal/testprograms"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
 // writeReports writes the reports of a program that holds, and of one with several mistakes, for TestBrowser.
 func writeReports(t *testing.T, dir string) {
 	for name, run := range map[string]func(context.Context) error{
-		"report-held": parcels.EachParcel(func(j *parcels.Job, p parcels.Parcel) { j.Label(p) }),
-		"report-broken": parcels.EachParcel(func(j *parcels.Job, p parcels.Parcel) {
+		"report-held": testprograms.EachParcel(func(j *testprograms.Job, p testprograms.Parcel) { j.Label(p) }),
+		"report-broken": testprograms.EachParcel(func(j *testprograms.Job, p testprograms.Parcel) {
 			if p.At == 2 {
 				j.Commit()
 			}
 			j.Failed(func() { j.Label(p) })
 		}),
 	} {
-		w, err := sim.Hop{Record: parcels.NewParcel, Records: 8, Run: run}.World(t)
+		w, err := sim.Hop{Record: testprograms.NewParcel, Records: 8, Run: run}.World(t)
 		if err != nil {
 			t.Fatal(err)
 		}

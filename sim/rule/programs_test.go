@@ -16,7 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/hopcheck/hopcheck/sim"
-	"github.com/hopcheck/hopcheck/sim/internal/parcels"
+	"github.com/hopcheck/hopcheck/sim/internal/testprograms"
 	"github.com/hopcheck/hopcheck/sim/postgres"
 	"github.com/hopcheck/hopcheck/sim/redis"
 )
@@ -44,7 +44,7 @@ func newOrder(id string, rng *rand.Rand) sim.Input {
 
 // job handles one record. After its first error it does nothing more, and the program ends without a commit.
 type job struct {
-	parcels.Job
+	testprograms.Job
 	order
 	key string
 	db  *pgx.Conn
@@ -95,8 +95,8 @@ func shop(handle func(*job)) sim.Hop {
 		if err != nil {
 			return err
 		}
-		return parcels.Consume(ctx, func(ctx context.Context, client *kgo.Client, r *kgo.Record) error {
-			j := job{Job: parcels.Job{Ctx: ctx, Client: client}, key: string(r.Key), db: db}
+		return testprograms.Consume(ctx, func(ctx context.Context, client *kgo.Client, r *kgo.Record) error {
+			j := job{Job: testprograms.Job{Ctx: ctx, Client: client}, key: string(r.Key), db: db}
 			_ = json.Unmarshal(r.Value, &j.order) // a tombstone has no fields
 			handle(&j)
 			return j.Err
@@ -162,7 +162,7 @@ func outbox(wrong bool) sim.Hop {
 }
 
 func relay(ctx context.Context, wrong bool) (err error) {
-	j, take := job{Job: parcels.Job{Ctx: ctx}}, "select id from outbox"
+	j, take := job{Job: testprograms.Job{Ctx: ctx}}, "select id from outbox"
 	if wrong {
 		take = "delete from outbox returning id"
 	}
@@ -208,7 +208,7 @@ func cache(wrong bool) sim.Hop {
 // payments has no database. It is wrong if each attempt has a new idempotency key.
 func payments(wrong bool) sim.Hop {
 	api := map[string]http.Handler{"api:80": http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})}
-	return sim.Hop{Record: newOrder, Records: 12, Servers: api, Run: parcels.EachParcel(func(j *parcels.Job, p parcels.Parcel) {
+	return sim.Hop{Record: newOrder, Records: 12, Servers: api, Run: testprograms.EachParcel(func(j *testprograms.Job, p testprograms.Parcel) {
 		key := "charge-" + p.ID
 		if wrong {
 			key = fmt.Sprint(rand.Uint32())

@@ -21,7 +21,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
-	"github.com/hopcheck/hopcheck/sim/internal/parcels"
+	"github.com/hopcheck/hopcheck/sim/internal/testprograms"
 	"github.com/hopcheck/hopcheck/sim/postgres"
 	"github.com/hopcheck/hopcheck/sim/postgres/server/servertest"
 	"github.com/hopcheck/hopcheck/sim/redis"
@@ -146,7 +146,7 @@ func TestProducer(t *testing.T) {
 			}
 			return http.ListenAndServe(":8080", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 				body, _ := io.ReadAll(r.Body)
-				j := parcels.Job{Ctx: ctx, Client: client}
+				j := testprograms.Job{Ctx: ctx, Client: client}
 				j.Request("POST", "/orders", string(body))
 				if j.Send("orders", "", "%s", body); j.Err != nil && !wrong {
 					w.WriteHeader(http.StatusServiceUnavailable)

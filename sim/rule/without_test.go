@@ -10,7 +10,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/internal/effort"
-	"github.com/hopcheck/hopcheck/sim/internal/parcels"
+	"github.com/hopcheck/hopcheck/sim/internal/testprograms"
 	"github.com/hopcheck/hopcheck/sim/redis"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
@@ -46,10 +46,10 @@ func mirror(wrong bool) sim.Hop {
 		if err != nil {
 			return err
 		}
-		return parcels.Polling(func(poll *parcels.Job) {
+		return testprograms.Polling(func(poll *testprograms.Job) {
 			j := job{Job: *poll, db: db}
 			if wrong {
-				slices.SortStableFunc(j.Parcels, func(a, b parcels.Parcel) int { return len(b.ID) - len(a.ID) })
+				slices.SortStableFunc(j.Parcels, func(a, b testprograms.Parcel) int { return len(b.ID) - len(a.ID) })
 			}
 			for _, p := range j.Parcels {
 				if p.ID == "" {

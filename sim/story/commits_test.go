@@ -12,7 +12,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/internal/cause"
-	"github.com/hopcheck/hopcheck/sim/internal/parcels"
+	"github.com/hopcheck/hopcheck/sim/internal/testprograms"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
@@ -26,7 +26,7 @@ func committing(next func(last int64, polled []*kgo.Record) int64) sim.Hop {
 
 // remembering is [committing] with two replicas, which never forget a partition.
 func remembering(next func(last int64, polled []*kgo.Record) int64, opts ...kgo.Opt) sim.Hop {
-	h := polling(func(j *parcels.Job, records []*kgo.Record) {
+	h := polling(func(j *testprograms.Job, records []*kgo.Record) {
 		labelAll(j, records)
 		for _, r := range records {
 			j.Memory[fmt.Sprint(r.Partition)] = int(r.Offset)
@@ -121,12 +121,12 @@ func TestPastEndIsAccepted(t *testing.T) {
 
 func TestCommitOfTheHighWatermark(t *testing.T) {
 	h := hopOf(func(ctx context.Context) error {
-		client, err := parcels.Member(kgo.FetchMaxPartitionBytes(1))
+		client, err := testprograms.Member(kgo.FetchMaxPartitionBytes(1))
 		if err != nil {
 			return err
 		}
 		defer client.CloseAllowingRebalance()
-		j := &parcels.Job{Ctx: ctx, Client: client}
+		j := &testprograms.Job{Ctx: ctx, Client: client}
 		for ; ctx.Err() == nil && j.Err == nil; client.AllowRebalance() {
 			client.PollFetches(ctx).EachPartition(func(p kgo.FetchTopicPartition) {
 				if labelAll(j, p.Records); len(p.Records) > 0 {
@@ -149,7 +149,7 @@ func TestCommitAfterAPause(t *testing.T) {
 			return err
 		}
 		defer client.Close()
-		j := &parcels.Job{Ctx: ctx, Client: client}
+		j := &testprograms.Job{Ctx: ctx, Client: client}
 		for ctx.Err() == nil && j.Err == nil {
 			labelAll(j, client.PollFetches(ctx).Records())
 		}

@@ -10,7 +10,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/internal/cause"
-	"github.com/hopcheck/hopcheck/sim/internal/parcels"
+	"github.com/hopcheck/hopcheck/sim/internal/testprograms"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
@@ -37,7 +37,7 @@ func TestFinalErrors(t *testing.T) {
 		"at any error":     {"", func(job, int) bool { return true }},
 		"at a final error": {"rejection", func(_ job, status int) bool { return status == http.StatusBadRequest }},
 		"unless the server is down": {"", func(j job, _ int) bool {
-			return (&parcels.Job{Ctx: j.Ctx}).Request(http.MethodGet, "/health", "") == http.StatusOK
+			return (&testprograms.Job{Ctx: j.Ctx}).Request(http.MethodGet, "/health", "") == http.StatusOK
 		}},
 	} {
 		f := replay(t, posting(func(j job) {
@@ -85,7 +85,7 @@ func TestStartsWithoutItsServer(t *testing.T) {
 	h := posting(func(j job) { j.post() })
 	consume := h.Run
 	h.Run = func(ctx context.Context) error {
-		if j := (&parcels.Job{Ctx: ctx}); j.Request(http.MethodGet, "/health", "") != http.StatusOK {
+		if j := (&testprograms.Job{Ctx: ctx}); j.Request(http.MethodGet, "/health", "") != http.StatusOK {
 			<-ctx.Done()
 			return nil
 		}
@@ -101,7 +101,7 @@ func TestEverydayFaultIsTold(t *testing.T) {
 	f := run(t, posting(func(j job) {
 		for running := j.Ctx; j.Err == nil; time.Sleep(time.Second) {
 			ctx, cancel := context.WithTimeout(running, 10*time.Second)
-			try := &parcels.Job{Ctx: ctx}
+			try := &testprograms.Job{Ctx: ctx}
 			status := try.Request(http.MethodPost, "/parcels", j.ID)
 			late := errors.Is(ctx.Err(), context.DeadlineExceeded)
 			if cancel(); try.Err == nil || status == http.StatusBadRequest || late {

@@ -8,14 +8,14 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/hopcheck/hopcheck/sim"
-	"github.com/hopcheck/hopcheck/sim/internal/parcels"
+	"github.com/hopcheck/hopcheck/sim/internal/testprograms"
 	"github.com/hopcheck/hopcheck/sim/postgres"
 )
 
 // job handles one parcel.
 type job struct {
-	*parcels.Job
-	parcels.Parcel
+	*testprograms.Job
+	testprograms.Parcel
 	db *pgx.Conn
 }
 
@@ -33,7 +33,7 @@ func (j job) label() { j.Label(j.Parcel) }
 
 func (j job) post(key ...string) { j.Request(http.MethodPost, "/parcels", j.ID, key...) }
 
-func (j job) park() { j.Send("orders-dlq", j.Depot, "%s", parcels.AsJSON(j.Parcel)) }
+func (j job) park() { j.Send("orders-dlq", j.Depot, "%s", testprograms.AsJSON(j.Parcel)) }
 
 func (j job) isNew() bool { return j.sql("insert into inbox values ($1) on conflict do nothing", j.ID) }
 
@@ -46,11 +46,11 @@ func (j job) weigh() {
 }
 
 func hopOf(run func(context.Context) error) sim.Hop {
-	return sim.Hop{Record: parcels.NewParcel, Records: 8, Run: run}
+	return sim.Hop{Record: testprograms.NewParcel, Records: 8, Run: run}
 }
 
 func each(do func(job), opts ...kgo.Opt) sim.Hop {
-	return hopOf(parcels.EachParcel(func(j *parcels.Job, p parcels.Parcel) { do(job{Job: j, Parcel: p}) }, opts...))
+	return hopOf(testprograms.EachParcel(func(j *testprograms.Job, p testprograms.Parcel) { do(job{Job: j, Parcel: p}) }, opts...))
 }
 
 func posting(do func(job)) sim.Hop {
@@ -73,7 +73,7 @@ func storing(do func(job), atStart ...string) sim.Hop {
 		if err != nil {
 			return err
 		}
-		return parcels.EachParcel(func(j *parcels.Job, p parcels.Parcel) { do(job{j, p, db}) })(ctx)
+		return testprograms.EachParcel(func(j *testprograms.Job, p testprograms.Parcel) { do(job{j, p, db}) })(ctx)
 	})
 	h.Services = []sim.Service{tables}
 	return h

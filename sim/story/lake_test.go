@@ -10,18 +10,18 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/hopcheck/hopcheck/sim"
-	"github.com/hopcheck/hopcheck/sim/internal/parcels"
-	"github.com/hopcheck/hopcheck/sim/internal/parcels/delta"
+	"github.com/hopcheck/hopcheck/sim/internal/testprograms"
+	"github.com/hopcheck/hopcheck/sim/internal/testprograms/delta"
 )
 
 // The programs of this file write to a lake.
 
-func toLake(claim sim.Claim, do func(*parcels.Job)) sim.Hop {
-	return sim.Hop{Run: parcels.Polling(do), Record: parcels.NewParcel, Records: 12, Claims: []sim.Claim{claim}}
+func toLake(claim sim.Claim, do func(*testprograms.Job)) sim.Hop {
+	return sim.Hop{Run: testprograms.Polling(do), Record: testprograms.NewParcel, Records: 12, Claims: []sim.Claim{claim}}
 }
 
 func ignoresFailedCommit(cure string) sim.Hop {
-	return toLake(sim.AtLeastOnce, func(j *parcels.Job) {
+	return toLake(sim.AtLeastOnce, func(j *testprograms.Job) {
 		written := false
 		delta.Change(j, func(d *delta.Table) string {
 			defer func() { written = j.Err == nil }()
@@ -37,14 +37,14 @@ func appendsAgain(cure string) sim.Hop {
 	change := map[string]func(*delta.Table) string{
 		uncured:                                  (*delta.Table).Append,
 		"Keep the offsets in the table's commit": (*delta.Table).AppendOnce,
-		"merge by the ID":                        delta.MergeBy(func(p parcels.Parcel) string { return p.ID }),
+		"merge by the ID":                        delta.MergeBy(func(p testprograms.Parcel) string { return p.ID }),
 	}[cure]
-	return toLake(sim.ExactlyOnce, func(j *parcels.Job) { delta.Change(j, change) })
+	return toLake(sim.ExactlyOnce, func(j *testprograms.Job) { delta.Change(j, change) })
 }
 
 // trustsOldOffsets commits the same actions again if another writer has come first.
 func trustsOldOffsets(cure string) sim.Hop {
-	return toLake(sim.ExactlyOnce, func(j *parcels.Job) {
+	return toLake(sim.ExactlyOnce, func(j *testprograms.Job) {
 		actions := ""
 		delta.Change(j, func(d *delta.Table) string {
 			if actions == "" || cure != uncured {
@@ -56,7 +56,7 @@ func trustsOldOffsets(cure string) sim.Hop {
 }
 
 func checksThenPuts(cure string) sim.Hop {
-	return toLake(sim.AtLeastOnce, func(j *parcels.Job) {
+	return toLake(sim.AtLeastOnce, func(j *testprograms.Job) {
 		if cure != uncured {
 			delta.Change(j, (*delta.Table).Append)
 			return
@@ -68,7 +68,7 @@ func checksThenPuts(cure string) sim.Hop {
 }
 
 func cleansUp(cure string) sim.Hop {
-	return toLake(sim.AtLeastOnce, func(j *parcels.Job) {
+	return toLake(sim.AtLeastOnce, func(j *testprograms.Job) {
 		name := delta.NewFile()
 		if j.Failed(func() { delta.Change(j, func(d *delta.Table) string { return d.Write(name, j.Parcels) }) }) {
 			if cure == uncured {
@@ -80,7 +80,7 @@ func cleansUp(cure string) sim.Hop {
 }
 
 func numbersItsFiles(cure string) sim.Hop {
-	h := toLake(sim.AtLeastOnce, func(j *parcels.Job) {
+	h := toLake(sim.AtLeastOnce, func(j *testprograms.Job) {
 		j.Memory["files"]++
 		name := fmt.Sprintf("part-%d.parquet", j.Memory["files"])
 		if cure != uncured {
@@ -94,7 +94,7 @@ func numbersItsFiles(cure string) sim.Hop {
 
 // overwritesAtFirst creates its table by the first write after each start.
 func overwritesAtFirst(cure string) sim.Hop {
-	h := toLake(sim.AtLeastOnce, func(j *parcels.Job) {
+	h := toLake(sim.AtLeastOnce, func(j *testprograms.Job) {
 		j.Memory["polls"]++
 		delta.Change(j, func(d *delta.Table) string {
 			if j.Memory["polls"] == 1 && cure == uncured {
@@ -116,7 +116,7 @@ func renewsCheckpoint(cure string) sim.Hop {
 		if cure == uncured {
 			checkpoint += "/0" + rand.Text()
 		}
-		return parcels.Polling(func(j *parcels.Job) {
+		return testprograms.Polling(func(j *testprograms.Job) {
 			if j.Get(checkpoint+"/metadata") == "" {
 				j.Put(checkpoint+"/metadata", "{}")
 			}
@@ -134,7 +134,7 @@ func renewsCheckpoint(cure string) sim.Hop {
 	return h
 }
 
-func toFileSink(j *parcels.Job, n int, batch string) {
+func toFileSink(j *testprograms.Job, n int, batch string) {
 	entry, file := fmt.Sprint("lake/parcels/_spark_metadata/", n), "lake/parcels/part-0"+rand.Text()+".json"
 	if j.Get(entry) == "" {
 		j.Put(file, batch)
@@ -143,28 +143,28 @@ func toFileSink(j *parcels.Job, n int, batch string) {
 }
 
 func namesAtRandom(cure string) sim.Hop {
-	h := toLake(sim.ExactlyOnce, func(j *parcels.Job) { j.Put("lake/raw/0"+rand.Text(), lines(j.Parcels)) })
+	h := toLake(sim.ExactlyOnce, func(j *testprograms.Job) { j.Put("lake/raw/0"+rand.Text(), lines(j.Parcels)) })
 	if cure != uncured {
 		h.Run = landsOnce
 	}
 	return h
 }
 
-func lines(all []parcels.Parcel) (text string) {
+func lines(all []testprograms.Parcel) (text string) {
 	for _, p := range all {
-		text += parcels.AsJSON(p) + "\n"
+		text += testprograms.AsJSON(p) + "\n"
 	}
 	return text
 }
 
 // landsOnce has input without gaps, so the lines of an object say where it ends.
 func landsOnce(ctx context.Context) error {
-	client, err := parcels.Member()
+	client, err := testprograms.Member()
 	if err != nil {
 		return err
 	}
 	defer client.CloseAllowingRebalance()
-	j, next := &parcels.Job{Ctx: ctx}, map[int32]int64{}
+	j, next := &testprograms.Job{Ctx: ctx}, map[int32]int64{}
 	for ; ctx.Err() == nil && j.Err == nil; client.AllowRebalance() {
 		client.PollFetches(ctx).EachPartition(func(p kgo.FetchTopicPartition) {
 			for i, first := range p.Records {
@@ -182,7 +182,7 @@ func landsOnce(ctx context.Context) error {
 }
 
 // land returns the offset after the object that begins with the first of some records.
-func land(j *parcels.Job, all []*kgo.Record) int64 {
+func land(j *testprograms.Job, all []*kgo.Record) int64 {
 	key, body := fmt.Sprintf("lake/raw/%s/%d/%d", all[0].Topic, all[0].Partition, all[0].Offset), ""
 	for _, r := range all {
 		body += string(r.Value) + "\n"
@@ -196,7 +196,7 @@ func land(j *parcels.Job, all []*kgo.Record) int64 {
 
 // extendsObject has one object for each partition. Each line ends with its offset.
 func extendsObject(cure string) sim.Hop {
-	h := toLake(sim.ExactlyOnce, func(j *parcels.Job) {
+	h := toLake(sim.ExactlyOnce, func(j *testprograms.Job) {
 		for _, p := range j.Parcels {
 			key := fmt.Sprint("lake/raw/", p.In)
 			body := j.Get(key)

@@ -14,19 +14,19 @@ import (
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/internal/cause"
 	"github.com/hopcheck/hopcheck/sim/internal/effort"
-	"github.com/hopcheck/hopcheck/sim/internal/parcels"
+	"github.com/hopcheck/hopcheck/sim/internal/testprograms"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
 // commitAt commits an offset in the partition of a record.
-func commitAt(j *parcels.Job, r *kgo.Record, offset int64) {
+func commitAt(j *testprograms.Job, r *kgo.Record, offset int64) {
 	j.Try(func() error {
 		return j.Client.CommitRecords(j.Ctx, &kgo.Record{Topic: r.Topic, Partition: r.Partition, LeaderEpoch: r.LeaderEpoch, Offset: offset - 1})
 	})
 }
 
 func commitsOwnOffset(cure string) sim.Hop {
-	return polling(func(j *parcels.Job, records []*kgo.Record) {
+	return polling(func(j *testprograms.Job, records []*kgo.Record) {
 		for _, r := range records {
 			if labelAll(j, records); cure == uncured {
 				commitAt(j, r, r.Offset)
@@ -38,8 +38,8 @@ func commitsOwnOffset(cure string) sim.Hop {
 }
 
 // amongAborted is [polling] for a topic with gaps in its offsets.
-func amongAborted(do func(*parcels.Job, *kgo.Record)) sim.Hop {
-	h := polling(func(j *parcels.Job, records []*kgo.Record) {
+func amongAborted(do func(*testprograms.Job, *kgo.Record)) sim.Hop {
+	h := polling(func(j *testprograms.Job, records []*kgo.Record) {
 		for _, r := range records {
 			labelAll(j, records)
 			do(j, r)
@@ -51,7 +51,7 @@ func amongAborted(do func(*parcels.Job, *kgo.Record)) sim.Hop {
 
 // countsOffsets commits a record only if it has the offset that follows its last commit.
 func countsOffsets(cure string) sim.Hop {
-	return amongAborted(func(j *parcels.Job, r *kgo.Record) {
+	return amongAborted(func(j *testprograms.Job, r *kgo.Record) {
 		partition := fmt.Sprint(r.Partition)
 		if next, known := j.Memory[partition]; !known || next == int(r.Offset) || cure != uncured {
 			j.Memory[partition] = int(r.Offset) + 1
@@ -64,7 +64,7 @@ func countsOffsets(cure string) sim.Hop {
 func TestOtherLags(t *testing.T) {
 	effort.WholeOnly(t)
 	for every := 2; every <= 4; every++ {
-		h := amongAborted(func(j *parcels.Job, r *kgo.Record) {
+		h := amongAborted(func(j *testprograms.Job, r *kgo.Record) {
 			partition := fmt.Sprint(r.Partition)
 			if j.Memory[partition]++; j.Memory[partition]%every == 0 {
 				commitAt(j, r, r.Offset+1)
@@ -85,7 +85,7 @@ func TestOtherLags(t *testing.T) {
 func finishesOutOfOrder(cure string) sim.Hop {
 	h := posting(nil)
 	h.Run = func(ctx context.Context) error {
-		client, err := parcels.Member()
+		client, err := testprograms.Member()
 		if err != nil {
 			return err
 		}
@@ -98,7 +98,7 @@ func finishesOutOfOrder(cure string) sim.Hop {
 				done[i] = make(chan error, 1)
 				go func() {
 					time.Sleep(time.Duration(len(records)-i) * 200 * time.Millisecond)
-					j := parcels.Job{Ctx: ctx}
+					j := testprograms.Job{Ctx: ctx}
 					j.Request(http.MethodPost, "/parcels", string(r.Value))
 					done[i] <- j.Err
 				}()
@@ -123,12 +123,12 @@ func finishesOutOfOrder(cure string) sim.Hop {
 // namesByFirstOffset stores the records of each poll and partition in one object.
 func namesByFirstOffset(cure string) sim.Hop {
 	return hopOf(func(ctx context.Context) error {
-		client, err := parcels.Member()
+		client, err := testprograms.Member()
 		if err != nil {
 			return err
 		}
 		defer client.CloseAllowingRebalance()
-		j := &parcels.Job{Ctx: ctx, Client: client}
+		j := &testprograms.Job{Ctx: ctx, Client: client}
 		for ; ctx.Err() == nil && j.Err == nil; client.AllowRebalance() {
 			client.PollFetches(ctx).EachPartition(func(p kgo.FetchTopicPartition) {
 				if len(p.Records) == 0 {
@@ -190,10 +190,10 @@ func TestDeadLetterAfterAFault(t *testing.T) {
 // TestWholeBulkAgain has a program that sends all items again if some have failed.
 func TestWholeBulkAgain(t *testing.T) {
 	h := claiming(sim.ExactlyOnce, posting(nil))
-	h.Replicas, h.Run = 1, parcels.Polling(func(j *parcels.Job) {
+	h.Replicas, h.Run = 1, testprograms.Polling(func(j *testprograms.Job) {
 		var body string
 		for _, p := range j.Parcels {
-			body += `{"index":{"_index":"parcels"}}` + "\n" + parcels.AsJSON(p) + "\n"
+			body += `{"index":{"_index":"parcels"}}` + "\n" + testprograms.AsJSON(p) + "\n"
 		}
 		for again := true; again && j.Err == nil; time.Sleep(3 * time.Second) {
 			j.Try(func() error {

@@ -16,7 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/hopcheck/hopcheck/sim"
-	"github.com/hopcheck/hopcheck/sim/internal/parcels"
+	"github.com/hopcheck/hopcheck/sim/internal/testprograms"
 	"github.com/hopcheck/hopcheck/sim/postgres"
 )
 
@@ -38,8 +38,8 @@ func wipes(cure string) sim.Hop {
 func keyed(cure string) sim.Hop {
 	h := posting(nil)
 	h.Run = func(ctx context.Context) error {
-		return parcels.Consume(ctx, func(ctx context.Context, _ *kgo.Client, r *kgo.Record) error {
-			j, id := parcels.Job{Ctx: ctx}, strings.Split(string(r.Value), `"`)[3]
+		return testprograms.Consume(ctx, func(ctx context.Context, _ *kgo.Client, r *kgo.Record) error {
+			j, id := testprograms.Job{Ctx: ctx}, strings.Split(string(r.Value), `"`)[3]
 			j.Request(http.MethodPost, "/parcels", id, map[string]string{
 				uncured: fmt.Sprint("offset-", r.Offset), "the ID of the event": id,
 				"topic, partition and offset": fmt.Sprintf("%s-%d-%d", r.Topic, r.Partition, r.Offset),
@@ -60,7 +60,7 @@ func acks(cure string) sim.Hop {
 
 // lingering gathers parcels for a second, and commits at shutdown too.
 func lingering(cure string) sim.Hop {
-	return hopOf(parcels.Polling(func(j *parcels.Job) {
+	return hopOf(testprograms.Polling(func(j *testprograms.Job) {
 		select {
 		case <-time.After(time.Second):
 		case <-j.Ctx.Done():
@@ -234,7 +234,7 @@ func copies(cure string) sim.Hop {
 			return err
 		}
 		defer s.Close()
-		j := parcels.Job{}
+		j := testprograms.Job{}
 		for ctx.Err() == nil && j.Err == nil {
 			records := s.PollFetches(ctx).Records()
 			j.Try(s.Begin)
@@ -260,9 +260,9 @@ func weightless(cure string) sim.Hop {
 	})
 	h.Record = func(id string, rng *rand.Rand) sim.Input {
 		if strings.HasSuffix(id, "5") {
-			return sim.Input{Key: []byte("north"), Value: []byte(parcels.AsJSON(parcels.Parcel{ID: id}))}
+			return sim.Input{Key: []byte("north"), Value: []byte(testprograms.AsJSON(testprograms.Parcel{ID: id}))}
 		}
-		return parcels.NewParcel(id, rng)
+		return testprograms.NewParcel(id, rng)
 	}
 	return h
 }
@@ -293,15 +293,15 @@ func idles(cure string) sim.Hop {
 
 func skipsKnown(cure string) sim.Hop {
 	return hopOf(func(ctx context.Context) error {
-		client, err := parcels.Member()
+		client, err := testprograms.Member()
 		if err != nil {
 			return err
 		}
 		defer client.CloseAllowingRebalance()
-		j := &parcels.Job{Ctx: ctx, Client: client}
+		j := &testprograms.Job{Ctx: ctx, Client: client}
 		for ; ctx.Err() == nil && j.Err == nil; client.AllowRebalance() {
 			for _, r := range client.PollFetches(ctx).Records() {
-				var p parcels.Parcel
+				var p testprograms.Parcel
 				j.Try(func() error { return json.Unmarshal(r.Value, &p) })
 				if _, _, err := sim.EnvOf(ctx).Objects.Get(ctx, "parcels/"+p.ID); err != nil {
 					j.Put("parcels/"+p.ID, p.ID)
@@ -363,7 +363,7 @@ func cancelsAtShutdown(cure string) sim.Hop {
 func postsFailedOnesLast(cure string) sim.Hop {
 	h := posting(nil)
 	h.Records = 20
-	h.Run = parcels.Polling(func(j *parcels.Job) {
+	h.Run = testprograms.Polling(func(j *testprograms.Job) {
 		for open := j.Parcels; len(open) > 0 && j.Ctx.Err() == nil; {
 			one := job{Job: j, Parcel: open[0]}
 			switch {

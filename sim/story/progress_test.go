@@ -10,12 +10,12 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/hopcheck/hopcheck/sim"
-	"github.com/hopcheck/hopcheck/sim/internal/parcels"
+	"github.com/hopcheck/hopcheck/sim/internal/testprograms"
 )
 
 // warmsUp polls once to get its partitions, and commits where it stands.
 func warmsUp(cure string) sim.Hop {
-	return polling(func(j *parcels.Job, records []*kgo.Record) {
+	return polling(func(j *testprograms.Job, records []*kgo.Record) {
 		if j.Memory["polls"]++; j.Memory["polls"] > 1 || cure != uncured {
 			labelAll(j, records)
 		}
@@ -24,14 +24,14 @@ func warmsUp(cure string) sim.Hop {
 }
 
 // polling returns a program that polls one record at a time, for up to five seconds. do must commit.
-func polling(do func(*parcels.Job, []*kgo.Record), opts ...kgo.Opt) sim.Hop {
+func polling(do func(*testprograms.Job, []*kgo.Record), opts ...kgo.Opt) sim.Hop {
 	return hopOf(func(ctx context.Context) error {
-		client, err := parcels.Member(opts...)
+		client, err := testprograms.Member(opts...)
 		if err != nil {
 			return err
 		}
 		defer client.CloseAllowingRebalance()
-		j := &parcels.Job{Ctx: ctx, Client: client, Memory: make(map[string]int)}
+		j := &testprograms.Job{Ctx: ctx, Client: client, Memory: make(map[string]int)}
 		for ; ctx.Err() == nil && j.Err == nil; client.AllowRebalance() {
 			brief, cancel := context.WithTimeout(ctx, 5*time.Second)
 			records := client.PollRecords(brief, 1).Records()
@@ -42,7 +42,7 @@ func polling(do func(*parcels.Job, []*kgo.Record), opts ...kgo.Opt) sim.Hop {
 	})
 }
 
-func labelAll(j *parcels.Job, records []*kgo.Record) {
+func labelAll(j *testprograms.Job, records []*kgo.Record) {
 	for _, r := range records {
 		j.Send("labels", string(r.Key), "%s", r.Value)
 	}
@@ -51,7 +51,7 @@ func labelAll(j *parcels.Job, records []*kgo.Record) {
 // dropsTheRest parks a parcel that has failed, and forgets the others of its poll.
 func dropsTheRest(cure string) sim.Hop {
 	h := posting(nil)
-	h.Run = parcels.Polling(func(poll *parcels.Job) {
+	h.Run = testprograms.Polling(func(poll *testprograms.Job) {
 		for _, p := range poll.Parcels {
 			if j := (job{Job: poll, Parcel: p}); j.Failed(func() { j.post() }) {
 				if j.park(); cure == uncured {
@@ -66,7 +66,7 @@ func dropsTheRest(cure string) sim.Hop {
 // takesLong needs two minutes for a parcel, and cannot join its group meanwhile.
 func takesLong(cure string) sim.Hop {
 	patience := map[bool]time.Duration{true: time.Minute, false: 3 * time.Minute}[cure == uncured]
-	h := polling(func(j *parcels.Job, records []*kgo.Record) {
+	h := polling(func(j *testprograms.Job, records []*kgo.Record) {
 		if len(records) == 0 {
 			return
 		}
@@ -90,7 +90,7 @@ func takesLong(cure string) sim.Hop {
 
 // haltsAtCommit ends its loop when a commit fails. Its client stays in the group.
 func haltsAtCommit(cure string) sim.Hop {
-	h := polling(func(j *parcels.Job, records []*kgo.Record) {
+	h := polling(func(j *testprograms.Job, records []*kgo.Record) {
 		if labelAll(j, records); j.Err != nil {
 			return
 		}

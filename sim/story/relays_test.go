@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/hopcheck/hopcheck/sim"
-	"github.com/hopcheck/hopcheck/sim/internal/parcels"
+	"github.com/hopcheck/hopcheck/sim/internal/testprograms"
 	"github.com/hopcheck/hopcheck/sim/postgres"
 )
 
@@ -19,13 +19,13 @@ var outbox = postgres.SQL(`create table parcels (id text primary key, grams int)
 	create table outbox (number bigserial primary key, id text); create table relay (last bigint); insert into relay values (0)`)
 
 // connected does one job with a connection of its own.
-func connected(ctx context.Context, client *kgo.Client, p parcels.Parcel, do func(job)) error {
+func connected(ctx context.Context, client *kgo.Client, p testprograms.Parcel, do func(job)) error {
 	db, err := pgx.Connect(ctx, "postgres://app@db/shop?sslmode=disable")
 	if err != nil {
 		return err
 	}
 	defer db.Close(ctx)
-	j := job{&parcels.Job{Ctx: ctx, Client: client}, p, db}
+	j := job{&testprograms.Job{Ctx: ctx, Client: client}, p, db}
 	do(j)
 	return j.Err
 }
@@ -45,7 +45,7 @@ func producing(run func(context.Context, *kgo.Client) error) func(context.Contex
 func serving(do func(job), relay func(context.Context) error) sim.Hop {
 	run := producing(func(ctx context.Context, client *kgo.Client) error {
 		server := &http.Server{Addr: ":8080", Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			var p parcels.Parcel
+			var p testprograms.Parcel
 			if json.NewDecoder(r.Body).Decode(&p) != nil || connected(ctx, client, p, func(j job) { j.sql("begin"); do(j); j.sql("commit") }) != nil {
 				w.WriteHeader(http.StatusServiceUnavailable)
 			}
@@ -71,11 +71,11 @@ func (j job) sendAndDequeue() {
 // relaying returns a relay that polls its outbox each second. A job has the number of its row in At.
 func relaying(where string, do func(job)) func(context.Context) error {
 	return producing(func(ctx context.Context, client *kgo.Client) error {
-		return connected(ctx, client, parcels.Parcel{}, func(j job) {
+		return connected(ctx, client, testprograms.Parcel{}, func(j job) {
 			for ; j.Err == nil; time.Sleep(time.Second) {
-				var all []parcels.Parcel
+				var all []testprograms.Parcel
 				rows, _ := j.db.Query(ctx, "select id, number as at from outbox "+where+" order by number") // the rows have its error
-				all, j.Err = pgx.CollectRows(rows, pgx.RowToStructByNameLax[parcels.Parcel])
+				all, j.Err = pgx.CollectRows(rows, pgx.RowToStructByNameLax[testprograms.Parcel])
 				for _, j.Parcel = range all {
 					do(j)
 				}
@@ -120,7 +120,7 @@ var (
 
 // overtakes has a consumer that looks up the parcel of each event.
 func overtakes(cure string) sim.Hop {
-	stores := parcels.EachParcel(func(poll *parcels.Job, p parcels.Parcel) {
+	stores := testprograms.EachParcel(func(poll *testprograms.Job, p testprograms.Parcel) {
 		poll.Try(func() error {
 			return connected(poll.Ctx, poll.Client, p, func(j job) {
 				if j.sql("begin"); cure == uncured {
@@ -134,8 +134,8 @@ func overtakes(cure string) sim.Hop {
 		})
 	})
 	ships := func(ctx context.Context) error {
-		return parcels.ConsumeFrom(ctx, "labels", "shipping", func(ctx context.Context, client *kgo.Client, r *kgo.Record) error {
-			return connected(ctx, client, parcels.Parcel{ID: string(r.Value)}, func(j job) {
+		return testprograms.ConsumeFrom(ctx, "labels", "shipping", func(ctx context.Context, client *kgo.Client, r *kgo.Record) error {
+			return connected(ctx, client, testprograms.Parcel{ID: string(r.Value)}, func(j job) {
 				if j.sql("select from parcels where id = $1", j.ID) {
 					j.sql("insert into shipments values ($1) on conflict do nothing", j.ID)
 				}

@@ -9,7 +9,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/internal/cause"
-	"github.com/hopcheck/hopcheck/sim/internal/parcels"
+	"github.com/hopcheck/hopcheck/sim/internal/testprograms"
 )
 
 // pingsOnce starts its consumer only if Kafka answers.
@@ -39,7 +39,7 @@ func loadsOnce(cure string) sim.Hop {
 	h := each(job.label)
 	consume := h.Run
 	h.Run = func(ctx context.Context) error {
-		j := &parcels.Job{Ctx: ctx}
+		j := &testprograms.Job{Ctx: ctx}
 		j.Get("settings")
 		switch {
 		case j.Err == nil:

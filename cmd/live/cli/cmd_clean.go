@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/target"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/run/remains"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/serverdata"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/worlds"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/cmd/simrun/screen"
@@ -53,12 +53,12 @@ func (p *program) cleanCommand() *cobra.Command {
 type cleanLine struct {
 	Kind string `json:"kind"` // clean
 	Run  string `json:"run"`
-	remains.Removed
+	serverdata.Removed
 }
 
 // clean removes what a run made, and says what that was.
 func (p *program) clean(ctx context.Context, id string, at target.Target) error {
-	done, err := remains.Remove(ctx, id, at)
+	done, err := serverdata.Remove(ctx, id, at)
 	text := fmt.Sprintf("removed of run %s: %d topics, %d groups, %d objects",
 		id, len(done.Topics), len(done.Groups), done.Objects)
 	if done.Schema != "" {
@@ -78,7 +78,7 @@ func (p *program) cleanAll(ctx context.Context, yes, dry bool, older time.Durati
 	if err != nil {
 		return err
 	}
-	ids, err := remains.Leftovers(ctx, at)
+	ids, err := serverdata.Leftovers(ctx, at)
 	if err != nil {
 		return exit.Failed(err)
 	}

@@ -15,7 +15,7 @@ import (
 	"golang.org/x/term"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/config/options"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/config/survey"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/config/projectscan"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/sim/support/halt"
 )
@@ -70,7 +70,7 @@ func (p *program) writeConfig(ctx context.Context, names []string, schema []byte
 		ask = asker(ctx, os.Stdin, out)
 	}
 	logrus.SetOutput(io.Discard) // compose-go warns there of what only matters to Docker
-	found, err := survey.Propose(ctx, ".", names, ask)
+	found, err := projectscan.Propose(ctx, ".", names, ask)
 	if stopped := halt.Of(ctx); stopped != nil {
 		return exit.With(exit.Undecided, fmt.Errorf("%w: wrote no file", stopped))
 	} else if err != nil {

@@ -14,7 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/campaign"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/run/remains"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/serverdata"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/supervise"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/model"
@@ -144,7 +144,7 @@ func (p *program) compareAll(ctx context.Context, f parityFlags, pairs []*pair) 
 			v := r.Verdict
 			if _, none := one.live.Folder.Manifest(); none == nil && !f.keep {
 				// Clean up even after an interrupt.
-				_, rest := remains.Remove(context.WithoutCancel(ctx), one.live.ID, one.live.Target)
+				_, rest := serverdata.Remove(context.WithoutCancel(ctx), one.live.ID, one.live.Target)
 				if rest != nil && err == nil {
 					fmt.Fprintf(p.err, "live: removing run %s: %v\n", one.live.ID, rest)
 				}

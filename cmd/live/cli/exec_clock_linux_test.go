@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"github.com/hopcheck/hopcheck/cmd/internal/effort"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/host/seal/sealtest"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sandbox/sealtest"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 )
 

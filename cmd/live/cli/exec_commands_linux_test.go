@@ -14,14 +14,14 @@ import (
 	"time"
 
 	"github.com/hopcheck/hopcheck/cmd/internal/effort"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/host/seal"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/host/seal/sealtest"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sandbox"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sandbox/sealtest"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sockets"
 	"github.com/hopcheck/hopcheck/sim/redis"
 )
 
 // folderFor returns a folder whose path is short enough for sockets. It skips the test unless a level of isolation works.
-func folderFor(t *testing.T, level seal.Level) string {
+func folderFor(t *testing.T, level sandbox.Level) string {
 	dir, err := os.MkdirTemp("/tmp", "")
 	if err != nil {
 		t.Fatal(err)
@@ -46,9 +46,9 @@ func execIn(t *testing.T, dir string, args ...string) (*exec.Cmd, *bytes.Buffer)
 
 // TestExecUnixSockets has the user's Redis at cache.sock, a server that speaks first at redis.sock, and nothing at none.sock.
 func TestExecUnixSockets(t *testing.T) {
-	for _, level := range []seal.Level{seal.OwnNetwork, seal.Filter} {
+	for _, level := range []sandbox.Level{sandbox.OwnNetwork, sandbox.Filter} {
 		t.Run(string(level), func(t *testing.T) {
-			effort.WholeOnly(t, string(seal.Filter))
+			effort.WholeOnly(t, string(sandbox.Filter))
 			t.Parallel()
 			dir, connections := folderFor(t, level), new(atomic.Int64)
 			for name, serve := range map[string]func(net.Conn){
@@ -95,7 +95,7 @@ func TestExecUnixSockets(t *testing.T) {
 
 // TestExecKilledDuringCommand has a --reset that has started a daemon, and still runs.
 func TestExecKilledDuringCommand(t *testing.T) {
-	for _, level := range []seal.Level{seal.OwnNetwork, seal.Filter, seal.None} {
+	for _, level := range []sandbox.Level{sandbox.OwnNetwork, sandbox.Filter, sandbox.None} {
 		t.Run(string(level), func(t *testing.T) {
 			t.Parallel()
 			dir := folderFor(t, level)

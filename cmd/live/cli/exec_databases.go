@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/exec"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/host/reach"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/netpolicy"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/campaign"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/waits"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/servers"
@@ -46,7 +46,7 @@ func (f *databaseFlags) add(fl *pflag.FlagSet, migrate *string) {
 		default:
 			fl.StringArrayVar(&k.files, k.Flag(), nil, k.Usage)
 		}
-		fl.Uint16Var(&k.port, k.Flag()+"-port", reach.Named(k.Protocol).Ports[0],
+		fl.Uint16Var(&k.port, k.Flag()+"-port", netpolicy.Named(k.Protocol).Ports[0],
 			"`port` of "+k.Protocol+" on localhost, for a program that does not read it from a variable")
 		f.kinds = append(f.kinds, k)
 	}

@@ -13,8 +13,8 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/hopcheck/hopcheck/cmd/internal/effort"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/host/seal"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/host/seal/sealtest"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sandbox"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sandbox/sealtest"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sockets"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/sim/postgres/server/servertest"
@@ -78,7 +78,7 @@ func TestExecMigrateStaysInside(t *testing.T) {
 	t.Parallel()
 	effort.WholeOnly(t)
 	servertest.Need(t)
-	if level, err := seal.Best(t.TempDir()); level == seal.None {
+	if level, err := sandbox.Best(t.TempDir()); level == sandbox.None {
 		sealtest.Skip(t, err)
 	}
 	team, err := net.Listen("tcp", "127.0.0.1:0")

@@ -8,13 +8,13 @@ import (
 	"testing"
 
 	"github.com/hopcheck/hopcheck/cmd/internal/effort"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/host/seal"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sandbox"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 )
 
 func needsNetwork(t *testing.T) {
 	t.Helper()
-	if level, why := seal.Best(t.TempDir()); level != seal.OwnNetwork {
+	if level, why := sandbox.Best(t.TempDir()); level != sandbox.OwnNetwork {
 		t.Skip(why)
 	}
 }

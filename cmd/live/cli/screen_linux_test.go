@@ -11,7 +11,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/host/seal"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sandbox"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/sim/support/report"
 )
@@ -74,7 +74,7 @@ func TestScreens(t *testing.T) {
 // TestScreenOfAFailedStart has a program that names one missing variable at a time.
 func TestScreenOfAFailedStart(t *testing.T) {
 	t.Parallel()
-	dir := folderFor(t, seal.OwnNetwork)
+	dir := folderFor(t, sandbox.OwnNetwork)
 	cmd, said := execIn(t, dir, "--", "sh", "-c", `for name in SHOP_BROKERS SHOP_TOPIC SHOP_PAYMENTS_URL SHOP_KEY_FILE; do
 		printenv $name >/dev/null || { echo "$name is not set"; exit 1; }; done`)
 	if _ = cmd.Run(); cmd.ProcessState.ExitCode() != exit.NotRun {

@@ -10,7 +10,7 @@ import (
 )
 
 func faults(s *source, p *page) {
-	schedule, aim := s.in("sim/schedule"), s.in("sim/internal/aim")
+	schedule, aim := s.in("sim/schedule"), s.in("sim/internal/faultplan")
 	p.text("# Faults and their times\n\n## Faults of a schedule\nEach is a line of [a schedule file](schedules.md), which explains the " +
 		"words in capitals. The last column has the first version of the file format that has the fault, or one of its words.")
 	rows := [][]string{{"Line", "What happens", "Version"}}

@@ -17,7 +17,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/internal/effort"
-	. "github.com/hopcheck/hopcheck/sim/internal/parcels"
+	. "github.com/hopcheck/hopcheck/sim/internal/testprograms"
 	"github.com/hopcheck/hopcheck/sim/postgres"
 	"github.com/hopcheck/hopcheck/sim/postgres/server/servertest"
 	"github.com/hopcheck/hopcheck/sim/schedule"

@@ -16,8 +16,8 @@ import (
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/cover"
 	"github.com/hopcheck/hopcheck/sim/internal/effort"
-	. "github.com/hopcheck/hopcheck/sim/internal/parcels"
-	"github.com/hopcheck/hopcheck/sim/internal/parcels/delta"
+	. "github.com/hopcheck/hopcheck/sim/internal/testprograms"
+	"github.com/hopcheck/hopcheck/sim/internal/testprograms/delta"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 

@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/hopcheck/hopcheck/sim"
-	. "github.com/hopcheck/hopcheck/sim/internal/parcels"
+	. "github.com/hopcheck/hopcheck/sim/internal/testprograms"
 )
 
 // buffersInNewGroup is a member of a KIP-848 group that writes and commits every 3 s. At a revocation it commits all that it has

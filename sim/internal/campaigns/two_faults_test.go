@@ -11,7 +11,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/internal/effort"
-	. "github.com/hopcheck/hopcheck/sim/internal/parcels"
+	. "github.com/hopcheck/hopcheck/sim/internal/testprograms"
 )
 
 // TestSecondFaultOnErrorPath has programs that meet an error which only two faults together cause. The wrong form goes on.

@@ -1,5 +1,5 @@
 // Package crashes reads from a history what a crash at each of its events would leave of each record. It does no I/O, and accuses no
-// program: package aim kills in each state, and the judge decides after the restart.
+// program: package faultplan kills in each state, and the judge decides after the restart.
 //
 // A consumer with one INSERT has three states: "received", "in table orders", and that with "committed". If it commits too early at
 // every 25th record, it has a fourth: "committed" alone.

@@ -14,7 +14,7 @@ import (
 	"testing"
 
 	"github.com/hopcheck/hopcheck/sim"
-	"github.com/hopcheck/hopcheck/sim/internal/parcels"
+	"github.com/hopcheck/hopcheck/sim/internal/testprograms"
 )
 
 // mu is locked for good, outside the run.
@@ -53,7 +53,7 @@ func TestHang(t *testing.T) {
 			if sim.EnvOf(ctx).Life > 1 {
 				hang()
 			}
-			return parcels.Consume(ctx, parcels.Store, false)
+			return testprograms.Consume(ctx, testprograms.Store, false)
 		}})
 		return
 	}

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/hopcheck/hopcheck/model"
-	"github.com/hopcheck/hopcheck/sim/internal/aim"
+	"github.com/hopcheck/hopcheck/sim/internal/faultplan"
 	"github.com/hopcheck/hopcheck/sim/serve"
 )
 
@@ -27,7 +27,7 @@ type loss struct {
 
 // losses returns one for each kind of write to a sink with results, in the order of their first requests.
 func (t *Test) losses(h *model.History) (all []*loss) {
-	writes := aim.Writes(h, t.Delivery, t.Procs)
+	writes := faultplan.Writes(h, t.Delivery, t.Procs)
 	for _, w := range writes {
 		if !slices.ContainsFunc(all, func(l *loss) bool { return l.row == w.Row }) {
 			all = append(all, lossOf(h, w, writes))
@@ -49,7 +49,7 @@ func topicPlace(name string) string { return "topic " + name }
 func objectPlace(key string) string { return model.ObjectStore + " " + key }
 
 // placeOf returns where a write goes, in the words of a statement about a sink.
-func placeOf(w aim.Write) string {
+func placeOf(w faultplan.Write) string {
 	switch m := w.Meaning(); {
 	case w.Topic != "":
 		return topicPlace(w.Topic)
@@ -64,11 +64,11 @@ func placeOf(w aim.Write) string {
 	}
 }
 
-func lossOf(h *model.History, first aim.Write, writes []aim.Write) *loss {
+func lossOf(h *model.History, first faultplan.Write, writes []faultplan.Write) *loss {
 	l := &loss{row: first.Row, first: first.Event, places: map[string]bool{}, events: map[int64]bool{}, others: map[model.Position]bool{}}
 	m := first.Meaning()
 	l.exact = first.Op != serve.Sends && (m.Sink != model.ObjectStore || m.Does != model.Removes)
-	var rest []aim.Write
+	var rest []faultplan.Write
 	own := make(map[int64]bool)
 	for _, w := range writes {
 		if w.Row == l.row {
@@ -77,7 +77,7 @@ func lossOf(h *model.History, first aim.Write, writes []aim.Write) *loss {
 			rest = append(rest, w)
 		}
 	}
-	take := func(e *model.Event, alsoWrites func(aim.Write) bool) {
+	take := func(e *model.Event, alsoWrites func(faultplan.Write) bool) {
 		l.events[e.Seq], l.exact = true, l.exact && !slices.ContainsFunc(rest, alsoWrites)
 	}
 	for i := range h.Events() {
@@ -92,11 +92,11 @@ func lossOf(h *model.History, first aim.Write, writes []aim.Write) *loss {
 			}
 		case e.Kind != model.Observe:
 		case e.Op == "object" && l.places[objectPlace(e.Key)]:
-			take(e, func(w aim.Write) bool { return placeOf(w) == objectPlace(e.Key) })
+			take(e, func(w faultplan.Write) bool { return placeOf(w) == objectPlace(e.Key) })
 		case e.Op == model.Table && e.Key == "": // what a command prints may come from any write
 			l.spreads = true
 		case e.Op == model.Table && reaches(l.first, e.Key):
-			take(e, func(w aim.Write) bool { return reaches(w.Event, e.Key) })
+			take(e, func(w faultplan.Write) bool { return reaches(w.Event, e.Key) })
 		}
 	}
 	if first.Lake != nil {

@@ -6,7 +6,7 @@ import (
 	"unicode"
 
 	"github.com/hopcheck/hopcheck/model"
-	"github.com/hopcheck/hopcheck/sim/internal/aim"
+	"github.com/hopcheck/hopcheck/sim/internal/faultplan"
 	"github.com/hopcheck/hopcheck/sim/internal/situation"
 	"github.com/hopcheck/hopcheck/sim/support/replication"
 )
@@ -60,15 +60,15 @@ func (l *loss) readBy(e *model.Event) bool {
 		return reaches(l.first, server)
 	case m.Sink == model.ObjectStore: // a marker is read before it is written
 		folder := e.Key[:strings.LastIndex(e.Key, "/")+1]
-		return (e.Op == "get" || e.Op == "list") && strings.HasPrefix(placeOf(aim.Write{Event: l.first}), objectPlace(folder))
+		return (e.Op == "get" || e.Op == "list") && strings.HasPrefix(placeOf(faultplan.Write{Event: l.first}), objectPlace(folder))
 	}
 	return reaches(l.first, model.AllCalls)
 }
 
 // mayBeMarker reports whether the loss has the first write for the first record, and that write can tell the program that
 // it knows the record, as an inbox does. Such a loss shows only when a record comes again.
-func (l *loss) mayBeMarker(h *model.History, writes []aim.Write) bool {
+func (l *loss) mayBeMarker(h *model.History, writes []faultplan.Write) bool {
 	fetched := slices.IndexFunc(h.Events(), func(e model.Event) bool { return situation.Delivers(&e) })
-	i := slices.IndexFunc(writes, func(w aim.Write) bool { return w.Seq > int64(fetched) })
+	i := slices.IndexFunc(writes, func(w faultplan.Write) bool { return w.Seq > int64(fetched) })
 	return i >= 0 && writes[i].Row == l.row && (l.first.Op == "putif" || model.DatabaseOf(l.first.Op) != "" && !l.updates)
 }

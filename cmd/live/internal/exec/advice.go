@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/host/reach"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/host/seal"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/netpolicy"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sandbox"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/waits"
 	"github.com/hopcheck/hopcheck/sim/input"
 )
@@ -46,14 +46,14 @@ func (w *watch) accountWith(otherwise string) string {
 	if advice := cmp.Or(w.advice(servers), otherwise); advice != "" {
 		text += "\n" + advice
 	}
-	if names := unresolved(w.output); names != nil && w.site.Isolation == seal.Filter {
+	if names := unresolved(w.output); names != nil && w.site.Isolation == sandbox.Filter {
 		text += "\nWithout its own network, each host name must resolve. In Docker, add --add-host " +
 			strings.Join(names, ":127.0.0.1 --add-host ") + ":127.0.0.1. Elsewhere, add this line to /etc/hosts: 127.0.0.1 " + strings.Join(names, " ")
 	}
 	return text
 }
 
-func (w *watch) advice(servers []reach.Server) string {
+func (w *watch) advice(servers []netpolicy.Server) string {
 	ports := w.site.Ports
 	if !w.site.isolated() && slices.ContainsFunc(w.output, func(line string) bool {
 		return strings.Contains(line, "already in use") && ports.S3 > 0 && strings.Contains(line, fmt.Sprint(ports.S3))
@@ -67,8 +67,8 @@ func (w *watch) advice(servers []reach.Server) string {
 		return "With isolation, a program cannot get more rights, as by sudo or as a snap. If it needs them, add --isolation none"
 	}
 	for _, s := range servers {
-		provided := w.fence != nil && slices.ContainsFunc(w.fence.Provides, func(p reach.Provided) bool {
-			return p.Protocol == s.Protocol && s.Protocol != reach.HTTP
+		provided := w.fence != nil && slices.ContainsFunc(w.fence.Provides, func(p netpolicy.Provided) bool {
+			return p.Protocol == s.Protocol && s.Protocol != netpolicy.HTTP
 		})
 		if advice := w.site.adviceFor(s, provided); advice != "" && !(s.Local() && w.listens[s.Port]) {
 			return fmt.Sprintf("It seems to need %s: %s", s, advice)
@@ -121,11 +121,11 @@ func (t *Program) effectAdvice() string {
 const envelope = `'{"schema":{"type":"struct","fields":[{"field":"id","type":"string"}]},"payload":{"id":"{id}"}}'`
 
 // adviceFor says how a program can get a server that it has not reached, or "".
-func (s *Start) adviceFor(server reach.Server, provided bool) string {
+func (s *Start) adviceFor(server netpolicy.Server, provided bool) string {
 	const ownDatabase = "start one for tests, put its URL into a variable of the program, and add a --sink that prints the results"
 	var text []string
 	switch flag := server.Flag(!s.isolated() && server.Local()); {
-	case provided && (s.Isolation == seal.OwnNetwork || server.Local() && (s.isolated() || flag == "")):
+	case provided && (s.Isolation == sandbox.OwnNetwork || server.Local() && (s.isolated() || flag == "")):
 		return "" // it has failed for another reason
 	case server.Protocol == "":
 		return ""
@@ -155,7 +155,7 @@ var (
 
 // unreached returns the servers that a program complains about, the last one first. A refused connection is over too
 // soon to be seen among its sockets.
-func unreached(output []string) (all []reach.Server) {
+func unreached(output []string) (all []netpolicy.Server) {
 	const enough = 20
 	for _, line := range slices.Backward(output) {
 		if len(all) >= enough || !cannotConnect.MatchString(line) {
@@ -163,7 +163,7 @@ func unreached(output []string) (all []reach.Server) {
 		}
 		for _, found := range hostAndPort.FindAllStringSubmatch(line, -1) {
 			if port, err := strconv.ParseUint(found[2], 10, 16); err == nil && !sourceFile.MatchString(found[1]) {
-				all = append(all, reach.Guess(reach.Address{Host: found[1], Port: uint16(port)}.Plain(), line))
+				all = append(all, netpolicy.Guess(netpolicy.Address{Host: found[1], Port: uint16(port)}.Plain(), line))
 			}
 		}
 	}

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/clock"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/host/reach"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/netpolicy"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/campaign"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/supervise"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/waits"
@@ -25,7 +25,7 @@ func (t *Program) prepareClock() error {
 		clock.Leave(why)
 		return clock.Unavailable(why)
 	}
-	s.Guard.Forbids = func(server reach.Server) bool {
+	s.Guard.Forbids = func(server netpolicy.Server) bool {
 		if server.OfSystem() { // it only looks up a user or a name
 			clock.Hold(time.Second)
 			return false

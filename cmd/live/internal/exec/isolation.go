@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/clock"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/host/reach"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/host/seal"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/netpolicy"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sandbox"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sockets"
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/run/program"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
@@ -35,24 +35,24 @@ func (t *Program) isolate() error {
 			return exit.Failed(fmt.Errorf("--isolation %s does not work here: %w", s.Isolation, err))
 		}
 	case inContainer.MatchString(strings.Join(t.Command, " ")) || inContainer.MatchString(t.Relay):
-		s.Isolation, why = seal.None, " (a container is no child of the test)"
+		s.Isolation, why = sandbox.None, " (a container is no child of the test)"
 	default:
 		var err error
-		if s.Isolation, err = seal.Best(s.board.Dir); err != nil {
+		if s.Isolation, err = sandbox.Best(s.board.Dir); err != nil {
 			why = " (" + err.Error() + ")"
 		}
 	}
 	s.whyIsolation = why
-	line := fmt.Sprintf(map[seal.Level]string{
-		seal.OwnNetwork: "isolation: network%s. Each run has its own, in which every host name and port leads to the test",
-		seal.Filter:     "isolation: filter%s. Each connection is checked first, but host names must resolve, and runs share ports",
-		seal.None: "warning: isolation: none%s. The program can reach every server that its settings name. It is stopped at " +
+	line := fmt.Sprintf(map[sandbox.Level]string{
+		sandbox.OwnNetwork: "isolation: network%s. Each run has its own, in which every host name and port leads to the test",
+		sandbox.Filter:     "isolation: filter%s. Each connection is checked first, but host names must resolve, and runs share ports",
+		sandbox.None: "warning: isolation: none%s. The program can reach every server that its settings name. It is stopped at " +
 			"the first foreign connection that the test can see",
 	}[s.Isolation], why)
 	s.announce = sync.OnceFunc(func() {
 		say := map[bool]func(string){true: s.warn, false: s.note}
 		say[!clock.Jumps() && !strings.HasPrefix(s.WhyRealClock, "--")](s.clockLine()) // the user knows of a flag
-		say[s.Isolation == seal.None](line)
+		say[s.Isolation == sandbox.None](line)
 		for _, choice := range s.Choices {
 			s.warn(choice)
 		}
@@ -63,9 +63,9 @@ func (t *Program) isolate() error {
 // reachedAt says where a program finds a server without a variable. usual is the port of localhost for that server.
 func (s *Start) reachedAt(usual string) string {
 	switch s.Isolation {
-	case seal.OwnNetwork:
+	case sandbox.OwnNetwork:
 		return "at any address"
-	case seal.Filter:
+	case sandbox.Filter:
 		return "at any address whose host name resolves"
 	}
 	return "at localhost:" + usual + " if nothing else listens there"
@@ -81,8 +81,8 @@ func (t *Program) Refused() error {
 
 // fence is the isolation of one run.
 type fence struct {
-	reach.Run
-	network  seal.Network
+	netpolicy.Run
+	network  sandbox.Network
 	socket   string          // of the guard
 	commands func() []string // the processes of commands outside its network
 	ends     []func()
@@ -99,12 +99,12 @@ var fences atomic.Int64
 func (s *Start) newFence(fronts []programs.Front, direct []string, watched bool) (f *fence, err error) {
 	s.announce() // not earlier, so that a mistake in the input is the only line
 	f = &fence{commands: s.commands, socket: filepath.Join(s.board.Dir, fmt.Sprintf("g%x", fences.Add(1)))}
-	f.Run = reach.Run{Guard: &s.Guard, Provides: s.provided(fronts), Direct: direct, Listens: f.listens, Retries: watched && !s.trust.Insists()}
+	f.Run = netpolicy.Run{Guard: &s.Guard, Provides: s.provided(fronts), Direct: direct, Listens: f.listens, Retries: watched && !s.trust.Insists()}
 	if watched {
 		f.Repeat = func() { f.again.Store(true) }
 	}
-	if s.Isolation == seal.OwnNetwork {
-		if f.Keeper, err = seal.Keep(s.board.Dir); err != nil {
+	if s.Isolation == sandbox.OwnNetwork {
+		if f.Keeper, err = sandbox.Keep(s.board.Dir); err != nil {
 			return f, err
 		}
 		f.network, f.ends = f.Keeper.Network, append(f.ends, f.Keeper.Close)
@@ -113,7 +113,7 @@ func (s *Start) newFence(fronts []programs.Front, direct []string, watched bool)
 	if err != nil {
 		return f, err
 	}
-	if f.ends = append(f.ends, end); s.Isolation == seal.None {
+	if f.ends = append(f.ends, end); s.Isolation == sandbox.None {
 		ctx, stop := context.WithCancel(context.Background())
 		f.ends = append(f.ends, stop)
 		go f.patrol(ctx, s, watched)
@@ -128,14 +128,14 @@ func (f *fence) close() {
 }
 
 // provided returns the servers of a run.
-func (s *Start) provided(fronts []programs.Front) []reach.Provided {
-	all := []reach.Provided{
+func (s *Start) provided(fronts []programs.Front) []netpolicy.Provided {
+	all := []netpolicy.Provided{
 		{Key: serve.Kafka, Protocol: serve.Kafka, Usual: s.Ports.Kafka}, {Key: serve.S3, Protocol: serve.S3, Usual: s.Ports.S3},
 		{Key: serve.Catalog, Protocol: serve.Catalog},
 	}
 	for _, f := range fronts {
 		usual, _ := strconv.ParseUint(f.Usual, 10, 16) // 0 for none
-		all = append(all, reach.Provided{Key: f.Key(), Protocol: f.Protocol, Hosts: f.Hosts, Usual: uint16(usual)})
+		all = append(all, netpolicy.Provided{Key: f.Key(), Protocol: f.Protocol, Hosts: f.Hosts, Usual: uint16(usual)})
 	}
 	return all
 }
@@ -176,8 +176,8 @@ func (f *fence) processes() (all []string) {
 	return all
 }
 
-// listens is Listens of a [reach.Run]. In its own network, each listener is one of the run.
-func (f *fence) listens(a reach.Address) bool {
+// listens is Listens of a [netpolicy.Run]. In its own network, each listener is one of the run.
+func (f *fence) listens(a netpolicy.Address) bool {
 	network := os.Getpid()
 	if f.Keeper != nil {
 		network = f.Keeper.Pid
@@ -199,8 +199,8 @@ func (f *fence) patrol(ctx context.Context, s *Start, watched bool) {
 		for _, pid := range f.pids() {
 			for _, server := range sockets.Below(pid).Dials {
 				// An unknown port at which nothing listens was one of a process that has ended.
-				to := reach.At(server)
-				gone := to.Local() && reach.Guess(to, "").Protocol == "" && len(sockets.AtPort(os.Getpid(), to.Port)) == 0
+				to := netpolicy.At(server)
+				gone := to.Local() && netpolicy.Guess(to, "").Protocol == "" && len(sockets.AtPort(os.Getpid(), to.Port)) == 0
 				if !gone && !(server.Addr().IsLoopback() && s.board.Has(programs.Port(to.Port))) {
 					f.Saw(to)
 				}

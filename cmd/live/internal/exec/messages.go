@@ -7,8 +7,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/host/reach"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/host/seal"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/netpolicy"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sandbox"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/trust"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/proc"
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/run/program"
@@ -36,7 +36,7 @@ type instruction struct {
 // setup is what a worker cannot read from its command line.
 type setup struct {
 	Servers   []json.RawMessage
-	Isolation seal.Level
+	Isolation sandbox.Level
 	Trust     trust.Folder
 	NoTLS     bool
 	Withheld  []string
@@ -119,7 +119,7 @@ type notes struct {
 	Sets    [][]string
 	Flags   []bool
 	Late    time.Duration
-	Guard   reach.Known
+	Guard   netpolicy.Known
 	Secrets []secret.Value
 }
 

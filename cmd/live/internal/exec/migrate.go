@@ -15,7 +15,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/clock"
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/run/program"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/run/remains"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/serverdata"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/worlds"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/servers"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
@@ -113,7 +113,7 @@ func (t *Program) migrate(ctx context.Context, m Member) error {
 	}
 	defer shell.Close()
 	w := sim.World{First: t.baseline().Stores}
-	stores, err := remains.Open(w, names.ID, own.Target)
+	stores, err := serverdata.Open(w, names.ID, own.Target)
 	if err != nil {
 		return err
 	}
@@ -121,7 +121,9 @@ func (t *Program) migrate(ctx context.Context, m Member) error {
 	if err := cmp.Or(stores.CreateTopics(ctx), stores.Fill(ctx, all.Savers())); err != nil {
 		return err
 	}
-	contents := func() (*engine.First, error) { return remains.Keep(ctx, w, names.ID, own.Target, all.Savers(), true) }
+	contents := func() (*engine.First, error) {
+		return serverdata.Keep(ctx, w, names.ID, own.Target, all.Savers(), true)
+	}
 	if err := t.keepMigration(ctx, shell, &connected, contents); err != nil {
 		return err
 	}

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/host/seal"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sandbox"
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/run/program"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/engine"
@@ -25,7 +25,7 @@ const firstRandom = 32768
 // sharesPorts reports whether the runs of a program would need the same port.
 func (t *Program) sharesPorts() bool {
 	fixed := t.baseline().Port != "" || slices.ContainsFunc(t.Members, func(m Member) bool { return m.Port != "" })
-	return fixed && t.Start.Isolation != seal.OwnNetwork || t.Start.untraced()
+	return fixed && t.Start.Isolation != sandbox.OwnNetwork || t.Start.untraced()
 }
 
 // ownPorts are those at which a program listens, although $PORT says otherwise.

@@ -5,7 +5,7 @@ import (
 	"os"
 	"slices"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/host/seal"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sandbox"
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/run/program"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/servers"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/servers/web"
@@ -31,7 +31,7 @@ func (t *Program) AddWeb(services []web.Service) {
 
 // besideProxy returns the hosts for which a program must not use that proxy. In its own network, it needs none.
 func (s *Start) besideProxy() (hosts []string) {
-	if s.Isolation == seal.OwnNetwork {
+	if s.Isolation == sandbox.OwnNetwork {
 		return []string{"*"}
 	}
 	beside := s.Guard.Allow

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/host/seal"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sandbox"
 	"github.com/hopcheck/hopcheck/sim/support/lazy"
 )
 
@@ -33,7 +33,7 @@ func (w *watch) takenPortAdvice() string {
 	case len(w.config.Members) > 1:
 		return fmt.Sprintf("The port of %s is in use. Unlike containers, the programs of a test share their ports, so another one may have it. "+
 			"Give each its own port in its `command` or `env`, or let it listen at $PORT", w.toBlame())
-	case w.site.Isolation != seal.OwnNetwork:
+	case w.site.Isolation != sandbox.OwnNetwork:
 		return "Its port is in use on this machine, perhaps by another copy of it. Stop that, or give the program another port"
 	}
 	return "Its port is in use, by its relay or by a server of the test. Give the program another port, or move that server, as by --s3-port"

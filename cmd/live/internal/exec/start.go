@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/disk"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/host/reach"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/host/seal"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/netpolicy"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sandbox"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sockets"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/switchboard"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/trust"
@@ -28,8 +28,8 @@ type Start struct {
 	Ports   programs.Ports
 	CAFile  string // where the program looks for the CA, "" if it asks its environment
 	// Isolation is "" for the best one, until Open. The user sets Allow and Refuse of Guard.
-	Isolation seal.Level
-	Guard     reach.Guard
+	Isolation sandbox.Level
+	Guard     netpolicy.Guard
 	// WhyRealClock is "" if the clock jumps.
 	WhyRealClock string
 	// Choices say what else the test has chosen for the user. They are printed before the first run.
@@ -54,7 +54,7 @@ type Start struct {
 	emptyState     []string
 
 	mu     sync.Mutex
-	parent *seal.Keeper // see parentOfCommands
+	parent *sandbox.Keeper // see parentOfCommands
 }
 
 // Open prepares the runs of a program. warn gets what the user must know before the end, and note what is only for
@@ -65,7 +65,7 @@ func (t *Program) Open(warn, note func(text string), stop context.CancelFunc) (e
 	if end, err = s.open(); err != nil {
 		return nil, err
 	}
-	if err = t.isolate(); err == nil && t.Port != "" && s.Isolation != seal.OwnNetwork {
+	if err = t.isolate(); err == nil && t.Port != "" && s.Isolation != sandbox.OwnNetwork {
 		err = exit.Failed(programs.AwaitFree("", t.Port))
 	}
 	if err == nil {
@@ -89,11 +89,11 @@ func (t *Program) Open(warn, note func(text string), stop context.CancelFunc) (e
 func (t *Program) reportTo(warn, note func(text string), stop func()) {
 	s := &t.Start
 	s.warn, s.Guard.Say, s.Guard.Stop, s.Guard.OwnDatabase = warn, warn, stop, t.Sink != "" || t.Reset != ""
-	s.Guard.Dial, s.note, t.shared.board.Say, t.shared.board.Note = reach.Dial, note, warn, note
+	s.Guard.Dial, s.note, t.shared.board.Say, t.shared.board.Note = netpolicy.Dial, note, warn, note
 }
 
 // isolated reports whether each connection of the program is decided before it is made.
-func (s *Start) isolated() bool { return s.Isolation != seal.None }
+func (s *Start) isolated() bool { return s.Isolation != sandbox.None }
 
 func (s *Start) open() (end func(), err error) {
 	if s.Timeout <= 0 {
@@ -125,11 +125,11 @@ func (s *Start) close() {
 
 // parentOfCommands returns the process that starts commands such as --sink outside the network of a run. It ends all
 // their children with the test. Most tests need none.
-func (s *Start) parentOfCommands() (_ *seal.Keeper, err error) {
+func (s *Start) parentOfCommands() (_ *sandbox.Keeper, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.parent == nil {
-		s.parent, err = seal.KeepPrograms(s.board.Dir)
+		s.parent, err = sandbox.KeepPrograms(s.board.Dir)
 	}
 	return s.parent, err
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/cache"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/clock"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/disk"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/host/seal"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sandbox"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
@@ -37,8 +37,8 @@ func (t *Program) openState() error {
 	switch {
 	case t.State == nil && slices.Contains(t.Hop.With, sim.Wipe):
 		return exit.Wrong("--with %s empties the folders of --state: name one, as in --state ./state", sim.Wipe)
-	case t.State != nil && s.Isolation != seal.OwnNetwork:
-		return exit.Wrong("--state needs the isolation %s, and this test has %s. Let the program %s", seal.OwnNetwork, s.Isolation, ownFolder)
+	case t.State != nil && s.Isolation != sandbox.OwnNetwork:
+		return exit.Wrong("--state needs the isolation %s, and this test has %s. Let the program %s", sandbox.OwnNetwork, s.Isolation, ownFolder)
 	}
 	own := []string{t.Out, s.board.Dir, string(s.trust)}
 	if err := t.openVolumes(append(t.dirs(), own...)); err != nil {
@@ -77,7 +77,7 @@ func (t *Program) leak() string {
 		return ""
 	}
 	cure := "Let the program " + ownFolder + ", or remove it before each run by --reset"
-	if l.Folders != nil && t.Start.Isolation == seal.OwnNetwork {
+	if l.Folders != nil && t.Start.Isolation == sandbox.OwnNetwork {
 		cure = "To give each run and each replica its own empty folder there, add --state " + strings.Join(l.Folders, " --state ")
 	}
 	return fmt.Sprintf("the program's state on disk passes from run to run: one run changed %s, and a later one read it. Each run has new "+

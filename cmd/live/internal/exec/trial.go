@@ -11,8 +11,8 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/config/missing"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/config/options"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/clock"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/host/reach"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/host/seal"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/netpolicy"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sandbox"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/waits"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/servers/web"
 	"github.com/hopcheck/hopcheck/model"
@@ -66,7 +66,7 @@ func (t *Program) lastErrors() string {
 // standIn gives the program the values of some lines, and reports whether it has got any. That needs a program that reaches nothing
 // outside the test: a made-up name must meet no real server.
 func (t *Program) standIn(lines []missing.Line) (some bool) {
-	if t.Start.Isolation != seal.OwnNetwork || len(t.Start.Guard.Allow) > 0 || t.Start.Guard.OwnDatabase || t.Brokers != nil ||
+	if t.Start.Isolation != sandbox.OwnNetwork || len(t.Start.Guard.Allow) > 0 || t.Start.Guard.OwnDatabase || t.Brokers != nil ||
 		len(t.Start.Guard.Outside()) > 0 {
 		return false
 	}
@@ -120,7 +120,7 @@ func (t *Program) seenMissing(err error) []missing.Line {
 		s.Program, s.Reads = a.toBlame(), a.seen.starts[a.toBlame()] != nil && a.seen.starts[a.toBlame()].Reads
 	}
 	for _, server := range slices.Concat(t.Start.Guard.Refused(), t.Start.Guard.Missed()) {
-		provided := server.Protocol != reach.HTTP && a.fence != nil && slices.ContainsFunc(a.fence.Provides, func(p reach.Provided) bool { return p.Protocol == server.Protocol })
+		provided := server.Protocol != netpolicy.HTTP && a.fence != nil && slices.ContainsFunc(a.fence.Provides, func(p netpolicy.Provided) bool { return p.Protocol == server.Protocol })
 		if flag := server.Flag(false); flag != "" && !provided && !(server.Local() && a.watch.listens[server.Port]) {
 			s.Servers = append(s.Servers, flag)
 		}

@@ -7,7 +7,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/disk"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/place"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/host/seal"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sandbox"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 )
 
@@ -37,8 +37,8 @@ func (t *Program) openVolumes(needed []string) error {
 	}
 	for _, path := range t.Protected {
 		more, err := disk.Prepare(s.volumes, []string{path}, needed)
-		if s.Isolation != seal.OwnNetwork {
-			err = fmt.Errorf("`state` needs the isolation %s", seal.OwnNetwork)
+		if s.Isolation != sandbox.OwnNetwork {
+			err = fmt.Errorf("`state` needs the isolation %s", sandbox.OwnNetwork)
 		}
 		if err != nil {
 			s.warn(fmt.Sprintf("warning: the program can change your files in %s: %v", path, err))

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/host/reach"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/netpolicy"
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/run/program"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/sim/serve"
@@ -68,7 +68,7 @@ func Kinds() (all []Kind) {
 
 // Flag returns the name of its flag, such as "postgres", or "".
 func (k Kind) Flag() string {
-	flag, _, _ := strings.Cut(reach.Named(k.Protocol).Flag, " ")
+	flag, _, _ := strings.Cut(netpolicy.Named(k.Protocol).Flag, " ")
 	return strings.TrimPrefix(flag, "--")
 }
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/pgrun"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/host/reach"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/netpolicy"
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/run/program"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/rows"
@@ -56,9 +56,9 @@ func (s Served) allTables(ctx context.Context, wanted func(string) bool) ([]rule
 
 // Member lets the programs of a pipeline call one of them by HTTP, at its name or at localhost.
 func Member(m programs.Member) Server {
-	address, _ := reach.Parse(m.Name + ":" + m.Port) // both are checked
+	address, _ := netpolicy.Parse(m.Name + ":" + m.Port) // both are checked
 	front := programs.Front{
-		Protocol: reach.HTTP, Name: m.Name + ":" + m.Port, Member: m.Name, Server: m.Port, Hosts: []reach.Address{address},
+		Protocol: netpolicy.HTTP, Name: m.Name + ":" + m.Port, Member: m.Name, Server: m.Port, Hosts: []netpolicy.Address{address},
 		Match: `http://(` + login + `)(?:localhost|127\.0\.0\.1|` + m.Name + `):` + m.Port + `\b`, With: "http://${1}{address}",
 	}
 	return func(context.Context, Run) (Served, error) { return Served{Fronts: []programs.Front{front}}, nil }

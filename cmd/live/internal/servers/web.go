@@ -12,7 +12,7 @@ import (
 	"strings"
 	"sync/atomic"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/host/reach"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/netpolicy"
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/run/program"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/servers/web"
 	"github.com/hopcheck/hopcheck/model"
@@ -22,7 +22,7 @@ import (
 
 // Web says how a program gets its web services.
 type Web struct {
-	Guard *reach.Guard
+	Guard *netpolicy.Guard
 	// Printed says that --sink prints what the requests to the user's mocks have stored.
 	Printed bool
 	// BesideProxy returns the hosts for which the program must not use the proxy of the test. Each run calls it.
@@ -88,24 +88,24 @@ func (t Web) announced(s web.Service) http.Handler {
 	})
 }
 
-func mockOf(s web.Service) reach.Address {
-	a, _ := reach.Parse(s.Mock.Scheme + "://" + s.Mock.Host) // it was read as a URL
+func mockOf(s web.Service) netpolicy.Address {
+	a, _ := netpolicy.Parse(s.Mock.Scheme + "://" + s.Mock.Host) // it was read as a URL
 	return a
 }
 
 // addressesOf returns those at which the program would find a service without the test.
-func addressesOf(s web.Service) []reach.Address {
+func addressesOf(s web.Service) []netpolicy.Address {
 	host, _, _ := strings.Cut(cmp.Or(os.Getenv(s.Variable), s.Name()), "?")
 	if !strings.Contains(host, "://") {
 		host, _, _ = strings.Cut(host, "/")
 	}
-	switch a, err := reach.Parse(host); {
+	switch a, err := netpolicy.Parse(host); {
 	case err != nil || s.Variable != "" && os.Getenv(s.Variable) == "":
 		return nil
 	case a.Port == 0:
-		return []reach.Address{{Host: a.Host, Port: 80}, {Host: a.Host, Port: 443}}
+		return []netpolicy.Address{{Host: a.Host, Port: 80}, {Host: a.Host, Port: 443}}
 	default:
-		return []reach.Address{a}
+		return []netpolicy.Address{a}
 	}
 }
 
@@ -114,7 +114,7 @@ const login = `(?:[^/@\s]*@)?`
 
 // webFront says how the program finds a service. A URL keeps its login and its path.
 func webFront(s web.Service) programs.Front {
-	f := programs.Front{Protocol: reach.HTTP, Name: s.Name()}
+	f := programs.Front{Protocol: netpolicy.HTTP, Name: s.Name()}
 	if s.Mock == nil || s.Variable == "" || !strings.Contains(os.Getenv(s.Variable), s.Mock.Host) { // else the mock is at that address
 		f.Hosts = addressesOf(s)
 	}

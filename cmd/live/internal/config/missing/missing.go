@@ -13,7 +13,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/config/options"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/config/survey/repo"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/config/projectscan/repo"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/support/fit"
 	"github.com/hopcheck/hopcheck/sim/support/lazy"

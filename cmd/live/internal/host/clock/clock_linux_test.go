@@ -19,7 +19,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/host/seal/sealtest"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sandbox/sealtest"
 )
 
 // jumpsDuring prints whether the clock jumps while a function runs.

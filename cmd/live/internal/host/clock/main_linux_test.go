@@ -10,7 +10,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/host/seal/sealtest"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sandbox/sealtest"
 )
 
 // roles are programs that this binary can be. Its first argument names one.

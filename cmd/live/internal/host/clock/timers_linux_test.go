@@ -17,8 +17,8 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/hopcheck/hopcheck/cmd/internal/effort"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/host/seal"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/host/seal/sealtest"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sandbox"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sandbox/sealtest"
 )
 
 func init() { roles["isolated"] = isolated }
@@ -30,24 +30,24 @@ func init() { roles["isolated"] = isolated }
 func isolated(args []string) {
 	Start()
 	time.Sleep(30 * time.Second) // the kernel's clock is behind from the start
-	var network seal.Network
-	if err := seal.Level(args[0]).Try("."); err != nil {
+	var network sandbox.Network
+	if err := sandbox.Level(args[0]).Try("."); err != nil {
 		fmt.Println("skip:", err)
 		return
 	}
-	if seal.Level(args[0]) == seal.OwnNetwork {
-		keeper := must(seal.Keep("."))
+	if sandbox.Level(args[0]) == sandbox.OwnNetwork {
+		keeper := must(sandbox.Keep("."))
 		defer keeper.Close()
 		network = keeper.Network
 	}
 	first := time.Now().Add(time.Minute)
-	p := must(network.Start(seal.Command{
+	p := must(network.Start(sandbox.Command{
 		Args: append(args[1:], fmt.Sprint(first.UnixMilli())), Env: os.Environ(), Stdout: os.Stdout, Stderr: os.Stderr,
-	}, func(seal.Destination) seal.Answer {
+	}, func(sandbox.Destination) sandbox.Answer {
 		if args[2] == "kernel" { // it connects to its own listeners
-			return seal.Answer{}
+			return sandbox.Answer{}
 		}
-		return seal.Answer{Errno: unix.ECONNREFUSED}
+		return sandbox.Answer{Errno: unix.ECONNREFUSED}
 	}))
 	time.Sleep(time.Until(first) - 2*time.Second)
 	began := Real()

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/place"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/host/seal"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sandbox"
 )
 
 // Volumes are the folders of --state in one run. Each replica sees a folder of its own at each path. That folder begins
@@ -27,7 +27,7 @@ type Volumes struct {
 func (v Volumes) of(replica string) string { return filepath.Join(v.Dir, replica) }
 
 // Mounts creates the folders of a replica, such as "program/0", unless they exist.
-func (v Volumes) Mounts(replica string) (all []seal.Mount, err error) {
+func (v Volumes) Mounts(replica string) (all []sandbox.Mount, err error) {
 	for i, path := range v.Paths {
 		own := filepath.Join(v.of(replica), strconv.Itoa(i)+"-"+filepath.Base(path))
 		if _, err = os.Stat(own); err != nil {
@@ -37,7 +37,7 @@ func (v Volumes) Mounts(replica string) (all []seal.Mount, err error) {
 		if err != nil {
 			return nil, fmt.Errorf("making a folder for --state: %w", err)
 		}
-		all = append(all, seal.Mount{From: own, At: path})
+		all = append(all, sandbox.Mount{From: own, At: path})
 	}
 	return all, nil
 }

@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/run/remains"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/serverdata"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/engine"
 )
@@ -15,7 +15,7 @@ func (r *Run) Kept(ctx context.Context) (*engine.First, error) {
 	if !slices.ContainsFunc(r.History.Events(), changesDatabase) {
 		return r.World.First, nil
 	}
-	return remains.Keep(ctx, r.World, r.ID, r.Target, r.Savers, false)
+	return serverdata.Keep(ctx, r.World, r.ID, r.Target, r.Savers, false)
 }
 
 // changesDatabase reports whether an event may have changed a table, a collection or their schema.

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/run/remains"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/serverdata"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/supervise"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/model"
@@ -167,7 +167,7 @@ func (r *Run) Clean() {
 	if !r.Begun() {
 		return
 	}
-	if _, err := remains.Remove(context.Background(), r.ID, r.Target); err != nil {
+	if _, err := serverdata.Remove(context.Background(), r.ID, r.Target); err != nil {
 		fmt.Fprintf(os.Stderr, "live: run %s has left topics or groups, which `live clean --all` removes: %v\n", r.ID, err)
 	}
 }

@@ -14,7 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/target"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/run/remains"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/serverdata"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/worlds"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/runtimes/backtrace"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/runtimes/printed"
@@ -170,7 +170,7 @@ func (l *link) servers(env *sim.Env, at target.Target, w sim.World, names worlds
 		return err
 	}
 	env.Objects = tap.NewObjects(l.life, store, names.Describe(w))
-	if tables, err := remains.Tables(w, names.ID, at); err != nil {
+	if tables, err := serverdata.Tables(w, names.ID, at); err != nil {
 		return err
 	} else if tables != nil {
 		env.Outside = tables

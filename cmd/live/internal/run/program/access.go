@@ -9,8 +9,8 @@ import (
 	"sync"
 	"syscall"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/host/reach"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/host/seal"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/netpolicy"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sandbox"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/serve"
@@ -21,7 +21,7 @@ import (
 type access struct {
 	Command
 	env    sim.Env
-	router *reach.Router
+	router *netpolicy.Router
 	shell  bool
 	// onlyReads keeps it from creating topics by asking for them.
 	onlyReads bool
@@ -33,7 +33,7 @@ type access struct {
 
 // newAccess returns one without listeners. shell says that it is for a [Shell].
 func (c Command) newAccess(env sim.Env, shell bool) *access {
-	return &access{Command: c, env: env, shell: shell, router: &reach.Router{
+	return &access{Command: c, env: env, shell: shell, router: &netpolicy.Router{
 		Guard: c.Guard, Network: c.Network, Command: shell, Servers: make(map[string]func(net.Conn)),
 		TLS: c.Trust.Server,
 		Distrusts: func(key string) {
@@ -93,21 +93,21 @@ func (a *access) keep(l net.Listener) {
 }
 
 // start starts a program in the process group of this process. It follows open.
-func (a *access) start(c seal.Command) (_ *seal.Process, err error) {
+func (a *access) start(c sandbox.Command) (_ *sandbox.Process, err error) {
 	if a.Volumes.Paths != nil && a.Network != "" { // a command with sudo runs outside
 		if c.Mounts, err = a.Volumes.Mounts(a.replica()); err != nil {
 			return nil, err
 		}
 	}
-	if c.Group = syscall.Getpgrp(); a.Isolation == "" || a.Isolation == seal.None {
+	if c.Group = syscall.Getpgrp(); a.Isolation == "" || a.Isolation == sandbox.None {
 		return a.Network.Start(c, nil)
 	}
-	return a.Network.Start(c, func(to seal.Destination) seal.Answer {
+	return a.Network.Start(c, func(to sandbox.Destination) sandbox.Answer {
 		if a.closed(to.IP.String()) {
-			return seal.Answer{Errno: syscall.ECONNREFUSED}
+			return sandbox.Answer{Errno: syscall.ECONNREFUSED}
 		}
 		if a.listensAt(to.IP) {
-			return seal.Answer{}
+			return sandbox.Answer{}
 		}
 		return a.router.Admit(to)
 	})

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/host/reach"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/netpolicy"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/serve"
 )
@@ -28,7 +28,7 @@ func (a *access) obey(ctx context.Context) {
 			if i := slices.IndexFunc(a.Fronts, func(f Front) bool { return f.Key() == key && f.Of != "" }); i >= 0 {
 				key = a.Fronts[i].Of + " " + key
 			}
-			return refuses(strings.TrimPrefix(key, reach.HTTP+" "))
+			return refuses(strings.TrimPrefix(key, netpolicy.HTTP+" "))
 		}
 	}
 }

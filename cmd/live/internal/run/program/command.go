@@ -11,7 +11,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/target"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/disk"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/host/seal"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sandbox"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/trust"
 	"github.com/hopcheck/hopcheck/sim"
 )
@@ -35,9 +35,9 @@ type Command struct {
 	Board string `json:"board,omitempty"`
 	Ports Ports  `json:"ports,omitzero"`
 	// Isolation says how its connections are decided, by the guard at the socket Guard. Without these, they are not.
-	Isolation seal.Level   `json:"isolation,omitempty"`
-	Guard     string       `json:"guard,omitempty"`
-	Network   seal.Network `json:"network,omitempty"`
+	Isolation sandbox.Level   `json:"isolation,omitempty"`
+	Guard     string          `json:"guard,omitempty"`
+	Network   sandbox.Network `json:"network,omitempty"`
 	// NoProxy are hosts, or "*", that it must not reach through the proxy of a front.
 	NoProxy []string `json:"no_proxy,omitempty"`
 	// Trust has the CA of its servers. NoTLS asks it to use no TLS for Kafka.
@@ -111,10 +111,10 @@ func (c Command) run(ctx context.Context) error {
 	if own, err = c.withJava(slices.Concat(own, c.clock(), c.lifetimes(), port), env.Incarnation.Replica); err != nil || ctx.Err() != nil {
 		return err
 	}
-	if c.Isolation == seal.Filter { // some systems let a process read only the memory of its descendants
-		seal.AdoptOrphans()
+	if c.Isolation == sandbox.Filter { // some systems let a process read only the memory of its descendants
+		sandbox.AdoptOrphans()
 	}
-	p, err := a.start(seal.Command{
+	p, err := a.start(sandbox.Command{
 		Args: args, Env: own, Dir: c.Dir, Creates: c.Created.Writer(),
 		Stdout: os.Stderr, Stderr: os.Stderr, // the log of this process
 	})
@@ -144,6 +144,6 @@ func (c Command) lifetimes() []string {
 // terminate sends SIGTERM to the program and to what it has started, because a start script may not pass it on. They
 // are in the process group that this process leads. This process has got the signal already.
 func terminate() {
-	seal.AdoptOrphans()
+	sandbox.AdoptOrphans()
 	_ = syscall.Kill(-os.Getpid(), syscall.SIGTERM) // to its own group: it cannot fail
 }

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/host/reach"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/netpolicy"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sockets"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/runtimes/redirect"
 	"github.com/hopcheck/hopcheck/sim"
@@ -39,7 +39,7 @@ type Front struct {
 	// Usual is a port that programs have in their source. Without isolation, the switchboard listens there if it is free.
 	Usual string `json:"usual,omitempty"`
 	// Hosts are the addresses for which a web service stands. Only the guard needs them.
-	Hosts []reach.Address `json:"-"`
+	Hosts []netpolicy.Address `json:"-"`
 	// Replicates lets the program use logical replication of PostgreSQL.
 	Replicates bool `json:"replicates,omitempty"`
 	// Registry is set if the server is a schema registry.
@@ -61,17 +61,17 @@ type Proxy struct {
 
 // Proxies are by protocol. Package servers adds those of its kinds.
 var Proxies = map[string]Proxy{
-	reach.HTTP: {Serve: func(_ Front, l serve.Link) { serve.HTTP(l.Decrypted()) }},
-	WebProxy:   {Serve: func(_ Front, l serve.Link) { serve.HTTPProxy(l) }},
+	netpolicy.HTTP: {Serve: func(_ Front, l serve.Link) { serve.HTTP(l.Decrypted()) }},
+	WebProxy:       {Serve: func(_ Front, l serve.Link) { serve.HTTPProxy(l) }},
 }
 
 // DistrustedFront names the report that a program has refused the certificate of a [Front].
 const DistrustedFront = "distrusted-front"
 
-// Key is its name for a [reach.Router].
+// Key is its name for a [netpolicy.Router].
 func (f Front) Key() string {
-	if f.Protocol == reach.HTTP {
-		return reach.HTTP + " " + f.Name
+	if f.Protocol == netpolicy.HTTP {
+		return netpolicy.HTTP + " " + f.Name
 	}
 	return f.Protocol
 }

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/host/reach"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/netpolicy"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sockets"
 	"github.com/hopcheck/hopcheck/sim/serve"
 )
@@ -24,11 +24,11 @@ var (
 // through the tap. So the program can be killed between two statements. It returns the texts with our ports.
 func (a *access) relay(texts []string) (changed []string, err error) {
 	changed = withPorts(texts, func(port string) string {
-		server, failed := reach.Parse("127.0.0.1:" + port)
+		server, failed := netpolicy.Parse("127.0.0.1:" + port)
 		if failed != nil { // the program's own client will say that it is no port
 			return port
 		}
-		if usual := reach.Guess(server, "").Protocol; Proxies[usual].Redirect != nil &&
+		if usual := netpolicy.Guess(server, "").Protocol; Proxies[usual].Redirect != nil &&
 			slices.ContainsFunc(a.Fronts, func(f Front) bool { return f.Protocol == usual }) {
 			return port // the test's own database replaces it
 		}
@@ -44,7 +44,7 @@ func (a *access) relay(texts []string) (changed []string, err error) {
 }
 
 // relayOne serves one connection to such a database.
-func (a *access) relayOne(program net.Conn, to reach.Address) {
+func (a *access) relayOne(program net.Conn, to netpolicy.Address) {
 	pass := func(program, server net.Conn) {
 		link := a.link(to.String())
 		link.Program, link.Dial = program, func() (net.Conn, error) { return server, nil }
@@ -65,7 +65,7 @@ func withPorts(texts []string, replace func(port string) string) (changed []stri
 		}
 		changed = append(changed, localURL.ReplaceAllStringFunc(text, func(url string) string {
 			found, at := localURL.FindStringSubmatch(url), localURL.FindStringSubmatchIndex(url)
-			usual := Port(reach.DatabasePort(cmp.Or(found[1], "mysql")))
+			usual := Port(netpolicy.DatabasePort(cmp.Or(found[1], "mysql")))
 			if usual == "" {
 				return url
 			}

@@ -10,7 +10,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/host/seal"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sandbox"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/request"
 )
@@ -74,7 +74,7 @@ func (c Command) sendRequests(ctx context.Context) (variables []string, err erro
 	return variables, nil
 }
 
-func dialLocal(in seal.Network, port string) (net.Conn, error) {
+func dialLocal(in sandbox.Network, port string) (net.Conn, error) {
 	for _, host := range []string{"127.0.0.1", "::1"} {
 		if conn, err := in.Dial(net.JoinHostPort(host, port)); err == nil {
 			return conn, nil
@@ -85,7 +85,7 @@ func dialLocal(in seal.Network, port string) (net.Conn, error) {
 
 // freePort returns a port that stays free until the program listens: the system gives out only higher ones, and other
 // lives begin their search elsewhere.
-func freePort(in seal.Network) string {
+func freePort(in sandbox.Network) string {
 	const first, ports = 10_000, 20_000
 	for n := os.Getpid(); ; n++ {
 		if port := strconv.Itoa(first + n%ports); free(in, port) {
@@ -94,7 +94,7 @@ func freePort(in seal.Network) string {
 	}
 }
 
-func free(in seal.Network, port string) bool {
+func free(in sandbox.Network, port string) bool {
 	for _, host := range []string{"127.0.0.1", "::1", ""} {
 		l, err := in.Listen(net.JoinHostPort(host, port))
 		if errors.Is(err, syscall.EADDRINUSE) || errors.Is(err, syscall.EACCES) {
@@ -109,7 +109,7 @@ func free(in seal.Network, port string) bool {
 
 // AwaitFree returns an error if another server listens at a port, because it would get the program's requests. It gives
 // a killed process a moment to end.
-func AwaitFree(in seal.Network, port string) error {
+func AwaitFree(in sandbox.Network, port string) error {
 	for until := time.Now().Add(2 * time.Second); !free(in, port); time.Sleep(20 * time.Millisecond) {
 		if time.Now().After(until) {
 			return fmt.Errorf("port %s is in use or not allowed: the program must listen there, and no other server", port)

@@ -7,7 +7,7 @@ import (
 	"os"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/target"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/host/seal"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sandbox"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/s3"
 )
@@ -23,7 +23,7 @@ type Servers struct {
 
 // NewServers starts the servers for so many replicas of a program in a network. If brokers is not nil, the run uses
 // these.
-func NewServers(in seal.Network, replicas int, brokers *target.Target) (*Servers, error) {
+func NewServers(in sandbox.Network, replicas int, brokers *target.Target) (*Servers, error) {
 	s := new(Servers)
 	for range 2 * replicas {
 		l, err := in.Listen(anyPort)

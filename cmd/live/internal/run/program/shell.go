@@ -15,7 +15,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/host/seal"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sandbox"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sockets"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
@@ -29,7 +29,7 @@ type Shell struct {
 	*access
 	args, variables []string
 	started         func(pid int)
-	parent          *seal.Keeper
+	parent          *sandbox.Keeper
 }
 
 // changesUser fits a command that cannot work under a filter, because it needs a program with the setuid bit.
@@ -43,7 +43,7 @@ type ShellConfig struct {
 	// Unisolated gets the word, such as sudo, for which it runs without isolation.
 	Unisolated func(who, word string)
 	// Parent returns the keeper that ends its children, if it runs in the network of this machine.
-	Parent func() (*seal.Keeper, error)
+	Parent func() (*sandbox.Keeper, error)
 	// Topics and Objects are the prefixes of the run.
 	Topics, Objects string
 	// Env are further variables. So are Own, whose addresses are changed like those of the program.
@@ -79,9 +79,9 @@ func (c Command) Shell(with ShellConfig) (_ *Shell, err error) {
 	for i, f := range c.Fronts {
 		c.Fronts[i].Server = cmp.Or(f.Unwatched, f.Server)
 	}
-	if found := changesUser.FindStringSubmatch(with.Command); found != nil && !with.Confined && c.Isolation != seal.None {
+	if found := changesUser.FindStringSubmatch(with.Command); found != nil && !with.Confined && c.Isolation != sandbox.None {
 		with.Unisolated(with.Who, found[2])
-		c.Isolation, c.Network = seal.None, ""
+		c.Isolation, c.Network = sandbox.None, ""
 	}
 	s := &Shell{access: c.newAccess(env, true), started: with.Started}
 	s.onlyReads, s.router.Command, s.router.Who = !with.Writes, !with.Confined, with.Who
@@ -95,7 +95,7 @@ func (c Command) Shell(with ShellConfig) (_ *Shell, err error) {
 		s.Close()
 		return nil, err
 	}
-	if c.Isolation != seal.None && !with.Confined { // the guard decides about the addresses in the command, and knows what the user allows
+	if c.Isolation != sandbox.None && !with.Confined { // the guard decides about the addresses in the command, and knows what the user allows
 		s.args = written
 	}
 	s.variables = append(s.variables, with.Env...)
@@ -131,7 +131,7 @@ func (s *Shell) Exit(ctx context.Context, input []byte) (rule.Exit, error) {
 		_ = ours.Close()
 	}()
 	printed, complaint, err := s.run(ctx, theirs)
-	status, exited := seal.Status(err)
+	status, exited := sandbox.Status(err)
 	if !exited {
 		return rule.Exit{}, failedCommand(ctx, err, complaint)
 	}
@@ -146,13 +146,13 @@ func (s *Shell) run(ctx context.Context, stdin *os.File) (printed, complaint []b
 	out, outErr := newOutput()
 	said, saidErr := newOutput()
 	err = cmp.Or(outErr, saidErr, ctx.Err())
-	var p *seal.Process
+	var p *sandbox.Process
 	if err == nil {
-		p, err = s.start(seal.Command{Args: s.args, Env: s.variables, Dir: s.Dir, Stdin: stdin, Stdout: out.theirs, Stderr: said.theirs, Parent: s.parent})
+		p, err = s.start(sandbox.Command{Args: s.args, Env: s.variables, Dir: s.Dir, Stdin: stdin, Stdout: out.theirs, Stderr: said.theirs, Parent: s.parent})
 	}
 	if err == nil {
 		defer p.Close()
-		if s.started != nil && s.Isolation == seal.None { // as for a life, the sockets of the parent are those of the fronts
+		if s.started != nil && s.Isolation == sandbox.None { // as for a life, the sockets of the parent are those of the fronts
 			s.started(os.Getpid())
 		} else if s.started != nil {
 			s.started(p.Pid)

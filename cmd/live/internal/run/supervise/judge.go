@@ -10,7 +10,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/local"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/target"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/proc"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/run/remains"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/serverdata"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
@@ -88,7 +88,7 @@ func Judge(ctx context.Context, events *Events, w sim.World, servers target.Targ
 func History(ctx context.Context, events *Events, id string, w sim.World, servers target.Target, audit Audit) (*model.History, error) {
 	ctx, cancel := context.WithTimeout(ctx, auditIn)
 	defer cancel()
-	reader, err := remains.Open(w, id, servers)
+	reader, err := serverdata.Open(w, id, servers)
 	if err != nil {
 		return nil, err
 	}

@@ -11,7 +11,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/clock"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/proc"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/run/remains"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/serverdata"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/engine"
@@ -26,7 +26,7 @@ type look struct {
 	began   time.Duration
 	events  *follower
 	view    *model.View
-	reader  *remains.Reader
+	reader  *serverdata.Reader
 	asked   time.Time       // the servers, the last time
 	doubted map[string]bool // keys of objects whose last write has an unknown outcome
 	last    int64           // Seq of the last event in the view

@@ -16,7 +16,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/local"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/clock"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/proc"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/run/remains"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/serverdata"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/worlds"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
@@ -122,7 +122,7 @@ func (r *run) nextLook() time.Duration {
 type run struct {
 	Options
 	ctx      context.Context // ends early when the run is interrupted
-	reader   *remains.Reader
+	reader   *serverdata.Reader
 	own      *proc.File // the events of the supervisor itself
 	look     *look
 	playing  time.Time // since when
@@ -222,7 +222,7 @@ func (r *run) connect(ctx context.Context) error {
 		return err
 	}
 	var err error
-	if r.reader, err = remains.Open(r.World, r.ID, r.Target); err != nil {
+	if r.reader, err = serverdata.Open(r.World, r.ID, r.Target); err != nil {
 		return err
 	}
 	r.look = r.newLook()

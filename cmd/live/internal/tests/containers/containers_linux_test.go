@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/host/seal/sealtest"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sandbox/sealtest"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/host/seal/sealtest"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sandbox/sealtest"
 )
 
 const root = "../../../../.."

@@ -1,0 +1,45 @@
+package projectscan
+
+import (
+	"errors"
+	"strings"
+
+	"github.com/compose-spec/compose-go/v2/types"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/config/projectscan/repo"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/config/yamlfile"
+)
+
+// repository is what was found so far.
+type repository struct {
+	*repo.Tree
+	services types.Services
+	// composeFiles are in the order in which they count. fileOf has that of each service.
+	composeFiles []string
+	fileOf       map[string]string
+	// development are the services of a development container, from developmentFile. They are no programs.
+	development     types.Services
+	developmentFile string
+	leftOut         []string // files with a mistake
+	programs        []*program
+	code            map[string]string // see codeOf
+	ask             func(question string) string
+	stop            func(why error) // ends Propose
+}
+
+var re = repo.Compile
+
+// placeOfError is all that we repeat of a parser's error. The rest may quote a secret.
+var placeOfError = re(`\bline \d+|\bservices[.\[][\w.\]-]+`)
+
+// invalid notes why a file is left out.
+func (r *repository) invalid(file string, err error) {
+	r.leftOut = append(r.leftOut, file)
+	for _, limit := range []error{yamlfile.ErrTooLarge, errGrows, errCrowded, errExtendsLarge, errLacksValue} {
+		if errors.Is(err, limit) {
+			r.Note("%s is left out, because %v.", file, limit)
+			return
+		}
+	}
+	r.Note("%s is left out, because it has a mistake%s.", file, strings.TrimSuffix(" near "+placeOfError.FindString(err.Error()), " near "))
+}

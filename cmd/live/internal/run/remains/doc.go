@@ -1,3 +1,0 @@
-// Package remains reads what a run has left on the servers, and removes it: partitions with their control records,
-// offsets of groups, objects, tables.
-package remains

@@ -1,0 +1,19 @@
+// Package faultplan plans the schedules that fill the table of a campaign. It reads only histories, so simulation and live
+// mode share it.
+//
+// A run without faults shows the kinds of request. For each kind, the plan picks one request at which much is at
+// stake, and aims each kind of fault at it. A run with a fault may show further kinds, such as a retry. The plan then
+// adds a second fault to the schedule of that run.
+//
+// Each run of a hop also shows crash states: see package crashes. A state that no kill has met gets one.
+//
+// # Reading order
+//
+// recipes.go: the columns, and their faults with times and likelihood; a new one is a row there. plan.go: which run,
+// and when. settings.go: which come first because of the program's settings. times.go: how long faults last on each clock.
+// trial.go: at which request they aim. point.go: how a schedule names it. goal.go: whether a run counts for its cell, and the
+// next try. conditions.go: what must happen meanwhile. rows.go: the table, with its error paths and gaps. steps.go: the
+// requests in a history. names.go: their kinds. faults.go: from a recipe to faults. states.go: the crash states, and what kills
+// have done there. kills.go: the trials for them. records.go: a refusal for each record.
+// start.go: servers that are away at the start. past_end.go: a kill after a commit past the end of the log.
+package faultplan

@@ -1,0 +1,52 @@
+package faultplan
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+)
+
+func TestRestartsBoundTheSamples(t *testing.T) {
+	const samples = 50
+	for exits, want := range map[bool]int{false: samples, true: 20} {
+		p := New(Options{Procs: []string{"program/0"}, Verbs: schedule.DefaultVerbs(), RealTime: true})
+		p.Learn(schedule.Schedule{World: "program"}, inserts())
+		p.queue = nil
+		r := &recipes[slices.IndexFunc(recipes, func(r recipe) bool { return r.of == eachRecord })]
+		for n := range samples {
+			at := schedule.Point{Proc: "program", ForRecord: true, Record: n, Kind: model.Call, Op: model.SQL + "insert", Nth: 1}
+			refusal := schedule.Fault{Verb: "error", At: at, Action: schedule.Action{Do: schedule.Answer, Code: "denied"}}
+			g := goal{row: p.rows[0], recipe: r, from: new(Trial), write: new(recordWrite), faults: []schedule.Fault{refusal}}
+			p.expectRefusals(g)
+			p.addRecordTrial(g)
+		}
+		runs := 0
+		for p.releaseRecordTrials(); p.Left() > 0; runs++ {
+			trial, run := p.Next(nil, 1)[0], newScript()
+			run.strike(model.Fault, trial.Schedule.Faults[0])
+			if exits {
+				run.Append(model.Event{Proc: "program/0", Life: 1, Kind: model.Exit})
+			}
+			p.Done(trial, Outcome{History: &run.History})
+		}
+		if runs != want || p.Unrefused() != samples-want {
+			t.Errorf("exits %v: %d runs, and %d samples are left", exits, runs, p.Unrefused())
+		}
+	}
+}
+
+func TestOutagesOverBudgetAreCounted(t *testing.T) {
+	p := New(Options{Procs: []string{"program/0"}, Verbs: schedule.DefaultVerbs(), RealTime: true})
+	p.Learn(schedule.Schedule{World: "program"}, inserts())
+	r := &recipes[slices.IndexFunc(recipes, func(r recipe) bool { return r.of == eachRecord && r.lasts > 0 })]
+	for n := range 23 {
+		outage := schedule.Fault{Verb: "down", At: schedule.Point{Proc: "program", ForRecord: true, Record: n}}
+		p.addRecordTrial(goal{row: p.rows[0], recipe: r, from: new(Trial), faults: []schedule.Fault{outage}})
+	}
+	p.releaseRecordTrials()
+	if got := p.OutagesOverBudget(); got != 3 {
+		t.Errorf("%d outages are over the budget, want 3", got)
+	}
+}

@@ -1,0 +1,158 @@
+package workerpool
+
+import (
+	"context"
+	"encoding/json"
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"time"
+
+	"github.com/hopcheck/hopcheck/sim/support/halt"
+)
+
+// variable holds the [Task] of a copy, as JSON.
+const variable = "HOPCHECK_WORKER"
+
+// Task says which campaign a copy works for.
+type Task struct {
+	Test string
+	Nth  int // among the campaigns of the test
+	Dir  string
+	Lead int // ID of the first process
+}
+
+// Crew is the part of one process in a task. A nil Crew has no jobs to share.
+type Crew struct {
+	Task
+	copies []*exec.Cmd
+	start  func() error // one more copy
+	stop   context.CancelFunc
+	next   int // all jobs below it are taken
+	// resting says that the first process leaves the jobs to copies. relieved says that it has done so before.
+	resting, relieved bool
+}
+
+// Joined returns the crew of this process if it is a copy, and otherwise nil.
+func Joined() *Crew {
+	c := new(Crew)
+	if json.Unmarshal([]byte(os.Getenv(variable)), &c.Task) != nil {
+		return nil
+	}
+	return c
+}
+
+// Start runs a test again in more processes, with its flags and some others. Call [Crew.End] even after an error.
+func Start(test string, nth, copies int, flags ...string) (*Crew, error) {
+	self, err := os.Executable()
+	if err != nil {
+		return nil, err
+	}
+	dir, err := os.MkdirTemp("", "hopcheck-crew-")
+	if err != nil {
+		return nil, err
+	}
+	ctx, stop := context.WithCancel(context.Background())
+	c := &Crew{Task: Task{test, nth, dir, os.Getpid()}, stop: stop}
+	task, _ := json.Marshal(c.Task) // strings and numbers cannot fail
+	c.start = func() error {
+		cmd := exec.CommandContext(ctx, self, append(arguments(test), flags...)...)
+		cmd.Dir, cmd.Env = firstDir, append(os.Environ(), variable+"="+string(task))
+		cmd.Cancel, cmd.WaitDelay = nil, 10*time.Second // its test may have to clean up
+		if err := cmd.Start(); err != nil {
+			return err
+		}
+		c.copies = append(c.copies, cmd)
+		return nil
+	}
+	for range copies {
+		if err := c.start(); err != nil {
+			return c, err
+		}
+	}
+	return c, nil
+}
+
+// firstDir is the folder of the package. A test may leave it.
+var firstDir, _ = os.Getwd()
+
+// Pattern returns the value of -run that selects one test or subtest.
+func Pattern(test string) string {
+	return "^" + strings.ReplaceAll(regexp.QuoteMeta(test), "/", "$/^") + "$"
+}
+
+// arguments leaves out the flags of package testing, which name files of this process.
+func arguments(test string) []string {
+	all := []string{"-test.run=" + Pattern(test)}
+	flag.Visit(func(f *flag.Flag) {
+		if !strings.HasPrefix(f.Name, "test.") || f.Name == "test.short" {
+			all = append(all, "-"+f.Name+"="+f.Value.String())
+		}
+	})
+	return all
+}
+
+// End returns when the copies have ended.
+func (c *Crew) End() {
+	if c == nil {
+		return
+	}
+	over := c.Dir + "-over"
+	_ = os.Rename(c.Dir, over) // at once, while copies may still write there
+	c.stop()
+	for _, cmd := range c.copies {
+		if halt.Cause() != nil {
+			_ = cmd.Process.Kill() // the report cannot wait
+		}
+		_ = cmd.Wait() // only its results count
+	}
+	c.copies = nil
+	_ = os.RemoveAll(over)
+}
+
+// Wanted reports whether a copy should go on.
+func (c *Crew) Wanted() bool {
+	if os.Getppid() != c.Lead {
+		_ = os.RemoveAll(c.Dir)
+	}
+	_, err := os.Stat(c.Dir)
+	return err == nil
+}
+
+func (c *Crew) path(job int, ending string) string {
+	return filepath.Join(c.Dir, fmt.Sprint(job, ending))
+}
+
+// Take returns the first job below a limit that no process has taken, or false.
+func (c *Crew) Take(limit int) (job int, ok bool) {
+	for ; c != nil && c.next < limit; c.next++ {
+		if mark, err := os.OpenFile(c.path(c.next, ""), os.O_CREATE|os.O_EXCL, 0o600); !os.IsExist(err) {
+			return c.next, err == nil && mark.Close() == nil
+		}
+	}
+	return 0, false
+}
+
+// Put publishes the result of a job. If that fails, the first process does the job again.
+func (c *Crew) Put(job int, result any) {
+	if text, err := json.Marshal(result); err == nil {
+		_ = os.WriteFile(c.path(job, ".json"), text, 0o600) // a part of it is not valid JSON
+	}
+}
+
+// Get takes the result of a job, and reports whether there is one yet.
+func (c *Crew) Get(job int, result any) bool {
+	if c == nil {
+		return false
+	}
+	text, err := os.ReadFile(c.path(job, ".json"))
+	if err != nil || json.Unmarshal(text, result) != nil {
+		return false
+	}
+	_ = os.Remove(c.path(job, ".json")) // End removes it at the latest
+	return true
+}
