@@ -6,6 +6,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/cover"
 	"github.com/hopcheck/hopcheck/sim/internal/faultplan"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
@@ -23,10 +24,14 @@ type Runner struct {
 	Verbs []string
 	// Inputs are the values of Schedule.Input that it knows beside "".
 	Inputs []string
-	// Omits says why a campaign lacks something, such as a flood, or which setting adds it. If Inputs has it, its run can only show
-	// a stuck program, and gets no faults. With is the setting that adds faults and kinds of input, default "Hop.With". A verdict quotes both.
+	// Omissions are what it cannot test, such as a flood. Inputs has those of the kind [cover.LivenessOnly] too.
+	Omissions []cover.Omission
+	// Omits has the reasons of further omissions, by their names. Those that Inputs has are of the kind [cover.LivenessOnly].
+	//
+	// Deprecated: Use Omissions.
 	Omits map[string]string
-	With  string
+	// With is the setting that adds faults and kinds of input, default "Hop.With".
+	With string
 	// Exact says that runs are fast, and that a schedule gives the same history each time. Otherwise the campaign has
 	// fewer faults, and by default no random ones.
 	Exact bool
