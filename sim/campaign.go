@@ -218,6 +218,12 @@ func (c Campaign) begin(t *testing.T) *hunt { return c.beginOn(simulator(t, c.Wo
 
 func (c Campaign) beginOn(runner Runner) *hunt {
 	c.World.hop.outage = c.outage()
+	if runner.Omits == nil {
+		runner.Omits = make(map[string]string)
+	}
+	for _, o := range runner.Omissions {
+		runner.Omits[o.What] = o.Why
+	}
 	return &hunt{
 		Campaign: c, runner: runner, w: c.World.WithDefaults(), began: time.Now(), asked: make(map[string]bool),
 		report: &Report{

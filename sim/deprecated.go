@@ -7,9 +7,12 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/overlay"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/confirm"
+	"github.com/hopcheck/hopcheck/sim/support/policy"
 )
 
 // Simulates is true: a simulation needs no build tag.
@@ -74,3 +77,24 @@ func (f Frame) Explore(e Exploration, parts []Part) (*Explored, error) { return 
 
 // Replay calls [Replay].
 func (f Frame) Replay(w World, s schedule.Schedule) (*Replayed, error) { return Replay(f.t, w, s) }
+
+// WaitingMends reports whether a later write may mend a property of this kind.
+//
+// Deprecated: [Run] and the commands confirm a failure by themselves.
+func WaitingMends(kind props.Kind) bool { return confirm.WaitingMends(kind) }
+
+// OrderMends returns a function that reports whether a run may keep a property of some kind by a reference in its own order
+// of the records. uniform is as [props.Delivery.Uniform] says.
+//
+// Deprecated: [Run] and the commands confirm a failure by themselves.
+func OrderMends(d props.Delivery, h *model.History, uniform bool) func(props.Kind) bool {
+	return policy.Profile{Delivery: d, UniformResults: uniform}.KindsThatDependOnOrder(h)
+}
+
+// LearnInOrder returns a reference for the run h from runs without faults that process its records in the same order. d has
+// the reference of all paces for that input. play runs one replica on the input that [Ordered] makes of an order.
+//
+// Deprecated: [Run] and the commands confirm a failure by themselves.
+func LearnInOrder(d props.Delivery, h *model.History, play func(order []int) (*model.History, error)) (*props.Reference, error) {
+	return policy.LearnInOrder(d, h, play)
+}

@@ -11,6 +11,7 @@ import (
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/input"
 	"github.com/hopcheck/hopcheck/sim/serve"
+	"github.com/hopcheck/hopcheck/sim/support/policy"
 	"github.com/hopcheck/hopcheck/sim/support/protect"
 )
 
@@ -29,6 +30,7 @@ type delivery struct {
 	protection    protect.Findings
 	input         []Input      // of the first run
 	later         *input.Later // nil, unless records must close its windows
+	inputProfile  policy.InputProfile
 
 	last *atomic.Pointer[reviewed] // may be nil: see review
 }

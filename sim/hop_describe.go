@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -17,6 +18,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/rows"
 	"github.com/hopcheck/hopcheck/sim/rule"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/policy"
 	"github.com/hopcheck/hopcheck/sim/support/protect"
 	"github.com/hopcheck/hopcheck/sim/support/staging"
 )
@@ -80,7 +82,7 @@ func (d HopDescription) World() World {
 		judge.Claims = claimNames(d.Claims)
 	}
 	judge.claim(&w)
-	w.hop.referee = &referee{delivery: judge}
+	w.hop.referee = newReferee(judge)
 	w.Closing = func(h *model.History) []model.Event { return []model.Event{judge.Note(h)} }
 	return w.Synced()
 }
@@ -154,6 +156,7 @@ func (h Hop) description(t *testing.T, opts []Option) (about description, err er
 		return about, err
 	}
 	about.Staging.HasRelay, about.Staging.Changes = h.Relay != nil, h.Changes
+	about.Staging.Input = &d.inputProfile
 	about.HopDescription = HopDescription{
 		Name: w.Name, Topics: w.Topics, Groups: w.Groups, Replicas: w.Processes[0].Replicas, Claims: h.Claims, Without: h.Without,
 		Requested: w.hop.requested, Hangs: slices.Contains(w.hop.requested, Hang), Outage: h.Outage,
@@ -171,13 +174,13 @@ func (h Hop) description(t *testing.T, opts []Option) (about description, err er
 			return about, err
 		}
 	}
-	err = about.addBaseline(t, w, d)
+	err = about.addBaseline(t, w)
 	return about, err
 }
 
 // addBaseline adds the input of the schedule, and what runs without faults make of it.
-func (about *description) addBaseline(t *testing.T, w World, d delivery) (err error) {
-	calm, _, err := pacesFor(w, about.Schedule)
+func (about *description) addBaseline(t *testing.T, w World) error {
+	backend, err := newSimulationBackend(t, w, about.Schedule)
 	if err != nil {
 		return err
 	}
@@ -185,26 +188,30 @@ func (about *description) addBaseline(t *testing.T, w World, d delivery) (err er
 		return err
 	}
 	if again, _ := w.Draw(about.Schedule); !reflect.DeepEqual(again, about.Traffic) { // Hop.Record does not depend on the seed alone
-		calm.first = about.Traffic.Inputs
+		backend.paces.first = about.Traffic.Inputs
 	}
-	play := simulated(t, about.Schedule.Seed)
-	runs, err := calm.play(play, UsualPace, BacklogPace, SlowPace)
+	about.Delivery.Reference, err = backend.tester.SimulateFullBaseline(context.Background(), about.Schedule)
 	if err != nil {
 		return err
 	}
-	about.Delivery.Reference = d.Learn(runs...)
-	for _, h := range runs {
+	var finished []*model.History
+	for _, pace := range []Pace{UsualPace, BacklogPace, SlowPace} {
+		if h := backend.baselineRuns[pace]; !h.TimedOut() {
+			finished = append(finished, h)
+		}
+	}
+	for _, h := range finished {
 		if w.hop.settle > 0 {
 			about.Staging.Pause = max(about.Staging.Pause, engine.Patience{}.After(h).Pause)
 		}
 	}
-	if w.Date.IsZero() || len(runs) == 0 {
+	if w.Date.IsZero() || len(finished) == 0 {
 		return nil
 	}
-	calm.world.Date = time.Now()
-	today, err := play(calm.at(UsualPace), UsualPace)
+	backend.paces.world.Date = time.Now()
+	today, err := backend.simulateBaseline(policy.RunSpec{Schedule: about.Schedule})
 	if err != nil {
 		return err
 	}
-	return refuseDate(about.Delivery, runs[0], today)
+	return refuseDate(about.Delivery, finished[0], today)
 }

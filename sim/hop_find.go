@@ -72,9 +72,9 @@ func (h *Hop) findAsStated(name string, play runner) (World, delivery, error) {
 		f.d.Claims = append(f.d.Claims, string(sameTotals))
 	}
 	f.d.claim(&f.w)
-	f.w.hop.perRecord = engine.TimePerRecord(f.d.runs...)
+	f.w.hop.perRecord = f.d.inputProfile.TimePerRecord
 	f.d.last = new(atomic.Pointer[reviewed])
-	f.w.hop.referee, f.w.hop.rules = &referee{delivery: f.d, uniform: f.d.Uniform(), asked: make(map[string]bool)}, h.Rules
+	f.w.hop.referee, f.w.hop.rules = newReferee(f.d), h.Rules
 	f.w.watch(f.d)
 	return f.w.Synced(), f.d, nil
 }
@@ -257,7 +257,7 @@ func (f *finder) findSinks() error {
 	f.paces.world, f.paces.lingers = f.w, true
 	runs := []*model.History{f.seen}
 	// A join may work only with the one replica of the other paces.
-	if first := f.d.learn(f.seen); len(first.holdings)+len(f.d.Joins) > 0 && !stalled(f.seen) {
+	if first := f.d.learn(f.seen); len(first.holdings)+len(f.d.Joins) > 0 && !f.seen.TimedOut() {
 		others := []Pace{BacklogPace, SlowPace}
 		if first.any(withoutIDs) && f.Records > 1 {
 			others = append(others, HalfPace)

@@ -11,6 +11,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/input"
 	"github.com/hopcheck/hopcheck/sim/rows"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/policy"
 )
 
 // The input begins when the program has had time to join its group. Steady records are inputGap apart.
@@ -88,40 +89,41 @@ func (f *finder) findShapes() error {
 	for e := range model.Appends(f.seen, f.d.Topic) {
 		all.keyless = all.keyless || e.Record.Key == ""
 	}
+	whyNoFlood, canMakeFlood := f.whyNoFlood()
+	f.d.inputProfile = policy.InputProfile{
+		FloodSize: f.flood, WhyNoFlood: whyNoFlood, WhyNoGaps: engine.WhyNoGaps(f.seen), TimePerRecord: engine.TimePerRecord(f.d.runs...),
+	}
+	situations, omissions := f.d.newProfile().Situations(simulationCapabilities)
+	f.w.hop.inputs = append(f.w.hop.inputs, situations...)
+	f.w.hop.omissions = omissions
+	for _, o := range omissions {
+		if o.What == schedule.Flood {
+			all.noFlood = o.Why
+		}
+	}
+	if !canMakeFlood {
+		all.hop.flood = 0
+	}
+	return nil
+}
+
+// whyNoFlood returns the setting of the hop that rules out a flood, or "". canMake says that a saved schedule can still have one.
+func (f *finder) whyNoFlood() (why string, canMake bool) {
 	plain := f.Hop
 	plain.With = nil
 	flood := plain.shaped(f.d.Topic, schedule.Schedule{Input: schedule.Flood})
 	limits := func(setting string) bool { return f.Config[setting] != "" && f.Config[setting] != "-1" }
 	switch {
-	case f.d.Rest > 0:
-		all.noFlood, all.hop.flood = "no commits show its progress", 0
-	case f.d.Entities:
-		all.noFlood, all.hop.flood = "its records are events of entities", 0
+	case f.d.Rest > 0 || f.d.Entities: // the policy names the reason
+		return "", false
 	case f.flood == 0:
-		all.noFlood = "Hop.Records says how many records a run has"
+		return "Hop.Records says how many records a run has", false
 	case len(flood(rand.New(rand.NewPCG(1, 1)))) <= f.Records:
-		all.noFlood, all.hop.flood = "Hop.Record makes too few records, or too large ones", 0
+		return "Hop.Record makes too few records, or too large ones", false
 	case limits("retention.bytes") || limits("max.message.bytes"):
-		all.noFlood = "Hop.Config limits the bytes of the topic"
+		return "Hop.Config limits the bytes of the topic", true
 	}
-	f.w.hop.omits = map[string]string{schedule.Flood: all.noFlood}
-	if !engine.HidesMarkers(f.seen) {
-		f.w.hop.omits[schedule.Gaps] = engine.ShowsMarkers
-	}
-	switch {
-	case f.d.Rest > 0:
-		f.w.hop.omits[schedule.Quiet], f.w.hop.omits[schedule.Gaps] = "no commits show its progress", "no commits show its progress"
-	case !f.Strict:
-		f.w.hop.omits[schedule.Quiet] = "Hop.Strict"
-	case f.d.comparesValues():
-		f.w.hop.omits[schedule.Quiet] = "its values may depend on the time"
-	}
-	for _, name := range schedule.Situations() {
-		if f.w.hop.omits[name] == "" {
-			f.w.hop.inputs = append(f.w.hop.inputs, name)
-		}
-	}
-	return nil
+	return "", true
 }
 
 // comparesValues reports whether the same state is claimed.

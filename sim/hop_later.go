@@ -34,7 +34,7 @@ func (h *Hop) findBy(name string, run runner) (World, delivery, error) {
 		h, later := stated, later
 		later.By, h.later = by, &later
 		w, d, err := h.findJoined(name, run)
-		return h, w, d, err == nil && !d.leavesOpen() && (!silent || !stalled(d.runs[0]))
+		return h, w, d, err == nil && !d.leavesOpen() && (!silent || !d.runs[0].TimedOut())
 	}
 	closing, closed, found, helps := try(windowsEndIn)
 	if helps && !silent { // If any further records help, it waits for a full batch. Later ones would hide that mistake.
@@ -52,7 +52,7 @@ func (h *Hop) findBy(name string, run runner) (World, delivery, error) {
 // committed nothing for the last record of each partition.
 func (d delivery) leavesOpen() bool {
 	return slices.ContainsFunc(d.runs, func(h *model.History) bool {
-		if stalled(h) {
+		if h.TimedOut() {
 			return !slices.ContainsFunc(h.Events(), func(e model.Event) bool { return e.Kind == model.Exit && !engine.Succeeded(&e) })
 		}
 		account := d.Account(h)
@@ -75,7 +75,7 @@ func (h *Hop) laterFor(w World, d delivery) input.Later {
 	}
 	later := input.Later{
 		Timestamp: now.Truncate(24 * time.Hour).Add(-windowsEndIn), Fields: make(map[string]time.Time),
-		Uncommitted: d.Rest > 0 || slices.ContainsFunc(d.runs, stalled),
+		Uncommitted: d.Rest > 0 || slices.ContainsFunc(d.runs, (*model.History).TimedOut),
 	}
 	var all []dates.Date
 	for _, first := range d.input {

@@ -9,33 +9,9 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
-
-// LearnInOrder returns a reference for the run h from runs without faults that process its records in the same order. d has
-// the reference of all paces for that input. play runs one replica on the input that [Ordered] makes of an order.
-//
-// If the order of h is not known for sure, a run in the opposite order joins them. What depends on the order then differs
-// between the runs, and is not compared.
-//
-// For Hopcheck's commands.
-func LearnInOrder(d props.Delivery, h *model.History, play func(order []int) (*model.History, error)) (*props.Reference, error) {
-	orders, known := d.Orders(h)
-	var runs []*model.History
-	for i := 0; i < len(orders); i++ {
-		calm, err := play(orders[i])
-		if err != nil || stalled(calm) {
-			return d.Reference, err
-		}
-		if runs = append(runs, calm); i == 0 && !known && d.OtherState(calm) {
-			orders = append(orders, slices.Clone(orders[0]))
-			slices.Reverse(orders[len(orders)-1])
-		}
-	}
-	return d.Learn(runs...), nil
-}
 
 // inOrder returns the world in which one replica gets the records one by one, in an order.
 func (p *paces) inOrder(order []int) World {

@@ -156,13 +156,9 @@ func (p *paces) play(run runner, some ...Pace) (all []*model.History, err error)
 		if err != nil {
 			return nil, err
 		}
-		if h != nil && !stalled(h) {
+		if h != nil && !h.TimedOut() {
 			all = append(all, h)
 		}
 	}
 	return all, nil
-}
-
-func stalled(h *model.History) bool {
-	return slices.ContainsFunc(h.Events(), func(e model.Event) bool { return e.Proc == "" && e.Op == engine.NotDrained })
 }

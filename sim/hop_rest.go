@@ -92,7 +92,7 @@ func (f *finder) tookInput() error {
 //
 // For Hopcheck's commands.
 func (w World) Hasty(h *model.History) bool {
-	if w.Rest.Short == w.Rest.Long || stalled(h) || w.Rest.After(h).Wait() >= w.Rest.Long {
+	if w.Rest.Short == w.Rest.Long || h.TimedOut() || w.Rest.After(h).Wait() >= w.Rest.Long {
 		return false
 	}
 	mends := slices.DeleteFunc(slices.Concat(w.Properties, w.Measured), func(p props.Property) bool {

@@ -57,8 +57,7 @@ func playForRules(t *testing.T, w World, s schedule.Schedule, use func(protect.E
 		world.Outside = func() any { return w.hop.serve(kept) }
 	}
 	res, err := run.Play(t, world, s)
-	// A run that has not drained may still be at rest: the program need not repeat a last commit that has failed.
-	if err != nil || !res.Drained && len(props.Stuck(w.hop.referee.Delivery).Check(res.History)) > 0 {
+	if err != nil || !w.Profile().CanCheckRules(res.History) {
 		return res, err
 	}
 	seen, err := kept.Run(res.History, collect.Sent{Inputs: res.Traffic.Inputs, Asks: res.Traffic.Asks}, *w.Rows)

@@ -3,6 +3,7 @@ package sim
 import (
 	"time"
 
+	"github.com/hopcheck/hopcheck/sim/cover"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/input"
 	"github.com/hopcheck/hopcheck/sim/request"
@@ -36,9 +37,9 @@ type hopAdditions struct {
 	locates bool
 
 	// inputs are the values of Schedule.Input that the world has beside "". shapes makes their records.
-	inputs []string
-	omits  map[string]string // see [Runner]
-	shapes *shapes
+	inputs    []string
+	omissions []cover.Omission // the situations that it lacks
+	shapes    *shapes
 	// caller says which HTTP requests are sent for each input.
 	caller caller
 	// ordered gives them their keys. Nil: they have no order.

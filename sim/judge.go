@@ -29,16 +29,11 @@ func (w World) AllProperties() []props.Property {
 		Name: props.KindDrains.Of(w.Name),
 		Says: "After faults stop, all input is processed within " + w.WithDefaults().Liveness.String() + ".",
 		Check: func(h *model.History) []props.Broken {
-			for i := range h.Events() {
-				e := &h.Events()[i]
-				if e.Kind == model.Alert && e.Proc == "" && e.Op == engine.NotDrained {
-					return []props.Broken{{
-						Witness: "the world had not drained " + e.Note + " after faults ended",
-						Seqs:    []int64{e.Seq},
-					}}
-				}
+			e := h.RunAlert(model.NotDrained)
+			if e == nil {
+				return nil
 			}
-			return nil
+			return []props.Broken{{Witness: "the world had not drained " + e.Note + " after faults ended", Seqs: []int64{e.Seq}}}
 		},
 		Holds:  "1 0s - heal\n",
 		Breaks: "1 0s - heal\n2 300s - alert " + engine.NotDrained + " note=5m0s\n",

@@ -39,7 +39,7 @@ type Result struct {
 // only between runs.
 func Run(t *testing.T, w World, s schedule.Schedule) (*Result, error) {
 	if w = w.WithDefaults(); w.hop.referee != nil && w.Input != nil {
-		return w.hop.referee.run(t, w, s)
+		return runHop(t, w, s)
 	}
 	res, err := runOnce(t, w, s)
 	if err == nil {

@@ -70,7 +70,7 @@ func (r Runner) waits() bool { return !r.Exact && !r.Jumps }
 func simulator(t *testing.T, w World) Runner {
 	w = w.WithDefaults()
 	return Runner{
-		Exact: true, Inputs: w.hop.inputs, Omits: w.hop.omits, SQLServer: "PostgreSQL",
+		Exact: true, Inputs: w.hop.inputs, Omissions: w.hop.omissions, SQLServer: "PostgreSQL",
 		Play: func(one []schedule.Schedule) ([]*Result, error) {
 			res, err := Run(t, w, one[0])
 			return []*Result{res}, err

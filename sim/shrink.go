@@ -62,7 +62,7 @@ func (r *hunt) shrinkInTime() {
 	schedule.Shrink(r.best.Faults, func(faults []schedule.Fault) bool {
 		// Faults at one event are easy to read, and each further run makes the user wait: for minutes, if it is stuck.
 		apart := slices.ContainsFunc(r.best.Faults, func(f schedule.Fault) bool { return f.At != r.best.Faults[0].At })
-		if len(faults) == 0 || !apart || stalled(r.shown.History) || r.err != nil || !time.Now().Before(until) {
+		if len(faults) == 0 || !apart || r.shown.History.TimedOut() || r.err != nil || !time.Now().Before(until) {
 			return false
 		}
 		s := r.best

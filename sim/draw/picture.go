@@ -62,9 +62,7 @@ func (p Page) Picture() Picture {
 	}
 	audit := model.Audit(p.History)
 	tells := audit.Ran() && len(audit.Failed) == 0 && (!p.Judged || len(p.Broken) > 0)
-	stalled := slices.ContainsFunc(p.History.Events(), func(e model.Event) bool {
-		return e.Kind == model.Alert && e.Proc == "" && e.Op == engine.NotDrained
-	})
+	stalled := p.History.TimedOut()
 	for _, s := range pic.Strips {
 		for _, c := range s.Cells {
 			lost := slices.ContainsFunc(c.Runs, func(r Run[State]) bool { return r.Is == Lost })

@@ -1,6 +1,10 @@
 package engine
 
-import "time"
+import (
+	"time"
+
+	"github.com/hopcheck/hopcheck/model"
+)
 
 // Times of a run: virtual in simulation, real on real servers.
 const (
@@ -24,7 +28,7 @@ func Restart(life int) time.Duration {
 }
 
 // NotDrained is the alert of a run that did not process all input in time.
-const NotDrained = "not-drained"
+const NotDrained = model.NotDrained
 
 // WithProgram is the note of the crash of a replica that dies because a downtime has struck another one.
 const WithProgram = "the whole program is down"

@@ -109,7 +109,7 @@ var waits = []struct{ what, dir, name, realDir, realName string }{
 	{what: "`live exec` waits for the first commit of a group", dir: execDir, name: "commitIn"},
 	{what: "the command of `--migrate` may run", dir: execDir, name: "longestMigration"},
 	{what: "`live exec` waits before it explains a wait, in real time", dir: "cmd/live/internal/run/waits", name: "Long"},
-	{"a program that commits gets this time without a new write before a write counts as missing", engineDir, "LongWait", campaignDir, "LongWait"},
+	{"a program that commits gets this time without a new write before a write counts as missing", engineDir, "LongWait", policyDir, "realClockWait"},
 	{what: "the same, if it writes to a table in S3", dir: engineDir, name: "TableWait"},
 	{what: "a record may wait in a retry topic, unless the clock is real", dir: engineDir, name: "longestRetry"},
 	{what: "a process may run after SIGTERM before it is killed", dir: engineDir, name: "Grace"},
@@ -120,7 +120,7 @@ var waits = []struct{ what, dir, name, realDir, realName string }{
 	{what: "the records that end a window are later than the usual records", dir: "sim", name: "windowsEndIn"},
 }
 
-const execDir, campaignDir, engineDir = "cmd/live/internal/exec", "cmd/live/internal/run/campaign", "sim/engine"
+const execDir, policyDir, engineDir = "cmd/live/internal/exec", "sim/support/policy", "sim/engine"
 
 func timeouts(s *source, p *page) {
 	p.text("# Timeouts\n\nThese times are on [the clock of the test](../explanations/clock.md). [Faults](faults.md#how-long-faults-last) have their own.")

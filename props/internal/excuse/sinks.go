@@ -22,7 +22,7 @@ func processedAll(run *baseline.Run) bool {
 		return rec.Failed() || rec.Topic != model.HTTPRequests && rec.InLog() == nil && rec.Fetches() == nil
 	}
 	return run.Exact() && run.Audit.Ran() && len(run.Audit.Failed) == 0 && !list.Any(run.Records, missed) && !run.Saw(func(e *model.Event) bool {
-		if e == run.Unfinished && e.Op == "not-drained" && run.Rest == 0 { // it may be at rest all the same: see lastCommitFailed
+		if e == run.Unfinished && e.Op == model.NotDrained && run.Rest == 0 { // it may be at rest all the same: see lastCommitFailed
 			return Stuck(run) != nil
 		}
 		return e.Kind == model.Alert && e.Proc == "" || e.Kind == model.Fault && strings.HasSuffix(e.Note, "adds-partition")

@@ -20,7 +20,7 @@ func Stuck(run *baseline.Run) (all []Backlog) {
 	if run.Rest > 0 {
 		return stuckAtRest(run)
 	}
-	alert := run.First(func(e *model.Event) bool { return e.Kind == model.Alert && e.Proc == "" && e.Op == "not-drained" })
+	alert := run.First(func(e *model.Event) bool { return e.Kind == model.Alert && e.Proc == "" && e.Op == model.NotDrained })
 	if alert == nil {
 		return nil
 	}

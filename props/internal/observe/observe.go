@@ -48,7 +48,7 @@ type Run struct {
 func Read(h *model.History, in Input, keyAt func(address string) string) *Run {
 	run := &Run{History: h, Audit: model.Audit(h), in: in, ByID: map[string]*Record{}, ByKey: map[Key][]*Record{}, slots: map[address]*Slot{}}
 	run.Unfinished = run.First(func(e *model.Event) bool {
-		return e.Kind == model.Alert && e.Proc == "" && (e.Op == "not-drained" || e.Op == "ended-early")
+		return e.Kind == model.Alert && e.Proc == "" && (e.Op == model.NotDrained || e.Op == model.EndedEarly)
 	})
 	run.readRequests()
 	run.readRecords()

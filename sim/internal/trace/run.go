@@ -59,7 +59,7 @@ func Of(h *model.History, hop props.Delivery) *Run {
 		byID: map[string]*Record{}, at: map[model.Position]*Record{}, keys: map[string]bool{},
 	}
 	r.Faulty = r.LastEvent(func(e *model.Event) bool { return e.Kind.Injected() }) != nil
-	r.Unfinished = r.LastEvent(func(e *model.Event) bool { return e.Kind == model.Alert && e.Proc == "" && e.Op == engine.NotDrained })
+	r.Unfinished = h.RunAlert(model.NotDrained)
 	for _, topic := range r.inputTopics() {
 		r.readInput(topic)
 	}

@@ -42,7 +42,7 @@ type row struct {
 // checks above its row, and then those below.
 //
 // Those that need no quiet machine are before [Alone], for which all other runs must end. A new way to speed up runs needs no
-// row: it is one more shortcut. Any other new doubt is a row here, and in each mode that has it, an entry of Facts.Open and one of
+// row: it is one more shortcut. Any other new doubt is a row here, and in package policy an entry of Facts.Open and one of
 // [Mode].Do. Without the first the check is never done, and without the second the table stops at it.
 //
 // A question is a missing or changed result that only the user can excuse, such as a record that may be in a dead-letter topic.

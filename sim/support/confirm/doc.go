@@ -1,4 +1,4 @@
-// Package confirm decides whether a failure counts. A simulation, `live exec` and `live run` all ask it.
+// Package confirm has the table of the checks that a failure must pass. Package policy does them for all modes.
 //
 // This package is not for users of Hopcheck.
 //
@@ -14,7 +14,6 @@
 // A failure without such a doubt counts, even if no replay shows it: a race does not repeat on demand. For the same reason, a
 // replay that holds removes no doubt by itself: see [Step].InDoubt.
 //
-// The package has no clock and no I/O. To add a check, add a row, and in each mode that can have that doubt, a line in its
-// Facts and a function in its [Mode].Do: sim/hop_confirm.go, cmd/live/internal/exec/confirm.go and
-// cmd/live/internal/gotest/confirm.go.
+// The package has no clock and no I/O. To add a check, add a row here, and a line in applicableChecks and in checkActions of
+// package policy.
 package confirm

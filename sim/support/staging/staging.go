@@ -9,6 +9,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/rule"
+	"github.com/hopcheck/hopcheck/sim/support/policy"
 )
 
 // Env is the variable that tells the test its task. Releases of `live` that cannot check rules do not set it.
@@ -39,6 +40,8 @@ type Description struct {
 	First *engine.First `json:",omitempty"`
 	// Pause is the longest time before a write in a simulation without faults, if the program writes after its last commit.
 	Pause time.Duration
+	// Input says which situations the test can have. It is nil if the test has an earlier release.
+	Input *policy.InputProfile `json:",omitempty"`
 
 	// The options of CheckHop. Seed is 1 if the test names none.
 	Seed               uint64

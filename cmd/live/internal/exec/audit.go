@@ -33,10 +33,10 @@ func (a *attempt) collect(ctx context.Context) (err error) {
 // closing ends an audit: it returns the last events of a history.
 func (a *attempt) closing(ctx context.Context, h *model.History) []model.Event {
 	events := a.checkRules(ctx, h)
-	if a.base.judge == nil {
+	if !a.base.canJudge {
 		return events
 	}
-	return append(events, a.base.note(a.Schedule, h, events...))
+	return append(events, a.tester.ClaimsNote(a.spec, h, events...))
 }
 
 // soFar returns the history that the run would have if it ended now.

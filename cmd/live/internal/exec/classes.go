@@ -45,7 +45,7 @@ func (t *Program) openQuickStarts() {
 	q.cache = sync.OnceValue(func() *cache.Cache { return cache.Open(t.Start.board.Dir) })
 	for _, m := range append([]Member{{Member: programs.Member{Name: stateFolder, Args: t.Command, Dir: t.Dir}}}, t.Members...) {
 		if jvm, ok := classes.Of(m.Args, m.Dir, slices.Concat(os.Environ(), m.Env)); ok && jvm.Allows() {
-			t.learn(func(b *Baseline) { b.OnJVM = true })
+			t.learn(func(b *discovered) { b.OnJVM = true })
 			var quicker programs.Quicker
 			if jvm, ok = jvm.Extracted(q.cache()); ok {
 				quicker.Jar = jvm.Args[slices.Index(jvm.Args, "-jar")+1]

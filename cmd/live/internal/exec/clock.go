@@ -10,7 +10,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/campaign"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/supervise"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/waits"
-	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/cover"
 	"github.com/hopcheck/hopcheck/sim/postgres/server"
 )
 
@@ -53,7 +53,7 @@ func forFault() waits.Wait {
 }
 
 // LongWait returns the default of that field of [Config].
-func LongWait() time.Duration { return byClock(campaign.LongWait, engine.LongWait) }
+func LongWait() time.Duration { return new(Config).capabilities().LateWriteTimeout() }
 
 // awaitsTimeouts reports whether the transaction of a dead process stays open until its timeout. That is a minute
 // by default, and with a short --rest it would look like a loss.
@@ -97,7 +97,7 @@ func tellStretching(out *campaign.Outcome, names string) {
 	if names == "" {
 		return
 	}
-	out.Bounds.Leave("exact sleeps in " + names)
+	out.Bounds.Omit(cover.Omission{What: "exact sleeps in " + names, Kind: cover.Simplified})
 	out.Warn(fmt.Sprintf("%s always has a timer of a few milliseconds, so the clock has made its sleeps up to %v longer. That matters only if "+
 		"the program measures time by counting short sleeps: faults then seem shorter to it, and its pauses take longer. Test such a program "+
 		"with --clock real", names, clock.StretchedTo))

@@ -14,7 +14,7 @@ const commitIn = 70 * time.Second
 
 // neverCommits reports whether the first run with records has waited long enough for a commit.
 func (a *attempt) neverCommits() bool {
-	return a.base.judge == nil && a.config.Hop.Group == "" && !a.seen.commits && a.seen.written > 0 && time.Since(a.seen.last) > commitIn
+	return !a.base.canJudge && a.config.Hop.Group == "" && !a.seen.commits && a.seen.written > 0 && time.Since(a.seen.last) > commitIn
 }
 
 // beginsAnew returns an error if a later run without faults shows that a program still has the offsets of an earlier

@@ -5,7 +5,7 @@
 //  1. Package cli makes a [Config] of the flags and of hopcheck.yaml. start.go prepares what all runs share, such as the
 //     isolation, and migrate.go runs --migrate. clock.go has what differs if the test is on the clock that jumps.
 //  2. find.go plays the program without faults: first without input, and then with it. watch.go ends such a run if it is
-//     hopeless, and advice.go says why. The result is a [Baseline].
+//     hopeless, and advice.go says why. The result is a [discovered].
 //  3. program.go gives package campaign the function that plays a schedule. That package plays the table of faults, with
 //     several runs at once. rounds.go lets several schedules share one start of the program.
 //     planner.go gives each run its own clock, in a further process: worker.go. messages.go has what these two say.

@@ -12,7 +12,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/simrun/screen"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
-	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/support/policy"
 )
 
 const (
@@ -27,8 +27,8 @@ const (
 
 // earlyEnd ends a run before it has drained, if more time would not change what it shows.
 type earlyEnd struct {
-	// brief says that the run only shows whether the consumer stops. whole forbids an early end.
-	brief, whole bool
+	// brief says that the run only shows whether the consumer stops.
+	brief bool
 	// stopped and lost say why it has ended early. After stopped, it must not count.
 	stopped, lost bool
 	// lacks says that a later round shows a loss, which another run may not.
@@ -58,8 +58,8 @@ func (a *attempt) endsEarly(ctx context.Context, s supervise.Status) bool {
 	if a.watch != nil {
 		a.watch.look(s, stop, stopped)
 	}
-	judgedByCommits := a.base.judge != nil && !a.reference && a.World.Rest.Long == 0
-	if !judgedByCommits || a.end.whole || !s.Ready() || a.uncommitted(s) == 0 {
+	judgedByCommits := a.base.canJudge && !a.isBaselineRun() && a.World.Rest.Long == 0
+	if !judgedByCommits || a.spec.NoEarlyEnd || !s.Ready() || a.uncommitted(s) == 0 {
 		return false
 	}
 	if stopped && s.Now-max(stop.At, s.Calm) >= glimpse && a.cannotConfirm(ctx) {
@@ -78,7 +78,7 @@ func (a *attempt) cannotConfirm(ctx context.Context) bool {
 	if a.end.brief || a.hadShortcuts() {
 		return true
 	}
-	if a.series == nil || a.series.number == 0 || a.end.lacks {
+	if !a.isLaterRound() || a.end.lacks {
 		return false
 	}
 	h, err := a.roundSoFar(ctx)
@@ -127,9 +127,9 @@ func (a *attempt) show(s supervise.Status, stop waits.Stop, stopped bool) {
 // hasLost reports whether the program has committed a record and given it up. It gets as long to write it as a program that
 // has committed all records. left says that it has closed its consumer.
 func (a *attempt) hasLost(ctx context.Context, s supervise.Status, left bool) bool {
-	quiet := min(a.idle(s), time.Since(a.seen.stirred))
-	now := audited{a.seen.stirred, s.Advanced, left, quiet >= max(a.patience(a.config.LongWait), a.base.Patience)}
-	waited := a.shared.waited.has(a.Schedule.String())
+	quiet := min(a.idle(s), time.Since(a.seen.idle.LastActivity))
+	now := audited{a.seen.idle.LastActivity, s.Advanced, left, quiet >= max(a.patience(a.config.LongWait), a.base.Patience)}
+	waited := a.shared.confirmed.HasFailedAfterWait(a.roundSpec().Schedule)
 	if now == a.end.audited || !a.seen.commits || !a.course.takes || quiet < a.base.Patience || !now.long && !waited {
 		return false
 	}
@@ -138,8 +138,8 @@ func (a *attempt) hasLost(ctx context.Context, s supervise.Status, left bool) bo
 	if err != nil || !slices.ContainsFunc(a.base.found.World.Judge(h), isLoss) {
 		return false // after an error, it fails again at the end
 	}
-	a.wait.served = givenUp(a.base.found.Delivery.Account(h).Records, left, a.hasDatabase())
-	return a.wait.served
+	a.wait.WaitedInFull = givenUp(a.base.found.Delivery.Account(h).Records, left, a.hasDatabase())
+	return a.wait.WaitedInFull
 }
 
 func isLoss(b props.Broken) bool { return b.Kind() == props.KindLost }
@@ -158,10 +158,11 @@ func givenUp(records []props.Fate, left, outbox bool) bool {
 // consumerStopsAlone is the quick form of the check "alone" for a run that has had the long wait for a stopped consumer. It
 // reports whether the consumer also stops while no other run goes on.
 func (t *Program) consumerStopsAlone(ctx context.Context, first *campaign.Run) bool {
-	if _, stopped := t.stopIn(first.History); !stopped || first.Folder == "" || !t.baseline().stuck(first.History) || t.Found().Delivery.Rest > 0 {
+	if _, stopped := t.stopIn(first.History); !stopped || first.Folder == "" || !t.discovered().profile().IsStuck(first.History) || t.Found().Delivery.Rest > 0 {
 		return false
 	}
-	a, err := t.playAs(ctx, &attempt{end: earlyEnd{brief: true}}, t.Found().World, sim.UsualPace, first.Schedule)
+	a := &attempt{spec: policy.RunSpec{Schedule: first.Schedule}, end: earlyEnd{brief: true}}
+	err := t.play(ctx, a, t.Found().World)
 	a.Forget()
 	return err == nil && a.end.stopped
 }
@@ -195,15 +196,11 @@ func (t *Program) Unfinished(h *model.History) (lines []string) {
 	}
 	if records := screen.Plural(unread, "record"); stopped {
 		lines = append(lines, fmt.Sprintf("it stopped with %s unread: the process lives, but it %s", records, stop.Text()))
-	} else if endedEarly(h) && unread > 0 {
+	} else if h.RunAlert(model.EndedEarly) != nil && unread > 0 {
 		lines = append(lines, fmt.Sprintf("the run ended at this loss, with %s unread", records))
 	}
 	if task := waits.StoppedTask(log); task != "" {
 		lines = append(lines, task)
 	}
 	return lines
-}
-
-func endedEarly(h *model.History) bool {
-	return slices.ContainsFunc(h.Events(), func(e model.Event) bool { return e.Proc == "" && e.Op == supervise.EndedEarly })
 }

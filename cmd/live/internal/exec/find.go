@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"slices"
 
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/run/program"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
-	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/input"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/policy"
 	"github.com/hopcheck/hopcheck/sim/support/scratch"
 )
 
@@ -18,7 +18,7 @@ import (
 // that a killed test has left in Out.
 func (t *Program) Find(ctx context.Context) error {
 	scratch.Sweep(t.Out)
-	t.learn(func(b *Baseline) {
+	t.learn(func(b *discovered) {
 		b.Records, b.Patience, b.Port = t.Hop.Records, firstPatience, cmp.Or(b.Port, t.Port)
 	})
 	t.findings = nil
@@ -29,7 +29,7 @@ func (t *Program) Find(ctx context.Context) error {
 			if pace == sim.BacklogPace && t.Hop.Replicas == 1 {
 				return nil, nil // that is the usual pace here
 			}
-			return t.withoutFaults(ctx, w, pace)
+			return t.playBaseline(ctx, w, policy.RunSpec{Schedule: noFaults, Purpose: policy.BaselineRun, Pace: input.Pace(pace)})
 		}
 		if err := t.migratedInput(w); err != nil {
 			return nil, err
@@ -49,7 +49,7 @@ func (t *Program) Find(ctx context.Context) error {
 				return nil, err
 			}
 			t.noteJobs()
-			t.learn(func(b *Baseline) { b.Starts = t.first.seen.starts })
+			t.learn(func(b *discovered) { b.Starts = t.first.seen.starts })
 		} else {
 			t.checkVolumes(t.first)
 		}
@@ -61,7 +61,7 @@ func (t *Program) Find(ctx context.Context) error {
 		}
 		return t.first.History, nil
 	})
-	t.learn(func(b *Baseline) { b.found = found })
+	t.learn(func(b *discovered) { b.found = found })
 	if errors.Is(err, errReplicates) || err != nil && ctx.Err() == nil && t.Start.Guard.OpenVacant() {
 		return t.Find(ctx)
 	}
@@ -75,7 +75,7 @@ func (t *Program) Find(ctx context.Context) error {
 	}
 	if err == nil {
 		t.learnFrom(t.first.seen)
-		t.learn(func(b *Baseline) { b.runs, b.PerRecord = found.Runs, engine.TimePerRecord(found.Runs...) })
+		t.learn(func(b *discovered) { b.knowsSinks = true })
 		t.Start.board.Settle()
 		if err = t.findUnprotected(ctx); err == nil {
 			return nil
@@ -92,44 +92,20 @@ var noFaults = schedule.Schedule{World: programs.World, Seed: 1}
 
 // learnFrom sets how long later runs wait for the program.
 func (t *Program) learnFrom(seen *activity) {
-	t.learn(func(b *Baseline) {
+	t.learn(func(b *discovered) {
 		b.Patience, b.Startup = max(leastPatience, 2*seen.pause), seen.fetched.Sub(seen.began)
+		b.TimeBetweenWrites = seen.perRecord()
 		b.Steps = float64(len(seen.steps)) / float64(max(len(seen.ids), 1))
 	})
 }
 
-func (t *Program) withoutFaults(ctx context.Context, w sim.World, pace sim.Pace) (*model.History, error) {
-	a, err := t.playAs(ctx, &attempt{reference: true}, w, pace, noFaults)
-	if a.Forget(); err != nil {
-		return nil, err
-	}
-	return a.History, a.beginsAnew()
-}
-
-// addRuns makes a baseline of some runs without faults, and a new one at each pace.
-func (t *Program) addRuns(ctx context.Context, runs []*model.History, paces ...sim.Pace) error {
-	for _, pace := range paces {
-		h, err := t.withoutFaults(ctx, t.Found().World, pace)
-		if err != nil {
-			return err
-		}
-		runs = append(slices.Clip(runs), h)
-	}
-	t.judgeBy(runs)
-	return nil
-}
-
-// judgeBy takes the reference of the baseline from some runs without faults.
-func (t *Program) judgeBy(runs []*model.History) {
-	d := t.Found().Delivery
-	d.Reference = d.Learn(runs...)
-	t.learn(func(b *Baseline) { b.runs, b.judge = runs, &d })
+// setBaseline lets some runs without faults judge all later ones.
+func (t *Program) setBaseline(runs []*model.History) {
+	t.shared.baseline.SetRealRuns(t.Found().Delivery, runs)
+	t.learn(func(b *discovered) { b.canJudge = true })
 }
 
 // replaceRuns makes a baseline of new runs, after the input has changed.
 func (t *Program) replaceRuns(ctx context.Context) error {
-	if t.baseline().anyInput() {
-		return t.addRuns(ctx, nil)
-	}
-	return t.addRuns(ctx, nil, sim.UsualPace, sim.SlowPace)
+	return t.newBackend(nil).tester.ReplaceRealBaseline(ctx, noFaults)
 }

@@ -23,16 +23,16 @@ func (t *Program) outlastTimer(ctx context.Context) error {
 	const most = 1000
 	seen := t.first.seen
 	needed := min(int((seen.committed.Sub(seen.first)+time.Second)/seen.perRecord()), most)
-	if seen.visible || min(seen.committed.Sub(seen.last), seen.committed.Sub(seen.first)) < time.Second || needed <= t.baseline().Records {
+	if seen.visible || min(seen.committed.Sub(seen.last), seen.committed.Sub(seen.first)) < time.Second || needed <= t.discovered().Records {
 		return nil
 	}
-	t.learn(func(b *Baseline) { b.Records = needed })
+	t.learn(func(b *discovered) { b.Records = needed })
 	return t.replaceRuns(ctx)
 }
 
 // feed gives a run its records, and returns a reader for their IDs and those of later rounds.
 func (a *attempt) feed(source *input.Source, pace sim.Pace, earlier []byte) rows.Reader {
-	plan := input.Plan{Topic: source.Topic, Records: a.base.Records, With: a.base.kindsIn(a.Schedule)}
+	plan := input.Plan{Topic: source.Topic, Records: a.base.Records, With: a.base.profile().UnusualRecordKinds(a.Schedule)}
 	if a.Schedule.Input == schedule.Flood {
 		plan.Records = input.FloodSize(int(a.config.Hop.Partitions)) + 1 // so one batch has an odd size
 	}
@@ -69,6 +69,15 @@ func spanOf(s schedule.Schedule, pace sim.Pace) time.Duration {
 	return 0
 }
 
+// orderedInputSpan returns the time within which the records come if they have a given order.
+func (a *attempt) orderedInputSpan() time.Duration {
+	span := slowInput
+	if a.spec.SlowerInput {
+		span = max(4*slowInput, 2*a.base.TimeBetweenWrites*time.Duration(a.base.Records))
+	}
+	return min(span, a.site.finishIn()/2)
+}
+
 // timed returns the records of a plan with their times, and lets the run wait for them.
 func (a *attempt) timed(plan input.Plan, s schedule.Schedule, pace sim.Pace) (all []sim.Input) {
 	if s.Input == schedule.Mixed || s.Input == schedule.Gaps || s.Input == schedule.Lull { // with other input, the producer chooses the partitions
@@ -78,12 +87,12 @@ func (a *attempt) timed(plan input.Plan, s schedule.Schedule, pace sim.Pace) (al
 	for _, in := range plan.Draw() {
 		all = append(all, sim.Input(in))
 	}
-	if a.reference {
+	if a.isBaselineRun() {
 		all = a.config.Hop.ReferenceInput(all)
 	}
 	span, first := spanOf(s, pace), plan.Reader.First
-	if partitions := int(a.config.Hop.Partitions); a.order != nil {
-		all, span = sim.Ordered(all, partitions, plan.Reader.Identify, a.order.ranks), a.order.span
+	if partitions := int(a.config.Hop.Partitions); a.spec.RecordOrder != nil {
+		all, span = sim.Ordered(all, partitions, plan.Reader.Identify, a.spec.RecordOrder), a.orderedInputSpan()
 	} else {
 		all = pace.Of(all, partitions)
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/policy"
 )
 
 // mostLocating is how long a replay may take until the request comes whose line is wanted.
@@ -28,7 +29,7 @@ type locating struct {
 // failed call. If neither is a line of the program, it looks for the missing write in a run without faults.
 // The runtime of the program must be one that can be asked.
 func (t *Program) locate(ctx context.Context, f *sim.Failure, tell func(doing string)) {
-	if !t.baseline().HasStacks && t.Members == nil && !backtrace.CanAsk(t.Command[0]) {
+	if !t.discovered().HasStacks && t.Members == nil && !backtrace.CanAsk(t.Command[0]) {
 		return
 	}
 	h, first := f.Result.History, f.Story.Decisive
@@ -62,8 +63,9 @@ func (t *Program) locateAt(ctx context.Context, h *model.History, s schedule.Sch
 	if e.At > mostLocating || e.Source != "" {
 		return false
 	}
-	a := &attempt{locating: &locating{request: request, within: min(e.At+t.Start.connectIn()/2, mostLocating), tell: tell}}
-	_, _ = t.playAs(ctx, a, t.Found().World, sim.UsualPace, s) // after an error, the story has no line
+	a := &attempt{spec: policy.RunSpec{Schedule: s}}
+	a.locating = &locating{request: request, within: min(e.At+t.Start.connectIn()/2, mostLocating), tell: tell}
+	_ = t.play(ctx, a, t.Found().World) // after an error, the story has no line
 	a.Forget()
 	h.Locate(seq, a.locating.source)
 	if err := t.Refused(); err != nil {

@@ -14,9 +14,11 @@ import (
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/run/program"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/waits"
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/input"
 	"github.com/hopcheck/hopcheck/sim/rows"
+	"github.com/hopcheck/hopcheck/sim/support/policy"
 	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
 
@@ -52,14 +54,14 @@ type setup struct {
 
 // job is a run for a worker.
 type job struct {
-	Schedule       string
-	Aborts, Rushes bool // see [shortcuts]
-	Quicker        map[string]programs.Quicker
+	Schedule  string
+	Shortcuts policy.Shortcuts
+	Quicker   map[string]programs.Quicker
 	// Baseline is nil if that of the worker's last run is still the newest.
 	Baseline *sentBaseline
 }
 
-// sentBaseline has the parts of a [Baseline] from which the others follow.
+// sentBaseline has the parts of a [discovered] from which the others follow.
 type sentBaseline struct {
 	Traits traits
 	Runs   []*model.History
@@ -69,8 +71,10 @@ type sentBaseline struct {
 }
 
 // digest is the same in two processes if they give a run the same input and judge it alike. A file may have changed in between.
-func (b *Baseline) digest() string {
-	text, _ := json.Marshal(b.judge.Note(b.first)) // a history has it
+func (b *discovered) digest(reference *props.Reference) string {
+	d := b.found.Delivery
+	d.Reference = reference
+	text, _ := json.Marshal(d.Note(b.first)) // a history has it
 	for i := range b.Records {
 		r := b.found.World.Source().Record(rows.ID(i), i)
 		text = fmt.Appendf(text, "%q %q", r.Key, r.Value)
@@ -111,25 +115,26 @@ type result struct {
 	Took, Jumped time.Duration
 	Doing, Err   string
 
-	Late, Stopped, Lost, Served, Aborted bool
+	Wait                   policy.WaitResult
+	Stopped, Lost, Aborted bool
 }
 
 // notes are what the runs of one process have learned. They only grow, so the order in which they arrive does not matter.
 type notes struct {
-	Sets    [][]string
-	Flags   []bool
-	Late    time.Duration
-	Guard   netpolicy.Known
-	Secrets []secret.Value
+	Sets      [][]string
+	Flags     []bool
+	Confirmed *policy.Confirmed
+	Guard     netpolicy.Known
+	Secrets   []secret.Value
 }
 
 func (s *shared) noted() ([]*set, []*atomic.Bool) {
-	return []*set{&s.questions, &s.waited, &s.problems, &s.busy, &s.stretched}, []*atomic.Bool{&s.failed, &s.listsAll, &s.unreset, &s.unconfirmed}
+	return []*set{&s.busy, &s.stretched}, []*atomic.Bool{&s.unreset, &s.unconfirmed}
 }
 
 func (t *Program) notes() *notes {
 	t.shared.stretchedNames()
-	n := &notes{Late: t.shared.sawLate(0), Guard: t.Start.Guard.Known(), Secrets: secret.Values()}
+	n := &notes{Confirmed: &t.shared.confirmed, Guard: t.Start.Guard.Known(), Secrets: secret.Values()}
 	sets, flags := t.shared.noted()
 	for _, s := range sets {
 		n.Sets = append(n.Sets, s.sorted())
@@ -146,7 +151,7 @@ func (t *Program) addNotes(n *notes) {
 		return
 	}
 	secret.Add(n.Secrets...)
-	t.shared.sawLate(n.Late)
+	t.shared.confirmed.Merge(n.Confirmed)
 	t.Start.Guard.Add(n.Guard)
 	sets, flags := t.shared.noted()
 	for i, s := range sets {

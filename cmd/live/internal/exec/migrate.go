@@ -41,7 +41,7 @@ func (t *Program) ReadObjects() error {
 	if err != nil {
 		return exit.Wrong("--objects: %w", err)
 	}
-	t.learn(func(b *Baseline) { b.Stores = first })
+	t.learn(func(b *discovered) { b.Stores = first })
 	return nil
 }
 
@@ -112,7 +112,7 @@ func (t *Program) migrate(ctx context.Context, m Member) error {
 		return err
 	}
 	defer shell.Close()
-	w := sim.World{First: t.baseline().Stores}
+	w := sim.World{First: t.discovered().Stores}
 	stores, err := serverdata.Open(w, names.ID, own.Target)
 	if err != nil {
 		return err
@@ -156,7 +156,7 @@ func (t *Program) keepMigration(ctx context.Context, shell *programs.Shell, conn
 			"from a variable, such as DATABASE_URL or AWS_ENDPOINT_URL. A database needs its flag, such as --postgres empty. For a server "+
 			"of your own, use --reset%s", bothEnds(printed))
 	}
-	t.learn(func(b *Baseline) { b.Stores = after })
+	t.learn(func(b *discovered) { b.Stores = after })
 	t.migrated = after.Topics
 	return nil
 }

@@ -61,7 +61,7 @@ func (a *attempt) open(ctx context.Context, w sim.World, s schedule.Schedule) (e
 		Safety: a.site.finishIn() + s.Idle() + s.InputPauses(), Liveness: a.site.finishIn(),
 		Quick: true, Leaves: true, Inherit: servers.Fronts, Progress: a, NewGroups: a.config.NewGroup || w.NewGroups(), NoOverlap: a.site.untraced(), Listens: a.traits.Listens,
 		Prepare: a.reset, Started: a.fence.started, Settled: func(s supervise.Status) bool { return a.endsEarly(ctx, s) },
-		Awaits: a.awaited(), PerRecord: a.base.PerRecord, Savers: a.others.Savers(),
+		Awaits: a.awaited(), PerRecord: a.base.profile().Input.TimePerRecord, Savers: a.others.Savers(),
 	}
 	c := a.site.reaching(a.others, a.fence, servers.Target, a.config.Hop.Partitions)
 	c.Args, c.State, c.Replicas, c.Java = a.config.Command, a.state(), replicas, a.java(w)

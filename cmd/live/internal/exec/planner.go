@@ -15,8 +15,8 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/supervise"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/worker"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
+	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
-	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/scratch"
 )
 
@@ -38,7 +38,9 @@ type clocks struct {
 // remote is a worker, as the planner sees it. Its link is nil until its first run.
 type remote struct {
 	*worker.Link[report, instruction]
-	base *Baseline
+	// base and reference are what it has got last.
+	base      *discovered
+	reference *props.Reference
 }
 
 // take returns a worker for a run, or nil if the run is to be in this process. away says that it needs a clock that no other run
@@ -86,16 +88,17 @@ func (t *Program) Jumped() time.Duration {
 }
 
 // playOnOwnClock plays a run of a pool in a worker if this process has another one. If the worker dies, the schedule waits again.
-func (t *Program) playOnOwnClock(ctx context.Context, a *attempt, w sim.World, pace sim.Pace, s schedule.Schedule) error {
+func (t *Program) playOnOwnClock(ctx context.Context, a *attempt, w sim.World) error {
+	s := a.spec.Schedule
 	alone := t.atOnce == 1 || worker.Is() // on this clock
-	in := t.clocks.take(clock.Jumps() && a.concurrent(), a.shortcuts.rushes && !alone)
+	in := t.clocks.take(clock.Jumps() && a.concurrent(), a.spec.Shortcuts.SkipQuietTime && !alone)
 	defer t.clocks.release(in)
-	if a.shortcuts.rushes = a.shortcuts.rushes && (in != nil || alone); a.shortcuts.rushes {
+	if a.spec.Shortcuts.SkipQuietTime = a.spec.Shortcuts.SkipQuietTime && (in != nil || alone); a.spec.Shortcuts.SkipQuietTime {
 		t.clocks.rushed.Store(true)
 	}
 	if in == nil {
 		defer func(ahead time.Duration) { a.jumped = clock.Ahead() - ahead }(clock.Ahead())
-		return a.play(ctx, w, pace, s)
+		return a.play(ctx, w)
 	}
 	a.Run, a.place = new(campaign.Run), t.shared.board.Open(runName(s))
 	defer a.place.Close()
@@ -137,9 +140,11 @@ func (t *Program) playIn(ctx context.Context, w *remote, a *attempt) (_ *result,
 			t.findings, found.Delivery.Blind, found.World.Source().Later,
 		}})
 	}
-	next := &job{Schedule: a.Schedule.String(), Aborts: a.shortcuts.aborts, Rushes: a.shortcuts.rushes, Quicker: t.Start.quick.of("")}
-	if b := t.baseline(); b != w.base {
-		w.base, next.Baseline = b, &sentBaseline{b.traits, b.runs, b.first, b.rounds != nil, b.digest()}
+	next := &job{Schedule: a.Schedule.String(), Shortcuts: a.spec.Shortcuts, Quicker: t.Start.quick.of("")}
+	runs, reference := t.shared.baseline.RealRuns()
+	if b := t.discovered(); b != w.base || reference != w.reference {
+		w.base, w.reference = b, reference
+		next.Baseline = &sentBaseline{b.traits, runs, b.first, b.rounds != nil, b.digest(reference)}
 	}
 	w.Send(instruction{Play: next, Notes: t.notes()})
 	stopped := make(chan struct{})
@@ -175,11 +180,11 @@ func (t *Program) answer(w *remote, a *attempt, r report) {
 		a.place.Set(*r.Wait)
 	case r.Status != nil:
 		a.series.Stalls(r.Status.Stalls)
-		if a.series.Lacks(r.Status.Lacks); r.Status.Ready {
+		if a.series.ReportMissingWrite(r.Status.Lacks); r.Status.Ready {
 			a.series.Ready()
 		}
 		if r.Status.Fails {
-			a.series.Fails()
+			a.series.ReportFailure()
 		}
 	case r.WantsIDs > 0:
 		w.Send(instruction{FirstID: t.shared.reserveIDs(r.WantsIDs)})
@@ -196,8 +201,8 @@ func (t *Program) answer(w *remote, a *attempt, r report) {
 
 // takeResult leaves a run as if it had been played here. The planner judges its history, and owns its folder.
 func (a *attempt) takeResult(r *result) error {
-	a.Manifest, a.Folder, a.World.Rest, a.Took, a.Doing, a.Late = r.Manifest, r.Folder, r.Rest, r.Took, r.Doing, r.Late
-	a.end.stopped, a.end.lost, a.wait.served = r.Stopped, r.Lost, r.Served
+	a.Manifest, a.Folder, a.World.Rest, a.Took, a.Doing = r.Manifest, r.Folder, r.Rest, r.Took, r.Doing
+	a.end.stopped, a.end.lost, a.wait.WaitResult = r.Stopped, r.Lost, r.Wait
 	if a.aborted.Store(r.Aborted); r.Folder != "" {
 		scratch.Claim(string(r.Folder))
 	}

@@ -24,7 +24,7 @@ const firstRandom = 32768
 
 // sharesPorts reports whether the runs of a program would need the same port.
 func (t *Program) sharesPorts() bool {
-	fixed := t.baseline().Port != "" || slices.ContainsFunc(t.Members, func(m Member) bool { return m.Port != "" })
+	fixed := t.discovered().Port != "" || slices.ContainsFunc(t.Members, func(m Member) bool { return m.Port != "" })
 	return fixed && t.Start.Isolation != sandbox.OwnNetwork || t.Start.untraced()
 }
 
@@ -85,7 +85,7 @@ func (t *Program) playAtPort(ctx context.Context, w sim.World) (*attempt, error)
 	if ports, _ := err.(ownPorts); len(ports) == 1 && t.Hop.Replicas == 1 {
 		a.Forget()
 		port := fmt.Sprint(ports[0])
-		t.learn(func(b *Baseline) { b.Port = port })
+		t.learn(func(b *discovered) { b.Port = port })
 		text := "the program listens at port " + port + ", so the requests go there"
 		if t.sharesPorts() {
 			text += ". If it takes $PORT, several runs can go on at once"

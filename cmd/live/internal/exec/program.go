@@ -17,6 +17,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/manual"
+	"github.com/hopcheck/hopcheck/sim/support/policy"
 	"github.com/hopcheck/hopcheck/sim/support/scratch"
 )
 
@@ -25,11 +26,10 @@ type Program struct {
 	Config
 	Start Start
 
-	newest  atomic.Pointer[Baseline]
-	shared  shared
-	checked checked
-	clocks  clocks
-	atOnce  int // runs, at most
+	newest atomic.Pointer[discovered]
+	shared shared
+	clocks clocks
+	atOnce int // runs, at most
 
 	findings []*model.History    // of the runs of [sim.Hop.FindPaced], in their order
 	migrated []engine.FirstTopic // as --migrate has left them
@@ -43,33 +43,34 @@ type Program struct {
 	misledByState bool
 }
 
-// baseline returns the newest one.
-func (t *Program) baseline() *Baseline { return cmp.Or(t.newest.Load(), new(Baseline)) }
+// discovered returns what is known now.
+func (t *Program) discovered() *discovered { return cmp.Or(t.newest.Load(), new(discovered)) }
 
-// learn gives later runs a changed copy of the baseline. No two calls overlap: runs without faults go on one at a time.
-func (t *Program) learn(change func(*Baseline)) {
-	next := *t.baseline()
+// learn gives later runs a changed copy of that. No two calls overlap: runs without faults go on one at a time.
+func (t *Program) learn(change func(*discovered)) {
+	next := *t.discovered()
 	change(&next)
 	t.newest.Store(&next)
 }
 
 // Found returns what [Program.Find] has found.
-func (t *Program) Found() sim.FoundHop { return t.baseline().found }
+func (t *Program) Found() sim.FoundHop { return t.discovered().found }
 
-// play runs the program once. It also returns a run that has failed.
-func (t *Program) play(ctx context.Context, w sim.World, pace sim.Pace, s schedule.Schedule) (*attempt, error) {
-	return t.playAs(ctx, new(attempt), w, pace, s)
-}
-
-// playAs is play for a run whose purpose is set. Until the baseline can judge, it learns from each run.
-func (t *Program) playAs(ctx context.Context, a *attempt, w sim.World, pace sim.Pace, s schedule.Schedule) (*attempt, error) {
-	a.config, a.base, a.site, a.shared = t.Config, *t.baseline(), &t.Start, &t.shared
-	if a.base.judge != nil {
-		return a, t.playOnOwnClock(ctx, a, w, pace, s)
+// play plays a run whose purpose is set. Until the baseline can judge, it learns from each run.
+func (t *Program) play(ctx context.Context, a *attempt, w sim.World) error {
+	a.config, a.base, a.site, a.shared = t.Config, *t.discovered(), &t.Start, &t.shared
+	var in pool
+	if a.series != nil {
+		in = a.series.pool
 	}
-	err := t.playWatchingState(ctx, a, func(ctx context.Context) error { return a.play(ctx, w, pace, s) })
-	t.learn(func(b *Baseline) { b.traits = a.traits })
-	return a, err
+	a.tester = t.newBackend(in).tester
+	a.resetWait()
+	if a.base.canJudge {
+		return t.playOnOwnClock(ctx, a, w)
+	}
+	err := t.playWatchingState(ctx, a, func(ctx context.Context) error { return a.play(ctx, w) })
+	t.learn(func(b *discovered) { b.traits = a.traits })
+	return err
 }
 
 // Stored returns for how many records the program has written something without faults, and how long that took.
@@ -86,8 +87,7 @@ func (t *Program) Test(ctx context.Context, o campaign.Options) (out *campaign.O
 	if leak != "" { // at once, because it may keep runs from ending
 		t.Start.warn("warning: " + leak)
 	}
-	t.checked.newBaseline = make(chan struct{}, 1)
-	t.shared.listsAll.Store(o.KeepGoing)
+	t.shared.confirmed.SetKeepGoing(o.KeepGoing)
 	if err := t.addKinds(ctx); err != nil {
 		return nil, err
 	}
@@ -125,15 +125,15 @@ func (t *Program) Test(ctx context.Context, o campaign.Options) (out *campaign.O
 			return nil
 		}
 		kept = append(kept, r)
-		t.shared.accept(t.baseline(), r.History, r.Schedule)
+		r.AddFailureTo(&t.shared.confirmed, &t.shared.baseline)
 		return nil
 	}
 	if out, err = t.testAfterEarlier(ctx, subject, o); err == nil {
 		t.seeStart(out)
 		if tellStretching(out, t.shared.stretchedNames()); t.clocks.rushed.Load() {
-			out.Bounds.Leave("exact sleeps in the quiet time")
+			out.Bounds.Omit(cover.Omission{What: "exact sleeps in the quiet time", Kind: cover.Simplified})
 		}
-		out.Warn(slices.Concat(t.checked.allWarnings(), t.shared.logWarnings(), t.ageWarnings(), t.Found().FlagNotes)...)
+		out.Warn(slices.Concat(t.shared.confirmed.ShortcutWarnings(), t.shared.logWarnings(), t.ageWarnings(), t.Found().FlagNotes)...)
 		if t.shared.unreset.Load() {
 			out.Warn(unreset)
 		}
@@ -147,7 +147,7 @@ func (t *Program) Test(ctx context.Context, o campaign.Options) (out *campaign.O
 
 // workers returns how many runs go on at once. If these are fewer than usual, it says why.
 func (t *Program) workers(o campaign.Options) int {
-	b := t.baseline()
+	b := t.discovered()
 	needs := campaign.Needs{Memory: b.Memory * int64(len(t.Found().World.Procs())), CPU: b.CPU, Took: t.first.Took}
 	if needs.Memory > 0 { // else it is not known
 		needs.Memory += b.Servers
@@ -172,15 +172,19 @@ func (t *Program) workers(o campaign.Options) int {
 func (t *Program) confirmFirst(ctx context.Context) (err error) {
 	note := func() {
 		seen := t.first.seen
-		t.learn(func(b *Baseline) {
+		t.learn(func(b *discovered) {
 			b.first, b.CommitsRarely = t.first.History, seen.committed.Sub(seen.first) >= waits.Long
 		})
 	}
-	if err := conclude(t.first.Run, t.Found().World, t.judgeAgain(judgedRun{attempt: t.first, history: t.first.History}).history); err != nil {
+	b := t.newBackend(nil)
+	t.first.World = t.Found().World
+	t.first.spec.Purpose = policy.JudgedRun
+	judged := b.tester.JudgeByRealBaseline(b.addRun(t.first, nil))
+	if err := t.first.TakeVerdict(judged, nil); err != nil {
 		return err
 	}
 	note()
-	if t.first, err = t.confirmed(ctx, t.first, nil, nil); err == nil {
+	if t.first, err = b.confirm(ctx, judged); err == nil {
 		note()
 	}
 	return err
@@ -193,19 +197,19 @@ func (t *Program) subject(ctx context.Context, o campaign.Options) campaign.Subj
 		if o.Replay == nil && !saved(o.Saved, s) && !reused.Swap(true) {
 			return t.first.Run, nil
 		}
-		a, err := t.playConfirmed(ctx, s, w)
+		a, err := t.newBackend(w).playAndConfirm(ctx, s)
 		return a.Run, err
 	}
-	inputs, omits := t.inputs()
+	inputs, omissions := t.inputs()
 	return campaign.Subject{
-		World: t.Found().World, Inputs: inputs, Omits: omits, With: "--with", ShrinkFor: min(3*t.first.Took, time.Minute),
+		World: t.Found().World, Inputs: inputs, Omissions: omissions, With: "--with", ShrinkFor: min(3*t.first.Took, time.Minute),
 		Out: t.Out, Reference: t.first.History, Drop: (*campaign.Run).Forget, Confirms: t.consumerStopsAlone,
 		Play: func(ctx context.Context, s schedule.Schedule) (*campaign.Run, error) { return play(ctx, s, nil) },
 		PlayIn: func(ctx context.Context, s schedule.Schedule, w *campaign.Worker) (*campaign.Run, error) {
 			return play(ctx, s, w)
 		},
 		Shares: func(s schedule.Schedule) bool {
-			return roundsOpen(t.baseline(), &t.shared) && t.baseline().rounds.Has(s)
+			return roundsOpen(t.discovered(), &t.shared) && t.discovered().rounds.Has(s)
 		},
 		SQLServer: t.first.SQLServer(), Disk: t.State != nil || t.Sink != "",
 		Locate: func(f *sim.Failure, _ []*model.History) { t.locate(ctx, f, o.Tell) },

@@ -49,7 +49,7 @@ func (l *logReading) Apply(e *model.Event) {
 func (a *attempt) learnLog() error {
 	known, seen := &a.traits.Log, &a.seen.log
 	switch unprepared := known.Database == "" && seen.database != ""; {
-	case unprepared && a.base.runs != nil:
+	case unprepared && a.base.knowsSinks:
 		return fmt.Errorf("%w: the first runs had ended before replication began. Add a longer --rest", sim.ErrNotTested)
 	case unprepared:
 		known.Database = seen.database
@@ -70,7 +70,7 @@ func (a *attempt) awaitsStream() bool {
 // from runs without faults, and a fault there must strike.
 func (a *attempt) awaitsConfirmation() bool {
 	seen, faults := &a.seen.log, a.Schedule.Faults
-	if seen.got.IsZero() || seen.confirmed || a.reference || a.shared.unconfirmed.Load() {
+	if seen.got.IsZero() || seen.confirmed || a.isBaselineRun() || a.shared.unconfirmed.Load() {
 		return false
 	}
 	if len(faults) > 0 && !slices.ContainsFunc(faults, func(f schedule.Fault) bool { return f.At.Op == replication.Confirm }) {

@@ -16,6 +16,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/rows"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/policy"
 )
 
 // mostRounds is how many schedules share a run. Each round reads the output of all earlier ones again.
@@ -28,29 +29,27 @@ const mostWasted = 3
 // program one process, and the input one place. If the records were made to outlast the first commit, they may not outlast
 // another. A rule must not see the rows of earlier rounds.
 func (t *Program) planRounds() {
-	b, seen := t.baseline(), t.first.seen
+	b, seen := t.discovered(), t.first.seen
 	d, source := b.found.Delivery, b.found.World.Source()
-	ownRows := b.anyInput() && round.Separable(b.first) && seen.visible && !d.Compacted && len(d.Rules) == 0
+	ownRows := b.profile().JudgesAnyInput() && round.Separable(b.first) && seen.visible && !d.Compacted && len(d.Rules) == 0
 	oneProcess := len(b.found.World.Procs()) == max(len(t.Members), 1)
 	endsAtCommit := d.Rest == 0 || t.Members != nil && !seen.log.reads
 	plainInput := !t.NewGroup && len(source.Further)+len(source.Lookups) == 0 && source.Later == nil && b.Records == t.Hop.Records
 	if ownRows && oneProcess && endsAtCommit && plainInput {
-		t.learn(func(b *Baseline) { b.rounds = new(round.NewFit(b.first)) })
+		t.learn(func(b *discovered) { b.rounds = new(round.NewFit(b.first)) })
 	}
 }
 
 // roundsOpen reports whether rounds are possible, and have not mostly been wasted.
-func roundsOpen(b *Baseline, s *shared) bool {
+func roundsOpen(b *discovered, s *shared) bool {
 	return b.rounds != nil && s.wastedRounds.Load() < mostWasted+s.usefulRounds.Load()
 }
 
 // pool is a [campaign.Worker], or the way to one in the planner.
 type pool interface {
+	policy.Pool
 	Ready()
 	Stalls(bool)
-	Fails()
-	Lacks(bool)
-	Concurrent() bool
 	HasMore(fits func(schedule.Schedule) bool) bool
 	Next(last *campaign.Run, fits func(schedule.Schedule) bool) (schedule.Schedule, bool)
 }
@@ -79,6 +78,17 @@ func (a *attempt) Apply(e *model.Event) {
 	}
 }
 
+func (a *attempt) isLaterRound() bool { return a.series != nil && a.series.number > 0 }
+
+// roundSpec describes the present round.
+func (a *attempt) roundSpec() policy.RunSpec {
+	spec := a.spec
+	if a.series != nil {
+		spec.Schedule = a.series.current
+	}
+	return spec
+}
+
 // shares reports whether the run may get further rounds.
 func (a *attempt) shares() bool {
 	return a.series != nil && roundsOpen(&a.base, a.shared) && !round.Alone(a.Schedule) &&
@@ -89,7 +99,7 @@ func (a *attempt) shares() bool {
 func (a *attempt) nextRound(ctx context.Context) (_ *supervise.Round, wait bool) {
 	s := a.series
 	lacks := a.seen.written < len(a.seen.ids) && a.config.Hop.Request == "" // a request that has failed needs no write
-	if s.number+1 == mostRounds || lacks || a.wait.served || !a.hasMore() {
+	if s.number+1 == mostRounds || lacks || a.wait.WaitedInFull || !a.hasMore() {
 		return nil, false
 	}
 	if !a.takesInput() {
@@ -108,7 +118,7 @@ func (a *attempt) nextRound(ctx context.Context) (_ *supervise.Round, wait bool)
 		return nil, false
 	}
 	a.seen.nextRound()
-	a.wait = waiting{}
+	a.resetWait()
 	return &supervise.Round{Faults: s.origin.Shift(s.current.Faults), Inputs: a.inputs(s.current, sim.UsualPace, s.number)}, false
 }
 
@@ -162,7 +172,7 @@ func (a *attempt) roundOf(h *model.History) *campaign.Run {
 
 // counts reports whether a round without a failure says as much as a run of its own. Values can depend on earlier rounds.
 func (a *attempt) counts(r *campaign.Run) bool {
-	if len(a.shared.newQuestions(r.History)) > 0 || a.World.Hasty(r.History) {
+	if len(a.shared.confirmed.NewQuestions(sim.QuestionsIn(r.History))) > 0 || a.World.Hasty(r.History) {
 		return false
 	}
 	found := a.base.found
@@ -174,7 +184,7 @@ func (a *attempt) counts(r *campaign.Run) bool {
 }
 
 // endRounds returns the run that counts for the last round of one that had several. Its files stay only if it has failed.
-func (t *Program) endRounds(ctx context.Context, a *attempt, err error) (*attempt, error) {
+func (b *backend) endRounds(ctx context.Context, a *attempt, err error) (*attempt, error) {
 	all := a.Run
 	if err == nil && !a.end.stopped {
 		a.Run = a.lastRound(all.History)
@@ -188,7 +198,7 @@ func (t *Program) endRounds(ctx context.Context, a *attempt, err error) (*attemp
 			a.shared.wastedRounds.Add(mostWasted)
 		default:
 			a.Manifest, a.Folder, a.Whole = all.Manifest, all.Folder, all.History
-			if end, err := t.confirmed(ctx, a, nil, a.series.pool); err != nil || end != a || len(a.Broken) > 0 {
+			if end, err := b.confirm(ctx, b.addRun(a, nil)); err != nil || end != a || len(a.Broken) > 0 {
 				return end, err
 			}
 		}

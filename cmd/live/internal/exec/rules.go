@@ -17,6 +17,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/postgres/server"
 	"github.com/hopcheck/hopcheck/sim/rule"
 	"github.com/hopcheck/hopcheck/sim/rule/collect"
+	"github.com/hopcheck/hopcheck/sim/support/policy"
 	"github.com/hopcheck/hopcheck/sim/support/protect"
 )
 
@@ -52,12 +53,12 @@ type ruling struct {
 }
 
 func (a *attempt) checksRules(w sim.World) bool {
-	return len(a.config.Hop.Rules) > 0 && w.Input != nil && !a.reference
+	return len(a.config.Hop.Rules) > 0 && w.Input != nil && !a.isBaselineRun()
 }
 
 // checkRules returns the result of each rule, if the run has come to rest.
 func (a *attempt) checkRules(ctx context.Context, h *model.History) (results []model.Event) {
-	if a.rules.kept == nil || a.base.stuck(h) || endedEarly(h) {
+	if a.rules.kept == nil || !a.base.profile().CanCheckRules(h) {
 		return nil
 	}
 	defer a.place.Block("the rules", "They are checked after each run. Faster rules shorten this")()
@@ -124,7 +125,8 @@ func (t *Program) findUnprotected(ctx context.Context) error {
 		Questions: sim.QuestionsIn, Rules: t.Hop.Rules,
 	}
 	test.Play = func(withProgram bool, look func(protect.End)) error {
-		a, err := t.playAs(ctx, &attempt{rules: ruling{withoutProgram: !withProgram, look: look}}, f.World, sim.UsualPace, noFaults)
+		a := &attempt{spec: policy.RunSpec{Schedule: noFaults}, rules: ruling{withoutProgram: !withProgram, look: look}}
+		err := t.play(ctx, a, f.World)
 		a.Forget()
 		return err
 	}
@@ -132,12 +134,10 @@ func (t *Program) findUnprotected(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	t.learn(func(b *Baseline) { b.found.SetBlind(blind) })
-	if err := t.addRuns(ctx, f.Runs); err != nil {
-		return err
-	}
+	t.learn(func(b *discovered) { b.found.SetBlind(blind) })
+	t.setBaseline(f.Runs)
 	protection := test.Find(ctx)
-	t.learn(func(b *Baseline) { b.found.SetUnprotected(protection.Unprotected, protection.Unknown) })
+	t.learn(func(b *discovered) { b.found.SetUnprotected(protection.Unprotected, protection.Unknown) })
 	return nil
 }
 

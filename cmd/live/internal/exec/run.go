@@ -20,6 +20,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/policy"
 )
 
 // Times of a run of `live exec`.
@@ -34,18 +35,18 @@ const (
 // attempt is one run of a program. Its starter sets the fields up to shared, and those that say what it is for.
 type attempt struct {
 	config Config
-	base   Baseline
+	base   discovered
 	site   *Start
 	shared *shared
 
-	// What it is for. With none of these, it is judged.
-	reference bool        // the baseline learns from it
-	order     *ordering   // nil: that of its pace
-	watch     *watch      // nil after the first runs
-	files     *stateWatch // nil after [Program.Find]
-	locating  *locating   // nil: it looks for no line
-	series    *series     // nil outside of a pool
-	shortcuts shortcuts
+	tester *policy.Tester
+
+	// What it is for.
+	spec     policy.RunSpec
+	watch    *watch      // nil after the first runs
+	files    *stateWatch // nil after [Program.Find]
+	locating *locating   // nil: it looks for no line
+	series   *series     // nil outside of a pool
 
 	*campaign.Run
 	others servers.All
@@ -76,20 +77,15 @@ type attempt struct {
 	culprit  string // see toBlame
 }
 
-// shortcuts save time. Each can harm a correct program, such as one that commits an open transaction after its restart, so
-// no failure rests on them.
-type shortcuts struct {
-	clock  string // the library for a faster clock, or ""
-	aborts bool   // the transaction of a dead process is aborted at once
-	rushes bool   // a quiet time passes in long jumps
-}
+func (a *attempt) isBaselineRun() bool { return a.spec.Purpose == policy.BaselineRun }
 
 func (a *attempt) hadShortcuts() bool {
-	return a.shortcuts.clock != "" || a.shortcuts.rushes || a.aborted.Load()
+	return a.spec.Shortcuts.FastClock || a.spec.Shortcuts.SkipQuietTime || a.aborted.Load()
 }
 
 // play runs the program once.
-func (a *attempt) play(ctx context.Context, w sim.World, pace sim.Pace, s schedule.Schedule) error {
+func (a *attempt) play(ctx context.Context, w sim.World) error {
+	s, pace := a.spec.Schedule, sim.Pace(a.spec.Pace)
 	clock.Start()
 	defer clock.Stop()
 	a.Run, a.traits, a.seen = new(campaign.Run), a.base.traits, newActivity()
@@ -99,10 +95,11 @@ func (a *attempt) play(ctx context.Context, w sim.World, pace sim.Pace, s schedu
 		return exit.Failed(err)
 	}
 	a.seen = newActivity() // the start of the servers is no time of the program
-	if a.Rushes = a.shortcuts.rushes; a.shortcuts.aborts {
+	if a.Rushes = a.spec.Shortcuts.SkipQuietTime; a.spec.Shortcuts.AbortDeadTransactions {
 		a.Aborts = func() { a.aborted.Store(true) }
 	}
-	if a.Program.FastClock = a.shortcuts.clock; a.shortcuts.clock != "" {
+	if a.spec.Shortcuts.FastClock {
+		a.Program.FastClock = a.config.FastClock
 		// The timers of the program end sooner, but it starts no faster. If it hangs on this clock, a run on the real
 		// clock decides whether it is stuck.
 		a.Liveness = a.Liveness/programs.ClockSpeed + a.site.connectIn()
@@ -111,11 +108,9 @@ func (a *attempt) play(ctx context.Context, w sim.World, pace sim.Pace, s schedu
 	a.Program.ShortLifetimes = round.Demotes(s)
 	if a.hasRounds = a.shares(); w.Input != nil && (w.Rest.Long == 0 || a.config.Members != nil) {
 		a.Next = func() (*supervise.Round, bool) { return a.next(ctx) }
-		a.Owes = func(waited time.Duration) bool {
-			return waited < a.patience(min(a.config.LongWait, longestOwed)) && a.lacks(ctx)
-		}
+		a.Owes = func(waited time.Duration) bool { return a.wait.KeepFaultArmed(ctx, waited) }
 	}
-	if a.base.judge != nil && !a.reference && a.locating == nil {
+	if a.base.canJudge && !a.isBaselineRun() && a.locating == nil {
 		a.Hasty = func() bool { return a.needsFullRest(ctx) }
 	} else if a.ofBaseline() {
 		a.Hasty = func() bool { return a.hasUncommittedFiles(ctx) }
@@ -211,7 +206,7 @@ func (a *attempt) finished(ctx context.Context, w sim.World) func(*model.View) b
 			a.behind = !w.Drained(v)
 			return !a.behind && (a.config.Sink == "" || time.Since(seen.last) > w.Rest.Short)
 		}
-		if a.base.judge == nil && !slices.Contains(seen.reads, w.Topics[0].Name) && time.Since(seen.began) > a.site.connectIn() {
+		if !a.base.canJudge && !slices.Contains(seen.reads, w.Topics[0].Name) && time.Since(seen.began) > a.site.connectIn() {
 			return true // it does not read the topic that the user has named
 		}
 		if !w.Drained(v) {

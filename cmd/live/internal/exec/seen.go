@@ -37,8 +37,7 @@ type activity struct {
 	log         logReading
 	starts      starts
 	polls       supervise.Polls
-	rest        engine.Rest
-	stirred     time.Time // when something has last disturbed the rest
+	idle        supervise.IdleWatch
 }
 
 func newActivity() *activity {
@@ -58,10 +57,7 @@ func (a *activity) nextRound() {
 
 // Apply takes the next event of the run.
 func (a *activity) Apply(e *model.Event) {
-	until := a.rest.Until()
-	if a.rest.Apply(e); a.rest.Until() != until {
-		a.stirred = time.Now()
-	}
+	a.idle.Apply(e)
 	if e.Proc == engine.Feeder {
 		return
 	}
@@ -137,14 +133,6 @@ func (a *activity) wrote(sink string, ids []string) {
 		}
 		a.ids[id], a.steps[[2]string{sink, id}], a.pause, a.last = true, true, max(a.pause, now.Sub(a.last)), now
 	}
-}
-
-// quiet returns for how long a program that has committed all records has done nothing new. It is 0 while it starts.
-func (a *activity) quiet() time.Duration {
-	if a.rest.Wait() > 0 {
-		return 0
-	}
-	return min(time.Since(a.stirred), time.Since(a.drained))
 }
 
 // perRecord returns how long the program has worked on each record.

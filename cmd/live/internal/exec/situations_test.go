@@ -7,6 +7,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/campaign"
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/cover"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
@@ -32,34 +33,14 @@ func TestOutpaced(t *testing.T) {
 	}
 }
 
-func TestFloodOnRealClock(t *testing.T) {
-	const tooLong = "too long on the real clock"
-	for name, c := range map[string]struct {
-		betweenWrites, perRecord time.Duration
-		want                     string
-	}{
-		"quick":                                 {time.Millisecond, time.Millisecond, ""},
-		"slow, with a write for each record":    {50 * time.Millisecond, 50 * time.Millisecond, tooLong},
-		"slow, with one write for a whole poll": {0, time.Second, tooLong},
-		"quick, but it has waited for input":    {0, 50 * time.Millisecond, ""},
-	} {
-		p := Program{first: &attempt{seen: new(activity)}}
-		p.Hop.Partitions = 2
-		p.first.seen.last = p.first.seen.first.Add(c.betweenWrites)
-		p.learn(func(b *Baseline) { b.PerRecord = c.perRecord })
-		if got := p.against(schedule.Flood); got != c.want {
-			t.Errorf("%s: got %q, want %q", name, got, c.want)
-		}
-	}
-}
-
 func TestNoGapsForOldKafkaPython(t *testing.T) {
 	const want = "offset gaps need transactions, and kafka-python 2.0.2 may deliver their markers as records"
 	p := Program{first: &attempt{seen: new(activity), Run: new(campaign.Run)}}
 	p.Hop.Partitions, p.first.History = 2, new(model.History)
 	p.first.History.Append(model.Event{Proc: "program/0", Op: "Fetch", Setting: "client=kafka-python;id=kafka-python-2.0.2"})
-	p.learn(func(*Baseline) {})
-	if all, omits := p.inputs(); slices.Contains(all, schedule.Gaps) || omits[schedule.Gaps] != want {
+	p.learn(func(*discovered) {})
+	all, omits := p.inputs()
+	if slices.Contains(all, schedule.Gaps) || !slices.Contains(omits, cover.Omission{What: schedule.Gaps, Kind: cover.NotPossible, Why: want}) {
 		t.Errorf("the inputs are %q, without %q", all, omits)
 	}
 }

@@ -135,7 +135,7 @@ func (t *Program) playWatchingState(ctx context.Context, a *attempt, play func(c
 		return err
 	case a.beginsAnew() != nil: // the caller reports that
 		return nil
-	case a.base.stuck(a.History) && !a.base.stuck(first.History):
+	case a.base.profile().IsStuck(a.History) && !a.base.profile().IsStuck(first.History):
 		worse = "did not commit all records"
 	case a.seen.written < len(a.seen.ids) && first.seen.written == len(first.seen.ids):
 		worse = fmt.Sprintf("wrote only %d of %d records", a.seen.written, len(a.seen.ids))

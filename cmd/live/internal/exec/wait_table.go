@@ -5,9 +5,9 @@ import (
 	"context"
 	"time"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/run/campaign"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/waits"
 	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/support/policy"
 )
 
 // tableWait keeps a run of the baseline going until its data files are committed. No judge can say yet that it lacks rows.
@@ -16,7 +16,7 @@ type tableWait struct {
 	over          bool
 }
 
-func (a *attempt) ofBaseline() bool { return a.watch != nil || a.reference }
+func (a *attempt) ofBaseline() bool { return a.spec.Purpose != policy.JudgedRun }
 
 // waitsForTable reports whether a run that has drained goes on for that reason.
 func (a *attempt) waitsForTable(ctx context.Context) bool {
@@ -26,7 +26,7 @@ func (a *attempt) waitsForTable(ctx context.Context) bool {
 	}
 	w.began = cmp.Or(w.began, time.Now())
 	waited := time.Since(w.began)
-	if time.Since(w.looked) >= max(campaign.AuditEvery, waited/4) {
+	if time.Since(w.looked) >= max(policy.AuditInterval, waited/4) {
 		w.over = waited >= engine.TableWait || !a.hasUncommittedFiles(ctx)
 		w.looked = time.Now()
 	}

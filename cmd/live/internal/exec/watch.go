@@ -19,6 +19,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/support/policy"
 )
 
 const (
@@ -62,12 +63,12 @@ var errUntrusted = errors.New("the program uses TLS, and does not accept the ser
 func (t *Program) playWatched(ctx context.Context, w sim.World) (*attempt, error) {
 	watched, stop := context.WithCancel(ctx)
 	defer stop()
-	a := new(attempt)
+	a := &attempt{spec: policy.RunSpec{Schedule: noFaults, Purpose: policy.DiscoveryRun}}
 	a.watch = &watch{
 		attempt: a, stop: stop, began: clock.Real(), succeeds: make(map[string]bool),
 		reports: make(map[string]bool), listens: make(map[uint16]bool), cpu: make(map[string]time.Duration),
 	}
-	_, err := t.playAs(watched, a, w, sim.UsualPace, noFaults)
+	err := t.play(watched, a, w)
 	if a.fence != nil && a.fence.again.Load() && ctx.Err() == nil {
 		a.Forget()
 		return t.playWatched(ctx, w)

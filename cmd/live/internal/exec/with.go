@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/hopcheck/hopcheck/props"
-	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/support/policy"
 )
 
 // addKinds repeats the runs without faults with the records of Hop.With. Those of [Program.Find] have none.
@@ -14,7 +14,8 @@ func (t *Program) addKinds(ctx context.Context) error {
 		return nil
 	}
 	t.first.Forget()
-	a, err := t.play(ctx, t.Found().World, sim.UsualPace, noFaults)
+	a := &attempt{spec: policy.RunSpec{Schedule: noFaults}}
+	err := t.play(ctx, a, t.Found().World)
 	t.first = a
 	stuck := func(b props.Broken) bool { return t.Found().Claims[b.Property] == "" }
 	if err == nil && !slices.ContainsFunc(a.Broken, stuck) {

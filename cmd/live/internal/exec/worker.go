@@ -21,6 +21,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/policy"
 	"github.com/hopcheck/hopcheck/sim/support/scratch"
 )
 
@@ -107,7 +108,7 @@ func (t *Program) findAgain(from *setup) error {
 	}
 	found.SetBlind(from.Blind)
 	found.World.Source().Later = from.Later // it has the date of the day
-	t.learn(func(b *Baseline) { b.found = found })
+	t.learn(func(b *discovered) { b.found, b.knowsSinks = found, true })
 	return nil
 }
 
@@ -116,13 +117,13 @@ func (t *Program) takeBaseline(from *sentBaseline) error {
 	if from == nil {
 		return nil
 	}
-	t.judgeBy(from.Runs)
-	t.learn(func(b *Baseline) {
+	t.setBaseline(from.Runs)
+	t.learn(func(b *discovered) {
 		if b.traits, b.first = from.Traits, from.First; from.Rounds {
 			b.rounds = new(round.NewFit(b.first))
 		}
 	})
-	if t.baseline().digest() != from.Digest {
+	if t.discovered().digest(t.shared.baseline.FullReference()) != from.Digest {
 		return errOtherTest
 	}
 	return nil
@@ -164,16 +165,16 @@ func (w *working) play(ofWorker, ofRun context.Context, j *job) error {
 	if err = cmp.Or(err, w.t.takeBaseline(j.Baseline)); err != nil {
 		return err
 	}
-	a, ahead := &attempt{series: &series{pool: w, current: s}, shortcuts: shortcuts{aborts: j.Aborts, rushes: j.Rushes}}, clock.Ahead()
+	a, ahead := &attempt{series: &series{pool: w, current: s}, spec: policy.RunSpec{Schedule: s, Shortcuts: j.Shortcuts}}, clock.Ahead()
 	w.run, w.status, w.shown, w.t.Start.quick.ready = a, jobStatus{}, "", j.Quicker
-	_, err = w.t.playAs(ofRun, a, w.t.Found().World, sim.UsualPace, s)
+	err = w.t.play(ofRun, a, w.t.Found().World)
 	if clock.Left() || ofWorker.Err() != nil {
 		a.Forget()
 		return errors.New("it has got a signal, or has had to leave the clock that jumps")
 	}
 	end := &result{
 		a.Manifest, a.Folder, a.History, a.World.Rest, a.Took, clock.Ahead() - ahead, a.Doing, "",
-		a.Late, a.end.stopped, a.end.lost, a.wait.served, a.aborted.Load(),
+		a.wait.WaitResult, a.end.stopped, a.end.lost, a.aborted.Load(),
 	}
 	if err != nil {
 		end.Err = err.Error()
@@ -217,11 +218,11 @@ func (w *working) set(field *bool, to bool) {
 	}
 }
 
-func (w *working) Ready()             { w.set(&w.status.Ready, true) }
-func (w *working) Fails()             { w.set(&w.status.Fails, true) }
-func (w *working) Stalls(stalls bool) { w.set(&w.status.Stalls, stalls) }
-func (w *working) Lacks(lacks bool)   { w.set(&w.status.Lacks, lacks) }
-func (w *working) Concurrent() bool   { return true }
+func (w *working) Ready()                        { w.set(&w.status.Ready, true) }
+func (w *working) ReportFailure()                { w.set(&w.status.Fails, true) }
+func (w *working) Stalls(stalls bool)            { w.set(&w.status.Stalls, stalls) }
+func (w *working) ReportMissingWrite(lacks bool) { w.set(&w.status.Lacks, lacks) }
+func (w *working) Concurrent() bool              { return true }
 
 func (w *working) HasMore(func(schedule.Schedule) bool) bool {
 	return w.ask(report{WantsMore: true}).HasMore

@@ -16,6 +16,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/policy"
 	"github.com/hopcheck/hopcheck/sim/support/staging"
 )
 
@@ -100,6 +101,7 @@ func (b *binary) describe(ctx context.Context, s schedule.Schedule) (description
 	case unread != nil:
 		return about, exit.Failed(unread)
 	}
+	about.baseline = policy.NewBaseline(about.Delivery.Reference)
 	b.described[s.String()] = about
 	return about, nil
 }

@@ -2,9 +2,12 @@ package gotest
 
 import (
 	"cmp"
+	"time"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/campaign"
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/cover"
+	"github.com/hopcheck/hopcheck/sim/support/policy"
 	"github.com/hopcheck/hopcheck/sim/support/staging"
 )
 
@@ -15,6 +18,8 @@ const relay = "relay"
 type description struct {
 	sim.HopDescription
 	Staging *staging.Description // nil if the test was built with an earlier release
+
+	baseline *policy.Baseline
 }
 
 func (d description) stated() staging.Description {
@@ -32,6 +37,20 @@ func (d description) world() sim.World {
 		w.Processes = append(w.Processes, second)
 	}
 	return w.WithDefaults()
+}
+
+// situations returns those that a campaign on real servers gets, and why it lacks the others.
+func (d description) situations(c policy.Capabilities, stuckAfter time.Duration) ([]string, []cover.Omission) {
+	const upgrade = "the test has an earlier release of Hopcheck"
+	p := d.world().Profile()
+	p.Input = *cmp.Or(d.stated().Input, &policy.InputProfile{WhyNoFlood: upgrade, WhyNoGaps: upgrade})
+	p.Input.StuckAfter = stuckAfter
+	return p.Situations(c)
+}
+
+// timePerRecord returns the [engine.TimePerRecord] of the simulated program, or 0.
+func (d description) timePerRecord() time.Duration {
+	return cmp.Or(d.stated().Input, new(policy.InputProfile)).TimePerRecord
 }
 
 // withOptions returns o with the options of the test for which no flag was given. A replay needs none.

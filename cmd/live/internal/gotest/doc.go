@@ -6,6 +6,6 @@
 // # Reading order
 //
 // gotest.go: the campaign. binary.go: the test is built, and description.go: what it states. services.go: its databases.
-// run.go: one run and its rules, and wait.go: its wait for late writes. confirm.go: whether its failure counts, and
-// confirmed.go: what earlier runs have shown. helper.go: the process for rules and simulations.
+// backend.go plays what package policy asks for, which decides how long to wait and whether a failure counts.
+// run.go: one run and its rules. helper.go: the process for rules and simulations.
 package gotest

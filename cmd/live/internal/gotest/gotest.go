@@ -19,6 +19,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/confirm"
+	"github.com/hopcheck/hopcheck/sim/support/policy"
 	"github.com/hopcheck/hopcheck/sim/support/scratch"
 )
 
@@ -36,10 +37,10 @@ type Program struct {
 	// Given reports whether the user has set a flag. A flag overrides an option of the test.
 	Given func(flag string) bool
 
-	servers servers.Campaign
-	first   *engine.First
-	binary  *binary
-	known   confirmed
+	servers   servers.Campaign
+	first     *engine.First
+	binary    *binary
+	confirmed policy.Confirmed
 }
 
 // Test builds the test, and runs a campaign of its program.
@@ -70,7 +71,7 @@ func (g *Program) Test(ctx context.Context, o campaign.Options) (*campaign.Outco
 	o = about.withOptions(o, g.Given)
 	usual, _ := campaign.WorkersFor(campaign.Needs{}, true)
 	o.Workers = cmp.Or(o.Workers, usual)
-	g.known.byFaults = o.KeepGoing
+	g.confirmed.SetKeepGoing(o.KeepGoing)
 	out, err := g.runCampaign(ctx, about, o)
 	if err == nil && about.Staging == nil && out.Failure != nil && slices.ContainsFunc(out.Failure.Broken, ofState) {
 		out.Warn("the test has an earlier release of Hopcheck, so this run was not compared with one that has the same order of records")
@@ -88,11 +89,13 @@ func (g *Program) runCampaign(ctx context.Context, about description, o campaign
 		}
 		return g.playAndConfirm(ctx, s, w)
 	}
+	situations, omissions := about.situations(g.capabilities(about), cmp.Or(g.Liveness, about.world().Liveness))
 	s := campaign.Subject{
-		World: about.world(), Inputs: []string{schedule.Backlog}, ShrinkFor: 30 * time.Second, Out: g.Out, Drop: drop,
+		World: about.world(), Inputs: append([]string{schedule.Backlog}, situations...), Omissions: omissions,
+		ShrinkFor: 30 * time.Second, Out: g.Out, Drop: drop,
 		Play: func(ctx context.Context, s schedule.Schedule) (*campaign.Run, error) { return play(ctx, s, nil) }, PlayIn: play,
 		Accept: func(ctx context.Context, r *campaign.Run) error {
-			g.known.addFailure(r)
+			r.AddFailureTo(&g.confirmed, about.baseline)
 			return g.Accept(ctx, r)
 		},
 	}
@@ -145,6 +148,7 @@ func (g *Program) options(about description, s schedule.Schedule) supervise.Opti
 	return supervise.Options{
 		Manifest: proc.Manifest{ID: id, Target: g.Target, Choice: worlds.Choice{World: about.Name, Program: &command}},
 		World:    w, Schedule: s, Traffic: about.Traffic, Folder: proc.Folder(filepath.Join(g.Out, id)),
-		Safety: cmp.Or(g.Safety, w.Safety) + s.InputPauses(), Liveness: cmp.Or(g.Liveness, w.Liveness), Leaves: true,
+		Safety: cmp.Or(g.Safety, w.Safety) + s.Idle() + s.InputPauses(), Liveness: cmp.Or(g.Liveness, w.Liveness), Leaves: true,
+		PerRecord: about.timePerRecord(),
 	}
 }

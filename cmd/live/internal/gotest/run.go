@@ -12,7 +12,6 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/servers"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/model"
-	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/redis"
@@ -23,8 +22,7 @@ import (
 // run is one run of the program with the servers of its hop.
 type run struct {
 	*campaign.Run
-	setup    func(*engine.First) // gets what later runs begin with. It is nil if the run has input
-	delivery props.Delivery
+	setup func(*engine.First) // gets what later runs begin with. It is nil if the run has input
 	// checkRules is nil if the hop has no rules.
 	checkRules func(context.Context, *rule.Run) ([]model.Event, error)
 
@@ -74,13 +72,9 @@ func (r *run) soFar(ctx context.Context) (*model.History, error) {
 	return h, cmp.Or(err, r.ruleErr)
 }
 
-func drained(h *model.History) bool {
-	return !slices.ContainsFunc(h.Events(), func(e model.Event) bool { return e.Proc == "" && e.Op == engine.NotDrained })
-}
-
-// ruleResults returns the result of each rule, if the run has come to rest. One that has not drained may only lack its last commit.
+// ruleResults returns the result of each rule, if the run has come to rest.
 func (r *run) ruleResults(ctx context.Context, h *model.History) (results []model.Event) {
-	if r.checkRules == nil || !drained(h) && len(props.Stuck(r.delivery).Check(h)) > 0 {
+	if r.checkRules == nil || !r.World.Profile().CanCheckRules(h) {
 		return nil
 	}
 	seen, err := r.forRules(ctx, h)

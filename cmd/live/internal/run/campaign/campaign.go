@@ -13,6 +13,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/cover"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/shard"
 )
@@ -56,7 +57,7 @@ type Subject struct {
 	Out string
 	// Inputs and the fields up to Locate are as in [sim.Runner].
 	Inputs    []string
-	Omits     map[string]string
+	Omissions []cover.Omission
 	With      string
 	Draw      func(seed uint64, a schedule.Alphabet) ([]schedule.Fault, error)
 	ShrinkFor time.Duration
@@ -111,7 +112,7 @@ func (s Subject) Test(ctx context.Context, o Options) (*Outcome, error) {
 	report, err := r.campaign().RunOn(sim.Runner{
 		Play: open.playAll(r), AtOnce: r.atOnce(), Inputs: s.Inputs, Draw: s.Draw, ShrinkFor: s.ShrinkFor, Reference: s.Reference,
 		Locate: r.locate, Jumps: o.Jumps, Workers: r.pool.size, Announce: o.Announce, SQLServer: s.SQLServer,
-		Repeats: r.repeats, Doubts: r.allDoubts, Disk: s.Disk, Omits: s.Omits, With: s.With,
+		Repeats: r.repeats, Doubts: r.allDoubts, Disk: s.Disk, Omissions: s.Omissions, With: s.With,
 	})
 	if err != nil {
 		if !errors.As(err, new(exit.Error)) { // those of runs have a status

@@ -5,5 +5,5 @@
 //
 // campaign.go: the campaign and its outcome. runner.go plays its schedules, and replays.go says which failures count.
 // pool.go: several runs at once, and workers.go: how many. pace.go: fewer, while they disturb each other.
-// run.go: one run. interrupt.go: what is left open after Ctrl-C.
+// run.go: one run, and policy.go: how package policy sees it. interrupt.go: what is left open after Ctrl-C.
 package campaign

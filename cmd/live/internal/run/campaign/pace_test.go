@@ -57,7 +57,7 @@ func TestQuestionWaitsForFailure(t *testing.T) {
 					<-fails
 					return runOf(), nil
 				}
-				w.Fails()
+				w.ReportFailure()
 				close(fails)
 				if <-raised; breaks {
 					return runOf(stuck), nil

@@ -286,15 +286,15 @@ func (w *Worker) Stalls(stalls bool) {
 	w.job.stalls = stalls
 }
 
-// Fails says that the run has broken a property, and is being checked.
-func (w *Worker) Fails() {
+// ReportFailure says that the run has broken a property, and is being checked.
+func (w *Worker) ReportFailure() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.job.failing = true
 }
 
-// Lacks says whether the run is in the long wait for a write, and will fail without it.
-func (w *Worker) Lacks(lacks bool) {
+// ReportMissingWrite says whether the run is in the long wait for a write, and will fail without it.
+func (w *Worker) ReportMissingWrite(lacks bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.job.lacks = lacks

@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/run/supervise"
-	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/schedule"
@@ -54,9 +52,8 @@ func (r *runner) playAgain(s schedule.Schedule) (p played) {
 // Disturbance says how runs beside this one can have caused its failure, or returns "". shared is what they have in common.
 func (r *Run) Disturbance(shared string) string {
 	const oneByOne = ". To rule that out, add --workers 1"
-	late := slices.ContainsFunc(r.History.Events(), func(e model.Event) bool { return supervise.Unfinished(&e) && e.Op != supervise.EndedEarly })
 	switch {
-	case late || r.endedEarly() || len(confirm.Violations(r.Broken)) < len(r.Broken):
+	case r.History.TimedOut() || r.endedEarly() || len(confirm.Violations(r.Broken)) < len(r.Broken):
 		return "other runs may have kept the program from finishing" + oneByOne
 	case shared != "":
 		return "it ran beside other runs, and " + shared + oneByOne
@@ -70,8 +67,8 @@ func Doubt(b props.Broken, s schedule.Schedule, why string) props.Broken {
 		"It is unknown whether the program is wrong, because %s", b.Property, Describe(s), b.Witness, why)}
 }
 
-// DoubtsOf returns the doubts that remain after the checks of a schedule.
-func DoubtsOf(steps []confirm.Step, s schedule.Schedule) (all []props.Broken) {
+// doubtsOf returns the doubts that remain after the checks of a schedule.
+func doubtsOf(steps []confirm.Step, s schedule.Schedule) (all []props.Broken) {
 	for _, step := range steps {
 		why := "that run has not waited its full time for late writes"
 		if step.Check == confirm.WithoutShortcuts {

@@ -21,14 +21,6 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/scratch"
 )
 
-const (
-	// LongWait is for how long a run waits for a missing write after its last commit. It outlasts a relay that looks for work
-	// every ten seconds.
-	LongWait = 15 * time.Second
-	// AuditEvery is how often it reads its sinks meanwhile.
-	AuditEvery = time.Second
-)
-
 // Run is one run and its verdict.
 type Run struct {
 	supervise.Options

@@ -219,7 +219,7 @@ func TestLossOutlivesFalseAlarm(t *testing.T) {
 				<-waits
 				return runOf(stuck), nil
 			}
-			w.Lacks(true)
+			w.ReportMissingWrite(true)
 			close(waits)
 			<-looked
 			return runOf(props.Broken{Property: "lost/orders"}), ctx.Err()

@@ -35,7 +35,7 @@ func (r *run) status(drained bool) Status {
 }
 
 // EndedEarly is the Op of the alert with which Settled of [Options] ends a run.
-const EndedEarly = "ended-early"
+const EndedEarly = model.EndedEarly
 
 var errSettled = errors.New("the outcome is settled")
 

@@ -1,0 +1,52 @@
+package campaign
+
+import (
+	"errors"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/supervise"
+	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/support/confirm"
+	"github.com/hopcheck/hopcheck/sim/support/policy"
+)
+
+// FindingsOf returns what a real run shows, with the properties that it breaks.
+func FindingsOf(w sim.World, h *model.History, broken []props.Broken) policy.Findings {
+	f := policy.Findings{Broken: broken, NeedsFullRest: w.Hasty(h)}
+	if len(broken) == 0 {
+		f.Questions = sim.QuestionsIn(h)
+	}
+	return f
+}
+
+// PolicyRun returns a run that has ended, with or without an error, for package policy. pool may be nil.
+func (r *Run) PolicyRun(spec policy.RunSpec, err error, pool policy.Pool) policy.Run {
+	run := policy.Run{Spec: spec, History: r.History, Err: err, Findings: policy.Findings{Broken: r.Broken}}
+	if err == nil && spec.Purpose == policy.JudgedRun {
+		run.Findings = FindingsOf(r.World, r.History, r.Broken)
+		run.MayBeDisturbed = pool != nil && pool.Concurrent() && r.Disturbance(r.Shared) != ""
+	}
+	return run
+}
+
+// TakeVerdict gives a run the result of its checks. If they have judged it by another reference, it writes its files again.
+func (r *Run) TakeVerdict(final policy.Run, steps []confirm.Step) (err error) {
+	r.Doubts = doubtsOf(steps, r.Schedule)
+	r.Late = final.GotLateWrite
+	switch {
+	case errors.Is(final.Err, policy.ErrInterrupted):
+		return ErrInterrupted
+	case final.Err != nil || final.History == r.History:
+		return final.Err
+	}
+	r.Verdict, err = supervise.Conclude(r.Folder, r.World, r.Schedule, final.History, true)
+	return exit.Failed(err)
+}
+
+// AddFailureTo tells the policy of a run that counts. It does nothing if the run holds.
+func (r *Run) AddFailureTo(confirmed *policy.Confirmed, baseline *policy.Baseline) {
+	run := policy.Run{Spec: policy.RunSpec{Schedule: r.Schedule}, History: r.History, Findings: policy.Findings{Broken: r.Broken}}
+	confirmed.AddFailure(run, baseline)
+}

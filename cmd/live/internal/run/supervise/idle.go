@@ -1,0 +1,31 @@
+package supervise
+
+import (
+	"time"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/engine"
+)
+
+// IdleWatch notices when the programs of a run last did something new, as [engine.Rest] defines it. The zero value is ready to use.
+type IdleWatch struct {
+	LastActivity time.Time
+	rest         engine.Rest
+}
+
+// Apply takes the next event of the run.
+func (w *IdleWatch) Apply(e *model.Event) {
+	before := w.rest.Until()
+	w.rest.Apply(e)
+	if w.rest.Until() != before {
+		w.LastActivity = time.Now()
+	}
+}
+
+// IdleTimeSince returns for how long the programs have been idle after some moment. It is 0 while a process starts.
+func (w *IdleWatch) IdleTimeSince(moment time.Time) time.Duration {
+	if w.rest.Wait() > 0 {
+		return 0
+	}
+	return min(time.Since(w.LastActivity), time.Since(moment))
+}

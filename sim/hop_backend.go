@@ -1,0 +1,136 @@
+package sim
+
+import (
+	"context"
+	"slices"
+	"testing"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/confirm"
+	"github.com/hopcheck/hopcheck/sim/support/policy"
+)
+
+// simulationCapabilities are those of a [simulationBackend].
+var simulationCapabilities = policy.Capabilities{ExactReplay: true, SimulatedBaseline: true, StrictSetting: "Hop.Strict"}
+
+// simulationBackend simulates the runs that package policy asks for, with the input of one schedule.
+type simulationBackend struct {
+	t      *testing.T
+	world  World
+	paces  *paces
+	tester *policy.Tester
+	// lastJudged is the run that was played last, or nil if that was a baseline run.
+	lastJudged *Result
+	// baselineRuns are those that it has played, by their pace.
+	baselineRuns map[Pace]*model.History
+}
+
+// newSimulationBackend needs the world of a hop.
+func newSimulationBackend(t *testing.T, w World, s schedule.Schedule) (*simulationBackend, error) {
+	p, inputName, err := pacesFor(w, s)
+	if err != nil {
+		return nil, err
+	}
+	b := &simulationBackend{t: t, world: w, paces: p, baselineRuns: make(map[Pace]*model.History)}
+	b.tester = &policy.Tester{
+		Profile: w.Profile(), Capabilities: simulationCapabilities, Backend: b,
+		Baseline: w.hop.referee.baselines.ForInput(inputName), Confirmed: &w.hop.referee.confirmed,
+	}
+	return b, nil
+}
+
+// runHop is [Run] for the world of a hop.
+func runHop(t *testing.T, w World, s schedule.Schedule) (*Result, error) {
+	b, err := newSimulationBackend(t, w, s)
+	if err != nil {
+		return nil, err
+	}
+	final, steps := b.tester.Test(context.Background(), s)
+	if final.Err != nil {
+		return nil, final.Err
+	}
+	res := final.BackendData.(*Result)
+	if res != b.lastJudged { // again, so that the user's fakes are left as this run leaves them
+		return b.simulateAndJudge(final.Spec)
+	}
+	if len(steps) > 0 {
+		res.History = final.History
+		res.Broken = w.Judge(final.History)
+	}
+	return res, nil
+}
+
+// Play implements [policy.Backend].
+func (b *simulationBackend) Play(_ context.Context, spec policy.RunSpec) policy.Run {
+	run := policy.Run{Spec: spec}
+	if spec.Purpose == policy.BaselineRun {
+		run.History, run.Err = b.simulateBaseline(spec)
+		return run
+	}
+	res, err := b.simulateAndJudge(spec)
+	if err != nil {
+		run.Err = err
+		return run
+	}
+	run.History, run.Broken, run.BackendData = res.History, res.Broken, res
+	if spec.MustWait { // the policy compares its findings with those from Judge, so they need that order
+		run.Findings = b.Judge(run)
+	} else {
+		run.Findings = b.findingsOf(run, res.Broken)
+	}
+	return run
+}
+
+// Judge implements [policy.Backend]. The user's own properties keep their results: they may read fakes that other runs have
+// changed since.
+func (b *simulationBackend) Judge(run policy.Run) policy.Findings {
+	kept := slices.DeleteFunc(slices.Clone(run.Broken), func(b props.Broken) bool { return confirm.UsesBaseline(b.Kind()) })
+	byBaseline := slices.DeleteFunc(slices.Clone(b.world.Properties), func(p props.Property) bool { return !confirm.UsesBaseline(p.Kind()) })
+	return b.findingsOf(run, append(props.Judge(run.History, byBaseline), kept...))
+}
+
+func (b *simulationBackend) findingsOf(run policy.Run, broken []props.Broken) policy.Findings {
+	f := policy.Findings{Broken: broken, NeedsFullRest: b.worldFor(run.Spec).Hasty(run.History)}
+	if len(broken) == 0 {
+		f.Questions = b.world.hop.referee.open(run.History)
+	}
+	return f
+}
+
+// worldFor returns the world of a judged run.
+func (b *simulationBackend) worldFor(spec policy.RunSpec) World {
+	w := b.world
+	if spec.FullRest {
+		w.Rest = w.Rest.Full()
+	}
+	if spec.MustWait {
+		w.hop.linger = simulationCapabilities.LateWriteTimeout()
+	}
+	return w
+}
+
+func (b *simulationBackend) simulateAndJudge(spec policy.RunSpec) (*Result, error) {
+	w := b.worldFor(spec)
+	res, err := runOnce(b.t, w, spec.Schedule)
+	if err != nil {
+		return nil, err
+	}
+	res.History.Append(b.tester.ClaimsNote(spec, res.History))
+	res.Broken = w.Judge(res.History)
+	b.lastJudged = res
+	return res, nil
+}
+
+func (b *simulationBackend) simulateBaseline(spec policy.RunSpec) (*model.History, error) {
+	b.lastJudged = nil
+	simulate := simulated(b.t, spec.Schedule.Seed)
+	if spec.RecordOrder != nil {
+		return simulate(b.paces.inOrder(spec.RecordOrder), UsualPace)
+	}
+	pace := Pace(spec.Pace)
+	h, err := simulate(b.paces.at(pace), pace)
+	b.baselineRuns[pace] = h
+	return h, err
+}

@@ -1,0 +1,104 @@
+package policy
+
+import (
+	"slices"
+	"time"
+
+	"github.com/hopcheck/hopcheck/sim/cover"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+)
+
+// maxFloodTime is for how long a campaign on the real clock waits for the writes of a flood.
+const maxFloodTime = 10 * time.Second
+
+const tooLongOnRealClock = "too long on the real clock"
+
+// Situations returns those of [schedule.Situations] that a test gets, and why it lacks the others.
+func (p Profile) Situations(c Capabilities) (inputs []string, omissions []cover.Omission) {
+	for _, name := range schedule.Situations() {
+		kind, why := p.whyOmitted(name, c)
+		if why == "" || kind == cover.LivenessOnly {
+			inputs = append(inputs, name)
+		}
+		if why != "" {
+			omissions = append(omissions, cover.Omission{What: name, Kind: kind, Why: why})
+		}
+	}
+	return inputs, omissions
+}
+
+// whyOmitted returns the first reason against a situation. why is "" if there is none.
+func (p Profile) whyOmitted(situation string, c Capabilities) (kind cover.OmissionKind, why string) {
+	kind = cover.NotPossible
+	switch {
+	case c.SimulatedBaseline && !p.endsAtLastCommit():
+		why = "no commits show its progress"
+	case p.Delivery.Request != "":
+		why = "the input is HTTP requests"
+	case situation == schedule.Flood:
+		why = p.whyNoFlood(c)
+	case situation == schedule.Quiet:
+		kind, why = p.whyNoQuietTime(c)
+	case situation == schedule.Gaps:
+		why = p.whyNoGaps(c)
+	}
+	if why == "" && !c.SimulatedBaseline && !p.knowsResultsOf(situation) {
+		return cover.LivenessOnly, "run only to see if it gets stuck: its results are known only for the usual input"
+	}
+	return kind, why
+}
+
+func (p Profile) whyNoFlood(c Capabilities) string {
+	switch {
+	case c.SimulatedBaseline && p.Delivery.Entities:
+		return "its records are events of entities"
+	case p.Input.WhyNoFlood != "":
+		return p.Input.WhyNoFlood
+	case c.RealClock && p.Input.isFloodSlow():
+		return tooLongOnRealClock
+	}
+	return ""
+}
+
+// isFloodSlow needs both times: that between writes says nothing about a program that writes once, at the end of a poll.
+func (in InputProfile) isFloodSlow() bool {
+	records := time.Duration(in.FloodSize)
+	return records*in.TimeBetweenWrites >= maxFloodTime || records*in.TimePerRecord >= in.StuckAfter
+}
+
+func (p Profile) whyNoQuietTime(c Capabilities) (cover.OmissionKind, string) {
+	switch {
+	case c.RealClock:
+		return cover.NotPossible, tooLongOnRealClock
+	case !p.Delivery.Strict:
+		return cover.NeedsSetting, c.StrictSetting
+	case c.SimulatedBaseline && p.ComparesValues:
+		return cover.NotPossible, "its values may depend on the time"
+	}
+	return "", ""
+}
+
+func (p Profile) whyNoGaps(c Capabilities) string {
+	if p.Input.WhyNoGaps == "" && c.SharedCluster {
+		return "it would need transactions on your cluster"
+	}
+	return p.Input.WhyNoGaps
+}
+
+// isSituation reports whether the input of a run has other records, times or offsets than that of a real baseline.
+func isSituation(s schedule.Schedule) bool { return slices.Contains(schedule.Situations(), s.Input) }
+
+// knowsResultsOf reports whether a real baseline shows the right results of a situation. A quiet time has the usual records at
+// the usual offsets.
+func (p Profile) knowsResultsOf(situation string) bool {
+	return p.judgesAnyUsualInput() || situation == schedule.Quiet && !p.ComparesValues
+}
+
+// UnusualRecordKinds returns the kinds of record, such as tombstones, that a run with a real baseline gets. The reference for
+// any input does not know their results, so the situations that it judges have none.
+func (p Profile) UnusualRecordKinds(s schedule.Schedule) []string {
+	if isSituation(s) && p.judgesAnyUsualInput() {
+		return nil
+	}
+	return p.Delivery.With
+}

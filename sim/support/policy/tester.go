@@ -1,0 +1,159 @@
+package policy
+
+import (
+	"context"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/input"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/confirm"
+)
+
+// Tester plays one schedule, and confirms its result. Make a new one for each schedule. Those of one campaign share Confirmed, and
+// those of one input share Baseline.
+type Tester struct {
+	Profile      Profile
+	Capabilities Capabilities
+	Backend      Backend
+	Baseline     *Baseline
+	Confirmed    *Confirmed
+	// Pool is nil if no other run can go on.
+	Pool Pool
+
+	// simulatedRuns are the baseline runs of this schedule. A [Baseline] does not keep them, because a campaign has many inputs.
+	simulatedRuns map[input.Pace]*model.History
+	// holdsExtendLock says that this schedule may add a run to Baseline.
+	holdsExtendLock bool
+}
+
+// Test returns the run that counts for a schedule, and the checks that have led to it.
+func (t *Tester) Test(ctx context.Context, s schedule.Schedule) (Run, []confirm.Step) {
+	return t.Confirm(ctx, t.PlayFirstRun(ctx, s))
+}
+
+// PlayFirstRun is the first half of [Tester.Test]. Its result does not count yet.
+func (t *Tester) PlayFirstRun(ctx context.Context, s schedule.Schedule) Run {
+	reference, err := t.quickReference(ctx, s)
+	if err != nil {
+		return Run{Err: err}
+	}
+	run := t.Backend.Play(ctx, RunSpec{Schedule: s, Shortcuts: t.shortcutsFor(s), reference: reference})
+	if run.Err != nil || !t.Capabilities.ExactReplay {
+		return run
+	}
+	// The user's function for records may depend on more than the seed.
+	wasReset := t.Baseline.resetIfOtherRecords(inputFingerprint(run.History, t.Profile.Delivery.Topic))
+	if wasReset {
+		return t.PlayFirstRun(ctx, s)
+	}
+	return run
+}
+
+// shortcutsFor returns those for the first run of a schedule.
+func (t *Tester) shortcutsFor(s schedule.Schedule) Shortcuts {
+	shortcuts := t.Capabilities.Shortcuts
+	if shortcuts == (Shortcuts{}) || !t.Confirmed.allowsShortcuts(s) {
+		return Shortcuts{}
+	}
+	shortcuts.SkipQuietTime = shortcuts.SkipQuietTime && s.Idle() > 0
+	return shortcuts
+}
+
+// Confirm is the second half of [Tester.Test]. The History of its result may have another reference than the backend has given it.
+// It stops at the check [confirm.Alone], which only the pool can do.
+func (t *Tester) Confirm(ctx context.Context, first Run) (Run, []confirm.Step) {
+	defer t.releaseExtendLock()
+	if t.Pool != nil && len(first.Broken) > 0 {
+		t.Pool.ReportFailure()
+	}
+	facts := func(r Run) confirm.Facts {
+		f := t.factsOf(r)
+		if ctx.Err() == nil {
+			f.Open = t.applicableChecks(r, f)
+		}
+		return f
+	}
+	final, steps := confirm.Run(confirm.Mode[Run]{Facts: facts, Do: t.checkActions(ctx)}, first)
+	if ctx.Err() == nil {
+		t.Confirmed.addCheckedRun(final, steps)
+	}
+	return final, steps
+}
+
+// factsOf returns the facts of a run without Open.
+func (t *Tester) factsOf(r Run) confirm.Facts {
+	if r.Err != nil || r.Inconclusive {
+		return confirm.Facts{Failed: r.Err != nil, Unsure: r.Inconclusive, Broken: confirm.Violations(r.Broken)}
+	}
+	f := confirm.Facts{Broken: r.Broken}
+	if len(r.Broken) == 0 {
+		f.Questions = t.Confirmed.NewQuestions(r.Questions)
+	}
+	// An exact replay has no luck. If it holds, then because of a late write.
+	f.Late = t.Capabilities.ExactReplay || r.GotLateWrite || t.Profile.wroteAfterShortTimeout(r.History)
+	return f
+}
+
+// applicableChecks returns the checks whose doubt applies to a run. Package confirm skips those that cannot change its findings.
+func (t *Tester) applicableChecks(r Run, f confirm.Facts) (checks []confirm.Check) {
+	add := func(check confirm.Check, applies bool) {
+		if applies {
+			checks = append(checks, check)
+		}
+	}
+	add(confirm.WithoutShortcuts, r.UsedShortcuts)
+	if r.Err != nil || r.Inconclusive {
+		return checks
+	}
+	add(confirm.FullRest, r.NeedsFullRest)
+	add(confirm.WholeRun, r.EndedAtLoss)
+	if len(f.Broken)+len(f.Questions) == 0 {
+		return checks
+	}
+	add(confirm.FullBaseline, t.Capabilities.SimulatedBaseline && !t.Baseline.isFullReference(r.Spec.reference))
+	add(confirm.SameOrder, t.orderMayExplain(r, f))
+	add(confirm.Alone, r.MayBeDisturbed)
+	add(confirm.NewBaseline, !t.Capabilities.SimulatedBaseline)
+	add(confirm.LongWait, t.mayGetLateWrite(r))
+	return checks
+}
+
+// checkActions returns what each check does with a run.
+func (t *Tester) checkActions(ctx context.Context) map[confirm.Check]func(Run) Run {
+	return map[confirm.Check]func(Run) Run{
+		confirm.WithoutShortcuts: func(r Run) Run { return t.replay(ctx, r, RunSpec{}) },
+		confirm.WithShortcuts:    func(r Run) Run { return t.replay(ctx, r, RunSpec{Shortcuts: r.Spec.Shortcuts}) },
+		confirm.FullBaseline:     func(r Run) Run { return t.judgeByFullBaseline(ctx, r) },
+		confirm.SameOrder:        func(r Run) Run { return t.judgeInSameOrder(ctx, r) },
+		confirm.FullRest:         func(r Run) Run { return t.replay(ctx, r, RunSpec{FullRest: true}) },
+		confirm.WholeRun:         func(r Run) Run { return t.replay(ctx, r, RunSpec{NoEarlyEnd: true}) },
+		confirm.NewBaseline:      func(r Run) Run { return t.judgeByExtendedBaseline(ctx, r) },
+		confirm.LongWait:         func(r Run) Run { return t.replay(ctx, r, RunSpec{MustWait: true}) },
+	}
+}
+
+// replay plays the schedule of an earlier run under the conditions in spec.
+func (t *Tester) replay(ctx context.Context, earlier Run, spec RunSpec) Run {
+	spec.Schedule = earlier.Spec.Schedule
+	spec.IsReplay = true
+	spec.reference = t.Baseline.FullReference()
+	if t.Capabilities.ExactReplay { // it has the same order of records, so the same reference fits
+		spec.reference = earlier.Spec.reference
+	}
+	return t.Backend.Play(ctx, spec)
+}
+
+// judgeByReference judges a run again, by another reference.
+func (t *Tester) judgeByReference(r Run, reference *props.Reference) Run {
+	r.Spec.reference = reference
+	return t.judgeByNote(r, t.Profile.deliveryWith(reference).Note(r.History))
+}
+
+// judgeByNote judges a copy of a run's history, in which note replaces that with the claims.
+func (t *Tester) judgeByNote(r Run, note model.Event) Run {
+	r.History = confirm.Unjudged(r.History)
+	r.History.Append(note)
+	r.Findings = t.Backend.Judge(r)
+	return r
+}

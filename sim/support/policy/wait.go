@@ -1,0 +1,267 @@
+package policy
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/confirm"
+)
+
+const (
+	// realClockWait outlasts a relay that looks for work every ten seconds.
+	realClockWait = 15 * time.Second
+	// AuditInterval is how often a run reads its sinks while it waits, at most.
+	AuditInterval = time.Second
+	// busyWaitFactor ends the wait for a program that is never idle. With a wait of 15 s, its findings must change within 60 s.
+	busyWaitFactor = 4
+	// maxFaultWait is for how long a fault that has not struck waits for a missing write after the last commit.
+	maxFaultWait = 2 * time.Minute
+)
+
+// LateWriteTimeout returns for how long a program must write nothing new after its last commit, before a write counts as missing.
+func (c Capabilities) LateWriteTimeout() time.Duration {
+	if c.RealClock {
+		return realClockWait
+	}
+	return engine.LongWait
+}
+
+// mayGetLateWrite reports whether a longer wait after its last commit may change a run. A program without commits has its idle
+// timeouts instead, and a run that has timed out has waited for longer than that.
+func (t *Tester) mayGetLateWrite(r Run) bool {
+	return t.Profile.endsAtLastCommit() && !r.WaitedInFull && !r.History.TimedOut()
+}
+
+// WaitResult says how a [Wait] has ended. Both fields are false if the run has not waited.
+type WaitResult struct {
+	// WaitedInFull says that the run has waited for as long as a failure needs.
+	WaitedInFull bool `json:",omitzero"`
+	// GotLateWrite says that it lacked something at its last commit, and has got it since.
+	GotLateWrite bool `json:",omitzero"`
+}
+
+// RunProbe lets a [Wait] see a run that goes on.
+type RunProbe struct {
+	// Audit returns the run as if it ended now, without Spec and Findings. It is called for a [JudgedRun].
+	Audit func(context.Context) Run
+	// MayStillWrite is called for the other runs, which no reference can judge yet.
+	MayStillWrite func(context.Context) bool
+	// IdleTime returns for how long the program has done nothing new.
+	IdleTime func() time.Duration
+	// ExtendTimeout returns a timeout, or a longer one if the program is known to back off or to write late.
+	ExtendTimeout func(time.Duration) time.Duration
+	// Now returns the time on the clock of the run.
+	Now func() time.Time
+}
+
+// Wait keeps a real program alive after its last commit, while a write is missing: a relay or a buffer may still make it. A
+// replay might not show the same failure, so the run itself must wait. A simulation needs no Wait, because its replay is exact.
+type Wait struct {
+	WaitResult
+	// AuditErr has ended the wait, or is nil.
+	AuditErr error
+
+	tester      *Tester
+	spec        RunSpec
+	probe       RunProbe
+	fullTimeout time.Duration // see [Capabilities.LateWriteTimeout]
+	idleTimeout time.Duration // of this wait
+
+	began, lastAudit time.Time
+	ended            bool
+	// lastFindings is the text of the findings in the last audit.
+	lastFindings      string
+	findingsChangedAt time.Time
+}
+
+// NewWait returns the wait for one run. timeout is usually [Capabilities.LateWriteTimeout].
+func (t *Tester) NewWait(spec RunSpec, timeout time.Duration, probe RunProbe) *Wait {
+	return &Wait{tester: t, spec: spec, probe: probe, fullTimeout: timeout}
+}
+
+// KeepWaiting reports whether a run that has committed all records goes on. Call it again and again, until it returns false.
+func (w *Wait) KeepWaiting(ctx context.Context) bool {
+	switch {
+	case w.ended:
+	case w.began.IsZero():
+		w.ended = !w.begin(ctx)
+	default:
+		w.ended = !w.poll(ctx)
+	}
+	return !w.ended
+}
+
+// KeepFaultArmed reports whether a fault that has not struck goes on waiting for its request, because a write is still missing.
+func (w *Wait) KeepFaultArmed(ctx context.Context, sinceLastCommit time.Duration) bool {
+	return sinceLastCommit < w.probe.ExtendTimeout(min(w.fullTimeout, maxFaultWait)) && w.audit(ctx).isMissingWrite
+}
+
+// begin chooses the timeout, and reports whether the run must wait.
+func (w *Wait) begin(ctx context.Context) bool {
+	w.began = w.probe.Now()
+	w.idleTimeout = w.probe.ExtendTimeout(w.fullTimeout)
+	found := w.audit(ctx)
+	w.findingsChangedAt = w.began
+	writeDelay := w.tester.Confirmed.longestWriteDelay()
+	switch {
+	case !found.isMissingWrite:
+		return false
+	case w.spec.Purpose == DiscoveryRun: // it may have nothing more to write
+		w.idleTimeout = min(w.idleTimeout, engine.LongSettle)
+	case w.spec.Purpose == BaselineRun:
+	case w.isAlreadyConfirmed(found.run):
+		w.idleTimeout = min(w.idleTimeout, 2*writeDelay)
+		w.WaitedInFull = true
+		return writeDelay > 0
+	case w.isInPool() && w.tester.Pool.Concurrent():
+		return w.beginBesideOtherRuns(found, writeDelay > 0)
+	}
+	return true
+}
+
+func (w *Wait) isInPool() bool { return w.tester.Pool != nil && !w.spec.IsReplay }
+
+// isAlreadyConfirmed reports whether the full wait would add nothing to the verdict, as in shrinking.
+func (w *Wait) isAlreadyConfirmed(r Run) bool {
+	t, s := w.tester, w.spec.Schedule
+	if t.Confirmed.HasFailedAfterWait(s) {
+		return true
+	}
+	// The search for the shortest outage that fails reports its runs, so each must be confirmed.
+	hasDuration := func(f schedule.Fault) bool { return f.Action.For > 0 }
+	mayBeBoundSearch := !t.Capabilities.RealClock && slices.ContainsFunc(s.Faults, hasDuration)
+	return !mayBeBoundSearch && t.Confirmed.coversFindings(r, t.Baseline)
+}
+
+// beginBesideOtherRuns reports whether a run of a pool waits, and tells the pool what to expect. writesLate says that an earlier
+// run has got a late write.
+func (w *Wait) beginBesideOtherRuns(found auditResult, writesLate bool) bool {
+	switch t := w.tester; {
+	case !writesLate && !t.Capabilities.SimulatedBaseline && found.hasCheaperCheck():
+		return false
+	case len(found.run.Broken) == 0:
+	case writesLate || found.needsOrderCheck:
+		t.Pool.ReportFailure()
+	default:
+		t.Pool.ReportMissingWrite(true)
+	}
+	return true
+}
+
+// poll reports whether a wait that has begun goes on.
+func (w *Wait) poll(ctx context.Context) bool {
+	if !w.isAuditDue() && !w.isTimeOver() {
+		return true
+	}
+	found := w.audit(ctx)
+	switch {
+	case w.AuditErr != nil:
+	case !found.isMissingWrite:
+		w.GotLateWrite = true
+		w.tester.Confirmed.AddWriteDelay(w.probe.Now().Sub(w.began))
+		if w.isInPool() {
+			w.tester.Pool.ReportMissingWrite(false)
+		}
+	case w.isTimeOver():
+		w.WaitedInFull = true
+	default:
+		return true
+	}
+	return false
+}
+
+// isAuditDue reports whether to read the sinks again. On a clock that jumps, audits are most of what a wait costs.
+func (w *Wait) isAuditDue() bool {
+	idle, interval := w.probe.IdleTime(), AuditInterval
+	if !w.tester.Capabilities.RealClock {
+		interval = max(interval, idle/2)
+	}
+	isWriting := idle < AuditInterval/2
+	return !isWriting && w.probe.Now().Sub(w.lastAudit) >= interval
+}
+
+// isTimeOver reports whether the program has been idle for the timeout, or busy in vain. Findings that change show a slow relay
+// at work, which gets at least as long as a stuck program in a simulation.
+func (w *Wait) isTimeOver() bool {
+	now, busyTimeout := w.probe.Now(), busyWaitFactor*w.idleTimeout
+	return w.probe.IdleTime() >= w.idleTimeout ||
+		now.Sub(w.findingsChangedAt) >= busyTimeout ||
+		now.Sub(w.began) >= max(busyTimeout, engine.LongWait)
+}
+
+// auditResult is what a run shows while it goes on.
+type auditResult struct {
+	run Run
+	// isMissingWrite says that a later write may mend a finding.
+	isMissingWrite bool
+	// needsOrderCheck says that the order of the records may explain it, and that no baseline run has had that order.
+	needsOrderCheck bool
+}
+
+// hasCheaperCheck reports whether other checks should come before a wait. Only a loss needs its own run to decide.
+func (a auditResult) hasCheaperCheck() bool {
+	hasLoss := slices.ContainsFunc(a.run.Broken, func(b props.Broken) bool { return b.Kind() == props.KindLost })
+	onlyAsks := len(a.run.Broken) == 0
+	onlyValuesDiffer := a.needsOrderCheck && !hasLoss
+	return onlyAsks || onlyValuesDiffer || a.run.UsedShortcuts
+}
+
+// audit reads the sinks, and notes whether the findings have changed.
+func (w *Wait) audit(ctx context.Context) (found auditResult) {
+	if w.spec.Purpose == JudgedRun {
+		run := w.probe.Audit(ctx)
+		run.Spec = w.spec
+		found = w.tester.judgeWhileRunning(ctx, run)
+	} else {
+		found.isMissingWrite = w.probe.MayStillWrite(ctx)
+	}
+	w.AuditErr = found.run.Err
+	w.lastAudit = w.probe.Now()
+	if text := findingsText(found.run.Findings); text != w.lastFindings {
+		w.lastFindings = text
+		w.findingsChangedAt = w.lastAudit
+	}
+	return found
+}
+
+func findingsText(f Findings) string {
+	var lines []string
+	for _, b := range f.Broken {
+		lines = append(lines, b.Witness)
+	}
+	for _, q := range f.Questions {
+		lines = append(lines, q.Seen)
+	}
+	return strings.Join(lines, "\n")
+}
+
+var errOrderNotPlayed = errors.New("no baseline run has had this order")
+
+// judgeWhileRunning judges a run, in its own order of the records if that is possible now. A real run cannot start another one.
+func (t *Tester) judgeWhileRunning(ctx context.Context, r Run) auditResult {
+	if r.Err != nil {
+		return auditResult{run: r}
+	}
+	r.Findings = t.Backend.Judge(r)
+	found := auditResult{run: r}
+	switch {
+	case !t.orderMayExplain(r, t.factsOf(r)):
+	case t.Capabilities.SimulatedBaseline:
+		found.run = t.judgeInSameOrder(ctx, r)
+	default:
+		ordered := t.judgeByOrderedRuns(r, func([]int) (*model.History, error) { return nil, errOrderNotPlayed })
+		found.needsOrderCheck = ordered.Err != nil
+		if ordered.Err == nil {
+			found.run = ordered
+		}
+	}
+	found.isMissingWrite = found.run.Err == nil && confirm.Needs(confirm.LongWait, t.factsOf(found.run))
+	return found
+}
