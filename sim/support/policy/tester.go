@@ -111,7 +111,9 @@ func (t *Tester) applicableChecks(r Run, f confirm.Facts) (checks []confirm.Chec
 	if len(f.Broken)+len(f.Questions) == 0 {
 		return checks
 	}
-	add(confirm.FullBaseline, t.Capabilities.SimulatedBaseline && !t.Baseline.isFullReference(r.Spec.reference))
+	// Real runs have the full baseline from the start. A simulated run also returns to it after the check "same order", unless
+	// that has left no finding: a table that each poll overwrites has lost rows, and is not only a question.
+	add(confirm.FullBaseline, t.Capabilities.ExactReplay && !t.Baseline.isFullReference(r.Spec.reference))
 	add(confirm.SameOrder, t.orderMayExplain(r, f))
 	add(confirm.Alone, r.MayBeDisturbed)
 	add(confirm.NewBaseline, !t.Capabilities.SimulatedBaseline)

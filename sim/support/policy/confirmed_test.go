@@ -1,0 +1,86 @@
+package policy
+
+import (
+	"cmp"
+	"encoding/json"
+	"reflect"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hopcheck/hopcheck/sim/support/confirm"
+)
+
+func runUnder(t *testing.T, scheduleWords, runWords string) Run {
+	r := runOf(t, runWords)
+	r.Spec.Schedule = scheduleOf(scheduleWords)
+	return r
+}
+
+func TestWhatAFailureConfirms(t *testing.T) {
+	for _, c := range []struct {
+		keepGoing                  bool
+		first, broke, next, breaks string
+		want                       bool
+	}{
+		{false, "crash", "lost", "stop", "lost", true},
+		{false, "crash", "lost", "crash", "lost duplicate", false},
+		{false, "crash", "lost", "crash", "asks", true},
+		{false, "crash", "holds", "crash", "asks", false},
+		{false, "leader", "lost", "crash", "lost", false},
+		{false, "leader", "lost", "crash", "asks", false},
+		{false, "leader", "lost", "leader", "lost", true},
+		{true, "crash", "lost", "stop", "lost", false},
+		{true, "crash", "lost", "crash crash", "lost", true},
+	} {
+		var confirmed Confirmed
+		confirmed.SetKeepGoing(c.keepGoing)
+		confirmed.AddFailure(runUnder(t, c.first, c.broke), new(Baseline))
+		if confirmed.coversFindings(runUnder(t, c.next, c.breaks), new(Baseline)) != c.want {
+			t.Errorf("want %+v", c)
+		}
+	}
+}
+
+func TestWhichSchedulesHaveHadTheirWait(t *testing.T) {
+	for words, want := range map[string]bool{
+		"lost waited": true, "lost": false, "asks waited": false, "lost waited disturbed": false, "lost waited error": false,
+	} {
+		var confirmed Confirmed
+		confirmed.addCheckedRun(runUnder(t, "crash", words), nil)
+		if confirmed.HasFailedAfterWait(scheduleOf("crash")) != want || confirmed.HasFailedAfterWait(scheduleOf("stop")) {
+			t.Errorf("%s: want %v", words, want)
+		}
+	}
+}
+
+func TestShortcutWarnings(t *testing.T) {
+	var confirmed Confirmed
+	confirmed.addCheckedRun(Run{}, []confirm.Step{{Check: confirm.WithoutShortcuts, Cleared: true}})
+	if got := confirmed.ShortcutWarnings(); got != nil {
+		t.Errorf("after a late write: %q", got)
+	}
+	confirmed.addCheckedRun(Run{}, []confirm.Step{{Check: confirm.SameOrder}, {Check: confirm.WithoutShortcuts, Cleared: true, Unexplained: true}})
+	if got := confirmed.ShortcutWarnings(); len(got) != 1 || !strings.HasPrefix(got[0], "1 of the runs") {
+		t.Errorf("after a false alarm: %q", got)
+	}
+}
+
+func TestWorkersExchangeWhatIsConfirmed(t *testing.T) {
+	var sender, received, worker Confirmed
+	sender.SetKeepGoing(true)
+	sender.AddWriteDelay(time.Minute)
+	sender.AddWriteDelay(time.Second)
+	sender.AddFailure(runUnder(t, "crash", "lost"), new(Baseline))
+	sender.addCheckedRun(runUnder(t, "crash", "lost waited"), nil)
+	sender.addCheckedRun(runUnder(t, "stop", "asks"), nil)
+	text, err := json.Marshal(&sender)
+	if err := cmp.Or(err, json.Unmarshal(text, &received)); err != nil {
+		t.Fatal(err)
+	}
+	worker.Merge(&received)
+	worker.Merge(new(Confirmed)) // an older message
+	if !reflect.DeepEqual(worker.state, sender.state) || worker.longestWriteDelay() != time.Minute {
+		t.Errorf("the worker knows %+v, want %+v", worker.state, sender.state)
+	}
+}

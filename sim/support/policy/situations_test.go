@@ -1,0 +1,73 @@
+package policy
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/cover"
+)
+
+func TestSituations(t *testing.T) {
+	const (
+		noQuiet   = "quiet, not possible: too long on the real clock"
+		slowFlood = "flood, not possible: too long on the real clock"
+	)
+	all := func(why string) []string { return []string{"flood, " + why, "quiet, " + why, "gaps, " + why} }
+	cluster := staging
+	cluster.SharedCluster = true
+	for name, c := range map[string]struct {
+		mode    Capabilities
+		change  func(*Profile)
+		inputs  string
+		omitted []string // the beginning of each
+	}{
+		"a strict simulation": {simulation, func(p *Profile) { p.UniformResults = false }, "flood quiet gaps", nil},
+		"a jumping clock":     {jumping, func(p *Profile) { p.Input.TimePerRecord = time.Second }, "flood quiet gaps", nil},
+		"the local stack":     {staging, func(p *Profile) { p.Delivery.Strict = false }, "flood gaps", []string{noQuiet}},
+		"a cluster":           {cluster, func(*Profile) {}, "flood", []string{noQuiet, "gaps, not possible: it would need transactions"}},
+		"not strict":          {jumping, func(p *Profile) { p.Delivery.Strict = false }, "flood gaps", []string{"quiet, needs setting: --strict"}},
+		"reasons of the program": {
+			cluster, func(p *Profile) { p.Input.WhyNoFlood, p.Input.WhyNoGaps = "few records", "markers" }, "",
+			[]string{"flood, not possible: few records", noQuiet, "gaps, not possible: markers"},
+		},
+		"simulated, no commits": {simulation, func(p *Profile) { p.Delivery.Rest = time.Minute }, "", all("not possible: no commits")},
+		"real, no commits":      {jumping, func(p *Profile) { p.Delivery.Rest = time.Minute }, "flood quiet gaps", nil},
+		"requests": {
+			jumping, func(p *Profile) { p.Delivery.Request, p.UniformResults = "POST /orders", false }, "", all("not possible: the input is HTTP"),
+		},
+		"simulated entities": {simulation, func(p *Profile) { p.Delivery.Entities = true }, "quiet gaps", []string{"flood, not possible: its records"}},
+		"real entities": {
+			jumping, func(p *Profile) { p.Delivery.Entities, p.UniformResults = true, false }, "flood quiet gaps",
+			[]string{"flood, liveness only", "gaps, liveness only"},
+		},
+		"simulated values": {simulation, func(p *Profile) { p.ComparesValues = true }, "flood gaps", []string{"quiet, not possible: its values"}},
+		"real values":      {jumping, func(p *Profile) { p.ComparesValues = true }, "flood quiet gaps", all("liveness only")},
+
+		"quick writes":            {realClock, func(p *Profile) { p.Input.TimeBetweenWrites = 9 * time.Millisecond }, "flood gaps", []string{noQuiet}},
+		"slow writes":             {realClock, func(p *Profile) { p.Input.TimeBetweenWrites = 10 * time.Millisecond }, "gaps", []string{slowFlood, noQuiet}},
+		"it has waited for input": {realClock, func(p *Profile) { p.Input.TimePerRecord = 50 * time.Millisecond }, "flood gaps", []string{noQuiet}},
+		"one write for each poll": {realClock, func(p *Profile) { p.Input.TimePerRecord = 120 * time.Millisecond }, "gaps", []string{slowFlood, noQuiet}},
+	} {
+		p := Profile{Delivery: props.Delivery{Strict: true}, UniformResults: true, Input: InputProfile{FloodSize: 1000, StuckAfter: 2 * time.Minute}}
+		c.change(&p)
+		inputs, omissions := p.Situations(c.mode)
+		fits := func(o cover.Omission, want string) bool {
+			return strings.HasPrefix(fmt.Sprintf("%s, %s: %s", o.What, o.Kind, o.Why), want)
+		}
+		if strings.Join(inputs, " ") != c.inputs || !slices.EqualFunc(omissions, c.omitted, fits) {
+			t.Errorf("%s: %q, without %q", name, inputs, omissions)
+		}
+	}
+}
+
+func TestUsualRunsKeepTheirUnusualRecords(t *testing.T) {
+	p := Profile{Delivery: props.Delivery{With: []string{model.InputLarge}}, UniformResults: true}
+	if got := p.UnusualRecordKinds(scheduleOf("crash bursts")); !slices.Equal(got, p.Delivery.With) {
+		t.Errorf("got %q", got)
+	}
+}
