@@ -72,6 +72,10 @@ var arrows = []struct {
 	{"sim/internal/trace", []string{"model", "props", "sim/engine", "sim/rows", "sim/schedule", "sim/tap"}},
 	{"sim/internal/cause", []string{"model", "props", "sim/internal/trace"}},
 	{"sim/story", []string{"model", "props", "sim/internal/cause", "sim/internal/trace"}},
+	// These steps of a campaign need only schedules and histories. Package sim plays the runs for them.
+	{"sim/internal/shrink", []string{"model", "sim/internal/rapidcheck", "sim/schedule"}},
+	{"sim/internal/bound", []string{"model", "sim/engine", "sim/schedule"}},
+	{"sim/internal/everyday", []string{"model", "sim/engine", "sim/schedule"}},
 	// What users import.
 	{"sim/...", []string{
 		"sim/engine", "model", "props", "sim", "sim/classic", "sim/draw", "sim/overlay", "sim/s3",
@@ -79,7 +83,7 @@ var arrows = []struct {
 		"sim/internal/dates", "sim/internal/run", "sim/internal/variety", "sim/internal/expiry",
 		"sim/internal/verdict", "sim/decode", "sim/input", "sim/login", "sim/rows", "sim/schedule", "sim/tap",
 		"sim/rule/...", "sim/story", "sim/internal/cause", "sim/internal/baselineerrors", "sim/internal/situation", "sim/internal/spelling",
-		"sim/internal/rapidcheck",
+		"sim/internal/rapidcheck", "sim/internal/shrink", "sim/internal/bound", "sim/internal/everyday",
 	}},
 	{"cmd/simrun/cli", []string{
 		"cmd/internal/merge", "cmd/simrun/...", "model", "props", "sim", "sim/cover", "sim/draw", "sim/overlay", "sim/schedule", "sim/shard",

@@ -2,18 +2,14 @@ package sim
 
 import (
 	"cmp"
-	"math"
 	"testing"
 	"time"
 
-	"github.com/hopcheck/hopcheck/model"
-	"github.com/hopcheck/hopcheck/props"
-	"github.com/hopcheck/hopcheck/sim/cover"
-	"github.com/hopcheck/hopcheck/sim/internal/faultplan"
 	"github.com/hopcheck/hopcheck/sim/internal/rapidcheck"
+	"github.com/hopcheck/hopcheck/sim/internal/shrink"
 	"github.com/hopcheck/hopcheck/sim/internal/workerpool"
-	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/shard"
+	"github.com/hopcheck/hopcheck/sim/support/halt"
 )
 
 // Campaign is a series of runs of one world. First each kind of write and commit meets each kind of fault, which fills
@@ -56,12 +52,10 @@ type Campaign struct {
 	log     func(format string, args ...any) // nil: none
 	rapid   rapidcheck.Flags                 // of a test
 	workers int
-	crew    *workerpool.Crew // nil: this process works alone
+	pool    *workerpool.Pool // nil: this process works alone
 	tally   *Tally           // nil until it runs, and if it tests no hop
-	// replaysInput says that Replay needs no fault: it tests a shape of input, such as a flood, whose right results are known.
-	replaysInput bool
-	// replaysStart says that a fault of Replay has struck a start, where no record is being processed yet.
-	replaysStart bool
+	// needsNoFaultAtRecord is as in [replayResult].
+	needsNoFaultAtRecord bool
 	// explores says that the runs are those of [Explore], which need not show World.Sometimes.
 	explores bool
 }
@@ -95,233 +89,105 @@ func (c Campaign) RunOn(runner Runner) (*Report, error) {
 	if c.tally == nil && c.Target == "" { // with a target, nothing is known of the other claims
 		c.tally = c.World.tally()
 	}
-	r := c.beginOn(runner)
-	if err := r.w.checkRisks(); err != nil {
+	p := c.newPlayer(runner)
+	if err := p.world.checkRisks(); err != nil {
 		return nil, err
 	}
-	if r.tally != nil && !runner.Exact {
-		r.report.InHand = new(InHand)
+	rec, results := c.newRecorder(p), new(stepResults)
+	if runner.Exact { // if a simulated run never ends, another goroutine finishes the report
+		defer halt.Keep(func(cut *Interruption) any { return c.finish(p, rec, results, cut) })()
 	}
-	run := r.savedAndNew
+	var err error
 	if c.Replay != nil {
-		run = r.replay
+		results.replay, err = runReplay(p, rec, *c.Replay)
+	} else {
+		err = c.runSteps(p, rec, results)
 	}
-	defer r.keepForHalt()()
-	err := run()
-	if f := r.report.Failure; err == nil && f != nil && runner.Repeats != nil {
-		f.Repeats = runner.Repeats(f)
-	}
-	if err == nil {
-		r.searchBound(r.report.Failure)
-	}
-	if err := r.unlessInterrupted(err); err != nil {
+	if err != nil && halt.In(err) == nil {
 		return nil, err
 	}
-	return r.finish(), nil
+	return c.finish(p, rec, results, halt.In(err)), nil
 }
 
-// finish gives the report its conclusion, and the failure its story.
-func (r *hunt) finish() *Report {
-	r.report.excuse()
-	if f := r.report.Failure; f != nil {
-		r.explain(f)
-		f.Others, f.KeptGoing = r.others(f), r.KeepGoing
-	}
-	if r.runner.Doubts != nil && r.report.Failure == nil {
-		r.report.Doubts = r.runner.Doubts()
-	}
-	r.closeBounds()
-	r.report.Conclusion = r.conclude(r.report)
-	r.report.Conclusion.Warnings = append(r.report.Conclusion.Warnings, r.unfired...)
-	return r.report
+// stepResults has what [Campaign.finish] needs from the earlier steps. An interruption can come in any run, so each field is valid
+// at all times, also with its zero value.
+type stepResults struct {
+	replay   replayResult
+	baseline baselineRuns
+	table    faultTable
 }
 
-// savedAndNew plays the saved schedules, and then new ones. After a failure, these can only fill the table.
-func (r *hunt) savedAndNew() error {
-	saved, err := r.savedFirst()
+// runSteps looks for a failure, and makes it small.
+func (c Campaign) runSteps(p *player, rec *recorder, results *stepResults) error {
+	savedFailure, err := runSaved(p, rec, c.Saved, c.KeepGoing)
+	switch {
+	case err != nil:
+		return err
+	case savedFailure != nil && !c.KeepGoing:
+		return reportWithBound(p, rec, savedFailure)
+	case savedFailure != nil: // new schedules can only fill the table
+		c.Part, c.EveryFault = TableOnly, false
+	}
+	rec.progress.stopAfter(c.For)
+	table, shrinkTimer := &results.table, &shrink.Timer{Limit: c.rapid.ShrinkTime}
+
+	baseline, err := runBaseline(p, rec, c.Seed, c.tablePlanner(p, table))
 	if err != nil {
 		return err
 	}
-	r.began = time.Now()
-	if saved == nil {
-		if err := r.tableAndDraws(); err != nil || r.found == nil {
-			return err
-		}
-		r.preferLikeliest()
-		r.report.Failure.Table = r.report.Table
-		r.preferLull()
-		r.preferOneRecord()
-		r.preferEveryday()
-		r.backlogAlone()
-		err := r.shrink()
-		r.shrunk = err == nil && r.err == nil
-		return err
-	}
-	if r.KeepGoing {
-		r.Part, r.EveryFault = TableOnly, false
-		err = r.tableAndDraws()
-	}
-	r.report.Failure, saved.Table = saved, r.report.Table
-	return err
-}
+	results.baseline = baseline
 
-// tableAndDraws plays new schedules until one breaks a property.
-func (r *hunt) tableAndDraws() error {
-	if err := r.scout(); err != nil {
-		return err
-	}
-	if r.plan != nil {
-		r.failedFirst()
-		r.fillTable()
-		r.errorAlone()
-	}
-	switch {
-	case !r.runner.Exact:
-		r.drawInexact()
-	case r.long():
-		r.runBatches()
-	case r.draws() > 0:
-		r.draw(r.Seed, r.draws())
-	}
-	r.crew.End()
-	if r.err != nil {
-		return r.err
-	}
-	r.closeTable()
-	return nil
-}
-
-// closeTable puts the table into the report, when no more schedules are added.
-func (r *hunt) closeTable() {
-	if f := r.postponed; f != nil && r.found == nil {
-		r.fail(f.Result, f.Found, f.Nth)
-	}
-	if r.plan != nil {
-		r.report.Table = r.plan.Table()
-		r.report.Table.Settings, r.report.Table.Without = r.settings, r.w.Without
-		r.report.Table.Strict = r.tally != nil && r.tally.d.Strict
-	}
-}
-
-// room returns how many more schedules may run.
-func (r *hunt) room() int {
-	switch {
-	case r.err != nil || r.report.Stopped, r.tally != nil && r.tally.blocked() != "":
-		return 0
-	case r.Schedules == 0:
-		return math.MaxInt
-	}
-	return r.Shard.Share(r.Schedules) - r.report.Schedules
-}
-
-func (c Campaign) begin(t *testing.T) *hunt { return c.beginOn(simulator(t, c.World)) }
-
-func (c Campaign) beginOn(runner Runner) *hunt {
-	c.World.hop.outage = c.outage()
-	return &hunt{
-		Campaign: c, runner: runner, w: c.World.WithDefaults(), began: time.Now(), asked: make(map[string]bool),
-		report: &Report{
-			World: c.World.Name, Mutant: c.Mutant, Seed: c.Seed,
-			Kills: make(map[string]int), Seen: make(map[string]int),
-			Evidence: make(map[string]int), Walked: make(map[string]int),
-			Measured: make(map[string]Counterexample),
-		},
-	}
-}
-
-// hunt is a running campaign.
-type hunt struct {
-	Campaign
-	runner Runner
-	w      World
-	scouted
-	began    time.Time
-	report   *Report
-	plan     *faultplan.Plan // nil: there is no table
-	settings cover.Settings
-	records  recordChoice
-	// keptBefore is the value of the variable kept when the batches began.
-	keptBefore uint64
-	asked      map[string]bool // the questions that Asked has got
-	failing    bool            // a run has broken a property, so no answer can lead to "held"
-	unfired    []string        // warnings about the faults of a replay
-
-	err          error
-	property     string
-	found        *schedule.Schedule // as drawn
-	best         schedule.Schedule  // the smallest so far
-	shrinks      int
-	shrinksSince time.Time // see shrinkTimeIsOver
-	noShrinking  bool
-	keptCause    string  // see whyStuck
-	shown        *Result // the run of best, if runs are not exact
-	firstShown   *Result // the run of found
-	shrunk       bool
-	savedFailure *Failure // the first one of a saved schedule, or of a similar one
-	// postponed is the first loss by acks=1. It would hide other mistakes, so it counts only if there are none.
-	postponed  *Failure
-	leaderHeld bool // a run has lost a write by acks=1, and no record
-
-	// triedEveryday says that the final errors of the failure were replaced, and atAnyError that a record was lost then too.
-	triedEveryday, atAnyError bool
-
-	backlogHeld bool                        // in a run without faults
-	symptoms    []symptom                   // the likeliest first
-	compared    map[string][]*model.History // runs without faults, by seed and input
-}
-
-// scouted is what the runs without faults have shown.
-type scouted struct {
-	alphabet schedule.Alphabet
-	calm     []*model.History // of those that held
-	crashes  bool             // whether the server in World.Outside can crash
-	singles  []schedule.Fault // for EveryFault
-	origin   string           // names the first run and the properties. A process that gets another one tests something else
-}
-
-func (r *hunt) schedule(seed uint64, faults []schedule.Fault) schedule.Schedule {
-	return schedule.Schedule{World: r.w.Name, Mutant: r.Mutant, Seed: seed, Faults: faults}
-}
-
-// judge counts a run, and reports whether it breaks a property that the campaign looks for.
-func (r *hunt) judge(res *Result, s schedule.Schedule) bool {
-	shrinking := r.found != nil
-	broken := r.broken(res)
-	if s.Input = cmp.Or(res.Input, s.Input); !shrinking {
-		r.count(res, s)
+	found, err := c.fillTable(p, rec, baseline, table)
+	if found == nil && err == nil {
+		found, err = c.runRandom(p, rec, baseline, shrinkTimer)
 	} else {
-		r.shrinks++
+		c.skipRandom(p, rec, baseline)
 	}
-	if len(broken) == 0 {
-		return false
+	c.pool.End()
+	if err != nil {
+		return err
 	}
-	if !shrinking {
-		r.fail(res, s, r.report.Schedules)
+	rec.setTable(table.plan)
+	if savedFailure != nil {
+		return reportWithBound(p, rec, savedFailure)
 	}
-	if len(s.Faults) <= len(r.best.Faults) {
-		r.best = s
+	found = cmp.Or(table.problems.likeliest(), found, table.weakAcksLoss)
+	if found == nil {
+		return nil
 	}
-	return true
+
+	chosen, err := chooseSchedule(p, rec, *found, baseline.histories, table)
+	if err != nil {
+		return reportDespiteError(p, rec, chosen.failure(p.world), err)
+	}
+	failure, err := shrinkFinding(p, chosen, baseline.histories, shrinkTimer)
+	if err != nil {
+		return reportDespiteError(p, rec, failure, err)
+	}
+	return reportWithBound(p, rec, failure)
 }
 
-// fail makes the nth run the failure of the campaign.
-func (r *hunt) fail(res *Result, s schedule.Schedule, nth int) {
-	r.property = leading(res.History, r.broken(res))
-	r.found, r.best, r.shown, r.firstShown = &s, s, res, res
-	r.report.Failure = &Failure{Property: r.property, Promise: r.property, Found: s, Nth: nth}
+// finish explains the failure, lists what was left out, and concludes. cut is nil unless the campaign was interrupted.
+func (c Campaign) finish(p *player, rec *recorder, results *stepResults, cut *Interruption) *Report {
+	report, table := rec.report, &results.table
+	if cut != nil {
+		rec.setTable(table.plan)
+		rec.interrupt(cut, table.weakAcksLoss)
+	}
+	report.excuse()
+	if f := report.Failure; f != nil {
+		explainer{player: p, baseline: results.baseline.histories, plan: table.plan}.explain(f)
+		f.KeptGoing = c.KeepGoing
+		f.Others = otherProblems(f, table, rec.clientSettings, c.tally, p.allowed())
+	} else if p.runner.Doubts != nil {
+		report.Doubts = p.runner.Doubts()
+	}
+	addOmissions(report, p.allowed(), table, c.tally)
+	c.needsNoFaultAtRecord = results.replay.needsNoFaultAtRecord
+	report.Conclusion = c.conclude(report)
+	report.Conclusion.Warnings = append(report.Conclusion.Warnings, results.replay.warnings...)
+	return report
 }
 
-// broken returns the broken properties that the campaign looks for.
-func (r *hunt) broken(res *Result) []props.Broken {
-	target := r.Target
-	if target == "" {
-		target = r.property
-	}
-	var out []props.Broken
-	for _, b := range res.Broken {
-		if target == "" || b.Property == target {
-			out = append(out, b)
-		}
-	}
-	return out
-}
+// outage returns for how long the user wants outages to last, or 0.
+func (c Campaign) outage() time.Duration { return cmp.Or(c.Outage, c.World.hop.outage) }

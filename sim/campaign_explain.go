@@ -3,41 +3,105 @@ package sim
 import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/cover"
+	"github.com/hopcheck/hopcheck/sim/internal/bound"
 	"github.com/hopcheck/hopcheck/sim/internal/cause"
+	"github.com/hopcheck/hopcheck/sim/internal/faultplan"
+	"github.com/hopcheck/hopcheck/sim/internal/situation"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/story"
 )
 
+// explainer tells the story of a failure, by comparing its run with runs without faults.
+type explainer struct {
+	player   *player
+	baseline []*model.History // of the campaign, if it has any
+	plan     *faultplan.Plan  // nil: there is no table
+}
+
 // explain gives a failure its story. A run that cannot be finished leaves the story shorter, and the verdict as it is.
-func (r *hunt) explain(f *Failure) {
+func (e explainer) explain(f *Failure) {
 	if f == nil || len(f.Broken) == 0 {
 		return
 	}
-	if _, ofHop := props.DeliveryIn(f.Result.History); !ofHop {
+	h, runner := f.Result.History, e.player.runner
+	if _, ofHop := props.DeliveryIn(h); !ofHop {
 		return
 	}
-	calm := r.withoutFaults(f.Schedule)
-	f.Broken = cause.StuckFirst(f.Result.History, f.Broken)
-	f.Story = r.agreeWithTable(story.Tell(f.Result.History, f.Broken[0], calm...), f.Schedule)
-	r.checkOffer(f)
-	if r.runner.Locate != nil && (f.Story != nil || r.runner.Exact) { // a simulation always ends with the run that failed
-		r.runner.Locate(f, calm)
-		f.Story = r.agreeWithTable(story.Tell(f.Result.History, f.Broken[0], calm...), f.Schedule)
+	baseline := e.baselineFor(f.Schedule)
+	f.Broken = cause.StuckFirst(h, f.Broken)
+	f.Story = e.tellStory(f.Schedule, h, f.Broken[0], baseline)
+	e.checkRiskOffer(f)
+	if runner.Locate != nil && (f.Story != nil || runner.Exact) { // a simulation always ends with the run that failed
+		runner.Locate(f, baseline)
+		f.Story = e.tellStory(f.Schedule, f.Result.History, f.Broken[0], baseline)
 	}
 }
 
-// withoutFaults returns runs to compare a run of s with. In a simulation, the first one has the same input.
-func (r *hunt) withoutFaults(s schedule.Schedule) (calm []*model.History) {
-	if s, differs := calmer(s); differs && r.runner.Exact {
-		if res, err := r.play(s); err == nil {
-			calm = append(calm, res.History)
+// baselineFor returns runs without faults to compare a run of s with. In a simulation, the first one has the same input.
+func (e explainer) baselineFor(s schedule.Schedule) (all []*model.History) {
+	p := e.player
+	if withoutFaults, differs := calmer(s); differs && p.runner.Exact {
+		res, err := p.play(withoutFaults)
+		if err == nil {
+			all = append(all, res.History)
 		}
 	}
-	if calm = append(calm, r.calm...); r.runner.Reference != nil {
-		calm = append(calm, r.runner.Reference)
+	all = append(all, e.baseline...)
+	if p.runner.Reference != nil {
+		all = append(all, p.runner.Reference)
 	}
-	if judge := r.w.hop.referee; judge != nil {
-		calm = append(calm, judge.runs...)
+	if judge := p.world.hop.referee; judge != nil {
+		all = append(all, judge.runs...)
 	}
-	return calm
+	return all
+}
+
+// checkRiskOffer finds out whether to accept final errors would only lead to the next failure.
+func (e explainer) checkRiskOffer(f *Failure) {
+	if f.triedEveryday || f.NotShrunk || !f.lostByRejection() {
+		return
+	}
+	// In a simulation, the lines of code can still change the cause, and so the risk.
+	if risk, _ := f.Risk(); risk == rejection || e.player.runner.Exact {
+		f.triedEveryday = true
+		_, _, f.atAnyError = tryEverydayFaults(e.player, f.Schedule, f.Result.History)
+	}
+}
+
+// tellStory is [story.Tell] for a run of s. It takes back that a program gives up or goes on after errors, if the table shows that
+// it does so only at a shutdown.
+func (e explainer) tellStory(s schedule.Schedule, h *model.History, b props.Broken, baseline []*model.History) *story.Story {
+	told := story.Tell(h, b, baseline...)
+	if told == nil || told.Cause == nil || e.plan == nil {
+		return told
+	}
+	if other := told.Cause.Or; other != nil && other.Name == cause.Cancelled && survivesErrors(e.plan.Table(), s) {
+		told.Cause = &story.Cause{Name: other.Name, Why: other.Why, Cure: other.Cure, Page: other.Page}
+	}
+	return told
+}
+
+// survivesErrors reports whether the table shows that the program loses nothing at the errors of a schedule while it has no SIGTERM.
+func survivesErrors(t *cover.Table, s schedule.Schedule) bool {
+	column := "refused"
+	if bound.LongestFault(s.Faults).Action.For > 0 {
+		column = "down"
+	}
+	someRunHeld := false
+	for _, row := range t.Rows {
+		_, label := situation.Cut(row.Name)
+		c := t.Cell(row.Name, column)
+		isSpecialCase := label != "" && label != situation.Retry
+		if isSpecialCase || c.Unplanned || c.Verdict == cover.NoSuch {
+			continue
+		}
+		isUntested := c.Verdict == cover.Unknown || label == "" && c.Runs == 0
+		failsWithoutShutdown := len(c.Broken) > 0 && (c.Schedule == nil || !faultplan.ShutsDown(*c.Schedule))
+		if isUntested || failsWithoutShutdown {
+			return false
+		}
+		someRunHeld = someRunHeld || c.Runs > len(c.Broken)
+	}
+	return someRunHeld
 }

@@ -55,55 +55,76 @@ func (r *Report) SaveFailedCells(dir string) error {
 	return nil
 }
 
-// How many runs Campaign.First gets at most, in a simulation and in real time.
-const firstRuns, firstRealRuns = 40, 12
+// How many runs Campaign.First gets at most.
+const maxSimulatedRetries, maxRealRetries = 40, 12
 
-// failedFirst tries the cells of Campaign.First, in a plan of their own, and says whether they hold now. If so, their runs do
-// not count: the order of runs decides what a plan tries, and what a limit cuts off.
-func (r *hunt) failedFirst() {
-	if len(r.First) == 0 || r.For > 0 || r.Schedules == math.MaxInt || r.Shard.Of() > 1 {
-		return
-	}
-	plan, most := r.newPlan(), firstRealRuns
-	if r.runner.Exact {
-		most = firstRuns
-	}
-	for i, h := range r.calm {
-		plan.Learn(r.schedule(r.Seed+uint64(i), nil), h)
-	}
-	var pending []*faultplan.Trial
-	runs, struck, weak := 0, 0, false
-	for r.found == nil && r.room() > 0 {
-		if pending = plan.NextOn(r.First, pending, min(most-runs, max(r.runner.AtOnce, 1))); len(pending) == 0 {
-			r.announce(firstResult(struck, weak, len(plan.NextOn(r.First, nil, 1)) > 0))
-			return
-		}
-		pending = r.playSome(pending, func(t *faultplan.Trial, res *Result) {
-			if runs++; len(r.broken(res)) == 0 || weakAcks(res.History) != "" {
-				weak = weak || len(r.broken(res)) > 0
-				if len(plan.Done(t, r.outcome(res))) > 0 || len(t.Schedule.Faults) == 0 {
-					struck++
-				}
-				return
-			}
-			if r.found == nil {
-				r.announce("the cells that failed last time were tried first, and one still fails")
-			}
-			r.plan = plan
-			r.enter(t, res)
-		})
-	}
+func (c Campaign) triesFailedCellsFirst() bool {
+	endsByTime := c.For > 0 || c.Schedules == math.MaxInt
+	return len(c.First) > 0 && !endsByTime && c.Shard.Of() <= 1
 }
 
-// firstResult says what the cells that failed last time have shown. weak says that one still fails by acks=1, and cut that some
-// of their schedules have not run.
-func firstResult(runs int, weak, cut bool) string {
+// retryFailedCells tries some cells in a plan of their own, and says whether they hold now. If so, their runs do not count: the
+// order of runs decides what a plan tries, and what a limit cuts off. If not, the table goes on with that plan.
+func (f *tableFiller) retryFailedCells(cells FailedCells, plan *faultplan.Plan) error {
+	runsLeft := maxRealRetries
+	if f.player.runner.Exact {
+		runsLeft = maxSimulatedRetries
+	}
+	var (
+		pending         []*faultplan.Trial
+		runsInCells     int
+		failsByWeakAcks bool
+	)
+	for f.finding == nil && f.recorder.schedulesLeft() > 0 {
+		next := plan.NextOn(cells, pending, min(runsLeft, f.player.maxAtOnce()))
+		if len(next) == 0 {
+			incomplete := len(plan.NextOn(cells, nil, 1)) > 0
+			f.player.announce(describeRetriedCells(runsInCells, failsByWeakAcks, incomplete))
+			return nil
+		}
+		ended, stillPending, err := f.player.playTrials(next)
+		if err != nil {
+			return err
+		}
+		pending = stillPending
+		runsLeft -= len(ended)
+		for _, played := range ended {
+			fails := breaksProperty(played.result, f.targetProperty())
+			if fails && weakAcks(played.result.History) == "" {
+				if f.finding == nil {
+					f.player.announce("the cells that failed last time were tried first, and one still fails")
+				}
+				f.table.plan = plan
+				f.enterResult(played)
+				continue
+			}
+			failsByWeakAcks = failsByWeakAcks || fails
+			tested := plan.Done(played.trial, outcomeForPlan(played.result, f.player.world, f.recorder.tally))
+			if len(tested) > 0 || len(played.trial.Schedule.Faults) == 0 {
+				runsInCells++
+			}
+		}
+	}
+	return nil
+}
+
+// targetProperty returns the property that has broken, or else Campaign.Target.
+func (f *tableFiller) targetProperty() string {
+	if f.finding != nil {
+		return f.finding.property
+	}
+	return f.recorder.target
+}
+
+// describeRetriedCells says what the cells that failed last time have shown. incomplete says that some of their schedules have
+// not run.
+func describeRetriedCells(runs int, failsByWeakAcks, incomplete bool) string {
 	switch {
-	case weak:
+	case failsByWeakAcks:
 		return "of the cells that failed last time, that of a failing leader still fails. The whole table follows"
 	case runs == 0:
 		return "the requests of the cells that failed last time have not come again. The whole table follows"
-	case cut:
+	case incomplete:
 		return "the first " + count(runs, "run") + " of the cells that failed last time now hold. The whole table follows"
 	}
 	return "the cells that failed last time now hold, in " + count(runs, "run") + ". The whole table follows"

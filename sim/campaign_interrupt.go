@@ -1,7 +1,6 @@
 package sim
 
 import (
-	"cmp"
 	"fmt"
 
 	"github.com/hopcheck/hopcheck/sim/schedule"
@@ -12,42 +11,45 @@ import (
 // the campaign reports what it has found so far. That is never [Held].
 type Interruption = halt.Error
 
-// keepForHalt makes the report so far available if a simulated run never ends.
-func (r *hunt) keepForHalt() (restore func()) {
-	if !r.runner.Exact {
-		return func() {}
+// interrupt completes the failure of the report without another run. fallback counts if no other run has failed. It may be nil.
+func (r *recorder) interrupt(cut *Interruption, fallback *finding) {
+	r.report.Interrupted = cut
+	if r.report.Failure == nil && fallback != nil {
+		r.setFinding(*fallback)
 	}
-	return halt.Keep(func(cut *Interruption) any {
-		r.cutShort(cut)
-		return r.finish()
-	})
+	switch {
+	case r.savedFailure != nil:
+		r.setFailure(r.savedFailure)
+	case r.unshrunkFinding != nil:
+		r.setFailure(r.unshrunkFinding.unshrunkFailure(*r.world, r.runner.Exact))
+	case r.report.Failure != nil:
+		r.report.Failure.Table = r.report.Table
+	}
 }
 
-// unlessInterrupted returns err, but an interruption goes into the report.
-func (r *hunt) unlessInterrupted(err error) error {
-	cut := halt.In(cmp.Or(err, r.err))
-	if cut == nil {
-		return err
+// unshrunkFailure describes the run that has first shown a finding.
+func (f finding) unshrunkFailure(w World, withDigest bool) *Failure {
+	f.schedule, f.result = f.firstSchedule, f.firstResult
+	if withDigest {
+		f.schedule.Digest = f.result.History.Digest()
 	}
-	r.cutShort(cut)
-	return nil
+	failure := f.failure(w)
+	failure.NotShrunk = true
+	return failure
 }
 
-// cutShort completes the report without another run.
-func (r *hunt) cutShort(cut *Interruption) {
-	r.closeTable()
-	r.report.Interrupted, r.report.Failure = cut, cmp.Or(r.savedFailure, r.report.Failure)
-	f := r.report.Failure
-	if f == nil {
-		return
+// finalReport ends a search or an exploration with its failure, which may be nil, or with its error. An interruption is no error:
+// it goes into the report.
+func (r *recorder) finalReport(f *Failure, err error) (*Report, error) {
+	switch cut := halt.In(err); {
+	case cut != nil:
+		r.interrupt(cut, nil)
+	case err != nil:
+		return nil, err
+	case f != nil:
+		r.setFailure(f)
 	}
-	if f.Table = r.report.Table; f == r.savedFailure || r.shrunk {
-		return
-	}
-	f.Schedule, f.Result, f.Broken, f.Says = f.Found, r.firstShown, r.broken(r.firstShown), r.w.says(f.Property)
-	if f.Repeats, f.NotShrunk = true, true; r.runner.Exact {
-		f.Schedule.Digest = f.Result.History.Digest()
-	}
+	return r.report, nil
 }
 
 // interruptWarnings says what a failure lacks because of an interruption.

@@ -11,13 +11,14 @@ import (
 
 // TestProblemHasEachWitness has rules that break along with a loss, each in another run.
 func TestProblemHasEachWitness(t *testing.T) {
-	r := &hunt{Campaign: Campaign{KeepGoing: true}, report: new(Report)}
+	report := new(Report)
+	filler := tableFiller{keepGoing: true, recorder: &recorder{report: report}, table: new(faultTable)}
 	for _, name := range []string{"a", "b"} {
 		broken := []props.Broken{{Property: "lost/in", Witness: "lost with " + name}, {Property: "rule/" + name, Witness: "row of " + name}}
-		r.diagnose(&Result{History: new(model.History), Broken: broken}, schedule.Schedule{}, nil)
+		filler.addProblems(schedule.Schedule{}, &Result{History: new(model.History), Broken: broken}, nil)
 	}
 	want := map[string]string{"lost/in": "lost with a", "rule/a": "row of a", "rule/b": "row of b"}
-	if all := r.report.Problems; len(all) != 1 || !maps.Equal(all[0].Witnesses, want) {
+	if all := report.Problems; len(all) != 1 || !maps.Equal(all[0].Witnesses, want) {
 		t.Errorf("got %+v, want one problem with %v", all, want)
 	}
 }

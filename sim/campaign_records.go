@@ -4,9 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"slices"
-	"strings"
 
-	"github.com/hopcheck/hopcheck/sim/cover"
 	"github.com/hopcheck/hopcheck/sim/internal/faultplan"
 	"github.com/hopcheck/hopcheck/sim/internal/variety"
 	"github.com/hopcheck/hopcheck/sim/rows"
@@ -19,22 +17,22 @@ const mostRefused = 120
 
 // recordChoice chooses the records whose writes a campaign refuses. The zero value is ready to use.
 type recordChoice struct {
-	// all counts the records that should get a refusal, and chosen those that the plan has got.
-	all, chosen int
-	// unsent says that some samples are in no usual run.
-	unsent bool
+	// wantedCount is how many records should get a refusal, and plannedCount how many the plan has got.
+	wantedCount, plannedCount int
+	// hasUnsentSamples says that some samples are in no usual run.
+	hasUnsentSamples bool
 }
 
-// in returns the records for one run without faults. A simulation gets all records of its first input, and those of further inputs
-// if their values are new. Real processes get one record for each sample.
-func (c *recordChoice) in(w World, s schedule.Schedule, exact bool) faultplan.Records {
+// chooseFor returns the records for one run without faults. A simulation gets all records of its first input, and those of
+// further inputs if their values are new. Real processes get one record for each sample.
+func (c *recordChoice) chooseFor(w World, s schedule.Schedule, exact bool) faultplan.Records {
 	if w.hop.shapes == nil || slices.Contains(w.Without, eachRecord) {
 		return faultplan.Records{}
 	}
 	hop, d := w.hop.shapes.hop, w.hop.referee
 	values := hop.valuesIn(s)
 	distinct := distinctValues(values, !hop.makesRecords())
-	differ, first := len(distinct) > 1, c.all == 0
+	differ, first := len(distinct) > 1, c.wantedCount == 0
 	newValues := differ && (first || hop.makesRecords())
 	if !newValues && !(first && exact) {
 		return faultplan.Records{}
@@ -46,15 +44,15 @@ func (c *recordChoice) in(w World, s schedule.Schedule, exact bool) faultplan.Re
 			numbers = append(numbers, n)
 		}
 	}
-	c.unsent = sent < len(distinct)
-	c.all += len(distinct)
+	c.hasUnsentSamples = sent < len(distinct)
+	c.wantedCount += len(distinct)
 	if exact {
-		c.all += hop.Records - sent
+		c.wantedCount += hop.Records - sent
 		for n := len(values); n < hop.Records && len(numbers) < mostRefused; n++ { // the samples begin again
 			numbers = append(numbers, n)
 		}
 	}
-	c.chosen += len(numbers)
+	c.plannedCount += len(numbers)
 	return faultplan.Records{Numbers: numbers, Differ: differ, Timed: d == nil || d.Rest > 0 || d.comparesValues()}
 }
 
@@ -96,47 +94,4 @@ func distinctValues(all []tap.Raw, withKeys bool) (indexes []int) {
 		}
 	}
 	return indexes
-}
-
-// preferOneRecord keeps only the fault for a lost record, if several records have shared the run that failed. Shrinking would find
-// that too, but by many long runs.
-func (r *hunt) preferOneRecord() {
-	if len(r.best.Faults) < 2 || !r.best.Faults[0].At.ForRecord {
-		return
-	}
-	for _, fate := range r.outcome(r.shown).Records {
-		s := r.best
-		s.Faults = slices.DeleteFunc(slices.Clone(s.Faults), func(f schedule.Fault) bool { return rows.ID(f.At.Record) != fate.ID })
-		if fate.Lost && len(s.Faults) == 1 {
-			r.adopt(s)
-			return
-		}
-	}
-}
-
-// untriedRecords says how many records or samples have met no refusal, or no outage.
-func (r *hunt) untriedRecords() []cover.Untried {
-	if r.w.hop.shapes == nil && !slices.Contains(r.w.Without, eachRecord) {
-		return []cover.Untried{{What: eachRecord, Why: "only CheckHop and `live exec` have it"}}
-	}
-	left := r.records.all - r.records.chosen + r.plan.Unrefused()
-	outages := r.plan.OutagesOverBudget()
-	if left+outages == 0 || r.report.Failure != nil {
-		return nil
-	}
-	unit, setting := "records", recordsField.inGo
-	if !r.runner.Exact {
-		unit, setting = "samples", recordsField.inExec
-	}
-	var reasons []string
-	if outages > 0 {
-		reasons = append(reasons, fmt.Sprintf("no outage at %d of the writes of the most different %s", outages, unit))
-	}
-	if left > 0 {
-		reasons = append(reasons, fmt.Sprintf("no refusal for %d of %d %s", left, r.records.all, unit))
-	}
-	if r.records.unsent {
-		reasons = append(reasons, "and a run has only some: "+setting)
-	}
-	return []cover.Untried{{What: eachRecord, Why: strings.Join(reasons, ", ")}}
 }

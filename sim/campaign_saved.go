@@ -46,68 +46,83 @@ type SavedResult struct {
 	Untested string `json:"untested,omitempty"`
 }
 
-// replay plays Campaign.Replay.
-func (r *hunt) replay() error {
-	s := r.Replay.Schedule
-	r.replaysInput = len(s.Faults) == 0 && s.Input != "" && r.runner.Omits[s.Input] == ""
-	again, f, err := r.playSaved(*r.Replay)
-	if err != nil {
-		return err
-	}
-	r.replaysStart = slices.ContainsFunc(schedule.Strikes(again.Result.History), func(s schedule.Strike) bool { return s.Fault.At.AtStart() })
-	r.count(again.Result, r.Replay.Schedule)
-	r.report.Failure = f
-	for _, f := range again.Result.Unfired {
-		before := f
-		if before.At.Nth--; !slices.Contains(again.Result.Unfired, before) { // of the same fault in a row, the first says all
-			r.unfired = append(r.unfired, unfired(f))
-		}
-	}
-	return nil
+// replayResult is what the conclusion needs to know of Campaign.Replay.
+type replayResult struct {
+	// needsNoFaultAtRecord says that the run tests something even if no fault strikes while a record is being processed.
+	needsNoFaultAtRecord bool
+	warnings             []string
 }
 
-// savedFirst plays the saved schedules, and returns the first failure. Their runs do not count as schedules, so they
+// runReplay plays one schedule in place of a campaign.
+func runReplay(p *player, rec *recorder, saved Saved) (replayResult, error) {
+	s := saved.Schedule
+	// Such a schedule tests a shape of input, such as a flood, whose right results are known.
+	testsInputShape := len(s.Faults) == 0 && s.Input != "" && p.runner.canShowLoss(s.Input)
+	result := replayResult{needsNoFaultAtRecord: testsInputShape}
+	again, failure, err := playSaved(p, saved)
+	if err != nil {
+		return result, err
+	}
+	res := again.Result
+	if slices.ContainsFunc(schedule.Strikes(res.History), func(s schedule.Strike) bool { return s.Fault.At.AtStart() }) {
+		result.needsNoFaultAtRecord = true // at a start, no record is being processed yet
+	}
+	for _, f := range res.Unfired {
+		previous := f
+		previous.At.Nth--
+		if !slices.Contains(res.Unfired, previous) { // of the same fault in a row, the first says all
+			result.warnings = append(result.warnings, unfiredWarning(f))
+		}
+	}
+	rec.countRun(s, res)
+	reportFailure(p, rec, failure)
+	return result, nil
+}
+
+// runSaved plays the saved schedules, and returns the first failure. Their runs do not count as schedules, so they
 // do not change what a seed draws.
-func (r *hunt) savedFirst() (first *Failure, _ error) {
+func runSaved(p *player, rec *recorder, all []Saved, keepGoing bool) (first *Failure, _ error) {
 	var changed []Saved
-	for _, s := range r.Saved {
-		if r.w.Accepts(s.Schedule) {
-			r.report.Saved = append(r.report.Saved, SavedResult{File: s.File, Untested: "it has a risk that the test accepts"})
+	for _, s := range all {
+		if p.world.Accepts(s.Schedule) {
+			rec.report.Saved = append(rec.report.Saved, SavedResult{File: s.File, Untested: "it has a risk that the test accepts"})
 			continue
 		}
-		again, f, err := r.playSaved(s)
+		again, failure, err := playSaved(p, s)
 		if err != nil {
 			return nil, err
 		}
-		res, result := again.Result, SavedResult{File: s.File, Broke: f != nil}
-		if f == nil && len(res.Unfired) > 0 {
-			result.Untested = unfired(res.Unfired[0])
+		res := again.Result
+		result := SavedResult{File: s.File, Broke: failure != nil}
+		if failure == nil && len(res.Unfired) > 0 {
+			result.Untested = unfiredWarning(res.Unfired[0])
 		}
-		switch r.report.Saved = append(r.report.Saved, result); {
-		case f != nil && !r.KeepGoing:
-			r.countInHand(res.History)
-			return f, nil
-		case f != nil && first == nil:
-			first = f
-		case r.runner.Exact && s.Schedule.Digest != "" && !again.Same:
+		first = cmp.Or(first, failure)
+		rec.report.Saved = append(rec.report.Saved, result)
+		rec.savedFailure = first
+		if failure != nil && !keepGoing {
+			rec.countInHand(res.History)
+			break
+		}
+		if p.runner.Exact && s.Schedule.Digest != "" && !again.Same {
 			changed = append(changed, s)
 		}
-		if r.tally != nil {
-			r.tally.Add(res.History)
+		if rec.tally != nil {
+			rec.tally.Add(res.History)
 		}
 	}
 	if first != nil {
 		return first, nil
 	}
-	return r.searchAround(changed) // only now, because a saved schedule may be what an earlier search has found
+	return searchAround(p, rec, changed) // only now, because a saved schedule may be what an earlier search has found
 }
 
 // playSaved also returns the failure of the run, or nil.
-func (r *hunt) playSaved(s Saved) (*Replayed, *Failure, error) {
-	err := s.Schedule.Check(r.w.Procs())
+func playSaved(p *player, s Saved) (*Replayed, *Failure, error) {
+	err := s.Schedule.Check(p.world.Procs())
 	var res *Result
 	if err == nil {
-		res, err = r.play(s.Schedule)
+		res, err = p.play(s.Schedule)
 	}
 	if err != nil {
 		if s.File != "" {
@@ -116,12 +131,12 @@ func (r *hunt) playSaved(s Saved) (*Replayed, *Failure, error) {
 		return nil, nil, err
 	}
 	again := replayed(res, s.Schedule)
-	if r.runner.Exact {
-		r.logf("%s: %s", s.File, again.Says(s.Schedule.Digest))
+	if p.runner.Exact {
+		p.logf("%s: %s", s.File, again.Says(s.Schedule.Digest))
 	}
-	f := again.Failure(r.w, s.Schedule)
+	f := again.Failure(p.world, s.Schedule)
 	if f != nil {
-		f.File, r.savedFailure = s.File, cmp.Or(r.savedFailure, f)
+		f.File = s.File
 	}
 	return again, f, nil
 }
@@ -136,31 +151,27 @@ func (r *Report) savedWarnings() (all []string) {
 	return all
 }
 
-func unfired(f schedule.Fault) string {
+func unfiredWarning(f schedule.Fault) string {
 	return "this fault did not strike, because its event did not come: " + f.String()
 }
 
 // searchAround returns the first failure of a schedule that is similar to a saved one, whose execution has changed.
-func (r *hunt) searchAround(changed []Saved) (*Failure, error) {
+func searchAround(p *player, rec *recorder, changed []Saved) (*Failure, error) {
 	for _, s := range changed {
-		switch similar, err := search(r.runner, r.w, s.Schedule); {
+		similar, err := searchSimilar(p.runner, p.world, s.Schedule)
+		switch {
 		case err != nil:
 			return nil, fmt.Errorf("running schedules similar to %s: %w", s.File, err)
 		case similar.Failure != nil:
-			r.logf("%s holds, but a similar schedule does not", s.File)
-			r.savedFailure, r.report.Interrupted = similar.Failure, similar.Interrupted
+			p.logf("%s holds, but a similar schedule does not", s.File)
+			rec.savedFailure = similar.Failure
+			rec.report.Interrupted = similar.Interrupted
 			return similar.Failure, nil
 		case similar.Faults == 0 && len(s.Schedule.Faults) > 0:
-			r.logf("%s: no fault struck in %d similar schedules", s.File, similar.Schedules)
+			p.logf("%s: no fault struck in %d similar schedules", s.File, similar.Schedules)
 		default:
-			r.logf("%s: %d similar schedules held too; %s struck", s.File, similar.Schedules, count(similar.Faults, "fault"))
+			p.logf("%s: %d similar schedules held too; %s struck", s.File, similar.Schedules, count(similar.Faults, "fault"))
 		}
 	}
 	return nil, nil
-}
-
-func (r *hunt) logf(format string, args ...any) {
-	if r.log != nil {
-		r.log(format, args...)
-	}
 }

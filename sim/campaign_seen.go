@@ -12,49 +12,69 @@ import (
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
-// This file adds to the bounds of a hop what its runs show of the program.
-
-// seeExpiries notes for how long the program keeps data, unless the user accepts the risk of a downtime.
-func (r *hunt) seeExpiries(h *model.History) {
-	if slices.Contains(r.w.Without, Downtime) {
-		return
+// widenHopBounds adds to the bounds of a hop what a run shows of the program.
+func (r *recorder) widenHopBounds(s schedule.Schedule, h *model.History) {
+	b := &r.report.Bounds
+	if !slices.Contains(r.world.Without, Downtime) {
+		b.Join(cover.Bounds{Expiries: expiriesIn(h, r.runner)})
 	}
-	var seen cover.Bounds
-	for sink, seconds := range expiry.In(h) {
-		seen.Expiries = append(seen.Expiries, cover.Expiry{Sink: sink, AfterS: seconds, TryWith: r.downtimeBeyond(seconds)})
+	if fault, ok := onlyStruckFault(h); ok {
+		for _, copies := range duplicatesIn(r.tally.d.review(h).Records, fault) {
+			b.Join(cover.Bounds{MostCopies: copies})
+		}
 	}
-	r.report.Bounds.Join(seen)
+	if r.runner.canShowLoss(s.Input) {
+		b.QuietS = max(b.QuietS, s.Idle().Seconds())
+		if s.Input == schedule.Flood {
+			b.Backlog = max(b.Backlog, countInput(h, r.tally.d.Topic))
+		}
+	}
 }
 
-// downtimeBeyond returns the setting for a downtime that outlasts an expiry: "--outage 61m" for 3,600 seconds. It returns "" for an
+// expiriesIn returns for how long the program keeps data.
+func expiriesIn(h *model.History, runner *Runner) (all []cover.Expiry) {
+	for sink, seconds := range expiry.In(h) {
+		all = append(all, cover.Expiry{Sink: sink, AfterS: seconds, TryWith: settingToOutlast(seconds, runner)})
+	}
+	return all
+}
+
+// settingToOutlast returns the setting for a downtime that outlasts an expiry: "--outage 61m" for 3,600 seconds. It returns "" for an
 // expiry above 24 hours, because no downtime can be that long.
-func (r *hunt) downtimeBeyond(seconds float64) string {
+func settingToOutlast(seconds float64, runner *Runner) string {
 	minutes := min(int(seconds/60)+1, int(longestOutage/time.Minute))
-	switch hasFlags := r.runner.With != ""; {
+	switch hasFlags := runner.With != ""; {
 	case seconds > longestOutage.Seconds():
 		return ""
 	case !hasFlags:
 		return fmt.Sprintf("%s: %d * time.Minute", outageField.inGo, minutes)
-	case r.runner.waits():
-		return fmt.Sprintf("%s %s %s %dm", r.runner.With, Downtime, outageField.inExec, minutes)
+	case runner.waits():
+		return fmt.Sprintf("%s %s %s %dm", runner.With, Downtime, outageField.inExec, minutes)
 	}
 	return fmt.Sprintf("%s %dm", outageField.inExec, minutes)
 }
 
-// seeCopies notes the duplicates of a run in which one fault has struck.
-func (r *hunt) seeCopies(h *model.History) {
+// onlyStruckFault returns the fault of a run as a line of its schedule, if exactly one has struck.
+func onlyStruckFault(h *model.History) (line string, ok bool) {
 	strikes := schedule.Strikes(h)
-	if len(strikes) == 0 || slices.ContainsFunc(strikes, func(s schedule.Strike) bool { return s.Note.Note != strikes[0].Note.Note }) {
-		return
+	if len(strikes) == 0 {
+		return "", false
 	}
-	for _, f := range r.tally.d.review(h).Records {
+	line = strikes[0].Note.Note
+	return line, !slices.ContainsFunc(strikes, func(s schedule.Strike) bool { return s.Note.Note != line })
+}
+
+// duplicatesIn returns how many copies a fault has made of each record, in each sink.
+func duplicatesIn(records []props.Fate, fault string) (copies []cover.Copies) {
+	for _, f := range records {
 		for sink, extra := range rowsBySink(f.Extra) {
 			all := rowsBySink(f.Effects)[sink]
 			if usual := all - extra; usual > 0 { // a copy has so many rows, and the last one may lack some
-				r.report.Bounds.Join(cover.Bounds{MostCopies: cover.Copies{Count: (all + usual - 1) / usual, Sink: sink, Fault: strikes[0].Note.Note}})
+				copies = append(copies, cover.Copies{Count: (all + usual - 1) / usual, Sink: sink, Fault: fault})
 			}
 		}
 	}
+	return copies
 }
 
 func rowsBySink(effects []props.Effect) map[string]int {
@@ -65,13 +85,4 @@ func rowsBySink(effects []props.Effect) map[string]int {
 		}
 	}
 	return rows
-}
-
-// unfilledQueue says that a flood does not show what a program does when its producer takes no more records. By default, that needs
-// 50,000 records with franz-go, 100,000 with librdkafka, and 32 MiB with Java.
-func (r *hunt) unfilledQueue() []cover.Untried {
-	if r.report.Bounds.Backlog == 0 || !slices.ContainsFunc(r.tally.Holdings(), func(h props.Holding) bool { return h.Kind() == props.TopicSink }) {
-		return nil
-	}
-	return []cover.Untried{{What: "a full producer queue", Why: "most are larger than a flood"}}
 }

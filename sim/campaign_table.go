@@ -1,139 +1,185 @@
 package sim
 
 import (
+	"fmt"
+	"math"
 	"slices"
 
 	"github.com/hopcheck/hopcheck/model"
-	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/internal/cause"
 	"github.com/hopcheck/hopcheck/sim/internal/faultplan"
 	"github.com/hopcheck/hopcheck/sim/schedule"
-	"github.com/hopcheck/hopcheck/sim/support/confirm"
 )
 
-// newPlan returns an empty plan with all that the world allows and the runner can do.
-func (r *hunt) newPlan() *faultplan.Plan {
-	o := faultplan.Options{
-		Verbs: r.tableVerbs(), Changes: r.w.Changes, Inputs: r.inputs(), RealTime: !r.runner.Exact,
-		Accepted: r.w.acceptsFault, Shard: r.Shard, Jumps: r.runner.Jumps, Long: r.wantsLong(), Outage: r.outage(), Disk: r.runner.Disk,
+// faultTable is the plan of a campaign's table, with what its runs have shown so far.
+type faultTable struct {
+	plan         *faultplan.Plan // nil: there is no table
+	recordChoice recordChoice
+	problems     problemList // empty without Campaign.KeepGoing
+	// weakAcksLoss is the first loss by acks=1 or acks=0. It would hide other mistakes, so it counts only if there are none.
+	weakAcksLoss *finding
+	// survivedLostWrite says that a run has lost a write by such acks, and no record.
+	survivedLostWrite bool
+	survivedBacklog   bool // in a run without faults
+}
+
+// fillTable runs the schedules of the table. It returns the campaign's first finding, which may be that of the baseline, or nil.
+func (c Campaign) fillTable(p *player, rec *recorder, baseline baselineRuns, table *faultTable) (*finding, error) {
+	filler := &tableFiller{
+		player: p, recorder: rec, table: table, baseline: baseline.histories, keepGoing: c.KeepGoing, finding: baseline.finding,
 	}
-	o.Records = func(s schedule.Schedule) faultplan.Records { return r.records.in(r.w, s, r.runner.Exact) }
-	knowsShapes := slices.Contains(r.runner.Inputs, schedule.Bursts)
-	o.Lull = knowsShapes && !slices.Contains(r.w.Without, schedule.Lull)
-	o.WithoutFaults = slices.DeleteFunc(r.inputs(), func(input string) bool { return r.runner.Omits[input] == "" })
-	if r.w.MaxFaults < usualFaults {
-		o.MaxFaults = r.w.MaxFaults
+	if f := baseline.finding; f != nil {
+		filler.addProblems(p.newSchedule(f.schedule.Seed), f.result, nil)
 	}
-	for _, name := range r.w.Procs() {
-		if p, _, _ := r.w.Process(name); !p.Spared {
-			o.Procs = append(o.Procs, name)
+	if table.plan == nil {
+		return filler.finding, nil
+	}
+	if c.triesFailedCellsFirst() {
+		ownPlan := c.newPlan(p.allowed(), &table.recordChoice, baseline.serverCanCrash)
+		for i, h := range baseline.histories {
+			ownPlan.Learn(p.newSchedule(c.Seed+uint64(i)), h)
+		}
+		if err := filler.retryFailedCells(c.First, ownPlan); err != nil {
+			return nil, err
 		}
 	}
-	return faultplan.New(o)
-}
-
-// tableVerbs returns the verbs of random schedules, and those that only the table has.
-func (r *hunt) tableVerbs() []string {
-	verbs, drawn, onRequest := r.options().Verbs, schedule.DefaultVerbs(), faultplan.OnRequest()
-	for _, verb := range schedule.VerbNames() {
-		wanted := len(r.w.Verbs) == 0 && !slices.Contains(drawn, verb)
-		if slices.Contains(onRequest, verb) {
-			wanted = slices.Contains(r.w.hop.requested, verb) || wanted && verb == Downtime && r.w.isHop() && !r.runner.waits()
-		}
-		if wanted && r.can(verb) {
-			verbs = including(verbs, verb)
-		}
+	// If a simulation has too few schedules for its table, a fifth of them is random: the table has only a few inputs, and some
+	// mistakes show only with others.
+	reservedForRandom := 0
+	if p.runner.Exact && c.countRandom(p, rec, baseline) > 0 {
+		reservedForRandom = c.Shard.Share(c.Schedules) / 5
 	}
-	return verbs
-}
-
-// options returns what random schedules may have.
-func (r *hunt) options() schedule.Options {
-	o := r.w.options(r.crashes || slices.Contains(r.runner.Verbs, "database"))
-	o.Verbs = slices.DeleteFunc(o.Verbs, func(verb string) bool { return !r.can(verb) })
-	return o
-}
-
-func (r *hunt) can(verb string) bool {
-	verbs := r.runner.Verbs
-	if verbs == nil {
-		verbs = schedule.VerbNames()
+	if err := filler.runPlan(reservedForRandom); err != nil {
+		return nil, err
 	}
-	return slices.Contains(verbs, verb) && !slices.Contains(r.w.Without, verb)
+	err := filler.preferErrorToShutdown()
+	return filler.finding, err
 }
 
-func (r *hunt) inputs() []string {
-	return slices.DeleteFunc(slices.Clone(r.runner.Inputs), func(input string) bool { return slices.Contains(r.w.Without, input) })
+// tableFiller plays the trials of a plan, and enters their results into the table and the report.
+type tableFiller struct {
+	player    *player
+	recorder  *recorder
+	table     *faultTable
+	baseline  []*model.History
+	keepGoing bool
+	finding   *finding // nil until a run fails
 }
 
-// fillTable runs the schedules of the plan.
-func (r *hunt) fillTable() {
+func (f *tableFiller) runPlan(reservedForRandom int) error {
 	var pending []*faultplan.Trial
-	for r.plan.Left() > 0 && r.room() > r.keptForDraws() && (r.found == nil || r.KeepGoing) {
-		r.beginLong()
-		pending = r.playSome(r.plan.Next(pending, min(r.room(), max(r.runner.AtOnce, 1))), r.enter)
+	for f.shouldContinue(reservedForRandom) {
+		f.beginLongFaults()
+		next := f.table.plan.Next(pending, min(f.recorder.schedulesLeft(), f.player.maxAtOnce()))
+		ended, stillPending, err := f.player.playTrials(next)
+		if err != nil {
+			return err
+		}
+		pending = stillPending
+		for _, played := range ended {
+			f.enterResult(played)
+		}
 	}
+	return nil
 }
 
-// keptForDraws returns how many schedules the table must leave. If a simulation has too few for its table, a fifth of
-// them is random: the table has only a few inputs, and some mistakes show only with others.
-func (r *hunt) keptForDraws() int {
-	if !r.runner.Exact || r.plan.Left() <= r.room() || r.draws() == 0 {
-		return 0
-	}
-	return r.Shard.Share(r.Schedules) / 5
-}
-
-// enter puts a run into the table and the report.
-func (r *hunt) enter(t *faultplan.Trial, res *Result) {
-	h, s := res.History, t.Schedule
-	cells := r.plan.Done(t, r.outcome(res))
-	if len(res.Broken) > 0 {
-		r.report.FailedCells = append(r.report.FailedCells, t.Way())
-	} else if len(s.Faults) == 0 && s.Input == schedule.Backlog {
-		r.backlogHeld = true
-	}
-	r.report.Planned = r.report.Schedules + 1 + r.plan.Left()
-	if !r.runner.Exact { // for Progress. A simulation would spend too much of its time here
-		r.report.Table, r.report.Queued = r.plan.Table(), r.plan.Queued()
-	}
+func (f *tableFiller) shouldContinue(reservedForRandom int) bool {
+	needed, left := f.table.plan.Left(), f.recorder.schedulesLeft()
 	switch {
-	case r.found != nil:
-		r.count(res, s)
-	case len(r.broken(res)) > 0 && weakAcks(h) != "":
-		r.count(res, s)
-		r.postpone(res, s)
+	case needed == 0 || left <= 0:
+		return false
+	case f.finding != nil:
+		return f.keepGoing
+	}
+	return needed <= left || left > reservedForRandom
+}
+
+// beginLongFaults lets the long faults begin if the table has no others left.
+func (f *tableFiller) beginLongFaults() {
+	workers := 1
+	if f.player.runner.Workers != nil {
+		workers = f.player.runner.Workers()
+	}
+	runs, takes := f.table.plan.BeginLong(workers)
+	if runs > 0 {
+		f.player.announce(fmt.Sprintf("the long faults begin: %s, %d at once. Expect about %s on the real clock",
+			count(runs, "run"), min(runs, workers), count(int(math.Ceil(takes.Minutes())), "minute")))
+	}
+}
+
+// enterResult puts a run into the table and the report.
+func (f *tableFiller) enterResult(played playedTrial) {
+	s, res := played.trial.Schedule, played.result
+	table, rec, report := f.table, f.recorder, f.recorder.report
+	cells := table.plan.Done(played.trial, outcomeForPlan(res, f.player.world, rec.tally))
+	if len(res.Broken) > 0 {
+		report.FailedCells = append(report.FailedCells, played.trial.Way())
+	} else if len(s.Faults) == 0 && s.Input == schedule.Backlog {
+		table.survivedBacklog = true
+	}
+	report.Planned = report.Schedules + 1 + table.plan.Left()
+	if !f.player.runner.Exact { // for Progress. A simulation would spend too much of its time here
+		report.Table, report.Queued = table.plan.Table(), table.plan.Queued()
+	}
+	lostWrite := weakAcks(res.History) != ""
+	switch {
+	case f.finding != nil:
+		rec.countRun(s, res)
+	case lostWrite && breaksProperty(res, rec.target):
+		rec.countRun(s, res)
+		if table.weakAcksLoss == nil {
+			table.weakAcksLoss = newFinding(s, res, rec.target, report.Schedules)
+			f.player.announce("the test will fail: " + describeWeakAcksLoss(res) + " It goes on, to find other problems")
+		}
 	default:
-		r.leaderHeld = r.leaderHeld || weakAcks(h) != ""
-		r.judge(res, s)
+		table.survivedLostWrite = table.survivedLostWrite || lostWrite
+		f.finding = rec.countAndCheck(s, res)
 	}
-	r.diagnose(res, s, cells)
+	f.addProblems(s, res, cells)
 }
 
-func (r *hunt) outcome(res *Result) faultplan.Outcome {
-	h := res.History
-	o := faultplan.Outcome{
-		History: h, Broken: Verdict(res.Broken), Unclaimed: Verdict(props.Judge(h, r.w.Measured)),
-		Unknown: r.w.doubtful(h) || r.w.uncompared(h),
+// addProblems notes the problems that the last counted run shows, if the campaign keeps going.
+func (f *tableFiller) addProblems(s schedule.Schedule, res *Result, cells []faultplan.Cell) {
+	report, broken := f.recorder.report, violationsOf(res, f.recorder.target)
+	if !f.keepGoing || len(broken) == 0 {
+		return
 	}
-	if r.tally != nil {
-		o.Records = r.tally.d.review(h).Records
-	} else if d := r.w.hop.referee; d != nil {
-		o.Records = d.review(h).Records
-	}
-	return o
+	problems := &f.table.problems
+	tell := problems.storyTeller(explainer{player: f.player, baseline: f.baseline, plan: f.table.plan}, s, res)
+	report.Problems = problems.add(symptomsOf(s, res, broken, tell), report.Schedules, cells)
 }
 
-// uncompared reports whether a hop claims values, and those of a run could not be compared, as after a dead letter.
-func (w World) uncompared(h *model.History) bool {
-	claimed := slices.ContainsFunc(w.Properties, func(p props.Property) bool { return confirm.OfState(p.Kind()) })
-	return claimed && w.hop.referee != nil && !w.hop.referee.review(h).Compared
-}
-
-// doubtful reports whether it is unknown what became of some record of a hop, or a run leaves a question open.
-func (w World) doubtful(h *model.History) bool {
-	if d := w.hop.referee; d != nil && d.infers() {
-		review := d.review(h)
-		return len(d.ofClaims(review.Questions)) > 0 || slices.ContainsFunc(review.Records, func(f props.Fate) bool { return f.Unread })
+// preferErrorToShutdown tries whether a loss at shutdown also happens after a server's error, and then takes that run. SIGTERM
+// cancels the context of a write, so it is often the first fault to catch a program that ignores errors. A cure for
+// shutdowns would leave that mistake in.
+func (f *tableFiller) preferErrorToShutdown() error {
+	const maxRuns = 60
+	if f.finding == nil || !f.player.runner.Exact || f.keepGoing {
+		return nil
 	}
-	return false
+	property := f.finding.property
+	if !faultplan.ShutsDown(f.finding.schedule) || causeName(f.finding.result, property, f.baseline) != cause.NoFlush {
+		return nil
+	}
+	for runs := 0; runs < maxRuns && f.recorder.schedulesLeft() > 0 && faultplan.ShutsDown(f.finding.schedule); runs++ {
+		next := f.table.plan.NextRefusal()
+		if next == nil {
+			return nil
+		}
+		ended, _, err := f.player.playTrials(next)
+		if err != nil {
+			return err
+		}
+		for _, played := range ended {
+			f.enterResult(played)
+			res := played.result
+			exits := slices.ContainsFunc(res.History.Events(), func(e model.Event) bool { return e.Kind == model.Exit && e.Err != "" })
+			name := causeName(res, property, f.baseline)
+			if !exits && (name == cause.GoesOn || name == cause.GivesUp) { // an exit is a shutdown too
+				f.finding = newFinding(played.trial.Schedule, res, property, f.recorder.report.Schedules)
+				f.recorder.setFinding(*f.finding)
+			}
+		}
+	}
+	return nil
 }

@@ -67,15 +67,16 @@ func passedOver(t *testing.T) bool {
 
 // helpIfAsked ends the test after its work, if this process is a copy.
 func (c Campaign) helpIfAsked(t *testing.T) {
-	if c.crew = workerpool.Joined(); c.crew != nil {
-		c.begin(t).help()
+	c.pool = workerpool.Joined()
+	if c.pool != nil {
+		c.runAsWorker(c.newSimulatedPlayer(t))
 		t.SkipNow()
 	}
 }
 
 // runOnCores is [Campaign.Run] with more processes and a progress line, if the campaign is long.
 func (c Campaign) runOnCores(t *testing.T) (*Report, error) {
-	if !c.long() || c.Progress != nil {
+	if !c.runsInBatches() || c.Progress != nil {
 		return c.Run(t)
 	}
 	if c.Schedules > 0 || c.For == 0 && !c.EveryFault { // a process is worth its start only for some batches
@@ -83,8 +84,8 @@ func (c Campaign) runOnCores(t *testing.T) (*Report, error) {
 	}
 	if c.workers > 1 && testing.CoverMode() == "" {
 		var err error
-		c.crew, err = workerpool.Start(t.Name(), begun[t], c.workers-1, fmt.Sprint("-hopcheck.seed=", c.Seed))
-		defer c.crew.End()
+		c.pool, err = workerpool.Start(t.Name(), begun[t], c.workers-1, fmt.Sprint("-hopcheck.seed=", c.Seed))
+		defer c.pool.End()
 		if err != nil {
 			t.Logf("hopcheck: not all cores are used: %v", err)
 		}

@@ -42,7 +42,7 @@ func (c Campaign) seedCommand(test string) string {
 	if testing.Short() {
 		words = append(words, "-short")
 	}
-	if c.long() {
+	if c.runsInBatches() {
 		words = append(words, "-timeout=0")
 	}
 	return strings.Join(words, " ")

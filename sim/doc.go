@@ -56,13 +56,31 @@
 //  1. hop_find.go runs the program without faults, and finds out what it reads and writes. hop_claims.go turns its
 //     claims into properties. The result is a World, and hop_world.go has what the hop adds to it.
 //  2. check.go reads options, check_flags.go the flags, and they start a Campaign.
-//  3. campaign.go plays the saved schedules (campaign_saved.go), the table (campaign_table.go) and random schedules
-//     (campaign_draw.go). It plays them by a [Runner], so live mode uses the same code.
+//  3. campaign.go calls the steps of a campaign: see below. They play schedules by a [Runner], so live mode uses the same code.
 //  4. run.go plays one schedule. Package sim/internal/run makes the history, and judge.go checks it. For a hop,
 //     hop_referee.go first learns what the same input gives without faults, hop_rules.go adds the results of rules, and
 //     hop_confirm.go does the checks by which package sim/support/confirm confirms a failure.
-//  5. campaign_count.go adds each run to the [Report], and to the [Tally] of a hop. shrink.go and
-//     shrink_values.go make a failure small.
-//  6. conclusion.go collects the facts, and package sim/internal/verdict decides: held, broken or not tested.
-//  7. check.go prints the [Conclusion], with hop_verdict.go or failure.go. check_interrupt.go does so after Ctrl-C too.
+//  5. conclusion.go collects the facts, and package sim/internal/verdict decides: held, broken or not tested.
+//  6. check.go prints the [Conclusion], with hop_verdict.go or failure.go. check_interrupt.go does so after Ctrl-C too.
+//
+// # The steps of a campaign
+//
+// Read runSteps and finish in campaign.go first. Each step returns its result and its error:
+//
+//  1. campaign_saved.go plays the saved schedules, and search.go similar ones.
+//  2. campaign_baseline.go runs the world without faults. From these runs, campaign_plan.go and campaign_records.go plan the
+//     table, with package sim/internal/faultplan.
+//  3. campaign_table.go fills the table. campaign_first.go begins with the cells that failed last time, and
+//     campaign_problems.go groups the failures of a campaign that keeps going.
+//  4. campaign_random.go plays random schedules. In a long campaign, campaign_batches.go shares them among processes.
+//  5. campaign_choose.go looks for a schedule that tells the failure better, such as one from package sim/internal/everyday.
+//  6. shrink.go and shrink_values.go make it small, with package sim/internal/shrink.
+//  7. campaign_failure.go reports the failure. bound.go finds how long its fault must last, with package sim/internal/bound.
+//  8. campaign_explain.go tells its story, and campaign_others.go names further problems.
+//  9. campaign_omissions.go lists all that was not tested. The conclusion follows.
+//
+// The steps share four types, which explore.go and simulation.go use too. campaign_player.go plays a schedule, and
+// campaign_allowed.go says which faults it may have. campaign_finding.go carries a broken property from step to step.
+// campaign_recorder.go adds each run to the [Report], and to the [Tally] of a hop. Its parts are campaign_seen.go for the bounds,
+// campaign_progress.go for callbacks and the time limit, and campaign_interrupt.go for a campaign that ends early.
 package sim

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 
 	"github.com/hopcheck/hopcheck/model"
@@ -81,16 +82,16 @@ func (e Exploration) Run(t *testing.T) (*Explored, error) { return e.runWith(t, 
 
 // runWith also adds the runs to a tally, unless that is nil.
 func (e Exploration) runWith(t *testing.T, tally *Tally) (*Explored, error) {
-	x, err := e.begin(t)
+	x, err := e.newExplorer(t, tally)
 	if err != nil {
 		return nil, err
 	}
-	x.hunt.tally = tally
-	x.plain()
-	for n := 0; n < len(x.Next); n++ { // Next grows with every single fault
-		x.part(Part{Next: x.Next[n], To: x.Next[n].Of})
+	err = x.runWithFaults(nil)
+	for n := 0; err == nil && n < len(x.explored.Next); n++ { // Next grows with every single fault
+		next := x.explored.Next[n]
+		err = x.runPart(Part{Next: next, To: next.Of})
 	}
-	return x.end()
+	return x.finish(err)
 }
 
 // RunParts runs some of the schedules, so that several processes can share an exploration. First call it without
@@ -99,27 +100,30 @@ func (e Exploration) runWith(t *testing.T, tally *Tally) (*Explored, error) {
 //
 // For Hopcheck's commands.
 func (e Exploration) RunParts(t *testing.T, parts []Part) (*Explored, error) {
-	x, err := e.begin(t)
+	x, err := e.newExplorer(t, nil)
 	if err != nil {
 		return nil, err
 	}
 	if len(parts) == 0 {
-		x.plain()
+		err = x.runWithFaults(nil)
 	}
-	for _, p := range parts {
-		x.part(p)
+	for i := 0; err == nil && i < len(parts); i++ {
+		err = x.runPart(parts[i])
 	}
-	return x.end()
+	return x.finish(err)
 }
 
 // explorer is a running exploration.
 type explorer struct {
-	Exploration
-	Explored
-	hunt *hunt
+	player    *player
+	recorder  *recorder
+	seed      uint64
+	maxFaults int
+	explored  Explored
+	finding   *finding // nil until a run fails
 }
 
-func (e Exploration) begin(t *testing.T) (*explorer, error) {
+func (e Exploration) newExplorer(t *testing.T, tally *Tally) (*explorer, error) {
 	if err := canRun(); err != nil {
 		return nil, err
 	}
@@ -131,107 +135,103 @@ func (e Exploration) begin(t *testing.T) (*explorer, error) {
 			e.World.Name, e.Faults, MaxExplored)
 	}
 	c := Campaign{
-		World: e.World, Mutant: e.Mutant, Target: e.Target, Seed: e.Seed, Progress: e.Progress,
+		World: e.World, Mutant: e.Mutant, Target: e.Target, Seed: e.Seed, Progress: e.Progress, Schedules: max(e.Limit, 0), tally: tally,
 	}
-	return &explorer{Exploration: e, hunt: c.begin(t)}, nil
+	p := c.newSimulatedPlayer(t)
+	return &explorer{player: p, recorder: c.newRecorder(p), seed: e.Seed, maxFaults: e.Faults}, nil
 }
 
-// over reports whether the exploration has to end.
-func (x *explorer) over() bool {
-	h := x.hunt
-	return h.err != nil || h.found != nil || h.report.Stopped || h.tally != nil && h.tally.blocked() != "" ||
-		x.Limit > 0 && h.report.Schedules >= x.Limit
-}
+func (x *explorer) mustStop() bool { return x.finding != nil || x.recorder.schedulesLeft() <= 0 }
 
-// plain runs the schedule without faults.
-func (x *explorer) plain() {
-	x.Of[0] = 1
-	x.run(nil)
-}
-
-// part runs a part, until something breaks or the limit is reached.
-func (x *explorer) part(p Part) {
-	if x.over() || p.From >= p.To {
-		return
+// runPart runs a part, until something breaks or the limit is reached.
+func (x *explorer) runPart(part Part) error {
+	if x.mustStop() || part.From >= part.To {
+		return nil
 	}
 	var first []schedule.Fault
-	if p.First != nil {
-		first = append(first, *p.First)
+	if part.First != nil {
+		first = append(first, *part.First)
 	}
-	res, err := x.hunt.play(x.hunt.schedule(x.Exploration.Seed, first))
+	res, err := x.player.play(x.player.newSchedule(x.seed, first...))
 	if err != nil {
-		x.hunt.err = err
-		return
+		return err
 	}
-	added := following(x.hunt.w, res, first)
-	if len(added) != p.Of || p.To > p.Of {
-		x.hunt.err = fmt.Errorf("exploring world %s: %d schedules add a fault to %v, and %d did "+
-			"when it ran before: the program keeps something between runs", x.hunt.w.Name,
-			len(added), first, p.Of)
-		return
+	added := following(x.player.world, res, first)
+	if len(added) != part.Of || part.To > part.Of {
+		return fmt.Errorf("exploring world %s: %d schedules add a fault to %v, and %d did "+
+			"when it ran before: the program keeps something between runs", x.player.world.Name,
+			len(added), first, part.Of)
 	}
-	for i := p.From; i < p.To && !x.over(); i++ {
-		x.run(append(first[:len(first):len(first)], added[i]))
+	for i := part.From; i < part.To && !x.mustStop(); i++ {
+		if err := x.runWithFaults(append(slices.Clip(first), added[i])); err != nil {
+			return err
+		}
 	}
+	return nil
 }
 
-func (x *explorer) run(faults []schedule.Fault) {
-	s := x.hunt.schedule(x.Exploration.Seed, faults)
-	res, err := x.hunt.play(s)
+// runWithFaults runs one schedule, and counts those that add a fault to it.
+func (x *explorer) runWithFaults(faults []schedule.Fault) error {
+	if len(faults) == 0 {
+		x.explored.Of[0] = 1
+	}
+	s := x.player.newSchedule(x.seed, faults...)
+	res, err := x.player.play(s)
 	if err != nil {
-		x.hunt.err = err
-		return
+		return err
 	}
 	if len(faults) == 0 {
-		x.hunt.report.Events = kinds(x.hunt.w.Alphabet(res.History))
+		x.recorder.report.Events = eventKinds(x.player.world.Alphabet(res.History))
 	}
-	x.Ran[len(faults)]++
+	x.explored.Ran[len(faults)]++
 	if len(res.Unfired) > 0 {
-		x.Idle++
+		x.explored.Idle++
 	}
-	if x.hunt.judge(res, s) || len(faults) == x.Faults {
-		return
+	x.finding = x.recorder.countAndCheck(s, res)
+	if x.finding != nil || len(faults) == x.maxFaults {
+		return nil
 	}
-	next := Next{Of: len(following(x.hunt.w, res, faults))}
+	next := Next{Of: len(following(x.player.world, res, faults))}
 	if len(faults) > 0 {
 		next.First = &faults[0]
 	}
-	x.Next = append(x.Next, next)
-	x.Of[len(faults)+1] += next.Of
+	x.explored.Next = append(x.explored.Next, next)
+	x.explored.Of[len(faults)+1] += next.Of
+	return nil
 }
 
-// end shrinks the failure, if there is one, and returns the result.
-func (x *explorer) end() (*Explored, error) {
-	h := x.hunt
-	if h.err == nil && h.found != nil {
-		h.err = x.drop()
+// finish shrinks and explains the failure, if there is one, and returns the result. err is that of the runs.
+func (x *explorer) finish(err error) (*Explored, error) {
+	var failure *Failure
+	if err == nil && x.finding != nil {
+		failure, err = x.dropNeedlessFault(*x.finding)
 	}
-	if err := h.unlessInterrupted(h.err); err != nil {
+	report, err := x.recorder.finalReport(failure, err)
+	if err != nil {
 		return nil, err
 	}
-	h.explain(h.report.Failure)
-	x.Explored.Report = *h.report
-	return &x.Explored, nil
+	explainer{player: x.player}.explain(report.Failure)
+	x.explored.Report = *report
+	return &x.explored, nil
 }
 
-// drop removes one of two faults if the other alone breaks the property, and replays the schedule. It shrinks no
+// dropNeedlessFault removes one of two faults if the other alone breaks the property, and replays the schedule. It shrinks no
 // further, because simpler schedules were run before.
-func (x *explorer) drop() error {
-	h := x.hunt
-	if len(h.best.Faults) > 1 {
-		for _, f := range h.found.Faults {
-			one := h.schedule(x.Exploration.Seed, []schedule.Fault{f})
-			res, err := h.play(one)
+func (x *explorer) dropNeedlessFault(f finding) (*Failure, error) {
+	if len(f.schedule.Faults) > 1 {
+		for _, fault := range f.schedule.Faults {
+			single := x.player.newSchedule(x.seed, fault)
+			res, err := x.player.play(single)
 			if err != nil {
-				return err
+				return nil, err
 			}
-			if len(h.broken(res)) > 0 {
-				h.best = one
+			if breaksProperty(res, f.property) {
+				f.schedule = single
 				break
 			}
 		}
 	}
-	return h.again()
+	return replayTwice(x.player, f)
 }
 
 // following returns every fault that can be added to the faults of the run res, in the order of
@@ -289,10 +289,12 @@ func Explore(t testing.TB, w World, faults int, opts ...Option) {
 	c.Saved = loadSaved(tt, w)
 	whole := Campaign{World: w, Seed: c.Seed, rapid: c.rapid, tally: w.tally(), explores: true}
 	c.tally = whole.tally
-	saved, x := c.begin(tt), new(Explored)
-	f, err := saved.savedFirst()
-	saved.explain(f)
-	if x.Failure = f; f == nil && err == nil {
+	p := c.newSimulatedPlayer(tt)
+	saved := c.newRecorder(p)
+	f, err := runSaved(p, saved, c.Saved, c.KeepGoing)
+	explainer{player: p}.explain(f)
+	x := &Explored{Report: Report{Failure: f}}
+	if f == nil && err == nil {
 		x, err = Exploration{World: w, Seed: c.Seed, Faults: faults, Limit: c.Schedules}.runWith(tt, whole.tally)
 	}
 	if err != nil {

@@ -26,7 +26,8 @@ func TestTableVerbs(t *testing.T) {
 		"described":          {described(`{"Requested": ["hang"]}`), []string{"hang", "leader"}},
 		"an earlier release": {described(`{"Hangs": true}`), []string{"hang", "leader"}},
 	} {
-		got := slices.DeleteFunc((&hunt{w: c.w}).tableVerbs(), func(verb string) bool { return verb != "hang" && verb != "leader" })
+		verbs := allowedFaults{world: &c.w, runner: new(Runner)}.tableVerbs(false)
+		got := slices.DeleteFunc(verbs, func(verb string) bool { return verb != "hang" && verb != "leader" })
 		if !slices.Equal(got, c.want) {
 			t.Errorf("%s: %q, want %q", name, got, c.want)
 		}

@@ -8,7 +8,9 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/cover"
+	"github.com/hopcheck/hopcheck/sim/internal/bound"
 	"github.com/hopcheck/hopcheck/sim/internal/cause"
+	"github.com/hopcheck/hopcheck/sim/internal/faultplan"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
@@ -17,8 +19,8 @@ const (
 	fencing       = "fencing"
 	rejection     = "rejection"
 	leaderFailure = "leader"
-	atStart       = "start"
-	eachRecord    = "each-record"
+	atStart       = faultplan.StartRisk
+	eachRecord    = faultplan.EachRecordRisk
 )
 
 // Risks returns what Without of a [Hop] or a [World] can name: each verb of a schedule, the inputs "bursts", "backlog",
@@ -65,7 +67,7 @@ func (w World) options(crashes bool) schedule.Options {
 // For Hopcheck's commands.
 func (w World) Accepts(s schedule.Schedule) bool {
 	return slices.Contains(w.Without, s.Input) || slices.ContainsFunc(s.Faults, w.acceptsFault) ||
-		w.hop.outage > 0 && longest(s.Faults).Action.For > w.hop.outage
+		w.hop.outage > 0 && bound.LongestFault(s.Faults).Action.For > w.hop.outage
 }
 
 func (w World) acceptsFault(f schedule.Fault) bool {

@@ -7,7 +7,6 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/cover"
-	"github.com/hopcheck/hopcheck/sim/internal/faultplan"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
@@ -77,35 +76,4 @@ func simulator(t *testing.T, w World) Runner {
 		},
 		Locate: func(f *Failure, calm []*model.History) { locate(t, w, f, calm) },
 	}
-}
-
-// playSome plays some pending trials, passes each result to done, and returns the trials that are still pending.
-func (r *hunt) playSome(pending []*faultplan.Trial, done func(*faultplan.Trial, *Result)) (left []*faultplan.Trial) {
-	var batch []schedule.Schedule
-	for _, t := range pending {
-		r.logSchedule(t.Schedule)
-		batch = append(batch, t.Schedule)
-	}
-	var results []*Result
-	if results, r.err = r.runner.Play(batch); r.err != nil {
-		return nil
-	}
-	for i, t := range pending {
-		if i < len(results) && results[i] != nil {
-			done(t, results[i])
-		} else {
-			left = append(left, t)
-		}
-	}
-	return left
-}
-
-// play runs one schedule.
-func (r *hunt) play(s schedule.Schedule) (*Result, error) {
-	r.logSchedule(s)
-	all, err := r.runner.Play([]schedule.Schedule{s})
-	if err != nil {
-		return nil, err
-	}
-	return all[0], nil
 }

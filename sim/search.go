@@ -15,50 +15,57 @@ const searchRuns = 40
 //
 // The search is the same every time. Its errors and use of t are those of [Campaign.Run]. Its report has no Conclusion.
 func Search(t *testing.T, w World, s schedule.Schedule) (*Report, error) {
-	r := Campaign{World: w}.begin(t)
-	report, err := search(r.runner, w, s)
+	p := Campaign{World: w}.newSimulatedPlayer(t)
+	report, err := searchSimilar(p.runner, w, s)
 	if err == nil {
-		r.explain(report.Failure)
+		explainer{player: p}.explain(report.Failure)
 	}
 	return report, err
 }
 
-func search(runner Runner, w World, s schedule.Schedule) (*Report, error) {
+// searchSimilar is [Search] without a story.
+func searchSimilar(runner Runner, w World, s schedule.Schedule) (*Report, error) {
 	s.Digest = ""
-	r := Campaign{World: w, Mutant: s.Mutant, Seed: s.Seed}.beginOn(runner)
-	moved, err := r.movedFaults(s)
+	c := Campaign{World: w, Mutant: s.Mutant, Seed: s.Seed}
+	p := c.newPlayer(runner)
+	rec := c.newRecorder(p)
+	moved, err := movedFaults(p, s)
 	if err != nil {
 		return nil, err
 	}
 	for _, similar := range similarSchedules(s, moved) {
-		res, err := r.play(similar)
+		res, err := p.play(similar)
 		if err != nil {
 			return nil, err
 		}
-		if r.judge(res, similar) {
-			r.backlogAlone()
-			if err := r.unlessInterrupted(r.shrink()); err != nil {
-				return nil, err
-			}
-			break
+		found := rec.countAndCheck(similar, res)
+		if found == nil {
+			continue
 		}
+		if canTryBacklogAlone(*found, p.allowed()) {
+			*found, err = preferBacklogAlone(p, rec.report, *found)
+			if err != nil {
+				return rec.finalReport(nil, err)
+			}
+		}
+		return rec.finalReport(shrinkFinding(p, *found, nil, nil))
 	}
-	return r.report, nil
+	return rec.report, nil
 }
 
 // movedFaults returns the neighbours of the faults of s. It finds them in a run without the last fault: a crash
 // would hide the events after it.
-func (r *hunt) movedFaults(s schedule.Schedule) ([][]schedule.Fault, error) {
+func movedFaults(p *player, s schedule.Schedule) ([][]schedule.Fault, error) {
 	faults := s.Faults
 	if len(faults) == 0 {
 		return nil, nil
 	}
 	s.Faults = faults[:len(faults)-1]
-	res, err := r.play(s)
+	res, err := p.play(s)
 	if err != nil {
 		return nil, err
 	}
-	return neighbours(faults, res.History, r.w.Alphabet(res.History)), nil
+	return neighbours(faults, res.History, p.world.Alphabet(res.History)), nil
 }
 
 // similarSchedules spends up to half of the budget on moved faults with the input of s. The rest has other seeds,

@@ -16,7 +16,12 @@ import (
 //
 // If no property breaks, the test still fails at its end if its runs have shown nothing, as when no fault has struck.
 type Simulation struct {
-	hunt *hunt
+	campaign Campaign
+	player   *player
+	recorder *recorder
+	baseline baselineRuns
+	// triedEveryday and atAnyError are as in [Failure]. They take further runs, so later failures get them from the first one.
+	triedEveryday, atAnyError bool
 	// described has the failures by schedule and digest. A story takes further runs, and rapid repeats a case while it shrinks.
 	described map[string]*failureText
 }
@@ -37,16 +42,19 @@ func SimulateHop(t *testing.T, h Hop) *Simulation {
 // Simulate is [SimulateHop] for a world.
 func Simulate(t *testing.T, w World) *Simulation {
 	t.Helper()
-	r := Campaign{World: w, Seed: 1, Part: DrawsOnly, tally: w.tally()}.begin(t)
-	if err := r.w.checkRisks(); err != nil {
+	c := Campaign{World: w, Seed: 1, tally: w.tally()}
+	p := c.newSimulatedPlayer(t)
+	if err := p.world.checkRisks(); err != nil {
 		t.Fatal(err)
 	}
-	if err := r.scout(); err != nil {
+	rec := c.newRecorder(p)
+	baseline, err := runBaseline(p, rec, c.Seed, nil)
+	if err != nil {
 		t.Fatal(err)
 	}
-	s := &Simulation{hunt: r, described: make(map[string]*failureText)}
-	if r.found != nil {
-		f := s.describe(r.shown, *r.found)
+	s := &Simulation{campaign: c, player: p, recorder: rec, baseline: baseline, described: make(map[string]*failureText)}
+	if found := baseline.finding; found != nil {
+		f := s.describe(found.result, found.schedule)
 		t.Fatal(f.details + f.verdict)
 	}
 	t.Cleanup(rapidcheck.NewSeed())
@@ -64,7 +72,7 @@ func (s *Simulation) Schedules() *rapid.Generator[schedule.Schedule] {
 		for i := range stays {
 			stays[i] = choose.Intn("stays", dropOneIn) > 0
 		}
-		drawn := s.hunt.drawOne(schedule.Seeded(uint64(choose.Intn("schedule", schedules))))
+		drawn := newRandomSchedules(s.player, s.baseline).draw(schedule.Seeded(uint64(choose.Intn("schedule", schedules))))
 		var kept []schedule.Fault
 		for i, f := range drawn.Faults {
 			if stays[i%len(stays)] {
@@ -80,11 +88,11 @@ func (s *Simulation) Schedules() *rapid.Generator[schedule.Schedule] {
 // checks of your own.
 func (s *Simulation) Run(t rapid.TB, under schedule.Schedule) *Result {
 	t.Helper()
-	res, err := s.hunt.play(under) // also for a known schedule: the test may have drawn other settings for the program
+	res, err := s.player.play(under) // also for a known schedule: the test may have drawn other settings for the program
 	if err != nil {
 		t.Fatal(err)
 	}
-	s.hunt.count(res, under)
+	s.recorder.countRun(under, res)
 	if len(res.Broken) > 0 {
 		key := under.String() + res.History.Digest()
 		if s.described[key] == nil {
@@ -98,13 +106,15 @@ func (s *Simulation) Run(t rapid.TB, under schedule.Schedule) *Result {
 
 // describe tells what a run has broken.
 func (s *Simulation) describe(res *Result, under schedule.Schedule) *failureText {
-	f := replayed(res, under).Failure(s.hunt.w, under)
+	f := replayed(res, under).Failure(s.player.world, under)
 	report := Report{Failure: f}
 	report.excuse()
 	if report.Excused != "" {
 		return &failureText{verdict: fmt.Sprintf("%s: %s", NotTested, report.Excused)}
 	}
-	s.hunt.explain(f)
+	f.triedEveryday, f.atAnyError = s.triedEveryday, s.atAnyError
+	explainer{player: s.player, baseline: s.baseline.histories}.explain(f)
+	s.triedEveryday, s.atAnyError = f.triedEveryday, f.atAnyError
 	story := f.story().Text(shownColumns) + f.excerpt(shownColumns)
 	return &failureText{
 		verdict: strings.TrimSpace(f.verdict()),
@@ -117,8 +127,8 @@ func (s *Simulation) conclude(t *testing.T) {
 	if t.Failed() || t.Skipped() {
 		return
 	}
-	report := s.hunt.report
-	end := s.hunt.conclude(report)
+	report := s.recorder.report
+	end := s.campaign.conclude(report)
 	switch {
 	case end.Status == NotTested:
 		t.Errorf("%s%s: %s", QuestionLines(end.Questions, nil), NotTested, end.Reason)

@@ -25,6 +25,7 @@ const (
 	Simplified   OmissionKind = "simplified"    // the test has a shorter or a coarser form of it
 	NeedsSetting OmissionKind = "needs setting" // Why names the setting that adds it
 	NotPossible  OmissionKind = "not possible"  // with this program, this clock or these servers
+	OverBudget   OmissionKind = "over budget"   // it would take too many runs
 	LivenessOnly OmissionKind = "liveness only" // one run without faults has it, and can only show a stuck program
 )
 

@@ -16,4 +16,5 @@
 // requests in a history. names.go: their kinds. faults.go: from a recipe to faults. states.go: the crash states, and what kills
 // have done there. kills.go: the trials for them. records.go: a refusal for each record.
 // start.go: servers that are away at the start. past_end.go: a kill after a commit past the end of the log.
+// omissions.go: what the plan leaves out.
 package faultplan

@@ -59,15 +59,15 @@ type Plan struct {
 	elsewhere []*Trial // of other shards
 	long      []*Trial // that wait for [Plan.BeginLong]
 	records   recordTrials
-	shortened int
+	shortened int // faults without a long trial, because Long is not set, or there were too few workers
 	begun     bool
 	// newGroup says that a group has no offsets at first, so its first requests matter.
 	newGroup bool
 	// startsAtEnd and committedFirst are settings that runs without faults have shown.
 	startsAtEnd    bool
 	committedFirst string
-	pastEnd        bool // the schedule of [Plan.PastEnd] is planned
-	untriedAtStart string
+	pastEnd        bool   // the schedule of [Plan.PastEnd] is planned
+	untriedAtStart string // why some server is never down while a program starts
 }
 
 // Trial is a planned schedule.
@@ -292,11 +292,6 @@ func (p *Plan) round(r *recipe, from *Trial, at *row, turn int) (round int, ok b
 		round = int(always)
 	}
 	return round, ok
-}
-
-// SeesWrites reports whether some row is of a write. If not, the program writes where no fault can be aimed, as to a file.
-func (p *Plan) SeesWrites() bool {
-	return slices.ContainsFunc(p.rows, func(r *row) bool { return r.class == writes })
 }
 
 // Left returns how many trials are planned. Their runs may add more.

@@ -118,7 +118,13 @@ func TestSecondSQLServerAtTheStartIsTold(t *testing.T) {
 		h.Append(props.Delivery{Topic: "orders"}.Note(h))
 		p := New(Options{Procs: []string{"program/0"}, Verbs: schedule.DefaultVerbs()})
 		p.Learn(schedule.Schedule{World: "program"}, h)
-		if got := p.UntriedAtStart(); got != want {
+		got := ""
+		for _, o := range p.OmittedHopFaults() {
+			if o.What == StartRisk {
+				got = o.Why
+			}
+		}
+		if got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}

@@ -39,9 +39,6 @@ func (p *Plan) planStart(from *Trial, in *run) {
 	}
 }
 
-// UntriedAtStart says why some server is never down while a program starts. It returns "" if all are.
-func (p *Plan) UntriedAtStart() string { return p.untriedAtStart }
-
 // sqlServers returns the kinds of SQL server that a run has connected to. A schedule cannot tell their connections apart.
 func sqlServers(events []model.Event) (all []string) {
 	for i := range events {

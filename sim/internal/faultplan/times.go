@@ -103,6 +103,3 @@ func (p *Plan) BeginLong(workers int) (trials int, takes time.Duration) {
 	p.long = nil
 	return len(p.queue), slices.Max(busy)
 }
-
-// Shortened returns how many faults have had no long trial, because Long is not set, or there were too few workers.
-func (p *Plan) Shortened() int { return p.shortened }

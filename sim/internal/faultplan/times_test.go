@@ -35,8 +35,8 @@ func TestTimesOfFaults(t *testing.T) {
 			h.Append(model.Event{Kind: model.Fault, Note: f.String()})
 			p.Done(next, Outcome{History: h})
 		}
-		if got != c.want || p.Shortened() != c.shortened {
-			t.Errorf("%s: got %s and %d shortened, want %s and %d", name, got, p.Shortened(), c.want, c.shortened)
+		if got != c.want || p.shortened != c.shortened {
+			t.Errorf("%s: got %s and %d shortened, want %s and %d", name, got, p.shortened, c.want, c.shortened)
 		}
 	}
 }

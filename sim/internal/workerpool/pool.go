@@ -26,8 +26,8 @@ type Task struct {
 	Lead int // ID of the first process
 }
 
-// Crew is the part of one process in a task. A nil Crew has no jobs to share.
-type Crew struct {
+// Pool is the part of one process in a task. A nil Pool has no jobs to share.
+type Pool struct {
 	Task
 	copies []*exec.Cmd
 	start  func() error // one more copy
@@ -37,17 +37,17 @@ type Crew struct {
 	resting, relieved bool
 }
 
-// Joined returns the crew of this process if it is a copy, and otherwise nil.
-func Joined() *Crew {
-	c := new(Crew)
-	if json.Unmarshal([]byte(os.Getenv(variable)), &c.Task) != nil {
+// Joined returns the pool of this process if it is a copy, and otherwise nil.
+func Joined() *Pool {
+	p := new(Pool)
+	if json.Unmarshal([]byte(os.Getenv(variable)), &p.Task) != nil {
 		return nil
 	}
-	return c
+	return p
 }
 
-// Start runs a test again in more processes, with its flags and some others. Call [Crew.End] even after an error.
-func Start(test string, nth, copies int, flags ...string) (*Crew, error) {
+// Start runs a test again in more processes, with its flags and some others. Call [Pool.End] even after an error.
+func Start(test string, nth, copies int, flags ...string) (*Pool, error) {
 	self, err := os.Executable()
 	if err != nil {
 		return nil, err
@@ -57,24 +57,24 @@ func Start(test string, nth, copies int, flags ...string) (*Crew, error) {
 		return nil, err
 	}
 	ctx, stop := context.WithCancel(context.Background())
-	c := &Crew{Task: Task{test, nth, dir, os.Getpid()}, stop: stop}
-	task, _ := json.Marshal(c.Task) // strings and numbers cannot fail
-	c.start = func() error {
+	p := &Pool{Task: Task{test, nth, dir, os.Getpid()}, stop: stop}
+	task, _ := json.Marshal(p.Task) // strings and numbers cannot fail
+	p.start = func() error {
 		cmd := exec.CommandContext(ctx, self, append(arguments(test), flags...)...)
 		cmd.Dir, cmd.Env = firstDir, append(os.Environ(), variable+"="+string(task))
 		cmd.Cancel, cmd.WaitDelay = nil, 10*time.Second // its test may have to clean up
 		if err := cmd.Start(); err != nil {
 			return err
 		}
-		c.copies = append(c.copies, cmd)
+		p.copies = append(p.copies, cmd)
 		return nil
 	}
 	for range copies {
-		if err := c.start(); err != nil {
-			return c, err
+		if err := p.start(); err != nil {
+			return p, err
 		}
 	}
-	return c, nil
+	return p, nil
 }
 
 // firstDir is the folder of the package. A test may leave it.
@@ -97,62 +97,62 @@ func arguments(test string) []string {
 }
 
 // End returns when the copies have ended.
-func (c *Crew) End() {
-	if c == nil {
+func (p *Pool) End() {
+	if p == nil {
 		return
 	}
-	over := c.Dir + "-over"
-	_ = os.Rename(c.Dir, over) // at once, while copies may still write there
-	c.stop()
-	for _, cmd := range c.copies {
+	over := p.Dir + "-over"
+	_ = os.Rename(p.Dir, over) // at once, while copies may still write there
+	p.stop()
+	for _, cmd := range p.copies {
 		if halt.Cause() != nil {
 			_ = cmd.Process.Kill() // the report cannot wait
 		}
 		_ = cmd.Wait() // only its results count
 	}
-	c.copies = nil
+	p.copies = nil
 	_ = os.RemoveAll(over)
 }
 
 // Wanted reports whether a copy should go on.
-func (c *Crew) Wanted() bool {
-	if os.Getppid() != c.Lead {
-		_ = os.RemoveAll(c.Dir)
+func (p *Pool) Wanted() bool {
+	if os.Getppid() != p.Lead {
+		_ = os.RemoveAll(p.Dir)
 	}
-	_, err := os.Stat(c.Dir)
+	_, err := os.Stat(p.Dir)
 	return err == nil
 }
 
-func (c *Crew) path(job int, ending string) string {
-	return filepath.Join(c.Dir, fmt.Sprint(job, ending))
+func (p *Pool) path(job int, ending string) string {
+	return filepath.Join(p.Dir, fmt.Sprint(job, ending))
 }
 
 // Take returns the first job below a limit that no process has taken, or false.
-func (c *Crew) Take(limit int) (job int, ok bool) {
-	for ; c != nil && c.next < limit; c.next++ {
-		if mark, err := os.OpenFile(c.path(c.next, ""), os.O_CREATE|os.O_EXCL, 0o600); !os.IsExist(err) {
-			return c.next, err == nil && mark.Close() == nil
+func (p *Pool) Take(limit int) (job int, ok bool) {
+	for ; p != nil && p.next < limit; p.next++ {
+		if mark, err := os.OpenFile(p.path(p.next, ""), os.O_CREATE|os.O_EXCL, 0o600); !os.IsExist(err) {
+			return p.next, err == nil && mark.Close() == nil
 		}
 	}
 	return 0, false
 }
 
 // Put publishes the result of a job. If that fails, the first process does the job again.
-func (c *Crew) Put(job int, result any) {
+func (p *Pool) Put(job int, result any) {
 	if text, err := json.Marshal(result); err == nil {
-		_ = os.WriteFile(c.path(job, ".json"), text, 0o600) // a part of it is not valid JSON
+		_ = os.WriteFile(p.path(job, ".json"), text, 0o600) // a part of it is not valid JSON
 	}
 }
 
 // Get takes the result of a job, and reports whether there is one yet.
-func (c *Crew) Get(job int, result any) bool {
-	if c == nil {
+func (p *Pool) Get(job int, result any) bool {
+	if p == nil {
 		return false
 	}
-	text, err := os.ReadFile(c.path(job, ".json"))
+	text, err := os.ReadFile(p.path(job, ".json"))
 	if err != nil || json.Unmarshal(text, result) != nil {
 		return false
 	}
-	_ = os.Remove(c.path(job, ".json")) // End removes it at the latest
+	_ = os.Remove(p.path(job, ".json")) // End removes it at the latest
 	return true
 }

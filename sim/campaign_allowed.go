@@ -1,0 +1,69 @@
+package sim
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/hopcheck/hopcheck/sim/internal/faultplan"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+)
+
+// allowedFaults says which faults and shapes of input a campaign may use: those that the world allows and the runner can do.
+type allowedFaults struct {
+	world  *World
+	runner *Runner
+}
+
+func (a allowedFaults) hasVerb(verb string) bool {
+	verbs := a.runner.Verbs
+	if verbs == nil {
+		verbs = schedule.VerbNames()
+	}
+	return slices.Contains(verbs, verb) && !a.isAcceptedRisk(verb)
+}
+
+func (a allowedFaults) hasFault(f schedule.Fault) bool {
+	return a.hasVerb(f.Verb) && !a.world.acceptsFault(f)
+}
+
+func (a allowedFaults) isAcceptedRisk(name string) bool {
+	return slices.Contains(a.world.Without, name)
+}
+
+// inputShapes returns the values of Schedule.Input beside "".
+func (a allowedFaults) inputShapes() []string {
+	return slices.DeleteFunc(slices.Clone(a.runner.Inputs), a.isAcceptedRisk)
+}
+
+// randomOptions returns what random schedules may have. serverCanCrash is about the server in World.Outside.
+func (a allowedFaults) randomOptions(serverCanCrash bool) schedule.Options {
+	o := a.world.options(serverCanCrash || slices.Contains(a.runner.Verbs, "database"))
+	o.Verbs = slices.DeleteFunc(o.Verbs, func(verb string) bool { return !a.hasVerb(verb) })
+	return o
+}
+
+// tableVerbs returns the verbs of random schedules, and those that only the table has.
+func (a allowedFaults) tableVerbs(serverCanCrash bool) []string {
+	verbs := a.randomOptions(serverCanCrash).Verbs
+	for _, verb := range schedule.VerbNames() {
+		wanted := len(a.world.Verbs) == 0 && !slices.Contains(schedule.DefaultVerbs(), verb)
+		if slices.Contains(faultplan.OnRequest(), verb) {
+			isCheapDowntime := verb == Downtime && a.world.isHop() && !a.runner.waits()
+			wanted = slices.Contains(a.world.hop.requested, verb) || wanted && isCheapDowntime
+		}
+		if wanted && a.hasVerb(verb) {
+			verbs = including(verbs, verb)
+		}
+	}
+	return verbs
+}
+
+// limitDuration returns for how long a random fault lasts that was drawn with d.
+func (a allowedFaults) limitDuration(d time.Duration) time.Duration {
+	const maxOnRealClock = 14 * time.Second
+	if a.runner.waits() {
+		d = min(d, maxOnRealClock)
+	}
+	return min(d, cmp.Or(a.world.hop.outage, d))
+}

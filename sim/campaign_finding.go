@@ -1,0 +1,81 @@
+package sim
+
+import (
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/story"
+)
+
+// finding is a broken property on its way to a [Failure]. The steps that choose and shrink a schedule each return a simpler one.
+type finding struct {
+	property string
+	// runNumber, firstSchedule and firstResult describe the run that has found it.
+	runNumber     int
+	firstSchedule schedule.Schedule
+	firstResult   *Result
+	// schedule is the simplest one so far, and result its run. Shrinking in a simulation leaves result as it is.
+	schedule schedule.Schedule
+	result   *Result
+	// triedEveryday and atAnyError are as in [Failure].
+	triedEveryday, atAnyError bool
+}
+
+// newFinding returns nil unless a run breaks the target, or any property if target is "".
+func newFinding(s schedule.Schedule, res *Result, target string, runNumber int) *finding {
+	broken := violationsOf(res, target)
+	if len(broken) == 0 {
+		return nil
+	}
+	return &finding{
+		property: leading(res.History, broken), runNumber: runNumber,
+		firstSchedule: s, firstResult: res, schedule: s, result: res,
+	}
+}
+
+// failure describes the finding without another run.
+func (f finding) failure(w World) *Failure {
+	return &Failure{
+		Property: f.property, Promise: f.property, Says: w.says(f.property), Found: f.firstSchedule, Nth: f.runNumber,
+		Schedule: f.schedule, Result: f.result, Broken: violationsOf(f.result, f.property), Repeats: true,
+		triedEveryday: f.triedEveryday, atAnyError: f.atAnyError,
+	}
+}
+
+// violationsOf returns the ways in which a run breaks a property, or any property if that is "". res may be nil.
+func violationsOf(res *Result, property string) (all []props.Broken) {
+	if res == nil {
+		return nil
+	}
+	for _, b := range res.Broken {
+		if property == "" || b.Property == property {
+			all = append(all, b)
+		}
+	}
+	return all
+}
+
+// breaksProperty reports whether [violationsOf] finds any.
+func breaksProperty(res *Result, property string) bool { return len(violationsOf(res, property)) > 0 }
+
+// causeName returns why a run breaks a property, as far as that shows without further runs, or "".
+func causeName(res *Result, property string, baseline []*model.History) string {
+	broken := violationsOf(res, property)
+	if len(broken) == 0 {
+		return ""
+	}
+	if told := story.Tell(res.History, broken[0], baseline...); told != nil && told.Cause != nil {
+		return told.Cause.Name
+	}
+	return ""
+}
+
+// says returns what a property requires.
+func (w World) says(property string) string {
+	for _, p := range w.AllProperties() {
+		if p.Name == property {
+			return p.Says
+		}
+	}
+	return ""
+}

@@ -1,0 +1,85 @@
+package sim
+
+import (
+	"slices"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/internal/faultplan"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/confirm"
+)
+
+// tablePlanner returns a function that plans the table from a run without faults, or nil if the campaign has no table.
+func (c Campaign) tablePlanner(p *player, table *faultTable) func(schedule.Schedule, *Result) {
+	if c.Part == DrawsOnly {
+		return nil
+	}
+	return func(s schedule.Schedule, res *Result) {
+		if table.plan == nil {
+			table.plan = c.newPlan(p.allowed(), &table.recordChoice, res.crashes)
+		}
+		table.plan.Learn(s, res.History)
+	}
+}
+
+// newPlan returns an empty plan with all that is allowed.
+func (c Campaign) newPlan(allowed allowedFaults, records *recordChoice, serverCanCrash bool) *faultplan.Plan {
+	w, runner := allowed.world, allowed.runner
+	isStrict := c.tally != nil && c.tally.d.Strict
+	knowsShapes := slices.Contains(runner.Inputs, schedule.Bursts)
+	o := faultplan.Options{
+		Verbs:         allowed.tableVerbs(serverCanCrash),
+		Changes:       w.Changes,
+		Inputs:        allowed.inputShapes(),
+		WithoutFaults: slices.DeleteFunc(allowed.inputShapes(), runner.canShowLoss),
+		Accepted:      w.acceptsFault,
+		RealTime:      !runner.Exact,
+		Jumps:         runner.Jumps,
+		Long:          c.outage() > 0 || isStrict || slices.Contains(w.hop.requested, Downtime),
+		Outage:        c.outage(),
+		Records:       func(s schedule.Schedule) faultplan.Records { return records.chooseFor(*w, s, runner.Exact) },
+		Lull:          knowsShapes && !allowed.isAcceptedRisk(schedule.Lull),
+		Disk:          runner.Disk,
+		Shard:         c.Shard,
+	}
+	if w.MaxFaults < usualFaults {
+		o.MaxFaults = w.MaxFaults
+	}
+	for _, name := range w.Procs() {
+		if p, _, _ := w.Process(name); !p.Spared {
+			o.Procs = append(o.Procs, name)
+		}
+	}
+	return faultplan.New(o)
+}
+
+// outcomeForPlan returns what a plan needs to know of a run. tally may be nil.
+func outcomeForPlan(res *Result, w World, tally *Tally) faultplan.Outcome {
+	h := res.History
+	o := faultplan.Outcome{
+		History: h, Broken: Verdict(res.Broken), Unclaimed: Verdict(props.Judge(h, w.Measured)),
+		Unknown: w.doubtful(h) || w.uncompared(h),
+	}
+	if tally != nil {
+		o.Records = tally.d.review(h).Records
+	} else if d := w.hop.referee; d != nil {
+		o.Records = d.review(h).Records
+	}
+	return o
+}
+
+// uncompared reports whether a hop claims values, and those of a run could not be compared, as after a dead letter.
+func (w World) uncompared(h *model.History) bool {
+	claimed := slices.ContainsFunc(w.Properties, func(p props.Property) bool { return confirm.OfState(p.Kind()) })
+	return claimed && w.hop.referee != nil && !w.hop.referee.review(h).Compared
+}
+
+// doubtful reports whether it is unknown what became of some record of a hop, or a run leaves a question open.
+func (w World) doubtful(h *model.History) bool {
+	if d := w.hop.referee; d != nil && d.infers() {
+		review := d.review(h)
+		return len(d.ofClaims(review.Questions)) > 0 || slices.ContainsFunc(review.Records, func(f props.Fate) bool { return f.Unread })
+	}
+	return false
+}

@@ -1,0 +1,144 @@
+package sim
+
+import (
+	"cmp"
+	"slices"
+
+	"pgregory.net/rapid"
+
+	"github.com/hopcheck/hopcheck/sim/internal/faultplan"
+	"github.com/hopcheck/hopcheck/sim/internal/rapidcheck"
+	"github.com/hopcheck/hopcheck/sim/internal/shrink"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+)
+
+// By default, a simulated campaign has at least usualSchedules, and at least minRandomSchedules of them are random.
+const usualSchedules, minRandomSchedules = 100, 30
+
+// maxRapidShrinkRuns limits rapid's own shrinking. Package shrink does the rest.
+const maxRapidShrinkRuns = 60
+
+// runRandom plays the schedules that follow the table, until one breaks a property.
+func (c Campaign) runRandom(p *player, rec *recorder, baseline baselineRuns, shrinkTimer *shrink.Timer) (*finding, error) {
+	if p.runner.Exact && c.runsInBatches() {
+		b := c.newBatches(p, baseline)
+		return b.runAll(rec, b.countSchedules(rec, c.countRandom(p, rec, baseline)), shrinkTimer)
+	}
+	random := newRandomSchedules(p, baseline)
+	switch n := c.countRandom(p, rec, baseline); {
+	case n <= 0:
+		return nil, nil
+	case p.runner.Exact:
+		return random.runWithRapid(rec, c.Seed, n, shrinkTimer)
+	}
+	return random.runWithoutRapid(rec, c.Shard.Seed(c.Seed, 0))
+}
+
+// skipRandom shows in the report of a long campaign that no schedules follow the table.
+func (c Campaign) skipRandom(p *player, rec *recorder, baseline baselineRuns) {
+	if p.runner.Exact && c.runsInBatches() {
+		c.newBatches(p, baseline).setPlanned(rec.report, 0)
+	}
+}
+
+// countRandom returns how many random schedules the campaign would run now.
+func (c Campaign) countRandom(p *player, rec *recorder, baseline baselineRuns) int {
+	switch {
+	case c.Part == TableOnly || len(p.allowed().randomOptions(baseline.serverCanCrash).Verbs) == 0:
+		return 0
+	case c.Schedules > 0 || c.For > 0:
+		return rec.schedulesLeft()
+	case p.runner.Exact:
+		return min(rec.schedulesLeft(), max(minRandomSchedules, usualSchedules-rec.report.Schedules))
+	}
+	return 0
+}
+
+// randomSchedules draws and plays schedules with faults at the events of the runs without faults.
+type randomSchedules struct {
+	player         *player
+	alphabet       schedule.Alphabet
+	serverCanCrash bool
+}
+
+func newRandomSchedules(p *player, baseline baselineRuns) randomSchedules {
+	return randomSchedules{player: p, alphabet: baseline.alphabet, serverCanCrash: baseline.serverCanCrash}
+}
+
+func (r randomSchedules) draw(c schedule.Chooser) schedule.Schedule {
+	allowed := r.player.allowed()
+	s := r.player.newSchedule(uint64(c.Intn("seed", 1<<20)))
+	o := allowed.randomOptions(r.serverCanCrash)
+	o = schedule.DrawSwarm(c, o).Narrow(o)
+	s.Faults = slices.DeleteFunc(schedule.Draw(c, r.alphabet, o), allowed.world.acceptsFault)
+	for i := range s.Faults {
+		s.Faults[i].Action.For = allowed.limitDuration(s.Faults[i].Action.For)
+	}
+	inputs := slices.DeleteFunc(allowed.inputShapes(), func(input string) bool { return slices.Contains(schedule.Situations(), input) })
+	if len(inputs) > 0 {
+		s.Input = append([]string{""}, inputs...)[c.Intn("input", len(inputs)+1)]
+	}
+	return s
+}
+
+// runWithRapid lets rapid draw up to n schedules, and shrink the first one that fails.
+func (r randomSchedules) runWithRapid(rec *recorder, seed uint64, n int, shrinkTimer *shrink.Timer) (found *finding, err error) {
+	shrinkRuns := 0
+	rapidcheck.Run(seed, n, func(rt *rapid.T) {
+		shrunkEnough := found != nil && (shrinkRuns >= maxRapidShrinkRuns || shrinkTimer.Expired())
+		if err != nil || rec.report.Stopped || shrunkEnough {
+			return
+		}
+		s := r.draw(rapidcheck.Chooser{T: rt})
+		var res *Result
+		res, err = r.player.play(s)
+		if err != nil {
+			return
+		}
+		if found == nil {
+			found = rec.countAndCheck(s, res)
+		} else {
+			shrinkRuns++
+		}
+		if found == nil || !breaksProperty(res, found.property) {
+			return
+		}
+		if len(s.Faults) <= len(found.schedule.Faults) {
+			s.Input = cmp.Or(res.Input, s.Input)
+			found.schedule = s
+		}
+		rt.Fatalf("%s", found.property) // only here: rapid tells failures apart by their line
+	})
+	return found, err
+}
+
+// runWithoutRapid uses all schedules that are left, or fewer if one fails. Rapid would need runs that repeat.
+func (r randomSchedules) runWithoutRapid(rec *recorder, seed uint64) (*finding, error) {
+	p, chooser := r.player, schedule.Seeded(seed)
+	var pending []*faultplan.Trial
+	for rec.schedulesLeft() > 0 {
+		for len(pending) < min(rec.schedulesLeft(), p.maxAtOnce()) {
+			s := r.draw(chooser)
+			if p.runner.Draw != nil {
+				faults, err := p.runner.Draw(s.Seed, r.alphabet)
+				if err != nil {
+					return nil, err
+				}
+				s.Faults = slices.DeleteFunc(faults, p.world.acceptsFault)
+			}
+			pending = append(pending, &faultplan.Trial{Schedule: s})
+		}
+		ended, stillPending, err := p.playTrials(pending)
+		if err != nil {
+			return nil, err
+		}
+		pending = stillPending
+		for _, played := range ended {
+			found := rec.countAndCheck(played.trial.Schedule, played.result)
+			if found != nil {
+				return found, nil
+			}
+		}
+	}
+	return nil, nil
+}
