@@ -84,3 +84,16 @@ func TestWorkersExchangeWhatIsConfirmed(t *testing.T) {
 		t.Errorf("the worker knows %+v, want %+v", worker.state, sender.state)
 	}
 }
+
+func TestEachCauseIsItsOwnProblem(t *testing.T) {
+	failed, tester := recordedFailure(t, "exec-commits-first")
+	failed.History.Append(tester.ClaimsNote(failed.Spec, failed.History))
+	for _, keepGoing := range []bool{false, true} {
+		var confirmed Confirmed
+		confirmed.SetKeepGoing(keepGoing)
+		confirmed.AddFailure(runOf(t, "lost"), tester.Baseline)
+		if confirmed.coversFindings(failed, tester.Baseline) == keepGoing {
+			t.Errorf("keep going: %v; %q after %v", keepGoing, problemNames(failed, tester.Baseline, keepGoing), confirmed.state.Problems)
+		}
+	}
+}
