@@ -35,7 +35,7 @@ func (c Campaign) fillTable(p *player, rec *recorder, baseline baselineRuns, tab
 		return filler.finding, nil
 	}
 	if c.triesFailedCellsFirst() {
-		ownPlan := c.newPlan(p.allowed(), &table.recordChoice, baseline.serverCanCrash)
+		ownPlan := c.newPlan(p.allowed(), new(recordChoice), baseline.serverCanCrash)
 		for i, h := range baseline.histories {
 			ownPlan.Learn(p.newSchedule(c.Seed+uint64(i)), h)
 		}

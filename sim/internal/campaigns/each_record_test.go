@@ -145,7 +145,8 @@ func TestRareSampleInLongFile(t *testing.T) {
 func TestWriteThatNoScheduleCanNameIsTold(t *testing.T) {
 	longPath := strings.Repeat("/labels", schedule.MaxLine/14)
 	post := func(j *Job, p Parcel) { j.Request(http.MethodPost, longPath, AsJSON(p)) }
-	r := campaignOf(t, hopOfParcels(EachParcel(post), onlyVerbs("error")...), sim.Campaign{Seed: 1, Part: sim.TableOnly})
+	failedBefore := sim.FailedCells{{Input: schedule.Backlog}} // their plan must not count the records again
+	r := campaignOf(t, hopOfParcels(EachParcel(post), onlyVerbs("error")...), sim.Campaign{Seed: 1, Part: sim.TableOnly, First: failedBefore})
 	if text := r.Bounds.NotTriedText(); r.Failure != nil || !strings.Contains(text, "no refusal for 72 of 72 records") {
 		t.Errorf("%v, not tried: %s", r.Failure, text)
 	}
