@@ -57,9 +57,9 @@
 //     claims into properties. The result is a World, and hop_world.go has what the hop adds to it.
 //  2. check.go reads options, check_flags.go the flags, and they start a Campaign.
 //  3. campaign.go calls the steps of a campaign: see below. They play schedules by a [Runner], so live mode uses the same code.
-//  4. run.go plays one schedule. Package sim/internal/run makes the history, and judge.go checks it. For a hop,
-//     hop_referee.go first learns what the same input gives without faults, hop_rules.go adds the results of rules, and
-//     hop_confirm.go does the checks by which package sim/support/confirm confirms a failure.
+//  4. run.go plays one schedule. Package sim/internal/run makes the history, and judge.go checks it. For a hop, package
+//     sim/support/policy chooses the baseline runs and confirms a failure, as it does in live mode. hop_referee.go gives it
+//     the profile of the program, hop_backend.go simulates the runs that it asks for, and hop_rules.go checks the rules.
 //  5. conclusion.go collects the facts, and package sim/internal/verdict decides: held, broken or not tested.
 //  6. check.go prints the [Conclusion], with hop_verdict.go or failure.go. check_interrupt.go does so after Ctrl-C too.
 //

@@ -165,6 +165,7 @@ func problemNames(r Run, b *Baseline, byCause bool) (names []string) {
 			verbs = append(verbs, f.Verb)
 		}
 	}
+	slices.Sort(verbs)
 	verbs = slices.Compact(verbs)
 	sameProperty := func(x, y props.Broken) bool { return x.Property == y.Property }
 	for _, broken := range slices.CompactFunc(slices.Clone(r.Broken), sameProperty) {

@@ -31,7 +31,7 @@ func TestWhatAFailureConfirms(t *testing.T) {
 		{false, "leader", "lost", "crash", "asks", false},
 		{false, "leader", "lost", "leader", "lost", true},
 		{true, "crash", "lost", "stop", "lost", false},
-		{true, "crash", "lost", "crash crash", "lost", true},
+		{true, "stop crash", "lost", "crash stop crash", "lost", true},
 	} {
 		var confirmed Confirmed
 		confirmed.SetKeepGoing(c.keepGoing)

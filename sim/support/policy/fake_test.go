@@ -96,8 +96,8 @@ func runOf(t *testing.T, words string) (r Run) {
 			events = append(events, "20s p/0 life 1 request Produce 9 [mails/0 {id=a}]", "20s p/0 life 1 reply Produce 9 done of=9 [mails/0 @0 {@0 id=a}]")
 		case word == "error":
 			r.Err = errBackend
-		case word == "asks":
-			r.Questions = []props.Question{{Asks: "Is that right?", Seen: "a row is missing"}}
+		case strings.HasPrefix(word, "asks"):
+			r.Questions = []props.Question{{Asks: "Is that right?", Seen: word}}
 		default:
 			kind, _, _ := strings.Cut(word, "=")
 			r.Broken = append(r.Broken, props.Broken{Property: kind + "/orders", Witness: word})

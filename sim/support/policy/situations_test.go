@@ -10,6 +10,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/cover"
+	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
 func TestSituations(t *testing.T) {
@@ -65,9 +66,16 @@ func TestSituations(t *testing.T) {
 	}
 }
 
-func TestUsualRunsKeepTheirUnusualRecords(t *testing.T) {
-	p := Profile{Delivery: props.Delivery{With: []string{model.InputLarge}}, UniformResults: true}
-	if got := p.UnusualRecordKinds(scheduleOf("crash bursts")); !slices.Equal(got, p.Delivery.With) {
-		t.Errorf("got %q", got)
+func TestWhichRunsGetUnusualRecords(t *testing.T) {
+	for _, c := range []struct {
+		uniform, comparesValues bool
+		without                 []string // inputs
+	}{{true, false, schedule.Situations()}, {true, true, nil}, {false, false, nil}} {
+		p := Profile{Delivery: props.Delivery{With: []string{model.InputLarge}}, UniformResults: c.uniform, ComparesValues: c.comparesValues}
+		for _, shape := range schedule.Inputs() {
+			if got := p.UnusualRecordKinds(scheduleOf(shape)); (got == nil) != slices.Contains(c.without, shape) {
+				t.Errorf("%+v, %s: got %q", c, shape, got)
+			}
+		}
 	}
 }

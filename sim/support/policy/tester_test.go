@@ -118,6 +118,7 @@ func TestDecisions(t *testing.T) {
 		"varied rows may depend on the order": {realClock, varied, []string{
 			"crash | play: duplicate; baseline slow [0 1 2]; judge | holds",
 			"crash | play: lost stuck a timeout | lost stuck",
+			"crash | play: duplicate timeout; judge | holds", // only its last commit is missing
 			"crash | play: reordered | reordered",
 		}},
 		"no failure rests on a shortcut": {shortcuts, uniform, []string{

@@ -99,6 +99,7 @@ func TestHowLongARunWaits(t *testing.T) {
 		"it keeps exiting":             {staging, JudgedRun, lateProgram{shows: "lost", writesUntil: forEver}, "60s in full"},
 		"it keeps exiting, with jumps": {jumping, JudgedRun, lateProgram{shows: "lost", writesUntil: forEver}, "1200s in full"},
 		"a slow relay is at work":      {staging, JudgedRun, lateProgram{shows: "lost=%d", changesAt: 200, writesUntil: 200}, "201s late"},
+		"it answers a question slowly": {staging, JudgedRun, lateProgram{shows: "asks=%d", changesAt: 200, writesUntil: 200}, "201s late"},
 		"a sum grows for ever":         {staging, JudgedRun, lateProgram{shows: "totals=%d", writesUntil: forEver}, "300s in full"},
 		"the first audit fails":        {staging, JudgedRun, lateProgram{shows: "lost error"}, "0s error"},
 		"a later audit fails":          {staging, JudgedRun, lateProgram{shows: "lost", changesAt: 3, showsLater: "error"}, "3s error"},

@@ -65,6 +65,8 @@ var Programs = map[string]Program{
 
 	"logs-after-restart": consumer(inTurn(when(restarted, logOnly, send), commit)),
 
+	"sheds-load": consumer(inTurn(when(overloaded, nothing, send), commit)),
+
 	"only-outbox":          consumer(inTurn(each(toOutbox), commit)),
 	"relays-late":          withRelay(consumer(inTurn(each(toOutbox), commit))),
 	"defers-after-restart": withRelay(consumer(inTurn(inTurn(each(setKey), when(restarted, inTurn(each(toOutbox), logOnly), send)), commit))),
@@ -127,6 +129,8 @@ func (b batch) produce(topic string) error {
 	}
 	return b.ProduceSync(b.work, all...).FirstErr()
 }
+
+func overloaded(b batch) bool { return b.BufferedFetchRecords() > 200 }
 
 func sendLater(b batch) error {
 	b.Produce(context.Background(), &kgo.Record{Topic: "invoices", Value: b.orders[0].Value}, nil)

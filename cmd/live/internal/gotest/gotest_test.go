@@ -3,10 +3,13 @@ package gotest
 import (
 	"encoding/json"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/campaign"
+	"github.com/hopcheck/hopcheck/sim/cover"
+	"github.com/hopcheck/hopcheck/sim/support/policy"
 	"github.com/hopcheck/hopcheck/sim/support/staging"
 )
 
@@ -30,5 +33,28 @@ func TestDescriptionOfEarlierRelease(t *testing.T) {
 	o := about.withOptions(campaign.Options{Seed: 1}, func(string) bool { return false })
 	if procs := about.world().Procs(); about.Staging != nil || o.Seed != 1 || !slices.Equal(procs, []string{"program/0", "program/1"}) {
 		t.Errorf("processes %q, options %+v", procs, o)
+	}
+}
+
+func TestSituationsOnRealServers(t *testing.T) {
+	const noQuiet = "quiet (too long on the real clock)"
+	current := &staging.Description{Input: &policy.InputProfile{FloodSize: 1000, TimePerRecord: time.Millisecond}}
+	for _, c := range []struct {
+		stack            string
+		test             *staging.Description
+		inputs, notTried string
+	}{
+		{".live", current, "flood gaps", noQuiet},
+		{"", current, "flood", noQuiet + "; gaps (it would need transactions on your cluster)"},
+		{"", nil, "", "flood (the test has an earlier release of Hopcheck); " + noQuiet + "; gaps (the test has an earlier release of Hopcheck)"},
+	} {
+		g, about := new(Program), description{Staging: c.test}
+		g.Target.Stack = c.stack
+		inputs, omissions := about.situations(g.capabilities(about), time.Minute)
+		var bounds cover.Bounds
+		bounds.Omit(omissions...)
+		if strings.Join(inputs, " ") != c.inputs || bounds.NotTriedText() != c.notTried {
+			t.Errorf("got %q, and not tried: %s", inputs, bounds.NotTriedText())
+		}
 	}
 }
