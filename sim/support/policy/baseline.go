@@ -39,7 +39,7 @@ func (b *Baseline) FullReference() *props.Reference {
 }
 
 func (b *Baseline) isFullReference(r *props.Reference) bool {
-	return r != nil && r == b.FullReference()
+	return r == b.FullReference()
 }
 
 // RealRuns returns the runs of a baseline that is not simulated, with their reference.

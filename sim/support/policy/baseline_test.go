@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/props/proptest"
 )
 
@@ -136,5 +137,36 @@ func TestBaselinesAreBounded(t *testing.T) {
 	all.ForInput("one too many")
 	if all.ForInput("first") == first {
 		t.Error("the cache grows without a bound")
+	}
+}
+
+// Each real run has other IDs.
+func TestRealRunsKeepTheirBaseline(t *testing.T) {
+	for mode, script := range map[Capabilities]string{realClock: "play", staging: "play by full"} {
+		tester, s := newTester(t, mode, profileOf(t, "abc")), scheduleOf("crash")
+		tester.Baseline.inputFingerprint = "other records"
+		withScript(t, tester, s, script).Test(t.Context(), s)
+	}
+}
+
+// TestEachCheckWritesItsReference reads the note of the history that counts, by which a saved run is judged again.
+func TestEachCheckWritesItsReference(t *testing.T) {
+	p, s := profileOf(t, "abc"), scheduleOf("crash")
+	usual, other := historyOf(t, "abc"), historyOf(t, "abbc")
+	inOrder := p.deliveryWith(p.Delivery.Learn(usual)).Learn(other)
+	for _, c := range []struct {
+		mode   Capabilities
+		script string
+		want   *props.Reference
+	}{
+		{simulation, "play by general: lost; baseline backlog: abbc; baseline usual; baseline slow; judge by full", p.Delivery.Learn(other, usual, usual)},
+		{staging, "play by full: values; baseline slow [0 1 2]: abbc; judge by ordered", inOrder},
+		{realClock, "play: values; baseline slow [0 1 2]: cba; baseline slow [0 1 2] slower: abbc; judge", inOrder},
+		{realClock, "play: values; baseline slow [0 1 2]; judge: values; judge: values; baseline usual: abbc; judge", p.Delivery.Learn(usual, other)},
+	} {
+		final, _ := withScript(t, newTester(t, c.mode, p), s, c.script).Test(t.Context(), s)
+		if got := final.History.Events()[final.History.Len()-1].Note; got != p.deliveryWith(c.want).Note(usual).Note {
+			t.Errorf("%s\ngot %s", c.script, got)
+		}
 	}
 }

@@ -103,7 +103,9 @@ func runOf(t *testing.T, words string) (r Run) {
 			r.Broken = append(r.Broken, props.Broken{Property: kind + "/orders", Witness: word})
 		}
 	}
-	r.History = historyOf(t, writes, events...)
+	if r.Err == nil {
+		r.History = historyOf(t, writes, events...)
+	}
 	return r
 }
 
@@ -184,7 +186,7 @@ func (b *scriptedBackend) Play(_ context.Context, spec RunSpec) Run {
 	}
 	run := b.answer(call)
 	run.Spec = spec
-	if spec.Purpose == JudgedRun {
+	if spec.Purpose == JudgedRun && run.Err == nil {
 		run.History.Append(b.tester.ClaimsNote(spec, run.History))
 	}
 	return run

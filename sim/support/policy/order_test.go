@@ -55,3 +55,15 @@ func TestOverwrittenRowsMayDependOnTheOrder(t *testing.T) {
 		}
 	}
 }
+
+func TestKnownOrderNeedsOneRun(t *testing.T) {
+	failed, tester := recordedFailure(t, "exec-order-decides")
+	d, runs := tester.Profile.deliveryWith(tester.Baseline.FullReference()), 0
+	_, _ = LearnInOrder(d, failed.History, func([]int) (*model.History, error) {
+		runs++
+		return failed.History, nil
+	})
+	if !d.OtherState(failed.History) || runs != 1 {
+		t.Errorf("%d runs", runs)
+	}
+}

@@ -119,7 +119,8 @@ func TestDecisions(t *testing.T) {
 			"crash | play: duplicate; baseline slow [0 1 2]; judge | holds",
 			"crash | play: lost stuck a timeout | lost stuck",
 			"crash | play: duplicate timeout; judge | holds", // only its last commit is missing
-			"crash | play: reordered | reordered",
+			"crash | play: duplicate cba; baseline slow [2 1 0]: error | error",
+			"crash | play: stale reordered waited | stale reordered",
 		}},
 		"no failure rests on a shortcut": {shortcuts, uniform, []string{
 			"quiet | play fast-clock aborts skips-quiet: shortcut | holds",
@@ -130,6 +131,9 @@ func TestDecisions(t *testing.T) {
 			"leader | play fast-clock aborts: error shortcut; replay; replay | holds",
 			"gaps | play fast-clock aborts: lost; replay must-wait; replay must-wait | doubt",
 			"gaps | play fast-clock aborts | holds",
+		}},
+		"a run gets only the shortcuts of its backend": {Capabilities{Shortcuts: Shortcuts{FastClock: true}}, uniform, []string{
+			"quiet | play fast-clock | holds",
 		}},
 		"three false alarms end the shortcuts": {shortcuts, uniform, []string{
 			"crash" + falseAlarm, "stop" + falseAlarm, "down" + falseAlarm, "leader | play | holds",

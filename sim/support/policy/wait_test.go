@@ -34,7 +34,7 @@ func (p *lateProgram) current() Run {
 	return runOf(p.t, strings.ReplaceAll(words, "%d", fmt.Sprint(p.second)))
 }
 
-func (p *lateProgram) Play(context.Context, RunSpec) Run { return runOf(p.t, "abc") }
+func (p *lateProgram) Play(context.Context, RunSpec) Run { return runOf(p.t, p.inOrder) }
 
 func (p *lateProgram) Judge(r Run) Findings {
 	if r.Spec.reference != nil && p.inOrder != "" {
@@ -104,6 +104,7 @@ func TestHowLongARunWaits(t *testing.T) {
 		"the first audit fails":        {staging, JudgedRun, lateProgram{shows: "lost error"}, "0s error"},
 		"a later audit fails":          {staging, JudgedRun, lateProgram{shows: "lost", changesAt: 3, showsLater: "error"}, "3s error"},
 		"the order explains it":        {staging, JudgedRun, lateProgram{shows: "values", inOrder: "holds"}, "0s"},
+		"the run in that order fails":  {staging, JudgedRun, lateProgram{shows: "values", inOrder: "error"}, "0s error"},
 		"no real run has that order":   {realClock, JudgedRun, lateProgram{shows: "values", inOrder: "holds"}, "15s in full"},
 		"discovery":                    {jumping, DiscoveryRun, lateProgram{shows: "lost"}, fmt.Sprint(engine.LongSettle.Seconds(), "s in full")},
 		"discovery on the real clock":  {realClock, DiscoveryRun, lateProgram{shows: "lost"}, "15s in full"},
@@ -184,6 +185,8 @@ func TestWaitBesideOtherRuns(t *testing.T) {
 		{realClock, "rule", "", "5s late [missing=true missing=false]"},
 		{realClock, "lost values", "", "5s late [failure missing=false]"},
 		{realClock, "values", "", "0s []"},
+		{realClock, "rule", "varied rows", "5s late [missing=true missing=false]"},
+		{realClock, "lost", "varied rows", "5s late [failure missing=false]"},
 		{realClock, "asks", "gaps", "0s []"},
 		{realClock, "lost shortcut", "", "0s []"},
 		{realClock, "lost shortcut", "writes late", "5s late [failure missing=false]"},
@@ -197,6 +200,8 @@ func TestWaitBesideOtherRuns(t *testing.T) {
 		switch c.condition {
 		case "writes late":
 			tester.Confirmed.AddWriteDelay(time.Second)
+		case "varied rows":
+			tester.Profile = profileOf(t, "aabc")
 		case schedule.Gaps:
 			spec.Schedule.Input = schedule.Gaps
 		}
