@@ -117,7 +117,7 @@ func (p *program) execCommand() *cobra.Command {
 			if worker.Is() {
 				return t.Work(c.Context(), open)
 			}
-			talk := p.openConsole(filepath.Join(t.Out, logFile), t.WaitsFor)
+			talk := p.openConsole(filepath.Join(t.Out, logFile), t.Waits.Longest)
 			talk.printed = len(several.warnings) + len(several.builds(c.Flags().Lookup("build").Value.String()))
 			if err = open(nil); err != nil {
 				err = p.endExec(c.Context(), &t, nil, t.WithGuesses(err), nil)
@@ -246,9 +246,6 @@ func (p *program) exec(ctx context.Context, t *exec.Program, o campaign.Options,
 		found = fmt.Sprintf("a run has broken %q; ", brokenClaim(t, b.Property))
 		c.note(plainWords(t, found+"the test "+campaign.Describe(s)))
 	}
-	if err := t.ReadObjects(); err != nil {
-		return err
-	}
 	outer := ctx // a refused connection does not end it
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
@@ -269,9 +266,10 @@ func (p *program) exec(ctx context.Context, t *exec.Program, o campaign.Options,
 	tell(firstRuns)
 	err = t.Find(ctx)
 	clear()
+	diagnosis := t.Diagnosis()
 	explained := func(text string, err error) string {
 		defer clear()
-		return text + t.Lacks(outer, err, tell)
+		return text + diagnosis.MissingSettings(outer, err, tell)
 	}
 	switch setting, _ := errors.AsType[*sim.SettingError](err); {
 	case t.Refused() != nil:
@@ -281,10 +279,10 @@ func (p *program) exec(ctx context.Context, t *exec.Program, o campaign.Options,
 		return p.endExec(ctx, t, nil, err, again)
 	case setting != nil && setting.Wrong:
 		return exit.Wrong("%s", sim.WithFlags(err))
-	case errors.Is(err, sim.ErrNotTested) || t.MetLimit():
-		return p.reportExec(t, campaign.Untestable(secret.Known(explained(t.Explained(err), err))), again)
+	case errors.Is(err, sim.ErrNotTested) || diagnosis.HasUnservedRequest():
+		return p.reportExec(t, campaign.Untestable(secret.Known(explained(diagnosis.Explain(err), err))), again)
 	default:
-		return exit.Failed(errors.New(explained(t.Explained(err), err)))
+		return exit.Failed(errors.New(explained(diagnosis.Explain(err), err)))
 	}
 	p.introduce(t)
 	tell(firstRuns)

@@ -146,7 +146,7 @@ func (p *program) caught(t *exec.Program, out *campaign.Outcome, l execLine, aga
 		}
 		l.Problems[i].Broken, l.Problems[i].Witness = claims, plainWords(t, problem.Witness)
 	}
-	l.Unfinished = t.Unfinished(out.Failure.Result.History)
+	l.Unfinished = exec.WhyUnfinished(t.Found(), out.Failure.Result.History)
 	if c := out.Failure.Broken[0].Unless; c != nil {
 		l.Unless = flagsFor([]props.Correction{*c})
 	}

@@ -106,8 +106,8 @@ func servers(s *source, p *page) {
 // waits names the constants of the page of timeouts. A second constant is for the real clock.
 var waits = []struct{ what, dir, name, realDir, realName string }{
 	{what: "`live exec` waits for the program to take input, unless you set `--start-timeout`", dir: execDir, name: "StartTimeout"},
-	{what: "`live exec` waits for the first commit of a group", dir: execDir, name: "commitIn"},
-	{what: "the command of `--migrate` may run", dir: execDir, name: "longestMigration"},
+	{what: "`live exec` waits for the first commit of a group", dir: execDir, name: "firstCommitTimeout"},
+	{what: "the command of `--migrate` may run", dir: execDir, name: "migrationTimeout"},
 	{what: "`live exec` waits before it explains a wait, in real time", dir: "cmd/live/internal/run/waits", name: "Long"},
 	{"a program that commits gets this time without a new write before a write counts as missing", engineDir, "LongWait", policyDir, "realClockWait"},
 	{what: "the same, if it writes to a table in S3", dir: engineDir, name: "TableWait"},

@@ -3,129 +3,186 @@ package exec
 import (
 	"cmp"
 	"fmt"
-	"maps"
-	"regexp"
+	"os"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/netpolicy"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sandbox"
+	programs "github.com/hopcheck/hopcheck/cmd/live/internal/run/program"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/waits"
+	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/input"
 )
 
-// account returns the last output of the program, what it did, and the flag that is most likely missing.
-func (w *watch) account() string { return w.accountWith(w.requestAdvice()) }
-
-// accountSoFar is account for a run that goes on.
-func (w *watch) accountSoFar() string {
-	w.readOutput()
-	return strings.ReplaceAll(w.accountWith(""), "\n", "\n  ")
+// startAdvisor tells the user what the program did in a discovery run, and which flag is most likely missing.
+type startAdvisor struct {
+	setup        *runSetup
+	progress     *runProgress
+	evidence     *startEvidence
+	stateFolders *stateFolders
 }
 
-// accountWith ends with the given advice if no other one fits.
-func (w *watch) accountWith(otherwise string) string {
-	var facts []string
-	shown := w.output
-	if len(w.errors) > 0 {
-		w.output, shown = w.errors, nil
+// readOutput returns the lines that the program printed before its first restart.
+func (a *startAdvisor) readOutput() []string {
+	b, _ := os.ReadFile(a.setup.folder.Log(engine.Replica(a.progress.pipeline.programToBlame(), 0), 1))
+	text, _, _ := strings.Cut(string(b), "live: "+programs.Ended)
+	return strings.Split(text, "\n")
+}
+
+// relevantOutput returns the lines that advice rests on: the errors that have ended the run, or else all output.
+func (a *startAdvisor) relevantOutput(output []string) []string {
+	if len(a.evidence.quotedErrors) > 0 {
+		return a.evidence.quotedErrors
 	}
-	servers := unreached(w.output)
-	for _, server := range w.site.Guard.Reached() {
+	return output
+}
+
+// describeRunSoFar is describeRun for a run that goes on.
+func (a *startAdvisor) describeRunSoFar() string {
+	return strings.ReplaceAll(a.describeRun(a.readOutput(), ""), "\n", "\n  ")
+}
+
+// describeRun returns the last output of the program, what it did, and advice.
+func (a *startAdvisor) describeRun(output []string, fallbackAdvice string) string {
+	var facts []string
+	shown := output
+	if len(a.evidence.quotedErrors) > 0 {
+		shown = nil // the error has them
+	}
+	output = a.relevantOutput(output)
+	unreached := unreachedServers(output)
+	for _, server := range a.setup.start.Guard.Reached() {
 		facts = append(facts, fmt.Sprintf("connected to %s, outside the test", server))
 	}
-	for _, server := range w.site.Guard.Missed() {
-		servers, facts = append(servers, server), append(facts, fmt.Sprintf("did not reach %s", server))
+	for _, server := range a.setup.start.Guard.Missed() {
+		unreached = append(unreached, server)
+		facts = append(facts, fmt.Sprintf("did not reach %s", server))
 	}
-	for _, port := range slices.Sorted(maps.Keys(w.listens)) {
+	for _, port := range a.evidence.sortedPorts() {
 		facts = append(facts, fmt.Sprint("listened at port ", port))
 	}
-	text := w.conduct.Text(shown, facts...)
-	if advice := cmp.Or(w.advice(servers), otherwise); advice != "" {
+	text := a.evidence.requestSummary.Text(shown, facts...)
+	if advice := cmp.Or(a.bestAdvice(output, unreached), fallbackAdvice); advice != "" {
 		text += "\n" + advice
 	}
-	if names := unresolved(w.output); names != nil && w.site.Isolation == sandbox.Filter {
+	if names := unresolvedHosts(output); names != nil && a.setup.start.Isolation == sandbox.Filter {
 		text += "\nWithout its own network, each host name must resolve. In Docker, add --add-host " +
-			strings.Join(names, ":127.0.0.1 --add-host ") + ":127.0.0.1. Elsewhere, add this line to /etc/hosts: 127.0.0.1 " + strings.Join(names, " ")
+			strings.Join(names, ":127.0.0.1 --add-host ") + ":127.0.0.1. Elsewhere, add this line to /etc/hosts: 127.0.0.1 " +
+			strings.Join(names, " ")
 	}
 	return text
 }
 
-func (w *watch) advice(servers []netpolicy.Server) string {
-	ports := w.site.Ports
-	if !w.site.isolated() && slices.ContainsFunc(w.output, func(line string) bool {
+func (a *startAdvisor) bestAdvice(output []string, unreached []netpolicy.Server) string {
+	ports := a.setup.start.Ports
+	if !a.setup.start.isIsolated() && slices.ContainsFunc(output, func(line string) bool {
 		return strings.Contains(line, "already in use") && ports.S3 > 0 && strings.Contains(line, fmt.Sprint(ports.S3))
 	}) {
 		return fmt.Sprintf("The test serves S3 at port %d. If the program needs that port, add --s3-port 0", ports.S3)
 	}
-	if advice := w.takenPortAdvice(); advice != "" {
+	if advice := a.takenPortAdvice(output); advice != "" {
 		return advice
 	}
-	if w.site.isolated() && slices.ContainsFunc(w.output, needsPrivileges.MatchString) {
+	if a.setup.start.isIsolated() && slices.ContainsFunc(output, needsPrivileges.MatchString) {
 		return "With isolation, a program cannot get more rights, as by sudo or as a snap. If it needs them, add --isolation none"
 	}
-	for _, s := range servers {
-		provided := w.fence != nil && slices.ContainsFunc(w.fence.Provides, func(p netpolicy.Provided) bool {
-			return p.Protocol == s.Protocol && s.Protocol != netpolicy.HTTP
-		})
-		if advice := w.site.adviceFor(s, provided); advice != "" && !(s.Local() && w.listens[s.Port]) {
+	for _, s := range unreached {
+		advice := serverAdvice(a.setup.start, s, a.evidence.testProvides(s))
+		if advice != "" && !a.evidence.programListensAt(s) {
 			return fmt.Sprintf("It seems to need %s: %s", s, advice)
 		}
 	}
-	return w.recordAdvice()
+	return a.recordAdvice(output)
+}
+
+// takenPortAdvice is for a program that says that its port is in use.
+func (a *startAdvisor) takenPortAdvice(output []string) string {
+	switch {
+	case !slices.ContainsFunc(output, portTaken.MatchString):
+		return ""
+	case len(a.setup.config.Members) > 1:
+		return fmt.Sprintf("The port of %s is in use. Unlike containers, the programs of a test share their ports, so another "+
+			"one may have it. Give each its own port in its `command` or `env`, or let it listen at $PORT", a.progress.pipeline.programToBlame())
+	case a.setup.start.Isolation != sandbox.OwnNetwork:
+		return "Its port is in use on this machine, perhaps by another copy of it. Stop that, or give the program another port"
+	}
+	return "Its port is in use, by its relay or by a server of the test. Give the program another port, or move that server, as by --s3-port"
 }
 
 // requestAdvice is for a program that has listened for a while, and shows no sign of a consumer.
-func (w *watch) requestAdvice() string {
-	if len(w.listens) == 0 || len(w.seen.reads) > 0 || w.why != nil || w.config.Hop.Request != "" || w.traits.Connect ||
-		w.course.members.Joined() || w.seen.ends > 0 || time.Since(w.listening) < min(otherPortAfter, w.site.connectIn()/2) {
+func (a *startAdvisor) requestAdvice() string {
+	p, ports := a.progress, a.evidence.sortedPorts()
+	hasListenedLong := len(ports) > 0 && time.Since(a.evidence.listeningSince) >= min(otherPortTimeout, a.setup.start.startTimeout()/2)
+	isConsumer := len(p.activity.topicsRead) > 0 || p.facts.IsKafkaConnect || p.processes.groupMembers.Joined()
+	hasFailed := a.evidence.failure != nil || p.activity.exitCount > 0
+	awaitsRequests := hasListenedLong && !isConsumer && !hasFailed
+	if !awaitsRequests || a.setup.config.Hop.Request != "" {
 		return ""
 	}
-	return fmt.Sprintf("If it produces from HTTP requests, add --request 'POST :%d/PATH'", slices.Min(slices.Collect(maps.Keys(w.listens))))
+	return fmt.Sprintf("If it produces from HTTP requests, add --request 'POST :%d/PATH'", ports[0])
+}
+
+// memberPortAdvice names the setting for a program of a pipeline that has not opened its port, if something has listened for a
+// while at a port that no program states. Otherwise it returns "".
+func (a *startAdvisor) memberPortAdvice(name string) string {
+	members := a.setup.config.Members
+	statesPort := slices.ContainsFunc(members, func(m Member) bool { return m.Name == name && m.Port != "" })
+	if !statesPort || a.progress.pipeline.startups.listens(name) || time.Since(a.evidence.listeningSince) < otherPortTimeout {
+		return ""
+	}
+	for _, port := range a.evidence.fixedPorts() {
+		if !slices.ContainsFunc(members, func(m Member) bool { return m.Port == fmt.Sprint(port) }) {
+			return fmt.Sprintf("A program listens at port %d. If that is %s, write \"port: %d\" for it", port, name, port)
+		}
+	}
+	return ""
 }
 
 // recordAdvice is for a program that has got records, and then failed with an error about data.
-func (w *watch) recordAdvice() string {
-	errors := strings.Join(waits.Errors(w.output), "\n")
-	stated := w.config.given("record") || w.config.given("input")
-	switch failed := w.exits > 0 || w.traits.Connect && len(w.errors) > 0; {
-	case !w.course.delivered || w.site.leaks():
+func (a *startAdvisor) recordAdvice(output []string) string {
+	errors := strings.Join(waits.Errors(output), "\n")
+	stated := a.setup.config.hasFlag("record") || a.setup.config.hasFlag("input")
+	switch failed := a.evidence.exitsSinceProgress > 0 || a.progress.facts.IsKafkaConnect && len(a.evidence.quotedErrors) > 0; {
+	case !a.progress.processes.gotInput || a.stateFolders.hasLeak():
 		return ""
-	case wantsUUID.MatchString(strings.Join(w.output, "\n")) && !isUUID.MatchString(w.World.Source().Example()):
+	case wantsUUID.MatchString(strings.Join(output, "\n")) && !isUUID.MatchString(a.setup.world.Source().Example()):
 		return `Its log asks for a UUID. In a sample, {uuid} is the ID of the record in that form: --record '{"id":"{uuid}"}'`
-	case failed && len(w.config.Hop.Input) > 0 && strings.Contains(w.config.Hop.Input[0].Value, `\x`):
+	case failed && len(a.setup.config.Hop.Input) > 0 && strings.Contains(a.setup.config.Hop.Input[0].Value, `\x`):
 		return `The record has \x as two letters. For other bytes, ` + input.AsBytes + ", and name it by --input"
 	case !failed || !aboutData.MatchString(errors):
 		return ""
 	case strings.Contains(errors, "schemas.enable"):
 		return "Its JsonConverter needs a schema in each record, with the columns of your table. For example: " +
-			map[bool]string{false: "--record "}[stated] + envelope
+			map[bool]string{false: "--record "}[stated] + connectRecordExample
 	}
 	text := "If it does not understand the records, say by --record or --input what it expects"
 	if stated {
 		text = "It may not understand the records that you have given"
 	}
-	return text + w.config.unlessGiven("schema", ". For Avro or Protobuf, add --schema FILE")
+	return text + a.setup.config.adviceUnlessFlagSet("schema", ". For Avro or Protobuf, add --schema FILE")
 }
 
-// effectAdvice is for a program that takes its records, and writes nothing that the test sees.
-func (t *Program) effectAdvice() string {
-	return t.unlessGiven("input", t.unlessGiven("record", ". Say by --record what the program understands")) +
-		cmp.Or(t.unlessGiven("sink", ". If it writes elsewhere, say by --sink how to see that"), ". Your --sink has printed no ID either") +
-		t.unlessGiven("rest", ". If it writes by a slow timer, say by --rest how long to wait")
+// connectRecordExample is a record as the JsonConverter of Kafka Connect reads it by default.
+const connectRecordExample = `'{"schema":{"type":"struct","fields":[{"field":"id","type":"string"}]},"payload":{"id":"{id}"}}'`
+
+// noWritesAdvice is for a program that takes its records, and writes nothing that the test sees.
+func noWritesAdvice(c *Config) string {
+	return c.adviceUnlessFlagSet("input", c.adviceUnlessFlagSet("record", ". Say by --record what the program understands")) +
+		cmp.Or(c.adviceUnlessFlagSet("sink", ". If it writes elsewhere, say by --sink how to see that"),
+			". Your --sink has printed no ID either") +
+		c.adviceUnlessFlagSet("rest", ". If it writes by a slow timer, say by --rest how long to wait")
 }
 
-// envelope is a record as the JsonConverter of Kafka Connect reads it by default.
-const envelope = `'{"schema":{"type":"struct","fields":[{"field":"id","type":"string"}]},"payload":{"id":"{id}"}}'`
-
-// adviceFor says how a program can get a server that it has not reached, or "".
-func (s *Start) adviceFor(server netpolicy.Server, provided bool) string {
+// serverAdvice says how a program can get a server that it has not reached, or "".
+func serverAdvice(s *Start, server netpolicy.Server, provided bool) string {
 	const ownDatabase = "start one for tests, put its URL into a variable of the program, and add a --sink that prints the results"
 	var text []string
-	switch flag := server.Flag(!s.isolated() && server.Local()); {
-	case provided && (s.Isolation == sandbox.OwnNetwork || server.Local() && (s.isolated() || flag == "")):
+	flag := server.Flag(!s.isIsolated() && server.Local())
+	localPortLeadsToTest := server.Local() && (s.isIsolated() || flag == "")
+	switch {
+	case provided && (s.Isolation == sandbox.OwnNetwork || localPortLeadsToTest):
 		return "" // it has failed for another reason
 	case server.Protocol == "":
 		return ""
@@ -134,56 +191,8 @@ func (s *Start) adviceFor(server netpolicy.Server, provided bool) string {
 	case !provided && !s.Guard.OwnDatabase:
 		text = append(text, ownDatabase)
 	}
-	if !server.Local() && !s.isolated() {
+	if !server.Local() && !s.isIsolated() {
 		text = append(text, "without its own network, the program must take the address from a variable, or use localhost")
 	}
 	return strings.Join(text, "; ")
-}
-
-var (
-	cannotConnect = regexp.MustCompile(`(?i)refused|could not be established|(failed|unable) to (connect|resolve)|no such host|` +
-		`ENOTFOUND|not known|connect call failed`)
-	hostAndPort     = regexp.MustCompile(`(\b[a-z][a-z0-9.-]*|\b\d+\.\d+\.\d+\.\d+|::1)(?:\]?:|['")]*, (?:port[ =])?)(\d{2,5})\b`)
-	needsPrivileges = regexp.MustCompile(`no new privileges|must be owned by uid 0|snap-confine`)
-	aboutData       = regexp.MustCompile(`(?i)json|pars|decod|seriali|marshal|schema|magic byte|field|valid|malformed|missing|` +
-		`undefined|null|nil |(Key|Index|Type|Value|Attribute)Error|FormatException|unexpected`)
-	wantsUUID = regexp.MustCompile(`(?i)(invalid|not a valid|badly formed|pars|must be|expected|cannot|can't|unrecogni[sz]ed).*\b[ug]uid|` +
-		`\b[ug]uid\b.*(invalid|not valid|has to be|must|should|pars|format|length)`)
-	isUUID     = regexp.MustCompile(`(?i)[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}`)
-	sourceFile = regexp.MustCompile(`\.(go|py|js|ts|java|kt|rs)$`)
-)
-
-// unreached returns the servers that a program complains about, the last one first. A refused connection is over too
-// soon to be seen among its sockets.
-func unreached(output []string) (all []netpolicy.Server) {
-	const enough = 20
-	for _, line := range slices.Backward(output) {
-		if len(all) >= enough || !cannotConnect.MatchString(line) {
-			continue
-		}
-		for _, found := range hostAndPort.FindAllStringSubmatch(line, -1) {
-			if port, err := strconv.ParseUint(found[2], 10, 16); err == nil && !sourceFile.MatchString(found[1]) {
-				all = append(all, netpolicy.Guess(netpolicy.Address{Host: found[1], Port: uint16(port)}.Plain(), line))
-			}
-		}
-	}
-	return all
-}
-
-// cannotResolve has the words of resolvers and clients. One of its groups is the host name.
-var cannotResolve = regexp.MustCompile(strings.ReplaceAll(`lookup NAME(?: on \S+:53:|: no such host)|getaddrinfo E[A-Z_]+ NAME|`+
-	`(?:UnknownHostException:|DNS (?:lookup|resolution) failed for) NAME|(?:[Ff]ailed to resolve|resolve host|translate host name|server host) ['"]NAME|`+
-	`NAME:\d+\W+(?:Errno -[23]\] |ssl:\w+ \[)?(?:Name or service not known|Name does not resolve|Temporary failure in name resolution)`,
-	"NAME", `([A-Za-z][\w-]*(?:\.[\w-]+)*)`))
-
-// unresolved returns the host names that a program could not look up.
-func unresolved(output []string) (names []string) {
-	for _, line := range output {
-		for _, found := range cannotResolve.FindAllStringSubmatch(line, -1) {
-			if name := cmp.Or(found[1:]...); !slices.Contains(names, name) {
-				names = append(names, name)
-			}
-		}
-	}
-	return names
 }

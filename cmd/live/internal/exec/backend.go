@@ -4,144 +4,168 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"time"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/clock"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/campaign"
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/policy"
 )
 
+// capabilities says what the runs of this test can do.
+func (c *Config) capabilities() policy.Capabilities {
+	// The transaction of a dead process can stay open until its timeout. That is a minute by default, and with a short --rest it
+	// would look like a loss.
+	awaitsTimeouts := clock.Jumps() && (c.Hop.Rest == 0 || c.Hop.Rest >= 2*time.Minute)
+	return policy.Capabilities{
+		RealClock: !clock.Jumps(), SharedCluster: c.Brokers != nil, StrictSetting: "--strict",
+		Shortcuts: policy.Shortcuts{FastClock: c.FastClock != "", AbortDeadTransactions: !awaitsTimeouts, SkipQuietTime: clock.Jumps()},
+	}
+}
+
+// LongWait returns the default of that field of [Config].
+func LongWait() time.Duration { return new(Config).capabilities().LateWriteTimeout() }
+
+// newTester returns the policy for one schedule. The pool may be nil.
+func newTester(env *testEnv, known *discovered, b policy.Backend, pool runPool) *policy.Tester {
+	return &policy.Tester{
+		Profile: known.profile(), Capabilities: env.config.capabilities(), Backend: b,
+		Baseline: &env.crossRun.baseline, Confirmed: &env.crossRun.confirmed, Pool: pool,
+	}
+}
+
+// ongoingRunJudge is the backend for a [policy.Wait]: it judges one run while that goes on.
+type ongoingRunJudge struct{ world *sim.World }
+
+// Play implements [policy.Backend]. No wait calls it, because the baseline is not simulated.
+func (ongoingRunJudge) Play(_ context.Context, spec policy.RunSpec) policy.Run {
+	return policy.Run{Spec: spec, Err: errors.New("a run cannot start another one")}
+}
+
+// Judge implements [policy.Backend].
+func (j ongoingRunJudge) Judge(r policy.Run) policy.Findings {
+	return judgeHistory(*j.world, r.History)
+}
+
+func judgeHistory(w sim.World, h *model.History) policy.Findings {
+	return campaign.FindingsOf(w, h, w.Judge(h))
+}
+
 // backend plays the runs that package policy asks for, for one schedule.
 type backend struct {
-	program *Program
-	tester  *policy.Tester
-	pool    pool // nil outside of a pool
-	played  []*attempt
+	player     *player
+	tester     *policy.Tester
+	pool       runPool      // nil outside of a pool
+	rounds     *roundSeries // of the first run, in a pool
+	playedRuns []*runResult
 	// sharedWithOthers is Shared of a [campaign.Run], as the first run has shown it.
 	sharedWithOthers string
 }
 
-func (c *Config) capabilities() policy.Capabilities {
-	return policy.Capabilities{
-		RealClock: !clock.Jumps(), SharedCluster: c.Brokers != nil, StrictSetting: "--strict",
-		Shortcuts: policy.Shortcuts{FastClock: c.FastClock != "", AbortDeadTransactions: !c.awaitsTimeouts(), SkipQuietTime: clock.Jumps()},
-	}
-}
-
 // newBackend returns one with its tester. The pool may be nil.
-func (t *Program) newBackend(in pool) *backend {
-	b := &backend{program: t, pool: in}
-	b.tester = &policy.Tester{
-		Profile: t.discovered().profile(), Capabilities: t.capabilities(), Backend: b,
-		Baseline: &t.shared.baseline, Confirmed: &t.shared.confirmed, Pool: in,
-	}
+func newBackend(p *player, pool runPool) *backend {
+	b := &backend{player: p, pool: pool}
+	b.tester = newTester(p.env, p.known, b, pool)
 	return b
 }
 
 // Play implements [policy.Backend].
 func (b *backend) Play(ctx context.Context, spec policy.RunSpec) policy.Run {
-	t, w := b.program, b.program.Found().World
+	env, known := b.player.env, b.player.known
 	if spec.Purpose == policy.BaselineRun {
-		h, err := t.playBaseline(ctx, w, spec)
+		h, err := playBaseline(ctx, b.player.play, env.config, known.hop.World, spec)
 		return policy.Run{Spec: spec, History: h, Err: err}
 	}
+	request := runRequest{spec: spec, world: known.hop.World}
 	if spec.FullRest {
-		w.Rest = w.Rest.Full()
+		request.world.Rest = request.world.Rest.Full()
 	}
-	a := &attempt{spec: spec}
 	if b.pool != nil && !spec.IsReplay {
-		a.series = &series{pool: b.pool, current: spec.Schedule}
+		b.rounds = &roundSeries{pool: b.pool, fit: known.roundFit, counts: &env.crossRun.roundCounts, currentSchedule: spec.Schedule}
+		request.rounds = b.rounds
 	}
-	err := t.play(ctx, a, w)
-	if errors.Is(err, campaign.ErrOwnRun) || a.isLaterRound() { // see playAndConfirm
-		return policy.Run{Spec: spec, Err: err, BackendData: a}
+	result, err := b.player.play(ctx, request)
+	if errors.Is(err, campaign.ErrOwnRun) || request.rounds.isLaterRound() { // see playAndConfirm
+		return policy.Run{Spec: spec, Err: err, BackendData: result}
 	}
-	return b.addRun(a, err)
+	return b.addRun(result, err)
 }
 
 // addRun takes a run that has ended, and returns it for the policy.
-func (b *backend) addRun(a *attempt, err error) policy.Run {
-	if len(b.played) == 0 && b.pool != nil && len(a.Broken) > 0 {
-		b.sharedWithOthers = b.program.sharedBy(a)
+func (b *backend) addRun(result *runResult, err error) policy.Run {
+	if len(b.playedRuns) == 0 && b.pool != nil && len(result.Broken) > 0 {
+		b.sharedWithOthers = b.player.sharedWithOtherRuns(result)
 	}
-	b.played = append(b.played, a)
-	a.Shared = b.sharedWithOthers
-	run := a.PolicyRun(a.roundSpec(), err, b.pool)
-	run.UsedShortcuts = a.hadShortcuts()
-	run.EndedAtLoss = a.end.lost
-	run.Inconclusive = a.end.stopped
-	run.WaitResult = a.wait.WaitResult
-	run.BackendData = a
+	b.playedRuns = append(b.playedRuns, result)
+	result.Shared = b.sharedWithOthers
+	run := result.PolicyRun(result.spec, err, b.pool)
+	run.UsedShortcuts = result.UsedShortcuts
+	run.EndedAtLoss = result.EndedAtLoss
+	run.Inconclusive = result.EndedAtStop
+	run.WaitResult = result.Wait
+	run.BackendData = result
 	return run
 }
 
 // Judge implements [policy.Backend].
 func (b *backend) Judge(r policy.Run) policy.Findings {
-	w := r.BackendData.(*attempt).World
-	return campaign.FindingsOf(w, r.History, w.Judge(r.History))
+	return judgeHistory(r.BackendData.(*runResult).World, r.History)
 }
 
 // playAndConfirm plays a schedule, and returns the run that counts for it, or for the schedule of its last round.
-func (b *backend) playAndConfirm(ctx context.Context, s schedule.Schedule) (*attempt, error) {
+func (b *backend) playAndConfirm(ctx context.Context, s schedule.Schedule) (*runResult, error) {
 	first := b.tester.PlayFirstRun(ctx, s)
-	switch a := first.BackendData.(*attempt); {
+	switch result := first.BackendData.(*runResult); {
 	case errors.Is(first.Err, campaign.ErrOwnRun): // its worker has died
-		return a, first.Err
-	case a.isLaterRound():
-		return b.endRounds(ctx, a, first.Err)
+		return result, first.Err
+	case b.rounds.isLaterRound():
+		return b.confirmLastRound(ctx, result, first.Err)
 	}
 	return b.confirm(ctx, first)
 }
 
 // confirm returns the run that counts for one that has ended, and removes the files of the others.
-func (b *backend) confirm(ctx context.Context, first policy.Run) (*attempt, error) {
+func (b *backend) confirm(ctx context.Context, first policy.Run) (*runResult, error) {
 	final, steps := b.tester.Confirm(ctx, first)
-	kept := final.BackendData.(*attempt)
-	for _, other := range b.played {
+	kept := final.BackendData.(*runResult)
+	for _, other := range b.playedRuns {
 		if other != kept {
 			other.Forget()
 		}
 	}
 	err := kept.TakeVerdict(final, steps)
 	if err == nil {
-		kept.excuseSlowness()
+		excuseSlowMachine(kept)
 	}
 	return kept, err
 }
 
-// playBaseline plays a run of the baseline, and removes its files.
-func (t *Program) playBaseline(ctx context.Context, w sim.World, spec policy.RunSpec) (*model.History, error) {
-	if spec.RecordOrder != nil {
-		w.Processes = slices.Clone(w.Processes)
-		w.Processes[0].Replicas = 1
-	}
-	a := &attempt{spec: spec}
-	err := t.play(ctx, a, w)
-	a.Forget()
-	if err == nil && spec.RecordOrder == nil {
-		err = a.beginsAnew()
-	}
-	if err != nil {
-		return nil, err
-	}
-	return a.History, nil
-}
-
-// sharedBy says what a run has in common with other runs beside the machine, or returns "".
-func (t *Program) sharedBy(a *attempt) string {
-	s := &t.Start
-	switch outside := s.Guard.Outside(); {
-	case t.atOnce == 1:
-	case !s.isolated():
-		return "without isolation, the test cannot see what they share"
-	case len(outside) > 0:
-		return "they share " + outside[0]
-	case s.files != nil:
-		if file := s.files.Shared(a.Program.Created); file != "" {
-			return "they share files such as " + file + ", which --state or $HOPCHECK_DIR would keep apart"
+// confirmLastRound returns the run that counts for the last round of one that had several. Its files stay only if it has failed.
+func (b *backend) confirmLastRound(ctx context.Context, result *runResult, err error) (*runResult, error) {
+	whole, known, counts := result.Run, b.player.known, b.rounds.counts
+	if err == nil && !result.EndedAtStop {
+		last := b.rounds.judgeLastRound(whole.World, whole.History)
+		result.Run = last
+		holdsInWhole := func(broken props.Broken) bool { return !slices.Contains(sim.Verdict(whole.Broken), broken.Property) }
+		switch {
+		case len(last.Broken) == 0 && !result.EndedAtLoss && isConclusiveRound(last, known.hop, b.tester.Confirmed):
+			whole.Forget()
+			return result, nil
+		case len(last.Broken) == 0 || slices.ContainsFunc(last.Broken, holdsInWhole):
+		case skippedRoundAsDuplicates(last.History, known, counts):
+			counts.wasted.Add(maxWastedRounds)
+		default:
+			last.Manifest, last.Folder, last.Whole = whole.Manifest, whole.Folder, whole.History
+			final, err := b.confirm(ctx, b.addRun(result, nil))
+			if err != nil || final != result || len(last.Broken) > 0 {
+				return final, err
+			}
 		}
 	}
-	return ""
+	whole.Forget()
+	counts.wasted.Add(1)
+	return result, campaign.ErrOwnRun
 }

@@ -34,5 +34,5 @@ func (b Build) Run(ctx context.Context, variables []string) error {
 	}
 	printed, _ := os.ReadFile(log.Name()) // the status says enough
 	return exit.Failed(fmt.Errorf("the build failed, so nothing was tested: %s: %w%s%s",
-		strings.TrimSpace(secret.Command(b.Command)[0]), err, bothEnds(printed), script.Advice(b.Command)))
+		strings.TrimSpace(secret.Command(b.Command)[0]), err, quoteHeadAndTail(printed), script.Advice(b.Command)))
 }

@@ -6,22 +6,21 @@ import (
 	"time"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/clock"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/disk"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/netpolicy"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/campaign"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/supervise"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/run/waits"
 	"github.com/hopcheck/hopcheck/sim/cover"
 	"github.com/hopcheck/hopcheck/sim/postgres/server"
 )
 
 // prepareClock sees that no run waits for a server outside, if the test is on a clock that jumps. That jumps only during runs.
-func (t *Program) prepareClock() error {
-	s := &t.Start
+func prepareClock(config *Config, s *Start, whyNoIsolation string) error {
 	if !clock.Jumps() {
 		return nil
 	}
-	if !s.isolated() {
-		why := "without isolation" + s.whyIsolation + ", the test cannot see whether the program waits for a server outside"
+	if !s.isIsolated() {
+		why := "without isolation" + whyNoIsolation + ", the test cannot see whether the program waits for a server outside"
 		clock.Leave(why)
 		return clock.Unavailable(why)
 	}
@@ -33,7 +32,7 @@ func (t *Program) prepareClock() error {
 		clock.Leave(fmt.Sprintf("%s is outside the test", server))
 		return true
 	}
-	if t.given("rule") { // a download of PostgreSQL needs real time. An error comes again at the first rule
+	if config.hasFlag("rule") { // a download of PostgreSQL needs real time. An error comes again at the first rule
 		_, _ = server.Obtain(context.Background())
 	}
 	return nil
@@ -47,58 +46,56 @@ func byClock(real, jumping time.Duration) time.Duration {
 	return real
 }
 
-// forFault is the wait for the end of a long fault, such as an outage.
-func forFault() waits.Wait {
-	return waits.Wait{For: "the end of a fault", State: "That is normal: such a fault must outlast the timeouts of clients"}
+// clockStall notices a process that keeps the clock from jumping, although its run makes no progress.
+type clockStall struct {
+	sinceProgress  clock.Stall
+	lastProgressAt time.Duration
 }
 
-// LongWait returns the default of that field of [Config].
-func LongWait() time.Duration { return new(Config).capabilities().LateWriteTimeout() }
-
-// awaitsTimeouts reports whether the transaction of a dead process stays open until its timeout. That is a minute
-// by default, and with a short --rest it would look like a loss.
-func (c *Config) awaitsTimeouts() bool {
-	return clock.Jumps() && (c.Hop.Rest == 0 || c.Hop.Rest >= 2*time.Minute)
-}
-
-// unisolated is told of a command that runs without isolation, because it has a word such as sudo.
-func (s *Start) unisolated(who, word string) {
-	clock.Leave(who + " has " + word)
-	s.Guard.Unisolated(who, word)
-}
-
-// clockLine says which clock is in force.
-func (s *Start) clockLine() string {
-	if clock.Jumps() {
-		return "clock: jumping. Whenever all processes of the test wait, their time jumps to the next timeout"
-	}
-	return "clock: real (" + s.WhyRealClock + ")"
-}
-
-// watchClock names a process of the run that keeps the clock from jumping, although it makes no progress. If it is busy even
-// without input, no wait of the test would be short, so the test leaves that clock. Some clients spin only while a response is late.
-func (a *attempt) watchClock(s supervise.Status) {
+// findBusyProcess returns the name of such a process, or "".
+func (c *clockStall) findBusyProcess(s supervise.Status, takesInput bool, isolation *runIsolation) string {
 	if !clock.Jumps() {
+		return ""
+	}
+	if !takesInput || s.Advanced != c.lastProgressAt {
+		*c = clockStall{lastProgressAt: s.Advanced}
+		return ""
+	}
+	return c.sinceProgress.Busy(isolation.allPIDs)
+}
+
+// reportBusyProcess warns once of such a process. If it is busy even without input, no wait of the test would be short, so the
+// test leaves the clock that jumps. Some clients spin only while a response is late.
+func reportBusyProcess(env *testEnv, process, run string, hasInput bool) {
+	if !hasInput {
+		clock.Leave("the process " + process + " is busy all the time, so the clock cannot jump")
 		return
 	}
-	if !a.course.takes || s.Advanced != a.advanced {
-		a.stall, a.advanced = clock.Stall{}, s.Advanced
-	} else if name := a.stall.Busy(a.fence.processes); name != "" && a.World.Input == nil {
-		clock.Leave("the process " + name + " is busy all the time, so the clock cannot jump")
-	} else if name != "" && !a.shared.busy.has(name) {
-		a.shared.busy.add(name)
-		a.site.warn(fmt.Sprintf("the process %s has been busy for %v without progress, in %s\n  The clock cannot jump meanwhile, so that "+
-			"run goes on in real time", name, clock.MostBusy, a.place.Name()))
+	isNew := env.crossRun.busyProcesses.add(process)
+	if isNew {
+		env.console.warn(fmt.Sprintf("the process %s has been busy for %v without progress, in %s\n  The clock cannot jump "+
+			"meanwhile, so that run goes on in real time", process, clock.MostBusy, run))
 	}
 }
 
-// tellStretching adds the result of [clock.Stretched] to a verdict. The bounds also reach a verdict that is merged from shards.
-func tellStretching(out *campaign.Outcome, names string) {
+// warnOfLongerSleeps adds the result of [clock.Stretched] to a verdict. The bounds also reach a verdict that is merged from shards.
+func warnOfLongerSleeps(out *campaign.Outcome, names string) {
 	if names == "" {
 		return
 	}
 	out.Bounds.Omit(cover.Omission{What: "exact sleeps in " + names, Kind: cover.Simplified})
-	out.Warn(fmt.Sprintf("%s always has a timer of a few milliseconds, so the clock has made its sleeps up to %v longer. That matters only if "+
-		"the program measures time by counting short sleeps: faults then seem shorter to it, and its pauses take longer. Test such a program "+
-		"with --clock real", names, clock.StretchedTo))
+	out.Warn(fmt.Sprintf("%s always has a timer of a few milliseconds, so the clock has made its sleeps up to %v longer. "+
+		"That matters only if the program measures time by counting short sleeps: faults then seem shorter to it, and its "+
+		"pauses take longer. Test such a program with --clock real", names, clock.StretchedTo))
+}
+
+// fileAgeWarnings names the folders in which the jumping clock may give files a wrong age.
+func fileAgeWarnings(config *Config) (all []string) {
+	for _, dir := range append(workingDirs(config), config.Out) {
+		if kind := disk.ForeignTimes(dir); kind != "" && clock.Jumps() && all == nil {
+			all = append(all, dir+" is on "+kind+", where the jumping clock may give a file a wrong age. If the program depends on the age "+
+				"of files, test it with --clock real")
+		}
+	}
+	return all
 }

@@ -1,12 +1,20 @@
 package exec
 
 import (
+	"cmp"
+	"context"
 	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/target"
+	programs "github.com/hopcheck/hopcheck/cmd/live/internal/run/program"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/servers"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/servers/web"
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/registry"
 )
 
 // Config is what the user has said about a test. It does not change after [Program.Open].
@@ -43,15 +51,100 @@ type Config struct {
 	// Given reports whether the user has set a flag. It may be nil.
 	Given func(flag string) bool
 
-	stubs []string // the names of the web services
+	webServiceNames []string
+	// webAnswersAtOnce says that the program has web services, and that none of them has a delay.
+	webAnswersAtOnce bool
 }
 
-func (c *Config) given(flag string) bool { return c.Given != nil && c.Given(flag) }
+// Member is one program of a pipeline.
+type Member struct {
+	programs.Member
+	Claims  []sim.Claim
+	Migrate string
+}
 
-// unlessGiven returns the advice to add a flag, or "" if the user has set it.
-func (c *Config) unlessGiven(flag, advice string) string {
-	if c.given(flag) {
+// Add adds a program to the pipeline.
+func (c *Config) Add(m Member) {
+	if c.Members == nil { // it gets the input
+		c.Port = cmp.Or(c.Port, m.Port)
+		c.Hop.Replicas = m.Replicas
+	}
+	if m.Port != "" {
+		c.Servers = append(c.Servers, servers.Member(m.Member))
+	}
+	elsewhere := func(context.Context) error { return nil } // it runs in processes of its own
+	c.Members = append(c.Members, m)
+	c.Hop.Pipeline = append(c.Hop.Pipeline, sim.Program{Name: m.Name, Run: elsewhere, Replicas: m.Replicas, Claims: m.Claims})
+}
+
+// AddRegistry gives each run a schema registry. It also listens at a port, unless that is "".
+func (c *Config) AddRegistry(schemas []registry.Schema, port string) {
+	r := registry.New(schemas...)
+	c.Hop.Services = append(c.Hop.Services, r)
+	c.Servers = append(c.Servers, servers.Registry(r, port))
+}
+
+func (c *Config) addWebServices(services []web.Service, start *Start) {
+	c.webAnswersAtOnce = len(services) > 0 && !slices.ContainsFunc(services, func(s web.Service) bool { return !s.Instant })
+	for _, s := range services {
+		c.webServiceNames = append(c.webServiceNames, s.Name())
+	}
+	w := servers.Web{Guard: &start.Guard, Printed: c.Sink != "", BesideProxy: start.noProxyHosts}
+	c.Servers = append(c.Servers, w.Servers(services)...)
+}
+
+func (c *Config) hasFlag(flag string) bool { return c.Given != nil && c.Given(flag) }
+
+// adviceUnlessFlagSet returns the advice to add a flag, or "" if the user has set it.
+func (c *Config) adviceUnlessFlagSet(flag, advice string) string {
+	if c.hasFlag(flag) {
 		return ""
 	}
 	return advice
+}
+
+func (c *Config) isPipeline() bool { return c.Members != nil }
+
+// membersIn returns the programs with the replicas that they have in a world.
+func (c *Config) membersIn(w sim.World) (all []programs.Member) {
+	for i, m := range c.Members {
+		m.Replicas = w.Processes[i].Replicas
+		all = append(all, m.Member)
+	}
+	return all
+}
+
+// membersWithMigration returns the programs that have a command Migrate. That of the whole test comes first, without a name.
+func (c *Config) membersWithMigration() []Member {
+	all := append([]Member{{Member: programs.Member{Dir: c.Dir}, Migrate: c.Migrate}}, c.Members...)
+	return slices.DeleteFunc(all, func(m Member) bool { return m.Migrate == "" })
+}
+
+// inputTopic returns the topic that gets the input of a world, or "" if that is not known.
+func (c *Config) inputTopic(w sim.World) string {
+	if w.Input == nil || c.Hop.Request != "" {
+		return c.Hop.Topic
+	}
+	return w.Topics[0].Name
+}
+
+// SharesSink reports whether --reset would change the sink of another run.
+func (c *Config) SharesSink() bool {
+	return c.Reset != "" && !(strings.Contains(c.Reset, programs.StateName) && strings.Contains(c.Sink, programs.StateName))
+}
+
+// WithGuesses adds [Config.Guesses] to an error of the start.
+func (c *Config) WithGuesses(err error) error {
+	if err == nil || c.Guesses == nil {
+		return err
+	}
+	return fmt.Errorf("%w%s", err, guessLines(c.Guesses))
+}
+
+func guessLines(guesses []string) string {
+	if guesses == nil {
+		return ""
+	}
+	return "\n`live init` has guessed these lines. Check them, and remove the comment from those that are right:\n  " +
+		strings.Join(guesses, "\n  ")
 }

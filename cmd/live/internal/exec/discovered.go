@@ -1,55 +1,80 @@
 package exec
 
 import (
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/round"
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/rows"
 	"github.com/hopcheck/hopcheck/sim/support/policy"
 )
 
-// discovered is what the first runs have shown of the program. It never changes: [Program.learn] makes a new one for later runs.
+// discovered is what is known of the program. Each run gets a copy.
 type discovered struct {
-	traits
-	found sim.FoundHop
-	// knowsSinks says that found is complete, and canJudge that the baseline has its runs too.
-	knowsSinks, canJudge bool
+	programFacts
+	hop sim.FoundHop
+	// knowsSinks says that hop is complete, and hasBaseline that the baseline has its runs too.
+	knowsSinks, hasBaseline bool
 
-	first *model.History // at the usual pace
-	// rounds says which schedules can share a run. It is nil if none can.
-	rounds *round.Fit
+	migratedTopics []engine.FirstTopic // as --migrate has left them
+	firstHistory   *model.History      // without faults, at the usual pace
+	// roundFit says which schedules can share a run. It is nil if none can.
+	roundFit *round.Fit
 }
 
-// traits are what the first runs show of the program. A run begins with those that are known, and adds to its own copy.
-// Workers get them as JSON.
-type traits struct {
-	Port              string        // that gets the requests: that of the Config, or the one at which the program listens
-	Records           int           // in each run
-	Patience          time.Duration // for the next write, after the last commit
-	Startup           time.Duration // until the program reads
+// programFacts are what the first runs measure and observe of the program. Workers get them as JSON.
+type programFacts struct {
+	RequestPort       string // that of the Config, or the one at which the program listens
+	RecordsPerRun     int
+	WriteTimeout      time.Duration // for the next write, after the last commit
+	StartupTime       time.Duration // until the program reads
 	TimeBetweenWrites time.Duration // in the first run
-	Steps             float64       // of [activity], for each record
+	SinksPerRecord    float64
 	CommitsRarely     bool
-	Stores            *engine.First // what they hold when a run begins
+	FirstContents     *engine.First // what the stores hold when a run begins
 
-	Memory    int64         // bytes that one replica has needed
-	Servers   int64         // bytes that the servers of a run need
-	CPU       time.Duration // that the processes of a run have needed
-	Listens   bool          // at some port
-	OnJVM     bool
-	HasStacks bool // its runtime can be asked for them
-	Connect   bool // it is Kafka Connect
-	Log       logReader
-	Starts    starts // of the programs of a pipeline
+	ReplicaMemory  int64         // bytes that one replica has needed
+	ServerMemory   int64         // bytes that the servers of a run need
+	CPUTime        time.Duration // that the processes of a run have needed
+	Listens        bool          // at some port
+	OnJVM          bool
+	CanDumpStacks  bool
+	IsKafkaConnect bool
+	Replication    replicationFacts
+	MemberStartups memberStartups // in the run without input
 }
 
-func (b *discovered) profile() policy.Profile { return b.found.World.Profile() }
+// setTimingFrom sets how long later runs wait for the program.
+func (f *programFacts) setTimingFrom(firstRun writeStats) {
+	f.WriteTimeout = max(minWriteTimeout, 2*firstRun.LongestPause)
+	f.StartupTime = firstRun.StartupTime
+	f.TimeBetweenWrites = firstRun.TimePerRecord
+	f.SinksPerRecord = firstRun.SinksPerRecord
+}
+
+func (d *discovered) profile() policy.Profile { return d.hop.World.Profile() }
 
 // hasChangelog reports whether the program keeps its state as Kafka Streams does.
-func (b *discovered) hasChangelog() bool {
-	return slices.ContainsFunc(b.found.World.Topics, func(topic sim.Topic) bool { return strings.HasSuffix(topic.Name, "-changelog") })
+func (d *discovered) hasChangelog() bool {
+	return slices.ContainsFunc(d.hop.World.Topics, func(topic sim.Topic) bool { return strings.HasSuffix(topic.Name, "-changelog") })
+}
+
+// digest is the same in two processes if they give a run the same input and judge it alike. A file may have changed in between.
+func (d *discovered) digest(reference *props.Reference) string {
+	delivery := d.hop.Delivery
+	delivery.Reference = reference
+	text, _ := json.Marshal(delivery.Note(d.firstHistory)) // a history has it
+	for i := range d.RecordsPerRun {
+		r := d.hop.World.Source().Record(rows.ID(i), i)
+		text = fmt.Appendf(text, "%q %q", r.Key, r.Value)
+	}
+	return fmt.Sprintf("%x", sha256.Sum256(text))
 }

@@ -1,27 +1,51 @@
 // Package exec tests a program in any language, for `live exec`.
 //
+// It starts processes, plays runs and judges them. Package sim/support/policy decides which baseline runs are played, how long a
+// run waits for a missing write, which checks confirm a failure, and which situations a test gets, such as a flood. Package
+// campaign chooses the faults.
+//
 // # From the command to the verdict
 //
-//  1. Package cli makes a [Config] of the flags and of hopcheck.yaml. start.go prepares what all runs share, such as the
-//     isolation, and migrate.go runs --migrate. clock.go has what differs if the test is on the clock that jumps.
-//  2. find.go plays the program without faults: first without input, and then with it. watch.go ends such a run if it is
-//     hopeless, and advice.go says why. The result is a [discovered].
-//  3. program.go gives package campaign the function that plays a schedule. That package plays the table of faults, with
-//     several runs at once. rounds.go lets several schedules share one start of the program.
-//     planner.go gives each run its own clock, in a further process: worker.go. messages.go has what these two say.
-//  4. run.go plays one run. It gets the Config and the Baseline as values, and has only shared.go in common with other runs.
-//     open.go starts its servers, and input.go gives it records.
-//  5. The run ends when all records are committed. If it lacks a write then, wait.go keeps it going until the write
-//     comes, or for [LongWait]. So it needs no check "long wait". early_end.go ends a run with uncommitted records if its consumer has
-//     stopped or has committed past a lost one. reasons.go says what a run waits for.
-//  6. audit.go reads its sinks, and rules.go adds the results of rules. Its history is then judged by the Baseline.
-//  7. If it breaks a property or has a new question, it does not count yet. It goes through the checks in
-//     sim/support/confirm/checks.go. confirm.go says which of them apply to it, and does them: it plays the run again, or judges it
-//     by other runs without faults. At the check "alone", it goes back to package campaign, which ends the other runs and plays it
-//     from step 4 again. A failure to which no doubt applies counts, whether or not a replay shows it.
-//  8. Package sim shrinks a failure that stays, locate.go finds its line, and package cli prints the verdict.
+// Package cli makes a [Config] and a [Start] from the flags and hopcheck.yaml. Then it calls the methods of [Program]:
 //
-// state.go has --state, and notices files that pass from one run to the next.
-// pipeline.go has what several programs need, and replication.go and connect.go what a relay needs that reads the log of
-// PostgreSQL.
+//  1. [Program.Open] sets up what all runs share: env.go. Its parts are the choice of the isolation (start.go), ports and
+//     certificates (connector.go), the folders of --state (state_folders.go), the clock that jumps (clock.go), and what runs tell
+//     each other (cross_run.go). Package quickstart shortens the start of a JVM.
+//  2. [Program.RunMigration] runs --migrate, for the first contents of all runs: migrate.go. --build has run before: build.go.
+//  3. [Program.Find] is discovery. It plays the program without faults, first without input and then with it: discovery.go.
+//     discovered.go has what it learns.
+//  4. [Program.Test] runs the campaign: campaign.go. situations.go asks the policy for the shapes of input, and failed_cells.go
+//
+// lets     the failures of the last test come first.
+//  5. For each schedule, the policy asks backend.go for a run, and for further ones until its result is confirmed. player.go plays
+//     each in this process or in a worker. rounds.go lets several schedules share one start of the program.
+//  6. Package sim shrinks a confirmed failure, source_line.go finds its line in the program, and package cli prints the verdict.
+//
+// # One run
+//
+// run.go connects the parts of a run and plays it. It takes a runRequest, and returns a runResult (run_result.go).
+//
+//   - run_setup.go: what is fixed.
+//   - run_servers.go and run_isolation.go: its servers, and what the program can reach. kafka_connect.go gives a relay new offsets.
+//   - run_commands.go: the user's shell commands, such as --reset. run_sink.go reads the output of --sink.
+//   - run_input.go: its records, with their IDs and times.
+//   - run_progress.go: how far the program has come. It follows writes and commits (run_activity.go), processes (run_processes.go),
+//     the programs of a pipeline (run_pipeline.go), and a reader of PostgreSQL's log (run_replication.go).
+//   - run_drain.go: when the program is done. Then run_late_writes.go waits for a missing write, and run_next_round.go begins the
+//     next round.
+//   - run_early_end.go: it ends sooner if its consumer has stopped, or has committed past a lost record.
+//   - run_audit.go: its sinks are read. run_rules.go checks the user's rules.
+//   - run_wait_reasons.go: the words for what it waits for. run_wait_display.go shows them.
+//
+// # If the program does not start
+//
+// discovery_watch.go ends a first run that cannot lead to a verdict. It rests on the run's events (discovery_evidence.go) and on
+// what the system says of its processes (discovery_probe.go). discovery_run.go checks such a run after its end. diagnosis.go
+// writes the message, with the flag that is most likely missing (advice.go, log_patterns.go).
+//
+// # Workers
+//
+// A clock jumps only while all its runs wait. So each concurrent run gets its own clock, in a worker process. worker_pool.go and
+// worker_remote_run.go are the side of the main process, worker_process.go and worker_client.go that of a worker, and
+// worker_messages.go has what they send.
 package exec

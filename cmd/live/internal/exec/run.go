@@ -1,235 +1,336 @@
 package exec
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"path/filepath"
-	"slices"
-	"sync/atomic"
 	"time"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/clock"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/campaign"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/proc"
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/run/program"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/round"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/supervise"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/waits"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/servers"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/worlds"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
-	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/support/policy"
+	"github.com/hopcheck/hopcheck/sim/support/protect"
 )
 
-// Times of a run of `live exec`.
-const (
-	// firstPatience is how long a run without faults waits for the next write before it ends. Later runs wait
-	// twice the longest pause that it has shown, and at least leastPatience.
-	firstPatience = 10 * time.Second
-	leastPatience = 2 * time.Second
-	lookEvery     = 200 * time.Millisecond // between two calls of --sink
-)
+// runRequest says which run to play. The fields after world are optional.
+type runRequest struct {
+	spec  policy.RunSpec
+	world sim.World
 
-// attempt is one run of a program. Its starter sets the fields up to shared, and those that say what it is for.
-type attempt struct {
-	config Config
-	base   discovered
-	site   *Start
-	shared *shared
-
-	tester *policy.Tester
-
-	// What it is for.
-	spec     policy.RunSpec
-	watch    *watch      // nil after the first runs
-	files    *stateWatch // nil after [Program.Find]
-	locating *locating   // nil: it looks for no line
-	series   *series     // nil outside of a pool
-
-	*campaign.Run
-	others servers.All
-	fence  *fence
-	// sink and resets run the commands of --sink and --reset. They may be nil.
-	sink, resets *programs.Shell
-	// inputs returns the records of a round.
-	inputs    func(s schedule.Schedule, pace sim.Pace, round int) []sim.Input
-	hasRounds bool // it may get further ones
-	fresh     bool // the sink of --sink began empty, or was reset
-	place     *waits.Run
-
-	// What it has shown so far.
-	traits  traits
-	seen    *activity   // what it has written
-	course  course      // what its processes are doing
-	behind  bool        // a program of a pipeline has not committed all records
-	aborted atomic.Bool // the test has aborted a transaction
-	audit   sharedAudit
-	rules   ruling
-	wait    waiting  // for late writes
-	end     earlyEnd // whether it may end before it has drained, and whether it has
-	// stall begins anew at each progress. advanced is the time of the last one.
-	stall    clock.Stall
-	advanced time.Duration
-	jumped   time.Duration // the part of Took over which its clock has jumped
-	output   []string
-	culprit  string // see toBlame
+	rounds     *roundSeries // if the run belongs to a pool
+	leakWatch  *leakWatch   // during discovery
+	lineSearch *lineSearch  // if the run only looks for the line of a request
+	// onlyChecksStop says that the run only shows whether the consumer stops.
+	onlyChecksStop bool
+	// withoutProgram says that the run only looks for rules that cannot see a loss.
+	withoutProgram bool
+	// inspectEnd replaces the check of the rules after the processes have ended.
+	inspectEnd func(protect.End)
 }
 
-func (a *attempt) isBaselineRun() bool { return a.spec.Purpose == policy.BaselineRun }
+// localRun connects the parts of one run to package supervise, and plays it in this process. No part refers back to it.
+type localRun struct {
+	env     *testEnv
+	request runRequest
+	run     *campaign.Run
 
-func (a *attempt) hadShortcuts() bool {
-	return a.spec.Shortcuts.FastClock || a.spec.Shortcuts.SkipQuietTime || a.aborted.Load()
+	setup          *runSetup
+	progress       *runProgress
+	discoveryWatch *discoveryWatch // nil unless it is a [policy.DiscoveryRun]
+
+	// These exist while the run plays.
+	waitEntry *waits.Run
+	servers   *runServers
+	commands  *userCommands
 }
 
-// play runs the program once.
-func (a *attempt) play(ctx context.Context, w sim.World) error {
-	s, pace := a.spec.Schedule, sim.Pace(a.spec.Pace)
+func newLocalRun(env *testEnv, known discovered, request runRequest) *localRun {
+	r := &localRun{env: env, request: request, run: new(campaign.Run)}
+	r.run.World = request.world
+	id := worlds.NewID(time.Now())
+	r.setup = &runSetup{
+		config: env.config, start: env.start, known: known, spec: request.spec, world: &r.run.World,
+		id: id, folder: proc.Folder(filepath.Join(env.config.Out, id)), withoutProgram: request.withoutProgram,
+	}
+	r.progress = newRunProgress(r.setup, &env.crossRun.streamUnconfirmed)
+	if r.setup.isDiscoveryRun() {
+		r.discoveryWatch = newDiscoveryWatch(r.setup, r.progress, env.jvms, env.stateFolders)
+	}
+	return r
+}
+
+// play runs the program once. It also returns a result with an error, because the run may have left files.
+func (r *localRun) play(ctx context.Context) (*runResult, error) {
+	aheadBefore := clock.Ahead()
+	summary, err := r.playOnNewServers(ctx)
+	summary.UsedShortcuts = r.progress.usedShortcuts()
+	summary.Writes = r.progress.writeStats()
+	summary.ClockJumped = clock.Ahead() - aheadBefore
+	return &runResult{Run: r.run, spec: r.request.rounds.currentSpec(r.request.spec), runSummary: summary}, err
+}
+
+// playOnNewServers starts all that the run needs, plays it, and ends all that again.
+func (r *localRun) playOnNewServers(ctx context.Context) (runSummary, error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
 	clock.Start()
 	defer clock.Stop()
-	a.Run, a.traits, a.seen = new(campaign.Run), a.base.traits, newActivity()
-	end, err := a.open(ctx, w, s)
-	defer end()
+	r.waitEntry = r.env.waitBoard.Open(runName(r.setup.spec.Schedule))
+	defer r.waitEntry.Close()
+	var cleanup cleanupStack
+	defer cleanup.run()
+	if err := r.openServers(ctx, &cleanup); err != nil {
+		return runSummary{}, exit.Failed(err)
+	}
+	r.progress.activity = newActivity() // the start of the servers is no time of the program
+	r.applyShortcuts(&cleanup)
+	r.run.Program.ShortLifetimes = round.Demotes(r.setup.spec.Schedule)
+
+	tester := newTester(r.env, &r.setup.known, ongoingRunJudge{r.setup.world}, r.request.rounds.poolOrNil())
+	audit := r.newAuditor(tester)
+	records, err := r.prepareWorld(ctx, audit)
 	if err != nil {
-		return exit.Failed(err)
+		return runSummary{}, err
 	}
-	a.seen = newActivity() // the start of the servers is no time of the program
-	if a.Rushes = a.spec.Shortcuts.SkipQuietTime; a.spec.Shortcuts.AbortDeadTransactions {
-		a.Aborts = func() { a.aborted.Store(true) }
+	lateWrites := newLateWriteWait(r.setup, r.progress, audit, tester, r.request.rounds, r.waitEntry)
+	early := &earlyEnd{
+		setup: r.setup, progress: r.progress, audit: audit, confirmed: tester.Confirmed, rounds: r.request.rounds,
+		onlyChecksStop: r.request.onlyChecksStop, searchesLine: r.request.lineSearch != nil,
 	}
-	if a.spec.Shortcuts.FastClock {
-		a.Program.FastClock = a.config.FastClock
-		// The timers of the program end sooner, but it starts no faster. If it hangs on this clock, a run on the real
-		// clock decides whether it is stuck.
-		a.Liveness = a.Liveness/programs.ClockSpeed + a.site.connectIn()
-		defer a.Program.RemoveClocks()
+	r.handleEvents(cancel)
+	r.handleStatus(ctx, cancel, early)
+	r.handleDrain(ctx, audit, lateWrites, records)
+	if r.setup.withoutProgram {
+		removeProgram(&r.run.Options)
 	}
-	a.Program.ShortLifetimes = round.Demotes(s)
-	if a.hasRounds = a.shares(); w.Input != nil && (w.Rest.Long == 0 || a.config.Members != nil) {
-		a.Next = func() (*supervise.Round, bool) { return a.next(ctx) }
-		a.Owes = func(waited time.Duration) bool { return a.wait.KeepFaultArmed(ctx, waited) }
+	if r.setup.config.Brokers != nil {
+		defer r.run.Clean()
 	}
-	if a.base.canJudge && !a.isBaselineRun() && a.locating == nil {
-		a.Hasty = func() bool { return a.needsFullRest(ctx) }
-	} else if a.ofBaseline() {
-		a.Hasty = func() bool { return a.hasUncommittedFiles(ctx) }
+	if search := r.request.lineSearch; search != nil {
+		r.run.Written = supervise.EventsIn(r.run.Folder)
+		return runSummary{SourceLine: search.play(ctx, r.run.Options)}, nil
 	}
-	if w.First = a.base.Stores.Without(a.config.inputOf(w)); w.Input == nil {
-		a.Liveness, w.Drained = a.site.connectIn(), func(v *model.View) bool {
-			return a.started(v) && (!clock.Jumps() || !a.course.takes || a.stall.Jumped) // so a busy process is found before the table
-		}
-	} else {
-		w.First = w.First.Without(w.Source().Further...)
-		var before []byte // what --sink prints
-		if a.config.Sink != "" {
-			before, _ = a.printed(ctx) // it may have nothing to print yet
-		}
-		a.fresh = a.config.Reset != "" || len(bytes.TrimSpace(before)) == 0
-		w.Naming = sim.NamingBy(a.feed(w.Source(), pace, before))
-		w.Naming.Classify = w.Classify
-		if err := a.others.Fill(ctx, w.FirstRows(a.Traffic.Inputs)); err != nil {
-			return exit.Wrong("--first-rows: %w", err)
-		}
-		a.Traffic, a.AwaitsFetch = w.Route(a.Traffic), a.AwaitsFetch || w.Rest.Long > 0
-		w.Drained = a.finished(ctx, w)
+	err = r.superviseAndJudge(ctx, audit, lateWrites)
+
+	summary := runSummary{Wait: lateWrites.policyWait.WaitResult, EndedAtStop: early.endedAtStop, EndedAtLoss: early.endedAtLoss}
+	summary.Wait.WaitedInFull = summary.Wait.WaitedInFull || early.endedAtLoss // it has had as long to write the record
+	return summary, err
+}
+
+// openServers starts the servers and the network of the run, and sets the options that follow from them.
+func (r *localRun) openServers(ctx context.Context, cleanup *cleanupStack) (err error) {
+	defer r.waitEntry.Block("its servers", "")()
+	var askForRepeat func()
+	if r.discoveryWatch != nil {
+		askForRepeat = r.discoveryWatch.askForRepeat
 	}
-	w.Closing = func(h *model.History) []model.Event { return a.closing(ctx, h) }
-	a.World, a.rules.sent = w.WithDefaults(), campaign.SentOf(a.Traffic)
-	if a.rules.withoutProgram {
-		a.removeProgram()
-	}
-	a.watch.attach()
-	if a.config.Brokers != nil {
-		defer a.Clean()
-	}
-	if a.locating != nil {
-		a.Written = supervise.EventsIn(a.Folder)
-		a.locating.play(ctx, a.Options)
-		return nil
-	}
-	if err := a.Play(ctx, func() error {
-		a.place.Set(waits.Wait{For: "the audit of its sinks"})
-		a.rules.ended = true
-		return a.collect(ctx)
-	}); err != nil {
+	r.servers, err = openRunServers(ctx, r.setup, r.env.connector, askForRepeat, cleanup)
+	if err != nil {
 		return err
 	}
-	if w.Input == nil {
-		a.traits.Stores, err = a.Kept(ctx)
+	if r.discoveryWatch != nil {
+		r.discoveryWatch.attach(r.servers)
 	}
-	a.dropIdleEnd()
-	return cmp.Or(exit.Failed(err), a.rules.err, a.learnLog())
+	setup, command := r.setup, programCommand(r.env, r.setup, r.servers)
+	w, s, timeout := r.request.world, setup.spec.Schedule, setup.start.progressTimeout()
+	r.commands = &userCommands{setup: setup, program: command, parent: &r.env.connector.commandParent, waitEntry: r.waitEntry}
+	r.run.Options = supervise.Options{
+		Manifest: proc.Manifest{ID: setup.id, Target: command.Target, Choice: worlds.Choice{World: w.Name, Program: command}},
+		World:    w, Schedule: s, Folder: setup.folder,
+		Safety: timeout + s.Idle() + s.InputPauses(), Liveness: timeout, PerRecord: setup.known.profile().Input.TimePerRecord,
+		Quick: true, Leaves: true, NewGroups: setup.config.NewGroup || w.NewGroups(),
+		NoOverlap: r.env.connector.cannotTraceConnections(), Listens: setup.known.Listens,
+		Inherit: r.servers.kafkaAndS3.Fronts, Savers: r.servers.others.Savers(),
+		Prepare: r.commands.runReset, Started: r.servers.isolation.addLife, Awaits: r.progress.inputGate(),
+	}
+	return r.commands.open(cleanup)
 }
 
-// inputOf returns the topic that gets the input of a world, or "" if that is not known.
-func (c *Config) inputOf(w sim.World) string {
-	if w.Input == nil || c.Hop.Request != "" {
-		return c.Hop.Topic
+func (r *localRun) applyShortcuts(cleanup *cleanupStack) {
+	run, shortcuts := r.run, r.setup.spec.Shortcuts
+	run.Rushes = shortcuts.SkipQuietTime
+	if shortcuts.AbortDeadTransactions {
+		run.Aborts = func() { r.progress.abortedTransaction.Store(true) }
 	}
-	return w.Topics[0].Name
-}
-
-// started reports whether a run without input has shown what the program reads. A stream processor first reads its
-// own topics.
-func (a *attempt) started(*model.View) bool {
-	if a.awaitsStream() && a.failingRelay() == nil && a.watch.exits < mostExits*a.config.Hop.Replicas {
-		return false
-	}
-	if name, _ := a.unready(); a.config.Members != nil {
-		p := a.course.failing() // it may need a table that another program creates
-		return name == "" || p != nil && p.last-p.first > 2*relayRecovers
-	}
-	if a.config.Hop.Request != "" {
-		return a.seen.listens || a.watch.exits >= mostExits*a.config.Hop.Replicas
-	}
-	all := len(a.seen.connected) >= a.config.Hop.Replicas || a.site.untraced()
-	reads := slices.ContainsFunc(a.seen.reads, func(topic string) bool { return !sim.OwnTopic(topic) || topic == a.config.Hop.Topic })
-	return all && (reads || a.seen.matchesNone(a.World.Topics)) || a.watch.exits >= mostExits*a.config.Hop.Replicas
-}
-
-// finished returns a function that reports whether the program has committed all records, and has written all that it
-// will.
-func (a *attempt) finished(ctx context.Context, w sim.World) func(*model.View) bool {
-	var looked time.Time
-	return func(v *model.View) bool {
-		seen := a.seen
-		if a.config.Sink != "" && time.Since(looked) > max(lookEvery, byClock(0, time.Since(seen.last)/10)) {
-			out, _ := a.printed(ctx) // it may have nothing to print yet
-			seen.wrote(PrintedSink, w.Rows.IDs("", out))
-			looked = time.Now()
-		}
-		if a.awaitsConfirmation() {
-			return false
-		}
-		if w.Rest.Long > 0 { // the run itself waits for the writes that it sees
-			a.behind = !w.Drained(v)
-			return !a.behind && (a.config.Sink == "" || time.Since(seen.last) > w.Rest.Short)
-		}
-		if !a.base.canJudge && !slices.Contains(seen.reads, w.Topics[0].Name) && time.Since(seen.began) > a.site.connectIn() {
-			return true // it does not read the topic that the user has named
-		}
-		if !w.Drained(v) {
-			seen.drained = time.Time{}
-			return a.neverCommits()
-		}
-		if seen.drained.IsZero() {
-			seen.drained = time.Now()
-		}
-		complete := seen.written == len(seen.ids) && a.hasAllSteps()
-		return complete || min(time.Since(seen.last), time.Since(seen.drained)) > a.base.Patience
+	if shortcuts.FastClock {
+		run.Program.FastClock = r.setup.config.FastClock
+		// The timers of the program end sooner, but it starts no faster. If it hangs on this clock, a run on the real
+		// clock decides whether it is stuck.
+		run.Liveness = run.Liveness/programs.ClockSpeed + r.setup.start.startTimeout()
+		cleanup.add(run.Program.RemoveClocks)
 	}
 }
 
-// hasAllSteps reports whether the records have reached as many sinks as in the first run.
-func (a *attempt) hasAllSteps() bool {
-	return float64(len(a.seen.steps)) >= a.base.Steps*float64(len(a.seen.ids))
+func (r *localRun) newAuditor(tester *policy.Tester) *auditor {
+	sink := &printedSink{setup: r.setup, commands: r.commands, sawStaleRows: &r.env.crossRun.sinkHasStaleRows}
+	return &auditor{
+		setup: r.setup, run: r.run, databases: r.servers.others, connector: r.env.connector, sink: sink,
+		tester: tester, rounds: r.request.rounds,
+		rules: &ruleChecker{
+			setup: r.setup, servers: r.servers, commands: r.commands, sink: sink,
+			waitEntry: r.waitEntry, inspectEnd: r.request.inspectEnd,
+		},
+	}
 }
 
-const stateFolder = "state"
+// prepareWorld gives the run its first contents, its input and its end. It returns the input, or nil if there is none.
+func (r *localRun) prepareWorld(ctx context.Context, audit *auditor) (records *runInput, err error) {
+	run, setup, w := r.run, r.setup, r.request.world
+	w.First = setup.known.FirstContents.Without(setup.config.inputTopic(w))
+	if setup.hasInput() {
+		w.First = w.First.Without(w.Source().Further...)
+		hasRounds := r.request.rounds.canGrow(setup.config)
+		earlierOutput := audit.sink.readBeforeRun(ctx)
+		records = newRunInput(setup, r.progress.activity, hasRounds)
+		records.chooseIDs(run.Program, r.env.reserveIDs, earlierOutput)
+		traffic := records.firstTraffic()
+		w.Naming = sim.NamingBy(records.idReader)
+		w.Naming.Classify = w.Classify
+		if err := r.servers.others.Fill(ctx, w.FirstRows(traffic.Inputs)); err != nil {
+			return nil, exit.Wrong("--first-rows: %w", err)
+		}
+		run.Traffic = w.Route(traffic)
+		run.AwaitsFetch = records.needsReaderFirst() || run.NewGroups || setup.endsAtRest()
+		check := &drainCheck{setup: setup, progress: r.progress, commands: r.commands, allCommitted: w.Drained, rest: w.Rest}
+		w.Drained = func(v *model.View) bool { return check.isDrained(ctx, v) }
+	} else {
+		run.Liveness = setup.start.startTimeout()
+		w.Drained = func(*model.View) bool {
+			return r.discoveryWatch.isStartOver(r.env.connector.cannotTraceConnections()) && !r.progress.mayBeAlwaysBusy()
+		}
+	}
+	w.Closing = func(h *model.History) []model.Event { return audit.closingEvents(ctx, h) }
+	run.World = w.WithDefaults()
+	audit.rules.sentInput = campaign.SentOf(run.Traffic)
+	return records, nil
+}
 
-// state is the folder for files of the program.
-func (a *attempt) state() string {
-	path, _ := filepath.Abs(filepath.Join(string(a.Folder), stateFolder)) // it fails only if no folder can be made either
-	return path
+// eventHandler is a function as Progress of [supervise.Options].
+type eventHandler func(*model.Event)
+
+// Apply takes the next event of the run.
+func (handle eventHandler) Apply(e *model.Event) { handle(e) }
+
+// handleEvents passes each event of the run to the parts that follow it.
+func (r *localRun) handleEvents(cancel context.CancelFunc) {
+	r.run.Progress = eventHandler(func(e *model.Event) {
+		if leaks := r.request.leakWatch; leaks != nil {
+			leaks.observe(e, r.setup, r.servers.isolation)
+			if leaks.crashesOnOldState {
+				cancel()
+			}
+		}
+		r.progress.Apply(e)
+		if rounds := r.request.rounds; rounds != nil {
+			rounds.nextOrigin.Apply(e)
+			if r.progress.isEndOfStartup(e) {
+				rounds.pool.Ready()
+			}
+		}
+		if r.discoveryWatch != nil {
+			r.discoveryWatch.evidence.Apply(e)
+		}
+	})
+}
+
+// handleStatus sets what the run does many times a second: it shows what it waits for, and may end before it has drained.
+func (r *localRun) handleStatus(ctx context.Context, cancel context.CancelFunc, early *earlyEnd) {
+	env := r.env
+	display := &waitDisplay{
+		reasons: waitReasons{setup: r.setup, progress: r.progress},
+		entry:   r.waitEntry, board: env.waitBoard, console: env.console, withdrawnSuspicions: &env.crossRun.withdrawnSuspicions,
+	}
+	if r.discoveryWatch != nil {
+		display.reasons.advisor = r.discoveryWatch.advisor
+	}
+	r.run.Settled = func(s supervise.Status) bool {
+		stop, isStopped := r.progress.stoppedConsumer(s)
+		display.update(s, stop, isStopped)
+		busy := r.progress.clockStall.findBusyProcess(s, r.progress.processes.takesInput, r.servers.isolation)
+		if busy != "" {
+			reportBusyProcess(env, busy, r.waitEntry.Name(), r.setup.hasInput())
+		}
+		if rounds := r.request.rounds; rounds != nil {
+			lossEndsRunAfter := max(waits.Long, env.config.LongWait) + minStopTime
+			rounds.pool.Stalls(isStopped && s.Now-stop.At > lossEndsRunAfter)
+		}
+		if watch := r.discoveryWatch; watch != nil {
+			watch.inspect(s, stop, isStopped)
+			if watch.mustEndRun() {
+				cancel()
+			}
+		}
+		return early.shouldEndNow(ctx, s, stop, isStopped)
+	}
+}
+
+// handleDrain sets what the run does when it has drained: it waits, gets another round, or ends.
+func (r *localRun) handleDrain(ctx context.Context, audit *auditor, lateWrites *lateWriteWait, records *runInput) {
+	run, setup := r.run, r.setup
+	tables := &tableWait{progress: r.progress, audit: audit, waitEntry: r.waitEntry}
+	makesBaseline := setup.spec.Purpose != policy.JudgedRun
+	if setup.hasReference() && r.request.lineSearch == nil {
+		run.Hasty = func() bool { return lateWrites.extendRestIfNeeded(ctx) }
+	} else if makesBaseline {
+		run.Hasty = func() bool { return tables.hasUncommittedFiles(ctx) }
+	}
+	if !setup.hasInput() || setup.endsAtRest() && !setup.config.isPipeline() {
+		return
+	}
+	starter := &roundStarter{
+		setup: setup, progress: r.progress, audit: audit, input: records, rounds: r.request.rounds,
+		confirmed: &r.env.crossRun.confirmed, waitEntry: r.waitEntry,
+	}
+	run.Owes = func(waited time.Duration) bool { return lateWrites.policyWait.KeepFaultArmed(ctx, waited) }
+	run.Next = func() (next *supervise.Round, wait bool) {
+		defer audit.cacheHistory()()
+		wait = makesBaseline && tables.keepWaiting(ctx) || lateWrites.keepWaiting(ctx)
+		if wait || !records.hasRounds || lateWrites.policyWait.WaitedInFull {
+			return nil, wait
+		}
+		next, wait = starter.nextRound(ctx)
+		if next != nil {
+			lateWrites.beginRound()
+		}
+		return next, wait
+	}
+}
+
+// removeProgram lets a run end as soon as its input is in the topics.
+func removeProgram(o *supervise.Options) {
+	o.World.Processes = nil
+	o.World.Drained = nil
+	o.World.Rest = engine.Patience{}
+	o.Traffic.Asks = nil
+	o.AwaitsFetch = false
+	o.Next = nil
+}
+
+// superviseAndJudge lets the processes run to their end, and gives the run its verdict.
+func (r *localRun) superviseAndJudge(ctx context.Context, audit *auditor, lateWrites *lateWriteWait) error {
+	run := r.run
+	err := run.Play(ctx, func() error {
+		r.waitEntry.Set(waits.Wait{For: "the audit of its sinks"})
+		audit.rules.runHasEnded = true
+		return audit.readSinks(ctx)
+	})
+	if err != nil {
+		return err
+	}
+	if !r.setup.hasInput() {
+		r.progress.facts.FirstContents, err = run.Kept(ctx)
+	}
+	run.History = lateWrites.withoutIdleEnd(run.History)
+	replicationErr := r.progress.replication.updateFacts()
+	return cmp.Or(exit.Failed(err), audit.rules.lastErr, replicationErr)
 }

@@ -2,18 +2,15 @@ package exec
 
 import (
 	"cmp"
-	"context"
 	"fmt"
-	"path/filepath"
-	"sync"
+	"regexp"
+	"slices"
+	"strings"
 	"time"
 
-	"github.com/hopcheck/hopcheck/cmd/live/internal/host/disk"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/clock"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/netpolicy"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sandbox"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sockets"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/host/switchboard"
-	"github.com/hopcheck/hopcheck/cmd/live/internal/host/trust"
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/run/program"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/sim/engine"
@@ -22,7 +19,7 @@ import (
 // StartTimeout is the default time until a program must read a topic: a JVM on a busy machine needs half of it.
 const StartTimeout = time.Minute
 
-// Start has what all runs need to start the program and to let it connect: the isolation, the ports and the certificates.
+// Start has the settings for how the program starts, and for what it can reach.
 type Start struct {
 	Timeout time.Duration
 	Ports   programs.Ports
@@ -34,146 +31,101 @@ type Start struct {
 	WhyRealClock string
 	// Choices say what else the test has chosen for the user. They are printed before the first run.
 	Choices []string
-
-	whyIsolation string // why it is no better one, as " (reason)", or ""
-
-	warn     func(text string)
-	announce func() // prints the clock, the isolation and Choices, once
-	trust    trust.Folder
-	noTLS    bool
-	withheld []string // see withhold
-	quick    quickStarts
-	board    *switchboard.Board
-	created  string   // the file of the [disk.Journal]
-	taken    set      // usual ports at which something else listens
-	volumes  []string // the absolute paths of --state
-	note     func(text string)
-	files    *disk.Watch // for state elsewhere; it may be nil
-	// uncheckedState has the places of each --state until [Program.checkVolumes], and emptyState its warnings.
-	uncheckedState [][]string
-	emptyState     []string
-
-	mu     sync.Mutex
-	parent *sandbox.Keeper // see parentOfCommands
 }
 
-// Open prepares the runs of a program. warn gets what the user must know before the end, and note what is only for
-// the log. stop is called if the test must end: see [Program.Refused]. Call end after the last run.
-func (t *Program) Open(warn, note func(text string), stop context.CancelFunc) (end func(), err error) {
-	s := &t.Start
-	t.reportTo(warn, note, stop)
-	if end, err = s.open(); err != nil {
-		return nil, err
-	}
-	if err = t.isolate(); err == nil && t.Port != "" && s.Isolation != sandbox.OwnNetwork {
-		err = exit.Failed(programs.AwaitFree("", t.Port))
-	}
-	if err == nil {
-		err = t.openState()
-	}
-	if err == nil {
-		err = t.prepareClock()
-	}
-	if err != nil {
-		end()
-		return nil, err
-	}
-	t.openQuickStarts()
-	if !s.isolated() && s.Ports.KafkaTaken() {
-		warn(fmt.Sprintf("warning: something else listens at port %d. If the program has that port in its source or its "+
-			"configuration, it will read and write there, and not in this test", s.Ports.Kafka))
-	}
-	return end, nil
-}
+func (s *Start) startTimeout() time.Duration { return cmp.Or(s.Timeout, StartTimeout) }
 
-func (t *Program) reportTo(warn, note func(text string), stop func()) {
-	s := &t.Start
-	s.warn, s.Guard.Say, s.Guard.Stop, s.Guard.OwnDatabase = warn, warn, stop, t.Sink != "" || t.Reset != ""
-	s.Guard.Dial, s.note, t.shared.board.Say, t.shared.board.Note = netpolicy.Dial, note, warn, note
-}
-
-// isolated reports whether each connection of the program is decided before it is made.
-func (s *Start) isolated() bool { return s.Isolation != sandbox.None }
-
-func (s *Start) open() (end func(), err error) {
-	if s.Timeout <= 0 {
-		return nil, exit.Wrong("--start-timeout: want more than 0")
-	}
-	if s.trust, err = trust.New(); err != nil {
-		return nil, exit.Failed(err)
-	}
-	if s.CAFile != "" {
-		if err := s.trust.CopyTo(s.CAFile); err != nil {
-			s.trust.Remove()
-			return nil, exit.Wrong("--ca-file: %w", err)
-		}
-	}
-	if s.board, err = switchboard.Open(); err != nil {
-		s.trust.Remove()
-		return nil, exit.Failed(err)
-	}
-	s.created = filepath.Join(s.board.Dir, "created")
-	return func() { s.close(); s.trust.Remove() }, nil
-}
-
-func (s *Start) close() {
-	if s.quick.close(); s.parent != nil {
-		s.parent.Close()
-	}
-	s.board.Close()
-}
-
-// parentOfCommands returns the process that starts commands such as --sink outside the network of a run. It ends all
-// their children with the test. Most tests need none.
-func (s *Start) parentOfCommands() (_ *sandbox.Keeper, err error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.parent == nil {
-		s.parent, err = sandbox.KeepPrograms(s.board.Dir)
-	}
-	return s.parent, err
-}
-
-// commands returns the IDs of the processes below that one.
-func (s *Start) commands() []string {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.parent == nil {
-		return nil
-	}
-	return sockets.Family(s.parent.Pid)
-}
-
-// listen returns those of Ports that the switchboard has.
-func (s *Start) listen() programs.Ports {
-	if s.isolated() {
-		return programs.Ports{}
-	}
-	ports := s.Ports
-	for _, port := range []*uint16{&ports.Kafka, &ports.S3} {
-		if *port != 0 && !s.board.Listen(programs.Port(*port)) {
-			*port = 0
-		}
-	}
-	return ports
-}
-
-// yield makes the next concession to a program that refuses our certificate.
-func (s *Start) yield() error {
-	switch {
-	case !s.trust.Insists():
-		return s.trust.Insist()
-	case !s.noTLS:
-		s.noTLS = true
-		s.warn("warning: the program does not accept the CA of the test, so KAFKA_SECURITY_PROTOCOL now asks it to use no TLS")
-		return nil
-	}
-	return errUntrusted
-}
-
-func (s *Start) connectIn() time.Duration { return cmp.Or(s.Timeout, StartTimeout) }
-
-// finishIn is the time until a program must have processed all records.
-func (s *Start) finishIn() time.Duration {
+// progressTimeout is the time until a program must have processed all records.
+func (s *Start) progressTimeout() time.Duration {
 	return max(2*s.Timeout, byClock(2*StartTimeout, engine.LongWait))
+}
+
+// isIsolated reports whether each connection of the program is decided before it is made.
+func (s *Start) isIsolated() bool { return s.Isolation != sandbox.None }
+
+// inContainer fits a command whose program is no child of ours, but of a container engine.
+var inContainer = regexp.MustCompile(`^(\S*/)?(docker|podman|nerdctl)(-compose)? |` +
+	`(^|[\s/;&|(])(docker|podman|nerdctl)([ -]compose\s(.*\s)?|\s+container\s+|\s+)(run|up|start|exec)(\s|$)`)
+
+// chooseIsolation sets the isolation, unless the user has. It returns why that is no better one, as " (reason)", or "".
+func (s *Start) chooseIsolation(config *Config, tempDir string) (whyNoBetter string, err error) {
+	switch {
+	case s.Isolation != "":
+		if err := s.Isolation.Try(tempDir); err != nil {
+			return "", exit.Failed(fmt.Errorf("--isolation %s does not work here: %w", s.Isolation, err))
+		}
+	case inContainer.MatchString(strings.Join(config.Command, " ")) || inContainer.MatchString(config.Relay):
+		s.Isolation = sandbox.None
+		whyNoBetter = " (a container is no child of the test)"
+	default:
+		s.Isolation, err = sandbox.Best(tempDir)
+		if err != nil {
+			whyNoBetter = " (" + err.Error() + ")"
+		}
+	}
+	return whyNoBetter, nil
+}
+
+// printSetup tells the user of the clock, the isolation and Choices.
+func (s *Start) printSetup(to *console, whyNoBetterIsolation string) {
+	if clock.Jumps() || strings.HasPrefix(s.WhyRealClock, "--") { // the user knows of a flag
+		to.note(s.clockLine())
+	} else {
+		to.warn(s.clockLine())
+	}
+	switch why := whyNoBetterIsolation; s.Isolation {
+	case sandbox.OwnNetwork:
+		to.note(fmt.Sprintf("isolation: network%s. Each run has its own, in which every host name and port leads to the test", why))
+	case sandbox.Filter:
+		to.note(fmt.Sprintf("isolation: filter%s. Each connection is checked first, but host names must resolve, and runs share ports",
+			why))
+	case sandbox.None:
+		to.warn(fmt.Sprintf("warning: isolation: none%s. The program can reach every server that its settings name. It is stopped at "+
+			"the first foreign connection that the test can see", why))
+	}
+	for _, choice := range s.Choices {
+		to.warn(choice)
+	}
+}
+
+// clockLine says which clock is in force.
+func (s *Start) clockLine() string {
+	if clock.Jumps() {
+		return "clock: jumping. Whenever all processes of the test wait, their time jumps to the next timeout"
+	}
+	return "clock: real (" + s.WhyRealClock + ")"
+}
+
+// noteUnisolatedCommand is told of a command that runs without isolation, because it has a word such as sudo.
+func (s *Start) noteUnisolatedCommand(who, word string) {
+	clock.Leave(who + " has " + word)
+	s.Guard.Unisolated(who, word)
+}
+
+// describeDefaultAddress says where a program finds a server without a variable. usual is the port of localhost for that server.
+func (s *Start) describeDefaultAddress(usual string) string {
+	switch s.Isolation {
+	case sandbox.OwnNetwork:
+		return "at any address"
+	case sandbox.Filter:
+		return "at any address whose host name resolves"
+	}
+	return "at localhost:" + usual + " if nothing else listens there"
+}
+
+// noProxyHosts returns the hosts for which a program must not use the test's web proxy. In its own network, it needs none.
+func (s *Start) noProxyHosts() (hosts []string) {
+	if s.Isolation == sandbox.OwnNetwork {
+		return []string{"*"}
+	}
+	beside := s.Guard.Allow
+	if s.isIsolated() {
+		beside = slices.Concat(beside, s.Guard.Refuse)
+	}
+	for _, a := range beside {
+		if a.Host != "*" && !a.Local() { // with "*", it would call the hosts of --web
+			hosts = append(hosts, a.Host)
+		}
+	}
+	return hosts
 }

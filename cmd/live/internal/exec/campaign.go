@@ -1,0 +1,275 @@
+package exec
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/clock"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/campaign"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/round"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/waits"
+	"github.com/hopcheck/hopcheck/cmd/simrun/screen"
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/cover"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/manual"
+	"github.com/hopcheck/hopcheck/sim/support/policy"
+	"github.com/hopcheck/hopcheck/sim/support/scratch"
+)
+
+// faultCampaign takes a program from its discovery to its verdict. Package campaign chooses the schedules.
+type faultCampaign struct {
+	env        *testEnv
+	known      *discovered // it changes only before the first run with faults
+	player     *player
+	lineFinder *lineFinder
+
+	firstRun        *runResult // without faults, at the usual pace
+	newGroupHistory *model.History
+	leakWarning     string
+}
+
+func newFaultCampaign(env *testEnv, from discoveryResult) *faultCampaign {
+	known := &from.known
+	p := &player{env: env, known: known, discoveryHistories: from.histories}
+	return &faultCampaign{
+		env: env, known: known, player: p, lineFinder: &lineFinder{env: env, known: known, play: p.play},
+		firstRun: from.lastRun.runResult, newGroupHistory: from.newGroupHistory,
+		leakWarning: env.stateFolders.leakWarning(from.spoiledByOldState),
+	}
+}
+
+// run plays the campaign. Only the folder of its failure stays.
+func (c *faultCampaign) run(ctx context.Context, o campaign.Options) (out *campaign.Outcome, err error) {
+	state := &c.env.crossRun
+	c.env.waitBoard.Until(ctx)
+	o.Jumps = clock.Jumps()
+	if c.leakWarning != "" { // at once, because it may keep runs from ending
+		c.env.console.warn("warning: " + c.leakWarning)
+	}
+	state.confirmed.SetKeepGoing(o.KeepGoing)
+	err = c.addUnusualRecords(ctx)
+	if err == nil {
+		err = c.confirmFirstRun(ctx)
+	}
+	runsWithFiles := []*campaign.Run{c.firstRun.Run}
+	defer func() { keepOnlyFailure(runsWithFiles, out) }()
+	if err != nil {
+		return nil, err
+	}
+	if len(c.firstRun.Broken) > 0 {
+		o.Replay, o.Saved = nil, nil // a campaign reports its first run
+	} else {
+		if err := c.addRecordsForCommitTimer(ctx); err != nil {
+			return nil, err
+		}
+		c.awaitClassArchives(ctx) // also for a replay, or it would end before the archive is in the cache
+	}
+	o.Workers = c.chooseConcurrency(o)
+	c.player.maxConcurrentRuns = o.Workers
+	if canHaveRounds(c.env.config, c.known, c.firstRun.Writes) {
+		c.known.roundFit = new(round.NewFit(c.known.firstHistory))
+	}
+	defer c.player.workers.close()
+	subject := c.newSubject(ctx, o)
+	subject.Accept = func(_ context.Context, r *campaign.Run) error {
+		if len(r.Broken) == 0 {
+			r.Forget()
+			return nil
+		}
+		runsWithFiles = append(runsWithFiles, r)
+		r.AddFailureTo(&state.confirmed, &state.baseline)
+		return nil
+	}
+	out, err = testFailedCellsFirst(ctx, c.env.config, subject, o)
+	if err == nil {
+		c.addWarnings(out)
+	}
+	return out, err
+}
+
+// keepOnlyFailure removes the files of all runs but the one that an outcome reports. out may be nil.
+func keepOnlyFailure(runs []*campaign.Run, out *campaign.Outcome) {
+	for _, r := range runs {
+		if out == nil || r != out.Failed {
+			r.Forget()
+		}
+	}
+	if out != nil && out.Failed != nil {
+		scratch.Keep(string(out.Failed.Folder))
+	}
+}
+
+// addUnusualRecords repeats the runs without faults with the records of Hop.With. Those of discovery have none.
+func (c *faultCampaign) addUnusualRecords(ctx context.Context) (err error) {
+	hop := c.known.hop
+	if len(hop.Delivery.With) == 0 {
+		return nil
+	}
+	c.firstRun.Forget()
+	c.firstRun, err = c.player.play(ctx, runRequest{spec: policy.RunSpec{Schedule: noFaults}, world: hop.World})
+	isStuck := slices.ContainsFunc(c.firstRun.Broken, func(b props.Broken) bool { return hop.Claims[b.Property] == "" })
+	if err != nil || isStuck {
+		return err
+	}
+	return c.replaceBaseline(ctx)
+}
+
+// replaceBaseline makes one of new runs, after the input has changed.
+func (c *faultCampaign) replaceBaseline(ctx context.Context) error {
+	return newBackend(c.player, nil).tester.ReplaceRealBaseline(ctx, noFaults)
+}
+
+// confirmFirstRun judges the run without faults by the whole baseline, and replaces it by the run that counts.
+func (c *faultCampaign) confirmFirstRun(ctx context.Context) (err error) {
+	learnFromFirstRun := func() {
+		c.known.firstHistory = c.firstRun.History
+		c.known.CommitsRarely = c.firstRun.Writes.FirstWriteToCommit >= waits.Long
+	}
+	b := newBackend(c.player, nil)
+	c.firstRun.World = c.known.hop.World
+	c.firstRun.spec.Purpose = policy.JudgedRun
+	judged := b.tester.JudgeByRealBaseline(b.addRun(c.firstRun, nil))
+	if err := c.firstRun.TakeVerdict(judged, nil); err != nil {
+		return err
+	}
+	learnFromFirstRun()
+	c.firstRun, err = b.confirm(ctx, judged)
+	if err == nil {
+		learnFromFirstRun()
+	}
+	return err
+}
+
+// addRecordsForCommitTimer is for a program that commits by a timer, and whose writes cannot be delayed because they are not seen.
+// It had processed all records before its first commit, so a kill there would lose nothing. It gets more records.
+func (c *faultCampaign) addRecordsForCommitTimer(ctx context.Context) error {
+	const maxRecords = 1000
+	writes := c.firstRun.Writes
+	needed := min(int((writes.FirstWriteToCommit+time.Second)/writes.TimePerRecord), maxRecords)
+	commitsByTimer := min(writes.LastWriteToCommit, writes.FirstWriteToCommit) >= time.Second
+	if writes.HasVisibleWrites || !commitsByTimer || needed <= c.known.RecordsPerRun {
+		return nil
+	}
+	c.known.RecordsPerRun = needed
+	return c.replaceBaseline(ctx)
+}
+
+// awaitClassArchives waits until the JVMs have them. Beside the runs of a campaign that would take long, and each of their starts
+// twice as long.
+func (c *faultCampaign) awaitClassArchives(ctx context.Context) {
+	entry := c.env.waitBoard.Open("the test")
+	defer entry.Close()
+	defer entry.Block("the JVM to write its class archive, once for each build", "")()
+	c.env.jvms.AwaitArchives(ctx)
+}
+
+// chooseConcurrency returns how many runs go on at once. If these are fewer than usual, it says why.
+func (c *faultCampaign) chooseConcurrency(o campaign.Options) int {
+	known := c.known
+	replicas := int64(len(known.hop.World.Procs()))
+	needs := campaign.Needs{Memory: known.ReplicaMemory * replicas, CPU: known.CPUTime, Took: c.firstRun.Took}
+	if needs.Memory > 0 { // else it is not known
+		needs.Memory += known.ServerMemory
+	}
+	n, why := campaign.WorkersFor(needs, c.env.config.Brokers != nil)
+	switch {
+	case c.env.config.Alone:
+		n, why = 1, "--reset would change the sink under another run"
+	case c.env.runsSharePorts(known.RequestPort):
+		n, why = 1, "they would need the same port. With its own network, each run has all ports. See: "+
+			manual.Command("docs/explanations/reach.md")
+	case o.Workers > 0:
+		return o.Workers
+	}
+	if why != "" && o.Replay == nil && len(c.firstRun.Broken) == 0 {
+		c.env.console.note(screen.Plural(n, "run") + " at a time, because " + why)
+	}
+	return n
+}
+
+// newSubject returns the program for a campaign, without Accept.
+func (c *faultCampaign) newSubject(ctx context.Context, o campaign.Options) campaign.Subject {
+	var usedFirstRun atomic.Bool
+	play := func(ctx context.Context, s schedule.Schedule, w runPool) (*campaign.Run, error) {
+		isFirstRun := o.Replay == nil && !isSavedSchedule(o.Saved, s) && !usedFirstRun.Swap(true)
+		if isFirstRun {
+			return c.firstRun.Run, nil
+		}
+		result, err := newBackend(c.player, w).playAndConfirm(ctx, s)
+		return result.Run, err
+	}
+	inputs, omissions := inputShapes(c.env, c.known.profile(), c.firstRun)
+	return campaign.Subject{
+		World: c.known.hop.World, Inputs: inputs, Omissions: omissions, With: "--with", ShrinkFor: min(3*c.firstRun.Took, time.Minute),
+		Out: c.env.config.Out, Reference: c.firstRun.History, Drop: (*campaign.Run).Forget, Confirms: c.consumerStopsAlone,
+		Play: func(ctx context.Context, s schedule.Schedule) (*campaign.Run, error) { return play(ctx, s, nil) },
+		PlayIn: func(ctx context.Context, s schedule.Schedule, w *campaign.Worker) (*campaign.Run, error) {
+			return play(ctx, s, w)
+		},
+		Shares: func(s schedule.Schedule) bool {
+			return c.env.crossRun.roundCounts.allowMoreRounds(c.known.roundFit) && c.known.roundFit.Has(s)
+		},
+		SQLServer: c.firstRun.SQLServer(), Disk: c.env.config.State != nil || c.env.config.Sink != "",
+		Locate: func(f *sim.Failure, _ []*model.History) { c.lineFinder.addSourceLines(ctx, f, o.Tell) },
+	}
+}
+
+// isSavedSchedule reports whether a schedule is a saved one that differs from the first run of a campaign.
+func isSavedSchedule(all []sim.Saved, s schedule.Schedule) bool {
+	return (len(s.Faults) > 0 || s.Input != "") &&
+		slices.ContainsFunc(all, func(one sim.Saved) bool { return one.Schedule.String() == s.String() })
+}
+
+// consumerStopsAlone is the quick form of the check "alone" for a run that has had the long wait for a stopped consumer. It
+// reports whether the consumer also stops while no other run goes on.
+func (c *faultCampaign) consumerStopsAlone(ctx context.Context, first *campaign.Run) bool {
+	hop := c.known.hop
+	_, hasStopped := stoppedConsumerAtEnd(first.History, hop.Group)
+	hadLongWait := hasStopped && hop.Delivery.Rest == 0 && c.known.profile().IsStuck(first.History)
+	if !hadLongWait || first.Folder == "" {
+		return false
+	}
+	alone, err := c.player.play(ctx, runRequest{spec: policy.RunSpec{Schedule: first.Schedule}, world: hop.World, onlyChecksStop: true})
+	alone.Forget()
+	return err == nil && alone.EndedAtStop
+}
+
+// addWarnings adds to an outcome what the runs have shown beside their verdicts.
+func (c *faultCampaign) addWarnings(out *campaign.Outcome) {
+	state := &c.env.crossRun
+	c.addStartOffset(out)
+	warnOfLongerSleeps(out, strings.Join(state.threadsWithLongerSleeps(), ", "))
+	if c.player.skippedQuietTime.Load() {
+		out.Bounds.Omit(cover.Omission{What: "exact sleeps in the quiet time", Kind: cover.Simplified})
+	}
+	out.Warn(slices.Concat(
+		state.confirmed.ShortcutWarnings(), replicationWarnings(state.streamUnconfirmed.Load()),
+		fileAgeWarnings(c.env.config), c.known.hop.FlagNotes,
+	)...)
+	if state.sinkHasStaleRows.Load() {
+		out.Warn(staleRowsWarning)
+	}
+	out.Warn(c.env.stateFolders.unusedWarnings...)
+	if c.leakWarning != "" {
+		out.Warn(c.leakWarning)
+	}
+}
+
+// addStartOffset adds to an outcome where a new group starts. Runs with committed offsets do not show it.
+func (c *faultCampaign) addStartOffset(out *campaign.Outcome) {
+	settings := new(cover.Settings)
+	if out.Table != nil {
+		settings = &out.Table.Settings
+	}
+	settings.See(c.newGroupHistory)
+	if slices.Contains(settings.Start, "end") && !c.env.config.NewGroup && c.known.hop.Group != "" {
+		out.Warn("a new group of this program starts at the end, so a crash before its first commit loses records. " +
+			"The test gave it offset 0. Set auto.offset.reset=earliest, or test it by --new-group")
+	}
+}

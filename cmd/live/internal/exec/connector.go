@@ -1,0 +1,188 @@
+package exec
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"sync"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/cluster/target"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sandbox"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sockets"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/switchboard"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/trust"
+	programs "github.com/hopcheck/hopcheck/cmd/live/internal/run/program"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/servers"
+	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
+)
+
+// connector leads the connections of programs and commands to the servers of their run.
+type connector struct {
+	start         *Start
+	switchboard   *switchboard.Board
+	certificates  trust.Folder
+	commandParent commandParent
+	announceSetup func()    // calls [Start.printSetup] once
+	takenPorts    stringSet // usual ports at which something else listens
+
+	// Discovery sets these for a program that cannot connect otherwise.
+	noTLS             bool
+	withheldVariables []string
+}
+
+// newCertificates makes those of the test's servers, and copies the CA to caFile unless that is "".
+func newCertificates(caFile string) (trust.Folder, error) {
+	folder, err := trust.New()
+	if err != nil || caFile == "" {
+		return folder, exit.Failed(err)
+	}
+	if err := folder.CopyTo(caFile); err != nil {
+		folder.Remove()
+		return "", exit.Wrong("--ca-file: %w", err)
+	}
+	return folder, nil
+}
+
+func openConnector(start *Start, certificates trust.Folder) (*connector, error) {
+	board, err := switchboard.Open()
+	if err != nil {
+		return nil, err
+	}
+	return &connector{
+		start: start, switchboard: board, certificates: certificates,
+		commandParent: commandParent{tempDir: board.Dir}, announceSetup: func() {},
+	}, nil
+}
+
+func (c *connector) close() {
+	c.commandParent.close()
+	c.switchboard.Close()
+}
+
+// tempDir returns a folder that exists until close.
+func (c *connector) tempDir() string { return c.switchboard.Dir }
+
+// newCommand returns a command with all that it needs to reach the servers of a run.
+func (c *connector) newCommand(
+	others servers.All, isolation *runIsolation, kafkaAndS3 target.Target, partitions int32,
+) *programs.Command {
+	command := &programs.Command{
+		Target: kafkaAndS3, Partitions: partitions, Fronts: c.listenForServers(others), Board: c.tempDir(), Ports: c.listenForKafkaAndS3(),
+		Isolation: c.start.Isolation, Guard: isolation.guardSocket, Network: isolation.network,
+		Trust: c.certificates, NoTLS: c.noTLS, Withheld: c.withheldVariables,
+	}
+	// Only if the test is the program's proxy. With another proxy, these hosts may need that one.
+	if slices.ContainsFunc(command.Fronts, func(f programs.Front) bool { return f.Protocol == programs.WebProxy }) {
+		command.NoProxy = c.start.noProxyHosts()
+	}
+	return command
+}
+
+// listenForServers lets the switchboard listen at their usual ports. It returns their fronts, with the ports that it has got.
+func (c *connector) listenForServers(all servers.All) []programs.Front {
+	fronts := all.Fronts()
+	for i, f := range fronts {
+		if f.Usual == "" || c.start.isIsolated() {
+			fronts[i].Usual = ""
+			continue
+		}
+		gotPort := c.switchboard.Listen(f.Usual)
+		if gotPort {
+			continue
+		}
+		fronts[i].Usual = ""
+		isNew := c.takenPorts.add(f.Usual)
+		if isNew {
+			fmt.Fprintf(os.Stderr, "live: something else listens at localhost:%s. If the program ignores its variables "+
+				"and connects there, it uses that server\n", f.Usual)
+		}
+	}
+	return fronts
+}
+
+// listenForKafkaAndS3 lets the switchboard listen at their ports, and returns those that it has got.
+func (c *connector) listenForKafkaAndS3() programs.Ports {
+	if c.start.isIsolated() {
+		return programs.Ports{}
+	}
+	ports := c.start.Ports
+	for _, port := range []*uint16{&ports.Kafka, &ports.S3} {
+		gotPort := *port != 0 && c.switchboard.Listen(programs.Port(*port))
+		if !gotPort {
+			*port = 0
+		}
+	}
+	return ports
+}
+
+// cannotTraceConnections reports whether the switchboard cannot tell which process makes a connection.
+func (c *connector) cannotTraceConnections() bool { return c.switchboard.Untraced() != "" }
+
+// checkReplicasTraceable returns an error if the replicas of a program would share one tap.
+func (c *connector) checkReplicasTraceable(config *Config) error {
+	if !c.cannotTraceConnections() || config.Hop.Replicas == 1 && config.Members == nil {
+		return nil
+	}
+	return fmt.Errorf("the program connects to localhost:%s, whatever its environment says, and the system does not say from "+
+		"which process: with --replicas, it must take that address from a variable, such as KAFKA_BOOTSTRAP_SERVERS",
+		c.switchboard.Untraced())
+}
+
+var errUntrusted = errors.New("the program uses TLS, and does not accept the servers of the test. Let it trust the CA in the " +
+	"file $HOPCHECK_CA_FILE (in librdkafka: ssl.ca.location), or say by --ca-file where it looks for its CA")
+
+// relaxTLS makes the next concession to a program that refuses our certificate.
+func (c *connector) relaxTLS(warn func(text string)) error {
+	switch {
+	case !c.certificates.Insists():
+		return c.certificates.Insist()
+	case !c.noTLS:
+		c.noTLS = true
+		warn("warning: the program does not accept the CA of the test, so KAFKA_SECURITY_PROTOCOL now asks it to use no TLS")
+		return nil
+	}
+	return errUntrusted
+}
+
+// withholdVariable keeps a variable of the test from all later runs. It reports false if the user has set it, or it is kept
+// already.
+func (c *connector) withholdVariable(name string) bool {
+	if _, isSetByUser := os.LookupEnv(name); isSetByUser || slices.Contains(c.withheldVariables, name) {
+		return false
+	}
+	c.withheldVariables = append(c.withheldVariables, name)
+	return true
+}
+
+// commandParent is the process that starts commands such as --sink outside the network of a run. It ends all
+// their children with the test. Most tests need none. It is safe for concurrent use until close.
+type commandParent struct {
+	tempDir string
+	mu      sync.Mutex
+	process *sandbox.Keeper
+}
+
+func (p *commandParent) startOnce() (_ *sandbox.Keeper, err error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.process == nil {
+		p.process, err = sandbox.KeepPrograms(p.tempDir)
+	}
+	return p.process, err
+}
+
+func (p *commandParent) descendantPIDs() []string {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.process == nil {
+		return nil
+	}
+	return sockets.Family(p.process.Pid)
+}
+
+func (p *commandParent) close() {
+	if p.process != nil {
+		p.process.Close()
+	}
+}

@@ -1,0 +1,52 @@
+package exec
+
+import (
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/clock"
+	"github.com/hopcheck/hopcheck/sim/support/policy"
+)
+
+// crossRunState is all that the runs of a test tell each other, mostly so that no wait is paid for twice. It is safe for concurrent
+// use. Each worker has its own, and a [stateUpdate] keeps them alike.
+type crossRunState struct {
+	baseline  policy.Baseline
+	confirmed policy.Confirmed
+
+	busyProcesses    stringSet // they have kept the clock from jumping
+	stretchedThreads stringSet // see [clock.Stretched]
+
+	roundCounts         roundCounts
+	withdrawnSuspicions atomic.Int64 // that a consumer has stopped
+	sinkHasStaleRows    atomic.Bool  // --sink has printed rows that are not judged
+	streamUnconfirmed   atomic.Bool  // a run has waited for a confirmation of the replication stream, and none came
+}
+
+// threadsWithLongerSleeps is [clock.Stretched] for all clocks that this process has heard of.
+func (s *crossRunState) threadsWithLongerSleeps() []string {
+	for name := range strings.SplitSeq(clock.Stretched(), ", ") {
+		if name != "" {
+			s.stretchedThreads.add(name)
+		}
+	}
+	return s.stretchedThreads.sorted()
+}
+
+// stringSet is safe for concurrent use.
+type stringSet struct{ members sync.Map }
+
+func (s *stringSet) add(text string) (isNew bool) {
+	_, had := s.members.LoadOrStore(text, true)
+	return !had
+}
+
+func (s *stringSet) sorted() (all []string) {
+	for text := range s.members.Range {
+		all = append(all, text.(string))
+	}
+	slices.Sort(all)
+	return all
+}

@@ -1,0 +1,268 @@
+package exec
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+
+	programs "github.com/hopcheck/hopcheck/cmd/live/internal/run/program"
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/input"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/policy"
+	"github.com/hopcheck/hopcheck/sim/support/protect"
+	"github.com/hopcheck/hopcheck/sim/support/scratch"
+)
+
+var noFaults = schedule.Schedule{World: programs.World, Seed: 1}
+
+// discoveryResult is what the first runs have shown. After an error, it has what they had shown until then.
+type discoveryResult struct {
+	known discovered
+	// lastRun is the last one at the usual pace, or nil. The campaign gets it as its first run.
+	lastRun *discoveryRun
+	// histories are those of the runs of [sim.Hop.FindPaced], in their order.
+	histories []*model.History
+	// newGroupHistory is of a run without committed offsets.
+	newGroupHistory *model.History
+	// spoiledByOldState says that a run without faults has gone wrong after it read the files of an earlier one.
+	spoiledByOldState bool
+}
+
+// discoverer plays the program without faults, one run at a time, to find out what it reads and writes.
+type discoverer struct {
+	env *testEnv
+	discoveryResult
+}
+
+// discover adds to what is known of the program. It begins again whenever a failure shows how the program may start after all.
+func discover(ctx context.Context, env *testEnv, known discovered) (discoveryResult, error) {
+	d := &discoverer{env: env, discoveryResult: discoveryResult{known: known}}
+	var err error
+	for retry := true; retry; {
+		err = d.findHop(ctx)
+		retry = d.prepareRetry(ctx, err)
+	}
+	if err == nil {
+		d.known.setTimingFrom(d.lastRun.Writes)
+		d.known.knowsSinks = true
+		env.connector.switchboard.Settle()
+		err = d.findUnprotectedWrites(ctx)
+	}
+	if err != nil && d.lastRun != nil {
+		d.lastRun.output = d.lastRun.advisor.readOutput()
+		d.lastRun.Forget()
+	}
+	return d.discoveryResult, err
+}
+
+// findHop plays the runs that [sim.Hop.FindPaced] asks for. It first removes the folders of runs that a killed test has left.
+func (d *discoverer) findHop(ctx context.Context) error {
+	config := d.env.config
+	scratch.Sweep(config.Out)
+	d.known.RecordsPerRun = config.Hop.Records
+	d.known.WriteTimeout = discoveryWriteTimeout
+	d.known.RequestPort = cmp.Or(d.known.RequestPort, config.Port)
+	d.histories = nil
+	hop, err := config.Hop.FindPaced(programs.World, func(w sim.World, pace sim.Pace) (h *model.History, err error) {
+		if pace == sim.UsualPace {
+			h, err = d.playAtUsualPace(ctx, w)
+		} else {
+			h, err = d.playAtOtherPace(ctx, w, pace)
+		}
+		d.histories = append(d.histories, h)
+		return h, err
+	})
+	d.known.hop = hop
+	return err
+}
+
+// prepareRetry changes how the program starts, if the result of findHop calls for that. It reports whether to try again.
+func (d *discoverer) prepareRetry(ctx context.Context, err error) bool {
+	if errors.Is(err, errReplicates) {
+		return true
+	}
+	hasFailed := err != nil && ctx.Err() == nil
+	hasOpenedPorts := hasFailed && d.env.start.Guard.OpenVacant()
+	if hasOpenedPorts {
+		return true
+	}
+	hasExited := hasFailed && d.lastRun != nil && d.lastRun.progress.activity.exitCount > 0
+	why := d.env.jvms.DisableIfHarmful(hasExited)
+	if why != "" && ctx.Err() == nil {
+		d.env.console.warn(why + ". The test tries again with the jar as it is")
+		return true
+	}
+	if !hasExited {
+		return false
+	}
+	variable := refusedVariable(d.lastRun.advisor.readOutput())
+	isWithheld := variable != "" && d.env.connector.withholdVariable(variable)
+	if isWithheld {
+		d.env.console.note("the program's client refuses the variable " + variable + " of the test, so it no longer gets that")
+	}
+	return isWithheld
+}
+
+func (d *discoverer) playAtOtherPace(ctx context.Context, w sim.World, pace sim.Pace) (*model.History, error) {
+	d.known.setTimingFrom(d.lastRun.Writes)
+	if pace == sim.BacklogPace && d.env.config.Hop.Replicas == 1 {
+		return nil, nil // that is the usual pace here
+	}
+	spec := policy.RunSpec{Schedule: noFaults, Purpose: policy.BaselineRun, Pace: input.Pace(pace)}
+	return playBaseline(ctx, d.playLaterRun, d.env.config, w, spec)
+}
+
+// playAtUsualPace replaces lastRun, and checks that the program has used the servers of the test.
+func (d *discoverer) playAtUsualPace(ctx context.Context, w sim.World) (_ *model.History, err error) {
+	if err := checkInputNotMigrated(d.env.config, d.known.migratedTopics, w); err != nil {
+		return nil, err
+	}
+	if d.lastRun != nil {
+		d.lastRun.Forget()
+	}
+	d.lastRun, err = d.playAndFindPort(ctx, w)
+	if err != nil {
+		return nil, err
+	}
+	run, progress := d.lastRun, d.lastRun.progress
+	if err := cmp.Or(run.checkUsesDatabases(), progress.replication.checkRelayStreams(progress.processes.takesInput)); err != nil {
+		return nil, err
+	}
+	d.env.jvms.ArchiveClasses(classListDir(d.env, run.setup))
+	if w.Input == nil {
+		if err := progress.pipeline.checkAllStarted(run.advisor.memberPortAdvice); err != nil {
+			return nil, err
+		}
+		run.warnOfOneOffJobs(d.env.console)
+		d.known.MemberStartups = progress.pipeline.startups
+	} else {
+		d.env.stateFolders.warnOfUnusedFolders(run.Program.Volumes)
+	}
+	if d.env.config.Hop.Request != "" { // a producer may connect only for its first request
+		d.newGroupHistory = run.History
+	} else if w.Input == nil {
+		d.newGroupHistory = run.History
+		return run.History, run.checkConnectedToKafka()
+	}
+	return run.History, nil
+}
+
+// playAndFindPort is playDiscoveryRun, with a second try for a program that has one port in its source.
+func (d *discoverer) playAndFindPort(ctx context.Context, w sim.World) (*discoveryRun, error) {
+	d.env.waitBoard.Until(ctx)
+	run, err := d.playDiscoveryRun(ctx, w)
+	if ports, _ := err.(otherPortsError); len(ports) == 1 && d.env.config.Hop.Replicas == 1 {
+		run.Forget()
+		port := fmt.Sprint(ports[0])
+		d.known.RequestPort = port
+		text := "the program listens at port " + port + ", so the requests go there"
+		if d.env.runsSharePorts(port) {
+			text += ". If it takes $PORT, several runs can go on at once"
+		}
+		d.env.console.warn(text)
+		return d.playDiscoveryRun(ctx, w)
+	}
+	return run, err
+}
+
+// playDiscoveryRun plays a run with a [discoveryWatch]. A program that refuses our certificate gets more tries, and so does
+// one of whose connections the guard has spoiled to learn a protocol.
+func (d *discoverer) playDiscoveryRun(ctx context.Context, w sim.World) (*discoveryRun, error) {
+	for {
+		local := d.newRun(runRequest{spec: policy.RunSpec{Schedule: noFaults, Purpose: policy.DiscoveryRun}, world: w})
+		result, err := d.playAndLearn(ctx, local)
+		watch := local.discoveryWatch
+		run := &discoveryRun{
+			runResult: result, setup: local.setup, progress: local.progress, evidence: watch.evidence, advisor: watch.advisor,
+		}
+		switch failure := watch.evidence.failure; {
+		case ctx.Err() != nil:
+			return run, err
+		case watch.mustRepeat.Load():
+		case failure == errUntrusted:
+			if err := d.env.connector.relaxTLS(d.env.console.warn); err != nil {
+				return run, err
+			}
+		default:
+			return run, cmp.Or(failure, err)
+		}
+		run.Forget()
+	}
+}
+
+// newRun prepares a run. Until the baseline has its runs, each gets a [leakWatch] if files are watched.
+func (d *discoverer) newRun(request runRequest) *localRun {
+	if files := d.env.stateFolders.fileWatch; files != nil && !d.known.hasBaseline {
+		request.leakWatch = &leakWatch{fileWatch: files}
+	}
+	return newLocalRun(d.env, d.known, request)
+}
+
+// playAndLearn plays a run. Until the baseline has its runs, it keeps the facts that each shows.
+func (d *discoverer) playAndLearn(ctx context.Context, run *localRun) (*runResult, error) {
+	if leaks := run.request.leakWatch; leaks != nil {
+		leaks.fileWatch.Begin()
+		defer leaks.fileWatch.End()
+	}
+	result, err := run.play(ctx)
+	if !d.known.hasBaseline {
+		d.known.programFacts = run.progress.facts
+	}
+	return result, err
+}
+
+// playLaterRun plays a run after lastRun. It returns an error if the program has read the files of an earlier run, and then
+// has done worse than in that one. Such a run is no reference, and later losses would not be real.
+func (d *discoverer) playLaterRun(ctx context.Context, request runRequest) (*runResult, error) {
+	run := d.newRun(request)
+	result, err := d.playAndLearn(ctx, run)
+	leaks := run.request.leakWatch
+	if leaks == nil || !d.env.stateFolders.hasLeak() || ctx.Err() != nil {
+		return result, err
+	}
+	var symptom string
+	switch profile := d.known.profile(); {
+	case leaks.crashesOnOldState:
+		symptom = fmt.Sprintf("ended %d times", leaks.crashCount)
+	case err != nil || d.env.config.Sink != "": // that command may be the reader
+	case checkReadsFromStart(result, d.env.config) != nil: // the caller reports that
+	case profile.IsStuck(result.History) && !profile.IsStuck(d.lastRun.History):
+		symptom = "did not commit all records"
+	case !result.Writes.wroteAllRecords() && d.lastRun.Writes.wroteAllRecords():
+		symptom = fmt.Sprintf("wrote only %d of %d records", result.Writes.WrittenRecords, result.Writes.InputRecords)
+	}
+	if symptom == "" {
+		return result, err
+	}
+	d.spoiledByOldState = true
+	return result, fmt.Errorf("%w: in a later run without faults, the program %s", sim.ErrNotTested, symptom)
+}
+
+// findUnprotectedWrites finds the rules that cannot see a loss, completes the baseline, and finds the writes that nothing protects.
+func (d *discoverer) findUnprotectedWrites(ctx context.Context) error {
+	hop := d.known.hop
+	test := protect.Test{
+		Runs: hop.Runs, Delivery: hop.Delivery, Holdings: hop.Holdings, Procs: hop.World.Procs(), Claimed: hop.World.Properties,
+		Questions: sim.QuestionsIn, Rules: d.env.config.Hop.Rules,
+	}
+	test.Play = func(withProgram bool, inspectEnd func(protect.End)) error {
+		run, err := d.playLaterRun(ctx, runRequest{
+			spec: policy.RunSpec{Schedule: noFaults}, world: hop.World, withoutProgram: !withProgram, inspectEnd: inspectEnd,
+		})
+		run.Forget()
+		return err
+	}
+	blind, err := test.Blind(ctx)
+	if err != nil {
+		return err
+	}
+	d.known.hop.SetBlind(blind)
+	d.env.crossRun.baseline.SetRealRuns(d.known.hop.Delivery, hop.Runs)
+	d.known.hasBaseline = true
+	protection := test.Find(ctx)
+	d.known.hop.SetUnprotected(protection.Unprotected, protection.Unknown)
+	return nil
+}

@@ -1,0 +1,107 @@
+package exec
+
+import (
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/netpolicy"
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/engine"
+)
+
+// startEvidence collects what a discovery run shows of why a program does not start.
+type startEvidence struct {
+	config   *Config
+	progress *runProgress
+
+	// failure is why the run was ended, or nil. quotedErrors are the lines of the log in it.
+	failure      error
+	quotedErrors []string
+
+	requestSummary     engine.Conduct
+	unservedRequests   engine.NotServed
+	groupEvents        model.History   // and the requests to fetch
+	reportedProblems   map[string]bool // such as [programs.FailedTLS]
+	exitedWithZero     map[string]bool // of each program that has ended
+	sqlErrors          []string
+	queriedWebServices []string // by GET
+
+	exitsSinceProgress int
+	lastProgress       progressMark
+
+	providedServers []netpolicy.Provided
+	listeningPorts  map[uint16]bool
+	listeningSince  time.Time
+}
+
+// progressMark changes whenever the program makes progress.
+type progressMark struct {
+	at             time.Duration
+	writtenRecords int
+}
+
+// Apply takes the next event of the run, after [runProgress.Apply].
+func (v *startEvidence) Apply(e *model.Event) {
+	v.noteSignsOfMissingSettings(e)
+	v.unservedRequests.Apply(e)
+	v.requestSummary.Apply(e)
+	isFetch := e.Op == "Fetch" && e.Kind == model.Request
+	if e.Group != "" && e.Op != "Heartbeat" || isFetch {
+		v.groupEvents.Append(*e)
+	}
+	if now := (progressMark{v.progress.processes.lastProgress.At, v.progress.activity.writtenRecords}); now != v.lastProgress {
+		v.exitsSinceProgress = 0
+		v.lastProgress = now
+	}
+	if e.Kind == model.Exit && e.Proc != relayProc && !v.config.isPipeline() {
+		v.exitsSinceProgress++
+	}
+	if e.Kind == model.Note {
+		v.reportedProblems[e.Op] = true
+	}
+}
+
+func (v *startEvidence) noteSignsOfMissingSettings(e *model.Event) {
+	const maxSQLErrors = 100
+	switch e.Kind {
+	case model.Exit:
+		v.exitedWithZero[props.HopOf(e.Proc)] = e.Err == "" || strings.HasSuffix(e.Err, "exit status 0")
+	case model.Return:
+		if e.Err != "" && model.DatabaseOf(e.Op) == model.SQL && len(v.sqlErrors) < maxSQLErrors {
+			v.sqlErrors = append(v.sqlErrors, e.Note)
+		}
+	case model.Call:
+		address, isGET := strings.CutPrefix(e.Meaning().Sink, "GET ")
+		service, _, _ := strings.Cut(address, "/")
+		if isGET && slices.Contains(v.config.webServiceNames, service) && !slices.Contains(v.queriedWebServices, service) {
+			v.queriedWebServices = append(v.queriedWebServices, service)
+		}
+	}
+}
+
+func (v *startEvidence) keepsExiting() bool {
+	return v.exitsSinceProgress >= maxExits*v.config.Hop.Replicas
+}
+
+// testProvides reports whether the run has a server of that kind. One web service does not replace another.
+func (v *startEvidence) testProvides(server netpolicy.Server) bool {
+	return server.Protocol != netpolicy.HTTP &&
+		slices.ContainsFunc(v.providedServers, func(p netpolicy.Provided) bool { return p.Protocol == server.Protocol })
+}
+
+func (v *startEvidence) programListensAt(server netpolicy.Server) bool {
+	return server.Local() && v.listeningPorts[server.Port]
+}
+
+func (v *startEvidence) sortedPorts() []uint16 { return slices.Sorted(maps.Keys(v.listeningPorts)) }
+
+// firstEphemeralPort is the lowest port that the system chooses. A program has another such port at each start.
+const firstEphemeralPort = 32768
+
+// fixedPorts returns those at which the program would listen again after a restart.
+func (v *startEvidence) fixedPorts() []uint16 {
+	return slices.DeleteFunc(v.sortedPorts(), func(port uint16) bool { return port >= firstEphemeralPort })
+}

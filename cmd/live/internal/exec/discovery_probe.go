@@ -1,0 +1,72 @@
+package exec
+
+import (
+	"cmp"
+	"os"
+	"strings"
+	"time"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/clock"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sockets"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/campaign"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/quickstart"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/runtimes/backtrace"
+)
+
+// processProbe reads from the system which ports the processes of a run open, what they need, and which runtime they have.
+type processProbe struct {
+	facts    *programFacts  // gets the needs and the runtime
+	evidence *startEvidence // gets the ports
+	jvms     *quickstart.JVMs
+	replicas int
+
+	isolation   *runIsolation // set before the first sample
+	realBeganAt time.Time
+	sampledAt   time.Time
+	cpuByPID    map[string]time.Duration
+}
+
+// sample looks at the processes, unless it just has.
+func (p *processProbe) sample() {
+	if time.Since(p.sampledAt) < pollInterval {
+		return
+	}
+	life, parent := p.isolation.newestPIDs()
+	for _, port := range sockets.Below(parent).Listens {
+		p.facts.Listens = true
+		p.evidence.listeningSince = cmp.Or(p.evidence.listeningSince, time.Now())
+		p.evidence.listeningPorts[port] = true
+		if port < firstEphemeralPort {
+			p.isolation.Owns(port)
+		}
+	}
+	memory := p.sampleProcessTree(life)
+	if parent != life { // that has the programs of all replicas
+		memory += p.sampleProcessTree(parent) / int64(p.replicas)
+	}
+	var cpu time.Duration
+	for _, used := range p.cpuByPID {
+		cpu += used
+	}
+	if clock.Jumps() { // then a run is never idle, and this also counts the work of the clock and the servers
+		cpu = max(cpu, clock.RealSince(p.realBeganAt))
+	}
+	p.facts.ReplicaMemory = max(p.facts.ReplicaMemory, memory)
+	p.facts.CPUTime = max(p.facts.CPUTime, cpu)
+	p.sampledAt = time.Now()
+}
+
+// sampleProcessTree returns how much memory a process and its descendants need, and learns their runtime and their CPU time.
+func (p *processProbe) sampleProcessTree(rootPID int) (memoryBytes int64) {
+	for _, pid := range sockets.Family(rootPID) {
+		name, _ := os.ReadFile("/proc/" + pid + "/comm") // it may have ended
+		memoryBytes += campaign.MemoryOf(pid)
+		p.facts.OnJVM = p.facts.OnJVM || string(name) == "java\n"
+		args, _ := os.ReadFile("/proc/" + pid + "/cmdline")
+		p.facts.IsKafkaConnect = p.facts.IsKafkaConnect || strings.Contains(string(args), "org.apache.kafka.connect.cli.")
+		p.jvms.NoteProcess(pid)
+		p.cpuByPID[pid] = max(p.cpuByPID[pid], campaign.CPUOf(pid))
+		p.facts.CanDumpStacks = p.facts.CanDumpStacks || backtrace.CanAsk("/proc/"+pid+"/exe")
+	}
+	return memoryBytes
+}

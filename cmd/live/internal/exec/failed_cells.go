@@ -1,0 +1,70 @@
+package exec
+
+import (
+	"context"
+	"crypto/sha256"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/campaign"
+	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/bounded"
+	"github.com/hopcheck/hopcheck/sim/support/secret"
+)
+
+// testDigest returns a digest of the commands of a test, and of what it claims.
+func testDigest(c *Config) string {
+	sorted := func(claims []sim.Claim) []sim.Claim { return slices.Sorted(slices.Values(claims)) }
+	parts := []any{secret.Command(c.Command...), secret.Command(c.Relay), c.Dir, sorted(c.Hop.Claims)}
+	for _, m := range c.Members {
+		parts = append(parts, secret.Command(m.Args...), m.Dir, sorted(m.Claims))
+	}
+	for _, r := range c.Hop.Rules {
+		parts = append(parts, r.Name)
+	}
+	return fmt.Sprintf("%.8x\n", sha256.Sum256(fmt.Appendf(nil, "%q", parts)))
+}
+
+// testFailedCellsFirst runs a campaign, which begins with the cells that failed last time only if that was the same test. Otherwise
+// it would say that they "now hold", although nothing was mended.
+func testFailedCellsFirst(ctx context.Context, c *Config, s campaign.Subject, o campaign.Options) (*campaign.Outcome, error) {
+	if o.Replay == nil {
+		if err := forgetCellsOfOtherTest(c, s.World.Name); err != nil {
+			s.Out = ""
+		}
+	}
+	out, err := s.Test(ctx, o)
+	if o.Replay == nil && s.Out != "" {
+		saveTestDigest(c, s.World.Name)
+	}
+	return out, err
+}
+
+// testDigestFile says which test the failed cells beside it are from.
+func testDigestFile(c *Config, world string) string {
+	return filepath.Join(c.Out, world+".failed-test")
+}
+
+func forgetCellsOfOtherTest(c *Config, world string) error {
+	if earlier, _ := bounded.ReadFile(testDigestFile(c, world), bounded.Settings); string(earlier) == testDigest(c) {
+		return nil
+	}
+	withoutFailures := sim.Report{World: world, Conclusion: &sim.Conclusion{Status: sim.Held}}
+	return withoutFailures.SaveFailedCells(c.Out)
+}
+
+// saveTestDigest ignores errors, because the cells only save time.
+func saveTestDigest(c *Config, world string) {
+	_ = os.Remove(testDigestFile(c, world))
+	if sim.LoadFailedCells(c.Out, world) == nil {
+		return
+	}
+	_ = schedule.WriteFile(testDigestFile(c, world), func(w io.Writer) error {
+		_, err := io.WriteString(w, testDigest(c))
+		return err
+	})
+}

@@ -1,0 +1,167 @@
+package exec
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	programs "github.com/hopcheck/hopcheck/cmd/live/internal/run/program"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/supervise"
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/topics"
+)
+
+// activity records what a program has read, written and committed so far in a run.
+type activity struct {
+	beganAt           time.Time
+	connectedReplicas map[string]bool
+	topicsRead        []string
+	topicPattern      string    // by which it subscribes, if the broker knows that
+	isListening       bool      // for requests
+	readyAt           time.Time // when it began to listen, or to read its last topic
+	exitCount         int       // how often it ended by itself
+
+	isWrittenByID             map[string]bool // has all records of the input
+	writtenRecords            int
+	sinkWrites                map[sinkWrite]bool
+	hasVisibleWrites          bool          // requests or calls show them
+	firstWriteAt, lastWriteAt time.Time     // of a new sinkWrite
+	longestPause              time.Duration // between two such writes
+
+	triedCommit   bool // of any kind
+	firstCommitAt time.Time
+	drainedAt     time.Time // since when all is committed
+
+	polls     supervise.Polls
+	idleWatch supervise.IdleWatch
+}
+
+// sinkWrite says that a record has reached a sink.
+type sinkWrite struct{ sink, recordID string }
+
+func newActivity() *activity {
+	now := time.Now()
+	return &activity{
+		beganAt: now, firstWriteAt: now, lastWriteAt: now, readyAt: now,
+		isWrittenByID: make(map[string]bool), connectedReplicas: make(map[string]bool), sinkWrites: make(map[sinkWrite]bool),
+	}
+}
+
+func (a *activity) inputRecords() int     { return len(a.isWrittenByID) }
+func (a *activity) wroteAllRecords() bool { return a.writtenRecords == a.inputRecords() }
+func (a *activity) hasDrained() bool      { return !a.drainedAt.IsZero() }
+
+// forgetRecords prepares the next round.
+func (a *activity) forgetRecords() {
+	a.writtenRecords = 0
+	a.drainedAt = time.Time{}
+	a.lastWriteAt = time.Now()
+	clear(a.isWrittenByID)
+	clear(a.sinkWrites)
+}
+
+// Apply takes the next event of the run.
+func (a *activity) Apply(e *model.Event) {
+	a.idleWatch.Apply(e)
+	if e.Proc == engine.Feeder {
+		return
+	}
+	if e.Kind == model.Request {
+		a.connectedReplicas[e.Proc] = true
+	}
+	a.noteReads(e)
+	a.triedCommit = a.triedCommit || strings.HasSuffix(e.Op, "OffsetCommit")
+	if e.Kind == model.Exit && (strings.HasPrefix(e.Proc, programs.World) || !engine.Succeeded(e)) { // a relay may be a job
+		a.exitCount++
+	}
+	if a.firstCommitAt.IsZero() && commitsRecord(e) {
+		a.firstCommitAt = time.Now()
+	}
+	if mayWrite(e) {
+		a.noteWrite(e)
+	}
+}
+
+func (a *activity) noteReads(e *model.Event) {
+	if pattern, ok := strings.CutPrefix(e.Setting, topics.Matching); ok {
+		a.topicPattern = pattern
+	}
+	isPoll := a.polls.Apply(e)
+	isRead := e.Kind == model.Request && (e.Op == "Fetch" || isPoll)
+	for _, p := range e.Parts {
+		if isRead && !slices.Contains(a.topicsRead, p.Topic) {
+			a.topicsRead = append(a.topicsRead, p.Topic)
+			a.readyAt = time.Now()
+			if a.writtenRecords == 0 { // the time to start is not time in which it works
+				a.firstWriteAt = a.readyAt
+			}
+		}
+	}
+	if e.Op == model.Listens && !a.isListening {
+		a.isListening = true
+		a.readyAt = a.beganAt.Add(e.At)
+	}
+}
+
+// mayWrite reports whether an event can have changed a sink.
+func mayWrite(e *model.Event) bool {
+	switch {
+	case !schedule.Decides(e.Kind, e.Op) || e.Outcome == model.NotDone:
+		return false
+	case e.Kind == model.Request:
+		return e.Op == "Produce"
+	}
+	return e.Kind != model.Call || e.Meaning().Does != model.Reads
+}
+
+func (a *activity) noteWrite(e *model.Event) {
+	if a.hasDrained() && a.writtenRecords == 0 { // it writes no IDs, some time after it commits
+		a.longestPause = max(a.longestPause, time.Since(a.drainedAt))
+	}
+	a.hasVisibleWrites = a.hasVisibleWrites || model.DatabaseOf(e.Op) != "" || e.Op == model.HTTP
+	for _, p := range e.Parts {
+		for _, r := range p.Records {
+			a.hasVisibleWrites = true
+			if !sim.OwnTopic(p.Topic) || props.NamesDeadLetters(p.Topic) {
+				a.markWritten(cmp.Or(p.Topic, e.Meaning().Sink), strings.Split(r.ID, props.And))
+			}
+		}
+	}
+}
+
+// patternMatchesNoTopic reports whether the program subscribes by a pattern that none of some topics has.
+func (a *activity) patternMatchesNoTopic(all []sim.Topic) bool {
+	return a.topicPattern != "" && !slices.ContainsFunc(all, func(t sim.Topic) bool { return topics.Matches(a.topicPattern, t.Name) })
+}
+
+// commitsRecord reports whether an event is a commit that passes a record.
+func commitsRecord(e *model.Event) bool {
+	return e.Kind == model.Request && e.Op == "OffsetCommit" &&
+		slices.ContainsFunc(e.Parts, func(p model.Part) bool { return p.Offset > 0 })
+}
+
+// markWritten notes that records have reached a sink.
+func (a *activity) markWritten(sink string, ids []string) {
+	for _, id := range ids {
+		wasWritten, isInput := a.isWrittenByID[id]
+		if !isInput || a.sinkWrites[sinkWrite{sink, id}] {
+			continue
+		}
+		now := time.Now()
+		if a.writtenRecords == 0 {
+			a.firstWriteAt = now
+		}
+		if !wasWritten {
+			a.writtenRecords++
+		}
+		a.isWrittenByID[id] = true
+		a.sinkWrites[sinkWrite{sink, id}] = true
+		a.longestPause = max(a.longestPause, now.Sub(a.lastWriteAt))
+		a.lastWriteAt = now
+	}
+}

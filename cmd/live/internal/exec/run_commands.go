@@ -1,0 +1,90 @@
+package exec
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"time"
+
+	programs "github.com/hopcheck/hopcheck/cmd/live/internal/run/program"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/waits"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/worlds"
+	"github.com/hopcheck/hopcheck/sim/support/secret"
+)
+
+// userCommands runs the user's shell commands with the servers of one run: --sink, --reset and those of rules.
+type userCommands struct {
+	setup     *runSetup
+	program   *programs.Command
+	parent    *commandParent
+	waitEntry *waits.Run
+
+	sinkShell, resetShell *programs.Shell // nil without that flag
+}
+
+// open prepares the commands of --sink and --reset.
+func (c *userCommands) open(cleanup *cleanupStack) (err error) {
+	config := c.setup.config
+	if config.Sink != "" {
+		c.sinkShell, err = c.newShell(programs.ShellConfig{Who: "the command of --sink", Command: config.Sink})
+		if err != nil {
+			return err
+		}
+		cleanup.add(c.sinkShell.Close)
+	}
+	if config.Reset != "" {
+		c.resetShell, err = c.newShell(programs.ShellConfig{Who: "the command of --reset", Command: config.Reset, Writes: true})
+		if err != nil {
+			return err
+		}
+		cleanup.add(c.resetShell.Close)
+	}
+	return nil
+}
+
+// newShell prepares a command. It adds to shell what all commands of the run share.
+func (c *userCommands) newShell(shell programs.ShellConfig) (*programs.Shell, error) {
+	names := worlds.Names{ID: c.setup.id}
+	shell.Topics, shell.Objects = names.Topics(), names.Objects()
+	shell.Unisolated = c.setup.start.noteUnisolatedCommand
+	shell.Parent = c.parent.startOnce
+	command := c.program.Of("")
+	command.Dir = ""
+	return command.Shell(shell)
+}
+
+// runSink returns the output of --sink.
+func (c *userCommands) runSink(ctx context.Context) ([]byte, error) {
+	return c.runShell(ctx, "--sink", c.sinkShell)
+}
+
+// runReset runs --reset. It may fail before the first run, in which a program creates its tables.
+func (c *userCommands) runReset(ctx context.Context) error {
+	if c.setup.config.Reset == "" {
+		return nil
+	}
+	if err := os.MkdirAll(c.setup.stateDir(), 0o700); err != nil {
+		return err
+	}
+	_, err := c.runShell(ctx, "--reset", c.resetShell)
+	if err != nil && !c.setup.hasInput() && ctx.Err() == nil {
+		fmt.Fprintf(os.Stderr, "live: %v\nlive: starting the program all the same: it may create what is missing\n",
+			secret.Known(err.Error()))
+		return nil
+	}
+	return err
+}
+
+// runShell runs the command of a flag, and returns its output.
+func (c *userCommands) runShell(ctx context.Context, flag string, command *programs.Shell) ([]byte, error) {
+	const timeout = 5 * time.Minute
+	ctx, cancel := context.WithTimeoutCause(ctx, timeout, fmt.Errorf("it did not end within %v", timeout))
+	defer cancel()
+	advice := fmt.Sprintf("Each run calls it, so it should end soon. The test ends it after %v", timeout)
+	defer c.waitEntry.Block("the command of "+flag, advice)()
+	out, err := command.Output(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", flag, err)
+	}
+	return out, nil
+}

@@ -1,0 +1,80 @@
+package exec
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/engine"
+)
+
+const (
+	// discoveryWriteTimeout is how long a first run waits for the next write before it ends. Later runs wait
+	// twice the longest pause that it has shown, and at least minWriteTimeout.
+	discoveryWriteTimeout = 10 * time.Second
+	minWriteTimeout       = 2 * time.Second
+	pollInterval          = 200 * time.Millisecond // as between two calls of --sink
+)
+
+// firstCommitTimeout is how long the first run waits for the first commit of a group. Kafka Connect commits once a minute.
+const firstCommitTimeout = 70 * time.Second
+
+// drainCheck decides when the program has committed all records of a run, and has written all that it will.
+type drainCheck struct {
+	setup    *runSetup
+	progress *runProgress
+	commands *userCommands
+	// allCommitted and rest are Drained and Rest of the world as the run has got it.
+	allCommitted func(*model.View) bool
+	rest         engine.Patience
+
+	sinkPolledAt time.Time
+}
+
+func (d *drainCheck) isDrained(ctx context.Context, v *model.View) bool {
+	a := d.progress.activity
+	d.pollSink(ctx)
+	switch {
+	case d.progress.replication.awaitsConfirmation():
+		return false
+	case d.rest.Long > 0: // the run itself waits for the writes that it sees
+		committed := d.allCommitted(v)
+		d.progress.pipeline.hasUncommittedRecords = !committed
+		return committed && (d.setup.config.Sink == "" || time.Since(a.lastWriteAt) > d.rest.Short)
+	case d.ignoresInputTopic():
+		return true
+	case !d.allCommitted(v):
+		a.drainedAt = time.Time{}
+		return d.neverCommits()
+	}
+	if !a.hasDrained() {
+		a.drainedAt = time.Now()
+	}
+	isComplete := a.wroteAllRecords() && d.progress.reachedAllSinks()
+	return isComplete || min(time.Since(a.lastWriteAt), time.Since(a.drainedAt)) > d.setup.known.WriteTimeout
+}
+
+// pollSink notes the records that --sink prints, if it is time for that.
+func (d *drainCheck) pollSink(ctx context.Context) {
+	a := d.progress.activity
+	if d.setup.config.Sink != "" && time.Since(d.sinkPolledAt) > max(pollInterval, byClock(0, time.Since(a.lastWriteAt)/10)) {
+		output, _ := d.commands.runSink(ctx) // it may have nothing to print yet
+		a.markWritten(PrintedSink, d.setup.world.Rows.IDs("", output))
+		d.sinkPolledAt = time.Now()
+	}
+}
+
+// ignoresInputTopic reports whether a first run shows that the program does not read the topic that the user has named.
+func (d *drainCheck) ignoresInputTopic() bool {
+	a := d.progress.activity
+	return !d.setup.known.hasBaseline && !slices.Contains(a.topicsRead, d.setup.world.Topics[0].Name) &&
+		time.Since(a.beganAt) > d.setup.start.startTimeout()
+}
+
+// neverCommits reports whether the first run with records has waited long enough for a commit.
+func (d *drainCheck) neverCommits() bool {
+	a := d.progress.activity
+	mayHaveNoGroup := !d.setup.known.hasBaseline && d.setup.config.Hop.Group == "" && !a.triedCommit
+	return mayHaveNoGroup && a.writtenRecords > 0 && time.Since(a.lastWriteAt) > firstCommitTimeout
+}

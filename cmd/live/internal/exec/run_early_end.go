@@ -1,0 +1,158 @@
+package exec
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/supervise"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/waits"
+	"github.com/hopcheck/hopcheck/cmd/simrun/screen"
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/support/policy"
+)
+
+const (
+	// minStopTime is for how long a consumer must have stopped to end a run that cannot confirm it.
+	minStopTime = 2 * time.Second
+	// maxCloseDelay is how soon after its last work a consumer leaves if it was closed. A later one may have exceeded
+	// max.poll.interval.ms while it backs off.
+	maxCloseDelay = 6 * time.Second
+)
+
+// earlyEnd ends a run before it has drained, if more time would not change what it shows.
+type earlyEnd struct {
+	setup     *runSetup
+	progress  *runProgress
+	audit     *auditor
+	confirmed *policy.Confirmed
+	rounds    *roundSeries // may be nil
+	// These say what the run is for: see [runRequest].
+	onlyChecksStop, searchesLine bool
+
+	endedAtStop, endedAtLoss bool
+	// laterRoundHasLoss says that a later round shows a loss, which another run may not.
+	laterRoundHasLoss bool
+	lastLossSearch    lossSearchState
+}
+
+// lossSearchState is the state of a run in which it is searched for a loss. No state is searched twice.
+type lossSearchState struct {
+	lastActivity                 time.Time
+	lastProgress                 time.Duration
+	closedConsumer, waitedInFull bool
+}
+
+// shouldEndNow reports whether the run ends now, and notes why.
+func (e *earlyEnd) shouldEndNow(ctx context.Context, s supervise.Status, stop waits.Stop, isStopped bool) bool {
+	mayEndEarly := e.setup.hasReference() && !e.setup.endsAtRest() && !e.setup.spec.NoEarlyEnd
+	if !mayEndEarly || !s.Ready() || e.progress.uncommittedRecords(s) == 0 {
+		return false
+	}
+	if isStopped && s.Now-max(stop.At, s.Calm) >= minStopTime && e.cannotConfirmStop(ctx) {
+		e.endedAtStop = true
+	} else if !e.searchesLine && !e.onlyChecksStop {
+		closedConsumer := isStopped && stop.Left && stop.At-e.progress.processes.lastWorkAt < maxCloseDelay
+		e.endedAtLoss = e.hasLostRecord(ctx, s, closedConsumer)
+	}
+	return e.endedAtStop || e.endedAtLoss
+}
+
+// cannotConfirmStop reports whether the long wait for a stopped consumer belongs to another run.
+func (e *earlyEnd) cannotConfirmStop(ctx context.Context) bool {
+	if e.searchesLine {
+		return !e.setup.folder.Stacks().Held()
+	}
+	if e.onlyChecksStop || e.progress.usedShortcuts() {
+		return true
+	}
+	if !e.rounds.isLaterRound() || e.laterRoundHasLoss {
+		return false
+	}
+	h, err := e.audit.roundHistorySoFar(ctx)
+	e.laterRoundHasLoss = err == nil && slices.ContainsFunc(e.setup.known.hop.World.Judge(h), isLoss)
+	return !e.laterRoundHasLoss
+}
+
+// hasLostRecord reports whether the program has committed a record and given it up. It gets as long to write it as a program that
+// has committed all records.
+func (e *earlyEnd) hasLostRecord(ctx context.Context, s supervise.Status, closedConsumer bool) bool {
+	p, known := e.progress, &e.setup.known
+	lastActivity := p.activity.idleWatch.LastActivity
+	idleTime := min(p.timeWithoutProgress(s), time.Since(lastActivity))
+	state := lossSearchState{
+		lastActivity: lastActivity, lastProgress: s.Advanced, closedConsumer: closedConsumer,
+		waitedInFull: idleTime >= max(p.extendForRetries(e.setup.config.LongWait), known.WriteTimeout),
+	}
+	earlierRunWaited := e.confirmed.HasFailedAfterWait(e.rounds.currentSpec(e.setup.spec).Schedule)
+	waitedEnough := state.waitedInFull || earlierRunWaited && idleTime >= known.WriteTimeout
+	isConsuming := p.activity.triedCommit && p.processes.takesInput
+	if state == e.lastLossSearch || !isConsuming || !waitedEnough {
+		return false
+	}
+	e.lastLossSearch = state
+	h, err := e.audit.roundHistorySoFar(ctx)
+	if err != nil || !slices.ContainsFunc(known.hop.World.Judge(h), isLoss) {
+		return false // after an error, it fails again at the end
+	}
+	return hasGivenUpRecord(known.hop.Delivery.Account(h).Records, closedConsumer, e.audit.hasDatabase())
+}
+
+func isLoss(b props.Broken) bool { return b.Kind() == props.KindLost }
+
+// hasGivenUpRecord reports whether a program is done with a record that is committed and missing: it has left its group, or
+// finished a later record of the partition. Otherwise it may back off. So may the relay of a record in an outbox.
+func hasGivenUpRecord(records []props.Fate, leftGroup, hasOutbox bool) bool {
+	return slices.ContainsFunc(records, func(f props.Fate) bool {
+		mayBeInOutbox := hasOutbox && len(f.Effects) > 0
+		if !f.Lost || mayBeInOutbox {
+			return false
+		}
+		return leftGroup || slices.ContainsFunc(records, func(other props.Fate) bool {
+			isLater := other.Position.Partition == f.Position.Partition && other.Position.Offset > f.Position.Offset
+			return isLater && !other.Lost && len(other.Effects) > len(f.Effects)
+		})
+	})
+}
+
+// stoppedConsumerAtEnd returns the consumer that had stopped when a run ended without draining.
+func stoppedConsumerAtEnd(h *model.History, group string) (waits.Stop, bool) {
+	members := waits.Members{Group: group}
+	for i := range h.Events() {
+		e := &h.Events()[i]
+		members.Apply(e)
+		if supervise.Unfinished(e) {
+			return members.Stopped(e.At)
+		}
+	}
+	return waits.Stop{}, false
+}
+
+// WhyUnfinished says in sentences why a run has ended before all its records were committed. It returns none for other runs.
+func WhyUnfinished(hop sim.FoundHop, h *model.History) (lines []string) {
+	stop, stopped := stoppedConsumerAtEnd(h, hop.Group)
+	audit, unread := model.Audit(h), 0
+	for _, f := range hop.Delivery.Account(h).Records {
+		if len(f.Effects) == 0 && f.Position.Offset >= audit.Committed(hop.Group, hop.Topic, f.Position.Partition).Offset {
+			unread++
+		}
+	}
+	var log []string
+	for _, e := range h.Events() {
+		if e.Op == model.Print && e.Proc == stop.Proc && e.Life == stop.Life {
+			log = append(log, e.Note)
+		}
+	}
+	if records := screen.Plural(unread, "record"); stopped {
+		lines = append(lines, fmt.Sprintf("it stopped with %s unread: the process lives, but it %s", records, stop.Text()))
+	} else if h.RunAlert(model.EndedEarly) != nil && unread > 0 {
+		lines = append(lines, fmt.Sprintf("the run ended at this loss, with %s unread", records))
+	}
+	if task := waits.StoppedTask(log); task != "" {
+		lines = append(lines, task)
+	}
+	return lines
+}

@@ -1,0 +1,174 @@
+package exec
+
+import (
+	"slices"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	programs "github.com/hopcheck/hopcheck/cmd/live/internal/run/program"
+	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/input"
+	"github.com/hopcheck/hopcheck/sim/rows"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+)
+
+const (
+	slowInputSpan   = 2 * time.Second // for all records at [sim.SlowPace]
+	steadyInputSpan = 5 * time.Second // for steady records and bursts: clients send a heartbeat every 3 s
+)
+
+// runInput makes the records of a run, for each of its rounds.
+type runInput struct {
+	setup     *runSetup
+	activity  *activity // is told which records to expect
+	source    *input.Source
+	plan      input.Plan  // what all rounds share
+	hasRounds bool        // the run may get further ones
+	idReader  rows.Reader // for the IDs of all rounds
+}
+
+func newRunInput(setup *runSetup, a *activity, hasRounds bool) *runInput {
+	s, source := setup.spec.Schedule, setup.world.Source()
+	plan := input.Plan{Topic: source.Topic, Records: setup.known.RecordsPerRun, With: setup.known.profile().UnusualRecordKinds(s)}
+	if s.Input == schedule.Flood {
+		plan.Records = input.FloodSize(int(setup.config.Hop.Partitions)) + 1 // so one batch has an odd size
+	}
+	return &runInput{setup: setup, activity: a, source: source, plan: plan, hasRounds: hasRounds}
+}
+
+// chooseIDs reserves the IDs of all rounds, and tells the command of them. Each run has new ones, because the program's output may
+// still have those of earlier runs. Their last digits stay, for programs that look at them.
+func (in *runInput) chooseIDs(command *programs.Command, reserveIDs func(n int) int, earlierOutput []byte) {
+	command.SmallIDs = in.source.Small() || strings.Contains(in.setup.config.Hop.Request, "{int}")
+	n := in.plan.Records + input.ExtraIDs(in.plan.With)
+	if in.hasRounds {
+		n = maxRounds * roundUpToIDBlock(n)
+	}
+	in.idReader = command.Reader()
+	for range idSpaceSize / roundUpToIDBlock(n) {
+		in.idReader.First, in.idReader.Count = reserveIDs(roundUpToIDBlock(n)), n
+		if len(in.idReader.IDs("", earlierOutput)) == 0 {
+			break
+		}
+	}
+	command.FirstID = in.idReader.First
+	command.IDsPerRound = roundUpToIDBlock(in.plan.Records)
+}
+
+// firstTraffic returns the input of the first round. Lookups come before its records.
+func (in *runInput) firstTraffic() (traffic sim.Traffic) {
+	traffic.Inputs = in.recordsOfRound(0, in.setup.spec.Schedule, sim.Pace(in.setup.spec.Pace))
+	for _, record := range in.source.Fixed() {
+		traffic.Lookups = append(traffic.Lookups, sim.Input(record))
+	}
+	if len(in.source.Lookups) > 0 {
+		for i := range traffic.Inputs {
+			traffic.Inputs[i].At += input.Lag
+		}
+	}
+	return traffic
+}
+
+// needsReaderFirst reports whether the times of the records must count from the program's first fetch. So the second half of a
+// join comes after the program has read the first.
+func (in *runInput) needsReaderFirst() bool {
+	s := in.setup.spec.Schedule
+	hasPauses := s.InputPauses() > 0 || s.Input == schedule.Lull
+	return inputSpan(s, sim.Pace(in.setup.spec.Pace)) > 0 || hasPauses || len(in.source.Further) > 0
+}
+
+// inputSpan returns the time within which the records come. By default they all come at once, because a program that
+// commits too much shows that only with several records in hand.
+func inputSpan(s schedule.Schedule, pace sim.Pace) time.Duration {
+	switch {
+	case pace == sim.SlowPace:
+		return slowInputSpan
+	case slices.Contains([]string{schedule.Steady, schedule.Bursts, schedule.Mixed, schedule.Gaps}, s.Input):
+		return steadyInputSpan
+	}
+	return 0
+}
+
+// orderedInputSpan returns the time within which the records come if they have a given order.
+func (in *runInput) orderedInputSpan() time.Duration {
+	span := slowInputSpan
+	if in.setup.spec.SlowerInput {
+		span = max(4*slowInputSpan, 2*in.setup.known.TimeBetweenWrites*time.Duration(in.setup.known.RecordsPerRun))
+	}
+	return min(span, in.setup.start.progressTimeout()/2)
+}
+
+// planOfRound returns the plan with the IDs of a round, and the shape of its schedule.
+func (in *runInput) planOfRound(number int, s schedule.Schedule) input.Plan {
+	plan := in.plan
+	plan.Reader = in.idReader
+	plan.Reader.First += number * roundUpToIDBlock(plan.Records)
+	plan.Reader.Count = plan.Records + input.ExtraIDs(plan.With)
+	plan.Record = func(i int) engine.Input { return in.source.Record(rows.ID(plan.Reader.First+i), i) }
+	switch s.Input {
+	case schedule.Mixed, schedule.Gaps, schedule.Lull: // with other input, the producer chooses the partitions
+		plan.Shape = s.Input
+	}
+	plan.Postpones = s.Postpones
+	return plan
+}
+
+// recordsOfRound returns the records of a round with their times, and lets the run wait for them.
+func (in *runInput) recordsOfRound(number int, s schedule.Schedule, pace sim.Pace) (all []sim.Input) {
+	plan := in.planOfRound(number, s)
+	for _, record := range plan.Draw() {
+		all = append(all, sim.Input(record))
+	}
+	if in.setup.isBaselineRun() {
+		all = in.setup.config.Hop.ReferenceInput(all)
+	}
+	span := inputSpan(s, pace)
+	first := plan.Reader.First
+	if partitions := int(in.setup.config.Hop.Partitions); in.setup.spec.RecordOrder != nil {
+		all = sim.Ordered(all, partitions, plan.Reader.Identify, in.setup.spec.RecordOrder)
+		span = in.orderedInputSpan()
+	} else {
+		all = pace.Of(all, partitions)
+	}
+	if pace == sim.TailPace {
+		first += plan.Records - len(all)
+	}
+	for i, at := range input.Times(s.Input, len(all), span, s.Seed) {
+		// A new group that has skipped records commits past them only if more come after its restart.
+		if in.setup.config.NewGroup && len(s.Faults) > 0 && i >= max(len(all)-input.Keys, len(all)/2) {
+			at += 2*in.setup.known.StartupTime + minWriteTimeout + byClock(0, engine.Restart(1))
+		}
+		if s.InputPauses() > 0 {
+			at += all[i].At
+		}
+		if in.setup.config.Hop.Request != "" && span+s.InputPauses() > 0 {
+			at += in.setup.known.StartupTime
+		}
+		if span == 0 {
+			all[i] = sim.Input(input.Together(engine.Input(all[i])))
+		}
+		all[i].At = at
+		if i < plan.Records {
+			in.activity.isWrittenByID[rows.ID(first+i)] = false
+		}
+	}
+	return all
+}
+
+// idBlock is how many IDs differ only in their last digits.
+const idBlock = 100
+
+func roundUpToIDBlock(n int) int { return (n + idBlock - 1) / idBlock * idBlock }
+
+const idSpaceSize = 9_000_000
+
+// idAllocator hands out the IDs of records, in the main process. It is safe for concurrent use.
+type idAllocator struct{ nextID atomic.Int64 }
+
+// reserve returns the first of n IDs that no other run has.
+func (a *idAllocator) reserve(n int) int {
+	a.nextID.CompareAndSwap(0, time.Now().UnixMilli()/500*idBlock%idSpaceSize)
+	return int((a.nextID.Add(int64(n)) - int64(n)) % idSpaceSize)
+}

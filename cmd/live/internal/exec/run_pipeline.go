@@ -1,0 +1,119 @@
+package exec
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	programs "github.com/hopcheck/hopcheck/cmd/live/internal/run/program"
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+)
+
+// firstReadTimeout is how soon after its first request a program of a pipeline begins to read a topic, if it does. The relay of an
+// outbox never does.
+const firstReadTimeout = 6 * time.Second
+
+// memberStartups follows the start of each program of a pipeline, by its name.
+type memberStartups map[string]*memberStartup
+
+// memberStartup is what one program of a pipeline has done since it started.
+type memberStartup struct {
+	operations                      []string // the kinds of its requests
+	lastNewOperationAt              time.Time
+	JoinsGroup, ReadsTopic, Listens bool
+}
+
+// Apply takes the next event of a run.
+func (all memberStartups) Apply(e *model.Event) {
+	if e.Kind != model.Request && e.Kind != model.Call && e.Op != model.Listens {
+		return
+	}
+	name := props.HopOf(e.Proc)
+	s := cmp.Or(all[name], new(memberStartup))
+	all[name] = s
+	if !slices.Contains(s.operations, e.Op) {
+		s.operations = append(s.operations, e.Op)
+		s.lastNewOperationAt = time.Now()
+	}
+	s.JoinsGroup = s.JoinsGroup || e.Group != ""
+	s.ReadsTopic = s.ReadsTopic || e.Op == "Fetch"
+	s.Listens = s.Listens || e.Op == model.Listens
+}
+
+func (all memberStartups) readsTopic(name string) bool {
+	return all[name] != nil && all[name].ReadsTopic
+}
+func (all memberStartups) listens(name string) bool { return all[name] != nil && all[name].Listens }
+
+// isMatchedBy reports whether a program that reads or listens as stated takes input in each way that s does.
+func (s *memberStartup) isMatchedBy(readsTopic, listens bool) bool {
+	lacksTopic := s.ReadsTopic && !readsTopic
+	lacksPort := s.Listens && !listens
+	return !lacksTopic && !lacksPort
+}
+
+// pipelineProgress says which program of a pipeline holds up a run.
+type pipelineProgress struct {
+	setup     *runSetup
+	processes *processStates
+	startups  memberStartups
+
+	hasUncommittedRecords bool
+	// failedMember has not started in the run without input, or is "".
+	failedMember string
+}
+
+// unreadyMember returns a program that has not shown yet how it takes input, in a run without input, and what it lacks.
+func (p *pipelineProgress) unreadyMember() (name, problem string) {
+	for i, m := range p.setup.config.Members {
+		mustListen := m.Port != "" || i == 0 && p.setup.config.Hop.Request != ""
+		switch s := p.startups[m.Name]; {
+		case mustListen && !p.startups.listens(m.Name):
+			return m.Name, "does not listen at port " + cmp.Or(m.Port, p.setup.known.RequestPort, "$PORT")
+		case s == nil:
+			return m.Name, "makes no request to a server of the test"
+		case !s.ReadsTopic && (s.JoinsGroup || time.Since(s.lastNewOperationAt) < firstReadTimeout):
+			return m.Name, "reads no topic"
+		}
+	}
+	return "", ""
+}
+
+// checkAllStarted returns an error if a program has not started in the run without input.
+func (p *pipelineProgress) checkAllStarted(portAdvice func(member string) string) error {
+	name, problem := p.unreadyMember()
+	if name == "" {
+		return nil
+	}
+	if crashes := p.processes.crashLoop(); crashes != nil {
+		return fmt.Errorf("%s ended %d times at its start", props.HopOf(crashes.proc), crashes.count)
+	}
+	p.failedMember = name
+	advice := strings.TrimSuffix(". "+portAdvice(name), ". ")
+	return fmt.Errorf("%s %s, after %v (--start-timeout)%s", name, problem, p.setup.start.startTimeout(), advice)
+}
+
+// memberStillStarting returns a program that has not come as far as in the run without input, or "".
+func (p *pipelineProgress) memberStillStarting(now memberStartups) string {
+	for _, m := range p.setup.config.Members {
+		usual, s := p.setup.known.MemberStartups[m.Name], now[m.Name]
+		if usual != nil && (s == nil || !usual.isMatchedBy(s.ReadsTopic, s.Listens)) {
+			return m.Name
+		}
+	}
+	return ""
+}
+
+// programToBlame returns the name of the program whose output is most likely to explain an error.
+func (p *pipelineProgress) programToBlame() string {
+	if !p.setup.config.isPipeline() {
+		return programs.World
+	}
+	if crashes := p.processes.crashLoop(); crashes != nil {
+		return props.HopOf(crashes.proc)
+	}
+	return cmp.Or(p.failedMember, p.setup.config.Members[0].Name)
+}

@@ -1,0 +1,122 @@
+package exec
+
+import (
+	"slices"
+	"time"
+
+	programs "github.com/hopcheck/hopcheck/cmd/live/internal/run/program"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/waits"
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/engine"
+)
+
+const (
+	maxExits          = 3               // of each replica, without progress
+	relayRecoveryTime = 5 * time.Second // after the program has started, and may have made its tables
+)
+
+// relayProc is the process of --relay.
+var relayProc = engine.Replica("relay", 0)
+
+// processStates records what the processes of a run are doing now. Its times count from the beginning of the run.
+type processStates struct {
+	groupMembers waits.Members
+	terminating  map[model.Incarnation]bool // they have got SIGTERM
+	crashes      []*crashSeries             // since the last progress
+	lastProgress engine.Advance
+
+	lastWorkAt        time.Duration // the last call or write
+	lastCommitRefused bool          // by a fault
+	gotInput          bool
+
+	// The newest life of the program, and when it has started, asked to join a group, and begun to take input.
+	newestProc                            string
+	newestLife                            int
+	startedAt, askedToJoinAt, tookInputAt time.Duration
+	askedToJoin, takesInput               bool
+}
+
+// crashSeries counts how often a process has ended with an error.
+type crashSeries struct {
+	proc            string
+	lastLife, count int
+	firstAt, lastAt time.Duration
+}
+
+func (c *crashSeries) programName() string {
+	name := props.HopOf(c.proc)
+	if c.proc == relayProc || name == programs.World {
+		return "the " + name
+	}
+	return name
+}
+
+// Apply takes the next event of the run.
+func (p *processStates) Apply(e *model.Event) {
+	p.groupMembers.Apply(e)
+	p.noteExits(e)
+	if e.Kind == model.Return || e.Kind == model.Request && e.Op == "Produce" {
+		p.lastWorkAt = e.At
+	}
+	fetchesRecords := e.Op == "Fetch" && slices.ContainsFunc(e.Parts, func(part model.Part) bool { return len(part.Records) > 0 })
+	p.gotInput = p.gotInput || e.OfHTTPRequest() || fetchesRecords
+	switch {
+	case e.Proc == engine.Feeder, e.Proc == relayProc, e.Proc == "": // the test itself also asks for offsets
+	case e.Kind == model.Start:
+		p.newestProc, p.newestLife = e.Proc, e.Life
+		p.startedAt = e.At
+		p.askedToJoin, p.takesInput = false, false
+	case e.Kind == model.Request && e.Op == "OffsetCommit":
+		p.lastCommitRefused = e.Outcome == model.NotDone
+	case e.Op == "JoinGroup" && !p.askedToJoin:
+		p.askedToJoin, p.askedToJoinAt = true, e.At
+	case !p.takesInput && (e.Op == "Fetch" || e.Op == model.Listens):
+		p.takesInput, p.tookInputAt = true, e.At
+	}
+}
+
+func (p *processStates) noteExits(e *model.Event) {
+	before := p.lastProgress.At
+	p.lastProgress.Apply(e)
+	if p.lastProgress.At != before {
+		p.crashes = nil
+	}
+	switch e.Kind {
+	case model.Stop:
+		if p.terminating == nil {
+			p.terminating = make(map[model.Incarnation]bool)
+		}
+		p.terminating[e.Incarnation()] = true
+	case model.Crash, model.Exit:
+		delete(p.terminating, e.Incarnation())
+	}
+	if e.Kind == model.Exit && !engine.Succeeded(e) {
+		i := slices.IndexFunc(p.crashes, func(c *crashSeries) bool { return c.proc == e.Proc })
+		if i < 0 {
+			i = len(p.crashes)
+			p.crashes = append(p.crashes, &crashSeries{proc: e.Proc, firstAt: e.At})
+		}
+		p.crashes[i].lastLife, p.crashes[i].lastAt = e.Life, e.At
+		p.crashes[i].count++
+	}
+}
+
+// crashLoop returns a process that keeps exiting, or nil.
+func (p *processStates) crashLoop() *crashSeries {
+	if i := slices.IndexFunc(p.crashes, func(c *crashSeries) bool { return c.count >= maxExits }); i >= 0 {
+		return p.crashes[i]
+	}
+	return nil
+}
+
+// lastingCrashLoop returns the crashes of a relay or a program of a pipeline that has had its time to recover, or nil.
+func (p *processStates) lastingCrashLoop(isPipeline bool) *crashSeries {
+	switch c := p.crashLoop(); {
+	case c == nil:
+	case c.proc == relayProc && c.lastAt-max(c.firstAt, p.tookInputAt) >= relayRecoveryTime,
+		isPipeline && c.lastAt-c.firstAt >= relayRecoveryTime:
+		return c
+	}
+	return nil
+}

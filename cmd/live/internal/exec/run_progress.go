@@ -1,0 +1,154 @@
+package exec
+
+import (
+	"sync/atomic"
+	"time"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/clock"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/supervise"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/waits"
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/support/replication"
+)
+
+// runProgress says how far the program has come in a run. Only abortedTransaction is safe for concurrent use.
+type runProgress struct {
+	setup *runSetup
+	// facts begin as those that are known. The run adds what it shows.
+	facts programFacts
+
+	activity    *activity
+	processes   processStates
+	pipeline    pipelineProgress
+	replication replicationProgress
+	clockStall  clockStall
+	// abortedTransaction says that the test has aborted one.
+	abortedTransaction atomic.Bool
+}
+
+func newRunProgress(setup *runSetup, streamUnconfirmed *atomic.Bool) *runProgress {
+	p := &runProgress{setup: setup, facts: setup.known.programFacts, activity: newActivity()}
+	p.processes.groupMembers.Group = setup.known.hop.Group
+	p.pipeline = pipelineProgress{setup: setup, processes: &p.processes, startups: make(memberStartups)}
+	p.replication = replicationProgress{setup: setup, facts: &p.facts.Replication, neverConfirms: streamUnconfirmed}
+	return p
+}
+
+// Apply takes the next event of the run.
+func (p *runProgress) Apply(e *model.Event) {
+	p.processes.Apply(e)
+	p.activity.Apply(e)
+	if e.Proc != engine.Feeder {
+		p.pipeline.startups.Apply(e)
+		p.replication.Apply(e)
+	}
+}
+
+// isEndOfStartup reports whether the newest event shows that all programs have started.
+func (p *runProgress) isEndOfStartup(e *model.Event) bool {
+	if e.Kind.Injected() && e.Kind != model.Crash {
+		return true
+	}
+	asksForInput := e.Kind == model.Request && e.Op == "Fetch" || e.Op == model.Listens
+	takesInput := asksForInput || p.processes.takesInput && p.replication.isStreaming
+	return takesInput && !p.replication.awaitsStream() && p.pipeline.memberStillStarting(p.pipeline.startups) == ""
+}
+
+// inputGate returns a function that reports when the input may come, or nil if it may at once. It waits for a reader of the
+// replication stream, and for each program of a pipeline: a call to one that does not listen yet would fail without a fault.
+func (p *runProgress) inputGate() func(*model.Event) bool {
+	awaitsStream := p.facts.Replication.StreamsBeforeInput
+	awaitsMembers := p.setup.config.isPipeline() && p.facts.MemberStartups != nil
+	if p.setup.withoutProgram || !awaitsStream && !awaitsMembers {
+		return nil
+	}
+	startups := make(memberStartups)
+	return func(e *model.Event) bool {
+		startups.Apply(e)
+		awaitsStream = awaitsStream && !replication.HasRead(e)
+		return !awaitsStream && p.pipeline.memberStillStarting(startups) == ""
+	}
+}
+
+// mayBeAlwaysBusy reports whether the clock has not jumped since the program began to take input. The run without input waits
+// for that, so a busy process is found before the table.
+func (p *runProgress) mayBeAlwaysBusy() bool {
+	return clock.Jumps() && p.processes.takesInput && !p.clockStall.sinceProgress.Jumped
+}
+
+// timeWithoutProgress returns for how long the program has made none, although no fault has kept it from that.
+func (p *runProgress) timeWithoutProgress(s supervise.Status) time.Duration {
+	return min(s.Now-max(s.Advanced, s.Calm, p.processes.tookInputAt), time.Since(p.activity.lastWriteAt))
+}
+
+// committedRecords counts those of the input. During a quiet time, half of them are not even in the topic.
+func (p *runProgress) committedRecords(s supervise.Status) int {
+	appended := 0
+	for _, topic := range p.setup.world.Topics[:min(len(p.setup.world.Topics), 1)] {
+		for partition := range s.View.Partitions(topic.Name) {
+			appended += int(s.View.InputEnd(topic.Name, partition))
+		}
+	}
+	return max(min(p.activity.inputRecords(), appended)-p.uncommittedRecords(s), 0)
+}
+
+// uncommittedRecords returns how many records of the input are not committed.
+func (p *runProgress) uncommittedRecords(s supervise.Status) (n int) {
+	for _, topic := range p.setup.world.Topics[:min(len(p.setup.world.Topics), 1)] {
+		for partition := range s.View.Partitions(topic.Name) {
+			done := int64(0)
+			for _, group := range p.setup.world.Groups {
+				done = max(done, s.View.Committed(group, topic.Name, partition))
+			}
+			n += int(max(s.View.InputEnd(topic.Name, partition)-done, 0))
+		}
+	}
+	return n
+}
+
+// stoppedConsumer returns the consumer that has stopped, and reports whether all have although records are left.
+func (p *runProgress) stoppedConsumer(s supervise.Status) (waits.Stop, bool) {
+	stop, isStopped := p.processes.groupMembers.Stopped(s.Now)
+	stop.At = max(stop.At, s.Advanced, s.Now-time.Since(p.activity.lastWriteAt))
+	return stop, isStopped && !s.Drained && p.uncommittedRecords(s) > 0
+}
+
+// reachedAllSinks reports whether the records have reached as many sinks as in the first run.
+func (p *runProgress) reachedAllSinks() bool {
+	return float64(len(p.activity.sinkWrites)) >= p.facts.SinksPerRecord*float64(p.activity.inputRecords())
+}
+
+// stuckTimeout returns for how long the program may now make no progress.
+func (p *runProgress) stuckTimeout() time.Duration {
+	perRecord := p.setup.known.profile().Input.TimePerRecord
+	return p.processes.lastProgress.Patience(p.setup.start.progressTimeout(), perRecord, clock.Jumps())
+}
+
+// extendForRetries prolongs a timeout for a program that will try again.
+func (p *runProgress) extendForRetries(timeout time.Duration) time.Duration {
+	return p.processes.lastProgress.Retries.Patience(timeout, clock.Jumps())
+}
+
+func (p *runProgress) usedShortcuts() bool {
+	shortcuts := p.setup.spec.Shortcuts
+	return shortcuts.FastClock || shortcuts.SkipQuietTime || p.abortedTransaction.Load()
+}
+
+func (p *runProgress) writeStats() writeStats {
+	a := p.activity
+	records := max(a.inputRecords(), 1)
+	return writeStats{
+		InputRecords:           a.inputRecords(),
+		WrittenRecords:         a.writtenRecords,
+		SinksPerRecord:         float64(len(a.sinkWrites)) / float64(records),
+		HasVisibleWrites:       a.hasVisibleWrites,
+		ReadsReplicationStream: p.replication.isStreaming,
+		StartupTime:            a.readyAt.Sub(a.beganAt),
+		TimeToLastWrite:        a.lastWriteAt.Sub(a.beganAt),
+		TimePerRecord:          max(a.lastWriteAt.Sub(a.firstWriteAt)/time.Duration(records), time.Millisecond),
+		LongestPause:           a.longestPause,
+		FirstWriteToCommit:     a.firstCommitAt.Sub(a.firstWriteAt),
+		LastWriteToCommit:      a.firstCommitAt.Sub(a.lastWriteAt),
+	}
+}

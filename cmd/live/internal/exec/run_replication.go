@@ -1,0 +1,125 @@
+package exec
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/waits"
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/replication"
+)
+
+// errReplicates ends the run that first shows logical replication. The test then begins again.
+var errReplicates = errors.New("the program uses logical replication")
+
+// replicationFacts are what the first runs have shown of a program or a relay that reads the log of PostgreSQL.
+type replicationFacts struct {
+	Database string // as it calls it. "": it uses no replication
+	// StreamsBeforeInput says that it reads the log before any input. Input then waits for that: a new slot has no earlier changes.
+	StreamsBeforeInput bool
+}
+
+// replicationProgress says how far such a program is in one run.
+type replicationProgress struct {
+	setup *runSetup
+	facts *replicationFacts
+	// neverConfirms says that some run has waited for a confirmation in vain.
+	neverConfirms *atomic.Bool
+
+	database                  string
+	isStreaming, hasConfirmed bool
+	beganBeyondLogEnd         bool // its first stream
+	firstChangeAt             time.Time
+}
+
+// Apply takes the next event of the run.
+func (r *replicationProgress) Apply(e *model.Event) {
+	if r.database == "" {
+		r.database = replication.Database(e)
+	}
+	if replication.HasRead(e) && !r.isStreaming {
+		r.isStreaming = true
+		r.beganBeyondLogEnd = e.Note == replication.Ahead
+	}
+	if e.Op == replication.Stream && r.firstChangeAt.IsZero() {
+		r.firstChangeAt = time.Now()
+	}
+	r.hasConfirmed = r.hasConfirmed || e.Op == replication.Confirm
+}
+
+// updateFacts takes note of a run. It returns an error if the run was not prepared for replication, and has used it.
+func (r *replicationProgress) updateFacts() error {
+	switch unprepared := r.facts.Database == "" && r.database != ""; {
+	case unprepared && r.setup.known.knowsSinks:
+		return fmt.Errorf("%w: the first runs had ended before replication began. Add a longer --rest", sim.ErrNotTested)
+	case unprepared:
+		r.facts.Database = r.database
+		return errReplicates
+	case r.setup.isDiscoveryRun() && !r.setup.hasInput() && r.isStreaming:
+		r.facts.StreamsBeforeInput = true
+	}
+	return r.checkStartPosition()
+}
+
+// awaitsStream reports whether the run waits for the program to begin to read the log.
+func (r *replicationProgress) awaitsStream() bool {
+	if r.isStreaming || r.setup.withoutProgram {
+		return false
+	}
+	if r.facts.StreamsBeforeInput {
+		return true
+	}
+	return !r.setup.hasInput() && (r.facts.Database != "" || isDebeziumWorker(r.setup.config.Relay))
+}
+
+// awaitsConfirmation reports whether the run must outlast the timer by which the program confirms: the table gets its rows
+// from runs without faults, and a fault there must strike.
+func (r *replicationProgress) awaitsConfirmation() bool {
+	faults := r.setup.spec.Schedule.Faults
+	hasUnconfirmedChange := !r.firstChangeAt.IsZero() && !r.hasConfirmed
+	if !hasUnconfirmedChange || r.setup.isBaselineRun() || r.neverConfirms.Load() {
+		return false
+	}
+	if len(faults) > 0 && !slices.ContainsFunc(faults, func(f schedule.Fault) bool { return f.At.Op == replication.Confirm }) {
+		return false
+	}
+	if time.Since(r.firstChangeAt) < firstCommitTimeout {
+		return true
+	}
+	if len(faults) == 0 {
+		r.neverConfirms.Store(true)
+	}
+	return false
+}
+
+func replicationWarnings(neverConfirms bool) []string {
+	if !neverConfirms {
+		return nil
+	}
+	return []string{fmt.Sprintf("no change of the replication stream was confirmed within %v, so confirmations are not tested. "+
+		"PostgreSQL keeps its log until it is confirmed", firstCommitTimeout)}
+}
+
+// checkRelayStreams returns an error if the program has started, but its relay has not begun to read the log. Runs without faults
+// would lack its records, so their loss would pass.
+func (r *replicationProgress) checkRelayStreams(programHasStarted bool) error {
+	if r.setup.config.Relay == "" || !programHasStarted || !r.awaitsStream() {
+		return nil
+	}
+	return fmt.Errorf("%w: the relay did not begin to read the log of PostgreSQL. If it needs more than %v, add a longer --start-timeout%s",
+		sim.ErrNotTested, r.setup.start.startTimeout(), waits.Quote(r.setup.readLog(relayProc, 1)))
+}
+
+// checkStartPosition returns an error if the program has a position from another run. Its losses would not be real.
+func (r *replicationProgress) checkStartPosition() error {
+	if !r.beganBeyondLogEnd {
+		return nil
+	}
+	return fmt.Errorf("%w: the replication stream began at a position from another run. Each run has a new database, so keep "+
+		"the position in the folder $HOPCHECK_DIR, or remove it by --reset", sim.ErrNotTested)
+}

@@ -1,0 +1,96 @@
+package exec
+
+import (
+	"context"
+	"slices"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/disk"
+	programs "github.com/hopcheck/hopcheck/cmd/live/internal/run/program"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/round"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/servers"
+	"github.com/hopcheck/hopcheck/sim/rule/collect"
+)
+
+// cleanupStack has functions that run in reverse order, as deferred ones do.
+type cleanupStack []func()
+
+func (c *cleanupStack) add(f func()) { *c = append(*c, f) }
+
+func (c *cleanupStack) run() {
+	for _, f := range slices.Backward(*c) {
+		f()
+	}
+}
+
+// runServers are the servers of one run, and the network in which the program reaches them.
+type runServers struct {
+	kafkaAndS3 *programs.Servers
+	others     servers.All
+	isolation  *runIsolation
+	// webRequests has the requests to web services. It is nil if no rule is checked.
+	webRequests *collect.Collector
+	// relayCommand is that of --relay, with a file of offsets for this run.
+	relayCommand string
+}
+
+// openRunServers starts them. It adds to cleanup also before an error. askForRepeat is nil after discovery.
+func openRunServers(
+	ctx context.Context, setup *runSetup, c *connector, askForRepeat func(), cleanup *cleanupStack,
+) (*runServers, error) {
+	relayCommand, removeOffsets, err := withNewOffsetsFile(setup.config.Relay)
+	cleanup.add(removeOffsets)
+	if err != nil {
+		return nil, err
+	}
+	s := &runServers{relayCommand: relayCommand}
+	if setup.checksRules() {
+		s.webRequests = new(collect.Collector)
+	}
+	s.others, err = servers.Open(ctx, setup.config.Servers, servers.Run{
+		ID: setup.id, Setup: !setup.hasInput(), Splits: round.Splits(setup.spec.Schedule), Requests: s.webRequests, Again: askForRepeat,
+	})
+	if err != nil {
+		return nil, err
+	}
+	cleanup.add(s.others.Close)
+	s.isolation, err = c.isolateRun(s.others.Fronts(), s.others.Sockets(), setup.isDiscoveryRun(), askForRepeat)
+	cleanup.add(s.isolation.close)
+	if err != nil {
+		return nil, err
+	}
+	s.kafkaAndS3, err = programs.NewServers(s.isolation.network, len(setup.world.Procs()), setup.config.Brokers)
+	if err != nil {
+		return nil, err
+	}
+	cleanup.add(s.kafkaAndS3.Close)
+	return s, nil
+}
+
+// programCommand returns how a run starts the program.
+func programCommand(env *testEnv, setup *runSetup, s *runServers) *programs.Command {
+	config, known := setup.config, &setup.known
+	c := env.connector.newCommand(s.others, s.isolation, s.kafkaAndS3.Target, config.Hop.Partitions)
+	c.Args = config.Command
+	c.Dir = config.Dir
+	c.Members = config.membersIn(*setup.world)
+	c.Replicas = len(setup.world.Procs())
+	c.Relay = s.relayCommand
+	c.Request = config.Hop.Request
+	c.Port = known.RequestPort
+	c.Keys = config.Hop.Keys()
+	c.State = setup.stateDir()
+	c.Volumes = env.stateFolders.volumesBeside(c.State)
+	c.Created = disk.Journal{File: env.stateFolders.journalFile, Run: setup.id}
+	c.Java = programs.Java{
+		Quick: known.OnJVM, OwnTemp: known.OnJVM && known.hasChangelog(), Of: env.jvms.StartOptions(classListDir(env, setup)),
+	}
+	return c
+}
+
+// classListDir returns the folder in which the JVMs of a run list their classes, or "". With input, they load most of them.
+func classListDir(env *testEnv, setup *runSetup) string {
+	if !setup.isDiscoveryRun() || !setup.hasInput() {
+		return ""
+	}
+	return env.connector.tempDir()
+}

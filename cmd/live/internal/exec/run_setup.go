@@ -1,0 +1,56 @@
+package exec
+
+import (
+	"path/filepath"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/proc"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/runtimes/printed"
+	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/support/policy"
+)
+
+// runSetup describes one run to its parts: the settings, what is known of the program, and where its files are.
+type runSetup struct {
+	config *Config
+	start  *Start
+	known  discovered // when the run began
+	spec   policy.RunSpec
+	// world is that of the [campaign.Run]. After the processes have started, only its Rest can change.
+	world  *sim.World
+	id     string
+	folder proc.Folder
+	// withoutProgram says that the run has input, but no processes.
+	withoutProgram bool
+}
+
+func (s *runSetup) hasInput() bool       { return s.world.Input != nil }
+func (s *runSetup) isBaselineRun() bool  { return s.spec.Purpose == policy.BaselineRun }
+func (s *runSetup) isDiscoveryRun() bool { return s.spec.Purpose == policy.DiscoveryRun }
+
+// hasReference reports whether the baseline judges the run.
+func (s *runSetup) hasReference() bool { return s.known.hasBaseline && !s.isBaselineRun() }
+
+// endsAtRest reports whether the run ends after a time without a write, because no commit says when the program is done.
+func (s *runSetup) endsAtRest() bool { return s.world.Rest.Long > 0 }
+
+func (s *runSetup) checksRules() bool {
+	return len(s.config.Hop.Rules) > 0 && s.hasInput() && !s.isBaselineRun()
+}
+
+const stateFolder = "state"
+
+// stateDir is the folder for files of the program.
+func (s *runSetup) stateDir() string {
+	path, _ := filepath.Abs(filepath.Join(string(s.folder), stateFolder)) // it fails only if no folder can be made either
+	return path
+}
+
+// readLog returns the last lines that a life has printed, without credentials.
+func (s *runSetup) readLog(proc string, life int) (log []string) {
+	const maxLines = 1000
+	lines := printed.Read(s.folder.Log(proc, life), proc, life)
+	for _, line := range lines[max(len(lines)-maxLines, 0):] {
+		log = append(log, line.Event().Note)
+	}
+	return log
+}

@@ -1,0 +1,119 @@
+package exec
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/supervise"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/runtimes/backtrace"
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/policy"
+)
+
+// maxLineSearchTime is how long a replay may take until the request comes whose line is wanted.
+var maxLineSearchTime = byClock(90*time.Second, time.Hour)
+
+// lineFinder finds the lines of the program that have made the requests of a failure. The runtime of the program must be one that
+// can be asked for its stacks.
+type lineFinder struct {
+	env   *testEnv
+	known *discovered
+	play  playFunc
+	// wasRefused says that the guard has ended one of its replays. That does not change the verdict.
+	wasRefused bool
+}
+
+// addSourceLines gives a source to the decisive request of a failure, and to the next one that shows its cause, such as the commit
+// after a failed call. If neither is a line of the program, it looks for the missing write in a run without faults.
+func (l *lineFinder) addSourceLines(ctx context.Context, f *sim.Failure, tell func(doing string)) {
+	if !l.known.CanDumpStacks && !l.env.config.isPipeline() && !backtrace.CanAsk(l.env.config.Command[0]) {
+		return
+	}
+	h, first := f.Result.History, f.Story.Decisive
+	hasOwnLine := func(seq int64) bool {
+		return seq > 0 && h.Events()[seq-1].Source != "" && h.Events()[seq-1].Source != model.Background
+	}
+	hasSource := l.replayForLine(ctx, h, f.Schedule, first, tell)
+	if hasSource {
+		for _, line := range slices.Backward(f.Story.Lines) {
+			if line.Marked && backtrace.RequestAt(h, line.Seq) != nil && h.Events()[line.Seq-1].Op != h.Events()[first-1].Op {
+				l.replayForLine(ctx, h, f.Schedule, line.Seq, tell)
+				if hasOwnLine(line.Seq) {
+					return
+				}
+				break
+			}
+		}
+	}
+	if usual := f.Story.Usual; !hasOwnLine(first) && usual == h {
+		l.replayForLine(ctx, h, f.Schedule, f.Story.Missing, tell)
+	} else if !hasOwnLine(first) && usual != nil {
+		l.replayForLine(ctx, usual, noFaults, f.Story.Missing, tell)
+	}
+}
+
+// replayForLine plays the schedule of a history again for the request with a Seq. It reports whether the program has shown a
+// source.
+func (l *lineFinder) replayForLine(
+	ctx context.Context, h *model.History, s schedule.Schedule, seq int64, tell func(doing string),
+) bool {
+	request := backtrace.RequestAt(h, seq)
+	if request == nil || l.unreportedRefusal() != nil {
+		return false
+	}
+	e := &h.Events()[seq-1]
+	if e.At > maxLineSearchTime || e.Source != "" {
+		return false
+	}
+	search := &lineSearch{request: request, timeout: min(e.At+l.env.start.startTimeout()/2, maxLineSearchTime), tell: tell}
+	// After an error, the story has no line.
+	run, _ := l.play(ctx, runRequest{spec: policy.RunSpec{Schedule: s}, world: l.known.hop.World, lineSearch: search})
+	run.Forget()
+	h.Locate(seq, run.SourceLine)
+	if err := l.unreportedRefusal(); err != nil {
+		l.wasRefused = true
+		l.env.console.warn("warning: the run that looked for the line of a request was ended: " + err.Error())
+	}
+	return run.SourceLine != ""
+}
+
+func (l *lineFinder) unreportedRefusal() error {
+	if l.wasRefused {
+		return nil
+	}
+	return l.env.start.Guard.Err()
+}
+
+// lineSearch is a replay that only looks for the line of a request. It is not judged.
+type lineSearch struct {
+	request *backtrace.Request
+	timeout time.Duration // until the request comes
+	tell    func(doing string)
+}
+
+// play plays a run until the program has been asked for its stacks, or the request can no longer come.
+func (l *lineSearch) play(ctx context.Context, o supervise.Options) (sourceLine string) {
+	ctx, stop := context.WithTimeout(ctx, l.timeout+backtrace.AskFor)
+	var running sync.WaitGroup
+	defer running.Wait()
+	defer stop()
+	folder := o.Folder.Stacks()
+	began := time.Now()
+	o.Hold = l.request
+	o.Next = func() (_ *supervise.Round, wait bool) { return nil, folder.Held() }
+	running.Go(func() {
+		defer stop()
+		_ = supervise.Run(ctx, o) // it is interrupted, if all goes well
+	})
+	mayStillAnswer := func() bool { return folder.Held() || time.Since(began) < l.timeout }
+	for asked := false; !asked && ctx.Err() == nil && mayStillAnswer(); {
+		l.tell("finding the line of the program")
+		time.Sleep(pollInterval)
+		sourceLine, asked = folder.Source()
+	}
+	return sourceLine
+}

@@ -1,0 +1,193 @@
+package exec
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"os"
+	"runtime/debug"
+	"strings"
+	"sync/atomic"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/clock"
+	programs "github.com/hopcheck/hopcheck/cmd/live/internal/run/program"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/round"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/worker"
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/policy"
+	"github.com/hopcheck/hopcheck/sim/support/scratch"
+)
+
+// workerProcess plays runs for the main process, one at a time.
+type workerProcess struct {
+	env       *testEnv
+	known     discovered
+	main      *mainClient
+	cancelRun atomic.Pointer[context.CancelFunc] // of the newest run
+}
+
+var errOtherTest = errors.New("it has not found the same test. A file of the test may have changed")
+
+// runWorker makes this process a worker, until the main process ends it.
+func runWorker(ctx context.Context, env *testEnv, openDatabases func(prepared []json.RawMessage) error) (err error) {
+	link, err := worker.Join[mainMessage, workerMessage]()
+	if err != nil {
+		return err
+	}
+	defer func() {
+		if err != nil {
+			link.Send(workerMessage{FatalError: err.Error()})
+		}
+	}()
+	first, err := link.Receive()
+	if err != nil {
+		return err
+	}
+	if err := openDatabases(first.Setup.PreparedDatabases); err != nil {
+		return err
+	}
+	logPanicsTo(first.Setup.CrashLog)
+	w := &workerProcess{env: env, main: &mainClient{link: link, answers: make(chan mainMessage, 1)}}
+	env.reportTo(w.main.sendWarning, func(string) {}, w.interruptRun)
+	env.reserveIDs = w.main.reserveIDs
+	env.waitBoard.Forward = w.main.sendWait
+	end, err := env.openInWorker(first.Setup)
+	if err != nil {
+		return err
+	}
+	defer end()
+	w.known, err = discoverFromHistories(env.config.Hop, first.Setup)
+	if err != nil {
+		return err
+	}
+	return w.playJobs(ctx)
+}
+
+// logPanicsTo lets the main process quote a panic of this one. After an error, a panic is only not quoted.
+func logPanicsTo(path string) {
+	log, err := os.OpenFile(path, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
+	if err != nil {
+		return
+	}
+	defer log.Close()
+	_ = debug.SetCrashOutput(log, debug.CrashOptions{})
+}
+
+// discoverFromHistories finds the same hop as the main process, without a run.
+func discoverFromHistories(hop sim.Hop, from *workerSetup) (discovered, error) {
+	left := from.DiscoveryHistories
+	found, err := hop.FindPaced(programs.World, func(sim.World, sim.Pace) (h *model.History, _ error) {
+		if len(left) == 0 {
+			return nil, errOtherTest
+		}
+		h, left = left[0], left[1:]
+		return h, nil
+	})
+	if err != nil || len(left) > 0 {
+		return discovered{}, errOtherTest
+	}
+	found.SetBlind(from.BlindRules)
+	found.World.Source().Later = from.LaterRecords // it has the date of the day
+	return discovered{hop: found, knowsSinks: true}, nil
+}
+
+// playJobs plays the runs that the main process sends, and returns why the worker ends.
+func (w *workerProcess) playJobs(ctx context.Context) (err error) {
+	ctx, end := context.WithCancelCause(ctx)
+	runs := make(chan func() error, 1)
+	go w.receiveMessages(ctx, end, runs)
+	for err == nil {
+		select {
+		case <-ctx.Done():
+			err = context.Cause(ctx)
+		case play := <-runs:
+			err = play()
+		}
+	}
+	return err
+}
+
+// receiveMessages takes those of the main process, until that has ended.
+func (w *workerProcess) receiveMessages(ctx context.Context, end context.CancelCauseFunc, runs chan<- func() error) {
+	defer close(w.main.answers)
+	for {
+		m, err := w.main.link.Receive()
+		m.State.mergeInto(w.env)
+		switch {
+		case err != nil:
+			end(err)
+			return
+		case m.Job != nil:
+			run, stop := context.WithCancel(ctx)
+			w.cancelRun.Store(&stop)
+			runs <- func() error {
+				defer stop()
+				return w.playJob(ctx, run, m.Job)
+			}
+		case m.Stop:
+			w.interruptRun()
+		default:
+			w.main.answers <- m
+		}
+	}
+}
+
+func (w *workerProcess) interruptRun() {
+	if stop := w.cancelRun.Load(); stop != nil {
+		(*stop)()
+	}
+}
+
+// adoptBaseline makes that of the main process again. It may be nil.
+func (w *workerProcess) adoptBaseline(from *sentBaseline) error {
+	if from == nil {
+		return nil
+	}
+	baseline := &w.env.crossRun.baseline
+	baseline.SetRealRuns(w.known.hop.Delivery, from.Runs)
+	w.known.hasBaseline = true
+	w.known.programFacts = from.Facts
+	w.known.firstHistory = from.FirstHistory
+	if from.HasRounds {
+		w.known.roundFit = new(round.NewFit(from.FirstHistory))
+	}
+	if w.known.digest(baseline.FullReference()) != from.Digest {
+		return errOtherTest
+	}
+	return nil
+}
+
+// playJob plays a run and sends its result. An error ends the worker.
+func (w *workerProcess) playJob(workerCtx, runCtx context.Context, job *workerJob) error {
+	s, err := schedule.Parse(strings.NewReader(job.Schedule))
+	if err != nil {
+		return err
+	}
+	if err := w.adoptBaseline(job.Baseline); err != nil {
+		return err
+	}
+	w.main.lastWait = ""
+	w.env.jvms.SetStartOptions(job.JVMOptions)
+	rounds := &roundSeries{fit: w.known.roundFit, counts: &w.env.crossRun.roundCounts, currentSchedule: s}
+	rounds.pool = &remotePool{env: w.env, main: w.main, nextOrigin: &rounds.nextOrigin}
+	request := runRequest{spec: policy.RunSpec{Schedule: s, Shortcuts: job.Shortcuts}, world: w.known.hop.World, rounds: rounds}
+	run, err := newLocalRun(w.env, w.known, request).play(runCtx)
+	if clock.Left() || workerCtx.Err() != nil {
+		run.Forget()
+		return errors.New("it has got a signal, or has had to leave the clock that jumps")
+	}
+	result := &jobResult{
+		Manifest: run.Manifest, Folder: run.Folder, History: run.History, IdleTimeouts: run.World.Rest,
+		Took: run.Took, LastStatusText: run.Doing, Summary: run.runSummary,
+	}
+	if err != nil {
+		result.Err = err.Error()
+	}
+	if run.Folder != "" {
+		scratch.Keep(string(run.Folder))
+	}
+	w.main.send(workerMessage{Result: result, State: newStateUpdate(w.env)})
+	return nil
+}

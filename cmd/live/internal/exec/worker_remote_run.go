@@ -1,0 +1,112 @@
+package exec
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/campaign"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/supervise"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/waits"
+	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
+	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/support/policy"
+	"github.com/hopcheck/hopcheck/sim/support/scratch"
+)
+
+// remoteRun is the side of the main process in a run that a worker plays.
+type remoteRun struct {
+	env       *testEnv
+	worker    *workerHandle
+	spec      policy.RunSpec
+	world     sim.World
+	rounds    *roundSeries
+	waitEntry *waits.Run
+}
+
+// play sends the job, and answers the worker until it has a result. An error is one of the worker, and not of the run.
+func (r *remoteRun) play(ctx context.Context, job *workerJob) (*jobResult, error) {
+	link := r.worker.link
+	link.Send(mainMessage{Job: job, State: newStateUpdate(r.env)})
+	stopped := make(chan struct{})
+	unregister := context.AfterFunc(ctx, func() {
+		defer close(stopped)
+		link.Send(mainMessage{Stop: true})
+	})
+	defer func() {
+		isStopping := !unregister()
+		if isStopping {
+			<-stopped // or it could reach the worker's next run
+		}
+	}()
+	for {
+		m, err := link.Receive()
+		m.State.mergeInto(r.env)
+		switch {
+		case err != nil:
+			return nil, fmt.Errorf("it has ended (%w)", err)
+		case m.FatalError != "":
+			return nil, errors.New(m.FatalError)
+		case m.Result != nil:
+			return m.Result, nil
+		}
+		r.handleMessage(m)
+	}
+}
+
+// handleMessage does for a run in a worker what a run in this process does itself.
+func (r *remoteRun) handleMessage(m workerMessage) {
+	link, pool := r.worker.link, r.rounds.pool
+	switch {
+	case m.Warning != "":
+		r.env.console.warnOnce(m.Warning)
+	case m.Wait != nil:
+		r.waitEntry.Set(*m.Wait)
+	case m.Status != nil:
+		pool.Stalls(m.Status.IsStalled)
+		pool.ReportMissingWrite(m.Status.IsMissingWrite)
+		if m.Status.HasStarted {
+			pool.Ready()
+		}
+		if m.Status.HasFailed {
+			pool.ReportFailure()
+		}
+	case m.IDsToReserve > 0:
+		link.Send(mainMessage{FirstReservedID: r.env.reserveIDs(m.IDsToReserve)})
+	case m.AsksForNextSchedule:
+		link.Send(mainMessage{HasNextSchedule: r.rounds.hasNextSchedule()})
+	case m.FinishedRound != nil:
+		answer := mainMessage{State: newStateUpdate(r.env)}
+		finished := r.rounds.judgeRound(r.world, m.FinishedRound.History)
+		hasBegun := r.rounds.beginNextRound(finished, m.FinishedRound.NextBeginsAt, r.waitEntry)
+		if hasBegun {
+			answer.NextSchedule = r.rounds.currentSchedule.String()
+		}
+		link.Send(answer)
+	}
+}
+
+// emptyResult returns that of a run without a history and without files.
+func (r *remoteRun) emptyResult() *runResult {
+	run := &campaign.Run{Options: supervise.Options{World: r.world, Schedule: r.spec.Schedule}}
+	return &runResult{Run: run, spec: r.rounds.currentSpec(r.spec)}
+}
+
+// adoptResult returns the run as if it had been played here. The main process judges its history, and owns its folder.
+func (r *remoteRun) adoptResult(sent *jobResult) (*runResult, error) {
+	result := r.emptyResult()
+	result.runSummary = sent.Summary
+	result.Manifest = sent.Manifest
+	result.Folder = sent.Folder
+	result.World.Rest = sent.IdleTimeouts
+	result.Took = sent.Took
+	result.Doing = sent.LastStatusText
+	if sent.Folder != "" {
+		scratch.Claim(string(sent.Folder))
+	}
+	if sent.Err != "" { // its kind does not matter, because the schedule is played again alone
+		return result, exit.Failed(errors.New(sent.Err))
+	}
+	result.Verdict = supervise.VerdictOf(result.World, result.Schedule, sent.History, true)
+	return result, nil
+}
