@@ -97,7 +97,7 @@ func runOf(t *testing.T, words string) (r Run) {
 		case word == "error":
 			r.Err = errBackend
 		case strings.HasPrefix(word, "asks"):
-			r.Questions = []props.Question{{Asks: "Is that right?", Seen: word}}
+			r.Questions = []props.Question{{Asks: "Is that right?", Seen: word, About: []props.Kind{props.Kind(strings.TrimPrefix(word, "asks="))}}}
 		default:
 			kind, _, _ := strings.Cut(word, "=")
 			r.Broken = append(r.Broken, props.Broken{Property: kind + "/orders", Witness: word})

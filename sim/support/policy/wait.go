@@ -205,12 +205,16 @@ type auditResult struct {
 	needsOrderCheck bool
 }
 
-// hasCheaperCheck reports whether other checks should come before a wait. Only a loss needs its own run to decide.
+// hasCheaperCheck reports whether other checks should come before a wait. A record that may be lost needs the wait of its own
+// run: in a replay, the relay may be in time by luck, and that would show nothing.
 func (a auditResult) hasCheaperCheck() bool {
-	hasLoss := slices.ContainsFunc(a.run.Broken, func(b props.Broken) bool { return b.Kind() == props.KindLost })
-	onlyAsks := len(a.run.Broken) == 0
-	onlyValuesDiffer := a.needsOrderCheck && !hasLoss
-	return onlyAsks || onlyValuesDiffer || a.run.UsedShortcuts
+	switch {
+	case a.run.UsedShortcuts:
+		return true
+	case len(a.run.Broken) == 0:
+		return !slices.ContainsFunc(a.run.Questions, func(q props.Question) bool { return slices.Contains(q.About, props.KindLost) })
+	}
+	return a.needsOrderCheck && !slices.ContainsFunc(a.run.Broken, func(b props.Broken) bool { return b.Kind() == props.KindLost })
 }
 
 // audit reads the sinks, and notes whether the findings have changed.
