@@ -15,8 +15,7 @@
 //  3. [Program.Find] is discovery. It plays the program without faults, first without input and then with it: discovery.go.
 //     discovered.go has what it learns.
 //  4. [Program.Test] runs the campaign: campaign.go. situations.go asks the policy for the shapes of input, and failed_cells.go
-//
-// lets     the failures of the last test come first.
+//     lets the failures of the last test come first.
 //  5. For each schedule, the policy asks backend.go for a run, and for further ones until its result is confirmed. player.go plays
 //     each in this process or in a worker. rounds.go lets several schedules share one start of the program.
 //  6. Package sim shrinks a confirmed failure, source_line.go finds its line in the program, and package cli prints the verdict.
