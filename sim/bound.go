@@ -26,10 +26,10 @@ type Bound struct {
 }
 
 // Outage returns a value for [Hop].Outage below the bound. It leaves a margin, because other schedules have other timing.
-func (b Bound) Outage() time.Duration { return max(bound.WholeSeconds(0.8*b.SurvivesS), time.Second) }
+func (b Bound) Outage() time.Duration { return max(bound.RoundToSeconds(0.8*b.SurvivesS), time.Second) }
 
-// searchBound returns the bound of a failure, or nil. With an error, the ends of the bound may be further apart.
-func searchBound(p *player, f *Failure) (_ *Bound, failsAtAnyDuration bool, _ error) {
+// searchFaultDurationBound returns the bound of a failure, or nil. With an error, the ends of the bound may be further apart.
+func searchFaultDurationBound(p *schedulePlayer, f *Failure) (_ *Bound, failsAtAnyDuration bool, _ error) {
 	isReproducible := f.Repeats && len(f.Broken) > 0
 	if !isReproducible || p.runner.waits() || !p.world.isHop() {
 		return nil, false, nil
@@ -40,23 +40,23 @@ func searchBound(p *player, f *Failure) (_ *Bound, failsAtAnyDuration bool, _ er
 		return nil, false, nil
 	}
 	try := func(d time.Duration) (bound.Outcome, error) { return tryFaultDuration(p, f, fault, d) }
-	found, err := bound.Search(fault.Action.For, bound.Guesses(h, f.Broken[0].Seqs, fault), try)
-	if found.Survives == 0 {
+	found, err := bound.SearchMinFailingDuration(fault.Action.For, bound.LikelyDurations(h, f.Broken[0].Seqs, fault), try)
+	if found.LongestSurvived == 0 {
 		return nil, found.FailsAtAnyDuration, err
 	}
-	b := &Bound{Fault: fault.Verb, FailsS: found.Fails.Seconds(), SurvivesS: found.Survives.Seconds()}
+	b := &Bound{Fault: fault.Verb, FailsS: found.ShortestFailing.Seconds(), SurvivesS: found.LongestSurvived.Seconds()}
 	program := "the program"
 	if len(p.world.Processes) > 1 {
 		program = props.HopOf(fault.At.Proc)
 	}
 	condition := describeLastingFault(fault.Action, program, serverNameAt(h, fault.At, p.runner.SQLServer))
-	b.Says = fmt.Sprintf("%s if %s %.6g s; it survives %.6g s", damageWord(f.Property), condition, b.FailsS, b.SurvivesS)
+	b.Says = fmt.Sprintf("%s if %s %.6g s; it survives %.6g s", failureAdjective(f.Property), condition, b.FailsS, b.SurvivesS)
 	return b, false, err
 }
 
 // tryFaultDuration plays the schedule of a failure with another time for one fault. The run shows nothing if that fault does not
 // strike, or only other properties break. To survive, it needs all faults of the failure.
-func tryFaultDuration(p *player, f *Failure, fault schedule.Fault, d time.Duration) (bound.Outcome, error) {
+func tryFaultDuration(p *schedulePlayer, f *Failure, fault schedule.Fault, d time.Duration) (bound.Outcome, error) {
 	changed := func(faults ...schedule.Fault) (all []schedule.Fault) {
 		for _, one := range faults {
 			if faultplan.SameAtAnyReplica(one, fault) {
@@ -86,8 +86,8 @@ func tryFaultDuration(p *player, f *Failure, fault schedule.Fault, d time.Durati
 	return bound.Inconclusive, nil
 }
 
-// damageWord returns a word for what happens if a property breaks.
-func damageWord(property string) string {
+// failureAdjective returns a word for what happens if a property breaks.
+func failureAdjective(property string) string {
 	if isLivenessProperty(property) {
 		return "stuck"
 	}

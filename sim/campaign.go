@@ -49,13 +49,13 @@ type Campaign struct {
 	// Replay, if set, is played instead of all else.
 	Replay *Saved
 
-	log     func(format string, args ...any) // nil: none
-	rapid   rapidcheck.Flags                 // of a test
-	workers int
-	pool    *workerpool.Pool // nil: this process works alone
-	tally   *Tally           // nil until it runs, and if it tests no hop
-	// needsNoFaultAtRecord is as in [replayResult].
-	needsNoFaultAtRecord bool
+	log        func(format string, args ...any) // nil: none
+	rapid      rapidcheck.Flags                 // of a test
+	workers    int
+	workerPool *workerpool.Pool // nil: this process works alone
+	tally      *Tally           // nil until it runs, and if it tests no hop
+	// validWithoutFaultOnRecord is as in [replayResult].
+	validWithoutFaultOnRecord bool
 	// explores says that the runs are those of [Explore], which need not show World.Sometimes.
 	explores bool
 }
@@ -93,9 +93,9 @@ func (c Campaign) RunOn(runner Runner) (*Report, error) {
 	if err := p.world.checkRisks(); err != nil {
 		return nil, err
 	}
-	rec, results := c.newRecorder(p), new(stepResults)
+	rec, results := c.newReportBuilder(p), new(stepResults)
 	if runner.Exact { // if a simulated run never ends, another goroutine finishes the report
-		defer halt.Keep(func(cut *Interruption) any { return c.finish(p, rec, results, cut) })()
+		defer halt.Keep(func(cut *Interruption) any { return c.finishReport(p, rec, results, cut) })()
 	}
 	var err error
 	if c.Replay != nil {
@@ -106,7 +106,7 @@ func (c Campaign) RunOn(runner Runner) (*Report, error) {
 	if err != nil && halt.In(err) == nil {
 		return nil, err
 	}
-	return c.finish(p, rec, results, halt.In(err)), nil
+	return c.finishReport(p, rec, results, halt.In(err)), nil
 }
 
 // stepResults has what [Campaign.finish] needs from the earlier steps. An interruption can come in any run, so each field is valid
@@ -118,13 +118,13 @@ type stepResults struct {
 }
 
 // runSteps looks for a failure, and makes it small.
-func (c Campaign) runSteps(p *player, rec *recorder, results *stepResults) error {
+func (c Campaign) runSteps(p *schedulePlayer, rec *reportBuilder, results *stepResults) error {
 	savedFailure, err := runSaved(p, rec, c.Saved, c.KeepGoing)
 	switch {
 	case err != nil:
 		return err
 	case savedFailure != nil && !c.KeepGoing:
-		return reportWithBound(p, rec, savedFailure)
+		return reportFailureWithDurationBound(p, rec, savedFailure)
 	case savedFailure != nil: // new schedules can only fill the table
 		c.Part, c.EveryFault = TableOnly, false
 	}
@@ -137,53 +137,53 @@ func (c Campaign) runSteps(p *player, rec *recorder, results *stepResults) error
 	}
 	results.baseline = baseline
 
-	found, err := c.fillTable(p, rec, baseline, table)
+	found, err := c.fillFaultTable(p, rec, baseline, table)
 	if found == nil && err == nil {
-		found, err = c.runRandom(p, rec, baseline, shrinkTimer)
+		found, err = c.runRandomSchedules(p, rec, baseline, shrinkTimer)
 	} else {
-		c.skipRandom(p, rec, baseline)
+		c.skipRandomSchedules(p, rec, baseline)
 	}
-	c.pool.End()
+	c.workerPool.End()
 	if err != nil {
 		return err
 	}
 	rec.setTable(table.plan)
 	if savedFailure != nil {
-		return reportWithBound(p, rec, savedFailure)
+		return reportFailureWithDurationBound(p, rec, savedFailure)
 	}
 	found = cmp.Or(table.problems.likeliest(), found, table.weakAcksLoss)
 	if found == nil {
 		return nil
 	}
 
-	chosen, err := chooseSchedule(p, rec, *found, baseline.histories, table)
+	chosen, err := chooseClearestSchedule(p, rec, *found, baseline.histories, table)
 	if err != nil {
-		return reportDespiteError(p, rec, chosen.failure(p.world), err)
+		return reportFailureDespiteError(p, rec, chosen.failure(p.world), err)
 	}
 	failure, err := shrinkFinding(p, chosen, baseline.histories, shrinkTimer)
 	if err != nil {
-		return reportDespiteError(p, rec, failure, err)
+		return reportFailureDespiteError(p, rec, failure, err)
 	}
-	return reportWithBound(p, rec, failure)
+	return reportFailureWithDurationBound(p, rec, failure)
 }
 
-// finish explains the failure, lists what was left out, and concludes. cut is nil unless the campaign was interrupted.
-func (c Campaign) finish(p *player, rec *recorder, results *stepResults, cut *Interruption) *Report {
+// finishReport explains the failure, lists what was left out, and concludes. cut is nil unless the campaign was interrupted.
+func (c Campaign) finishReport(p *schedulePlayer, rec *reportBuilder, results *stepResults, cut *Interruption) *Report {
 	report, table := rec.report, &results.table
 	if cut != nil {
 		rec.setTable(table.plan)
-		rec.interrupt(cut, table.weakAcksLoss)
+		rec.markInterrupted(cut, table.weakAcksLoss)
 	}
 	report.excuse()
 	if f := report.Failure; f != nil {
-		explainer{player: p, baseline: results.baseline.histories, plan: table.plan}.explain(f)
+		failureExplainer{player: p, baseline: results.baseline.histories, plan: table.plan}.explain(f)
 		f.KeptGoing = c.KeepGoing
-		f.Others = otherProblems(f, table, rec.clientSettings, c.tally, p.allowed())
+		f.Others = otherProblems(f, table, rec.clientSettings, c.tally, p.allowedFaults())
 	} else if p.runner.Doubts != nil {
 		report.Doubts = p.runner.Doubts()
 	}
-	addOmissions(report, p.allowed(), table, c.tally)
-	c.needsNoFaultAtRecord = results.replay.needsNoFaultAtRecord
+	addOmissions(report, p.allowedFaults(), table, c.tally)
+	c.validWithoutFaultOnRecord = results.replay.validWithoutFaultOnRecord
 	report.Conclusion = c.conclude(report)
 	report.Conclusion.Warnings = append(report.Conclusion.Warnings, results.replay.warnings...)
 	return report

@@ -15,7 +15,7 @@ type allowedFaults struct {
 	runner *Runner
 }
 
-func (a allowedFaults) hasVerb(verb string) bool {
+func (a allowedFaults) allowsKind(verb string) bool {
 	verbs := a.runner.Verbs
 	if verbs == nil {
 		verbs = schedule.VerbNames()
@@ -23,8 +23,8 @@ func (a allowedFaults) hasVerb(verb string) bool {
 	return slices.Contains(verbs, verb) && !a.isAcceptedRisk(verb)
 }
 
-func (a allowedFaults) hasFault(f schedule.Fault) bool {
-	return a.hasVerb(f.Verb) && !a.world.acceptsFault(f)
+func (a allowedFaults) allows(f schedule.Fault) bool {
+	return a.allowsKind(f.Verb) && !a.world.acceptsFault(f)
 }
 
 func (a allowedFaults) isAcceptedRisk(name string) bool {
@@ -36,23 +36,23 @@ func (a allowedFaults) inputShapes() []string {
 	return slices.DeleteFunc(slices.Clone(a.runner.Inputs), a.isAcceptedRisk)
 }
 
-// randomOptions returns what random schedules may have. serverCanCrash is about the server in World.Outside.
-func (a allowedFaults) randomOptions(serverCanCrash bool) schedule.Options {
+// randomScheduleOptions returns what random schedules may have. serverCanCrash is about the server in World.Outside.
+func (a allowedFaults) randomScheduleOptions(serverCanCrash bool) schedule.Options {
 	o := a.world.options(serverCanCrash || slices.Contains(a.runner.Verbs, "database"))
-	o.Verbs = slices.DeleteFunc(o.Verbs, func(verb string) bool { return !a.hasVerb(verb) })
+	o.Verbs = slices.DeleteFunc(o.Verbs, func(verb string) bool { return !a.allowsKind(verb) })
 	return o
 }
 
-// tableVerbs returns the verbs of random schedules, and those that only the table has.
-func (a allowedFaults) tableVerbs(serverCanCrash bool) []string {
-	verbs := a.randomOptions(serverCanCrash).Verbs
+// faultKindsForTable returns the verbs of random schedules, and those that only the table has.
+func (a allowedFaults) faultKindsForTable(serverCanCrash bool) []string {
+	verbs := a.randomScheduleOptions(serverCanCrash).Verbs
 	for _, verb := range schedule.VerbNames() {
 		wanted := len(a.world.Verbs) == 0 && !slices.Contains(schedule.DefaultVerbs(), verb)
 		if slices.Contains(faultplan.OnRequest(), verb) {
 			isCheapDowntime := verb == Downtime && a.world.isHop() && !a.runner.waits()
 			wanted = slices.Contains(a.world.hop.requested, verb) || wanted && isCheapDowntime
 		}
-		if wanted && a.hasVerb(verb) {
+		if wanted && a.allowsKind(verb) {
 			verbs = including(verbs, verb)
 		}
 	}

@@ -19,13 +19,13 @@ type baselineRuns struct {
 	firstResult    *Result          // nil if no schedule was left for it
 	histories      []*model.History // of the runs that held
 	finding        *finding         // nil if all held
-	alphabet       schedule.Alphabet
+	faultPoints    schedule.Alphabet
 	serverCanCrash bool // the one in World.Outside
 }
 
 // runBaseline runs the world without faults and learns its boundary events. The runs count as schedules, and may break a property
 // like any other. onHeld, if set, gets each run that does not.
-func runBaseline(p *player, rec *recorder, seed uint64, onHeld func(schedule.Schedule, *Result)) (baselineRuns, error) {
+func runBaseline(p *schedulePlayer, rec *reportBuilder, seed uint64, onHeld func(schedule.Schedule, *Result)) (baselineRuns, error) {
 	runs := uint64(1)
 	if p.runner.Exact {
 		runs = simulatedBaselineRuns
@@ -50,7 +50,7 @@ func runBaseline(p *player, rec *recorder, seed uint64, onHeld func(schedule.Sch
 			allEvents.Append(e)
 		}
 		rec.report.Events = eventKinds(p.world.Alphabet(&allEvents))
-		b.finding = rec.countAndCheck(s, res)
+		b.finding = rec.addRunAndCheck(s, res)
 		if b.finding != nil {
 			return b, nil
 		}
@@ -59,7 +59,7 @@ func runBaseline(p *player, rec *recorder, seed uint64, onHeld func(schedule.Sch
 			onHeld(s, res)
 		}
 	}
-	b.alphabet = p.world.Alphabet(&allEvents)
+	b.faultPoints = p.world.Alphabet(&allEvents)
 	return b, nil
 }
 
@@ -76,7 +76,7 @@ func eventKinds(a schedule.Alphabet) []string {
 // checkKeepsNoState repeats a run without faults. Runs repeat exactly, so if a property breaks only the second time, the
 // program has kept something in the process. A real restart would lose it, so failures after a crash would not be
 // real.
-func checkKeepsNoState(p *player, s schedule.Schedule, first *Result) error {
+func checkKeepsNoState(p *schedulePlayer, s schedule.Schedule, first *Result) error {
 	if len(first.Broken) > 0 {
 		return nil
 	}

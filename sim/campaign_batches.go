@@ -23,22 +23,22 @@ func (c Campaign) runsInBatches() bool {
 	return hasManySchedules || c.Shard.Of() > 1
 }
 
-// batches runs the schedules after the table of a long campaign, in batches that do not depend on each other. They count in their
+// batchRunner runs the schedules after the table of a long campaign, in batches that do not depend on each other. They count in their
 // order, up to the first failure, so it does not matter which process has run them.
-type batches struct {
-	player       *player
-	random       randomSchedules
-	seed         uint64
-	shard        shard.Shard
-	everyFault   bool // singleFaults replace the random schedules
-	singleFaults []schedule.Fault
+type batchRunner struct {
+	player          *schedulePlayer
+	randomSchedules randomSchedules
+	seed            uint64
+	shard           shard.Shard
+	everyFault      bool // singleFaults replace the random schedules
+	singleFaults    []schedule.Fault
 
 	pool *workerpool.Pool // nil: this process works alone
 	// testFingerprint names the first run and the properties. A process that gets another one tests something else.
 	testFingerprint string
-	// newBatchRecorder returns an empty recorder, for a batch that counts later or in another process.
-	newBatchRecorder   func(progress func(*Report) bool) *recorder
-	leakedBytesAtStart uint64
+	// newBatchReportBuilder returns an empty one, for a batch that counts later or in another process.
+	newBatchReportBuilder func(progress func(*Report) bool) *reportBuilder
+	leakedBytesAtStart    uint64
 }
 
 // batchResult is what processes send each other.
@@ -48,22 +48,22 @@ type batchResult struct {
 	Seen            sightings
 }
 
-func (c Campaign) newBatches(p *player, baseline baselineRuns) *batches {
-	b := &batches{
-		player: p, random: newRandomSchedules(p, baseline), seed: c.Seed, shard: c.Shard, everyFault: c.EveryFault,
-		pool: c.pool, leakedBytesAtStart: run.Kept(),
+func (c Campaign) newBatches(p *schedulePlayer, baseline baselineRuns) *batchRunner {
+	b := &batchRunner{
+		player: p, randomSchedules: newRandomSchedules(p, baseline), seed: c.Seed, shard: c.Shard, everyFault: c.EveryFault,
+		pool: c.workerPool, leakedBytesAtStart: run.Kept(),
 	}
-	b.newBatchRecorder = func(progress func(*Report) bool) *recorder {
+	b.newBatchReportBuilder = func(progress func(*Report) bool) *reportBuilder {
 		apart := c
 		apart.Progress = progress
 		if c.tally != nil {
 			apart.tally = &Tally{d: c.tally.d}
 		}
-		return apart.newRecorder(p)
+		return apart.newReportBuilder(p)
 	}
 	first := baseline.firstResult
-	if first != nil && c.pool != nil {
-		b.testFingerprint = first.History.Digest() + fmt.Sprint(p.allowed().randomOptions(first.crashes), p.allowed().inputShapes())
+	if first != nil && c.workerPool != nil {
+		b.testFingerprint = first.History.Digest() + fmt.Sprint(p.allowedFaults().randomScheduleOptions(first.crashes), p.allowedFaults().inputShapes())
 		for _, property := range p.world.Properties {
 			b.testFingerprint += " " + property.Name
 		}
@@ -79,15 +79,15 @@ func (c Campaign) newBatches(p *player, baseline baselineRuns) *batches {
 }
 
 // countSchedules returns how many schedules the batches have, in a campaign with room for so many random ones.
-func (b *batches) countSchedules(rec *recorder, random int) int {
+func (b *batchRunner) countSchedules(rec *reportBuilder, random int) int {
 	if b.everyFault {
 		return min(rec.schedulesLeft(), len(b.singleFaults))
 	}
 	return random
 }
 
-// setPlanned shows in a report that so many more schedules are to run.
-func (b *batches) setPlanned(report *Report, schedules int) {
+// setPlannedCount shows in a report that so many more schedules are to run.
+func (b *batchRunner) setPlannedCount(report *Report, schedules int) {
 	report.SinglesOf = len(b.singleFaults)
 	if isLimited := schedules < math.MaxInt/2; isLimited {
 		report.Planned = report.Schedules + schedules
@@ -95,13 +95,13 @@ func (b *batches) setPlanned(report *Report, schedules int) {
 }
 
 // runAll takes what other processes have done, and runs the rest itself, also each batch with a failure.
-func (b *batches) runAll(rec *recorder, schedules int, shrinkTimer *shrink.Timer) (*finding, error) {
-	b.setPlanned(rec.report, schedules)
+func (b *batchRunner) runAll(rec *reportBuilder, schedules int, shrinkTimer *shrink.Timer) (*finding, error) {
+	b.setPlannedCount(rec.report, schedules)
 	for index := 0; index*perBatch < schedules && rec.schedulesLeft() > 0; index++ {
 		size := min(perBatch, schedules-index*perBatch)
 		result := b.awaitResult(index, schedules/perBatch)
 		if result.TestFingerprint == b.testFingerprint && result.Report != nil && result.Report.Schedules == size {
-			rec.countBatch(result)
+			rec.addBatch(result)
 			continue
 		}
 		found, err := b.runBatch(rec, index, size, shrinkTimer)
@@ -112,8 +112,8 @@ func (b *batches) runAll(rec *recorder, schedules int, shrinkTimer *shrink.Timer
 	return nil, nil
 }
 
-// countBatch adds the runs of another recorder to the report, and tells the progress.
-func (r *recorder) countBatch(result batchResult) {
+// addBatch adds the runs of another report builder to the report, and tells the progress.
+func (r *reportBuilder) addBatch(result batchResult) {
 	r.report.Merge(result.Report)
 	if r.tally != nil {
 		r.tally.seen.add(result.Seen)
@@ -121,9 +121,9 @@ func (r *recorder) countBatch(result batchResult) {
 	r.progress.notify(r.report, r.tally)
 }
 
-func (b *batches) runBatch(rec *recorder, index, size int, shrinkTimer *shrink.Timer) (*finding, error) {
+func (b *batchRunner) runBatch(rec *reportBuilder, index, size int, shrinkTimer *shrink.Timer) (*finding, error) {
 	if !b.everyFault {
-		return b.random.runWithRapid(rec, b.shard.Seed(b.seed, index), size, shrinkTimer)
+		return b.randomSchedules.runWithRapid(rec, b.shard.Seed(b.seed, index), size, shrinkTimer)
 	}
 	for _, f := range b.singleFaults[index*perBatch:][:size] {
 		s := b.player.newSchedule(b.seed, f)
@@ -132,7 +132,7 @@ func (b *batches) runBatch(rec *recorder, index, size int, shrinkTimer *shrink.T
 		if err != nil {
 			return nil, err
 		}
-		found := rec.countAndCheck(s, res)
+		found := rec.addRunAndCheck(s, res)
 		if found != nil || rec.report.Stopped {
 			return found, nil
 		}
@@ -141,7 +141,7 @@ func (b *batches) runBatch(rec *recorder, index, size int, shrinkTimer *shrink.T
 }
 
 // awaitResult returns the result of a batch, or the zero value. While another process works on it, this one runs later batches.
-func (b *batches) awaitResult(index, fullBatches int) (result batchResult) {
+func (b *batchRunner) awaitResult(index, fullBatches int) (result batchResult) {
 	b.pool.ReplaceRetired()
 	if b.overMemoryLimit() {
 		b.pool.Rest()
@@ -162,13 +162,13 @@ func (b *batches) awaitResult(index, fullBatches int) (result batchResult) {
 		if !ok || next == index {
 			return result
 		}
-		b.runAndPublish(next, nil)
+		b.runBatchForMainProcess(next, nil)
 	}
 }
 
-// runAndPublish runs a batch apart from the report. After a failure or an error, the first process runs it again in its turn.
-func (b *batches) runAndPublish(index int, progress func(*Report) bool) (held bool) {
-	rec := b.newBatchRecorder(progress)
+// runBatchForMainProcess runs a batch apart from the report. After a failure or an error, the first process runs it again in its turn.
+func (b *batchRunner) runBatchForMainProcess(index int, progress func(*Report) bool) (held bool) {
+	rec := b.newBatchReportBuilder(progress)
 	noShrinking := &shrink.Timer{Limit: new(time.Duration)}
 	found, err := b.runBatch(rec, index, perBatch, noShrinking)
 	held = found == nil && err == nil
@@ -185,29 +185,29 @@ func (b *batches) runAndPublish(index int, progress func(*Report) bool) (held bo
 
 // overMemoryLimit reports whether this process should leave further batches to a new one. Only its end frees the memory of killed
 // programs that never return.
-func (b *batches) overMemoryLimit() bool { return run.Kept() > b.leakedBytesAtStart+maxLeakedBytes }
+func (b *batchRunner) overMemoryLimit() bool { return run.Kept() > b.leakedBytesAtStart+maxLeakedBytes }
 
 // runAsWorker runs batches for the first process of a pool, for as long as it wants them.
-func (c Campaign) runAsWorker(p *player) {
+func (c Campaign) runAsWorker(p *schedulePlayer) {
 	c.Part, c.For = DrawsOnly, 0
-	rec := c.newRecorder(p)
+	rec := c.newReportBuilder(p)
 	baseline, err := runBaseline(p, rec, c.Seed, nil)
 	if err != nil || baseline.finding != nil { // the first process reports that
 		return
 	}
 	b := c.newBatches(p, baseline)
-	fullBatches := b.countSchedules(rec, c.countRandom(p, rec, baseline)) / perBatch
-	for c.pool.Wanted() {
-		index, ok := c.pool.Take(fullBatches)
+	fullBatches := b.countSchedules(rec, c.countRandomSchedules(p, rec, baseline)) / perBatch
+	for c.workerPool.Wanted() {
+		index, ok := c.workerPool.Take(fullBatches)
 		if !ok {
 			return
 		}
-		held := b.runAndPublish(index, func(*Report) bool { return c.pool.Wanted() })
+		held := b.runBatchForMainProcess(index, func(*Report) bool { return c.workerPool.Wanted() })
 		if !held {
 			return
 		}
 		if b.overMemoryLimit() {
-			c.pool.Retire()
+			c.workerPool.Retire()
 			return
 		}
 	}

@@ -13,11 +13,11 @@ import (
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
-// chooseSchedule replaces the schedule of a finding by one that tells the user more, if that breaks the property too.
+// chooseClearestSchedule replaces the schedule of a finding by one that tells the user more, if that breaks the property too.
 //
 // A run that cannot be finished only rules out its own schedule, so the finding is valid with an error too. The error is that of
 // the last replacement tried, and says that shrinking cannot follow.
-func chooseSchedule(p *player, rec *recorder, f finding, baseline []*model.History, table *faultTable) (_ finding, err error) {
+func chooseClearestSchedule(p *schedulePlayer, rec *reportBuilder, f finding, baseline []*model.History, table *faultTable) (_ finding, err error) {
 	rec.setChosenFinding(f)
 	if !p.runner.Exact {
 		if s, ok := scheduleForCommitPastEnd(f, baseline, table.plan); ok {
@@ -27,11 +27,11 @@ func chooseSchedule(p *player, rec *recorder, f finding, baseline []*model.Histo
 	if s, ok := scheduleForLostRecord(f, p.world, rec.tally); ok {
 		f, _, err = adoptIfFailsTwice(p, f, s)
 	}
-	f = preferEverydayFaults(p, f, baseline)
+	f = reproduceWithCommonFaults(p, f, baseline)
 	rec.setChosenFinding(f) // an interrupted campaign also needs to know what everyday faults do
 	backlogIsWorthRuns := p.runner.Exact || !table.survivedBacklog && p.runner.ShrinkFor > 0
-	if backlogIsWorthRuns && canTryBacklogAlone(f, p.allowed()) {
-		f, err = preferBacklogAlone(p, rec.report, f)
+	if backlogIsWorthRuns && canTryOnlyBacklog(f, p.allowedFaults()) {
+		f, err = reproduceWithOnlyBacklog(p, rec.report, f)
 	}
 	if !p.runner.Exact {
 		struck := faultplan.Struck(f.result.History)
@@ -43,7 +43,7 @@ func chooseSchedule(p *player, rec *recorder, f finding, baseline []*model.Histo
 
 // adoptIfFailsTwice returns f with the schedule s, if that breaks the property twice: one that fails only by luck would not replay.
 // Otherwise it returns f as it is.
-func adoptIfFailsTwice(p *player, f finding, s schedule.Schedule) (_ finding, adopted bool, err error) {
+func adoptIfFailsTwice(p *schedulePlayer, f finding, s schedule.Schedule) (_ finding, adopted bool, err error) {
 	var res *Result
 	for range 2 {
 		res, err = p.play(s)
@@ -80,12 +80,12 @@ func scheduleForLostRecord(f finding, w World, tally *Tally) (schedule.Schedule,
 	return schedule.Schedule{}, false
 }
 
-func canTryBacklogAlone(f finding, allowed allowedFaults) bool {
+func canTryOnlyBacklog(f finding, allowed allowedFaults) bool {
 	return len(f.schedule.Faults) > 0 && slices.Contains(allowed.inputShapes(), schedule.Backlog)
 }
 
-// preferBacklogAlone tries whether a backlog breaks the property without faults. Many faults only let records pile up.
-func preferBacklogAlone(p *player, report *Report, f finding) (finding, error) {
+// reproduceWithOnlyBacklog tries whether a backlog breaks the property without faults. Many faults only let records pile up.
+func reproduceWithOnlyBacklog(p *schedulePlayer, report *Report, f finding) (finding, error) {
 	s := f.schedule
 	s.Faults, s.Only = nil, nil
 	s.Input = schedule.Backlog
@@ -96,15 +96,15 @@ func preferBacklogAlone(p *player, report *Report, f finding) (finding, error) {
 	return f, err
 }
 
-// preferEverydayFaults replaces a loss by final errors with one by an everyday fault, if that has the same cause.
-func preferEverydayFaults(p *player, f finding, baseline []*model.History) finding {
+// reproduceWithCommonFaults replaces a loss by final errors with one by an everyday fault, if that has the same cause.
+func reproduceWithCommonFaults(p *schedulePlayer, f finding, baseline []*model.History) finding {
 	isLossOfHop := p.world.isHop() && props.KindOf(f.property) == props.KindLost
 	if !isLossOfHop || !slices.ContainsFunc(faultplan.Struck(f.result.History), schedule.Fault.Rejects) {
 		return f
 	}
-	s, res, mayLose := tryEverydayFaults(p, f.schedule, f.result.History)
-	f.triedEveryday = true
-	f.atAnyError = mayLose
+	s, res, mayLose := tryCommonFaults(p, f.schedule, f.result.History)
+	f.triedCommonFaults = true
+	f.losesAtAnyError = mayLose
 	causeOf := func(res *Result) string { // a client repeats only the errors that pass
 		return strings.Replace(causeName(res, f.property, baseline), cause.GivesUp, cause.GoesOn, 1)
 	}
@@ -114,11 +114,11 @@ func preferEverydayFaults(p *player, f finding, baseline []*model.History) findi
 	return f
 }
 
-// tryEverydayFaults plays the [everyday.Variants] of a loss by final errors, until one loses a record too. It returns that run, or
+// tryCommonFaults plays the [everyday.Variants] of a loss by final errors, until one loses a record too. It returns that run, or
 // nil. mayLose is also true if a run cannot be finished: the failure then stays as it is, without an offer to accept its risk.
-func tryEverydayFaults(p *player, s schedule.Schedule, h *model.History) (_ schedule.Schedule, _ *Result, mayLose bool) {
-	limits := everyday.Limits{Outage: p.world.hop.outage, RealClock: p.runner.waits(), Allows: p.allowed().hasFault}
-	for _, variant := range everyday.Variants(s, h, limits) {
+func tryCommonFaults(p *schedulePlayer, s schedule.Schedule, h *model.History) (_ schedule.Schedule, _ *Result, mayLose bool) {
+	limits := everyday.Limits{Outage: p.world.hop.outage, RealClock: p.runner.waits(), Allows: p.allowedFaults().allows}
+	for _, variant := range everyday.ReplaceFinalErrors(s, h, limits) {
 		res, err := p.play(variant)
 		if err != nil {
 			return s, nil, true

@@ -12,15 +12,15 @@ import (
 	"github.com/hopcheck/hopcheck/sim/story"
 )
 
-// explainer tells the story of a failure, by comparing its run with runs without faults.
-type explainer struct {
-	player   *player
+// failureExplainer tells the story of a failure, by comparing its run with runs without faults.
+type failureExplainer struct {
+	player   *schedulePlayer
 	baseline []*model.History // of the campaign, if it has any
 	plan     *faultplan.Plan  // nil: there is no table
 }
 
 // explain gives a failure its story. A run that cannot be finished leaves the story shorter, and the verdict as it is.
-func (e explainer) explain(f *Failure) {
+func (e failureExplainer) explain(f *Failure) {
 	if f == nil || len(f.Broken) == 0 {
 		return
 	}
@@ -31,7 +31,7 @@ func (e explainer) explain(f *Failure) {
 	baseline := e.baselineFor(f.Schedule)
 	f.Broken = cause.StuckFirst(h, f.Broken)
 	f.Story = e.tellStory(f.Schedule, h, f.Broken[0], baseline)
-	e.checkRiskOffer(f)
+	e.checkIfAcceptingRiskHelps(f)
 	if runner.Locate != nil && (f.Story != nil || runner.Exact) { // a simulation always ends with the run that failed
 		runner.Locate(f, baseline)
 		f.Story = e.tellStory(f.Schedule, f.Result.History, f.Broken[0], baseline)
@@ -39,7 +39,7 @@ func (e explainer) explain(f *Failure) {
 }
 
 // baselineFor returns runs without faults to compare a run of s with. In a simulation, the first one has the same input.
-func (e explainer) baselineFor(s schedule.Schedule) (all []*model.History) {
+func (e failureExplainer) baselineFor(s schedule.Schedule) (all []*model.History) {
 	p := e.player
 	if withoutFaults, differs := calmer(s); differs && p.runner.Exact {
 		res, err := p.play(withoutFaults)
@@ -57,21 +57,21 @@ func (e explainer) baselineFor(s schedule.Schedule) (all []*model.History) {
 	return all
 }
 
-// checkRiskOffer finds out whether to accept final errors would only lead to the next failure.
-func (e explainer) checkRiskOffer(f *Failure) {
-	if f.triedEveryday || f.NotShrunk || !f.lostByRejection() {
+// checkIfAcceptingRiskHelps finds out whether to accept final errors would only lead to the next failure.
+func (e failureExplainer) checkIfAcceptingRiskHelps(f *Failure) {
+	if f.triedCommonFaults || f.NotShrunk || !f.lostByRejection() {
 		return
 	}
 	// In a simulation, the lines of code can still change the cause, and so the risk.
 	if risk, _ := f.Risk(); risk == rejection || e.player.runner.Exact {
-		f.triedEveryday = true
-		_, _, f.atAnyError = tryEverydayFaults(e.player, f.Schedule, f.Result.History)
+		f.triedCommonFaults = true
+		_, _, f.losesAtAnyError = tryCommonFaults(e.player, f.Schedule, f.Result.History)
 	}
 }
 
 // tellStory is [story.Tell] for a run of s. It takes back that a program gives up or goes on after errors, if the table shows that
 // it does so only at a shutdown.
-func (e explainer) tellStory(s schedule.Schedule, h *model.History, b props.Broken, baseline []*model.History) *story.Story {
+func (e failureExplainer) tellStory(s schedule.Schedule, h *model.History, b props.Broken, baseline []*model.History) *story.Story {
 	told := story.Tell(h, b, baseline...)
 	if told == nil || told.Cause == nil || e.plan == nil {
 		return told

@@ -6,7 +6,7 @@ import (
 )
 
 // reportFailure puts a failure into the report, and asks the runner whether it repeats. f may be nil.
-func reportFailure(p *player, rec *recorder, f *Failure) {
+func reportFailure(p *schedulePlayer, rec *reportBuilder, f *Failure) {
 	if f == nil {
 		return
 	}
@@ -16,20 +16,20 @@ func reportFailure(p *player, rec *recorder, f *Failure) {
 	}
 }
 
-// reportWithBound is [reportFailure], and then searches for the [Bound]. Its only error is an interruption: the failure is valid
+// reportFailureWithDurationBound is [reportFailure], and then searches for the [Bound]. Its only error is an interruption: the failure is valid
 // without a bound too.
-func reportWithBound(p *player, rec *recorder, f *Failure) (err error) {
+func reportFailureWithDurationBound(p *schedulePlayer, rec *reportBuilder, f *Failure) (err error) {
 	reportFailure(p, rec, f)
-	f.Bound, f.atAnyLength, err = searchBound(p, f)
+	f.Bound, f.atAnyLength, err = searchFaultDurationBound(p, f)
 	if halt.In(err) != nil {
 		return err
 	}
 	return nil
 }
 
-// reportDespiteError handles the error of a run that was to simplify a failure. Runs that are not exact take long, so their
+// reportFailureDespiteError handles the error of a run that was to simplify a failure. Runs that are not exact take long, so their
 // failure is reported as far as it has come. In a simulation, and for an interruption, it returns the error.
-func reportDespiteError(p *player, rec *recorder, f *Failure, err error) error {
+func reportFailureDespiteError(p *schedulePlayer, rec *reportBuilder, f *Failure, err error) error {
 	if p.runner.Exact || halt.In(err) != nil {
 		return err
 	}

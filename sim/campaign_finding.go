@@ -17,8 +17,8 @@ type finding struct {
 	// schedule is the simplest one so far, and result its run. Shrinking in a simulation leaves result as it is.
 	schedule schedule.Schedule
 	result   *Result
-	// triedEveryday and atAnyError are as in [Failure].
-	triedEveryday, atAnyError bool
+	// triedCommonFaults and losesAtAnyError are as in [Failure].
+	triedCommonFaults, losesAtAnyError bool
 }
 
 // newFinding returns nil unless a run breaks the target, or any property if target is "".
@@ -38,7 +38,7 @@ func (f finding) failure(w World) *Failure {
 	return &Failure{
 		Property: f.property, Promise: f.property, Says: w.says(f.property), Found: f.firstSchedule, Nth: f.runNumber,
 		Schedule: f.schedule, Result: f.result, Broken: violationsOf(f.result, f.property), Repeats: true,
-		triedEveryday: f.triedEveryday, atAnyError: f.atAnyError,
+		triedCommonFaults: f.triedCommonFaults, losesAtAnyError: f.losesAtAnyError,
 	}
 }
 

@@ -56,7 +56,7 @@ func (r *Report) SaveFailedCells(dir string) error {
 }
 
 // How many runs Campaign.First gets at most.
-const maxSimulatedRetries, maxRealRetries = 40, 12
+const maxSimulatedFailedCellRuns, maxRealFailedCellRuns = 40, 12
 
 func (c Campaign) triesFailedCellsFirst() bool {
 	endsByTime := c.For > 0 || c.Schedules == math.MaxInt
@@ -66,17 +66,17 @@ func (c Campaign) triesFailedCellsFirst() bool {
 // retryFailedCells tries some cells in a plan of their own, and says whether they hold now. If so, their runs do not count: the
 // order of runs decides what a plan tries, and what a limit cuts off. If not, the table goes on with that plan.
 func (f *tableFiller) retryFailedCells(cells FailedCells, plan *faultplan.Plan) error {
-	runsLeft := maxRealRetries
+	runsLeft := maxRealFailedCellRuns
 	if f.player.runner.Exact {
-		runsLeft = maxSimulatedRetries
+		runsLeft = maxSimulatedFailedCellRuns
 	}
 	var (
 		pending         []*faultplan.Trial
 		runsInCells     int
 		failsByWeakAcks bool
 	)
-	for f.finding == nil && f.recorder.schedulesLeft() > 0 {
-		next := plan.NextOn(cells, pending, min(runsLeft, f.player.maxAtOnce()))
+	for f.finding == nil && f.reportBuilder.schedulesLeft() > 0 {
+		next := plan.NextOn(cells, pending, min(runsLeft, f.player.maxConcurrentRuns()))
 		if len(next) == 0 {
 			incomplete := len(plan.NextOn(cells, nil, 1)) > 0
 			f.player.announce(describeRetriedCells(runsInCells, failsByWeakAcks, incomplete))
@@ -99,7 +99,7 @@ func (f *tableFiller) retryFailedCells(cells FailedCells, plan *faultplan.Plan) 
 				continue
 			}
 			failsByWeakAcks = failsByWeakAcks || fails
-			tested := plan.Done(played.trial, outcomeForPlan(played.result, f.player.world, f.recorder.tally))
+			tested := plan.Done(played.trial, outcomeForPlan(played.result, f.player.world, f.reportBuilder.tally))
 			if len(tested) > 0 || len(played.trial.Schedule.Faults) == 0 {
 				runsInCells++
 			}
@@ -113,7 +113,7 @@ func (f *tableFiller) targetProperty() string {
 	if f.finding != nil {
 		return f.finding.property
 	}
-	return f.recorder.target
+	return f.reportBuilder.targetProperty
 }
 
 // describeRetriedCells says what the cells that failed last time have shown. incomplete says that some of their schedules have

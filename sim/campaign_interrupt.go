@@ -11,8 +11,8 @@ import (
 // the campaign reports what it has found so far. That is never [Held].
 type Interruption = halt.Error
 
-// interrupt completes the failure of the report without another run. fallback counts if no other run has failed. It may be nil.
-func (r *recorder) interrupt(cut *Interruption, fallback *finding) {
+// markInterrupted completes the failure of the report without another run. fallback counts if no other run has failed. It may be nil.
+func (r *reportBuilder) markInterrupted(cut *Interruption, fallback *finding) {
 	r.report.Interrupted = cut
 	if r.report.Failure == nil && fallback != nil {
 		r.setFinding(*fallback)
@@ -40,10 +40,10 @@ func (f finding) unshrunkFailure(w World, withDigest bool) *Failure {
 
 // finalReport ends a search or an exploration with its failure, which may be nil, or with its error. An interruption is no error:
 // it goes into the report.
-func (r *recorder) finalReport(f *Failure, err error) (*Report, error) {
+func (r *reportBuilder) finalReport(f *Failure, err error) (*Report, error) {
 	switch cut := halt.In(err); {
 	case cut != nil:
-		r.interrupt(cut, nil)
+		r.markInterrupted(cut, nil)
 	case err != nil:
 		return nil, err
 	case f != nil:

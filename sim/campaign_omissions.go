@@ -33,26 +33,26 @@ func addOmissions(report *Report, allowed allowedFaults, table *faultTable, tall
 	// These ask the tables of faults and inputs, so a new row there cannot be left out in silence. A verdict keeps their order.
 	ofHop := slices.Concat(
 		omittedRecordKinds(allowed.runner, plan, tally),
-		omittedVerbs(allowed.runner, plan),
+		omittedFaultKinds(allowed.runner, plan),
 		omittedSituations(allowed.runner, plan, tally),
 		otherRunnerOmissions(allowed.runner),
 		plan.OmittedHopFaults(),
 		omittedRecordFaults(allowed, table, report.Failure != nil),
-		omittedFullQueue(b.Backlog, tally),
+		omittedFullProducerQueue(b.Backlog, tally),
 	)
 	b.Omit(slices.DeleteFunc(ofHop, func(o cover.Omission) bool { return allowed.isAcceptedRisk(o.What) })...)
 }
 
 func omittedDowntime(allowed allowedFaults, plan *faultplan.Plan) []cover.Omission {
-	needsRequest := allowed.world.isHop() && allowed.runner.waits() && allowed.hasVerb(Downtime)
+	needsRequest := allowed.world.isHop() && allowed.runner.waits() && allowed.allowsKind(Downtime)
 	if !needsRequest || slices.Contains(plan.Verbs, Downtime) {
 		return nil
 	}
 	return []cover.Omission{{What: Downtime, Kind: cover.Simplified, Why: "on the real clock, only on request"}}
 }
 
-// notRequested is the omission of something that Runner.With would add.
-func notRequested(what string, runner *Runner) cover.Omission {
+// omissionForMissingSetting is the omission of something that Runner.With would add.
+func omissionForMissingSetting(what string, runner *Runner) cover.Omission {
 	return cover.Omission{What: what, Kind: cover.NeedsSetting, Why: cmp.Or(runner.With, withField.inGo)}
 }
 
@@ -63,23 +63,23 @@ func omittedRecordKinds(runner *Runner, plan *faultplan.Plan, tally *Tally) (all
 	}
 	for _, kind := range input.Kinds() {
 		if !slices.Contains(tally.d.With, kind) {
-			all = append(all, notRequested(kind, runner))
+			all = append(all, omissionForMissingSetting(kind, runner))
 		}
 	}
 	if !slices.Contains(plan.Changes, schedule.AddsPartition) {
-		all = append(all, notRequested(schedule.AddsPartition, runner))
+		all = append(all, omissionForMissingSetting(schedule.AddsPartition, runner))
 	}
 	return all
 }
 
-// omittedVerbs returns the faults that a plan has only on request. For a downtime, see [omittedDowntime].
-func omittedVerbs(runner *Runner, plan *faultplan.Plan) (all []cover.Omission) {
+// omittedFaultKinds returns the faults that a plan has only on request. For a downtime, see [omittedDowntime].
+func omittedFaultKinds(runner *Runner, plan *faultplan.Plan) (all []cover.Omission) {
 	for _, verb := range faultplan.OnRequest() {
 		nothingToWipe := verb == Wipe && !runner.Disk
 		if verb == Downtime || nothingToWipe || slices.Contains(plan.Verbs, verb) {
 			continue
 		}
-		all = append(all, cmp.Or(runner.omissionOf(verb), notRequested(verb, runner)))
+		all = append(all, cmp.Or(runner.omissionOf(verb), omissionForMissingSetting(verb, runner)))
 	}
 	return all
 }
@@ -106,7 +106,7 @@ func otherRunnerOmissions(runner *Runner) []cover.Omission {
 // omittedRecordFaults says how many records or samples have met no refusal, or no outage.
 func omittedRecordFaults(allowed allowedFaults, table *faultTable, hasFailed bool) []cover.Omission {
 	if allowed.world.hop.shapes == nil {
-		return []cover.Omission{{What: eachRecord, Kind: cover.NotPossible, Why: "only CheckHop and `live exec` have it"}}
+		return []cover.Omission{{What: eachRecordRisk, Kind: cover.NotPossible, Why: "only CheckHop and `live exec` have it"}}
 	}
 	if hasFailed {
 		return nil
@@ -122,9 +122,9 @@ func omittedRecordFaults(allowed allowedFaults, table *faultTable, hasFailed boo
 	return table.plan.OmittedRecordFaults(choice.wantedCount, choice.plannedCount, settingForUnsent)
 }
 
-// omittedFullQueue says that a flood does not show what a program does when its producer takes no more records. By default, that
+// omittedFullProducerQueue says that a flood does not show what a program does when its producer takes no more records. By default, that
 // needs 50,000 records with franz-go, 100,000 with librdkafka, and 32 MiB with Java.
-func omittedFullQueue(floodSize int, tally *Tally) []cover.Omission {
+func omittedFullProducerQueue(floodSize int, tally *Tally) []cover.Omission {
 	if floodSize == 0 || !slices.ContainsFunc(tally.Holdings(), func(h props.Holding) bool { return h.Kind() == props.TopicSink }) {
 		return nil
 	}

@@ -30,7 +30,7 @@ func otherProblems(f *Failure, table *faultTable, settings cover.Settings, tally
 	case f.Postponed() || hasCause(cause.WeakAcks):
 	case table.weakAcksLoss != nil:
 		all = append(all, "seen: "+describeWeakAcksLoss(table.weakAcksLoss.result))
-	case weak >= 0 && allowed.hasVerb(leaderFailure) && !table.survivedLostWrite:
+	case weak >= 0 && allowed.allowsKind(leaderFailure) && !table.survivedLostWrite:
 		all = append(all, "likely: the producer has acks="+settings.Acks[weak]+", so a write is lost if its leader fails. Set acks=all.")
 	}
 	if row := table.plan.CommittedFirst(); row != "" && !hasCause(cause.CommitsFirst, cause.NoWait, cause.NoFlush, cause.TooHigh) {

@@ -11,13 +11,13 @@ import (
 )
 
 // tablePlanner returns a function that plans the table from a run without faults, or nil if the campaign has no table.
-func (c Campaign) tablePlanner(p *player, table *faultTable) func(schedule.Schedule, *Result) {
+func (c Campaign) tablePlanner(p *schedulePlayer, table *faultTable) func(schedule.Schedule, *Result) {
 	if c.Part == DrawsOnly {
 		return nil
 	}
 	return func(s schedule.Schedule, res *Result) {
 		if table.plan == nil {
-			table.plan = c.newPlan(p.allowed(), &table.recordChoice, res.crashes)
+			table.plan = c.newPlan(p.allowedFaults(), &table.recordChoice, res.crashes)
 		}
 		table.plan.Learn(s, res.History)
 	}
@@ -29,7 +29,7 @@ func (c Campaign) newPlan(allowed allowedFaults, records *recordChoice, serverCa
 	isStrict := c.tally != nil && c.tally.d.Strict
 	knowsShapes := slices.Contains(runner.Inputs, schedule.Bursts)
 	o := faultplan.Options{
-		Verbs:         allowed.tableVerbs(serverCanCrash),
+		Verbs:         allowed.faultKindsForTable(serverCanCrash),
 		Changes:       w.Changes,
 		Inputs:        allowed.inputShapes(),
 		WithoutFaults: slices.DeleteFunc(allowed.inputShapes(), runner.canShowLoss),

@@ -7,35 +7,39 @@ import (
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
-// player plays the schedules of one world by a [Runner], and tells the user what goes on. It keeps nothing of a run.
-type player struct {
+// schedulePlayer plays the schedules of one world by a [Runner], and tells the user what goes on. It keeps nothing of a run.
+type schedulePlayer struct {
 	world       World  // with its defaults
 	runner      Runner // without Omits
-	mutant      string
+	mutantName  string
 	logf        func(format string, args ...any)
 	logSchedule func(schedule.Schedule)
 }
 
-func (c Campaign) newPlayer(runner Runner) *player {
+func (c Campaign) newPlayer(runner Runner) *schedulePlayer {
 	c.World.hop.outage = c.outage()
 	if c.log == nil {
 		c.log = func(string, ...any) {}
 	}
-	return &player{
-		world: c.World.WithDefaults(), runner: runner.withOmitsConverted(), mutant: c.Mutant, logf: c.log, logSchedule: c.logSchedule,
+	return &schedulePlayer{
+		world: c.World.WithDefaults(), runner: runner.withOmitsConverted(), mutantName: c.Mutant, logf: c.log, logSchedule: c.logSchedule,
 	}
 }
 
-func (c Campaign) newSimulatedPlayer(t *testing.T) *player { return c.newPlayer(simulator(t, c.World)) }
+func (c Campaign) newSimulatedPlayer(t *testing.T) *schedulePlayer {
+	return c.newPlayer(simulator(t, c.World))
+}
 
-func (p *player) allowed() allowedFaults { return allowedFaults{world: &p.world, runner: &p.runner} }
+func (p *schedulePlayer) allowedFaults() allowedFaults {
+	return allowedFaults{world: &p.world, runner: &p.runner}
+}
 
-func (p *player) newSchedule(seed uint64, faults ...schedule.Fault) schedule.Schedule {
-	return schedule.Schedule{World: p.world.Name, Mutant: p.mutant, Seed: seed, Faults: faults}
+func (p *schedulePlayer) newSchedule(seed uint64, faults ...schedule.Fault) schedule.Schedule {
+	return schedule.Schedule{World: p.world.Name, Mutant: p.mutantName, Seed: seed, Faults: faults}
 }
 
 // play runs one schedule.
-func (p *player) play(s schedule.Schedule) (*Result, error) {
+func (p *schedulePlayer) play(s schedule.Schedule) (*Result, error) {
 	p.logSchedule(s)
 	all, err := p.runner.Play([]schedule.Schedule{s})
 	if err != nil {
@@ -44,8 +48,8 @@ func (p *player) play(s schedule.Schedule) (*Result, error) {
 	return all[0], nil
 }
 
-// maxAtOnce returns how many trials playTrials may get.
-func (p *player) maxAtOnce() int { return max(p.runner.AtOnce, 1) }
+// maxConcurrentRuns returns how many trials playTrials may get.
+func (p *schedulePlayer) maxConcurrentRuns() int { return max(p.runner.AtOnce, 1) }
 
 // playedTrial is a planned schedule with its result.
 type playedTrial struct {
@@ -54,7 +58,7 @@ type playedTrial struct {
 }
 
 // playTrials returns when some of the trials have ended. The next call begins with the pending ones, if they are still needed.
-func (p *player) playTrials(trials []*faultplan.Trial) (ended []playedTrial, pending []*faultplan.Trial, _ error) {
+func (p *schedulePlayer) playTrials(trials []*faultplan.Trial) (ended []playedTrial, pending []*faultplan.Trial, _ error) {
 	var schedules []schedule.Schedule
 	for _, t := range trials {
 		p.logSchedule(t.Schedule)
@@ -75,7 +79,7 @@ func (p *player) playTrials(trials []*faultplan.Trial) (ended []playedTrial, pen
 }
 
 // announce tells the user something while the campaign goes on.
-func (p *player) announce(text string) {
+func (p *schedulePlayer) announce(text string) {
 	if p.runner.Announce != nil {
 		p.runner.Announce(text)
 	} else {

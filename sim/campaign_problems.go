@@ -15,19 +15,19 @@ import (
 
 // problemList groups the failed runs of a table by their cause. The zero value is ready to use.
 type problemList struct {
-	symptoms         []symptom                   // the likeliest first
+	occurrences      []problemOccurrence         // the likeliest first
 	baselinesByInput map[string][]*model.History // by seed and shape
 }
 
-// symptom is one problem as one run shows it.
-type symptom struct {
+// problemOccurrence is one problem as one run shows it.
+type problemOccurrence struct {
 	Problem           // the first of Broken has the witness
 	result    *Result // nil if a likelier run shows the problem
 	runNumber int
 }
 
 // problemKey is the same for all symptoms of a problem.
-func (s symptom) problemKey() string {
+func (s problemOccurrence) problemKey() string {
 	switch {
 	case s.Cause != nil:
 		return "cause " + s.Cause.Name
@@ -42,8 +42,8 @@ func isLivenessProperty(property string) bool {
 	return slices.Contains([]props.Kind{props.KindStuck, props.KindDrains, props.KindCrashLoop}, props.KindOf(property))
 }
 
-// followsFrom reports whether a property usually breaks along with another one, as a sum does with a lost record.
-func followsFrom(property, other string) bool {
+// isConsequenceOf reports whether a property usually breaks along with another one, as a sum does with a lost record.
+func isConsequenceOf(property, other string) bool {
 	if kind := props.KindOf(property); confirm.OfState(kind) || kind == props.KindRule || kind == props.KindPartial {
 		return !isLivenessProperty(other)
 	}
@@ -51,19 +51,19 @@ func followsFrom(property, other string) bool {
 }
 
 // add takes the symptoms of a run that counts for some cells. It returns all problems so far, the likeliest first.
-func (l *problemList) add(symptoms []symptom, runNumber int, cells []faultplan.Cell) (problems []Problem) {
+func (l *problemList) add(symptoms []problemOccurrence, runNumber int, cells []faultplan.Cell) (problems []Problem) {
 	for _, one := range symptoms {
 		one.runNumber = runNumber
 		for _, c := range cells {
 			one.Cells = append(one.Cells, CellName(c))
 		}
-		l.symptoms = append(l.symptoms, one)
+		l.occurrences = append(l.occurrences, one)
 	}
-	slices.SortStableFunc(l.symptoms, func(a, b symptom) int {
+	slices.SortStableFunc(l.occurrences, func(a, b problemOccurrence) int {
 		return slices.Compare(faultplan.Rarity(a.Schedule), faultplan.Rarity(b.Schedule))
 	})
 	indexByKey := make(map[string]int)
-	for i, one := range l.symptoms {
+	for i, one := range l.occurrences {
 		at, known := indexByKey[one.problemKey()]
 		if one.Cause == nil && hasDowntime(one.Schedule) && !known { // it is a kill too, but may hide the cause
 			at = slices.IndexFunc(problems, func(p Problem) bool { return slices.Contains(p.Broken, one.Broken[0]) })
@@ -74,7 +74,7 @@ func (l *problemList) add(symptoms []symptom, runNumber int, cells []faultplan.C
 			p.Broken = appendMissing(p.Broken, one.Broken)
 			p.Cells = appendMissing(p.Cells, one.Cells)
 			p.Witnesses = mergeMaps(p.Witnesses, one.Witnesses)
-			l.symptoms[i].result = nil
+			l.occurrences[i].result = nil
 			continue
 		}
 		indexByKey[one.problemKey()] = len(problems)
@@ -104,19 +104,19 @@ func mergeMaps(first, second map[string]string) map[string]string {
 	return all
 }
 
-// symptomsOf returns a symptom for each property in broken. One that has no cause and only follows from another gets none.
-func symptomsOf(s schedule.Schedule, res *Result, broken []props.Broken, tell func(props.Broken) *story.Story) (all []symptom) {
+// problemOccurrencesIn returns a symptom for each property in broken. One that has no cause and only follows from another gets none.
+func problemOccurrencesIn(s schedule.Schedule, res *Result, broken []props.Broken, tell func(props.Broken) *story.Story) (all []problemOccurrence) {
 	for _, name := range appendMissing([]string{leading(res.History, broken)}, Verdict(broken)) {
 		b := broken[slices.IndexFunc(broken, func(b props.Broken) bool { return b.Property == name })]
 		p := Problem{Story: tell(b), Broken: []string{name}, Schedule: s, Witness: b.Witness, Witnesses: map[string]string{name: b.Witness}}
 		if p.Story != nil {
 			p.Cause = p.Story.Cause
 		}
-		all = append(all, symptom{Problem: p, result: res})
+		all = append(all, problemOccurrence{Problem: p, result: res})
 	}
 	for i := len(all) - 1; i >= 0; i-- {
 		name := all[i].Broken[0]
-		other := slices.IndexFunc(all, func(o symptom) bool { return o.Broken[0] != name && followsFrom(name, o.Broken[0]) })
+		other := slices.IndexFunc(all, func(o problemOccurrence) bool { return o.Broken[0] != name && isConsequenceOf(name, o.Broken[0]) })
 		if all[i].Cause == nil && other >= 0 {
 			all[other].Broken = appendMissing(all[other].Broken, all[i].Broken)
 			all[other].Witnesses = mergeMaps(all[other].Witnesses, all[i].Witnesses)
@@ -127,7 +127,7 @@ func symptomsOf(s schedule.Schedule, res *Result, broken []props.Broken, tell fu
 }
 
 // storyTeller returns a function that explains what a run breaks, or returns nil.
-func (l *problemList) storyTeller(e explainer, s schedule.Schedule, res *Result) func(props.Broken) *story.Story {
+func (l *problemList) storyTeller(e failureExplainer, s schedule.Schedule, res *Result) func(props.Broken) *story.Story {
 	if _, ofHop := props.DeliveryIn(res.History); !ofHop {
 		return func(props.Broken) *story.Story { return nil }
 	}
@@ -148,9 +148,9 @@ func (l *problemList) storyTeller(e explainer, s schedule.Schedule, res *Result)
 
 // likeliest returns the likeliest run of the first problem, or nil. A loss by acks=1 gives nil, since it replaces no other failure.
 func (l *problemList) likeliest() *finding {
-	if len(l.symptoms) == 0 || weakAcks(l.symptoms[0].result.History) != "" {
+	if len(l.occurrences) == 0 || weakAcks(l.occurrences[0].result.History) != "" {
 		return nil
 	}
-	first := l.symptoms[0]
+	first := l.occurrences[0]
 	return newFinding(first.Schedule, first.result, first.Broken[0], first.runNumber)
 }

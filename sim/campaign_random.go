@@ -18,14 +18,14 @@ const usualSchedules, minRandomSchedules = 100, 30
 // maxRapidShrinkRuns limits rapid's own shrinking. Package shrink does the rest.
 const maxRapidShrinkRuns = 60
 
-// runRandom plays the schedules that follow the table, until one breaks a property.
-func (c Campaign) runRandom(p *player, rec *recorder, baseline baselineRuns, shrinkTimer *shrink.Timer) (*finding, error) {
+// runRandomSchedules plays the schedules that follow the table, until one breaks a property.
+func (c Campaign) runRandomSchedules(p *schedulePlayer, rec *reportBuilder, baseline baselineRuns, shrinkTimer *shrink.Timer) (*finding, error) {
 	if p.runner.Exact && c.runsInBatches() {
 		b := c.newBatches(p, baseline)
-		return b.runAll(rec, b.countSchedules(rec, c.countRandom(p, rec, baseline)), shrinkTimer)
+		return b.runAll(rec, b.countSchedules(rec, c.countRandomSchedules(p, rec, baseline)), shrinkTimer)
 	}
 	random := newRandomSchedules(p, baseline)
-	switch n := c.countRandom(p, rec, baseline); {
+	switch n := c.countRandomSchedules(p, rec, baseline); {
 	case n <= 0:
 		return nil, nil
 	case p.runner.Exact:
@@ -34,17 +34,17 @@ func (c Campaign) runRandom(p *player, rec *recorder, baseline baselineRuns, shr
 	return random.runWithoutRapid(rec, c.Shard.Seed(c.Seed, 0))
 }
 
-// skipRandom shows in the report of a long campaign that no schedules follow the table.
-func (c Campaign) skipRandom(p *player, rec *recorder, baseline baselineRuns) {
+// skipRandomSchedules shows in the report of a long campaign that no schedules follow the table.
+func (c Campaign) skipRandomSchedules(p *schedulePlayer, rec *reportBuilder, baseline baselineRuns) {
 	if p.runner.Exact && c.runsInBatches() {
-		c.newBatches(p, baseline).setPlanned(rec.report, 0)
+		c.newBatches(p, baseline).setPlannedCount(rec.report, 0)
 	}
 }
 
-// countRandom returns how many random schedules the campaign would run now.
-func (c Campaign) countRandom(p *player, rec *recorder, baseline baselineRuns) int {
+// countRandomSchedules returns how many random schedules the campaign would run now.
+func (c Campaign) countRandomSchedules(p *schedulePlayer, rec *reportBuilder, baseline baselineRuns) int {
 	switch {
-	case c.Part == TableOnly || len(p.allowed().randomOptions(baseline.serverCanCrash).Verbs) == 0:
+	case c.Part == TableOnly || len(p.allowedFaults().randomScheduleOptions(baseline.serverCanCrash).Verbs) == 0:
 		return 0
 	case c.Schedules > 0 || c.For > 0:
 		return rec.schedulesLeft()
@@ -56,21 +56,21 @@ func (c Campaign) countRandom(p *player, rec *recorder, baseline baselineRuns) i
 
 // randomSchedules draws and plays schedules with faults at the events of the runs without faults.
 type randomSchedules struct {
-	player         *player
-	alphabet       schedule.Alphabet
+	player         *schedulePlayer
+	faultPoints    schedule.Alphabet
 	serverCanCrash bool
 }
 
-func newRandomSchedules(p *player, baseline baselineRuns) randomSchedules {
-	return randomSchedules{player: p, alphabet: baseline.alphabet, serverCanCrash: baseline.serverCanCrash}
+func newRandomSchedules(p *schedulePlayer, baseline baselineRuns) randomSchedules {
+	return randomSchedules{player: p, faultPoints: baseline.faultPoints, serverCanCrash: baseline.serverCanCrash}
 }
 
 func (r randomSchedules) draw(c schedule.Chooser) schedule.Schedule {
-	allowed := r.player.allowed()
+	allowed := r.player.allowedFaults()
 	s := r.player.newSchedule(uint64(c.Intn("seed", 1<<20)))
-	o := allowed.randomOptions(r.serverCanCrash)
+	o := allowed.randomScheduleOptions(r.serverCanCrash)
 	o = schedule.DrawSwarm(c, o).Narrow(o)
-	s.Faults = slices.DeleteFunc(schedule.Draw(c, r.alphabet, o), allowed.world.acceptsFault)
+	s.Faults = slices.DeleteFunc(schedule.Draw(c, r.faultPoints, o), allowed.world.acceptsFault)
 	for i := range s.Faults {
 		s.Faults[i].Action.For = allowed.limitDuration(s.Faults[i].Action.For)
 	}
@@ -82,7 +82,7 @@ func (r randomSchedules) draw(c schedule.Chooser) schedule.Schedule {
 }
 
 // runWithRapid lets rapid draw up to n schedules, and shrink the first one that fails.
-func (r randomSchedules) runWithRapid(rec *recorder, seed uint64, n int, shrinkTimer *shrink.Timer) (found *finding, err error) {
+func (r randomSchedules) runWithRapid(rec *reportBuilder, seed uint64, n int, shrinkTimer *shrink.Timer) (found *finding, err error) {
 	shrinkRuns := 0
 	rapidcheck.Run(seed, n, func(rt *rapid.T) {
 		shrunkEnough := found != nil && (shrinkRuns >= maxRapidShrinkRuns || shrinkTimer.Expired())
@@ -96,7 +96,7 @@ func (r randomSchedules) runWithRapid(rec *recorder, seed uint64, n int, shrinkT
 			return
 		}
 		if found == nil {
-			found = rec.countAndCheck(s, res)
+			found = rec.addRunAndCheck(s, res)
 		} else {
 			shrinkRuns++
 		}
@@ -113,14 +113,14 @@ func (r randomSchedules) runWithRapid(rec *recorder, seed uint64, n int, shrinkT
 }
 
 // runWithoutRapid uses all schedules that are left, or fewer if one fails. Rapid would need runs that repeat.
-func (r randomSchedules) runWithoutRapid(rec *recorder, seed uint64) (*finding, error) {
+func (r randomSchedules) runWithoutRapid(rec *reportBuilder, seed uint64) (*finding, error) {
 	p, chooser := r.player, schedule.Seeded(seed)
 	var pending []*faultplan.Trial
 	for rec.schedulesLeft() > 0 {
-		for len(pending) < min(rec.schedulesLeft(), p.maxAtOnce()) {
+		for len(pending) < min(rec.schedulesLeft(), p.maxConcurrentRuns()) {
 			s := r.draw(chooser)
 			if p.runner.Draw != nil {
-				faults, err := p.runner.Draw(s.Seed, r.alphabet)
+				faults, err := p.runner.Draw(s.Seed, r.faultPoints)
 				if err != nil {
 					return nil, err
 				}
@@ -134,7 +134,7 @@ func (r randomSchedules) runWithoutRapid(rec *recorder, seed uint64) (*finding, 
 		}
 		pending = stillPending
 		for _, played := range ended {
-			found := rec.countAndCheck(played.trial.Schedule, played.result)
+			found := rec.addRunAndCheck(played.trial.Schedule, played.result)
 			if found != nil {
 				return found, nil
 			}

@@ -26,7 +26,7 @@ type recordChoice struct {
 // chooseFor returns the records for one run without faults. A simulation gets all records of its first input, and those of
 // further inputs if their values are new. Real processes get one record for each sample.
 func (c *recordChoice) chooseFor(w World, s schedule.Schedule, exact bool) faultplan.Records {
-	if w.hop.shapes == nil || slices.Contains(w.Without, eachRecord) {
+	if w.hop.shapes == nil || slices.Contains(w.Without, eachRecordRisk) {
 		return faultplan.Records{}
 	}
 	hop, d := w.hop.shapes.hop, w.hop.referee

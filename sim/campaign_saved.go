@@ -48,40 +48,40 @@ type SavedResult struct {
 
 // replayResult is what the conclusion needs to know of Campaign.Replay.
 type replayResult struct {
-	// needsNoFaultAtRecord says that the run tests something even if no fault strikes while a record is being processed.
-	needsNoFaultAtRecord bool
-	warnings             []string
+	// validWithoutFaultOnRecord says that the run tests something even if no fault strikes while a record is being processed.
+	validWithoutFaultOnRecord bool
+	warnings                  []string
 }
 
 // runReplay plays one schedule in place of a campaign.
-func runReplay(p *player, rec *recorder, saved Saved) (replayResult, error) {
+func runReplay(p *schedulePlayer, rec *reportBuilder, saved Saved) (replayResult, error) {
 	s := saved.Schedule
 	// Such a schedule tests a shape of input, such as a flood, whose right results are known.
 	testsInputShape := len(s.Faults) == 0 && s.Input != "" && p.runner.canShowLoss(s.Input)
-	result := replayResult{needsNoFaultAtRecord: testsInputShape}
+	result := replayResult{validWithoutFaultOnRecord: testsInputShape}
 	again, failure, err := playSaved(p, saved)
 	if err != nil {
 		return result, err
 	}
 	res := again.Result
 	if slices.ContainsFunc(schedule.Strikes(res.History), func(s schedule.Strike) bool { return s.Fault.At.AtStart() }) {
-		result.needsNoFaultAtRecord = true // at a start, no record is being processed yet
+		result.validWithoutFaultOnRecord = true // at a start, no record is being processed yet
 	}
 	for _, f := range res.Unfired {
 		previous := f
 		previous.At.Nth--
 		if !slices.Contains(res.Unfired, previous) { // of the same fault in a row, the first says all
-			result.warnings = append(result.warnings, unfiredWarning(f))
+			result.warnings = append(result.warnings, unfiredFaultWarning(f))
 		}
 	}
-	rec.countRun(s, res)
+	rec.addRun(s, res)
 	reportFailure(p, rec, failure)
 	return result, nil
 }
 
 // runSaved plays the saved schedules, and returns the first failure. Their runs do not count as schedules, so they
 // do not change what a seed draws.
-func runSaved(p *player, rec *recorder, all []Saved, keepGoing bool) (first *Failure, _ error) {
+func runSaved(p *schedulePlayer, rec *reportBuilder, all []Saved, keepGoing bool) (first *Failure, _ error) {
 	var changed []Saved
 	for _, s := range all {
 		if p.world.Accepts(s.Schedule) {
@@ -95,13 +95,13 @@ func runSaved(p *player, rec *recorder, all []Saved, keepGoing bool) (first *Fai
 		res := again.Result
 		result := SavedResult{File: s.File, Broke: failure != nil}
 		if failure == nil && len(res.Unfired) > 0 {
-			result.Untested = unfiredWarning(res.Unfired[0])
+			result.Untested = unfiredFaultWarning(res.Unfired[0])
 		}
 		first = cmp.Or(first, failure)
 		rec.report.Saved = append(rec.report.Saved, result)
 		rec.savedFailure = first
 		if failure != nil && !keepGoing {
-			rec.countInHand(res.History)
+			rec.countFaultsDuringProcessing(res.History)
 			break
 		}
 		if p.runner.Exact && s.Schedule.Digest != "" && !again.Same {
@@ -114,11 +114,11 @@ func runSaved(p *player, rec *recorder, all []Saved, keepGoing bool) (first *Fai
 	if first != nil {
 		return first, nil
 	}
-	return searchAround(p, rec, changed) // only now, because a saved schedule may be what an earlier search has found
+	return searchNearSavedSchedules(p, rec, changed) // only now, because a saved schedule may be what an earlier search has found
 }
 
 // playSaved also returns the failure of the run, or nil.
-func playSaved(p *player, s Saved) (*Replayed, *Failure, error) {
+func playSaved(p *schedulePlayer, s Saved) (*Replayed, *Failure, error) {
 	err := s.Schedule.Check(p.world.Procs())
 	var res *Result
 	if err == nil {
@@ -151,12 +151,12 @@ func (r *Report) savedWarnings() (all []string) {
 	return all
 }
 
-func unfiredWarning(f schedule.Fault) string {
+func unfiredFaultWarning(f schedule.Fault) string {
 	return "this fault did not strike, because its event did not come: " + f.String()
 }
 
-// searchAround returns the first failure of a schedule that is similar to a saved one, whose execution has changed.
-func searchAround(p *player, rec *recorder, changed []Saved) (*Failure, error) {
+// searchNearSavedSchedules returns the first failure of a schedule that is similar to a saved one, whose execution has changed.
+func searchNearSavedSchedules(p *schedulePlayer, rec *reportBuilder, changed []Saved) (*Failure, error) {
 	for _, s := range changed {
 		similar, err := searchSimilar(p.runner, p.world, s.Schedule)
 		switch {

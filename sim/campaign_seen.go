@@ -12,8 +12,8 @@ import (
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
-// widenHopBounds adds to the bounds of a hop what a run shows of the program.
-func (r *recorder) widenHopBounds(s schedule.Schedule, h *model.History) {
+// updateTestedLimits adds to the bounds of a hop what a run shows of the program.
+func (r *reportBuilder) updateTestedLimits(s schedule.Schedule, h *model.History) {
 	b := &r.report.Bounds
 	if !slices.Contains(r.world.Without, Downtime) {
 		b.Join(cover.Bounds{Expiries: expiriesIn(h, r.runner)})
@@ -34,14 +34,14 @@ func (r *recorder) widenHopBounds(s schedule.Schedule, h *model.History) {
 // expiriesIn returns for how long the program keeps data.
 func expiriesIn(h *model.History, runner *Runner) (all []cover.Expiry) {
 	for sink, seconds := range expiry.In(h) {
-		all = append(all, cover.Expiry{Sink: sink, AfterS: seconds, TryWith: settingToOutlast(seconds, runner)})
+		all = append(all, cover.Expiry{Sink: sink, AfterS: seconds, TryWith: outageSettingBeyondExpiry(seconds, runner)})
 	}
 	return all
 }
 
-// settingToOutlast returns the setting for a downtime that outlasts an expiry: "--outage 61m" for 3,600 seconds. It returns "" for an
+// outageSettingBeyondExpiry returns the setting for a downtime that outlasts an expiry: "--outage 61m" for 3,600 seconds. It returns "" for an
 // expiry above 24 hours, because no downtime can be that long.
-func settingToOutlast(seconds float64, runner *Runner) string {
+func outageSettingBeyondExpiry(seconds float64, runner *Runner) string {
 	minutes := min(int(seconds/60)+1, int(longestOutage/time.Minute))
 	switch hasFlags := runner.With != ""; {
 	case seconds > longestOutage.Seconds():

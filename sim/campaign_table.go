@@ -23,10 +23,10 @@ type faultTable struct {
 	survivedBacklog   bool // in a run without faults
 }
 
-// fillTable runs the schedules of the table. It returns the campaign's first finding, which may be that of the baseline, or nil.
-func (c Campaign) fillTable(p *player, rec *recorder, baseline baselineRuns, table *faultTable) (*finding, error) {
+// fillFaultTable runs the schedules of the table. It returns the campaign's first finding, which may be that of the baseline, or nil.
+func (c Campaign) fillFaultTable(p *schedulePlayer, rec *reportBuilder, baseline baselineRuns, table *faultTable) (*finding, error) {
 	filler := &tableFiller{
-		player: p, recorder: rec, table: table, baseline: baseline.histories, keepGoing: c.KeepGoing, finding: baseline.finding,
+		player: p, reportBuilder: rec, table: table, baseline: baseline.histories, keepGoing: c.KeepGoing, finding: baseline.finding,
 	}
 	if f := baseline.finding; f != nil {
 		filler.addProblems(p.newSchedule(f.schedule.Seed), f.result, nil)
@@ -35,7 +35,7 @@ func (c Campaign) fillTable(p *player, rec *recorder, baseline baselineRuns, tab
 		return filler.finding, nil
 	}
 	if c.triesFailedCellsFirst() {
-		ownPlan := c.newPlan(p.allowed(), new(recordChoice), baseline.serverCanCrash)
+		ownPlan := c.newPlan(p.allowedFaults(), new(recordChoice), baseline.serverCanCrash)
 		for i, h := range baseline.histories {
 			ownPlan.Learn(p.newSchedule(c.Seed+uint64(i)), h)
 		}
@@ -46,31 +46,31 @@ func (c Campaign) fillTable(p *player, rec *recorder, baseline baselineRuns, tab
 	// If a simulation has too few schedules for its table, a fifth of them is random: the table has only a few inputs, and some
 	// mistakes show only with others.
 	reservedForRandom := 0
-	if p.runner.Exact && c.countRandom(p, rec, baseline) > 0 {
+	if p.runner.Exact && c.countRandomSchedules(p, rec, baseline) > 0 {
 		reservedForRandom = c.Shard.Share(c.Schedules) / 5
 	}
 	if err := filler.runPlan(reservedForRandom); err != nil {
 		return nil, err
 	}
-	err := filler.preferErrorToShutdown()
+	err := filler.reproduceWithoutShutdown()
 	return filler.finding, err
 }
 
 // tableFiller plays the trials of a plan, and enters their results into the table and the report.
 type tableFiller struct {
-	player    *player
-	recorder  *recorder
-	table     *faultTable
-	baseline  []*model.History
-	keepGoing bool
-	finding   *finding // nil until a run fails
+	player        *schedulePlayer
+	reportBuilder *reportBuilder
+	table         *faultTable
+	baseline      []*model.History
+	keepGoing     bool
+	finding       *finding // nil until a run fails
 }
 
 func (f *tableFiller) runPlan(reservedForRandom int) error {
 	var pending []*faultplan.Trial
 	for f.shouldContinue(reservedForRandom) {
 		f.beginLongFaults()
-		next := f.table.plan.Next(pending, min(f.recorder.schedulesLeft(), f.player.maxAtOnce()))
+		next := f.table.plan.Next(pending, min(f.reportBuilder.schedulesLeft(), f.player.maxConcurrentRuns()))
 		ended, stillPending, err := f.player.playTrials(next)
 		if err != nil {
 			return err
@@ -84,7 +84,7 @@ func (f *tableFiller) runPlan(reservedForRandom int) error {
 }
 
 func (f *tableFiller) shouldContinue(reservedForRandom int) bool {
-	needed, left := f.table.plan.Left(), f.recorder.schedulesLeft()
+	needed, left := f.table.plan.Left(), f.reportBuilder.schedulesLeft()
 	switch {
 	case needed == 0 || left <= 0:
 		return false
@@ -110,7 +110,7 @@ func (f *tableFiller) beginLongFaults() {
 // enterResult puts a run into the table and the report.
 func (f *tableFiller) enterResult(played playedTrial) {
 	s, res := played.trial.Schedule, played.result
-	table, rec, report := f.table, f.recorder, f.recorder.report
+	table, rec, report := f.table, f.reportBuilder, f.reportBuilder.report
 	cells := table.plan.Done(played.trial, outcomeForPlan(res, f.player.world, rec.tally))
 	if len(res.Broken) > 0 {
 		report.FailedCells = append(report.FailedCells, played.trial.Way())
@@ -124,35 +124,35 @@ func (f *tableFiller) enterResult(played playedTrial) {
 	lostWrite := weakAcks(res.History) != ""
 	switch {
 	case f.finding != nil:
-		rec.countRun(s, res)
-	case lostWrite && breaksProperty(res, rec.target):
-		rec.countRun(s, res)
+		rec.addRun(s, res)
+	case lostWrite && breaksProperty(res, rec.targetProperty):
+		rec.addRun(s, res)
 		if table.weakAcksLoss == nil {
-			table.weakAcksLoss = newFinding(s, res, rec.target, report.Schedules)
+			table.weakAcksLoss = newFinding(s, res, rec.targetProperty, report.Schedules)
 			f.player.announce("the test will fail: " + describeWeakAcksLoss(res) + " It goes on, to find other problems")
 		}
 	default:
 		table.survivedLostWrite = table.survivedLostWrite || lostWrite
-		f.finding = rec.countAndCheck(s, res)
+		f.finding = rec.addRunAndCheck(s, res)
 	}
 	f.addProblems(s, res, cells)
 }
 
 // addProblems notes the problems that the last counted run shows, if the campaign keeps going.
 func (f *tableFiller) addProblems(s schedule.Schedule, res *Result, cells []faultplan.Cell) {
-	report, broken := f.recorder.report, violationsOf(res, f.recorder.target)
+	report, broken := f.reportBuilder.report, violationsOf(res, f.reportBuilder.targetProperty)
 	if !f.keepGoing || len(broken) == 0 {
 		return
 	}
 	problems := &f.table.problems
-	tell := problems.storyTeller(explainer{player: f.player, baseline: f.baseline, plan: f.table.plan}, s, res)
-	report.Problems = problems.add(symptomsOf(s, res, broken, tell), report.Schedules, cells)
+	tell := problems.storyTeller(failureExplainer{player: f.player, baseline: f.baseline, plan: f.table.plan}, s, res)
+	report.Problems = problems.add(problemOccurrencesIn(s, res, broken, tell), report.Schedules, cells)
 }
 
-// preferErrorToShutdown tries whether a loss at shutdown also happens after a server's error, and then takes that run. SIGTERM
+// reproduceWithoutShutdown tries whether a loss at shutdown also happens after a server's error, and then takes that run. SIGTERM
 // cancels the context of a write, so it is often the first fault to catch a program that ignores errors. A cure for
 // shutdowns would leave that mistake in.
-func (f *tableFiller) preferErrorToShutdown() error {
+func (f *tableFiller) reproduceWithoutShutdown() error {
 	const maxRuns = 60
 	if f.finding == nil || !f.player.runner.Exact || f.keepGoing {
 		return nil
@@ -161,7 +161,7 @@ func (f *tableFiller) preferErrorToShutdown() error {
 	if !faultplan.ShutsDown(f.finding.schedule) || causeName(f.finding.result, property, f.baseline) != cause.NoFlush {
 		return nil
 	}
-	for runs := 0; runs < maxRuns && f.recorder.schedulesLeft() > 0 && faultplan.ShutsDown(f.finding.schedule); runs++ {
+	for runs := 0; runs < maxRuns && f.reportBuilder.schedulesLeft() > 0 && faultplan.ShutsDown(f.finding.schedule); runs++ {
 		next := f.table.plan.NextRefusal()
 		if next == nil {
 			return nil
@@ -176,8 +176,8 @@ func (f *tableFiller) preferErrorToShutdown() error {
 			exits := slices.ContainsFunc(res.History.Events(), func(e model.Event) bool { return e.Kind == model.Exit && e.Err != "" })
 			name := causeName(res, property, f.baseline)
 			if !exits && (name == cause.GoesOn || name == cause.GivesUp) { // an exit is a shutdown too
-				f.finding = newFinding(played.trial.Schedule, res, property, f.recorder.report.Schedules)
-				f.recorder.setFinding(*f.finding)
+				f.finding = newFinding(played.trial.Schedule, res, property, f.reportBuilder.report.Schedules)
+				f.reportBuilder.setFinding(*f.finding)
 			}
 		}
 	}

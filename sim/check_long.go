@@ -67,8 +67,8 @@ func passedOver(t *testing.T) bool {
 
 // helpIfAsked ends the test after its work, if this process is a copy.
 func (c Campaign) helpIfAsked(t *testing.T) {
-	c.pool = workerpool.Joined()
-	if c.pool != nil {
+	c.workerPool = workerpool.Joined()
+	if c.workerPool != nil {
 		c.runAsWorker(c.newSimulatedPlayer(t))
 		t.SkipNow()
 	}
@@ -84,8 +84,8 @@ func (c Campaign) runOnCores(t *testing.T) (*Report, error) {
 	}
 	if c.workers > 1 && testing.CoverMode() == "" {
 		var err error
-		c.pool, err = workerpool.Start(t.Name(), begun[t], c.workers-1, fmt.Sprint("-hopcheck.seed=", c.Seed))
-		defer c.pool.End()
+		c.workerPool, err = workerpool.Start(t.Name(), begun[t], c.workers-1, fmt.Sprint("-hopcheck.seed=", c.Seed))
+		defer c.workerPool.End()
 		if err != nil {
 			t.Logf("hopcheck: not all cores are used: %v", err)
 		}

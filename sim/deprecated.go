@@ -88,13 +88,13 @@ func WaitingMends(kind props.Kind) bool { return confirm.WaitingMends(kind) }
 //
 // Deprecated: [Run] and the commands confirm a failure by themselves.
 func OrderMends(d props.Delivery, h *model.History, uniform bool) func(props.Kind) bool {
-	return policy.Profile{Delivery: d, UniformResults: uniform}.KindsThatDependOnOrder(h)
+	return policy.ProgramProfile{Delivery: d, UniformResults: uniform}.KindsThatDependOnOrder(h)
 }
 
-// LearnInOrder returns a reference for the run h from runs without faults that process its records in the same order. d has
+// ReferenceForSameOrder returns a reference for the run h from runs without faults that process its records in the same order. d has
 // the reference of all paces for that input. play runs one replica on the input that [Ordered] makes of an order.
 //
 // Deprecated: [Run] and the commands confirm a failure by themselves.
 func LearnInOrder(d props.Delivery, h *model.History, play func(order []int) (*model.History, error)) (*props.Reference, error) {
-	return policy.LearnInOrder(d, h, play)
+	return policy.ReferenceForSameOrder(d, h, play)
 }

@@ -68,12 +68,12 @@
 // Read runSteps and finish in campaign.go first. Each step returns its result and its error:
 //
 //  1. campaign_saved.go plays the saved schedules, and search.go similar ones.
-//  2. campaign_baseline.go runs the world without faults. From these runs, campaign_plan.go and campaign_records.go plan the
-//     table, with package sim/internal/faultplan.
+//  2. campaign_baseline.go runs the world without faults, to see its requests. From these, campaign_plan.go and
+//     campaign_records.go plan the table, with package sim/internal/faultplan.
 //  3. campaign_table.go fills the table. campaign_first.go begins with the cells that failed last time, and
 //     campaign_problems.go groups the failures of a campaign that keeps going.
 //  4. campaign_random.go plays random schedules. In a long campaign, campaign_batches.go shares them among processes.
-//  5. campaign_choose.go looks for a schedule that tells the failure better, such as one from package sim/internal/everyday.
+//  5. campaign_choose.go looks for a more common fault with the same failure, such as one from package sim/internal/everyday.
 //  6. shrink.go and shrink_values.go make it small, with package sim/internal/shrink.
 //  7. campaign_failure.go reports the failure. bound.go finds how long its fault must last, with package sim/internal/bound.
 //  8. campaign_explain.go tells its story, and campaign_others.go names further problems.
@@ -81,6 +81,6 @@
 //
 // The steps share four types, which explore.go and simulation.go use too. campaign_player.go plays a schedule, and
 // campaign_allowed.go says which faults it may have. campaign_finding.go carries a broken property from step to step.
-// campaign_recorder.go adds each run to the [Report], and to the [Tally] of a hop. Its parts are campaign_seen.go for the bounds,
+// campaign_report.go adds each run to the [Report], and to the [Tally] of a hop. Its parts are campaign_seen.go for the bounds,
 // campaign_progress.go for callbacks and the time limit, and campaign_interrupt.go for a campaign that ends early.
 package sim

@@ -115,12 +115,12 @@ func (e Exploration) RunParts(t *testing.T, parts []Part) (*Explored, error) {
 
 // explorer is a running exploration.
 type explorer struct {
-	player    *player
-	recorder  *recorder
-	seed      uint64
-	maxFaults int
-	explored  Explored
-	finding   *finding // nil until a run fails
+	player        *schedulePlayer
+	reportBuilder *reportBuilder
+	seed          uint64
+	maxFaults     int
+	explored      Explored
+	finding       *finding // nil until a run fails
 }
 
 func (e Exploration) newExplorer(t *testing.T, tally *Tally) (*explorer, error) {
@@ -138,10 +138,10 @@ func (e Exploration) newExplorer(t *testing.T, tally *Tally) (*explorer, error) 
 		World: e.World, Mutant: e.Mutant, Target: e.Target, Seed: e.Seed, Progress: e.Progress, Schedules: max(e.Limit, 0), tally: tally,
 	}
 	p := c.newSimulatedPlayer(t)
-	return &explorer{player: p, recorder: c.newRecorder(p), seed: e.Seed, maxFaults: e.Faults}, nil
+	return &explorer{player: p, reportBuilder: c.newReportBuilder(p), seed: e.Seed, maxFaults: e.Faults}, nil
 }
 
-func (x *explorer) mustStop() bool { return x.finding != nil || x.recorder.schedulesLeft() <= 0 }
+func (x *explorer) mustStop() bool { return x.finding != nil || x.reportBuilder.schedulesLeft() <= 0 }
 
 // runPart runs a part, until something breaks or the limit is reached.
 func (x *explorer) runPart(part Part) error {
@@ -181,13 +181,13 @@ func (x *explorer) runWithFaults(faults []schedule.Fault) error {
 		return err
 	}
 	if len(faults) == 0 {
-		x.recorder.report.Events = eventKinds(x.player.world.Alphabet(res.History))
+		x.reportBuilder.report.Events = eventKinds(x.player.world.Alphabet(res.History))
 	}
 	x.explored.Ran[len(faults)]++
 	if len(res.Unfired) > 0 {
 		x.explored.Idle++
 	}
-	x.finding = x.recorder.countAndCheck(s, res)
+	x.finding = x.reportBuilder.addRunAndCheck(s, res)
 	if x.finding != nil || len(faults) == x.maxFaults {
 		return nil
 	}
@@ -206,11 +206,11 @@ func (x *explorer) finish(err error) (*Explored, error) {
 	if err == nil && x.finding != nil {
 		failure, err = x.dropNeedlessFault(*x.finding)
 	}
-	report, err := x.recorder.finalReport(failure, err)
+	report, err := x.reportBuilder.finalReport(failure, err)
 	if err != nil {
 		return nil, err
 	}
-	explainer{player: x.player}.explain(report.Failure)
+	failureExplainer{player: x.player}.explain(report.Failure)
 	x.explored.Report = *report
 	return &x.explored, nil
 }
@@ -290,9 +290,9 @@ func Explore(t testing.TB, w World, faults int, opts ...Option) {
 	whole := Campaign{World: w, Seed: c.Seed, rapid: c.rapid, tally: w.tally(), explores: true}
 	c.tally = whole.tally
 	p := c.newSimulatedPlayer(tt)
-	saved := c.newRecorder(p)
+	saved := c.newReportBuilder(p)
 	f, err := runSaved(p, saved, c.Saved, c.KeepGoing)
-	explainer{player: p}.explain(f)
+	failureExplainer{player: p}.explain(f)
 	x := &Explored{Report: Report{Failure: f}}
 	if f == nil && err == nil {
 		x, err = Exploration{World: w, Seed: c.Seed, Faults: faults, Limit: c.Schedules}.runWith(tt, whole.tally)

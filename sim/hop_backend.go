@@ -13,7 +13,7 @@ import (
 )
 
 // simulationCapabilities are those of a [simulationBackend].
-var simulationCapabilities = policy.Capabilities{ExactReplay: true, SimulatedBaseline: true, StrictSetting: "Hop.Strict"}
+var simulationCapabilities = policy.Capabilities{ExactReplay: true, SimulatedBaseline: true, StrictFlagName: "Hop.Strict"}
 
 // simulationBackend simulates the runs that package policy asks for, with the input of one schedule.
 type simulationBackend struct {
@@ -106,7 +106,7 @@ func (b *simulationBackend) worldFor(spec policy.RunSpec) World {
 		w.Rest = w.Rest.Full()
 	}
 	if spec.MustWait {
-		w.hop.linger = simulationCapabilities.LateWriteTimeout()
+		w.hop.linger = simulationCapabilities.MaxWaitForLateWrites()
 	}
 	return w
 }

@@ -93,9 +93,9 @@ func (f *finder) findShapes() error {
 	f.d.inputProfile = policy.InputProfile{
 		FloodSize: f.flood, WhyNoFlood: whyNoFlood, WhyNoGaps: engine.WhyNoGaps(f.seen), TimePerRecord: engine.TimePerRecord(f.d.runs...),
 	}
-	situations, omissions := f.d.newProfile().Situations(simulationCapabilities)
+	situations, omissions := f.d.newProfile().SpecialInputShapes(simulationCapabilities)
 	f.w.hop.inputs = append(f.w.hop.inputs, situations...)
-	f.w.hop.omissions = omissions
+	f.w.hop.untestedInputShapes = omissions
 	for _, o := range omissions {
 		if o.What == schedule.Flood {
 			all.noFlood = o.Why

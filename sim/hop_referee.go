@@ -8,15 +8,15 @@ import (
 type referee struct {
 	delivery
 	// profile is computed once. [World.Profile] adds the parts that can change.
-	profile   policy.Profile
-	baselines policy.Baselines
-	confirmed policy.Confirmed
+	profile   policy.ProgramProfile
+	baselines policy.BaselineCache
+	confirmed policy.ConfirmedFindings
 }
 
 func newReferee(d delivery) *referee { return &referee{delivery: d, profile: d.newProfile()} }
 
-func (d delivery) newProfile() policy.Profile {
-	return policy.Profile{
+func (d delivery) newProfile() policy.ProgramProfile {
+	return policy.ProgramProfile{
 		Delivery: d.Delivery, UniformResults: d.Uniform(), ComparesValues: d.comparesValues(), OnlyRules: !d.infers(),
 		Input: d.inputProfile,
 	}
@@ -25,9 +25,9 @@ func (d delivery) newProfile() policy.Profile {
 // Profile returns what discovery has learnt about the program of a [Hop]. It is the zero value for other worlds.
 //
 // For Hopcheck's commands.
-func (w World) Profile() policy.Profile {
+func (w World) Profile() policy.ProgramProfile {
 	if w.hop.referee == nil {
-		return policy.Profile{}
+		return policy.ProgramProfile{}
 	}
 	p := w.hop.referee.profile
 	p.Delivery = w.hop.referee.Delivery

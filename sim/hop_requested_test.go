@@ -26,7 +26,7 @@ func TestTableVerbs(t *testing.T) {
 		"described":          {described(`{"Requested": ["hang"]}`), []string{"hang", "leader"}},
 		"an earlier release": {described(`{"Hangs": true}`), []string{"hang", "leader"}},
 	} {
-		verbs := allowedFaults{world: &c.w, runner: new(Runner)}.tableVerbs(false)
+		verbs := allowedFaults{world: &c.w, runner: new(Runner)}.faultKindsForTable(false)
 		got := slices.DeleteFunc(verbs, func(verb string) bool { return verb != "hang" && verb != "leader" })
 		if !slices.Equal(got, c.want) {
 			t.Errorf("%s: %q, want %q", name, got, c.want)

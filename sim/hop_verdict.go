@@ -250,7 +250,7 @@ func (t *Tally) shrinkExamples(frame *testing.T, w World, r *Report) error {
 		if !broke {
 			continue
 		}
-		f, err := smallest(frame, w, p, found.Schedule)
+		f, err := shrinkCounterexample(frame, w, p, found.Schedule)
 		if err != nil {
 			return err
 		}

@@ -37,9 +37,9 @@ type hopAdditions struct {
 	locates bool
 
 	// inputs are the values of Schedule.Input that the world has beside "". shapes makes their records.
-	inputs    []string
-	omissions []cover.Omission // the situations that it lacks
-	shapes    *shapes
+	inputs              []string
+	untestedInputShapes []cover.Omission // the situations that it lacks
+	shapes              *shapes
 	// caller says which HTTP requests are sent for each input.
 	caller caller
 	// ordered gives them their keys. Nil: they have no order.

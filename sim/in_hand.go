@@ -17,7 +17,7 @@ type InHand struct {
 	Kills  int `json:"kills"`
 }
 
-func (r *recorder) countInHand(h *model.History) {
+func (r *reportBuilder) countFaultsDuringProcessing(h *model.History) {
 	if r.report.InHand != nil {
 		r.report.InHand.add(h, &r.tally.d.Delivery)
 	}

@@ -26,7 +26,7 @@ func Replay(t *testing.T, w World, s schedule.Schedule) (*Replayed, error) {
 	}
 	r := replayed(res, s)
 	if f := r.Failure(w, s); f != nil {
-		explainer{player: Campaign{World: w}.newSimulatedPlayer(t)}.explain(f)
+		failureExplainer{player: Campaign{World: w}.newSimulatedPlayer(t)}.explain(f)
 		r.Story = f.Story
 	}
 	return r, nil

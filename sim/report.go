@@ -115,9 +115,9 @@ type Failure struct {
 	// Deprecated: Use Property.
 	Promise string `json:"-"`
 
-	atAnyLength   bool // it also happens if its longest fault is short
-	atAnyError    bool // it also happens if its final errors are passing ones
-	triedEveryday bool // runs have decided atAnyError: see [tryEverydayFaults]
+	atAnyLength       bool // it also happens if its longest fault is short
+	losesAtAnyError   bool // it also happens if its final errors are passing ones
+	triedCommonFaults bool // runs have decided losesAtAnyError: see [tryCommonFaults]
 }
 
 // Merge adds the counts of o to r, which must be empty or of the same world. If both have a Failure, Problems or a Table,

@@ -16,11 +16,11 @@ import (
 
 // Some of the [Risks].
 const (
-	fencing       = "fencing"
-	rejection     = "rejection"
-	leaderFailure = "leader"
-	atStart       = faultplan.StartRisk
-	eachRecord    = faultplan.EachRecordRisk
+	fencing        = "fencing"
+	rejection      = "rejection"
+	leaderFailure  = "leader"
+	startRisk      = faultplan.StartRisk
+	eachRecordRisk = faultplan.EachRecordRisk
 )
 
 // Risks returns what Without of a [Hop] or a [World] can name: each verb of a schedule, the inputs "bursts", "backlog",
@@ -34,7 +34,7 @@ const (
 func Risks() []string {
 	return append(schedule.VerbNames(), rejection, schedule.Bursts, schedule.Backlog, schedule.Flood,
 		schedule.ReadOnly, schedule.ClosedPort, schedule.PartialBulk, schedule.Partial, fencing, schedule.Quiet, schedule.Gaps,
-		schedule.Hangs, schedule.Throttled, schedule.Unauthorized, Tombstones, atStart, eachRecord, schedule.Lull)
+		schedule.Hangs, schedule.Throttled, schedule.Unauthorized, Tombstones, startRisk, eachRecordRisk, schedule.Lull)
 }
 
 func (w World) checkRisks() error {
@@ -90,9 +90,9 @@ func hasRisk(f schedule.Fault, risk string) bool {
 		return f.Rejects()
 	case schedule.Partial:
 		return f.Applied() > 0
-	case atStart:
+	case startRisk:
 		return f.At.AtStart()
-	case eachRecord:
+	case eachRecordRisk:
 		return f.At.ForRecord
 	}
 	return false
@@ -128,14 +128,14 @@ func (f *Failure) Risk() (name, why string) {
 		return schedule.ReadOnly, why
 	}
 	if slices.ContainsFunc(f.Schedule.Faults, func(f schedule.Fault) bool { return f.At.AtStart() }) {
-		return atStart, "A server was away while the program started."
+		return startRisk, "A server was away while the program started."
 	}
 	if !f.atAnyLength && hasDowntime(f.Schedule) {
 		return Downtime, "The program stayed down. A marker, a lease or a transaction may have expired meanwhile."
 	}
 	// A final error may only have caused a restart, and then any restart loses the record.
 	byError := f.Story == nil || f.Story.Cause == nil || slices.Contains([]string{cause.GoesOn, cause.GivesUp, cause.NoWait}, f.Story.Cause.Name)
-	if byError && f.lostByRejection() && !f.atAnyError {
+	if byError && f.lostByRejection() && !f.losesAtAnyError {
 		return rejection, "A request got a final error. Stop before the commit, or write a dead letter."
 	}
 	if byError && slices.ContainsFunc(f.Schedule.Faults, fences) && props.KindOf(f.Property) == props.KindLost {

@@ -69,7 +69,7 @@ func (r Runner) waits() bool { return !r.Exact && !r.Jumps }
 func simulator(t *testing.T, w World) Runner {
 	w = w.WithDefaults()
 	return Runner{
-		Exact: true, Inputs: w.hop.inputs, Omissions: w.hop.omissions, SQLServer: "PostgreSQL",
+		Exact: true, Inputs: w.hop.inputs, Omissions: w.hop.untestedInputShapes, SQLServer: "PostgreSQL",
 		Play: func(one []schedule.Schedule) ([]*Result, error) {
 			res, err := Run(t, w, one[0])
 			return []*Result{res}, err

@@ -18,7 +18,7 @@ func Search(t *testing.T, w World, s schedule.Schedule) (*Report, error) {
 	p := Campaign{World: w}.newSimulatedPlayer(t)
 	report, err := searchSimilar(p.runner, w, s)
 	if err == nil {
-		explainer{player: p}.explain(report.Failure)
+		failureExplainer{player: p}.explain(report.Failure)
 	}
 	return report, err
 }
@@ -28,8 +28,8 @@ func searchSimilar(runner Runner, w World, s schedule.Schedule) (*Report, error)
 	s.Digest = ""
 	c := Campaign{World: w, Mutant: s.Mutant, Seed: s.Seed}
 	p := c.newPlayer(runner)
-	rec := c.newRecorder(p)
-	moved, err := movedFaults(p, s)
+	rec := c.newReportBuilder(p)
+	moved, err := faultsAtNearbyEvents(p, s)
 	if err != nil {
 		return nil, err
 	}
@@ -38,12 +38,12 @@ func searchSimilar(runner Runner, w World, s schedule.Schedule) (*Report, error)
 		if err != nil {
 			return nil, err
 		}
-		found := rec.countAndCheck(similar, res)
+		found := rec.addRunAndCheck(similar, res)
 		if found == nil {
 			continue
 		}
-		if canTryBacklogAlone(*found, p.allowed()) {
-			*found, err = preferBacklogAlone(p, rec.report, *found)
+		if canTryOnlyBacklog(*found, p.allowedFaults()) {
+			*found, err = reproduceWithOnlyBacklog(p, rec.report, *found)
 			if err != nil {
 				return rec.finalReport(nil, err)
 			}
@@ -53,9 +53,9 @@ func searchSimilar(runner Runner, w World, s schedule.Schedule) (*Report, error)
 	return rec.report, nil
 }
 
-// movedFaults returns the neighbours of the faults of s. It finds them in a run without the last fault: a crash
+// faultsAtNearbyEvents returns the neighbours of the faults of s. It finds them in a run without the last fault: a crash
 // would hide the events after it.
-func movedFaults(p *player, s schedule.Schedule) ([][]schedule.Fault, error) {
+func faultsAtNearbyEvents(p *schedulePlayer, s schedule.Schedule) ([][]schedule.Fault, error) {
 	faults := s.Faults
 	if len(faults) == 0 {
 		return nil, nil

@@ -14,7 +14,7 @@ import (
 
 // shrinkFinding makes the faults and the input of a schedule as small as possible. timer may be nil. If runs are not exact, it
 // returns a failure even with an error: the last run that broke the property.
-func shrinkFinding(p *player, f finding, baseline []*model.History, timer *shrink.Timer) (*Failure, error) {
+func shrinkFinding(p *schedulePlayer, f finding, baseline []*model.History, timer *shrink.Timer) (*Failure, error) {
 	var err error
 	if !p.runner.Exact {
 		f, err = shrinkInRealTime(p, f)
@@ -32,8 +32,8 @@ func shrinkFinding(p *player, f finding, baseline []*model.History, timer *shrin
 	return replayTwice(p, f)
 }
 
-// smallest shrinks the example of a guarantee that is not claimed, and returns the failure. It leaves the values of records.
-func smallest(t *testing.T, w World, property props.Property, s schedule.Schedule) (_ *Failure, err error) {
+// shrinkCounterexample shrinks the example of a guarantee that is not claimed, and returns the failure. It leaves the values of records.
+func shrinkCounterexample(t *testing.T, w World, property props.Property, s schedule.Schedule) (_ *Failure, err error) {
 	w.Properties = []props.Property{property}
 	p := Campaign{World: w}.newSimulatedPlayer(t)
 	f := finding{property: property.Name, firstSchedule: s}
@@ -45,7 +45,7 @@ func smallest(t *testing.T, w World, property props.Property, s schedule.Schedul
 }
 
 // newShrinker returns a shrinker for the property of a finding.
-func newShrinker(p *player, f finding, baseline []*model.History, timer *shrink.Timer) shrink.Shrinker {
+func newShrinker(p *schedulePlayer, f finding, baseline []*model.History, timer *shrink.Timer) shrink.Shrinker {
 	// If a run makes no more progress, shrinking must keep the cause: with only one record, a consumer or a relay that has stopped
 	// looks like one that waits for the next.
 	firstCause := causeName(f.result, f.property, baseline)
@@ -78,7 +78,7 @@ func newShrinker(p *player, f finding, baseline []*model.History, timer *shrink.
 }
 
 // shrinkInRealTime shrinks a schedule whose runs take long and differ. With an error, it returns how far it has come.
-func shrinkInRealTime(p *player, f finding) (_ finding, err error) {
+func shrinkInRealTime(p *schedulePlayer, f finding) (_ finding, err error) {
 	deadline := time.Now().Add(p.runner.ShrinkFor)
 	schedule.Shrink(f.schedule.Faults, func(faults []schedule.Fault) (adopted bool) {
 		if len(faults) == 0 || err != nil || !time.Now().Before(deadline) {
@@ -98,7 +98,7 @@ func shrinkInRealTime(p *player, f finding) (_ finding, err error) {
 }
 
 // replayTwice returns the failure of a simulated finding, with its digest, and whether it repeats.
-func replayTwice(p *player, f finding) (*Failure, error) {
+func replayTwice(p *schedulePlayer, f finding) (*Failure, error) {
 	first, err := p.play(f.schedule)
 	if err != nil {
 		return nil, err

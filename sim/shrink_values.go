@@ -21,15 +21,15 @@ func shrinkValues(shrinker shrink.Shrinker, w World, s schedule.Schedule) (sched
 	if err != nil {
 		return s, err
 	}
-	records, err := w.generatedIn(s)
+	records, err := w.generatedRecordsIn(s)
 	if err != nil {
 		return s, err
 	}
 	return shrink.Values(shrinker, s, records)
 }
 
-// generatedIn returns the generated records that a schedule selects.
-func (w World) generatedIn(s schedule.Schedule) (selected []shrink.GeneratedRecord[Input], _ error) {
+// generatedRecordsIn returns the generated records that a schedule selects.
+func (w World) generatedRecordsIn(s schedule.Schedule) (selected []shrink.GeneratedRecord[Input], _ error) {
 	traffic, err := w.Draw(s)
 	if err != nil {
 		return nil, err

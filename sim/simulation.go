@@ -16,12 +16,12 @@ import (
 //
 // If no property breaks, the test still fails at its end if its runs have shown nothing, as when no fault has struck.
 type Simulation struct {
-	campaign Campaign
-	player   *player
-	recorder *recorder
-	baseline baselineRuns
-	// triedEveryday and atAnyError are as in [Failure]. They take further runs, so later failures get them from the first one.
-	triedEveryday, atAnyError bool
+	campaign      Campaign
+	player        *schedulePlayer
+	reportBuilder *reportBuilder
+	baseline      baselineRuns
+	// triedCommonFaults and losesAtAnyError are as in [Failure]. They take further runs, so later failures get them from the first one.
+	triedCommonFaults, losesAtAnyError bool
 	// described has the failures by schedule and digest. A story takes further runs, and rapid repeats a case while it shrinks.
 	described map[string]*failureText
 }
@@ -47,12 +47,12 @@ func Simulate(t *testing.T, w World) *Simulation {
 	if err := p.world.checkRisks(); err != nil {
 		t.Fatal(err)
 	}
-	rec := c.newRecorder(p)
+	rec := c.newReportBuilder(p)
 	baseline, err := runBaseline(p, rec, c.Seed, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := &Simulation{campaign: c, player: p, recorder: rec, baseline: baseline, described: make(map[string]*failureText)}
+	s := &Simulation{campaign: c, player: p, reportBuilder: rec, baseline: baseline, described: make(map[string]*failureText)}
 	if found := baseline.finding; found != nil {
 		f := s.describe(found.result, found.schedule)
 		t.Fatal(f.details + f.verdict)
@@ -92,7 +92,7 @@ func (s *Simulation) Run(t rapid.TB, under schedule.Schedule) *Result {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s.recorder.countRun(under, res)
+	s.reportBuilder.addRun(under, res)
 	if len(res.Broken) > 0 {
 		key := under.String() + res.History.Digest()
 		if s.described[key] == nil {
@@ -112,9 +112,9 @@ func (s *Simulation) describe(res *Result, under schedule.Schedule) *failureText
 	if report.Excused != "" {
 		return &failureText{verdict: fmt.Sprintf("%s: %s", NotTested, report.Excused)}
 	}
-	f.triedEveryday, f.atAnyError = s.triedEveryday, s.atAnyError
-	explainer{player: s.player, baseline: s.baseline.histories}.explain(f)
-	s.triedEveryday, s.atAnyError = f.triedEveryday, f.atAnyError
+	f.triedCommonFaults, f.losesAtAnyError = s.triedCommonFaults, s.losesAtAnyError
+	failureExplainer{player: s.player, baseline: s.baseline.histories}.explain(f)
+	s.triedCommonFaults, s.losesAtAnyError = f.triedCommonFaults, f.losesAtAnyError
 	story := f.story().Text(shownColumns) + f.excerpt(shownColumns)
 	return &failureText{
 		verdict: strings.TrimSpace(f.verdict()),
@@ -127,7 +127,7 @@ func (s *Simulation) conclude(t *testing.T) {
 	if t.Failed() || t.Skipped() {
 		return
 	}
-	report := s.recorder.report
+	report := s.reportBuilder.report
 	end := s.campaign.conclude(report)
 	switch {
 	case end.Status == NotTested:

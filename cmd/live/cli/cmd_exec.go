@@ -115,9 +115,9 @@ func (p *program) execCommand() *cobra.Command {
 				return databases.openAll(c.Context(), &t, o, &several, &opened)
 			}
 			if worker.Is() {
-				return t.Work(c.Context(), open)
+				return t.RunAsWorker(c.Context(), open)
 			}
-			talk := p.openConsole(filepath.Join(t.Out, logFile), t.Waits.Longest)
+			talk := p.openConsole(filepath.Join(t.Out, logFile), t.WaitStatus.Longest)
 			talk.printed = len(several.warnings) + len(several.builds(c.Flags().Lookup("build").Value.String()))
 			if err = open(nil); err != nil {
 				err = p.endExec(c.Context(), &t, nil, t.WithGuesses(err), nil)
@@ -257,14 +257,14 @@ func (p *program) exec(ctx context.Context, t *exec.Program, o campaign.Options,
 	if t.Migrate != "" || slices.ContainsFunc(t.Members, func(m exec.Member) bool { return m.Migrate != "" }) {
 		tell("migrations")
 		if err := t.RunMigration(ctx); err != nil {
-			if clear(); t.Refused() != nil {
+			if clear(); t.RefusedConnectionErr() != nil {
 				return err
 			}
 			return p.endExec(ctx, t, nil, t.WithGuesses(err), again)
 		}
 	}
 	tell(firstRuns)
-	err = t.Find(ctx)
+	err = t.Discover(ctx)
 	clear()
 	diagnosis := t.Diagnosis()
 	explained := func(text string, err error) string {
@@ -272,8 +272,8 @@ func (p *program) exec(ctx context.Context, t *exec.Program, o campaign.Options,
 		return text + diagnosis.MissingSettings(outer, err, tell)
 	}
 	switch setting, _ := errors.AsType[*sim.SettingError](err); {
-	case t.Refused() != nil:
-		return exit.Failed(errors.New(explained(t.Refused().Error(), t.Refused())))
+	case t.RefusedConnectionErr() != nil:
+		return exit.Failed(errors.New(explained(t.RefusedConnectionErr().Error(), t.RefusedConnectionErr())))
 	case err == nil:
 	case errors.As(err, new(exit.Error)) || ctx.Err() != nil:
 		return p.endExec(ctx, t, nil, err, again)
@@ -287,8 +287,8 @@ func (p *program) exec(ctx context.Context, t *exec.Program, o campaign.Options,
 	p.introduce(t)
 	tell(firstRuns)
 	out, err := t.Test(ctx, o)
-	if clear(); t.Refused() != nil {
-		return t.Refused()
+	if clear(); t.RefusedConnectionErr() != nil {
+		return t.RefusedConnectionErr()
 	}
 	if err == nil {
 		err = saveShard(t, o, out)
@@ -299,14 +299,14 @@ func (p *program) exec(ctx context.Context, t *exec.Program, o campaign.Options,
 // introduce says what the program reads and writes.
 func (p *program) introduce(t *exec.Program) {
 	seen := ""
-	if stored, took := t.Stored(); stored > 0 { // else it writes only sums
+	if stored, took := t.BaselineWrites(); stored > 0 { // else it writes only sums
 		seen = fmt.Sprintf(", %d stored, %.1f s", stored, took.Seconds())
 	}
-	unit := map[bool]string{true: "entities", false: "records"}[t.Found().Delivery.Entities]
+	unit := map[bool]string{true: "entities", false: "records"}[t.DiscoveredHop().Delivery.Entities]
 	if !p.json {
 		p.console.print(p.out, strings.TrimSpace(flowLines(t)))
 	}
-	p.console.note(fmt.Sprintf("without faults: %d %s%s%s", t.Hop.Records, unit, seen, props.HoldingLines(t.Found().Holdings)))
+	p.console.note(fmt.Sprintf("without faults: %d %s%s%s", t.Hop.Records, unit, seen, props.HoldingLines(t.DiscoveredHop().Holdings)))
 }
 
 // execSchedule loads the file of --schedule, if there is one.

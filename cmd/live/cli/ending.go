@@ -49,7 +49,7 @@ func (p *program) endExec(ctx context.Context, t *exec.Program, out *campaign.Ou
 		out = campaign.Interrupted(ctx)
 	}
 	if cut := out.Interrupted; cut != nil {
-		cut.Open = t.Waits.All()
+		cut.Open = t.WaitStatus.All()
 		for _, lines := range [][]string{cut.Open, cut.Unconfirmed} {
 			for i, line := range lines {
 				lines[i] = secret.Known(plainWords(t, line))

@@ -41,8 +41,8 @@ type execLine struct {
 }
 
 func execLineOf(t *exec.Program, out *campaign.Outcome) execLine {
-	l := execLine{reportLine: reportOf("exec", out, flagsFor, t.Out, "table.html"), Topic: t.Found().Topic, Group: t.Found().Group}
-	if l.Holdings = t.Found().Holdings; out.InHand != nil { // the campaign has begun
+	l := execLine{reportLine: reportOf("exec", out, flagsFor, t.Out, "table.html"), Topic: t.DiscoveredHop().Topic, Group: t.DiscoveredHop().Group}
+	if l.Holdings = t.DiscoveredHop().Holdings; out.InHand != nil { // the campaign has begun
 		l.Holdings, l.Kills, l.Faults = out.Conclusion.Holdings, out.InHand.Kills, out.InHand.Faults
 	}
 	if l.Report != "" {
@@ -50,22 +50,22 @@ func execLineOf(t *exec.Program, out *campaign.Outcome) execLine {
 	}
 	l.Isolation, l.Outside = string(t.Start.Isolation), t.Start.Guard.Outside()
 	if l.Clock, l.WhyRealClock = realClock, t.Start.WhyRealClock; clock.Jumps() {
-		l.Clock, l.ClockS = jumpingClock, milli(l.WallS+t.Jumped().Seconds())
+		l.Clock, l.ClockS = jumpingClock, milli(l.WallS+t.TimeSkipped().Seconds())
 	}
-	for _, sink := range t.Found().Sinks { // scripts know the lines of --sink as objects
+	for _, sink := range t.DiscoveredHop().Sinks { // scripts know the lines of --sink as objects
 		l.Sinks = append(l.Sinks, strings.Replace(sink, exec.PrintedSink, "objects", 1))
 	}
 	return l
 }
 
 func execTitle(t *exec.Program) string {
-	if t.Found().Topic == "" {
+	if t.DiscoveredHop().Topic == "" {
 		return "live exec"
 	}
-	if d := t.Found().Delivery; d.Rest > 0 {
+	if d := t.DiscoveredHop().Delivery; d.Rest > 0 {
 		return "live exec: " + cmp.Or(d.Request, d.Topic)
 	}
-	return fmt.Sprintf("live exec: %s (group %s)", t.Found().Topic, model.Printable(t.Found().Group))
+	return fmt.Sprintf("live exec: %s (group %s)", t.DiscoveredHop().Topic, model.Printable(t.DiscoveredHop().Group))
 }
 
 // sinkList names some sinks after the word "writes".
@@ -93,7 +93,7 @@ func plainWords(t *exec.Program, text string) string {
 
 // brokenClaim returns which guarantee a program does not give if it breaks a property.
 func brokenClaim(t *exec.Program, property string) string {
-	switch c := t.Found().Claims[property]; {
+	switch c := t.DiscoveredHop().Claims[property]; {
 	case c == "":
 		return "processes all records" // it is stuck
 	case c == sim.AtMostOnce && !slices.Contains(t.Hop.Claims, c):
@@ -146,7 +146,7 @@ func (p *program) caught(t *exec.Program, out *campaign.Outcome, l execLine, aga
 		}
 		l.Problems[i].Broken, l.Problems[i].Witness = claims, plainWords(t, problem.Witness)
 	}
-	l.Unfinished = exec.WhyUnfinished(t.Found(), out.Failure.Result.History)
+	l.Unfinished = exec.WhyUnfinished(t.DiscoveredHop(), out.Failure.Result.History)
 	if c := out.Failure.Broken[0].Unless; c != nil {
 		l.Unless = flagsFor([]props.Correction{*c})
 	}

@@ -232,9 +232,9 @@ func (p *pipeline) open(ctx context.Context, t *exec.Program, all *servers.Campa
 
 // flowLines says what each program reads and writes.
 func flowLines(t *exec.Program) (text string) {
-	p := t.Found().Delivery.Pipeline
+	p := t.DiscoveredHop().Delivery.Pipeline
 	if p == nil {
-		return fmt.Sprintf("%s %s and writes %s\n", shell(secret.Command(t.Command...)...), takes(t), sinkList(t.Found().Sinks))
+		return fmt.Sprintf("%s %s and writes %s\n", shell(secret.Command(t.Command...)...), takes(t), sinkList(t.DiscoveredHop().Sinks))
 	}
 	for _, hop := range p.Hops {
 		text += fmt.Sprintf("%s takes %s, and writes %s\n", hop.Name,

@@ -60,7 +60,7 @@ func readRequest(fl *pflag.FlagSet, t *exec.Program) error {
 
 // takes says what the input of a program is, after its name.
 func takes(t *exec.Program) string {
-	switch d := t.Found().Delivery; {
+	switch d := t.DiscoveredHop().Delivery; {
 	case d.Request != "":
 		return "takes " + d.Request
 	case d.Rest > 0:

@@ -29,6 +29,6 @@ func saveShard(t *exec.Program, o campaign.Options, out *campaign.Outcome) error
 	if o.Shard.Of() == 1 {
 		return nil
 	}
-	c := sim.Campaign{World: t.Found().World, Seed: o.Seed, Schedules: o.Schedules, For: o.For, Outage: o.Outage, Shard: o.Shard}
+	c := sim.Campaign{World: t.DiscoveredHop().World, Seed: o.Seed, Schedules: o.Schedules, For: o.For, Outage: o.Outage, Shard: o.Shard}
 	return exit.Failed(c.ShardResult(filepath.Base(t.Out), cmp.Or(out, new(campaign.Outcome)).Report, nil).Save(t.Out))
 }

@@ -109,7 +109,7 @@ var waits = []struct{ what, dir, name, realDir, realName string }{
 	{what: "`live exec` waits for the first commit of a group", dir: execDir, name: "firstCommitTimeout"},
 	{what: "the command of `--migrate` may run", dir: execDir, name: "migrationTimeout"},
 	{what: "`live exec` waits before it explains a wait, in real time", dir: "cmd/live/internal/run/waits", name: "Long"},
-	{"a program that commits gets this time without a new write before a write counts as missing", engineDir, "LongWait", policyDir, "realClockWait"},
+	{"a program that commits gets this time without a new write before a write counts as missing", engineDir, "LongWait", policyDir, "realClockLateWriteWait"},
 	{what: "the same, if it writes to a table in S3", dir: engineDir, name: "TableWait"},
 	{what: "a record may wait in a retry topic, unless the clock is real", dir: engineDir, name: "longestRetry"},
 	{what: "a process may run after SIGTERM before it is killed", dir: engineDir, name: "Grace"},

@@ -23,14 +23,14 @@ const (
 
 // Result has the longest duration that the program has survived, and the shortest one at which it has failed.
 type Result struct {
-	Survives, Fails time.Duration // both 0 if no bound was found
+	LongestSurvived, ShortestFailing time.Duration // both 0 if no bound was found
 	// FailsAtAnyDuration says that even one second is enough.
 	FailsAtAnyDuration bool
 }
 
-// Search narrows the bound of a fault that is known to fail at some duration, until its ends are a tenth or a second apart, or two
+// SearchMinFailingDuration narrows the bound of a fault that is known to fail at some duration, until its ends are a tenth or a second apart, or two
 // runs were inconclusive. It tries the guesses first. With an error, it returns how far it has come.
-func Search(failsAt time.Duration, guesses []time.Duration, try func(time.Duration) (Outcome, error)) (Result, error) {
+func SearchMinFailingDuration(failsAt time.Duration, guesses []time.Duration, try func(time.Duration) (Outcome, error)) (Result, error) {
 	low, high := time.Second, failsAt
 	if high <= low {
 		return Result{}, nil
@@ -43,7 +43,7 @@ func Search(failsAt time.Duration, guesses []time.Duration, try func(time.Durati
 		return Result{FailsAtAnyDuration: outcome == Fails}, nil
 	}
 	for inconclusive := 0; high-low > max(high/10, time.Second) && inconclusive < 2; {
-		next := WholeSeconds(math.Sqrt(low.Seconds() * high.Seconds()))
+		next := RoundToSeconds(math.Sqrt(low.Seconds() * high.Seconds()))
 		if i := slices.IndexFunc(guesses, func(d time.Duration) bool { return low < d && d < high }); i >= 0 {
 			next = guesses[i]
 		}
@@ -61,19 +61,19 @@ func Search(failsAt time.Duration, guesses []time.Duration, try func(time.Durati
 			inconclusive++
 		}
 	}
-	return Result{Survives: low, Fails: high}, err
+	return Result{LongestSurvived: low, ShortestFailing: high}, err
 }
 
-// Guesses returns times just after and before the first event of a witness while the fault lasted, such as the commit of a
+// LikelyDurations returns times just after and before the first event of a witness while the fault lasted, such as the commit of a
 // program that gives up.
-func Guesses(h *model.History, witnessSeqs []int64, fault schedule.Fault) []time.Duration {
+func LikelyDurations(h *model.History, witnessSeqs []int64, fault schedule.Fault) []time.Duration {
 	events, line := h.Events(), fault.String()
 	from := max(slices.IndexFunc(events, func(e model.Event) bool { return e.Note == line }), 0)
 	for _, e := range events[from:] {
 		after := e.At - events[from].At
 		duringFault := after > time.Second && after < fault.Action.For
 		if duringFault && e.Proc != engine.Feeder && slices.Contains(witnessSeqs, e.Seq) {
-			return []time.Duration{WholeSeconds(1.02 * after.Seconds()), WholeSeconds(0.94 * after.Seconds())}
+			return []time.Duration{RoundToSeconds(1.02 * after.Seconds()), RoundToSeconds(0.94 * after.Seconds())}
 		}
 	}
 	return nil
@@ -92,5 +92,5 @@ func LongestFault(faults []schedule.Fault) (found schedule.Fault) {
 	return found
 }
 
-// WholeSeconds rounds a number of seconds.
-func WholeSeconds(s float64) time.Duration { return time.Duration(math.Round(s)) * time.Second }
+// RoundToSeconds rounds a number of seconds.
+func RoundToSeconds(s float64) time.Duration { return time.Duration(math.Round(s)) * time.Second }

@@ -8,14 +8,14 @@ import (
 
 func TestSearchEnclosesTheLimit(t *testing.T) {
 	for limit := 2 * time.Second; limit <= 10*time.Minute; limit += time.Second {
-		got, err := Search(10*time.Minute, nil, func(d time.Duration) (Outcome, error) {
+		got, err := SearchMinFailingDuration(10*time.Minute, nil, func(d time.Duration) (Outcome, error) {
 			if d >= limit {
 				return Fails, nil
 			}
 			return Survives, nil
 		})
-		encloses := got.Survives < limit && limit <= got.Fails
-		if err != nil || !encloses || got.Fails-got.Survives > max(got.Fails/10, time.Second) {
+		encloses := got.LongestSurvived < limit && limit <= got.ShortestFailing
+		if err != nil || !encloses || got.ShortestFailing-got.LongestSurvived > max(got.ShortestFailing/10, time.Second) {
 			t.Fatalf("limit %v: %+v, error %v", limit, got, err)
 		}
 	}
@@ -29,14 +29,14 @@ func TestSearchEndsEarly(t *testing.T) {
 		want     Result
 		err      error
 	}{
-		"right guesses":      {[]Outcome{Survives, Fails, Survives}, Result{Survives: 58 * s, Fails: 62 * s}, nil},
+		"right guesses":      {[]Outcome{Survives, Fails, Survives}, Result{LongestSurvived: 58 * s, ShortestFailing: 62 * s}, nil},
 		"any duration":       {[]Outcome{Fails}, Result{FailsAtAnyDuration: true}, nil},
 		"never survives":     {[]Outcome{Inconclusive}, Result{}, nil},
-		"twice inconclusive": {[]Outcome{Survives, Inconclusive, Inconclusive}, Result{Survives: s, Fails: 180 * s}, nil},
-		"error":              {[]Outcome{Survives, Fails}, Result{Survives: s, Fails: 62 * s}, noMoreRuns},
+		"twice inconclusive": {[]Outcome{Survives, Inconclusive, Inconclusive}, Result{LongestSurvived: s, ShortestFailing: 180 * s}, nil},
+		"error":              {[]Outcome{Survives, Fails}, Result{LongestSurvived: s, ShortestFailing: 62 * s}, noMoreRuns},
 	} {
 		runs := 0
-		got, err := Search(180*s, []time.Duration{62 * s, 58 * s}, func(time.Duration) (Outcome, error) {
+		got, err := SearchMinFailingDuration(180*s, []time.Duration{62 * s, 58 * s}, func(time.Duration) (Outcome, error) {
 			if runs == len(c.outcomes) {
 				return Inconclusive, noMoreRuns
 			}

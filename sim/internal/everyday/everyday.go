@@ -23,8 +23,8 @@ type Limits struct {
 	Allows    func(schedule.Fault) bool
 }
 
-// Variants returns a schedule with its final errors replaced, in several ways: the most everyday one first. h is its run.
-func Variants(s schedule.Schedule, h *model.History, limits Limits) (all []schedule.Schedule) {
+// ReplaceFinalErrors returns a schedule with its final errors replaced, in several ways: the most everyday one first. h is its run.
+func ReplaceFinalErrors(s schedule.Schedule, h *model.History, limits Limits) (all []schedule.Schedule) {
 	outage := cmp.Or(limits.Outage, engine.UsualOutage)
 	silence := min(cmp.Or(limits.Outage, time.Hour), 70*time.Second)
 	if limits.RealClock {

@@ -27,7 +27,7 @@ func TestVariants(t *testing.T) {
 	} {
 		limits := Limits{Outage: 2 * time.Minute, Allows: func(f schedule.Fault) bool { return f.Verb != c.forbidden }}
 		var got []string
-		for _, v := range Variants(s, c.history, limits) {
+		for _, v := range ReplaceFinalErrors(s, c.history, limits) {
 			got = append(got, fmt.Sprintf("%d %s %v", len(v.Faults), v.Faults[0].Verb, v.Faults[0].Action.For))
 			if slices.ContainsFunc(v.Faults, schedule.Fault.Rejects) {
 				t.Errorf("a final error is left:\n%s", v)

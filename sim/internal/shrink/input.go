@@ -7,8 +7,8 @@ import (
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
-// tryUsualInput drops the shape of the input, if the failure does not need it.
-func (sh Shrinker) tryUsualInput(s schedule.Schedule) (schedule.Schedule, error) {
+// tryDefaultInputShape drops the shape of the input, if the failure does not need it.
+func (sh Shrinker) tryDefaultInputShape(s schedule.Schedule) (schedule.Schedule, error) {
 	budget := sh.newBudget(1)
 	usual := s
 	usual.Input = ""
@@ -30,7 +30,7 @@ func (sh Shrinker) removeRecords(s schedule.Schedule) (_ schedule.Schedule, remo
 			all = append(all, i)
 		}
 	}
-	budget := sh.newBudget(min(maxInputRuns, maxInputRuns*longInput/max(len(all), 1)))
+	budget := sh.newBudget(min(maxInputRuns, maxInputRuns*longInputRecords/max(len(all), 1)))
 	needed := schedule.Fewest(all, func(only []int) bool {
 		candidate := s
 		candidate.Only = only

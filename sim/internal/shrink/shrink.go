@@ -14,9 +14,9 @@ import (
 
 // Shrinking is limited by runs and not by time, so that a busy machine gives the same result.
 const (
-	MaxFaultRuns = 200 // for removing and simplifying faults
-	maxInputRuns = 80  // for removing input
-	longInput    = 150 // records. A longer input gets fewer runs
+	MaxFaultRuns     = 200 // for removing and simplifying faults
+	maxInputRuns     = 80  // for removing input
+	longInputRecords = 150 // records. A longer input gets fewer runs
 )
 
 // Shrinker makes a failing schedule small. Its runs must repeat exactly.
@@ -36,7 +36,7 @@ type Shrinker struct {
 
 // Minimize returns s with as few and as simple faults, and as few records, as it can.
 func (sh Shrinker) Minimize(s schedule.Schedule) (schedule.Schedule, error) {
-	s, err := sh.tryUsualInput(s)
+	s, err := sh.tryDefaultInputShape(s)
 	if err != nil {
 		return s, err
 	}

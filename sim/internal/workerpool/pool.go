@@ -29,12 +29,12 @@ type Task struct {
 // Pool is the part of one process in a task. A nil Pool has no jobs to share.
 type Pool struct {
 	Task
-	copies []*exec.Cmd
-	start  func() error // one more copy
-	stop   context.CancelFunc
-	next   int // all jobs below it are taken
+	workers []*exec.Cmd
+	start   func() error // one more copy
+	stop    context.CancelFunc
+	next    int // all jobs below it are taken
 	// resting says that the first process leaves the jobs to copies. relieved says that it has done so before.
-	resting, relieved bool
+	resting, replaced bool
 }
 
 // Joined returns the pool of this process if it is a copy, and otherwise nil.
@@ -66,7 +66,7 @@ func Start(test string, nth, copies int, flags ...string) (*Pool, error) {
 		if err := cmd.Start(); err != nil {
 			return err
 		}
-		p.copies = append(p.copies, cmd)
+		p.workers = append(p.workers, cmd)
 		return nil
 	}
 	for range copies {
@@ -104,13 +104,13 @@ func (p *Pool) End() {
 	over := p.Dir + "-over"
 	_ = os.Rename(p.Dir, over) // at once, while copies may still write there
 	p.stop()
-	for _, cmd := range p.copies {
+	for _, cmd := range p.workers {
 		if halt.Cause() != nil {
 			_ = cmd.Process.Kill() // the report cannot wait
 		}
 		_ = cmd.Wait() // only its results count
 	}
-	p.copies = nil
+	p.workers = nil
 	_ = os.RemoveAll(over)
 }
 

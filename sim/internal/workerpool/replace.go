@@ -20,7 +20,7 @@ func (p *Pool) ReplaceRetired() {
 	if p == nil {
 		return
 	}
-	for _, cmd := range p.copies {
+	for _, cmd := range p.workers {
 		if os.Remove(p.path(cmd.Process.Pid, ".retired")) == nil {
 			_ = p.start() // if that fails, the others do the jobs
 		}
@@ -30,8 +30,8 @@ func (p *Pool) ReplaceRetired() {
 // Rest starts a copy in the place of the first process, which from now on should call [Pool.Await] for each job. Only the
 // first call has an effect.
 func (p *Pool) Rest() {
-	if p != nil && !p.relieved {
-		p.relieved, p.resting = true, p.start() == nil
+	if p != nil && !p.replaced {
+		p.replaced, p.resting = true, p.start() == nil
 	}
 }
 

@@ -22,8 +22,8 @@ type Baseline struct {
 	// A real baseline keeps its runs, because they are slow.
 	realRuns    []*model.History
 	runsByOrder map[string]*model.History
-	// extendLock is full while a schedule has the check [confirm.NewBaseline]. Many runs have the same question, so they take turns.
-	extendLock chan struct{}
+	// addRunLock is full while a schedule has the check [confirm.NewBaseline]. Many runs have the same question, so they take turns.
+	addRunLock chan struct{}
 }
 
 // NewBaseline returns one whose full reference is known, because another process has simulated its runs.
@@ -61,15 +61,15 @@ func (b *Baseline) SetRealRuns(d props.Delivery, runs []*model.History) {
 // ErrInterrupted is the error of a run whose context has ended while it waited for another one.
 var ErrInterrupted = errors.New("interrupted")
 
-// lockForExtension takes extendLock, unless ctx ends first.
-func (b *Baseline) lockForExtension(ctx context.Context) error {
+// lockToAddRun takes addRunLock, unless ctx ends first.
+func (b *Baseline) lockToAddRun(ctx context.Context) error {
 	b.mu.Lock()
-	if b.extendLock == nil {
-		b.extendLock = make(chan struct{}, 1)
+	if b.addRunLock == nil {
+		b.addRunLock = make(chan struct{}, 1)
 	}
 	b.mu.Unlock()
 	select {
-	case b.extendLock <- struct{}{}:
+	case b.addRunLock <- struct{}{}:
 		return nil
 	case <-ctx.Done():
 		return ErrInterrupted
@@ -97,8 +97,8 @@ func loadOrCreate[V any](b *Baseline, cache *map[string]*V, key string, create f
 	return value, nil
 }
 
-// resetIfOtherRecords empties a simulated baseline if an earlier run has had other records. It reports whether it does.
-func (b *Baseline) resetIfOtherRecords(fingerprint string) bool {
+// resetIfInputChanged empties a simulated baseline if an earlier run has had other records. It reports whether it does.
+func (b *Baseline) resetIfInputChanged(fingerprint string) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.inputFingerprint == "" || b.inputFingerprint == fingerprint {
@@ -120,12 +120,12 @@ func inputFingerprint(h *model.History, topic string) string {
 	return strings.Join(all, " ")
 }
 
-// Baselines is a cache of simulated baselines: a campaign tries many faults with one input. The zero value is empty. It is not
+// BaselineCache is a cache of simulated baselines: a campaign tries many faults with one input. The zero value is empty. It is not
 // safe for concurrent use.
-type Baselines struct{ byInput map[string]*Baseline }
+type BaselineCache struct{ byInput map[string]*Baseline }
 
 // ForInput returns the baseline of the input with a name. It is empty at first.
-func (all *Baselines) ForInput(name string) *Baseline {
+func (all *BaselineCache) ForInput(name string) *Baseline {
 	const maxInputs = 32
 	if b := all.byInput[name]; b != nil {
 		return b

@@ -26,7 +26,7 @@ func TestClaimsNote(t *testing.T) {
 	}
 	for _, c := range []struct {
 		mode           Capabilities
-		profile        Profile
+		profile        ProgramProfile
 		schedule, want string
 	}{
 		{simulation, varied, "flood", "that of the spec"},
@@ -96,7 +96,7 @@ func TestRealBaselineAfterNewInput(t *testing.T) {
 	values, unusual := profileOf(t, "abc"), profileOf(t, "abc")
 	values.ComparesValues, unusual.Delivery.With = true, []string{model.InputLarge}
 	for _, c := range []struct {
-		profile Profile
+		profile ProgramProfile
 		script  string
 		runs    int
 	}{{profileOf(t, "abc"), "", 0}, {profileOf(t, "aabc"), both, 2}, {values, both, 2}, {unusual, both, 2}} {
@@ -117,7 +117,7 @@ func TestSchedulesTakeTurnsAtExtendingTheBaseline(t *testing.T) {
 		if runs, _ := tester.Baseline.RealRuns(); len(runs) != 2 {
 			t.Errorf("the baseline has %d runs, want the old one and a new one", len(runs))
 		}
-		if err := tester.Baseline.lockForExtension(ctx); err != nil {
+		if err := tester.Baseline.lockToAddRun(ctx); err != nil {
 			t.Fatal("the first schedule has kept the lock")
 		}
 		if run, _ := withScript(t, tester, s, "play: values").Test(ctx, s); !errors.Is(run.Err, ErrInterrupted) {
@@ -127,7 +127,7 @@ func TestSchedulesTakeTurnsAtExtendingTheBaseline(t *testing.T) {
 }
 
 func TestBaselinesAreBounded(t *testing.T) {
-	var all Baselines
+	var all BaselineCache
 	first := all.ForInput("first")
 	for n := range 31 {
 		if all.ForInput(fmt.Sprint(n)) == first || all.ForInput("first") != first {
@@ -153,7 +153,7 @@ func TestRealRunsKeepTheirBaseline(t *testing.T) {
 func TestEachCheckWritesItsReference(t *testing.T) {
 	p, s := profileOf(t, "abc"), scheduleOf("crash")
 	usual, other := historyOf(t, "abc"), historyOf(t, "abbc")
-	inOrder := p.deliveryWith(p.Delivery.Learn(usual)).Learn(other)
+	inOrder := p.deliveryWithReference(p.Delivery.Learn(usual)).Learn(other)
 	for _, c := range []struct {
 		mode   Capabilities
 		script string
@@ -165,7 +165,7 @@ func TestEachCheckWritesItsReference(t *testing.T) {
 		{realClock, "play: values; baseline slow [0 1 2]; judge: values; judge: values; baseline usual: abbc; judge", p.Delivery.Learn(usual, other)},
 	} {
 		final, _ := withScript(t, newTester(t, c.mode, p), s, c.script).Test(t.Context(), s)
-		if got := final.History.Events()[final.History.Len()-1].Note; got != p.deliveryWith(c.want).Note(usual).Note {
+		if got := final.History.Events()[final.History.Len()-1].Note; got != p.deliveryWithReference(c.want).Note(usual).Note {
 			t.Errorf("%s\ngot %s", c.script, got)
 		}
 	}

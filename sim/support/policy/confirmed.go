@@ -15,12 +15,12 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/confirm"
 )
 
-// maxFalseAlarms is after how many runs that fail only with shortcuts no run gets shortcuts.
-const maxFalseAlarms = 3
+// maxShortcutFalseAlarms is after how many runs that fail only with shortcuts no run gets shortcuts.
+const maxShortcutFalseAlarms = 3
 
-// Confirmed remembers what the earlier runs of a campaign have confirmed, so that no check or wait is repeated. The zero value is
+// ConfirmedFindings remembers what the earlier runs of a campaign have confirmed, so that no check or wait is repeated. The zero value is
 // empty. It is safe for concurrent use.
-type Confirmed struct {
+type ConfirmedFindings struct {
 	mu    sync.Mutex
 	state confirmedState
 	// schedulesWithoutShortcuts have needed that check, so they are played as it would play them.
@@ -33,10 +33,10 @@ type confirmedState struct {
 	Questions stringSet // by what they ask
 	// FailedSchedules have broken a property after the full wait.
 	FailedSchedules stringSet
-	Problems        stringSet // see problemNames
+	FailureKeys     stringSet // see failureKeys
 	// CampaignFailed says that the campaign has its failure, and only shrinks it or fills the table.
-	CampaignFailed   bool
-	ListsAllProblems bool
+	CampaignFailed bool
+	KeepGoing      bool
 	// LongestWriteDelay is the longest time that a late write has needed.
 	LongestWriteDelay time.Duration
 }
@@ -53,14 +53,14 @@ func (s *stringSet) add(members ...string) {
 }
 
 // SetKeepGoing says whether the campaign reports each problem. Then a failure confirms only those with its cause and its kinds of fault.
-func (c *Confirmed) SetKeepGoing(keepGoing bool) {
+func (c *ConfirmedFindings) SetKeepGoing(keepGoing bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.state.ListsAllProblems = keepGoing
+	c.state.KeepGoing = keepGoing
 }
 
 // NewQuestions returns what a run has seen for each of its questions that no earlier run has confirmed.
-func (c *Confirmed) NewQuestions(all []props.Question) (seen []string) {
+func (c *ConfirmedFindings) NewQuestions(all []props.Question) (seen []string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, q := range all {
@@ -71,8 +71,8 @@ func (c *Confirmed) NewQuestions(all []props.Question) (seen []string) {
 	return seen
 }
 
-// addCheckedRun takes the result of [Tester.Confirm].
-func (c *Confirmed) addCheckedRun(r Run, steps []confirm.Step) {
+// addCheckedRun takes the result of [Tester.ConfirmResult].
+func (c *ConfirmedFindings) addCheckedRun(r Run, steps []confirm.Step) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, step := range steps {
@@ -95,14 +95,14 @@ func (c *Confirmed) addCheckedRun(r Run, steps []confirm.Step) {
 	}
 }
 
-func (c *Confirmed) allowsShortcuts(s schedule.Schedule) bool {
+func (c *ConfirmedFindings) allowsShortcuts(s schedule.Schedule) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.shortcutFalseAlarms < maxFalseAlarms && !c.schedulesWithoutShortcuts[s.String()]
+	return c.shortcutFalseAlarms < maxShortcutFalseAlarms && !c.schedulesWithoutShortcuts[s.String()]
 }
 
 // ShortcutWarnings says how many runs have failed only with shortcuts.
-func (c *Confirmed) ShortcutWarnings() []string {
+func (c *ConfirmedFindings) ShortcutWarnings() []string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.shortcutFalseAlarms == 0 {
@@ -113,30 +113,30 @@ func (c *Confirmed) ShortcutWarnings() []string {
 }
 
 // HasFailedAfterWait reports whether a schedule has broken a property after the full wait for late writes.
-func (c *Confirmed) HasFailedAfterWait(s schedule.Schedule) bool {
+func (c *ConfirmedFindings) HasFailedAfterWait(s schedule.Schedule) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.state.FailedSchedules[s.String()]
 }
 
-// AddWriteDelay notes how long after the last commit a write has come.
-func (c *Confirmed) AddWriteDelay(delay time.Duration) {
+// NoteLateWriteDelay notes how long after the last commit a write has come.
+func (c *ConfirmedFindings) NoteLateWriteDelay(delay time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.state.LongestWriteDelay = max(c.state.LongestWriteDelay, delay)
 }
 
-func (c *Confirmed) longestWriteDelay() time.Duration {
+func (c *ConfirmedFindings) longestWriteDelay() time.Duration {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.state.LongestWriteDelay
 }
 
 // AddFailure takes a run that the campaign has accepted, after all checks. It ignores one that holds.
-func (c *Confirmed) AddFailure(r Run, b *Baseline) {
+func (c *ConfirmedFindings) AddFailure(r Run, b *Baseline) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.state.Problems.add(problemNames(r, b, c.state.ListsAllProblems)...)
+	c.state.FailureKeys.add(failureKeys(r, b, c.state.KeepGoing)...)
 	if len(r.Broken) > 0 && !slices.ContainsFunc(r.Spec.Schedule.Faults, isLeaderFailure) {
 		c.state.CampaignFailed = true
 	}
@@ -145,20 +145,20 @@ func (c *Confirmed) AddFailure(r Run, b *Baseline) {
 // isLeaderFailure is true of the one fault whose losses do not end a campaign.
 func isLeaderFailure(f schedule.Fault) bool { return f.Verb == "leader" }
 
-// coversFindings reports whether the findings of a run add nothing to the verdict: each of its problems is confirmed, or it has
+// alreadyHasFindingsOf reports whether the findings of a run add nothing to the verdict: each of its problems is confirmed, or it has
 // only questions and the test fails anyway.
-func (c *Confirmed) coversFindings(r Run, b *Baseline) bool {
+func (c *ConfirmedFindings) alreadyHasFindingsOf(r Run, b *Baseline) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if len(r.Broken) == 0 {
 		return c.state.CampaignFailed
 	}
-	return !slices.ContainsFunc(problemNames(r, b, c.state.ListsAllProblems), func(name string) bool { return !c.state.Problems[name] })
+	return !slices.ContainsFunc(failureKeys(r, b, c.state.KeepGoing), func(name string) bool { return !c.state.FailureKeys[name] })
 }
 
-// problemNames returns a name for each property that a run breaks. A failure confirms later ones with the same name. With
+// failureKeys returns a name for each property that a run breaks. A failure confirms later ones with the same name. With
 // byCause, the name also has the cause and all kinds of fault: a program that loses a refused write may be only slow after a kill.
-func problemNames(r Run, b *Baseline, byCause bool) (names []string) {
+func failureKeys(r Run, b *Baseline, byCause bool) (names []string) {
 	var verbs []string
 	for _, f := range r.Spec.Schedule.Faults {
 		if byCause || isLeaderFailure(f) {
@@ -189,23 +189,23 @@ func causeName(h *model.History, broken props.Broken, b *Baseline) string {
 }
 
 // MarshalJSON returns what another process of the test must know.
-func (c *Confirmed) MarshalJSON() ([]byte, error) {
+func (c *ConfirmedFindings) MarshalJSON() ([]byte, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return json.Marshal(c.state)
 }
 
 // Merge adds what another process has sent. Nothing else may use that value meanwhile.
-func (c *Confirmed) Merge(received *Confirmed) {
+func (c *ConfirmedFindings) Merge(received *ConfirmedFindings) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.state.Questions.add(slices.Collect(maps.Keys(received.state.Questions))...)
 	c.state.FailedSchedules.add(slices.Collect(maps.Keys(received.state.FailedSchedules))...)
-	c.state.Problems.add(slices.Collect(maps.Keys(received.state.Problems))...)
+	c.state.FailureKeys.add(slices.Collect(maps.Keys(received.state.FailureKeys))...)
 	c.state.CampaignFailed = c.state.CampaignFailed || received.state.CampaignFailed
-	c.state.ListsAllProblems = c.state.ListsAllProblems || received.state.ListsAllProblems
+	c.state.KeepGoing = c.state.KeepGoing || received.state.KeepGoing
 	c.state.LongestWriteDelay = max(c.state.LongestWriteDelay, received.state.LongestWriteDelay)
 }
 
-// UnmarshalJSON reads the result of [Confirmed.MarshalJSON] into a new value.
-func (c *Confirmed) UnmarshalJSON(text []byte) error { return json.Unmarshal(text, &c.state) }
+// UnmarshalJSON reads the result of [ConfirmedFindings.MarshalJSON] into a new value.
+func (c *ConfirmedFindings) UnmarshalJSON(text []byte) error { return json.Unmarshal(text, &c.state) }

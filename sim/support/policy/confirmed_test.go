@@ -33,10 +33,10 @@ func TestWhatAFailureConfirms(t *testing.T) {
 		{true, "crash", "lost", "stop", "lost", false},
 		{true, "stop crash", "lost", "crash stop crash", "lost", true},
 	} {
-		var confirmed Confirmed
+		var confirmed ConfirmedFindings
 		confirmed.SetKeepGoing(c.keepGoing)
 		confirmed.AddFailure(runUnder(t, c.first, c.broke), new(Baseline))
-		if confirmed.coversFindings(runUnder(t, c.next, c.breaks), new(Baseline)) != c.want {
+		if confirmed.alreadyHasFindingsOf(runUnder(t, c.next, c.breaks), new(Baseline)) != c.want {
 			t.Errorf("want %+v", c)
 		}
 	}
@@ -46,7 +46,7 @@ func TestWhichSchedulesHaveHadTheirWait(t *testing.T) {
 	for words, want := range map[string]bool{
 		"lost waited": true, "lost": false, "asks waited": false, "lost waited disturbed": false, "lost waited error": false,
 	} {
-		var confirmed Confirmed
+		var confirmed ConfirmedFindings
 		confirmed.addCheckedRun(runUnder(t, "crash", words), nil)
 		if confirmed.HasFailedAfterWait(scheduleOf("crash")) != want || confirmed.HasFailedAfterWait(scheduleOf("stop")) {
 			t.Errorf("%s: want %v", words, want)
@@ -55,7 +55,7 @@ func TestWhichSchedulesHaveHadTheirWait(t *testing.T) {
 }
 
 func TestShortcutWarnings(t *testing.T) {
-	var confirmed Confirmed
+	var confirmed ConfirmedFindings
 	confirmed.addCheckedRun(Run{}, []confirm.Step{{Check: confirm.WithoutShortcuts, Cleared: true}})
 	if got := confirmed.ShortcutWarnings(); got != nil {
 		t.Errorf("after a late write: %q", got)
@@ -67,10 +67,10 @@ func TestShortcutWarnings(t *testing.T) {
 }
 
 func TestWorkersExchangeWhatIsConfirmed(t *testing.T) {
-	var sender, received, worker Confirmed
+	var sender, received, worker ConfirmedFindings
 	sender.SetKeepGoing(true)
-	sender.AddWriteDelay(time.Minute)
-	sender.AddWriteDelay(time.Second)
+	sender.NoteLateWriteDelay(time.Minute)
+	sender.NoteLateWriteDelay(time.Second)
 	sender.AddFailure(runUnder(t, "crash", "lost"), new(Baseline))
 	sender.addCheckedRun(runUnder(t, "crash", "lost waited"), nil)
 	sender.addCheckedRun(runUnder(t, "stop", "asks"), nil)
@@ -79,7 +79,7 @@ func TestWorkersExchangeWhatIsConfirmed(t *testing.T) {
 		t.Fatal(err)
 	}
 	worker.Merge(&received)
-	worker.Merge(new(Confirmed)) // an older message
+	worker.Merge(new(ConfirmedFindings)) // an older message
 	if !reflect.DeepEqual(worker.state, sender.state) || worker.longestWriteDelay() != time.Minute {
 		t.Errorf("the worker knows %+v, want %+v", worker.state, sender.state)
 	}
@@ -89,11 +89,11 @@ func TestEachCauseIsItsOwnProblem(t *testing.T) {
 	failed, tester := recordedFailure(t, "exec-commits-first")
 	failed.History.Append(tester.ClaimsNote(failed.Spec, failed.History))
 	for _, keepGoing := range []bool{false, true} {
-		var confirmed Confirmed
+		var confirmed ConfirmedFindings
 		confirmed.SetKeepGoing(keepGoing)
 		confirmed.AddFailure(runOf(t, "lost"), tester.Baseline)
-		if confirmed.coversFindings(failed, tester.Baseline) == keepGoing {
-			t.Errorf("keep going: %v; %q after %v", keepGoing, problemNames(failed, tester.Baseline, keepGoing), confirmed.state.Problems)
+		if confirmed.alreadyHasFindingsOf(failed, tester.Baseline) == keepGoing {
+			t.Errorf("keep going: %v; %q after %v", keepGoing, failureKeys(failed, tester.Baseline, keepGoing), confirmed.state.FailureKeys)
 		}
 	}
 }

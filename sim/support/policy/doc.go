@@ -9,11 +9,12 @@
 // # Reading order
 //
 //   - run.go: a [RunSpec] describes a run, a [Backend] plays it, and [Capabilities] say how the modes differ.
-//   - profile.go: a [Profile] is what discovery has learnt about the program. It also says when the user's rules are checked.
+//   - profile.go: a [ProgramProfile] is what discovery has learnt about the program. It also says when the user's rules are checked.
 //   - tester.go: [Tester.Test] plays a schedule and confirms its result. It says which checks of package confirm apply, and does them.
-//   - reference.go: which baseline runs are played, and which reference judges a run. baseline.go keeps them.
+//   - reference.go: which baseline runs are played, such as the three of a simulation, and which reference judges a run.
+//     baseline.go keeps them.
 //   - order.go: baseline runs that process the records in the order of a failed run.
-//   - wait.go: how long a run waits for a missing write after its last commit.
+//   - wait.go: how long a run waits for a missing write after its last commit, as for the relay of an outbox.
 //   - confirmed.go: what earlier runs have confirmed, so that no check or wait is repeated.
-//   - situations.go: whether a test gets a flood, a quiet time and offset gaps, or why not.
+//   - situations.go: whether a test gets a flood of records, a quiet time and offset gaps, or why not.
 package policy

@@ -15,10 +15,10 @@ import (
 )
 
 var (
-	simulation = Capabilities{ExactReplay: true, SimulatedBaseline: true, StrictSetting: "Hop.Strict"}
+	simulation = Capabilities{ExactReplay: true, SimulatedBaseline: true, StrictFlagName: "Hop.Strict"}
 	staging    = Capabilities{SimulatedBaseline: true, RealClock: true}
 	realClock  = Capabilities{RealClock: true}
-	jumping    = Capabilities{StrictSetting: "--strict"}
+	jumping    = Capabilities{StrictFlagName: "--strict"}
 )
 
 var errBackend = errors.New("the backend has failed")
@@ -50,10 +50,10 @@ func historyOf(t *testing.T, writes string, moreEvents ...string) *model.History
 const timeoutAlert = "300s - alert not-drained note=5m0s"
 
 // profileOf returns the profile of a program with these writes in its runs without faults.
-func profileOf(t *testing.T, writes string) Profile {
+func profileOf(t *testing.T, writes string) ProgramProfile {
 	d := props.Delivery{Topic: "orders", Group: "billing"}
 	d.Reference = d.Learn(historyOf(t, writes)).General()
-	return Profile{Delivery: d, UniformResults: d.Uniform()}
+	return ProgramProfile{Delivery: d, UniformResults: d.Uniform()}
 }
 
 // scheduleOf makes one from words, such as "crash flood". The verb "down" lasts a minute.
@@ -200,9 +200,9 @@ func (b *scriptedBackend) Judge(r Run) Findings {
 }
 
 // newTester returns one with the baseline that its mode has at the start of a campaign.
-func newTester(t *testing.T, c Capabilities, p Profile) Tester {
+func newTester(t *testing.T, c Capabilities, p ProgramProfile) Tester {
 	runs := []*model.History{historyOf(t, "abc")}
-	tester := Tester{Profile: p, Capabilities: c, Baseline: new(Baseline), Confirmed: new(Confirmed)}
+	tester := Tester{Profile: p, Capabilities: c, Baseline: new(Baseline), Confirmed: new(ConfirmedFindings)}
 	switch {
 	case !c.SimulatedBaseline:
 		tester.Baseline.SetRealRuns(p.Delivery, runs)

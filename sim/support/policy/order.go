@@ -13,13 +13,13 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/confirm"
 )
 
-// orderMayExplain reports whether a finding of a run may only come from the order in which it has processed its records.
-func (t *Tester) orderMayExplain(r Run, f confirm.Facts) bool {
+// recordOrderMayExplain reports whether a finding of a run may only come from the order in which it has processed its records.
+func (t *Tester) recordOrderMayExplain(r Run, f confirm.Facts) bool {
 	isRealBaseline := !t.Capabilities.SimulatedBaseline
 	switch {
-	case t.Capabilities.NoRecordOrder:
+	case t.Capabilities.CannotOrderRecords:
 		return false
-	case isRealBaseline && isSituation(r.Spec.Schedule): // no values are compared there
+	case isRealBaseline && hasSpecialInputShape(r.Spec.Schedule): // no values are compared there
 		return false
 	case len(f.Broken) == 0:
 		return len(f.Questions) > 0
@@ -32,7 +32,7 @@ func (t *Tester) orderMayExplain(r Run, f confirm.Facts) bool {
 
 // KindsThatDependOnOrder returns a function that reports whether a run may keep a kind of property by a reference in its own
 // order of the records.
-func (p Profile) KindsThatDependOnOrder(h *model.History) func(props.Kind) bool {
+func (p ProgramProfile) KindsThatDependOnOrder(h *model.History) func(props.Kind) bool {
 	hasOverwrittenRows := sync.OnceValue(func() bool {
 		return slices.ContainsFunc(p.Delivery.Account(h).Records, func(f props.Fate) bool { return f.Overwritten > 0 })
 	})
@@ -44,12 +44,12 @@ func (p Profile) KindsThatDependOnOrder(h *model.History) func(props.Kind) bool 
 	}
 }
 
-// LearnInOrder returns a reference for the run h from baseline runs that process its records in the same order. d has the full
+// ReferenceForSameOrder returns a reference for the run h from baseline runs that process its records in the same order. d has the full
 // reference for that input.
 //
 // If the order of h is not known for sure, a run in the opposite order joins them. What depends on the order then differs
 // between the runs, and is not compared.
-func LearnInOrder(d props.Delivery, h *model.History, play func(order []int) (*model.History, error)) (*props.Reference, error) {
+func ReferenceForSameOrder(d props.Delivery, h *model.History, play func(order []int) (*model.History, error)) (*props.Reference, error) {
 	orders, isKnown := d.Orders(h)
 	var runs []*model.History
 	for i := 0; i < len(orders); i++ {
@@ -75,15 +75,15 @@ func (t *Tester) judgeInSameOrder(ctx context.Context, r Run) Run {
 // judgeByOrderedRuns judges a run by baseline runs with its order. play gets the orders that the baseline does not have yet.
 func (t *Tester) judgeByOrderedRuns(r Run, play func(order []int) (*model.History, error)) Run {
 	b := t.Baseline
-	d := t.Profile.deliveryWith(b.FullReference())
+	d := t.Profile.deliveryWithReference(b.FullReference())
 	h := confirm.Unjudged(r.History) // its note has an earlier reference
 	var reference *props.Reference
 	if t.Capabilities.SimulatedBaseline {
 		reference, r.Err = loadOrCreate(b, &b.referencesByOrders, fmt.Sprint(d.Orders(h)), func() (*props.Reference, error) {
-			return LearnInOrder(d, h, play)
+			return ReferenceForSameOrder(d, h, play)
 		})
 	} else {
-		reference, r.Err = LearnInOrder(d, h, func(order []int) (*model.History, error) {
+		reference, r.Err = ReferenceForSameOrder(d, h, func(order []int) (*model.History, error) {
 			return loadOrCreate(b, &b.runsByOrder, fmt.Sprint(order), func() (*model.History, error) { return play(order) })
 		})
 	}
@@ -102,7 +102,7 @@ func (t *Tester) playInOrder(ctx context.Context, s schedule.Schedule, order []i
 	if run.Err != nil || t.Capabilities.SimulatedBaseline {
 		return run.History, run.Err
 	}
-	got, isKnown := t.Profile.deliveryWith(t.Baseline.FullReference()).Orders(run.History)
+	got, isKnown := t.Profile.deliveryWithReference(t.Baseline.FullReference()).Orders(run.History)
 	if isKnown && !slices.Equal(got[0], order) {
 		spec.SlowerInput = true
 		run = t.Backend.Play(ctx, spec)

@@ -30,7 +30,7 @@ func TestUnknownOrderAlsoGetsItsOpposite(t *testing.T) {
 	failed, tester := recordedFailure(t, "exec-wrong-sum")
 	runs, reference := tester.Baseline.RealRuns()
 	ordersFor := func(result *model.History) (orders [][]int) {
-		_, _ = LearnInOrder(tester.Profile.deliveryWith(reference), failed.History, func(order []int) (*model.History, error) {
+		_, _ = ReferenceForSameOrder(tester.Profile.deliveryWithReference(reference), failed.History, func(order []int) (*model.History, error) {
 			orders = append(orders, slices.Clone(order))
 			return result, nil
 		})
@@ -58,8 +58,8 @@ func TestOverwrittenRowsMayDependOnTheOrder(t *testing.T) {
 
 func TestKnownOrderNeedsOneRun(t *testing.T) {
 	failed, tester := recordedFailure(t, "exec-order-decides")
-	d, runs := tester.Profile.deliveryWith(tester.Baseline.FullReference()), 0
-	_, _ = LearnInOrder(d, failed.History, func([]int) (*model.History, error) {
+	d, runs := tester.Profile.deliveryWithReference(tester.Baseline.FullReference()), 0
+	_, _ = ReferenceForSameOrder(d, failed.History, func([]int) (*model.History, error) {
 		runs++
 		return failed.History, nil
 	})

@@ -8,8 +8,8 @@ import (
 	"github.com/hopcheck/hopcheck/sim/engine"
 )
 
-// Profile is what discovery has learnt about a program, in its first runs without faults. sim.World.Profile makes it for all modes.
-type Profile struct {
+// ProgramProfile is what discovery has learnt about a program, in its first runs without faults. sim.World.Profile makes it for all modes.
+type ProgramProfile struct {
 	// Delivery has the claims, the sinks, and the reference that holds for any input.
 	Delivery props.Delivery
 	// UniformResults is [props.Delivery.Uniform]: every record has the same number of rows.
@@ -23,7 +23,7 @@ type Profile struct {
 	Input        InputProfile
 }
 
-// InputProfile is the part of a [Profile] that decides which shapes of input a test can have.
+// InputProfile is the part of a [ProgramProfile] that decides which shapes of input a test can have.
 type InputProfile struct {
 	// FloodSize is how many records a flood has.
 	FloodSize int
@@ -37,31 +37,35 @@ type InputProfile struct {
 
 // IsStuck reports whether a run has not come to rest. One that has timed out may only lack its last commit: a program need not
 // repeat that. During discovery, each run that times out is stuck.
-func (p Profile) IsStuck(h *model.History) bool {
+func (p ProgramProfile) IsStuck(h *model.History) bool {
 	return h.TimedOut() && (p.Delivery.Topic == "" || len(props.Stuck(p.Delivery).Check(h)) > 0)
 }
 
 // CanCheckRules reports whether the user's rules apply to a run. They are about the final state, which an unfinished run lacks.
-func (p Profile) CanCheckRules(h *model.History) bool {
+func (p ProgramProfile) CanCheckRules(h *model.History) bool {
 	return !p.IsStuck(h) && h.RunAlert(model.EndedEarly) == nil
 }
 
-// JudgesAnyInput reports whether the claims can be judged without a baseline for the same input.
-func (p Profile) JudgesAnyInput() bool { return len(p.Delivery.With) == 0 && p.judgesAnyUsualInput() }
+// BaselineFitsAnyInput reports whether the claims can be judged without a baseline for the same input.
+func (p ProgramProfile) BaselineFitsAnyInput() bool {
+	return len(p.Delivery.With) == 0 && p.baselineFitsAnyPlainInput()
+}
 
-// judgesAnyUsualInput is [Profile.JudgesAnyInput] for input without unusual records, such as tombstones.
-func (p Profile) judgesAnyUsualInput() bool { return p.UniformResults && !p.ComparesValues }
+// baselineFitsAnyPlainInput is [ProgramProfile.BaselineFitsAnyInput] for input without unusual records, such as tombstones.
+func (p ProgramProfile) baselineFitsAnyPlainInput() bool {
+	return p.UniformResults && !p.ComparesValues
+}
 
 // endsAtLastCommit reports whether commits say when the program is done.
-func (p Profile) endsAtLastCommit() bool { return p.Delivery.Rest == 0 }
+func (p ProgramProfile) endsAtLastCommit() bool { return p.Delivery.Rest == 0 }
 
 // wroteAfterShortTimeout reports whether a run has a write that the short idle timeout would have cut off.
-func (p Profile) wroteAfterShortTimeout(h *model.History) bool {
+func (p ProgramProfile) wroteAfterShortTimeout(h *model.History) bool {
 	return p.IdleTimeouts.Long > 0 && p.IdleTimeouts.After(h).Pause > p.IdleTimeouts.Short
 }
 
-// deliveryWith returns the delivery with another reference.
-func (p Profile) deliveryWith(reference *props.Reference) props.Delivery {
+// deliveryWithReference returns the delivery with another reference.
+func (p ProgramProfile) deliveryWithReference(reference *props.Reference) props.Delivery {
 	d := p.Delivery
 	d.Reference = reference
 	return d

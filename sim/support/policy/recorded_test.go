@@ -20,7 +20,7 @@ import (
 
 // recordedCampaign is the first line of a recording: see testdata/README.md.
 type recordedCampaign struct {
-	Profile      Profile
+	Profile      ProgramProfile
 	Capabilities Capabilities
 	RealBaseline []*model.History
 	Properties   []string
@@ -116,7 +116,7 @@ func TestRecordedCampaigns(t *testing.T) {
 	for _, path := range paths {
 		t.Run(filepath.Base(path), func(t *testing.T) {
 			campaign, schedules := readRecording(t, path)
-			baselines, confirmed := make(map[string]*Baseline), new(Confirmed)
+			baselines, confirmed := make(map[string]*Baseline), new(ConfirmedFindings)
 			for _, recorded := range schedules {
 				if baselines[recorded.Input] == nil {
 					baselines[recorded.Input] = NewBaseline(recorded.Reference)

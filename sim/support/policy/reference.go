@@ -16,20 +16,20 @@ func (t *Tester) ClaimsNote(spec RunSpec, h *model.History, pending ...model.Eve
 	p, s := t.Profile, spec.Schedule
 	switch {
 	case t.Capabilities.SimulatedBaseline:
-		return p.deliveryWith(spec.reference).Note(h)
-	case !isSituation(s):
-	case !p.knowsResultsOf(s.Input) && len(s.Faults) == 0: // it is its own reference, so it can only be stuck
+		return p.deliveryWithReference(spec.reference).Note(h)
+	case !hasSpecialInputShape(s):
+	case !p.knowsExpectedResults(s.Input) && len(s.Faults) == 0: // it is its own reference, so it can only be stuck
 		whole := confirm.Unjudged(h)
 		for _, e := range pending {
 			whole.Append(e)
 		}
-		return p.deliveryWith(p.Delivery.Learn(whole)).Note(h)
-	case p.judgesAnyUsualInput() || s.Input == schedule.Flood:
+		return p.deliveryWithReference(p.Delivery.Learn(whole)).Note(h)
+	case p.baselineFitsAnyPlainInput() || s.Input == schedule.Flood:
 		general := p.Delivery
-		general.With = p.UnusualRecordKinds(s)
+		general.With = p.EdgeCaseRecordKinds(s)
 		return general.Note(h)
 	}
-	return p.deliveryWith(t.Baseline.FullReference()).Note(h)
+	return p.deliveryWithReference(t.Baseline.FullReference()).Note(h)
 }
 
 // quickReference returns the reference for the first run of a schedule, if the baseline is simulated. Each seed has other input,
@@ -113,7 +113,7 @@ func (t *Tester) judgeByFullBaseline(ctx context.Context, r Run) Run {
 
 // ReplaceRealBaseline plays new runs for a real baseline, after the records of all runs have changed. s is any of their schedules.
 func (t *Tester) ReplaceRealBaseline(ctx context.Context, s schedule.Schedule) error {
-	if t.Profile.JudgesAnyInput() {
+	if t.Profile.BaselineFitsAnyInput() {
 		return t.addRealRuns(ctx, s, nil)
 	}
 	return t.addRealRuns(ctx, s, nil, input.UsualPace, input.SlowPace)
@@ -140,14 +140,14 @@ func (t *Tester) JudgeByRealBaseline(r Run) Run {
 // judgeByExtendedBaseline does the check [confirm.NewBaseline]. While it waits for the lock, another schedule may add the run
 // that it needs, or confirm its question.
 func (t *Tester) judgeByExtendedBaseline(ctx context.Context, r Run) Run {
-	if !t.holdsExtendLock {
-		r.Err = t.Baseline.lockForExtension(ctx)
+	if !t.holdsAddRunLock {
+		r.Err = t.Baseline.lockToAddRun(ctx)
 		if r.Err != nil {
 			return r
 		}
-		t.holdsExtendLock = true
+		t.holdsAddRunLock = true
 	}
-	if again := t.JudgeByRealBaseline(r); !confirm.Needs(confirm.NewBaseline, t.factsOf(again)) {
+	if again := t.JudgeByRealBaseline(r); !confirm.Needs(confirm.NewBaseline, t.factsForChecks(again)) {
 		return again
 	}
 	runs, _ := t.Baseline.RealRuns()
@@ -158,9 +158,9 @@ func (t *Tester) judgeByExtendedBaseline(ctx context.Context, r Run) Run {
 	return t.JudgeByRealBaseline(r)
 }
 
-func (t *Tester) releaseExtendLock() {
-	if t.holdsExtendLock {
-		t.holdsExtendLock = false
-		<-t.Baseline.extendLock
+func (t *Tester) releaseAddRunLock() {
+	if t.holdsAddRunLock {
+		t.holdsAddRunLock = false
+		<-t.Baseline.addRunLock
 	}
 }

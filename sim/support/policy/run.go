@@ -69,16 +69,16 @@ type Capabilities struct {
 	// SimulatedBaseline says that runs without faults are cheap, and have different dates. Then each input gets its own baseline.
 	// Otherwise all runs have the same records, and share one.
 	SimulatedBaseline bool
-	// NoRecordOrder says that the backend cannot play a [RunSpec] with RecordOrder.
-	NoRecordOrder bool
+	// CannotOrderRecords says that the backend cannot play a [RunSpec] with RecordOrder.
+	CannotOrderRecords bool
 	// RealClock says that the user waits for as long as the program does.
 	RealClock bool
 	// SharedCluster says that the brokers are the user's.
 	SharedCluster bool
 	// Shortcuts are those that the backend has.
 	Shortcuts Shortcuts
-	// StrictSetting is how the user asks for a strict test, such as "--strict".
-	StrictSetting string
+	// StrictFlagName is how the user asks for a strict test, such as "--strict".
+	StrictFlagName string
 }
 
 // Run is the result of [Backend.Play].

@@ -13,8 +13,8 @@ const maxFloodTime = 10 * time.Second
 
 const tooLongOnRealClock = "too long on the real clock"
 
-// Situations returns those of [schedule.Situations] that a test gets, and why it lacks the others.
-func (p Profile) Situations(c Capabilities) (inputs []string, omissions []cover.Omission) {
+// SpecialInputShapes returns those of [schedule.Situations] that a test gets, and why it lacks the others.
+func (p ProgramProfile) SpecialInputShapes(c Capabilities) (inputs []string, omissions []cover.Omission) {
 	for _, name := range schedule.Situations() {
 		kind, why := p.whyOmitted(name, c)
 		if why == "" || kind == cover.LivenessOnly {
@@ -28,7 +28,7 @@ func (p Profile) Situations(c Capabilities) (inputs []string, omissions []cover.
 }
 
 // whyOmitted returns the first reason against a situation. why is "" if there is none.
-func (p Profile) whyOmitted(situation string, c Capabilities) (kind cover.OmissionKind, why string) {
+func (p ProgramProfile) whyOmitted(situation string, c Capabilities) (kind cover.OmissionKind, why string) {
 	kind = cover.NotPossible
 	switch {
 	case c.SimulatedBaseline && !p.endsAtLastCommit():
@@ -42,13 +42,13 @@ func (p Profile) whyOmitted(situation string, c Capabilities) (kind cover.Omissi
 	case situation == schedule.Gaps:
 		why = p.whyNoGaps(c)
 	}
-	if why == "" && !c.SimulatedBaseline && !p.knowsResultsOf(situation) {
+	if why == "" && !c.SimulatedBaseline && !p.knowsExpectedResults(situation) {
 		return cover.LivenessOnly, "run only to see if it gets stuck: its results are known only for the usual input"
 	}
 	return kind, why
 }
 
-func (p Profile) whyNoFlood(c Capabilities) string {
+func (p ProgramProfile) whyNoFlood(c Capabilities) string {
 	switch {
 	case c.SimulatedBaseline && p.Delivery.Entities:
 		return "its records are events of entities"
@@ -66,38 +66,40 @@ func (in InputProfile) isFloodSlow() bool {
 	return records*in.TimeBetweenWrites >= maxFloodTime || records*in.TimePerRecord >= in.StuckAfter
 }
 
-func (p Profile) whyNoQuietTime(c Capabilities) (cover.OmissionKind, string) {
+func (p ProgramProfile) whyNoQuietTime(c Capabilities) (cover.OmissionKind, string) {
 	switch {
 	case c.RealClock:
 		return cover.NotPossible, tooLongOnRealClock
 	case !p.Delivery.Strict:
-		return cover.NeedsSetting, c.StrictSetting
+		return cover.NeedsSetting, c.StrictFlagName
 	case c.SimulatedBaseline && p.ComparesValues:
 		return cover.NotPossible, "its values may depend on the time"
 	}
 	return "", ""
 }
 
-func (p Profile) whyNoGaps(c Capabilities) string {
+func (p ProgramProfile) whyNoGaps(c Capabilities) string {
 	if p.Input.WhyNoGaps == "" && c.SharedCluster {
 		return "it would need transactions on your cluster"
 	}
 	return p.Input.WhyNoGaps
 }
 
-// isSituation reports whether the input of a run has other records, times or offsets than that of a real baseline.
-func isSituation(s schedule.Schedule) bool { return slices.Contains(schedule.Situations(), s.Input) }
-
-// knowsResultsOf reports whether a real baseline shows the right results of a situation. A quiet time has the usual records at
-// the usual offsets.
-func (p Profile) knowsResultsOf(situation string) bool {
-	return p.judgesAnyUsualInput() || situation == schedule.Quiet && !p.ComparesValues
+// hasSpecialInputShape reports whether the input of a run has other records, times or offsets than that of a real baseline.
+func hasSpecialInputShape(s schedule.Schedule) bool {
+	return slices.Contains(schedule.Situations(), s.Input)
 }
 
-// UnusualRecordKinds returns the kinds of record, such as tombstones, that a run with a real baseline gets. The reference for
+// knowsExpectedResults reports whether a real baseline shows the right results of a situation. A quiet time has the usual records at
+// the usual offsets.
+func (p ProgramProfile) knowsExpectedResults(situation string) bool {
+	return p.baselineFitsAnyPlainInput() || situation == schedule.Quiet && !p.ComparesValues
+}
+
+// EdgeCaseRecordKinds returns the kinds of record, such as tombstones, that a run with a real baseline gets. The reference for
 // any input does not know their results, so the situations that it judges have none.
-func (p Profile) UnusualRecordKinds(s schedule.Schedule) []string {
-	if isSituation(s) && p.judgesAnyUsualInput() {
+func (p ProgramProfile) EdgeCaseRecordKinds(s schedule.Schedule) []string {
+	if hasSpecialInputShape(s) && p.baselineFitsAnyPlainInput() {
 		return nil
 	}
 	return p.Delivery.With

@@ -13,23 +13,23 @@ import (
 // Tester plays one schedule, and confirms its result. Make a new one for each schedule. Those of one campaign share Confirmed, and
 // those of one input share Baseline.
 type Tester struct {
-	Profile      Profile
+	Profile      ProgramProfile
 	Capabilities Capabilities
 	Backend      Backend
 	Baseline     *Baseline
-	Confirmed    *Confirmed
+	Confirmed    *ConfirmedFindings
 	// Pool is nil if no other run can go on.
 	Pool Pool
 
 	// simulatedRuns are the baseline runs of this schedule. A [Baseline] does not keep them, because a campaign has many inputs.
 	simulatedRuns map[input.Pace]*model.History
-	// holdsExtendLock says that this schedule may add a run to Baseline.
-	holdsExtendLock bool
+	// holdsAddRunLock says that this schedule may add a run to Baseline.
+	holdsAddRunLock bool
 }
 
 // Test returns the run that counts for a schedule, and the checks that have led to it.
 func (t *Tester) Test(ctx context.Context, s schedule.Schedule) (Run, []confirm.Step) {
-	return t.Confirm(ctx, t.PlayFirstRun(ctx, s))
+	return t.ConfirmResult(ctx, t.PlayFirstRun(ctx, s))
 }
 
 // PlayFirstRun is the first half of [Tester.Test]. Its result does not count yet.
@@ -43,7 +43,7 @@ func (t *Tester) PlayFirstRun(ctx context.Context, s schedule.Schedule) Run {
 		return run
 	}
 	// The user's function for records may depend on more than the seed.
-	wasReset := t.Baseline.resetIfOtherRecords(inputFingerprint(run.History, t.Profile.Delivery.Topic))
+	wasReset := t.Baseline.resetIfInputChanged(inputFingerprint(run.History, t.Profile.Delivery.Topic))
 	if wasReset {
 		return t.PlayFirstRun(ctx, s)
 	}
@@ -60,29 +60,29 @@ func (t *Tester) shortcutsFor(s schedule.Schedule) Shortcuts {
 	return shortcuts
 }
 
-// Confirm is the second half of [Tester.Test]. The History of its result may have another reference than the backend has given it.
+// ConfirmResult is the second half of [Tester.Test]. The History of its result may have another reference than the backend has given it.
 // It stops at the check [confirm.Alone], which only the pool can do.
-func (t *Tester) Confirm(ctx context.Context, first Run) (Run, []confirm.Step) {
-	defer t.releaseExtendLock()
+func (t *Tester) ConfirmResult(ctx context.Context, first Run) (Run, []confirm.Step) {
+	defer t.releaseAddRunLock()
 	if t.Pool != nil && len(first.Broken) > 0 {
 		t.Pool.ReportFailure()
 	}
 	facts := func(r Run) confirm.Facts {
-		f := t.factsOf(r)
+		f := t.factsForChecks(r)
 		if ctx.Err() == nil {
 			f.Open = t.applicableChecks(r, f)
 		}
 		return f
 	}
-	final, steps := confirm.Run(confirm.Mode[Run]{Facts: facts, Do: t.checkActions(ctx)}, first)
+	final, steps := confirm.Run(confirm.Mode[Run]{Facts: facts, Do: t.actionsByCheck(ctx)}, first)
 	if ctx.Err() == nil {
 		t.Confirmed.addCheckedRun(final, steps)
 	}
 	return final, steps
 }
 
-// factsOf returns the facts of a run without Open.
-func (t *Tester) factsOf(r Run) confirm.Facts {
+// factsForChecks returns the facts of a run without Open.
+func (t *Tester) factsForChecks(r Run) confirm.Facts {
 	if r.Err != nil || r.Inconclusive {
 		return confirm.Facts{Failed: r.Err != nil, Unsure: r.Inconclusive, Broken: confirm.Violations(r.Broken)}
 	}
@@ -114,15 +114,15 @@ func (t *Tester) applicableChecks(r Run, f confirm.Facts) (checks []confirm.Chec
 	// Real runs have the full baseline from the start. A simulated run also returns to it after the check "same order", unless
 	// that has left no finding: a table that each poll overwrites has lost rows, and is not only a question.
 	add(confirm.FullBaseline, t.Capabilities.ExactReplay && !t.Baseline.isFullReference(r.Spec.reference))
-	add(confirm.SameOrder, t.orderMayExplain(r, f))
+	add(confirm.SameOrder, t.recordOrderMayExplain(r, f))
 	add(confirm.Alone, r.MayBeDisturbed)
 	add(confirm.NewBaseline, !t.Capabilities.SimulatedBaseline)
 	add(confirm.LongWait, t.mayGetLateWrite(r))
 	return checks
 }
 
-// checkActions returns what each check does with a run.
-func (t *Tester) checkActions(ctx context.Context) map[confirm.Check]func(Run) Run {
+// actionsByCheck returns what each check does with a run.
+func (t *Tester) actionsByCheck(ctx context.Context) map[confirm.Check]func(Run) Run {
 	return map[confirm.Check]func(Run) Run{
 		confirm.WithoutShortcuts: func(r Run) Run { return t.replay(ctx, r, RunSpec{}) },
 		confirm.WithShortcuts:    func(r Run) Run { return t.replay(ctx, r, RunSpec{Shortcuts: r.Spec.Shortcuts}) },
@@ -149,7 +149,7 @@ func (t *Tester) replay(ctx context.Context, earlier Run, spec RunSpec) Run {
 // judgeByReference judges a run again, by another reference.
 func (t *Tester) judgeByReference(r Run, reference *props.Reference) Run {
 	r.Spec.reference = reference
-	return t.judgeByNote(r, t.Profile.deliveryWith(reference).Note(r.History))
+	return t.judgeByNote(r, t.Profile.deliveryWithReference(reference).Note(r.History))
 }
 
 // judgeByNote judges a copy of a run's history, in which note replaces that with the claims.

@@ -43,11 +43,11 @@ func TestDecisions(t *testing.T) {
 	atRest.Delivery.Rest, atRest.IdleTimeouts = time.Minute, engine.Patience{Short: 5 * time.Second, Long: time.Minute}
 	shortcuts, earlierRelease := realClock, staging
 	shortcuts.Shortcuts = Shortcuts{FastClock: true, AbortDeadTransactions: true, SkipQuietTime: true}
-	earlierRelease.NoRecordOrder = true
+	earlierRelease.CannotOrderRecords = true
 
 	for name, c := range map[string]struct {
 		mode    Capabilities
-		profile Profile
+		profile ProgramProfile
 		lines   []string
 	}{
 		"uniform results need no baseline": {simulation, uniform, []string{"crash | play by general | holds"}},
@@ -186,7 +186,7 @@ func TestPoolHearsOfAFailure(t *testing.T) {
 func TestWhenRulesAreChecked(t *testing.T) {
 	p := profileOf(t, "abc")
 	for name, c := range map[string]struct {
-		profile Profile
+		profile ProgramProfile
 		history *model.History
 		want    bool
 	}{
@@ -194,8 +194,8 @@ func TestWhenRulesAreChecked(t *testing.T) {
 		"it is stuck":                          {p, historyOf(t, "a", timeoutAlert), false},
 		"it has timed out, and is done":        {p, historyOf(t, "abc", timeoutAlert), true},
 		"it was ended at a loss":               {p, historyOf(t, "a", "9s - alert ended-early"), false},
-		"a run of the discovery has finished":  {Profile{}, historyOf(t, "abc"), true},
-		"a run of the discovery has timed out": {Profile{}, historyOf(t, "abc", timeoutAlert), false},
+		"a run of the discovery has finished":  {ProgramProfile{}, historyOf(t, "abc"), true},
+		"a run of the discovery has timed out": {ProgramProfile{}, historyOf(t, "abc", timeoutAlert), false},
 	} {
 		if got := c.profile.CanCheckRules(c.history); got != c.want {
 			t.Errorf("%s: got %v", name, got)

@@ -15,20 +15,20 @@ import (
 )
 
 const (
-	// realClockWait outlasts a relay that looks for work every ten seconds.
-	realClockWait = 15 * time.Second
-	// AuditInterval is how often a run reads its sinks while it waits, at most.
-	AuditInterval = time.Second
-	// busyWaitFactor ends the wait for a program that is never idle. With a wait of 15 s, its findings must change within 60 s.
-	busyWaitFactor = 4
-	// maxFaultWait is for how long a fault that has not struck waits for a missing write after the last commit.
-	maxFaultWait = 2 * time.Minute
+	// realClockLateWriteWait outlasts a relay that looks for work every ten seconds.
+	realClockLateWriteWait = 15 * time.Second
+	// SinkPollInterval is how often a run reads its sinks while it waits, at most.
+	SinkPollInterval = time.Second
+	// busyTimeoutFactor ends the wait for a program that is never idle. With a wait of 15 s, its findings must change within 60 s.
+	busyTimeoutFactor = 4
+	// maxWaitForPendingFault is for how long a fault that has not struck waits for a missing write after the last commit.
+	maxWaitForPendingFault = 2 * time.Minute
 )
 
-// LateWriteTimeout returns for how long a program must write nothing new after its last commit, before a write counts as missing.
-func (c Capabilities) LateWriteTimeout() time.Duration {
+// MaxWaitForLateWrites returns for how long a program must write nothing new after its last commit, before a write counts as missing.
+func (c Capabilities) MaxWaitForLateWrites() time.Duration {
 	if c.RealClock {
-		return realClockWait
+		return realClockLateWriteWait
 	}
 	return engine.LongWait
 }
@@ -39,7 +39,7 @@ func (t *Tester) mayGetLateWrite(r Run) bool {
 	return t.Profile.endsAtLastCommit() && !r.WaitedInFull && !r.History.TimedOut()
 }
 
-// WaitResult says how a [Wait] has ended. Both fields are false if the run has not waited.
+// WaitResult says how a [LateWriteWait] has ended. Both fields are false if the run has not waited.
 type WaitResult struct {
 	// WaitedInFull says that the run has waited for as long as a failure needs.
 	WaitedInFull bool `json:",omitzero"`
@@ -47,10 +47,10 @@ type WaitResult struct {
 	GotLateWrite bool `json:",omitzero"`
 }
 
-// RunProbe lets a [Wait] see a run that goes on.
+// RunProbe lets a [LateWriteWait] see a run that goes on.
 type RunProbe struct {
-	// Audit returns the run as if it ended now, without Spec and Findings. It is called for a [JudgedRun].
-	Audit func(context.Context) Run
+	// Snapshot returns the run as if it ended now, without Spec and Findings. It is called for a [JudgedRun].
+	Snapshot func(context.Context) Run
 	// MayStillWrite is called for the other runs, which no reference can judge yet.
 	MayStillWrite func(context.Context) bool
 	// IdleTime returns for how long the program has done nothing new.
@@ -61,36 +61,36 @@ type RunProbe struct {
 	Now func() time.Time
 }
 
-// Wait keeps a real program alive after its last commit, while a write is missing: a relay or a buffer may still make it. A
-// replay might not show the same failure, so the run itself must wait. A simulation needs no Wait, because its replay is exact.
-type Wait struct {
+// LateWriteWait keeps a real program alive after its last commit, while a write is missing: a relay or a buffer may still make it. A
+// replay might not show the same failure, so the run itself must wait. A simulation needs none, because its replay is exact.
+type LateWriteWait struct {
 	WaitResult
-	// AuditErr has ended the wait, or is nil.
-	AuditErr error
+	// SinkReadErr has ended the wait, or is nil.
+	SinkReadErr error
 
-	tester      *Tester
-	spec        RunSpec
-	probe       RunProbe
-	fullTimeout time.Duration // see [Capabilities.LateWriteTimeout]
-	idleTimeout time.Duration // of this wait
+	tester         *Tester
+	spec           RunSpec
+	probe          RunProbe
+	maxIdleTimeout time.Duration // see [Capabilities.MaxWaitForLateWrites]
+	idleTimeout    time.Duration // of this wait
 
-	began, lastAudit time.Time
-	ended            bool
+	beganAt, lastSinkCheck time.Time
+	ended                  bool
 	// lastFindings is the text of the findings in the last audit.
 	lastFindings      string
 	findingsChangedAt time.Time
 }
 
-// NewWait returns the wait for one run. timeout is usually [Capabilities.LateWriteTimeout].
-func (t *Tester) NewWait(spec RunSpec, timeout time.Duration, probe RunProbe) *Wait {
-	return &Wait{tester: t, spec: spec, probe: probe, fullTimeout: timeout}
+// NewLateWriteWait returns the wait for one run. timeout is usually [Capabilities.MaxWaitForLateWrites].
+func (t *Tester) NewLateWriteWait(spec RunSpec, timeout time.Duration, probe RunProbe) *LateWriteWait {
+	return &LateWriteWait{tester: t, spec: spec, probe: probe, maxIdleTimeout: timeout}
 }
 
 // KeepWaiting reports whether a run that has committed all records goes on. Call it again and again, until it returns false.
-func (w *Wait) KeepWaiting(ctx context.Context) bool {
+func (w *LateWriteWait) KeepWaiting(ctx context.Context) bool {
 	switch {
 	case w.ended:
-	case w.began.IsZero():
+	case w.beganAt.IsZero():
 		w.ended = !w.begin(ctx)
 	default:
 		w.ended = !w.poll(ctx)
@@ -99,16 +99,16 @@ func (w *Wait) KeepWaiting(ctx context.Context) bool {
 }
 
 // KeepFaultArmed reports whether a fault that has not struck goes on waiting for its request, because a write is still missing.
-func (w *Wait) KeepFaultArmed(ctx context.Context, sinceLastCommit time.Duration) bool {
-	return sinceLastCommit < w.probe.ExtendTimeout(min(w.fullTimeout, maxFaultWait)) && w.audit(ctx).isMissingWrite
+func (w *LateWriteWait) KeepFaultArmed(ctx context.Context, sinceLastCommit time.Duration) bool {
+	return sinceLastCommit < w.probe.ExtendTimeout(min(w.maxIdleTimeout, maxWaitForPendingFault)) && w.checkSinks(ctx).isMissingWrite
 }
 
 // begin chooses the timeout, and reports whether the run must wait.
-func (w *Wait) begin(ctx context.Context) bool {
-	w.began = w.probe.Now()
-	w.idleTimeout = w.probe.ExtendTimeout(w.fullTimeout)
-	found := w.audit(ctx)
-	w.findingsChangedAt = w.began
+func (w *LateWriteWait) begin(ctx context.Context) bool {
+	w.beganAt = w.probe.Now()
+	w.idleTimeout = w.probe.ExtendTimeout(w.maxIdleTimeout)
+	found := w.checkSinks(ctx)
+	w.findingsChangedAt = w.beganAt
 	writeDelay := w.tester.Confirmed.longestWriteDelay()
 	switch {
 	case !found.isMissingWrite:
@@ -120,16 +120,16 @@ func (w *Wait) begin(ctx context.Context) bool {
 		w.idleTimeout = min(w.idleTimeout, 2*writeDelay)
 		w.WaitedInFull = true
 		return writeDelay > 0
-	case w.isInPool() && w.tester.Pool.Concurrent():
+	case w.runIsInPool() && w.tester.Pool.Concurrent():
 		return w.beginBesideOtherRuns(found, writeDelay > 0)
 	}
 	return true
 }
 
-func (w *Wait) isInPool() bool { return w.tester.Pool != nil && !w.spec.IsReplay }
+func (w *LateWriteWait) runIsInPool() bool { return w.tester.Pool != nil && !w.spec.IsReplay }
 
 // isAlreadyConfirmed reports whether the full wait would add nothing to the verdict, as in shrinking.
-func (w *Wait) isAlreadyConfirmed(r Run) bool {
+func (w *LateWriteWait) isAlreadyConfirmed(r Run) bool {
 	t, s := w.tester, w.spec.Schedule
 	if t.Confirmed.HasFailedAfterWait(s) {
 		return true
@@ -137,12 +137,12 @@ func (w *Wait) isAlreadyConfirmed(r Run) bool {
 	// The search for the shortest outage that fails reports its runs, so each must be confirmed.
 	hasDuration := func(f schedule.Fault) bool { return f.Action.For > 0 }
 	mayBeBoundSearch := !t.Capabilities.RealClock && slices.ContainsFunc(s.Faults, hasDuration)
-	return !mayBeBoundSearch && t.Confirmed.coversFindings(r, t.Baseline)
+	return !mayBeBoundSearch && t.Confirmed.alreadyHasFindingsOf(r, t.Baseline)
 }
 
 // beginBesideOtherRuns reports whether a run of a pool waits, and tells the pool what to expect. writesLate says that an earlier
 // run has got a late write.
-func (w *Wait) beginBesideOtherRuns(found auditResult, writesLate bool) bool {
+func (w *LateWriteWait) beginBesideOtherRuns(found interimResult, writesLate bool) bool {
 	switch t := w.tester; {
 	case !writesLate && !t.Capabilities.SimulatedBaseline && found.hasCheaperCheck():
 		return false
@@ -156,17 +156,17 @@ func (w *Wait) beginBesideOtherRuns(found auditResult, writesLate bool) bool {
 }
 
 // poll reports whether a wait that has begun goes on.
-func (w *Wait) poll(ctx context.Context) bool {
-	if !w.isAuditDue() && !w.isTimeOver() {
+func (w *LateWriteWait) poll(ctx context.Context) bool {
+	if !w.isSinkCheckDue() && !w.isTimeOver() {
 		return true
 	}
-	found := w.audit(ctx)
+	found := w.checkSinks(ctx)
 	switch {
-	case w.AuditErr != nil:
+	case w.SinkReadErr != nil:
 	case !found.isMissingWrite:
 		w.GotLateWrite = true
-		w.tester.Confirmed.AddWriteDelay(w.probe.Now().Sub(w.began))
-		if w.isInPool() {
+		w.tester.Confirmed.NoteLateWriteDelay(w.probe.Now().Sub(w.beganAt))
+		if w.runIsInPool() {
 			w.tester.Pool.ReportMissingWrite(false)
 		}
 	case w.isTimeOver():
@@ -177,27 +177,27 @@ func (w *Wait) poll(ctx context.Context) bool {
 	return false
 }
 
-// isAuditDue reports whether to read the sinks again. On a clock that jumps, audits are most of what a wait costs.
-func (w *Wait) isAuditDue() bool {
-	idle, interval := w.probe.IdleTime(), AuditInterval
+// isSinkCheckDue reports whether to read the sinks again. On a clock that jumps, audits are most of what a wait costs.
+func (w *LateWriteWait) isSinkCheckDue() bool {
+	idle, interval := w.probe.IdleTime(), SinkPollInterval
 	if !w.tester.Capabilities.RealClock {
 		interval = max(interval, idle/2)
 	}
-	isWriting := idle < AuditInterval/2
-	return !isWriting && w.probe.Now().Sub(w.lastAudit) >= interval
+	isWriting := idle < SinkPollInterval/2
+	return !isWriting && w.probe.Now().Sub(w.lastSinkCheck) >= interval
 }
 
 // isTimeOver reports whether the program has been idle for the timeout, or busy in vain. Findings that change show a slow relay
 // at work, which gets at least as long as a stuck program in a simulation.
-func (w *Wait) isTimeOver() bool {
-	now, busyTimeout := w.probe.Now(), busyWaitFactor*w.idleTimeout
+func (w *LateWriteWait) isTimeOver() bool {
+	now, busyTimeout := w.probe.Now(), busyTimeoutFactor*w.idleTimeout
 	return w.probe.IdleTime() >= w.idleTimeout ||
 		now.Sub(w.findingsChangedAt) >= busyTimeout ||
-		now.Sub(w.began) >= max(busyTimeout, engine.LongWait)
+		now.Sub(w.beganAt) >= max(busyTimeout, engine.LongWait)
 }
 
-// auditResult is what a run shows while it goes on.
-type auditResult struct {
+// interimResult is what a run shows while it goes on.
+type interimResult struct {
 	run Run
 	// isMissingWrite says that a later write may mend a finding.
 	isMissingWrite bool
@@ -207,7 +207,7 @@ type auditResult struct {
 
 // hasCheaperCheck reports whether other checks should come before a wait. A record that may be lost needs the wait of its own
 // run: in a replay, the relay may be in time by luck, and that would show nothing.
-func (a auditResult) hasCheaperCheck() bool {
+func (a interimResult) hasCheaperCheck() bool {
 	switch {
 	case a.run.UsedShortcuts:
 		return true
@@ -217,20 +217,20 @@ func (a auditResult) hasCheaperCheck() bool {
 	return a.needsOrderCheck && !slices.ContainsFunc(a.run.Broken, func(b props.Broken) bool { return b.Kind() == props.KindLost })
 }
 
-// audit reads the sinks, and notes whether the findings have changed.
-func (w *Wait) audit(ctx context.Context) (found auditResult) {
+// checkSinks reads the sinks, and notes whether the findings have changed.
+func (w *LateWriteWait) checkSinks(ctx context.Context) (found interimResult) {
 	if w.spec.Purpose == JudgedRun {
-		run := w.probe.Audit(ctx)
+		run := w.probe.Snapshot(ctx)
 		run.Spec = w.spec
 		found = w.tester.judgeWhileRunning(ctx, run)
 	} else {
 		found.isMissingWrite = w.probe.MayStillWrite(ctx)
 	}
-	w.AuditErr = found.run.Err
-	w.lastAudit = w.probe.Now()
+	w.SinkReadErr = found.run.Err
+	w.lastSinkCheck = w.probe.Now()
 	if text := findingsText(found.run.Findings); text != w.lastFindings {
 		w.lastFindings = text
-		w.findingsChangedAt = w.lastAudit
+		w.findingsChangedAt = w.lastSinkCheck
 	}
 	return found
 }
@@ -249,14 +249,14 @@ func findingsText(f Findings) string {
 var errOrderNotPlayed = errors.New("no baseline run has had this order")
 
 // judgeWhileRunning judges a run, in its own order of the records if that is possible now. A real run cannot start another one.
-func (t *Tester) judgeWhileRunning(ctx context.Context, r Run) auditResult {
+func (t *Tester) judgeWhileRunning(ctx context.Context, r Run) interimResult {
 	if r.Err != nil {
-		return auditResult{run: r}
+		return interimResult{run: r}
 	}
 	r.Findings = t.Backend.Judge(r)
-	found := auditResult{run: r}
+	found := interimResult{run: r}
 	switch {
-	case !t.orderMayExplain(r, t.factsOf(r)):
+	case !t.recordOrderMayExplain(r, t.factsForChecks(r)):
 	case t.Capabilities.SimulatedBaseline:
 		found.run = t.judgeInSameOrder(ctx, r)
 	default:
@@ -266,6 +266,6 @@ func (t *Tester) judgeWhileRunning(ctx context.Context, r Run) auditResult {
 			found.run = ordered
 		}
 	}
-	found.isMissingWrite = found.run.Err == nil && confirm.Needs(confirm.LongWait, t.factsOf(found.run))
+	found.isMissingWrite = found.run.Err == nil && confirm.Needs(confirm.LongWait, t.factsForChecks(found.run))
 	return found
 }

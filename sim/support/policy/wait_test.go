@@ -43,10 +43,10 @@ func (p *lateProgram) Judge(r Run) Findings {
 	return p.current().Findings
 }
 
-func (p *lateProgram) newWait(t *testing.T, tester *Tester, spec RunSpec) *Wait {
+func (p *lateProgram) newWait(t *testing.T, tester *Tester, spec RunSpec) *LateWriteWait {
 	p.t, tester.Backend = t, p
-	return tester.NewWait(spec, tester.Capabilities.LateWriteTimeout(), RunProbe{
-		Audit: func(context.Context) Run {
+	return tester.NewLateWriteWait(spec, tester.Capabilities.MaxWaitForLateWrites(), RunProbe{
+		Snapshot: func(context.Context) Run {
 			p.audits++
 			r := p.current()
 			r.Findings = Findings{}
@@ -60,7 +60,7 @@ func (p *lateProgram) newWait(t *testing.T, tester *Tester, spec RunSpec) *Wait 
 }
 
 // waitToEnd returns how the wait ends, such as "15s in full".
-func (p *lateProgram) waitToEnd(w *Wait) string {
+func (p *lateProgram) waitToEnd(w *LateWriteWait) string {
 	for p.second < forEver && w.KeepWaiting(p.t.Context()) {
 		p.second++
 	}
@@ -74,7 +74,7 @@ func (p *lateProgram) waitToEnd(w *Wait) string {
 	if w.GotLateWrite {
 		text += " late"
 	}
-	if w.AuditErr != nil {
+	if w.SinkReadErr != nil {
 		text += " error"
 	}
 	return text
@@ -168,7 +168,7 @@ func TestNoWaitIsRepeated(t *testing.T) {
 		tester, first := newTester(t, c.mode, profileOf(t, "abc")), runUnder(t, "crash down", "lost waited")
 		tester.Confirmed.addCheckedRun(first, nil)
 		tester.Confirmed.AddFailure(first, tester.Baseline)
-		tester.Confirmed.AddWriteDelay(c.writeDelay)
+		tester.Confirmed.NoteLateWriteDelay(c.writeDelay)
 		p := lateProgram{shows: c.shows}
 		if got := p.waitToEnd(p.newWait(t, &tester, RunSpec{Schedule: scheduleOf(c.schedule)})); got != c.want {
 			t.Errorf("%+v: got %s", c, got)
@@ -200,7 +200,7 @@ func TestWaitBesideOtherRuns(t *testing.T) {
 		spec := RunSpec{IsReplay: c.condition == "replay"}
 		switch c.condition {
 		case "writes late":
-			tester.Confirmed.AddWriteDelay(time.Second)
+			tester.Confirmed.NoteLateWriteDelay(time.Second)
 		case "varied rows":
 			tester.Profile = profileOf(t, "aabc")
 		case schedule.Gaps:

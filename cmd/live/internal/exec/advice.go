@@ -16,58 +16,58 @@ import (
 	"github.com/hopcheck/hopcheck/sim/input"
 )
 
-// startAdvisor tells the user what the program did in a discovery run, and which flag is most likely missing.
-type startAdvisor struct {
-	setup        *runSetup
-	progress     *runProgress
-	evidence     *startEvidence
-	stateFolders *stateFolders
+// startupAdvisor tells the user what the program did in a discovery run, and which flag is most likely missing.
+type startupAdvisor struct {
+	setup       *runSetup
+	progress    *runProgress
+	diagnostics *startupDiagnostics
+	stateDirs   *programStateDirs
 }
 
 // readOutput returns the lines that the program printed before its first restart.
-func (a *startAdvisor) readOutput() []string {
+func (a *startupAdvisor) readOutput() []string {
 	b, _ := os.ReadFile(a.setup.folder.Log(engine.Replica(a.progress.pipeline.programToBlame(), 0), 1))
 	text, _, _ := strings.Cut(string(b), "live: "+programs.Ended)
 	return strings.Split(text, "\n")
 }
 
 // relevantOutput returns the lines that advice rests on: the errors that have ended the run, or else all output.
-func (a *startAdvisor) relevantOutput(output []string) []string {
-	if len(a.evidence.quotedErrors) > 0 {
-		return a.evidence.quotedErrors
+func (a *startupAdvisor) relevantOutput(output []string) []string {
+	if len(a.diagnostics.quotedErrors) > 0 {
+		return a.diagnostics.quotedErrors
 	}
 	return output
 }
 
 // describeRunSoFar is describeRun for a run that goes on.
-func (a *startAdvisor) describeRunSoFar() string {
+func (a *startupAdvisor) describeRunSoFar() string {
 	return strings.ReplaceAll(a.describeRun(a.readOutput(), ""), "\n", "\n  ")
 }
 
 // describeRun returns the last output of the program, what it did, and advice.
-func (a *startAdvisor) describeRun(output []string, fallbackAdvice string) string {
+func (a *startupAdvisor) describeRun(output []string, fallbackAdvice string) string {
 	var facts []string
 	shown := output
-	if len(a.evidence.quotedErrors) > 0 {
+	if len(a.diagnostics.quotedErrors) > 0 {
 		shown = nil // the error has them
 	}
 	output = a.relevantOutput(output)
-	unreached := unreachedServers(output)
-	for _, server := range a.setup.start.Guard.Reached() {
+	unreached := failedConnectionsInLog(output)
+	for _, server := range a.setup.startOptions.Guard.Reached() {
 		facts = append(facts, fmt.Sprintf("connected to %s, outside the test", server))
 	}
-	for _, server := range a.setup.start.Guard.Missed() {
+	for _, server := range a.setup.startOptions.Guard.Missed() {
 		unreached = append(unreached, server)
 		facts = append(facts, fmt.Sprintf("did not reach %s", server))
 	}
-	for _, port := range a.evidence.sortedPorts() {
+	for _, port := range a.diagnostics.sortedPorts() {
 		facts = append(facts, fmt.Sprint("listened at port ", port))
 	}
-	text := a.evidence.requestSummary.Text(shown, facts...)
+	text := a.diagnostics.requestSummary.Text(shown, facts...)
 	if advice := cmp.Or(a.bestAdvice(output, unreached), fallbackAdvice); advice != "" {
 		text += "\n" + advice
 	}
-	if names := unresolvedHosts(output); names != nil && a.setup.start.Isolation == sandbox.Filter {
+	if names := unresolvedHosts(output); names != nil && a.setup.startOptions.Isolation == sandbox.Filter {
 		text += "\nWithout its own network, each host name must resolve. In Docker, add --add-host " +
 			strings.Join(names, ":127.0.0.1 --add-host ") + ":127.0.0.1. Elsewhere, add this line to /etc/hosts: 127.0.0.1 " +
 			strings.Join(names, " ")
@@ -75,9 +75,9 @@ func (a *startAdvisor) describeRun(output []string, fallbackAdvice string) strin
 	return text
 }
 
-func (a *startAdvisor) bestAdvice(output []string, unreached []netpolicy.Server) string {
-	ports := a.setup.start.Ports
-	if !a.setup.start.isIsolated() && slices.ContainsFunc(output, func(line string) bool {
+func (a *startupAdvisor) bestAdvice(output []string, unreached []netpolicy.Server) string {
+	ports := a.setup.startOptions.Ports
+	if !a.setup.startOptions.isIsolated() && slices.ContainsFunc(output, func(line string) bool {
 		return strings.Contains(line, "already in use") && ports.S3 > 0 && strings.Contains(line, fmt.Sprint(ports.S3))
 	}) {
 		return fmt.Sprintf("The test serves S3 at port %d. If the program needs that port, add --s3-port 0", ports.S3)
@@ -85,38 +85,38 @@ func (a *startAdvisor) bestAdvice(output []string, unreached []netpolicy.Server)
 	if advice := a.takenPortAdvice(output); advice != "" {
 		return advice
 	}
-	if a.setup.start.isIsolated() && slices.ContainsFunc(output, needsPrivileges.MatchString) {
+	if a.setup.startOptions.isIsolated() && slices.ContainsFunc(output, needsPrivileges.MatchString) {
 		return "With isolation, a program cannot get more rights, as by sudo or as a snap. If it needs them, add --isolation none"
 	}
 	for _, s := range unreached {
-		advice := serverAdvice(a.setup.start, s, a.evidence.testProvides(s))
-		if advice != "" && !a.evidence.programListensAt(s) {
+		advice := serverAdvice(a.setup.startOptions, s, a.diagnostics.testProvidesServer(s))
+		if advice != "" && !a.diagnostics.programListensAt(s) {
 			return fmt.Sprintf("It seems to need %s: %s", s, advice)
 		}
 	}
-	return a.recordAdvice(output)
+	return a.inputFormatAdvice(output)
 }
 
 // takenPortAdvice is for a program that says that its port is in use.
-func (a *startAdvisor) takenPortAdvice(output []string) string {
+func (a *startupAdvisor) takenPortAdvice(output []string) string {
 	switch {
 	case !slices.ContainsFunc(output, portTaken.MatchString):
 		return ""
 	case len(a.setup.config.Members) > 1:
 		return fmt.Sprintf("The port of %s is in use. Unlike containers, the programs of a test share their ports, so another "+
 			"one may have it. Give each its own port in its `command` or `env`, or let it listen at $PORT", a.progress.pipeline.programToBlame())
-	case a.setup.start.Isolation != sandbox.OwnNetwork:
+	case a.setup.startOptions.Isolation != sandbox.OwnNetwork:
 		return "Its port is in use on this machine, perhaps by another copy of it. Stop that, or give the program another port"
 	}
 	return "Its port is in use, by its relay or by a server of the test. Give the program another port, or move that server, as by --s3-port"
 }
 
-// requestAdvice is for a program that has listened for a while, and shows no sign of a consumer.
-func (a *startAdvisor) requestAdvice() string {
-	p, ports := a.progress, a.evidence.sortedPorts()
-	hasListenedLong := len(ports) > 0 && time.Since(a.evidence.listeningSince) >= min(otherPortTimeout, a.setup.start.startTimeout()/2)
-	isConsumer := len(p.activity.topicsRead) > 0 || p.facts.IsKafkaConnect || p.processes.groupMembers.Joined()
-	hasFailed := a.evidence.failure != nil || p.activity.exitCount > 0
+// httpInputAdvice is for a program that has listened for a while, and shows no sign of a consumer.
+func (a *startupAdvisor) httpInputAdvice() string {
+	p, ports := a.progress, a.diagnostics.sortedPorts()
+	hasListenedLong := len(ports) > 0 && time.Since(a.diagnostics.listeningSince) >= min(wrongPortTimeout, a.setup.startOptions.startTimeout()/2)
+	isConsumer := len(p.activity.topicsRead) > 0 || p.observed.IsKafkaConnect || p.processes.groupMembers.Joined()
+	hasFailed := a.diagnostics.failure != nil || p.activity.exitCount > 0
 	awaitsRequests := hasListenedLong && !isConsumer && !hasFailed
 	if !awaitsRequests || a.setup.config.Hop.Request != "" {
 		return ""
@@ -124,15 +124,15 @@ func (a *startAdvisor) requestAdvice() string {
 	return fmt.Sprintf("If it produces from HTTP requests, add --request 'POST :%d/PATH'", ports[0])
 }
 
-// memberPortAdvice names the setting for a program of a pipeline that has not opened its port, if something has listened for a
+// pipelinePortAdvice names the setting for a program of a pipeline that has not opened its port, if something has listened for a
 // while at a port that no program states. Otherwise it returns "".
-func (a *startAdvisor) memberPortAdvice(name string) string {
+func (a *startupAdvisor) pipelinePortAdvice(name string) string {
 	members := a.setup.config.Members
 	statesPort := slices.ContainsFunc(members, func(m Member) bool { return m.Name == name && m.Port != "" })
-	if !statesPort || a.progress.pipeline.startups.listens(name) || time.Since(a.evidence.listeningSince) < otherPortTimeout {
+	if !statesPort || a.progress.pipeline.startups.listens(name) || time.Since(a.diagnostics.listeningSince) < wrongPortTimeout {
 		return ""
 	}
-	for _, port := range a.evidence.fixedPorts() {
+	for _, port := range a.diagnostics.nonEphemeralPorts() {
 		if !slices.ContainsFunc(members, func(m Member) bool { return m.Port == fmt.Sprint(port) }) {
 			return fmt.Sprintf("A program listens at port %d. If that is %s, write \"port: %d\" for it", port, name, port)
 		}
@@ -140,12 +140,12 @@ func (a *startAdvisor) memberPortAdvice(name string) string {
 	return ""
 }
 
-// recordAdvice is for a program that has got records, and then failed with an error about data.
-func (a *startAdvisor) recordAdvice(output []string) string {
+// inputFormatAdvice is for a program that has got records, and then failed with an error about data.
+func (a *startupAdvisor) inputFormatAdvice(output []string) string {
 	errors := strings.Join(waits.Errors(output), "\n")
 	stated := a.setup.config.hasFlag("record") || a.setup.config.hasFlag("input")
-	switch failed := a.evidence.exitsSinceProgress > 0 || a.progress.facts.IsKafkaConnect && len(a.evidence.quotedErrors) > 0; {
-	case !a.progress.processes.gotInput || a.stateFolders.hasLeak():
+	switch failed := a.diagnostics.exitsSinceProgress > 0 || a.progress.observed.IsKafkaConnect && len(a.diagnostics.quotedErrors) > 0; {
+	case !a.progress.processes.gotInput || a.stateDirs.hasStateLeak():
 		return ""
 	case wantsUUID.MatchString(strings.Join(output, "\n")) && !isUUID.MatchString(a.setup.world.Source().Example()):
 		return `Its log asks for a UUID. In a sample, {uuid} is the ID of the record in that form: --record '{"id":"{uuid}"}'`
@@ -176,7 +176,7 @@ func noWritesAdvice(c *Config) string {
 }
 
 // serverAdvice says how a program can get a server that it has not reached, or "".
-func serverAdvice(s *Start, server netpolicy.Server, provided bool) string {
+func serverAdvice(s *StartOptions, server netpolicy.Server, provided bool) string {
 	const ownDatabase = "start one for tests, put its URL into a variable of the program, and add a --sink that prints the results"
 	var text []string
 	flag := server.Flag(!s.isIsolated() && server.Local())

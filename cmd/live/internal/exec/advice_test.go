@@ -18,11 +18,11 @@ func TestRecordAdvice(t *testing.T) {
 		{"PermissionError: /var/log/app", "", true, ""},
 	} {
 		config := Config{Given: func(flag string) bool { return strings.Contains(c.given, flag) }}
-		advisor := startAdvisor{
+		advisor := startupAdvisor{
 			setup: &runSetup{config: &config}, progress: &runProgress{processes: processStates{gotInput: c.delivered}},
-			evidence: &startEvidence{exitsSinceProgress: maxExits}, stateFolders: new(stateFolders),
+			diagnostics: &startupDiagnostics{exitsSinceProgress: crashLoopExits}, stateDirs: new(programStateDirs),
 		}
-		advice := advisor.recordAdvice([]string{c.log})
+		advice := advisor.inputFormatAdvice([]string{c.log})
 		var flags []string
 		for word := range strings.FieldsSeq(advice) {
 			if strings.HasPrefix(word, "--") {

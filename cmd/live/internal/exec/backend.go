@@ -21,23 +21,23 @@ func (c *Config) capabilities() policy.Capabilities {
 	// would look like a loss.
 	awaitsTimeouts := clock.Jumps() && (c.Hop.Rest == 0 || c.Hop.Rest >= 2*time.Minute)
 	return policy.Capabilities{
-		RealClock: !clock.Jumps(), SharedCluster: c.Brokers != nil, StrictSetting: "--strict",
+		RealClock: !clock.Jumps(), SharedCluster: c.Brokers != nil, StrictFlagName: "--strict",
 		Shortcuts: policy.Shortcuts{FastClock: c.FastClock != "", AbortDeadTransactions: !awaitsTimeouts, SkipQuietTime: clock.Jumps()},
 	}
 }
 
 // LongWait returns the default of that field of [Config].
-func LongWait() time.Duration { return new(Config).capabilities().LateWriteTimeout() }
+func LongWait() time.Duration { return new(Config).capabilities().MaxWaitForLateWrites() }
 
 // newTester returns the policy for one schedule. The pool may be nil.
-func newTester(env *testEnv, known *discovered, b policy.Backend, pool runPool) *policy.Tester {
+func newTester(env *testEnv, known *discoveredProgram, b policy.Backend, pool runPool) *policy.Tester {
 	return &policy.Tester{
 		Profile: known.profile(), Capabilities: env.config.capabilities(), Backend: b,
-		Baseline: &env.crossRun.baseline, Confirmed: &env.crossRun.confirmed, Pool: pool,
+		Baseline: &env.crossRun.baseline, Confirmed: &env.crossRun.confirmedFindings, Pool: pool,
 	}
 }
 
-// ongoingRunJudge is the backend for a [policy.Wait]: it judges one run while that goes on.
+// ongoingRunJudge is the backend for a [policy.LateWriteWait]: it judges one run while that goes on.
 type ongoingRunJudge struct{ world *sim.World }
 
 // Play implements [policy.Backend]. No wait calls it, because the baseline is not simulated.
@@ -56,27 +56,27 @@ func judgeHistory(w sim.World, h *model.History) policy.Findings {
 
 // backend plays the runs that package policy asks for, for one schedule.
 type backend struct {
-	player     *player
+	dispatcher *runDispatcher
 	tester     *policy.Tester
 	pool       runPool      // nil outside of a pool
 	rounds     *roundSeries // of the first run, in a pool
 	playedRuns []*runResult
-	// sharedWithOthers is Shared of a [campaign.Run], as the first run has shown it.
-	sharedWithOthers string
+	// resourceSharedWithOtherRuns is Shared of a [campaign.Run], as the first run has shown it.
+	resourceSharedWithOtherRuns string
 }
 
 // newBackend returns one with its tester. The pool may be nil.
-func newBackend(p *player, pool runPool) *backend {
-	b := &backend{player: p, pool: pool}
-	b.tester = newTester(p.env, p.known, b, pool)
+func newBackend(p *runDispatcher, pool runPool) *backend {
+	b := &backend{dispatcher: p, pool: pool}
+	b.tester = newTester(p.env, p.discovered, b, pool)
 	return b
 }
 
 // Play implements [policy.Backend].
 func (b *backend) Play(ctx context.Context, spec policy.RunSpec) policy.Run {
-	env, known := b.player.env, b.player.known
+	env, known := b.dispatcher.env, b.dispatcher.discovered
 	if spec.Purpose == policy.BaselineRun {
-		h, err := playBaseline(ctx, b.player.play, env.config, known.hop.World, spec)
+		h, err := playBaseline(ctx, b.dispatcher.play, env.config, known.hop.World, spec)
 		return policy.Run{Spec: spec, History: h, Err: err}
 	}
 	request := runRequest{spec: spec, world: known.hop.World}
@@ -84,10 +84,10 @@ func (b *backend) Play(ctx context.Context, spec policy.RunSpec) policy.Run {
 		request.world.Rest = request.world.Rest.Full()
 	}
 	if b.pool != nil && !spec.IsReplay {
-		b.rounds = &roundSeries{pool: b.pool, fit: known.roundFit, counts: &env.crossRun.roundCounts, currentSchedule: spec.Schedule}
+		b.rounds = &roundSeries{pool: b.pool, eligibility: known.roundEligibility, counts: &env.crossRun.roundCounts, currentSchedule: spec.Schedule}
 		request.rounds = b.rounds
 	}
-	result, err := b.player.play(ctx, request)
+	result, err := b.dispatcher.play(ctx, request)
 	if errors.Is(err, campaign.ErrOwnRun) || request.rounds.isLaterRound() { // see playAndConfirm
 		return policy.Run{Spec: spec, Err: err, BackendData: result}
 	}
@@ -97,15 +97,15 @@ func (b *backend) Play(ctx context.Context, spec policy.RunSpec) policy.Run {
 // addRun takes a run that has ended, and returns it for the policy.
 func (b *backend) addRun(result *runResult, err error) policy.Run {
 	if len(b.playedRuns) == 0 && b.pool != nil && len(result.Broken) > 0 {
-		b.sharedWithOthers = b.player.sharedWithOtherRuns(result)
+		b.resourceSharedWithOtherRuns = b.dispatcher.resourceSharedWithOtherRuns(result)
 	}
 	b.playedRuns = append(b.playedRuns, result)
-	result.Shared = b.sharedWithOthers
-	run := result.PolicyRun(result.spec, err, b.pool)
+	result.Shared = b.resourceSharedWithOtherRuns
+	run := result.ToPolicyRun(result.spec, err, b.pool)
 	run.UsedShortcuts = result.UsedShortcuts
 	run.EndedAtLoss = result.EndedAtLoss
-	run.Inconclusive = result.EndedAtStop
-	run.WaitResult = result.Wait
+	run.Inconclusive = result.EndedAtStoppedConsumer
+	run.WaitResult = result.LateWriteWait
 	run.BackendData = result
 	return run
 }
@@ -124,29 +124,29 @@ func (b *backend) playAndConfirm(ctx context.Context, s schedule.Schedule) (*run
 	case b.rounds.isLaterRound():
 		return b.confirmLastRound(ctx, result, first.Err)
 	}
-	return b.confirm(ctx, first)
+	return b.confirmResult(ctx, first)
 }
 
-// confirm returns the run that counts for one that has ended, and removes the files of the others.
-func (b *backend) confirm(ctx context.Context, first policy.Run) (*runResult, error) {
-	final, steps := b.tester.Confirm(ctx, first)
+// confirmResult returns the run that counts for one that has ended, and removes the files of the others.
+func (b *backend) confirmResult(ctx context.Context, first policy.Run) (*runResult, error) {
+	final, steps := b.tester.ConfirmResult(ctx, first)
 	kept := final.BackendData.(*runResult)
 	for _, other := range b.playedRuns {
 		if other != kept {
 			other.Forget()
 		}
 	}
-	err := kept.TakeVerdict(final, steps)
+	err := kept.ApplyFinalVerdict(final, steps)
 	if err == nil {
-		excuseSlowMachine(kept)
+		downgradeFailureOnSlowMachine(kept)
 	}
 	return kept, err
 }
 
 // confirmLastRound returns the run that counts for the last round of one that had several. Its files stay only if it has failed.
 func (b *backend) confirmLastRound(ctx context.Context, result *runResult, err error) (*runResult, error) {
-	whole, known, counts := result.Run, b.player.known, b.rounds.counts
-	if err == nil && !result.EndedAtStop {
+	whole, known, counts := result.Run, b.dispatcher.discovered, b.rounds.counts
+	if err == nil && !result.EndedAtStoppedConsumer {
 		last := b.rounds.judgeLastRound(whole.World, whole.History)
 		result.Run = last
 		holdsInWhole := func(broken props.Broken) bool { return !slices.Contains(sim.Verdict(whole.Broken), broken.Property) }
@@ -159,7 +159,7 @@ func (b *backend) confirmLastRound(ctx context.Context, result *runResult, err e
 			counts.wasted.Add(maxWastedRounds)
 		default:
 			last.Manifest, last.Folder, last.Whole = whole.Manifest, whole.Folder, whole.History
-			final, err := b.confirm(ctx, b.addRun(result, nil))
+			final, err := b.confirmResult(ctx, b.addRun(result, nil))
 			if err != nil || final != result || len(last.Broken) > 0 {
 				return final, err
 			}

@@ -24,41 +24,41 @@ import (
 
 // faultCampaign takes a program from its discovery to its verdict. Package campaign chooses the schedules.
 type faultCampaign struct {
-	env        *testEnv
-	known      *discovered // it changes only before the first run with faults
-	player     *player
-	lineFinder *lineFinder
+	env              *testEnv
+	discovered       *discoveredProgram // it changes only before the first run with faults
+	dispatcher       *runDispatcher
+	sourceLineFinder *sourceLineFinder
 
-	firstRun        *runResult // without faults, at the usual pace
-	newGroupHistory *model.History
-	leakWarning     string
+	firstRun              *runResult // without faults, at the usual pace
+	historyWithoutOffsets *model.History
+	stateLeakWarning      string
 }
 
 func newFaultCampaign(env *testEnv, from discoveryResult) *faultCampaign {
-	known := &from.known
-	p := &player{env: env, known: known, discoveryHistories: from.histories}
+	known := &from.discovered
+	p := &runDispatcher{env: env, discovered: known, discoveryHistories: from.histories}
 	return &faultCampaign{
-		env: env, known: known, player: p, lineFinder: &lineFinder{env: env, known: known, play: p.play},
-		firstRun: from.lastRun.runResult, newGroupHistory: from.newGroupHistory,
-		leakWarning: env.stateFolders.leakWarning(from.spoiledByOldState),
+		env: env, discovered: known, dispatcher: p, sourceLineFinder: &sourceLineFinder{env: env, discovered: known, play: p.play},
+		firstRun: from.lastRun.runResult, historyWithoutOffsets: from.historyWithoutOffsets,
+		stateLeakWarning: env.stateDirs.stateLeakWarning(from.failedOnLeakedState),
 	}
 }
 
 // run plays the campaign. Only the folder of its failure stays.
 func (c *faultCampaign) run(ctx context.Context, o campaign.Options) (out *campaign.Outcome, err error) {
 	state := &c.env.crossRun
-	c.env.waitBoard.Until(ctx)
+	c.env.waitStatus.Until(ctx)
 	o.Jumps = clock.Jumps()
-	if c.leakWarning != "" { // at once, because it may keep runs from ending
-		c.env.console.warn("warning: " + c.leakWarning)
+	if c.stateLeakWarning != "" { // at once, because it may keep runs from ending
+		c.env.console.warn("warning: " + c.stateLeakWarning)
 	}
-	state.confirmed.SetKeepGoing(o.KeepGoing)
-	err = c.addUnusualRecords(ctx)
+	state.confirmedFindings.SetKeepGoing(o.KeepGoing)
+	err = c.rerunWithEdgeCaseRecords(ctx)
 	if err == nil {
 		err = c.confirmFirstRun(ctx)
 	}
 	runsWithFiles := []*campaign.Run{c.firstRun.Run}
-	defer func() { keepOnlyFailure(runsWithFiles, out) }()
+	defer func() { removeRunFilesExceptFailure(runsWithFiles, out) }()
 	if err != nil {
 		return nil, err
 	}
@@ -71,11 +71,11 @@ func (c *faultCampaign) run(ctx context.Context, o campaign.Options) (out *campa
 		c.awaitClassArchives(ctx) // also for a replay, or it would end before the archive is in the cache
 	}
 	o.Workers = c.chooseConcurrency(o)
-	c.player.maxConcurrentRuns = o.Workers
-	if canHaveRounds(c.env.config, c.known, c.firstRun.Writes) {
-		c.known.roundFit = new(round.NewFit(c.known.firstHistory))
+	c.dispatcher.maxConcurrentRuns = o.Workers
+	if canHaveRounds(c.env.config, c.discovered, c.firstRun.Writes) {
+		c.discovered.roundEligibility = new(round.NewFit(c.discovered.firstBaselineHistory))
 	}
-	defer c.player.workers.close()
+	defer c.dispatcher.workers.close()
 	subject := c.newSubject(ctx, o)
 	subject.Accept = func(_ context.Context, r *campaign.Run) error {
 		if len(r.Broken) == 0 {
@@ -83,7 +83,7 @@ func (c *faultCampaign) run(ctx context.Context, o campaign.Options) (out *campa
 			return nil
 		}
 		runsWithFiles = append(runsWithFiles, r)
-		r.AddFailureTo(&state.confirmed, &state.baseline)
+		r.AddFailureTo(&state.confirmedFindings, &state.baseline)
 		return nil
 	}
 	out, err = testFailedCellsFirst(ctx, c.env.config, subject, o)
@@ -93,8 +93,8 @@ func (c *faultCampaign) run(ctx context.Context, o campaign.Options) (out *campa
 	return out, err
 }
 
-// keepOnlyFailure removes the files of all runs but the one that an outcome reports. out may be nil.
-func keepOnlyFailure(runs []*campaign.Run, out *campaign.Outcome) {
+// removeRunFilesExceptFailure removes the files of all runs but the one that an outcome reports. out may be nil.
+func removeRunFilesExceptFailure(runs []*campaign.Run, out *campaign.Outcome) {
 	for _, r := range runs {
 		if out == nil || r != out.Failed {
 			r.Forget()
@@ -105,14 +105,14 @@ func keepOnlyFailure(runs []*campaign.Run, out *campaign.Outcome) {
 	}
 }
 
-// addUnusualRecords repeats the runs without faults with the records of Hop.With. Those of discovery have none.
-func (c *faultCampaign) addUnusualRecords(ctx context.Context) (err error) {
-	hop := c.known.hop
+// rerunWithEdgeCaseRecords repeats the runs without faults with the records of Hop.With. Those of discovery have none.
+func (c *faultCampaign) rerunWithEdgeCaseRecords(ctx context.Context) (err error) {
+	hop := c.discovered.hop
 	if len(hop.Delivery.With) == 0 {
 		return nil
 	}
 	c.firstRun.Forget()
-	c.firstRun, err = c.player.play(ctx, runRequest{spec: policy.RunSpec{Schedule: noFaults}, world: hop.World})
+	c.firstRun, err = c.dispatcher.play(ctx, runRequest{spec: policy.RunSpec{Schedule: noFaults}, world: hop.World})
 	isStuck := slices.ContainsFunc(c.firstRun.Broken, func(b props.Broken) bool { return hop.Claims[b.Property] == "" })
 	if err != nil || isStuck {
 		return err
@@ -122,24 +122,24 @@ func (c *faultCampaign) addUnusualRecords(ctx context.Context) (err error) {
 
 // replaceBaseline makes one of new runs, after the input has changed.
 func (c *faultCampaign) replaceBaseline(ctx context.Context) error {
-	return newBackend(c.player, nil).tester.ReplaceRealBaseline(ctx, noFaults)
+	return newBackend(c.dispatcher, nil).tester.ReplaceRealBaseline(ctx, noFaults)
 }
 
 // confirmFirstRun judges the run without faults by the whole baseline, and replaces it by the run that counts.
 func (c *faultCampaign) confirmFirstRun(ctx context.Context) (err error) {
 	learnFromFirstRun := func() {
-		c.known.firstHistory = c.firstRun.History
-		c.known.CommitsRarely = c.firstRun.Writes.FirstWriteToCommit >= waits.Long
+		c.discovered.firstBaselineHistory = c.firstRun.History
+		c.discovered.CommitsRarely = c.firstRun.Writes.FirstWriteToCommit >= waits.Long
 	}
-	b := newBackend(c.player, nil)
-	c.firstRun.World = c.known.hop.World
+	b := newBackend(c.dispatcher, nil)
+	c.firstRun.World = c.discovered.hop.World
 	c.firstRun.spec.Purpose = policy.JudgedRun
 	judged := b.tester.JudgeByRealBaseline(b.addRun(c.firstRun, nil))
-	if err := c.firstRun.TakeVerdict(judged, nil); err != nil {
+	if err := c.firstRun.ApplyFinalVerdict(judged, nil); err != nil {
 		return err
 	}
 	learnFromFirstRun()
-	c.firstRun, err = b.confirm(ctx, judged)
+	c.firstRun, err = b.confirmResult(ctx, judged)
 	if err == nil {
 		learnFromFirstRun()
 	}
@@ -153,17 +153,17 @@ func (c *faultCampaign) addRecordsForCommitTimer(ctx context.Context) error {
 	writes := c.firstRun.Writes
 	needed := min(int((writes.FirstWriteToCommit+time.Second)/writes.TimePerRecord), maxRecords)
 	commitsByTimer := min(writes.LastWriteToCommit, writes.FirstWriteToCommit) >= time.Second
-	if writes.HasVisibleWrites || !commitsByTimer || needed <= c.known.RecordsPerRun {
+	if writes.HasVisibleWrites || !commitsByTimer || needed <= c.discovered.RecordsPerRun {
 		return nil
 	}
-	c.known.RecordsPerRun = needed
+	c.discovered.RecordsPerRun = needed
 	return c.replaceBaseline(ctx)
 }
 
 // awaitClassArchives waits until the JVMs have them. Beside the runs of a campaign that would take long, and each of their starts
 // twice as long.
 func (c *faultCampaign) awaitClassArchives(ctx context.Context) {
-	entry := c.env.waitBoard.Open("the test")
+	entry := c.env.waitStatus.Open("the test")
 	defer entry.Close()
 	defer entry.Block("the JVM to write its class archive, once for each build", "")()
 	c.env.jvms.AwaitArchives(ctx)
@@ -171,7 +171,7 @@ func (c *faultCampaign) awaitClassArchives(ctx context.Context) {
 
 // chooseConcurrency returns how many runs go on at once. If these are fewer than usual, it says why.
 func (c *faultCampaign) chooseConcurrency(o campaign.Options) int {
-	known := c.known
+	known := c.discovered
 	replicas := int64(len(known.hop.World.Procs()))
 	needs := campaign.Needs{Memory: known.ReplicaMemory * replicas, CPU: known.CPUTime, Took: c.firstRun.Took}
 	if needs.Memory > 0 { // else it is not known
@@ -188,7 +188,7 @@ func (c *faultCampaign) chooseConcurrency(o campaign.Options) int {
 		return o.Workers
 	}
 	if why != "" && o.Replay == nil && len(c.firstRun.Broken) == 0 {
-		c.env.console.note(screen.Plural(n, "run") + " at a time, because " + why)
+		c.env.console.log(screen.Plural(n, "run") + " at a time, because " + why)
 	}
 	return n
 }
@@ -201,22 +201,22 @@ func (c *faultCampaign) newSubject(ctx context.Context, o campaign.Options) camp
 		if isFirstRun {
 			return c.firstRun.Run, nil
 		}
-		result, err := newBackend(c.player, w).playAndConfirm(ctx, s)
+		result, err := newBackend(c.dispatcher, w).playAndConfirm(ctx, s)
 		return result.Run, err
 	}
-	inputs, omissions := inputShapes(c.env, c.known.profile(), c.firstRun)
+	inputs, omissions := inputShapes(c.env, c.discovered.profile(), c.firstRun)
 	return campaign.Subject{
-		World: c.known.hop.World, Inputs: inputs, Omissions: omissions, With: "--with", ShrinkFor: min(3*c.firstRun.Took, time.Minute),
-		Out: c.env.config.Out, Reference: c.firstRun.History, Drop: (*campaign.Run).Forget, Confirms: c.consumerStopsAlone,
+		World: c.discovered.hop.World, Inputs: inputs, Omissions: omissions, With: "--with", ShrinkFor: min(3*c.firstRun.Took, time.Minute),
+		Out: c.env.config.Out, Reference: c.firstRun.History, Drop: (*campaign.Run).Forget, Confirms: c.consumerStopsInSoloReplay,
 		Play: func(ctx context.Context, s schedule.Schedule) (*campaign.Run, error) { return play(ctx, s, nil) },
 		PlayIn: func(ctx context.Context, s schedule.Schedule, w *campaign.Worker) (*campaign.Run, error) {
 			return play(ctx, s, w)
 		},
 		Shares: func(s schedule.Schedule) bool {
-			return c.env.crossRun.roundCounts.allowMoreRounds(c.known.roundFit) && c.known.roundFit.Has(s)
+			return c.env.crossRun.roundCounts.allowMoreRounds(c.discovered.roundEligibility) && c.discovered.roundEligibility.Has(s)
 		},
 		SQLServer: c.firstRun.SQLServer(), Disk: c.env.config.State != nil || c.env.config.Sink != "",
-		Locate: func(f *sim.Failure, _ []*model.History) { c.lineFinder.addSourceLines(ctx, f, o.Tell) },
+		Locate: func(f *sim.Failure, _ []*model.History) { c.sourceLineFinder.addSourceLines(ctx, f, o.Tell) },
 	}
 }
 
@@ -226,49 +226,49 @@ func isSavedSchedule(all []sim.Saved, s schedule.Schedule) bool {
 		slices.ContainsFunc(all, func(one sim.Saved) bool { return one.Schedule.String() == s.String() })
 }
 
-// consumerStopsAlone is the quick form of the check "alone" for a run that has had the long wait for a stopped consumer. It
+// consumerStopsInSoloReplay is the quick form of the check "alone" for a run that has had the long wait for a stopped consumer. It
 // reports whether the consumer also stops while no other run goes on.
-func (c *faultCampaign) consumerStopsAlone(ctx context.Context, first *campaign.Run) bool {
-	hop := c.known.hop
+func (c *faultCampaign) consumerStopsInSoloReplay(ctx context.Context, first *campaign.Run) bool {
+	hop := c.discovered.hop
 	_, hasStopped := stoppedConsumerAtEnd(first.History, hop.Group)
-	hadLongWait := hasStopped && hop.Delivery.Rest == 0 && c.known.profile().IsStuck(first.History)
+	hadLongWait := hasStopped && hop.Delivery.Rest == 0 && c.discovered.profile().IsStuck(first.History)
 	if !hadLongWait || first.Folder == "" {
 		return false
 	}
-	alone, err := c.player.play(ctx, runRequest{spec: policy.RunSpec{Schedule: first.Schedule}, world: hop.World, onlyChecksStop: true})
+	alone, err := c.dispatcher.play(ctx, runRequest{spec: policy.RunSpec{Schedule: first.Schedule}, world: hop.World, onlyChecksConsumerStop: true})
 	alone.Forget()
-	return err == nil && alone.EndedAtStop
+	return err == nil && alone.EndedAtStoppedConsumer
 }
 
 // addWarnings adds to an outcome what the runs have shown beside their verdicts.
 func (c *faultCampaign) addWarnings(out *campaign.Outcome) {
 	state := &c.env.crossRun
-	c.addStartOffset(out)
+	c.reportOffsetReset(out)
 	warnOfLongerSleeps(out, strings.Join(state.threadsWithLongerSleeps(), ", "))
-	if c.player.skippedQuietTime.Load() {
+	if c.dispatcher.skippedQuietTime.Load() {
 		out.Bounds.Omit(cover.Omission{What: "exact sleeps in the quiet time", Kind: cover.Simplified})
 	}
 	out.Warn(slices.Concat(
-		state.confirmed.ShortcutWarnings(), replicationWarnings(state.streamUnconfirmed.Load()),
-		fileAgeWarnings(c.env.config), c.known.hop.FlagNotes,
+		state.confirmedFindings.ShortcutWarnings(), replicationWarnings(state.replicationNeverAcked.Load()),
+		fileAgeWarnings(c.env.config), c.discovered.hop.FlagNotes,
 	)...)
 	if state.sinkHasStaleRows.Load() {
 		out.Warn(staleRowsWarning)
 	}
-	out.Warn(c.env.stateFolders.unusedWarnings...)
-	if c.leakWarning != "" {
-		out.Warn(c.leakWarning)
+	out.Warn(c.env.stateDirs.unusedFolderWarnings...)
+	if c.stateLeakWarning != "" {
+		out.Warn(c.stateLeakWarning)
 	}
 }
 
-// addStartOffset adds to an outcome where a new group starts. Runs with committed offsets do not show it.
-func (c *faultCampaign) addStartOffset(out *campaign.Outcome) {
+// reportOffsetReset adds to an outcome where a new group starts. Runs with committed offsets do not show it.
+func (c *faultCampaign) reportOffsetReset(out *campaign.Outcome) {
 	settings := new(cover.Settings)
 	if out.Table != nil {
 		settings = &out.Table.Settings
 	}
-	settings.See(c.newGroupHistory)
-	if slices.Contains(settings.Start, "end") && !c.env.config.NewGroup && c.known.hop.Group != "" {
+	settings.See(c.historyWithoutOffsets)
+	if slices.Contains(settings.Start, "end") && !c.env.config.NewGroup && c.discovered.hop.Group != "" {
 		out.Warn("a new group of this program starts at the end, so a crash before its first commit loses records. " +
 			"The test gave it offset 0. Set auto.offset.reset=earliest, or test it by --new-group")
 	}

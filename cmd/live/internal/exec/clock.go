@@ -14,8 +14,8 @@ import (
 	"github.com/hopcheck/hopcheck/sim/postgres/server"
 )
 
-// prepareClock sees that no run waits for a server outside, if the test is on a clock that jumps. That jumps only during runs.
-func prepareClock(config *Config, s *Start, whyNoIsolation string) error {
+// requireIsolationForClockJumps sees that no run waits for a server outside, if the test is on a clock that jumps. That jumps only during runs.
+func requireIsolationForClockJumps(config *Config, s *StartOptions, whyNoIsolation string) error {
 	if !clock.Jumps() {
 		return nil
 	}
@@ -46,22 +46,22 @@ func byClock(real, jumping time.Duration) time.Duration {
 	return real
 }
 
-// clockStall notices a process that keeps the clock from jumping, although its run makes no progress.
-type clockStall struct {
-	sinceProgress  clock.Stall
-	lastProgressAt time.Duration
+// busyProcessDetector notices a process that keeps the clock from jumping, although its run makes no progress.
+type busyProcessDetector struct {
+	stallSinceProgress clock.Stall
+	lastProgressAt     time.Duration
 }
 
 // findBusyProcess returns the name of such a process, or "".
-func (c *clockStall) findBusyProcess(s supervise.Status, takesInput bool, isolation *runIsolation) string {
+func (c *busyProcessDetector) findBusyProcess(s supervise.Status, takesInput bool, isolation *runIsolation) string {
 	if !clock.Jumps() {
 		return ""
 	}
 	if !takesInput || s.Advanced != c.lastProgressAt {
-		*c = clockStall{lastProgressAt: s.Advanced}
+		*c = busyProcessDetector{lastProgressAt: s.Advanced}
 		return ""
 	}
-	return c.sinceProgress.Busy(isolation.allPIDs)
+	return c.stallSinceProgress.Busy(isolation.allPIDs)
 }
 
 // reportBusyProcess warns once of such a process. If it is busy even without input, no wait of the test would be short, so the

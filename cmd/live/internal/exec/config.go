@@ -52,8 +52,8 @@ type Config struct {
 	Given func(flag string) bool
 
 	webServiceNames []string
-	// webAnswersAtOnce says that the program has web services, and that none of them has a delay.
-	webAnswersAtOnce bool
+	// webStubsHaveNoDelay says that the program has web services, and that none of them has a delay.
+	webStubsHaveNoDelay bool
 }
 
 // Member is one program of a pipeline.
@@ -84,8 +84,8 @@ func (c *Config) AddRegistry(schemas []registry.Schema, port string) {
 	c.Servers = append(c.Servers, servers.Registry(r, port))
 }
 
-func (c *Config) addWebServices(services []web.Service, start *Start) {
-	c.webAnswersAtOnce = len(services) > 0 && !slices.ContainsFunc(services, func(s web.Service) bool { return !s.Instant })
+func (c *Config) addWebServices(services []web.Service, start *StartOptions) {
+	c.webStubsHaveNoDelay = len(services) > 0 && !slices.ContainsFunc(services, func(s web.Service) bool { return !s.Instant })
 	for _, s := range services {
 		c.webServiceNames = append(c.webServiceNames, s.Name())
 	}
@@ -105,8 +105,8 @@ func (c *Config) adviceUnlessFlagSet(flag, advice string) string {
 
 func (c *Config) isPipeline() bool { return c.Members != nil }
 
-// membersIn returns the programs with the replicas that they have in a world.
-func (c *Config) membersIn(w sim.World) (all []programs.Member) {
+// programsWithReplicas returns the programs with the replicas that they have in a world.
+func (c *Config) programsWithReplicas(w sim.World) (all []programs.Member) {
 	for i, m := range c.Members {
 		m.Replicas = w.Processes[i].Replicas
 		all = append(all, m.Member)
@@ -114,8 +114,8 @@ func (c *Config) membersIn(w sim.World) (all []programs.Member) {
 	return all
 }
 
-// membersWithMigration returns the programs that have a command Migrate. That of the whole test comes first, without a name.
-func (c *Config) membersWithMigration() []Member {
+// programsWithMigration returns the programs that have a command Migrate. That of the whole test comes first, without a name.
+func (c *Config) programsWithMigration() []Member {
 	all := append([]Member{{Member: programs.Member{Dir: c.Dir}, Migrate: c.Migrate}}, c.Members...)
 	return slices.DeleteFunc(all, func(m Member) bool { return m.Migrate == "" })
 }

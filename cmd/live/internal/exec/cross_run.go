@@ -11,28 +11,28 @@ import (
 )
 
 // crossRunState is all that the runs of a test tell each other, mostly so that no wait is paid for twice. It is safe for concurrent
-// use. Each worker has its own, and a [stateUpdate] keeps them alike.
+// use. Each worker has its own, and a [sharedStateUpdate] keeps them alike.
 type crossRunState struct {
-	baseline  policy.Baseline
-	confirmed policy.Confirmed
+	baseline          policy.Baseline
+	confirmedFindings policy.ConfirmedFindings
 
-	busyProcesses    stringSet // they have kept the clock from jumping
-	stretchedThreads stringSet // see [clock.Stretched]
+	busyProcesses stringSet // they have kept the clock from jumping
+	slowedThreads stringSet // see [clock.Stretched]
 
-	roundCounts         roundCounts
-	withdrawnSuspicions atomic.Int64 // that a consumer has stopped
-	sinkHasStaleRows    atomic.Bool  // --sink has printed rows that are not judged
-	streamUnconfirmed   atomic.Bool  // a run has waited for a confirmation of the replication stream, and none came
+	roundCounts           roundCounts
+	falseStopWarnings     atomic.Int64 // that a consumer has stopped
+	sinkHasStaleRows      atomic.Bool  // --sink has printed rows that are not judged
+	replicationNeverAcked atomic.Bool  // a run has waited for a confirmation of the replication stream, and none came
 }
 
 // threadsWithLongerSleeps is [clock.Stretched] for all clocks that this process has heard of.
 func (s *crossRunState) threadsWithLongerSleeps() []string {
 	for name := range strings.SplitSeq(clock.Stretched(), ", ") {
 		if name != "" {
-			s.stretchedThreads.add(name)
+			s.slowedThreads.add(name)
 		}
 	}
-	return s.stretchedThreads.sorted()
+	return s.slowedThreads.sorted()
 }
 
 // stringSet is safe for concurrent use.

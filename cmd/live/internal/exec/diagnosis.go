@@ -19,19 +19,19 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
 
-// Diagnosis explains why [Program.Find] has failed.
-type Diagnosis struct {
+// StartupDiagnosis explains why [Program.Discover] has failed.
+type StartupDiagnosis struct {
 	env       *testEnv
 	discovery *discoveryResult // each further start replaces it
 }
 
 // HasUnservedRequest reports whether the error has followed a request that the test does not serve.
-func (d Diagnosis) HasUnservedRequest() bool {
-	return d.discovery.lastRun != nil && len(d.discovery.lastRun.evidence.unservedRequests) > 0
+func (d StartupDiagnosis) HasUnservedRequest() bool {
+	return d.discovery.lastRun != nil && len(d.discovery.lastRun.diagnostics.unservedRequests) > 0
 }
 
 // Explain returns the text of the error, with what the user can do, and what the program did.
-func (d Diagnosis) Explain(err error) string {
+func (d StartupDiagnosis) Explain(err error) string {
 	text := sim.WithFlags(err)
 	run := d.discovery.lastRun
 	if run == nil {
@@ -39,20 +39,20 @@ func (d Diagnosis) Explain(err error) string {
 	}
 	if silent, ok := errors.AsType[sim.NoEffect](err); ok {
 		text = fmt.Sprintf("the program reads %s, but writes no ID of its records to any server of the test. Each "+
-			"record is such as %s%s", silent.Topic, d.discovery.known.hop.World.Source().Example(), noWritesAdvice(d.env.config))
-		text = strings.Join(append([]string{text}, d.discovery.known.hop.FlagNotes...), "\n")
+			"record is such as %s%s", silent.Topic, d.discovery.discovered.hop.World.Source().Example(), noWritesAdvice(d.env.config))
+		text = strings.Join(append([]string{text}, d.discovery.discovered.hop.FlagNotes...), "\n")
 	}
 	if d.HasUnservedRequest() {
-		text = fmt.Sprintf("%v: %s%s", sim.ErrNotTested, run.evidence.unservedRequests.Excuse(), text)
+		text = fmt.Sprintf("%v: %s%s", sim.ErrNotTested, run.diagnostics.unservedRequests.Excuse(), text)
 	}
 	if d.env.crossRun.sinkHasStaleRows.Load() {
 		text += "\n" + staleRowsWarning
 	}
-	if !d.discovery.spoiledByOldState { // then the first run has nothing to do with it
-		text += run.advisor.describeRun(run.output, run.advisor.requestAdvice())
+	if !d.discovery.failedOnLeakedState { // then the first run has nothing to do with it
+		text += run.advisor.describeRun(run.output, run.advisor.httpInputAdvice())
 		run.output = run.advisor.relevantOutput(run.output) // so MissingSettings rests on the same lines
 	}
-	if leak := d.env.stateFolders.leakWarning(d.discovery.spoiledByOldState); leak != "" {
+	if leak := d.env.stateDirs.stateLeakWarning(d.discovery.failedOnLeakedState); leak != "" {
 		text += "\n" + leak
 	}
 	return text + guessLines(d.env.config.Guesses)
@@ -61,18 +61,18 @@ func (d Diagnosis) Explain(err error) string {
 // A program often names one missing setting at a time. So the test starts it again with a made-up value, up to these limits. Such a
 // start only shows what else is missing: no verdict rests on it.
 const (
-	maxTrialStarts = 30
-	maxTrialTime   = time.Minute
+	maxDiagnosticStarts = 30
+	maxDiagnosisTime    = time.Minute
 )
 
 // MissingSettings returns lines for the end of the message, with all that the file of options was seen to lack. It
 // returns "" if nothing is known. Afterwards, the program cannot be tested. tell gets what is being done.
-func (d Diagnosis) MissingSettings(ctx context.Context, err error, tell func(doing string)) string {
-	all := d.missingInLastStart(err)
+func (d StartupDiagnosis) MissingSettings(ctx context.Context, err error, tell func(doing string)) string {
+	all := d.settingsMissingInLastStart(err)
 	began := clock.Real()
 	tried := 0 // how many of these lines the last start has had
-	for trial := 0; trial < maxTrialStarts && err != nil && clock.RealSince(began) < maxTrialTime; trial++ {
-		hasNewValues := d.setMadeUpValues(all[tried:])
+	for trial := 0; trial < maxDiagnosticStarts && err != nil && clock.RealSince(began) < maxDiagnosisTime; trial++ {
+		hasNewValues := d.setPlaceholderSettings(all[tried:])
 		if !hasNewValues {
 			break
 		}
@@ -83,7 +83,7 @@ func (d Diagnosis) MissingSettings(ctx context.Context, err error, tell func(doi
 			tried = 0
 			break
 		} else if err != nil {
-			all = missing.With(all, d.missingInLastStart(err)...)
+			all = missing.With(all, d.settingsMissingInLastStart(err)...)
 		}
 	}
 	if len(all) == 0 {
@@ -101,51 +101,51 @@ func (d Diagnosis) MissingSettings(ctx context.Context, err error, tell func(doi
 	return secret.Known(text + "\n\n" + string(sim.NotTested) + ": the first start has failed. " + end + ", and run again")
 }
 
-func (d Diagnosis) missingInLastStart(err error) []missing.Line {
-	if d.discovery.lastRun == nil || err == nil || d.discovery.spoiledByOldState {
+func (d StartupDiagnosis) settingsMissingInLastStart(err error) []missing.Line {
+	if d.discovery.lastRun == nil || err == nil || d.discovery.failedOnLeakedState {
 		return nil
 	}
 	return d.discovery.lastRun.missingSettings(err)
 }
 
-func (d Diagnosis) quoteLastOutput() string {
+func (d StartupDiagnosis) quoteLastOutput() string {
 	if d.discovery.lastRun == nil {
 		return ""
 	}
 	return waits.Quote(slices.DeleteFunc(slices.Clone(d.discovery.lastRun.output), func(line string) bool { return line == "" }))
 }
 
-// setMadeUpValues gives the program the values of some lines, and reports whether it has got any. That needs a program that
+// setPlaceholderSettings gives the program the values of some lines, and reports whether it has got any. That needs a program that
 // reaches nothing outside the test: a made-up name must meet no real server.
-func (d Diagnosis) setMadeUpValues(lines []missing.Line) (some bool) {
-	guard := &d.env.start.Guard
+func (d StartupDiagnosis) setPlaceholderSettings(lines []missing.Line) (some bool) {
+	guard := &d.env.startOptions.Guard
 	mayReachOutside := len(guard.Allow) > 0 || guard.OwnDatabase || len(guard.Outside()) > 0
-	if d.env.start.Isolation != sandbox.OwnNetwork || mayReachOutside || d.env.config.Brokers != nil {
+	if d.env.startOptions.Isolation != sandbox.OwnNetwork || mayReachOutside || d.env.config.Brokers != nil {
 		return false
 	}
 	for _, l := range lines {
 		if l.Key == missing.Env && l.Value != options.Mark {
 			some = os.Setenv(l.Name, l.Value) == nil || some
 		} else if service, err := web.Parse(l.Value); l.Key == missing.Web && err == nil {
-			d.env.config.addWebServices([]web.Service{service}, d.env.start)
+			d.env.config.addWebServices([]web.Service{service}, d.env.startOptions)
 			some = true
 		}
 	}
 	return some
 }
 
-// discoverAgain is [Program.Find] after it has failed.
-func (d Diagnosis) discoverAgain(ctx context.Context) error {
+// discoverAgain is [Program.Discover] after it has failed.
+func (d StartupDiagnosis) discoverAgain(ctx context.Context) error {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	d.env.reportTo(d.env.console.note, d.env.console.note, stop)
-	d.env.start.Guard.Forget()
-	result, err := discover(ctx, d.env, d.discovery.known)
+	d.env.setOutputAndStop(d.env.console.log, d.env.console.log, stop)
+	d.env.startOptions.Guard.Forget()
+	result, err := discoverProgram(ctx, d.env, d.discovery.discovered)
 	*d.discovery = result
 	if err == nil {
 		d.discovery.lastRun.Forget()
 	}
-	if refused := d.env.start.Guard.Err(); refused != nil {
+	if refused := d.env.startOptions.Guard.Err(); refused != nil {
 		return refused
 	}
 	return err

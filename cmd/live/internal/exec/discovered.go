@@ -17,61 +17,61 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/policy"
 )
 
-// discovered is what is known of the program. Each run gets a copy.
-type discovered struct {
-	programFacts
+// discoveredProgram is what is known of the program. Each run gets a copy.
+type discoveredProgram struct {
+	observedBehavior
 	hop sim.FoundHop
 	// knowsSinks says that hop is complete, and hasBaseline that the baseline has its runs too.
 	knowsSinks, hasBaseline bool
 
-	migratedTopics []engine.FirstTopic // as --migrate has left them
-	firstHistory   *model.History      // without faults, at the usual pace
-	// roundFit says which schedules can share a run. It is nil if none can.
-	roundFit *round.Fit
+	migratedTopics       []engine.FirstTopic // as --migrate has left them
+	firstBaselineHistory *model.History      // without faults, at the usual pace
+	// roundEligibility says which schedules can share a run. It is nil if none can.
+	roundEligibility *round.Fit
 }
 
-// programFacts are what the first runs measure and observe of the program. Workers get them as JSON.
-type programFacts struct {
-	RequestPort       string // that of the Config, or the one at which the program listens
-	RecordsPerRun     int
-	WriteTimeout      time.Duration // for the next write, after the last commit
-	StartupTime       time.Duration // until the program reads
-	TimeBetweenWrites time.Duration // in the first run
-	SinksPerRecord    float64
-	CommitsRarely     bool
-	FirstContents     *engine.First // what the stores hold when a run begins
+// observedBehavior are what the first runs measure and observe of the program. Workers get them as JSON.
+type observedBehavior struct {
+	RequestPort           string // that of the Config, or the one at which the program listens
+	RecordsPerRun         int
+	WriteTimeout          time.Duration // for the next write, after the last commit
+	StartupTime           time.Duration // until the program reads
+	TimeBetweenWrites     time.Duration // in the first run
+	SinksWrittenPerRecord float64
+	CommitsRarely         bool
+	InitialData           *engine.First // what the stores hold when a run begins
 
-	ReplicaMemory  int64         // bytes that one replica has needed
-	ServerMemory   int64         // bytes that the servers of a run need
-	CPUTime        time.Duration // that the processes of a run have needed
-	Listens        bool          // at some port
-	OnJVM          bool
-	CanDumpStacks  bool
-	IsKafkaConnect bool
-	Replication    replicationFacts
-	MemberStartups memberStartups // in the run without input
+	ReplicaMemory    int64         // bytes that one replica has needed
+	ServerMemory     int64         // bytes that the servers of a run need
+	CPUTime          time.Duration // that the processes of a run have needed
+	ListensOnPort    bool          // at some port
+	OnJVM            bool
+	CanDumpStacks    bool
+	IsKafkaConnect   bool
+	Replication      replicationUsage
+	StartupByProgram startupByProgram // in the run without input
 }
 
 // setTimingFrom sets how long later runs wait for the program.
-func (f *programFacts) setTimingFrom(firstRun writeStats) {
+func (f *observedBehavior) setTimingFrom(firstRun writeStats) {
 	f.WriteTimeout = max(minWriteTimeout, 2*firstRun.LongestPause)
 	f.StartupTime = firstRun.StartupTime
 	f.TimeBetweenWrites = firstRun.TimePerRecord
-	f.SinksPerRecord = firstRun.SinksPerRecord
+	f.SinksWrittenPerRecord = firstRun.SinksWrittenPerRecord
 }
 
-func (d *discovered) profile() policy.Profile { return d.hop.World.Profile() }
+func (d *discoveredProgram) profile() policy.ProgramProfile { return d.hop.World.Profile() }
 
-// hasChangelog reports whether the program keeps its state as Kafka Streams does.
-func (d *discovered) hasChangelog() bool {
+// hasChangelogTopic reports whether the program keeps its state as Kafka Streams does.
+func (d *discoveredProgram) hasChangelogTopic() bool {
 	return slices.ContainsFunc(d.hop.World.Topics, func(topic sim.Topic) bool { return strings.HasSuffix(topic.Name, "-changelog") })
 }
 
 // digest is the same in two processes if they give a run the same input and judge it alike. A file may have changed in between.
-func (d *discovered) digest(reference *props.Reference) string {
+func (d *discoveredProgram) digest(reference *props.Reference) string {
 	delivery := d.hop.Delivery
 	delivery.Reference = reference
-	text, _ := json.Marshal(delivery.Note(d.firstHistory)) // a history has it
+	text, _ := json.Marshal(delivery.Note(d.firstBaselineHistory)) // a history has it
 	for i := range d.RecordsPerRun {
 		r := d.hop.World.Source().Record(rows.ID(i), i)
 		text = fmt.Appendf(text, "%q %q", r.Key, r.Value)

@@ -20,15 +20,15 @@ var noFaults = schedule.Schedule{World: programs.World, Seed: 1}
 
 // discoveryResult is what the first runs have shown. After an error, it has what they had shown until then.
 type discoveryResult struct {
-	known discovered
+	discovered discoveredProgram
 	// lastRun is the last one at the usual pace, or nil. The campaign gets it as its first run.
 	lastRun *discoveryRun
 	// histories are those of the runs of [sim.Hop.FindPaced], in their order.
 	histories []*model.History
-	// newGroupHistory is of a run without committed offsets.
-	newGroupHistory *model.History
-	// spoiledByOldState says that a run without faults has gone wrong after it read the files of an earlier one.
-	spoiledByOldState bool
+	// historyWithoutOffsets is of a run without committed offsets.
+	historyWithoutOffsets *model.History
+	// failedOnLeakedState says that a run without faults has gone wrong after it read the files of an earlier one.
+	failedOnLeakedState bool
 }
 
 // discoverer plays the program without faults, one run at a time, to find out what it reads and writes.
@@ -37,19 +37,19 @@ type discoverer struct {
 	discoveryResult
 }
 
-// discover adds to what is known of the program. It begins again whenever a failure shows how the program may start after all.
-func discover(ctx context.Context, env *testEnv, known discovered) (discoveryResult, error) {
-	d := &discoverer{env: env, discoveryResult: discoveryResult{known: known}}
+// discoverProgram adds to what is known of the program. It begins again whenever a failure shows how the program may start after all.
+func discoverProgram(ctx context.Context, env *testEnv, known discoveredProgram) (discoveryResult, error) {
+	d := &discoverer{env: env, discoveryResult: discoveryResult{discovered: known}}
 	var err error
 	for retry := true; retry; {
 		err = d.findHop(ctx)
 		retry = d.prepareRetry(ctx, err)
 	}
 	if err == nil {
-		d.known.setTimingFrom(d.lastRun.Writes)
-		d.known.knowsSinks = true
-		env.connector.switchboard.Settle()
-		err = d.findUnprotectedWrites(ctx)
+		d.discovered.setTimingFrom(d.lastRun.Writes)
+		d.discovered.knowsSinks = true
+		env.router.portListener.Settle()
+		err = d.findUncheckedWrites(ctx)
 	}
 	if err != nil && d.lastRun != nil {
 		d.lastRun.output = d.lastRun.advisor.readOutput()
@@ -62,9 +62,9 @@ func discover(ctx context.Context, env *testEnv, known discovered) (discoveryRes
 func (d *discoverer) findHop(ctx context.Context) error {
 	config := d.env.config
 	scratch.Sweep(config.Out)
-	d.known.RecordsPerRun = config.Hop.Records
-	d.known.WriteTimeout = discoveryWriteTimeout
-	d.known.RequestPort = cmp.Or(d.known.RequestPort, config.Port)
+	d.discovered.RecordsPerRun = config.Hop.Records
+	d.discovered.WriteTimeout = discoveryWriteTimeout
+	d.discovered.RequestPort = cmp.Or(d.discovered.RequestPort, config.Port)
 	d.histories = nil
 	hop, err := config.Hop.FindPaced(programs.World, func(w sim.World, pace sim.Pace) (h *model.History, err error) {
 		if pace == sim.UsualPace {
@@ -75,7 +75,7 @@ func (d *discoverer) findHop(ctx context.Context) error {
 		d.histories = append(d.histories, h)
 		return h, err
 	})
-	d.known.hop = hop
+	d.discovered.hop = hop
 	return err
 }
 
@@ -85,7 +85,7 @@ func (d *discoverer) prepareRetry(ctx context.Context, err error) bool {
 		return true
 	}
 	hasFailed := err != nil && ctx.Err() == nil
-	hasOpenedPorts := hasFailed && d.env.start.Guard.OpenVacant()
+	hasOpenedPorts := hasFailed && d.env.startOptions.Guard.OpenVacant()
 	if hasOpenedPorts {
 		return true
 	}
@@ -98,26 +98,26 @@ func (d *discoverer) prepareRetry(ctx context.Context, err error) bool {
 	if !hasExited {
 		return false
 	}
-	variable := refusedVariable(d.lastRun.advisor.readOutput())
-	isWithheld := variable != "" && d.env.connector.withholdVariable(variable)
+	variable := envVarRejectedByClient(d.lastRun.advisor.readOutput())
+	isWithheld := variable != "" && d.env.router.omitEnvVar(variable)
 	if isWithheld {
-		d.env.console.note("the program's client refuses the variable " + variable + " of the test, so it no longer gets that")
+		d.env.console.log("the program's client refuses the variable " + variable + " of the test, so it no longer gets that")
 	}
 	return isWithheld
 }
 
 func (d *discoverer) playAtOtherPace(ctx context.Context, w sim.World, pace sim.Pace) (*model.History, error) {
-	d.known.setTimingFrom(d.lastRun.Writes)
+	d.discovered.setTimingFrom(d.lastRun.Writes)
 	if pace == sim.BacklogPace && d.env.config.Hop.Replicas == 1 {
 		return nil, nil // that is the usual pace here
 	}
 	spec := policy.RunSpec{Schedule: noFaults, Purpose: policy.BaselineRun, Pace: input.Pace(pace)}
-	return playBaseline(ctx, d.playLaterRun, d.env.config, w, spec)
+	return playBaseline(ctx, d.playAndCheckStateLeak, d.env.config, w, spec)
 }
 
 // playAtUsualPace replaces lastRun, and checks that the program has used the servers of the test.
 func (d *discoverer) playAtUsualPace(ctx context.Context, w sim.World) (_ *model.History, err error) {
-	if err := checkInputNotMigrated(d.env.config, d.known.migratedTopics, w); err != nil {
+	if err := checkMigrationLeftInputEmpty(d.env.config, d.discovered.migratedTopics, w); err != nil {
 		return nil, err
 	}
 	if d.lastRun != nil {
@@ -131,20 +131,20 @@ func (d *discoverer) playAtUsualPace(ctx context.Context, w sim.World) (_ *model
 	if err := cmp.Or(run.checkUsesDatabases(), progress.replication.checkRelayStreams(progress.processes.takesInput)); err != nil {
 		return nil, err
 	}
-	d.env.jvms.ArchiveClasses(classListDir(d.env, run.setup))
+	d.env.jvms.ArchiveClasses(jvmClassListDir(d.env, run.setup))
 	if w.Input == nil {
-		if err := progress.pipeline.checkAllStarted(run.advisor.memberPortAdvice); err != nil {
+		if err := progress.pipeline.checkAllStarted(run.advisor.pipelinePortAdvice); err != nil {
 			return nil, err
 		}
 		run.warnOfOneOffJobs(d.env.console)
-		d.known.MemberStartups = progress.pipeline.startups
+		d.discovered.StartupByProgram = progress.pipeline.startups
 	} else {
-		d.env.stateFolders.warnOfUnusedFolders(run.Program.Volumes)
+		d.env.stateDirs.warnOfUnusedFolders(run.Program.Volumes)
 	}
 	if d.env.config.Hop.Request != "" { // a producer may connect only for its first request
-		d.newGroupHistory = run.History
+		d.historyWithoutOffsets = run.History
 	} else if w.Input == nil {
-		d.newGroupHistory = run.History
+		d.historyWithoutOffsets = run.History
 		return run.History, run.checkConnectedToKafka()
 	}
 	return run.History, nil
@@ -152,12 +152,12 @@ func (d *discoverer) playAtUsualPace(ctx context.Context, w sim.World) (_ *model
 
 // playAndFindPort is playDiscoveryRun, with a second try for a program that has one port in its source.
 func (d *discoverer) playAndFindPort(ctx context.Context, w sim.World) (*discoveryRun, error) {
-	d.env.waitBoard.Until(ctx)
+	d.env.waitStatus.Until(ctx)
 	run, err := d.playDiscoveryRun(ctx, w)
-	if ports, _ := err.(otherPortsError); len(ports) == 1 && d.env.config.Hop.Replicas == 1 {
+	if ports, _ := err.(wrongPortError); len(ports) == 1 && d.env.config.Hop.Replicas == 1 {
 		run.Forget()
 		port := fmt.Sprint(ports[0])
-		d.known.RequestPort = port
+		d.discovered.RequestPort = port
 		text := "the program listens at port " + port + ", so the requests go there"
 		if d.env.runsSharePorts(port) {
 			text += ". If it takes $PORT, several runs can go on at once"
@@ -168,22 +168,22 @@ func (d *discoverer) playAndFindPort(ctx context.Context, w sim.World) (*discove
 	return run, err
 }
 
-// playDiscoveryRun plays a run with a [discoveryWatch]. A program that refuses our certificate gets more tries, and so does
+// playDiscoveryRun plays a run with a [discoveryMonitor]. A program that refuses our certificate gets more tries, and so does
 // one of whose connections the guard has spoiled to learn a protocol.
 func (d *discoverer) playDiscoveryRun(ctx context.Context, w sim.World) (*discoveryRun, error) {
 	for {
 		local := d.newRun(runRequest{spec: policy.RunSpec{Schedule: noFaults, Purpose: policy.DiscoveryRun}, world: w})
-		result, err := d.playAndLearn(ctx, local)
-		watch := local.discoveryWatch
+		result, err := d.playAndObserve(ctx, local)
+		watch := local.discoveryMonitor
 		run := &discoveryRun{
-			runResult: result, setup: local.setup, progress: local.progress, evidence: watch.evidence, advisor: watch.advisor,
+			runResult: result, setup: local.setup, progress: local.progress, diagnostics: watch.diagnostics, advisor: watch.advisor,
 		}
-		switch failure := watch.evidence.failure; {
+		switch failure := watch.diagnostics.failure; {
 		case ctx.Err() != nil:
 			return run, err
-		case watch.mustRepeat.Load():
+		case watch.mustRepeatRun.Load():
 		case failure == errUntrusted:
-			if err := d.env.connector.relaxTLS(d.env.console.warn); err != nil {
+			if err := d.env.router.relaxTLS(d.env.console.warn); err != nil {
 				return run, err
 			}
 		default:
@@ -193,38 +193,38 @@ func (d *discoverer) playDiscoveryRun(ctx context.Context, w sim.World) (*discov
 	}
 }
 
-// newRun prepares a run. Until the baseline has its runs, each gets a [leakWatch] if files are watched.
+// newRun prepares a run. Until the baseline has its runs, each gets a [stateLeakDetector] if files are watched.
 func (d *discoverer) newRun(request runRequest) *localRun {
-	if files := d.env.stateFolders.fileWatch; files != nil && !d.known.hasBaseline {
-		request.leakWatch = &leakWatch{fileWatch: files}
+	if files := d.env.stateDirs.fileWatch; files != nil && !d.discovered.hasBaseline {
+		request.stateLeakDetector = &stateLeakDetector{fileWatch: files}
 	}
-	return newLocalRun(d.env, d.known, request)
+	return newLocalRun(d.env, d.discovered, request)
 }
 
-// playAndLearn plays a run. Until the baseline has its runs, it keeps the facts that each shows.
-func (d *discoverer) playAndLearn(ctx context.Context, run *localRun) (*runResult, error) {
-	if leaks := run.request.leakWatch; leaks != nil {
+// playAndObserve plays a run. Until the baseline has its runs, it keeps the facts that each shows.
+func (d *discoverer) playAndObserve(ctx context.Context, run *localRun) (*runResult, error) {
+	if leaks := run.request.stateLeakDetector; leaks != nil {
 		leaks.fileWatch.Begin()
 		defer leaks.fileWatch.End()
 	}
 	result, err := run.play(ctx)
-	if !d.known.hasBaseline {
-		d.known.programFacts = run.progress.facts
+	if !d.discovered.hasBaseline {
+		d.discovered.observedBehavior = run.progress.observed
 	}
 	return result, err
 }
 
-// playLaterRun plays a run after lastRun. It returns an error if the program has read the files of an earlier run, and then
+// playAndCheckStateLeak plays a run after lastRun. It returns an error if the program has read the files of an earlier run, and then
 // has done worse than in that one. Such a run is no reference, and later losses would not be real.
-func (d *discoverer) playLaterRun(ctx context.Context, request runRequest) (*runResult, error) {
+func (d *discoverer) playAndCheckStateLeak(ctx context.Context, request runRequest) (*runResult, error) {
 	run := d.newRun(request)
-	result, err := d.playAndLearn(ctx, run)
-	leaks := run.request.leakWatch
-	if leaks == nil || !d.env.stateFolders.hasLeak() || ctx.Err() != nil {
+	result, err := d.playAndObserve(ctx, run)
+	leaks := run.request.stateLeakDetector
+	if leaks == nil || !d.env.stateDirs.hasStateLeak() || ctx.Err() != nil {
 		return result, err
 	}
 	var symptom string
-	switch profile := d.known.profile(); {
+	switch profile := d.discovered.profile(); {
 	case leaks.crashesOnOldState:
 		symptom = fmt.Sprintf("ended %d times", leaks.crashCount)
 	case err != nil || d.env.config.Sink != "": // that command may be the reader
@@ -237,20 +237,20 @@ func (d *discoverer) playLaterRun(ctx context.Context, request runRequest) (*run
 	if symptom == "" {
 		return result, err
 	}
-	d.spoiledByOldState = true
+	d.failedOnLeakedState = true
 	return result, fmt.Errorf("%w: in a later run without faults, the program %s", sim.ErrNotTested, symptom)
 }
 
-// findUnprotectedWrites finds the rules that cannot see a loss, completes the baseline, and finds the writes that nothing protects.
-func (d *discoverer) findUnprotectedWrites(ctx context.Context) error {
-	hop := d.known.hop
+// findUncheckedWrites finds the rules that cannot see a loss, completes the baseline, and finds the writes that nothing protects.
+func (d *discoverer) findUncheckedWrites(ctx context.Context) error {
+	hop := d.discovered.hop
 	test := protect.Test{
 		Runs: hop.Runs, Delivery: hop.Delivery, Holdings: hop.Holdings, Procs: hop.World.Procs(), Claimed: hop.World.Properties,
 		Questions: sim.QuestionsIn, Rules: d.env.config.Hop.Rules,
 	}
 	test.Play = func(withProgram bool, inspectEnd func(protect.End)) error {
-		run, err := d.playLaterRun(ctx, runRequest{
-			spec: policy.RunSpec{Schedule: noFaults}, world: hop.World, withoutProgram: !withProgram, inspectEnd: inspectEnd,
+		run, err := d.playAndCheckStateLeak(ctx, runRequest{
+			spec: policy.RunSpec{Schedule: noFaults}, world: hop.World, withoutProgram: !withProgram, onFinalState: inspectEnd,
 		})
 		run.Forget()
 		return err
@@ -259,10 +259,10 @@ func (d *discoverer) findUnprotectedWrites(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	d.known.hop.SetBlind(blind)
-	d.env.crossRun.baseline.SetRealRuns(d.known.hop.Delivery, hop.Runs)
-	d.known.hasBaseline = true
+	d.discovered.hop.SetBlind(blind)
+	d.env.crossRun.baseline.SetRealRuns(d.discovered.hop.Delivery, hop.Runs)
+	d.discovered.hasBaseline = true
 	protection := test.Find(ctx)
-	d.known.hop.SetUnprotected(protection.Unprotected, protection.Unknown)
+	d.discovered.hop.SetUnprotected(protection.Unprotected, protection.Unknown)
 	return nil
 }

@@ -17,17 +17,17 @@ import (
 // discoveryRun is a [policy.DiscoveryRun] that has ended, with what shows whether the program has started as it must.
 type discoveryRun struct {
 	*runResult
-	setup    *runSetup
-	progress *runProgress
-	evidence *startEvidence
-	advisor  *startAdvisor
+	setup       *runSetup
+	progress    *runProgress
+	diagnostics *startupDiagnostics
+	advisor     *startupAdvisor
 	// output is what the program has printed. It is read if discovery fails, before the files are removed.
 	output []string
 }
 
 // checkConnectedToKafka returns an error if the program has not connected to Kafka as it must.
 func (r *discoveryRun) checkConnectedToKafka() error {
-	switch start := r.setup.start; {
+	switch start := r.setup.startOptions; {
 	case len(r.progress.activity.connectedReplicas) > 0:
 	case r.setup.config.Brokers != nil && !start.isIsolated():
 		return errors.New("the program made no connection over `live exec`. It may have used a cluster directly, with its own " +
@@ -52,7 +52,7 @@ func (r *discoveryRun) checkUsesDatabases() error {
 		}
 		return fmt.Errorf("the program made no connection to the database of --%s. It finds it by %s, or %s. If it connects only for "+
 			"records that it understands, give it such records by --record",
-			servers.Kind{Protocol: f.Protocol}.Flag(), database.FoundBy, r.setup.start.describeDefaultAddress(f.Usual))
+			servers.Kind{Protocol: f.Protocol}.Flag(), database.FoundBy, r.setup.startOptions.describeDefaultAddress(f.Usual))
 	}
 	return nil
 }
@@ -61,7 +61,7 @@ func (r *discoveryRun) checkUsesDatabases() error {
 func (r *discoveryRun) warnOfOneOffJobs(to *console) {
 	startups := r.progress.pipeline.startups
 	for _, m := range r.setup.config.Members {
-		if r.evidence.exitedWithZero[m.Name] && !startups.readsTopic(m.Name) && !startups.listens(m.Name) {
+		if r.diagnostics.exitedWithZero[m.Name] && !startups.readsTopic(m.Name) && !startups.listens(m.Name) {
 			to.warnOnce(m.Name + " ends with status 0 and reads no topic, so the test starts it again and again. If it is a job " +
 				"that has no part in this pipeline, remove it from `programs`")
 		}
@@ -70,12 +70,12 @@ func (r *discoveryRun) warnOfOneOffJobs(to *console) {
 
 // missingSettings returns the lines that the file of options seems to lack, after discovery has ended with err.
 func (r *discoveryRun) missingSettings(err error) []missing.Line {
-	config, guard, a := r.setup.config, &r.setup.start.Guard, r.progress.activity
+	config, guard, a := r.setup.config, &r.setup.startOptions.Guard, r.progress.activity
 	program := r.progress.pipeline.programToBlame()
 	dir, _ := os.Getwd() // without it, no file is proposed
 	s := missing.Start{
-		Dir: dir, Log: r.output, Refusals: r.evidence.sqlErrors, Asked: r.evidence.queriedWebServices, OnJVM: r.progress.facts.OnJVM,
-		Exits: a.exitCount > 0, Succeeds: r.evidence.exitedWithZero[program],
+		Dir: dir, Log: r.output, Refusals: r.diagnostics.sqlErrors, Asked: r.diagnostics.queriedWebServices, OnJVM: r.progress.observed.OnJVM,
+		Exits: a.exitCount > 0, Succeeds: r.diagnostics.exitedWithZero[program],
 		Reads: len(a.topicsRead) > 0, Got: r.progress.processes.gotInput, Commits: a.triedCommit,
 		Silent: errors.As(err, new(sim.NoEffect)), WantsTopic: strings.Contains(sim.WithFlags(err), "--from") && !config.hasFlag("from"),
 		SQL: map[string]string{"PostgreSQL": "postgres", "MySQL": "mysql"}[r.SQLServer()],
@@ -90,7 +90,7 @@ func (r *discoveryRun) missingSettings(err error) []missing.Line {
 		s.Reads = r.progress.pipeline.startups.readsTopic(program)
 	}
 	for _, server := range slices.Concat(guard.Refused(), guard.Missed()) {
-		if flag := server.Flag(false); flag != "" && !r.evidence.testProvides(server) && !r.evidence.programListensAt(server) {
+		if flag := server.Flag(false); flag != "" && !r.diagnostics.testProvidesServer(server) && !r.diagnostics.programListensAt(server) {
 			s.Servers = append(s.Servers, flag)
 		}
 	}

@@ -16,32 +16,32 @@ import (
 
 // testEnv holds what the test has set up in this process for all its runs.
 type testEnv struct {
-	config    *Config
-	start     *Start
-	console   *console
-	waitBoard *waits.Board
+	config       *Config
+	startOptions *StartOptions
+	console      *console
+	waitStatus   *waits.Board
 
-	connector    *connector
-	stateFolders *stateFolders
-	jvms         *quickstart.JVMs
-	crossRun     crossRunState
+	router    *connectionRouter
+	stateDirs *programStateDirs
+	jvms      *quickstart.JVMs
+	crossRun  crossRunState
 	// reserveIDs returns the first of n IDs that no other run has.
 	reserveIDs func(n int) int
 }
 
-// newTestEnv returns one that still needs reportTo, and then open or openInWorker.
-func newTestEnv(config *Config, start *Start, waitBoard *waits.Board) *testEnv {
+// newTestEnv returns one that still needs setOutputAndStop, and then open or openInWorker.
+func newTestEnv(config *Config, start *StartOptions, waitBoard *waits.Board) *testEnv {
 	return &testEnv{
-		config: config, start: start, console: new(console), waitBoard: waitBoard,
+		config: config, startOptions: start, console: new(console), waitStatus: waitBoard,
 		jvms: new(quickstart.JVMs), reserveIDs: new(idAllocator).reserve,
 	}
 }
 
-// reportTo says where messages go, and how a refused connection ends the test.
-func (e *testEnv) reportTo(warn, note func(text string), stop func()) {
-	e.console.warn, e.console.note = warn, note
-	e.waitBoard.Say, e.waitBoard.Note = warn, note
-	guard := &e.start.Guard
+// setOutputAndStop says where messages go, and how a refused connection ends the test.
+func (e *testEnv) setOutputAndStop(warn, note func(text string), stop func()) {
+	e.console.warn, e.console.log = warn, note
+	e.waitStatus.Say, e.waitStatus.Note = warn, note
+	guard := &e.startOptions.Guard
 	guard.Say = warn
 	guard.Stop = stop
 	guard.OwnDatabase = e.config.Sink != "" || e.config.Reset != ""
@@ -50,21 +50,21 @@ func (e *testEnv) reportTo(warn, note func(text string), stop func()) {
 
 // open sets up the main process. Call end after the last run.
 func (e *testEnv) open() (end func(), err error) {
-	if e.start.Timeout <= 0 {
+	if e.startOptions.Timeout <= 0 {
 		return nil, exit.Wrong("--start-timeout: want more than 0")
 	}
-	certificates, err := newCertificates(e.start.CAFile)
+	certificates, err := newCertificates(e.startOptions.CAFile)
 	if err != nil {
 		return nil, err
 	}
-	e.connector, err = openConnector(e.start, certificates)
+	e.router, err = openConnector(e.startOptions, certificates)
 	if err != nil {
 		certificates.Remove()
 		return nil, exit.Failed(err)
 	}
 	end = func() {
 		e.jvms.Close()
-		e.connector.close()
+		e.router.close()
 		certificates.Remove()
 	}
 	if err := e.prepareIsolation(); err != nil {
@@ -72,32 +72,32 @@ func (e *testEnv) open() (end func(), err error) {
 		return nil, err
 	}
 	e.prepareJVMs()
-	if !e.start.isIsolated() && e.start.Ports.KafkaTaken() {
+	if !e.startOptions.isIsolated() && e.startOptions.Ports.KafkaTaken() {
 		e.console.warn(fmt.Sprintf("warning: something else listens at port %d. If the program has that port in its source or its "+
-			"configuration, it will read and write there, and not in this test", e.start.Ports.Kafka))
+			"configuration, it will read and write there, and not in this test", e.startOptions.Ports.Kafka))
 	}
 	return end, nil
 }
 
 // prepareIsolation chooses the isolation, and prepares what depends on it: the port, the folders for state, and the clock.
 func (e *testEnv) prepareIsolation() error {
-	whyNoBetter, err := e.start.chooseIsolation(e.config, e.connector.tempDir())
+	whyNoBetter, err := e.startOptions.chooseIsolation(e.config, e.router.tempDir())
 	if err != nil {
 		return err
 	}
-	e.connector.announceSetup = sync.OnceFunc(func() { e.start.printSetup(e.console, whyNoBetter) })
-	if e.config.Port != "" && e.start.Isolation != sandbox.OwnNetwork {
+	e.router.printSetupOnce = sync.OnceFunc(func() { e.startOptions.printSetup(e.console, whyNoBetter) })
+	if e.config.Port != "" && e.startOptions.Isolation != sandbox.OwnNetwork {
 		if err := programs.AwaitFree("", e.config.Port); err != nil {
 			return exit.Failed(err)
 		}
 	}
-	e.stateFolders = &stateFolders{
-		config: e.config, isolation: e.start.Isolation, console: e.console, journalFile: filepath.Join(e.connector.tempDir(), "created"),
+	e.stateDirs = &programStateDirs{
+		config: e.config, isolation: e.startOptions.Isolation, console: e.console, createdFilesLog: filepath.Join(e.router.tempDir(), "created"),
 	}
-	if err := e.stateFolders.open([]string{e.config.Out, e.connector.tempDir(), string(e.connector.certificates)}); err != nil {
+	if err := e.stateDirs.open([]string{e.config.Out, e.router.tempDir(), string(e.router.certificates)}); err != nil {
 		return err
 	}
-	return prepareClock(e.config, e.start, whyNoBetter)
+	return requireIsolationForClockJumps(e.config, e.startOptions, whyNoBetter)
 }
 
 func (e *testEnv) prepareJVMs() {
@@ -106,37 +106,37 @@ func (e *testEnv) prepareJVMs() {
 		all = append(all, m.Member)
 	}
 	var choices []string
-	e.jvms, choices = quickstart.Open(all, e.connector.tempDir())
-	e.start.Choices = append(e.start.Choices, choices...)
+	e.jvms, choices = quickstart.Open(all, e.router.tempDir())
+	e.startOptions.Choices = append(e.startOptions.Choices, choices...)
 }
 
 // openInWorker sets up a worker with the choices of the main process. Call end after the last run.
 func (e *testEnv) openInWorker(from *workerSetup) (end func(), err error) {
-	e.start.Isolation = from.Isolation
-	e.stateFolders = &stateFolders{volumePaths: from.VolumePaths, journalFile: from.JournalFile}
-	e.connector, err = openConnector(e.start, from.Certificates)
+	e.startOptions.Isolation = from.Isolation
+	e.stateDirs = &programStateDirs{volumePaths: from.VolumePaths, createdFilesLog: from.CreatedFilesLog}
+	e.router, err = openConnector(e.startOptions, from.Certificates)
 	if err != nil {
 		return nil, err
 	}
-	e.connector.noTLS = from.NoTLS
-	e.connector.withheldVariables = from.WithheldVariables
-	if err := prepareClock(e.config, e.start, ""); err != nil {
-		e.connector.close()
+	e.router.noTLS = from.NoTLS
+	e.router.omittedEnvVars = from.OmittedEnvVars
+	if err := requireIsolationForClockJumps(e.config, e.startOptions, ""); err != nil {
+		e.router.close()
 		return nil, err
 	}
-	return e.connector.close, nil
+	return e.router.close, nil
 }
 
 // runsSharePorts reports whether two runs would need the same port. requestPort is "" if each life gets a free one.
 func (e *testEnv) runsSharePorts(requestPort string) bool {
 	hasFixedPort := requestPort != "" || slices.ContainsFunc(e.config.Members, func(m Member) bool { return m.Port != "" })
-	return hasFixedPort && e.start.Isolation != sandbox.OwnNetwork || e.connector.cannotTraceConnections()
+	return hasFixedPort && e.startOptions.Isolation != sandbox.OwnNetwork || e.router.cannotTraceConnections()
 }
 
 // console takes messages for the user.
 type console struct {
 	warn            func(text string) // what the user must know before the end
-	note            func(text string) // what is only for the log
+	log             func(text string) // what is only for the log
 	printedWarnings stringSet
 }
 

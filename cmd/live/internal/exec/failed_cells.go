@@ -33,7 +33,7 @@ func testDigest(c *Config) string {
 // it would say that they "now hold", although nothing was mended.
 func testFailedCellsFirst(ctx context.Context, c *Config, s campaign.Subject, o campaign.Options) (*campaign.Outcome, error) {
 	if o.Replay == nil {
-		if err := forgetCellsOfOtherTest(c, s.World.Name); err != nil {
+		if err := clearFailedCellsIfTestChanged(c, s.World.Name); err != nil {
 			s.Out = ""
 		}
 	}
@@ -49,7 +49,7 @@ func testDigestFile(c *Config, world string) string {
 	return filepath.Join(c.Out, world+".failed-test")
 }
 
-func forgetCellsOfOtherTest(c *Config, world string) error {
+func clearFailedCellsIfTestChanged(c *Config, world string) error {
 	if earlier, _ := bounded.ReadFile(testDigestFile(c, world), bounded.Settings); string(earlier) == testDigest(c) {
 		return nil
 	}

@@ -21,7 +21,7 @@ func TestFailedCellsAreOfTheSameTest(t *testing.T) {
 		}
 		saveTestDigest(&c, "w")
 		change(&c)
-		err := forgetCellsOfOtherTest(&c, "w")
+		err := clearFailedCellsIfTestChanged(&c, "w")
 		if kept := sim.LoadFailedCells(c.Out, "w") != nil; kept != (name == "same") || err != nil {
 			t.Errorf("%s: kept is %v, %v", name, kept, err)
 		}

@@ -26,9 +26,9 @@ var (
 
 var portTaken = regexp.MustCompile(`(?i)(address|port \d+ (is|was)) already in use`)
 
-// unreachedServers returns the servers that a program complains about, the last one first. A refused connection is over too
+// failedConnectionsInLog returns the servers that a program complains about, the last one first. A refused connection is over too
 // soon to be seen among its sockets.
-func unreachedServers(output []string) (all []netpolicy.Server) {
+func failedConnectionsInLog(output []string) (all []netpolicy.Server) {
 	const enough = 20
 	for _, line := range slices.Backward(output) {
 		if len(all) >= enough || !cannotConnect.MatchString(line) {
@@ -64,9 +64,9 @@ func unresolvedHosts(output []string) (names []string) {
 // unknownProperty is what librdkafka says of a setting.
 var unknownProperty = lazy.MustCompile(`No such configuration property: \W*(brokers|schema\.registry\.url)\b`)
 
-// refusedVariable is for a program that gives each variable KAFKA_* to its client, which refuses some of those that the test sets.
+// envVarRejectedByClient is for a program that gives each variable KAFKA_* to its client, which refuses some of those that the test sets.
 // It returns the one that the output names, or "".
-func refusedVariable(output []string) string {
+func envVarRejectedByClient(output []string) string {
 	found := unknownProperty.FindStringSubmatch(strings.Join(output, "\n"))
 	if found == nil {
 		return ""

@@ -15,7 +15,7 @@ func TestUnreached(t *testing.T) {
 		"Connect call failed ('127.0.0.1', 29092)":                                              "[Kafka at localhost:29092]",
 		"connected to localhost:5432":                                                           "[]",
 	} {
-		if got := fmt.Sprint(unreachedServers([]string{line})); got != want {
+		if got := fmt.Sprint(failedConnectionsInLog([]string{line})); got != want {
 			t.Errorf("%s: got %s, want %s", line, got, want)
 		}
 	}

@@ -38,17 +38,17 @@ var noTelemetry = []string{
 
 // migrate runs the command Migrate of one program on stores with some contents, and returns their contents after it.
 func migrate(ctx context.Context, env *testEnv, m Member, before *engine.First) (*engine.First, error) {
-	env.connector.announceSetup()
-	if !env.start.isIsolated() && !env.config.hasFlag("isolation") {
+	env.router.printSetupOnce()
+	if !env.startOptions.isIsolated() && !env.config.hasFlag("isolation") {
 		return nil, exit.Wrong("--migrate: this test has no isolation, so a URL in a file of the tool would lead it to your " +
 			"real database. Let the command take its address from a variable, such as DATABASE_URL, and then add --isolation none")
 	}
-	entry := env.waitBoard.Open("the test")
+	entry := env.waitStatus.Open("the test")
 	defer entry.Close()
 	defer entry.Block("the command of --migrate", fmt.Sprintf("It runs once for all runs. The test ends it after %v",
 		migrationTimeout))()
 	after, err := migrateOnNewServers(ctx, env, m, before)
-	if refused := env.start.Guard.Err(); refused != nil {
+	if refused := env.startOptions.Guard.Err(); refused != nil {
 		err = errors.New(strings.Replace(refused.Error(), "the program", "the command", 1))
 	}
 	if err != nil {
@@ -67,7 +67,7 @@ func migrateOnNewServers(ctx context.Context, env *testEnv, m Member, before *en
 		return nil, err
 	}
 	defer all.Close()
-	isolation, err := env.connector.isolateRun(all.Fronts(), nil, true, nil)
+	isolation, err := env.router.isolateRun(all.Fronts(), nil, true, nil)
 	defer isolation.close()
 	if err != nil {
 		return nil, err
@@ -79,8 +79,8 @@ func migrateOnNewServers(ctx context.Context, env *testEnv, m Member, before *en
 		return nil, err
 	}
 	defer kafkaAndS3.Close()
-	command := env.connector.newCommand(all, isolation, kafkaAndS3.Target, env.config.Hop.Partitions).Of(m.Name)
-	command.State = filepath.Join(env.connector.tempDir(), "migrate-"+m.Name)
+	command := env.router.newCommand(all, isolation, kafkaAndS3.Target, env.config.Hop.Partitions).Of(m.Name)
+	command.State = filepath.Join(env.router.tempDir(), "migrate-"+m.Name)
 	command.Dir = m.Dir
 	if err := os.Mkdir(command.State, 0o700); err != nil {
 		return nil, err
@@ -89,7 +89,7 @@ func migrateOnNewServers(ctx context.Context, env *testEnv, m Member, before *en
 	shell, err := command.Shell(programs.ShellConfig{
 		Command: "exec 2>&1; " + m.Migrate, Topics: names.Topics(), Objects: names.Objects(), Env: noTelemetry, Writes: true,
 		Own: m.Env, Confined: true, Started: isolation.addLife, Who: "the command of --migrate",
-		Parent: env.connector.commandParent.startOnce,
+		Parent: env.router.commandParent.startOnce,
 		Calls:  func(e model.Event) { connected.CompareAndSwap(false, model.DatabaseOf(e.Op) != "") },
 	})
 	if err != nil {
@@ -108,7 +108,7 @@ func migrateOnNewServers(ctx context.Context, env *testEnv, m Member, before *en
 	contents := func() (*engine.First, error) {
 		return serverdata.Keep(ctx, w, names.ID, kafkaAndS3.Target, all.Savers(), true)
 	}
-	after, err := runMigrationCommand(ctx, shell, &env.start.Guard, &connected, contents)
+	after, err := runMigrationCommand(ctx, shell, &env.startOptions.Guard, &connected, contents)
 	if err != nil {
 		return nil, err
 	}
@@ -147,9 +147,9 @@ func runMigrationCommand(
 	return after, nil
 }
 
-// checkInputNotMigrated returns an error if the first start has had records in the topic that gets the input of a world. It may
+// checkMigrationLeftInputEmpty returns an error if the first start has had records in the topic that gets the input of a world. It may
 // have stored their offsets, and would then skip the input.
-func checkInputNotMigrated(config *Config, migrated []engine.FirstTopic, w sim.World) error {
+func checkMigrationLeftInputEmpty(config *Config, migrated []engine.FirstTopic, w sim.World) error {
 	for _, topic := range migrated {
 		if topic.Name == config.inputTopic(w) && config.Hop.Topic == "" && len(slices.Concat(topic.Partitions...)) > 0 {
 			return exit.Wrong("--migrate writes records to %s, which gets the input of the test. Add --from %[1]s to leave them out",

@@ -17,8 +17,8 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/policy"
 )
 
-// maxRounds is how many schedules share a run. Each round reads the output of all earlier ones again.
-const maxRounds = 20
+// maxRoundsPerRun is how many schedules share a run. Each round reads the output of all earlier ones again.
+const maxRoundsPerRun = 20
 
 // maxWastedRounds is by how many the rounds that must be played again may outnumber those that count.
 const maxWastedRounds = 3
@@ -26,9 +26,9 @@ const maxWastedRounds = 3
 // canHaveRounds reports whether the program's runs can have several rounds. Each record must have its own rows, each
 // program one process, and the input one place. If the records were made to outlast the first commit, they may not outlast
 // another. A rule must not see the rows of earlier rounds.
-func canHaveRounds(config *Config, known *discovered, firstRun writeStats) bool {
+func canHaveRounds(config *Config, known *discoveredProgram, firstRun writeStats) bool {
 	d, source := known.hop.Delivery, known.hop.World.Source()
-	ownRows := known.profile().JudgesAnyInput() && round.Separable(known.firstHistory) && firstRun.HasVisibleWrites
+	ownRows := known.profile().BaselineFitsAnyInput() && round.Separable(known.firstBaselineHistory) && firstRun.HasVisibleWrites
 	separateResults := ownRows && !d.Compacted && len(d.Rules) == 0
 	oneProcess := len(known.hop.World.Procs()) == max(len(config.Members), 1)
 	endsAtCommit := d.Rest == 0 || config.isPipeline() && !firstRun.ReadsReplicationStream
@@ -58,13 +58,13 @@ type runPool interface {
 // roundSeries takes the schedules for the rounds of one run from a pool, and knows which one is current. A run outside of a pool
 // has a nil one, which only the first four methods accept.
 type roundSeries struct {
-	pool   runPool
-	fit    *round.Fit
-	counts *roundCounts
+	pool        runPool
+	eligibility *round.Fit
+	counts      *roundCounts
 
 	currentSchedule schedule.Schedule // as the campaign has it
 	currentBeganAt  time.Duration
-	nextOrigin      round.Origin
+	nextRoundStart  round.Origin
 	finishedRounds  int
 	earlierFaults   []schedule.Fault // in these
 }
@@ -86,22 +86,22 @@ func (s *roundSeries) currentSpec(spec policy.RunSpec) policy.RunSpec {
 	return spec
 }
 
-// canGrow reports whether a run that begins may get further rounds.
-func (s *roundSeries) canGrow(config *Config) bool {
+// canHaveMoreRounds reports whether a run that begins may get further rounds.
+func (s *roundSeries) canHaveMoreRounds(config *Config) bool {
 	if s == nil || config.Hop.FirstRows != "" { // a later round would lack its rows
 		return false
 	}
-	return s.counts.allowMoreRounds(s.fit) && !round.Alone(s.currentSchedule)
+	return s.counts.allowMoreRounds(s.eligibility) && !round.Alone(s.currentSchedule)
 }
 
 // hasNextSchedule reports whether the pool has a schedule for another round.
 func (s *roundSeries) hasNextSchedule() bool {
-	return s.counts.allowMoreRounds(s.fit) && s.pool.HasMore(s.fit.Has)
+	return s.counts.allowMoreRounds(s.eligibility) && s.pool.HasMore(s.eligibility.Has)
 }
 
 // beginNextRound gives the pool the result of a round, if that has a schedule for the next one. It reports whether it has.
 func (s *roundSeries) beginNextRound(finished *campaign.Run, beginsAt time.Duration, entry *waits.Run) bool {
-	next, ok := s.pool.Next(finished, s.fit.Has)
+	next, ok := s.pool.Next(finished, s.eligibility.Has)
 	if !ok {
 		return false
 	}
@@ -135,7 +135,7 @@ func (s *roundSeries) judgeRound(w sim.World, h *model.History) *campaign.Run {
 
 // isConclusiveRound reports whether a round without a failure says as much as a run of its own. Values can depend on earlier
 // rounds.
-func isConclusiveRound(r *campaign.Run, hop sim.FoundHop, confirmed *policy.Confirmed) bool {
+func isConclusiveRound(r *campaign.Run, hop sim.FoundHop, confirmed *policy.ConfirmedFindings) bool {
 	if len(confirmed.NewQuestions(sim.QuestionsIn(r.History))) > 0 || r.World.Hasty(r.History) {
 		return false
 	}
@@ -151,7 +151,7 @@ func isConclusiveRound(r *campaign.Run, hop sim.FoundHop, confirmed *policy.Conf
 
 // skippedRoundAsDuplicates reports whether the program has skipped a whole round because its records differ from earlier ones
 // only in their IDs. That can be so if no two records of a run without faults are that much alike, and no later round has held.
-func skippedRoundAsDuplicates(lastRound *model.History, known *discovered, counts *roundCounts) bool {
+func skippedRoundAsDuplicates(lastRound *model.History, known *discoveredProgram, counts *roundCounts) bool {
 	source, values := known.hop.World.Source(), make(map[string]bool)
 	for i := range known.RecordsPerRun {
 		values[string(source.Record(rows.ID(0), i).Value)] = true

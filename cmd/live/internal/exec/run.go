@@ -27,15 +27,15 @@ type runRequest struct {
 	spec  policy.RunSpec
 	world sim.World
 
-	rounds     *roundSeries // if the run belongs to a pool
-	leakWatch  *leakWatch   // during discovery
-	lineSearch *lineSearch  // if the run only looks for the line of a request
-	// onlyChecksStop says that the run only shows whether the consumer stops.
-	onlyChecksStop bool
+	rounds            *roundSeries       // if the run belongs to a pool
+	stateLeakDetector *stateLeakDetector // during discovery
+	sourceLineReplay  *sourceLineReplay  // if the run only looks for the line of a request
+	// onlyChecksConsumerStop says that the run only shows whether the consumer stops.
+	onlyChecksConsumerStop bool
 	// withoutProgram says that the run only looks for rules that cannot see a loss.
 	withoutProgram bool
-	// inspectEnd replaces the check of the rules after the processes have ended.
-	inspectEnd func(protect.End)
+	// onFinalState replaces the check of the rules after the processes have ended.
+	onFinalState func(protect.End)
 }
 
 // localRun connects the parts of one run to package supervise, and plays it in this process. No part refers back to it.
@@ -44,27 +44,27 @@ type localRun struct {
 	request runRequest
 	run     *campaign.Run
 
-	setup          *runSetup
-	progress       *runProgress
-	discoveryWatch *discoveryWatch // nil unless it is a [policy.DiscoveryRun]
+	setup            *runSetup
+	progress         *runProgress
+	discoveryMonitor *discoveryMonitor // nil unless it is a [policy.DiscoveryRun]
 
 	// These exist while the run plays.
-	waitEntry *waits.Run
-	servers   *runServers
-	commands  *userCommands
+	statusLine *waits.Run
+	servers    *runServers
+	commands   *userCommands
 }
 
-func newLocalRun(env *testEnv, known discovered, request runRequest) *localRun {
+func newLocalRun(env *testEnv, known discoveredProgram, request runRequest) *localRun {
 	r := &localRun{env: env, request: request, run: new(campaign.Run)}
 	r.run.World = request.world
 	id := worlds.NewID(time.Now())
 	r.setup = &runSetup{
-		config: env.config, start: env.start, known: known, spec: request.spec, world: &r.run.World,
+		config: env.config, startOptions: env.startOptions, discovered: known, spec: request.spec, world: &r.run.World,
 		id: id, folder: proc.Folder(filepath.Join(env.config.Out, id)), withoutProgram: request.withoutProgram,
 	}
-	r.progress = newRunProgress(r.setup, &env.crossRun.streamUnconfirmed)
+	r.progress = newRunProgress(r.setup, &env.crossRun.replicationNeverAcked)
 	if r.setup.isDiscoveryRun() {
-		r.discoveryWatch = newDiscoveryWatch(r.setup, r.progress, env.jvms, env.stateFolders)
+		r.discoveryMonitor = newDiscoveryWatch(r.setup, r.progress, env.jvms, env.stateDirs)
 	}
 	return r
 }
@@ -75,7 +75,7 @@ func (r *localRun) play(ctx context.Context) (*runResult, error) {
 	summary, err := r.playOnNewServers(ctx)
 	summary.UsedShortcuts = r.progress.usedShortcuts()
 	summary.Writes = r.progress.writeStats()
-	summary.ClockJumped = clock.Ahead() - aheadBefore
+	summary.TimeSkipped = clock.Ahead() - aheadBefore
 	return &runResult{Run: r.run, spec: r.request.rounds.currentSpec(r.request.spec), runSummary: summary}, err
 }
 
@@ -85,8 +85,8 @@ func (r *localRun) playOnNewServers(ctx context.Context) (runSummary, error) {
 	defer cancel()
 	clock.Start()
 	defer clock.Stop()
-	r.waitEntry = r.env.waitBoard.Open(runName(r.setup.spec.Schedule))
-	defer r.waitEntry.Close()
+	r.statusLine = r.env.waitStatus.Open(runName(r.setup.spec.Schedule))
+	defer r.statusLine.Close()
 	var cleanup cleanupStack
 	defer cleanup.run()
 	if err := r.openServers(ctx, &cleanup); err != nil {
@@ -96,62 +96,66 @@ func (r *localRun) playOnNewServers(ctx context.Context) (runSummary, error) {
 	r.applyShortcuts(&cleanup)
 	r.run.Program.ShortLifetimes = round.Demotes(r.setup.spec.Schedule)
 
-	tester := newTester(r.env, &r.setup.known, ongoingRunJudge{r.setup.world}, r.request.rounds.poolOrNil())
-	audit := r.newAuditor(tester)
+	tester := newTester(r.env, &r.setup.discovered, ongoingRunJudge{r.setup.world}, r.request.rounds.poolOrNil())
+	audit := r.newSinkReader(tester)
 	records, err := r.prepareWorld(ctx, audit)
 	if err != nil {
 		return runSummary{}, err
 	}
-	lateWrites := newLateWriteWait(r.setup, r.progress, audit, tester, r.request.rounds, r.waitEntry)
-	early := &earlyEnd{
-		setup: r.setup, progress: r.progress, audit: audit, confirmed: tester.Confirmed, rounds: r.request.rounds,
-		onlyChecksStop: r.request.onlyChecksStop, searchesLine: r.request.lineSearch != nil,
+	lateWrites := newLateWriteWait(r.setup, r.progress, audit, tester, r.request.rounds, r.statusLine)
+	early := &earlyEndCheck{
+		setup: r.setup, progress: r.progress, sinkReader: audit, confirmedFindings: tester.Confirmed, rounds: r.request.rounds,
+		onlyChecksConsumerStop: r.request.onlyChecksConsumerStop, isSourceLineReplay: r.request.sourceLineReplay != nil,
 	}
 	r.handleEvents(cancel)
 	r.handleStatus(ctx, cancel, early)
 	r.handleDrain(ctx, audit, lateWrites, records)
 	if r.setup.withoutProgram {
-		removeProgram(&r.run.Options)
+		disableProgramProcesses(&r.run.Options)
 	}
 	if r.setup.config.Brokers != nil {
 		defer r.run.Clean()
 	}
-	if search := r.request.lineSearch; search != nil {
+	if search := r.request.sourceLineReplay; search != nil {
 		r.run.Written = supervise.EventsIn(r.run.Folder)
 		return runSummary{SourceLine: search.play(ctx, r.run.Options)}, nil
 	}
 	err = r.superviseAndJudge(ctx, audit, lateWrites)
 
-	summary := runSummary{Wait: lateWrites.policyWait.WaitResult, EndedAtStop: early.endedAtStop, EndedAtLoss: early.endedAtLoss}
-	summary.Wait.WaitedInFull = summary.Wait.WaitedInFull || early.endedAtLoss // it has had as long to write the record
+	summary := runSummary{
+		LateWriteWait:          lateWrites.policyWait.WaitResult,
+		EndedAtStoppedConsumer: early.endedAtStoppedConsumer,
+		EndedAtLoss:            early.endedAtLoss,
+	}
+	summary.LateWriteWait.WaitedInFull = summary.LateWriteWait.WaitedInFull || early.endedAtLoss // it has had as long to write the record
 	return summary, err
 }
 
 // openServers starts the servers and the network of the run, and sets the options that follow from them.
 func (r *localRun) openServers(ctx context.Context, cleanup *cleanupStack) (err error) {
-	defer r.waitEntry.Block("its servers", "")()
+	defer r.statusLine.Block("its servers", "")()
 	var askForRepeat func()
-	if r.discoveryWatch != nil {
-		askForRepeat = r.discoveryWatch.askForRepeat
+	if r.discoveryMonitor != nil {
+		askForRepeat = r.discoveryMonitor.requestRerun
 	}
-	r.servers, err = openRunServers(ctx, r.setup, r.env.connector, askForRepeat, cleanup)
+	r.servers, err = openRunServers(ctx, r.setup, r.env.router, askForRepeat, cleanup)
 	if err != nil {
 		return err
 	}
-	if r.discoveryWatch != nil {
-		r.discoveryWatch.attach(r.servers)
+	if r.discoveryMonitor != nil {
+		r.discoveryMonitor.attachServers(r.servers)
 	}
 	setup, command := r.setup, programCommand(r.env, r.setup, r.servers)
-	w, s, timeout := r.request.world, setup.spec.Schedule, setup.start.progressTimeout()
-	r.commands = &userCommands{setup: setup, program: command, parent: &r.env.connector.commandParent, waitEntry: r.waitEntry}
+	w, s, timeout := r.request.world, setup.spec.Schedule, setup.startOptions.progressTimeout()
+	r.commands = &userCommands{setup: setup, program: command, parent: &r.env.router.commandParent, statusLine: r.statusLine}
 	r.run.Options = supervise.Options{
 		Manifest: proc.Manifest{ID: setup.id, Target: command.Target, Choice: worlds.Choice{World: w.Name, Program: command}},
 		World:    w, Schedule: s, Folder: setup.folder,
-		Safety: timeout + s.Idle() + s.InputPauses(), Liveness: timeout, PerRecord: setup.known.profile().Input.TimePerRecord,
+		Safety: timeout + s.Idle() + s.InputPauses(), Liveness: timeout, PerRecord: setup.discovered.profile().Input.TimePerRecord,
 		Quick: true, Leaves: true, NewGroups: setup.config.NewGroup || w.NewGroups(),
-		NoOverlap: r.env.connector.cannotTraceConnections(), Listens: setup.known.Listens,
-		Inherit: r.servers.kafkaAndS3.Fronts, Savers: r.servers.others.Savers(),
-		Prepare: r.commands.runReset, Started: r.servers.isolation.addLife, Awaits: r.progress.inputGate(),
+		NoOverlap: r.env.router.cannotTraceConnections(), Listens: setup.discovered.ListensOnPort,
+		Inherit: r.servers.kafkaAndS3.Fronts, Savers: r.servers.otherServers.Savers(),
+		Prepare: r.commands.runReset, Started: r.servers.isolation.addLife, Awaits: r.progress.newReadyForInputCheck(),
 	}
 	return r.commands.open(cleanup)
 }
@@ -166,50 +170,50 @@ func (r *localRun) applyShortcuts(cleanup *cleanupStack) {
 		run.Program.FastClock = r.setup.config.FastClock
 		// The timers of the program end sooner, but it starts no faster. If it hangs on this clock, a run on the real
 		// clock decides whether it is stuck.
-		run.Liveness = run.Liveness/programs.ClockSpeed + r.setup.start.startTimeout()
+		run.Liveness = run.Liveness/programs.ClockSpeed + r.setup.startOptions.startTimeout()
 		cleanup.add(run.Program.RemoveClocks)
 	}
 }
 
-func (r *localRun) newAuditor(tester *policy.Tester) *auditor {
-	sink := &printedSink{setup: r.setup, commands: r.commands, sawStaleRows: &r.env.crossRun.sinkHasStaleRows}
-	return &auditor{
-		setup: r.setup, run: r.run, databases: r.servers.others, connector: r.env.connector, sink: sink,
+func (r *localRun) newSinkReader(tester *policy.Tester) *sinkReader {
+	sink := &sinkCommandReader{setup: r.setup, commands: r.commands, sawStaleRows: &r.env.crossRun.sinkHasStaleRows}
+	return &sinkReader{
+		setup: r.setup, run: r.run, databases: r.servers.otherServers, router: r.env.router, sinkCommand: sink,
 		tester: tester, rounds: r.request.rounds,
 		rules: &ruleChecker{
 			setup: r.setup, servers: r.servers, commands: r.commands, sink: sink,
-			waitEntry: r.waitEntry, inspectEnd: r.request.inspectEnd,
+			statusLine: r.statusLine, onFinalState: r.request.onFinalState,
 		},
 	}
 }
 
 // prepareWorld gives the run its first contents, its input and its end. It returns the input, or nil if there is none.
-func (r *localRun) prepareWorld(ctx context.Context, audit *auditor) (records *runInput, err error) {
+func (r *localRun) prepareWorld(ctx context.Context, audit *sinkReader) (records *runInput, err error) {
 	run, setup, w := r.run, r.setup, r.request.world
-	w.First = setup.known.FirstContents.Without(setup.config.inputTopic(w))
+	w.First = setup.discovered.InitialData.Without(setup.config.inputTopic(w))
 	if setup.hasInput() {
 		w.First = w.First.Without(w.Source().Further...)
-		hasRounds := r.request.rounds.canGrow(setup.config)
-		earlierOutput := audit.sink.readBeforeRun(ctx)
+		hasRounds := r.request.rounds.canHaveMoreRounds(setup.config)
+		earlierOutput := audit.sinkCommand.readBeforeRun(ctx)
 		records = newRunInput(setup, r.progress.activity, hasRounds)
 		records.chooseIDs(run.Program, r.env.reserveIDs, earlierOutput)
-		traffic := records.firstTraffic()
+		traffic := records.inputOfFirstRound()
 		w.Naming = sim.NamingBy(records.idReader)
 		w.Naming.Classify = w.Classify
-		if err := r.servers.others.Fill(ctx, w.FirstRows(traffic.Inputs)); err != nil {
+		if err := r.servers.otherServers.Fill(ctx, w.FirstRows(traffic.Inputs)); err != nil {
 			return nil, exit.Wrong("--first-rows: %w", err)
 		}
 		run.Traffic = w.Route(traffic)
-		run.AwaitsFetch = records.needsReaderFirst() || run.NewGroups || setup.endsAtRest()
-		check := &drainCheck{setup: setup, progress: r.progress, commands: r.commands, allCommitted: w.Drained, rest: w.Rest}
+		run.AwaitsFetch = records.mustAwaitFirstFetch() || run.NewGroups || setup.endsWhenIdle()
+		check := &drainCheck{setup: setup, progress: r.progress, commands: r.commands, allCommitted: w.Drained, idleTimeouts: w.Rest}
 		w.Drained = func(v *model.View) bool { return check.isDrained(ctx, v) }
 	} else {
-		run.Liveness = setup.start.startTimeout()
+		run.Liveness = setup.startOptions.startTimeout()
 		w.Drained = func(*model.View) bool {
-			return r.discoveryWatch.isStartOver(r.env.connector.cannotTraceConnections()) && !r.progress.mayBeAlwaysBusy()
+			return r.discoveryMonitor.hasStartupEnded(r.env.router.cannotTraceConnections()) && !r.progress.awaitsFirstClockJump()
 		}
 	}
-	w.Closing = func(h *model.History) []model.Event { return audit.closingEvents(ctx, h) }
+	w.Closing = func(h *model.History) []model.Event { return audit.finalHistoryEvents(ctx, h) }
 	run.World = w.WithDefaults()
 	audit.rules.sentInput = campaign.SentOf(run.Traffic)
 	return records, nil
@@ -224,7 +228,7 @@ func (handle eventHandler) Apply(e *model.Event) { handle(e) }
 // handleEvents passes each event of the run to the parts that follow it.
 func (r *localRun) handleEvents(cancel context.CancelFunc) {
 	r.run.Progress = eventHandler(func(e *model.Event) {
-		if leaks := r.request.leakWatch; leaks != nil {
+		if leaks := r.request.stateLeakDetector; leaks != nil {
 			leaks.observe(e, r.setup, r.servers.isolation)
 			if leaks.crashesOnOldState {
 				cancel()
@@ -232,40 +236,40 @@ func (r *localRun) handleEvents(cancel context.CancelFunc) {
 		}
 		r.progress.Apply(e)
 		if rounds := r.request.rounds; rounds != nil {
-			rounds.nextOrigin.Apply(e)
+			rounds.nextRoundStart.Apply(e)
 			if r.progress.isEndOfStartup(e) {
 				rounds.pool.Ready()
 			}
 		}
-		if r.discoveryWatch != nil {
-			r.discoveryWatch.evidence.Apply(e)
+		if r.discoveryMonitor != nil {
+			r.discoveryMonitor.diagnostics.Apply(e)
 		}
 	})
 }
 
 // handleStatus sets what the run does many times a second: it shows what it waits for, and may end before it has drained.
-func (r *localRun) handleStatus(ctx context.Context, cancel context.CancelFunc, early *earlyEnd) {
+func (r *localRun) handleStatus(ctx context.Context, cancel context.CancelFunc, early *earlyEndCheck) {
 	env := r.env
 	display := &waitDisplay{
-		reasons: waitReasons{setup: r.setup, progress: r.progress},
-		entry:   r.waitEntry, board: env.waitBoard, console: env.console, withdrawnSuspicions: &env.crossRun.withdrawnSuspicions,
+		describer:  waitDescriber{setup: r.setup, progress: r.progress},
+		statusLine: r.statusLine, board: env.waitStatus, console: env.console, falseStopWarnings: &env.crossRun.falseStopWarnings,
 	}
-	if r.discoveryWatch != nil {
-		display.reasons.advisor = r.discoveryWatch.advisor
+	if r.discoveryMonitor != nil {
+		display.describer.advisor = r.discoveryMonitor.advisor
 	}
 	r.run.Settled = func(s supervise.Status) bool {
 		stop, isStopped := r.progress.stoppedConsumer(s)
 		display.update(s, stop, isStopped)
-		busy := r.progress.clockStall.findBusyProcess(s, r.progress.processes.takesInput, r.servers.isolation)
+		busy := r.progress.busyProcessDetector.findBusyProcess(s, r.progress.processes.takesInput, r.servers.isolation)
 		if busy != "" {
-			reportBusyProcess(env, busy, r.waitEntry.Name(), r.setup.hasInput())
+			reportBusyProcess(env, busy, r.statusLine.Name(), r.setup.hasInput())
 		}
 		if rounds := r.request.rounds; rounds != nil {
-			lossEndsRunAfter := max(waits.Long, env.config.LongWait) + minStopTime
+			lossEndsRunAfter := max(waits.Long, env.config.LongWait) + minConsumerStopTime
 			rounds.pool.Stalls(isStopped && s.Now-stop.At > lossEndsRunAfter)
 		}
-		if watch := r.discoveryWatch; watch != nil {
-			watch.inspect(s, stop, isStopped)
+		if watch := r.discoveryMonitor; watch != nil {
+			watch.checkForFailure(s, stop, isStopped)
 			if watch.mustEndRun() {
 				cancel()
 			}
@@ -275,21 +279,21 @@ func (r *localRun) handleStatus(ctx context.Context, cancel context.CancelFunc, 
 }
 
 // handleDrain sets what the run does when it has drained: it waits, gets another round, or ends.
-func (r *localRun) handleDrain(ctx context.Context, audit *auditor, lateWrites *lateWriteWait, records *runInput) {
+func (r *localRun) handleDrain(ctx context.Context, audit *sinkReader, lateWrites *lateWriteWait, records *runInput) {
 	run, setup := r.run, r.setup
-	tables := &tableWait{progress: r.progress, audit: audit, waitEntry: r.waitEntry}
+	tables := &lakeCommitWait{progress: r.progress, sinkReader: audit, statusLine: r.statusLine}
 	makesBaseline := setup.spec.Purpose != policy.JudgedRun
-	if setup.hasReference() && r.request.lineSearch == nil {
-		run.Hasty = func() bool { return lateWrites.extendRestIfNeeded(ctx) }
+	if setup.isJudgedByBaseline() && r.request.sourceLineReplay == nil {
+		run.Hasty = func() bool { return lateWrites.extendIdleTimeoutIfNeeded(ctx) }
 	} else if makesBaseline {
 		run.Hasty = func() bool { return tables.hasUncommittedFiles(ctx) }
 	}
-	if !setup.hasInput() || setup.endsAtRest() && !setup.config.isPipeline() {
+	if !setup.hasInput() || setup.endsWhenIdle() && !setup.config.isPipeline() {
 		return
 	}
 	starter := &roundStarter{
-		setup: setup, progress: r.progress, audit: audit, input: records, rounds: r.request.rounds,
-		confirmed: &r.env.crossRun.confirmed, waitEntry: r.waitEntry,
+		setup: setup, progress: r.progress, sinkReader: audit, input: records, rounds: r.request.rounds,
+		confirmedFindings: &r.env.crossRun.confirmedFindings, statusLine: r.statusLine,
 	}
 	run.Owes = func(waited time.Duration) bool { return lateWrites.policyWait.KeepFaultArmed(ctx, waited) }
 	run.Next = func() (next *supervise.Round, wait bool) {
@@ -306,8 +310,8 @@ func (r *localRun) handleDrain(ctx context.Context, audit *auditor, lateWrites *
 	}
 }
 
-// removeProgram lets a run end as soon as its input is in the topics.
-func removeProgram(o *supervise.Options) {
+// disableProgramProcesses lets a run end as soon as its input is in the topics.
+func disableProgramProcesses(o *supervise.Options) {
 	o.World.Processes = nil
 	o.World.Drained = nil
 	o.World.Rest = engine.Patience{}
@@ -317,10 +321,10 @@ func removeProgram(o *supervise.Options) {
 }
 
 // superviseAndJudge lets the processes run to their end, and gives the run its verdict.
-func (r *localRun) superviseAndJudge(ctx context.Context, audit *auditor, lateWrites *lateWriteWait) error {
+func (r *localRun) superviseAndJudge(ctx context.Context, audit *sinkReader, lateWrites *lateWriteWait) error {
 	run := r.run
 	err := run.Play(ctx, func() error {
-		r.waitEntry.Set(waits.Wait{For: "the audit of its sinks"})
+		r.statusLine.Set(waits.Wait{For: "the audit of its sinks"})
 		audit.rules.runHasEnded = true
 		return audit.readSinks(ctx)
 	})
@@ -328,9 +332,9 @@ func (r *localRun) superviseAndJudge(ctx context.Context, audit *auditor, lateWr
 		return err
 	}
 	if !r.setup.hasInput() {
-		r.progress.facts.FirstContents, err = run.Kept(ctx)
+		r.progress.observed.InitialData, err = run.Kept(ctx)
 	}
-	run.History = lateWrites.withoutIdleEnd(run.History)
-	replicationErr := r.progress.replication.updateFacts()
+	run.History = lateWrites.trimIdleTail(run.History)
+	replicationErr := r.progress.replication.updateUsage()
 	return cmp.Or(exit.Failed(err), audit.rules.lastErr, replicationErr)
 }

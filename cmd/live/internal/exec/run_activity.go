@@ -16,8 +16,8 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/topics"
 )
 
-// activity records what a program has read, written and committed so far in a run.
-type activity struct {
+// programActivity records what a program has read, written and committed so far in a run.
+type programActivity struct {
 	beganAt           time.Time
 	connectedReplicas map[string]bool
 	topicsRead        []string
@@ -31,33 +31,33 @@ type activity struct {
 	sinkWrites                map[sinkWrite]bool
 	hasVisibleWrites          bool          // requests or calls show them
 	firstWriteAt, lastWriteAt time.Time     // of a new sinkWrite
-	longestPause              time.Duration // between two such writes
+	longestWritePause         time.Duration // between two such writes
 
 	triedCommit   bool // of any kind
 	firstCommitAt time.Time
 	drainedAt     time.Time // since when all is committed
 
-	polls     supervise.Polls
-	idleWatch supervise.IdleWatch
+	polls       supervise.Polls
+	idleTracker supervise.IdleTracker
 }
 
 // sinkWrite says that a record has reached a sink.
 type sinkWrite struct{ sink, recordID string }
 
-func newActivity() *activity {
+func newActivity() *programActivity {
 	now := time.Now()
-	return &activity{
+	return &programActivity{
 		beganAt: now, firstWriteAt: now, lastWriteAt: now, readyAt: now,
 		isWrittenByID: make(map[string]bool), connectedReplicas: make(map[string]bool), sinkWrites: make(map[sinkWrite]bool),
 	}
 }
 
-func (a *activity) inputRecords() int     { return len(a.isWrittenByID) }
-func (a *activity) wroteAllRecords() bool { return a.writtenRecords == a.inputRecords() }
-func (a *activity) hasDrained() bool      { return !a.drainedAt.IsZero() }
+func (a *programActivity) inputRecords() int     { return len(a.isWrittenByID) }
+func (a *programActivity) wroteAllRecords() bool { return a.writtenRecords == a.inputRecords() }
+func (a *programActivity) hasDrained() bool      { return !a.drainedAt.IsZero() }
 
-// forgetRecords prepares the next round.
-func (a *activity) forgetRecords() {
+// resetRecords prepares the next round.
+func (a *programActivity) resetRecords() {
 	a.writtenRecords = 0
 	a.drainedAt = time.Time{}
 	a.lastWriteAt = time.Now()
@@ -66,8 +66,8 @@ func (a *activity) forgetRecords() {
 }
 
 // Apply takes the next event of the run.
-func (a *activity) Apply(e *model.Event) {
-	a.idleWatch.Apply(e)
+func (a *programActivity) Apply(e *model.Event) {
+	a.idleTracker.Apply(e)
 	if e.Proc == engine.Feeder {
 		return
 	}
@@ -87,7 +87,7 @@ func (a *activity) Apply(e *model.Event) {
 	}
 }
 
-func (a *activity) noteReads(e *model.Event) {
+func (a *programActivity) noteReads(e *model.Event) {
 	if pattern, ok := strings.CutPrefix(e.Setting, topics.Matching); ok {
 		a.topicPattern = pattern
 	}
@@ -119,9 +119,9 @@ func mayWrite(e *model.Event) bool {
 	return e.Kind != model.Call || e.Meaning().Does != model.Reads
 }
 
-func (a *activity) noteWrite(e *model.Event) {
+func (a *programActivity) noteWrite(e *model.Event) {
 	if a.hasDrained() && a.writtenRecords == 0 { // it writes no IDs, some time after it commits
-		a.longestPause = max(a.longestPause, time.Since(a.drainedAt))
+		a.longestWritePause = max(a.longestWritePause, time.Since(a.drainedAt))
 	}
 	a.hasVisibleWrites = a.hasVisibleWrites || model.DatabaseOf(e.Op) != "" || e.Op == model.HTTP
 	for _, p := range e.Parts {
@@ -135,7 +135,7 @@ func (a *activity) noteWrite(e *model.Event) {
 }
 
 // patternMatchesNoTopic reports whether the program subscribes by a pattern that none of some topics has.
-func (a *activity) patternMatchesNoTopic(all []sim.Topic) bool {
+func (a *programActivity) patternMatchesNoTopic(all []sim.Topic) bool {
 	return a.topicPattern != "" && !slices.ContainsFunc(all, func(t sim.Topic) bool { return topics.Matches(a.topicPattern, t.Name) })
 }
 
@@ -146,7 +146,7 @@ func commitsRecord(e *model.Event) bool {
 }
 
 // markWritten notes that records have reached a sink.
-func (a *activity) markWritten(sink string, ids []string) {
+func (a *programActivity) markWritten(sink string, ids []string) {
 	for _, id := range ids {
 		wasWritten, isInput := a.isWrittenByID[id]
 		if !isInput || a.sinkWrites[sinkWrite{sink, id}] {
@@ -161,7 +161,7 @@ func (a *activity) markWritten(sink string, ids []string) {
 		}
 		a.isWrittenByID[id] = true
 		a.sinkWrites[sinkWrite{sink, id}] = true
-		a.longestPause = max(a.longestPause, now.Sub(a.lastWriteAt))
+		a.longestWritePause = max(a.longestWritePause, now.Sub(a.lastWriteAt))
 		a.lastWriteAt = now
 	}
 }

@@ -14,10 +14,10 @@ import (
 
 // userCommands runs the user's shell commands with the servers of one run: --sink, --reset and those of rules.
 type userCommands struct {
-	setup     *runSetup
-	program   *programs.Command
-	parent    *commandParent
-	waitEntry *waits.Run
+	setup      *runSetup
+	program    *programs.Command
+	parent     *commandParent
+	statusLine *waits.Run
 
 	sinkShell, resetShell *programs.Shell // nil without that flag
 }
@@ -46,7 +46,7 @@ func (c *userCommands) open(cleanup *cleanupStack) (err error) {
 func (c *userCommands) newShell(shell programs.ShellConfig) (*programs.Shell, error) {
 	names := worlds.Names{ID: c.setup.id}
 	shell.Topics, shell.Objects = names.Topics(), names.Objects()
-	shell.Unisolated = c.setup.start.noteUnisolatedCommand
+	shell.Unisolated = c.setup.startOptions.noteUnisolatedCommand
 	shell.Parent = c.parent.startOnce
 	command := c.program.Of("")
 	command.Dir = ""
@@ -81,7 +81,7 @@ func (c *userCommands) runShell(ctx context.Context, flag string, command *progr
 	ctx, cancel := context.WithTimeoutCause(ctx, timeout, fmt.Errorf("it did not end within %v", timeout))
 	defer cancel()
 	advice := fmt.Sprintf("Each run calls it, so it should end soon. The test ends it after %v", timeout)
-	defer c.waitEntry.Block("the command of "+flag, advice)()
+	defer c.statusLine.Block("the command of "+flag, advice)()
 	out, err := command.Output(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", flag, err)

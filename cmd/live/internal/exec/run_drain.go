@@ -27,7 +27,7 @@ type drainCheck struct {
 	commands *userCommands
 	// allCommitted and rest are Drained and Rest of the world as the run has got it.
 	allCommitted func(*model.View) bool
-	rest         engine.Patience
+	idleTimeouts engine.Patience
 
 	sinkPolledAt time.Time
 }
@@ -36,12 +36,12 @@ func (d *drainCheck) isDrained(ctx context.Context, v *model.View) bool {
 	a := d.progress.activity
 	d.pollSink(ctx)
 	switch {
-	case d.progress.replication.awaitsConfirmation():
+	case d.progress.replication.awaitsLSNAck():
 		return false
-	case d.rest.Long > 0: // the run itself waits for the writes that it sees
+	case d.idleTimeouts.Long > 0: // the run itself waits for the writes that it sees
 		committed := d.allCommitted(v)
 		d.progress.pipeline.hasUncommittedRecords = !committed
-		return committed && (d.setup.config.Sink == "" || time.Since(a.lastWriteAt) > d.rest.Short)
+		return committed && (d.setup.config.Sink == "" || time.Since(a.lastWriteAt) > d.idleTimeouts.Short)
 	case d.ignoresInputTopic():
 		return true
 	case !d.allCommitted(v):
@@ -52,7 +52,7 @@ func (d *drainCheck) isDrained(ctx context.Context, v *model.View) bool {
 		a.drainedAt = time.Now()
 	}
 	isComplete := a.wroteAllRecords() && d.progress.reachedAllSinks()
-	return isComplete || min(time.Since(a.lastWriteAt), time.Since(a.drainedAt)) > d.setup.known.WriteTimeout
+	return isComplete || min(time.Since(a.lastWriteAt), time.Since(a.drainedAt)) > d.setup.discovered.WriteTimeout
 }
 
 // pollSink notes the records that --sink prints, if it is time for that.
@@ -68,13 +68,13 @@ func (d *drainCheck) pollSink(ctx context.Context) {
 // ignoresInputTopic reports whether a first run shows that the program does not read the topic that the user has named.
 func (d *drainCheck) ignoresInputTopic() bool {
 	a := d.progress.activity
-	return !d.setup.known.hasBaseline && !slices.Contains(a.topicsRead, d.setup.world.Topics[0].Name) &&
-		time.Since(a.beganAt) > d.setup.start.startTimeout()
+	return !d.setup.discovered.hasBaseline && !slices.Contains(a.topicsRead, d.setup.world.Topics[0].Name) &&
+		time.Since(a.beganAt) > d.setup.startOptions.startTimeout()
 }
 
 // neverCommits reports whether the first run with records has waited long enough for a commit.
 func (d *drainCheck) neverCommits() bool {
 	a := d.progress.activity
-	mayHaveNoGroup := !d.setup.known.hasBaseline && d.setup.config.Hop.Group == "" && !a.triedCommit
+	mayHaveNoGroup := !d.setup.discovered.hasBaseline && d.setup.config.Hop.Group == "" && !a.triedCommit
 	return mayHaveNoGroup && a.writtenRecords > 0 && time.Since(a.lastWriteAt) > firstCommitTimeout
 }

@@ -16,24 +16,24 @@ import (
 )
 
 const (
-	// minStopTime is for how long a consumer must have stopped to end a run that cannot confirm it.
-	minStopTime = 2 * time.Second
-	// maxCloseDelay is how soon after its last work a consumer leaves if it was closed. A later one may have exceeded
+	// minConsumerStopTime is for how long a consumer must have stopped to end a run that cannot confirm it.
+	minConsumerStopTime = 2 * time.Second
+	// maxConsumerCloseDelay is how soon after its last work a consumer leaves if it was closed. A later one may have exceeded
 	// max.poll.interval.ms while it backs off.
-	maxCloseDelay = 6 * time.Second
+	maxConsumerCloseDelay = 6 * time.Second
 )
 
-// earlyEnd ends a run before it has drained, if more time would not change what it shows.
-type earlyEnd struct {
-	setup     *runSetup
-	progress  *runProgress
-	audit     *auditor
-	confirmed *policy.Confirmed
-	rounds    *roundSeries // may be nil
+// earlyEndCheck ends a run before it has drained, if more time would not change what it shows.
+type earlyEndCheck struct {
+	setup             *runSetup
+	progress          *runProgress
+	sinkReader        *sinkReader
+	confirmedFindings *policy.ConfirmedFindings
+	rounds            *roundSeries // may be nil
 	// These say what the run is for: see [runRequest].
-	onlyChecksStop, searchesLine bool
+	onlyChecksConsumerStop, isSourceLineReplay bool
 
-	endedAtStop, endedAtLoss bool
+	endedAtStoppedConsumer, endedAtLoss bool
 	// laterRoundHasLoss says that a later round shows a loss, which another run may not.
 	laterRoundHasLoss bool
 	lastLossSearch    lossSearchState
@@ -47,58 +47,58 @@ type lossSearchState struct {
 }
 
 // shouldEndNow reports whether the run ends now, and notes why.
-func (e *earlyEnd) shouldEndNow(ctx context.Context, s supervise.Status, stop waits.Stop, isStopped bool) bool {
-	mayEndEarly := e.setup.hasReference() && !e.setup.endsAtRest() && !e.setup.spec.NoEarlyEnd
+func (e *earlyEndCheck) shouldEndNow(ctx context.Context, s supervise.Status, stop waits.Stop, isStopped bool) bool {
+	mayEndEarly := e.setup.isJudgedByBaseline() && !e.setup.endsWhenIdle() && !e.setup.spec.NoEarlyEnd
 	if !mayEndEarly || !s.Ready() || e.progress.uncommittedRecords(s) == 0 {
 		return false
 	}
-	if isStopped && s.Now-max(stop.At, s.Calm) >= minStopTime && e.cannotConfirmStop(ctx) {
-		e.endedAtStop = true
-	} else if !e.searchesLine && !e.onlyChecksStop {
-		closedConsumer := isStopped && stop.Left && stop.At-e.progress.processes.lastWorkAt < maxCloseDelay
+	if isStopped && s.Now-max(stop.At, s.Calm) >= minConsumerStopTime && e.needsReplayToConfirmStop(ctx) {
+		e.endedAtStoppedConsumer = true
+	} else if !e.isSourceLineReplay && !e.onlyChecksConsumerStop {
+		closedConsumer := isStopped && stop.Left && stop.At-e.progress.processes.lastWorkAt < maxConsumerCloseDelay
 		e.endedAtLoss = e.hasLostRecord(ctx, s, closedConsumer)
 	}
-	return e.endedAtStop || e.endedAtLoss
+	return e.endedAtStoppedConsumer || e.endedAtLoss
 }
 
-// cannotConfirmStop reports whether the long wait for a stopped consumer belongs to another run.
-func (e *earlyEnd) cannotConfirmStop(ctx context.Context) bool {
-	if e.searchesLine {
+// needsReplayToConfirmStop reports whether the long wait for a stopped consumer belongs to another run.
+func (e *earlyEndCheck) needsReplayToConfirmStop(ctx context.Context) bool {
+	if e.isSourceLineReplay {
 		return !e.setup.folder.Stacks().Held()
 	}
-	if e.onlyChecksStop || e.progress.usedShortcuts() {
+	if e.onlyChecksConsumerStop || e.progress.usedShortcuts() {
 		return true
 	}
 	if !e.rounds.isLaterRound() || e.laterRoundHasLoss {
 		return false
 	}
-	h, err := e.audit.roundHistorySoFar(ctx)
-	e.laterRoundHasLoss = err == nil && slices.ContainsFunc(e.setup.known.hop.World.Judge(h), isLoss)
+	h, err := e.sinkReader.roundHistorySoFar(ctx)
+	e.laterRoundHasLoss = err == nil && slices.ContainsFunc(e.setup.discovered.hop.World.Judge(h), isLoss)
 	return !e.laterRoundHasLoss
 }
 
 // hasLostRecord reports whether the program has committed a record and given it up. It gets as long to write it as a program that
 // has committed all records.
-func (e *earlyEnd) hasLostRecord(ctx context.Context, s supervise.Status, closedConsumer bool) bool {
-	p, known := e.progress, &e.setup.known
-	lastActivity := p.activity.idleWatch.LastActivity
+func (e *earlyEndCheck) hasLostRecord(ctx context.Context, s supervise.Status, closedConsumer bool) bool {
+	p, known := e.progress, &e.setup.discovered
+	lastActivity := p.activity.idleTracker.LastActivity
 	idleTime := min(p.timeWithoutProgress(s), time.Since(lastActivity))
 	state := lossSearchState{
 		lastActivity: lastActivity, lastProgress: s.Advanced, closedConsumer: closedConsumer,
-		waitedInFull: idleTime >= max(p.extendForRetries(e.setup.config.LongWait), known.WriteTimeout),
+		waitedInFull: idleTime >= max(p.extendTimeoutForRetries(e.setup.config.LongWait), known.WriteTimeout),
 	}
-	earlierRunWaited := e.confirmed.HasFailedAfterWait(e.rounds.currentSpec(e.setup.spec).Schedule)
+	earlierRunWaited := e.confirmedFindings.HasFailedAfterWait(e.rounds.currentSpec(e.setup.spec).Schedule)
 	waitedEnough := state.waitedInFull || earlierRunWaited && idleTime >= known.WriteTimeout
 	isConsuming := p.activity.triedCommit && p.processes.takesInput
 	if state == e.lastLossSearch || !isConsuming || !waitedEnough {
 		return false
 	}
 	e.lastLossSearch = state
-	h, err := e.audit.roundHistorySoFar(ctx)
+	h, err := e.sinkReader.roundHistorySoFar(ctx)
 	if err != nil || !slices.ContainsFunc(known.hop.World.Judge(h), isLoss) {
 		return false // after an error, it fails again at the end
 	}
-	return hasGivenUpRecord(known.hop.Delivery.Account(h).Records, closedConsumer, e.audit.hasDatabase())
+	return hasGivenUpRecord(known.hop.Delivery.Account(h).Records, closedConsumer, e.sinkReader.hasDatabase())
 }
 
 func isLoss(b props.Broken) bool { return b.Kind() == props.KindLost }

@@ -15,23 +15,23 @@ import (
 )
 
 const (
-	slowInputSpan   = 2 * time.Second // for all records at [sim.SlowPace]
-	steadyInputSpan = 5 * time.Second // for steady records and bursts: clients send a heartbeat every 3 s
+	slowInputDuration   = 2 * time.Second // for all records at [sim.SlowPace]
+	steadyInputDuration = 5 * time.Second // for steady records and bursts: clients send a heartbeat every 3 s
 )
 
 // runInput makes the records of a run, for each of its rounds.
 type runInput struct {
 	setup     *runSetup
-	activity  *activity // is told which records to expect
+	activity  *programActivity // is told which records to expect
 	source    *input.Source
 	plan      input.Plan  // what all rounds share
 	hasRounds bool        // the run may get further ones
 	idReader  rows.Reader // for the IDs of all rounds
 }
 
-func newRunInput(setup *runSetup, a *activity, hasRounds bool) *runInput {
+func newRunInput(setup *runSetup, a *programActivity, hasRounds bool) *runInput {
 	s, source := setup.spec.Schedule, setup.world.Source()
-	plan := input.Plan{Topic: source.Topic, Records: setup.known.RecordsPerRun, With: setup.known.profile().UnusualRecordKinds(s)}
+	plan := input.Plan{Topic: source.Topic, Records: setup.discovered.RecordsPerRun, With: setup.discovered.profile().EdgeCaseRecordKinds(s)}
 	if s.Input == schedule.Flood {
 		plan.Records = input.FloodSize(int(setup.config.Hop.Partitions)) + 1 // so one batch has an odd size
 	}
@@ -44,10 +44,10 @@ func (in *runInput) chooseIDs(command *programs.Command, reserveIDs func(n int) 
 	command.SmallIDs = in.source.Small() || strings.Contains(in.setup.config.Hop.Request, "{int}")
 	n := in.plan.Records + input.ExtraIDs(in.plan.With)
 	if in.hasRounds {
-		n = maxRounds * roundUpToIDBlock(n)
+		n = maxRoundsPerRun * roundUpToIDBlock(n)
 	}
 	in.idReader = command.Reader()
-	for range idSpaceSize / roundUpToIDBlock(n) {
+	for range maxRecordIDs / roundUpToIDBlock(n) {
 		in.idReader.First, in.idReader.Count = reserveIDs(roundUpToIDBlock(n)), n
 		if len(in.idReader.IDs("", earlierOutput)) == 0 {
 			break
@@ -57,8 +57,8 @@ func (in *runInput) chooseIDs(command *programs.Command, reserveIDs func(n int) 
 	command.IDsPerRound = roundUpToIDBlock(in.plan.Records)
 }
 
-// firstTraffic returns the input of the first round. Lookups come before its records.
-func (in *runInput) firstTraffic() (traffic sim.Traffic) {
+// inputOfFirstRound returns the input of the first round. Lookups come before its records.
+func (in *runInput) inputOfFirstRound() (traffic sim.Traffic) {
 	traffic.Inputs = in.recordsOfRound(0, in.setup.spec.Schedule, sim.Pace(in.setup.spec.Pace))
 	for _, record := range in.source.Fixed() {
 		traffic.Lookups = append(traffic.Lookups, sim.Input(record))
@@ -71,33 +71,33 @@ func (in *runInput) firstTraffic() (traffic sim.Traffic) {
 	return traffic
 }
 
-// needsReaderFirst reports whether the times of the records must count from the program's first fetch. So the second half of a
+// mustAwaitFirstFetch reports whether the times of the records must count from the program's first fetch. So the second half of a
 // join comes after the program has read the first.
-func (in *runInput) needsReaderFirst() bool {
+func (in *runInput) mustAwaitFirstFetch() bool {
 	s := in.setup.spec.Schedule
 	hasPauses := s.InputPauses() > 0 || s.Input == schedule.Lull
-	return inputSpan(s, sim.Pace(in.setup.spec.Pace)) > 0 || hasPauses || len(in.source.Further) > 0
+	return inputDuration(s, sim.Pace(in.setup.spec.Pace)) > 0 || hasPauses || len(in.source.Further) > 0
 }
 
-// inputSpan returns the time within which the records come. By default they all come at once, because a program that
+// inputDuration returns the time within which the records come. By default they all come at once, because a program that
 // commits too much shows that only with several records in hand.
-func inputSpan(s schedule.Schedule, pace sim.Pace) time.Duration {
+func inputDuration(s schedule.Schedule, pace sim.Pace) time.Duration {
 	switch {
 	case pace == sim.SlowPace:
-		return slowInputSpan
+		return slowInputDuration
 	case slices.Contains([]string{schedule.Steady, schedule.Bursts, schedule.Mixed, schedule.Gaps}, s.Input):
-		return steadyInputSpan
+		return steadyInputDuration
 	}
 	return 0
 }
 
-// orderedInputSpan returns the time within which the records come if they have a given order.
-func (in *runInput) orderedInputSpan() time.Duration {
-	span := slowInputSpan
+// orderedInputDuration returns the time within which the records come if they have a given order.
+func (in *runInput) orderedInputDuration() time.Duration {
+	span := slowInputDuration
 	if in.setup.spec.SlowerInput {
-		span = max(4*slowInputSpan, 2*in.setup.known.TimeBetweenWrites*time.Duration(in.setup.known.RecordsPerRun))
+		span = max(4*slowInputDuration, 2*in.setup.discovered.TimeBetweenWrites*time.Duration(in.setup.discovered.RecordsPerRun))
 	}
-	return min(span, in.setup.start.progressTimeout()/2)
+	return min(span, in.setup.startOptions.progressTimeout()/2)
 }
 
 // planOfRound returns the plan with the IDs of a round, and the shape of its schedule.
@@ -124,11 +124,11 @@ func (in *runInput) recordsOfRound(number int, s schedule.Schedule, pace sim.Pac
 	if in.setup.isBaselineRun() {
 		all = in.setup.config.Hop.ReferenceInput(all)
 	}
-	span := inputSpan(s, pace)
+	span := inputDuration(s, pace)
 	first := plan.Reader.First
 	if partitions := int(in.setup.config.Hop.Partitions); in.setup.spec.RecordOrder != nil {
 		all = sim.Ordered(all, partitions, plan.Reader.Identify, in.setup.spec.RecordOrder)
-		span = in.orderedInputSpan()
+		span = in.orderedInputDuration()
 	} else {
 		all = pace.Of(all, partitions)
 	}
@@ -138,13 +138,13 @@ func (in *runInput) recordsOfRound(number int, s schedule.Schedule, pace sim.Pac
 	for i, at := range input.Times(s.Input, len(all), span, s.Seed) {
 		// A new group that has skipped records commits past them only if more come after its restart.
 		if in.setup.config.NewGroup && len(s.Faults) > 0 && i >= max(len(all)-input.Keys, len(all)/2) {
-			at += 2*in.setup.known.StartupTime + minWriteTimeout + byClock(0, engine.Restart(1))
+			at += 2*in.setup.discovered.StartupTime + minWriteTimeout + byClock(0, engine.Restart(1))
 		}
 		if s.InputPauses() > 0 {
 			at += all[i].At
 		}
 		if in.setup.config.Hop.Request != "" && span+s.InputPauses() > 0 {
-			at += in.setup.known.StartupTime
+			at += in.setup.discovered.StartupTime
 		}
 		if span == 0 {
 			all[i] = sim.Input(input.Together(engine.Input(all[i])))
@@ -162,13 +162,13 @@ const idBlock = 100
 
 func roundUpToIDBlock(n int) int { return (n + idBlock - 1) / idBlock * idBlock }
 
-const idSpaceSize = 9_000_000
+const maxRecordIDs = 9_000_000
 
 // idAllocator hands out the IDs of records, in the main process. It is safe for concurrent use.
 type idAllocator struct{ nextID atomic.Int64 }
 
 // reserve returns the first of n IDs that no other run has.
 func (a *idAllocator) reserve(n int) int {
-	a.nextID.CompareAndSwap(0, time.Now().UnixMilli()/500*idBlock%idSpaceSize)
-	return int((a.nextID.Add(int64(n)) - int64(n)) % idSpaceSize)
+	a.nextID.CompareAndSwap(0, time.Now().UnixMilli()/500*idBlock%maxRecordIDs)
+	return int((a.nextID.Add(int64(n)) - int64(n)) % maxRecordIDs)
 }

@@ -34,18 +34,18 @@ type runIsolation struct {
 // guardSocketCount numbers the sockets of guards.
 var guardSocketCount atomic.Int64
 
-// isolateRun prepares the isolation of a run. askForRepeat may be nil. Close the result also after an error.
-func (c *connector) isolateRun(
+// isolateRun prepares the isolation of a run. requestRerun may be nil. Close the result also after an error.
+func (c *connectionRouter) isolateRun(
 	fronts []programs.Front, direct []string, isFirstRun bool, askForRepeat func(),
 ) (*runIsolation, error) {
-	c.announceSetup() // not earlier, so that a mistake in the input is the only line
+	c.printSetupOnce() // not earlier, so that a mistake in the input is the only line
 	socket := filepath.Join(c.tempDir(), fmt.Sprintf("g%x", guardSocketCount.Add(1)))
 	r := &runIsolation{commandPIDs: c.commandParent.descendantPIDs, guardSocket: socket}
 	r.Run = netpolicy.Run{
-		Guard: &c.start.Guard, Provides: providedServers(c.start.Ports, fronts), Direct: direct, Listens: r.hasListenerAt,
+		Guard: &c.startOptions.Guard, Provides: providedServers(c.startOptions.Ports, fronts), Direct: direct, Listens: r.hasListenerAt,
 		Retries: isFirstRun && !c.certificates.Insists(), Repeat: askForRepeat,
 	}
-	if c.start.Isolation == sandbox.OwnNetwork {
+	if c.startOptions.Isolation == sandbox.OwnNetwork {
 		keeper, err := sandbox.Keep(c.tempDir())
 		if err != nil {
 			return r, err
@@ -58,10 +58,10 @@ func (c *connector) isolateRun(
 		return r, err
 	}
 	r.closers = append(r.closers, stopServing)
-	if !c.start.isIsolated() {
+	if !c.startOptions.isIsolated() {
 		ctx, stop := context.WithCancel(context.Background())
 		r.closers = append(r.closers, stop)
-		go r.pollConnections(ctx, c.switchboard, isFirstRun)
+		go r.pollConnections(ctx, c.portListener, isFirstRun)
 	}
 	return r, nil
 }

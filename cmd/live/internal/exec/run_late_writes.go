@@ -14,23 +14,23 @@ import (
 
 // lateWriteWait keeps the program of a run alive after it seems to be done, for as long as package policy says.
 type lateWriteWait struct {
-	setup     *runSetup
-	progress  *runProgress
-	audit     *auditor
-	tester    *policy.Tester
-	rounds    *roundSeries // may be nil
-	waitEntry *waits.Run
+	setup      *runSetup
+	progress   *runProgress
+	sinkReader *sinkReader
+	tester     *policy.Tester
+	rounds     *roundSeries // may be nil
+	statusLine *waits.Run
 
-	policyWait *policy.Wait // of the current round
+	policyWait *policy.LateWriteWait // of the current round
 	// These are only of a discovery run.
 	historyBeforeWait    *model.History
 	sinkWritesBeforeWait int
 }
 
 func newLateWriteWait(
-	s *runSetup, p *runProgress, a *auditor, t *policy.Tester, rounds *roundSeries, entry *waits.Run,
+	s *runSetup, p *runProgress, a *sinkReader, t *policy.Tester, rounds *roundSeries, entry *waits.Run,
 ) *lateWriteWait {
-	w := &lateWriteWait{setup: s, progress: p, audit: a, tester: t, rounds: rounds, waitEntry: entry}
+	w := &lateWriteWait{setup: s, progress: p, sinkReader: a, tester: t, rounds: rounds, statusLine: entry}
 	w.beginRound()
 	return w
 }
@@ -38,23 +38,23 @@ func newLateWriteWait(
 // beginRound prepares the wait of the current round.
 func (w *lateWriteWait) beginRound() {
 	a := w.progress.activity
-	w.policyWait = w.tester.NewWait(w.rounds.currentSpec(w.setup.spec), w.setup.config.LongWait, policy.RunProbe{
-		Audit: func(ctx context.Context) policy.Run {
-			h, err := w.audit.roundHistorySoFar(ctx) // after an error, it fails again at the end
+	w.policyWait = w.tester.NewLateWriteWait(w.rounds.currentSpec(w.setup.spec), w.setup.config.LongWait, policy.RunProbe{
+		Snapshot: func(ctx context.Context) policy.Run {
+			h, err := w.sinkReader.roundHistorySoFar(ctx) // after an error, it fails again at the end
 			return policy.Run{History: h, Err: err, UsedShortcuts: w.progress.usedShortcuts()}
 		},
 		MayStillWrite: w.mayStillWrite,
-		IdleTime:      func() time.Duration { return a.idleWatch.IdleTimeSince(a.drainedAt) },
-		ExtendTimeout: w.progress.extendForRetries,
+		IdleTime:      func() time.Duration { return a.idleTracker.IdleTimeSince(a.drainedAt) },
+		ExtendTimeout: w.progress.extendTimeoutForRetries,
 		Now:           time.Now,
 	})
 }
 
 // keepWaiting reports whether a run that has committed all records goes on.
 func (w *lateWriteWait) keepWaiting(ctx context.Context) bool {
-	goesOn := !w.setup.endsAtRest() && w.policyWait.KeepWaiting(ctx)
+	goesOn := !w.setup.endsWhenIdle() && w.policyWait.KeepWaiting(ctx)
 	if goesOn {
-		w.waitEntry.Set(lateWritesReason(w.progress, w.setup.config.LongWait))
+		w.statusLine.Set(describeLateWriteWait(w.progress, w.setup.config.LongWait))
 	}
 	return goesOn
 }
@@ -63,14 +63,14 @@ func (w *lateWriteWait) keepWaiting(ctx context.Context) bool {
 // will write.
 func (w *lateWriteWait) mayStillWrite(ctx context.Context) bool {
 	switch {
-	case !w.audit.hasDatabase():
+	case !w.sinkReader.hasDatabase():
 		return false
 	case w.setup.isBaselineRun():
 		return !w.progress.reachedAllSinks()
 	case w.historyBeforeWait != nil:
 		return true
 	}
-	h, err := w.audit.historySoFar(ctx)
+	h, err := w.sinkReader.historySoFar(ctx)
 	if err != nil { // such as a mistake in a rule
 		return false
 	}
@@ -79,11 +79,11 @@ func (w *lateWriteWait) mayStillWrite(ctx context.Context) bool {
 	return true
 }
 
-// extendRestIfNeeded gives a program without commits its long idle timeout, if output is still missing after the short one. It
+// extendIdleTimeoutIfNeeded gives a program without commits its long idle timeout, if output is still missing after the short one. It
 // reports whether it does.
-func (w *lateWriteWait) extendRestIfNeeded(ctx context.Context) bool {
+func (w *lateWriteWait) extendIdleTimeoutIfNeeded(ctx context.Context) bool {
 	world := w.setup.world
-	h, err := w.audit.roundHistorySoFar(ctx)
+	h, err := w.sinkReader.roundHistorySoFar(ctx)
 	if err != nil || w.progress.usedShortcuts() || !world.Hasty(h) { // after an error, it fails again at the end
 		return false
 	}
@@ -95,9 +95,9 @@ func (w *lateWriteWait) extendRestIfNeeded(ctx context.Context) bool {
 	return true
 }
 
-// withoutIdleEnd removes the wait from the history of a first run, if it has shown nothing new. Other runs do not have its
+// trimIdleTail removes the wait from the history of a first run, if it has shown nothing new. Other runs do not have its
 // polls and heartbeats, so no fault should be aimed at these.
-func (w *lateWriteWait) withoutIdleEnd(whole *model.History) *model.History {
+func (w *lateWriteWait) trimIdleTail(whole *model.History) *model.History {
 	before, a := w.historyBeforeWait, w.progress.activity
 	if before == nil || a.writtenRecords == 0 || len(a.sinkWrites) > w.sinkWritesBeforeWait {
 		return whole
@@ -110,37 +110,37 @@ func (w *lateWriteWait) withoutIdleEnd(whole *model.History) *model.History {
 	return before
 }
 
-// tableWait keeps a run of the baseline going until its data files are committed. No judge can say yet that it lacks rows.
-type tableWait struct {
-	progress  *runProgress
-	audit     *auditor
-	waitEntry *waits.Run
+// lakeCommitWait keeps a run of the baseline going until its data files are committed. No judge can say yet that it lacks rows.
+type lakeCommitWait struct {
+	progress   *runProgress
+	sinkReader *sinkReader
+	statusLine *waits.Run
 
-	beganAt, auditedAt time.Time
-	isOver             bool
+	beganAt, lastCheckedAt time.Time
+	isOver                 bool
 }
 
 // keepWaiting reports whether a run that has drained goes on for that reason.
-func (w *tableWait) keepWaiting(ctx context.Context) bool {
+func (w *lakeCommitWait) keepWaiting(ctx context.Context) bool {
 	if w.isOver {
 		return false
 	}
 	w.beganAt = cmp.Or(w.beganAt, time.Now())
 	waited := time.Since(w.beganAt)
-	if time.Since(w.auditedAt) >= max(policy.AuditInterval, waited/4) {
+	if time.Since(w.lastCheckedAt) >= max(policy.SinkPollInterval, waited/4) {
 		w.isOver = waited >= engine.TableWait || !w.hasUncommittedFiles(ctx)
-		w.auditedAt = time.Now()
+		w.lastCheckedAt = time.Now()
 	}
 	if !w.isOver {
-		w.waitEntry.Set(waits.Wait{For: "the commit of a table", State: "The program has written data files that are in no version yet"})
+		w.statusLine.Set(waits.Wait{For: "the commit of a table", State: "The program has written data files that are in no version yet"})
 	}
 	return !w.isOver
 }
 
-func (w *tableWait) hasUncommittedFiles(ctx context.Context) bool {
+func (w *lakeCommitWait) hasUncommittedFiles(ctx context.Context) bool {
 	if !w.progress.processes.lastProgress.Retries.WritesTable {
 		return false
 	}
-	h, err := w.audit.historySoFar(ctx)
+	h, err := w.sinkReader.historySoFar(ctx)
 	return err == nil && engine.AwaitsTableCommit(h) // after an error, it fails again at the end
 }

@@ -15,60 +15,60 @@ import (
 
 // roundStarter gives a run that has drained its next round.
 type roundStarter struct {
-	setup     *runSetup
-	progress  *runProgress
-	audit     *auditor
-	input     *runInput
-	rounds    *roundSeries
-	confirmed *policy.Confirmed
-	waitEntry *waits.Run
+	setup             *runSetup
+	progress          *runProgress
+	sinkReader        *sinkReader
+	input             *runInput
+	rounds            *roundSeries
+	confirmedFindings *policy.ConfirmedFindings
+	statusLine        *waits.Run
 
 	waitingSince time.Time // for the program to read again
 }
 
 // nextRound judges the round that has drained, and returns the next one. If that was not a plain success, the run ends.
 func (s *roundStarter) nextRound(ctx context.Context) (_ *supervise.Round, wait bool) {
-	rounds, known := s.rounds, &s.setup.known
+	rounds, known := s.rounds, &s.setup.discovered
 	// A request that has failed needs no write.
 	lacksWrite := !s.progress.activity.wroteAllRecords() && s.setup.config.Hop.Request == ""
-	if rounds.finishedRounds+1 == maxRounds || lacksWrite || !rounds.hasNextSchedule() {
+	if rounds.finishedRounds+1 == maxRoundsPerRun || lacksWrite || !rounds.hasNextSchedule() {
 		return nil, false
 	}
 	if !s.allProgramsTakeInput() {
 		if s.waitingSince.IsZero() {
 			s.waitingSince = time.Now()
 		}
-		s.waitEntry.Set(waits.Wait{For: "the program to read again"})
+		s.statusLine.Set(waits.Wait{For: "the program to read again"})
 		return nil, time.Since(s.waitingSince) < byClock(discoveryWriteTimeout, time.Minute)+3*known.StartupTime
 	}
-	h, err := s.audit.historySoFar(ctx)
+	h, err := s.sinkReader.historySoFar(ctx)
 	if err != nil {
 		return nil, false // it fails again at the end
 	}
 	last := rounds.judgeLastRound(*s.setup.world, h)
-	if last.Suspect() || !isConclusiveRound(last, known.hop, s.confirmed) || !round.Separable(last.History) {
+	if last.Suspect() || !isConclusiveRound(last, known.hop, s.confirmedFindings) || !round.Separable(last.History) {
 		return nil, false
 	}
-	hasBegun := rounds.beginNextRound(last, rounds.nextOrigin.At, s.waitEntry)
+	hasBegun := rounds.beginNextRound(last, rounds.nextRoundStart.At, s.statusLine)
 	if !hasBegun {
 		return nil, false
 	}
 	s.waitingSince = time.Time{}
-	s.progress.activity.forgetRecords()
+	s.progress.activity.resetRecords()
 	return &supervise.Round{
-		Faults: rounds.nextOrigin.Shift(rounds.currentSchedule.Faults),
+		Faults: rounds.nextRoundStart.Shift(rounds.currentSchedule.Faults),
 		Inputs: s.input.recordsOfRound(rounds.finishedRounds, rounds.currentSchedule, sim.UsualPace),
 	}, false
 }
 
 // allProgramsTakeInput reports whether each program waits for input as it does after its start.
 func (s *roundStarter) allProgramsTakeInput() bool {
-	now := &s.rounds.nextOrigin
+	now := &s.rounds.nextRoundStart
 	if !s.setup.config.isPipeline() {
 		return now.Reads(engine.Replica(programs.World, 0))
 	}
-	for name, usual := range s.setup.known.MemberStartups {
-		if proc := engine.Replica(name, 0); !usual.isMatchedBy(now.Reads(proc), now.Listens(proc)) {
+	for name, usual := range s.setup.discovered.StartupByProgram {
+		if proc := engine.Replica(name, 0); !usual.takesInputLike(now.Reads(proc), now.Listens(proc)) {
 			return false
 		}
 	}

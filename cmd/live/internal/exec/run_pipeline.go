@@ -16,42 +16,44 @@ import (
 // outbox never does.
 const firstReadTimeout = 6 * time.Second
 
-// memberStartups follows the start of each program of a pipeline, by its name.
-type memberStartups map[string]*memberStartup
+// startupByProgram follows the start of each program of a pipeline, by its name.
+type startupByProgram map[string]*startupProgress
 
-// memberStartup is what one program of a pipeline has done since it started.
-type memberStartup struct {
-	operations                      []string // the kinds of its requests
-	lastNewOperationAt              time.Time
-	JoinsGroup, ReadsTopic, Listens bool
+// startupProgress is what one program of a pipeline has done since it started.
+type startupProgress struct {
+	requestKinds                          []string // the kinds of its requests
+	lastNewRequestKindAt                  time.Time
+	JoinsGroup, ReadsTopic, ListensOnPort bool
 }
 
 // Apply takes the next event of a run.
-func (all memberStartups) Apply(e *model.Event) {
+func (all startupByProgram) Apply(e *model.Event) {
 	if e.Kind != model.Request && e.Kind != model.Call && e.Op != model.Listens {
 		return
 	}
 	name := props.HopOf(e.Proc)
-	s := cmp.Or(all[name], new(memberStartup))
+	s := cmp.Or(all[name], new(startupProgress))
 	all[name] = s
-	if !slices.Contains(s.operations, e.Op) {
-		s.operations = append(s.operations, e.Op)
-		s.lastNewOperationAt = time.Now()
+	if !slices.Contains(s.requestKinds, e.Op) {
+		s.requestKinds = append(s.requestKinds, e.Op)
+		s.lastNewRequestKindAt = time.Now()
 	}
 	s.JoinsGroup = s.JoinsGroup || e.Group != ""
 	s.ReadsTopic = s.ReadsTopic || e.Op == "Fetch"
-	s.Listens = s.Listens || e.Op == model.Listens
+	s.ListensOnPort = s.ListensOnPort || e.Op == model.Listens
 }
 
-func (all memberStartups) readsTopic(name string) bool {
+func (all startupByProgram) readsTopic(name string) bool {
 	return all[name] != nil && all[name].ReadsTopic
 }
-func (all memberStartups) listens(name string) bool { return all[name] != nil && all[name].Listens }
+func (all startupByProgram) listens(name string) bool {
+	return all[name] != nil && all[name].ListensOnPort
+}
 
-// isMatchedBy reports whether a program that reads or listens as stated takes input in each way that s does.
-func (s *memberStartup) isMatchedBy(readsTopic, listens bool) bool {
+// takesInputLike reports whether a program that reads or listens as stated takes input in each way that s does.
+func (s *startupProgress) takesInputLike(readsTopic, listens bool) bool {
 	lacksTopic := s.ReadsTopic && !readsTopic
-	lacksPort := s.Listens && !listens
+	lacksPort := s.ListensOnPort && !listens
 	return !lacksTopic && !lacksPort
 }
 
@@ -59,23 +61,23 @@ func (s *memberStartup) isMatchedBy(readsTopic, listens bool) bool {
 type pipelineProgress struct {
 	setup     *runSetup
 	processes *processStates
-	startups  memberStartups
+	startups  startupByProgram
 
 	hasUncommittedRecords bool
-	// failedMember has not started in the run without input, or is "".
-	failedMember string
+	// programThatFailedToStart has not started in the run without input, or is "".
+	programThatFailedToStart string
 }
 
-// unreadyMember returns a program that has not shown yet how it takes input, in a run without input, and what it lacks.
-func (p *pipelineProgress) unreadyMember() (name, problem string) {
+// firstUnreadyProgram returns a program that has not shown yet how it takes input, in a run without input, and what it lacks.
+func (p *pipelineProgress) firstUnreadyProgram() (name, problem string) {
 	for i, m := range p.setup.config.Members {
 		mustListen := m.Port != "" || i == 0 && p.setup.config.Hop.Request != ""
 		switch s := p.startups[m.Name]; {
 		case mustListen && !p.startups.listens(m.Name):
-			return m.Name, "does not listen at port " + cmp.Or(m.Port, p.setup.known.RequestPort, "$PORT")
+			return m.Name, "does not listen at port " + cmp.Or(m.Port, p.setup.discovered.RequestPort, "$PORT")
 		case s == nil:
 			return m.Name, "makes no request to a server of the test"
-		case !s.ReadsTopic && (s.JoinsGroup || time.Since(s.lastNewOperationAt) < firstReadTimeout):
+		case !s.ReadsTopic && (s.JoinsGroup || time.Since(s.lastNewRequestKindAt) < firstReadTimeout):
 			return m.Name, "reads no topic"
 		}
 	}
@@ -84,23 +86,23 @@ func (p *pipelineProgress) unreadyMember() (name, problem string) {
 
 // checkAllStarted returns an error if a program has not started in the run without input.
 func (p *pipelineProgress) checkAllStarted(portAdvice func(member string) string) error {
-	name, problem := p.unreadyMember()
+	name, problem := p.firstUnreadyProgram()
 	if name == "" {
 		return nil
 	}
 	if crashes := p.processes.crashLoop(); crashes != nil {
-		return fmt.Errorf("%s ended %d times at its start", props.HopOf(crashes.proc), crashes.count)
+		return fmt.Errorf("%s ended %d times at its start", props.HopOf(crashes.replicaName), crashes.count)
 	}
-	p.failedMember = name
+	p.programThatFailedToStart = name
 	advice := strings.TrimSuffix(". "+portAdvice(name), ". ")
-	return fmt.Errorf("%s %s, after %v (--start-timeout)%s", name, problem, p.setup.start.startTimeout(), advice)
+	return fmt.Errorf("%s %s, after %v (--start-timeout)%s", name, problem, p.setup.startOptions.startTimeout(), advice)
 }
 
-// memberStillStarting returns a program that has not come as far as in the run without input, or "".
-func (p *pipelineProgress) memberStillStarting(now memberStartups) string {
+// programStillStarting returns a program that has not come as far as in the run without input, or "".
+func (p *pipelineProgress) programStillStarting(now startupByProgram) string {
 	for _, m := range p.setup.config.Members {
-		usual, s := p.setup.known.MemberStartups[m.Name], now[m.Name]
-		if usual != nil && (s == nil || !usual.isMatchedBy(s.ReadsTopic, s.Listens)) {
+		usual, s := p.setup.discovered.StartupByProgram[m.Name], now[m.Name]
+		if usual != nil && (s == nil || !usual.takesInputLike(s.ReadsTopic, s.ListensOnPort)) {
 			return m.Name
 		}
 	}
@@ -113,7 +115,7 @@ func (p *pipelineProgress) programToBlame() string {
 		return programs.World
 	}
 	if crashes := p.processes.crashLoop(); crashes != nil {
-		return props.HopOf(crashes.proc)
+		return props.HopOf(crashes.replicaName)
 	}
-	return cmp.Or(p.failedMember, p.setup.config.Members[0].Name)
+	return cmp.Or(p.programThatFailedToStart, p.setup.config.Members[0].Name)
 }

@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	maxExits          = 3               // of each replica, without progress
+	crashLoopExits    = 3               // of each replica, without progress
 	relayRecoveryTime = 5 * time.Second // after the program has started, and may have made its tables
 )
 
@@ -31,22 +31,22 @@ type processStates struct {
 	gotInput          bool
 
 	// The newest life of the program, and when it has started, asked to join a group, and begun to take input.
-	newestProc                            string
-	newestLife                            int
-	startedAt, askedToJoinAt, tookInputAt time.Duration
-	askedToJoin, takesInput               bool
+	lastStartedReplica                      string
+	newestLife                              int
+	startedAt, sentJoinGroupAt, tookInputAt time.Duration
+	sentJoinGroup, takesInput               bool
 }
 
 // crashSeries counts how often a process has ended with an error.
 type crashSeries struct {
-	proc            string
+	replicaName     string
 	lastLife, count int
 	firstAt, lastAt time.Duration
 }
 
 func (c *crashSeries) programName() string {
-	name := props.HopOf(c.proc)
-	if c.proc == relayProc || name == programs.World {
+	name := props.HopOf(c.replicaName)
+	if c.replicaName == relayProc || name == programs.World {
 		return "the " + name
 	}
 	return name
@@ -64,13 +64,13 @@ func (p *processStates) Apply(e *model.Event) {
 	switch {
 	case e.Proc == engine.Feeder, e.Proc == relayProc, e.Proc == "": // the test itself also asks for offsets
 	case e.Kind == model.Start:
-		p.newestProc, p.newestLife = e.Proc, e.Life
+		p.lastStartedReplica, p.newestLife = e.Proc, e.Life
 		p.startedAt = e.At
-		p.askedToJoin, p.takesInput = false, false
+		p.sentJoinGroup, p.takesInput = false, false
 	case e.Kind == model.Request && e.Op == "OffsetCommit":
 		p.lastCommitRefused = e.Outcome == model.NotDone
-	case e.Op == "JoinGroup" && !p.askedToJoin:
-		p.askedToJoin, p.askedToJoinAt = true, e.At
+	case e.Op == "JoinGroup" && !p.sentJoinGroup:
+		p.sentJoinGroup, p.sentJoinGroupAt = true, e.At
 	case !p.takesInput && (e.Op == "Fetch" || e.Op == model.Listens):
 		p.takesInput, p.tookInputAt = true, e.At
 	}
@@ -92,10 +92,10 @@ func (p *processStates) noteExits(e *model.Event) {
 		delete(p.terminating, e.Incarnation())
 	}
 	if e.Kind == model.Exit && !engine.Succeeded(e) {
-		i := slices.IndexFunc(p.crashes, func(c *crashSeries) bool { return c.proc == e.Proc })
+		i := slices.IndexFunc(p.crashes, func(c *crashSeries) bool { return c.replicaName == e.Proc })
 		if i < 0 {
 			i = len(p.crashes)
-			p.crashes = append(p.crashes, &crashSeries{proc: e.Proc, firstAt: e.At})
+			p.crashes = append(p.crashes, &crashSeries{replicaName: e.Proc, firstAt: e.At})
 		}
 		p.crashes[i].lastLife, p.crashes[i].lastAt = e.Life, e.At
 		p.crashes[i].count++
@@ -104,17 +104,17 @@ func (p *processStates) noteExits(e *model.Event) {
 
 // crashLoop returns a process that keeps exiting, or nil.
 func (p *processStates) crashLoop() *crashSeries {
-	if i := slices.IndexFunc(p.crashes, func(c *crashSeries) bool { return c.count >= maxExits }); i >= 0 {
+	if i := slices.IndexFunc(p.crashes, func(c *crashSeries) bool { return c.count >= crashLoopExits }); i >= 0 {
 		return p.crashes[i]
 	}
 	return nil
 }
 
-// lastingCrashLoop returns the crashes of a relay or a program of a pipeline that has had its time to recover, or nil.
-func (p *processStates) lastingCrashLoop(isPipeline bool) *crashSeries {
+// persistentCrashLoop returns the crashes of a relay or a program of a pipeline that has had its time to recover, or nil.
+func (p *processStates) persistentCrashLoop(isPipeline bool) *crashSeries {
 	switch c := p.crashLoop(); {
 	case c == nil:
-	case c.proc == relayProc && c.lastAt-max(c.firstAt, p.tookInputAt) >= relayRecoveryTime,
+	case c.replicaName == relayProc && c.lastAt-max(c.firstAt, p.tookInputAt) >= relayRecoveryTime,
 		isPipeline && c.lastAt-c.firstAt >= relayRecoveryTime:
 		return c
 	}

@@ -15,23 +15,23 @@ import (
 // runProgress says how far the program has come in a run. Only abortedTransaction is safe for concurrent use.
 type runProgress struct {
 	setup *runSetup
-	// facts begin as those that are known. The run adds what it shows.
-	facts programFacts
+	// observed begin as those that are known. The run adds what it shows.
+	observed observedBehavior
 
-	activity    *activity
-	processes   processStates
-	pipeline    pipelineProgress
-	replication replicationProgress
-	clockStall  clockStall
+	activity            *programActivity
+	processes           processStates
+	pipeline            pipelineProgress
+	replication         replicationProgress
+	busyProcessDetector busyProcessDetector
 	// abortedTransaction says that the test has aborted one.
 	abortedTransaction atomic.Bool
 }
 
 func newRunProgress(setup *runSetup, streamUnconfirmed *atomic.Bool) *runProgress {
-	p := &runProgress{setup: setup, facts: setup.known.programFacts, activity: newActivity()}
-	p.processes.groupMembers.Group = setup.known.hop.Group
-	p.pipeline = pipelineProgress{setup: setup, processes: &p.processes, startups: make(memberStartups)}
-	p.replication = replicationProgress{setup: setup, facts: &p.facts.Replication, neverConfirms: streamUnconfirmed}
+	p := &runProgress{setup: setup, observed: setup.discovered.observedBehavior, activity: newActivity()}
+	p.processes.groupMembers.Group = setup.discovered.hop.Group
+	p.pipeline = pipelineProgress{setup: setup, processes: &p.processes, startups: make(startupByProgram)}
+	p.replication = replicationProgress{setup: setup, usage: &p.observed.Replication, neverAcksLSN: streamUnconfirmed}
 	return p
 }
 
@@ -52,29 +52,29 @@ func (p *runProgress) isEndOfStartup(e *model.Event) bool {
 	}
 	asksForInput := e.Kind == model.Request && e.Op == "Fetch" || e.Op == model.Listens
 	takesInput := asksForInput || p.processes.takesInput && p.replication.isStreaming
-	return takesInput && !p.replication.awaitsStream() && p.pipeline.memberStillStarting(p.pipeline.startups) == ""
+	return takesInput && !p.replication.awaitsStream() && p.pipeline.programStillStarting(p.pipeline.startups) == ""
 }
 
-// inputGate returns a function that reports when the input may come, or nil if it may at once. It waits for a reader of the
+// newReadyForInputCheck returns a function that reports when the input may come, or nil if it may at once. It waits for a reader of the
 // replication stream, and for each program of a pipeline: a call to one that does not listen yet would fail without a fault.
-func (p *runProgress) inputGate() func(*model.Event) bool {
-	awaitsStream := p.facts.Replication.StreamsBeforeInput
-	awaitsMembers := p.setup.config.isPipeline() && p.facts.MemberStartups != nil
+func (p *runProgress) newReadyForInputCheck() func(*model.Event) bool {
+	awaitsStream := p.observed.Replication.StreamsBeforeInput
+	awaitsMembers := p.setup.config.isPipeline() && p.observed.StartupByProgram != nil
 	if p.setup.withoutProgram || !awaitsStream && !awaitsMembers {
 		return nil
 	}
-	startups := make(memberStartups)
+	startups := make(startupByProgram)
 	return func(e *model.Event) bool {
 		startups.Apply(e)
 		awaitsStream = awaitsStream && !replication.HasRead(e)
-		return !awaitsStream && p.pipeline.memberStillStarting(startups) == ""
+		return !awaitsStream && p.pipeline.programStillStarting(startups) == ""
 	}
 }
 
-// mayBeAlwaysBusy reports whether the clock has not jumped since the program began to take input. The run without input waits
+// awaitsFirstClockJump reports whether the clock has not jumped since the program began to take input. The run without input waits
 // for that, so a busy process is found before the table.
-func (p *runProgress) mayBeAlwaysBusy() bool {
-	return clock.Jumps() && p.processes.takesInput && !p.clockStall.sinceProgress.Jumped
+func (p *runProgress) awaitsFirstClockJump() bool {
+	return clock.Jumps() && p.processes.takesInput && !p.busyProcessDetector.stallSinceProgress.Jumped
 }
 
 // timeWithoutProgress returns for how long the program has made none, although no fault has kept it from that.
@@ -116,17 +116,17 @@ func (p *runProgress) stoppedConsumer(s supervise.Status) (waits.Stop, bool) {
 
 // reachedAllSinks reports whether the records have reached as many sinks as in the first run.
 func (p *runProgress) reachedAllSinks() bool {
-	return float64(len(p.activity.sinkWrites)) >= p.facts.SinksPerRecord*float64(p.activity.inputRecords())
+	return float64(len(p.activity.sinkWrites)) >= p.observed.SinksWrittenPerRecord*float64(p.activity.inputRecords())
 }
 
 // stuckTimeout returns for how long the program may now make no progress.
 func (p *runProgress) stuckTimeout() time.Duration {
-	perRecord := p.setup.known.profile().Input.TimePerRecord
-	return p.processes.lastProgress.Patience(p.setup.start.progressTimeout(), perRecord, clock.Jumps())
+	perRecord := p.setup.discovered.profile().Input.TimePerRecord
+	return p.processes.lastProgress.Patience(p.setup.startOptions.progressTimeout(), perRecord, clock.Jumps())
 }
 
-// extendForRetries prolongs a timeout for a program that will try again.
-func (p *runProgress) extendForRetries(timeout time.Duration) time.Duration {
+// extendTimeoutForRetries prolongs a timeout for a program that will try again.
+func (p *runProgress) extendTimeoutForRetries(timeout time.Duration) time.Duration {
 	return p.processes.lastProgress.Retries.Patience(timeout, clock.Jumps())
 }
 
@@ -141,13 +141,13 @@ func (p *runProgress) writeStats() writeStats {
 	return writeStats{
 		InputRecords:           a.inputRecords(),
 		WrittenRecords:         a.writtenRecords,
-		SinksPerRecord:         float64(len(a.sinkWrites)) / float64(records),
+		SinksWrittenPerRecord:  float64(len(a.sinkWrites)) / float64(records),
 		HasVisibleWrites:       a.hasVisibleWrites,
 		ReadsReplicationStream: p.replication.isStreaming,
 		StartupTime:            a.readyAt.Sub(a.beganAt),
 		TimeToLastWrite:        a.lastWriteAt.Sub(a.beganAt),
 		TimePerRecord:          max(a.lastWriteAt.Sub(a.firstWriteAt)/time.Duration(records), time.Millisecond),
-		LongestPause:           a.longestPause,
+		LongestPause:           a.longestWritePause,
 		FirstWriteToCommit:     a.firstCommitAt.Sub(a.firstWriteAt),
 		LastWriteToCommit:      a.firstCommitAt.Sub(a.lastWriteAt),
 	}

@@ -17,8 +17,8 @@ import (
 // errReplicates ends the run that first shows logical replication. The test then begins again.
 var errReplicates = errors.New("the program uses logical replication")
 
-// replicationFacts are what the first runs have shown of a program or a relay that reads the log of PostgreSQL.
-type replicationFacts struct {
+// replicationUsage are what the first runs have shown of a program or a relay that reads the log of PostgreSQL.
+type replicationUsage struct {
 	Database string // as it calls it. "": it uses no replication
 	// StreamsBeforeInput says that it reads the log before any input. Input then waits for that: a new slot has no earlier changes.
 	StreamsBeforeInput bool
@@ -27,14 +27,14 @@ type replicationFacts struct {
 // replicationProgress says how far such a program is in one run.
 type replicationProgress struct {
 	setup *runSetup
-	facts *replicationFacts
-	// neverConfirms says that some run has waited for a confirmation in vain.
-	neverConfirms *atomic.Bool
+	usage *replicationUsage
+	// neverAcksLSN says that some run has waited for a confirmation in vain.
+	neverAcksLSN *atomic.Bool
 
-	database                  string
-	isStreaming, hasConfirmed bool
-	beganBeyondLogEnd         bool // its first stream
-	firstChangeAt             time.Time
+	database                 string
+	isStreaming, hasAckedLSN bool
+	beganBeyondLogEnd        bool // its first stream
+	firstChangeAt            time.Time
 }
 
 // Apply takes the next event of the run.
@@ -49,19 +49,19 @@ func (r *replicationProgress) Apply(e *model.Event) {
 	if e.Op == replication.Stream && r.firstChangeAt.IsZero() {
 		r.firstChangeAt = time.Now()
 	}
-	r.hasConfirmed = r.hasConfirmed || e.Op == replication.Confirm
+	r.hasAckedLSN = r.hasAckedLSN || e.Op == replication.Confirm
 }
 
-// updateFacts takes note of a run. It returns an error if the run was not prepared for replication, and has used it.
-func (r *replicationProgress) updateFacts() error {
-	switch unprepared := r.facts.Database == "" && r.database != ""; {
-	case unprepared && r.setup.known.knowsSinks:
+// updateUsage takes note of a run. It returns an error if the run was not prepared for replication, and has used it.
+func (r *replicationProgress) updateUsage() error {
+	switch unprepared := r.usage.Database == "" && r.database != ""; {
+	case unprepared && r.setup.discovered.knowsSinks:
 		return fmt.Errorf("%w: the first runs had ended before replication began. Add a longer --rest", sim.ErrNotTested)
 	case unprepared:
-		r.facts.Database = r.database
+		r.usage.Database = r.database
 		return errReplicates
 	case r.setup.isDiscoveryRun() && !r.setup.hasInput() && r.isStreaming:
-		r.facts.StreamsBeforeInput = true
+		r.usage.StreamsBeforeInput = true
 	}
 	return r.checkStartPosition()
 }
@@ -71,18 +71,18 @@ func (r *replicationProgress) awaitsStream() bool {
 	if r.isStreaming || r.setup.withoutProgram {
 		return false
 	}
-	if r.facts.StreamsBeforeInput {
+	if r.usage.StreamsBeforeInput {
 		return true
 	}
-	return !r.setup.hasInput() && (r.facts.Database != "" || isDebeziumWorker(r.setup.config.Relay))
+	return !r.setup.hasInput() && (r.usage.Database != "" || isDebeziumWorker(r.setup.config.Relay))
 }
 
-// awaitsConfirmation reports whether the run must outlast the timer by which the program confirms: the table gets its rows
+// awaitsLSNAck reports whether the run must outlast the timer by which the program confirms: the table gets its rows
 // from runs without faults, and a fault there must strike.
-func (r *replicationProgress) awaitsConfirmation() bool {
+func (r *replicationProgress) awaitsLSNAck() bool {
 	faults := r.setup.spec.Schedule.Faults
-	hasUnconfirmedChange := !r.firstChangeAt.IsZero() && !r.hasConfirmed
-	if !hasUnconfirmedChange || r.setup.isBaselineRun() || r.neverConfirms.Load() {
+	hasUnconfirmedChange := !r.firstChangeAt.IsZero() && !r.hasAckedLSN
+	if !hasUnconfirmedChange || r.setup.isBaselineRun() || r.neverAcksLSN.Load() {
 		return false
 	}
 	if len(faults) > 0 && !slices.ContainsFunc(faults, func(f schedule.Fault) bool { return f.At.Op == replication.Confirm }) {
@@ -92,7 +92,7 @@ func (r *replicationProgress) awaitsConfirmation() bool {
 		return true
 	}
 	if len(faults) == 0 {
-		r.neverConfirms.Store(true)
+		r.neverAcksLSN.Store(true)
 	}
 	return false
 }
@@ -112,7 +112,7 @@ func (r *replicationProgress) checkRelayStreams(programHasStarted bool) error {
 		return nil
 	}
 	return fmt.Errorf("%w: the relay did not begin to read the log of PostgreSQL. If it needs more than %v, add a longer --start-timeout%s",
-		sim.ErrNotTested, r.setup.start.startTimeout(), waits.Quote(r.setup.readLog(relayProc, 1)))
+		sim.ErrNotTested, r.setup.startOptions.startTimeout(), waits.Quote(r.setup.readLog(relayProc, 1)))
 }
 
 // checkStartPosition returns an error if the program has a position from another run. Its losses would not be real.

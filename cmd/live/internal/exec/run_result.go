@@ -25,19 +25,19 @@ type runResult struct {
 
 // runSummary is what a run has shown beside its history. A worker sends it as JSON.
 type runSummary struct {
-	Wait policy.WaitResult
-	// EndedAtStop and EndedAtLoss say why it has ended early. After a stopped consumer, it must not count.
-	EndedAtStop, EndedAtLoss bool
-	UsedShortcuts            bool
-	ClockJumped              time.Duration // the part of its time over which its clock has jumped
-	Writes                   writeStats
-	SourceLine               string // that a [lineSearch] has found
+	LateWriteWait policy.WaitResult
+	// EndedAtStoppedConsumer and EndedAtLoss say why it has ended early. After a stopped consumer, it must not count.
+	EndedAtStoppedConsumer, EndedAtLoss bool
+	UsedShortcuts                       bool
+	TimeSkipped                         time.Duration // the part of its time over which its clock has jumped
+	Writes                              writeStats
+	SourceLine                          string // that a [sourceLineReplay] has found
 }
 
 // writeStats say how much the program has written in the last round of a run, and how fast.
 type writeStats struct {
 	InputRecords, WrittenRecords int
-	SinksPerRecord               float64
+	SinksWrittenPerRecord        float64
 	HasVisibleWrites             bool // requests or calls show them, and not only --sink
 	ReadsReplicationStream       bool
 
@@ -83,10 +83,10 @@ func machineMayBeTooSlow(s schedule.Schedule, h *model.History, took, jumped tim
 	})
 }
 
-// excuseSlowMachine turns the failure of a stuck run into a doubt, if [machineMayBeTooSlow].
-func excuseSlowMachine(r *runResult) {
+// downgradeFailureOnSlowMachine turns the failure of a stuck run into a doubt, if [machineMayBeTooSlow].
+func downgradeFailureOnSlowMachine(r *runResult) {
 	isOnlyStuck := len(r.Broken) > 0 && len(confirm.Violations(r.Broken)) == 0
-	if !clock.Jumps() || !isOnlyStuck || !machineMayBeTooSlow(r.Schedule, r.History, r.Took, r.ClockJumped) {
+	if !clock.Jumps() || !isOnlyStuck || !machineMayBeTooSlow(r.Schedule, r.History, r.Took, r.TimeSkipped) {
 		return
 	}
 	const why = "the work on its backlog took real time, and a faster machine may finish it before the group's timeouts"

@@ -41,36 +41,36 @@ func ReadRules(paths, commands []string) ([]sim.Rule, error) {
 
 // ruleChecker checks the user's rules in each audit of one run.
 type ruleChecker struct {
-	setup     *runSetup
-	servers   *runServers
-	commands  *userCommands
-	sink      *printedSink
-	waitEntry *waits.Run
-	// inspectEnd replaces the check after the run has ended. It may be nil.
-	inspectEnd func(protect.End)
+	setup      *runSetup
+	servers    *runServers
+	commands   *userCommands
+	sink       *sinkCommandReader
+	statusLine *waits.Run
+	// onFinalState replaces the check after the run has ended. It may be nil.
+	onFinalState func(protect.End)
 
-	sentInput   collect.Sent
-	auditData   *collect.Collector // of the last audit, nil if no rule is checked
-	runHasEnded bool
+	sentInput    collect.Sent
+	sinkContents *collect.Collector // of the last audit, nil if no rule is checked
+	runHasEnded  bool
 	// lastErr is that of the last check, which runs in Closing of a [sim.World] and so cannot return it.
 	lastErr error
 }
 
 // check returns the result of each rule, if the run has come to rest.
 func (c *ruleChecker) check(ctx context.Context, h *model.History) (results []model.Event) {
-	if c.auditData == nil || !c.setup.known.profile().CanCheckRules(h) {
+	if c.sinkContents == nil || !c.setup.discovered.profile().CanCheckRules(h) {
 		return nil
 	}
-	defer c.waitEntry.Block("the rules", "They are checked after each run. Faster rules shorten this")()
+	defer c.statusLine.Block("the rules", "They are checked after each run. Faster rules shorten this")()
 	data, err := c.dataForRules(ctx, h)
 	switch {
 	case err != nil:
-	case c.inspectEnd != nil && c.runHasEnded:
+	case c.onFinalState != nil && c.runHasEnded:
 		whole := new(model.History)
 		for _, e := range h.Events() { // a copy, because h gets further events
 			whole.Append(e)
 		}
-		c.inspectEnd(protect.End{History: whole, Seen: data, Undo: journal.Undo})
+		c.onFinalState(protect.End{History: whole, Seen: data, Undo: journal.Undo})
 	default:
 		results, err = collect.Judge(ctx, c.setup.config.Hop.Rules, data)
 	}
@@ -95,7 +95,7 @@ func (c *ruleChecker) withExitStatus(ctx context.Context, err error) error {
 
 // dataForRules returns what rules see of the run.
 func (c *ruleChecker) dataForRules(ctx context.Context, h *model.History) (*rule.Run, error) {
-	data, err := c.auditData.Run(h, c.sentInput, *c.setup.world.Rows)
+	data, err := c.sinkContents.Run(h, c.sentInput, *c.setup.world.Rows)
 	if err != nil {
 		return nil, err
 	}
@@ -113,7 +113,7 @@ func (c *ruleChecker) dataForRules(ctx context.Context, h *model.History) (*rule
 		defer command.Close()
 		return command.Exit(ctx, stdin)
 	}
-	return data, c.servers.others.Show(ctx, data, func(table string) bool {
+	return data, c.servers.otherServers.Show(ctx, data, func(table string) bool {
 		return slices.ContainsFunc(c.setup.config.Hop.Rules, func(r rule.Rule) bool { return r.Reads == nil || r.Reads(table) })
 	})
 }

@@ -24,18 +24,18 @@ func (c *cleanupStack) run() {
 
 // runServers are the servers of one run, and the network in which the program reaches them.
 type runServers struct {
-	kafkaAndS3 *programs.Servers
-	others     servers.All
-	isolation  *runIsolation
+	kafkaAndS3   *programs.Servers
+	otherServers servers.All
+	isolation    *runIsolation
 	// webRequests has the requests to web services. It is nil if no rule is checked.
 	webRequests *collect.Collector
 	// relayCommand is that of --relay, with a file of offsets for this run.
 	relayCommand string
 }
 
-// openRunServers starts them. It adds to cleanup also before an error. askForRepeat is nil after discovery.
+// openRunServers starts them. It adds to cleanup also before an error. requestRerun is nil after discovery.
 func openRunServers(
-	ctx context.Context, setup *runSetup, c *connector, askForRepeat func(), cleanup *cleanupStack,
+	ctx context.Context, setup *runSetup, c *connectionRouter, askForRepeat func(), cleanup *cleanupStack,
 ) (*runServers, error) {
 	relayCommand, removeOffsets, err := withNewOffsetsFile(setup.config.Relay)
 	cleanup.add(removeOffsets)
@@ -46,14 +46,14 @@ func openRunServers(
 	if setup.checksRules() {
 		s.webRequests = new(collect.Collector)
 	}
-	s.others, err = servers.Open(ctx, setup.config.Servers, servers.Run{
+	s.otherServers, err = servers.Open(ctx, setup.config.Servers, servers.Run{
 		ID: setup.id, Setup: !setup.hasInput(), Splits: round.Splits(setup.spec.Schedule), Requests: s.webRequests, Again: askForRepeat,
 	})
 	if err != nil {
 		return nil, err
 	}
-	cleanup.add(s.others.Close)
-	s.isolation, err = c.isolateRun(s.others.Fronts(), s.others.Sockets(), setup.isDiscoveryRun(), askForRepeat)
+	cleanup.add(s.otherServers.Close)
+	s.isolation, err = c.isolateRun(s.otherServers.Fronts(), s.otherServers.Sockets(), setup.isDiscoveryRun(), askForRepeat)
 	cleanup.add(s.isolation.close)
 	if err != nil {
 		return nil, err
@@ -68,29 +68,29 @@ func openRunServers(
 
 // programCommand returns how a run starts the program.
 func programCommand(env *testEnv, setup *runSetup, s *runServers) *programs.Command {
-	config, known := setup.config, &setup.known
-	c := env.connector.newCommand(s.others, s.isolation, s.kafkaAndS3.Target, config.Hop.Partitions)
+	config, known := setup.config, &setup.discovered
+	c := env.router.newCommand(s.otherServers, s.isolation, s.kafkaAndS3.Target, config.Hop.Partitions)
 	c.Args = config.Command
 	c.Dir = config.Dir
-	c.Members = config.membersIn(*setup.world)
+	c.Members = config.programsWithReplicas(*setup.world)
 	c.Replicas = len(setup.world.Procs())
 	c.Relay = s.relayCommand
 	c.Request = config.Hop.Request
 	c.Port = known.RequestPort
 	c.Keys = config.Hop.Keys()
 	c.State = setup.stateDir()
-	c.Volumes = env.stateFolders.volumesBeside(c.State)
-	c.Created = disk.Journal{File: env.stateFolders.journalFile, Run: setup.id}
+	c.Volumes = env.stateDirs.volumesForRun(c.State)
+	c.Created = disk.Journal{File: env.stateDirs.createdFilesLog, Run: setup.id}
 	c.Java = programs.Java{
-		Quick: known.OnJVM, OwnTemp: known.OnJVM && known.hasChangelog(), Of: env.jvms.StartOptions(classListDir(env, setup)),
+		Quick: known.OnJVM, OwnTemp: known.OnJVM && known.hasChangelogTopic(), Of: env.jvms.StartOptions(jvmClassListDir(env, setup)),
 	}
 	return c
 }
 
-// classListDir returns the folder in which the JVMs of a run list their classes, or "". With input, they load most of them.
-func classListDir(env *testEnv, setup *runSetup) string {
+// jvmClassListDir returns the folder in which the JVMs of a run list their classes, or "". With input, they load most of them.
+func jvmClassListDir(env *testEnv, setup *runSetup) string {
 	if !setup.isDiscoveryRun() || !setup.hasInput() {
 		return ""
 	}
-	return env.connector.tempDir()
+	return env.router.tempDir()
 }

@@ -11,10 +11,10 @@ import (
 
 // runSetup describes one run to its parts: the settings, what is known of the program, and where its files are.
 type runSetup struct {
-	config *Config
-	start  *Start
-	known  discovered // when the run began
-	spec   policy.RunSpec
+	config       *Config
+	startOptions *StartOptions
+	discovered   discoveredProgram // when the run began
+	spec         policy.RunSpec
 	// world is that of the [campaign.Run]. After the processes have started, only its Rest can change.
 	world  *sim.World
 	id     string
@@ -27,11 +27,11 @@ func (s *runSetup) hasInput() bool       { return s.world.Input != nil }
 func (s *runSetup) isBaselineRun() bool  { return s.spec.Purpose == policy.BaselineRun }
 func (s *runSetup) isDiscoveryRun() bool { return s.spec.Purpose == policy.DiscoveryRun }
 
-// hasReference reports whether the baseline judges the run.
-func (s *runSetup) hasReference() bool { return s.known.hasBaseline && !s.isBaselineRun() }
+// isJudgedByBaseline reports whether the baseline judges the run.
+func (s *runSetup) isJudgedByBaseline() bool { return s.discovered.hasBaseline && !s.isBaselineRun() }
 
-// endsAtRest reports whether the run ends after a time without a write, because no commit says when the program is done.
-func (s *runSetup) endsAtRest() bool { return s.world.Rest.Long > 0 }
+// endsWhenIdle reports whether the run ends after a time without a write, because no commit says when the program is done.
+func (s *runSetup) endsWhenIdle() bool { return s.world.Rest.Long > 0 }
 
 func (s *runSetup) checksRules() bool {
 	return len(s.config.Hop.Rules) > 0 && s.hasInput() && !s.isBaselineRun()

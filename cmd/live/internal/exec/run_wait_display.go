@@ -11,46 +11,46 @@ import (
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
-// maxWithdrawnSuspicions is how many suspicions of a test are shown that turn out to be wrong.
-const maxWithdrawnSuspicions = 2
+// maxFalseStopWarnings is how many suspicions of a test are shown that turn out to be wrong.
+const maxFalseStopWarnings = 2
 
 // waitDisplay shows the user what a run waits for.
 type waitDisplay struct {
-	reasons             waitReasons
-	entry               *waits.Run
-	board               *waits.Board
-	console             *console
-	withdrawnSuspicions *atomic.Int64 // of all runs
+	describer         waitDescriber
+	statusLine        *waits.Run
+	board             *waits.Board
+	console           *console
+	falseStopWarnings *atomic.Int64 // of all runs
 
-	printedSuspicion *waits.Wait // that the consumer has stopped, or nil
+	shownStopWarning *waits.Wait // that the consumer has stopped, or nil
 }
 
 // update puts the wait of the run on the board.
 func (d *waitDisplay) update(s supervise.Status, stop waits.Stop, isStopped bool) {
-	d.reasons.noteOtherWait(s, isStopped)
+	d.describer.noteOtherWait(s, isStopped)
 	if isStopped {
-		w := d.reasons.stoppedConsumerReason(s, stop)
-		wasPrinted := d.entry.Set(w)
+		w := d.describer.stoppedConsumerReason(s, stop)
+		wasPrinted := d.statusLine.Set(w)
 		if wasPrinted {
-			d.printedSuspicion = &w
+			d.shownStopWarning = &w
 		}
 		return
 	}
-	d.withdrawSuspicion()
-	w := d.reasons.currentReason(s)
-	w.Count = d.reasons.shortProgressText(s)
-	d.entry.Set(w)
+	d.retractStopWarning()
+	w := d.describer.currentReason(s)
+	w.Count = d.describer.shortProgressText(s)
+	d.statusLine.Set(w)
 }
 
-func (d *waitDisplay) withdrawSuspicion() {
-	w := d.printedSuspicion
+func (d *waitDisplay) retractStopWarning() {
+	w := d.shownStopWarning
 	if w == nil {
 		return
 	}
 	d.console.warn(fmt.Sprintf("the suspicion is withdrawn: the program went on after %.0f s", time.Since(w.Since).Seconds()))
-	d.printedSuspicion = nil
-	withdrawn := d.withdrawnSuspicions.Add(1)
-	if withdrawn < maxWithdrawnSuspicions {
+	d.shownStopWarning = nil
+	withdrawn := d.falseStopWarnings.Add(1)
+	if withdrawn < maxFalseStopWarnings {
 		d.board.Again(*w)
 	}
 }

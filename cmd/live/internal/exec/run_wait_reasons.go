@@ -10,16 +10,16 @@ import (
 	"github.com/hopcheck/hopcheck/sim/engine"
 )
 
-// waitReasons says in words what a run waits for.
-type waitReasons struct {
+// waitDescriber says in words what a run waits for.
+type waitDescriber struct {
 	setup    *runSetup
 	progress *runProgress
-	advisor  *startAdvisor // nil after discovery
+	advisor  *startupAdvisor // nil after discovery
 	// lastOtherWaitAt is when the run last waited for something else than its records.
 	lastOtherWaitAt time.Duration
 }
 
-func (r *waitReasons) noteOtherWait(s supervise.Status, isStopped bool) {
+func (r *waitDescriber) noteOtherWait(s supervise.Status, isStopped bool) {
 	if isStopped || !s.Ready() || r.progress.activity.hasDrained() {
 		r.lastOtherWaitAt = s.Now
 	}
@@ -29,7 +29,7 @@ func (r *waitReasons) noteOtherWait(s supervise.Status, isStopped bool) {
 func absoluteTime(s supervise.Status, at time.Duration) time.Time { return time.Now().Add(at - s.Now) }
 
 // currentReason returns what a run waits for, if its consumer has not stopped.
-func (r *waitReasons) currentReason(s supervise.Status) waits.Wait {
+func (r *waitDescriber) currentReason(s supervise.Status) waits.Wait {
 	processes, stream := &r.progress.processes, &r.progress.replication
 	isStarting := !processes.takesInput && !s.Drained && !r.progress.activity.hasDrained()
 	streamsWithoutInput := !r.setup.hasInput() && stream.isStreaming
@@ -38,7 +38,7 @@ func (r *waitReasons) currentReason(s supervise.Status) waits.Wait {
 	case crashes != nil && s.Now >= s.Calm:
 		return r.crashLoopReason(s, crashes)
 	case s.Now < s.Calm:
-		return longFaultReason()
+		return describeLongFaultWait()
 	case len(processes.terminating) > 0:
 		return waits.Wait{
 			For:    "the program to end after SIGTERM",
@@ -46,7 +46,7 @@ func (r *waitReasons) currentReason(s supervise.Status) waits.Wait {
 		}
 	case awaitsMember:
 		return memberStart
-	case processes.takesInput && (stream.awaitsStream() || streamsWithoutInput), s.Ready() && stream.awaitsConfirmation():
+	case processes.takesInput && (stream.awaitsStream() || streamsWithoutInput), s.Ready() && stream.awaitsLSNAck():
 		return r.replicationReason()
 	case isStarting || !r.setup.hasInput():
 		return r.startReason(s)
@@ -62,7 +62,7 @@ func (r *waitReasons) currentReason(s supervise.Status) waits.Wait {
 		return waits.Wait{
 			For: "each program to commit its records", Since: absoluteTime(s, max(s.Advanced, s.Calm)), More: r.quoteNewestLog,
 		}
-	case r.setup.endsAtRest():
+	case r.setup.endsWhenIdle():
 		return waits.Wait{
 			For: "the output to rest", Since: absoluteTime(s, max(s.Advanced, s.Calm)),
 			State: fmt.Sprintf("No commit says when the program is done, so nothing counts as missing before %v without a write",
@@ -70,17 +70,17 @@ func (r *waitReasons) currentReason(s supervise.Status) waits.Wait {
 			Advice: r.setup.config.adviceUnlessFlagSet("rest", "If it never pauses for so long, add a shorter --rest"),
 		}
 	case r.progress.activity.hasDrained():
-		return lateWritesReason(r.progress, r.setup.config.LongWait)
+		return describeLateWriteWait(r.progress, r.setup.config.LongWait)
 	}
 	return r.uncommittedRecordsReason(s)
 }
 
-func (r *waitReasons) quoteNewestLog() string {
-	return waits.Quote(r.setup.readLog(r.progress.processes.newestProc, r.progress.processes.newestLife))
+func (r *waitDescriber) quoteNewestLog() string {
+	return waits.Quote(r.setup.readLog(r.progress.processes.lastStartedReplica, r.progress.processes.newestLife))
 }
 
 // shortProgressText says how much of its input a run has processed, or "" before the input.
-func (r *waitReasons) shortProgressText(s supervise.Status) string {
+func (r *waitDescriber) shortProgressText(s supervise.Status) string {
 	all := r.progress.activity.inputRecords()
 	switch {
 	case !r.setup.hasInput() || !r.progress.processes.gotInput:
@@ -94,7 +94,7 @@ func (r *waitReasons) shortProgressText(s supervise.Status) string {
 }
 
 // progressSentence says how far the program is.
-func (r *waitReasons) progressSentence(s supervise.Status) string {
+func (r *waitDescriber) progressSentence(s supervise.Status) string {
 	text := fmt.Sprintf("It has committed %d of %d records", r.progress.committedRecords(s), r.progress.activity.inputRecords())
 	if r.progress.activity.writtenRecords > 0 { // sums have no IDs
 		text += fmt.Sprintf(", and written %d", r.progress.activity.writtenRecords)
@@ -102,20 +102,20 @@ func (r *waitReasons) progressSentence(s supervise.Status) string {
 	return text
 }
 
-// longFaultReason is the wait for the end of a long fault, such as an outage.
-func longFaultReason() waits.Wait {
+// describeLongFaultWait is the wait for the end of a long fault, such as an outage.
+func describeLongFaultWait() waits.Wait {
 	return waits.Wait{For: "the end of a fault", State: "That is normal: such a fault must outlast the timeouts of clients"}
 }
 
-func lateWritesReason(p *runProgress, timeout time.Duration) waits.Wait {
+func describeLateWriteWait(p *runProgress, timeout time.Duration) waits.Wait {
 	return waits.Wait{
 		For: "late writes", Since: cmp.Or(p.activity.drainedAt, p.activity.lastWriteAt),
 		State: fmt.Sprintf("All records are committed, but a buffer or an outbox relay may still write. The first run, and one that "+
-			"lacks something, ends after %v without a write", p.extendForRetries(timeout)),
+			"lacks something, ends after %v without a write", p.extendTimeoutForRetries(timeout)),
 	}
 }
 
-func (r *waitReasons) stoppedConsumerReason(s supervise.Status, stop waits.Stop) waits.Wait {
+func (r *waitDescriber) stoppedConsumerReason(s supervise.Status, stop waits.Stop) waits.Wait {
 	w := waits.Wait{
 		For: "a consumer that seems to have stopped", Since: absoluteTime(s, stop.At), Count: r.shortProgressText(s),
 		State: fmt.Sprintf("Suspicion: the process lives, but it %s. %s", stop.Text(), r.progressSentence(s)),
@@ -129,33 +129,33 @@ func (r *waitReasons) stoppedConsumerReason(s supervise.Status, stop waits.Stop)
 			return waits.Quote(log)
 		},
 	}
-	if r.progress.facts.IsKafkaConnect {
+	if r.progress.observed.IsKafkaConnect {
 		w.Advice = fmt.Sprintf("The test waits up to %v for the task to come back", r.progress.stuckTimeout())
 	}
 	return w
 }
 
-func (r *waitReasons) crashLoopReason(s supervise.Status, c *crashSeries) waits.Wait {
+func (r *waitDescriber) crashLoopReason(s supervise.Status, c *crashSeries) waits.Wait {
 	return waits.Wait{
 		For: c.programName() + ", which keeps exiting", Since: absoluteTime(s, max(c.firstAt, s.Calm)),
 		State:  fmt.Sprintf("It has ended %d times without progress", c.count),
-		Urgent: r.setup.isDiscoveryRun() && c.proc == relayProc, // it may only need the tables of a program that still starts
-		More:   func() string { return waits.Quote(r.setup.readLog(c.proc, c.lastLife)) },
+		Urgent: r.setup.isDiscoveryRun() && c.replicaName == relayProc, // it may only need the tables of a program that still starts
+		More:   func() string { return waits.Quote(r.setup.readLog(c.replicaName, c.lastLife)) },
 	}
 }
 
-func (r *waitReasons) startReason(s supervise.Status) waits.Wait {
+func (r *waitDescriber) startReason(s supervise.Status) waits.Wait {
 	processes := &r.progress.processes
 	w := waits.Wait{For: "the program to start", Since: absoluteTime(s, processes.startedAt), State: "It has not begun to take input"}
 	switch {
-	case processes.newestProc == "": // the time so far was that of --reset
+	case processes.lastStartedReplica == "": // the time so far was that of --reset
 		w.Since = time.Time{}
 	case !r.setup.hasInput() && r.advisor != nil:
-		w.State += fmt.Sprintf(". The test waits up to %v%s", r.setup.start.startTimeout(),
+		w.State += fmt.Sprintf(". The test waits up to %v%s", r.setup.startOptions.startTimeout(),
 			r.setup.config.adviceUnlessFlagSet("start-timeout", " (--start-timeout)"))
-		w.More, w.Advice = r.advisor.describeRunSoFar, r.advisor.requestAdvice()
-	case processes.askedToJoin:
-		w.For, w.Since = "the group to assign partitions", absoluteTime(s, max(processes.askedToJoinAt, s.Calm))
+		w.More, w.Advice = r.advisor.describeRunSoFar, r.advisor.httpInputAdvice()
+	case processes.sentJoinGroup:
+		w.For, w.Since = "the group to assign partitions", absoluteTime(s, max(processes.sentJoinGroupAt, s.Calm))
 		w.Advice = "It may wait for an earlier member. A lower session.timeout.ms shortens this"
 	default:
 		w.State += ". Each run and each restart needs this time. A quicker start or more cores shorten the test"
@@ -164,18 +164,18 @@ func (r *waitReasons) startReason(s supervise.Status) waits.Wait {
 }
 
 // memberStartReason returns the wait for the start of a program of a pipeline, if there is one.
-func (r *waitReasons) memberStartReason() (waits.Wait, bool) {
+func (r *waitDescriber) memberStartReason() (waits.Wait, bool) {
 	pipeline := &r.progress.pipeline
-	name := pipeline.memberStillStarting(pipeline.startups)
+	name := pipeline.programStillStarting(pipeline.startups)
 	if !r.setup.hasInput() {
-		name, _ = pipeline.unreadyMember()
+		name, _ = pipeline.firstUnreadyProgram()
 		if name == "" {
 			return waits.Wait{For: "the end of the run without input"}, r.setup.config.isPipeline()
 		}
 	}
 	advice := ""
 	if r.advisor != nil {
-		advice = r.advisor.memberPortAdvice(name)
+		advice = r.advisor.pipelinePortAdvice(name)
 	}
 	return waits.Wait{
 		For: name + " to start", State: "The input comes when all programs are ready", Advice: advice, Urgent: advice != "",
@@ -184,7 +184,7 @@ func (r *waitReasons) memberStartReason() (waits.Wait, bool) {
 }
 
 // replicationReason is the wait for the replication stream to begin, or for its confirmation.
-func (r *waitReasons) replicationReason() waits.Wait {
+func (r *waitDescriber) replicationReason() waits.Wait {
 	if r.progress.replication.awaitsStream() || !r.setup.hasInput() {
 		return waits.Wait{
 			For: "the replication stream to begin", State: "The input comes after that",
@@ -199,14 +199,14 @@ func (r *waitReasons) replicationReason() waits.Wait {
 }
 
 // uncommittedRecordsReason is the wait for a program that reads, and has not committed all records.
-func (r *waitReasons) uncommittedRecordsReason(s supervise.Status) waits.Wait {
+func (r *waitDescriber) uncommittedRecordsReason(s supervise.Status) waits.Wait {
 	a := r.progress.activity
 	writesNoIDs := a.writtenRecords == 0 && a.hasVisibleWrites
 	lacksFirstCommit := !a.triedCommit && a.writtenRecords > 0
 	mayBeDoneWriting := a.wroteAllRecords() || writesNoIDs || lacksFirstCommit
 	hasFaults := len(r.setup.spec.Schedule.Faults) > 0
 	commitRefused := r.progress.processes.lastCommitRefused
-	expectsLateCommit := !hasFaults || commitRefused || r.setup.known.CommitsRarely
+	expectsLateCommit := !hasFaults || commitRefused || r.setup.discovered.CommitsRarely
 
 	w := waits.Wait{
 		Since: absoluteTime(s, max(s.Now-r.progress.timeWithoutProgress(s), r.lastOtherWaitAt)), State: r.progressSentence(s),
@@ -224,7 +224,7 @@ func (r *waitReasons) uncommittedRecordsReason(s supervise.Status) waits.Wait {
 		}
 	case r.advisor != nil:
 		w.For, w.More = "a write or a commit", r.advisor.describeRunSoFar
-		if r.progress.facts.IsKafkaConnect {
+		if r.progress.observed.IsKafkaConnect {
 			w.Advice = r.commitAdvice()
 		}
 	default:
@@ -235,12 +235,12 @@ func (r *waitReasons) uncommittedRecordsReason(s supervise.Status) waits.Wait {
 	return w
 }
 
-func (r *waitReasons) commitAdvice() string {
-	if r.progress.facts.IsKafkaConnect && r.progress.processes.lastProgress.Retries.WritesTable {
+func (r *waitDescriber) commitAdvice() string {
+	if r.progress.observed.IsKafkaConnect && r.progress.processes.lastProgress.Retries.WritesTable {
 		return "Iceberg's sink commits every 5 minutes by default, and each run waits for it. To shorten that, set " +
 			"iceberg.control.commit.interval-ms=10000 for the connector, and offset.flush.interval.ms=1000 for the worker"
 	}
-	if r.progress.facts.IsKafkaConnect {
+	if r.progress.observed.IsKafkaConnect {
 		return "Kafka Connect commits by a timer, once a minute by default, and each run waits for it. To shorten that, set " +
 			"offset.flush.interval.ms=1000 in the properties of the worker"
 	}

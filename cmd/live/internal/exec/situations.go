@@ -13,19 +13,19 @@ import (
 )
 
 // inputShapes returns the shapes of input for a campaign, and what it leaves out.
-func inputShapes(env *testEnv, p policy.Profile, firstRun *runResult) ([]string, []cover.Omission) {
+func inputShapes(env *testEnv, p policy.ProgramProfile, firstRun *runResult) ([]string, []cover.Omission) {
 	p.Input = policy.InputProfile{
 		FloodSize: input.FloodSize(int(env.config.Hop.Partitions)), WhyNoGaps: engine.WhyNoGaps(firstRun.History),
-		TimePerRecord: p.Input.TimePerRecord, TimeBetweenWrites: firstRun.Writes.TimePerRecord, StuckAfter: env.start.progressTimeout(),
+		TimePerRecord: p.Input.TimePerRecord, TimeBetweenWrites: firstRun.Writes.TimePerRecord, StuckAfter: env.startOptions.progressTimeout(),
 	}
 	if env.config.NoFlood {
 		p.Input.WhyNoFlood = "--records is set"
 	}
-	situations, omissions := p.Situations(env.config.capabilities())
+	situations, omissions := p.SpecialInputShapes(env.config.capabilities())
 	needsSetting := func(what, setting string) {
 		omissions = append(omissions, cover.Omission{What: what, Kind: cover.NeedsSetting, Why: setting})
 	}
-	if env.config.webAnswersAtOnce && slices.Contains(situations, schedule.Flood) { // 560 responses of 80 ms outlast a session of 30 s
+	if env.config.webStubsHaveNoDelay && slices.Contains(situations, schedule.Flood) { // 560 responses of 80 ms outlast a session of 30 s
 		needsSetting("a flood with real response times", `"delay" in a file of --web`)
 	}
 	if env.jvms.ExtractedJars() != nil {

@@ -17,20 +17,20 @@ import (
 // maxLineSearchTime is how long a replay may take until the request comes whose line is wanted.
 var maxLineSearchTime = byClock(90*time.Second, time.Hour)
 
-// lineFinder finds the lines of the program that have made the requests of a failure. The runtime of the program must be one that
+// sourceLineFinder finds the lines of the program that have made the requests of a failure. The runtime of the program must be one that
 // can be asked for its stacks.
-type lineFinder struct {
-	env   *testEnv
-	known *discovered
-	play  playFunc
-	// wasRefused says that the guard has ended one of its replays. That does not change the verdict.
-	wasRefused bool
+type sourceLineFinder struct {
+	env        *testEnv
+	discovered *discoveredProgram
+	play       playFunc
+	// hadRefusedConnection says that the guard has ended one of its replays. That does not change the verdict.
+	hadRefusedConnection bool
 }
 
 // addSourceLines gives a source to the decisive request of a failure, and to the next one that shows its cause, such as the commit
 // after a failed call. If neither is a line of the program, it looks for the missing write in a run without faults.
-func (l *lineFinder) addSourceLines(ctx context.Context, f *sim.Failure, tell func(doing string)) {
-	if !l.known.CanDumpStacks && !l.env.config.isPipeline() && !backtrace.CanAsk(l.env.config.Command[0]) {
+func (l *sourceLineFinder) addSourceLines(ctx context.Context, f *sim.Failure, tell func(doing string)) {
+	if !l.discovered.CanDumpStacks && !l.env.config.isPipeline() && !backtrace.CanAsk(l.env.config.Command[0]) {
 		return
 	}
 	h, first := f.Result.History, f.Story.Decisive
@@ -58,45 +58,45 @@ func (l *lineFinder) addSourceLines(ctx context.Context, f *sim.Failure, tell fu
 
 // replayForLine plays the schedule of a history again for the request with a Seq. It reports whether the program has shown a
 // source.
-func (l *lineFinder) replayForLine(
+func (l *sourceLineFinder) replayForLine(
 	ctx context.Context, h *model.History, s schedule.Schedule, seq int64, tell func(doing string),
 ) bool {
 	request := backtrace.RequestAt(h, seq)
-	if request == nil || l.unreportedRefusal() != nil {
+	if request == nil || l.newRefusedConnectionErr() != nil {
 		return false
 	}
 	e := &h.Events()[seq-1]
 	if e.At > maxLineSearchTime || e.Source != "" {
 		return false
 	}
-	search := &lineSearch{request: request, timeout: min(e.At+l.env.start.startTimeout()/2, maxLineSearchTime), tell: tell}
+	search := &sourceLineReplay{request: request, timeout: min(e.At+l.env.startOptions.startTimeout()/2, maxLineSearchTime), showProgress: tell}
 	// After an error, the story has no line.
-	run, _ := l.play(ctx, runRequest{spec: policy.RunSpec{Schedule: s}, world: l.known.hop.World, lineSearch: search})
+	run, _ := l.play(ctx, runRequest{spec: policy.RunSpec{Schedule: s}, world: l.discovered.hop.World, sourceLineReplay: search})
 	run.Forget()
 	h.Locate(seq, run.SourceLine)
-	if err := l.unreportedRefusal(); err != nil {
-		l.wasRefused = true
+	if err := l.newRefusedConnectionErr(); err != nil {
+		l.hadRefusedConnection = true
 		l.env.console.warn("warning: the run that looked for the line of a request was ended: " + err.Error())
 	}
 	return run.SourceLine != ""
 }
 
-func (l *lineFinder) unreportedRefusal() error {
-	if l.wasRefused {
+func (l *sourceLineFinder) newRefusedConnectionErr() error {
+	if l.hadRefusedConnection {
 		return nil
 	}
-	return l.env.start.Guard.Err()
+	return l.env.startOptions.Guard.Err()
 }
 
-// lineSearch is a replay that only looks for the line of a request. It is not judged.
-type lineSearch struct {
-	request *backtrace.Request
-	timeout time.Duration // until the request comes
-	tell    func(doing string)
+// sourceLineReplay is a replay that only looks for the line of a request. It is not judged.
+type sourceLineReplay struct {
+	request      *backtrace.Request
+	timeout      time.Duration // until the request comes
+	showProgress func(doing string)
 }
 
 // play plays a run until the program has been asked for its stacks, or the request can no longer come.
-func (l *lineSearch) play(ctx context.Context, o supervise.Options) (sourceLine string) {
+func (l *sourceLineReplay) play(ctx context.Context, o supervise.Options) (sourceLine string) {
 	ctx, stop := context.WithTimeout(ctx, l.timeout+backtrace.AskFor)
 	var running sync.WaitGroup
 	defer running.Wait()
@@ -111,7 +111,7 @@ func (l *lineSearch) play(ctx context.Context, o supervise.Options) (sourceLine 
 	})
 	mayStillAnswer := func() bool { return folder.Held() || time.Since(began) < l.timeout }
 	for asked := false; !asked && ctx.Err() == nil && mayStillAnswer(); {
-		l.tell("finding the line of the program")
+		l.showProgress("finding the line of the program")
 		time.Sleep(pollInterval)
 		sourceLine, asked = folder.Source()
 	}

@@ -19,8 +19,8 @@ import (
 // StartTimeout is the default time until a program must read a topic: a JVM on a busy machine needs half of it.
 const StartTimeout = time.Minute
 
-// Start has the settings for how the program starts, and for what it can reach.
-type Start struct {
+// StartOptions has the settings for how the program starts, and for what it can reach.
+type StartOptions struct {
 	Timeout time.Duration
 	Ports   programs.Ports
 	CAFile  string // where the program looks for the CA, "" if it asks its environment
@@ -33,22 +33,22 @@ type Start struct {
 	Choices []string
 }
 
-func (s *Start) startTimeout() time.Duration { return cmp.Or(s.Timeout, StartTimeout) }
+func (s *StartOptions) startTimeout() time.Duration { return cmp.Or(s.Timeout, StartTimeout) }
 
 // progressTimeout is the time until a program must have processed all records.
-func (s *Start) progressTimeout() time.Duration {
+func (s *StartOptions) progressTimeout() time.Duration {
 	return max(2*s.Timeout, byClock(2*StartTimeout, engine.LongWait))
 }
 
 // isIsolated reports whether each connection of the program is decided before it is made.
-func (s *Start) isIsolated() bool { return s.Isolation != sandbox.None }
+func (s *StartOptions) isIsolated() bool { return s.Isolation != sandbox.None }
 
 // inContainer fits a command whose program is no child of ours, but of a container engine.
 var inContainer = regexp.MustCompile(`^(\S*/)?(docker|podman|nerdctl)(-compose)? |` +
 	`(^|[\s/;&|(])(docker|podman|nerdctl)([ -]compose\s(.*\s)?|\s+container\s+|\s+)(run|up|start|exec)(\s|$)`)
 
 // chooseIsolation sets the isolation, unless the user has. It returns why that is no better one, as " (reason)", or "".
-func (s *Start) chooseIsolation(config *Config, tempDir string) (whyNoBetter string, err error) {
+func (s *StartOptions) chooseIsolation(config *Config, tempDir string) (whyNoBetter string, err error) {
 	switch {
 	case s.Isolation != "":
 		if err := s.Isolation.Try(tempDir); err != nil {
@@ -67,17 +67,17 @@ func (s *Start) chooseIsolation(config *Config, tempDir string) (whyNoBetter str
 }
 
 // printSetup tells the user of the clock, the isolation and Choices.
-func (s *Start) printSetup(to *console, whyNoBetterIsolation string) {
+func (s *StartOptions) printSetup(to *console, whyNoBetterIsolation string) {
 	if clock.Jumps() || strings.HasPrefix(s.WhyRealClock, "--") { // the user knows of a flag
-		to.note(s.clockLine())
+		to.log(s.clockLine())
 	} else {
 		to.warn(s.clockLine())
 	}
 	switch why := whyNoBetterIsolation; s.Isolation {
 	case sandbox.OwnNetwork:
-		to.note(fmt.Sprintf("isolation: network%s. Each run has its own, in which every host name and port leads to the test", why))
+		to.log(fmt.Sprintf("isolation: network%s. Each run has its own, in which every host name and port leads to the test", why))
 	case sandbox.Filter:
-		to.note(fmt.Sprintf("isolation: filter%s. Each connection is checked first, but host names must resolve, and runs share ports",
+		to.log(fmt.Sprintf("isolation: filter%s. Each connection is checked first, but host names must resolve, and runs share ports",
 			why))
 	case sandbox.None:
 		to.warn(fmt.Sprintf("warning: isolation: none%s. The program can reach every server that its settings name. It is stopped at "+
@@ -89,7 +89,7 @@ func (s *Start) printSetup(to *console, whyNoBetterIsolation string) {
 }
 
 // clockLine says which clock is in force.
-func (s *Start) clockLine() string {
+func (s *StartOptions) clockLine() string {
 	if clock.Jumps() {
 		return "clock: jumping. Whenever all processes of the test wait, their time jumps to the next timeout"
 	}
@@ -97,13 +97,13 @@ func (s *Start) clockLine() string {
 }
 
 // noteUnisolatedCommand is told of a command that runs without isolation, because it has a word such as sudo.
-func (s *Start) noteUnisolatedCommand(who, word string) {
+func (s *StartOptions) noteUnisolatedCommand(who, word string) {
 	clock.Leave(who + " has " + word)
 	s.Guard.Unisolated(who, word)
 }
 
 // describeDefaultAddress says where a program finds a server without a variable. usual is the port of localhost for that server.
-func (s *Start) describeDefaultAddress(usual string) string {
+func (s *StartOptions) describeDefaultAddress(usual string) string {
 	switch s.Isolation {
 	case sandbox.OwnNetwork:
 		return "at any address"
@@ -114,7 +114,7 @@ func (s *Start) describeDefaultAddress(usual string) string {
 }
 
 // noProxyHosts returns the hosts for which a program must not use the test's web proxy. In its own network, it needs none.
-func (s *Start) noProxyHosts() (hosts []string) {
+func (s *StartOptions) noProxyHosts() (hosts []string) {
 	if s.Isolation == sandbox.OwnNetwork {
 		return []string{"*"}
 	}

@@ -19,11 +19,11 @@ import (
 	"github.com/hopcheck/hopcheck/sim/engine"
 )
 
-// ownFolderAdvice is the cure where --state cannot help.
-const ownFolderAdvice = "keep its state in the folder $HOPCHECK_DIR, with $HOPCHECK_REPLICA in the name"
+// stateFolderAdvice is the cure where --state cannot help.
+const stateFolderAdvice = "keep its state in the folder $HOPCHECK_DIR, with $HOPCHECK_REPLICA in the name"
 
-// pathOrigins returns where the paths of each program begin.
-func pathOrigins(c *Config) (all []place.From) {
+// pathContextsOfPrograms returns where the paths of each program begin.
+func pathContextsOfPrograms(c *Config) (all []place.From) {
 	for _, m := range c.Members {
 		all = append(all, place.From{Dir: m.Dir, Env: m.Env})
 	}
@@ -35,35 +35,35 @@ func pathOrigins(c *Config) (all []place.From) {
 
 // workingDirs returns the working directories of the programs.
 func workingDirs(c *Config) (all []string) {
-	for _, from := range pathOrigins(c) {
+	for _, from := range pathContextsOfPrograms(c) {
 		all = append(all, cmp.Or(from.Dir, "."))
 	}
 	return slices.Compact(slices.Sorted(slices.Values(all)))
 }
 
-// stateFolders keeps the files of one run from the next: it gives each run its own folders of --state, and notices state elsewhere.
-// In a worker it has only volumePaths and journalFile.
-type stateFolders struct {
+// programStateDirs keeps the files of one run from the next: it gives each run its own folders of --state, and notices state elsewhere.
+// In a worker it has only volumePaths and createdFilesLog.
+type programStateDirs struct {
 	config    *Config
 	isolation sandbox.Level
 	console   *console
 
-	volumePaths []string    // the absolute paths of --state
-	journalFile string      // of the [disk.Journal]
-	fileWatch   *disk.Watch // for state elsewhere; it may be nil
-	// uncheckedPaths has the places of each --state until warnOfUnusedFolders, and unusedWarnings what that has said.
-	uncheckedPaths [][]string
-	unusedWarnings []string
+	volumePaths     []string    // the absolute paths of --state
+	createdFilesLog string      // of the [disk.Journal]
+	fileWatch       *disk.Watch // for state elsewhere; it may be nil
+	// uncheckedPaths has the places of each --state until warnOfUnusedFolders, and unusedFolderWarnings what that has said.
+	uncheckedPaths       [][]string
+	unusedFolderWarnings []string
 }
 
 // open prepares the folders of --state, and the watch for state in other places.
-func (s *stateFolders) open(pathsOfTest []string) error {
+func (s *programStateDirs) open(pathsOfTest []string) error {
 	switch {
 	case s.config.State == nil && slices.Contains(s.config.Hop.With, sim.Wipe):
 		return exit.Wrong("--with %s empties the folders of --state: name one, as in --state ./state", sim.Wipe)
 	case s.config.State != nil && s.isolation != sandbox.OwnNetwork:
 		return exit.Wrong("--state needs the isolation %s, and this test has %s. Let the program %s",
-			sandbox.OwnNetwork, s.isolation, ownFolderAdvice)
+			sandbox.OwnNetwork, s.isolation, stateFolderAdvice)
 	}
 	if err := s.openVolumes(append(workingDirs(s.config), pathsOfTest...)); err != nil {
 		return err
@@ -83,9 +83,9 @@ func (s *stateFolders) open(pathsOfTest []string) error {
 }
 
 // openVolumes prepares the folders of State and Protected. None may hide one of needed.
-func (s *stateFolders) openVolumes(needed []string) error {
+func (s *programStateDirs) openVolumes(needed []string) error {
 	for _, typed := range s.config.State {
-		places, err := place.OfPrograms(typed, pathOrigins(s.config))
+		places, err := place.OfPrograms(typed, pathContextsOfPrograms(s.config))
 		if err == nil {
 			s.volumePaths, err = disk.Prepare(s.volumePaths, places, needed)
 		}
@@ -110,8 +110,8 @@ func (s *stateFolders) openVolumes(needed []string) error {
 	return nil
 }
 
-// volumesBeside returns the folders of --state for the run that has stateDir.
-func (s *stateFolders) volumesBeside(stateDir string) disk.Volumes {
+// volumesForRun returns the folders of --state for the run that has stateDir.
+func (s *programStateDirs) volumesForRun(stateDir string) disk.Volumes {
 	if s.volumePaths == nil {
 		return disk.Volumes{}
 	}
@@ -120,7 +120,7 @@ func (s *stateFolders) volumesBeside(stateDir string) disk.Volumes {
 
 // warnOfUnusedFolders warns of each --state that the first run with input has left empty. The program's state may be in another
 // folder, which nothing protects.
-func (s *stateFolders) warnOfUnusedFolders(ofRun disk.Volumes) {
+func (s *programStateDirs) warnOfUnusedFolders(ofRun disk.Volumes) {
 	for i, places := range s.uncheckedPaths {
 		if slices.ContainsFunc(places, ofRun.Used) {
 			continue
@@ -131,13 +131,13 @@ func (s *stateFolders) warnOfUnusedFolders(ofRun disk.Volumes) {
 			text += ". During the run, " + file + " has changed"
 		}
 		s.console.warn("warning: " + text)
-		s.unusedWarnings = append(s.unusedWarnings, text)
+		s.unusedFolderWarnings = append(s.unusedFolderWarnings, text)
 	}
 	s.uncheckedPaths = nil
 }
 
-// hasLeak reports whether a run has read a file that an earlier one has changed.
-func (s *stateFolders) hasLeak() bool {
+// hasStateLeak reports whether a run has read a file that an earlier one has changed.
+func (s *programStateDirs) hasStateLeak() bool {
 	if s.fileWatch == nil {
 		return false
 	}
@@ -145,8 +145,8 @@ func (s *stateFolders) hasLeak() bool {
 	return found
 }
 
-// leakWarning says which state has passed from one run to the next, and what helps. It returns "" if none has.
-func (s *stateFolders) leakWarning(hasSpoiledRun bool) string {
+// stateLeakWarning says which state has passed from one run to the next, and what helps. It returns "" if none has.
+func (s *programStateDirs) stateLeakWarning(hasSpoiledRun bool) string {
 	if s.fileWatch == nil {
 		return ""
 	}
@@ -154,7 +154,7 @@ func (s *stateFolders) leakWarning(hasSpoiledRun bool) string {
 	if !found || strings.Contains(s.config.Sink, filepath.Base(l.File)) && !hasSpoiledRun { // --sink may print the rows of earlier runs
 		return ""
 	}
-	cure := "Let the program " + ownFolderAdvice + ", or remove it before each run by --reset"
+	cure := "Let the program " + stateFolderAdvice + ", or remove it before each run by --reset"
 	if l.Folders != nil && s.isolation == sandbox.OwnNetwork {
 		cure = "To give each run and each replica its own empty folder there, add --state " + strings.Join(l.Folders, " --state ")
 	}
@@ -162,8 +162,8 @@ func (s *stateFolders) leakWarning(hasSpoiledRun bool) string {
 		"Each run has new topics, so that state does not fit them. %s", l.File, cure)
 }
 
-// leakWatch notes the files that a run of discovery opens, and whether the state of an earlier run makes the program crash.
-type leakWatch struct {
+// stateLeakDetector notes the files that a run of discovery opens, and whether the state of an earlier run makes the program crash.
+type stateLeakDetector struct {
 	fileWatch         *disk.Watch
 	polledAt          time.Time
 	crashCount        int
@@ -171,16 +171,16 @@ type leakWatch struct {
 }
 
 // observe takes the next event of a run.
-func (w *leakWatch) observe(e *model.Event, setup *runSetup, isolation *runIsolation) {
+func (w *stateLeakDetector) observe(e *model.Event, setup *runSetup, isolation *runIsolation) {
 	if time.Since(w.polledAt) > pollInterval/4 {
 		w.fileWatch.See(isolation.allPIDs())
 		w.polledAt = time.Now()
 	}
-	if e.Kind != model.Exit || engine.Succeeded(e) || setup.isDiscoveryRun() { // a discoveryWatch ends its run itself
+	if e.Kind != model.Exit || engine.Succeeded(e) || setup.isDiscoveryRun() { // a discoveryMonitor ends its run itself
 		return
 	}
 	w.crashCount++
-	if w.crashCount >= maxExits*len(setup.world.Procs()) {
+	if w.crashCount >= crashLoopExits*len(setup.world.Procs()) {
 		_, w.crashesOnOldState = w.fileWatch.Leak()
 	}
 }

@@ -12,56 +12,56 @@ import (
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
-// mainClient sends the messages of a worker to the main process.
-type mainClient struct {
-	link    *worker.Link[mainMessage, workerMessage]
-	answers chan mainMessage
+// mainProcessClient sends the messages of a worker to the main process.
+type mainProcessClient struct {
+	link    *worker.Link[messageToWorker, messageFromWorker]
+	answers chan messageToWorker
 
-	lastWait       string // what the run has last said that it waits for
+	lastWaitReason string // what the run has last said that it waits for
 	lastWaitSentAt time.Time
 }
 
 // send sends a message. The main process is on another clock, so this one must not jump while it waits for that.
-func (c *mainClient) send(m workerMessage) {
+func (c *mainProcessClient) send(m messageFromWorker) {
 	clock.Stop()
 	defer clock.Start()
 	c.link.Send(m)
 }
 
 // sendAndAwaitAnswer is send with an answer. That is the zero value if the main process has ended.
-func (c *mainClient) sendAndAwaitAnswer(m workerMessage) mainMessage {
+func (c *mainProcessClient) sendAndAwaitAnswer(m messageFromWorker) messageToWorker {
 	clock.Stop()
 	defer clock.Start()
 	c.link.Send(m)
 	return <-c.answers
 }
 
-// sendWait passes on what the run waits for, if that is news.
-func (c *mainClient) sendWait(wait waits.Wait) {
-	if wait.For != c.lastWait || clock.RealSince(c.lastWaitSentAt) > time.Second {
-		c.lastWait, c.lastWaitSentAt = wait.For, clock.Real()
-		c.send(workerMessage{Wait: &wait})
+// sendWaitReason passes on what the run waits for, if that is news.
+func (c *mainProcessClient) sendWaitReason(wait waits.Wait) {
+	if wait.For != c.lastWaitReason || clock.RealSince(c.lastWaitSentAt) > time.Second {
+		c.lastWaitReason, c.lastWaitSentAt = wait.For, clock.Real()
+		c.send(messageFromWorker{Wait: &wait})
 	}
 }
 
-func (c *mainClient) sendWarning(text string) { c.send(workerMessage{Warning: text}) }
+func (c *mainProcessClient) sendWarning(text string) { c.send(messageFromWorker{Warning: text}) }
 
-func (c *mainClient) reserveIDs(n int) (first int) {
-	return c.sendAndAwaitAnswer(workerMessage{IDsToReserve: n}).FirstReservedID
+func (c *mainProcessClient) reserveIDs(n int) (first int) {
+	return c.sendAndAwaitAnswer(messageFromWorker{IDsToReserve: n}).FirstReservedID
 }
 
 // remotePool is the [runPool] of a run in a worker. It passes each call on to the main process.
 type remotePool struct {
-	env        *testEnv
-	main       *mainClient
-	nextOrigin *round.Origin
-	status     jobStatus
+	env            *testEnv
+	mainProcess    *mainProcessClient
+	nextRoundStart *round.Origin
+	status         jobStatus
 }
 
 func (p *remotePool) updateStatus(field *bool, to bool) {
 	if *field != to {
 		*field = to
-		p.main.send(workerMessage{Status: &p.status})
+		p.mainProcess.send(messageFromWorker{Status: &p.status})
 	}
 }
 
@@ -74,12 +74,12 @@ func (p *remotePool) ReportMissingWrite(missing bool) {
 func (p *remotePool) Concurrent() bool { return true }
 
 func (p *remotePool) HasMore(func(schedule.Schedule) bool) bool {
-	return p.main.sendAndAwaitAnswer(workerMessage{AsksForNextSchedule: true}).HasNextSchedule
+	return p.mainProcess.sendAndAwaitAnswer(messageFromWorker{AsksForNextSchedule: true}).HasNextSchedule
 }
 
 func (p *remotePool) Next(last *campaign.Run, _ func(schedule.Schedule) bool) (s schedule.Schedule, ok bool) {
-	finished := &finishedRound{History: last.History, NextBeginsAt: p.nextOrigin.At}
-	text := p.main.sendAndAwaitAnswer(workerMessage{FinishedRound: finished, State: newStateUpdate(p.env)}).NextSchedule
+	finished := &finishedRound{History: last.History, NextBeginsAt: p.nextRoundStart.At}
+	text := p.mainProcess.sendAndAwaitAnswer(messageFromWorker{FinishedRound: finished, State: newStateUpdate(p.env)}).NextSchedule
 	if text == "" {
 		return s, false
 	}

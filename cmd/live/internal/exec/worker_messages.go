@@ -17,13 +17,13 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
 
-// mainMessage is a message of the main process to a worker. The first one has Setup. Then Job begins a run, and Stop interrupts it.
-// Any other one answers a [workerMessage].
-type mainMessage struct {
-	Setup *workerSetup `json:",omitzero"`
-	Job   *workerJob   `json:",omitzero"`
-	Stop  bool         `json:",omitzero"`
-	State *stateUpdate `json:",omitzero"`
+// messageToWorker is a message of the main process to a worker. The first one has Setup. Then Job begins a run, and Stop interrupts it.
+// Any other one answers a [messageFromWorker].
+type messageToWorker struct {
+	Setup *workerSetup       `json:",omitzero"`
+	Job   *workerJob         `json:",omitzero"`
+	Stop  bool               `json:",omitzero"`
+	State *sharedStateUpdate `json:",omitzero"`
 
 	FirstReservedID int    `json:",omitzero"`
 	HasNextSchedule bool   `json:",omitzero"`
@@ -36,15 +36,15 @@ type workerSetup struct {
 	Isolation         sandbox.Level
 	Certificates      trust.Folder
 	NoTLS             bool
-	WithheldVariables []string
+	OmittedEnvVars    []string
 	VolumePaths       []string
-	JournalFile       string
+	CreatedFilesLog   string
 	CrashLog          string
 
 	// From these, it finds the same world as the main process.
-	DiscoveryHistories []*model.History
-	BlindRules         []string
-	LaterRecords       *input.Later
+	DiscoveryHistories   []*model.History
+	RulesBlindToLoss     []string
+	WindowClosingRecords *input.Later
 }
 
 // workerJob is a run for a worker.
@@ -53,26 +53,26 @@ type workerJob struct {
 	Shortcuts  policy.Shortcuts
 	JVMOptions map[string]programs.Quicker
 	// Baseline is nil if that of the worker's last run is still the newest.
-	Baseline *sentBaseline
+	Baseline *baselineMessage
 }
 
-// sentBaseline has the parts of a [discovered] from which the others follow.
-type sentBaseline struct {
-	Facts        programFacts
+// baselineMessage has the parts of a [discoveredProgram] from which the others follow.
+type baselineMessage struct {
+	Observed     observedBehavior
 	Runs         []*model.History
 	FirstHistory *model.History
 	HasRounds    bool
 	Digest       string
 }
 
-// workerMessage is a message of a worker. Beside State, it has one field.
-type workerMessage struct {
-	State      *stateUpdate `json:",omitzero"`
-	Warning    string       `json:",omitzero"`
-	Wait       *waits.Wait  `json:",omitzero"`
-	Status     *jobStatus   `json:",omitzero"`
-	Result     *jobResult   `json:",omitzero"`
-	FatalError string       `json:",omitzero"` // why the worker ends
+// messageFromWorker is a message of a worker. Beside State, it has one field.
+type messageFromWorker struct {
+	State      *sharedStateUpdate `json:",omitzero"`
+	Warning    string             `json:",omitzero"`
+	Wait       *waits.Wait        `json:",omitzero"`
+	Status     *jobStatus         `json:",omitzero"`
+	Result     *jobResult         `json:",omitzero"`
+	FatalError string             `json:",omitzero"` // why the worker ends
 
 	// These get an answer.
 	IDsToReserve        int            `json:",omitzero"`
@@ -91,50 +91,50 @@ type finishedRound struct {
 
 // jobResult is a [runResult] without what the main process knows or judges itself.
 type jobResult struct {
-	Manifest       proc.Manifest
+	RunManifest    proc.Manifest
 	Folder         proc.Folder
 	History        *model.History
 	IdleTimeouts   engine.Patience
-	Took           time.Duration
+	Duration       time.Duration
 	LastStatusText string
 	Summary        runSummary
 	Err            string
 }
 
-// stateUpdate is what the runs of one process have learned. That only grows, so the order in which updates arrive does not matter.
-type stateUpdate struct {
-	BusyProcesses, StretchedThreads     []string
-	SinkHasStaleRows, StreamUnconfirmed bool
+// sharedStateUpdate is what the runs of one process have learned. That only grows, so the order in which updates arrive does not matter.
+type sharedStateUpdate struct {
+	BusyProcesses, SlowedThreads            []string
+	SinkHasStaleRows, ReplicationNeverAcked bool
 
-	Confirmed *policy.Confirmed
-	Guard     netpolicy.Known
-	Secrets   []secret.Value
+	ConfirmedFindings *policy.ConfirmedFindings
+	KnownConnections  netpolicy.Known
+	Secrets           []secret.Value
 }
 
-func newStateUpdate(env *testEnv) *stateUpdate {
+func newStateUpdate(env *testEnv) *sharedStateUpdate {
 	state := &env.crossRun
-	return &stateUpdate{
-		BusyProcesses: state.busyProcesses.sorted(), StretchedThreads: state.threadsWithLongerSleeps(),
-		SinkHasStaleRows: state.sinkHasStaleRows.Load(), StreamUnconfirmed: state.streamUnconfirmed.Load(),
-		Confirmed: &state.confirmed, Guard: env.start.Guard.Known(), Secrets: secret.Values(),
+	return &sharedStateUpdate{
+		BusyProcesses: state.busyProcesses.sorted(), SlowedThreads: state.threadsWithLongerSleeps(),
+		SinkHasStaleRows: state.sinkHasStaleRows.Load(), ReplicationNeverAcked: state.replicationNeverAcked.Load(),
+		ConfirmedFindings: &state.confirmedFindings, KnownConnections: env.startOptions.Guard.Known(), Secrets: secret.Values(),
 	}
 }
 
 // mergeInto adds the update of another process to this one. It may be nil.
-func (u *stateUpdate) mergeInto(env *testEnv) {
+func (u *sharedStateUpdate) mergeInto(env *testEnv) {
 	if u == nil {
 		return
 	}
 	state := &env.crossRun
 	secret.Add(u.Secrets...)
-	state.confirmed.Merge(u.Confirmed)
-	env.start.Guard.Add(u.Guard)
+	state.confirmedFindings.Merge(u.ConfirmedFindings)
+	env.startOptions.Guard.Add(u.KnownConnections)
 	for _, name := range u.BusyProcesses {
 		state.busyProcesses.add(name)
 	}
-	for _, name := range u.StretchedThreads {
-		state.stretchedThreads.add(name)
+	for _, name := range u.SlowedThreads {
+		state.slowedThreads.add(name)
 	}
 	state.sinkHasStaleRows.CompareAndSwap(false, u.SinkHasStaleRows)
-	state.streamUnconfirmed.CompareAndSwap(false, u.StreamUnconfirmed)
+	state.replicationNeverAcked.CompareAndSwap(false, u.ReplicationNeverAcked)
 }

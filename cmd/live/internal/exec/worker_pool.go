@@ -14,7 +14,7 @@ const maxWorkerDeaths = 3
 
 // workerPool knows which processes are free for a run: this one, and its workers. It is safe for concurrent use.
 type workerPool struct {
-	clocksJumped atomic.Int64 // by how much those of the workers have
+	timeSkipped atomic.Int64 // by how much those of the workers have
 
 	mu          sync.Mutex
 	localRuns   int
@@ -24,7 +24,7 @@ type workerPool struct {
 
 // workerHandle is a worker, as the main process sees it.
 type workerHandle struct {
-	link *worker.Link[workerMessage, mainMessage] // nil until its first run, and after its death
+	link *worker.Link[messageFromWorker, messageToWorker] // nil until its first run, and after its death
 	// sentReference is that of the last baseline that it has got, if hasBaseline.
 	hasBaseline   bool
 	sentReference *props.Reference

@@ -22,23 +22,23 @@ import (
 
 // workerProcess plays runs for the main process, one at a time.
 type workerProcess struct {
-	env       *testEnv
-	known     discovered
-	main      *mainClient
-	cancelRun atomic.Pointer[context.CancelFunc] // of the newest run
+	env         *testEnv
+	discovered  discoveredProgram
+	mainProcess *mainProcessClient
+	cancelRun   atomic.Pointer[context.CancelFunc] // of the newest run
 }
 
 var errOtherTest = errors.New("it has not found the same test. A file of the test may have changed")
 
 // runWorker makes this process a worker, until the main process ends it.
 func runWorker(ctx context.Context, env *testEnv, openDatabases func(prepared []json.RawMessage) error) (err error) {
-	link, err := worker.Join[mainMessage, workerMessage]()
+	link, err := worker.Join[messageToWorker, messageFromWorker]()
 	if err != nil {
 		return err
 	}
 	defer func() {
 		if err != nil {
-			link.Send(workerMessage{FatalError: err.Error()})
+			link.Send(messageFromWorker{FatalError: err.Error()})
 		}
 	}()
 	first, err := link.Receive()
@@ -49,16 +49,16 @@ func runWorker(ctx context.Context, env *testEnv, openDatabases func(prepared []
 		return err
 	}
 	logPanicsTo(first.Setup.CrashLog)
-	w := &workerProcess{env: env, main: &mainClient{link: link, answers: make(chan mainMessage, 1)}}
-	env.reportTo(w.main.sendWarning, func(string) {}, w.interruptRun)
-	env.reserveIDs = w.main.reserveIDs
-	env.waitBoard.Forward = w.main.sendWait
+	w := &workerProcess{env: env, mainProcess: &mainProcessClient{link: link, answers: make(chan messageToWorker, 1)}}
+	env.setOutputAndStop(w.mainProcess.sendWarning, func(string) {}, w.interruptRun)
+	env.reserveIDs = w.mainProcess.reserveIDs
+	env.waitStatus.Forward = w.mainProcess.sendWaitReason
 	end, err := env.openInWorker(first.Setup)
 	if err != nil {
 		return err
 	}
 	defer end()
-	w.known, err = discoverFromHistories(env.config.Hop, first.Setup)
+	w.discovered, err = discoverFromHistories(env.config.Hop, first.Setup)
 	if err != nil {
 		return err
 	}
@@ -76,7 +76,7 @@ func logPanicsTo(path string) {
 }
 
 // discoverFromHistories finds the same hop as the main process, without a run.
-func discoverFromHistories(hop sim.Hop, from *workerSetup) (discovered, error) {
+func discoverFromHistories(hop sim.Hop, from *workerSetup) (discoveredProgram, error) {
 	left := from.DiscoveryHistories
 	found, err := hop.FindPaced(programs.World, func(sim.World, sim.Pace) (h *model.History, _ error) {
 		if len(left) == 0 {
@@ -86,11 +86,11 @@ func discoverFromHistories(hop sim.Hop, from *workerSetup) (discovered, error) {
 		return h, nil
 	})
 	if err != nil || len(left) > 0 {
-		return discovered{}, errOtherTest
+		return discoveredProgram{}, errOtherTest
 	}
-	found.SetBlind(from.BlindRules)
-	found.World.Source().Later = from.LaterRecords // it has the date of the day
-	return discovered{hop: found, knowsSinks: true}, nil
+	found.SetBlind(from.RulesBlindToLoss)
+	found.World.Source().Later = from.WindowClosingRecords // it has the date of the day
+	return discoveredProgram{hop: found, knowsSinks: true}, nil
 }
 
 // playJobs plays the runs that the main process sends, and returns why the worker ends.
@@ -111,9 +111,9 @@ func (w *workerProcess) playJobs(ctx context.Context) (err error) {
 
 // receiveMessages takes those of the main process, until that has ended.
 func (w *workerProcess) receiveMessages(ctx context.Context, end context.CancelCauseFunc, runs chan<- func() error) {
-	defer close(w.main.answers)
+	defer close(w.mainProcess.answers)
 	for {
-		m, err := w.main.link.Receive()
+		m, err := w.mainProcess.link.Receive()
 		m.State.mergeInto(w.env)
 		switch {
 		case err != nil:
@@ -129,7 +129,7 @@ func (w *workerProcess) receiveMessages(ctx context.Context, end context.CancelC
 		case m.Stop:
 			w.interruptRun()
 		default:
-			w.main.answers <- m
+			w.mainProcess.answers <- m
 		}
 	}
 }
@@ -141,19 +141,19 @@ func (w *workerProcess) interruptRun() {
 }
 
 // adoptBaseline makes that of the main process again. It may be nil.
-func (w *workerProcess) adoptBaseline(from *sentBaseline) error {
+func (w *workerProcess) adoptBaseline(from *baselineMessage) error {
 	if from == nil {
 		return nil
 	}
 	baseline := &w.env.crossRun.baseline
-	baseline.SetRealRuns(w.known.hop.Delivery, from.Runs)
-	w.known.hasBaseline = true
-	w.known.programFacts = from.Facts
-	w.known.firstHistory = from.FirstHistory
+	baseline.SetRealRuns(w.discovered.hop.Delivery, from.Runs)
+	w.discovered.hasBaseline = true
+	w.discovered.observedBehavior = from.Observed
+	w.discovered.firstBaselineHistory = from.FirstHistory
 	if from.HasRounds {
-		w.known.roundFit = new(round.NewFit(from.FirstHistory))
+		w.discovered.roundEligibility = new(round.NewFit(from.FirstHistory))
 	}
-	if w.known.digest(baseline.FullReference()) != from.Digest {
+	if w.discovered.digest(baseline.FullReference()) != from.Digest {
 		return errOtherTest
 	}
 	return nil
@@ -168,19 +168,19 @@ func (w *workerProcess) playJob(workerCtx, runCtx context.Context, job *workerJo
 	if err := w.adoptBaseline(job.Baseline); err != nil {
 		return err
 	}
-	w.main.lastWait = ""
+	w.mainProcess.lastWaitReason = ""
 	w.env.jvms.SetStartOptions(job.JVMOptions)
-	rounds := &roundSeries{fit: w.known.roundFit, counts: &w.env.crossRun.roundCounts, currentSchedule: s}
-	rounds.pool = &remotePool{env: w.env, main: w.main, nextOrigin: &rounds.nextOrigin}
-	request := runRequest{spec: policy.RunSpec{Schedule: s, Shortcuts: job.Shortcuts}, world: w.known.hop.World, rounds: rounds}
-	run, err := newLocalRun(w.env, w.known, request).play(runCtx)
+	rounds := &roundSeries{eligibility: w.discovered.roundEligibility, counts: &w.env.crossRun.roundCounts, currentSchedule: s}
+	rounds.pool = &remotePool{env: w.env, mainProcess: w.mainProcess, nextRoundStart: &rounds.nextRoundStart}
+	request := runRequest{spec: policy.RunSpec{Schedule: s, Shortcuts: job.Shortcuts}, world: w.discovered.hop.World, rounds: rounds}
+	run, err := newLocalRun(w.env, w.discovered, request).play(runCtx)
 	if clock.Left() || workerCtx.Err() != nil {
 		run.Forget()
 		return errors.New("it has got a signal, or has had to leave the clock that jumps")
 	}
 	result := &jobResult{
-		Manifest: run.Manifest, Folder: run.Folder, History: run.History, IdleTimeouts: run.World.Rest,
-		Took: run.Took, LastStatusText: run.Doing, Summary: run.runSummary,
+		RunManifest: run.Manifest, Folder: run.Folder, History: run.History, IdleTimeouts: run.World.Rest,
+		Duration: run.Took, LastStatusText: run.Doing, Summary: run.runSummary,
 	}
 	if err != nil {
 		result.Err = err.Error()
@@ -188,6 +188,6 @@ func (w *workerProcess) playJob(workerCtx, runCtx context.Context, job *workerJo
 	if run.Folder != "" {
 		scratch.Keep(string(run.Folder))
 	}
-	w.main.send(workerMessage{Result: result, State: newStateUpdate(w.env)})
+	w.mainProcess.send(messageFromWorker{Result: result, State: newStateUpdate(w.env)})
 	return nil
 }

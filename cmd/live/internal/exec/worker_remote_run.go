@@ -16,22 +16,22 @@ import (
 
 // remoteRun is the side of the main process in a run that a worker plays.
 type remoteRun struct {
-	env       *testEnv
-	worker    *workerHandle
-	spec      policy.RunSpec
-	world     sim.World
-	rounds    *roundSeries
-	waitEntry *waits.Run
+	env        *testEnv
+	worker     *workerHandle
+	spec       policy.RunSpec
+	world      sim.World
+	rounds     *roundSeries
+	statusLine *waits.Run
 }
 
 // play sends the job, and answers the worker until it has a result. An error is one of the worker, and not of the run.
 func (r *remoteRun) play(ctx context.Context, job *workerJob) (*jobResult, error) {
 	link := r.worker.link
-	link.Send(mainMessage{Job: job, State: newStateUpdate(r.env)})
+	link.Send(messageToWorker{Job: job, State: newStateUpdate(r.env)})
 	stopped := make(chan struct{})
 	unregister := context.AfterFunc(ctx, func() {
 		defer close(stopped)
-		link.Send(mainMessage{Stop: true})
+		link.Send(messageToWorker{Stop: true})
 	})
 	defer func() {
 		isStopping := !unregister()
@@ -55,13 +55,13 @@ func (r *remoteRun) play(ctx context.Context, job *workerJob) (*jobResult, error
 }
 
 // handleMessage does for a run in a worker what a run in this process does itself.
-func (r *remoteRun) handleMessage(m workerMessage) {
+func (r *remoteRun) handleMessage(m messageFromWorker) {
 	link, pool := r.worker.link, r.rounds.pool
 	switch {
 	case m.Warning != "":
 		r.env.console.warnOnce(m.Warning)
 	case m.Wait != nil:
-		r.waitEntry.Set(*m.Wait)
+		r.statusLine.Set(*m.Wait)
 	case m.Status != nil:
 		pool.Stalls(m.Status.IsStalled)
 		pool.ReportMissingWrite(m.Status.IsMissingWrite)
@@ -72,13 +72,13 @@ func (r *remoteRun) handleMessage(m workerMessage) {
 			pool.ReportFailure()
 		}
 	case m.IDsToReserve > 0:
-		link.Send(mainMessage{FirstReservedID: r.env.reserveIDs(m.IDsToReserve)})
+		link.Send(messageToWorker{FirstReservedID: r.env.reserveIDs(m.IDsToReserve)})
 	case m.AsksForNextSchedule:
-		link.Send(mainMessage{HasNextSchedule: r.rounds.hasNextSchedule()})
+		link.Send(messageToWorker{HasNextSchedule: r.rounds.hasNextSchedule()})
 	case m.FinishedRound != nil:
-		answer := mainMessage{State: newStateUpdate(r.env)}
+		answer := messageToWorker{State: newStateUpdate(r.env)}
 		finished := r.rounds.judgeRound(r.world, m.FinishedRound.History)
-		hasBegun := r.rounds.beginNextRound(finished, m.FinishedRound.NextBeginsAt, r.waitEntry)
+		hasBegun := r.rounds.beginNextRound(finished, m.FinishedRound.NextBeginsAt, r.statusLine)
 		if hasBegun {
 			answer.NextSchedule = r.rounds.currentSchedule.String()
 		}
@@ -96,10 +96,10 @@ func (r *remoteRun) emptyResult() *runResult {
 func (r *remoteRun) adoptResult(sent *jobResult) (*runResult, error) {
 	result := r.emptyResult()
 	result.runSummary = sent.Summary
-	result.Manifest = sent.Manifest
+	result.Manifest = sent.RunManifest
 	result.Folder = sent.Folder
 	result.World.Rest = sent.IdleTimeouts
-	result.Took = sent.Took
+	result.Took = sent.Duration
 	result.Doing = sent.LastStatusText
 	if sent.Folder != "" {
 		scratch.Claim(string(sent.Folder))

@@ -17,15 +17,15 @@ import (
 // backend plays the runs that package policy asks for, with the input of one schedule. Those with faults are on the real servers,
 // and the test simulates those of the baseline.
 type backend struct {
-	program *Program
-	about   description
-	tester  *policy.Tester
-	played  []*campaign.Run
+	program     *Program
+	description description
+	tester      *policy.Tester
+	playedRuns  []*campaign.Run
 }
 
 func (g *Program) capabilities(about description) policy.Capabilities {
 	return policy.Capabilities{
-		SimulatedBaseline: true, RealClock: true, NoRecordOrder: about.Staging == nil, SharedCluster: g.Target.Stack == "",
+		SimulatedBaseline: true, RealClock: true, CannotOrderRecords: about.Staging == nil, SharedCluster: g.Target.Stack == "",
 	}
 }
 
@@ -40,41 +40,41 @@ func (g *Program) playAndConfirm(ctx context.Context, s schedule.Schedule, w *ca
 	if err != nil {
 		return nil, err
 	}
-	g.confirmed.AddWriteDelay(about.stated().Pause)
-	b := &backend{program: g, about: about}
+	g.confirmed.NoteLateWriteDelay(about.stated().Pause)
+	b := &backend{program: g, description: about}
 	b.tester = &policy.Tester{
 		Profile: about.world().Profile(), Capabilities: g.capabilities(about), Backend: b,
 		Baseline: about.baseline, Confirmed: &g.confirmed, Pool: pool,
 	}
 	final, steps := b.tester.Test(ctx, s)
 	kept := final.BackendData.(*campaign.Run)
-	for _, r := range b.played {
+	for _, r := range b.playedRuns {
 		if r != kept {
 			drop(r)
 		}
 	}
-	return kept, kept.TakeVerdict(final, steps)
+	return kept, kept.ApplyFinalVerdict(final, steps)
 }
 
 // Play implements [policy.Backend]. A program without commits always gets its full rest, and no run has shortcuts or ends early.
 func (b *backend) Play(ctx context.Context, spec policy.RunSpec) policy.Run {
 	g := b.program
 	if spec.Purpose == policy.BaselineRun { // the description has the reference of the others
-		h, err := g.binary.simulateInOrder(ctx, b.about.Traffic.Inputs, spec.RecordOrder)
+		h, err := g.binary.simulateInOrder(ctx, b.description.Traffic.Inputs, spec.RecordOrder)
 		return policy.Run{Spec: spec, History: h, Err: err}
 	}
-	r := &run{Run: &campaign.Run{Options: g.options(b.about, spec.Schedule)}}
+	r := &run{Run: &campaign.Run{Options: g.options(b.description, spec.Schedule)}}
 	r.World.Closing = func(h *model.History) []model.Event { return []model.Event{b.tester.ClaimsNote(spec, h)} }
-	if len(b.about.Delivery.Rules) > 0 {
+	if len(b.description.Delivery.Rules) > 0 {
 		r.checkRules = g.binary.checkRules
 	}
-	b.played = append(b.played, r.Run)
-	wait := b.addWait(ctx, r, spec)
+	b.playedRuns = append(b.playedRuns, r.Run)
+	wait := b.addLateWriteWait(ctx, r, spec)
 	err := r.play(ctx, g.servers.Servers)
-	if err == nil && spec.MustWait && wait.AuditErr != nil { // without its wait, the run confirms nothing
-		err = exit.Failed(fmt.Errorf("run %s, while it waited for late writes: %w", r.ID, wait.AuditErr))
+	if err == nil && spec.MustWait && wait.SinkReadErr != nil { // without its wait, the run confirms nothing
+		err = exit.Failed(fmt.Errorf("run %s, while it waited for late writes: %w", r.ID, wait.SinkReadErr))
 	}
-	result := r.PolicyRun(spec, err, b.tester.Pool)
+	result := r.ToPolicyRun(spec, err, b.tester.Pool)
 	result.WaitResult = wait.WaitResult
 	result.BackendData = r.Run
 	return result
@@ -86,20 +86,20 @@ func (b *backend) Judge(r policy.Run) policy.Findings {
 	return campaign.FindingsOf(w, r.History, w.Judge(r.History))
 }
 
-// addWait lets a run wait for late writes, if it ends at its last commit.
-func (b *backend) addWait(ctx context.Context, r *run, spec policy.RunSpec) *policy.Wait {
-	idle := new(supervise.IdleWatch)
+// addLateWriteWait lets a run wait for late writes, if it ends at its last commit.
+func (b *backend) addLateWriteWait(ctx context.Context, r *run, spec policy.RunSpec) *policy.LateWriteWait {
+	idle := new(supervise.IdleTracker)
 	drainedAt := sync.OnceValue(time.Now)
-	wait := b.tester.NewWait(spec, b.tester.Capabilities.LateWriteTimeout(), policy.RunProbe{
-		Audit: func(ctx context.Context) policy.Run {
+	wait := b.tester.NewLateWriteWait(spec, b.tester.Capabilities.MaxWaitForLateWrites(), policy.RunProbe{
+		Snapshot: func(ctx context.Context) policy.Run {
 			h, err := r.soFar(ctx)
 			return policy.Run{History: h, Err: err, BackendData: r.Run}
 		},
 		IdleTime:      func() time.Duration { return idle.IdleTimeSince(drainedAt()) },
-		ExtendTimeout: func(timeout time.Duration) time.Duration { return max(timeout, 2*b.about.stated().Pause) },
+		ExtendTimeout: func(timeout time.Duration) time.Duration { return max(timeout, 2*b.description.stated().Pause) },
 		Now:           time.Now,
 	})
-	if b.about.Delivery.Rest == 0 {
+	if b.description.Delivery.Rest == 0 {
 		r.Progress = idle
 		r.Owes = func(waited time.Duration) bool { return wait.KeepFaultArmed(ctx, waited) }
 		r.Next = func() (*supervise.Round, bool) { return nil, wait.KeepWaiting(ctx) }

@@ -39,13 +39,13 @@ func (d description) world() sim.World {
 	return w.WithDefaults()
 }
 
-// situations returns those that a campaign on real servers gets, and why it lacks the others.
-func (d description) situations(c policy.Capabilities, stuckAfter time.Duration) ([]string, []cover.Omission) {
+// specialInputShapes returns those that a campaign on real servers gets, and why it lacks the others.
+func (d description) specialInputShapes(c policy.Capabilities, stuckAfter time.Duration) ([]string, []cover.Omission) {
 	const upgrade = "the test has an earlier release of Hopcheck"
 	p := d.world().Profile()
 	p.Input = *cmp.Or(d.stated().Input, &policy.InputProfile{WhyNoFlood: upgrade, WhyNoGaps: upgrade})
 	p.Input.StuckAfter = stuckAfter
-	return p.Situations(c)
+	return p.SpecialInputShapes(c)
 }
 
 // timePerRecord returns the [engine.TimePerRecord] of the simulated program, or 0.

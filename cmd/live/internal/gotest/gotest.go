@@ -40,7 +40,7 @@ type Program struct {
 	servers   servers.Campaign
 	first     *engine.First
 	binary    *binary
-	confirmed policy.Confirmed
+	confirmed policy.ConfirmedFindings
 }
 
 // Test builds the test, and runs a campaign of its program.
@@ -89,7 +89,7 @@ func (g *Program) runCampaign(ctx context.Context, about description, o campaign
 		}
 		return g.playAndConfirm(ctx, s, w)
 	}
-	situations, omissions := about.situations(g.capabilities(about), cmp.Or(g.Liveness, about.world().Liveness))
+	situations, omissions := about.specialInputShapes(g.capabilities(about), cmp.Or(g.Liveness, about.world().Liveness))
 	s := campaign.Subject{
 		World: about.world(), Inputs: append([]string{schedule.Backlog}, situations...), Omissions: omissions,
 		ShrinkFor: 30 * time.Second, Out: g.Out, Drop: drop,

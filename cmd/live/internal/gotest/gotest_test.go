@@ -50,7 +50,7 @@ func TestSituationsOnRealServers(t *testing.T) {
 	} {
 		g, about := new(Program), description{Staging: c.test}
 		g.Target.Stack = c.stack
-		inputs, omissions := about.situations(g.capabilities(about), time.Minute)
+		inputs, omissions := about.specialInputShapes(g.capabilities(about), time.Minute)
 		var bounds cover.Bounds
 		bounds.Omit(omissions...)
 		if strings.Join(inputs, " ") != c.inputs || bounds.NotTriedText() != c.notTried {

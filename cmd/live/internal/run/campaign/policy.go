@@ -21,8 +21,8 @@ func FindingsOf(w sim.World, h *model.History, broken []props.Broken) policy.Fin
 	return f
 }
 
-// PolicyRun returns a run that has ended, with or without an error, for package policy. pool may be nil.
-func (r *Run) PolicyRun(spec policy.RunSpec, err error, pool policy.Pool) policy.Run {
+// ToPolicyRun returns a run that has ended, with or without an error, for package policy. pool may be nil.
+func (r *Run) ToPolicyRun(spec policy.RunSpec, err error, pool policy.Pool) policy.Run {
 	run := policy.Run{Spec: spec, History: r.History, Err: err, Findings: policy.Findings{Broken: r.Broken}}
 	if err == nil && spec.Purpose == policy.JudgedRun {
 		run.Findings = FindingsOf(r.World, r.History, r.Broken)
@@ -31,8 +31,8 @@ func (r *Run) PolicyRun(spec policy.RunSpec, err error, pool policy.Pool) policy
 	return run
 }
 
-// TakeVerdict gives a run the result of its checks. If they have judged it by another reference, it writes its files again.
-func (r *Run) TakeVerdict(final policy.Run, steps []confirm.Step) (err error) {
+// ApplyFinalVerdict gives a run the result of its checks. If they have judged it by another reference, it writes its files again.
+func (r *Run) ApplyFinalVerdict(final policy.Run, steps []confirm.Step) (err error) {
 	r.Doubts = doubtsOf(steps, r.Schedule)
 	r.Late = final.GotLateWrite
 	switch {
@@ -46,7 +46,7 @@ func (r *Run) TakeVerdict(final policy.Run, steps []confirm.Step) (err error) {
 }
 
 // AddFailureTo tells the policy of a run that counts. It does nothing if the run holds.
-func (r *Run) AddFailureTo(confirmed *policy.Confirmed, baseline *policy.Baseline) {
+func (r *Run) AddFailureTo(confirmed *policy.ConfirmedFindings, baseline *policy.Baseline) {
 	run := policy.Run{Spec: policy.RunSpec{Schedule: r.Schedule}, History: r.History, Findings: policy.Findings{Broken: r.Broken}}
 	confirmed.AddFailure(run, baseline)
 }

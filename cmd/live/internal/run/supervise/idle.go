@@ -7,14 +7,14 @@ import (
 	"github.com/hopcheck/hopcheck/sim/engine"
 )
 
-// IdleWatch notices when the programs of a run last did something new, as [engine.Rest] defines it. The zero value is ready to use.
-type IdleWatch struct {
+// IdleTracker notices when the programs of a run last did something new, as [engine.Rest] defines it. The zero value is ready to use.
+type IdleTracker struct {
 	LastActivity time.Time
 	rest         engine.Rest
 }
 
 // Apply takes the next event of the run.
-func (w *IdleWatch) Apply(e *model.Event) {
+func (w *IdleTracker) Apply(e *model.Event) {
 	before := w.rest.Until()
 	w.rest.Apply(e)
 	if w.rest.Until() != before {
@@ -23,7 +23,7 @@ func (w *IdleWatch) Apply(e *model.Event) {
 }
 
 // IdleTimeSince returns for how long the programs have been idle after some moment. It is 0 while a process starts.
-func (w *IdleWatch) IdleTimeSince(moment time.Time) time.Duration {
+func (w *IdleTracker) IdleTimeSince(moment time.Time) time.Duration {
 	if w.rest.Wait() > 0 {
 		return 0
 	}

@@ -12,25 +12,25 @@ import (
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
-// recorder keeps the report of a campaign up to date, for Campaign.Progress and for an interruption.
-type recorder struct {
-	world        *World
-	runner       *Runner
-	target       string // see [Campaign]
-	maxSchedules int
-	progress     progressNotifier
+// reportBuilder keeps the report of a campaign up to date, for Campaign.Progress and for an interruption.
+type reportBuilder struct {
+	world          *World
+	runner         *Runner
+	targetProperty string // see [Campaign]
+	maxSchedules   int
+	progress       progressNotifier
 
 	report         *Report
 	tally          *Tally // nil if the campaign tests no hop
 	clientSettings cover.Settings
-	// savedFailure and unshrunkFinding are only for [recorder.interrupt]. The steps return their failures.
+	// savedFailure and unshrunkFinding are only for [reportBuilder.interrupt]. The steps return their failures.
 	savedFailure    *Failure
 	unshrunkFinding *finding
 }
 
-func (c Campaign) newRecorder(p *player) *recorder {
-	r := &recorder{
-		world: &p.world, runner: &p.runner, target: c.Target, maxSchedules: math.MaxInt, tally: c.tally,
+func (c Campaign) newReportBuilder(p *schedulePlayer) *reportBuilder {
+	r := &reportBuilder{
+		world: &p.world, runner: &p.runner, targetProperty: c.Target, maxSchedules: math.MaxInt, tally: c.tally,
 		progress: progressNotifier{onProgress: c.Progress, onQuestion: c.Asked, askedQuestions: make(map[string]bool)},
 		report: &Report{
 			World: c.World.Name, Mutant: c.Mutant, Seed: c.Seed,
@@ -49,39 +49,39 @@ func (c Campaign) newRecorder(p *player) *recorder {
 }
 
 // schedulesLeft returns how many more schedules may run.
-func (r *recorder) schedulesLeft() int {
+func (r *reportBuilder) schedulesLeft() int {
 	if r.report.Stopped || r.tally != nil && r.tally.blocked() != "" {
 		return 0
 	}
 	return r.maxSchedules - r.report.Schedules
 }
 
-// countAndCheck counts a run. It returns a finding if the run breaks a property that the campaign looks for.
-func (r *recorder) countAndCheck(s schedule.Schedule, res *Result) *finding {
+// addRunAndCheck counts a run. It returns a finding if the run breaks a property that the campaign looks for.
+func (r *reportBuilder) addRunAndCheck(s schedule.Schedule, res *Result) *finding {
 	s.Input = cmp.Or(res.Input, s.Input)
-	r.countRun(s, res)
-	found := newFinding(s, res, r.target, r.report.Schedules)
+	r.addRun(s, res)
+	found := newFinding(s, res, r.targetProperty, r.report.Schedules)
 	if found != nil {
 		r.setFinding(*found)
 	}
 	return found
 }
 
-// countRun adds a run to the report, and tells the progress.
-func (r *recorder) countRun(s schedule.Schedule, res *Result) {
+// addRun adds a run to the report, and tells the progress.
+func (r *reportBuilder) addRun(s schedule.Schedule, res *Result) {
 	h := res.History
 	r.report.addCounts(r.world, res)
 	r.clientSettings.See(h)
 	if r.tally != nil {
-		r.widenHopBounds(s, h)
+		r.updateTestedLimits(s, h)
 	}
-	r.countInHand(h)
+	r.countFaultsDuringProcessing(h)
 	if h != r.runner.Reference {
 		r.measureGuarantees(s, h)
 	} else if r.tally != nil { // it cannot differ from itself, but it may lack a result
 		r.tally.seen.add(sightings{Questions: r.tally.d.open(h)})
 	}
-	if breaksProperty(res, r.target) {
+	if breaksProperty(res, r.targetProperty) {
 		r.progress.onQuestion = nil // no answer can lead to "held"
 	}
 	r.progress.notify(r.report, r.tally)
@@ -115,7 +115,7 @@ func (r *Report) addCounts(w *World, res *Result) {
 }
 
 // measureGuarantees counts a run for the guarantees that are not claimed, and for those that may remain unknown.
-func (r *recorder) measureGuarantees(s schedule.Schedule, h *model.History) {
+func (r *reportBuilder) measureGuarantees(s schedule.Schedule, h *model.History) {
 	for _, p := range r.world.Measured {
 		if r.report.measured(p.Name, Counterexample{Schedule: s}) {
 			if broken := props.Judge(h, []props.Property{p}); len(broken) > 0 {
@@ -130,7 +130,7 @@ func (r *recorder) measureGuarantees(s schedule.Schedule, h *model.History) {
 }
 
 // setTable puts the table of a plan into the report, when no more schedules are added. plan may be nil.
-func (r *recorder) setTable(plan *faultplan.Plan) {
+func (r *reportBuilder) setTable(plan *faultplan.Plan) {
 	if plan == nil {
 		return
 	}
@@ -142,19 +142,19 @@ func (r *recorder) setTable(plan *faultplan.Plan) {
 }
 
 // setFinding shows in the report that a property has broken.
-func (r *recorder) setFinding(f finding) {
+func (r *reportBuilder) setFinding(f finding) {
 	r.unshrunkFinding = &f
 	r.report.Failure = &Failure{Property: f.property, Promise: f.property, Found: f.firstSchedule, Nth: f.runNumber}
 }
 
 // setChosenFinding is setFinding after the search has ended. Campaign.Progress can tell that by the table of the failure.
-func (r *recorder) setChosenFinding(f finding) {
+func (r *reportBuilder) setChosenFinding(f finding) {
 	r.setFinding(f)
 	r.report.Failure.Table = r.report.Table
 }
 
 // setFailure puts the final failure into the report.
-func (r *recorder) setFailure(f *Failure) {
+func (r *reportBuilder) setFailure(f *Failure) {
 	f.Table = r.report.Table
 	r.report.Failure = f
 	r.unshrunkFinding = nil

@@ -13,29 +13,29 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/runtimes/backtrace"
 )
 
-// processProbe reads from the system which ports the processes of a run open, what they need, and which runtime they have.
-type processProbe struct {
-	facts    *programFacts  // gets the needs and the runtime
-	evidence *startEvidence // gets the ports
-	jvms     *quickstart.JVMs
-	replicas int
+// processSampler reads from the system which ports the processes of a run open, what they need, and which runtime they have.
+type processSampler struct {
+	observed    *observedBehavior   // gets the needs and the runtime
+	diagnostics *startupDiagnostics // gets the ports
+	jvms        *quickstart.JVMs
+	replicas    int
 
-	isolation   *runIsolation // set before the first sample
-	realBeganAt time.Time
-	sampledAt   time.Time
-	cpuByPID    map[string]time.Duration
+	isolation      *runIsolation // set before the first sample
+	wallClockStart time.Time
+	sampledAt      time.Time
+	cpuByPID       map[string]time.Duration
 }
 
 // sample looks at the processes, unless it just has.
-func (p *processProbe) sample() {
+func (p *processSampler) sample() {
 	if time.Since(p.sampledAt) < pollInterval {
 		return
 	}
 	life, parent := p.isolation.newestPIDs()
 	for _, port := range sockets.Below(parent).Listens {
-		p.facts.Listens = true
-		p.evidence.listeningSince = cmp.Or(p.evidence.listeningSince, time.Now())
-		p.evidence.listeningPorts[port] = true
+		p.observed.ListensOnPort = true
+		p.diagnostics.listeningSince = cmp.Or(p.diagnostics.listeningSince, time.Now())
+		p.diagnostics.listeningPorts[port] = true
 		if port < firstEphemeralPort {
 			p.isolation.Owns(port)
 		}
@@ -49,24 +49,24 @@ func (p *processProbe) sample() {
 		cpu += used
 	}
 	if clock.Jumps() { // then a run is never idle, and this also counts the work of the clock and the servers
-		cpu = max(cpu, clock.RealSince(p.realBeganAt))
+		cpu = max(cpu, clock.RealSince(p.wallClockStart))
 	}
-	p.facts.ReplicaMemory = max(p.facts.ReplicaMemory, memory)
-	p.facts.CPUTime = max(p.facts.CPUTime, cpu)
+	p.observed.ReplicaMemory = max(p.observed.ReplicaMemory, memory)
+	p.observed.CPUTime = max(p.observed.CPUTime, cpu)
 	p.sampledAt = time.Now()
 }
 
 // sampleProcessTree returns how much memory a process and its descendants need, and learns their runtime and their CPU time.
-func (p *processProbe) sampleProcessTree(rootPID int) (memoryBytes int64) {
+func (p *processSampler) sampleProcessTree(rootPID int) (memoryBytes int64) {
 	for _, pid := range sockets.Family(rootPID) {
 		name, _ := os.ReadFile("/proc/" + pid + "/comm") // it may have ended
 		memoryBytes += campaign.MemoryOf(pid)
-		p.facts.OnJVM = p.facts.OnJVM || string(name) == "java\n"
+		p.observed.OnJVM = p.observed.OnJVM || string(name) == "java\n"
 		args, _ := os.ReadFile("/proc/" + pid + "/cmdline")
-		p.facts.IsKafkaConnect = p.facts.IsKafkaConnect || strings.Contains(string(args), "org.apache.kafka.connect.cli.")
+		p.observed.IsKafkaConnect = p.observed.IsKafkaConnect || strings.Contains(string(args), "org.apache.kafka.connect.cli.")
 		p.jvms.NoteProcess(pid)
 		p.cpuByPID[pid] = max(p.cpuByPID[pid], campaign.CPUOf(pid))
-		p.facts.CanDumpStacks = p.facts.CanDumpStacks || backtrace.CanAsk("/proc/"+pid+"/exe")
+		p.observed.CanDumpStacks = p.observed.CanDumpStacks || backtrace.CanAsk("/proc/"+pid+"/exe")
 	}
 	return memoryBytes
 }

@@ -12,8 +12,8 @@ import (
 	"github.com/hopcheck/hopcheck/sim/engine"
 )
 
-// startEvidence collects what a discovery run shows of why a program does not start.
-type startEvidence struct {
+// startupDiagnostics collects what a discovery run shows of why a program does not start.
+type startupDiagnostics struct {
 	config   *Config
 	progress *runProgress
 
@@ -44,7 +44,7 @@ type progressMark struct {
 }
 
 // Apply takes the next event of the run, after [runProgress.Apply].
-func (v *startEvidence) Apply(e *model.Event) {
+func (v *startupDiagnostics) Apply(e *model.Event) {
 	v.noteSignsOfMissingSettings(e)
 	v.unservedRequests.Apply(e)
 	v.requestSummary.Apply(e)
@@ -64,7 +64,7 @@ func (v *startEvidence) Apply(e *model.Event) {
 	}
 }
 
-func (v *startEvidence) noteSignsOfMissingSettings(e *model.Event) {
+func (v *startupDiagnostics) noteSignsOfMissingSettings(e *model.Event) {
 	const maxSQLErrors = 100
 	switch e.Kind {
 	case model.Exit:
@@ -82,26 +82,28 @@ func (v *startEvidence) noteSignsOfMissingSettings(e *model.Event) {
 	}
 }
 
-func (v *startEvidence) keepsExiting() bool {
-	return v.exitsSinceProgress >= maxExits*v.config.Hop.Replicas
+func (v *startupDiagnostics) keepsExiting() bool {
+	return v.exitsSinceProgress >= crashLoopExits*v.config.Hop.Replicas
 }
 
-// testProvides reports whether the run has a server of that kind. One web service does not replace another.
-func (v *startEvidence) testProvides(server netpolicy.Server) bool {
+// testProvidesServer reports whether the run has a server of that kind. One web service does not replace another.
+func (v *startupDiagnostics) testProvidesServer(server netpolicy.Server) bool {
 	return server.Protocol != netpolicy.HTTP &&
 		slices.ContainsFunc(v.providedServers, func(p netpolicy.Provided) bool { return p.Protocol == server.Protocol })
 }
 
-func (v *startEvidence) programListensAt(server netpolicy.Server) bool {
+func (v *startupDiagnostics) programListensAt(server netpolicy.Server) bool {
 	return server.Local() && v.listeningPorts[server.Port]
 }
 
-func (v *startEvidence) sortedPorts() []uint16 { return slices.Sorted(maps.Keys(v.listeningPorts)) }
+func (v *startupDiagnostics) sortedPorts() []uint16 {
+	return slices.Sorted(maps.Keys(v.listeningPorts))
+}
 
 // firstEphemeralPort is the lowest port that the system chooses. A program has another such port at each start.
 const firstEphemeralPort = 32768
 
-// fixedPorts returns those at which the program would listen again after a restart.
-func (v *startEvidence) fixedPorts() []uint16 {
+// nonEphemeralPorts returns those at which the program would listen again after a restart.
+func (v *startupDiagnostics) nonEphemeralPorts() []uint16 {
 	return slices.DeleteFunc(v.sortedPorts(), func(port uint16) bool { return port >= firstEphemeralPort })
 }

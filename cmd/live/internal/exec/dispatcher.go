@@ -37,11 +37,11 @@ func playBaseline(ctx context.Context, play playFunc, config *Config, w sim.Worl
 	return result.History, nil
 }
 
-// player plays each run of a campaign on a clock of its own: in this process if that is free, or else in a worker. It is safe for
+// runDispatcher plays each run of a campaign on a clock of its own: in this process if that is free, or else in a worker. It is safe for
 // concurrent use.
-type player struct {
-	env   *testEnv
-	known *discovered // it must not change after the first run of a pool
+type runDispatcher struct {
+	env        *testEnv
+	discovered *discoveredProgram // it must not change after the first run of a pool
 	// discoveryHistories let a worker find the same hop.
 	discoveryHistories []*model.History
 	maxConcurrentRuns  int
@@ -51,7 +51,7 @@ type player struct {
 }
 
 // play is a [playFunc].
-func (p *player) play(ctx context.Context, request runRequest) (*runResult, error) {
+func (p *runDispatcher) play(ctx context.Context, request runRequest) (*runResult, error) {
 	shortcuts := &request.spec.Shortcuts
 	isOnlyRun := p.maxConcurrentRuns == 1
 	mayUseWorker := clock.Jumps() && request.rounds != nil && request.rounds.pool.Concurrent()
@@ -62,18 +62,18 @@ func (p *player) play(ctx context.Context, request runRequest) (*runResult, erro
 		p.skippedQuietTime.Store(true)
 	}
 	if w == nil {
-		return newLocalRun(p.env, *p.known, request).play(ctx)
+		return newLocalRun(p.env, *p.discovered, request).play(ctx)
 	}
 	return p.playInWorker(ctx, w, request)
 }
 
 // playInWorker lets a worker play a run of a pool. If the worker dies, the schedule waits again.
-func (p *player) playInWorker(ctx context.Context, w *workerHandle, request runRequest) (*runResult, error) {
+func (p *runDispatcher) playInWorker(ctx context.Context, w *workerHandle, request runRequest) (*runResult, error) {
 	run := &remoteRun{
 		env: p.env, worker: w, spec: request.spec, world: request.world.WithDefaults(), rounds: request.rounds,
-		waitEntry: p.env.waitBoard.Open(runName(request.spec.Schedule)),
+		statusLine: p.env.waitStatus.Open(runName(request.spec.Schedule)),
 	}
-	defer run.waitEntry.Close()
+	defer run.statusLine.Close()
 	if err := p.startWorkerIfNew(w); err != nil {
 		return run.emptyResult(), p.dropFailedWorker(ctx, w, err)
 	}
@@ -81,44 +81,44 @@ func (p *player) playInWorker(ctx context.Context, w *workerHandle, request runR
 	if err != nil {
 		return run.emptyResult(), p.dropFailedWorker(ctx, w, err)
 	}
-	p.workers.clocksJumped.Add(int64(sent.Summary.ClockJumped))
+	p.workers.timeSkipped.Add(int64(sent.Summary.TimeSkipped))
 	return run.adoptResult(sent)
 }
 
-func (p *player) startWorkerIfNew(w *workerHandle) (err error) {
+func (p *runDispatcher) startWorkerIfNew(w *workerHandle) (err error) {
 	if w.link != nil {
 		return nil
 	}
-	env, hop := p.env, p.known.hop
-	w.link, err = worker.Start[workerMessage, mainMessage](env.connector.tempDir())
+	env, hop := p.env, p.discovered.hop
+	w.link, err = worker.Start[messageFromWorker, messageToWorker](env.router.tempDir())
 	if err != nil {
 		return err
 	}
-	w.link.Send(mainMessage{Setup: &workerSetup{
-		PreparedDatabases: env.config.Prepared(), Isolation: env.start.Isolation,
-		Certificates: env.connector.certificates, NoTLS: env.connector.noTLS, WithheldVariables: env.connector.withheldVariables,
-		VolumePaths: env.stateFolders.volumePaths, JournalFile: env.stateFolders.journalFile, CrashLog: p.crashLogPath(),
-		DiscoveryHistories: p.discoveryHistories, BlindRules: hop.Delivery.Blind, LaterRecords: hop.World.Source().Later,
+	w.link.Send(messageToWorker{Setup: &workerSetup{
+		PreparedDatabases: env.config.Prepared(), Isolation: env.startOptions.Isolation,
+		Certificates: env.router.certificates, NoTLS: env.router.noTLS, OmittedEnvVars: env.router.omittedEnvVars,
+		VolumePaths: env.stateDirs.volumePaths, CreatedFilesLog: env.stateDirs.createdFilesLog, CrashLog: p.crashLogPath(),
+		DiscoveryHistories: p.discoveryHistories, RulesBlindToLoss: hop.Delivery.Blind, WindowClosingRecords: hop.World.Source().Later,
 	}})
 	return nil
 }
 
 // newJob describes a run for a worker, with the baseline if the worker lacks the newest one.
-func (p *player) newJob(w *workerHandle, spec policy.RunSpec) *workerJob {
+func (p *runDispatcher) newJob(w *workerHandle, spec policy.RunSpec) *workerJob {
 	job := &workerJob{Schedule: spec.Schedule.String(), Shortcuts: spec.Shortcuts, JVMOptions: p.env.jvms.StartOptions("")}
 	runs, reference := p.env.crossRun.baseline.RealRuns()
 	if !w.hasBaseline || reference != w.sentReference {
 		w.hasBaseline, w.sentReference = true, reference
-		job.Baseline = &sentBaseline{
-			Facts: p.known.programFacts, Runs: runs, FirstHistory: p.known.firstHistory,
-			HasRounds: p.known.roundFit != nil, Digest: p.known.digest(reference),
+		job.Baseline = &baselineMessage{
+			Observed: p.discovered.observedBehavior, Runs: runs, FirstHistory: p.discovered.firstBaselineHistory,
+			HasRounds: p.discovered.roundEligibility != nil, Digest: p.discovered.digest(reference),
 		}
 	}
 	return job
 }
 
 // dropFailedWorker ends a worker, and returns the error for its run.
-func (p *player) dropFailedWorker(ctx context.Context, w *workerHandle, cause error) error {
+func (p *runDispatcher) dropFailedWorker(ctx context.Context, w *workerHandle, cause error) error {
 	if w.link != nil {
 		w.link.End()
 		w.link = nil
@@ -133,14 +133,16 @@ func (p *player) dropFailedWorker(ctx context.Context, w *workerHandle, cause er
 	return campaign.ErrOwnRun
 }
 
-func (p *player) crashLogPath() string { return filepath.Join(p.env.connector.tempDir(), "crashes") }
+func (p *runDispatcher) crashLogPath() string {
+	return filepath.Join(p.env.router.tempDir(), "crashes")
+}
 
-// sharedWithOtherRuns says what a run has in common with other runs beside the machine, or returns "".
-func (p *player) sharedWithOtherRuns(r *runResult) string {
-	files := p.env.stateFolders.fileWatch
-	switch outside := p.env.start.Guard.Outside(); {
+// resourceSharedWithOtherRuns says what a run has in common with other runs beside the machine, or returns "".
+func (p *runDispatcher) resourceSharedWithOtherRuns(r *runResult) string {
+	files := p.env.stateDirs.fileWatch
+	switch outside := p.env.startOptions.Guard.Outside(); {
 	case p.maxConcurrentRuns == 1:
-	case !p.env.start.isIsolated():
+	case !p.env.startOptions.isIsolated():
 		return "without isolation, the test cannot see what they share"
 	case len(outside) > 0:
 		return "they share " + outside[0]

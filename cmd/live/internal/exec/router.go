@@ -17,18 +17,18 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 )
 
-// connector leads the connections of programs and commands to the servers of their run.
-type connector struct {
-	start         *Start
-	switchboard   *switchboard.Board
-	certificates  trust.Folder
-	commandParent commandParent
-	announceSetup func()    // calls [Start.printSetup] once
-	takenPorts    stringSet // usual ports at which something else listens
+// connectionRouter leads the connections of programs and commands to the servers of their run.
+type connectionRouter struct {
+	startOptions   *StartOptions
+	portListener   *switchboard.Board
+	certificates   trust.Folder
+	commandParent  commandParent
+	printSetupOnce func()    // calls [StartOptions.printSetup] once
+	takenPorts     stringSet // usual ports at which something else listens
 
 	// Discovery sets these for a program that cannot connect otherwise.
-	noTLS             bool
-	withheldVariables []string
+	noTLS          bool
+	omittedEnvVars []string
 }
 
 // newCertificates makes those of the test's servers, and copies the CA to caFile unless that is "".
@@ -44,50 +44,50 @@ func newCertificates(caFile string) (trust.Folder, error) {
 	return folder, nil
 }
 
-func openConnector(start *Start, certificates trust.Folder) (*connector, error) {
+func openConnector(start *StartOptions, certificates trust.Folder) (*connectionRouter, error) {
 	board, err := switchboard.Open()
 	if err != nil {
 		return nil, err
 	}
-	return &connector{
-		start: start, switchboard: board, certificates: certificates,
-		commandParent: commandParent{tempDir: board.Dir}, announceSetup: func() {},
+	return &connectionRouter{
+		startOptions: start, portListener: board, certificates: certificates,
+		commandParent: commandParent{tempDir: board.Dir}, printSetupOnce: func() {},
 	}, nil
 }
 
-func (c *connector) close() {
+func (c *connectionRouter) close() {
 	c.commandParent.close()
-	c.switchboard.Close()
+	c.portListener.Close()
 }
 
 // tempDir returns a folder that exists until close.
-func (c *connector) tempDir() string { return c.switchboard.Dir }
+func (c *connectionRouter) tempDir() string { return c.portListener.Dir }
 
 // newCommand returns a command with all that it needs to reach the servers of a run.
-func (c *connector) newCommand(
+func (c *connectionRouter) newCommand(
 	others servers.All, isolation *runIsolation, kafkaAndS3 target.Target, partitions int32,
 ) *programs.Command {
 	command := &programs.Command{
 		Target: kafkaAndS3, Partitions: partitions, Fronts: c.listenForServers(others), Board: c.tempDir(), Ports: c.listenForKafkaAndS3(),
-		Isolation: c.start.Isolation, Guard: isolation.guardSocket, Network: isolation.network,
-		Trust: c.certificates, NoTLS: c.noTLS, Withheld: c.withheldVariables,
+		Isolation: c.startOptions.Isolation, Guard: isolation.guardSocket, Network: isolation.network,
+		Trust: c.certificates, NoTLS: c.noTLS, Withheld: c.omittedEnvVars,
 	}
 	// Only if the test is the program's proxy. With another proxy, these hosts may need that one.
 	if slices.ContainsFunc(command.Fronts, func(f programs.Front) bool { return f.Protocol == programs.WebProxy }) {
-		command.NoProxy = c.start.noProxyHosts()
+		command.NoProxy = c.startOptions.noProxyHosts()
 	}
 	return command
 }
 
 // listenForServers lets the switchboard listen at their usual ports. It returns their fronts, with the ports that it has got.
-func (c *connector) listenForServers(all servers.All) []programs.Front {
+func (c *connectionRouter) listenForServers(all servers.All) []programs.Front {
 	fronts := all.Fronts()
 	for i, f := range fronts {
-		if f.Usual == "" || c.start.isIsolated() {
+		if f.Usual == "" || c.startOptions.isIsolated() {
 			fronts[i].Usual = ""
 			continue
 		}
-		gotPort := c.switchboard.Listen(f.Usual)
+		gotPort := c.portListener.Listen(f.Usual)
 		if gotPort {
 			continue
 		}
@@ -102,13 +102,13 @@ func (c *connector) listenForServers(all servers.All) []programs.Front {
 }
 
 // listenForKafkaAndS3 lets the switchboard listen at their ports, and returns those that it has got.
-func (c *connector) listenForKafkaAndS3() programs.Ports {
-	if c.start.isIsolated() {
+func (c *connectionRouter) listenForKafkaAndS3() programs.Ports {
+	if c.startOptions.isIsolated() {
 		return programs.Ports{}
 	}
-	ports := c.start.Ports
+	ports := c.startOptions.Ports
 	for _, port := range []*uint16{&ports.Kafka, &ports.S3} {
-		gotPort := *port != 0 && c.switchboard.Listen(programs.Port(*port))
+		gotPort := *port != 0 && c.portListener.Listen(programs.Port(*port))
 		if !gotPort {
 			*port = 0
 		}
@@ -117,23 +117,23 @@ func (c *connector) listenForKafkaAndS3() programs.Ports {
 }
 
 // cannotTraceConnections reports whether the switchboard cannot tell which process makes a connection.
-func (c *connector) cannotTraceConnections() bool { return c.switchboard.Untraced() != "" }
+func (c *connectionRouter) cannotTraceConnections() bool { return c.portListener.Untraced() != "" }
 
 // checkReplicasTraceable returns an error if the replicas of a program would share one tap.
-func (c *connector) checkReplicasTraceable(config *Config) error {
+func (c *connectionRouter) checkReplicasTraceable(config *Config) error {
 	if !c.cannotTraceConnections() || config.Hop.Replicas == 1 && config.Members == nil {
 		return nil
 	}
 	return fmt.Errorf("the program connects to localhost:%s, whatever its environment says, and the system does not say from "+
 		"which process: with --replicas, it must take that address from a variable, such as KAFKA_BOOTSTRAP_SERVERS",
-		c.switchboard.Untraced())
+		c.portListener.Untraced())
 }
 
 var errUntrusted = errors.New("the program uses TLS, and does not accept the servers of the test. Let it trust the CA in the " +
 	"file $HOPCHECK_CA_FILE (in librdkafka: ssl.ca.location), or say by --ca-file where it looks for its CA")
 
 // relaxTLS makes the next concession to a program that refuses our certificate.
-func (c *connector) relaxTLS(warn func(text string)) error {
+func (c *connectionRouter) relaxTLS(warn func(text string)) error {
 	switch {
 	case !c.certificates.Insists():
 		return c.certificates.Insist()
@@ -145,13 +145,13 @@ func (c *connector) relaxTLS(warn func(text string)) error {
 	return errUntrusted
 }
 
-// withholdVariable keeps a variable of the test from all later runs. It reports false if the user has set it, or it is kept
+// omitEnvVar keeps a variable of the test from all later runs. It reports false if the user has set it, or it is kept
 // already.
-func (c *connector) withholdVariable(name string) bool {
-	if _, isSetByUser := os.LookupEnv(name); isSetByUser || slices.Contains(c.withheldVariables, name) {
+func (c *connectionRouter) omitEnvVar(name string) bool {
+	if _, isSetByUser := os.LookupEnv(name); isSetByUser || slices.Contains(c.omittedEnvVars, name) {
 		return false
 	}
-	c.withheldVariables = append(c.withheldVariables, name)
+	c.omittedEnvVars = append(c.omittedEnvVars, name)
 	return true
 }
 

@@ -23,33 +23,33 @@ const printedTable = "sink"
 const staleRowsWarning = "--sink prints rows without IDs, such as sums, and is not empty when a run begins. These rows are not " +
 	"judged. To compare them, add --reset with a command that restores the first state"
 
-// printedSink turns what --sink prints into the rows of one run.
-type printedSink struct {
+// sinkCommandReader turns what --sink prints into the rows of one run.
+type sinkCommandReader struct {
 	setup        *runSetup
 	commands     *userCommands
 	sawStaleRows *atomic.Bool // of all runs
-	// beganClean says that the sink began empty, or was reset.
-	beganClean bool
+	// wasEmptyAtStart says that the sink began empty, or was reset.
+	wasEmptyAtStart bool
 }
 
 // readBeforeRun returns what earlier runs have left in the sink, and notes whether that is anything.
-func (s *printedSink) readBeforeRun(ctx context.Context) (output []byte) {
+func (s *sinkCommandReader) readBeforeRun(ctx context.Context) (output []byte) {
 	if s.setup.config.Sink != "" {
 		output, _ = s.commands.runSink(ctx) // it may have nothing to print yet
 	}
-	s.beganClean = s.setup.config.Reset != "" || len(bytes.TrimSpace(output)) == 0
+	s.wasEmptyAtStart = s.setup.config.Reset != "" || len(bytes.TrimSpace(output)) == 0
 	return output
 }
 
 // rowsOfThisRun returns what --sink prints of this run. Rows without IDs belong to it only if the sink began empty or
 // was reset.
-func (s *printedSink) rowsOfThisRun(out []byte) model.Event {
+func (s *sinkCommandReader) rowsOfThisRun(out []byte) model.Event {
 	ours := func(id string) bool { return len(s.setup.world.Rows.IDs("", []byte(id))) > 0 }
 	anyID := *s.setup.world.Rows
 	anyID.Count = 0
 	found := slices.DeleteFunc(anyID.Data(out), func(r model.SinkRow) bool {
 		if r.ID == "" || r.Err != "" {
-			stale := !s.beganClean && r.Err == ""
+			stale := !s.wasEmptyAtStart && r.Err == ""
 			s.sawStaleRows.CompareAndSwap(false, stale)
 			return stale
 		}
@@ -58,7 +58,7 @@ func (s *printedSink) rowsOfThisRun(out []byte) model.Event {
 	return model.Event{Kind: model.Observe, Op: model.Table, Sink: PrintedSink, Rows: found}
 }
 
-func (s *printedSink) isRowOfOtherRun(row rule.Entry) bool {
+func (s *sinkCommandReader) isRowOfOtherRun(row rule.Entry) bool {
 	return len(s.rowsOfThisRun(row.Value).Rows) == 0
 }
 

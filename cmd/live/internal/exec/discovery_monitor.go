@@ -19,58 +19,60 @@ import (
 	"github.com/hopcheck/hopcheck/sim/engine"
 )
 
-// discoveryWatch decides when a discovery run has shown enough, or cannot lead to a verdict.
-type discoveryWatch struct {
-	setup    *runSetup
-	progress *runProgress
-	evidence *startEvidence
-	probe    *processProbe
-	advisor  *startAdvisor
+// discoveryMonitor decides when a discovery run has shown enough, or cannot lead to a verdict.
+type discoveryMonitor struct {
+	setup          *runSetup
+	progress       *runProgress
+	diagnostics    *startupDiagnostics
+	processSampler *processSampler
+	advisor        *startupAdvisor
 
-	mustRepeat       atomic.Bool // the guard or a server wants the run repeated
-	atOtherPortSince time.Time   // since when the program listens, but not for requests
+	mustRepeatRun    atomic.Bool // the guard or a server wants the run repeated
+	onWrongPortSince time.Time   // since when the program listens, but not for requests
 	logSearchedAt    time.Time   // for a stopped task
 }
 
-func newDiscoveryWatch(setup *runSetup, progress *runProgress, jvms *quickstart.JVMs, folders *stateFolders) *discoveryWatch {
-	evidence := &startEvidence{
+func newDiscoveryWatch(setup *runSetup, progress *runProgress, jvms *quickstart.JVMs, folders *programStateDirs) *discoveryMonitor {
+	evidence := &startupDiagnostics{
 		config: setup.config, progress: progress,
 		reportedProblems: make(map[string]bool), exitedWithZero: make(map[string]bool), listeningPorts: make(map[uint16]bool),
 	}
-	return &discoveryWatch{
-		setup: setup, progress: progress, evidence: evidence,
-		advisor: &startAdvisor{setup: setup, progress: progress, evidence: evidence, stateFolders: folders},
-		probe: &processProbe{
-			facts: &progress.facts, evidence: evidence, jvms: jvms, replicas: len(setup.world.Procs()),
-			realBeganAt: clock.Real(), cpuByPID: make(map[string]time.Duration),
+	return &discoveryMonitor{
+		setup: setup, progress: progress, diagnostics: evidence,
+		advisor: &startupAdvisor{setup: setup, progress: progress, diagnostics: evidence, stateDirs: folders},
+		processSampler: &processSampler{
+			observed: &progress.observed, diagnostics: evidence, jvms: jvms, replicas: len(setup.world.Procs()),
+			wallClockStart: clock.Real(), cpuByPID: make(map[string]time.Duration),
 		},
 	}
 }
 
-// attach tells the watch of the servers of its run, when they have started.
-func (w *discoveryWatch) attach(s *runServers) {
-	w.progress.facts.ServerMemory = s.others.Memory()
-	w.evidence.providedServers = s.isolation.Provides
-	w.probe.isolation = s.isolation
+// attachServers tells the watch of the servers of its run, when they have started.
+func (w *discoveryMonitor) attachServers(s *runServers) {
+	w.progress.observed.ServerMemory = s.otherServers.Memory()
+	w.diagnostics.providedServers = s.isolation.Provides
+	w.processSampler.isolation = s.isolation
 }
 
-// askForRepeat is safe for concurrent use.
-func (w *discoveryWatch) askForRepeat() { w.mustRepeat.Store(true) }
+// requestRerun is safe for concurrent use.
+func (w *discoveryMonitor) requestRerun() { w.mustRepeatRun.Store(true) }
 
-func (w *discoveryWatch) mustEndRun() bool { return w.evidence.failure != nil || w.mustRepeat.Load() }
+func (w *discoveryMonitor) mustEndRun() bool {
+	return w.diagnostics.failure != nil || w.mustRepeatRun.Load()
+}
 
-// isStartOver reports whether a run without input has shown what the program reads, or that it cannot start. A stream processor
+// hasStartupEnded reports whether a run without input has shown what the program reads, or that it cannot start. A stream processor
 // first reads its own topics.
-func (w *discoveryWatch) isStartOver(cannotCountReplicas bool) bool {
+func (w *discoveryMonitor) hasStartupEnded(cannotCountReplicas bool) bool {
 	config, p, a := w.setup.config, w.progress, w.progress.activity
 	switch {
-	case p.replication.awaitsStream() && p.processes.lastingCrashLoop(config.isPipeline()) == nil && !w.evidence.keepsExiting():
+	case p.replication.awaitsStream() && p.processes.persistentCrashLoop(config.isPipeline()) == nil && !w.diagnostics.keepsExiting():
 		return false
 	case config.isPipeline():
-		unready, _ := p.pipeline.unreadyMember()
+		unready, _ := p.pipeline.firstUnreadyProgram()
 		crashes := p.processes.crashLoop() // it may need a table that another program creates
 		return unready == "" || crashes != nil && crashes.lastAt-crashes.firstAt > 2*relayRecoveryTime
-	case w.evidence.keepsExiting():
+	case w.diagnostics.keepsExiting():
 		return true
 	case config.Hop.Request != "":
 		return a.isListening
@@ -82,16 +84,16 @@ func (w *discoveryWatch) isStartOver(cannotCountReplicas bool) bool {
 	return allConnected && (readsInput || a.patternMatchesNoTopic(w.setup.world.Topics))
 }
 
-// inspect looks for a reason to give up the run, and adds it to the evidence.
-func (w *discoveryWatch) inspect(s supervise.Status, stop waits.Stop, isStopped bool) {
-	v := w.evidence
-	replicationErr := w.progress.replication.updateFacts()
+// checkForFailure looks for a reason to give up the run, and adds it to the evidence.
+func (w *discoveryMonitor) checkForFailure(s supervise.Status, stop waits.Stop, isStopped bool) {
+	v := w.diagnostics
+	replicationErr := w.progress.replication.updateUsage()
 	v.failure = cmp.Or(v.failure, replicationErr)
-	w.probe.sample()
+	w.processSampler.sample()
 	if v.failure == nil && s.Fed {
 		var relayErr error
 		v.quotedErrors, relayErr = w.checkRelay(s)
-		if err := cmp.Or(w.checkProgram(s.Drained), relayErr); err != nil {
+		if err := cmp.Or(w.checkForFatalProblem(s.Drained), relayErr); err != nil {
 			v.failure = cmp.Or(sim.CommitsElsewhere(&v.groupEvents), err)
 		}
 	}
@@ -101,15 +103,15 @@ func (w *discoveryWatch) inspect(s supervise.Status, stop waits.Stop, isStopped 
 }
 
 // checkForStoppedTask returns an error if a log says that a task has stopped.
-func (w *discoveryWatch) checkForStoppedTask(stop waits.Stop, isStopped bool) (quotedErrors []string, err error) {
+func (w *discoveryMonitor) checkForStoppedTask(stop waits.Stop, isStopped bool) (quotedErrors []string, err error) {
 	processes := &w.progress.processes
 	relayIsConnect := isConnectWorker(w.setup.config.Relay)
-	connectIsStarting := w.progress.facts.IsKafkaConnect && !processes.takesInput
+	connectIsStarting := w.progress.observed.IsKafkaConnect && !processes.takesInput
 	mayHaveStopped := isStopped || connectIsStarting || relayIsConnect
 	if !mayHaveStopped || time.Since(w.logSearchedAt) <= time.Second {
 		return nil, nil
 	}
-	name, life := cmp.Or(stop.Proc, processes.newestProc), cmp.Or(stop.Life, processes.newestLife)
+	name, life := cmp.Or(stop.Proc, processes.lastStartedReplica), cmp.Or(stop.Life, processes.newestLife)
 	if relayIsConnect {
 		name, life = relayProc, 1
 	}
@@ -123,19 +125,19 @@ func (w *discoveryWatch) checkForStoppedTask(stop waits.Stop, isStopped bool) (q
 }
 
 // checkRelay returns an error if the relay keeps exiting, although the program has given it work.
-func (w *discoveryWatch) checkRelay(s supervise.Status) (quotedErrors []string, err error) {
-	crashes := w.progress.processes.lastingCrashLoop(w.setup.config.isPipeline())
+func (w *discoveryMonitor) checkRelay(s supervise.Status) (quotedErrors []string, err error) {
+	crashes := w.progress.processes.persistentCrashLoop(w.setup.config.isPipeline())
 	if crashes == nil || !s.Ready() || !w.progress.processes.gotInput {
 		return nil, nil
 	}
-	log := w.setup.readLog(crashes.proc, crashes.lastLife)
+	log := w.setup.readLog(crashes.replicaName, crashes.lastLife)
 	return waits.Errors(log), fmt.Errorf("%s ended %d times without progress, in a run without faults%s",
 		crashes.programName(), crashes.count, waits.Quote(log))
 }
 
-// checkProgram returns why the run should end now, or nil.
-func (w *discoveryWatch) checkProgram(drained bool) error {
-	a, problems := w.progress.activity, w.evidence.reportedProblems
+// checkForFatalProblem returns why the run should end now, or nil.
+func (w *discoveryMonitor) checkForFatalProblem(drained bool) error {
+	a, problems := w.progress.activity, w.diagnostics.reportedProblems
 	connected := len(a.connectedReplicas) > 0
 	hasWorkLeft := !drained && !a.hasDrained() && !a.wroteAllRecords()
 	switch {
@@ -148,15 +150,15 @@ func (w *discoveryWatch) checkProgram(drained bool) error {
 	case w.replicasCollideOnPort():
 		return errors.New("the replicas of a run share their ports, and one has ended because its port was in use. Let the " +
 			"program choose its port by the variable HOPCHECK_REPLICA, or test one replica")
-	case w.evidence.keepsExiting() && hasWorkLeft:
-		return fmt.Errorf("the program ended %d times without progress, in a run without faults", w.evidence.exitsSinceProgress)
+	case w.diagnostics.keepsExiting() && hasWorkLeft:
+		return fmt.Errorf("the program ended %d times without progress, in a run without faults", w.diagnostics.exitsSinceProgress)
 	}
 	return w.checkRequestPort()
 }
 
 // replicasCollideOnPort reports whether a replica has ended because another one has its port. In production they would have
 // one machine each, so that is no fault of the program.
-func (w *discoveryWatch) replicasCollideOnPort() bool {
+func (w *discoveryMonitor) replicasCollideOnPort() bool {
 	if w.setup.config.Hop.Replicas <= 1 || w.progress.activity.exitCount == 0 {
 		return false
 	}
@@ -169,28 +171,28 @@ func (w *discoveryWatch) replicasCollideOnPort() bool {
 	return false
 }
 
-// otherPortTimeout is how long a program may listen elsewhere, as for metrics, before it listens at $PORT.
-const otherPortTimeout = 5 * time.Second
+// wrongPortTimeout is how long a program may listen elsewhere, as for metrics, before it listens at $PORT.
+const wrongPortTimeout = 5 * time.Second
 
-// otherPortsError has the ports at which a program listens, although $PORT says otherwise.
-type otherPortsError []uint16
+// wrongPortError has the ports at which a program listens, although $PORT says otherwise.
+type wrongPortError []uint16
 
-func (p otherPortsError) Error() string {
+func (p wrongPortError) Error() string {
 	return fmt.Sprintf("the program ignores the variable PORT, and listens at %v. Name one port, as in --request 'POST :%d/orders', "+
 		"and use one replica", []uint16(p), p[0])
 }
 
-// checkRequestPort returns an otherPortsError if the first run of a program that gets requests waits at the wrong port.
-func (w *discoveryWatch) checkRequestPort() error {
-	config, ports := w.setup.config, w.evidence.fixedPorts()
-	testChoosesPort := config.Hop.Request != "" && !config.isPipeline() && w.setup.known.RequestPort == ""
+// checkRequestPort returns an wrongPortError if the first run of a program that gets requests waits at the wrong port.
+func (w *discoveryMonitor) checkRequestPort() error {
+	config, ports := w.setup.config, w.diagnostics.nonEphemeralPorts()
+	testChoosesPort := config.Hop.Request != "" && !config.isPipeline() && w.setup.discovered.RequestPort == ""
 	listensElsewhere := !w.progress.activity.isListening && len(ports) > 0
 	switch {
 	case !testChoosesPort || w.setup.hasInput() || !listensElsewhere:
-	case w.atOtherPortSince.IsZero():
-		w.atOtherPortSince = time.Now()
-	case time.Since(w.atOtherPortSince) > otherPortTimeout:
-		return otherPortsError(ports)
+	case w.onWrongPortSince.IsZero():
+		w.onWrongPortSince = time.Now()
+	case time.Since(w.onWrongPortSince) > wrongPortTimeout:
+		return wrongPortError(ports)
 	}
 	return nil
 }
