@@ -54,8 +54,8 @@ type Campaign struct {
 	workers    int
 	workerPool *workerpool.Pool // nil: this process works alone
 	tally      *Tally           // nil until it runs, and if it tests no hop
-	// validWithoutFaultOnRecord is as in [replayResult].
-	validWithoutFaultOnRecord bool
+	// needsNoFaultDuringProcessing is as in [replayResult].
+	needsNoFaultDuringProcessing bool
 	// explores says that the runs are those of [Explore], which need not show World.Sometimes.
 	explores bool
 }
@@ -119,7 +119,7 @@ type stepResults struct {
 
 // runSteps looks for a failure, and makes it small.
 func (c Campaign) runSteps(p *schedulePlayer, rec *reportBuilder, results *stepResults) error {
-	savedFailure, err := runSaved(p, rec, c.Saved, c.KeepGoing)
+	savedFailure, err := runSavedSchedules(p, rec, c.Saved, c.KeepGoing)
 	switch {
 	case err != nil:
 		return err
@@ -143,7 +143,7 @@ func (c Campaign) runSteps(p *schedulePlayer, rec *reportBuilder, results *stepR
 	} else {
 		c.skipRandomSchedules(p, rec, baseline)
 	}
-	c.workerPool.End()
+	c.workerPool.Close()
 	if err != nil {
 		return err
 	}
@@ -151,7 +151,7 @@ func (c Campaign) runSteps(p *schedulePlayer, rec *reportBuilder, results *stepR
 	if savedFailure != nil {
 		return reportFailureWithDurationBound(p, rec, savedFailure)
 	}
-	found = cmp.Or(table.problems.likeliest(), found, table.weakAcksLoss)
+	found = cmp.Or(table.problems.likeliestFinding(), found, table.weakAcksLoss)
 	if found == nil {
 		return nil
 	}
@@ -178,12 +178,12 @@ func (c Campaign) finishReport(p *schedulePlayer, rec *reportBuilder, results *s
 	if f := report.Failure; f != nil {
 		failureExplainer{player: p, baseline: results.baseline.histories, plan: table.plan}.explain(f)
 		f.KeptGoing = c.KeepGoing
-		f.Others = otherProblems(f, table, rec.clientSettings, c.tally, p.allowedFaults())
+		f.Others = problemsBesideFailure(f, table, rec.clientSettings, c.tally, p.allowedFaults())
 	} else if p.runner.Doubts != nil {
 		report.Doubts = p.runner.Doubts()
 	}
 	addOmissions(report, p.allowedFaults(), table, c.tally)
-	c.validWithoutFaultOnRecord = results.replay.validWithoutFaultOnRecord
+	c.needsNoFaultDuringProcessing = results.replay.needsNoFaultDuringProcessing
 	report.Conclusion = c.conclude(report)
 	report.Conclusion.Warnings = append(report.Conclusion.Warnings, results.replay.warnings...)
 	return report

@@ -50,7 +50,7 @@ func runBaseline(p *schedulePlayer, rec *reportBuilder, seed uint64, onHeld func
 			allEvents.Append(e)
 		}
 		rec.report.Events = eventKinds(p.world.Alphabet(&allEvents))
-		b.finding = rec.addRunAndCheck(s, res)
+		b.finding = rec.addRunAndNoteFinding(s, res)
 		if b.finding != nil {
 			return b, nil
 		}

@@ -26,12 +26,12 @@ func (c Campaign) runsInBatches() bool {
 // batchRunner runs the schedules after the table of a long campaign, in batches that do not depend on each other. They count in their
 // order, up to the first failure, so it does not matter which process has run them.
 type batchRunner struct {
-	player          *schedulePlayer
-	randomSchedules randomSchedules
-	seed            uint64
-	shard           shard.Shard
-	everyFault      bool // singleFaults replace the random schedules
-	singleFaults    []schedule.Fault
+	player                *schedulePlayer
+	randomSchedules       randomSchedules
+	seed                  uint64
+	shard                 shard.Shard
+	playsEverySingleFault bool // singleFaults replace the random schedules
+	singleFaults          []schedule.Fault
 
 	pool *workerpool.Pool // nil: this process works alone
 	// testFingerprint names the first run and the properties. A process that gets another one tests something else.
@@ -48,9 +48,9 @@ type batchResult struct {
 	Seen            sightings
 }
 
-func (c Campaign) newBatches(p *schedulePlayer, baseline baselineRuns) *batchRunner {
+func (c Campaign) newBatchRunner(p *schedulePlayer, baseline baselineRuns) *batchRunner {
 	b := &batchRunner{
-		player: p, randomSchedules: newRandomSchedules(p, baseline), seed: c.Seed, shard: c.Shard, everyFault: c.EveryFault,
+		player: p, randomSchedules: newRandomSchedules(p, baseline), seed: c.Seed, shard: c.Shard, playsEverySingleFault: c.EveryFault,
 		pool: c.workerPool, leakedBytesAtStart: run.Kept(),
 	}
 	b.newBatchReportBuilder = func(progress func(*Report) bool) *reportBuilder {
@@ -80,7 +80,7 @@ func (c Campaign) newBatches(p *schedulePlayer, baseline baselineRuns) *batchRun
 
 // countSchedules returns how many schedules the batches have, in a campaign with room for so many random ones.
 func (b *batchRunner) countSchedules(rec *reportBuilder, random int) int {
-	if b.everyFault {
+	if b.playsEverySingleFault {
 		return min(rec.schedulesLeft(), len(b.singleFaults))
 	}
 	return random
@@ -122,7 +122,7 @@ func (r *reportBuilder) addBatch(result batchResult) {
 }
 
 func (b *batchRunner) runBatch(rec *reportBuilder, index, size int, shrinkTimer *shrink.Timer) (*finding, error) {
-	if !b.everyFault {
+	if !b.playsEverySingleFault {
 		return b.randomSchedules.runWithRapid(rec, b.shard.Seed(b.seed, index), size, shrinkTimer)
 	}
 	for _, f := range b.singleFaults[index*perBatch:][:size] {
@@ -132,7 +132,7 @@ func (b *batchRunner) runBatch(rec *reportBuilder, index, size int, shrinkTimer 
 		if err != nil {
 			return nil, err
 		}
-		found := rec.addRunAndCheck(s, res)
+		found := rec.addRunAndNoteFinding(s, res)
 		if found != nil || rec.report.Stopped {
 			return found, nil
 		}
@@ -142,23 +142,23 @@ func (b *batchRunner) runBatch(rec *reportBuilder, index, size int, shrinkTimer 
 
 // awaitResult returns the result of a batch, or the zero value. While another process works on it, this one runs later batches.
 func (b *batchRunner) awaitResult(index, fullBatches int) (result batchResult) {
-	b.pool.ReplaceRetired()
+	b.pool.ReplaceRetiredWorkers()
 	if b.overMemoryLimit() {
-		b.pool.Rest()
+		b.pool.DelegateToWorkers()
 	}
 	if index < fullBatches {
-		arrived := b.pool.Await(index, &result)
+		arrived := b.pool.AwaitResult(index, &result)
 		if arrived {
 			return result
 		}
 	}
 	const maxBatchesMeanwhile = 2
 	for done := 0; ; done++ {
-		arrived := b.pool.Get(index, &result)
+		arrived := b.pool.TryTakeResult(index, &result)
 		if arrived || done == maxBatchesMeanwhile {
 			return result
 		}
-		next, ok := b.pool.Take(fullBatches)
+		next, ok := b.pool.TakeJob(fullBatches)
 		if !ok || next == index {
 			return result
 		}
@@ -179,7 +179,7 @@ func (b *batchRunner) runBatchForMainProcess(index int, progress func(*Report) b
 	if rec.tally != nil {
 		result.Seen = rec.tally.seen
 	}
-	b.pool.Put(index, result)
+	b.pool.PutResult(index, result)
 	return held
 }
 
@@ -195,19 +195,19 @@ func (c Campaign) runAsWorker(p *schedulePlayer) {
 	if err != nil || baseline.finding != nil { // the first process reports that
 		return
 	}
-	b := c.newBatches(p, baseline)
+	b := c.newBatchRunner(p, baseline)
 	fullBatches := b.countSchedules(rec, c.countRandomSchedules(p, rec, baseline)) / perBatch
-	for c.workerPool.Wanted() {
-		index, ok := c.workerPool.Take(fullBatches)
+	for c.workerPool.WorkerShouldContinue() {
+		index, ok := c.workerPool.TakeJob(fullBatches)
 		if !ok {
 			return
 		}
-		held := b.runBatchForMainProcess(index, func(*Report) bool { return c.workerPool.Wanted() })
+		held := b.runBatchForMainProcess(index, func(*Report) bool { return c.workerPool.WorkerShouldContinue() })
 		if !held {
 			return
 		}
 		if b.overMemoryLimit() {
-			c.workerPool.Retire()
+			c.workerPool.RetireThisWorker()
 			return
 		}
 	}

@@ -18,7 +18,7 @@ import (
 // A run that cannot be finished only rules out its own schedule, so the finding is valid with an error too. The error is that of
 // the last replacement tried, and says that shrinking cannot follow.
 func chooseClearestSchedule(p *schedulePlayer, rec *reportBuilder, f finding, baseline []*model.History, table *faultTable) (_ finding, err error) {
-	rec.setChosenFinding(f)
+	rec.setFinalFinding(f)
 	if !p.runner.Exact {
 		if s, ok := scheduleForCommitPastEnd(f, baseline, table.plan); ok {
 			f, _, err = adoptIfFailsTwice(p, f, s)
@@ -27,10 +27,10 @@ func chooseClearestSchedule(p *schedulePlayer, rec *reportBuilder, f finding, ba
 	if s, ok := scheduleForLostRecord(f, p.world, rec.tally); ok {
 		f, _, err = adoptIfFailsTwice(p, f, s)
 	}
-	f = reproduceWithCommonFaults(p, f, baseline)
-	rec.setChosenFinding(f) // an interrupted campaign also needs to know what everyday faults do
+	f = reproduceWithTransientErrors(p, f, baseline)
+	rec.setFinalFinding(f) // an interrupted campaign also needs to know what everyday faults do
 	backlogIsWorthRuns := p.runner.Exact || !table.survivedBacklog && p.runner.ShrinkFor > 0
-	if backlogIsWorthRuns && canTryOnlyBacklog(f, p.allowedFaults()) {
+	if backlogIsWorthRuns && canReplaceFaultsWithBacklog(f, p.allowedFaults()) {
 		f, err = reproduceWithOnlyBacklog(p, rec.report, f)
 	}
 	if !p.runner.Exact {
@@ -80,7 +80,7 @@ func scheduleForLostRecord(f finding, w World, tally *Tally) (schedule.Schedule,
 	return schedule.Schedule{}, false
 }
 
-func canTryOnlyBacklog(f finding, allowed allowedFaults) bool {
+func canReplaceFaultsWithBacklog(f finding, allowed allowedFaults) bool {
 	return len(f.schedule.Faults) > 0 && slices.Contains(allowed.inputShapes(), schedule.Backlog)
 }
 
@@ -96,15 +96,15 @@ func reproduceWithOnlyBacklog(p *schedulePlayer, report *Report, f finding) (fin
 	return f, err
 }
 
-// reproduceWithCommonFaults replaces a loss by final errors with one by an everyday fault, if that has the same cause.
-func reproduceWithCommonFaults(p *schedulePlayer, f finding, baseline []*model.History) finding {
+// reproduceWithTransientErrors replaces a loss by final errors with one by an everyday fault, if that has the same cause.
+func reproduceWithTransientErrors(p *schedulePlayer, f finding, baseline []*model.History) finding {
 	isLossOfHop := p.world.isHop() && props.KindOf(f.property) == props.KindLost
 	if !isLossOfHop || !slices.ContainsFunc(faultplan.Struck(f.result.History), schedule.Fault.Rejects) {
 		return f
 	}
-	s, res, mayLose := tryCommonFaults(p, f.schedule, f.result.History)
-	f.triedCommonFaults = true
-	f.losesAtAnyError = mayLose
+	s, res, mayLose := tryTransientErrors(p, f.schedule, f.result.History)
+	f.triedTransientErrors = true
+	f.losesOnTransientErrors = mayLose
 	causeOf := func(res *Result) string { // a client repeats only the errors that pass
 		return strings.Replace(causeName(res, f.property, baseline), cause.GivesUp, cause.GoesOn, 1)
 	}
@@ -114,10 +114,10 @@ func reproduceWithCommonFaults(p *schedulePlayer, f finding, baseline []*model.H
 	return f
 }
 
-// tryCommonFaults plays the [everyday.Variants] of a loss by final errors, until one loses a record too. It returns that run, or
+// tryTransientErrors plays the [everyday.Variants] of a loss by final errors, until one loses a record too. It returns that run, or
 // nil. mayLose is also true if a run cannot be finished: the failure then stays as it is, without an offer to accept its risk.
-func tryCommonFaults(p *schedulePlayer, s schedule.Schedule, h *model.History) (_ schedule.Schedule, _ *Result, mayLose bool) {
-	limits := everyday.Limits{Outage: p.world.hop.outage, RealClock: p.runner.waits(), Allows: p.allowedFaults().allows}
+func tryTransientErrors(p *schedulePlayer, s schedule.Schedule, h *model.History) (_ schedule.Schedule, _ *Result, mayLose bool) {
+	limits := everyday.Limits{OutageDuration: p.world.hop.outage, RealClock: p.runner.waits(), Allows: p.allowedFaults().allows}
 	for _, variant := range everyday.ReplaceFinalErrors(s, h, limits) {
 		res, err := p.play(variant)
 		if err != nil {

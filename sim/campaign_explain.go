@@ -59,13 +59,13 @@ func (e failureExplainer) baselineFor(s schedule.Schedule) (all []*model.History
 
 // checkIfAcceptingRiskHelps finds out whether to accept final errors would only lead to the next failure.
 func (e failureExplainer) checkIfAcceptingRiskHelps(f *Failure) {
-	if f.triedCommonFaults || f.NotShrunk || !f.lostByRejection() {
+	if f.triedTransientErrors || f.NotShrunk || !f.lostByRejection() {
 		return
 	}
 	// In a simulation, the lines of code can still change the cause, and so the risk.
 	if risk, _ := f.Risk(); risk == rejection || e.player.runner.Exact {
-		f.triedCommonFaults = true
-		_, _, f.losesAtAnyError = tryCommonFaults(e.player, f.Schedule, f.Result.History)
+		f.triedTransientErrors = true
+		_, _, f.losesOnTransientErrors = tryTransientErrors(e.player, f.Schedule, f.Result.History)
 	}
 }
 

@@ -10,15 +10,15 @@ import (
 // finding is a broken property on its way to a [Failure]. The steps that choose and shrink a schedule each return a simpler one.
 type finding struct {
 	property string
-	// runNumber, firstSchedule and firstResult describe the run that has found it.
-	runNumber     int
-	firstSchedule schedule.Schedule
-	firstResult   *Result
+	// runNumber, originalSchedule and originalResult describe the run that has found it.
+	runNumber        int
+	originalSchedule schedule.Schedule
+	originalResult   *Result
 	// schedule is the simplest one so far, and result its run. Shrinking in a simulation leaves result as it is.
 	schedule schedule.Schedule
 	result   *Result
-	// triedCommonFaults and losesAtAnyError are as in [Failure].
-	triedCommonFaults, losesAtAnyError bool
+	// triedTransientErrors and losesOnTransientErrors are as in [Failure].
+	triedTransientErrors, losesOnTransientErrors bool
 }
 
 // newFinding returns nil unless a run breaks the target, or any property if target is "".
@@ -29,16 +29,16 @@ func newFinding(s schedule.Schedule, res *Result, target string, runNumber int) 
 	}
 	return &finding{
 		property: leading(res.History, broken), runNumber: runNumber,
-		firstSchedule: s, firstResult: res, schedule: s, result: res,
+		originalSchedule: s, originalResult: res, schedule: s, result: res,
 	}
 }
 
 // failure describes the finding without another run.
 func (f finding) failure(w World) *Failure {
 	return &Failure{
-		Property: f.property, Promise: f.property, Says: w.says(f.property), Found: f.firstSchedule, Nth: f.runNumber,
+		Property: f.property, Promise: f.property, Says: w.says(f.property), Found: f.originalSchedule, Nth: f.runNumber,
 		Schedule: f.schedule, Result: f.result, Broken: violationsOf(f.result, f.property), Repeats: true,
-		triedCommonFaults: f.triedCommonFaults, losesAtAnyError: f.losesAtAnyError,
+		triedTransientErrors: f.triedTransientErrors, losesOnTransientErrors: f.losesOnTransientErrors,
 	}
 }
 

@@ -95,7 +95,7 @@ func (f *tableFiller) retryFailedCells(cells FailedCells, plan *faultplan.Plan) 
 					f.player.announce("the cells that failed last time were tried first, and one still fails")
 				}
 				f.table.plan = plan
-				f.enterResult(played)
+				f.addTrialResult(played)
 				continue
 			}
 			failsByWeakAcks = failsByWeakAcks || fails

@@ -18,8 +18,8 @@ func (r *reportBuilder) markInterrupted(cut *Interruption, fallback *finding) {
 		r.setFinding(*fallback)
 	}
 	switch {
-	case r.savedFailure != nil:
-		r.setFailure(r.savedFailure)
+	case r.savedScheduleFailure != nil:
+		r.setFailure(r.savedScheduleFailure)
 	case r.unshrunkFinding != nil:
 		r.setFailure(r.unshrunkFinding.unshrunkFailure(*r.world, r.runner.Exact))
 	case r.report.Failure != nil:
@@ -29,7 +29,7 @@ func (r *reportBuilder) markInterrupted(cut *Interruption, fallback *finding) {
 
 // unshrunkFailure describes the run that has first shown a finding.
 func (f finding) unshrunkFailure(w World, withDigest bool) *Failure {
-	f.schedule, f.result = f.firstSchedule, f.firstResult
+	f.schedule, f.result = f.originalSchedule, f.originalResult
 	if withDigest {
 		f.schedule.Digest = f.result.History.Digest()
 	}

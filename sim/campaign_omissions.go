@@ -34,8 +34,8 @@ func addOmissions(report *Report, allowed allowedFaults, table *faultTable, tall
 	ofHop := slices.Concat(
 		omittedRecordKinds(allowed.runner, plan, tally),
 		omittedFaultKinds(allowed.runner, plan),
-		omittedSituations(allowed.runner, plan, tally),
-		otherRunnerOmissions(allowed.runner),
+		omittedSpecialInputShapes(allowed.runner, plan, tally),
+		uncategorizedOmissions(allowed.runner),
 		plan.OmittedHopFaults(),
 		omittedRecordFaults(allowed, table, report.Failure != nil),
 		omittedFullProducerQueue(b.Backlog, tally),
@@ -84,8 +84,8 @@ func omittedFaultKinds(runner *Runner, plan *faultplan.Plan) (all []cover.Omissi
 	return all
 }
 
-// omittedSituations returns those of [schedule.Situations] that the plan lacks, or has only without faults.
-func omittedSituations(runner *Runner, plan *faultplan.Plan, tally *Tally) (all []cover.Omission) {
+// omittedSpecialInputShapes returns those of [schedule.Situations] that the plan lacks, or has only without faults.
+func omittedSpecialInputShapes(runner *Runner, plan *faultplan.Plan, tally *Tally) (all []cover.Omission) {
 	for _, name := range schedule.Situations() {
 		applies := name != schedule.Gaps || tally.d.Request == "" // requests have no offsets
 		if slices.Contains(plan.WithoutFaults, name) || applies && !slices.Contains(plan.Inputs, name) {
@@ -95,8 +95,8 @@ func omittedSituations(runner *Runner, plan *faultplan.Plan, tally *Tally) (all 
 	return all
 }
 
-// otherRunnerOmissions returns those that are neither situations nor verbs, sorted by name.
-func otherRunnerOmissions(runner *Runner) []cover.Omission {
+// uncategorizedOmissions returns those that are neither situations nor verbs, sorted by name.
+func uncategorizedOmissions(runner *Runner) []cover.Omission {
 	listed := slices.Concat(schedule.Situations(), schedule.VerbNames())
 	all := slices.DeleteFunc(slices.Clone(runner.Omissions), func(o cover.Omission) bool { return slices.Contains(listed, o.What) })
 	slices.SortStableFunc(all, func(a, b cover.Omission) int { return strings.Compare(a.What, b.What) })
@@ -111,7 +111,7 @@ func omittedRecordFaults(allowed allowedFaults, table *faultTable, hasFailed boo
 	if hasFailed {
 		return nil
 	}
-	choice := table.recordChoice
+	choice := table.refusalRecordChooser
 	settingForUnsent := ""
 	switch {
 	case choice.hasUnsentSamples && allowed.runner.Exact:
@@ -119,7 +119,7 @@ func omittedRecordFaults(allowed allowedFaults, table *faultTable, hasFailed boo
 	case choice.hasUnsentSamples:
 		settingForUnsent = recordsField.inExec
 	}
-	return table.plan.OmittedRecordFaults(choice.wantedCount, choice.plannedCount, settingForUnsent)
+	return table.plan.OmittedRecordFaults(choice.wantedRecords, choice.plannedRecords, settingForUnsent)
 }
 
 // omittedFullProducerQueue says that a flood does not show what a program does when its producer takes no more records. By default, that
@@ -131,8 +131,8 @@ func omittedFullProducerQueue(floodSize int, tally *Tally) []cover.Omission {
 	return []cover.Omission{{What: "a full producer queue", Kind: cover.NotPossible, Why: "most are larger than a flood"}}
 }
 
-// withOmitsConverted returns the runner with its Omits among its Omissions. An empty reason is no omission.
-func (r Runner) withOmitsConverted() Runner {
+// withOmitsAsOmissions returns the runner with its Omits among its Omissions. An empty reason is no omission.
+func (r Runner) withOmitsAsOmissions() Runner {
 	for _, name := range slices.Sorted(maps.Keys(r.Omits)) {
 		o := cover.Omission{What: name, Kind: cover.NotPossible, Why: r.Omits[name]}
 		if slices.Contains(r.Inputs, name) {

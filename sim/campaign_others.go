@@ -15,9 +15,9 @@ func describeWeakAcksLoss(res *Result) string {
 	return "the producer has " + weakAcks(res.History) + ", and a write was lost when its leader failed. Set acks=all."
 }
 
-// otherProblems returns the problems beside a failure: those that other runs have shown, and those that the program's settings make
+// problemsBesideFailure returns the problems beside a failure: those that other runs have shown, and those that the program's settings make
 // likely. tally may be nil.
-func otherProblems(f *Failure, table *faultTable, settings cover.Settings, tally *Tally, allowed allowedFaults) (all []string) {
+func problemsBesideFailure(f *Failure, table *faultTable, settings cover.Settings, tally *Tally, allowed allowedFaults) (all []string) {
 	claimsNoLoss := tally != nil && tally.d.claims(AtLeastOnce, ExactlyOnce)
 	if table.plan == nil || f.KeptGoing || !claimsNoLoss {
 		return nil
@@ -30,7 +30,7 @@ func otherProblems(f *Failure, table *faultTable, settings cover.Settings, tally
 	case f.Postponed() || hasCause(cause.WeakAcks):
 	case table.weakAcksLoss != nil:
 		all = append(all, "seen: "+describeWeakAcksLoss(table.weakAcksLoss.result))
-	case weak >= 0 && allowed.allowsKind(leaderFailure) && !table.survivedLostWrite:
+	case weak >= 0 && allowed.allowsKind(leaderFailure) && !table.survivedWeakAcksLostWrite:
 		all = append(all, "likely: the producer has acks="+settings.Acks[weak]+", so a write is lost if its leader fails. Set acks=all.")
 	}
 	if row := table.plan.CommittedFirst(); row != "" && !hasCause(cause.CommitsFirst, cause.NoWait, cause.NoFlush, cause.TooHigh) {

@@ -17,14 +17,14 @@ func (c Campaign) tablePlanner(p *schedulePlayer, table *faultTable) func(schedu
 	}
 	return func(s schedule.Schedule, res *Result) {
 		if table.plan == nil {
-			table.plan = c.newPlan(p.allowedFaults(), &table.recordChoice, res.crashes)
+			table.plan = c.newPlan(p.allowedFaults(), &table.refusalRecordChooser, res.crashes)
 		}
 		table.plan.Learn(s, res.History)
 	}
 }
 
 // newPlan returns an empty plan with all that is allowed.
-func (c Campaign) newPlan(allowed allowedFaults, records *recordChoice, serverCanCrash bool) *faultplan.Plan {
+func (c Campaign) newPlan(allowed allowedFaults, records *refusalRecordChooser, serverCanCrash bool) *faultplan.Plan {
 	w, runner := allowed.world, allowed.runner
 	isStrict := c.tally != nil && c.tally.d.Strict
 	knowsShapes := slices.Contains(runner.Inputs, schedule.Bursts)
@@ -38,7 +38,7 @@ func (c Campaign) newPlan(allowed allowedFaults, records *recordChoice, serverCa
 		Jumps:         runner.Jumps,
 		Long:          c.outage() > 0 || isStrict || slices.Contains(w.hop.requested, Downtime),
 		Outage:        c.outage(),
-		Records:       func(s schedule.Schedule) faultplan.Records { return records.chooseFor(*w, s, runner.Exact) },
+		Records:       func(s schedule.Schedule) faultplan.Records { return records.chooseRecords(*w, s, runner.Exact) },
 		Lull:          knowsShapes && !allowed.isAcceptedRisk(schedule.Lull),
 		Disk:          runner.Disk,
 		Shard:         c.Shard,

@@ -22,7 +22,7 @@ func (c Campaign) newPlayer(runner Runner) *schedulePlayer {
 		c.log = func(string, ...any) {}
 	}
 	return &schedulePlayer{
-		world: c.World.WithDefaults(), runner: runner.withOmitsConverted(), mutantName: c.Mutant, logf: c.log, logSchedule: c.logSchedule,
+		world: c.World.WithDefaults(), runner: runner.withOmitsAsOmissions(), mutantName: c.Mutant, logf: c.log, logSchedule: c.logSchedule,
 	}
 }
 

@@ -26,7 +26,7 @@ type problemOccurrence struct {
 	runNumber int
 }
 
-// problemKey is the same for all symptoms of a problem.
+// problemKey is the same for all occurrences of a problem.
 func (s problemOccurrence) problemKey() string {
 	switch {
 	case s.Cause != nil:
@@ -50,9 +50,9 @@ func isConsequenceOf(property, other string) bool {
 	return isLivenessProperty(property) && isLivenessProperty(other)
 }
 
-// add takes the symptoms of a run that counts for some cells. It returns all problems so far, the likeliest first.
-func (l *problemList) add(symptoms []problemOccurrence, runNumber int, cells []faultplan.Cell) (problems []Problem) {
-	for _, one := range symptoms {
+// add takes the occurrences of a run that counts for some cells. It returns all problems so far, the likeliest first.
+func (l *problemList) add(occurrences []problemOccurrence, runNumber int, cells []faultplan.Cell) (problems []Problem) {
+	for _, one := range occurrences {
 		one.runNumber = runNumber
 		for _, c := range cells {
 			one.Cells = append(one.Cells, CellName(c))
@@ -104,7 +104,7 @@ func mergeMaps(first, second map[string]string) map[string]string {
 	return all
 }
 
-// problemOccurrencesIn returns a symptom for each property in broken. One that has no cause and only follows from another gets none.
+// problemOccurrencesIn returns an occurrence for each property in broken. One that has no cause and only follows from another gets none.
 func problemOccurrencesIn(s schedule.Schedule, res *Result, broken []props.Broken, tell func(props.Broken) *story.Story) (all []problemOccurrence) {
 	for _, name := range appendMissing([]string{leading(res.History, broken)}, Verdict(broken)) {
 		b := broken[slices.IndexFunc(broken, func(b props.Broken) bool { return b.Property == name })]
@@ -146,8 +146,8 @@ func (l *problemList) storyTeller(e failureExplainer, s schedule.Schedule, res *
 	return func(b props.Broken) *story.Story { return e.tellStory(s, res.History, b, l.baselinesByInput[input]) }
 }
 
-// likeliest returns the likeliest run of the first problem, or nil. A loss by acks=1 gives nil, since it replaces no other failure.
-func (l *problemList) likeliest() *finding {
+// likeliestFinding returns the likeliest run of the first problem, or nil. A loss by acks=1 gives nil, since it replaces no other failure.
+func (l *problemList) likeliestFinding() *finding {
 	if len(l.occurrences) == 0 || weakAcks(l.occurrences[0].result.History) != "" {
 		return nil
 	}

@@ -21,7 +21,7 @@ const maxRapidShrinkRuns = 60
 // runRandomSchedules plays the schedules that follow the table, until one breaks a property.
 func (c Campaign) runRandomSchedules(p *schedulePlayer, rec *reportBuilder, baseline baselineRuns, shrinkTimer *shrink.Timer) (*finding, error) {
 	if p.runner.Exact && c.runsInBatches() {
-		b := c.newBatches(p, baseline)
+		b := c.newBatchRunner(p, baseline)
 		return b.runAll(rec, b.countSchedules(rec, c.countRandomSchedules(p, rec, baseline)), shrinkTimer)
 	}
 	random := newRandomSchedules(p, baseline)
@@ -37,7 +37,7 @@ func (c Campaign) runRandomSchedules(p *schedulePlayer, rec *reportBuilder, base
 // skipRandomSchedules shows in the report of a long campaign that no schedules follow the table.
 func (c Campaign) skipRandomSchedules(p *schedulePlayer, rec *reportBuilder, baseline baselineRuns) {
 	if p.runner.Exact && c.runsInBatches() {
-		c.newBatches(p, baseline).setPlannedCount(rec.report, 0)
+		c.newBatchRunner(p, baseline).setPlannedCount(rec.report, 0)
 	}
 }
 
@@ -96,7 +96,7 @@ func (r randomSchedules) runWithRapid(rec *reportBuilder, seed uint64, n int, sh
 			return
 		}
 		if found == nil {
-			found = rec.addRunAndCheck(s, res)
+			found = rec.addRunAndNoteFinding(s, res)
 		} else {
 			shrinkRuns++
 		}
@@ -134,7 +134,7 @@ func (r randomSchedules) runWithoutRapid(rec *reportBuilder, seed uint64) (*find
 		}
 		pending = stillPending
 		for _, played := range ended {
-			found := rec.addRunAndCheck(played.trial.Schedule, played.result)
+			found := rec.addRunAndNoteFinding(played.trial.Schedule, played.result)
 			if found != nil {
 				return found, nil
 			}

@@ -15,24 +15,24 @@ import (
 // mostRefused is how many records of one input get their own faults.
 const mostRefused = 120
 
-// recordChoice chooses the records whose writes a campaign refuses. The zero value is ready to use.
-type recordChoice struct {
-	// wantedCount is how many records should get a refusal, and plannedCount how many the plan has got.
-	wantedCount, plannedCount int
+// refusalRecordChooser chooses the records whose writes a campaign refuses. The zero value is ready to use.
+type refusalRecordChooser struct {
+	// wantedRecords is how many records should get a refusal, and plannedRecords how many the plan has got.
+	wantedRecords, plannedRecords int
 	// hasUnsentSamples says that some samples are in no usual run.
 	hasUnsentSamples bool
 }
 
-// chooseFor returns the records for one run without faults. A simulation gets all records of its first input, and those of
+// chooseRecords returns the records for one run without faults. A simulation gets all records of its first input, and those of
 // further inputs if their values are new. Real processes get one record for each sample.
-func (c *recordChoice) chooseFor(w World, s schedule.Schedule, exact bool) faultplan.Records {
+func (c *refusalRecordChooser) chooseRecords(w World, s schedule.Schedule, exact bool) faultplan.Records {
 	if w.hop.shapes == nil || slices.Contains(w.Without, eachRecordRisk) {
 		return faultplan.Records{}
 	}
 	hop, d := w.hop.shapes.hop, w.hop.referee
 	values := hop.valuesIn(s)
 	distinct := distinctValues(values, !hop.makesRecords())
-	differ, first := len(distinct) > 1, c.wantedCount == 0
+	differ, first := len(distinct) > 1, c.wantedRecords == 0
 	newValues := differ && (first || hop.makesRecords())
 	if !newValues && !(first && exact) {
 		return faultplan.Records{}
@@ -45,14 +45,14 @@ func (c *recordChoice) chooseFor(w World, s schedule.Schedule, exact bool) fault
 		}
 	}
 	c.hasUnsentSamples = sent < len(distinct)
-	c.wantedCount += len(distinct)
+	c.wantedRecords += len(distinct)
 	if exact {
-		c.wantedCount += hop.Records - sent
+		c.wantedRecords += hop.Records - sent
 		for n := len(values); n < hop.Records && len(numbers) < mostRefused; n++ { // the samples begin again
 			numbers = append(numbers, n)
 		}
 	}
-	c.plannedCount += len(numbers)
+	c.plannedRecords += len(numbers)
 	return faultplan.Records{Numbers: numbers, Differ: differ, Timed: d == nil || d.Rest > 0 || d.comparesValues()}
 }
 

@@ -23,9 +23,9 @@ type reportBuilder struct {
 	report         *Report
 	tally          *Tally // nil if the campaign tests no hop
 	clientSettings cover.Settings
-	// savedFailure and unshrunkFinding are only for [reportBuilder.interrupt]. The steps return their failures.
-	savedFailure    *Failure
-	unshrunkFinding *finding
+	// savedScheduleFailure and unshrunkFinding are only for [reportBuilder.interrupt]. The steps return their failures.
+	savedScheduleFailure *Failure
+	unshrunkFinding      *finding
 }
 
 func (c Campaign) newReportBuilder(p *schedulePlayer) *reportBuilder {
@@ -56,8 +56,8 @@ func (r *reportBuilder) schedulesLeft() int {
 	return r.maxSchedules - r.report.Schedules
 }
 
-// addRunAndCheck counts a run. It returns a finding if the run breaks a property that the campaign looks for.
-func (r *reportBuilder) addRunAndCheck(s schedule.Schedule, res *Result) *finding {
+// addRunAndNoteFinding counts a run. It returns a finding if the run breaks a property that the campaign looks for.
+func (r *reportBuilder) addRunAndNoteFinding(s schedule.Schedule, res *Result) *finding {
 	s.Input = cmp.Or(res.Input, s.Input)
 	r.addRun(s, res)
 	found := newFinding(s, res, r.targetProperty, r.report.Schedules)
@@ -70,7 +70,7 @@ func (r *reportBuilder) addRunAndCheck(s schedule.Schedule, res *Result) *findin
 // addRun adds a run to the report, and tells the progress.
 func (r *reportBuilder) addRun(s schedule.Schedule, res *Result) {
 	h := res.History
-	r.report.addCounts(r.world, res)
+	r.report.addRunStats(r.world, res)
 	r.clientSettings.See(h)
 	if r.tally != nil {
 		r.updateTestedLimits(s, h)
@@ -87,8 +87,8 @@ func (r *reportBuilder) addRun(s schedule.Schedule, res *Result) {
 	r.progress.notify(r.report, r.tally)
 }
 
-// addCounts adds what is counted for the runs of any world.
-func (r *Report) addCounts(w *World, res *Result) {
+// addRunStats adds what is counted for the runs of any world.
+func (r *Report) addRunStats(w *World, res *Result) {
 	h := res.History
 	r.Schedules++
 	r.Missed += len(res.Unfired)
@@ -144,11 +144,11 @@ func (r *reportBuilder) setTable(plan *faultplan.Plan) {
 // setFinding shows in the report that a property has broken.
 func (r *reportBuilder) setFinding(f finding) {
 	r.unshrunkFinding = &f
-	r.report.Failure = &Failure{Property: f.property, Promise: f.property, Found: f.firstSchedule, Nth: f.runNumber}
+	r.report.Failure = &Failure{Property: f.property, Promise: f.property, Found: f.originalSchedule, Nth: f.runNumber}
 }
 
-// setChosenFinding is setFinding after the search has ended. Campaign.Progress can tell that by the table of the failure.
-func (r *reportBuilder) setChosenFinding(f finding) {
+// setFinalFinding is setFinding after the search has ended. Campaign.Progress can tell that by the table of the failure.
+func (r *reportBuilder) setFinalFinding(f finding) {
 	r.setFinding(f)
 	r.report.Failure.Table = r.report.Table
 }

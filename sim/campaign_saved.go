@@ -48,9 +48,9 @@ type SavedResult struct {
 
 // replayResult is what the conclusion needs to know of Campaign.Replay.
 type replayResult struct {
-	// validWithoutFaultOnRecord says that the run tests something even if no fault strikes while a record is being processed.
-	validWithoutFaultOnRecord bool
-	warnings                  []string
+	// needsNoFaultDuringProcessing says that the run tests something even if no fault strikes while a record is being processed.
+	needsNoFaultDuringProcessing bool
+	warnings                     []string
 }
 
 // runReplay plays one schedule in place of a campaign.
@@ -58,14 +58,14 @@ func runReplay(p *schedulePlayer, rec *reportBuilder, saved Saved) (replayResult
 	s := saved.Schedule
 	// Such a schedule tests a shape of input, such as a flood, whose right results are known.
 	testsInputShape := len(s.Faults) == 0 && s.Input != "" && p.runner.canShowLoss(s.Input)
-	result := replayResult{validWithoutFaultOnRecord: testsInputShape}
-	again, failure, err := playSaved(p, saved)
+	result := replayResult{needsNoFaultDuringProcessing: testsInputShape}
+	again, failure, err := playSavedSchedule(p, saved)
 	if err != nil {
 		return result, err
 	}
 	res := again.Result
 	if slices.ContainsFunc(schedule.Strikes(res.History), func(s schedule.Strike) bool { return s.Fault.At.AtStart() }) {
-		result.validWithoutFaultOnRecord = true // at a start, no record is being processed yet
+		result.needsNoFaultDuringProcessing = true // at a start, no record is being processed yet
 	}
 	for _, f := range res.Unfired {
 		previous := f
@@ -79,16 +79,16 @@ func runReplay(p *schedulePlayer, rec *reportBuilder, saved Saved) (replayResult
 	return result, nil
 }
 
-// runSaved plays the saved schedules, and returns the first failure. Their runs do not count as schedules, so they
+// runSavedSchedules plays the saved schedules, and returns the first failure. Their runs do not count as schedules, so they
 // do not change what a seed draws.
-func runSaved(p *schedulePlayer, rec *reportBuilder, all []Saved, keepGoing bool) (first *Failure, _ error) {
+func runSavedSchedules(p *schedulePlayer, rec *reportBuilder, all []Saved, keepGoing bool) (first *Failure, _ error) {
 	var changed []Saved
 	for _, s := range all {
 		if p.world.Accepts(s.Schedule) {
 			rec.report.Saved = append(rec.report.Saved, SavedResult{File: s.File, Untested: "it has a risk that the test accepts"})
 			continue
 		}
-		again, failure, err := playSaved(p, s)
+		again, failure, err := playSavedSchedule(p, s)
 		if err != nil {
 			return nil, err
 		}
@@ -99,7 +99,7 @@ func runSaved(p *schedulePlayer, rec *reportBuilder, all []Saved, keepGoing bool
 		}
 		first = cmp.Or(first, failure)
 		rec.report.Saved = append(rec.report.Saved, result)
-		rec.savedFailure = first
+		rec.savedScheduleFailure = first
 		if failure != nil && !keepGoing {
 			rec.countFaultsDuringProcessing(res.History)
 			break
@@ -117,8 +117,8 @@ func runSaved(p *schedulePlayer, rec *reportBuilder, all []Saved, keepGoing bool
 	return searchNearSavedSchedules(p, rec, changed) // only now, because a saved schedule may be what an earlier search has found
 }
 
-// playSaved also returns the failure of the run, or nil.
-func playSaved(p *schedulePlayer, s Saved) (*Replayed, *Failure, error) {
+// playSavedSchedule also returns the failure of the run, or nil.
+func playSavedSchedule(p *schedulePlayer, s Saved) (*Replayed, *Failure, error) {
 	err := s.Schedule.Check(p.world.Procs())
 	var res *Result
 	if err == nil {
@@ -158,13 +158,13 @@ func unfiredFaultWarning(f schedule.Fault) string {
 // searchNearSavedSchedules returns the first failure of a schedule that is similar to a saved one, whose execution has changed.
 func searchNearSavedSchedules(p *schedulePlayer, rec *reportBuilder, changed []Saved) (*Failure, error) {
 	for _, s := range changed {
-		similar, err := searchSimilar(p.runner, p.world, s.Schedule)
+		similar, err := searchSimilarSchedules(p.runner, p.world, s.Schedule)
 		switch {
 		case err != nil:
 			return nil, fmt.Errorf("running schedules similar to %s: %w", s.File, err)
 		case similar.Failure != nil:
 			p.logf("%s holds, but a similar schedule does not", s.File)
-			rec.savedFailure = similar.Failure
+			rec.savedScheduleFailure = similar.Failure
 			rec.report.Interrupted = similar.Interrupted
 			return similar.Failure, nil
 		case similar.Faults == 0 && len(s.Schedule.Faults) > 0:

@@ -16,9 +16,9 @@ import (
 func (r *reportBuilder) updateTestedLimits(s schedule.Schedule, h *model.History) {
 	b := &r.report.Bounds
 	if !slices.Contains(r.world.Without, Downtime) {
-		b.Join(cover.Bounds{Expiries: expiriesIn(h, r.runner)})
+		b.Join(cover.Bounds{Expiries: sinkExpiriesIn(h, r.runner)})
 	}
-	if fault, ok := onlyStruckFault(h); ok {
+	if fault, ok := soleFaultThatStruck(h); ok {
 		for _, copies := range duplicatesIn(r.tally.d.review(h).Records, fault) {
 			b.Join(cover.Bounds{MostCopies: copies})
 		}
@@ -31,8 +31,8 @@ func (r *reportBuilder) updateTestedLimits(s schedule.Schedule, h *model.History
 	}
 }
 
-// expiriesIn returns for how long the program keeps data.
-func expiriesIn(h *model.History, runner *Runner) (all []cover.Expiry) {
+// sinkExpiriesIn returns for how long the program keeps data.
+func sinkExpiriesIn(h *model.History, runner *Runner) (all []cover.Expiry) {
 	for sink, seconds := range expiry.In(h) {
 		all = append(all, cover.Expiry{Sink: sink, AfterS: seconds, TryWith: outageSettingBeyondExpiry(seconds, runner)})
 	}
@@ -54,8 +54,8 @@ func outageSettingBeyondExpiry(seconds float64, runner *Runner) string {
 	return fmt.Sprintf("%s %dm", outageField.inExec, minutes)
 }
 
-// onlyStruckFault returns the fault of a run as a line of its schedule, if exactly one has struck.
-func onlyStruckFault(h *model.History) (line string, ok bool) {
+// soleFaultThatStruck returns the fault of a run as a line of its schedule, if exactly one has struck.
+func soleFaultThatStruck(h *model.History) (line string, ok bool) {
 	strikes := schedule.Strikes(h)
 	if len(strikes) == 0 {
 		return "", false

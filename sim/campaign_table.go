@@ -13,14 +13,14 @@ import (
 
 // faultTable is the plan of a campaign's table, with what its runs have shown so far.
 type faultTable struct {
-	plan         *faultplan.Plan // nil: there is no table
-	recordChoice recordChoice
-	problems     problemList // empty without Campaign.KeepGoing
+	plan                 *faultplan.Plan // nil: there is no table
+	refusalRecordChooser refusalRecordChooser
+	problems             problemList // empty without Campaign.KeepGoing
 	// weakAcksLoss is the first loss by acks=1 or acks=0. It would hide other mistakes, so it counts only if there are none.
 	weakAcksLoss *finding
-	// survivedLostWrite says that a run has lost a write by such acks, and no record.
-	survivedLostWrite bool
-	survivedBacklog   bool // in a run without faults
+	// survivedWeakAcksLostWrite says that a run has lost a write by such acks, and no record.
+	survivedWeakAcksLostWrite bool
+	survivedBacklog           bool // in a run without faults
 }
 
 // fillFaultTable runs the schedules of the table. It returns the campaign's first finding, which may be that of the baseline, or nil.
@@ -35,7 +35,7 @@ func (c Campaign) fillFaultTable(p *schedulePlayer, rec *reportBuilder, baseline
 		return filler.finding, nil
 	}
 	if c.triesFailedCellsFirst() {
-		ownPlan := c.newPlan(p.allowedFaults(), new(recordChoice), baseline.serverCanCrash)
+		ownPlan := c.newPlan(p.allowedFaults(), new(refusalRecordChooser), baseline.serverCanCrash)
 		for i, h := range baseline.histories {
 			ownPlan.Learn(p.newSchedule(c.Seed+uint64(i)), h)
 		}
@@ -77,7 +77,7 @@ func (f *tableFiller) runPlan(reservedForRandom int) error {
 		}
 		pending = stillPending
 		for _, played := range ended {
-			f.enterResult(played)
+			f.addTrialResult(played)
 		}
 	}
 	return nil
@@ -107,8 +107,8 @@ func (f *tableFiller) beginLongFaults() {
 	}
 }
 
-// enterResult puts a run into the table and the report.
-func (f *tableFiller) enterResult(played playedTrial) {
+// addTrialResult puts a run into the table and the report.
+func (f *tableFiller) addTrialResult(played playedTrial) {
 	s, res := played.trial.Schedule, played.result
 	table, rec, report := f.table, f.reportBuilder, f.reportBuilder.report
 	cells := table.plan.Done(played.trial, outcomeForPlan(res, f.player.world, rec.tally))
@@ -132,8 +132,8 @@ func (f *tableFiller) enterResult(played playedTrial) {
 			f.player.announce("the test will fail: " + describeWeakAcksLoss(res) + " It goes on, to find other problems")
 		}
 	default:
-		table.survivedLostWrite = table.survivedLostWrite || lostWrite
-		f.finding = rec.addRunAndCheck(s, res)
+		table.survivedWeakAcksLostWrite = table.survivedWeakAcksLostWrite || lostWrite
+		f.finding = rec.addRunAndNoteFinding(s, res)
 	}
 	f.addProblems(s, res, cells)
 }
@@ -171,7 +171,7 @@ func (f *tableFiller) reproduceWithoutShutdown() error {
 			return err
 		}
 		for _, played := range ended {
-			f.enterResult(played)
+			f.addTrialResult(played)
 			res := played.result
 			exits := slices.ContainsFunc(res.History.Events(), func(e model.Event) bool { return e.Kind == model.Exit && e.Err != "" })
 			name := causeName(res, property, f.baseline)

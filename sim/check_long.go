@@ -61,13 +61,13 @@ var begun = make(map[*testing.T]int)
 func passedOver(t *testing.T) bool {
 	begun[t]++
 	t.Cleanup(func() { delete(begun, t) })
-	joined := workerpool.Joined()
+	joined := workerpool.OfThisWorker()
 	return joined != nil && (joined.Test != t.Name() || joined.Nth != begun[t])
 }
 
 // helpIfAsked ends the test after its work, if this process is a copy.
 func (c Campaign) helpIfAsked(t *testing.T) {
-	c.workerPool = workerpool.Joined()
+	c.workerPool = workerpool.OfThisWorker()
 	if c.workerPool != nil {
 		c.runAsWorker(c.newSimulatedPlayer(t))
 		t.SkipNow()
@@ -85,7 +85,7 @@ func (c Campaign) runOnCores(t *testing.T) (*Report, error) {
 	if c.workers > 1 && testing.CoverMode() == "" {
 		var err error
 		c.workerPool, err = workerpool.Start(t.Name(), begun[t], c.workers-1, fmt.Sprint("-hopcheck.seed=", c.Seed))
-		defer c.workerPool.End()
+		defer c.workerPool.Close()
 		if err != nil {
 			t.Logf("hopcheck: not all cores are used: %v", err)
 		}

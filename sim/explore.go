@@ -187,7 +187,7 @@ func (x *explorer) runWithFaults(faults []schedule.Fault) error {
 	if len(res.Unfired) > 0 {
 		x.explored.Idle++
 	}
-	x.finding = x.reportBuilder.addRunAndCheck(s, res)
+	x.finding = x.reportBuilder.addRunAndNoteFinding(s, res)
 	if x.finding != nil || len(faults) == x.maxFaults {
 		return nil
 	}
@@ -291,7 +291,7 @@ func Explore(t testing.TB, w World, faults int, opts ...Option) {
 	c.tally = whole.tally
 	p := c.newSimulatedPlayer(tt)
 	saved := c.newReportBuilder(p)
-	f, err := runSaved(p, saved, c.Saved, c.KeepGoing)
+	f, err := runSavedSchedules(p, saved, c.Saved, c.KeepGoing)
 	failureExplainer{player: p}.explain(f)
 	x := &Explored{Report: Report{Failure: f}}
 	if f == nil && err == nil {

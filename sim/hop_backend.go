@@ -36,7 +36,7 @@ func newSimulationBackend(t *testing.T, w World, s schedule.Schedule) (*simulati
 	b := &simulationBackend{t: t, world: w, paces: p, baselineRuns: make(map[Pace]*model.History)}
 	b.tester = &policy.Tester{
 		Profile: w.Profile(), Capabilities: simulationCapabilities, Backend: b,
-		Baseline: w.hop.referee.baselines.ForInput(inputName), Confirmed: &w.hop.referee.confirmed,
+		Baseline: w.hop.referee.baselines.ForInput(inputName), Confirmed: &w.hop.referee.confirmedFindings,
 	}
 	return b, nil
 }

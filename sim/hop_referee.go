@@ -8,9 +8,9 @@ import (
 type referee struct {
 	delivery
 	// profile is computed once. [World.Profile] adds the parts that can change.
-	profile   policy.ProgramProfile
-	baselines policy.BaselineCache
-	confirmed policy.ConfirmedFindings
+	profile           policy.ProgramProfile
+	baselines         policy.BaselineCache
+	confirmedFindings policy.ConfirmedFindings
 }
 
 func newReferee(d delivery) *referee { return &referee{delivery: d, profile: d.newProfile()} }

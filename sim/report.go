@@ -115,9 +115,9 @@ type Failure struct {
 	// Deprecated: Use Property.
 	Promise string `json:"-"`
 
-	atAnyLength       bool // it also happens if its longest fault is short
-	losesAtAnyError   bool // it also happens if its final errors are passing ones
-	triedCommonFaults bool // runs have decided losesAtAnyError: see [tryCommonFaults]
+	atAnyLength            bool // it also happens if its longest fault is short
+	losesOnTransientErrors bool // it also happens if its final errors are passing ones
+	triedTransientErrors   bool // runs have decided losesOnTransientErrors: see [tryTransientErrors]
 }
 
 // Merge adds the counts of o to r, which must be empty or of the same world. If both have a Failure, Problems or a Table,

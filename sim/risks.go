@@ -135,7 +135,7 @@ func (f *Failure) Risk() (name, why string) {
 	}
 	// A final error may only have caused a restart, and then any restart loses the record.
 	byError := f.Story == nil || f.Story.Cause == nil || slices.Contains([]string{cause.GoesOn, cause.GivesUp, cause.NoWait}, f.Story.Cause.Name)
-	if byError && f.lostByRejection() && !f.losesAtAnyError {
+	if byError && f.lostByRejection() && !f.losesOnTransientErrors {
 		return rejection, "A request got a final error. Stop before the commit, or write a dead letter."
 	}
 	if byError && slices.ContainsFunc(f.Schedule.Faults, fences) && props.KindOf(f.Property) == props.KindLost {

@@ -16,15 +16,15 @@ const searchRuns = 40
 // The search is the same every time. Its errors and use of t are those of [Campaign.Run]. Its report has no Conclusion.
 func Search(t *testing.T, w World, s schedule.Schedule) (*Report, error) {
 	p := Campaign{World: w}.newSimulatedPlayer(t)
-	report, err := searchSimilar(p.runner, w, s)
+	report, err := searchSimilarSchedules(p.runner, w, s)
 	if err == nil {
 		failureExplainer{player: p}.explain(report.Failure)
 	}
 	return report, err
 }
 
-// searchSimilar is [Search] without a story.
-func searchSimilar(runner Runner, w World, s schedule.Schedule) (*Report, error) {
+// searchSimilarSchedules is [Search] without a story.
+func searchSimilarSchedules(runner Runner, w World, s schedule.Schedule) (*Report, error) {
 	s.Digest = ""
 	c := Campaign{World: w, Mutant: s.Mutant, Seed: s.Seed}
 	p := c.newPlayer(runner)
@@ -38,11 +38,11 @@ func searchSimilar(runner Runner, w World, s schedule.Schedule) (*Report, error)
 		if err != nil {
 			return nil, err
 		}
-		found := rec.addRunAndCheck(similar, res)
+		found := rec.addRunAndNoteFinding(similar, res)
 		if found == nil {
 			continue
 		}
-		if canTryOnlyBacklog(*found, p.allowedFaults()) {
+		if canReplaceFaultsWithBacklog(*found, p.allowedFaults()) {
 			*found, err = reproduceWithOnlyBacklog(p, rec.report, *found)
 			if err != nil {
 				return rec.finalReport(nil, err)

@@ -17,7 +17,7 @@ import (
 func shrinkFinding(p *schedulePlayer, f finding, baseline []*model.History, timer *shrink.Timer) (*Failure, error) {
 	var err error
 	if !p.runner.Exact {
-		f, err = shrinkInRealTime(p, f)
+		f, err = shrinkWithRealProcesses(p, f)
 		return f.failure(p.world), err
 	}
 	shrinker := newShrinker(p, f, baseline, timer)
@@ -36,7 +36,7 @@ func shrinkFinding(p *schedulePlayer, f finding, baseline []*model.History, time
 func shrinkCounterexample(t *testing.T, w World, property props.Property, s schedule.Schedule) (_ *Failure, err error) {
 	w.Properties = []props.Property{property}
 	p := Campaign{World: w}.newSimulatedPlayer(t)
-	f := finding{property: property.Name, firstSchedule: s}
+	f := finding{property: property.Name, originalSchedule: s}
 	f.schedule, err = newShrinker(p, f, nil, nil).Minimize(s)
 	if err != nil {
 		return nil, err
@@ -77,8 +77,8 @@ func newShrinker(p *schedulePlayer, f finding, baseline []*model.History, timer 
 	}
 }
 
-// shrinkInRealTime shrinks a schedule whose runs take long and differ. With an error, it returns how far it has come.
-func shrinkInRealTime(p *schedulePlayer, f finding) (_ finding, err error) {
+// shrinkWithRealProcesses shrinks a schedule whose runs take long and differ. With an error, it returns how far it has come.
+func shrinkWithRealProcesses(p *schedulePlayer, f finding) (_ finding, err error) {
 	deadline := time.Now().Add(p.runner.ShrinkFor)
 	schedule.Shrink(f.schedule.Faults, func(faults []schedule.Fault) (adopted bool) {
 		if len(faults) == 0 || err != nil || !time.Now().Before(deadline) {
@@ -93,7 +93,7 @@ func shrinkInRealTime(p *schedulePlayer, f finding) (_ finding, err error) {
 		s.Faults = faults
 		f, adopted, err = adoptIfFailsTwice(p, f, s)
 		return adopted
-	}, shrink.MaxFaultRuns)
+	}, shrink.MaxRunsToShrinkFaults)
 	return f, err
 }
 

@@ -20,8 +20,8 @@ type Simulation struct {
 	player        *schedulePlayer
 	reportBuilder *reportBuilder
 	baseline      baselineRuns
-	// triedCommonFaults and losesAtAnyError are as in [Failure]. They take further runs, so later failures get them from the first one.
-	triedCommonFaults, losesAtAnyError bool
+	// triedTransientErrors and losesOnTransientErrors are as in [Failure]. They take further runs, so later failures get them from the first one.
+	triedTransientErrors, losesOnTransientErrors bool
 	// described has the failures by schedule and digest. A story takes further runs, and rapid repeats a case while it shrinks.
 	described map[string]*failureText
 }
@@ -112,9 +112,9 @@ func (s *Simulation) describe(res *Result, under schedule.Schedule) *failureText
 	if report.Excused != "" {
 		return &failureText{verdict: fmt.Sprintf("%s: %s", NotTested, report.Excused)}
 	}
-	f.triedCommonFaults, f.losesAtAnyError = s.triedCommonFaults, s.losesAtAnyError
+	f.triedTransientErrors, f.losesOnTransientErrors = s.triedTransientErrors, s.losesOnTransientErrors
 	failureExplainer{player: s.player, baseline: s.baseline.histories}.explain(f)
-	s.triedCommonFaults, s.losesAtAnyError = f.triedCommonFaults, f.losesAtAnyError
+	s.triedTransientErrors, s.losesOnTransientErrors = f.triedTransientErrors, f.losesOnTransientErrors
 	story := f.story().Text(shownColumns) + f.excerpt(shownColumns)
 	return &failureText{
 		verdict: strings.TrimSpace(f.verdict()),

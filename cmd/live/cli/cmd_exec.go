@@ -170,7 +170,7 @@ func (p *program) execCommand() *cobra.Command {
 	fl.StringVar(&t.Out, "out", "exec", "folder for the report, the log, and the files of a run that breaks the guarantee")
 	startFlags(fl, &t.Start)
 	isolationFlags(fl, &t.Start)
-	p.withClock(c, &t.Start)
+	p.addClockFlagAndReexec(c, &t.Start)
 	p.withBuild(c, &several)
 	p.withHost(c, &several)
 	withSecrets(c)
@@ -299,7 +299,7 @@ func (p *program) exec(ctx context.Context, t *exec.Program, o campaign.Options,
 // introduce says what the program reads and writes.
 func (p *program) introduce(t *exec.Program) {
 	seen := ""
-	if stored, took := t.BaselineWrites(); stored > 0 { // else it writes only sums
+	if stored, took := t.DiscoveryWrites(); stored > 0 { // else it writes only sums
 		seen = fmt.Sprintf(", %d stored, %.1f s", stored, took.Seconds())
 	}
 	unit := map[bool]string{true: "entities", false: "records"}[t.DiscoveredHop().Delivery.Entities]

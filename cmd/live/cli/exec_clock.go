@@ -19,9 +19,9 @@ import (
 // The values of --clock.
 const jumpingClock, realClock = "jumping", "real"
 
-// withClock lets exec run its own command line on the clock that jumps. If that is not possible, or turns out not to be, this
+// addClockFlagAndReexec lets exec run its own command line on the clock that jumps. If that is not possible, or turns out not to be, this
 // process does the test on the real clock. It must run after the file of options is read.
-func (p *program) withClock(c *cobra.Command, s *exec.StartOptions) {
+func (p *program) addClockFlagAndReexec(c *cobra.Command, s *exec.StartOptions) {
 	wanted := c.Flags().String("clock", "", "jumping: the time jumps forward whenever all processes wait. Or: real "+
 		"(default: jumping, where that works)")
 	test, variables := c.RunE, os.Environ()

@@ -37,7 +37,7 @@ func readRequest(fl *pflag.FlagSet, t *exec.Program) error {
 			return exit.Wrong("--request: %w", err)
 		}
 		if note != "" {
-			t.Start.Choices = append(t.Start.Choices, note)
+			t.Start.AutoChoiceNotices = append(t.Start.AutoChoiceNotices, note)
 		}
 		text, from = content, path
 	}

@@ -73,7 +73,7 @@ type program struct {
 
 	console  *console // of a campaign
 	reported reported
-	// delegated says that another process gives the results of `live exec`: see [program.withClock].
+	// delegated says that another process gives the results of `live exec`: see [program.addClockFlagAndReexec].
 	delegated bool
 	// misused replaces the results of an earlier `live exec`. It is nil once that is done.
 	misused func(args []string)

@@ -16,8 +16,8 @@ import (
 
 // Limits say which faults may replace a final error.
 type Limits struct {
-	// Outage is for how long a server is down. 0: as usual.
-	Outage time.Duration
+	// OutageDuration is for how long a server is down. 0: as usual.
+	OutageDuration time.Duration
 	// RealClock says that the user has to wait for as long as a fault lasts.
 	RealClock bool
 	Allows    func(schedule.Fault) bool
@@ -25,8 +25,8 @@ type Limits struct {
 
 // ReplaceFinalErrors returns a schedule with its final errors replaced, in several ways: the most everyday one first. h is its run.
 func ReplaceFinalErrors(s schedule.Schedule, h *model.History, limits Limits) (all []schedule.Schedule) {
-	outage := cmp.Or(limits.Outage, engine.UsualOutage)
-	silence := min(cmp.Or(limits.Outage, time.Hour), 70*time.Second)
+	outage := cmp.Or(limits.OutageDuration, engine.UsualOutage)
+	silence := min(cmp.Or(limits.OutageDuration, time.Hour), 70*time.Second)
 	if limits.RealClock {
 		outage, silence = min(outage, engine.Quiet), min(silence, engine.Quiet)
 	}

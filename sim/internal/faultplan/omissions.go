@@ -42,8 +42,8 @@ func (p *Plan) OmittedHopFaults() (all []cover.Omission) {
 // OmittedRecordFaults says how many records have met no refusal, or no outage. total counts those that should, and planned those
 // that Options.Records has returned. If some are in no run, settingForUnsent names the setting that sends more.
 func (p *Plan) OmittedRecordFaults(total, planned int, settingForUnsent string) []cover.Omission {
-	unrefused := total - planned + p.countUnrefused()
-	outages := p.outagesOverBudget()
+	unrefused := total - planned + p.countRecordsMissingRefusal()
+	outages := p.countRecordOutagesOverBudget()
 	if unrefused+outages == 0 {
 		return nil
 	}

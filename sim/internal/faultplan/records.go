@@ -251,8 +251,8 @@ func (r *run) hidden(strike schedule.Strike, w *recordWrite) bool {
 	})
 }
 
-// countUnrefused returns how many of the planned records have a write that has met no refusal.
-func (p *Plan) countUnrefused() int {
+// countRecordsMissingRefusal returns how many of the planned records have a write that has met no refusal.
+func (p *Plan) countRecordsMissingRefusal() int {
 	records := make(map[[2]uint64]bool)
 	for r := range p.records.unrefused {
 		records[[2]uint64{r.seed, uint64(r.at.Record)}] = true
@@ -260,8 +260,8 @@ func (p *Plan) countUnrefused() int {
 	return len(records)
 }
 
-// outagesOverBudget returns how many of the planned outages for single records the budget has left out.
-func (p *Plan) outagesOverBudget() (n int) {
+// countRecordOutagesOverBudget returns how many of the planned outages for single records the budget has left out.
+func (p *Plan) countRecordOutagesOverBudget() (n int) {
 	for _, t := range p.records.waiting {
 		if t.goals[0].recipe.lasts > 0 {
 			n++

@@ -31,8 +31,8 @@ func TestRestartsBoundTheSamples(t *testing.T) {
 			}
 			p.Done(trial, Outcome{History: &run.History})
 		}
-		if runs != want || p.countUnrefused() != samples-want {
-			t.Errorf("exits %v: %d runs, and %d samples are left", exits, runs, p.countUnrefused())
+		if runs != want || p.countRecordsMissingRefusal() != samples-want {
+			t.Errorf("exits %v: %d runs, and %d samples are left", exits, runs, p.countRecordsMissingRefusal())
 		}
 	}
 }
@@ -46,7 +46,7 @@ func TestOutagesOverBudgetAreCounted(t *testing.T) {
 		p.addRecordTrial(goal{row: p.rows[0], recipe: r, from: new(Trial), faults: []schedule.Fault{outage}})
 	}
 	p.releaseRecordTrials()
-	if got := p.outagesOverBudget(); got != 3 {
+	if got := p.countRecordOutagesOverBudget(); got != 3 {
 		t.Errorf("%d outages are over the budget, want 3", got)
 	}
 }

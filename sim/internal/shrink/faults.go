@@ -7,16 +7,16 @@ import (
 
 // reduceFaults removes and simplifies faults. It also tries to replace several faults by one crash a little earlier.
 func (sh Shrinker) reduceFaults(s schedule.Schedule) (schedule.Schedule, error) {
-	budget := sh.newBudget(MaxFaultRuns)
+	budget := sh.newBudget(MaxRunsToShrinkFaults)
 	fails := func(faults []schedule.Fault) bool {
 		candidate := s
 		candidate.Faults = faults
 		return budget.stillFails(candidate)
 	}
-	s.Faults = schedule.Shrink(s.Faults, fails, MaxFaultRuns)
+	s.Faults = schedule.Shrink(s.Faults, fails, MaxRunsToShrinkFaults)
 	single := findSingleFault(s.Faults, fails)
 	if single != nil {
-		s.Faults = schedule.Shrink(single, fails, MaxFaultRuns)
+		s.Faults = schedule.Shrink(single, fails, MaxRunsToShrinkFaults)
 	}
 	if budget.firstErr != nil || len(s.Faults) < 2 {
 		return s, budget.firstErr
@@ -27,7 +27,7 @@ func (sh Shrinker) reduceFaults(s schedule.Schedule) (schedule.Schedule, error) 
 	}
 	for _, crash := range earlierCrashes(h) {
 		if one := []schedule.Fault{crash}; fails(one) {
-			s.Faults = schedule.Shrink(one, fails, MaxFaultRuns)
+			s.Faults = schedule.Shrink(one, fails, MaxRunsToShrinkFaults)
 			break
 		}
 	}
@@ -50,8 +50,8 @@ func findSingleFault(faults []schedule.Fault, fails func([]schedule.Fault) bool)
 	return nil
 }
 
-// eventsBeforeCrash is how many boundary events before a crash are tried as its place.
-const eventsBeforeCrash = 3
+// maxEarlierCrashPoints is how many boundary events before a crash are tried as its place.
+const maxEarlierCrashPoints = 3
 
 // earlierCrashes returns single crashes that kill the same lives as in the history, a little earlier. Often a
 // crash needs another fault only because that fault causes the event of the crash, and any event near it would do.
@@ -67,7 +67,7 @@ func earlierCrashes(h *model.History) []schedule.Fault {
 		switch {
 		case e.Kind == model.Crash:
 			before := last[at]
-			for i := len(before) - 1; i >= max(0, len(before)-eventsBeforeCrash); i-- {
+			for i := len(before) - 1; i >= max(0, len(before)-maxEarlierCrashPoints); i-- {
 				out = append(out, schedule.CrashAfter(schedule.PointOf(&before[i])))
 			}
 		case e.Kind.Boundary() && e.Outcome != model.NotDone:

@@ -30,11 +30,11 @@ func (sh Shrinker) removeRecords(s schedule.Schedule) (_ schedule.Schedule, remo
 			all = append(all, i)
 		}
 	}
-	budget := sh.newBudget(min(maxInputRuns, maxInputRuns*longInputRecords/max(len(all), 1)))
+	budget := sh.newBudget(min(maxRunsToShrinkInput, maxRunsToShrinkInput*longInputRecords/max(len(all), 1)))
 	needed := schedule.Fewest(all, func(only []int) bool {
 		candidate := s
 		candidate.Only = only
-		return len(only) > 0 && budget.stillFailsWithInput(candidate)
+		return len(only) > 0 && budget.stillFailsWithChangedInput(candidate)
 	})
 	if fitsInFile := len(fmt.Sprint("only", needed)) < schedule.MaxLine; !fitsInFile {
 		return s, false, budget.firstErr
@@ -49,13 +49,13 @@ func (sh Shrinker) TrySingleRecord(s schedule.Schedule, procs []string) (schedul
 	if len(s.Only) == 1 || len(s.Faults) != 1 || s.Faults[0].At.ForRecord {
 		return s, nil
 	}
-	budget := sh.newBudget(maxInputRuns)
+	budget := sh.newBudget(maxRunsToShrinkInput)
 	for _, record := range slices.Backward(s.Only) {
-		for _, f := range moveToFirstEvents(s.Faults[0], procs) {
+		for _, f := range faultsAtEarliestEvents(s.Faults[0], procs) {
 			candidate := s
 			candidate.Only = []int{record}
 			candidate.Faults = []schedule.Fault{f}
-			if budget.stillFailsWithInput(candidate) {
+			if budget.stillFailsWithChangedInput(candidate) {
 				return candidate, nil
 			}
 		}
@@ -63,9 +63,9 @@ func (sh Shrinker) TrySingleRecord(s schedule.Schedule, procs []string) (schedul
 	return s, budget.firstErr
 }
 
-// moveToFirstEvents moves a fault to the first three events of its kind, in each process: a record may have several writes, and
+// faultsAtEarliestEvents moves a fault to the first three events of its kind, in each process: a record may have several writes, and
 // go to another replica if it is alone.
-func moveToFirstEvents(f schedule.Fault, procs []string) (all []schedule.Fault) {
+func faultsAtEarliestEvents(f schedule.Fault, procs []string) (all []schedule.Fault) {
 	for n := range min(f.At.Nth, 3) {
 		for _, proc := range procs {
 			f.At.Nth, f.At.Proc = n+1, proc

@@ -14,9 +14,9 @@ import (
 
 // Shrinking is limited by runs and not by time, so that a busy machine gives the same result.
 const (
-	MaxFaultRuns     = 200 // for removing and simplifying faults
-	maxInputRuns     = 80  // for removing input
-	longInputRecords = 150 // records. A longer input gets fewer runs
+	MaxRunsToShrinkFaults = 200 // for removing and simplifying faults
+	maxRunsToShrinkInput  = 80  // for removing input
+	longInputRecords      = 150 // records. A longer input gets fewer runs
 )
 
 // Shrinker makes a failing schedule small. Its runs must repeat exactly.
@@ -76,8 +76,8 @@ func (b *runBudget) stillFails(s schedule.Schedule) bool {
 	return fails && err == nil
 }
 
-// stillFailsWithInput is stillFails for a schedule whose input has changed: see Shrinker.MustHoldWithoutFaults.
-func (b *runBudget) stillFailsWithInput(s schedule.Schedule) bool {
+// stillFailsWithChangedInput is stillFails for a schedule whose input has changed: see Shrinker.MustHoldWithoutFaults.
+func (b *runBudget) stillFailsWithChangedInput(s schedule.Schedule) bool {
 	fails := b.stillFails(s)
 	if !fails || !b.shrinker.MustHoldWithoutFaults || len(s.Faults) == 0 {
 		return fails

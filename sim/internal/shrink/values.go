@@ -8,8 +8,8 @@ import (
 )
 
 const (
-	maxValueRuns     = 1000 // for all records together
-	maxShrunkRecords = 20   // if a failure needs more, the seed repeats them as they were drawn
+	maxRunsToShrinkValues    = 1000 // for all records together
+	maxRecordsToShrinkValues = 20   // if a failure needs more, the seed repeats them as they were drawn
 )
 
 // GeneratedRecord is a record of the input whose value a generator has drawn.
@@ -22,17 +22,17 @@ type GeneratedRecord[V any] struct {
 
 // Values shrinks the generated records that a failure needs, and puts them into its schedule.
 func Values[V any](sh Shrinker, s schedule.Schedule, records []GeneratedRecord[V]) (schedule.Schedule, error) {
-	if len(records) > maxShrunkRecords {
+	if len(records) > maxRecordsToShrinkValues {
 		return s, nil
 	}
-	budget := sh.newBudget(maxValueRuns)
+	budget := sh.newBudget(maxRunsToShrinkValues)
 	shrinkers, values := make([]rapidcheck.Shrinker[V], len(records)), make([]V, len(records))
 	for i, r := range records {
 		shrinkers[i] = r.ValueShrinker
 		shrinkers[i].Text = func(value V) string { return r.ToRecord(value).Content() }
 		shrinkers[i].Fails = func(value V) bool {
 			candidate, fits := withRecord(s, r.ToRecord(value))
-			return fits && budget.stillFailsWithInput(candidate)
+			return fits && budget.stillFailsWithChangedInput(candidate)
 		}
 		values[i] = shrinkers[i].Shrink()
 		s, _ = withRecord(s, r.ToRecord(values[i]))

@@ -15,10 +15,10 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/halt"
 )
 
-// variable holds the [Task] of a copy, as JSON.
+// variable holds the [Task] of a worker, as JSON.
 const variable = "HOPCHECK_WORKER"
 
-// Task says which campaign a copy works for.
+// Task says which campaign a worker works for.
 type Task struct {
 	Test string
 	Nth  int // among the campaigns of the test
@@ -29,16 +29,16 @@ type Task struct {
 // Pool is the part of one process in a task. A nil Pool has no jobs to share.
 type Pool struct {
 	Task
-	workers []*exec.Cmd
-	start   func() error // one more copy
-	stop    context.CancelFunc
-	next    int // all jobs below it are taken
-	// resting says that the first process leaves the jobs to copies. relieved says that it has done so before.
-	resting, replaced bool
+	workers     []*exec.Cmd
+	startWorker func() error // one more
+	stopWorkers context.CancelFunc
+	nextJob     int // all jobs below it are taken
+	// isDelegating says that the first process leaves the jobs to workers. triedDelegating says that it has done so before.
+	isDelegating, triedDelegating bool
 }
 
-// Joined returns the pool of this process if it is a copy, and otherwise nil.
-func Joined() *Pool {
+// OfThisWorker returns the pool of this process if it is a worker, and otherwise nil.
+func OfThisWorker() *Pool {
 	p := new(Pool)
 	if json.Unmarshal([]byte(os.Getenv(variable)), &p.Task) != nil {
 		return nil
@@ -46,8 +46,8 @@ func Joined() *Pool {
 	return p
 }
 
-// Start runs a test again in more processes, with its flags and some others. Call [Pool.End] even after an error.
-func Start(test string, nth, copies int, flags ...string) (*Pool, error) {
+// Start runs a test again in more processes, with its flags and some others. Call [Pool.Close] even after an error.
+func Start(test string, nth, workers int, flags ...string) (*Pool, error) {
 	self, err := os.Executable()
 	if err != nil {
 		return nil, err
@@ -57,9 +57,9 @@ func Start(test string, nth, copies int, flags ...string) (*Pool, error) {
 		return nil, err
 	}
 	ctx, stop := context.WithCancel(context.Background())
-	p := &Pool{Task: Task{test, nth, dir, os.Getpid()}, stop: stop}
+	p := &Pool{Task: Task{test, nth, dir, os.Getpid()}, stopWorkers: stop}
 	task, _ := json.Marshal(p.Task) // strings and numbers cannot fail
-	p.start = func() error {
+	p.startWorker = func() error {
 		cmd := exec.CommandContext(ctx, self, append(arguments(test), flags...)...)
 		cmd.Dir, cmd.Env = firstDir, append(os.Environ(), variable+"="+string(task))
 		cmd.Cancel, cmd.WaitDelay = nil, 10*time.Second // its test may have to clean up
@@ -69,8 +69,8 @@ func Start(test string, nth, copies int, flags ...string) (*Pool, error) {
 		p.workers = append(p.workers, cmd)
 		return nil
 	}
-	for range copies {
-		if err := p.start(); err != nil {
+	for range workers {
+		if err := p.startWorker(); err != nil {
 			return p, err
 		}
 	}
@@ -96,14 +96,14 @@ func arguments(test string) []string {
 	return all
 }
 
-// End returns when the copies have ended.
-func (p *Pool) End() {
+// Close returns when the workers have ended.
+func (p *Pool) Close() {
 	if p == nil {
 		return
 	}
 	over := p.Dir + "-over"
-	_ = os.Rename(p.Dir, over) // at once, while copies may still write there
-	p.stop()
+	_ = os.Rename(p.Dir, over) // at once, while workers may still write there
+	p.stopWorkers()
 	for _, cmd := range p.workers {
 		if halt.Cause() != nil {
 			_ = cmd.Process.Kill() // the report cannot wait
@@ -114,8 +114,8 @@ func (p *Pool) End() {
 	_ = os.RemoveAll(over)
 }
 
-// Wanted reports whether a copy should go on.
-func (p *Pool) Wanted() bool {
+// WorkerShouldContinue reports whether a worker should go on.
+func (p *Pool) WorkerShouldContinue() bool {
 	if os.Getppid() != p.Lead {
 		_ = os.RemoveAll(p.Dir)
 	}
@@ -123,36 +123,36 @@ func (p *Pool) Wanted() bool {
 	return err == nil
 }
 
-func (p *Pool) path(job int, ending string) string {
+func (p *Pool) jobFilePath(job int, ending string) string {
 	return filepath.Join(p.Dir, fmt.Sprint(job, ending))
 }
 
-// Take returns the first job below a limit that no process has taken, or false.
-func (p *Pool) Take(limit int) (job int, ok bool) {
-	for ; p != nil && p.next < limit; p.next++ {
-		if mark, err := os.OpenFile(p.path(p.next, ""), os.O_CREATE|os.O_EXCL, 0o600); !os.IsExist(err) {
-			return p.next, err == nil && mark.Close() == nil
+// TakeJob returns the first job below a limit that no process has taken, or false.
+func (p *Pool) TakeJob(limit int) (job int, ok bool) {
+	for ; p != nil && p.nextJob < limit; p.nextJob++ {
+		if mark, err := os.OpenFile(p.jobFilePath(p.nextJob, ""), os.O_CREATE|os.O_EXCL, 0o600); !os.IsExist(err) {
+			return p.nextJob, err == nil && mark.Close() == nil
 		}
 	}
 	return 0, false
 }
 
-// Put publishes the result of a job. If that fails, the first process does the job again.
-func (p *Pool) Put(job int, result any) {
+// PutResult publishes the result of a job. If that fails, the first process does the job again.
+func (p *Pool) PutResult(job int, result any) {
 	if text, err := json.Marshal(result); err == nil {
-		_ = os.WriteFile(p.path(job, ".json"), text, 0o600) // a part of it is not valid JSON
+		_ = os.WriteFile(p.jobFilePath(job, ".json"), text, 0o600) // a part of it is not valid JSON
 	}
 }
 
-// Get takes the result of a job, and reports whether there is one yet.
-func (p *Pool) Get(job int, result any) bool {
+// TryTakeResult takes the result of a job, and reports whether there is one yet.
+func (p *Pool) TryTakeResult(job int, result any) bool {
 	if p == nil {
 		return false
 	}
-	text, err := os.ReadFile(p.path(job, ".json"))
+	text, err := os.ReadFile(p.jobFilePath(job, ".json"))
 	if err != nil || json.Unmarshal(text, result) != nil {
 		return false
 	}
-	_ = os.Remove(p.path(job, ".json")) // End removes it at the latest
+	_ = os.Remove(p.jobFilePath(job, ".json")) // End removes it at the latest
 	return true
 }

@@ -98,7 +98,7 @@ func loadOrCreate[V any](b *Baseline, cache *map[string]*V, key string, create f
 }
 
 // resetIfInputChanged empties a simulated baseline if an earlier run has had other records. It reports whether it does.
-func (b *Baseline) resetIfInputChanged(fingerprint string) bool {
+func (b *Baseline) resetIfInputChanged(fingerprint string) (wasReset bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.inputFingerprint == "" || b.inputFingerprint == fingerprint {

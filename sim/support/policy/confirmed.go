@@ -59,8 +59,8 @@ func (c *ConfirmedFindings) SetKeepGoing(keepGoing bool) {
 	c.state.KeepGoing = keepGoing
 }
 
-// NewQuestions returns what a run has seen for each of its questions that no earlier run has confirmed.
-func (c *ConfirmedFindings) NewQuestions(all []props.Question) (seen []string) {
+// EvidenceOfNewQuestions returns what a run has seen for each of its questions that no earlier run has confirmed.
+func (c *ConfirmedFindings) EvidenceOfNewQuestions(all []props.Question) (seen []string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, q := range all {

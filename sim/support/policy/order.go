@@ -67,9 +67,9 @@ func ReferenceForSameOrder(d props.Delivery, h *model.History, play func(order [
 	return d.Learn(runs...), nil
 }
 
-// judgeInSameOrder does the check [confirm.SameOrder].
-func (t *Tester) judgeInSameOrder(ctx context.Context, r Run) Run {
-	return t.judgeByOrderedRuns(r, func(order []int) (*model.History, error) { return t.playInOrder(ctx, r.Spec.Schedule, order) })
+// judgeInSameRecordOrder does the check [confirm.SameOrder].
+func (t *Tester) judgeInSameRecordOrder(ctx context.Context, r Run) Run {
+	return t.judgeByOrderedRuns(r, func(order []int) (*model.History, error) { return t.playInRecordOrder(ctx, r.Spec.Schedule, order) })
 }
 
 // judgeByOrderedRuns judges a run by baseline runs with its order. play gets the orders that the baseline does not have yet.
@@ -93,9 +93,9 @@ func (t *Tester) judgeByOrderedRuns(r Run, play func(order []int) (*model.Histor
 	return t.judgeByReference(r, reference)
 }
 
-// playInOrder plays a baseline run with an order of the records. A real program that falls behind chooses its own order among
+// playInRecordOrder plays a baseline run with an order of the records. A real program that falls behind chooses its own order among
 // the partitions, so it then gets its records more slowly.
-func (t *Tester) playInOrder(ctx context.Context, s schedule.Schedule, order []int) (*model.History, error) {
+func (t *Tester) playInRecordOrder(ctx context.Context, s schedule.Schedule, order []int) (*model.History, error) {
 	spec := t.baselineSpec(s, input.SlowPace)
 	spec.RecordOrder = append([]int{}, order...) // set, even if the run has processed nothing
 	run := t.Backend.Play(ctx, spec)

@@ -59,8 +59,8 @@ func (p ProgramProfile) baselineFitsAnyPlainInput() bool {
 // endsAtLastCommit reports whether commits say when the program is done.
 func (p ProgramProfile) endsAtLastCommit() bool { return p.Delivery.Rest == 0 }
 
-// wroteAfterShortTimeout reports whether a run has a write that the short idle timeout would have cut off.
-func (p ProgramProfile) wroteAfterShortTimeout(h *model.History) bool {
+// wroteAfterShortIdleTimeout reports whether a run has a write that the short idle timeout would have cut off.
+func (p ProgramProfile) wroteAfterShortIdleTimeout(h *model.History) bool {
 	return p.IdleTimeouts.Long > 0 && p.IdleTimeouts.After(h).Pause > p.IdleTimeouts.Short
 }
 

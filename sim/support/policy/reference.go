@@ -114,13 +114,13 @@ func (t *Tester) judgeByFullBaseline(ctx context.Context, r Run) Run {
 // ReplaceRealBaseline plays new runs for a real baseline, after the records of all runs have changed. s is any of their schedules.
 func (t *Tester) ReplaceRealBaseline(ctx context.Context, s schedule.Schedule) error {
 	if t.Profile.BaselineFitsAnyInput() {
-		return t.addRealRuns(ctx, s, nil)
+		return t.extendRealBaseline(ctx, s, nil)
 	}
-	return t.addRealRuns(ctx, s, nil, input.UsualPace, input.SlowPace)
+	return t.extendRealBaseline(ctx, s, nil, input.UsualPace, input.SlowPace)
 }
 
-// addRealRuns makes a real baseline of some runs, and a new one at each pace.
-func (t *Tester) addRealRuns(ctx context.Context, s schedule.Schedule, runs []*model.History, paces ...input.Pace) error {
+// extendRealBaseline makes a real baseline of some runs, and a new one at each pace.
+func (t *Tester) extendRealBaseline(ctx context.Context, s schedule.Schedule, runs []*model.History, paces ...input.Pace) error {
 	for _, pace := range paces {
 		run := t.Backend.Play(ctx, t.baselineSpec(s, pace))
 		if run.Err != nil {
@@ -134,7 +134,7 @@ func (t *Tester) addRealRuns(ctx context.Context, s schedule.Schedule, runs []*m
 
 // JudgeByRealBaseline judges a run by the real baseline as it is now.
 func (t *Tester) JudgeByRealBaseline(r Run) Run {
-	return t.judgeByNote(r, t.ClaimsNote(r.Spec, r.History))
+	return t.judgeByClaimsNote(r, t.ClaimsNote(r.Spec, r.History))
 }
 
 // judgeByExtendedBaseline does the check [confirm.NewBaseline]. While it waits for the lock, another schedule may add the run
@@ -151,7 +151,7 @@ func (t *Tester) judgeByExtendedBaseline(ctx context.Context, r Run) Run {
 		return again
 	}
 	runs, _ := t.Baseline.RealRuns()
-	r.Err = t.addRealRuns(ctx, r.Spec.Schedule, runs, input.UsualPace)
+	r.Err = t.extendRealBaseline(ctx, r.Spec.Schedule, runs, input.UsualPace)
 	if r.Err != nil {
 		return r
 	}

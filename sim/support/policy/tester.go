@@ -29,11 +29,11 @@ type Tester struct {
 
 // Test returns the run that counts for a schedule, and the checks that have led to it.
 func (t *Tester) Test(ctx context.Context, s schedule.Schedule) (Run, []confirm.Step) {
-	return t.ConfirmResult(ctx, t.PlayFirstRun(ctx, s))
+	return t.ConfirmResult(ctx, t.PlayUnconfirmed(ctx, s))
 }
 
-// PlayFirstRun is the first half of [Tester.Test]. Its result does not count yet.
-func (t *Tester) PlayFirstRun(ctx context.Context, s schedule.Schedule) Run {
+// PlayUnconfirmed is the first half of [Tester.Test]. Its result does not count yet.
+func (t *Tester) PlayUnconfirmed(ctx context.Context, s schedule.Schedule) Run {
 	reference, err := t.quickReference(ctx, s)
 	if err != nil {
 		return Run{Err: err}
@@ -45,7 +45,7 @@ func (t *Tester) PlayFirstRun(ctx context.Context, s schedule.Schedule) Run {
 	// The user's function for records may depend on more than the seed.
 	wasReset := t.Baseline.resetIfInputChanged(inputFingerprint(run.History, t.Profile.Delivery.Topic))
 	if wasReset {
-		return t.PlayFirstRun(ctx, s)
+		return t.PlayUnconfirmed(ctx, s)
 	}
 	return run
 }
@@ -88,10 +88,10 @@ func (t *Tester) factsForChecks(r Run) confirm.Facts {
 	}
 	f := confirm.Facts{Broken: r.Broken}
 	if len(r.Broken) == 0 {
-		f.Questions = t.Confirmed.NewQuestions(r.Questions)
+		f.Questions = t.Confirmed.EvidenceOfNewQuestions(r.Questions)
 	}
 	// An exact replay has no luck. If it holds, then because of a late write.
-	f.Late = t.Capabilities.ExactReplay || r.GotLateWrite || t.Profile.wroteAfterShortTimeout(r.History)
+	f.Late = t.Capabilities.ExactReplay || r.GotLateWrite || t.Profile.wroteAfterShortIdleTimeout(r.History)
 	return f
 }
 
@@ -127,7 +127,7 @@ func (t *Tester) actionsByCheck(ctx context.Context) map[confirm.Check]func(Run)
 		confirm.WithoutShortcuts: func(r Run) Run { return t.replay(ctx, r, RunSpec{}) },
 		confirm.WithShortcuts:    func(r Run) Run { return t.replay(ctx, r, RunSpec{Shortcuts: r.Spec.Shortcuts}) },
 		confirm.FullBaseline:     func(r Run) Run { return t.judgeByFullBaseline(ctx, r) },
-		confirm.SameOrder:        func(r Run) Run { return t.judgeInSameOrder(ctx, r) },
+		confirm.SameOrder:        func(r Run) Run { return t.judgeInSameRecordOrder(ctx, r) },
 		confirm.FullRest:         func(r Run) Run { return t.replay(ctx, r, RunSpec{FullRest: true}) },
 		confirm.WholeRun:         func(r Run) Run { return t.replay(ctx, r, RunSpec{NoEarlyEnd: true}) },
 		confirm.NewBaseline:      func(r Run) Run { return t.judgeByExtendedBaseline(ctx, r) },
@@ -149,11 +149,11 @@ func (t *Tester) replay(ctx context.Context, earlier Run, spec RunSpec) Run {
 // judgeByReference judges a run again, by another reference.
 func (t *Tester) judgeByReference(r Run, reference *props.Reference) Run {
 	r.Spec.reference = reference
-	return t.judgeByNote(r, t.Profile.deliveryWithReference(reference).Note(r.History))
+	return t.judgeByClaimsNote(r, t.Profile.deliveryWithReference(reference).Note(r.History))
 }
 
-// judgeByNote judges a copy of a run's history, in which note replaces that with the claims.
-func (t *Tester) judgeByNote(r Run, note model.Event) Run {
+// judgeByClaimsNote judges a copy of a run's history, in which note replaces that with the claims.
+func (t *Tester) judgeByClaimsNote(r Run, note model.Event) Run {
 	r.History = confirm.Unjudged(r.History)
 	r.History.Append(note)
 	r.Findings = t.Backend.Judge(r)

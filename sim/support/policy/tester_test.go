@@ -167,7 +167,7 @@ func TestInterruptedRunGetsNoChecks(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	tester := withScript(t, newTester(t, realClock, profileOf(t, "abc")), scheduleOf("crash"), "play: asks")
-	if run, _ := tester.Test(ctx, scheduleOf("crash")); len(tester.Confirmed.NewQuestions(run.Questions)) != 1 {
+	if run, _ := tester.Test(ctx, scheduleOf("crash")); len(tester.Confirmed.EvidenceOfNewQuestions(run.Questions)) != 1 {
 		t.Error("its question counts as confirmed")
 	}
 }

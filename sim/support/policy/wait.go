@@ -76,8 +76,8 @@ type LateWriteWait struct {
 
 	beganAt, lastSinkCheck time.Time
 	ended                  bool
-	// lastFindings is the text of the findings in the last audit.
-	lastFindings      string
+	// lastFindingsText is the text of the findings in the last audit.
+	lastFindingsText  string
 	findingsChangedAt time.Time
 }
 
@@ -91,7 +91,7 @@ func (w *LateWriteWait) KeepWaiting(ctx context.Context) bool {
 	switch {
 	case w.ended:
 	case w.beganAt.IsZero():
-		w.ended = !w.begin(ctx)
+		w.ended = !w.beginIfNeeded(ctx)
 	default:
 		w.ended = !w.poll(ctx)
 	}
@@ -103,8 +103,8 @@ func (w *LateWriteWait) KeepFaultArmed(ctx context.Context, sinceLastCommit time
 	return sinceLastCommit < w.probe.ExtendTimeout(min(w.maxIdleTimeout, maxWaitForPendingFault)) && w.checkSinks(ctx).isMissingWrite
 }
 
-// begin chooses the timeout, and reports whether the run must wait.
-func (w *LateWriteWait) begin(ctx context.Context) bool {
+// beginIfNeeded chooses the timeout, and reports whether the run must wait.
+func (w *LateWriteWait) beginIfNeeded(ctx context.Context) bool {
 	w.beganAt = w.probe.Now()
 	w.idleTimeout = w.probe.ExtendTimeout(w.maxIdleTimeout)
 	found := w.checkSinks(ctx)
@@ -121,7 +121,7 @@ func (w *LateWriteWait) begin(ctx context.Context) bool {
 		w.WaitedInFull = true
 		return writeDelay > 0
 	case w.runIsInPool() && w.tester.Pool.Concurrent():
-		return w.beginBesideOtherRuns(found, writeDelay > 0)
+		return w.beginInConcurrentPool(found, writeDelay > 0)
 	}
 	return true
 }
@@ -140,11 +140,11 @@ func (w *LateWriteWait) isAlreadyConfirmed(r Run) bool {
 	return !mayBeBoundSearch && t.Confirmed.alreadyHasFindingsOf(r, t.Baseline)
 }
 
-// beginBesideOtherRuns reports whether a run of a pool waits, and tells the pool what to expect. writesLate says that an earlier
+// beginInConcurrentPool reports whether a run of a pool waits, and tells the pool what to expect. writesLate says that an earlier
 // run has got a late write.
-func (w *LateWriteWait) beginBesideOtherRuns(found interimResult, writesLate bool) bool {
+func (w *LateWriteWait) beginInConcurrentPool(found interimResult, writesLate bool) bool {
 	switch t := w.tester; {
-	case !writesLate && !t.Capabilities.SimulatedBaseline && found.hasCheaperCheck():
+	case !writesLate && !t.Capabilities.SimulatedBaseline && found.hasCheaperCheckThanWaiting():
 		return false
 	case len(found.run.Broken) == 0:
 	case writesLate || found.needsOrderCheck:
@@ -157,7 +157,7 @@ func (w *LateWriteWait) beginBesideOtherRuns(found interimResult, writesLate boo
 
 // poll reports whether a wait that has begun goes on.
 func (w *LateWriteWait) poll(ctx context.Context) bool {
-	if !w.isSinkCheckDue() && !w.isTimeOver() {
+	if !w.isSinkCheckDue() && !w.hasTimedOut() {
 		return true
 	}
 	found := w.checkSinks(ctx)
@@ -169,7 +169,7 @@ func (w *LateWriteWait) poll(ctx context.Context) bool {
 		if w.runIsInPool() {
 			w.tester.Pool.ReportMissingWrite(false)
 		}
-	case w.isTimeOver():
+	case w.hasTimedOut():
 		w.WaitedInFull = true
 	default:
 		return true
@@ -187,9 +187,9 @@ func (w *LateWriteWait) isSinkCheckDue() bool {
 	return !isWriting && w.probe.Now().Sub(w.lastSinkCheck) >= interval
 }
 
-// isTimeOver reports whether the program has been idle for the timeout, or busy in vain. Findings that change show a slow relay
+// hasTimedOut reports whether the program has been idle for the timeout, or busy in vain. Findings that change show a slow relay
 // at work, which gets at least as long as a stuck program in a simulation.
-func (w *LateWriteWait) isTimeOver() bool {
+func (w *LateWriteWait) hasTimedOut() bool {
 	now, busyTimeout := w.probe.Now(), busyTimeoutFactor*w.idleTimeout
 	return w.probe.IdleTime() >= w.idleTimeout ||
 		now.Sub(w.findingsChangedAt) >= busyTimeout ||
@@ -205,9 +205,9 @@ type interimResult struct {
 	needsOrderCheck bool
 }
 
-// hasCheaperCheck reports whether other checks should come before a wait. A record that may be lost needs the wait of its own
+// hasCheaperCheckThanWaiting reports whether other checks should come before a wait. A record that may be lost needs the wait of its own
 // run: in a replay, the relay may be in time by luck, and that would show nothing.
-func (a interimResult) hasCheaperCheck() bool {
+func (a interimResult) hasCheaperCheckThanWaiting() bool {
 	switch {
 	case a.run.UsedShortcuts:
 		return true
@@ -228,8 +228,8 @@ func (w *LateWriteWait) checkSinks(ctx context.Context) (found interimResult) {
 	}
 	w.SinkReadErr = found.run.Err
 	w.lastSinkCheck = w.probe.Now()
-	if text := findingsText(found.run.Findings); text != w.lastFindings {
-		w.lastFindings = text
+	if text := findingsText(found.run.Findings); text != w.lastFindingsText {
+		w.lastFindingsText = text
 		w.findingsChangedAt = w.lastSinkCheck
 	}
 	return found
@@ -258,7 +258,7 @@ func (t *Tester) judgeWhileRunning(ctx context.Context, r Run) interimResult {
 	switch {
 	case !t.recordOrderMayExplain(r, t.factsForChecks(r)):
 	case t.Capabilities.SimulatedBaseline:
-		found.run = t.judgeInSameOrder(ctx, r)
+		found.run = t.judgeInSameRecordOrder(ctx, r)
 	default:
 		ordered := t.judgeByOrderedRuns(r, func([]int) (*model.History, error) { return nil, errOrderNotPlayed })
 		found.needsOrderCheck = ordered.Err != nil

@@ -129,7 +129,7 @@ func (a *startupAdvisor) httpInputAdvice() string {
 func (a *startupAdvisor) pipelinePortAdvice(name string) string {
 	members := a.setup.config.Members
 	statesPort := slices.ContainsFunc(members, func(m Member) bool { return m.Name == name && m.Port != "" })
-	if !statesPort || a.progress.pipeline.startups.listens(name) || time.Since(a.diagnostics.listeningSince) < wrongPortTimeout {
+	if !statesPort || a.progress.pipeline.startups.listensOnPort(name) || time.Since(a.diagnostics.listeningSince) < wrongPortTimeout {
 		return ""
 	}
 	for _, port := range a.diagnostics.nonEphemeralPorts() {

@@ -117,7 +117,7 @@ func (b *backend) Judge(r policy.Run) policy.Findings {
 
 // playAndConfirm plays a schedule, and returns the run that counts for it, or for the schedule of its last round.
 func (b *backend) playAndConfirm(ctx context.Context, s schedule.Schedule) (*runResult, error) {
-	first := b.tester.PlayFirstRun(ctx, s)
+	first := b.tester.PlayUnconfirmed(ctx, s)
 	switch result := first.BackendData.(*runResult); {
 	case errors.Is(first.Err, campaign.ErrOwnRun): // its worker has died
 		return result, first.Err

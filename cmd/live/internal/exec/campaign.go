@@ -29,7 +29,7 @@ type faultCampaign struct {
 	dispatcher       *runDispatcher
 	sourceLineFinder *sourceLineFinder
 
-	firstRun              *runResult // without faults, at the usual pace
+	firstBaselineRun      *runResult // without faults, at the usual pace
 	historyWithoutOffsets *model.History
 	stateLeakWarning      string
 }
@@ -39,7 +39,7 @@ func newFaultCampaign(env *testEnv, from discoveryResult) *faultCampaign {
 	p := &runDispatcher{env: env, discovered: known, discoveryHistories: from.histories}
 	return &faultCampaign{
 		env: env, discovered: known, dispatcher: p, sourceLineFinder: &sourceLineFinder{env: env, discovered: known, play: p.play},
-		firstRun: from.lastRun.runResult, historyWithoutOffsets: from.historyWithoutOffsets,
+		firstBaselineRun: from.lastRun.runResult, historyWithoutOffsets: from.historyWithoutOffsets,
 		stateLeakWarning: env.stateDirs.stateLeakWarning(from.failedOnLeakedState),
 	}
 }
@@ -55,14 +55,14 @@ func (c *faultCampaign) run(ctx context.Context, o campaign.Options) (out *campa
 	state.confirmedFindings.SetKeepGoing(o.KeepGoing)
 	err = c.rerunWithEdgeCaseRecords(ctx)
 	if err == nil {
-		err = c.confirmFirstRun(ctx)
+		err = c.confirmFirstBaselineRun(ctx)
 	}
-	runsWithFiles := []*campaign.Run{c.firstRun.Run}
+	runsWithFiles := []*campaign.Run{c.firstBaselineRun.Run}
 	defer func() { removeRunFilesExceptFailure(runsWithFiles, out) }()
 	if err != nil {
 		return nil, err
 	}
-	if len(c.firstRun.Broken) > 0 {
+	if len(c.firstBaselineRun.Broken) > 0 {
 		o.Replay, o.Saved = nil, nil // a campaign reports its first run
 	} else {
 		if err := c.addRecordsForCommitTimer(ctx); err != nil {
@@ -72,7 +72,7 @@ func (c *faultCampaign) run(ctx context.Context, o campaign.Options) (out *campa
 	}
 	o.Workers = c.chooseConcurrency(o)
 	c.dispatcher.maxConcurrentRuns = o.Workers
-	if canHaveRounds(c.env.config, c.discovered, c.firstRun.Writes) {
+	if canHaveRounds(c.env.config, c.discovered, c.firstBaselineRun.Writes) {
 		c.discovered.roundEligibility = new(round.NewFit(c.discovered.firstBaselineHistory))
 	}
 	defer c.dispatcher.workers.close()
@@ -111,9 +111,9 @@ func (c *faultCampaign) rerunWithEdgeCaseRecords(ctx context.Context) (err error
 	if len(hop.Delivery.With) == 0 {
 		return nil
 	}
-	c.firstRun.Forget()
-	c.firstRun, err = c.dispatcher.play(ctx, runRequest{spec: policy.RunSpec{Schedule: noFaults}, world: hop.World})
-	isStuck := slices.ContainsFunc(c.firstRun.Broken, func(b props.Broken) bool { return hop.Claims[b.Property] == "" })
+	c.firstBaselineRun.Forget()
+	c.firstBaselineRun, err = c.dispatcher.play(ctx, runRequest{spec: policy.RunSpec{Schedule: noFaults}, world: hop.World})
+	isStuck := slices.ContainsFunc(c.firstBaselineRun.Broken, func(b props.Broken) bool { return hop.Claims[b.Property] == "" })
 	if err != nil || isStuck {
 		return err
 	}
@@ -125,21 +125,21 @@ func (c *faultCampaign) replaceBaseline(ctx context.Context) error {
 	return newBackend(c.dispatcher, nil).tester.ReplaceRealBaseline(ctx, noFaults)
 }
 
-// confirmFirstRun judges the run without faults by the whole baseline, and replaces it by the run that counts.
-func (c *faultCampaign) confirmFirstRun(ctx context.Context) (err error) {
+// confirmFirstBaselineRun judges the run without faults by the whole baseline, and replaces it by the run that counts.
+func (c *faultCampaign) confirmFirstBaselineRun(ctx context.Context) (err error) {
 	learnFromFirstRun := func() {
-		c.discovered.firstBaselineHistory = c.firstRun.History
-		c.discovered.CommitsRarely = c.firstRun.Writes.FirstWriteToCommit >= waits.Long
+		c.discovered.firstBaselineHistory = c.firstBaselineRun.History
+		c.discovered.CommitsRarely = c.firstBaselineRun.Writes.FirstWriteToCommit >= waits.Long
 	}
 	b := newBackend(c.dispatcher, nil)
-	c.firstRun.World = c.discovered.hop.World
-	c.firstRun.spec.Purpose = policy.JudgedRun
-	judged := b.tester.JudgeByRealBaseline(b.addRun(c.firstRun, nil))
-	if err := c.firstRun.ApplyFinalVerdict(judged, nil); err != nil {
+	c.firstBaselineRun.World = c.discovered.hop.World
+	c.firstBaselineRun.spec.Purpose = policy.JudgedRun
+	judged := b.tester.JudgeByRealBaseline(b.addRun(c.firstBaselineRun, nil))
+	if err := c.firstBaselineRun.ApplyFinalVerdict(judged, nil); err != nil {
 		return err
 	}
 	learnFromFirstRun()
-	c.firstRun, err = b.confirmResult(ctx, judged)
+	c.firstBaselineRun, err = b.confirmResult(ctx, judged)
 	if err == nil {
 		learnFromFirstRun()
 	}
@@ -150,7 +150,7 @@ func (c *faultCampaign) confirmFirstRun(ctx context.Context) (err error) {
 // It had processed all records before its first commit, so a kill there would lose nothing. It gets more records.
 func (c *faultCampaign) addRecordsForCommitTimer(ctx context.Context) error {
 	const maxRecords = 1000
-	writes := c.firstRun.Writes
+	writes := c.firstBaselineRun.Writes
 	needed := min(int((writes.FirstWriteToCommit+time.Second)/writes.TimePerRecord), maxRecords)
 	commitsByTimer := min(writes.LastWriteToCommit, writes.FirstWriteToCommit) >= time.Second
 	if writes.HasVisibleWrites || !commitsByTimer || needed <= c.discovered.RecordsPerRun {
@@ -173,7 +173,7 @@ func (c *faultCampaign) awaitClassArchives(ctx context.Context) {
 func (c *faultCampaign) chooseConcurrency(o campaign.Options) int {
 	known := c.discovered
 	replicas := int64(len(known.hop.World.Procs()))
-	needs := campaign.Needs{Memory: known.ReplicaMemory * replicas, CPU: known.CPUTime, Took: c.firstRun.Took}
+	needs := campaign.Needs{Memory: known.ReplicaMemory * replicas, CPU: known.CPUTime, Took: c.firstBaselineRun.Took}
 	if needs.Memory > 0 { // else it is not known
 		needs.Memory += known.ServerMemory
 	}
@@ -187,7 +187,7 @@ func (c *faultCampaign) chooseConcurrency(o campaign.Options) int {
 	case o.Workers > 0:
 		return o.Workers
 	}
-	if why != "" && o.Replay == nil && len(c.firstRun.Broken) == 0 {
+	if why != "" && o.Replay == nil && len(c.firstBaselineRun.Broken) == 0 {
 		c.env.console.log(screen.Plural(n, "run") + " at a time, because " + why)
 	}
 	return n
@@ -199,15 +199,15 @@ func (c *faultCampaign) newSubject(ctx context.Context, o campaign.Options) camp
 	play := func(ctx context.Context, s schedule.Schedule, w runPool) (*campaign.Run, error) {
 		isFirstRun := o.Replay == nil && !isSavedSchedule(o.Saved, s) && !usedFirstRun.Swap(true)
 		if isFirstRun {
-			return c.firstRun.Run, nil
+			return c.firstBaselineRun.Run, nil
 		}
 		result, err := newBackend(c.dispatcher, w).playAndConfirm(ctx, s)
 		return result.Run, err
 	}
-	inputs, omissions := inputShapes(c.env, c.discovered.profile(), c.firstRun)
+	inputs, omissions := inputShapes(c.env, c.discovered.profile(), c.firstBaselineRun)
 	return campaign.Subject{
-		World: c.discovered.hop.World, Inputs: inputs, Omissions: omissions, With: "--with", ShrinkFor: min(3*c.firstRun.Took, time.Minute),
-		Out: c.env.config.Out, Reference: c.firstRun.History, Drop: (*campaign.Run).Forget, Confirms: c.consumerStopsInSoloReplay,
+		World: c.discovered.hop.World, Inputs: inputs, Omissions: omissions, With: "--with", ShrinkFor: min(3*c.firstBaselineRun.Took, time.Minute),
+		Out: c.env.config.Out, Reference: c.firstBaselineRun.History, Drop: (*campaign.Run).Forget, Confirms: c.consumerStopsInSoloReplay,
 		Play: func(ctx context.Context, s schedule.Schedule) (*campaign.Run, error) { return play(ctx, s, nil) },
 		PlayIn: func(ctx context.Context, s schedule.Schedule, w *campaign.Worker) (*campaign.Run, error) {
 			return play(ctx, s, w)
@@ -215,7 +215,7 @@ func (c *faultCampaign) newSubject(ctx context.Context, o campaign.Options) camp
 		Shares: func(s schedule.Schedule) bool {
 			return c.env.crossRun.roundCounts.allowMoreRounds(c.discovered.roundEligibility) && c.discovered.roundEligibility.Has(s)
 		},
-		SQLServer: c.firstRun.SQLServer(), Disk: c.env.config.State != nil || c.env.config.Sink != "",
+		SQLServer: c.firstBaselineRun.SQLServer(), Disk: c.env.config.State != nil || c.env.config.Sink != "",
 		Locate: func(f *sim.Failure, _ []*model.History) { c.sourceLineFinder.addSourceLines(ctx, f, o.Tell) },
 	}
 }
@@ -244,7 +244,7 @@ func (c *faultCampaign) consumerStopsInSoloReplay(ctx context.Context, first *ca
 func (c *faultCampaign) addWarnings(out *campaign.Outcome) {
 	state := &c.env.crossRun
 	c.reportOffsetReset(out)
-	warnOfLongerSleeps(out, strings.Join(state.threadsWithLongerSleeps(), ", "))
+	warnOfSlowedThreads(out, strings.Join(state.collectSlowedThreads(), ", "))
 	if c.dispatcher.skippedQuietTime.Load() {
 		out.Bounds.Omit(cover.Omission{What: "exact sleeps in the quiet time", Kind: cover.Simplified})
 	}

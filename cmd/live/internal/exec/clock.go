@@ -78,8 +78,8 @@ func reportBusyProcess(env *testEnv, process, run string, hasInput bool) {
 	}
 }
 
-// warnOfLongerSleeps adds the result of [clock.Stretched] to a verdict. The bounds also reach a verdict that is merged from shards.
-func warnOfLongerSleeps(out *campaign.Outcome, names string) {
+// warnOfSlowedThreads adds the result of [clock.Stretched] to a verdict. The bounds also reach a verdict that is merged from shards.
+func warnOfSlowedThreads(out *campaign.Outcome, names string) {
 	if names == "" {
 		return
 	}

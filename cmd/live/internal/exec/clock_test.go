@@ -11,10 +11,10 @@ import (
 func TestVerdictTellsStretching(t *testing.T) {
 	out := &campaign.Outcome{Report: &sim.Report{Conclusion: new(sim.Conclusion)}}
 	said := func() string { return strings.Join(out.Conclusion.Warnings, "") + out.Bounds.Lines() }
-	if warnOfLongerSleeps(out, ""); said() != "" {
+	if warnOfSlowedThreads(out, ""); said() != "" {
 		t.Errorf("without stretching: %s", said())
 	}
-	if warnOfLongerSleeps(out, "node"); !strings.HasSuffix(said(), "--clock real\n  left out: exact sleeps in node") {
+	if warnOfSlowedThreads(out, "node"); !strings.HasSuffix(said(), "--clock real\n  left out: exact sleeps in node") {
 		t.Errorf("got %q", said())
 	}
 }

@@ -19,14 +19,14 @@ type crossRunState struct {
 	busyProcesses stringSet // they have kept the clock from jumping
 	slowedThreads stringSet // see [clock.Stretched]
 
-	roundCounts           roundCounts
-	falseStopWarnings     atomic.Int64 // that a consumer has stopped
-	sinkHasStaleRows      atomic.Bool  // --sink has printed rows that are not judged
-	replicationNeverAcked atomic.Bool  // a run has waited for a confirmation of the replication stream, and none came
+	roundCounts               roundCounts
+	falseConsumerStopWarnings atomic.Int64 // that a consumer has stopped
+	sinkHasStaleRows          atomic.Bool  // --sink has printed rows that are not judged
+	replicationNeverAcked     atomic.Bool  // a run has waited for a confirmation of the replication stream, and none came
 }
 
-// threadsWithLongerSleeps is [clock.Stretched] for all clocks that this process has heard of.
-func (s *crossRunState) threadsWithLongerSleeps() []string {
+// collectSlowedThreads is [clock.Stretched] for all clocks that this process has heard of.
+func (s *crossRunState) collectSlowedThreads() []string {
 	for name := range strings.SplitSeq(clock.Stretched(), ", ") {
 		if name != "" {
 			s.slowedThreads.add(name)

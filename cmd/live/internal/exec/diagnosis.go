@@ -138,7 +138,7 @@ func (d StartupDiagnosis) setPlaceholderSettings(lines []missing.Line) (some boo
 func (d StartupDiagnosis) discoverAgain(ctx context.Context) error {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	d.env.setOutputAndStop(d.env.console.log, d.env.console.log, stop)
+	d.env.setLogAndStopCallbacks(d.env.console.log, d.env.console.log, stop)
 	d.env.startOptions.Guard.Forget()
 	result, err := discoverProgram(ctx, d.env, d.discovery.discovered)
 	*d.discovery = result

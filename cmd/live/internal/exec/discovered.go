@@ -24,7 +24,7 @@ type discoveredProgram struct {
 	// knowsSinks says that hop is complete, and hasBaseline that the baseline has its runs too.
 	knowsSinks, hasBaseline bool
 
-	migratedTopics       []engine.FirstTopic // as --migrate has left them
+	topicsAfterMigration []engine.FirstTopic // as --migrate has left them
 	firstBaselineHistory *model.History      // without faults, at the usual pace
 	// roundEligibility says which schedules can share a run. It is nil if none can.
 	roundEligibility *round.Fit
@@ -54,7 +54,7 @@ type observedBehavior struct {
 
 // setTimingFrom sets how long later runs wait for the program.
 func (f *observedBehavior) setTimingFrom(firstRun writeStats) {
-	f.WriteTimeout = max(minWriteTimeout, 2*firstRun.LongestPause)
+	f.WriteTimeout = max(minWriteTimeout, 2*firstRun.LongestWritePause)
 	f.StartupTime = firstRun.StartupTime
 	f.TimeBetweenWrites = firstRun.TimePerRecord
 	f.SinksWrittenPerRecord = firstRun.SinksWrittenPerRecord

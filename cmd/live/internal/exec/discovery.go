@@ -43,7 +43,7 @@ func discoverProgram(ctx context.Context, env *testEnv, known discoveredProgram)
 	var err error
 	for retry := true; retry; {
 		err = d.findHop(ctx)
-		retry = d.prepareRetry(ctx, err)
+		retry = d.adjustStartForRetry(ctx, err)
 	}
 	if err == nil {
 		d.discovered.setTimingFrom(d.lastRun.Writes)
@@ -70,7 +70,7 @@ func (d *discoverer) findHop(ctx context.Context) error {
 		if pace == sim.UsualPace {
 			h, err = d.playAtUsualPace(ctx, w)
 		} else {
-			h, err = d.playAtOtherPace(ctx, w, pace)
+			h, err = d.playBaselineAtPace(ctx, w, pace)
 		}
 		d.histories = append(d.histories, h)
 		return h, err
@@ -79,8 +79,8 @@ func (d *discoverer) findHop(ctx context.Context) error {
 	return err
 }
 
-// prepareRetry changes how the program starts, if the result of findHop calls for that. It reports whether to try again.
-func (d *discoverer) prepareRetry(ctx context.Context, err error) bool {
+// adjustStartForRetry changes how the program starts, if the result of findHop calls for that. It reports whether to try again.
+func (d *discoverer) adjustStartForRetry(ctx context.Context, err error) bool {
 	if errors.Is(err, errReplicates) {
 		return true
 	}
@@ -106,7 +106,7 @@ func (d *discoverer) prepareRetry(ctx context.Context, err error) bool {
 	return isWithheld
 }
 
-func (d *discoverer) playAtOtherPace(ctx context.Context, w sim.World, pace sim.Pace) (*model.History, error) {
+func (d *discoverer) playBaselineAtPace(ctx context.Context, w sim.World, pace sim.Pace) (*model.History, error) {
 	d.discovered.setTimingFrom(d.lastRun.Writes)
 	if pace == sim.BacklogPace && d.env.config.Hop.Replicas == 1 {
 		return nil, nil // that is the usual pace here
@@ -117,7 +117,7 @@ func (d *discoverer) playAtOtherPace(ctx context.Context, w sim.World, pace sim.
 
 // playAtUsualPace replaces lastRun, and checks that the program has used the servers of the test.
 func (d *discoverer) playAtUsualPace(ctx context.Context, w sim.World) (_ *model.History, err error) {
-	if err := checkMigrationLeftInputEmpty(d.env.config, d.discovered.migratedTopics, w); err != nil {
+	if err := checkMigrationLeftInputEmpty(d.env.config, d.discovered.topicsAfterMigration, w); err != nil {
 		return nil, err
 	}
 	if d.lastRun != nil {
@@ -128,7 +128,7 @@ func (d *discoverer) playAtUsualPace(ctx context.Context, w sim.World) (_ *model
 		return nil, err
 	}
 	run, progress := d.lastRun, d.lastRun.progress
-	if err := cmp.Or(run.checkUsesDatabases(), progress.replication.checkRelayStreams(progress.processes.takesInput)); err != nil {
+	if err := cmp.Or(run.checkUsesDatabases(), progress.replication.checkRelayStreams(progress.processes.isReadyForInput)); err != nil {
 		return nil, err
 	}
 	d.env.jvms.ArchiveClasses(jvmClassListDir(d.env, run.setup))
@@ -174,14 +174,14 @@ func (d *discoverer) playDiscoveryRun(ctx context.Context, w sim.World) (*discov
 	for {
 		local := d.newRun(runRequest{spec: policy.RunSpec{Schedule: noFaults, Purpose: policy.DiscoveryRun}, world: w})
 		result, err := d.playAndObserve(ctx, local)
-		watch := local.discoveryMonitor
+		monitor := local.discoveryMonitor
 		run := &discoveryRun{
-			runResult: result, setup: local.setup, progress: local.progress, diagnostics: watch.diagnostics, advisor: watch.advisor,
+			runResult: result, setup: local.setup, progress: local.progress, diagnostics: monitor.diagnostics, advisor: monitor.advisor,
 		}
-		switch failure := watch.diagnostics.failure; {
+		switch failure := monitor.diagnostics.failure; {
 		case ctx.Err() != nil:
 			return run, err
-		case watch.mustRepeatRun.Load():
+		case monitor.rerunRequested.Load():
 		case failure == errUntrusted:
 			if err := d.env.router.relaxTLS(d.env.console.warn); err != nil {
 				return run, err
@@ -228,7 +228,7 @@ func (d *discoverer) playAndCheckStateLeak(ctx context.Context, request runReque
 	case leaks.crashesOnOldState:
 		symptom = fmt.Sprintf("ended %d times", leaks.crashCount)
 	case err != nil || d.env.config.Sink != "": // that command may be the reader
-	case checkReadsFromStart(result, d.env.config) != nil: // the caller reports that
+	case checkReadsFromOffsetZero(result, d.env.config) != nil: // the caller reports that
 	case profile.IsStuck(result.History) && !profile.IsStuck(d.lastRun.History):
 		symptom = "did not commit all records"
 	case !result.Writes.wroteAllRecords() && d.lastRun.Writes.wroteAllRecords():

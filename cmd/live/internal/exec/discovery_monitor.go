@@ -27,38 +27,38 @@ type discoveryMonitor struct {
 	processSampler *processSampler
 	advisor        *startupAdvisor
 
-	mustRepeatRun    atomic.Bool // the guard or a server wants the run repeated
+	rerunRequested   atomic.Bool // the guard or a server wants the run repeated
 	onWrongPortSince time.Time   // since when the program listens, but not for requests
 	logSearchedAt    time.Time   // for a stopped task
 }
 
-func newDiscoveryWatch(setup *runSetup, progress *runProgress, jvms *quickstart.JVMs, folders *programStateDirs) *discoveryMonitor {
-	evidence := &startupDiagnostics{
+func newDiscoveryMonitor(setup *runSetup, progress *runProgress, jvms *quickstart.JVMs, folders *programStateDirs) *discoveryMonitor {
+	diagnostics := &startupDiagnostics{
 		config: setup.config, progress: progress,
 		reportedProblems: make(map[string]bool), exitedWithZero: make(map[string]bool), listeningPorts: make(map[uint16]bool),
 	}
 	return &discoveryMonitor{
-		setup: setup, progress: progress, diagnostics: evidence,
-		advisor: &startupAdvisor{setup: setup, progress: progress, diagnostics: evidence, stateDirs: folders},
+		setup: setup, progress: progress, diagnostics: diagnostics,
+		advisor: &startupAdvisor{setup: setup, progress: progress, diagnostics: diagnostics, stateDirs: folders},
 		processSampler: &processSampler{
-			observed: &progress.observed, diagnostics: evidence, jvms: jvms, replicas: len(setup.world.Procs()),
+			observed: &progress.observed, diagnostics: diagnostics, jvms: jvms, replicas: len(setup.world.Procs()),
 			wallClockStart: clock.Real(), cpuByPID: make(map[string]time.Duration),
 		},
 	}
 }
 
-// attachServers tells the watch of the servers of its run, when they have started.
+// attachServers tells the monitor of the servers of its run, when they have started.
 func (w *discoveryMonitor) attachServers(s *runServers) {
-	w.progress.observed.ServerMemory = s.otherServers.Memory()
+	w.progress.observed.ServerMemory = s.databaseAndWebServers.Memory()
 	w.diagnostics.providedServers = s.isolation.Provides
 	w.processSampler.isolation = s.isolation
 }
 
 // requestRerun is safe for concurrent use.
-func (w *discoveryMonitor) requestRerun() { w.mustRepeatRun.Store(true) }
+func (w *discoveryMonitor) requestRerun() { w.rerunRequested.Store(true) }
 
 func (w *discoveryMonitor) mustEndRun() bool {
-	return w.diagnostics.failure != nil || w.mustRepeatRun.Load()
+	return w.diagnostics.failure != nil || w.rerunRequested.Load()
 }
 
 // hasStartupEnded reports whether a run without input has shown what the program reads, or that it cannot start. A stream processor
@@ -84,7 +84,7 @@ func (w *discoveryMonitor) hasStartupEnded(cannotCountReplicas bool) bool {
 	return allConnected && (readsInput || a.patternMatchesNoTopic(w.setup.world.Topics))
 }
 
-// checkForFailure looks for a reason to give up the run, and adds it to the evidence.
+// checkForFailure looks for a reason to give up the run, and adds it to the diagnostics.
 func (w *discoveryMonitor) checkForFailure(s supervise.Status, stop waits.Stop, isStopped bool) {
 	v := w.diagnostics
 	replicationErr := w.progress.replication.updateUsage()
@@ -106,7 +106,7 @@ func (w *discoveryMonitor) checkForFailure(s supervise.Status, stop waits.Stop, 
 func (w *discoveryMonitor) checkForStoppedTask(stop waits.Stop, isStopped bool) (quotedErrors []string, err error) {
 	processes := &w.progress.processes
 	relayIsConnect := isConnectWorker(w.setup.config.Relay)
-	connectIsStarting := w.progress.observed.IsKafkaConnect && !processes.takesInput
+	connectIsStarting := w.progress.observed.IsKafkaConnect && !processes.isReadyForInput
 	mayHaveStopped := isStopped || connectIsStarting || relayIsConnect
 	if !mayHaveStopped || time.Since(w.logSearchedAt) <= time.Second {
 		return nil, nil

@@ -61,7 +61,7 @@ func (r *discoveryRun) checkUsesDatabases() error {
 func (r *discoveryRun) warnOfOneOffJobs(to *console) {
 	startups := r.progress.pipeline.startups
 	for _, m := range r.setup.config.Members {
-		if r.diagnostics.exitedWithZero[m.Name] && !startups.readsTopic(m.Name) && !startups.listens(m.Name) {
+		if r.diagnostics.exitedWithZero[m.Name] && !startups.readsTopic(m.Name) && !startups.listensOnPort(m.Name) {
 			to.warnOnce(m.Name + " ends with status 0 and reads no topic, so the test starts it again and again. If it is a job " +
 				"that has no part in this pipeline, remove it from `programs`")
 		}

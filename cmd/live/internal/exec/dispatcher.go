@@ -29,7 +29,7 @@ func playBaseline(ctx context.Context, play playFunc, config *Config, w sim.Worl
 	result, err := play(ctx, runRequest{spec: spec, world: w})
 	result.Forget()
 	if err == nil && spec.RecordOrder == nil {
-		err = checkReadsFromStart(result, config)
+		err = checkReadsFromOffsetZero(result, config)
 	}
 	if err != nil {
 		return nil, err
@@ -110,7 +110,7 @@ func (p *runDispatcher) newJob(w *workerHandle, spec policy.RunSpec) *workerJob 
 	if !w.hasBaseline || reference != w.sentReference {
 		w.hasBaseline, w.sentReference = true, reference
 		job.Baseline = &baselineMessage{
-			Observed: p.discovered.observedBehavior, Runs: runs, FirstHistory: p.discovered.firstBaselineHistory,
+			Observed: p.discovered.observedBehavior, Runs: runs, FirstBaselineHistory: p.discovered.firstBaselineHistory,
 			HasRounds: p.discovered.roundEligibility != nil, Digest: p.discovered.digest(reference),
 		}
 	}

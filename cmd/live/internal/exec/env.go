@@ -29,7 +29,7 @@ type testEnv struct {
 	reserveIDs func(n int) int
 }
 
-// newTestEnv returns one that still needs setOutputAndStop, and then open or openInWorker.
+// newTestEnv returns one that still needs setLogAndStopCallbacks, and then open or openInWorker.
 func newTestEnv(config *Config, start *StartOptions, waitBoard *waits.Board) *testEnv {
 	return &testEnv{
 		config: config, startOptions: start, console: new(console), waitStatus: waitBoard,
@@ -37,8 +37,8 @@ func newTestEnv(config *Config, start *StartOptions, waitBoard *waits.Board) *te
 	}
 }
 
-// setOutputAndStop says where messages go, and how a refused connection ends the test.
-func (e *testEnv) setOutputAndStop(warn, note func(text string), stop func()) {
+// setLogAndStopCallbacks says where messages go, and how a refused connection ends the test.
+func (e *testEnv) setLogAndStopCallbacks(warn, note func(text string), stop func()) {
 	e.console.warn, e.console.log = warn, note
 	e.waitStatus.Say, e.waitStatus.Note = warn, note
 	guard := &e.startOptions.Guard
@@ -57,7 +57,7 @@ func (e *testEnv) open() (end func(), err error) {
 	if err != nil {
 		return nil, err
 	}
-	e.router, err = openConnector(e.startOptions, certificates)
+	e.router, err = openConnectionRouter(e.startOptions, certificates)
 	if err != nil {
 		certificates.Remove()
 		return nil, exit.Failed(err)
@@ -107,14 +107,14 @@ func (e *testEnv) prepareJVMs() {
 	}
 	var choices []string
 	e.jvms, choices = quickstart.Open(all, e.router.tempDir())
-	e.startOptions.Choices = append(e.startOptions.Choices, choices...)
+	e.startOptions.AutoChoiceNotices = append(e.startOptions.AutoChoiceNotices, choices...)
 }
 
 // openInWorker sets up a worker with the choices of the main process. Call end after the last run.
 func (e *testEnv) openInWorker(from *workerSetup) (end func(), err error) {
 	e.startOptions.Isolation = from.Isolation
 	e.stateDirs = &programStateDirs{volumePaths: from.VolumePaths, createdFilesLog: from.CreatedFilesLog}
-	e.router, err = openConnector(e.startOptions, from.Certificates)
+	e.router, err = openConnectionRouter(e.startOptions, from.Certificates)
 	if err != nil {
 		return nil, err
 	}

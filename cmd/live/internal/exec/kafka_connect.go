@@ -43,7 +43,7 @@ func withNewOffsetsFile(command string) (_ string, end func(), err error) {
 		return command, end, nil
 	}
 	properties, err := readFileNamedBy(command[at[2]:at[3]])
-	if err != nil { // the shell may still find it: see checkStartPosition
+	if err != nil { // the shell may still find it: see checkStartLSN
 		return command, end, nil
 	}
 	dir, err := scratch.Make(os.TempDir(), "hopcheck-connect-") // the folder of a run may stay, so it gets no passwords

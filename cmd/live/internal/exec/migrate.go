@@ -88,7 +88,7 @@ func migrateOnNewServers(ctx context.Context, env *testEnv, m Member, before *en
 	var connected atomic.Bool
 	shell, err := command.Shell(programs.ShellConfig{
 		Command: "exec 2>&1; " + m.Migrate, Topics: names.Topics(), Objects: names.Objects(), Env: noTelemetry, Writes: true,
-		Own: m.Env, Confined: true, Started: isolation.addLife, Who: "the command of --migrate",
+		Own: m.Env, Confined: true, Started: isolation.addLifePID, Who: "the command of --migrate",
 		Parent: env.router.commandParent.startOnce,
 		Calls:  func(e model.Event) { connected.CompareAndSwap(false, model.DatabaseOf(e.Op) != "") },
 	})

@@ -42,7 +42,7 @@ func (t *Program) Open(warn, note func(text string), stop context.CancelFunc) (e
 		return nil, exit.Wrong("--objects: %w", err)
 	}
 	t.env = newTestEnv(&t.Config, &t.Start, &t.WaitStatus)
-	t.env.setOutputAndStop(warn, note, stop)
+	t.env.setLogAndStopCallbacks(warn, note, stop)
 	end, err = t.env.open()
 	known.OnJVM = t.env.jvms.HasJVM()
 	return end, err
@@ -56,7 +56,7 @@ func (t *Program) RunMigration(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		known.InitialData, known.migratedTopics = contents, contents.Topics
+		known.InitialData, known.topicsAfterMigration = contents, contents.Topics
 	}
 	return nil
 }
@@ -70,8 +70,8 @@ func (t *Program) Discover(ctx context.Context) (err error) {
 // DiscoveredHop returns what [Program.Discover] has found.
 func (t *Program) DiscoveredHop() sim.FoundHop { return t.discovery.discovered.hop }
 
-// BaselineWrites returns for how many records the program has written something in [Program.Discover], and how long that took.
-func (t *Program) BaselineWrites() (int, time.Duration) {
+// DiscoveryWrites returns for how many records the program has written something in [Program.Discover], and how long that took.
+func (t *Program) DiscoveryWrites() (int, time.Duration) {
 	writes := t.discovery.lastRun.Writes
 	return writes.WrittenRecords, writes.TimeToLastWrite
 }

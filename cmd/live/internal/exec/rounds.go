@@ -99,8 +99,8 @@ func (s *roundSeries) hasNextSchedule() bool {
 	return s.counts.allowMoreRounds(s.eligibility) && s.pool.HasMore(s.eligibility.Has)
 }
 
-// beginNextRound gives the pool the result of a round, if that has a schedule for the next one. It reports whether it has.
-func (s *roundSeries) beginNextRound(finished *campaign.Run, beginsAt time.Duration, entry *waits.Run) bool {
+// tryBeginNextRound gives the pool the result of a round, if that has a schedule for the next one. It reports whether it has.
+func (s *roundSeries) tryBeginNextRound(finished *campaign.Run, beginsAt time.Duration, entry *waits.Run) bool {
 	next, ok := s.pool.Next(finished, s.eligibility.Has)
 	if !ok {
 		return false
@@ -136,7 +136,7 @@ func (s *roundSeries) judgeRound(w sim.World, h *model.History) *campaign.Run {
 // isConclusiveRound reports whether a round without a failure says as much as a run of its own. Values can depend on earlier
 // rounds.
 func isConclusiveRound(r *campaign.Run, hop sim.FoundHop, confirmed *policy.ConfirmedFindings) bool {
-	if len(confirmed.NewQuestions(sim.QuestionsIn(r.History))) > 0 || r.World.Hasty(r.History) {
+	if len(confirmed.EvidenceOfNewQuestions(sim.QuestionsIn(r.History))) > 0 || r.World.Hasty(r.History) {
 		return false
 	}
 	if len(r.After) == 0 {

@@ -44,7 +44,7 @@ func newCertificates(caFile string) (trust.Folder, error) {
 	return folder, nil
 }
 
-func openConnector(start *StartOptions, certificates trust.Folder) (*connectionRouter, error) {
+func openConnectionRouter(start *StartOptions, certificates trust.Folder) (*connectionRouter, error) {
 	board, err := switchboard.Open()
 	if err != nil {
 		return nil, err
@@ -147,7 +147,7 @@ func (c *connectionRouter) relaxTLS(warn func(text string)) error {
 
 // omitEnvVar keeps a variable of the test from all later runs. It reports false if the user has set it, or it is kept
 // already.
-func (c *connectionRouter) omitEnvVar(name string) bool {
+func (c *connectionRouter) omitEnvVar(name string) (newlyOmitted bool) {
 	if _, isSetByUser := os.LookupEnv(name); isSetByUser || slices.Contains(c.omittedEnvVars, name) {
 		return false
 	}

@@ -64,7 +64,7 @@ func newLocalRun(env *testEnv, known discoveredProgram, request runRequest) *loc
 	}
 	r.progress = newRunProgress(r.setup, &env.crossRun.replicationNeverAcked)
 	if r.setup.isDiscoveryRun() {
-		r.discoveryMonitor = newDiscoveryWatch(r.setup, r.progress, env.jvms, env.stateDirs)
+		r.discoveryMonitor = newDiscoveryMonitor(r.setup, r.progress, env.jvms, env.stateDirs)
 	}
 	return r
 }
@@ -92,7 +92,7 @@ func (r *localRun) playOnNewServers(ctx context.Context) (runSummary, error) {
 	if err := r.openServers(ctx, &cleanup); err != nil {
 		return runSummary{}, exit.Failed(err)
 	}
-	r.progress.activity = newActivity() // the start of the servers is no time of the program
+	r.progress.activity = newProgramActivity() // the start of the servers is no time of the program
 	r.applyShortcuts(&cleanup)
 	r.run.Program.ShortLifetimes = round.Demotes(r.setup.spec.Schedule)
 
@@ -154,8 +154,8 @@ func (r *localRun) openServers(ctx context.Context, cleanup *cleanupStack) (err 
 		Safety: timeout + s.Idle() + s.InputPauses(), Liveness: timeout, PerRecord: setup.discovered.profile().Input.TimePerRecord,
 		Quick: true, Leaves: true, NewGroups: setup.config.NewGroup || w.NewGroups(),
 		NoOverlap: r.env.router.cannotTraceConnections(), Listens: setup.discovered.ListensOnPort,
-		Inherit: r.servers.kafkaAndS3.Fronts, Savers: r.servers.otherServers.Savers(),
-		Prepare: r.commands.runReset, Started: r.servers.isolation.addLife, Awaits: r.progress.newReadyForInputCheck(),
+		Inherit: r.servers.kafkaAndS3.Fronts, Savers: r.servers.databaseAndWebServers.Savers(),
+		Prepare: r.commands.runResetCommand, Started: r.servers.isolation.addLifePID, Awaits: r.progress.newReadyForInputCheck(),
 	}
 	return r.commands.open(cleanup)
 }
@@ -178,7 +178,7 @@ func (r *localRun) applyShortcuts(cleanup *cleanupStack) {
 func (r *localRun) newSinkReader(tester *policy.Tester) *sinkReader {
 	sink := &sinkCommandReader{setup: r.setup, commands: r.commands, sawStaleRows: &r.env.crossRun.sinkHasStaleRows}
 	return &sinkReader{
-		setup: r.setup, run: r.run, databases: r.servers.otherServers, router: r.env.router, sinkCommand: sink,
+		setup: r.setup, run: r.run, databases: r.servers.databaseAndWebServers, router: r.env.router, sinkCommand: sink,
 		tester: tester, rounds: r.request.rounds,
 		rules: &ruleChecker{
 			setup: r.setup, servers: r.servers, commands: r.commands, sink: sink,
@@ -200,7 +200,7 @@ func (r *localRun) prepareWorld(ctx context.Context, audit *sinkReader) (records
 		traffic := records.inputOfFirstRound()
 		w.Naming = sim.NamingBy(records.idReader)
 		w.Naming.Classify = w.Classify
-		if err := r.servers.otherServers.Fill(ctx, w.FirstRows(traffic.Inputs)); err != nil {
+		if err := r.servers.databaseAndWebServers.Fill(ctx, w.FirstRows(traffic.Inputs)); err != nil {
 			return nil, exit.Wrong("--first-rows: %w", err)
 		}
 		run.Traffic = w.Route(traffic)
@@ -252,7 +252,7 @@ func (r *localRun) handleStatus(ctx context.Context, cancel context.CancelFunc, 
 	env := r.env
 	display := &waitDisplay{
 		describer:  waitDescriber{setup: r.setup, progress: r.progress},
-		statusLine: r.statusLine, board: env.waitStatus, console: env.console, falseStopWarnings: &env.crossRun.falseStopWarnings,
+		statusLine: r.statusLine, board: env.waitStatus, console: env.console, falseConsumerStopWarnings: &env.crossRun.falseConsumerStopWarnings,
 	}
 	if r.discoveryMonitor != nil {
 		display.describer.advisor = r.discoveryMonitor.advisor
@@ -260,7 +260,7 @@ func (r *localRun) handleStatus(ctx context.Context, cancel context.CancelFunc, 
 	r.run.Settled = func(s supervise.Status) bool {
 		stop, isStopped := r.progress.stoppedConsumer(s)
 		display.update(s, stop, isStopped)
-		busy := r.progress.busyProcessDetector.findBusyProcess(s, r.progress.processes.takesInput, r.servers.isolation)
+		busy := r.progress.busyProcessDetector.findBusyProcess(s, r.progress.processes.isReadyForInput, r.servers.isolation)
 		if busy != "" {
 			reportBusyProcess(env, busy, r.statusLine.Name(), r.setup.hasInput())
 		}
@@ -268,9 +268,9 @@ func (r *localRun) handleStatus(ctx context.Context, cancel context.CancelFunc, 
 			lossEndsRunAfter := max(waits.Long, env.config.LongWait) + minConsumerStopTime
 			rounds.pool.Stalls(isStopped && s.Now-stop.At > lossEndsRunAfter)
 		}
-		if watch := r.discoveryMonitor; watch != nil {
-			watch.checkForFailure(s, stop, isStopped)
-			if watch.mustEndRun() {
+		if monitor := r.discoveryMonitor; monitor != nil {
+			monitor.checkForFailure(s, stop, isStopped)
+			if monitor.mustEndRun() {
 				cancel()
 			}
 		}

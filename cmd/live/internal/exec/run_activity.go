@@ -23,10 +23,10 @@ type programActivity struct {
 	topicsRead        []string
 	topicPattern      string    // by which it subscribes, if the broker knows that
 	isListening       bool      // for requests
-	readyAt           time.Time // when it began to listen, or to read its last topic
+	readyForInputAt   time.Time // when it began to listen, or to read its last topic
 	exitCount         int       // how often it ended by itself
 
-	isWrittenByID             map[string]bool // has all records of the input
+	hasWriteByRecordID        map[string]bool // has all records of the input
 	writtenRecords            int
 	sinkWrites                map[sinkWrite]bool
 	hasVisibleWrites          bool          // requests or calls show them
@@ -44,15 +44,15 @@ type programActivity struct {
 // sinkWrite says that a record has reached a sink.
 type sinkWrite struct{ sink, recordID string }
 
-func newActivity() *programActivity {
+func newProgramActivity() *programActivity {
 	now := time.Now()
 	return &programActivity{
-		beganAt: now, firstWriteAt: now, lastWriteAt: now, readyAt: now,
-		isWrittenByID: make(map[string]bool), connectedReplicas: make(map[string]bool), sinkWrites: make(map[sinkWrite]bool),
+		beganAt: now, firstWriteAt: now, lastWriteAt: now, readyForInputAt: now,
+		hasWriteByRecordID: make(map[string]bool), connectedReplicas: make(map[string]bool), sinkWrites: make(map[sinkWrite]bool),
 	}
 }
 
-func (a *programActivity) inputRecords() int     { return len(a.isWrittenByID) }
+func (a *programActivity) inputRecords() int     { return len(a.hasWriteByRecordID) }
 func (a *programActivity) wroteAllRecords() bool { return a.writtenRecords == a.inputRecords() }
 func (a *programActivity) hasDrained() bool      { return !a.drainedAt.IsZero() }
 
@@ -61,7 +61,7 @@ func (a *programActivity) resetRecords() {
 	a.writtenRecords = 0
 	a.drainedAt = time.Time{}
 	a.lastWriteAt = time.Now()
-	clear(a.isWrittenByID)
+	clear(a.hasWriteByRecordID)
 	clear(a.sinkWrites)
 }
 
@@ -82,7 +82,7 @@ func (a *programActivity) Apply(e *model.Event) {
 	if a.firstCommitAt.IsZero() && commitsRecord(e) {
 		a.firstCommitAt = time.Now()
 	}
-	if mayWrite(e) {
+	if mayHaveChangedSink(e) {
 		a.noteWrite(e)
 	}
 }
@@ -96,20 +96,20 @@ func (a *programActivity) noteReads(e *model.Event) {
 	for _, p := range e.Parts {
 		if isRead && !slices.Contains(a.topicsRead, p.Topic) {
 			a.topicsRead = append(a.topicsRead, p.Topic)
-			a.readyAt = time.Now()
+			a.readyForInputAt = time.Now()
 			if a.writtenRecords == 0 { // the time to start is not time in which it works
-				a.firstWriteAt = a.readyAt
+				a.firstWriteAt = a.readyForInputAt
 			}
 		}
 	}
 	if e.Op == model.Listens && !a.isListening {
 		a.isListening = true
-		a.readyAt = a.beganAt.Add(e.At)
+		a.readyForInputAt = a.beganAt.Add(e.At)
 	}
 }
 
-// mayWrite reports whether an event can have changed a sink.
-func mayWrite(e *model.Event) bool {
+// mayHaveChangedSink reports whether an event can have changed a sink.
+func mayHaveChangedSink(e *model.Event) bool {
 	switch {
 	case !schedule.Decides(e.Kind, e.Op) || e.Outcome == model.NotDone:
 		return false
@@ -148,7 +148,7 @@ func commitsRecord(e *model.Event) bool {
 // markWritten notes that records have reached a sink.
 func (a *programActivity) markWritten(sink string, ids []string) {
 	for _, id := range ids {
-		wasWritten, isInput := a.isWrittenByID[id]
+		wasWritten, isInput := a.hasWriteByRecordID[id]
 		if !isInput || a.sinkWrites[sinkWrite{sink, id}] {
 			continue
 		}
@@ -159,7 +159,7 @@ func (a *programActivity) markWritten(sink string, ids []string) {
 		if !wasWritten {
 			a.writtenRecords++
 		}
-		a.isWrittenByID[id] = true
+		a.hasWriteByRecordID[id] = true
 		a.sinkWrites[sinkWrite{sink, id}] = true
 		a.longestWritePause = max(a.longestWritePause, now.Sub(a.lastWriteAt))
 		a.lastWriteAt = now

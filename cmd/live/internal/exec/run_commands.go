@@ -53,13 +53,13 @@ func (c *userCommands) newShell(shell programs.ShellConfig) (*programs.Shell, er
 	return command.Shell(shell)
 }
 
-// runSink returns the output of --sink.
-func (c *userCommands) runSink(ctx context.Context) ([]byte, error) {
+// runSinkCommand returns the output of --sink.
+func (c *userCommands) runSinkCommand(ctx context.Context) ([]byte, error) {
 	return c.runShell(ctx, "--sink", c.sinkShell)
 }
 
-// runReset runs --reset. It may fail before the first run, in which a program creates its tables.
-func (c *userCommands) runReset(ctx context.Context) error {
+// runResetCommand runs --reset. It may fail before the first run, in which a program creates its tables.
+func (c *userCommands) runResetCommand(ctx context.Context) error {
 	if c.setup.config.Reset == "" {
 		return nil
 	}

@@ -59,7 +59,7 @@ func (d *drainCheck) isDrained(ctx context.Context, v *model.View) bool {
 func (d *drainCheck) pollSink(ctx context.Context) {
 	a := d.progress.activity
 	if d.setup.config.Sink != "" && time.Since(d.sinkPolledAt) > max(pollInterval, byClock(0, time.Since(a.lastWriteAt)/10)) {
-		output, _ := d.commands.runSink(ctx) // it may have nothing to print yet
+		output, _ := d.commands.runSinkCommand(ctx) // it may have nothing to print yet
 		a.markWritten(PrintedSink, d.setup.world.Rows.IDs("", output))
 		d.sinkPolledAt = time.Now()
 	}

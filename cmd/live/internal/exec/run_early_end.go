@@ -41,9 +41,9 @@ type earlyEndCheck struct {
 
 // lossSearchState is the state of a run in which it is searched for a loss. No state is searched twice.
 type lossSearchState struct {
-	lastActivity                 time.Time
-	lastProgress                 time.Duration
-	closedConsumer, waitedInFull bool
+	lastActivity                    time.Time
+	lastProgress                    time.Duration
+	consumerWasClosed, waitedInFull bool
 }
 
 // shouldEndNow reports whether the run ends now, and notes why.
@@ -55,7 +55,7 @@ func (e *earlyEndCheck) shouldEndNow(ctx context.Context, s supervise.Status, st
 	if isStopped && s.Now-max(stop.At, s.Calm) >= minConsumerStopTime && e.needsReplayToConfirmStop(ctx) {
 		e.endedAtStoppedConsumer = true
 	} else if !e.isSourceLineReplay && !e.onlyChecksConsumerStop {
-		closedConsumer := isStopped && stop.Left && stop.At-e.progress.processes.lastWorkAt < maxConsumerCloseDelay
+		closedConsumer := isStopped && stop.Left && stop.At-e.progress.processes.lastCallOrWriteAt < maxConsumerCloseDelay
 		e.endedAtLoss = e.hasLostRecord(ctx, s, closedConsumer)
 	}
 	return e.endedAtStoppedConsumer || e.endedAtLoss
@@ -84,12 +84,12 @@ func (e *earlyEndCheck) hasLostRecord(ctx context.Context, s supervise.Status, c
 	lastActivity := p.activity.idleTracker.LastActivity
 	idleTime := min(p.timeWithoutProgress(s), time.Since(lastActivity))
 	state := lossSearchState{
-		lastActivity: lastActivity, lastProgress: s.Advanced, closedConsumer: closedConsumer,
+		lastActivity: lastActivity, lastProgress: s.Advanced, consumerWasClosed: closedConsumer,
 		waitedInFull: idleTime >= max(p.extendTimeoutForRetries(e.setup.config.LongWait), known.WriteTimeout),
 	}
 	earlierRunWaited := e.confirmedFindings.HasFailedAfterWait(e.rounds.currentSpec(e.setup.spec).Schedule)
 	waitedEnough := state.waitedInFull || earlierRunWaited && idleTime >= known.WriteTimeout
-	isConsuming := p.activity.triedCommit && p.processes.takesInput
+	isConsuming := p.activity.triedCommit && p.processes.isReadyForInput
 	if state == e.lastLossSearch || !isConsuming || !waitedEnough {
 		return false
 	}

@@ -151,7 +151,7 @@ func (in *runInput) recordsOfRound(number int, s schedule.Schedule, pace sim.Pac
 		}
 		all[i].At = at
 		if i < plan.Records {
-			in.activity.isWrittenByID[rows.ID(first+i)] = false
+			in.activity.hasWriteByRecordID[rows.ID(first+i)] = false
 		}
 	}
 	return all

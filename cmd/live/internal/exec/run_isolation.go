@@ -85,8 +85,8 @@ func (r *runIsolation) close() {
 	}
 }
 
-// addLife notes that the run has started a process.
-func (r *runIsolation) addLife(pid int) {
+// addLifePID notes that the run has started a process.
+func (r *runIsolation) addLifePID(pid int) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.lifePIDs = append(r.lifePIDs, pid)

@@ -34,7 +34,7 @@ func (s *roundStarter) nextRound(ctx context.Context) (_ *supervise.Round, wait 
 	if rounds.finishedRounds+1 == maxRoundsPerRun || lacksWrite || !rounds.hasNextSchedule() {
 		return nil, false
 	}
-	if !s.allProgramsTakeInput() {
+	if !s.allProgramsReadyForInput() {
 		if s.waitingSince.IsZero() {
 			s.waitingSince = time.Now()
 		}
@@ -49,7 +49,7 @@ func (s *roundStarter) nextRound(ctx context.Context) (_ *supervise.Round, wait 
 	if last.Suspect() || !isConclusiveRound(last, known.hop, s.confirmedFindings) || !round.Separable(last.History) {
 		return nil, false
 	}
-	hasBegun := rounds.beginNextRound(last, rounds.nextRoundStart.At, s.statusLine)
+	hasBegun := rounds.tryBeginNextRound(last, rounds.nextRoundStart.At, s.statusLine)
 	if !hasBegun {
 		return nil, false
 	}
@@ -61,14 +61,14 @@ func (s *roundStarter) nextRound(ctx context.Context) (_ *supervise.Round, wait 
 	}, false
 }
 
-// allProgramsTakeInput reports whether each program waits for input as it does after its start.
-func (s *roundStarter) allProgramsTakeInput() bool {
+// allProgramsReadyForInput reports whether each program waits for input as it does after its start.
+func (s *roundStarter) allProgramsReadyForInput() bool {
 	now := &s.rounds.nextRoundStart
 	if !s.setup.config.isPipeline() {
 		return now.Reads(engine.Replica(programs.World, 0))
 	}
 	for name, usual := range s.setup.discovered.StartupByProgram {
-		if proc := engine.Replica(name, 0); !usual.takesInputLike(now.Reads(proc), now.Listens(proc)) {
+		if proc := engine.Replica(name, 0); !usual.inputsAreCoveredBy(now.Reads(proc), now.Listens(proc)) {
 			return false
 		}
 	}

@@ -46,12 +46,12 @@ func (all startupByProgram) Apply(e *model.Event) {
 func (all startupByProgram) readsTopic(name string) bool {
 	return all[name] != nil && all[name].ReadsTopic
 }
-func (all startupByProgram) listens(name string) bool {
+func (all startupByProgram) listensOnPort(name string) bool {
 	return all[name] != nil && all[name].ListensOnPort
 }
 
-// takesInputLike reports whether a program that reads or listens as stated takes input in each way that s does.
-func (s *startupProgress) takesInputLike(readsTopic, listens bool) bool {
+// inputsAreCoveredBy reports whether a program that reads or listens as stated takes input in each way that s does.
+func (s *startupProgress) inputsAreCoveredBy(readsTopic, listens bool) bool {
 	lacksTopic := s.ReadsTopic && !readsTopic
 	lacksPort := s.ListensOnPort && !listens
 	return !lacksTopic && !lacksPort
@@ -73,7 +73,7 @@ func (p *pipelineProgress) firstUnreadyProgram() (name, problem string) {
 	for i, m := range p.setup.config.Members {
 		mustListen := m.Port != "" || i == 0 && p.setup.config.Hop.Request != ""
 		switch s := p.startups[m.Name]; {
-		case mustListen && !p.startups.listens(m.Name):
+		case mustListen && !p.startups.listensOnPort(m.Name):
 			return m.Name, "does not listen at port " + cmp.Or(m.Port, p.setup.discovered.RequestPort, "$PORT")
 		case s == nil:
 			return m.Name, "makes no request to a server of the test"
@@ -102,7 +102,7 @@ func (p *pipelineProgress) checkAllStarted(portAdvice func(member string) string
 func (p *pipelineProgress) programStillStarting(now startupByProgram) string {
 	for _, m := range p.setup.config.Members {
 		usual, s := p.setup.discovered.StartupByProgram[m.Name], now[m.Name]
-		if usual != nil && (s == nil || !usual.takesInputLike(s.ReadsTopic, s.ListensOnPort)) {
+		if usual != nil && (s == nil || !usual.inputsAreCoveredBy(s.ReadsTopic, s.ListensOnPort)) {
 			return m.Name
 		}
 	}

@@ -26,15 +26,15 @@ type processStates struct {
 	crashes      []*crashSeries             // since the last progress
 	lastProgress engine.Advance
 
-	lastWorkAt        time.Duration // the last call or write
+	lastCallOrWriteAt time.Duration // the last call or write
 	lastCommitRefused bool          // by a fault
 	gotInput          bool
 
 	// The newest life of the program, and when it has started, asked to join a group, and begun to take input.
-	lastStartedReplica                      string
-	newestLife                              int
-	startedAt, sentJoinGroupAt, tookInputAt time.Duration
-	sentJoinGroup, takesInput               bool
+	lastStartedReplica                          string
+	newestLife                                  int
+	startedAt, sentJoinGroupAt, readyForInputAt time.Duration
+	sentJoinGroup, isReadyForInput              bool
 }
 
 // crashSeries counts how often a process has ended with an error.
@@ -57,7 +57,7 @@ func (p *processStates) Apply(e *model.Event) {
 	p.groupMembers.Apply(e)
 	p.noteExits(e)
 	if e.Kind == model.Return || e.Kind == model.Request && e.Op == "Produce" {
-		p.lastWorkAt = e.At
+		p.lastCallOrWriteAt = e.At
 	}
 	fetchesRecords := e.Op == "Fetch" && slices.ContainsFunc(e.Parts, func(part model.Part) bool { return len(part.Records) > 0 })
 	p.gotInput = p.gotInput || e.OfHTTPRequest() || fetchesRecords
@@ -66,13 +66,13 @@ func (p *processStates) Apply(e *model.Event) {
 	case e.Kind == model.Start:
 		p.lastStartedReplica, p.newestLife = e.Proc, e.Life
 		p.startedAt = e.At
-		p.sentJoinGroup, p.takesInput = false, false
+		p.sentJoinGroup, p.isReadyForInput = false, false
 	case e.Kind == model.Request && e.Op == "OffsetCommit":
 		p.lastCommitRefused = e.Outcome == model.NotDone
 	case e.Op == "JoinGroup" && !p.sentJoinGroup:
 		p.sentJoinGroup, p.sentJoinGroupAt = true, e.At
-	case !p.takesInput && (e.Op == "Fetch" || e.Op == model.Listens):
-		p.takesInput, p.tookInputAt = true, e.At
+	case !p.isReadyForInput && (e.Op == "Fetch" || e.Op == model.Listens):
+		p.isReadyForInput, p.readyForInputAt = true, e.At
 	}
 }
 
@@ -114,7 +114,7 @@ func (p *processStates) crashLoop() *crashSeries {
 func (p *processStates) persistentCrashLoop(isPipeline bool) *crashSeries {
 	switch c := p.crashLoop(); {
 	case c == nil:
-	case c.replicaName == relayProc && c.lastAt-max(c.firstAt, p.tookInputAt) >= relayRecoveryTime,
+	case c.replicaName == relayProc && c.lastAt-max(c.firstAt, p.readyForInputAt) >= relayRecoveryTime,
 		isPipeline && c.lastAt-c.firstAt >= relayRecoveryTime:
 		return c
 	}

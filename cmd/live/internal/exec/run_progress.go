@@ -28,7 +28,7 @@ type runProgress struct {
 }
 
 func newRunProgress(setup *runSetup, streamUnconfirmed *atomic.Bool) *runProgress {
-	p := &runProgress{setup: setup, observed: setup.discovered.observedBehavior, activity: newActivity()}
+	p := &runProgress{setup: setup, observed: setup.discovered.observedBehavior, activity: newProgramActivity()}
 	p.processes.groupMembers.Group = setup.discovered.hop.Group
 	p.pipeline = pipelineProgress{setup: setup, processes: &p.processes, startups: make(startupByProgram)}
 	p.replication = replicationProgress{setup: setup, usage: &p.observed.Replication, neverAcksLSN: streamUnconfirmed}
@@ -51,7 +51,7 @@ func (p *runProgress) isEndOfStartup(e *model.Event) bool {
 		return true
 	}
 	asksForInput := e.Kind == model.Request && e.Op == "Fetch" || e.Op == model.Listens
-	takesInput := asksForInput || p.processes.takesInput && p.replication.isStreaming
+	takesInput := asksForInput || p.processes.isReadyForInput && p.replication.isStreaming
 	return takesInput && !p.replication.awaitsStream() && p.pipeline.programStillStarting(p.pipeline.startups) == ""
 }
 
@@ -74,12 +74,12 @@ func (p *runProgress) newReadyForInputCheck() func(*model.Event) bool {
 // awaitsFirstClockJump reports whether the clock has not jumped since the program began to take input. The run without input waits
 // for that, so a busy process is found before the table.
 func (p *runProgress) awaitsFirstClockJump() bool {
-	return clock.Jumps() && p.processes.takesInput && !p.busyProcessDetector.stallSinceProgress.Jumped
+	return clock.Jumps() && p.processes.isReadyForInput && !p.busyProcessDetector.stallSinceProgress.Jumped
 }
 
 // timeWithoutProgress returns for how long the program has made none, although no fault has kept it from that.
 func (p *runProgress) timeWithoutProgress(s supervise.Status) time.Duration {
-	return min(s.Now-max(s.Advanced, s.Calm, p.processes.tookInputAt), time.Since(p.activity.lastWriteAt))
+	return min(s.Now-max(s.Advanced, s.Calm, p.processes.readyForInputAt), time.Since(p.activity.lastWriteAt))
 }
 
 // committedRecords counts those of the input. During a quiet time, half of them are not even in the topic.
@@ -144,10 +144,10 @@ func (p *runProgress) writeStats() writeStats {
 		SinksWrittenPerRecord:  float64(len(a.sinkWrites)) / float64(records),
 		HasVisibleWrites:       a.hasVisibleWrites,
 		ReadsReplicationStream: p.replication.isStreaming,
-		StartupTime:            a.readyAt.Sub(a.beganAt),
+		StartupTime:            a.readyForInputAt.Sub(a.beganAt),
 		TimeToLastWrite:        a.lastWriteAt.Sub(a.beganAt),
 		TimePerRecord:          max(a.lastWriteAt.Sub(a.firstWriteAt)/time.Duration(records), time.Millisecond),
-		LongestPause:           a.longestWritePause,
+		LongestWritePause:      a.longestWritePause,
 		FirstWriteToCommit:     a.firstCommitAt.Sub(a.firstWriteAt),
 		LastWriteToCommit:      a.firstCommitAt.Sub(a.lastWriteAt),
 	}

@@ -63,7 +63,7 @@ func (r *replicationProgress) updateUsage() error {
 	case r.setup.isDiscoveryRun() && !r.setup.hasInput() && r.isStreaming:
 		r.usage.StreamsBeforeInput = true
 	}
-	return r.checkStartPosition()
+	return r.checkStartLSN()
 }
 
 // awaitsStream reports whether the run waits for the program to begin to read the log.
@@ -115,8 +115,8 @@ func (r *replicationProgress) checkRelayStreams(programHasStarted bool) error {
 		sim.ErrNotTested, r.setup.startOptions.startTimeout(), waits.Quote(r.setup.readLog(relayProc, 1)))
 }
 
-// checkStartPosition returns an error if the program has a position from another run. Its losses would not be real.
-func (r *replicationProgress) checkStartPosition() error {
+// checkStartLSN returns an error if the program has a position from another run. Its losses would not be real.
+func (r *replicationProgress) checkStartLSN() error {
 	if !r.beganBeyondLogEnd {
 		return nil
 	}

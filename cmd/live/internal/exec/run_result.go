@@ -41,17 +41,17 @@ type writeStats struct {
 	HasVisibleWrites             bool // requests or calls show them, and not only --sink
 	ReadsReplicationStream       bool
 
-	StartupTime, TimeToLastWrite time.Duration // from the beginning of the run
-	TimePerRecord, LongestPause  time.Duration
+	StartupTime, TimeToLastWrite     time.Duration // from the beginning of the run
+	TimePerRecord, LongestWritePause time.Duration
 	// These end at the first commit. They are negative if that came earlier, or never.
 	FirstWriteToCommit, LastWriteToCommit time.Duration
 }
 
 func (s writeStats) wroteAllRecords() bool { return s.WrittenRecords == s.InputRecords }
 
-// checkReadsFromStart returns an error if a later run without faults shows that a program still has the offsets of an earlier
+// checkReadsFromOffsetZero returns an error if a later run without faults shows that a program still has the offsets of an earlier
 // one. Its losses would not be real.
-func checkReadsFromStart(r *runResult, config *Config) error {
+func checkReadsFromOffsetZero(r *runResult, config *Config) error {
 	if r.World.Rest.Long == 0 || config.Hop.Request != "" {
 		return nil
 	}

@@ -113,7 +113,7 @@ func (c *ruleChecker) dataForRules(ctx context.Context, h *model.History) (*rule
 		defer command.Close()
 		return command.Exit(ctx, stdin)
 	}
-	return data, c.servers.otherServers.Show(ctx, data, func(table string) bool {
+	return data, c.servers.databaseAndWebServers.Show(ctx, data, func(table string) bool {
 		return slices.ContainsFunc(c.setup.config.Hop.Rules, func(r rule.Rule) bool { return r.Reads == nil || r.Reads(table) })
 	})
 }

@@ -24,9 +24,9 @@ func (c *cleanupStack) run() {
 
 // runServers are the servers of one run, and the network in which the program reaches them.
 type runServers struct {
-	kafkaAndS3   *programs.Servers
-	otherServers servers.All
-	isolation    *runIsolation
+	kafkaAndS3            *programs.Servers
+	databaseAndWebServers servers.All
+	isolation             *runIsolation
 	// webRequests has the requests to web services. It is nil if no rule is checked.
 	webRequests *collect.Collector
 	// relayCommand is that of --relay, with a file of offsets for this run.
@@ -46,14 +46,14 @@ func openRunServers(
 	if setup.checksRules() {
 		s.webRequests = new(collect.Collector)
 	}
-	s.otherServers, err = servers.Open(ctx, setup.config.Servers, servers.Run{
+	s.databaseAndWebServers, err = servers.Open(ctx, setup.config.Servers, servers.Run{
 		ID: setup.id, Setup: !setup.hasInput(), Splits: round.Splits(setup.spec.Schedule), Requests: s.webRequests, Again: askForRepeat,
 	})
 	if err != nil {
 		return nil, err
 	}
-	cleanup.add(s.otherServers.Close)
-	s.isolation, err = c.isolateRun(s.otherServers.Fronts(), s.otherServers.Sockets(), setup.isDiscoveryRun(), askForRepeat)
+	cleanup.add(s.databaseAndWebServers.Close)
+	s.isolation, err = c.isolateRun(s.databaseAndWebServers.Fronts(), s.databaseAndWebServers.Sockets(), setup.isDiscoveryRun(), askForRepeat)
 	cleanup.add(s.isolation.close)
 	if err != nil {
 		return nil, err
@@ -69,7 +69,7 @@ func openRunServers(
 // programCommand returns how a run starts the program.
 func programCommand(env *testEnv, setup *runSetup, s *runServers) *programs.Command {
 	config, known := setup.config, &setup.discovered
-	c := env.router.newCommand(s.otherServers, s.isolation, s.kafkaAndS3.Target, config.Hop.Partitions)
+	c := env.router.newCommand(s.databaseAndWebServers, s.isolation, s.kafkaAndS3.Target, config.Hop.Partitions)
 	c.Args = config.Command
 	c.Dir = config.Dir
 	c.Members = config.programsWithReplicas(*setup.world)

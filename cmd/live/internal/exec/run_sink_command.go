@@ -35,7 +35,7 @@ type sinkCommandReader struct {
 // readBeforeRun returns what earlier runs have left in the sink, and notes whether that is anything.
 func (s *sinkCommandReader) readBeforeRun(ctx context.Context) (output []byte) {
 	if s.setup.config.Sink != "" {
-		output, _ = s.commands.runSink(ctx) // it may have nothing to print yet
+		output, _ = s.commands.runSinkCommand(ctx) // it may have nothing to print yet
 	}
 	s.wasEmptyAtStart = s.setup.config.Reset != "" || len(bytes.TrimSpace(output)) == 0
 	return output

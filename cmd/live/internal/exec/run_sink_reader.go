@@ -41,7 +41,7 @@ func (a *sinkReader) readSinks(ctx context.Context) (err error) {
 	if err != nil || setup.config.Sink == "" || !setup.hasInput() {
 		return err
 	}
-	output, err := a.sinkCommand.commands.runSink(ctx)
+	output, err := a.sinkCommand.commands.runSinkCommand(ctx)
 	if err != nil && !setup.withoutProgram { // without the program, its file may be missing
 		return err
 	}

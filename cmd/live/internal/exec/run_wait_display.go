@@ -11,46 +11,46 @@ import (
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
-// maxFalseStopWarnings is how many suspicions of a test are shown that turn out to be wrong.
-const maxFalseStopWarnings = 2
+// maxFalseConsumerStopWarnings is how many suspicions of a test are shown that turn out to be wrong.
+const maxFalseConsumerStopWarnings = 2
 
 // waitDisplay shows the user what a run waits for.
 type waitDisplay struct {
-	describer         waitDescriber
-	statusLine        *waits.Run
-	board             *waits.Board
-	console           *console
-	falseStopWarnings *atomic.Int64 // of all runs
+	describer                 waitDescriber
+	statusLine                *waits.Run
+	board                     *waits.Board
+	console                   *console
+	falseConsumerStopWarnings *atomic.Int64 // of all runs
 
-	shownStopWarning *waits.Wait // that the consumer has stopped, or nil
+	shownConsumerStopWarning *waits.Wait // that the consumer has stopped, or nil
 }
 
 // update puts the wait of the run on the board.
 func (d *waitDisplay) update(s supervise.Status, stop waits.Stop, isStopped bool) {
-	d.describer.noteOtherWait(s, isStopped)
+	d.describer.updateRecordWaitStart(s, isStopped)
 	if isStopped {
 		w := d.describer.stoppedConsumerReason(s, stop)
 		wasPrinted := d.statusLine.Set(w)
 		if wasPrinted {
-			d.shownStopWarning = &w
+			d.shownConsumerStopWarning = &w
 		}
 		return
 	}
-	d.retractStopWarning()
+	d.retractConsumerStopWarning()
 	w := d.describer.currentReason(s)
 	w.Count = d.describer.shortProgressText(s)
 	d.statusLine.Set(w)
 }
 
-func (d *waitDisplay) retractStopWarning() {
-	w := d.shownStopWarning
+func (d *waitDisplay) retractConsumerStopWarning() {
+	w := d.shownConsumerStopWarning
 	if w == nil {
 		return
 	}
 	d.console.warn(fmt.Sprintf("the suspicion is withdrawn: the program went on after %.0f s", time.Since(w.Since).Seconds()))
-	d.shownStopWarning = nil
-	withdrawn := d.falseStopWarnings.Add(1)
-	if withdrawn < maxFalseStopWarnings {
+	d.shownConsumerStopWarning = nil
+	withdrawn := d.falseConsumerStopWarnings.Add(1)
+	if withdrawn < maxFalseConsumerStopWarnings {
 		d.board.Again(*w)
 	}
 }

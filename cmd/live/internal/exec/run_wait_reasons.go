@@ -15,13 +15,13 @@ type waitDescriber struct {
 	setup    *runSetup
 	progress *runProgress
 	advisor  *startupAdvisor // nil after discovery
-	// lastOtherWaitAt is when the run last waited for something else than its records.
-	lastOtherWaitAt time.Duration
+	// recordWaitBeganAt is when the run last waited for something else than its records.
+	recordWaitBeganAt time.Duration
 }
 
-func (r *waitDescriber) noteOtherWait(s supervise.Status, isStopped bool) {
+func (r *waitDescriber) updateRecordWaitStart(s supervise.Status, isStopped bool) {
 	if isStopped || !s.Ready() || r.progress.activity.hasDrained() {
-		r.lastOtherWaitAt = s.Now
+		r.recordWaitBeganAt = s.Now
 	}
 }
 
@@ -31,9 +31,9 @@ func absoluteTime(s supervise.Status, at time.Duration) time.Time { return time.
 // currentReason returns what a run waits for, if its consumer has not stopped.
 func (r *waitDescriber) currentReason(s supervise.Status) waits.Wait {
 	processes, stream := &r.progress.processes, &r.progress.replication
-	isStarting := !processes.takesInput && !s.Drained && !r.progress.activity.hasDrained()
+	isStarting := !processes.isReadyForInput && !s.Drained && !r.progress.activity.hasDrained()
 	streamsWithoutInput := !r.setup.hasInput() && stream.isStreaming
-	memberStart, awaitsMember := r.memberStartReason()
+	memberStart, awaitsMember := r.pipelineStartReason()
 	switch crashes := processes.crashLoop(); {
 	case crashes != nil && s.Now >= s.Calm:
 		return r.crashLoopReason(s, crashes)
@@ -46,7 +46,7 @@ func (r *waitDescriber) currentReason(s supervise.Status) waits.Wait {
 		}
 	case awaitsMember:
 		return memberStart
-	case processes.takesInput && (stream.awaitsStream() || streamsWithoutInput), s.Ready() && stream.awaitsLSNAck():
+	case processes.isReadyForInput && (stream.awaitsStream() || streamsWithoutInput), s.Ready() && stream.awaitsLSNAck():
 		return r.replicationReason()
 	case isStarting || !r.setup.hasInput():
 		return r.startReason(s)
@@ -163,8 +163,8 @@ func (r *waitDescriber) startReason(s supervise.Status) waits.Wait {
 	return w
 }
 
-// memberStartReason returns the wait for the start of a program of a pipeline, if there is one.
-func (r *waitDescriber) memberStartReason() (waits.Wait, bool) {
+// pipelineStartReason returns the wait for the start of a program of a pipeline, if there is one.
+func (r *waitDescriber) pipelineStartReason() (waits.Wait, bool) {
 	pipeline := &r.progress.pipeline
 	name := pipeline.programStillStarting(pipeline.startups)
 	if !r.setup.hasInput() {
@@ -209,7 +209,7 @@ func (r *waitDescriber) uncommittedRecordsReason(s supervise.Status) waits.Wait 
 	expectsLateCommit := !hasFaults || commitRefused || r.setup.discovered.CommitsRarely
 
 	w := waits.Wait{
-		Since: absoluteTime(s, max(s.Now-r.progress.timeWithoutProgress(s), r.lastOtherWaitAt)), State: r.progressSentence(s),
+		Since: absoluteTime(s, max(s.Now-r.progress.timeWithoutProgress(s), r.recordWaitBeganAt)), State: r.progressSentence(s),
 	}
 	switch {
 	case time.Since(w.Since) < waits.Long/2:

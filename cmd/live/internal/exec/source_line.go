@@ -37,11 +37,11 @@ func (l *sourceLineFinder) addSourceLines(ctx context.Context, f *sim.Failure, t
 	hasOwnLine := func(seq int64) bool {
 		return seq > 0 && h.Events()[seq-1].Source != "" && h.Events()[seq-1].Source != model.Background
 	}
-	hasSource := l.replayForLine(ctx, h, f.Schedule, first, tell)
+	hasSource := l.replayForSourceLine(ctx, h, f.Schedule, first, tell)
 	if hasSource {
 		for _, line := range slices.Backward(f.Story.Lines) {
 			if line.Marked && backtrace.RequestAt(h, line.Seq) != nil && h.Events()[line.Seq-1].Op != h.Events()[first-1].Op {
-				l.replayForLine(ctx, h, f.Schedule, line.Seq, tell)
+				l.replayForSourceLine(ctx, h, f.Schedule, line.Seq, tell)
 				if hasOwnLine(line.Seq) {
 					return
 				}
@@ -50,19 +50,19 @@ func (l *sourceLineFinder) addSourceLines(ctx context.Context, f *sim.Failure, t
 		}
 	}
 	if usual := f.Story.Usual; !hasOwnLine(first) && usual == h {
-		l.replayForLine(ctx, h, f.Schedule, f.Story.Missing, tell)
+		l.replayForSourceLine(ctx, h, f.Schedule, f.Story.Missing, tell)
 	} else if !hasOwnLine(first) && usual != nil {
-		l.replayForLine(ctx, usual, noFaults, f.Story.Missing, tell)
+		l.replayForSourceLine(ctx, usual, noFaults, f.Story.Missing, tell)
 	}
 }
 
-// replayForLine plays the schedule of a history again for the request with a Seq. It reports whether the program has shown a
+// replayForSourceLine plays the schedule of a history again for the request with a Seq. It reports whether the program has shown a
 // source.
-func (l *sourceLineFinder) replayForLine(
+func (l *sourceLineFinder) replayForSourceLine(
 	ctx context.Context, h *model.History, s schedule.Schedule, seq int64, tell func(doing string),
 ) bool {
 	request := backtrace.RequestAt(h, seq)
-	if request == nil || l.newRefusedConnectionErr() != nil {
+	if request == nil || l.unreportedRefusedConnectionErr() != nil {
 		return false
 	}
 	e := &h.Events()[seq-1]
@@ -74,14 +74,14 @@ func (l *sourceLineFinder) replayForLine(
 	run, _ := l.play(ctx, runRequest{spec: policy.RunSpec{Schedule: s}, world: l.discovered.hop.World, sourceLineReplay: search})
 	run.Forget()
 	h.Locate(seq, run.SourceLine)
-	if err := l.newRefusedConnectionErr(); err != nil {
+	if err := l.unreportedRefusedConnectionErr(); err != nil {
 		l.hadRefusedConnection = true
 		l.env.console.warn("warning: the run that looked for the line of a request was ended: " + err.Error())
 	}
 	return run.SourceLine != ""
 }
 
-func (l *sourceLineFinder) newRefusedConnectionErr() error {
+func (l *sourceLineFinder) unreportedRefusedConnectionErr() error {
 	if l.hadRefusedConnection {
 		return nil
 	}

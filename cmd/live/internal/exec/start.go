@@ -29,8 +29,8 @@ type StartOptions struct {
 	Guard     netpolicy.Guard
 	// WhyRealClock is "" if the clock jumps.
 	WhyRealClock string
-	// Choices say what else the test has chosen for the user. They are printed before the first run.
-	Choices []string
+	// AutoChoiceNotices say what else the test has chosen for the user. They are printed before the first run.
+	AutoChoiceNotices []string
 }
 
 func (s *StartOptions) startTimeout() time.Duration { return cmp.Or(s.Timeout, StartTimeout) }
@@ -69,9 +69,9 @@ func (s *StartOptions) chooseIsolation(config *Config, tempDir string) (whyNoBet
 // printSetup tells the user of the clock, the isolation and Choices.
 func (s *StartOptions) printSetup(to *console, whyNoBetterIsolation string) {
 	if clock.Jumps() || strings.HasPrefix(s.WhyRealClock, "--") { // the user knows of a flag
-		to.log(s.clockLine())
+		to.log(s.describeClock())
 	} else {
-		to.warn(s.clockLine())
+		to.warn(s.describeClock())
 	}
 	switch why := whyNoBetterIsolation; s.Isolation {
 	case sandbox.OwnNetwork:
@@ -83,13 +83,13 @@ func (s *StartOptions) printSetup(to *console, whyNoBetterIsolation string) {
 		to.warn(fmt.Sprintf("warning: isolation: none%s. The program can reach every server that its settings name. It is stopped at "+
 			"the first foreign connection that the test can see", why))
 	}
-	for _, choice := range s.Choices {
+	for _, choice := range s.AutoChoiceNotices {
 		to.warn(choice)
 	}
 }
 
-// clockLine says which clock is in force.
-func (s *StartOptions) clockLine() string {
+// describeClock says which clock is in force.
+func (s *StartOptions) describeClock() string {
 	if clock.Jumps() {
 		return "clock: jumping. Whenever all processes of the test wait, their time jumps to the next timeout"
 	}

@@ -22,8 +22,8 @@ import (
 // stateFolderAdvice is the cure where --state cannot help.
 const stateFolderAdvice = "keep its state in the folder $HOPCHECK_DIR, with $HOPCHECK_REPLICA in the name"
 
-// pathContextsOfPrograms returns where the paths of each program begin.
-func pathContextsOfPrograms(c *Config) (all []place.From) {
+// programDirsAndEnvs returns where the paths of each program begin.
+func programDirsAndEnvs(c *Config) (all []place.From) {
 	for _, m := range c.Members {
 		all = append(all, place.From{Dir: m.Dir, Env: m.Env})
 	}
@@ -35,7 +35,7 @@ func pathContextsOfPrograms(c *Config) (all []place.From) {
 
 // workingDirs returns the working directories of the programs.
 func workingDirs(c *Config) (all []string) {
-	for _, from := range pathContextsOfPrograms(c) {
+	for _, from := range programDirsAndEnvs(c) {
 		all = append(all, cmp.Or(from.Dir, "."))
 	}
 	return slices.Compact(slices.Sorted(slices.Values(all)))
@@ -51,8 +51,8 @@ type programStateDirs struct {
 	volumePaths     []string    // the absolute paths of --state
 	createdFilesLog string      // of the [disk.Journal]
 	fileWatch       *disk.Watch // for state elsewhere; it may be nil
-	// uncheckedPaths has the places of each --state until warnOfUnusedFolders, and unusedFolderWarnings what that has said.
-	uncheckedPaths       [][]string
+	// pathsToCheckForUse has the places of each --state until warnOfUnusedFolders, and unusedFolderWarnings what that has said.
+	pathsToCheckForUse   [][]string
 	unusedFolderWarnings []string
 }
 
@@ -85,14 +85,14 @@ func (s *programStateDirs) open(pathsOfTest []string) error {
 // openVolumes prepares the folders of State and Protected. None may hide one of needed.
 func (s *programStateDirs) openVolumes(needed []string) error {
 	for _, typed := range s.config.State {
-		places, err := place.OfPrograms(typed, pathContextsOfPrograms(s.config))
+		places, err := place.OfPrograms(typed, programDirsAndEnvs(s.config))
 		if err == nil {
 			s.volumePaths, err = disk.Prepare(s.volumePaths, places, needed)
 		}
 		if err != nil {
 			return exit.Wrong("--state %s: %w", typed, err)
 		}
-		s.uncheckedPaths = append(s.uncheckedPaths, places)
+		s.pathsToCheckForUse = append(s.pathsToCheckForUse, places)
 	}
 	for _, path := range s.config.Protected {
 		more, err := disk.Prepare(s.volumePaths, []string{path}, needed)
@@ -121,7 +121,7 @@ func (s *programStateDirs) volumesForRun(stateDir string) disk.Volumes {
 // warnOfUnusedFolders warns of each --state that the first run with input has left empty. The program's state may be in another
 // folder, which nothing protects.
 func (s *programStateDirs) warnOfUnusedFolders(ofRun disk.Volumes) {
-	for i, places := range s.uncheckedPaths {
+	for i, places := range s.pathsToCheckForUse {
 		if slices.ContainsFunc(places, ofRun.Used) {
 			continue
 		}
@@ -133,7 +133,7 @@ func (s *programStateDirs) warnOfUnusedFolders(ofRun disk.Volumes) {
 		s.console.warn("warning: " + text)
 		s.unusedFolderWarnings = append(s.unusedFolderWarnings, text)
 	}
-	s.uncheckedPaths = nil
+	s.pathsToCheckForUse = nil
 }
 
 // hasStateLeak reports whether a run has read a file that an earlier one has changed.

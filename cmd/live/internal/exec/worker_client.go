@@ -79,7 +79,7 @@ func (p *remotePool) HasMore(func(schedule.Schedule) bool) bool {
 
 func (p *remotePool) Next(last *campaign.Run, _ func(schedule.Schedule) bool) (s schedule.Schedule, ok bool) {
 	finished := &finishedRound{History: last.History, NextBeginsAt: p.nextRoundStart.At}
-	text := p.mainProcess.sendAndAwaitAnswer(messageFromWorker{FinishedRound: finished, State: newStateUpdate(p.env)}).NextSchedule
+	text := p.mainProcess.sendAndAwaitAnswer(messageFromWorker{FinishedRound: finished, State: newSharedStateUpdate(p.env)}).NextSchedule
 	if text == "" {
 		return s, false
 	}

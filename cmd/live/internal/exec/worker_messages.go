@@ -58,11 +58,11 @@ type workerJob struct {
 
 // baselineMessage has the parts of a [discoveredProgram] from which the others follow.
 type baselineMessage struct {
-	Observed     observedBehavior
-	Runs         []*model.History
-	FirstHistory *model.History
-	HasRounds    bool
-	Digest       string
+	Observed             observedBehavior
+	Runs                 []*model.History
+	FirstBaselineHistory *model.History
+	HasRounds            bool
+	Digest               string
 }
 
 // messageFromWorker is a message of a worker. Beside State, it has one field.
@@ -111,10 +111,10 @@ type sharedStateUpdate struct {
 	Secrets           []secret.Value
 }
 
-func newStateUpdate(env *testEnv) *sharedStateUpdate {
+func newSharedStateUpdate(env *testEnv) *sharedStateUpdate {
 	state := &env.crossRun
 	return &sharedStateUpdate{
-		BusyProcesses: state.busyProcesses.sorted(), SlowedThreads: state.threadsWithLongerSleeps(),
+		BusyProcesses: state.busyProcesses.sorted(), SlowedThreads: state.collectSlowedThreads(),
 		SinkHasStaleRows: state.sinkHasStaleRows.Load(), ReplicationNeverAcked: state.replicationNeverAcked.Load(),
 		ConfirmedFindings: &state.confirmedFindings, KnownConnections: env.startOptions.Guard.Known(), Secrets: secret.Values(),
 	}

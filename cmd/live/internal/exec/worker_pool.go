@@ -16,10 +16,10 @@ const maxWorkerDeaths = 3
 type workerPool struct {
 	timeSkipped atomic.Int64 // by how much those of the workers have
 
-	mu          sync.Mutex
-	localRuns   int
-	idleWorkers []*workerHandle
-	deadWorkers int
+	mu              sync.Mutex
+	activeLocalRuns int
+	idleWorkers     []*workerHandle
+	deadWorkers     int
 }
 
 // workerHandle is a worker, as the main process sees it.
@@ -35,11 +35,11 @@ type workerHandle struct {
 func (p *workerPool) acquire(mayUseWorker, needsOwnClock bool) (w *workerHandle) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	fitsHere := p.localRuns == 0 && !needsOwnClock
+	fitsHere := p.activeLocalRuns == 0 && !needsOwnClock
 	noWorkerLeft := len(p.idleWorkers) == 0 && p.deadWorkers >= maxWorkerDeaths
 	switch {
 	case !mayUseWorker || fitsHere || noWorkerLeft:
-		p.localRuns++
+		p.activeLocalRuns++
 	case len(p.idleWorkers) == 0:
 		w = new(workerHandle)
 	default:
@@ -54,7 +54,7 @@ func (p *workerPool) release(w *workerHandle) {
 	defer p.mu.Unlock()
 	switch {
 	case w == nil:
-		p.localRuns--
+		p.activeLocalRuns--
 	case w.link == nil:
 		p.deadWorkers++
 	default:

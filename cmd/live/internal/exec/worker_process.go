@@ -50,7 +50,7 @@ func runWorker(ctx context.Context, env *testEnv, openDatabases func(prepared []
 	}
 	logPanicsTo(first.Setup.CrashLog)
 	w := &workerProcess{env: env, mainProcess: &mainProcessClient{link: link, answers: make(chan messageToWorker, 1)}}
-	env.setOutputAndStop(w.mainProcess.sendWarning, func(string) {}, w.interruptRun)
+	env.setLogAndStopCallbacks(w.mainProcess.sendWarning, func(string) {}, w.interruptRun)
 	env.reserveIDs = w.mainProcess.reserveIDs
 	env.waitStatus.Forward = w.mainProcess.sendWaitReason
 	end, err := env.openInWorker(first.Setup)
@@ -149,9 +149,9 @@ func (w *workerProcess) adoptBaseline(from *baselineMessage) error {
 	baseline.SetRealRuns(w.discovered.hop.Delivery, from.Runs)
 	w.discovered.hasBaseline = true
 	w.discovered.observedBehavior = from.Observed
-	w.discovered.firstBaselineHistory = from.FirstHistory
+	w.discovered.firstBaselineHistory = from.FirstBaselineHistory
 	if from.HasRounds {
-		w.discovered.roundEligibility = new(round.NewFit(from.FirstHistory))
+		w.discovered.roundEligibility = new(round.NewFit(from.FirstBaselineHistory))
 	}
 	if w.discovered.digest(baseline.FullReference()) != from.Digest {
 		return errOtherTest
@@ -188,6 +188,6 @@ func (w *workerProcess) playJob(workerCtx, runCtx context.Context, job *workerJo
 	if run.Folder != "" {
 		scratch.Keep(string(run.Folder))
 	}
-	w.mainProcess.send(messageFromWorker{Result: result, State: newStateUpdate(w.env)})
+	w.mainProcess.send(messageFromWorker{Result: result, State: newSharedStateUpdate(w.env)})
 	return nil
 }

@@ -27,7 +27,7 @@ type remoteRun struct {
 // play sends the job, and answers the worker until it has a result. An error is one of the worker, and not of the run.
 func (r *remoteRun) play(ctx context.Context, job *workerJob) (*jobResult, error) {
 	link := r.worker.link
-	link.Send(messageToWorker{Job: job, State: newStateUpdate(r.env)})
+	link.Send(messageToWorker{Job: job, State: newSharedStateUpdate(r.env)})
 	stopped := make(chan struct{})
 	unregister := context.AfterFunc(ctx, func() {
 		defer close(stopped)
@@ -76,9 +76,9 @@ func (r *remoteRun) handleMessage(m messageFromWorker) {
 	case m.AsksForNextSchedule:
 		link.Send(messageToWorker{HasNextSchedule: r.rounds.hasNextSchedule()})
 	case m.FinishedRound != nil:
-		answer := messageToWorker{State: newStateUpdate(r.env)}
+		answer := messageToWorker{State: newSharedStateUpdate(r.env)}
 		finished := r.rounds.judgeRound(r.world, m.FinishedRound.History)
-		hasBegun := r.rounds.beginNextRound(finished, m.FinishedRound.NextBeginsAt, r.statusLine)
+		hasBegun := r.rounds.tryBeginNextRound(finished, m.FinishedRound.NextBeginsAt, r.statusLine)
 		if hasBegun {
 			answer.NextSchedule = r.rounds.currentSchedule.String()
 		}

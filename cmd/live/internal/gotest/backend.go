@@ -40,11 +40,11 @@ func (g *Program) playAndConfirm(ctx context.Context, s schedule.Schedule, w *ca
 	if err != nil {
 		return nil, err
 	}
-	g.confirmed.NoteLateWriteDelay(about.stated().Pause)
+	g.confirmedFindings.NoteLateWriteDelay(about.stated().Pause)
 	b := &backend{program: g, description: about}
 	b.tester = &policy.Tester{
 		Profile: about.world().Profile(), Capabilities: g.capabilities(about), Backend: b,
-		Baseline: about.baseline, Confirmed: &g.confirmed, Pool: pool,
+		Baseline: about.baseline, Confirmed: &g.confirmedFindings, Pool: pool,
 	}
 	final, steps := b.tester.Test(ctx, s)
 	kept := final.BackendData.(*campaign.Run)

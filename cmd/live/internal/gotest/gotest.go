@@ -37,10 +37,10 @@ type Program struct {
 	// Given reports whether the user has set a flag. A flag overrides an option of the test.
 	Given func(flag string) bool
 
-	servers   servers.Campaign
-	first     *engine.First
-	binary    *binary
-	confirmed policy.ConfirmedFindings
+	servers           servers.Campaign
+	first             *engine.First
+	binary            *binary
+	confirmedFindings policy.ConfirmedFindings
 }
 
 // Test builds the test, and runs a campaign of its program.
@@ -71,7 +71,7 @@ func (g *Program) Test(ctx context.Context, o campaign.Options) (*campaign.Outco
 	o = about.withOptions(o, g.Given)
 	usual, _ := campaign.WorkersFor(campaign.Needs{}, true)
 	o.Workers = cmp.Or(o.Workers, usual)
-	g.confirmed.SetKeepGoing(o.KeepGoing)
+	g.confirmedFindings.SetKeepGoing(o.KeepGoing)
 	out, err := g.runCampaign(ctx, about, o)
 	if err == nil && about.Staging == nil && out.Failure != nil && slices.ContainsFunc(out.Failure.Broken, ofState) {
 		out.Warn("the test has an earlier release of Hopcheck, so this run was not compared with one that has the same order of records")
@@ -95,7 +95,7 @@ func (g *Program) runCampaign(ctx context.Context, about description, o campaign
 		ShrinkFor: 30 * time.Second, Out: g.Out, Drop: drop,
 		Play: func(ctx context.Context, s schedule.Schedule) (*campaign.Run, error) { return play(ctx, s, nil) }, PlayIn: play,
 		Accept: func(ctx context.Context, r *campaign.Run) error {
-			r.AddFailureTo(&g.confirmed, about.baseline)
+			r.AddFailureTo(&g.confirmedFindings, about.baseline)
 			return g.Accept(ctx, r)
 		},
 	}

@@ -24,11 +24,11 @@ type JVMs struct {
 	cancelArchives []context.CancelFunc
 	archiving      sync.WaitGroup
 
-	mu           sync.Mutex
-	isDisabled   bool
-	options      map[string]programs.Quicker
-	unarchived   map[string]runningJVM // in the first runs
-	noNewArchive map[string]bool       // one is being made, or some JVM of the program may refuse our options
+	mu                     sync.Mutex
+	isDisabled             bool
+	options                map[string]programs.Quicker
+	jvmsToArchive          map[string]runningJVM // in the first runs
+	skipArchivingByProgram map[string]bool       // one is being made, or some JVM of the program may refuse our options
 }
 
 // KeepJarSetting is how the user prevents the extraction of a jar.
@@ -44,7 +44,7 @@ type runningJVM struct {
 func Open(all []programs.Member, tempDir string) (j *JVMs, notices []string) {
 	j = &JVMs{
 		openCache: sync.OnceValue(func() *cache.Cache { return cache.Open(tempDir) }),
-		options:   make(map[string]programs.Quicker), unarchived: make(map[string]runningJVM), noNewArchive: make(map[string]bool),
+		options:   make(map[string]programs.Quicker), jvmsToArchive: make(map[string]runningJVM), skipArchivingByProgram: make(map[string]bool),
 	}
 	for _, m := range all {
 		jvm, isJVM := classes.Of(m.Args, m.Dir, slices.Concat(os.Environ(), m.Env))
@@ -90,9 +90,9 @@ func (j *JVMs) NoteProcess(pid string) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	lacksArchive := !j.isDisabled && j.options[name].Options == ""
-	if ok && lacksArchive && j.unarchived[name].pid != pid {
-		j.unarchived[name] = runningJVM{jvm, pid}
-		j.noNewArchive[name] = j.noNewArchive[name] || !jvm.Allows()
+	if ok && lacksArchive && j.jvmsToArchive[name].pid != pid {
+		j.jvmsToArchive[name] = runningJVM{jvm, pid}
+		j.skipArchivingByProgram[name] = j.skipArchivingByProgram[name] || !jvm.Allows()
 	}
 }
 
@@ -105,8 +105,8 @@ func (j *JVMs) StartOptions(classListDir string) map[string]programs.Quicker {
 		return nil
 	}
 	all := maps.Clone(j.options)
-	for name := range j.unarchived {
-		if classListDir != "" && all[name].Options == "" && !j.noNewArchive[name] {
+	for name := range j.jvmsToArchive {
+		if classListDir != "" && all[name].Options == "" && !j.skipArchivingByProgram[name] {
 			all[name] = programs.Quicker{Jar: all[name].Jar, Options: classes.List(classListDir)}
 		}
 	}
@@ -128,15 +128,15 @@ func (j *JVMs) ArchiveClasses(classListDir string) {
 	use := func(name, options string) {
 		j.options[name] = programs.Quicker{Jar: j.options[name].Jar, Options: options}
 	}
-	for name, jvm := range j.unarchived {
+	for name, jvm := range j.jvmsToArchive {
 		switch {
-		case j.isDisabled || j.noNewArchive[name] || j.options[name].Options != "":
+		case j.isDisabled || j.skipArchivingByProgram[name] || j.options[name].Options != "":
 		case classListDir == "":
 			use(name, jvm.Cached(j.openCache()))
 		default:
 			ctx, stop := context.WithCancel(context.Background())
 			j.cancelArchives = append(j.cancelArchives, stop)
-			j.noNewArchive[name] = true
+			j.skipArchivingByProgram[name] = true
 			j.archiving.Go(func() {
 				options, _ := jvm.Archive(ctx, j.openCache(), classListDir, jvm.pid)
 				j.mu.Lock()
