@@ -40,6 +40,7 @@ var arrows = []struct {
 	{"sim/support/tables", []string{"model", "sim/decode", "sim/rows", "sim/support/sqltext"}},
 	{"sim/support/lake", []string{"sim/decode"}},
 	{"sim/support/keeper", []string{"sim/support/scratch"}},
+	{"sim/support/logline", []string{"sim/support/fit", "sim/support/secret"}},
 	{"sim/support/replication", []string{"model"}},
 	{"sim/support/offsets", []string{"model"}},
 	{"sim/support/confirm", []string{"model", "props"}},

@@ -121,10 +121,18 @@ func (c *Conduct) Text(printed []string, facts ...string) (text string) {
 
 var colours = regexp.MustCompile(`\x1b\[[\d;]*m`)
 
-// lastWords returns the last lines of some output, without the stack frames of Java and Node, which would fill them.
+// lastWords returns the last lines of some output, without the stack frames of Java and Node, which would fill them. If
+// the innermost cause of the last exception is further up, it comes first.
 func lastWords(printed []string) (last []string) {
 	const lines, columns = 10, 300
-	for _, line := range slices.Backward(printed) {
+	cause := logline.RootCauseLines(printed)
+	for i, line := range slices.Backward(printed) {
+		if len(last) >= lines && !slices.Contains(cause, i) {
+			if slices.Contains(cause, i-1) {
+				last = append(last, "...")
+			}
+			continue
+		}
 		line = colours.ReplaceAllString(line, "")
 		if strings.HasPrefix(line, "{") {
 			line = logline.Message(line)
@@ -134,12 +142,7 @@ func lastWords(printed []string) (last []string) {
 			continue
 		}
 		line = model.Printable(WithoutTokens(strings.ReplaceAll(line, "\t", "    ")))
-		if all := []rune(line); len(all) > columns {
-			line = string(all[:columns]) + "..."
-		}
-		if last = slices.Compact(append(last, line)); len(last) == lines {
-			break
-		}
+		last = slices.Compact(append(last, logline.Cut(line, columns)))
 	}
 	slices.Reverse(last)
 	return last

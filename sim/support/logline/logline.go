@@ -5,9 +5,12 @@ package logline
 
 import (
 	"cmp"
-	"encoding/json"
 	"regexp"
 	"strings"
+	"unicode/utf8"
+
+	"github.com/hopcheck/hopcheck/sim/support/fit"
+	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
 
 var (
@@ -22,35 +25,31 @@ var (
 // Pattern is the same for lines that differ only in numbers and IDs.
 func Pattern(text string) string { return numbered.ReplaceAllString(text, "0") }
 
-// Message returns a line of a log without its colours and its time. Of JSON, it returns the level, the message and the error.
+// Message returns a line of a log without its colours and its time. Of JSON, it returns the level, the message, the error and
+// its innermost cause.
 func Message(line string) string {
 	line = stamp.ReplaceAllString(strings.TrimSpace(colour.ReplaceAllString(line, "")), "")
-	var fields map[string]any
-	if json.Unmarshal([]byte(line), &fields) != nil {
-		return strings.Join(strings.Fields(thread.ReplaceAllString(line, "")), " ")
+	entry := parseEntry(line)
+	if entry == nil {
+		return oneLine(thread.ReplaceAllString(line, ""))
 	}
-	text, err := field(fields, "msg", "message", "event", "@m", "Message", "text"), field(fields, "error", "err", "exception", "error.message", "errors")
-	if text != "" && !strings.Contains(text, err) {
-		text += ": " + err
-	}
-	level := strings.ToUpper(field(fields, "level", "severity", "levelname", "log.level"))
-	return strings.TrimSpace(level + " " + cmp.Or(text, err, line))
+	return strings.TrimSpace(entry.level() + " " + cmp.Or(entry.summary(), line))
 }
 
-// field returns the first line of the first of some fields that has text. An object has its text in "message", and a list in its first item.
-func field(fields map[string]any, names ...string) string {
-	for _, name := range names {
-		value := fields[name]
-		if list, ok := value.([]any); ok && len(list) > 0 {
-			value = list[0]
-		}
-		if inner, ok := value.(map[string]any); ok {
-			value = inner["message"]
-		}
-		if text, ok := value.(string); ok && text != "" {
-			first, _, _ := strings.Cut(text, "\n")
-			return first
-		}
+func oneLine(text string) string { return strings.Join(strings.Fields(text), " ") }
+
+// Cut shortens a [Message] to a number of letters. It leaves out the middle, because a wrapped error ends with its cause.
+func Cut(text string, most int) string {
+	if len(text) > most {
+		text = secret.Text(secret.Line(text)) // a part of a credential could not be found later
 	}
-	return ""
+	letters := []rune(text)
+	if len(letters) <= most {
+		return text
+	}
+	if outer, cause, found := strings.Cut(text, causeSeparator); found {
+		cause = fit.Cut(causeSeparator+cause, most-min(utf8.RuneCountInString(outer), most/3))
+		return fit.Cut(outer, most-utf8.RuneCountInString(cause)) + cause
+	}
+	return fit.Cut(text, most-most/2) + string(letters[len(letters)-most/2:])
 }

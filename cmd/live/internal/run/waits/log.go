@@ -5,24 +5,25 @@ import (
 	"slices"
 
 	"github.com/hopcheck/hopcheck/model"
-	"github.com/hopcheck/hopcheck/sim/support/fit"
 	"github.com/hopcheck/hopcheck/sim/support/logline"
 )
 
 // killedTask is what WorkerTask of Kafka Connect logs.
 var killedTask = regexp.MustCompile(`Task\{id=([^}]+)\} Task threw an uncaught and unrecoverable exception`)
 
-// Errors returns the last lines of a log that look like errors, or else its last lines.
+// Errors returns the last lines of a log that look like errors, or else its last lines. It adds the innermost cause of the last
+// exception.
 func Errors(log []string) (last []string) {
 	const most, columns = 3, 300
-	if errors := slices.DeleteFunc(slices.Clone(log), func(line string) bool {
-		return !logline.IsError(logline.Message(line))
-	}); len(errors) > 0 {
-		log = errors
-	}
-	for _, line := range slices.Backward(log) {
-		line = fit.Cut(model.Printable(logline.Message(line)), columns)
-		if len(last) < most && !slices.Contains(last, line) {
+	isError := func(line string) bool { return logline.IsError(logline.Message(line)) }
+	hasErrors, cause := slices.ContainsFunc(log, isError), logline.RootCauseLines(log)
+	for i, line := range slices.Backward(log) {
+		isAmongLast := len(last) < most && (!hasErrors || isError(line))
+		if !isAmongLast && !slices.Contains(cause, i) {
+			continue
+		}
+		line = logline.Cut(model.Printable(logline.Message(line)), columns)
+		if !slices.Contains(last, line) {
 			last = slices.Insert(last, 0, line)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/support/logline"
 	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
 
@@ -56,7 +57,11 @@ func ours(text string) bool {
 // Event returns the line as a history has it.
 func (l Line) Event() model.Event {
 	const searched = 4 * mostBytes // a credential must be whole to be found
-	text := secret.Line(engine.OneLine(cut(l.Text, searched)))
+	text := l.Text
+	if len(text) > mostBytes {
+		text = logline.WithoutStack(text)
+	}
+	text = secret.Line(engine.OneLine(cut(text, searched)))
 	return model.Event{At: l.At, Proc: l.Proc, Life: l.Life, Kind: model.Note, Op: model.Print, Note: cut(text, mostBytes)}
 }
 
