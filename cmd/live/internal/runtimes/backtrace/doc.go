@@ -3,4 +3,5 @@
 //
 // Read request.go (which request is held), probe.go (when the program is asked) and source.go (what its stacks show).
 // scripts.go, golang.go and java.go ask the runtimes, and clients.go knows the functions in which client libraries wait.
+// java_classes.go tells the user's classes from those of libraries.
 package backtrace

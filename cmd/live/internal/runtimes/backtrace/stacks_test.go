@@ -88,7 +88,8 @@ func TestUsersFramesInJava(t *testing.T) {
 	at com.shop.db.Store$$SpringCGLIB$$0.save(<generated>)
 	at billing.Bill.run(Bill.java:3)
 	at Plain.main(Plain.java:9)`
-	if got := parseDump(strings.Replace(dump, "com.shop.db.Store.", "org.Commit.", 1), "com.shop.Main")[0].lines(); got != "Store.save()" {
+	committing := strings.Replace(dump, "com.shop.db.Store.", "org.Commit.", 1)
+	if got := parseDump(committing, userCode{main: "com.shop.Main"})[0].lines(); got != "Store.save()" {
 		t.Errorf("after a method with a transaction: %q", got)
 	}
 	for args, want := range map[string]string{
@@ -96,7 +97,7 @@ func TestUsersFramesInJava(t *testing.T) {
 		"-p mods -m shop/com.shop.Main": "Store.kt:12", "src/Bill.java": "Bill.java:3",
 		"org.apache.kafka.Connect": "", "-jar missing.jar": "",
 	} {
-		if got := parseDump(dump, mainClass(strings.Fields(args), dir))[0].lines(); got != want {
+		if got := parseDump(dump, findUserCode(strings.Fields(args), nil, dir))[0].lines(); got != want {
 			t.Errorf("java %s: %q, want %q", args, got, want)
 		}
 	}
