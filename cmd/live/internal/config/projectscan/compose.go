@@ -185,20 +185,3 @@ func withDefaults(text string) string {
 func hostNames(s types.ServiceConfig) []string {
 	return repo.Where([]string{s.Name, s.ContainerName, s.Hostname}, func(name string) bool { return name != "" })
 }
-
-// noteServices names the images that a test has nothing for.
-func (r *repository) noteServices(stubs []string) {
-	for _, name := range slices.Sorted(maps.Keys(r.services)) {
-		s := r.services[name]
-		switch s.Image = strings.ReplaceAll(s.Image, unknown, "?"); {
-		case s.Image == "" || s.Environment["KAFKA_LISTENERS"] != nil || s.Environment["KAFKA_ADVERTISED_LISTENERS"] != nil:
-		case s.Build != nil || tool.MatchString(s.Image) || builtIn.MatchString(s.Image):
-		case slices.ContainsFunc(r.programs, func(p *program) bool { return p.service.Name == name }):
-		case slices.ContainsFunc(databases, func(d database) bool { return d.runsIn(s) }):
-		case slices.ContainsFunc(stubs, func(stub string) bool { return strings.HasPrefix(stub+":", name+":") }):
-			r.Note("The test cannot provide the service %s (%s). A stub answers in its place.", name, s.Image)
-		default:
-			r.Note("The test cannot provide the service %s (%s). %s", name, s.Image, allowOrRefuse)
-		}
-	}
-}

@@ -85,7 +85,7 @@ func (r *repository) record(found sample.Sample, listeners, topics []string) lin
 	} else if listeners != nil {
 		what += " See " + listeners[0] + "."
 	}
-	if len(topics) == 1 && oneWord.MatchString(topics[0]) {
+	if len(topics) == 1 && oneWord.MatchString(topics[0]) && !r.programs[0].madeUp[asVariable(topics[0])] {
 		topic = topics[0]
 	}
 	return r.open("record", what+" To take a real one: kcat -C -b BROKER -t "+topic+" -c 1 -e")

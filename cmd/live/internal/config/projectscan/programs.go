@@ -19,8 +19,9 @@ type program struct {
 	source        repo.Code
 	start         start
 	env, settings map[string]string
-	envFrom       []string // the files that env is from
-	lacks         []string // variables that it needs
+	envFrom       []string        // the files that env is from
+	madeUp        map[string]bool // the variables of env whose values are from no file
+	lacks         []string        // variables that it needs
 	replicas      int
 	port          string // at which other programs call it
 }
@@ -71,6 +72,9 @@ func (r *repository) findPrograms(only []string) error {
 	for _, p := range found {
 		r.add(p)
 	}
+	for _, p := range r.programs {
+		r.readSettings(p)
+	}
 	if len(only) == 0 {
 		r.leaveOut("it seems to read no topic or database, and to turn no request into a record", r.makesUpRecords)
 	}
@@ -99,7 +103,6 @@ func (r *repository) usesKafka(p *program) bool {
 func (r *repository) add(p *program) {
 	p.start = r.startOf(p)
 	p.env, p.replicas = r.environment(p), p.service.GetScale()
-	p.settings = r.settings(p)
 	for _, other := range r.programs {
 		if other.Home == p.Home && other.Entry == p.Entry && maps.Equal(other.env, p.env) && other.start == p.start {
 			other.replicas += p.replicas
@@ -107,7 +110,18 @@ func (r *repository) add(p *program) {
 		}
 	}
 	r.programs = append(r.programs, p)
+}
+
+// readSettings sets those of a program, and notes what they lack.
+func (r *repository) readSettings(p *program) {
+	var unresolved map[string]string
+	p.settings, unresolved = r.settings(p)
+	r.fillPlaceholders(p, unresolved)
+	if len(p.madeUp) > 0 {
+		p.settings, _ = r.settings(p)
+	}
 	r.noteRequired(p)
+	r.noteEmptyTopics(p)
 }
 
 // isEntrance reports whether the input of a program seems to be HTTP requests.

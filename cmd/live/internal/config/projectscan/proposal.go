@@ -173,7 +173,11 @@ func (r *repository) linesOf(p *program, shared map[string][]*program) (all []li
 	}
 	var env []line
 	for _, name := range slices.Sorted(maps.Keys(p.env)) {
-		env = append(env, line{name, p.env[name], ""})
+		variable := line{name, p.env[name], ""}
+		if p.madeUp[name] {
+			variable.comment = guess("the value is made up")
+		}
+		env = append(env, variable)
 	}
 	if env != nil {
 		all = append(all, line{"env", env, r.basisOfEnv(p) + ". The test replaces the addresses of its servers. " + standIn + " stands for a secret"})

@@ -56,7 +56,8 @@ func (r *repository) profiles(p *program) map[string]map[string]string {
 }
 
 // settings returns the variables of a program, and Spring's settings under the names of their variables. They may have secrets.
-func (r *repository) settings(p *program) map[string]string {
+// unresolved has the same settings with their placeholders.
+func (r *repository) settings(p *program) (resolved, unresolved map[string]string) {
 	profiles := r.profiles(p)
 	all, given := profiles[""], make(map[string]string)
 	for _, name := range slices.Sorted(maps.Keys(p.env)) {
@@ -80,21 +81,24 @@ func (r *repository) settings(p *program) map[string]string {
 		})
 	}
 	active := strings.Split(all["SPRING_PROFILES_INCLUDE"]+","+cmp.Or(given[activeProfiles], resolve(all[activeProfiles], nil), all["SPRING_PROFILES_DEFAULT"], "default"), ",")
+	if p.Stack == "Quarkus" {
+		active = []string{"prod"} // see ofProduction
+	}
 	for _, profile := range active {
 		for member := range strings.SplitSeq(profile+","+all[asVariable("spring.profiles.group."+strings.TrimSpace(profile))], ",") {
 			maps.Copy(all, profiles[strings.TrimSpace(member)])
 		}
 	}
 	maps.Copy(all, given)
-	resolved := make(map[string]string)
+	resolved = make(map[string]string)
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		resolved[name] = resolve(resolve(all[name], []string{name}), []string{name}) // a default may be a placeholder
 	}
 	if err := grown.err(); err != nil {
 		r.Note("Spring's settings of %s are left out, because %v.", p.name, err)
-		return maps.Clone(p.env)
+		return maps.Clone(p.env), nil
 	}
-	return resolved
+	return resolved, all
 }
 
 func asVariable(key string) string {
@@ -131,8 +135,12 @@ func springDocuments(file, text string) (all []map[string]string, _ error) {
 // ofProduction keeps the settings of Quarkus that hold in its profile prod, which a jar has.
 func ofProduction(all map[string]string) map[string]string {
 	for _, name := range slices.Sorted(maps.Keys(all)) {
-		if plain, found := strings.CutPrefix(name, "%PROD_"); found {
+		profiles, plain, _ := strings.Cut(name, "_") // as in %PROD,STAGING_NAME
+		if strings.HasPrefix(profiles, "%") && slices.Contains(strings.Split(profiles[1:], ","), "PROD") {
 			all[plain] = all[name]
+			if own, found := all["%PROD_"+plain]; found {
+				all[plain] = own
+			}
 		}
 	}
 	maps.DeleteFunc(all, func(name, _ string) bool { return strings.HasPrefix(name, "%") })

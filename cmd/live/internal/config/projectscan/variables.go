@@ -192,6 +192,9 @@ func (r *repository) basisOfEnv(p *program) string {
 		named = append(named, repo.Relative(r.Root, file.Path))
 	}
 	files := repo.Unique(p.envFrom)
+	if len(files) == 0 {
+		return guess("its settings have no value for these")
+	}
 	if p.service.Name == "" || slices.ContainsFunc(files, func(file string) bool { return !slices.Contains(named, file) }) {
 		return guess("as in " + strings.Join(files, ", "))
 	}

@@ -68,7 +68,7 @@ func (f *finder) maven(a *App, goals string) string {
 	if a.Dir != a.Home {
 		goals = "-pl " + a.own(".") + " -am " + goals
 	}
-	mvn := f.tool(a.Dir, "mvnw", ".mvn/wrapper/maven-wrapper.properties", "mvn") + " -q -DskipTests "
+	mvn := f.tool(a.Dir, "mvnw", ".mvn/wrapper/maven-wrapper.properties", "mvn") + " -q -DskipTests " + f.licenceSkipFlags()
 	command := mvn + goals
 	for _, library := range reached(a.manifest, f.javaNeeds) {
 		if !repo.Within(library, a.Dir) { // another build

@@ -116,6 +116,7 @@ func (f *finder) hasDockerfile(dir string) bool {
 // Find returns all programs. contexts are the folders from which images are built.
 func Find(t *repo.Tree, contexts []string) (all []App) {
 	f := newFinder(t, contexts)
+	f.noteLicenceChecks()
 	for _, s := range table {
 		earlier := all
 		for _, a := range s.find(f, repo.Named(f.manifests, s.manifest)) {
