@@ -104,6 +104,8 @@ type Question struct {
 	Fails []Kind `json:"fails,omitempty"`
 	// Blocks says that runs without faults show the same. Nothing can be tested until it is answered.
 	Blocks bool `json:"blocks,omitempty"`
+	// Hint says how the test can do without the question. It may be empty.
+	Hint string `json:"hint,omitempty"`
 }
 
 func questionsOf(run *baseline.Run, all []*excuse.Question) []Question {
@@ -112,7 +114,7 @@ func questionsOf(run *baseline.Run, all []*excuse.Question) []Question {
 		asks, yes, no := explain.Ask(run, q)
 		return Question{
 			Asks: model.Printable(asks), Seen: model.Printable(explain.Seen(run, q)), Yes: list.Map(yes, correctionOf), No: list.Map(no, correctionOf),
-			About: kinds(q.About), Fails: kinds(q.Fails), Blocks: q.Blocks,
+			About: kinds(q.About), Fails: kinds(q.Fails), Blocks: q.Blocks, Hint: explain.Hint(q),
 		}
 	})...)
 }
@@ -146,11 +148,13 @@ type Correction struct {
 	// Rule is the name of a rule to add, and Query its SQL.
 	Rule  string `json:"rule,omitempty"`
 	Query string `json:"query,omitempty"`
+	// Seen is what the run shows in favour of the statement. It may be empty.
+	Seen string `json:"seen,omitempty"`
 }
 
 // AnyField stands in the Key of a [Correction] if no field looks like an idempotency key.
 const AnyField = explain.AnyField
 
 func correctionOf(c explain.Correction) Correction {
-	return Correction{c.If, c.Uncovers, sinkOf(c.Sink), c.Filters, c.Claims, c.Rule, c.Query}
+	return Correction{c.If, c.Uncovers, sinkOf(c.Sink), c.Filters, c.Claims, c.Rule, c.Query, c.Seen}
 }

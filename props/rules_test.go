@@ -134,6 +134,17 @@ var rules = []group{
 		"send invoices attempts=1 | 2: send invoices attempts=2 => asks: attempts may differ after a fault",
 		"row ticks $WORD - n=1 | 7: row ticks $WORD - n=1; delete ticks x => asks: May the program delete rows of table ticks",
 		"row t $ID s=new; row t $ID s=sold | *1: row t $ID s=free | b1: row t $ID s=sold | b3: row t $ID s=free => holds: not compared: s",
+		// Fewer rows without IDs.
+		"send a; POST mail - to=ann | 2: send a => asks: 7 requests to POST api:80/mail succeeded, and 8 without faults",
+		"send a; POST mail - to=ann | 3: send a => asks: Does each record need a request to POST api:80/mail?",
+		`send a; POST mail - to=ann | 4: send a => asks: "same state"]}],[{"if":"","sink":{"name":"POST api:80/mail"`,
+		"send a; POST mail - to=ann | 5: send a => asks: These requests have no ID",
+		"send a; POST mail - to=ann | *1: send a | 2: send a => asks: Is each request to POST api:80/mail needed?",
+		"send a; POST mail - @path=#1 | 2: send a; POST mail - @path=#1; POST mail - @path=#1 => asks: the number of rows is 9;",
+		"send a; send b - s=x; send b - s=y | 2: send a => totals: need 2 rows in topic b? topic b has 14 rows, and 16 without",
+		// What a lost record does have.
+		"redis note $ID a=1 b=2; POST mail | 2: POST mail => lost: Each lost record has all its effects in POST api:80/mail",
+		"send a; send b; send c | 2: send a; send b => lost: in topic a and topic b. Only topic c lacks one",
 		// Stuck.
 		"send invoices | 2: | 7: send invoices; event - observe log [orders/1 @0 end=1 {@0}]; " + late + " => lost",
 		"send invoices | 7: lag orders; event a/0 life 1 exit - not-done err=boom; " + late + " => stuck: up to @7 of 8; a/0 ended at 0s: boom",

@@ -147,6 +147,9 @@ func QuestionLines(open []Question, paste func([]props.Correction) string) (text
 	}
 	for _, q := range open {
 		text += fmt.Sprintf("\nquestion: %s\n  %s\n  if yes:  %s\n  if no:   %s", q.Asks, q.Seen, answer(q.Yes), answer(q.No))
+		if q.Hint != "" {
+			text += "\n" + q.Hint
+		}
 	}
 	if text != "" {
 		text += "\nOr say what is right in a rule. See: " + manual.Command(RulesPage)
@@ -157,7 +160,7 @@ func QuestionLines(open []Question, paste func([]props.Correction) string) (text
 // indented returns a text on lines of its own, below an answer.
 func indented(text string) string { return strings.ReplaceAll("\n"+text, "\n", "\n    ") }
 
-// Advice returns what follows a failure that may rest on a guess: first a rule, then the statement that corrects the guess.
+// Advice returns what follows a failure that may rest on a guess: a rule or what was seen, then the statement to add.
 // For a stuck program, it names the setting that waits longer. It returns "" for any other failure. paste is as in [QuestionLines].
 //
 // For Hopcheck's commands.
@@ -176,7 +179,11 @@ func Advice(b props.Broken, paste func([]props.Correction) string) string {
 	case paste == nil:
 		paste = goStatements
 	}
-	return fmt.Sprintf("%s\nOr, if %s, add this. The test then no longer covers %s:\n  %s", aRule, c.If,
+	opening := aRule + "\nOr, if"
+	if c.Seen != "" {
+		opening = c.Seen + ".\nIf"
+	}
+	return fmt.Sprintf("%s %s, add this. The test then no longer covers %s:\n  %s", opening, c.If,
 		cmp.Or(c.Uncovers, "this"), paste([]props.Correction{*c}))
 }
 

@@ -141,7 +141,7 @@ func TestRowsRaiseNoQuestionOfFields(t *testing.T) {
 		"both are repeated": {sim.Hop{Run: EachParcel(both)}, beforeCommit, "", ""},
 		"only it is lost": {
 			sim.Hop{Run: EachParcel(func(j *Job, p Parcel) { j.Label(p); j.Failed(func() { seat(j, p) }) })},
-			"error # request Produce 2 INVALID_RECORD", "", "May the rows of topic seats differ after a fault?",
+			"error # request Produce 2 INVALID_RECORD", "", "Does each record need a row in topic seats?",
 		},
 	} {
 		_, _, res := runUnder(t, c.hop, c.faults)
@@ -330,6 +330,25 @@ func TestStatedKey(t *testing.T) {
 	key.Sink.Key = props.AnyField
 	if _, err := small(pasted(byID, key)).World(t); err == nil || !strings.Contains(err.Error(), `has a field or a header "FIELD"`) {
 		t.Errorf("a key that no request has gives %v", err)
+	}
+}
+
+func TestAdviceForAnOptionalSink(t *testing.T) {
+	const refused = "error # call http 2 unavailable"
+	const want = `Each lost record has all its effects in topic labels. Only POST api:80/audit lacks one.
+If POST api:80/audit is optional, add this. The test then no longer covers that sink at all:
+  Sinks: []sim.Sink{{Name: "POST api:80/audit", Role: sim.Ignored}},`
+	hop := sim.Hop{Run: EachParcel(func(j *Job, p Parcel) {
+		j.Failed(func() { j.Request("POST", "/audit", p.ID) })
+		j.Label(p)
+	})}
+	_, _, res := runUnder(t, hop, refused)
+	if len(res.Broken) != 1 || sim.Advice(res.Broken[0], nil) != want {
+		t.Fatalf("want the advice\n%s\nfor %+v", want, res.Broken)
+	}
+	_, _, res = runUnder(t, pasted(hop, *res.Broken[0].Unless), refused)
+	if len(res.Broken) > 0 {
+		t.Errorf("with the statement, it breaks %v", res.Broken)
 	}
 }
 

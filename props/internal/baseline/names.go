@@ -22,9 +22,12 @@ var (
 	ReportName = regexp.MustCompile(`(?i)(^|[^a-z])(error|exception|alert|log|metric|trace|tracker|sentry)s?($|[^a-z])`)
 	// IDName is for a field that may have an ID.
 	IDName = regexp.MustCompile(`(?i)(id|key|ref|reference|number|no|code)$`)
-	// KeyName and AttemptName only choose the advice under a failure.
+	// KeyName and the next ones only choose the advice under a failure.
 	KeyName     = regexp.MustCompile(`(?i)idempoten|dedup`)
 	AttemptName = words(`attempts?|retry|retries|tries|deliveries|redelivered|worker|host|hostname|instance|error`)
+	AuditName   = words(`audits?|attempts?`)
+	MarkerName  = words(`inbox|seen|processed|handled|consumed|received|done|markers?|dedup[a-z]*|idempoten[a-z]*`)
+	OutboxName  = regexp.MustCompile(`(?i)outbox`)
 
 	apiVersion = regexp.MustCompile(`^v\d{1,2}$`)
 	extensions = regexp.MustCompile(`(\.[a-z]{2,8}\d?)+$`)

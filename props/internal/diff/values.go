@@ -28,6 +28,8 @@ type Value struct {
 	Repeats bool
 	// OfRows says that a whole row is missing or extra, so its fields are not in question.
 	OfRows bool
+	// Rows counts those without an ID in the sink, and UsualRows those of the baseline. Both are 0 if its runs disagree.
+	Rows, UsualRows int
 }
 
 // Values compares the values in a sink with the baseline, which must be for the input of the run.
@@ -106,6 +108,7 @@ func ofKind(k *sink, kind string, got, want baseline.State) (all []Value) {
 			}
 			more := moreRows(got, want, kind, cell)
 			v := Value{Sink: k, Measure: kind, Field: name[len(kind):], Cell: cell, Is: is, Should: []string{should}, OfRows: more != 0}
+			v.Rows, v.UsualRows = rowCounts(got, want)
 			v.Repeats = more > 0 || k.Trends[name].Beyond(is, should)
 			if r := last()[cell]; r != nil {
 				v.Seqs, v.Repeats = []int64{r.Seq}, v.Repeats || writtenAgain(k, r, v.Field)
@@ -119,16 +122,22 @@ func ofKind(k *sink, kind string, got, want baseline.State) (all []Value) {
 // moreRows is above 0 if got has a row that want lacks, and below 0 if it is the other way round. It looks where a measure of this
 // kind has this cell.
 func moreRows(got, want baseline.State, kind, cell string) int {
-	rows := func(s baseline.State) (n int) {
-		if kind == baseline.LastOf {
-			return min(1, len(list.Filter(s.Of(kind), func(name string) bool { _, there := s[name][cell]; return there })))
-		}
-		if want[baseline.RowsIn] != nil { // otherwise runs without faults disagree on it
-			n, _ = strconv.Atoi(s[baseline.RowsIn][""])
-		}
-		return n
+	if kind != baseline.LastOf {
+		rows, usual := rowCounts(got, want)
+		return rows - usual
+	}
+	rows := func(s baseline.State) int {
+		return min(1, len(list.Filter(s.Of(kind), func(name string) bool { _, there := s[name][cell]; return there })))
 	}
 	return rows(got) - rows(want)
+}
+
+func rowCounts(got, want baseline.State) (rows, usual int) {
+	if want[baseline.RowsIn] != nil { // otherwise runs without faults disagree on it
+		rows, _ = strconv.Atoi(got[baseline.RowsIn][""])
+		usual, _ = strconv.Atoi(want[baseline.RowsIn][""])
+	}
+	return rows, usual
 }
 
 // writtenAgain reports whether a row, its removal or the value of a field is the second or the late effect of a record.

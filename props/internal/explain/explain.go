@@ -36,10 +36,10 @@ type Finding struct {
 // Correction is the statement that corrects a guess: see props.Correction. A statement can hide a bug as well. So a failure offers
 // one only if it rests on that guess, and says what the test would no longer cover.
 type Correction struct {
-	If, Uncovers, Rule, Query string
-	Sink                      statement
-	Filters                   bool
-	Claims                    []string
+	Seen, If, Uncovers, Rule, Query string
+	Sink                            statement
+	Filters                         bool
+	Claims                          []string
 }
 
 // AnyField stands for an idempotency key if no field looks like one.

@@ -130,13 +130,14 @@ func lossesAtBranches(v *verdict) (all []Deed) {
 	return all
 }
 
-func lostInPipeline(v *verdict) Finding {
+func lostInPipeline(v *verdict, optional *Correction) Finding {
 	s := SubjectOf(v)
 	witness := s.name() + " has " + s.lacks
 	if deeds := losses(v); deeds != nil {
 		witness = deeds[0].Witness
 	}
-	return Finding{fmt.Sprintf("%s, after %v of rest", witness, v.Run.Rest), []int64{s.seq, s.Overwritten}, unlessLost(v)}
+	witness += fmt.Sprintf(", after %v of rest", v.Run.Rest)
+	return Finding{witness, []int64{s.seq, s.Overwritten}, cmp.Or(unlessLost(v), optional)}
 }
 
 // repetitions says of each hop whether it has repeated a record, or has got it twice.

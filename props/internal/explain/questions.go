@@ -44,6 +44,8 @@ func Seen(run *baseline.Run, q *excuse.Question) string {
 		return fmt.Sprintf("%s has %s", q.Diff.Record, seenOfRecord(run, q))
 	case q.Reason == excuse.Expired:
 		return value(*q.Value) + deletions(k)
+	case lacksRows(q):
+		return seenFewer(q)
 	case k != q.Value.Sink:
 		return value(*q.Value) + ". The run also has a row in " + k.Name
 	}
@@ -169,8 +171,12 @@ func askDeadLetters(k *sink) (asks string, yes, no []Correction) {
 
 func askDiffers(q *excuse.Question) (asks string, yes, no []Correction) {
 	k, field := q.Sink, q.Value.Field
+	sameState := []Correction{{Claims: append(claimsWithout(k.Run, SameState), SameState)}}
+	if lacksRows(q) {
+		return askFewer(q), sameState, stating(ignored, k)
+	}
 	if q.Reason == excuse.Differs {
-		no = []Correction{{Claims: append(claimsWithout(k.Run, SameState), SameState)}}
+		no = sameState
 	}
 	if field == "" || q.Value.OfRows || !observe.Inner(field) || k.Aside {
 		return fmt.Sprintf("May the rows of %s differ after a fault?", k), stating(ignored, k), no

@@ -140,10 +140,11 @@ func Lost(run *baseline.Run) []Finding { return append(lostWithIDs(run), lostAno
 
 // lostWithIDs makes one finding of the records that one commit has passed, and that lack the same.
 func lostWithIDs(run *baseline.Run) []Finding {
-	lost := list.Filter(excuse.Records(run), func(v *verdict) bool { return v.Lost })
+	records := excuse.Records(run)
+	lost, optional := list.Filter(records, func(v *verdict) bool { return v.Lost }), unlessOptional(records)
 	switch {
 	case lost == nil, run.Rest > 0 && run.Pipeline != nil:
-		return list.Map(lost, lostInPipeline)
+		return list.Map(lost, func(v *verdict) Finding { return lostInPipeline(v, optional) })
 	case run.Rest > 0 && run.Request != "":
 		return list.Map(lost, request)
 	}
@@ -154,7 +155,7 @@ func lostWithIDs(run *baseline.Run) []Finding {
 			order = append(order, l)
 		}
 	}
-	return list.Map(order, func(l loss) Finding { return l.describe(run, groups[l]) })
+	return list.Map(order, func(l loss) Finding { return l.describe(run, groups[l], optional) })
 }
 
 // loss is what some lost records have in common.
@@ -176,7 +177,7 @@ func lossOf(s Subject, group string, commits []model.Exchange) loss {
 	return l
 }
 
-func (l loss) describe(run *baseline.Run, all []*verdict) (f Finding) {
+func (l loss) describe(run *baseline.Run, all []*verdict, optional *Correction) (f Finding) {
 	var offsets []int64
 	for _, s := range list.Map(all, SubjectOf) {
 		offsets, f.Seqs = append(offsets, s.Offset), append(f.Seqs, s.seq, s.Overwritten)
@@ -184,7 +185,7 @@ func (l loss) describe(run *baseline.Run, all []*verdict) (f Finding) {
 	why, seq := l.whyDue(run, SubjectOf(all[0]).Position)
 	verb, partner := map[bool]string{true: "has", false: "have"}[len(all) == 1], apart(run, all[0].ID)
 	if partner == "" {
-		f.Unless = unlessLost(all[0])
+		f.Unless = cmp.Or(unlessLost(all[0]), optional)
 	}
 	f.Witness, f.Seqs = fmt.Sprintf("%s%s %s %s. %s%s", l.partition, List(ranges(offsets)), verb, l.lacks, why, partner), append(f.Seqs, seq)
 	return f
