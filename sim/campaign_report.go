@@ -23,7 +23,7 @@ type reportBuilder struct {
 	report         *Report
 	tally          *Tally // nil if the campaign tests no hop
 	clientSettings cover.Settings
-	// savedScheduleFailure and unshrunkFinding are only for [reportBuilder.interrupt]. The steps return their failures.
+	// savedScheduleFailure and unshrunkFinding are only for an interrupted report. The steps return their failures.
 	savedScheduleFailure *Failure
 	unshrunkFinding      *finding
 }

@@ -37,6 +37,9 @@ func (h Hop) inputTopic(idle *model.History) (string, error) {
 		return h.Topic, nil
 	case len(reads) == 0 && ending(idle).inGo == "" && slices.ContainsFunc(idle.Events(), searchesTopics):
 		return "", errorf("%w. If it subscribes by a regular expression, name a topic that matches in %s", errReadsNothing, topicField)
+	case len(reads) == 0 && exitsAfterListingTopics(idle):
+		return "", errorf("%w. Its last request asked for all topics. If it chooses from that list, name a topic that it takes in %s",
+			readsNothing(idle), topicField)
 	case len(reads) == 0:
 		return "", readsNothing(idle)
 	case len(others) > 0:
@@ -48,6 +51,27 @@ func (h Hop) inputTopic(idle *model.History) (string, error) {
 func searchesTopics(e model.Event) bool {
 	return e.Setting == topics.All || strings.HasPrefix(e.Setting, topics.Matching)
 }
+
+// exitsAfterListingTopics reports whether the first process that has ended had asked for all topics, and for nothing since.
+func exitsAfterListingTopics(h *model.History) bool {
+	hasJustListed := make(map[model.Incarnation]bool)
+	for _, e := range h.Events() {
+		isOtherRequest := e.Kind == model.Request && !slices.Contains(connectionRequests, e.Op)
+		switch {
+		case e.Proc == engine.Feeder:
+		case e.Kind == model.Exit:
+			return hasJustListed[e.Incarnation()]
+		case e.Setting == topics.All:
+			hasJustListed[e.Incarnation()] = true
+		case e.Kind == model.Call || isOtherRequest:
+			hasJustListed[e.Incarnation()] = false
+		}
+	}
+	return false
+}
+
+// connectionRequests are those that a client sends without being asked by its program.
+var connectionRequests = []string{"ApiVersions", "Metadata", "FindCoordinator", "GetTelemetrySubscriptions", "InitProducerID"}
 
 func readsNothing(h *model.History) error {
 	return errorf("%w%s", errReadsNothing, ending(h))

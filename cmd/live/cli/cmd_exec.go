@@ -267,9 +267,10 @@ func (p *program) exec(ctx context.Context, t *exec.Program, o campaign.Options,
 	err = t.Discover(ctx)
 	clear()
 	diagnosis := t.Diagnosis()
+	whereOutputIs := c.saveOutput(diagnosis.Output())
 	explained := func(text string, err error) string {
 		defer clear()
-		return text + diagnosis.MissingSettings(outer, err, tell)
+		return text + whereOutputIs + diagnosis.MissingSettings(outer, err, tell)
 	}
 	switch setting, _ := errors.AsType[*sim.SettingError](err); {
 	case t.RefusedConnectionErr() != nil:

@@ -150,6 +150,20 @@ func (c *console) note(text string) {
 	c.log(secret.Known(text))
 }
 
+// saveOutput adds the output of a failed start to the log. It returns a line that says so, after a newline, or "" if none is saved.
+func (c *console) saveOutput(output string) string {
+	if output == "" {
+		return ""
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.log("the output of the program:\n" + output)
+	if c.file == nil {
+		return ""
+	}
+	return "\nIts whole output: " + c.path
+}
+
 // log makes no folder, because a mistake in the flags must leave none behind. A log that cannot be written changes no result.
 func (c *console) log(text string) {
 	c.unsaved = fmt.Appendf(c.unsaved, "%7.1fs  %s\n", clock.RealSince(c.began).Seconds(), strings.ReplaceAll(text, "\n", "\n          "))

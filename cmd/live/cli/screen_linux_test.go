@@ -84,6 +84,20 @@ func TestScreenOfAFailedStart(t *testing.T) {
 	wantScreen(t, "failed-start", text[max(strings.Index(text, "live: the program"), 0):], report.FailureLines) // the real clock has a line before
 }
 
+func TestFailedStartKeepsItsOutput(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	_, stderr, _ := runHere(t, "exec", "--out", dir, "--clock=real", "--", "sh", "-c",
+		`printf 'connects to postgres://shop:%s%s@db/shop\n' hunter2 hunter2; seq -f 'step %g.' 30; exit 1`)
+	path := filepath.Join(dir, "details.log")
+	wantAll(t, stderr, "Its whole output: "+path)
+	log := textOf(t, path)
+	wantAll(t, log, "step 1.", "step 15.", "step 30.")
+	if strings.Contains(log, "hunter2hunter2") {
+		t.Errorf("the log has the password:\n%s", log)
+	}
+}
+
 // TestOwnFilesStay has a report and a log of another tool in the folder of --out.
 func TestOwnFilesStay(t *testing.T) {
 	t.Parallel()

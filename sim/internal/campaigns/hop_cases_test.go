@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
@@ -435,6 +436,15 @@ func TestNothingToJudge(t *testing.T) {
 			<-ctx.Done()
 			return nil
 		}}, "reads no topic\nIts last output:\nfetching: EOF"},
+		"lists topics": {sim.Hop{Run: func(ctx context.Context) error {
+			client, err := kgo.NewClient()
+			if err != nil {
+				return err
+			}
+			defer client.Close()
+			_, err = kmsg.NewPtrMetadataRequest().RequestWith(ctx, client)
+			return errors.Join(err, errors.New("nothing to mirror"))
+		}}, "nothing to mirror. Its last request asked for all topics. If it chooses from that list, name a topic that it takes in Hop.Topic"},
 		"never commit": {sim.Hop{Run: run(func(context.Context, *kgo.Client, *kgo.Record) error { return errors.New("broken") })}, "committed nothing in a run without faults"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -30,6 +30,18 @@ func (d StartupDiagnosis) HasUnservedRequest() bool {
 	return d.discovery.lastRun != nil && len(d.discovery.lastRun.diagnostics.unservedRequests) > 0
 }
 
+// Output returns all that the first process of the failed run has printed, without credentials. Call it before the other methods.
+func (d StartupDiagnosis) Output() string {
+	if d.discovery.lastRun == nil || d.discovery.failedOnLeakedState {
+		return ""
+	}
+	lines := strings.Split(secret.Log(strings.Join(d.discovery.lastRun.output, "\n")), "\n")
+	for i, line := range lines {
+		lines[i] = secret.Line(line)
+	}
+	return strings.TrimSpace(strings.Join(lines, "\n"))
+}
+
 // Explain returns the text of the error, with what the user can do, and what the program did.
 func (d StartupDiagnosis) Explain(err error) string {
 	text := sim.WithFlags(err)
@@ -96,7 +108,7 @@ func (d StartupDiagnosis) MissingSettings(ctx context.Context, err error, tell f
 		end = "It works with those lines: check their values"
 	case tried > 0:
 		first, _, _ := strings.Cut(sim.WithFlags(err), "\n")
-		text = "\nWith made-up values for that, " + strings.TrimPrefix(first, string(sim.NotTested)+": ") + d.quoteLastOutput() + text
+		text = "\nWith made-up values for what it lacks, " + strings.TrimPrefix(first, string(sim.NotTested)+": ") + d.quoteLastOutput() + text
 	}
 	return secret.Known(text + "\n\n" + string(sim.NotTested) + ": the first start has failed. " + end + ", and run again")
 }
