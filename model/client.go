@@ -31,6 +31,12 @@ const FrameworkSetting = "framework="
 // CredentialsSetting begins the Setting of an HTTP request that has a token, a password or an API key.
 const CredentialsSetting = "credentials;"
 
+// HasRefusalSetting ends the Setting of an HTTP response if the test knows how the service would refuse that request.
+const HasRefusalSetting = ";has-refusal"
+
+// StatedRefusal is the Err of an HTTP response if a fault has sent that refusal. The Note has its status and body.
+const StatedRefusal = "refused"
+
 // ClosedIdle is the Op of the note that a server has closed a connection without requests. Its Key is that of the last call, or ""
 // for a broker.
 const ClosedIdle = "closed-idle"

@@ -51,9 +51,16 @@ const ReadOnly = "read-only"
 // Unauthorized is the status 401, which a web service gives for a token that has expired or was revoked. Random schedules do not have it.
 const Unauthorized = "unauthorized"
 
+// StatedRefusal is the response by which the user says that a web service refuses a request, such as {"ok": false} with the status
+// 200. Random schedules do not have it.
+const StatedRefusal = model.StatedRefusal
+
+// webErrors are the words that only a call to a web service gets.
+var webErrors = []string{Unauthorized, StatedRefusal}
+
 func refuseError(f Fault) string {
-	if f.Action.Code == Unauthorized && (f.At.Kind != model.Call || f.At.Op != model.HTTP) {
-		return "only a call to a web service gets the error " + Unauthorized
+	if slices.Contains(webErrors, f.Action.Code) && (f.At.Kind != model.Call || f.At.Op != model.HTTP) {
+		return "only a call to a web service gets the error " + f.Action.Code
 	}
 	if f.Action.Code == ReadOnly && !DemotedRefuses(f.At.Kind, f.At.Op) {
 		return "only a call that writes to a database gets the error " + ReadOnly

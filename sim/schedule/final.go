@@ -33,7 +33,7 @@ func Finals(p Point) []string {
 // that as a reason to give the record up.
 func (f Fault) Rejects() bool {
 	return f.Action.Do == Answer && !f.Closes() &&
-		slices.Contains([]string{"invalid", "denied", Unauthorized, "INVALID_RECORD", "MESSAGE_TOO_LARGE"}, f.Action.Code)
+		slices.Contains([]string{"invalid", "denied", Unauthorized, StatedRefusal, "INVALID_RECORD", "MESSAGE_TOO_LARGE"}, f.Action.Code)
 }
 
 // Possible reports whether the verb of the fault has a meaning at its event, in this mode. Of o, it uses only Changes.

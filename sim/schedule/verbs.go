@@ -113,6 +113,7 @@ var verbs = []Verb{
 			"invalid":   {since: 2},
 			ReadOnly:    {since: 3, did: "made the connection of EVENT read-only, as after a failover"},
 			"partial-1": {since: 4}, "partial-2": {since: 4}, "partial-3": {since: 4}, Unauthorized: {since: 6},
+			StatedRefusal: {since: 7, did: "answered EVENT with the stated refusal of its service"},
 		},
 		variants: func(p Point, o Options) (all []Action) {
 			for _, code := range o.codes(p.Kind, p.Op) {

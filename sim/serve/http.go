@@ -110,6 +110,9 @@ func (send sender) whole(e *model.Event, size int) (*http.Response, []byte, erro
 	if err != nil {
 		return nil, nil, err
 	}
+	if takeRefusalMark(resp) {
+		e.Setting += model.HasRefusalSetting
+	}
 	body, err := io.ReadAll(resp.Body)
 	resp.Body, e.Note = io.NopCloser(bytes.NewReader(body)), resp.Status
 	return resp, body, err
@@ -133,6 +136,12 @@ func (l Link) request(req *http.Request, send sender) (*http.Response, error) {
 			}
 			answer <- resp
 			return err
+		},
+		OnlyWord: model.StatedRefusal,
+		Refuse: func(string) string { // without a stated refusal, the program gets the status 503
+			resp, description := send.askForRefusal(req)
+			answer <- resp
+			return description
 		},
 	}
 	if items != nil {

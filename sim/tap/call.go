@@ -74,6 +74,8 @@ type Call struct {
 	// "1205 Lock wait timeout exceeded". The call then has no error. Refuse returns "" if the connection must end instead.
 	// It may be nil.
 	Refuse func(word string) (seen string)
+	// OnlyWord limits Refuse to one word, unless it is "".
+	OnlyWord string
 }
 
 // deadCalls is how often a goroutine of a dead process may call before it is ended, because a retry loop must not
@@ -118,7 +120,7 @@ func (l *Life) Call(ctx context.Context, c Call) error {
 		switch {
 		case v.Do == Pass:
 			go func() { ret(c.apply(context.WithoutCancel(ctx), &call, asked)) }()
-		case v.Do == Answer && c.Refuse != nil:
+		case v.Do == Answer && c.Refuse != nil && (c.OnlyWord == "" || c.OnlyWord == v.Code):
 			go func() { ret(c.refuse(&call, v.Code)) }()
 		case v.Do == Answer:
 			ret(&Refused{Code: v.Code})

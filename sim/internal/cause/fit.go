@@ -21,6 +21,8 @@ func (l *loss) afterError(failed trace.Steps) string {
 		return "Answer a request with an error if one of its writes has failed."
 	case l.instead(failed) != nil:
 		return "Check the result of the write that follows the error too. If it fails, exit the process without a commit."
+	case failed.Last().GotStatedRefusal() && hasCode(failed.Last(), "2"):
+		return "The status does not show this error, so check the body too. Then retry, write a dead letter, or exit without a commit."
 	case refusesLogin(failed.Last()):
 		return "The login may have expired. Log in again and repeat the request, or exit the process without a commit."
 	case lasts(failed.Last()):

@@ -36,7 +36,7 @@ func (p *Plan) OmittedHopFaults() (all []cover.Omission) {
 	if p.untriedAtStart != "" {
 		all = append(all, cover.Omission{What: StartRisk, Kind: cover.NotPossible, Why: p.untriedAtStart})
 	}
-	return all
+	return append(all, p.omittedRefusals()...)
 }
 
 // OmittedRecordFaults says how many records have met no refusal, or no outage. total counts those that should, and planned those

@@ -68,6 +68,8 @@ type Plan struct {
 	committedFirst string
 	pastEnd        bool   // the schedule of [Plan.PastEnd] is planned
 	untriedAtStart string // why some server is never down while a program starts
+	// withoutRefusal are the web services that may report an error inside a success, and for which the user has not stated how.
+	withoutRefusal []string
 }
 
 // Trial is a planned schedule.
@@ -160,6 +162,7 @@ func (p *Plan) Learn(s schedule.Schedule, h *model.History) {
 // refuseFirst moves one refusal by a database or a web service to the front. People make few runs in real time, and to
 // go on after such an error is a usual mistake that no kill shows.
 func (p *Plan) refuseFirst() {
+	p.rankStatedRefusalsFirst()
 	for _, t := range p.queue {
 		if g := t.goals; len(g) > 0 && g[0].recipe.column == refused && g[0].row.class == writes &&
 			(g[0].at.Op == model.HTTP || model.DatabaseOf(g[0].at.Op) != "") {
@@ -182,6 +185,7 @@ func (p *Plan) expand(from *Trial, in *run) {
 		case from.depth == 0 && len(r.ways) > 0: // other input causes it without a fault
 			r.handler, r.ways, r.planned = false, nil, [mostSends]int{}
 		}
+		p.noteMissingRefusal(alike, in)
 		turn := s.turn
 		if from.depth > 0 {
 			turn, r.ways = 0, append(r.ways, r.wayOf(from))

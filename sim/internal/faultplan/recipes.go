@@ -224,6 +224,7 @@ var recipes = []recipe{
 		lasts: time.Minute, short: shortOutage, input: schedule.Flood, fits: target.firstOfAll, at: firstWithInput,
 	},
 	{column: refused, level: single, of: writes | reads, faults: "error $me $event unauthorized", fits: target.hasCredentials},
+	{column: refused, level: single, of: writes | reads, faults: "error $me $event refused", fits: target.hasStatedRefusal, handlers: true},
 
 	// A client that takes a stored commit of a table for a failed one commits again, or deletes its files.
 	{column: noResponse, level: single, of: writes, faults: "error $me $answer $retriable", fits: target.commitsOverHTTP},

@@ -91,11 +91,18 @@ func (s *Step) Refusal() string {
 		return ""
 	case r.Err == "" && (s.Op == model.HTTP || s.OfHTTPRequest()) && r.Note >= "4":
 		return r.Note
+	case s.GotStatedRefusal():
+		return r.Note
 	case s.Op == model.HTTP && s.Outcome == model.NotDone && r.Outcome == model.NotDone: // a fault has answered
 		status := (&tap.Refused{Code: r.Err}).Status()
 		return fmt.Sprint(status, " ", http.StatusText(status))
 	}
 	return r.Err
+}
+
+// GotStatedRefusal reports whether a fault has answered with the refusal that the user has stated for a web service.
+func (s *Step) GotStatedRefusal() bool {
+	return s.Op == model.HTTP && s.Response != nil && s.Response.Err == model.StatedRefusal && s.Response.Note != ""
 }
 
 func (s *Step) answeredPart() *model.Part {

@@ -7,7 +7,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
+	"reflect"
 	"regexp"
 	"strings"
 	"time"
@@ -20,7 +22,9 @@ import (
 // stub answers by the entries of a file, if it has one.
 type stub struct {
 	entries *http.ServeMux
-	delays  bool // some entry has one
+	// refusals has the same patterns, with the refusals of the entries that have one.
+	refusals *http.ServeMux
+	delays   bool // some entry has one
 }
 
 func (s stub) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -56,12 +60,25 @@ func (s stub) find(r *http.Request) http.Handler {
 	return response{}
 }
 
+// refusalFor returns the handler that refuses a request, or nil if its entry states none.
+func (s stub) refusalFor(r *http.Request) http.Handler {
+	if !s.has(r) {
+		return nil
+	}
+	if entry, _ := s.find(r).(response); entry.Refused == nil {
+		return nil
+	}
+	return s.refusals
+}
+
 // response is an entry of a file.
 type response struct {
 	Status  int
 	Headers map[string]string
 	Body    json.RawMessage // a string is sent as text, anything else as JSON
 	Delay   delay
+	// Refused is how the service says that it has not carried out the request. It may be nil.
+	Refused *response
 }
 
 // delay is how long a response takes, written as "80ms".
@@ -114,7 +131,7 @@ func load(path string) (stub, error) {
 	if text = bytes.TrimPrefix(text, []byte("\ufeff")); !utf8.Valid(text) {
 		return stub{}, fmt.Errorf("%s: save it as UTF-8", path)
 	}
-	s := stub{entries: http.NewServeMux()}
+	s := stub{entries: http.NewServeMux(), refusals: http.NewServeMux()}
 	if offset, err := s.fill(text); err != nil {
 		return stub{}, fmt.Errorf("%s:%d: %w", path, 1+bytes.Count(text[:offset], []byte("\n")), err)
 	}
@@ -144,8 +161,34 @@ func (s *stub) fill(text []byte) (offset int64, err error) {
 		if err := add(s.entries, pattern.(string), a); err != nil {
 			return offset, err
 		}
+		if err := s.addRefusal(pattern.(string), a); err != nil {
+			return offset, err
+		}
 	}
 	return 0, nil
+}
+
+func (s *stub) addRefusal(pattern string, entry response) error {
+	switch refusal := entry.Refused; {
+	case refusal == nil:
+		return nil
+	case refusal.Refused != nil:
+		return fmt.Errorf(`%q has "refused" inside "refused"`, pattern)
+	case refusal.looksLike(entry):
+		return fmt.Errorf(`%q: "refused" is the same as the usual response, so no program could notice it`, pattern)
+	}
+	s.delays = s.delays || entry.Refused.Delay > 0
+	return add(s.refusals, pattern, *entry.Refused)
+}
+
+func (a response) looksLike(b response) bool {
+	sameStatus := cmp.Or(a.Status, http.StatusOK) == cmp.Or(b.Status, http.StatusOK)
+	return sameStatus && maps.Equal(a.Headers, b.Headers) && reflect.DeepEqual(a.parsedBody(), b.parsedBody())
+}
+
+func (a response) parsedBody() (body any) {
+	_ = json.Unmarshal([]byte(cmp.Or(string(a.Body), "{}")), &body) // it is a part of a valid file
+	return body
 }
 
 var requestPattern = regexp.MustCompile(`^([A-Z]+ )?/[^?\s]*$`)

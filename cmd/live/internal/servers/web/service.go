@@ -12,6 +12,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/hopcheck/hopcheck/sim/serve"
 )
 
 // Service is a web service of a program.
@@ -79,6 +81,7 @@ func Parse(text string) (s Service, err error) {
 	}
 	own, isStub := s.Handler.(stub)
 	s.Handler, s.Instant = checkingTokens(s.Handler), isStub && !own.delays
+	s.Handler = serve.WithRefusals(s.Handler, own.refusalFor)
 	return s, err
 }
 

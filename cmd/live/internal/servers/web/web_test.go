@@ -55,7 +55,11 @@ func TestBadFiles(t *testing.T) {
 		"{\n\"/a\": {\"code\": 1}}": `:2: json: unknown field "code"`, `{"/a": {"status": 20}}`: "want 200 to 599",
 		"{\"/a\": {},\n\"/a\": {}}": `:2: "/a": /a matches the same`, `{"GET /a?b=1": {}}`: "without a query",
 		`{"GET /a/:b": {}}`: "in braces", `{"/a/<int:b>/c": {}}`: "in braces", `{"/a/*": {}}`: "in braces",
-		`{"/{a": {}}`: "wildcard", "\xff\xfe{\x00}\x00": "UTF-8",
+		`{"/a": {"refused": {"status": 200, "body": { }}}}`: "no program could notice it",
+		`{"/a": {"refused": {"refused": {}}}}`:              `inside "refused"`,
+		`{"/a": {"refused": {"status": 20}}}`:               "want 200 to 599",
+		`{"/a": {"refused": {"ok": false}}}`:                `unknown field "ok"`,
+		`{"/{a": {}}`:                                       "wildcard", "\xff\xfe{\x00}\x00": "UTF-8",
 	} {
 		if _, err := fromFile(t, text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: got %v, want %s", text, err, want)
