@@ -28,8 +28,8 @@ type Bound struct {
 // Outage returns a value for [Hop].Outage below the bound. It leaves a margin, because other schedules have other timing.
 func (b Bound) Outage() time.Duration { return max(bound.RoundToSeconds(0.8*b.SurvivesS), time.Second) }
 
-// searchFaultDurationBound returns the bound of a failure, or nil. With an error, the ends of the bound may be further apart.
-func searchFaultDurationBound(p *schedulePlayer, f *Failure) (_ *Bound, failsAtAnyDuration bool, _ error) {
+// searchMinFailingDuration returns the bound of a failure, or nil. With an error, the ends of the bound may be further apart.
+func searchMinFailingDuration(p *schedulePlayer, f *Failure) (_ *Bound, failsAtAnyDuration bool, _ error) {
 	isReproducible := f.Repeats && len(f.Broken) > 0
 	if !isReproducible || p.runner.waits() || !p.world.isHop() {
 		return nil, false, nil
@@ -40,7 +40,7 @@ func searchFaultDurationBound(p *schedulePlayer, f *Failure) (_ *Bound, failsAtA
 		return nil, false, nil
 	}
 	try := func(d time.Duration) (bound.Outcome, error) { return tryFaultDuration(p, f, fault, d) }
-	found, err := bound.SearchMinFailingDuration(fault.Action.For, bound.LikelyDurations(h, f.Broken[0].Seqs, fault), try)
+	found, err := bound.SearchMinFailingDuration(fault.Action.For, bound.GuessMinFailingDurations(h, f.Broken[0].Seqs, fault), try)
 	if found.LongestSurvived == 0 {
 		return nil, found.FailsAtAnyDuration, err
 	}

@@ -54,8 +54,8 @@ type Campaign struct {
 	workers    int
 	workerPool *workerpool.Pool // nil: this process works alone
 	tally      *Tally           // nil until it runs, and if it tests no hop
-	// needsNoFaultDuringProcessing is as in [replayResult].
-	needsNoFaultDuringProcessing bool
+	// validWithoutMidRecordFault is as in [replayResult].
+	validWithoutMidRecordFault bool
 	// explores says that the runs are those of [Explore], which need not show World.Sometimes.
 	explores bool
 }
@@ -93,7 +93,7 @@ func (c Campaign) RunOn(runner Runner) (*Report, error) {
 	if err := p.world.checkRisks(); err != nil {
 		return nil, err
 	}
-	rec, results := c.newReportBuilder(p), new(stepResults)
+	rec, results := c.newReportBuilder(p), new(campaignStepResults)
 	if runner.Exact { // if a simulated run never ends, another goroutine finishes the report
 		defer halt.Keep(func(cut *Interruption) any { return c.finishReport(p, rec, results, cut) })()
 	}
@@ -109,29 +109,29 @@ func (c Campaign) RunOn(runner Runner) (*Report, error) {
 	return c.finishReport(p, rec, results, halt.In(err)), nil
 }
 
-// stepResults has what [Campaign.finish] needs from the earlier steps. An interruption can come in any run, so each field is valid
+// campaignStepResults has what [Campaign.finish] needs from the earlier steps. An interruption can come in any run, so each field is valid
 // at all times, also with its zero value.
-type stepResults struct {
+type campaignStepResults struct {
 	replay   replayResult
 	baseline baselineRuns
 	table    faultTable
 }
 
 // runSteps looks for a failure, and makes it small.
-func (c Campaign) runSteps(p *schedulePlayer, rec *reportBuilder, results *stepResults) error {
+func (c Campaign) runSteps(p *schedulePlayer, rec *reportBuilder, results *campaignStepResults) error {
 	savedFailure, err := runSavedSchedules(p, rec, c.Saved, c.KeepGoing)
 	switch {
 	case err != nil:
 		return err
 	case savedFailure != nil && !c.KeepGoing:
-		return reportFailureWithDurationBound(p, rec, savedFailure)
+		return reportFailureWithMinDuration(p, rec, savedFailure)
 	case savedFailure != nil: // new schedules can only fill the table
 		c.Part, c.EveryFault = TableOnly, false
 	}
 	rec.progress.stopAfter(c.For)
-	table, shrinkTimer := &results.table, &shrink.Timer{Limit: c.rapid.ShrinkTime}
+	table, shrinkTimer := &results.table, &shrink.TimeBudget{Limit: c.rapid.ShrinkTime}
 
-	baseline, err := runBaseline(p, rec, c.Seed, c.tablePlanner(p, table))
+	baseline, err := runBaseline(p, rec, c.Seed, c.faultTablePlanner(p, table))
 	if err != nil {
 		return err
 	}
@@ -147,9 +147,9 @@ func (c Campaign) runSteps(p *schedulePlayer, rec *reportBuilder, results *stepR
 	if err != nil {
 		return err
 	}
-	rec.setTable(table.plan)
+	rec.setFaultTable(table.plan)
 	if savedFailure != nil {
-		return reportFailureWithDurationBound(p, rec, savedFailure)
+		return reportFailureWithMinDuration(p, rec, savedFailure)
 	}
 	found = cmp.Or(table.problems.likeliestFinding(), found, table.weakAcksLoss)
 	if found == nil {
@@ -164,14 +164,14 @@ func (c Campaign) runSteps(p *schedulePlayer, rec *reportBuilder, results *stepR
 	if err != nil {
 		return reportFailureDespiteError(p, rec, failure, err)
 	}
-	return reportFailureWithDurationBound(p, rec, failure)
+	return reportFailureWithMinDuration(p, rec, failure)
 }
 
 // finishReport explains the failure, lists what was left out, and concludes. cut is nil unless the campaign was interrupted.
-func (c Campaign) finishReport(p *schedulePlayer, rec *reportBuilder, results *stepResults, cut *Interruption) *Report {
+func (c Campaign) finishReport(p *schedulePlayer, rec *reportBuilder, results *campaignStepResults, cut *Interruption) *Report {
 	report, table := rec.report, &results.table
 	if cut != nil {
-		rec.setTable(table.plan)
+		rec.setFaultTable(table.plan)
 		rec.markInterrupted(cut, table.weakAcksLoss)
 	}
 	report.excuse()
@@ -183,7 +183,7 @@ func (c Campaign) finishReport(p *schedulePlayer, rec *reportBuilder, results *s
 		report.Doubts = p.runner.Doubts()
 	}
 	addOmissions(report, p.allowedFaults(), table, c.tally)
-	c.needsNoFaultDuringProcessing = results.replay.needsNoFaultDuringProcessing
+	c.validWithoutMidRecordFault = results.replay.validWithoutMidRecordFault
 	report.Conclusion = c.conclude(report)
 	report.Conclusion.Warnings = append(report.Conclusion.Warnings, results.replay.warnings...)
 	return report

@@ -59,8 +59,8 @@ func (a allowedFaults) faultKindsForTable(serverCanCrash bool) []string {
 	return verbs
 }
 
-// limitDuration returns for how long a random fault lasts that was drawn with d.
-func (a allowedFaults) limitDuration(d time.Duration) time.Duration {
+// limitFaultDuration returns for how long a random fault lasts that was drawn with d.
+func (a allowedFaults) limitFaultDuration(d time.Duration) time.Duration {
 	const maxOnRealClock = 14 * time.Second
 	if a.runner.waits() {
 		d = min(d, maxOnRealClock)

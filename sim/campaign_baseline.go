@@ -36,7 +36,7 @@ func runBaseline(p *schedulePlayer, rec *reportBuilder, seed uint64, onHeld func
 		s := p.newSchedule(seed + i)
 		res, err := p.play(s)
 		if err == nil && i == 0 && p.runner.Exact {
-			err = checkKeepsNoState(p, s, res)
+			err = checkNoStateLeaksBetweenRuns(p, s, res)
 		}
 		if err != nil {
 			return baselineRuns{}, err
@@ -73,10 +73,10 @@ func eventKinds(a schedule.Alphabet) []string {
 	return slices.Compact(all)
 }
 
-// checkKeepsNoState repeats a run without faults. Runs repeat exactly, so if a property breaks only the second time, the
+// checkNoStateLeaksBetweenRuns repeats a run without faults. Runs repeat exactly, so if a property breaks only the second time, the
 // program has kept something in the process. A real restart would lose it, so failures after a crash would not be
 // real.
-func checkKeepsNoState(p *schedulePlayer, s schedule.Schedule, first *Result) error {
+func checkNoStateLeaksBetweenRuns(p *schedulePlayer, s schedule.Schedule, first *Result) error {
 	if len(first.Broken) > 0 {
 		return nil
 	}

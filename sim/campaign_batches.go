@@ -86,8 +86,8 @@ func (b *batchRunner) countSchedules(rec *reportBuilder, random int) int {
 	return random
 }
 
-// setPlannedCount shows in a report that so many more schedules are to run.
-func (b *batchRunner) setPlannedCount(report *Report, schedules int) {
+// setPlannedScheduleCount shows in a report that so many more schedules are to run.
+func (b *batchRunner) setPlannedScheduleCount(report *Report, schedules int) {
 	report.SinglesOf = len(b.singleFaults)
 	if isLimited := schedules < math.MaxInt/2; isLimited {
 		report.Planned = report.Schedules + schedules
@@ -95,8 +95,8 @@ func (b *batchRunner) setPlannedCount(report *Report, schedules int) {
 }
 
 // runAll takes what other processes have done, and runs the rest itself, also each batch with a failure.
-func (b *batchRunner) runAll(rec *reportBuilder, schedules int, shrinkTimer *shrink.Timer) (*finding, error) {
-	b.setPlannedCount(rec.report, schedules)
+func (b *batchRunner) runAll(rec *reportBuilder, schedules int, shrinkTimer *shrink.TimeBudget) (*finding, error) {
+	b.setPlannedScheduleCount(rec.report, schedules)
 	for index := 0; index*perBatch < schedules && rec.schedulesLeft() > 0; index++ {
 		size := min(perBatch, schedules-index*perBatch)
 		result := b.awaitResult(index, schedules/perBatch)
@@ -121,7 +121,7 @@ func (r *reportBuilder) addBatch(result batchResult) {
 	r.progress.notify(r.report, r.tally)
 }
 
-func (b *batchRunner) runBatch(rec *reportBuilder, index, size int, shrinkTimer *shrink.Timer) (*finding, error) {
+func (b *batchRunner) runBatch(rec *reportBuilder, index, size int, shrinkTimer *shrink.TimeBudget) (*finding, error) {
 	if !b.playsEverySingleFault {
 		return b.randomSchedules.runWithRapid(rec, b.shard.Seed(b.seed, index), size, shrinkTimer)
 	}
@@ -169,7 +169,7 @@ func (b *batchRunner) awaitResult(index, fullBatches int) (result batchResult) {
 // runBatchForMainProcess runs a batch apart from the report. After a failure or an error, the first process runs it again in its turn.
 func (b *batchRunner) runBatchForMainProcess(index int, progress func(*Report) bool) (held bool) {
 	rec := b.newBatchReportBuilder(progress)
-	noShrinking := &shrink.Timer{Limit: new(time.Duration)}
+	noShrinking := &shrink.TimeBudget{Limit: new(time.Duration)}
 	found, err := b.runBatch(rec, index, perBatch, noShrinking)
 	held = found == nil && err == nil
 	result := batchResult{TestFingerprint: b.testFingerprint}

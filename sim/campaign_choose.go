@@ -20,12 +20,12 @@ import (
 func chooseClearestSchedule(p *schedulePlayer, rec *reportBuilder, f finding, baseline []*model.History, table *faultTable) (_ finding, err error) {
 	rec.setFinalFinding(f)
 	if !p.runner.Exact {
-		if s, ok := scheduleForCommitPastEnd(f, baseline, table.plan); ok {
-			f, _, err = adoptIfFailsTwice(p, f, s)
+		if s, ok := scheduleForCommitPastLogEnd(f, baseline, table.plan); ok {
+			f, _, err = useScheduleIfFailsTwice(p, f, s)
 		}
 	}
 	if s, ok := scheduleForLostRecord(f, p.world, rec.tally); ok {
-		f, _, err = adoptIfFailsTwice(p, f, s)
+		f, _, err = useScheduleIfFailsTwice(p, f, s)
 	}
 	f = reproduceWithTransientErrors(p, f, baseline)
 	rec.setFinalFinding(f) // an interrupted campaign also needs to know what everyday faults do
@@ -41,9 +41,9 @@ func chooseClearestSchedule(p *schedulePlayer, rec *reportBuilder, f finding, ba
 	return f, err
 }
 
-// adoptIfFailsTwice returns f with the schedule s, if that breaks the property twice: one that fails only by luck would not replay.
+// useScheduleIfFailsTwice returns f with the schedule s, if that breaks the property twice: one that fails only by luck would not replay.
 // Otherwise it returns f as it is.
-func adoptIfFailsTwice(p *schedulePlayer, f finding, s schedule.Schedule) (_ finding, adopted bool, err error) {
+func useScheduleIfFailsTwice(p *schedulePlayer, f finding, s schedule.Schedule) (_ finding, adopted bool, err error) {
 	var res *Result
 	for range 2 {
 		res, err = p.play(s)
@@ -55,10 +55,10 @@ func adoptIfFailsTwice(p *schedulePlayer, f finding, s schedule.Schedule) (_ fin
 	return f, true, nil
 }
 
-// scheduleForCommitPastEnd returns the schedule that is aimed at a commit past the end of the log, if that is the cause. In real
+// scheduleForCommitPastLogEnd returns the schedule that is aimed at a commit past the end of the log, if that is the cause. In real
 // time, another one has met such a commit only by chance, as between two rounds of a run, and its replay would hold.
-func scheduleForCommitPastEnd(f finding, baseline []*model.History, plan *faultplan.Plan) (schedule.Schedule, bool) {
-	if plan == nil || f.schedule.Input == schedule.Lull || causeName(f.result, f.property, baseline) != cause.TooHigh {
+func scheduleForCommitPastLogEnd(f finding, baseline []*model.History, plan *faultplan.Plan) (schedule.Schedule, bool) {
+	if plan == nil || f.schedule.Input == schedule.Lull || failureCauseName(f.result, f.property, baseline) != cause.TooHigh {
 		return schedule.Schedule{}, false
 	}
 	return plan.PastEnd(f.schedule, f.result.History)
@@ -89,7 +89,7 @@ func reproduceWithOnlyBacklog(p *schedulePlayer, report *Report, f finding) (fin
 	s := f.schedule
 	s.Faults, s.Only = nil, nil
 	s.Input = schedule.Backlog
-	f, adopted, err := adoptIfFailsTwice(p, f, s)
+	f, adopted, err := useScheduleIfFailsTwice(p, f, s)
 	if adopted {
 		report.FailedCells = append(report.FailedCells, faultplan.Way{Input: s.Input})
 	}
@@ -106,7 +106,7 @@ func reproduceWithTransientErrors(p *schedulePlayer, f finding, baseline []*mode
 	f.triedTransientErrors = true
 	f.losesOnTransientErrors = mayLose
 	causeOf := func(res *Result) string { // a client repeats only the errors that pass
-		return strings.Replace(causeName(res, f.property, baseline), cause.GivesUp, cause.GoesOn, 1)
+		return strings.Replace(failureCauseName(res, f.property, baseline), cause.GivesUp, cause.GoesOn, 1)
 	}
 	if breaksProperty(res, f.property) && causeOf(res) == causeOf(f.result) {
 		f.schedule, f.result = s, res
@@ -117,8 +117,8 @@ func reproduceWithTransientErrors(p *schedulePlayer, f finding, baseline []*mode
 // tryTransientErrors plays the [everyday.Variants] of a loss by final errors, until one loses a record too. It returns that run, or
 // nil. mayLose is also true if a run cannot be finished: the failure then stays as it is, without an offer to accept its risk.
 func tryTransientErrors(p *schedulePlayer, s schedule.Schedule, h *model.History) (_ schedule.Schedule, _ *Result, mayLose bool) {
-	limits := everyday.Limits{OutageDuration: p.world.hop.outage, RealClock: p.runner.waits(), Allows: p.allowedFaults().allows}
-	for _, variant := range everyday.ReplaceFinalErrors(s, h, limits) {
+	limits := everyday.ReplacementFaultLimits{OutageDuration: p.world.hop.outage, RealClock: p.runner.waits(), Allows: p.allowedFaults().allows}
+	for _, variant := range everyday.ReplaceNonRetriableErrors(s, h, limits) {
 		res, err := p.play(variant)
 		if err != nil {
 			return s, nil, true

@@ -30,11 +30,11 @@ func (e failureExplainer) explain(f *Failure) {
 	}
 	baseline := e.baselineFor(f.Schedule)
 	f.Broken = cause.StuckFirst(h, f.Broken)
-	f.Story = e.tellStory(f.Schedule, h, f.Broken[0], baseline)
+	f.Story = e.explainViolation(f.Schedule, h, f.Broken[0], baseline)
 	e.checkIfAcceptingRiskHelps(f)
 	if runner.Locate != nil && (f.Story != nil || runner.Exact) { // a simulation always ends with the run that failed
 		runner.Locate(f, baseline)
-		f.Story = e.tellStory(f.Schedule, f.Result.History, f.Broken[0], baseline)
+		f.Story = e.explainViolation(f.Schedule, f.Result.History, f.Broken[0], baseline)
 	}
 }
 
@@ -69,9 +69,9 @@ func (e failureExplainer) checkIfAcceptingRiskHelps(f *Failure) {
 	}
 }
 
-// tellStory is [story.Tell] for a run of s. It takes back that a program gives up or goes on after errors, if the table shows that
+// explainViolation is [story.Tell] for a run of s. It takes back that a program gives up or goes on after errors, if the table shows that
 // it does so only at a shutdown.
-func (e failureExplainer) tellStory(s schedule.Schedule, h *model.History, b props.Broken, baseline []*model.History) *story.Story {
+func (e failureExplainer) explainViolation(s schedule.Schedule, h *model.History, b props.Broken, baseline []*model.History) *story.Story {
 	told := story.Tell(h, b, baseline...)
 	if told == nil || told.Cause == nil || e.plan == nil {
 		return told

@@ -16,11 +16,11 @@ func reportFailure(p *schedulePlayer, rec *reportBuilder, f *Failure) {
 	}
 }
 
-// reportFailureWithDurationBound is [reportFailure], and then searches for the [Bound]. Its only error is an interruption: the failure is valid
+// reportFailureWithMinDuration is [reportFailure], and then searches for the [Bound]. Its only error is an interruption: the failure is valid
 // without a bound too.
-func reportFailureWithDurationBound(p *schedulePlayer, rec *reportBuilder, f *Failure) (err error) {
+func reportFailureWithMinDuration(p *schedulePlayer, rec *reportBuilder, f *Failure) (err error) {
 	reportFailure(p, rec, f)
-	f.Bound, f.atAnyLength, err = searchFaultDurationBound(p, f)
+	f.Bound, f.atAnyLength, err = searchMinFailingDuration(p, f)
 	if halt.In(err) != nil {
 		return err
 	}

@@ -58,8 +58,8 @@ func violationsOf(res *Result, property string) (all []props.Broken) {
 // breaksProperty reports whether [violationsOf] finds any.
 func breaksProperty(res *Result, property string) bool { return len(violationsOf(res, property)) > 0 }
 
-// causeName returns why a run breaks a property, as far as that shows without further runs, or "".
-func causeName(res *Result, property string, baseline []*model.History) string {
+// failureCauseName returns why a run breaks a property, as far as that shows without further runs, or "".
+func failureCauseName(res *Result, property string, baseline []*model.History) string {
 	broken := violationsOf(res, property)
 	if len(broken) == 0 {
 		return ""

@@ -56,7 +56,7 @@ func (r *Report) SaveFailedCells(dir string) error {
 }
 
 // How many runs Campaign.First gets at most.
-const maxSimulatedFailedCellRuns, maxRealFailedCellRuns = 40, 12
+const maxSimulatedCellRetries, maxRealCellRetries = 40, 12
 
 func (c Campaign) triesFailedCellsFirst() bool {
 	endsByTime := c.For > 0 || c.Schedules == math.MaxInt
@@ -65,10 +65,10 @@ func (c Campaign) triesFailedCellsFirst() bool {
 
 // retryFailedCells tries some cells in a plan of their own, and says whether they hold now. If so, their runs do not count: the
 // order of runs decides what a plan tries, and what a limit cuts off. If not, the table goes on with that plan.
-func (f *tableFiller) retryFailedCells(cells FailedCells, plan *faultplan.Plan) error {
-	runsLeft := maxRealFailedCellRuns
+func (f *faultTableFiller) retryFailedCells(cells FailedCells, plan *faultplan.Plan) error {
+	runsLeft := maxRealCellRetries
 	if f.player.runner.Exact {
-		runsLeft = maxSimulatedFailedCellRuns
+		runsLeft = maxSimulatedCellRetries
 	}
 	var (
 		pending         []*faultplan.Trial
@@ -79,7 +79,7 @@ func (f *tableFiller) retryFailedCells(cells FailedCells, plan *faultplan.Plan) 
 		next := plan.NextOn(cells, pending, min(runsLeft, f.player.maxConcurrentRuns()))
 		if len(next) == 0 {
 			incomplete := len(plan.NextOn(cells, nil, 1)) > 0
-			f.player.announce(describeRetriedCells(runsInCells, failsByWeakAcks, incomplete))
+			f.player.logProgressMessage(describeRetriedCells(runsInCells, failsByWeakAcks, incomplete))
 			return nil
 		}
 		ended, stillPending, err := f.player.playTrials(next)
@@ -92,7 +92,7 @@ func (f *tableFiller) retryFailedCells(cells FailedCells, plan *faultplan.Plan) 
 			fails := breaksProperty(played.result, f.targetProperty())
 			if fails && weakAcks(played.result.History) == "" {
 				if f.finding == nil {
-					f.player.announce("the cells that failed last time were tried first, and one still fails")
+					f.player.logProgressMessage("the cells that failed last time were tried first, and one still fails")
 				}
 				f.table.plan = plan
 				f.addTrialResult(played)
@@ -109,7 +109,7 @@ func (f *tableFiller) retryFailedCells(cells FailedCells, plan *faultplan.Plan) 
 }
 
 // targetProperty returns the property that has broken, or else Campaign.Target.
-func (f *tableFiller) targetProperty() string {
+func (f *faultTableFiller) targetProperty() string {
 	if f.finding != nil {
 		return f.finding.property
 	}

@@ -114,12 +114,12 @@ func omittedRecordFaults(allowed allowedFaults, table *faultTable, hasFailed boo
 	choice := table.refusalRecordChooser
 	settingForUnsent := ""
 	switch {
-	case choice.hasUnsentSamples && allowed.runner.Exact:
+	case choice.hasSamplesOutsideUsualInput && allowed.runner.Exact:
 		settingForUnsent = recordsField.inGo
-	case choice.hasUnsentSamples:
+	case choice.hasSamplesOutsideUsualInput:
 		settingForUnsent = recordsField.inExec
 	}
-	return table.plan.OmittedRecordFaults(choice.wantedRecords, choice.plannedRecords, settingForUnsent)
+	return table.plan.OmittedRecordFaults(choice.wantedRefusalCount, choice.plannedRefusalCount, settingForUnsent)
 }
 
 // omittedFullProducerQueue says that a flood does not show what a program does when its producer takes no more records. By default, that
@@ -131,8 +131,8 @@ func omittedFullProducerQueue(floodSize int, tally *Tally) []cover.Omission {
 	return []cover.Omission{{What: "a full producer queue", Kind: cover.NotPossible, Why: "most are larger than a flood"}}
 }
 
-// withOmitsAsOmissions returns the runner with its Omits among its Omissions. An empty reason is no omission.
-func (r Runner) withOmitsAsOmissions() Runner {
+// withMergedOmissions returns the runner with its Omits among its Omissions. An empty reason is no omission.
+func (r Runner) withMergedOmissions() Runner {
 	for _, name := range slices.Sorted(maps.Keys(r.Omits)) {
 		o := cover.Omission{What: name, Kind: cover.NotPossible, Why: r.Omits[name]}
 		if slices.Contains(r.Inputs, name) {
@@ -156,7 +156,7 @@ func (r Runner) omissionOf(name string) cover.Omission {
 	return cover.Omission{}
 }
 
-// canShowLoss reports whether the right results for a value of Schedule.Input are known.
-func (r Runner) canShowLoss(inputShape string) bool {
+// canDetectLossForInput reports whether the right results for a value of Schedule.Input are known.
+func (r Runner) canDetectLossForInput(inputShape string) bool {
 	return r.omissionOf(inputShape) == cover.Omission{}
 }

@@ -10,8 +10,8 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/confirm"
 )
 
-// tablePlanner returns a function that plans the table from a run without faults, or nil if the campaign has no table.
-func (c Campaign) tablePlanner(p *schedulePlayer, table *faultTable) func(schedule.Schedule, *Result) {
+// faultTablePlanner returns a function that plans the table from a run without faults, or nil if the campaign has no table.
+func (c Campaign) faultTablePlanner(p *schedulePlayer, table *faultTable) func(schedule.Schedule, *Result) {
 	if c.Part == DrawsOnly {
 		return nil
 	}
@@ -32,7 +32,7 @@ func (c Campaign) newPlan(allowed allowedFaults, records *refusalRecordChooser, 
 		Verbs:         allowed.faultKindsForTable(serverCanCrash),
 		Changes:       w.Changes,
 		Inputs:        allowed.inputShapes(),
-		WithoutFaults: slices.DeleteFunc(allowed.inputShapes(), runner.canShowLoss),
+		WithoutFaults: slices.DeleteFunc(allowed.inputShapes(), runner.canDetectLossForInput),
 		Accepted:      w.acceptsFault,
 		RealTime:      !runner.Exact,
 		Jumps:         runner.Jumps,

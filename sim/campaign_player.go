@@ -22,7 +22,7 @@ func (c Campaign) newPlayer(runner Runner) *schedulePlayer {
 		c.log = func(string, ...any) {}
 	}
 	return &schedulePlayer{
-		world: c.World.WithDefaults(), runner: runner.withOmitsAsOmissions(), mutantName: c.Mutant, logf: c.log, logSchedule: c.logSchedule,
+		world: c.World.WithDefaults(), runner: runner.withMergedOmissions(), mutantName: c.Mutant, logf: c.log, logSchedule: c.logSchedule,
 	}
 }
 
@@ -78,8 +78,8 @@ func (p *schedulePlayer) playTrials(trials []*faultplan.Trial) (ended []playedTr
 	return ended, pending, nil
 }
 
-// announce tells the user something while the campaign goes on.
-func (p *schedulePlayer) announce(text string) {
+// logProgressMessage tells the user something while the campaign goes on.
+func (p *schedulePlayer) logProgressMessage(text string) {
 	if p.runner.Announce != nil {
 		p.runner.Announce(text)
 	} else {

@@ -126,8 +126,8 @@ func problemOccurrencesIn(s schedule.Schedule, res *Result, broken []props.Broke
 	return all
 }
 
-// storyTeller returns a function that explains what a run breaks, or returns nil.
-func (l *problemList) storyTeller(e failureExplainer, s schedule.Schedule, res *Result) func(props.Broken) *story.Story {
+// violationExplainer returns a function that explains what a run breaks, or returns nil.
+func (l *problemList) violationExplainer(e failureExplainer, s schedule.Schedule, res *Result) func(props.Broken) *story.Story {
 	if _, ofHop := props.DeliveryIn(res.History); !ofHop {
 		return func(props.Broken) *story.Story { return nil }
 	}
@@ -143,7 +143,9 @@ func (l *problemList) storyTeller(e failureExplainer, s schedule.Schedule, res *
 	if runner := e.player.runner; runner.Exact && runner.Locate != nil {
 		runner.Locate(&Failure{Schedule: s, Result: res, Broken: res.Broken}, nil)
 	}
-	return func(b props.Broken) *story.Story { return e.tellStory(s, res.History, b, l.baselinesByInput[input]) }
+	return func(b props.Broken) *story.Story {
+		return e.explainViolation(s, res.History, b, l.baselinesByInput[input])
+	}
 }
 
 // likeliestFinding returns the likeliest run of the first problem, or nil. A loss by acks=1 gives nil, since it replaces no other failure.

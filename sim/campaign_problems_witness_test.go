@@ -12,7 +12,7 @@ import (
 // TestProblemHasEachWitness has rules that break along with a loss, each in another run.
 func TestProblemHasEachWitness(t *testing.T) {
 	report := new(Report)
-	filler := tableFiller{keepGoing: true, reportBuilder: &reportBuilder{report: report}, table: new(faultTable)}
+	filler := faultTableFiller{keepGoing: true, reportBuilder: &reportBuilder{report: report}, table: new(faultTable)}
 	for _, name := range []string{"a", "b"} {
 		broken := []props.Broken{{Property: "lost/in", Witness: "lost with " + name}, {Property: "rule/" + name, Witness: "row of " + name}}
 		filler.addProblems(schedule.Schedule{}, &Result{History: new(model.History), Broken: broken}, nil)

@@ -19,7 +19,7 @@ const usualSchedules, minRandomSchedules = 100, 30
 const maxRapidShrinkRuns = 60
 
 // runRandomSchedules plays the schedules that follow the table, until one breaks a property.
-func (c Campaign) runRandomSchedules(p *schedulePlayer, rec *reportBuilder, baseline baselineRuns, shrinkTimer *shrink.Timer) (*finding, error) {
+func (c Campaign) runRandomSchedules(p *schedulePlayer, rec *reportBuilder, baseline baselineRuns, shrinkTimer *shrink.TimeBudget) (*finding, error) {
 	if p.runner.Exact && c.runsInBatches() {
 		b := c.newBatchRunner(p, baseline)
 		return b.runAll(rec, b.countSchedules(rec, c.countRandomSchedules(p, rec, baseline)), shrinkTimer)
@@ -37,7 +37,7 @@ func (c Campaign) runRandomSchedules(p *schedulePlayer, rec *reportBuilder, base
 // skipRandomSchedules shows in the report of a long campaign that no schedules follow the table.
 func (c Campaign) skipRandomSchedules(p *schedulePlayer, rec *reportBuilder, baseline baselineRuns) {
 	if p.runner.Exact && c.runsInBatches() {
-		c.newBatchRunner(p, baseline).setPlannedCount(rec.report, 0)
+		c.newBatchRunner(p, baseline).setPlannedScheduleCount(rec.report, 0)
 	}
 }
 
@@ -72,7 +72,7 @@ func (r randomSchedules) draw(c schedule.Chooser) schedule.Schedule {
 	o = schedule.DrawSwarm(c, o).Narrow(o)
 	s.Faults = slices.DeleteFunc(schedule.Draw(c, r.faultPoints, o), allowed.world.acceptsFault)
 	for i := range s.Faults {
-		s.Faults[i].Action.For = allowed.limitDuration(s.Faults[i].Action.For)
+		s.Faults[i].Action.For = allowed.limitFaultDuration(s.Faults[i].Action.For)
 	}
 	inputs := slices.DeleteFunc(allowed.inputShapes(), func(input string) bool { return slices.Contains(schedule.Situations(), input) })
 	if len(inputs) > 0 {
@@ -82,7 +82,7 @@ func (r randomSchedules) draw(c schedule.Chooser) schedule.Schedule {
 }
 
 // runWithRapid lets rapid draw up to n schedules, and shrink the first one that fails.
-func (r randomSchedules) runWithRapid(rec *reportBuilder, seed uint64, n int, shrinkTimer *shrink.Timer) (found *finding, err error) {
+func (r randomSchedules) runWithRapid(rec *reportBuilder, seed uint64, n int, shrinkTimer *shrink.TimeBudget) (found *finding, err error) {
 	shrinkRuns := 0
 	rapidcheck.Run(seed, n, func(rt *rapid.T) {
 		shrunkEnough := found != nil && (shrinkRuns >= maxRapidShrinkRuns || shrinkTimer.Expired())

@@ -17,10 +17,10 @@ const mostRefused = 120
 
 // refusalRecordChooser chooses the records whose writes a campaign refuses. The zero value is ready to use.
 type refusalRecordChooser struct {
-	// wantedRecords is how many records should get a refusal, and plannedRecords how many the plan has got.
-	wantedRecords, plannedRecords int
-	// hasUnsentSamples says that some samples are in no usual run.
-	hasUnsentSamples bool
+	// wantedRefusalCount is how many records should get a refusal, and plannedRefusalCount how many the plan has got.
+	wantedRefusalCount, plannedRefusalCount int
+	// hasSamplesOutsideUsualInput says that some samples are in no usual run.
+	hasSamplesOutsideUsualInput bool
 }
 
 // chooseRecords returns the records for one run without faults. A simulation gets all records of its first input, and those of
@@ -32,7 +32,7 @@ func (c *refusalRecordChooser) chooseRecords(w World, s schedule.Schedule, exact
 	hop, d := w.hop.shapes.hop, w.hop.referee
 	values := hop.valuesIn(s)
 	distinct := distinctValues(values, !hop.makesRecords())
-	differ, first := len(distinct) > 1, c.wantedRecords == 0
+	differ, first := len(distinct) > 1, c.wantedRefusalCount == 0
 	newValues := differ && (first || hop.makesRecords())
 	if !newValues && !(first && exact) {
 		return faultplan.Records{}
@@ -44,15 +44,15 @@ func (c *refusalRecordChooser) chooseRecords(w World, s schedule.Schedule, exact
 			numbers = append(numbers, n)
 		}
 	}
-	c.hasUnsentSamples = sent < len(distinct)
-	c.wantedRecords += len(distinct)
+	c.hasSamplesOutsideUsualInput = sent < len(distinct)
+	c.wantedRefusalCount += len(distinct)
 	if exact {
-		c.wantedRecords += hop.Records - sent
+		c.wantedRefusalCount += hop.Records - sent
 		for n := len(values); n < hop.Records && len(numbers) < mostRefused; n++ { // the samples begin again
 			numbers = append(numbers, n)
 		}
 	}
-	c.plannedRecords += len(numbers)
+	c.plannedRefusalCount += len(numbers)
 	return faultplan.Records{Numbers: numbers, Differ: differ, Timed: d == nil || d.Rest > 0 || d.comparesValues()}
 }
 

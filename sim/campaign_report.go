@@ -73,11 +73,11 @@ func (r *reportBuilder) addRun(s schedule.Schedule, res *Result) {
 	r.report.addRunStats(r.world, res)
 	r.clientSettings.See(h)
 	if r.tally != nil {
-		r.updateTestedLimits(s, h)
+		r.addRunToReportedBounds(s, h)
 	}
 	r.countFaultsDuringProcessing(h)
 	if h != r.runner.Reference {
-		r.measureGuarantees(s, h)
+		r.checkUnclaimedGuarantees(s, h)
 	} else if r.tally != nil { // it cannot differ from itself, but it may lack a result
 		r.tally.seen.add(sightings{Questions: r.tally.d.open(h)})
 	}
@@ -114,8 +114,8 @@ func (r *Report) addRunStats(w *World, res *Result) {
 	}
 }
 
-// measureGuarantees counts a run for the guarantees that are not claimed, and for those that may remain unknown.
-func (r *reportBuilder) measureGuarantees(s schedule.Schedule, h *model.History) {
+// checkUnclaimedGuarantees counts a run for the guarantees that are not claimed, and for those that may remain unknown.
+func (r *reportBuilder) checkUnclaimedGuarantees(s schedule.Schedule, h *model.History) {
 	for _, p := range r.world.Measured {
 		if r.report.measured(p.Name, Counterexample{Schedule: s}) {
 			if broken := props.Judge(h, []props.Property{p}); len(broken) > 0 {
@@ -129,8 +129,8 @@ func (r *reportBuilder) measureGuarantees(s schedule.Schedule, h *model.History)
 	}
 }
 
-// setTable puts the table of a plan into the report, when no more schedules are added. plan may be nil.
-func (r *reportBuilder) setTable(plan *faultplan.Plan) {
+// setFaultTable puts the table of a plan into the report, when no more schedules are added. plan may be nil.
+func (r *reportBuilder) setFaultTable(plan *faultplan.Plan) {
 	if plan == nil {
 		return
 	}

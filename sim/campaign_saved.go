@@ -48,24 +48,24 @@ type SavedResult struct {
 
 // replayResult is what the conclusion needs to know of Campaign.Replay.
 type replayResult struct {
-	// needsNoFaultDuringProcessing says that the run tests something even if no fault strikes while a record is being processed.
-	needsNoFaultDuringProcessing bool
-	warnings                     []string
+	// validWithoutMidRecordFault says that the run tests something even if no fault strikes while a record is being processed.
+	validWithoutMidRecordFault bool
+	warnings                   []string
 }
 
 // runReplay plays one schedule in place of a campaign.
 func runReplay(p *schedulePlayer, rec *reportBuilder, saved Saved) (replayResult, error) {
 	s := saved.Schedule
 	// Such a schedule tests a shape of input, such as a flood, whose right results are known.
-	testsInputShape := len(s.Faults) == 0 && s.Input != "" && p.runner.canShowLoss(s.Input)
-	result := replayResult{needsNoFaultDuringProcessing: testsInputShape}
+	testsInputShape := len(s.Faults) == 0 && s.Input != "" && p.runner.canDetectLossForInput(s.Input)
+	result := replayResult{validWithoutMidRecordFault: testsInputShape}
 	again, failure, err := playSavedSchedule(p, saved)
 	if err != nil {
 		return result, err
 	}
 	res := again.Result
 	if slices.ContainsFunc(schedule.Strikes(res.History), func(s schedule.Strike) bool { return s.Fault.At.AtStart() }) {
-		result.needsNoFaultDuringProcessing = true // at a start, no record is being processed yet
+		result.validWithoutMidRecordFault = true // at a start, no record is being processed yet
 	}
 	for _, f := range res.Unfired {
 		previous := f

@@ -12,18 +12,18 @@ import (
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
-// updateTestedLimits adds to the bounds of a hop what a run shows of the program.
-func (r *reportBuilder) updateTestedLimits(s schedule.Schedule, h *model.History) {
+// addRunToReportedBounds adds to the bounds of a hop what a run shows of the program.
+func (r *reportBuilder) addRunToReportedBounds(s schedule.Schedule, h *model.History) {
 	b := &r.report.Bounds
 	if !slices.Contains(r.world.Without, Downtime) {
-		b.Join(cover.Bounds{Expiries: sinkExpiriesIn(h, r.runner)})
+		b.Join(cover.Bounds{Expiries: sinkTTLsIn(h, r.runner)})
 	}
 	if fault, ok := soleFaultThatStruck(h); ok {
 		for _, copies := range duplicatesIn(r.tally.d.review(h).Records, fault) {
 			b.Join(cover.Bounds{MostCopies: copies})
 		}
 	}
-	if r.runner.canShowLoss(s.Input) {
+	if r.runner.canDetectLossForInput(s.Input) {
 		b.QuietS = max(b.QuietS, s.Idle().Seconds())
 		if s.Input == schedule.Flood {
 			b.Backlog = max(b.Backlog, countInput(h, r.tally.d.Topic))
@@ -31,17 +31,17 @@ func (r *reportBuilder) updateTestedLimits(s schedule.Schedule, h *model.History
 	}
 }
 
-// sinkExpiriesIn returns for how long the program keeps data.
-func sinkExpiriesIn(h *model.History, runner *Runner) (all []cover.Expiry) {
+// sinkTTLsIn returns for how long the program keeps data.
+func sinkTTLsIn(h *model.History, runner *Runner) (all []cover.Expiry) {
 	for sink, seconds := range expiry.In(h) {
-		all = append(all, cover.Expiry{Sink: sink, AfterS: seconds, TryWith: outageSettingBeyondExpiry(seconds, runner)})
+		all = append(all, cover.Expiry{Sink: sink, AfterS: seconds, TryWith: outageSettingToOutlastTTL(seconds, runner)})
 	}
 	return all
 }
 
-// outageSettingBeyondExpiry returns the setting for a downtime that outlasts an expiry: "--outage 61m" for 3,600 seconds. It returns "" for an
+// outageSettingToOutlastTTL returns the setting for a downtime that outlasts an expiry: "--outage 61m" for 3,600 seconds. It returns "" for an
 // expiry above 24 hours, because no downtime can be that long.
-func outageSettingBeyondExpiry(seconds float64, runner *Runner) string {
+func outageSettingToOutlastTTL(seconds float64, runner *Runner) string {
 	minutes := min(int(seconds/60)+1, int(longestOutage/time.Minute))
 	switch hasFlags := runner.With != ""; {
 	case seconds > longestOutage.Seconds():

@@ -25,7 +25,7 @@ type faultTable struct {
 
 // fillFaultTable runs the schedules of the table. It returns the campaign's first finding, which may be that of the baseline, or nil.
 func (c Campaign) fillFaultTable(p *schedulePlayer, rec *reportBuilder, baseline baselineRuns, table *faultTable) (*finding, error) {
-	filler := &tableFiller{
+	filler := &faultTableFiller{
 		player: p, reportBuilder: rec, table: table, baseline: baseline.histories, keepGoing: c.KeepGoing, finding: baseline.finding,
 	}
 	if f := baseline.finding; f != nil {
@@ -52,12 +52,12 @@ func (c Campaign) fillFaultTable(p *schedulePlayer, rec *reportBuilder, baseline
 	if err := filler.runPlan(reservedForRandom); err != nil {
 		return nil, err
 	}
-	err := filler.reproduceWithoutShutdown()
+	err := filler.retryLossWithServerError()
 	return filler.finding, err
 }
 
-// tableFiller plays the trials of a plan, and enters their results into the table and the report.
-type tableFiller struct {
+// faultTableFiller plays the trials of a plan, and enters their results into the table and the report.
+type faultTableFiller struct {
 	player        *schedulePlayer
 	reportBuilder *reportBuilder
 	table         *faultTable
@@ -66,7 +66,7 @@ type tableFiller struct {
 	finding       *finding // nil until a run fails
 }
 
-func (f *tableFiller) runPlan(reservedForRandom int) error {
+func (f *faultTableFiller) runPlan(reservedForRandom int) error {
 	var pending []*faultplan.Trial
 	for f.shouldContinue(reservedForRandom) {
 		f.beginLongFaults()
@@ -83,7 +83,7 @@ func (f *tableFiller) runPlan(reservedForRandom int) error {
 	return nil
 }
 
-func (f *tableFiller) shouldContinue(reservedForRandom int) bool {
+func (f *faultTableFiller) shouldContinue(reservedForRandom int) bool {
 	needed, left := f.table.plan.Left(), f.reportBuilder.schedulesLeft()
 	switch {
 	case needed == 0 || left <= 0:
@@ -95,20 +95,20 @@ func (f *tableFiller) shouldContinue(reservedForRandom int) bool {
 }
 
 // beginLongFaults lets the long faults begin if the table has no others left.
-func (f *tableFiller) beginLongFaults() {
+func (f *faultTableFiller) beginLongFaults() {
 	workers := 1
 	if f.player.runner.Workers != nil {
 		workers = f.player.runner.Workers()
 	}
 	runs, takes := f.table.plan.BeginLong(workers)
 	if runs > 0 {
-		f.player.announce(fmt.Sprintf("the long faults begin: %s, %d at once. Expect about %s on the real clock",
+		f.player.logProgressMessage(fmt.Sprintf("the long faults begin: %s, %d at once. Expect about %s on the real clock",
 			count(runs, "run"), min(runs, workers), count(int(math.Ceil(takes.Minutes())), "minute")))
 	}
 }
 
 // addTrialResult puts a run into the table and the report.
-func (f *tableFiller) addTrialResult(played playedTrial) {
+func (f *faultTableFiller) addTrialResult(played playedTrial) {
 	s, res := played.trial.Schedule, played.result
 	table, rec, report := f.table, f.reportBuilder, f.reportBuilder.report
 	cells := table.plan.Done(played.trial, outcomeForPlan(res, f.player.world, rec.tally))
@@ -129,7 +129,7 @@ func (f *tableFiller) addTrialResult(played playedTrial) {
 		rec.addRun(s, res)
 		if table.weakAcksLoss == nil {
 			table.weakAcksLoss = newFinding(s, res, rec.targetProperty, report.Schedules)
-			f.player.announce("the test will fail: " + describeWeakAcksLoss(res) + " It goes on, to find other problems")
+			f.player.logProgressMessage("the test will fail: " + describeWeakAcksLoss(res) + " It goes on, to find other problems")
 		}
 	default:
 		table.survivedWeakAcksLostWrite = table.survivedWeakAcksLostWrite || lostWrite
@@ -139,26 +139,26 @@ func (f *tableFiller) addTrialResult(played playedTrial) {
 }
 
 // addProblems notes the problems that the last counted run shows, if the campaign keeps going.
-func (f *tableFiller) addProblems(s schedule.Schedule, res *Result, cells []faultplan.Cell) {
+func (f *faultTableFiller) addProblems(s schedule.Schedule, res *Result, cells []faultplan.Cell) {
 	report, broken := f.reportBuilder.report, violationsOf(res, f.reportBuilder.targetProperty)
 	if !f.keepGoing || len(broken) == 0 {
 		return
 	}
 	problems := &f.table.problems
-	tell := problems.storyTeller(failureExplainer{player: f.player, baseline: f.baseline, plan: f.table.plan}, s, res)
+	tell := problems.violationExplainer(failureExplainer{player: f.player, baseline: f.baseline, plan: f.table.plan}, s, res)
 	report.Problems = problems.add(problemOccurrencesIn(s, res, broken, tell), report.Schedules, cells)
 }
 
-// reproduceWithoutShutdown tries whether a loss at shutdown also happens after a server's error, and then takes that run. SIGTERM
+// retryLossWithServerError tries whether a loss at shutdown also happens after a server's error, and then takes that run. SIGTERM
 // cancels the context of a write, so it is often the first fault to catch a program that ignores errors. A cure for
 // shutdowns would leave that mistake in.
-func (f *tableFiller) reproduceWithoutShutdown() error {
+func (f *faultTableFiller) retryLossWithServerError() error {
 	const maxRuns = 60
 	if f.finding == nil || !f.player.runner.Exact || f.keepGoing {
 		return nil
 	}
 	property := f.finding.property
-	if !faultplan.ShutsDown(f.finding.schedule) || causeName(f.finding.result, property, f.baseline) != cause.NoFlush {
+	if !faultplan.ShutsDown(f.finding.schedule) || failureCauseName(f.finding.result, property, f.baseline) != cause.NoFlush {
 		return nil
 	}
 	for runs := 0; runs < maxRuns && f.reportBuilder.schedulesLeft() > 0 && faultplan.ShutsDown(f.finding.schedule); runs++ {
@@ -174,7 +174,7 @@ func (f *tableFiller) reproduceWithoutShutdown() error {
 			f.addTrialResult(played)
 			res := played.result
 			exits := slices.ContainsFunc(res.History.Events(), func(e model.Event) bool { return e.Kind == model.Exit && e.Err != "" })
-			name := causeName(res, property, f.baseline)
+			name := failureCauseName(res, property, f.baseline)
 			if !exits && (name == cause.GoesOn || name == cause.GivesUp) { // an exit is a shutdown too
 				f.finding = newFinding(played.trial.Schedule, res, property, f.reportBuilder.report.Schedules)
 				f.reportBuilder.setFinding(*f.finding)

@@ -40,7 +40,7 @@ func beginTest(t *testing.T) *watchedTest {
 // watchTest watches for signals and for the time limit, until stop is called.
 func watchTest(t *testing.T) *watchedTest {
 	e := &watchedTest{t: t, stop: func() {}}
-	if workerpool.OfThisWorker() != nil {
+	if workerpool.ParentPoolIfWorker() != nil {
 		return e
 	}
 	ctx, unnotify := halt.OnSignal()

@@ -61,13 +61,13 @@ var begun = make(map[*testing.T]int)
 func passedOver(t *testing.T) bool {
 	begun[t]++
 	t.Cleanup(func() { delete(begun, t) })
-	joined := workerpool.OfThisWorker()
+	joined := workerpool.ParentPoolIfWorker()
 	return joined != nil && (joined.Test != t.Name() || joined.Nth != begun[t])
 }
 
 // helpIfAsked ends the test after its work, if this process is a copy.
 func (c Campaign) helpIfAsked(t *testing.T) {
-	c.workerPool = workerpool.OfThisWorker()
+	c.workerPool = workerpool.ParentPoolIfWorker()
 	if c.workerPool != nil {
 		c.runAsWorker(c.newSimulatedPlayer(t))
 		t.SkipNow()

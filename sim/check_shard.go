@@ -28,7 +28,7 @@ func (c Campaign) settings() string {
 // saveShard writes the result of a shard. If report is nil, the file marks it as unfinished.
 func (e *watchedTest) saveShard(t testing.TB, report *Report) {
 	t.Helper()
-	if e.c.Shard.Of() == 1 || *reportFlag == "" || *replayFlag != "" || workerpool.OfThisWorker() != nil {
+	if e.c.Shard.Of() == 1 || *reportFlag == "" || *replayFlag != "" || workerpool.ParentPoolIfWorker() != nil {
 		return
 	}
 	name := testPackage() + "." + nameOf(t)

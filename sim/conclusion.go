@@ -125,7 +125,7 @@ func (c Campaign) facts(r *Report) Facts {
 	if r.Interrupted != nil {
 		f.Interrupted, f.InterruptedBy = true, r.Interrupted.By
 	}
-	mustStrikeRecord := c.Schedules != 1 && !c.needsNoFaultDuringProcessing
+	mustStrikeRecord := c.Schedules != 1 && !c.validWithoutMidRecordFault
 	f.Idle = mustStrikeRecord && r.InHand != nil && r.InHand.Faults == 0
 	if c.tally != nil {
 		f.Untestable, f.Unjudged = c.tally.blocked(), c.tally.unjudged()

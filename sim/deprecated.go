@@ -88,7 +88,7 @@ func WaitingMends(kind props.Kind) bool { return confirm.WaitingMends(kind) }
 //
 // Deprecated: [Run] and the commands confirm a failure by themselves.
 func OrderMends(d props.Delivery, h *model.History, uniform bool) func(props.Kind) bool {
-	return policy.ProgramProfile{Delivery: d, UniformResults: uniform}.KindsThatDependOnOrder(h)
+	return policy.ProgramProfile{Delivery: d, UniformResults: uniform}.OrderDependentPropertyKinds(h)
 }
 
 // ReferenceForSameOrder returns a reference for the run h from runs without faults that process its records in the same order. d has

@@ -117,7 +117,7 @@ func (b *simulationBackend) simulateAndJudge(spec policy.RunSpec) (*Result, erro
 	if err != nil {
 		return nil, err
 	}
-	res.History.Append(b.tester.ClaimsNote(spec, res.History))
+	res.History.Append(b.tester.NewClaimsEvent(spec, res.History))
 	res.Broken = w.Judge(res.History)
 	b.lastJudged = res
 	return res, nil

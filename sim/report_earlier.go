@@ -18,7 +18,7 @@ var processBegan = time.Now().Add(-20 * time.Millisecond)
 
 // forgetEarlier leaves no result of an earlier go test that could be taken for a new one, even after SIGKILL.
 func (e *watchedTest) forgetEarlier() {
-	if *replayFlag != "" || workerpool.OfThisWorker() != nil {
+	if *replayFlag != "" || workerpool.ParentPoolIfWorker() != nil {
 		return
 	}
 	forgetReports()

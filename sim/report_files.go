@@ -48,7 +48,7 @@ func saveReport(t testing.TB, result *report.Result, r *Report) {
 	base := filepath.Join(*reportFlag, nameOf(t))
 	var err error
 	switch {
-	case workerpool.OfThisWorker() != nil:
+	case workerpool.ParentPoolIfWorker() != nil:
 		return
 	case *reportFlag != "" && *replayFlag == "":
 		err = os.MkdirAll(*reportFlag, 0o777)

@@ -14,7 +14,7 @@ import (
 
 // shrinkFinding makes the faults and the input of a schedule as small as possible. timer may be nil. If runs are not exact, it
 // returns a failure even with an error: the last run that broke the property.
-func shrinkFinding(p *schedulePlayer, f finding, baseline []*model.History, timer *shrink.Timer) (*Failure, error) {
+func shrinkFinding(p *schedulePlayer, f finding, baseline []*model.History, timer *shrink.TimeBudget) (*Failure, error) {
 	var err error
 	if !p.runner.Exact {
 		f, err = shrinkWithRealProcesses(p, f)
@@ -45,10 +45,10 @@ func shrinkCounterexample(t *testing.T, w World, property props.Property, s sche
 }
 
 // newShrinker returns a shrinker for the property of a finding.
-func newShrinker(p *schedulePlayer, f finding, baseline []*model.History, timer *shrink.Timer) shrink.Shrinker {
+func newShrinker(p *schedulePlayer, f finding, baseline []*model.History, timer *shrink.TimeBudget) shrink.Shrinker {
 	// If a run makes no more progress, shrinking must keep the cause: with only one record, a consumer or a relay that has stopped
 	// looks like one that waits for the next.
-	firstCause := causeName(f.result, f.property, baseline)
+	firstCause := failureCauseName(f.result, f.property, baseline)
 	mustKeepCause := firstCause == cause.Stalls || firstCause != "" && isLivenessProperty(f.property)
 	return shrink.Shrinker{
 		StillFails: func(s schedule.Schedule) (bool, error) {
@@ -56,7 +56,7 @@ func newShrinker(p *schedulePlayer, f finding, baseline []*model.History, timer 
 			if err != nil || !breaksProperty(res, f.property) {
 				return false, err
 			}
-			return !mustKeepCause || causeName(res, f.property, baseline) == firstCause, nil
+			return !mustKeepCause || failureCauseName(res, f.property, baseline) == firstCause, nil
 		},
 		Play: func(s schedule.Schedule) (*model.History, error) {
 			res, err := p.play(s)
@@ -73,7 +73,7 @@ func newShrinker(p *schedulePlayer, f finding, baseline []*model.History, timer 
 			return traffic.size(), nil
 		},
 		MustHoldWithoutFaults: props.KindOf(f.property) == props.KindRule,
-		Timer:                 timer,
+		TimeBudget:            timer,
 	}
 }
 
@@ -91,7 +91,7 @@ func shrinkWithRealProcesses(p *schedulePlayer, f finding) (_ finding, err error
 			return false
 		}
 		s.Faults = faults
-		f, adopted, err = adoptIfFailsTwice(p, f, s)
+		f, adopted, err = useScheduleIfFailsTwice(p, f, s)
 		return adopted
 	}, shrink.MaxRunsToShrinkFaults)
 	return f, err

@@ -25,7 +25,7 @@ func shrinkValues(shrinker shrink.Shrinker, w World, s schedule.Schedule) (sched
 	if err != nil {
 		return s, err
 	}
-	return shrink.Values(shrinker, s, records)
+	return shrink.MinimizeRecordValues(shrinker, s, records)
 }
 
 // generatedRecordsIn returns the generated records that a schedule selects.

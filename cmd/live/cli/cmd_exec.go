@@ -168,8 +168,8 @@ func (p *program) execCommand() *cobra.Command {
 	c.MarkFlagsMutuallyExclusive("kills", "for")
 	fl.StringVar(&file, "schedule", "", "run this schedule alone, which an earlier run has saved")
 	fl.StringVar(&t.Out, "out", "exec", "folder for the report, the log, and the files of a run that breaks the guarantee")
-	startFlags(fl, &t.Start)
-	isolationFlags(fl, &t.Start)
+	addProgramStartFlags(fl, &t.Start)
+	addIsolationFlags(fl, &t.Start)
 	p.addClockFlagAndReexec(c, &t.Start)
 	p.withBuild(c, &several)
 	p.withHost(c, &several)
@@ -270,7 +270,7 @@ func (p *program) exec(ctx context.Context, t *exec.Program, o campaign.Options,
 	whereOutputIs := c.saveOutput(diagnosis.Output())
 	explained := func(text string, err error) string {
 		defer clear()
-		return text + whereOutputIs + diagnosis.MissingSettings(outer, err, tell)
+		return text + whereOutputIs + diagnosis.DiagnoseMissingSettings(outer, err, tell)
 	}
 	switch setting, _ := errors.AsType[*sim.SettingError](err); {
 	case t.RefusedConnectionErr() != nil:
@@ -300,7 +300,7 @@ func (p *program) exec(ctx context.Context, t *exec.Program, o campaign.Options,
 // introduce says what the program reads and writes.
 func (p *program) introduce(t *exec.Program) {
 	seen := ""
-	if stored, took := t.DiscoveryWrites(); stored > 0 { // else it writes only sums
+	if stored, took := t.DiscoveryWrittenCountAndTime(); stored > 0 { // else it writes only sums
 		seen = fmt.Sprintf(", %d stored, %.1f s", stored, took.Seconds())
 	}
 	unit := map[bool]string{true: "entities", false: "records"}[t.DiscoveredHop().Delivery.Entities]

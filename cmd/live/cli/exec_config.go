@@ -24,7 +24,7 @@ import (
 // Where a repository has the options of `live exec`, and its saved schedules.
 const usualConfig, usualSaved = "hopcheck.yaml", "testdata/schedules"
 
-func startFlags(fl *pflag.FlagSet, s *exec.StartOptions) {
+func addProgramStartFlags(fl *pflag.FlagSet, s *exec.StartOptions) {
 	fl.DurationVar(&s.Timeout, "start-timeout", exec.StartTimeout, "how long the program may need until it takes input")
 	fl.Uint16Var(&s.Ports.Kafka, "kafka-port", programs.UsualPorts.Kafka, "port of localhost at which the program expects Kafka, 0 for none")
 	fl.Uint16Var(&s.Ports.S3, "s3-port", programs.UsualPorts.S3, "port of localhost at which the program expects S3, 0 for none")

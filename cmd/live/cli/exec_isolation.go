@@ -6,8 +6,8 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/exec"
 )
 
-// isolationFlags adds the flags that say what a program can reach.
-func isolationFlags(fl *pflag.FlagSet, s *exec.StartOptions) {
+// addIsolationFlags adds the flags that say what a program can reach.
+func addIsolationFlags(fl *pflag.FlagSet, s *exec.StartOptions) {
 	fl.Var(&s.Guard.Allow, "allow", "let the program reach this server outside the test, unless it is Kafka: "+
 		"`HOST[:PORT]`, *.DOMAIN or the absolute path of a socket. Can be repeated")
 	fl.Var(&s.Guard.Refuse, "refuse", "refuse this server without ending the test, because the program can do "+

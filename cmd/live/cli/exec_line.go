@@ -50,7 +50,7 @@ func execLineOf(t *exec.Program, out *campaign.Outcome) execLine {
 	}
 	l.Isolation, l.Outside = string(t.Start.Isolation), t.Start.Guard.Outside()
 	if l.Clock, l.WhyRealClock = realClock, t.Start.WhyRealClock; clock.Jumps() {
-		l.Clock, l.ClockS = jumpingClock, milli(l.WallS+t.TimeSkipped().Seconds())
+		l.Clock, l.ClockS = jumpingClock, milli(l.WallS+t.TotalClockJumpTime().Seconds())
 	}
 	for _, sink := range t.DiscoveredHop().Sinks { // scripts know the lines of --sink as objects
 		l.Sinks = append(l.Sinks, strings.Replace(sink, exec.PrintedSink, "objects", 1))
@@ -146,7 +146,7 @@ func (p *program) caught(t *exec.Program, out *campaign.Outcome, l execLine, aga
 		}
 		l.Problems[i].Broken, l.Problems[i].Witness = claims, plainWords(t, problem.Witness)
 	}
-	l.Unfinished = exec.WhyUnfinished(t.DiscoveredHop(), out.Failure.Result.History)
+	l.Unfinished = exec.ExplainUncommittedRecords(t.DiscoveredHop(), out.Failure.Result.History)
 	if c := out.Failure.Broken[0].Unless; c != nil {
 		l.Unless = flagsFor([]props.Correction{*c})
 	}

@@ -64,9 +64,9 @@ func SearchMinFailingDuration(failsAt time.Duration, guesses []time.Duration, tr
 	return Result{LongestSurvived: low, ShortestFailing: high}, err
 }
 
-// LikelyDurations returns times just after and before the first event of a witness while the fault lasted, such as the commit of a
+// GuessMinFailingDurations returns times just after and before the first event of a witness while the fault lasted, such as the commit of a
 // program that gives up.
-func LikelyDurations(h *model.History, witnessSeqs []int64, fault schedule.Fault) []time.Duration {
+func GuessMinFailingDurations(h *model.History, witnessSeqs []int64, fault schedule.Fault) []time.Duration {
 	events, line := h.Events(), fault.String()
 	from := max(slices.IndexFunc(events, func(e model.Event) bool { return e.Note == line }), 0)
 	for _, e := range events[from:] {

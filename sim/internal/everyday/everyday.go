@@ -14,8 +14,8 @@ import (
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
-// Limits say which faults may replace a final error.
-type Limits struct {
+// ReplacementFaultLimits say which faults may replace a final error.
+type ReplacementFaultLimits struct {
 	// OutageDuration is for how long a server is down. 0: as usual.
 	OutageDuration time.Duration
 	// RealClock says that the user has to wait for as long as a fault lasts.
@@ -23,8 +23,8 @@ type Limits struct {
 	Allows    func(schedule.Fault) bool
 }
 
-// ReplaceFinalErrors returns a schedule with its final errors replaced, in several ways: the most everyday one first. h is its run.
-func ReplaceFinalErrors(s schedule.Schedule, h *model.History, limits Limits) (all []schedule.Schedule) {
+// ReplaceNonRetriableErrors returns a schedule with its final errors replaced, in several ways: the most everyday one first. h is its run.
+func ReplaceNonRetriableErrors(s schedule.Schedule, h *model.History, limits ReplacementFaultLimits) (all []schedule.Schedule) {
 	outage := cmp.Or(limits.OutageDuration, engine.UsualOutage)
 	silence := min(cmp.Or(limits.OutageDuration, time.Hour), 70*time.Second)
 	if limits.RealClock {

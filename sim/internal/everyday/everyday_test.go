@@ -25,9 +25,9 @@ func TestVariants(t *testing.T) {
 		{new(model.History), "", "2 error 0s, 1 timeout 1m10s, 1 down 2m0s"},
 		{exited, "timeout", "1 crash 0s, 2 error 0s, 1 down 2m0s"},
 	} {
-		limits := Limits{OutageDuration: 2 * time.Minute, Allows: func(f schedule.Fault) bool { return f.Verb != c.forbidden }}
+		limits := ReplacementFaultLimits{OutageDuration: 2 * time.Minute, Allows: func(f schedule.Fault) bool { return f.Verb != c.forbidden }}
 		var got []string
-		for _, v := range ReplaceFinalErrors(s, c.history, limits) {
+		for _, v := range ReplaceNonRetriableErrors(s, c.history, limits) {
 			got = append(got, fmt.Sprintf("%d %s %v", len(v.Faults), v.Faults[0].Verb, v.Faults[0].Action.For))
 			if slices.ContainsFunc(v.Faults, schedule.Fault.Rejects) {
 				t.Errorf("a final error is left:\n%s", v)

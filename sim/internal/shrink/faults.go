@@ -14,7 +14,7 @@ func (sh Shrinker) reduceFaults(s schedule.Schedule) (schedule.Schedule, error) 
 		return budget.stillFails(candidate)
 	}
 	s.Faults = schedule.Shrink(s.Faults, fails, MaxRunsToShrinkFaults)
-	single := findSingleFault(s.Faults, fails)
+	single := findSingleFailingFault(s.Faults, fails)
 	if single != nil {
 		s.Faults = schedule.Shrink(single, fails, MaxRunsToShrinkFaults)
 	}
@@ -34,9 +34,9 @@ func (sh Shrinker) reduceFaults(s schedule.Schedule) (schedule.Schedule, error) 
 	return s, budget.firstErr
 }
 
-// findSingleFault looks for a single fault that is enough, one step simpler than one of faults. Often, the first fault only
+// findSingleFailingFault looks for a single fault that is enough, one step simpler than one of faults. Often, the first fault only
 // causes the restart after which the second one strikes. It returns nil if no fault does.
-func findSingleFault(faults []schedule.Fault, fails func([]schedule.Fault) bool) []schedule.Fault {
+func findSingleFailingFault(faults []schedule.Fault, fails func([]schedule.Fault) bool) []schedule.Fault {
 	if len(faults) < 2 {
 		return nil
 	}

@@ -25,14 +25,14 @@ func TestFindSingleFault(t *testing.T) {
 	if got := schedule.Shrink(both, fails, 100); len(got) != 2 {
 		t.Fatalf("the shrinker found %v by itself: is findSingleFault still needed?", got)
 	}
-	if one := findSingleFault(both, fails); len(one) != 1 || one[0] != first {
+	if one := findSingleFailingFault(both, fails); len(one) != 1 || one[0] != first {
 		t.Errorf("found %v, want %v", one, first)
 	}
 	never := func([]schedule.Fault) bool { return false }
-	if one := findSingleFault(both, never); one != nil {
+	if one := findSingleFailingFault(both, never); one != nil {
 		t.Errorf("found %v where there is none", one)
 	}
-	if one := findSingleFault(both[:1], fails); one != nil {
+	if one := findSingleFailingFault(both[:1], fails); one != nil {
 		t.Errorf("looked for less than one fault: %v", one)
 	}
 }

@@ -30,7 +30,7 @@ func (sh Shrinker) removeRecords(s schedule.Schedule) (_ schedule.Schedule, remo
 			all = append(all, i)
 		}
 	}
-	budget := sh.newBudget(min(maxRunsToShrinkInput, maxRunsToShrinkInput*longInputRecords/max(len(all), 1)))
+	budget := sh.newBudget(min(maxRunsToShrinkInput, maxRunsToShrinkInput*longInputThreshold/max(len(all), 1)))
 	needed := schedule.Fewest(all, func(only []int) bool {
 		candidate := s
 		candidate.Only = only

@@ -16,7 +16,7 @@ import (
 const (
 	MaxRunsToShrinkFaults = 200 // for removing and simplifying faults
 	maxRunsToShrinkInput  = 80  // for removing input
-	longInputRecords      = 150 // records. A longer input gets fewer runs
+	longInputThreshold    = 150 // records. A longer input gets fewer runs
 )
 
 // Shrinker makes a failing schedule small. Its runs must repeat exactly.
@@ -30,8 +30,8 @@ type Shrinker struct {
 	// MustHoldWithoutFaults rejects a smaller input that fails even without faults. A rule may expect records that were removed,
 	// such as "created" before "paid". Then it breaks for another reason than before.
 	MustHoldWithoutFaults bool
-	// Timer may be nil.
-	Timer *Timer
+	// TimeBudget may be nil.
+	TimeBudget *TimeBudget
 }
 
 // Minimize returns s with as few and as simple faults, and as few records, as it can.
@@ -67,7 +67,7 @@ type runBudget struct {
 func (sh Shrinker) newBudget(runs int) *runBudget { return &runBudget{shrinker: sh, runsLeft: runs} }
 
 func (b *runBudget) stillFails(s schedule.Schedule) bool {
-	if b.firstErr != nil || b.runsLeft <= 0 || b.shrinker.Timer.Expired() {
+	if b.firstErr != nil || b.runsLeft <= 0 || b.shrinker.TimeBudget.Expired() {
 		return false
 	}
 	b.runsLeft--
@@ -85,17 +85,17 @@ func (b *runBudget) stillFailsWithChangedInput(s schedule.Schedule) bool {
 	s.Faults = nil
 	b.runsLeft++ // this check is free
 	failsWithoutFaults := b.stillFails(s)
-	return !failsWithoutFaults && b.firstErr == nil && !b.shrinker.Timer.Expired() // after that time, nothing was played
+	return !failsWithoutFaults && b.firstErr == nil && !b.shrinker.TimeBudget.Expired() // after that time, nothing was played
 }
 
-// Timer limits the time of all shrinking, for -rapid.shrinktime.
-type Timer struct {
+// TimeBudget limits the time of all shrinking, for -rapid.shrinktime.
+type TimeBudget struct {
 	Limit     *time.Duration // nil: none
 	startedAt time.Time
 }
 
 // Expired reports whether the limit has passed since the first call. t may be nil.
-func (t *Timer) Expired() bool {
+func (t *TimeBudget) Expired() bool {
 	if t == nil || t.Limit == nil {
 		return false
 	}

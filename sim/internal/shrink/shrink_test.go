@@ -75,7 +75,7 @@ func TestErrorInAnyRunEndsShrinking(t *testing.T) {
 
 func TestExpiredTimerKeepsTheFaults(t *testing.T) {
 	sh := shrinkerFor(crashesWithRecord7)
-	sh.Timer = &Timer{Limit: new(time.Duration)}
+	sh.TimeBudget = &TimeBudget{Limit: new(time.Duration)}
 	got, err := sh.Minimize(large)
 	if err != nil || !slices.Equal(got.Faults, large.Faults) {
 		t.Errorf("error %v, and\n%s", err, got)

@@ -20,8 +20,8 @@ type GeneratedRecord[V any] struct {
 	ToRecord func(V) schedule.Record
 }
 
-// Values shrinks the generated records that a failure needs, and puts them into its schedule.
-func Values[V any](sh Shrinker, s schedule.Schedule, records []GeneratedRecord[V]) (schedule.Schedule, error) {
+// MinimizeRecordValues shrinks the generated records that a failure needs, and puts them into its schedule.
+func MinimizeRecordValues[V any](sh Shrinker, s schedule.Schedule, records []GeneratedRecord[V]) (schedule.Schedule, error) {
 	if len(records) > maxRecordsToShrinkValues {
 		return s, nil
 	}

@@ -33,12 +33,12 @@ type Pool struct {
 	startWorker func() error // one more
 	stopWorkers context.CancelFunc
 	nextJob     int // all jobs below it are taken
-	// isDelegating says that the first process leaves the jobs to workers. triedDelegating says that it has done so before.
-	isDelegating, triedDelegating bool
+	// leavesJobsToWorkers says that the first process leaves the jobs to workers. triedLeavingJobsToWorkers says that it has done so before.
+	leavesJobsToWorkers, triedLeavingJobsToWorkers bool
 }
 
-// OfThisWorker returns the pool of this process if it is a worker, and otherwise nil.
-func OfThisWorker() *Pool {
+// ParentPoolIfWorker returns the pool of this process if it is a worker, and otherwise nil.
+func ParentPoolIfWorker() *Pool {
 	p := new(Pool)
 	if json.Unmarshal([]byte(os.Getenv(variable)), &p.Task) != nil {
 		return nil

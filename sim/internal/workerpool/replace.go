@@ -30,14 +30,14 @@ func (p *Pool) ReplaceRetiredWorkers() {
 // DelegateToWorkers starts a worker in the place of the first process, which from now on should call [Pool.AwaitResult] for each job. Only the
 // first call has an effect.
 func (p *Pool) DelegateToWorkers() {
-	if p != nil && !p.triedDelegating {
-		p.triedDelegating, p.isDelegating = true, p.startWorker() == nil
+	if p != nil && !p.triedLeavingJobsToWorkers {
+		p.triedLeavingJobsToWorkers, p.leavesJobsToWorkers = true, p.startWorker() == nil
 	}
 }
 
 // AwaitResult is [Pool.TryTakeResult] that waits. It returns false at once unless this process rests. The rest ends if no worker takes the job.
 func (p *Pool) AwaitResult(job int, result any) bool {
-	if p == nil || !p.isDelegating {
+	if p == nil || !p.leavesJobsToWorkers {
 		return false
 	}
 	for began := time.Now(); time.Since(began) < patience && halt.Cause() == nil; time.Sleep(20 * time.Millisecond) {
@@ -47,6 +47,6 @@ func (p *Pool) AwaitResult(job int, result any) bool {
 		p.ReplaceRetiredWorkers()
 	}
 	_, err := os.Stat(p.jobFilePath(job, ""))
-	p.isDelegating = err == nil
+	p.leavesJobsToWorkers = err == nil
 	return false
 }

@@ -14,21 +14,21 @@ import (
 // Baseline has what the runs without faults have shown for one input. The zero value is empty. It is safe for concurrent use.
 type Baseline struct {
 	mu sync.Mutex
-	// quickReference judges the first run of a schedule, and fullReference a run with findings. Each is nil until a run needs it.
-	quickReference, fullReference *props.Reference
+	// firstPassReference judges the first run of a schedule, and fullReference a run with findings. Each is nil until a run needs it.
+	firstPassReference, fullReference *props.Reference
 	// A simulated baseline keeps only references, by the orders of their runs.
-	referencesByOrders map[string]*props.Reference
-	inputFingerprint   string
+	referencesByRecordOrders map[string]*props.Reference
+	inputFingerprint         string
 	// A real baseline keeps its runs, because they are slow.
-	realRuns    []*model.History
-	runsByOrder map[string]*model.History
-	// addRunLock is full while a schedule has the check [confirm.NewBaseline]. Many runs have the same question, so they take turns.
-	addRunLock chan struct{}
+	realRuns          []*model.History
+	runsByRecordOrder map[string]*model.History
+	// extendBaselineLock is full while a schedule has the check [confirm.NewBaseline]. Many runs have the same question, so they take turns.
+	extendBaselineLock chan struct{}
 }
 
 // NewBaseline returns one whose full reference is known, because another process has simulated its runs.
 func NewBaseline(full *props.Reference) *Baseline {
-	return &Baseline{quickReference: full, fullReference: full}
+	return &Baseline{firstPassReference: full, fullReference: full}
 }
 
 // FullReference returns the reference of all runs, or nil if no run has needed it.
@@ -61,15 +61,15 @@ func (b *Baseline) SetRealRuns(d props.Delivery, runs []*model.History) {
 // ErrInterrupted is the error of a run whose context has ended while it waited for another one.
 var ErrInterrupted = errors.New("interrupted")
 
-// lockToAddRun takes addRunLock, unless ctx ends first.
-func (b *Baseline) lockToAddRun(ctx context.Context) error {
+// lockToExtend takes extendBaselineLock, unless ctx ends first.
+func (b *Baseline) lockToExtend(ctx context.Context) error {
 	b.mu.Lock()
-	if b.addRunLock == nil {
-		b.addRunLock = make(chan struct{}, 1)
+	if b.extendBaselineLock == nil {
+		b.extendBaselineLock = make(chan struct{}, 1)
 	}
 	b.mu.Unlock()
 	select {
-	case b.addRunLock <- struct{}{}:
+	case b.extendBaselineLock <- struct{}{}:
 		return nil
 	case <-ctx.Done():
 		return ErrInterrupted
@@ -106,7 +106,7 @@ func (b *Baseline) resetIfInputChanged(fingerprint string) (wasReset bool) {
 		return false
 	}
 	b.inputFingerprint = ""
-	b.quickReference, b.fullReference, b.referencesByOrders = nil, nil, nil
+	b.firstPassReference, b.fullReference, b.referencesByRecordOrders = nil, nil, nil
 	return true
 }
 

@@ -52,7 +52,7 @@ func TestClaimsNote(t *testing.T) {
 		case "general, usual records":
 			want.With = nil
 		}
-		if got := tester.ClaimsNote(spec, h, pending...).Note; got != want.Note(h).Note {
+		if got := tester.NewClaimsEvent(spec, h, pending...).Note; got != want.Note(h).Note {
 			t.Errorf("%q: want %s, got %s", c.schedule, c.want, got)
 		}
 	}
@@ -117,7 +117,7 @@ func TestSchedulesTakeTurnsAtExtendingTheBaseline(t *testing.T) {
 		if runs, _ := tester.Baseline.RealRuns(); len(runs) != 2 {
 			t.Errorf("the baseline has %d runs, want the old one and a new one", len(runs))
 		}
-		if err := tester.Baseline.lockToAddRun(ctx); err != nil {
+		if err := tester.Baseline.lockToExtend(ctx); err != nil {
 			t.Fatal("the first schedule has kept the lock")
 		}
 		if run, _ := withScript(t, tester, s, "play: values").Test(ctx, s); !errors.Is(run.Err, ErrInterrupted) {

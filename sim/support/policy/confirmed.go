@@ -22,14 +22,14 @@ const maxShortcutFalseAlarms = 3
 // empty. It is safe for concurrent use.
 type ConfirmedFindings struct {
 	mu    sync.Mutex
-	state confirmedState
+	state findingsSharedByWorkers
 	// schedulesWithoutShortcuts have needed that check, so they are played as it would play them.
 	schedulesWithoutShortcuts stringSet
 	shortcutFalseAlarms       int
 }
 
-// confirmedState is the part that worker processes exchange. It only grows, so the order of their messages does not matter.
-type confirmedState struct {
+// findingsSharedByWorkers is the part that worker processes exchange. It only grows, so the order of their messages does not matter.
+type findingsSharedByWorkers struct {
 	Questions stringSet // by what they ask
 	// FailedSchedules have broken a property after the full wait.
 	FailedSchedules stringSet
@@ -112,8 +112,8 @@ func (c *ConfirmedFindings) ShortcutWarnings() []string {
 		"transaction of a dead process. They held without that, so they do not count", c.shortcutFalseAlarms)}
 }
 
-// HasFailedAfterWait reports whether a schedule has broken a property after the full wait for late writes.
-func (c *ConfirmedFindings) HasFailedAfterWait(s schedule.Schedule) bool {
+// FailedAfterLateWriteWait reports whether a schedule has broken a property after the full wait for late writes.
+func (c *ConfirmedFindings) FailedAfterLateWriteWait(s schedule.Schedule) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.state.FailedSchedules[s.String()]
@@ -171,15 +171,15 @@ func failureKeys(r Run, b *Baseline, byCause bool) (names []string) {
 	for _, broken := range slices.CompactFunc(slices.Clone(r.Broken), sameProperty) {
 		name := fmt.Sprint(broken.Property, verbs)
 		if byCause {
-			name += ": " + causeName(r.History, broken, b)
+			name += ": " + failureCauseName(r.History, broken, b)
 		}
 		names = append(names, name)
 	}
 	return names
 }
 
-// causeName returns "" if the cause of a failure is not known.
-func causeName(h *model.History, broken props.Broken, b *Baseline) string {
+// failureCauseName returns "" if the cause of a failure is not known.
+func failureCauseName(h *model.History, broken props.Broken, b *Baseline) string {
 	baselineRuns, _ := b.RealRuns()
 	told := story.Tell(h, broken, baselineRuns[:min(len(baselineRuns), 1)]...)
 	if told == nil || told.Cause == nil {

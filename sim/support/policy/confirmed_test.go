@@ -48,7 +48,7 @@ func TestWhichSchedulesHaveHadTheirWait(t *testing.T) {
 	} {
 		var confirmed ConfirmedFindings
 		confirmed.addCheckedRun(runUnder(t, "crash", words), nil)
-		if confirmed.HasFailedAfterWait(scheduleOf("crash")) != want || confirmed.HasFailedAfterWait(scheduleOf("stop")) {
+		if confirmed.FailedAfterLateWriteWait(scheduleOf("crash")) != want || confirmed.FailedAfterLateWriteWait(scheduleOf("stop")) {
 			t.Errorf("%s: want %v", words, want)
 		}
 	}
@@ -87,7 +87,7 @@ func TestWorkersExchangeWhatIsConfirmed(t *testing.T) {
 
 func TestEachCauseIsItsOwnProblem(t *testing.T) {
 	failed, tester := recordedFailure(t, "exec-commits-first")
-	failed.History.Append(tester.ClaimsNote(failed.Spec, failed.History))
+	failed.History.Append(tester.NewClaimsEvent(failed.Spec, failed.History))
 	for _, keepGoing := range []bool{false, true} {
 		var confirmed ConfirmedFindings
 		confirmed.SetKeepGoing(keepGoing)

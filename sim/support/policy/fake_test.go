@@ -165,7 +165,7 @@ func (b *scriptedBackend) referenceName(r *props.Reference) string {
 		return " by general"
 	case r == t.Baseline.fullReference:
 		return " by full"
-	case r == t.Baseline.quickReference:
+	case r == t.Baseline.firstPassReference:
 		return " by quick"
 	}
 	return " by ordered"
@@ -187,7 +187,7 @@ func (b *scriptedBackend) Play(_ context.Context, spec RunSpec) Run {
 	run := b.answer(call)
 	run.Spec = spec
 	if spec.Purpose == JudgedRun && run.Err == nil {
-		run.History.Append(b.tester.ClaimsNote(spec, run.History))
+		run.History.Append(b.tester.NewClaimsEvent(spec, run.History))
 	}
 	return run
 }

@@ -26,13 +26,13 @@ func (t *Tester) recordOrderMayExplain(r Run, f confirm.Facts) bool {
 	case isRealBaseline && t.Profile.IsStuck(r.History): // it fails anyway, and real runs are slow
 		return false
 	}
-	dependsOnOrder := t.Profile.KindsThatDependOnOrder(r.History)
+	dependsOnOrder := t.Profile.OrderDependentPropertyKinds(r.History)
 	return slices.ContainsFunc(f.Broken, func(b props.Broken) bool { return dependsOnOrder(b.Kind()) })
 }
 
-// KindsThatDependOnOrder returns a function that reports whether a run may keep a kind of property by a reference in its own
+// OrderDependentPropertyKinds returns a function that reports whether a run may keep a kind of property by a reference in its own
 // order of the records.
-func (p ProgramProfile) KindsThatDependOnOrder(h *model.History) func(props.Kind) bool {
+func (p ProgramProfile) OrderDependentPropertyKinds(h *model.History) func(props.Kind) bool {
 	hasOverwrittenRows := sync.OnceValue(func() bool {
 		return slices.ContainsFunc(p.Delivery.Account(h).Records, func(f props.Fate) bool { return f.Overwritten > 0 })
 	})
@@ -69,22 +69,22 @@ func ReferenceForSameOrder(d props.Delivery, h *model.History, play func(order [
 
 // judgeInSameRecordOrder does the check [confirm.SameOrder].
 func (t *Tester) judgeInSameRecordOrder(ctx context.Context, r Run) Run {
-	return t.judgeByOrderedRuns(r, func(order []int) (*model.History, error) { return t.playInRecordOrder(ctx, r.Spec.Schedule, order) })
+	return t.judgeBySameOrderBaseline(r, func(order []int) (*model.History, error) { return t.playInRecordOrder(ctx, r.Spec.Schedule, order) })
 }
 
-// judgeByOrderedRuns judges a run by baseline runs with its order. play gets the orders that the baseline does not have yet.
-func (t *Tester) judgeByOrderedRuns(r Run, play func(order []int) (*model.History, error)) Run {
+// judgeBySameOrderBaseline judges a run by baseline runs with its order. play gets the orders that the baseline does not have yet.
+func (t *Tester) judgeBySameOrderBaseline(r Run, play func(order []int) (*model.History, error)) Run {
 	b := t.Baseline
 	d := t.Profile.deliveryWithReference(b.FullReference())
 	h := confirm.Unjudged(r.History) // its note has an earlier reference
 	var reference *props.Reference
 	if t.Capabilities.SimulatedBaseline {
-		reference, r.Err = loadOrCreate(b, &b.referencesByOrders, fmt.Sprint(d.Orders(h)), func() (*props.Reference, error) {
+		reference, r.Err = loadOrCreate(b, &b.referencesByRecordOrders, fmt.Sprint(d.Orders(h)), func() (*props.Reference, error) {
 			return ReferenceForSameOrder(d, h, play)
 		})
 	} else {
 		reference, r.Err = ReferenceForSameOrder(d, h, func(order []int) (*model.History, error) {
-			return loadOrCreate(b, &b.runsByOrder, fmt.Sprint(order), func() (*model.History, error) { return play(order) })
+			return loadOrCreate(b, &b.runsByRecordOrder, fmt.Sprint(order), func() (*model.History, error) { return play(order) })
 		})
 	}
 	if r.Err != nil {

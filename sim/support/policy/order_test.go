@@ -50,7 +50,7 @@ func TestOverwrittenRowsMayDependOnTheOrder(t *testing.T) {
 	for name, want := range map[string]bool{"simulation-overwritten-table": true, "exec-commits-first": false} {
 		failed, tester := recordedFailure(t, name)
 		tester.Profile.UniformResults = true
-		if got := tester.Profile.KindsThatDependOnOrder(failed.History)(props.KindLost); got != want {
+		if got := tester.Profile.OrderDependentPropertyKinds(failed.History)(props.KindLost); got != want {
 			t.Errorf("%s: got %v", name, got)
 		}
 	}

@@ -63,7 +63,7 @@ func (b *recordedBackend) Play(_ context.Context, spec RunSpec) Run {
 	if next.Err != "" {
 		run.Err = errors.New(next.Err)
 	} else if spec.Purpose == JudgedRun {
-		run.History.Append(b.tester.ClaimsNote(spec, run.History))
+		run.History.Append(b.tester.NewClaimsEvent(spec, run.History))
 		run.Findings = b.Judge(run)
 	}
 	return run

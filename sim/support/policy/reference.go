@@ -10,9 +10,9 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/confirm"
 )
 
-// ClaimsNote returns the last event for the history of a run: its claims, and the reference that judges it. pending are the
+// NewClaimsEvent returns the last event for the history of a run: its claims, and the reference that judges it. pending are the
 // events that h still lacks before that one.
-func (t *Tester) ClaimsNote(spec RunSpec, h *model.History, pending ...model.Event) model.Event {
+func (t *Tester) NewClaimsEvent(spec RunSpec, h *model.History, pending ...model.Event) model.Event {
 	p, s := t.Profile, spec.Schedule
 	switch {
 	case t.Capabilities.SimulatedBaseline:
@@ -32,9 +32,9 @@ func (t *Tester) ClaimsNote(spec RunSpec, h *model.History, pending ...model.Eve
 	return p.deliveryWithReference(t.Baseline.FullReference()).Note(h)
 }
 
-// quickReference returns the reference for the first run of a schedule, if the baseline is simulated. Each seed has other input,
+// firstPassReference returns the reference for the first run of a schedule, if the baseline is simulated. Each seed has other input,
 // and its full baseline takes three runs. So most runs are judged by what holds for any input, or by one run.
-func (t *Tester) quickReference(ctx context.Context, s schedule.Schedule) (_ *props.Reference, err error) {
+func (t *Tester) firstPassReference(ctx context.Context, s schedule.Schedule) (_ *props.Reference, err error) {
 	if !t.Capabilities.SimulatedBaseline {
 		return nil, nil
 	}
@@ -42,13 +42,13 @@ func (t *Tester) quickReference(ctx context.Context, s schedule.Schedule) (_ *pr
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	switch {
-	case b.quickReference != nil:
+	case b.firstPassReference != nil:
 	case t.Profile.OnlyRules || !t.Profile.Delivery.NeedsInput():
-		b.quickReference = t.Profile.Delivery.Reference
+		b.firstPassReference = t.Profile.Delivery.Reference
 	default:
-		b.quickReference, err = t.simulateReference(ctx, s, t.baselinePaces(s)[:1])
+		b.firstPassReference, err = t.simulateReference(ctx, s, t.baselinePaces(s)[:1])
 	}
-	return b.quickReference, err
+	return b.firstPassReference, err
 }
 
 // SimulateFullBaseline returns the reference of all paces for the input of a schedule. It plays the runs that are missing.
@@ -73,19 +73,19 @@ func (t *Tester) baselinePaces(s schedule.Schedule) []input.Pace {
 
 // simulateReference learns a reference from one run at each pace. It leaves out runs that have not processed all input.
 func (t *Tester) simulateReference(ctx context.Context, s schedule.Schedule, paces []input.Pace) (*props.Reference, error) {
-	if t.simulatedRuns == nil {
-		t.simulatedRuns = make(map[input.Pace]*model.History)
+	if t.simulatedBaselineByPace == nil {
+		t.simulatedBaselineByPace = make(map[input.Pace]*model.History)
 	}
 	var finished []*model.History
 	for _, pace := range paces {
-		if t.simulatedRuns[pace] == nil {
+		if t.simulatedBaselineByPace[pace] == nil {
 			run := t.Backend.Play(ctx, t.baselineSpec(s, pace))
 			if run.Err != nil {
 				return nil, run.Err
 			}
-			t.simulatedRuns[pace] = run.History
+			t.simulatedBaselineByPace[pace] = run.History
 		}
-		if h := t.simulatedRuns[pace]; !h.TimedOut() {
+		if h := t.simulatedBaselineByPace[pace]; !h.TimedOut() {
 			finished = append(finished, h)
 		}
 	}
@@ -134,20 +134,20 @@ func (t *Tester) extendRealBaseline(ctx context.Context, s schedule.Schedule, ru
 
 // JudgeByRealBaseline judges a run by the real baseline as it is now.
 func (t *Tester) JudgeByRealBaseline(r Run) Run {
-	return t.judgeByClaimsNote(r, t.ClaimsNote(r.Spec, r.History))
+	return t.judgeByClaimsEvent(r, t.NewClaimsEvent(r.Spec, r.History))
 }
 
 // judgeByExtendedBaseline does the check [confirm.NewBaseline]. While it waits for the lock, another schedule may add the run
 // that it needs, or confirm its question.
 func (t *Tester) judgeByExtendedBaseline(ctx context.Context, r Run) Run {
-	if !t.holdsAddRunLock {
-		r.Err = t.Baseline.lockToAddRun(ctx)
+	if !t.holdsExtendBaselineLock {
+		r.Err = t.Baseline.lockToExtend(ctx)
 		if r.Err != nil {
 			return r
 		}
-		t.holdsAddRunLock = true
+		t.holdsExtendBaselineLock = true
 	}
-	if again := t.JudgeByRealBaseline(r); !confirm.Needs(confirm.NewBaseline, t.factsForChecks(again)) {
+	if again := t.JudgeByRealBaseline(r); !confirm.Needs(confirm.NewBaseline, t.factsForConfirmation(again)) {
 		return again
 	}
 	runs, _ := t.Baseline.RealRuns()
@@ -158,9 +158,9 @@ func (t *Tester) judgeByExtendedBaseline(ctx context.Context, r Run) Run {
 	return t.JudgeByRealBaseline(r)
 }
 
-func (t *Tester) releaseAddRunLock() {
-	if t.holdsAddRunLock {
-		t.holdsAddRunLock = false
-		<-t.Baseline.addRunLock
+func (t *Tester) releaseExtendBaselineLock() {
+	if t.holdsExtendBaselineLock {
+		t.holdsExtendBaselineLock = false
+		<-t.Baseline.extendBaselineLock
 	}
 }

@@ -56,7 +56,7 @@ type Shortcuts struct {
 
 // Backend plays and judges the runs of one schedule.
 type Backend interface {
-	// Play plays a run to its end. It judges a [JudgedRun] by the note from [Tester.ClaimsNote].
+	// Play plays a run to its end. It judges a [JudgedRun] by the note from [Tester.NewClaimsEvent].
 	Play(context.Context, RunSpec) Run
 	// Judge returns the findings of a run by the note in its History, which may be a new one.
 	Judge(Run) Findings

@@ -16,7 +16,7 @@ const tooLongOnRealClock = "too long on the real clock"
 // SpecialInputShapes returns those of [schedule.Situations] that a test gets, and why it lacks the others.
 func (p ProgramProfile) SpecialInputShapes(c Capabilities) (inputs []string, omissions []cover.Omission) {
 	for _, name := range schedule.Situations() {
-		kind, why := p.whyOmitted(name, c)
+		kind, why := p.whyInputShapeOmitted(name, c)
 		if why == "" || kind == cover.LivenessOnly {
 			inputs = append(inputs, name)
 		}
@@ -27,8 +27,8 @@ func (p ProgramProfile) SpecialInputShapes(c Capabilities) (inputs []string, omi
 	return inputs, omissions
 }
 
-// whyOmitted returns the first reason against a situation. why is "" if there is none.
-func (p ProgramProfile) whyOmitted(situation string, c Capabilities) (kind cover.OmissionKind, why string) {
+// whyInputShapeOmitted returns the first reason against a situation. why is "" if there is none.
+func (p ProgramProfile) whyInputShapeOmitted(situation string, c Capabilities) (kind cover.OmissionKind, why string) {
 	kind = cover.NotPossible
 	switch {
 	case c.SimulatedBaseline && !p.endsAtLastCommit():

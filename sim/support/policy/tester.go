@@ -21,10 +21,10 @@ type Tester struct {
 	// Pool is nil if no other run can go on.
 	Pool Pool
 
-	// simulatedRuns are the baseline runs of this schedule. A [Baseline] does not keep them, because a campaign has many inputs.
-	simulatedRuns map[input.Pace]*model.History
-	// holdsAddRunLock says that this schedule may add a run to Baseline.
-	holdsAddRunLock bool
+	// simulatedBaselineByPace are the baseline runs of this schedule. A [Baseline] does not keep them, because a campaign has many inputs.
+	simulatedBaselineByPace map[input.Pace]*model.History
+	// holdsExtendBaselineLock says that this schedule may add a run to Baseline.
+	holdsExtendBaselineLock bool
 }
 
 // Test returns the run that counts for a schedule, and the checks that have led to it.
@@ -34,7 +34,7 @@ func (t *Tester) Test(ctx context.Context, s schedule.Schedule) (Run, []confirm.
 
 // PlayUnconfirmed is the first half of [Tester.Test]. Its result does not count yet.
 func (t *Tester) PlayUnconfirmed(ctx context.Context, s schedule.Schedule) Run {
-	reference, err := t.quickReference(ctx, s)
+	reference, err := t.firstPassReference(ctx, s)
 	if err != nil {
 		return Run{Err: err}
 	}
@@ -63,12 +63,12 @@ func (t *Tester) shortcutsFor(s schedule.Schedule) Shortcuts {
 // ConfirmResult is the second half of [Tester.Test]. The History of its result may have another reference than the backend has given it.
 // It stops at the check [confirm.Alone], which only the pool can do.
 func (t *Tester) ConfirmResult(ctx context.Context, first Run) (Run, []confirm.Step) {
-	defer t.releaseAddRunLock()
+	defer t.releaseExtendBaselineLock()
 	if t.Pool != nil && len(first.Broken) > 0 {
 		t.Pool.ReportFailure()
 	}
 	facts := func(r Run) confirm.Facts {
-		f := t.factsForChecks(r)
+		f := t.factsForConfirmation(r)
 		if ctx.Err() == nil {
 			f.Open = t.applicableChecks(r, f)
 		}
@@ -81,8 +81,8 @@ func (t *Tester) ConfirmResult(ctx context.Context, first Run) (Run, []confirm.S
 	return final, steps
 }
 
-// factsForChecks returns the facts of a run without Open.
-func (t *Tester) factsForChecks(r Run) confirm.Facts {
+// factsForConfirmation returns the facts of a run without Open.
+func (t *Tester) factsForConfirmation(r Run) confirm.Facts {
 	if r.Err != nil || r.Inconclusive {
 		return confirm.Facts{Failed: r.Err != nil, Unsure: r.Inconclusive, Broken: confirm.Violations(r.Broken)}
 	}
@@ -149,11 +149,11 @@ func (t *Tester) replay(ctx context.Context, earlier Run, spec RunSpec) Run {
 // judgeByReference judges a run again, by another reference.
 func (t *Tester) judgeByReference(r Run, reference *props.Reference) Run {
 	r.Spec.reference = reference
-	return t.judgeByClaimsNote(r, t.Profile.deliveryWithReference(reference).Note(r.History))
+	return t.judgeByClaimsEvent(r, t.Profile.deliveryWithReference(reference).Note(r.History))
 }
 
-// judgeByClaimsNote judges a copy of a run's history, in which note replaces that with the claims.
-func (t *Tester) judgeByClaimsNote(r Run, note model.Event) Run {
+// judgeByClaimsEvent judges a copy of a run's history, in which note replaces that with the claims.
+func (t *Tester) judgeByClaimsEvent(r Run, note model.Event) Run {
 	r.History = confirm.Unjudged(r.History)
 	r.History.Append(note)
 	r.Findings = t.Backend.Judge(r)

@@ -19,8 +19,8 @@ const (
 	realClockLateWriteWait = 15 * time.Second
 	// SinkPollInterval is how often a run reads its sinks while it waits, at most.
 	SinkPollInterval = time.Second
-	// busyTimeoutFactor ends the wait for a program that is never idle. With a wait of 15 s, its findings must change within 60 s.
-	busyTimeoutFactor = 4
+	// neverIdleTimeoutFactor ends the wait for a program that is never idle. With a wait of 15 s, its findings must change within 60 s.
+	neverIdleTimeoutFactor = 4
 	// maxWaitForPendingFault is for how long a fault that has not struck waits for a missing write after the last commit.
 	maxWaitForPendingFault = 2 * time.Minute
 )
@@ -121,7 +121,7 @@ func (w *LateWriteWait) beginIfNeeded(ctx context.Context) bool {
 		w.WaitedInFull = true
 		return writeDelay > 0
 	case w.runIsInPool() && w.tester.Pool.Concurrent():
-		return w.beginInConcurrentPool(found, writeDelay > 0)
+		return w.decideWaitAndNotifyPool(found, writeDelay > 0)
 	}
 	return true
 }
@@ -131,7 +131,7 @@ func (w *LateWriteWait) runIsInPool() bool { return w.tester.Pool != nil && !w.s
 // isAlreadyConfirmed reports whether the full wait would add nothing to the verdict, as in shrinking.
 func (w *LateWriteWait) isAlreadyConfirmed(r Run) bool {
 	t, s := w.tester, w.spec.Schedule
-	if t.Confirmed.HasFailedAfterWait(s) {
+	if t.Confirmed.FailedAfterLateWriteWait(s) {
 		return true
 	}
 	// The search for the shortest outage that fails reports its runs, so each must be confirmed.
@@ -140,9 +140,9 @@ func (w *LateWriteWait) isAlreadyConfirmed(r Run) bool {
 	return !mayBeBoundSearch && t.Confirmed.alreadyHasFindingsOf(r, t.Baseline)
 }
 
-// beginInConcurrentPool reports whether a run of a pool waits, and tells the pool what to expect. writesLate says that an earlier
+// decideWaitAndNotifyPool reports whether a run of a pool waits, and tells the pool what to expect. writesLate says that an earlier
 // run has got a late write.
-func (w *LateWriteWait) beginInConcurrentPool(found interimResult, writesLate bool) bool {
+func (w *LateWriteWait) decideWaitAndNotifyPool(found midRunVerdict, writesLate bool) bool {
 	switch t := w.tester; {
 	case !writesLate && !t.Capabilities.SimulatedBaseline && found.hasCheaperCheckThanWaiting():
 		return false
@@ -190,14 +190,14 @@ func (w *LateWriteWait) isSinkCheckDue() bool {
 // hasTimedOut reports whether the program has been idle for the timeout, or busy in vain. Findings that change show a slow relay
 // at work, which gets at least as long as a stuck program in a simulation.
 func (w *LateWriteWait) hasTimedOut() bool {
-	now, busyTimeout := w.probe.Now(), busyTimeoutFactor*w.idleTimeout
+	now, busyTimeout := w.probe.Now(), neverIdleTimeoutFactor*w.idleTimeout
 	return w.probe.IdleTime() >= w.idleTimeout ||
 		now.Sub(w.findingsChangedAt) >= busyTimeout ||
 		now.Sub(w.beganAt) >= max(busyTimeout, engine.LongWait)
 }
 
-// interimResult is what a run shows while it goes on.
-type interimResult struct {
+// midRunVerdict is what a run shows while it goes on.
+type midRunVerdict struct {
 	run Run
 	// isMissingWrite says that a later write may mend a finding.
 	isMissingWrite bool
@@ -207,7 +207,7 @@ type interimResult struct {
 
 // hasCheaperCheckThanWaiting reports whether other checks should come before a wait. A record that may be lost needs the wait of its own
 // run: in a replay, the relay may be in time by luck, and that would show nothing.
-func (a interimResult) hasCheaperCheckThanWaiting() bool {
+func (a midRunVerdict) hasCheaperCheckThanWaiting() bool {
 	switch {
 	case a.run.UsedShortcuts:
 		return true
@@ -218,7 +218,7 @@ func (a interimResult) hasCheaperCheckThanWaiting() bool {
 }
 
 // checkSinks reads the sinks, and notes whether the findings have changed.
-func (w *LateWriteWait) checkSinks(ctx context.Context) (found interimResult) {
+func (w *LateWriteWait) checkSinks(ctx context.Context) (found midRunVerdict) {
 	if w.spec.Purpose == JudgedRun {
 		run := w.probe.Snapshot(ctx)
 		run.Spec = w.spec
@@ -249,23 +249,23 @@ func findingsText(f Findings) string {
 var errOrderNotPlayed = errors.New("no baseline run has had this order")
 
 // judgeWhileRunning judges a run, in its own order of the records if that is possible now. A real run cannot start another one.
-func (t *Tester) judgeWhileRunning(ctx context.Context, r Run) interimResult {
+func (t *Tester) judgeWhileRunning(ctx context.Context, r Run) midRunVerdict {
 	if r.Err != nil {
-		return interimResult{run: r}
+		return midRunVerdict{run: r}
 	}
 	r.Findings = t.Backend.Judge(r)
-	found := interimResult{run: r}
+	found := midRunVerdict{run: r}
 	switch {
-	case !t.recordOrderMayExplain(r, t.factsForChecks(r)):
+	case !t.recordOrderMayExplain(r, t.factsForConfirmation(r)):
 	case t.Capabilities.SimulatedBaseline:
 		found.run = t.judgeInSameRecordOrder(ctx, r)
 	default:
-		ordered := t.judgeByOrderedRuns(r, func([]int) (*model.History, error) { return nil, errOrderNotPlayed })
+		ordered := t.judgeBySameOrderBaseline(r, func([]int) (*model.History, error) { return nil, errOrderNotPlayed })
 		found.needsOrderCheck = ordered.Err != nil
 		if ordered.Err == nil {
 			found.run = ordered
 		}
 	}
-	found.isMissingWrite = found.run.Err == nil && confirm.Needs(confirm.LongWait, t.factsForChecks(found.run))
+	found.isMissingWrite = found.run.Err == nil && confirm.Needs(confirm.LongWait, t.factsForConfirmation(found.run))
 	return found
 }

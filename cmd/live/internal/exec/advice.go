@@ -24,34 +24,34 @@ type startupAdvisor struct {
 	stateDirs   *programStateDirs
 }
 
-// readOutput returns the lines that the program printed before its first restart.
-func (a *startupAdvisor) readOutput() []string {
-	b, _ := os.ReadFile(a.setup.folder.Log(engine.Replica(a.progress.pipeline.programToBlame(), 0), 1))
+// readProgramOutput returns the lines that the program printed before its first restart.
+func (a *startupAdvisor) readProgramOutput() []string {
+	b, _ := os.ReadFile(a.setup.folder.Log(engine.Replica(a.progress.pipeline.programLikelyCausingError(), 0), 1))
 	text, _, _ := strings.Cut(string(b), "live: "+programs.Ended)
 	return strings.Split(text, "\n")
 }
 
-// relevantOutput returns the lines that advice rests on: the errors that have ended the run, or else all output.
-func (a *startupAdvisor) relevantOutput(output []string) []string {
-	if len(a.diagnostics.quotedErrors) > 0 {
-		return a.diagnostics.quotedErrors
+// errorLinesOrAllOutput returns the lines that advice rests on: the errors that have ended the run, or else all output.
+func (a *startupAdvisor) errorLinesOrAllOutput(output []string) []string {
+	if len(a.diagnostics.errorLogLines) > 0 {
+		return a.diagnostics.errorLogLines
 	}
 	return output
 }
 
 // describeRunSoFar is describeRun for a run that goes on.
 func (a *startupAdvisor) describeRunSoFar() string {
-	return strings.ReplaceAll(a.describeRun(a.readOutput(), ""), "\n", "\n  ")
+	return strings.ReplaceAll(a.describeRun(a.readProgramOutput(), ""), "\n", "\n  ")
 }
 
 // describeRun returns the last output of the program, what it did, and advice.
 func (a *startupAdvisor) describeRun(output []string, fallbackAdvice string) string {
 	var facts []string
 	shown := output
-	if len(a.diagnostics.quotedErrors) > 0 {
+	if len(a.diagnostics.errorLogLines) > 0 {
 		shown = nil // the error has them
 	}
-	output = a.relevantOutput(output)
+	output = a.errorLinesOrAllOutput(output)
 	unreached := failedConnectionsInLog(output)
 	for _, server := range a.setup.startOptions.Guard.Reached() {
 		facts = append(facts, fmt.Sprintf("connected to %s, outside the test", server))
@@ -89,7 +89,7 @@ func (a *startupAdvisor) bestAdvice(output []string, unreached []netpolicy.Serve
 		return "With isolation, a program cannot get more rights, as by sudo or as a snap. If it needs them, add --isolation none"
 	}
 	for _, s := range unreached {
-		advice := serverAdvice(a.setup.startOptions, s, a.diagnostics.testProvidesServer(s))
+		advice := unreachedServerAdvice(a.setup.startOptions, s, a.diagnostics.testProvidesServer(s))
 		if advice != "" && !a.diagnostics.programListensAt(s) {
 			return fmt.Sprintf("It seems to need %s: %s", s, advice)
 		}
@@ -104,7 +104,7 @@ func (a *startupAdvisor) takenPortAdvice(output []string) string {
 		return ""
 	case len(a.setup.config.Members) > 1:
 		return fmt.Sprintf("The port of %s is in use. Unlike containers, the programs of a test share their ports, so another "+
-			"one may have it. Give each its own port in its `command` or `env`, or let it listen at $PORT", a.progress.pipeline.programToBlame())
+			"one may have it. Give each its own port in its `command` or `env`, or let it listen at $PORT", a.progress.pipeline.programLikelyCausingError())
 	case a.setup.startOptions.Isolation != sandbox.OwnNetwork:
 		return "Its port is in use on this machine, perhaps by another copy of it. Stop that, or give the program another port"
 	}
@@ -114,7 +114,7 @@ func (a *startupAdvisor) takenPortAdvice(output []string) string {
 // httpInputAdvice is for a program that has listened for a while, and shows no sign of a consumer.
 func (a *startupAdvisor) httpInputAdvice() string {
 	p, ports := a.progress, a.diagnostics.sortedPorts()
-	hasListenedLong := len(ports) > 0 && time.Since(a.diagnostics.listeningSince) >= min(wrongPortTimeout, a.setup.startOptions.startTimeout()/2)
+	hasListenedLong := len(ports) > 0 && time.Since(a.diagnostics.listeningSince) >= min(maxTimeListeningOnWrongPort, a.setup.startOptions.startTimeout()/2)
 	isConsumer := len(p.activity.topicsRead) > 0 || p.observed.IsKafkaConnect || p.processes.groupMembers.Joined()
 	hasFailed := a.diagnostics.failure != nil || p.activity.exitCount > 0
 	awaitsRequests := hasListenedLong && !isConsumer && !hasFailed
@@ -129,7 +129,7 @@ func (a *startupAdvisor) httpInputAdvice() string {
 func (a *startupAdvisor) pipelinePortAdvice(name string) string {
 	members := a.setup.config.Members
 	statesPort := slices.ContainsFunc(members, func(m Member) bool { return m.Name == name && m.Port != "" })
-	if !statesPort || a.progress.pipeline.startups.listensOnPort(name) || time.Since(a.diagnostics.listeningSince) < wrongPortTimeout {
+	if !statesPort || a.progress.pipeline.startups.listensOnPort(name) || time.Since(a.diagnostics.listeningSince) < maxTimeListeningOnWrongPort {
 		return ""
 	}
 	for _, port := range a.diagnostics.nonEphemeralPorts() {
@@ -144,7 +144,7 @@ func (a *startupAdvisor) pipelinePortAdvice(name string) string {
 func (a *startupAdvisor) inputFormatAdvice(output []string) string {
 	errors := strings.Join(waits.Errors(output), "\n")
 	stated := a.setup.config.hasFlag("record") || a.setup.config.hasFlag("input")
-	switch failed := a.diagnostics.exitsSinceProgress > 0 || a.progress.observed.IsKafkaConnect && len(a.diagnostics.quotedErrors) > 0; {
+	switch failed := a.diagnostics.exitsSinceProgress > 0 || a.progress.observed.IsKafkaConnect && len(a.diagnostics.errorLogLines) > 0; {
 	case !a.progress.processes.gotInput || a.stateDirs.hasStateLeak():
 		return ""
 	case wantsUUID.MatchString(strings.Join(output, "\n")) && !isUUID.MatchString(a.setup.world.Source().Example()):
@@ -155,7 +155,7 @@ func (a *startupAdvisor) inputFormatAdvice(output []string) string {
 		return ""
 	case strings.Contains(errors, "schemas.enable"):
 		return "Its JsonConverter needs a schema in each record, with the columns of your table. For example: " +
-			map[bool]string{false: "--record "}[stated] + connectRecordExample
+			map[bool]string{false: "--record "}[stated] + kafkaConnectRecordExample
 	}
 	text := "If it does not understand the records, say by --record or --input what it expects"
 	if stated {
@@ -164,8 +164,8 @@ func (a *startupAdvisor) inputFormatAdvice(output []string) string {
 	return text + a.setup.config.adviceUnlessFlagSet("schema", ". For Avro or Protobuf, add --schema FILE")
 }
 
-// connectRecordExample is a record as the JsonConverter of Kafka Connect reads it by default.
-const connectRecordExample = `'{"schema":{"type":"struct","fields":[{"field":"id","type":"string"}]},"payload":{"id":"{id}"}}'`
+// kafkaConnectRecordExample is a record as the JsonConverter of Kafka Connect reads it by default.
+const kafkaConnectRecordExample = `'{"schema":{"type":"struct","fields":[{"field":"id","type":"string"}]},"payload":{"id":"{id}"}}'`
 
 // noWritesAdvice is for a program that takes its records, and writes nothing that the test sees.
 func noWritesAdvice(c *Config) string {
@@ -175,8 +175,8 @@ func noWritesAdvice(c *Config) string {
 		c.adviceUnlessFlagSet("rest", ". If it writes by a slow timer, say by --rest how long to wait")
 }
 
-// serverAdvice says how a program can get a server that it has not reached, or "".
-func serverAdvice(s *StartOptions, server netpolicy.Server, provided bool) string {
+// unreachedServerAdvice says how a program can get a server that it has not reached, or "".
+func unreachedServerAdvice(s *StartOptions, server netpolicy.Server, provided bool) string {
 	const ownDatabase = "start one for tests, put its URL into a variable of the program, and add a --sink that prints the results"
 	var text []string
 	flag := server.Flag(!s.isIsolated() && server.Local())

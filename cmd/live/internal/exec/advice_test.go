@@ -20,7 +20,7 @@ func TestRecordAdvice(t *testing.T) {
 		config := Config{Given: func(flag string) bool { return strings.Contains(c.given, flag) }}
 		advisor := startupAdvisor{
 			setup: &runSetup{config: &config}, progress: &runProgress{processes: processStates{gotInput: c.delivered}},
-			diagnostics: &startupDiagnostics{exitsSinceProgress: crashLoopExits}, stateDirs: new(programStateDirs),
+			diagnostics: &startupDiagnostics{exitsSinceProgress: minExitsForCrashLoop}, stateDirs: new(programStateDirs),
 		}
 		advice := advisor.inputFormatAdvice([]string{c.log})
 		var flags []string

@@ -15,8 +15,8 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/policy"
 )
 
-// capabilities says what the runs of this test can do.
-func (c *Config) capabilities() policy.Capabilities {
+// policyCapabilities says what the runs of this test can do.
+func (c *Config) policyCapabilities() policy.Capabilities {
 	// The transaction of a dead process can stay open until its timeout. That is a minute by default, and with a short --rest it
 	// would look like a loss.
 	awaitsTimeouts := clock.Jumps() && (c.Hop.Rest == 0 || c.Hop.Rest >= 2*time.Minute)
@@ -27,12 +27,12 @@ func (c *Config) capabilities() policy.Capabilities {
 }
 
 // LongWait returns the default of that field of [Config].
-func LongWait() time.Duration { return new(Config).capabilities().MaxWaitForLateWrites() }
+func LongWait() time.Duration { return new(Config).policyCapabilities().MaxWaitForLateWrites() }
 
 // newTester returns the policy for one schedule. The pool may be nil.
 func newTester(env *testEnv, known *discoveredProgram, b policy.Backend, pool runPool) *policy.Tester {
 	return &policy.Tester{
-		Profile: known.profile(), Capabilities: env.config.capabilities(), Backend: b,
+		Profile: known.profile(), Capabilities: env.config.policyCapabilities(), Backend: b,
 		Baseline: &env.crossRun.baseline, Confirmed: &env.crossRun.confirmedFindings, Pool: pool,
 	}
 }
@@ -54,8 +54,8 @@ func judgeHistory(w sim.World, h *model.History) policy.Findings {
 	return campaign.FindingsOf(w, h, w.Judge(h))
 }
 
-// backend plays the runs that package policy asks for, for one schedule.
-type backend struct {
+// realProcessBackend plays the runs that package policy asks for, for one schedule.
+type realProcessBackend struct {
 	dispatcher *runDispatcher
 	tester     *policy.Tester
 	pool       runPool      // nil outside of a pool
@@ -66,14 +66,14 @@ type backend struct {
 }
 
 // newBackend returns one with its tester. The pool may be nil.
-func newBackend(p *runDispatcher, pool runPool) *backend {
-	b := &backend{dispatcher: p, pool: pool}
+func newBackend(p *runDispatcher, pool runPool) *realProcessBackend {
+	b := &realProcessBackend{dispatcher: p, pool: pool}
 	b.tester = newTester(p.env, p.discovered, b, pool)
 	return b
 }
 
 // Play implements [policy.Backend].
-func (b *backend) Play(ctx context.Context, spec policy.RunSpec) policy.Run {
+func (b *realProcessBackend) Play(ctx context.Context, spec policy.RunSpec) policy.Run {
 	env, known := b.dispatcher.env, b.dispatcher.discovered
 	if spec.Purpose == policy.BaselineRun {
 		h, err := playBaseline(ctx, b.dispatcher.play, env.config, known.hop.World, spec)
@@ -84,18 +84,18 @@ func (b *backend) Play(ctx context.Context, spec policy.RunSpec) policy.Run {
 		request.world.Rest = request.world.Rest.Full()
 	}
 	if b.pool != nil && !spec.IsReplay {
-		b.rounds = &roundSeries{pool: b.pool, eligibility: known.roundEligibility, counts: &env.crossRun.roundCounts, currentSchedule: spec.Schedule}
+		b.rounds = &roundSeries{pool: b.pool, scheduleEligibility: known.roundEligibility, counts: &env.crossRun.roundCounts, currentSchedule: spec.Schedule}
 		request.rounds = b.rounds
 	}
 	result, err := b.dispatcher.play(ctx, request)
 	if errors.Is(err, campaign.ErrOwnRun) || request.rounds.isLaterRound() { // see playAndConfirm
 		return policy.Run{Spec: spec, Err: err, BackendData: result}
 	}
-	return b.addRun(result, err)
+	return b.recordFinishedRun(result, err)
 }
 
-// addRun takes a run that has ended, and returns it for the policy.
-func (b *backend) addRun(result *runResult, err error) policy.Run {
+// recordFinishedRun takes a run that has ended, and returns it for the policy.
+func (b *realProcessBackend) recordFinishedRun(result *runResult, err error) policy.Run {
 	if len(b.playedRuns) == 0 && b.pool != nil && len(result.Broken) > 0 {
 		b.resourceSharedWithOtherRuns = b.dispatcher.resourceSharedWithOtherRuns(result)
 	}
@@ -103,20 +103,20 @@ func (b *backend) addRun(result *runResult, err error) policy.Run {
 	result.Shared = b.resourceSharedWithOtherRuns
 	run := result.ToPolicyRun(result.spec, err, b.pool)
 	run.UsedShortcuts = result.UsedShortcuts
-	run.EndedAtLoss = result.EndedAtLoss
-	run.Inconclusive = result.EndedAtStoppedConsumer
+	run.EndedAtLoss = result.EndedEarlyOnLostRecord
+	run.Inconclusive = result.EndedEarlyOnConsumerStop
 	run.WaitResult = result.LateWriteWait
 	run.BackendData = result
 	return run
 }
 
 // Judge implements [policy.Backend].
-func (b *backend) Judge(r policy.Run) policy.Findings {
+func (b *realProcessBackend) Judge(r policy.Run) policy.Findings {
 	return judgeHistory(r.BackendData.(*runResult).World, r.History)
 }
 
 // playAndConfirm plays a schedule, and returns the run that counts for it, or for the schedule of its last round.
-func (b *backend) playAndConfirm(ctx context.Context, s schedule.Schedule) (*runResult, error) {
+func (b *realProcessBackend) playAndConfirm(ctx context.Context, s schedule.Schedule) (*runResult, error) {
 	first := b.tester.PlayUnconfirmed(ctx, s)
 	switch result := first.BackendData.(*runResult); {
 	case errors.Is(first.Err, campaign.ErrOwnRun): // its worker has died
@@ -128,7 +128,7 @@ func (b *backend) playAndConfirm(ctx context.Context, s schedule.Schedule) (*run
 }
 
 // confirmResult returns the run that counts for one that has ended, and removes the files of the others.
-func (b *backend) confirmResult(ctx context.Context, first policy.Run) (*runResult, error) {
+func (b *realProcessBackend) confirmResult(ctx context.Context, first policy.Run) (*runResult, error) {
 	final, steps := b.tester.ConfirmResult(ctx, first)
 	kept := final.BackendData.(*runResult)
 	for _, other := range b.playedRuns {
@@ -144,28 +144,28 @@ func (b *backend) confirmResult(ctx context.Context, first policy.Run) (*runResu
 }
 
 // confirmLastRound returns the run that counts for the last round of one that had several. Its files stay only if it has failed.
-func (b *backend) confirmLastRound(ctx context.Context, result *runResult, err error) (*runResult, error) {
+func (b *realProcessBackend) confirmLastRound(ctx context.Context, result *runResult, err error) (*runResult, error) {
 	whole, known, counts := result.Run, b.dispatcher.discovered, b.rounds.counts
-	if err == nil && !result.EndedAtStoppedConsumer {
+	if err == nil && !result.EndedEarlyOnConsumerStop {
 		last := b.rounds.judgeLastRound(whole.World, whole.History)
 		result.Run = last
 		holdsInWhole := func(broken props.Broken) bool { return !slices.Contains(sim.Verdict(whole.Broken), broken.Property) }
 		switch {
-		case len(last.Broken) == 0 && !result.EndedAtLoss && isConclusiveRound(last, known.hop, b.tester.Confirmed):
+		case len(last.Broken) == 0 && !result.EndedEarlyOnLostRecord && isConclusiveRound(last, known.hop, b.tester.Confirmed):
 			whole.Forget()
 			return result, nil
 		case len(last.Broken) == 0 || slices.ContainsFunc(last.Broken, holdsInWhole):
-		case skippedRoundAsDuplicates(last.History, known, counts):
-			counts.wasted.Add(maxWastedRounds)
+		case programDeduplicatedWholeRound(last.History, known, counts):
+			counts.replayedRounds.Add(maxExcessReplayedRounds)
 		default:
 			last.Manifest, last.Folder, last.Whole = whole.Manifest, whole.Folder, whole.History
-			final, err := b.confirmResult(ctx, b.addRun(result, nil))
+			final, err := b.confirmResult(ctx, b.recordFinishedRun(result, nil))
 			if err != nil || final != result || len(last.Broken) > 0 {
 				return final, err
 			}
 		}
 	}
 	whole.Forget()
-	counts.wasted.Add(1)
+	counts.replayedRounds.Add(1)
 	return result, campaign.ErrOwnRun
 }

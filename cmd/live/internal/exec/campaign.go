@@ -29,9 +29,9 @@ type faultCampaign struct {
 	dispatcher       *runDispatcher
 	sourceLineFinder *sourceLineFinder
 
-	firstBaselineRun      *runResult // without faults, at the usual pace
-	historyWithoutOffsets *model.History
-	stateLeakWarning      string
+	firstBaselineRun          *runResult // without faults, at the usual pace
+	historyOfNewConsumerGroup *model.History
+	stateLeakWarning          string
 }
 
 func newFaultCampaign(env *testEnv, from discoveryResult) *faultCampaign {
@@ -39,7 +39,7 @@ func newFaultCampaign(env *testEnv, from discoveryResult) *faultCampaign {
 	p := &runDispatcher{env: env, discovered: known, discoveryHistories: from.histories}
 	return &faultCampaign{
 		env: env, discovered: known, dispatcher: p, sourceLineFinder: &sourceLineFinder{env: env, discovered: known, play: p.play},
-		firstBaselineRun: from.lastRun.runResult, historyWithoutOffsets: from.historyWithoutOffsets,
+		firstBaselineRun: from.lastRun.runResult, historyOfNewConsumerGroup: from.historyOfNewConsumerGroup,
 		stateLeakWarning: env.stateDirs.stateLeakWarning(from.failedOnLeakedState),
 	}
 }
@@ -65,7 +65,7 @@ func (c *faultCampaign) run(ctx context.Context, o campaign.Options) (out *campa
 	if len(c.firstBaselineRun.Broken) > 0 {
 		o.Replay, o.Saved = nil, nil // a campaign reports its first run
 	} else {
-		if err := c.addRecordsForCommitTimer(ctx); err != nil {
+		if err := c.extendInputPastCommitInterval(ctx); err != nil {
 			return nil, err
 		}
 		c.awaitClassArchives(ctx) // also for a replay, or it would end before the archive is in the cache
@@ -76,7 +76,7 @@ func (c *faultCampaign) run(ctx context.Context, o campaign.Options) (out *campa
 		c.discovered.roundEligibility = new(round.NewFit(c.discovered.firstBaselineHistory))
 	}
 	defer c.dispatcher.workers.close()
-	subject := c.newSubject(ctx, o)
+	subject := c.newProgramUnderTest(ctx, o)
 	subject.Accept = func(_ context.Context, r *campaign.Run) error {
 		if len(r.Broken) == 0 {
 			r.Forget()
@@ -134,7 +134,7 @@ func (c *faultCampaign) confirmFirstBaselineRun(ctx context.Context) (err error)
 	b := newBackend(c.dispatcher, nil)
 	c.firstBaselineRun.World = c.discovered.hop.World
 	c.firstBaselineRun.spec.Purpose = policy.JudgedRun
-	judged := b.tester.JudgeByRealBaseline(b.addRun(c.firstBaselineRun, nil))
+	judged := b.tester.JudgeByRealBaseline(b.recordFinishedRun(c.firstBaselineRun, nil))
 	if err := c.firstBaselineRun.ApplyFinalVerdict(judged, nil); err != nil {
 		return err
 	}
@@ -146,14 +146,14 @@ func (c *faultCampaign) confirmFirstBaselineRun(ctx context.Context) (err error)
 	return err
 }
 
-// addRecordsForCommitTimer is for a program that commits by a timer, and whose writes cannot be delayed because they are not seen.
+// extendInputPastCommitInterval is for a program that commits by a timer, and whose writes cannot be delayed because they are not seen.
 // It had processed all records before its first commit, so a kill there would lose nothing. It gets more records.
-func (c *faultCampaign) addRecordsForCommitTimer(ctx context.Context) error {
+func (c *faultCampaign) extendInputPastCommitInterval(ctx context.Context) error {
 	const maxRecords = 1000
 	writes := c.firstBaselineRun.Writes
 	needed := min(int((writes.FirstWriteToCommit+time.Second)/writes.TimePerRecord), maxRecords)
 	commitsByTimer := min(writes.LastWriteToCommit, writes.FirstWriteToCommit) >= time.Second
-	if writes.HasVisibleWrites || !commitsByTimer || needed <= c.discovered.RecordsPerRun {
+	if writes.WritesVisibleInRequests || !commitsByTimer || needed <= c.discovered.RecordsPerRun {
 		return nil
 	}
 	c.discovered.RecordsPerRun = needed
@@ -193,8 +193,8 @@ func (c *faultCampaign) chooseConcurrency(o campaign.Options) int {
 	return n
 }
 
-// newSubject returns the program for a campaign, without Accept.
-func (c *faultCampaign) newSubject(ctx context.Context, o campaign.Options) campaign.Subject {
+// newProgramUnderTest returns the program for a campaign, without Accept.
+func (c *faultCampaign) newProgramUnderTest(ctx context.Context, o campaign.Options) campaign.Subject {
 	var usedFirstRun atomic.Bool
 	play := func(ctx context.Context, s schedule.Schedule, w runPool) (*campaign.Run, error) {
 		isFirstRun := o.Replay == nil && !isSavedSchedule(o.Saved, s) && !usedFirstRun.Swap(true)
@@ -237,20 +237,20 @@ func (c *faultCampaign) consumerStopsInSoloReplay(ctx context.Context, first *ca
 	}
 	alone, err := c.dispatcher.play(ctx, runRequest{spec: policy.RunSpec{Schedule: first.Schedule}, world: hop.World, onlyChecksConsumerStop: true})
 	alone.Forget()
-	return err == nil && alone.EndedAtStoppedConsumer
+	return err == nil && alone.EndedEarlyOnConsumerStop
 }
 
 // addWarnings adds to an outcome what the runs have shown beside their verdicts.
 func (c *faultCampaign) addWarnings(out *campaign.Outcome) {
 	state := &c.env.crossRun
-	c.reportOffsetReset(out)
+	c.reportAutoOffsetReset(out)
 	warnOfSlowedThreads(out, strings.Join(state.collectSlowedThreads(), ", "))
 	if c.dispatcher.skippedQuietTime.Load() {
 		out.Bounds.Omit(cover.Omission{What: "exact sleeps in the quiet time", Kind: cover.Simplified})
 	}
 	out.Warn(slices.Concat(
-		state.confirmedFindings.ShortcutWarnings(), replicationWarnings(state.replicationNeverAcked.Load()),
-		fileAgeWarnings(c.env.config), c.discovered.hop.FlagNotes,
+		state.confirmedFindings.ShortcutWarnings(), unackedReplicationWarnings(state.replicationNeverAcked.Load()),
+		clockJumpFileAgeWarnings(c.env.config), c.discovered.hop.FlagNotes,
 	)...)
 	if state.sinkHasStaleRows.Load() {
 		out.Warn(staleRowsWarning)
@@ -261,13 +261,13 @@ func (c *faultCampaign) addWarnings(out *campaign.Outcome) {
 	}
 }
 
-// reportOffsetReset adds to an outcome where a new group starts. Runs with committed offsets do not show it.
-func (c *faultCampaign) reportOffsetReset(out *campaign.Outcome) {
+// reportAutoOffsetReset adds to an outcome where a new group starts. Runs with committed offsets do not show it.
+func (c *faultCampaign) reportAutoOffsetReset(out *campaign.Outcome) {
 	settings := new(cover.Settings)
 	if out.Table != nil {
 		settings = &out.Table.Settings
 	}
-	settings.See(c.historyWithoutOffsets)
+	settings.See(c.historyOfNewConsumerGroup)
 	if slices.Contains(settings.Start, "end") && !c.env.config.NewGroup && c.discovered.hop.Group != "" {
 		out.Warn("a new group of this program starts at the end, so a crash before its first commit loses records. " +
 			"The test gave it offset 0. Set auto.offset.reset=earliest, or test it by --new-group")

@@ -46,32 +46,32 @@ func byClock(real, jumping time.Duration) time.Duration {
 	return real
 }
 
-// busyProcessDetector notices a process that keeps the clock from jumping, although its run makes no progress.
-type busyProcessDetector struct {
-	stallSinceProgress clock.Stall
-	lastProgressAt     time.Duration
+// clockJumpBlockerDetector notices a process that keeps the clock from jumping, although its run makes no progress.
+type clockJumpBlockerDetector struct {
+	clockStallSinceProgress clock.Stall
+	lastProgressAt          time.Duration
 }
 
 // findBusyProcess returns the name of such a process, or "".
-func (c *busyProcessDetector) findBusyProcess(s supervise.Status, takesInput bool, isolation *runIsolation) string {
+func (c *clockJumpBlockerDetector) findBusyProcess(s supervise.Status, takesInput bool, isolation *runIsolation) string {
 	if !clock.Jumps() {
 		return ""
 	}
 	if !takesInput || s.Advanced != c.lastProgressAt {
-		*c = busyProcessDetector{lastProgressAt: s.Advanced}
+		*c = clockJumpBlockerDetector{lastProgressAt: s.Advanced}
 		return ""
 	}
-	return c.stallSinceProgress.Busy(isolation.allPIDs)
+	return c.clockStallSinceProgress.Busy(isolation.allPIDs)
 }
 
-// reportBusyProcess warns once of such a process. If it is busy even without input, no wait of the test would be short, so the
+// reportClockJumpBlocker warns once of such a process. If it is busy even without input, no wait of the test would be short, so the
 // test leaves the clock that jumps. Some clients spin only while a response is late.
-func reportBusyProcess(env *testEnv, process, run string, hasInput bool) {
+func reportClockJumpBlocker(env *testEnv, process, run string, hasInput bool) {
 	if !hasInput {
 		clock.Leave("the process " + process + " is busy all the time, so the clock cannot jump")
 		return
 	}
-	isNew := env.crossRun.busyProcesses.add(process)
+	isNew := env.crossRun.processesBlockingClockJumps.add(process)
 	if isNew {
 		env.console.warn(fmt.Sprintf("the process %s has been busy for %v without progress, in %s\n  The clock cannot jump "+
 			"meanwhile, so that run goes on in real time", process, clock.MostBusy, run))
@@ -89,8 +89,8 @@ func warnOfSlowedThreads(out *campaign.Outcome, names string) {
 		"pauses take longer. Test such a program with --clock real", names, clock.StretchedTo))
 }
 
-// fileAgeWarnings names the folders in which the jumping clock may give files a wrong age.
-func fileAgeWarnings(config *Config) (all []string) {
+// clockJumpFileAgeWarnings names the folders in which the jumping clock may give files a wrong age.
+func clockJumpFileAgeWarnings(config *Config) (all []string) {
 	for _, dir := range append(workingDirs(config), config.Out) {
 		if kind := disk.ForeignTimes(dir); kind != "" && clock.Jumps() && all == nil {
 			all = append(all, dir+" is on "+kind+", where the jumping clock may give a file a wrong age. If the program depends on the age "+

@@ -16,8 +16,8 @@ type crossRunState struct {
 	baseline          policy.Baseline
 	confirmedFindings policy.ConfirmedFindings
 
-	busyProcesses stringSet // they have kept the clock from jumping
-	slowedThreads stringSet // see [clock.Stretched]
+	processesBlockingClockJumps stringSet // they have kept the clock from jumping
+	slowedThreads               stringSet // see [clock.Stretched]
 
 	roundCounts               roundCounts
 	falseConsumerStopWarnings atomic.Int64 // that a consumer has stopped

@@ -62,7 +62,7 @@ func (d StartupDiagnosis) Explain(err error) string {
 	}
 	if !d.discovery.failedOnLeakedState { // then the first run has nothing to do with it
 		text += run.advisor.describeRun(run.output, run.advisor.httpInputAdvice())
-		run.output = run.advisor.relevantOutput(run.output) // so MissingSettings rests on the same lines
+		run.output = run.advisor.errorLinesOrAllOutput(run.output) // so DiagnoseMissingSettings rests on the same lines
 	}
 	if leak := d.env.stateDirs.stateLeakWarning(d.discovery.failedOnLeakedState); leak != "" {
 		text += "\n" + leak
@@ -73,17 +73,17 @@ func (d StartupDiagnosis) Explain(err error) string {
 // A program often names one missing setting at a time. So the test starts it again with a made-up value, up to these limits. Such a
 // start only shows what else is missing: no verdict rests on it.
 const (
-	maxDiagnosticStarts = 30
-	maxDiagnosisTime    = time.Minute
+	maxProgramStartsForDiagnosis = 30
+	maxDiagnosisTime             = time.Minute
 )
 
-// MissingSettings returns lines for the end of the message, with all that the file of options was seen to lack. It
+// DiagnoseMissingSettings returns lines for the end of the message, with all that the file of options was seen to lack. It
 // returns "" if nothing is known. Afterwards, the program cannot be tested. tell gets what is being done.
-func (d StartupDiagnosis) MissingSettings(ctx context.Context, err error, tell func(doing string)) string {
+func (d StartupDiagnosis) DiagnoseMissingSettings(ctx context.Context, err error, tell func(doing string)) string {
 	all := d.settingsMissingInLastStart(err)
 	began := clock.Real()
 	tried := 0 // how many of these lines the last start has had
-	for trial := 0; trial < maxDiagnosticStarts && err != nil && clock.RealSince(began) < maxDiagnosisTime; trial++ {
+	for trial := 0; trial < maxProgramStartsForDiagnosis && err != nil && clock.RealSince(began) < maxDiagnosisTime; trial++ {
 		hasNewValues := d.setPlaceholderSettings(all[tried:])
 		if !hasNewValues {
 			break

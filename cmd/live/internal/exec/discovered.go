@@ -48,7 +48,7 @@ type observedBehavior struct {
 	OnJVM            bool
 	CanDumpStacks    bool
 	IsKafkaConnect   bool
-	Replication      replicationUsage
+	Replication      postgresReplicationUsage
 	StartupByProgram startupByProgram // in the run without input
 }
 

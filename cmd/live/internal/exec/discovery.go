@@ -25,25 +25,25 @@ type discoveryResult struct {
 	lastRun *discoveryRun
 	// histories are those of the runs of [sim.Hop.FindPaced], in their order.
 	histories []*model.History
-	// historyWithoutOffsets is of a run without committed offsets.
-	historyWithoutOffsets *model.History
+	// historyOfNewConsumerGroup is of a run without committed offsets.
+	historyOfNewConsumerGroup *model.History
 	// failedOnLeakedState says that a run without faults has gone wrong after it read the files of an earlier one.
 	failedOnLeakedState bool
 }
 
-// discoverer plays the program without faults, one run at a time, to find out what it reads and writes.
-type discoverer struct {
+// programBehaviorDiscoverer plays the program without faults, one run at a time, to find out what it reads and writes.
+type programBehaviorDiscoverer struct {
 	env *testEnv
 	discoveryResult
 }
 
 // discoverProgram adds to what is known of the program. It begins again whenever a failure shows how the program may start after all.
 func discoverProgram(ctx context.Context, env *testEnv, known discoveredProgram) (discoveryResult, error) {
-	d := &discoverer{env: env, discoveryResult: discoveryResult{discovered: known}}
+	d := &programBehaviorDiscoverer{env: env, discoveryResult: discoveryResult{discovered: known}}
 	var err error
 	for retry := true; retry; {
-		err = d.findHop(ctx)
-		retry = d.adjustStartForRetry(ctx, err)
+		err = d.discoverInputAndSinks(ctx)
+		retry = d.adjustProgramStartForRetry(ctx, err)
 	}
 	if err == nil {
 		d.discovered.setTimingFrom(d.lastRun.Writes)
@@ -52,14 +52,14 @@ func discoverProgram(ctx context.Context, env *testEnv, known discoveredProgram)
 		err = d.findUncheckedWrites(ctx)
 	}
 	if err != nil && d.lastRun != nil {
-		d.lastRun.output = d.lastRun.advisor.readOutput()
+		d.lastRun.output = d.lastRun.advisor.readProgramOutput()
 		d.lastRun.Forget()
 	}
 	return d.discoveryResult, err
 }
 
-// findHop plays the runs that [sim.Hop.FindPaced] asks for. It first removes the folders of runs that a killed test has left.
-func (d *discoverer) findHop(ctx context.Context) error {
+// discoverInputAndSinks plays the runs that [sim.Hop.FindPaced] asks for. It first removes the folders of runs that a killed test has left.
+func (d *programBehaviorDiscoverer) discoverInputAndSinks(ctx context.Context) error {
 	config := d.env.config
 	scratch.Sweep(config.Out)
 	d.discovered.RecordsPerRun = config.Hop.Records
@@ -68,9 +68,9 @@ func (d *discoverer) findHop(ctx context.Context) error {
 	d.histories = nil
 	hop, err := config.Hop.FindPaced(programs.World, func(w sim.World, pace sim.Pace) (h *model.History, err error) {
 		if pace == sim.UsualPace {
-			h, err = d.playAtUsualPace(ctx, w)
+			h, err = d.playAtDefaultInputPace(ctx, w)
 		} else {
-			h, err = d.playBaselineAtPace(ctx, w, pace)
+			h, err = d.playBaselineAtInputPace(ctx, w, pace)
 		}
 		d.histories = append(d.histories, h)
 		return h, err
@@ -79,8 +79,8 @@ func (d *discoverer) findHop(ctx context.Context) error {
 	return err
 }
 
-// adjustStartForRetry changes how the program starts, if the result of findHop calls for that. It reports whether to try again.
-func (d *discoverer) adjustStartForRetry(ctx context.Context, err error) bool {
+// adjustProgramStartForRetry changes how the program starts, if the result of discoverInputAndSinks calls for that. It reports whether to try again.
+func (d *programBehaviorDiscoverer) adjustProgramStartForRetry(ctx context.Context, err error) bool {
 	if errors.Is(err, errReplicates) {
 		return true
 	}
@@ -98,7 +98,7 @@ func (d *discoverer) adjustStartForRetry(ctx context.Context, err error) bool {
 	if !hasExited {
 		return false
 	}
-	variable := envVarRejectedByClient(d.lastRun.advisor.readOutput())
+	variable := envVarRejectedByClient(d.lastRun.advisor.readProgramOutput())
 	isWithheld := variable != "" && d.env.router.omitEnvVar(variable)
 	if isWithheld {
 		d.env.console.log("the program's client refuses the variable " + variable + " of the test, so it no longer gets that")
@@ -106,7 +106,7 @@ func (d *discoverer) adjustStartForRetry(ctx context.Context, err error) bool {
 	return isWithheld
 }
 
-func (d *discoverer) playBaselineAtPace(ctx context.Context, w sim.World, pace sim.Pace) (*model.History, error) {
+func (d *programBehaviorDiscoverer) playBaselineAtInputPace(ctx context.Context, w sim.World, pace sim.Pace) (*model.History, error) {
 	d.discovered.setTimingFrom(d.lastRun.Writes)
 	if pace == sim.BacklogPace && d.env.config.Hop.Replicas == 1 {
 		return nil, nil // that is the usual pace here
@@ -115,20 +115,20 @@ func (d *discoverer) playBaselineAtPace(ctx context.Context, w sim.World, pace s
 	return playBaseline(ctx, d.playAndCheckStateLeak, d.env.config, w, spec)
 }
 
-// playAtUsualPace replaces lastRun, and checks that the program has used the servers of the test.
-func (d *discoverer) playAtUsualPace(ctx context.Context, w sim.World) (_ *model.History, err error) {
+// playAtDefaultInputPace replaces lastRun, and checks that the program has used the servers of the test.
+func (d *programBehaviorDiscoverer) playAtDefaultInputPace(ctx context.Context, w sim.World) (_ *model.History, err error) {
 	if err := checkMigrationLeftInputEmpty(d.env.config, d.discovered.topicsAfterMigration, w); err != nil {
 		return nil, err
 	}
 	if d.lastRun != nil {
 		d.lastRun.Forget()
 	}
-	d.lastRun, err = d.playAndFindPort(ctx, w)
+	d.lastRun, err = d.playAndFindRequestPort(ctx, w)
 	if err != nil {
 		return nil, err
 	}
 	run, progress := d.lastRun, d.lastRun.progress
-	if err := cmp.Or(run.checkUsesDatabases(), progress.replication.checkRelayStreams(progress.processes.isReadyForInput)); err != nil {
+	if err := cmp.Or(run.checkUsesDatabases(), progress.replication.checkRelayReadsWAL(progress.processes.isReadyForInput)); err != nil {
 		return nil, err
 	}
 	d.env.jvms.ArchiveClasses(jvmClassListDir(d.env, run.setup))
@@ -136,22 +136,22 @@ func (d *discoverer) playAtUsualPace(ctx context.Context, w sim.World) (_ *model
 		if err := progress.pipeline.checkAllStarted(run.advisor.pipelinePortAdvice); err != nil {
 			return nil, err
 		}
-		run.warnOfOneOffJobs(d.env.console)
+		run.warnOfExitsWithoutReading(d.env.console)
 		d.discovered.StartupByProgram = progress.pipeline.startups
 	} else {
 		d.env.stateDirs.warnOfUnusedFolders(run.Program.Volumes)
 	}
 	if d.env.config.Hop.Request != "" { // a producer may connect only for its first request
-		d.historyWithoutOffsets = run.History
+		d.historyOfNewConsumerGroup = run.History
 	} else if w.Input == nil {
-		d.historyWithoutOffsets = run.History
+		d.historyOfNewConsumerGroup = run.History
 		return run.History, run.checkConnectedToKafka()
 	}
 	return run.History, nil
 }
 
-// playAndFindPort is playDiscoveryRun, with a second try for a program that has one port in its source.
-func (d *discoverer) playAndFindPort(ctx context.Context, w sim.World) (*discoveryRun, error) {
+// playAndFindRequestPort is playDiscoveryRun, with a second try for a program that has one port in its source.
+func (d *programBehaviorDiscoverer) playAndFindRequestPort(ctx context.Context, w sim.World) (*discoveryRun, error) {
 	d.env.waitStatus.Until(ctx)
 	run, err := d.playDiscoveryRun(ctx, w)
 	if ports, _ := err.(wrongPortError); len(ports) == 1 && d.env.config.Hop.Replicas == 1 {
@@ -170,10 +170,10 @@ func (d *discoverer) playAndFindPort(ctx context.Context, w sim.World) (*discove
 
 // playDiscoveryRun plays a run with a [discoveryMonitor]. A program that refuses our certificate gets more tries, and so does
 // one of whose connections the guard has spoiled to learn a protocol.
-func (d *discoverer) playDiscoveryRun(ctx context.Context, w sim.World) (*discoveryRun, error) {
+func (d *programBehaviorDiscoverer) playDiscoveryRun(ctx context.Context, w sim.World) (*discoveryRun, error) {
 	for {
 		local := d.newRun(runRequest{spec: policy.RunSpec{Schedule: noFaults, Purpose: policy.DiscoveryRun}, world: w})
-		result, err := d.playAndObserve(ctx, local)
+		result, err := d.playAndObserveBehavior(ctx, local)
 		monitor := local.discoveryMonitor
 		run := &discoveryRun{
 			runResult: result, setup: local.setup, progress: local.progress, diagnostics: monitor.diagnostics, advisor: monitor.advisor,
@@ -194,15 +194,15 @@ func (d *discoverer) playDiscoveryRun(ctx context.Context, w sim.World) (*discov
 }
 
 // newRun prepares a run. Until the baseline has its runs, each gets a [stateLeakDetector] if files are watched.
-func (d *discoverer) newRun(request runRequest) *localRun {
+func (d *programBehaviorDiscoverer) newRun(request runRequest) *localRun {
 	if files := d.env.stateDirs.fileWatch; files != nil && !d.discovered.hasBaseline {
 		request.stateLeakDetector = &stateLeakDetector{fileWatch: files}
 	}
 	return newLocalRun(d.env, d.discovered, request)
 }
 
-// playAndObserve plays a run. Until the baseline has its runs, it keeps the facts that each shows.
-func (d *discoverer) playAndObserve(ctx context.Context, run *localRun) (*runResult, error) {
+// playAndObserveBehavior plays a run. Until the baseline has its runs, it keeps the facts that each shows.
+func (d *programBehaviorDiscoverer) playAndObserveBehavior(ctx context.Context, run *localRun) (*runResult, error) {
 	if leaks := run.request.stateLeakDetector; leaks != nil {
 		leaks.fileWatch.Begin()
 		defer leaks.fileWatch.End()
@@ -216,9 +216,9 @@ func (d *discoverer) playAndObserve(ctx context.Context, run *localRun) (*runRes
 
 // playAndCheckStateLeak plays a run after lastRun. It returns an error if the program has read the files of an earlier run, and then
 // has done worse than in that one. Such a run is no reference, and later losses would not be real.
-func (d *discoverer) playAndCheckStateLeak(ctx context.Context, request runRequest) (*runResult, error) {
+func (d *programBehaviorDiscoverer) playAndCheckStateLeak(ctx context.Context, request runRequest) (*runResult, error) {
 	run := d.newRun(request)
-	result, err := d.playAndObserve(ctx, run)
+	result, err := d.playAndObserveBehavior(ctx, run)
 	leaks := run.request.stateLeakDetector
 	if leaks == nil || !d.env.stateDirs.hasStateLeak() || ctx.Err() != nil {
 		return result, err
@@ -242,7 +242,7 @@ func (d *discoverer) playAndCheckStateLeak(ctx context.Context, request runReque
 }
 
 // findUncheckedWrites finds the rules that cannot see a loss, completes the baseline, and finds the writes that nothing protects.
-func (d *discoverer) findUncheckedWrites(ctx context.Context) error {
+func (d *programBehaviorDiscoverer) findUncheckedWrites(ctx context.Context) error {
 	hop := d.discovered.hop
 	test := protect.Test{
 		Runs: hop.Runs, Delivery: hop.Delivery, Holdings: hop.Holdings, Procs: hop.World.Procs(), Claimed: hop.World.Properties,

@@ -17,28 +17,28 @@ type startupDiagnostics struct {
 	config   *Config
 	progress *runProgress
 
-	// failure is why the run was ended, or nil. quotedErrors are the lines of the log in it.
-	failure      error
-	quotedErrors []string
+	// failure is why the run was ended, or nil. errorLogLines are the lines of the log in it.
+	failure       error
+	errorLogLines []string
 
-	requestSummary     engine.Conduct
-	unservedRequests   engine.NotServed
-	groupEvents        model.History   // and the requests to fetch
-	reportedProblems   map[string]bool // such as [programs.FailedTLS]
-	exitedWithZero     map[string]bool // of each program that has ended
-	sqlErrors          []string
-	queriedWebServices []string // by GET
+	requestSummary              engine.Conduct
+	unservedRequests            engine.NotServed
+	consumerGroupAndFetchEvents model.History   // and the requests to fetch
+	reportedProblems            map[string]bool // such as [programs.FailedTLS]
+	exitedWithZero              map[string]bool // of each program that has ended
+	sqlErrors                   []string
+	queriedWebServices          []string // by GET
 
 	exitsSinceProgress int
-	lastProgress       progressMark
+	lastProgress       progressSnapshot
 
 	providedServers []netpolicy.Provided
 	listeningPorts  map[uint16]bool
 	listeningSince  time.Time
 }
 
-// progressMark changes whenever the program makes progress.
-type progressMark struct {
+// progressSnapshot changes whenever the program makes progress.
+type progressSnapshot struct {
 	at             time.Duration
 	writtenRecords int
 }
@@ -50,9 +50,9 @@ func (v *startupDiagnostics) Apply(e *model.Event) {
 	v.requestSummary.Apply(e)
 	isFetch := e.Op == "Fetch" && e.Kind == model.Request
 	if e.Group != "" && e.Op != "Heartbeat" || isFetch {
-		v.groupEvents.Append(*e)
+		v.consumerGroupAndFetchEvents.Append(*e)
 	}
-	if now := (progressMark{v.progress.processes.lastProgress.At, v.progress.activity.writtenRecords}); now != v.lastProgress {
+	if now := (progressSnapshot{v.progress.processes.lastProgress.At, v.progress.activity.writtenRecords}); now != v.lastProgress {
 		v.exitsSinceProgress = 0
 		v.lastProgress = now
 	}
@@ -83,7 +83,7 @@ func (v *startupDiagnostics) noteSignsOfMissingSettings(e *model.Event) {
 }
 
 func (v *startupDiagnostics) keepsExiting() bool {
-	return v.exitsSinceProgress >= crashLoopExits*v.config.Hop.Replicas
+	return v.exitsSinceProgress >= minExitsForCrashLoop*v.config.Hop.Replicas
 }
 
 // testProvidesServer reports whether the run has a server of that kind. One web service does not replace another.

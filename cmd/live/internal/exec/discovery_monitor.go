@@ -27,9 +27,9 @@ type discoveryMonitor struct {
 	processSampler *processSampler
 	advisor        *startupAdvisor
 
-	rerunRequested   atomic.Bool // the guard or a server wants the run repeated
-	onWrongPortSince time.Time   // since when the program listens, but not for requests
-	logSearchedAt    time.Time   // for a stopped task
+	rerunRequested       atomic.Bool // the guard or a server wants the run repeated
+	onWrongPortSince     time.Time   // since when the program listens, but not for requests
+	stoppedTaskCheckedAt time.Time   // for a stopped task
 }
 
 func newDiscoveryMonitor(setup *runSetup, progress *runProgress, jvms *quickstart.JVMs, folders *programStateDirs) *discoveryMonitor {
@@ -66,7 +66,7 @@ func (w *discoveryMonitor) mustEndRun() bool {
 func (w *discoveryMonitor) hasStartupEnded(cannotCountReplicas bool) bool {
 	config, p, a := w.setup.config, w.progress, w.progress.activity
 	switch {
-	case p.replication.awaitsStream() && p.processes.persistentCrashLoop(config.isPipeline()) == nil && !w.diagnostics.keepsExiting():
+	case p.replication.awaitsWALStreamStart() && p.processes.persistentCrashLoop(config.isPipeline()) == nil && !w.diagnostics.keepsExiting():
 		return false
 	case config.isPipeline():
 		unready, _ := p.pipeline.firstUnreadyProgram()
@@ -75,7 +75,7 @@ func (w *discoveryMonitor) hasStartupEnded(cannotCountReplicas bool) bool {
 	case w.diagnostics.keepsExiting():
 		return true
 	case config.Hop.Request != "":
-		return a.isListening
+		return a.isListeningForRequests
 	}
 	allConnected := len(a.connectedReplicas) >= config.Hop.Replicas || cannotCountReplicas
 	readsInput := slices.ContainsFunc(a.topicsRead, func(topic string) bool {
@@ -87,28 +87,28 @@ func (w *discoveryMonitor) hasStartupEnded(cannotCountReplicas bool) bool {
 // checkForFailure looks for a reason to give up the run, and adds it to the diagnostics.
 func (w *discoveryMonitor) checkForFailure(s supervise.Status, stop waits.Stop, isStopped bool) {
 	v := w.diagnostics
-	replicationErr := w.progress.replication.updateUsage()
+	replicationErr := w.progress.replication.noteAndCheckReplicationUse()
 	v.failure = cmp.Or(v.failure, replicationErr)
 	w.processSampler.sample()
 	if v.failure == nil && s.Fed {
 		var relayErr error
-		v.quotedErrors, relayErr = w.checkRelay(s)
+		v.errorLogLines, relayErr = w.checkForRelayCrashLoop(s)
 		if err := cmp.Or(w.checkForFatalProblem(s.Drained), relayErr); err != nil {
-			v.failure = cmp.Or(sim.CommitsElsewhere(&v.groupEvents), err)
+			v.failure = cmp.Or(sim.CommitsElsewhere(&v.consumerGroupAndFetchEvents), err)
 		}
 	}
 	if v.failure == nil {
-		v.quotedErrors, v.failure = w.checkForStoppedTask(stop, isStopped)
+		v.errorLogLines, v.failure = w.checkForStoppedTask(stop, isStopped)
 	}
 }
 
 // checkForStoppedTask returns an error if a log says that a task has stopped.
 func (w *discoveryMonitor) checkForStoppedTask(stop waits.Stop, isStopped bool) (quotedErrors []string, err error) {
 	processes := &w.progress.processes
-	relayIsConnect := isConnectWorker(w.setup.config.Relay)
+	relayIsConnect := isKafkaConnectWorker(w.setup.config.Relay)
 	connectIsStarting := w.progress.observed.IsKafkaConnect && !processes.isReadyForInput
 	mayHaveStopped := isStopped || connectIsStarting || relayIsConnect
-	if !mayHaveStopped || time.Since(w.logSearchedAt) <= time.Second {
+	if !mayHaveStopped || time.Since(w.stoppedTaskCheckedAt) <= time.Second {
 		return nil, nil
 	}
 	name, life := cmp.Or(stop.Proc, processes.lastStartedReplica), cmp.Or(stop.Life, processes.newestLife)
@@ -117,15 +117,15 @@ func (w *discoveryMonitor) checkForStoppedTask(stop waits.Stop, isStopped bool) 
 	}
 	log := w.setup.readLog(name, life)
 	task := waits.StoppedTask(log)
-	w.logSearchedAt = time.Now()
+	w.stoppedTaskCheckedAt = time.Now()
 	if task == "" {
 		return nil, nil
 	}
 	return waits.Errors(log), fmt.Errorf("in a run without faults, %s%s", task, waits.Quote(log))
 }
 
-// checkRelay returns an error if the relay keeps exiting, although the program has given it work.
-func (w *discoveryMonitor) checkRelay(s supervise.Status) (quotedErrors []string, err error) {
+// checkForRelayCrashLoop returns an error if the relay keeps exiting, although the program has given it work.
+func (w *discoveryMonitor) checkForRelayCrashLoop(s supervise.Status) (quotedErrors []string, err error) {
 	crashes := w.progress.processes.persistentCrashLoop(w.setup.config.isPipeline())
 	if crashes == nil || !s.Ready() || !w.progress.processes.gotInput {
 		return nil, nil
@@ -171,8 +171,8 @@ func (w *discoveryMonitor) replicasCollideOnPort() bool {
 	return false
 }
 
-// wrongPortTimeout is how long a program may listen elsewhere, as for metrics, before it listens at $PORT.
-const wrongPortTimeout = 5 * time.Second
+// maxTimeListeningOnWrongPort is how long a program may listen elsewhere, as for metrics, before it listens at $PORT.
+const maxTimeListeningOnWrongPort = 5 * time.Second
 
 // wrongPortError has the ports at which a program listens, although $PORT says otherwise.
 type wrongPortError []uint16
@@ -186,12 +186,12 @@ func (p wrongPortError) Error() string {
 func (w *discoveryMonitor) checkRequestPort() error {
 	config, ports := w.setup.config, w.diagnostics.nonEphemeralPorts()
 	testChoosesPort := config.Hop.Request != "" && !config.isPipeline() && w.setup.discovered.RequestPort == ""
-	listensElsewhere := !w.progress.activity.isListening && len(ports) > 0
+	listensElsewhere := !w.progress.activity.isListeningForRequests && len(ports) > 0
 	switch {
 	case !testChoosesPort || w.setup.hasInput() || !listensElsewhere:
 	case w.onWrongPortSince.IsZero():
 		w.onWrongPortSince = time.Now()
-	case time.Since(w.onWrongPortSince) > wrongPortTimeout:
+	case time.Since(w.onWrongPortSince) > maxTimeListeningOnWrongPort:
 		return wrongPortError(ports)
 	}
 	return nil

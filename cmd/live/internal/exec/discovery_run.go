@@ -34,7 +34,7 @@ func (r *discoveryRun) checkConnectedToKafka() error {
 			"topics: it must take the address from the variable KAFKA_BOOTSTRAP_SERVERS")
 	case r.progress.activity.exitCount == 0:
 		return fmt.Errorf("the program made no connection to Kafka within %v (--start-timeout). It finds a broker by the "+
-			"variable KAFKA_BOOTSTRAP_SERVERS, or %s", start.startTimeout(), start.describeDefaultAddress(programs.Port(start.Ports.Kafka)))
+			"variable KAFKA_BOOTSTRAP_SERVERS, or %s", start.startTimeout(), start.describeDefaultServerAddress(programs.Port(start.Ports.Kafka)))
 	}
 	return nil
 }
@@ -52,13 +52,13 @@ func (r *discoveryRun) checkUsesDatabases() error {
 		}
 		return fmt.Errorf("the program made no connection to the database of --%s. It finds it by %s, or %s. If it connects only for "+
 			"records that it understands, give it such records by --record",
-			servers.Kind{Protocol: f.Protocol}.Flag(), database.FoundBy, r.setup.startOptions.describeDefaultAddress(f.Usual))
+			servers.Kind{Protocol: f.Protocol}.Flag(), database.FoundBy, r.setup.startOptions.describeDefaultServerAddress(f.Usual))
 	}
 	return nil
 }
 
-// warnOfOneOffJobs names the programs of a pipeline that have ended well and read nothing, in the run without input.
-func (r *discoveryRun) warnOfOneOffJobs(to *console) {
+// warnOfExitsWithoutReading names the programs of a pipeline that have ended well and read nothing, in the run without input.
+func (r *discoveryRun) warnOfExitsWithoutReading(to *console) {
 	startups := r.progress.pipeline.startups
 	for _, m := range r.setup.config.Members {
 		if r.diagnostics.exitedWithZero[m.Name] && !startups.readsTopic(m.Name) && !startups.listensOnPort(m.Name) {
@@ -71,7 +71,7 @@ func (r *discoveryRun) warnOfOneOffJobs(to *console) {
 // missingSettings returns the lines that the file of options seems to lack, after discovery has ended with err.
 func (r *discoveryRun) missingSettings(err error) []missing.Line {
 	config, guard, a := r.setup.config, &r.setup.startOptions.Guard, r.progress.activity
-	program := r.progress.pipeline.programToBlame()
+	program := r.progress.pipeline.programLikelyCausingError()
 	dir, _ := os.Getwd() // without it, no file is proposed
 	s := missing.Start{
 		Dir: dir, Log: r.output, Refusals: r.diagnostics.sqlErrors, Asked: r.diagnostics.queriedWebServices, OnJVM: r.progress.observed.OnJVM,

@@ -31,7 +31,7 @@ func (p *processSampler) sample() {
 	if time.Since(p.sampledAt) < pollInterval {
 		return
 	}
-	life, parent := p.isolation.newestPIDs()
+	life, parent := p.isolation.newestLifeAndParentPIDs()
 	for _, port := range sockets.Below(parent).Listens {
 		p.observed.ListensOnPort = true
 		p.diagnostics.listeningSince = cmp.Or(p.diagnostics.listeningSince, time.Now())

@@ -69,7 +69,7 @@ func (p *runDispatcher) play(ctx context.Context, request runRequest) (*runResul
 
 // playInWorker lets a worker play a run of a pool. If the worker dies, the schedule waits again.
 func (p *runDispatcher) playInWorker(ctx context.Context, w *workerHandle, request runRequest) (*runResult, error) {
-	run := &remoteRun{
+	run := &runDelegatedToWorker{
 		env: p.env, worker: w, spec: request.spec, world: request.world.WithDefaults(), rounds: request.rounds,
 		statusLine: p.env.waitStatus.Open(runName(request.spec.Schedule)),
 	}
@@ -81,8 +81,8 @@ func (p *runDispatcher) playInWorker(ctx context.Context, w *workerHandle, reque
 	if err != nil {
 		return run.emptyResult(), p.dropFailedWorker(ctx, w, err)
 	}
-	p.workers.timeSkipped.Add(int64(sent.Summary.TimeSkipped))
-	return run.adoptResult(sent)
+	p.workers.totalClockJumpTime.Add(int64(sent.Summary.ClockJumpTime))
+	return run.judgeWorkerResult(sent)
 }
 
 func (p *runDispatcher) startWorkerIfNew(w *workerHandle) (err error) {
@@ -98,7 +98,7 @@ func (p *runDispatcher) startWorkerIfNew(w *workerHandle) (err error) {
 		PreparedDatabases: env.config.Prepared(), Isolation: env.startOptions.Isolation,
 		Certificates: env.router.certificates, NoTLS: env.router.noTLS, OmittedEnvVars: env.router.omittedEnvVars,
 		VolumePaths: env.stateDirs.volumePaths, CreatedFilesLog: env.stateDirs.createdFilesLog, CrashLog: p.crashLogPath(),
-		DiscoveryHistories: p.discoveryHistories, RulesBlindToLoss: hop.Delivery.Blind, WindowClosingRecords: hop.World.Source().Later,
+		DiscoveryHistories: p.discoveryHistories, RulesThatMissLostRecords: hop.Delivery.Blind, WindowClosingRecords: hop.World.Source().Later,
 	}})
 	return nil
 }
@@ -107,11 +107,11 @@ func (p *runDispatcher) startWorkerIfNew(w *workerHandle) (err error) {
 func (p *runDispatcher) newJob(w *workerHandle, spec policy.RunSpec) *workerJob {
 	job := &workerJob{Schedule: spec.Schedule.String(), Shortcuts: spec.Shortcuts, JVMOptions: p.env.jvms.StartOptions("")}
 	runs, reference := p.env.crossRun.baseline.RealRuns()
-	if !w.hasBaseline || reference != w.sentReference {
-		w.hasBaseline, w.sentReference = true, reference
+	if !w.hasBaseline || reference != w.lastSentBaselineReference {
+		w.hasBaseline, w.lastSentBaselineReference = true, reference
 		job.Baseline = &baselineMessage{
 			Observed: p.discovered.observedBehavior, Runs: runs, FirstBaselineHistory: p.discovered.firstBaselineHistory,
-			HasRounds: p.discovered.roundEligibility != nil, Digest: p.discovered.digest(reference),
+			HasRounds: p.discovered.roundEligibility != nil, DiscoveredProgramDigest: p.discovered.digest(reference),
 		}
 	}
 	return job

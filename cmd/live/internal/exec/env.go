@@ -25,15 +25,15 @@ type testEnv struct {
 	stateDirs *programStateDirs
 	jvms      *quickstart.JVMs
 	crossRun  crossRunState
-	// reserveIDs returns the first of n IDs that no other run has.
-	reserveIDs func(n int) int
+	// reserveRecordIDs returns the first of n IDs that no other run has.
+	reserveRecordIDs func(n int) int
 }
 
 // newTestEnv returns one that still needs setLogAndStopCallbacks, and then open or openInWorker.
 func newTestEnv(config *Config, start *StartOptions, waitBoard *waits.Board) *testEnv {
 	return &testEnv{
 		config: config, startOptions: start, console: new(console), waitStatus: waitBoard,
-		jvms: new(quickstart.JVMs), reserveIDs: new(idAllocator).reserve,
+		jvms: new(quickstart.JVMs), reserveRecordIDs: new(recordIDAllocator).reserve,
 	}
 }
 
@@ -85,7 +85,7 @@ func (e *testEnv) prepareIsolation() error {
 	if err != nil {
 		return err
 	}
-	e.router.printSetupOnce = sync.OnceFunc(func() { e.startOptions.printSetup(e.console, whyNoBetter) })
+	e.router.printSetupOnce = sync.OnceFunc(func() { e.startOptions.printClockAndIsolation(e.console, whyNoBetter) })
 	if e.config.Port != "" && e.startOptions.Isolation != sandbox.OwnNetwork {
 		if err := programs.AwaitFree("", e.config.Port); err != nil {
 			return exit.Failed(err)
@@ -130,7 +130,7 @@ func (e *testEnv) openInWorker(from *workerSetup) (end func(), err error) {
 // runsSharePorts reports whether two runs would need the same port. requestPort is "" if each life gets a free one.
 func (e *testEnv) runsSharePorts(requestPort string) bool {
 	hasFixedPort := requestPort != "" || slices.ContainsFunc(e.config.Members, func(m Member) bool { return m.Port != "" })
-	return hasFixedPort && e.startOptions.Isolation != sandbox.OwnNetwork || e.router.cannotTraceConnections()
+	return hasFixedPort && e.startOptions.Isolation != sandbox.OwnNetwork || e.router.cannotIdentifyClientProcess()
 }
 
 // console takes messages for the user.

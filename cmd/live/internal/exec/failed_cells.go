@@ -16,8 +16,8 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/secret"
 )
 
-// testDigest returns a digest of the commands of a test, and of what it claims.
-func testDigest(c *Config) string {
+// testConfigDigest returns a digest of the commands of a test, and of what it claims.
+func testConfigDigest(c *Config) string {
 	sorted := func(claims []sim.Claim) []sim.Claim { return slices.Sorted(slices.Values(claims)) }
 	parts := []any{secret.Command(c.Command...), secret.Command(c.Relay), c.Dir, sorted(c.Hop.Claims)}
 	for _, m := range c.Members {
@@ -39,32 +39,32 @@ func testFailedCellsFirst(ctx context.Context, c *Config, s campaign.Subject, o 
 	}
 	out, err := s.Test(ctx, o)
 	if o.Replay == nil && s.Out != "" {
-		saveTestDigest(c, s.World.Name)
+		saveTestConfigDigest(c, s.World.Name)
 	}
 	return out, err
 }
 
-// testDigestFile says which test the failed cells beside it are from.
-func testDigestFile(c *Config, world string) string {
+// testConfigDigestFile says which test the failed cells beside it are from.
+func testConfigDigestFile(c *Config, world string) string {
 	return filepath.Join(c.Out, world+".failed-test")
 }
 
 func clearFailedCellsIfTestChanged(c *Config, world string) error {
-	if earlier, _ := bounded.ReadFile(testDigestFile(c, world), bounded.Settings); string(earlier) == testDigest(c) {
+	if earlier, _ := bounded.ReadFile(testConfigDigestFile(c, world), bounded.Settings); string(earlier) == testConfigDigest(c) {
 		return nil
 	}
 	withoutFailures := sim.Report{World: world, Conclusion: &sim.Conclusion{Status: sim.Held}}
 	return withoutFailures.SaveFailedCells(c.Out)
 }
 
-// saveTestDigest ignores errors, because the cells only save time.
-func saveTestDigest(c *Config, world string) {
-	_ = os.Remove(testDigestFile(c, world))
+// saveTestConfigDigest ignores errors, because the cells only save time.
+func saveTestConfigDigest(c *Config, world string) {
+	_ = os.Remove(testConfigDigestFile(c, world))
 	if sim.LoadFailedCells(c.Out, world) == nil {
 		return
 	}
-	_ = schedule.WriteFile(testDigestFile(c, world), func(w io.Writer) error {
-		_, err := io.WriteString(w, testDigest(c))
+	_ = schedule.WriteFile(testConfigDigestFile(c, world), func(w io.Writer) error {
+		_, err := io.WriteString(w, testConfigDigest(c))
 		return err
 	})
 }

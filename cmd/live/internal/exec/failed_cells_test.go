@@ -19,7 +19,7 @@ func TestFailedCellsAreOfTheSameTest(t *testing.T) {
 		if err := (&sim.Report{World: "w", FailedCells: make(sim.FailedCells, 1)}).SaveFailedCells(c.Out); err != nil {
 			t.Fatal(err)
 		}
-		saveTestDigest(&c, "w")
+		saveTestConfigDigest(&c, "w")
 		change(&c)
 		err := clearFailedCellsIfTestChanged(&c, "w")
 		if kept := sim.LoadFailedCells(c.Out, "w") != nil; kept != (name == "same") || err != nil {

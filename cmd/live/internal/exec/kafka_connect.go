@@ -14,19 +14,19 @@ import (
 // connectWorker matches the start of a standalone worker of Kafka Connect, and the name of its properties.
 var connectWorker = regexp.MustCompile(`(?:ConnectStandalone|connect-standalone(?:\.sh)?)['"]?\s+('[^']+'|"[^"]+"|[^\s;&|]+)`)
 
-func isConnectWorker(command string) bool { return connectWorker.MatchString(command) }
+func isKafkaConnectWorker(command string) bool { return connectWorker.MatchString(command) }
 
 // isDebeziumWorker reports whether the worker has Debezium's connector. It uses Kafka long before it shows that.
 func isDebeziumWorker(command string) bool {
 	parts := connectWorker.Split(command, 2)
 	return len(parts) == 2 && slices.ContainsFunc(strings.Fields(parts[1]), func(word string) bool {
-		properties, _ := readFileNamedBy(word) // not each word is a file
+		properties, _ := readFileNamedByShellWord(word) // not each word is a file
 		return bytes.Contains(properties, []byte("postgresql.PostgresConnector"))
 	})
 }
 
-// readFileNamedBy reads the regular file that a word of a shell command names.
-func readFileNamedBy(word string) ([]byte, error) {
+// readFileNamedByShellWord reads the regular file that a word of a shell command names.
+func readFileNamedByShellWord(word string) ([]byte, error) {
 	path := os.ExpandEnv(strings.Trim(word, `'"`))
 	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
 		return nil, os.ErrNotExist
@@ -34,15 +34,15 @@ func readFileNamedBy(word string) ([]byte, error) {
 	return os.ReadFile(path)
 }
 
-// withNewOffsetsFile returns the command of a relay for one run. A standalone worker of Kafka Connect gets a copy of its properties
+// withFreshConnectOffsetsFile returns the command of a relay for one run. A standalone worker of Kafka Connect gets a copy of its properties
 // with a new file for its offsets: those of another run would make it skip changes. Call end also after an error.
-func withNewOffsetsFile(command string) (_ string, end func(), err error) {
+func withFreshConnectOffsetsFile(command string) (_ string, end func(), err error) {
 	end = func() {}
 	at := connectWorker.FindStringSubmatchIndex(command)
 	if at == nil {
 		return command, end, nil
 	}
-	properties, err := readFileNamedBy(command[at[2]:at[3]])
+	properties, err := readFileNamedByShellWord(command[at[2]:at[3]])
 	if err != nil { // the shell may still find it: see checkStartLSN
 		return command, end, nil
 	}

@@ -15,7 +15,7 @@ func TestOwnOffsets(t *testing.T) {
 	}
 	seen := map[string]bool{own: true}
 	for _, start := range []string{`bin/connect-standalone.sh "a worker"`, `'cli.ConnectStandalone' 'a worker'`} {
-		command, end, err := withNewOffsetsFile(`set ` + start + ` outbox.properties; cat "$2"`)
+		command, end, err := withFreshConnectOffsetsFile(`set ` + start + ` outbox.properties; cat "$2"`)
 		if t.Cleanup(end); err != nil {
 			t.Fatal(err)
 		}

@@ -36,8 +36,8 @@ var noTelemetry = []string{
 	"DOTNET_CLI_TELEMETRY_OPTOUT=1",
 }
 
-// migrate runs the command Migrate of one program on stores with some contents, and returns their contents after it.
-func migrate(ctx context.Context, env *testEnv, m Member, before *engine.First) (*engine.First, error) {
+// runProgramMigration runs the command Migrate of one program on stores with some contents, and returns their contents after it.
+func runProgramMigration(ctx context.Context, env *testEnv, m Member, before *engine.First) (*engine.First, error) {
 	env.router.printSetupOnce()
 	if !env.startOptions.isIsolated() && !env.config.hasFlag("isolation") {
 		return nil, exit.Wrong("--migrate: this test has no isolation, so a URL in a file of the tool would lead it to your " +

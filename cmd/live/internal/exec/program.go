@@ -24,8 +24,8 @@ type Program struct {
 
 	env       *testEnv
 	discovery discoveryResult
-	// timeSkippedInWorkers is the sum of the jumps in all worker processes.
-	timeSkippedInWorkers time.Duration
+	// clockJumpTimeInWorkers is the sum of the jumps in all worker processes.
+	clockJumpTimeInWorkers time.Duration
 	// connectionRefusedAfterVerdict says that the guard has ended only a run after the verdict.
 	connectionRefusedAfterVerdict bool
 }
@@ -52,7 +52,7 @@ func (t *Program) Open(warn, note func(text string), stop context.CancelFunc) (e
 func (t *Program) RunMigration(ctx context.Context) error {
 	known := &t.discovery.discovered
 	for _, m := range t.programsWithMigration() {
-		contents, err := migrate(ctx, t.env, m, known.InitialData)
+		contents, err := runProgramMigration(ctx, t.env, m, known.InitialData)
 		if err != nil {
 			return err
 		}
@@ -70,8 +70,8 @@ func (t *Program) Discover(ctx context.Context) (err error) {
 // DiscoveredHop returns what [Program.Discover] has found.
 func (t *Program) DiscoveredHop() sim.FoundHop { return t.discovery.discovered.hop }
 
-// DiscoveryWrites returns for how many records the program has written something in [Program.Discover], and how long that took.
-func (t *Program) DiscoveryWrites() (int, time.Duration) {
+// DiscoveryWrittenCountAndTime returns for how many records the program has written something in [Program.Discover], and how long that took.
+func (t *Program) DiscoveryWrittenCountAndTime() (int, time.Duration) {
 	writes := t.discovery.lastRun.Writes
 	return writes.WrittenRecords, writes.TimeToLastWrite
 }
@@ -85,7 +85,7 @@ func (t *Program) Diagnosis() StartupDiagnosis {
 func (t *Program) Test(ctx context.Context, o campaign.Options) (*campaign.Outcome, error) {
 	c := newFaultCampaign(t.env, t.discovery)
 	out, err := c.run(ctx, o)
-	t.timeSkippedInWorkers = time.Duration(c.dispatcher.workers.timeSkipped.Load())
+	t.clockJumpTimeInWorkers = time.Duration(c.dispatcher.workers.totalClockJumpTime.Load())
 	t.connectionRefusedAfterVerdict = c.sourceLineFinder.hadRefusedConnection
 	return out, err
 }
@@ -98,8 +98,8 @@ func (t *Program) RefusedConnectionErr() error {
 	return exit.Failed(t.Start.Guard.Err())
 }
 
-// TimeSkipped returns the sum of the jumps of all clocks of the test.
-func (t *Program) TimeSkipped() time.Duration { return clock.Ahead() + t.timeSkippedInWorkers }
+// TotalClockJumpTime returns the sum of the jumps of all clocks of the test.
+func (t *Program) TotalClockJumpTime() time.Duration { return clock.Ahead() + t.clockJumpTimeInWorkers }
 
 // RunAsWorker is all that a worker does with a program whose Config lacks only its databases. openDatabases adds those, from the result of
 // Prepared in the main process.

@@ -20,15 +20,15 @@ import (
 // maxRoundsPerRun is how many schedules share a run. Each round reads the output of all earlier ones again.
 const maxRoundsPerRun = 20
 
-// maxWastedRounds is by how many the rounds that must be played again may outnumber those that count.
-const maxWastedRounds = 3
+// maxExcessReplayedRounds is by how many the rounds that must be played again may outnumber those that count.
+const maxExcessReplayedRounds = 3
 
 // canHaveRounds reports whether the program's runs can have several rounds. Each record must have its own rows, each
 // program one process, and the input one place. If the records were made to outlast the first commit, they may not outlast
 // another. A rule must not see the rows of earlier rounds.
 func canHaveRounds(config *Config, known *discoveredProgram, firstRun writeStats) bool {
 	d, source := known.hop.Delivery, known.hop.World.Source()
-	ownRows := known.profile().BaselineFitsAnyInput() && round.Separable(known.firstBaselineHistory) && firstRun.HasVisibleWrites
+	ownRows := known.profile().BaselineFitsAnyInput() && round.Separable(known.firstBaselineHistory) && firstRun.WritesVisibleInRequests
 	separateResults := ownRows && !d.Compacted && len(d.Rules) == 0
 	oneProcess := len(known.hop.World.Procs()) == max(len(config.Members), 1)
 	endsAtCommit := d.Rest == 0 || config.isPipeline() && !firstRun.ReadsReplicationStream
@@ -39,11 +39,11 @@ func canHaveRounds(config *Config, known *discoveredProgram, firstRun writeStats
 }
 
 // roundCounts counts the rounds after the first of a run: those that have counted, and those that were played again.
-type roundCounts struct{ useful, wasted atomic.Int64 }
+type roundCounts struct{ conclusiveRounds, replayedRounds atomic.Int64 }
 
 // allowMoreRounds reports whether rounds are possible, and have not mostly been wasted.
 func (c *roundCounts) allowMoreRounds(fit *round.Fit) bool {
-	return fit != nil && c.wasted.Load() < maxWastedRounds+c.useful.Load()
+	return fit != nil && c.replayedRounds.Load() < maxExcessReplayedRounds+c.conclusiveRounds.Load()
 }
 
 // runPool is a [campaign.Worker], or the way to one in the main process.
@@ -58,9 +58,9 @@ type runPool interface {
 // roundSeries takes the schedules for the rounds of one run from a pool, and knows which one is current. A run outside of a pool
 // has a nil one, which only the first four methods accept.
 type roundSeries struct {
-	pool        runPool
-	eligibility *round.Fit
-	counts      *roundCounts
+	pool                runPool
+	scheduleEligibility *round.Fit
+	counts              *roundCounts
 
 	currentSchedule schedule.Schedule // as the campaign has it
 	currentBeganAt  time.Duration
@@ -91,22 +91,22 @@ func (s *roundSeries) canHaveMoreRounds(config *Config) bool {
 	if s == nil || config.Hop.FirstRows != "" { // a later round would lack its rows
 		return false
 	}
-	return s.counts.allowMoreRounds(s.eligibility) && !round.Alone(s.currentSchedule)
+	return s.counts.allowMoreRounds(s.scheduleEligibility) && !round.Alone(s.currentSchedule)
 }
 
 // hasNextSchedule reports whether the pool has a schedule for another round.
 func (s *roundSeries) hasNextSchedule() bool {
-	return s.counts.allowMoreRounds(s.eligibility) && s.pool.HasMore(s.eligibility.Has)
+	return s.counts.allowMoreRounds(s.scheduleEligibility) && s.pool.HasMore(s.scheduleEligibility.Has)
 }
 
 // tryBeginNextRound gives the pool the result of a round, if that has a schedule for the next one. It reports whether it has.
 func (s *roundSeries) tryBeginNextRound(finished *campaign.Run, beginsAt time.Duration, entry *waits.Run) bool {
-	next, ok := s.pool.Next(finished, s.eligibility.Has)
+	next, ok := s.pool.Next(finished, s.scheduleEligibility.Has)
 	if !ok {
 		return false
 	}
 	if s.isLaterRound() {
-		s.counts.useful.Add(1)
+		s.counts.conclusiveRounds.Add(1)
 	}
 	s.earlierFaults = append(s.earlierFaults, s.currentSchedule.Faults...)
 	s.finishedRounds++
@@ -149,13 +149,13 @@ func isConclusiveRound(r *campaign.Run, hop sim.FoundHop, confirmed *policy.Conf
 		!slices.ContainsFunc(props.Judge(r.History, hop.World.Measured), breaksSameState)
 }
 
-// skippedRoundAsDuplicates reports whether the program has skipped a whole round because its records differ from earlier ones
+// programDeduplicatedWholeRound reports whether the program has skipped a whole round because its records differ from earlier ones
 // only in their IDs. That can be so if no two records of a run without faults are that much alike, and no later round has held.
-func skippedRoundAsDuplicates(lastRound *model.History, known *discoveredProgram, counts *roundCounts) bool {
+func programDeduplicatedWholeRound(lastRound *model.History, known *discoveredProgram, counts *roundCounts) bool {
 	source, values := known.hop.World.Source(), make(map[string]bool)
 	for i := range known.RecordsPerRun {
 		values[string(source.Record(rows.ID(0), i).Value)] = true
 	}
-	return len(values) == known.RecordsPerRun && counts.useful.Load() == 0 &&
+	return len(values) == known.RecordsPerRun && counts.conclusiveRounds.Load() == 0 &&
 		!slices.ContainsFunc(known.hop.Delivery.Account(lastRound).Records, func(f props.Fate) bool { return !f.Lost })
 }

@@ -22,8 +22,8 @@ type connectionRouter struct {
 	startOptions   *StartOptions
 	portListener   *switchboard.Board
 	certificates   trust.Folder
-	commandParent  commandParent
-	printSetupOnce func()    // calls [StartOptions.printSetup] once
+	commandParent  shellCommandLauncher
+	printSetupOnce func()    // calls [StartOptions.printClockAndIsolation] once
 	takenPorts     stringSet // usual ports at which something else listens
 
 	// Discovery sets these for a program that cannot connect otherwise.
@@ -51,7 +51,7 @@ func openConnectionRouter(start *StartOptions, certificates trust.Folder) (*conn
 	}
 	return &connectionRouter{
 		startOptions: start, portListener: board, certificates: certificates,
-		commandParent: commandParent{tempDir: board.Dir}, printSetupOnce: func() {},
+		commandParent: shellCommandLauncher{tempDir: board.Dir}, printSetupOnce: func() {},
 	}, nil
 }
 
@@ -69,7 +69,7 @@ func (c *connectionRouter) newCommand(
 ) *programs.Command {
 	command := &programs.Command{
 		Target: kafkaAndS3, Partitions: partitions, Fronts: c.listenForServers(others), Board: c.tempDir(), Ports: c.listenForKafkaAndS3(),
-		Isolation: c.startOptions.Isolation, Guard: isolation.guardSocket, Network: isolation.network,
+		Isolation: c.startOptions.Isolation, Guard: isolation.connectionGuardSocket, Network: isolation.network,
 		Trust: c.certificates, NoTLS: c.noTLS, Withheld: c.omittedEnvVars,
 	}
 	// Only if the test is the program's proxy. With another proxy, these hosts may need that one.
@@ -116,12 +116,12 @@ func (c *connectionRouter) listenForKafkaAndS3() programs.Ports {
 	return ports
 }
 
-// cannotTraceConnections reports whether the switchboard cannot tell which process makes a connection.
-func (c *connectionRouter) cannotTraceConnections() bool { return c.portListener.Untraced() != "" }
+// cannotIdentifyClientProcess reports whether the switchboard cannot tell which process makes a connection.
+func (c *connectionRouter) cannotIdentifyClientProcess() bool { return c.portListener.Untraced() != "" }
 
-// checkReplicasTraceable returns an error if the replicas of a program would share one tap.
-func (c *connectionRouter) checkReplicasTraceable(config *Config) error {
-	if !c.cannotTraceConnections() || config.Hop.Replicas == 1 && config.Members == nil {
+// checkReplicasDistinguishable returns an error if the replicas of a program would share one tap.
+func (c *connectionRouter) checkReplicasDistinguishable(config *Config) error {
+	if !c.cannotIdentifyClientProcess() || config.Hop.Replicas == 1 && config.Members == nil {
 		return nil
 	}
 	return fmt.Errorf("the program connects to localhost:%s, whatever its environment says, and the system does not say from "+
@@ -155,15 +155,15 @@ func (c *connectionRouter) omitEnvVar(name string) (newlyOmitted bool) {
 	return true
 }
 
-// commandParent is the process that starts commands such as --sink outside the network of a run. It ends all
+// shellCommandLauncher is the process that starts commands such as --sink outside the network of a run. It ends all
 // their children with the test. Most tests need none. It is safe for concurrent use until close.
-type commandParent struct {
+type shellCommandLauncher struct {
 	tempDir string
 	mu      sync.Mutex
 	process *sandbox.Keeper
 }
 
-func (p *commandParent) startOnce() (_ *sandbox.Keeper, err error) {
+func (p *shellCommandLauncher) startOnce() (_ *sandbox.Keeper, err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.process == nil {
@@ -172,7 +172,7 @@ func (p *commandParent) startOnce() (_ *sandbox.Keeper, err error) {
 	return p.process, err
 }
 
-func (p *commandParent) descendantPIDs() []string {
+func (p *shellCommandLauncher) descendantPIDs() []string {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.process == nil {
@@ -181,7 +181,7 @@ func (p *commandParent) descendantPIDs() []string {
 	return sockets.Family(p.process.Pid)
 }
 
-func (p *commandParent) close() {
+func (p *shellCommandLauncher) close() {
 	if p.process != nil {
 		p.process.Close()
 	}

@@ -75,7 +75,7 @@ func (r *localRun) play(ctx context.Context) (*runResult, error) {
 	summary, err := r.playOnNewServers(ctx)
 	summary.UsedShortcuts = r.progress.usedShortcuts()
 	summary.Writes = r.progress.writeStats()
-	summary.TimeSkipped = clock.Ahead() - aheadBefore
+	summary.ClockJumpTime = clock.Ahead() - aheadBefore
 	return &runResult{Run: r.run, spec: r.request.rounds.currentSpec(r.request.spec), runSummary: summary}, err
 }
 
@@ -103,13 +103,13 @@ func (r *localRun) playOnNewServers(ctx context.Context) (runSummary, error) {
 		return runSummary{}, err
 	}
 	lateWrites := newLateWriteWait(r.setup, r.progress, audit, tester, r.request.rounds, r.statusLine)
-	early := &earlyEndCheck{
+	early := &earlyRunEndCheck{
 		setup: r.setup, progress: r.progress, sinkReader: audit, confirmedFindings: tester.Confirmed, rounds: r.request.rounds,
 		onlyChecksConsumerStop: r.request.onlyChecksConsumerStop, isSourceLineReplay: r.request.sourceLineReplay != nil,
 	}
-	r.handleEvents(cancel)
-	r.handleStatus(ctx, cancel, early)
-	r.handleDrain(ctx, audit, lateWrites, records)
+	r.setEventHandler(cancel)
+	r.setStatusHandler(ctx, cancel, early)
+	r.setInputDrainedHandler(ctx, audit, lateWrites, records)
 	if r.setup.withoutProgram {
 		disableProgramProcesses(&r.run.Options)
 	}
@@ -118,16 +118,16 @@ func (r *localRun) playOnNewServers(ctx context.Context) (runSummary, error) {
 	}
 	if search := r.request.sourceLineReplay; search != nil {
 		r.run.Written = supervise.EventsIn(r.run.Folder)
-		return runSummary{SourceLine: search.play(ctx, r.run.Options)}, nil
+		return runSummary{RequestSourceLine: search.play(ctx, r.run.Options)}, nil
 	}
 	err = r.superviseAndJudge(ctx, audit, lateWrites)
 
 	summary := runSummary{
-		LateWriteWait:          lateWrites.policyWait.WaitResult,
-		EndedAtStoppedConsumer: early.endedAtStoppedConsumer,
-		EndedAtLoss:            early.endedAtLoss,
+		LateWriteWait:            lateWrites.policyWait.WaitResult,
+		EndedEarlyOnConsumerStop: early.endedEarlyOnConsumerStop,
+		EndedEarlyOnLostRecord:   early.endedEarlyOnLostRecord,
 	}
-	summary.LateWriteWait.WaitedInFull = summary.LateWriteWait.WaitedInFull || early.endedAtLoss // it has had as long to write the record
+	summary.LateWriteWait.WaitedInFull = summary.LateWriteWait.WaitedInFull || early.endedEarlyOnLostRecord // it has had as long to write the record
 	return summary, err
 }
 
@@ -153,7 +153,7 @@ func (r *localRun) openServers(ctx context.Context, cleanup *cleanupStack) (err 
 		World:    w, Schedule: s, Folder: setup.folder,
 		Safety: timeout + s.Idle() + s.InputPauses(), Liveness: timeout, PerRecord: setup.discovered.profile().Input.TimePerRecord,
 		Quick: true, Leaves: true, NewGroups: setup.config.NewGroup || w.NewGroups(),
-		NoOverlap: r.env.router.cannotTraceConnections(), Listens: setup.discovered.ListensOnPort,
+		NoOverlap: r.env.router.cannotIdentifyClientProcess(), Listens: setup.discovered.ListensOnPort,
 		Inherit: r.servers.kafkaAndS3.Fronts, Savers: r.servers.databaseAndWebServers.Savers(),
 		Prepare: r.commands.runResetCommand, Started: r.servers.isolation.addLifePID, Awaits: r.progress.newReadyForInputCheck(),
 	}
@@ -164,7 +164,7 @@ func (r *localRun) applyShortcuts(cleanup *cleanupStack) {
 	run, shortcuts := r.run, r.setup.spec.Shortcuts
 	run.Rushes = shortcuts.SkipQuietTime
 	if shortcuts.AbortDeadTransactions {
-		run.Aborts = func() { r.progress.abortedTransaction.Store(true) }
+		run.Aborts = func() { r.progress.testAbortedTransaction.Store(true) }
 	}
 	if shortcuts.FastClock {
 		run.Program.FastClock = r.setup.config.FastClock
@@ -196,21 +196,21 @@ func (r *localRun) prepareWorld(ctx context.Context, audit *sinkReader) (records
 		hasRounds := r.request.rounds.canHaveMoreRounds(setup.config)
 		earlierOutput := audit.sinkCommand.readBeforeRun(ctx)
 		records = newRunInput(setup, r.progress.activity, hasRounds)
-		records.chooseIDs(run.Program, r.env.reserveIDs, earlierOutput)
+		records.chooseRecordIDs(run.Program, r.env.reserveRecordIDs, earlierOutput)
 		traffic := records.inputOfFirstRound()
-		w.Naming = sim.NamingBy(records.idReader)
+		w.Naming = sim.NamingBy(records.recordIDReader)
 		w.Naming.Classify = w.Classify
 		if err := r.servers.databaseAndWebServers.Fill(ctx, w.FirstRows(traffic.Inputs)); err != nil {
 			return nil, exit.Wrong("--first-rows: %w", err)
 		}
 		run.Traffic = w.Route(traffic)
 		run.AwaitsFetch = records.mustAwaitFirstFetch() || run.NewGroups || setup.endsWhenIdle()
-		check := &drainCheck{setup: setup, progress: r.progress, commands: r.commands, allCommitted: w.Drained, idleTimeouts: w.Rest}
+		check := &inputProcessedCheck{setup: setup, progress: r.progress, commands: r.commands, allCommitted: w.Drained, idleTimeouts: w.Rest}
 		w.Drained = func(v *model.View) bool { return check.isDrained(ctx, v) }
 	} else {
 		run.Liveness = setup.startOptions.startTimeout()
 		w.Drained = func(*model.View) bool {
-			return r.discoveryMonitor.hasStartupEnded(r.env.router.cannotTraceConnections()) && !r.progress.awaitsFirstClockJump()
+			return r.discoveryMonitor.hasStartupEnded(r.env.router.cannotIdentifyClientProcess()) && !r.progress.awaitsFirstClockJump()
 		}
 	}
 	w.Closing = func(h *model.History) []model.Event { return audit.finalHistoryEvents(ctx, h) }
@@ -225,8 +225,8 @@ type eventHandler func(*model.Event)
 // Apply takes the next event of the run.
 func (handle eventHandler) Apply(e *model.Event) { handle(e) }
 
-// handleEvents passes each event of the run to the parts that follow it.
-func (r *localRun) handleEvents(cancel context.CancelFunc) {
+// setEventHandler passes each event of the run to the parts that follow it.
+func (r *localRun) setEventHandler(cancel context.CancelFunc) {
 	r.run.Progress = eventHandler(func(e *model.Event) {
 		if leaks := r.request.stateLeakDetector; leaks != nil {
 			leaks.observe(e, r.setup, r.servers.isolation)
@@ -247,8 +247,8 @@ func (r *localRun) handleEvents(cancel context.CancelFunc) {
 	})
 }
 
-// handleStatus sets what the run does many times a second: it shows what it waits for, and may end before it has drained.
-func (r *localRun) handleStatus(ctx context.Context, cancel context.CancelFunc, early *earlyEndCheck) {
+// setStatusHandler sets what the run does many times a second: it shows what it waits for, and may end before it has drained.
+func (r *localRun) setStatusHandler(ctx context.Context, cancel context.CancelFunc, early *earlyRunEndCheck) {
 	env := r.env
 	display := &waitDisplay{
 		describer:  waitDescriber{setup: r.setup, progress: r.progress},
@@ -262,7 +262,7 @@ func (r *localRun) handleStatus(ctx context.Context, cancel context.CancelFunc, 
 		display.update(s, stop, isStopped)
 		busy := r.progress.busyProcessDetector.findBusyProcess(s, r.progress.processes.isReadyForInput, r.servers.isolation)
 		if busy != "" {
-			reportBusyProcess(env, busy, r.statusLine.Name(), r.setup.hasInput())
+			reportClockJumpBlocker(env, busy, r.statusLine.Name(), r.setup.hasInput())
 		}
 		if rounds := r.request.rounds; rounds != nil {
 			lossEndsRunAfter := max(waits.Long, env.config.LongWait) + minConsumerStopTime
@@ -278,10 +278,10 @@ func (r *localRun) handleStatus(ctx context.Context, cancel context.CancelFunc, 
 	}
 }
 
-// handleDrain sets what the run does when it has drained: it waits, gets another round, or ends.
-func (r *localRun) handleDrain(ctx context.Context, audit *sinkReader, lateWrites *lateWriteWait, records *runInput) {
+// setInputDrainedHandler sets what the run does when it has drained: it waits, gets another round, or ends.
+func (r *localRun) setInputDrainedHandler(ctx context.Context, audit *sinkReader, lateWrites *lateWriteWait, records *runInput) {
 	run, setup := r.run, r.setup
-	tables := &lakeCommitWait{progress: r.progress, sinkReader: audit, statusLine: r.statusLine}
+	tables := &lakeTableCommitWait{progress: r.progress, sinkReader: audit, statusLine: r.statusLine}
 	makesBaseline := setup.spec.Purpose != policy.JudgedRun
 	if setup.isJudgedByBaseline() && r.request.sourceLineReplay == nil {
 		run.Hasty = func() bool { return lateWrites.extendIdleTimeoutIfNeeded(ctx) }
@@ -334,7 +334,7 @@ func (r *localRun) superviseAndJudge(ctx context.Context, audit *sinkReader, lat
 	if !r.setup.hasInput() {
 		r.progress.observed.InitialData, err = run.Kept(ctx)
 	}
-	run.History = lateWrites.trimIdleTail(run.History)
-	replicationErr := r.progress.replication.updateUsage()
+	run.History = lateWrites.trimIdleWaitFromHistory(run.History)
+	replicationErr := r.progress.replication.noteAndCheckReplicationUse()
 	return cmp.Or(exit.Failed(err), audit.rules.lastErr, replicationErr)
 }

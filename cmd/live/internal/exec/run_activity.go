@@ -18,24 +18,24 @@ import (
 
 // programActivity records what a program has read, written and committed so far in a run.
 type programActivity struct {
-	beganAt           time.Time
-	connectedReplicas map[string]bool
-	topicsRead        []string
-	topicPattern      string    // by which it subscribes, if the broker knows that
-	isListening       bool      // for requests
-	readyForInputAt   time.Time // when it began to listen, or to read its last topic
-	exitCount         int       // how often it ended by itself
+	beganAt                time.Time
+	connectedReplicas      map[string]bool
+	topicsRead             []string
+	topicPattern           string    // by which it subscribes, if the broker knows that
+	isListeningForRequests bool      // for requests
+	readyForInputAt        time.Time // when it began to listen, or to read its last topic
+	exitCount              int       // how often it ended by itself
 
 	hasWriteByRecordID        map[string]bool // has all records of the input
 	writtenRecords            int
 	sinkWrites                map[sinkWrite]bool
-	hasVisibleWrites          bool          // requests or calls show them
+	writesVisibleInRequests   bool          // requests or calls show them
 	firstWriteAt, lastWriteAt time.Time     // of a new sinkWrite
 	longestWritePause         time.Duration // between two such writes
 
-	triedCommit   bool // of any kind
-	firstCommitAt time.Time
-	drainedAt     time.Time // since when all is committed
+	triedCommit    bool // of any kind
+	firstCommitAt  time.Time
+	allCommittedAt time.Time // since when all is committed
 
 	polls       supervise.Polls
 	idleTracker supervise.IdleTracker
@@ -54,12 +54,12 @@ func newProgramActivity() *programActivity {
 
 func (a *programActivity) inputRecords() int     { return len(a.hasWriteByRecordID) }
 func (a *programActivity) wroteAllRecords() bool { return a.writtenRecords == a.inputRecords() }
-func (a *programActivity) hasDrained() bool      { return !a.drainedAt.IsZero() }
+func (a *programActivity) hasDrained() bool      { return !a.allCommittedAt.IsZero() }
 
-// resetRecords prepares the next round.
-func (a *programActivity) resetRecords() {
+// resetRecordsForNextRound prepares the next round.
+func (a *programActivity) resetRecordsForNextRound() {
 	a.writtenRecords = 0
-	a.drainedAt = time.Time{}
+	a.allCommittedAt = time.Time{}
 	a.lastWriteAt = time.Now()
 	clear(a.hasWriteByRecordID)
 	clear(a.sinkWrites)
@@ -79,7 +79,7 @@ func (a *programActivity) Apply(e *model.Event) {
 	if e.Kind == model.Exit && (strings.HasPrefix(e.Proc, programs.World) || !engine.Succeeded(e)) { // a relay may be a job
 		a.exitCount++
 	}
-	if a.firstCommitAt.IsZero() && commitsRecord(e) {
+	if a.firstCommitAt.IsZero() && isOffsetCommitPastRecord(e) {
 		a.firstCommitAt = time.Now()
 	}
 	if mayHaveChangedSink(e) {
@@ -102,8 +102,8 @@ func (a *programActivity) noteReads(e *model.Event) {
 			}
 		}
 	}
-	if e.Op == model.Listens && !a.isListening {
-		a.isListening = true
+	if e.Op == model.Listens && !a.isListeningForRequests {
+		a.isListeningForRequests = true
 		a.readyForInputAt = a.beganAt.Add(e.At)
 	}
 }
@@ -121,12 +121,12 @@ func mayHaveChangedSink(e *model.Event) bool {
 
 func (a *programActivity) noteWrite(e *model.Event) {
 	if a.hasDrained() && a.writtenRecords == 0 { // it writes no IDs, some time after it commits
-		a.longestWritePause = max(a.longestWritePause, time.Since(a.drainedAt))
+		a.longestWritePause = max(a.longestWritePause, time.Since(a.allCommittedAt))
 	}
-	a.hasVisibleWrites = a.hasVisibleWrites || model.DatabaseOf(e.Op) != "" || e.Op == model.HTTP
+	a.writesVisibleInRequests = a.writesVisibleInRequests || model.DatabaseOf(e.Op) != "" || e.Op == model.HTTP
 	for _, p := range e.Parts {
 		for _, r := range p.Records {
-			a.hasVisibleWrites = true
+			a.writesVisibleInRequests = true
 			if !sim.OwnTopic(p.Topic) || props.NamesDeadLetters(p.Topic) {
 				a.markWritten(cmp.Or(p.Topic, e.Meaning().Sink), strings.Split(r.ID, props.And))
 			}
@@ -139,8 +139,8 @@ func (a *programActivity) patternMatchesNoTopic(all []sim.Topic) bool {
 	return a.topicPattern != "" && !slices.ContainsFunc(all, func(t sim.Topic) bool { return topics.Matches(a.topicPattern, t.Name) })
 }
 
-// commitsRecord reports whether an event is a commit that passes a record.
-func commitsRecord(e *model.Event) bool {
+// isOffsetCommitPastRecord reports whether an event is a commit that passes a record.
+func isOffsetCommitPastRecord(e *model.Event) bool {
 	return e.Kind == model.Request && e.Op == "OffsetCommit" &&
 		slices.ContainsFunc(e.Parts, func(p model.Part) bool { return p.Offset > 0 })
 }

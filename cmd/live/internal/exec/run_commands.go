@@ -16,7 +16,7 @@ import (
 type userCommands struct {
 	setup      *runSetup
 	program    *programs.Command
-	parent     *commandParent
+	parent     *shellCommandLauncher
 	statusLine *waits.Run
 
 	sinkShell, resetShell *programs.Shell // nil without that flag

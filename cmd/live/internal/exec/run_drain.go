@@ -20,8 +20,8 @@ const (
 // firstCommitTimeout is how long the first run waits for the first commit of a group. Kafka Connect commits once a minute.
 const firstCommitTimeout = 70 * time.Second
 
-// drainCheck decides when the program has committed all records of a run, and has written all that it will.
-type drainCheck struct {
+// inputProcessedCheck decides when the program has committed all records of a run, and has written all that it will.
+type inputProcessedCheck struct {
 	setup    *runSetup
 	progress *runProgress
 	commands *userCommands
@@ -32,7 +32,7 @@ type drainCheck struct {
 	sinkPolledAt time.Time
 }
 
-func (d *drainCheck) isDrained(ctx context.Context, v *model.View) bool {
+func (d *inputProcessedCheck) isDrained(ctx context.Context, v *model.View) bool {
 	a := d.progress.activity
 	d.pollSink(ctx)
 	switch {
@@ -45,18 +45,18 @@ func (d *drainCheck) isDrained(ctx context.Context, v *model.View) bool {
 	case d.ignoresInputTopic():
 		return true
 	case !d.allCommitted(v):
-		a.drainedAt = time.Time{}
+		a.allCommittedAt = time.Time{}
 		return d.neverCommits()
 	}
 	if !a.hasDrained() {
-		a.drainedAt = time.Now()
+		a.allCommittedAt = time.Now()
 	}
-	isComplete := a.wroteAllRecords() && d.progress.reachedAllSinks()
-	return isComplete || min(time.Since(a.lastWriteAt), time.Since(a.drainedAt)) > d.setup.discovered.WriteTimeout
+	isComplete := a.wroteAllRecords() && d.progress.recordsReachedAllSinks()
+	return isComplete || min(time.Since(a.lastWriteAt), time.Since(a.allCommittedAt)) > d.setup.discovered.WriteTimeout
 }
 
 // pollSink notes the records that --sink prints, if it is time for that.
-func (d *drainCheck) pollSink(ctx context.Context) {
+func (d *inputProcessedCheck) pollSink(ctx context.Context) {
 	a := d.progress.activity
 	if d.setup.config.Sink != "" && time.Since(d.sinkPolledAt) > max(pollInterval, byClock(0, time.Since(a.lastWriteAt)/10)) {
 		output, _ := d.commands.runSinkCommand(ctx) // it may have nothing to print yet
@@ -66,14 +66,14 @@ func (d *drainCheck) pollSink(ctx context.Context) {
 }
 
 // ignoresInputTopic reports whether a first run shows that the program does not read the topic that the user has named.
-func (d *drainCheck) ignoresInputTopic() bool {
+func (d *inputProcessedCheck) ignoresInputTopic() bool {
 	a := d.progress.activity
 	return !d.setup.discovered.hasBaseline && !slices.Contains(a.topicsRead, d.setup.world.Topics[0].Name) &&
 		time.Since(a.beganAt) > d.setup.startOptions.startTimeout()
 }
 
 // neverCommits reports whether the first run with records has waited long enough for a commit.
-func (d *drainCheck) neverCommits() bool {
+func (d *inputProcessedCheck) neverCommits() bool {
 	a := d.progress.activity
 	mayHaveNoGroup := !d.setup.discovered.hasBaseline && d.setup.config.Hop.Group == "" && !a.triedCommit
 	return mayHaveNoGroup && a.writtenRecords > 0 && time.Since(a.lastWriteAt) > firstCommitTimeout

@@ -23,8 +23,8 @@ const (
 	maxConsumerCloseDelay = 6 * time.Second
 )
 
-// earlyEndCheck ends a run before it has drained, if more time would not change what it shows.
-type earlyEndCheck struct {
+// earlyRunEndCheck ends a run before it has drained, if more time would not change what it shows.
+type earlyRunEndCheck struct {
 	setup             *runSetup
 	progress          *runProgress
 	sinkReader        *sinkReader
@@ -33,79 +33,79 @@ type earlyEndCheck struct {
 	// These say what the run is for: see [runRequest].
 	onlyChecksConsumerStop, isSourceLineReplay bool
 
-	endedAtStoppedConsumer, endedAtLoss bool
-	// laterRoundHasLoss says that a later round shows a loss, which another run may not.
-	laterRoundHasLoss bool
-	lastLossSearch    lossSearchState
+	endedEarlyOnConsumerStop, endedEarlyOnLostRecord bool
+	// laterRoundHasLostRecord says that a later round shows a loss, which another run may not.
+	laterRoundHasLostRecord bool
+	lastLostRecordSearch    lostRecordSearchState
 }
 
-// lossSearchState is the state of a run in which it is searched for a loss. No state is searched twice.
-type lossSearchState struct {
-	lastActivity                    time.Time
-	lastProgress                    time.Duration
-	consumerWasClosed, waitedInFull bool
+// lostRecordSearchState is the state of a run in which it is searched for a loss. No state is searched twice.
+type lostRecordSearchState struct {
+	lastActivity                            time.Time
+	lastProgress                            time.Duration
+	consumerWasClosed, lateWriteWaitElapsed bool
 }
 
 // shouldEndNow reports whether the run ends now, and notes why.
-func (e *earlyEndCheck) shouldEndNow(ctx context.Context, s supervise.Status, stop waits.Stop, isStopped bool) bool {
+func (e *earlyRunEndCheck) shouldEndNow(ctx context.Context, s supervise.Status, stop waits.Stop, isStopped bool) bool {
 	mayEndEarly := e.setup.isJudgedByBaseline() && !e.setup.endsWhenIdle() && !e.setup.spec.NoEarlyEnd
 	if !mayEndEarly || !s.Ready() || e.progress.uncommittedRecords(s) == 0 {
 		return false
 	}
-	if isStopped && s.Now-max(stop.At, s.Calm) >= minConsumerStopTime && e.needsReplayToConfirmStop(ctx) {
-		e.endedAtStoppedConsumer = true
+	if isStopped && s.Now-max(stop.At, s.Calm) >= minConsumerStopTime && e.consumerStopNeedsReplay(ctx) {
+		e.endedEarlyOnConsumerStop = true
 	} else if !e.isSourceLineReplay && !e.onlyChecksConsumerStop {
 		closedConsumer := isStopped && stop.Left && stop.At-e.progress.processes.lastCallOrWriteAt < maxConsumerCloseDelay
-		e.endedAtLoss = e.hasLostRecord(ctx, s, closedConsumer)
+		e.endedEarlyOnLostRecord = e.hasLostRecord(ctx, s, closedConsumer)
 	}
-	return e.endedAtStoppedConsumer || e.endedAtLoss
+	return e.endedEarlyOnConsumerStop || e.endedEarlyOnLostRecord
 }
 
-// needsReplayToConfirmStop reports whether the long wait for a stopped consumer belongs to another run.
-func (e *earlyEndCheck) needsReplayToConfirmStop(ctx context.Context) bool {
+// consumerStopNeedsReplay reports whether the long wait for a stopped consumer belongs to another run.
+func (e *earlyRunEndCheck) consumerStopNeedsReplay(ctx context.Context) bool {
 	if e.isSourceLineReplay {
 		return !e.setup.folder.Stacks().Held()
 	}
 	if e.onlyChecksConsumerStop || e.progress.usedShortcuts() {
 		return true
 	}
-	if !e.rounds.isLaterRound() || e.laterRoundHasLoss {
+	if !e.rounds.isLaterRound() || e.laterRoundHasLostRecord {
 		return false
 	}
 	h, err := e.sinkReader.roundHistorySoFar(ctx)
-	e.laterRoundHasLoss = err == nil && slices.ContainsFunc(e.setup.discovered.hop.World.Judge(h), isLoss)
-	return !e.laterRoundHasLoss
+	e.laterRoundHasLostRecord = err == nil && slices.ContainsFunc(e.setup.discovered.hop.World.Judge(h), isLoss)
+	return !e.laterRoundHasLostRecord
 }
 
 // hasLostRecord reports whether the program has committed a record and given it up. It gets as long to write it as a program that
 // has committed all records.
-func (e *earlyEndCheck) hasLostRecord(ctx context.Context, s supervise.Status, closedConsumer bool) bool {
+func (e *earlyRunEndCheck) hasLostRecord(ctx context.Context, s supervise.Status, closedConsumer bool) bool {
 	p, known := e.progress, &e.setup.discovered
 	lastActivity := p.activity.idleTracker.LastActivity
 	idleTime := min(p.timeWithoutProgress(s), time.Since(lastActivity))
-	state := lossSearchState{
+	state := lostRecordSearchState{
 		lastActivity: lastActivity, lastProgress: s.Advanced, consumerWasClosed: closedConsumer,
-		waitedInFull: idleTime >= max(p.extendTimeoutForRetries(e.setup.config.LongWait), known.WriteTimeout),
+		lateWriteWaitElapsed: idleTime >= max(p.extendTimeoutForRetries(e.setup.config.LongWait), known.WriteTimeout),
 	}
-	earlierRunWaited := e.confirmedFindings.HasFailedAfterWait(e.rounds.currentSpec(e.setup.spec).Schedule)
-	waitedEnough := state.waitedInFull || earlierRunWaited && idleTime >= known.WriteTimeout
+	earlierRunWaited := e.confirmedFindings.FailedAfterLateWriteWait(e.rounds.currentSpec(e.setup.spec).Schedule)
+	waitedEnough := state.lateWriteWaitElapsed || earlierRunWaited && idleTime >= known.WriteTimeout
 	isConsuming := p.activity.triedCommit && p.processes.isReadyForInput
-	if state == e.lastLossSearch || !isConsuming || !waitedEnough {
+	if state == e.lastLostRecordSearch || !isConsuming || !waitedEnough {
 		return false
 	}
-	e.lastLossSearch = state
+	e.lastLostRecordSearch = state
 	h, err := e.sinkReader.roundHistorySoFar(ctx)
 	if err != nil || !slices.ContainsFunc(known.hop.World.Judge(h), isLoss) {
 		return false // after an error, it fails again at the end
 	}
-	return hasGivenUpRecord(known.hop.Delivery.Account(h).Records, closedConsumer, e.sinkReader.hasDatabase())
+	return hasAbandonedCommittedRecord(known.hop.Delivery.Account(h).Records, closedConsumer, e.sinkReader.hasDatabase())
 }
 
 func isLoss(b props.Broken) bool { return b.Kind() == props.KindLost }
 
-// hasGivenUpRecord reports whether a program is done with a record that is committed and missing: it has left its group, or
+// hasAbandonedCommittedRecord reports whether a program is done with a record that is committed and missing: it has left its group, or
 // finished a later record of the partition. Otherwise it may back off. So may the relay of a record in an outbox.
-func hasGivenUpRecord(records []props.Fate, leftGroup, hasOutbox bool) bool {
+func hasAbandonedCommittedRecord(records []props.Fate, leftGroup, hasOutbox bool) bool {
 	return slices.ContainsFunc(records, func(f props.Fate) bool {
 		mayBeInOutbox := hasOutbox && len(f.Effects) > 0
 		if !f.Lost || mayBeInOutbox {
@@ -131,8 +131,8 @@ func stoppedConsumerAtEnd(h *model.History, group string) (waits.Stop, bool) {
 	return waits.Stop{}, false
 }
 
-// WhyUnfinished says in sentences why a run has ended before all its records were committed. It returns none for other runs.
-func WhyUnfinished(hop sim.FoundHop, h *model.History) (lines []string) {
+// ExplainUncommittedRecords says in sentences why a run has ended before all its records were committed. It returns none for other runs.
+func ExplainUncommittedRecords(hop sim.FoundHop, h *model.History) (lines []string) {
 	stop, stopped := stoppedConsumerAtEnd(h, hop.Group)
 	audit, unread := model.Audit(h), 0
 	for _, f := range hop.Delivery.Account(h).Records {

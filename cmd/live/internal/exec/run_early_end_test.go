@@ -23,7 +23,7 @@ func TestGivenUp(t *testing.T) {
 		"has it in its outbox":    {[]props.Fate{stored, done(0)}, true, false},
 		"has left without a loss": {[]props.Fate{done(0)}, true, false},
 	} {
-		if hasGivenUpRecord(c.records, c.left, true) != c.want {
+		if hasAbandonedCommittedRecord(c.records, c.left, true) != c.want {
 			t.Errorf("%s: want %v", name, c.want)
 		}
 	}

@@ -21,12 +21,12 @@ const (
 
 // runInput makes the records of a run, for each of its rounds.
 type runInput struct {
-	setup     *runSetup
-	activity  *programActivity // is told which records to expect
-	source    *input.Source
-	plan      input.Plan  // what all rounds share
-	hasRounds bool        // the run may get further ones
-	idReader  rows.Reader // for the IDs of all rounds
+	setup          *runSetup
+	activity       *programActivity // is told which records to expect
+	source         *input.Source
+	plan           input.Plan  // what all rounds share
+	hasRounds      bool        // the run may get further ones
+	recordIDReader rows.Reader // for the IDs of all rounds
 }
 
 func newRunInput(setup *runSetup, a *programActivity, hasRounds bool) *runInput {
@@ -38,23 +38,23 @@ func newRunInput(setup *runSetup, a *programActivity, hasRounds bool) *runInput 
 	return &runInput{setup: setup, activity: a, source: source, plan: plan, hasRounds: hasRounds}
 }
 
-// chooseIDs reserves the IDs of all rounds, and tells the command of them. Each run has new ones, because the program's output may
+// chooseRecordIDs reserves the IDs of all rounds, and tells the command of them. Each run has new ones, because the program's output may
 // still have those of earlier runs. Their last digits stay, for programs that look at them.
-func (in *runInput) chooseIDs(command *programs.Command, reserveIDs func(n int) int, earlierOutput []byte) {
+func (in *runInput) chooseRecordIDs(command *programs.Command, reserveIDs func(n int) int, earlierOutput []byte) {
 	command.SmallIDs = in.source.Small() || strings.Contains(in.setup.config.Hop.Request, "{int}")
 	n := in.plan.Records + input.ExtraIDs(in.plan.With)
 	if in.hasRounds {
-		n = maxRoundsPerRun * roundUpToIDBlock(n)
+		n = maxRoundsPerRun * roundUpToRecordIDBlock(n)
 	}
-	in.idReader = command.Reader()
-	for range maxRecordIDs / roundUpToIDBlock(n) {
-		in.idReader.First, in.idReader.Count = reserveIDs(roundUpToIDBlock(n)), n
-		if len(in.idReader.IDs("", earlierOutput)) == 0 {
+	in.recordIDReader = command.Reader()
+	for range maxRecordIDs / roundUpToRecordIDBlock(n) {
+		in.recordIDReader.First, in.recordIDReader.Count = reserveIDs(roundUpToRecordIDBlock(n)), n
+		if len(in.recordIDReader.IDs("", earlierOutput)) == 0 {
 			break
 		}
 	}
-	command.FirstID = in.idReader.First
-	command.IDsPerRound = roundUpToIDBlock(in.plan.Records)
+	command.FirstID = in.recordIDReader.First
+	command.IDsPerRound = roundUpToRecordIDBlock(in.plan.Records)
 }
 
 // inputOfFirstRound returns the input of the first round. Lookups come before its records.
@@ -103,8 +103,8 @@ func (in *runInput) orderedInputDuration() time.Duration {
 // planOfRound returns the plan with the IDs of a round, and the shape of its schedule.
 func (in *runInput) planOfRound(number int, s schedule.Schedule) input.Plan {
 	plan := in.plan
-	plan.Reader = in.idReader
-	plan.Reader.First += number * roundUpToIDBlock(plan.Records)
+	plan.Reader = in.recordIDReader
+	plan.Reader.First += number * roundUpToRecordIDBlock(plan.Records)
 	plan.Reader.Count = plan.Records + input.ExtraIDs(plan.With)
 	plan.Record = func(i int) engine.Input { return in.source.Record(rows.ID(plan.Reader.First+i), i) }
 	switch s.Input {
@@ -160,15 +160,15 @@ func (in *runInput) recordsOfRound(number int, s schedule.Schedule, pace sim.Pac
 // idBlock is how many IDs differ only in their last digits.
 const idBlock = 100
 
-func roundUpToIDBlock(n int) int { return (n + idBlock - 1) / idBlock * idBlock }
+func roundUpToRecordIDBlock(n int) int { return (n + idBlock - 1) / idBlock * idBlock }
 
 const maxRecordIDs = 9_000_000
 
-// idAllocator hands out the IDs of records, in the main process. It is safe for concurrent use.
-type idAllocator struct{ nextID atomic.Int64 }
+// recordIDAllocator hands out the IDs of records, in the main process. It is safe for concurrent use.
+type recordIDAllocator struct{ nextID atomic.Int64 }
 
 // reserve returns the first of n IDs that no other run has.
-func (a *idAllocator) reserve(n int) int {
+func (a *recordIDAllocator) reserve(n int) int {
 	a.nextID.CompareAndSwap(0, time.Now().UnixMilli()/500*idBlock%maxRecordIDs)
 	return int((a.nextID.Add(int64(n)) - int64(n)) % maxRecordIDs)
 }

@@ -22,10 +22,10 @@ import (
 // runIsolation decides which servers the processes of one run can reach.
 type runIsolation struct {
 	netpolicy.Run
-	network     sandbox.Network
-	guardSocket string
-	commandPIDs func() []string // of commands outside its network
-	closers     []func()
+	network               sandbox.Network
+	connectionGuardSocket string
+	commandPIDs           func() []string // of commands outside its network
+	closers               []func()
 
 	mu       sync.Mutex
 	lifePIDs []int // the newest last
@@ -40,7 +40,7 @@ func (c *connectionRouter) isolateRun(
 ) (*runIsolation, error) {
 	c.printSetupOnce() // not earlier, so that a mistake in the input is the only line
 	socket := filepath.Join(c.tempDir(), fmt.Sprintf("g%x", guardSocketCount.Add(1)))
-	r := &runIsolation{commandPIDs: c.commandParent.descendantPIDs, guardSocket: socket}
+	r := &runIsolation{commandPIDs: c.commandParent.descendantPIDs, connectionGuardSocket: socket}
 	r.Run = netpolicy.Run{
 		Guard: &c.startOptions.Guard, Provides: providedServers(c.startOptions.Ports, fronts), Direct: direct, Listens: r.hasListenerAt,
 		Retries: isFirstRun && !c.certificates.Insists(), Repeat: askForRepeat,
@@ -98,8 +98,8 @@ func (r *runIsolation) copyLifePIDs() []int {
 	return slices.Clone(r.lifePIDs)
 }
 
-// newestPIDs returns the newest life, and the parent of its program. Both are 0 before the first life.
-func (r *runIsolation) newestPIDs() (life, parent int) {
+// newestLifeAndParentPIDs returns the newest life, and the parent of its program. Both are 0 before the first life.
+func (r *runIsolation) newestLifeAndParentPIDs() (life, parent int) {
 	pids := r.copyLifePIDs()
 	switch {
 	case len(pids) == 0:

@@ -44,7 +44,7 @@ func (w *lateWriteWait) beginRound() {
 			return policy.Run{History: h, Err: err, UsedShortcuts: w.progress.usedShortcuts()}
 		},
 		MayStillWrite: w.mayStillWrite,
-		IdleTime:      func() time.Duration { return a.idleTracker.IdleTimeSince(a.drainedAt) },
+		IdleTime:      func() time.Duration { return a.idleTracker.IdleTimeSince(a.allCommittedAt) },
 		ExtendTimeout: w.progress.extendTimeoutForRetries,
 		Now:           time.Now,
 	})
@@ -66,7 +66,7 @@ func (w *lateWriteWait) mayStillWrite(ctx context.Context) bool {
 	case !w.sinkReader.hasDatabase():
 		return false
 	case w.setup.isBaselineRun():
-		return !w.progress.reachedAllSinks()
+		return !w.progress.recordsReachedAllSinks()
 	case w.historyBeforeWait != nil:
 		return true
 	}
@@ -95,9 +95,9 @@ func (w *lateWriteWait) extendIdleTimeoutIfNeeded(ctx context.Context) bool {
 	return true
 }
 
-// trimIdleTail removes the wait from the history of a first run, if it has shown nothing new. Other runs do not have its
+// trimIdleWaitFromHistory removes the wait from the history of a first run, if it has shown nothing new. Other runs do not have its
 // polls and heartbeats, so no fault should be aimed at these.
-func (w *lateWriteWait) trimIdleTail(whole *model.History) *model.History {
+func (w *lateWriteWait) trimIdleWaitFromHistory(whole *model.History) *model.History {
 	before, a := w.historyBeforeWait, w.progress.activity
 	if before == nil || a.writtenRecords == 0 || len(a.sinkWrites) > w.sinkWritesBeforeWait {
 		return whole
@@ -110,8 +110,8 @@ func (w *lateWriteWait) trimIdleTail(whole *model.History) *model.History {
 	return before
 }
 
-// lakeCommitWait keeps a run of the baseline going until its data files are committed. No judge can say yet that it lacks rows.
-type lakeCommitWait struct {
+// lakeTableCommitWait keeps a run of the baseline going until its data files are committed. No judge can say yet that it lacks rows.
+type lakeTableCommitWait struct {
 	progress   *runProgress
 	sinkReader *sinkReader
 	statusLine *waits.Run
@@ -121,7 +121,7 @@ type lakeCommitWait struct {
 }
 
 // keepWaiting reports whether a run that has drained goes on for that reason.
-func (w *lakeCommitWait) keepWaiting(ctx context.Context) bool {
+func (w *lakeTableCommitWait) keepWaiting(ctx context.Context) bool {
 	if w.isOver {
 		return false
 	}
@@ -137,7 +137,7 @@ func (w *lakeCommitWait) keepWaiting(ctx context.Context) bool {
 	return !w.isOver
 }
 
-func (w *lakeCommitWait) hasUncommittedFiles(ctx context.Context) bool {
+func (w *lakeTableCommitWait) hasUncommittedFiles(ctx context.Context) bool {
 	if !w.progress.processes.lastProgress.Retries.WritesTable {
 		return false
 	}

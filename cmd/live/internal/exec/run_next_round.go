@@ -23,7 +23,7 @@ type roundStarter struct {
 	confirmedFindings *policy.ConfirmedFindings
 	statusLine        *waits.Run
 
-	waitingSince time.Time // for the program to read again
+	awaitingProgramReadySince time.Time // for the program to read again
 }
 
 // nextRound judges the round that has drained, and returns the next one. If that was not a plain success, the run ends.
@@ -35,11 +35,11 @@ func (s *roundStarter) nextRound(ctx context.Context) (_ *supervise.Round, wait 
 		return nil, false
 	}
 	if !s.allProgramsReadyForInput() {
-		if s.waitingSince.IsZero() {
-			s.waitingSince = time.Now()
+		if s.awaitingProgramReadySince.IsZero() {
+			s.awaitingProgramReadySince = time.Now()
 		}
 		s.statusLine.Set(waits.Wait{For: "the program to read again"})
-		return nil, time.Since(s.waitingSince) < byClock(discoveryWriteTimeout, time.Minute)+3*known.StartupTime
+		return nil, time.Since(s.awaitingProgramReadySince) < byClock(discoveryWriteTimeout, time.Minute)+3*known.StartupTime
 	}
 	h, err := s.sinkReader.historySoFar(ctx)
 	if err != nil {
@@ -53,8 +53,8 @@ func (s *roundStarter) nextRound(ctx context.Context) (_ *supervise.Round, wait 
 	if !hasBegun {
 		return nil, false
 	}
-	s.waitingSince = time.Time{}
-	s.progress.activity.resetRecords()
+	s.awaitingProgramReadySince = time.Time{}
+	s.progress.activity.resetRecordsForNextRound()
 	return &supervise.Round{
 		Faults: rounds.nextRoundStart.Shift(rounds.currentSchedule.Faults),
 		Inputs: s.input.recordsOfRound(rounds.finishedRounds, rounds.currentSchedule, sim.UsualPace),
@@ -68,7 +68,7 @@ func (s *roundStarter) allProgramsReadyForInput() bool {
 		return now.Reads(engine.Replica(programs.World, 0))
 	}
 	for name, usual := range s.setup.discovered.StartupByProgram {
-		if proc := engine.Replica(name, 0); !usual.inputsAreCoveredBy(now.Reads(proc), now.Listens(proc)) {
+		if proc := engine.Replica(name, 0); !usual.takesInputOnlyVia(now.Reads(proc), now.Listens(proc)) {
 			return false
 		}
 	}

@@ -12,9 +12,9 @@ import (
 	"github.com/hopcheck/hopcheck/props"
 )
 
-// firstReadTimeout is how soon after its first request a program of a pipeline begins to read a topic, if it does. The relay of an
+// firstTopicReadTimeout is how soon after its first request a program of a pipeline begins to read a topic, if it does. The relay of an
 // outbox never does.
-const firstReadTimeout = 6 * time.Second
+const firstTopicReadTimeout = 6 * time.Second
 
 // startupByProgram follows the start of each program of a pipeline, by its name.
 type startupByProgram map[string]*startupProgress
@@ -50,8 +50,8 @@ func (all startupByProgram) listensOnPort(name string) bool {
 	return all[name] != nil && all[name].ListensOnPort
 }
 
-// inputsAreCoveredBy reports whether a program that reads or listens as stated takes input in each way that s does.
-func (s *startupProgress) inputsAreCoveredBy(readsTopic, listens bool) bool {
+// takesInputOnlyVia reports whether a program that reads or listens as stated takes input in each way that s does.
+func (s *startupProgress) takesInputOnlyVia(readsTopic, listens bool) bool {
 	lacksTopic := s.ReadsTopic && !readsTopic
 	lacksPort := s.ListensOnPort && !listens
 	return !lacksTopic && !lacksPort
@@ -77,7 +77,7 @@ func (p *pipelineProgress) firstUnreadyProgram() (name, problem string) {
 			return m.Name, "does not listen at port " + cmp.Or(m.Port, p.setup.discovered.RequestPort, "$PORT")
 		case s == nil:
 			return m.Name, "makes no request to a server of the test"
-		case !s.ReadsTopic && (s.JoinsGroup || time.Since(s.lastNewRequestKindAt) < firstReadTimeout):
+		case !s.ReadsTopic && (s.JoinsGroup || time.Since(s.lastNewRequestKindAt) < firstTopicReadTimeout):
 			return m.Name, "reads no topic"
 		}
 	}
@@ -102,15 +102,15 @@ func (p *pipelineProgress) checkAllStarted(portAdvice func(member string) string
 func (p *pipelineProgress) programStillStarting(now startupByProgram) string {
 	for _, m := range p.setup.config.Members {
 		usual, s := p.setup.discovered.StartupByProgram[m.Name], now[m.Name]
-		if usual != nil && (s == nil || !usual.inputsAreCoveredBy(s.ReadsTopic, s.ListensOnPort)) {
+		if usual != nil && (s == nil || !usual.takesInputOnlyVia(s.ReadsTopic, s.ListensOnPort)) {
 			return m.Name
 		}
 	}
 	return ""
 }
 
-// programToBlame returns the name of the program whose output is most likely to explain an error.
-func (p *pipelineProgress) programToBlame() string {
+// programLikelyCausingError returns the name of the program whose output is most likely to explain an error.
+func (p *pipelineProgress) programLikelyCausingError() string {
 	if !p.setup.config.isPipeline() {
 		return programs.World
 	}

@@ -12,8 +12,8 @@ import (
 )
 
 const (
-	crashLoopExits    = 3               // of each replica, without progress
-	relayRecoveryTime = 5 * time.Second // after the program has started, and may have made its tables
+	minExitsForCrashLoop = 3               // of each replica, without progress
+	relayRecoveryTime    = 5 * time.Second // after the program has started, and may have made its tables
 )
 
 // relayProc is the process of --relay.
@@ -26,9 +26,9 @@ type processStates struct {
 	crashes      []*crashSeries             // since the last progress
 	lastProgress engine.Advance
 
-	lastCallOrWriteAt time.Duration // the last call or write
-	lastCommitRefused bool          // by a fault
-	gotInput          bool
+	lastCallOrWriteAt        time.Duration // the last call or write
+	lastCommitRefusedByFault bool          // by a fault
+	gotInput                 bool
 
 	// The newest life of the program, and when it has started, asked to join a group, and begun to take input.
 	lastStartedReplica                          string
@@ -68,7 +68,7 @@ func (p *processStates) Apply(e *model.Event) {
 		p.startedAt = e.At
 		p.sentJoinGroup, p.isReadyForInput = false, false
 	case e.Kind == model.Request && e.Op == "OffsetCommit":
-		p.lastCommitRefused = e.Outcome == model.NotDone
+		p.lastCommitRefusedByFault = e.Outcome == model.NotDone
 	case e.Op == "JoinGroup" && !p.sentJoinGroup:
 		p.sentJoinGroup, p.sentJoinGroupAt = true, e.At
 	case !p.isReadyForInput && (e.Op == "Fetch" || e.Op == model.Listens):
@@ -104,7 +104,7 @@ func (p *processStates) noteExits(e *model.Event) {
 
 // crashLoop returns a process that keeps exiting, or nil.
 func (p *processStates) crashLoop() *crashSeries {
-	if i := slices.IndexFunc(p.crashes, func(c *crashSeries) bool { return c.count >= crashLoopExits }); i >= 0 {
+	if i := slices.IndexFunc(p.crashes, func(c *crashSeries) bool { return c.count >= minExitsForCrashLoop }); i >= 0 {
 		return p.crashes[i]
 	}
 	return nil

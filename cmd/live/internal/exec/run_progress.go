@@ -12,7 +12,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/replication"
 )
 
-// runProgress says how far the program has come in a run. Only abortedTransaction is safe for concurrent use.
+// runProgress says how far the program has come in a run. Only testAbortedTransaction is safe for concurrent use.
 type runProgress struct {
 	setup *runSetup
 	// observed begin as those that are known. The run adds what it shows.
@@ -21,17 +21,17 @@ type runProgress struct {
 	activity            *programActivity
 	processes           processStates
 	pipeline            pipelineProgress
-	replication         replicationProgress
-	busyProcessDetector busyProcessDetector
-	// abortedTransaction says that the test has aborted one.
-	abortedTransaction atomic.Bool
+	replication         postgresReplicationProgress
+	busyProcessDetector clockJumpBlockerDetector
+	// testAbortedTransaction says that the test has aborted one.
+	testAbortedTransaction atomic.Bool
 }
 
 func newRunProgress(setup *runSetup, streamUnconfirmed *atomic.Bool) *runProgress {
 	p := &runProgress{setup: setup, observed: setup.discovered.observedBehavior, activity: newProgramActivity()}
 	p.processes.groupMembers.Group = setup.discovered.hop.Group
 	p.pipeline = pipelineProgress{setup: setup, processes: &p.processes, startups: make(startupByProgram)}
-	p.replication = replicationProgress{setup: setup, usage: &p.observed.Replication, neverAcksLSN: streamUnconfirmed}
+	p.replication = postgresReplicationProgress{setup: setup, usage: &p.observed.Replication, neverAcksLSN: streamUnconfirmed}
 	return p
 }
 
@@ -52,13 +52,13 @@ func (p *runProgress) isEndOfStartup(e *model.Event) bool {
 	}
 	asksForInput := e.Kind == model.Request && e.Op == "Fetch" || e.Op == model.Listens
 	takesInput := asksForInput || p.processes.isReadyForInput && p.replication.isStreaming
-	return takesInput && !p.replication.awaitsStream() && p.pipeline.programStillStarting(p.pipeline.startups) == ""
+	return takesInput && !p.replication.awaitsWALStreamStart() && p.pipeline.programStillStarting(p.pipeline.startups) == ""
 }
 
 // newReadyForInputCheck returns a function that reports when the input may come, or nil if it may at once. It waits for a reader of the
 // replication stream, and for each program of a pipeline: a call to one that does not listen yet would fail without a fault.
 func (p *runProgress) newReadyForInputCheck() func(*model.Event) bool {
-	awaitsStream := p.observed.Replication.StreamsBeforeInput
+	awaitsStream := p.observed.Replication.ReadsWALBeforeInput
 	awaitsMembers := p.setup.config.isPipeline() && p.observed.StartupByProgram != nil
 	if p.setup.withoutProgram || !awaitsStream && !awaitsMembers {
 		return nil
@@ -74,7 +74,7 @@ func (p *runProgress) newReadyForInputCheck() func(*model.Event) bool {
 // awaitsFirstClockJump reports whether the clock has not jumped since the program began to take input. The run without input waits
 // for that, so a busy process is found before the table.
 func (p *runProgress) awaitsFirstClockJump() bool {
-	return clock.Jumps() && p.processes.isReadyForInput && !p.busyProcessDetector.stallSinceProgress.Jumped
+	return clock.Jumps() && p.processes.isReadyForInput && !p.busyProcessDetector.clockStallSinceProgress.Jumped
 }
 
 // timeWithoutProgress returns for how long the program has made none, although no fault has kept it from that.
@@ -114,8 +114,8 @@ func (p *runProgress) stoppedConsumer(s supervise.Status) (waits.Stop, bool) {
 	return stop, isStopped && !s.Drained && p.uncommittedRecords(s) > 0
 }
 
-// reachedAllSinks reports whether the records have reached as many sinks as in the first run.
-func (p *runProgress) reachedAllSinks() bool {
+// recordsReachedAllSinks reports whether the records have reached as many sinks as in the first run.
+func (p *runProgress) recordsReachedAllSinks() bool {
 	return float64(len(p.activity.sinkWrites)) >= p.observed.SinksWrittenPerRecord*float64(p.activity.inputRecords())
 }
 
@@ -132,23 +132,23 @@ func (p *runProgress) extendTimeoutForRetries(timeout time.Duration) time.Durati
 
 func (p *runProgress) usedShortcuts() bool {
 	shortcuts := p.setup.spec.Shortcuts
-	return shortcuts.FastClock || shortcuts.SkipQuietTime || p.abortedTransaction.Load()
+	return shortcuts.FastClock || shortcuts.SkipQuietTime || p.testAbortedTransaction.Load()
 }
 
 func (p *runProgress) writeStats() writeStats {
 	a := p.activity
 	records := max(a.inputRecords(), 1)
 	return writeStats{
-		InputRecords:           a.inputRecords(),
-		WrittenRecords:         a.writtenRecords,
-		SinksWrittenPerRecord:  float64(len(a.sinkWrites)) / float64(records),
-		HasVisibleWrites:       a.hasVisibleWrites,
-		ReadsReplicationStream: p.replication.isStreaming,
-		StartupTime:            a.readyForInputAt.Sub(a.beganAt),
-		TimeToLastWrite:        a.lastWriteAt.Sub(a.beganAt),
-		TimePerRecord:          max(a.lastWriteAt.Sub(a.firstWriteAt)/time.Duration(records), time.Millisecond),
-		LongestWritePause:      a.longestWritePause,
-		FirstWriteToCommit:     a.firstCommitAt.Sub(a.firstWriteAt),
-		LastWriteToCommit:      a.firstCommitAt.Sub(a.lastWriteAt),
+		InputRecords:            a.inputRecords(),
+		WrittenRecords:          a.writtenRecords,
+		SinksWrittenPerRecord:   float64(len(a.sinkWrites)) / float64(records),
+		WritesVisibleInRequests: a.writesVisibleInRequests,
+		ReadsReplicationStream:  p.replication.isStreaming,
+		StartupTime:             a.readyForInputAt.Sub(a.beganAt),
+		TimeToLastWrite:         a.lastWriteAt.Sub(a.beganAt),
+		TimePerRecord:           max(a.lastWriteAt.Sub(a.firstWriteAt)/time.Duration(records), time.Millisecond),
+		LongestWritePause:       a.longestWritePause,
+		FirstWriteToCommit:      a.firstCommitAt.Sub(a.firstWriteAt),
+		LastWriteToCommit:       a.firstCommitAt.Sub(a.lastWriteAt),
 	}
 }

@@ -17,34 +17,34 @@ import (
 // errReplicates ends the run that first shows logical replication. The test then begins again.
 var errReplicates = errors.New("the program uses logical replication")
 
-// replicationUsage are what the first runs have shown of a program or a relay that reads the log of PostgreSQL.
-type replicationUsage struct {
+// postgresReplicationUsage are what the first runs have shown of a program or a relay that reads the log of PostgreSQL.
+type postgresReplicationUsage struct {
 	Database string // as it calls it. "": it uses no replication
-	// StreamsBeforeInput says that it reads the log before any input. Input then waits for that: a new slot has no earlier changes.
-	StreamsBeforeInput bool
+	// ReadsWALBeforeInput says that it reads the log before any input. Input then waits for that: a new slot has no earlier changes.
+	ReadsWALBeforeInput bool
 }
 
-// replicationProgress says how far such a program is in one run.
-type replicationProgress struct {
+// postgresReplicationProgress says how far such a program is in one run.
+type postgresReplicationProgress struct {
 	setup *runSetup
-	usage *replicationUsage
+	usage *postgresReplicationUsage
 	// neverAcksLSN says that some run has waited for a confirmation in vain.
 	neverAcksLSN *atomic.Bool
 
 	database                 string
 	isStreaming, hasAckedLSN bool
-	beganBeyondLogEnd        bool // its first stream
+	startLSNIsPastWALEnd     bool // its first stream
 	firstChangeAt            time.Time
 }
 
 // Apply takes the next event of the run.
-func (r *replicationProgress) Apply(e *model.Event) {
+func (r *postgresReplicationProgress) Apply(e *model.Event) {
 	if r.database == "" {
 		r.database = replication.Database(e)
 	}
 	if replication.HasRead(e) && !r.isStreaming {
 		r.isStreaming = true
-		r.beganBeyondLogEnd = e.Note == replication.Ahead
+		r.startLSNIsPastWALEnd = e.Note == replication.Ahead
 	}
 	if e.Op == replication.Stream && r.firstChangeAt.IsZero() {
 		r.firstChangeAt = time.Now()
@@ -52,8 +52,8 @@ func (r *replicationProgress) Apply(e *model.Event) {
 	r.hasAckedLSN = r.hasAckedLSN || e.Op == replication.Confirm
 }
 
-// updateUsage takes note of a run. It returns an error if the run was not prepared for replication, and has used it.
-func (r *replicationProgress) updateUsage() error {
+// noteAndCheckReplicationUse takes note of a run. It returns an error if the run was not prepared for replication, and has used it.
+func (r *postgresReplicationProgress) noteAndCheckReplicationUse() error {
 	switch unprepared := r.usage.Database == "" && r.database != ""; {
 	case unprepared && r.setup.discovered.knowsSinks:
 		return fmt.Errorf("%w: the first runs had ended before replication began. Add a longer --rest", sim.ErrNotTested)
@@ -61,17 +61,17 @@ func (r *replicationProgress) updateUsage() error {
 		r.usage.Database = r.database
 		return errReplicates
 	case r.setup.isDiscoveryRun() && !r.setup.hasInput() && r.isStreaming:
-		r.usage.StreamsBeforeInput = true
+		r.usage.ReadsWALBeforeInput = true
 	}
 	return r.checkStartLSN()
 }
 
-// awaitsStream reports whether the run waits for the program to begin to read the log.
-func (r *replicationProgress) awaitsStream() bool {
+// awaitsWALStreamStart reports whether the run waits for the program to begin to read the log.
+func (r *postgresReplicationProgress) awaitsWALStreamStart() bool {
 	if r.isStreaming || r.setup.withoutProgram {
 		return false
 	}
-	if r.usage.StreamsBeforeInput {
+	if r.usage.ReadsWALBeforeInput {
 		return true
 	}
 	return !r.setup.hasInput() && (r.usage.Database != "" || isDebeziumWorker(r.setup.config.Relay))
@@ -79,7 +79,7 @@ func (r *replicationProgress) awaitsStream() bool {
 
 // awaitsLSNAck reports whether the run must outlast the timer by which the program confirms: the table gets its rows
 // from runs without faults, and a fault there must strike.
-func (r *replicationProgress) awaitsLSNAck() bool {
+func (r *postgresReplicationProgress) awaitsLSNAck() bool {
 	faults := r.setup.spec.Schedule.Faults
 	hasUnconfirmedChange := !r.firstChangeAt.IsZero() && !r.hasAckedLSN
 	if !hasUnconfirmedChange || r.setup.isBaselineRun() || r.neverAcksLSN.Load() {
@@ -97,7 +97,7 @@ func (r *replicationProgress) awaitsLSNAck() bool {
 	return false
 }
 
-func replicationWarnings(neverConfirms bool) []string {
+func unackedReplicationWarnings(neverConfirms bool) []string {
 	if !neverConfirms {
 		return nil
 	}
@@ -105,10 +105,10 @@ func replicationWarnings(neverConfirms bool) []string {
 		"PostgreSQL keeps its log until it is confirmed", firstCommitTimeout)}
 }
 
-// checkRelayStreams returns an error if the program has started, but its relay has not begun to read the log. Runs without faults
+// checkRelayReadsWAL returns an error if the program has started, but its relay has not begun to read the log. Runs without faults
 // would lack its records, so their loss would pass.
-func (r *replicationProgress) checkRelayStreams(programHasStarted bool) error {
-	if r.setup.config.Relay == "" || !programHasStarted || !r.awaitsStream() {
+func (r *postgresReplicationProgress) checkRelayReadsWAL(programHasStarted bool) error {
+	if r.setup.config.Relay == "" || !programHasStarted || !r.awaitsWALStreamStart() {
 		return nil
 	}
 	return fmt.Errorf("%w: the relay did not begin to read the log of PostgreSQL. If it needs more than %v, add a longer --start-timeout%s",
@@ -116,8 +116,8 @@ func (r *replicationProgress) checkRelayStreams(programHasStarted bool) error {
 }
 
 // checkStartLSN returns an error if the program has a position from another run. Its losses would not be real.
-func (r *replicationProgress) checkStartLSN() error {
-	if !r.beganBeyondLogEnd {
+func (r *postgresReplicationProgress) checkStartLSN() error {
+	if !r.startLSNIsPastWALEnd {
 		return nil
 	}
 	return fmt.Errorf("%w: the replication stream began at a position from another run. Each run has a new database, so keep "+

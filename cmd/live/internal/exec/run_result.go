@@ -26,19 +26,19 @@ type runResult struct {
 // runSummary is what a run has shown beside its history. A worker sends it as JSON.
 type runSummary struct {
 	LateWriteWait policy.WaitResult
-	// EndedAtStoppedConsumer and EndedAtLoss say why it has ended early. After a stopped consumer, it must not count.
-	EndedAtStoppedConsumer, EndedAtLoss bool
-	UsedShortcuts                       bool
-	TimeSkipped                         time.Duration // the part of its time over which its clock has jumped
-	Writes                              writeStats
-	SourceLine                          string // that a [sourceLineReplay] has found
+	// EndedEarlyOnConsumerStop and EndedEarlyOnLostRecord say why it has ended early. After a stopped consumer, it must not count.
+	EndedEarlyOnConsumerStop, EndedEarlyOnLostRecord bool
+	UsedShortcuts                                    bool
+	ClockJumpTime                                    time.Duration // the part of its time over which its clock has jumped
+	Writes                                           writeStats
+	RequestSourceLine                                string // that a [sourceLineReplay] has found
 }
 
 // writeStats say how much the program has written in the last round of a run, and how fast.
 type writeStats struct {
 	InputRecords, WrittenRecords int
 	SinksWrittenPerRecord        float64
-	HasVisibleWrites             bool // requests or calls show them, and not only --sink
+	WritesVisibleInRequests      bool // requests or calls show them, and not only --sink
 	ReadsReplicationStream       bool
 
 	StartupTime, TimeToLastWrite     time.Duration // from the beginning of the run
@@ -86,7 +86,7 @@ func machineMayBeTooSlow(s schedule.Schedule, h *model.History, took, jumped tim
 // downgradeFailureOnSlowMachine turns the failure of a stuck run into a doubt, if [machineMayBeTooSlow].
 func downgradeFailureOnSlowMachine(r *runResult) {
 	isOnlyStuck := len(r.Broken) > 0 && len(confirm.Violations(r.Broken)) == 0
-	if !clock.Jumps() || !isOnlyStuck || !machineMayBeTooSlow(r.Schedule, r.History, r.Took, r.TimeSkipped) {
+	if !clock.Jumps() || !isOnlyStuck || !machineMayBeTooSlow(r.Schedule, r.History, r.Took, r.ClockJumpTime) {
 		return
 	}
 	const why = "the work on its backlog took real time, and a faster machine may finish it before the group's timeouts"

@@ -37,7 +37,7 @@ type runServers struct {
 func openRunServers(
 	ctx context.Context, setup *runSetup, c *connectionRouter, askForRepeat func(), cleanup *cleanupStack,
 ) (*runServers, error) {
-	relayCommand, removeOffsets, err := withNewOffsetsFile(setup.config.Relay)
+	relayCommand, removeOffsets, err := withFreshConnectOffsetsFile(setup.config.Relay)
 	cleanup.add(removeOffsets)
 	if err != nil {
 		return nil, err

@@ -62,9 +62,9 @@ func (s *sinkCommandReader) isRowOfOtherRun(row rule.Entry) bool {
 	return len(s.rowsOfThisRun(row.Value).Rows) == 0
 }
 
-// splitRowsWithoutIDs gives the rows without IDs their own sink, if they are reset, or if exactly once is claimed. Among rows
+// moveRowsWithoutIDsToOwnSink gives the rows without IDs their own sink, if they are reset, or if exactly once is claimed. Among rows
 // with IDs, a wrong balance would not break that claim.
-func splitRowsWithoutIDs(c *Config, printed model.Event) []model.Event {
+func moveRowsWithoutIDsToOwnSink(c *Config, printed model.Event) []model.Event {
 	results, state := printed, printed
 	results.Rows, state.Rows = nil, nil
 	state.Sink = sim.PrintedState

@@ -19,7 +19,7 @@ func TestSumsApart(t *testing.T) {
 		{sim.ExactlyOnce, []model.SinkRow{marker}, false}, {sim.ExactlyOnce, []model.SinkRow{sum}, false},
 	} {
 		config := Config{Hop: sim.Hop{Claims: []sim.Claim{c.claim}}}
-		got := splitRowsWithoutIDs(&config, model.Event{Sink: PrintedSink, Rows: c.rows})
+		got := moveRowsWithoutIDsToOwnSink(&config, model.Event{Sink: PrintedSink, Rows: c.rows})
 		if last := got[len(got)-1]; (last.Sink == sim.PrintedState && len(last.Rows) == 1 && last.Rows[0].ID == "") != c.apart {
 			t.Errorf("%s, with %v: %v", c.claim, c.rows, got)
 		}

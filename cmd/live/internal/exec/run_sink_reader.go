@@ -25,8 +25,8 @@ type sinkReader struct {
 	tester      *policy.Tester
 	rounds      *roundSeries // may be nil
 
-	isCaching     bool
-	cachedHistory *model.History
+	isCachingHistory bool
+	cachedHistory    *model.History
 }
 
 // readSinks begins an audit: it reads the servers beside Kafka and S3, and --sink.
@@ -37,7 +37,7 @@ func (a *sinkReader) readSinks(ctx context.Context) (err error) {
 		run.Keeper = a.rules.sinkContents
 	}
 	run.Databases, err = a.databases.Holds(ctx, setup.world.Rows)
-	err = cmp.Or(err, a.router.checkReplicasTraceable(setup.config))
+	err = cmp.Or(err, a.router.checkReplicasDistinguishable(setup.config))
 	if err != nil || setup.config.Sink == "" || !setup.hasInput() {
 		return err
 	}
@@ -45,7 +45,7 @@ func (a *sinkReader) readSinks(ctx context.Context) (err error) {
 	if err != nil && !setup.withoutProgram { // without the program, its file may be missing
 		return err
 	}
-	run.Databases = append(run.Databases, splitRowsWithoutIDs(setup.config, a.sinkCommand.rowsOfThisRun(output))...)
+	run.Databases = append(run.Databases, moveRowsWithoutIDsToOwnSink(setup.config, a.sinkCommand.rowsOfThisRun(output))...)
 	if a.rules.sinkContents == nil || len(bytes.TrimSpace(output)) == 0 {
 		return nil
 	}
@@ -58,7 +58,7 @@ func (a *sinkReader) finalHistoryEvents(ctx context.Context, h *model.History) [
 	if !a.setup.discovered.hasBaseline {
 		return events
 	}
-	return append(events, a.tester.ClaimsNote(a.setup.spec, h, events...))
+	return append(events, a.tester.NewClaimsEvent(a.setup.spec, h, events...))
 }
 
 // historySoFar returns the history that the run would have if it ended now.
@@ -71,7 +71,7 @@ func (a *sinkReader) historySoFar(ctx context.Context) (*model.History, error) {
 	}
 	h, err := supervise.History(ctx, a.run.Written, a.run.ID, a.run.World, a.run.Target, a.run.Audit)
 	err = cmp.Or(err, a.rules.lastErr)
-	if err == nil && a.isCaching {
+	if err == nil && a.isCachingHistory {
 		a.cachedHistory = h
 	}
 	return h, err
@@ -88,9 +88,9 @@ func (a *sinkReader) roundHistorySoFar(ctx context.Context) (*model.History, err
 
 // cacheHistory lets the decisions of one moment share an audit, until end is called.
 func (a *sinkReader) cacheHistory() (end func()) {
-	a.isCaching = true
+	a.isCachingHistory = true
 	return func() {
-		a.isCaching = false
+		a.isCachingHistory = false
 		a.cachedHistory = nil
 	}
 }

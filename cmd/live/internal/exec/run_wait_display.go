@@ -27,9 +27,9 @@ type waitDisplay struct {
 
 // update puts the wait of the run on the board.
 func (d *waitDisplay) update(s supervise.Status, stop waits.Stop, isStopped bool) {
-	d.describer.updateRecordWaitStart(s, isStopped)
+	d.describer.updateWaitingForRecordsSince(s, isStopped)
 	if isStopped {
-		w := d.describer.stoppedConsumerReason(s, stop)
+		w := d.describer.describeStoppedConsumerWait(s, stop)
 		wasPrinted := d.statusLine.Set(w)
 		if wasPrinted {
 			d.shownConsumerStopWarning = &w
@@ -37,7 +37,7 @@ func (d *waitDisplay) update(s supervise.Status, stop waits.Stop, isStopped bool
 		return
 	}
 	d.retractConsumerStopWarning()
-	w := d.describer.currentReason(s)
+	w := d.describer.describeCurrentWait(s)
 	w.Count = d.describer.shortProgressText(s)
 	d.statusLine.Set(w)
 }

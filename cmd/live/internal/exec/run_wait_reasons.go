@@ -15,28 +15,28 @@ type waitDescriber struct {
 	setup    *runSetup
 	progress *runProgress
 	advisor  *startupAdvisor // nil after discovery
-	// recordWaitBeganAt is when the run last waited for something else than its records.
-	recordWaitBeganAt time.Duration
+	// waitingForRecordsSince is when the run last waited for something else than its records.
+	waitingForRecordsSince time.Duration
 }
 
-func (r *waitDescriber) updateRecordWaitStart(s supervise.Status, isStopped bool) {
+func (r *waitDescriber) updateWaitingForRecordsSince(s supervise.Status, isStopped bool) {
 	if isStopped || !s.Ready() || r.progress.activity.hasDrained() {
-		r.recordWaitBeganAt = s.Now
+		r.waitingForRecordsSince = s.Now
 	}
 }
 
 // absoluteTime returns a time of a run on the clock.
 func absoluteTime(s supervise.Status, at time.Duration) time.Time { return time.Now().Add(at - s.Now) }
 
-// currentReason returns what a run waits for, if its consumer has not stopped.
-func (r *waitDescriber) currentReason(s supervise.Status) waits.Wait {
+// describeCurrentWait returns what a run waits for, if its consumer has not stopped.
+func (r *waitDescriber) describeCurrentWait(s supervise.Status) waits.Wait {
 	processes, stream := &r.progress.processes, &r.progress.replication
 	isStarting := !processes.isReadyForInput && !s.Drained && !r.progress.activity.hasDrained()
 	streamsWithoutInput := !r.setup.hasInput() && stream.isStreaming
-	memberStart, awaitsMember := r.pipelineStartReason()
+	memberStart, awaitsMember := r.describePipelineStartWait()
 	switch crashes := processes.crashLoop(); {
 	case crashes != nil && s.Now >= s.Calm:
-		return r.crashLoopReason(s, crashes)
+		return r.describeCrashLoopWait(s, crashes)
 	case s.Now < s.Calm:
 		return describeLongFaultWait()
 	case len(processes.terminating) > 0:
@@ -46,10 +46,10 @@ func (r *waitDescriber) currentReason(s supervise.Status) waits.Wait {
 		}
 	case awaitsMember:
 		return memberStart
-	case processes.isReadyForInput && (stream.awaitsStream() || streamsWithoutInput), s.Ready() && stream.awaitsLSNAck():
-		return r.replicationReason()
+	case processes.isReadyForInput && (stream.awaitsWALStreamStart() || streamsWithoutInput), s.Ready() && stream.awaitsLSNAck():
+		return r.describeReplicationWait()
 	case isStarting || !r.setup.hasInput():
-		return r.startReason(s)
+		return r.describeProgramStartWait(s)
 	case s.Deploying:
 		return waits.Wait{For: "the new process of a deploy to join its group"}
 	case !s.Answered:
@@ -72,7 +72,7 @@ func (r *waitDescriber) currentReason(s supervise.Status) waits.Wait {
 	case r.progress.activity.hasDrained():
 		return describeLateWriteWait(r.progress, r.setup.config.LongWait)
 	}
-	return r.uncommittedRecordsReason(s)
+	return r.describeOffsetCommitWait(s)
 }
 
 func (r *waitDescriber) quoteNewestLog() string {
@@ -109,13 +109,13 @@ func describeLongFaultWait() waits.Wait {
 
 func describeLateWriteWait(p *runProgress, timeout time.Duration) waits.Wait {
 	return waits.Wait{
-		For: "late writes", Since: cmp.Or(p.activity.drainedAt, p.activity.lastWriteAt),
+		For: "late writes", Since: cmp.Or(p.activity.allCommittedAt, p.activity.lastWriteAt),
 		State: fmt.Sprintf("All records are committed, but a buffer or an outbox relay may still write. The first run, and one that "+
 			"lacks something, ends after %v without a write", p.extendTimeoutForRetries(timeout)),
 	}
 }
 
-func (r *waitDescriber) stoppedConsumerReason(s supervise.Status, stop waits.Stop) waits.Wait {
+func (r *waitDescriber) describeStoppedConsumerWait(s supervise.Status, stop waits.Stop) waits.Wait {
 	w := waits.Wait{
 		For: "a consumer that seems to have stopped", Since: absoluteTime(s, stop.At), Count: r.shortProgressText(s),
 		State: fmt.Sprintf("Suspicion: the process lives, but it %s. %s", stop.Text(), r.progressSentence(s)),
@@ -135,7 +135,7 @@ func (r *waitDescriber) stoppedConsumerReason(s supervise.Status, stop waits.Sto
 	return w
 }
 
-func (r *waitDescriber) crashLoopReason(s supervise.Status, c *crashSeries) waits.Wait {
+func (r *waitDescriber) describeCrashLoopWait(s supervise.Status, c *crashSeries) waits.Wait {
 	return waits.Wait{
 		For: c.programName() + ", which keeps exiting", Since: absoluteTime(s, max(c.firstAt, s.Calm)),
 		State:  fmt.Sprintf("It has ended %d times without progress", c.count),
@@ -144,7 +144,7 @@ func (r *waitDescriber) crashLoopReason(s supervise.Status, c *crashSeries) wait
 	}
 }
 
-func (r *waitDescriber) startReason(s supervise.Status) waits.Wait {
+func (r *waitDescriber) describeProgramStartWait(s supervise.Status) waits.Wait {
 	processes := &r.progress.processes
 	w := waits.Wait{For: "the program to start", Since: absoluteTime(s, processes.startedAt), State: "It has not begun to take input"}
 	switch {
@@ -163,8 +163,8 @@ func (r *waitDescriber) startReason(s supervise.Status) waits.Wait {
 	return w
 }
 
-// pipelineStartReason returns the wait for the start of a program of a pipeline, if there is one.
-func (r *waitDescriber) pipelineStartReason() (waits.Wait, bool) {
+// describePipelineStartWait returns the wait for the start of a program of a pipeline, if there is one.
+func (r *waitDescriber) describePipelineStartWait() (waits.Wait, bool) {
 	pipeline := &r.progress.pipeline
 	name := pipeline.programStillStarting(pipeline.startups)
 	if !r.setup.hasInput() {
@@ -183,9 +183,9 @@ func (r *waitDescriber) pipelineStartReason() (waits.Wait, bool) {
 	}, name != ""
 }
 
-// replicationReason is the wait for the replication stream to begin, or for its confirmation.
-func (r *waitDescriber) replicationReason() waits.Wait {
-	if r.progress.replication.awaitsStream() || !r.setup.hasInput() {
+// describeReplicationWait is the wait for the replication stream to begin, or for its confirmation.
+func (r *waitDescriber) describeReplicationWait() waits.Wait {
+	if r.progress.replication.awaitsWALStreamStart() || !r.setup.hasInput() {
 		return waits.Wait{
 			For: "the replication stream to begin", State: "The input comes after that",
 			More: func() string { return waits.Quote(r.setup.readLog(relayProc, 1)) },
@@ -198,18 +198,18 @@ func (r *waitDescriber) replicationReason() waits.Wait {
 	}
 }
 
-// uncommittedRecordsReason is the wait for a program that reads, and has not committed all records.
-func (r *waitDescriber) uncommittedRecordsReason(s supervise.Status) waits.Wait {
+// describeOffsetCommitWait is the wait for a program that reads, and has not committed all records.
+func (r *waitDescriber) describeOffsetCommitWait(s supervise.Status) waits.Wait {
 	a := r.progress.activity
-	writesNoIDs := a.writtenRecords == 0 && a.hasVisibleWrites
+	writesNoIDs := a.writtenRecords == 0 && a.writesVisibleInRequests
 	lacksFirstCommit := !a.triedCommit && a.writtenRecords > 0
 	mayBeDoneWriting := a.wroteAllRecords() || writesNoIDs || lacksFirstCommit
 	hasFaults := len(r.setup.spec.Schedule.Faults) > 0
-	commitRefused := r.progress.processes.lastCommitRefused
+	commitRefused := r.progress.processes.lastCommitRefusedByFault
 	expectsLateCommit := !hasFaults || commitRefused || r.setup.discovered.CommitsRarely
 
 	w := waits.Wait{
-		Since: absoluteTime(s, max(s.Now-r.progress.timeWithoutProgress(s), r.recordWaitBeganAt)), State: r.progressSentence(s),
+		Since: absoluteTime(s, max(s.Now-r.progress.timeWithoutProgress(s), r.waitingForRecordsSince)), State: r.progressSentence(s),
 	}
 	switch {
 	case time.Since(w.Since) < waits.Long/2:

@@ -21,7 +21,7 @@ func inputShapes(env *testEnv, p policy.ProgramProfile, firstRun *runResult) ([]
 	if env.config.NoFlood {
 		p.Input.WhyNoFlood = "--records is set"
 	}
-	situations, omissions := p.SpecialInputShapes(env.config.capabilities())
+	situations, omissions := p.SpecialInputShapes(env.config.policyCapabilities())
 	needsSetting := func(what, setting string) {
 		omissions = append(omissions, cover.Omission{What: what, Kind: cover.NeedsSetting, Why: setting})
 	}

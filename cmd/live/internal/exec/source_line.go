@@ -73,12 +73,12 @@ func (l *sourceLineFinder) replayForSourceLine(
 	// After an error, the story has no line.
 	run, _ := l.play(ctx, runRequest{spec: policy.RunSpec{Schedule: s}, world: l.discovered.hop.World, sourceLineReplay: search})
 	run.Forget()
-	h.Locate(seq, run.SourceLine)
+	h.Locate(seq, run.RequestSourceLine)
 	if err := l.unreportedRefusedConnectionErr(); err != nil {
 		l.hadRefusedConnection = true
 		l.env.console.warn("warning: the run that looked for the line of a request was ended: " + err.Error())
 	}
-	return run.SourceLine != ""
+	return run.RequestSourceLine != ""
 }
 
 func (l *sourceLineFinder) unreportedRefusedConnectionErr() error {

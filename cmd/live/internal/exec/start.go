@@ -66,8 +66,8 @@ func (s *StartOptions) chooseIsolation(config *Config, tempDir string) (whyNoBet
 	return whyNoBetter, nil
 }
 
-// printSetup tells the user of the clock, the isolation and Choices.
-func (s *StartOptions) printSetup(to *console, whyNoBetterIsolation string) {
+// printClockAndIsolation tells the user of the clock, the isolation and Choices.
+func (s *StartOptions) printClockAndIsolation(to *console, whyNoBetterIsolation string) {
 	if clock.Jumps() || strings.HasPrefix(s.WhyRealClock, "--") { // the user knows of a flag
 		to.log(s.describeClock())
 	} else {
@@ -102,8 +102,8 @@ func (s *StartOptions) noteUnisolatedCommand(who, word string) {
 	s.Guard.Unisolated(who, word)
 }
 
-// describeDefaultAddress says where a program finds a server without a variable. usual is the port of localhost for that server.
-func (s *StartOptions) describeDefaultAddress(usual string) string {
+// describeDefaultServerAddress says where a program finds a server without a variable. usual is the port of localhost for that server.
+func (s *StartOptions) describeDefaultServerAddress(usual string) string {
 	switch s.Isolation {
 	case sandbox.OwnNetwork:
 		return "at any address"

@@ -51,9 +51,9 @@ type programStateDirs struct {
 	volumePaths     []string    // the absolute paths of --state
 	createdFilesLog string      // of the [disk.Journal]
 	fileWatch       *disk.Watch // for state elsewhere; it may be nil
-	// pathsToCheckForUse has the places of each --state until warnOfUnusedFolders, and unusedFolderWarnings what that has said.
-	pathsToCheckForUse   [][]string
-	unusedFolderWarnings []string
+	// statePathsToWarnIfEmpty has the places of each --state until warnOfUnusedFolders, and unusedFolderWarnings what that has said.
+	statePathsToWarnIfEmpty [][]string
+	unusedFolderWarnings    []string
 }
 
 // open prepares the folders of --state, and the watch for state in other places.
@@ -92,7 +92,7 @@ func (s *programStateDirs) openVolumes(needed []string) error {
 		if err != nil {
 			return exit.Wrong("--state %s: %w", typed, err)
 		}
-		s.pathsToCheckForUse = append(s.pathsToCheckForUse, places)
+		s.statePathsToWarnIfEmpty = append(s.statePathsToWarnIfEmpty, places)
 	}
 	for _, path := range s.config.Protected {
 		more, err := disk.Prepare(s.volumePaths, []string{path}, needed)
@@ -121,7 +121,7 @@ func (s *programStateDirs) volumesForRun(stateDir string) disk.Volumes {
 // warnOfUnusedFolders warns of each --state that the first run with input has left empty. The program's state may be in another
 // folder, which nothing protects.
 func (s *programStateDirs) warnOfUnusedFolders(ofRun disk.Volumes) {
-	for i, places := range s.pathsToCheckForUse {
+	for i, places := range s.statePathsToWarnIfEmpty {
 		if slices.ContainsFunc(places, ofRun.Used) {
 			continue
 		}
@@ -133,7 +133,7 @@ func (s *programStateDirs) warnOfUnusedFolders(ofRun disk.Volumes) {
 		s.console.warn("warning: " + text)
 		s.unusedFolderWarnings = append(s.unusedFolderWarnings, text)
 	}
-	s.pathsToCheckForUse = nil
+	s.statePathsToWarnIfEmpty = nil
 }
 
 // hasStateLeak reports whether a run has read a file that an earlier one has changed.
@@ -180,7 +180,7 @@ func (w *stateLeakDetector) observe(e *model.Event, setup *runSetup, isolation *
 		return
 	}
 	w.crashCount++
-	if w.crashCount >= crashLoopExits*len(setup.world.Procs()) {
+	if w.crashCount >= minExitsForCrashLoop*len(setup.world.Procs()) {
 		_, w.crashesOnOldState = w.fileWatch.Leak()
 	}
 }

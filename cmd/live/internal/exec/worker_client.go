@@ -40,45 +40,47 @@ func (c *mainProcessClient) sendAndAwaitAnswer(m messageFromWorker) messageToWor
 func (c *mainProcessClient) sendWaitReason(wait waits.Wait) {
 	if wait.For != c.lastWaitReason || clock.RealSince(c.lastWaitSentAt) > time.Second {
 		c.lastWaitReason, c.lastWaitSentAt = wait.For, clock.Real()
-		c.send(messageFromWorker{Wait: &wait})
+		c.send(messageFromWorker{CurrentWait: &wait})
 	}
 }
 
 func (c *mainProcessClient) sendWarning(text string) { c.send(messageFromWorker{Warning: text}) }
 
-func (c *mainProcessClient) reserveIDs(n int) (first int) {
-	return c.sendAndAwaitAnswer(messageFromWorker{IDsToReserve: n}).FirstReservedID
+func (c *mainProcessClient) reserveRecordIDs(n int) (first int) {
+	return c.sendAndAwaitAnswer(messageFromWorker{RecordIDsToReserve: n}).FirstReservedRecordID
 }
 
-// remotePool is the [runPool] of a run in a worker. It passes each call on to the main process.
-type remotePool struct {
+// mainProcessRunPoolProxy is the [runPool] of a run in a worker. It passes each call on to the main process.
+type mainProcessRunPoolProxy struct {
 	env            *testEnv
 	mainProcess    *mainProcessClient
 	nextRoundStart *round.Origin
 	status         jobStatus
 }
 
-func (p *remotePool) updateStatus(field *bool, to bool) {
+func (p *mainProcessRunPoolProxy) updateStatus(field *bool, to bool) {
 	if *field != to {
 		*field = to
 		p.mainProcess.send(messageFromWorker{Status: &p.status})
 	}
 }
 
-func (p *remotePool) Ready()                { p.updateStatus(&p.status.HasStarted, true) }
-func (p *remotePool) ReportFailure()        { p.updateStatus(&p.status.HasFailed, true) }
-func (p *remotePool) Stalls(isStalled bool) { p.updateStatus(&p.status.IsStalled, isStalled) }
-func (p *remotePool) ReportMissingWrite(missing bool) {
+func (p *mainProcessRunPoolProxy) Ready()         { p.updateStatus(&p.status.HasStarted, true) }
+func (p *mainProcessRunPoolProxy) ReportFailure() { p.updateStatus(&p.status.HasFailed, true) }
+func (p *mainProcessRunPoolProxy) Stalls(isStalled bool) {
+	p.updateStatus(&p.status.IsStalled, isStalled)
+}
+func (p *mainProcessRunPoolProxy) ReportMissingWrite(missing bool) {
 	p.updateStatus(&p.status.IsMissingWrite, missing)
 }
-func (p *remotePool) Concurrent() bool { return true }
+func (p *mainProcessRunPoolProxy) Concurrent() bool { return true }
 
-func (p *remotePool) HasMore(func(schedule.Schedule) bool) bool {
+func (p *mainProcessRunPoolProxy) HasMore(func(schedule.Schedule) bool) bool {
 	return p.mainProcess.sendAndAwaitAnswer(messageFromWorker{AsksForNextSchedule: true}).HasNextSchedule
 }
 
-func (p *remotePool) Next(last *campaign.Run, _ func(schedule.Schedule) bool) (s schedule.Schedule, ok bool) {
-	finished := &finishedRound{History: last.History, NextBeginsAt: p.nextRoundStart.At}
+func (p *mainProcessRunPoolProxy) Next(last *campaign.Run, _ func(schedule.Schedule) bool) (s schedule.Schedule, ok bool) {
+	finished := &finishedRound{History: last.History, NextRoundBeginsAt: p.nextRoundStart.At}
 	text := p.mainProcess.sendAndAwaitAnswer(messageFromWorker{FinishedRound: finished, State: newSharedStateUpdate(p.env)}).NextSchedule
 	if text == "" {
 		return s, false

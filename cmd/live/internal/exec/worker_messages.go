@@ -20,14 +20,14 @@ import (
 // messageToWorker is a message of the main process to a worker. The first one has Setup. Then Job begins a run, and Stop interrupts it.
 // Any other one answers a [messageFromWorker].
 type messageToWorker struct {
-	Setup *workerSetup       `json:",omitzero"`
-	Job   *workerJob         `json:",omitzero"`
-	Stop  bool               `json:",omitzero"`
-	State *sharedStateUpdate `json:",omitzero"`
+	Setup        *workerSetup       `json:",omitzero"`
+	Job          *workerJob         `json:",omitzero"`
+	InterruptRun bool               `json:",omitzero"`
+	State        *sharedStateUpdate `json:",omitzero"`
 
-	FirstReservedID int    `json:",omitzero"`
-	HasNextSchedule bool   `json:",omitzero"`
-	NextSchedule    string `json:",omitzero"` // "" if there is none
+	FirstReservedRecordID int    `json:",omitzero"`
+	HasNextSchedule       bool   `json:",omitzero"`
+	NextSchedule          string `json:",omitzero"` // "" if there is none
 }
 
 // workerSetup is what a worker cannot read from its command line.
@@ -42,9 +42,9 @@ type workerSetup struct {
 	CrashLog          string
 
 	// From these, it finds the same world as the main process.
-	DiscoveryHistories   []*model.History
-	RulesBlindToLoss     []string
-	WindowClosingRecords *input.Later
+	DiscoveryHistories       []*model.History
+	RulesThatMissLostRecords []string
+	WindowClosingRecords     *input.Later
 }
 
 // workerJob is a run for a worker.
@@ -58,24 +58,24 @@ type workerJob struct {
 
 // baselineMessage has the parts of a [discoveredProgram] from which the others follow.
 type baselineMessage struct {
-	Observed             observedBehavior
-	Runs                 []*model.History
-	FirstBaselineHistory *model.History
-	HasRounds            bool
-	Digest               string
+	Observed                observedBehavior
+	Runs                    []*model.History
+	FirstBaselineHistory    *model.History
+	HasRounds               bool
+	DiscoveredProgramDigest string
 }
 
 // messageFromWorker is a message of a worker. Beside State, it has one field.
 type messageFromWorker struct {
-	State      *sharedStateUpdate `json:",omitzero"`
-	Warning    string             `json:",omitzero"`
-	Wait       *waits.Wait        `json:",omitzero"`
-	Status     *jobStatus         `json:",omitzero"`
-	Result     *jobResult         `json:",omitzero"`
-	FatalError string             `json:",omitzero"` // why the worker ends
+	State       *sharedStateUpdate `json:",omitzero"`
+	Warning     string             `json:",omitzero"`
+	CurrentWait *waits.Wait        `json:",omitzero"`
+	Status      *jobStatus         `json:",omitzero"`
+	Result      *workerJobResult   `json:",omitzero"`
+	FatalError  string             `json:",omitzero"` // why the worker ends
 
 	// These get an answer.
-	IDsToReserve        int            `json:",omitzero"`
+	RecordIDsToReserve  int            `json:",omitzero"`
 	AsksForNextSchedule bool           `json:",omitzero"`
 	FinishedRound       *finishedRound `json:",omitzero"`
 }
@@ -85,12 +85,12 @@ type jobStatus struct{ HasStarted, IsStalled, HasFailed, IsMissingWrite bool }
 
 // finishedRound is one that has held.
 type finishedRound struct {
-	History      *model.History
-	NextBeginsAt time.Duration
+	History           *model.History
+	NextRoundBeginsAt time.Duration
 }
 
-// jobResult is a [runResult] without what the main process knows or judges itself.
-type jobResult struct {
+// workerJobResult is a [runResult] without what the main process knows or judges itself.
+type workerJobResult struct {
 	RunManifest    proc.Manifest
 	Folder         proc.Folder
 	History        *model.History
@@ -103,8 +103,8 @@ type jobResult struct {
 
 // sharedStateUpdate is what the runs of one process have learned. That only grows, so the order in which updates arrive does not matter.
 type sharedStateUpdate struct {
-	BusyProcesses, SlowedThreads            []string
-	SinkHasStaleRows, ReplicationNeverAcked bool
+	ProcessesBlockingClockJumps, SlowedThreads []string
+	SinkHasStaleRows, ReplicationNeverAcked    bool
 
 	ConfirmedFindings *policy.ConfirmedFindings
 	KnownConnections  netpolicy.Known
@@ -114,7 +114,7 @@ type sharedStateUpdate struct {
 func newSharedStateUpdate(env *testEnv) *sharedStateUpdate {
 	state := &env.crossRun
 	return &sharedStateUpdate{
-		BusyProcesses: state.busyProcesses.sorted(), SlowedThreads: state.collectSlowedThreads(),
+		ProcessesBlockingClockJumps: state.processesBlockingClockJumps.sorted(), SlowedThreads: state.collectSlowedThreads(),
 		SinkHasStaleRows: state.sinkHasStaleRows.Load(), ReplicationNeverAcked: state.replicationNeverAcked.Load(),
 		ConfirmedFindings: &state.confirmedFindings, KnownConnections: env.startOptions.Guard.Known(), Secrets: secret.Values(),
 	}
@@ -129,8 +129,8 @@ func (u *sharedStateUpdate) mergeInto(env *testEnv) {
 	secret.Add(u.Secrets...)
 	state.confirmedFindings.Merge(u.ConfirmedFindings)
 	env.startOptions.Guard.Add(u.KnownConnections)
-	for _, name := range u.BusyProcesses {
-		state.busyProcesses.add(name)
+	for _, name := range u.ProcessesBlockingClockJumps {
+		state.processesBlockingClockJumps.add(name)
 	}
 	for _, name := range u.SlowedThreads {
 		state.slowedThreads.add(name)

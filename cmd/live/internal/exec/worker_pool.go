@@ -14,7 +14,7 @@ const maxWorkerDeaths = 3
 
 // workerPool knows which processes are free for a run: this one, and its workers. It is safe for concurrent use.
 type workerPool struct {
-	timeSkipped atomic.Int64 // by how much those of the workers have
+	totalClockJumpTime atomic.Int64 // by how much those of the workers have
 
 	mu              sync.Mutex
 	activeLocalRuns int
@@ -25,9 +25,9 @@ type workerPool struct {
 // workerHandle is a worker, as the main process sees it.
 type workerHandle struct {
 	link *worker.Link[messageFromWorker, messageToWorker] // nil until its first run, and after its death
-	// sentReference is that of the last baseline that it has got, if hasBaseline.
-	hasBaseline   bool
-	sentReference *props.Reference
+	// lastSentBaselineReference is that of the last baseline that it has got, if hasBaseline.
+	hasBaseline               bool
+	lastSentBaselineReference *props.Reference
 }
 
 // acquire returns a worker for a run, or nil if the run is to be in this process. needsOwnClock says that no other run may

@@ -51,14 +51,14 @@ func runWorker(ctx context.Context, env *testEnv, openDatabases func(prepared []
 	logPanicsTo(first.Setup.CrashLog)
 	w := &workerProcess{env: env, mainProcess: &mainProcessClient{link: link, answers: make(chan messageToWorker, 1)}}
 	env.setLogAndStopCallbacks(w.mainProcess.sendWarning, func(string) {}, w.interruptRun)
-	env.reserveIDs = w.mainProcess.reserveIDs
+	env.reserveRecordIDs = w.mainProcess.reserveRecordIDs
 	env.waitStatus.Forward = w.mainProcess.sendWaitReason
 	end, err := env.openInWorker(first.Setup)
 	if err != nil {
 		return err
 	}
 	defer end()
-	w.discovered, err = discoverFromHistories(env.config.Hop, first.Setup)
+	w.discovered, err = discoverProgramFromHistories(env.config.Hop, first.Setup)
 	if err != nil {
 		return err
 	}
@@ -75,8 +75,8 @@ func logPanicsTo(path string) {
 	_ = debug.SetCrashOutput(log, debug.CrashOptions{})
 }
 
-// discoverFromHistories finds the same hop as the main process, without a run.
-func discoverFromHistories(hop sim.Hop, from *workerSetup) (discoveredProgram, error) {
+// discoverProgramFromHistories finds the same hop as the main process, without a run.
+func discoverProgramFromHistories(hop sim.Hop, from *workerSetup) (discoveredProgram, error) {
 	left := from.DiscoveryHistories
 	found, err := hop.FindPaced(programs.World, func(sim.World, sim.Pace) (h *model.History, _ error) {
 		if len(left) == 0 {
@@ -88,7 +88,7 @@ func discoverFromHistories(hop sim.Hop, from *workerSetup) (discoveredProgram, e
 	if err != nil || len(left) > 0 {
 		return discoveredProgram{}, errOtherTest
 	}
-	found.SetBlind(from.RulesBlindToLoss)
+	found.SetBlind(from.RulesThatMissLostRecords)
 	found.World.Source().Later = from.WindowClosingRecords // it has the date of the day
 	return discoveredProgram{hop: found, knowsSinks: true}, nil
 }
@@ -126,7 +126,7 @@ func (w *workerProcess) receiveMessages(ctx context.Context, end context.CancelC
 				defer stop()
 				return w.playJob(ctx, run, m.Job)
 			}
-		case m.Stop:
+		case m.InterruptRun:
 			w.interruptRun()
 		default:
 			w.mainProcess.answers <- m
@@ -153,7 +153,7 @@ func (w *workerProcess) adoptBaseline(from *baselineMessage) error {
 	if from.HasRounds {
 		w.discovered.roundEligibility = new(round.NewFit(from.FirstBaselineHistory))
 	}
-	if w.discovered.digest(baseline.FullReference()) != from.Digest {
+	if w.discovered.digest(baseline.FullReference()) != from.DiscoveredProgramDigest {
 		return errOtherTest
 	}
 	return nil
@@ -170,15 +170,15 @@ func (w *workerProcess) playJob(workerCtx, runCtx context.Context, job *workerJo
 	}
 	w.mainProcess.lastWaitReason = ""
 	w.env.jvms.SetStartOptions(job.JVMOptions)
-	rounds := &roundSeries{eligibility: w.discovered.roundEligibility, counts: &w.env.crossRun.roundCounts, currentSchedule: s}
-	rounds.pool = &remotePool{env: w.env, mainProcess: w.mainProcess, nextRoundStart: &rounds.nextRoundStart}
+	rounds := &roundSeries{scheduleEligibility: w.discovered.roundEligibility, counts: &w.env.crossRun.roundCounts, currentSchedule: s}
+	rounds.pool = &mainProcessRunPoolProxy{env: w.env, mainProcess: w.mainProcess, nextRoundStart: &rounds.nextRoundStart}
 	request := runRequest{spec: policy.RunSpec{Schedule: s, Shortcuts: job.Shortcuts}, world: w.discovered.hop.World, rounds: rounds}
 	run, err := newLocalRun(w.env, w.discovered, request).play(runCtx)
 	if clock.Left() || workerCtx.Err() != nil {
 		run.Forget()
 		return errors.New("it has got a signal, or has had to leave the clock that jumps")
 	}
-	result := &jobResult{
+	result := &workerJobResult{
 		RunManifest: run.Manifest, Folder: run.Folder, History: run.History, IdleTimeouts: run.World.Rest,
 		Duration: run.Took, LastStatusText: run.Doing, Summary: run.runSummary,
 	}

@@ -14,8 +14,8 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/scratch"
 )
 
-// remoteRun is the side of the main process in a run that a worker plays.
-type remoteRun struct {
+// runDelegatedToWorker is the side of the main process in a run that a worker plays.
+type runDelegatedToWorker struct {
 	env        *testEnv
 	worker     *workerHandle
 	spec       policy.RunSpec
@@ -25,13 +25,13 @@ type remoteRun struct {
 }
 
 // play sends the job, and answers the worker until it has a result. An error is one of the worker, and not of the run.
-func (r *remoteRun) play(ctx context.Context, job *workerJob) (*jobResult, error) {
+func (r *runDelegatedToWorker) play(ctx context.Context, job *workerJob) (*workerJobResult, error) {
 	link := r.worker.link
 	link.Send(messageToWorker{Job: job, State: newSharedStateUpdate(r.env)})
 	stopped := make(chan struct{})
 	unregister := context.AfterFunc(ctx, func() {
 		defer close(stopped)
-		link.Send(messageToWorker{Stop: true})
+		link.Send(messageToWorker{InterruptRun: true})
 	})
 	defer func() {
 		isStopping := !unregister()
@@ -55,13 +55,13 @@ func (r *remoteRun) play(ctx context.Context, job *workerJob) (*jobResult, error
 }
 
 // handleMessage does for a run in a worker what a run in this process does itself.
-func (r *remoteRun) handleMessage(m messageFromWorker) {
+func (r *runDelegatedToWorker) handleMessage(m messageFromWorker) {
 	link, pool := r.worker.link, r.rounds.pool
 	switch {
 	case m.Warning != "":
 		r.env.console.warnOnce(m.Warning)
-	case m.Wait != nil:
-		r.statusLine.Set(*m.Wait)
+	case m.CurrentWait != nil:
+		r.statusLine.Set(*m.CurrentWait)
 	case m.Status != nil:
 		pool.Stalls(m.Status.IsStalled)
 		pool.ReportMissingWrite(m.Status.IsMissingWrite)
@@ -71,14 +71,14 @@ func (r *remoteRun) handleMessage(m messageFromWorker) {
 		if m.Status.HasFailed {
 			pool.ReportFailure()
 		}
-	case m.IDsToReserve > 0:
-		link.Send(messageToWorker{FirstReservedID: r.env.reserveIDs(m.IDsToReserve)})
+	case m.RecordIDsToReserve > 0:
+		link.Send(messageToWorker{FirstReservedRecordID: r.env.reserveRecordIDs(m.RecordIDsToReserve)})
 	case m.AsksForNextSchedule:
 		link.Send(messageToWorker{HasNextSchedule: r.rounds.hasNextSchedule()})
 	case m.FinishedRound != nil:
 		answer := messageToWorker{State: newSharedStateUpdate(r.env)}
 		finished := r.rounds.judgeRound(r.world, m.FinishedRound.History)
-		hasBegun := r.rounds.tryBeginNextRound(finished, m.FinishedRound.NextBeginsAt, r.statusLine)
+		hasBegun := r.rounds.tryBeginNextRound(finished, m.FinishedRound.NextRoundBeginsAt, r.statusLine)
 		if hasBegun {
 			answer.NextSchedule = r.rounds.currentSchedule.String()
 		}
@@ -87,13 +87,13 @@ func (r *remoteRun) handleMessage(m messageFromWorker) {
 }
 
 // emptyResult returns that of a run without a history and without files.
-func (r *remoteRun) emptyResult() *runResult {
+func (r *runDelegatedToWorker) emptyResult() *runResult {
 	run := &campaign.Run{Options: supervise.Options{World: r.world, Schedule: r.spec.Schedule}}
 	return &runResult{Run: run, spec: r.rounds.currentSpec(r.spec)}
 }
 
-// adoptResult returns the run as if it had been played here. The main process judges its history, and owns its folder.
-func (r *remoteRun) adoptResult(sent *jobResult) (*runResult, error) {
+// judgeWorkerResult returns the run as if it had been played here. The main process judges its history, and owns its folder.
+func (r *runDelegatedToWorker) judgeWorkerResult(sent *workerJobResult) (*runResult, error) {
 	result := r.emptyResult()
 	result.runSummary = sent.Summary
 	result.Manifest = sent.RunManifest

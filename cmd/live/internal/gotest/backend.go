@@ -64,7 +64,7 @@ func (b *backend) Play(ctx context.Context, spec policy.RunSpec) policy.Run {
 		return policy.Run{Spec: spec, History: h, Err: err}
 	}
 	r := &run{Run: &campaign.Run{Options: g.options(b.description, spec.Schedule)}}
-	r.World.Closing = func(h *model.History) []model.Event { return []model.Event{b.tester.ClaimsNote(spec, h)} }
+	r.World.Closing = func(h *model.History) []model.Event { return []model.Event{b.tester.NewClaimsEvent(spec, h)} }
 	if len(b.description.Delivery.Rules) > 0 {
 		r.checkRules = g.binary.checkRules
 	}

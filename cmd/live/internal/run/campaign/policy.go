@@ -33,7 +33,7 @@ func (r *Run) ToPolicyRun(spec policy.RunSpec, err error, pool policy.Pool) poli
 
 // ApplyFinalVerdict gives a run the result of its checks. If they have judged it by another reference, it writes its files again.
 func (r *Run) ApplyFinalVerdict(final policy.Run, steps []confirm.Step) (err error) {
-	r.Doubts = doubtsOf(steps, r.Schedule)
+	r.Doubts = doubtsLeftAfterChecks(steps, r.Schedule)
 	r.Late = final.GotLateWrite
 	switch {
 	case errors.Is(final.Err, policy.ErrInterrupted):

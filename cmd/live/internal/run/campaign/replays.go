@@ -67,8 +67,8 @@ func Doubt(b props.Broken, s schedule.Schedule, why string) props.Broken {
 		"It is unknown whether the program is wrong, because %s", b.Property, Describe(s), b.Witness, why)}
 }
 
-// doubtsOf returns the doubts that remain after the checks of a schedule.
-func doubtsOf(steps []confirm.Step, s schedule.Schedule) (all []props.Broken) {
+// doubtsLeftAfterChecks returns the doubts that remain after the checks of a schedule.
+func doubtsLeftAfterChecks(steps []confirm.Step, s schedule.Schedule) (all []props.Broken) {
 	for _, step := range steps {
 		why := "that run has not waited its full time for late writes"
 		if step.Check == confirm.WithoutShortcuts {
