@@ -120,7 +120,8 @@ func TestNotTried(t *testing.T) {
 	h.With, h.Without = []string{sim.Resent, schedule.AddsPartition}, []string{schedule.Gaps}
 	got := campaignOf(t, h, sim.Campaign{Seed: 1, Schedules: 2}).Bounds
 	const want = "tombstones, unreadable, large, aborted, unstorable, hang (Hop.With); " +
-		"flood (Hop.Records says how many records a run has); quiet (Hop.Strict); each-record (no refusal for 48 of 48 records)"
+		"flood (Hop.Records says how many records a run has); quiet (Hop.Strict); " +
+		"an error inside a 200 (state a refusal for api:80); each-record (no refusal for 48 of 48 records)"
 	if got.NotTriedText() != want || !slices.Contains(got.NotTried, cover.Untried{What: "hang", Why: "Hop.With"}) {
 		t.Errorf("not tried: %s", got.NotTriedText())
 	}
