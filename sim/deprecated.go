@@ -91,7 +91,7 @@ func OrderMends(d props.Delivery, h *model.History, uniform bool) func(props.Kin
 	return policy.ProgramProfile{Delivery: d, UniformResults: uniform}.OrderDependentPropertyKinds(h)
 }
 
-// ReferenceForSameOrder returns a reference for the run h from runs without faults that process its records in the same order. d has
+// LearnInOrder returns a reference for the run h from runs without faults that process its records in the same order. d has
 // the reference of all paces for that input. play runs one replica on the input that [Ordered] makes of an order.
 //
 // Deprecated: [Run] and the commands confirm a failure by themselves.

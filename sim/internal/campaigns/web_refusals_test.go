@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
 
@@ -34,6 +35,7 @@ func TestErrorInsideA200(t *testing.T) {
 			}
 		}))
 		h.Records, h.Servers["api:80"] = 6, service
+		h.Without = slices.DeleteFunc(schedule.VerbNames(), func(verb string) bool { return verb == "error" })
 		return campaignOf(t, h, sim.Campaign{Seed: 1, Part: sim.TableOnly})
 	}
 	const untried = "an error inside a 200 (state a refusal for api:80)"
