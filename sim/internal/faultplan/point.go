@@ -103,7 +103,7 @@ func (r *run) stoppedAt(s *step) bool {
 
 // answer returns the place of a fault at the response.
 func (t target) answer() (schedule.Point, bool) {
-	response := t.next(t.Event, func(e *model.Event) bool { return e.Of == t.Seq })
+	response := t.response()
 	if response == nil {
 		return schedule.Point{}, false
 	}
@@ -129,4 +129,9 @@ func (t target) delivery() schedule.Point {
 // eventAt returns the words of a schedule for the event of a point.
 func eventAt(at schedule.Point) string {
 	return strings.TrimPrefix(at.String(), fmt.Sprintf("%s life %d ", at.Proc, at.Life))
+}
+
+// response returns the response to the request, or nil if none has come.
+func (t target) response() *model.Event {
+	return t.next(t.Event, func(e *model.Event) bool { return e.Of == t.Seq })
 }

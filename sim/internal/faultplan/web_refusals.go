@@ -14,7 +14,7 @@ func (t target) appliedResponse() *model.Event {
 	if t.Op != model.HTTP || t.Outcome == model.NotDone {
 		return nil
 	}
-	response := t.next(t.Event, func(e *model.Event) bool { return e.Of == t.Seq })
+	response := t.response()
 	if response == nil || response.Outcome != model.Done {
 		return nil
 	}

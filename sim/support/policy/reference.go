@@ -62,7 +62,7 @@ func (t *Tester) SimulateFullBaseline(ctx context.Context, s schedule.Schedule) 
 	return b.fullReference, err
 }
 
-// baselinePaces returns those of a simulated baseline. The first one is for the quick reference.
+// baselinePaces returns the input paces of a simulated baseline. [Tester.firstPassReference] uses only the first.
 func (t *Tester) baselinePaces(s schedule.Schedule) []input.Pace {
 	// What a flood loses, a backlog of its size loses too. And a backlog may mix up the events of an entity.
 	if s.Input == schedule.Flood || t.Profile.Delivery.Entities {

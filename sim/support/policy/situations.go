@@ -27,7 +27,7 @@ func (p ProgramProfile) SpecialInputShapes(c Capabilities) (inputs []string, omi
 	return inputs, omissions
 }
 
-// whyInputShapeOmitted returns the first reason against a situation. why is "" if there is none.
+// whyInputShapeOmitted says why this program cannot be tested with a flood, a quiet time or offset gaps. If it can, why is "".
 func (p ProgramProfile) whyInputShapeOmitted(situation string, c Capabilities) (kind cover.OmissionKind, why string) {
 	kind = cover.NotPossible
 	switch {

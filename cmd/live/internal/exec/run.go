@@ -187,7 +187,8 @@ func (r *localRun) newSinkReader(tester *policy.Tester) *sinkReader {
 	}
 }
 
-// prepareWorld gives the run its first contents, its input and its end. It returns the input, or nil if there is none.
+// prepareWorld sets the data that exists before the program starts, the records to send, and the check that says when the run
+// is over. It returns those records. They are nil in the discovery run without input.
 func (r *localRun) prepareWorld(ctx context.Context, audit *sinkReader) (records *runInput, err error) {
 	run, setup, w := r.run, r.setup, r.request.world
 	w.First = setup.discovered.InitialData.Without(setup.config.inputTopic(w))
