@@ -65,6 +65,8 @@ type recipe struct {
 	needs *condition
 	// handlers says that dead letters, retry topics and compensations get the recipe also in real time.
 	handlers bool
+	// repeats says that the retries after a recipe of the level single get its error too, because other code may send them.
+	repeats bool
 	// input replaces that of the run at which the recipe was aimed, unless it is "".
 	input string
 	// flowing says that input must go on coming after the fault. alone says that other replicas must be spared.
@@ -224,7 +226,10 @@ var recipes = []recipe{
 		lasts: time.Minute, short: shortOutage, input: schedule.Flood, fits: target.firstOfAll, at: firstWithInput,
 	},
 	{column: refused, level: single, of: writes | reads, faults: "error $me $event unauthorized", fits: target.hasCredentials},
-	{column: refused, level: single, of: writes | reads, faults: "error $me $event refused", fits: target.hasStatedRefusal, handlers: true},
+	{
+		column: refused, level: single, of: writes | reads, faults: "error $me $event refused",
+		fits: target.hasStatedRefusal, handlers: true, repeats: true,
+	},
 
 	// A client that takes a stored commit of a table for a failed one commits again, or deletes its files.
 	{column: noResponse, level: single, of: writes, faults: "error $me $answer $retriable", fits: target.commitsOverHTTP},

@@ -57,6 +57,7 @@ func (r *row) newWay(t *Trial) bool {
 		most, leads = 8, plain && !slices.Contains([]string{killed, late}, g.recipe.column)
 	} else if r.path == retry && g.recipe.column == refused {
 		most = 8
+		leads = leads || t.depth == 1 && g.recipe.repeats
 	}
 	return leads && len(r.ways) > 0 && len(r.ways) < most && !slices.Contains(r.ways, r.wayOf(t))
 }
@@ -68,7 +69,8 @@ const mostDepth = 5
 // worthRow reports whether a new kind of request gets a row. On the error path of an error path, only handlers and their retries do.
 func (p *Plan) worthRow(s *step, from *Trial) bool {
 	if from.depth == 1 && from.goals[0].recipe.level == single {
-		return s.class == writes && s.path == ""
+		isHandler := s.class == writes && s.path == ""
+		return isHandler || s.path == retry && from.goals[0].recipe.repeats
 	}
 	if from.depth <= 1 {
 		return true
