@@ -42,6 +42,7 @@ var arrows = []struct {
 	{"sim/support/keeper", []string{"sim/support/scratch"}},
 	{"sim/support/logline", []string{"sim/support/fit", "sim/support/secret"}},
 	{"sim/support/replication", []string{"model"}},
+	{"sim/support/health", []string{"model"}},
 	{"sim/support/offsets", []string{"model"}},
 	{"sim/support/confirm", []string{"model", "props"}},
 	{"sim/support/policy", []string{"model", "props", "sim/cover", "sim/engine", "sim/input", "sim/schedule", "sim/story", "sim/support/confirm"}},

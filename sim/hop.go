@@ -71,6 +71,9 @@ type Hop struct {
 	// Rest is for how long a program must have written nothing new before something counts as lost. If you set it, or
 	// Request or Relay, commits do not matter. Default for these, and for a program that never commits: 5 minutes.
 	Rest time.Duration
+	// Health is the liveness probe that the program has in production: ":8088/health" for HTTP, or ":8088" for TCP. As in
+	// Kubernetes, a process is probed every 10 s, and restarted after 3 failures in a row.
+	Health string
 
 	// Partitions is how many partitions each topic has, default 2. Replicas is how many processes run the
 	// program: default 2, or 1 for a consumer that joins no group.

@@ -53,5 +53,5 @@ func (h Hop) check() error {
 			return wrongf("%s: %s is nil, or in Hop.Servers too", field("Fakes", "--web"), address)
 		}
 	}
-	return cmp.Or(h.checkPipeline(), h.checkSource(), h.checkWith(), h.checkRules(), checkDate(dateField, h.Date))
+	return cmp.Or(h.checkPipeline(), h.checkSource(), h.checkWith(), h.checkRules(), h.checkHealthFields(), checkDate(dateField, h.Date))
 }

@@ -48,15 +48,18 @@ func (h *Hop) findAsStated(name string, play runner) (World, delivery, error) {
 	if err := h.check(); err != nil {
 		return World{}, delivery{}, err
 	}
-	f := finder{Hop: *h, w: h.world(name)}
+	f := finder{Hop: *h, w: h.world(name), healthResults: make(healthResults)}
 	f.play = f.watchingGroups(func(w World, pace Pace) (*model.History, error) { return play(w.Synced(), pace) }) // play may be the user's
+	if len(h.probedPrograms()) > 0 {
+		f.play = f.healthResults.collect(f.play)
+	}
 	f.d.Delivery = props.Delivery{
 		Compacted: strings.Contains(h.Config["cleanup.policy"], "compact"), Sinks: h.Sinks, Filters: h.Filters,
 		Claims: claimNames(h.Claims), Rules: ruleNames(h.Rules), Strict: h.Strict,
 	}
 	for _, step := range []func() error{
 		f.readFirstRows, f.readObjects, f.findInput, f.findSource, f.emptyInput, f.orderRequests, f.findTopics, f.findJoins,
-		f.findSettle, f.startsAgain, f.findSinks, f.connect, f.findStages, f.claimAtomic, f.addKinds, f.findShapes,
+		f.findSettle, f.startsAgain, f.findSinks, f.checkProbesPass, f.connect, f.findStages, f.claimAtomic, f.addKinds, f.findShapes,
 	} {
 		if err := step(); errors.Is(err, errNewGroup) {
 			*h, h.renewing = stated, f.renewing
@@ -88,6 +91,8 @@ type finder struct {
 	// seen is the last run at the usual pace, and paces has its input.
 	seen  *model.History
 	paces paces
+
+	healthResults healthResults
 }
 
 func (f *finder) again() (err error) {

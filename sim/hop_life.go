@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 	"syscall"
+	"time"
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/engine"
@@ -17,6 +18,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/overlay"
 	"github.com/hopcheck/hopcheck/sim/s3"
 	"github.com/hopcheck/hopcheck/sim/serve"
+	"github.com/hopcheck/hopcheck/sim/support/health"
 	"github.com/hopcheck/hopcheck/sim/support/staging"
 )
 
@@ -41,13 +43,16 @@ const (
 
 // live is one life of the program on real servers. It does not return.
 func (h Hop) live(broker string) {
-	overlay.Everywhere(front{broker, os.Getenv("AWS_ENDPOINT_URL")})
+	ports := new(run.PrivatePorts)
+	overlay.Everywhere(front{broker, os.Getenv("AWS_ENDPOINT_URL"), ports})
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 	defer stop()
 	say := func(what, detail string) { fmt.Fprintln(os.Stderr, what+":", detail) }
 	replica, _ := strconv.Atoi(os.Getenv(ReplicaEnv))
 	life, _ := strconv.Atoi(os.Getenv(LifeEnv))
 	name := "program"
+	h.Run = withHealthCheck(h.Run, h.Health)
+	ctx = health.WithSupervisor(ctx, health.Supervisor{Restart: terminateSelf})
 	if os.Getenv(staging.Env) == staging.Relay {
 		name, replica, h.Run = "relay", 0, h.Relay
 	}
@@ -56,6 +61,7 @@ func (h Hop) live(broker string) {
 		OnEnd:       func(func()) {},             // a process closes everything when it ends
 		Objects:     s3.Client("http://objects"), // front connects it to the real store
 		Call:        run.CallDirectly,
+		dialOwn:     ports.Dial,
 		Notes:       Notes{Alert: say, Report: func(op string, _ []model.Count, note string) { say(op, note) }},
 	}
 	overlay.Hosts(func(uint64) string { return env.Instance })
@@ -66,9 +72,20 @@ func (h Hop) live(broker string) {
 	os.Exit(0)
 }
 
+// terminateSelf ends this process as the kubelet would. The command `live` starts it again.
+func terminateSelf() {
+	fmt.Fprintln(os.Stderr, "the program has "+model.FailedHealthCheck+", and gets SIGTERM")
+	_ = syscall.Kill(os.Getpid(), syscall.SIGTERM) // to itself: it cannot fail
+	time.Sleep(engine.Grace)
+	_ = syscall.Kill(os.Getpid(), syscall.SIGKILL)
+}
+
 // front is the network of a program on real servers. Every address leads to the server for the protocol that the
 // program speaks.
-type front struct{ broker, store string }
+type front struct {
+	broker, store string
+	ports         *run.PrivatePorts
+}
 
 // DialContext implements [overlay.Network].
 func (f front) DialContext(_ context.Context, _ uint64, _, address string) (net.Conn, error) {
@@ -105,9 +122,9 @@ func (f front) route(address string, first []byte) string {
 	return os.Getenv(ServerEnv + strings.ToUpper(protocol))
 }
 
-// Listen implements [overlay.Network]. Nothing connects there, which is enough for a health port.
+// Listen implements [overlay.Network]. Only the probe of Hop.Health connects there.
 func (f front) Listen(_ uint64, network, address string) (net.Listener, error) {
-	return run.ListenUnreachable(network, address)
+	return f.ports.Listen(network, address)
 }
 
 // connect connects to a port of this machine. It uses system calls, because package net would call front.

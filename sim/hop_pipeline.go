@@ -22,6 +22,8 @@ type Program struct {
 	Replicas int
 	// Claims are about what this program reads and writes itself: [AtLeastOnce], [AtMostOnce] or [ExactlyOnce].
 	Claims []Claim
+	// Health is its liveness probe, as in [Hop].
+	Health string
 }
 
 var programName = regexp.MustCompile(`^[a-z][a-z0-9-]{0,39}$`)
@@ -52,6 +54,7 @@ func (h Hop) pipelineProcesses() (all []Process) {
 		if h.Run = p.Run; i == 0 && h.Request != "" {
 			h.Run = h.serving()
 		}
+		h.Run = withHealthCheck(h.Run, p.Health)
 		all = append(all, Process{Name: p.Name, Replicas: max(p.Replicas, 1), Run: h.run})
 	}
 	return all

@@ -80,6 +80,7 @@ func (h Hop) processes() []Process {
 	if h.Request != "" {
 		program.Run = h.serving()
 	}
+	program.Run = withHealthCheck(program.Run, h.Health)
 	all := []Process{{Name: "program", Replicas: h.Replicas, Run: program.run}}
 	if relay.Run = h.Relay; h.Relay != nil {
 		all = append(all, Process{Name: "relay", Replicas: 1, Run: relay.run})

@@ -60,6 +60,7 @@ var (
 	requestField    = field("Request", "--request")
 	objectsField    = field("Objects", "--objects")
 	firstRowsField  = field("FirstRows", "--first-rows")
+	healthField     = field("Health", "--health")
 	relayField      = field("Relay", "--relay")
 	inputField      = field("Input", "--input TOPIC=FILE or --lookup")
 	entityField     = words{"Input", "Entity in Hop.Input", "--entity"}

@@ -25,6 +25,8 @@ type Bounds struct {
 	// Backlog is how many records a flood had, and QuietS for how many seconds no input came. Each is 0 if no run had that.
 	Backlog int     `json:"backlog,omitempty"`
 	QuietS  float64 `json:"quiet_s,omitempty"`
+	// HealthRestarts says that a health check has restarted the program, so the verdict may not hold without one.
+	HealthRestarts bool `json:"health_restarts,omitempty"`
 	// LeftOut are the accepted risks, and the faults that the test had no time for.
 	LeftOut []string `json:"left_out,omitempty"`
 	// NotTried are the faults and the kinds of input that the plan of the test has not had, although no risk was accepted for them.
@@ -75,6 +77,7 @@ func (b *Bounds) See(h *model.History) {
 		if !e.Kind.Injected() {
 			continue
 		}
+		b.HealthRestarts = b.HealthRestarts || e.IsHealthRestart()
 		f, _ := schedule.ParseFault(e.Note) // other notes widen nothing
 		switch a := f.Action; {
 		case a.Do == schedule.Outage, a.Do == schedule.Down && a.Code != schedule.Slow && a.Code != schedule.PartialBulk:
@@ -109,6 +112,7 @@ func (b *Bounds) Join(o Bounds) {
 	b.Refusals, b.Replicas = max(b.Refusals, o.Refusals), max(b.Replicas, o.Replicas)
 	b.Backlog, b.QuietS = max(b.Backlog, o.Backlog), max(b.QuietS, o.QuietS)
 	b.Expiries, b.MostCopies = beyond(b.DowntimeS, slices.Concat(b.Expiries, o.Expiries)), b.MostCopies.most(o.MostCopies)
+	b.HealthRestarts = b.HealthRestarts || o.HealthRestarts
 	b.Leave(o.LeftOut...)
 	for _, one := range o.NotTried {
 		if !slices.Contains(b.NotTried, one) {
@@ -146,6 +150,9 @@ func (b Bounds) Lines() (text string) {
 		text += timed(", no input for ", b.QuietS, "")
 	}
 	text += b.MostCopies.line()
+	if b.HealthRestarts {
+		text += "\n  assumes: production has this health check too. It has restarted the program, after 3 failures 10 s apart"
+	}
 	if len(b.LeftOut) > 0 {
 		text += "\n  left out: " + strings.Join(b.LeftOut, ", ")
 	}

@@ -38,15 +38,16 @@ type Rest struct {
 	// Pause is the longest rest that a write has ended.
 	Pause time.Duration
 
-	since    time.Duration
-	retries  Retries
-	starting map[string]bool   // processes that have done nothing since they died or first started
-	steps    map[[3]string]int // since the last fault, by operation, sink and ID
-	owed     map[string]bool   // IDs of the input, and whether they still have no write
-	streamer string            // the process that has last begun a replication stream. Only that ends its next start
-	requests bool              // the input is HTTP requests
-	named    bool              // some write had an ID
-	unnamed  int               // records without an ID that the programs have produced. It is below 0 once one had an ID
+	since     time.Duration
+	retries   Retries
+	starting  map[string]bool            // processes that have done nothing since they died or first started
+	steps     map[[3]string]int          // since the last fault, by operation, sink and ID
+	owed      map[string]bool            // IDs of the input, and whether they still have no write
+	unhealthy map[model.Incarnation]bool // their health check has restarted them
+	streamer  string                     // the process that has last begun a replication stream. Only that ends its next start
+	requests  bool                       // the input is HTTP requests
+	named     bool                       // some write had an ID
+	unnamed   int                        // records without an ID that the programs have produced. It is below 0 once one had an ID
 }
 
 // mostRepeats is how many writes of one ID to one sink are new.
@@ -87,6 +88,7 @@ func (r *Rest) usesOwnIDs() bool { return r.requests && r.unnamed >= len(r.owed)
 func (r *Rest) Apply(e *model.Event) {
 	if r.steps == nil {
 		r.starting, r.steps, r.owed = map[string]bool{}, map[[3]string]int{}, map[string]bool{}
+		r.unhealthy = map[model.Incarnation]bool{}
 	}
 	if r.retries.Apply(e); e.Op == replication.Start {
 		r.streamer = e.Proc
@@ -100,6 +102,12 @@ func (r *Rest) Apply(e *model.Event) {
 	case e.Proc == Feeder && e.Kind == model.Request, e.OfHTTPRequest():
 		r.input(e)
 	case e.Proc == Feeder:
+	case e.IsHealthRestart(): // once after each fault: a probe may fail whenever no input comes
+		r.unhealthy[e.Incarnation()] = true
+		if r.isNew(1, string(e.Kind), e.Proc, "") {
+			r.disturb(e.At + Grace)
+		}
+	case (e.Kind == model.Crash || e.Kind == model.Exit) && r.unhealthy[e.Incarnation()]:
 	case e.Kind == model.Crash, e.Kind == model.Start && e.Life == 1, e.Kind == model.Exit && !Succeeded(e):
 		r.starting[e.Proc] = true
 		fallthrough

@@ -84,6 +84,9 @@ func (p *program) execCommand() *cobra.Command {
 			if err := readRequest(c.Flags(), &t); err != nil {
 				return err
 			}
+			if err := checkHealth(t.Hop.Health, t.Hop.Replicas, t.Hop.Request != ""); err != nil {
+				return exit.Wrong("--%w", err)
+			}
 			if with != "" {
 				t.Hop.With = strings.Split(with, ",")
 			}
@@ -149,6 +152,7 @@ func (p *program) execCommand() *cobra.Command {
 	rules.declare(fl)
 	statementFlags(fl, &t.Hop)
 	producerFlags(fl, &t)
+	healthFlag(fl, &t.Hop.Health)
 	services.declare(fl)
 	fl.StringVar(&t.Hop.Topic, "from", "", "topic to fill, if the program reads several")
 	fl.StringVar(&t.Hop.Group, "group", "", "consumer group to judge, if the program has several")

@@ -35,7 +35,7 @@ func execGroups() []flagGroup {
 		databases += kind.Flag() + " " + kind.Flag() + "-port "
 	}
 	return []flagGroup{
-		{"The program", "config only build dir replicas state relay from group new-group start-timeout rest"},
+		{"The program", "config only build dir replicas health state relay from group new-group start-timeout rest"},
 		{"Input", "record input request id entity key header lookup records partitions schema key-schema bare registry"},
 		{"Databases and other sinks", databases + "migrate first-rows objects web sink reset"},
 		{"What must hold", "claim rule rule-command strict results dead-letters ignore temporary expires latest rows varying idempotency-key link filters"},

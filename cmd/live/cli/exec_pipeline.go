@@ -56,6 +56,7 @@ func newMember() *member {
 	fl.Uint16Var(&m.port, "port", 0, "port at which the other programs call it by HTTP")
 	fl.StringVar(&m.claims, "claim", "", "what it must guarantee for the records that it gets: at-least-once, at-most-once or exactly-once")
 	_ = fl.SetAnnotation("claim", options.Commas, nil) // it exists
+	healthFlag(fl, &m.Health)
 	m.databases.add(fl, &m.Migrate)
 	for _, key := range aloneKeys {
 		fl.String(key, "", "as --"+key+", if it is tested by --only")
@@ -97,7 +98,7 @@ func (m *member) check(earlier []*member) (err error) {
 	case m.port != 0 && (m.Replicas > 1 || slices.ContainsFunc(earlier, func(other *member) bool { return other.port == m.port })):
 		return fmt.Errorf("only one process can listen at port %d. Give it one replica and its own port, which it gets in $PORT", m.port)
 	}
-	return nil
+	return checkHealth(m.Health, m.Replicas, true)
 }
 
 // placeMembers turns the paths of the programs into places. The variables of the file must be set.

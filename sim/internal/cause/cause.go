@@ -168,6 +168,7 @@ func Find(c *trace.Case) *Finding {
 			one.Cure = cmp.Or(f.Cure, one.Cure)
 			f.Cause = one
 			f.addSetting(c)
+			f.addHealthCheck(c.Run)
 			return f
 		}
 	}

@@ -14,7 +14,7 @@ func (s strike) Deploy(overlap bool) {
 		s.run.gate.leaving = append(s.run.gate.leaving, l)
 		close(l.replaced)
 	default:
-		s.run.retire(l)
+		s.run.retire(l, engine.Replaced)
 	}
 }
 
@@ -23,13 +23,13 @@ func (r *run) roll(old, next *life) {
 	ended := make(chan struct{})
 	next.ends.add(func() { close(ended) })
 	engine.Rollout(next.progress.Joined(), ended)
-	r.control(old, func() { r.retire(old) })
+	r.control(old, func() { r.retire(old, engine.Replaced) })
 }
 
-// retire asks the old life of a deploy to end.
-func (r *run) retire(l *life) {
+// retire asks a life to end. why becomes the note of that event.
+func (r *run) retire(l *life, why string) {
 	if !l.over && !l.asked {
-		r.gate.record(l.tap, model.Event{Kind: model.Stop, Note: engine.Replaced})
+		r.gate.record(l.tap, model.Event{Kind: model.Stop, Note: why})
 		r.ask(l)
 	}
 }

@@ -236,7 +236,13 @@ func (n *sealed) dialOwn(owner uint64, port string) (net.Conn, error) {
 	}
 }
 
-// ListenUnreachable returns a listener in memory to which nothing can connect.
-func ListenUnreachable(network, address string) (net.Listener, error) {
-	return new(sealed).Listen(0, network, address)
+// PrivatePorts are ports in memory, which only this process can reach. The zero value is ready to use.
+type PrivatePorts struct{ network sealed }
+
+// Listen is as net.Listen.
+func (p *PrivatePorts) Listen(network, address string) (net.Listener, error) {
+	return p.network.Listen(0, network, address)
 }
+
+// Dial connects to one of the ports.
+func (p *PrivatePorts) Dial(port string) (net.Conn, error) { return p.network.dialOwn(0, port) }

@@ -19,6 +19,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/overlay"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/health"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
@@ -114,6 +115,10 @@ func (r *replica) supervise() {
 func (r *replica) begin(number int) (*life, <-chan bool) {
 	ctx, cancel := context.WithCancel(context.Background())
 	l := newLife(engine.Replica(r.process.Name, r.index), number, r.run.gate, cancel)
+	ctx = health.WithSupervisor(ctx, health.Supervisor{
+		Joined:  l.progress.Joined(),
+		Restart: func() { r.run.control(l, func() { r.run.retire(l, model.FailedHealthCheck) }) },
+	})
 	env := r.env(l, number)
 	l.host = env.Incarnation.Instance
 	if r.run.enroll(l); r.run.world.ClosesIdle {

@@ -101,6 +101,9 @@ func (s *Step) upset() string {
 		}
 		return "killed"
 	case model.Stop:
+		if s.IsHealthRestart() {
+			return "fails its health check, and gets SIGTERM"
+		}
 		return "gets SIGTERM"
 	case model.Pause:
 		return "paused"

@@ -178,7 +178,9 @@ func (c *faultCampaign) chooseConcurrency(o campaign.Options) int {
 		needs.Memory += known.ServerMemory
 	}
 	n, why := campaign.WorkersFor(needs, c.env.config.Brokers != nil)
-	switch {
+	switch sharedFile := c.env.fileSharedWithProbes(c.firstBaselineRun.Program.Created); {
+	case sharedFile != "":
+		n, why = 1, "the command of --health may read "+sharedFile+", which all runs write. --state gives each run its own folder"
 	case c.env.config.Alone:
 		n, why = 1, "--reset would change the sink under another run"
 	case c.env.runsSharePorts(known.RequestPort):

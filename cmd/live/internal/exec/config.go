@@ -74,7 +74,9 @@ func (c *Config) Add(m Member) {
 	}
 	elsewhere := func(context.Context) error { return nil } // it runs in processes of its own
 	c.Members = append(c.Members, m)
-	c.Hop.Pipeline = append(c.Hop.Pipeline, sim.Program{Name: m.Name, Run: elsewhere, Replicas: m.Replicas, Claims: m.Claims})
+	c.Hop.Pipeline = append(c.Hop.Pipeline, sim.Program{
+		Name: m.Name, Run: elsewhere, Replicas: m.Replicas, Claims: m.Claims, Health: m.Health,
+	})
 }
 
 // AddRegistry gives each run a schema registry. It also listens at a port, unless that is "".

@@ -86,8 +86,11 @@ func (e *testEnv) prepareIsolation() error {
 		return err
 	}
 	e.router.printSetupOnce = sync.OnceFunc(func() { e.startOptions.printClockAndIsolation(e.console, whyNoBetter) })
-	if e.config.Port != "" && e.startOptions.Isolation != sandbox.OwnNetwork {
-		if err := programs.AwaitFree("", e.config.Port); err != nil {
+	for _, port := range append(e.config.healthPorts(), e.config.Port) {
+		if port == "" || e.startOptions.Isolation == sandbox.OwnNetwork {
+			continue
+		}
+		if err := programs.AwaitFree("", port); err != nil {
 			return exit.Failed(err)
 		}
 	}
@@ -129,7 +132,8 @@ func (e *testEnv) openInWorker(from *workerSetup) (end func(), err error) {
 
 // runsSharePorts reports whether two runs would need the same port. requestPort is "" if each life gets a free one.
 func (e *testEnv) runsSharePorts(requestPort string) bool {
-	hasFixedPort := requestPort != "" || slices.ContainsFunc(e.config.Members, func(m Member) bool { return m.Port != "" })
+	hasFixedPort := requestPort != "" || e.config.hasHealthCheck() ||
+		slices.ContainsFunc(e.config.Members, func(m Member) bool { return m.Port != "" })
 	return hasFixedPort && e.startOptions.Isolation != sandbox.OwnNetwork || e.router.cannotIdentifyClientProcess()
 }
 

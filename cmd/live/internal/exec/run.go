@@ -146,7 +146,7 @@ func (r *localRun) openServers(ctx context.Context, cleanup *cleanupStack) (err 
 		r.discoveryMonitor.attachServers(r.servers)
 	}
 	setup, command := r.setup, programCommand(r.env, r.setup, r.servers)
-	w, s, timeout := r.request.world, setup.spec.Schedule, setup.startOptions.progressTimeout()
+	w, s, timeout := r.request.world, setup.spec.Schedule, setup.progressTimeout()
 	r.commands = &userCommands{setup: setup, program: command, parent: &r.env.router.commandParent, statusLine: r.statusLine}
 	r.run.Options = supervise.Options{
 		Manifest: proc.Manifest{ID: setup.id, Target: command.Target, Choice: worlds.Choice{World: w.Name, Program: command}},
@@ -211,7 +211,8 @@ func (r *localRun) prepareWorld(ctx context.Context, audit *sinkReader) (records
 	} else {
 		run.Liveness = setup.startOptions.startTimeout()
 		w.Drained = func(*model.View) bool {
-			return r.discoveryMonitor.hasStartupEnded(r.env.router.cannotIdentifyClientProcess()) && !r.progress.awaitsFirstClockJump()
+			hasStarted := r.discoveryMonitor.hasStartupEnded(r.env.router.cannotIdentifyClientProcess())
+			return hasStarted && !r.progress.awaitsFirstClockJump() && !r.progress.awaitsFirstProbe()
 		}
 	}
 	w.Closing = func(h *model.History) []model.Event { return audit.finalHistoryEvents(ctx, h) }

@@ -111,7 +111,8 @@ func (p *runProgress) uncommittedRecords(s supervise.Status) (n int) {
 func (p *runProgress) stoppedConsumer(s supervise.Status) (waits.Stop, bool) {
 	stop, isStopped := p.processes.groupMembers.Stopped(s.Now)
 	stop.At = max(stop.At, s.Advanced, s.Now-time.Since(p.activity.lastWriteAt))
-	return stop, isStopped && !s.Drained && p.uncommittedRecords(s) > 0
+	awaitsRestart := s.Now-stop.At < p.setup.config.healthRestartDelay()
+	return stop, isStopped && !awaitsRestart && !s.Drained && p.uncommittedRecords(s) > 0
 }
 
 // recordsReachedAllSinks reports whether the records have reached as many sinks as in the first run.
@@ -122,7 +123,7 @@ func (p *runProgress) recordsReachedAllSinks() bool {
 // stuckTimeout returns for how long the program may now make no progress.
 func (p *runProgress) stuckTimeout() time.Duration {
 	perRecord := p.setup.discovered.profile().Input.TimePerRecord
-	return p.processes.lastProgress.Patience(p.setup.startOptions.progressTimeout(), perRecord, clock.Jumps())
+	return p.processes.lastProgress.Patience(p.setup.progressTimeout(), perRecord, clock.Jumps())
 }
 
 // extendTimeoutForRetries prolongs a timeout for a program that will try again.

@@ -77,6 +77,9 @@ func programCommand(env *testEnv, setup *runSetup, s *runServers) *programs.Comm
 	c.Relay = s.relayCommand
 	c.Request = config.Hop.Request
 	c.Port = known.RequestPort
+	c.Health = programs.HealthCheck{
+		Probe: config.Hop.Health, NoRestarts: !setup.isJudgedByBaseline(), StartTimeout: setup.startOptions.healthStartTimeout(),
+	}
 	c.Keys = config.Hop.Keys()
 	c.State = setup.stateDir()
 	c.Volumes = env.stateDirs.volumesForRun(c.State)

@@ -22,6 +22,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/health"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
@@ -115,7 +116,10 @@ func (l Life) Run(ctx context.Context) error {
 		wire.Send(Message{Op: Joined})
 	}()
 	go sup.read(gate.Heal, func() { l.rearm(m, gate) }, die) // without a supervisor, this process would never end
-	err = call(l.Folder.withRefusals(ctx, sup.life), process, env)
+	supervised := health.WithSupervisor(ctx, health.Supervisor{
+		Joined: gate.life.Joined(), Restart: func() { wire.Send(Message{Op: Unhealthy}) },
+	})
+	err = call(l.Folder.withRefusals(supervised, sup.life), process, env)
 	file.Probe.Wait()
 	for _, f := range ends {
 		f()

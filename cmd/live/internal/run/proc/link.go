@@ -37,11 +37,12 @@ type Message struct {
 
 // The values of Message.Op: first those that a life sends, then those of its supervisor.
 const (
-	Strikes  = "strikes" // a fault strikes; the supervisor does its part and sends Done
-	WantsAsk = "next"
-	Answers  = "answers"
-	Deploys  = "deploys" // the life is to be replaced
-	Joined   = "joined"  // it is in a consumer group
+	Strikes   = "strikes" // a fault strikes; the supervisor does its part and sends Done
+	WantsAsk  = "next"
+	Answers   = "answers"
+	Deploys   = "deploys"   // the life is to be replaced
+	Unhealthy = "unhealthy" // it is to be restarted
+	Joined    = "joined"    // it is in a consumer group
 
 	Briefs = "briefs" // see [Wire.Brief]
 	Done   = "done"

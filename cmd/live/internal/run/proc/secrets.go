@@ -14,9 +14,11 @@ func (m Manifest) hidden() Manifest {
 	if m.Program != nil {
 		c := *m.Program
 		c.Args, c.Relay, c.Request = secret.Command(c.Args...), secret.Command(c.Relay)[0], secret.Command(c.Request)[0]
+		c.Health.Probe = secret.Command(c.Health.Probe)[0]
 		c.Members = slices.Clone(c.Members)
 		for i, member := range c.Members {
 			c.Members[i].Args, c.Members[i].Env = secret.Command(member.Args...), nil
+			c.Members[i].Health = secret.Command(member.Health)[0]
 		}
 		m.Program = &c
 	}

@@ -51,9 +51,10 @@ type Command struct {
 	Fronts []Front `json:"fronts,omitempty"`
 	// Request is as in [sim.Hop], and goes to Port, or to a free one. Relay is a shell command for a second program,
 	// which Replicas counts too.
-	Request string `json:"request,omitempty"`
-	Port    string `json:"port,omitempty"`
-	Relay   string `json:"relay,omitempty"`
+	Request string      `json:"request,omitempty"`
+	Port    string      `json:"port,omitempty"`
+	Relay   string      `json:"relay,omitempty"`
+	Health  HealthCheck `json:"health,omitzero"`
 	// Members replace Args by several programs. Replicas counts the processes of all.
 	Members []Member `json:"members,omitempty"`
 	member  *Member  // that runs, or the relay
@@ -108,7 +109,7 @@ func (c Command) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if own, err = c.withJava(slices.Concat(own, c.clock(), c.lifetimes(), port), env.Incarnation.Replica); err != nil || ctx.Err() != nil {
+	if own, err = c.withJava(slices.Concat(own, c.clock(), c.lifetimes(), portVariables(port)), env.Incarnation.Replica); err != nil || ctx.Err() != nil {
 		return err
 	}
 	if c.Isolation == sandbox.Filter { // some systems let a process read only the memory of its descendants
@@ -122,6 +123,7 @@ func (c Command) run(ctx context.Context) error {
 		return fmt.Errorf(Ended+"%w", err)
 	}
 	c.noteClock(p.Pid)
+	go a.watchHealth(ctx, own, port)
 	defer context.AfterFunc(ctx, terminate)()
 	if err = p.Wait(); ctx.Err() != nil {
 		if p.AwaitOrphans(); err == nil { // they may outlive their start script, and need the tap to finish their work

@@ -24,6 +24,8 @@ type Member struct {
 	Replicas int      `json:"replicas"`
 	// Port is where the others call it by HTTP, or "".
 	Port string `json:"port,omitempty"`
+	// Health is its liveness probe, or "".
+	Health string `json:"health,omitempty"`
 }
 
 // pipeline returns the members. The first one gets the requests.
@@ -32,6 +34,7 @@ func (c Command) pipeline() (all []sim.Program) {
 	for i, m := range c.Members {
 		own := c.Of(m.Name)
 		own.Args, own.Dir, own.State, own.before, own.member = m.Args, m.Dir, filepath.Join(c.State, m.Name), replicas, &m
+		own.Health.Probe = m.Health
 		if replicas += m.Replicas; i > 0 {
 			own.Request, own.Port = "", m.Port
 		}

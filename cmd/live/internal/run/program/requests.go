@@ -25,6 +25,7 @@ func (c Command) hop() sim.Hop {
 	h := sim.Hop{Run: c.run, Replicas: max(1, c.Replicas), Pipeline: c.pipeline()}
 	if c.Relay != "" {
 		c.Args, c.before, c.Port = []string{"sh", "-c", c.Relay}, c.Replicas-1, ""
+		c.Health.Probe = ""
 		if c.Request != "" { // it needs another port than the program
 			c.Request, c.member = "", new(Member)
 		}
@@ -48,30 +49,38 @@ func (c Command) ownReplica(env sim.Env) int {
 	return env.Replica - c.before
 }
 
-// sendRequests begins to send the program its requests, if it gets any. It returns the variables with its port.
-func (c Command) sendRequests(ctx context.Context) (variables []string, err error) {
+// sendRequests begins to send the program its requests, if it gets any. It returns the port at which it must listen, or "".
+func (c Command) sendRequests(ctx context.Context) (port string, err error) {
 	if c.Request == "" && c.member == nil {
-		return nil, nil
+		return "", nil
 	}
-	port := c.Port
+	port = c.Port
 	if port == "" {
 		port = freePort(c.Network)
 	} else if err := AwaitFree(c.Network, port); err != nil {
-		return nil, err
+		return "", err
 	}
 	if c.Request != "" {
 		t, err := request.Parse(c.Request)
 		if err != nil {
-			return nil, err
+			return "", err
 		}
 		go sim.SendRequests(ctx, t, func() (net.Conn, error) { return dialLocal(c.Network, port) })
 	} else if c.Port != "" {
 		go c.reportPort(ctx, port)
 	}
+	return port, nil
+}
+
+// portVariables returns the variables that tell a program its port, and none for "".
+func portVariables(port string) (variables []string) {
+	if port == "" {
+		return nil
+	}
 	for _, name := range portNames {
 		variables = append(variables, name+"="+port)
 	}
-	return variables, nil
+	return variables
 }
 
 func dialLocal(in sandbox.Network, port string) (net.Conn, error) {

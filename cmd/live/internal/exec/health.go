@@ -1,0 +1,75 @@
+package exec
+
+import (
+	"slices"
+	"time"
+
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/disk"
+	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/support/health"
+)
+
+// healthProbes returns the liveness probes of all programs.
+func (c *Config) healthProbes() (all []health.Probe) {
+	stated := []string{c.Hop.Health}
+	for _, m := range c.Members {
+		stated = append(stated, m.Health)
+	}
+	for _, text := range stated {
+		if probe, _ := health.Parse(text); probe != (health.Probe{}) { // the command line is checked
+			all = append(all, probe)
+		}
+	}
+	return all
+}
+
+func (c *Config) hasHealthCheck() bool { return len(c.healthProbes()) > 0 }
+
+// healthPorts returns the ports to which probes go.
+func (c *Config) healthPorts() (ports []string) {
+	for _, probe := range c.healthProbes() {
+		if probe.Port != "" {
+			ports = append(ports, probe.Port)
+		}
+	}
+	return ports
+}
+
+func (c *Config) hasHealthCommand() bool {
+	return slices.ContainsFunc(c.healthProbes(), func(p health.Probe) bool { return p.Command != "" })
+}
+
+// healthRestartDelay is for how long a stopped consumer may wait for its restart.
+func (c *Config) healthRestartDelay() time.Duration {
+	if !c.hasHealthCheck() {
+		return 0
+	}
+	return health.RestartDelay
+}
+
+// healthStartTimeout is twice that of the first run, because later runs share the cores.
+func (s *StartOptions) healthStartTimeout() time.Duration { return 2 * s.startTimeout() }
+
+// progressTimeout is that of [StartOptions], but leaves time to restart a process that hangs in its start.
+func (s *runSetup) progressTimeout() time.Duration {
+	start := s.startOptions
+	if !s.config.hasHealthCheck() {
+		return start.progressTimeout()
+	}
+	return max(start.progressTimeout(), start.healthStartTimeout()+health.RestartDelay+engine.Grace+start.startTimeout())
+}
+
+// awaitsFirstProbe reports whether the run without input must go on, to show whether the health check passes.
+func (p *runProgress) awaitsFirstProbe() bool {
+	const margin = 2 * time.Second
+	return p.setup.config.hasHealthCheck() && p.processes.isReadyForInput && time.Since(p.activity.readyForInputAt) < health.Period+margin
+}
+
+// fileSharedWithProbes returns a file that the program writes in all runs, if a command probes it. Otherwise it returns "". With
+// `test -f /tmp/healthy`, one run would answer for another.
+func (e *testEnv) fileSharedWithProbes(created disk.Journal) string {
+	if !e.config.hasHealthCommand() || e.stateDirs.fileWatch == nil {
+		return ""
+	}
+	return e.stateDirs.fileWatch.Shared(created)
+}

@@ -1,0 +1,13 @@
+package model
+
+// The Ops of the notes about the health check of a process. There is one for its first result, and one for each change.
+const (
+	Healthy   = "healthy"
+	Unhealthy = "unhealthy" // Note says why, such as "status 503"
+)
+
+// FailedHealthCheck is the Note of a [Stop] with which the test restarts an unhealthy process.
+const FailedHealthCheck = "failed its health check"
+
+// IsHealthRestart reports whether e is such a [Stop].
+func (e *Event) IsHealthRestart() bool { return e.Kind == Stop && e.Note == FailedHealthCheck }

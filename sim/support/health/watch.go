@@ -1,0 +1,97 @@
+package health
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"github.com/hopcheck/hopcheck/model"
+)
+
+// These are the defaults of Kubernetes.
+const (
+	Period           = 10 * time.Second
+	failureThreshold = 3
+)
+
+// RestartDelay is the longest time from the moment at which a running process becomes unhealthy to its SIGTERM.
+const RestartDelay = failureThreshold*Period + commandTimeout
+
+const defaultStartTimeout = 2 * time.Minute
+
+// Supervisor is what a mode offers to the health check of one process.
+type Supervisor struct {
+	// Joined is closed when the process is in a consumer group. It may be nil.
+	Joined <-chan struct{}
+	// Restart sends SIGTERM, kills the process after its grace period, and starts it again. If it is nil, failures are only noted.
+	Restart func()
+}
+
+type supervisorKey struct{}
+
+// WithSupervisor adds s to the context of a process.
+func WithSupervisor(ctx context.Context, s Supervisor) context.Context {
+	return context.WithValue(ctx, supervisorKey{}, s)
+}
+
+// WithoutRestarts is for the runs that show what a program does without faults: a restart would put duplicates into the baseline.
+func WithoutRestarts(ctx context.Context) context.Context { return WithSupervisor(ctx, Supervisor{}) }
+
+// Watcher probes one process.
+type Watcher struct {
+	Probe  Probe
+	Target Target
+	// Report writes a note into the history.
+	Report func(op string, counts []model.Count, note string)
+	// StartTimeout stands for a startup probe, default 2 minutes. Until it is over, failures count only if the process has passed
+	// once or has joined its group.
+	StartTimeout time.Duration
+}
+
+// Run probes the process until ctx ends, or until it has asked the [Supervisor] of ctx for a restart.
+func (w Watcher) Run(ctx context.Context) {
+	supervisor, _ := ctx.Value(supervisorKey{}).(Supervisor)
+	startDeadline := time.Now().Add(cmp.Or(w.StartTimeout, defaultStartTimeout))
+	ticker := time.NewTicker(Period)
+	defer ticker.Stop()
+	var lastOp, lastReason string
+	hasStarted, failures := false, 0
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-ticker.C:
+		}
+		err := w.Probe.Check(ctx, w.Target)
+		if ctx.Err() != nil {
+			return
+		}
+		hasStarted = hasStarted || err == nil || isClosed(supervisor.Joined) || !time.Now().Before(startDeadline)
+		op, reason := model.Healthy, ""
+		if err != nil {
+			op, reason = model.Unhealthy, err.Error()
+		}
+		if op != lastOp || reason != lastReason {
+			w.Report(op, nil, reason)
+			lastOp, lastReason = op, reason
+		}
+		if err == nil {
+			failures = 0
+		} else if hasStarted {
+			failures++
+		}
+		if failures >= failureThreshold && supervisor.Restart != nil {
+			supervisor.Restart()
+			return
+		}
+	}
+}
+
+func isClosed(c <-chan struct{}) bool {
+	select {
+	case <-c:
+		return true
+	default:
+		return false
+	}
+}
