@@ -107,12 +107,18 @@ func (r *repository) givePort(p *program, usual string) {
 		return
 	}
 	n, _ := strconv.Atoi(usual) // see anyURL
-	for slices.ContainsFunc(r.programs, func(other *program) bool { return other.port == strconv.Itoa(n) }) {
+	for r.otherHasPort(p, strconv.Itoa(n)) {
 		n++
 	}
 	if p.port = strconv.Itoa(n); p.port != usual {
 		r.Note("Another program has port %s, so %s gets %s. It must take that from $PORT or $SERVER_PORT.", usual, p.name, p.port)
 	}
+}
+
+func (r *repository) otherHasPort(p *program, port string) bool {
+	return slices.ContainsFunc(r.programs, func(other *program) bool {
+		return other != p && (other.port == port || other.health.Port == port)
+	})
 }
 
 // redirect replaces the address of a container in variables, because in a test a program has only its name and its port. It

@@ -24,6 +24,9 @@ type program struct {
 	lacks         []string        // variables that it needs
 	replicas      int
 	port          string // at which other programs call it
+	// portIsForHealth says that only its health check needs port.
+	portIsForHealth bool
+	health          healthCheck
 }
 
 var (
@@ -42,7 +45,8 @@ var (
 // findPrograms finds those that use Kafka. If only has names, it leaves out all others.
 func (r *repository) findPrograms(only []string) error {
 	var names []string
-	for _, p := range r.candidates() {
+	r.allPrograms = r.candidates()
+	for _, p := range r.allPrograms {
 		if p.source = r.codeOf(p.Files); !r.usesKafka(p) {
 			continue
 		}

@@ -123,6 +123,7 @@ func (r *repository) lines() []line {
 	if r.noteServices(stubs); len(stubs) > 0 {
 		all = append(all, line{"web", stubs, guess("the settings have these URLs. A stub answers 200 and {}. For other responses, add =FILE")})
 	}
+	r.findHealthChecks()
 	shared := make(map[string][]*program)
 	for _, d := range databases {
 		if shared[d.key] = r.sharing(d); shared[d.key] != nil {
@@ -160,7 +161,14 @@ func (r *repository) linesOf(p *program, shared map[string][]*program) (all []li
 		all = append(all, line{"replicas", p.replicas, from(r.fileOf[p.service.Name])})
 	}
 	if port, err := strconv.Atoi(p.port); err == nil {
-		all = append(all, line{"port", port, guess("other programs seem to call it here")})
+		why := "other programs seem to call it here"
+		if p.portIsForHealth {
+			why = "its health check needs a fixed port"
+		}
+		all = append(all, line{"port", port, guess(why)})
+	}
+	if p.health.String() != "" {
+		all = append(all, p.health.line())
 	}
 	used := repo.Where(databases, func(d database) bool { return r.uses(p, d) })
 	for _, d := range used {

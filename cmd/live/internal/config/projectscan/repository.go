@@ -22,6 +22,7 @@ type repository struct {
 	developmentFile string
 	leftOut         []string // files with a mistake
 	programs        []*program
+	allPrograms     []*program        // with those that are left out or use no Kafka
 	code            map[string]string // see codeOf
 	ask             func(question string) string
 	stop            func(why error) // ends Propose

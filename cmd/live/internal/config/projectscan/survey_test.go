@@ -76,7 +76,7 @@ func TestKinds(t *testing.T) {
 }
 
 var (
-	claim    = re(`^ *(dir|build|command|migrate|replicas|port|env|web|from|request|record|schema|bare|postgres|mysql|mongodb|redis):`)
+	claim    = re(`^ *(dir|build|command|migrate|replicas|port|health|env|web|from|request|record|schema|bare|postgres|mysql|mongodb|redis):`)
 	hasBasis = re(`# from \S|# guess: |<fill in>`)
 )
 

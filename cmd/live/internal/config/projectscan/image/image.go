@@ -21,6 +21,8 @@ type Stage struct {
 	// Entrypoint and Cmd are texts for a shell.
 	Entrypoint, Cmd string
 	Env             map[string]string
+	// HealthCheck is the text for a shell of its HEALTHCHECK, or "".
+	HealthCheck string
 	// Runs are its RUN instructions, and those of the stages that it copies from.
 	Runs []string
 
@@ -40,6 +42,8 @@ var (
 	continued   = regexp.MustCompile(`\\[ \t]*\n`)
 	instruction = regexp.MustCompile(`(?m)^\s*([A-Za-z]+)\s+(.*\S)`)
 	assignment  = regexp.MustCompile(`([\w.]+)=("[^"]*"|'[^']*'|\S*)`)
+	// healthCommand does not fit NONE.
+	healthCommand = repo.Compile(`^(?:--\S+\s+)*(?i:CMD)\s+(.*)`)
 )
 
 // mostInstructions bounds the work of [Stage.Source], and longestValue that of variables that double each other.
@@ -74,6 +78,8 @@ func Read(text, context, target string, args map[string]string, exists func(file
 			s.Runs = append(s.Runs, strings.Join(words, " "))
 		case verb == "CMD":
 			s.Cmd, _ = command(rest)
+		case verb == "HEALTHCHECK":
+			s.HealthCheck, _ = command(repo.Last(healthCommand, rest))
 		case verb == "ENTRYPOINT":
 			s.Entrypoint, s.shellEntry = command(rest)
 		}
