@@ -151,7 +151,7 @@ func (b Bounds) Lines() (text string) {
 	}
 	text += b.MostCopies.line()
 	if b.HealthRestarts {
-		text += "\n  assumes: production has this health check too. It has restarted the program, after 3 failures 10 s apart"
+		text += "\n  assumes: production has this health check too, because it has restarted the program"
 	}
 	if len(b.LeftOut) > 0 {
 		text += "\n  left out: " + strings.Join(b.LeftOut, ", ")

@@ -90,6 +90,12 @@ func consume(how string) error {
 	if how == "careless" {
 		return careless(client)
 	}
+	if how == "probed" {
+		return failProbeAfterError(client)
+	}
+	if url, ok := strings.CutPrefix(how, "insists "); ok {
+		return retryForEver(client, url)
+	}
 	if how == "quits" {
 		return quitAfterError(client)
 	}

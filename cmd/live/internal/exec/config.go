@@ -51,6 +51,8 @@ type Config struct {
 	// Given reports whether the user has set a flag. It may be nil.
 	Given func(flag string) bool
 
+	// hasPlaceholders says that the test has made up settings, only to see what else the program lacks.
+	hasPlaceholders bool
 	webServiceNames []string
 	// webStubsHaveNoDelay says that the program has web services, and that none of them has a delay.
 	webStubsHaveNoDelay bool

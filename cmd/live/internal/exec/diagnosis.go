@@ -152,6 +152,7 @@ func (d StartupDiagnosis) discoverAgain(ctx context.Context) error {
 	defer stop()
 	d.env.setLogAndStopCallbacks(d.env.console.log, d.env.console.log, stop)
 	d.env.startOptions.Guard.Forget()
+	d.env.config.hasPlaceholders = true
 	result, err := discoverProgram(ctx, d.env, d.discovery.discovered)
 	*d.discovery = result
 	if err == nil {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/clock"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/netpolicy"
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/run/program"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/quickstart"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/supervise"
@@ -93,13 +94,34 @@ func (w *discoveryMonitor) checkForFailure(s supervise.Status, stop waits.Stop, 
 	if v.failure == nil && s.Fed {
 		var relayErr error
 		v.errorLogLines, relayErr = w.checkForRelayCrashLoop(s)
-		if err := cmp.Or(w.checkForFatalProblem(s.Drained), relayErr); err != nil {
+		if err := cmp.Or(w.checkForFatalProblem(s.Drained), relayErr, w.checkForMissingService(s)); err != nil {
 			v.failure = cmp.Or(sim.CommitsElsewhere(&v.consumerGroupAndFetchEvents), err)
 		}
 	}
 	if v.failure == nil {
 		v.errorLogLines, v.failure = w.checkForStoppedTask(stop, isStopped)
 	}
+}
+
+// checkForMissingService returns an error if the program is blocked, and the test already knows which setting it lacks.
+func (w *discoveryMonitor) checkForMissingService(s supervise.Status) error {
+	const patience = 20 * time.Second
+	p := w.progress
+	isBlocked := p.processes.gotInput && p.uncommittedRecords(s) > 0 && p.timeWithoutProgress(s) >= patience
+	if !isBlocked || p.activity.wroteAllRecords() {
+		return nil
+	}
+	for _, miss := range w.setup.startOptions.Guard.Misses() {
+		isWebService := miss.Protocol == netpolicy.HTTP && !w.diagnostics.programListensAt(miss.Server)
+		if isWebService && miss.IsRetriedFor(absoluteTime(s, p.processes.firstInputAt)) {
+			return fmt.Errorf("the program keeps trying to reach %s, where no server is, and makes no progress. If it can do "+
+				"without that server, add --refuse %s", miss.Server, miss.Address)
+		}
+	}
+	if w.setup.config.hasPlaceholders {
+		return fmt.Errorf("the program made no progress for %v", patience)
+	}
+	return nil
 }
 
 // checkForStoppedTask returns an error if a log says that a task has stopped.

@@ -29,6 +29,7 @@ type processStates struct {
 	lastCallOrWriteAt        time.Duration // the last call or write
 	lastCommitRefusedByFault bool          // by a fault
 	gotInput                 bool
+	firstInputAt             time.Duration
 
 	// The newest life of the program, and when it has started, asked to join a group, and begun to take input.
 	lastStartedReplica                          string
@@ -60,7 +61,9 @@ func (p *processStates) Apply(e *model.Event) {
 		p.lastCallOrWriteAt = e.At
 	}
 	fetchesRecords := e.Op == "Fetch" && slices.ContainsFunc(e.Parts, func(part model.Part) bool { return len(part.Records) > 0 })
-	p.gotInput = p.gotInput || e.OfHTTPRequest() || fetchesRecords
+	if !p.gotInput && (e.OfHTTPRequest() || fetchesRecords) {
+		p.gotInput, p.firstInputAt = true, e.At
+	}
 	switch {
 	case e.Proc == engine.Feeder, e.Proc == relayProc, e.Proc == "": // the test itself also asks for offsets
 	case e.Kind == model.Start:

@@ -65,6 +65,7 @@ func (r *repository) withLocalPort(p *program, h healthCheck) healthCheck {
 	getsFreePort := len(r.programs) > 1 || p.isEntrance()
 	mayBeWebPort := port == webPort || webPort == "" && p.source.Has(readsPort)
 	switch moves := getsFreePort && mayBeWebPort; {
+	case moves && p.port == "" && p.replicas > 1 && h.Command == "": // the probe follows the $PORT of each
 	case moves && p.port == "" && p.replicas > 1:
 		h.Problem = "each replica gets another port"
 	case moves:

@@ -48,7 +48,7 @@ type Guard struct {
 	said      []string
 	outside   []string
 	reached   []string // those of outside that the program has reached
-	missed    []Server
+	missed    []Miss
 	refusals  []string
 	refused   []Server // those that refusals are about
 	lookups   map[string]lookup
@@ -92,13 +92,6 @@ func (g *Guard) Outside() []string {
 	return slices.Clone(g.outside)
 }
 
-// Missed returns the servers that the program has wanted, but that did not answer.
-func (g *Guard) Missed() []Server {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	return slices.Clone(g.missed)
-}
-
 // Owns says that the program listens at a port. A connection there then fails while it does not, as without the test.
 func (g *Guard) Owns(port uint16) { note(g, &g.ports, port) }
 
@@ -138,7 +131,6 @@ func has[T comparable](g *Guard, list *[]T, value T) bool {
 
 func (g *Guard) ownsPort(port uint16) bool { return has(g, &g.ports, port) }
 func (g *Guard) greets(a Address) bool     { return has(g, &g.greeters, a.Plain()) }
-func (g *Guard) miss(s Server)             { note(g, &g.missed, Server{s.Plain(), s.Protocol}) }
 
 // learn keeps what a connection has shown of a server.
 func (g *Guard) learn(a Address, protocol string, greeted bool) {

@@ -18,7 +18,10 @@ func (g *Guard) lists() ([]*[]Address, []*[]string) {
 func (g *Guard) Known() Known {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	k := Known{Missed: slices.Clone(g.missed), Ports: slices.Clone(g.ports)}
+	k := Known{Ports: slices.Clone(g.ports)}
+	for _, m := range g.missed {
+		k.Missed = append(k.Missed, m.Server)
+	}
 	for at, protocol := range g.protocols {
 		k.Protocols = append(k.Protocols, Server{at, protocol})
 	}
@@ -37,7 +40,9 @@ func (g *Guard) Add(k Known) {
 	for _, s := range k.Protocols {
 		g.learn(s.Address, s.Protocol, false)
 	}
-	note(g, &g.missed, k.Missed...)
+	for _, s := range k.Missed {
+		g.miss(s)
+	}
 	note(g, &g.ports, k.Ports...)
 	addresses, texts := g.lists()
 	for i, list := range k.Addresses {

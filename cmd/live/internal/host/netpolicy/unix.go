@@ -75,7 +75,7 @@ func (g *Guard) ownsSocket(a Address) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.vacant = slices.DeleteFunc(g.vacant, func(v Address) bool { return v == a })
-	g.missed = slices.DeleteFunc(g.missed, func(s Server) bool { return s.Address == a })
+	g.missed = slices.DeleteFunc(g.missed, func(m Miss) bool { return m.Address == a })
 }
 
 // OpenVacant is for a program or a command that has failed. It may have wanted a database of the test, at a Unix socket where
