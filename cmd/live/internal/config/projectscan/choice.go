@@ -77,6 +77,15 @@ func (r *repository) makesUpRecords(p *program) bool {
 	return !p.source.Has(consumes) && !p.isEntrance() && !slices.ContainsFunc(databases, func(d database) bool { return r.uses(p, d) })
 }
 
+// leadsToTopic fits the settings by which a framework connects code to a topic.
+var leadsToTopic = re(`TOPIC|MP_MESSAGING|kafka:`)
+
+// hasOnlyLibrary reports whether a module of Quarkus seems to have no part in the pipeline. It may inherit its library for Kafka.
+func (p *program) hasOnlyLibrary() bool {
+	inSource := slices.ContainsFunc([]repo.Pattern{usesKafka, consumes, produces, takesHTTP, re(`@Channel`)}, p.source.Has)
+	return p.Stack == "Quarkus" && !inSource && !p.has(leadsToTopic)
+}
+
 // leaveOut removes some programs, unless they are all.
 func (r *repository) leaveOut(why string, unfit func(*program) bool) {
 	const oneByOne = 3

@@ -16,6 +16,8 @@ var (
 	configFormat = re(`\.(ya?ml|json|toml|ini|cfg|conf|properties)$`)
 	// usualConfigFile fits those that a library reads without being told their names.
 	usualConfigFile = re(`(^|/)(config|(app)?settings|application|config/(default|production))\.\w+$`)
+	// viperFile has the name of a file without its ending in a group.
+	viperFile = re(`\.SetConfigName\("([\w.-]+)"\)`)
 	// emptyAssignment has a key without a value in a group.
 	emptyAssignment = re(`(?m)^[ \t]*([\w.-]+)[ \t]*=[ \t]*(?:""|''|\[\])?[ \t]*(?:[#;].*)?$`)
 )
@@ -27,7 +29,7 @@ func (r *repository) configFiles(p *program) []string {
 		if springFile.MatchString(path.Base(file)) || composeFile.MatchString(file) {
 			return false
 		}
-		return usualConfigFile.MatchString(file) ||
+		return usualConfigFile.MatchString(file) || slices.Contains(p.source.Groups(viperFile), repo.Stem(file)) ||
 			slices.ContainsFunc(mentions, func(text string) bool { return strings.Contains(text, path.Base(file)) })
 	})
 }

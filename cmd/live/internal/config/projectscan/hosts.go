@@ -67,7 +67,7 @@ func (r *repository) stubs() (all []string) {
 		all = append(all, repo.Where(p.lacks, func(name string) bool {
 			return strings.HasSuffix(name, "_URL") && !noStub.MatchString(name) && !ofServer.MatchString(name)
 		})...)
-		for _, u := range append(p.urls(), r.urlsOfOtherServices(p)...) {
+		for _, u := range slices.Concat(p.urls(), p.urlsOfStructTags(), r.urlsOfOtherServices(p)) {
 			where := publicText(strings.TrimSuffix(u.host+":"+u.port, ":"))
 			if u.scheme != "http" && u.scheme != "https" {
 				kind := serve.Find(func(k serve.Protocol) bool {

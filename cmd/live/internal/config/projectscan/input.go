@@ -80,7 +80,9 @@ func (r *repository) record(found sample.Sample, listeners, topics []string) lin
 		return line{"record", found.Body, proposed(found)}
 	}
 	what, topic := "one input record, "+marks+`, such as '{"order":"{id}","cents":12}'.`, "TOPIC"
-	if len(r.programs) > 1 && len(listeners) > 1 {
+	if found.File != "" {
+		what += " See " + found.File + "."
+	} else if len(r.programs) > 1 && len(listeners) > 1 {
 		what += " The listeners are in " + strings.Join(listeners[:min(len(listeners), 3)], ", ") + "."
 	} else if listeners != nil {
 		what += " See " + listeners[0] + "."
@@ -131,7 +133,7 @@ var (
 	ofOutput     = re(`(^|_)(OUT(PUT|GOING)?|PRODUCER?|SINK|TARGET|DLQ|DLT|DEAD)(_|$)`)
 	usesRegistry = re(`(?i)schema.?registry|franz-go/pkg/sr|apicurio|srclient|kafka-(avro|protobuf)-serializer`)
 	listens      = re(`@(Kafka|Stream)Listener|@Incoming|(Event|Message)Pattern\(|eachMessage|eachBatch|\.(subscriber|agent|stream)\("|\.(Read|Fetch)Message\(|` +
-		`ConsumeClaim|PollFetches|\.Consume\(|\.poll\(|KafkaConsumer\(`)
+		`ConsumeClaim|PollFetches|\.Consume\(|[cC]onsumer\.consume\(|\.poll\(|KafkaConsumer\(`)
 	topicPattern = re(`[sS]ubscribe\((\[r?["']\^|pattern ?=|Pattern\.|\{\s*topics?: ?\[?/)|topicPattern ?=|ConsumeRegex\(`)
 	decodesAvro  = re(`(?i:avro)\w*\.(schemaless_reader|Unmarshal|Type|NewCodec)|DatumReader|Avro\w*Deserializer`)
 	// These have a name in a group.

@@ -37,8 +37,10 @@ var (
 	usesKafka = re(`(?i)kafka|sarama|franz-go|faust|quixstreams`)
 	consumes  = re(`Consumer|[cC]onsume(?:[^s\W]\w*)?\(|Kafka(Listener|Receiver)|StreamListener|KStream|StreamsBuilder|kafka\.NewReader|(Event|Message)Pattern|` +
 		`@Incoming|\.(subscriber?|agent|dataframe)\(|Poll(Fetches|Records)|readStream|TopicEndpoint|\bFunction<|"kafka:[\w{]`)
-	produces  = re(`[pP]roduce|KafkaTemplate|StreamBridge|kafka\.(New)?Writer|ClientKafka|(?i:outbox)|\.publish\(|Emitter<|@Outgoing`)
-	takesHTTP = re(`(Post|Put)Mapping|RequestMethod\.POST|@(Post|POST)|(?i:app|router?|server|api|fastify|bp)\.(post|put|route)\(|@\w+\.post\(|\.(POST|Post)\("/|\bPOST\(|HandleFunc|` +
+	produces = re(`[pP]roduce[^s]|KafkaTemplate|StreamBridge|kafka\.(New)?Writer|ClientKafka|` +
+		`(?i:outbox)|\.publish\(|Emitter<|@Outgoing`)
+	takesHTTP = re(`(Post|Put)Mapping|RequestMethod\.POST|@(Post|POST)\b|` +
+		`(?i:app|router?|server|api|fastify|bp)\.(post|put|route)\(|@\w+\.post\(|\.(POST|Post)\("/|\bPOST\(|HandleFunc|` +
 		`\spost(\("[^"]*"\))? \{|do_POST|createServer|createContext|MapPost|HttpPost`)
 )
 
@@ -81,6 +83,7 @@ func (r *repository) findPrograms(only []string) error {
 	}
 	if len(only) == 0 {
 		r.leaveOut("it seems to read no topic or database, and to turn no request into a record", r.makesUpRecords)
+		r.leaveOut("it has a library for Kafka, but does not seem to use it", (*program).hasOnlyLibrary)
 	}
 	return nil
 }

@@ -211,12 +211,15 @@ func shownIfKnown(name, value string) string {
 	return one
 }
 
+// toFillIn fits a value or a host that an example leaves to its reader, such as <your topic>.
+var toFillIn = whole(`(\w+://)?<[A-Za-z][^<>@=]*>([:/.][^@]*)?`)
+
 // leaveOutUnfit removes variables without a value, and translates or removes those with a path of the container.
 func (r *repository) leaveOutUnfit(p *program, all map[string]string) {
 	var empty, paths []string
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		switch value := all[name]; {
-		case value == "" || strings.Contains(value, unknown):
+		case value == "" || strings.Contains(value, unknown) || toFillIn.MatchString(value):
 			empty = append(empty, name)
 		case systemPath.MatchString(value) && p.context != "":
 			if place := r.copyOf(p.container, value); place != "" {

@@ -3,7 +3,9 @@
 package sample
 
 import (
+	"cmp"
 	"encoding/json"
+	"path"
 	"slices"
 	"strings"
 
@@ -150,6 +152,7 @@ var (
 
 // Record returns a record from a fixture or a README, or one made from a JSON Schema. A file with the name of a topic comes first.
 // A fixture counts only if the names of its fields fit.
+// If a command sends a file whose record is unfit, the sample has only File.
 func (f Finder) Record(topics []string, fits func(fields []string) bool) Sample {
 	all := repo.Named(slices.Concat(f.Files, f.OfTests), jsonFile)
 	ofTopic := func(file string) bool {
@@ -160,11 +163,12 @@ func (f Finder) Record(topics []string, fits func(fields []string) bool) Sample 
 			return len(plain(topic)) > 2 && strings.Contains(plain(repo.Stem(file)), plain(topic))
 		})
 	}
-	all = slices.Concat(repo.Where(all, ofTopic), repo.Where(all, fixture.MatchString))
+	sent := f.sentToKafka(all)
+	all = slices.Concat(repo.Where(all, ofTopic), sent, repo.Where(all, fixture.MatchString))
 	const mostFixtures = 30 // each needs a search through the source
 	fixtures := repo.Where(all, func(file string) bool { return !noFixture.MatchString(file) })
 	for _, file := range fixtures[:min(len(fixtures), mostFixtures)] {
-		if object := firstJSON(f.Text(file)); at(object, "$schema").Kind == 0 {
+		if object := firstJSON(leadingKey.ReplaceAllString(f.Text(file), "{")); at(object, "$schema").Kind == 0 {
 			var names []string
 			for name := range fields(object) {
 				names = append(names, name)
@@ -186,7 +190,25 @@ func (f Finder) Record(topics []string, fits func(fields []string) bool) Sample 
 			}
 		}
 	}
-	return Sample{}
+	return Sample{File: cmp.Or(sent...)}
+}
+
+var (
+	hasCommands = re(`(?i)^(readme.*|makefile|.*compose.*\.ya?ml|.*\.sh)$`)
+	fileName    = re(`[\w.-]+`)
+	// leadingKey fits the key before the first record of a file, as kcat -K reads it.
+	leadingKey = re(`^[\w.-]+[:|;,\t]\{`)
+)
+
+// sentToKafka returns those of some files whose names are in the line of a command that produces.
+func (f Finder) sentToKafka(files []string) []string {
+	var names []string
+	for line := range strings.Lines(f.Text(f.Containing(repo.Named(f.Files, hasCommands), sendsRecord)...)) {
+		if sendsRecord.MatchString(line) {
+			names = append(names, fileName.FindAllString(line, -1)...)
+		}
+	}
+	return repo.Where(files, func(file string) bool { return slices.Contains(names, path.Base(file)) })
 }
 
 // nearCommand returns the first object in the line of a command that produces, or soon after it.

@@ -131,7 +131,8 @@ func (f *finder) quarkusPrograms(manifests []string) (all []App) {
 }
 
 // runnerJar fits what makes Quarkus write NAME-runner.jar: a setting, or a version before 1.12.
-var runnerJar = re(`uber-jar|(?i:quarkus[\w.-]*version)\W{1,3}(0|1\.(\d|1[01]))\.`)
+// Extensions have their own versions.
+var runnerJar = re(`uber-jar|(?im:(^|[^\w-])quarkus([._-]?(platform|maven|plugin|bom))*[._-]?version)\W{1,3}(0|1\.(\d|1[01]))\.`)
 
 func (f *finder) quarkusCommands(a *App) (build, start string) {
 	out, jar := "target", "/quarkus-app/quarkus-run.jar"

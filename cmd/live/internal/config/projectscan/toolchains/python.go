@@ -99,14 +99,16 @@ func (f *finder) pythonPrograms([]string) (all []App) {
 }
 
 var (
-	scriptsSection = re(`(?m)^\[(?:project|tool\.poetry)\.scripts\]\n((?:[^\[\n].*\n|\n)*)`)
+	// scriptsSection has the commands of a pyproject.toml, a setup.py or a setup.cfg in a group.
+	scriptsSection = re(`(?m)^\[(?:project|tool\.poetry)\.scripts\]\n((?:[^\[\n].*\n|\n)*)|` +
+		`console_scripts["']?\s*[:=]\s*[\[(]([^\])]*)|^console_scripts *=(.*\n(?:[ \t#].*\n|\n)*)`)
 	// scriptLine has a command and its module.
-	scriptLine = re(`(?m)^([\w-]+) *= *["']([\w.]+):`)
+	scriptLine = re(`(?m)(?:^|["'],)[ \t]*["']?([\w-]+) *= *["']?([\w.]+):`)
 )
 
-// pythonScripts returns the commands that a pyproject.toml installs, unless their files are programs already.
+// pythonScripts returns the commands that a package installs, unless their files are programs already.
 func (f *finder) pythonScripts(known []App) (all []App) {
-	for _, manifest := range repo.Named(f.Files, re(`^pyproject\.toml$`)) {
+	for _, manifest := range repo.Named(f.Files, re(`^(pyproject\.toml|setup\.(cfg|py))$`)) {
 		for _, line := range scriptLine.FindAllStringSubmatch(repo.Last(scriptsSection, f.Text(manifest)+"\n")) {
 			entry := cmp.Or(PythonFile(f.Tree, path.Dir(manifest), line[2]), PythonFile(f.Tree, path.Join(path.Dir(manifest), "src"), line[2]))
 			if entry != "" && !slices.ContainsFunc(slices.Concat(known, all), func(a App) bool { return a.Entry == entry }) {
