@@ -58,7 +58,9 @@ func (r *repository) withLocalPort(p *program, h healthCheck) healthCheck {
 	port := p.takePortVariable(h)
 	webPort := p.webPort()
 	mentioned := re(`\b` + port + `\b`)
-	inSettings := slices.ContainsFunc(slices.Collect(maps.Values(p.settings)), mentioned.MatchString)
+	inSettings := slices.ContainsFunc(slices.Collect(maps.Values(p.settings)), func(value string) bool {
+		return mentioned.MatchString(value) && !strings.Contains(value, "://") // a URL is that of another server
+	})
 	if port != webPort && !inSettings && !p.source.Has(mentioned) {
 		h.doubt = cmp.Or(h.doubt, "found no sign that the program listens at this port outside its container")
 	}
