@@ -110,7 +110,7 @@ var All = []Cause{
 	{ShortMemory, "Keep the marker of a record for as long as the record can come again: until its offset is committed, " +
 		"or longer than the retention of the topic.", shortMemory},
 	{NotIdempotent, "Let a repeated record change nothing: store its ID in the same transaction and skip a known ID " +
-		"(PostgreSQL: ON CONFLICT DO NOTHING; MySQL: ON DUPLICATE KEY UPDATE; MongoDB: an upsert), " +
+		"(PostgreSQL: ON CONFLICT DO NOTHING; MySQL: catch the error 1062; MongoDB: an upsert), " +
 		"or send the ID as the idempotency key. From topic to topic, use a Kafka transaction.", notIdempotent},
 	{Overtaken, "After a write has failed, hold back the later records of its key until it has succeeded.", overtaken},
 	{StaleWrite, "Store the offset or a version in the row, and let the write succeed only if it is newer.", staleWrite},

@@ -61,7 +61,8 @@ var clientCures = []struct{ client, cause, setting string }{
 	{model.Sarama, NoFlush, "An AsyncProducer buffers messages. Before the last commit, call its Close, and check the error."},
 
 	{model.KafkaGo, CommitsFirst, "ReadMessage commits before it returns. Use FetchMessage, and call CommitMessages after the work."},
-	{model.KafkaGo, NoWait, "With Async: true, WriteMessages only buffers. Leave Async false, and check the error before CommitMessages."},
+	{model.KafkaGo, NoWait, "With Async: true, WriteMessages only buffers. Leave Async false, and check the error before " +
+		"CommitMessages. Set BatchSize: 1, or each call waits a second for more messages."},
 	{model.KafkaGo, WeakAcks, "The default of a kafka.Writer is RequireNone. Set RequiredAcks: kafka.RequireAll."},
 	{model.KafkaGo, NoFlush, "A Writer with Async: true buffers messages. Before the last commit, call its Close."},
 

@@ -44,6 +44,9 @@ func produces(s *trace.Step) bool      { return s.Op == "Produce" && s.TxnID == 
 func inTransaction(s *trace.Step) bool { return s.TxnID != "" }
 func mayPass(s *trace.Step) bool       { return !lasts(s) }
 
+const resumeFlink = "Set execution.checkpointing.dir and execution.checkpointing.externalized-checkpoint-retention, and start the " +
+	"job with the last checkpoint in execution.state-recovery.path, or turn on high availability."
+
 // frameworkCures come before those of the client. A row with fits is only for such a decisive step, and one with a cure has it in
 // place of the usual one. Each row needs a test: see docs/contributing/README.md.
 var frameworkCures = []struct {
@@ -65,9 +68,11 @@ var frameworkCures = []struct {
 	{quix, StateBehind, nil, "", "Keep all state in State, and give Application use_changelog_topics=True, which is the default."},
 
 	{model.Flink, NotIdempotent, produces, "Write the results in Kafka transactions, and resume from the last checkpoint.",
-		"Give KafkaSink setDeliveryGuarantee(DeliveryGuarantee.EXACTLY_ONCE) and setTransactionalIdPrefix, and enable checkpoints."},
+		"Give KafkaSink setDeliveryGuarantee(DeliveryGuarantee.EXACTLY_ONCE) and setTransactionalIdPrefix, and call enableCheckpointing. " +
+			"Set its transaction.timeout.ms=600000: brokers refuse more than 15 minutes by default, and a longer downtime loses results. " +
+			resumeFlink},
 	{model.Flink, NotIdempotent, inTransaction, "Resume from the last checkpoint: the offsets in Kafka are no part of the transaction.",
-		"Retain the checkpoints, and start the job with the last one in execution.state-recovery.path, or turn on high availability."},
+		resumeFlink},
 
 	{relay, MarkerFirst, nil, "Write the marker after the work.", "Mark a row, or move your position past it, only after the broker has acknowledged its record."},
 	{relay, GoesOn, nil, "After an error, do not count the record as sent.", "Mark a row, or move your position past it, only if its send has got no error. " +
