@@ -8,41 +8,47 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/trace"
 )
 
-func noWait(c *trace.Case) *Finding {
-	l := lossOf(c)
-	if l == nil || l.relayed || !l.unskipped() {
+// The facts of this file show whether a program waits for its writes.
+
+var (
+	sendsInBackground  = ofLoss((*loss).sendsInBackground)
+	sendsSeveralAtOnce = ofLoss((*loss).sendsSeveral)
+	mayNotAwaitProduce = allOf(lacksProduce, ofLoss(func(l *loss) bool { return l.waiter() == "" }))
+	mayNeverHaveSent   = allOf(writeNeverTried, ofLoss(func(l *loss) bool { return l.death() == nil }))
+
+	mayBeInProducerBuffer = allOf(lacksProduce, ofLoss(func(l *loss) bool { return l.sendsSeveral() || l.waiter() == model.Background }))
+)
+
+func doneWithoutWrite(c *failure) *evidence {
+	l := c.loss
+	if l == nil {
 		return nil
 	}
-	if letter := l.unconfirmed(); letter != nil {
-		return found(trace.Steps{l.done, letter}, "%s fails, and %s in its place has not succeeded. Still %s.",
-			l.errors().Last().Name(), letter.Name(), l.isDone())
-	}
-	try := cmp.Or(l.tries.Last(), l.write)
-	unrelated := slices.ContainsFunc(l.errors(), func(s *trace.Step) bool { return s.Op != "Produce" })
-	switch {
-	case l.done.OfHTTPRequest() && (l.early() || l.cutOff(l.ends(model.Crash))):
-	case l.write.Op != "Produce" || unrelated:
-		return nil
-	case !l.sendsInBackground() && (l.waiter() != "" || len(l.errors()) > 0 && !l.early() || !l.sendsSeveral()):
-		return nil
-	case len(l.tries) == 0 && l.ends(model.Crash) == nil && l.ends(model.Exit) == nil:
-		return nil // it may never have been sent
-	}
-	f := found(trace.Steps{l.done, try}, "%s has not succeeded, and still %s.", l.write.Name(), l.isDone())
-	if !l.done.OfHTTPRequest() && !l.sendsInBackground() {
-		f.Or = CommitsFirst
-	}
-	return f
+	return shownBy(trace.Steps{l.done, l.lastTry()}, "%s has not succeeded, and still %s.", l.write.Name(), l.isDone())
 }
 
-// unconfirmed returns a Produce that only an error leads to, such as a dead letter, if the program has left it to the background
-// and it had no response when the record was counted as done.
-func (l *loss) unconfirmed() *trace.Step {
-	letter := l.instead(slices.Concat(l.errors(), l.last.Where(func(s *trace.Step) bool { return s.Failed() && s.Ended() > l.done.Seq })))
-	if len(l.errors()) == 0 || letter == nil || letter.Op != "Produce" || letter.Source != model.Background || letter.Ended() < l.done.Seq {
+// deadLetterNotAwaited finds a Produce that only an error leads to, if the program has left it to the background and it had no
+// response when the record was counted as done.
+func deadLetterNotAwaited(c *failure) *evidence {
+	l, failed := lossAfterErrors(c)
+	if l == nil {
 		return nil
 	}
-	return letter
+	failedLater := l.last.Where(func(s *trace.Step) bool { return s.Failed() && s.Ended() > l.done.Seq })
+	letter := l.instead(slices.Concat(failed, failedLater))
+	inBackground := letter != nil && letter.Op == "Produce" && letter.Source == model.Background
+	if !inBackground || letter.Ended() < l.done.Seq {
+		return nil
+	}
+	return shownBy(trace.Steps{l.done, letter}, "%s fails, and %s in its place has not succeeded. Still %s.",
+		failed.Last().Name(), letter.Name(), l.isDone())
+}
+
+// mayNotSeeProduceError says that the ignored error is that of a Produce. Even a flush may not tell the program of it.
+func mayNotSeeProduceError(c *failure) *evidence {
+	shown := anyOf(fallbackFailed, doneAfterError)(c)
+	isOfProduce := shown != nil && shown.steps[0].Op == "Produce"
+	return holdsIf(isOfProduce && (c.loss.waiter() == "" || c.Run.History.RealTime()))
 }
 
 // waiter returns the Source of the missing write, if any run knows it.
@@ -64,15 +70,17 @@ func (l *loss) sendsInBackground() bool {
 	// A line of the program commits, and it does so after the write was sent, unless that is held up. If nothing holds it up, a rare
 	// path may have committed before it sent anything.
 	heldUp := len(l.tries) > 0 || slices.ContainsFunc(l.Run.Steps, func(s *trace.Step) bool { return s.Delays() || s.MayHide(l.write) })
-	byLine := l.done.Source != "" && l.done.Source != model.Background
-	if usual := l.Usual.Done(); usual != nil && l.write.Seq < usual.Seq && len(l.errors()) == 0 && byLine && heldUp {
+	usuallySendsFirst := l.Usual.Done() != nil && l.write.Seq < l.Usual.Done().Seq
+	commitsWithoutError := hasOwnLine(l.done) && len(l.errors()) == 0
+	if usuallySendsFirst && commitsWithoutError && heldUp {
 		return true
 	}
 	during, all := 0, 0
 	for _, run := range append([]*trace.Run{l.Run}, l.Calm...) {
 		for _, one := range run.Records {
 			write, done := one.Steps.Like(l.write).Last(), one.Done()
-			if write == nil || write.Response == nil || done == nil || !write.With(done) {
+			isAnswered := write != nil && write.Response != nil
+			if !isAnswered || done == nil || !write.With(done) {
 				continue
 			}
 			sent := one.Steps.Like(l.write).Where(write.With).First()
@@ -91,7 +99,9 @@ func (l *loss) sendsSeveral() bool {
 		before := make(map[int32]*trace.Step)
 		for _, one := range run.Records {
 			write, last := one.Steps.Like(l.write).First(), before[one.Partition]
-			if before[one.Partition] = write; write == nil || last == nil || last.Failed() || !write.With(last) {
+			before[one.Partition] = write
+			bySameProcess := write != nil && last != nil && write.With(last)
+			if !bySameProcess || last.Failed() {
 				continue
 			}
 			if write.Seq < last.Ended() && (write != last || len(write.Part.Records) > 1) {

@@ -1,15 +1,14 @@
 // Package cause recognizes the usual mistakes of Kafka programs in the steps of one record, and knows their cures.
 //
-// Read cause.go first: each cause is one row there. The other files have the functions that recognize them, fit.go has
-// the cures for special cases, and clients.go and frameworks.go have the settings.
+// A failure is read into named facts, each with the steps that show it. A cause is a row in rules.go: the facts that it needs, and
+// those that rule it out. Its explanation is the sentences of those facts.
+//
+// Read fact.go and rules.go first. cause.go has the usual cures, cures.go those for special cases, and clients.go and frameworks.go
+// the settings. The other files have the facts, by subject.
 package cause
 
 import (
-	"cmp"
-	"fmt"
 	"slices"
-
-	"github.com/hopcheck/hopcheck/sim/internal/trace"
 )
 
 // The names of the causes. docs/reference/causes.md has a section for each.
@@ -61,116 +60,73 @@ const (
 )
 
 // Cause is a usual mistake.
-type Cause struct {
-	Name, Cure string
-	// find returns nil unless the case shows the mistake for certain.
-	find func(*trace.Case) *Finding
-}
+type Cause struct{ Name, Cure string }
 
-// All are the causes. The first one that fits counts.
+// All are the causes, with their usual cures.
 var All = []Cause{
 	{DeletesCommitted, "After a timeout or a status 5xx, a commit may be stored. Keep its files then: a file that is in no version " +
-		"does no harm.", deletesCommitted},
-	{ReusesFileName, "Give each file of a table a name that never comes again, not even after a restart, such as a UUID.", reusesFileName},
+		"does no harm."},
+	{ReusesFileName, "Give each file of a table a name that never comes again, not even after a restart, such as a UUID."},
 	{OverwritesCommit, "Put each entry of the log with If-None-Match: *, and take the next version after the status 412. " +
-		"A check before the PUT is not enough.", overwritesCommit},
+		"A check before the PUT is not enough."},
 	{OverwritesRows, "Append, or merge by the ID of the record. Overwrite a table or a partition only with all rows of the version " +
-		"on which the commit builds.", overwritesRows},
-	{NewCheckpoint, "Give the query the same checkpointLocation at each start, and keep that folder for as long as the table.", newCheckpoint},
-	{SharedGroup, "Give each program its own group ID.", sharedGroup},
-	{NewGroup, "Use the same group ID at each start, and let a group without a committed offset start at the beginning.", newGroup},
-	{WipesAtStart, "Keep the data at a start: create a table only if it is missing.", wipesAtStart},
-	{StartsAtEnd, "Let a group without a committed offset start at the beginning: auto.offset.reset=earliest, or the same in your client.", startsAtEnd},
+		"on which the commit builds."},
+	{NewCheckpoint, "Give the query the same checkpointLocation at each start, and keep that folder for as long as the table."},
+	{SharedGroup, "Give each program its own group ID."},
+	{NewGroup, "Use the same group ID at each start, and let a group without a committed offset start at the beginning."},
+	{WipesAtStart, "Keep the data at a start: create a table only if it is missing."},
+	{StartsAtEnd, "Let a group without a committed offset start at the beginning: auto.offset.reset=earliest, or the same in your client."},
 	{UnreadPartition, "Subscribe to the topic in a group, and let the client watch its partitions. If you assign them yourself, list them " +
-		"again every few minutes.", unreadPartition},
-	{StateBehind, "Write each change of the state to a changelog topic, in the transaction of the results.", stateBehind},
-	{KeyCollides, "Make the key from the ID of the event, or from topic, partition and offset together.", keyCollides},
-	{WeakAcks, "Set acks=all in the producer.", weakAcks},
+		"again every few minutes."},
+	{StateBehind, "Write each change of the state to a changelog topic, in the transaction of the results."},
+	{KeyCollides, "Make the key from the ID of the event, or from topic, partition and offset together."},
+	{WeakAcks, "Set acks=all in the producer."},
 	{ParksGood, "Count a try, or park a row, only if a server refuses the record itself, as with MESSAGE_TOO_LARGE or the status 400. " +
-		"After a timeout, an outage or a restart, leave the row waiting and try again.", parksGood},
-	{ConfirmsFirst, "Confirm a position only after the broker has acknowledged each record up to it. Turn off automatic confirmations.", confirmsFirst},
-	{ResumesLate, "Use a slot that is not temporary, and resume at its confirmed position: start at 0/0, not at the end of the log.", resumesLate},
+		"After a timeout, an outage or a restart, leave the row waiting and try again."},
+	{ConfirmsFirst, "Confirm a position only after the broker has acknowledged each record up to it. Turn off automatic confirmations."},
+	{ResumesLate, "Use a slot that is not temporary, and resume at its confirmed position: start at 0/0, not at the end of the log."},
 	{PassesNumber, "Do not read above the last number or time: they are not committed in their order. Select the rows that are not " +
-		"sent yet, and mark or delete each one after the broker has acknowledged it.", passesNumber},
+		"sent yet, and mark or delete each one after the broker has acknowledged it."},
 	{EventFirst, "Insert the event into an outbox in the same transaction as the data, and let a relay send it. Sending it after the commit " +
-		"is not enough: the process can die between the two.", eventFirst},
+		"is not enough: the process can die between the two."},
 	{TooHigh, "Commit the offset of the last finished record of each partition plus 1. The position of a consumer has that 1 already. " +
-		"Never commit the high watermark.", tooHigh},
+		"Never commit the high watermark."},
 	{Cancelled, "Do not commit a record whose work the shutdown has cancelled, nor a later one of its partition. It then comes again " +
-		"after the restart.", cancelled},
-	{NoFlush, "At shutdown, finish or flush the open writes before the last commit. Do not commit a record whose write was skipped or cancelled.", noFlush},
-	{NoWait, "Wait for the response to each write, and check its error, before you commit the offset or answer the request.", noWait},
+		"after the restart."},
+	{NoFlush, "At shutdown, finish or flush the open writes before the last commit. Do not commit a record whose write was skipped or cancelled."},
+	{NoWait, "Wait for the response to each write, and check its error, before you commit the offset or answer the request."},
 	{CommitsFirst, "Commit an offset only after each write of its record has got a response without an error. " +
-		"Turn off automatic commits that do not wait for that.", commitsFirst},
-	{GivesUp, "After the last try, exit the process without a commit, or write a dead letter and commit only if that has worked.", givesUp},
+		"Turn off automatic commits that do not wait for that."},
+	{GivesUp, "After the last try, exit the process without a commit, or write a dead letter and commit only if that has worked."},
 	{GoesOn, "After an error, do not go on to the next record: try again until it works, exit the process without a commit, " +
-		"or write a dead letter and commit only if that has worked.", goesOn},
-	{MarkerFirst, "Write the marker in the same transaction as the work. If the work may happen twice, it is enough to write it after the work.", markerFirst},
-	{DualWrite, "Make the second write also for a record that is known, or put it into an outbox in the same transaction as the first.", dualWrite},
+		"or write a dead letter and commit only if that has worked."},
+	{MarkerFirst, "Write the marker in the same transaction as the work. If the work may happen twice, it is enough to write it after the work."},
+	{DualWrite, "Make the second write also for a record that is known, or put it into an outbox in the same transaction as the first."},
 	{ShortMemory, "Keep the marker of a record for as long as the record can come again: until its offset is committed, " +
-		"or longer than the retention of the topic.", shortMemory},
+		"or longer than the retention of the topic."},
 	{NotIdempotent, "Let a repeated record change nothing: store its ID in the same transaction and skip a known ID " +
 		"(PostgreSQL: ON CONFLICT DO NOTHING; MySQL: catch the error 1062; MongoDB: an upsert), " +
-		"or send the ID as the idempotency key. From topic to topic, use a Kafka transaction.", notIdempotent},
-	{Overtaken, "After a write has failed, hold back the later records of its key until it has succeeded.", overtaken},
-	{StaleWrite, "Store the offset or a version in the row, and let the write succeed only if it is newer.", staleWrite},
-	{OldLogin, "Log in again before the token expires, and also after the status 401. Or exit the process at that status.", oldLogin},
-	{IdleConnection, "After an error of a connection, open a new one and send the request again. Or close idle connections before the server does.",
-		idleConnection},
-	{SlowPoll, "Take fewer records in each poll, or let the group wait longer than their work takes: raise max.poll.interval.ms.", slowPoll},
+		"or send the ID as the idempotency key. From topic to topic, use a Kafka transaction."},
+	{Overtaken, "After a write has failed, hold back the later records of its key until it has succeeded."},
+	{StaleWrite, "Store the offset or a version in the row, and let the write succeed only if it is newer."},
+	{OldLogin, "Log in again before the token expires, and also after the status 401. Or exit the process at that status."},
+	{IdleConnection, "After an error of a connection, open a new one and send the request again. Or close idle connections before the server does."},
+	{SlowPoll, "Take fewer records in each poll, or let the group wait longer than their work takes: raise max.poll.interval.ms."},
 	{Evictions, "Let the group wait longer than the work for one poll takes: raise the rebalance timeout (max.poll.interval.ms), " +
-		"or take fewer records in each poll.", evictEachOther},
-	{Poison, "Tell errors of the record from errors of a server. Write such a record to a dead-letter topic, and then commit it.", poison},
-	{OneBehind, "Commit the offset of the next record to read: that of the finished record plus 1.", oneBehind},
+		"or take fewer records in each poll."},
+	{Poison, "Tell errors of the record from errors of a server. Write such a record to a dead-letter topic, and then commit it."},
+	{OneBehind, "Commit the offset of the next record to read: that of the finished record plus 1."},
 	{WaitsAtGap, "Do not expect consecutive offsets. Keep the offsets that were delivered, and commit up to the first of them " +
-		"that is not finished.", waitsAtGap},
-	{SkipsCommit, "Commit or store the offset of a record also if you skip it.", skipsCommit},
-	{FailedStart, "Exit the process if a step of its start fails, or repeat that step until it works. Take no records before that.", failedStart},
-	{Stops, "Exit the process when its consumer stops, so that it is started again.", stops},
-	{Stalls, "Exit the process after an error from which it does not recover, so that it is started again.", stalls},
+		"that is not finished."},
+	{SkipsCommit, "Commit or store the offset of a record also if you skip it."},
+	{FailedStart, "Exit the process if a step of its start fails, or repeat that step until it works. Take no records before that."},
+	{Stops, "Exit the process when its consumer stops, so that it is started again."},
+	{Stalls, "Exit the process after an error from which it does not recover, so that it is started again."},
 	{Unhandled, "Handle each record that a poll returns before you commit or poll again: also in a poll at the start, and after another " +
-		"record has failed. Or commit only up to the last record that you have handled.", unhandled},
-}
-
-// Finding is a cause that a run shows.
-type Finding struct {
-	// Cause has the cure that fits this run, which may not be the usual one.
-	Cause
-	// Why says what shows it. Steps are those that do, the decisive one first. They may be of the run without faults.
-	Why   string
-	Steps trace.Steps
-	// Or is another cause that the run does not rule out. OrWhy may say what would show it.
-	Or, OrWhy string
-	// Hop is the program of a pipeline that has made the mistake, if the record ends in another one.
-	Hop string
-	// Client is the program's client or framework, and Setting its cure. Both are "" if none of its defaults is to blame.
-	Client, Setting string
-	// byHand says that the program's own call is to blame.
-	byHand bool
-}
-
-func found(steps trace.Steps, format string, args ...any) *Finding {
-	return &Finding{Why: fmt.Sprintf(format, args...), Steps: slices.DeleteFunc(steps, func(s *trace.Step) bool { return s == nil })}
+		"record has failed. Or commit only up to the last record that you have handled."},
 }
 
 // Named returns the cause with a name.
 func Named(name string) Cause {
 	return All[slices.IndexFunc(All, func(c Cause) bool { return c.Name == name })]
-}
-
-// Find returns the cause of a failure, or nil if none fits for certain.
-func Find(c *trace.Case) *Finding {
-	if c = c.OfOneRequest(); c == nil {
-		return nil
-	}
-	for _, one := range All {
-		if f := one.find(c); f != nil {
-			one.Cure = cmp.Or(f.Cure, one.Cure)
-			f.Cause = one
-			f.addSetting(c)
-			f.addHealthCheck(c.Run)
-			return f
-		}
-	}
-	return nil
 }

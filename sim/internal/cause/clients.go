@@ -5,11 +5,10 @@ import (
 	"strings"
 
 	"github.com/hopcheck/hopcheck/model"
-	"github.com/hopcheck/hopcheck/sim/internal/trace"
 )
 
 // addSetting adds the cure for the framework of the program, or else for its client.
-func (f *Finding) addSetting(c *trace.Case) {
+func (f *Finding) addSetting(c *failure) {
 	if len(f.Steps) == 0 {
 		return
 	}
@@ -24,8 +23,8 @@ func (f *Finding) addSetting(c *trace.Case) {
 			return
 		}
 	}
-	hidden := framework != "" && framework != relay                   // its users do not call the client
-	if hidden || f.byHand || f.Name == GivesUp && lasts(f.Steps[0]) { // the setting for that cause tries for ever
+	hidden := framework != "" && framework != relay                          // its users do not call the client
+	if hidden || f.blamesOwnCode || f.Name == GivesUp && lasts(f.Steps[0]) { // the setting for that cause tries for ever
 		return
 	}
 	for _, name := range []string{f.Name, f.Or} {

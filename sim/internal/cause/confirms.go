@@ -1,17 +1,15 @@
 package cause
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/hopcheck/hopcheck/model"
-	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/internal/trace"
 	"github.com/hopcheck/hopcheck/sim/support/replication"
 )
 
 // fromLog reports whether a write is a Produce of a process that reads the log of its database.
-func fromLog(c *trace.Case, write *trace.Step) bool {
+func fromLog(c *failure, write *trace.Step) bool {
 	return write.Op == "Produce" && slices.ContainsFunc(c.Run.Steps, func(s *trace.Step) bool {
 		return s.Proc == write.Proc && replication.Reads(s.Op)
 	})
@@ -22,12 +20,14 @@ func confirms(s *trace.Step) bool {
 	return s.Op == replication.Confirm && s.Named && s.Outcome != model.NotDone
 }
 
-func confirmsFirst(c *trace.Case) *Finding {
-	l := lossOf(c)
-	if l == nil || !confirms(l.done) || !l.early() && !l.diesUnsent() {
+var relayKilledBeforeSend = ofLoss((*loss).diesUnsent)
+
+func confirmedWithoutWrite(c *failure) *evidence {
+	l := c.loss
+	if l == nil || !confirms(l.done) {
 		return nil
 	}
-	return found(trace.Steps{l.done, cmp.Or(l.tries.Last(), l.write)},
+	return shownBy(trace.Steps{l.done, l.lastTry()},
 		"The position in the log is confirmed before %s has succeeded, so PostgreSQL does not send the change again.", l.write.Name())
 }
 
@@ -46,23 +46,28 @@ func (l *loss) diesUnsent() bool {
 }
 
 // resumesLate finds a change that was not confirmed, and that the next stream has left out all the same.
-func resumesLate(c *trace.Case) *Finding {
+func resumesLate(c *failure) *evidence {
 	write := c.Missing().First()
-	if !c.Is(props.KindLost, props.KindPartial) || write == nil || !fromLog(c, write) || !slices.ContainsFunc(c.Usual.Steps, streams) {
+	if write == nil || !fromLog(c, write) || !slices.ContainsFunc(c.Usual.Steps, streams) {
 		return nil
 	}
 	start := c.Run.Steps.Where(func(s *trace.Step) bool { return s.Op == replication.Start }).Last()
 	stored := c.Steps.Where(func(s *trace.Step) bool { return s.Stored && (s.Role == trace.Write || s.Role == trace.Seal) })
-	if start == nil || start.Failed() || len(stored) == 0 || slices.ContainsFunc(stored, (*trace.Step).Failed) || stored.Last().Ended() > start.Seq {
+	streamBegan := start != nil && !start.Failed()
+	isStored := len(stored) > 0 && !slices.ContainsFunc(stored, (*trace.Step).Failed)
+	if !streamBegan || !isStored || stored.Last().Ended() > start.Seq {
 		return nil
 	}
 	if slices.ContainsFunc(c.Run.Steps, func(s *trace.Step) bool {
 		mayPass := s.Op == replication.Confirm && (!s.Named || s.Concerns(c.Record))
-		return mayPass || s.Seq > start.Seq && s.With(start) && (s.Role == trace.Upset || s.Failed() || streams(s) && s.Concerns(c.Record))
+		inLastStream := s.Seq > start.Seq && s.With(start)
+		bringsRecord := streams(s) && s.Concerns(c.Record)
+		mayExplainLoss := s.Role == trace.Upset || s.Failed() || bringsRecord
+		return mayPass || inLastStream && mayExplainLoss
 	}) {
 		return nil
 	}
-	return found(trace.Steps{start, write}, "The next replication stream begins after this change, although %s has not succeeded.", write.Name())
+	return shownBy(trace.Steps{start, write}, "The next replication stream begins after this change, although %s has not succeeded.", write.Name())
 }
 
 func streams(s *trace.Step) bool { return s.Op == replication.Stream && s.Named }

@@ -8,47 +8,55 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/trace"
 )
 
-// The causes of this file count a record as done before its write is safe.
+// The facts of this file show programs that count a record as done before its write is safe.
 
-func weakAcks(c *trace.Case) *Finding {
-	l := lossOf(c)
-	if l == nil {
+var (
+	usuallyCommitsFirst     = ofLoss((*loss).commitsFirstUsually)
+	killedWithRecordInQueue = ofLoss(func(l *loss) bool { return l.cutOff(l.ends(model.Crash)) })
+	commitsByOwnCall        = ofLoss((*loss).commitsByHand)
+)
+
+func committedTooEarly(c *failure) *evidence {
+	l := c.loss
+	if deliveredToCommitter(c) == nil {
 		return nil
 	}
-	lost := l.Steps.Where((*trace.Step).Forgotten).Last()
-	switch {
-	case lost != nil && !lost.Unacknowledged():
-		return found(trace.Steps{lost}, "The producer has acks=1, so the leader acknowledged the write alone. It failed before a follower had it.")
-	case lost == nil && len(l.tries) == 0 && l.commitsFirstUsually(): // no setting of acks saves a write that was never sent
-	case lost != nil || l.write.Unacknowledged() && l.unskipped():
-		return found(trace.Steps{cmp.Or(lost, l.write), l.done},
-			"The producer has acks=0, so it never learns whether a write has arrived, and %s in any case.", l.isDone())
-	}
-	return nil
-}
-
-func (l *loss) unskipped() bool {
-	left, _ := l.skipped()
-	return left == nil
-}
-
-func noFlush(c *trace.Case) *Finding {
-	l := lossOf(c)
-	if l == nil || l.relayed || !l.unskipped() {
+	// Without that, the program has dropped the record for a reason of its own.
+	keptFromWrite := l.death() != nil || slices.ContainsFunc(l.last, (*trace.Step).Failed)
+	if !keptFromWrite || !l.early() && !l.cutOff(l.death()) {
 		return nil
 	}
-	stop, when := l.ends(model.Stop), "After SIGTERM"
-	if exit := l.ends(model.Exit); stop == nil && exit != nil && len(l.errors()) == 0 && !l.early() {
-		stop, when = l.Run.Steps.Where(l.done.With).After(l.last[0]).Where((*trace.Step).Failed).First(), "When an error stops the program"
-	}
-	refused := slices.ContainsFunc(l.errors(), func(s *trace.Step) bool { return s.Outcome == model.NotDone && s.Refusal() != "" })
-	if stop == nil || stop.Seq > l.done.Seq || refused || l.commitsFirstUsually() {
+	return shownBy(trace.Steps{l.done, l.lastTry()},
+		"The offset is committed before %s has succeeded, so the record is not delivered again.", l.write.Name())
+}
+
+func commitsWhileClosing(c *failure) *evidence {
+	l := c.loss
+	if l == nil || l.closesAfterError() == nil {
 		return nil
 	}
-	f := found(trace.Steps{l.done, stop, l.write}, "%s, %s, and the process ends without %s.", when, l.isDone(), l.write.Name())
-	f.byHand = l.write.Op != "Produce" || !l.sendsSeveral() && l.waiter() != model.Background // then no buffer has had the record
-	return f
+	return shownBy(trace.Steps{l.done, l.lastTry(), l.closesAfterError()},
+		"The program stops at an error, but its consumer commits while it closes: also records that were only read.")
 }
+
+func laterRecordFinishedFirst(c *failure) *evidence {
+	if c.loss == nil {
+		return nil
+	}
+	later := c.loss.overtaker()
+	if later == nil {
+		return nil
+	}
+	return shownBy(nil, "The later record %s was finished first, and its commit also covers this one.", later.Position)
+}
+
+// commitsByHand reports whether a line of the program makes the commit. Outside of simulations, the line may be that of a poll.
+func (l *loss) commitsByHand() bool {
+	commitsInPoll := l.Run.History.ClientOf(l.done.Proc) == model.KafkaGo // by ReadMessage
+	return hasOwnLine(l.done) && !commitsInPoll && !l.Run.History.RealTime()
+}
+
+func hasOwnLine(s *trace.Step) bool { return s.Source != "" && s.Source != model.Background }
 
 // commitsFirstUsually reports whether most records are committed before their write has ended, even without faults.
 func (l *loss) commitsFirstUsually() bool {
@@ -63,36 +71,6 @@ func (l *loss) commitsFirstUsually() bool {
 		}
 	}
 	return 2*early > all
-}
-
-func commitsFirst(c *trace.Case) *Finding {
-	l := lossOf(c)
-	if l == nil || l.relayed || !l.unskipped() || l.last[0].Role != trace.Delivery {
-		return nil
-	}
-	try := cmp.Or(l.tries.Last(), l.write)
-	if exit := l.closesAfterError(); exit != nil {
-		return found(trace.Steps{l.done, try, exit},
-			"The program stops at an error, but its consumer commits while it closes: also records that were only read.")
-	}
-	// Something must have kept the write from coming. Otherwise the program has dropped the record for a reason of its own.
-	ended := cmp.Or(l.ends(model.Crash), l.ends(model.Exit))
-	if ended == nil && !slices.ContainsFunc(l.last, (*trace.Step).Failed) || !l.early() && !l.cutOff(ended) {
-		return nil
-	}
-	f := found(trace.Steps{l.done, try}, "The offset is committed before %s has succeeded, so the record is not delivered again.", l.write.Name())
-	if l.write.Op == "Produce" && l.waiter() == "" {
-		f.Or = NoWait
-	} else if f.byHand = l.commitsByHand(); f.byHand {
-		f.Cure = "Commit an offset only after each write of its record has got a response without an error."
-	}
-	if later := l.overtaker(); later != nil && f.Or == "" {
-		f.Why += " The later record " + later.Position.String() + " was finished first, and its commit also covers this one."
-		if f.Cure = "If the records of a partition are handled at the same time, commit only up to the first one that is not finished."; !f.byHand {
-			f.Cure += " Turn off automatic commits that do not wait for that."
-		}
-	}
-	return f
 }
 
 // overtaker returns the later record of the same partition at which the commit ends, if its write had succeeded by then. It returns
@@ -118,7 +96,9 @@ func (l *loss) overtaker() (later *trace.Record) {
 // cutOff reports whether the process was killed or has failed after the commit, with the record still in its queue: the record has met no
 // error, and no later one of its partition has been written, unless the program makes several such calls at once.
 func (l *loss) cutOff(ended *trace.Step) bool {
-	if ended == nil || len(l.errors()) > 0 || !l.Same && !l.alwaysWritten() || len(l.Steps.In(trace.Delivery)) != 1 {
+	mayBeFiltered := !l.Same && !l.alwaysWritten()
+	hadTrouble := len(l.errors()) > 0 || len(l.Steps.In(trace.Delivery)) != 1
+	if ended == nil || mayBeFiltered || hadTrouble {
 		return false
 	}
 	own := l.Run.Steps.Where(l.done.With)
@@ -127,7 +107,9 @@ func (l *loss) cutOff(ended *trace.Step) bool {
 		return (s.Effective() || len(l.tries) == 0) &&
 			slices.ContainsFunc(s.Records, func(one *trace.Record) bool { return one.Partition == l.Partition && one.Offset > l.Offset })
 	}
-	return (ended.Kind == model.Crash || slices.ContainsFunc(own, failsLater)) && (!slices.ContainsFunc(own.Like(l.write), passes) || overlap(own.Like(l.write)))
+	interrupted := ended.Kind == model.Crash || slices.ContainsFunc(own, failsLater)
+	passedOver := slices.ContainsFunc(own.Like(l.write), passes) && !overlap(own.Like(l.write))
+	return interrupted && !passedOver
 }
 
 // overlap reports whether a call begins before the one before it has returned.
@@ -153,10 +135,11 @@ func (l *loss) closesAfterError() *trace.Step {
 	if next := l.Run.Steps.Where(l.done.With).After(l.done); exit == nil && len(next) == 1 && next[0].Leaves() {
 		exit = next[0]
 	}
-	if failed == nil || exit == nil || l.ends(model.Stop) != nil || l.done.OfHTTPRequest() {
+	endsAtError := failed != nil && exit != nil && l.ends(model.Stop) == nil
+	if !endsAtError || l.done.OfHTTPRequest() {
 		return nil
 	}
-	if usual := l.Usual.Done(); usual != nil && usual.Source == l.done.Source && usual.Source != "" && usual.Source != model.Background {
+	if usual := l.Usual.Done(); usual != nil && usual.Source == l.done.Source && hasOwnLine(usual) {
 		return nil // the program's usual line commits
 	}
 	between := l.Run.Steps.Where(failed.With).After(failed).Before(exit)

@@ -1,30 +1,75 @@
 package cause
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/hopcheck/hopcheck/model"
-	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/internal/trace"
 )
 
-// The causes of this file count a record as done after its write has failed.
+// The facts of this file show programs that count a record as done after its write has failed.
 
-// ignored returns the errors after which the program has gone on.
-func ignored(c *trace.Case) (*loss, trace.Steps) {
-	l := lossOf(c)
-	if l == nil || !l.unskipped() {
+// lossAfterErrors returns a loss with the errors after which the program has gone on, or nil if there are none.
+func lossAfterErrors(c *failure) (*loss, trace.Steps) {
+	if failedBeforeDone(c) == nil {
 		return nil, nil
 	}
-	return l, l.errors()
+	return c.loss, c.loss.errors()
 }
 
-func givesUp(c *trace.Case) *Finding {
-	l, failed := ignored(c)
-	if len(failed) == 0 {
+var (
+	refusedByFault  = someErrorIs(func(s *trace.Step) bool { return s.Outcome == model.NotDone && s.Refusal() != "" })
+	otherCallFailed = someErrorIs(func(s *trace.Step) bool { return s.Op != "Produce" })
+)
+
+func someErrorIs(such func(*trace.Step) bool) fact {
+	return ofLoss(func(l *loss) bool { return slices.ContainsFunc(l.errors(), such) })
+}
+
+func lastErrorIs(such func(*trace.Step) bool) fact {
+	return allOf(failedBeforeDone, ofLoss(func(l *loss) bool { return such(l.errors().Last()) }))
+}
+
+// lasts reports whether an error comes again at each try: the server refuses the data, or the sender.
+func lasts(s *trace.Step) bool {
+	return hasCode(s, ofData...) || hasCode(s, "invalid", "denied", "unauthorized", "401 ", "403 ", "404 ", "42501", "TOPIC_AUTHORIZATION_FAILED")
+}
+
+func insideSuccess(s *trace.Step) bool { return s.GotStatedRefusal() && hasCode(s, "2") }
+
+func doneAfterError(c *failure) *evidence {
+	l, failed := lossAfterErrors(c)
+	if l == nil {
+		return nil
+	}
+	first := failed.Like(failed[0]).Last()
+	return shownBy(trace.Steps{first, l.done}, "%s fails, and still %s.", first.Name(), l.isDone())
+}
+
+func fallbackFailed(c *failure) *evidence {
+	l, failed := lossAfterErrors(c)
+	if l == nil || l.instead(failed) == nil {
+		return nil
+	}
+	first, fallback := failed.Like(failed[0]).Last(), l.instead(failed)
+	return shownBy(trace.Steps{fallback, first, l.done}, "%s fails, and so does %s in its place. Still %s.",
+		first.Name(), fallback.Name(), l.isDone())
+}
+
+func coveredByLaterCommit(c *failure) *evidence {
+	l := c.loss
+	commitsInput := l != nil && l.done.Commits() && l.done.Part.Topic == l.Topic
+	if !commitsInput || l.done.Part.Offset <= l.Offset+1 {
+		return nil
+	}
+	return shownBy(nil, "The commit of offset %d also covers this record, at offset %d.", l.done.Part.Offset, l.Offset)
+}
+
+func doneAfterSeveralTries(c *failure) *evidence {
+	l, failed := lossAfterErrors(c)
+	if l == nil {
 		return nil
 	}
 	// A try may begin with a new delivery. If the last error is another one, the program has given up because of that error.
@@ -33,19 +78,16 @@ func givesUp(c *trace.Case) *Finding {
 		return s.Failed() && s.Repeats(last) && s.Refusal() == last.Refusal() && !l.reassigned(s, last)
 	})
 	tries := all.Where(func(s *trace.Step) bool { return !apart(s, last) })
-	// An HTTP client repeats a request by itself if a connection from its pool breaks.
-	redialed := len(tries) == 2 && last.Op == model.HTTP && (tries[0].Response == nil || tries[0].Response.Outcome == model.Unknown) &&
-		last.At-tries[0].At < time.Second
-	if len(tries) < 2 || redialed || l.instead(failed) != nil {
+	if len(tries) < 2 {
 		return nil
 	}
-	f := found(trace.Steps{last, l.done}, "%s fails %d times in %v, and then %s.",
-		last.Name(), len(all), (last.At - all[0].At).Round(time.Millisecond), l.isDone())
-	if l.done.OfHTTPRequest() {
-		f.Cure = l.afterError(failed)
+	// An HTTP client repeats a request by itself if a connection from its pool breaks.
+	connectionBroke := last.Op == model.HTTP && (tries[0].Response == nil || tries[0].Response.Outcome == model.Unknown)
+	if connectionBroke && len(tries) == 2 && last.At-tries[0].At < time.Second {
+		return nil
 	}
-	l.orCancelled(f, failed)
-	return f
+	return shownBy(trace.Steps{last, l.done}, "%s fails %d times in %v, and then %s.",
+		last.Name(), len(all), (last.At - all[0].At).Round(time.Millisecond), l.isDone())
 }
 
 // apart reports whether two steps are known to come from different lines. The second one is then the handler of the
@@ -58,27 +100,6 @@ func (l *loss) reassigned(first, second *trace.Step) bool {
 	return again != nil && l.Run.LastEvent(func(e *model.Event) bool {
 		return e.Op == "SyncGroup" && e.Incarnation() == second.Incarnation() && first.Seq < e.Seq && e.Seq < again.Seq
 	}) != nil
-}
-
-func goesOn(c *trace.Case) *Finding {
-	l, failed := ignored(c)
-	if len(failed) == 0 {
-		return relayGoesOn(c)
-	}
-	first := failed.Like(failed[0]).Last()
-	f := found(trace.Steps{first, l.done}, "%s fails, and still %s.", first.Name(), l.isDone())
-	if last := l.instead(failed); last != nil {
-		f = found(trace.Steps{last, first, l.done}, "%s fails, and so does %s in its place. Still %s.", first.Name(), last.Name(), l.isDone())
-	}
-	f.Why += l.inNoVersion()
-	if f.Cure = l.afterError(failed); l.done.Commits() && l.done.Part.Topic == l.Topic && l.done.Part.Offset > l.Offset+1 {
-		f.Why += fmt.Sprintf(" The commit of offset %d also covers this record, at offset %d.", l.done.Part.Offset, l.Offset)
-	}
-	if f.Steps[0].Op == "Produce" && (l.waiter() == "" || l.Run.History.RealTime()) { // even a flush may not tell the program of the error
-		f.Or = NoWait
-	}
-	l.orCancelled(f, failed)
-	return f
 }
 
 // instead returns the last of some failed writes if it is one that only an error leads to, such as a dead letter.
@@ -96,10 +117,7 @@ func hasCode(s *trace.Step, codes ...string) bool {
 }
 
 // parksGood finds a record whose row is left in a state of failure, although no server has refused the record itself.
-func parksGood(c *trace.Case) *Finding {
-	if !c.Is(props.KindLost) {
-		return nil
-	}
+func parksGood(c *failure) *evidence {
 	for _, f := range c.Run.Hop.Account(c.Run.History).Records {
 		sink, state, parked := strings.Cut(f.Parked, " where ")
 		mark := c.Steps.Where(func(s *trace.Step) bool {
@@ -107,7 +125,7 @@ func parksGood(c *trace.Case) *Finding {
 		}).Last()
 		if f.ID == c.ID && parked && mark != nil {
 			failed := c.Steps.Before(mark).Where((*trace.Step).Failed).Last()
-			return found(trace.Steps{mark, failed}, "No server has refused the record for good, and still %s leaves its row with %s.", mark.Name(), state)
+			return shownBy(trace.Steps{mark, failed}, "No server has refused the record for good, and still %s leaves its row with %s.", mark.Name(), state)
 		}
 	}
 	return nil

@@ -15,29 +15,29 @@ var ofMembership = []string{"UNKNOWN_MEMBER_ID", "ILLEGAL_GENERATION", "STALE_ME
 // longWork is less than any usual timeout of a group.
 const longWork = 3 * time.Second
 
-// slowPoll is evictEachOther for a group with one member.
-func slowPoll(c *trace.Case) *Finding {
+func hasOneMember(c *failure) *evidence {
 	members := make(map[string]bool)
 	for _, e := range c.Run.History.Events() {
 		if e.Kind == model.Request && (e.Op == "JoinGroup" || e.Op == "ConsumerGroupHeartbeat") {
 			members[e.Proc] = true
 		}
 	}
-	if len(members) != 1 {
-		return nil
-	}
-	return evictEachOther(c)
+	return holdsIf(len(members) == 1)
 }
 
-func evictEachOther(c *trace.Case) *Finding {
-	if !c.Stuck() {
-		return nil
-	}
+// evictionLoop is a series of polls after each of which a member has lost its place, without a new fault.
+type evictionLoop struct {
+	ends trace.Steps   // that show the losses
+	took time.Duration // from the last delivery to its loss
+}
+
+// evictionLoopOf returns nil unless such a loop goes on until the run ends.
+func evictionLoopOf(c *failure) *evictionLoop {
 	atEnd := func(s *trace.Step) bool { // the run has ended during this request
 		return s.Response == nil && c.Run.Unfinished != nil && c.Run.Unfinished.At-s.At < longWork
 	}
-	if f := sameInstance(c); f != nil || len(c.Unresolved()) > len(c.Unresolved().Where(atEnd)) {
-		return f
+	if len(c.Unresolved()) > len(c.Unresolved().Where(atEnd)) {
+		return nil
 	}
 	var ends trace.Steps
 	var took time.Duration
@@ -55,15 +55,28 @@ func evictEachOther(c *trace.Case) *Finding {
 	if end := c.Run.Unfinished; end != nil && end.At-last.At > 2*took+silence { // then something else has stopped the work
 		return nil
 	}
-	own := ends.Where(func(s *trace.Step) bool { return s.Concerns(c.Record) || s.Leaves() })
-	f := found(trace.Steps{cmp.Or(own.First(), c.Steps.Last())}, "A member is still at work %v after a poll, and its group does not wait so long. "+
-		"So %s, and the work begins again. That happens %d times without a new fault.", took.Round(time.Second), howEvicted(ends.Last()), len(ends))
-	if missesHeartbeats(c.Run, ends.Last(), took) {
-		f.Cure = "The member sends no heartbeats during its work. Send them, or raise the session timeout above the time of that work."
-	} else if longestWork(c.Run) > took-longWork { // a smaller poll may not help
-		f.Cure = "Let the group wait longer than the work for one poll takes: raise the rebalance timeout (max.poll.interval.ms)."
+	return &evictionLoop{ends, took}
+}
+
+func evictedAgainAndAgain(c *failure) *evidence {
+	loop := evictionLoopOf(c)
+	if loop == nil {
+		return nil
 	}
-	return f
+	own := loop.ends.Where(func(s *trace.Step) bool { return s.Concerns(c.Record) || s.Leaves() })
+	return shownBy(trace.Steps{cmp.Or(own.First(), c.Steps.Last())}, "A member is still at work %v after a poll, and its group does not "+
+		"wait so long. So %s, and the work begins again. That happens %d times without a new fault.",
+		loop.took.Round(time.Second), howEvicted(loop.ends.Last()), len(loop.ends))
+}
+
+func silentDuringWork(c *failure) *evidence {
+	loop := evictionLoopOf(c)
+	return holdsIf(loop != nil && missesHeartbeats(c.Run, loop.ends.Last(), loop.took))
+}
+
+func oneRecordTakesTooLong(c *failure) *evidence {
+	loop := evictionLoopOf(c)
+	return holdsIf(loop != nil && longestWork(c.Run) > loop.took-longWork)
 }
 
 func howEvicted(end *trace.Step) string {
@@ -79,12 +92,13 @@ func missesHeartbeats(r *trace.Run, end *trace.Step, work time.Duration) bool {
 		return e.Incarnation() == end.Incarnation() && e.Kind == model.Reply && end.At-e.At > time.Second && e.Seq < end.Seq &&
 			(e.Op == "Heartbeat" || e.Op == "SyncGroup" || e.Op == "LeaveGroup")
 	})
-	return !end.Leaves() && last != nil && last.Op != "LeaveGroup" && last.Err == "" && end.At-last.At > work*3/4
+	wasMember := last != nil && last.Op != "LeaveGroup" && last.Err == ""
+	return !end.Leaves() && wasMember && end.At-last.At > work*3/4
 }
 
 // evicted returns the step that shows that a process has lost its membership while it worked on a delivery: a
 // refused commit, or a write after its client has left the group.
-func evicted(c *trace.Case, got *trace.Step) *trace.Step {
+func evicted(c *failure, got *trace.Step) *trace.Step {
 	var left *trace.Step
 	for _, s := range c.Run.Steps.Where(got.With).After(got) {
 		switch {
@@ -109,8 +123,8 @@ func joins(r *trace.Run, first, second *trace.Step) bool {
 	})
 }
 
-// sameInstance finds replicas with one static identity. Each start of one fences the other.
-func sameInstance(c *trace.Case) *Finding {
+// sameInstanceID finds replicas with one static identity. Each start of one fences the other.
+func sameInstanceID(c *failure) *evidence {
 	fenced, procs := make(map[model.Incarnation]bool), make(map[string]bool)
 	for i := range c.Run.History.Events() {
 		e := &c.Run.History.Events()[i]
@@ -121,7 +135,5 @@ func sameInstance(c *trace.Case) *Finding {
 	if len(procs) < 2 || len(fenced) < often {
 		return nil
 	}
-	f := found(trace.Steps{c.Steps.Last()}, "The replicas have the same group.instance.id, so each one that joins fences the other.")
-	f.Cure = "Give each replica its own group.instance.id, or none."
-	return f
+	return shownBy(trace.Steps{c.Steps.Last()}, "The replicas have the same group.instance.id, so each one that joins fences the other.")
 }

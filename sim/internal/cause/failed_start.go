@@ -5,15 +5,11 @@ import (
 	"slices"
 
 	"github.com/hopcheck/hopcheck/model"
-	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/internal/trace"
 )
 
 // failedStart finds a process whose start has failed, and that has lived on without ever trying a write that is missing.
-func failedStart(c *trace.Case) *Finding {
-	if !c.Stuck() && !c.Is(props.KindLost, props.KindPartial) {
-		return nil
-	}
+func failedStart(c *failure) *evidence {
 	write := cmp.Or(c.Missing().First(), c.Usual.Steps.In(trace.Write).First())
 	if write == nil {
 		return nil
@@ -22,8 +18,8 @@ func failedStart(c *trace.Case) *Finding {
 		got := c.Steps.In(trace.Delivery).Last()
 		isOfAnother := got != nil && !got.With(own[0]) && !byRelay(c, write)
 		tries := slices.ContainsFunc(own, func(s *trace.Step) bool { return s.Shape == write.Shape })
-		if failure := failureAtStart(own); failure != nil && !tries && !isOfAnother {
-			return found(trace.Steps{failure}, "A server fails while %s starts. The process lives on, but never tries %s.", failure.Proc, write.Name())
+		if failed := failureAtStart(own); failed != nil && !tries && !isOfAnother {
+			return shownBy(trace.Steps{failed}, "A server fails while %s starts. The process lives on, but never tries %s.", failed.Proc, write.Name())
 		}
 	}
 	return nil

@@ -8,9 +8,9 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/trace"
 )
 
-// The causes of this file are mistakes in the ID of a consumer group.
+// The facts of this file show mistakes in the ID of a consumer group.
 
-func sharedGroup(c *trace.Case) *Finding {
+func sharedGroup(c *failure) *evidence {
 	deed := c.Run.Hop.AtFault(c.Run.History, c.Broken, c.ID)
 	if deed == nil || deed.Shares == "" {
 		return nil
@@ -20,12 +20,10 @@ func sharedGroup(c *trace.Case) *Finding {
 			return g.Topic == s.Part.Topic && slices.Contains(g.Hops, deed.Hop) && slices.Contains(g.Hops, props.HopOf(s.Proc))
 		})
 	})
-	f := found(trace.Steps{taken.First()}, "Kafka gives each record to only one member of a group, and %s shares %s.", deed.Hop, deed.Shares)
-	f.byHand = true
-	return f
+	return shownBy(trace.Steps{taken.First()}, "Kafka gives each record to only one member of a group, and %s shares %s.", deed.Hop, deed.Shares)
 }
 
-func newGroup(c *trace.Case) *Finding {
+func newGroup(c *failure) *evidence {
 	all, deed := props.Subscriptions(c.Run.History), c.Run.Hop.AtFault(c.Run.History, c.Broken, c.ID)
 	for i, s := range all {
 		earlier := slices.DeleteFunc(slices.Clone(all[:i]), func(old props.Subscription) bool { return old.Life == s.Life })
@@ -35,9 +33,9 @@ func newGroup(c *trace.Case) *Finding {
 		from, at, committed := resumes(c, s)
 		switch again := c.Steps.In(trace.Delivery).Where(func(d *trace.Step) bool { return d.Incarnation() == s.Incarnation }); {
 		case c.Is(props.KindDuplicate) && committed && len(again) > 0:
-			return found(again[:1], "The record was committed. After its restart, %s is in the new group %s, and gets it again.", s.Proc, s.Group)
+			return shownBy(again[:1], "The record was committed. After its restart, %s is in the new group %s, and gets it again.", s.Proc, s.Group)
 		case from > at && !committed && len(c.Missing()) > 0:
-			return found(c.Missing()[:1], "After its restart, %s is in the new group %s. So it begins at offset %d, behind this record.", s.Proc, s.Group, from)
+			return shownBy(c.Missing()[:1], "After its restart, %s is in the new group %s. So it begins at offset %d, behind this record.", s.Proc, s.Group, from)
 		}
 	}
 	return nil
@@ -45,7 +43,7 @@ func newGroup(c *trace.Case) *Finding {
 
 // resumes returns where a subscriber first fetches the partition that has the record, the offset of the record, and whether its
 // process had committed the record before, in any group. Such commits are no steps, because the program is judged at rest.
-func resumes(c *trace.Case, s props.Subscription) (from, at int64, committed bool) {
+func resumes(c *failure, s props.Subscription) (from, at int64, committed bool) {
 	record, known := positionIn(c, s.Topic)
 	for _, x := range model.Requests(c.Run.History, "Fetch", "OffsetCommit") {
 		i := slices.IndexFunc(x.Request.Parts, func(p model.Part) bool { return p.Topic == record.Topic && p.Partition == record.Partition })
@@ -61,7 +59,7 @@ func resumes(c *trace.Case, s props.Subscription) (from, at int64, committed boo
 }
 
 // positionIn returns where a topic first has the record.
-func positionIn(c *trace.Case, topic string) (model.Position, bool) {
+func positionIn(c *failure, topic string) (model.Position, bool) {
 	for _, log := range c.Run.Audit.Topic(topic) {
 		for r := range log.Committed() {
 			if trace.Mention(r.ID, c.ID) >= 0 {

@@ -11,7 +11,7 @@ import (
 
 // loss is a record that counts as done, although one of its writes has had no effect.
 type loss struct {
-	*trace.Case
+	*failure
 	// write is the missing one, as the run without faults has it. tries are those for it by the process of done.
 	write *trace.Step
 	tries trace.Steps
@@ -22,12 +22,24 @@ type loss struct {
 	last trace.Steps
 }
 
+// The plain facts of a loss.
+var (
+	leftToRelay          = ofLoss(func(l *loss) bool { return l.relayed })
+	answersRequest       = ofLoss(func(l *loss) bool { return l.done.OfHTTPRequest() })
+	deliveredToCommitter = ofLoss(func(l *loss) bool { return l.last[0].Role == trace.Delivery })
+	lacksProduce         = ofLoss(func(l *loss) bool { return l.write.Op == "Produce" })
+	writeNeverTried      = ofLoss(func(l *loss) bool { return len(l.tries) == 0 })
+	failedBeforeDone     = ofLoss(func(l *loss) bool { return len(l.errors()) > 0 })
+	doneBeforeWrite      = ofLoss((*loss).early)
+	committerEnded       = ofLoss(func(l *loss) bool { return l.death() != nil || l.ends(model.Stop) != nil })
+)
+
 // lossOf returns nil if the failure is no such loss.
-func lossOf(c *trace.Case) *loss {
+func lossOf(c *failure) *loss {
 	if !c.Is(props.KindLost, props.KindPartial, props.KindStale) && !c.OfState() {
 		return nil
 	}
-	l := &loss{Case: c, write: c.Missing().First()}
+	l := &loss{failure: c, write: c.Missing().First()}
 	if l.write == nil {
 		return nil
 	}
@@ -79,14 +91,19 @@ func (l *loss) errors() trace.Steps {
 		if s.Role == trace.Chore {
 			repeated = slices.ContainsFunc(l.last.After(s), func(next *trace.Step) bool { return next.Server() == s.Server() && !next.Failed() })
 		}
-		return s.Failed() && !known(s) && !l.expected(s) && (s.Response == nil || s.Ended() < l.done.Seq) && (!repeated || s.Shape == l.write.Shape)
+		isError := s.Failed() && !known(s) && !l.expected(s)
+		endedBeforeDone := s.Response == nil || s.Ended() < l.done.Seq
+		madeUpFor := repeated && s.Shape != l.write.Shape
+		return isError && endedBeforeDone && !madeUpFor
 	})
 }
 
 // expected reports whether the record gets the error of a step without faults too, and then has the missing write, such as a
 // dead letter. So the program handles that error.
 func (l *loss) expected(s *trace.Step) bool {
-	return l.Same && s.Shape != l.write.Shape && s.Refusal() != "" && slices.Contains(l.Usual.Steps, l.write) &&
+	usuallyWritten := l.Same && slices.Contains(l.Usual.Steps, l.write)
+	otherStepRefused := s.Shape != l.write.Shape && s.Refusal() != ""
+	return usuallyWritten && otherStepRefused &&
 		slices.ContainsFunc(l.Usual.Steps.Like(s).Before(l.write), func(usual *trace.Step) bool { return usual.Refusal() == s.Refusal() })
 }
 
@@ -117,9 +134,9 @@ func (l *loss) early() bool {
 }
 
 // skipped reports whether an earlier attempt has left something behind, and the last one has found it and gone no further.
-// It returns what was left, and the step that has found it.
+// It returns what was left, and the step that has found it. l may be nil.
 func (l *loss) skipped() (left, finds *trace.Step) {
-	if l.relayed {
+	if l == nil || l.relayed {
 		return nil, nil
 	}
 	for _, left := range slices.Backward(l.Steps.Before(l.done).Where((*trace.Step).Effective)) {
@@ -128,7 +145,9 @@ func (l *loss) skipped() (left, finds *trace.Step) {
 			again := len(l.Steps.Like(s).Before(s)) > 0 &&
 				(len(l.Steps.Like(s)) > len(l.Usual.Steps.Like(s)) || len(l.Steps.In(trace.Delivery).After(left).Before(s)) > 0)
 			there := s.Server() == left.Server() && (s.Sink == left.Sink || s.Server() == model.Redis)
-			return again && there && (s.Role == trace.Read || s.Role == trace.Write) && (s.Applied() && !s.Effective() || known(s))
+			changesNothing := s.Applied() && !s.Effective() || known(s)
+			mayBeCheck := (s.Role == trace.Read || s.Role == trace.Write) && changesNothing
+			return again && there && mayBeCheck
 		}).Last()
 		if finds == nil || !l.write.Named && left.Shape == l.write.Shape {
 			continue
@@ -150,6 +169,12 @@ func known(s *trace.Step) bool {
 func (l *loss) ends(kind model.Kind) *trace.Step {
 	return l.Upsets(l.last[0]).Where(func(s *trace.Step) bool { return s.Kind == kind }).First()
 }
+
+// death returns the kill or the exit of that process, or nil.
+func (l *loss) death() *trace.Step { return cmp.Or(l.ends(model.Crash), l.ends(model.Exit)) }
+
+// lastTry returns that of the missing write, or else the write without faults.
+func (l *loss) lastTry() *trace.Step { return cmp.Or(l.tries.Last(), l.write) }
 
 // isDone begins a sentence about done.
 func (l *loss) isDone() string {

@@ -7,7 +7,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/trace"
 )
 
-// The causes of this file do all the work, but compute a wrong offset to commit.
+// The facts of this file show programs that do all the work, but compute a wrong offset to commit.
 
 // lag is a partition whose records are all written, although its group stays behind.
 type lag struct {
@@ -50,10 +50,7 @@ func lagOf(r *trace.Run, topic string, partition int32) *lag {
 	return l
 }
 
-func oneBehind(c *trace.Case) *Finding {
-	if !c.Stuck() {
-		return nil
-	}
+func oneBehind(c *failure) *evidence {
 	l := lagOf(c.Run, c.Topic, c.Partition)
 	if l == nil || len(l.waiting) != 1 || l.gap {
 		return nil
@@ -66,7 +63,7 @@ func oneBehind(c *trace.Case) *Finding {
 			}
 		}
 	}
-	return found(trace.Steps{l.commit, writeAt(c.Run, l.commit)}, "After the record at offset %d is written, the program commits offset %[1]d. "+
+	return shownBy(trace.Steps{l.commit, writeAt(c.Run, l.commit)}, "After the record at offset %d is written, the program commits offset %[1]d. "+
 		"Nothing is lost, but the group keeps a lag of 1, and gets that record again after each restart.", l.commit.Part.Offset)
 }
 
@@ -80,10 +77,7 @@ func writeAt(r *trace.Run, commit *trace.Step) *trace.Step {
 	return r.Records[i].Steps.Where(func(s *trace.Step) bool { return s.Effective() && s.Ended() < commit.Seq }).Last()
 }
 
-func waitsAtGap(c *trace.Case) *Finding {
-	if !c.Stuck() || c.Run.Faulty {
-		return nil
-	}
+func waitsAtGap(c *failure) *evidence {
 	l := lagOf(c.Run, c.Topic, c.Partition)
 	if l == nil || len(l.waiting) == 0 || !l.gap {
 		return nil
@@ -103,7 +97,7 @@ func waitsAtGap(c *trace.Case) *Finding {
 		return nil
 	}
 	next := l.waiting[0]
-	return found(trace.Steps{l.commit, next.Steps.Where((*trace.Step).Effective).Last()},
+	return shownBy(trace.Steps{l.commit, next.Steps.Where((*trace.Step).Effective).Last()},
 		"The commits stop at offset %d, where a consumer gets no record. The program writes the next record, at offset %d, and never commits it.",
 		l.commit.Part.Offset, next.Offset)
 }

@@ -3,15 +3,12 @@ package cause
 import (
 	"slices"
 
-	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/internal/trace"
 )
 
 // overtaken finds a write that fails, and succeeds only after the same process has begun that of a later record with its key.
-func overtaken(c *trace.Case) *Finding {
-	if !c.Is(props.KindReordered, props.KindStale) {
-		return nil
-	}
+func overtaken(c *failure) *evidence {
 	for _, late := range c.Steps.Where((*trace.Step).Effective) {
 		failed := c.Steps.Like(late).Before(late).Where(func(s *trace.Step) bool { return s.Refusal() != "" }).First()
 		if failed == nil {
@@ -22,20 +19,69 @@ func overtaken(c *trace.Case) *Finding {
 			return s.Effective() && s.Seq > failed.Ended() && !s.Concerns(c.Record) && slices.ContainsFunc(c.Others, s.Concerns)
 		}).First()
 		// A Kafka client repeats a Produce by itself after most errors, and may let another one pass meanwhile.
-		if later == nil || late.Op == "Produce" && !lasts(failed) && (!byRelay(c, late) || !slices.ContainsFunc(between, func(s *trace.Step) bool {
-			return c.Run.Polled[s.Shape]
-		})) {
+		polledAgain := byRelay(c, late) && slices.ContainsFunc(between, func(s *trace.Step) bool { return c.Run.Polled[s.Shape] })
+		mayBeRetryOfClient := late.Op == "Produce" && !lasts(failed) && !polledAgain
+		if later == nil || mayBeRetryOfClient {
 			continue
 		}
-		who, cure := "program", ""
+		who := "program"
 		if byRelay(c, late) {
-			who, cure = "relay", "After a row has failed, hold back the later rows of its key until it is sent. The simplest way is to end "+
-				"the pass at the first error, and to begin again with the oldest row."
+			who = "relay"
 		}
-		f := found(trace.Steps{failed, later, late}, "%s fails. The %s goes on with a later record of the same key, and repeats this one only after that.",
-			failed.Name(), who)
-		f.Cure = cure
-		return f
+		return shownBy(trace.Steps{failed, later, late},
+			"%s fails. The %s goes on with a later record of the same key, and repeats this one only after that.", failed.Name(), who)
 	}
 	return nil
+}
+
+func writtenByRelay(c *failure) *evidence {
+	return holdsIf(slices.ContainsFunc(c.Steps.In(trace.Write), func(s *trace.Step) bool { return s.Failed() && byRelay(c, s) }))
+}
+
+func staleWrite(c *failure) *evidence {
+	deliveries := c.Steps.In(trace.Delivery)
+	for _, late := range slices.Backward(c.Steps.Where((*trace.Step).Effective)) {
+		taken := deliveries.Before(late).Last()
+		hasMoved := taken != nil && taken.Proc != late.Proc && len(deliveries.Where(late.With)) > 0
+		if !hasMoved || late.Op == "Produce" {
+			continue
+		}
+		newer := c.Run.Steps.After(taken).Before(late).Where(func(s *trace.Step) bool {
+			twin := s.Shape == late.Shape && s.Concerns(c.Record)
+			isOverwritten := s.Effective() && (s.Meets(late) || slices.ContainsFunc(c.Others, s.Concerns))
+			return isOverwritten && !s.With(late) && !twin
+		}).Last()
+		if newer != nil {
+			return shownBy(trace.Steps{late, newer}, "%s has lost the partition to %s, but it still makes %s, and overwrites newer data.",
+				late.Proc, taken.Proc, late.Name())
+		}
+	}
+	return nil
+}
+
+// shorterObject finds an object that a former owner of the partition replaces by one with only some of its records.
+func shorterObject(c *failure) *evidence {
+	own := c.Steps.Where(func(s *trace.Step) bool { return s.Effective() && s.Server() == model.ObjectStore && s.Has(c.Record) }).Last()
+	if own == nil || len(c.Missing()) > 0 {
+		return nil
+	}
+	late := c.Rivals(own).Last()
+	replacedByOther := late != nil && late.Ended() >= own.Ended() && late.Proc != own.Proc
+	if !replacedByOther || !late.Named || late.Has(c.Record) {
+		return nil
+	}
+	// A program that reads the object adds to it, so it needs that name.
+	if slices.ContainsFunc(c.Run.Steps.In(trace.Read), func(s *trace.Step) bool { return s.Meaning().Place == own.Meaning().Place }) {
+		return nil
+	}
+	for _, one := range late.Records {
+		deliveries := one.Steps.In(trace.Delivery).Before(late)
+		had, taken := deliveries.Where(late.With).First(), deliveries.Where(own.With).Last()
+		hasMoved := had != nil && taken != nil && taken.Seq >= had.Seq
+		if !own.Has(one) || one.Partition != c.Partition || !hasMoved {
+			return nil
+		}
+	}
+	return shownBy(trace.Steps{late, own}, "%s has lost the partition to %s, but it still makes %s, and replaces that object by one with fewer records.",
+		late.Proc, own.Proc, late.Name())
 }

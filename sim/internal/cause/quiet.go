@@ -13,9 +13,9 @@ import (
 func refusesLogin(s *trace.Step) bool { return hasCode(s, "unauthorized", "401 ", "28000") }
 
 // oldLogin finds a process that repeats a request for ever with a login that has worked before.
-func oldLogin(c *trace.Case) *Finding {
+func oldLogin(c *failure) *evidence {
 	refused := c.Unresolved().Where(refusesLogin)
-	if !c.Stuck() || len(refused) < often {
+	if len(refused) < often {
 		return nil
 	}
 	last := refused.Last()
@@ -24,13 +24,13 @@ func oldLogin(c *trace.Case) *Finding {
 	if worked == nil || worked.Seq > refused[0].Seq || len(own.Where(refusesLogin)) < often {
 		return nil
 	}
-	return found(trace.Steps{refused[0], worked}, "%s has worked before in %s. Now the server refuses its login each time.", last.Name(), last.Proc)
+	return shownBy(trace.Steps{refused[0], worked}, "%s has worked before in %s. Now the server refuses its login each time.", last.Name(), last.Proc)
 }
 
 // idleConnection finds a lost record whose write was the first one after the server had closed the connection for such writes.
 // A request on that connection is not seen. So the other records of its poll must have theirs, or the program may have skipped them all.
-func idleConnection(c *trace.Case) *Finding {
-	l := lossOf(c)
+func idleConnection(c *failure) *evidence {
+	l := c.loss
 	if l == nil || l.write.Op != model.HTTP || l.last[0].Role != trace.Delivery || len(l.Steps.Like(l.write)) > 0 {
 		return nil
 	}
@@ -47,6 +47,6 @@ func idleConnection(c *trace.Case) *Finding {
 		slices.ContainsFunc(got.Records, func(r *trace.Record) bool { return r != l.Record && len(r.Steps.Like(l.write)) == 0 }) {
 		return nil
 	}
-	return found(trace.Steps{l.done, l.write}, "The server had closed the idle connection of %s. No %s has arrived for this record, and %[1]s commits past it.",
+	return shownBy(trace.Steps{l.done, l.write}, "The server had closed the idle connection of %s. No %s has arrived for this record, and %[1]s commits past it.",
 		got.Proc, l.write.Name())
 }

@@ -10,10 +10,10 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/trace"
 )
 
-// The causes of this file get the order of a commit in a database and of its event wrong.
+// The facts of this file show programs that get the order of a commit in a database and of its event wrong.
 
 // byRelay reports whether a write takes the record from a database, where an earlier step has left it.
-func byRelay(c *trace.Case, write *trace.Step) bool {
+func byRelay(c *failure, write *trace.Step) bool {
 	usual := c.Usual.Steps.Like(write).First()
 	if usual == nil {
 		return false
@@ -29,6 +29,10 @@ func byRelay(c *trace.Case, write *trace.Step) bool {
 	})
 }
 
+func byPollingRelay(c *failure, write *trace.Step) bool {
+	return byRelay(c, write) && !fromLog(c, write)
+}
+
 // committed returns the step at whose end others can see a write to a database: the commit of its transaction, or itself.
 func committed(r *trace.Run, write *trace.Step) *trace.Step {
 	return cmp.Or(r.Steps.In(trace.Seal).Where(write.With).After(write).Where(func(s *trace.Step) bool {
@@ -36,22 +40,23 @@ func committed(r *trace.Run, write *trace.Step) *trace.Step {
 	}).First(), write)
 }
 
-func eventFirst(c *trace.Case) *Finding {
+func eventFirst(c *failure) *evidence {
 	write := c.Missing().First()
 	if write == nil {
 		return nil
 	}
 	own := c.Run.Steps.Where(func(s *trace.Step) bool { return s.Concerns(c.Record) }) // of all programs
 	for _, event := range own.Where(func(s *trace.Step) bool { return s.Op == "Produce" && s.Effective() && s.TxnID == "" }) {
-		if c.Is(props.KindPartial) && write.Stored && props.HopOf(write.Proc) == props.HopOf(event.Proc) && !byRelay(c, event) &&
-			!slices.ContainsFunc(own, func(s *trace.Step) bool { return s.Stored && s.Effective() }) {
-			return found(trace.Steps{event, write}, "%s does not wait for the commit of %s. That commit never comes, so the event tells of "+
+		sentByWriter := props.HopOf(write.Proc) == props.HopOf(event.Proc) && !byRelay(c, event)
+		neverStored := write.Stored && !slices.ContainsFunc(own, func(s *trace.Step) bool { return s.Stored && s.Effective() })
+		if c.Is(props.KindPartial) && sentByWriter && neverStored {
+			return shownBy(trace.Steps{event, write}, "%s does not wait for the commit of %s. That commit never comes, so the event tells of "+
 				"data that does not exist.", event.Name(), write.Name())
 		}
 		if row, read := readsTooSoon(c, own, event); read != nil && !c.Stuck() {
-			f := found(trace.Steps{event, read, committed(c.Run, row)}, "%s does not wait for the commit of %s. The consumer of the event is faster, "+
+			f := shownBy(trace.Steps{event, read, committed(c.Run, row)}, "%s does not wait for the commit of %s. The consumer of the event is faster, "+
 				"so its %s finds nothing.", event.Name(), row.Name(), read.Name())
-			f.Hop = props.HopOf(event.Proc)
+			f.program = props.HopOf(event.Proc)
 			return f
 		}
 	}
@@ -59,7 +64,7 @@ func eventFirst(c *trace.Case) *Finding {
 }
 
 // readsTooSoon returns a write of the sender of an event, and the step by which a consumer of the event has looked for it in vain.
-func readsTooSoon(c *trace.Case, own trace.Steps, event *trace.Step) (row, read *trace.Step) {
+func readsTooSoon(c *failure, own trace.Steps, event *trace.Step) (row, read *trace.Step) {
 	for _, row := range own.Where(event.With).Where(func(s *trace.Step) bool { return s.Stored && s.Role == trace.Write }) {
 		commit := committed(c.Run, row)
 		if commit.Seq < event.Seq {
@@ -76,15 +81,16 @@ func readsTooSoon(c *trace.Case, own trace.Steps, event *trace.Step) (row, read 
 }
 
 // passesNumber finds a row that was committed late. Meanwhile, the relay has sent a newer row, and it never comes back for this one.
-func passesNumber(c *trace.Case) *Finding {
+func passesNumber(c *failure) *evidence {
 	write := c.Missing().First()
-	if !c.Is(props.KindLost, props.KindPartial) || write == nil || !byRelay(c, write) || fromLog(c, write) || len(c.Steps.Like(write)) > 0 {
+	if write == nil || !byPollingRelay(c, write) || len(c.Steps.Like(write)) > 0 {
 		return nil
 	}
 	for _, row := range slices.Backward(c.Steps.Where(func(s *trace.Step) bool { return s.Stored && s.Effective() })) {
 		commit := committed(c.Run, row)
 		polls := c.Run.Steps.Where(func(s *trace.Step) bool {
-			return s.Role == trace.Read && s.Sink == row.Sink && s.Applied() && props.HopOf(s.Proc) == props.HopOf(write.Proc) && mayCompare(s)
+			readsTable := s.Role == trace.Read && s.Sink == row.Sink && s.Applied()
+			return readsTable && props.HopOf(s.Proc) == props.HopOf(write.Proc) && mayCompare(s)
 		})
 		touched := slices.ContainsFunc(c.Steps.After(row), row.Meets)
 		if touched || len(polls.After(commit)) < often {
@@ -100,7 +106,7 @@ func passesNumber(c *trace.Case) *Finding {
 			}
 			poll := polls.Where(sent.With).After(committed(c.Run, newer)).Before(sent).First()
 			if poll != nil && poll.Seq < commit.Ended() {
-				return found(trace.Steps{poll, commit, write}, "The relay reads and sends the row of %s, while %s for this record is not committed yet. "+
+				return shownBy(trace.Steps{poll, commit, write}, "The relay reads and sends the row of %s, while %s for this record is not committed yet. "+
 					"Then it asks only for newer rows.", strings.TrimPrefix(newer.Records[0].Name(), "record "), row.Name())
 			}
 		}
@@ -115,10 +121,10 @@ func mayCompare(s *trace.Step) bool {
 }
 
 // relaySteps returns the write that a relay has not made for the record, and the steps of relays since they could see its row.
-func relaySteps(c *trace.Case) (write *trace.Step, since trace.Steps) {
+func relaySteps(c *failure) (write *trace.Step, since trace.Steps) {
 	write = c.Missing().Where(func(s *trace.Step) bool { return s.Op == "Produce" }).First()
 	row := c.Steps.Where(func(s *trace.Step) bool { return s.Stored && s.Effective() }).First()
-	if !c.Is(props.KindLost, props.KindPartial) || write == nil || row == nil || !byRelay(c, write) || fromLog(c, write) {
+	if write == nil || row == nil || !byPollingRelay(c, write) {
 		return nil, nil
 	}
 	return write, c.Run.Steps.After(committed(c.Run, row)).Where(func(s *trace.Step) bool {
@@ -127,7 +133,7 @@ func relaySteps(c *trace.Case) (write *trace.Step, since trace.Steps) {
 }
 
 // relayGoesOn finds a relay that keeps its position elsewhere than in the row, and moves it past a send that has failed.
-func relayGoesOn(c *trace.Case) *Finding {
+func relayGoesOn(c *failure) *evidence {
 	write, since := relaySteps(c)
 	if write == nil {
 		return nil
@@ -140,11 +146,11 @@ func relayGoesOn(c *trace.Case) *Finding {
 	if next == nil {
 		return nil
 	}
-	return found(trace.Steps{failed}, "%s fails. The relay goes on with %s, and never tries this record again.", failed.Name(), next.Name())
+	return shownBy(trace.Steps{failed}, "%s fails. The relay goes on with %s, and never tries this record again.", failed.Name(), next.Name())
 }
 
 // relayMarksFirst finds a relay that stores its position after a poll, and dies before it has sent anything of that poll.
-func relayMarksFirst(c *trace.Case) *Finding {
+func relayMarksFirst(c *failure) *evidence {
 	write, since := relaySteps(c)
 	for _, crash := range since.Where(func(s *trace.Step) bool { return s.Kind == model.Crash }) {
 		own := since.Where(crash.With)
@@ -154,7 +160,7 @@ func relayMarksFirst(c *trace.Case) *Finding {
 		}
 		mark := own.After(poll).Where(func(s *trace.Step) bool { return s.Effective() || s.Op == "Produce" }).First()
 		if mark != nil && mark.Stored && !c.Run.Polled[mark.Shape] && len(since.After(crash).Like(poll)) >= often {
-			return found(trace.Steps{mark, write}, "%s is stored before %s has succeeded, so no later poll takes the record up again.", mark.Name(), write.Name())
+			return shownBy(trace.Steps{mark, write}, "%s is stored before %s has succeeded, so no later poll takes the record up again.", mark.Name(), write.Name())
 		}
 	}
 	return nil

@@ -1,7 +1,6 @@
 package cause
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/hopcheck/hopcheck/model"
@@ -12,7 +11,8 @@ import (
 // A program that had turned to another record before has given up by itself.
 func (l *loss) interrupted(failed trace.Steps) *trace.Step {
 	stop := l.ends(model.Stop)
-	if len(failed) == 0 || stop == nil || stop.Seq > l.done.Seq || l.relayed {
+	stoppedBeforeDone := stop != nil && stop.Seq <= l.done.Seq
+	if len(failed) == 0 || !stoppedBeforeDone || l.relayed {
 		return nil
 	}
 	next := l.Run.Steps.Where(l.done.With).Like(failed.Last()).After(failed.Last()).Before(stop)
@@ -22,29 +22,40 @@ func (l *loss) interrupted(failed trace.Steps) *trace.Step {
 	return stop
 }
 
-func (l *loss) cancelledWhy(last *trace.Step) string {
-	return fmt.Sprintf("%s has failed. After SIGTERM, the program stops trying, and still %s.", last.Name(), l.isDone())
-}
-
-// cancelled finds a program that was waiting for its next try at SIGTERM: it had repeated the write, and not begun the next record of
-// its partition, although it had got that.
-func cancelled(c *trace.Case) *Finding {
-	l, failed := ignored(c)
-	if len(failed) == 0 {
+func stopsTryingAtSIGTERM(c *failure) *evidence {
+	l, failed := lossAfterErrors(c)
+	if l == nil || l.interrupted(failed) == nil {
 		return nil
 	}
+	return shownBy(trace.Steps{l.done, l.interrupted(failed), failed.Last()},
+		"%s has failed. After SIGTERM, the program stops trying, and still %s.", failed.Last().Name(), l.isDone())
+}
+
+// waitedForNextTry says that at SIGTERM, the program had repeated the write, and had not begun the next record of its partition,
+// although it had got that.
+var waitedForNextTry = ofLoss(func(l *loss) bool {
+	failed := l.errors()
 	stop, last := l.interrupted(failed), failed.Last()
-	if stop == nil || last.Ended() > stop.Seq || len(failed.Like(last)) < 2 || !slices.ContainsFunc(l.last[0].Records, func(one *trace.Record) bool {
+	if stop == nil || last.Ended() > stop.Seq || len(failed.Like(last)) < 2 {
+		return false
+	}
+	return slices.ContainsFunc(l.last[0].Records, func(one *trace.Record) bool {
 		return one.Partition == l.Partition && one.Offset > l.Offset && !slices.ContainsFunc(one.Steps.Before(stop), (*trace.Step).Works)
-	}) {
+	})
+})
+
+func commitsAtShutdown(c *failure) *evidence {
+	l := c.loss
+	if l == nil {
 		return nil
 	}
-	return found(trace.Steps{l.done, stop, last}, "%s", l.cancelledWhy(last))
-}
-
-// orCancelled adds that only a shutdown may have made the program go on. Its other runs can tell.
-func (l *loss) orCancelled(f *Finding, failed trace.Steps) {
-	if l.interrupted(failed) != nil && l.instead(failed) == nil {
-		f.Or, f.OrWhy = Cancelled, l.cancelledWhy(failed.Last())
+	stop, when := l.ends(model.Stop), "After SIGTERM"
+	exitsByItself := stop == nil && l.ends(model.Exit) != nil
+	if exitsByItself && len(l.errors()) == 0 && !l.early() {
+		stop, when = l.Run.Steps.Where(l.done.With).After(l.last[0]).Where((*trace.Step).Failed).First(), "When an error stops the program"
 	}
+	if stop == nil || stop.Seq > l.done.Seq {
+		return nil
+	}
+	return shownBy(trace.Steps{l.done, stop, l.write}, "%s, %s, and the process ends without %s.", when, l.isDone(), l.write.Name())
 }

@@ -10,49 +10,54 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/trace"
 )
 
-// The causes of this file take a record for done because of something that is stored.
+// The facts of this file show programs that take a record for done because of something that is stored.
 
-func markerFirst(c *trace.Case) *Finding {
-	l := lossOf(c)
-	if l == nil {
-		return relayMarksFirst(c)
-	}
-	if l.relayed && l.early() {
-		return found(trace.Steps{l.done, l.write}, "%s marks the record before %s has succeeded, so nothing takes it up again.",
-			l.done.Name(), l.write.Name())
-	}
-	left, finds := l.skipped()
-	if left == nil {
-		return relayMarksFirst(c)
-	}
-	if left.Server() != l.write.Server() && l.storesData() && !l.onlyMarks(left) {
+func markedByRelay(c *failure) *evidence {
+	l := c.loss
+	if l == nil || !l.relayed {
 		return nil
 	}
-	marker, work := left.Name(), cmp.Or(c.Missing().Where(c.Names).First(), l.write)
+	return shownBy(trace.Steps{l.done, l.write}, "%s marks the record before %s has succeeded, so nothing takes it up again.",
+		l.done.Name(), l.write.Name())
+}
+
+func skippedAsKnown(c *failure) *evidence {
+	left, finds := c.loss.skipped()
+	if left == nil {
+		return nil
+	}
+	marker, work := left.Name(), cmp.Or(c.Missing().Where(c.Names).First(), c.loss.write)
 	if slices.ContainsFunc(left.Changes, func(c *trace.Change) bool { return c.Place == finds.Key }) { // a batch is named after its first key
 		marker = "The key " + finds.Key
 	}
-	return found(trace.Steps{left, finds, work}, "%s is stored before %s. The next attempt finds it, and skips the work.", marker, work.Name())
+	return shownBy(trace.Steps{left, finds, work}, "%s is stored before %s. The next attempt finds it, and skips the work.", marker, work.Name())
 }
 
-func dualWrite(c *trace.Case) *Finding {
-	if first, second := c.Steps.Where((*trace.Step).Effective).Last(), c.Missing().First(); c.Is(props.KindPartial) &&
-		first != nil && second != nil && first.Server() != second.Server() && !fromLog(c, second) &&
-		props.HopOf(first.Proc) == props.HopOf(second.Proc) { // a relay is no part of the request
-		f := found(trace.Steps{first, second}, "%s and %s are not in one transaction, and the request ends between them.", first.Name(), second.Name())
-		f.Cure = "Write only to the database in the request. Put the other writes into an outbox in that transaction, and let a relay make them."
-		return f
-	}
-	l := lossOf(c)
-	if l == nil {
-		return nil
-	}
-	left, finds := l.skipped()
+// storedDataInOtherServer says that what the next attempt has found is a result, and no marker.
+var storedDataInOtherServer = ofLoss(func(l *loss) bool {
+	left, _ := l.skipped()
+	inOtherServer := left != nil && left.Server() != l.write.Server()
+	return inOtherServer && l.storesData() && !l.onlyMarks(left)
+})
+
+func skipsSecondWrite(c *failure) *evidence {
+	left, finds := c.loss.skipped()
 	if left == nil {
 		return nil
 	}
-	return found(trace.Steps{finds, l.write}, "%s is stored before %s, and no transaction covers both. The next attempt finds "+
-		"the first write, and skips the second.", left.Name(), l.write.Name())
+	return shownBy(trace.Steps{finds, c.loss.write}, "%s is stored before %s, and no transaction covers both. The next attempt finds "+
+		"the first write, and skips the second.", left.Name(), c.loss.write.Name())
+}
+
+func requestEndsBetweenWrites(c *failure) *evidence {
+	first, second := c.Steps.Where((*trace.Step).Effective).Last(), c.Missing().First()
+	if first == nil || second == nil || first.Server() == second.Server() {
+		return nil
+	}
+	if fromLog(c, second) || props.HopOf(first.Proc) != props.HopOf(second.Proc) { // a relay is no part of the request
+		return nil
+	}
+	return shownBy(trace.Steps{first, second}, "%s and %s are not in one transaction, and the request ends between them.", first.Name(), second.Name())
 }
 
 // onlyMarks reports whether the judge takes all that a step has changed for markers, such as a hash of the record.
@@ -87,17 +92,14 @@ func (l *loss) storesData() bool {
 	})
 }
 
-func keyCollides(c *trace.Case) *Finding {
-	if !c.Is(props.KindLost) && !c.OfState() {
-		return nil
-	}
+func keyCollides(c *failure) *evidence {
 	for _, s := range c.Steps.Where((*trace.Step).Dropped) {
 		if first := c.Rivals(s).Before(s).First(); first != nil && s.Named && first.Named {
 			key := "The idempotency key"
 			if s.KeyHeader() != "" {
 				key = `"` + s.KeyHeader() + `"`
 			}
-			return found(trace.Steps{s, first}, "%s was used before, for %s. So the server ignores this request.", key, first.Records[0].Name())
+			return shownBy(trace.Steps{s, first}, "%s was used before, for %s. So the server ignores this request.", key, first.Records[0].Name())
 		}
 	}
 	return nil

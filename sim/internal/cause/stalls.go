@@ -15,12 +15,12 @@ import (
 var ofSession = []string{"read-only", "25P02", "INVALID_PRODUCER_EPOCH", "PRODUCER_FENCED", "INVALID_TXN_STATE", "OUT_OF_ORDER_SEQUENCE_NUMBER"}
 
 // stalls finds a process that lives until the end, and that has written nothing since an error, although work is waiting.
-func stalls(c *trace.Case) *Finding {
+func stalls(c *failure) *evidence {
 	write := c.Missing().First()
 	if c.Stuck() && write == nil { // only its commit is missing
 		write = cmp.Or(c.Usual.Steps.In(trace.Write).First(), c.Steps.In(trace.Write).First())
 	}
-	if write == nil || !c.Stuck() && !c.Is(props.KindLost, props.KindPartial) || c.Stuck() && allWritten(c) {
+	if write == nil || c.Stuck() && allWritten(c) {
 		return nil
 	}
 	if done := c.Done(); done != nil && !done.OfHTTPRequest() && !byRelay(c, write) {
@@ -28,8 +28,10 @@ func stalls(c *trace.Case) *Finding {
 	}
 	end := cmp.Or(c.Run.Unfinished, c.Run.LastEvent(func(*model.Event) bool { return true }))
 	for _, own := range survivors(c.Run, write) {
-		if got := c.Steps.In(trace.Delivery).Last(); c.Stuck() && got != nil && !got.With(own[0]) && !byRelay(c, write) &&
-			(got.Proc != own[0].Proc || hasJoined(c.Run, own[0])) { // its next start may have given up before it reads
+		got := c.Steps.In(trace.Delivery).Last()
+		deliveredToOther := got != nil && !got.With(own[0]) && !byRelay(c, write)
+		gaveUpAfterRestart := deliveredToOther && got.Proc == own[0].Proc && !hasJoined(c.Run, own[0])
+		if c.Stuck() && deliveredToOther && !gaveUpAfterRestart {
 			continue
 		}
 		own = own.Where(func(s *trace.Step) bool { return !elsewhere(c, write, s) })
@@ -41,7 +43,7 @@ func stalls(c *trace.Case) *Finding {
 		if failed.Role == trace.Upset {
 			what = strings.ToUpper(failed.Name()[:1]) + failed.Name()[1:]
 		}
-		return found(trace.Steps{failed, c.Missing().First()}, "%s. %s lives on, but gets no further in the %v after that.",
+		return shownBy(trace.Steps{failed, c.Missing().First()}, "%s. %s lives on, but gets no further in the %v after that.",
 			what, failed.Proc, (end.At - failed.At).Round(time.Second))
 	}
 	return nil
@@ -72,12 +74,15 @@ func survivors(r *trace.Run, write *trace.Step) (all []trace.Steps) {
 
 // elsewhere reports whether a step is other work of the same process, which may go on: that for other partitions, or the
 // requests of a service whose relay is a thread.
-func elsewhere(c *trace.Case, write, s *trace.Step) bool {
+func elsewhere(c *failure, write, s *trace.Step) bool {
 	if byRelay(c, write) {
 		served := slices.ContainsFunc(s.Records, func(one *trace.Record) bool {
 			return len(one.Steps.In(trace.Delivery).Where(s.With).Before(s)) > 0 && (one.Done() == nil || s.Seq <= one.Done().Seq)
 		})
-		return served && s.Shape != write.Shape || s.Role == trace.Delivery || s.Role == trace.Commit || s.Role == trace.Chore && !s.Failed()
+		ofInput := s.Role == trace.Delivery || s.Role == trace.Commit
+		isRoutine := s.Role == trace.Chore && !s.Failed()
+		ofService := served && s.Shape != write.Shape
+		return ofService || ofInput || isRoutine
 	}
 	return len(s.Records) > 0 && !s.Failed() && !slices.ContainsFunc(s.Records, func(one *trace.Record) bool { return one.Partition == c.Partition })
 }
@@ -109,7 +114,7 @@ func lastError(r *trace.Run, own trace.Steps) *trace.Step {
 
 // waitsInVain reports whether a process has stopped working after an error. since are its later steps. A process that only gives
 // up one record, and has no other, must not count.
-func waitsInVain(c *trace.Case, write, failed *trace.Step, since trace.Steps) bool {
+func waitsInVain(c *failure, write, failed *trace.Step, since trace.Steps) bool {
 	late := since.Where(func(s *trace.Step) bool { return s.Works() && s.Role != trace.Chore && s.At-failed.At > silence/2 })
 	if again := since.Where((*trace.Step).Failed); len(late.Where((*trace.Step).Failed)) > 0 {
 		return len(again) >= often && hasCode(again.Last(), ofSession...)

@@ -7,16 +7,12 @@ import (
 	"time"
 
 	"github.com/hopcheck/hopcheck/model"
-	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/internal/trace"
 )
 
-// The causes of this file lose a record when a process starts.
+// The facts of this file show programs that lose a record when a process starts.
 
-func startsAtEnd(c *trace.Case) *Finding {
-	if f := coordinatorStartsAtEnd(c); f != nil {
-		return f
-	}
+func startsAtEnd(c *failure) *evidence {
 	if done := c.Done(); len(c.Missing()) == 0 || done != nil && len(c.Steps.In(trace.Delivery).Where(done.With)) > 0 {
 		return nil
 	}
@@ -33,7 +29,7 @@ func startsAtEnd(c *trace.Case) *Finding {
 			uncommitted[e.Incarnation()] = e.Parts[i].Offset < 0 && e.Err+e.Parts[i].Err == ""
 		case e.Kind == model.Request && e.Op == "Fetch" && uncommitted[e.Incarnation()]:
 			if delete(uncommitted, e.Incarnation()); e.Parts[i].Offset > c.Offset {
-				return found(c.Missing()[:1], "The group has no committed offset yet. So %s begins at offset %d, behind this record.", e.Proc, e.Parts[i].Offset)
+				return shownBy(c.Missing()[:1], "The group has no committed offset yet. So %s begins at offset %d, behind this record.", e.Proc, e.Parts[i].Offset)
 			}
 		}
 	}
@@ -41,7 +37,7 @@ func startsAtEnd(c *trace.Case) *Finding {
 }
 
 // unreadPartition finds a partition that a fault has added, and that no process has asked for while it went on reading others.
-func unreadPartition(c *trace.Case) *Finding {
+func unreadPartition(c *failure) *evidence {
 	added := c.Run.Steps.Where((*trace.Step).AddsPartition).Last()
 	fetch := func(of func(model.Part) bool) *model.Event {
 		return c.Run.LastEvent(func(e *model.Event) bool {
@@ -50,27 +46,26 @@ func unreadPartition(c *trace.Case) *Finding {
 	}
 	other := fetch(func(p model.Part) bool { return p.Topic == c.Topic })
 	own := fetch(func(p model.Part) bool { return p.Topic == c.Topic && p.Partition == c.Partition })
-	if !c.Stuck() || added == nil || own != nil || other == nil || other.At-added.At < silence {
+	readsOthersLongAfter := added != nil && other != nil && other.At-added.At >= silence
+	if own != nil || !readsOthersLongAfter {
 		return nil
 	}
-	return found(nil, "The topic has got partition %d. %v later, the program still fetches only from the others.",
+	return shownBy(nil, "The topic has got partition %d. %v later, the program still fetches only from the others.",
 		c.Partition, (other.At - added.At).Round(time.Second))
 }
 
 // wipe matches statements and commands that remove all data of a table or a database.
 var wipe = regexp.MustCompile(`(?i)^(drop (table|schema) |truncate |flush(all|db)\b|delete from \S+$)`)
 
-func wipesAtStart(c *trace.Case) *Finding {
-	if !c.Is(props.KindLost) && !c.OfState() {
-		return nil
-	}
+func wipesAtStart(c *failure) *evidence {
 	for _, s := range c.Run.Steps.Where(func(s *trace.Step) bool { return s.Stored && s.Applied() && wipe.MatchString(s.Statement()) }) {
 		write := c.Steps.In(trace.Write).Where(func(w *trace.Step) bool {
 			table := w.Sink[strings.LastIndexAny(w.Sink, " .")+1:]
-			return w.Applied() && w.Server() == s.Server() && c.Names(w) && (w.Meets(s) || strings.Contains(strings.ToLower(s.Key), strings.ToLower(table)))
+			isWiped := w.Server() == s.Server() && (w.Meets(s) || strings.Contains(strings.ToLower(s.Key), strings.ToLower(table)))
+			return w.Applied() && c.Names(w) && isWiped
 		}).Last()
 		if write != nil && write.Seq < s.Seq && len(c.Run.Steps.Where(s.With).Before(s).In(trace.Delivery)) == 0 {
-			return found(trace.Steps{s}, "The record was stored. When %s starts, it runs: %s.", s.Proc, s.Statement())
+			return shownBy(trace.Steps{s}, "The record was stored. When %s starts, it runs: %s.", s.Proc, s.Statement())
 		}
 	}
 	return nil

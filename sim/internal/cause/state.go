@@ -10,7 +10,7 @@ import (
 )
 
 // stateBehind finds wrong results of a processor whose transactions cover its output and its offsets, but not its state.
-func stateBehind(c *trace.Case) *Finding {
+func stateBehind(c *failure) *evidence {
 	commit := c.Run.Steps.Where(func(s *trace.Step) bool { return s.Op == "TxnOffsetCommit" }).First()
 	if !c.Is(props.KindTotals, props.KindValues) || commit == nil || frameworkOf(c.Run.History, commit.Proc) != quix {
 		return nil
@@ -21,6 +21,6 @@ func stateBehind(c *trace.Case) *Finding {
 		return nil
 	}
 	ended := c.Run.Steps.Where(func(s *trace.Step) bool { return s.Kind.Injected() }).First()
-	return found(trace.Steps{commit, ended}, "The transactions have the results and the offsets, but no changelog of the state. "+
+	return shownBy(trace.Steps{commit, ended}, "The transactions have the results and the offsets, but no changelog of the state. "+
 		"So a process that takes over goes on from a state that does not fit the offsets.")
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/trace"
 )
 
-// The causes of this file keep a program from finishing.
+// The facts of this file show programs that do not finish.
 
 // StuckFirst returns the witnesses of a failure with that partition first in which the program is stuck, because its story is
 // about a record there. The other partitions may only wait for it.
@@ -38,32 +38,37 @@ var ofData = []string{
 	"1048 ", "1264 ", "1292 ", "1366 ", "1406 ", "3140 ", "3819 ", "4025 ", "121 ",
 }
 
-func poison(c *trace.Case) *Finding {
-	if !c.Stuck() || c.Same && c.Usual.Done() != nil { // then the record itself is fine
+func passesWithoutFaults(c *failure) *evidence { return holdsIf(c.Same && c.Usual.Done() != nil) }
+
+func dataRefusedEachTime(c *failure) *evidence {
+	refused := c.Unresolved().Where(func(s *trace.Step) bool { return s.Outcome != model.NotDone && hasCode(s, ofData...) })
+	if len(refused) < often {
 		return nil
 	}
-	failed := c.Unresolved()
-	if refused := failed.Where(func(s *trace.Step) bool { return s.Outcome != model.NotDone && hasCode(s, ofData...) }); len(refused) >= often {
-		return found(trace.Steps{refused[0]}, "The server refuses the data of %s each time, and the records behind it wait.", refused[0].Name())
-	}
+	return shownBy(refused[:1], "The server refuses the data of %s each time, and the records behind it wait.", refused[0].Name())
+}
+
+func exitsAtRecordEachTime(c *failure) *evidence {
 	var exits trace.Steps
 	for _, delivery := range c.Steps.In(trace.Delivery) {
 		exits = append(exits, c.Upsets(delivery).Where(func(s *trace.Step) bool { return s.Kind == model.Exit && s.Err != "" })...)
 	}
+	exits = slices.Compact(exits)
 	othersPass := !c.Run.Faulty && c.Usual.Done() != nil
-	finished := len(c.Steps.In(trace.Commit)) >= often // then its commit is what fails
-	if exits = slices.Compact(exits); len(exits) < often || len(failed) > 0 || finished || c.Class == "" && !othersPass {
+	standsOut := c.Class != "" || othersPass
+	requestFails := len(c.Unresolved()) > 0 || len(c.Steps.In(trace.Commit)) >= often
+	if len(exits) < often || requestFails || !standsOut {
 		return nil
 	}
-	return found(trace.Steps{exits[0]}, "The program exits each time that it gets this record, and the records behind it wait.")
+	return shownBy(exits[:1], "The program exits each time that it gets this record, and the records behind it wait.")
 }
 
 // silence is how long a consumer must have done nothing.
 const silence = 15 * time.Second
 
-func stops(c *trace.Case) *Finding {
+func stops(c *failure) *evidence {
 	last, end := c.Steps.Last(), c.Run.Unfinished
-	if !c.Stuck() || end == nil || c.Topic == model.HTTPRequests {
+	if end == nil || c.Topic == model.HTTPRequests {
 		return nil
 	}
 	if last == nil { // the consumer has stopped before this record came
@@ -86,7 +91,7 @@ func stops(c *trace.Case) *Finding {
 	if member == nil || end.At-member.At < silence || end.At-work.At < max(silence, longestWork(c.Run)) { // it may be at work
 		return nil
 	}
-	return found(trace.Steps{failed, own.Where((*trace.Step).Leaves).Last(), last},
+	return shownBy(trace.Steps{failed, own.Where((*trace.Step).Leaves).Last(), last},
 		"The process lives, but its consumer has not been in its group for the last %v.", (end.At - member.At).Round(time.Second))
 }
 

@@ -8,8 +8,8 @@ import (
 )
 
 // tooHigh finds a record that is skipped because the program computes a higher offset than that of its work.
-func tooHigh(c *trace.Case) *Finding {
-	l := lossOf(c)
+func tooHigh(c *failure) *evidence {
+	l := c.loss
 	if l == nil || l.relayed || l.done.OfHTTPRequest() {
 		return nil
 	}
@@ -21,25 +21,25 @@ func tooHigh(c *trace.Case) *Finding {
 	}
 	steps, offset := trace.Steps{commit, l.write}, commit.Part.Offset
 	if end, past := commit.PastEnd(); past && end <= c.Offset {
-		return found(steps, "The program commits offset %d while the log ends at %d. This record comes later, and a restart skips it.", offset, end)
+		return shownBy(steps, "The program commits offset %d while the log ends at %d. This record comes later, and a restart skips it.", offset, end)
 	}
 	if other := overshootOf(c, offset-c.Offset); other != nil {
 		end, _ := other.PastEnd()
-		return found(steps, "The program commits past this record before any work for it. Its offsets are too high: "+
+		return shownBy(steps, "The program commits past this record before any work for it. Its offsets are too high: "+
 			"it commits offset %d of a log that ends at %d.", other.Part.Offset, end)
 	}
 	if one := unfetched(c, commit); one != nil {
-		return found(steps, "The program commits offset %d before it has fetched the record at offset %d.", offset, one.Offset)
+		return shownBy(steps, "The program commits offset %d before it has fetched the record at offset %d.", offset, one.Offset)
 	}
 	return nil
 }
 
-func inPartition(c *trace.Case, p *model.Part) bool {
+func inPartition(c *failure, p *model.Part) bool {
 	return p.Topic == c.Topic && p.Partition == c.Partition
 }
 
 // overshootOf returns a commit of the record's topic, in any run, that is at least so far past the end of its log, or nil.
-func overshootOf(c *trace.Case, least int64) *trace.Step {
+func overshootOf(c *failure, least int64) *trace.Step {
 	for _, run := range append([]*trace.Run{c.Run}, c.Calm...) {
 		for _, s := range run.Steps {
 			if end, past := s.PastEnd(); past && s.Part.Topic == c.Topic && s.Part.Offset-end >= least {
@@ -52,7 +52,7 @@ func overshootOf(c *trace.Case, least int64) *trace.Step {
 
 // unfetched returns a record that a commit passes while its process still reads earlier ones, as when it commits the high
 // watermark. It returns nil if there is none.
-func unfetched(c *trace.Case, commit *trace.Step) *trace.Record {
+func unfetched(c *failure, commit *trace.Step) *trace.Record {
 	own := c.Run.Steps.In(trace.Delivery).Where(commit.With).Before(commit)
 	last := own.Where(func(s *trace.Step) bool { return inPartition(c, s.Part) }).Last()
 	if last == nil {

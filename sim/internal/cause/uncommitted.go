@@ -7,9 +7,9 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/trace"
 )
 
-func skipsCommit(c *trace.Case) *Finding {
+func skipsCommit(c *failure) *evidence {
 	again, end := c.Steps.In(trace.Delivery).Last(), c.Run.Unfinished
-	if !c.Stuck() || end == nil || again == nil || !allWritten(c) {
+	if end == nil || again == nil || !allWritten(c) {
 		return nil
 	}
 	since := c.Steps.Where(again.With).After(again)
@@ -25,12 +25,12 @@ func skipsCommit(c *trace.Case) *Finding {
 	if finds == nil && logged == nil {
 		return nil
 	}
-	return found(trace.Steps{finds, again}, "The record is written, comes again, and is skipped without a commit. Nothing is lost, "+
+	return shownBy(trace.Steps{finds, again}, "The record is written, comes again, and is skipped without a commit. Nothing is lost, "+
 		"but the group has a lag until a new record of that partition is committed.")
 }
 
 // allWritten reports whether the record has all its writes, and each later one of its partition has some.
-func allWritten(c *trace.Case) bool {
+func allWritten(c *failure) bool {
 	return len(c.Steps.Where((*trace.Step).Effective)) >= len(c.Usual.Steps.Where((*trace.Step).Effective)) &&
 		!slices.ContainsFunc(c.Run.Records, func(one *trace.Record) bool {
 			return one.Partition == c.Partition && one.Offset >= c.Offset && !slices.ContainsFunc(one.Steps, (*trace.Step).Effective)

@@ -1,36 +1,46 @@
 package cause
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/internal/trace"
 )
 
-// unhandled finds a record that the program has got and committed, and for which it has made no request at all.
-func unhandled(c *trace.Case) *Finding {
-	l := lossOf(c)
-	if l == nil || l.relayed || l.done.OfHTTPRequest() || l.last[0].Role != trace.Delivery || l.last[0].Seq > l.done.Seq {
+var (
+	writeMayHaveFailedUnseen = ofLoss((*loss).mayHaveTried)
+	mayHaveFoundMarker       = ofLoss((*loss).mayHaveSkipped)
+)
+
+func committedWithoutAnyRequest(c *failure) *evidence {
+	l := c.loss
+	if l == nil || l.last[0].Seq > l.done.Seq {
 		return nil
 	}
-	if slices.ContainsFunc(l.Steps, (*trace.Step).Effective) || slices.ContainsFunc(l.Steps.Where(l.done.With), (*trace.Step).Works) ||
-		!l.hadTime() || l.mayHaveTried() || l.mayHaveSkipped() {
+	if slices.ContainsFunc(l.Steps, (*trace.Step).Effective) || slices.ContainsFunc(l.Steps.Where(l.done.With), (*trace.Step).Works) {
 		return nil
 	}
-	f := found(trace.Steps{l.done, l.write}, "%s gets the record and commits past it, without a try of %s.", l.done.Proc, l.write.Name())
+	who := l.done.Proc
 	if slices.ContainsFunc(l.Steps.Before(l.last[0]), func(s *trace.Step) bool { return s.Proc == l.done.Proc && !s.With(l.done) }) {
-		f.Why = "After its restart, " + f.Why
+		who = "After its restart, " + who
 	}
-	if other := l.Run.Steps.Where(l.done.With).After(l.last[0]).Before(l.done).Where((*trace.Step).Failed).Last(); other != nil && len(other.Records) > 0 {
-		f.Why += " Before that commit, " + other.Name() + " has failed for " + other.Records[0].Position.String() + "."
-	}
-	return f
+	return shownBy(trace.Steps{l.done, l.write}, "%s gets the record and commits past it, without a try of %s.", who, l.write.Name())
 }
 
-// hadTime reports whether the process of the commit has lived until the run ended. Otherwise the record may have been in a queue.
-func (l *loss) hadTime() bool {
-	return cmp.Or(l.ends(model.Crash), l.ends(model.Stop), l.ends(model.Exit)) == nil
+func otherRecordFailedBeforeCommit(c *failure) *evidence {
+	if c.loss == nil {
+		return nil
+	}
+	other := c.loss.whileHeld().Where((*trace.Step).Failed).Last()
+	if other == nil || len(other.Records) == 0 {
+		return nil
+	}
+	return shownBy(nil, "Before that commit, %s has failed for %s.", other.Name(), other.Records[0].Position)
+}
+
+// whileHeld returns the steps of a process for any record, between the delivery of this one and its commit.
+func (l *loss) whileHeld() trace.Steps {
+	return l.Run.Steps.Where(l.done.With).After(l.last[0]).Before(l.done)
 }
 
 // mayHaveTried reports whether a write for the record may have failed without a step that has its ID: in a batch, at a connection,
@@ -55,7 +65,7 @@ func (l *loss) mayHaveTried() bool {
 // mayHaveSkipped reports whether a write without IDs has changed nothing while the process had the record. It may have found a marker
 // of the record, such as a hash.
 func (l *loss) mayHaveSkipped() bool {
-	return slices.ContainsFunc(l.Run.Steps.Where(l.done.With).After(l.last[0]).Before(l.done), func(s *trace.Step) bool {
+	return slices.ContainsFunc(l.whileHeld(), func(s *trace.Step) bool {
 		return s.Role == trace.Write && !s.Named && s.Applied() && !s.Effective()
 	})
 }

@@ -1,0 +1,73 @@
+package cause
+
+import "slices"
+
+// The cures of this file replace the usual one of a cause, if that is what the program does already, or cannot help.
+
+const (
+	commitAfterWrites  = "Commit an offset only after each write of its record has got a response without an error."
+	commitFinishedOnly = "If the records of a partition are handled at the same time, commit only up to the first one that is not finished."
+)
+
+var curesForEarlyCommit = choices{
+	{allOf(laterRecordFinishedFirst, commitsByOwnCall), commitFinishedOnly},
+	{laterRecordFinishedFirst, commitFinishedOnly + " Turn off automatic commits that do not wait for that."},
+	{commitsByOwnCall, commitAfterWrites},
+}
+
+var curesForRequest = choices{
+	{allOf(answersRequest, not(leftToRelay)), "Answer a request with an error if one of its writes has failed."},
+}
+
+var curesAfterError = slices.Concat(curesForRequest, choices{
+	{fallbackFailed, "Check the result of the write that follows the error too. If it fails, exit the process without a commit."},
+	{lastErrorIs(insideSuccess), "The status does not show this error, so check the body too. " +
+		"Then retry, write a dead letter, or exit without a commit."},
+	{lastErrorIs(refusesLogin), "The login may have expired. Log in again and repeat the request, or exit the process without a commit."},
+	{lastErrorIs(lasts), "Another try gets the same error. So write a dead letter and commit only if that has worked, " +
+		"or exit the process without a commit."},
+})
+
+var curesForRepeat = choices{
+	{allOf(repeatsTableCommit, tableStoresOffsets), "The commits of the table store offsets, but these do not stop a repeat. " +
+		"Read them from the version on which the commit builds, also when you try again, and skip the records up to them. " +
+		"Or merge by the ID of the record."},
+	{repeatsTableCommit, "Keep the offsets in the table's commit (Delta: a transaction ID for each partition; Iceberg: a property of " +
+		"the snapshot), and skip the records up to them before each try. Or merge by the ID of the record instead of appending."},
+	{allOf(repeatsObject, repeatsUnderSameName), "Keep the last offset of each partition in the object or in its metadata, " +
+		"and skip the records up to it."},
+	{allOf(repeatsObject, repeatsSparkFile), "Spark repeats a batch after a failure. Use its file sink instead of foreachBatch, " +
+		"or overwrite a folder that is named by the ID of the batch."},
+	{repeatsObject, "Name an object only by topic, partition and first offset. A repeated batch can have another length, so put it with " +
+		"If-None-Match: *. If the object exists, go on after its last record. Commit only offsets at which an object ends."},
+	{idempotencyKeyChanges, "Make the idempotency key from the ID of the record, so that each try has the same one."},
+	{resendsAcceptedItem, "If a bulk request is accepted in part, send only the items again that have failed. " +
+		"Against other repeats, give each item the ID of its record."},
+	{allOf(repeatsInTransaction, not(commitsOffsetsInTransaction)), "The program has a Kafka transaction, but its position in the " +
+		"input is no part of it. Commit the offsets in that transaction."},
+	{repeatsInTransaction, "After a transaction that is aborted or whose result is unknown, read on from the committed offsets. " +
+		"Do not send its records again."},
+}
+
+var curesForEviction = choices{
+	{silentDuringWork, "The member sends no heartbeats during its work. Send them, or raise the session timeout above the time of that work."},
+	{oneRecordTakesTooLong, "Let the group wait longer than the work for one poll takes: raise the rebalance timeout (max.poll.interval.ms)."},
+}
+
+var curesForOvertakenRow = choices{
+	{writtenByRelay, "After a row has failed, hold back the later rows of its key until it is sent. The simplest way is to end " +
+		"the pass at the first error, and to begin again with the oldest row."},
+}
+
+var (
+	curesForCleanUp = only("Delete only files that are in no version, and that are older than the longest write or pause of any " +
+		"writer, such as a day.")
+	curesForIcebergSink        = only("Set iceberg.kafka.auto.offset.reset=earliest for the connector.")
+	curesForSameInstanceID     = only("Give each replica its own group.instance.id, or none.")
+	curesForTwoWritesOfRequest = only("Write only to the database in the request. Put the other writes into an outbox in that " +
+		"transaction, and let a relay make them.")
+	curesForShorterObject = only("Let one name stand for one content: put the partition, the first offset and the last offset into " +
+		"the name of an object. A record can then be in two objects.")
+)
+
+func only(cure string) choices { return choices{{always, cure}} }

@@ -1,0 +1,132 @@
+package cause
+
+import "github.com/hopcheck/hopcheck/props"
+
+// rule is one way in which a history shows a cause.
+type rule struct {
+	cause string
+	// needs must all be shown, and none of unless. The explanation has the sentences of needs, and of the details that are shown.
+	needs, unless, details facts
+	// cures replace the usual one. secondCauses are those that the history does not rule out.
+	cures, secondCauses choices
+	// blamesOwnCode shows that no setting of the client helps. It may be nil.
+	blamesOwnCode fact
+}
+
+var (
+	lacksEffect = anyOf(isLost, isPartial)
+	// lostElsewhere says that the consumer's commit is not what has lost the record.
+	lostElsewhere = anyOf(leftToRelay, skippedAsKnown)
+)
+
+// rules are tried in this order, and the first one that fits counts.
+var rules = []rule{
+	// Tables of a lake.
+	{cause: DeletesCommitted, needs: facts{deletesFileAfterError}},
+	{cause: DeletesCommitted, needs: facts{deletesNeededFile}, cures: curesForCleanUp},
+	{cause: ReusesFileName, needs: facts{reusesFileName}},
+	{cause: OverwritesCommit, needs: facts{isLost, overwritesCommit}},
+	{cause: OverwritesRows, needs: facts{isLost, overwritesRows}},
+	{cause: NewCheckpoint, needs: facts{anyOf(isLost, isDuplicate), newCheckpoint}},
+
+	// Groups, starts and settings.
+	{cause: SharedGroup, needs: facts{sharedGroup}, blamesOwnCode: always},
+	{cause: NewGroup, needs: facts{newGroup}},
+	{cause: WipesAtStart, needs: facts{anyOf(isLost, isWrongState), wipesAtStart}},
+	{cause: StartsAtEnd, needs: facts{isLost, coordinatorStartsAtEnd}, cures: curesForIcebergSink},
+	{cause: StartsAtEnd, needs: facts{startsAtEnd}},
+	{cause: UnreadPartition, needs: facts{isStuck, unreadPartition}},
+	{cause: StateBehind, needs: facts{stateBehind}},
+	{cause: KeyCollides, needs: facts{anyOf(isLost, isWrongState), keyCollides}},
+	{cause: WeakAcks, needs: facts{produceLostWithoutError}},
+	{
+		cause: WeakAcks, needs: facts{producerAsksForNoAcks},
+		unless: facts{skippedAsKnown, allOf(writeNeverTried, usuallyCommitsFirst)}, // no acks save a write that was never sent
+	},
+
+	// Relays.
+	{cause: ParksGood, needs: facts{isLost, parksGood}},
+	{cause: ConfirmsFirst, needs: facts{confirmedWithoutWrite, anyOf(doneBeforeWrite, relayKilledBeforeSend)}},
+	{cause: ResumesLate, needs: facts{lacksEffect, resumesLate}},
+	{cause: PassesNumber, needs: facts{lacksEffect, passesNumber}},
+	{cause: EventFirst, needs: facts{eventFirst}},
+
+	// The record counts as done before its write is safe.
+	{cause: TooHigh, needs: facts{tooHigh}},
+	{cause: Cancelled, needs: facts{stopsTryingAtSIGTERM, waitedForNextTry}, unless: facts{skippedAsKnown}},
+	{
+		cause: NoFlush, needs: facts{commitsAtShutdown}, unless: facts{lostElsewhere, refusedByFault, usuallyCommitsFirst},
+		blamesOwnCode: not(mayBeInProducerBuffer),
+	},
+	{cause: NoWait, needs: facts{deadLetterNotAwaited}, unless: facts{lostElsewhere}},
+	{cause: NoWait, needs: facts{doneWithoutWrite, answersRequest, anyOf(doneBeforeWrite, killedWithRecordInQueue)}, unless: facts{lostElsewhere}},
+	{
+		cause: NoWait, needs: facts{doneWithoutWrite, lacksProduce, sendsInBackground},
+		unless: facts{lostElsewhere, otherCallFailed, mayNeverHaveSent},
+	},
+	{
+		cause: NoWait, needs: facts{doneWithoutWrite, mayNotAwaitProduce, sendsSeveralAtOnce},
+		unless:       facts{lostElsewhere, otherCallFailed, mayNeverHaveSent, allOf(failedBeforeDone, not(doneBeforeWrite))},
+		secondCauses: choices{{not(answersRequest), CommitsFirst}},
+	},
+	{cause: CommitsFirst, needs: facts{deliveredToCommitter, commitsWhileClosing}, unless: facts{lostElsewhere}},
+	{
+		cause: CommitsFirst, needs: facts{committedTooEarly, mayNotAwaitProduce}, unless: facts{lostElsewhere},
+		secondCauses: choices{{always, NoWait}},
+	},
+	{
+		cause: CommitsFirst, needs: facts{committedTooEarly}, unless: facts{lostElsewhere}, details: facts{laterRecordFinishedFirst},
+		cures: curesForEarlyCommit, blamesOwnCode: commitsByOwnCall,
+	},
+
+	// The record counts as done after an error.
+	{
+		cause: GivesUp, needs: facts{doneAfterSeveralTries}, unless: facts{skippedAsKnown, fallbackFailed},
+		cures: curesForRequest, secondCauses: choices{{stopsTryingAtSIGTERM, Cancelled}},
+	},
+	{
+		cause: GoesOn, needs: facts{anyOf(fallbackFailed, doneAfterError)}, unless: facts{skippedAsKnown},
+		details: facts{dataFileInNoVersion, coveredByLaterCommit}, cures: curesAfterError,
+		secondCauses: choices{{allOf(stopsTryingAtSIGTERM, not(fallbackFailed)), Cancelled}, {mayNotSeeProduceError, NoWait}},
+	},
+	{cause: GoesOn, needs: facts{lacksEffect, relayGoesOn}},
+
+	// The record is taken for done because of something that is stored.
+	{cause: MarkerFirst, needs: facts{markedByRelay, doneBeforeWrite}},
+	{cause: MarkerFirst, needs: facts{skippedAsKnown}, unless: facts{storedDataInOtherServer}},
+	{cause: MarkerFirst, needs: facts{lacksEffect, relayMarksFirst}, unless: facts{skippedAsKnown}},
+	{cause: DualWrite, needs: facts{isPartial, requestEndsBetweenWrites}, cures: curesForTwoWritesOfRequest},
+	{cause: DualWrite, needs: facts{skipsSecondWrite}},
+
+	// Repeats and order.
+	{cause: ShortMemory, needs: facts{anyOf(isDuplicate, isWrongStateWithoutLoss), shortMemory}},
+	{cause: NotIdempotent, needs: facts{isStuck, refusedAsKnownEachTime}},
+	{
+		cause: NotIdempotent, needs: facts{anyOf(breaks(props.KindDuplicate, props.KindResent), isWrongStateWithoutLoss), takesEffectAgain},
+		details: facts{idempotencyKeyChanges}, cures: curesForRepeat,
+	},
+	{cause: Overtaken, needs: facts{isOutOfOrder, overtaken}, cures: curesForOvertakenRow},
+	{cause: StaleWrite, needs: facts{isLost, shorterObject}, cures: curesForShorterObject},
+	{cause: StaleWrite, needs: facts{anyOf(breaks(props.KindStale), isWrongState), staleWrite}},
+
+	// After a quiet time.
+	{cause: OldLogin, needs: facts{isStuck, oldLogin}},
+	{cause: IdleConnection, needs: facts{idleConnection}},
+
+	// The program does not finish.
+	{cause: Evictions, needs: facts{isStuck, sameInstanceID}, cures: curesForSameInstanceID},
+	{cause: SlowPoll, needs: facts{isStuck, hasOneMember, evictedAgainAndAgain}, cures: curesForEviction},
+	{cause: Evictions, needs: facts{isStuck, evictedAgainAndAgain}, cures: curesForEviction},
+	{cause: Poison, needs: facts{isStuck, anyOf(dataRefusedEachTime, exitsAtRecordEachTime)}, unless: facts{passesWithoutFaults}},
+	{cause: OneBehind, needs: facts{isStuck, oneBehind}},
+	{cause: WaitsAtGap, needs: facts{isStuck, waitsAtGap}, unless: facts{hasFaults}},
+	{cause: SkipsCommit, needs: facts{isStuck, skipsCommit}},
+	{cause: FailedStart, needs: facts{anyOf(isStuck, lacksEffect), failedStart}},
+	{cause: Stops, needs: facts{isStuck, stops}},
+	{cause: Stalls, needs: facts{anyOf(isStuck, lacksEffect), stalls}},
+
+	{
+		cause: Unhandled, needs: facts{deliveredToCommitter, committedWithoutAnyRequest}, details: facts{otherRecordFailedBeforeCommit},
+		unless: facts{leftToRelay, answersRequest, committerEnded, writeMayHaveFailedUnseen, mayHaveFoundMarker},
+	},
+}
