@@ -98,7 +98,8 @@ var (
 	commitTimer = anyOf(franz+`\(\*groupConsumer\)\.loopCommit`, kafkaGo+`\(\*Reader\)\.commitLoopInterval`)
 	// See node.js for this one.
 	notAwaited = anyOf(`not awaited`)
-	// See sitecustomize.py for these two.
+	// See sitecustomize.py for these three.
+	hasReturned = anyOf(`has returned`)
 	librdkafka  = anyOf(`librdkafka`)
 	unknownCall = anyOf(`\?`)
 )

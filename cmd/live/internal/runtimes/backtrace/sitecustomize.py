@@ -10,7 +10,9 @@ from time import sleep  # before a library such as gevent replaces it
 TYPE_CHECKING = False  # so that the program starts without further imports
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
-    from types import FrameType
+    from importlib.machinery import ModuleSpec
+    from types import FrameType, ModuleType
+    from typing import Any
 
     Stack = list[dict[str, str]]
 
@@ -59,15 +61,62 @@ def calls(frame: FrameType) -> Stack:
     return [{"library": resolve(frame, name.split("."))} for name in names] or [{"library": "?"}]
 
 
+# The last call of commit() on a consumer of confluent_kafka whose automatic commits are off. By default it does not wait, so no
+# thread is in it when its request is held.
+last_commit: Stack = []
+
+
+def with_noted_commits(base: Any) -> type:
+    class Consumer(base):  # type: ignore[misc]
+        __commits_by_hand = False
+
+        def __init__(self, *args: Any, **keywords: Any) -> None:
+            super().__init__(*args, **keywords)
+            self.__commits_by_hand = str(dict(*args, **keywords).get("enable.auto.commit")).lower() == "false"
+
+        def __getattribute__(self, name: str) -> Any:  # unlike a method, this leaves no frame while commit() runs
+            if name == "commit" and self.__commits_by_hand:
+                last_commit[:] = [{"library": "cimpl.Consumer.commit"}] + callers(sys._getframe(1))
+            return super().__getattribute__(name)
+
+    return Consumer
+
+
+class ConfluentImporter:
+    """Replaces the class Consumer as soon as its extension is loaded."""
+
+    def find_spec(self, name: str, path: Any = None, target: Any = None) -> ModuleSpec | None:
+        if name != "confluent_kafka.cimpl":
+            return None
+        from importlib.machinery import PathFinder
+
+        spec = PathFinder.find_spec(name, path)
+        loader: Any = spec and spec.loader
+        if loader:
+            load = loader.exec_module
+
+            def load_and_replace(module: ModuleType) -> None:
+                load(module)
+                vars(module)["Consumer"] = with_noted_commits(module.Consumer)
+
+            loader.exec_module = load_and_replace
+        return spec
+
+
+def callers(frame: FrameType | None) -> Stack:
+    stack = []
+    while frame is not None:
+        stack.append(describe(frame))
+        frame = frame.f_back
+    return stack
+
+
 def threads() -> Iterator[Stack]:
-    frame: FrameType | None
     for frame in sys._current_frames().values():
         if frame and frame.f_globals is not globals():
-            stack = calls(frame)
-            while frame is not None:
-                stack.append(describe(frame))
-                frame = frame.f_back
-            yield stack
+            yield calls(frame) + callers(frame)
+    if last_commit:
+        yield last_commit + [{"library": "has returned"}]
     if "confluent_kafka.cimpl" in sys.modules and not {"kafka", "aiokafka"} & set(sys.modules):
         yield [{"library": "librdkafka"}]  # stands for the threads that it has in C
 
@@ -132,5 +181,6 @@ def import_hidden() -> None:
 
 
 start()
+sys.meta_path.insert(0, ConfluentImporter())
 os.register_at_fork(after_in_child=start)
 import_hidden()

@@ -53,6 +53,9 @@ func (t thread) waits(op string) bool {
 // sourceOf returns the source of a request that is held, from the stacks at one moment. It is "" if they leave a doubt, as
 // they do if threads wait for such requests in different lines.
 func sourceOf(op string, threads []thread) string {
+	if op != "OffsetCommit" {
+		threads = slices.DeleteFunc(slices.Clone(threads), func(t thread) bool { return t.has(hasReturned) })
+	}
 	waiting := slices.DeleteFunc(slices.Clone(threads), func(t thread) bool { return !t.waits(op) })
 	if len(waiting) == 0 {
 		if inBackground(op, threads) {
