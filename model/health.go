@@ -1,7 +1,8 @@
 package model
 
-// The Ops of the notes about the health check of a process. There is one for its first result, and one for each change.
+// The Ops of the notes about the health check of a process. Each probe has one for its begin, and one for its result.
 const (
+	ProbeSent = "probe-sent"
 	Healthy   = "healthy"
 	Unhealthy = "unhealthy" // Note says why, such as "status 503"
 )

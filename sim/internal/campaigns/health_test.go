@@ -2,6 +2,7 @@ package campaigns
 
 import (
 	"context"
+	"fmt"
 	"net/http"
 	"strings"
 	"sync/atomic"
@@ -19,7 +20,7 @@ func stopsAfterError(commitsFirst bool) func(context.Context) error {
 		routes := http.NewServeMux()
 		routes.HandleFunc("/ping", func(http.ResponseWriter, *http.Request) {})
 		routes.HandleFunc("/health", func(w http.ResponseWriter, _ *http.Request) {
-			if stopped.Load() {
+			if (&testprograms.Job{Ctx: ctx}).Request(http.MethodGet, "/status", "") != http.StatusOK || stopped.Load() {
 				w.WriteHeader(http.StatusServiceUnavailable)
 			}
 		})
@@ -40,12 +41,14 @@ func stopsAfterError(commitsFirst bool) func(context.Context) error {
 func TestHealthCheck(t *testing.T) {
 	test := func(probe string, commitsFirst bool) *sim.Report {
 		h := hopOfParcels(stopsAfterError(commitsFirst))
-		h.Records, h.Replicas, h.Health = 6, 1, probe
+		h.Records, h.Replicas, h.Health = 24, 1, probe
 		h.Without = append(onlyVerbs("error"), "each-record")
 		return campaignOf(t, h, sim.Campaign{Seed: 1, Part: sim.TableOnly})
 	}
 	if r := test(":8088/health", false); r.Conclusion.Status != sim.Held || !strings.Contains(r.Bounds.Lines(), "this health check") {
 		t.Errorf("with its probe: %v, %v%s", r.Conclusion, r.Failure, r.Bounds.Lines())
+	} else if table := fmt.Sprint(r.Table); strings.Contains(table, "/status") {
+		t.Errorf("the request of the health check has a row:\n%s", table)
 	}
 	if f := test(":8088/health", true).Failure; f == nil || f.Broken[0].Kind() != props.KindLost {
 		t.Errorf("a program that commits before it fails its probe: %v", f)

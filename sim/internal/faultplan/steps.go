@@ -68,6 +68,8 @@ type step struct {
 	crowded, healed bool
 	// awaited says that the next run must wait for it: see [schedule.Fault.Awaited].
 	awaited bool
+	// duringProbe says that a health check waits for its process.
+	duringProbe bool
 }
 
 // fetched is an input record in a process.
@@ -88,6 +90,7 @@ type process struct {
 	places    map[string]bool // of calls
 	calls     map[int64]bool  // the steps among them that have not returned, by Seq
 	dead      bool
+	probed    bool // a health check waits for it
 }
 
 // run is a history as a plan reads it.
@@ -129,6 +132,7 @@ func (p *Plan) read(t *Trial, h *model.History) *run {
 			kinds := p.namer.names(e)
 			for part, of := range in.Sends(e, kinds) {
 				s := &step{Event: e, situation: of, kind: p.prefix(e.Proc) + kinds[part], part: part, class: c, healed: healed}
+				s.duringProbe = in.probed
 				in.complete(s, r.events)
 				r.every = append(r.every, s)
 				if !healed || p.RealTime || p.lateHandler(t, s) { // in real time, faults end as soon as the last one has struck
@@ -138,8 +142,22 @@ func (p *Plan) read(t *Trial, h *model.History) *run {
 		}
 		in.follow(e, p.namer.keys)
 	}
+	r.dropReadsOfHealthCheck()
 	p.nameRows(t, r.steps)
 	return r
+}
+
+// dropReadsOfHealthCheck leaves out the kinds of read that come only during probes, such as GET /ping. No record depends on them.
+func (r *run) dropReadsOfHealthCheck() {
+	isWork := make(map[string]bool) // by kind
+	for _, s := range r.every {
+		if !s.duringProbe || s.class != reads || s.situation.ID != "" {
+			isWork[s.kind] = true
+		}
+	}
+	ofProbe := func(s *step) bool { return !isWork[s.kind] }
+	r.steps = slices.DeleteFunc(r.steps, ofProbe)
+	r.every = slices.DeleteFunc(r.every, ofProbe)
 }
 
 // lateHandler reports whether a request after the end of faults is a write that only a fault has caused. A run waits for it if a
@@ -217,6 +235,8 @@ func (in *process) follow(e *model.Event, keys map[string]bool) {
 	switch {
 	case e.Kind == model.Crash || e.Kind == model.Exit:
 		in.dead = true
+	case e.Op == model.ProbeSent, e.Op == model.Healthy, e.Op == model.Unhealthy:
+		in.probed = e.Op == model.ProbeSent
 	case e.Kind == model.Reply && e.Op == "Fetch":
 		for _, part := range e.Parts {
 			for _, r := range part.Records {

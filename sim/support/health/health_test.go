@@ -84,7 +84,7 @@ func TestTimeOfRestart(t *testing.T) {
 				return nil, net.ErrClosed
 			}
 			w := Watcher{Probe: Probe{Port: "1"}, Target: Target{Dial: dial}, Report: func(string, []model.Count, string) {}}
-			w.Run(WithSupervisor(ctx, Supervisor{Joined: joined, Restart: func() { got = time.Since(began) }}))
+			w.Run(WithSupervisor(ctx, Supervisor{Joined: joined, Restart: func() { got = time.Since(began) - phase }}))
 			if got != c.want {
 				t.Errorf("%s: a restart after %v, want %v", c.name, got, c.want)
 			}

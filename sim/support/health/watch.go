@@ -17,7 +17,12 @@ const (
 // RestartDelay is the longest time from the moment at which a running process becomes unhealthy to its SIGTERM.
 const RestartDelay = failureThreshold*Period + commandTimeout
 
-const defaultStartTimeout = 2 * time.Minute
+const (
+	defaultStartTimeout = 2 * time.Minute
+	// phase keeps the probes apart from a timer of the program that has the same period.
+	phase           = 137 * time.Millisecond
+	probesPerMinute = int(time.Minute / Period)
+)
 
 // Supervisor is what a mode offers to the health check of one process.
 type Supervisor struct {
@@ -46,45 +51,46 @@ type Watcher struct {
 	// StartTimeout stands for a startup probe, default 2 minutes. Until it is over, failures count only if the process has passed
 	// once or has joined its group.
 	StartTimeout time.Duration
+	// Sparse sends one probe a minute to a process that has been healthy for a minute. It is a shortcut for the quiet time.
+	Sparse bool
 }
 
 // Run probes the process until ctx ends, or until it has asked the [Supervisor] of ctx for a restart.
 func (w Watcher) Run(ctx context.Context) {
 	supervisor, _ := ctx.Value(supervisorKey{}).(Supervisor)
 	startDeadline := time.Now().Add(cmp.Or(w.StartTimeout, defaultStartTimeout))
-	ticker := time.NewTicker(Period)
-	defer ticker.Stop()
-	var lastOp, lastReason string
-	hasStarted, failures := false, 0
-	for {
+	timer := time.NewTimer(Period + phase)
+	defer timer.Stop()
+	hasStarted := false
+	var passes, failures int // in a row
+	for failures < failureThreshold || supervisor.Restart == nil {
 		select {
 		case <-ctx.Done():
 			return
-		case <-ticker.C:
+		case <-timer.C:
 		}
+		timer.Reset(Period)
+		w.Report(model.ProbeSent, nil, "")
 		err := w.Probe.Check(ctx, w.Target)
 		if ctx.Err() != nil {
 			return
 		}
 		hasStarted = hasStarted || err == nil || isClosed(supervisor.Joined) || !time.Now().Before(startDeadline)
-		op, reason := model.Healthy, ""
-		if err != nil {
-			op, reason = model.Unhealthy, err.Error()
-		}
-		if op != lastOp || reason != lastReason {
-			w.Report(op, nil, reason)
-			lastOp, lastReason = op, reason
-		}
 		if err == nil {
-			failures = 0
-		} else if hasStarted {
-			failures++
+			w.Report(model.Healthy, nil, "")
+			passes, failures = passes+1, 0
+		} else {
+			w.Report(model.Unhealthy, nil, err.Error())
+			passes = 0
+			if hasStarted {
+				failures++
+			}
 		}
-		if failures >= failureThreshold && supervisor.Restart != nil {
-			supervisor.Restart()
-			return
+		if w.Sparse && passes >= probesPerMinute {
+			timer.Reset(time.Minute)
 		}
 	}
+	supervisor.Restart()
 }
 
 func isClosed(c <-chan struct{}) bool {

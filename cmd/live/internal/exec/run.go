@@ -163,6 +163,7 @@ func (r *localRun) openServers(ctx context.Context, cleanup *cleanupStack) (err 
 func (r *localRun) applyShortcuts(cleanup *cleanupStack) {
 	run, shortcuts := r.run, r.setup.spec.Shortcuts
 	run.Rushes = shortcuts.SkipQuietTime
+	run.Program.Health.Sparse = shortcuts.SkipQuietTime
 	if shortcuts.AbortDeadTransactions {
 		run.Aborts = func() { r.progress.testAbortedTransaction.Store(true) }
 	}

@@ -17,8 +17,10 @@ type HealthCheck struct {
 	// Probe is the value of --health, or "". Each [Member] has its own.
 	Probe string `json:"probe,omitempty"`
 	// NoRestarts is for the baseline: see [health.WithoutRestarts].
-	NoRestarts   bool          `json:"no_restarts,omitempty"`
+	NoRestarts bool `json:"no_restarts,omitempty"`
+	// StartTimeout and Sparse are as in [health.Watcher].
 	StartTimeout time.Duration `json:"start_timeout,omitempty"`
+	Sparse       bool          `json:"sparse,omitempty"`
 }
 
 // watchHealth probes a program until ctx ends. variables are those of the program, and givenPort is its $PORT or "".
@@ -32,7 +34,7 @@ func (a *access) watchHealth(ctx context.Context, variables []string, givenPort 
 	}
 	awaitOld() // in a deploy, the old process would answer for the new one
 	health.Watcher{
-		Probe: probe, Report: a.env.Report, StartTimeout: a.Health.StartTimeout,
+		Probe: probe, Report: a.env.Report, StartTimeout: a.Health.StartTimeout, Sparse: a.Health.Sparse,
 		Target: health.Target{
 			Dial:       probeDialer(a.Network, givenPort),
 			RunCommand: func(ctx context.Context, command string) error { return a.runProbeCommand(ctx, command, variables) },
