@@ -3,6 +3,7 @@ package web
 import (
 	"bytes"
 	"cmp"
+	"compress/gzip"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -119,7 +120,18 @@ func (a response) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		}
 		return value
 	})
-	_, _ = io.WriteString(w, withExpiry(r, body))
+	out := io.Writer(w)
+	if promisesGzip(w.Header()) {
+		compressed := gzip.NewWriter(w)
+		defer compressed.Close()
+		out = compressed
+	}
+	_, _ = io.WriteString(out, withExpiry(r, body))
+}
+
+// promisesGzip reports whether headers call for a compressed body, which a file of JSON cannot have.
+func promisesGzip(h http.Header) bool {
+	return h.Get("Content-Encoding") == "gzip" || strings.HasSuffix(h.Get("Content-Type"), "gzip")
 }
 
 // load reads a JSON object whose names are patterns of [http.ServeMux], and whose values are responses.
