@@ -18,7 +18,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/props/internal/list"
-	"github.com/hopcheck/hopcheck/props/internal/recorded"
+	"github.com/hopcheck/hopcheck/sim/support/recorded"
 )
 
 var update = flag.Bool("update", false, "write what the judge says into testdata. The right verdicts stay")
@@ -67,7 +67,7 @@ func (c change) learn(name string) (props.Delivery, *model.History) {
 
 // learnWithRuns also returns the first runs without faults.
 func (c change) learnWithRuns(name string) (_ props.Delivery, _ *model.History, calm []*model.History) {
-	file := must(recorded.Read(filepath.Join(recordedDir, name+recorded.Ending)))
+	file := must(recorded.Read[recorded.File](filepath.Join(recordedDir, name+recorded.Ending)))
 	var reference *props.Reference
 	with := func(d props.Delivery) props.Delivery {
 		if d.Reference = reference; c.delivery != nil {

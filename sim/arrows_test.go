@@ -43,6 +43,7 @@ var arrows = []struct {
 	{"sim/support/logline", []string{"sim/support/fit", "sim/support/secret"}},
 	{"sim/support/replication", []string{"model"}},
 	{"sim/support/health", []string{"model"}},
+	{"sim/support/recorded", []string{"model"}},
 	{"sim/support/offsets", []string{"model"}},
 	{"sim/support/confirm", []string{"model", "props"}},
 	{"sim/support/policy", []string{"model", "props", "sim/cover", "sim/engine", "sim/input", "sim/schedule", "sim/story", "sim/support/confirm"}},

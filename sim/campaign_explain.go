@@ -36,6 +36,7 @@ func (e failureExplainer) explain(f *Failure) {
 		runner.Locate(f, baseline)
 		f.Story = e.explainViolation(f.Schedule, f.Result.History, f.Broken[0], baseline)
 	}
+	recordFailure(f.Result.History, f.Broken[0], baseline)
 }
 
 // baselineFor returns runs without faults to compare a run of s with. In a simulation, the first one has the same input.

@@ -1,18 +1,21 @@
-// Package recorded reads and writes the files in props/testdata/recorded. Each has one run, and all runs without faults from which
-// its reference was learnt. So a test can repeat the whole work of the judge without a program.
+// Package recorded reads and writes the files in props/testdata/recorded and sim/story/testdata/failures. With them, a test can
+// judge or explain a run without its program. Only tests and builds with the tag "record" import it.
 package recorded
 
 import (
 	"encoding/json"
 	"os"
+	"strings"
 
 	"github.com/klauspost/compress/zstd"
+
+	"github.com/hopcheck/hopcheck/model"
 )
 
 // Ending is that of the files. They are JSON, compressed by zstd.
 const Ending = ".json.zst"
 
-// File has histories in the format of history.jsonl.
+// File has one run, and all runs without faults from which its reference was learnt. Each is a [Text].
 type File struct {
 	Lessons []Lesson
 	Run     string
@@ -27,8 +30,30 @@ type Lesson struct {
 	General bool `json:",omitempty"`
 }
 
+// Failure has the arguments of one call of story.Tell. Each run is a [Text].
+type Failure struct {
+	Run      string
+	Broken   json.RawMessage
+	Baseline []string
+}
+
+// Text returns a history in its text form, which is half as long as JSON, and "" for nil.
+func Text(h *model.History) string {
+	var text strings.Builder
+	if h != nil {
+		_ = h.WriteText(&text) // a builder takes all
+	}
+	return text.String()
+}
+
+// JSON encodes a value that has only strings and numbers, which cannot fail.
+func JSON(v any) json.RawMessage {
+	text, _ := json.Marshal(v)
+	return text
+}
+
 // Read reads a file.
-func Read(path string) (f File, err error) {
+func Read[F File | Failure](path string) (f F, err error) {
 	packed, err := os.Open(path)
 	if err != nil {
 		return f, err
@@ -43,8 +68,8 @@ func Read(path string) (f File, err error) {
 	return f, err
 }
 
-// Write writes the file.
-func (f File) Write(path string) error {
+// Write writes a file.
+func Write[F File | Failure](path string, f F) error {
 	text, err := json.Marshal(f)
 	if err != nil {
 		return err

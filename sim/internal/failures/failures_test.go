@@ -1,0 +1,179 @@
+package failures
+
+import (
+	"encoding/json"
+	"flag"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/story"
+	"github.com/hopcheck/hopcheck/sim/support/recorded"
+)
+
+const (
+	folder     = "../../story/testdata/failures/"
+	labelsFile = folder + "labels.txt"
+	goldenFile = folder + "causes.txt"
+)
+
+var update = flag.Bool("update", false, "write causes.txt anew")
+
+// grade says how the cause of a story compares with the label.
+type grade string
+
+const (
+	trueCause    grade = "true"
+	trueAsSecond grade = "true only as second cause"
+	noCause      grade = "none"
+	wrongCause   grade = "wrong"
+)
+
+// label is a line of labels.txt.
+type label struct {
+	causes  []string // each of them is true
+	mistake string
+}
+
+func (l label) grade(s *story.Story) grade {
+	switch {
+	case s == nil || s.Cause == nil:
+		return noCause
+	case slices.Contains(l.causes, s.Cause.Name):
+		return trueCause
+	case s.Cause.Or != nil && slices.Contains(l.causes, s.Cause.Or.Name):
+		return trueAsSecond
+	}
+	return wrongCause
+}
+
+func TestCauses(t *testing.T) {
+	labels, golden := readLabels(t), string(must(os.ReadFile(goldenFile)))
+	var entries []string
+	counts := make(map[grade]int)
+	for _, name := range slices.Sorted(maps.Keys(labels)) {
+		t.Run(name, func(t *testing.T) {
+			broken, told := tell(t, name)
+			if testing.Verbose() {
+				t.Logf("%s\n%s: %s\n%s", labels[name].mistake, broken.Property, broken.Witness, told.Text(130))
+			}
+			entry := entryFor(name, labels[name], told)
+			entries = append(entries, entry)
+			counts[labels[name].grade(told)]++
+			if diff := cmp.Diff(entryIn(golden, name), entry); diff != "" && !*update {
+				t.Errorf("causes.txt differs (-file +now); -update writes it:\n%s", diff)
+			}
+		})
+	}
+	totals := fmt.Sprintln("failures:", len(entries))
+	for _, g := range []grade{trueCause, trueAsSecond, noCause, wrongCause} {
+		totals += fmt.Sprintf("%s: %d\n", g, counts[g])
+	}
+	t.Log(totals)
+	text, ranAll := totals+"\n"+strings.Join(entries, "\n\n")+"\n", len(entries) == len(labels)
+	switch {
+	case *update && !ranAll:
+		t.Error("-update needs all failures")
+	case *update:
+		err := os.WriteFile(goldenFile, []byte(text), 0o666)
+		if err != nil {
+			t.Error(err)
+		}
+	case ranAll && text != golden:
+		t.Error("causes.txt is out of date; -update writes it")
+	}
+}
+
+func TestEachFailureHasALabel(t *testing.T) {
+	labels := readLabels(t)
+	for _, path := range must(filepath.Glob(folder + "*/*" + recorded.Ending)) {
+		name := strings.TrimSuffix(strings.TrimPrefix(filepath.ToSlash(path), folder), recorded.Ending)
+		if labels[name].causes == nil {
+			t.Errorf("labels.txt lacks %s", name)
+		}
+	}
+}
+
+// readLabels returns the labels by the names of their failures.
+func readLabels(t *testing.T) map[string]label {
+	labels := make(map[string]label)
+	for line := range strings.Lines(string(must(os.ReadFile(labelsFile)))) {
+		line = strings.TrimSpace(line)
+		if line == "" || strings.HasPrefix(line, "#") {
+			continue
+		}
+		fields := strings.SplitN(line, "; ", 3)
+		if len(fields) != 3 || labels[fields[0]].causes != nil {
+			t.Fatalf("labels.txt: want NAME; CAUSE; MISTAKE with a new name, got %q", line)
+		}
+		labels[fields[0]] = label{causes: strings.Split(fields[1], " | "), mistake: fields[2]}
+	}
+	return labels
+}
+
+// tell repeats the recorded call of story.Tell.
+func tell(t *testing.T, name string) (broken props.Broken, told *story.Story) {
+	failure := must(recorded.Read[recorded.Failure](folder + name + recorded.Ending))
+	err := json.Unmarshal(failure.Broken, &broken)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var baseline []*model.History
+	for _, text := range failure.Baseline {
+		baseline = append(baseline, must(model.Read(strings.NewReader(text))))
+	}
+	return broken, story.Tell(must(model.Read(strings.NewReader(failure.Run))), broken, baseline...)
+}
+
+// entryFor returns the paragraph of causes.txt for a story, which may be nil.
+func entryFor(name string, l label, s *story.Story) string {
+	entry := fmt.Sprintf("%s: %s", name, l.grade(s))
+	add := func(field, text string) {
+		if text != "" {
+			entry += "\n  " + field + ": " + text
+		}
+	}
+	add("label", strings.Join(l.causes, " | "))
+	if s == nil {
+		return entry + "\n  no story"
+	}
+	add("subject", s.Subject)
+	if s.Cause == nil {
+		return entry
+	}
+	add("cause", s.Cause.Name)
+	add("sentence", s.Cause.Why)
+	add("cure", s.Cause.Cure)
+	add("client", s.Cause.Client)
+	add("setting", s.Cause.Setting)
+	if second := s.Cause.Or; second != nil {
+		add("second cause", second.Name)
+		add("second sentence", second.Why)
+		add("second cure", second.Cure)
+	}
+	return entry
+}
+
+func entryIn(golden, name string) string {
+	for entry := range strings.SplitSeq(strings.TrimSpace(golden), "\n\n") {
+		if strings.HasPrefix(entry, name+": ") {
+			return entry
+		}
+	}
+	return ""
+}
+
+func must[T any](v T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return v
+}
