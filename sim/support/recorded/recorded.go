@@ -37,11 +37,11 @@ type Failure struct {
 	Baseline []string
 }
 
-// Text returns a history in the format of history.jsonl, and "" for nil.
+// Text returns a history in its text form, which is half as long as JSON, and "" for nil.
 func Text(h *model.History) string {
 	var text strings.Builder
 	if h != nil {
-		_ = h.WriteJSONL(&text) // a builder takes all
+		_ = h.WriteText(&text) // a builder takes all
 	}
 	return text.String()
 }
