@@ -91,7 +91,7 @@ func TestStartsWithoutItsServer(t *testing.T) {
 		}
 		return consume(ctx)
 	}
-	if s := replay(t, h, "down program/0 life 1 at call http 2 for 60s unavailable").Story; s.Cause.Name != cause.Stalls {
+	if s := replay(t, h, "down program/0 life 1 at call http 2 for 60s unavailable").Story; s.Cause.Name != cause.FailedStart {
 		t.Error(s.Text(120))
 	}
 }

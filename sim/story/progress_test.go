@@ -102,3 +102,17 @@ func haltsAtCommit(cure string) sim.Hop {
 	h.Replicas = 1
 	return h
 }
+
+func waitsForEver(cure string) sim.Hop {
+	h := posting(func(j job) {
+		if cure != uncured {
+			running := j.Ctx
+			ctx, cancel := context.WithTimeout(running, 10*time.Second)
+			defer func() { cancel(); j.Ctx = running }()
+			j.Ctx = ctx
+		}
+		j.post()
+	})
+	h.With = []string{sim.Hang}
+	return h
+}

@@ -21,6 +21,8 @@ type Story struct {
 	Blame string `json:"blame,omitempty"`
 	// Cause is nil if no usual mistake fits for certain.
 	Cause *Cause `json:"cause,omitempty"`
+	// Differences are sentences on how the run differs from one without faults. Only a story without a cause has them.
+	Differences []string `json:"differences,omitempty"`
 }
 
 // Line is one step of a [Story]. Its texts have no control characters, but they come from the program: escape them in HTML.

@@ -28,7 +28,7 @@ func Tell(h *model.History, broken props.Broken, calm ...*model.History) *Story 
 			s.Hop, s.Blame = f.Hop, f.Hop+" sends the event too early for "+s.Hop
 		}
 	} else {
-		t.shows = t.odd()
+		t.shows, s.Differences = t.odd(), t.differences()
 	}
 	widen()
 	s.Lines, s.Entity = t.lines(), t.entity()
@@ -128,6 +128,19 @@ func (t teller) describe(f *cause.Finding) *Cause {
 		c.Or = &OtherCause{Name: f.Or, Why: t.short(f.OrWhy), Cure: cause.Named(f.Or).Cure, Page: pageOf(f.Or)}
 	}
 	return c
+}
+
+func (t teller) differences() (all []string) {
+	if t.Guessed { // some steps may be for another event of its entity
+		return nil
+	}
+	for _, sentence := range cause.Differences(t.Case) {
+		for _, s := range t.Missing() {
+			sentence = strings.ReplaceAll(sentence, s.Name(), t.missingName(s))
+		}
+		all = append(all, t.short(sentence))
+	}
+	return all
 }
 
 func pageOf(cause string) string {

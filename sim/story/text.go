@@ -1,6 +1,7 @@
 package story
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -41,7 +42,7 @@ func (s *Story) Text(columns int) string {
 	if c := s.Cause; c != nil {
 		label("cause:", c.Name+". "+c.Why+c.OrText())
 	} else {
-		label("cause:", "not known. None of the usual mistakes fits this history for certain.")
+		label("cause:", "not known. "+cmp.Or(strings.Join(s.Differences, " "), "None of the usual mistakes fits this history for certain."))
 	}
 	if s.Line() != "" {
 		label("line:", s.Line())

@@ -52,6 +52,14 @@ const (
 	Overtaken       = "goes on after a failed row"
 	WaitsAtGap      = "waits at a gap in the offsets"
 
+	MarkerOfFailedWork = "commits the marker of failed work"
+	MarksUnsent        = "marks rows that it has not sent"
+	OtherRecordsData   = "writes the data of another record"
+	KeyInParallel      = "works on one key in parallel"
+	LostUpdate         = "reads and writes without a lock"
+	NoTimeout          = "waits without a timeout"
+	AbortedTransaction = "goes on in an aborted transaction"
+
 	DeletesCommitted = "deletes a committed file"
 	ReusesFileName   = "reuses the name of a file"
 	OverwritesCommit = "overwrites a commit"
@@ -96,7 +104,7 @@ var All = []Cause{
 	{NoFlush, "At shutdown, finish or flush the open writes before the last commit. Do not commit a record whose write was skipped or cancelled."},
 	{NoWait, "Wait for the response to each write, and check its error, before you commit the offset or answer the request."},
 	{CommitsFirst, "Commit an offset only after each write of its record has got a response without an error. " +
-		"Turn off automatic commits that do not wait for that."},
+		"If the program commits, move that call. If its client does, turn off automatic commits."},
 	{GivesUp, "After the last try, exit the process without a commit, or write a dead letter and commit only if that has worked."},
 	{GoesOn, "After an error, do not go on to the next record: try again until it works, exit the process without a commit, " +
 		"or write a dead letter and commit only if that has worked."},
@@ -124,6 +132,14 @@ var All = []Cause{
 	{Stalls, "Exit the process after an error from which it does not recover, so that it is started again."},
 	{Unhandled, "Handle each record that a poll returns before you commit or poll again: also in a poll at the start, and after another " +
 		"record has failed. Or commit only up to the last record that you have handled."},
+	{MarkerOfFailedWork, "If the work fails, roll the transaction back, so that its marker goes too. Catch the error outside of the transaction."},
+	{MarksUnsent, "Mark or delete exactly the rows that were sent, by their IDs. A range, or all rows, may have others."},
+	{OtherRecordsData, "Make a new object for each record of a batch, instead of filling the same one again."},
+	{KeyInParallel, "Give all records of a key to one worker, in their order. A lock for each key is not enough: it does not keep that order."},
+	{LostUpdate, "Compute the new value in the statement, as in SET total = total + 5. Or read the row FOR UPDATE, in the transaction that writes it."},
+	{NoTimeout, "Give each call a timeout. After it, open a new connection and try again, or exit the process."},
+	{AbortedTransaction, "After an error, PostgreSQL refuses the rest of the transaction. Avoid an expected error, as by ON CONFLICT or " +
+		"IF NOT EXISTS, or roll back to a savepoint before you go on."},
 }
 
 // Named returns the cause with a name.

@@ -92,7 +92,7 @@ var clientCures = []struct{ client, cause, setting string }{
 		"commitSync() when all their work is done. With Spring Kafka, finish the work before the listener returns."},
 	{model.JavaClient, NoWait, "send only buffers a record, and flush throws nothing if it is refused. Call send(...).get() " +
 		"before you commit or poll again; with Spring's KafkaTemplate, before the listener returns."},
-	{model.JavaClient, GivesUp, "Spring Kafka's DefaultErrorHandler skips a record after its last try. Define that bean with " +
+	{model.JavaClient, GivesUp, "Spring Kafka's DefaultErrorHandler skips a record after its last try. If it makes these tries, define that bean with " +
 		"new FixedBackOff(1000, FixedBackOff.UNLIMITED_ATTEMPTS)."},
 	{model.JavaClient, WeakAcks, "Before Kafka 3.0, the default is acks=1. Set acks=all, or in Spring Boot spring.kafka.producer.acks=all."},
 	{model.JavaClient, NoFlush, "Buffered records are dropped at exit. Call producer.flush() before you commit or close the consumer."},

@@ -11,8 +11,8 @@ const (
 
 var curesForEarlyCommit = choices{
 	{allOf(laterRecordFinishedFirst, commitsByOwnCall), commitFinishedOnly},
-	{laterRecordFinishedFirst, commitFinishedOnly + " Turn off automatic commits that do not wait for that."},
-	{commitsByOwnCall, commitAfterWrites},
+	{laterRecordFinishedFirst, commitFinishedOnly + " If automatic commits are on, they must wait for that too."},
+	{commitsByOwnCall, commitAfterWrites + " The program makes this commit itself, so move it behind the writes."},
 }
 
 var curesForRequest = choices{
@@ -54,6 +54,11 @@ var curesForEviction = choices{
 	{oneRecordTakesTooLong, "Let the group wait longer than the work for one poll takes: raise the rebalance timeout (max.poll.interval.ms)."},
 }
 
+var curesForTwoWritesOfRequest = choices{
+	{oneTransactionCanCoverBoth, "Make both writes in one transaction."},
+	{always, "Write only to the database in the request. Put the other writes into an outbox in that transaction, and let a relay make them."},
+}
+
 var curesForOvertakenRow = choices{
 	{writtenByRelay, "After a row has failed, hold back the later rows of its key until it is sent. The simplest way is to end " +
 		"the pass at the first error, and to begin again with the oldest row."},
@@ -62,11 +67,11 @@ var curesForOvertakenRow = choices{
 var (
 	curesForCleanUp = only("Delete only files that are in no version, and that are older than the longest write or pause of any " +
 		"writer, such as a day.")
-	curesForIcebergSink        = only("Set iceberg.kafka.auto.offset.reset=earliest for the connector.")
-	curesForSameInstanceID     = only("Give each replica its own group.instance.id, or none.")
-	curesForTwoWritesOfRequest = only("Write only to the database in the request. Put the other writes into an outbox in that " +
-		"transaction, and let a relay make them.")
-	curesForShorterObject = only("Let one name stand for one content: put the partition, the first offset and the last offset into " +
+	curesForIcebergSink     = only("Set iceberg.kafka.auto.offset.reset=earliest for the connector.")
+	curesForSameInstanceID  = only("Give each replica its own group.instance.id, or none.")
+	curesForLongTransaction = only("Take fewer records into each transaction, or raise transaction.timeout.ms above the time of their work.")
+	curesForFailedRead      = only("Tell a failed read from one that has found nothing. After an error, read again, or exit the process without a commit.")
+	curesForShorterObject   = only("Let one name stand for one content: put the partition, the first offset and the last offset into " +
 		"the name of an object. A record can then be in two objects.")
 )
 

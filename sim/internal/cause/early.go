@@ -52,8 +52,13 @@ func laterRecordFinishedFirst(c *failure) *evidence {
 
 // commitsByHand reports whether a line of the program makes the commit. Outside of simulations, the line may be that of a poll.
 func (l *loss) commitsByHand() bool {
-	commitsInPoll := l.Run.History.ClientOf(l.done.Proc) == model.KafkaGo // by ReadMessage
-	return hasOwnLine(l.done) && !commitsInPoll && !l.Run.History.RealTime()
+	switch l.Run.History.ClientOf(l.done.Proc) {
+	case model.KafkaGo: // its ReadMessage commits
+		return false
+	case model.Librdkafka: // it commits by a thread of its own, and when it is closed
+		return hasOwnLine(l.done) && !slices.ContainsFunc(l.Upsets(l.done), (*trace.Step).Leaves)
+	}
+	return hasOwnLine(l.done) && !l.Run.History.RealTime()
 }
 
 func hasOwnLine(s *trace.Step) bool { return s.Source != "" && s.Source != model.Background }
@@ -64,7 +69,12 @@ func (l *loss) commitsFirstUsually() bool {
 	for _, run := range l.Calm {
 		for _, one := range run.Records {
 			if write, done := one.Steps.Like(l.write).Last(), one.Done(); write != nil && done != nil {
-				if all++; done.Seq < write.Ended() {
+				all++
+				isEarly := done.Seq < write.Ended()
+				if write.Unacknowledged() { // it has no end, and a commit that follows at once may pass it
+					isEarly = done.Ended() < write.Seq
+				}
+				if isEarly {
 					early++
 				}
 			}

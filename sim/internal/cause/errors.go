@@ -58,6 +58,30 @@ func fallbackFailed(c *failure) *evidence {
 		first.Name(), fallback.Name(), l.isDone())
 }
 
+// retriesAfterFallback says that the program has seen the error of its fallback, because it has begun again.
+var retriesAfterFallback = ofLoss(func(l *loss) bool {
+	failed := l.errors()
+	fallback := l.instead(failed)
+	return fallback != nil && len(failed.Like(failed[0]).After(failed.Like(fallback).First())) > 0
+})
+
+// overwrittenAfterFailedRead finds an object with the record that a process replaces, although it could not read it.
+func overwrittenAfterFailedRead(c *failure) *evidence {
+	own := c.Steps.Where(func(s *trace.Step) bool { return s.Effective() && c.Names(s) }).Last()
+	if own == nil {
+		return nil
+	}
+	replaces := c.Rivals(own).After(own).Where(func(s *trace.Step) bool { return !s.Has(c.Record) }).First()
+	if replaces == nil {
+		return nil
+	}
+	read := c.Run.Steps.In(trace.Read).Where(replaces.With).Before(replaces).Last()
+	if read == nil || read.Key != replaces.Key || !read.Failed() {
+		return nil
+	}
+	return shownBy(trace.Steps{read, replaces}, "%s fails. Still %s replaces what was there, and this record with it.", read.Name(), replaces.Name())
+}
+
 func coveredByLaterCommit(c *failure) *evidence {
 	l := c.loss
 	commitsInput := l != nil && l.done.Commits() && l.done.Part.Topic == l.Topic
@@ -74,10 +98,9 @@ func doneAfterSeveralTries(c *failure) *evidence {
 	}
 	// A try may begin with a new delivery. If the last error is another one, the program has given up because of that error.
 	last := failed.Last()
-	all := l.Steps.Where(l.done.With).Before(l.done).Where(func(s *trace.Step) bool {
+	tries := l.Steps.Where(l.done.With).Before(l.done).Where(func(s *trace.Step) bool {
 		return s.Failed() && s.Repeats(last) && s.Refusal() == last.Refusal() && !l.reassigned(s, last)
 	})
-	tries := all.Where(func(s *trace.Step) bool { return !apart(s, last) })
 	if len(tries) < 2 {
 		return nil
 	}
@@ -87,12 +110,8 @@ func doneAfterSeveralTries(c *failure) *evidence {
 		return nil
 	}
 	return shownBy(trace.Steps{last, l.done}, "%s fails %d times in %v, and then %s.",
-		last.Name(), len(all), (last.At - all[0].At).Round(time.Millisecond), l.isDone())
+		last.Name(), len(tries), (last.At - tries[0].At).Round(time.Millisecond), l.isDone())
 }
-
-// apart reports whether two steps are known to come from different lines. The second one is then the handler of the
-// first one's error, and no turn of a loop.
-func apart(a, b *trace.Step) bool { return a.Source != "" && b.Source != "" && a.Source != b.Source }
 
 // reassigned reports whether a rebalance has delivered the record again between two steps. The program has not asked for that.
 func (l *loss) reassigned(first, second *trace.Step) bool {

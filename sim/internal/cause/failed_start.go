@@ -15,10 +15,8 @@ func failedStart(c *failure) *evidence {
 		return nil
 	}
 	for _, own := range survivors(c.Run, write) {
-		got := c.Steps.In(trace.Delivery).Last()
-		isOfAnother := got != nil && !got.With(own[0]) && !byRelay(c, write)
 		tries := slices.ContainsFunc(own, func(s *trace.Step) bool { return s.Shape == write.Shape })
-		if failed := failureAtStart(own); failed != nil && !tries && !isOfAnother {
+		if failed := failureAtStart(own); failed != nil && !tries && !isWorkOfAnother(c, write, own[0]) {
 			return shownBy(trace.Steps{failed}, "A server fails while %s starts. The process lives on, but never tries %s.", failed.Proc, write.Name())
 		}
 	}

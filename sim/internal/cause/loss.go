@@ -68,20 +68,36 @@ func lossOf(c *failure) *loss {
 // again after the commit, or the program polls that database and makes the missing write after the commit.
 func (l *loss) queued() *trace.Step {
 	commit := l.Usual.Done()
-	if commit == nil || l.write.Seq < commit.Seq {
+	if commit == nil {
 		return nil
+	}
+	if l.write.Seq < commit.Seq { // a relay may be faster than a timer for commits
+		return l.queuedInPolledTable()
 	}
 	stored := l.Usual.Steps.Before(commit).Where(func(s *trace.Step) bool { return s.Stored && s.Effective() })
 	queue := stored.Where(func(s *trace.Step) bool { return slices.ContainsFunc(l.Usual.Steps.After(commit), s.Meets) }).Last()
 	queue = cmp.Or(queue, stored.Where(func(s *trace.Step) bool {
-		return !l.write.With(s) || slices.ContainsFunc(l.UsualRun.Steps, func(poll *trace.Step) bool {
-			return l.UsualRun.Polled[poll.Shape] && poll.Sink == s.Sink
-		})
+		return !l.write.With(s) || polls(l.UsualRun, s.Sink)
 	}).Last())
 	if queue == nil {
 		return nil
 	}
 	return l.Steps.Like(queue).Where((*trace.Step).Effective).First()
+}
+
+// queuedInPolledTable returns the record's write to a table that the program polls, if that row is usually changed again.
+func (l *loss) queuedInPolledTable() *trace.Step {
+	queue := l.Usual.Steps.Before(l.write).Where(func(s *trace.Step) bool {
+		return s.Stored && polls(l.UsualRun, s.Sink) && slices.ContainsFunc(l.Usual.Steps.After(s), s.Meets)
+	}).First()
+	if queue == nil || queue.Sink == l.write.Sink {
+		return nil
+	}
+	return l.Steps.Like(queue).Where((*trace.Step).Effective).First()
+}
+
+func polls(r *trace.Run, sink string) bool {
+	return slices.ContainsFunc(r.Steps, func(s *trace.Step) bool { return r.Polled[s.Shape] && s.Sink == sink })
 }
 
 // errors returns the steps that had failed when the record was counted as done, and were not made up for.
@@ -152,12 +168,25 @@ func (l *loss) skipped() (left, finds *trace.Step) {
 		if finds == nil || !l.write.Named && left.Shape == l.write.Shape {
 			continue
 		}
+		ownMarks := l.Steps.Where(left.Meets).Where((*trace.Step).Effective).Where(finds.With).Before(finds)
+		if len(ownMarks) > 0 && !l.beginsAgain(finds) {
+			continue // the last attempt has written the marker itself, so it has not found one
+		}
 		goesOn := slices.ContainsFunc(l.last.After(finds), func(s *trace.Step) bool { return s.Effective() && s.Server() == left.Server() })
 		if !goesOn && len(l.errors().After(finds)) == 0 && len(l.tries.After(finds)) == 0 {
 			return left, finds
 		}
 	}
 	return nil, nil
+}
+
+// beginsAgain reports whether the process of a step has met an error, or got the record again, since its first write for it.
+func (l *loss) beginsAgain(s *trace.Step) bool {
+	own := l.Steps.Where(s.With).Before(s)
+	first := own.Where((*trace.Step).Effective).First()
+	since := l.Run.Steps.Where(s.With).After(first).Before(s)
+	return first.Failed() || len(own.After(first).In(trace.Delivery)) > 0 ||
+		slices.ContainsFunc(since, func(s *trace.Step) bool { return s.Failed() || s.Kind == model.Fault })
 }
 
 // known reports whether a write was refused because its row or object exists.

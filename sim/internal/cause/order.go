@@ -14,7 +14,10 @@ func overtaken(c *failure) *evidence {
 		if failed == nil {
 			continue
 		}
-		between := c.Run.Steps.Where(failed.With).After(failed).Before(late)
+		between := c.Run.Steps.After(failed).Before(late)
+		if c.Topic != model.HTTPRequests { // any replica may get the next request of a key
+			between = between.Where(failed.With)
+		}
 		later := between.Like(late).Where(func(s *trace.Step) bool {
 			return s.Effective() && s.Seq > failed.Ended() && !s.Concerns(c.Record) && slices.ContainsFunc(c.Others, s.Concerns)
 		}).First()

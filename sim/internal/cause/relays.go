@@ -88,12 +88,12 @@ func passesNumber(c *failure) *evidence {
 	}
 	for _, row := range slices.Backward(c.Steps.Where(func(s *trace.Step) bool { return s.Stored && s.Effective() })) {
 		commit := committed(c.Run, row)
-		polls := c.Run.Steps.Where(func(s *trace.Step) bool {
+		reads := c.Run.Steps.Where(func(s *trace.Step) bool {
 			readsTable := s.Role == trace.Read && s.Sink == row.Sink && s.Applied()
 			return readsTable && props.HopOf(s.Proc) == props.HopOf(write.Proc) && mayCompare(s)
 		})
 		touched := slices.ContainsFunc(c.Steps.After(row), row.Meets)
-		if touched || len(polls.After(commit)) < often {
+		if touched || len(reads.After(commit)) < often {
 			continue
 		}
 		for _, newer := range c.Run.Steps.Like(row).Where((*trace.Step).Effective).After(c.Steps[0]) {
@@ -104,7 +104,7 @@ func passesNumber(c *failure) *evidence {
 			if sent == nil {
 				continue
 			}
-			poll := polls.Where(sent.With).After(committed(c.Run, newer)).Before(sent).First()
+			poll := reads.Where(sent.With).After(committed(c.Run, newer)).Before(sent).First()
 			if poll != nil && poll.Seq < commit.Ended() {
 				return shownBy(trace.Steps{poll, commit, write}, "The relay reads and sends the row of %s, while %s for this record is not committed yet. "+
 					"Then it asks only for newer rows.", strings.TrimPrefix(newer.Records[0].Name(), "record "), row.Name())

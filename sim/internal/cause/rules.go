@@ -81,7 +81,7 @@ var rules = []rule{
 
 	// The record counts as done after an error.
 	{
-		cause: GivesUp, needs: facts{doneAfterSeveralTries}, unless: facts{skippedAsKnown, fallbackFailed},
+		cause: GivesUp, needs: facts{doneAfterSeveralTries}, unless: facts{skippedAsKnown, allOf(fallbackFailed, not(retriesAfterFallback))},
 		cures: curesForRequest, secondCauses: choices{{stopsTryingAtSIGTERM, Cancelled}},
 	},
 	{
@@ -90,9 +90,12 @@ var rules = []rule{
 		secondCauses: choices{{allOf(stopsTryingAtSIGTERM, not(fallbackFailed)), Cancelled}, {mayNotSeeProduceError, NoWait}},
 	},
 	{cause: GoesOn, needs: facts{lacksEffect, relayGoesOn}},
+	{cause: GoesOn, needs: facts{isLost, overwrittenAfterFailedRead}, cures: curesForFailedRead},
 
 	// The record is taken for done because of something that is stored.
 	{cause: MarkerFirst, needs: facts{markedByRelay, doneBeforeWrite}},
+	{cause: MarksUnsent, needs: facts{markedWithoutTry}, unless: facts{failedBeforeDone, committerEnded, faultMayHideWrite}},
+	{cause: MarkerOfFailedWork, needs: facts{markerCommittedAfterError}, unless: facts{storedDataInOtherServer}},
 	{cause: MarkerFirst, needs: facts{skippedAsKnown}, unless: facts{storedDataInOtherServer}},
 	{cause: MarkerFirst, needs: facts{lacksEffect, relayMarksFirst}, unless: facts{skippedAsKnown}},
 	{cause: DualWrite, needs: facts{isPartial, requestEndsBetweenWrites}, cures: curesForTwoWritesOfRequest},
@@ -108,6 +111,8 @@ var rules = []rule{
 	{cause: Overtaken, needs: facts{isOutOfOrder, overtaken}, cures: curesForOvertakenRow},
 	{cause: StaleWrite, needs: facts{isLost, shorterObject}, cures: curesForShorterObject},
 	{cause: StaleWrite, needs: facts{anyOf(breaks(props.KindStale), isWrongState), staleWrite}},
+	{cause: KeyInParallel, needs: facts{isOutOfOrder, overtakenByParallelCall}},
+	{cause: LostUpdate, needs: facts{isWrongStateWithoutLoss, rowChangesBetweenReadAndWrite}},
 
 	// After a quiet time.
 	{cause: OldLogin, needs: facts{isStuck, oldLogin}},
@@ -117,6 +122,9 @@ var rules = []rule{
 	{cause: Evictions, needs: facts{isStuck, sameInstanceID}, cures: curesForSameInstanceID},
 	{cause: SlowPoll, needs: facts{isStuck, hasOneMember, evictedAgainAndAgain}, cures: curesForEviction},
 	{cause: Evictions, needs: facts{isStuck, evictedAgainAndAgain}, cures: curesForEviction},
+	{cause: SlowPoll, needs: facts{isStuck, transactionTimesOutEachTime}, unless: facts{hasFaults}, cures: curesForLongTransaction},
+	{cause: AbortedTransaction, needs: facts{isStuck, usesAbortedTransactionEachTime}},
+	{cause: NoTimeout, needs: facts{isStuck, waitsForResponseForEver}},
 	{cause: Poison, needs: facts{isStuck, anyOf(dataRefusedEachTime, exitsAtRecordEachTime)}, unless: facts{passesWithoutFaults}},
 	{cause: OneBehind, needs: facts{isStuck, oneBehind}},
 	{cause: WaitsAtGap, needs: facts{isStuck, waitsAtGap}, unless: facts{hasFaults}},
@@ -125,8 +133,13 @@ var rules = []rule{
 	{cause: Stops, needs: facts{isStuck, stops}},
 	{cause: Stalls, needs: facts{anyOf(isStuck, lacksEffect), stalls}},
 
+	// The record gets no request.
+	{cause: OtherRecordsData, needs: facts{isLost, writeNeverTried, batchHasOtherRecordSeveralTimes}, unless: facts{lostElsewhere}},
 	{
 		cause: Unhandled, needs: facts{deliveredToCommitter, committedWithoutAnyRequest}, details: facts{otherRecordFailedBeforeCommit},
-		unless: facts{leftToRelay, answersRequest, committerEnded, writeMayHaveFailedUnseen, mayHaveFoundMarker},
+		unless: facts{
+			leftToRelay, answersRequest, committerEnded, faultMayHideWrite, writeMayHaveFailedUnseen, mayHaveFoundMarker,
+			mayBeInBatchWithoutID, mayWaitForPartner,
+		},
 	},
 }

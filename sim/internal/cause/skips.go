@@ -2,6 +2,7 @@ package cause
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 
@@ -21,6 +22,42 @@ func markedByRelay(c *failure) *evidence {
 		l.done.Name(), l.write.Name())
 }
 
+// markedWithoutTry finds a relay that usually sends first, and that marks this row although it has not tried to send it.
+func markedWithoutTry(c *failure) *evidence {
+	l := c.loss
+	isMarked := l != nil && l.relayed && !confirms(l.done)
+	if !isMarked || len(l.tries) > 0 {
+		return nil
+	}
+	sendsBefore := l.Run.Steps.Where(l.done.With).Like(l.write).Before(l.done)
+	if earlierMark := l.Run.Steps.Where(l.done.With).Like(l.done).Before(l.done).Last(); earlierMark != nil {
+		sendsBefore = sendsBefore.After(earlierMark)
+	}
+	if len(sendsBefore) == 0 || slices.ContainsFunc(sendsBefore, (*trace.Step).Failed) { // it may have filtered the row, or stopped at an error
+		return nil
+	}
+	return shownBy(trace.Steps{l.done, l.write}, "%s has made %s only for other records. Its %s covers this one too.",
+		l.done.Proc, l.write.Name(), l.done.Name())
+}
+
+// markerCommittedAfterError finds a transaction that has the marker, and that is committed although a step of the work has failed.
+func markerCommittedAfterError(c *failure) *evidence {
+	marker, finds := c.loss.skipped()
+	if marker == nil {
+		return nil
+	}
+	commit := marker.EndOfTransaction()
+	if commit == nil {
+		return nil
+	}
+	failed := c.Steps.Where(marker.With).After(marker).Before(commit).Where((*trace.Step).Failed).Last()
+	if failed == nil {
+		return nil
+	}
+	return shownBy(trace.Steps{failed, commit, finds}, "%s fails, and still the transaction with %s is committed. "+
+		"The next attempt finds that marker, and skips the work.", failed.Name(), marker.Name())
+}
+
 func skippedAsKnown(c *failure) *evidence {
 	left, finds := c.loss.skipped()
 	if left == nil {
@@ -37,7 +74,7 @@ func skippedAsKnown(c *failure) *evidence {
 var storedDataInOtherServer = ofLoss(func(l *loss) bool {
 	left, _ := l.skipped()
 	inOtherServer := left != nil && left.Server() != l.write.Server()
-	return inOtherServer && l.storesData() && !l.onlyMarks(left)
+	return inOtherServer && (l.storesData() || l.passesOnValueOf(left)) && !l.onlyMarks(left)
 })
 
 func skipsSecondWrite(c *failure) *evidence {
@@ -51,13 +88,47 @@ func skipsSecondWrite(c *failure) *evidence {
 
 func requestEndsBetweenWrites(c *failure) *evidence {
 	first, second := c.Steps.Where((*trace.Step).Effective).Last(), c.Missing().First()
-	if first == nil || second == nil || first.Server() == second.Server() {
+	if first == nil || second == nil || first.Server() == second.Server() && oneTransactionCanCoverBoth(c) == nil {
 		return nil
 	}
 	if fromLog(c, second) || props.HopOf(first.Proc) != props.HopOf(second.Proc) { // a relay is no part of the request
 		return nil
 	}
 	return shownBy(trace.Steps{first, second}, "%s and %s are not in one transaction, and the request ends between them.", first.Name(), second.Name())
+}
+
+func oneTransactionCanCoverBoth(c *failure) *evidence {
+	first, second := c.Steps.Where((*trace.Step).Effective).Last(), c.Missing().First()
+	if first == nil || second == nil || first.Server() != second.Server() {
+		return nil
+	}
+	if first.Op == "Produce" {
+		return holdsIf(!inTransaction(first))
+	}
+	return holdsIf(first.Stored && first.EndOfTransaction() == nil && !byRelay(c, second))
+}
+
+// passesOnValueOf reports whether the missing Produce usually has a value that a step has stored, such as a tracking number.
+func (l *loss) passesOnValueOf(stores *trace.Step) bool {
+	const shortest = 6 // shorter values may be equal by chance
+	usual := l.Usual.Steps.Like(stores).First()
+	if usual == nil || l.write.Part == nil {
+		return false
+	}
+	stored := make(map[string]bool)
+	for _, change := range usual.Changes {
+		for _, value := range change.Fields() {
+			stored[value] = len(value) >= shortest && !strings.Contains(value, "{id}")
+		}
+	}
+	for _, log := range l.UsualRun.Audit.Topic(l.write.Part.Topic) {
+		for _, row := range l.UsualRun.History.Events()[log.Seq-1].Rows {
+			if slices.ContainsFunc(slices.Collect(maps.Values(row.Fields)), func(value string) bool { return stored[value] }) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // onlyMarks reports whether the judge takes all that a step has changed for markers, such as a hash of the record.

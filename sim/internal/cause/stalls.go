@@ -28,10 +28,7 @@ func stalls(c *failure) *evidence {
 	}
 	end := cmp.Or(c.Run.Unfinished, c.Run.LastEvent(func(*model.Event) bool { return true }))
 	for _, own := range survivors(c.Run, write) {
-		got := c.Steps.In(trace.Delivery).Last()
-		deliveredToOther := got != nil && !got.With(own[0]) && !byRelay(c, write)
-		gaveUpAfterRestart := deliveredToOther && got.Proc == own[0].Proc && !hasJoined(c.Run, own[0])
-		if c.Stuck() && deliveredToOther && !gaveUpAfterRestart {
+		if c.Stuck() && isWorkOfAnother(c, write, own[0]) {
 			continue
 		}
 		own = own.Where(func(s *trace.Step) bool { return !elsewhere(c, write, s) })
@@ -47,6 +44,16 @@ func stalls(c *failure) *evidence {
 			what, failed.Proc, (end.At - failed.At).Round(time.Second))
 	}
 	return nil
+}
+
+// isWorkOfAnother reports whether the record has gone to another process than that of a step. It has not if that is a later start of
+// the same replica, which has given up before it reads.
+func isWorkOfAnother(c *failure, write, s *trace.Step) bool {
+	got := c.Steps.In(trace.Delivery).Last()
+	if got == nil || got.With(s) || byRelay(c, write) {
+		return false
+	}
+	return got.Proc != s.Proc || hasJoined(c.Run, s)
 }
 
 // hasJoined reports whether the process of a step has ever asked for partitions or records.

@@ -109,3 +109,24 @@ func longestWork(r *trace.Run) (longest time.Duration) {
 	}
 	return longest
 }
+
+// waitsForResponseForEver finds a call on a connection that hangs, if its process lives on and never tries again.
+func waitsForResponseForEver(c *failure) *evidence {
+	call, end := c.Steps.Where((*trace.Step).Works).Last(), c.Run.Unfinished
+	if call == nil || end == nil || call.Kind != model.Call {
+		return nil
+	}
+	own := c.Run.Steps.Where(call.With).Where(func(s *trace.Step) bool { return s.Seq < end.Seq })
+	hasEnded := slices.ContainsFunc(own, func(s *trace.Step) bool { return s.Kind == model.Exit || s.Kind == model.Crash })
+	isUnanswered := call.Ended() > end.Seq && slices.ContainsFunc(own, (*trace.Step).Hangs)
+	// A program that has met a timeout logs that, or closes its consumer.
+	reacts := c.Run.LastEvent(func(e *model.Event) bool {
+		isSoonAfter := e.Seq > call.Seq && e.At-call.At < 2*time.Minute
+		return isSoonAfter && e.Incarnation() == call.Incarnation() && (e.Op == model.Print || e.Op == "LeaveGroup")
+	}) != nil
+	if hasEnded || !isUnanswered || reacts {
+		return nil
+	}
+	return shownBy(trace.Steps{call}, "%s gets no response. %v later, the program has neither tried again nor ended.",
+		call.Name(), (end.At - call.At).Round(time.Second))
+}

@@ -10,6 +10,17 @@ import (
 var (
 	writeMayHaveFailedUnseen = ofLoss((*loss).mayHaveTried)
 	mayHaveFoundMarker       = ofLoss((*loss).mayHaveSkipped)
+
+	faultMayHideWrite = ofLoss(func(l *loss) bool {
+		return slices.ContainsFunc(l.Run.Steps.Before(l.done), func(s *trace.Step) bool { return s.MayHide(l.write) })
+	})
+	// mayBeInBatchWithoutID is for a record such as a tombstone: a request for other records may have been for it too.
+	mayBeInBatchWithoutID = ofLoss(func(l *loss) bool { return l.ID == "" && len(l.whileHeld().Like(l.write)) > 0 })
+	// mayWaitForPartner says that the write usually follows records of two topics.
+	mayWaitForPartner = ofLoss(func(l *loss) bool {
+		deliveries := l.Usual.Steps.In(trace.Delivery).Where(l.write.With).Before(l.write)
+		return slices.ContainsFunc(deliveries, func(s *trace.Step) bool { return s.Part.Topic != deliveries[0].Part.Topic })
+	})
 )
 
 func committedWithoutAnyRequest(c *failure) *evidence {
@@ -38,6 +49,29 @@ func otherRecordFailedBeforeCommit(c *failure) *evidence {
 	return shownBy(nil, "Before that commit, %s has failed for %s.", other.Name(), other.Records[0].Position)
 }
 
+// batchHasOtherRecordSeveralTimes finds a write for the poll of the record that has more rows than its own records usually get.
+func batchHasOtherRecordSeveralTimes(c *failure) *evidence {
+	l := c.loss
+	if l == nil || rowsIn(l.write) != len(l.write.Records) { // then a record may have any number of rows
+		return nil
+	}
+	for _, batch := range l.whileHeld().Like(l.write).Where((*trace.Step).Effective) {
+		isForOneOfPoll := batch.Named && len(batch.Records) == 1 && l.last[0].Concerns(batch.Records[0])
+		if isForOneOfPoll && rowsIn(batch) > 1 {
+			return shownBy(trace.Steps{batch, l.done}, "%s has %d rows for the poll with this record, but all have the ID of %s.",
+				batch.Name(), rowsIn(batch), batch.Records[0].Position)
+		}
+	}
+	return nil
+}
+
+func rowsIn(write *trace.Step) int {
+	if write.Part != nil {
+		return len(write.Part.Records)
+	}
+	return max(len(write.Changes), len(write.Rows))
+}
+
 // whileHeld returns the steps of a process for any record, between the delivery of this one and its commit.
 func (l *loss) whileHeld() trace.Steps {
 	return l.Run.Steps.Where(l.done.With).After(l.last[0]).Before(l.done)
@@ -46,9 +80,8 @@ func (l *loss) whileHeld() trace.Steps {
 // mayHaveTried reports whether a write for the record may have failed without a step that has its ID: in a batch, at a connection,
 // or inside of a client, which fails all records of a buffer together.
 func (l *loss) mayHaveTried() bool {
-	blocked := slices.ContainsFunc(l.Run.Steps.Before(l.done), func(s *trace.Step) bool { return s.MayHide(l.write) })
 	own := l.Run.Steps.Where(l.done.With)
-	return blocked || slices.ContainsFunc(own.Where((*trace.Step).Failed), func(s *trace.Step) bool {
+	return slices.ContainsFunc(own.Where((*trace.Step).Failed), func(s *trace.Step) bool {
 		recovered := own.Like(s).After(s).Where((*trace.Step).Effective).First()
 		switch {
 		case recovered != nil && recovered.Seq < l.last[0].Seq:

@@ -65,6 +65,9 @@ func TestCauses(t *testing.T) {
 			if testing.Verbose() {
 				t.Logf("%s\n%s: %s\n%s", labels[name].mistake, broken.Property, broken.Witness, told.Text(130))
 			}
+			if labels[name].grade(told) == wrongCause { // also with -update
+				t.Errorf("the cause is %q, want one of %q or none", told.Cause.Name, labels[name].causes)
+			}
 			entry := entryFor(name, labels[name], told)
 			entries = append(entries, entry)
 			counts[labels[name].grade(told)]++
@@ -79,6 +82,9 @@ func TestCauses(t *testing.T) {
 	}
 	t.Log(totals)
 	text, ranAll := totals+"\n"+strings.Join(entries, "\n\n")+"\n", len(entries) == len(labels)
+	if ranAll && 10*counts[noCause] > len(entries) {
+		t.Errorf("%d of %d failures have no cause, want at most a tenth", counts[noCause], len(entries))
+	}
 	switch {
 	case *update && !ranAll:
 		t.Error("-update needs all failures")
@@ -147,6 +153,7 @@ func entryFor(name string, l label, s *story.Story) string {
 	}
 	add("subject", s.Subject)
 	if s.Cause == nil {
+		add("differences", strings.Join(s.Differences, " "))
 		return entry
 	}
 	add("cause", s.Cause.Name)

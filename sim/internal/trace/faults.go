@@ -69,3 +69,10 @@ func (s *Step) StrikesStart() bool {
 	f, err := schedule.ParseFault(s.Note)
 	return err == nil && f.At.AtStart()
 }
+
+// WasDelayedPast reports whether a process has sent a call before another one, and still waited for it, while a fault held it back.
+func (r *Run) WasDelayedPast(call, other *Step) bool {
+	return call.Kind == model.Call && !call.Failed() && slices.ContainsFunc(schedule.Strikes(r.History), func(s schedule.Strike) bool {
+		return s.Fault.Action.Do == schedule.Delay && s.At == schedule.PointOf(call.Event) && s.Note.Seq < other.Seq
+	})
+}

@@ -56,6 +56,7 @@ func (c *Case) firstStuck() *Record {
 	left = prefer(left, func(one *Record) bool { return !c.Run.rightlySkipped(one) })
 	left = prefer(left, func(one *Record) bool { return one.Done() == nil || len(one.Unresolved()) > 0 })
 	left = prefer(left, func(one *Record) bool { return c.NamesPartitionOf(one) && len(one.Unresolved()) > 0 })
+	left = prefer(left, (*Record).failsWithoutFault)
 	var failed *Step
 	var first *Record
 	for _, one := range left {
@@ -73,6 +74,12 @@ func (c *Case) firstStuck() *Record {
 		}
 	}
 	return nil
+}
+
+// failsWithoutFault reports whether a server itself keeps refusing the record. A fault may only have led to that, at another record.
+func (r *Record) failsWithoutFault() bool {
+	const often = 3
+	return len(r.Unresolved().Where(func(s *Step) bool { return s.Outcome != model.NotDone && s.Refusal() != "" })) >= often
 }
 
 // rightlySkipped reports whether a record is of an aborted transaction, and the program has left it out and written a later one.

@@ -62,3 +62,6 @@ func (r *Run) groupTransactions(database string) {
 		finish(tx)
 	}
 }
+
+// EndOfTransaction returns the COMMIT of a statement. It returns nil if it has none, or if its transaction is not known.
+func (s *Step) EndOfTransaction() *Step { return s.tx.In(Seal).Last() }
