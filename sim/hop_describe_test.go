@@ -88,6 +88,7 @@ var stated = map[string]struct {
 	"With hang":  {func(h *Hop) { h.With = []string{Hang} }, `"Hangs":true`},
 	"Relay":      {func(h *Hop) { h.Relay, h.Rest = idle, time.Second }, `"HasRelay":true`},
 	"Rest":       {func(h *Hop) { h.Rest = 7 * time.Second }, `"Rest":7000000000`},
+	"Health":     {func(h *Hop) { h.Health = ":8088" }, "never passed its health check"}, // the case "health-check" has a restart
 	"Outage":     {func(h *Hop) { h.Outage = 7 * time.Second }, `"Outage":7000000000`},
 	"Partitions": {func(h *Hop) { h.Partitions = 3 }, `"Partitions":3`},
 	"Replicas":   {func(h *Hop) { h.Replicas = 1 }, `"Replicas":1`},

@@ -10,7 +10,6 @@ import (
 	"strconv"
 	"strings"
 	"syscall"
-	"time"
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/engine"
@@ -52,7 +51,7 @@ func (h Hop) live(broker string) {
 	life, _ := strconv.Atoi(os.Getenv(LifeEnv))
 	name := "program"
 	h.Run = withHealthCheck(h.Run, h.Health)
-	ctx = health.WithSupervisor(ctx, health.Supervisor{Restart: terminateSelf})
+	ctx = health.WithSupervisor(ctx, health.Supervisor{Restart: askLiveForRestart})
 	if os.Getenv(staging.Env) == staging.Relay {
 		name, replica, h.Run = "relay", 0, h.Relay
 	}
@@ -72,12 +71,9 @@ func (h Hop) live(broker string) {
 	os.Exit(0)
 }
 
-// terminateSelf ends this process as the kubelet would. The command `live` starts it again.
-func terminateSelf() {
-	fmt.Fprintln(os.Stderr, "the program has "+model.FailedHealthCheck+", and gets SIGTERM")
-	_ = syscall.Kill(os.Getpid(), syscall.SIGTERM) // to itself: it cannot fail
-	time.Sleep(engine.Grace)
-	_ = syscall.Kill(os.Getpid(), syscall.SIGKILL)
+// askLiveForRestart signals the process of the command `live` that has started this one, and that leads its process group.
+func askLiveForRestart() {
+	_ = syscall.Kill(syscall.Getpgrp(), health.RestartSignal) // without that process, this one is killed
 }
 
 // front is the network of a program on real servers. Every address leads to the server for the protocol that the

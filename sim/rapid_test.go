@@ -149,6 +149,7 @@ func TestOwnCheckGetsANewSeed(t *testing.T) {
 }
 
 func TestOwnCheckBlamesOnlyASettingThatFails(t *testing.T) {
+	effort.WholeOnly(t)
 	out, _ := withRapid(t, t.TempDir(), "own check with a setting")
 	has(t, out, "broken: lost/orders", "draw batch: 2")
 }

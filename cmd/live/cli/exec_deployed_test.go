@@ -48,7 +48,7 @@ func TestExecHealthCheck(t *testing.T) {
 		"HTTP":         {":18088/health", 0},
 		"command":      {"test -f $HOPCHECK_DIR/alive", 0},
 		"still passes": {":18088", exit.Broken},
-		"never passes": {":18089", exit.NotRun},
+		"never passes": {":18089", exit.Undecided},
 	} {
 		t.Run(name, func(t *testing.T) {
 			effort.WholeOnly(t, "HTTP")

@@ -18,6 +18,7 @@ import (
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/cover"
+	"github.com/hopcheck/hopcheck/sim/internal/effort"
 	. "github.com/hopcheck/hopcheck/sim/internal/testprograms"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
@@ -140,6 +141,7 @@ func postBy(j *Job, client *http.Client, p Parcel, token string) int {
 }
 
 func TestRequestWithCredentialsGets401(t *testing.T) {
+	effort.WholeOnly(t)
 	test := func(skips int, without ...string) *sim.Report {
 		return campaignOf(t, hopOfParcels(EachParcel(func(j *Job, p Parcel) {
 			if status := postBy(j, http.DefaultClient, p, "Bearer abc"); status != http.StatusOK && status != skips {
@@ -190,6 +192,7 @@ func TestWebServiceClosesIdleConnections(t *testing.T) {
 }
 
 func TestTombstonesByDefault(t *testing.T) {
+	effort.WholeOnly(t)
 	samples := filepath.Join(t.TempDir(), "orders.json")
 	const line = `{"topic":"orders","partition":0,"offset":1,"key":"k{n}","payload":%s}`
 	if err := os.WriteFile(samples, fmt.Appendf(nil, line+"\n"+line, `"{\"id\":\"7\"}"`, "null"), 0o600); err != nil {
@@ -224,6 +227,7 @@ func TestTombstonesByDefault(t *testing.T) {
 
 // TestFloodOfSlowProgram has 200 ms of work for each record, and one transaction of at most 40 s for each poll.
 func TestFloodOfSlowProgram(t *testing.T) {
+	effort.WholeOnly(t)
 	test := func(perPoll int) *sim.Report {
 		h := hopOfParcels(func(ctx context.Context) error {
 			s, err := kgo.NewGroupTransactSession(kgo.SeedBrokers("kafka:9092"), kgo.ConsumerGroup("billing"), kgo.ConsumeTopics("orders"),

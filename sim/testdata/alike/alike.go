@@ -65,6 +65,8 @@ var Programs = map[string]Program{
 
 	"logs-after-restart": consumer(inTurn(when(restarted, logOnly, send), commit)),
 
+	"fails-probe": livesOnWithoutPort(consumer(inTurn(each(put), commit))),
+
 	"sheds-load": consumer(inTurn(when(overloaded, nothing, send), commit)),
 
 	"only-outbox":          consumer(inTurn(each(toOutbox), commit)),

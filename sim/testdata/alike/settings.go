@@ -17,7 +17,7 @@ type Settings struct {
 	Sinks             []sim.Sink
 	Input             []sim.Samples
 	Postgres          string // the schema, or "" for no database
-	Objects           string
+	Objects, Health   string
 	Redis, Toy        bool
 	Strict            bool
 	Rule              string // the query of the rule with the name RuleName, or ""

@@ -1,7 +1,10 @@
 package alike
 
 import (
+	"context"
+	"errors"
 	"log"
+	"net/http"
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -34,4 +37,15 @@ func rankWrongly(b batch) error {
 func logsError(batch) error {
 	log.Print(`{"level":"error","msg":"no metrics were sent","error":"login with password=hunter2345 failed"}`)
 	return nil
+}
+
+// livesOnWithoutPort listens at a port for as long as its consumer runs. It does not exit when that has stopped.
+func livesOnWithoutPort(p Program) Program {
+	return Program{func(ctx context.Context) error {
+		server := &http.Server{Addr: "127.0.0.1:18087"}
+		go func() { _ = server.ListenAndServe() }()
+		err := errors.Join(p.Run(ctx), server.Close())
+		<-ctx.Done()
+		return err
+	}}
 }

@@ -25,6 +25,10 @@ type HealthCheck struct {
 
 // watchHealth probes a program until ctx ends. variables are those of the program, and givenPort is its $PORT or "".
 func (a *access) watchHealth(ctx context.Context, variables []string, givenPort string) {
+	if a.Test {
+		health.RestartOnSignal(ctx)
+		return
+	}
 	probe, _ := health.Parse(a.Health.Probe) // the command line is checked
 	if probe == (health.Probe{}) {
 		return

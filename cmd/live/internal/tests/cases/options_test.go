@@ -32,6 +32,11 @@ var options = map[string]func(c *testCase, value string) error{
 		c.flag(inExec, "--records", value)
 		return err
 	},
+	"health": func(c *testCase, value string) error {
+		c.hop.Health = value
+		c.flag(inExec, "--health", value)
+		return nil
+	},
 	"keyless": func(c *testCase, value string) error {
 		c.hop.Input = []sim.Samples{{Value: value, Key: "null"}}
 		c.flag(inExec, "--record", value, "--key", "null")
