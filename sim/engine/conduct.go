@@ -18,7 +18,8 @@ type Conduct struct {
 	exit  string
 	sql   string // the server of the last connection
 
-	updates, missed int // UPDATE statements, and those that found no row
+	updates, missed int  // UPDATE statements, and those that found no row
+	gotInput        bool // earlier statements are those of a migration
 }
 
 // talk is what a program has said in one protocol.
@@ -35,6 +36,8 @@ var chatter = []string{"ApiVersions", "FindCoordinator", "SyncGroup", "Heartbeat
 func (c *Conduct) Apply(e *model.Event) {
 	switch {
 	case e.Proc == Feeder:
+	case e.OfHTTPRequest(), e.Op == "Fetch" && slices.ContainsFunc(e.Parts, func(p model.Part) bool { return len(p.Records) > 0 }):
+		c.gotInput = true
 	case e.Kind == model.Exit:
 		c.exits, c.exit = c.exits+1, cmp.Or(c.exit, e.Err)
 	case e.Kind == model.Request && slices.Contains(chatter, e.Op):
@@ -51,11 +54,15 @@ func (c *Conduct) Apply(e *model.Event) {
 		c.in(c.protocolOf(e)).add(cmp.Or(e.Command(), strings.TrimSpace(e.Op+" "+e.Meaning().Sink)))
 	case e.Kind == model.Return && e.Err != "":
 		c.in(c.protocolOf(e)).failure = strings.TrimSpace(e.Err + " " + e.Note)
-	case e.Kind == model.Return && model.DatabaseOf(e.Op) == model.SQL && strings.HasPrefix(e.Note, "UPDATE "):
+	case c.gotInput && isResultOfUpdate(e):
 		if c.updates++; e.Note == "UPDATE 0" {
 			c.missed++
 		}
 	}
+}
+
+func isResultOfUpdate(e *model.Event) bool {
+	return e.Kind == model.Return && model.DatabaseOf(e.Op) == model.SQL && strings.HasPrefix(e.Note, "UPDATE ")
 }
 
 func (c *Conduct) protocolOf(e *model.Event) string {

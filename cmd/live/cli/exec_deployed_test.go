@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -86,4 +87,26 @@ func TestExecEndsAtMissingWebService(t *testing.T) {
 		t.Errorf("status %d", status)
 	}
 	wantAll(t, stderr, "keeps trying to reach", "web:", "made no progress for 20s")
+}
+
+// startAtEnd copies orders, and has not committed when a run ends.
+func startAtEnd(servers string) error {
+	client, err := kgo.NewClient(kgo.SeedBrokers(servers), kgo.ConsumerGroup("billing"), kgo.ConsumeTopics("orders"),
+		kgo.DisableAutoCommit(), kgo.ConsumeResetOffset(kgo.NewOffset().AtEnd()))
+	for ctx := context.Background(); err == nil; {
+		for _, r := range client.PollRecords(ctx, 1).Records() {
+			err = client.ProduceSync(ctx, &kgo.Record{Topic: "invoices", Value: r.Value}).FirstErr()
+		}
+	}
+	return err
+}
+
+func TestExecWarnsOfStartAtEndWithoutCommits(t *testing.T) {
+	effort.WholeOnly(t)
+	t.Parallel()
+	l, stderr, status := runExec(t, consumerThat(t, "latest"), "--records=4", withFault(t, "crash program/0 life 1 after request Produce 2"))
+	if status != 0 {
+		t.Errorf("status %d: %s", status, stderr)
+	}
+	wantAll(t, fmt.Sprint(l.Warnings), "The test gave it offset 0")
 }

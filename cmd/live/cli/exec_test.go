@@ -75,6 +75,9 @@ func consume(how string) error {
 	if way, ok := strings.CutPrefix(how, "windows "); ok {
 		return inWindows(servers, way)
 	}
+	if how == "latest" {
+		return startAtEnd(servers)
+	}
 	if how == "database" {
 		return consumeOnce(servers)
 	}

@@ -270,7 +270,9 @@ func (c *faultCampaign) reportAutoOffsetReset(out *campaign.Outcome) {
 		settings = &out.Table.Settings
 	}
 	settings.See(c.historyOfNewConsumerGroup)
-	if slices.Contains(settings.Start, "end") && !c.env.config.NewGroup && c.discovered.hop.Group != "" {
+	world := c.discovered.hop.World // it also has the groups of a pipeline, and of a program that is judged at rest
+	gotFirstOffsets := len(world.Groups) > 0 && !world.NewGroups() && !c.env.config.NewGroup
+	if slices.Contains(settings.Start, "end") && gotFirstOffsets {
 		out.Warn("a new group of this program starts at the end, so a crash before its first commit loses records. " +
 			"The test gave it offset 0. Set auto.offset.reset=earliest, or test it by --new-group")
 	}
