@@ -22,7 +22,7 @@ import (
 
 // withoutPath are the flags that take a text, but no path. --allow and --refuse take only the absolute path of a socket.
 var withoutPath = strings.Fields(`allow brokers build claim clock column dead-letters entity from from-query from-table from-time group
-	expires header id idempotency-key ignore isolation kafka key last latest link migrate mutant only proc record refuse registry relay reset
+	expires header health id idempotency-key ignore isolation kafka key last latest link migrate mutant only proc record refuse registry relay reset
 	results retention rows rule-command run shard share sink temporary to-id to-query to-table topic varying with within without world`)
 
 // aroundPath has the values in which the path is only a part.

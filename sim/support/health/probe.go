@@ -1,6 +1,8 @@
 // Package health restarts a process that fails its liveness probe, as the kubelet of Kubernetes does. All modes use it.
 //
 // probe.go reads and sends one probe, and watch.go decides when a process is restarted.
+//
+// This package is not for users of Hopcheck.
 package health
 
 import (

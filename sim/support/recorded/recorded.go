@@ -1,5 +1,7 @@
 // Package recorded reads and writes the files in props/testdata/recorded and sim/story/testdata/failures. With them, a test can
 // judge or explain a run without its program. Only tests and builds with the tag "record" import it.
+//
+// This package is not for users of Hopcheck.
 package recorded
 
 import (
