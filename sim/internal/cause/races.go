@@ -35,10 +35,10 @@ func overtakenByParallelCall(c *failure) *evidence {
 
 // rowChangesBetweenReadAndWrite finds a lost update. The record of the case may be any that writes to the row.
 func rowChangesBetweenReadAndWrite(c *failure) *evidence {
-	writes := c.Run.Steps.Where(func(s *trace.Step) bool { return s.Effective() && slices.Contains(s.Places(), c.Row) })
 	if len(c.Extra()) > 0 {
 		return nil
 	}
+	writes := c.Run.Steps.Where(func(s *trace.Step) bool { return s.Effective() && slices.Contains(s.Places(), c.Row) })
 	for _, write := range writes {
 		mayComputeInSQL := strings.ContainsAny(write.Statement(), "+-") || strings.HasSuffix(write.Statement(), "...") // a long one is cut
 		if write.Server() != model.SQL || len(write.Records) != 1 || mayComputeInSQL {

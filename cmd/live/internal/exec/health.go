@@ -23,7 +23,10 @@ func (c *Config) healthProbes() (all []health.Probe) {
 	return all
 }
 
-func (c *Config) hasHealthCheck() bool { return len(c.healthProbes()) > 0 }
+// hasHealthCheck parses nothing, because a run asks many times a second.
+func (c *Config) hasHealthCheck() bool {
+	return c.Hop.Health != "" || slices.ContainsFunc(c.Members, func(m Member) bool { return m.Health != "" })
+}
 
 // healthPorts returns the ports to which probes go.
 func (c *Config) healthPorts() (ports []string) {
