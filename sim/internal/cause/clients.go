@@ -50,12 +50,12 @@ func ForClient(h *model.History, proc, cause string) (client, setting string) {
 // program makes, so a row says only what the client does. Each row needs a test: see docs/contributing/README.md.
 var clientCures = []struct{ client, cause, setting string }{
 	{model.FranzGo, CommitsFirst, "By default, records can be committed as soon as you poll again. If other goroutines do the " +
-		"work, set kgo.AutoCommitMarks(), and call MarkCommitRecords after it, in the order of the offsets."},
+		"work, set kgo.AutoCommitMarks() without DisableAutoCommit, and call MarkCommitRecords after it, in offset order."},
 	{model.FranzGo, NoWait, "Produce only buffers a record. Check ProduceSync(ctx, record).FirstErr() before you commit or poll again."},
-	{model.FranzGo, NoFlush, "Close drops buffered records. Before the last commit, call Flush with a context that is not cancelled."},
+	{model.FranzGo, NoFlush, "Close drops buffered records. Call Flush before the last commit. Cancel neither its context nor that of Produce."},
 
-	{model.Sarama, NoWait, "An AsyncProducer only buffers a message. Use a SyncProducer with Producer.Return.Successes = true, " +
-		"and check the error of SendMessage before MarkMessage."},
+	{model.Sarama, NoWait, "An AsyncProducer only buffers a message. Use a SyncProducer with Producer.Return.Successes and " +
+		"Producer.Return.Errors true, and check the error of SendMessage before MarkMessage."},
 	{model.Sarama, WeakAcks, "The default is WaitForLocal. Set Producer.RequiredAcks = sarama.WaitForAll."},
 	{model.Sarama, NoFlush, "An AsyncProducer buffers messages. Before the last commit, call its Close, and check the error."},
 
@@ -65,8 +65,8 @@ var clientCures = []struct{ client, cause, setting string }{
 	{model.KafkaGo, WeakAcks, "The default of a kafka.Writer is RequireNone. Set RequiredAcks: kafka.RequireAll."},
 	{model.KafkaGo, NoFlush, "A Writer with Async: true buffers messages. Before the last commit, call its Close."},
 
-	{model.Librdkafka, CommitsFirst, "By default, a record can be committed as soon as the program gets it. Set " +
-		"enable.auto.offset.store=false, and store the offset after the work (Python: store_offsets, Go: StoreMessage, .NET: StoreOffset)."},
+	{model.Librdkafka, CommitsFirst, "By default, a record can be committed once the program gets it. Keep enable.auto.commit=true, " +
+		"set enable.auto.offset.store=false, and store the offset after the work (Python: store_offsets, Go: StoreMessage, .NET: StoreOffset)."},
 	{model.Librdkafka, NoWait, "produce only buffers a record, and only its delivery report has the error. Flush and check that report " +
 		"before you commit. With automatic commits, set enable.auto.offset.store=false, and store the offset then."},
 	{model.Librdkafka, NoFlush, "Buffered records are dropped at exit. Call the producer's flush until none is left, " +
@@ -76,13 +76,14 @@ var clientCures = []struct{ client, cause, setting string }{
 		"set enable_auto_commit=False, and call commit() when all of it is done."},
 	{model.KafkaPython, NoWait, "send only buffers a record, and flush raises no error if it is refused. " +
 		"Call send(...).get() before you commit or read on."},
-	{model.KafkaPython, WeakAcks, `Older releases, such as 2.2, have the default acks=1. Give KafkaProducer acks="all".`},
+	{model.KafkaPython, WeakAcks, `Before 3.0, the default is acks=1. Give KafkaProducer acks="all".`},
 	{model.KafkaPython, NoFlush, "At exit, the producer waits at most briefly for its buffered records. " +
 		"Call producer.flush() before you commit or close the consumer."},
 
-	{model.Aiokafka, CommitsFirst, "By default, a timer commits a record as soon as the program has got it. " +
-		"Set enable_auto_commit=False, and await consumer.commit() after the work."},
-	{model.Aiokafka, NoWait, "await send(...) only buffers a record. Use await send_and_wait(...) before you commit, and set enable_auto_commit=False."},
+	{model.Aiokafka, CommitsFirst, "By default, a timer commits the records that the program has got. " +
+		"Set enable_auto_commit=False, and await consumer.commit() after all their work."},
+	{model.Aiokafka, NoWait, "await send(...) only buffers a record. " +
+		"Set enable_auto_commit=False, await send_and_wait(...), and then await consumer.commit()."},
 	{model.Aiokafka, WeakAcks, `The default is acks=1. Give AIOKafkaProducer acks="all".`},
 
 	{model.KafkaJS, CommitsFirst, "By default, a record can be committed as soon as eachMessage or eachBatch ends. Await all work in it."},

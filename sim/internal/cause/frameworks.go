@@ -44,8 +44,9 @@ func produces(s *trace.Step) bool      { return s.Op == "Produce" && s.TxnID == 
 func inTransaction(s *trace.Step) bool { return s.TxnID != "" }
 func mayPass(s *trace.Step) bool       { return !lasts(s) }
 
-const resumeFlink = "Set execution.checkpointing.dir and execution.checkpointing.externalized-checkpoint-retention, and start the " +
-	"job with the last checkpoint in execution.state-recovery.path, or turn on high availability."
+const resumeFlink = "Since Flink 1.20: set execution.checkpointing.dir and " +
+	"execution.checkpointing.externalized-checkpoint-retention=RETAIN_ON_CANCELLATION, and start " +
+	"with the last checkpoint in execution.state-recovery.path. Or enable high availability."
 
 // frameworkCures come before those of the client. A row with fits is only for such a decisive step, and one with a cure has it in
 // place of the usual one. Each row needs a test: see docs/contributing/README.md.
@@ -69,7 +70,7 @@ var frameworkCures = []struct {
 
 	{model.Flink, NotIdempotent, produces, "Write the results in Kafka transactions, and resume from the last checkpoint.",
 		"Give KafkaSink setDeliveryGuarantee(DeliveryGuarantee.EXACTLY_ONCE) and setTransactionalIdPrefix, and call enableCheckpointing. " +
-			"Set its transaction.timeout.ms=600000: brokers refuse more than 15 minutes by default, and a longer downtime loses results. " +
+			"Set its transaction.timeout.ms=600000: a longer downtime loses results, and brokers refuse more than 15 minutes by default. " +
 			resumeFlink},
 	{model.Flink, NotIdempotent, inTransaction, "Resume from the last checkpoint: the offsets in Kafka are no part of the transaction.",
 		resumeFlink},
