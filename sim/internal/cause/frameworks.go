@@ -9,15 +9,17 @@ import (
 
 // The frameworks that no request names. A relay is none, but it has cures of its own too.
 const (
-	quix   = "Quix Streams"
-	nestJS = "NestJS"
-	relay  = "a relay"
+	quix     = "Quix Streams"
+	nestJS   = "NestJS"
+	smallRye = "SmallRye"
+	relay    = "a relay"
 )
 
 // frameworksByLog has a part of the default log lines of a framework.
 var frameworksByLog = []struct{ framework, client, part string }{
 	{quix, model.Librdkafka, "] [quixstreams] "},
 	{nestJS, model.KafkaJS, "[Nest] "},
+	{smallRye, model.JavaClient, "SRMSG182"}, // the codes of its Kafka connector, as in Quarkus
 }
 
 // frameworkOf returns what a process has on top of its Kafka client, or "".
