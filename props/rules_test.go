@@ -131,6 +131,7 @@ var rules = []group{
 		"send invoices; send metrics - n=1 | 2: send invoices => asks: fails [totals]",
 		"send invoices at=$RUN | 2: send invoices at=7 => holds: not compared: at",
 		"send invoices at=$RUN | 2: send invoices => asks: at is empty; without faults it is set",
+		"send invoices s=sent at=$RUN | 2: send invoices s=new => asks: May at in topic invoices differ",
 		"send invoices attempts=1 | 2: send invoices attempts=2 => asks: attempts may differ after a fault",
 		"row ticks $WORD - n=1 | 7: row ticks $WORD - n=1; delete ticks x => asks: May the program delete rows of table ticks",
 		"row t $ID s=new; row t $ID s=sold | *1: row t $ID s=free | b1: row t $ID s=sold | b3: row t $ID s=free => holds: not compared: s",

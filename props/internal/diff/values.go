@@ -39,7 +39,7 @@ func Values(k *sink) []Value {
 			return nil
 		}
 		if found := ofRecords(k); found != nil && !k.Uncounted {
-			return found
+			return append(found, ofKind(k, baseline.FilledIn, k.Filled(), k.Run.Ref.States[k.Name])...)
 		}
 	}
 	return Measures(k, k.Run.Ref.States[k.Name])
@@ -84,12 +84,12 @@ func Measures(k *sink, want baseline.State) (all []Value) {
 	if unwritten(k) {
 		return []Value{{Sink: k}}
 	}
-	for _, kind := range []string{baseline.LastOf, baseline.SumOf, baseline.TimesOf, baseline.AnyOf, baseline.RowsIn, baseline.FilledIn} {
+	for _, kind := range []string{baseline.LastOf, baseline.SumOf, baseline.TimesOf, baseline.AnyOf, baseline.RowsIn} {
 		if all == nil {
 			all = ofKind(k, kind, got, want)
 		}
 	}
-	return all
+	return append(all, ofKind(k, baseline.FilledIn, got, want)...) // these are other fields, so one test asks about them all
 }
 
 func ofKind(k *sink, kind string, got, want baseline.State) (all []Value) {
