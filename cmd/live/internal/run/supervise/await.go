@@ -13,20 +13,30 @@ import (
 // It waits a little longer for replicas that have not read yet, unless a fault may keep them from that.
 func (r *run) awaitFetch() error {
 	const forReplicas = 10 * time.Second // a member learns of a rebalance within 3 s, and a cooperative one needs two
+	r.awaitsFetch.Store(true)
+	defer r.awaitsFetch.Store(false)
 	topic, fetched := r.World.Topics[0], make(map[int32]bool)
 	readers, wanted := make(map[string]bool), 0
 	var until time.Time
 	var polls Polls
+	struck := false
 	events, over := follow(r.Written), time.After(r.Safety/2)
 	for len(fetched) < int(topic.Partitions) || len(readers) < wanted && time.Now().Before(until) {
 		select {
 		case <-r.stopping.Done():
 			return nil
 		case <-over:
-			if r.NewGroups && len(fetched) < int(topic.Partitions) { // it would be accused of records from before its start
+			if !r.NewGroups || len(fetched) >= int(topic.Partitions) {
+				return nil
+			}
+			// With input, it would be accused of records from before its start.
+			if !struck {
 				return fmt.Errorf("the program did not read all partitions of %s within %v", topic.Name, r.Safety/2)
 			}
-			return nil
+			if r.hadTimeToStart() { // then only input can show that it is stuck
+				return nil
+			}
+			over = time.After(time.Second)
 		case <-time.After(r.pace().look):
 		}
 		err := events.read(math.MaxInt64, func(e *model.Event) {
@@ -37,7 +47,7 @@ func (r *run) awaitFetch() error {
 				}
 			}
 			if e.Kind.Injected() {
-				until = time.Now()
+				until, struck = time.Now(), true
 			} else if readers[e.Proc] && until.IsZero() {
 				p, _, _ := r.World.Process(e.Proc) // it runs, so it exists
 				wanted, until = min(p.Replicas, int(topic.Partitions)), time.Now().Add(forReplicas)
@@ -48,6 +58,13 @@ func (r *run) awaitFetch() error {
 		}
 	}
 	return nil
+}
+
+// hadTimeToStart reports whether the last fault has been over for as long as a start may take.
+func (r *run) hadTimeToStart() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return proc.Now()-r.Began-r.calm >= r.Safety/2
 }
 
 // awaitStart closes r.begins when the input may begin: see Options.Awaits.
@@ -70,7 +87,7 @@ func (r *run) awaitStart() {
 func (r *run) inputWaits() bool {
 	select {
 	case <-r.begins:
-		return false
+		return r.NewGroups && r.awaitsFetch.Load()
 	default:
 		return proc.Now()-r.Began < r.Safety
 	}

@@ -9,6 +9,7 @@ import (
 	"os"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
@@ -132,7 +133,8 @@ type run struct {
 	stopping context.Context // done at the end
 	stop     context.CancelFunc
 
-	hurting sync.Mutex // held while a fault has stopped the database
+	awaitsFetch atomic.Bool // the feeder does
+	hurting     sync.Mutex  // held while a fault has stopped the database
 
 	mu        sync.Mutex
 	healing   context.Context // done when faults end
