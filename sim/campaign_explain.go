@@ -8,6 +8,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/cause"
 	"github.com/hopcheck/hopcheck/sim/internal/faultplan"
 	"github.com/hopcheck/hopcheck/sim/internal/situation"
+	"github.com/hopcheck/hopcheck/sim/internal/trace"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/story"
 )
@@ -32,11 +33,33 @@ func (e failureExplainer) explain(f *Failure) {
 	f.Broken = cause.StuckFirst(h, f.Broken)
 	f.Story = e.explainViolation(f.Schedule, h, f.Broken[0], baseline)
 	e.checkIfAcceptingRiskHelps(f)
+	if experiment := e.tellCausesApart(f, baseline); experiment != nil {
+		baseline = append(baseline, experiment)
+		f.Story = e.explainViolation(f.Schedule, h, f.Broken[0], baseline)
+	}
 	if runner.Locate != nil && (f.Story != nil || runner.Exact) { // a simulation always ends with the run that failed
 		runner.Locate(f, baseline)
 		f.Story = e.explainViolation(f.Schedule, f.Result.History, f.Broken[0], baseline)
 	}
 	recordFailure(f.Result.History, f.Broken[0], baseline)
+}
+
+// tellCausesApart plays the [cause.Experiment] for a story with two causes, or returns nil. A simulation needs none, because its
+// stacks show who waits for a request.
+func (e failureExplainer) tellCausesApart(f *Failure, baseline []*model.History) *model.History {
+	hasTwoCauses := f.Story != nil && f.Story.Cause != nil && f.Story.Cause.Or != nil
+	if !hasTwoCauses || e.player.runner.Exact {
+		return nil
+	}
+	fault := cause.Experiment(trace.Open(f.Result.History, f.Broken[0], baseline...))
+	if fault == nil {
+		return nil
+	}
+	res, err := e.player.play(schedule.Schedule{World: f.Schedule.World, Seed: f.Schedule.Seed, Faults: []schedule.Fault{*fault}})
+	if err != nil {
+		return nil
+	}
+	return res.History
 }
 
 // baselineFor returns runs without faults to compare a run of s with. In a simulation, the first one has the same input.

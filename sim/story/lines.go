@@ -34,7 +34,7 @@ func (t teller) lines() []Line {
 		}
 		all = slices.Insert(all, at, log)
 	}
-	all = shorten(append(all, t.ending()...), firstFault(steps), mostLines)
+	all = shorten(append(all, t.ending()...), append(t.firstWithID(steps), firstFault(steps)), mostLines)
 	for i := range all {
 		line := &all[i]
 		line.Usual, line.Here, line.Source = t.short(line.Usual), t.short(line.Here), shown(line.Source)
@@ -154,6 +154,17 @@ func (t teller) ending() (all []Line) {
 	return all
 }
 
+// firstWithID returns the Seq of the first request of each kind that has the record's ID.
+func (t teller) firstWithID(steps trace.Steps) (all []int64) {
+	requests := steps.Where(func(s *trace.Step) bool { return s.Works() && s.Has(t.Record) })
+	for _, s := range requests {
+		if requests.Like(s).First() == s {
+			all = append(all, s.Seq)
+		}
+	}
+	return all
+}
+
 // firstFault returns the Seq of the first fault among some steps, or else of the first error. It is -1 if there is none.
 func firstFault(steps trace.Steps) int64 {
 	if s := cmp.Or(steps.Where(func(s *trace.Step) bool { return s.Kind.Injected() }).First(), steps.Where((*trace.Step).Failed).First()); s != nil {
@@ -162,13 +173,14 @@ func firstFault(steps trace.Steps) int64 {
 	return -1
 }
 
-// shorten leaves out the lines that are farthest from the marked ones, until the story fits. The log and the fault stay.
-func shorten(all []Line, fault int64, most int) []Line {
+// shorten leaves out the lines that are farthest from the marked ones, until the story fits. The log stays, and the lines
+// with some Seqs.
+func shorten(all []Line, keep []int64, most int) []Line {
 	distance := make([]int, len(all))
 	for i := range all {
 		distance[i] = min(i, len(all)-1-i)
 		for j, other := range all {
-			if other.Marked || i == j && (other.Log || other.Seq == fault) {
+			if other.Marked || i == j && (other.Log || slices.Contains(keep, other.Seq)) {
 				distance[i] = min(distance[i], max(i-j, j-i))
 			}
 		}
@@ -213,7 +225,7 @@ func (s *Story) Brief(lines int) *Story {
 		return nil
 	}
 	brief := *s
-	if brief.Entity, brief.Lines = nil, shorten(s.Lines, -1, lines); lines == 0 {
+	if brief.Entity, brief.Lines = nil, shorten(s.Lines, nil, lines); lines == 0 {
 		const most = 3
 		marked := 0
 		brief.Lines = slices.DeleteFunc(slices.Clone(s.Lines), func(l Line) bool {

@@ -75,7 +75,7 @@ func TestOtherLags(t *testing.T) {
 		if f == nil || f.Story == nil {
 			t.Fatalf("a commit for every %d records: %+v", every, f)
 		}
-		if f.Story.Cause != nil {
+		if f.Story.Cause != nil && f.Story.Cause.Name != cause.FullBatchOnly {
 			t.Errorf("a commit for every %d records:\n%s", every, f.Message(""))
 		}
 	}

@@ -15,7 +15,8 @@ import (
 )
 
 // Tell returns the story of one way in which a run of a hop breaks a property. calm are runs without faults, the first
-// one with the same input if possible; there may be none. It returns nil if the failure is about no record and no row.
+// one with the same input if possible; there may be none. A run with faults among them only serves to tell two causes apart.
+// It returns nil if the failure is about no record and no row.
 func Tell(h *model.History, broken props.Broken, calm ...*model.History) *Story {
 	c := trace.Open(h, broken, calm...)
 	if c == nil {
@@ -35,8 +36,7 @@ func Tell(h *model.History, broken props.Broken, calm ...*model.History) *Story 
 	decisive := t.shows.Where(func(step *trace.Step) bool {
 		return t.here(step) && step.Kind.Boundary() && step.Role != trace.Delivery
 	})
-	// These mistakes are settings, so the code of their steps is right.
-	setting := s.Cause != nil && slices.Contains([]string{cause.SharedGroup, cause.SlowPoll, cause.Evictions, cause.StateBehind}, s.Cause.Name)
+	setting := s.Cause != nil && slices.Contains(causesInSettings, s.Cause.Name)
 	if step := cmp.Or(decisive.First(), c.Done()); step != nil && step.Kind.Boundary() && !setting {
 		s.Decisive = step.Seq
 	}
@@ -45,6 +45,9 @@ func Tell(h *model.History, broken props.Broken, calm ...*model.History) *Story 
 	}
 	return s
 }
+
+// causesInSettings get no line of code, because that of their steps is right.
+var causesInSettings = []string{cause.SharedGroup, cause.NewGroup, cause.StartsAtEnd, cause.SlowPoll, cause.Evictions, cause.StateBehind}
 
 // teller tells one story.
 type teller struct {

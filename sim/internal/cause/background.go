@@ -13,7 +13,7 @@ import (
 var (
 	sendsInBackground  = ofLoss((*loss).sendsInBackground)
 	sendsSeveralAtOnce = ofLoss((*loss).sendsSeveral)
-	mayNotAwaitProduce = allOf(lacksProduce, ofLoss(func(l *loss) bool { return l.waiter() == "" }))
+	mayNotAwaitProduce = allOf(lacksProduce, ofLoss(func(l *loss) bool { return l.waiter() == "" }), not(waitsForLateResponse))
 	mayNeverHaveSent   = allOf(writeNeverTried, ofLoss(func(l *loss) bool { return l.death() == nil }))
 
 	mayBeInProducerBuffer = allOf(lacksProduce, ofLoss(func(l *loss) bool { return l.sendsSeveral() || l.waiter() == model.Background }))
@@ -92,21 +92,23 @@ func (l *loss) sendsInBackground() bool {
 	return during >= 3 && 4*during > all && l.sendsSeveral() // else its commit may be the one that it does not wait for
 }
 
-// sendsSeveral reports whether the program sends the result of a record before the one before it in its partition has a
-// response. It may still wait for all of them at the end of a poll.
 func (l *loss) sendsSeveral() bool {
-	for _, run := range append([]*trace.Run{l.Run}, l.Calm...) {
-		before := make(map[int32]*trace.Step)
-		for _, one := range run.Records {
-			write, last := one.Steps.Like(l.write).First(), before[one.Partition]
-			before[one.Partition] = write
-			bySameProcess := write != nil && last != nil && write.With(last)
-			if !bySameProcess || last.Failed() {
-				continue
-			}
-			if write.Seq < last.Ended() && (write != last || len(write.Part.Records) > 1) {
-				return true
-			}
+	return slices.ContainsFunc(append([]*trace.Run{l.Run}, l.Calm...), func(run *trace.Run) bool { return sendsSeveralIn(run, l.write) })
+}
+
+// sendsSeveralIn reports whether the program sends the result of a record before the one before it in its partition has a
+// response. It may still wait for all of them at the end of a poll.
+func sendsSeveralIn(run *trace.Run, produce *trace.Step) bool {
+	before := make(map[int32]*trace.Step)
+	for _, one := range run.Records {
+		write, last := one.Steps.Like(produce).First(), before[one.Partition]
+		before[one.Partition] = write
+		bySameProcess := write != nil && last != nil && write.With(last)
+		if !bySameProcess || last.Failed() {
+			continue
+		}
+		if write.Seq < last.Ended() && (write != last || len(write.Part.Records) > 1) {
+			return true
 		}
 	}
 	return false

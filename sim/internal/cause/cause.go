@@ -59,6 +59,10 @@ const (
 	LostUpdate         = "reads and writes without a lock"
 	NoTimeout          = "waits without a timeout"
 	AbortedTransaction = "goes on in an aborted transaction"
+	ReordersPoll       = "reorders the records of a poll"
+	KeyTwiceInBatch    = "a batch that has one key twice"
+	FullBatchOnly      = "commits only full batches"
+	StateInMemory      = "keeps its state only in memory"
 
 	DeletesCommitted = "deletes a committed file"
 	ReusesFileName   = "reuses the name of a file"
@@ -104,7 +108,7 @@ var All = []Cause{
 	{NoFlush, "At shutdown, finish or flush the open writes before the last commit. Do not commit a record whose write was skipped or cancelled."},
 	{NoWait, "Wait for the response to each write, and check its error, before you commit the offset or answer the request."},
 	{CommitsFirst, "Commit an offset only after each write of its record has got a response without an error. " +
-		"If the program commits, move that call. If its client does, turn off automatic commits."},
+		"If the program commits, move that call. If its client does, commit yourself instead."},
 	{GivesUp, "After the last try, exit the process without a commit, or write a dead letter and commit only if that has worked."},
 	{GoesOn, "After an error, do not go on to the next record: try again until it works, exit the process without a commit, " +
 		"or write a dead letter and commit only if that has worked."},
@@ -112,7 +116,7 @@ var All = []Cause{
 	{DualWrite, "Make the second write also for a record that is known, or put it into an outbox in the same transaction as the first."},
 	{ShortMemory, "Keep the marker of a record for as long as the record can come again: until its offset is committed, " +
 		"or longer than the retention of the topic."},
-	{NotIdempotent, "Let a repeated record change nothing: store its ID in the same transaction and skip a known ID " +
+	{NotIdempotent, "Let a repeated record change nothing: store its ID as a unique key in the same transaction, and skip a known ID " +
 		"(PostgreSQL: ON CONFLICT DO NOTHING; MySQL: catch the error 1062; MongoDB: an upsert), " +
 		"or send the ID as the idempotency key. From topic to topic, use a Kafka transaction."},
 	{Overtaken, "After a write has failed, hold back the later records of its key until it has succeeded."},
@@ -140,6 +144,10 @@ var All = []Cause{
 	{NoTimeout, "Give each call a timeout. After it, open a new connection and try again, or exit the process."},
 	{AbortedTransaction, "After an error, PostgreSQL refuses the rest of the transaction. Avoid an expected error, as by ON CONFLICT or " +
 		"IF NOT EXISTS, or roll back to a savepoint before you go on."},
+	{ReordersPoll, "Write the records of a key in the order of their offsets, or only the last one of each key."},
+	{KeyTwiceInBatch, "Put only the last record of each key into the statement, or make one statement for each record."},
+	{FullBatchOnly, "Also finish and commit a batch that is not full: after each poll, or by a timer."},
+	{StateInMemory, "Keep the state in a store, and change it in one transaction with the ID or the offset of the record."},
 }
 
 // Named returns the cause with a name.

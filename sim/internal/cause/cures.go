@@ -23,6 +23,8 @@ var curesAfterError = slices.Concat(curesForRequest, choices{
 	{fallbackFailed, "Check the result of the write that follows the error too. If it fails, exit the process without a commit."},
 	{lastErrorIs(insideSuccess), "The status does not show this error, so check the body too. " +
 		"Then retry, write a dead letter, or exit without a commit."},
+	{allOf(mayNotSeeProduceError, waitsForLateResponse), "Check the result of each record that you send: most clients' flush does not " +
+		"report it. After an error, exit the process without a commit, or write a dead letter and commit only if that has worked."},
 	{lastErrorIs(refusesLogin), "The login may have expired. Log in again and repeat the request, or exit the process without a commit."},
 	{lastErrorIs(lasts), "Another try gets the same error. So write a dead letter and commit only if that has worked, " +
 		"or exit the process without a commit."},
@@ -69,9 +71,10 @@ var (
 		"writer, such as a day.")
 	curesForIcebergSink     = only("Set iceberg.kafka.auto.offset.reset=earliest for the connector.")
 	curesForSameInstanceID  = only("Give each replica its own group.instance.id, or none.")
-	curesForLongTransaction = only("Take fewer records into each transaction, or raise transaction.timeout.ms above the time of their work.")
-	curesForFailedRead      = only("Tell a failed read from one that has found nothing. After an error, read again, or exit the process without a commit.")
-	curesForShorterObject   = only("Let one name stand for one content: put the partition, the first offset and the last offset into " +
+	curesForLongTransaction = only("Take fewer records into each transaction, or raise transaction.timeout.ms above the time of " +
+		"their work. Brokers refuse more than 15 minutes by default.")
+	curesForFailedRead    = only("Tell a failed read from one that has found nothing. After an error, read again, or exit the process without a commit.")
+	curesForShorterObject = only("Let one name stand for one content: put the partition, the first offset and the last offset into " +
 		"the name of an object. A record can then be in two objects.")
 )
 

@@ -149,3 +149,20 @@ func parksGood(c *failure) *evidence {
 	}
 	return nil
 }
+
+// committedWhilePortIsClosed finds a process that commits a record while it cannot connect to a server. Its tries leave no step.
+func committedWhilePortIsClosed(c *failure) *evidence {
+	l := c.loss
+	if l == nil || deliveredToCommitter(c) == nil || l.write.Kind != model.Call {
+		return nil
+	}
+	closes := l.Run.Steps.Before(l.done).Where((*trace.Step).ClosesPort).Last()
+	if closes == nil {
+		return nil
+	}
+	calls := l.Run.Steps.After(closes).Before(l.done).Where(func(s *trace.Step) bool { return s.Works() && s.Server() == l.write.Server() })
+	if len(calls) == 0 || slices.ContainsFunc(calls, (*trace.Step).Applied) { // the port of another server, or it is open again
+		return nil
+	}
+	return shownBy(trace.Steps{l.done, closes, l.write}, "The port for %s is closed, and still %s.", l.write.Name(), l.isDone())
+}

@@ -40,8 +40,7 @@ func rowChangesBetweenReadAndWrite(c *failure) *evidence {
 	}
 	writes := c.Run.Steps.Where(func(s *trace.Step) bool { return s.Effective() && slices.Contains(s.Places(), c.Row) })
 	for _, write := range writes {
-		mayComputeInSQL := strings.ContainsAny(write.Statement(), "+-") || strings.HasSuffix(write.Statement(), "...") // a long one is cut
-		if write.Server() != model.SQL || len(write.Records) != 1 || mayComputeInSQL {
+		if write.Server() != model.SQL || len(write.Records) != 1 || !sendsWholeValue(write) {
 			continue
 		}
 		read := write.Records[0].Steps.In(trace.Read).Where(write.With).Before(write).Last()

@@ -64,6 +64,7 @@ var rules = []rule{
 		cause: NoWait, needs: facts{doneWithoutWrite, lacksProduce, sendsInBackground},
 		unless: facts{lostElsewhere, otherCallFailed, mayNeverHaveSent},
 	},
+	{cause: NoWait, needs: facts{doneWithoutWrite, goesOnWithoutResponse}, unless: facts{lostElsewhere, otherCallFailed, mayNeverHaveSent}},
 	{
 		cause: NoWait, needs: facts{doneWithoutWrite, mayNotAwaitProduce, sendsSeveralAtOnce},
 		unless:       facts{lostElsewhere, otherCallFailed, mayNeverHaveSent, allOf(failedBeforeDone, not(doneBeforeWrite))},
@@ -87,8 +88,12 @@ var rules = []rule{
 	{
 		cause: GoesOn, needs: facts{anyOf(fallbackFailed, doneAfterError)}, unless: facts{skippedAsKnown},
 		details: facts{dataFileInNoVersion, coveredByLaterCommit}, cures: curesAfterError,
-		secondCauses: choices{{allOf(stopsTryingAtSIGTERM, not(fallbackFailed)), Cancelled}, {mayNotSeeProduceError, NoWait}},
+		secondCauses: choices{
+			{allOf(stopsTryingAtSIGTERM, not(fallbackFailed)), Cancelled},
+			{allOf(mayNotSeeProduceError, not(waitsForLateResponse)), NoWait},
+		},
 	},
+	{cause: GoesOn, needs: facts{committedWhilePortIsClosed}, unless: facts{lostElsewhere, committerEnded, usuallyCommitsFirst}},
 	{cause: GoesOn, needs: facts{lacksEffect, relayGoesOn}},
 	{cause: GoesOn, needs: facts{isLost, overwrittenAfterFailedRead}, cures: curesForFailedRead},
 
@@ -112,7 +117,9 @@ var rules = []rule{
 	{cause: StaleWrite, needs: facts{isLost, shorterObject}, cures: curesForShorterObject},
 	{cause: StaleWrite, needs: facts{anyOf(breaks(props.KindStale), isWrongState), staleWrite}},
 	{cause: KeyInParallel, needs: facts{isOutOfOrder, overtakenByParallelCall}},
+	{cause: ReordersPoll, needs: facts{isOutOfOrder, writesPollInOtherOrder}},
 	{cause: LostUpdate, needs: facts{isWrongStateWithoutLoss, rowChangesBetweenReadAndWrite}},
+	{cause: StateInMemory, needs: facts{isWrongStateWithoutLoss, takesOverWithoutReading}, unless: facts{hasFramework}},
 
 	// After a quiet time.
 	{cause: OldLogin, needs: facts{isStuck, oldLogin}},
@@ -124,6 +131,7 @@ var rules = []rule{
 	{cause: Evictions, needs: facts{isStuck, evictedAgainAndAgain}, cures: curesForEviction},
 	{cause: SlowPoll, needs: facts{isStuck, transactionTimesOutEachTime}, unless: facts{hasFaults}, cures: curesForLongTransaction},
 	{cause: AbortedTransaction, needs: facts{isStuck, usesAbortedTransactionEachTime}},
+	{cause: KeyTwiceInBatch, needs: facts{isStuck, upsertHasKeyTwiceEachTime}},
 	{cause: NoTimeout, needs: facts{isStuck, waitsForResponseForEver}},
 	{cause: Poison, needs: facts{isStuck, anyOf(dataRefusedEachTime, exitsAtRecordEachTime)}, unless: facts{passesWithoutFaults}},
 	{cause: OneBehind, needs: facts{isStuck, oneBehind}},
@@ -132,6 +140,7 @@ var rules = []rule{
 	{cause: FailedStart, needs: facts{anyOf(isStuck, lacksEffect), failedStart}},
 	{cause: Stops, needs: facts{isStuck, stops}},
 	{cause: Stalls, needs: facts{anyOf(isStuck, lacksEffect), stalls}},
+	{cause: FullBatchOnly, needs: facts{isStuck, restIsSmallerThanEachBatch}},
 
 	// The record gets no request.
 	{cause: OtherRecordsData, needs: facts{isLost, writeNeverTried, batchHasOtherRecordSeveralTimes}, unless: facts{lostElsewhere}},

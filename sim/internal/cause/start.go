@@ -16,10 +16,10 @@ func startsAtEnd(c *failure) *evidence {
 	if done := c.Done(); len(c.Missing()) == 0 || done != nil && len(c.Steps.In(trace.Delivery).Where(done.With)) > 0 {
 		return nil
 	}
-	// Retention may have removed the record, and a program without commits keeps its own offsets.
-	if log := c.Run.Audit.Log(c.Topic, c.Partition); log == nil || log.Start > c.Offset || c.Run.Hop.Rest > 0 {
+	if log := c.Run.Audit.Log(c.Topic, c.Partition); log == nil || log.Start > c.Offset { // retention may have removed the record
 		return nil
 	}
+	listed := make(map[model.Incarnation]int64)     // the last offset that the broker has named
 	uncommitted := make(map[model.Incarnation]bool) // it has learnt that, and has not fetched since
 	for _, e := range c.Run.History.Events() {
 		i := slices.IndexFunc(e.Parts, func(p model.Part) bool { return p.Topic == c.Topic && p.Partition == c.Partition })
@@ -27,8 +27,12 @@ func startsAtEnd(c *failure) *evidence {
 		case i < 0:
 		case e.Kind == model.Reply && e.Op == "OffsetFetch":
 			uncommitted[e.Incarnation()] = e.Parts[i].Offset < 0 && e.Err+e.Parts[i].Err == ""
+		case e.Kind == model.Reply && e.Op == "ListOffsets":
+			listed[e.Incarnation()] = e.Parts[i].Offset
 		case e.Kind == model.Request && e.Op == "Fetch" && uncommitted[e.Incarnation()]:
-			if delete(uncommitted, e.Incarnation()); e.Parts[i].Offset > c.Offset {
+			delete(uncommitted, e.Incarnation())
+			mayKeepOwnOffsets := c.Run.Hop.Rest > 0 && e.Parts[i].Offset != listed[e.Incarnation()]
+			if e.Parts[i].Offset > c.Offset && !mayKeepOwnOffsets {
 				return shownBy(c.Missing()[:1], "The group has no committed offset yet. So %s begins at offset %d, behind this record.", e.Proc, e.Parts[i].Offset)
 			}
 		}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/internal/trace"
 	"github.com/hopcheck/hopcheck/sim/story"
 	"github.com/hopcheck/hopcheck/sim/support/recorded"
 )
@@ -136,7 +137,29 @@ func tell(t *testing.T, name string) (broken props.Broken, told *story.Story) {
 	for _, text := range failure.Baseline {
 		baseline = append(baseline, must(model.Read(strings.NewReader(text))))
 	}
-	return broken, story.Tell(must(model.Read(strings.NewReader(failure.Run))), broken, baseline...)
+	h := must(model.Read(strings.NewReader(failure.Run)))
+	told = story.Tell(h, broken, baseline...)
+	if told != nil {
+		checkLines(t, told, trace.Open(h, broken, baseline...))
+	}
+	return broken, told
+}
+
+// checkLines wants a line for each kind of request with the record's ID, and a mark at the decisive one.
+func checkLines(t *testing.T, told *story.Story, c *trace.Case) {
+	for _, request := range c.Run.Steps.Where(func(s *trace.Step) bool { return s.Works() && s.Has(c.Record) }) {
+		isShown := func(s *trace.Step) bool {
+			return slices.ContainsFunc(told.Lines, func(l story.Line) bool { return l.Seq == s.Seq })
+		}
+		isListedForEntity := strings.Contains(strings.Join(told.Entity, "\n"), request.Name())
+		if !slices.ContainsFunc(c.Run.Steps.Like(request), isShown) && !isListedForEntity {
+			t.Errorf("the story lacks %s, event %d", request.Name(), request.Seq)
+		}
+	}
+	isGuilty := func(l story.Line) bool { return l.Marked && (told.Decisive == 0 || l.Seq == told.Decisive) }
+	if told.Cause != nil && !slices.ContainsFunc(told.Lines, isGuilty) {
+		t.Errorf("the story does not mark event %d", told.Decisive)
+	}
 }
 
 // entryFor returns the paragraph of causes.txt for a story, which may be nil.

@@ -16,6 +16,8 @@ type Case struct {
 	Broken props.Broken
 	Run    *Run
 	Calm   []*Run // runs without faults
+	// Experiments are runs with other faults, which were made to tell two causes apart.
+	Experiments []*Run
 	*Record
 	// Usual is the same record in a run without faults if Same is set, and otherwise another one. It has no steps if there
 	// is none. UsualRun is its run.
@@ -29,15 +31,20 @@ type Case struct {
 }
 
 // Open returns the case of a failure, or nil if that is about no record of a hop.
-func Open(h *model.History, broken props.Broken, calm ...*model.History) *Case {
+func Open(h *model.History, broken props.Broken, others ...*model.History) *Case {
 	hop, ok := props.DeliveryIn(h)
 	if !ok {
 		return nil
 	}
 	c := &Case{Broken: broken, Run: Of(h, hop)}
-	for _, other := range calm {
-		if other != nil && other != h {
-			c.Calm = append(c.Calm, Of(other, hop))
+	for _, other := range others {
+		if other == nil || other == h {
+			continue
+		}
+		if run := Of(other, hop); run.Faulty {
+			c.Experiments = append(c.Experiments, run)
+		} else {
+			c.Calm = append(c.Calm, run)
 		}
 	}
 	one := c.subject()

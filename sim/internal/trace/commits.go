@@ -1,6 +1,9 @@
 package trace
 
-import "github.com/hopcheck/hopcheck/sim/support/offsets"
+import (
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/support/offsets"
+)
 
 // readOvershoots marks the commits that are past the end of their log.
 func (r *Run) readOvershoots() {
@@ -23,4 +26,34 @@ func (s *Step) PastEnd() (end int64, past bool) {
 		return 0, false
 	}
 	return s.Part.Offset - s.excess, true
+}
+
+// readGroup also finds the group of a program that is judged at rest because it commits rarely. One that keeps its own offsets may
+// commit too, but begins elsewhere.
+func (r *Run) readGroup() {
+	if r.group = r.Hop.Group; r.group != "" {
+		return
+	}
+	type reader struct {
+		model.Incarnation
+		partition int32
+	}
+	committed, hasBegun := make(map[reader]int64), make(map[reader]bool)
+	for i := range r.History.Events() {
+		e := &r.History.Events()[i]
+		for _, p := range e.Parts {
+			one := reader{e.Incarnation(), p.Partition}
+			switch {
+			case p.Topic != r.Hop.Topic:
+			case e.Kind == model.Reply && e.Op == "OffsetFetch" && e.Of != 0:
+				committed[one], r.group = max(p.Offset, 0), r.event(e.Of).Group
+			case e.Kind == model.Request && e.Op == "Fetch" && !hasBegun[one]:
+				if p.Offset != committed[one] {
+					r.group = ""
+					return
+				}
+				hasBegun[one] = true
+			}
+		}
+	}
 }

@@ -76,3 +76,8 @@ func (r *Run) WasDelayedPast(call, other *Step) bool {
 		return s.Fault.Action.Do == schedule.Delay && s.At == schedule.PointOf(call.Event) && s.Note.Seq < other.Seq
 	})
 }
+
+// ClosesPort reports whether the step is a fault by which a server refuses connections.
+func (s *Step) ClosesPort() bool {
+	return s.does(func(a schedule.Action) bool { return a.Code == schedule.ClosedPort })
+}

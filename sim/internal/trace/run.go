@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
@@ -25,9 +26,10 @@ type Run struct {
 	Faulty     bool
 	Unfinished *model.Event
 
-	byID map[string]*Record
-	at   map[model.Position]*Record
-	keys map[string]bool
+	group string // whose commits say where the program goes on, or ""
+	byID  map[string]*Record
+	at    map[model.Position]*Record
+	keys  map[string]bool
 	// linked has the IDs of the records in the topics between programs, by position. They may have only a made-up one.
 	linked map[string]string
 	writes map[int64][]string // the same for the rows that a call has written, by its Seq
@@ -52,6 +54,9 @@ type Record struct {
 // Done returns the first commit that has passed the record, or nil.
 func (r *Record) Done() *Step { return r.Steps.Where((*Step).Commits).First() }
 
+// AppendedAt returns when a record came.
+func (r *Run) AppendedAt(one *Record) time.Duration { return r.event(one.appended).At }
+
 // Of sorts a history of a hop.
 func Of(h *model.History, hop props.Delivery) *Run {
 	r := &Run{
@@ -65,6 +70,7 @@ func Of(h *model.History, hop props.Delivery) *Run {
 	}
 	r.joinEvents()
 	r.readLinks()
+	r.readGroup()
 	r.readSteps()
 	r.readOvershoots()
 	r.nameTables()
@@ -192,7 +198,7 @@ func (r *Run) stepsOf(e *model.Event) Steps {
 			return perPartition(e, Write)
 		case strings.HasSuffix(e.Op, "OffsetCommit"):
 			return perPartition(e, Commit).Where(func(s *Step) bool {
-				return r.Hop.Pipeline != nil || e.Group == r.Hop.Group || s.Part.Topic != r.Hop.Topic
+				return r.Hop.Pipeline != nil || e.Group == r.group || s.Part.Topic != r.Hop.Topic
 			})
 		case e.Op == "EndTxn":
 			return one(Seal)

@@ -149,7 +149,8 @@ func (c *Case) rowIn(steps Steps) string {
 	witness, _, _ := strings.Cut(c.Broken.Witness, "; ") // the first bad row
 	for _, s := range steps {
 		for _, place := range s.Places() {
-			key := place[strings.LastIndex(place, " ")+1:]
+			key, _, _ := strings.Cut(place, " in database ") // of Redis
+			key = key[strings.LastIndex(key, " ")+1:]
 			_, value, _ := strings.Cut(key, "=")
 			// A short value, such as that of id=3, can be any number in the witness.
 			if Mention(witness, key) >= 0 || len(value) > 3 && Mention(witness, value) >= 0 {
