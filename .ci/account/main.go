@@ -1,7 +1,8 @@
 // Command account runs a command line of `live exec` on Linux, and says where its time has gone.
 //
 // It prints one line to standard error: the seconds, the peak memory in MB, and then the account in words. It samples the processes, so
-// the last moments of each one count as "unseen". The command's own standard error goes to the file "log".
+// the last moments of each one count as "unseen". The command's own standard error goes to the file "log". The file "columns" gets
+// the account by column of the fault table.
 package main
 
 import (
@@ -119,6 +120,9 @@ func main() {
 		time.Sleep(250 * time.Millisecond)
 	}
 	a.print(time.Since(began), a.alone.Sub(began), idle()-idleBefore)
+	if err := os.WriteFile("columns", []byte(byColumn("exec/details.log")), 0o666); err != nil {
+		log.Fatal(err)
+	}
 }
 
 func (a *account) print(took, alone, idle time.Duration) {

@@ -51,7 +51,7 @@ type runDispatcher struct {
 }
 
 // play is a [playFunc].
-func (p *runDispatcher) play(ctx context.Context, request runRequest) (*runResult, error) {
+func (p *runDispatcher) play(ctx context.Context, request runRequest) (result *runResult, err error) {
 	shortcuts := &request.spec.Shortcuts
 	isOnlyRun := p.maxConcurrentRuns == 1
 	mayUseWorker := clock.Jumps() && request.rounds != nil && request.rounds.pool.Concurrent()
@@ -62,9 +62,14 @@ func (p *runDispatcher) play(ctx context.Context, request runRequest) (*runResul
 		p.skippedQuietTime.Store(true)
 	}
 	if w == nil {
-		return newLocalRun(p.env, *p.discovered, request).play(ctx)
+		result, err = newLocalRun(p.env, *p.discovered, request).play(ctx)
+	} else {
+		result, err = p.playInWorker(ctx, w, request)
 	}
-	return p.playInWorker(ctx, w, request)
+	for _, line := range result.Costs {
+		p.env.console.log(line)
+	}
+	return result, err
 }
 
 // playInWorker lets a worker play a run of a pool. If the worker dies, the schedule waits again.

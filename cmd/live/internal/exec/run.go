@@ -48,6 +48,8 @@ type localRun struct {
 	progress         *runProgress
 	discoveryMonitor *discoveryMonitor // nil unless it is a [policy.DiscoveryRun]
 
+	cost costMeter
+
 	// These exist while the run plays.
 	statusLine *waits.Run
 	servers    *runServers
@@ -72,7 +74,10 @@ func newLocalRun(env *testEnv, known discoveredProgram, request runRequest) *loc
 // play runs the program once. It also returns a result with an error, because the run may have left files.
 func (r *localRun) play(ctx context.Context) (*runResult, error) {
 	aheadBefore := clock.Ahead()
+	r.cost.beginRound()
 	summary, err := r.playOnNewServers(ctx)
+	r.cost.endRound(r.request.rounds.currentSpec(r.request.spec).Schedule)
+	summary.Costs = r.cost.lines
 	summary.UsedShortcuts = r.progress.usedShortcuts()
 	summary.Writes = r.progress.writeStats()
 	summary.ClockJumpTime = clock.Ahead() - aheadBefore
@@ -155,7 +160,11 @@ func (r *localRun) openServers(ctx context.Context, cleanup *cleanupStack) (err 
 		Quick: true, Leaves: true, NewGroups: setup.config.NewGroup || w.NewGroups(),
 		NoOverlap: r.env.router.cannotIdentifyClientProcess(), Listens: setup.discovered.ListensOnPort,
 		Inherit: r.servers.kafkaAndS3.Fronts, Savers: r.servers.databaseAndWebServers.Savers(),
-		Prepare: r.commands.runResetCommand, Started: r.servers.isolation.addLifePID, Awaits: r.progress.newReadyForInputCheck(),
+		Prepare: r.commands.runResetCommand, Awaits: r.progress.newReadyForInputCheck(),
+		Started: func(pid int) {
+			r.cost.starts.Add(1)
+			r.servers.isolation.addLifePID(pid)
+		},
 	}
 	return r.commands.open(cleanup)
 }
@@ -305,8 +314,11 @@ func (r *localRun) setInputDrainedHandler(ctx context.Context, audit *sinkReader
 		if wait || !records.hasRounds || lateWrites.policyWait.WaitedInFull {
 			return nil, wait
 		}
+		finished := r.request.rounds.currentSchedule
 		next, wait = starter.nextRound(ctx)
 		if next != nil {
+			r.cost.endRound(finished)
+			r.cost.beginRound()
 			lateWrites.beginRound()
 		}
 		return next, wait

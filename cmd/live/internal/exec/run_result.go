@@ -30,6 +30,7 @@ type runSummary struct {
 	EndedEarlyOnConsumerStop, EndedEarlyOnLostRecord bool
 	UsedShortcuts                                    bool
 	ClockJumpTime                                    time.Duration // the part of its time over which its clock has jumped
+	Costs                                            []string      // lines for the log
 	Writes                                           writeStats
 	RequestSourceLine                                string // that a [sourceLineReplay] has found
 }

@@ -48,3 +48,8 @@ func Stretched() string {
 	tracer.Ask(tracer.Stretched, 0, text)
 	return strings.TrimRight(string(text), "\x00")
 }
+
+// Spent returns how often this clock has jumped, and the CPU time of its tracer and all its processes.
+func Spent() (jumps int64, cpu time.Duration) {
+	return tracer.Count(tracer.JumpsSoFar), time.Duration(tracer.Count(tracer.CPUSoFar))
+}

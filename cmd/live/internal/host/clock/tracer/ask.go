@@ -32,10 +32,15 @@ func Sleep(d time.Duration) {
 }
 
 // Ask sends a request, and reports whether a tracer has said yes. The tracer reads or fills text.
-func Ask(r Request, d time.Duration, text []byte) bool {
+func Ask(r Request, d time.Duration, text []byte) bool { return ask(r, d, text) > 0 }
+
+// Count returns the number with which a tracer answers a request, or 0.
+func Count(r Request) int64 { return max(ask(r, 0, nil), 0) }
+
+func ask(r Request, d time.Duration, text []byte) int64 {
 	answer, _, _ := unix.RawSyscall6(unix.SYS_CLOCK_GETTIME, mark, 0, uintptr(r), uintptr(d),
 		uintptr(unsafe.Pointer(unsafe.SliceData(text))), uintptr(len(text)))
-	return int64(answer) > 0 // -1 after an error
+	return int64(answer) // -1 after an error
 }
 
 // serve answers a request of the command.
@@ -63,6 +68,11 @@ func (t *tracer) serve(c *call) {
 		t.heldUntil = max(t.heldUntil, now()+time.Duration(c.args[3]))
 	case Rush:
 		t.rushUntil = now() + t.ahead + time.Duration(c.args[3])
+	case JumpsSoFar:
+		answer = t.jumps
+	case CPUSoFar:
+		own, _ := realTime(unix.CLOCK_PROCESS_CPUTIME_ID) // this clock exists
+		answer = int64(own + t.cpuOfEnded + t.cpuTime())
 	case Leave:
 		t.leave(c.sent())
 	case Left:

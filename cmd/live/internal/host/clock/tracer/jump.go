@@ -39,6 +39,7 @@ func (t *tracer) tryJump() {
 
 func (t *tracer) jump(by time.Duration) {
 	t.ahead += by
+	t.jumps++
 	for _, p := range t.processes {
 		t.vdso.setAhead(p, t.ahead)
 		p.rests()

@@ -30,7 +30,9 @@ type tracer struct {
 	threads   map[int]*thread
 	processes []*process
 
-	ahead time.Duration // the sum of all jumps
+	ahead      time.Duration // the sum of all jumps
+	jumps      int64
+	cpuOfEnded time.Duration // of the processes that have ended, at the last look
 	// nextDue is when a wait or a timer may be due, and nextLook when to look again whether all threads wait.
 	nextDue, nextLook time.Duration
 	jumped            time.Duration   // the last time

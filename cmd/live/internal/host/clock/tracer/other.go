@@ -24,3 +24,6 @@ func Now() time.Duration { return time.Since(began) }
 
 // Sleep is [time.Sleep].
 func Sleep(d time.Duration) { time.Sleep(d) }
+
+// Count returns 0.
+func Count(Request) int64 { return 0 }

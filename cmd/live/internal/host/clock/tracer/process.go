@@ -104,6 +104,7 @@ func (t *tracer) forget(id int) {
 	}
 	if th.threads = slices.DeleteFunc(th.threads, func(other *thread) bool { return other == th }); id == th.pid {
 		_ = unix.Close(th.memory)
+		t.cpuOfEnded += th.used
 		t.processes = slices.DeleteFunc(t.processes, func(p *process) bool { return p == th.process })
 	}
 	if t.busy == th {

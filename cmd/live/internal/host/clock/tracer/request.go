@@ -30,6 +30,8 @@ const (
 	IsCopy
 	Outside
 	Rush
+	JumpsSoFar
+	CPUSoFar
 )
 
 // Job is a program that is to run outside of the clock.
