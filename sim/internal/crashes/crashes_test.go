@@ -2,6 +2,7 @@ package crashes_test
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -94,6 +95,17 @@ func TestLives(t *testing.T) {
 		}
 		if text := strings.Join(got, "; "); text != want {
 			t.Errorf("%s:\n got %s\nwant %s", script, text, want)
+		}
+	}
+}
+
+// TestFetchDuringWork has a record that needs two writes. If it is fetched again between them, it is finished at its commit all the same.
+func TestFetchDuringWork(t *testing.T) {
+	for script, want := range map[string]bool{"fetch insert fetch insert commit insert insert": false, "fetch insert fetch commit insert insert": true} {
+		r := crashes.Reader{Delivery: props.Delivery{Topic: "in"}, Procs: []string{"p/0"}}
+		r.Read(history("fetch insert insert commit"), nil)
+		if got := slices.ContainsFunc(r.Read(history(script), nil).Spans, func(s crashes.Span) bool { return s.Sure }); got != want {
+			t.Errorf("%s: surely committed too early: %v", script, got)
 		}
 	}
 }

@@ -29,6 +29,8 @@ type sink struct {
 	rows int
 	// writes counts those since the record was delivered, and most is the highest count so far.
 	writes, most int
+	// beforeCommit counts all by the present process. Its client may fetch a record again while the work for it goes on.
+	beforeCommit int
 	last         int64 // Seq of the last write
 	open         bool  // a write is in an open transaction
 	inFile       bool  // a data file of this table has it
@@ -113,7 +115,7 @@ func (rs *records) touch(p *process, r *record) {
 	if rs.changed = append(rs.changed, r); p.ended == 0 && r.holder != p {
 		r.holder = p
 		for _, k := range r.sinks {
-			k.open, k.inFile = false, false
+			k.open, k.inFile, k.beforeCommit = false, false, 0
 		}
 	}
 }
@@ -290,12 +292,16 @@ func (rs *records) write(p *process, r *record, c props.Change, seq int64) {
 	if k.rows, k.last, k.writes = max(k.rows, 1), seq, k.writes+1; rs.learns {
 		rs.writes[c.Sink] = min(max(rs.writes[c.Sink], k.writes), mostWrites)
 	}
+	if r.committed == "" {
+		k.beforeCommit++
+	}
+	mayBeRepeat := had && k.beforeCommit >= rs.writes[c.Sink]
 	further := k.writes > k.most && k.writes <= max(rs.writes[c.Sink], 1)
 	if further {
 		k.most = k.writes
 	}
 	if lacked := further || !had; lacked && !r.parked && (c.Role == props.Results || c.Role == props.DeadLetters && r.needs == 0) {
-		if r.needs = seq; c.IDs != nil {
+		if r.needs = seq; c.IDs != nil && !mayBeRepeat {
 			r.surely = seq
 		}
 	}
