@@ -1,6 +1,8 @@
 package sim
 
 import (
+	"slices"
+
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/cover"
@@ -55,7 +57,11 @@ func (e failureExplainer) tellCausesApart(f *Failure, baseline []*model.History)
 	if fault == nil {
 		return nil
 	}
-	res, err := e.player.play(schedule.Schedule{World: f.Schedule.World, Seed: f.Schedule.Seed, Faults: []schedule.Fault{*fault}})
+	s := schedule.Schedule{World: f.Schedule.World, Seed: f.Schedule.Seed, Faults: []schedule.Fault{*fault}}
+	if slices.Contains(e.player.runner.Inputs, schedule.Steady) { // new records must come during the fault
+		s.Input = schedule.Steady
+	}
+	res, err := e.player.play(s)
 	if err != nil {
 		return nil
 	}

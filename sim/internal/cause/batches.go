@@ -49,8 +49,7 @@ func restIsSmallerThanEachBatch(c *failure) *evidence {
 		return nil
 	}
 	own := c.Run.Steps.Where(delivery.With)
-	hasTrouble := func(s *trace.Step) bool { return s.Role == trace.Upset || s.Failed() || s.Refusal() != "" }
-	if slices.ContainsFunc(own, hasTrouble) {
+	if slices.ContainsFunc(own, isTrouble) {
 		return nil
 	}
 	rest := 0
@@ -83,3 +82,35 @@ func commonBatchSize(runs []*trace.Run) int {
 	}
 	return sizes[0]
 }
+
+// firstPollGetsNoWork finds a restarted process that makes no request for a record of its first fetch. It has no trouble, and goes on
+// to finish other records.
+func firstPollGetsNoWork(c *failure) *evidence {
+	delivery, write := c.Steps.In(trace.Delivery).Last(), c.Missing().First()
+	if delivery == nil || write == nil || !write.Named || delivery.Life == 1 {
+		return nil
+	}
+	own := c.Run.Steps.Where(delivery.With)
+	isUntouched := func(one *trace.Record) bool { return len(one.Steps.Where(delivery.With).After(delivery)) == 0 }
+	if own.In(trace.Delivery).First().Seq != delivery.Seq || !isUntouched(c.Record) || slices.ContainsFunc(own, isTrouble) {
+		return nil
+	}
+	finishesOthers := slices.ContainsFunc(own.Like(write), (*trace.Step).Effective)
+	if !finishesOthers && !pollsOn(c, delivery) {
+		return nil
+	}
+	if len(write.Records) > 1 { // it may wait for a full batch
+		return nil
+	}
+	return shownBy(trace.Steps{delivery, write}, "After its restart, %s gets the record in its first poll. It reads on, without a try of %s.",
+		delivery.Proc, write.Name())
+}
+
+// pollsOn reports whether a process still polls at the end of the run. Only Java's client shows that: others fetch in the background.
+func pollsOn(c *failure, delivery *trace.Step) bool {
+	client := c.Run.History.ClientOf(delivery.Proc)
+	fetch := c.Run.LastEvent(func(e *model.Event) bool { return e.Op == "Fetch" && e.Incarnation() == delivery.Incarnation() })
+	return client == model.JavaClient && frameworkOf(c.Run.History, delivery.Proc) == "" && fetch.At-delivery.At > silence
+}
+
+func isTrouble(s *trace.Step) bool { return s.Role == trace.Upset || s.Failed() || s.Refusal() != "" }

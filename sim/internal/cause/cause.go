@@ -61,6 +61,7 @@ const (
 	AbortedTransaction = "goes on in an aborted transaction"
 	ReordersPoll       = "reorders the records of a poll"
 	KeyTwiceInBatch    = "a batch that has one key twice"
+	DropsPoll          = "drops its first poll"
 	FullBatchOnly      = "commits only full batches"
 	StateInMemory      = "keeps its state only in memory"
 
@@ -135,7 +136,7 @@ var All = []Cause{
 	{Stops, "Exit the process when its consumer stops, so that it is started again."},
 	{Stalls, "Exit the process after an error from which it does not recover, so that it is started again."},
 	{Unhandled, "Handle each record that a poll returns before you commit or poll again: also in a poll at the start, and after another " +
-		"record has failed. Or commit only up to the last record that you have handled."},
+		"record has failed. Seek past none. Or commit only up to the last record that you have handled."},
 	{MarkerOfFailedWork, "If the work fails, roll the transaction back, so that its marker goes too. Catch the error outside of the transaction."},
 	{MarksUnsent, "Mark or delete exactly the rows that were sent, by their IDs. A range, or all rows, may have others."},
 	{OtherRecordsData, "Make a new object for each record of a batch, instead of filling the same one again."},
@@ -146,6 +147,7 @@ var All = []Cause{
 		"IF NOT EXISTS, or roll back to a savepoint before you go on."},
 	{ReordersPoll, "Write the records of a key in the order of their offsets, or only the last one of each key."},
 	{KeyTwiceInBatch, "Put only the last record of each key into the statement, or make one statement for each record."},
+	{DropsPoll, "A poll that only waits for the assignment can return records too. Handle them, or seek back to them."},
 	{FullBatchOnly, "Also finish and commit a batch that is not full: after each poll, or by a timer."},
 	{StateInMemory, "Keep the state in a store, and change it in one transaction with the ID or the offset of the record."},
 }

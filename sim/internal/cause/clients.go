@@ -49,7 +49,7 @@ func ForClient(h *model.History, proc, cause string) (client, setting string) {
 // clientCures has a row where a default or a usual call of a client is the trap. The wire does not show which calls a
 // program makes, so a row says only what the client does. Each row needs a test: see docs/contributing/README.md.
 var clientCures = []struct{ client, cause, setting string }{
-	{model.FranzGo, CommitsFirst, "By default, records can be committed as soon as you poll again. If other goroutines do the " +
+	{model.FranzGo, CommitsFirst, "If automatic commits are on, they take records as soon as you poll again. If other goroutines do the " +
 		"work, set kgo.AutoCommitMarks() without DisableAutoCommit, and call MarkCommitRecords after it, in offset order."},
 	{model.FranzGo, NoWait, "Produce only buffers a record. Check ProduceSync(ctx, record).FirstErr() before you commit or poll again."},
 	{model.FranzGo, NoFlush, "Close drops buffered records. Call Flush before the last commit. Cancel neither its context nor that of Produce."},
@@ -59,7 +59,8 @@ var clientCures = []struct{ client, cause, setting string }{
 	{model.Sarama, WeakAcks, "The default is WaitForLocal. Set Producer.RequiredAcks = sarama.WaitForAll."},
 	{model.Sarama, NoFlush, "An AsyncProducer buffers messages. Before the last commit, call its Close, and check the error."},
 
-	{model.KafkaGo, CommitsFirst, "ReadMessage commits before it returns. Use FetchMessage, and call CommitMessages after the work."},
+	{model.KafkaGo, CommitsFirst, "If you read by ReadMessage, that commits before it returns. Use FetchMessage, and call " +
+		"CommitMessages after the work."},
 	{model.KafkaGo, NoWait, "With Async: true, WriteMessages only buffers. Leave Async false, and check the error before " +
 		"CommitMessages. Set BatchSize: 1, or each call waits a second for more messages."},
 	{model.KafkaGo, WeakAcks, "The default of a kafka.Writer is RequireNone. Set RequiredAcks: kafka.RequireAll."},
@@ -86,8 +87,11 @@ var clientCures = []struct{ client, cause, setting string }{
 		"Set enable_auto_commit=False, await send_and_wait(...), and then await consumer.commit()."},
 	{model.Aiokafka, WeakAcks, `The default is acks=1. Give AIOKafkaProducer acks="all".`},
 
-	{model.KafkaJS, CommitsFirst, "By default, a record can be committed as soon as eachMessage or eachBatch ends. Await all work in it."},
+	{model.KafkaJS, CommitsFirst, "If autoCommit is on, a record can be committed as soon as eachMessage or eachBatch ends. " +
+		"Await all work in it."},
 	{model.KafkaJS, NoWait, "send returns a promise. Write await producer.send(...) in the handler, and let its error leave the handler."},
+	{model.KafkaJS, NoFlush, "By default, a whole batch is committed when eachBatch returns. To leave it early, set " +
+		"eachBatchAutoResolve: false, and call resolveOffset for each finished record."},
 
 	{model.JavaClient, CommitsFirst, "By default, the next poll can commit records: set enable.auto.commit=false, and call " +
 		"commitSync() when all their work is done. With Spring Kafka, finish the work before the listener returns."},

@@ -7,6 +7,11 @@ import "slices"
 const (
 	commitAfterWrites  = "Commit an offset only after each write of its record has got a response without an error."
 	commitFinishedOnly = "If the records of a partition are handled at the same time, commit only up to the first one that is not finished."
+
+	exitOrPark       = "exit the process without a commit, or write a dead letter and commit only if that has worked."
+	checkEachProduce = "Check the result of each record that you send: most clients' flush does not report it. After an error, " + exitOrPark
+	seekAfterAbort   = "After an abort, seek each partition back to its first record in that transaction, also one without a committed " +
+		"offset. Or exit the process."
 )
 
 var curesForEarlyCommit = choices{
@@ -19,12 +24,19 @@ var curesForRequest = choices{
 	{allOf(answersRequest, not(leftToRelay)), "Answer a request with an error if one of its writes has failed."},
 }
 
+var curesAfterTries = slices.Concat(curesForRequest, choices{
+	{abortsWithoutSeeking, seekAfterAbort},
+	{allOf(triesMayBeOfClient, mayNotSeeProduceError), checkEachProduce},
+	{triesMayBeOfClient, "Keep a record in its buffer until its write has succeeded, so that a retry of the program still has it. " +
+		"If there is no further try, " + exitOrPark},
+})
+
 var curesAfterError = slices.Concat(curesForRequest, choices{
 	{fallbackFailed, "Check the result of the write that follows the error too. If it fails, exit the process without a commit."},
 	{lastErrorIs(insideSuccess), "The status does not show this error, so check the body too. " +
 		"Then retry, write a dead letter, or exit without a commit."},
-	{allOf(mayNotSeeProduceError, waitsForLateResponse), "Check the result of each record that you send: most clients' flush does not " +
-		"report it. After an error, exit the process without a commit, or write a dead letter and commit only if that has worked."},
+	{abortsWithoutSeeking, seekAfterAbort},
+	{allOf(mayNotSeeProduceError, waitsForLateResponse), checkEachProduce},
 	{lastErrorIs(refusesLogin), "The login may have expired. Log in again and repeat the request, or exit the process without a commit."},
 	{lastErrorIs(lasts), "Another try gets the same error. So write a dead letter and commit only if that has worked, " +
 		"or exit the process without a commit."},
@@ -42,6 +54,10 @@ var curesForRepeat = choices{
 		"or overwrite a folder that is named by the ID of the batch."},
 	{repeatsObject, "Name an object only by topic, partition and first offset. A repeated batch can have another length, so put it with " +
 		"If-None-Match: *. If the object exists, go on after its last record. Commit only offsets at which an object ends."},
+	{repeatsBesideKnownMarker, "The program stores the ID already, but makes this write for a known ID too. Make it only if that row " +
+		"was new: check the count of rows, or RETURNING."},
+	{repeatsBesideStoredPosition, "The transaction stores a position, but that does not stop the repeat. Store the offset of the record " +
+		"plus 1, and skip each record below it. Or store its ID as a unique key in the same transaction, and skip a known ID."},
 	{idempotencyKeyChanges, "Make the idempotency key from the ID of the record, so that each try has the same one."},
 	{resendsAcceptedItem, "If a bulk request is accepted in part, send only the items again that have failed. " +
 		"Against other repeats, give each item the ID of its record."},
@@ -61,6 +77,16 @@ var curesForTwoWritesOfRequest = choices{
 	{always, "Write only to the database in the request. Put the other writes into an outbox in that transaction, and let a relay make them."},
 }
 
+var curesForStoppedConsumer = choices{
+	{stopsAtRebalance, "A rebalance ends the session of a consumer. Begin a new one then, as by calling sarama's Consume in a loop. " +
+		"Exit the process only at an error."},
+}
+
+var curesForStall = choices{
+	{staysInAbortedTransaction, "After an error, PostgreSQL refuses the rest of the transaction, so roll it back before the next try. " +
+		"Exit the process after an error from which it does not recover."},
+}
+
 var curesForOvertakenRow = choices{
 	{writtenByRelay, "After a row has failed, hold back the later rows of its key until it is sent. The simplest way is to end " +
 		"the pass at the first error, and to begin again with the oldest row."},
@@ -69,6 +95,8 @@ var curesForOvertakenRow = choices{
 var (
 	curesForCleanUp = only("Delete only files that are in no version, and that are older than the longest write or pause of any " +
 		"writer, such as a day.")
+	curesForClosing = only(commitAfterWrites + " After an error, leave out a last commit of all that was read. If the client makes " +
+		"that one, commit yourself instead.")
 	curesForIcebergSink     = only("Set iceberg.kafka.auto.offset.reset=earliest for the connector.")
 	curesForSameInstanceID  = only("Give each replica its own group.instance.id, or none.")
 	curesForLongTransaction = only("Take fewer records into each transaction, or raise transaction.timeout.ms above the time of " +

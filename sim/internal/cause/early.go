@@ -36,7 +36,7 @@ func commitsWhileClosing(c *failure) *evidence {
 		return nil
 	}
 	return shownBy(trace.Steps{l.done, l.lastTry(), l.closesAfterError()},
-		"The program stops at an error, but its consumer commits while it closes: also records that were only read.")
+		"The program stops at an error, but commits while it closes: also records that were only read.")
 }
 
 func laterRecordFinishedFirst(c *failure) *evidence {
@@ -49,6 +49,11 @@ func laterRecordFinishedFirst(c *failure) *evidence {
 	}
 	return shownBy(nil, "The later record %s was finished first, and its commit also covers this one.", later.Position)
 }
+
+// commitsOfKafkaGoFollowWork rules out ReadMessage, which commits before the work.
+var commitsOfKafkaGoFollowWork = ofLoss(func(l *loss) bool {
+	return l.Run.History.ClientOf(l.done.Proc) == model.KafkaGo && l.overtaker() != nil
+})
 
 // commitsByHand reports whether a line of the program makes the commit. Outside of simulations, the line may be that of a poll.
 func (l *loss) commitsByHand() bool {

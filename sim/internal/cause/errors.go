@@ -166,3 +166,27 @@ func committedWhilePortIsClosed(c *failure) *evidence {
 	}
 	return shownBy(trace.Steps{l.done, closes, l.write}, "The port for %s is closed, and still %s.", l.write.Name(), l.isDone())
 }
+
+// triesMayBeOfClient is for Kafka and S3, whose clients retry by themselves. The program may have seen only one error, or none.
+func triesMayBeOfClient(c *failure) *evidence {
+	l, failed := lossAfterErrors(c)
+	if l == nil || l.relayed || lasts(failed.Last()) {
+		return nil
+	}
+	if mayNotSeeProduceError(c) == nil && failed.Last().Server() != model.ObjectStore {
+		return nil
+	}
+	return shownBy(nil, "These may be the client's own tries, after which the program goes on without the record.")
+}
+
+func abortsWithoutSeeking(c *failure) *evidence {
+	l, failed := lossAfterErrors(c)
+	if l == nil || !inTransaction(failed.Last()) {
+		return nil
+	}
+	since := l.Steps.Where(l.done.With).After(failed.Last()).Before(l.done)
+	if len(since.In(trace.Seal)) == 0 || len(since.In(trace.Delivery)) > 0 {
+		return nil
+	}
+	return shownBy(nil, "The transaction is aborted, but the record is not read again.")
+}

@@ -74,7 +74,10 @@ func writeAt(r *trace.Run, commit *trace.Step) *trace.Step {
 	if i < 0 {
 		return nil
 	}
-	return r.Records[i].Steps.Where(func(s *trace.Step) bool { return s.Effective() && s.Ended() < commit.Seq }).Last()
+	return r.Records[i].Steps.Where(func(s *trace.Step) bool {
+		inSameTransaction := commit.Op == "TxnOffsetCommit" && len(r.Steps.In(trace.Seal).Where(commit.With).After(commit).Before(s)) == 0
+		return s.Effective() && (s.Ended() < commit.Seq || inSameTransaction)
+	}).Last()
 }
 
 func waitsAtGap(c *failure) *evidence {

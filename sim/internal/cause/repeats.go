@@ -1,6 +1,8 @@
 package cause
 
 import (
+	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -74,7 +76,47 @@ func takesEffectAgain(c *failure) *evidence {
 	if r.again.CommitsTable() {
 		return shownBy(steps, "%s, and both version %d and version %d add its row.", r.reason(), r.first.Lake.Version, r.again.Lake.Version)
 	}
+	if changes := r.again.Changes; len(changes) > 0 && len(changes) < len(r.first.Changes) && r.knownMarker() != nil { // of one statement
+		return shownBy(steps, "%s, and its write to %s takes effect again.", r.reason(), changes[0].Sink)
+	}
 	return shownBy(steps, "%s, and %s takes effect again.", r.reason(), r.again.Name())
+}
+
+// knownMarker returns a row with the record's ID that the first attempt has added in the same database, and that the second one has
+// tried to add without an effect. It may be nil.
+func (r *repeat) knownMarker() *trace.Change {
+	for _, write := range r.Steps.Where(r.first.With).Where((*trace.Step).Effective) {
+		retry := r.Steps.Like(write).After(write).Where(r.again.With).Where((*trace.Step).Applied).Last()
+		if retry == nil || retry.Seq > r.again.Seq || write.Server() != model.SQL || r.again.Server() != model.SQL {
+			continue
+		}
+		for _, row := range write.Changes {
+			changesAgain := slices.ContainsFunc(retry.Changes, func(c *trace.Change) bool { return c.Sink == row.Sink })
+			if trace.Mention(row.Place, r.OwnID()) >= 0 && !changesAgain {
+				return row
+			}
+		}
+	}
+	return nil
+}
+
+// storesOwnOffset reports whether each record of a run without faults leaves its own offset in a row without an ID.
+func (r *repeat) storesOwnOffset() bool {
+	if len(r.Calm) == 0 || r.again.Server() != model.SQL {
+		return false
+	}
+	stored := 0
+	for _, one := range r.Calm[0].Records {
+		hasOffset := func(c *trace.Change) bool {
+			return c.Fields() != nil && c.Rows[0].ID == "" && slices.Contains(slices.Collect(maps.Values(c.Fields())), fmt.Sprint(one.Offset))
+		}
+		if slices.ContainsFunc(one.Steps, func(s *trace.Step) bool { return slices.ContainsFunc(s.Changes, hasOffset) }) {
+			stored++
+		} else if one.Offset > 0 { // the row may begin with 0
+			return false
+		}
+	}
+	return stored >= often
 }
 
 func idempotencyKeyChanges(c *failure) *evidence {
@@ -99,6 +141,9 @@ var (
 	repeatsUnderSameName = ofRepeat(func(r *repeat) bool { return r.again.Key == r.first.Key })
 	repeatsSparkFile     = ofRepeat(func(r *repeat) bool { return sparkFile.MatchString(r.again.Key) })
 	repeatsInTransaction = ofRepeat(func(r *repeat) bool { return inTransaction(r.again) })
+
+	repeatsBesideKnownMarker    = ofRepeat(func(r *repeat) bool { return r.knownMarker() != nil })
+	repeatsBesideStoredPosition = ofRepeat((*repeat).storesOwnOffset)
 
 	resendsAcceptedItem = ofRepeat(func(r *repeat) bool {
 		return r.first.PartlyAccepted() && r.again.With(r.first) && len(r.Steps.In(trace.Delivery).After(r.first).Before(r.again)) == 0

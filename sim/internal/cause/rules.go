@@ -56,7 +56,7 @@ var rules = []rule{
 	{cause: Cancelled, needs: facts{stopsTryingAtSIGTERM, waitedForNextTry}, unless: facts{skippedAsKnown}},
 	{
 		cause: NoFlush, needs: facts{commitsAtShutdown}, unless: facts{lostElsewhere, refusedByFault, usuallyCommitsFirst},
-		blamesOwnCode: not(mayBeInProducerBuffer),
+		blamesOwnCode: not(anyOf(mayBeInProducerBuffer, mayBeResolvedByKafkaJS)),
 	},
 	{cause: NoWait, needs: facts{deadLetterNotAwaited}, unless: facts{lostElsewhere}},
 	{cause: NoWait, needs: facts{doneWithoutWrite, answersRequest, anyOf(doneBeforeWrite, killedWithRecordInQueue)}, unless: facts{lostElsewhere}},
@@ -70,24 +70,24 @@ var rules = []rule{
 		unless:       facts{lostElsewhere, otherCallFailed, mayNeverHaveSent, allOf(failedBeforeDone, not(doneBeforeWrite))},
 		secondCauses: choices{{not(answersRequest), CommitsFirst}},
 	},
-	{cause: CommitsFirst, needs: facts{deliveredToCommitter, commitsWhileClosing}, unless: facts{lostElsewhere}},
+	{cause: CommitsFirst, needs: facts{deliveredToCommitter, commitsWhileClosing}, unless: facts{lostElsewhere}, cures: curesForClosing},
 	{
 		cause: CommitsFirst, needs: facts{committedTooEarly, mayNotAwaitProduce}, unless: facts{lostElsewhere},
 		secondCauses: choices{{always, NoWait}},
 	},
 	{
 		cause: CommitsFirst, needs: facts{committedTooEarly}, unless: facts{lostElsewhere}, details: facts{laterRecordFinishedFirst},
-		cures: curesForEarlyCommit, blamesOwnCode: commitsByOwnCall,
+		cures: curesForEarlyCommit, blamesOwnCode: anyOf(commitsByOwnCall, commitsOfKafkaGoFollowWork),
 	},
 
 	// The record counts as done after an error.
 	{
 		cause: GivesUp, needs: facts{doneAfterSeveralTries}, unless: facts{skippedAsKnown, allOf(fallbackFailed, not(retriesAfterFallback))},
-		cures: curesForRequest, secondCauses: choices{{stopsTryingAtSIGTERM, Cancelled}},
+		details: facts{triesMayBeOfClient}, cures: curesAfterTries, secondCauses: choices{{stopsTryingAtSIGTERM, Cancelled}},
 	},
 	{
 		cause: GoesOn, needs: facts{anyOf(fallbackFailed, doneAfterError)}, unless: facts{skippedAsKnown},
-		details: facts{dataFileInNoVersion, coveredByLaterCommit}, cures: curesAfterError,
+		details: facts{abortsWithoutSeeking, dataFileInNoVersion, coveredByLaterCommit}, cures: curesAfterError,
 		secondCauses: choices{
 			{allOf(stopsTryingAtSIGTERM, not(fallbackFailed)), Cancelled},
 			{allOf(mayNotSeeProduceError, not(waitsForLateResponse)), NoWait},
@@ -138,8 +138,9 @@ var rules = []rule{
 	{cause: WaitsAtGap, needs: facts{isStuck, waitsAtGap}, unless: facts{hasFaults}},
 	{cause: SkipsCommit, needs: facts{isStuck, skipsCommit}},
 	{cause: FailedStart, needs: facts{anyOf(isStuck, lacksEffect), failedStart}},
-	{cause: Stops, needs: facts{isStuck, stops}},
-	{cause: Stalls, needs: facts{anyOf(isStuck, lacksEffect), stalls}},
+	{cause: Stops, needs: facts{isStuck, stops}, cures: curesForStoppedConsumer},
+	{cause: Stalls, needs: facts{anyOf(isStuck, lacksEffect), stalls}, cures: curesForStall},
+	{cause: DropsPoll, needs: facts{isStuck, firstPollGetsNoWork}},
 	{cause: FullBatchOnly, needs: facts{isStuck, restIsSmallerThanEachBatch}},
 
 	// The record gets no request.

@@ -59,3 +59,5 @@ func commitsAtShutdown(c *failure) *evidence {
 	}
 	return shownBy(trace.Steps{l.done, stop, l.write}, "%s, %s, and the process ends without %s.", when, l.isDone(), l.write.Name())
 }
+
+var mayBeResolvedByKafkaJS = allOf(writeNeverTried, ofLoss(func(l *loss) bool { return l.Run.History.ClientOf(l.done.Proc) == model.KafkaJS }))

@@ -141,3 +141,8 @@ func waitsInVain(c *failure, write, failed *trace.Step, since trace.Steps) bool 
 		return !failed.Concerns(one) && len(one.Steps.Like(write)) == 0 && slices.ContainsFunc(one.Steps.After(reads[0]), (*trace.Step).Effective)
 	})
 }
+
+func staysInAbortedTransaction(c *failure) *evidence {
+	last := c.Run.Steps.Where((*trace.Step).Failed).Last()
+	return holdsIf(last != nil && hasCode(last, "25P02"))
+}

@@ -130,3 +130,10 @@ func waitsForResponseForEver(c *failure) *evidence {
 	return shownBy(trace.Steps{call}, "%s gets no response. %v later, the program has neither tried again nor ended.",
 		call.Name(), (end.At - call.At).Round(time.Second))
 }
+
+// stopsAtRebalance says that a consumer of sarama has met a rebalance, and no error of its work.
+func stopsAtRebalance(c *failure) *evidence {
+	last := c.Run.LastEvent(func(e *model.Event) bool { return e.Kind == model.Reply && e.Op == "Heartbeat" && e.Err != "" })
+	isOfSarama := last != nil && c.Run.History.ClientOf(last.Proc) == model.Sarama
+	return holdsIf(isOfSarama && !slices.ContainsFunc(c.Run.Steps, (*trace.Step).Failed))
+}

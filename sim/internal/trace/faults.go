@@ -35,6 +35,9 @@ func (s *Step) GivesErrors() bool {
 
 // MayHide reports whether the step is a fault that can make a write fail inside of its client, so that it leaves no event.
 func (s *Step) MayHide(write *Step) bool {
+	if f, err := schedule.ParseFault(s.Note); err == nil && f.At.Op == "OffsetCommit" && f.Action.Code == schedule.Unavailable {
+		return false // only the group's coordinator is away
+	}
 	return s.Hangs() || s.does(func(a schedule.Action) bool {
 		return a.Code == schedule.ClosedPort || write.Op == "Produce" && (a.Do == schedule.Down || a.Do == schedule.Outage)
 	})

@@ -14,9 +14,19 @@ async function eachMessage({ message }) {
   if (cured) await work
 }
 
+async function eachBatch({ batch, resolveOffset, isRunning }) {
+  for (const message of batch.messages) {
+    if (!isRunning()) return
+    await producer.send({ topic: 'invoices', messages: [{ value: message.value }] })
+    resolveOffset(message.offset)
+  }
+}
+
 async function main() {
   await Promise.all([producer.connect(), consumer.connect()])
   await consumer.subscribe({ topic: 'orders' })
-  await consumer.run({ eachMessage })
+  if (mistake !== 'no flush at shutdown') return consumer.run({ eachMessage })
+  process.on('SIGTERM', () => consumer.disconnect().then(() => process.exit()))
+  await consumer.run({ eachBatch, eachBatchAutoResolve: !cured })
 }
 main()
