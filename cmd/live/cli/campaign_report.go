@@ -72,8 +72,9 @@ func (l reportLine) result(out *campaign.Outcome, w words, again replayer) repor
 // answer adds a line for each claim of a hop, and for what is known of the other guarantees. So many faults have struck while a
 // record was being processed.
 func (l reportLine) answer(r *report.Result, faults int) {
-	var claimed []string
+	var claimed, unclaimed []string
 	for _, a := range l.Answers {
+		brief := fmt.Sprintf("%s (%s)", a.Claim, a.Verdict)
 		switch line := fmt.Sprintf("%s: %s%s", a.Claim, a.Verdict, a.More); {
 		case a.Claimed && a.Verdict == held:
 			claimed = append(claimed, fmt.Sprintf("%s: held in %s (%s)%s", a.Claim, screen.Plural(l.Runs, "run"), screen.Span(l.WallS), a.More))
@@ -83,9 +84,14 @@ func (l reportLine) answer(r *report.Result, faults int) {
 			r.Logged = append(r.Logged, line)
 		case a.Verdict == "no":
 			r.Unclaimed = append(r.Unclaimed, fmt.Sprintf("%s: no, and not claimed%s", a.Claim, a.More))
+			unclaimed = append(unclaimed, brief)
 		case a.Verdict != held || a.Claim == sim.SameState: // a few runs say little about the other claims
 			r.Unclaimed = append(r.Unclaimed, line)
+			unclaimed = append(unclaimed, brief)
 		}
+	}
+	if unclaimed != nil {
+		r.UnclaimedSummary = "not claimed: " + strings.Join(unclaimed, ", ")
 	}
 	if r.Verdict = strings.Join(claimed, "\n"); len(l.Answers) > 0 {
 		r.Logged = append(r.Logged, fmt.Sprintf("%s struck while a record was being processed (%s)", screen.Plural(faults, "fault"), l.took()))

@@ -55,10 +55,7 @@ func joined(texts []string) string {
 }
 
 // wrapped breaks each line of a text that is too wide, and indents its rest by 2 more.
-func wrapped(text string, columns int) string { return clipped(text, columns, 0) }
-
-// clipped is [wrapped] with at most so many rows for each line, 0 for any number.
-func clipped(text string, columns, rows int) string {
+func wrapped(text string, columns int) string {
 	var all []string
 	for line := range strings.SplitSeq(text, "\n") {
 		rest := strings.TrimLeft(line, " ")
@@ -67,26 +64,19 @@ func clipped(text string, columns, rows int) string {
 		if len(fit.Wrap(line, columns)) > 1 {
 			pieces = fit.Wrap(rest, columns-len(indent)-2)
 		}
-		if rows > 0 && len(pieces) > rows {
-			last := fit.Cut(strings.Join(pieces[rows-1:], " "), columns-len(indent)-2)
-			if end := strings.LastIndex(last, ". "); end > 0 { // half a sentence says nothing
-				last = last[:end] + ". ..."
-			}
-			pieces = append(pieces[:rows-1], last)
-		}
 		all = append(all, indent+strings.Join(pieces, "\n  "+indent))
 	}
 	return strings.Join(all, "\n")
 }
 
-// list is a part with some items. If there is no room, each is cut, and then the last ones are only counted.
+// list is a part with some items. If there is no room, each has only its first sentence, and then the last ones are only counted.
 func list(items []string, noun string, columns, worth int) part {
 	whole := strings.Join(items, "\n")
-	p := part{whole, []string{wrapped(whole, columns), clipped(whole, columns, 2)}, worth}
+	p := part{whole, []string{wrapped(whole, columns)}, worth}
 	for shown := len(items); shown > 0; shown-- {
 		var lines []string
 		for _, item := range items[:shown] {
-			lines = append(lines, fit.Cut(item[:len(item)-len(strings.TrimLeft(item, " "))]+strings.Join(strings.Fields(item), " "), columns))
+			lines = append(lines, firstSentence(item, columns))
 		}
 		if shown < len(items) {
 			lines = append(lines, fmt.Sprintf("  ... and %s, in the report", counted(len(items)-shown, "more "+noun)))
@@ -94,6 +84,19 @@ func list(items []string, noun string, columns, worth int) part {
 		p.forms = append(p.forms, strings.Join(lines, "\n"))
 	}
 	return p
+}
+
+// firstSentence returns that of a text, in at most two lines. Only if it needs more, as with a long line of a log, is it cut.
+func firstSentence(text string, columns int) string {
+	line, _, _ := strings.Cut(text, "\n")
+	sentence, _, _ := strings.Cut(line, ". ")
+	if sentence != text {
+		sentence += " (see the report)"
+	}
+	if lines := wrapped(sentence, columns); height(lines) <= 2 {
+		return lines
+	}
+	return fit.Cut(sentence, columns)
 }
 
 // or adds a last form.

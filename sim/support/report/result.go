@@ -34,6 +34,8 @@ type Result struct {
 	// Verdict has the last lines of the screen. Unclaimed are the answers for other guarantees.
 	Verdict   string
 	Unclaimed []string
+	// UnclaimedSummary is one line that replaces these on the screen.
+	UnclaimedSummary string
 
 	Table *cover.Table
 	// Bounds say how far a test has gone in which nothing broke. Notes are further lines of that kind.
@@ -129,7 +131,7 @@ func (r Result) parts(columns int) []part {
 	errors := list(prefixed("error without faults: ", r.Errors), "error", columns, worthErrors)
 	if errors.whole != "" {
 		// A program that fails at its real work may hold for the rest, so only a failure leaves them out.
-		if errors = errors.or(strings.SplitN(errors.forms[len(errors.forms)-1], "\n", 2)[0]); r.Failure != nil {
+		if errors = errors.or(fit.Cut("error without faults: "+strings.Join(strings.Fields(r.Errors[0]), " "), columns)); r.Failure != nil {
 			errors = errors.or("")
 		}
 		errors.whole = "errors in runs without faults:\n  " + strings.Join(r.Errors, "\n  ")
@@ -163,7 +165,11 @@ func (r Result) parts(columns int) []part {
 			parts = append(parts, open...)
 		}
 	}
-	return append(parts, always(gap), list(r.Unclaimed, "guarantee", columns, worthUnclaimed), prose(r.Verdict))
+	unclaimed := list(r.Unclaimed, "guarantee", columns, worthUnclaimed)
+	if r.UnclaimedSummary != "" {
+		unclaimed.forms = []string{wrapped(r.UnclaimedSummary, columns)}
+	}
+	return append(parts, always(gap), unclaimed, prose(r.Verdict))
 }
 
 // wrappedProse is [wrapped], but leaves the lines whole that the user may paste.

@@ -81,3 +81,13 @@ func TestProgress(t *testing.T) {
 		}
 	}
 }
+
+func TestAFullScreenKeepsWholeSentences(t *testing.T) {
+	const first = "a new group of this program starts at the end, so a crash before its first commit loses records"
+	r := crowded(9)
+	r.Warnings, r.UnclaimedSummary = []string{first + ". Set this" + strings.Repeat(" and that", 90)}, "not claimed: exactly once (no)"
+	text := strings.Join(strings.Fields(r.Screen(80, 2, nil)), " ")
+	if !strings.HasSuffix(text, "warning: "+first+" (see the report) "+r.UnclaimedSummary+" "+r.Verdict) {
+		t.Error(text)
+	}
+}
