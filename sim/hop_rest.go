@@ -95,7 +95,10 @@ func (w World) Hasty(h *model.History) bool {
 	if w.Rest.Short == w.Rest.Long || h.TimedOut() || w.Rest.After(h).Wait() >= w.Rest.Long {
 		return false
 	}
-	mends := slices.DeleteFunc(slices.Concat(w.Properties, w.Measured), func(p props.Property) bool {
+	// Each group of a pipeline has committed everything by now. An order of writes that nobody has claimed is no reason to wait on.
+	isPipeline := w.hop.referee != nil && w.hop.referee.Pipeline != nil
+	measured := slices.DeleteFunc(slices.Clone(w.Measured), func(p props.Property) bool { return isPipeline && p.Kind() == props.KindStale })
+	mends := slices.DeleteFunc(slices.Concat(w.Properties, measured), func(p props.Property) bool {
 		return p.Kind() == props.KindDuplicate || p.Kind() == props.KindReordered
 	})
 	return len(props.Judge(h, mends)) > 0 || w.doubtful(h)

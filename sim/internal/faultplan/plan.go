@@ -357,7 +357,7 @@ func (p *Plan) Done(t *Trial, o Outcome) (met []Cell) {
 	if p.seeStates(t, in, o); t.kills != nil {
 		return p.enterKill(t, in, o)
 	}
-	for _, g := range t.goals {
+	for _, g := range slices.Concat(t.goals, p.takeSameRuns(t, in, o)) {
 		if p.settle(g, in, len(o.Broken) > 0) {
 			g.row.cells[g.recipe.column].Add(t.Schedule, o.Broken, o.Unclaimed, o.Unknown)
 			met, p.queue = append(met, g.cell()), append(p.queue, g.then...)

@@ -129,3 +129,26 @@ func TestSecondSQLServerAtTheStartIsTold(t *testing.T) {
 		}
 	}
 }
+
+// TestTheSameRunIsNotPlayedTwice has a program that gets only the first of 12 refusals, and one that gets two.
+func TestTheSameRunIsNotPlayedTwice(t *testing.T) {
+	for refusals, wantsOwnRun := range map[int]bool{1: false, 2: true} {
+		p := New(Options{Procs: []string{"program/0"}, Verbs: schedule.DefaultVerbs(), RealTime: true})
+		p.Learn(schedule.Schedule{World: "program"}, inserts())
+		p.Done(p.Next(nil, 1)[0], Outcome{History: inserts("denied")})
+		many := p.Next(nil, 1)[0]
+		refusesOnce := func(t *Trial) bool { return slices.Equal(t.Schedule.Faults, many.Schedule.Faults[:2]) }
+		if !slices.ContainsFunc(p.queue, refusesOnce) {
+			t.Fatal("no trial refuses one retry")
+		}
+		run := newScript()
+		for _, f := range many.Schedule.Faults[:1+refusals] {
+			run.strike(model.Fault, f)
+			run.add(1, model.Call, model.SQL+"insert", "a")
+		}
+		p.Done(many, Outcome{History: &run.History})
+		if slices.ContainsFunc(p.queue, refusesOnce) != wantsOwnRun {
+			t.Errorf("after %d refusals of retries, the trial with one is planned: %v", refusals, !wantsOwnRun)
+		}
+	}
+}

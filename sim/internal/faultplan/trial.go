@@ -173,3 +173,23 @@ func failedInPart(events []model.Event, at schedule.Point) bool {
 		return call != 0 && e.Of == call && (e.Err != "" || e.Note == tables.Handled)
 	})
 }
+
+// takeSameRuns removes the trials that have exactly the faults that have struck in a run that has held, and returns their goals. If a
+// program exits at the first of 12 refusals, the run with one refusal would be the same.
+func (p *Plan) takeSameRuns(t *Trial, in *run, o Outcome) (goals []goal) {
+	if !p.RealTime || len(o.Broken) > 0 {
+		return nil
+	}
+	struck := t.Schedule
+	struck.Faults = slices.DeleteFunc(slices.Clone(struck.Faults), func(f schedule.Fault) bool {
+		return !slices.ContainsFunc(in.strikes, func(s schedule.Strike) bool { return s.Fault == f })
+	})
+	p.queue = slices.DeleteFunc(p.queue, func(other *Trial) bool {
+		isSame := !other.begun && other.depth == t.depth && len(other.goals) > 0 && sameRun(other.Schedule, struck)
+		if isSame {
+			goals = append(goals, other.goals...)
+		}
+		return isSame
+	})
+	return goals
+}

@@ -1,6 +1,7 @@
 package round
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -27,11 +28,12 @@ func Cut(h *model.History, at time.Duration) *model.History {
 	for _, c := range standingPastEnd(h, at) {
 		open[c.Request.Seq], open[c.Response.Seq] = true, true
 	}
+	linked := linkedRowsIn(h)
 	cut, seqs := new(model.History), make(map[int64]int64)
 	for _, e := range h.Events() {
 		switch {
 		case e.Kind == model.Observe:
-			if !earlier.removeFrom(&e) {
+			if !earlier.removeFrom(&e, linked) {
 				continue
 			}
 		case e.At <= at && !open[e.Seq] && e.Op != model.RealTime && e.Op != model.Claims:
@@ -59,16 +61,6 @@ func standingPastEnd(h *model.History, at time.Duration) []offsets.Overshoot {
 	})
 }
 
-// Separable reports whether every row in the sinks has an ID. [Cut] cannot tell which round wrote a row without one.
-func Separable(h *model.History) bool {
-	return !slices.ContainsFunc(h.Events(), func(e model.Event) bool {
-		return e.Kind == model.Observe && (slices.ContainsFunc(e.Rows, func(r model.SinkRow) bool { return r.ID == "" }) ||
-			slices.ContainsFunc(e.Parts, func(p model.Part) bool {
-				return slices.ContainsFunc(p.Records, func(r model.Record) bool { return r.ID == "" && r.Kind == model.Data })
-			}))
-	})
-}
-
 // ids are those of some input records.
 type ids map[string]bool
 
@@ -86,12 +78,14 @@ func (all ids) cover(id string) bool {
 }
 
 // removeFrom removes their rows from what was read, and reports whether the event is still needed.
-func (all ids) removeFrom(e *model.Event) bool {
+func (all ids) removeFrom(e *model.Event, linked linkedRows) bool {
 	had := len(e.Rows)
-	e.Rows = slices.DeleteFunc(slices.Clone(e.Rows), func(r model.SinkRow) bool { return all.cover(r.ID) })
+	e.Rows = slices.DeleteFunc(slices.Clone(e.Rows), func(r model.SinkRow) bool { return all.cover(cmp.Or(r.ID, linked.idAt(e, r.Offset))) })
 	e.Parts = slices.Clone(e.Parts)
 	for i, p := range e.Parts {
-		e.Parts[i].Records = slices.DeleteFunc(slices.Clone(p.Records), func(r model.Record) bool { return all.cover(r.ID) })
+		e.Parts[i].Records = slices.DeleteFunc(slices.Clone(p.Records), func(r model.Record) bool {
+			return all.cover(cmp.Or(r.ID, linked.idAt(e, r.Offset)))
+		})
 	}
 	return had == 0 || len(e.Rows) > 0 || e.Op != model.RowVersion && e.Op != "object"
 }

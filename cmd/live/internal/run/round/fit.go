@@ -67,11 +67,14 @@ func (f Fit) needsNewProcess(fault schedule.Fault) bool {
 }
 
 // Struck reports whether a round has had the faults of its schedule. Of errors in a row, the first is enough, because a
-// program may stop after it.
+// program may stop after it. So it may before a signal that is due some time after another fault.
 func Struck(s schedule.Schedule, unfired []schedule.Fault) bool {
 	return !slices.ContainsFunc(unfired, func(f schedule.Fault) bool {
+		followsStruckFault := f.Verb == "stop" && slices.ContainsFunc(s.Faults, func(first schedule.Fault) bool {
+			return first.At == f.At && first.Action.Do == schedule.Down && !slices.Contains(unfired, first)
+		})
 		f.At.Nth--
-		return !slices.Contains(s.Faults, f)
+		return !slices.Contains(s.Faults, f) && !followsStruckFault
 	})
 }
 

@@ -127,6 +127,10 @@ func TestStruck(t *testing.T) {
 	if !Struck(s, nil) || !Struck(s, s.Faults[1:]) || Struck(s, s.Faults) {
 		t.Error("only the first error must strike")
 	}
+	s = scheduleOf(t, "down P at call http 1 for 90s unavailable;stop P at call http 1 plus 45s")
+	if !Struck(s, s.Faults[1:]) || Struck(s, s.Faults) {
+		t.Error("a program may exit before its SIGTERM, but the outage must strike")
+	}
 }
 
 func TestSeparable(t *testing.T) {
@@ -168,5 +172,19 @@ func TestCutKeepsACommitPastTheEnd(t *testing.T) {
 		if got := len(model.Applied(model.Requests(Cut(h, 5*time.Second), "OffsetCommit"))); got != want {
 			t.Errorf("after a commit of offset %s, the next round has %d commits, want %d", offset, got, want)
 		}
+	}
+}
+
+func TestLinkedRowsBelongToTheirRound(t *testing.T) {
+	h := proptest.History(t, "1 9s - observe log [orders/0 @0 end=2 {@0 key=k} {@1 key=k}]\n")
+	linked := linkedRows{{"topic orders", "orders/0@0"}: "a"}
+	if linked.coverAllIn(h) {
+		t.Error("the second record is nobody's")
+	}
+	linked[rowPlace{"topic orders", "orders/0@1"}] = "b"
+	log := h.Events()[0]
+	ids{"a": true}.removeFrom(&log, linked)
+	if left := log.Parts[0].Records; !linked.coverAllIn(h) || len(left) != 1 || left[0].Offset != 1 {
+		t.Errorf("after the round of a, the log has %v", left)
 	}
 }
