@@ -95,6 +95,12 @@ func (c *ConfirmedFindings) addCheckedRun(r Run, steps []confirm.Step) {
 	}
 }
 
+func (c *ConfirmedFindings) hasCampaignFailed() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.state.CampaignFailed
+}
+
 func (c *ConfirmedFindings) allowsShortcuts(s schedule.Schedule) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()

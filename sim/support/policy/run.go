@@ -52,6 +52,19 @@ type Shortcuts struct {
 	FastClock             bool `json:",omitzero"` // the timers of the program end sooner
 	AbortDeadTransactions bool `json:",omitzero"` // the transaction of a dead process is aborted at once
 	SkipQuietTime         bool `json:",omitzero"` // it passes in long jumps
+	SkipFaultTime         bool `json:",omitzero"` // so does the idle time of a fault, unless it [NeedsExactSleeps]
+}
+
+// NeedsExactSleeps reports whether a schedule is there to show when a program gives up. It may measure that time by counting sleeps
+// of 10 ms, which long jumps would stretch. Each request has such a schedule: its outage. A Kafka client hides from the program
+// whether a broker refuses or hangs, so one of the two is enough there.
+func NeedsExactSleeps(s schedule.Schedule) bool {
+	if len(s.Faults) == 0 {
+		return false
+	}
+	last := s.Faults[len(s.Faults)-1]
+	brokerHangs := last.At.Kind == model.Request && last.Action.Code == schedule.Hangs
+	return last.Action.Do == schedule.Down && !brokerHangs
 }
 
 // Backend plays and judges the runs of one schedule.

@@ -57,6 +57,8 @@ func (t *Tester) shortcutsFor(s schedule.Schedule) Shortcuts {
 		return Shortcuts{}
 	}
 	shortcuts.SkipQuietTime = shortcuts.SkipQuietTime && s.Idle() > 0
+	// A replay or a smaller schedule is expected to fail, and would then need a second run.
+	shortcuts.SkipFaultTime = shortcuts.SkipFaultTime && !t.Confirmed.hasCampaignFailed()
 	return shortcuts
 }
 

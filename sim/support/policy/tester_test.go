@@ -9,6 +9,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/confirm"
 )
 
@@ -199,6 +200,26 @@ func TestWhenRulesAreChecked(t *testing.T) {
 	} {
 		if got := c.profile.CanCheckRules(c.history); got != c.want {
 			t.Errorf("%s: got %v", name, got)
+		}
+	}
+}
+
+func TestEachRequestHasAnOutageWithExactSleeps(t *testing.T) {
+	for faults, want := range map[string]bool{
+		"down P at call http 1 for 3m unavailable":                                   true,
+		"down P at call http 1 for 3m hangs":                                         true,
+		"down P at request Produce 1 for 3m unavailable":                             true,
+		"error P call http 1 invalid;down P at request Produce 1 for 3m unavailable": true,
+		"down P at request Produce 1 for 3m hangs":                                   false,
+		"delay P call http 1 by 70s":                                                 false,
+		"down P at call http 1 for 90s unavailable;stop P at call http 1 plus 45s":   false,
+	} {
+		var s schedule.Schedule
+		for line := range strings.SplitSeq(strings.ReplaceAll(faults, " P ", " program/0 life 1 "), ";") {
+			s.Faults = append(s.Faults, schedule.MustFault(line))
+		}
+		if NeedsExactSleeps(s) != want {
+			t.Errorf("%s: want %v", faults, want)
 		}
 	}
 }

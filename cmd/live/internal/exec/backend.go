@@ -22,7 +22,9 @@ func (c *Config) policyCapabilities() policy.Capabilities {
 	awaitsTimeouts := clock.Jumps() && (c.Hop.Rest == 0 || c.Hop.Rest >= 2*time.Minute)
 	return policy.Capabilities{
 		RealClock: !clock.Jumps(), SharedCluster: c.Brokers != nil, StrictFlagName: "--strict",
-		Shortcuts: policy.Shortcuts{FastClock: c.FastClock != "", AbortDeadTransactions: !awaitsTimeouts, SkipQuietTime: clock.Jumps()},
+		Shortcuts: policy.Shortcuts{
+			FastClock: c.FastClock != "", AbortDeadTransactions: !awaitsTimeouts, SkipQuietTime: clock.Jumps(), SkipFaultTime: clock.Jumps(),
+		},
 	}
 }
 

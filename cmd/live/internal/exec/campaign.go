@@ -72,11 +72,13 @@ func (c *faultCampaign) run(ctx context.Context, o campaign.Options) (out *campa
 	}
 	o.Workers = c.chooseConcurrency(o)
 	c.dispatcher.maxConcurrentRuns = o.Workers
+	c.dispatcher.allowsLongJumps = func(s schedule.Schedule) bool { return allowsLongJumps(o, c.discovered.hop.World, s) }
 	if canHaveRounds(c.env.config, c.discovered, c.firstBaselineRun.Writes) {
 		c.discovered.roundEligibility = new(round.NewFit(c.discovered.firstBaselineHistory))
 	}
 	defer c.dispatcher.workers.close()
 	subject := c.newProgramUnderTest(ctx, o)
+	subject.CPUPerRun = c.discovered.CPUTime / time.Duration(len(c.discovered.hop.World.Procs()))
 	subject.Accept = func(_ context.Context, r *campaign.Run) error {
 		if len(r.Broken) == 0 {
 			r.Forget()
@@ -89,6 +91,7 @@ func (c *faultCampaign) run(ctx context.Context, o campaign.Options) (out *campa
 	out, err = testFailedCellsFirst(ctx, c.env.config, subject, o)
 	if err == nil {
 		c.addWarnings(out)
+		out.Took = clock.RealSince(c.env.beganAt) // with the runs without faults
 	}
 	return out, err
 }
@@ -247,8 +250,8 @@ func (c *faultCampaign) addWarnings(out *campaign.Outcome) {
 	state := &c.env.crossRun
 	c.reportAutoOffsetReset(out)
 	warnOfSlowedThreads(out, strings.Join(state.collectSlowedThreads(), ", "))
-	if c.dispatcher.skippedQuietTime.Load() {
-		out.Bounds.Omit(cover.Omission{What: "exact sleeps in the quiet time", Kind: cover.Simplified})
+	if c.dispatcher.hadLongJumps.Load() {
+		out.Bounds.Omit(longJumps)
 	}
 	out.Warn(slices.Concat(
 		state.confirmedFindings.ShortcutWarnings(), unackedReplicationWarnings(state.replicationNeverAcked.Load()),

@@ -3,6 +3,7 @@ package exec
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/clock"
@@ -10,8 +11,10 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/netpolicy"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/campaign"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/supervise"
+	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/cover"
 	"github.com/hopcheck/hopcheck/sim/postgres/server"
+	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
 // requireIsolationForClockJumps sees that no run waits for a server outside, if the test is on a clock that jumps. That jumps only during runs.
@@ -76,6 +79,18 @@ func reportClockJumpBlocker(env *testEnv, process, run string, hasInput bool) {
 		env.console.warn(fmt.Sprintf("the process %s has been busy for %v without progress, in %s\n  The clock cannot jump "+
 			"meanwhile, so that run goes on in real time", process, clock.MostBusy, run))
 	}
+}
+
+// longJumps is what the verdict says of [clock.Rush].
+var longJumps = cover.Omission{What: "punctual timers while the program idles", Why: "up to 2s late; each outage has them", Kind: cover.Simplified}
+
+// allowsLongJumps reports whether the faults of a schedule may have them. They may not if the user has chosen the schedule, or has
+// taken out the outages, which show a program that counts its sleeps.
+func allowsLongJumps(o campaign.Options, w sim.World, s schedule.Schedule) bool {
+	isSaved := slices.ContainsFunc(o.Saved, func(saved sim.Saved) bool { return slices.Equal(saved.Schedule.Faults, s.Faults) })
+	without := slices.Concat(o.Without, w.Without)
+	hasUsualOutages := o.Outage == 0 && !slices.Contains(without, "down") && !slices.Contains(without, sim.Downtime)
+	return o.Replay == nil && !isSaved && hasUsualOutages
 }
 
 // warnOfSlowedThreads adds the result of [clock.Stretched] to a verdict. The bounds also reach a verdict that is merged from shards.

@@ -13,6 +13,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/worker"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/policy"
 	"github.com/hopcheck/hopcheck/sim/support/scratch"
 )
@@ -46,8 +47,10 @@ type runDispatcher struct {
 	discoveryHistories []*model.History
 	maxConcurrentRuns  int
 
-	workers          workerPool
-	skippedQuietTime atomic.Bool // in some run: see [clock.Rush]
+	workers      workerPool
+	hadLongJumps atomic.Bool // in some run: see [clock.Rush]
+	// allowsLongJumps says in which schedules' faults. It is nil before the campaign.
+	allowsLongJumps func(schedule.Schedule) bool
 }
 
 // play is a [playFunc].
@@ -58,13 +61,14 @@ func (p *runDispatcher) play(ctx context.Context, request runRequest) (result *r
 	w := p.workers.acquire(mayUseWorker, shortcuts.SkipQuietTime && !isOnlyRun)
 	defer p.workers.release(w)
 	shortcuts.SkipQuietTime = shortcuts.SkipQuietTime && (w != nil || isOnlyRun)
-	if shortcuts.SkipQuietTime {
-		p.skippedQuietTime.Store(true)
-	}
+	shortcuts.SkipFaultTime = shortcuts.SkipFaultTime && p.allowsLongJumps != nil && p.allowsLongJumps(request.spec.Schedule)
 	if w == nil {
 		result, err = newLocalRun(p.env, *p.discovered, request).play(ctx)
 	} else {
 		result, err = p.playInWorker(ctx, w, request)
+	}
+	if shortcuts.SkipQuietTime || result.SkippedFaultTime {
+		p.hadLongJumps.Store(true)
 	}
 	for _, line := range result.Costs {
 		p.env.console.log(line)

@@ -5,7 +5,9 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
+	"time"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/clock"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/netpolicy"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sandbox"
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/run/program"
@@ -19,6 +21,7 @@ type testEnv struct {
 	config       *Config
 	startOptions *StartOptions
 	console      *console
+	beganAt      time.Time // on the real clock
 	waitStatus   *waits.Board
 
 	router    *connectionRouter
@@ -32,7 +35,7 @@ type testEnv struct {
 // newTestEnv returns one that still needs setLogAndStopCallbacks, and then open or openInWorker.
 func newTestEnv(config *Config, start *StartOptions, waitBoard *waits.Board) *testEnv {
 	return &testEnv{
-		config: config, startOptions: start, console: new(console), waitStatus: waitBoard,
+		config: config, startOptions: start, console: new(console), beganAt: clock.Real(), waitStatus: waitBoard,
 		jvms: new(quickstart.JVMs), reserveRecordIDs: new(recordIDAllocator).reserve,
 	}
 }

@@ -48,7 +48,8 @@ type localRun struct {
 	progress         *runProgress
 	discoveryMonitor *discoveryMonitor // nil unless it is a [policy.DiscoveryRun]
 
-	cost costMeter
+	cost             costMeter
+	skippedFaultTime bool // in any round
 
 	// These exist while the run plays.
 	statusLine *waits.Run
@@ -77,6 +78,7 @@ func (r *localRun) play(ctx context.Context) (*runResult, error) {
 	r.cost.beginRound()
 	summary, err := r.playOnNewServers(ctx)
 	r.cost.endRound(r.request.rounds.currentSpec(r.request.spec).Schedule)
+	summary.SkippedFaultTime = r.skippedFaultTime
 	summary.Costs = r.cost.lines
 	summary.UsedShortcuts = r.progress.usedShortcuts()
 	summary.Writes = r.progress.writeStats()
@@ -166,6 +168,9 @@ func (r *localRun) openServers(ctx context.Context, cleanup *cleanupStack) (err 
 			r.servers.isolation.addLifePID(pid)
 		},
 	}
+	if setup.startOptions.isIsolated() {
+		r.run.CreatesFiles = command.Created.HasFiles
+	}
 	return r.commands.open(cleanup)
 }
 
@@ -173,6 +178,13 @@ func (r *localRun) applyShortcuts(cleanup *cleanupStack) {
 	run, shortcuts := r.run, r.setup.spec.Shortcuts
 	run.Rushes = shortcuts.SkipQuietTime
 	run.Program.Health.Sparse = shortcuts.SkipQuietTime
+	if shortcuts.SkipFaultTime && r.request.rounds != nil {
+		run.SkipsFaultTime = func() bool {
+			r.progress.skippedFaultTime = !policy.NeedsExactSleeps(r.request.rounds.currentSchedule)
+			r.skippedFaultTime = r.skippedFaultTime || r.progress.skippedFaultTime
+			return r.progress.skippedFaultTime
+		}
+	}
 	if shortcuts.AbortDeadTransactions {
 		run.Aborts = func() { r.progress.testAbortedTransaction.Store(true) }
 	}
@@ -319,6 +331,7 @@ func (r *localRun) setInputDrainedHandler(ctx context.Context, audit *sinkReader
 		if next != nil {
 			r.cost.endRound(finished)
 			r.cost.beginRound()
+			r.progress.skippedFaultTime = false
 			lateWrites.beginRound()
 		}
 		return next, wait

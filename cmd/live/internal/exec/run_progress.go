@@ -25,6 +25,8 @@ type runProgress struct {
 	busyProcessDetector clockJumpBlockerDetector
 	// testAbortedTransaction says that the test has aborted one.
 	testAbortedTransaction atomic.Bool
+	// skippedFaultTime says that a fault of the current round has passed in long jumps.
+	skippedFaultTime bool
 }
 
 func newRunProgress(setup *runSetup, streamUnconfirmed *atomic.Bool) *runProgress {
@@ -133,7 +135,7 @@ func (p *runProgress) extendTimeoutForRetries(timeout time.Duration) time.Durati
 
 func (p *runProgress) usedShortcuts() bool {
 	shortcuts := p.setup.spec.Shortcuts
-	return shortcuts.FastClock || shortcuts.SkipQuietTime || p.testAbortedTransaction.Load()
+	return shortcuts.FastClock || shortcuts.SkipQuietTime || p.skippedFaultTime || p.testAbortedTransaction.Load()
 }
 
 func (p *runProgress) writeStats() writeStats {

@@ -38,6 +38,18 @@ func (j Journal) Writer() func(path string) {
 	}
 }
 
+// HasFiles reports whether the run has created a file that may have state.
+func (j Journal) HasFiles() bool {
+	text, _ := os.ReadFile(j.File) // without it, no program has created a file
+	for entry := range strings.SplitSeq(string(text), "\x00") {
+		run, path, _ := strings.Cut(entry, " ")
+		if run == j.Run && !noState.MatchString(filepath.Base(filepath.Dir(path))) {
+			return true
+		}
+	}
+	return false
+}
+
 // placeOf returns what two runs must have in common to meet at a file. That is its folder, which a program may list, unless all
 // programs use that folder.
 func placeOf(path string) string {

@@ -65,6 +65,8 @@ type Subject struct {
 	Disk      bool
 	Reference *model.History
 	Locate    func(*sim.Failure, []*model.History)
+	// CPUPerRun is what one process needs for a run without faults, or 0.
+	CPUPerRun time.Duration
 	// Play runs a schedule. Several calls may run at once.
 	Play func(context.Context, schedule.Schedule) (*Run, error)
 	// Accept gets each run that counts. If the run broke a property, no other one goes on.

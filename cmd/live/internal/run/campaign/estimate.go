@@ -5,7 +5,10 @@ import (
 	"time"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/clock"
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/policy"
 )
 
 // estimate tells the time left from the work that a campaign has done, and the work that it has queued.
@@ -15,26 +18,59 @@ type estimate struct {
 	// waits says that faults take their time on the real clock.
 	waits bool
 
-	runs, work int
-	waited     time.Duration
+	// start is the CPU time of a run without faults, which is mostly that of the program's start. It may be 0.
+	start time.Duration
+
+	runs         int
+	work, waited time.Duration
+	// errorRuns counts the runs whose faults end no process, and exitingRuns those of them in which one has ended anyway.
+	errorRuns, exitingRuns int
 }
 
 const (
 	// enoughRuns is how many must have ended before their time says something.
 	enoughRuns = 3
-	// growth is the share of the queue that its runs add to it, as when a refusal shows a retry.
-	growth = 0.15
+	// growth is the share of its own work that a run with at most one fault adds to the queue, as when a refusal shows a retry.
+	growth = 0.3
 )
 
-// workOf returns 2 for the simplest run, and 1 more for each thing that makes it slower: further faults, a restart, and a process of its own.
-func (e *estimate) workOf(s schedule.Schedule) (work int) {
-	restarts := slices.ContainsFunc(s.Faults, func(f schedule.Fault) bool {
-		return slices.Contains([]string{"crash", "stop", "deploy", "downtime"}, f.Verb)
-	})
-	for _, slower := range []bool{true, true, len(s.Faults) > 1, restarts, e.shares == nil || !e.shares(s)} {
-		if slower {
-			work++
-		}
+// The usual CPU times of the parts of a run. Only their ratios matter.
+const (
+	workOfRound, workOfProxy = 400 * time.Millisecond, 400 * time.Millisecond
+	workOfLargeInput         = 8 * time.Second
+	workOfOutageMinute       = time.Second
+)
+
+func endsProcess(f schedule.Fault) bool {
+	return slices.Contains([]string{"crash", "stop", "deploy", "downtime", "wipe"}, f.Verb)
+}
+
+// startsOf returns how many starts a schedule probably needs. A program that exits at errors needs more for an outage.
+func (e *estimate) startsOf(s schedule.Schedule) (starts float64) {
+	const inOutage = 2.5
+	if e.shares == nil || !e.shares(s) {
+		starts++
+	}
+	exitRate := float64(e.exitingRuns) / float64(e.errorRuns+1)
+	switch {
+	case len(s.Faults) == 0:
+		return starts
+	case slices.ContainsFunc(s.Faults, endsProcess):
+		return starts + 1
+	case s.Faults[0].Action.Do == schedule.Down:
+		return starts + inOutage*exitRate
+	}
+	return starts + exitRate
+}
+
+// workOf returns the CPU time of a run with so many starts.
+func (e *estimate) workOf(s schedule.Schedule, starts float64) time.Duration {
+	work := workOfRound + time.Duration(starts*float64(e.start+workOfProxy))
+	if s.Input == schedule.Flood || s.Input == schedule.Quiet {
+		work += workOfLargeInput
+	}
+	if !e.waits && policy.NeedsExactSleeps(s) {
+		work += time.Duration(s.Faults[len(s.Faults)-1].Action.For.Minutes() * float64(workOfOutageMinute))
 	}
 	return work
 }
@@ -50,8 +86,21 @@ func (e *estimate) waitOf(s schedule.Schedule) (wait time.Duration) {
 }
 
 // ended counts a run.
-func (e *estimate) ended(s schedule.Schedule) {
-	e.runs, e.work, e.waited = e.runs+1, e.work+e.workOf(s), e.waited+e.waitOf(s)
+func (e *estimate) ended(s schedule.Schedule, h *model.History) {
+	starts, exits := 0.0, false
+	for _, event := range h.Events() {
+		if event.Kind == model.Start && event.Proc != engine.Feeder {
+			starts++
+		}
+		exits = exits || event.Kind == model.Exit
+	}
+	if len(s.Faults) > 0 && !slices.ContainsFunc(s.Faults, endsProcess) {
+		e.errorRuns++
+		if exits {
+			e.exitingRuns++
+		}
+	}
+	e.runs, e.work, e.waited = e.runs+1, e.work+e.workOf(s, starts), e.waited+e.waitOf(s)
 }
 
 // left returns the time for some more schedules, if the runs so far took so long with so many at once. It is 0 if that is not known.
@@ -59,13 +108,16 @@ func (e *estimate) left(took time.Duration, queued []schedule.Schedule, atOnce i
 	if e.runs < enoughRuns {
 		return 0
 	}
-	var work int
-	var waits, longest time.Duration
+	var work, waits, longest time.Duration
 	for _, s := range queued {
-		work, waits, longest = work+e.workOf(s), waits+e.waitOf(s), max(longest, e.waitOf(s))
+		own := e.workOf(s, e.startsOf(s))
+		if len(s.Faults) <= 1 {
+			own += time.Duration(growth * float64(own))
+		}
+		work, waits, longest = work+own, waits+e.waitOf(s), max(longest, e.waitOf(s))
 	}
 	worked := max(took-e.waited/time.Duration(atOnce), took/4)
-	return time.Duration((1+growth)*float64(worked)*float64(work)/float64(e.work)) + max(waits/time.Duration(atOnce), longest)
+	return time.Duration(float64(worked)*float64(work)/float64(e.work)) + max(waits/time.Duration(atOnce), longest)
 }
 
 // timeLeft returns the estimate within the limits that the user has set.

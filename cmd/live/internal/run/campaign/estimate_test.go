@@ -5,26 +5,33 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
+// TestEstimate has ten runs with a refusal that took a second each, and twenty more runs in the queue.
 func TestEstimate(t *testing.T) {
 	of := func(f ...schedule.Fault) schedule.Schedule { return schedule.Schedule{Faults: f} }
 	refusal, kill := schedule.Fault{Verb: "error"}, schedule.Fault{Verb: "crash"}
-	outage := schedule.Fault{Verb: "down", Action: schedule.Action{For: 3 * time.Minute}}
-	after := func(runs int, waits bool, queued schedule.Schedule) time.Duration {
-		e := estimate{shares: func(schedule.Schedule) bool { return true }, waits: waits}
+	outage := schedule.Fault{Verb: "down", Action: schedule.Action{Do: schedule.Down, For: 3 * time.Minute}}
+	retries, exits := new(model.History), new(model.History)
+	exits.Append(model.Event{Kind: model.Exit})
+	exits.Append(model.Event{Kind: model.Start})
+	after := func(runs int, e estimate, each *model.History, queued schedule.Schedule) time.Duration {
+		e.shares = func(schedule.Schedule) bool { return true }
 		for range runs {
-			e.ended(of(refusal))
+			e.ended(of(refusal), each)
 		}
 		return e.left(time.Duration(runs)*time.Second, slices.Repeat([]schedule.Schedule{queued}, 20), 10).Round(time.Second)
 	}
+	slowStart := estimate{start: 3200 * time.Millisecond}
 	for name, c := range map[string][2]time.Duration{
-		"too few runs":                {after(2, false, of(refusal)), 0},
-		"the same runs":               {after(10, false, of(refusal)), 23 * time.Second},
-		"restarts with more faults":   {after(10, false, of(refusal, kill)), 46 * time.Second},
-		"outages on a jumping clock":  {after(10, false, of(outage)), 23 * time.Second},
-		"two turns on the real clock": {after(10, true, of(outage)), 6*time.Minute + 23*time.Second},
+		"too few runs":                {after(2, estimate{}, retries, of(refusal)), 0},
+		"the same runs, which add 6":  {after(10, estimate{}, retries, of(refusal)), 26 * time.Second},
+		"quick restarts":              {after(10, estimate{}, retries, of(refusal, kill)), 40 * time.Second},
+		"slow restarts":               {after(10, slowStart, retries, of(refusal, kill)), 200 * time.Second},
+		"outages with several starts": {after(10, slowStart, exits, of(outage)), 75 * time.Second},
+		"two turns on the real clock": {after(10, estimate{waits: true}, retries, of(outage)), 6*time.Minute + 26*time.Second},
 	} {
 		if c[0] != c[1] {
 			t.Errorf("%s: %v, want %v", name, c[0], c[1])

@@ -40,7 +40,7 @@ func newRunner(ctx context.Context, s Subject, o Options) *runner {
 	if r.Note == nil {
 		r.Note = func(string) {}
 	}
-	r.replays, r.estimate = make(map[string]*Replays), estimate{shares: s.Shares, waits: !o.Jumps}
+	r.replays, r.estimate = make(map[string]*Replays), estimate{shares: s.Shares, waits: !o.Jumps, start: s.CPUPerRun}
 	r.pool = &pool{
 		ctx: ctx, pace: paceOf(o.Workers), keepGoing: o.KeepGoing, late: r.late, discard: r.discard, abandon: r.abandon, changed: make(chan struct{}, 1),
 		shares: s.Shares,
@@ -100,7 +100,7 @@ func (r *runner) playAll(batch []schedule.Schedule) ([]*sim.Result, error) {
 		}
 		r.ended++
 		if r.Note("the test " + Describe(j.Schedule) + outcomeOf(j.run)); r.ended > 1 { // the first one has run before
-			r.estimate.ended(j.Schedule)
+			r.estimate.ended(j.Schedule, j.run.History)
 		}
 		results[slices.Index(jobs, j)] = j.run.Result()
 	}

@@ -31,6 +31,7 @@ func (r *run) drive(ctx context.Context) (bool, error) {
 		if err != nil {
 			return false, err
 		}
+		r.rushIfIdle()
 		now := time.Now()
 		if !healed && r.inputWaits() { // faults must not end before it comes
 			ends = now.Add(r.Safety)

@@ -22,21 +22,22 @@ import (
 // look decides whether the world has drained, from the history so far and from what the servers report. The
 // history is not enough, because responses of real servers can get lost. It is not safe for concurrent use.
 type look struct {
-	world   sim.World
-	began   time.Duration
-	events  *follower
-	view    *model.View
-	reader  *serverdata.Reader
-	asked   time.Time       // the servers, the last time
-	doubted map[string]bool // keys of objects whose last write has an unknown outcome
-	last    int64           // Seq of the last event in the view
-	refused string          // the first refusal of a server, "" for none
-	exited  time.Duration   // when a process last ended by itself
-	young   time.Duration
-	advance engine.Advance
-	rest    engine.Rest
-	backOff engine.BackOff
-	rejoin  offsets.Rejoin
+	world      sim.World
+	began      time.Duration
+	events     *follower
+	view       *model.View
+	reader     *serverdata.Reader
+	asked      time.Time       // the servers, the last time
+	doubted    map[string]bool // keys of objects whose last write has an unknown outcome
+	last       int64           // Seq of the last event in the view
+	refused    string          // the first refusal of a server, "" for none
+	exited     time.Duration   // when a process last ended by itself
+	exactUntil time.Duration   // see [exactTimeAfter]
+	young      time.Duration
+	advance    engine.Advance
+	rest       engine.Rest
+	backOff    engine.BackOff
+	rejoin     offsets.Rejoin
 }
 
 // Times of a look.
@@ -96,6 +97,7 @@ func (l *look) apply(e *model.Event) {
 	l.rest.Apply(e)
 	l.backOff.Apply(e)
 	l.rejoin.Apply(e)
+	l.exactUntil = max(l.exactUntil, e.At+exactTimeAfter(e))
 	if l.refused == "" {
 		l.refused = refusal(e)
 	}

@@ -20,7 +20,6 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/engine"
-	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
 // life is a process that runs.
@@ -32,8 +31,7 @@ type life struct {
 	killed  atomic.Pointer[string] // why the run has killed it
 	wipes   atomic.Bool            // the next life finds its folders of --state empty
 	gone    chan struct{}          // closed when it has ended and its messages are handled
-	// failedToStart is set when it has ended.
-	failedToStart bool
+	events  []model.Event          // set when it has ended
 
 	joined   chan struct{} // closed when it is in a consumer group
 	deployed atomic.Bool   // a deploy replaces it
@@ -63,6 +61,7 @@ func (l *life) kill(why string) {
 func (r *run) supervise(replica string) {
 	var lives sync.WaitGroup
 	defer lives.Wait()
+	var loop crashLoop
 	var old *life // of a deploy, while it runs
 	for number := 1; ; number++ {
 		if old != nil && !old.Alive() {
@@ -96,34 +95,9 @@ func (r *run) supervise(replica string) {
 		select {
 		case <-r.stopping.Done():
 			return
-		case <-time.After(r.restartIn(l)):
+		case <-time.After(r.restartIn(l, &loop)):
 		}
 	}
-}
-
-// restartIn returns how long after the end of a life the next one starts. In a long outage, quick restarts save no time. If a
-// program has not even got through its start, each further start would end alike, so the next one waits for the server.
-func (r *run) restartIn(l *life) time.Duration {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	usual := engine.Restart(l.number)
-	wait := r.pace().restart * usual / 100
-	switch {
-	case r.downFor <= shortFault:
-		return wait
-	case r.Program != nil && l.failedToStart:
-		return max(wait, time.Until(r.upAt))
-	}
-	return max(wait, min(usual, time.Until(r.upAt)))
-}
-
-// failedToStart reports whether a life has exited before it has seen a record or written anything.
-func failedToStart(events []model.Event) bool {
-	return !slices.ContainsFunc(events, func(e model.Event) bool {
-		hasRecords := slices.ContainsFunc(e.Parts, func(p model.Part) bool { return len(p.Records) > 0 })
-		writes := schedule.Decides(e.Kind, e.Op) && e.Outcome != model.NotDone
-		return hasRecords || writes || e.Kind == model.Crash || e.Kind == model.Stop
-	})
 }
 
 // await serves a life until it has ended, and returns its error.
@@ -235,7 +209,7 @@ func (r *run) end(l *life, err error) {
 	r.lives = slices.DeleteFunc(r.lives, func(other *life) bool { return other == l })
 	r.mu.Unlock()
 	events, over := r.Written.ofEnded(r.Folder.Events(l.replica, l.number)), r.stopping.Err() != nil
-	l.failedToStart = failedToStart(events)
+	l.events = events
 	r.asks.OrphanUnless(l, func(id string) bool {
 		return slices.ContainsFunc(events, func(e model.Event) bool { return e.Op == "ask" && len(e.Parts) > 0 && e.Parts[0].Records[0].ID == id })
 	})

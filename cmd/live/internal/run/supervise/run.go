@@ -59,6 +59,10 @@ type Options struct {
 	Quick bool
 	// Rushes lets a quiet time pass in long jumps: see [clock.Rush]. No other run may be on the clock.
 	Rushes bool
+	// SkipsFaultTime reports whether the idle time of the present round's faults may pass in long jumps too, and then it does. It may be nil.
+	SkipsFaultTime func() bool
+	// CreatesFiles reports whether the program has created a file that may have state. Nil: that is not known.
+	CreatesFiles func() bool
 	// Leaves removes a dead process from its groups, so that they do not wait for the session timeout.
 	Leaves bool
 	// Aborts, if set, has the open transactions of a dead process aborted at once. It is called for each.
@@ -126,6 +130,7 @@ type run struct {
 	reader   *serverdata.Reader
 	own      *proc.File // the events of the supervisor itself
 	look     *look
+	rushing  bool      // through a fault
 	playing  time.Time // since when
 	stack    *local.Stack
 	database string // the server of the stack that faults may stop, "" for none
@@ -295,6 +300,7 @@ func (r *run) play(ctx context.Context) error {
 	r.asks = engine.NewAsks(r.playing, r.World.Procs())
 	r.addAsks()
 	defer func() {
+		r.stopRushing()
 		r.stop()
 		r.heal()
 		r.killAll()

@@ -70,7 +70,7 @@ func (t *tracer) nextJump(looked time.Duration) time.Duration {
 		}
 		latest = min(latest, p.nextTimer()+mostLate, real+t.ahead+timerfd+mostLate)
 	}
-	if real+t.ahead+RushBy <= t.rushUntil {
+	if real+t.ahead+RushBy <= t.rushUntil && t.starts == 1 { // another run on this clock has not asked for it
 		return RushBy
 	}
 	return min(cmp.Or(t.lastTimeout(latest), latest)-real-t.ahead, longestJump)
