@@ -73,11 +73,12 @@ func wrapped(text string, columns int) string {
 func list(items []string, noun string, columns, worth int) part {
 	whole := strings.Join(items, "\n")
 	p := part{whole, []string{wrapped(whole, columns)}, worth}
+	var short []string
+	for _, item := range items {
+		short = append(short, firstSentence(item, columns))
+	}
 	for shown := len(items); shown > 0; shown-- {
-		var lines []string
-		for _, item := range items[:shown] {
-			lines = append(lines, firstSentence(item, columns))
-		}
+		lines := slices.Clone(short[:shown])
 		if shown < len(items) {
 			lines = append(lines, fmt.Sprintf("  ... and %s, in the report", counted(len(items)-shown, "more "+noun)))
 		}

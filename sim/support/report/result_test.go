@@ -46,8 +46,9 @@ func TestAPassFits(t *testing.T) {
 		if !strings.Contains(text, fmt.Sprint("limit ", n-1)) && !strings.Contains(text, "more warning") {
 			t.Errorf("%d of each: a warning is left out in silence:\n%s", n, text)
 		}
+		log := r.Log()
 		for _, item := range slices.Concat(r.Sinks, r.Errors, r.Warnings, r.Notes, r.Unclaimed) {
-			if !strings.Contains(r.Log(), item) {
+			if !strings.Contains(log, item) {
 				t.Errorf("the log lacks %q", item)
 			}
 		}
