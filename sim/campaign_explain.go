@@ -10,7 +10,6 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/cause"
 	"github.com/hopcheck/hopcheck/sim/internal/faultplan"
 	"github.com/hopcheck/hopcheck/sim/internal/situation"
-	"github.com/hopcheck/hopcheck/sim/internal/trace"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/story"
 )
@@ -46,18 +45,23 @@ func (e failureExplainer) explain(f *Failure) {
 	recordFailure(f.Result.History, f.Broken[0], baseline)
 }
 
-// tellCausesApart plays the [cause.Experiment] for a story with two causes, or returns nil. A simulation needs none, because its
+// tellCausesApart plays one more run for a story with two causes, or returns nil. A simulation needs none, because its
 // stacks show who waits for a request.
 func (e failureExplainer) tellCausesApart(f *Failure, baseline []*model.History) *model.History {
 	hasTwoCauses := f.Story != nil && f.Story.Cause != nil && f.Story.Cause.Or != nil
 	if !hasTwoCauses || e.player.runner.Exact {
 		return nil
 	}
-	fault := cause.Experiment(trace.Open(f.Result.History, f.Broken[0], baseline...))
-	if fault == nil {
+	proc, topic := cause.ProduceToDelay(f.Result.History, f.Broken[0], baseline)
+	if proc == "" {
 		return nil
 	}
-	s := schedule.Schedule{World: f.Schedule.World, Seed: f.Schedule.Seed, Faults: []schedule.Fault{*fault}}
+	at := schedule.Point{Proc: proc, Life: 1, Kind: model.Reply, Op: "Produce", Nth: 1, Among: "Produce " + topic}
+	delay := schedule.Fault{Verb: "delay", At: at, Action: schedule.Action{Do: schedule.Delay, For: cause.ResponseDelay}}
+	if !e.player.allowedFaults().allows(delay) {
+		return nil
+	}
+	s := schedule.Schedule{World: f.Schedule.World, Seed: f.Schedule.Seed, Faults: []schedule.Fault{delay}}
 	if slices.Contains(e.player.runner.Inputs, schedule.Steady) { // new records must come during the fault
 		s.Input = schedule.Steady
 	}

@@ -5,28 +5,28 @@ import (
 	"time"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/internal/trace"
-	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
 // On the wire, a program that commits and then waits for its Produce looks like one that leaves the Produce to a buffer and then
 // commits. One more run tells them apart: if a response is late, only the second one goes on to commit new records.
 
-// responseDelay is longer than the 5 s between automatic commits, and shorter than the 10 s after which some producers give up.
-const responseDelay = 9 * time.Second
+// ResponseDelay is longer than the 5 s between automatic commits, and shorter than the 10 s after which some producers give up.
+const ResponseDelay = 9 * time.Second
 
-// Experiment returns the only fault of a run that can tell the two causes of a failure apart, or nil.
-func Experiment(c *trace.Case) *schedule.Fault {
-	f := Find(c)
-	if f == nil || f.Or == "" || f.Name != NoWait && f.Or != NoWait {
-		return nil
+// ProduceToDelay returns whose Produce needs a late response to tell the two causes of a failure apart, or two empty strings.
+func ProduceToDelay(h *model.History, broken props.Broken, baseline []*model.History) (proc, topic string) {
+	c := trace.Open(h, broken, baseline...)
+	if c == nil {
+		return "", ""
 	}
-	write := c.Missing().First()
-	if write == nil || write.Op != "Produce" {
-		return nil
+	f, write := Find(c), c.Missing().First()
+	mayNotWait := f != nil && f.Or != "" && slices.Contains([]string{f.Name, f.Or}, NoWait)
+	if !mayNotWait || write == nil || write.Op != "Produce" {
+		return "", ""
 	}
-	at := schedule.Point{Proc: write.Proc, Life: 1, Kind: model.Reply, Op: "Produce", Nth: 1, Among: "Produce " + write.Part.Topic}
-	return &schedule.Fault{Verb: "delay", At: at, Action: schedule.Action{Do: schedule.Delay, For: responseDelay}}
+	return write.Proc, write.Part.Topic
 }
 
 // lateResponse is the missing write of a loss in such a run.
@@ -44,7 +44,7 @@ func lateResponseOf(c *failure) *lateResponse {
 	}
 	for _, run := range c.Experiments {
 		produce := run.Steps.Like(c.loss.write).Where(func(s *trace.Step) bool {
-			return len(s.Records) > 0 && !s.Failed() && s.Response != nil && s.Response.At-s.At >= responseDelay
+			return len(s.Records) > 0 && !s.Failed() && s.Response != nil && s.Response.At-s.At >= ResponseDelay
 		}).First()
 		if produce == nil {
 			continue
@@ -92,5 +92,5 @@ func goesOnWithoutResponse(c *failure) *evidence {
 	if late == nil || !late.commitsNewRecord() || !sendsSeveralIn(late.run, late.produce) {
 		return nil
 	}
-	return shownBy(nil, "In another run, the program commits further records while a response is %v late.", responseDelay)
+	return shownBy(nil, "In another run, the program commits further records while a response is %v late.", ResponseDelay)
 }

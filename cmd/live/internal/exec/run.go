@@ -178,9 +178,9 @@ func (r *localRun) applyShortcuts(cleanup *cleanupStack) {
 	run, shortcuts := r.run, r.setup.spec.Shortcuts
 	run.Rushes = shortcuts.SkipQuietTime
 	run.Program.Health.Sparse = shortcuts.SkipQuietTime
-	if shortcuts.SkipFaultTime && r.request.rounds != nil {
+	if shortcuts.SkipFaultTime {
 		run.SkipsFaultTime = func() bool {
-			r.progress.skippedFaultTime = !policy.NeedsExactSleeps(r.request.rounds.currentSchedule)
+			r.progress.skippedFaultTime = !policy.NeedsExactSleeps(r.request.rounds.currentSpec(r.setup.spec).Schedule)
 			r.skippedFaultTime = r.skippedFaultTime || r.progress.skippedFaultTime
 			return r.progress.skippedFaultTime
 		}

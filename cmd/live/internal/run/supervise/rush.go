@@ -22,7 +22,10 @@ func exactTimeAfter(e *model.Event) time.Duration {
 	switch {
 	case e.Kind == model.Stop:
 		return engine.Grace
-	case e.Kind.Injected(), e.Kind == model.Start, e.Kind == model.Call, delivers, writes:
+	case e.Kind == model.Pause: // another replica has only the last seconds of it to take over
+		f, _ := schedule.ParseFault(e.Note) // the note is from our own schedule
+		return f.Action.For + exactAfterWork
+	case e.Kind.Injected(), e.Kind == model.Start, e.Kind == model.Call, e.Op == "SyncGroup", delivers, writes:
 		return exactAfterWork
 	}
 	return 0
