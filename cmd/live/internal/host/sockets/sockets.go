@@ -37,6 +37,14 @@ func Below(pid int) Open {
 			}
 		}
 	}
+	// Meanwhile, the process may have opened a listener, or a connection that a new child has until its exec.
+	for _, inode := range inodes([]string{strconv.Itoa(pid)}) {
+		first[inode] = 0
+	}
+	files, err := os.ReadDir(fmt.Sprint("/proc/", pid, "/fd"))
+	if err == nil && len(files) == 0 { // it is ending, so its listeners would look foreign
+		return Open{}
+	}
 	all := slices.DeleteFunc(slices.Collect(sockets(netOf(pid), "")), func(s socket) bool { _, known := first[s.inode]; return !known })
 	return sortOut(all, first)
 }
