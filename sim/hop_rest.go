@@ -95,7 +95,7 @@ func (w World) Hasty(h *model.History) bool {
 	if w.Rest.Short == w.Rest.Long || h.TimedOut() || w.Rest.After(h).Wait() >= w.Rest.Long {
 		return false
 	}
-	// Each group of a pipeline has committed everything by now. An order of writes that nobody has claimed is no reason to wait on.
+	// In a pipeline, all offsets are committed by now. So a stale value extends the wait only if the user claims "latest wins".
 	isPipeline := w.hop.referee != nil && w.hop.referee.Pipeline != nil
 	measured := slices.DeleteFunc(slices.Clone(w.Measured), func(p props.Property) bool { return isPipeline && p.Kind() == props.KindStale })
 	mends := slices.DeleteFunc(slices.Concat(w.Properties, measured), func(p props.Property) bool {

@@ -49,7 +49,7 @@ type runDispatcher struct {
 
 	workers      workerPool
 	hadLongJumps atomic.Bool // in some run: see [clock.Rush]
-	// allowsLongJumps says in which schedules' faults. It is nil before the campaign.
+	// allowsLongJumps reports whether the clock may make long jumps during the faults of a schedule. It is nil before the campaign.
 	allowsLongJumps func(schedule.Schedule) bool
 }
 

@@ -29,7 +29,7 @@ func (r *run) awaitFetch() error {
 			if !r.NewGroups || len(fetched) >= int(topic.Partitions) {
 				return nil
 			}
-			// With input, it would be accused of records from before its start.
+			// A new group may start at the end, so records that are sent now would look lost.
 			if !struck {
 				return fmt.Errorf("the program did not read all partitions of %s within %v", topic.Name, r.Safety/2)
 			}

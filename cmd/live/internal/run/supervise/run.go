@@ -138,7 +138,7 @@ type run struct {
 	stopping context.Context // done at the end
 	stop     context.CancelFunc
 
-	awaitsFetch atomic.Bool // the feeder does
+	awaitsFetch atomic.Bool // the input waits for the first Fetch
 	hurting     sync.Mutex  // held while a fault has stopped the database
 
 	mu        sync.Mutex
