@@ -110,7 +110,8 @@ func firstPollGetsNoWork(c *failure) *evidence {
 func pollsOn(c *failure, delivery *trace.Step) bool {
 	client := c.Run.History.ClientOf(delivery.Proc)
 	fetch := c.Run.LastEvent(func(e *model.Event) bool { return e.Op == "Fetch" && e.Incarnation() == delivery.Incarnation() })
-	return client == model.JavaClient && frameworkOf(c.Run.History, delivery.Proc) == "" && fetch.At-delivery.At > silence
+	fetchesLongAfter := fetch != nil && fetch.At-delivery.At > silence // an HTTP service may never fetch
+	return client == model.JavaClient && frameworkOf(c.Run.History, delivery.Proc) == "" && fetchesLongAfter
 }
 
 func isTrouble(s *trace.Step) bool { return s.Role == trace.Upset || s.Failed() || s.Refusal() != "" }
