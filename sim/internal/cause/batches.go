@@ -33,7 +33,10 @@ func writesPollInOtherOrder(c *failure) *evidence {
 }
 
 func upsertHasKeyTwiceEachTime(c *failure) *evidence {
-	refused := c.Unresolved().Where(func(s *trace.Step) bool { return hasCode(s, "21000") && len(s.Records) > 1 })
+	refused := c.Unresolved().Where(func(s *trace.Step) bool {
+		// A subquery with several rows has the same code.
+		return hasCode(s, "21000 ON CONFLICT", "21000 MERGE") && len(s.Records) > 1
+	})
 	if len(refused) < often {
 		return nil
 	}
