@@ -253,6 +253,9 @@ func (c *faultCampaign) addWarnings(out *campaign.Outcome) {
 	if c.dispatcher.hadLongJumps.Load() {
 		out.Bounds.Omit(longJumps)
 	}
+	if c.dispatcher.backedOff.Load() {
+		out.Bounds.Omit(cover.Omission{What: "most restarts of a crash loop", Why: "it stored nothing new", Kind: cover.Simplified})
+	}
 	out.Warn(slices.Concat(
 		state.confirmedFindings.ShortcutWarnings(), unackedReplicationWarnings(state.replicationNeverAcked.Load()),
 		clockJumpFileAgeWarnings(c.env.config), c.discovered.hop.FlagNotes,

@@ -82,7 +82,7 @@ func reportClockJumpBlocker(env *testEnv, process, run string, hasInput bool) {
 }
 
 // longJumps is what the verdict says of [clock.Rush].
-var longJumps = cover.Omission{What: "punctual timers while the program idles", Why: "up to 2s late; each outage has them", Kind: cover.Simplified}
+var longJumps = cover.Omission{What: "punctual timers while the program idles", Why: "up to 2s late, except in plain outages", Kind: cover.Simplified}
 
 // allowsLongJumps reports whether the faults of a schedule may have them. They may not if the user has chosen the schedule, or has
 // taken out the outages, which show a program that counts its sleeps.

@@ -49,6 +49,7 @@ type runDispatcher struct {
 
 	workers      workerPool
 	hadLongJumps atomic.Bool // in some run: see [clock.Rush]
+	backedOff    atomic.Bool // in the crash loop of some run
 	// allowsLongJumps reports whether the clock may make long jumps during the faults of a schedule. It is nil before the campaign.
 	allowsLongJumps func(schedule.Schedule) bool
 }
@@ -69,6 +70,9 @@ func (p *runDispatcher) play(ctx context.Context, request runRequest) (result *r
 	}
 	if shortcuts.SkipQuietTime || result.SkippedFaultTime {
 		p.hadLongJumps.Store(true)
+	}
+	if result.BackedOff {
+		p.backedOff.Store(true)
 	}
 	for _, line := range result.Costs {
 		p.env.console.log(line)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"path/filepath"
+	"sync/atomic"
 	"time"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/clock"
@@ -49,7 +50,8 @@ type localRun struct {
 	discoveryMonitor *discoveryMonitor // nil unless it is a [policy.DiscoveryRun]
 
 	cost             costMeter
-	skippedFaultTime bool // in any round
+	skippedFaultTime bool        // in any round
+	backedOff        atomic.Bool // in any round
 
 	// These exist while the run plays.
 	statusLine *waits.Run
@@ -79,6 +81,7 @@ func (r *localRun) play(ctx context.Context) (*runResult, error) {
 	summary, err := r.playOnNewServers(ctx)
 	r.cost.endRound(r.request.rounds.currentSpec(r.request.spec).Schedule)
 	summary.SkippedFaultTime = r.skippedFaultTime
+	summary.BackedOff = r.backedOff.Load()
 	summary.Costs = r.cost.lines
 	summary.UsedShortcuts = r.progress.usedShortcuts()
 	summary.Writes = r.progress.writeStats()
@@ -168,10 +171,19 @@ func (r *localRun) openServers(ctx context.Context, cleanup *cleanupStack) (err 
 			r.servers.isolation.addLifePID(pid)
 		},
 	}
-	if setup.startOptions.isIsolated() {
-		r.run.CreatesFiles = command.Created.HasFiles
-	}
+	r.run.BacksOff = r.backsOff
 	return r.commands.open(cleanup)
+}
+
+// backsOff allows the back-off of a crash loop, unless the program may count its tries where the history does not show it.
+func (r *localRun) backsOff() bool {
+	options, program := r.setup.startOptions, r.run.Program
+	mayCountOutside := !options.isIsolated() || len(options.Guard.Outside()) > 0
+	if mayCountOutside || program.Volumes.Paths != nil || program.Created.HasFiles() {
+		return false
+	}
+	r.backedOff.Store(true)
+	return true
 }
 
 func (r *localRun) applyShortcuts(cleanup *cleanupStack) {

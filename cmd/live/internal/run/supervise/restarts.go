@@ -27,14 +27,10 @@ func (r *run) restartIn(l *life, loop *crashLoop) time.Duration {
 	case r.Program == nil:
 	case failedToStart(l.events):
 		return max(wait, outageLeft)
-	case repeats && !r.mayCountTriesInFile():
+	case repeats && r.BacksOff != nil && r.BacksOff():
 		return max(wait, loop.backOff(outageLeft))
 	}
 	return max(wait, min(usual, outageLeft))
-}
-
-func (r *run) mayCountTriesInFile() bool {
-	return r.Program.Volumes.Paths != nil || r.CreatesFiles == nil || r.CreatesFiles()
 }
 
 // failedToStart reports whether a life has exited before it has seen a record or written anything.
@@ -67,7 +63,7 @@ func (c *crashLoop) add(events []model.Event) (repeats bool) {
 		case e.Outcome == model.NotDone:
 			refused = e.Op + " " + e.Meaning().Sink
 		case e.Kind == model.Request && (e.Op == "Produce" || strings.HasSuffix(e.Op, "OffsetCommit")):
-			storesNew = c.addSent(e) || storesNew
+			storesNew = c.addSent(e) || storesNew || readsBack(events, e)
 		case e.Kind == model.Return:
 			storesNew = storesNew || mayHaveStored(e)
 		}
@@ -95,6 +91,17 @@ func (c *crashLoop) addSent(request *model.Event) (isNew bool) {
 		}
 	}
 	return len(c.sent) > before
+}
+
+// readsBack reports whether a life reads a topic to which it produces. Then even equal values can count its tries: by their number,
+// or in a header.
+func readsBack(events []model.Event, request *model.Event) bool {
+	isWritten := func(read model.Part) bool {
+		return slices.ContainsFunc(request.Parts, func(written model.Part) bool { return written.Topic == read.Topic })
+	}
+	return request.Op == "Produce" && slices.ContainsFunc(events, func(e model.Event) bool {
+		return (e.Op == "Fetch" || e.Op == "ListOffsets") && slices.ContainsFunc(e.Parts, isWritten)
+	})
 }
 
 // mayHaveStored takes the return of a call. The same call may store something new each time, as INCR does.

@@ -17,6 +17,9 @@ func TestCrashLoop(t *testing.T) {
 	produce := func(digest string) model.Event {
 		return model.Event{Kind: model.Request, Op: "Produce", Parts: []model.Part{{Topic: "t", Records: []model.Record{{Digest: digest}}}}}
 	}
+	fetch := func(topic string) model.Event {
+		return model.Event{Kind: model.Reply, Op: "Fetch", Parts: []model.Part{{Topic: topic}}}
+	}
 	for name, c := range map[string]struct {
 		second  []model.Event
 		repeats bool
@@ -26,6 +29,8 @@ func TestCrashLoop(t *testing.T) {
 		"a known row":            {[]model.Event{returns("sql-insert", "INSERT 0 0", ""), refused, exit}, true},
 		"the same record":        {[]model.Event{produce("try 1"), refused, exit}, true},
 		"counts in a topic":      {[]model.Event{produce("try 2"), refused, exit}, false},
+		"reads its own records":  {[]model.Event{fetch("t"), produce("try 1"), refused, exit}, false},
+		"reads only its input":   {[]model.Event{fetch("in"), produce("try 1"), refused, exit}, true},
 		"counts in a table":      {[]model.Event{returns("sql-update", "UPDATE 1", ""), refused, exit}, false},
 		"counts in a function":   {[]model.Event{returns("sql-select", "SELECT 1", "7"), refused, exit}, false},
 		"counts in Redis":        {[]model.Event{refused, returns("redis-incr", "", ""), exit}, false},

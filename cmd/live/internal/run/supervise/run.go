@@ -61,8 +61,9 @@ type Options struct {
 	Rushes bool
 	// SkipsFaultTime reports whether the idle time of the present round's faults may pass in long jumps too, and then it does. It may be nil.
 	SkipsFaultTime func() bool
-	// CreatesFiles reports whether the program has created a file that may have state. Nil: that is not known.
-	CreatesFiles func() bool
+	// BacksOff reports whether a process that keeps exiting at the same request may stay down for most of an outage, and then it
+	// does. It may be nil.
+	BacksOff func() bool
 	// Leaves removes a dead process from its groups, so that they do not wait for the session timeout.
 	Leaves bool
 	// Aborts, if set, has the open transactions of a dead process aborted at once. It is called for each.
