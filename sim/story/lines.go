@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/internal/trace"
 	"github.com/hopcheck/hopcheck/sim/support/fit"
 )
@@ -14,14 +15,18 @@ import (
 // mostLines is how long a story may be, so that it fits one screen with its cause.
 const mostLines = 20
 
-// lines puts the two columns side by side, and adds the log and the end.
-func (t teller) lines() []Line {
+// lines puts the two columns side by side, and adds the log and the end. It marks the first difference: in a pipeline, that of
+// the hop at fault, unless that is "".
+func (t teller) lines(hopAtFault string) []Line {
 	steps := t.steps()
 	usual, here := t.column(t.byProgram(t.Usual.Steps), t.Usual), t.column(t.byProgram(steps), t.Record)
 	var all []Line
 	differed := len(usual) == 0
 	for _, pair := range t.align(usual, here) {
 		line, differs := t.line(pair[0], pair[1])
+		if differs && hopAtFault != "" {
+			differs = props.HopOf(cmp.Or(pair[1], pair[0]).Proc) == hopAtFault
+		}
 		line.Marked, differed = line.Marked || differs && !differed, differed || differs
 		all = append(all, line)
 	}
@@ -122,7 +127,11 @@ func (t teller) lacks(usual *trace.Step) bool {
 		return false
 	}
 	poll := t.Steps.In(trace.Delivery).Last()
-	return usual.Named || poll == nil || slices.Contains(t.shows, usual) || !slices.ContainsFunc(poll.Records, func(other *trace.Record) bool {
+	if usual.Named || poll == nil || slices.Contains(t.shows, usual) {
+		return true
+	}
+	isOfOtherHop := t.Run.Hop.Pipeline != nil && props.HopOf(usual.Proc) != props.HopOf(poll.Proc)
+	return !isOfOtherHop && !slices.ContainsFunc(poll.Records, func(other *trace.Record) bool {
 		return other != t.Record && len(other.Steps.Like(usual).After(poll)) > 0
 	})
 }

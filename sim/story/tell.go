@@ -32,7 +32,7 @@ func Tell(h *model.History, broken props.Broken, calm ...*model.History) *Story 
 		t.shows, s.Differences = t.odd(), t.differences()
 	}
 	widen()
-	s.Lines, s.Entity = t.lines(), t.entity()
+	s.Lines, s.Entity = t.lines(s.Hop), t.entity()
 	decisive := t.shows.Where(func(step *trace.Step) bool {
 		return t.here(step) && step.Kind.Boundary() && step.Role != trace.Delivery
 	})

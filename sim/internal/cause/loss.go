@@ -74,7 +74,9 @@ func (l *loss) queued() *trace.Step {
 	if l.write.Seq < commit.Seq { // a relay may be faster than a timer for commits
 		return l.queuedInPolledTable()
 	}
-	stored := l.Usual.Steps.Before(commit).Where(func(s *trace.Step) bool { return s.Stored && s.Effective() })
+	stored := l.Usual.Steps.Before(commit).Where(func(s *trace.Step) bool {
+		return s.Stored && s.Effective() && s.Shape != l.write.Shape // the same statement is for an earlier event of that row
+	})
 	queue := stored.Where(func(s *trace.Step) bool { return slices.ContainsFunc(l.Usual.Steps.After(commit), s.Meets) }).Last()
 	queue = cmp.Or(queue, stored.Where(func(s *trace.Step) bool {
 		return !l.write.With(s) || polls(l.UsualRun, s.Sink)

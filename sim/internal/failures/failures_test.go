@@ -207,3 +207,13 @@ func must[T any](v T, err error) T {
 	}
 	return v
 }
+
+// TestStoryBlamesOnlyTheHopAtFault has a first hop whose relay works beside the requests, so its steps come in another order each time.
+func TestStoryBlamesOnlyTheHopAtFault(t *testing.T) {
+	_, told := tell(t, "exec/tickets-last-hop")
+	for _, l := range told.Lines {
+		if strings.HasPrefix(l.Here, "(no ") || l.Marked && !strings.Contains(l.Here, "tickets") {
+			t.Errorf("%q in\n%s", l.Here, told.Text(130))
+		}
+	}
+}

@@ -202,14 +202,30 @@ func (r *Run) work(s *Step, h *hand, next Steps) {
 func (r *Run) named(steps ...*Step) (all []*Record) {
 	for _, s := range steps {
 		ids := s.ids()
-		if len(ids) == 0 && s.Kind == model.Call {
-			ids = r.writes[s.Seq]
+		if len(ids) == 0 {
+			ids = r.linkedIDs(s)
 		}
 		for _, id := range ids {
 			all = with(all, r.byID[id])
 		}
 	}
 	return all
+}
+
+// linkedIDs returns the IDs of the records to which a pipeline links the rows of a write.
+func (r *Run) linkedIDs(s *Step) (ids []string) {
+	if s.Kind == model.Call {
+		return r.writes[s.Seq]
+	}
+	if s.Op != "Produce" || s.Response == nil || s.answeredPart() == nil {
+		return nil
+	}
+	for _, appended := range s.answeredPart().Records {
+		if id := r.linked[position(s.Part.Topic, s.Part.Partition, appended).String()]; id != "" {
+			ids = append(ids, id)
+		}
+	}
+	return ids
 }
 
 // Has reports whether a step has the ID of a record.
