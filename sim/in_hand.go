@@ -78,19 +78,37 @@ func (n *InHand) addRequests(h *model.History) {
 	}
 }
 
-// addPipeline counts the faults that struck a process between a record or a write, and its next commit.
+// addPipeline counts the faults that struck a process between a record or a write, and the commit of all that it has fetched.
 func (n *InHand) addPipeline(h *model.History) {
 	busy := make(map[model.Incarnation]bool)
+	fetched := make(map[model.Incarnation][]model.Position) // the last record of each response, until a commit passes it
 	for i := range h.Events() {
-		switch e := &h.Events()[i]; {
+		e := &h.Events()[i]
+		fetched[e.Incarnation()] = uncommittedAfter(e, fetched[e.Incarnation()])
+		switch {
 		case slices.ContainsFunc(e.Parts, func(p model.Part) bool { return len(p.Records) > 0 }):
 			busy[e.Incarnation()] = true
 		case e.Kind == model.Reply && (e.Op == "OffsetCommit" || e.Op == "EndTxn" && e.Note == "commit") && e.Outcome == model.Done:
-			delete(busy, e.Incarnation())
+			busy[e.Incarnation()] = len(fetched[e.Incarnation()]) > 0
 		case e.Kind.Injected() && busy[e.Incarnation()]:
 			if n.Faults++; e.Kind == model.Crash {
 				n.Kills++
 			}
 		}
 	}
+}
+
+// uncommittedAfter adds to some positions what an event fetches, and removes what it commits.
+func uncommittedAfter(e *model.Event, fetched []model.Position) []model.Position {
+	for _, p := range e.Parts {
+		switch {
+		case e.Kind == model.Reply && e.Op == "Fetch" && len(p.Records) > 0:
+			fetched = append(fetched, model.Position{Topic: p.Topic, Partition: p.Partition, Offset: p.Records[len(p.Records)-1].Offset})
+		case e.Kind == model.Request && (e.Op == "OffsetCommit" || e.Op == "TxnOffsetCommit"):
+			fetched = slices.DeleteFunc(fetched, func(at model.Position) bool {
+				return at.Topic == p.Topic && at.Partition == p.Partition && at.Offset < p.Offset
+			})
+		}
+	}
+	return fetched
 }
