@@ -18,7 +18,7 @@ class Writer:
         results: list[KafkaError | None] = []
         self.producer.produce(self.topic, json.dumps(event), key, on_delivery=lambda error, _: results.append(error))
         self.producer.flush()
-        if results != [None]:
+        if results[0] is not None:
             raise RuntimeError(results)
 
 
