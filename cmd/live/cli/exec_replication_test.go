@@ -36,9 +36,13 @@ func testRelays(t *testing.T, relays []logRelay) {
 	for _, r := range relays {
 		t.Run(r.name, func(t *testing.T) {
 			flags := slices.Concat([]string{"--postgres=schema.sql", "--request=POST /orders", "--start-timeout=3m", "--relay", r.command}, r.flags)
-			out, status := execApart(t, []string{"python", "api.py", r.service}, flags...)
+			dir := t.TempDir()
+			out, status := execApart(t, []string{"python", "api.py", r.service}, append(flags, "--out", dir)...)
 			if t.Log(out); (status == 0) != (r.says[0] == relayHolds) {
 				t.Errorf("status %d", status)
+			}
+			if status == 0 { // the screen has only some rows of the table
+				out += textOf(t, filepath.Join(dir, "details.log"))
 			}
 			wantAll(t, out, r.says...)
 			for _, expected := range r.says {
