@@ -64,6 +64,18 @@ func TestExecNewGroup(t *testing.T) {
 	}
 }
 
+// TestExecNewGroupStartsLate has a fault that outlasts the usual wait for the first fetch.
+func TestExecNewGroupStartsLate(t *testing.T) {
+	effort.WholeOnly(t)
+	t.Parallel()
+	const fault = `down program/0 life 1 at request ApiVersions 1 among "ApiVersions (start)" for 180s hangs`
+	late := savedAs(t, "schedule", "version 6\nworld program\nseed 1\n"+fault+"\n")
+	out, status := execApart(t, consumerThat(t, "habits "+os.DevNull+" latest"), "--new-group", "--records", "10", "--schedule", late)
+	if status != 0 || !strings.Contains(out, "at least once: held") {
+		t.Errorf("status %d, %s", status, out)
+	}
+}
+
 // TestExecSentences wants a replay to name its fault, its input, and the flag that accepts its risk.
 func TestExecSentences(t *testing.T) {
 	effort.WholeOnly(t)
