@@ -19,6 +19,7 @@ var steps = map[string]string{
 	"refused":  "request OffsetCommit 1 [in/0 @1 err=ILLEGAL_GENERATION]",
 	"begin":    "call sql-begin 1",
 	"insert":   `call sql-insert 1 [""/-1 {id=a}]`,
+	"no-reply": `call sql-insert 1 [""/-1 {id=a}]`,
 	"undone":   `call sql-insert 1 [""/-1 {id=a}]`,
 	"delete":   "call sql-delete 1",
 	"sum":      "call sql-update 1",
@@ -44,12 +45,12 @@ func history(script string) *model.History {
 		e := event("p/0 life 1 " + steps[step])
 		e.Sink, e.LSN = "table t", fmt.Sprint(h.Len())
 		e.Of = h.Append(e).Seq
-		if e.Kind = (map[model.Kind]model.Kind{model.Request: model.Reply, model.Call: model.Return})[e.Kind]; e.Kind != "" {
+		if e.Kind = (map[model.Kind]model.Kind{model.Request: model.Reply, model.Call: model.Return})[e.Kind]; e.Kind != "" && step != "no-reply" {
 			h.Append(e)
 		}
 		row := model.Event{Kind: model.Observe, Op: model.RowVersion, Key: model.SQL, LSN: e.LSN, Sink: "table t"}
 		switch step {
-		case "insert":
+		case "insert", "no-reply":
 			row.Rows = []model.SinkRow{{ID: "a", Fields: map[string]string{"at": e.LSN}}}
 		case "sum":
 			row.Sink, row.Rows = "table sums", make([]model.SinkRow, 1)
@@ -73,6 +74,7 @@ func TestLives(t *testing.T) {
 	for script, want := range map[string]string{
 		"lookup fetch insert refused commit": "2 received; 3 in table t; 7 in table t, committed",
 		"fetch commit insert":                "1 received; 2 committed!; 4 in table t, committed",
+		"fetch no-reply fetch undone commit": "1 received; 2 in table t; 6 in table t, committed",
 		"fetch commit":                       "1 received; 2 committed",
 		"fetch insert insert":                "1 received; 2 in table t; 4 in table t (write 2)",
 		"fetch insert fetch insert":          "1 received; 2 in table t",

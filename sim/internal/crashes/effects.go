@@ -36,11 +36,17 @@ func (r *Reader) effectsOf(h *model.History) *effects {
 		changes: map[int64][]props.Change{}, commits: map[int64][]model.Part{}, ends: transactions(h),
 		linked: map[string]string{}, dataFiles: map[int64]bool{},
 	}
+	unanswered := unansweredWrites(h)
 	for _, c := range r.Delivery.Changes(h) {
 		switch {
 		case h.Events()[c.Seq-1].Kind == model.Observe:
 			fx.incomplete = fx.incomplete || c.Role == props.Results && c.IDs != nil
-			continue
+			// Only a response says which call wrote a row. Without that row, the record would seem to be in states that no kill can meet.
+			writer := slices.IndexFunc(unanswered, func(call *model.Event) bool { return mayHaveMade(call, c) })
+			if writer < 0 {
+				continue
+			}
+			c.Seq = unanswered[writer].Seq
 		case fx.ends[c.Seq].commits:
 			c.Seq = fx.ends[c.Seq].seq
 		}
@@ -59,6 +65,24 @@ func (r *Reader) effectsOf(h *model.History) *effects {
 		}
 	}
 	return fx
+}
+
+// unansweredWrites returns the calls that may have written something, and whose response the history lacks, as after a kill.
+func unansweredWrites(h *model.History) (calls []*model.Event) {
+	answered := make(map[int64]bool)
+	for i := range h.Events() {
+		switch e := &h.Events()[i]; {
+		case e.Kind == model.Return:
+			answered[e.Of] = true
+		case e.Kind == model.Call && e.Outcome != model.NotDone && e.Meaning().Does != model.Reads:
+			calls = append(calls, e)
+		}
+	}
+	return slices.DeleteFunc(calls, func(call *model.Event) bool { return answered[call.Seq] })
+}
+
+func mayHaveMade(call *model.Event, c props.Change) bool {
+	return len(c.IDs) > 0 && call.Meaning().Sink == c.Sink && slices.Contains(idsIn(call.Parts), c.IDs[0])
 }
 
 // addReply adds commits, and records for the program's own topics. These put the work off, as a dead letter does.
