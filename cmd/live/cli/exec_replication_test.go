@@ -41,11 +41,13 @@ func testRelays(t *testing.T, relays []logRelay) {
 			if t.Log(out); (status == 0) != (r.says[0] == relayHolds) {
 				t.Errorf("status %d", status)
 			}
-			if status == 0 { // the screen has only some rows of the table
-				out += textOf(t, filepath.Join(dir, "details.log"))
-			}
-			wantAll(t, out, r.says...)
 			for _, expected := range r.says {
+				isRow := strings.Contains(expected, "relay: ") || strings.Contains(expected, "program: ")
+				if isRow { // the screen has only some rows of the table
+					wantAll(t, textOf(t, filepath.Join(dir, "details.log")), expected)
+				} else {
+					wantAll(t, out, expected)
+				}
 				out = strings.ReplaceAll(out, expected, "")
 			}
 			wantNone(t, out, "_hopcheck", "topic journal", "does not cover")
