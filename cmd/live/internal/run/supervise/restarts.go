@@ -1,7 +1,6 @@
 package supervise
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -46,7 +45,7 @@ func failedToStart(events []model.Event) bool {
 type crashLoop struct {
 	refused  string          // the last request that the last life has had refused, if it has then exited
 	lifetime time.Duration   // of that life
-	sent     map[string]bool // the records and offsets that any of the lives has sent to Kafka
+	sent     map[string]bool // the records that any of the lives has sent to Kafka
 	waited   bool            // for the end of the outage to come near
 }
 
@@ -62,7 +61,9 @@ func (c *crashLoop) add(events []model.Event) (repeats bool) {
 			refused = e.Op
 		case e.Outcome == model.NotDone:
 			refused = e.Op + " " + e.Meaning().Sink
-		case e.Kind == model.Request && (e.Op == "Produce" || strings.HasSuffix(e.Op, "OffsetCommit")):
+		case e.Kind == model.Request && strings.HasSuffix(e.Op, "OffsetCommit"):
+			storesNew = true // even with the same offset: its metadata can count the tries, and a history does not have that
+		case e.Kind == model.Request && e.Op == "Produce":
 			storesNew = c.addSent(e) || storesNew || readsBack(events, e)
 		case e.Kind == model.Return:
 			storesNew = storesNew || mayHaveStored(e)
@@ -76,7 +77,7 @@ func (c *crashLoop) add(events []model.Event) (repeats bool) {
 	return repeats
 }
 
-// addSent reports whether a request has a record or an offset that no earlier one had.
+// addSent reports whether a Produce has a record that no earlier one had.
 func (c *crashLoop) addSent(request *model.Event) (isNew bool) {
 	if c.sent == nil {
 		c.sent = make(map[string]bool)
@@ -85,9 +86,6 @@ func (c *crashLoop) addSent(request *model.Event) (isNew bool) {
 	for _, p := range request.Parts {
 		for _, record := range p.Records {
 			c.sent[p.Topic+" "+record.Digest] = true
-		}
-		if request.Op != "Produce" {
-			c.sent[fmt.Sprint(p.Topic, " ", p.Partition, p.Offset)] = true
 		}
 	}
 	return len(c.sent) > before
@@ -99,7 +97,7 @@ func readsBack(events []model.Event, request *model.Event) bool {
 	isWritten := func(read model.Part) bool {
 		return slices.ContainsFunc(request.Parts, func(written model.Part) bool { return written.Topic == read.Topic })
 	}
-	return request.Op == "Produce" && slices.ContainsFunc(events, func(e model.Event) bool {
+	return slices.ContainsFunc(events, func(e model.Event) bool {
 		return (e.Op == "Fetch" || e.Op == "ListOffsets") && slices.ContainsFunc(e.Parts, isWritten)
 	})
 }

@@ -48,6 +48,20 @@ func TestCrashLoop(t *testing.T) {
 	}
 }
 
+func TestEqualCommitsMayCountTries(t *testing.T) {
+	life := []model.Event{
+		{Kind: model.Call, Op: "put", Outcome: model.NotDone},
+		{Kind: model.Request, Op: "OffsetCommit", Parts: []model.Part{{Topic: "in", Offset: 3}}},
+		{Kind: model.Exit},
+	}
+	var loop crashLoop
+	for i := range 3 {
+		if loop.add(life) {
+			t.Errorf("life %d is taken for a repeat", i+1)
+		}
+	}
+}
+
 func TestBackOffLeavesOneLifeInTheOutage(t *testing.T) {
 	loop := crashLoop{lifetime: 4 * time.Second}
 	got := []time.Duration{loop.backOff(160 * time.Second), loop.backOff(9 * time.Second)}
