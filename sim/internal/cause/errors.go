@@ -167,6 +167,40 @@ func committedWhilePortIsClosed(c *failure) *evidence {
 	return shownBy(trace.Steps{l.done, closes, l.write}, "The port for %s is closed, and still %s.", l.write.Name(), l.isDone())
 }
 
+// doneAfterOwnTimeout finds a process that stands still while its call is delayed, and then goes on without it. If a kill keeps that
+// call from its server, it leaves no step. With writes that are usually up to 50 ms apart, the pause must be over 600 ms.
+func doneAfterOwnTimeout(c *failure) *evidence {
+	l := c.loss
+	if allOf(deliveredToCommitter, writeNeverTried)(c) == nil || l.write.Kind != model.Call {
+		return nil
+	}
+	own := l.Run.Steps.Where(l.done.With).After(l.last[0])
+	delay := own.Before(l.done).Where(func(s *trace.Step) bool { return s.DelaysCall(l.write.Op) }).Last()
+	if delay == nil {
+		return nil
+	}
+	next := own.After(delay).Like(l.write).First()
+	if next == nil || l.Run.WasDelayedPast(next, l.done) { // then the delay has held back the call of another record
+		return nil
+	}
+	pause := next.At - delay.At
+	hasWaited := pause > 2*longestGap(l.UsualRun.Steps.Like(l.write))+time.Second/2
+	hadNoInput := len(own.In(trace.Delivery).After(delay).Before(next)) > 0
+	commitsWhileWaiting := l.done.At < next.At-pause/10
+	if !hasWaited || hadNoInput || commitsWhileWaiting {
+		return nil
+	}
+	return shownBy(trace.Steps{l.done, delay, l.write}, "After %v without a response to %s, the program goes on, and %s.",
+		pause.Round(100*time.Millisecond), l.write.Name(), l.isDone())
+}
+
+func longestGap(steps trace.Steps) (longest time.Duration) {
+	for i := 1; i < len(steps); i++ {
+		longest = max(longest, steps[i].At-steps[i-1].At)
+	}
+	return longest
+}
+
 // triesMayBeOfClient is for Kafka and S3, whose clients retry by themselves. The program may have seen only one error, or none.
 func triesMayBeOfClient(c *failure) *evidence {
 	l, failed := lossAfterErrors(c)

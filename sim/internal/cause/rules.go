@@ -94,6 +94,7 @@ var rules = []rule{
 		},
 	},
 	{cause: GoesOn, needs: facts{committedWhilePortIsClosed}, unless: facts{lostElsewhere, committerEnded, usuallyCommitsFirst}},
+	{cause: GoesOn, needs: facts{doneAfterOwnTimeout}, unless: facts{lostElsewhere, usuallyCommitsFirst}},
 	{cause: GoesOn, needs: facts{lacksEffect, relayGoesOn}},
 	{cause: GoesOn, needs: facts{isLost, overwrittenAfterFailedRead}, cures: curesForFailedRead},
 

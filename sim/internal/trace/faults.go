@@ -26,6 +26,12 @@ func (s *Step) Delays() bool {
 	return s.does(func(a schedule.Action) bool { return a.Do == schedule.Delay })
 }
 
+// DelaysCall reports whether the step is a fault that holds back a call of an operation.
+func (s *Step) DelaysCall(op string) bool {
+	f, err := schedule.ParseFault(s.Note)
+	return err == nil && s.Delays() && f.At.Kind == model.Call && f.At.Op == op
+}
+
 // GivesErrors reports whether the step is a fault by which a server refuses requests.
 func (s *Step) GivesErrors() bool {
 	return s.does(func(a schedule.Action) bool {
