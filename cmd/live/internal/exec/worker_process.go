@@ -104,6 +104,7 @@ func (w *workerProcess) playJobs(ctx context.Context) (err error) {
 			err = context.Cause(ctx)
 		case play := <-runs:
 			err = play()
+			debug.FreeOSMemory() // or each worker would keep the memory of its longest history
 		}
 	}
 	return err
