@@ -19,7 +19,10 @@ var changesSeed = flag.Uint64("changes.seed", 1, "the seed of the changes that m
 func TestNamesAndTimesKeepVerdicts(t *testing.T) {
 	t.Parallel()
 	rng := rand.New(rand.NewPCG(*changesSeed, 0))
-	for _, label := range labels() {
+	for i, label := range labels() {
+		if shortForm && i%4 != 0 {
+			continue
+		}
 		names, later := strings.Fields("plums zinks quilts kiwis mugs twigs"), time.Duration(rng.Int64N(int64(time.Hour)))
 		rng.Shuffle(len(names), func(i, j int) { names[i], names[j] = names[j], names[i] })
 		c := change{

@@ -8,10 +8,13 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/hopcheck/hopcheck/cmd/internal/effort"
 )
 
 // TestExecJarAsItIs has a script in the place of Java. Like a program that needs the loader of Spring Boot, it ends in any other jar.
 func TestExecJarAsItIs(t *testing.T) {
+	effort.WholeOnly(t)
 	t.Parallel()
 	var content bytes.Buffer
 	archive := zip.NewWriter(&content)

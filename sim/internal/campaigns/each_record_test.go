@@ -91,7 +91,7 @@ func TestMistakeForOneRecord(t *testing.T) {
 		"gives up after a retry": {EachParcel(triesTwice), "down"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			effort.WholeOnly(t, "hidden_by_a_later_exit", "gives_up_after_a_retry")
+			effort.WholeOnly(t, "hidden_by_a_later_exit")
 			h := hopOfParcels(c.run, append(onlyVerbs(c.verb), "start")...)
 			h.Record, h.Replicas = oneHeavy, 1
 			f := campaignOf(t, h, sim.Campaign{Seed: 1, Part: sim.TableOnly}).Failure

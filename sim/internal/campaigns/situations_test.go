@@ -68,6 +68,7 @@ func TestSituations(t *testing.T) {
 		},
 	} {
 		t.Run(input, func(t *testing.T) {
+			effort.WholeOnly(t, schedule.Gaps)
 			test := func(skip func() func(*kgo.Record) bool, without ...string) *sim.Report {
 				h := labelsUnless(skip)
 				h.Strict = true

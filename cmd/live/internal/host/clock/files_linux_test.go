@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/hopcheck/hopcheck/cmd/internal/effort"
 )
 
 var statCalls = []func(name string, s *unix.Stat_t){
@@ -171,6 +173,7 @@ func TestFileTimesInRuntimes(t *testing.T) {
 	} {
 		command := strings.Split(line, "|")
 		t.Run(command[0], func(t *testing.T) {
+			effort.WholeOnly(t, "python3")
 			if _, err := exec.LookPath(command[0]); err != nil {
 				t.Skip("`.ci/more clock` installs it")
 			}
