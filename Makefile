@@ -17,6 +17,10 @@ help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "make %-9s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
 TEST_FLAGS = -vet=off -p $(JOBS) -timeout 1h
+# The cache of go test does not see a variable that is read before the first test. It would print the result of the short form.
+ifeq ($(HOPCHECK_TESTS),whole)
+TEST_FLAGS += -count=1
+endif
 # The tests of the manual build the command live.
 LIVE = ./cmd/live/... ./docs/...
 NOT_LIVE = $(filter-out $(shell $(GO) list $(LIVE)),$(shell $(GO) list ./...))
