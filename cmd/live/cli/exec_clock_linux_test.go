@@ -110,7 +110,7 @@ func TestExecLongFaults(t *testing.T) {
 		"Java": {web, []string{"java", "-cp", jars + ":" + classes, "Ship"}, "skips", "exits", 150},
 		"Go":   {nil, consumerThat(t, "")[:2], "alike minute-and-drops", "alike minute-and-exits", 60},
 		"Python": {
-			[]string{"--postgres=testdata/clock/schema.sql", "--claim=exactly-once"},
+			[]string{"--postgres=testdata/clock/schema.sql", "--claim=exactly-once", "--expires=table inbox"},
 			[]string{drivers + "/python/bin/python", "testdata/clock/payments.py"}, "wrong", "right", 300,
 		},
 	} {
