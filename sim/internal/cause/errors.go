@@ -167,8 +167,9 @@ func committedWhilePortIsClosed(c *failure) *evidence {
 	return shownBy(trace.Steps{l.done, closes, l.write}, "The port for %s is closed, and still %s.", l.write.Name(), l.isDone())
 }
 
-// doneAfterOwnTimeout finds a process that stands still while its call is delayed, and then goes on without it. If a kill keeps that
-// call from its server, it leaves no step. With writes that are usually up to 50 ms apart, the pause must be over 600 ms.
+// doneAfterOwnTimeout finds a program that waits for a delayed write until its own timeout, and then skips the record. The history
+// lacks that write if the process is killed during the delay, so the evidence is the pause before the next write. If writes are
+// usually up to 50 ms apart, the pause must be over 600 ms.
 func doneAfterOwnTimeout(c *failure) *evidence {
 	l := c.loss
 	if allOf(deliveredToCommitter, writeNeverTried)(c) == nil || l.write.Kind != model.Call {
