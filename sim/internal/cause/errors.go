@@ -181,7 +181,7 @@ func doneAfterOwnTimeout(c *failure) *evidence {
 		return nil
 	}
 	next := own.After(delay).Like(l.write).First()
-	if next == nil || l.Run.WasDelayedPast(next, l.done) { // then the delay has held back the call of another record
+	if next == nil || next.WasDelayedPast(l.done) { // then the delay has held back the call of another record
 		return nil
 	}
 	pause := next.At - delay.At

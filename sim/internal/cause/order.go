@@ -62,6 +62,22 @@ func staleWrite(c *failure) *evidence {
 	return nil
 }
 
+// firstTryArrivesLate finds a delayed write that takes effect after its own retry, and after a write for another record to its place.
+func firstTryArrivesLate(c *failure) *evidence {
+	writes := c.Steps.Where((*trace.Step).Effective)
+	for _, late := range writes {
+		retry := writes.Like(late).Where(late.IsOvertakenBy).First()
+		if retry == nil || retry.Proc != late.Proc {
+			continue
+		}
+		if newer := c.Rivals(late).After(retry).Before(late).Last(); newer != nil {
+			return shownBy(trace.Steps{late, retry, newer}, "%s gets no response in time, so it is sent again. "+
+				"The first try arrives only later, and overwrites newer data.", late.Name())
+		}
+	}
+	return nil
+}
+
 // shorterObject finds an object that a former owner of the partition replaces by one with only some of its records.
 func shorterObject(c *failure) *evidence {
 	own := c.Steps.Where(func(s *trace.Step) bool { return s.Effective() && s.Server() == model.ObjectStore && s.Has(c.Record) }).Last()

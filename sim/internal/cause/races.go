@@ -25,7 +25,7 @@ func overtakenByParallelCall(c *failure) *evidence {
 		later := calls.Where(func(s *trace.Step) bool {
 			return s != late && s.Seq < late.Ended() && slices.ContainsFunc(c.Others, s.Concerns)
 		}).First()
-		if later != nil && (overlap(calls) || c.Run.WasDelayedPast(late, later)) {
+		if later != nil && (overlap(calls) || late.WasDelayedPast(later)) {
 			return shownBy(trace.Steps{late, later}, "%s makes %s for several records of a partition at once. "+
 				"That for a later record of this key comes first.", late.Proc, late.Name())
 		}

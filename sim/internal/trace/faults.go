@@ -79,11 +79,14 @@ func (s *Step) StrikesStart() bool {
 	return err == nil && f.At.AtStart()
 }
 
-// WasDelayedPast reports whether a process has sent a call before another one, and still waited for it, while a fault held it back.
-func (r *Run) WasDelayedPast(call, other *Step) bool {
-	return call.Kind == model.Call && !call.Failed() && slices.ContainsFunc(schedule.Strikes(r.History), func(s schedule.Strike) bool {
-		return s.Fault.Action.Do == schedule.Delay && s.At == schedule.PointOf(call.Event) && s.Note.Seq < other.Seq
-	})
+// WasDelayedPast reports whether a process has sent the call before another one, and still waited for it, while a fault held it back.
+func (s *Step) WasDelayedPast(other *Step) bool {
+	return s.delay != nil && s.delay.Seq < other.Seq && !s.Failed()
+}
+
+// IsOvertakenBy reports whether the step is a call that was sent before another step, and that a fault has held back until after it.
+func (s *Step) IsOvertakenBy(other *Step) bool {
+	return s.delay != nil && s.delay.Seq < other.Seq && other.Seq < s.Seq
 }
 
 // ClosesPort reports whether the step is a fault by which a server refuses connections.

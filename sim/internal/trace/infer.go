@@ -12,6 +12,9 @@ import (
 // infer returns the records for which a process takes a step without an ID. next are the steps of the run after it.
 // The signs are, from the surest: the IDs in its transaction, a Kafka key, and that a program takes its records in turn.
 func (r *Run) infer(s *Step, h *hand, next Steps) []*Record {
+	if retry := r.retryThatOvertook(s); retry != nil {
+		return retry.Records
+	}
 	var ofRows []*Record
 	for _, c := range s.Changes {
 		for _, id := range c.ids() {
@@ -41,6 +44,16 @@ func (r *Run) infer(s *Step, h *hand, next Steps) []*Record {
 		shape = ""
 	}
 	return []*Record{slices.MinFunc(held, func(a, b *Record) int { return h.did[a][shape] - h.did[b][shape] })}
+}
+
+// retryThatOvertook returns the try by which a process has repeated a delayed call after its own timeout, or nil.
+func (r *Run) retryThatOvertook(s *Step) *Step {
+	if s.delay == nil || !s.Failed() {
+		return nil
+	}
+	return r.Steps.Where(s.IsOvertakenBy).Where(func(other *Step) bool {
+		return other.Proc == s.Proc && other.Key == s.Key && other.Repeats(s)
+	}).First()
 }
 
 // retries reports whether a step that fails is another try: the step before has failed too, and then the process has paused.

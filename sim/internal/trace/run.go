@@ -145,7 +145,11 @@ func (r *Run) readSteps() {
 			responses[e.Of] = e
 		}
 	}
+	delays := make(map[schedule.Point]*model.Event)
 	for _, s := range schedule.Strikes(r.History) {
+		if s.Fault.Action.Do == schedule.Delay && s.At.Kind == model.Call {
+			delays[s.At] = s.Note
+		}
 		if model.DatabaseOf(s.At.Op) == model.Mongo && s.Fault.Action.Do == schedule.Answer && !s.Fault.Closes() {
 			errorsAt[s.At] = true
 		}
@@ -161,6 +165,7 @@ func (r *Run) readSteps() {
 			if s.Response == nil {
 				s.Response = responses[e.Seq]
 			}
+			s.delay = delays[schedule.PointOf(e)]
 			s.erred = s.Response != nil && errorsAt[schedule.PointOf(s.Response)]
 			if key := s.IdempotencyKey(); key != "" && s.Applied() {
 				s.dropped, known[s.Key+key] = known[s.Key+key], true

@@ -42,6 +42,9 @@ type Step struct {
 	// Shape is the same for steps that do the same for different records, such as "INSERT orders".
 	Shape string
 
+	// delay is the fault that has held a call back, or nil. The process has sent the call at that moment.
+	delay *model.Event
+
 	tx      Steps  // all of its transaction in SQL, if they are known
 	aborted bool   // its transaction in Kafka or in a fake was not committed
 	erred   bool   // it is done, and its response has an error all the same
