@@ -211,6 +211,9 @@ func triesMayBeOfClient(c *failure) *evidence {
 	if mayNotSeeProduceError(c) == nil && failed.Last().Server() != model.ObjectStore {
 		return nil
 	}
+	if len(failed.Like(failed.Last())) == 1 { // one try since the last delivery: the program has seen the earlier errors
+		return nil
+	}
 	return shownBy(nil, "These may be the client's own tries, after which the program goes on without the record.")
 }
 
