@@ -88,7 +88,12 @@ func changesFindings(old, new Facts) bool {
 }
 
 // unlessLuck also leaves a question if the new run has none, without any late write. That run only had more luck.
+//
+// If a fault strikes only during the wait, only the new run shows the failure. In the old one, the write was just not due yet.
 func unlessLuck(old, new Facts) bool {
+	if len(old.Broken) > 0 && new.Struck > old.Struck {
+		return true
+	}
 	return changesFindings(old, new) && (new.Late || len(old.Broken) > 0)
 }
 

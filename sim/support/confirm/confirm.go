@@ -17,6 +17,8 @@ type Facts struct {
 	Failed, Unsure bool
 	// Late says that it has got a write that a shorter run would lack.
 	Late bool
+	// Struck counts the faults that have struck, if it breaks a property.
+	Struck int
 	// Open are the checks whose doubt applies to it, such as [Alone] if it has shared files with other runs.
 	Open []Check
 }

@@ -21,6 +21,8 @@ func factsOf(text string) (f Facts) {
 			f.Failed = true
 		case "unsure":
 			f.Unsure = true
+		case "struck":
+			f.Struck++
 		case "late":
 			f.Late = true
 		default:
@@ -46,6 +48,8 @@ func TestRun(t *testing.T) {
 		"a run that holds needs nothing":      {[]string{"holds: without shortcuts, full baseline, same order, alone, new baseline, long wait"}, 0, false},
 		"a late relay":                        {[]string{"lost: long wait", "long wait > holds late"}, 1, false},
 		"a true loss keeps its short run":     {[]string{"lost: long wait", "long wait > lost late"}, 0, false},
+		"also after its fault":                {[]string{"lost struck: long wait", "long wait > lost struck late"}, 0, false},
+		"a kill that only the wait reaches":   {[]string{"lost: long wait", "long wait > lost struck late"}, 1, false},
 		"luck in the long wait is no excuse":  {[]string{"lost: long wait", "long wait > holds", "long wait > lost"}, 0, false},
 		"nor does it answer a question":       {[]string{"asks: long wait", "long wait > holds"}, 0, false},
 		"a loss that the wait has changed":    {[]string{"lost-1: long wait", "long wait > lost-2"}, 1, false},

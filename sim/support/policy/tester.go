@@ -91,6 +91,8 @@ func (t *Tester) factsForConfirmation(r Run) confirm.Facts {
 	f := confirm.Facts{Broken: r.Broken}
 	if len(r.Broken) == 0 {
 		f.Questions = t.Confirmed.EvidenceOfNewQuestions(r.Questions)
+	} else {
+		f.Struck = len(schedule.Strikes(r.History))
 	}
 	// An exact replay has no luck. If it holds, then because of a late write.
 	f.Late = t.Capabilities.ExactReplay || r.GotLateWrite || t.Profile.wroteAfterShortIdleTimeout(r.History)
