@@ -142,8 +142,8 @@ func TestExecKafkaConnect(t *testing.T) {
 	if t.Log(out); status != exit.Broken {
 		t.Errorf("status %d", status)
 	}
-	_, report, _ := strings.Cut(out, "processes all records: no")
-	wantAll(t, report, stopped)
+	_, report, _ := strings.Cut(out, "after faults had ended") // notes about waits come before it
+	wantAll(t, report, stopped, "processes all records: no")
 	wantNone(t, out, "--request", timer)
 }
 
