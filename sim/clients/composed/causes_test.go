@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
 )
 
@@ -27,20 +26,6 @@ var causes = map[string]string{
 	clearsFirst:                    "marker before the work",
 	deletesLater:                   "marker before the work",
 	noRelay:                        "dual write",
-}
-
-// isTrueCause also accepts "gives up" from a program that goes on, if it was refused more than once: its client has tries of its own.
-func isTrueCause(f *sim.Failure, mistake string) bool {
-	if f.Story.Cause.Name != "gives up after some tries" || causes[mistake] != "goes on after an error" {
-		return f.Story.Cause.Name == causes[mistake]
-	}
-	refused := 0
-	for _, e := range f.Result.History.Events() {
-		if (e.Kind == model.Request || e.Kind == model.Call) && e.Outcome == model.NotDone {
-			refused++
-		}
-	}
-	return refused > 1
 }
 
 // planted returns a program with one mistake. Programs with sinks and programs with a job take turns.
@@ -74,7 +59,7 @@ func TestCauses(t *testing.T) {
 				t.Skipf("the table shows no failure of %v", p)
 			case f.Story == nil || f.Story.Cause == nil:
 				none++
-			case !isTrueCause(f, mistake):
+			case f.Story.Cause.Name != causes[mistake]:
 				other++
 			default:
 				right++
