@@ -28,7 +28,7 @@ const (
 	ShortMemory     = "a short memory of duplicates"
 	KeyCollides     = "an idempotency key that collides"
 	StaleWrite      = "a stale write after a rebalance"
-	LateWrite       = "a stale write after a timeout"
+	StaleFirstTry   = "a stale write after a timeout"
 	Poison          = "a poison record"
 	Stops           = "a consumer that stops while its process lives"
 	FailedStart     = "lives on after a failed start"
@@ -123,7 +123,7 @@ var All = []Cause{
 		"or send the ID as the idempotency key. From topic to topic, use a Kafka transaction."},
 	{Overtaken, "After a write has failed, hold back the later records of its key until it has succeeded."},
 	{StaleWrite, "Store the offset or a version in the row, and let the write succeed only if it is newer."},
-	{LateWrite, "A request can still arrive after its timeout. Let the server refuse an old one: by a version in the data, " +
+	{StaleFirstTry, "A request can still arrive after its timeout. Let the server refuse an old one: by a version in the data, " +
 		"or by If-Match with the ETag that you have read, and If-None-Match: * for a new object."},
 	{OldLogin, "Log in again before the token expires, and also after the status 401. Or exit the process at that status."},
 	{IdleConnection, "After an error of a connection, open a new one and send the request again. Or close idle connections before the server does."},

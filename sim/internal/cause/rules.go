@@ -117,7 +117,7 @@ var rules = []rule{
 	{cause: Overtaken, needs: facts{isOutOfOrder, overtaken}, cures: curesForOvertakenRow},
 	{cause: StaleWrite, needs: facts{isLost, shorterObject}, cures: curesForShorterObject},
 	{cause: StaleWrite, needs: facts{anyOf(breaks(props.KindStale), isWrongState), staleWrite}},
-	{cause: LateWrite, needs: facts{anyOf(breaks(props.KindStale), isWrongState), firstTryArrivesLate}},
+	{cause: StaleFirstTry, needs: facts{anyOf(breaks(props.KindStale), isWrongState), firstTryArrivesLate}},
 	{cause: KeyInParallel, needs: facts{isOutOfOrder, overtakenByParallelCall}},
 	{cause: ReordersPoll, needs: facts{isOutOfOrder, writesPollInOtherOrder}},
 	{cause: LostUpdate, needs: facts{isWrongStateWithoutLoss, rowChangesBetweenReadAndWrite}},
