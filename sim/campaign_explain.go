@@ -1,8 +1,6 @@
 package sim
 
 import (
-	"slices"
-
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/cover"
@@ -43,33 +41,6 @@ func (e failureExplainer) explain(f *Failure) {
 		f.Story = e.explainViolation(f.Schedule, f.Result.History, f.Broken[0], baseline)
 	}
 	recordFailure(f.Result.History, f.Broken[0], baseline)
-}
-
-// tellCausesApart plays one more run for a story with two causes, or returns nil. A simulation needs none, because its
-// stacks show who waits for a request.
-func (e failureExplainer) tellCausesApart(f *Failure, baseline []*model.History) *model.History {
-	hasTwoCauses := f.Story != nil && f.Story.Cause != nil && f.Story.Cause.Or != nil
-	if !hasTwoCauses || e.player.runner.Exact {
-		return nil
-	}
-	proc, topic := cause.ProduceToDelay(f.Result.History, f.Broken[0], baseline)
-	if proc == "" {
-		return nil
-	}
-	at := schedule.Point{Proc: proc, Life: 1, Kind: model.Reply, Op: "Produce", Nth: 1, Among: "Produce " + topic}
-	delay := schedule.Fault{Verb: "delay", At: at, Action: schedule.Action{Do: schedule.Delay, For: cause.ResponseDelay}}
-	if !e.player.allowedFaults().allows(delay) {
-		return nil
-	}
-	s := schedule.Schedule{World: f.Schedule.World, Seed: f.Schedule.Seed, Faults: []schedule.Fault{delay}}
-	if slices.Contains(e.player.runner.Inputs, schedule.Steady) { // new records must come during the fault
-		s.Input = schedule.Steady
-	}
-	res, err := e.player.play(s)
-	if err != nil {
-		return nil
-	}
-	return res.History
 }
 
 // baselineFor returns runs without faults to compare a run of s with. In a simulation, the first one has the same input.

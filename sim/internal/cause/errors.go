@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/internal/trace"
 )
 
@@ -57,6 +58,40 @@ func fallbackFailed(c *failure) *evidence {
 	return shownBy(trace.Steps{fallback, first, l.done}, "%s fails, and so does %s in its place. Still %s.",
 		first.Name(), fallback.Name(), l.isDone())
 }
+
+// deadLetterFailed is for a bad record, which gets a dead letter without faults too.
+func deadLetterFailed(c *failure) *evidence {
+	l, failed := lossAfterErrors(c)
+	if l == nil || !l.Same {
+		return nil
+	}
+	last, usualWrites := failed.Last(), l.Usual.Steps.Where((*trace.Step).Effective)
+	isOnlyWrite := len(usualWrites) == 1 && usualWrites[0].Shape == last.Shape
+	if !isOnlyWrite || !fateOf(l.UsualRun, l.Usual).DeadLetter {
+		return nil
+	}
+	return shownBy(trace.Steps{last, l.done}, "%s, the record's dead letter, fails. Still %s.", last.Name(), l.isDone())
+}
+
+// fateOf returns what the judge says of a record.
+func fateOf(run *trace.Run, one *trace.Record) props.Fate {
+	for _, fate := range run.Hop.Account(run.History).Records {
+		if fate.ID == one.ID && fate.Position == one.Position {
+			return fate
+		}
+	}
+	return props.Fate{}
+}
+
+// redeliveredAfterError says that the program, or its framework, has asked for the record again.
+var redeliveredAfterError = ofLoss(func(l *loss) bool {
+	own := l.Steps.Where(l.done.With).Before(l.done)
+	first := own.Where((*trace.Step).Failed).First()
+	return first != nil && len(own.In(trace.Delivery).After(first)) > 0
+})
+
+// ignoresFailedFallback says that a dead letter or another fallback fails, and the program does not begin with the record again.
+var ignoresFailedFallback = anyOf(allOf(fallbackFailed, not(retriesAfterFallback)), allOf(deadLetterFailed, not(redeliveredAfterError)))
 
 // retriesAfterFallback says that the program has seen the error of its fallback, because it has begun again.
 var retriesAfterFallback = ofLoss(func(l *loss) bool {

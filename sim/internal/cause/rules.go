@@ -82,12 +82,12 @@ var rules = []rule{
 
 	// The record counts as done after an error.
 	{
-		cause: GivesUp, needs: facts{doneAfterSeveralTries}, unless: facts{skippedAsKnown, allOf(fallbackFailed, not(retriesAfterFallback))},
+		cause: GivesUp, needs: facts{doneAfterSeveralTries}, unless: facts{skippedAsKnown, ignoresFailedFallback, onlyClientRetries},
 		details: facts{triesMayBeOfClient}, cures: curesAfterTries, secondCauses: choices{{stopsTryingAtSIGTERM, Cancelled}},
 	},
 	{
-		cause: GoesOn, needs: facts{anyOf(fallbackFailed, doneAfterError)}, unless: facts{skippedAsKnown},
-		details: facts{abortsWithoutSeeking, dataFileInNoVersion, coveredByLaterCommit}, cures: curesAfterError,
+		cause: GoesOn, needs: facts{anyOf(fallbackFailed, deadLetterFailed, doneAfterError)}, unless: facts{skippedAsKnown},
+		details: facts{onlyClientRetries, abortsWithoutSeeking, dataFileInNoVersion, coveredByLaterCommit}, cures: curesAfterError,
 		secondCauses: choices{
 			{allOf(stopsTryingAtSIGTERM, not(fallbackFailed)), Cancelled},
 			{allOf(mayNotSeeProduceError, not(waitsForLateResponse)), NoWait},
