@@ -4,8 +4,8 @@
 // A consumer with one INSERT has three states: "received", "in table orders", and that with "committed". If it commits too early at
 // every 25th record, it has a fourth: "committed" alone.
 //
-// effects.go says at which event a write or a commit takes effect. records.go applies these to the records. spans.go turns their
-// lives into states and pairs.
+// effects.go says at which event a write or a commit takes effect, with the help of transactions.go. records.go applies these to the
+// records. spans.go turns their lives into states and pairs.
 package crashes
 
 import (

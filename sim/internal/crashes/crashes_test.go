@@ -23,6 +23,8 @@ var steps = map[string]string{
 	"undone":   `call sql-insert 1 [""/-1 {id=a}]`,
 	"delete":   "call sql-delete 1",
 	"sum":      "call sql-update 1",
+	"mark":     "call sql-update 1",
+	"end-mark": "call sql-commit 1",
 	"end":      `call sql-commit 1 [""/-1 {id=a}]`,
 	"end-b":    `call sql-commit 1 [""/-1 {id=b}]`,
 	"rollback": "call sql-rollback 1",
@@ -50,7 +52,7 @@ func history(script string) *model.History {
 		}
 		row := model.Event{Kind: model.Observe, Op: model.RowVersion, Key: model.SQL, LSN: e.LSN, Sink: "table t"}
 		switch step {
-		case "insert", "no-reply":
+		case "insert", "no-reply", "mark":
 			row.Rows = []model.SinkRow{{ID: "a", Fields: map[string]string{"at": e.LSN}}}
 		case "sum":
 			row.Sink, row.Rows = "table sums", make([]model.SinkRow, 1)
@@ -88,6 +90,12 @@ func TestLives(t *testing.T) {
 		"fetch send offsets abort":           "1 received; 2 uncommitted in topic out; 6 received",
 		"ask ok insert":                      "1 received; 2 answered with 2xx!; 3 in table t, answered with 2xx",
 		"fetch insert commit delete insert":  "1 received; 2 in table t; 4 in table t, committed!; 6 removed from table t, committed!; 8 in table t (write 2), committed",
+
+		// "mark" changes the row of a, without its ID.
+		"fetch begin mark begin end-b end-mark": "1 received; 10 in table t",
+		"fetch begin mark begin end-mark end-b": "1 received; 8 in table t",
+		"fetch begin mark begin end end-mark":   "1 received; 8 in table t",
+		"fetch begin mark end-b":                "1 received; 6 in table t",
 	} {
 		r, got := crashes.Reader{Delivery: props.Delivery{Topic: "in", Reads: []string{"retry"}}, Procs: []string{"p/0"}}, []string(nil)
 		for _, s := range r.Read(history(script), nil).Spans {

@@ -9,7 +9,6 @@ import (
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/internal/situation"
 	"github.com/hopcheck/hopcheck/sim/support/replication"
-	"github.com/hopcheck/hopcheck/sim/support/tables"
 )
 
 // effects says what takes effect at each event, by its Seq. A request does so when it arrives, or with the commit of its transaction.
@@ -25,19 +24,14 @@ type effects struct {
 	incomplete bool
 }
 
-// end is the event that ends a transaction.
-type end struct {
-	seq     int64
-	commits bool
-}
-
 func (r *Reader) effectsOf(h *model.History) *effects {
+	changes := r.Delivery.Changes(h)
 	fx := &effects{
-		changes: map[int64][]props.Change{}, commits: map[int64][]model.Part{}, ends: transactions(h),
+		changes: map[int64][]props.Change{}, commits: map[int64][]model.Part{}, ends: transactions(h, changes),
 		linked: map[string]string{}, dataFiles: map[int64]bool{},
 	}
 	unanswered := unansweredWrites(h)
-	for _, c := range r.Delivery.Changes(h) {
+	for _, c := range changes {
 		switch {
 		case h.Events()[c.Seq-1].Kind == model.Observe:
 			fx.incomplete = fx.incomplete || c.Role == props.Results && c.IDs != nil
@@ -105,72 +99,4 @@ func idsIn(parts []model.Part) (ids []string) {
 		ids = slices.AppendSeq(ids, strings.SplitSeq(id, props.And))
 	}
 	return ids
-}
-
-// session has the open transactions of a process at one server. Calls do not name their connection.
-type session struct {
-	open   int
-	writes []*model.Event
-}
-
-// transactions returns how the transaction of each write ends. The end is zero if the history has none.
-func transactions(h *model.History) map[int64]end {
-	type name struct {
-		model.Incarnation
-		server string
-	}
-	ends, sessions, refused := make(map[int64]end), make(map[name]*session), make(map[int64]bool)
-	for i := range h.Events() {
-		if e := &h.Events()[i]; e.Err != "" {
-			refused[e.Of] = true
-		}
-	}
-	for i := range h.Events() {
-		e := &h.Events()[i]
-		if e.Outcome == model.NotDone || (e.Kind != model.Call || e.Op == model.HTTP) && (e.Kind != model.Request || e.TxnID == "") {
-			continue
-		}
-		at := name{e.Incarnation(), cmp.Or(e.TxnID, model.DatabaseOf(e.Op))}
-		if sessions[at] == nil {
-			sessions[at] = new(session)
-		}
-		sessions[at].follow(e, refused[e.Seq], ends)
-	}
-	return ends
-}
-
-func (s *session) follow(e *model.Event, refused bool, ends map[int64]end) {
-	m, verb := e.Meaning(), model.Verb(e.Op)
-	if verb == "begin" || m.Does == model.BeginsTx || slices.Contains(e.Counts, tables.Opening) {
-		s.open++
-	}
-	switch {
-	case e.Op == "EndTxn" && refused: // the client tries again
-	case verb == "commit" || m.Does == model.CommitsTx || e.Op == "EndTxn" && e.Note == "commit":
-		s.end(e, !refused, ends)
-	case verb == "rollback" || m.Does == model.RollsBackTx || e.Op == "EndTxn" || e.Op == "InitProducerID":
-		s.end(e, false, ends)
-	case !refused && (e.TxnID != "" || s.open > 0 && m.Does != model.Reads && m.Sink != model.ObjectStore):
-		s.writes, ends[e.Seq] = append(s.writes, e), end{}
-	}
-}
-
-// end ends one transaction. The commit of a real database has the IDs of its writes, which tells them from those of other threads.
-func (s *session) end(e *model.Event, commits bool, ends map[int64]end) {
-	own := make(map[string]bool)
-	for _, id := range situation.IDs(e) {
-		own[id] = true
-	}
-	s.open = max(s.open-1, 0)
-	s.writes = slices.DeleteFunc(s.writes, func(write *model.Event) bool {
-		switch ids := situation.IDs(write); {
-		case commits && (ids == nil || own[ids[0]] || model.DatabaseOf(e.Op) == ""), !commits && s.open == 0:
-			ends[write.Seq] = end{e.Seq, commits}
-		case s.open == 0: // it was in no transaction
-			delete(ends, write.Seq)
-		default:
-			return false
-		}
-		return true
-	})
 }
