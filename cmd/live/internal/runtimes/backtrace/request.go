@@ -2,6 +2,7 @@ package backtrace
 
 import (
 	"fmt"
+	"reflect"
 	"regexp"
 	"slices"
 
@@ -31,12 +32,28 @@ func RequestAt(h *model.History, seq int64) *Request {
 	}
 	var c counter
 	var last Request
-	for i := range seq {
+	for i := range firstTry(h, wanted) {
 		if e := &h.Events()[i]; e.Proc == wanted.Proc && e.Life == wanted.Life {
 			last = c.count(e)
 		}
 	}
 	return &last
+}
+
+// firstTry returns the Seq of the first refused Produce with the same records, or else that of the event itself. During the last try,
+// the producer's delivery timeout may end the wait, and then the stacks show the line for the next record.
+func firstTry(h *model.History, last *model.Event) int64 {
+	if last.Op != "Produce" || last.Outcome != model.NotDone {
+		return last.Seq
+	}
+	for i := range last.Seq {
+		e := &h.Events()[i]
+		isRefused := e.Kind == model.Request && e.Op == last.Op && e.Outcome == model.NotDone
+		if isRefused && e.Incarnation() == last.Incarnation() && reflect.DeepEqual(e.Parts, last.Parts) {
+			return e.Seq
+		}
+	}
+	return last.Seq
 }
 
 // counter sorts the requests of one life. Two are of one sort if they do the same to the same sink, and both come before

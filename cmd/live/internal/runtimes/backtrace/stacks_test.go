@@ -72,6 +72,17 @@ func TestRequestInAnotherOrder(t *testing.T) {
 	}
 }
 
+func TestRetriedProduceIsFoundAtItsFirstTry(t *testing.T) {
+	h := new(model.History)
+	for _, id := range []string{"a", "b", "b", "b"} {
+		parts := []model.Part{{Topic: "out", Records: []model.Record{{ID: id}}}}
+		h.Append(model.Event{Proc: "p/0", Life: 1, Kind: model.Request, Op: "Produce", Outcome: model.NotDone, Parts: parts})
+	}
+	if got := RequestAt(h, 4).Nth; got != 2 {
+		t.Errorf("the replay looks at Produce %d, want 2", got)
+	}
+}
+
 func TestUsersFramesInJava(t *testing.T) {
 	var jar bytes.Buffer
 	w, dir := zip.NewWriter(&jar), t.TempDir()
