@@ -36,8 +36,8 @@ var curesAfterError = slices.Concat(curesForRequest, choices{
 	{lastErrorIs(insideSuccess), "The status does not show this error, so check the body too. " +
 		"Then retry, write a dead letter, or exit without a commit."},
 	{abortsWithoutSeeking, seekAfterAbort},
-	{allOf(mayNotSeeProduceError, waitsForLateResponse), checkEachProduce},
 	{deadLetterFailed, "Check the result of the dead letter too. If it fails, exit the process without a commit."},
+	{allOf(mayNotSeeProduceError, waitsForLateResponse), checkEachProduce},
 	{lastErrorIs(refusesLogin), "The login may have expired. Log in again and repeat the request, or exit the process without a commit."},
 	{lastErrorIs(lasts), "Another try gets the same error. So write a dead letter and commit only if that has worked, " +
 		"or exit the process without a commit."},

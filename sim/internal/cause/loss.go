@@ -3,6 +3,7 @@ package cause
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
@@ -129,7 +130,7 @@ func (l *loss) expected(s *trace.Step) bool {
 func (l *loss) early() bool {
 	late := func(s *trace.Step) bool { return s.Seq > l.done.Seq || s.Response != nil && s.Ended() > l.done.Seq }
 	if triesLate := slices.ContainsFunc(l.tries, late); triesLate || len(l.errors()) > 0 {
-		return triesLate
+		return triesLate && !l.timedOutInLastTry()
 	}
 	if !l.relayed && slices.ContainsFunc(l.last.Where((*trace.Step).Works), late) && len(l.last.In(trace.Delivery)) == 1 {
 		return true
@@ -149,6 +150,14 @@ func (l *loss) early() bool {
 		mark = seal
 	}
 	return mark.Seq < safe.Seq || safe.Response != nil && mark.Seq < safe.Ended()
+}
+
+// timedOutInLastTry reports whether the program has waited through failed tries, and a deadline has come during the last one. A
+// producer reports an error after its delivery timeout of 120 s, also if the response to its 139th try is still to come.
+func (l *loss) timedOutInLastTry() bool {
+	failed := l.errors().Like(l.write)
+	onlyLastIsOpen := len(failed) > 0 && len(l.tries.After(failed.Last())) == 1 && len(l.tries.After(l.done)) == 0
+	return onlyLastIsOpen && l.done.At-failed[0].At > 2*longestTimeToCommit(l.Calm)+time.Second
 }
 
 // skipped reports whether an earlier attempt has left something behind, and the last one has found it and gone no further.
