@@ -22,8 +22,9 @@ var steps = map[string]string{
 	"no-reply": `call sql-insert 1 [""/-1 {id=a}]`,
 	"undone":   `call sql-insert 1 [""/-1 {id=a}]`,
 	"delete":   "call sql-delete 1",
-	"sum":      "call sql-update 1",
-	"mark":     "call sql-update 1",
+	"sum":      "call sql-update 1 key=sum",
+	"mark":     "call sql-update 1 key=mark",
+	"end-read": "call sql-session 1 key=commit",
 	"end-mark": "call sql-commit 1",
 	"end":      `call sql-commit 1 [""/-1 {id=a}]`,
 	"end-b":    `call sql-commit 1 [""/-1 {id=b}]`,
@@ -90,12 +91,6 @@ func TestLives(t *testing.T) {
 		"fetch send offsets abort":           "1 received; 2 uncommitted in topic out; 6 received",
 		"ask ok insert":                      "1 received; 2 answered with 2xx!; 3 in table t, answered with 2xx",
 		"fetch insert commit delete insert":  "1 received; 2 in table t; 4 in table t, committed!; 6 removed from table t, committed!; 8 in table t (write 2), committed",
-
-		// "mark" changes the row of a, without its ID.
-		"fetch begin mark begin end-b end-mark": "1 received; 10 in table t",
-		"fetch begin mark begin end-mark end-b": "1 received; 8 in table t",
-		"fetch begin mark begin end end-mark":   "1 received; 8 in table t",
-		"fetch begin mark end-b":                "1 received; 6 in table t",
 	} {
 		r, got := crashes.Reader{Delivery: props.Delivery{Topic: "in", Reads: []string{"retry"}}, Procs: []string{"p/0"}}, []string(nil)
 		for _, s := range r.Read(history(script), nil).Spans {
@@ -105,6 +100,28 @@ func TestLives(t *testing.T) {
 		}
 		if text := strings.Join(got, "; "); text != want {
 			t.Errorf("%s:\n got %s\nwant %s", script, text, want)
+		}
+	}
+}
+
+// TestTwoThreads has a consumer with a sum, and a relay whose "mark" changes the row of a without its ID.
+func TestTwoThreads(t *testing.T) {
+	for _, c := range []struct {
+		script, fact string
+		from         int64
+	}{
+		{"fetch begin mark begin end-b end-mark", "in table t", 10},
+		{"fetch begin mark begin end-mark end-b", "in table t", 8},
+		{"fetch begin mark begin undone end end-mark", "in table t", 12}, // the consumer has got a again
+		{"fetch begin mark end-b", "in table t", 6},
+		{"fetch begin sum begin end-mark undone end", "in table sums", 12},
+	} {
+		r := crashes.Reader{Delivery: props.Delivery{Topic: "in"}, Procs: []string{"p/0"}}
+		r.Read(history("begin end-read fetch begin insert sum end begin mark end-mark"), nil)
+		spans := r.Read(history(c.script), nil).Spans
+		first := slices.IndexFunc(spans, func(s crashes.Span) bool { return s.ID == "a" && slices.Contains(s.State.Facts(), c.fact) })
+		if first < 0 || spans[first].From != c.from {
+			t.Errorf("%s: want %q from event %d, got %+v", c.script, c.fact, c.from, spans)
 		}
 	}
 }

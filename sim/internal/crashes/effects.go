@@ -25,13 +25,15 @@ type effects struct {
 }
 
 func (r *Reader) effectsOf(h *model.History) *effects {
-	changes := r.Delivery.Changes(h)
+	if r.withoutRecords == nil {
+		r.withoutRecords = statementsWithoutRecords(h)
+	}
 	fx := &effects{
-		changes: map[int64][]props.Change{}, commits: map[int64][]model.Part{}, ends: transactions(h, changes),
+		changes: map[int64][]props.Change{}, commits: map[int64][]model.Part{}, ends: transactions(h, r.withoutRecords),
 		linked: map[string]string{}, dataFiles: map[int64]bool{},
 	}
 	unanswered := unansweredWrites(h)
-	for _, c := range changes {
+	for _, c := range r.Delivery.Changes(h) {
 		switch {
 		case h.Events()[c.Seq-1].Kind == model.Observe:
 			fx.incomplete = fx.incomplete || c.Role == props.Results && c.IDs != nil

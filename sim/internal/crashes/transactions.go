@@ -2,10 +2,10 @@ package crashes
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"github.com/hopcheck/hopcheck/model"
-	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/internal/situation"
 	"github.com/hopcheck/hopcheck/sim/support/tables"
 )
@@ -14,25 +14,22 @@ import (
 type end struct {
 	seq     int64
 	commits bool
+	// overlaps says that another transaction of the process is still open.
+	overlaps bool
 }
 
 // session has the open transactions of a process at one server. Calls do not name their connection.
 type session struct {
-	open   int
-	writes []*model.Event
-	// rowIDs has the IDs in the rows that each write has changed, by its Seq.
-	rowIDs map[int64][]string
+	open           int
+	writes         []*model.Event
+	withoutRecords map[string]bool // see [statementsWithoutRecords]
 }
 
 // transactions returns how the transaction of each write ends. The end is zero if the history has none.
-func transactions(h *model.History, changes []props.Change) map[int64]end {
+func transactions(h *model.History, withoutRecords map[string]bool) map[int64]end {
 	type name struct {
 		model.Incarnation
 		server string
-	}
-	rowIDs := make(map[int64][]string)
-	for _, c := range changes {
-		rowIDs[c.Seq] = append(rowIDs[c.Seq], c.IDs...)
 	}
 	ends, sessions, refused := make(map[int64]end), make(map[name]*session), make(map[int64]bool)
 	for i := range h.Events() {
@@ -47,7 +44,7 @@ func transactions(h *model.History, changes []props.Change) map[int64]end {
 		}
 		at := name{e.Incarnation(), cmp.Or(e.TxnID, model.DatabaseOf(e.Op))}
 		if sessions[at] == nil {
-			sessions[at] = &session{rowIDs: rowIDs}
+			sessions[at] = &session{withoutRecords: withoutRecords}
 		}
 		sessions[at].follow(e, refused[e.Seq], ends)
 	}
@@ -63,6 +60,8 @@ func (s *session) follow(e *model.Event, refused bool, ends map[int64]end) {
 	case e.Op == "EndTxn" && refused: // the client tries again
 	case verb == "commit" || m.Does == model.CommitsTx || e.Op == "EndTxn" && e.Note == "commit":
 		s.end(e, !refused, ends)
+	case verb == "session" && e.Key == "commit": // of a transaction that has only read
+		s.open = max(s.open-1, 0)
 	case verb == "rollback" || m.Does == model.RollsBackTx || e.Op == "EndTxn" || e.Op == "InitProducerID":
 		s.end(e, false, ends)
 	case !refused && (e.TxnID != "" || s.open > 0 && m.Does != model.Reads && m.Sink != model.ObjectStore):
@@ -80,7 +79,7 @@ func (s *session) end(e *model.Event, commits bool, ends map[int64]end) {
 	s.writes = slices.DeleteFunc(s.writes, func(write *model.Event) bool {
 		switch {
 		case commits && (s.mayBelongTo(write, own) || model.DatabaseOf(e.Op) == ""), !commits && s.open == 0:
-			ends[write.Seq] = end{e.Seq, commits}
+			ends[write.Seq] = end{seq: e.Seq, commits: commits, overlaps: s.open > 0}
 		case s.open == 0: // it was in no transaction
 			delete(ends, write.Seq)
 		default:
@@ -91,14 +90,30 @@ func (s *session) end(e *model.Event, commits bool, ends map[int64]end) {
 }
 
 // mayBelongTo reports whether a write may be part of the transaction whose commit has some IDs.
-//
-// A relay's "UPDATE outbox SET sent = true" names no record. If it changes the rows of records 1 and 2 while another thread commits
-// record 3, it belongs to the transaction that is still open.
 func (s *session) mayBelongTo(write *model.Event, committed map[string]bool) bool {
 	if ids := situation.IDs(write); ids != nil {
 		return committed[ids[0]]
 	}
-	changed := s.rowIDs[write.Seq]
-	canTell := s.open > 0 && len(changed) > 0 && len(committed) > 0
-	return !canTell || slices.ContainsFunc(changed, func(id string) bool { return committed[id] })
+	withoutRecords, known := s.withoutRecords[write.Key]
+	return !known || s.open == 0 || withoutRecords == (len(committed) == 0)
+}
+
+// statementsWithoutRecords says for each statement without an ID whether its whole transaction has none. That is so for a relay's
+// "UPDATE outbox SET sent = true", and not for a sum beside the INSERT of its record. So each finds its own commit when two threads
+// overlap. It learns from commits that leave no transaction open, and leaves out a statement that is in both kinds.
+func statementsWithoutRecords(h *model.History) map[string]bool {
+	learned, inBoth := make(map[string]bool), make(map[string]bool)
+	for seq, tx := range transactions(h, nil) {
+		write := &h.Events()[seq-1]
+		if !tx.commits || tx.overlaps || situation.IDs(write) != nil {
+			continue
+		}
+		withoutRecords := situation.IDs(&h.Events()[tx.seq-1]) == nil
+		if before, known := learned[write.Key]; known && before != withoutRecords {
+			inBoth[write.Key] = true
+		}
+		learned[write.Key] = withoutRecords
+	}
+	maps.DeleteFunc(learned, func(statement string, _ bool) bool { return inBoth[statement] })
+	return learned
 }
