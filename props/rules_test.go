@@ -143,6 +143,11 @@ var rules = []group{
 		"send a; POST mail - to=ann | *1: send a | 2: send a => asks: Is each request to POST api:80/mail needed?",
 		"send a; POST mail - @path=#1 | 2: send a; POST mail - @path=#1; POST mail - @path=#1 => asks: the number of rows is 9;",
 		"send a; send b - s=x; send b - s=y | 2: send a => totals: need 2 rows in topic b? topic b has 14 rows, and 16 without",
+		// A duplicate of 6 does not make up for the loss of 3, unless the program computes these numbers.
+		"input c=$N; send a; POST pay - c=$N | 2: input c=3; send a | 5: input c=6; send a; POST pay - c=6; POST pay - c=6 " +
+			"=> asks: the number of rows with c 3 is 0; without faults it is 1",
+		"input c=$N; send a; POST pay - c=$N | 2: input c=3; send a | 5: input c=6; send a; POST pay - c=15 => asks: the sum of c is 42",
+		"send a; POST count - c=$N | 2: send a | 5: send a; POST count - c=6; POST count - c=6 => asks: the sum of c is 39",
 		// What a lost record does have.
 		"redis note $ID a=1 b=2; POST mail | 2: POST mail => lost: Each lost record has all its effects in POST api:80/mail",
 		"send a; send b; send c | 2: send a; send b => lost: in topic a and topic b. Only topic c lacks one",

@@ -54,6 +54,10 @@ func (t turn) do(verb, name string, rest []string) {
 		t.h.Append(model.Event{Kind: model.Return, Op: model.HTTP, Key: t.last().Key, Of: t.last().Seq, Note: name})
 	case "class": // of the input record. It must come first
 		t.last().Parts[0].Records[0].Class = name
+	case "input": // a further field of the input record
+		field, value, _ := strings.Cut(name, "=")
+		rows := t.logs["orders"].Rows
+		rows[len(rows)-1].Fields[field] = value
 	case "unfetched":
 		t.last().Parts = nil
 	case "redis":

@@ -28,6 +28,8 @@ type Value struct {
 	Repeats bool
 	// OfRows says that a whole row is missing or extra, so its fields are not in question.
 	OfRows bool
+	// Hidden says that a row is missing, although duplicates of others make up for it in the sums.
+	Hidden bool
 	// Rows counts those without an ID in the sink, and UsualRows those of the baseline. Both are 0 if its runs disagree.
 	Rows, UsualRows int
 }
@@ -88,6 +90,9 @@ func Measures(k *sink, want baseline.State) (all []Value) {
 		if all == nil {
 			all = ofKind(k, kind, got, want)
 		}
+	}
+	if all != nil && list.All(all, func(v Value) bool { return v.Repeats }) {
+		all = append(hiddenByDuplicates(k, got, want), all...)
 	}
 	return append(all, ofKind(k, baseline.FilledIn, got, want)...) // these are other fields, so one test asks about them all
 }

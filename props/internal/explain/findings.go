@@ -168,6 +168,8 @@ func value(v diff.Value) string {
 		what = "the sum of " + v.Field
 	case v.Field == model.Outer+"key" && strings.HasPrefix(v.Cell, "#"): // a digest tells the reader nothing
 		what += " with one of its keys"
+	case v.Hidden && strings.HasPrefix(v.Cell, "#"):
+		what += " with one value of " + v.Field
 	case v.OfRows && strings.HasPrefix(v.Cell, "#"):
 		is, should = fmt.Sprint(v.Rows), fmt.Sprint(v.UsualRows)
 	case v.Measure != baseline.RowsIn:
