@@ -24,16 +24,37 @@ func OpToRefuse(h *model.History, broken props.Broken, baseline []*model.History
 	return ""
 }
 
-// quickTries returns the failed tries of a lost write, if a client of Kafka or Redis may have made them all in one call.
-func quickTries(c *failure) trace.Steps {
+// retriableTries returns the tries of a lost write since the record's last delivery, if there are several and a client would retry
+// their error.
+func retriableTries(c *failure) trace.Steps {
 	l, failed := lossAfterErrors(c)
-	if l == nil || l.relayed {
+	if l == nil || l.relayed || lasts(failed.Last()) {
 		return nil
 	}
-	last := failed.Last()
-	clientRetries := (last.Op == "Produce" || last.Server() == model.Redis) && !lasts(last)
-	tries := failed.Like(last)
-	if !clientRetries || len(tries) < 2 || last.At-tries[0].At >= time.Second {
+	if tries := failed.Like(failed.Last()); len(tries) > 1 {
+		return tries
+	}
+	return nil
+}
+
+// triesMayBeOfClient is for Kafka and S3, whose clients may retry for minutes. The program may have seen only one error, or none.
+func triesMayBeOfClient(c *failure) *evidence {
+	tries := retriableTries(c)
+	if tries == nil || mayNotSeeProduceError(c) == nil && tries.Last().Server() != model.ObjectStore {
+		return nil
+	}
+	return shownBy(nil, "These may be the client's own tries, after which the program goes on without the record.")
+}
+
+// quickTries returns those that a client of Kafka or Redis may have made in one short call.
+func quickTries(c *failure) trace.Steps {
+	tries := retriableTries(c)
+	if tries == nil {
+		return nil
+	}
+	last := tries.Last()
+	clientRetries := last.Op == "Produce" || last.Server() == model.Redis
+	if !clientRetries || last.At-tries[0].At >= time.Second {
 		return nil
 	}
 	return tries

@@ -237,21 +237,6 @@ func longestGap(steps trace.Steps) (longest time.Duration) {
 	return longest
 }
 
-// triesMayBeOfClient is for Kafka and S3, whose clients retry by themselves. The program may have seen only one error, or none.
-func triesMayBeOfClient(c *failure) *evidence {
-	l, failed := lossAfterErrors(c)
-	if l == nil || l.relayed || lasts(failed.Last()) {
-		return nil
-	}
-	if mayNotSeeProduceError(c) == nil && failed.Last().Server() != model.ObjectStore {
-		return nil
-	}
-	if len(failed.Like(failed.Last())) == 1 { // one try since the last delivery: the program has seen the earlier errors
-		return nil
-	}
-	return shownBy(nil, "These may be the client's own tries, after which the program goes on without the record.")
-}
-
 func abortsWithoutSeeking(c *failure) *evidence {
 	l, failed := lossAfterErrors(c)
 	if l == nil || !inTransaction(failed.Last()) {
