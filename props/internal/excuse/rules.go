@@ -254,7 +254,8 @@ func (v *Verdict) writeFailed() bool {
 }
 
 func setAside(v *Verdict, d *diff.Diff) bool {
-	return v.ask(v.Aside() != nil, DeadLetters, v.Aside(), d)
+	k := cmp.Or(v.Aside(), v.UsuallyAside())
+	return v.ask(k != nil, DeadLetters, k, d)
 }
 
 // sharedWork: two programs in one group that write the same sinks may share their work, as two versions of one program do.
