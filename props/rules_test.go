@@ -168,6 +168,11 @@ var rules = []group{
 		"send invoices | 7: send invoices; lag orders; event a/0 life 1 reply OffsetCommit 1 done group=g [orders/0 @8]; " + late + " => holds",
 		"send invoices | 7: send invoices; send orders tombstone; lag orders; " + late + " => stuck: orders/0@8 is a tombstone",
 	}},
+	{made{overlaps: true}, []string{ // one of three runs without faults has a second replica
+		"send a; POST pay - c=$N | b1: send a; POST pay - c=2; again; POST pay - c=2 | 2: send a => asks: 7 requests",
+		"send a; POST pay - c=$N | b1: send a; POST pay - c=2; again; POST pay - c=2 => holds",
+		"send a; POST pay - c=$N | b1: send a; POST pay - c=2; POST pay - c=2 | 2: send a => holds: nothing in it can be compared",
+	}},
 	{made{strikes: model.Heal}, []string{ // no fault
 		"send invoices | *2: => asks: blocks",
 		"send invoices | *2: refused INVALID_RECORD => lost",

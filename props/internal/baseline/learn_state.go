@@ -117,6 +117,9 @@ func (l lesson) agreedIn(states []State, name string) measure {
 	if agree(states) {
 		return states[0][name]
 	}
+	if m := l.agreedWithoutDuplicates(states, name); m != nil {
+		return m
+	}
 	var alone []State
 	for i, run := range l.runs {
 		if !run.Saw(func(e *model.Event) bool { return e.Kind == model.Start && !strings.HasSuffix(e.Proc, "/0") }) {
