@@ -1,11 +1,16 @@
 package model
 
-import "time"
+import (
+	"maps"
+	"strings"
+	"time"
+)
 
 // offer is a commit that a fault has kept from the broker.
 type offer struct {
-	offset int64
-	at     time.Duration
+	offset  int64
+	at      time.Duration
+	program string
 }
 
 // offerRests is how long a program may take to react to a failed commit.
@@ -22,14 +27,16 @@ func (v *View) Offered(group, topic string, partition int32) int64 {
 }
 
 func (v *View) seeOffers(e *Event) {
+	program, _, _ := strings.Cut(e.Proc, "/")
 	switch v.now = max(v.now, e.At); {
 	case e.Kind == Crash, e.Kind == Exit, e.Kind == Stop, e.Kind == Pause, e.Op == "JoinGroup", e.Op == "OffsetFetch":
-		clear(v.offers)
+		// The other programs of a pipeline go on as before.
+		maps.DeleteFunc(v.offers, func(at groupPartition, o offer) bool { return o.program == program || at.group == e.Group })
 	case e.Kind == Request && e.Op == "OffsetCommit":
 		for _, p := range e.Parts {
 			at := groupPartition{e.Group, p.Topic, p.Partition}
 			if delete(v.offers, at); e.Outcome == NotDone {
-				v.offers[at] = offer{p.Offset, e.At}
+				v.offers[at] = offer{p.Offset, e.At, program}
 			}
 		}
 	}

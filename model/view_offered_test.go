@@ -12,3 +12,23 @@ func TestOfferedKeepsTime(t *testing.T) {
 		t.Errorf("offered %d, want 5", got)
 	}
 }
+
+func TestOfferedOutlastsOtherPrograms(t *testing.T) {
+	for _, c := range []struct {
+		then Event
+		want int64
+	}{
+		{Event{Kind: Exit, Proc: "billing/1"}, 0},
+		{Event{Kind: Exit, Proc: "shipping/0"}, 5},
+		{Event{Kind: Request, Proc: "shipping/0", Op: "JoinGroup", Group: "other"}, 5},
+		{Event{Kind: Request, Proc: "shipping/0", Op: "JoinGroup", Group: "g"}, 0},
+	} {
+		v := NewView()
+		v.Apply(&Event{Kind: Request, Proc: "billing/0", Op: "OffsetCommit", Group: "g", Outcome: NotDone, Parts: []Part{{Topic: "in", Offset: 5}}})
+		c.then.At = offerRests
+		v.Apply(&c.then)
+		if got := v.Offered("g", "in", 0); got != c.want {
+			t.Errorf("after %v: offered %d, want %d", c.then, got, c.want)
+		}
+	}
+}
