@@ -252,12 +252,22 @@ var rules = []group{
 		"row t $ID n=1 | *2.1: row t $ID n=2 | *2.2: row t $ID n=3 | 2.1: send dlq step=$STEP | 2.2: row t $ID n=2 => holds",
 		"row t $ID n=1 | *2.1: row t $ID n=2 | *2.2: row t $ID n=3 | 2.1: row t $ID n=3 | 2.2: row t $ID n=4 => asks",
 		"row t $ID s=$STEP | 7.2: lag orders => asks",
+		"row t $ID s=$STEP | 7.1: | 7.2: row t $ID s=$STEP; lag orders => lost: s never became paid",
+		// A serial primary key gives the row another place.
+		"row t $ID s=$STEP | *2.2: delete t $ID | 2.1: | 2.2: delete t $ID; row t 9 s=paid => reordered: then (deleted), then paid",
+		// It is the first effect of an event that counts.
+		"row t $ID s=$STEP | 2.1: row t $ID s=shipped; row t $ID s=paid | 2.2: row t $ID s=shipped; row t $ID s=paid => reordered",
+		"row t $ID s=$STEP | 2.0: row t $ID s=paid; row t $ID s=$STEP | 2.1: | 2.2: row t $ID s=$STEP; row t $ID s=paid => asks",
+		"row t $ID s=$STEP | 2.0: row t $ID s=paid; row t $ID s=$STEP | 2.1: | 2.2: => lost reordered",
 		"row t $ID s=on | *2.1: row t $ID s=off | 2.2: => lost",
 	}},
 	{of(props.Delivery{Entities: true, Reads: []string{"retry"}}), []string{"row t $ID s=$STEP | 2.1: send retry => asks"}},
 	{of(props.Delivery{Joins: []string{"payments"}}), []string{
 		"send payments cents=5; send a | 2: send payments cents=5; send dlq cents=5 => holds",
 		"send a; send payments cents=5 | 2: send payments cents=5; send dlq cents=5 => lost: no dead letter of its own",
+		"send payments cents=5; row paid $ID cents=5; send a | 2: send payments cents=5; send dlq step=$STEP => lost: no effect in table paid",
+		"send payments cents=5; row paid $ID cents=5; send a | 2: send payments cents=5; row paid $ID cents=5; send dlq step=$STEP => holds",
+		"send payments cents=5; send a cents=5 step=$STEP | 2: send payments cents=5; send dlq step=$STEP => holds",
 		"send a; send payments cents=5 | 2: send a; send payments cents=5; send dlq cents=5 => holds",
 		"send a | 2: event b/0 life 1 request Fetch 9; event b/0 life 1 reply Fetch 9 done [payments/0 {@0 id=102}] => lost: Its partner in payments went to b/0",
 	}},
@@ -288,6 +298,7 @@ var rules = []group{
 		"send invoices; "+late+" => stuck: b does not finish",
 		"send invoices; row t $ID; "+twoSends+" => holds: a repeats a record, and b absorbs that",
 		"send invoices; row t $ID; row t x; "+twoSends+" => duplicate: b does not absorb that",
+		"row t $ID; row t x; by b/0 send dlq; send invoices; send invoices => duplicate: b repeats it further",
 		"row t $ID; row t x; send mails; "+twoSends+" => duplicate: b repeats a record, and c does not absorb that",
 	)},
 }

@@ -100,8 +100,12 @@ func (run *Run) Rested() bool { return run.Rest > 0 && run.Unfinished == nil }
 
 // Due reports whether the program is done with a record. Without commits, all input is due when the output has come to rest.
 func (run *Run) Due(rec *record) bool {
-	passed := func(r *record) bool { return r.Offset < run.Audit.Committed(run.Group, r.Topic, r.Partition).Offset }
-	return run.Rested() || run.Rest <= 0 && passed(rec) && list.All(rec.Events, passed)
+	return run.Rested() || run.Rest <= 0 && run.Committed(rec) && list.All(rec.Events, run.Committed)
+}
+
+// Committed reports whether the group's offset is above that of a record.
+func (run *Run) Committed(rec *record) bool {
+	return rec.Offset < run.Audit.Committed(run.Group, rec.Topic, rec.Partition).Offset
 }
 
 // Effects returns the rows that count for a record, in the sinks with a role.

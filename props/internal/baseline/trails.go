@@ -47,7 +47,9 @@ func (k *Sink) trail(rec *record, deletes []string) Trail {
 		for _, name := range deletes {
 			gap[name] = DeletedField
 		}
-		all = append(all, list.Map(rows[0].Slot.Removals, func(seq int64) observe.Version { return observe.Version{Fields: gap, Seq: seq} })...)
+		for _, slot := range slotsOf(rows) {
+			all = append(all, list.Map(slot.Removals, func(seq int64) observe.Version { return observe.Version{Fields: gap, Seq: seq} })...)
+		}
 	}
 	if len(rows) > 1 || deletes != nil {
 		slices.SortStableFunc(all, func(a, b observe.Version) int { return cmp.Compare(a.Seq, b.Seq) })
@@ -91,6 +93,8 @@ type Comparison struct {
 	Other   bool    // that is a text. A number may be a sum with a duplicate
 	Ends    bool    // its last value is right
 	Swapped bool    // some value came before an earlier one, and not again after it: a, c, b
+	// Overwritten says that it ends with an old value, which it first got after a later one: a, c, b, but not b, a, c, b.
+	Overwritten bool
 	// Late came after Overtaker, and should not have. They are nil if no value came too late.
 	Late, Overtaker *Change
 }
@@ -99,8 +103,7 @@ type Comparison struct {
 // field. So "created, (deleted), paid" is out of order, and lacks nothing.
 func (k *Sink) Compare(rec *record, want Trail) []*Comparison {
 	end := want.Fields[DeletedField]
-	oneSlot := len(slices.Compact(list.Map(slices.Concat(k.Gone(rec), k.Held(rec)), func(r *row) *observe.Slot { return r.Slot }))) < 2
-	if len(end) == 0 || !want.Ordered || len(want.Fields) < 2 || !oneSlot {
+	if len(end) == 0 || !want.Ordered || len(want.Fields) < 2 || !isOneRow(slices.Concat(k.Gone(rec), k.Held(rec))) {
 		return want.compareAll(k.trail(rec, nil))
 	}
 	want.Fields = maps.Clone(want.Fields)
@@ -109,6 +112,23 @@ func (k *Sink) Compare(rec *record, want Trail) []*Comparison {
 		want.Fields[name] = append(slices.Clip(all), Change{Value: DeletedField, Event: end[0].Event})
 	}
 	return want.compareAll(k.trail(rec, list.Keys(want.Fields)))
+}
+
+func slotsOf(rows []*row) []*observe.Slot {
+	return slices.Compact(list.Map(rows, func(r *row) *observe.Slot { return r.Slot }))
+}
+
+// isOneRow reports whether each row has taken the place of the one before. In a table with a serial primary key, a row that is
+// deleted and inserted again has another slot.
+func isOneRow(rows []*row) bool {
+	for i := 1; i < len(rows); i++ {
+		before, r := rows[i-1], rows[i]
+		insertedAgain := before.Deleted() && r.Stored && before.Until <= r.Since
+		if r.Slot != before.Slot && !insertedAgain {
+			return false
+		}
+	}
+	return true
 }
 
 // Deletes reports whether a change of the field is the delete of the row.
@@ -157,7 +177,29 @@ func (t Trail) compare(field string, other Trail) *Comparison {
 		}
 	}
 	c.Swapped = !c.Foreign && next < len(want)
+	c.Overwritten = t.InPlace && c.Late != nil && !c.Ends && lastCameLate(want, got)
 	return c
+}
+
+// lastCameLate reports whether the last value of a field first came after a later one. If it should come twice, as "on" does in
+// on, off, on, broken, its second time counts.
+func lastCameLate(want, got []string) bool {
+	last, due := list.Last(got), 0
+	var later []string
+	for i, value := range want {
+		if value == last {
+			due, later = due+1, list.Without(want[i:], want[:i+1])
+		}
+	}
+	for _, value := range got {
+		if slices.Contains(later, value) {
+			return due > 0
+		}
+		if value == last {
+			due--
+		}
+	}
+	return false
 }
 
 // LastOnly reports whether only the last change of each field is required.

@@ -44,7 +44,31 @@ func (o Outcome) uncovered(k *sink) bool {
 		e, unclear := o.eventsIn(k), list.Without(carried, o.Events)
 		return e.lacking > len(list.Without(carried, e.applied)) || len(list.Without(e.absent, carried)) > len(unclear)
 	}
-	return carried != nil && o.Run.Partners(carried) == len(carried) && k.Unjoined && k.Count(o.Record) == 0
+	if carried != nil && o.Run.Partners(carried) == len(carried) {
+		return k.Unjoined && k.Count(o.Record) == 0
+	}
+	carriesRecord := len(carried) == 1 && carried[0] != nil
+	hasNothingElse := len(o.Rows) == len(o.Dead)
+	return carriesRecord && hasNothingElse && o.expectsCopyOfPartner(k)
+}
+
+// expectsCopyOfPartner reports whether a partner of the record is committed, and is stored as it is in a sink in runs without faults.
+// If it is nowhere now, a replay of the record's dead letter finds nothing to join.
+func (o Outcome) expectsCopyOfPartner(k *sink) bool {
+	return list.Any(o.Kin, func(partner *record) bool {
+		names := observe.Data(partner.Fields())
+		isCopy := func(f observe.Fields) bool {
+			return slices.Equal(observe.Data(f), names) && list.All(names, func(name string) bool { return f[name] == partner.Fields()[name] })
+		}
+		return partner.Topic != o.Topic && len(names) > 1 && o.Run.Committed(partner) && list.Any(k.Wanted(o.Record), isCopy)
+	})
+}
+
+// LacksCommittedEvent reports whether a sink surely lacks an event of an entity, and has all that are not committed. So a last
+// commit that has failed hides no earlier loss.
+func (o Outcome) LacksCommittedEvent(k *sink) bool {
+	e := o.eventsIn(k)
+	return o.Run.Rest <= 0 && e.absent != nil && list.All(list.Without(o.Events, e.applied), o.Run.Committed)
 }
 
 // events says what a sink shows of the events of an entity.
@@ -109,13 +133,13 @@ func (o Outcome) FirstLackingEvent(sinks []*sink) int {
 	return first
 }
 
-// LateEvents returns the entities that have all changes of some field and no dead letter, but in such an order.
+// LateEvents returns the entities without a dead letter that have the changes of some field in such an order.
 func LateEvents(run *baseline.Run, such func(*baseline.Comparison) bool) (all []*Diff) {
 	for _, rec := range run.Records {
 		for _, k := range run.Results {
 			// The field that changes most often shows it best.
 			fields := slices.SortedStableFunc(slices.Values(Changes(k, rec)), func(a, b *baseline.Comparison) int { return len(b.Want) - len(a.Want) })
-			c := list.Find(fields, func(c *baseline.Comparison) bool { return c.Ordered && c.Missing == nil && c.Late != nil && such(c) })
+			c := list.Find(fields, func(c *baseline.Comparison) bool { return c.Ordered && c.Late != nil && such(c) })
 			if c != nil && !HasOther(k, rec) && run.Due(rec) && run.Effects(rec, baseline.DeadLetters) == nil {
 				all = append(all, &Diff{Record: rec, Sink: k, Change: c})
 			}

@@ -148,7 +148,9 @@ func onlyLogs(v *Verdict, _ *diff.Diff) bool {
 	return v.Short == nil && v.open() && list.All(wanted, isLog) && list.Any(wanted, func(k *sink) bool { return len(k.Wanted(v.Record)) > 0 && !k.Uncounted })
 }
 
-func notDue(v *Verdict, _ *diff.Diff) bool { return !v.Run.Due(v.Record) }
+func notDue(v *Verdict, d *diff.Diff) bool {
+	return !v.Run.Due(v.Record) && !list.Any(d.Sinks, v.LacksCommittedEvent)
+}
 
 // removedFromInput: compaction has removed the record, or retention has and the program has raised an alert.
 func removedFromInput(v *Verdict, _ *diff.Diff) bool {

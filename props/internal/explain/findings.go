@@ -89,7 +89,8 @@ func Aborted(run *baseline.Run) []Finding {
 
 // Reordered describes the first effects that came after those of later records or events.
 func Reordered(run *baseline.Run) []Finding {
-	return append(lateEvents(run, func(c *baseline.Comparison) bool { return c.Swapped }), list.Map(diff.Reordered(run), func(e diff.Late) Finding {
+	swapped := func(c *baseline.Comparison) bool { return c.Overwritten || c.Missing == nil && c.Swapped }
+	return append(lateEvents(run, swapped), list.Map(diff.Reordered(run), func(e diff.Late) Finding {
 		return finding([]int64{e.Seq, e.Record.Seq, e.Later.Seq}, "%s has its effect (%s) after %s, and both have key %s", e.Record, e.Place, e.Later, e.Record.Key)
 	})...)
 }
@@ -101,13 +102,13 @@ func Stale(run *baseline.Run) []Finding {
 	}
 	return slices.Concat(
 		list.Map(diff.StaleDeletes(run), func(e diff.Late) Finding { return last(e, e.Slot.Removed, "the delete for") }),
-		lateEvents(run, func(c *baseline.Comparison) bool { return !c.Ends }),
+		lateEvents(run, func(c *baseline.Comparison) bool { return c.Overwritten || c.Missing == nil && !c.Ends }),
 		list.Map(diff.Stale(run), func(e diff.Late) Finding { return last(e, e.Seq, "that of") }))
 }
 
 // Overwritten describes the entities whose row ends with the value of an earlier event, because a later one came first.
 func Overwritten(run *baseline.Run) []Finding {
-	return lateEvents(run, func(c *baseline.Comparison) bool { return c.InPlace && c.Swapped && !c.Ends })
+	return lateEvents(run, func(c *baseline.Comparison) bool { return c.Overwritten })
 }
 
 func lateEvents(run *baseline.Run, such func(*baseline.Comparison) bool) []Finding {

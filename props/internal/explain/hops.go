@@ -154,7 +154,8 @@ func repetitions(v *verdict, compares bool) (all []Deed) {
 			copies *= max(1, v.Run.Sink(from.Sink).Count(v.Record))
 		}
 		if d := repeatOf(s); d != nil {
-			own := counted && (deed.From == "" || d.Kind == diff.Extra && writtenBy(v.Run, s, d.Rows) > copies*d.May.Size)
+			processed := copies - rejectedCopies(v, s.Hop)
+			own := counted && (deed.From == "" || d.Kind == diff.Extra && writtenBy(v.Run, s, d.Rows) > processed*d.May.Size)
 			if deed.Kind, deed.Witness = excuse.Duplicate, subject.name()+" has "+has(v.Run, d); !own {
 				deed.Kind, deed.From = passesOn, cmp.Or(deed.From, "the input")
 			}
@@ -164,6 +165,15 @@ func repetitions(v *verdict, compares bool) (all []Deed) {
 		}
 	}
 	return all
+}
+
+// rejectedCopies counts the dead letters that a hop has written in place of its results. Of two copies, one of which is a dead
+// letter, only one may have results.
+func rejectedCopies(v *verdict, hop string) int {
+	if len(v.Kin) > 1 { // a dead letter may be that of another record with the same ID
+		return 0
+	}
+	return len(list.Filter(v.Dead, func(r *row) bool { return baseline.HopOf(v.Run.Writer(r)) == hop && len(v.Want.Rows[r.Sink]) == 0 }))
 }
 
 // withTotals adds the hops whose sums are wrong, unless an earlier hop has lost a record or has wrong sums too.
