@@ -62,6 +62,14 @@ func (f flow) compare(r played) (shows, differences []string) {
 	d, _ := props.DeliveryIn(r.History)
 	c := comparison{Review: d.Review(r.History), differences: r.brokenParts()}
 	count, judged := f.count(r.outcome), f.judged(r, d, c.Records)
+	// A pipeline in which some group lags has not come to rest. What it lacks then must count as stuck, and not as lost.
+	isStuck := slices.ContainsFunc(r.Broken, func(b props.Broken) bool { return b.Kind() == props.KindStuck })
+	if len(f.programs) > 1 && !f.correct && r.History.TimedOut() && isStuck {
+		for _, deed := range d.Deeds(r.History) {
+			maps.DeleteFunc(count.harms, func(h harm, _ bool) bool { return deed.Kind == props.KindStuck && h.what == lost && h.id == deed.ID })
+		}
+		shows = append(shows, "stuck")
+	}
 	counted := make(harms)
 	for h := range count.harms {
 		counted[harm{h.what, "", h.program}] = true

@@ -137,7 +137,8 @@ func (c census) endToEnd(e event) {
 			again := !within(has, p.due(s, e.order)) && !stores[s.Store].mirror || parked && len(has) > 0
 			passedOn := slices.ContainsFunc(c.programs, func(next program) bool { return slices.Contains(next.Reads, s.Name) })
 			c.harms.addIf(lacks && e.accepted, harm{what: lost, id: e.ID})
-			c.harms.addIf(again && !passedOn, harm{what: repeated, id: e.ID})
+			hasOwnDeadLetterToo := dead > 0 && len(has) > 0
+			c.harms.addIf(again && !passedOn || hasOwnDeadLetterToo, harm{what: repeated, id: e.ID})
 			// A verdict says that "all or nothing" does not cover objects and web services.
 			if s.Store == "topic" || strings.HasPrefix(s.Store, "SQL") || strings.HasPrefix(s.Store, "Redis") {
 				some, notAll = some || len(has) > 0, notAll || lacks
