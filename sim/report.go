@@ -157,11 +157,17 @@ func (r *Report) Merge(o *Report) {
 }
 
 // measured reports whether c is the first counterexample with this name, or has fewer faults than the stored one.
+//
+// One with gaps in its input comes last. Its offsets depend on the pace, so for a program that stores them it proves nothing.
 func (r *Report) measured(name string, c Counterexample) bool {
 	if r.Measured == nil {
 		r.Measured = make(map[string]Counterexample)
 	}
 	old, there := r.Measured[name]
+	hasGaps, oldHasGaps := c.Schedule.Input == schedule.Gaps, old.Schedule.Input == schedule.Gaps
+	if there && hasGaps != oldHasGaps {
+		return oldHasGaps
+	}
 	return !there || len(c.Schedule.Faults) < len(old.Schedule.Faults)
 }
 
