@@ -155,7 +155,10 @@ func repetitions(v *verdict, compares bool) (all []Deed) {
 		}
 		if d := repeatOf(s); d != nil {
 			processed := copies - rejectedCopies(v, s.Hop)
-			own := counted && (deed.From == "" || d.Kind == diff.Extra && writtenBy(v.Run, s, d.Rows) > processed*d.May.Size)
+			tooMany := func(d *diff.Diff) bool {
+				return d.Kind == diff.Extra && writtenBy(v.Run, s, d.Rows) > max(processed, 0)*d.May.Size
+			}
+			own := counted && (deed.From == "" || list.Any(slices.Concat(v.Repeats, v.UnderWay), tooMany))
 			if deed.Kind, deed.Witness = excuse.Duplicate, subject.name()+" has "+has(v.Run, d); !own {
 				deed.Kind, deed.From = passesOn, cmp.Or(deed.From, "the input")
 			}
