@@ -190,10 +190,14 @@ func (d delivery) testable() error {
 			return no("%s names %q, but no record has a row there", sinksField, s.Name)
 		}
 	}
+	emptied := slices.IndexFunc(d.holdings, func(h props.Holding) bool { return h.Role == Temporary && h.IDs && h.Stated == "" })
 	counted := d.any(func(h props.Holding) bool { return h.IDs && h.Counted })
 	switch {
 	case !d.any(judged) && d.waived() != nil:
 		return no("nothing is left to judge without %s. Take back that statement, or say what is right in a rule", strings.Join(d.waived(), " and "))
+	case !d.any(judged) && d.Entities && emptied >= 0:
+		return no("the program deletes all that it writes to %s, as with an outbox. If these are its results, say so by %s",
+			d.holdings[emptied].Name, resultsField)
 	case !d.any(judged) && len(d.holdings) > 0:
 		return fmt.Errorf("%w\nwithout faults:%s", NoEffect{d.Topic}, props.HoldingLines(d.holdings))
 	case !d.any(judged):

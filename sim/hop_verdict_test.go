@@ -361,6 +361,29 @@ func TestHoldsUnder(t *testing.T) {
 	}
 }
 
+// TestEachEntityIsDeleted wants the advice that helps, and not the claim that the program writes no ID.
+func TestEachEntityIsDeleted(t *testing.T) {
+	t.Chdir(t.TempDir())
+	if err := os.WriteFile("events.jsonl", []byte(`{"id":"a","grams":5} {"id":"a","grams":0}`), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	h := sim.Hop{Records: 4, Replicas: 1, Input: []sim.Samples{{File: "events.jsonl", Entity: "id"}}}
+	h.Run = EachParcel(func(j *Job, p Parcel) {
+		if p.Grams == 0 {
+			j.Remove("open/" + p.ID)
+		} else {
+			j.Put("open/"+p.ID, AsJSON(p))
+		}
+	})
+	if _, err := h.World(t); err == nil || !strings.Contains(err.Error(), "deletes all that it writes to objects open/*") {
+		t.Error(err)
+	}
+	h.Sinks = []sim.Sink{{Name: "objects open/*", Role: sim.Results}}
+	if _, err := h.World(t); err != nil {
+		t.Error(err)
+	}
+}
+
 func TestNotTested(t *testing.T) {
 	plain := EachParcel(boxes)
 	for want, h := range map[string]sim.Hop{
