@@ -24,6 +24,7 @@ const (
 	twoSends = "send invoices; send mails"
 	sequence = "ask 1/2; row orders $ID s=new; send news s=new; ok 1/2; "
 	pays     = "ask 2/2; row orders $ID s=paid; send news s=paid; "
+	switches = "row t $ID s=on | *2.1: row t $ID s=off; row t $ID s=on | *2.2: row t $ID s=broken | "
 )
 
 // sequences returns a program with the stages of a script whose records 0 and 1 stop early.
@@ -260,6 +261,13 @@ var rules = []group{
 		"row t $ID s=$STEP | 2.0: row t $ID s=paid; row t $ID s=$STEP | 2.1: | 2.2: row t $ID s=$STEP; row t $ID s=paid => asks",
 		"row t $ID s=$STEP | 2.0: row t $ID s=paid; row t $ID s=$STEP | 2.1: | 2.2: => lost reordered",
 		"row t $ID s=on | *2.1: row t $ID s=off | 2.2: => lost",
+		switches + "2.1: row t $ID s=off | 2.2: row t $ID s=broken; row t $ID s=on => reordered",
+		switches + "b2.1: | 2.1: | 2.2: row t $ID s=broken; row t $ID s=on => asks",
+		// A program that writes only the last event of a batch has lost nothing if an old write comes again.
+		"row t $ID s=$STEP | b1.1: | 2.1: | 2.2: row t $ID s=$STEP; row t $ID s=created => asks: s is created, then shipped, then created",
+		"row t $ID s=$STEP | 2.1: | 2.2: row t $ID s=$STEP; row t $ID s=created => lost: s never became paid",
+		"row t $ID s=$STEP | b1.1: | 2.2: row t $ID s=created => lost: s never became shipped",
+		"row t $ID s=$STEP | b1.1: | 2.0: | 2.1: | 2.2: row t $ID s=$STEP; row t $ID s=paid => reordered",
 	}},
 	{of(props.Delivery{Entities: true, Reads: []string{"retry"}}), []string{"row t $ID s=$STEP | 2.1: send retry => asks"}},
 	{of(props.Delivery{Joins: []string{"payments"}}), []string{

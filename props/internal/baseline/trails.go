@@ -93,6 +93,8 @@ type Comparison struct {
 	Other   bool    // that is a text. A number may be a sum with a duplicate
 	Ends    bool    // its last value is right
 	Swapped bool    // some value came before an earlier one, and not again after it: a, c, b
+	// Reaches says that it has had its right last value, even if an old one came after that: a, c and a, c, a.
+	Reaches bool
 	// Overwritten says that it ends with an old value, which it first got after a later one: a, c, b, but not b, a, c, b.
 	Overwritten bool
 	// Late came after Overtaker, and should not have. They are nil if no value came too late.
@@ -177,19 +179,26 @@ func (t Trail) compare(field string, other Trail) *Comparison {
 		}
 	}
 	c.Swapped = !c.Foreign && next < len(want)
-	c.Overwritten = t.InPlace && c.Late != nil && !c.Ends && lastCameLate(want, got)
+	wentBack := t.InPlace && c.Late != nil && !c.Ends
+	c.Overwritten = wentBack && c.lastCameLate()
+	isLast := func(value string) bool { return value == list.Last(want) }
+	c.Reaches = c.Ends || wentBack && len(list.Filter(got, isLast)) >= len(list.Filter(want, isLast))
 	return c
 }
 
 // lastCameLate reports whether the last value of a field first came after a later one. If it should come twice, as "on" does in
-// on, off, on, broken, its second time counts.
-func lastCameLate(want, got []string) bool {
+// on, off, on, broken, its second time counts. But the first "on" of on, broken, on may stand for three events, so there it counts.
+func (c *Comparison) lastCameLate() bool {
+	want, got := Values(c.Want), Values(c.Got)
 	last, due := list.Last(got), 0
 	var later []string
 	for i, value := range want {
 		if value == last {
 			due, later = due+1, list.Without(want[i:], want[:i+1])
 		}
+	}
+	if c.Missing != nil {
+		due = min(due, 1)
 	}
 	for _, value := range got {
 		if slices.Contains(later, value) {

@@ -27,13 +27,13 @@ func HasOther(k *sink, rec *record) bool {
 	return list.Any(Changes(k, rec), func(c *baseline.Comparison) bool { return c.Other })
 }
 
-// unchanged returns at most one difference: that of a field with a wrong last value, if there is one.
+// unchanged returns at most one difference: that of a field that never got its last value, if there is one.
 func (o Outcome) unchanged(k *sink) []*Diff {
-	all := list.Filter(Changes(k, o.Record), func(c *baseline.Comparison) bool { return c.Missing != nil && (!c.Ends || !k.LastOnly()) })
+	all := list.Filter(Changes(k, o.Record), func(c *baseline.Comparison) bool { return c.Missing != nil && (!c.Reaches || !k.LastOnly()) })
 	if all == nil || !k.Changes {
 		return nil
 	}
-	return []*Diff{{Kind: Unchanged, Record: o.Record, Sink: k, Change: cmp.Or(list.Find(all, func(c *baseline.Comparison) bool { return !c.Ends }), all[0])}}
+	return []*Diff{{Kind: Unchanged, Record: o.Record, Sink: k, Change: cmp.Or(list.Find(all, func(c *baseline.Comparison) bool { return !c.Reaches }), all[0])}}
 }
 
 // uncovered reports whether the record has dead letters, and lacks more in a sink than they carry. Several records have one ID if

@@ -152,10 +152,12 @@ func writtenAgain(k *sink, r *row, field string) bool {
 	})
 }
 
-// changedAgain reports whether a field of an entity has had all its values in their order, and then an old one again.
+// changedAgain reports whether a field of an entity has had all its required values in their order, and then an old one again.
 func changedAgain(k *sink, rec *record, field string) bool {
 	return list.Any(Changes(k, rec), func(c *baseline.Comparison) bool {
-		return c.Field == field && c.Missing == nil && !c.Swapped && !c.Other
+		hadAll := c.Missing == nil && !c.Swapped
+		hadLast := c.Missing != nil && k.LastOnly() && c.Reaches && !c.Overwritten
+		return c.Field == field && (hadAll || hadLast) && !c.Other
 	})
 }
 

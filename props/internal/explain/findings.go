@@ -102,7 +102,7 @@ func Stale(run *baseline.Run) []Finding {
 	}
 	return slices.Concat(
 		list.Map(diff.StaleDeletes(run), func(e diff.Late) Finding { return last(e, e.Slot.Removed, "the delete for") }),
-		lateEvents(run, func(c *baseline.Comparison) bool { return c.Overwritten || c.Missing == nil && !c.Ends }),
+		lateEvents(run, func(c *baseline.Comparison) bool { return c.Overwritten || (c.Missing == nil || c.Reaches) && !c.Ends }),
 		list.Map(diff.Stale(run), func(e diff.Late) Finding { return last(e, e.Seq, "that of") }))
 }
 
