@@ -22,7 +22,8 @@ func (t teller) entity() (lines []string) {
 			continue
 		}
 		line := s.Name()
-		if !t.Entity[i].Guessed {
+		mayBeForThis := t.Guessed && s.Refusal() != ""
+		if !t.Entity[i].Guessed && !mayBeForThis {
 			line += fmt.Sprintf(" for event %d", i+1)
 		}
 		writes = append(writes, t.short(strings.TrimSuffix(line+": "+s.Result(), ": ")))

@@ -24,7 +24,7 @@ func Tell(h *model.History, broken props.Broken, calm ...*model.History) *Story 
 	}
 	t, s := teller{Case: c}, &Story{Subject: shown(subject(c)), Beside: beside(c)}
 	widen := t.narrow(s)
-	if f := cause.Find(c); f != nil && !c.Guessed && (c.Run.Hop.Pipeline == nil || s.Hop != "") {
+	if f := cause.Find(c); f != nil && (c.Run.Hop.Pipeline == nil || s.Hop != "") {
 		if t.shows, s.Cause = f.Steps, t.describe(f); f.Hop != "" && s.Hop != "" {
 			s.Hop, s.Blame = f.Hop, f.Hop+" sends the event too early for "+s.Hop
 		}

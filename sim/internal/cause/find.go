@@ -25,12 +25,16 @@ type Finding struct {
 
 // Find returns the cause of a failure, or nil if none fits for certain.
 func Find(c *trace.Case) *Finding {
+	guessed := c.Guessed
 	if c = c.OfOneRequest(); c == nil {
 		return nil
 	}
 	failed := newFailure(c)
 	for _, r := range rules {
 		if shown := allOf(r.needs...)(failed); shown != nil && anyOf(r.unless...)(failed) == nil {
+			if guessed && !r.despiteGuess {
+				return nil
+			}
 			return r.finding(failed, shown)
 		}
 	}

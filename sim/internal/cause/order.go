@@ -10,7 +10,7 @@ import (
 // overtaken finds a write that fails, and succeeds only after the same process has begun that of a later record with its key.
 func overtaken(c *failure) *evidence {
 	for _, late := range c.Steps.Where((*trace.Step).Effective) {
-		failed := c.Steps.Like(late).Before(late).Where(func(s *trace.Step) bool { return s.Refusal() != "" }).First()
+		failed := earlierTry(c, late)
 		if failed == nil {
 			continue
 		}
@@ -18,7 +18,11 @@ func overtaken(c *failure) *evidence {
 		if c.Topic != model.HTTPRequests { // any replica may get the next request of a key
 			between = between.Where(failed.With)
 		}
-		later := between.Like(late).Where(func(s *trace.Step) bool {
+		// Each event of an entity may have its own statement: an INSERT, an UPDATE, a DELETE.
+		competes := func(s *trace.Step) bool {
+			return s.Shape == late.Shape || c.Entity != nil && s.Server() == late.Server()
+		}
+		later := between.Where(competes).Where(func(s *trace.Step) bool {
 			return s.Effective() && s.Seq > failed.Ended() && !s.Concerns(c.Record) && slices.ContainsFunc(c.Others, s.Concerns)
 		}).First()
 		// A Kafka client repeats a Produce by itself after most errors, and may let another one pass meanwhile.
@@ -35,6 +39,19 @@ func overtaken(c *failure) *evidence {
 			"%s fails. The %s goes on with a later record of the same key, and repeats this one only after that.", failed.Name(), who)
 	}
 	return nil
+}
+
+// earlierTry returns a failed try of a write, or nil. A failed statement does not show its values. So if a program makes one write
+// for several events of an entity, that try stands with an earlier event, which has no write of its own.
+func earlierTry(c *failure, write *trace.Step) *trace.Step {
+	tries := c.Steps.Like(write)
+	for _, event := range slices.Backward(c.Entity[:max(slices.Index(c.Entity, c.Record), 0)]) {
+		if !c.Guessed || slices.ContainsFunc(event.Steps.In(trace.Write), (*trace.Step).Effective) {
+			break
+		}
+		tries = append(tries, event.Steps.Like(write)...)
+	}
+	return tries.Before(write).Where(func(s *trace.Step) bool { return s.Refusal() != "" }).First()
 }
 
 func writtenByRelay(c *failure) *evidence {

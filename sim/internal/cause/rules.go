@@ -11,6 +11,8 @@ type rule struct {
 	cures, secondCauses choices
 	// blamesOwnCode shows that no setting of the client helps. It may be nil.
 	blamesOwnCode fact
+	// despiteGuess says that the rule counts even if it is not certain for which event of an entity each write is.
+	despiteGuess bool
 }
 
 var (
@@ -114,7 +116,7 @@ var rules = []rule{
 		cause: NotIdempotent, needs: facts{anyOf(breaks(props.KindDuplicate, props.KindResent), isWrongStateWithoutLoss), takesEffectAgain},
 		details: facts{idempotencyKeyChanges}, cures: curesForRepeat,
 	},
-	{cause: Overtaken, needs: facts{isOutOfOrder, overtaken}, cures: curesForOvertakenRow},
+	{cause: Overtaken, needs: facts{isOutOfOrder, overtaken}, cures: curesForOvertakenRow, despiteGuess: true},
 	{cause: StaleWrite, needs: facts{isLost, shorterObject}, cures: curesForShorterObject},
 	{cause: StaleWrite, needs: facts{anyOf(breaks(props.KindStale), isWrongState), staleWrite}},
 	{cause: StaleFirstTry, needs: facts{anyOf(breaks(props.KindStale), isWrongState), firstTryArrivesLate}},

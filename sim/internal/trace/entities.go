@@ -83,13 +83,28 @@ func (h *hand) eventOf(first *Record, s *Step) *Record {
 	}
 	event := got[len(got)-1]
 	if open := only(got, func(event *Record) bool { return !h.wrote[event] }); len(open) > 0 {
-		event = open[0]
+		event = prefer(open, func(event *Record) bool { return !h.hasPassedOver(event, s) })[0]
 	}
 	if s.Role == Write {
-		h.wrote[event] = s.Applied()
+		// A refused statement shows no values. If the event that was next is also the one that a failure is about, that confirms
+		// the guess. But a second refusal may be a retry, or the write for the next event.
+		isFirstRefusal := s.Refusal() != "" && h.tried[event] == nil
+		h.wrote[event], h.tried[event] = s.Applied(), s
 		for _, one := range got {
-			one.Guessed = one.Guessed || len(got) > 1
+			if len(got) > 1 && (one != event || !isFirstRefusal) {
+				one.Guessed = true
+			}
 		}
 	}
 	return event
+}
+
+// hasPassedOver reports whether the write for an event has failed, and a step is a new statement for the same table: a DELETE
+// after a failed INSERT. That is no retry, so it is for a later event.
+func (h *hand) hasPassedOver(event *Record, s *Step) bool {
+	failed := h.tried[event]
+	if failed == nil || s.Role != Write || s.Sink == "" {
+		return false
+	}
+	return s.Sink == failed.Sink && s.Shape != failed.Shape && h.did[event][s.Shape] == 0
 }

@@ -21,9 +21,10 @@ type hand struct {
 	did map[*Record]map[string]int
 	// leads has the shapes with which the work for a record has begun.
 	leads  map[string]bool
-	wrote  map[*Record]bool // the events of entities for which it has written since their delivery
-	failed *Step            // its last failed step, if no write has worked and no record has come since
-	early  bool             // its last read or write was for a record that is committed
+	wrote  map[*Record]bool  // the events of entities for which it has written since their delivery
+	tried  map[*Record]*Step // the last write that was guessed to be for an event
+	failed *Step             // its last failed step, if no write has worked and no record has come since
+	early  bool              // its last read or write was for a record that is committed
 }
 
 // delivered is a record at a position, which may be in a topic for retries.
@@ -74,7 +75,7 @@ func (r *Run) follow(seen func(*Step, *hand)) {
 	for i, s := range r.Steps {
 		h := hands[s.Incarnation()]
 		if h == nil {
-			h = &hand{did: map[*Record]map[string]int{}, leads: map[string]bool{}, wrote: map[*Record]bool{}}
+			h = &hand{did: map[*Record]map[string]int{}, leads: map[string]bool{}, wrote: map[*Record]bool{}, tried: map[*Record]*Step{}}
 			hands[s.Incarnation()] = h
 		}
 		switch s.Records, s.Named = nil, true; s.Role {
@@ -117,6 +118,7 @@ func (r *Run) deliver(s *Step, h *hand) {
 			h.open = slices.DeleteFunc(h.open, func(d delivered) bool { return d.at == at })
 		}
 		delete(h.wrote, one)
+		delete(h.tried, one)
 		s.Records, h.open, h.did[one] = with(s.Records, one), append(h.open, delivered{one, at}), map[string]int{}
 	}
 }
