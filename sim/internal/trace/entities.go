@@ -70,6 +70,25 @@ func (c *Change) sets(value string) bool {
 	return false
 }
 
+// statements has the shapes of the writes that have shown a value of an event, by the number of that event in its entity.
+type statements map[int]map[string]bool
+
+func (all statements) add(event *Record, s *Step) {
+	n := slices.Index(event.Entity, event)
+	if all[n] == nil {
+		all[n] = make(map[string]bool)
+	}
+	all[n][s.Shape] = true
+}
+
+// exclude reports whether such an event has other statements than a step, which is one for other events. If first events make an
+// INSERT and later ones an UPDATE, then an UPDATE of 0 rows is not for a first event.
+func (all statements) exclude(event *Record, s *Step) bool {
+	own := all[slices.Index(event.Entity, event)]
+	isKnown := slices.ContainsFunc(slices.Collect(maps.Values(all)), func(shapes map[string]bool) bool { return shapes[s.Shape] })
+	return isKnown && own != nil && !own[s.Shape]
+}
+
 // eventOf returns the event of an entity for which a process takes a step. If the step has values of several, as a PUT of
 // a whole order does, it is for the last one. Without such values, it is for the first one that has no write yet.
 func (h *hand) eventOf(first *Record, s *Step) *Record {
@@ -78,8 +97,14 @@ func (h *hand) eventOf(first *Record, s *Step) *Record {
 	}
 	got := prefer(prefer(first.Entity, func(event *Record) bool { return h.did[event] != nil }), h.holds)
 	if named := only(got, s.hasValueOf); len(named) > 0 && s.Role == Write {
-		h.wrote[named[len(named)-1]] = true
-		return named[len(named)-1]
+		event := named[len(named)-1]
+		h.wrote[event] = true
+		h.statements.add(event, s)
+		return event
+	}
+	got = prefer(got, func(event *Record) bool { return !h.statements.exclude(event, s) })
+	if s.Role == Seal {
+		got = prefer(got, func(event *Record) bool { return slices.Contains(h.inTx, event) })
 	}
 	event := got[len(got)-1]
 	if open := only(got, func(event *Record) bool { return !h.wrote[event] }); len(open) > 0 {

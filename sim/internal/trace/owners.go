@@ -25,6 +25,8 @@ type hand struct {
 	tried  map[*Record]*Step // the last write that was guessed to be for an event
 	failed *Step             // its last failed step, if no write has worked and no record has come since
 	early  bool              // its last read or write was for a record that is committed
+
+	statements statements // of the whole run
 }
 
 // delivered is a record at a position, which may be in a topic for retries.
@@ -33,11 +35,12 @@ type delivered struct {
 	at model.Position
 }
 
-// findOwners gives each step its records, and each record its steps. The first pass finds what the program polls.
+// findOwners gives each step its records, and each record its steps. The first pass finds what the program polls, and the
+// statements for each event of an entity.
 func (r *Run) findOwners() {
 	const often = 3
-	idle := make(map[string]int)
-	r.follow(func(s *Step, h *hand) {
+	idle, known := make(map[string]int), statements{}
+	r.follow(known, func(s *Step, h *hand) {
 		if len(h.open) == 0 && !s.Named && !s.Effective() && s.Applied() && (s.Role == Read || s.Role == Write) {
 			idle[s.Shape]++
 		}
@@ -46,7 +49,10 @@ func (r *Run) findOwners() {
 		// A program that commits first also works with no record open, but only once or twice for each.
 		r.Polled[shape] = n >= often && (n > often*len(r.Records) || r.beforeInput(shape))
 	}
-	r.follow(func(s *Step, _ *hand) {
+	for _, one := range r.Records {
+		one.Guessed = false
+	}
+	r.follow(known, func(s *Step, _ *hand) {
 		for _, one := range s.Records {
 			one.Steps = append(one.Steps, s)
 		}
@@ -69,13 +75,16 @@ func (r *Run) beforeInput(shape string) bool {
 }
 
 // follow sets the records of each step, and then calls seen.
-func (r *Run) follow(seen func(*Step, *hand)) {
+func (r *Run) follow(known statements, seen func(*Step, *hand)) {
 	hands := make(map[model.Incarnation]*hand)
 	passed := make(map[*Record]bool)
 	for i, s := range r.Steps {
 		h := hands[s.Incarnation()]
 		if h == nil {
-			h = &hand{did: map[*Record]map[string]int{}, leads: map[string]bool{}, wrote: map[*Record]bool{}, tried: map[*Record]*Step{}}
+			h = &hand{
+				did: map[*Record]map[string]int{}, leads: map[string]bool{},
+				wrote: map[*Record]bool{}, tried: map[*Record]*Step{}, statements: known,
+			}
 			hands[s.Incarnation()] = h
 		}
 		switch s.Records, s.Named = nil, true; s.Role {
