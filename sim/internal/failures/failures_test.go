@@ -151,6 +151,13 @@ func checkLines(t *testing.T, told *story.Story, c *trace.Case) {
 		isShown := func(s *trace.Step) bool {
 			return slices.ContainsFunc(told.Lines, func(l story.Line) bool { return l.Seq == s.Seq })
 		}
+		// The COMMIT for another event of the entity has the same ID. It must not seem to be one for this record.
+		if c.Entity != nil && request.Role == trace.Seal && !request.Failed() && !request.Concerns(c.Record) {
+			if isShown(request) {
+				t.Errorf("the story has %s of another event, event %d", request.Name(), request.Seq)
+			}
+			continue
+		}
 		isListedForEntity := strings.Contains(strings.Join(told.Entity, "\n"), request.Name())
 		if !slices.ContainsFunc(c.Run.Steps.Like(request), isShown) && !isListedForEntity {
 			t.Errorf("the story lacks %s, event %d", request.Name(), request.Seq)
