@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net"
 	"os"
+	"strings"
 	"syscall"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/sockets"
@@ -96,12 +97,18 @@ func socket[T any](n Network, op, address string, from func(*os.File) (T, error)
 	return from(c.file)
 }
 
-// Listen listens at a TCP address of the network.
+// Listen listens at a TCP address of the network. Port 0 gives one that is also free on this machine. Otherwise a program that
+// connects to the user's database at localhost:43731 could reach a listener of the test.
 func (n Network) Listen(address string) (net.Listener, error) {
 	if n == "" {
 		return net.Listen("tcp", address)
 	}
-	return socket(n, "listen", address, net.FileListener)
+	l, err := socket(n, "listen", address, net.FileListener)
+	if err != nil || !strings.HasSuffix(address, ":0") || !takenOutside(l.Addr().(*net.TCPAddr).Port) {
+		return l, err
+	}
+	defer l.Close() // until then, the system cannot pick it again
+	return n.Listen(address)
 }
 
 // Dial connects to an IP address and a port of the network.

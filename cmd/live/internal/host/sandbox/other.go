@@ -22,3 +22,4 @@ func AdoptOrphans() {}
 func probe(Network) error                                { return errNeedsLinux }
 func startFiltered(*exec.Cmd, []Mount) (*os.File, error) { return nil, errNeedsLinux }
 func answer(*os.File, Network, Admit, func(string))      {}
+func takenOutside(int) bool                              { return false }

@@ -234,6 +234,25 @@ func TestNetworksHaveTheirOwnPorts(t *testing.T) {
 	}
 }
 
+// TestFreePortsHideNoServer has servers of this machine at ports that the system has picked, as Docker's are. If the network picked
+// its ports without regard to them, about 12 would be the same.
+func TestFreePortsHideNoServer(t *testing.T) {
+	taken := make(map[string]bool)
+	for _, network := range []Network{"", keeperAt(t, OwnNetwork).Network} {
+		for range 300 {
+			l, err := network.Listen("127.0.0.1:0")
+			if err != nil {
+				t.Fatal(err)
+			}
+			t.Cleanup(func() { _ = l.Close() })
+			if taken[l.Addr().String()] {
+				t.Errorf("%s hides a server of this machine", l.Addr())
+			}
+			taken[l.Addr().String()] = true
+		}
+	}
+}
+
 // TestOrphans has a start script that ends before its child.
 func TestOrphans(t *testing.T) {
 	for _, level := range []Level{OwnNetwork, Filter} {
