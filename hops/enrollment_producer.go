@@ -3,6 +3,7 @@ package hops
 import (
 	"context"
 	"errors"
+	"sync"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -30,7 +31,8 @@ var errNoAck = errors.New("no acknowledgement in time")
 type changeProducer struct {
 	topic  string
 	opts   []kgo.Opt
-	client *kgo.Client // nil: the next append opens one
+	client *kgo.Client    // nil: the next append opens one
+	open   sync.WaitGroup // the appends whose done has not been called
 }
 
 func newChangeProducer(topic string, kafka []kgo.Opt) (*changeProducer, error) {
@@ -55,7 +57,9 @@ func (p *changeProducer) send(key string, value []byte, done func(error)) {
 		p.client = client
 	}
 	record := &kgo.Record{Topic: p.topic, Key: []byte(key), Value: value}
+	p.open.Add(1)
 	p.client.TryProduce(context.Background(), record, func(r *kgo.Record, err error) {
+		defer p.open.Done()
 		if err == nil && r.Offset < 0 {
 			err = errNoOffset
 		}
@@ -63,10 +67,11 @@ func (p *changeProducer) send(key string, value []byte, done func(error)) {
 	})
 }
 
-// discard closes the client. Appends without an ack fail.
+// discard closes the client. Appends without an ack fail. Close does not wait for their promises, so discard does.
 func (p *changeProducer) discard() {
 	if p.client != nil {
 		p.client.Close()
+		p.open.Wait()
 		p.client = nil
 	}
 }

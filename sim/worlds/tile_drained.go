@@ -16,7 +16,7 @@ func (s TileSetup) drained(v *model.View) bool {
 		appended += v.End(Progress, p)
 	}
 	last, records := tileSoFar(v)
-	if committedTo(v, last) == appended {
+	if appended == 0 || committedTo(v, last) == appended { // a shrunk schedule of the bus may have no record for the tile
 		return true
 	}
 	// A tile that has lost its checkpoint writes it again only if there are new records.
