@@ -101,6 +101,7 @@ var rules = []group{
 		"send invoices | 2: row rejected $ID => asks: Does table rejected hold dead letters?",
 		"send invoices | 2: POST parked why=x => asks: fails [lost]",
 		"POST a; send b | *2: POST a; send parked | 2: send parked => asks: fails [lost]",
+		"POST a; send b | *2: POST a; send parked | 2: send parked; send parked => duplicate: fails [lost]",
 		"POST a; send b | *2: POST a; send parked | 3: send b => lost",
 		"POST a; send b | *2: POST a; send express | 2: send express => lost",
 		"POST a; send failed | 2: send failed => lost",

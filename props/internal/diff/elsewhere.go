@@ -36,10 +36,10 @@ func (o Outcome) Aside() *sink {
 }
 
 // UsuallyAside returns a sink that is named like "parked" and has the record without faults too, but not all records. It may have the
-// dead letters of invalid records, and of those whose earlier write has failed. Its row is then the same in both cases.
+// dead letters of invalid records, and of those whose earlier write has failed. A record may then have one row for both reasons, or two.
 func (o Outcome) UsuallyAside() *sink {
 	return list.Find(o.Run.Results, func(k *sink) bool {
-		asUsual := len(o.Want.Rows[k.Name]) > 0 && len(k.Held(o.Record)) == len(o.Want.Rows[k.Name])
+		asUsual := len(o.Want.Rows[k.Name]) > 0 && len(k.Held(o.Record)) >= len(o.Want.Rows[k.Name])
 		mayHaveDeadLetters := k.Least == 0 && !k.Stated.Results() && baseline.FailuresName.MatchString(k.Name)
 		return asUsual && mayHaveDeadLetters && !o.Failed()
 	})
