@@ -270,7 +270,11 @@ var rules = []group{
 		"row t $ID s=$STEP | b1.1: | 2.2: row t $ID s=created => lost: s never became shipped",
 		"row t $ID s=$STEP | b1.1: | 2.0: | 2.1: | 2.2: row t $ID s=$STEP; row t $ID s=paid => reordered",
 	}},
-	{of(props.Delivery{Entities: true, Reads: []string{"retry"}}), []string{"row t $ID s=$STEP | 2.1: send retry => asks"}},
+	{of(props.Delivery{Entities: true, Reads: []string{"retry"}}), []string{
+		"row t $ID s=$STEP | 2.1: send retry => asks",
+		// A program that writes an old value over the last one does not skip older events, so it had no reason to skip "paid".
+		"row t $ID s=$STEP | 2.1: send retry | 2.2: row t $ID s=$STEP; row t $ID s=created => lost: s never became paid",
+	}},
 	{of(props.Delivery{Joins: []string{"payments"}}), []string{
 		"send payments cents=5; send a | 2: send payments cents=5; send dlq cents=5 => holds",
 		"send a; send payments cents=5 | 2: send payments cents=5; send dlq cents=5 => lost: no dead letter of its own",
