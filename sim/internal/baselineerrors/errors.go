@@ -94,9 +94,13 @@ func errorOf(e *model.Event) string {
 	return e.Err
 }
 
+// createdBefore are the errors for a replication slot and for a group of Redis that exist. Their commands have no IF NOT EXISTS, so
+// a correct program tries them at each start.
+var createdBefore = regexp.MustCompile(`^(42710 replication slot |BUSYGROUP$)`)
+
 // refusal describes a call, a write or a commit that has failed, or returns "".
 func refusal(e *model.Event) string {
-	if err := errorOf(e); err != "" {
+	if err := errorOf(e); err != "" && !createdBefore.MatchString(err) {
 		return cmp.Or(e.Command(), sinkOf(e)) + ": " + err
 	}
 	if e.Kind != model.Reply || e.Op != "Produce" && !strings.HasSuffix(e.Op, "OffsetCommit") && !strings.Contains(e.Op, "Txn") {

@@ -105,3 +105,20 @@ func TestErrors(t *testing.T) {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}
 }
+
+func TestCreatingWhatExists(t *testing.T) {
+	for _, c := range []struct {
+		op, err string
+		shown   bool
+	}{
+		{model.SQL + "session", `42710 replication slot "relay" already exists`, false},
+		{model.SQL + "session", `42704 replication slot "relay" does not exist`, true},
+		{model.Redis + "xgroup", "BUSYGROUP", false},
+		{model.Redis + "xreadgroup", "NOGROUP", true},
+	} {
+		got := Errors(run(model.Event{Kind: model.Return, Op: c.op, Err: c.err, Outcome: model.NotDone}))
+		if (got != nil) != c.shown {
+			t.Errorf("%s: got %q", c.err, got)
+		}
+	}
+}
