@@ -76,12 +76,14 @@ func init() {
 			for range time.Tick(100 * time.Millisecond) {
 			}
 		}()
-		// In an emulator, the first 2,000 polls can take a minute.
-		for began := Real(); RealSince(began) < 3*time.Minute && time.Since(began) < RealSince(began)+time.Second; {
+		// Time alone is no limit: a busy emulator needs about 8,000 polls, of 20 ms or more each.
+		const enoughPolls, enoughTime = 30_000, 3 * time.Minute
+		began, before := Real(), Ahead()
+		for polls := 0; Ahead() < before+time.Second; polls++ {
+			if polls > enoughPolls && RealSince(began) > enoughTime {
+				panic(fmt.Sprintf("the clock has jumped by only %v in %d polls of this process", Ahead()-before, polls))
+			}
 			poll()
-		}
-		if Ahead() < time.Second {
-			panic("the clock has not jumped while this process was spinning")
 		}
 	}
 	roles["spins"] = func([]string) { jumpsDuring(func() { check(role("spinner", "poll").Run()) }) }
