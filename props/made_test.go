@@ -94,9 +94,9 @@ func (t turn) remove(table string) {
 	t.h.Append(model.Event{Kind: model.Observe, Op: model.RowVersion, Key: model.SQL, Sink: "table " + table, Place: "row " + t.id(), Does: model.Removes})
 }
 
-func (t turn) put(key string) {
-	t.h.Append(model.Event{Proc: "a/0", Life: 1, Kind: model.Return, Op: "put", Key: key, Rows: t.rows(nil)})
-	t.objects[key] = model.Event{Kind: model.Observe, Op: "object", Key: key, Rows: t.rows(nil)}
+func (t turn) put(key string, pairs ...string) {
+	t.h.Append(model.Event{Proc: "a/0", Life: 1, Kind: model.Return, Op: "put", Key: key, Rows: t.rows(pairs)})
+	t.objects[key] = model.Event{Kind: model.Observe, Op: "object", Key: key, Rows: t.rows(pairs)}
 }
 
 var steps = []string{"created", "paid", "shipped"}

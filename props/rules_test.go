@@ -218,11 +218,17 @@ var rules = []group{
 	{claiming("latest wins"), []string{
 		"send a | 5: send a; as 2 send a => stale", "send a | 2: | 5: send a; as 2 send a; send a => holds",
 		"row t $KEY | 2: row t $KEY; send orders tombstone | 5: row t $KEY; delete t $KEY => stale: is the delete for orders/0@3",
+		"row t $KEY | 2: row t $KEY; send orders tombstone | 5: row t $KEY; row t $KEY - deleted=true => stale: is the delete for orders/0@3",
+		"put t/$KEY | 2: put t/$KEY; send orders tombstone | 5: put t/$KEY; put t/$KEY - deleted=true => stale: is the delete for orders/0@3",
 	}},
 	{claiming("at least once"), []string{
 		"row t $KEY | 2: => lost", "row t $KEY | 2: sql t => holds", "row t $KEY | 5: sql t => lost",
 		"row t $KEY | b1: | 2: => holds", "row t $KEY | b1: | 5: => lost",
 		"row t $KEY | 5: row t $KEY; delete t $KEY => lost",
+		"put t/$KEY | 5: put t/$KEY; put t/$KEY - deleted=true => lost",
+		"put t/$KEY | 5: put t/$KEY; send orders tombstone; put t/$KEY - deleted=true => holds",
+		"put t/$KEY | *5: put t/$KEY; send orders tombstone; put t/$KEY - deleted=true => holds",
+		"put t/$KEY | 5: put t/$KEY; send orders -; put t/$KEY - deleted=true => lost",
 		"put latest/$KEY => holds: objects latest/*: 3 rows for 8 records",
 		"send totals - n=$N0 | 2: send totals - n=$N0; send totals - n=$N0 => holds: running totals",
 		"send offsets-seen - n=$N | 2: => totals",
@@ -230,6 +236,8 @@ var rules = []group{
 	{made{Delivery: props.Delivery{Claims: []string{"at least once"}}, keyed: true, strikes: model.Heal}, []string{
 		"row t $KEY | 2: row t $KEY; send orders tombstone | 5: row t $KEY; event a/0 life 1 pause; delete t $KEY => holds",
 		"row t $KEY | 2: row t $KEY; send orders tombstone | 5: row t $KEY; delete t $KEY; event a/0 life 1 pause => lost",
+		"put t/$KEY | 2: put t/$KEY; send orders tombstone | 5: put t/$KEY; event a/0 life 1 pause; put t/$KEY - deleted=true => holds",
+		"put t/$KEY | 2: put t/$KEY; send orders tombstone | 5: put t/$KEY; put t/$KEY - deleted=true; event a/0 life 1 pause => lost",
 	}},
 	{claiming("exactly once", model.InputResent), []string{
 		twoSends + " | *2: send orders; " + twoSends + " | 2: send orders; send invoices => lost",

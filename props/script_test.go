@@ -106,7 +106,7 @@ func (t turn) do(verb, name string, rest []string) {
 		t.h.Append(model.Event{Kind: model.Observe, Op: model.Table, Key: model.SQL})
 		t.h.Append(call)
 	case "put":
-		t.put(name)
+		t.put(name, rest...)
 	case "garbled":
 		t.objects[name] = model.Event{Kind: model.Observe, Op: "object", Key: name, Rows: []model.SinkRow{{Opaque: true}}}
 	case "call":

@@ -51,8 +51,13 @@ func (k *Sink) Counts(r *row, rec *record) bool {
 	if !r.Replaced || rec.Events != nil && r.Removal() { // a DELETE has worked, even if an old event undoes it
 		return true
 	}
-	meant := k.AnyKey || k.Stated.Latest || k.Latest && r.Slot.HasKey(rec.Key) || r.Slot.Removed > 0 && rec.DeletedLater()
+	meant := k.AnyKey || k.Stated.Latest || k.Latest && r.Slot.HasKey(rec.Key) || deletedOnRequest(r, rec)
 	return meant && !k.wronglyRemoved(r, rec) || k.DeletedLate(r, rec)
+}
+
+// deletedOnRequest reports whether a row is deleted, and a later record may have asked for that.
+func deletedOnRequest(r *row, rec *record) bool {
+	return r.Slot.Removed > 0 && rec.DeletedLater() || r.SoftDelete() != nil && rec.HasLaterTombstone()
 }
 
 // obsolete reports whether a record needs no row, because of a later record.
@@ -117,7 +122,7 @@ func (k *Sink) sentAfter(other, rec *record) bool {
 
 // erased reports whether a requested tombstone may have removed a record from a table that shows only its end.
 func (k *Sink) erased(rec *record) bool {
-	return k.Run.Has(model.InputTombstones) && rec.Later(func(other *record) bool { return other.Tombstone }) &&
+	return k.Run.Has(model.InputTombstones) && rec.HasLaterTombstone() &&
 		k.Run.Saw(func(e *model.Event) bool { return e.Op == model.Table && e.Sink == k.Name })
 }
 
@@ -132,7 +137,7 @@ func (k *Sink) wronglyRemoved(r *row, rec *record) bool { return k.Keeps && k.va
 // earlierDelete returns the last tombstone before a record, if its row was removed from a sink that keeps the latest.
 func (k *Sink) earlierDelete(r *row, rec *record) *record {
 	for _, other := range slices.Backward(rec.SameKey()) {
-		if other.Tombstone && other.Offset < rec.Offset && r.Emptied() && k.Latest && !k.Run.Plain {
+		if other.Tombstone && other.Offset < rec.Offset && r.ClearedAt() > 0 && k.Latest && !k.Run.Plain {
 			return other
 		}
 	}
@@ -146,7 +151,7 @@ func (k *Sink) DeletedLate(r *row, rec *record) bool {
 		return false
 	}
 	// If one process has sent both to a database, only a fault of that process can have changed their order.
-	remove := k.Run.Event(r.Slot.Removed)
+	remove := k.Run.Event(r.ClearedAt())
 	own := r.Stored && remove.Kind == model.Call && k.Run.Event(r.Seq).Incarnation() == remove.Incarnation()
 	return k.Run.Saw(func(e *model.Event) bool {
 		return (e.Kind == model.Pause || e.Kind == model.Fault) && e.Seq <= remove.Seq && (!own || e.Incarnation() == remove.Incarnation())

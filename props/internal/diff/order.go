@@ -92,7 +92,7 @@ func Stale(run *baseline.Run) []Late {
 func StaleDeletes(run *baseline.Run) (all []Late) {
 	for _, rec := range run.Records {
 		r := list.Find(rec.Rows, func(r *row) bool {
-			return r.Emptied() && run.Of(r).StaleDelete(r, rec) != nil && ordered(run.Of(r), r, rec)
+			return r.ClearedAt() > 0 && run.Of(r).StaleDelete(r, rec) != nil && ordered(run.Of(r), r, rec)
 		})
 		if r != nil && rec.LastOfKey() {
 			all = append(all, Late{Row: r, Record: run.Of(r).StaleDelete(r, rec), Later: rec})

@@ -101,7 +101,7 @@ func Stale(run *baseline.Run) []Finding {
 		return finding([]int64{seq, e.Record.Seq, e.Later.Seq}, "the last effect of key %s (%s) is %s %s, but %s came later", e.Record.Key, e.Place, is, e.Record, e.Later)
 	}
 	return slices.Concat(
-		list.Map(diff.StaleDeletes(run), func(e diff.Late) Finding { return last(e, e.Slot.Removed, "the delete for") }),
+		list.Map(diff.StaleDeletes(run), func(e diff.Late) Finding { return last(e, e.ClearedAt(), "the delete for") }),
 		lateEvents(run, func(c *baseline.Comparison) bool { return c.Overwritten || (c.Missing == nil || c.Reaches) && !c.Ends }),
 		list.Map(diff.Stale(run), func(e diff.Late) Finding { return last(e, e.Seq, "that of") }))
 }

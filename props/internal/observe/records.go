@@ -156,6 +156,11 @@ func (rec *Record) Later(fits func(*Record) bool) bool {
 // LastOfKey reports whether no later record has its key.
 func (rec *Record) LastOfKey() bool { return !rec.Later(func(*Record) bool { return true }) }
 
+// HasLaterTombstone reports whether a later record with its key is a tombstone.
+func (rec *Record) HasLaterTombstone() bool {
+	return rec.Later(func(other *Record) bool { return other.Tombstone })
+}
+
 // DeletedLater reports whether a later record may ask to delete its key. Such a record leaves no ID behind, so it gets none.
 func (rec *Record) DeletedLater() bool {
 	return rec.Later(func(o *Record) bool { return o.Tombstone || o.ID == "" })

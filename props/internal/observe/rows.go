@@ -99,6 +99,26 @@ func (r *Row) Emptied() bool {
 	return r.Slot != nil && r.Slot.Removed >= r.Since && len(r.Slot.Rows) == 0
 }
 
+// SoftDelete returns the row without an ID that has taken the place of this one, such as {"deleted": true} or an empty object, or nil.
+// Only a tombstone for its key can make that right.
+func (r *Row) SoftDelete() *Row {
+	if !r.Replaced || r.Slot == nil || len(r.Slot.Rows) != 1 {
+		return nil
+	}
+	return list.Find(r.Slot.Rows, func(now *Row) bool { return now.IDs == nil && now.Err == "" && !now.Opaque })
+}
+
+// ClearedAt returns the Seq of the delete or the soft delete with which the slot of a row ends, or 0.
+func (r *Row) ClearedAt() int64 {
+	if r.Emptied() {
+		return r.Slot.Removed
+	}
+	if marker := r.SoftDelete(); marker != nil {
+		return marker.Since
+	}
+	return 0
+}
+
 // Removal reports whether it stands for a request that removes, such as an HTTP DELETE with an ID in its path.
 func (r *Row) Removal() bool { return r.Slot != nil && slices.Contains(r.Slot.Removals, r.Since) }
 
