@@ -21,6 +21,7 @@ func claiming(claim string, with ...string) made {
 
 const (
 	late     = "event - alert not-drained note=5m0s"
+	healed   = "send invoices | 7: send invoices; lag orders; event - fault; event - heal; "
 	twoSends = "send invoices; send mails"
 	sequence = "ask 1/2; row orders $ID s=new; send news s=new; ok 1/2; "
 	pays     = "ask 2/2; row orders $ID s=paid; send news s=paid; "
@@ -168,6 +169,13 @@ var rules = []group{
 		"send invoices | 7: send invoices; lag orders; event - heal; event a/0 life 1 request OffsetCommit 1 group=g [orders/0 @8]; " + late + " => stuck",
 		"send invoices | 7: send invoices; lag orders; event - fault; event - heal; event a/0 life 1 exit - not-done err=x; " + late + " => stuck",
 		"send invoices | 7: send invoices; lag orders; event a/0 life 1 reply OffsetCommit 1 done group=g [orders/0 @8]; " + late + " => holds",
+		healed + "commit UNKNOWN_MEMBER_ID; join a/0; " + late + " => holds",
+		healed + "commit ILLEGAL_GENERATION; commit ILLEGAL_GENERATION; join a/0; " + late + " => holds",
+		healed + "commit UNKNOWN_MEMBER_ID; " + late + " => stuck",
+		healed + "commit UNKNOWN_MEMBER_ID; join b/0; " + late + " => stuck",
+		healed + "commit OFFSET_METADATA_TOO_LARGE; join a/0; " + late + " => stuck",
+		healed + "commit UNKNOWN_MEMBER_ID; join a/0; commit UNKNOWN_MEMBER_ID; join a/0; " + late + " => stuck",
+		"send invoices | 7: lag orders; event - fault; event - heal; commit UNKNOWN_MEMBER_ID; join a/0; " + late + " => stuck",
 		"send invoices | 7: send invoices; send orders tombstone; lag orders; " + late + " => stuck: orders/0@8 is a tombstone",
 	}},
 	{made{overlaps: true}, []string{ // one of three runs without faults has a second replica

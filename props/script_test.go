@@ -93,6 +93,12 @@ func (t turn) do(verb, name string, rest []string) {
 	case "trim": // retention removes all that a topic has
 		p := &t.logs[name].Parts[0]
 		p.Offset, p.Records = p.End, nil
+	case "commit": // up to the end of the input. The name is the error
+		t.do("event", "a/0 life 1 request OffsetCommit 1 group=g [orders/0 @8]", nil)
+		t.do("event", "a/0 life 1 reply OffsetCommit 1 not-done group=g [orders/0 @8 err="+name+"]", nil)
+		t.last().Of = t.last().Seq - 1
+	case "join":
+		t.do("event", name+" life 1 reply SyncGroup 1 done group=g", nil)
 	case "lag":
 		t.lags[name]++
 	case "refused":

@@ -1,6 +1,8 @@
 package excuse
 
 import (
+	"slices"
+
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props/internal/baseline"
 	"github.com/hopcheck/hopcheck/props/internal/list"
@@ -61,6 +63,7 @@ func stuckAtRest(run *baseline.Run) []Backlog {
 // or tried in vain since faults ended.
 func lastCommitFailed(run *baseline.Run, partition int32, end int64) (asked, idle bool) {
 	var faulty, healed bool
+	outOfGroup := refusedUntilRejoin(run)
 	for e := range run.Events {
 		switch {
 		case e.Kind == model.Fault || e.Kind == model.Pause:
@@ -76,10 +79,37 @@ func lastCommitFailed(run *baseline.Run, partition int32, end int64) (asked, idl
 			case e.Op == "Fetch" && len(p.Records) > 0:
 				asked, idle = false, false
 			case e.Kind == model.Request && e.Op == "OffsetCommit" && e.Group == run.Group:
-				asked = !healed && (asked || p.Offset >= end) // an older commit that was delayed may come last
-				idle = idle && !healed
+				duringFault := !healed || outOfGroup[e.Seq]
+				asked = duringFault && (asked || p.Offset >= end) // an older commit that was delayed may come last
+				idle = idle && duringFault
 			}
 		}
 	}
 	return faulty && asked, idle
+}
+
+// refusedUntilRejoin returns the Seq of each commit that got a membership error between the end of faults and the next join of its process.
+// A member that is removed at 2 s may notice only when it commits at 4 s, although faults have ended at 3 s. A process that never
+// joins again has no such commits.
+func refusedUntilRejoin(run *baseline.Run) map[int64]bool {
+	commits, refused, rejoined := make(map[int64]bool), make(map[model.Incarnation][]int64), make(map[model.Incarnation]bool)
+	mustRejoin := func(p model.Part) bool { return slices.Contains(model.MembershipErrors(), p.Err) }
+	healed := false
+	for e := range run.Events {
+		healed = healed || e.Kind == model.Heal
+		who := e.Incarnation()
+		if !healed || e.Kind != model.Reply || e.Group != run.Group || rejoined[who] {
+			continue
+		}
+		switch {
+		case e.Op == "OffsetCommit" && slices.ContainsFunc(e.Parts, mustRejoin):
+			refused[who] = append(refused[who], e.Of)
+		case e.Assigns():
+			rejoined[who] = true
+			for _, seq := range refused[who] {
+				commits[seq] = true
+			}
+		}
+	}
+	return commits
 }

@@ -9,9 +9,6 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/trace"
 )
 
-// ofMembership are the errors for the commit of a member whose group has gone on without it.
-var ofMembership = []string{"UNKNOWN_MEMBER_ID", "ILLEGAL_GENERATION", "STALE_MEMBER_EPOCH", "FENCED_MEMBER_EPOCH", "REBALANCE_IN_PROGRESS"}
-
 // longWork is less than any usual timeout of a group.
 const longWork = 3 * time.Second
 
@@ -105,7 +102,7 @@ func evicted(c *failure, got *trace.Step) *trace.Step {
 		case s.Role == trace.Delivery && slices.ContainsFunc(s.Records, got.Concerns):
 			return nil
 		case s.At-got.At < longWork:
-		case s.Role == trace.Commit && hasCode(s, ofMembership...):
+		case s.Role == trace.Commit && hasCode(s, model.MembershipErrors()...):
 			return s
 		case s.Leaves():
 			left = s

@@ -51,7 +51,7 @@ func isStale(h *model.History, c Commit) bool {
 	for i := c.Request.Seq - 2; i >= 0; i-- {
 		switch e := &h.Events()[i]; {
 		case e.Incarnation() != c.Request.Incarnation():
-		case assigns(e) && e.Group == c.Request.Group:
+		case e.Assigns() && e.Group == c.Request.Group:
 			joined = true
 		case e.Kind == model.Request && e.Op == "Fetch" && slices.ContainsFunc(e.Parts, c.passes):
 			return joined
@@ -63,9 +63,4 @@ func isStale(h *model.History, c Commit) bool {
 // passes reports whether a commit is at or above the offset of a part.
 func (c Commit) passes(p model.Part) bool {
 	return partitionOf(&p) == c.partition() && p.Offset <= c.Offset
-}
-
-// assigns reports whether a response gives a member its partitions.
-func assigns(e *model.Event) bool {
-	return e.Kind == model.Reply && e.Err == "" && (e.Op == "SyncGroup" || e.Op == "ConsumerGroupHeartbeat" && e.Note == "assignment")
 }

@@ -35,7 +35,7 @@ func (r *Rejoin) Apply(e *model.Event) {
 		}
 	}
 	switch m := r.members[e.Incarnation()]; {
-	case m == nil && assigns(e):
+	case m == nil && e.Assigns():
 		if r.members == nil {
 			r.members = make(map[model.Incarnation]*member)
 		}
@@ -49,7 +49,7 @@ func (r *Rejoin) Apply(e *model.Event) {
 		if m.paused = false; m.overtaken {
 			m.until = e.At + joinsIn
 		}
-	case assigns(e) && !m.joined && e.At < m.until:
+	case e.Assigns() && !m.joined && e.At < m.until:
 		m.joined, m.until = true, e.At+commitsIn
 	}
 }
