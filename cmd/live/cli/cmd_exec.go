@@ -110,7 +110,7 @@ func (p *program) execCommand() *cobra.Command {
 			if !t.Given("records") {
 				t.Hop.Records = input.DefaultRecords(t.Hop.Input, t.Hop.Topic, false)
 			}
-			collectRarely()
+			defer allowGarbage(100, 24<<20)() // each worker holds the history of up to 20 rounds
 			var opened servers.Campaign
 			defer opened.Close()
 			open := func(prepared []json.RawMessage) error {

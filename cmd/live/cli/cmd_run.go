@@ -244,7 +244,7 @@ func (p *program) processCommand() *cobra.Command {
 			if l.Folder == "" || l.Proc == "" || l.Number < 1 {
 				return exit.Wrong("`live run` starts processes")
 			}
-			collectRarely()
+			defer allowGarbage(300, 0)() // its heap is small
 			return l.Run(c.Context())
 		},
 	}

@@ -6,7 +6,6 @@ import (
 	"io"
 	"math"
 	"os"
-	"runtime/debug"
 
 	"github.com/spf13/cobra"
 
@@ -113,11 +112,4 @@ func milli(seconds float64) float64 { return math.Round(seconds*1000) / 1000 }
 // addDir adds the flag --dir to a command that uses the local stack.
 func (p *program) addDir(c *cobra.Command) {
 	c.Flags().StringVar(&p.dir, "dir", ".live", "folder of the local stack")
-}
-
-// collectRarely spends memory to save time, unless the user has chosen. The heap of a test is small beside its programs and servers.
-func collectRarely() {
-	if os.Getenv("GOGC") == "" {
-		debug.SetGCPercent(300)
-	}
 }
