@@ -185,6 +185,7 @@ func TestMissingShape(t *testing.T) {
 }
 
 func TestShapesWaitForConsumerAtEnd(t *testing.T) {
+	effort.WholeOnly(t)
 	w := worldOfHop(t, sim.Hop{Run: func(ctx context.Context) error {
 		client, err := Member(kgo.ConsumeResetOffset(kgo.NewOffset().AtEnd()))
 		if err != nil {

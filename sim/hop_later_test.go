@@ -43,7 +43,7 @@ func TestWindowsClose(t *testing.T) {
 		"short sums":        {tumbling.Program{Window: 2 * time.Second, Sums: true}, "3 days later"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			effort.WholeOnly(t, "two_seconds")
+			effort.WholeOnly(t, "an_hour")
 			r := windowReport(t, windowed(c.Program))
 			if said := strings.Join(r.Conclusion.Warnings, "\n"); r.Conclusion.Status != sim.Held || !strings.Contains(said, c.says) {
 				t.Errorf("the correct program: %+v, %+v", r.Conclusion, r.Failure)

@@ -19,16 +19,15 @@ type spun struct {
 	seconds                            float64 // of the processor
 }
 
-// spin searches a model of the folder spin. Without the programs it skips the
-// test; with the variable HOPCHECK_SPIN set it fails instead.
+// spin searches a model of the folder spin. It skips the test unless the variable HOPCHECK_SPIN is set.
 func spin(t testing.TB, model string, defines ...string) spun {
 	t.Helper()
+	if os.Getenv("HOPCHECK_SPIN") == "" {
+		t.Skip("it needs spin and gcc, and takes long: `.ci/more spin` runs it")
+	}
 	for _, program := range []string{"bash", "spin", "gcc"} {
 		if _, err := exec.LookPath(program); err != nil {
-			if os.Getenv("HOPCHECK_SPIN") != "" {
-				t.Fatal(err)
-			}
-			t.Skipf("no %s: install Debian's packages spin and gcc to compare with SPIN", program)
+			t.Fatalf("no %s: install Debian's packages spin and gcc to compare with SPIN", program)
 		}
 	}
 	script := []string{filepath.Join("spin", "run.sh"), filepath.Join("spin", model)}

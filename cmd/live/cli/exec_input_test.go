@@ -89,7 +89,7 @@ func TestExecJoinOfAvro(t *testing.T) {
 	t.Parallel()
 	for _, how := range []string{"joins", "joins and forgets"} {
 		t.Run(how, func(t *testing.T) {
-			effort.WholeOnly(t, "joins")
+			effort.WholeOnly(t)
 			t.Parallel()
 			killedAtCommit(t, how != "joins", consumerThat(t, how), "--schema", sampleFiles+"order.avsc", "--header=order={uuid}",
 				"--input=orders="+sampleFiles+"orders.jsonl", "--id=order_id", "--input=payments="+sampleFiles+"payments.jsonl", "--id=payments=order")

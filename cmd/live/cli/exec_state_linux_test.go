@@ -121,6 +121,7 @@ func TestExecBadState(t *testing.T) {
 
 // TestExecDeployWithState has a program that notes if another process has its folder.
 func TestExecDeployWithState(t *testing.T) {
+	effort.WholeOnly(t)
 	needsNetwork(t)
 	t.Parallel()
 	state, shared := t.TempDir(), filepath.Join(t.TempDir(), "shared")

@@ -16,6 +16,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/internal/effort"
 	. "github.com/hopcheck/hopcheck/sim/internal/testprograms"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
@@ -126,6 +127,7 @@ func TestRowsOnlyInSimulations(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
+			effort.WholeOnly(t, "a_kill_before_the_first_write", "an_eviction_at_the_delivery")
 			h := hopOfParcels(c.run)
 			h.Claims = []sim.Claim{c.claim}
 			w, err := h.World(t)
