@@ -152,10 +152,10 @@ func ExampleCheckHop_generator() {
 		})
 	}
 	exampletest.Run("TestBill", func(t *testing.T) {
-		sim.CheckHop(t, sim.Hop{Run: billSmallOrders, Generator: orders, Records: 6, Strict: true})
+		sim.CheckHop(t, sim.Hop{Run: billSmallOrders, Generator: orders, Strict: true})
 	})
 	// Output:
-	// generated record: value `{"id":"4700000000","cents":90001}`
+	// generated record: value `{"id":"4700000011","cents":90001}`
 	// broken: lost/orders
 	// FAIL
 }
