@@ -21,7 +21,8 @@ func claiming(claim string, with ...string) made {
 
 const (
 	late     = "event - alert not-drained note=5m0s"
-	healed   = "send invoices | 7: send invoices; lag orders; event - fault; event - heal; "
+	faulty   = "send invoices | 7: send invoices; lag orders; event - fault; "
+	healed   = faulty + "event - heal; "
 	twoSends = "send invoices; send mails"
 	sequence = "ask 1/2; row orders $ID s=new; send news s=new; ok 1/2; "
 	pays     = "ask 2/2; row orders $ID s=paid; send news s=paid; "
@@ -169,9 +170,14 @@ var rules = []group{
 		"send invoices | 7: send invoices; lag orders; event - heal; event a/0 life 1 request OffsetCommit 1 group=g [orders/0 @8]; " + late + " => stuck",
 		"send invoices | 7: send invoices; lag orders; event - fault; event - heal; event a/0 life 1 exit - not-done err=x; " + late + " => stuck",
 		"send invoices | 7: send invoices; lag orders; event a/0 life 1 reply OffsetCommit 1 done group=g [orders/0 @8]; " + late + " => holds",
+		faulty + "commit UNKNOWN_MEMBER_ID; event - heal; " + late + " => stuck",
+		faulty + "poll a/0; commit NOT_COORDINATOR; event - heal; " + late + " => stuck",
+		faulty + "commit NOT_COORDINATOR; poll a/0; event - heal; " + late + " => holds",
+		faulty + late + "; commit UNKNOWN_MEMBER_ID => holds",
+		faulty + "commit UNKNOWN_MEMBER_ID; event - heal; poll b/0; " + late + " => holds",
 		healed + "commit UNKNOWN_MEMBER_ID; join a/0; " + late + " => holds",
 		healed + "commit ILLEGAL_GENERATION; commit ILLEGAL_GENERATION; join a/0; " + late + " => holds",
-		healed + "commit UNKNOWN_MEMBER_ID; " + late + " => stuck",
+		healed + "commit UNKNOWN_MEMBER_ID; poll a/0; " + late + " => stuck",
 		healed + "commit UNKNOWN_MEMBER_ID; join b/0; " + late + " => stuck",
 		healed + "commit OFFSET_METADATA_TOO_LARGE; join a/0; " + late + " => stuck",
 		healed + "commit UNKNOWN_MEMBER_ID; join a/0; commit UNKNOWN_MEMBER_ID; join a/0; " + late + " => stuck",

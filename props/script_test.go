@@ -99,6 +99,9 @@ func (t turn) do(verb, name string, rest []string) {
 		t.last().Of = t.last().Seq - 1
 	case "join":
 		t.do("event", name+" life 1 reply SyncGroup 1 done group=g", nil)
+		t.do("poll", name, nil)
+	case "poll":
+		t.do("event", name+" life 1 request Fetch 9", nil)
 	case "lag":
 		t.lags[name]++
 	case "refused":

@@ -26,14 +26,14 @@ func Stuck(run *baseline.Run) (all []Backlog) {
 	if alert == nil {
 		return nil
 	}
-	records := Records(run)
+	records, stopped := Records(run), stopsFetching(run, alert)
 	for _, log := range run.Audit.Topic(run.Topic) {
 		done, end := run.Progress(run.Group, &log)
 		asked, idle := lastCommitFailed(run, log.Partition, end)
 		idle = idle || run.Audit.Committed(run.Group, run.Topic, log.Partition).Offset < 0
 		excused := asked || idle && list.Any(records, (*Verdict).Written)
 		left := list.Any(records, func(v *Verdict) bool { return v.Partition == log.Partition && v.Lacks != nil && v.InLog() != nil })
-		if done < end && (left || !excused) {
+		if done < end && (left || stopped || !excused) {
 			all = append(all, Backlog{Alert: alert, Log: &log, Done: done, End: end})
 		}
 	}
@@ -86,6 +86,22 @@ func lastCommitFailed(run *baseline.Run, partition int32, end int64) (asked, idl
 		}
 	}
 	return faulty && asked, idle
+}
+
+// stopsFetching reports whether no process has sent a Fetch since the group last got an error for a commit. Such a program would not
+// read another record, so no later commit would cover the failed one.
+func stopsFetching(run *baseline.Run, timeout *model.Event) (stopped bool) {
+	hasError := func(p model.Part) bool { return p.Err != "" }
+	for e := range run.Events {
+		switch {
+		case e.Seq > timeout.Seq: // the test is stopping the program
+		case e.Kind == model.Request && e.Op == "Fetch":
+			stopped = false
+		case e.Kind == model.Reply && e.Op == "OffsetCommit" && e.Group == run.Group:
+			stopped = slices.ContainsFunc(e.Parts, hasError)
+		}
+	}
+	return stopped
 }
 
 // refusedUntilRejoin returns the Seq of each commit that got a membership error between the end of faults and the next join of its process.
