@@ -37,7 +37,7 @@ type View struct {
 	inputs          map[Position]inputLog
 	commits         map[groupPartition]lastCommit
 	offers          map[groupPartition]offer
-	now             time.Duration          // of the last event
+	lastFetchAt     time.Duration
 	txns            map[string]*txnOffsets // by transactional id
 	objects         map[string]lastPut
 	asked, answered int

@@ -16,11 +16,11 @@ type offer struct {
 // offerRests is how long a program may take to react to a failed commit.
 const offerRests = 10 * time.Second
 
-// Offered returns the offset of a commit that a fault has made fail, if the group has gone on since without another
+// Offered returns the offset of a commit that a fault has made fail, if the group has gone on fetching without another
 // commit, a restart or a rebalance. Such a program is done with these records, and commits again with its next one.
 // Otherwise Offered returns 0.
 func (v *View) Offered(group, topic string, partition int32) int64 {
-	if o := v.offers[groupPartition{group, topic, partition}]; v.now-o.at >= offerRests {
+	if o := v.offers[groupPartition{group, topic, partition}]; v.lastFetchAt-o.at >= offerRests {
 		return o.offset
 	}
 	return 0
@@ -28,7 +28,9 @@ func (v *View) Offered(group, topic string, partition int32) int64 {
 
 func (v *View) seeOffers(e *Event) {
 	program, _, _ := strings.Cut(e.Proc, "/")
-	switch v.now = max(v.now, e.At); {
+	switch {
+	case e.Kind == Request && e.Op == "Fetch": // the client of a program that hangs still sends heartbeats and asks for metadata
+		v.lastFetchAt = max(v.lastFetchAt, e.At)
 	case e.Kind == Crash, e.Kind == Exit, e.Kind == Stop, e.Kind == Pause, e.Op == "JoinGroup", e.Op == "OffsetFetch":
 		// The other programs of a pipeline go on as before.
 		maps.DeleteFunc(v.offers, func(at groupPartition, o offer) bool { return o.program == program || at.group == e.Group })

@@ -6,10 +6,21 @@ import "testing"
 func TestOfferedKeepsTime(t *testing.T) {
 	v := NewView()
 	v.Apply(&Event{Kind: Request, Op: "OffsetCommit", Group: "g", Outcome: NotDone, Parts: []Part{{Topic: "in", Offset: 5}}})
-	v.Apply(&Event{Kind: Request, Op: "Heartbeat", At: offerRests})
+	v.Apply(&Event{Kind: Request, Op: "Fetch", At: offerRests})
 	v.Apply(&Event{Kind: Reply, Op: "Fetch"})
 	if got := v.Offered("g", "in", 0); got != 5 {
 		t.Errorf("offered %d, want 5", got)
+	}
+}
+
+func TestOfferedNeedsALaterFetch(t *testing.T) {
+	v := NewView()
+	v.Apply(&Event{Kind: Request, Op: "OffsetCommit", Group: "g", Outcome: NotDone, Parts: []Part{{Topic: "in", Offset: 5}}})
+	v.Apply(&Event{Kind: Request, Op: "Fetch", At: offerRests / 2})
+	v.Apply(&Event{Kind: Request, Op: "Heartbeat", At: offerRests})
+	v.Apply(&Event{Kind: Request, Op: "Metadata", At: 30 * offerRests})
+	if got := v.Offered("g", "in", 0); got != 0 {
+		t.Errorf("a consumer that has stopped fetching offered %d, want 0", got)
 	}
 }
 
@@ -27,6 +38,7 @@ func TestOfferedOutlastsOtherPrograms(t *testing.T) {
 		v.Apply(&Event{Kind: Request, Proc: "billing/0", Op: "OffsetCommit", Group: "g", Outcome: NotDone, Parts: []Part{{Topic: "in", Offset: 5}}})
 		c.then.At = offerRests
 		v.Apply(&c.then)
+		v.Apply(&Event{Kind: Request, Proc: "billing/0", Op: "Fetch", At: offerRests})
 		if got := v.Offered("g", "in", 0); got != c.want {
 			t.Errorf("after %v: offered %d, want %d", c.then, got, c.want)
 		}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/hopcheck/hopcheck/model"
 )
@@ -102,6 +103,8 @@ func (t turn) do(verb, name string, rest []string) {
 		t.do("poll", name, nil)
 	case "poll":
 		t.do("event", name+" life 1 request Fetch 9", nil)
+	case "at": // the time of the last event
+		t.last().At = must(time.ParseDuration(name))
 	case "lag":
 		t.lags[name]++
 	case "refused":

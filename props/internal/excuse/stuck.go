@@ -2,6 +2,7 @@ package excuse
 
 import (
 	"slices"
+	"time"
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props/internal/baseline"
@@ -88,17 +89,22 @@ func lastCommitFailed(run *baseline.Run, partition int32, end int64) (asked, idl
 	return faulty && asked, idle
 }
 
-// stopsFetching reports whether no process has sent a Fetch since the group last got an error for a commit. Such a program would not
+// stopsFetching reports whether all processes stopped fetching when the group's last commit got an error. Such a program would not
 // read another record, so no later commit would cover the failed one.
+//
+// A client may fetch in the background while it closes, so the first tenth of the wait does not count. After an error at 10 s,
+// with a timeout at 310 s, a program has stopped if it sends no Fetch from 40 s on.
 func stopsFetching(run *baseline.Run, timeout *model.Event) (stopped bool) {
+	var closedAt time.Duration
 	hasError := func(p model.Part) bool { return p.Err != "" }
 	for e := range run.Events {
 		switch {
 		case e.Seq > timeout.Seq: // the test is stopping the program
-		case e.Kind == model.Request && e.Op == "Fetch":
+		case e.Kind == model.Request && e.Op == "Fetch" && e.At >= closedAt:
 			stopped = false
 		case e.Kind == model.Reply && e.Op == "OffsetCommit" && e.Group == run.Group:
 			stopped = slices.ContainsFunc(e.Parts, hasError)
+			closedAt = e.At + (timeout.At-e.At)/10
 		}
 	}
 	return stopped
