@@ -70,11 +70,10 @@ func Duplicate(d Delivery) Property {
 
 // Stuck requires that the group commits all records of the topic within World.Liveness after faults have stopped:
 // 5 minutes by default. For a Hop, this time begins anew whenever the program makes progress. Time is virtual in a
-// simulation. No record may stay in one of d.Reads either.
+// simulation. No record may stay in one of d.Reads either. A program need not repeat a last commit that a fault has
+// hit, if it has written all records and goes on fetching.
 //
-// A program need not repeat a last commit that a fault has hit, if it has written all records and goes on fetching.
-//
-// World.Drained must wait for these commits. If it reports true before, the run ends, and Stuck finds nothing.
+// World.Drained must wait for the group's commits. If it reports true before, the run ends, and Stuck finds nothing.
 func Stuck(d Delivery) Property {
 	p := d.property(KindStuck, explain.Stuck, "After faults stop, "+d.Group+" processes all records of "+d.Topic+".", d.fill(history("delivery holds")), d.fill(history("stuck breaks")))
 	if p.Groups = []string{d.Group}; d.Rest > 0 {
