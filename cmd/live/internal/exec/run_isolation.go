@@ -130,8 +130,10 @@ func (r *runIsolation) hasListenerAt(a netpolicy.Address) bool {
 	if a.Port == 0 {
 		return sockets.BoundBy(network, func() []string { return append(r.allPIDs(), r.commandPIDs()...) }, a.Host)
 	}
-	at := sockets.AtPort(network, a.Port)
-	return len(at) > 0 && (r.Keeper != nil || at.HeldBy(r.copyLifePIDs()))
+	if r.Keeper != nil {
+		return sockets.HasListener(network, a.Port)
+	}
+	return sockets.AtPort(network, a.Port).HeldBy(r.copyLifePIDs())
 }
 
 // pollConnections shows the guard the connections of a run without isolation. Later runs are many, so it looks less often.

@@ -121,7 +121,6 @@ const ownNet = "/proc/net/"
 
 // sockets yields those of a network whose line has a text.
 func sockets(network, with string) iter.Seq[socket] {
-	const local, remote, state, user, inode = 1, 2, 3, 7, 9
 	return func(yield func(socket) bool) {
 		for _, path := range lists {
 			text, _ := os.ReadFile(network + path)
@@ -129,12 +128,22 @@ func sockets(network, with string) iter.Seq[socket] {
 				if !strings.Contains(line, with) {
 					continue
 				}
-				if f := strings.Fields(line); len(f) > inode && !yield(socket{address(f[local]), address(f[remote]), f[state], f[user], f[inode]}) {
+				if s, ok := parseSocket(line); ok && !yield(s) {
 					return
 				}
 			}
 		}
 	}
+}
+
+// parseSocket reads a line of one of the lists.
+func parseSocket(line string) (_ socket, ok bool) {
+	const local, remote, state, user, inode = 1, 2, 3, 7, 9
+	f := strings.Fields(line)
+	if len(f) <= inode {
+		return socket{}, false
+	}
+	return socket{address(f[local]), address(f[remote]), f[state], f[user], f[inode]}, true
 }
 
 // address reads "0100007F:2384". The host consists of 32-bit words in the byte order of this machine.
