@@ -78,26 +78,37 @@ func list(items []string, noun string, columns, worth int) part {
 		short = append(short, firstSentence(item, columns))
 	}
 	for shown := len(items); shown > 0; shown-- {
-		lines := slices.Clone(short[:shown])
-		if shown < len(items) {
-			lines = append(lines, fmt.Sprintf("  ... and %s, in the report", counted(len(items)-shown, "more "+noun)))
-		}
-		p.forms = append(p.forms, strings.Join(lines, "\n"))
+		p.forms = append(p.forms, strings.Join(short[:shown], "\n")+andMore(len(items)-shown, noun))
 	}
 	return p
 }
 
-// firstSentence returns that of a text, in at most two lines. Only if it needs more, as with a long line of a log, is it cut.
+// cuttableList is [list] with a last form in which the first item has one line. Only a crowded screen needs that.
+func cuttableList(items []string, noun string, columns, worth int) part {
+	p := list(items, noun, columns, worth)
+	if len(items) == 0 {
+		return p
+	}
+	line, _, _ := strings.Cut(items[0], "\n")
+	return p.or(fit.Cut(line, columns) + andMore(len(items)-1, noun))
+}
+
+// andMore returns a further line that counts the items which are left out, or "".
+func andMore(n int, noun string) string {
+	if n == 0 {
+		return ""
+	}
+	return fmt.Sprintf("\n  ... and %s, in the report", counted(n, "more "+noun))
+}
+
+// firstSentence returns that of a text, in as many lines as it needs.
 func firstSentence(text string, columns int) string {
 	line, _, _ := strings.Cut(text, "\n")
 	sentence, _, _ := strings.Cut(line, ". ")
 	if sentence != text {
 		sentence += " (see the report)"
 	}
-	if lines := wrapped(sentence, columns); height(lines) <= 2 {
-		return lines
-	}
-	return fit.Cut(sentence, columns)
+	return wrapped(sentence, columns)
 }
 
 // or adds a last form.

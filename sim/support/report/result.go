@@ -137,7 +137,8 @@ func (r Result) parts(columns int) []part {
 		errors.whole = "errors in runs without faults:\n  " + strings.Join(r.Errors, "\n  ")
 	}
 	warnings := list(prefixed("warning: ", r.Warnings), "warning", columns, worthWarnings)
-	notes, saved := list(prefixed("  ", r.Notes), "note", columns, worthWarnings), list(prefixed("  ", r.Saved), "saved schedule", columns, worthSaved).or("")
+	notes := cuttableList(prefixed("  ", r.Notes), "note", columns, worthWarnings)
+	saved := list(prefixed("  ", r.Saved), "saved schedule", columns, worthSaved).or("")
 	open := []part{always(gap), {whole: trimmed(r.Open), forms: []string{wrappedProse(trimmed(r.Open), columns)}}, always(gap)}
 	page := map[bool]string{true: "report: " + r.Page}[r.Page != ""]
 	parts := []part{{forms: append(r.Table.Brief(columns), ""), worth: worthTable}, always(gap), logged(strings.Join(r.Logged, "\n"))}
@@ -165,7 +166,7 @@ func (r Result) parts(columns int) []part {
 			parts = append(parts, open...)
 		}
 	}
-	unclaimed := list(r.Unclaimed, "guarantee", columns, worthUnclaimed)
+	unclaimed := cuttableList(r.Unclaimed, "guarantee", columns, worthUnclaimed)
 	if r.UnclaimedSummary != "" {
 		unclaimed.forms = []string{wrapped(r.UnclaimedSummary, columns)}
 	}

@@ -84,11 +84,14 @@ func TestProgress(t *testing.T) {
 }
 
 func TestAFullScreenKeepsWholeSentences(t *testing.T) {
-	const first = "a new group of this program starts at the end, so a crash before its first commit loses records"
-	r := crowded(9)
-	r.Warnings, r.UnclaimedSummary = []string{first + ". Set this" + strings.Repeat(" and that", 90)}, "not claimed: exactly once (no)"
-	text := strings.Join(strings.Fields(r.Screen(80, 2, nil)), " ")
-	if !strings.HasSuffix(text, "warning: "+first+" (see the report) "+r.UnclaimedSummary+" "+r.Verdict) {
-		t.Error(text)
+	const twoLines = "a new group of this program starts at the end, so a crash before its first commit loses records"
+	for _, first := range []string{twoLines, twoLines + ", and " + twoLines + ", and " + twoLines} {
+		r := crowded(9)
+		r.Warnings, r.UnclaimedSummary = []string{first + ". Set this" + strings.Repeat(" and that", 90)}, "not claimed: exactly once (no)"
+		screen := r.Screen(80, 2, nil)
+		text := strings.Join(strings.Fields(screen), " ")
+		if !strings.HasSuffix(text, "warning: "+first+" (see the report) "+r.UnclaimedSummary+" "+r.Verdict) || height(screen) > PassLines-2 {
+			t.Error(screen)
+		}
 	}
 }
