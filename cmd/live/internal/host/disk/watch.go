@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/place"
+	"github.com/hopcheck/hopcheck/sim/support/scratch"
 )
 
 // The limits of a watch: entries of one search, and files whose reads it follows.
@@ -192,6 +193,10 @@ func (w *Watch) search() map[string]stamp {
 	for seen := 0; len(queue) > 0 && seen < mostEntries; queue = queue[1:] {
 		entries, _ := os.ReadDir(queue[0]) // the program cannot read it either
 		seen += len(entries)
+		isOfAnotherTest := slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return scratch.IsMark(e.Name()) })
+		if isOfAnotherTest && !slices.Contains(w.dirs, queue[0]) { // that test writes and reads its own files
+			continue
+		}
 		for _, e := range entries {
 			path := filepath.Join(queue[0], e.Name())
 			if noState.MatchString(e.Name()) || withinAny(path, w.skipped) {

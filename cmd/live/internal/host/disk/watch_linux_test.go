@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/place"
+	"github.com/hopcheck/hopcheck/sim/support/scratch"
 )
 
 func write(t *testing.T, path string) {
@@ -32,10 +33,14 @@ func TestWatch(t *testing.T) {
 		"only written":    {"state/count", "src/app.py", Leak{}},
 		"a cache":         {"src/__pycache__/app", "src/__pycache__/app", Leak{}},
 		"of the test":     {"exec/count", "exec/count", Leak{}},
+		"of another test": {"other/exec/run/lives/1", "other/exec/run/lives/1", Leak{}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Chdir(t.TempDir())
 			write(t, "src/app.py")
+			write(t, "other/exec/run/run.json")
+			scratch.Claim("other/exec/run")
+			defer scratch.Keep("other/exec/run")
 			w := NewWatch([]string{"."}, []string{"exec"})
 			for run := range 2 {
 				w.Begin()
