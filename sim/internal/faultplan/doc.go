@@ -12,8 +12,9 @@
 // recipes.go: the columns, and their faults with times and likelihood; a new one is a row there. plan.go: which run,
 // and when. settings.go: which come first because of the program's settings. times.go: how long faults last on each clock.
 // trial.go: at which request they aim. point.go: how a schedule names it. goal.go: whether a run counts for its cell, and the
-// next try. conditions.go: what must happen meanwhile. rows.go: the table, with its error paths and gaps. steps.go: the
-// requests in a history. names.go: their kinds. faults.go: from a recipe to faults. states.go: the crash states, and what kills
+// next try. conditions.go: what must happen meanwhile. failed_commit.go: and after a commit.
+// rows.go: the table, with its error paths and gaps. steps.go: the requests in a history.
+// names.go: their kinds. faults.go: from a recipe to faults. states.go: the crash states, and what kills
 // have done there. kills.go: the trials for them. records.go: a refusal for each record.
 // start.go: servers that are away at the start. past_end.go: a kill after a commit past the end of the log.
 // omissions.go: what the plan leaves out.

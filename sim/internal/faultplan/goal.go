@@ -53,12 +53,13 @@ func (p *Plan) settle(g goal, in *run, broken bool) (counts bool) {
 	switch strike, unstruck := g.struck(in); {
 	case unstruck == nil:
 		s := newScene(p, g, in, strike, alike)
-		if needs := g.recipe.needs; broken || needs == nil || g.from.depth > 0 || needs.met(s) {
+		unmet := p.unmetCondition(g, s)
+		if broken || unmet == nil {
 			got.earned = true
 			return true
 		}
-		lack, next.faults = g.recipe.needs.lack, slices.Clone(g.faults)
-		g.recipe.needs.arrange(s, &next)
+		lack, next.faults = unmet.lack, slices.Clone(g.faults)
+		unmet.arrange(s, &next)
 	case broken || g.impossible(*unstruck, in):
 		return false
 	case len(alike) == 0:
@@ -71,6 +72,18 @@ func (p *Plan) settle(g goal, in *run, broken bool) (counts bool) {
 		got.lack, got.provoked = lack, got.provoked || next.came == next.tried
 	}
 	return false
+}
+
+// unmetCondition returns a condition of a goal that its run has not met, or nil. A fault on an error path has no conditions.
+func (p *Plan) unmetCondition(g goal, s scene) *condition {
+	switch needs := g.recipe.needs; {
+	case g.from.depth > 0:
+	case needs != nil && !needs.met(s):
+		return needs
+	case p.needsLaterInput(g) && !laterInput.met(s):
+		return laterInput
+	}
+	return nil
 }
 
 // aimAgain aims a goal at the first request of its row in a run that it has missed.

@@ -161,7 +161,8 @@ func (r *row) gap(column string) (gap *cover.Gap) {
 		if recipe.column != column || got.earned || got.lack == "" {
 			continue
 		}
-		main := (recipe.level == always || recipe.needs != nil) && (r.path == "" || r.handler)
+		hasCondition := recipe.needs != nil || got.lack == laterInput.lack
+		main := (recipe.level == always || hasCondition) && (r.path == "" || r.handler)
 		serious := empty && r.essential(recipe) && got.provoked
 		if gap == nil && (empty || main) || serious {
 			gap = &cover.Gap{Why: got.lack, Serious: serious}

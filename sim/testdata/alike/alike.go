@@ -67,6 +67,9 @@ var Programs = map[string]Program{
 
 	"fails-probe": livesOnWithoutPort(consumer(inTurn(each(put), commit))),
 
+	"hangs-after-commit": consumer(inTurn(send, orElse(commit, hang))),
+	"ignores-commit":     consumer(inTurn(send, orElse(commit, nothing))),
+
 	"sheds-load": consumer(inTurn(when(overloaded, nothing, send), commit)),
 
 	"only-outbox":          consumer(inTurn(each(toOutbox), commit)),

@@ -49,3 +49,9 @@ func livesOnWithoutPort(p Program) Program {
 		return err
 	}}
 }
+
+// hang waits for SIGTERM, as a process does whose loop has ended. Its client goes on fetching.
+func hang(b batch) error {
+	<-b.running.Done()
+	return nil
+}

@@ -170,7 +170,7 @@ func (c *testCase) compareClaims(t *testing.T, r result) {
 func (c *testCase) claimsOf(properties []string) (all []string) {
 	claims := map[string]string{
 		"lost": "at least once", "duplicate": "exactly once", "reordered": "in order", "stale": "latest wins",
-		"totals": "same state", "values": "same state", "rule": alike.RuleName,
+		"totals": "same state", "values": "same state", "rule": alike.RuleName, "stuck": notStuck,
 	}
 	if slices.Contains(c.hop.Claims, "at most once") {
 		claims["duplicate"] = "at most once"

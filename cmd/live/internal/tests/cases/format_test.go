@@ -39,8 +39,11 @@ type testCase struct {
 	exposed   string // the writes that are not protected
 }
 
+// notStuck is what live exec calls the property "stuck".
+const notStuck = "processes all records"
+
 // claims are the keys whose value is a verdict.
-var claims = append(sim.Claims(), sim.SameState, sim.OncePerEvent, sim.AllOrNothing)
+var claims = append(sim.Claims(), sim.SameState, sim.OncePerEvent, sim.AllOrNothing, notStuck)
 
 // repeats are the keys that a file may have several times.
 var repeats = []string{"says", "saved", "rows", "results"}
