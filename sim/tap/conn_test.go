@@ -282,6 +282,7 @@ func TestConnClose(t *testing.T) {
 		w.reached(t, beat(1))
 		w.reply(t, beaten(1))
 		read := w.reading()
+		synctest.Wait() // the response must be at the gate, or Close drops it on its way there
 		if err := w.conn.Close(); err != nil {
 			t.Error(err)
 		}
