@@ -23,9 +23,10 @@ var laterInput = &condition{
 			return
 		}
 		firstCommit := max(s.pointAmong(firstWithInput(s.alike), g.at.Among).Nth, 1)
-		g.at.Nth = min(g.at.Nth, firstCommit) // the run lacks a commit that has never arrived
-		for i := range g.faults { // some are at the response
-			g.faults[i].At.Nth = g.at.Nth
+		// The run lacks a commit that has never arrived, so the present one may be earlier.
+		g.at.Nth = min(g.at.Nth, firstCommit)
+		for i := range g.faults {
+			g.faults[i].At.Nth = g.at.Nth // a fault at the response stays there
 		}
 	},
 }
