@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/internal/situation"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
@@ -49,14 +50,9 @@ func (s scene) goesOnAfterCommit() bool {
 			return true
 		case e.Kind == model.Request && e.Op == "OffsetCommit":
 			unconfirmed = e.Seq
-		case e.Of == unconfirmed && isSuccess(e):
+		case e.Of == unconfirmed && e.Outcome == model.Done && !situation.Failed(e):
 			unconfirmed = 0
 		}
 	}
 	return unconfirmed == 0
-}
-
-func isSuccess(response *model.Event) bool {
-	hasError := func(p model.Part) bool { return p.Err != "" }
-	return response.Outcome == model.Done && response.Err == "" && !slices.ContainsFunc(response.Parts, hasError)
 }

@@ -30,8 +30,10 @@ type result struct {
 	recipe *recipe
 	turn   int
 	earned bool
-	// lack says why the last try of a goal has not earned the cell. provoked says that the request came in each try.
+	// lack says why the last try of a goal has not earned the cell. unmet is set if a condition is the reason. provoked says that the
+	// request came in each try.
 	lack     string
+	unmet    *condition
 	provoked bool
 }
 
@@ -50,10 +52,11 @@ func (p *Plan) settle(g goal, in *run, broken bool) (counts bool) {
 	got := g.row.result(g.recipe, g.turn)
 	alike := p.fitting(g.recipe, in, slices.DeleteFunc(slices.Clone(in.steps), func(s *step) bool { return s.row != g.row.name }))
 	next, lack := g, ""
+	var unmet *condition
 	switch strike, unstruck := g.struck(in); {
 	case unstruck == nil:
 		s := newScene(p, g, in, strike, alike)
-		unmet := p.unmetCondition(g, s)
+		unmet = p.unmetCondition(g, s)
 		if broken || unmet == nil {
 			got.earned = true
 			return true
@@ -69,7 +72,8 @@ func (p *Plan) settle(g goal, in *run, broken bool) (counts bool) {
 	}
 	wanted := !got.earned || g.row.handler // each way to a handler may be other code
 	if next.tried++; wanted && !p.tryAgain(g, next) {
-		got.lack, got.provoked = lack, got.provoked || next.came == next.tried
+		got.lack, got.unmet = lack, unmet
+		got.provoked = got.provoked || next.came == next.tried
 	}
 	return false
 }

@@ -161,7 +161,7 @@ func (r *row) gap(column string) (gap *cover.Gap) {
 		if recipe.column != column || got.earned || got.lack == "" {
 			continue
 		}
-		hasCondition := recipe.needs != nil || got.lack == laterInput.lack
+		hasCondition := recipe.needs != nil || got.unmet != nil
 		main := (recipe.level == always || hasCondition) && (r.path == "" || r.handler)
 		serious := empty && r.essential(recipe) && got.provoked
 		if gap == nil && (empty || main) || serious {

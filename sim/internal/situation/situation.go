@@ -224,7 +224,7 @@ func (p *Process) revokes(e *model.Event) bool {
 }
 
 func (p *Process) answered(r *request, response *model.Event) {
-	if !failed(response) {
+	if !Failed(response) {
 		return
 	}
 	for _, s := range r.subjects {
@@ -235,8 +235,8 @@ func (p *Process) answered(r *request, response *model.Event) {
 	}
 }
 
-// failed reports whether a response is an error for the program. That an object or a row is missing is an answer.
-func failed(e *model.Event) bool {
+// Failed reports whether a response is an error for the program. That an object or a row is missing is an answer.
+func Failed(e *model.Event) bool {
 	return e.Outcome == model.Unknown || e.Err != "" && e.Outcome != model.Done ||
 		e.Op == model.HTTP && (strings.HasPrefix(e.Note, "5") || strings.HasPrefix(e.Note, "429")) ||
 		slices.ContainsFunc(e.Parts, func(p model.Part) bool { return p.Err != "" })
