@@ -144,6 +144,7 @@ var rules = []rule{
 	{cause: FailedStart, needs: facts{anyOf(isStuck, lacksEffect), failedStart}},
 	{cause: Stops, needs: facts{isStuck, stops}, cures: curesForStoppedConsumer},
 	{cause: Stalls, needs: facts{anyOf(isStuck, lacksEffect), stalls}, cures: curesForStall},
+	{cause: Stops, needs: facts{isStuck, leavesAtEnd}, cures: curesForStoppedConsumer},
 	{cause: DropsPoll, needs: facts{isStuck, firstPollGetsNoWork}},
 	{cause: FullBatchOnly, needs: facts{isStuck, restIsSmallerThanEachBatch}},
 

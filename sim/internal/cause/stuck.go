@@ -67,6 +67,37 @@ func exitsAtRecordEachTime(c *failure) *evidence {
 const silence = 15 * time.Second
 
 func stops(c *failure) *evidence {
+	idle := findIdleConsumer(c)
+	if idle == nil {
+		return nil
+	}
+	absence := c.Run.Unfinished.At - idle.lastAsMember.At
+	if absence < silence {
+		return nil
+	}
+	return shownBy(idle.steps, "The process lives, but its consumer has not been in its group for the last %v.", absence.Round(time.Second))
+}
+
+// leavesAtEnd finds a client that leaves by itself after max.poll.interval.ms. With the default of 5 minutes, the run ends at about
+// the same time.
+func leavesAtEnd(c *failure) *evidence {
+	idle := findIdleConsumer(c)
+	if idle == nil || idle.leaves == nil || idle.leaves.Seq < idle.lastAsMember.Seq {
+		return nil
+	}
+	return shownBy(idle.steps, "The process lives, but its consumer has done nothing for %v, and has left its group.",
+		(c.Run.Unfinished.At - idle.lastWork.At).Round(time.Second))
+}
+
+// idleConsumer is a process that lives at the end of a run, and has done no work for longer than a record takes.
+type idleConsumer struct {
+	lastAsMember     *model.Event // its last heartbeat or JoinGroup
+	lastWork, leaves *trace.Step  // leaves may be nil
+	steps            trace.Steps  // that show it
+}
+
+// findIdleConsumer returns nil if the consumer of the record is not idle.
+func findIdleConsumer(c *failure) *idleConsumer {
 	last, end := c.Steps.Last(), c.Run.Unfinished
 	if end == nil || c.Topic == model.HTTPRequests {
 		return nil
@@ -88,11 +119,11 @@ func stops(c *failure) *evidence {
 	work := cmp.Or(own.Where(func(s *trace.Step) bool { return s.Role != trace.Delivery && len(s.Records) > 0 }).Last(), last)
 	failed := own.Where(func(s *trace.Step) bool { return s.Refusal() != "" && !s.Leaves() || s.Failed() }).Last()
 	failed = cmp.Or(c.Unresolved().Where(last.With).Last(), failed)
-	if member == nil || end.At-member.At < silence || end.At-work.At < max(silence, longestWork(c.Run)) { // it may be at work
+	if member == nil || end.At-work.At < max(silence, longestWork(c.Run)) { // it may be at work
 		return nil
 	}
-	return shownBy(trace.Steps{failed, own.Where((*trace.Step).Leaves).Last(), last},
-		"The process lives, but its consumer has not been in its group for the last %v.", (end.At - member.At).Round(time.Second))
+	leaves := own.Where((*trace.Step).Leaves).Last()
+	return &idleConsumer{lastAsMember: member, lastWork: work, leaves: leaves, steps: trace.Steps{failed, leaves, last}}
 }
 
 // longestWork returns the longest time that a process has taken from a delivery to the first write for it, without a fault.
