@@ -21,7 +21,7 @@ func (l *reportLine) fail(out *campaign.Outcome, as paste) {
 	l.Broken, l.Witness = brokenNames(slices.Concat(f.Broken, f.Result.Broken)), f.Broken[0].Witness
 	l.File, l.Page, l.Fault = out.Failed.Folder.History(), out.Failed.Folder.Picture(), campaign.Sentences(f.Schedule)
 	l.failed, l.Bound, l.Others = f, f.Bound, f.Others
-	l.Replays, l.Earlier = out.Replays, schedule.Sentences(out.Failed.After)
+	l.Replays, l.Earlier = out.Replays, out.Failed.EarlierFaults()
 	l.Risk, _ = f.Risk()
 	l.Advice, l.Story, l.Problems = sim.Advice(f.Broken[0], as), f.Story, out.Problems
 	l.schedule = filepath.Join(string(out.Failed.Folder), "schedule")
@@ -53,7 +53,11 @@ func (l reportLine) explain(r *report.Result, more []string) {
 	}
 	switch replays := fmt.Sprintf("%d of %s showed it", l.Replays.Showed, screen.Plural(l.Replays.Played, "replay")); {
 	case l.Replays.Showed < l.Replays.Played:
-		seen += "\n  " + replays + ". It needs a race or a rare path, so the history is the proof, and a replay that holds does not show a fix"
+		needs := "a race or a rare path"
+		if l.Earlier != "" {
+			needs = "these earlier faults, " + needs
+		}
+		seen += "\n  " + replays + ". It needs " + needs + ", so the history is the proof, and a replay that holds does not show a fix"
 	case l.Replays.Played > 0:
 		r.Logged = append(r.Logged, replays)
 	}

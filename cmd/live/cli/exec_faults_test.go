@@ -90,6 +90,10 @@ func withHabits(servers string, words []string) error {
 			case has("async"):
 				go write(r)
 			case has("tires") && os.Getenv("HOPCHECK_LIFE") > "2":
+			case has("leaves") && os.Getenv("HOPCHECK_LIFE") > "2":
+				client.Close()
+				<-running.Done()
+				return nil
 			case has("ignores"):
 				_ = write(r)
 			case has("drops"):

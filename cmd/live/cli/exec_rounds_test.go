@@ -4,6 +4,7 @@ import (
 	"net"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 
@@ -44,6 +45,12 @@ func TestExecRounds(t *testing.T) {
 	t.Run("a loss by earlier rounds counts", func(t *testing.T) {
 		l, status := test(t, "tires", "--kills", "2")
 		if status != exit.Broken || l.Runs != 2 || l.Replays.Played != 2 || l.Replays.Showed != 0 || !strings.Contains(l.Earlier, "killed it") {
+			t.Fail()
+		}
+	})
+	t.Run("a consumer that stops by earlier rounds counts", func(t *testing.T) {
+		l, status := test(t, "leaves", "--kills", "2")
+		if status != exit.Broken || !slices.Contains(l.Broken, "processes all records") || !strings.Contains(l.Earlier, "killed it") {
 			t.Fail()
 		}
 	})

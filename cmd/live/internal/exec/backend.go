@@ -148,7 +148,7 @@ func (b *realProcessBackend) confirmResult(ctx context.Context, first policy.Run
 // confirmLastRound returns the run that counts for the last round of one that had several. Its files stay only if it has failed.
 func (b *realProcessBackend) confirmLastRound(ctx context.Context, result *runResult, err error) (*runResult, error) {
 	whole, known, counts := result.Run, b.dispatcher.discovered, b.rounds.counts
-	if err == nil && !result.EndedEarlyOnConsumerStop {
+	if err == nil {
 		last := b.rounds.judgeLastRound(whole.World, whole.History)
 		result.Run = last
 		holdsInWhole := func(broken props.Broken) bool { return !slices.Contains(sim.Verdict(whole.Broken), broken.Property) }
@@ -161,6 +161,9 @@ func (b *realProcessBackend) confirmLastRound(ctx context.Context, result *runRe
 			counts.replayedRounds.Add(maxExcessReplayedRounds)
 		default:
 			last.Manifest, last.Folder, last.Whole = whole.Manifest, whole.Folder, whole.History
+			if last.IsOnlyStuck() { // the campaign plays it again, first in a new process and then after its earlier rounds
+				result.UsedShortcuts = false
+			}
 			final, err := b.confirmResult(ctx, b.recordFinishedRun(result, nil))
 			if err != nil || final != result || len(last.Broken) > 0 {
 				return final, err

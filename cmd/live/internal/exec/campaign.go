@@ -201,21 +201,27 @@ func (c *faultCampaign) chooseConcurrency(o campaign.Options) int {
 // newProgramUnderTest returns the program for a campaign, without Accept.
 func (c *faultCampaign) newProgramUnderTest(ctx context.Context, o campaign.Options) campaign.Subject {
 	var usedFirstRun atomic.Bool
-	play := func(ctx context.Context, s schedule.Schedule, w runPool) (*campaign.Run, error) {
+	play := func(ctx context.Context, s schedule.Schedule, b *realProcessBackend) (*campaign.Run, error) {
 		isFirstRun := o.Replay == nil && !isSavedSchedule(o.Saved, s) && !usedFirstRun.Swap(true)
 		if isFirstRun {
 			return c.firstBaselineRun.Run, nil
 		}
-		result, err := newBackend(c.dispatcher, w).playAndConfirm(ctx, s)
+		result, err := b.playAndConfirm(ctx, s)
 		return result.Run, err
 	}
 	inputs, omissions := inputShapes(c.env, c.discovered.profile(), c.firstBaselineRun)
 	return campaign.Subject{
 		World: c.discovered.hop.World, Inputs: inputs, Omissions: omissions, With: "--with", ShrinkFor: min(3*c.firstBaselineRun.Took, time.Minute),
 		Out: c.env.config.Out, Reference: c.firstBaselineRun.History, Drop: (*campaign.Run).Forget, Confirms: c.consumerStopsInSoloReplay,
-		Play: func(ctx context.Context, s schedule.Schedule) (*campaign.Run, error) { return play(ctx, s, nil) },
+		Play: func(ctx context.Context, s schedule.Schedule) (*campaign.Run, error) {
+			return play(ctx, s, newBackend(c.dispatcher, nil))
+		},
 		PlayIn: func(ctx context.Context, s schedule.Schedule, w *campaign.Worker) (*campaign.Run, error) {
-			return play(ctx, s, w)
+			b := newBackend(c.dispatcher, w)
+			if w.IsReplay() {
+				b.tester.Capabilities.Shortcuts = policy.Shortcuts{}
+			}
+			return play(ctx, s, b)
 		},
 		Shares: func(s schedule.Schedule) bool {
 			return c.env.crossRun.roundCounts.allowMoreRounds(c.discovered.roundEligibility) && c.discovered.roundEligibility.Has(s)

@@ -65,11 +65,10 @@ type roundSeries struct {
 	currentSchedule schedule.Schedule // as the campaign has it
 	currentBeganAt  time.Duration
 	nextRoundStart  round.Origin
-	finishedRounds  int
-	earlierFaults   []schedule.Fault // in these
+	finishedRounds  []schedule.Schedule
 }
 
-func (s *roundSeries) isLaterRound() bool { return s != nil && s.finishedRounds > 0 }
+func (s *roundSeries) isLaterRound() bool { return s != nil && len(s.finishedRounds) > 0 }
 
 func (s *roundSeries) poolOrNil() runPool {
 	if s == nil {
@@ -108,8 +107,7 @@ func (s *roundSeries) tryBeginNextRound(finished *campaign.Run, beginsAt time.Du
 	if s.isLaterRound() {
 		s.counts.conclusiveRounds.Add(1)
 	}
-	s.earlierFaults = append(s.earlierFaults, s.currentSchedule.Faults...)
-	s.finishedRounds++
+	s.finishedRounds = append(s.finishedRounds, s.currentSchedule)
 	s.currentSchedule = next
 	s.currentBeganAt = beginsAt
 	entry.Rename(runName(next))
@@ -127,9 +125,9 @@ func (s *roundSeries) judgeLastRound(w sim.World, h *model.History) *campaign.Ru
 // judgeRound is judgeLastRound for the history of that round alone.
 func (s *roundSeries) judgeRound(w sim.World, h *model.History) *campaign.Run {
 	return &campaign.Run{
-		Options: supervise.Options{Schedule: s.currentSchedule, World: w},
-		Verdict: supervise.VerdictOf(w, s.currentSchedule, h, true),
-		After:   slices.Clone(s.earlierFaults),
+		Options:       supervise.Options{Schedule: s.currentSchedule, World: w},
+		Verdict:       supervise.VerdictOf(w, s.currentSchedule, h, true),
+		EarlierRounds: slices.Clone(s.finishedRounds),
 	}
 }
 
@@ -139,7 +137,7 @@ func isConclusiveRound(r *campaign.Run, hop sim.FoundHop, confirmed *policy.Conf
 	if len(confirmed.EvidenceOfNewQuestions(sim.QuestionsIn(r.History))) > 0 || r.World.Hasty(r.History) {
 		return false
 	}
-	if len(r.After) == 0 {
+	if len(r.EarlierRounds) == 0 {
 		return true
 	}
 	hasDoubt := func(f props.Fate) bool { return f.Doubt != "" }

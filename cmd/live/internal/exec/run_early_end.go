@@ -34,9 +34,7 @@ type earlyRunEndCheck struct {
 	onlyChecksConsumerStop, isSourceLineReplay bool
 
 	endedEarlyOnConsumerStop, endedEarlyOnLostRecord bool
-	// laterRoundHasLostRecord says that a later round shows a loss, which another run may not.
-	laterRoundHasLostRecord bool
-	lastLostRecordSearch    lostRecordSearchState
+	lastLostRecordSearch                             lostRecordSearchState
 }
 
 // lostRecordSearchState is the state of a run in which it is searched for a loss. No state is searched twice.
@@ -52,7 +50,7 @@ func (e *earlyRunEndCheck) shouldEndNow(ctx context.Context, s supervise.Status,
 	if !mayEndEarly || !s.Ready() || e.progress.uncommittedRecords(s) == 0 {
 		return false
 	}
-	if isStopped && s.Now-max(stop.At, s.Calm) >= minConsumerStopTime && e.consumerStopNeedsReplay(ctx) {
+	if isStopped && s.Now-max(stop.At, s.Calm) >= minConsumerStopTime && e.consumerStopNeedsReplay() {
 		e.endedEarlyOnConsumerStop = true
 	} else if !e.isSourceLineReplay && !e.onlyChecksConsumerStop {
 		closedConsumer := isStopped && stop.Left && stop.At-e.progress.processes.lastCallOrWriteAt < maxConsumerCloseDelay
@@ -62,19 +60,14 @@ func (e *earlyRunEndCheck) shouldEndNow(ctx context.Context, s supervise.Status,
 }
 
 // consumerStopNeedsReplay reports whether the long wait for a stopped consumer belongs to another run.
-func (e *earlyRunEndCheck) consumerStopNeedsReplay(ctx context.Context) bool {
+func (e *earlyRunEndCheck) consumerStopNeedsReplay() bool {
 	if e.isSourceLineReplay {
 		return !e.setup.folder.Stacks().Held()
 	}
-	if e.onlyChecksConsumerStop || e.progress.usedShortcuts() {
-		return true
-	}
-	if !e.rounds.isLaterRound() || e.laterRoundHasLostRecord {
+	if e.rounds.isLaterRound() { // earlier faults may have stopped it, which a replay would lack
 		return false
 	}
-	h, err := e.sinkReader.roundHistorySoFar(ctx)
-	e.laterRoundHasLostRecord = err == nil && slices.ContainsFunc(e.setup.discovered.hop.World.Judge(h), isLoss)
-	return !e.laterRoundHasLostRecord
+	return e.onlyChecksConsumerStop || e.progress.usedShortcuts()
 }
 
 // hasLostRecord reports whether the program has committed a record and given it up. It gets as long to write it as a program that

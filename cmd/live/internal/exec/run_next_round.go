@@ -31,7 +31,7 @@ func (s *roundStarter) nextRound(ctx context.Context) (_ *supervise.Round, wait 
 	rounds, known := s.rounds, &s.setup.discovered
 	// A request that has failed needs no write.
 	lacksWrite := !s.progress.activity.wroteAllRecords() && s.setup.config.Hop.Request == ""
-	if rounds.finishedRounds+1 == maxRoundsPerRun || lacksWrite || !rounds.hasNextSchedule() {
+	if len(rounds.finishedRounds)+1 == maxRoundsPerRun || lacksWrite || !rounds.hasNextSchedule() {
 		return nil, false
 	}
 	if !s.allProgramsReadyForInput() {
@@ -57,7 +57,7 @@ func (s *roundStarter) nextRound(ctx context.Context) (_ *supervise.Round, wait 
 	s.progress.activity.resetRecordsForNextRound()
 	return &supervise.Round{
 		Faults: rounds.nextRoundStart.Shift(rounds.currentSchedule.Faults),
-		Inputs: s.input.recordsOfRound(rounds.finishedRounds, rounds.currentSchedule, sim.UsualPace),
+		Inputs: s.input.recordsOfRound(len(rounds.finishedRounds), rounds.currentSchedule, sim.UsualPace),
 	}, false
 }
 

@@ -12,7 +12,6 @@ import (
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/schedule"
-	"github.com/hopcheck/hopcheck/sim/support/confirm"
 	"github.com/hopcheck/hopcheck/sim/support/policy"
 )
 
@@ -87,8 +86,7 @@ func machineMayBeTooSlow(s schedule.Schedule, h *model.History, took, jumped tim
 
 // downgradeFailureOnSlowMachine turns the failure of a stuck run into a doubt, if [machineMayBeTooSlow].
 func downgradeFailureOnSlowMachine(r *runResult) {
-	isOnlyStuck := len(r.Broken) > 0 && len(confirm.Violations(r.Broken)) == 0
-	if !clock.Jumps() || !isOnlyStuck || !machineMayBeTooSlow(r.Schedule, r.History, r.Took, r.ClockJumpTime) {
+	if !clock.Jumps() || !r.IsOnlyStuck() || !machineMayBeTooSlow(r.Schedule, r.History, r.Took, r.ClockJumpTime) {
 		return
 	}
 	const why = "the work on its backlog took real time, and a faster machine may finish it before the group's timeouts"

@@ -22,6 +22,7 @@ type pool struct {
 	late      func() bool                  // no more runs may begin
 	shares    func(schedule.Schedule) bool // see [Subject]
 	keepGoing bool
+	isReplay  bool // of the rounds of one run
 	changed   chan struct{}
 
 	mu       sync.Mutex
@@ -231,7 +232,7 @@ func (p *pool) startOrder(jobs []*job) []*job {
 func (p *pool) disturbed(first played) string {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if r := first.run; r != nil && len(r.After) > 0 {
+	if r := first.run; r != nil && len(r.EarlierRounds) > 0 {
 		if p.noRounds {
 			return ""
 		}
@@ -300,6 +301,10 @@ func (w *Worker) ReportMissingWrite(lacks bool) {
 	w.job.lacks = lacks
 	w.signal()
 }
+
+// IsReplay reports whether the run repeats the rounds of one that was stuck. Its failure gets no further check, so it must take no
+// shortcuts.
+func (w *Worker) IsReplay() bool { return w.isReplay }
 
 // Concurrent reports whether other runs have gone on beside this one, or other rounds before it.
 func (w *Worker) Concurrent() bool {

@@ -93,6 +93,8 @@ func (r *runner) alone(s schedule.Schedule, first played) played {
 			first.err = ErrInterrupted
 		}
 		return first
+	case first.err == nil && len(first.run.EarlierRounds) > 0 && first.run.IsOnlyStuck():
+		// A whole run in a new process explains that better, if it is stuck too.
 	case first.err == nil && r.Confirms != nil && r.Confirms(r.ctx, first.run):
 		return first
 	}
@@ -148,15 +150,19 @@ func (r *runner) checkAlone(s schedule.Schedule, first played) played {
 	switch step := steps[0]; {
 	case step.InDoubt:
 		r.doubts = append(r.doubts, Doubt(step.Broke, s, first.run.Disturbance(first.run.Shared)))
-	case step.Unexplained && first.err == nil:
-		how := "beside other runs"
-		if len(first.run.After) > 0 {
-			how = "after other faults in the same run (" + schedule.Sentences(first.run.After) + ")"
-		}
-		r.warnings = append(r.warnings, fmt.Sprintf("a run was stuck %s, but held twice alone. A busy machine can cause that, so it "+
-			"does not count. The test %s: %s", how, Describe(s), step.Broke.Witness))
+	case !step.Unexplained || first.err != nil:
+	case len(first.run.EarlierRounds) > 0:
+		return r.checkAfterEarlierRounds(s, first.run, last)
+	default:
+		r.warnOfBusyMachine(s, step.Broke)
 	}
 	return last
+}
+
+// warnOfBusyMachine tells of a run that was stuck only beside others.
+func (r *runner) warnOfBusyMachine(s schedule.Schedule, stuck props.Broken) {
+	r.warnings = append(r.warnings, fmt.Sprintf("a run was stuck beside other runs, but held twice alone. A busy machine can cause that, "+
+		"so it does not count. The test %s: %s", Describe(s), stuck.Witness))
 }
 
 // facts describes a run that has had all other checks.

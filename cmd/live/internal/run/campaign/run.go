@@ -18,6 +18,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/rule/collect"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/confirm"
 	"github.com/hopcheck/hopcheck/sim/support/scratch"
 )
 
@@ -32,10 +33,10 @@ type Run struct {
 	Late bool
 	// Audit is set anew before each one.
 	supervise.Audit
-	// After are the faults of earlier rounds, if it is a later round of a run. If it has failed, Whole is the history of all
+	// EarlierRounds has their schedules, if it is a later round of a run. If it has failed, Whole is the history of all
 	// rounds. Otherwise it has no files.
-	After []schedule.Fault
-	Whole *model.History
+	EarlierRounds []schedule.Schedule
+	Whole         *model.History
 	// Shared says what it has in common with other runs, such as a file, or is "". It is set if the run has failed.
 	Shared string
 	// Doubts are what earlier runs of its schedule have broken: see [Doubt].
@@ -112,6 +113,9 @@ func (r *Run) SQLServer() string {
 
 // Suspect reports whether other runs may have disturbed this one.
 func (r *Run) Suspect() bool { return len(r.Broken) > 0 || r.endedEarly() }
+
+// IsOnlyStuck reports whether the run has failed, and each finding says that the program has not finished.
+func (r *Run) IsOnlyStuck() bool { return len(r.Broken) > 0 && len(confirm.Violations(r.Broken)) == 0 }
 
 // endedEarly reports whether a process ended before any fault, as it does if its port is taken.
 func (r *Run) endedEarly() bool { return r.earlyExit() != nil }

@@ -41,9 +41,15 @@ func newRunner(ctx context.Context, s Subject, o Options) *runner {
 		r.Note = func(string) {}
 	}
 	r.replays, r.estimate = make(map[string]*Replays), estimate{shares: s.Shares, waits: !o.Jumps, start: s.CPUPerRun}
-	r.pool = &pool{
-		ctx: ctx, pace: paceOf(o.Workers), keepGoing: o.KeepGoing, late: r.late, discard: r.discard, abandon: r.abandon, changed: make(chan struct{}, 1),
-		shares: s.Shares,
+	r.pool = r.newPool(o.Workers, r.late)
+	return r
+}
+
+// newPool returns a pool that begins runs until late reports true.
+func (r *runner) newPool(workers int, late func() bool) *pool {
+	return &pool{
+		ctx: r.ctx, pace: paceOf(workers), keepGoing: r.KeepGoing, late: late, discard: r.discard, abandon: r.abandon,
+		changed: make(chan struct{}, 1), shares: r.Shares,
 		play: func(ctx context.Context, s schedule.Schedule, w *Worker) (*Run, error) {
 			if r.PlayIn != nil {
 				return r.PlayIn(ctx, s, w)
@@ -52,7 +58,6 @@ func newRunner(ctx context.Context, s Subject, o Options) *runner {
 			return r.Play(ctx, s)
 		},
 	}
-	return r
 }
 
 // played is the end of a run.

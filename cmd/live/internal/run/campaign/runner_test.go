@@ -2,6 +2,7 @@ package campaign
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -141,38 +142,46 @@ func TestStalledRun(t *testing.T) {
 
 // TestRounds has one run at a time, which takes every schedule that it can get as its next round.
 func TestRounds(t *testing.T) {
+	// inLaterRounds gives the third schedule these errors, one each time that it is a later round. It holds in a new process.
+	errStuck := errors.New("stuck")
+	inLaterRounds := func(ends ...error) func(bool) (*Run, error) {
+		return func(later bool) (*Run, error) {
+			var end error
+			if later {
+				end, ends = ends[0], ends[1:]
+			}
+			if errors.Is(end, errStuck) {
+				return runOf(stuck), nil
+			}
+			return runOf(), end
+		}
+	}
 	for name, c := range map[string]struct {
-		third   func(later bool) (*Run, error) // nil: it holds
-		want    string
-		broken  int
-		warning int
+		third                    func(later bool) (*Run, error) // nil: it holds
+		want                     string
+		broken, warnings, doubts int
 	}{
-		"hold": {want: "[[1 2 3 4 5]]"},
-		"tests nothing": {want: "[[1 2 3] [3 4 5]]", third: func(later bool) (*Run, error) {
-			return runOf(), map[bool]error{true: ErrOwnRun}[later]
-		}},
+		"hold":             {want: "[[1 2 3 4 5]]"},
+		"tests nothing":    {want: "[[1 2 3] [3 4 5]]", third: inLaterRounds(ErrOwnRun)},
 		"breaks alone too": {want: "[[1 2 3] [3]]", broken: 1, third: func(bool) (*Run, error) { return runOf(props.Broken{}), nil }},
 		"loses only there": {want: "[[1 2 3] [3] [3]]", broken: 1, third: func(later bool) (*Run, error) {
 			return map[bool]*Run{true: runOf(props.Broken{Property: "lost/orders"}), false: runOf()}[later], nil
 		}},
-		"is stuck only there": {want: "[[1 2 3] [3] [3] [4] [5]]", warning: 1, third: func(later bool) (*Run, error) {
-			run := runOf()
-			if later {
-				run.Broken, run.After = []props.Broken{stuck}, make([]schedule.Fault, 1)
-				run.After[0], _ = schedule.ParseFault("crash program/0 life 1 after request Produce 1")
-			}
-			return run, nil
-		}},
+		"is stuck by earlier faults": {want: "[[1 2 3] [3] [3] [1 2 3]]", broken: 1, third: inLaterRounds(errStuck, errStuck)},
+		"is stuck only once":         {want: "[[1 2 3] [3] [3] [1 2 3] [4] [5]]", warnings: 1, third: inLaterRounds(errStuck, nil)},
+		"is stuck, and not repeated": {want: "[[1 2 3] [3] [3] [1 2 3] [3] [4] [5]]", doubts: 1, third: inLaterRounds(errStuck, ErrOwnRun)},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var runs [][]uint64
 			play := func(_ context.Context, s schedule.Schedule, w *Worker) (*Run, error) {
 				runs = append(runs, nil)
+				var earlier []schedule.Schedule
 				for seeds := &runs[len(runs)-1]; ; {
 					run, err := runOf(), error(nil)
 					if *seeds = append(*seeds, s.Seed); s.Seed == 3 && c.third != nil {
-						run, err = c.third(len(*seeds) > 1)
+						run, err = c.third(len(earlier) > 0)
 					}
+					run.EarlierRounds, earlier = earlier, append(slices.Clone(earlier), s)
 					more := w != nil && err == nil && len(run.Broken) == 0
 					if more {
 						s, more = w.Next(run, func(schedule.Schedule) bool { return true })
@@ -187,8 +196,11 @@ func TestRounds(t *testing.T) {
 				Accept: func(context.Context, *Run) error { return nil },
 			}, Options{Workers: 1, Tell: func(string) {}})
 			broken, err := playUntilBroken(r, 5)
-			if fmt.Sprint(runs) != c.want || err != nil || len(broken) != c.broken || len(r.warnings) != c.warning {
-				t.Errorf("runs %v, want %s; broken %v, %v, %q", runs, c.want, broken, err, r.warnings)
+			if fmt.Sprint(runs) != c.want || err != nil {
+				t.Errorf("runs %v, want %s; %v", runs, c.want, err)
+			}
+			if len(broken) != c.broken || len(r.warnings) != c.warnings || len(r.doubts) != c.doubts {
+				t.Errorf("broken %v, warnings %q, doubts %v", broken, r.warnings, r.doubts)
 			}
 		})
 	}
