@@ -44,13 +44,14 @@ func (s scene) goesOnAfterCommit() bool {
 	for i := range s.events {
 		e := &s.events[i]
 		showsOutcome := classOf(e) == writes || e.Kind == model.Crash || e.Kind == model.Exit
+		isSuccess := e.Outcome == model.Done && e.Err == "" && !situation.Failed(e) // a response that cannot be decoded has Err
 		switch {
 		case e.Proc != s.At.Proc:
 		case showsOutcome && e.Seq >= s.Note.Seq:
 			return true
 		case e.Kind == model.Request && e.Op == "OffsetCommit":
 			unconfirmed = e.Seq
-		case e.Of == unconfirmed && e.Outcome == model.Done && !situation.Failed(e):
+		case e.Of == unconfirmed && isSuccess:
 			unconfirmed = 0
 		}
 	}
