@@ -50,7 +50,7 @@ func TestExecRounds(t *testing.T) {
 	})
 	t.Run("a consumer that stops by earlier rounds counts", func(t *testing.T) {
 		l, status := test(t, "leaves", "--kills", "2")
-		if status != exit.Broken || !slices.Contains(l.Broken, "processes all records") || !strings.Contains(l.Earlier, "killed it") {
+		if status != exit.Broken || !slices.Contains(l.Broken, "processes all records") || l.Replays.Showed != 1 || !strings.Contains(l.Earlier, "killed it") {
 			t.Fail()
 		}
 	})

@@ -17,6 +17,7 @@ const (
 	FullRest         Check = "full rest"
 	WholeRun         Check = "whole run"
 	Alone            Check = "alone"
+	EarlierRounds    Check = "earlier rounds"
 	NewBaseline      Check = "new baseline"
 	LongWait         Check = "long wait"
 	// WithShortcuts has no row. It is the control of [WithoutShortcuts].
@@ -61,6 +62,9 @@ var table = []row{
 	// Other runs may have disturbed it: it has not finished on a busy machine, or they share files or a server outside the test.
 	// Play it while no other one goes on.
 	{Check: Alone, needed: Facts.suspect, keepsNew: always, tries: 2},
+	// The run was stuck as a later round, and has held in a new process. Play all its rounds again, alone and without shortcuts: if
+	// each of 5 earlier errors has leaked a connection, a pool of 5 is empty only in the sixth round.
+	{Check: EarlierRounds, needed: Facts.holdsUnexplained, keepsNew: newFails},
 	// The clock is real, so a timestamp in minutes may have looked constant in the whole baseline. Add a run to that.
 	{Check: NewBaseline, needed: finds(OfState), keepsNew: noNewFailure},
 	// The run has not waited after its last commit, and an outbox relay may still write. Play it again, and wait for what is missing.
@@ -74,8 +78,9 @@ func finds(such func(props.Kind) bool) func(Facts) bool {
 	}
 }
 
-func anyRun(Facts) bool      { return true }
-func always(_, _ Facts) bool { return true }
+func anyRun(Facts) bool          { return true }
+func always(_, _ Facts) bool     { return true }
+func newFails(_, new Facts) bool { return new.fails() }
 
 // noNewFailure keeps a question from becoming a failure: after a long wait, a program may have removed old rows on purpose.
 func noNewFailure(old, new Facts) bool { return len(old.Broken) > 0 || len(new.Broken) == 0 }
@@ -103,6 +108,9 @@ func Violations(broken []props.Broken) []props.Broken {
 		return slices.Contains([]props.Kind{props.KindStuck, props.KindDrains, props.KindCrashLoop}, b.Kind())
 	})
 }
+
+// IsOnlyStuck reports whether there are findings, and each says that the program has not finished.
+func IsOnlyStuck(broken []props.Broken) bool { return len(broken) > 0 && len(Violations(broken)) == 0 }
 
 // OfState reports whether a kind of property compares values with the baseline.
 func OfState(kind props.Kind) bool { return kind == props.KindTotals || kind == props.KindValues }

@@ -27,6 +27,9 @@ func (f Facts) fails() bool   { return f.Failed || len(f.Broken) > 0 }
 func (f Facts) suspect() bool { return f.fails() || f.Unsure }
 func (f Facts) asks() bool    { return len(f.Broken) == 0 && len(f.Questions) > 0 }
 
+// holdsUnexplained reports whether a replay holds, and no late write says why the first run did not.
+func (f Facts) holdsUnexplained() bool { return !f.fails() && !f.Late }
+
 func (f Facts) breaks(kind props.Kind) bool {
 	return slices.ContainsFunc(f.Broken, func(b props.Broken) bool { return b.Kind() == kind })
 }

@@ -108,6 +108,8 @@ type Run struct {
 	EndedAtLoss, Inconclusive bool `json:",omitzero"`
 	// MayBeDisturbed says that other runs beside it can have caused its failure.
 	MayBeDisturbed bool `json:",omitzero"`
+	// IsLaterRound says that its process has had other schedules before.
+	IsLaterRound bool `json:",omitzero"`
 	WaitResult
 
 	// BackendData is the backend's own value for the run. This package does not read it.

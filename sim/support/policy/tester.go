@@ -106,7 +106,8 @@ func (t *Tester) applicableChecks(r Run, f confirm.Facts) (checks []confirm.Chec
 			checks = append(checks, check)
 		}
 	}
-	add(confirm.WithoutShortcuts, r.UsedShortcuts)
+	getsEarlierRounds := r.IsLaterRound && confirm.IsOnlyStuck(r.Broken) // the pool does that check, which has no shortcuts either
+	add(confirm.WithoutShortcuts, r.UsedShortcuts && !getsEarlierRounds)
 	if r.Err != nil || r.Inconclusive {
 		return checks
 	}

@@ -161,9 +161,6 @@ func (b *realProcessBackend) confirmLastRound(ctx context.Context, result *runRe
 			counts.replayedRounds.Add(maxExcessReplayedRounds)
 		default:
 			last.Manifest, last.Folder, last.Whole = whole.Manifest, whole.Folder, whole.History
-			if last.IsOnlyStuck() { // the campaign plays it again, first in a new process and then after its earlier rounds
-				result.UsedShortcuts = false
-			}
 			final, err := b.confirmResult(ctx, b.recordFinishedRun(result, nil))
 			if err != nil || final != result || len(last.Broken) > 0 {
 				return final, err

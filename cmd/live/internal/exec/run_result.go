@@ -12,6 +12,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/confirm"
 	"github.com/hopcheck/hopcheck/sim/support/policy"
 )
 
@@ -86,7 +87,7 @@ func machineMayBeTooSlow(s schedule.Schedule, h *model.History, took, jumped tim
 
 // downgradeFailureOnSlowMachine turns the failure of a stuck run into a doubt, if [machineMayBeTooSlow].
 func downgradeFailureOnSlowMachine(r *runResult) {
-	if !clock.Jumps() || !r.IsOnlyStuck() || !machineMayBeTooSlow(r.Schedule, r.History, r.Took, r.ClockJumpTime) {
+	if !clock.Jumps() || !confirm.IsOnlyStuck(r.Broken) || !machineMayBeTooSlow(r.Schedule, r.History, r.Took, r.ClockJumpTime) {
 		return
 	}
 	const why = "the work on its backlog took real time, and a faster machine may finish it before the group's timeouts"

@@ -1,33 +1,51 @@
 package campaign
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/confirm"
 )
 
-// EarlierFaults says the faults of the earlier rounds of a run, or returns "".
+// EarlierFaults says the faults of the earlier rounds of a run, or returns "". Of many rounds it names the last ones.
 func (r *Run) EarlierFaults() string {
-	var faults []schedule.Fault
-	for _, s := range r.EarlierRounds {
-		faults = append(faults, s.Faults...)
+	const mostNamed = 3
+	rounds := slices.DeleteFunc(slices.Clone(r.EarlierRounds), func(s schedule.Schedule) bool { return len(s.Faults) == 0 })
+	var sentences []string
+	if unnamed := len(rounds) - mostNamed; unnamed > 1 {
+		sentences, rounds = []string{fmt.Sprintf("caused faults %d times", unnamed)}, rounds[unnamed:]
 	}
-	return schedule.Sentences(faults)
+	for _, s := range rounds {
+		sentences = append(sentences, Sentences(s))
+	}
+	return strings.Join(sentences, ", then ")
 }
 
-// checkAfterEarlierRounds returns the run that counts for a later round that was stuck, but has held in a new process. That does not
-// clear the program: if each of 5 earlier errors has leaked a connection, a pool of 5 is empty only in the sixth round. So all
-// rounds are played again, with no other run beside them.
+func (p played) isLaterRound() bool { return p.err == nil && len(p.run.EarlierRounds) > 0 }
+
+func (p played) isStuckInLaterRound() bool {
+	return p.isLaterRound() && confirm.IsOnlyStuck(p.run.Broken)
+}
+
+// checkAfterEarlierRounds does the check [confirm.EarlierRounds], and returns the run that counts.
 func (r *runner) checkAfterEarlierRounds(s schedule.Schedule, stuck *Run, inNewProcess played) played {
 	again, hadSameRounds := r.playRoundsAgain(append(slices.Clone(stuck.EarlierRounds), s))
 	switch {
 	case hadSameRounds && again.failed():
+		r.countReplay(s, again)
 		r.discard(inNewProcess)
 		return again
 	case hadSameRounds:
-		r.warnOfBusyMachine(s, stuck.Broken[0])
+		r.warnings = append(r.warnings, fmt.Sprintf("a run was stuck once, but held in 3 replays, one of them after the same earlier faults. "+
+			"A busy machine or the test's faster clock can cause that, so it does not count. The test %s: %s", Describe(s), stuck.Broken[0].Witness))
 	case r.ctx.Err() == nil:
-		why := "earlier faults in the same process may have stopped it (" + stuck.EarlierFaults() + "), and they could not be repeated"
+		why := "earlier faults in the same process may have stopped it (the test " + stuck.EarlierFaults() + "), and they could not be repeated"
+		if again.err == nil && len(again.run.Broken) > 0 {
+			b := again.run.Broken[0]
+			why += fmt.Sprintf(". This time one of them broke %s. The test %s: %s", b.Property, Describe(again.run.Schedule), b.Witness)
+		}
 		r.doubts = append(r.doubts, Doubt(stuck.Broken[0], s, why))
 	}
 	r.discard(again)

@@ -27,6 +27,7 @@ func (r *Run) ToPolicyRun(spec policy.RunSpec, err error, pool policy.Pool) poli
 	if err == nil && spec.Purpose == policy.JudgedRun {
 		run.Findings = FindingsOf(r.World, r.History, r.Broken)
 		run.MayBeDisturbed = pool != nil && pool.Concurrent() && r.Disturbance(r.Shared) != ""
+		run.IsLaterRound = len(r.EarlierRounds) > 0
 	}
 	return run
 }

@@ -93,9 +93,7 @@ func (r *runner) alone(s schedule.Schedule, first played) played {
 			first.err = ErrInterrupted
 		}
 		return first
-	case first.err == nil && len(first.run.EarlierRounds) > 0 && first.run.IsOnlyStuck():
-		// A whole run in a new process explains that better, if it is stuck too.
-	case first.err == nil && r.Confirms != nil && r.Confirms(r.ctx, first.run):
+	case first.err == nil && !first.isStuckInLaterRound() && r.Confirms != nil && r.Confirms(r.ctx, first.run):
 		return first
 	}
 	return r.checkAlone(s, first)
@@ -135,39 +133,43 @@ func (r *runner) repeats(f *sim.Failure) bool {
 	return count.Showed == count.Played
 }
 
-// checkAlone does that check of package confirm. If the run is fine alone, fewer runs go on at once for a while.
+// checkAlone does the checks of package confirm that need a quiet machine. If the run is fine alone, fewer runs go on at once for a while.
 func (r *runner) checkAlone(s schedule.Schedule, first played) played {
-	last := first
-	replay := func(played) played {
-		r.discard(last)
-		last = r.playAgain(s)
-		return last
+	open := []confirm.Check{confirm.Alone}
+	if first.isStuckInLaterRound() {
+		open = append(open, confirm.EarlierRounds)
 	}
-	_, steps := confirm.Run(confirm.Mode[played]{Facts: played.facts, Do: map[confirm.Check]func(played) played{confirm.Alone: replay}}, first)
-	if !last.suspect() && !last.run.Late { // else the first run may only have ended too soon
+	facts := func(p played) confirm.Facts {
+		if p.run != first.run && p.isLaterRound() { // it is the result of the last check
+			return p.facts(nil)
+		}
+		return p.facts(open)
+	}
+	inNewProcess := first
+	final, steps := confirm.Run(confirm.Mode[played]{Facts: facts, Do: map[confirm.Check]func(played) played{
+		confirm.Alone: func(played) played {
+			r.discard(inNewProcess)
+			inNewProcess = r.playAgain(s)
+			return inNewProcess
+		},
+		confirm.EarlierRounds: func(held played) played { return r.checkAfterEarlierRounds(s, first.run, held) },
+	}}, first)
+	if !inNewProcess.suspect() && !inNewProcess.run.Late { // else the first run may only have ended too soon
 		r.say(r.pool.disturbed(first))
 	}
 	switch step := steps[0]; {
 	case step.InDoubt:
 		r.doubts = append(r.doubts, Doubt(step.Broke, s, first.run.Disturbance(first.run.Shared)))
-	case !step.Unexplained || first.err != nil:
-	case len(first.run.EarlierRounds) > 0:
-		return r.checkAfterEarlierRounds(s, first.run, last)
-	default:
-		r.warnOfBusyMachine(s, step.Broke)
+	case step.Unexplained && first.err == nil && !first.isLaterRound():
+		r.warnings = append(r.warnings, fmt.Sprintf("a run was stuck beside other runs, but held twice alone. A busy machine can cause that, "+
+			"so it does not count. The test %s: %s", Describe(s), step.Broke.Witness))
 	}
-	return last
+	return final
 }
 
-// warnOfBusyMachine tells of a run that was stuck only beside others.
-func (r *runner) warnOfBusyMachine(s schedule.Schedule, stuck props.Broken) {
-	r.warnings = append(r.warnings, fmt.Sprintf("a run was stuck beside other runs, but held twice alone. A busy machine can cause that, "+
-		"so it does not count. The test %s: %s", Describe(s), stuck.Witness))
-}
-
-// facts describes a run that has had all other checks.
-func (p played) facts() confirm.Facts {
-	f := confirm.Facts{Failed: p.err != nil, Open: []confirm.Check{confirm.Alone}}
+// facts describes a run that has had all checks but the open ones.
+func (p played) facts(open []confirm.Check) confirm.Facts {
+	f := confirm.Facts{Failed: p.err != nil, Open: open}
 	if p.err == nil {
 		f.Broken, f.Unsure, f.Late = p.run.Broken, p.run.endedEarly(), p.run.Late
 	}

@@ -18,7 +18,6 @@ import (
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/rule/collect"
 	"github.com/hopcheck/hopcheck/sim/schedule"
-	"github.com/hopcheck/hopcheck/sim/support/confirm"
 	"github.com/hopcheck/hopcheck/sim/support/scratch"
 )
 
@@ -113,9 +112,6 @@ func (r *Run) SQLServer() string {
 
 // Suspect reports whether other runs may have disturbed this one.
 func (r *Run) Suspect() bool { return len(r.Broken) > 0 || r.endedEarly() }
-
-// IsOnlyStuck reports whether the run has failed, and each finding says that the program has not finished.
-func (r *Run) IsOnlyStuck() bool { return len(r.Broken) > 0 && len(confirm.Violations(r.Broken)) == 0 }
 
 // endedEarly reports whether a process ended before any fault, as it does if its port is taken.
 func (r *Run) endedEarly() bool { return r.earlyExit() != nil }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -203,6 +204,48 @@ func TestRounds(t *testing.T) {
 				t.Errorf("broken %v, warnings %q, doubts %v", broken, r.warnings, r.doubts)
 			}
 		})
+	}
+}
+
+// TestEarlierRoundFailsInReplay has a third round that is stuck. When the rounds are played again, the second one loses a record.
+func TestEarlierRoundFailsInReplay(t *testing.T) {
+	rounds := []schedule.Schedule{{Seed: 1}, {Seed: 2}}
+	r := newRunner(t.Context(), Subject{
+		Play: func(context.Context, schedule.Schedule) (*Run, error) { return runOf(), nil },
+		PlayIn: func(_ context.Context, _ schedule.Schedule, w *Worker) (*Run, error) {
+			w.Next(runOf(), func(schedule.Schedule) bool { return true })
+			second := runOf(props.Broken{Property: "lost/orders", Witness: "record 7 is lost"})
+			second.EarlierRounds = rounds[:1]
+			return second, nil
+		},
+	}, Options{Workers: 1, Tell: func(string) {}})
+	third := runOf(stuck)
+	third.EarlierRounds = rounds
+	if got := r.alone(schedule.Schedule{Seed: 3}, played{run: third}); got.failed() {
+		t.Errorf("the third schedule is blamed for %v", got.run.Broken)
+	}
+	if len(r.doubts) != 1 || !strings.Contains(r.doubts[0].Witness, "record 7 is lost") {
+		t.Errorf("doubts %v, want one with the loss", r.doubts)
+	}
+}
+
+func TestEarlierFaults(t *testing.T) {
+	var run Run
+	var sentences []string
+	for nth := range 6 {
+		kill, err := schedule.ParseFault(fmt.Sprint("crash program/0 life 1 after request Produce ", nth+1))
+		if err != nil {
+			t.Fatal(err)
+		}
+		s := schedule.Schedule{Faults: []schedule.Fault{kill}}
+		run.EarlierRounds, sentences = append(run.EarlierRounds, s, schedule.Schedule{}), append(sentences, Sentences(s))
+		want := sentences
+		if nth >= 4 {
+			want = append([]string{fmt.Sprintf("caused faults %d times", nth-2)}, sentences[nth-2:]...)
+		}
+		if got := run.EarlierFaults(); got != strings.Join(want, ", then ") {
+			t.Errorf("after %d faults: got %q, want %q", nth+1, got, want)
+		}
 	}
 }
 
