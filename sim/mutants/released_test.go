@@ -35,6 +35,7 @@ var releases = []release{
 	{name: "146d2420", schedules: 4, histories: 4, exact: true},
 	{name: "83f92f2b", schedules: 2, histories: 2, exact: true},
 	{name: "edbc4de2", schedules: 1, histories: 1, exact: true},
+	{name: "a46f9e86", schedules: 1, histories: 1, exact: true},
 }
 
 func (r release) files(t *testing.T, ending string, want int) []string {
@@ -219,6 +220,11 @@ func TestReleasedHops(t *testing.T) {
 		{"edbc4de2/hops/test-quiet", "85a3d825732fa88c", "lost/orders"},
 		{"edbc4de2/hops/test-s3", "d23ccb79e7ee0bfd", "lost/orders"},
 		{"edbc4de2/hops/test-states", "377a1f190610affd", "lost/orders"},
+		{"a46f9e86/hops/test-lake", "1cb2c79dc67573af", "broken-table/orders"},
+		{"a46f9e86/hops/test-records", "1a3336b032d31af4", "lost/orders"},
+		{"a46f9e86/hops/test-refused", "b2ba169247259196", "lost/orders"},
+		{"a46f9e86/hops/test-revoke", "a0c188492a055b47", "lost/orders"},
+		{"a46f9e86/hops/test-start", "d25c1b8d3a84f978", "stuck/orders"},
 	} {
 		t.Run(hop.path, func(t *testing.T) {
 			base := filepath.Join("testdata", "released", hop.path)

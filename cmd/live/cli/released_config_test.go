@@ -42,12 +42,17 @@ func TestReleasedConfig(t *testing.T) {
 
 // TestReleasedPrograms reads a file with each key that a program can have under `programs:`.
 func TestReleasedPrograms(t *testing.T) {
-	for release, build := range map[string]string{"146d2420": "", "83f92f2b": " --build=npm ci", "edbc4de2": " --build=npm ci"} {
-		t.Run(release, func(t *testing.T) { readsPrograms(t, release, build) })
+	for _, r := range []struct{ release, build, health string }{
+		{"146d2420", "", ""},
+		{"83f92f2b", " --build=npm ci", ""},
+		{"edbc4de2", " --build=npm ci", ""},
+		{"a46f9e86", " --build=npm ci", " --health=test -e ready"},
+	} {
+		t.Run(r.release, func(t *testing.T) { readsPrograms(t, r.release, r.build, r.health) })
 	}
 }
 
-func readsPrograms(t *testing.T, release, build string) {
+func readsPrograms(t *testing.T, release, build, health string) {
 	var read pipeline
 	if _, err := readConfig(execWith(t, nil), "testdata/released/config/"+release+"/programs/hopcheck.yaml", nil, &read); err != nil {
 		t.Fatal(err)
@@ -63,7 +68,7 @@ func readsPrograms(t *testing.T, release, build string) {
 		"orders: LOG_LEVEL=debug python orders.py --migrate=alembic upgrade head --port=8080 --postgres=schema.sql --postgres=migrations " +
 			"--postgres-port=15432 --redis=true --redis-port=16379 --request=POST /orders",
 		"billing: node billing.js" + build + " --claim=at-least-once --dir=" + above +
-			" --from=orders --mongodb=empty --mongodb-port=17017 --mysql=empty " +
+			" --from=orders" + health + " --mongodb=empty --mongodb-port=17017 --mysql=empty " +
 			`--mysql-port=13306 --record={"order":"{id}"} --replicas=2`,
 	}
 	if diff := cmp.Diff(want, got); diff != "" {

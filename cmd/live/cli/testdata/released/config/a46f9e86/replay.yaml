@@ -1,0 +1,3 @@
+command: cd billing && ./run
+redis: no
+schedule: lost.schedule
