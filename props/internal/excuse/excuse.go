@@ -7,6 +7,7 @@ package excuse
 import (
 	"cmp"
 	"slices"
+	"sync"
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props/internal/baseline"
@@ -97,6 +98,8 @@ type Verdict struct {
 
 	complete bool // it has all the rows that it must have
 	waiting  map[string]string
+	// unreadable are the sinks that may have rows which were not found. All records of a run share it.
+	unreadable func() []*sink
 }
 
 // Records judges each record. It returns nil if the sinks were not read at the end, or if none has IDs.
@@ -105,8 +108,11 @@ func Records(run *baseline.Run) []*Verdict {
 		return nil
 	}
 	waiting, shares := run.Waiting(), diff.Shares(run)
+	unreadable := sync.OnceValue(func() []*sink {
+		return list.Filter(run.Sinks, func(k *sink) bool { return k.Unread+k.Unreadable(false) != "" })
+	})
 	return list.Map(run.Records, func(rec *observe.Record) *Verdict {
-		v := &Verdict{Outcome: diff.Of(run, rec), waiting: waiting}
+		v := &Verdict{Outcome: diff.Of(run, rec), waiting: waiting, unreadable: unreadable}
 		optional := run.Filters || rec.Class == model.InputUnstorable && run.Has(rec.Class)
 		v.Filtered = optional && run.Exact() && v.Want.Rows == nil
 		v.Unknown = list.Any(run.Sinks, func(k *sink) bool {

@@ -180,7 +180,7 @@ func unread(v *Verdict, d *diff.Diff) bool {
 	return v.ask(len(v.Run.Audit.Failed) > 0, Unread, nil, d) || list.Any(v.Run.Sinks, func(k *sink) bool {
 		trusted := k.Sealed && k.Unread == "" && k.Least > 0 && k.Named()
 		result := k.Role == baseline.Results && slices.Contains(v.searched(d), k) && (k.IDs || !found)
-		return v.ask((result && !trusted || k.Role == baseline.DeadLetters) && k.Unread+k.Unreadable(false) != "", Unread, k, d)
+		return v.ask((result && !trusted || k.Role == baseline.DeadLetters) && slices.Contains(v.unreadable(), k), Unread, k, d)
 	})
 }
 

@@ -18,9 +18,10 @@ func (r *Run) infer(s *Step, h *hand, next Steps) []*Record {
 	var ofRows []*Record
 	for _, c := range s.Changes {
 		for _, id := range c.ids() {
-			ofRows = with(ofRows, r.byID[id])
+			ofRows = append(ofRows, r.byID[id])
 		}
 	}
+	ofRows = with(nil, ofRows...)
 	if r.Polled[s.Shape] || len(ofRows) > 0 && (len(h.open) == 0 || h.early && slices.ContainsFunc(ofRows, h.isCurrent)) {
 		return ofRows
 	}
@@ -100,9 +101,7 @@ func leadsTo(s *Step, next Steps) Steps {
 	return nil
 }
 
-func (h *hand) holds(one *Record) bool {
-	return slices.ContainsFunc(h.open, func(d delivered) bool { return d.Record == one })
-}
+func (h *hand) holds(one *Record) bool { return h.opened[one] > 0 }
 
 func (h *hand) isCurrent(one *Record) bool { return slices.Contains(h.current, one) }
 

@@ -13,10 +13,11 @@ import (
 
 // hand is what one process works on, from its start to its end.
 type hand struct {
-	open    []delivered // not committed yet
-	done    []*Record   // what its last commit has passed
-	current []*Record   // of its last read or write
-	inTx    []*Record   // of its writes since the last end of a transaction
+	open    []delivered     // not committed yet
+	opened  map[*Record]int // how often a record is among those
+	done    []*Record       // what its last commit has passed
+	current []*Record       // of its last read or write
+	inTx    []*Record       // of its writes since the last end of a transaction
 	// did counts the steps of each shape since the delivery of a record. The shape "" counts all but chores.
 	did map[*Record]map[string]int
 	// leads has the shapes with which the work for a record has begun.
@@ -82,7 +83,7 @@ func (r *Run) follow(known statements, seen func(*Step, *hand)) {
 		h := hands[s.Incarnation()]
 		if h == nil {
 			h = &hand{
-				did: map[*Record]map[string]int{}, leads: map[string]bool{},
+				opened: map[*Record]int{}, did: map[*Record]map[string]int{}, leads: map[string]bool{},
 				wrote: map[*Record]bool{}, tried: map[*Record]*Step{}, statements: known,
 			}
 			hands[s.Incarnation()] = h
@@ -123,13 +124,28 @@ func (r *Run) deliver(s *Step, h *hand) {
 		if one == nil || at.Offset < from {
 			continue
 		}
-		if h.did[one] != nil {
-			h.open = slices.DeleteFunc(h.open, func(d delivered) bool { return d.at == at })
+		if h.holds(one) {
+			h.close(func(open model.Position) bool { return open == at })
 		}
 		delete(h.wrote, one)
 		delete(h.tried, one)
-		s.Records, h.open, h.did[one] = with(s.Records, one), append(h.open, delivered{one, at}), map[string]int{}
+		s.Records, h.open, h.did[one] = append(s.Records, one), append(h.open, delivered{one, at}), map[string]int{}
+		h.opened[one]++
 	}
+	s.Records = with(nil, s.Records...)
+}
+
+// close removes the open records at some positions, and returns them.
+func (h *hand) close(such func(model.Position) bool) (closed []*Record) {
+	h.open = slices.DeleteFunc(h.open, func(d delivered) bool {
+		if !such(d.at) {
+			return false
+		}
+		closed = append(closed, d.Record)
+		h.opened[d.Record]--
+		return true
+	})
+	return closed
 }
 
 func (r *Run) commit(s *Step, h *hand, passed map[*Record]bool) {
@@ -139,27 +155,28 @@ func (r *Run) commit(s *Step, h *hand, passed map[*Record]bool) {
 		}
 		return at.Topic == s.Part.Topic && at.Partition == s.Part.Partition && at.Offset < s.Part.Offset
 	}
-	h.open = slices.DeleteFunc(h.open, func(d delivered) bool {
-		if passes(d.at) {
-			s.Records = with(s.Records, d.Record)
-		}
-		return passes(d.at)
-	})
+	s.Records = with(s.Records, h.close(passes)...)
 	if len(s.Records) > 0 {
 		// A commit before the work, or by a timer, does not end the work for a record.
 		h.done = with(only(h.done, func(one *Record) bool { return h.did[one][""] == 0 && one.Partition != s.Part.Partition }), s.Records...)
 	}
 	for _, one := range r.Records { // also those that this process has never got, or whose commit has failed
 		if !passed[one] && passes(one.Position) {
-			s.Records, passed[one] = with(s.Records, one), s.Commits()
+			s.Records, passed[one] = append(s.Records, one), s.Commits()
 		}
 	}
+	s.Records = with(nil, s.Records...)
 }
 
+// with adds the records that are new. A batch may have 10,000, so add them in one call.
 func with(all []*Record, more ...*Record) []*Record {
+	known := map[*Record]bool{nil: true}
+	for _, one := range all {
+		known[one] = true
+	}
 	for _, one := range more {
-		if one != nil && !slices.Contains(all, one) {
-			all = append(all, one)
+		if !known[one] {
+			all, known[one] = append(all, one), true
 		}
 	}
 	return all
@@ -217,10 +234,10 @@ func (r *Run) named(steps ...*Step) (all []*Record) {
 			ids = r.linkedIDs(s)
 		}
 		for _, id := range ids {
-			all = with(all, r.byID[id])
+			all = append(all, r.byID[id])
 		}
 	}
-	return all
+	return with(nil, all...)
 }
 
 // linkedIDs returns the IDs of the records to which a pipeline links the rows of a write.
