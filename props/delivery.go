@@ -56,6 +56,9 @@ type Delivery struct {
 	// Rest, if above 0, replaces the commits of Group: a run ends when the output has rested for so long, and then all
 	// input must have its effects.
 	Rest time.Duration `json:",omitempty"`
+	// MayWait is above 0 for a program that writes only full batches. If it has Rest, and a run has more than one record, fewer than so
+	// many at the end of each partition need no effect.
+	MayWait int `json:",omitempty"`
 	// Request is such as "POST /orders" if Topic is [model.HTTPRequests]. It needs Rest.
 	Request string `json:",omitempty"`
 	// Stages has one for each request, if Request is a sequence: see [Delivery.LearnStages].
@@ -75,7 +78,7 @@ func (d Delivery) program() *baseline.Program {
 	p := &baseline.Program{
 		Input: observe.Input{Topic: d.Topic, Reads: d.Reads, Joins: d.Joins, With: d.With, Entities: d.Entities},
 		Group: d.Group, Request: d.Request, Rest: d.Rest, Compacted: d.Compacted, Windows: d.Windows, Filters: d.Filters,
-		Claims: d.Claims, Rules: d.Rules, PerEvent: slices.Contains(d.Claims, OncePerEventClaim), Pipeline: d.Pipeline.inner(),
+		MayWait: d.MayWait, Claims: d.Claims, Rules: d.Rules, PerEvent: slices.Contains(d.Claims, OncePerEventClaim), Pipeline: d.Pipeline.inner(),
 		Statements: list.Map(d.Sinks, Sink.inner), Stages: list.Map(d.Stages, Stage.inner), Ref: &cmp.Or(d.Reference, new(Reference)).all,
 	}
 	if d.Reference == nil {

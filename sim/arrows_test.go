@@ -47,6 +47,7 @@ var arrows = []struct {
 	{"sim/support/offsets", []string{"model"}},
 	{"sim/support/confirm", []string{"model", "props"}},
 	{"sim/support/policy", []string{"model", "props", "sim/cover", "sim/engine", "sim/input", "sim/schedule", "sim/story", "sim/support/confirm"}},
+	{"sim/support/probe", []string{"model", "props", "sim/engine", "sim/input", "sim/schedule", "sim/support/policy"}},
 	{"sim/support/staging", []string{"sim/engine", "sim/rule", "sim/support/policy"}},
 	{"sim/support/protect", []string{"model", "props", "sim/internal/faultplan", "sim/internal/situation", "sim/rule/...", "sim/serve", "sim/support/replication"}},
 	{"sim/support/report", []string{"sim/cover", "sim/draw", "sim/story"}},
@@ -89,6 +90,8 @@ var arrows = []struct {
 		"sim/rule/...", "sim/story", "sim/internal/cause", "sim/internal/baselineerrors", "sim/internal/situation", "sim/internal/spelling",
 		"sim/internal/rapidcheck", "sim/internal/shrink", "sim/internal/bound", "sim/internal/everyday",
 	}},
+	// Only a test of the manual uses it. The policy computes its examples for slow sinks, so they cannot be outdated.
+	{"docs/internal/reference", []string{"sim/engine", "sim/input", "sim/schedule", "sim/support/policy", "sim/support/probe"}},
 	{"cmd/simrun/cli", []string{
 		"cmd/internal/merge", "cmd/simrun/...", "model", "props", "sim", "sim/cover", "sim/draw", "sim/overlay", "sim/schedule", "sim/shard",
 		"sim/story",

@@ -151,7 +151,7 @@ func (c Campaign) runSteps(p *schedulePlayer, rec *reportBuilder, results *campa
 	if savedFailure != nil {
 		return reportFailureWithMinDuration(p, rec, savedFailure)
 	}
-	found = cmp.Or(table.problems.likeliestFinding(), found, table.weakAcksLoss)
+	found = cmp.Or(table.problems.likeliestFinding(), found, table.postponedFinding())
 	if found == nil {
 		return nil
 	}
@@ -172,7 +172,7 @@ func (c Campaign) finishReport(p *schedulePlayer, rec *reportBuilder, results *c
 	report, table := rec.report, &results.table
 	if cut != nil {
 		rec.setFaultTable(table.plan)
-		rec.markInterrupted(cut, table.weakAcksLoss)
+		rec.markInterrupted(cut, table.postponedFinding())
 	}
 	report.excuse()
 	if f := report.Failure; f != nil {

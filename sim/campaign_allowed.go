@@ -31,6 +31,19 @@ func (a allowedFaults) isAcceptedRisk(name string) bool {
 	return slices.Contains(a.world.Without, name)
 }
 
+// whyNoMidnight says why no run of a hop can begin at another time of the day, or returns "".
+func (a allowedFaults) whyNoMidnight() string {
+	switch {
+	case a.runner.waits():
+		return "on the real clock"
+	case !a.world.Date.IsZero():
+		return dateField.inGo + " is set"
+	case a.world.Profile().ComparesValues || len(a.world.Profile().Delivery.Rules) > 0:
+		return "its values may depend on the date"
+	}
+	return ""
+}
+
 // inputShapes returns the values of Schedule.Input beside "".
 func (a allowedFaults) inputShapes() []string {
 	return slices.DeleteFunc(slices.Clone(a.runner.Inputs), a.isAcceptedRisk)

@@ -24,6 +24,10 @@ func chooseClearestSchedule(p *schedulePlayer, rec *reportBuilder, f finding, ba
 			f, _, err = useScheduleIfFailsTwice(p, f, s)
 		}
 	}
+	if s := f.schedule; s.Midnight > 0 {
+		s.Midnight = 0
+		f, _, err = useScheduleIfFailsTwice(p, f, s)
+	}
 	if s, ok := scheduleForLostRecord(f, p.world, rec.tally); ok {
 		f, _, err = useScheduleIfFailsTwice(p, f, s)
 	}

@@ -39,7 +39,7 @@ func (e failureExplainer) scheduleWithLateResponse(f *Failure, baseline []*model
 	}
 	at := schedule.Point{Proc: proc, Life: 1, Kind: model.Reply, Op: "Produce", Nth: 1, Among: "Produce " + topic}
 	delay := schedule.Fault{Verb: "delay", At: at, Action: schedule.Action{Do: schedule.Delay, For: cause.ResponseDelay}}
-	s := schedule.Schedule{World: f.Schedule.World, Seed: f.Schedule.Seed, Faults: []schedule.Fault{delay}}
+	s := e.player.newSchedule(f.Schedule.Seed, delay)
 	if slices.Contains(e.player.runner.Inputs, schedule.Steady) { // new records must come during the fault
 		s.Input = schedule.Steady
 	}

@@ -71,15 +71,15 @@ func (f *faultTableFiller) retryFailedCells(cells FailedCells, plan *faultplan.P
 		runsLeft = maxSimulatedCellRetries
 	}
 	var (
-		pending         []*faultplan.Trial
-		runsInCells     int
-		failsByWeakAcks bool
+		pending        []*faultplan.Trial
+		runsInCells    int
+		failsPostponed bool
 	)
 	for f.finding == nil && f.reportBuilder.schedulesLeft() > 0 {
 		next := plan.NextOn(cells, pending, min(runsLeft, f.player.maxConcurrentRuns()))
 		if len(next) == 0 {
 			incomplete := len(plan.NextOn(cells, nil, 1)) > 0
-			f.player.logProgressMessage(describeRetriedCells(runsInCells, failsByWeakAcks, incomplete))
+			f.player.logProgressMessage(describeRetriedCells(runsInCells, failsPostponed, incomplete))
 			return nil
 		}
 		ended, stillPending, err := f.player.playTrials(next)
@@ -90,7 +90,7 @@ func (f *faultTableFiller) retryFailedCells(cells FailedCells, plan *faultplan.P
 		runsLeft -= len(ended)
 		for _, played := range ended {
 			fails := breaksProperty(played.result, f.targetProperty())
-			if fails && weakAcks(played.result.History) == "" {
+			if fails && !isPostponed(played.trial.Schedule, played.result.History) {
 				if f.finding == nil {
 					f.player.logProgressMessage("the cells that failed last time were tried first, and one still fails")
 				}
@@ -98,7 +98,7 @@ func (f *faultTableFiller) retryFailedCells(cells FailedCells, plan *faultplan.P
 				f.addTrialResult(played)
 				continue
 			}
-			failsByWeakAcks = failsByWeakAcks || fails
+			failsPostponed = failsPostponed || fails
 			tested := plan.Done(played.trial, outcomeForPlan(played.result, f.player.world, f.reportBuilder.tally))
 			if len(tested) > 0 || len(played.trial.Schedule.Faults) == 0 {
 				runsInCells++
@@ -118,10 +118,10 @@ func (f *faultTableFiller) targetProperty() string {
 
 // describeRetriedCells says what the cells that failed last time have shown. incomplete says that some of their schedules have
 // not run.
-func describeRetriedCells(runs int, failsByWeakAcks, incomplete bool) string {
+func describeRetriedCells(runs int, failsPostponed, incomplete bool) string {
 	switch {
-	case failsByWeakAcks:
-		return "of the cells that failed last time, that of a failing leader still fails. The whole table follows"
+	case failsPostponed:
+		return "of the cells that failed last time, that of a failing leader or of a partial batch still fails. The whole table follows"
 	case runs == 0:
 		return "the requests of the cells that failed last time have not come again. The whole table follows"
 	case incomplete:

@@ -22,6 +22,9 @@ func addOmissions(report *Report, allowed allowedFaults, table *faultTable, tall
 	if tally != nil && report.Failure == nil {
 		b.Join(cover.Bounds{NotProtected: tally.d.protection.Unprotected, ProtectionUnknown: tally.d.protection.Unknown})
 	}
+	if timing := allowed.world.hop.timing; timing.IsSlow() {
+		b.Join(cover.Bounds{Flushes: cover.Flushes{Says: timing.String(), PeriodS: timing.Period.Seconds(), Batch: timing.Batch}})
+	}
 	if plan == nil {
 		return
 	}
@@ -37,6 +40,8 @@ func addOmissions(report *Report, allowed allowedFaults, table *faultTable, tall
 		omittedSpecialInputShapes(allowed.runner, plan, tally),
 		uncategorizedOmissions(allowed.runner),
 		plan.OmittedHopFaults(),
+		omittedMidnight(allowed),
+		tally.d.timingOmissions,
 		omittedRecordFaults(allowed, table, report.Failure != nil),
 		omittedFullProducerQueue(b.Backlog, tally),
 	)
@@ -49,6 +54,13 @@ func omittedDowntime(allowed allowedFaults, plan *faultplan.Plan) []cover.Omissi
 		return nil
 	}
 	return []cover.Omission{{What: Downtime, Kind: cover.Simplified, Why: "on the real clock, only on request"}}
+}
+
+func omittedMidnight(allowed allowedFaults) []cover.Omission {
+	if why := allowed.whyNoMidnight(); why != "" {
+		return []cover.Omission{{What: midnightRisk, Kind: cover.NotPossible, Why: why}}
+	}
+	return nil
 }
 
 // omissionForMissingSetting is the omission of something that Runner.With would add.

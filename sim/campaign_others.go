@@ -8,6 +8,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/cover"
 	"github.com/hopcheck/hopcheck/sim/internal/cause"
+	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/fit"
 )
 
@@ -27,11 +28,14 @@ func problemsBesideFailure(f *Failure, table *faultTable, settings cover.Setting
 	}
 	weak := slices.IndexFunc(settings.Acks, func(acks string) bool { return acks != "all" })
 	switch {
-	case f.Postponed() || hasCause(cause.WeakAcks):
+	case weakAcks(f.Result.History) != "" || hasCause(cause.WeakAcks):
 	case table.weakAcksLoss != nil:
 		all = append(all, "seen: "+describeWeakAcksLoss(table.weakAcksLoss.result))
 	case weak >= 0 && allowed.allowsKind(leaderFailure) && !table.survivedWeakAcksLostWrite:
 		all = append(all, "likely: the producer has acks="+settings.Acks[weak]+", so a write is lost if its leader fails. Set acks=all.")
+	}
+	if table.waitingRecords != nil && f.Schedule.Input != schedule.PartialBatch {
+		all = append(all, "seen: "+leavesLastRecords)
 	}
 	if row := table.plan.CommittedFirst(); row != "" && !hasCause(cause.CommitsFirst, cause.NoWait, cause.NoFlush, cause.TooHigh) {
 		all = append(all, "likely: even without faults, a record is committed before "+row+", so a kill can lose it. Commit after the write.")

@@ -42,6 +42,8 @@ func (c Campaign) newPlan(allowed allowedFaults, records *refusalRecordChooser, 
 		Lull:          knowsShapes && !allowed.isAcceptedRisk(schedule.Lull),
 		Disk:          runner.Disk,
 		Shard:         c.Shard,
+		Timing:        w.hop.timing,
+		Midnight:      c.tally != nil && !allowed.isAcceptedRisk(midnightRisk) && allowed.whyNoMidnight() == "",
 	}
 	if w.MaxFaults < usualFaults {
 		o.MaxFaults = w.MaxFaults

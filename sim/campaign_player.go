@@ -35,7 +35,7 @@ func (p *schedulePlayer) allowedFaults() allowedFaults {
 }
 
 func (p *schedulePlayer) newSchedule(seed uint64, faults ...schedule.Fault) schedule.Schedule {
-	return schedule.Schedule{World: p.world.Name, Mutant: p.mutantName, Seed: seed, Faults: faults}
+	return p.world.hop.timing.Stamp(schedule.Schedule{World: p.world.Name, Mutant: p.mutantName, Seed: seed, Faults: faults})
 }
 
 // play runs one schedule.

@@ -150,7 +150,7 @@ func (l *problemList) violationExplainer(e failureExplainer, s schedule.Schedule
 
 // likeliestFinding returns the likeliest run of the first problem, or nil. A loss by acks=1 gives nil, since it replaces no other failure.
 func (l *problemList) likeliestFinding() *finding {
-	if len(l.occurrences) == 0 || weakAcks(l.occurrences[0].result.History) != "" {
+	if len(l.occurrences) == 0 || isPostponed(l.occurrences[0].Schedule, l.occurrences[0].result.History) {
 		return nil
 	}
 	first := l.occurrences[0]

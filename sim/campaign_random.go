@@ -74,7 +74,9 @@ func (r randomSchedules) draw(c schedule.Chooser) schedule.Schedule {
 	for i := range s.Faults {
 		s.Faults[i].Action.For = allowed.limitFaultDuration(s.Faults[i].Action.For)
 	}
-	inputs := slices.DeleteFunc(allowed.inputShapes(), func(input string) bool { return slices.Contains(schedule.Situations(), input) })
+	inputs := slices.DeleteFunc(allowed.inputShapes(), func(input string) bool {
+		return slices.Contains(schedule.Situations(), input) || input == schedule.PartialBatch
+	})
 	if len(inputs) > 0 {
 		s.Input = append([]string{""}, inputs...)[c.Intn("input", len(inputs)+1)]
 	}

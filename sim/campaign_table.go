@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -16,12 +17,15 @@ type faultTable struct {
 	plan                 *faultplan.Plan // nil: there is no table
 	refusalRecordChooser refusalRecordChooser
 	problems             problemList // empty without Campaign.KeepGoing
-	// weakAcksLoss is the first loss by acks=1 or acks=0. It would hide other mistakes, so it counts only if there are none.
-	weakAcksLoss *finding
+	// weakAcksLoss is the first loss by acks=1 or acks=0, and waitingRecords the failure of a partial batch: see [isPostponed].
+	weakAcksLoss, waitingRecords *finding
 	// survivedWeakAcksLostWrite says that a run has lost a write by such acks, and no record.
 	survivedWeakAcksLostWrite bool
 	survivedBacklog           bool // in a run without faults
 }
+
+// postponedFinding returns the finding that counts if there is no other, or nil.
+func (t *faultTable) postponedFinding() *finding { return cmp.Or(t.weakAcksLoss, t.waitingRecords) }
 
 // fillFaultTable runs the schedules of the table. It returns the campaign's first finding, which may be that of the baseline, or nil.
 func (c Campaign) fillFaultTable(p *schedulePlayer, rec *reportBuilder, baseline baselineRuns, table *faultTable) (*finding, error) {
@@ -125,6 +129,10 @@ func (f *faultTableFiller) addTrialResult(played playedTrial) {
 	switch {
 	case f.finding != nil:
 		rec.addRun(s, res)
+	case s.Input == schedule.PartialBatch && breaksProperty(res, rec.targetProperty):
+		rec.addRun(s, res)
+		table.waitingRecords = newFinding(s, res, rec.targetProperty, report.Schedules)
+		f.player.logProgressMessage("the test will fail. " + leavesLastRecords + " It goes on, to find other problems")
 	case lostWrite && breaksProperty(res, rec.targetProperty):
 		rec.addRun(s, res)
 		if table.weakAcksLoss == nil {

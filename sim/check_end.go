@@ -54,7 +54,7 @@ func (c Campaign) result(test string, r *Report, replay string) report.Result {
 	if f := r.Failure; f != nil {
 		shown := result.Failure
 		shown.Seen, shown.Schedule, shown.Excerpt = f.seen(), f.scheduleText(), f.excerpt(shownColumns)
-		shown.Offers, shown.Others = f.offer()+Advice(f.Broken[0], nil), f.OthersText(shownColumns, keepGoingInGo)
+		shown.Offers, shown.Others = f.offer()+f.Advice(nil), f.OthersText(shownColumns, keepGoingInGo)
 		result.Logged = []string{"history: " + pageBase(f.Schedule) + schedule.HistoryEnding, "picture: " + pageBase(f.Schedule) + ".html"}
 		result.Verdict, result.Replay = strings.TrimSpace(f.verdict()), replay
 		if c.Replay == nil {

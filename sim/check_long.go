@@ -76,7 +76,8 @@ func (c Campaign) helpIfAsked(t *testing.T) {
 
 // runOnCores is [Campaign.Run] with more processes and a progress line, if the campaign is long.
 func (c Campaign) runOnCores(t *testing.T) (*Report, error) {
-	if !c.runsInBatches() || c.Progress != nil {
+	timing := c.World.hop.timing
+	if !c.runsInBatches() && !timing.IsSlow() || c.Progress != nil {
 		return c.Run(t)
 	}
 	if c.Schedules > 0 || c.For == 0 && !c.EveryFault { // a process is worth its start only for some batches
@@ -97,7 +98,7 @@ func (c Campaign) runOnCores(t *testing.T) (*Report, error) {
 			fmt.Fprintf(os.Stderr, "hopcheck: %s: a question is open, and the test goes on: %s\n", t.Name(), q.Asks)
 		}
 	}
-	began, next := time.Now(), report.LogEvery
+	began, next, explains := time.Now(), report.LogEvery, timing.IsSlow()
 	c.Progress = func(r *Report) bool {
 		if so := (report.Progress{Phase: count(r.Schedules, "schedule"), Took: time.Since(began)}); so.Took > next {
 			if r.Planned > r.Schedules {
@@ -105,6 +106,10 @@ func (c Campaign) runOnCores(t *testing.T) (*Report, error) {
 			}
 			if c.For > 0 && (so.Left == 0 || c.For-so.Took < so.Left || c.Schedules == 0 && !c.EveryFault) {
 				so.Left = c.For - so.Took
+			}
+			if explains && so.Left > 0 {
+				explains = false
+				fmt.Fprintf(os.Stderr, "hopcheck: %s: %s\n", t.Name(), timing.Expectation(so.Left))
 			}
 			next = so.Took + max(report.LogEvery, so.Took/10)
 			fmt.Fprintf(os.Stderr, "hopcheck: %s: %s\n", t.Name(), so)

@@ -54,7 +54,8 @@
 // hop.go and world.go have what users write. A test then goes through these files:
 //
 //  1. hop_find.go runs the program without faults, and finds out what it reads and writes. hop_claims.go turns its
-//     claims into properties. The result is a World, and hop_world.go has what the hop adds to it.
+//     claims into properties. The result is a World, and hop_world.go has what the hop adds to it. hop_timing.go
+//     measures when the program flushes, with package sim/support/probe.
 //  2. check.go reads options, check_flags.go the flags, and they start a Campaign.
 //  3. campaign.go calls the steps of a campaign: see below. They play schedules by a [Runner], so live mode uses the same code.
 //  4. run.go plays one schedule. Package sim/internal/run makes the history, and judge.go checks it. For a hop, package

@@ -98,13 +98,10 @@ func (f *Failure) excerpt(columns int) string {
 }
 
 // offer says how to accept the risk of the failure in Go.
-func (f *Failure) offer() (text string) {
-	risk, why := f.Risk()
+func (f *Failure) offer() string {
+	risk, text := f.RiskBesideCure()
 	if risk == "" {
 		return ""
-	}
-	if told := f.story(); told == nil || told.Cause == nil || risk == schedule.ReadOnly { // no cure speaks of the pool
-		text = why + "\n"
 	}
 	text += fmt.Sprintf("To accept this risk, add to the Hop, or to Faults of the World:\n  Without: []string{%q},\n", risk)
 	if risk == Downtime && f.Bound != nil {

@@ -20,6 +20,8 @@ import (
 	"github.com/hopcheck/hopcheck/sim/input"
 	"github.com/hopcheck/hopcheck/sim/internal/run"
 	"github.com/hopcheck/hopcheck/sim/rows"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/policy"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
@@ -47,7 +49,9 @@ type Hop struct {
 	Input []Samples
 	// Records is how many records a run has, default 40, or up to 50 with more samples.
 	// They come one every half second, in bursts, or all at once.
-	// If you leave it out, some runs get a flood of about a thousand. With [Samples].Entity, it counts entities.
+	// If the program flushes by a slow timer, they are spread over three of its periods. If it flushes only by size, a run has more.
+	// If you leave it out, some runs get a flood of about a thousand. A program that waits for a full batch gets one anyway.
+	// With [Samples].Entity, it counts entities.
 	Records int
 	// With adds unusual records to each run: [Tombstones], [Unreadable], [Unstorable], [Large], [Aborted], [Resent].
 	// [Hang], [Downtime], [Wipe] and "adds-partition" add a fault instead, and [Retries] is for Request. Tombstones come anyway if
@@ -69,7 +73,8 @@ type Hop struct {
 	// Claims are then about the whole, and the report says what each program guarantees: see docs/guides/pipelines.md.
 	Pipeline []Program
 	// Rest is for how long a program must have written nothing new before something counts as lost. If you set it, or
-	// Request or Relay, commits do not matter. Default for these, and for a program that never commits: 5 minutes.
+	// Request or Relay, commits do not matter. Default for these, and for a program that never commits: 5 minutes. You need not set it
+	// for a program that flushes at least once an hour: the test measures that.
 	Rest time.Duration
 	// Health is the liveness probe that the program has in production: ":8088/health" for HTTP, or ":8088" for TCP. As in
 	// Kubernetes, a process is probed every 10 s, and restarted after 3 failures in a row.
@@ -131,7 +136,8 @@ type Hop struct {
 	retries     bool         // With had Retries
 	later       *input.Later // nil, unless records must close its windows
 	unclaimed   bool         // Claims is the default
-	flood       int          // records in a flood, 0 if Records was stated
+	flood       int          // records in a flood, 0 if Records was stated and the program has no batch to fill
+	timing      policy.Timing
 }
 
 // Sink is a statement about a place where a program writes. Only Name is needed:
@@ -213,8 +219,11 @@ func (h Hop) withDefaults() Hop {
 	if h.Partitions == 0 {
 		h.Partitions = 2
 	}
+	if h.Records == 0 || h.timing.Batch > 0 { // only a flood shows the flush of a full batch
+		h.flood = input.FloodSize(int(h.Partitions))
+	}
 	if h.Records == 0 {
-		h.Records, h.flood = input.DefaultRecords(h.Input, h.Topic, h.makesRecords()), input.FloodSize(int(h.Partitions))
+		h.Records = input.DefaultRecords(h.Input, h.Topic, h.makesRecords())
 	}
 	if h.Replicas == 0 {
 		h.Replicas, h.anyReplicas = 2, true
@@ -233,7 +242,8 @@ func (h Hop) withDefaults() Hop {
 // world returns the hop as a world. Every topic that the program asks for is created.
 func (h Hop) world(name string) World {
 	w := World{
-		Name: name, hop: hopAdditions{partitions: h.Partitions, requested: h.requested, outage: h.Outage}, Services: h.Services, Date: h.Date,
+		Name: name, Services: h.Services, Date: h.Date,
+		hop:       hopAdditions{partitions: h.Partitions, requested: h.requested, outage: h.Outage, timing: h.timing, inputTiming: h.timing},
 		Processes: h.processes(),
 		Naming:    NamingBy(h.reader()),
 		Faults:    Faults{Changes: h.Changes, Without: h.Without},
@@ -264,8 +274,17 @@ func describeCall(r rows.Reader, e *model.Event) error {
 	return nil
 }
 
+// mostRecords returns how many records a run can have. The IDs of further ones would not be recognized.
+func (h Hop) mostRecords() int {
+	count := h.recordsFor("", h.timing)
+	if h.flood > 0 {
+		count = max(count, h.recordsFor(schedule.Flood, h.timing))
+	}
+	return count
+}
+
 func (h Hop) reader() rows.Reader {
-	count := max(h.Records, h.flood) + input.ExtraIDs(h.With)
+	count := h.mostRecords() + input.ExtraIDs(h.With)
 	return rows.Reader{Decoder: decode.Decoder{Formats: h.Formats}, Count: count, Small: true, Keys: h.Keys()}.With(h.schemas())
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/cover"
 	"github.com/hopcheck/hopcheck/sim/input"
 	"github.com/hopcheck/hopcheck/sim/serve"
 	"github.com/hopcheck/hopcheck/sim/support/policy"
@@ -31,6 +32,10 @@ type delivery struct {
 	input         []Input      // of the first run
 	later         *input.Later // nil, unless records must close its windows
 	inputProfile  policy.InputProfile
+	timing        policy.Timing
+	// timingOmissions say what the probes have not found out.
+	timingOmissions []cover.Omission
+	timingNote      *words // why the test does not follow the timing, or nil
 
 	last *atomic.Pointer[reviewed] // may be nil: see review
 }

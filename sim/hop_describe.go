@@ -43,6 +43,8 @@ type HopDescription struct {
 	Requested []string `json:",omitempty"`
 	// Outage is as in [Hop].
 	Outage time.Duration `json:",omitempty"`
+	// Timing is what the simulation has measured.
+	Timing policy.Timing `json:",omitzero"`
 	// Services are those of the hop as JSON, by their protocols.
 	Services map[string]json.RawMessage
 	// Holdings are as in [FoundHop]. Doubt is set if a run without faults lacks a record that the others have.
@@ -59,21 +61,21 @@ type HopDescription struct {
 
 // World returns a world that can judge runs on real servers. It does not have the program, so it cannot run.
 func (d HopDescription) World() World {
-	h := Hop{Claims: d.Claims, Replicas: d.Replicas, Without: d.Without, Outage: d.Outage, requested: d.Requested}
+	h := Hop{Claims: d.Claims, Replicas: d.Replicas, Without: d.Without, Outage: d.Outage, requested: d.Requested, timing: d.Timing}
 	if d.Hangs {
 		h.requested = including(h.requested, Hang)
 	}
 	w := h.Draft(d.Name)
 	w.Topics, w.Groups = d.Topics, d.Groups
 	w.Naming = NamingBy(rows.Reader{Count: d.IDs, Small: d.IDs > 0})
-	w.Drained = drained(d.Groups, d.Delivery.Topic, d.Delivery.Reads)
+	w.Drained = drained(d.Groups, d.Delivery.Topic, d.Delivery.Reads, d.Timing.MayWait())
 	if d.Delivery.Rest > 0 {
 		w.Drained, w.Rest = func(*model.View) bool { return true }, engine.Patience{Long: d.Delivery.Rest}.Full()
 	}
 	if len(d.Delivery.With) > 0 {
 		w.Classify = input.Classify
 	}
-	judge := delivery{Delivery: d.Delivery, holdings: d.Holdings, ordered: d.Ordered, doubt: d.Doubt}
+	judge := delivery{Delivery: d.Delivery, holdings: d.Holdings, ordered: d.Ordered, doubt: d.Doubt, timing: d.Timing}
 	judge.protection = protect.Findings{Unprotected: d.NotProtected, Unknown: d.ProtectionUnknown}
 	if d.Holdings == nil { // the test was built with an earlier release
 		judge.holdings = d.Delivery.Account(new(model.History)).Sinks
@@ -150,7 +152,7 @@ func (h Hop) description(t *testing.T, opts []Option) (about description, err er
 		return about, err
 	}
 	if d.Rest > 0 && h.Rest == 0 {
-		d.Rest = max(realRest.Long, w.Rest.Short)
+		d.Rest = max(h.timing.Patience(realRest.Long), w.Rest.Short)
 	}
 	if about.Staging.First, err = engine.FirstObjects(h.Objects); err != nil {
 		return about, err
@@ -160,7 +162,8 @@ func (h Hop) description(t *testing.T, opts []Option) (about description, err er
 	about.HopDescription = HopDescription{
 		Name: w.Name, Topics: w.Topics, Groups: w.Groups, Replicas: w.Processes[0].Replicas, Claims: h.Claims, Without: h.Without,
 		Requested: w.hop.requested, Hangs: slices.Contains(w.hop.requested, Hang), Outage: h.Outage,
-		Delivery: d.Delivery, Ordered: d.ordered, Schedule: schedule.Schedule{World: w.Name, Seed: 1}, IDs: w.Rows.Count,
+		Timing:   h.timing,
+		Delivery: d.Delivery, Ordered: d.ordered, Schedule: w.withoutFaults(1), IDs: w.Rows.Count,
 		Holdings: d.holdings, Doubt: d.lostAtOnePace(), Services: make(map[string]json.RawMessage),
 		NotProtected: d.protection.Unprotected, ProtectionUnknown: d.protection.Unknown,
 	}

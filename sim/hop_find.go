@@ -14,6 +14,7 @@ import (
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/internal/run"
+	"github.com/hopcheck/hopcheck/sim/support/policy"
 )
 
 // recordsJudged is the name under which a hop counts its input records.
@@ -30,7 +31,7 @@ func (h Hop) World(t *testing.T) (World, error) {
 // find runs the program without faults, first without records and then with them, and returns the world in which
 // it is tested. The error says why it cannot be tested.
 func (h *Hop) find(t *testing.T) (World, delivery, error) {
-	w, d, err := h.findBy(nameOf(t), simulated(t, 1))
+	w, d, err := h.findTimed(nameOf(t), simulated(t, 1))
 	if err == nil {
 		err = d.findUnprotected(t, w)
 	}
@@ -53,7 +54,9 @@ func (h *Hop) findAsStated(name string, play runner) (World, delivery, error) {
 	if len(h.probedPrograms()) > 0 {
 		f.play = f.healthResults.collect(f.play)
 	}
+	f.d.timing = h.timing
 	f.d.Delivery = props.Delivery{
+		MayWait:   h.timing.MayWait(),
 		Compacted: strings.Contains(h.Config["cleanup.policy"], "compact"), Sinks: h.Sinks, Filters: h.Filters,
 		Claims: claimNames(h.Claims), Rules: ruleNames(h.Rules), Strict: h.Strict,
 	}
@@ -107,6 +110,7 @@ func (f *finder) again() (err error) {
 // findInput runs the program without records.
 func (f *finder) findInput() (err error) {
 	idle := f.w
+	idle.hop.timing, idle.hop.inputTiming = policy.Timing{}, policy.Timing{}
 	idle.hop.setup = func(kept *engine.First) { f.w.First = kept }
 	idle.addStatedTopics(f.Sinks)
 	idle.Safety, idle.Liveness = 30*time.Second, time.Second
@@ -166,21 +170,21 @@ func (f *finder) follow() (more bool) {
 	_, groups := reading(f.seen)
 	more = slices.ContainsFunc(reads, func(t string) bool { return !slices.Contains(f.d.Reads, t) }) ||
 		slices.ContainsFunc(groups, func(g string) bool { return !slices.Contains(f.w.Groups, g) })
-	f.d.Reads, f.w.Groups, f.w.Drained = reads, groups, drained(groups, f.d.Topic, reads)
+	f.d.Reads, f.w.Groups, f.w.Drained = reads, groups, drained(groups, f.d.Topic, reads, f.timing.MayWait())
 	return more
 }
 
 // findSettle lets runs go on for longer if the program writes some time after it commits.
 func (f *finder) findSettle() error {
 	early := f.seen
-	if early.RealTime() || f.d.Rest > 0 {
+	if early.RealTime() || f.d.Rest > 0 || f.timing.OnlyBySize() {
 		return nil
 	}
 	d := f.d.learn(early)
 	complete := d.any(withIDs) && !f.Filters && len(props.Lost(d.Delivery).Check(early)) == 0
-	f.w.hop.settle = engine.LongSettle
+	f.w.hop.settle = f.timing.UntilNextFlush(engine.LongSettle)
 	if engine.AwaitsTableCommit(early) {
-		f.w.hop.settle = engine.TableWait
+		f.w.hop.settle = max(f.w.hop.settle, engine.TableWait)
 	}
 	if err := f.again(); err != nil {
 		return err
@@ -202,7 +206,7 @@ func (f *finder) findSettle() error {
 // may come in time to keep it going.
 func (f *finder) soonestEnd(h *model.History) time.Duration {
 	for i := range h.Events() { // faults end early only if the world has drained
-		if e := &h.Events()[i]; e.Kind == model.Heal && e.At < f.w.WithDefaults().Safety {
+		if e := &h.Events()[i]; e.Kind == model.Heal && e.At < f.timing.FaultWindow(f.w.WithDefaults().Safety) {
 			return e.At + engine.Settle
 		}
 	}

@@ -30,10 +30,7 @@ func (w World) hasGenerator() bool { return w.hop.shapes != nil && w.hop.shapes.
 
 // recordsMade returns how many records are made for a run, with those for Hop.With.
 func (h Hop) recordsMade(s schedule.Schedule) int {
-	if s.Input == schedule.Flood {
-		return h.flood + input.ExtraIDs(h.With)
-	}
-	return h.Records + input.ExtraIDs(h.With)
+	return h.recordsOf(s) + input.ExtraIDs(h.With)
 }
 
 // checkRecords returns an error if w cannot use the records of a schedule.

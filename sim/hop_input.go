@@ -20,7 +20,7 @@ const inputBegins, inputGap = 5 * time.Second, 500 * time.Millisecond
 // input returns the steady input, without the records of With.
 func (h Hop) input(topic string) func(*rand.Rand) []Input {
 	h.With = nil
-	return h.shaped(topic, schedule.Schedule{})
+	return h.shaped(topic, h.timing.Stamp(schedule.Schedule{}))
 }
 
 // shaped returns the input in the shape of a schedule.
@@ -34,8 +34,10 @@ func (h Hop) shaped(topic string, s schedule.Schedule) func(*rand.Rand) []Input 
 }
 
 func (h Hop) plan(topic string, s schedule.Schedule, rng *rand.Rand) input.Plan {
+	timing := policy.TimingOf(s)
 	p := input.Plan{
-		Topic: topic, Records: h.Records, With: h.With, Shape: s.Input, Seed: s.Seed,
+		Topic: topic, Records: h.recordsOf(s), With: h.With, Shape: s.Input, Seed: s.Seed,
+		Times: timing.Arrivals, FillsBatches: s.Batch > 0,
 		Begin: inputBegins, Span: time.Duration(h.Records) * inputGap, Reader: h.reader(), Postpones: s.Postpones,
 		Record: func(n int) engine.Input {
 			if !h.makesRecords() {
@@ -45,10 +47,20 @@ func (h Hop) plan(topic string, s schedule.Schedule, rng *rand.Rand) input.Plan 
 			return h.source.Complete(engine.Input(savedOr(s, n, drawn)), rows.ID(n), n)
 		},
 	}
-	if s.Input == schedule.Flood {
-		p.Records = h.flood
+	if s.Input == schedule.PartialBatch {
+		p.With = nil
 	}
 	return p
+}
+
+// recordsOf returns how many records a schedule has. It may have been made when the program had a larger batch.
+func (h Hop) recordsOf(s schedule.Schedule) int {
+	return min(h.recordsFor(s.Input, policy.TimingOf(s)), h.mostRecords())
+}
+
+// recordsFor returns how many records a run has with a shape of input.
+func (h Hop) recordsFor(shape string, timing policy.Timing) int {
+	return timing.Records(shape, h.Records, h.flood, int(h.Partitions))
 }
 
 // shapes has the input of a hop in all its shapes.
@@ -68,8 +80,9 @@ func (w World) inputFor(s schedule.Schedule) (func(*rand.Rand) []Input, error) {
 	if err := w.checkRecords(s); err != nil {
 		return nil, err
 	}
+	hasUsualTimes := s.InputPauses() == 0 && s.Period == w.hop.inputTiming.Period && s.Batch == w.hop.inputTiming.Batch
 	switch all := w.hop.shapes; {
-	case s.Input == "" && len(s.Records) == 0 && (all == nil || s.InputPauses() == 0):
+	case s.Input == "" && len(s.Records) == 0 && (all == nil || hasUsualTimes):
 		return w.Input, nil
 	case s.Input != "" && !slices.Contains(schedule.Inputs(), s.Input):
 		return nil, fmt.Errorf("no input is %q; there are %q", s.Input, schedule.Inputs())
@@ -91,7 +104,8 @@ func (f *finder) findShapes() error {
 	}
 	whyNoFlood, canMakeFlood := f.whyNoFlood()
 	f.d.inputProfile = policy.InputProfile{
-		FloodSize: f.flood, WhyNoFlood: whyNoFlood, WhyNoGaps: engine.WhyNoGaps(f.seen), TimePerRecord: engine.TimePerRecord(f.d.runs...),
+		FloodSize: f.flood, WhyNoFlood: whyNoFlood, WhyNoGaps: engine.WhyNoGaps(f.seen),
+		TimePerRecord: f.timing.TimePerRecord(engine.TimePerRecord(f.d.runs...), f.Records),
 	}
 	situations, omissions := f.d.newProfile().SpecialInputShapes(simulationCapabilities)
 	f.w.hop.inputs = append(f.w.hop.inputs, situations...)

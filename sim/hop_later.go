@@ -20,13 +20,13 @@ import (
 // the usual records are that old: a broker refuses timestamps from the future.
 const windowsEndIn = 3 * 24 * time.Hour
 
-// findBy is find with another way to run a world without faults. A program that leaves the end of its input unwritten may
+// findBy is [Hop.findTimed] with a given timing. A program that leaves the end of its input unwritten may
 // wait for a window of event time to end. It gets a second try, with later records.
 func (h *Hop) findBy(name string, run runner) (World, delivery, error) {
 	stated := *h
 	w, d, err := h.findJoined(name, run)
 	silent := errors.As(err, new(NoEffect))
-	if h.Request != "" || d.Entities || len(d.runs) == 0 || !silent && (err != nil || d.runs[0].RealTime() || !d.leavesOpen()) {
+	if h.Request != "" || d.Entities || h.timing.OnlyBySize() || len(d.runs) == 0 || !silent && (err != nil || d.runs[0].RealTime() || !d.leavesOpen()) {
 		return w, d, err
 	}
 	later := h.laterFor(w, d)

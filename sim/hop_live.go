@@ -46,7 +46,7 @@ func (h Hop) Find(name string, run func(World) (*model.History, error)) (f Found
 //
 // For Hopcheck's commands.
 func (h Hop) FindPaced(name string, run func(World, Pace) (*model.History, error)) (f FoundHop, err error) {
-	w, d, err := h.findBy(name, run)
+	w, d, err := h.findTimed(name, run)
 	f = FoundHop{w, d.Topic, d.Group, d.Delivery, d.sinks(), make(map[string]Claim), d.holdings, d.runs, nil, nil, d.ordered}
 	for _, note := range d.inputNotes() {
 		f.Notes, f.FlagNotes = append(f.Notes, note.inGo), append(f.FlagNotes, note.inExec)

@@ -149,7 +149,7 @@ func (f *finder) ownTopics() []string {
 func allCommitted(usual []model.GroupOffset, input string) func(*model.View) bool {
 	return func(v *model.View) bool {
 		return !slices.ContainsFunc(usual, func(c model.GroupOffset) bool {
-			return c.Offset > 0 && !committed(v, []string{c.Group}, c.Topic, c.Topic == input)
+			return c.Offset > 0 && !committed(v, []string{c.Group}, c.Topic, c.Topic == input, 0)
 		})
 	}
 }

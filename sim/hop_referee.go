@@ -18,16 +18,17 @@ func newReferee(d delivery) *referee { return &referee{delivery: d, profile: d.n
 func (d delivery) newProfile() policy.ProgramProfile {
 	return policy.ProgramProfile{
 		Delivery: d.Delivery, UniformResults: d.Uniform(), ComparesValues: d.comparesValues(), OnlyRules: !d.infers(),
-		Input: d.inputProfile,
+		Input: d.inputProfile, Timing: d.timing,
 	}
 }
 
-// Profile returns what discovery has learnt about the program of a [Hop]. It is the zero value for other worlds.
+// Profile returns what discovery has learnt about the program of a [Hop]. During discovery, it has only the timing. It is the zero value
+// for other worlds.
 //
 // For Hopcheck's commands.
 func (w World) Profile() policy.ProgramProfile {
 	if w.hop.referee == nil {
-		return policy.ProgramProfile{}
+		return policy.ProgramProfile{Timing: w.hop.timing}
 	}
 	p := w.hop.referee.profile
 	p.Delivery = w.hop.referee.Delivery

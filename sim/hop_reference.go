@@ -12,6 +12,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/input"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/policy"
 )
 
 // Pace is how the input comes in a run without faults. What is the same at all paces must be so under faults too.
@@ -27,6 +28,7 @@ const (
 	HalfPace                // half of the records, at once
 	TailPace                // the last records, at once
 	PartPace                // all sequences of HTTP requests at once; most of them stop before their last request
+	ProbePace               // as [World.Probe] says, to measure when the program flushes
 )
 
 const (
@@ -54,7 +56,8 @@ func pacesFor(w World, s schedule.Schedule) (p *paces, name string, err error) {
 	if _, err := w.inputFor(s); err != nil {
 		return nil, "", err
 	}
-	if !input.Spreads(s.Input) || s.Input != schedule.Flood && s.Input != schedule.Gaps && !w.hop.shapes.keyless {
+	hasOwnOffsets := slices.Contains([]string{schedule.Flood, schedule.Gaps, schedule.PartialBatch}, s.Input)
+	if !input.Spreads(s.Input) || !hasOwnOffsets && !w.hop.shapes.keyless {
 		s.Input = ""
 	}
 	s.Faults = nil // they can postpone records
@@ -63,8 +66,9 @@ func pacesFor(w World, s schedule.Schedule) (p *paces, name string, err error) {
 		p.hop.Claims = []Claim{OncePerEvent}
 	}
 	draw, err := w.inputFor(s)
+	p.world.hop.inputTiming = policy.TimingOf(s)
 	p.world.Input = func(*rand.Rand) []Input { return draw(trafficRand(s.Seed)) } // also in a run with another seed
-	return p, fmt.Sprint(s.Seed, s.Only, s.Input, s.Records), err
+	return p, fmt.Sprint(s.Seed, s.Only, s.Input, s.Records, s.Period, s.Batch), err
 }
 
 func (p *paces) at(pace Pace) World {
@@ -92,7 +96,13 @@ func (p *paces) at(pace Pace) World {
 				}
 			}
 		}
-		return pace.Of(p.hop.ReferenceInput(p.first), int(w.hop.partitions))
+		all := pace.Of(p.hop.ReferenceInput(p.first), int(w.hop.partitions))
+		if pace == SlowPace && w.hop.inputTiming.Batch > 0 { // one request for each of 20,000 records would be slow
+			for i := range all {
+				all[i].At = all[i].At.Truncate(time.Second / 2)
+			}
+		}
+		return all
 	}
 	return w
 }
@@ -134,10 +144,15 @@ func spaced(all []Input, gap time.Duration) []Input {
 // runner runs a world without faults. It may return nil for a pace that would show nothing new.
 type runner = func(World, Pace) (*model.History, error)
 
+// withoutFaults returns the schedule of a run with World.Input as it is.
+func (w World) withoutFaults(seed uint64) schedule.Schedule {
+	return w.hop.inputTiming.Stamp(schedule.Schedule{World: w.Name, Seed: seed})
+}
+
 // simulated returns the runner for the input of a seed.
 func simulated(t *testing.T, seed uint64) runner {
 	return func(w World, pace Pace) (*model.History, error) {
-		s := schedule.Schedule{World: w.Name, Seed: seed}
+		s := w.withoutFaults(seed)
 		if pace == SlowPace {
 			s.Seed = ^seed
 		}

@@ -46,9 +46,9 @@ func (f *finder) findRestWith(drained func(*model.View) bool) error {
 	if real && f.seen.Events()[0].Note != model.JumpingClock {
 		least = realRest
 	}
-	least.Long = cmp.Or(f.Rest, least.Long)
+	least.Long = cmp.Or(f.Rest, f.timing.Patience(least.Long))
 	if f.w.Rest = least.Full(); real && f.Rest == 0 && drained == nil {
-		f.w.Rest = engine.Patience{Short: 3 * least.Short, Long: least.Long, Expects: true}
+		f.w.Rest = engine.Patience{Short: f.timing.UntilNextFlush(3 * least.Short), Long: least.Long, Expects: true}
 	}
 	joins := len(model.Requests(f.seen, "JoinGroup", "ConsumerGroupHeartbeat")) > 0
 	if f.Request == "" && (!joins || f.renewing != nil) && f.anyReplicas && f.Pipeline == nil { // each would read all partitions
@@ -68,7 +68,7 @@ func (f *finder) findRestWith(drained func(*model.View) bool) error {
 		f.d.Reads = passedThrough(f.seen, f.d.Topic)
 	}
 	seen := f.w.Rest.After(f.seen)
-	short := max(least.Short, (2 * seen.Pause).Round(time.Second))
+	short := max(least.Short, (2 * max(seen.Pause, f.timing.Period)).Round(time.Second))
 	f.d.Rest = cmp.Or(f.Rest, max(least.Long, 2*short))
 	f.w.Rest = engine.Patience{Short: min(short, f.d.Rest), Long: f.d.Rest, Expects: !seen.Owes()}
 	return cmp.Or(run.MissingServer(f.seen), f.tookInput())

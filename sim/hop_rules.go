@@ -113,7 +113,7 @@ func (d *delivery) findUnprotected(t *testing.T, w World) (err error) {
 		} else if len(w.Services) > 0 { // a database may hold work for a relay
 			w.hop.linger = engine.LongSettle
 		}
-		_, err := playForRules(t, w, schedule.Schedule{World: w.Name, Seed: 1}, func(end protect.End) error {
+		_, err := playForRules(t, w, w.withoutFaults(1), func(end protect.End) error {
 			look(end)
 			return nil
 		})

@@ -151,6 +151,9 @@ func (d delivery) inputNotes() (all []words) {
 	for _, topic := range d.copied {
 		all = append(all, wordsf("%s got a copy of each record, because %s alone had no effect. Give it samples by %s", topic, d.Topic, inputField))
 	}
+	if d.timingNote != nil {
+		all = append(all, *d.timingNote)
+	}
 	if d.entityHint != nil {
 		all = append(all, *d.entityHint)
 	}

@@ -13,7 +13,6 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/rule"
 	"github.com/hopcheck/hopcheck/sim/rule/collect"
-	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/staging"
 )
 
@@ -68,7 +67,7 @@ func playInOrder(t *testing.T, world func() (World, error), request staging.Requ
 	if err != nil {
 		return nil, err
 	}
-	calm, _, err := pacesFor(w, schedule.Schedule{Seed: 1})
+	calm, _, err := pacesFor(w, w.withoutFaults(1))
 	if err != nil {
 		return nil, err
 	}

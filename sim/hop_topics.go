@@ -124,16 +124,16 @@ func (w *World) addTopic(name string) {
 }
 
 // drained returns a function that reports whether each partition of the input and of the other topics was committed to
-// its end by some group.
-func drained(groups []string, input string, others []string) func(*model.View) bool {
-	topics := append([]string{input}, others...)
+// its end by some group, apart from records that may wait.
+func drained(groups []string, input string, others []string, mayWait int) func(*model.View) bool {
 	return func(v *model.View) bool {
-		return !slices.ContainsFunc(topics, func(topic string) bool { return !committed(v, groups, topic, topic == input) })
+		return committed(v, groups, input, true, uncommittedRecordsAllowed(v, input, mayWait)) &&
+			!slices.ContainsFunc(others, func(topic string) bool { return !committed(v, groups, topic, false, 0) })
 	}
 }
 
-// committed is drained for one topic.
-func committed(v *model.View, groups []string, topic string, input bool) bool {
+// committed is drained for one topic. mayWait is how many records of each partition need no commit.
+func committed(v *model.View, groups []string, topic string, input bool, mayWait int64) bool {
 	for p := range v.Partitions(topic) {
 		done, end := int64(0), v.DataEnd(topic, p)
 		if input {
@@ -142,7 +142,7 @@ func committed(v *model.View, groups []string, topic string, input bool) bool {
 		for _, group := range groups {
 			done = max(done, v.Committed(group, topic, p), v.Offered(group, topic, p))
 		}
-		if done < end {
+		if done < end-mayWait {
 			return false
 		}
 	}

@@ -95,7 +95,7 @@ func (h Hop) checkWith() error {
 // verdict.
 func (f *finder) addKinds() error {
 	if len(f.With) > 0 {
-		f.d.With, f.w.Input, f.w.Classify = f.With, f.shaped(f.d.Topic, schedule.Schedule{}), input.Classify
+		f.d.With, f.w.Input, f.w.Classify = f.With, f.shaped(f.d.Topic, f.timing.Stamp(schedule.Schedule{})), input.Classify
 	}
 	return nil
 }

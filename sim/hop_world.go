@@ -9,6 +9,8 @@ import (
 	"github.com/hopcheck/hopcheck/sim/request"
 	"github.com/hopcheck/hopcheck/sim/rule/collect"
 	"github.com/hopcheck/hopcheck/sim/serve"
+	"github.com/hopcheck/hopcheck/sim/support/policy"
+	"github.com/hopcheck/hopcheck/sim/support/probe"
 )
 
 // hopAdditions is what a hop adds to its [World]. A copy of the world has its own, so that one run can differ from the
@@ -25,6 +27,12 @@ type hopAdditions struct {
 	later time.Duration
 	// linger is how long a drained world goes on after faults have ended, if that is longer than settle.
 	linger time.Duration
+	// timing is that of the program. inputTiming is the one for which World.Input is made: a saved schedule may have another.
+	timing, inputTiming policy.Timing
+	// quickWaits are those for a schedule without a timing, such as one of an earlier release. Nil: it gets the usual ones.
+	quickWaits *endWaits
+	// probe is nil unless the run measures the timing.
+	probe *probe.Probe
 	// perRecord is the [engine.TimePerRecord] of the first runs.
 	perRecord time.Duration
 	// requested are the faults in Hop.With, such as [Hang].

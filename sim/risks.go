@@ -21,6 +21,7 @@ const (
 	leaderFailure  = "leader"
 	startRisk      = faultplan.StartRisk
 	eachRecordRisk = faultplan.EachRecordRisk
+	midnightRisk   = faultplan.MidnightRisk
 )
 
 // Risks returns what Without of a [Hop] or a [World] can name: each verb of a schedule, the inputs "bursts", "backlog",
@@ -29,12 +30,14 @@ const (
 // database that applies only the first writes of a call. "fencing" is a final error for the commit of a transaction, as after its timeout.
 // "tombstones" leaves out those that samples or a compacted topic would bring. "start" is a server that is down while the program
 // starts, and "each-record" the faults for the writes of each record. "lull" is the kill after a commit past the end of the log, which
-// then only gets a warning.
+// then only gets a warning. "midnight" is the end of a day between a delivery and its repetition. "partial-batch" accepts that a program
+// which flushes only by size leaves its last records waiting.
 // Without can also name the untested cells in a row of the table: see [cover.UntestedRisk].
 func Risks() []string {
 	return append(schedule.VerbNames(), rejection, schedule.Bursts, schedule.Backlog, schedule.Flood,
 		schedule.ReadOnly, schedule.ClosedPort, schedule.PartialBulk, schedule.Partial, fencing, schedule.Quiet, schedule.Gaps,
-		schedule.Hangs, schedule.Throttled, schedule.Unauthorized, Tombstones, startRisk, eachRecordRisk, schedule.Lull)
+		schedule.Hangs, schedule.Throttled, schedule.Unauthorized, Tombstones, startRisk, eachRecordRisk, schedule.Lull,
+		midnightRisk, schedule.PartialBatch)
 }
 
 func (w World) checkRisks() error {
@@ -67,6 +70,7 @@ func (w World) options(crashes bool) schedule.Options {
 // For Hopcheck's commands.
 func (w World) Accepts(s schedule.Schedule) bool {
 	return slices.Contains(w.Without, s.Input) || slices.ContainsFunc(s.Faults, w.acceptsFault) ||
+		s.Midnight > 0 && slices.Contains(w.Without, midnightRisk) ||
 		w.hop.outage > 0 && bound.LongestFault(s.Faults).Action.For > w.hop.outage
 }
 
@@ -124,6 +128,12 @@ func (f *Failure) Risk() (name, why string) {
 	if acks := weakAcks(f.Result.History); acks != "" {
 		return leaderFailure, "The producer has " + acks + ", so a write is lost if its leader fails before the followers have it. Set acks=all."
 	}
+	if f.Schedule.Input == schedule.PartialBatch {
+		return schedule.PartialBatch, leavesLastRecords
+	}
+	if f.Schedule.Midnight > 0 {
+		return midnightRisk, "An hour and a day ended while the program was down. Take the date in a name from the record, and not from the clock."
+	}
 	if why := f.keptReadOnly(); why != "" {
 		return schedule.ReadOnly, why
 	}
@@ -142,6 +152,28 @@ func (f *Failure) Risk() (name, why string) {
 		return fencing, "The broker has aborted the transaction, as it does after transaction.timeout.ms. Process its records again."
 	}
 	return "", ""
+}
+
+// RiskBesideCure is [Failure.Risk] for the lines below a story. why ends with a newline, and is "" if the cure of the cause says as much.
+//
+// For Hopcheck's commands.
+func (f *Failure) RiskBesideCure() (name, why string) {
+	name, why = f.Risk()
+	noCureTellsIt := slices.Contains([]string{schedule.ReadOnly, schedule.PartialBatch, midnightRisk}, name)
+	if told := f.story(); name == "" || told != nil && told.Cause != nil && !noCureTellsIt {
+		return name, ""
+	}
+	return name, why + "\n"
+}
+
+// Advice is the function [Advice] for the first witness. No wait helps a batch that is not full.
+//
+// For Hopcheck's commands.
+func (f *Failure) Advice(paste func([]props.Correction) string) string {
+	if f.Schedule.Input == schedule.PartialBatch {
+		return ""
+	}
+	return Advice(f.Broken[0], paste)
 }
 
 func (f *Failure) lostByRejection() bool {
@@ -166,9 +198,18 @@ func (f *Failure) keptReadOnly() (why string) {
 	return why
 }
 
-// Postponed reports whether any other failure would be reported instead: this one is only due to the setting acks.
+const leavesLastRecords = "The program flushes only by size, so it leaves its last records waiting. Flush by a timer too."
+
+// isPostponed reports whether the failure of a run counts only if there is no other. It has one known cause, and would hide further
+// mistakes.
+func isPostponed(s schedule.Schedule, h *model.History) bool {
+	return s.Input == schedule.PartialBatch || weakAcks(h) != ""
+}
+
+// Postponed reports whether any other failure would be reported instead: this one is only due to the setting acks, or to a batch
+// that is not full.
 //
 // For Hopcheck's commands.
 func (f *Failure) Postponed() bool {
-	return f.Result != nil && weakAcks(f.Result.History) != ""
+	return f.Result != nil && isPostponed(f.Schedule, f.Result.History)
 }

@@ -7,10 +7,12 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/lines"
 	"github.com/hopcheck/hopcheck/sim/internal/run"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/policy"
 )
 
 // forRun returns what one run under s needs of w. Call it on the result of [World.WithDefaults].
 func (w World) forRun(s schedule.Schedule) run.World {
+	timing, waits := policy.TimingOf(s), w.endWaitsFor(s)
 	r := run.World{
 		Name: w.Name, Groups: w.Groups, Procs: w.Procs(),
 		Traffic: func() (run.Traffic, error) { return w.trafficForRun(s) },
@@ -20,9 +22,13 @@ func (w World) forRun(s schedule.Schedule) run.World {
 
 		Identify: w.Identify, Describe: w.Describe, Classify: w.Classify, Rows: w.Rows,
 
-		Date: w.begins(), Later: w.hop.later, Safety: w.Safety + s.Idle() + s.InputPauses(), Liveness: w.Liveness,
-		WaitsForProgress: w.isHop(), ClosesIdle: s.Idle() > 0,
-		Drained: w.Drained, Rest: w.Rest, Settle: w.hop.settle, Linger: w.hop.linger, Outage: w.hop.outage, PerRecord: w.hop.perRecord,
+		Date: w.begins(), Later: w.hop.later + s.StartDelay(w.begins().Add(w.hop.later)),
+		Safety: timing.FaultWindow(w.Safety) + s.Idle() + s.InputPauses(), Liveness: w.hop.timing.Patience(w.Liveness),
+		WaitsForProgress: w.isHop(), Probe: w.hop.probe, ClosesIdle: s.Idle() > 0,
+		Drained: w.Drained, Rest: waits.rest, Settle: waits.settle, Linger: w.hop.linger, Outage: w.hop.outage, PerRecord: w.hop.perRecord,
+	}
+	if timing.IsSlow() { // the request of a fault may come only after the last commit
+		r.Quiet = max(engine.Quiet, waits.settle)
 	}
 	if w.hop.locates {
 		r.Lines = lines.New()

@@ -10,6 +10,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/cause"
 	"github.com/hopcheck/hopcheck/sim/internal/shrink"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/policy"
 )
 
 // shrinkFinding makes the faults and the input of a schedule as small as possible. timer may be nil. If runs are not exact, it
@@ -50,7 +51,12 @@ func newShrinker(p *schedulePlayer, f finding, baseline []*model.History, timer 
 	// looks like one that waits for the next.
 	firstCause := failureCauseName(f.result, f.property, baseline)
 	mustKeepCause := firstCause == cause.Stalls || firstCause != "" && isLivenessProperty(f.property)
+	var slowProcs []string
+	if f.originalSchedule.Period > 0 {
+		slowProcs = p.world.Procs()
+	}
 	return shrink.Shrinker{
+		SlowProcs: slowProcs,
 		StillFails: func(s schedule.Schedule) (bool, error) {
 			res, err := p.play(s)
 			if err != nil || !breaksProperty(res, f.property) {
@@ -73,6 +79,7 @@ func newShrinker(p *schedulePlayer, f finding, baseline []*model.History, timer 
 			return traffic.size(), nil
 		},
 		MustHoldWithoutFaults: props.KindOf(f.property) == props.KindRule,
+		KeepsRecords:          policy.TimingOf(f.originalSchedule).OnlyBySize(),
 		TimeBudget:            timer,
 	}
 }

@@ -1,6 +1,7 @@
 package cover
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -25,6 +26,8 @@ type Bounds struct {
 	// Backlog is how many records a flood had, and QuietS for how many seconds no input came. Each is 0 if no run had that.
 	Backlog int     `json:"backlog,omitempty"`
 	QuietS  float64 `json:"quiet_s,omitempty"`
+	// Flushes is zero for a program that writes and commits within seconds.
+	Flushes Flushes `json:"flushes,omitzero"`
 	// HealthRestarts says that a health check has restarted the program, so the verdict may not hold without one.
 	HealthRestarts bool `json:"health_restarts,omitempty"`
 	// LeftOut are the accepted risks, and the faults that the test had no time for.
@@ -112,7 +115,7 @@ func (b *Bounds) Join(o Bounds) {
 	b.Refusals, b.Replicas = max(b.Refusals, o.Refusals), max(b.Replicas, o.Replicas)
 	b.Backlog, b.QuietS = max(b.Backlog, o.Backlog), max(b.QuietS, o.QuietS)
 	b.Expiries, b.MostCopies = beyond(b.DowntimeS, slices.Concat(b.Expiries, o.Expiries)), b.MostCopies.most(o.MostCopies)
-	b.HealthRestarts = b.HealthRestarts || o.HealthRestarts
+	b.HealthRestarts, b.Flushes = b.HealthRestarts || o.HealthRestarts, cmp.Or(b.Flushes, o.Flushes)
 	b.Leave(o.LeftOut...)
 	for _, one := range o.NotTried {
 		if !slices.Contains(b.NotTried, one) {
@@ -148,6 +151,9 @@ func (b Bounds) Lines() (text string) {
 	}
 	if b.QuietS > 0 {
 		text += timed(", no input for ", b.QuietS, "")
+	}
+	if b.Flushes.Says != "" {
+		text += "\n  measured: it " + b.Flushes.Says
 	}
 	text += b.MostCopies.line()
 	if b.HealthRestarts {

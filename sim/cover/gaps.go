@@ -47,7 +47,7 @@ func gapRisk(row string) string {
 	return UntestedRisk + strings.NewReplacer(",", "", `"`, "", "'", "").Replace(row)
 }
 
-// Warnings names the untested cells, in one sentence for each reason.
+// Warnings names the untested cells, in one sentence for each reason, and the writes that lack their kill or their refusal.
 func (t *Table) Warnings() (all []string) {
 	cells := make(map[string]string)
 	t.gaps(func(row string, c Cell) {
@@ -63,11 +63,14 @@ func (t *Table) Warnings() (all []string) {
 	if gap := t.crashGap(); gap != "" {
 		all = append(all, gap)
 	}
+	for _, unmet := range t.unmetWrites() {
+		all = append(all, unmet.String())
+	}
 	return all
 }
 
 // Untested says why a strict test with this table has not held, and how to accept that. It returns "" unless the
-// table is complete and has a serious [Gap], or no kill has met a state in which a record is committed and not stored.
+// table is complete and has a serious [Gap], a [Write] lacks its kill or its refusal, or no kill has met a state in which a record is committed and not stored.
 func (t *Table) Untested() string {
 	var lacks, flags, fields []string
 	t.gaps(func(row string, c Cell) {
@@ -76,6 +79,11 @@ func (t *Table) Untested() string {
 			flags, fields = including(flags, "--without '"+gapRisk(row)+"'"), including(fields, strconv.Quote(gapRisk(row)))
 		}
 	})
+	for _, unmet := range t.unmetWrites() {
+		if flag := "--without '" + gapRisk(unmet.name) + "'"; t.Strict && unmet.excuse == "" && !slices.Contains(flags, flag) {
+			lacks, flags, fields = append(lacks, unmet.String()), append(flags, flag), append(fields, strconv.Quote(gapRisk(unmet.name)))
+		}
+	}
 	if gap := t.crashGap(); gap != "" && t.Strict {
 		lacks, flags, fields = append(lacks, gap), append(flags, "--without "+crashRisk), append(fields, strconv.Quote(crashRisk))
 	}

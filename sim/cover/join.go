@@ -13,6 +13,7 @@ func Join(tables []*Table, whole bool) *Table {
 	cells := make(map[[2]string][]Cell)
 	for _, t := range tables {
 		sum.Left, sum.Crashes = sum.Left+t.Left, sum.Crashes.join(t.Crashes)
+		sum.Writes = joinWrites(sum.Writes, t.Writes)
 		for _, r := range t.Rows {
 			names = including(names, r.Name)
 			for _, c := range r.Cells {

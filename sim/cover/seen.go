@@ -9,6 +9,14 @@ import (
 
 // This file has the parts of [Bounds] that are about what the program has done.
 
+// Flushes says when the program writes or commits the records that it has collected. The times of the test have followed that.
+type Flushes struct {
+	// Says is such as "writes every 5m, or at about 1000 records". PeriodS and Batch are these numbers, or 0.
+	Says    string  `json:"says"`
+	PeriodS float64 `json:"period_s,omitempty"`
+	Batch   int     `json:"batch,omitempty"`
+}
+
 // Expiry says after how many seconds the data in a sink expires.
 type Expiry struct {
 	Sink   string  `json:"sink"`

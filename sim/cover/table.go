@@ -19,6 +19,8 @@ type Table struct {
 	Without []string `json:"without,omitempty"`
 	// Strict says that a serious [Gap] fails the test.
 	Strict bool `json:"strict,omitempty"`
+	// Writes are the kinds of write that have records in runs without faults.
+	Writes []Write `json:"writes,omitempty"`
 	// Flow is set for a pipeline.
 	Flow *Flow `json:"flow,omitempty"`
 	// Crashes is set for a hop or a pipeline.

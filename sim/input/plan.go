@@ -19,6 +19,10 @@ type Plan struct {
 	Shape       string
 	Begin, Span time.Duration
 	Seed        uint64
+	// Times, if set, replaces the function [Times].
+	Times func(shape string, n int, span time.Duration, seed uint64) []time.Duration
+	// FillsBatches says that a flood must have its number of records, even if these are large.
+	FillsBatches bool
 	// Postpones, if set, is [schedule.Schedule.Postpones].
 	Postpones func(record int) time.Duration
 	// With are some of [Kinds]. Record must then make [ExtraIDs] more records.
@@ -27,14 +31,18 @@ type Plan struct {
 	Reader rows.Reader
 }
 
-// floodBytes ends a flood of large records early.
-const floodBytes = 8 << 20
+// A flood of large records ends early, at so many bytes.
+const floodBytes, floodBytesForBatches = 8 << 20, 128 << 20
 
 // Draw returns the input. A flood ends early if Record panics, as one with a fixed list of examples does.
 func (p Plan) Draw() []engine.Input {
 	all := p.records()
 	n := max(0, len(all)-ExtraIDs(p.With))
-	for i, at := range Times(p.Shape, n, p.Span, p.Seed) {
+	times := Times
+	if p.Times != nil {
+		times = p.Times
+	}
+	for i, at := range times(p.Shape, n, p.Span, p.Seed) {
 		if p.Postpones != nil {
 			at += p.Postpones(i)
 		}
@@ -64,7 +72,11 @@ func (p Plan) records() (all []engine.Input) {
 	if flood {
 		defer func() { _ = recover() }()
 	}
-	for size := 0; len(all) < p.Records+ExtraIDs(p.With) && (!flood || size < floodBytes); {
+	mostBytes := floodBytes
+	if p.FillsBatches {
+		mostBytes = floodBytesForBatches
+	}
+	for size := 0; len(all) < p.Records+ExtraIDs(p.With) && (!flood || size < mostBytes); {
 		in := p.Record(len(all))
 		if in.Topic = p.Topic; in.Key == nil && (Spreads(p.Shape) || len(p.With)+len(in.Related) > 0) {
 			in.Lane = p.lane(len(all))

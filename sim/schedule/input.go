@@ -11,14 +11,18 @@ const (
 	Mixed   = "mixed"   // as Steady, but records without a key go to all partitions, also those with the same {n}
 	Quiet   = "quiet"   // half of the records at once, and the others after [QuietTime]
 	Gaps    = "gaps"    // as Bursts, but each is a committed transaction, whose marker takes an offset
-	Lull    = "lull"    // half of the records at once, and the others after 20 s
+	Lull    = "lull"    // half of the records at once, and the others after 20 s and one Schedule.Period
+
+	PartialBatch = "partial-batch" // one record, which fills no batch
 )
 
 // QuietTime outlasts logins, tokens and pooled connections that are valid for an hour.
 const QuietTime = 65 * time.Minute
 
 // Inputs returns the ways in which input can come.
-func Inputs() []string { return []string{Steady, Bursts, Backlog, Flood, Mixed, Quiet, Gaps, Lull} }
+func Inputs() []string {
+	return []string{Steady, Bursts, Backlog, Flood, Mixed, Quiet, Gaps, Lull, PartialBatch}
+}
 
 // Idle returns for how long the input of the schedule pauses on purpose.
 func (s Schedule) Idle() time.Duration {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 )
 
 // Schedule decides everything in a run except the programs: the world, the seed of its input, and the faults.
@@ -22,10 +23,16 @@ type Schedule struct {
 	Input string
 	// Records replace some records that the seed draws, in the order of their numbers.
 	Records []Record
+	// Period and Batch say when the program flushed, at the time the schedule was made: every so long, or at so many records. The
+	// input and the time for faults follow from them. Both are 0 for a quick program.
+	Period time.Duration
+	Batch  int
+	// Midnight is how long after the beginning of the run a day ends, in UTC. 0: the run begins at its usual time.
+	Midnight time.Duration
 }
 
 // headers are the words that a header line begins with, in canonical order.
-var headers = []string{"version", "world", "mutant", "seed", "input", "only", "record", "digest"}
+var headers = []string{"version", "world", "mutant", "seed", "input", "period", "batch", "midnight", "only", "record", "digest"}
 
 // String returns the schedule as the text of a file, always in the same form, without the [Version]. [Parse]
 // reads it.
@@ -38,6 +45,15 @@ func (s Schedule) String() string {
 	fmt.Fprintf(&b, "seed %d\n", s.Seed)
 	if s.Input != "" {
 		fmt.Fprintf(&b, "input %s\n", s.Input)
+	}
+	if s.Period > 0 {
+		fmt.Fprintf(&b, "period %v\n", s.Period)
+	}
+	if s.Batch > 0 {
+		fmt.Fprintf(&b, "batch %d\n", s.Batch)
+	}
+	if s.Midnight > 0 {
+		fmt.Fprintf(&b, "midnight %v\n", s.Midnight)
 	}
 	if s.Only != nil {
 		fmt.Fprintf(&b, "only %s\n", strings.Trim(fmt.Sprint(s.Only), "[]"))
@@ -82,4 +98,13 @@ func (s Schedule) Check(procs []string) error {
 			s.World, name, DidYouMean(name, there), strings.Join(there, ", "), f)
 	}
 	return nil
+}
+
+// StartDelay returns how long a run that could begin at some time must wait, so that a day ends at its Midnight.
+func (s Schedule) StartDelay(now time.Time) time.Duration {
+	const day = 24 * time.Hour
+	if s.Midnight == 0 {
+		return 0
+	}
+	return now.Add(s.Midnight).Truncate(day).Add(day - s.Midnight).Sub(now)
 }

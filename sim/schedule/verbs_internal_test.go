@@ -24,7 +24,7 @@ func TestRows(t *testing.T) {
 			}
 		}
 	}
-	newest = max(newest, Schedule{Records: []Record{{}}}.version())
+	newest = max(newest, Schedule{Records: []Record{{}}}.version(), Schedule{Batch: 1}.version())
 	if newest = max(newest, Schedule{Faults: []Fault{{At: Point{Among: "Produce a (after its commit)"}}}}.version()); newest != Version {
 		t.Errorf("the newest verb, word or label has version %d, but Version is %d", newest, Version)
 	}

@@ -11,10 +11,19 @@ import (
 // Version is the newest format of schedule files that [Parse] understands. [Schedule.Save] writes the oldest one that
 // can hold a schedule as the first line, "version N". A file without that line has version 1.
 //
-// docs/reference/schedules.md and docs/reference/faults.md say what each version adds.
-const Version = 7
+// docs/reference/faults.md has the version of each fault. Other words need these:
+//
+//   - 2: input
+//   - 4: among, input mixed
+//   - 6: input quiet, input gaps
+//   - 7: record, (start), input lull
+//   - 8: period, batch, midnight, input partial-batch
+const Version = 8
 
 func (s Schedule) version() int {
+	if s.Period > 0 || s.Batch > 0 || s.Midnight > 0 || s.Input == PartialBatch {
+		return 8
+	}
 	if len(s.Records) > 0 || slices.ContainsFunc(s.Faults, func(f Fault) bool { return f.At.ForRecord || f.At.AtStart() }) {
 		return 7
 	}

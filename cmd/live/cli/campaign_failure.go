@@ -23,7 +23,7 @@ func (l *reportLine) fail(out *campaign.Outcome, as paste) {
 	l.failed, l.Bound, l.Others = f, f.Bound, f.Others
 	l.Replays, l.Earlier = out.Replays, out.Failed.EarlierFaults()
 	l.Risk, _ = f.Risk()
-	l.Advice, l.Story, l.Problems = sim.Advice(f.Broken[0], as), f.Story, out.Problems
+	l.Advice, l.Story, l.Problems = f.Advice(as), f.Story, out.Problems
 	l.schedule = filepath.Join(string(out.Failed.Folder), "schedule")
 }
 
@@ -66,13 +66,10 @@ func (l reportLine) explain(r *report.Result, more []string) {
 }
 
 // offer returns lines with the flag that accepts the risk of a failure, or "".
-func offer(f *sim.Failure) (text string) {
-	risk, why := f.Risk()
+func offer(f *sim.Failure) string {
+	risk, text := f.RiskBesideCure()
 	if risk == "" {
 		return ""
-	}
-	if f.Story == nil || f.Story.Cause == nil || risk == schedule.ReadOnly { // no cure speaks of the pool
-		text = why + "\n"
 	}
 	if text += "To accept this risk, add --without " + risk; risk == sim.Downtime && f.Bound != nil {
 		text += fmt.Sprintf(". To test only what it survives, add --outage %.0fs", f.Bound.Outage().Seconds())

@@ -235,7 +235,11 @@ func (p *pipeline) open(ctx context.Context, t *exec.Program, all *servers.Campa
 func flowLines(t *exec.Program) (text string) {
 	p := t.DiscoveredHop().Delivery.Pipeline
 	if p == nil {
-		return fmt.Sprintf("%s %s and writes %s\n", shell(secret.Command(t.Command...)...), takes(t), sinkList(t.DiscoveredHop().Sinks))
+		text = fmt.Sprintf("%s %s and writes %s", shell(secret.Command(t.Command...)...), takes(t), sinkList(t.DiscoveredHop().Sinks))
+		if timing := t.DiscoveredHop().World.Profile().Timing; timing.IsSlow() {
+			text += ". It " + timing.String()
+		}
+		return text + "\n"
 	}
 	for _, hop := range p.Hops {
 		text += fmt.Sprintf("%s takes %s, and writes %s\n", hop.Name,

@@ -1,8 +1,8 @@
 // Package reference generates the pages in docs/reference from the tables, constants and help texts of the code.
 //
 // source.go reads declarations from Go files. It does not import their packages, because many are internal to sim or to
-// cmd/live. commands.go has the pages that come from the help of the commands, cures.go has the cures, and tables.go
-// has the others.
+// cmd/live. commands.go has the pages that come from the help of the commands, cures.go has the cures, slow_sinks.go
+// the times that the policy computes for a slow sink, and tables.go the others.
 package reference
 
 import (

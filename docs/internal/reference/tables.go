@@ -142,6 +142,7 @@ func timeouts(s *source, p *page) {
 		"a program may make no progress after the last fault before it is stuck. [Slow retries and long polls](../explanations/clock.md#how-long-a-test-waits) get more. In `live exec`, twice the `--start-timeout` counts if that is longer",
 		of(engineDir, "LongWait"), exec.duration(twice),
 	}))
+	slowSinks(p)
 }
 
 func properties(s *source, p *page) {

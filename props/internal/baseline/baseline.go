@@ -28,6 +28,7 @@ type Program struct {
 	Group, Request                        string
 	Compacted, Windows, Filters, PerEvent bool
 	Rest                                  time.Duration
+	MayWait                               int
 	Claims, Rules                         []string
 	Statements                            []Statement
 	Stages                                []map[string]StageRows
@@ -100,7 +101,16 @@ func (run *Run) Rested() bool { return run.Rest > 0 && run.Unfinished == nil }
 
 // Due reports whether the program is done with a record. Without commits, all input is due when the output has come to rest.
 func (run *Run) Due(rec *record) bool {
-	return run.Rested() || run.Rest <= 0 && run.Committed(rec) && list.All(rec.Events, run.Committed)
+	return run.Rested() && !run.awaitsFullBatch(rec) || run.Rest <= 0 && run.Committed(rec) && list.All(rec.Events, run.Committed)
+}
+
+// awaitsFullBatch reports whether a record without rows may still be in the last batch of its partition.
+func (run *Run) awaitsFullBatch(rec *record) bool {
+	if run.MayWait == 0 || len(run.Records) <= 1 || len(rec.Rows) > 0 {
+		return false
+	}
+	log := run.Audit.Log(rec.Topic, rec.Partition)
+	return log != nil && log.End-rec.Offset < int64(run.MayWait)
 }
 
 // Committed reports whether the group's offset is above that of a record.

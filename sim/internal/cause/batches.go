@@ -68,6 +68,15 @@ func restIsSmallerThanEachBatch(c *failure) *evidence {
 	return shownBy(trace.Steps{delivery}, "Each commit is for %d records. Fewer are left at the end, and the program waits for more.", size)
 }
 
+// inputFillsNoBatch finds a run without faults whose only record waits in a program that is known to flush only by size.
+func inputFillsNoBatch(c *failure) *evidence {
+	delivery := c.Steps.In(trace.Delivery).Last()
+	if c.Run.Hop.MayWait == 0 || len(c.Run.Records) > 1 || delivery == nil || c.Done() != nil || slices.ContainsFunc(c.Run.Steps, isTrouble) {
+		return nil
+	}
+	return shownBy(trace.Steps{delivery}, "The program writes when its batch is full, and no timer ends the wait for more records.")
+}
+
 // commonBatchSize returns for how many records each request commits, or 0 if they differ or are too few to tell.
 func commonBatchSize(runs []*trace.Run) int {
 	var sizes []int

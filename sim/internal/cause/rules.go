@@ -147,6 +147,7 @@ var rules = []rule{
 	{cause: Stops, needs: facts{isStuck, leavesAtEnd}, cures: curesForStoppedConsumer},
 	{cause: DropsPoll, needs: facts{isStuck, firstPollGetsNoWork}},
 	{cause: FullBatchOnly, needs: facts{isStuck, restIsSmallerThanEachBatch}},
+	{cause: FullBatchOnly, needs: facts{anyOf(isStuck, isLost), inputFillsNoBatch}},
 
 	// The record gets no request.
 	{cause: OtherRecordsData, needs: facts{isLost, writeNeverTried, batchHasOtherRecordSeveralTimes}, unless: facts{lostElsewhere}},

@@ -149,7 +149,7 @@ func (g program) world(t *testing.T, sink string, nth int64, records int) sim.Wo
 	t.Helper()
 	w, err := sim.Hop{
 		Run: func(ctx context.Context) error { return g.run(ctx, sink, nth) }, Records: records, Partitions: 1, Replicas: 1,
-		Fakes: map[string]func() sim.Fake{"store:80": store},
+		Fakes: map[string]func() sim.Fake{"store:80": store}, Without: []string{"partial-batch"},
 	}.World(t)
 	if err != nil {
 		t.Fatal(err)

@@ -27,13 +27,14 @@ type scene struct {
 	*run
 	schedule.Strike
 	plan   *Plan
+	goal   goal
 	alike  []*step       // the requests of the row
 	held   *step         // nil if it has never arrived
 	during []model.Event // while the fault lasted
 }
 
 func newScene(p *Plan, g goal, in *run, strike schedule.Strike, alike []*step) scene {
-	s := scene{run: in, Strike: strike, plan: p, alike: alike, during: in.events[strike.Note.Seq:]}
+	s := scene{run: in, Strike: strike, plan: p, goal: g, alike: alike, during: in.events[strike.Note.Seq:]}
 	s.during = s.during[:sort.Search(len(s.during), func(i int) bool { return s.during[i].At > s.until() })]
 	if i := slices.IndexFunc(in.steps, func(one *step) bool { return schedule.PointOf(one.Event) == strike.At && one.kind == g.row.kind }); i >= 0 {
 		s.held = in.steps[i]

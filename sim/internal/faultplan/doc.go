@@ -5,7 +5,9 @@
 // stake, and aims each kind of fault at it. A run with a fault may show further kinds, such as a retry. The plan then
 // adds a second fault to the schedule of that run.
 //
-// Each run of a hop also shows crash states: see package crashes. A state that no kill has met gets one.
+// Each run of a hop also shows crash states: see package crashes. A state that no kill has met gets one. For real processes, these kills
+// replace those before a write, and those in retries, shutdowns and rebalances. A program keeps all kills if its requests do not show
+// all that it stores: with --state, --sink, logical replication, or a commit before any write.
 //
 // # Reading order
 //
@@ -17,5 +19,6 @@
 // names.go: their kinds. faults.go: from a recipe to faults. states.go: the crash states, and what kills
 // have done there. kills.go: the trials for them. records.go: a refusal for each record.
 // start.go: servers that are away at the start. past_end.go: a kill after a commit past the end of the log.
+// slow.go: faults for a program that collects records. midnight.go: the end of a day. met.go: which writes have met a kill and a refusal.
 // omissions.go: what the plan leaves out.
 package faultplan

@@ -202,7 +202,9 @@ func (t target) fill(name string, answer bool) (string, bool) {
 	case "dropped":
 		return t.dropped()
 	case "latecomer":
-		return t.latecomer()
+		return t.latecomer(t.At)
+	case "newcomer":
+		return t.latecomer(t.At - t.lead())
 	}
 	panic("aim: a recipe has the unknown placeholder " + name)
 }
@@ -256,7 +258,7 @@ func (t target) untilCommit() time.Duration {
 		began := false
 		for i := range t.events[:t.Seq] {
 			if e := &t.events[i]; e.Incarnation() == t.Incarnation() && (classOf(e) == commits || !began && slices.Contains(joins, e.Op)) {
-				from, began = max(e.At, t.At-usualCommits), true
+				from, began = max(e.At, t.At-max(usualCommits, t.plan.Timing.Period)), true
 			}
 		}
 	}
@@ -366,14 +368,14 @@ func (t target) dropped() (string, bool) {
 	return text, true
 }
 
-// latecomer lets another replica join at the time of the request, so that partitions move.
-func (t target) latecomer() (string, bool) {
+// latecomer lets another replica join at some time of the run, so that partitions move.
+func (t target) latecomer(when time.Duration) (string, bool) {
 	join := t.peer(joins...)
 	if join == nil || t.path != "" || !t.plan.members[t.Proc] {
 		return "", false
 	}
 	at, _ := where(join)
-	return fmt.Sprintf("pause %s at %s for %v", who(join), at, max(time.Second, (t.At-join.At).Round(time.Second))), true
+	return fmt.Sprintf("pause %s at %s for %v", who(join), at, max(time.Second, (when-join.At).Round(time.Second))), true
 }
 
 var joins = []string{"JoinGroup", "ConsumerGroupHeartbeat"}

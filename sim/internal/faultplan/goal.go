@@ -2,6 +2,7 @@ package faultplan
 
 import (
 	"slices"
+	"time"
 
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
@@ -19,6 +20,8 @@ type goal struct {
 	faults []schedule.Fault // that it adds
 	input  string
 	at     schedule.Point // the request
+	// midnight is that of its schedule.
+	midnight time.Duration
 	// tried counts the runs that have not earned the cell, and came those among them that had a request of the row.
 	tried, came int
 	// then are trials that are planned once a run has counted for the goal.
@@ -116,7 +119,7 @@ func (p *Plan) tryAgain(last, next goal) bool {
 	if last.long || byChance && !mayBeSerious {
 		most--
 	}
-	same := last.input == next.input && slices.Equal(last.faults, next.faults)
+	same := last.input == next.input && last.midnight == next.midnight && slices.Equal(last.faults, next.faults)
 	t := p.trialFor(next)
 	if next.tried >= most || t == nil || same && !p.RealTime {
 		return false

@@ -12,6 +12,7 @@ import (
 const (
 	StartRisk      = "start"
 	EachRecordRisk = "each-record"
+	MidnightRisk   = "midnight"
 )
 
 // OmittedLongFaults returns an omission if some faults have not had their full time.

@@ -10,6 +10,7 @@ import (
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/shard"
+	"github.com/hopcheck/hopcheck/sim/support/policy"
 )
 
 // Options say what a plan may use.
@@ -32,6 +33,9 @@ type Options struct {
 	Jumps, Long bool
 	// Outage is for how long a server is down, and bounds delays and pauses. 0: as the recipes say.
 	Outage time.Duration
+	// Timing is that of the program. Midnight says that a run may begin at another time of the day.
+	Timing   policy.Timing
+	Midnight bool
 	// Records returns those of a run without faults whose writes get their own faults. It may be nil.
 	Records func(schedule.Schedule) Records
 	// Lull says that a schedule may have that input: see [Plan.PastEnd].
@@ -59,6 +63,7 @@ type Plan struct {
 	elsewhere []*Trial // of other shards
 	long      []*Trial // that wait for [Plan.BeginLong]
 	records   recordTrials
+	met       metWrites
 	shortened int // faults without a long trial, because Long is not set, or there were too few workers
 	begun     bool
 	// newGroup says that a group has no offsets at first, so its first requests matter.
@@ -87,7 +92,10 @@ type Trial struct {
 
 // final reports whether no other trial builds on this one. It takes too long for that, or differs from others only in its offsets.
 func (t *Trial) final() bool {
-	if t.long || slices.Contains([]string{schedule.Quiet, schedule.Gaps, schedule.Lull}, t.Schedule.Input) {
+	if len(t.goals) > 0 && t.goals[0].recipe.duringFlush { // a kill must follow if that commits too much
+		return t.long
+	}
+	if t.long || t.Schedule.Midnight > 0 || slices.Contains([]string{schedule.Quiet, schedule.Gaps, schedule.Lull, schedule.PartialBatch}, t.Schedule.Input) {
 		return true
 	}
 	return len(t.goals) > 0 && (t.goals[0].recipe.input != "" || t.goals[0].recipe.of == starts)
@@ -139,11 +147,12 @@ func (p *Plan) Learn(s schedule.Schedule, h *model.History) {
 			if other.Input = input; p.RealTime && slices.Contains(schedule.Situations(), input) { // these take long, and a flood shows rare crash states
 				i = 0
 			}
-			p.queue = append(p.queue, &Trial{Schedule: other, rank: [2]int{otherInput + i, -1}})
+			p.queue = append(p.queue, &Trial{Schedule: other, rank: [2]int{p.roundOfInput(input, otherInput+i), -1}})
 		}
 	}
 	t := &Trial{Schedule: s}
 	in := p.read(t, h)
+	p.met.see(t, in)
 	p.seeSettings(h, in)
 	p.seeCommits(t, h)
 	p.seeStates(t, in, Outcome{History: h})
@@ -253,6 +262,12 @@ func (p *Plan) round(r *recipe, from *Trial, at *row, turn int) (round int, ok b
 	round, input, earlier := int(r.level), from.Schedule.Input, at.planned[turn]
 	switch {
 	case p.RealTime && input == schedule.Flood && r.level != always: // each fault at a request that only a flood shows needs that flood
+	case r.atMidnight:
+		round, ok = lastRound, p.Midnight && from.depth+turn+earlier == 0 && input == ""
+	case r.duringFlush:
+		round, ok = otherInput, p.Timing.Period > 0 && p.Lull && from.depth+turn+earlier == 0 && input == ""
+	case r.whileCollecting:
+		round, ok = int(usual), p.Timing.IsSlow() && from.depth+turn == 0 && input == p.inputWhileCollecting(r)
 	case r.input != "":
 		round, ok = otherInput, from.depth+turn+earlier == 0 && slices.Contains(p.Inputs, r.input) && !slices.Contains(p.WithoutFaults, r.input)
 	case r.column == race: // only some input shows that a program makes several calls at once
@@ -275,7 +290,7 @@ func (p *Plan) round(r *recipe, from *Trial, at *row, turn int) (round int, ok b
 		ok = input == schedule.Steady
 	case earlier == 0:
 		ok = r.level < extra || !p.RealTime || r.column == killed && p.newGroup
-	case p.RealTime && input == schedule.Backlog:
+	case p.RealTime && input == schedule.Backlog, p.showsOtherFlushes(input):
 		round, ok = round+otherInput, r.level == always
 	case p.RealTime || r.column == leader:
 	case input == schedule.Bursts:
@@ -351,6 +366,7 @@ func (p *Plan) Done(t *Trial, o Outcome) (met []Cell) {
 		return nil
 	}
 	in := p.read(t, o.History)
+	p.met.see(t, in)
 	if len(t.goals) > 0 && t.goals[0].write != nil {
 		return p.enterRecords(t, in, o)
 	}

@@ -71,6 +71,10 @@ type recipe struct {
 	input string
 	// flowing says that input must go on coming after the fault. alone says that other replicas must be spared.
 	flowing, alone bool
+	// atMidnight says that a day ends during the fault. duringFlush says that records come during it: see slow.go.
+	atMidnight, duringFlush bool
+	// whileCollecting says that it strikes between two flushes of a slow program.
+	whileCollecting bool
 }
 
 // OnRequest returns the verbs that a campaign uses only if the user asks for them. For downtime, that is so only on the
@@ -89,7 +93,7 @@ func (r *recipe) rejects() bool { return r.level == always && r.column == refuse
 
 // leadsOn reports whether further faults are added to those of the recipe. Not so if it is costly, or combines two already.
 func (r *recipe) leadsOn() bool {
-	return r.onRequest == "" && (r.level != single || !strings.Contains(r.faults, ";"))
+	return r.onRequest == "" && !r.duringFlush && (r.level != single || !strings.Contains(r.faults, ";"))
 }
 
 func first(all []*step) *step { return all[0] }
@@ -252,6 +256,20 @@ var recipes = []recipe{
 	{column: refused, level: single, of: eachRecord, faults: "error $me $event $refusal"},
 	// A branch may give up only after its retries.
 	{column: down, level: single, of: eachRecord, faults: "down $me at $event for $time unavailable", lasts: time.Minute},
+
+	// An hour and a day end between a delivery and its repetition.
+	{
+		column: killed, level: single, of: writes, faults: "downtime $me after $event for $time", lasts: usualDowntime, settable: true,
+		onRequest: "downtime", atMidnight: true, fits: target.isForMidnight, needs: dayEnds,
+	},
+	// A program that uploads in the background gets records meanwhile. Many clients give up after 60 s.
+	{
+		column: slow, level: single, of: writes, faults: "delay $me $event by $time", lasts: 50 * time.Second,
+		input: schedule.Lull, duringFlush: true, fits: target.hasRecords, at: firstWithInput, needs: inputMeanwhile,
+	},
+	// A member joins while records wait. A cooperative rebalance moves only some partitions, and the others are not read again.
+	{column: deploy, level: single, of: writes, faults: "deploy $member at $cause", whileCollecting: true, fits: target.hasRecords, at: firstWithInput},
+	{column: rebalance, level: single, of: writes, faults: "$newcomer", whileCollecting: true, fits: target.hasRecords, flowing: true, alone: true},
 }
 
 // byLikelihood has the kinds of fault, those first that production has most often. "final" is an error that a retry

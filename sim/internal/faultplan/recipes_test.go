@@ -23,7 +23,7 @@ func TestRecipesParse(t *testing.T) {
 			"statement": "call sql-commit 1", "locking": "call sql-update 1",
 			"event": event, "answer": event, "cause": event, "producer": event,
 			"commit": "1s", "final": "denied", "refusal": "denied", "forbidden": "denied", "retriable": "denied",
-			"refusals": whole, "repeats": whole, "rejoin": whole, "dropped": whole, "latecomer": whole,
+			"refusals": whole, "repeats": whole, "rejoin": whole, "dropped": whole, "latecomer": whole, "newcomer": whole,
 		}
 		text := os.Expand(Options{}.text(&r, false)+";"+Options{RealTime: true}.text(&r, false), func(name string) string { return values[name] })
 		for line := range strings.SplitSeq(text, ";") {

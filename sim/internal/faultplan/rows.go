@@ -111,6 +111,7 @@ func (p *Plan) Table() *cover.Table {
 		}
 	}
 	t := &cover.Table{Left: p.Left(), Crashes: p.states.summary(len(p.Procs) > 0 && p.prefix(p.Procs[0]) == "")}
+	t.Writes = p.met.summary(p.Verbs)
 	for _, r := range p.rows {
 		line := cover.Row{Name: r.name}
 		for _, column := range columns {

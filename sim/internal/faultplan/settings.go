@@ -12,10 +12,12 @@ import (
 const byTimer = time.Second / 2
 
 // suspected reports whether the settings of a program, as its requests show them, are the trap that a recipe is made for. Its
-// first trial then runs before all others. In a simulation the order costs no time, so only a failing leader moves there: its loss
-// does not end a campaign, and can be listed beside another failure.
+// first trial then runs before all others. In a simulation the order costs no time, so little moves there: the end of a day, which a
+// short test would leave out, and a failing leader, whose loss does not end a campaign and can be listed beside another failure.
 func (t target) suspected(r *recipe) bool {
 	switch {
+	case r.atMidnight:
+		return t.hasDateInName()
 	case r.column == leader:
 		return t.Op == "Produce" && t.Acks() != "all"
 	case !t.plan.RealTime || t.class != writes:
@@ -53,6 +55,9 @@ func (p *Plan) hurry(round, recipe int, from *Trial, at target) int {
 	planned := slices.ContainsFunc(p.queue, func(t *Trial) bool { return t.rank == [2]int{firstRound, recipe} })
 	if from.depth > 0 || from.Schedule.Input != "" || planned || !at.suspected(&recipes[recipe]) {
 		return round
+	}
+	if recipes[recipe].atMidnight { // a plain kill is easier to understand
+		return int(always)
 	}
 	return firstRound
 }

@@ -28,6 +28,8 @@ func (o Options) timeOf(r *recipe, long bool) time.Duration {
 	switch {
 	case o.waits() && !long && r.short > 0:
 		return o.atMost(r.short)
+	case r.settable && r.of != starts && !r.atMidnight:
+		return cmp.Or(o.Outage, o.Timing.Outage(r.lasts))
 	case r.settable:
 		return cmp.Or(o.Outage, r.lasts)
 	}

@@ -58,7 +58,7 @@ func withTrial(all []*Trial, t *Trial) []*Trial {
 }
 
 func sameRun(a, b schedule.Schedule) bool {
-	return a.Seed == b.Seed && a.Input == b.Input && slices.Equal(a.Faults, b.Faults)
+	return a.Seed == b.Seed && a.Input == b.Input && a.Midnight == b.Midnight && slices.Equal(a.Faults, b.Faults)
 }
 
 // fitting returns the requests at which a recipe has a meaning.
@@ -77,6 +77,8 @@ func (p *Plan) choose(r *recipe, alike []*step, from *Trial) *step {
 		return r.at(alike)
 	case from.depth > 0:
 		return first(alike)
+	case p.flushesEarly(from.Schedule.Input): // the last ones come by the timer
+		return firstWithInput(alike)
 	case !p.RealTime || from.Schedule.Input == schedule.Steady || r.needs == overtaker && model.DatabaseOf(alike[0].Op) != "":
 		return highestStake(alike)
 	}
@@ -108,10 +110,14 @@ func (p *Plan) trial(a aiming, s *step) *Trial {
 	if r.column == race || r.alone && p.RealTime && len(p.replicas(s.Proc)) > 1 { // a backlog goes to the replica that starts first
 		input = p.steady()
 	}
-	return p.trialFor(goal{
+	g := goal{
 		row: a.row, recipe: r, from: a.from, turn: a.turn, rank: a.rank, long: a.long,
 		faults: at.faults(r, a.long), input: input, at: at.point(),
-	})
+	}
+	if r.atMidnight {
+		g.midnight = p.midnightAfter(s.At, p.timeOf(r, a.long))
+	}
+	return p.trialFor(g)
 }
 
 // steady returns the input whose records come one after the other, to all partitions.
@@ -132,7 +138,7 @@ func (p *Plan) trialFor(g goal) *Trial {
 		return nil
 	}
 	t := &Trial{Schedule: from.Schedule, goals: []goal{g}, rank: g.rank, depth: from.depth + 1, via: from.Way().Cells, long: g.long}
-	t.Schedule.Faults, t.Schedule.Input = slices.Clone(t.Schedule.Faults), g.input
+	t.Schedule.Faults, t.Schedule.Input, t.Schedule.Midnight = slices.Clone(t.Schedule.Faults), g.input, g.midnight
 	for _, f := range g.faults {
 		replicas := []string{f.At.Proc}
 		byChance := p.RealTime && !g.recipe.alone && !f.At.ForRecord // which replica gets the records

@@ -93,6 +93,7 @@ type run struct {
 	backOff  backOff
 	rejoin   offsets.Rejoin
 	followed int            // events that advance and rejoin have got
+	probed   int            // events that World.Probe has got
 	kills    map[string]int // crashes by boundary event, "after request OffsetCommit"
 
 	mu      sync.Mutex
@@ -314,7 +315,7 @@ func (r *run) drive() bool {
 		} else if drainedAt.IsZero() {
 			drainedAt, doneAt = now, cmp.Or(doneAt, now)
 		}
-		if r.last.done() {
+		if r.last.done() || r.hasProbeEnded() {
 			return true
 		}
 		var next time.Time // end of this phase, if nothing new happens
@@ -334,7 +335,7 @@ func (r *run) drive() bool {
 		if !drainedAt.IsZero() && !r.last.began() {
 			wait := cmp.Or(r.world.Settle, engine.Settle)
 			if !g.healed && len(g.plan.Unfired()) > 0 {
-				wait = engine.Quiet
+				wait = cmp.Or(r.world.Quiet, engine.Quiet)
 			}
 			if r.world.Linger > 0 && g.healed {
 				wait = max(wait, r.patience(r.world.Linger))
@@ -374,6 +375,16 @@ func (r *run) drive() bool {
 		}
 		g.rest(next)
 	}
+}
+
+func (r *run) hasProbeEnded() bool {
+	if r.world.Probe == nil {
+		return false
+	}
+	for events := r.gate.hist.Events(); r.probed < len(events); r.probed++ {
+		r.world.Probe.Apply(&events[r.probed])
+	}
+	return r.world.Probe.IsOver(time.Since(r.gate.start))
 }
 
 // advanced returns when the programs last made progress. Without World.WaitsForProgress, the deadline is fixed.

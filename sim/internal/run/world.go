@@ -13,6 +13,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/rows"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/serve"
+	"github.com/hopcheck/hopcheck/sim/support/probe"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
@@ -69,6 +70,10 @@ type World struct {
 	Rest             engine.Patience
 	// Settle is how long a drained world goes on. 0: [engine.Settle].
 	Settle time.Duration
+	// Quiet is how long it goes on if a fault has not struck. 0: [engine.Quiet].
+	Quiet time.Duration
+	// Probe, if set, can end the run before it has drained.
+	Probe *probe.Probe
 	// Linger replaces Settle after faults have ended, if it is longer. Until then, the run is the same as without it.
 	Linger time.Duration
 }

@@ -12,8 +12,29 @@ func (sh Shrinker) tryDefaultInputShape(s schedule.Schedule) (schedule.Schedule,
 	budget := sh.newBudget(1)
 	usual := s
 	usual.Input = ""
-	if s.Input != "" && budget.stillFails(usual) {
+	if s.Input != "" && s.Input != schedule.PartialBatch && budget.stillFails(usual) {
 		return usual, nil
+	}
+	return s, budget.firstErr
+}
+
+// tryFirstRecord tries whether the first flush of a slow program shows the failure too, with one record.
+func (sh Shrinker) tryFirstRecord(s schedule.Schedule) (schedule.Schedule, error) {
+	if sh.SlowProcs == nil || s.Only != nil || len(s.Faults) != 1 || s.Faults[0].At.ForRecord {
+		return s, nil
+	}
+	records, err := sh.CountRecords(s)
+	if err != nil {
+		return s, err
+	}
+	budget, earliest := sh.newBudget(maxRunsToShrinkInput), s.Faults[0]
+	earliest.At.Nth = 1
+	for _, f := range faultsAtEarliestEvents(earliest, sh.SlowProcs) {
+		candidate := s
+		candidate.Only, candidate.Faults = []int{0}, []schedule.Fault{f}
+		if records > 1 && budget.stillFailsWithChangedInput(candidate) {
+			return candidate, nil
+		}
 	}
 	return s, budget.firstErr
 }

@@ -30,6 +30,11 @@ type Shrinker struct {
 	// MustHoldWithoutFaults rejects a smaller input that fails even without faults. A rule may expect records that were removed,
 	// such as "created" before "paid". Then it breaks for another reason than before.
 	MustHoldWithoutFaults bool
+	// KeepsRecords is for a program that flushes only by size. With fewer records, it would fail only because they fill no batch.
+	KeepsRecords bool
+	// SlowProcs, if set, are the processes of a program with a slow timer. Its runs take long, and most of all those with late records.
+	// So the first record is tried first.
+	SlowProcs []string
 	// TimeBudget may be nil.
 	TimeBudget *TimeBudget
 }
@@ -40,8 +45,12 @@ func (sh Shrinker) Minimize(s schedule.Schedule) (schedule.Schedule, error) {
 	if err != nil {
 		return s, err
 	}
-	s, err = sh.reduceFaults(s)
+	s, err = sh.tryFirstRecord(s)
 	if err != nil {
+		return s, err
+	}
+	s, err = sh.reduceFaults(s)
+	if err != nil || sh.KeepsRecords {
 		return s, err
 	}
 	for { // with less input, simpler faults may be enough, and the reverse

@@ -143,9 +143,14 @@ func (c *ConfirmedFindings) AddFailure(r Run, b *Baseline) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.state.FailureKeys.add(failureKeys(r, b, c.state.KeepGoing)...)
-	if len(r.Broken) > 0 && !slices.ContainsFunc(r.Spec.Schedule.Faults, isLeaderFailure) {
+	if len(r.Broken) > 0 && endsCampaign(r.Spec.Schedule) {
 		c.state.CampaignFailed = true
 	}
+}
+
+// endsCampaign reports whether a failure of a schedule does. The others have one known cause, and would hide further mistakes.
+func endsCampaign(s schedule.Schedule) bool {
+	return s.Input != schedule.PartialBatch && !slices.ContainsFunc(s.Faults, isLeaderFailure)
 }
 
 // isLeaderFailure is true of the one fault whose losses do not end a campaign.
@@ -170,6 +175,9 @@ func failureKeys(r Run, b *Baseline, byCause bool) (names []string) {
 		if byCause || isLeaderFailure(f) {
 			verbs = append(verbs, f.Verb)
 		}
+	}
+	if r.Spec.Schedule.Input == schedule.PartialBatch {
+		verbs = append(verbs, schedule.PartialBatch)
 	}
 	slices.Sort(verbs)
 	verbs = slices.Compact(verbs)

@@ -10,6 +10,7 @@
 //
 //   - run.go: a [RunSpec] describes a run, a [Backend] plays it, and [Capabilities] say how the modes differ.
 //   - profile.go: a [ProgramProfile] is what discovery has learnt about the program. It also says when the user's rules are checked.
+//   - timing.go: the input, the waits and the outages of a program that flushes by a timer or by size.
 //   - tester.go: [Tester.Test] plays a schedule and confirms its result. It says which checks of package confirm apply, and does them.
 //   - reference.go: which baseline runs are played, such as the three of a simulation, and which reference judges a run.
 //     baseline.go keeps them.

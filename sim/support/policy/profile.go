@@ -21,6 +21,7 @@ type ProgramProfile struct {
 	// IdleTimeouts end the runs of a program without commits. They are zero for other programs.
 	IdleTimeouts engine.Patience
 	Input        InputProfile
+	Timing       Timing
 }
 
 // InputProfile is the part of a [ProgramProfile] that decides which shapes of input a test can have.

@@ -17,7 +17,7 @@ func (t *Tester) NewClaimsEvent(spec RunSpec, h *model.History, pending ...model
 	switch {
 	case t.Capabilities.SimulatedBaseline:
 		return p.deliveryWithReference(spec.reference).Note(h)
-	case !hasSpecialInputShape(s):
+	case !hasSpecialInputShape(s) && s.Midnight == 0:
 	case !p.knowsExpectedResults(s.Input) && len(s.Faults) == 0: // it is its own reference, so it can only be stuck
 		whole := confirm.Unjudged(h)
 		for _, e := range pending {
@@ -94,9 +94,9 @@ func (t *Tester) simulateReference(ctx context.Context, s schedule.Schedule, pac
 
 // baselineSpec describes a run of the baseline that judges a schedule.
 func (t *Tester) baselineSpec(s schedule.Schedule, pace input.Pace) RunSpec {
-	s.Faults = nil
+	s.Faults, s.Midnight = nil, 0
 	if !t.Capabilities.SimulatedBaseline { // all schedules share the usual input
-		s = schedule.Schedule{World: s.World, Seed: 1}
+		s = t.Profile.Timing.Stamp(schedule.Schedule{World: s.World, Seed: 1})
 	}
 	return RunSpec{Schedule: s, Purpose: BaselineRun, Pace: pace}
 }

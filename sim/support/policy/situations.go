@@ -13,8 +13,12 @@ const maxFloodTime = 10 * time.Second
 
 const tooLongOnRealClock = "too long on the real clock"
 
-// SpecialInputShapes returns those of [schedule.Situations] that a test gets, and why it lacks the others.
+// SpecialInputShapes returns those of [schedule.Situations] that a test gets, and why it lacks the others. A program that flushes only
+// by size also gets a partial batch.
 func (p ProgramProfile) SpecialInputShapes(c Capabilities) (inputs []string, omissions []cover.Omission) {
+	if p.Timing.OnlyBySize() {
+		inputs = append(inputs, schedule.PartialBatch)
+	}
 	for _, name := range schedule.Situations() {
 		kind, why := p.whyInputShapeOmitted(name, c)
 		if why == "" || kind == cover.LivenessOnly {
@@ -87,7 +91,7 @@ func (p ProgramProfile) whyNoGaps(c Capabilities) string {
 
 // hasSpecialInputShape reports whether the input of a run has other records, times or offsets than that of a real baseline.
 func hasSpecialInputShape(s schedule.Schedule) bool {
-	return slices.Contains(schedule.Situations(), s.Input)
+	return slices.Contains(schedule.Situations(), s.Input) || s.Input == schedule.PartialBatch
 }
 
 // knowsExpectedResults reports whether a real baseline shows the right results of a situation. A quiet time has the usual records at
@@ -99,7 +103,8 @@ func (p ProgramProfile) knowsExpectedResults(situation string) bool {
 // EdgeCaseRecordKinds returns the kinds of record, such as tombstones, that a run with a real baseline gets. The reference for
 // any input does not know their results, so the situations that it judges have none.
 func (p ProgramProfile) EdgeCaseRecordKinds(s schedule.Schedule) []string {
-	if hasSpecialInputShape(s) && p.baselineFitsAnyPlainInput() {
+	judgedForAnyInput := (hasSpecialInputShape(s) || s.Midnight > 0) && p.baselineFitsAnyPlainInput()
+	if judgedForAnyInput || s.Input == schedule.PartialBatch {
 		return nil
 	}
 	return p.Delivery.With

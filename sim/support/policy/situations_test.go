@@ -73,7 +73,7 @@ func TestWhichRunsGetUnusualRecords(t *testing.T) {
 	}{{true, false, schedule.Situations()}, {true, true, nil}, {false, false, nil}} {
 		p := ProgramProfile{Delivery: props.Delivery{With: []string{model.InputLarge}}, UniformResults: c.uniform, ComparesValues: c.comparesValues}
 		for _, shape := range schedule.Inputs() {
-			if got := p.EdgeCaseRecordKinds(scheduleOf(shape)); (got == nil) != slices.Contains(c.without, shape) {
+			if got := p.EdgeCaseRecordKinds(scheduleOf(shape)); (got == nil) != (slices.Contains(c.without, shape) || shape == schedule.PartialBatch) {
 				t.Errorf("%+v, %s: got %q", c, shape, got)
 			}
 		}

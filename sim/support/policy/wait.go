@@ -83,7 +83,7 @@ type LateWriteWait struct {
 
 // NewLateWriteWait returns the wait for one run. timeout is usually [Capabilities.MaxWaitForLateWrites].
 func (t *Tester) NewLateWriteWait(spec RunSpec, timeout time.Duration, probe RunProbe) *LateWriteWait {
-	return &LateWriteWait{tester: t, spec: spec, probe: probe, maxIdleTimeout: timeout}
+	return &LateWriteWait{tester: t, spec: spec, probe: probe, maxIdleTimeout: t.Profile.Timing.Patience(timeout)}
 }
 
 // KeepWaiting reports whether a run that has committed all records goes on. Call it again and again, until it returns false.
@@ -100,7 +100,8 @@ func (w *LateWriteWait) KeepWaiting(ctx context.Context) bool {
 
 // KeepFaultArmed reports whether a fault that has not struck goes on waiting for its request, because a write is still missing.
 func (w *LateWriteWait) KeepFaultArmed(ctx context.Context, sinceLastCommit time.Duration) bool {
-	return sinceLastCommit < w.probe.ExtendTimeout(min(w.maxIdleTimeout, maxWaitForPendingFault)) && w.checkSinks(ctx).isMissingWrite
+	timeout := min(w.maxIdleTimeout, w.tester.Profile.Timing.UntilNextFlush(maxWaitForPendingFault))
+	return sinceLastCommit < w.probe.ExtendTimeout(timeout) && w.checkSinks(ctx).isMissingWrite
 }
 
 // beginIfNeeded chooses the timeout, and reports whether the run must wait.
@@ -114,7 +115,7 @@ func (w *LateWriteWait) beginIfNeeded(ctx context.Context) bool {
 	case !found.isMissingWrite:
 		return false
 	case w.spec.Purpose == DiscoveryRun: // it may have nothing more to write
-		w.idleTimeout = min(w.idleTimeout, engine.LongSettle)
+		w.idleTimeout = min(w.idleTimeout, w.tester.Profile.Timing.UntilNextFlush(engine.LongSettle))
 	case w.spec.Purpose == BaselineRun:
 	case w.isAlreadyConfirmed(found.run):
 		w.idleTimeout = min(w.idleTimeout, 2*writeDelay)

@@ -44,6 +44,13 @@ var Programs = map[string]Program{
 	"short-memory":     consumer(inTurn(each(onceWithin(5*time.Minute)), commit)),
 	"long-memory":      consumer(inTurn(each(onceWithin(8*24*time.Hour)), commit)),
 
+	"slow-and-drops": collecting(3*time.Minute, 0, inTurn(orElse(upload, nothing), commit)),
+	"slow-and-exits": collecting(3*time.Minute, 0, inTurn(upload, commit)),
+	"full-and-drops": collecting(0, 200, inTurn(orElse(upload, nothing), commit)),
+	"full-and-exits": collecting(0, 200, inTurn(upload, commit)),
+	"day-of-clock":   consumer(inTurn(each(putByDay(today)), commit)),
+	"day-of-record":  consumer(inTurn(each(putByDay(timeOf)), commit)),
+
 	"inbox-apart":  withInbox(false),
 	"inbox-atomic": withInbox(true),
 	"marks-first":  consumer(inTurn(each(unlessMarked(send)), commit)),
@@ -92,12 +99,16 @@ func consumer(handle handler, options ...kgo.Opt) Program {
 	return Program{func(ctx context.Context) error { return consume(ctx, handle, options) }}
 }
 
-func consume(ctx context.Context, handle handler, options []kgo.Opt) error {
-	client, err := kgo.NewClient(append([]kgo.Opt{
+func member(options []kgo.Opt) (*kgo.Client, error) {
+	return kgo.NewClient(append([]kgo.Opt{
 		kgo.SeedBrokers(brokers()),
 		kgo.ConsumerGroup("billing"), kgo.ConsumeTopics("orders"), kgo.DisableAutoCommit(), kgo.BlockRebalanceOnPoll(),
 		kgo.ProducerLinger(0),
 	}, options...)...)
+}
+
+func consume(ctx context.Context, handle handler, options []kgo.Opt) error {
+	client, err := member(options)
 	if err != nil {
 		return err
 	}

@@ -43,7 +43,7 @@ func TestHistory(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	result, err := sim.Run(t, w, s)
+	result, err := sim.Run(t, w, w.Profile().Timing.Stamp(s))
 	if err != nil {
 		t.Fatal(err)
 	}

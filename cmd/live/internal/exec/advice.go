@@ -167,12 +167,16 @@ func (a *startupAdvisor) inputFormatAdvice(output []string) string {
 // kafkaConnectRecordExample is a record as the JsonConverter of Kafka Connect reads it by default.
 const kafkaConnectRecordExample = `'{"schema":{"type":"struct","fields":[{"field":"id","type":"string"}]},"payload":{"id":"{id}"}}'`
 
-// noWritesAdvice is for a program that takes its records, and writes nothing that the test sees.
-func noWritesAdvice(c *Config) string {
+// noWritesAdvice is for a program that takes its records, and writes nothing that the test sees. probed is for how long a probe has
+// waited for a write, or 0.
+func noWritesAdvice(c *Config, probed time.Duration) string {
+	timer := c.adviceUnlessFlagSet("rest", ". If it writes by a slow timer, say by --rest how long to wait")
+	if probed > 0 {
+		timer = fmt.Sprintf(". It has written nothing within %.0f minutes. If it collects records for longer, add --rest %.0fm", probed.Minutes(), 2*probed.Minutes())
+	}
 	return c.adviceUnlessFlagSet("input", c.adviceUnlessFlagSet("record", ". Say by --record what the program understands")) +
 		cmp.Or(c.adviceUnlessFlagSet("sink", ". If it writes elsewhere, say by --sink how to see that"),
-			". Your --sink has printed no ID either") +
-		c.adviceUnlessFlagSet("rest", ". If it writes by a slow timer, say by --rest how long to wait")
+			". Your --sink has printed no ID either") + timer
 }
 
 // unreachedServerAdvice says how a program can get a server that it has not reached, or "".

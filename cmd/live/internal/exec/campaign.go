@@ -115,7 +115,7 @@ func (c *faultCampaign) rerunWithEdgeCaseRecords(ctx context.Context) (err error
 		return nil
 	}
 	c.firstBaselineRun.Forget()
-	c.firstBaselineRun, err = c.dispatcher.play(ctx, runRequest{spec: policy.RunSpec{Schedule: noFaults}, world: hop.World})
+	c.firstBaselineRun, err = c.dispatcher.play(ctx, runRequest{spec: policy.RunSpec{Schedule: noFaults(hop.World)}, world: hop.World})
 	isStuck := slices.ContainsFunc(c.firstBaselineRun.Broken, func(b props.Broken) bool { return hop.Claims[b.Property] == "" })
 	if err != nil || isStuck {
 		return err
@@ -125,7 +125,7 @@ func (c *faultCampaign) rerunWithEdgeCaseRecords(ctx context.Context) (err error
 
 // replaceBaseline makes one of new runs, after the input has changed.
 func (c *faultCampaign) replaceBaseline(ctx context.Context) error {
-	return newBackend(c.dispatcher, nil).tester.ReplaceRealBaseline(ctx, noFaults)
+	return newBackend(c.dispatcher, nil).tester.ReplaceRealBaseline(ctx, noFaults(c.discovered.hop.World))
 }
 
 // confirmFirstBaselineRun judges the run without faults by the whole baseline, and replaces it by the run that counts.

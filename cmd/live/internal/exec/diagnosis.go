@@ -51,7 +51,8 @@ func (d StartupDiagnosis) Explain(err error) string {
 	}
 	if silent, ok := errors.AsType[sim.NoEffect](err); ok {
 		text = fmt.Sprintf("the program reads %s, but writes no ID of its records to any server of the test. Each "+
-			"record is such as %s%s", silent.Topic, d.discovery.discovered.hop.World.Source().Example(), noWritesAdvice(d.env.config))
+			"record is such as %s%s", silent.Topic, d.discovery.discovered.hop.World.Source().Example(),
+			noWritesAdvice(d.env.config, d.discovery.longestProbe))
 		text = strings.Join(append([]string{text}, d.discovery.discovered.hop.FlagNotes...), "\n")
 	}
 	if d.HasUnservedRequest() {

@@ -5,7 +5,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/clock"
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/run/program"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
@@ -16,7 +18,10 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/scratch"
 )
 
-var noFaults = schedule.Schedule{World: programs.World, Seed: 1}
+// noFaults returns the schedule of a run with the usual input.
+func noFaults(w sim.World) schedule.Schedule {
+	return w.Profile().Timing.Stamp(schedule.Schedule{World: programs.World, Seed: 1})
+}
 
 // discoveryResult is what the first runs have shown. After an error, it has what they had shown until then.
 type discoveryResult struct {
@@ -25,6 +30,8 @@ type discoveryResult struct {
 	lastRun *discoveryRun
 	// histories are those of the runs of [sim.Hop.FindPaced], in their order.
 	histories []*model.History
+	// longestProbe is the time limit of the longest probe that was played, or 0.
+	longestProbe time.Duration
 	// historyOfNewConsumerGroup is of a run without committed offsets.
 	historyOfNewConsumerGroup *model.History
 	// failedOnLeakedState says that a run without faults has gone wrong after it read the files of an earlier one.
@@ -67,9 +74,12 @@ func (d *programBehaviorDiscoverer) discoverInputAndSinks(ctx context.Context) e
 	d.discovered.RequestPort = cmp.Or(d.discovered.RequestPort, config.Port)
 	d.histories = nil
 	hop, err := config.Hop.FindPaced(programs.World, func(w sim.World, pace sim.Pace) (h *model.History, err error) {
-		if pace == sim.UsualPace {
+		switch pace {
+		case sim.UsualPace:
 			h, err = d.playAtDefaultInputPace(ctx, w)
-		} else {
+		case sim.ProbePace:
+			h, err = d.playProbe(ctx, w)
+		default:
 			h, err = d.playBaselineAtInputPace(ctx, w, pace)
 		}
 		d.histories = append(d.histories, h)
@@ -111,8 +121,23 @@ func (d *programBehaviorDiscoverer) playBaselineAtInputPace(ctx context.Context,
 	if pace == sim.BacklogPace && d.env.config.Hop.Replicas == 1 {
 		return nil, nil // that is the usual pace here
 	}
-	spec := policy.RunSpec{Schedule: noFaults, Purpose: policy.BaselineRun, Pace: input.Pace(pace)}
+	spec := policy.RunSpec{Schedule: noFaults(w), Purpose: policy.BaselineRun, Pace: input.Pace(pace)}
 	return playBaseline(ctx, d.playAndCheckStateLeak, d.env.config, w, spec)
+}
+
+// playProbe returns no history if waiting for an hour would take an hour, or the start only shows which settings are missing.
+func (d *programBehaviorDiscoverer) playProbe(ctx context.Context, w sim.World) (*model.History, error) {
+	if !clock.Jumps() || d.env.config.hasPlaceholders {
+		return nil, nil
+	}
+	spec := policy.RunSpec{Schedule: noFaults(w), Purpose: policy.BaselineRun}
+	result, err := newLocalRun(d.env, d.discovered, runRequest{spec: spec, world: w}).play(ctx)
+	result.Forget()
+	if err != nil {
+		return nil, err
+	}
+	d.longestProbe = max(d.longestProbe, w.Probe().Lasts)
+	return result.History, nil
 }
 
 // playAtDefaultInputPace replaces lastRun, and checks that the program has used the servers of the test.
@@ -172,7 +197,7 @@ func (d *programBehaviorDiscoverer) playAndFindRequestPort(ctx context.Context, 
 // one of whose connections the guard has spoiled to learn a protocol.
 func (d *programBehaviorDiscoverer) playDiscoveryRun(ctx context.Context, w sim.World) (*discoveryRun, error) {
 	for {
-		local := d.newRun(runRequest{spec: policy.RunSpec{Schedule: noFaults, Purpose: policy.DiscoveryRun}, world: w})
+		local := d.newRun(runRequest{spec: policy.RunSpec{Schedule: noFaults(w), Purpose: policy.DiscoveryRun}, world: w})
 		result, err := d.playAndObserveBehavior(ctx, local)
 		monitor := local.discoveryMonitor
 		run := &discoveryRun{
@@ -250,7 +275,7 @@ func (d *programBehaviorDiscoverer) findUncheckedWrites(ctx context.Context) err
 	}
 	test.Play = func(withProgram bool, inspectEnd func(protect.End)) error {
 		run, err := d.playAndCheckStateLeak(ctx, runRequest{
-			spec: policy.RunSpec{Schedule: noFaults}, world: hop.World, withoutProgram: !withProgram, onFinalState: inspectEnd,
+			spec: policy.RunSpec{Schedule: noFaults(hop.World)}, world: hop.World, withoutProgram: !withProgram, onFinalState: inspectEnd,
 		})
 		run.Forget()
 		return err

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/config/missing"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/clock"
 	programs "github.com/hopcheck/hopcheck/cmd/live/internal/run/program"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/servers"
 	"github.com/hopcheck/hopcheck/model"
@@ -85,6 +86,8 @@ func (r *discoveryRun) missingSettings(err error) []missing.Line {
 				slices.ContainsFunc(config.Members, func(m Member) bool { return m.Name == program && slices.ContainsFunc(m.Env, setsName) })
 		},
 	}
+	hasOpenUpload := strings.Contains(sim.WithFlags(err), "begins an upload")
+	s.WaitedBriefly = (s.Silent || hasOpenUpload) && !clock.Jumps() && !config.hasFlag("rest")
 	if config.isPipeline() {
 		s.Program = program
 		s.Reads = r.progress.pipeline.startups.readsTopic(program)

@@ -59,8 +59,9 @@ func (p *runDispatcher) play(ctx context.Context, request runRequest) (result *r
 	shortcuts := &request.spec.Shortcuts
 	isOnlyRun := p.maxConcurrentRuns == 1
 	mayUseWorker := clock.Jumps() && request.rounds != nil && request.rounds.pool.Concurrent()
-	w := p.workers.acquire(mayUseWorker, shortcuts.SkipQuietTime && !isOnlyRun)
-	defer p.workers.release(w)
+	skipsHours := request.spec.Schedule.Midnight > 0
+	w := p.workers.acquire(mayUseWorker, (shortcuts.SkipQuietTime || skipsHours) && !isOnlyRun)
+	defer p.workers.release(w, skipsHours)
 	shortcuts.SkipQuietTime = shortcuts.SkipQuietTime && (w != nil || isOnlyRun)
 	shortcuts.SkipFaultTime = shortcuts.SkipFaultTime && p.allowsLongJumps != nil && p.allowsLongJumps(request.spec.Schedule)
 	if w == nil {

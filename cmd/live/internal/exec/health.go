@@ -56,10 +56,11 @@ func (s *StartOptions) healthStartTimeout() time.Duration { return 2 * s.startTi
 // progressTimeout is that of [StartOptions], but leaves time to restart a process that hangs in its start.
 func (s *runSetup) progressTimeout() time.Duration {
 	start := s.startOptions
+	usual := s.timing().Patience(start.progressTimeout())
 	if !s.config.hasHealthCheck() {
-		return start.progressTimeout()
+		return usual
 	}
-	return max(start.progressTimeout(), start.healthStartTimeout()+health.RestartDelay+engine.Grace+start.startTimeout())
+	return max(usual, start.healthStartTimeout()+health.RestartDelay+engine.Grace+start.startTimeout())
 }
 
 // awaitsFirstProbe reports whether the run without input must go on, to show whether the health check passes.

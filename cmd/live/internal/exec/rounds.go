@@ -31,7 +31,8 @@ func canHaveRounds(config *Config, known *discoveredProgram, firstRun writeStats
 	ownRows := known.profile().BaselineFitsAnyInput() && round.Separable(known.firstBaselineHistory) && firstRun.WritesVisibleInRequests
 	separateResults := ownRows && !d.Compacted && len(d.Rules) == 0
 	oneProcess := len(known.hop.World.Procs()) == max(len(config.Members), 1)
-	endsAtCommit := d.Rest == 0 || config.isPipeline() && !firstRun.ReadsReplicationStream
+	worksLater := known.profile().Timing.AfterLastCommit() > 0
+	endsAtCommit := !worksLater && (d.Rest == 0 || config.isPipeline() && !firstRun.ReadsReplicationStream)
 	oneSource := len(source.Further)+len(source.Lookups) == 0 && source.Later == nil
 	plainInput := !config.NewGroup && oneSource && known.RecordsPerRun == config.Hop.Records
 	suitableProgram := separateResults && oneProcess && endsAtCommit

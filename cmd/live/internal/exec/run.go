@@ -95,6 +95,7 @@ func (r *localRun) playOnNewServers(ctx context.Context) (runSummary, error) {
 	defer cancel()
 	clock.Start()
 	defer clock.Stop()
+	clock.Skip(ctx, r.setup.spec.Schedule.StartDelay(time.Now()))
 	r.statusLine = r.env.waitStatus.Open(runName(r.setup.spec.Schedule))
 	defer r.statusLine.Close()
 	var cleanup cleanupStack
@@ -161,7 +162,8 @@ func (r *localRun) openServers(ctx context.Context, cleanup *cleanupStack) (err 
 	r.run.Options = supervise.Options{
 		Manifest: proc.Manifest{ID: setup.id, Target: command.Target, Choice: worlds.Choice{World: w.Name, Program: command}},
 		World:    w, Schedule: s, Folder: setup.folder,
-		Safety: timeout + s.Idle() + s.InputPauses(), Liveness: timeout, PerRecord: setup.discovered.profile().Input.TimePerRecord,
+		Safety: setup.timing().FaultWindow(timeout) + s.Idle() + s.InputPauses(), Liveness: timeout,
+		PerRecord: setup.discovered.profile().Input.TimePerRecord, AfterLastCommit: setup.afterLastCommit(),
 		Quick: true, Leaves: true, NewGroups: setup.config.NewGroup || w.NewGroups(),
 		NoOverlap: r.env.router.cannotIdentifyClientProcess(), Listens: setup.discovered.ListensOnPort,
 		Inherit: r.servers.kafkaAndS3.Fronts, Savers: r.servers.databaseAndWebServers.Savers(),
@@ -172,6 +174,10 @@ func (r *localRun) openServers(ctx context.Context, cleanup *cleanupStack) (err 
 		},
 	}
 	r.run.BacksOff = r.backsOff
+	if probe := w.Probe(); probe != nil {
+		r.run.Liveness += probe.Lasts
+		r.run.RushesFrom = probe.ExactFor + time.Second
+	}
 	return r.commands.open(cleanup)
 }
 
@@ -239,9 +245,11 @@ func (r *localRun) prepareWorld(ctx context.Context, audit *sinkReader) (records
 			return nil, exit.Wrong("--first-rows: %w", err)
 		}
 		run.Traffic = w.Route(traffic)
-		run.AwaitsFetch = records.mustAwaitFirstFetch() || run.NewGroups || setup.endsWhenIdle()
+		run.AwaitsFetch = records.mustAwaitFirstFetch() || run.NewGroups || setup.endsWhenIdle() || w.Probe() != nil
 		check := &inputProcessedCheck{setup: setup, progress: r.progress, commands: r.commands, allCommitted: w.Drained, idleTimeouts: w.Rest}
-		w.Drained = func(v *model.View) bool { return check.isDrained(ctx, v) }
+		if w.Probe() == nil {
+			w.Drained = func(v *model.View) bool { return check.isDrained(ctx, v) }
+		}
 	} else {
 		run.Liveness = setup.startOptions.startTimeout()
 		w.Drained = func(*model.View) bool {
@@ -271,6 +279,9 @@ func (r *localRun) setEventHandler(cancel context.CancelFunc) {
 			}
 		}
 		r.progress.Apply(e)
+		if probe := r.request.world.Probe(); probe != nil {
+			probe.Apply(e)
+		}
 		if rounds := r.request.rounds; rounds != nil {
 			rounds.nextRoundStart.Apply(e)
 			if r.progress.isEndOfStartup(e) {
@@ -293,6 +304,7 @@ func (r *localRun) setStatusHandler(ctx context.Context, cancel context.CancelFu
 	if r.discoveryMonitor != nil {
 		display.describer.advisor = r.discoveryMonitor.advisor
 	}
+	probe := &timedProbe{Probe: r.request.world.Probe()}
 	r.run.Settled = func(s supervise.Status) bool {
 		stop, isStopped := r.progress.stoppedConsumer(s)
 		display.update(s, stop, isStopped)
@@ -301,7 +313,7 @@ func (r *localRun) setStatusHandler(ctx context.Context, cancel context.CancelFu
 			reportClockJumpBlocker(env, busy, r.statusLine.Name(), r.setup.hasInput())
 		}
 		if rounds := r.request.rounds; rounds != nil {
-			lossEndsRunAfter := max(waits.Long, env.config.LongWait) + minConsumerStopTime
+			lossEndsRunAfter := max(waits.Long, r.setup.longWait()) + minConsumerStopTime
 			rounds.pool.Stalls(isStopped && s.Now-stop.At > lossEndsRunAfter)
 		}
 		if monitor := r.discoveryMonitor; monitor != nil {
@@ -309,6 +321,9 @@ func (r *localRun) setStatusHandler(ctx context.Context, cancel context.CancelFu
 			if monitor.mustEndRun() {
 				cancel()
 			}
+		}
+		if probe.Probe != nil {
+			return probe.isOver(s.Now)
 		}
 		return early.shouldEndNow(ctx, s, stop, isStopped)
 	}

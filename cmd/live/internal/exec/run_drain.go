@@ -52,7 +52,7 @@ func (d *inputProcessedCheck) isDrained(ctx context.Context, v *model.View) bool
 		a.allCommittedAt = time.Now()
 	}
 	isComplete := a.wroteAllRecords() && d.progress.recordsReachedAllSinks()
-	return isComplete || min(time.Since(a.lastWriteAt), time.Since(a.allCommittedAt)) > d.setup.discovered.WriteTimeout
+	return isComplete || min(time.Since(a.lastWriteAt), time.Since(a.allCommittedAt)) > d.setup.writeTimeout()
 }
 
 // pollSink notes the records that --sink prints, if it is time for that.
@@ -76,5 +76,5 @@ func (d *inputProcessedCheck) ignoresInputTopic() bool {
 func (d *inputProcessedCheck) neverCommits() bool {
 	a := d.progress.activity
 	mayHaveNoGroup := !d.setup.discovered.hasBaseline && d.setup.config.Hop.Group == "" && !a.triedCommit
-	return mayHaveNoGroup && a.writtenRecords > 0 && time.Since(a.lastWriteAt) > firstCommitTimeout
+	return mayHaveNoGroup && a.writtenRecords > 0 && time.Since(a.lastWriteAt) > d.setup.timing().UntilNextFlush(firstCommitTimeout)
 }

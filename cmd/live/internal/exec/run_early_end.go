@@ -73,15 +73,15 @@ func (e *earlyRunEndCheck) consumerStopNeedsReplay() bool {
 // hasLostRecord reports whether the program has committed a record and given it up. It gets as long to write it as a program that
 // has committed all records.
 func (e *earlyRunEndCheck) hasLostRecord(ctx context.Context, s supervise.Status, closedConsumer bool) bool {
-	p, known := e.progress, &e.setup.discovered
+	p, known, writeTimeout := e.progress, &e.setup.discovered, e.setup.writeTimeout()
 	lastActivity := p.activity.idleTracker.LastActivity
 	idleTime := min(p.timeWithoutProgress(s), time.Since(lastActivity))
 	state := lostRecordSearchState{
 		lastActivity: lastActivity, lastProgress: s.Advanced, consumerWasClosed: closedConsumer,
-		lateWriteWaitElapsed: idleTime >= max(p.extendTimeoutForRetries(e.setup.config.LongWait), known.WriteTimeout),
+		lateWriteWaitElapsed: idleTime >= max(p.extendTimeoutForRetries(e.setup.longWait()), writeTimeout),
 	}
 	earlierRunWaited := e.confirmedFindings.FailedAfterLateWriteWait(e.rounds.currentSpec(e.setup.spec).Schedule)
-	waitedEnough := state.lateWriteWaitElapsed || earlierRunWaited && idleTime >= known.WriteTimeout
+	waitedEnough := state.lateWriteWaitElapsed || earlierRunWaited && idleTime >= writeTimeout
 	isConsuming := p.activity.triedCommit && p.processes.isReadyForInput
 	if state == e.lastLostRecordSearch || !isConsuming || !waitedEnough {
 		return false

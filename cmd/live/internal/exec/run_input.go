@@ -12,6 +12,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/input"
 	"github.com/hopcheck/hopcheck/sim/rows"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/policy"
 )
 
 const (
@@ -31,9 +32,14 @@ type runInput struct {
 
 func newRunInput(setup *runSetup, a *programActivity, hasRounds bool) *runInput {
 	s, source := setup.spec.Schedule, setup.world.Source()
-	plan := input.Plan{Topic: source.Topic, Records: setup.discovered.RecordsPerRun, With: setup.discovered.profile().EdgeCaseRecordKinds(s)}
-	if s.Input == schedule.Flood {
-		plan.Records = input.FloodSize(int(setup.config.Hop.Partitions)) + 1 // so one batch has an odd size
+	partitions := int(setup.config.Hop.Partitions)
+	flood := input.FloodSize(partitions) + 1 // so one batch has an odd size
+	plan := input.Plan{
+		Topic: source.Topic, With: setup.discovered.profile().EdgeCaseRecordKinds(s),
+		Records: policy.TimingOf(s).Records(s.Input, setup.discovered.RecordsPerRun, flood, partitions),
+	}
+	if probe := setup.world.Probe(); probe != nil {
+		plan.Records, plan.With = len(probe.Arrivals), nil
 	}
 	return &runInput{setup: setup, activity: a, source: source, plan: plan, hasRounds: hasRounds}
 }
@@ -118,6 +124,12 @@ func (in *runInput) planOfRound(number int, s schedule.Schedule) input.Plan {
 // recordsOfRound returns the records of a round with their times, and lets the run wait for them.
 func (in *runInput) recordsOfRound(number int, s schedule.Schedule, pace sim.Pace) (all []sim.Input) {
 	plan := in.planOfRound(number, s)
+	if probe := in.setup.world.Probe(); probe != nil {
+		for _, record := range probe.Input(plan) {
+			all = append(all, sim.Input(record))
+		}
+		return all
+	}
 	for _, record := range plan.Draw() {
 		all = append(all, sim.Input(record))
 	}
@@ -125,17 +137,17 @@ func (in *runInput) recordsOfRound(number int, s schedule.Schedule, pace sim.Pac
 		all = in.setup.config.Hop.ReferenceInput(all)
 	}
 	span := inputDuration(s, pace)
-	first := plan.Reader.First
+	first, timing := plan.Reader.First, policy.TimingOf(s)
 	if partitions := int(in.setup.config.Hop.Partitions); in.setup.spec.RecordOrder != nil {
 		all = sim.Ordered(all, partitions, plan.Reader.Identify, in.setup.spec.RecordOrder)
-		span = in.orderedInputDuration()
+		span, timing.Period = in.orderedInputDuration(), 0 // a batch keeps their order
 	} else {
 		all = pace.Of(all, partitions)
 	}
 	if pace == sim.TailPace {
 		first += plan.Records - len(all)
 	}
-	for i, at := range input.Times(s.Input, len(all), span, s.Seed) {
+	for i, at := range timing.Arrivals(s.Input, len(all), span, s.Seed) {
 		// A new group that has skipped records commits past them only if more come after its restart.
 		if in.setup.config.NewGroup && len(s.Faults) > 0 && i >= max(len(all)-input.Keys, len(all)/2) {
 			at += 2*in.setup.discovered.StartupTime + minWriteTimeout + byClock(0, engine.Restart(1))

@@ -54,7 +54,7 @@ func (w *lateWriteWait) beginRound() {
 func (w *lateWriteWait) keepWaiting(ctx context.Context) bool {
 	goesOn := !w.setup.endsWhenIdle() && w.policyWait.KeepWaiting(ctx)
 	if goesOn {
-		w.statusLine.Set(describeLateWriteWait(w.progress, w.setup.config.LongWait))
+		w.statusLine.Set(describeLateWriteWait(w.progress, w.setup.longWait()))
 	}
 	return goesOn
 }

@@ -2,6 +2,7 @@ package exec
 
 import (
 	"path/filepath"
+	"time"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/proc"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/runtimes/printed"
@@ -32,6 +33,27 @@ func (s *runSetup) isJudgedByBaseline() bool { return s.discovered.hasBaseline &
 
 // endsWhenIdle reports whether the run ends after a time without a write, because no commit says when the program is done.
 func (s *runSetup) endsWhenIdle() bool { return s.world.Rest.Long > 0 }
+
+// timing is that of the program, as far as it is known. The input follows that of the schedule.
+func (s *runSetup) timing() policy.Timing { return s.world.Profile().Timing }
+
+// writeTimeout returns for how long a run waits for the next write after the last commit.
+func (s *runSetup) writeTimeout() time.Duration {
+	if timing := s.timing(); timing.Step == policy.Writes {
+		return max(s.discovered.WriteTimeout, timing.UntilNextFlush(discoveryWriteTimeout))
+	}
+	return s.discovered.WriteTimeout
+}
+
+func (s *runSetup) afterLastCommit() time.Duration {
+	if !s.hasInput() || s.withoutProgram {
+		return 0
+	}
+	return s.timing().AfterLastCommit()
+}
+
+// longWait is Config.LongWait for this program.
+func (s *runSetup) longWait() time.Duration { return s.timing().Patience(s.config.LongWait) }
 
 func (s *runSetup) checksRules() bool {
 	return len(s.config.Hop.Rules) > 0 && s.hasInput() && !s.isBaselineRun()

@@ -50,12 +50,16 @@ func (r *waitDescriber) describeCurrentWait(s supervise.Status) waits.Wait {
 		return r.describeReplicationWait()
 	case isStarting || !r.setup.hasInput():
 		return r.describeProgramStartWait(s)
+	case r.setup.world.Probe() != nil:
+		return waits.Wait{For: r.setup.world.Probe().Purpose, State: "That shows for how long each run must wait"}
 	case s.Deploying:
 		return waits.Wait{For: "the new process of a deploy to join its group"}
 	case !s.Answered:
 		return waits.Wait{For: "responses to its requests", More: r.quoteNewestLog}
 	case !s.Fed && r.setup.spec.Schedule.Idle() > 0 && r.progress.processes.gotInput:
 		return waits.Wait{For: "the end of the quiet time"}
+	case r.awaitsFlush(s):
+		return waits.Wait{For: "the program's next flush", State: "It " + r.setup.timing().String(), Advice: r.setup.timing().Advice()}
 	case !s.Fed:
 		return waits.Wait{For: "the program to read all partitions and get its input"}
 	case r.setup.config.isPipeline() && r.progress.pipeline.hasUncommittedRecords:
@@ -70,9 +74,15 @@ func (r *waitDescriber) describeCurrentWait(s supervise.Status) waits.Wait {
 			Advice: r.setup.config.adviceUnlessFlagSet("rest", "If it never pauses for so long, add a shorter --rest"),
 		}
 	case r.progress.activity.hasDrained():
-		return describeLateWriteWait(r.progress, r.setup.config.LongWait)
+		return describeLateWriteWait(r.progress, r.setup.longWait())
 	}
 	return r.describeOffsetCommitWait(s)
+}
+
+// awaitsFlush reports whether a slow program has records, and is not late with them.
+func (r *waitDescriber) awaitsFlush(s supervise.Status) bool {
+	timing := r.setup.timing()
+	return timing.Period > 0 && r.progress.processes.gotInput && r.progress.timeWithoutProgress(s) < timing.UntilNextFlush(0)
 }
 
 func (r *waitDescriber) quoteNewestLog() string {
@@ -83,7 +93,7 @@ func (r *waitDescriber) quoteNewestLog() string {
 func (r *waitDescriber) shortProgressText(s supervise.Status) string {
 	all := r.progress.activity.inputRecords()
 	switch {
-	case !r.setup.hasInput() || !r.progress.processes.gotInput:
+	case all == 0 || !r.progress.processes.gotInput:
 		return ""
 	case !r.progress.activity.triedCommit:
 		return fmt.Sprintf("%d of %d written", r.progress.activity.writtenRecords, all)

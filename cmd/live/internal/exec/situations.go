@@ -18,7 +18,7 @@ func inputShapes(env *testEnv, p policy.ProgramProfile, firstRun *runResult) ([]
 		FloodSize: input.FloodSize(int(env.config.Hop.Partitions)), WhyNoGaps: engine.WhyNoGaps(firstRun.History),
 		TimePerRecord: p.Input.TimePerRecord, TimeBetweenWrites: firstRun.Writes.TimePerRecord, StuckAfter: env.startOptions.progressTimeout(),
 	}
-	if env.config.NoFlood {
+	if env.config.NoFlood && p.Timing.Batch == 0 {
 		p.Input.WhyNoFlood = "--records is set"
 	}
 	situations, omissions := p.SpecialInputShapes(env.config.policyCapabilities())

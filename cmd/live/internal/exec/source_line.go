@@ -52,7 +52,7 @@ func (l *sourceLineFinder) addSourceLines(ctx context.Context, f *sim.Failure, t
 	if usual := f.Story.Usual; !hasOwnLine(first) && usual == h {
 		l.replayForSourceLine(ctx, h, f.Schedule, f.Story.Missing, tell)
 	} else if !hasOwnLine(first) && usual != nil {
-		l.replayForSourceLine(ctx, usual, noFaults, f.Story.Missing, tell)
+		l.replayForSourceLine(ctx, usual, noFaults(l.discovered.hop.World), f.Story.Missing, tell)
 	}
 }
 

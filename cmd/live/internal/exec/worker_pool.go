@@ -48,8 +48,12 @@ func (p *workerPool) acquire(mayUseWorker, needsOwnClock bool) (w *workerHandle)
 	return w
 }
 
-// release takes back a result of acquire.
-func (p *workerPool) release(w *workerHandle) {
+// release takes back a result of acquire. A worker whose clock is hours ahead gets no further run: first rows may have expired there.
+func (p *workerPool) release(w *workerHandle, isHoursAhead bool) {
+	if isHoursAhead && w != nil && w.link != nil {
+		w.link.End()
+		return
+	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	switch {

@@ -86,6 +86,7 @@ func (g *Program) runCampaign(ctx context.Context, about description, o campaign
 	play := func(ctx context.Context, s schedule.Schedule, w *campaign.Worker) (*campaign.Run, error) {
 		if aims {
 			s.Seed, s.Input, s.Only, s.Records = saved.Seed, saved.Input, saved.Only, saved.Records
+			s = policy.TimingOf(saved).Stamp(s)
 		}
 		return g.playAndConfirm(ctx, s, w)
 	}
@@ -148,7 +149,8 @@ func (g *Program) options(about description, s schedule.Schedule) supervise.Opti
 	return supervise.Options{
 		Manifest: proc.Manifest{ID: id, Target: g.Target, Choice: worlds.Choice{World: about.Name, Program: &command}},
 		World:    w, Schedule: s, Traffic: about.Traffic, Folder: proc.Folder(filepath.Join(g.Out, id)),
-		Safety: cmp.Or(g.Safety, w.Safety) + s.Idle() + s.InputPauses(), Liveness: cmp.Or(g.Liveness, w.Liveness), Leaves: true,
-		PerRecord: about.timePerRecord(),
+		Safety:   about.Timing.FaultWindow(cmp.Or(g.Safety, w.Safety)) + s.Idle() + s.InputPauses(),
+		Liveness: about.Timing.Patience(cmp.Or(g.Liveness, w.Liveness)), Leaves: true,
+		PerRecord: about.timePerRecord(), AfterLastCommit: about.Timing.AfterLastCommit(),
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/policy"
 )
 
 // openServices opens the servers of a hop, and lets the program set them up. Close them also after an error.
@@ -50,7 +51,7 @@ func (g *Program) staging() (url string, err error) {
 // setUp runs one replica without input, until it reads. By then it has run its migrations.
 func (g *Program) setUp(ctx context.Context, about description) error {
 	const longest = 30 * time.Second // as in a simulation
-	about.Replicas, about.Traffic = 1, sim.Traffic{}
+	about.Replicas, about.Traffic, about.Timing = 1, sim.Traffic{}, policy.Timing{}
 	// As in a simulation, the program may create its other topics itself.
 	about.Topics = slices.DeleteFunc(slices.Clone(about.Topics), func(t sim.Topic) bool {
 		stated := slices.ContainsFunc(about.Delivery.Sinks, func(s sim.Sink) bool { return s.Name == "topic "+t.Name })

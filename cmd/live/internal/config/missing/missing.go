@@ -36,6 +36,8 @@ type Start struct {
 	Reads, Got, Commits bool
 	// Silent says that it has written nothing for them. WantsTopic says that the test does not know which topic to fill.
 	Silent, WantsTopic bool
+	// WaitedBriefly says that it has written nothing, but the test has not waited for a slow flush.
+	WaitedBriefly bool
 	// SQL is the key of its database, such as "postgres", or "".
 	SQL string
 	// Has reports whether the program has a variable.
@@ -62,7 +64,7 @@ func (s Start) Lines() (all []Line) {
 		all = With(all, sign(s)...)
 	}
 	if len(all) == 0 { // each of those would also keep a good record from its effect
-		return record(s)
+		return append(rest(s), record(s)...)
 	}
 	return all
 }
@@ -179,6 +181,15 @@ var (
 	ofRegistry = lazy.MustCompile(`(?i)magic.?byte|schema.?registry`)
 )
 
+func rest(s Start) []Line {
+	if !s.WaitedBriefly || !s.Got || s.Exits || slices.ContainsFunc(s.Log, isErrorLine) {
+		return nil
+	}
+	return []Line{{Key: "rest", Value: "15m", Why: "if it collects records: a time above its flush interval"}}
+}
+
+func isErrorLine(line string) bool { return logline.IsError(logline.Message(line)) }
+
 func record(s Start) []Line {
 	if !s.Got || !s.Exits && !s.Silent {
 		return nil
@@ -186,7 +197,7 @@ func record(s Start) []Line {
 	const marks = "one real record as JSON, with {id} or {uuid} for its ID"
 	const before, after = 20, 200 // lines of a stack
 	errors, said := "", ""
-	if i := slices.IndexFunc(s.Log, func(line string) bool { return logline.IsError(logline.Message(line)) }); i >= 0 {
+	if i := slices.IndexFunc(s.Log, isErrorLine); i >= 0 {
 		errors, said = strings.Join(s.Log[max(i-before, 0):min(i+after, len(s.Log))], "\n"), ". It fails at the test's record"
 	}
 	all := []Line{{Key: "record", Value: options.Mark, Why: marks + said}}

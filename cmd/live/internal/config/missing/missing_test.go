@@ -39,6 +39,9 @@ func TestLines(t *testing.T) {
 		{Start{Reads: true, Got: true, Exits: true, Log: []string{`File "fastavro/_read.pyx"`, "EOFError: Expected 3 bytes"}},
 			"record: <fill in> schema: <fill in> bare: true"},
 		{Start{Reads: true, Got: true, Silent: true, Log: []string{"ERROR SerializationException: Unknown magic byte!"}}, "record: <fill in> schema: <fill in>"},
+		{Start{Reads: true, Got: true, Silent: true, WaitedBriefly: true}, "rest: 15m record: <fill in>"},
+		{Start{Reads: true, Got: true, Commits: true, WaitedBriefly: true}, "rest: 15m"},
+		{Start{Reads: true, Got: true, Silent: true, WaitedBriefly: true, Log: []string{"ERROR no such field"}}, "record: <fill in>"},
 		{Start{Reads: true, Got: true, Silent: true, Commits: true, Log: []string{"uses avro 1.12"}}, "record: <fill in>"},
 	} {
 		c.start.Dir, c.start.Has = dir, func(name string) bool { return name == "HAS_VALUE" }

@@ -1,6 +1,7 @@
 package clock
 
 import (
+	"context"
 	"strings"
 	"sync"
 	"time"
@@ -31,6 +32,18 @@ func Hold(d time.Duration) { tracer.Ask(tracer.Hold, d, nil) }
 
 // Rush lets each jump go 2 s for some time on the clock, whatever timers it passes. So these may be late by that much. A time of 0 ends it.
 func Rush(d time.Duration) { tracer.Ask(tracer.Rush, d, nil) }
+
+// Skip lets some time pass in one jump, and returns then. No program may run meanwhile.
+func Skip(ctx context.Context, d time.Duration) {
+	if d <= 0 || !tracer.Ask(tracer.Skip, d, nil) {
+		return
+	}
+	select {
+	case <-time.After(d):
+	case <-ctx.Done():
+		tracer.Ask(tracer.Skip, 0, nil)
+	}
+}
 
 // Leave makes [Run] return [Unavailable]. The clock jumps no more, and this process gets SIGTERM.
 func Leave(why string) { tracer.Ask(tracer.Leave, 0, []byte(why)) }

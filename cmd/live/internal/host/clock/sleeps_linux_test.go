@@ -3,6 +3,7 @@
 package clock
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"os/exec"
@@ -34,7 +35,7 @@ func sleeper(sleep func(time.Duration)) func([]string) {
 
 func init() {
 	roles["nanosleep"], roles["Sleep"], roles["ticks"] = sleeper(nanosleep), sleeper(time.Sleep), countTicks
-	roles["real-timer"], roles["rush"] = awaitRealTimer, rush
+	roles["real-timer"], roles["rush"], roles["skip"] = awaitRealTimer, rush, skip
 	// This prints how far the clock has jumped during a program, which a busy machine can only lessen, and what was stretched.
 	roles["counts"] = func(command []string) {
 		Start()
@@ -122,6 +123,20 @@ func rush([]string) {
 		jumped[i] = Ahead() - before
 	}
 	fmt.Println(jumped[0] > 5*time.Second, jumped[1] < 2*time.Second)
+}
+
+func TestSkip(t *testing.T) {
+	if got := onClock(t, "skip"); got != "true true" {
+		t.Errorf("a day has passed, in a few jumps: %s", got)
+	}
+}
+
+func skip([]string) {
+	Start()
+	began := time.Now()
+	Skip(context.Background(), 24*time.Hour)
+	jumps, _ := Spent()
+	fmt.Println(time.Since(began).Round(time.Hour) == 24*time.Hour, jumps < 100)
 }
 
 func TestRealAfterFunc(t *testing.T) {

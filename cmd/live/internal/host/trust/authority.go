@@ -26,7 +26,7 @@ type Folder string
 const (
 	caFile, keyFile = "ca.pem", "ca.key"
 	caName          = "Hopcheck test CA"
-	validFor        = 30 * 24 * time.Hour
+	validFor        = 365 * 24 * time.Hour // on a clock that jumps, the test of an hourly sink takes weeks
 )
 
 // New makes a CA in a temporary folder, which only this user can read.

@@ -72,17 +72,29 @@ func (e *estimate) workOf(s schedule.Schedule, starts float64) time.Duration {
 	if !e.waits && policy.NeedsExactSleeps(s) {
 		work += time.Duration(s.Faults[len(s.Faults)-1].Action.For.Minutes() * float64(workOfOutageMinute))
 	}
+	if !e.waits {
+		work += time.Duration(waitForFlushes(s).Minutes() * float64(workOfOutageMinute))
+	}
 	return work
+}
+
+// waitForFlushes returns for how long a run waits for the timer of a slow program: during its input, and after it.
+func waitForFlushes(s schedule.Schedule) time.Duration {
+	if s.Input == "" || s.Input == schedule.Backlog || s.Input == schedule.Flood {
+		return s.Period
+	}
+	return s.Period + policy.TimingOf(s).InputSpan(0)
 }
 
 // waitOf returns for how long a run only waits.
 func (e *estimate) waitOf(s schedule.Schedule) (wait time.Duration) {
-	for _, f := range s.Faults {
-		if e.waits {
-			wait = max(wait, f.Action.For)
-		}
+	if !e.waits {
+		return 0
 	}
-	return wait
+	for _, f := range s.Faults {
+		wait = max(wait, f.Action.For)
+	}
+	return wait + waitForFlushes(s)
 }
 
 // ended counts a run.
@@ -130,4 +142,14 @@ func (r *runner) timeLeft(running int) time.Duration {
 		return took * time.Duration(r.Shard.Share(r.Schedules)-r.soFar.Schedules) / time.Duration(r.estimate.runs)
 	}
 	return r.estimate.left(took, queued, max(running, 1))
+}
+
+// warnOfSlowTest says once how long the test of a slow program will take, if that is a minute or more.
+func (r *runner) warnOfSlowTest(left time.Duration) {
+	timing := r.World.Profile().Timing
+	if r.toldTime || !timing.IsSlow() || left < time.Minute || r.Announce == nil {
+		return
+	}
+	r.toldTime = true
+	r.Announce(timing.Expectation(left))
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/host/clock"
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/program"
+	"github.com/hopcheck/hopcheck/cmd/live/internal/run/round"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
@@ -26,6 +27,7 @@ type runner struct {
 	soFar    *sim.Report // nil before the first run
 	ended    int         // runs, also those that the report does not count
 	estimate estimate
+	toldTime bool // of a slow test
 	warnings []string
 	doubts   []props.Broken
 	replays  map[string]*Replays // by the text of each schedule that has failed
@@ -104,7 +106,7 @@ func (r *runner) playAll(batch []schedule.Schedule) ([]*sim.Result, error) {
 			r.broken[j.run.History] = j.run
 		}
 		r.ended++
-		if r.Note("the test " + Describe(j.Schedule) + outcomeOf(j.run)); r.ended > 1 { // the first one has run before
+		if r.Note(logLine(j.Schedule, j.run)); r.ended > 1 { // the first one has run before
 			r.estimate.ended(j.Schedule, j.run.History)
 		}
 		results[slices.Index(jobs, j)] = j.run.Result()
@@ -112,12 +114,16 @@ func (r *runner) playAll(batch []schedule.Schedule) ([]*sim.Result, error) {
 	return results, nil
 }
 
-// outcomeOf ends the line of a run in the log.
-func outcomeOf(run *Run) string {
-	if len(run.Broken) == 0 {
-		return ": ok"
+// logLine says what the test did in a run, and what came of it. A fault that has not struck proves nothing, so such a run is not "ok".
+func logLine(s schedule.Schedule, run *Run) string {
+	missed := round.Missed(s, run.Result().Unfired)
+	switch {
+	case len(run.Broken) > 0:
+		return "the test " + Describe(s) + ": broke " + run.Broken[0].Property
+	case len(missed) > 0:
+		return fmt.Sprintf("not tested: this fault did not strike, because its event did not come: %s", missed[0])
 	}
-	return ": broke " + run.Broken[0].Property
+	return "the test " + Describe(s) + ": ok"
 }
 
 // found passes on the first failure of a run with faults. Its replays, its bound and its line may take minutes.
@@ -188,6 +194,7 @@ func (r *runner) announce(running []schedule.Schedule) {
 	default:
 		phase, left = fmt.Sprintf("%s, run %d", phase, so.Schedules), r.timeLeft(len(running))
 	}
+	r.warnOfSlowTest(left)
 	r.Expect(left)
 	r.Tell(phase)
 }
@@ -205,6 +212,9 @@ func Describe(s schedule.Schedule) string {
 	text := Sentences(s)
 	if text == "" {
 		text = "caused no fault"
+	}
+	if s.Midnight > 0 {
+		text += ", and a day ended meanwhile"
 	}
 	if s.Input != "" {
 		text += " (input: " + s.Input + ")"

@@ -323,3 +323,19 @@ func TestRoomForNewProcess(t *testing.T) {
 		t.Error("only the first run must end")
 	}
 }
+
+func TestFaultThatDidNotStrikeIsNotOK(t *testing.T) {
+	s, err := schedule.Parse(strings.NewReader("world w\nseed 1\ncrash p/0 life 1 after call put 1\n"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var run Run
+	run.Schedule = s
+	if got := logLine(s, &run); !strings.HasSuffix(got, ": ok") {
+		t.Errorf("a fault that struck: %s", got)
+	}
+	run.Unfired = []string{s.Faults[0].String()}
+	if got := logLine(s, &run); !strings.HasPrefix(got, "not tested: this fault did not strike") {
+		t.Errorf("a fault that did not: %s", got)
+	}
+}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
@@ -68,19 +69,27 @@ func (f Fit) needsNewProcess(fault schedule.Fault) bool {
 
 // Struck reports whether a round has had the faults of its schedule. Of errors in a row, the first is enough, because a
 // program may stop after it. So it may before a signal that is due some time after another fault.
-func Struck(s schedule.Schedule, unfired []schedule.Fault) bool {
-	return !slices.ContainsFunc(unfired, func(f schedule.Fault) bool {
+func Struck(s schedule.Schedule, unfired []schedule.Fault) bool { return len(Missed(s, unfired)) == 0 }
+
+// Missed returns the faults among the unfired ones that [Struck] asks for. Of one fault for several replicas, one strike is enough.
+func Missed(s schedule.Schedule, unfired []schedule.Fault) []schedule.Fault {
+	return slices.DeleteFunc(slices.Clone(unfired), func(f schedule.Fault) bool {
+		struckOtherReplica := slices.ContainsFunc(s.Faults, func(other schedule.Fault) bool {
+			isTwin := props.HopOf(other.At.Proc) == props.HopOf(f.At.Proc) && !slices.Contains(unfired, other)
+			other.At.Proc = f.At.Proc
+			return isTwin && other == f
+		})
 		followsStruckFault := f.Verb == "stop" && slices.ContainsFunc(s.Faults, func(first schedule.Fault) bool {
 			return first.At == f.At && first.Action.Do == schedule.Down && !slices.Contains(unfired, first)
 		})
 		f.At.Nth--
-		return !slices.Contains(s.Faults, f) && !followsStruckFault
+		return slices.Contains(s.Faults, f) || followsStruckFault || struckOtherReplica
 	})
 }
 
 // Alone reports whether a schedule shares its run with no other. Its input is judged in another way, or its faults outlast a round.
 func Alone(s schedule.Schedule) bool {
-	return slices.Contains(schedule.Situations(), s.Input) || s.Input == schedule.Lull || Demotes(s) ||
+	return slices.Contains(schedule.Situations(), s.Input) || s.Input == schedule.Lull || s.Midnight > 0 || Demotes(s) ||
 		slices.ContainsFunc(s.Faults, func(f schedule.Fault) bool { return f.Action.Do == schedule.Change })
 }
 

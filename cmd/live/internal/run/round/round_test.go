@@ -131,6 +131,10 @@ func TestStruck(t *testing.T) {
 	if !Struck(s, s.Faults[1:]) || Struck(s, s.Faults) {
 		t.Error("a program may exit before its SIGTERM, but the outage must strike")
 	}
+	s = scheduleOf(t, "crash P after call put 1;crash p/1 life 1 after call put 1")
+	if !Struck(s, s.Faults[1:]) || len(Missed(s, s.Faults)) != 2 {
+		t.Error("the fault must strike one of the replicas")
+	}
 }
 
 func TestSeparable(t *testing.T) {

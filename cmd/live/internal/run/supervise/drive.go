@@ -52,6 +52,7 @@ func (r *run) drive(ctx context.Context) (bool, error) {
 		if !healed && !struck {
 			wait = pace.quiet
 		}
+		wait = max(wait, r.AfterLastCommit)
 		if at := proc.Now() - r.Began - now.Sub(since); r.Program != nil && drained && r.look.advance.Busy(at, pace.settle) {
 			wait = max(wait, r.look.advance.Wrote+pace.quiet-at)
 		}

@@ -48,6 +48,8 @@ type Options struct {
 	Tell func(doing string)
 	// PerRecord is the [engine.TimePerRecord] of the program.
 	PerRecord time.Duration
+	// AfterLastCommit is for how long a world that has drained goes on at least, because the program may still have work.
+	AfterLastCommit time.Duration
 	// Written are the events in Folder. A caller that also reads them saves time by setting this.
 	Written *Events
 	// Started is called with the process ID of each life, possibly concurrently.
@@ -61,6 +63,8 @@ type Options struct {
 	Rushes bool
 	// SkipsFaultTime reports whether the idle time of the present round's faults may pass in long jumps too, and then it does. It may be nil.
 	SkipsFaultTime func() bool
+	// RushesFrom, if above 0, lets all idle time pass in long jumps from that time of the run on. Such a run must not be judged.
+	RushesFrom time.Duration
 	// BacksOff reports whether a process that keeps exiting at the same request may stay down for most of an outage, and then it
 	// does. It may be nil.
 	BacksOff func() bool

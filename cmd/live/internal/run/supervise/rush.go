@@ -31,16 +31,20 @@ func exactTimeAfter(e *model.Event) time.Duration {
 	return 0
 }
 
-// rushIfIdle lets the rest of a fault pass in long jumps, until the programs do something again.
+// rushIfIdle lets the rest of a fault or of a probe pass in long jumps, until the programs do something again.
 func (r *run) rushIfIdle() {
 	now := proc.Now() - r.Began
 	r.mu.Lock()
 	left := r.calm - now - exactBeforeEnd
 	r.mu.Unlock()
+	isProbe := r.RushesFrom > 0 && now >= r.RushesFrom && r.look.advance.At > 0
+	if isProbe {
+		left = r.Safety
+	}
 	isIdle := now >= r.look.exactUntil && left > exactBeforeEnd
 	if !isIdle {
 		r.stopRushing()
-	} else if !r.rushing && r.SkipsFaultTime != nil && r.SkipsFaultTime() {
+	} else if !r.rushing && (isProbe || r.SkipsFaultTime != nil && r.SkipsFaultTime()) {
 		r.rushing = true
 		clock.Rush(left)
 	}

@@ -95,6 +95,9 @@ func (c *testCase) chosenModes() []string {
 }
 
 func (c *testCase) skipUnlessPossible(t *testing.T, mode string) {
+	if why := c.cannot[onRealClock]; why != "" && *realClock && mode == inExec {
+		t.Skip(why)
+	}
 	if why := c.cannot[mode]; why != "" {
 		t.Skip(why)
 	}

@@ -42,6 +42,9 @@ type testCase struct {
 // notStuck is what live exec calls the property "stuck".
 const notStuck = "processes all records"
 
+// onRealClock can follow "cannot", as a mode can. It is for exec with -cases.real.
+const onRealClock = "real clock"
+
 // claims are the keys whose value is a verdict.
 var claims = append(sim.Claims(), sim.SameState, sim.OncePerEvent, sim.AllOrNothing, notStuck)
 
@@ -110,7 +113,7 @@ func (c *testCase) set(key, value string) (err error) {
 	case slices.Contains(claims, sim.Claim(key)), key == alike.RuleName:
 		c.answers[key], err = value, oneOf(value, "held", "no", "unknown", "not judged")
 	case cannot:
-		c.cannot[mode], err = value, oneOf(mode, inTest, inExec, inRun, inJudge)
+		c.cannot[mode], err = value, oneOf(mode, inTest, inExec, inRun, inJudge, onRealClock)
 	case key == "program":
 		c.hop.Program, err = value, oneOf(value, slices.Sorted(maps.Keys(alike.Programs))...)
 	case key == "needs":

@@ -68,6 +68,8 @@ func (t *tracer) serve(c *call) {
 		t.heldUntil = max(t.heldUntil, now()+time.Duration(c.args[3]))
 	case Rush:
 		t.rushUntil = now() + t.ahead + time.Duration(c.args[3])
+	case Skip:
+		t.skipUntil = now() + t.ahead + time.Duration(c.args[3])
 	case JumpsSoFar:
 		answer = t.jumps
 	case CPUSoFar:

@@ -70,7 +70,11 @@ func (t *tracer) nextJump(looked time.Duration) time.Duration {
 		}
 		latest = min(latest, p.nextTimer()+mostLate, real+t.ahead+timerfd+mostLate)
 	}
-	if real+t.ahead+RushBy <= t.rushUntil && t.starts == 1 { // another run on this clock has not asked for it
+	switch left := t.skipUntil - real - t.ahead; {
+	case t.starts > 1: // another run on this clock has not asked for a long jump
+	case left > longestJump:
+		return left
+	case real+t.ahead+RushBy <= t.rushUntil:
 		return RushBy
 	}
 	return min(cmp.Or(t.lastTimeout(latest), latest)-real-t.ahead, longestJump)

@@ -32,6 +32,7 @@ const (
 	Rush
 	JumpsSoFar
 	CPUSoFar
+	Skip
 )
 
 // Job is a program that is to run outside of the clock.

@@ -1,0 +1,45 @@
+package cover
+
+import (
+	"slices"
+	"strings"
+	"testing"
+)
+
+func TestWritesThatLackAFault(t *testing.T) {
+	for name, c := range map[string]struct {
+		table    Table
+		warning  string
+		untested bool
+	}{
+		"both have met it": {table: Table{Strict: true, Writes: []Write{{"put a", Met, Met}}}},
+		"no kill":          {Table{Strict: true, Writes: []Write{{"put a", NotMet, Met}}}, "no kill has met the write put a", true},
+		"no refusal":       {Table{Strict: true, Writes: []Write{{"put a", Met, NotMet}}}, "no refusal has met the write put a", true},
+		"not strict":       {Table{Writes: []Write{{"put a", NotMet, NotMet}}}, "no kill and no refusal has met the write put a", false},
+		"a limit of the user": {
+			Table{Strict: true, Left: 3, Writes: []Write{{"put a", Met, NotMet}}},
+			"no refusal has met the write put a, because the test had too few runs", false,
+		},
+		"an accepted risk": {
+			Table{Strict: true, Writes: []Write{{"put a", Met, LeftOut}}},
+			"no refusal has met the write put a, because that risk is accepted", false,
+		},
+		"the risk of the other fault is accepted": {
+			Table{Strict: true, Writes: []Write{{"put a", NotMet, LeftOut}}}, "no kill and no refusal has met the write put a", true,
+		},
+	} {
+		if got := strings.Join(c.table.Warnings(), "\n"); got != c.warning {
+			t.Errorf("%s: the warning is %q, want %q", name, got, c.warning)
+		}
+		if got := c.table.Untested(); strings.Contains(got, "--without 'untested:put a'") != c.untested {
+			t.Errorf("%s: Untested is %q", name, got)
+		}
+	}
+}
+
+func TestShardsMeetAWriteTogether(t *testing.T) {
+	got := joinWrites([]Write{{"put a", Met, NotMet}}, []Write{{"put a", NotMet, Met}, {"put b", NotMet, NotMet}})
+	if want := []Write{{"put a", Met, Met}, {"put b", NotMet, NotMet}}; !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}

@@ -1,0 +1,198 @@
+package sim
+
+import (
+	"errors"
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"time"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/cover"
+	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/policy"
+	"github.com/hopcheck/hopcheck/sim/support/probe"
+)
+
+// findTimed is find with another way to run a world without faults. It first takes the program for a quick one. If probes then show
+// that it collects records, it begins again, with the times that follow from that.
+func (h *Hop) findTimed(name string, run runner) (World, delivery, error) {
+	stated, usual := *h, usualRun{run: run}
+	quick, d, err := h.findBy(name, usual.play)
+	if !h.canBeProbed(usual, d, err) {
+		return quick, d, err
+	}
+	found, probeErr := probe.Find(probe.Program{
+		Topic: d.Topic, FirstRun: usual.history, Untestable: err != nil, Strict: h.Strict, Rest: h.Rest,
+		IgnoreCommits: h.Rest > 0 || h.Relay != nil || len(usual.world.Groups) == 0, MaySkipRecords: h.Filters,
+		Play: func(p *probe.Probe) (*model.History, error) {
+			return run(h.probeWorld(usual.world, d.Topic, p), ProbePace)
+		},
+	})
+	if probeErr != nil {
+		return quick, d, probeErr
+	}
+	omissions := omittedByProbes(found)
+	if why := h.whyTimingIsUnused(found.Timing); !found.IsSlow() || why.inGo != "" {
+		if why.inGo != "" && err == nil {
+			quick.hop.referee.timingNote, d.timingNote = &why, &why
+		}
+		if err == nil && why.inGo == "" {
+			quick.hop.referee.timingOmissions, d.timingOmissions = omissions, omissions
+		}
+		return quick, d, h.withProbes(err, found, why)
+	}
+	*h, h.timing = stated, found.Timing
+	w, d, slowErr := h.findBy(name, run)
+	if err == nil {
+		w.hop.quickWaits = &endWaits{settle: quick.hop.settle, rest: quick.Rest}
+	}
+	if slowErr == nil {
+		w.hop.referee.timingOmissions, d.timingOmissions = omissions, omissions
+	}
+	return w, d, slowErr
+}
+
+// usualRun is a runner that keeps the last run with the usual input.
+type usualRun struct {
+	run     runner
+	world   World
+	history *model.History // nil if there was none
+	failed  bool           // some run could not be finished
+}
+
+func (u *usualRun) play(w World, pace Pace) (*model.History, error) {
+	h, err := u.run(w, pace)
+	u.failed = u.failed || err != nil
+	if pace == UsualPace && w.Input != nil && w.hop.later == 0 {
+		u.world, u.history = w, h
+	}
+	return h, err
+}
+
+// canBeProbed reports whether probes can tell more about a program. err is from its first discovery. Windows of event time would look
+// like a timer to them.
+func (h Hop) canBeProbed(usual usualRun, d delivery, err error) bool {
+	setting, _ := errors.AsType[*SettingError](err)
+	hasOtherProblem := usual.failed || errors.Is(err, ErrKeepsState) || setting != nil && setting.Wrong
+	return h.Request == "" && usual.history != nil && d.later == nil && !hasOtherProblem
+}
+
+// probeWorld returns the world of a probe. w is that of a usual run.
+func (h Hop) probeWorld(w World, topic string, p *probe.Probe) World {
+	h.Records = len(p.Arrivals)
+	w = (&paces{world: w}).at(ProbePace)
+	w.hop.probe, w.hop.linger, w.Rest = p, 0, engine.Patience{}
+	w.Naming = NamingBy(h.reader())
+	w.Safety, w.Drained = p.Lasts+time.Minute, func(*model.View) bool { return false }
+	w.Input = func(rng *rand.Rand) (all []Input) {
+		plan := h.plan(topic, schedule.Schedule{}, rng)
+		plan.Begin = referenceBegins
+		for _, in := range p.Input(plan) {
+			all = append(all, Input(in))
+		}
+		return all
+	}
+	return w.Synced()
+}
+
+// Probe returns the description of a run at [ProbePace], and nil for other runs.
+//
+// For Hopcheck's commands.
+func (w World) Probe() *probe.Probe { return w.hop.probe }
+
+// whyTimingIsUnused says why a test cannot follow the timing of its program, or is empty.
+func (h Hop) whyTimingIsUnused(t policy.Timing) words {
+	switch {
+	case h.Rest > 0 && t.Period >= h.Rest:
+		return wordsf("the program %s, but %s is only %v, so the test does not wait for that. Remove that setting", t, restField, h.Rest)
+	case t.OnlyBySize() && (h.Pipeline != nil || h.source.HasEntities()):
+		return wordsf("the program %s. The test cannot fill such batches in a pipeline or with entities, so give it a flush interval", t)
+	}
+	return words{}
+}
+
+// withProbes adds what the probes have seen to the error of a program that has written nothing. why may be empty.
+func (h Hop) withProbes(err error, found probe.Result, why words) error {
+	switch silent, isSilent := errors.AsType[NoEffect](err); {
+	case err != nil && why.inGo != "":
+		return errorf("%w: %s", ErrNotTested, why)
+	case !isSilent:
+		return err
+	case found.OpenUpload:
+		return errorf("%w: the program reads %s and begins an upload, but has not completed it%s. Shorten its flush interval for the test, "+
+			"or let the test wait for longer than that:\n  %s", ErrNotTested, silent.Topic, triedByProbes(found), longerRest(found))
+	case found.Waited > 0:
+		return errorf("%w\nIt has written nothing%s. If it collects records for longer, or more of them, lower that setting for the test, "+
+			"or let the test wait:\n  %s", err, triedByProbes(found), longerRest(found))
+	}
+	return err
+}
+
+func triedByProbes(found probe.Result) string {
+	switch {
+	case found.Filled:
+		return fmt.Sprintf(" within %.0f minutes, or at %d records", found.Waited.Minutes(), probe.LargestBatch)
+	case found.Waited > 0:
+		return fmt.Sprintf(" within %.0f minutes", found.Waited.Minutes())
+	}
+	return ""
+}
+
+// longerRest returns the setting for a wait that is longer than that of the probes.
+func longerRest(found probe.Result) words {
+	minutes := max(2*int(found.Waited.Minutes()), 15)
+	return words{"Rest", fmt.Sprintf("Rest: %d * time.Minute,", minutes), fmt.Sprintf("--rest %dm", minutes)}
+}
+
+// omittedByProbes says what the program may do beyond that which the probes have tried.
+func omittedByProbes(found probe.Result) (all []cover.Omission) {
+	if found.Step == policy.Writes && found.Batch == 0 {
+		o := cover.Omission{What: "a flush by size", Kind: cover.NotPossible, Why: "not measured on the real clock"}
+		if found.Filled {
+			o.Why = fmt.Sprintf("none within %d records", probe.LargestBatch)
+		}
+		all = append(all, o)
+	}
+	if found.GaveUpAfter > 0 {
+		what := fmt.Sprintf("work by a timer of more than %.0fm", math.Floor(found.GaveUpAfter.Minutes()))
+		all = append(all, cover.Omission{What: what, Kind: cover.NeedsSetting, Why: "--strict"})
+	}
+	return all
+}
+
+// endWaits say for how long a simulated run goes on after the program seems to be done.
+type endWaits struct {
+	settle time.Duration
+	rest   engine.Patience
+}
+
+// endWaitsFor returns those of a schedule. One without a timing keeps its digest, unless it must wait in full.
+func (w World) endWaitsFor(s schedule.Schedule) endWaits {
+	quick := w.hop.quickWaits
+	if quick == nil || policy.TimingOf(s).IsSlow() {
+		return endWaits{settle: max(w.hop.settle, w.hop.timing.AfterLastCommit()), rest: w.Rest}
+	}
+	waits := endWaits{settle: quick.settle, rest: w.Rest}
+	if bothEndEarly := quick.rest.Long > 0 && w.Rest.Short < w.Rest.Long; bothEndEarly {
+		waits.rest.Short = quick.rest.Short
+	}
+	return waits
+}
+
+// uncommittedRecordsAllowed returns how many records of each partition of a topic need no commit. mayWait is [policy.Timing.MayWait]. A run with
+// a single record is there to show that it waits.
+func uncommittedRecordsAllowed(v *model.View, topic string, mayWait int) int64 {
+	if mayWait == 0 {
+		return 0
+	}
+	var records int64
+	for p := range v.Partitions(topic) {
+		records += v.InputEnd(topic, p)
+	}
+	if records <= 1 {
+		return 0
+	}
+	return int64(mayWait - 1)
+}

@@ -1,0 +1,110 @@
+package probe
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props/proptest"
+)
+
+// runWith returns a run in which one record comes after a second. Each further line is a time, and a request of the program.
+func runWith(t *testing.T, lines ...string) *model.History {
+	t.Helper()
+	var text strings.Builder
+	text.WriteString("1 0s p/0 life 1 request Fetch 1 [orders/0 @0]\n2 1s world/0 life 1 request Produce 1 [orders/0 {id=a}]\n" +
+		"3 1s world/0 life 1 reply Produce 1 done of=2 [orders/0 @0 {@0 id=a}]\n")
+	for i, line := range lines {
+		at, request, _ := strings.Cut(line, " ")
+		op, parts, _ := strings.Cut(request, " ")
+		ask, answer, seq := "request", "reply", 4+2*i
+		if op == strings.ToLower(op) {
+			ask, answer = "call", "return"
+		}
+		fmt.Fprintf(&text, "%d %s p/0 life 1 %s %s %d %s\n", seq, at, ask, op, i+1, parts)
+		fmt.Fprintf(&text, "%d %s p/0 life 1 %s %s %d done of=%d %s\n", seq+1, at, answer, op, i+1, seq, parts)
+	}
+	return proptest.History(t, text.String())
+}
+
+const (
+	write  = " Produce [invoices/0 {id=a}]"
+	copied = " Produce [archive/0 {id=a}]"
+	commit = " OffsetCommit group=g [orders/0 @1]"
+)
+
+// findIn lets each probe but that for a full batch have the same run. With no run, no probe is played, as on the real clock.
+func findIn(t *testing.T, first, probed *model.History) (found Result, probes int) {
+	t.Helper()
+	found, err := Find(Program{Topic: "orders", FirstRun: first, Strict: true, Play: func(p *Probe) (*model.History, error) {
+		if probes++; p.onePartition {
+			return runWith(t), nil
+		}
+		return probed, nil
+	}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return found, probes
+}
+
+func TestWhatARunShows(t *testing.T) {
+	for name, c := range map[string]struct {
+		run        []string
+		want       string
+		probes     int
+		worksLater bool
+	}{
+		"quick":                 {run: []string{"2s" + write, "6s" + commit}, probes: 1},
+		"a late write":          {run: []string{"302s" + write, "303s" + commit}, want: "writes every 5m", probes: 3},
+		"a commit before it":    {run: []string{"2s" + commit, "61s" + write}, want: "writes every 1m", probes: 3},
+		"a late commit":         {run: []string{"2s" + write, "61s" + commit}, want: "commits every 1m", probes: 2},
+		"work after the commit": {run: []string{"2s" + write, "2s" + commit, "601s" + copied}, want: "rewrites every 10m", probes: 2, worksLater: true},
+	} {
+		run := runWith(t, c.run...)
+		if found, probes := findIn(t, run, run); found.String() != c.want || probes != c.probes || found.WorksLater != c.worksLater {
+			t.Errorf("%s: got %q after %d probes: %+v", name, found, probes, found.WorksLater)
+		}
+	}
+}
+
+func TestWithoutProbesTheFirstRunCounts(t *testing.T) {
+	if found, _ := findIn(t, runWith(t, "31s"+write), nil); found.Period != 30*time.Second || found.Waited != 0 {
+		t.Errorf("got %v, after waiting %v", found.Period, found.Waited)
+	}
+	if found, _ := findIn(t, runWith(t, "2s create-upload key=lake/a"), nil); !found.OpenUpload || found.IsSlow() {
+		t.Errorf("want an open upload and no period, got %v and %v", found.OpenUpload, found.Period)
+	}
+}
+
+func TestOnlyTheSearchForLaterWorkMayEndEarly(t *testing.T) {
+	for _, strict := range []bool{false, true} {
+		found, err := Find(Program{Topic: "orders", FirstRun: runWith(t, "2s"+write), Strict: strict, Play: func(p *Probe) (*model.History, error) {
+			run := proptest.History(t, `1 0s p/0 life 1 request Fetch 1 [orders/0 @0]
+2 1s world/0 life 1 request Produce 1 [orders/0 {id=a}]
+3 1s world/0 life 1 reply Produce 1 done of=2 [orders/0 @0 {@0 id=a}]
+4 1s p/0 life 1 request Produce 1 [invoices/0 {id=a}]
+5 21s world/0 life 1 request Produce 2 [orders/0 {id=b}]
+6 21s world/0 life 1 reply Produce 2 done of=5 [orders/0 @1 {@1 id=b}]
+7 21s p/0 life 1 request Produce 2 [invoices/0 {id=b}]
+8 22s p/0 life 1 request OffsetCommit 1 group=g [orders/0 @2]
+9 22s p/0 life 1 reply OffsetCommit 1 done of=8 group=g [orders/0 @2]
+`)
+			for i, e := range run.Events() {
+				if p.MayGiveUp(e.At) {
+					t.Errorf("it may give up before event %d", e.Seq)
+				}
+				p.Apply(&run.Events()[i])
+			}
+			if p.MayGiveUp(time.Minute) {
+				p.GiveUp(time.Minute + time.Second)
+			}
+			return run, nil
+		}})
+		if gaveUp := found.GaveUpAfter == time.Minute; err != nil || gaveUp == strict {
+			t.Errorf("strict %v: it gave up after %v: %v", strict, found.GaveUpAfter, err)
+		}
+	}
+}
