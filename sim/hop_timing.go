@@ -168,7 +168,8 @@ type endWaits struct {
 	rest   engine.Patience
 }
 
-// endWaitsFor returns those of a schedule. One without a timing keeps its digest, unless it must wait in full.
+// endWaitsFor returns the waits at the end of a run. A schedule without a period and a batch gets those of a quick program, so that its
+// digest stays the same.
 func (w World) endWaitsFor(s schedule.Schedule) endWaits {
 	quick := w.hop.quickWaits
 	if quick == nil || policy.TimingOf(s).IsSlow() {
@@ -181,8 +182,8 @@ func (w World) endWaitsFor(s schedule.Schedule) endWaits {
 	return waits
 }
 
-// uncommittedRecordsAllowed returns how many records of each partition of a topic need no commit. mayWait is [policy.Timing.MayWait]. A run with
-// a single record is there to show that it waits.
+// uncommittedRecordsAllowed returns how many records of each partition of a topic need no commit. mayWait is
+// [policy.Timing.MayWait]. A run with a single record allows none, because it must show that the last records wait.
 func uncommittedRecordsAllowed(v *model.View, topic string, mayWait int) int64 {
 	if mayWait == 0 {
 		return 0

@@ -70,7 +70,8 @@ func (t *Table) Warnings() (all []string) {
 }
 
 // Untested says why a strict test with this table has not held, and how to accept that. It returns "" unless the
-// table is complete and has a serious [Gap], a [Write] lacks its kill or its refusal, or no kill has met a state in which a record is committed and not stored.
+// table is complete and has a serious [Gap], a [Write] lacks its kill or its refusal, or no kill has met a state in which a record is
+// committed and not stored.
 func (t *Table) Untested() string {
 	var lacks, flags, fields []string
 	t.gaps(func(row string, c Cell) {

@@ -69,7 +69,7 @@ func (s slowSink) run(ctx context.Context) error {
 	if j.Ctx = context.WithoutCancel(ctx); len(batch) > 0 {
 		s.flush(j, batch, false)
 	}
-	j.Commit() // all that was polled is stored by now
+	j.Commit() // a correct sink has uploaded every record that it has polled
 	return j.Err
 }
 
