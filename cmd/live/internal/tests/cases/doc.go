@@ -1,5 +1,5 @@
-// Package cases has only tests. They play each file of cmd/live/cli/testdata/cases by the real commands, and want
-// the same result from all of them. The README there describes the files.
+// Package cases has only tests. They play each case in cmd/live/testdata/cases/all-modes by the real commands, and
+// want the same result from all of them. The README there describes the files.
 //
 //	go test ./cmd/live/internal/tests/cases -cases.all -run TestCases/commits-first/exec
 //

@@ -14,7 +14,7 @@ func TestMistakes(t *testing.T) {
 		"program: none":               `a.txt:1: program: "none" is not one of`,
 		begin:                         "a.txt:1: a case needs the lines program and status",
 		begin + "status 0":            `a.txt:3: want "key: value"`,
-		begin + "recrods: 3":          `a.txt:3: unknown key "recrods"`,
+		begin + "recrods: 3":          `a.txt:3: recrods: unknown key`,
 		begin + "records: 0":          `a.txt:3: records: "0" is not a number above 0`,
 		begin + "program: acks-one":   "a.txt:3: program is in line 2 already",
 		begin + "at least once: fine": `a.txt:3: at least once: "fine" is not one of`,

@@ -1,9 +1,7 @@
 package cases
 
 import (
-	"cmp"
 	"errors"
-	"fmt"
 	"maps"
 	"os"
 	"path/filepath"
@@ -12,12 +10,11 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/tests/corpus"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/testdata/alike"
 )
-
-const folder = "../../../cli/testdata/cases"
 
 // testCase is one file.
 type testCase struct {
@@ -48,59 +45,52 @@ const onRealClock = "real clock"
 // claims are the keys whose value is a verdict.
 var claims = append(sim.Claims(), sim.SameState, sim.OncePerEvent, sim.AllOrNothing, notStuck)
 
-// repeats are the keys that a file may have several times.
-var repeats = []string{"says", "saved", "rows", "results"}
+// repeatable are the keys that a file may have several times.
+var repeatable = []string{"says", "saved", "rows", "results"}
 
 func load(t *testing.T) (all []*testCase) {
 	t.Helper()
-	files, err := os.ReadDir(folder)
+	found, err := corpus.Find(root)
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, f := range files {
-		if f.Name() == "README.md" || strings.HasPrefix(f.Name(), ".") {
+	for _, c := range found {
+		if c.Mode != corpus.AllModes {
 			continue
 		}
-		path := filepath.Join(folder, f.Name())
+		path := filepath.Join(c.Dir, corpus.File)
 		text, err := os.ReadFile(path)
 		if err != nil {
 			t.Fatal(err)
 		}
-		c, err := parse(path, string(text))
+		parsed, err := parse(path, string(text))
 		if err != nil {
 			t.Fatal(err)
 		}
-		all = append(all, c)
+		all = append(all, parsed)
 	}
 	return all
 }
 
 func parse(path, text string) (*testCase, error) {
-	name, isText := strings.CutSuffix(filepath.Base(path), ".txt")
-	if !isText {
-		return nil, fmt.Errorf("%s:1: the name of a case must end in .txt", path)
+	sections, err := corpus.Sections(path, text)
+	if err != nil {
+		return nil, err
 	}
-	c := &testCase{name: name, path: path, flags: map[string][]string{}, cannot: map[string]string{}, answers: map[string]string{}}
-	lines := make(map[string]int) // by key
-	for i, line := range strings.Split(text, "\n") {
-		if line = strings.TrimSpace(line); line == "" || line[0] == '#' {
-			continue
-		}
-		var err error
-		switch key, value, ok := strings.Cut(line, ": "); {
-		case !ok:
-			err = errors.New(`want "key: value"`)
-		case lines[key] > 0 && !slices.Contains(repeats, key):
-			err = fmt.Errorf("%s is in line %d already", key, lines[key])
-		default:
-			lines[key], err = i+1, c.set(key, strings.TrimSpace(value))
-		}
-		if err != nil {
-			return nil, fmt.Errorf("%s:%d: %w", path, i+1, err)
-		}
+	if len(sections) > 1 {
+		return nil, sections[1].Heading.Errorf("a case with a line program has no sections")
+	}
+	c := &testCase{
+		name: filepath.Base(filepath.Dir(path)), path: path,
+		flags: map[string][]string{}, cannot: map[string]string{}, answers: map[string]string{},
+	}
+	lines, repeats := sections[0], func(key string) bool { return slices.Contains(repeatable, key) }
+	if err := lines.Each(repeats, func(l corpus.Line) error { return c.set(l.Key, l.Value) }); err != nil {
+		return nil, err
 	}
 	if key, problem := c.contradiction(lines); problem != "" {
-		return nil, fmt.Errorf("%s:%d: %s", path, cmp.Or(lines[key], 1), problem)
+		l, _ := lines.Find(key)
+		return nil, l.Errorf("%s", problem)
 	}
 	return c, nil
 }
@@ -111,40 +101,38 @@ func (c *testCase) set(key, value string) (err error) {
 	case options[key] != nil:
 		err = options[key](c, value)
 	case slices.Contains(claims, sim.Claim(key)), key == alike.RuleName:
-		c.answers[key], err = value, oneOf(value, "held", "no", "unknown", "not judged")
+		c.answers[key], err = value, corpus.OneOf(value, "held", "no", "unknown", "not judged")
 	case cannot:
-		c.cannot[mode], err = value, oneOf(mode, inTest, inExec, inRun, inJudge, onRealClock)
+		c.cannot[mode], err = value, corpus.OneOf(mode, inTest, inExec, inRun, inJudge, onRealClock)
 	case key == "program":
-		c.hop.Program, err = value, oneOf(value, slices.Sorted(maps.Keys(alike.Programs))...)
+		c.hop.Program, err = value, corpus.OneOf(value, slices.Sorted(maps.Keys(alike.Programs))...)
 	case key == "needs":
-		c.needs, err = listOf(value, slices.Sorted(maps.Keys(needs))...)
+		c.needs, err = corpus.ListOf(value, slices.Sorted(maps.Keys(needs))...)
 	case key == "short":
-		c.short, err = true, oneOf(value, "yes")
+		c.short, err = true, corpus.OneOf(value, "yes")
 	case key == "real time":
-		c.realTime, err = listOf(value, inExec, inRun)
+		c.realTime, err = corpus.ListOf(value, inExec, inRun)
 	case key == "status":
 		c.status, _ = strconv.Atoi(value)
-		err = oneOf(value, "0", "1", "4")
+		err = corpus.OneOf(value, "0", "1", "4")
 	case key == "says":
 		c.says = append(c.says, value)
 	case key == "not protected":
 		c.exposed = value
 	case key == "table":
-		c.fullTable, err = true, oneOf(value, "filled")
+		c.fullTable, err = true, corpus.OneOf(value, "filled")
 	default:
-		return fmt.Errorf("unknown key %q: README.md lists the keys", key)
+		return errors.New("unknown key. all-modes/README.md lists the keys")
 	}
-	if err != nil {
-		return fmt.Errorf("%s: %w", key, err)
-	}
-	return nil
+	return err
 }
 
 // contradiction finds lines that do not fit together, or that leave the case with too little to compare.
-func (c *testCase) contradiction(lines map[string]int) (key, problem string) {
+func (c *testCase) contradiction(lines corpus.Section) (key, problem string) {
+	_, hasStatus := lines.Find("status")
 	verdicts := slices.Collect(maps.Values(c.answers))
 	switch {
-	case lines["program"] == 0 || lines["status"] == 0:
+	case c.hop.Program == "" || !hasStatus:
 		return "", "a case needs the lines program and status"
 	case c.status == 0 && !slices.Contains(verdicts, "held") && (!slices.Contains(verdicts, "unknown") || len(c.says) == 0):
 		return "status", "status 0 needs a claim with the verdict held, or an unknown one and its question in a line says"
@@ -162,20 +150,4 @@ func (c *testCase) contradiction(lines map[string]int) (key, problem string) {
 		return "real time", "it names a mode that cannot play the case"
 	}
 	return "", ""
-}
-
-func oneOf(value string, allowed ...string) error {
-	if !slices.Contains(allowed, value) {
-		return fmt.Errorf("%q is not one of: %s", value, strings.Join(allowed, ", "))
-	}
-	return nil
-}
-
-// listOf splits a value at its commas.
-func listOf(value string, allowed ...string) (all []string, err error) {
-	for item := range strings.SplitSeq(value, ",") {
-		item = strings.TrimSpace(item)
-		all, err = append(all, item), cmp.Or(err, oneOf(item, allowed...))
-	}
-	return all, err
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/tests/corpus"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/testdata/alike"
@@ -20,7 +21,7 @@ var options = map[string]func(c *testCase, value string) error{
 		for _, claim := range claims {
 			known = append(known, string(claim))
 		}
-		names, err := listOf(value, known...)
+		names, err := corpus.ListOf(value, known...)
 		for _, name := range names {
 			c.hop.Claims = append(c.hop.Claims, sim.Claim(name))
 		}
@@ -48,7 +49,7 @@ var options = map[string]func(c *testCase, value string) error{
 		return err
 	},
 	"without": func(c *testCase, value string) (err error) {
-		c.hop.Without, err = listOf(value, sim.Risks()...)
+		c.hop.Without, err = corpus.ListOf(value, sim.Risks()...)
 		c.flag(inExec, "--without", strings.Join(c.hop.Without, ","))
 		return err
 	},
@@ -82,12 +83,12 @@ var options = map[string]func(c *testCase, value string) error{
 	"redis": func(c *testCase, value string) error {
 		c.hop.Redis = true
 		c.flag(inExec, "--redis", "--redis-port", "0") // other tests may need the usual port
-		return oneOf(value, "yes")
+		return corpus.OneOf(value, "yes")
 	},
 	"toy": func(c *testCase, value string) error {
 		c.hop.Toy = true
 		c.flag(inExec, "--toy")
-		return oneOf(value, "yes")
+		return corpus.OneOf(value, "yes")
 	},
 	"rule": func(c *testCase, value string) error {
 		c.hop.Rule = value
@@ -97,17 +98,17 @@ var options = map[string]func(c *testCase, value string) error{
 	"strict": func(c *testCase, value string) error {
 		c.hop.Strict = true
 		c.flag(inExec, "--strict")
-		return oneOf(value, "yes")
+		return corpus.OneOf(value, "yes")
 	},
 	"long faults": func(c *testCase, value string) error {
 		c.flag(inExec, "--outage=0")
 		c.flag(inRun, "--outage=0")
-		return oneOf(value, "yes")
+		return corpus.OneOf(value, "yes")
 	},
 	"with": func(c *testCase, value string) error {
 		c.hop.With = append(c.hop.With, value)
 		c.flag(inExec, "--with", value)
-		return oneOf(value, sim.Downtime)
+		return corpus.OneOf(value, sim.Downtime)
 	},
 	"runs": func(c *testCase, value string) error { // a simulation has time for the whole table
 		_, err := count(value)
@@ -119,7 +120,7 @@ var options = map[string]func(c *testCase, value string) error{
 		c.flag(inTest, "-hopcheck.keep-going")
 		c.flag(inExec, "--keep-going")
 		c.flag(inRun, "--keep-going")
-		return oneOf(value, "yes")
+		return corpus.OneOf(value, "yes")
 	},
 	"saved": func(c *testCase, value string) error {
 		c.saved = append(c.saved, value)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"flag"
 	"fmt"
 	"io/fs"
 	"os"
@@ -28,8 +29,7 @@ const root, programs = "../../../../..", "./sim/testdata/alike"
 // asProgram is the first argument that makes this binary a program of package alike.
 const asProgram = "program"
 
-// binaries is the folder for what the tests build.
-var binaries string
+var binaries = flag.String("cases.binaries", "", "the folder for what the tests build, which is not built again. Default: a new one")
 
 func TestMain(m *testing.M) {
 	if len(os.Args) == 3 && os.Args[1] == asProgram {
@@ -41,11 +41,14 @@ func TestMain(m *testing.M) {
 		}
 		return
 	}
-	var err error
-	if binaries, err = os.MkdirTemp("", "hopcheck-cases-"); err != nil {
-		panic(err)
+	if flag.Parse(); *binaries == "" {
+		dir, err := os.MkdirTemp("", "hopcheck-cases-")
+		if err != nil {
+			panic(err)
+		}
+		defer os.RemoveAll(dir)
+		*binaries = dir
 	}
-	defer os.RemoveAll(binaries)
 	m.Run()
 }
 
@@ -59,7 +62,10 @@ var (
 
 func binary(name string, simulates bool, verb string, args ...string) func() (string, error) {
 	return sync.OnceValues(func() (string, error) {
-		path := filepath.Join(binaries, name)
+		path := filepath.Join(*binaries, name)
+		if _, err := os.Stat(path); err == nil {
+			return path, nil
+		}
 		args := append([]string{"-o", path, "-ldflags=-s"}, args...)
 		build := exec.Command("go", append([]string{verb}, args...)...)
 		if simulates {

@@ -1,0 +1,2 @@
+create table orders (id text primary key);
+create table outbox (number bigserial primary key, id text);

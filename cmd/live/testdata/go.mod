@@ -1,0 +1,2 @@
+// This keeps the cases out of the source that simrun carries and copies.
+module cases
