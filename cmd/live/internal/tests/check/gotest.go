@@ -29,11 +29,11 @@ var (
 
 // testsOf builds the tests in the folder of a case.
 func (m *machine) testsOf(ctx context.Context, c *corpus.Case) (string, error) {
-	simrun, err := m.build(ctx, m.repository, "go", "build", "-ldflags=-s", "./cmd/simrun")
+	simrun, err := m.build(ctx, m.repository, "go", "build", "./cmd/simrun")
 	if err != nil {
 		return "", err
 	}
-	return m.build(ctx, c.Dir, simrun, "test", "-c", "-vet=off", "-ldflags=-s", ".")
+	return m.build(ctx, c.Dir, simrun, "test", "-c", "-vet=off", ".")
 }
 
 func testCommand(p corpus.Play, s site) ([]string, error) {
@@ -86,7 +86,7 @@ func passed(log, test string) bool { return strings.Contains(log, "--- PASS: "+t
 // inAllModes returns the function that plays a case by the Go test for such cases.
 func (m *machine) inAllModes(ctx context.Context, c *corpus.Case, env []string) (play func() error, err error) {
 	dir := filepath.Join(m.repository, allModesTests)
-	tests, err := m.build(ctx, dir, "go", "test", "-c", "-vet=off", "-ldflags=-s", ".")
+	tests, err := m.build(ctx, dir, "go", "test", "-c", "-vet=off", ".")
 	return func() error {
 		name := filepath.Base(c.Dir)
 		log, err := m.output(ctx, dir, env, tests, "-test.v", "-test.timeout", longestCampaign.String(),

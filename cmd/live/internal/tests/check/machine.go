@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io"
@@ -23,9 +24,9 @@ type machine struct {
 	env        []string
 	cures      string // the page with the cure for each client
 	live       string // empty to build it
-	binaries   string // a temporary folder
+	binaries   string // a temporary folder for what the tests of all modes build
 
-	built     map[string]string   // paths, by folder and command
+	built     map[string]bool     // by path
 	installed map[string][]string // environments, by what they have
 }
 
@@ -34,7 +35,7 @@ var ofDeveloper = regexp.MustCompile(`^(HOPCHECK_|AWS_|KAFKA_|REDIS_|PG|` +
 	`(DATABASE_URL|GITHUB_STEP_SUMMARY|CLASSPATH|NODE_PATH|PYTHONPATH|RUNS|ONLY|LIVE|PACKAGES)=)`)
 
 func newMachine(repository, live string) (m *machine, err error) {
-	m = &machine{built: map[string]string{}, installed: map[string][]string{}}
+	m = &machine{built: map[string]bool{}, installed: map[string][]string{}}
 	if m.repository, err = filepath.Abs(repository); err != nil {
 		return nil, err
 	}
@@ -100,20 +101,23 @@ func (m *machine) liveCommand(ctx context.Context, _ *corpus.Case) (string, erro
 	if m.live != "" {
 		return m.live, nil
 	}
-	return m.build(ctx, m.repository, "go", "build", "-ldflags=-s", "./cmd/live")
+	return m.build(ctx, m.repository, "go", "build", "./cmd/live")
 }
 
 // build runs a command such as `go build` in a folder, with a flag -o, and returns the path of the binary.
+// That is in the user's cache, so Go links it again only after a change.
 func (m *machine) build(ctx context.Context, dir, tool, verb string, args ...string) (string, error) {
-	key := fmt.Sprint(dir, args)
-	if m.built[key] == "" {
-		path := filepath.Join(m.binaries, fmt.Sprint(len(m.built)), filepath.Base(filepath.Join(dir, args[len(args)-1])))
-		if _, err := m.output(ctx, dir, m.env, append([]string{tool, verb, "-o", path}, args...)...); err != nil {
-			return "", err
-		}
-		m.built[key] = path
+	cache, err := os.UserCacheDir()
+	if err != nil {
+		return "", err
 	}
-	return m.built[key], nil
+	source := filepath.Join(dir, args[len(args)-1])
+	path := filepath.Join(cache, "hopcheck", fmt.Sprintf("built-%.8x", sha256.Sum256([]byte(source))), filepath.Base(source))
+	if !m.built[path] {
+		_, err = m.output(ctx, dir, m.env, append([]string{tool, verb, "-o", path, "-ldflags=-s", "-buildvcs=false"}, args...)...)
+		m.built[path] = err == nil
+	}
+	return path, err
 }
 
 // ending is how a command has ended.
