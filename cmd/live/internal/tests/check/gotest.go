@@ -7,11 +7,11 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/tests/corpus"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
+	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
 // allModesTests is the package that plays a case in all modes.
@@ -20,11 +20,10 @@ const allModesTests = "cmd/live/internal/tests/cases"
 // What a user reads in the log of CheckHop. A replay writes no JSON.
 var (
 	brokenLine   = regexp.MustCompile(`(?m)^\s*(?:also )?broken: ([\w-]+)/`)
-	heldLine     = regexp.MustCompile(`(?m)^ +(\w+(?: \w+)*)  +held\b`)
+	heldLine     = regexp.MustCompile(`(?m)^\s*(Test\w+) held: `)
 	causeLine    = regexp.MustCompile(`(?m)^\s*cause: ([^.]+)\.`)
-	runsLine     = regexp.MustCompile(`(?m)^\s*schedule (\d+)`)
 	scheduleFlag = regexp.MustCompile(`-hopcheck\.replay[= ]'?([^\s']+)`)
-	missedLine   = regexp.MustCompile(`.*` + notStruck + `.*`)
+	missedLine   = regexp.MustCompile(`\S.*` + notStruck + `.*`)
 )
 
 // testsOf builds the tests in the folder of a case.
@@ -40,12 +39,27 @@ func testCommand(p corpus.Play, s site) ([]string, error) {
 	args := []string{s.tool, "-test.v", "-test.timeout=0", "-test.run", "^" + p.Command + "$"}
 	switch p.Depth {
 	case corpus.Replay:
-		args = append(args, "-hopcheck.replay", p.Schedule)
+		path, err := scheduleFor(p, s)
+		if err != nil {
+			return nil, err
+		}
+		args = append(args, "-hopcheck.replay", path)
 	case corpus.Hold:
 		args = append(args, "-hopcheck.seed", s.seed)
 	}
 	words, err := corpus.Words(strings.Join(p.Flags, " "), s.env)
 	return append(args, words...), err
+}
+
+// scheduleFor copies the saved schedule with the name of the test, because a test skips that of another one.
+func scheduleFor(p corpus.Play, s site) (string, error) {
+	saved, err := schedule.Load(p.Schedule)
+	if err != nil {
+		return "", err
+	}
+	saved.World, saved.Digest = p.Command, ""
+	path := filepath.Join(s.out, filepath.Base(p.Schedule))
+	return path, saved.Save(path)
 }
 
 // readTest reads the log, because a test has the status 1 for any failure, and 0 if it was skipped or does not exist.
@@ -61,16 +75,13 @@ func readTest(p corpus.Play, s site, end ending) (corpus.Outcome, error) {
 	if !filepath.IsAbs(o.Schedule) {
 		o.Schedule = filepath.Join(s.dir, o.Schedule)
 	}
-	o.Runs, _ = strconv.Atoi(first(runsLine)) // 0 for a test that holds
 	for _, found := range brokenLine.FindAllStringSubmatch(log, -1) {
 		o.Broken = append(o.Broken, found[1])
 	}
 	o.Broken = slices.Compact(o.Broken)
 	switch {
 	case end.status == 0 && passed(log, p.Command):
-		for _, found := range heldLine.FindAllStringSubmatch(log, -1) {
-			o.Held = append(o.Held, found[1])
-		}
+		o.Held = strings.Fields(first(heldLine))
 	case end.status == 1 && len(o.Broken) > 0:
 		o.Status = exit.Broken
 	case end.status == 1 && strings.Contains(log, "not tested: "):

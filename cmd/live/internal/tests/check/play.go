@@ -133,7 +133,7 @@ func summary(o corpus.Outcome) string {
 	case len(o.Broken) == 0:
 		return fmt.Sprint("status ", o.Status)
 	}
-	return fmt.Sprintf("run %d broke: %s; cause: %s", o.Runs, strings.Join(o.Broken, ", "), cmp.Or(o.Cause, "none"))
+	return fmt.Sprintf("broke: %s; cause: %s", strings.Join(o.Broken, ", "), cmp.Or(o.Cause, "none"))
 }
 
 func indented(text string) string {

@@ -51,7 +51,6 @@ type Case struct {
 	Mode     Mode
 	Needs    []string
 	Copy     []string // files and folders that the programs need beside those of Dir
-	Schedule string   // a path, which need not exist yet
 	Depths   []Depth
 	Commands map[Role]string
 	Tries    int // how often a replay of the wrong program may be tried
@@ -60,7 +59,8 @@ type Case struct {
 	Breaks, Holds []string // claims of the wrong program, and of the correct one
 	Cause, Client string
 
-	scoped []scopedLine
+	scoped        []scopedLine
+	usualSchedule string // its name, unless a line has another one
 }
 
 // scopedLine is a line for each run of a case, or with a scope only for one role or depth, as in "hold flags: --kills 8".
@@ -73,7 +73,7 @@ func (l scopedLine) appliesTo(d Depth, role Role) bool {
 	return l.scope == "" || l.scope == string(d) || l.scope == string(role)
 }
 
-var scopedKeys = []string{"flags", "env", "build", "says", "never says", "result"}
+var scopedKeys = []string{"flags", "env", "build", "says", "never says", "result", "schedule"}
 
 func splitScope(key string) (scope, rest string) {
 	scope, rest, _ = strings.Cut(key, " ")
@@ -85,7 +85,7 @@ func splitScope(key string) (scope, rest string) {
 
 func repeats(key string) bool {
 	_, key = splitScope(key)
-	return slices.Contains(scopedKeys, key)
+	return slices.Contains(scopedKeys, key) && key != "schedule"
 }
 
 // Parse returns the cases of a file. Their names begin with name.
@@ -104,7 +104,7 @@ func Parse(name, path, text string) ([]Case, error) {
 	var all []Case
 	for _, variant := range variants {
 		c := Case{Name: name, Dir: filepath.Dir(path), Mode: Exec, Commands: map[Role]string{}, Tries: 1, Status: exit.Broken}
-		c.Schedule = filepath.Join(c.Dir, cmp.Or(variant.Heading.Value, "case")+".schedule")
+		c.usualSchedule = cmp.Or(variant.Heading.Value, "case") + ".schedule"
 		if variant.Heading.Value != "" {
 			c.Name += ":" + variant.Heading.Value
 		}
@@ -171,8 +171,6 @@ func (c *Case) set(l Line) (err error) {
 		c.Needs, err = ListOf[string](l.Value)
 	case "copy":
 		c.Copy, err = ListOf[string](l.Value)
-	case "schedule":
-		c.Schedule = filepath.Join(c.Dir, l.Value)
 	case "depths":
 		c.Depths, err = ListOf(l.Value, Depths...)
 	case "tries":

@@ -58,7 +58,7 @@ func TestSectionsShareTheFirstLines(t *testing.T) {
 	for _, c := range cases {
 		for _, depth := range c.Depths {
 			for _, p := range c.Plays(depth) {
-				got = append(got, strings.Join(slices.Concat([]string{c.Name, string(depth), c.Schedule}, c.Needs, p.Flags, []string{p.Command}), " "))
+				got = append(got, strings.Join(slices.Concat([]string{c.Name, string(depth), p.Schedule}, c.Needs, p.Flags, []string{p.Command}), " "))
 			}
 		}
 	}

@@ -14,7 +14,6 @@ import (
 type Outcome struct {
 	Status       int
 	Broken, Held []string // claims
-	Runs         int
 	// Missed says why the faults of a replay have shown nothing, and is empty if all have struck.
 	Missed string
 

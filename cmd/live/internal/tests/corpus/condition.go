@@ -15,6 +15,9 @@ type condition struct {
 	factor                float64 // with it, value is a path too, as in "faults >= 0.5 * runs"
 }
 
+// none is the value of a field that the JSON leaves out.
+const none = "none"
+
 var conditionSyntax = regexp.MustCompile(`^(\S+) (=|<=|>=) (?:([\d.]+) \* )?(.+)$`)
 
 func parseCondition(text string) (c condition, err error) {
@@ -36,6 +39,9 @@ func parseCondition(text string) (c condition, err error) {
 func (c condition) check(json string) error {
 	got, want := gjson.Get(json, c.path), gjson.Result{Type: gjson.String, Str: c.value}
 	if !got.Exists() {
+		if c.value == none {
+			return nil
+		}
 		return fmt.Errorf("the result has no %s", c.path)
 	}
 	if c.factor != 0 {

@@ -20,9 +20,12 @@ func TestCasesOfRepository(t *testing.T) {
 	}
 	replayed := make(map[string]bool)
 	for _, c := range cases {
-		if slices.Contains(c.Depths, Replay) {
-			replayed[c.Schedule] = true
-			if _, err := schedule.Load(c.Schedule); err != nil {
+		if !slices.Contains(c.Depths, Replay) {
+			continue
+		}
+		for _, p := range c.Plays(Replay) {
+			replayed[p.Schedule] = true
+			if _, err := schedule.Load(p.Schedule); err != nil {
 				t.Errorf("%s: %v", c.Name, err)
 			}
 		}

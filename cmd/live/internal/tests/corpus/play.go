@@ -1,6 +1,7 @@
 package corpus
 
 import (
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -10,9 +11,10 @@ import (
 // Play is one program of a case at one depth, with the lines that apply to it.
 type Play struct {
 	*Case
-	Depth   Depth
-	Role    Role
-	Command string
+	Depth    Depth
+	Role     Role
+	Command  string
+	Schedule string // a path, which need not exist yet
 
 	Flags, Env, Build        []string
 	Says, NeverSays, Results []string
@@ -38,8 +40,9 @@ func (c *Case) play(d Depth, role Role) Play {
 		}
 		return all
 	}
+	schedules := append([]string{c.usualSchedule}, values("schedule")...)
 	return Play{
-		Case: c, Depth: d, Role: role, Command: c.Commands[role],
+		Case: c, Depth: d, Role: role, Command: c.Commands[role], Schedule: filepath.Join(c.Dir, schedules[len(schedules)-1]),
 		Flags: values("flags"), Env: values("env"), Build: values("build"),
 		Says: values("says"), NeverSays: values("never says"), Results: values("result"),
 	}
