@@ -179,7 +179,7 @@ func (c *Case) set(l Line) (err error) {
 		}
 	case "status":
 		c.Status, _ = strconv.Atoi(l.Value) // the next line checks it
-		err = OneOf(l.Value, strconv.Itoa(exit.Broken), strconv.Itoa(exit.NotRun), strconv.Itoa(exit.Undecided))
+		err = OneOf(l.Value, "0", strconv.Itoa(exit.Broken), strconv.Itoa(exit.NotRun), strconv.Itoa(exit.Undecided))
 	case "breaks":
 		c.Breaks, err = ListOf[string](l.Value)
 	case "holds":

@@ -17,7 +17,7 @@ func TestMistakes(t *testing.T) {
 		begin + "hold cause: it":         "a:3: hold cause: unknown key",
 		begin + "wrong: python b.py":     "a:3: wrong is in line 2 already",
 		begin + "status: 4":              "a:3: this status needs the reason",
-		begin + "status: 0":              `a:3: status: "0" is not one of`,
+		begin + "status: 2":              `a:3: status: "2" is not one of`,
 		whole + "flags: --sink 'cat":     "a:4: flags: ",
 		whole + "result: runs < 5":       "a:4: result: want a field",
 		whole + "result: runs <= few":    "a:4: result: ",

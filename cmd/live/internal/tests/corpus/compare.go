@@ -39,7 +39,7 @@ func (p Play) Compare(o Outcome, cures string) error {
 	if o.Status != status {
 		differs("the status is %d, want %d", o.Status, status)
 	}
-	if status == 0 && len(o.Held) == 0 {
+	if p.Role == Correct && len(o.Held) == 0 {
 		differs("no claim has held")
 	}
 	for _, claim := range want {
