@@ -1,0 +1,1 @@
+create table payments (order_id text primary key, payment_id text not null);

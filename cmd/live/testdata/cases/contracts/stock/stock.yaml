@@ -1,0 +1,2 @@
+postgres: stock.sql
+input: stock.jsonl

@@ -1,0 +1,2 @@
+create table orders (id text primary key);
+create table offsets (part int primary key, next bigint not null);

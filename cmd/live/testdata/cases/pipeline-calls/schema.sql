@@ -1,0 +1,1 @@
+create table done (id text primary key);
