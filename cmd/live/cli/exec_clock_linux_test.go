@@ -6,7 +6,6 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
-	"os/exec"
 	"slices"
 	"strings"
 	"testing"
@@ -90,16 +89,9 @@ func scheduleOfVersion4(t *testing.T, fault string) string {
 
 // TestExecLongFaults has programs whose mistake shows only after some time, and their corrections.
 func TestExecLongFaults(t *testing.T) {
-	installed, drivers := os.Getenv("HOPCHECK_EXEC"), os.Getenv("HOPCHECK_DATABASES")
-	if installed == "" || drivers == "" {
-		t.Skip("`.ci/more clock` runs this")
-	}
-	t.Setenv("NODE_PATH", installed+"/node_modules")
+	needsLibraries(t, "clock")
 	t.Setenv(waitsLong, "1")
-	jars, classes := installed+"/jars/*", t.TempDir()
-	if out, err := exec.Command("javac", "-cp", jars, "-d", classes, "testdata/clock/Ship.java").CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, out)
-	}
+	compileJava(t, "testdata/clock/Ship.java")
 	web := []string{"--web=SHIP_URL"}
 	for name, c := range map[string]struct {
 		flags, command []string
@@ -107,11 +99,11 @@ func TestExecLongFaults(t *testing.T) {
 		seconds        float64 // in its source
 	}{
 		"Node": {web, []string{"node", "testdata/clock/ship.js"}, "skips", "exits", 30},
-		"Java": {web, []string{"java", "-cp", jars + ":" + classes, "Ship"}, "skips", "exits", 150},
+		"Java": {web, []string{"java", "Ship"}, "skips", "exits", 150},
 		"Go":   {nil, consumerThat(t, "")[:2], "alike minute-and-drops", "alike minute-and-exits", 60},
 		"Python": {
 			[]string{"--postgres=testdata/clock/schema.sql", "--claim=exactly-once", "--expires=table inbox"},
-			[]string{drivers + "/python/bin/python", "testdata/clock/payments.py"}, "wrong", "right", 300,
+			[]string{"python", "testdata/clock/payments.py"}, "wrong", "right", 300,
 		},
 	} {
 		t.Run(name+"/wrong", func(t *testing.T) {

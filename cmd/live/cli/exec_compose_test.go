@@ -9,9 +9,8 @@ import (
 
 // TestComposeAddresses has programs whose own settings say kafka:29092 and postgres:5432. Each has a fixed port.
 func TestComposeAddresses(t *testing.T) {
-	classes := t.TempDir()
-	t.Setenv("CLASSPATH", withDrivers(t)+"/jars/*:"+classes)
-	mustRun(t, "javac", "-parameters", "-d", classes, "WithJpa.java")
+	withDrivers(t)
+	compileJava(t, "WithJpa.java")
 	for _, c := range []struct{ name, command, schema, breaks string }{
 		{"Python", "python compose/billing.py", "schema.sql", ""},
 		{"Python, wrong", "python compose/billing.py early", "schema.sql", "at least once"},

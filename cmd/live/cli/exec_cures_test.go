@@ -16,26 +16,23 @@ import (
 
 // TestExecCures plays each file testdata/cures/PROGRAM/CAUSE.schedule, without and with the cure of docs/reference/clients.md.
 func TestExecCures(t *testing.T) {
-	clients, spring, frameworks := os.Getenv("HOPCHECK_EXEC"), os.Getenv("HOPCHECK_DATABASES"), os.Getenv("HOPCHECK_CURES")
-	if clients == "" || spring == "" || frameworks == "" {
-		t.Skip("`.ci/more cures` runs this")
-	}
+	needsLibraries(t, "cures")
 	const from = "testdata/cures/"
-	java := func(installed, class string) []string {
+	java := func(jars, class string) []string {
 		classes := t.TempDir()
-		mustRun(t, "javac", "-proc:none", "-cp", installed+"/jars/*", "-d", classes, from+class+".java")
-		return []string{"java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", installed + "/jars/*:" + classes, class}
+		mustRun(t, "javac", "-proc:none", "-cp", os.Getenv(jars), "-d", classes, from+class+".java")
+		return []string{"java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", os.Getenv(jars) + ":" + classes, class}
 	}
 	commands := map[string][]string{
-		model.Librdkafka:  {clients + "/python/bin/python", from + "with_librdkafka.py"},
-		model.KafkaPython: {clients + "/python/bin/python", from + "with_kafka_python.py"},
-		model.KafkaJS:     {"env", "NODE_PATH=" + clients + "/node_modules", "node", from + "with_kafkajs.js"},
-		model.JavaClient:  java(clients, "WithJava"),
-		"Spring":          java(spring, "WithSpring"),
-		model.Aiokafka:    {frameworks + "/python/bin/python", from + "with_aiokafka.py"},
-		"Quix Streams":    {frameworks + "/python/bin/python", from + "with_quix.py"},
-		"NestJS":          {"env", "NODE_PATH=" + frameworks + "/node_modules", "node", from + "with_nest.js"},
-		model.Flink:       java(frameworks, "WithFlink"),
+		model.Librdkafka:  {"python", from + "with_librdkafka.py"},
+		model.KafkaPython: {"python", from + "with_kafka_python.py"},
+		model.KafkaJS:     {"node", from + "with_kafkajs.js"},
+		model.JavaClient:  java("HOPCHECK_JAVA", "WithJava"),
+		"Spring":          java("HOPCHECK_SPRING", "WithSpring"),
+		model.Aiokafka:    {"python", from + "with_aiokafka.py"},
+		"Quix Streams":    {os.Getenv("HOPCHECK_QUIX"), from + "with_quix.py"},
+		"NestJS":          {"node", from + "with_nest.js"},
+		model.Flink:       java("HOPCHECK_FLINK", "WithFlink"),
 	}
 	files, _ := filepath.Glob(from + "*/*" + schedule.Ending) // the pattern is valid
 	if len(files) == 0 {
@@ -96,10 +93,7 @@ func cureInManual(t *testing.T, client, mistake string, nth int) string {
 
 // TestExecCuresOfAnyClient has the causes that need the times of a run, or the steps of several processes.
 func TestExecCuresOfAnyClient(t *testing.T) {
-	installed := os.Getenv("HOPCHECK_CURES")
-	if installed == "" {
-		t.Skip("`.ci/more cures` runs this")
-	}
+	needsLibraries(t, "cures")
 	for mistake, c := range map[string]struct{ program, fault string }{
 		"commits without any write":          {"consumer", "crash program/0 life 1 before request Produce 3"},
 		"a poll that takes too long":         {"consumer", "delay program/0 life 1 request Produce 1 by 10ms"},
@@ -111,7 +105,7 @@ func TestExecCuresOfAnyClient(t *testing.T) {
 			t.Run(mistake+"/"+version, func(t *testing.T) {
 				t.Parallel()
 				command := func(part string) []string {
-					return []string{installed + "/python/bin/python", "testdata/cures/general.py", part, mistake, version}
+					return []string{"python", "testdata/cures/general.py", part, mistake, version}
 				}
 				plan := filepath.Join(t.TempDir(), "schedule")
 				if err := os.WriteFile(plan, []byte("world program\nseed 1\n"+c.fault+"\n"), 0o600); err != nil {

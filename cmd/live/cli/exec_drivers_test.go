@@ -22,19 +22,26 @@ import (
 
 var driverRuns = flag.Int("databases.runs", 0, "runs for each correct program with a database, 0 for its whole table")
 
-// withDrivers enters the folder of the programs. It returns where .ci/more has installed their drivers.
-func withDrivers(t *testing.T) string { return withLibraries(t, "databases") }
+// corpus is the folder of the cases, some of whose programs the tests use too.
+const corpus = "../testdata/cases/"
 
-func withLibraries(t *testing.T, part string) string {
-	installed := os.Getenv("HOPCHECK_" + strings.ToUpper(part))
-	if installed == "" {
+// needsLibraries skips a test unless .ci/more has installed the libraries of its programs.
+func needsLibraries(t testing.TB, part string) {
+	if os.Getenv("HOPCHECK_LIBRARIES") == "" {
 		t.Skipf("`.ci/more %s` runs this", part)
 	}
-	t.Chdir("testdata/" + part)
-	t.Setenv("PATH", installed+"/python/bin:"+os.Getenv("PATH"))
-	t.Setenv("PYTHONDONTWRITEBYTECODE", "1")
-	t.Setenv("NODE_PATH", installed+"/node_modules")
-	return installed
+}
+
+// compileJava puts the classes of some files on the class path.
+func compileJava(t *testing.T, files ...string) {
+	classes := t.TempDir()
+	mustRun(t, "javac", append([]string{"-proc:none", "-parameters", "-d", classes}, files...)...)
+	t.Setenv("CLASSPATH", os.Getenv("CLASSPATH")+":"+classes)
+}
+
+func withDrivers(t *testing.T) {
+	needsLibraries(t, "databases")
+	t.Chdir("testdata/databases")
 }
 
 func mustRun(t *testing.T, program string, args ...string) {
@@ -92,9 +99,8 @@ func testSchedules(t *testing.T, cases map[string]driverCase) {
 }
 
 func TestPostgresSchedules(t *testing.T) {
-	classes := t.TempDir()
-	t.Setenv("CLASSPATH", withDrivers(t)+"/jars/*:"+classes)
-	mustRun(t, "javac", "-parameters", "-d", classes, "WithJdbc.java", "WithJpa.java")
+	withDrivers(t)
+	compileJava(t, "WithJdbc.java", "WithJpa.java")
 	schema, empty := []string{"--postgres=schema.sql"}, []string{"--postgres=empty"}
 	const crash = "crash program/0 life 1 "
 	testSchedules(t, map[string]driverCase{
@@ -108,8 +114,7 @@ func TestPostgresSchedules(t *testing.T) {
 }
 
 func TestDriversOfPostgres(t *testing.T) {
-	classes := t.TempDir()
-	t.Setenv("CLASSPATH", withDrivers(t)+"/jars/*:"+classes)
+	withDrivers(t)
 	schema, empty := []string{"--postgres", "schema.sql"}, []string{"--postgres", "empty"}
 	t.Run("psycopg", func(t *testing.T) {
 		testVariants(t, "python with_psycopg.py", schema, []variant{
@@ -126,11 +131,11 @@ func TestDriversOfPostgres(t *testing.T) {
 	})
 	const java = "java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC billing." // it starts in half the time
 	t.Run("JDBC", func(t *testing.T) {
-		mustRun(t, "javac", "-d", classes, "WithJdbc.java")
+		compileJava(t, "WithJdbc.java")
 		testVariants(t, java+"WithJdbc", schema, variant{"early", "", "at least once"}, variant{"upsert", once, ""})
 	})
 	t.Run("JPA", func(t *testing.T) {
-		mustRun(t, "javac", "-parameters", "-d", classes, "WithJpa.java")
+		compileJava(t, "WithJpa.java")
 		testVariants(t, java+"WithJpa", empty, variant{"--retries=true", once, "exactly once"},
 			variant{"--checks=true", "", "at least once"}, variant{"--checks=true --retries=true", once, ""})
 	})

@@ -15,10 +15,8 @@ import (
 // because the servers are no children of the test and keep their files in memory.
 func BenchmarkFirstRows(b *testing.B) {
 	const mostCPU, mostMemory = 3, 2
-	libraries, live := os.Getenv("HOPCHECK_STORES"), filepath.Join(b.TempDir(), "live")
-	if libraries == "" {
-		b.Skip("`.ci/more first-rows` runs this")
-	}
+	needsLibraries(b, "first-rows")
+	live := filepath.Join(b.TempDir(), "live")
 	if out, err := exec.Command("go", "build", "-o", live, "..").CombinedOutput(); err != nil {
 		b.Fatalf("%v: %s", err, out)
 	}
@@ -32,7 +30,7 @@ func BenchmarkFirstRows(b *testing.B) {
 			for _, n := range []int{10_000, 100_000} {
 				dir := filepath.Join("testdata", c.dir)
 				test := exec.Command(live, "exec", flag, withMoreAccounts(b, filepath.Join(dir, c.first), n), "--claim", once, "--workers", "8",
-					"--out", b.TempDir(), "--", filepath.Join(libraries, "python/bin/python"), c.program, "inbox")
+					"--out", b.TempDir(), "--", "python", c.program, "inbox")
 				test.Dir, test.Env = dir, append(os.Environ(), "PYTHONPATH=../databases", "PYTHONDONTWRITEBYTECODE=1")
 				costs = append(costs, costToMachine(b, test))
 				b.Logf("%d rows: %.0f s of CPU, %.0f s, %.0f MB", n, costs[len(costs)-1].cpu, costs[len(costs)-1].wall, costs[len(costs)-1].memory)

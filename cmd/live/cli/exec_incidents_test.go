@@ -38,9 +38,8 @@ func TestExecIncidents(t *testing.T) {
 
 // Spring's pool keeps a read-only connection for 30 minutes, and then the program goes on.
 func TestExecIncidentsSpareAPoolWithALifetime(t *testing.T) {
-	classes := t.TempDir()
-	t.Setenv("CLASSPATH", withDrivers(t)+"/jars/*:"+classes)
-	mustRun(t, "javac", "-parameters", "-d", classes, "WithJpa.java")
+	withDrivers(t)
+	compileJava(t, "WithJpa.java")
 	plan := savedAs(t, "schedule", "version 3\nworld program\nseed 1\nerror program/0 life 1 call sql-insert 2 read-only\n")
 	testVariants(t, "java billing.WithJpa", []string{"--postgres=empty", "--schedule", plan}, variant{"--checks=true --retries=true", once, ""})
 }

@@ -99,11 +99,8 @@ func TestExecJoinOfAvro(t *testing.T) {
 
 // TestExecLanguagesWithSchemas uses Confluent's own serializers.
 func TestExecLanguagesWithSchemas(t *testing.T) {
-	installed := os.Getenv("HOPCHECK_EXEC")
-	if installed == "" {
-		t.Skip("`.ci/more exec` runs this")
-	}
-	python, generated := filepath.Join(installed, "python", "bin", "python"), t.TempDir()
+	needsLibraries(t, "exec")
+	python, generated := "python", t.TempDir()
 	t.Setenv("PYTHONPATH", generated)
 	if out, err := exec.Command(python, "-m", "grpc_tools.protoc", "-I", sampleFiles, "--python_out", generated,
 		"shop/order.proto", "shop/state.proto").CombinedOutput(); err != nil {

@@ -2,7 +2,6 @@ package cli
 
 import (
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -11,13 +10,8 @@ import (
 )
 
 // TestExecLanguages has a wrong and a right program in each language: those in Python are in docs/tutorials/exec.md.
-// HOPCHECK_EXEC is where .ci/more has installed their Kafka clients.
 func TestExecLanguages(t *testing.T) {
-	installed := os.Getenv("HOPCHECK_EXEC")
-	if installed == "" {
-		t.Skip("`.ci/more exec` runs this")
-	}
-	t.Setenv("NODE_PATH", filepath.Join(installed, "node_modules"))
+	needsLibraries(t, "exec")
 	page, err := os.ReadFile("../../../docs/tutorials/exec.md")
 	if err != nil {
 		t.Fatal(err)
@@ -34,12 +28,9 @@ func TestExecLanguages(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	python := filepath.Join(installed, "python", "bin", "python")
-	jars := filepath.Join(installed, "jars", "*")
-	if out, err := exec.Command("javac", "-cp", jars, "-d", dir, "testdata/exec/Billing.java").CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, out)
-	}
-	java := []string{"java", "-cp", jars + ":" + dir, "Billing"}
+	const python = "python"
+	compileJava(t, "testdata/exec/Billing.java")
+	java := []string{"java", "Billing"}
 	member := []string{python, "testdata/exec/member.py"}
 	for _, test := range []struct {
 		name         string
@@ -51,8 +42,8 @@ func TestExecLanguages(t *testing.T) {
 			"node", []string{"--sink", "cat $HOPCHECK_DIR/invoices"},
 			[]string{"node", "testdata/exec/billing.js", "before"}, []string{"node", "testdata/exec/billing.js", "after"},
 		},
-		{"java", nil, append(java[:4:4], "before"), append(java[:4:4], "checked")},
-		{"java-unchecked", nil, append(java[:4:4], "after"), nil},
+		{"java", nil, append(java, "before"), append(java, "checked")},
+		{"java-unchecked", nil, append(java, "after"), nil},
 		{"kip848-by-name", nil, append(member, "letters", "before"), nil},
 		{"kip848-by-pattern", nil, append(member, "^letters-.*", "before"), append(member, "^letters-.*", "after")},
 	} {

@@ -23,16 +23,9 @@ const relayHolds, relayLoses = "at least once: held", "at least once: no"
 // killedAtFirst kills the relay before its first Produce.
 const killedAtFirst = "--schedule=../../../../../docs/findings/debezium/lost.schedule"
 
-// testRelays needs the libraries that .ci/more installs at HOPCHECK_REPLICATION.
 func testRelays(t *testing.T, relays []logRelay) {
-	installed := os.Getenv("HOPCHECK_REPLICATION")
-	if installed == "" {
-		t.Skip("`.ci/more replication debezium` runs this")
-	}
+	needsLibraries(t, "replication debezium")
 	t.Chdir("testdata/replication")
-	t.Setenv("PATH", filepath.Join(installed, "python", "bin")+":"+os.Getenv("PATH"))
-	t.Setenv("NODE_PATH", filepath.Join(installed, "node_modules"))
-	t.Setenv("CLASSPATH", filepath.Join(installed, "jars", "*"))
 	for _, r := range relays {
 		t.Run(r.name, func(t *testing.T) {
 			flags := slices.Concat([]string{"--postgres=schema.sql", "--request=POST /orders", "--start-timeout=3m", "--relay", r.command}, r.flags)

@@ -114,14 +114,10 @@ func TestExecBadRequests(t *testing.T) {
 	}
 }
 
-// TestExecProducers needs the libraries that .ci/more installs at HOPCHECK_DATABASES.
 func TestExecProducers(t *testing.T) {
-	installed := os.Getenv("HOPCHECK_DATABASES")
-	if installed == "" {
-		t.Skip("`.ci/more producers` runs this")
-	}
+	needsLibraries(t, "producers")
 	shop := func(name string) []string {
-		return []string{filepath.Join(installed, "python", "bin", "python"), "testdata/producers/shop.py", name}
+		return []string{"python", "testdata/producers/shop.py", name}
 	}
 	const post = "--request=POST /orders"
 	for _, c := range []struct {

@@ -60,10 +60,7 @@ func TestExecRedisAndWeb(t *testing.T) {
 
 // TestExecServices has wrong and correct programs with redis-py and requests.
 func TestExecServices(t *testing.T) {
-	installed := os.Getenv("HOPCHECK_EXEC")
-	if installed == "" {
-		t.Skip("`.ci/more redis-web` runs this")
-	}
+	needsLibraries(t, "redis-web")
 	for _, p := range []struct{ name, flags, broken string }{
 		{"ignore_status", "--web payments.invalid", "at least once"},
 		{"mark_first", ownRedis + " --web PAYMENTS_URL", "at least once"},
@@ -74,7 +71,7 @@ func TestExecServices(t *testing.T) {
 		{"store", ownRedis + " --claim exactly-once", ""},
 	} {
 		t.Run(p.name, func(t *testing.T) {
-			command := []string{filepath.Join(installed, "python", "bin", "python"), "testdata/exec/services.py", p.name}
+			command := []string{"python", "testdata/exec/services.py", p.name}
 			l, stderr, status := runExec(t, command, strings.Fields(p.flags)...)
 			t.Logf("%d runs, %.0f s %q\n%s", l.Runs, l.WallS, l.Warnings, l.Table)
 			if p.broken == "" && (status != 0 || l.Verdict != held) || p.broken != "" && !slices.Contains(l.Broken, p.broken) {

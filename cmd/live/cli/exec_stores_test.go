@@ -5,12 +5,11 @@ import (
 	"testing"
 )
 
-// withStores enters the folder of the programs for MySQL and MongoDB, and returns the one for compiled classes.
-func withStores(t *testing.T) string {
-	classes := t.TempDir()
-	t.Setenv("CLASSPATH", withLibraries(t, "stores")+"/jars/*:"+classes)
+// withStores enters the folder of the programs for MySQL and MongoDB.
+func withStores(t *testing.T) {
+	needsLibraries(t, "stores")
+	t.Chdir("testdata/stores")
 	t.Setenv("PYTHONPATH", "../databases")
-	return classes
 }
 
 var withMySQL, withMongoDB = []string{"--mysql=schema.sql"}, []string{"--mongodb=accounts.json"}
@@ -33,7 +32,8 @@ func TestStoresTables(t *testing.T) {
 
 // TestStoresSchedules has a wrong program for each driver and each rule, with the fault that shows it, and its correction.
 func TestStoresSchedules(t *testing.T) {
-	mustRun(t, "javac", "-parameters", "-d", withStores(t), "../databases/WithJdbc.java", "WithSpringData.java")
+	withStores(t)
+	compileJava(t, "../databases/WithJdbc.java", "WithSpringData.java")
 	const me = " program/0 life 1 "
 	testSchedules(t, map[string]driverCase{
 		"mysql2":   {withMySQL, "node billing.js mysql2", "swallow", "upsert", "error" + me + "call sql-insert 2 deadlock", "at least once"},

@@ -121,14 +121,9 @@ func TestJUnitHasEachProblem(t *testing.T) {
 
 // TestExecLanguagesLines wants the line of the decisive request, in the story and in the saved history.
 func TestExecLanguagesLines(t *testing.T) {
-	installed, classes := os.Getenv("HOPCHECK_EXEC"), t.TempDir()
-	if installed == "" {
-		t.Skip("`.ci/more exec` runs this")
-	}
+	needsLibraries(t, "exec")
 	t.Chdir("testdata/exec")
-	t.Setenv("PATH", installed+"/python/bin:"+os.Getenv("PATH"))
-	t.Setenv("CLASSPATH", installed+"/jars/*:"+classes)
-	mustRun(t, "javac", "-proc:none", "-d", classes, "Billing.java")
+	compileJava(t, "Billing.java")
 	const refused = "error program/0 life 1 request Produce 1 INVALID_RECORD"
 	for command, c := range map[string]struct {
 		faults      []string

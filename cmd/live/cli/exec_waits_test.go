@@ -74,12 +74,9 @@ func TestExecRelayKeepsExiting(t *testing.T) {
 
 // TestExecWaitsLong has programs that look alike for a minute.
 func TestExecWaitsLong(t *testing.T) {
-	installed := os.Getenv("HOPCHECK_EXEC")
-	if installed == "" {
-		t.Skip("`.ci/more waits` runs this")
-	}
+	needsLibraries(t, "waits")
 	const suspicion, stuck = "Suspicion: the process lives, but it ", "processes all records: no"
-	node := []string{"env", "NODE_PATH=" + installed + "/node_modules", "node", "testdata/waits/labels.js"}
+	node := []string{"node", "testdata/waits/labels.js"}
 	refused := withFault(t, "error program/0 life 1 call http 2 invalid")
 	killed := withFault(t, "crash program/0 life 1 after call http 2")
 	for how, c := range map[string]struct {
@@ -104,7 +101,7 @@ func TestExecWaitsLong(t *testing.T) {
 			t.Parallel()
 			command, flags := node, append(strings.Split(c.flag, "\n"), "--clock=real") // on the other one, no wait is long
 			if !strings.HasPrefix(how, "node") {
-				command, flags = []string{installed + "/python/bin/python", "testdata/waits/shipper.py", how}, append(flags, "--web=SHIP_URL")
+				command, flags = []string{"python", "testdata/waits/shipper.py", how}, append(flags, "--web=SHIP_URL")
 			}
 			out, status := execApart(t, command, flags...)
 			if t.Log(out); status != c.status {

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -98,18 +97,16 @@ func (s *score) playSample(t *testing.T, tools tools, language, mistake string) 
 
 // sample returns the command of the program in a language.
 func sample(t *testing.T, language string) []string {
-	installed := os.Getenv("HOPCHECK_EXEC")
-	if installed == "" {
-		t.Fatal("HOPCHECK_EXEC must name the folder with the clients. `.ci/more planted` installs them")
+	if os.Getenv("HOPCHECK_LIBRARIES") == "" {
+		t.Fatal("the Kafka clients are missing. `.ci/more planted` installs them")
 	}
 	switch language {
 	case "python":
-		return []string{filepath.Join(installed, "python/bin/python"), testdata(t, "billing.py")}
+		return []string{"python", testdata(t, "billing.py")}
 	case "node":
-		t.Setenv("NODE_PATH", filepath.Join(installed, "node_modules"))
 		return []string{"node", testdata(t, "billing.js")}
 	}
-	classes, jars := t.TempDir(), filepath.Join(installed, "jars/*")
+	classes, jars := t.TempDir(), os.Getenv("CLASSPATH")
 	check(t, compile("javac", "-cp", jars, "-d", classes, testdata(t, "Billing.java")))
 	return []string{"java", "-cp", classes + ":" + jars, "Billing"}
 }

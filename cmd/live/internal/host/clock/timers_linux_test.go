@@ -63,7 +63,7 @@ func asUser(t *testing.T) func(args ...string) *exec.Cmd {
 	t.Cleanup(func() { _ = os.RemoveAll(dir) })
 	check(errors.Join(os.Chmod(dir, 0o777), os.CopyFS(dir, os.DirFS("testdata")),
 		os.WriteFile(filepath.Join(dir, "self"), must(os.ReadFile("/proc/self/exe")), 0o755)))
-	libraries, _ := filepath.Glob(os.Getenv("HOPCHECK_DATABASES") + "/python/lib/*/site-packages/confluent_kafka*")
+	libraries, _ := filepath.Glob(os.Getenv("VIRTUAL_ENV") + "/lib/*/site-packages/confluent_kafka*")
 	for _, from := range libraries { // that user cannot read the cache of root
 		check(os.CopyFS(filepath.Join(dir, filepath.Base(from)), os.DirFS(from)))
 	}
@@ -96,7 +96,7 @@ func TestTimers(t *testing.T) {
 			if effort.WholeOnly(t, "kernel", "alarm", "Go", "Python"); program.name == "alarm" && !hasAlarm {
 				t.Skip("this processor has no such call")
 			}
-			if out, err := command("sh", "-c", program.needs).CombinedOutput(); err != nil && os.Getenv("HOPCHECK_DATABASES") == "" {
+			if out, err := command("sh", "-c", program.needs).CombinedOutput(); err != nil && os.Getenv("HOPCHECK_LIBRARIES") == "" {
 				t.Skipf("`.ci/more clock` installs what is missing: %s", out)
 			}
 			for _, level := range []string{"network", "filter"} {

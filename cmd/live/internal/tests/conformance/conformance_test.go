@@ -14,27 +14,23 @@ import (
 
 var check = serverstest.Check
 
-// libraries returns the folder with the drivers for Python and Node, or skips the test.
-func libraries(t *testing.T) string {
+// libraries skips the test unless the drivers for Python and Node are installed.
+func libraries(t *testing.T) {
 	t.Helper()
-	folder := os.Getenv("HOPCHECK_STORES")
-	if folder == "" {
+	if os.Getenv("HOPCHECK_LIBRARIES") == "" {
 		t.Skip("run `.ci/more conformance`")
 	}
-	return folder
 }
 
 // interpreter returns the command for a program of testdata, in Python or JavaScript.
 func interpreter(t *testing.T, name string, args ...string) *exec.Cmd {
 	t.Helper()
-	program := filepath.Join(libraries(t), "python/bin/python")
+	libraries(t)
+	program := "python"
 	if strings.HasSuffix(name, ".js") {
 		program = "node"
 	}
-	command := exec.CommandContext(t.Context(), program, append([]string{filepath.Join("testdata", name)}, args...)...)
-	modules := filepath.Join(libraries(t), "node_modules") + ":" + filepath.Join(os.Getenv("HOPCHECK_DATABASES"), "node_modules")
-	command.Env = append(os.Environ(), "NODE_PATH="+modules, "PYTHONDONTWRITEBYTECODE=1")
-	return command
+	return exec.CommandContext(t.Context(), program, append([]string{filepath.Join("testdata", name)}, args...)...)
 }
 
 // script runs such a program, and returns what it prints.

@@ -93,7 +93,7 @@ func dockerRun(t *testing.T, dir string, c sealtest.Container, more ...string) *
 
 // debian has the programs of this machine, its Python with some drivers, and a program in /app.
 func debian(app map[string]string) sealtest.Container {
-	python := os.Getenv("HOPCHECK_DATABASES") + "/python"
+	python := os.Getenv("VIRTUAL_ENV")
 	c := sealtest.Container{
 		Image: map[string]string{python: python}, Tmp: true, Env: []string{"PATH=" + python + "/bin:/usr/bin:/bin:/opt/mongodb/bin"},
 		Files: map[string]string{"/etc/passwd": "root:x:0:0::/:/bin/sh\napp:x:1000:1000::/:/bin/sh\nnobody:x:65534:65534::/:/bin/false\n"},
