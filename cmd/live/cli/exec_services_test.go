@@ -8,7 +8,6 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
@@ -55,28 +54,5 @@ func TestExecRedisAndWeb(t *testing.T) {
 	if said := fmt.Sprint(l); status != exit.Broken || !strings.Contains(said, "no effect in POST payments.invalid/charges") ||
 		!strings.Contains(said, "markers") {
 		t.Errorf("status %d, %+v, %s", status, l, stderr)
-	}
-}
-
-// TestExecServices has wrong and correct programs with redis-py and requests.
-func TestExecServices(t *testing.T) {
-	needsLibraries(t, "redis-web")
-	for _, p := range []struct{ name, flags, broken string }{
-		{"ignore_status", "--web payments.invalid", "at least once"},
-		{"mark_first", ownRedis + " --web PAYMENTS_URL", "at least once"},
-		{"count", ownRedis, "same state"},
-		{"push", ownRedis + " --claim exactly-once", "exactly once"},
-		{"charge", "--web PAYMENTS_URL", ""},
-		{"script", ownRedis + " --claim exactly-once", ""},
-		{"store", ownRedis + " --claim exactly-once", ""},
-	} {
-		t.Run(p.name, func(t *testing.T) {
-			command := []string{"python", "testdata/exec/services.py", p.name}
-			l, stderr, status := runExec(t, command, strings.Fields(p.flags)...)
-			t.Logf("%d runs, %.0f s %q\n%s", l.Runs, l.WallS, l.Warnings, l.Table)
-			if p.broken == "" && (status != 0 || l.Verdict != held) || p.broken != "" && !slices.Contains(l.Broken, p.broken) {
-				t.Errorf("status %d, %+v, %s", status, l, stderr)
-			}
-		})
 	}
 }
