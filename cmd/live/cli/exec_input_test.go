@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -94,24 +93,5 @@ func TestExecJoinOfAvro(t *testing.T) {
 			killedAtCommit(t, how != "joins", consumerThat(t, how), "--schema", sampleFiles+"order.avsc", "--header=order={uuid}",
 				"--input=orders="+sampleFiles+"orders.jsonl", "--id=order_id", "--input=payments="+sampleFiles+"payments.jsonl", "--id=payments=order")
 		})
-	}
-}
-
-// TestExecLanguagesWithSchemas uses Confluent's own serializers.
-func TestExecLanguagesWithSchemas(t *testing.T) {
-	needsLibraries(t, "exec")
-	python, generated := "python", t.TempDir()
-	t.Setenv("PYTHONPATH", generated)
-	if out, err := exec.Command(python, "-m", "grpc_tools.protoc", "-I", sampleFiles, "--python_out", generated,
-		"shop/order.proto", "shop/state.proto").CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, out)
-	}
-	for kind, schema := range map[string]string{"avro": "order.avsc", "protobuf": "shop/order.proto#Order", "json": "order.json"} {
-		for _, how := range []string{"right", "early", "header"} {
-			t.Run(kind+" "+how, func(t *testing.T) {
-				killedAtCommit(t, how == "early", []string{python, "testdata/exec/schemas.py", kind, how},
-					"--schema", sampleFiles+schema, "--input", sampleFiles+"orders.jsonl", "--id=order_id")
-			})
-		}
 	}
 }

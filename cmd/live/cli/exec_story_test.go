@@ -122,8 +122,8 @@ func TestJUnitHasEachProblem(t *testing.T) {
 // TestExecLanguagesLines wants the line of the decisive request, in the story and in the saved history.
 func TestExecLanguagesLines(t *testing.T) {
 	needsLibraries(t, "exec")
+	compileJava(t, corpus+"languages/java/Billing.java")
 	t.Chdir("testdata/exec")
-	compileJava(t, "Billing.java")
 	const refused = "error program/0 life 1 request Produce 1 INVALID_RECORD"
 	for command, c := range map[string]struct {
 		faults      []string
