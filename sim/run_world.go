@@ -34,6 +34,7 @@ func (w World) forRun(s schedule.Schedule) run.World {
 		WaitsForProgress: w.isHop(), Probe: w.hop.probe, Health: w.hop.health, ClosesIdle: s.Idle() > 0,
 		Drained: w.Drained, Rest: waits.rest, Settle: waits.settle, Linger: w.hop.linger, Outage: w.hop.outage, PerRecord: w.hop.perRecord,
 	}
+	r.IsMostlyIdle = timing.Period > 0 || w.hop.probe != nil // other schedules keep the digest that a release has saved
 	if timing.IsSlow() { // the request of a fault may come only after the last commit
 		r.Quiet = max(engine.Quiet, waits.settle)
 	}

@@ -125,6 +125,10 @@ func (c *Conn) request(frame []byte) *Crossing {
 		}
 		switch v.Do {
 		case Pass:
+			if x.response != nil {
+				c.inTurn(madeUp{frame: s.frame(x.response)})
+				break
+			}
 			c.await(s)
 			c.forward(frame)
 		case Answer:

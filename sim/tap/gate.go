@@ -63,6 +63,8 @@ type Crossing struct {
 	gone   func() bool
 	detach func()
 	given  func() bool
+	// response replaces that of the broker.
+	response kmsg.Response
 }
 
 // GivenUp reports whether the connection of the process is closed, but the request will still arrive because of
@@ -84,6 +86,12 @@ func (c *Crossing) Gone() bool { return c.gone != nil && c.gone() }
 // Settle carries out the verdict. The gate calls it exactly once, and must not hold a lock that the process may
 // need.
 func (c *Crossing) Settle(v Verdict) { c.settle(v) }
+
+// Respond settles a Kafka request in the place of [Crossing.Settle]. The process gets this response, and the broker gets no request.
+func (c *Crossing) Respond(response kmsg.Response) {
+	c.response = response
+	c.settle(Verdict{Do: Pass})
+}
 
 // afterLag calls do when Lag has passed.
 func (c *Crossing) afterLag(do func()) {

@@ -12,7 +12,7 @@
 // # Reading order
 //
 // world.go: what a run gets and returns. run.go: play is one run from beginning to end. gate.go: which request passes
-// when. strike.go: faults, with deploy.go, down.go, forget.go and outside.go. feed.go: the input. rest.go and last.go:
+// when. idle.go: a shortcut for heartbeats and empty fetches. strike.go: faults, with deploy.go, down.go, forget.go and outside.go. feed.go: the input. rest.go and last.go:
 // when a run is over. audit.go: what is read at the end.
 //
 // Processes: supervisor.go starts and ends them. signal.go and print.go are their SIGTERM and their output.

@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/classic"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/internal/lines"
 	"github.com/hopcheck/hopcheck/sim/login"
@@ -33,8 +35,14 @@ type gate struct {
 	// wake has room for one value: something has arrived since the last collect.
 	wake chan struct{}
 
+	// turn is held by the goroutine that drives the gate, except while it rests. See idle.go for the others.
+	turn        sync.Mutex
+	hasShortcut atomic.Bool
+	passIdle    func(*held)
+	coordinator *classic.Coordinator
+
 	mu      sync.Mutex
-	arrived []*tap.Crossing
+	arrived []*held
 	notes   []noted
 
 	held   []*held
@@ -70,10 +78,15 @@ func (g *gate) Submit(c *tap.Crossing) {
 	if g.lines != nil && c.Life.Proc != engine.Feeder {
 		g.lines.Submitted(lifeOf(c.Life).id, c)
 	}
+	h, wake := hold(c), g.ring
+	if g.hasShortcut.Load() && isIdle(&c.Event) {
+		h.due = time.Now().Add(g.latency(c))
+		wake = func() { time.AfterFunc(time.Until(h.due), func() { g.passIdle(h) }) }
+	}
 	g.mu.Lock()
-	g.arrived = append(g.arrived, c)
+	g.arrived = append(g.arrived, h)
 	g.mu.Unlock()
-	g.ring()
+	wake()
 }
 
 // Note implements [tap.Gate].
@@ -121,20 +134,35 @@ func (g *gate) collect() {
 			g.record(n.life, n.e)
 		}
 	}
+	g.holdAll(arrived)
+}
+
+// holdArrived is collect for crossings alone.
+func (g *gate) holdArrived() {
+	g.mu.Lock()
+	arrived := g.arrived
+	g.arrived = nil
+	g.mu.Unlock()
+	g.holdAll(arrived)
+	g.reuse(arrived, nil)
+}
+
+func (g *gate) holdAll(arrived []*held) {
 	now := time.Now()
-	for _, c := range arrived {
-		h := hold(c)
+	for _, h := range arrived {
 		if h.life.over {
 			g.discard(h)
 			continue
 		}
-		h.due = now.Add(g.latency(c))
+		if h.due.IsZero() {
+			h.due = now.Add(g.latency(h.Crossing.Crossing))
+		}
 		g.held = append(g.held, h)
 	}
 }
 
 // reuse keeps the room of two lists that collect has read, for what arrives next.
-func (g *gate) reuse(arrived []*tap.Crossing, notes []noted) {
+func (g *gate) reuse(arrived []*held, notes []noted) {
 	clear(arrived)
 	clear(notes)
 	g.mu.Lock()
@@ -205,28 +233,23 @@ func mix(z uint64) uint64 {
 
 // next returns the crossing that is due first, and when. It returns nil if none is held.
 func (g *gate) next() (*held, time.Time) {
-	type stream struct {
-		life *tap.Life
-		n    uint64
-	}
 	var best *held
 	var at time.Time
-	seen := make([]stream, 0, 32) // there are few, and this runs before each event
-	for _, h := range g.held {
-		key := stream{h.Life, h.Stream}
-		if slices.Contains(seen, key) {
-			continue // its stream has an earlier one
-		}
-		seen = append(seen, key)
+	for i, h := range g.held {
 		due := h.due
 		if h.life.pausedUntil.After(due) {
 			due = h.life.pausedUntil
 		}
-		if best == nil || due.Before(at) || due.Equal(at) && h.compare(best) < 0 {
+		isSooner := best == nil || due.Before(at) || due.Equal(at) && h.compare(best) < 0
+		if isSooner && !slices.ContainsFunc(g.held[:i], h.sharesStream) {
 			best, at = h, due
 		}
 	}
 	return best, at
+}
+
+func (h *held) sharesStream(other *held) bool {
+	return h.Life == other.Life && h.Stream == other.Stream
 }
 
 // compare is the canonical order of crossings that are due at the same instant.
@@ -255,13 +278,27 @@ func (g *gate) pass(h *held) {
 		g.discard(h)
 		return
 	}
-	h.Pass(func(e model.Event) int64 {
-		seq := g.record(h.Life, e).Seq
-		if e.Err == kerr.SaslAuthenticationFailed.Message { // few clients show the broker's message
-			g.record(h.Life, model.Event{Kind: model.Alert, Op: "login", Note: login.ErrPassword.Error()})
-		}
-		return seq
-	})
+	if h.Record(func(e model.Event) int64 { return g.recordCrossing(h, e) }); h.Seq == 0 {
+		g.releaseOmitted(h)
+	} else {
+		h.Release()
+	}
+}
+
+// recordCrossing returns the Seq of the event, or 0 if it only repeats an idle one.
+func (g *gate) recordCrossing(h *held, e model.Event) int64 {
+	if g.hasShortcut.Load() && h.life.repeats.omits(h.Crossing.Crossing, &e) {
+		return 0
+	}
+	if h.Answers != nil && h.Answers.Seq == 0 {
+		g.recordOmitted(h.life)
+		e.Of = h.Answers.Seq
+	}
+	seq := g.record(h.Life, e).Seq
+	if e.Err == kerr.SaslAuthenticationFailed.Message { // few clients show the broker's message
+		g.record(h.Life, model.Event{Kind: model.Alert, Op: "login", Note: login.ErrPassword.Error()})
+	}
+	return seq
 }
 
 // discard drops a crossing for which no process waits. A response is recorded first: its request took effect.
@@ -374,6 +411,10 @@ func (g *gate) heal() {
 func (g *gate) record(l *tap.Life, e model.Event) *model.Event {
 	if l != nil {
 		e.Proc, e.Life = l.Proc, l.Number
+	}
+	if l != nil && g.hasShortcut.Load() && !isIdle(&e) {
+		g.recordOmitted(lifeOf(l))
+		clear(lifeOf(l).repeats.recorded)
 	}
 	e.At = time.Since(g.start)
 	g.names.Rename(&e)

@@ -25,10 +25,8 @@ type classicGroups struct {
 
 // coordinate makes a classicGroups answer for the classic groups of a cluster.
 func coordinate(r *run, seed uint64) {
-	g := classicGroups{
-		classic.New(rand.New(rand.NewPCG(seed, 0)), r.world.BrokerConfigs),
-		r.cluster, r.admin, r.stopping,
-	}
+	r.coordinator = classic.New(rand.New(rand.NewPCG(seed, 0)), r.world.BrokerConfigs)
+	g := classicGroups{r.coordinator, r.cluster, r.admin, r.stopping}
 	for _, key := range []kmsg.Key{
 		kmsg.JoinGroup, kmsg.SyncGroup, kmsg.Heartbeat, kmsg.LeaveGroup, kmsg.DescribeGroups,
 		kmsg.OffsetCommit, kmsg.TxnOffsetCommit, kmsg.OffsetDelete, kmsg.DeleteGroups,

@@ -18,6 +18,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/classic"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/internal/memnet"
 	"github.com/hopcheck/hopcheck/sim/internal/watchdog"
@@ -77,27 +78,28 @@ func Play(t *testing.T, w World, s schedule.Schedule) (*Result, error) {
 
 // run is the state of a run.
 type run struct {
-	world    World
-	gate     *gate
-	network  *memnet.Network // of the brokers
-	sealed   *sealed         // of the programs
-	cluster  *kfake.Cluster
-	brokers  []string
-	admin    *kgo.Client // of the run itself; the history does not have its requests
-	uploads  *s3.Uploads // to World.Objects
-	outside  any         // result of World.Outside
-	services []serve.Instance
-	asks     *engine.Asks
-	stopping chan struct{}
-	over     bool
-	last     last
-	advance  engine.Advance
-	resting  resting
-	backOff  backOff
-	rejoin   offsets.Rejoin
-	followed int            // events that advance and rejoin have got
-	probed   int            // events that World.Probe has got
-	kills    map[string]int // crashes by boundary event, "after request OffsetCommit"
+	world       World
+	gate        *gate
+	network     *memnet.Network // of the brokers
+	sealed      *sealed         // of the programs
+	cluster     *kfake.Cluster
+	brokers     []string
+	coordinator *classic.Coordinator
+	admin       *kgo.Client // of the run itself; the history does not have its requests
+	uploads     *s3.Uploads // to World.Objects
+	outside     any         // result of World.Outside
+	services    []serve.Instance
+	asks        *engine.Asks
+	stopping    chan struct{}
+	over        bool
+	last        last
+	advance     engine.Advance
+	resting     resting
+	backOff     backOff
+	rejoin      offsets.Rejoin
+	followed    int            // events that advance and rejoin have got
+	probed      int            // events that World.Probe has got
+	kills       map[string]int // crashes by boundary event, "after request OffsetCommit"
 
 	mu      sync.Mutex
 	lives   []*life
@@ -242,8 +244,9 @@ func (r *run) startServers(s schedule.Schedule) error {
 	r.gate = &gate{
 		seed: s.Seed, start: time.Now(), names: names, plan: schedule.NewPlan(s.Faults),
 		hist: new(model.History), view: model.NewView(), lines: w.Lines,
-		wake: make(chan struct{}, 1),
+		wake: make(chan struct{}, 1), passIdle: r.passWhileResting, coordinator: r.coordinator,
 	}
+	r.gate.turn.Lock()
 	r.gate.plan.RecordNumber = rows.Number
 	r.gate.hist.Grow(eventsBefore + eventsBefore/4)
 	return nil
@@ -403,6 +406,7 @@ func (r *run) drive() bool {
 		if !resumes.IsZero() {
 			next = earlier(next, resumes)
 		}
+		r.updateShortcut()
 		g.rest(next)
 	}
 }
@@ -458,6 +462,8 @@ func (g *gate) rest(until time.Time) {
 		g.timer.Reset(time.Until(until))
 	}
 	defer g.timer.Stop()
+	g.turn.Unlock()
+	defer g.turn.Lock()
 	select {
 	case <-g.wake:
 	case <-g.timer.C:

@@ -47,6 +47,7 @@ type life struct {
 	over        bool // severed: what it does no longer counts
 	pausedUntil time.Time
 	progress    *engine.Progress
+	repeats     repeats
 }
 
 // lastLife is the id of the newest life.

@@ -63,6 +63,8 @@ type World struct {
 	PerRecord time.Duration
 	// ClosesIdle says that brokers and web services close idle connections.
 	ClosesIdle bool
+	// IsMostlyIdle makes heartbeats and empty fetches cheap, and leaves most of them out of the history.
+	IsMostlyIdle bool
 	// Outage is for how long the user wants outages to last, or 0.
 	Outage time.Duration
 	// WaitsForProgress makes Liveness begin again whenever the programs make progress.
