@@ -73,6 +73,9 @@ func (f *finder) findRestWith(drained func(*model.View) bool) error {
 		f.d.Rest = max(least.Long, 2*short)
 	}
 	f.w.Rest = engine.Patience{Short: min(short, f.d.Rest), Long: f.d.Rest, Expects: !seen.Owes()}
+	if hasLaterWork := f.timing.WorksLater || f.Pipeline != nil || f.Relay != nil; f.timing.Period > 0 && !hasLaterWork {
+		f.w.Rest = f.w.Rest.EndingAtCommit(f.seen)
+	}
 	return cmp.Or(run.MissingServer(f.seen), f.tookInput())
 }
 
@@ -94,7 +97,7 @@ func (f *finder) tookInput() error {
 //
 // For Hopcheck's commands.
 func (w World) Hasty(h *model.History) bool {
-	if w.Rest.Short == w.Rest.Long || h.TimedOut() || w.Rest.After(h).Wait() >= w.Rest.Long {
+	if w.Rest.IsFull() || h.TimedOut() || w.Rest.After(h).Wait() >= w.Rest.Long {
 		return false
 	}
 	// In a pipeline, all offsets are committed by now. So a stale value extends the wait only if the user claims "latest wins".

@@ -176,6 +176,7 @@ func (w World) endWaitsFor(s schedule.Schedule) endWaits {
 		return endWaits{settle: max(w.hop.settle, w.hop.timing.AfterLastCommit()), rest: w.Rest}
 	}
 	waits := endWaits{settle: quick.settle, rest: w.Rest}
+	waits.rest.AfterCommit = 0
 	if bothEndEarly := quick.rest.Long > 0 && w.Rest.Short < w.Rest.Long; bothEndEarly {
 		waits.rest.Short = quick.rest.Short
 	}

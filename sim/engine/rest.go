@@ -17,10 +17,28 @@ type Patience struct {
 	Short, Long time.Duration
 	// Expects says that a run waits for Long as long as some input has no write at all.
 	Expects bool
+	// AfterCommit, if above 0, replaces Short while each record of the input is committed, and has a write since its last delivery.
+	AfterCommit time.Duration `json:",omitzero"`
 }
+
+// IsFull reports whether a run always waits for Long.
+func (p Patience) IsFull() bool { return p.Short == p.Long && p.AfterCommit == 0 }
 
 // Full returns the patience that always waits for Long.
 func (p Patience) Full() Patience { return Patience{Short: p.Long, Long: p.Long} }
+
+// EndingAtCommit returns the patience with AfterCommit, if a run without faults shows that this helps. If that run has written again 40 s
+// after all seemed done, AfterCommit is 80 s.
+func (p Patience) EndingAtCommit(withoutFaults *model.History) Patience {
+	shorter := p
+	shorter.AfterCommit = LongSettle
+	seen := shorter.After(withoutFaults)
+	shorter.AfterCommit = max(LongSettle, 2*seen.PauseAfterCommit).Round(time.Second)
+	if !seen.IsAllDone() || shorter.AfterCommit >= p.Short {
+		return p
+	}
+	return shorter
+}
 
 // After returns the rest at the end of a history.
 func (p Patience) After(h *model.History) *Rest {
@@ -35,11 +53,12 @@ func (p Patience) After(h *model.History) *Rest {
 // Polls, heartbeats and snapshots do not, because they go on for ever. It is not safe for concurrent use.
 type Rest struct {
 	Patience
-	// Pause is the longest rest that a write has ended.
-	Pause time.Duration
+	// Pause is the longest rest that a write has ended. PauseAfterCommit counts only those in which [Rest.IsAllDone].
+	Pause, PauseAfterCommit time.Duration
 
 	since     time.Duration
 	retries   Retries
+	backlog   backlog
 	starting  map[string]bool            // processes that have done nothing since they died or first started
 	steps     map[[3]string]int          // since the last fault, by operation, sink and ID
 	owed      map[string]bool            // IDs of the input, and whether they still have no write
@@ -61,11 +80,18 @@ func (r *Rest) Wait() time.Duration {
 	if len(r.starting) > 0 {
 		return max(r.Long, longestStart)
 	}
+	if r.AfterCommit > 0 && r.IsAllDone() {
+		return r.AfterCommit
+	}
 	if r.Long > 0 && r.Short == r.Long || r.Expects && r.Owes() && !r.usesOwnIDs() {
 		return r.retries.Patience(r.Long, r.Long >= LongWait)
 	}
 	return r.Short
 }
+
+// IsAllDone reports whether each record of the input is committed, and has a write since it was last delivered. It needs
+// [Patience].AfterCommit.
+func (r *Rest) IsAllDone() bool { return r.backlog.isEmpty() && !r.Owes() }
 
 // Until returns when the run can end if nothing new happens, as a time since it began.
 func (r *Rest) Until() time.Duration { return r.since + r.Wait() }
@@ -89,6 +115,9 @@ func (r *Rest) Apply(e *model.Event) {
 	if r.steps == nil {
 		r.starting, r.steps, r.owed = map[string]bool{}, map[[3]string]int{}, map[string]bool{}
 		r.unhealthy = map[model.Incarnation]bool{}
+	}
+	if r.AfterCommit > 0 { // its maps draw random numbers, which would change the digests of other simulations
+		defer r.backlog.apply(e)
 	}
 	if r.retries.Apply(e); e.Op == replication.Start {
 		r.streamer = e.Proc
@@ -124,10 +153,15 @@ func (r *Rest) Apply(e *model.Event) {
 		r.disturb(e.At)
 	case e.Kind == model.Reply && e.Op == "Fetch":
 		r.fetch(e)
-	case e.Op == "Produce" && e.Err == "" && (e.Kind == model.Reply || e.Acks() == "0"),
-		e.Kind == model.Return && e.Err == "" && e.Meaning().Does != model.Reads:
+	case hasWritten(e):
 		r.write(e)
 	}
+}
+
+// hasWritten reports whether an event of a program shows that a write has succeeded.
+func hasWritten(e *model.Event) bool {
+	produced := e.Op == "Produce" && (e.Kind == model.Reply || e.Acks() == "0")
+	return e.Err == "" && (produced || e.Kind == model.Return && e.Meaning().Does != model.Reads)
 }
 
 // Succeeded reports whether a process has ended without an error. In live mode even that is an error with its status.
@@ -199,5 +233,8 @@ func (r *Rest) write(e *model.Event) {
 
 func (r *Rest) progress(at time.Duration) {
 	r.Pause = max(r.Pause, at-r.since)
+	if r.backlog.isEmpty() {
+		r.PauseAfterCommit = max(r.PauseAfterCommit, at-r.since)
+	}
 	r.disturb(at)
 }

@@ -69,7 +69,11 @@ func (p ProgramProfile) endsAtLastCommit() bool { return p.Delivery.Rest == 0 }
 
 // wroteAfterShortIdleTimeout reports whether a run has a write that the short idle timeout would have cut off.
 func (p ProgramProfile) wroteAfterShortIdleTimeout(h *model.History) bool {
-	return p.IdleTimeouts.Long > 0 && p.IdleTimeouts.After(h).Pause > p.IdleTimeouts.Short
+	if p.IdleTimeouts.Long == 0 {
+		return false
+	}
+	rest := p.IdleTimeouts.After(h)
+	return rest.Pause > rest.Short || rest.AfterCommit > 0 && rest.PauseAfterCommit > rest.AfterCommit
 }
 
 // deliveryWithReference returns the delivery with another reference.
