@@ -21,6 +21,8 @@ type Timing struct {
 	Batch int `json:",omitzero"`
 	// WorksLater says that a timer writes records again after their commit, as a compaction does.
 	WorksLater bool `json:",omitzero"`
+	// FollowsClock says that the period was the same with exact timers and in long jumps. So the program does not count its sleeps.
+	FollowsClock bool `json:",omitzero"`
 }
 
 // Step is what a program does once in each period.

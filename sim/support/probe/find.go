@@ -100,8 +100,10 @@ func (f *finder) measureSlowProgram(waited *meter) error {
 	}
 	// A full batch would cut the period short. And some programs flush only when their input pauses.
 	fillsBatch := f.result.Batch > 0 && f.result.Batch <= len(probe.Arrivals)
+	followsClock := false
 	if trickled != nil && trickled.hasWritten() {
 		again, againStep := trickled.longestWait(f.steps()...)
+		followsClock = (again - wait).Abs() < wait/5
 		wasOnlyBusy := again < wait*4/5 && !fillsBatch
 		if again > wait || wasOnlyBusy {
 			wait, step = again, againStep
@@ -111,6 +113,7 @@ func (f *finder) measureSlowProgram(waited *meter) error {
 		f.result.Batch = 0
 	} else {
 		f.result.WorksLater = waited.later
+		f.result.FollowsClock = followsClock
 	}
 	return nil
 }

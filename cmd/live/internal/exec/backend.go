@@ -132,6 +132,9 @@ func (b *realProcessBackend) playAndConfirm(ctx context.Context, s schedule.Sche
 
 // confirmResult returns the run that counts for one that has ended, and removes the files of the others.
 func (b *realProcessBackend) confirmResult(ctx context.Context, first policy.Run) (*runResult, error) {
+	if needsSlowReplay := first.UsedShortcuts && first.Spec.Schedule.Period > 0 && len(first.Broken) > 0; needsSlowReplay && b.pool != nil {
+		defer b.awaitTurn()()
+	}
 	final, steps := b.tester.ConfirmResult(ctx, first)
 	kept := final.BackendData.(*runResult)
 	for _, other := range b.playedRuns {
@@ -144,6 +147,17 @@ func (b *realProcessBackend) confirmResult(ctx context.Context, first policy.Run
 		downgradeFailureOnSlowMachine(kept)
 	}
 	return kept, err
+}
+
+// awaitTurn lets one run of a slow sink be confirmed at a time. That takes up to a minute, and the first failure that counts usually
+// ends the others.
+func (b *realProcessBackend) awaitTurn() (done func()) {
+	turn := &b.dispatcher.env.crossRun.slowReplay
+	b.pool.ReportFailure()
+	b.pool.Stalls(true)
+	turn.Lock()
+	b.pool.Stalls(false)
+	return turn.Unlock
 }
 
 // confirmLastRound returns the run that counts for the last round of one that had several. Its files stay only if it has failed.

@@ -37,6 +37,7 @@ type faultCampaign struct {
 func newFaultCampaign(env *testEnv, from discoveryResult) *faultCampaign {
 	known := &from.discovered
 	p := &runDispatcher{env: env, discovered: known, discoveryHistories: from.histories}
+	p.hadLongJumps.Store(from.hadLongJumps)
 	return &faultCampaign{
 		env: env, discovered: known, dispatcher: p, sourceLineFinder: &sourceLineFinder{env: env, discovered: known, play: p.play},
 		firstBaselineRun: from.lastRun.runResult, historyOfNewConsumerGroup: from.historyOfNewConsumerGroup,

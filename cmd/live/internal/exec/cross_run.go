@@ -19,6 +19,9 @@ type crossRunState struct {
 	processesBlockingClockJumps stringSet // they have kept the clock from jumping
 	slowedThreads               stringSet // see [clock.Stretched]
 
+	// slowReplay is held while a slow sink's run is confirmed with exact timers. Only the main process uses it.
+	slowReplay sync.Mutex
+
 	roundCounts               roundCounts
 	falseConsumerStopWarnings atomic.Int64 // that a consumer has stopped
 	sinkHasStaleRows          atomic.Bool  // --sink has printed rows that are not judged

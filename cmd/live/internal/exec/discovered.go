@@ -39,7 +39,9 @@ type observedBehavior struct {
 	TimeBetweenWrites     time.Duration // in the first run
 	SinksWrittenPerRecord float64
 	CommitsRarely         bool
-	InitialData           *engine.First // what the stores hold when a run begins
+	// SuffersFromLongJumps says that a run without faults has had a rebalance or an exit after such a jump.
+	SuffersFromLongJumps bool
+	InitialData          *engine.First // what the stores hold when a run begins
 
 	ReplicaMemory    int64         // bytes that one replica has needed
 	ServerMemory     int64         // bytes that the servers of a run need

@@ -37,6 +37,7 @@ type discoveryResult struct {
 	historyOfNewConsumerGroup *model.History
 	// failedOnLeakedState says that a run without faults has gone wrong after it read the files of an earlier one.
 	failedOnLeakedState bool
+	hadLongJumps        bool
 }
 
 // programBehaviorDiscoverer plays the program without faults, one run at a time, to find out what it reads and writes.
@@ -50,8 +51,9 @@ func discoverProgram(ctx context.Context, env *testEnv, known discoveredProgram)
 	d := &programBehaviorDiscoverer{env: env, discoveryResult: discoveryResult{discovered: known}}
 	var err error
 	for retry := true; retry; {
+		hadSuffered := d.discovered.SuffersFromLongJumps
 		err = d.discoverInputAndSinks(ctx)
-		retry = d.adjustProgramStartForRetry(ctx, err)
+		retry = d.discovered.SuffersFromLongJumps != hadSuffered || d.adjustProgramStartForRetry(ctx, err)
 	}
 	if err == nil {
 		d.discovered.setTimingFrom(d.lastRun.Writes)
@@ -134,6 +136,7 @@ func (d *programBehaviorDiscoverer) playProbe(ctx context.Context, w sim.World) 
 	spec := policy.RunSpec{Schedule: noFaults(w), Purpose: policy.BaselineRun}
 	result, err := newLocalRun(d.env, d.discovered, runRequest{spec: spec, world: w}).play(ctx)
 	result.Forget()
+	result.logCosts(d.env.console)
 	if err != nil {
 		return nil, err
 	}
@@ -224,8 +227,13 @@ func (d *programBehaviorDiscoverer) newRun(request runRequest) *localRun {
 	if files := d.env.stateDirs.fileWatch; files != nil && !d.discovered.hasBaseline {
 		request.stateLeakDetector = &stateLeakDetector{fileWatch: files}
 	}
+	if !d.discovered.knowsSinks {
+		request.spec.Shortcuts = d.discovered.shortcutsWithoutFaults(request.world.Profile().Timing)
+	}
 	return newLocalRun(d.env, d.discovered, request)
 }
+
+var errLongJumps = errors.New("the program has joined its group again or has ended, after a long jump of the clock")
 
 // playAndObserveBehavior plays a run. Until the baseline has its runs, it keeps the facts that each shows.
 func (d *programBehaviorDiscoverer) playAndObserveBehavior(ctx context.Context, run *localRun) (*runResult, error) {
@@ -236,6 +244,13 @@ func (d *programBehaviorDiscoverer) playAndObserveBehavior(ctx context.Context, 
 	result, err := run.play(ctx)
 	if !d.discovered.hasBaseline {
 		d.discovered.observedBehavior = run.progress.observed
+	}
+	result.logCosts(d.env.console)
+	d.hadLongJumps = d.hadLongJumps || result.SkippedIdleTime
+	if err == nil && run.progress.sufferedFromLongJumps {
+		d.discovered.SuffersFromLongJumps = true
+		d.env.console.log(errLongJumps.Error() + ", so the first runs begin again with exact timers")
+		return result, errLongJumps
 	}
 	return result, err
 }

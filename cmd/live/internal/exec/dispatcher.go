@@ -63,21 +63,21 @@ func (p *runDispatcher) play(ctx context.Context, request runRequest) (result *r
 	w := p.workers.acquire(mayUseWorker, (shortcuts.SkipQuietTime || skipsHours) && !isOnlyRun)
 	defer p.workers.release(w, skipsHours)
 	shortcuts.SkipQuietTime = shortcuts.SkipQuietTime && (w != nil || isOnlyRun)
-	shortcuts.SkipFaultTime = shortcuts.SkipFaultTime && p.allowsLongJumps != nil && p.allowsLongJumps(request.spec.Schedule)
+	if request.sourceLineReplay == nil { // that one is not judged
+		shortcuts.SkipFaultTime = shortcuts.SkipFaultTime && p.allowsLongJumps != nil && p.allowsLongJumps(request.spec.Schedule)
+	}
 	if w == nil {
 		result, err = newLocalRun(p.env, *p.discovered, request).play(ctx)
 	} else {
 		result, err = p.playInWorker(ctx, w, request)
 	}
-	if shortcuts.SkipQuietTime || result.SkippedFaultTime {
+	if shortcuts.SkipQuietTime || result.SkippedIdleTime {
 		p.hadLongJumps.Store(true)
 	}
 	if result.BackedOff {
 		p.backedOff.Store(true)
 	}
-	for _, line := range result.Costs {
-		p.env.console.log(line)
-	}
+	result.logCosts(p.env.console)
 	return result, err
 }
 

@@ -51,9 +51,9 @@ type localRun struct {
 	progress         *runProgress
 	discoveryMonitor *discoveryMonitor // nil unless it is a [policy.DiscoveryRun]
 
-	cost             costMeter
-	skippedFaultTime bool        // in any round
-	backedOff        atomic.Bool // in any round
+	cost            costMeter
+	skippedIdleTime bool        // in any round
+	backedOff       atomic.Bool // in any round
 
 	// These exist while the run plays.
 	statusLine *waits.Run
@@ -86,7 +86,7 @@ func (r *localRun) play(ctx context.Context) (*runResult, error) {
 		return err
 	})
 	r.cost.endRound(r.request.rounds.currentSpec(r.request.spec).Schedule)
-	summary.SkippedFaultTime = r.skippedFaultTime
+	summary.SkippedIdleTime = r.skippedIdleTime
 	summary.BackedOff = r.backedOff.Load()
 	summary.Costs = r.cost.lines
 	summary.UsedShortcuts = r.progress.usedShortcuts()
@@ -195,8 +195,9 @@ func (r *localRun) openServers(ctx context.Context, cleanup *cleanupStack) (err 
 	r.run.BacksOff = r.backsOff
 	if probe := w.Probe(); probe != nil {
 		r.run.Liveness += probe.Lasts
-		r.run.RushesFrom = probe.ExactFor + time.Second
 	}
+	r.run.AwaitsFlush = r.awaitsUnknownFlush()
+	r.run.FollowsClock = setup.timing().FollowsClock && !setup.discovered.SuffersFromLongJumps
 	return r.commands.open(cleanup)
 }
 
@@ -220,8 +221,7 @@ func (r *localRun) applyShortcuts(cleanup *cleanupStack) {
 			if duringFault && policy.NeedsExactSleeps(r.request.rounds.currentSpec(r.setup.spec).Schedule) {
 				return false
 			}
-			r.progress.skippedFaultTime = true
-			r.skippedFaultTime = true
+			r.noteSkippedIdleTime()
 			return true
 		}
 	}
@@ -380,7 +380,7 @@ func (r *localRun) setInputDrainedHandler(ctx context.Context, audit *sinkReader
 		if next != nil {
 			r.cost.endRound(finished)
 			r.cost.beginRound()
-			r.progress.skippedFaultTime = false
+			r.progress.skippedIdleTime = false
 			lateWrites.beginRound()
 		}
 		return next, wait

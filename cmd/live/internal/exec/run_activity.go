@@ -33,6 +33,7 @@ type programActivity struct {
 	firstWriteAt, lastWriteAt time.Time     // of a new sinkWrite
 	longestWritePause         time.Duration // between two such writes
 
+	triedWrite     bool // also one without IDs
 	triedCommit    bool // of any kind
 	firstCommitAt  time.Time
 	allCommittedAt time.Time // since when all is committed
@@ -120,6 +121,7 @@ func mayHaveChangedSink(e *model.Event) bool {
 }
 
 func (a *programActivity) noteWrite(e *model.Event) {
+	a.triedWrite = true
 	if a.hasDrained() && a.writtenRecords == 0 { // it writes no IDs, some time after it commits
 		a.longestWritePause = max(a.longestWritePause, time.Since(a.allCommittedAt))
 	}

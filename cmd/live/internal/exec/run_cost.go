@@ -44,3 +44,9 @@ func (m *costMeter) endRound(s schedule.Schedule) {
 	m.lines = append(m.lines, fmt.Sprintf("cost: starts %d, clock %.0f s, jumps %d, CPU %.1f s: %s",
 		m.starts.Swap(0), time.Since(m.began).Seconds(), jumps-m.jumps, (cpu-m.cpu).Seconds(), strings.Join(what, "; ")))
 }
+
+func (s *runSummary) logCosts(to *console) {
+	for _, line := range s.Costs {
+		to.log(line)
+	}
+}

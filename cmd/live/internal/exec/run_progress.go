@@ -25,8 +25,10 @@ type runProgress struct {
 	busyProcessDetector clockJumpBlockerDetector
 	// testAbortedTransaction says that the test has aborted one.
 	testAbortedTransaction atomic.Bool
-	// skippedFaultTime says that a fault or a wait for a flush of the current round has passed in long jumps.
-	skippedFaultTime bool
+	// skippedIdleTime says that a fault or a wait for a flush of the current round has passed in long jumps.
+	skippedIdleTime bool
+	// sufferedFromLongJumps is only for runs without faults: see [mayComeOfLongJumps].
+	sufferedFromLongJumps bool
 }
 
 func newRunProgress(setup *runSetup, streamUnconfirmed *atomic.Bool) *runProgress {
@@ -41,6 +43,7 @@ func newRunProgress(setup *runSetup, streamUnconfirmed *atomic.Bool) *runProgres
 func (p *runProgress) Apply(e *model.Event) {
 	p.processes.Apply(e)
 	p.activity.Apply(e)
+	p.sufferedFromLongJumps = p.sufferedFromLongJumps || p.skippedIdleTime && mayComeOfLongJumps(e)
 	if e.Proc != engine.Feeder {
 		p.pipeline.startups.Apply(e)
 		p.replication.Apply(e)
@@ -135,7 +138,7 @@ func (p *runProgress) extendTimeoutForRetries(timeout time.Duration) time.Durati
 
 func (p *runProgress) usedShortcuts() bool {
 	shortcuts := p.setup.spec.Shortcuts
-	return shortcuts.FastClock || shortcuts.SkipQuietTime || p.skippedFaultTime || p.testAbortedTransaction.Load()
+	return shortcuts.FastClock || shortcuts.SkipQuietTime || p.skippedIdleTime || p.testAbortedTransaction.Load()
 }
 
 func (p *runProgress) writeStats() writeStats {

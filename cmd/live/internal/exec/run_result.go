@@ -29,7 +29,7 @@ type runSummary struct {
 	// EndedEarlyOnConsumerStop and EndedEarlyOnLostRecord say why it has ended early. After a stopped consumer, it must not count.
 	EndedEarlyOnConsumerStop, EndedEarlyOnLostRecord bool
 	UsedShortcuts                                    bool
-	SkippedFaultTime, BackedOff                      bool          // in any round
+	SkippedIdleTime, BackedOff                       bool          // in any round
 	ClockJumpTime                                    time.Duration // the part of its time over which its clock has jumped
 	Costs                                            []string      // lines for the log
 	Writes                                           writeStats

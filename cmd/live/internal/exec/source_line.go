@@ -70,7 +70,8 @@ func (l *sourceLineFinder) replayForSourceLine(
 		return false
 	}
 	search := &sourceLineReplay{request: request, timeout: min(e.At+l.env.startOptions.startTimeout()/2, maxLineSearchTime), showProgress: tell}
-	run, err := l.play(ctx, runRequest{spec: policy.RunSpec{Schedule: s}, world: l.discovered.hop.World, sourceLineReplay: search})
+	spec := policy.RunSpec{Schedule: s, Shortcuts: l.discovered.shortcutsWithoutFaults(l.discovered.profile().Timing)}
+	run, err := l.play(ctx, runRequest{spec: spec, world: l.discovered.hop.World, sourceLineReplay: search})
 	if err != nil {
 		l.env.console.log("the story lacks a line of the program: " + err.Error())
 	}

@@ -33,6 +33,9 @@ func Hold(d time.Duration) { tracer.Ask(tracer.Hold, d, nil) }
 // Rush lets each jump go 2 s for some time on the clock, whatever timers it passes. So these may be late by that much. A time of 0 ends it.
 func Rush(d time.Duration) { tracer.Ask(tracer.Rush, d, nil) }
 
+// LongRush is [Rush] with jumps of up to 6 s. They shrink to 2 s in its last minute.
+func LongRush(d time.Duration) { tracer.Ask(tracer.LongRush, d, nil) }
+
 // Skip lets some time pass in one jump, and returns then. No program may run meanwhile.
 func Skip(ctx context.Context, d time.Duration) {
 	if d <= 0 || !tracer.Ask(tracer.Skip, d, nil) {

@@ -106,23 +106,23 @@ func TestUpkeepWaitsLonger(t *testing.T) {
 }
 
 func TestRush(t *testing.T) {
-	if got := onClock(t, "rush"); got != "true true" {
-		t.Errorf("three sleeps were late in the rush, and the next ones were not: %s", got)
+	if got := onClock(t, "rush"); got != "true true true" {
+		t.Errorf("three sleeps were late in the rush, later in the long one, and then on time: %s", got)
 	}
 }
 
 func rush([]string) {
 	Start()
-	var jumped [2]time.Duration
-	for i, d := range []time.Duration{time.Hour, 0} {
-		Rush(d)
+	var jumped [3]time.Duration
+	for i, begin := range []func(){func() { Rush(time.Hour) }, func() { LongRush(time.Hour) }, func() { Rush(0) }} {
+		begin()
 		before := Ahead()
 		for range 3 {
 			nanosleep(500 * time.Millisecond)
 		}
 		jumped[i] = Ahead() - before
 	}
-	fmt.Println(jumped[0] > 5*time.Second, jumped[1] < 2*time.Second)
+	fmt.Println(jumped[0] > 5*time.Second, jumped[1] > 17*time.Second, jumped[2] < 2*time.Second)
 }
 
 func TestSkip(t *testing.T) {

@@ -40,6 +40,11 @@ func (r *Run) ApplyFinalVerdict(final policy.Run, steps []confirm.Step) (err err
 		r.Doubts = append(r.Doubts, uncheckedFindings(steps, r.Schedule)...)
 	}
 	r.Late = final.GotLateWrite
+	for _, step := range steps {
+		if step.Check == confirm.WithoutShortcuts && step.Broke.Property != "" {
+			r.ExactReplays = step.Tries
+		}
+	}
 	switch {
 	case errors.Is(final.Err, policy.ErrInterrupted):
 		return ErrInterrupted

@@ -29,7 +29,7 @@ func (r *runner) countReplay(s schedule.Schedule, p played) {
 			count.Showed++
 		}
 	case p.failed():
-		r.replays[s.String()] = new(Replays)
+		r.replays[s.String()] = &Replays{Played: p.run.ExactReplays, Showed: min(p.run.ExactReplays, 1)}
 	}
 }
 

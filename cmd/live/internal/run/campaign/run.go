@@ -31,6 +31,8 @@ type Run struct {
 	Doing string
 	// Late says that it lacked something when it had drained, and got it in a longer wait.
 	Late bool
+	// ExactReplays counts the runs without shortcuts that have followed a failure with them. This run is the last of these.
+	ExactReplays int
 	// Audit is set anew before each one.
 	supervise.Audit
 	// EarlierRounds has their schedules, if it is a later round of a run. If it has failed, Whole is the history of all

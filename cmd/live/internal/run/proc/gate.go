@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/hopcheck/hopcheck/cmd/live/internal/host/clock"
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/schedule"
@@ -42,6 +43,8 @@ type GateConfig struct {
 	Downs   string             // the file of the sinks that are down
 	// Latency is for how long each write of a record is on its way, before the history and the faults see it.
 	Latency time.Duration
+	// EndsRush makes timers exact as soon as the program calls a server or meets a fault. The supervisor sees that one jump later.
+	EndsRush bool
 }
 
 // Gate is the [tap.Gate] of one life, in real time. It records crossings in the order of their arrival, carries
@@ -115,6 +118,9 @@ func (g *Gate) Heal() {
 
 // record writes an event, and shows it to the plan.
 func (g *Gate) record(e model.Event) int64 {
+	if g.EndsRush && (e.Kind == model.Call || e.Kind.Injected()) {
+		clock.Rush(0)
+	}
 	e.Seq = g.File.Record(e)
 	g.show(e)
 	return e.Seq

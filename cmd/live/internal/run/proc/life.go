@@ -90,7 +90,7 @@ func (l Life) Run(ctx context.Context) (err error) {
 	gate := NewGate(GateConfig{
 		File: file, Plan: l.newPlan(m, s, file), Sup: sup, Die: die,
 		Stop:  func() { _ = syscall.Kill(os.Getpid(), syscall.SIGTERM) }, // cannot fail
-		Downs: l.Folder.downs(s.Faults), Latency: l.latency(s),
+		Downs: l.Folder.downs(s.Faults), Latency: l.latency(s), EndsRush: s.Period > 0 && s.Idle() == 0,
 		Deploy: func(overlap bool) { wire.Send(Message{Op: Deploys, Overlap: overlap}) },
 		Operate: func(life *engine.Progress, f schedule.Fault) model.Event {
 			return operate(ctx, m.Target, life, f)

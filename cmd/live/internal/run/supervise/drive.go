@@ -104,7 +104,7 @@ func (r *run) patience() time.Duration {
 // restsLonger gives the long rest to a run that lacks something after the short one, and reports whether it does.
 func (r *run) restsLonger() bool {
 	rest := &r.look.rest
-	if rest.Short == rest.Long || r.Hasty == nil || !r.Hasty() {
+	if rest.IsFull() || r.Hasty == nil || !r.Hasty() {
 		return false
 	}
 	rest.Patience = rest.Full()

@@ -58,7 +58,7 @@ func (r *run) newLook() *look {
 	return &look{
 		world: r.World, began: r.Began, events: follow(r.Written), view: view,
 		reader: r.reader, doubted: make(map[string]bool), young: r.pace().young, rest: engine.Rest{Patience: r.World.Rest},
-		backOff: engine.BackOff{Beyond: shortFault},
+		backOff: engine.BackOff{Beyond: shortFault}, collecting: collecting{isSlow: r.Schedule.Period > 0, mayBeSlow: r.AwaitsFlush != nil},
 	}
 }
 
@@ -99,8 +99,10 @@ func (l *look) apply(e *model.Event) {
 	l.rest.Apply(e)
 	l.backOff.Apply(e)
 	l.rejoin.Apply(e)
+	if !l.collecting.onlyGoesOn(e) {
+		l.exactUntil = max(l.exactUntil, e.At+exactTimeAfter(e))
+	}
 	l.collecting.apply(e)
-	l.exactUntil = max(l.exactUntil, e.At+exactTimeAfter(e))
 	if l.refused == "" {
 		l.refused = refusal(e)
 	}

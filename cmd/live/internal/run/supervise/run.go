@@ -64,8 +64,11 @@ type Options struct {
 	// SkipsIdleTime reports whether other idle time of the present round may pass in long jumps too, and then it does. That is the time of a
 	// fault, or else the wait for a slow sink's flush. It may be nil.
 	SkipsIdleTime func(duringFault bool) bool
-	// RushesFrom, if above 0, lets all idle time pass in long jumps from that time of the run on. Such a run must not be judged.
-	RushesFrom time.Duration
+	// FollowsClock says that a slow sink flushes on time also in long jumps, so they can be longer, and go on after its period.
+	FollowsClock bool
+	// AwaitsFlush reports whether the run only waits for a flush whose time is not known. All idle time then passes in long jumps. It
+	// takes the time since the run began, and may be nil.
+	AwaitsFlush func(now time.Duration) bool
 	// BacksOff reports whether a process that keeps exiting at the same request may stay down for most of an outage, and then it
 	// does. It may be nil.
 	BacksOff func() bool
@@ -138,7 +141,7 @@ type run struct {
 	reader   *serverdata.Reader
 	own      *proc.File // the events of the supervisor itself
 	look     *look
-	rushing  bool      // through idle time
+	rushing  rush      // zero while timers are exact
 	playing  time.Time // since when
 	checked  time.Time // Failure, the last time
 	stack    *local.Stack

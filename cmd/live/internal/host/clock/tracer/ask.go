@@ -67,7 +67,9 @@ func (t *tracer) serve(c *call) {
 	case Hold:
 		t.heldUntil = max(t.heldUntil, now()+time.Duration(c.args[3]))
 	case Rush:
-		t.rushUntil = now() + t.ahead + time.Duration(c.args[3])
+		t.rushUntil, t.longestRush = now()+t.ahead+time.Duration(c.args[3]), RushBy
+	case LongRush:
+		t.rushUntil, t.longestRush = now()+t.ahead+time.Duration(c.args[3]), LongRushBy
 	case Skip:
 		t.skipUntil = now() + t.ahead + time.Duration(c.args[3])
 	case JumpsSoFar:

@@ -75,7 +75,8 @@ func (t *tracer) nextJump(looked time.Duration) time.Duration {
 	case left > longestJump:
 		return left
 	case real+t.ahead+RushBy <= t.rushUntil:
-		return RushBy
+		const share = 10 // the jumps get shorter near the end, where the program may act sooner than expected
+		return min(max((t.rushUntil-real-t.ahead)/share, RushBy), t.longestRush)
 	}
 	return min(cmp.Or(t.lastTimeout(latest), latest)-real-t.ahead, longestJump)
 }

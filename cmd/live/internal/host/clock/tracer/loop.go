@@ -49,6 +49,7 @@ type tracer struct {
 	starts      int           // above 0, it allows jumps
 	forking     int           // how many children share its memory
 	rushUntil   time.Duration // on the clock
+	longestRush time.Duration // of its jumps
 	skipUntil   time.Duration // the same
 	heldUntil   time.Duration
 	interrupted bool // it has got SIGINT or SIGTERM

@@ -5,8 +5,9 @@ import "time"
 // StretchedTo is how long each wait of a thread that polls may take.
 const StretchedTo = 50 * time.Millisecond
 
-// RushBy is how far each jump goes during a [Rush].
-const RushBy = 2 * time.Second
+// RushBy is how far each jump goes during a [Rush]. Those of a [LongRush] go up to LongRushBy: a consumer then still keeps a session
+// of 10 s, the shortest default of any client.
+const RushBy, LongRushBy = 2 * time.Second, 6 * time.Second
 
 // End is how a command has ended.
 type End struct {
@@ -33,6 +34,7 @@ const (
 	JumpsSoFar
 	CPUSoFar
 	Skip
+	LongRush
 )
 
 // Job is a program that is to run outside of the clock.
