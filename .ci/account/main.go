@@ -2,7 +2,7 @@
 //
 // It prints one line to standard error: the seconds, the peak memory in MB, and then the account in words. It samples the processes, so
 // the last moments of each one count as "unseen". The command's own standard error goes to the file "log". The file "columns" gets
-// the account by column of the fault table.
+// the account by column of the fault table, and "threads" that by the name of a thread.
 package main
 
 import (
@@ -23,10 +23,11 @@ const tick = 10 * time.Millisecond
 
 // account has the last sample of each process.
 type account struct {
-	live  string
-	owner map[string]string
-	used  map[string]time.Duration
-	peak  int // kB
+	live    string
+	owner   map[string]string
+	used    map[string]time.Duration
+	threads map[string]thread // by their IDs
+	peak    int               // kB
 	// alone is the last sample before the first worker. More cores do not shorten that time.
 	alone  time.Time
 	shared bool
@@ -37,8 +38,8 @@ func read(pid, name string) []byte {
 	return text
 }
 
-// sample looks at a process and its descendants. Their memory costs more, so it is optional.
-func (a *account) sample(first string, memory bool) {
+// sample looks at a process and its descendants. Their memory and their threads cost more, so these are optional.
+func (a *account) sample(first string, inDetail bool) {
 	const parent, userTime, systemTime = 1, 11, 12 // after the name, as in proc_pid_stat(5)
 	children, stats := make(map[string][]string), make(map[string][]string)
 	all, _ := filepath.Glob("/proc/[0-9]*") // the pattern is valid
@@ -56,8 +57,11 @@ func (a *account) sample(first string, memory bool) {
 			user, _ := strconv.Atoi(stats[pid][userTime])
 			system, _ := strconv.Atoi(stats[pid][systemTime])
 			a.owner[pid], a.used[pid] = owner, time.Duration(user+system)*tick
+			if inDetail {
+				a.sampleThreads(pid, owner)
+			}
 		}
-		if own := 0; memory {
+		if own := 0; inDetail {
 			_, after, _ := strings.Cut(string(read(pid, "smaps_rollup")), "Pss:")
 			_, _ = fmt.Sscan(after, &own)
 			kB += own
@@ -110,7 +114,7 @@ func main() {
 		log.Fatal(err)
 	}
 	pid, ended := strconv.Itoa(test.Process.Pid), make(chan error, 1)
-	a := account{owner: make(map[string]string), used: make(map[string]time.Duration)}
+	a := account{owner: make(map[string]string), used: make(map[string]time.Duration), threads: make(map[string]thread)}
 	a.live, _ = os.Readlink("/proc/" + pid + "/exe")
 	go func() { ended <- test.Wait() }() // the caller checks the verdict
 	for i := 0; len(ended) == 0; i++ {
@@ -120,8 +124,10 @@ func main() {
 		time.Sleep(250 * time.Millisecond)
 	}
 	a.print(time.Since(began), a.alone.Sub(began), idle()-idleBefore)
-	if err := os.WriteFile("columns", []byte(byColumn("exec/details.log")), 0o666); err != nil {
-		log.Fatal(err)
+	for name, table := range map[string]string{"columns": byColumn("exec/details.log"), "threads": a.byThread()} {
+		if err := os.WriteFile(name, []byte(table), 0o666); err != nil {
+			log.Fatal(err)
+		}
 	}
 }
 

@@ -70,6 +70,21 @@ func TestWhatARunShows(t *testing.T) {
 	}
 }
 
+// The first probe passes in long jumps, and the last one has exact timers.
+func TestSinkThatCountsItsSleepsDoesNotFollowTheClock(t *testing.T) {
+	for inLongJumps, follows := range map[string]bool{"122s": true, "240s": false, "2400s": false} {
+		runs := []*model.History{runWith(t, inLongJumps+write), runWith(t), runWith(t, "121s"+write)}
+		found, err := Find(Program{Topic: "orders", FirstRun: runWith(t), Untestable: true, Play: func(*Probe) (*model.History, error) {
+			run := runs[0]
+			runs = runs[1:]
+			return run, nil
+		}})
+		if err != nil || found.Period != 2*time.Minute || found.FollowsClock != follows {
+			t.Errorf("a flush after %s: got %+v, %v", inLongJumps, found.Timing, err)
+		}
+	}
+}
+
 func TestWithoutProbesTheFirstRunCounts(t *testing.T) {
 	if found, _ := findIn(t, runWith(t, "31s"+write), nil); found.Period != 30*time.Second || found.Waited != 0 {
 		t.Errorf("got %v, after waiting %v", found.Period, found.Waited)

@@ -108,6 +108,8 @@ func uncheckedFindings(steps []confirm.Step, s schedule.Schedule) []props.Broken
 // alone returns the run that counts for one that is suspect, and has had other runs beside it, or other rounds before it.
 func (r *runner) alone(s schedule.Schedule, first played) played {
 	switch {
+	case first.certain() && first.run.ExactReplays > 0: // it is a replay already
+		return first
 	case first.certain():
 		if again, shows := r.reproduce(s, first.run); shows { // that run has only the faults of its schedule
 			r.discard(first)

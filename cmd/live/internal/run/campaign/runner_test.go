@@ -32,6 +32,7 @@ func TestTogether(t *testing.T) {
 		"shares a file": {[]bool{true, false, false}, "lost", "a file", false, "broken [], 1 workers, 0 warnings, 1 doubts"},
 		"was slowed":    {[]bool{true, false, false}, "stuck", "", false, "broken [], 1 workers, 1 warnings, 0 doubts"},
 		"is confirmed":  {[]bool{true}, "stuck", "", false, "broken [2], 3 workers, 0 warnings, 0 doubts"},
+		"is a replay":   {[]bool{true}, "lost", "", false, "broken [2], 3 workers, 0 warnings, 0 doubts"},
 		"keeps going":   {[]bool{true, true}, "lost", "", true, "broken [2], 3 workers, 0 warnings, 0 doubts"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -54,6 +55,9 @@ func TestTogether(t *testing.T) {
 				if s.Seed == 2 {
 					if run.Schedule.Faults = make([]schedule.Fault, 1); c.breaks[0] {
 						run.Broken, run.Shared = []props.Broken{{Property: c.kind.Of("orders")}}, c.shared
+					}
+					if name == "is a replay" {
+						run.ExactReplays = 1
 					}
 					c.breaks = c.breaks[1:]
 				}
