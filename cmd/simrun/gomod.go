@@ -8,10 +8,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-
-	"github.com/hopcheck/hopcheck"
-	"github.com/hopcheck/hopcheck/cmd/simrun/internal/source"
-	"github.com/hopcheck/hopcheck/docs"
 )
 
 // copied is where a user's module has Hopcheck, which is not published. A path inside the module works on every
@@ -78,28 +74,4 @@ func moduleRoot() (string, error) {
 	}
 	fmt.Printf("go.mod is written, for the module %s.\n", name)
 	return dir, nil
-}
-
-// sourceWithManual returns the files of the copy.
-func sourceWithManual() (source.Tree, error) {
-	tree, err := source.Of(hopcheck.Source)
-	if err != nil {
-		return nil, err
-	}
-	return tree, tree.Add(docs.Folder, docs.Manual)
-}
-
-func copySource(root string) (changed bool, err error) {
-	tree, err := sourceWithManual()
-	if err != nil {
-		return false, err
-	}
-	dir := filepath.Join(root, copied)
-	if changed, err = tree.Copy(dir); err != nil {
-		return false, err
-	}
-	if changed {
-		fmt.Printf("Hopcheck is copied to %s. Commit that folder.\n", dir)
-	}
-	return changed, nil
 }

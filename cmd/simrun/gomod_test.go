@@ -29,7 +29,7 @@ func TestCopyIsComplete(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	inFolder(t, nil)
+	inFolder(t, map[string]string{"live/main.go": "package main\n\nimport _ \"" + module + "/cmd/live/cli\"\n"})
 	root, err := moduleRoot()
 	if err != nil {
 		t.Fatal(err)
@@ -44,6 +44,27 @@ func TestCopyIsComplete(t *testing.T) {
 	t.Chdir(m.Replace[0].New.Path)
 	if got, err := goSays(list...); got != want {
 		t.Errorf("the copy has other files than the module: see source.go; error %v", err)
+	}
+}
+
+func TestCopyHasLiveOnlyIfTheModuleMayNeedIt(t *testing.T) {
+	for name, c := range map[string]struct {
+		files   map[string]string
+		hasLive bool
+	}{
+		"a test":          {map[string]string{"a_test.go": `import "` + module + `/sim"`}, false},
+		"an import":       {map[string]string{"cmd/live/main.go": `import "` + module + `/cmd/live/cli"`}, true},
+		"a tool":          {map[string]string{"go.mod": "tool " + module + "/cmd/live"}, true},
+		"an earlier copy": {map[string]string{copied + "/cmd/live/main.go": "package main"}, true},
+		"our own comment": {map[string]string{copied + "/sim/doc.go": "// " + module + "/cmd/live"}, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inFolder(t, c.files)
+			tree, err := sourceFor(".")
+			if hasLive := tree["cmd/live/main.go"] != nil; err != nil || hasLive != c.hasLive || tree["cmd/simrun/main.go"] == nil {
+				t.Errorf("the copy has live: %v, error %v", hasLive, err)
+			}
+		})
 	}
 }
 

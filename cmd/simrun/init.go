@@ -39,6 +39,7 @@ Init prepares the package in this folder for Hopcheck. It copies Hopcheck to
 ` + copied + ` in the module, adds it to go.mod, and runs go mod tidy.
 If no test here uses Hopcheck yet, it writes ` + firstTestFile + `.
 After you install a newer simrun, run it again to upgrade the copy.
+The copy has the source of live only if the module imports it, or has had it before.
 
 That can raise versions in go.mod, such as those of franz-go and pgx.
 Init prints each change first. On a terminal, it asks before it raises a version.

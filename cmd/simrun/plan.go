@@ -30,7 +30,7 @@ func makePlan(root, test string) (p plan, err error) {
 	defer os.RemoveAll(scratch)
 	trial, place := filepath.Join(scratch, "trial.mod"), filepath.Join(scratch, "hopcheck")
 	if p.kept = p.before.chosenHopcheck(scratch); p.kept == "" {
-		tree, err := sourceWithManual()
+		tree, err := sourceFor(root)
 		if err != nil {
 			return p, err
 		}
