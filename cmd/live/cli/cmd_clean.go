@@ -67,7 +67,7 @@ func (p *program) clean(ctx context.Context, id string, at target.Target) error 
 	if done.Database != "" {
 		text += ", database " + done.Database
 	}
-	return errors.Join(exit.Failed(err), p.say(cleanLine{"clean", id, done}, text))
+	return errors.Join(exit.Failed(err), p.sayOfRun(cleanLine{"clean", id, done}, text))
 }
 
 // cleanAll removes what is left of runs that began at least so long ago.

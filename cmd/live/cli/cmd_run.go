@@ -205,10 +205,14 @@ func (p *program) runOne(
 	return r.Verdict, err
 }
 
-// play runs a world to its end and judges it.
+// play runs a world to its end and judges it. A terminal shows what the run does.
 func (p *program) play(ctx context.Context, o supervise.Options) (*campaign.Run, error) {
 	clear, tell := p.gauge()
 	defer clear()
+	return playTelling(ctx, o, tell)
+}
+
+func playTelling(ctx context.Context, o supervise.Options, tell func(doing string)) (*campaign.Run, error) {
 	o.Tell = func(doing string) { tell(o.Choice.String() + " " + o.ID + ": " + doing) }
 	r, err := campaign.Play(ctx, o)
 	if err != nil && ctx.Err() != nil && r.Doing != "" {
@@ -223,6 +227,9 @@ func (p *program) play(ctx context.Context, o supervise.Options) (*campaign.Run,
 
 // finish prints the result of a run and, unless keep is set, removes what the run has made.
 func (p *program) finish(ctx context.Context, r *campaign.Run, keep bool) error {
+	if keep {
+		p.keptRun = r.ID
+	}
 	if err := p.printRun(r.Manifest, r.Folder, r.Schedule.Seed, r.Verdict, time.Now().Add(-r.Took)); err != nil || keep {
 		return err
 	}

@@ -20,11 +20,16 @@ func TestHop(t *testing.T) {
 	const tests = "../../../sim/testdata/pool"
 	for name, status := range map[string]int{"TestPool": exit.Broken, "TestInOrder": 0} {
 		// A replay, a campaign and the repetition of its failure come one after the other.
-		said := liveWithin(t, 3*patience, status, "run", tests, "-run", name, "--dir", dir, "--out", t.TempDir(),
+		out := t.TempDir()
+		said := liveWithin(t, 3*patience, status, "run", tests, "-run", name, "--dir", dir, "--out", out,
 			"--schedule", tests+"/testdata/schedules/TestPool-6.schedule")
 		t.Log(said)
-		if !strings.Contains(said, "killed after request OffsetCommit") ||
-			strings.Contains(said, "BROKEN: lost/orders") != (status == exit.Broken) {
+		logged, err := os.ReadFile(runLog(out, name))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if !strings.Contains(string(logged), "killed after request OffsetCommit") ||
+			strings.Contains(string(logged), "BROKEN: lost/orders") != (status == exit.Broken) {
 			t.Errorf("%s is not judged as in the simulation", name)
 		}
 		if status == exit.Broken {

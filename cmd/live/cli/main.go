@@ -6,6 +6,7 @@ import (
 	"io"
 	"math"
 	"os"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -84,6 +85,7 @@ type program struct {
 
 	console  *console // of a campaign
 	reported reported
+	keptRun  string // the ID of the last run that --keep has left on the servers
 	// delegated says that another process gives the results of `live exec`: see [program.addClockFlagAndReexec].
 	delegated bool
 	// misused replaces the results of an earlier `live exec`. It is nil once that is done.
@@ -117,6 +119,15 @@ func (p *program) say(line any, text string) error {
 	}
 	_, err := fmt.Fprintln(p.out, text)
 	return exit.Failed(err)
+}
+
+// sayOfRun is say for one run. In a campaign, only the log gets the text.
+func (p *program) sayOfRun(line any, text string) error {
+	if p.console == nil || p.json {
+		return p.say(line, text)
+	}
+	p.console.note(strings.TrimSpace(text))
+	return nil
 }
 
 func milli(seconds float64) float64 { return math.Round(seconds*1000) / 1000 }

@@ -38,14 +38,12 @@ func (p *program) testPackage(ctx context.Context, f runFlags, pkg string, given
 		return err
 	}
 	c := p.runConsole(&f, f.test)
-	clear := c.clear
 	f.Asked = askEarly(nil, c.warn)
 	var last *campaign.Run
 	g := gotest.Program{
 		Package: pkg, Name: f.test, Target: at, Out: f.out, Safety: f.safety, Liveness: f.liveness,
 		Given: given, Keep: f.keep, WithDatabase: func() (target.Target, error) { return find(true) },
 		Accept: func(ctx context.Context, r *campaign.Run) (err error) {
-			clear()
 			if f.keep && last != nil && len(last.Broken) == 0 { // of the runs that held, only the last one stays
 				err = p.clean(ctx, last.ID, last.Target)
 			}
@@ -54,7 +52,7 @@ func (p *program) testPackage(ctx context.Context, f runFlags, pkg string, given
 		},
 	}
 	out, err := g.Test(ctx, f.Options)
-	if clear(); out == nil && ctx.Err() != nil {
+	if c.clear(); out == nil && ctx.Err() != nil {
 		out = campaign.Interrupted(ctx)
 	} else if err != nil {
 		return p.reportFailedRuns(f, f.test, err)
@@ -72,7 +70,7 @@ func (p *program) testWorld(ctx context.Context, f runFlags, first supervise.Opt
 				return nil, err
 			}
 			o.Target = first.Target
-			return p.play(ctx, o)
+			return playTelling(ctx, o, func(string) {})
 		},
 		Accept: func(ctx context.Context, r *campaign.Run) error { return p.finish(ctx, r, f.keep) },
 	}
@@ -84,9 +82,8 @@ func (p *program) testWorld(ctx context.Context, f runFlags, first supervise.Opt
 		}
 	}
 	p.runConsole(&f, first.Choice.World)
-	f.Tell = func(string) {} // each run has its own gauge
 	out, err := s.Test(ctx, f.Options)
-	if err != nil {
+	if p.console.clear(); err != nil {
 		return p.reportFailedRuns(f, first.Choice.World, err)
 	}
 	if out.Interrupted != nil && len(out.Interrupted.Open) > 0 {
@@ -114,6 +111,13 @@ func (p *program) reportRuns(f runFlags, name string, out *campaign.Outcome, mor
 	if out.Failure != nil {
 		l.replay = replayer{before: strings.TrimSpace(f.again + more)}
 		l.Again = l.replay.of(l.schedule)
+	}
+	if id := p.keptRun; id != "" && !p.json {
+		if out.Failed != nil {
+			id = out.Failed.ID
+		}
+		p.console.warn(fmt.Sprintf("run %s stays on the servers: `live audit --run %[1]s` judges it, and `live clean --run %[1]s` removes it. "+
+			"%s lists all runs", id, p.console.path))
 	}
 	w := words{title: name}
 	switch {

@@ -70,7 +70,7 @@ func (p *program) printRun(
 	if err != nil {
 		return exit.Failed(err)
 	}
-	return p.say(l, l.text())
+	return p.sayOfRun(l, l.text())
 }
 
 // brokenNames returns the properties that were broken, each once.

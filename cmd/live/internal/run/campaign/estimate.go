@@ -21,6 +21,9 @@ type estimate struct {
 	// start is the CPU time of a run without faults, which is mostly that of the program's start. It may be 0.
 	start time.Duration
 
+	// firstRun is the real time of the run without faults, or 0 if it was not part of this campaign.
+	firstRun time.Duration
+
 	runs         int
 	work, waited time.Duration
 	// errorRuns counts the runs whose faults end no process, and exitingRuns those of them in which one has ended anyway.
@@ -132,6 +135,15 @@ func (e *estimate) left(took time.Duration, queued []schedule.Schedule, atOnce i
 	return time.Duration(float64(worked)*float64(work)/float64(e.work)) + max(waits/time.Duration(atOnce), longest)
 }
 
+// leftByFirstRun is a guess for some more runs, until enough have ended. It is 0 if that is not known.
+func (e *estimate) leftByFirstRun(took time.Duration, runs, atOnce int) time.Duration {
+	if e.firstRun == 0 {
+		return 0
+	}
+	turns := (runs + atOnce - 1) / atOnce
+	return max(time.Duration(1+turns)*e.firstRun-took, time.Second)
+}
+
 // timeLeft returns the estimate within the limits that the user has set.
 func (r *runner) timeLeft(running int) time.Duration {
 	took, queued := clock.RealSince(r.began), r.soFar.Queued
@@ -140,6 +152,10 @@ func (r *runner) timeLeft(running int) time.Duration {
 		return max(r.For-took, time.Second)
 	case r.Schedules > 0 && r.estimate.runs >= enoughRuns:
 		return took * time.Duration(r.Shard.Share(r.Schedules)-r.soFar.Schedules) / time.Duration(r.estimate.runs)
+	case r.Schedules > 0:
+		return r.estimate.leftByFirstRun(took, r.Shard.Share(r.Schedules)-1, r.pool.pace.workers)
+	case r.estimate.runs < enoughRuns:
+		return r.estimate.leftByFirstRun(took, len(queued), r.pool.pace.workers)
 	}
 	return r.estimate.left(took, queued, max(running, 1))
 }

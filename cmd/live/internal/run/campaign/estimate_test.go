@@ -38,3 +38,13 @@ func TestEstimate(t *testing.T) {
 		}
 	}
 }
+
+func TestEstimateByFirstRun(t *testing.T) {
+	e := estimate{firstRun: 20 * time.Second}
+	if got := e.leftByFirstRun(25*time.Second, 5, 4); got != 35*time.Second {
+		t.Errorf("five runs, four at once: %v left, want two turns of 20 s less the 5 s that have passed", got)
+	}
+	if got := new(estimate).leftByFirstRun(time.Second, 5, 4); got != 0 {
+		t.Errorf("without a first run: %v left", got)
+	}
+}

@@ -109,6 +109,8 @@ func (r *runner) playAll(batch []schedule.Schedule) ([]*sim.Result, error) {
 		r.ended++
 		if r.Note(logLine(j.Schedule, j.run)); r.ended > 1 { // the first one has run before
 			r.estimate.ended(j.Schedule, j.run.History)
+		} else if r.Reference == nil {
+			r.estimate.firstRun = clock.RealSince(r.began)
 		}
 		results[slices.Index(jobs, j)] = j.run.Result()
 	}
