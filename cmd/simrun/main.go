@@ -3,6 +3,7 @@
 //	go run ./cmd/simrun              what the five hops guarantee
 //	go run ./cmd/simrun help         the other commands
 //	go run ./cmd/simrun help docs    the pages of the manual
+//	go run ./cmd/simrun version      the version of Hopcheck
 //	go run ./cmd/simrun test ARGS    go test for tests that simulate, with flags such as -coverpkg
 //	go run ./cmd/simrun init         sets up go.mod and writes a first test of the program in this folder
 //	                                 with --separate, go.mod stays as it is
@@ -17,9 +18,11 @@ import (
 	"os"
 	"os/exec"
 	"os/signal"
+	"slices"
 
 	"github.com/hopcheck/hopcheck/docs"
 	"github.com/hopcheck/hopcheck/sim/overlay"
+	"github.com/hopcheck/hopcheck/sim/support/release"
 )
 
 const notRun = 3 // the simulator's exit status if it could not run
@@ -39,6 +42,10 @@ func main() {
 }
 
 func run(args []string) error {
+	if len(args) == 1 && slices.Contains([]string{"version", "--version", "-v"}, args[0]) {
+		_, err := fmt.Println("simrun version", release.Describe())
+		return err
+	}
 	if err := needGo(); err != nil {
 		return err
 	}

@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"path"
-	"runtime/debug"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -73,7 +71,7 @@ func Run(ctx context.Context, root *cobra.Command, args []string) int {
 	root.SetFlagErrorFunc(flagError)
 	root.Args = noCommand
 	root.SilenceErrors, root.SilenceUsage = true, true
-	root.Version = version()
+	addVersion(root)
 	root.SetHelpTemplate(examples + root.HelpTemplate())
 	root.SetUsageTemplate(strings.Replace(root.UsageTemplate(), ".HasExample", "false", 1))
 	root.CompletionOptions.HiddenDefaultCmd = true
@@ -94,19 +92,4 @@ func Run(ctx context.Context, root *cobra.Command, args []string) int {
 	}
 	fmt.Fprintf(root.ErrOrStderr(), "%s: %s\n", root.Name(), strings.TrimSpace(err.Error()))
 	return status
-}
-
-// version returns the versions of the program, of Go, and of the modules that runs depend on.
-func version() string {
-	build, ok := debug.ReadBuildInfo()
-	if !ok {
-		return "unknown"
-	}
-	text := build.Main.Version + " (" + build.GoVersion
-	for _, m := range build.Deps {
-		if m.Path == "github.com/hopcheck/hopcheck" || strings.HasPrefix(m.Path, "github.com/twmb/franz-go") {
-			text += ", " + path.Base(m.Path) + " " + m.Version
-		}
-	}
-	return text + ")"
 }

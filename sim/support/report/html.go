@@ -8,6 +8,8 @@ import (
 	"html"
 	"io"
 	"strings"
+
+	"github.com/hopcheck/hopcheck/sim/support/release"
 )
 
 //go:embed page.html
@@ -68,6 +70,7 @@ func (r Result) WriteHTML(w io.Writer) error {
 	p.items("Sinks", r.Sinks)
 	p.items("Errors in runs without faults", r.Errors)
 	p.put("<details><summary>The whole result as text</summary><pre class=\"log\">%s</pre></details>\n", r.Log())
+	p.put("<footer>Hopcheck %s</footer>\n", release.Number())
 	_, err := strings.NewReplacer("{{mark}}", Mark, "{{title}}", html.EscapeString(r.Title), "{{body}}", p.String()).WriteString(w, pageText)
 	return err
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/sim/cover"
 	"github.com/hopcheck/hopcheck/sim/story"
+	"github.com/hopcheck/hopcheck/sim/support/release"
 )
 
 func many(n int, format string) (all []string) {
@@ -93,5 +94,12 @@ func TestAFullScreenKeepsWholeSentences(t *testing.T) {
 		if !strings.HasSuffix(text, "warning: "+first+" (see the report) "+r.UnclaimedSummary+" "+r.Verdict) || height(screen) > PassLines-2 {
 			t.Error(screen)
 		}
+	}
+}
+
+func TestPageNamesTheVersion(t *testing.T) {
+	var page strings.Builder
+	if err := crowded(1).WriteHTML(&page); err != nil || !strings.Contains(page.String(), "Hopcheck "+release.Number()) {
+		t.Errorf("error %v:\n%s", err, &page)
 	}
 }

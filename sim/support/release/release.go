@@ -1,0 +1,45 @@
+// Package release has the version number of Hopcheck, for its commands, reports and packages.
+//
+// This package is not for users of Hopcheck.
+package release
+
+import (
+	"path"
+	"runtime/debug"
+	"strings"
+)
+
+// number is also read by .ci/dist. docs/guides/upgrading.md lists all releases.
+const number = "0.8.0"
+
+const module = "github.com/hopcheck/hopcheck"
+
+// Number returns the version of Hopcheck, as MAJOR.MINOR.PATCH.
+func Number() string { return number }
+
+// Describe returns the version of the running program, followed by those of Go and of the modules that runs depend on.
+func Describe() string {
+	build, ok := debug.ReadBuildInfo()
+	if !ok {
+		return number
+	}
+	return describe(build)
+}
+
+func describe(build *debug.BuildInfo) string {
+	version, parts := number, []string{build.GoVersion}
+	if build.Main.Path != module { // a user's own command
+		version, parts = build.Main.Version, append(parts, "hopcheck "+number)
+	}
+	for _, setting := range build.Settings {
+		if setting.Key == "vcs.revision" { // tells apart the builds between two releases
+			parts = append(parts, "commit "+setting.Value[:min(8, len(setting.Value))])
+		}
+	}
+	for _, m := range build.Deps {
+		if strings.HasPrefix(m.Path, "github.com/twmb/franz-go") {
+			parts = append(parts, path.Base(m.Path)+" "+m.Version)
+		}
+	}
+	return version + " (" + strings.Join(parts, ", ") + ")"
+}
