@@ -13,6 +13,8 @@ func released() []string {
 	all := []string{
 		"docs/exec.md", "docs/reach.md", "docs/verdicts.md#rules",
 		"docs/tutorials/exec.md", "docs/explanations/reach.md", "docs/guides/containers.md",
+		"docs/explanations/limits.md", "docs/guides/ci.md", "docs/guides/live.md", "docs/guides/pipelines.md",
+		"docs/guides/producers.md", "docs/guides/upgrading.md",
 	}
 	for cause := range strings.FieldsSeq(releasedCauses) {
 		all = append(all, "docs/causes.md#"+cause)

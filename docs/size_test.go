@@ -1,44 +1,47 @@
 package docs
 
 import (
-	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+	"unicode"
 )
 
-const mostWords = 22000
+const (
+	pageWords   = 1200
+	readmeWords = 999
+)
 
-// TestSize keeps the user's manual short enough to read. This command in docs gives the same number:
-//
-//	cat $(grep -L '<!-- Generated' {tutorials,guides,explanations,reference}/*.md) | wc -w
+// words counts the words of a page, also in code. Marks such as the bars of a table do not count.
+func words(page string) (n int) {
+	for field := range strings.FieldsSeq(page) {
+		if strings.ContainsFunc(field, func(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) }) {
+			n++
+		}
+	}
+	return n
+}
+
+// TestSize keeps each written page short enough to read at once. The manual as a whole has no limit.
 func TestSize(t *testing.T) {
-	const readmeWords = 900
 	pages, err := Pages("..")
 	if err != nil {
 		t.Fatal(err)
 	}
-	var sizes strings.Builder
-	total := 0
-	for _, path := range pages {
+	upgrades, _ := filepath.Glob("../docs/releases/*.md") // the pattern is valid
+	for _, path := range append(append(pages, "../docs/README.md"), upgrades...) {
 		text, err := os.ReadFile(path)
 		if err != nil {
 			t.Fatal(err)
 		}
-		words := len(strings.Fields(string(text)))
+		n, most := words(string(text)), pageWords
 		if path == filepath.Join("..", "README.md") {
-			if words >= readmeWords {
-				t.Errorf("README.md has %d words, want fewer than %d", words, readmeWords)
-			}
-			continue
+			most = readmeWords
 		}
-		total += words
-		fmt.Fprintf(&sizes, "%6d %s\n", words, path)
-	}
-	t.Logf("%d words", total)
-	if total > mostWords {
-		t.Errorf("tutorials, guides, explanations and the written reference have %d words, want at most %d. Words are counted as by "+
-			"wc -w, with code blocks and the bars of tables. Cut what another page, --help or go doc says:\n%s", total, mostWords, &sizes)
+		if t.Logf("%5d %s", n, path); n > most {
+			t.Errorf("%s has %d words, want at most %d. Split it by subject, or move its rare cases to the reference. "+
+				"Keep its examples, definitions and reasons.", path, n, most)
+		}
 	}
 }

@@ -50,7 +50,7 @@ func TestExamples(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			file := "testdata/" + name + ".sql"
-			if !strings.Contains(text(t, "../../docs/guides/verdicts.md"), text(t, file)) {
+			if !strings.Contains(text(t, "../../docs/guides/rules.md"), text(t, file)) {
 				t.Errorf("the manual lacks the query of %s", file)
 			}
 			effort.WholeOnly(t, "payments")
@@ -85,7 +85,7 @@ func TestFirstRule(t *testing.T) {
 	}
 	// One order is enough, so the rule has got the input of the shrunk run.
 	said := fmt.Sprintf("%s\n    %v\n", f.Broken[0].Witness, f.Schedule.Faults[0])
-	if len(f.Schedule.Only) != 1 || !strings.Contains(text(t, "../../docs/guides/verdicts.md"), said) {
+	if len(f.Schedule.Only) != 1 || !strings.Contains(text(t, "../../docs/guides/rules.md"), said) {
 		t.Errorf("the manual does not say, for the records %v:\n%s", f.Schedule.Only, said)
 	}
 }

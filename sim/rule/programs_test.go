@@ -21,7 +21,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/redis"
 )
 
-// These are the programs for the rules in docs/guides/verdicts.md. Each has one mistake if it is wrong.
+// These are the programs for the rules in docs/guides/rules.md. Each has one mistake if it is wrong.
 
 const url = "postgres://app@db/shop?sslmode=disable"
 

@@ -17,7 +17,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 )
 
-// Flags of an earlier release. docs/releases/7967ad8.md has their replacements.
+// Flags of an earlier release. docs/releases/0.1.0.md has their replacements.
 
 // tileFlags are the flags of `audit --tile`.
 type tileFlags struct{ path, checkpoint, topic, column string }

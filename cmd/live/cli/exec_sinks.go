@@ -79,7 +79,8 @@ func statementFlags(fl *pflag.FlagSet, hop *sim.Hop) {
 		name, field := cutLast(text)
 		return sim.Sink{Name: name, Link: field}, nil
 	})
-	fl.BoolVar(&hop.Strict, "strict", false, "end as not tested if the verdict would rest on a guess (default with rules)")
+	fl.BoolVar(&hop.Strict, "strict", false, "end as not tested if the verdict would rest on a guess, or if a write has met no kill or "+
+		"no refusal. It also adds 65 minutes without input or, on the real clock, the long outages (default with rules)")
 	fl.BoolVar(&hop.Filters, "filters", false, "the program skips some records on purpose: those without an effect in runs "+
 		"without faults")
 }

@@ -19,7 +19,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
-// Flags and JSON fields of an earlier release. docs/releases/7967ad8.md has their replacements.
+// Flags and JSON fields of an earlier release. docs/releases/0.1.0.md has their replacements.
 
 // FillDeprecated copies fields to their earlier names. [screen.JSON] calls it.
 func (r *Result) FillDeprecated() { r.Promise = r.Property }

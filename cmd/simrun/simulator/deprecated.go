@@ -18,7 +18,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
-// What check offered in an earlier release. docs/releases/7967ad8.md has the replacements.
+// What check offered in an earlier release. docs/releases/0.1.0.md has the replacements.
 
 // earlier has the deprecated flags of check.
 type earlier struct {

@@ -73,7 +73,7 @@ func keys(s *source, p *page) {
 		}
 		p.table(rows)
 	}
-	p.text("# The keys of `hopcheck.yaml`\n\n[The guide](../guides/programs.md#the-file-of-options) explains the file. Most keys are " +
+	p.text("# The keys of `hopcheck.yaml`\n\n[Another page](options.md) explains how the file is read. Most keys are " +
 		"[flags of `live exec`](live.md#live-exec), whose help has the defaults. `config` and `only` work only on the command line.")
 	table(file)
 	p.text("## The keys of a program\nThese are for each entry of `programs`, in [a pipeline](../guides/pipelines.md).")

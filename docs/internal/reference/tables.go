@@ -75,7 +75,7 @@ func withoutRepeats(rows [][]string) (all [][]string) {
 
 func guesses(s *source, p *page) {
 	props := s.in("props")
-	p.text("# Guesses of the judge\n\nThe judge assumes these things about [sinks and rows](../explanations/campaign.md#the-baseline) unless you state otherwise. " +
+	p.text("# Guesses of the judge\n\nThe judge assumes these things about [sinks and rows](../explanations/judge.md#the-baseline) unless you state otherwise. " +
 		"A sink holds results unless a guess gives it another role, and the first such guess decides. \"Asks\" means that the guess raises " +
 		"[a question](../guides/verdicts.md#questions) whenever it would excuse a run. The last column has " +
 		"[the statement](../guides/verdicts.md#statements) that overrides it.")
@@ -139,7 +139,7 @@ func timeouts(s *source, p *page) {
 		"a program that is judged at rest gets this time without a new write, unless you set `--rest` or `Hop.Rest`",
 		sim.duration(field(sim.declared("simulatedRest"), "Long")), sim.duration(field(sim.declared("realRest"), "Long")),
 	}, []string{
-		"a program may make no progress after the last fault before it is stuck. [Slow retries and long polls](../explanations/clock.md#how-long-a-test-waits) get more. In `live exec`, twice the `--start-timeout` counts if that is longer",
+		"a program may make no progress after the last fault before it is stuck. [Slow retries and long polls](../explanations/waiting.md#before-it-reports-a-stuck-program) get more. In `live exec`, twice the `--start-timeout` counts if that is longer",
 		of(engineDir, "LongWait"), exec.duration(twice),
 	}))
 	slowSinks(p)
@@ -179,7 +179,7 @@ func auditReasons(s *source, p *page) {
 
 func checks(s *source, p *page) {
 	confirm := s.in("sim/support/confirm")
-	p.text("# Checks that confirm a failure\n\nA run that fails or raises a new question [does not count at once](../explanations/campaign.md#confirming-a-failure). " +
+	p.text("# Checks that confirm a failure\n\nA run that fails or raises a new question [does not count at once](../explanations/judge.md#confirming-a-failure). " +
 		"It gets each check whose doubt applies to it, in this order. A replay that holds removes no doubt by itself.")
 	rows := [][]string{{"Check", "The doubt, and what the test does", "Tries"}}
 	for _, check := range elements(confirm.declared("table")) {

@@ -11,7 +11,7 @@ import (
 	"slices"
 )
 
-// The names of the causes. docs/reference/causes.md has a section for each.
+// The names of the causes. docs/internal/reference/causes.txt explains each, for the manual.
 const (
 	CommitsFirst    = "commits first"
 	ConfirmsFirst   = "confirms first"
