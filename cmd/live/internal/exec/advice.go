@@ -115,7 +115,8 @@ func (a *startupAdvisor) takenPortAdvice(output []string) string {
 func (a *startupAdvisor) httpInputAdvice() string {
 	p, ports := a.progress, a.diagnostics.sortedPorts()
 	hasListenedLong := len(ports) > 0 && time.Since(a.diagnostics.listeningSince) >= min(maxTimeListeningOnWrongPort, a.setup.startOptions.startTimeout()/2)
-	isConsumer := len(p.activity.topicsRead) > 0 || p.observed.IsKafkaConnect || p.processes.groupMembers.Joined()
+	listensForItself := p.observed.IsKafkaConnect || p.observed.IsSpark // long before it reads a topic
+	isConsumer := len(p.activity.topicsRead) > 0 || listensForItself || p.processes.groupMembers.Joined()
 	hasFailed := a.diagnostics.failure != nil || p.activity.exitCount > 0
 	awaitsRequests := hasListenedLong && !isConsumer && !hasFailed
 	if !awaitsRequests || a.setup.config.Hop.Request != "" {

@@ -3,6 +3,7 @@ package exec
 import (
 	"strings"
 	"testing"
+	"time"
 )
 
 func TestRecordAdvice(t *testing.T) {
@@ -31,6 +32,26 @@ func TestRecordAdvice(t *testing.T) {
 		}
 		if strings.Join(flags, " ") != c.want {
 			t.Errorf("%+v: %s", c, advice)
+		}
+	}
+}
+
+func TestRequestAdviceIsNotForPortsOfFrameworks(t *testing.T) {
+	for _, c := range []struct {
+		observed observedBehavior
+		advises  bool
+	}{
+		{observedBehavior{OnJVM: true}, true},
+		{observedBehavior{OnJVM: true, IsKafkaConnect: true}, false},
+		{observedBehavior{OnJVM: true, IsSpark: true}, false},
+	} {
+		advisor := startupAdvisor{
+			setup:       &runSetup{config: new(Config), startOptions: new(StartOptions)},
+			progress:    &runProgress{observed: c.observed, activity: new(programActivity)},
+			diagnostics: &startupDiagnostics{listeningPorts: map[uint16]bool{4040: true}, listeningSince: time.Now().Add(-time.Minute)},
+		}
+		if advice := advisor.httpInputAdvice(); strings.Contains(advice, "--request 'POST :4040/") != c.advises {
+			t.Errorf("%+v: %q", c, advice)
 		}
 	}
 }

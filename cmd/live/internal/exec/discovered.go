@@ -50,6 +50,7 @@ type observedBehavior struct {
 	OnJVM            bool
 	CanDumpStacks    bool
 	IsKafkaConnect   bool
+	IsSpark          bool
 	Replication      postgresReplicationUsage
 	StartupByProgram startupByProgram // in the run without input
 }

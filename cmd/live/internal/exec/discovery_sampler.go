@@ -64,6 +64,7 @@ func (p *processSampler) sampleProcessTree(rootPID int) (memoryBytes int64) {
 		p.observed.OnJVM = p.observed.OnJVM || string(name) == "java\n"
 		args, _ := os.ReadFile("/proc/" + pid + "/cmdline")
 		p.observed.IsKafkaConnect = p.observed.IsKafkaConnect || strings.Contains(string(args), "org.apache.kafka.connect.cli.")
+		p.observed.IsSpark = p.observed.IsSpark || strings.Contains(string(args), "org.apache.spark.deploy.SparkSubmit")
 		p.jvms.NoteProcess(pid)
 		p.cpuByPID[pid] = max(p.cpuByPID[pid], campaign.CPUOf(pid))
 		p.observed.CanDumpStacks = p.observed.CanDumpStacks || backtrace.CanAsk("/proc/"+pid+"/exe")
