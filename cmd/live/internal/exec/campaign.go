@@ -258,7 +258,7 @@ func (c *faultCampaign) addWarnings(out *campaign.Outcome) {
 	c.reportAutoOffsetReset(out)
 	warnOfSlowedThreads(out, strings.Join(state.collectSlowedThreads(), ", "))
 	if c.dispatcher.hadLongJumps.Load() {
-		out.Bounds.Omit(longJumps)
+		out.Bounds.Omit(longJumpsOmission(c.discovered.followsClock(c.discovered.profile().Timing)))
 	}
 	if c.dispatcher.backedOff.Load() {
 		out.Bounds.Omit(cover.Omission{What: "most restarts of a crash loop", Why: "it stored nothing new", Kind: cover.Simplified})

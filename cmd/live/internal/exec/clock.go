@@ -81,8 +81,15 @@ func reportClockJumpBlocker(env *testEnv, process, run string, hasInput bool) {
 	}
 }
 
-// longJumps is what the verdict says of [clock.Rush].
-var longJumps = cover.Omission{What: "punctual timers while the program idles", Why: "up to 2s late, except in plain outages", Kind: cover.Simplified}
+// longJumpsOmission is what the verdict says of [clock.Rush] and [clock.LongRush].
+func longJumpsOmission(followsClock bool) cover.Omission {
+	late := clock.RushBy
+	if followsClock {
+		late = clock.LongRushBy
+	}
+	why := fmt.Sprintf("up to %v late, except in plain outages", late)
+	return cover.Omission{What: "punctual timers while the program idles", Why: why, Kind: cover.Simplified}
+}
 
 // allowsLongJumps reports whether the faults of a schedule may have them. They may not if the user has chosen the schedule, or has
 // taken out the outages, which show a program that counts its sleeps.

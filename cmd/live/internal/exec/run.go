@@ -197,7 +197,7 @@ func (r *localRun) openServers(ctx context.Context, cleanup *cleanupStack) (err 
 		r.run.Liveness += probe.Lasts
 	}
 	r.run.AwaitsFlush = r.awaitsUnknownFlush()
-	r.run.FollowsClock = setup.timing().FollowsClock && !setup.discovered.SuffersFromLongJumps
+	r.run.FollowsClock = setup.discovered.followsClock(setup.timing())
 	return r.commands.open(cleanup)
 }
 

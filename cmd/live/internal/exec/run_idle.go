@@ -39,10 +39,15 @@ func (r *localRun) noteSkippedIdleTime() {
 	r.skippedIdleTime = true
 }
 
+// followsClock reports whether a slow sink flushes on time also in long jumps, and nothing else has gone wrong in them.
+func (d *discoveredProgram) followsClock(timing policy.Timing) bool {
+	return clock.Jumps() && timing.FollowsClock && !d.SuffersFromLongJumps
+}
+
 // shortcutsWithoutFaults returns those of a run for the baseline, or for the line of a request. No replay confirms such a run, so
 // the probes must have shown that its flush comes on time.
 func (d *discoveredProgram) shortcutsWithoutFaults(timing policy.Timing) policy.Shortcuts {
-	return policy.Shortcuts{SkipFaultTime: clock.Jumps() && timing.FollowsClock && !d.SuffersFromLongJumps}
+	return policy.Shortcuts{SkipFaultTime: d.followsClock(timing)}
 }
 
 // mayComeOfLongJumps reports whether an event of a run without faults shows that the program has missed a timeout.

@@ -30,6 +30,9 @@ func IsCopy() bool { return tracer.Ask(tracer.IsCopy, 0, nil) }
 // Hold keeps the clock from jumping for some real time.
 func Hold(d time.Duration) { tracer.Ask(tracer.Hold, d, nil) }
 
+// RushBy and LongRushBy are the longest jumps of [Rush] and [LongRush].
+const RushBy, LongRushBy = tracer.RushBy, tracer.LongRushBy
+
 // Rush lets each jump go 2 s for some time on the clock, whatever timers it passes. So these may be late by that much. A time of 0 ends it.
 func Rush(d time.Duration) { tracer.Ask(tracer.Rush, d, nil) }
 
