@@ -37,6 +37,7 @@ type faultCampaign struct {
 func newFaultCampaign(env *testEnv, from discoveryResult) *faultCampaign {
 	known := &from.discovered
 	p := &runDispatcher{env: env, discovered: known, discoveryHistories: from.histories}
+	p.hadLongJumps.Store(from.hadLongJumps)
 	return &faultCampaign{
 		env: env, discovered: known, dispatcher: p, sourceLineFinder: &sourceLineFinder{env: env, discovered: known, play: p.play},
 		firstBaselineRun: from.lastRun.runResult, historyOfNewConsumerGroup: from.historyOfNewConsumerGroup,
@@ -257,7 +258,7 @@ func (c *faultCampaign) addWarnings(out *campaign.Outcome) {
 	c.reportAutoOffsetReset(out)
 	warnOfSlowedThreads(out, strings.Join(state.collectSlowedThreads(), ", "))
 	if c.dispatcher.hadLongJumps.Load() {
-		out.Bounds.Omit(longJumps)
+		out.Bounds.Omit(longJumpsOmission(c.discovered.followsClock(c.discovered.profile().Timing)))
 	}
 	if c.dispatcher.backedOff.Load() {
 		out.Bounds.Omit(cover.Omission{What: "most restarts of a crash loop", Why: "it stored nothing new", Kind: cover.Simplified})
