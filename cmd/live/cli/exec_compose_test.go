@@ -2,6 +2,7 @@ package cli
 
 import (
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -9,12 +10,15 @@ import (
 
 // TestComposeAddresses has programs whose own settings say kafka:29092 and postgres:5432. Each has a fixed port.
 func TestComposeAddresses(t *testing.T) {
-	withDrivers(t)
-	compileJava(t, "WithJpa.java")
+	needsLibraries(t, "addresses")
+	t.Chdir("testdata/databases")
+	const databases = "../../" + corpus + "databases/"
+	compileJava(t, databases+"jpa/WithJpa.java")
+	t.Setenv("CLASSPATH", os.Getenv("CLASSPATH")+":"+databases+"jpa") // for application.properties
 	for _, c := range []struct{ name, command, schema, breaks string }{
-		{"Python", "python compose/billing.py", "schema.sql", ""},
-		{"Python, wrong", "python compose/billing.py early", "schema.sql", "at least once"},
-		{"Node", "node compose/billing.js", "schema.sql", ""},
+		{"Python", "python compose/billing.py", databases + "postgres.sql", ""},
+		{"Python, wrong", "python compose/billing.py early", databases + "postgres.sql", "at least once"},
+		{"Node", "node compose/billing.js", databases + "postgres.sql", ""},
 		{"Spring", "java @compose/java.options billing.WithJpa --checks=true --retries=true", "empty", ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {

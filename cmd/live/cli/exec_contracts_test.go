@@ -10,8 +10,8 @@ import (
 
 // TestExecContracts has programs in Python in the patterns of production services. Most need a rule or a statement.
 func TestExecContracts(t *testing.T) {
-	withDrivers(t)
-	t.Chdir("../contracts")
+	needsLibraries(t, "contracts")
+	t.Chdir("testdata/contracts")
 	const key = "--idempotency-key=POST PAYMENTS_URL/v2/payments=idempotency_key"
 	for _, c := range []struct {
 		program, args, flag string

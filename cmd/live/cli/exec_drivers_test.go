@@ -39,11 +39,6 @@ func compileJava(t *testing.T, files ...string) {
 	t.Setenv("CLASSPATH", os.Getenv("CLASSPATH")+":"+classes)
 }
 
-func withDrivers(t *testing.T) {
-	needsLibraries(t, "databases")
-	t.Chdir("testdata/databases")
-}
-
 func mustRun(t *testing.T, program string, args ...string) {
 	t.Helper()
 	if out, err := exec.Command(program, args...).CombinedOutput(); err != nil {
@@ -98,49 +93,6 @@ func testSchedules(t *testing.T, cases map[string]driverCase) {
 	}
 }
 
-func TestPostgresSchedules(t *testing.T) {
-	withDrivers(t)
-	compileJava(t, "WithJdbc.java", "WithJpa.java")
-	schema, empty := []string{"--postgres=schema.sql"}, []string{"--postgres=empty"}
-	const crash = "crash program/0 life 1 "
-	testSchedules(t, map[string]driverCase{
-		"psycopg": {schema, "python with_psycopg.py", "early", "upsert", crash + "before call sql-commit 2", "at least once"},
-		"asyncpg": {schema, "python with_asyncpg.py", "apart", "inbox", crash + "before call sql-update 2", "same state"},
-		"node":    {empty, "node with_pg.js", "unawaited", "upsert", "delay program/0 life 1 call sql-insert 1 by 10s\n" + crash + "after request OffsetCommit 1", "at least once"},
-		"JDBC":    {schema, "java billing.WithJdbc", "early", "upsert", crash + "before call sql-commit 1", "at least once"},
-		"JPA": {append(empty, "--start-timeout=3m"), "java billing.WithJpa --retries=true", "", "--checks=true",
-			crash + "before request OffsetCommit 1", "exactly once"},
-	})
-}
-
-func TestDriversOfPostgres(t *testing.T) {
-	withDrivers(t)
-	schema, empty := []string{"--postgres", "schema.sql"}, []string{"--postgres", "empty"}
-	t.Run("psycopg", func(t *testing.T) {
-		testVariants(t, "python with_psycopg.py", schema, []variant{
-			{"swallow", "", "at least once"}, {"early", "", "at least once"}, {"insert", once, "exactly once"},
-			{"ledger", once, "same state"}, {"balance", once, "same state"},
-			{"insert", "", ""}, {"upsert", once, ""}, {"inbox", once, ""},
-		}...)
-	})
-	t.Run("asyncpg", func(t *testing.T) {
-		testVariants(t, "python with_asyncpg.py", schema, variant{"apart", "", "same state"}, variant{"inbox", once, ""})
-	})
-	t.Run("node", func(t *testing.T) {
-		testVariants(t, "node with_pg.js", empty, variant{"unawaited", "", "at least once"}, variant{"upsert", once, ""})
-	})
-	const java = "java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC billing." // it starts in half the time
-	t.Run("JDBC", func(t *testing.T) {
-		compileJava(t, "WithJdbc.java")
-		testVariants(t, java+"WithJdbc", schema, variant{"early", "", "at least once"}, variant{"upsert", once, ""})
-	})
-	t.Run("JPA", func(t *testing.T) {
-		compileJava(t, "WithJpa.java")
-		testVariants(t, java+"WithJpa", empty, variant{"--retries=true", once, "exactly once"},
-			variant{"--checks=true", "", "at least once"}, variant{"--checks=true --retries=true", once, ""})
-	})
-}
-
 // listening starts a server with a flag --port, and returns its address when it listens there.
 func listening(t *testing.T, program string, args ...string) string {
 	free, err := net.Listen("tcp", "127.0.0.1:0")
@@ -163,14 +115,13 @@ func listening(t *testing.T, program string, args ...string) string {
 	return ""
 }
 
+// TestDriversOfOtherDatabases starts servers as a user would, which the test sees only through --sink.
 func TestDriversOfOtherDatabases(t *testing.T) {
-	withDrivers(t)
+	needsLibraries(t, "databases")
+	t.Setenv("PYTHONPATH", corpus+"databases")
 	test := func(t *testing.T, program string, variants ...variant) {
 		testVariants(t, program, []string{"--reset", program + " reset", "--sink", program + " print"}, variants...)
 	}
-	t.Run("SQLite", func(t *testing.T) {
-		test(t, "python with_sql.py", variant{"balance", "", "same state"}, variant{"inbox", once, ""})
-	})
 	t.Run("MariaDB", func(t *testing.T) {
 		dir, password := t.TempDir(), rand.Text()
 		options := []string{"--no-defaults", "--datadir=" + dir, "--innodb-flush-log-at-trx-commit=0"}
@@ -178,17 +129,17 @@ func TestDriversOfOtherDatabases(t *testing.T) {
 		setup := savedAs(t, "setup.sql", "create database shop;\ngrant all on shop.* to shop identified by '"+password+"';\n")
 		t.Setenv("STORE_URL", "mysql://shop:"+password+"@"+listening(t, "mariadbd", append(options, fmt.Sprint("--user=", os.Geteuid()),
 			"--bind-address=127.0.0.1", "--socket="+filepath.Join(dir, "socket"), "--init-file="+setup)...)+"/shop")
-		test(t, "python with_sql.py", variant{"balance", "", "same state"}, variant{"swallow", "", "at least once"}, variant{"inbox", once, ""})
+		test(t, "python "+corpus+"databases/sqlite/with_sql.py", variant{"balance", "", "same state"}, variant{"swallow", "", "at least once"}, variant{"inbox", once, ""})
 	})
 	t.Run("MongoDB", func(t *testing.T) {
 		t.Setenv("STORE_URL", "mongodb://"+listening(t, "mongod", "--dbpath", t.TempDir(), "--nounixsocket")+"/shop")
-		test(t, "python with_mongodb.py", variant{"apart", "", "same state"}, variant{"upsert", once, ""})
+		test(t, "python testdata/databases/with_mongodb.py", variant{"apart", "", "same state"}, variant{"upsert", once, ""})
 	})
 }
 
 // TestDriversOnStaging runs Go tests with a broker and a PostgreSQL that `live run` has not started.
 func TestDriversOnStaging(t *testing.T) {
-	withDrivers(t)
+	needsLibraries(t, "databases")
 	broker, err := sim.NewBroker()
 	if err != nil {
 		t.Fatal(err)
@@ -201,7 +152,7 @@ func TestDriversOnStaging(t *testing.T) {
 	defer staging.Stop()
 	t.Setenv("HOPCHECK_BROKERS", broker.Address())
 	t.Setenv("DATABASE_URL", staging.URL("postgres"))
-	const tests = "../../../../../sim/testdata/inbox"
+	const tests = "../../../sim/testdata/inbox"
 	leaves := func(databases, want int, args ...string) {
 		t.Helper()
 		out, stderr, status := runHere(t, append(args, "--out", t.TempDir())...)

@@ -20,18 +20,18 @@ func BenchmarkFirstRows(b *testing.B) {
 	if out, err := exec.Command("go", "build", "-o", live, "..").CombinedOutput(); err != nil {
 		b.Fatalf("%v: %s", err, out)
 	}
-	for flag, c := range map[string]struct{ dir, program, first string }{
-		"--postgres": {"databases", "with_psycopg.py", "schema.sql"},
-		"--mysql":    {"stores", "with_pymysql.py", "schema.sql"},
-		"--mongodb":  {"stores", "with_pymongo.py", "accounts.json"},
+	for flag, c := range map[string]struct{ program, first string }{
+		"--postgres": {"psycopg/with_psycopg.py", "postgres.sql"},
+		"--mysql":    {"pymysql/with_pymysql.py", "mysql.sql"},
+		"--mongodb":  {"../../../cli/testdata/stores/with_pymongo.py", "../../../cli/testdata/stores/accounts.json"},
 	} {
 		b.Run(flag[2:], func(b *testing.B) {
 			var costs []auditCost
 			for _, n := range []int{10_000, 100_000} {
-				dir := filepath.Join("testdata", c.dir)
+				const dir = corpus + "databases"
 				test := exec.Command(live, "exec", flag, withMoreAccounts(b, filepath.Join(dir, c.first), n), "--claim", once, "--workers", "8",
 					"--out", b.TempDir(), "--", "python", c.program, "inbox")
-				test.Dir, test.Env = dir, append(os.Environ(), "PYTHONPATH=../databases", "PYTHONDONTWRITEBYTECODE=1")
+				test.Dir, test.Env = dir, append(os.Environ(), "PYTHONPATH=.")
 				costs = append(costs, costToMachine(b, test))
 				b.Logf("%d rows: %.0f s of CPU, %.0f s, %.0f MB", n, costs[len(costs)-1].cpu, costs[len(costs)-1].wall, costs[len(costs)-1].memory)
 			}

@@ -45,9 +45,9 @@ func blames(t *testing.T, hop string, flags ...string) execLine {
 
 // TestPipelineCalls has a program that calls another by HTTP. Both have a table with the same name, and a rule compares them.
 func TestPipelineCalls(t *testing.T) {
-	withDrivers(t)
-	t.Chdir("../pipeline")
-	t.Setenv("PYTHONPATH", "../databases")
+	needsLibraries(t, "pipelines")
+	t.Chdir("testdata/pipeline")
+	t.Setenv("PYTHONPATH", "../../"+corpus+"databases")
 	blames(t, "", "--kills=12")
 	refusal := savedAs(t, "schedule", "world program\nseed 1\nerror ledger/0 life 1 call sql-insert 2 denied\n")
 	for _, careless := range []string{"billing", "ledger"} {

@@ -5,14 +5,14 @@ import (
 	"testing"
 )
 
-// withStores enters the folder of the programs for MySQL and MongoDB.
+// withStores enters the folder of the programs for MongoDB.
 func withStores(t *testing.T) {
 	needsLibraries(t, "stores")
 	t.Chdir("testdata/stores")
-	t.Setenv("PYTHONPATH", "../databases")
+	t.Setenv("PYTHONPATH", "../../"+corpus+"databases")
 }
 
-var withMySQL, withMongoDB = []string{"--mysql=schema.sql"}, []string{"--mongodb=accounts.json"}
+var withMongoDB = []string{"--mongodb=accounts.json"}
 
 // TestStoresTables fills the whole table of each correct program.
 func TestStoresTables(t *testing.T) {
@@ -21,9 +21,6 @@ func TestStoresTables(t *testing.T) {
 		{"insert", once, "exactly once"}, {"counter", once, "same state"}, {"swallow", "", "at least once"},
 		{"insert", "", ""}, {"upsert", once, ""}, {"inbox", once, ""},
 	}
-	t.Run("PyMySQL", func(t *testing.T) {
-		testVariants(t, "python with_pymysql.py", withMySQL, append(both, variant{"again", "", "at least once"}, variant{"procedure", once, "same state"})...)
-	})
 	t.Run("PyMongo", func(t *testing.T) {
 		testVariants(t, "python with_pymongo.py", withMongoDB, append(both, variant{"apart", "", "same state"},
 			variant{"drop", "", "at least once"}, variant{"ordered", "", "at least once"}, variant{"lines", once, ""})...)
@@ -33,15 +30,11 @@ func TestStoresTables(t *testing.T) {
 // TestStoresSchedules has a wrong program for each driver and each rule, with the fault that shows it, and its correction.
 func TestStoresSchedules(t *testing.T) {
 	withStores(t)
-	compileJava(t, "../databases/WithJdbc.java", "WithSpringData.java")
+	compileJava(t, "WithSpringData.java")
 	const me = " program/0 life 1 "
 	testSchedules(t, map[string]driverCase{
-		"mysql2":   {withMySQL, "node billing.js mysql2", "swallow", "upsert", "error" + me + "call sql-insert 2 deadlock", "at least once"},
-		"JDBC":     {withMySQL, "java billing.WithJdbc", "early", "upsert", "crash" + me + "before call sql-commit 1", "at least once"},
-		"Mongoose": {withMongoDB, "node billing.js mongoose", "swallow", "upsert", "error" + me + "call mongo-modify 2 denied", "at least once"},
+		"Mongoose": {withMongoDB, "node ../../" + corpus + "databases/node/billing.js mongoose", "swallow", "upsert", "error" + me + "call mongo-modify 2 denied", "at least once"},
 		"Spring":   {withMongoDB, "java documents.WithSpringData", "", "--checks=true", "crash" + me + "after call mongo-insert 2", "exactly once"},
-		"rule on rows": {append(withMySQL, "--rule=balance.sql"), "python with_pymysql.py", "counter", "inbox",
-			"lose" + me + "return sql-commit 2", "balance"},
 		"rule on documents": {append(withMongoDB, "--rule=documents.sql"), "python with_pymongo.py", "apart", "inbox",
 			"crash" + me + "after call mongo-update 3", "documents"},
 	})

@@ -34,6 +34,9 @@ type machine struct {
 var ofDeveloper = regexp.MustCompile(`^(HOPCHECK_|AWS_|KAFKA_|REDIS_|PG|` +
 	`(DATABASE_URL|GITHUB_STEP_SUMMARY|CLASSPATH|NODE_PATH|PYTHONPATH|RUNS|ONLY|LIVE|PACKAGES)=)`)
 
+// ofServer matches those among them that choose the build of a server.
+var ofServer = regexp.MustCompile(`^HOPCHECK_(POSTGRES_|MYSQL_HOME=)`)
+
 func newMachine(repository, live string) (m *machine, err error) {
 	m = &machine{built: map[string]bool{}, installed: map[string][]string{}}
 	if m.repository, err = filepath.Abs(repository); err != nil {
@@ -50,7 +53,7 @@ func newMachine(repository, live string) (m *machine, err error) {
 	}
 	m.cures = string(cures)
 	m.env = slices.DeleteFunc(os.Environ(), func(v string) bool {
-		return ofDeveloper.MatchString(v) && !strings.HasPrefix(v, "HOPCHECK_POSTGRES_")
+		return ofDeveloper.MatchString(v) && !ofServer.MatchString(v)
 	})
 	m.env = append(m.env, "AWS_EC2_METADATA_DISABLED=true", "REPOSITORY="+m.repository)
 	m.binaries, err = os.MkdirTemp("", "hopcheck-check-")

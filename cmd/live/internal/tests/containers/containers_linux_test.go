@@ -14,7 +14,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 )
 
-const programs = root + "/cmd/live/cli/testdata/"
+const programs, cases = root + "/cmd/live/cli/testdata/", root + "/cmd/live/testdata/cases/"
 
 var addHost = []string{"--add-host", "kafka:127.0.0.1"}
 
@@ -71,7 +71,7 @@ func TestMongoDB(t *testing.T) {
 				"hopcheck.yaml": "dir: /app\ncommand: python billing.py " + mode + "\nmongodb: accounts.json\nrecords: 8\n" + c.key,
 				"accounts.json": text(programs + "stores/accounts.json"),
 			})
-			image := debian(map[string]string{"billing.py": text(programs + "stores/with_pymongo.py"), "orders.py": text(programs + "databases/orders.py")})
+			image := debian(map[string]string{"billing.py": text(programs + "stores/with_pymongo.py"), "orders.py": text(cases + "databases/orders.py")})
 			wantEnd(t, dockerRun(t, dir, image, "--user", c.user), c.status, c.want)
 		})
 	}

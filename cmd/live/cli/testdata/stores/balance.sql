@@ -1,1 +1,0 @@
-select balance from accounts where name = 'shop' and balance <> 100 + 12 * (select count(*) from input)
