@@ -1,1 +1,0 @@
-create table payments (order_id text primary key, payment_id text not null);

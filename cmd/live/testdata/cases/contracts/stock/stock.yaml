@@ -1,2 +1,0 @@
-postgres: stock.sql
-input: stock.jsonl

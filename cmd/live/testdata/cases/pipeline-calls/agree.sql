@@ -1,1 +1,0 @@
-select id from billing_done except select id from ledger_done

@@ -1,1 +1,0 @@
-create table done (id text primary key);
