@@ -1,5 +1,5 @@
 // Names prints the public packages of the module in the working directory, and their exported names, one in each line.
-// A package is public if it is neither internal nor a command. .ci/api uses it.
+// The type of a name follows after a tab. A package is public if it is neither internal nor a command. .ci/api uses it.
 package main
 
 import (
@@ -32,6 +32,7 @@ func main() {
 	compiled := importer.ForCompiler(token.NewFileSet(), "gc", func(path string) (io.ReadCloser, error) {
 		return os.Open(files[path])
 	})
+	var packages []*types.Package
 	for path, file := range files {
 		if !ours(path) || internal(path) || file == "" { // without a file, it has only tests
 			continue
@@ -41,17 +42,27 @@ func main() {
 			log.Fatalf("reading %s: %v", path, err)
 		}
 		if pkg.Name() != "main" {
-			printPackage(pkg)
+			packages = append(packages, pkg)
+			noteAliases(pkg)
 		}
+	}
+	for _, pkg := range packages {
+		printPackage(pkg)
 	}
 }
 
 func ours(path string) bool     { return strings.HasPrefix(path+"/", module+"/") }
 func internal(path string) bool { return strings.Contains(path+"/", "/internal/") }
 
+// shortPath returns the path of a package within this module, and the whole path of any other.
+func shortPath(pkg *types.Package) string {
+	return strings.TrimSuffix(cmp.Or(strings.TrimPrefix(pkg.Path()+"/", module+"/"), pkg.Name()), "/")
+}
+
+func printName(name, kind string, t types.Type) { fmt.Printf("%s %s\t%s\n", name, kind, describe(t)) }
+
 func printPackage(pkg *types.Package) {
-	path := cmp.Or(strings.TrimPrefix(pkg.Path()+"/", module+"/"), pkg.Name())
-	path = strings.TrimSuffix(path, "/")
+	path := shortPath(pkg)
 	fmt.Println(path, "package")
 	for _, name := range pkg.Scope().Names() {
 		if !token.IsExported(name) {
@@ -60,13 +71,13 @@ func printPackage(pkg *types.Package) {
 		full := path + "." + name
 		switch o := pkg.Scope().Lookup(name).(type) {
 		case *types.Const:
-			fmt.Println(full, "constant")
+			printName(full, "constant", o.Type())
 		case *types.Var:
-			fmt.Println(full, "variable")
+			printName(full, "variable", o.Type())
 		case *types.Func:
-			fmt.Println(full, "function")
+			printName(full, "function", o.Type())
 		case *types.TypeName:
-			fmt.Println(full, "type")
+			printName(full, "type", o.Type().Underlying())
 			if t := types.Unalias(o.Type()); !o.IsAlias() || !public(t) {
 				printMethods(full, t)
 				printFields(full, t, make(map[types.Type]bool))
@@ -90,7 +101,7 @@ func printMethods(owner string, t types.Type) {
 	}
 	for m := range types.NewMethodSet(t).Methods() {
 		if counts(m.Obj()) {
-			fmt.Println(owner+"."+m.Obj().Name(), "method")
+			printName(owner+"."+m.Obj().Name(), "method", m.Type())
 		}
 	}
 }
@@ -111,7 +122,7 @@ func printFields(owner string, t types.Type, open map[types.Type]bool) {
 		if !counts(f) {
 			continue
 		}
-		fmt.Println(owner+"."+f.Name(), "field")
+		printName(owner+"."+f.Name(), "field", f.Type())
 		if !f.Embedded() && !public(inner) {
 			printFields(owner+"."+f.Name(), inner, open)
 		}
