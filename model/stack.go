@@ -6,8 +6,9 @@ import "strings"
 // places are part of the format of saved schedules: do not change them when the functions move. If a function gets another
 // name, add that name with the same value.
 var digestPlaces = map[string]string{
-	"sim.Hop.run":           "sim.Hop.run hop.go:202",
-	"sim.Hop.serving.func1": "sim.Hop.serving.func1 hop_requests.go:80",
+	"sim.Hop.run":               "sim.Hop.run hop.go:202",
+	"sim.Hop.serving.func1":     "sim.Hop.serving.func1 hop_requests.go:80",
+	"sim.withHealthCheck.func1": "sim.withHealthCheck.func1 hop_health.go:23",
 }
 
 // stackInDigest returns the stack of a panic, which is the Note of an [Exit], as [History.Digest] reads it. The calls of
