@@ -2,7 +2,6 @@ package sim
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"slices"
 
@@ -42,7 +41,7 @@ func runBaseline(p *schedulePlayer, rec *reportBuilder, seed uint64, onHeld func
 			return baselineRuns{}, err
 		}
 		b.firstResult = cmp.Or(b.firstResult, res)
-		b.serverCanCrash = res.crashes
+		b.serverCanCrash = serverCanCrash(res)
 		if rec.tally != nil && rec.tally.calm == nil { // another process has found the reference
 			rec.tally.calm = []*model.History{res.History}
 		}
@@ -93,8 +92,3 @@ func checkNoStateLeaksBetweenRuns(p *schedulePlayer, s schedule.Schedule, first 
 	}
 	return fmt.Errorf("world %s: %w (%s)", p.world.Name, ErrKeepsState, why)
 }
-
-// ErrKeepsState means that a program worked in a first run without faults, and broke a property when the same run
-// was repeated. [Campaign.Run] returns it, and tests fail with it.
-var ErrKeepsState = errors.New("a program cannot start twice in one process, since a package " +
-	"variable or a file keeps something: make that anew in Run")

@@ -3,6 +3,7 @@ package sim
 import (
 	"fmt"
 	"math"
+	"testing"
 	"time"
 
 	"github.com/hopcheck/hopcheck/sim/internal/run"
@@ -65,7 +66,7 @@ func (c Campaign) newBatchRunner(p *schedulePlayer, baseline baselineRuns) *batc
 	}
 	first := baseline.firstResult
 	if first != nil && c.workerPool != nil {
-		b.testFingerprint = first.History.Digest() + fmt.Sprint(p.allowedFaults().randomScheduleOptions(first.crashes), p.allowedFaults().inputShapes())
+		b.testFingerprint = first.History.Digest() + fmt.Sprint(p.allowedFaults().randomScheduleOptions(serverCanCrash(first)), p.allowedFaults().inputShapes())
 		for _, property := range p.world.Properties {
 			b.testFingerprint += " " + property.Name
 		}
@@ -201,7 +202,8 @@ func (b *batchRunner) runBatchForMainProcess(index int, progress func(*Report) b
 func (b *batchRunner) overMemoryLimit() bool { return run.Kept() > b.leakedBytesAtStart+maxLeakedBytes }
 
 // runAsWorker runs batches for the first process of a pool, for as long as it wants them.
-func (c Campaign) runAsWorker(p *schedulePlayer) {
+func (c Campaign) runAsWorker(t *testing.T) {
+	p := c.newSimulatedPlayer(t)
 	c.Part, c.For = DrawsOnly, 0
 	rec := c.newReportBuilder(p)
 	baseline, err := runBaseline(p, rec, c.Seed, nil)

@@ -1,15 +1,6 @@
 package sim
 
-import (
-	"fmt"
-
-	"github.com/hopcheck/hopcheck/sim/schedule"
-	"github.com/hopcheck/hopcheck/sim/support/halt"
-)
-
-// Interruption says why a campaign has ended early, and which runs were open. If [Runner.Play] returns one as its error,
-// the campaign reports what it has found so far. That is never [Held].
-type Interruption = halt.Error
+import "github.com/hopcheck/hopcheck/sim/support/halt"
 
 // markInterrupted completes the failure of the report without another run. fallback counts if no other run has failed. It may be nil.
 func (r *reportBuilder) markInterrupted(cut *Interruption, fallback *finding) {
@@ -61,12 +52,4 @@ func (r *Report) interruptWarnings() []string {
 		return []string{r.Interrupted.Error() + ": the failure is shown as it was found, and its schedule is not shrunk"}
 	}
 	return []string{r.Interrupted.Error() + " after the failure was found"}
-}
-
-// describeOpen describes a simulated run that has not ended.
-func describeOpen(s schedule.Schedule) string {
-	if len(s.Faults) == 0 {
-		return fmt.Sprintf("seed %d, without faults", s.Seed)
-	}
-	return fmt.Sprintf("seed %d, with the faults %v", s.Seed, s.Faults)
 }

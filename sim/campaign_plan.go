@@ -17,7 +17,7 @@ func (c Campaign) faultTablePlanner(p *schedulePlayer, table *faultTable) func(s
 	}
 	return func(s schedule.Schedule, res *Result) {
 		if table.plan == nil {
-			table.plan = c.newPlan(p.allowedFaults(), &table.refusalRecordChooser, res.crashes)
+			table.plan = c.newPlan(p.allowedFaults(), &table.refusalRecordChooser, serverCanCrash(res))
 		}
 		table.plan.Learn(s, res.History)
 	}
@@ -61,7 +61,7 @@ func outcomeForPlan(res *Result, w World, tally *Tally) faultplan.Outcome {
 	h := res.History
 	o := faultplan.Outcome{
 		History: h, Broken: Verdict(res.Broken), Unclaimed: Verdict(props.Judge(h, w.Measured)),
-		Unknown: w.doubtful(h) || w.uncompared(h),
+		Unknown: w.doubtful(h) || valuesNotCompared(w, h),
 	}
 	if tally != nil {
 		o.Records = tally.d.review(h).Records
@@ -71,17 +71,8 @@ func outcomeForPlan(res *Result, w World, tally *Tally) faultplan.Outcome {
 	return o
 }
 
-// uncompared reports whether a hop claims values, and those of a run could not be compared, as after a dead letter.
-func (w World) uncompared(h *model.History) bool {
+// valuesNotCompared reports whether a hop claims values, and those of a run could not be compared, as after a dead letter.
+func valuesNotCompared(w World, h *model.History) bool {
 	claimed := slices.ContainsFunc(w.Properties, func(p props.Property) bool { return confirm.OfState(p.Kind()) })
 	return claimed && w.hop.referee != nil && !w.hop.referee.review(h).Compared
-}
-
-// doubtful reports whether it is unknown what became of some record of a hop, or a run leaves a question open.
-func (w World) doubtful(h *model.History) bool {
-	if d := w.hop.referee; d != nil && d.infers() {
-		review := d.review(h)
-		return len(d.ofClaims(review.Questions)) > 0 || slices.ContainsFunc(review.Records, func(f props.Fate) bool { return f.Unread })
-	}
-	return false
 }

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"fmt"
 	"testing"
 
 	"github.com/hopcheck/hopcheck/sim/internal/faultplan"
@@ -84,5 +85,18 @@ func (p *schedulePlayer) logProgressMessage(text string) {
 		p.runner.Announce(text)
 	} else {
 		p.logf("%s", text)
+	}
+}
+
+// logSchedule shows a schedule before its run, for -rapid.v and -rapid.log.
+func (c Campaign) logSchedule(s schedule.Schedule) {
+	if !c.rapid.Log && !c.rapid.Verbose {
+		return
+	}
+	line := "hopcheck: running " + s.GoString()
+	if c.rapid.Log {
+		fmt.Println(line)
+	} else {
+		c.log("%s", line)
 	}
 }

@@ -2,7 +2,6 @@ package sim
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 
 	"github.com/hopcheck/hopcheck/model"
@@ -85,23 +84,6 @@ func (l *problemList) add(occurrences []problemOccurrence, runNumber int, cells 
 		problems = append(problems, one.Problem)
 	}
 	return problems
-}
-
-// appendMissing returns a list with those of more that it lacks.
-func appendMissing[T comparable](list, more []T) []T {
-	for _, v := range more {
-		if !slices.Contains(list, v) {
-			list = append(slices.Clip(list), v)
-		}
-	}
-	return list
-}
-
-// mergeMaps returns a new map with the entries of both. Those of the first win.
-func mergeMaps(first, second map[string]string) map[string]string {
-	all := maps.Clone(second)
-	maps.Copy(all, first)
-	return all
 }
 
 // problemOccurrencesIn returns an occurrence for each property in broken. One that has no cause and only follows from another gets none.

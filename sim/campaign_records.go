@@ -1,13 +1,11 @@
 package sim
 
 import (
-	"bytes"
 	"fmt"
 	"slices"
 
 	"github.com/hopcheck/hopcheck/sim/internal/faultplan"
 	"github.com/hopcheck/hopcheck/sim/internal/variety"
-	"github.com/hopcheck/hopcheck/sim/rows"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
@@ -29,17 +27,17 @@ func (c *refusalRecordChooser) chooseRecords(w World, s schedule.Schedule, exact
 	if w.hop.shapes == nil || slices.Contains(w.Without, eachRecordRisk) {
 		return faultplan.Records{}
 	}
-	hop, d := w.hop.shapes.hop, w.hop.referee
-	values := hop.valuesIn(s)
-	distinct := distinctValues(values, !hop.makesRecords())
+	shapes, d := w.hop.shapes, w.hop.referee
+	values := shapes.Values(s)
+	distinct := distinctValues(values, shapes.FromSamples)
 	differ, first := len(distinct) > 1, c.wantedRefusalCount == 0
-	newValues := differ && (first || hop.makesRecords())
+	newValues := differ && (first || !shapes.FromSamples)
 	if !newValues && !(first && exact) {
 		return faultplan.Records{}
 	}
-	sent, _ := slices.BinarySearch(distinct, hop.Records)
+	sent, _ := slices.BinarySearch(distinct, shapes.Records)
 	var numbers []int
-	for _, n := range variety.Order(values[:min(len(values), hop.Records)], 0, mostRefused) {
+	for _, n := range variety.Order(values[:min(len(values), shapes.Records)], 0, mostRefused) {
 		if exact || slices.Contains(distinct, n) {
 			numbers = append(numbers, n)
 		}
@@ -47,37 +45,13 @@ func (c *refusalRecordChooser) chooseRecords(w World, s schedule.Schedule, exact
 	c.hasSamplesOutsideUsualInput = sent < len(distinct)
 	c.wantedRefusalCount += len(distinct)
 	if exact {
-		c.wantedRefusalCount += hop.Records - sent
-		for n := len(values); n < hop.Records && len(numbers) < mostRefused; n++ { // the samples begin again
+		c.wantedRefusalCount += shapes.Records - sent
+		for n := len(values); n < shapes.Records && len(numbers) < mostRefused; n++ { // the samples begin again
 			numbers = append(numbers, n)
 		}
 	}
 	c.plannedRefusalCount += len(numbers)
 	return faultplan.Records{Numbers: numbers, Differ: differ, Timed: d == nil || d.Rest > 0 || d.comparesValues()}
-}
-
-// valuesIn returns the samples of a hop, or else the records of a run. They do not differ by their IDs.
-func (h Hop) valuesIn(s schedule.Schedule) (all []tap.Raw) {
-	if !h.makesRecords() {
-		return h.source.Samples()
-	}
-	rng := trafficRand(s.Seed)
-	for n := range h.Records {
-		in := h.makeRecord(rows.ID(n), rng)
-		r := tap.Raw{Key: withoutID(in.Key, rows.ID(n)), Value: withoutID(in.Value, rows.ID(n))}
-		for _, header := range in.Headers {
-			r.Headers = append(r.Headers, Header{Key: header.Key, Value: withoutID(header.Value, rows.ID(n))})
-		}
-		all = append(all, r)
-	}
-	return all
-}
-
-func withoutID(text []byte, id string) []byte {
-	for _, form := range []string{rows.UUID(id), id, fmt.Sprint(rows.Int32(id))} {
-		text = bytes.ReplaceAll(text, []byte(form), []byte("0"))
-	}
-	return text
 }
 
 // distinctValues returns the indexes of the records that differ from all earlier ones.

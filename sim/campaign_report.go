@@ -79,7 +79,7 @@ func (r *reportBuilder) addRun(s schedule.Schedule, res *Result) {
 	if h != r.runner.Reference {
 		r.checkUnclaimedGuarantees(s, h)
 	} else if r.tally != nil { // it cannot differ from itself, but it may lack a result
-		r.tally.seen.add(sightings{Questions: r.tally.d.open(h)})
+		r.tally.addQuestionsOf(h)
 	}
 	if breaksProperty(res, r.targetProperty) {
 		r.progress.onQuestion = nil // no answer can lead to "held"

@@ -175,3 +175,20 @@ func searchNearSavedSchedules(p *schedulePlayer, rec *reportBuilder, changed []S
 	}
 	return nil, nil
 }
+
+// SaveSchedule writes s to <world>-<seed>.schedule in dir, completely or not at all, and returns the path.
+func SaveSchedule(dir string, s schedule.Schedule) (string, error) {
+	if err := os.MkdirAll(dir, 0o777); err != nil {
+		return "", err
+	}
+	path := schedulePath(dir, s)
+	return path, s.Save(path)
+}
+
+func schedulePath(dir string, s schedule.Schedule) string {
+	name := s.World
+	if s.Mutant != "" {
+		name += "-" + s.Mutant
+	}
+	return filepath.Join(dir, fmt.Sprintf("%s-%d.schedule", name, s.Seed))
+}

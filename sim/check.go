@@ -3,26 +3,14 @@ package sim
 import (
 	"cmp"
 	"errors"
+	"os"
 	"testing"
 
 	"github.com/hopcheck/hopcheck/sim/internal/rapidcheck"
 	"github.com/hopcheck/hopcheck/sim/internal/run"
 	"github.com/hopcheck/hopcheck/sim/support/halt"
+	"github.com/hopcheck/hopcheck/sim/support/staging"
 )
-
-// Option changes what [Check], [CheckHop] and [Explore] do.
-type Option func(*Campaign)
-
-// Schedules sets how many schedules Check runs. The default is at least 100, and as many as the table needs.
-// The flags -rapid.checks and -hopcheck.schedules override it, and -short runs a fifth.
-func Schedules(n int) Option { return func(c *Campaign) { c.Schedules = n } }
-
-// Seed sets the seed of the schedules. The default is 1, so that a test runs the same schedules every time. The
-// flags -rapid.seed and -hopcheck.seed override it.
-func Seed(seed uint64) Option { return func(c *Campaign) { c.Seed = seed } }
-
-// KeepGoing fills the table even after a failure and lists all problems, as the flag -hopcheck.keep-going does.
-func KeepGoing() Option { return func(c *Campaign) { c.KeepGoing = true } }
 
 // Check runs a [Campaign] of world w. It fails t when a property breaks, with the smallest
 // schedule that shows it, and saves that schedule in testdata/schedules. Commit the file: later tests of the
@@ -76,28 +64,6 @@ func (e *watchedTest) check(w World, opts []Option) {
 	e.publish(t, report)
 }
 
-// complete adds the runs that follow a campaign in which nothing broke.
-func (c Campaign) complete(t *testing.T, report *Report) error {
-	if report.Interrupted != nil {
-		return nil
-	}
-	if !report.Stopped && report.Failure == nil && c.facts(report).Gap() != "" && c.facts(report).Untestable == "" {
-		// The table may have left no room for the random faults that show what World.Sometimes requires.
-		c.Part, c.EveryFault, c.Saved = DrawsOnly, false, nil
-		more, err := c.Run(t)
-		if err != nil {
-			return err
-		}
-		if more.Failure != nil || len(more.Seen) > 0 {
-			report.Merge(more)
-		}
-	}
-	if c.tally != nil && report.Failure == nil {
-		return c.tally.confirmExamples(t, c.World, report)
-	}
-	return nil
-}
-
 // publish saves and prints a report, and fails t unless it has held.
 func (e *watchedTest) publish(t testing.TB, report *Report) {
 	t.Helper()
@@ -146,3 +112,64 @@ func frameOf(t testing.TB) *testing.T {
 	}
 	return tt
 }
+
+// CheckHop runs a [Campaign] of faults against a program. If a claim does not hold, it fails t with the
+// smallest schedule that shows it. Otherwise the log says which other claims hold, with an example for each that
+// does not. Options and t are as in [Check].
+func CheckHop(t testing.TB, h Hop, opts ...Option) {
+	t.Helper()
+	defer run.Unsteady()
+	tt := frameOf(t)
+	if tt == nil {
+		return
+	}
+	if broker := os.Getenv(BrokerEnv); broker != "" {
+		h.live(broker)
+	}
+	if path := os.Getenv(DescribeEnv); path != "" {
+		h.describe(tt, path, func() (staging.Description, error) { return describeOptions(opts) })
+		return
+	}
+	e := beginTest(tt)
+	defer e.stop()
+	var w World
+	e.must(func() (err error) {
+		w, _, err = h.find(tt)
+		return err
+	})
+	e.check(w, opts)
+}
+
+// Explore runs world w under every schedule of one fault, or of up to two, and fails t as [Check] does. The log
+// says how many it ran, and whether these are all. [Exploration] says which schedules there are.
+//
+// Two faults give many schedules: use World.Verbs to try only crashes, or the option [Schedules] as a limit.
+// [Seed] is the seed of the input. World.Sometimes is not checked, because one fault may not be enough to show
+// it.
+func Explore(t testing.TB, w World, faults int, opts ...Option) {
+	t.Helper()
+	defer run.Unsteady()
+	tt, c, ok := prepare(t, w, opts)
+	if !ok {
+		return
+	}
+	e := watchTest(tt)
+	defer e.stop()
+	forgetPictures(w.Name)
+	c.Saved = loadSaved(tt, w)
+	whole := Campaign{World: w, Seed: c.Seed, rapid: c.rapid, tally: w.tally(), explores: true}
+	c.tally = whole.tally
+	var x *Explored
+	e.must(func() (err error) {
+		if x, err = c.explore(tt, faults); err != nil {
+			return err
+		}
+		x.Conclusion = whole.conclude(&x.Report)
+		return e.accept(&x.Report)
+	})
+	whole.end(t, &x.Report)
+	t.Log("hopcheck: " + x.Says())
+}
+
+// Option changes what [Check], [CheckHop] and [Explore] do.
+type Option func(*Campaign)

@@ -52,7 +52,7 @@ func (c Campaign) fingerprint() string {
 		fmt.Fprintln(sum, p.Name)
 	}
 	if w.hop.shapes != nil {
-		fmt.Fprintln(sum, nameOfFunc(w.hop.shapes.hop.Run))
+		fmt.Fprintln(sum, nameOfFunc(w.hop.shapes.Run))
 	}
 	if w.hop.referee != nil && len(w.hop.referee.runs) > 0 {
 		for _, e := range w.hop.referee.runs[0].Events() {

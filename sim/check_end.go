@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"os"
-	"strings"
 	"testing"
 
 	"github.com/hopcheck/hopcheck/sim/schedule"
@@ -49,35 +48,20 @@ func (c Campaign) end(t testing.TB, r *Report) {
 
 // result returns what `go test` shows of a report. replay is the command for its failure.
 func (c Campaign) result(test string, r *Report, replay string) report.Result {
-	result := r.Result(c.World, shownColumns, func(file string) string { return replayCommand(test, file) })
-	result.Title, result.Open = test, r.Interrupted.Lines()+QuestionLines(r.Conclusion.Questions, nil)
-	if f := r.Failure; f != nil {
-		shown := result.Failure
-		shown.Seen, shown.Schedule, shown.Excerpt = f.seen(), f.scheduleText(), f.excerpt(shownColumns, shownHistory)
-		shown.Offers, shown.Others = f.offer()+f.Advice(nil), f.OthersText(shownColumns, keepGoingInGo)
-		result.Logged = []string{"history: " + pageBase(f.Schedule) + schedule.HistoryEnding, "picture: " + pageBase(f.Schedule) + ".html"}
-		result.Verdict, result.Replay = strings.TrimSpace(f.verdict()), replay
-		if c.Replay == nil {
-			result.BySeed = c.seedCommand(test)
-		}
-		if savedFailed := c.Replay == nil && f.File != ""; savedFailed && c.seedOfFlags() != nil {
-			shown.Seen += fmt.Sprintf("This is a saved schedule. The random schedules of seed %d run only when it holds, or is removed.\n", c.Seed)
-		}
-		result.Problems[0].Seen, result.Problems[0].Replay = shown.Seen+shown.Schedule+shown.Offers, replay
+	result := c.goTestResult(r, func(file string) string { return replayCommand(test, file) })
+	result.Title = test
+	f, shown := r.Failure, result.Failure
+	if f == nil {
 		return result
 	}
-	summary := fmt.Sprintf("%s %s: %d schedules, %d kills, %d faults", c.World.Name, r.Conclusion.Status, r.Schedules, sum(r.Kills), r.Faults)
-	if result.Verdict = summary; len(r.Conclusion.Answers) > 0 && c.tally != nil {
-		c.tally.describe(&result, c.World, r)
+	result.Logged = []string{"history: " + pageBase(f.Schedule) + schedule.HistoryEnding, "picture: " + pageBase(f.Schedule) + ".html"}
+	result.Replay = replay
+	if c.Replay == nil {
+		result.BySeed = c.seedCommand(test)
 	}
-	if c.EveryFault {
-		result.Notes = append(result.Notes, fmt.Sprintf("single faults: %d of %d were tried", r.Singles, r.SinglesOf))
+	if savedFailed := c.Replay == nil && f.File != ""; savedFailed && c.seedOfFlags() != nil {
+		shown.Seen += fmt.Sprintf("This is a saved schedule. The random schedules of seed %d run only when it holds, or is removed.\n", c.Seed)
 	}
-	if r.Conclusion.Status == NotTested {
-		if len(r.Conclusion.Answers) > 0 {
-			result.Unclaimed = append(result.Unclaimed, result.Verdict)
-		}
-		result.Verdict = fmt.Sprintf("%s: %s", NotTested, r.Conclusion.Reason)
-	}
+	result.Problems[0].Seen, result.Problems[0].Replay = shown.Seen+shown.Schedule+shown.Offers, replay
 	return result
 }

@@ -3,12 +3,10 @@ package sim
 import (
 	"cmp"
 	"flag"
-	"fmt"
 	"testing"
 	"time"
 
 	"github.com/hopcheck/hopcheck/sim/internal/rapidcheck"
-	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
 // The flags of a test binary that uses Check.
@@ -60,18 +58,5 @@ func (c *Campaign) takeShort() {
 		c.Schedules = max(c.Schedules/rapidcheck.ShortDivisor, shortSchedules)
 	case c.Schedules == 0 && c.For == 0:
 		c.Schedules = shortSchedules * c.Shard.Of()
-	}
-}
-
-// logSchedule shows a schedule before its run, for -rapid.v and -rapid.log.
-func (c Campaign) logSchedule(s schedule.Schedule) {
-	if !c.rapid.Log && !c.rapid.Verbose {
-		return
-	}
-	line := "hopcheck: running " + s.GoString()
-	if c.rapid.Log {
-		fmt.Println(line)
-	} else {
-		c.log("%s", line)
 	}
 }

@@ -28,13 +28,6 @@ func init() {
 	flag.Var(&shardFlag, "hopcheck.shard", "run part `i/n` of each campaign, and write its result to the folder -hopcheck.report")
 }
 
-// For runs a campaign for so long, in real time. The flag -hopcheck.for overrides it.
-func For(d time.Duration) Option { return func(c *Campaign) { c.For = d } }
-
-// Workers sets how many processes share a long campaign. Each runs the test from its beginning. Use 1 if they would
-// disturb each other, as by a file. The default is one for each core.
-func Workers(n int) Option { return func(c *Campaign) { c.workers = n } }
-
 // cores is read before a run sets it to 1.
 var cores = runtime.GOMAXPROCS(0)
 
@@ -78,7 +71,7 @@ func (e *watchedTest) helpIfAsked(c Campaign) {
 				c.workerPool.TestHasFailed()
 			}
 		})
-		c.runAsWorker(c.newSimulatedPlayer(e.t))
+		c.runAsWorker(e.t)
 	}
 	e.t.SkipNow()
 }

@@ -11,9 +11,11 @@ import (
 	"testing"
 
 	"github.com/hopcheck/hopcheck/sim/internal/workerpool"
+	"github.com/hopcheck/hopcheck/sim/overlay"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/shard"
 	"github.com/hopcheck/hopcheck/sim/support/fit"
+	"github.com/hopcheck/hopcheck/sim/support/shipped"
 )
 
 // replayCommand returns the command that repeats a failure by its file.
@@ -122,4 +124,12 @@ func foldersAbove() (all []string) {
 func exists(path string) bool {
 	_, err := os.Stat(path)
 	return err == nil
+}
+
+// testCommand returns the command that builds and runs this test.
+func testCommand() string {
+	if _, separate := shipped.Warnings(); separate || os.Getenv(overlay.LauncherVariable) == "simrun" {
+		return "simrun test"
+	}
+	return "go test"
 }

@@ -10,22 +10,6 @@ import (
 	"github.com/hopcheck/hopcheck/sim/shard"
 )
 
-// settings returns what all shards must agree on, or "" if it is not known yet what they test.
-func (c Campaign) settings() string {
-	if c.World.Name == "" {
-		return ""
-	}
-	w := c.World.WithDefaults()
-	text := fmt.Sprintf("seed %d, schedules %d, for %v, every fault %t, without %v", c.Seed, c.Schedules, c.For, c.EveryFault, w.Without)
-	if c.outage() > 0 {
-		text += fmt.Sprint(", outage ", c.outage())
-	}
-	if t := w.tally(); t != nil {
-		text += fmt.Sprintf(", topic %s, claims %q, processes %d", t.d.Topic, t.d.Claims, len(w.Procs()))
-	}
-	return text
-}
-
 // saveShard writes the result of a shard. If report is nil, the file marks it as unfinished.
 func (e *watchedTest) saveShard(t testing.TB, report *Report) {
 	t.Helper()

@@ -4,7 +4,9 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"time"
 
+	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
@@ -58,17 +60,71 @@ func (w World) Draw(s schedule.Schedule) (Traffic, error) {
 		switch records := len(t.Inputs); {
 		case i < records:
 			few.Inputs = append(few.Inputs, t.Inputs[i])
-		case i < t.size():
+		case i < trafficSize(t):
 			few.Asks = append(few.Asks, t.Asks[i-records])
 		default:
 			return t, fmt.Errorf("world %q: no number %d (of the line \"only\") flows into a run with seed %d: "+
-				"there are %d", w.Name, i, s.Seed, t.size())
+				"there are %d", w.Name, i, s.Seed, trafficSize(t))
 		}
 	}
 	return few, nil
 }
 
-// size is how many records and requests there are.
-func (t Traffic) size() int { return len(t.Inputs) + len(t.Asks) }
+// trafficSize is how many records and requests there are.
+func trafficSize(t Traffic) int { return len(t.Inputs) + len(t.Asks) }
 
 func trafficRand(seed uint64) *rand.Rand { return rand.New(rand.NewPCG(seed, 0x68_6f_70)) }
+
+// Input is a record that the test writes to a topic.
+type Input struct {
+	At         time.Duration // virtual ns since the run began
+	Topic      string
+	Key, Value []byte
+	// Lane, if above 0, chooses the partition: Lane modulo the number of partitions. Otherwise the key does.
+	Lane int32 `json:",omitempty"`
+	// Kind is "", or a kind of [Hop].With. With [Aborted], the record is written in a transaction that aborts.
+	Kind    string   `json:",omitempty"`
+	Headers []Header `json:",omitempty"`
+	// Related are its partners in other topics, for a program that joins them.
+	Related []Related `json:",omitempty"`
+	// Timestamp is that of the Kafka record. Zero is the time at which it is sent. A [Hop] sets it itself.
+	Timestamp time.Time `json:",omitzero"`
+}
+
+// Ask is a request of an application to a process.
+type Ask struct {
+	Process    string        // which process; "": the first one of the world
+	At         time.Duration // virtual ns since the run began
+	Topic      string        // the topic that it is about, if there are several
+	ID         string
+	Key, Value []byte
+	// Again: the request comes a second time after it was done, as from a caller that never got the response.
+	Again bool
+	// Once: the request does not come again after a failure or a crash.
+	Once bool `json:",omitempty"`
+	// Says is a line for the history, about the request or, for [Inbox].Answer, about its answer.
+	Says    string   `json:",omitempty"`
+	Headers []Header `json:",omitempty"`
+	// Sequence is for the HTTP requests of a [Hop]. Leave it empty.
+	Sequence engine.Sequence `json:",omitzero"`
+}
+
+// inputFor returns World.Input in the shape of a schedule. The world must be synced.
+func (w World) inputFor(s schedule.Schedule) (func(*rand.Rand) []Input, error) {
+	if err := w.checkRecords(s); err != nil {
+		return nil, err
+	}
+	hasUsualTimes := s.InputPauses() == 0 && s.Period == w.hop.inputTiming.Period && s.Batch == w.hop.inputTiming.Batch
+	switch all := w.hop.shapes; {
+	case s.Input == "" && len(s.Records) == 0 && (all == nil || hasUsualTimes):
+		return w.Input, nil
+	case s.Input != "" && !slices.Contains(schedule.Inputs(), s.Input):
+		return nil, fmt.Errorf("no input is %q; there are %q", s.Input, schedule.Inputs())
+	case all == nil:
+		return nil, fmt.Errorf("world %q has no input %q: it decides itself when its records come. Remove the line \"input\"", w.Name, s.Input)
+	case s.Input == schedule.Flood && !all.CanFlood:
+		return nil, fmt.Errorf("world %q has no input %q: %s. Use %q", w.Name, s.Input, all.noFlood, schedule.Backlog)
+	default:
+		return all.For(s), nil
+	}
+}

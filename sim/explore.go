@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"github.com/hopcheck/hopcheck/model"
-	"github.com/hopcheck/hopcheck/sim/internal/run"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
@@ -263,43 +262,12 @@ func following(w World, res *Result, faults []schedule.Fault) []schedule.Fault {
 		delete(places, f.At)
 	}
 	var all []schedule.Fault
-	for f := range schedule.Enumerate(w.Alphabet(h), w.options(res.crashes)) {
+	for f := range schedule.Enumerate(w.Alphabet(h), w.options(serverCanCrash(res))) {
 		if places[f.At] && !w.acceptsFault(f) {
 			all = append(all, f)
 		}
 	}
 	return all
-}
-
-// Explore runs world w under every schedule of one fault, or of up to two, and fails t as [Check] does. The log
-// says how many it ran, and whether these are all. [Exploration] says which schedules there are.
-//
-// Two faults give many schedules: use World.Verbs to try only crashes, or the option [Schedules] as a limit.
-// [Seed] is the seed of the input. World.Sometimes is not checked, because one fault may not be enough to show
-// it.
-func Explore(t testing.TB, w World, faults int, opts ...Option) {
-	t.Helper()
-	defer run.Unsteady()
-	tt, c, ok := prepare(t, w, opts)
-	if !ok {
-		return
-	}
-	e := watchTest(tt)
-	defer e.stop()
-	forgetPictures(w.Name)
-	c.Saved = loadSaved(tt, w)
-	whole := Campaign{World: w, Seed: c.Seed, rapid: c.rapid, tally: w.tally(), explores: true}
-	c.tally = whole.tally
-	var x *Explored
-	e.must(func() (err error) {
-		if x, err = c.explore(tt, faults); err != nil {
-			return err
-		}
-		x.Conclusion = whole.conclude(&x.Report)
-		return e.accept(&x.Report)
-	})
-	whole.end(t, &x.Report)
-	t.Log("hopcheck: " + x.Says())
 }
 
 // explore plays the saved schedules, and if they hold, all others with so many faults.

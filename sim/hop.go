@@ -1,28 +1,18 @@
 package sim
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"math/rand/v2"
 	"net/http"
-	"os"
-	"regexp"
-	"slices"
-	"testing"
 	"time"
 
 	"pgregory.net/rapid"
 
-	"github.com/hopcheck/hopcheck/model"
-	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/decode"
 	"github.com/hopcheck/hopcheck/sim/input"
-	"github.com/hopcheck/hopcheck/sim/internal/run"
 	"github.com/hopcheck/hopcheck/sim/rows"
-	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/policy"
-	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
 // Hop is a program that reads records from Kafka and does something with each. Only Run is needed.
@@ -143,82 +133,6 @@ type Hop struct {
 	makesWholeFloods bool
 }
 
-// Sink is a statement about a place where a program writes. Only Name is needed:
-//
-//	Name    string   // as a verdict prints it: "topic invoices", "table charges"
-//	Role    Role     // what its rows mean, such as DeadLetters or Ignored
-//	Rows    int      // how many rows each record must have there
-//	Latest  bool     // it keeps only the latest row of each key, so overwriting is no loss
-//	Varying []string // fields that may differ from a run without faults
-//	Key     string   // the field or header with the idempotency key of a request
-//	Link    string   // the field with an ID that the program has made up for the record
-//	Expires bool     // the program or its database may delete rows there
-//
-// [props.Sink] has the details: go doc props.Sink
-type Sink = props.Sink
-
-// Role says what the rows of a sink mean for their records.
-type Role = props.Role
-
-// The roles of a [Sink].
-const (
-	Results     = props.Results     // a record must have its rows there
-	DeadLetters = props.DeadLetters // a row there excuses missing results
-	Ignored     = props.Ignored     // logs, metrics, markers
-	Temporary   = props.Temporary   // it must be empty at the end, as an outbox
-)
-
-// NoLink says in [Sink].Link that no field links its rows to records.
-const NoLink = props.NoLink
-
-// Claim is a delivery guarantee.
-type Claim string
-
-// The claims.
-const (
-	AtLeastOnce Claim = "at least once" // no record is lost
-	AtMostOnce  Claim = "at most once"  // no record has an effect twice
-	ExactlyOnce Claim = "exactly once"  // both
-	InOrder     Claim = "in order"      // effects of records with the same key have the order of the records
-	LatestWins  Claim = "latest wins"   // the last effect of each key belongs to its last record
-
-	// SameState claims that sums, counts and other values end as in a run without faults. For sinks without IDs it is
-	// part of ExactlyOnce, and if no sink has IDs, of AtLeastOnce.
-	SameState Claim = props.SameStateClaim
-)
-
-// Claims returns all claims about records. [SameState] is not among them, since not every program has values.
-func Claims() []Claim { return []Claim{AtLeastOnce, AtMostOnce, ExactlyOnce, InOrder, LatestWins} }
-
-func allClaims() []Claim { return append(Claims(), SameState, OncePerEvent, AllOrNothing) }
-
-// CheckHop runs a [Campaign] of faults against a program. If a claim does not hold, it fails t with the
-// smallest schedule that shows it. Otherwise the log says which other claims hold, with an example for each that
-// does not. Options and t are as in [Check].
-func CheckHop(t testing.TB, h Hop, opts ...Option) {
-	t.Helper()
-	defer run.Unsteady()
-	tt := frameOf(t)
-	if tt == nil {
-		return
-	}
-	if broker := os.Getenv(BrokerEnv); broker != "" {
-		h.live(broker)
-	}
-	if path := os.Getenv(DescribeEnv); path != "" {
-		h.describe(tt, path, opts)
-		return
-	}
-	e := beginTest(tt)
-	defer e.stop()
-	var w World
-	e.must(func() (err error) {
-		w, _, err = h.find(tt)
-		return err
-	})
-	e.check(w, opts)
-}
-
 func (h Hop) withDefaults() Hop {
 	if h.Partitions == 0 {
 		h.Partitions = 2
@@ -261,90 +175,9 @@ func (h Hop) world(name string) World {
 	return w
 }
 
-// describeCall adds to the event of a call what it writes. A call without IDs has rows only if it says what it does.
-func describeCall(r rows.Reader, e *model.Event) error {
-	if e.Does != "" && !slices.Contains(model.Actions(), e.Does) {
-		return fmt.Errorf("the call %s does %q: want one of %q", e.Op, e.Does, model.Actions())
-	}
-	if e.Op != model.HTTP {
-		e.Sink = model.Printable(cmp.Or(e.Sink, e.Op)) // a "put" of the user's is no call to the object store
-	}
-	if len(e.Parts) > 0 || len(e.Rows) > 0 {
-		return nil
-	}
-	e.Parts, _ = r.Describe(e.Key+" "+e.Note, nil)
-	found := r.Call(e.Key, e.Note)
-	if e.Does == model.Adds || e.Does == model.Replaces || slices.ContainsFunc(found, func(r model.SinkRow) bool { return r.ID != "" }) {
-		e.Rows = found
-	}
-	return nil
-}
-
-// mostRecords returns how many records a run can have. The IDs of further ones would not be recognized.
-func (h Hop) mostRecords() int {
-	count := h.recordsFor("", h.timing)
-	if h.flood > 0 {
-		count = max(count, h.recordsFor(schedule.Flood, h.timing))
-	}
-	return count
-}
-
-func (h Hop) reader() rows.Reader {
-	count := h.mostRecords() + input.ExtraIDs(h.With)
-	return rows.Reader{Decoder: decode.Decoder{Formats: h.Formats}, Count: count, Small: true, Keys: h.Keys()}.With(h.schemas())
-}
-
-// Keys returns the fields and headers that Sinks name as idempotency keys.
-//
-// For Hopcheck's commands.
-func (h Hop) Keys() (names []string) {
-	for _, s := range h.Sinks {
-		if s.Key != "" {
-			names = including(names, s.Key)
-		}
-	}
-	return names
-}
-
 // NamingBy returns the naming of a world whose records have the IDs of a [Hop].
 //
 // For Hopcheck's commands.
 func NamingBy(r rows.Reader) Naming {
 	return Naming{Identify: r.Identify, Describe: r.Describe, Rows: &r}
-}
-
-type envKey struct{}
-
-// EnvOf returns the [Env] of a program that [Hop.Run] runs. Pass the context of Run, or one made from it. With any
-// other context, such as in production, all fields are zero. On real servers some are, too. So check that a
-// function is not nil before you call it.
-func EnvOf(ctx context.Context) Env {
-	env, _ := ctx.Value(envKey{}).(Env)
-	return env
-}
-
-func nameOf(t testing.TB) string { return fileSafe(t.Name()) }
-
-// fileSafe returns a text that can be part of the name of a file.
-func fileSafe(text string) string {
-	return regexp.MustCompile(`[^A-Za-z0-9._-]+`).ReplaceAllString(text, "-")
-}
-
-func sum(counts map[string]int) (n int) {
-	for _, c := range counts {
-		n += c
-	}
-	return n
-}
-
-// run is one life of the program.
-func (h Hop) run(ctx context.Context, env Env) error {
-	call := env.Call
-	env.Call = func(ctx context.Context, c tap.Call) error {
-		if err := describeCall(h.reader(), &c.Event); err != nil {
-			return err
-		}
-		return call(ctx, c)
-	}
-	return h.Run(context.WithValue(ctx, envKey{}, env))
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
@@ -133,4 +134,28 @@ func (b *simulationBackend) simulateBaseline(spec policy.RunSpec) (*model.Histor
 	h, err := simulate(b.paces.at(pace), pace)
 	b.baselineRuns[pace] = h
 	return h, err
+}
+
+// setInput replaces the records of all baseline runs.
+func (b *simulationBackend) setInput(all []Input) { b.paces.first = all }
+
+// fullBaseline simulates the baseline runs of a schedule at all paces. It returns what they agree on, and the runs that have processed
+// all input, that at the usual pace first.
+func (b *simulationBackend) fullBaseline(s schedule.Schedule) (_ *props.Reference, finished []*model.History, _ error) {
+	reference, err := b.tester.SimulateFullBaseline(context.Background(), s)
+	if err != nil {
+		return nil, nil, err
+	}
+	for _, pace := range []Pace{UsualPace, BacklogPace, SlowPace} {
+		if h := b.baselineRuns[pace]; !h.TimedOut() {
+			finished = append(finished, h)
+		}
+	}
+	return reference, finished, nil
+}
+
+// baselineAt simulates a baseline run at the usual pace that begins at a date. Later runs of b begin then too.
+func (b *simulationBackend) baselineAt(date time.Time, s schedule.Schedule) (*model.History, error) {
+	b.paces.world.Date = date
+	return b.simulateBaseline(policy.RunSpec{Schedule: s})
 }

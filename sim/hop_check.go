@@ -7,14 +7,6 @@ import (
 	"time"
 )
 
-// The limits of a hop. A run keeps all its events in memory.
-const (
-	mostRecords    = 100_000
-	mostPartitions = 1000
-	mostReplicas   = 100
-	longestOutage  = 24 * time.Hour
-)
-
 // check returns an error for a field that cannot be right.
 func (h Hop) check() error {
 	for _, n := range []struct {
@@ -55,3 +47,10 @@ func (h Hop) check() error {
 	}
 	return cmp.Or(h.checkPipeline(), h.checkSource(), h.checkWith(), h.checkRules(), h.checkHealthFields(), checkDate(dateField, h.Date))
 }
+
+// The limits of a hop. A run keeps all its events in memory.
+const (
+	mostRecords    = 100_000
+	mostPartitions = 1000
+	mostReplicas   = 100
+)

@@ -1,7 +1,6 @@
 package sim
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"regexp"
@@ -14,24 +13,6 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/dates"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
-
-// Virtual time begins at firstDate, and cannot go back. Its nanoseconds overflow some decades after lastDate.
-var firstDate, lastDate = time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC), time.Date(2200, 1, 1, 0, 0, 0, 0, time.UTC)
-
-var dateField = words{"Date", "Hop.Date", "Hop.Date"}
-
-// begins returns the virtual time at which runs begin.
-func (w World) begins() time.Time { return cmp.Or(w.Date.UTC(), firstDate) }
-
-func checkDate(setting words, date time.Time) error {
-	if !date.IsZero() && (date.Before(firstDate) || !date.Before(lastDate)) {
-		return wrongf("%s is %s: want a year from 2000 to 2199", setting, date.UTC().Format(time.RFC3339))
-	}
-	return nil
-}
-
-// future is what a verdict says about input that lies in the future of the simulation.
-type future struct{ warning, doubt string }
 
 // futureDates returns the times in the input that have not come when their records arrive.
 func (f *finder) futureDates() []dates.Date {

@@ -1,7 +1,6 @@
 package sim
 
 import (
-	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -87,7 +86,7 @@ func (d HopDescription) World() World {
 	if len(judge.Claims) == 0 {
 		judge.Claims = claimNames(d.Claims)
 	}
-	judge.claim(&w)
+	w.Properties, w.Measured = judge.properties()
 	w.hop.referee = newReferee(judge)
 	w.Closing = func(h *model.History) []model.Event { return []model.Event{judge.Note(h)} }
 	return w.Synced()
@@ -103,8 +102,8 @@ type description struct {
 var describing int
 
 // describe does what `live run` asks of the test. On real servers only the first call of CheckHop runs, so a second one must
-// not be described in its place.
-func (h Hop) describe(t *testing.T, path string, opts []Option) {
+// not be described in its place. options returns what the options of that call have set.
+func (h Hop) describe(t *testing.T, path string, options func() (staging.Description, error)) {
 	t.Helper()
 	var about description
 	var err error
@@ -117,7 +116,7 @@ func (h Hop) describe(t *testing.T, path string, opts []Option) {
 		}
 		return
 	default:
-		about, err = h.description(t, opts)
+		about, err = h.description(t, options)
 	}
 	switch {
 	case errors.Is(err, ErrNotTested):
@@ -141,18 +140,18 @@ func (about description) write(path string) error {
 }
 
 // description runs the program without faults, with the input of the schedule that [ScheduleEnv] names.
-func (h Hop) description(t *testing.T, opts []Option) (about description, err error) {
+func (h Hop) description(t *testing.T, options func() (staging.Description, error)) (about description, err error) {
 	if err := h.refuseFields(); err != nil {
 		return about, err
 	}
-	if about.Staging, err = describeOptions(opts); err != nil {
+	if about.Staging, err = options(); err != nil {
 		return about, err
 	}
 	w, d, err := h.find(t)
 	if err != nil {
 		return about, err
 	}
-	if err := d.refuseSinks(); err != nil {
+	if err := refuseSinks(d); err != nil {
 		return about, err
 	}
 	if d.Rest > 0 && h.Rest == 0 {
@@ -195,18 +194,13 @@ func (about *description) addBaseline(t *testing.T, w World) error {
 		return err
 	}
 	if again, _ := w.Draw(about.Schedule); !reflect.DeepEqual(again, about.Traffic) { // Hop.Record does not depend on the seed alone
-		backend.paces.first = about.Traffic.Inputs
+		backend.setInput(about.Traffic.Inputs)
 	}
-	about.Delivery.Reference, err = backend.tester.SimulateFullBaseline(context.Background(), about.Schedule)
+	reference, finished, err := backend.fullBaseline(about.Schedule)
 	if err != nil {
 		return err
 	}
-	var finished []*model.History
-	for _, pace := range []Pace{UsualPace, BacklogPace, SlowPace} {
-		if h := backend.baselineRuns[pace]; !h.TimedOut() {
-			finished = append(finished, h)
-		}
-	}
+	about.Delivery.Reference = reference
 	for _, h := range finished {
 		if w.hop.settle > 0 {
 			about.Staging.Pause = max(about.Staging.Pause, engine.Patience{}.After(h).Pause)
@@ -215,8 +209,7 @@ func (about *description) addBaseline(t *testing.T, w World) error {
 	if w.Date.IsZero() || len(finished) == 0 {
 		return nil
 	}
-	backend.paces.world.Date = time.Now()
-	today, err := backend.simulateBaseline(policy.RunSpec{Schedule: about.Schedule})
+	today, err := backend.baselineAt(time.Now(), about.Schedule)
 	if err != nil {
 		return err
 	}

@@ -49,7 +49,7 @@ func copiesTo(topic func() string) func(context.Context) error {
 func onStaging(t *testing.T, change func(*Hop), opts ...Option) string {
 	h := Hop{Run: copiesTo(func() string { return "invoices" }), Records: 4}
 	change(&h)
-	about, err := h.description(t, opts)
+	about, err := h.description(t, func() (staging.Description, error) { return describeOptions(opts) })
 	if errors.As(err, new(refusal)) {
 		return "refused: " + err.Error()
 	} else if err != nil {
@@ -207,7 +207,7 @@ func TestBaselineHasTheInputOfTheRun(t *testing.T) {
 		calls++
 		return Input{Key: []byte("ada"), Value: fmt.Appendf(nil, `{"id":%q,"cents":%d}`, id, calls)}
 	}}
-	about, err := h.description(t, nil)
+	about, err := h.description(t, func() (staging.Description, error) { return describeOptions(nil) })
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -28,7 +28,7 @@ type Fake struct {
 // a slice or a map of values that encoding/json can write, or a string or []byte with the content of a file.
 type Tables = map[string]any
 
-// fakes is the [World.Outside] of a hop.
+// fakes are the servers of a hop during one run.
 type fakes struct {
 	byAddress map[string]Fake
 	reader    rows.Reader
@@ -54,26 +54,18 @@ func (h Hop) serve(kept *collect.Collector) any {
 		}
 		l, err := net.Listen("tcp", address)
 		if err != nil {
-			return misplaced{fmt.Errorf("Hop.Servers or Hop.Fakes: %w; want an address such as \"payments:80\"", err)}
+			return notStarted(fmt.Errorf("Hop.Servers or Hop.Fakes: %w; want an address such as \"payments:80\"", err))
 		}
 		handler = run.WatchHandler("the handler of "+address, kept.Watch(address, handler))
 		go func() { _ = http.Serve(l, handler) }() // until the run closes l
 	}
-	return all
+	return &hopFakes{Tables: all.tables}
 }
 
-// tablesOf reads what the fakes of a hop hold. For any other [World.Outside] it returns nothing.
-func tablesOf(outside any) ([]model.Event, error) {
-	if o, ok := outside.(interface{ tables() ([]model.Event, error) }); ok {
-		return o.tables()
-	}
-	return nil, nil
+// notStarted stands for fakes that could not be started. It ends the run with err.
+func notStarted(err error) *hopFakes {
+	return &hopFakes{Tables: func() ([]model.Event, error) { return nil, err }}
 }
-
-// misplaced stands for fakes that could not be started. It ends the run with its error.
-type misplaced struct{ err error }
-
-func (m misplaced) tables() ([]model.Event, error) { return nil, m.err }
 
 // tables reads what the fakes hold.
 func (f *fakes) tables() (all []model.Event, err error) {

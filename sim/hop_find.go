@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -16,9 +15,6 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/run"
 	"github.com/hopcheck/hopcheck/sim/support/policy"
 )
-
-// recordsJudged is the name under which a hop counts its input records.
-const recordsJudged = "records"
 
 // World returns the world in which [CheckHop] tests the program. Use it to add properties, or to run one schedule.
 // Before a schedule, [Run] may run the program without faults, with the same input. The error says why the program
@@ -33,7 +29,7 @@ func (h Hop) World(t *testing.T) (World, error) {
 func (h *Hop) find(t *testing.T) (w World, d delivery, err error) {
 	w, err = soundly(t, func() (w World, err error) {
 		if w, d, err = h.findTimed(nameOf(t), simulated(t, 1)); err == nil {
-			err = d.findUnprotected(t, w)
+			err = findUnprotected(&d, t, w)
 		}
 		return w, err
 	})
@@ -79,11 +75,11 @@ func (h *Hop) findAsStated(name string, play runner) (World, delivery, error) {
 	if h.unclaimed && f.d.any(withIDs) && f.d.any(blindTable) {
 		f.d.Claims = append(f.d.Claims, string(sameTotals))
 	}
-	f.d.claim(&f.w)
+	f.w.Properties, f.w.Measured = f.d.properties()
 	f.w.hop.perRecord = f.d.inputProfile.TimePerRecord
-	f.d.last = new(atomic.Pointer[reviewed])
+	f.d.cacheReviews()
 	f.w.hop.referee, f.w.hop.rules = newReferee(f.d), h.Rules
-	f.w.watch(f.d)
+	addEvidence(&f.w, f.d)
 	return f.w.Synced(), f.d, nil
 }
 
@@ -114,7 +110,7 @@ func (f *finder) findInput() (err error) {
 	idle := f.w
 	idle.hop.timing, idle.hop.inputTiming = policy.Timing{}, policy.Timing{}
 	idle.hop.setup = func(kept *engine.First) { f.w.First = kept }
-	idle.addStatedTopics(f.Sinks)
+	addStatedTopics(&idle, f.Sinks)
 	idle.Safety, idle.Liveness = 30*time.Second, time.Second
 	idle.Drained = func(*model.View) bool { return false }
 	if err := f.playIdle(idle); err != nil {
@@ -131,7 +127,7 @@ func (f *finder) findInput() (err error) {
 	}
 	f.w.Topics = []Topic{{Name: f.d.Topic, Partitions: f.Partitions, Configs: f.Config}}
 	f.w.Input = f.input(f.d.Topic)
-	f.w.addStatedTopics(f.Sinks)
+	addStatedTopics(&f.w, f.Sinks)
 	return f.findNewGroups(idle)
 }
 
@@ -159,7 +155,7 @@ func (f *finder) findTopics() (err error) {
 		return err
 	}
 	for _, log := range model.Audit(f.seen).Logs {
-		f.w.addTopic(log.Topic)
+		addTopic(&f.w, log.Topic)
 	}
 	f.d.Group, err = f.group(f.seen, f.d.Topic)
 	return err
@@ -291,37 +287,13 @@ func (f *finder) findSinks() error {
 		}
 	}
 	f.d = d
-	err := cmp.Or(f.d.sinksWork(), f.d.produces(), f.d.hasKeys(), f.d.hasLinks(), f.d.testable())
+	err := cmp.Or(checkSinksWork(f.d), checkRequestsHaveRecords(f.d), checkStatedKeys(f.d), checkStatedLinks(f.d), checkTestable(f.d))
 	f.d.Reference = f.d.Reference.General()
 	return err
 }
 
-// learn returns d with what some runs without faults show.
-func (d delivery) learn(runs ...*model.History) delivery {
-	d.Reference, d.runs = d.LearnWithTail(d.tail, runs...), runs
-	account := d.Account(runs[0])
-	d.holdings, d.ordered = account.Sinks, d.Ordered(runs[0])
-	// The reference replaces these two, but callers of Find may read them.
-	d.Always, d.Times = nil, make(map[string]int)
-	fates, having := account.Records, make(map[string]int)
-	for _, f := range fates {
-		times := make(map[string]int)
-		for _, e := range f.Effects {
-			times[e.Sink]++
-		}
-		for sink, n := range times {
-			d.Times[sink] = max(d.Times[sink], n)
-			if having[sink]++; having[sink] == len(fates) {
-				d.Always = append(d.Always, sink)
-			}
-		}
-	}
-	slices.Sort(d.Always)
-	return d
-}
-
-// watch makes a campaign count what shows that it has tested something.
-func (w *World) watch(d delivery) {
+// addEvidence makes a campaign count what shows that it has tested something.
+func addEvidence(w *World, d delivery) {
 	if !slices.Contains(w.Without, "crash") {
 		w.Sometimes = []props.Sometimes{props.SometimesCrash()}
 	}
@@ -339,19 +311,4 @@ func (w *World) watch(d delivery) {
 			return 0
 		}})
 	}
-}
-
-// NoEffect is the error of [Hop.Find] and [Hop.World] if a program reads Topic, but writes nothing that has the ID
-// of a record, and no values that can be compared. Use errors.As to find it.
-//
-// For Hopcheck's commands.
-type NoEffect struct{ Topic string }
-
-// Error implements error.
-func (n NoEffect) Error() string {
-	return fmt.Sprintf("the program reads %s, but none of the IDs in its records was found in what it "+
-		"wrote, in a run without faults, and no sums or counts that can be compared. Topics, objects, databases, HTTP requests and "+
-		"calls by EnvOf(ctx).Call were read. Local files are not simulated, and not read. If the program does not pass "+
-		"on the field with the ID, or needs other fields, give it a real record in the Hop: "+
-		`Input: []sim.Samples{{File: "orders.jsonl", ID: "order_id"}}`, n.Topic)
 }

@@ -1,8 +1,7 @@
 package sim
 
 import (
-	"strconv"
-
+	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/input"
 	"github.com/hopcheck/hopcheck/sim/rows"
 	"github.com/hopcheck/hopcheck/sim/serve"
@@ -26,25 +25,10 @@ func (f *finder) readFirstRows() error {
 	return nil
 }
 
-// FirstRows returns the file of [Hop].FirstRows with each distinct ID of some input. It returns nil if there is no file or no ID.
-// A simulation calls it by itself.
-//
-// For Hopcheck's commands.
-func (w World) FirstRows(all []Input) *serve.FirstRows {
-	if w.hop.firstRows == nil {
-		return nil
+// readObjects reads the folder of [Hop].Objects.
+func (f *finder) readObjects() (err error) {
+	if f.w.First, err = engine.FirstObjects(f.Objects); err != nil {
+		return wrongf("%s: %w", objectsField, err)
 	}
-	w = w.Synced()
-	file, seen := *w.hop.firstRows, map[string]bool{"": true}
-	first, _ := strconv.Atoi(rows.ID(w.Rows.First))
-	for _, in := range all {
-		if id := ownID(w.Identify, in); !seen[id] {
-			number, _ := strconv.Atoi(id) // only {n} depends on it
-			seen[id], file.Each = true, append(file.Each, func(text string) string { return input.Fill(text, id, number-first) })
-		}
-	}
-	if file.Each == nil {
-		return nil
-	}
-	return &file
+	return nil
 }

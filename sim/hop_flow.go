@@ -2,7 +2,6 @@ package sim
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -108,35 +107,13 @@ func (t *Tally) hopAnswers() (all []Answer) {
 	return all
 }
 
-// untouched names a program that has a claim and has met no fault, in a sentence.
-func (t *Tally) untouched() string {
-	for _, hop := range cmp.Or(t.d.Pipeline, new(props.Pipeline)).Hops {
-		if hop.Claims != nil && t.seen.Hops.Faults[hop.Name] == 0 {
-			return fmt.Sprintf("%s claims %s, but no fault has struck it. Allow more runs", hop.Name, hop.Claims[0])
-		}
-	}
-	return ""
-}
+// addFailedRun adds what a run that broke a claim shows of the programs of a pipeline.
+func (t *Tally) addFailedRun(h *model.History) { t.seen.Hops.add(t.d.hopsIn(h)) }
 
-// hopWarnings names the programs of which the verdict says nothing.
-func (d delivery) hopWarnings() (all []string) {
-	for _, hop := range cmp.Or(d.Pipeline, new(props.Pipeline)).Hops {
-		if d.infers() && !d.writes(hop.Name, judged) {
-			all = append(all, hop.Name+" writes nothing that can be judged, so the verdict does not cover what it loses or repeats")
-		}
-	}
-	return all
-}
-
-// flow returns the table of the hops after a campaign that has a table of faults.
-func (t *Tally) flow(w World, r *Report) *cover.Flow {
-	if r.Failure != nil {
-		t.seen.Hops.add(t.d.hopsIn(r.Failure.Result.History))
-	}
-	p, found := t.d.Pipeline, flowFacts{t, breakers(w, r), r.Table.Left > 0 || r.Interrupted != nil}
-	if r.Failure != nil && r.Failure.Story != nil && props.KindOf(r.Failure.Property) == props.KindStuck && r.Failure.Story.Hop != "" {
-		found.breakers[props.KindStuck.OfHop(r.Failure.Story.Hop)] = r.Failure.Schedule
-	}
+// flow returns what each program of a pipeline guarantees. breakers has a schedule for each property that some run has broken.
+// incomplete says that the campaign has not filled its table.
+func (t *Tally) flow(breakers map[string]schedule.Schedule, incomplete bool) *cover.Flow {
+	p, found := t.d.Pipeline, flowFacts{t, breakers, incomplete}
 	f := &cover.Flow{Whole: found.row("", func(k props.Kind) string { return k.Of(t.d.Topic) })}
 	f.Whole.Name, f.Whole.Reads = "end to end", []string{t.d.Input()}
 	for _, s := range p.Steps {
@@ -155,35 +132,6 @@ func (t *Tally) flow(w World, r *Report) *cover.Flow {
 		}
 	}
 	return f
-}
-
-// breakers returns a schedule for each property that some run has broken. A kill is first in the table, and easiest to
-// understand.
-func breakers(w World, r *Report) map[string]schedule.Schedule {
-	all := make(map[string]schedule.Schedule)
-	note := func(property string, s schedule.Schedule) {
-		if old, known := all[property]; !known || len(s.Faults) < len(old.Faults) {
-			all[property] = s
-		}
-	}
-	if r.Failure != nil {
-		for _, b := range props.Judge(r.Failure.Result.History, slices.Concat(w.Properties, w.Measured)) {
-			note(b.Property, r.Failure.Schedule)
-		}
-	}
-	for column := range r.Table.Columns {
-		for _, row := range r.Table.Rows {
-			if c := row.Cells[column]; c.Schedule != nil {
-				for _, property := range slices.Concat(c.Broken, c.Unclaimed) {
-					note(property, *c.Schedule)
-				}
-			}
-		}
-	}
-	for property, c := range r.Measured {
-		note(property, c.Schedule)
-	}
-	return all
 }
 
 // flowFacts are what the rows of a [cover.Flow] follow from.

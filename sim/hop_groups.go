@@ -22,12 +22,6 @@ func renewalOf(s props.Subscription) renewal { return renewal{props.HopOf(s.Proc
 // errNewGroup ends the search for what a program does, because that has relied on its group. The search begins again.
 var errNewGroup = errors.New("the program has a new group at each start")
 
-// NewGroups reports whether the program of a [Hop] reads its input in a new consumer group at each start. The input must
-// then wait for its first Fetch: it cannot be blamed for earlier records.
-//
-// For Hopcheck's commands.
-func (w World) NewGroups() bool { return w.hop.newGroups }
-
 // watchingGroups returns a runner that compares the groups of each run with those of the first one.
 func (f *finder) watchingGroups(play runner) runner {
 	var first []props.Subscription
@@ -72,7 +66,7 @@ func (f *finder) findNewGroups(idle World) error {
 		}
 		if f.Request == "" {
 			idle.Topics = slices.Clone(idle.Topics)
-			idle.addTopic(f.d.Topic)
+			addTopic(&idle, f.d.Topic)
 		}
 		if _, err := f.play(idle, pace); err != nil {
 			return err

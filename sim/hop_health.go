@@ -4,13 +4,11 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/support/health"
-	"github.com/hopcheck/hopcheck/sim/support/policy"
 )
 
 // withHealthCheck returns the Run of a Go program that gets a liveness probe. statedProbe may be "".
@@ -21,7 +19,7 @@ func withHealthCheck(run func(context.Context) error, statedProbe string) func(c
 	}
 	return func(ctx context.Context) error {
 		env := EnvOf(ctx)
-		go health.Watcher{Probe: probe, Target: health.Target{Dial: env.dialOwn}, Report: env.Report}.Run(ctx)
+		go health.Watcher{Probe: probe, Target: health.Target{Dial: ownPorts(env)}, Report: env.Report}.Run(ctx)
 		return run(ctx)
 	}
 }
@@ -39,11 +37,6 @@ func (h Hop) healthChecks() health.Checks {
 		all[p.Name], _ = health.Parse(p.Health) // see checkHealthFields
 	}
 	return all
-}
-
-// patience is [policy.ProgramProfile.Patience], also during discovery.
-func (a hopAdditions) patience(usual time.Duration) time.Duration {
-	return policy.ProgramProfile{Timing: a.timing, Health: a.health}.Patience(usual)
 }
 
 func (h Hop) checkHealthFields() error {

@@ -1,17 +1,19 @@
 package sim
 
 import (
+	"bytes"
 	"fmt"
 	"math/rand/v2"
-	"slices"
 	"time"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/decode"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/input"
 	"github.com/hopcheck/hopcheck/sim/rows"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/policy"
+	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
 // The input begins when the program has had time to join its group. Steady records are inputGap apart.
@@ -63,43 +65,10 @@ func (h Hop) recordsFor(shape string, timing policy.Timing) int {
 	return timing.Records(shape, h.Records, h.flood, int(h.Partitions))
 }
 
-// shapes has the input of a hop in all its shapes.
-type shapes struct {
-	hop   Hop
-	topic string
-	// steady is World.Input of the hop. A world that gets another one has no shapes.
-	steady func(*rand.Rand) []Input
-	// keyless says that some records have no key, so their partition depends on the shape.
-	keyless bool
-	// noFlood says why the inputs of the world have no flood, or is "".
-	noFlood string
-	// floodWarning says that the flood is shorter than usual, or is "".
-	floodWarning string
-}
-
-// inputFor returns World.Input in the shape of a schedule. The world must be synced.
-func (w World) inputFor(s schedule.Schedule) (func(*rand.Rand) []Input, error) {
-	if err := w.checkRecords(s); err != nil {
-		return nil, err
-	}
-	hasUsualTimes := s.InputPauses() == 0 && s.Period == w.hop.inputTiming.Period && s.Batch == w.hop.inputTiming.Batch
-	switch all := w.hop.shapes; {
-	case s.Input == "" && len(s.Records) == 0 && (all == nil || hasUsualTimes):
-		return w.Input, nil
-	case s.Input != "" && !slices.Contains(schedule.Inputs(), s.Input):
-		return nil, fmt.Errorf("no input is %q; there are %q", s.Input, schedule.Inputs())
-	case all == nil:
-		return nil, fmt.Errorf("world %q has no input %q: it decides itself when its records come. Remove the line \"input\"", w.Name, s.Input)
-	case s.Input == schedule.Flood && all.hop.flood == 0:
-		return nil, fmt.Errorf("world %q has no input %q: %s. Use %q", w.Name, s.Input, all.noFlood, schedule.Backlog)
-	default:
-		return all.hop.shaped(all.topic, s), nil
-	}
-}
-
 // findShapes finds the shapes of input that a campaign can use.
 func (f *finder) findShapes() error {
-	all := &shapes{hop: f.Hop, topic: f.d.Topic, steady: f.w.Input}
+	maker, topic := f.Hop, f.d.Topic
+	all := &shapes{Records: f.Records, Generator: f.Generator, Run: f.Run, FromSamples: !f.makesRecords(), steady: f.w.Input}
 	f.w.hop.shapes, f.w.hop.inputs = all, []string{schedule.Bursts, schedule.Backlog}
 	for e := range model.Appends(f.seen, f.d.Topic) {
 		all.keyless = all.keyless || e.Record.Key == ""
@@ -108,7 +77,7 @@ func (f *finder) findShapes() error {
 	if err != nil {
 		return err
 	}
-	all.hop.makesWholeFloods, all.floodWarning = flood.end == "", flood.warning(f.Records)
+	maker.makesWholeFloods, all.floodWarning = flood.end == "", flood.warning(f.Records)
 	whyNoFlood, canMakeFlood := f.whyNoFlood(flood)
 	f.d.inputProfile = policy.InputProfile{
 		FloodSize: f.flood, WhyNoFlood: whyNoFlood, WhyNoGaps: engine.WhyNoGaps(f.seen),
@@ -123,12 +92,70 @@ func (f *finder) findShapes() error {
 		}
 	}
 	if !canMakeFlood {
-		all.hop.flood = 0
+		maker.flood = 0
 	}
+	all.CanFlood = maker.flood > 0
+	all.For = func(s schedule.Schedule) func(*rand.Rand) []Input { return maker.shaped(topic, s) }
+	all.Values, all.RecordsMade = maker.valuesIn, maker.recordsMade
 	return nil
 }
 
-// comparesValues reports whether the same state is claimed.
-func (d delivery) comparesValues() bool {
-	return slices.ContainsFunc(d.guarantees(), func(g guarantee) bool { return g.claimed && g.claim == SameState })
+// valuesIn returns the samples of a hop, or else the records of a run. They do not differ by their IDs.
+func (h Hop) valuesIn(s schedule.Schedule) (all []tap.Raw) {
+	if !h.makesRecords() {
+		return h.source.Samples()
+	}
+	rng := trafficRand(s.Seed)
+	for n := range h.Records {
+		in := h.makeRecord(rows.ID(n), rng)
+		r := tap.Raw{Key: withoutID(in.Key, rows.ID(n)), Value: withoutID(in.Value, rows.ID(n))}
+		for _, header := range in.Headers {
+			r.Headers = append(r.Headers, Header{Key: header.Key, Value: withoutID(header.Value, rows.ID(n))})
+		}
+		all = append(all, r)
+	}
+	return all
+}
+
+func withoutID(text []byte, id string) []byte {
+	for _, form := range []string{rows.UUID(id), id, fmt.Sprint(rows.Int32(id))} {
+		text = bytes.ReplaceAll(text, []byte(form), []byte("0"))
+	}
+	return text
+}
+
+// mostRecords returns how many records a run can have. The IDs of further ones would not be recognized.
+func (h Hop) mostRecords() int {
+	count := h.recordsFor("", h.timing)
+	if h.flood > 0 {
+		count = max(count, h.recordsFor(schedule.Flood, h.timing))
+	}
+	return count
+}
+
+func (h Hop) reader() rows.Reader {
+	count := h.mostRecords() + input.ExtraIDs(h.With)
+	return rows.Reader{Decoder: decode.Decoder{Formats: h.Formats}, Count: count, Small: true, Keys: h.Keys()}.With(h.schemas())
+}
+
+// Keys returns the fields and headers that Sinks name as idempotency keys.
+//
+// For Hopcheck's commands.
+func (h Hop) Keys() (names []string) {
+	for _, s := range h.Sinks {
+		if s.Key != "" {
+			names = including(names, s.Key)
+		}
+	}
+	return names
+}
+
+// schemas returns the schema registry among the services, or nil.
+func (h Hop) schemas() input.Schemas {
+	for _, s := range h.Services {
+		if schemas, ok := s.(input.Schemas); ok {
+			return schemas
+		}
+	}
+	return nil
 }

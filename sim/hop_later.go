@@ -2,10 +2,8 @@ package sim
 
 import (
 	"errors"
-	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/hopcheck/hopcheck/model"
@@ -26,7 +24,7 @@ func (h *Hop) findBy(name string, run runner) (World, delivery, error) {
 	stated := *h
 	w, d, err := h.findJoined(name, run)
 	silent := errors.As(err, new(NoEffect))
-	if h.Request != "" || d.Entities || h.timing.OnlyBySize() || len(d.runs) == 0 || !silent && (err != nil || d.runs[0].RealTime() || !d.leavesOpen()) {
+	if h.Request != "" || d.Entities || h.timing.OnlyBySize() || len(d.runs) == 0 || !silent && (err != nil || d.runs[0].RealTime() || !leavesWindowsOpen(d)) {
 		return w, d, err
 	}
 	later := h.laterFor(w, d)
@@ -34,7 +32,7 @@ func (h *Hop) findBy(name string, run runner) (World, delivery, error) {
 		h, later := stated, later
 		later.By, h.later = by, &later
 		w, d, err := h.findJoined(name, run)
-		return h, w, d, err == nil && !d.leavesOpen() && (!silent || !d.runs[0].TimedOut())
+		return h, w, d, err == nil && !leavesWindowsOpen(d) && (!silent || !d.runs[0].TimedOut())
 	}
 	closing, closed, found, helps := try(windowsEndIn)
 	if helps && !silent { // If any further records help, it waits for a full batch. Later ones would hide that mistake.
@@ -48,9 +46,9 @@ func (h *Hop) findBy(name string, run runner) (World, delivery, error) {
 	return closed, found, nil
 }
 
-// leavesOpen reports whether some run without faults looks as if its last windows had not ended: it has written or
+// leavesWindowsOpen reports whether some run without faults looks as if its last windows had not ended: it has written or
 // committed nothing for the last record of each partition.
-func (d delivery) leavesOpen() bool {
+func leavesWindowsOpen(d delivery) bool {
 	return slices.ContainsFunc(d.runs, func(h *model.History) bool {
 		if h.TimedOut() {
 			return !slices.ContainsFunc(h.Events(), func(e model.Event) bool { return e.Kind == model.Exit && !engine.Succeeded(&e) })
@@ -79,7 +77,7 @@ func (h *Hop) laterFor(w World, d delivery) input.Later {
 	}
 	var all []dates.Date
 	for _, first := range d.input {
-		for _, in := range engine.WithRelated(engine.Input(first)) {
+		for _, in := range engine.WithRelated(first) {
 			all = append(all, dates.InJSON(h.reader().RecordJSON(tap.Raw{Topic: in.Topic, Value: in.Value}))...)
 		}
 	}
@@ -97,14 +95,4 @@ func (f *finder) sendLater() {
 	if f.source.Later, f.d.later = f.later, f.later; f.later != nil && f.later.Uncommitted {
 		f.w.Classify = input.Classify
 	}
-}
-
-// laterWarning says that the input has later records.
-func laterWarning(later *input.Later) string {
-	where := "its timestamp"
-	for _, field := range slices.Sorted(maps.Keys(later.Fields)) {
-		where += " and in " + strings.TrimPrefix(field, "value.")
-	}
-	return fmt.Sprintf("the program writes when a window ends, so the test sends each record again at the end of a run: with its key, a new ID, and "+
-		"%.0f days later in %s. These later records are not judged", later.By.Hours()/24, where)
 }

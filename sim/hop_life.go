@@ -60,11 +60,11 @@ func (h Hop) live(broker string) {
 		OnEnd:       func(func()) {},             // a process closes everything when it ends
 		Objects:     s3.Client("http://objects"), // front connects it to the real store
 		Call:        run.CallDirectly,
-		dialOwn:     ports.Dial,
 		Notes:       Notes{Alert: say, Report: func(op string, _ []model.Count, note string) { say(op, note) }},
 	}
+	env = withOwnPorts(env, ports.Dial)
 	overlay.Hosts(func(uint64) string { return env.Instance })
-	if err := h.Run(context.WithValue(ctx, envKey{}, env)); err != nil {
+	if err := h.Run(withEnv(ctx, env)); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}

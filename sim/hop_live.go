@@ -1,15 +1,12 @@
 package sim
 
 import (
+	"slices"
+
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/support/protect"
 )
-
-// PrintedState is the sink with the rows without IDs in a database that `live exec --reset` restores, or of which
-// exactly once is claimed. It is judged like a table.
-//
-// For Hopcheck's commands.
-const PrintedState = "the state that --sink prints"
 
 // FoundHop is what [Hop.Find] finds out about a program.
 //
@@ -69,4 +66,22 @@ func (h Hop) Draft(name string) World {
 	h = h.withDefaults()
 	h.Records, h.flood, h.With = 0, 0, nil // the input may have any IDs
 	return h.world(name).Synced()
+}
+
+// SetBlind notes the rules that also hold if the program writes nothing. A caller of [Hop.Find] finds them itself.
+func (f *FoundHop) SetBlind(rules []string) {
+	f.Delivery.Blind, f.World.hop.referee.Blind = rules, rules
+}
+
+// SetUnprotected notes kinds of write for the bounds of a report. A caller of [Hop.Find] finds them itself.
+func (f *FoundHop) SetUnprotected(unprotected, unknown []string) {
+	f.World.hop.referee.protection = protect.Findings{Unprotected: unprotected, Unknown: unknown}
+}
+
+// ReferenceInput returns the part of some input from which a reference learns. Under [OncePerEvent] it has each
+// event once: a program that repeats an effect does so without faults too.
+//
+// For Hopcheck's commands.
+func (h Hop) ReferenceInput(all []Input) (kept []Input) {
+	return baselineInput(all, slices.Contains(h.Claims, OncePerEvent))
 }

@@ -48,23 +48,6 @@ func (h Hop) checkPipeline() error {
 	return nil
 }
 
-// pipelineProcesses is processes for several programs.
-func (h Hop) pipelineProcesses() (all []Process) {
-	for i, p := range h.Pipeline {
-		if h.Run = p.Run; i == 0 && h.Request != "" {
-			h.Run = h.serving()
-		}
-		h.Run = withHealthCheck(h.Run, p.Health)
-		all = append(all, Process{Name: p.Name, Replicas: max(p.Replicas, 1), Run: h.run})
-	}
-	return all
-}
-
-// readingOf is reading for one program of a pipeline.
-func readingOf(h *model.History, program string) (topics, groups []string) {
-	return readingBy(h, func(proc string) bool { return props.HopOf(proc) == program })
-}
-
 // findPipeline is findTopics for several programs. They are judged at rest, because no one commit says that a record has
 // passed them all.
 func (f *finder) findPipeline() error {
@@ -74,7 +57,7 @@ func (f *finder) findPipeline() error {
 			break
 		}
 		for _, topic := range reads {
-			f.w.addTopic(topic)
+			addTopic(&f.w, topic)
 		}
 		if err := f.findRest(); err != nil {
 			return err
@@ -145,15 +128,6 @@ func (f *finder) ownTopics() []string {
 	})
 }
 
-// allCommitted returns a function that reports whether each group has committed all topics that it commits without faults.
-func allCommitted(usual []model.GroupOffset, input string) func(*model.View) bool {
-	return func(v *model.View) bool {
-		return !slices.ContainsFunc(usual, func(c model.GroupOffset) bool {
-			return c.Offset > 0 && !committed(v, []string{c.Group}, c.Topic, c.Topic == input, 0)
-		})
-	}
-}
-
 // connect finds which program reads what another writes.
 func (f *finder) connect() error {
 	if f.Pipeline == nil {
@@ -176,34 +150,6 @@ func (f *finder) connect() error {
 	}
 	return nil
 }
-
-// writes reports whether a hop has a sink of results of some kind.
-func (d delivery) writes(hop string, such func(props.Holding) bool) bool {
-	return d.any(func(h props.Holding) bool { return such(h) && slices.Contains(d.Pipeline.Writes(hop), h.Name) })
-}
-
-// ofHops returns the guarantees of each program. Their claims are such as "billing: at least once".
-func (d delivery) ofHops() (all []guarantee) {
-	if d.Pipeline == nil {
-		return nil
-	}
-	for _, hop := range d.Pipeline.Hops {
-		add := func(can bool, kind props.Kind, claims ...Claim) {
-			i := slices.IndexFunc(claims, func(c Claim) bool { return slices.Contains(hop.Claims, string(c)) })
-			if can {
-				all = append(all, guarantee{claimOf(hop.Name, claims[max(i, 0)]), i >= 0, props.OfHop(d.Delivery, hop.Name, kind)})
-			}
-		}
-		ids, totals := d.writes(hop.Name, withIDs), d.writes(hop.Name, withTotals)
-		add(ids, props.KindLost, AtLeastOnce, ExactlyOnce)
-		add(ids, props.KindDuplicate, ExactlyOnce, AtMostOnce)
-		add(ids && totals, props.KindTotals, ExactlyOnce)
-		add(!ids && totals, props.KindTotals, ExactlyOnce, AtLeastOnce, AtMostOnce)
-	}
-	return all
-}
-
-func claimOf(hop string, c Claim) Claim { return Claim(hop+": ") + c }
 
 func (h Hop) claimsForPrograms() bool {
 	return slices.ContainsFunc(h.Pipeline, func(p Program) bool { return len(p.Claims) > 0 })

@@ -13,10 +13,6 @@ import (
 	"github.com/hopcheck/hopcheck/sim/request"
 )
 
-// AllOrNothing claims that an HTTP request has all its rows and records or none, even if it failed or got no response.
-// It is claimed by default if the program writes to a table and to a topic.
-const AllOrNothing Claim = "all or nothing"
-
 // checkSource returns an error for fields that do not fit the kind of input.
 func (h Hop) checkSource() error {
 	switch {
@@ -51,7 +47,7 @@ func (f *finder) findListener() error {
 		return errorf("the program does not listen at %s%s", where, ending(f.seen))
 	}
 	f.w.Input = f.input(f.d.Topic)
-	f.w.addStatedTopics(f.Sinks)
+	addStatedTopics(&f.w, f.Sinks)
 	return nil
 }
 
@@ -98,26 +94,6 @@ func accepts(h *model.History) error {
 		accepted, countInput(h, model.HTTPRequests), answer)
 }
 
-func topicWithIDs(h props.Holding) bool { return h.IDs && h.Kind() == props.TopicSink }
-func tableWithIDs(h props.Holding) bool { return h.IDs && h.Atomic && !topicWithIDs(h) }
-
-// ofRequests returns the guarantees that only a program with requests has.
-func (d delivery) ofRequests() []guarantee {
-	if d.Request == "" || !strings.Contains(d.names(func(h props.Holding) bool { return h.IDs && h.Atomic }), ", ") {
-		return nil
-	}
-	return []guarantee{{AllOrNothing, d.claims(AllOrNothing), props.Partial(d.Delivery)}}
-}
-
-// blindWrites returns an answer if a dual write could not be seen, because no table has the IDs of requests.
-func (d delivery) blindWrites() []Answer {
-	blind := d.names(func(h props.Holding) bool { return h.Atomic && !h.IDs })
-	if blind == "" || len(d.ofRequests()) > 0 {
-		return nil
-	}
-	return []Answer{{Claim: AllOrNothing, Verdict: answerNotJudged, More: ": no ID is in " + blind + ". Put it into a field that is stored there"}}
-}
-
 // claimAtomic adds the default claim of a program that writes rows and records for requests.
 func (f *finder) claimAtomic() error {
 	switch can := len(f.d.ofRequests()) > 0; {
@@ -128,19 +104,4 @@ func (f *finder) claimAtomic() error {
 		f.d.Claims = including(f.d.Claims, string(AllOrNothing))
 	}
 	return nil
-}
-
-// produces returns an error if requests have no records. Their rows alone would pass, whatever the producer loses.
-func (d delivery) produces() error {
-	stated := d.any(withIDs) && slices.ContainsFunc(d.Sinks, func(s Sink) bool { return s.Role == Results })
-	if d.Request == "" || d.any(topicWithIDs) || stated || !d.infers() {
-		return nil
-	}
-	advice := wordsf("If another program produces them, name it by %s", relayField)
-	if slices.ContainsFunc(d.runs[0].Events(), func(e model.Event) bool { return e.Proc == "relay/0" }) {
-		advice = wordsf("The relay has not produced them either%s", ending(d.runs[0]))
-	}
-	return errorf("%w: the program accepts requests, but no topic has their IDs after %v. Put the ID into a field that "+
-		"its records have. %s\nwithout faults:%s", ErrNotTested, d.Rest, advice,
-		cmp.Or(props.HoldingLines(d.holdings), " nothing was written"))
 }

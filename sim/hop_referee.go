@@ -21,17 +21,3 @@ func (d delivery) newProfile() policy.ProgramProfile {
 		Input: d.inputProfile, Timing: d.timing,
 	}
 }
-
-// Profile returns what discovery has learnt about the program of a [Hop]. During discovery, it has only the timing and the probes. It is the zero value
-// for other worlds.
-//
-// For Hopcheck's commands.
-func (w World) Profile() policy.ProgramProfile {
-	if w.hop.referee == nil {
-		return policy.ProgramProfile{Timing: w.hop.timing, Health: w.hop.health}
-	}
-	p := w.hop.referee.profile
-	p.Delivery = w.hop.referee.Delivery
-	p.IdleTimeouts, p.Health = w.Rest, w.hop.health
-	return p
-}

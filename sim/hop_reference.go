@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"math/rand/v2"
@@ -45,9 +46,9 @@ type paces struct {
 	world World
 	only  []int
 	// lingers lets runs go on after their last commit. The first runs of a hop find out whether that is needed.
-	lingers bool
-	hop     Hop     // for its claims
-	first   []Input // of the first run. Hop.Record may use the clock or a global random source
+	lingers      bool
+	oncePerEvent bool    // see [baselineInput]
+	first        []Input // of the first run. Hop.Record may use the clock or a global random source
 }
 
 // pacesFor returns the paces for the records of a schedule, and a name for these records. Shapes that put the same
@@ -62,9 +63,7 @@ func pacesFor(w World, s schedule.Schedule) (p *paces, name string, err error) {
 	}
 	s.Faults = nil // they can postpone records
 	p = &paces{world: w, only: s.Only, lingers: true}
-	if w.hop.referee != nil && w.hop.referee.claims(OncePerEvent) {
-		p.hop.Claims = []Claim{OncePerEvent}
-	}
+	p.oncePerEvent = w.hop.referee != nil && w.hop.referee.claims(OncePerEvent)
 	draw, err := w.inputFor(s)
 	p.world.hop.inputTiming = policy.TimingOf(s)
 	p.world.Input = func(*rand.Rand) []Input { return draw(trafficRand(s.Seed)) } // also in a run with another seed
@@ -96,7 +95,7 @@ func (p *paces) at(pace Pace) World {
 				}
 			}
 		}
-		all := pace.Of(p.hop.ReferenceInput(p.first), int(w.hop.partitions))
+		all := pace.Of(baselineInput(p.first, p.oncePerEvent), int(w.hop.partitions))
 		if pace == SlowPace && w.hop.inputTiming.Batch > 0 { // one request for each of 20,000 records would be slow
 			for i := range all {
 				all[i].At = all[i].At.Truncate(time.Second / 2)
@@ -144,11 +143,6 @@ func spaced(all []Input, gap time.Duration) []Input {
 // runner runs a world without faults. It may return nil for a pace that would show nothing new.
 type runner = func(World, Pace) (*model.History, error)
 
-// withoutFaults returns the schedule of a run with World.Input as it is.
-func (w World) withoutFaults(seed uint64) schedule.Schedule {
-	return w.hop.inputTiming.Stamp(schedule.Schedule{World: w.Name, Seed: seed})
-}
-
 // simulated returns the runner for the input of a seed.
 func simulated(t *testing.T, seed uint64) runner {
 	return func(w World, pace Pace) (*model.History, error) {
@@ -176,4 +170,16 @@ func (p *paces) play(run runner, some ...Pace) (all []*model.History, err error)
 		}
 	}
 	return all, nil
+}
+
+// baselineInput returns the part of some input that baseline runs get. If a hop claims "once per event", that has each event once: a
+// program that repeats an effect does so without faults too.
+func baselineInput(all []Input, oncePerEvent bool) (kept []Input) {
+	for _, in := range all {
+		same := func(first Input) bool { return bytes.Equal(first.Key, in.Key) && bytes.Equal(first.Value, in.Value) }
+		if in.Kind != Resent || !oncePerEvent || !slices.ContainsFunc(kept, same) {
+			kept = append(kept, in)
+		}
+	}
+	return kept
 }

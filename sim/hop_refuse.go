@@ -3,9 +3,7 @@ package sim
 import (
 	"fmt"
 	"os"
-	"reflect"
 	"slices"
-	"strings"
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
@@ -48,7 +46,7 @@ func (h Hop) refuseFields() error {
 }
 
 // refuseSinks returns a refusal for a sink that no audit of real servers can read, or that is written only after later records.
-func (d delivery) refuseSinks() error {
+func refuseSinks(d delivery) error {
 	if d.later != nil {
 		return refusal{"windows of event time", "test the binary of the program by `live exec`"}
 	}
@@ -72,30 +70,4 @@ func refuseDate(d props.Delivery, atDate, today *model.History) error {
 	}
 	return refusal{"Hop.Date", "real servers have the real clock, and the program has other results today than at that date. " +
 		"Let Hop.Record make its times by time.Now()"}
-}
-
-// describeOptions returns what the options of CheckHop have set. An option is a function, so the user's own can set any field.
-func describeOptions(opts []Option) (_ staging.Description, err error) {
-	const advice = "of the options of CheckHop, it takes Schedules, Seed, KeepGoing, For and Workers"
-	defer func() {
-		if recover() != nil { // the world is empty here
-			err = refusal{"an option that changes Campaign.World", advice}
-		}
-	}()
-	c := Campaign{Seed: 1}
-	for _, o := range opts {
-		o(&c)
-	}
-	stated := staging.Description{Seed: c.Seed, Schedules: c.Schedules, Workers: c.workers, For: c.For, KeepGoing: c.KeepGoing}
-	c.Seed, c.Schedules, c.workers, c.For, c.KeepGoing = 0, 0, 0, 0, false
-	var others []string
-	for field, value := range reflect.ValueOf(c).Fields() {
-		if !value.IsZero() {
-			others = append(others, "Campaign."+field.Name)
-		}
-	}
-	if others != nil {
-		return stated, refusal{"an option that changes " + strings.Join(others, " and "), advice}
-	}
-	return stated, nil
 }

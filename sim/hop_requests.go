@@ -3,16 +3,11 @@ package sim
 import (
 	"context"
 	"errors"
-	"net"
-	"slices"
-	"strings"
 	"time"
 
 	"github.com/hopcheck/hopcheck/model"
-	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/request"
-	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
 const (
@@ -68,60 +63,5 @@ func awaitListener(ctx context.Context, dial request.Dial) bool {
 		if !errors.Is(err, request.ErrNotListening) {
 			return true
 		}
-	}
-}
-
-// processes returns the program, and its relay if it has one.
-func (h Hop) processes() []Process {
-	if h.Pipeline != nil {
-		return h.pipelineProcesses()
-	}
-	program, relay := h, h
-	if h.Request != "" {
-		program.Run = h.serving()
-	}
-	program.Run = withHealthCheck(program.Run, h.Health)
-	all := []Process{{Name: "program", Replicas: h.Replicas, Run: program.run}}
-	if relay.Run = h.Relay; h.Relay != nil {
-		all = append(all, Process{Name: "relay", Replicas: 1, Run: relay.run})
-	}
-	return all
-}
-
-// Route returns t with each input of [model.HTTPRequests] as a request to the first process.
-//
-// For Hopcheck's commands.
-func (w World) Route(t Traffic) Traffic {
-	routed, identify := Traffic{Asks: slices.Clip(t.Asks), Lookups: t.Lookups}, w.Synced().Identify
-	for _, in := range t.Inputs {
-		if in.Topic != model.HTTPRequests {
-			routed.Inputs = append(routed.Inputs, in)
-			continue
-		}
-		a := Ask{
-			Process: w.Processes[0].Name, At: in.At, Topic: in.Topic, ID: ownID(identify, in),
-			Value: in.Value, Headers: in.Headers, Once: true,
-		}
-		if w.hop.ordered != nil {
-			a.Key, _ = w.hop.ordered.Key(a.ID, in.Key)
-		}
-		a.Says, a.Sequence = w.hop.caller.begin(len(routed.Asks))
-		routed.Asks = append(routed.Asks, a)
-	}
-	return routed
-}
-
-// ownID returns the ID of an input, or "". Its other IDs refer to earlier ones.
-func ownID(identify tap.Identify, in Input) string {
-	ids, _ := identify(tap.Raw{Topic: in.Topic, Key: in.Key, Value: in.Value, Headers: in.Headers})
-	return slices.Max(strings.Split(ids, props.And))
-}
-
-// serving returns Run of a simulated program that gets requests.
-func (h Hop) serving() func(context.Context) error {
-	t, _ := request.Parse(h.Request) // see checkSource
-	return func(ctx context.Context) error {
-		go SendRequests(ctx, t, func() (net.Conn, error) { return EnvOf(ctx).dialOwn(t.Port) })
-		return h.Run(ctx)
 	}
 }

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/hopcheck/hopcheck/model"
-	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/internal/run"
 )
@@ -62,7 +61,7 @@ func (f *finder) findRestWith(drained func(*model.View) bool) error {
 		return err
 	}
 	for _, log := range model.Audit(f.seen).Logs {
-		f.w.addTopic(log.Topic)
+		addTopic(&f.w, log.Topic)
 	}
 	if f.Request == "" {
 		f.d.Reads = passedThrough(f.seen, f.d.Topic)
@@ -87,21 +86,4 @@ func (f *finder) tookInput() error {
 	}
 	_, err := chosen(topicField, f.d.Topic, "reads", reads)
 	return err
-}
-
-// Hasty reports whether a run lacks something, but has not waited for Rest.Long. Such a run proves nothing: repeat it
-// with Rest.Full. [Run] does that by itself.
-//
-// For Hopcheck's commands.
-func (w World) Hasty(h *model.History) bool {
-	if w.Rest.Short == w.Rest.Long || h.TimedOut() || w.Rest.After(h).Wait() >= w.Rest.Long {
-		return false
-	}
-	// In a pipeline, all offsets are committed by now. So a stale value extends the wait only if the user claims "latest wins".
-	isPipeline := w.hop.referee != nil && w.hop.referee.Pipeline != nil
-	measured := slices.DeleteFunc(slices.Clone(w.Measured), func(p props.Property) bool { return isPipeline && p.Kind() == props.KindStale })
-	mends := slices.DeleteFunc(slices.Concat(w.Properties, measured), func(p props.Property) bool {
-		return p.Kind() == props.KindDuplicate || p.Kind() == props.KindReordered
-	})
-	return len(props.Judge(h, mends)) > 0 || w.doubtful(h)
 }

@@ -10,50 +10,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/input"
 	"github.com/hopcheck/hopcheck/sim/request"
-	"github.com/hopcheck/hopcheck/sim/rows"
-	"github.com/hopcheck/hopcheck/sim/tap"
 )
-
-// Samples say what the records of a topic look like. Each field may be left out:
-//
-//	Topic   string   // needed if the program reads several
-//	File    string   // JSON lines, a JSON array, or the output of kcat -J
-//	Value   string   // one value instead of a file, with marks such as {id}
-//	ID      string   // where a sample gets the ID: "order.id", "key" or "header:NAME"
-//	Key     string   // replaces the key of a sample
-//	Headers []string // "name=value"
-//	Lookup  bool     // the program looks things up in this topic, so its records come first
-//	Entity  string   // samples with the same value in this field are the events of one entity
-//
-// [input.Samples] has the details: go doc sim/input.Samples
-type Samples = input.Samples
-
-// Header is a header of a record.
-type Header = tap.Header
-
-// Related is a record that belongs to an [Input], in another topic: see [engine.Related].
-type Related = engine.Related
-
-// UUID returns the ID that [Hop].Record gets as a UUID. The test also finds its 16 bytes.
-func UUID(id string) string { return rows.UUID(id) }
-
-// Int32 returns the ID that [Hop].Record gets as a number that fits into 32 bits.
-func Int32(id string) int32 { return rows.Int32(id) }
-
-// Source returns what makes the records of a hop, for a caller that chooses their IDs. It is nil in other worlds.
-//
-// For Hopcheck's commands.
-func (w World) Source() *input.Source { return w.hop.source }
-
-// schemas returns the schema registry among the services, or nil.
-func (h Hop) schemas() input.Schemas {
-	for _, s := range h.Services {
-		if schemas, ok := s.(input.Schemas); ok {
-			return schemas
-		}
-	}
-	return nil
-}
 
 // loadSamples reads the files of the input.
 func (h *Hop) loadSamples() (err error) {
@@ -92,14 +49,16 @@ func (f *finder) findSource() error {
 			first, second, field, words{"Input", fmt.Sprintf("Entity: %q in Hop.Input", field), "--entity " + field}))
 	}
 	for _, topic := range f.d.Joins {
-		f.w.addTopic(topic)
+		addTopic(&f.w, topic)
 	}
 	return ofInput(f.source.Bind(f.d.Topic, f.schemas()))
 }
 
 // findJoins finds the further topics that get input, and those that the program reads in vain.
 func (f *finder) findJoins() error {
-	f.d.input = f.paces.first
+	for _, in := range f.paces.first {
+		f.d.input = append(f.d.input, engine.Input(in))
+	}
 	written := make(map[string]bool)
 	for _, x := range model.Applied(model.Requests(f.seen, "Produce")) {
 		for _, p := range x.Request.Parts {
@@ -145,20 +104,8 @@ func (h *Hop) findJoined(name string, run runner) (World, delivery, error) {
 	return w, d, err
 }
 
-// inputNotes say beside a verdict what was assumed about the input, and what was not tried.
-func (d delivery) inputNotes() (all []words) {
-	all = d.idleRequests()
-	for _, topic := range d.copied {
-		all = append(all, wordsf("%s got a copy of each record, because %s alone had no effect. Give it samples by %s", topic, d.Topic, inputField))
-	}
-	if d.timingNote != nil {
-		all = append(all, *d.timingNote)
-	}
-	if d.entityHint != nil {
-		all = append(all, *d.entityHint)
-	}
-	for _, topic := range d.unfed {
-		all = append(all, wordsf("the program also reads %s, which got no records. Give it samples by %s", topic, inputField))
-	}
-	return all
+// emptyInput lets the topics of the input begin as the hop states.
+func (f *finder) emptyInput() error {
+	f.w.First = f.w.First.Without(f.d.Topic).Without(f.source.Further...)
+	return nil
 }

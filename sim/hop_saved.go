@@ -8,7 +8,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/engine"
 )
 
-// HopIn returns a world for [World.Judge] and [World.Page], if a history is all that you have of a program. It has
+// HopIn returns a world for [World.Judge] and [pageOf], if a history is all that you have of a program. It has
 // no processes. If the history has its claims (see [props.DeliveryIn]), the world judges it as its test did.
 //
 // Otherwise it has the properties Lost, Stuck, Reordered and Stale of package props. That is a guess: if they hold,
@@ -17,7 +17,7 @@ import (
 func HopIn(h *model.History) (World, bool) {
 	if saved, ok := deliveryIn(h); ok {
 		w := World{Name: saved.Topic, hop: hopAdditions{partitions: 1}}
-		saved.claim(&w)
+		w.Properties, w.Measured = saved.properties()
 		return w.Synced(), true
 	}
 	topics, groups := reading(h)
@@ -39,12 +39,4 @@ func HopIn(h *model.History) (World, bool) {
 		}
 	}
 	return World{}, false
-}
-
-func deliveryIn(h *model.History) (delivery, bool) {
-	saved, ok := props.DeliveryIn(h)
-	if !ok {
-		return delivery{}, false
-	}
-	return delivery{Delivery: saved, holdings: saved.Account(h).Sinks, ordered: true}, true
 }

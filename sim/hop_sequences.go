@@ -5,43 +5,11 @@ import (
 	"strings"
 
 	"github.com/hopcheck/hopcheck/model"
-	"github.com/hopcheck/hopcheck/sim/engine"
-	"github.com/hopcheck/hopcheck/sim/input"
 )
 
 // Retries is for [Hop].With and [Hop].Request: the caller repeats a request that got no response, up to five times, with the
 // same headers and the same body. Claim [ExactlyOnce] to test an idempotency key.
 const Retries = "retries"
-
-const mostRetries = 5
-
-// caller sends the HTTP requests of each input.
-type caller struct {
-	requests []string // such as "POST /orders"
-	retries  bool
-	// stopsEarly lets an equal share of the sequences end after each request.
-	stopsEarly bool
-}
-
-// begin returns the first request of the input with a number, and its sequence.
-func (c caller) begin(n int) (first string, s engine.Sequence) {
-	if len(c.requests) == 0 {
-		return "", s
-	}
-	if c.retries {
-		s.Retries = mostRetries
-	}
-	if c.retries || len(c.requests) > 1 {
-		s.Requests = c.requests
-	}
-	if c.stopsEarly { // the sequences of one key end at different requests
-		s.Stop = 1 + (n%input.Keys+n/input.Keys)%len(c.requests)
-		if len(c.requests) > input.Keys {
-			s.Stop = 1 + n%len(c.requests)
-		}
-	}
-	return c.requests[0], s
-}
 
 // findStages finds what a sequence has after each of its requests, from one more run in which the callers stop early.
 func (f *finder) findStages() error {
@@ -88,15 +56,4 @@ func breaksOff(h *model.History) error {
 		}
 	}
 	return nil
-}
-
-// idleRequests names the requests of a sequence for which no loss can be found. One that only reads needs no note.
-func (d delivery) idleRequests() (all []words) {
-	for _, r := range d.Idle() {
-		if !strings.HasPrefix(r, "GET ") && !strings.HasPrefix(r, "HEAD ") {
-			all = append(all, wordsf("%s is not judged: it adds or changes no row or record with the ID. That is right for a login. "+
-				"Otherwise put {id} into a field that it writes", r))
-		}
-	}
-	return all
 }

@@ -111,3 +111,13 @@ func settingErrorf(format string, args ...any) *SettingError {
 	e.inExec = fmt.Errorf(format, inExec...).Error()
 	return e
 }
+
+var dateField = words{"Date", "Hop.Date", "Hop.Date"}
+
+// count returns a number with its noun, such as "2 faults".
+func count(n int, what string) string {
+	if n == 1 {
+		return "1 " + what
+	}
+	return fmt.Sprintf("%d %ss", n, what)
+}

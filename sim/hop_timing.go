@@ -97,11 +97,6 @@ func (h Hop) probeWorld(w World, topic string, p *probe.Probe) World {
 	return w.Synced()
 }
 
-// Probe returns the description of a run at [ProbePace], and nil for other runs.
-//
-// For Hopcheck's commands.
-func (w World) Probe() *probe.Probe { return w.hop.probe }
-
 // whyTimingIsUnused says why a test cannot follow the timing of its program, or is empty.
 func (h Hop) whyTimingIsUnused(t policy.Timing) words {
 	switch {
@@ -160,40 +155,4 @@ func omittedByProbes(found probe.Result) (all []cover.Omission) {
 		all = append(all, cover.Omission{What: what, Kind: cover.NeedsSetting, Why: "--strict"})
 	}
 	return all
-}
-
-// endWaits say for how long a simulated run goes on after the program seems to be done.
-type endWaits struct {
-	settle time.Duration
-	rest   engine.Patience
-}
-
-// endWaitsFor returns the waits at the end of a run. A schedule without a period and a batch gets those of a quick program, so that its
-// digest stays the same.
-func (w World) endWaitsFor(s schedule.Schedule) endWaits {
-	quick := w.hop.quickWaits
-	if quick == nil || policy.TimingOf(s).IsSlow() {
-		return endWaits{settle: max(w.hop.settle, w.hop.timing.AfterLastCommit()), rest: w.Rest}
-	}
-	waits := endWaits{settle: quick.settle, rest: w.Rest}
-	if bothEndEarly := quick.rest.Long > 0 && w.Rest.Short < w.Rest.Long; bothEndEarly {
-		waits.rest.Short = quick.rest.Short
-	}
-	return waits
-}
-
-// uncommittedRecordsAllowed returns how many records of each partition of a topic need no commit. mayWait is
-// [policy.Timing.MayWait]. A run with a single record allows none, because it must show that the last records wait.
-func uncommittedRecordsAllowed(v *model.View, topic string, mayWait int) int64 {
-	if mayWait == 0 {
-		return 0
-	}
-	var records int64
-	for p := range v.Partitions(topic) {
-		records += v.InputEnd(topic, p)
-	}
-	if records <= 1 {
-		return 0
-	}
-	return int64(mayWait - 1)
 }

@@ -2,7 +2,6 @@ package sim
 
 import (
 	"fmt"
-	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -107,46 +106,11 @@ func (h Hop) group(seen *model.History, topic string) (string, error) {
 	return group, err
 }
 
-// passedThrough returns the topics beside the input that the program reads and commits.
-func passedThrough(seen *model.History, input string) []string {
-	reads, _ := reading(seen)
-	audit := model.Audit(seen)
-	return slices.DeleteFunc(reads, func(topic string) bool {
-		return topic == input || strings.HasSuffix(topic, "-changelog") || strings.HasPrefix(topic, "changelog__") || readAlone(audit, topic)
-	})
-}
-
 // addTopic adds a topic to the world of a hop, unless it is there.
-func (w *World) addTopic(name string) {
+func addTopic(w *World, name string) {
 	if !slices.ContainsFunc(w.Topics, func(t Topic) bool { return t.Name == name }) {
 		w.Topics = append(w.Topics, Topic{Name: name, Partitions: w.hop.partitions})
 	}
-}
-
-// drained returns a function that reports whether each partition of the input and of the other topics was committed to
-// its end by some group, apart from records that may wait.
-func drained(groups []string, input string, others []string, mayWait int) func(*model.View) bool {
-	return func(v *model.View) bool {
-		return committed(v, groups, input, true, uncommittedRecordsAllowed(v, input, mayWait)) &&
-			!slices.ContainsFunc(others, func(topic string) bool { return !committed(v, groups, topic, false, 0) })
-	}
-}
-
-// committed is drained for one topic. mayWait is how many records of each partition need no commit.
-func committed(v *model.View, groups []string, topic string, input bool, mayWait int64) bool {
-	for p := range v.Partitions(topic) {
-		done, end := int64(0), v.DataEnd(topic, p)
-		if input {
-			end = v.InputEnd(topic, p)
-		}
-		for _, group := range groups {
-			done = max(done, v.Committed(group, topic, p), v.Offered(group, topic, p))
-		}
-		if done < end-mayWait {
-			return false
-		}
-	}
-	return true
 }
 
 // chosen returns name, or if that is "" the only one in used. It returns an error if the program does not use
@@ -163,38 +127,6 @@ func chosen(field words, name, does string, used []string) (string, error) {
 	return name, nil
 }
 
-// reading returns the topics that a program reads and the groups that it is in.
-func reading(h *model.History) (topics, groups []string) {
-	return readingBy(h, func(proc string) bool { return proc != engine.Feeder })
-}
-
-func readingBy(h *model.History, such func(proc string) bool) (topics, groups []string) {
-	read, in, watched := make(map[string]bool), make(map[string]bool), make(map[string]bool)
-	for i := range h.Events() {
-		e := &h.Events()[i]
-		if e.Kind != model.Request || !such(e.Proc) {
-			continue
-		}
-		if e.Group != "" {
-			in[e.Group] = true
-		}
-		for _, p := range e.Parts {
-			if e.Op == "Fetch" {
-				read[p.Topic] = true
-			} else if e.Op == "ListOffsets" {
-				watched[p.Topic] = true
-			}
-		}
-	}
-	if len(read)+len(in) == 0 { // Spark fetches only when a topic has grown
-		read = watched
-	}
-	controlTopics, controlGroups := model.IcebergControl(h) // they are no input, and are never committed to their end
-	maps.DeleteFunc(read, func(topic string, _ bool) bool { return slices.Contains(controlTopics, topic) })
-	maps.DeleteFunc(in, func(group string, _ bool) bool { return slices.Contains(controlGroups, group) })
-	return slices.Sorted(maps.Keys(read)), slices.Sorted(maps.Keys(in))
-}
-
 // ending says why a program did nothing: its error, or a server or a topic that it did not find.
 func ending(h *model.History) words {
 	for i := range h.Events() {
@@ -204,15 +136,6 @@ func ending(h *model.History) words {
 		}
 	}
 	return topicAdvice(h)
-}
-
-// readAlone reports whether a topic has records, but no group commits it. Programs may read such a topic from the
-// beginning at each start.
-func readAlone(audit model.Audited, topic string) bool {
-	return slices.ContainsFunc(audit.Topic(topic), func(l model.Log) bool { return l.End > 0 }) &&
-		!slices.ContainsFunc(audit.Commits, func(c model.GroupOffset) bool {
-			return c.Topic == topic && c.Offset >= 0
-		})
 }
 
 // matchingTopic makes up a topic for a program that subscribes by a regular expression and has found none, or returns "".
@@ -227,10 +150,10 @@ func matchingTopic(idle *model.History) string {
 }
 
 // addStatedTopics adds the sinks that are topics to the world of a hop.
-func (w *World) addStatedTopics(sinks []Sink) {
+func addStatedTopics(w *World, sinks []Sink) {
 	for _, s := range sinks {
 		if kind, name := props.SplitSink(s.Name); kind == props.TopicSink && !strings.Contains(name, "*") {
-			w.addTopic(name)
+			addTopic(w, name)
 		}
 	}
 }
@@ -238,13 +161,13 @@ func (w *World) addStatedTopics(sinks []Sink) {
 // playIdle runs the program without records. Its topic must exist, because it may not ask for it by name.
 func (f *finder) playIdle(idle World) (err error) {
 	if f.Topic != "" && f.Request == "" {
-		idle.addTopic(f.Topic)
+		addTopic(&idle, f.Topic)
 	}
 	if f.seen, err = f.play(idle, UsualPace); err != nil || f.Topic != "" {
 		return err
 	}
 	if topic := matchingTopic(f.seen); topic != "" {
-		idle.addTopic(topic)
+		addTopic(&idle, topic)
 		f.seen, err = f.play(idle, UsualPace)
 	}
 	return err

@@ -4,15 +4,14 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/internal/baselineerrors"
 )
 
-// sinksWork returns an error if a sink has never worked without faults. No later run would miss its rows.
-func (d delivery) sinksWork() error {
+// checkSinksWork returns an error if a sink has never worked without faults. No later run would miss its rows.
+func checkSinksWork(d delivery) error {
 	for _, h := range d.runs {
 		if line, name := baselineerrors.MissingTopic(h); line != "" {
 			return errorf("%w: without faults, the program reports a topic that does not exist:\n  %s\n%s", ErrNotTested, line, createTopic(name))
@@ -48,14 +47,4 @@ func topicAdvice(h *model.History) words {
 		return words{}
 	}
 	return wordsf(". %s", createTopic(name))
-}
-
-// ErrorLines returns Errors under a heading, each line after a newline.
-//
-// For Hopcheck's commands.
-func (c *Conclusion) ErrorLines() string {
-	if len(c.Errors) == 0 {
-		return ""
-	}
-	return "\nerrors in runs without faults:\n  " + strings.Join(c.Errors, "\n  ")
 }

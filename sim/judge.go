@@ -1,8 +1,6 @@
 package sim
 
 import (
-	"cmp"
-	"math"
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -61,23 +59,12 @@ func (w World) AllProperties() []props.Property {
 	return append(all, drains)
 }
 
-// leading returns the property that was broken first. Properties that only the final state breaks come last.
-func leading(h *model.History, broken []props.Broken) string {
-	// The witness of stuck names both the error and the record.
-	if slices.ContainsFunc(broken, func(b props.Broken) bool { return b.Kind() == props.KindStuck }) {
-		broken = slices.DeleteFunc(slices.Clone(broken), func(b props.Broken) bool { return b.Kind() == props.KindCrashLoop })
-	}
-	cause := func(b props.Broken) int64 {
-		last := int64(0)
-		for _, seq := range b.Seqs {
-			if e := &h.Events()[seq-1]; e.Proc != "" {
-				last = max(last, seq)
-			}
+// says returns what a property requires.
+func (w World) says(property string) string {
+	for _, p := range w.AllProperties() {
+		if p.Name == property {
+			return p.Says
 		}
-		if last == 0 {
-			return math.MaxInt64
-		}
-		return last
 	}
-	return slices.MinFunc(broken, func(a, b props.Broken) int { return cmp.Compare(cause(a), cause(b)) }).Property
+	return ""
 }

@@ -170,12 +170,3 @@ func (r *Report) measured(name string, c Counterexample) bool {
 	}
 	return !there || len(c.Schedule.Faults) < len(old.Schedule.Faults)
 }
-
-func add(to *map[string]int, counts map[string]int) {
-	if *to == nil {
-		*to = make(map[string]int)
-	}
-	for k, n := range counts {
-		(*to)[k] += n
-	}
-}

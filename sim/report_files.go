@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"flag"
@@ -77,4 +78,28 @@ func saveReport(t testing.TB, result *report.Result, r *Report) {
 	if r.Interrupted != nil && r.Interrupted.By == halt.CtrlC {
 		showAtTerminal(fmt.Sprintf("%s of %s:\n%s", t.Name(), testPackage(), result.Screen(shownColumns, 1, nil)))
 	}
+}
+
+// pages is where Check keeps the history of a failure and its picture. Git ignores them.
+const pages = "testdata/failures"
+
+func makePages() error {
+	return cmp.Or(os.MkdirAll(pages, 0o777), os.WriteFile(filepath.Join(pages, ".gitignore"), []byte("*\n"), 0o666))
+}
+
+// pageBase returns the path of the history and the picture of a failure, without an ending.
+func pageBase(s schedule.Schedule) string {
+	return filepath.Join(pages, fmt.Sprintf("%s-%d", s.World, s.Seed))
+}
+
+// savePage writes the history of a run and its picture.
+func savePage(w World, f *Failure) error {
+	base, h := pageBase(f.Schedule), f.Result.History
+	if err := makePages(); err != nil {
+		return err
+	}
+	if err := schedule.WriteFile(base+schedule.HistoryEnding, h.WriteJSONL); err != nil {
+		return err
+	}
+	return schedule.WriteFile(base+".html", failurePage(f, w).WriteHTML)
 }

@@ -2,7 +2,9 @@ package sim
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/hopcheck/hopcheck/sim/support/report"
 )
@@ -11,10 +13,8 @@ import (
 //
 // For Hopcheck's commands.
 func (r *Report) InDoubt() bool {
-	return len(r.Doubts) > 0 || len(r.Conclusion.Questions) > 0 || slices.ContainsFunc(r.Conclusion.Answers, Answer.inDoubt)
+	return len(r.Doubts) > 0 || len(r.Conclusion.Questions) > 0 || slices.ContainsFunc(r.Conclusion.Answers, isInDoubt)
 }
-
-func (a Answer) inDoubt() bool { return a.Claimed && a.Verdict == answerUnknown }
 
 // Result returns what all commands show of a report of world w in the same words, in lines of so many columns. It is for the
 // commands of this module, which add the verdict. replay returns the command that runs the schedule in a file.
@@ -40,7 +40,7 @@ func (r *Report) Result(w World, columns int, replay func(file string) string) r
 	if len(f.Found.Faults) == 0 { // the table has not begun
 		result.Table = nil
 	}
-	told := report.Problem{Picture: f.page(w)}
+	told := report.Problem{Picture: failurePage(f, w)}
 	if s := result.Failure.Story; s != nil && s.Cause != nil {
 		told.Title = s.Cause.Name
 	}
@@ -57,10 +57,71 @@ func (r *Report) Result(w World, columns int, replay func(file string) string) r
 			one.Replay = replay(p.File)
 		}
 		if p.History != nil {
-			one.Picture = w.Page(p.History, "")
+			one.Picture = pageOf(w, p.History, "")
 			one.Picture.Schedule, one.Picture.Told = p.Schedule.String(), cmp.Or(p.Story, one.Picture.Told)
 		}
 		result.Problems = append(result.Problems, one)
 	}
 	return result
 }
+
+// describeAnswers adds the answers and the notes of a campaign in which no claim broke to its result.
+func describeAnswers(t *Tally, result *report.Result, w World, r *Report) {
+	var claimed []string
+	result.Unclaimed = []string{fmt.Sprintf("%s: %d schedules, %d kills, %d records", t.d, r.Schedules, sum(r.Kills), r.Evidence[recordsJudged])}
+	for _, a := range r.Conclusion.Answers {
+		switch line := fmt.Sprintf("  %-13s  %s%s", a.Claim, a.Verdict, a.More); {
+		case a.Claimed:
+			claimed = append(claimed, line)
+		case !a.Moot:
+			result.Unclaimed = append(result.Unclaimed, line)
+		default:
+			result.Logged = append(result.Logged, line)
+		}
+	}
+	result.Verdict = strings.Join(claimed, "\n")
+	for _, name := range w.Procs() {
+		if r.Evidence[name] == 0 && t.d.Rest == 0 {
+			result.Notes = append(result.Notes, name+" never owned a partition")
+		}
+	}
+	for _, note := range t.d.inputNotes() {
+		result.Notes = append(result.Notes, note.inGo)
+	}
+	for i := len(t.d.holdings); i < len(result.Sinks); i++ {
+		result.Sinks[i] += "; only after a fault"
+		if len(t.d.With) > 0 { // the first runs have none of these
+			result.Sinks[i] += " or an unusual record"
+		}
+	}
+}
+
+// goTestResult is [Report.Result] with the verdict in the words of a Go test. Its caller adds the name of the test, and the commands and
+// files of a failure.
+func (c Campaign) goTestResult(r *Report, replay func(file string) string) report.Result {
+	result := r.Result(c.World, shownColumns, replay)
+	result.Open = r.Interrupted.Lines() + QuestionLines(r.Conclusion.Questions, nil)
+	if f := r.Failure; f != nil {
+		shown := result.Failure
+		shown.Seen, shown.Schedule, shown.Excerpt = f.seen(), f.scheduleText(), f.excerpt(shownColumns, shownHistory)
+		shown.Offers, shown.Others = f.offer()+f.Advice(nil), f.OthersText(shownColumns, keepGoingInGo)
+		result.Verdict = strings.TrimSpace(f.verdict())
+		return result
+	}
+	summary := fmt.Sprintf("%s %s: %d schedules, %d kills, %d faults", c.World.Name, r.Conclusion.Status, r.Schedules, sum(r.Kills), r.Faults)
+	if result.Verdict = summary; len(r.Conclusion.Answers) > 0 && c.tally != nil {
+		describeAnswers(c.tally, &result, c.World, r)
+	}
+	if c.EveryFault {
+		result.Notes = append(result.Notes, fmt.Sprintf("single faults: %d of %d were tried", r.Singles, r.SinglesOf))
+	}
+	if r.Conclusion.Status == NotTested {
+		if len(r.Conclusion.Answers) > 0 {
+			result.Unclaimed = append(result.Unclaimed, result.Verdict)
+		}
+		result.Verdict = fmt.Sprintf("%s: %s", NotTested, r.Conclusion.Reason)
+	}
+	return result
+}
+
+func isInDoubt(a Answer) bool { return a.Claimed && a.Verdict == answerUnknown }

@@ -1,6 +1,8 @@
 package sim
 
 import (
+	"errors"
+	"fmt"
 	"testing"
 	"time"
 
@@ -10,9 +12,6 @@ import (
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/halt"
 )
-
-// ErrNoServer is the error that a program gets when it uses a server that the simulation does not have.
-var ErrNoServer = run.ErrNoServer
 
 // Result is the result of one run.
 type Result struct {
@@ -87,3 +86,19 @@ func runOnce(t *testing.T, w World, s schedule.Schedule) (*Result, error) {
 		crashes: res.OutsideCrashes,
 	}, nil
 }
+
+// describeOpen describes a simulated run that has not ended.
+func describeOpen(s schedule.Schedule) string {
+	if len(s.Faults) == 0 {
+		return fmt.Sprintf("seed %d, without faults", s.Seed)
+	}
+	return fmt.Sprintf("seed %d, with the faults %v", s.Seed, s.Faults)
+}
+
+// ErrKeepsState means that a program worked in a first run without faults, and broke a property when the same run
+// was repeated. [Campaign.Run] returns it, and tests fail with it.
+var ErrKeepsState = errors.New("a program cannot start twice in one process, since a package " +
+	"variable or a file keeps something: make that anew in Run")
+
+// serverCanCrash reports whether the server in World.Outside of a run can crash.
+func serverCanCrash(res *Result) bool { return res.crashes }

@@ -7,14 +7,6 @@ import (
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
-// locate is [Runner.Locate] for a simulation.
-func locate(t *testing.T, w World, f *Failure, calm []*model.History) {
-	if s, differs := calmer(f.Schedule); differs && len(calm) > 0 {
-		addLines(t, w, s, calm[0])
-	}
-	addLines(t, w, f.Schedule, f.Result.History) // last, so that the user's fakes are left as this run leaves them
-}
-
 // calmer returns s without its faults, or if it has none, with the usual input.
 func calmer(s schedule.Schedule) (_ schedule.Schedule, differs bool) {
 	if differs = len(s.Faults) > 0 || s.Input != ""; len(s.Faults) == 0 {

@@ -2,11 +2,15 @@ package sim
 
 import (
 	"context"
+	"maps"
+	"slices"
 	"testing"
 
+	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/internal/lines"
 	"github.com/hopcheck/hopcheck/sim/internal/run"
+	"github.com/hopcheck/hopcheck/sim/s3"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/policy"
 )
@@ -17,12 +21,12 @@ func playWorld(t *testing.T, w run.World, s schedule.Schedule) (*run.Result, err
 	return res, noteOwnFailure(err)
 }
 
-// forRun returns what one run under s needs of w. Call it on the result of [World.WithDefaults].
-func (w World) forRun(s schedule.Schedule) run.World {
+// worldForRun returns what one run under s needs of w. Call it on the result of [World.WithDefaults].
+func worldForRun(w World, s schedule.Schedule) run.World {
 	timing, waits := policy.TimingOf(s), w.endWaitsFor(s)
 	r := run.World{
 		Name: w.Name, Groups: w.Groups, Procs: w.Procs(),
-		Traffic: func() (run.Traffic, error) { return w.trafficForRun(s) },
+		Traffic: func() (run.Traffic, error) { return trafficForRun(w, s) },
 
 		Brokers: w.Brokers, BrokerConfigs: w.BrokerConfigs, NewPartitions: w.hop.partitions,
 		Objects: objects(w), Outside: w.Outside, Tables: tablesOf, Services: w.Services, Setup: w.hop.setup != nil, First: w.First,
@@ -52,7 +56,7 @@ func (w World) forRun(s schedule.Schedule) run.World {
 	return r
 }
 
-func (w World) trafficForRun(s schedule.Schedule) (run.Traffic, error) {
+func trafficForRun(w World, s schedule.Schedule) (run.Traffic, error) {
 	t, err := w.Draw(s)
 	if err != nil {
 		return run.Traffic{}, err
@@ -76,11 +80,29 @@ func (w World) trafficForRun(s schedule.Schedule) (run.Traffic, error) {
 
 // envFrom returns what a program sees of its life.
 func envFrom(e run.Env) Env {
-	return Env{
+	env := Env{
 		Kafka: e.Kafka, Objects: e.Objects, Call: e.Call, Outside: e.Outside, OnEnd: e.OnEnd,
 		Inbox:       &inbox{asks: e.Asks, life: e.Life},
-		dialOwn:     e.DialOwn,
 		Incarnation: Incarnation(e.Incarnation),
 		Notes:       Notes(engine.NewNotes(e.Life)),
 	}
+	return withOwnPorts(env, e.DialOwn)
+}
+
+// tablesOf reads what the fakes of a hop hold. For any other [World.Outside] it returns nothing.
+func tablesOf(outside any) ([]model.Event, error) {
+	if fakes, ofHop := outside.(*hopFakes); ofHop {
+		return fakes.Tables()
+	}
+	return nil, nil
+}
+
+// objects returns the store of a new run.
+func objects(w World) *Objects {
+	o := NewObjects()
+	o.Page = w.ListPage
+	for _, key := range slices.Sorted(maps.Keys(w.Stored)) {
+		o.Import(s3.Object{Key: key, Body: w.Stored[key], Modified: w.begins()})
+	}
+	return o
 }

@@ -77,3 +77,11 @@ func simulator(t *testing.T, w World) Runner {
 		Locate: func(f *Failure, calm []*model.History) { locate(t, w, f, calm) },
 	}
 }
+
+// locate is [Runner.Locate] for a simulation.
+func locate(t *testing.T, w World, f *Failure, calm []*model.History) {
+	if s, differs := calmer(f.Schedule); differs && len(calm) > 0 {
+		addLines(t, w, s, calm[0])
+	}
+	addLines(t, w, f.Schedule, f.Result.History) // last, so that the user's fakes are left as this run leaves them
+}

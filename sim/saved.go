@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
@@ -22,23 +21,6 @@ func loadSaved(t *testing.T, w World) []Saved {
 		t.Fatal(err)
 	}
 	return all
-}
-
-// SaveSchedule writes s to <world>-<seed>.schedule in dir, completely or not at all, and returns the path.
-func SaveSchedule(dir string, s schedule.Schedule) (string, error) {
-	if err := os.MkdirAll(dir, 0o777); err != nil {
-		return "", err
-	}
-	path := schedulePath(dir, s)
-	return path, s.Save(path)
-}
-
-func schedulePath(dir string, s schedule.Schedule) string {
-	name := s.World
-	if s.Mutant != "" {
-		name += "-" + s.Mutant
-	}
-	return filepath.Join(dir, fmt.Sprintf("%s-%d.schedule", name, s.Seed))
 }
 
 // keep returns the file with the schedule of a failure, which it saves if there is none. It replaces no file: one with

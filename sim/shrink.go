@@ -63,7 +63,7 @@ func newShrinker(p *schedulePlayer, f finding, baseline []*model.History, timer 
 			if err != nil {
 				return 0, err
 			}
-			return traffic.size(), nil
+			return trafficSize(traffic), nil
 		},
 		MustHoldWithoutFaults: props.KindOf(f.property) == props.KindRule,
 		KeepsRecords:          policy.TimingOf(f.originalSchedule).OnlyBySize(),

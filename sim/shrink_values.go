@@ -21,7 +21,7 @@ func shrinkValues(shrinker shrink.Shrinker, w World, s schedule.Schedule) (sched
 	if err != nil {
 		return s, err
 	}
-	records, err := w.generatedRecordsIn(s)
+	records, err := generatedRecordsIn(w, s)
 	if err != nil {
 		return s, err
 	}
@@ -29,7 +29,7 @@ func shrinkValues(shrinker shrink.Shrinker, w World, s schedule.Schedule) (sched
 }
 
 // generatedRecordsIn returns the generated records that a schedule selects.
-func (w World) generatedRecordsIn(s schedule.Schedule) (selected []shrink.GeneratedRecord[Input], _ error) {
+func generatedRecordsIn(w World, s schedule.Schedule) (selected []shrink.GeneratedRecord[Input], _ error) {
 	traffic, err := w.Draw(s)
 	if err != nil {
 		return nil, err
@@ -39,9 +39,9 @@ func (w World) generatedRecordsIn(s schedule.Schedule) (selected []shrink.Genera
 		id, _ := w.Identify(tap.Raw{Topic: in.Topic, Key: in.Key, Value: in.Value, Headers: in.Headers})
 		ids[id] = true
 	}
-	hop, rng := w.hop.shapes.hop, trafficRand(s.Seed)
-	for n := range hop.recordsMade(s) {
-		generator, seed := hop.Generator(rows.ID(n)), nextRecordSeed(rng)
+	shapes, rng := w.hop.shapes, trafficRand(s.Seed)
+	for n := range shapes.RecordsMade(s) {
+		generator, seed := shapes.Generator(rows.ID(n)), nextRecordSeed(rng)
 		drawn := rapidcheck.Example(generator, seed)
 		same := func(in Input) bool { return bytes.Equal(in.Key, drawn.Key) && bytes.Equal(in.Value, drawn.Value) }
 		selectedWithoutID := ids[""] && slices.ContainsFunc(traffic.Inputs, same)

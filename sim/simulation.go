@@ -28,17 +28,6 @@ type Simulation struct {
 
 type failureText struct{ verdict, details string }
 
-// SimulateHop runs a program without faults, to learn at which requests faults can strike. It fails t if the program
-// cannot be tested. Call it before [rapid.Check]. t is as in [Check].
-func SimulateHop(t *testing.T, h Hop) *Simulation {
-	t.Helper()
-	w, err := h.World(t)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return Simulate(t, w)
-}
-
 // Simulate is [SimulateHop] for a world.
 func Simulate(t *testing.T, w World) *Simulation {
 	t.Helper()

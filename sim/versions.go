@@ -1,13 +1,11 @@
 package sim
 
 import (
-	"os"
 	"runtime"
 	"slices"
 	"strings"
 
 	"github.com/hopcheck/hopcheck/sim/overlay"
-	"github.com/hopcheck/hopcheck/sim/support/shipped"
 )
 
 // kafkaClients are the client libraries whose versions a failure shows.
@@ -24,27 +22,4 @@ func versions() string {
 		}
 	}
 	return strings.Join(append(all, runtime.Version()), ", ")
-}
-
-// setupWarnings say how a simulation differs from production: in the versions of clients, in its date, and by its input.
-func (w World) setupWarnings() []string {
-	all, _ := shipped.Warnings()
-	if r := w.hop.referee; r != nil && r.future.warning != "" {
-		all = append(all, r.future.warning)
-	}
-	if r := w.hop.referee; r != nil && r.later != nil {
-		all = append(all, laterWarning(r.later))
-	}
-	if w.hop.shapes != nil && w.hop.shapes.floodWarning != "" {
-		all = append(all, w.hop.shapes.floodWarning)
-	}
-	return all
-}
-
-// testCommand returns the command that builds and runs this test.
-func testCommand() string {
-	if _, separate := shipped.Warnings(); separate || os.Getenv(overlay.LauncherVariable) == "simrun" {
-		return "simrun test"
-	}
-	return "go test"
 }

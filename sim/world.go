@@ -1,18 +1,13 @@
 package sim
 
 import (
-	"context"
 	"math/rand/v2"
-	"net"
 	"time"
-
-	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/rows"
-	"github.com/hopcheck/hopcheck/sim/serve"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
@@ -163,122 +158,4 @@ type Topic struct {
 	Name       string
 	Partitions int32
 	Configs    map[string]string
-}
-
-// Service is a server that each run gets anew, such as a database of package sim/postgres.
-type Service = serve.Service
-
-// Process is a program under test. Each of its replicas is started again when it dies.
-type Process struct {
-	Name     string
-	Replicas int // default 1
-	// Reader: the history has a note "seen" for each record that the process polls. props.NoAbortedVisible needs
-	// it.
-	Reader bool
-	// Last: the process starts after all input is processed and faults have ended, to read and report the result.
-	// The run ends when it returns nil.
-	Last bool
-	// Spared: random schedules have no faults for it. A saved schedule can.
-	Spared bool
-	// Run does what the main function of the program does. It is called for each start. If it returns nil, its
-	// work is done, and it is not started again. After an error or a panic it is started again.
-	//
-	// At a SIGTERM, ctx ends. Run then has 30 seconds to return, and is started again even if it returns nil. At a
-	// simulated kill, ctx ends too. Deferred functions run, but nothing that they send arrives.
-	Run func(ctx context.Context, env Env) error
-}
-
-// Env has what a process can use in a run. Each start gets a new one.
-type Env struct {
-	// Prefix begins the names of topics, groups and transactional ids of this run: see [Env.Of]. It is
-	// empty in a simulation.
-	Prefix string
-	// Kafka are options for franz-go clients. Append them after your own. On real servers they are required. In a
-	// simulation, they are only needed for [Process.Reader], and for properties about sends and acknowledgements,
-	// such as props.AckedIsStored.
-	Kafka []kgo.Opt
-	// Objects is an object store.
-	Objects tap.Store
-	// Call makes a call to a database or another server of your own. A schedule can kill the process there, and
-	// lose or delay the call. See [tap.Life.Call].
-	Call func(ctx context.Context, c tap.Call) error
-	// Outside is what World.Outside returned for this run. OnEnd registers a function that is called when the process
-	// ends, also by a kill. Use it to close what the process has open in Outside, such as a transaction. It must
-	// not block.
-	Outside any
-	OnEnd   func(f func())
-	// Inbox has the requests of World.Asks.
-	Inbox Inbox
-
-	dialOwn func(port string) (net.Conn, error)
-
-	Incarnation
-	Notes
-}
-
-// Incarnation says which replica this is, and which start of it.
-type Incarnation struct {
-	// Instance names the replica, and stays the same after a restart: use it for a transactional ID. It is
-	// "landing-0" for the replica that schedules and histories call "landing/0". Replica counts from 0. Life
-	// counts the starts of this replica, from 1. In a simulation, os.Hostname returns Instance.
-	Instance      string
-	Replica, Life int
-	// Rand depends on the seed of the run, the replica and the life. It is not safe for concurrent use.
-	Rand *rand.Rand
-}
-
-// Notes are functions that write into the history of the run.
-type Notes struct {
-	// Alert says that the program called an operator.
-	Alert func(what, detail string)
-	// Report writes what the process found into the history, for properties and people.
-	Report func(op string, counts []model.Count, note string)
-}
-
-// Of returns the name that a topic, a group or a transactional id has in this run. In a simulation it is the name
-// itself. On real servers it has a prefix, so that a run touches nothing else. Keys of objects need no Of.
-func (e Env) Of(name string) string { return e.Prefix + name }
-
-// Inbox has the requests of applications to a process. A request comes again if the process dies before it
-// answers, or if the answer is not [model.Done]. It is safe for concurrent use.
-type Inbox interface {
-	// Next waits for the next request. It returns false when all requests are done, when ctx ends, and when the
-	// process is dead.
-	Next(ctx context.Context) (Ask, bool)
-	// Answer tells the caller the outcome of its request.
-	Answer(a Ask, o model.Outcome)
-}
-
-// Input is a record that the test writes to a topic.
-type Input struct {
-	At         time.Duration // virtual ns since the run began
-	Topic      string
-	Key, Value []byte
-	// Lane, if above 0, chooses the partition: Lane modulo the number of partitions. Otherwise the key does.
-	Lane int32 `json:",omitempty"`
-	// Kind is "", or a kind of [Hop].With. With [Aborted], the record is written in a transaction that aborts.
-	Kind    string   `json:",omitempty"`
-	Headers []Header `json:",omitempty"`
-	// Related are its partners in other topics, for a program that joins them.
-	Related []Related `json:",omitempty"`
-	// Timestamp is that of the Kafka record. Zero is the time at which it is sent. A [Hop] sets it itself.
-	Timestamp time.Time `json:",omitzero"`
-}
-
-// Ask is a request of an application to a process.
-type Ask struct {
-	Process    string        // which process; "": the first one of the world
-	At         time.Duration // virtual ns since the run began
-	Topic      string        // the topic that it is about, if there are several
-	ID         string
-	Key, Value []byte
-	// Again: the request comes a second time after it was done, as from a caller that never got the response.
-	Again bool
-	// Once: the request does not come again after a failure or a crash.
-	Once bool `json:",omitempty"`
-	// Says is a line for the history, about the request or, for [Inbox].Answer, about its answer.
-	Says    string   `json:",omitempty"`
-	Headers []Header `json:",omitempty"`
-	// Sequence is for the HTTP requests of a [Hop]. Leave it empty.
-	Sequence engine.Sequence `json:",omitzero"`
 }

@@ -1,8 +1,11 @@
 package sim
 
 import (
+	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
+	"testing"
 	"time"
 
 	"github.com/hopcheck/hopcheck/model"
@@ -143,4 +146,26 @@ func (w World) Alphabet(h *model.History) schedule.Alphabet {
 		return err != nil || p.Last || p.Spared
 	})
 	return a
+}
+
+// Virtual time begins at firstDate, and cannot go back. Its nanoseconds overflow some decades after lastDate.
+var firstDate, lastDate = time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC), time.Date(2200, 1, 1, 0, 0, 0, 0, time.UTC)
+
+// begins returns the virtual time at which runs begin.
+func (w World) begins() time.Time { return cmp.Or(w.Date.UTC(), firstDate) }
+
+// checkDate returns an error if virtual time cannot begin at the date in a field.
+func checkDate(field words, date time.Time) error {
+	if !date.IsZero() && (date.Before(firstDate) || !date.Before(lastDate)) {
+		return wrongf("%s is %s: want a year from 2000 to 2199", field, date.UTC().Format(time.RFC3339))
+	}
+	return nil
+}
+
+// nameOf returns the name of a test in a form that can name its world and its files.
+func nameOf(t testing.TB) string { return fileSafe(t.Name()) }
+
+// fileSafe returns a text that can be part of the name of a file.
+func fileSafe(text string) string {
+	return regexp.MustCompile(`[^A-Za-z0-9._-]+`).ReplaceAllString(text, "-")
 }

@@ -3,8 +3,12 @@ package sim
 import (
 	"cmp"
 	"slices"
+	"strconv"
 
 	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/input"
+	"github.com/hopcheck/hopcheck/sim/rows"
+	"github.com/hopcheck/hopcheck/sim/serve"
 )
 
 // AllTopics returns the topics that exist when a run begins: those of Topics, and then the others of First. If both have a topic,
@@ -24,16 +28,25 @@ func (w World) AllTopics() []Topic {
 	return all
 }
 
-// readObjects reads the folder of [Hop].Objects.
-func (f *finder) readObjects() (err error) {
-	if f.w.First, err = engine.FirstObjects(f.Objects); err != nil {
-		return wrongf("%s: %w", objectsField, err)
+// FirstRows returns the file of [Hop].FirstRows with each distinct ID of some input. It returns nil if there is no file or no ID.
+// A simulation calls it by itself.
+//
+// For Hopcheck's commands.
+func (w World) FirstRows(all []Input) *serve.FirstRows {
+	if w.hop.firstRows == nil {
+		return nil
 	}
-	return nil
-}
-
-// emptyInput lets the topics of the input begin as the hop states.
-func (f *finder) emptyInput() error {
-	f.w.First = f.w.First.Without(f.d.Topic).Without(f.source.Further...)
-	return nil
+	w = w.Synced()
+	file, seen := *w.hop.firstRows, map[string]bool{"": true}
+	first, _ := strconv.Atoi(rows.ID(w.Rows.First))
+	for _, in := range all {
+		if id := ownID(w.Identify, in); !seen[id] {
+			number, _ := strconv.Atoi(id) // only {n} depends on it
+			seen[id], file.Each = true, append(file.Each, func(text string) string { return input.Fill(text, id, number-first) })
+		}
+	}
+	if file.Each == nil {
+		return nil
+	}
+	return &file
 }

@@ -3,6 +3,7 @@
 package verdict
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 )
@@ -16,6 +17,9 @@ const (
 	Broken    Status = "broken"
 	NotTested Status = "not tested"
 )
+
+// ErrNotTested is the cause of an error if a program runs, but what it claims cannot be judged.
+var ErrNotTested = errors.New(string(NotTested))
 
 // Facts are what a test has shown. The zero value has shown nothing, so it has not held.
 type Facts struct {

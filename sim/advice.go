@@ -1,0 +1,120 @@
+package sim
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/support/confirm"
+	"github.com/hopcheck/hopcheck/sim/support/manual"
+)
+
+// RulesPage is where the manual says how to write a rule.
+//
+// For Hopcheck's commands.
+const RulesPage = "docs/verdicts.md#rules"
+
+// QuestionLines returns the questions with both answers, each after a newline. paste returns the statements of an answer
+// as the user writes them. Nil: as fields of a [Hop].
+//
+// For Hopcheck's commands.
+func QuestionLines(open []Question, paste func([]props.Correction) string) (text string) {
+	answer := func(all []props.Correction) string {
+		switch {
+		case len(all) == 0:
+			return "say it in a rule"
+		case paste == nil:
+			return goStatements(all)
+		case all[0].Rule != "":
+			return fmt.Sprintf("%s, with this in %s.sql:%s", paste(all), all[0].Rule, indented(all[0].Query))
+		}
+		return paste(all)
+	}
+	for _, q := range open {
+		text += fmt.Sprintf("\nquestion: %s\n  %s\n  if yes:  %s\n  if no:   %s", q.Asks, q.Seen, answer(q.Yes), answer(q.No))
+		if q.Hint != "" {
+			text += "\n" + q.Hint
+		}
+	}
+	if text != "" {
+		text += "\nOr say what is right in a rule. See: " + manual.Command(RulesPage)
+	}
+	return text
+}
+
+// indented returns a text on lines of its own, below an answer.
+func indented(text string) string { return strings.ReplaceAll("\n"+text, "\n", "\n    ") }
+
+// Advice returns what follows a failure that may rest on a guess: a rule or what was seen, then the statement to add.
+// For a stuck program, it names the setting that waits longer. It returns "" for any other failure. paste is as in [QuestionLines].
+//
+// For Hopcheck's commands.
+func Advice(b props.Broken, paste func([]props.Correction) string) string {
+	aRule := "If this result is right for your program, say so in a rule. See: " + manual.Command(RulesPage)
+	c := b.Unless
+	switch {
+	case b.Kind() == props.KindStuck && paste == nil:
+		return "If the program waits that long on purpose, let the test wait longer: add Rest: 2 * time.Hour to the Hop"
+	case b.Kind() == props.KindStuck:
+		return "If the program waits that long on purpose, let the test wait longer: add --rest 2h"
+	case c == nil && confirm.OfState(b.Kind()):
+		return aRule
+	case c == nil:
+		return ""
+	case paste == nil:
+		paste = goStatements
+	}
+	opening := aRule + "\nOr, if"
+	if c.Seen != "" {
+		opening = c.Seen + ".\nIf"
+	}
+	return fmt.Sprintf("%s %s, add this. The test then no longer covers %s:\n  %s", opening, c.If,
+		cmp.Or(c.Uncovers, "this"), paste([]props.Correction{*c}))
+}
+
+// goStatements returns corrections as fields of a [Hop].
+func goStatements(all []props.Correction) string {
+	var sinks, fields []string
+	for _, c := range all {
+		switch s := c.Sink; {
+		case c.Filters:
+			fields = append(fields, "Filters: true,")
+		case c.Rule != "":
+			fields = append(fields, fmt.Sprintf("Rules: []sim.Rule{postgres.Rule(%q, `%s`)},", c.Rule, indented(c.Query)))
+		case c.Claims != nil:
+			fields = append(fields, fmt.Sprintf("Claims: []sim.Claim{%s},", goClaims(c.Claims)))
+		case s.Role != "":
+			roles := map[Role]string{Results: "Results", DeadLetters: "DeadLetters", Ignored: "Ignored", Temporary: "Temporary"}
+			sinks = append(sinks, fmt.Sprintf("{Name: %q, Role: sim.%s}", s.Name, roles[s.Role]))
+		case s.Varying != nil:
+			sinks = append(sinks, fmt.Sprintf("{Name: %q, Varying: %#v}", s.Name, s.Varying))
+		case s.Rows > 0:
+			sinks = append(sinks, fmt.Sprintf("{Name: %q, Rows: %d}", s.Name, s.Rows))
+		case s.Key != "":
+			sinks = append(sinks, fmt.Sprintf("{Name: %q, Key: %q}", s.Name, s.Key))
+		case s.Expires:
+			sinks = append(sinks, fmt.Sprintf("{Name: %q, Expires: true}", s.Name))
+		case s.Link != "":
+			sinks = append(sinks, fmt.Sprintf("{Name: %q, Link: %q}", s.Name, s.Link))
+		default:
+			sinks = append(sinks, fmt.Sprintf("{Name: %q, Latest: true}", s.Name))
+		}
+	}
+	if sinks != nil {
+		fields = append(fields, "Sinks: []sim.Sink{"+strings.Join(sinks, ", ")+"},")
+	}
+	return strings.Join(fields, " ")
+}
+
+// goClaims returns the names of the constants for claims: "sim.ExactlyOnce" for "exactly once".
+func goClaims(claims []string) string {
+	names := make([]string, len(claims))
+	for i, c := range claims {
+		names[i] = "sim."
+		for word := range strings.FieldsSeq(c) {
+			names[i] += strings.ToUpper(word[:1]) + word[1:]
+		}
+	}
+	return strings.Join(names, ", ")
+}
