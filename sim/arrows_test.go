@@ -192,7 +192,21 @@ func groupOf(path string) int {
 // stages are the packages of props/internal. Each may import only model, and those before it.
 var stages = []string{"recorded", "list", "observe", "baseline", "diff", "excuse", "explain"}
 
+// layers are the parts of package sim, in sim/internal. Each may import only those before it, and never sim itself.
+var layers = []string{"collection", "message", "claims"}
+
+// layerOf returns -1 for a package that is neither a layer nor sim.
+func layerOf(path string) int {
+	if path == "sim" {
+		return len(layers)
+	}
+	return slices.IndexFunc(layers, func(layer string) bool { return path == "sim/internal/"+layer })
+}
+
 func mayImport(importer, ours string) bool {
+	if layer := layerOf(ours); layer >= 0 && (ours != "sim" || layerOf(importer) >= 0) {
+		return layer < layerOf(importer)
+	}
 	if stage, ok := strings.CutPrefix(importer, "props/internal/"); ok {
 		return ours == "model" || slices.Contains(stages[:max(slices.Index(stages, stage), 0)], strings.TrimPrefix(ours, "props/internal/"))
 	}

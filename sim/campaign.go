@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hopcheck/hopcheck/sim/internal/claims"
 	"github.com/hopcheck/hopcheck/sim/internal/rapidcheck"
 	"github.com/hopcheck/hopcheck/sim/internal/shrink"
 	"github.com/hopcheck/hopcheck/sim/internal/workerpool"
@@ -54,7 +55,7 @@ type Campaign struct {
 	rapid      rapidcheck.Flags                 // of a test
 	workers    int
 	workerPool *workerpool.Pool // nil: this process works alone
-	tally      *Tally           // nil until it runs, and if it tests no hop
+	tally      *claims.Tally    // nil until it runs, and if it tests no hop
 	// validWithoutMidRecordFault is as in [replayResult].
 	validWithoutMidRecordFault bool
 	// explores says that the runs are those of [Explore], which need not show World.Sometimes.

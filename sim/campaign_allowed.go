@@ -5,7 +5,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/hopcheck/hopcheck/sim/internal/collection"
 	"github.com/hopcheck/hopcheck/sim/internal/faultplan"
+	"github.com/hopcheck/hopcheck/sim/internal/message"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
@@ -37,7 +39,7 @@ func (a allowedFaults) whyNoMidnight() string {
 	case a.runner.waits():
 		return "on the real clock"
 	case !a.world.Date.IsZero():
-		return dateField.inGo + " is set"
+		return message.DateField.InGo + " is set"
 	case a.world.Profile().ComparesValues || len(a.world.Profile().Delivery.Rules) > 0:
 		return "its values may depend on the date"
 	}
@@ -66,7 +68,7 @@ func (a allowedFaults) faultKindsForTable(serverCanCrash bool) []string {
 			wanted = slices.Contains(a.world.hop.requested, verb) || wanted && isCheapDowntime
 		}
 		if wanted && a.allowsKind(verb) {
-			verbs = including(verbs, verb)
+			verbs = collection.Including(verbs, verb)
 		}
 	}
 	return verbs

@@ -42,8 +42,8 @@ func runBaseline(p *schedulePlayer, rec *reportBuilder, seed uint64, onHeld func
 		}
 		b.firstResult = cmp.Or(b.firstResult, res)
 		b.serverCanCrash = serverCanCrash(res)
-		if rec.tally != nil && rec.tally.calm == nil { // another process has found the reference
-			rec.tally.calm = []*model.History{res.History}
+		if rec.tally != nil && rec.tally.Baseline == nil { // another process has found the reference
+			rec.tally.Baseline = []*model.History{res.History}
 		}
 		for _, e := range res.History.Events() {
 			allEvents.Append(e)

@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hopcheck/hopcheck/sim/internal/claims"
+	"github.com/hopcheck/hopcheck/sim/internal/message"
 	"github.com/hopcheck/hopcheck/sim/internal/run"
 	"github.com/hopcheck/hopcheck/sim/internal/shrink"
 	"github.com/hopcheck/hopcheck/sim/internal/workerpool"
@@ -46,7 +48,7 @@ type batchRunner struct {
 type batchResult struct {
 	TestFingerprint string
 	Report          *Report // nil unless all properties held
-	Seen            sightings
+	Seen            claims.Observations
 	// Broken names the property that has broken, and its schedule. Error says why the batch could not be finished.
 	Broken, Error string
 }
@@ -60,7 +62,7 @@ func (c Campaign) newBatchRunner(p *schedulePlayer, baseline baselineRuns) *batc
 		apart := c
 		apart.Progress = progress
 		if c.tally != nil {
-			apart.tally = &Tally{d: c.tally.d}
+			apart.tally = &claims.Tally{Behaviour: c.tally.Behaviour}
 		}
 		return apart.newReportBuilder(p)
 	}
@@ -108,7 +110,7 @@ func (b *batchRunner) runAll(rec *reportBuilder, schedules int, shrinkTimer *shr
 			continue
 		}
 		if result.Error != "" {
-			b.player.logProgressMessage(fmt.Sprintf("hopcheck: %s are run again, after this error: %s", count(size, "schedule"), result.Error))
+			b.player.logProgressMessage(fmt.Sprintf("hopcheck: %s are run again, after this error: %s", message.Count(size, "schedule"), result.Error))
 		}
 		found, err := b.runBatch(rec, index, size, shrinkTimer)
 		if found != nil || err != nil {
@@ -126,7 +128,7 @@ func (b *batchRunner) runAll(rec *reportBuilder, schedules int, shrinkTimer *shr
 func (r *reportBuilder) addBatch(result batchResult) {
 	r.report.Merge(result.Report)
 	if r.tally != nil {
-		r.tally.seen.add(result.Seen)
+		r.tally.Seen.Add(result.Seen)
 	}
 	r.progress.notify(r.report, r.tally)
 }
@@ -191,7 +193,7 @@ func (b *batchRunner) runBatchForMainProcess(index int, progress func(*Report) b
 		result.Report = rec.report
 	}
 	if rec.tally != nil {
-		result.Seen = rec.tally.seen
+		result.Seen = rec.tally.Seen
 	}
 	b.pool.PutResult(index, result)
 	return result.Report != nil

@@ -7,6 +7,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/internal/cause"
+	"github.com/hopcheck/hopcheck/sim/internal/claims"
 	"github.com/hopcheck/hopcheck/sim/internal/everyday"
 	"github.com/hopcheck/hopcheck/sim/internal/faultplan"
 	"github.com/hopcheck/hopcheck/sim/rows"
@@ -70,7 +71,7 @@ func scheduleForCommitPastLogEnd(f finding, baseline []*model.History, plan *fau
 
 // scheduleForLostRecord keeps only the fault for a lost record, if several records have shared the run that failed. Shrinking would
 // find that too, but by many long runs.
-func scheduleForLostRecord(f finding, w World, tally *Tally) (schedule.Schedule, bool) {
+func scheduleForLostRecord(f finding, w World, tally *claims.Tally) (schedule.Schedule, bool) {
 	if len(f.schedule.Faults) < 2 || !f.schedule.Faults[0].At.ForRecord {
 		return schedule.Schedule{}, false
 	}

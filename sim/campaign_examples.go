@@ -6,11 +6,12 @@ import (
 	"testing"
 
 	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/internal/claims"
 )
 
 // confirmExamples plays the simplest example of each guarantee that is not claimed and broke, with the checks that a failure gets. It
 // does not shrink them: that would take a third of the runs of a test that passes.
-func confirmExamples(t *Tally, frame *testing.T, w World, r *Report) error {
+func confirmExamples(t *claims.Tally, frame *testing.T, w World, r *Report) error {
 	for _, p := range w.Measured {
 		found, broke := r.Measured[p.Name]
 		if !broke {
@@ -25,14 +26,14 @@ func confirmExamples(t *Tally, frame *testing.T, w World, r *Report) error {
 		i := slices.IndexFunc(again.Broken, func(b props.Broken) bool { return b.Property == p.Name })
 		if i < 0 {
 			r.Table.Doubt(p.Name)
-			t.markUnconfirmed(p.Name)
+			t.MarkUnconfirmed(p.Name)
 			continue
 		}
 		witness := again.Broken[i].Witness
 		for _, fault := range found.Schedule.Faults {
 			witness += fmt.Sprintf("\n%17s%s", "", fault)
 		}
-		t.confirm(p.Name, witness)
+		t.Confirm(p.Name, witness)
 	}
 	return nil
 }

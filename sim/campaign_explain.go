@@ -57,7 +57,7 @@ func (e failureExplainer) baselineFor(s schedule.Schedule) (all []*model.History
 		all = append(all, p.runner.Reference)
 	}
 	if judge := p.world.hop.referee; judge != nil {
-		all = append(all, judge.runs...)
+		all = append(all, judge.Baseline...)
 	}
 	return all
 }

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 
 	"github.com/hopcheck/hopcheck/sim/internal/faultplan"
+	"github.com/hopcheck/hopcheck/sim/internal/message"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
@@ -125,7 +126,7 @@ func describeRetriedCells(runs int, failsPostponed, incomplete bool) string {
 	case runs == 0:
 		return "the requests of the cells that failed last time have not come again. The whole table follows"
 	case incomplete:
-		return "the first " + count(runs, "run") + " of the cells that failed last time now hold. The whole table follows"
+		return "the first " + message.Count(runs, "run") + " of the cells that failed last time now hold. The whole table follows"
 	}
-	return "the cells that failed last time now hold, in " + count(runs, "run") + ". The whole table follows"
+	return "the cells that failed last time now hold, in " + message.Count(runs, "run") + ". The whole table follows"
 }

@@ -5,19 +5,20 @@ import (
 
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/cover"
+	"github.com/hopcheck/hopcheck/sim/internal/claims"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
 // pipelineTable says what each program of a pipeline guarantees, after a campaign that has a table of faults.
-func pipelineTable(t *Tally, w World, r *Report) *cover.Flow {
+func pipelineTable(t *claims.Tally, w World, r *Report) *cover.Flow {
 	broken := breakers(w, r)
 	if f := r.Failure; f != nil {
-		t.addFailedRun(f.Result.History)
+		t.AddFailedRun(f.Result.History)
 		if f.Story != nil && props.KindOf(f.Property) == props.KindStuck && f.Story.Hop != "" {
 			broken[props.KindStuck.OfHop(f.Story.Hop)] = f.Schedule
 		}
 	}
-	return t.flow(broken, r.Table.Left > 0 || r.Interrupted != nil)
+	return t.Flow(broken, r.Table.Left > 0 || r.Interrupted != nil)
 }
 
 // breakers returns a schedule for each property that some run has broken. A kill is first in the table, and easiest to

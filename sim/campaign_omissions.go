@@ -9,18 +9,20 @@ import (
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/cover"
 	"github.com/hopcheck/hopcheck/sim/input"
+	"github.com/hopcheck/hopcheck/sim/internal/claims"
 	"github.com/hopcheck/hopcheck/sim/internal/faultplan"
+	"github.com/hopcheck/hopcheck/sim/internal/message"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
 // addOmissions puts all that a campaign has not tested into the bounds of its report. tally is nil unless it tests a hop.
-func addOmissions(report *Report, allowed allowedFaults, table *faultTable, tally *Tally) {
+func addOmissions(report *Report, allowed allowedFaults, table *faultTable, tally *claims.Tally) {
 	b, plan := &report.Bounds, table.plan
 	for _, risk := range allowed.world.Without {
 		b.Omit(cover.Omission{What: risk, Kind: cover.AcceptedRisk})
 	}
 	if tally != nil && report.Failure == nil {
-		b.Join(cover.Bounds{NotProtected: tally.d.protection.Unprotected, ProtectionUnknown: tally.d.protection.Unknown})
+		b.Join(cover.Bounds{NotProtected: tally.Behaviour.Protection.Unprotected, ProtectionUnknown: tally.Behaviour.Protection.Unknown})
 	}
 	if timing := allowed.world.hop.timing; timing.IsSlow() {
 		b.Join(cover.Bounds{Flushes: cover.Flushes{Says: timing.String(), PeriodS: timing.Period.Seconds(), Batch: timing.Batch}})
@@ -42,7 +44,7 @@ func addOmissions(report *Report, allowed allowedFaults, table *faultTable, tall
 		uncategorizedOmissions(allowed.runner),
 		plan.OmittedHopFaults(),
 		omittedMidnight(allowed),
-		tally.d.timingOmissions,
+		tally.Behaviour.TimingOmissions,
 		omittedRecordFaults(allowed, table, report.Failure != nil),
 		omittedFullProducerQueue(b.Backlog, tally),
 	)
@@ -66,16 +68,16 @@ func omittedMidnight(allowed allowedFaults) []cover.Omission {
 
 // omissionForMissingSetting is the omission of something that Runner.With would add.
 func omissionForMissingSetting(what string, runner *Runner) cover.Omission {
-	return cover.Omission{What: what, Kind: cover.NeedsSetting, Why: cmp.Or(runner.With, withField.inGo)}
+	return cover.Omission{What: what, Kind: cover.NeedsSetting, Why: cmp.Or(runner.With, message.WithField.InGo)}
 }
 
 // omittedRecordKinds returns the unusual records that the input has not had, also those of a new partition.
-func omittedRecordKinds(runner *Runner, plan *faultplan.Plan, tally *Tally) (all []cover.Omission) {
-	if inputIsRequests := tally.d.Request != ""; inputIsRequests {
+func omittedRecordKinds(runner *Runner, plan *faultplan.Plan, tally *claims.Tally) (all []cover.Omission) {
+	if inputIsRequests := tally.Behaviour.Request != ""; inputIsRequests {
 		return nil
 	}
 	for _, kind := range input.Kinds() {
-		if !slices.Contains(tally.d.With, kind) {
+		if !slices.Contains(tally.Behaviour.With, kind) {
 			all = append(all, omissionForMissingSetting(kind, runner))
 		}
 	}
@@ -98,9 +100,9 @@ func omittedFaultKinds(runner *Runner, plan *faultplan.Plan) (all []cover.Omissi
 }
 
 // omittedSpecialInputShapes returns those of [schedule.Situations] that the plan lacks, or has only without faults.
-func omittedSpecialInputShapes(runner *Runner, plan *faultplan.Plan, tally *Tally) (all []cover.Omission) {
+func omittedSpecialInputShapes(runner *Runner, plan *faultplan.Plan, tally *claims.Tally) (all []cover.Omission) {
 	for _, name := range schedule.Situations() {
-		applies := name != schedule.Gaps || tally.d.Request == "" // requests have no offsets
+		applies := name != schedule.Gaps || tally.Behaviour.Request == "" // requests have no offsets
 		if slices.Contains(plan.WithoutFaults, name) || applies && !slices.Contains(plan.Inputs, name) {
 			all = append(all, cmp.Or(runner.omissionOf(name), cover.Omission{What: name, Kind: cover.NotPossible}))
 		}
@@ -128,16 +130,16 @@ func omittedRecordFaults(allowed allowedFaults, table *faultTable, hasFailed boo
 	settingForUnsent := ""
 	switch {
 	case choice.hasSamplesOutsideUsualInput && allowed.runner.Exact:
-		settingForUnsent = recordsField.inGo
+		settingForUnsent = message.RecordsField.InGo
 	case choice.hasSamplesOutsideUsualInput:
-		settingForUnsent = recordsField.inExec
+		settingForUnsent = message.RecordsField.InExec
 	}
 	return table.plan.OmittedRecordFaults(choice.wantedRefusalCount, choice.plannedRefusalCount, settingForUnsent)
 }
 
 // omittedFullProducerQueue says that a flood does not show what a program does when its producer takes no more records. By default, that
 // needs 50,000 records with franz-go, 100,000 with librdkafka, and 32 MiB with Java.
-func omittedFullProducerQueue(floodSize int, tally *Tally) []cover.Omission {
+func omittedFullProducerQueue(floodSize int, tally *claims.Tally) []cover.Omission {
 	if floodSize == 0 || !slices.ContainsFunc(tally.Holdings(), func(h props.Holding) bool { return h.Kind() == props.TopicSink }) {
 		return nil
 	}

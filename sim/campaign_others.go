@@ -8,6 +8,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/cover"
 	"github.com/hopcheck/hopcheck/sim/internal/cause"
+	"github.com/hopcheck/hopcheck/sim/internal/claims"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/fit"
 )
@@ -18,8 +19,8 @@ func describeWeakAcksLoss(res *Result) string {
 
 // problemsBesideFailure returns the problems beside a failure: those that other runs have shown, and those that the program's settings make
 // likely. tally may be nil.
-func problemsBesideFailure(f *Failure, table *faultTable, settings cover.Settings, tally *Tally, allowed allowedFaults) (all []string) {
-	claimsNoLoss := tally != nil && tally.d.claims(AtLeastOnce, ExactlyOnce)
+func problemsBesideFailure(f *Failure, table *faultTable, settings cover.Settings, tally *claims.Tally, allowed allowedFaults) (all []string) {
+	claimsNoLoss := tally != nil && tally.Behaviour.ClaimsAny(claims.AtLeastOnce, claims.ExactlyOnce)
 	if table.plan == nil || f.KeptGoing || !claimsNoLoss {
 		return nil
 	}

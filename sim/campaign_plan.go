@@ -5,6 +5,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/internal/claims"
 	"github.com/hopcheck/hopcheck/sim/internal/faultplan"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/confirm"
@@ -26,7 +27,7 @@ func (c Campaign) faultTablePlanner(p *schedulePlayer, table *faultTable) func(s
 // newPlan returns an empty plan with all that is allowed.
 func (c Campaign) newPlan(allowed allowedFaults, records *refusalRecordChooser, serverCanCrash bool) *faultplan.Plan {
 	w, runner := allowed.world, allowed.runner
-	isStrict := c.tally != nil && c.tally.d.Strict
+	isStrict := c.tally != nil && c.tally.Behaviour.Strict
 	knowsShapes := slices.Contains(runner.Inputs, schedule.Bursts)
 	o := faultplan.Options{
 		Verbs:         allowed.faultKindsForTable(serverCanCrash),
@@ -57,16 +58,16 @@ func (c Campaign) newPlan(allowed allowedFaults, records *refusalRecordChooser, 
 }
 
 // outcomeForPlan returns what a plan needs to know of a run. tally may be nil.
-func outcomeForPlan(res *Result, w World, tally *Tally) faultplan.Outcome {
+func outcomeForPlan(res *Result, w World, tally *claims.Tally) faultplan.Outcome {
 	h := res.History
 	o := faultplan.Outcome{
 		History: h, Broken: Verdict(res.Broken), Unclaimed: Verdict(props.Judge(h, w.Measured)),
 		Unknown: w.doubtful(h) || valuesNotCompared(w, h),
 	}
 	if tally != nil {
-		o.Records = tally.d.review(h).Records
+		o.Records = tally.Behaviour.CachedReview(h).Records
 	} else if d := w.hop.referee; d != nil {
-		o.Records = d.review(h).Records
+		o.Records = d.CachedReview(h).Records
 	}
 	return o
 }
@@ -74,5 +75,5 @@ func outcomeForPlan(res *Result, w World, tally *Tally) faultplan.Outcome {
 // valuesNotCompared reports whether a hop claims values, and those of a run could not be compared, as after a dead letter.
 func valuesNotCompared(w World, h *model.History) bool {
 	claimed := slices.ContainsFunc(w.Properties, func(p props.Property) bool { return confirm.OfState(p.Kind()) })
-	return claimed && w.hop.referee != nil && !w.hop.referee.review(h).Compared
+	return claimed && w.hop.referee != nil && !w.hop.referee.CachedReview(h).Compared
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/internal/collection"
 	"github.com/hopcheck/hopcheck/sim/internal/faultplan"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/story"
@@ -70,14 +71,14 @@ func (l *problemList) add(occurrences []problemOccurrence, runNumber int, cells 
 		}
 		if known {
 			p := &problems[at]
-			p.Broken = appendMissing(p.Broken, one.Broken)
-			p.Cells = appendMissing(p.Cells, one.Cells)
-			p.Witnesses = mergeMaps(p.Witnesses, one.Witnesses)
+			p.Broken = collection.AppendMissing(p.Broken, one.Broken)
+			p.Cells = collection.AppendMissing(p.Cells, one.Cells)
+			p.Witnesses = collection.MergeMaps(p.Witnesses, one.Witnesses)
 			l.occurrences[i].result = nil
 			continue
 		}
 		indexByKey[one.problemKey()] = len(problems)
-		one.Cells = appendMissing(nil, one.Cells)
+		one.Cells = collection.AppendMissing(nil, one.Cells)
 		if one.result != nil {
 			one.History = one.result.History
 		}
@@ -88,7 +89,7 @@ func (l *problemList) add(occurrences []problemOccurrence, runNumber int, cells 
 
 // problemOccurrencesIn returns an occurrence for each property in broken. One that has no cause and only follows from another gets none.
 func problemOccurrencesIn(s schedule.Schedule, res *Result, broken []props.Broken, tell func(props.Broken) *story.Story) (all []problemOccurrence) {
-	for _, name := range appendMissing([]string{leading(res.History, broken)}, Verdict(broken)) {
+	for _, name := range collection.AppendMissing([]string{leading(res.History, broken)}, Verdict(broken)) {
 		b := broken[slices.IndexFunc(broken, func(b props.Broken) bool { return b.Property == name })]
 		p := Problem{Story: tell(b), Broken: []string{name}, Schedule: s, Witness: b.Witness, Witnesses: map[string]string{name: b.Witness}}
 		if p.Story != nil {
@@ -100,8 +101,8 @@ func problemOccurrencesIn(s schedule.Schedule, res *Result, broken []props.Broke
 		name := all[i].Broken[0]
 		other := slices.IndexFunc(all, func(o problemOccurrence) bool { return o.Broken[0] != name && isConsequenceOf(name, o.Broken[0]) })
 		if all[i].Cause == nil && other >= 0 {
-			all[other].Broken = appendMissing(all[other].Broken, all[i].Broken)
-			all[other].Witnesses = mergeMaps(all[other].Witnesses, all[i].Witnesses)
+			all[other].Broken = collection.AppendMissing(all[other].Broken, all[i].Broken)
+			all[other].Witnesses = collection.MergeMaps(all[other].Witnesses, all[i].Witnesses)
 			all = slices.Delete(all, i, i+1)
 		}
 	}

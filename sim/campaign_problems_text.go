@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/internal/message"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/story"
 	"github.com/hopcheck/hopcheck/sim/support/fit"
@@ -95,9 +96,9 @@ func (r *Report) ProblemsText(columns int, replay func(file string) string) stri
 
 func (r *Report) problemsHead() string {
 	if r.Table == nil && r.Failure != nil || r.Table != nil && r.Table.Left > 0 {
-		return "at least " + count(len(r.Problems), "problem") + ":"
+		return "at least " + message.Count(len(r.Problems), "problem") + ":"
 	}
-	return count(len(r.Problems), "problem") + ":"
+	return message.Count(len(r.Problems), "problem") + ":"
 }
 
 // problemLists returns [Report.ProblemsText] and two shorter forms, or nil if there are no problems.
@@ -123,7 +124,7 @@ func (p Problem) title() string {
 		title = p.Cause.Name
 	}
 	if len(p.Cells) > 0 {
-		title += " (" + count(len(p.Cells), "cell") + ")"
+		title += " (" + message.Count(len(p.Cells), "cell") + ")"
 	}
 	return title
 }

@@ -2,6 +2,8 @@ package sim
 
 import (
 	"time"
+
+	"github.com/hopcheck/hopcheck/sim/internal/claims"
 )
 
 // progressNotifier calls Campaign.Asked and Campaign.Progress, and stops the campaign when its caller or its time says so.
@@ -20,9 +22,9 @@ func (n *progressNotifier) stopAfter(limit time.Duration) {
 }
 
 // notify may set report.Stopped. tally may be nil.
-func (n *progressNotifier) notify(report *Report, tally *Tally) {
+func (n *progressNotifier) notify(report *Report, tally *claims.Tally) {
 	if n.onQuestion != nil && tally != nil {
-		for _, q := range tally.questions() {
+		for _, q := range tally.Questions() {
 			if !n.askedQuestions[q.Asks] && !q.Blocks { // otherwise the campaign ends now
 				n.askedQuestions[q.Asks] = true
 				n.onQuestion(q)

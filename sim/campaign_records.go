@@ -51,7 +51,7 @@ func (c *refusalRecordChooser) chooseRecords(w World, s schedule.Schedule, exact
 		}
 	}
 	c.plannedRefusalCount += len(numbers)
-	return faultplan.Records{Numbers: numbers, Differ: differ, Timed: d == nil || d.Rest > 0 || d.comparesValues()}
+	return faultplan.Records{Numbers: numbers, Differ: differ, Timed: d == nil || d.Rest > 0 || d.ComparesValues()}
 }
 
 // distinctValues returns the indexes of the records that differ from all earlier ones.

@@ -8,6 +8,8 @@ import (
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/cover"
 	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/internal/claims"
+	"github.com/hopcheck/hopcheck/sim/internal/collection"
 	"github.com/hopcheck/hopcheck/sim/internal/faultplan"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
@@ -21,7 +23,7 @@ type reportBuilder struct {
 	progress       progressNotifier
 
 	report         *Report
-	tally          *Tally // nil if the campaign tests no hop
+	tally          *claims.Tally // nil if the campaign tests no hop
 	clientSettings cover.Settings
 	// savedScheduleFailure and unshrunkFinding are only for an interrupted report. The steps return their failures.
 	savedScheduleFailure *Failure
@@ -50,7 +52,7 @@ func (c Campaign) newReportBuilder(p *schedulePlayer) *reportBuilder {
 
 // schedulesLeft returns how many more schedules may run.
 func (r *reportBuilder) schedulesLeft() int {
-	if r.report.Stopped || r.tally != nil && r.tally.blocked() != "" {
+	if r.report.Stopped || r.tally != nil && r.tally.WhyBlocked() != "" {
 		return 0
 	}
 	return r.maxSchedules - r.report.Schedules
@@ -79,7 +81,7 @@ func (r *reportBuilder) addRun(s schedule.Schedule, res *Result) {
 	if h != r.runner.Reference {
 		r.checkUnclaimedGuarantees(s, h)
 	} else if r.tally != nil { // it cannot differ from itself, but it may lack a result
-		r.tally.addQuestionsOf(h)
+		r.tally.AddQuestionsOf(h)
 	}
 	if breaksProperty(res, r.targetProperty) {
 		r.progress.onQuestion = nil // no answer can lead to "held"
@@ -95,7 +97,7 @@ func (r *Report) addRunStats(w *World, res *Result) {
 	r.NotServed.Add(engine.NotServedIn(h)...)
 	r.Bounds.See(h)
 	r.VirtualS += res.Virtual.Seconds()
-	add(&r.Kills, res.Kills)
+	collection.AddCounts(&r.Kills, res.Kills)
 	for i := range h.Events() {
 		if h.Events()[i].Kind.Injected() {
 			r.Faults++
@@ -110,7 +112,7 @@ func (r *Report) addRunStats(w *World, res *Result) {
 		r.Evidence[e.Name] += e.Count(h)
 	}
 	if w.Walked != nil {
-		add(&r.Walked, w.Walked(h))
+		collection.AddCounts(&r.Walked, w.Walked(h))
 	}
 }
 
@@ -137,7 +139,7 @@ func (r *reportBuilder) setFaultTable(plan *faultplan.Plan) {
 	table := plan.Table()
 	table.Settings = r.clientSettings
 	table.Without = r.world.Without
-	table.Strict = r.tally != nil && r.tally.d.Strict
+	table.Strict = r.tally != nil && r.tally.Behaviour.Strict
 	r.report.Table = table
 }
 

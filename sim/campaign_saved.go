@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hopcheck/hopcheck/sim/internal/message"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
@@ -170,7 +171,7 @@ func searchNearSavedSchedules(p *schedulePlayer, rec *reportBuilder, changed []S
 		case similar.Faults == 0 && len(s.Schedule.Faults) > 0:
 			p.logf("%s: no fault struck in %d similar schedules", s.File, similar.Schedules)
 		default:
-			p.logf("%s: %d similar schedules held too; %s struck", s.File, similar.Schedules, count(similar.Faults, "fault"))
+			p.logf("%s: %d similar schedules held too; %s struck", s.File, similar.Schedules, message.Count(similar.Faults, "fault"))
 		}
 	}
 	return nil, nil

@@ -8,7 +8,9 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/cover"
+	"github.com/hopcheck/hopcheck/sim/internal/claims"
 	"github.com/hopcheck/hopcheck/sim/internal/expiry"
+	"github.com/hopcheck/hopcheck/sim/internal/message"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
@@ -19,14 +21,14 @@ func (r *reportBuilder) addRunToReportedBounds(s schedule.Schedule, h *model.His
 		b.Join(cover.Bounds{Expiries: sinkTTLsIn(h, r.runner)})
 	}
 	if fault, ok := soleFaultThatStruck(h); ok {
-		for _, copies := range duplicatesIn(r.tally.d.review(h).Records, fault) {
+		for _, copies := range duplicatesIn(r.tally.Behaviour.CachedReview(h).Records, fault) {
 			b.Join(cover.Bounds{MostCopies: copies})
 		}
 	}
 	if r.runner.canDetectLossForInput(s.Input) {
 		b.QuietS = max(b.QuietS, s.Idle().Seconds())
 		if s.Input == schedule.Flood {
-			b.Backlog = max(b.Backlog, countInput(h, r.tally.d.Topic))
+			b.Backlog = max(b.Backlog, claims.CountInput(h, r.tally.Behaviour.Topic))
 		}
 	}
 }
@@ -47,11 +49,11 @@ func outageSettingToOutlastTTL(seconds float64, runner *Runner) string {
 	case seconds > longestOutage.Seconds():
 		return ""
 	case !hasFlags:
-		return fmt.Sprintf("%s: %d * time.Minute", outageField.inGo, minutes)
+		return fmt.Sprintf("%s: %d * time.Minute", message.OutageField.InGo, minutes)
 	case runner.waits():
-		return fmt.Sprintf("%s %s %s %dm", runner.With, Downtime, outageField.inExec, minutes)
+		return fmt.Sprintf("%s %s %s %dm", runner.With, Downtime, message.OutageField.InExec, minutes)
 	}
-	return fmt.Sprintf("%s %dm", outageField.inExec, minutes)
+	return fmt.Sprintf("%s %dm", message.OutageField.InExec, minutes)
 }
 
 // soleFaultThatStruck returns the fault of a run as a line of its schedule, if exactly one has struck.

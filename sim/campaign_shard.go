@@ -17,7 +17,7 @@ func (c Campaign) settings() string {
 		text += fmt.Sprint(", outage ", c.outage())
 	}
 	if t := w.tally(); t != nil {
-		text += fmt.Sprintf(", topic %s, claims %q, processes %d", t.d.Topic, t.d.Claims, len(w.Procs()))
+		text += fmt.Sprintf(", topic %s, claims %q, processes %d", t.Behaviour.Topic, t.Behaviour.Claims, len(w.Procs()))
 	}
 	return text
 }
@@ -34,7 +34,7 @@ func (c Campaign) ShardResult(name string, report *Report, tally *Tally) shard.R
 		return r
 	}
 	end := report.Conclusion
-	if c.tally = tally; end == nil || tally != nil {
+	if c.tally = tally.internal(); end == nil || tally != nil {
 		end = c.conclude(report)
 	}
 	facts := c.facts(report)

@@ -9,6 +9,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/internal/cause"
 	"github.com/hopcheck/hopcheck/sim/internal/faultplan"
+	"github.com/hopcheck/hopcheck/sim/internal/message"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
@@ -107,7 +108,7 @@ func (f *faultTableFiller) beginLongFaults() {
 	runs, takes := f.table.plan.BeginLong(workers)
 	if runs > 0 {
 		f.player.logProgressMessage(fmt.Sprintf("the long faults begin: %s, %d at once. Expect about %s on the real clock",
-			count(runs, "run"), min(runs, workers), count(int(math.Ceil(takes.Minutes())), "minute")))
+			message.Count(runs, "run"), min(runs, workers), message.Count(int(math.Ceil(takes.Minutes())), "minute")))
 	}
 }
 

@@ -54,8 +54,8 @@ func (c Campaign) fingerprint() string {
 	if w.hop.shapes != nil {
 		fmt.Fprintln(sum, nameOfFunc(w.hop.shapes.Run))
 	}
-	if w.hop.referee != nil && len(w.hop.referee.runs) > 0 {
-		for _, e := range w.hop.referee.runs[0].Events() {
+	if w.hop.referee != nil && len(w.hop.referee.Baseline) > 0 {
+		for _, e := range w.hop.referee.Baseline[0].Events() {
 			if e.Kind == model.Request || e.Kind == model.Call {
 				fmt.Fprintln(sum, e.Proc, e.Op)
 			}

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hopcheck/hopcheck/sim/internal/message"
 	"github.com/hopcheck/hopcheck/sim/internal/workerpool"
 	"github.com/hopcheck/hopcheck/sim/shard"
 	"github.com/hopcheck/hopcheck/sim/support/report"
@@ -102,7 +103,7 @@ func (c Campaign) runOnCores(t *testing.T) (*Report, error) {
 	}
 	began, next, explains := time.Now(), report.LogEvery, timing.IsSlow()
 	c.Progress = func(r *Report) bool {
-		if so := (report.Progress{Phase: count(r.Schedules, "schedule"), Took: time.Since(began)}); so.Took > next {
+		if so := (report.Progress{Phase: message.Count(r.Schedules, "schedule"), Took: time.Since(began)}); so.Took > next {
 			if r.Planned > r.Schedules {
 				so.Left = time.Duration(float64(so.Took) * float64(r.Planned-r.Schedules) / float64(r.Schedules))
 			}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/internal/baselineerrors"
+	"github.com/hopcheck/hopcheck/sim/internal/claims"
 )
 
 // Conclusion is how a campaign has ended, in a simulation or on real servers.
@@ -17,7 +18,7 @@ type Conclusion struct {
 	// Reason says why the status is [NotTested].
 	Reason string `json:"reason,omitempty"`
 	// Answers has one for each guarantee of a hop. There are none after a failure, or if the runs have shown too little.
-	Answers []Answer `json:"answers,omitempty"`
+	Answers []claims.Answer `json:"answers,omitempty"`
 	// Holdings are the sinks of a hop after the failure. Otherwise they are those without faults, and then those that
 	// only other runs have.
 	Holdings []props.Holding `json:"holdings,omitempty"`
@@ -34,7 +35,7 @@ type Conclusion struct {
 func (c Campaign) conclude(r *Report) *Conclusion {
 	if c.tally != nil {
 		for name, found := range r.Measured {
-			if !c.tally.isUnconfirmed(name) {
+			if !c.tally.IsUnconfirmed(name) {
 				c.tally.Broke(name, found.Witness)
 			}
 		}
@@ -42,16 +43,16 @@ func (c Campaign) conclude(r *Report) *Conclusion {
 	facts, end := c.facts(r), &Conclusion{Warnings: append(r.savedWarnings(), r.interruptWarnings()...)}
 	end.Status, end.Reason = facts.Decide()
 	if c.tally != nil {
-		end.Errors = baselineerrors.Errors(c.tally.calm...)
+		end.Errors = baselineerrors.Errors(c.tally.Baseline...)
 	}
 	switch {
 	case c.tally == nil:
 	case r.Failure != nil:
-		end.Holdings = c.tally.d.Account(r.Failure.Result.History).Sinks
+		end.Holdings = c.tally.Behaviour.Account(r.Failure.Result.History).Sinks
 	case facts.Gap() != "":
 		end.Holdings = c.tally.Holdings()
 	default:
-		end.Holdings, end.Answers = c.tally.Holdings(), withDoubts(c.tally.Answers(), r.Doubts)
+		end.Holdings, end.Answers = c.tally.Holdings(), claims.WithDoubts(c.tally.Answers(), r.Doubts)
 	}
 	if len(r.NotServed) > 0 && r.Excused == "" {
 		end.Warnings = append(end.Warnings, r.NotServed.String())
@@ -62,18 +63,18 @@ func (c Campaign) conclude(r *Report) *Conclusion {
 		}
 	}
 	if c.tally != nil && (r.Failure == nil || r.Interrupted != nil) {
-		if end.Questions = c.tally.questions(); end.Status == Held {
-			end.Warnings = append(end.Warnings, questionWarnings(end.Questions)...)
+		if end.Questions = c.tally.Questions(); end.Status == Held {
+			end.Warnings = append(end.Warnings, claims.QuestionWarnings(end.Questions)...)
 		}
 	}
 	if len(end.Answers) > 0 {
-		end.Warnings = append(end.Warnings, c.tally.warnings()...)
+		end.Warnings = append(end.Warnings, c.tally.Warnings()...)
 	}
-	if c.tally != nil && c.tally.d.Pipeline != nil && r.Table != nil && !facts.Shard {
+	if c.tally != nil && c.tally.Behaviour.Pipeline != nil && r.Table != nil && !facts.Shard {
 		r.Table.Flow = pipelineTable(c.tally, c.World.WithDefaults(), r)
 	}
 	if c.tally != nil && !facts.Shard {
-		end.Warnings = append(end.Warnings, unmatched(c.tally.d.Sinks, slices.Concat(end.Holdings, c.tally.Holdings()))...)
+		end.Warnings = append(end.Warnings, claims.UnmatchedStatements(c.tally.Behaviour.Sinks, slices.Concat(end.Holdings, c.tally.Holdings()))...)
 	}
 	end.Warnings = append(end.Warnings, c.World.setupWarnings()...)
 	if !facts.Shard && end.Status != Broken {
@@ -94,10 +95,10 @@ func (c Campaign) facts(r *Report) Facts {
 	mustStrikeRecord := c.Schedules != 1 && !c.validWithoutMidRecordFault
 	f.Idle = mustStrikeRecord && r.InHand != nil && r.InHand.Faults == 0
 	if c.tally != nil {
-		f.Untestable, f.Unjudged = c.tally.blocked(), c.tally.unjudged()
+		f.Untestable, f.Unjudged = c.tally.WhyBlocked(), c.tally.WhyUnjudged()
 	}
 	f.Untestable = cmp.Or(r.Excused, f.Untestable)
-	if len(r.Doubts) > 0 && (c.tally == nil || c.tally.d.Strict) {
+	if len(r.Doubts) > 0 && (c.tally == nil || c.tally.Behaviour.Strict) {
 		f.Unjudged = r.Doubts[0].Witness
 	}
 	if c.Replay != nil {
@@ -110,9 +111,9 @@ func (c Campaign) facts(r *Report) Facts {
 		}
 	}
 	if c.tally != nil {
-		f.Unjudged = cmp.Or(f.Unjudged, c.tally.neverUsed())
+		f.Unjudged = cmp.Or(f.Unjudged, c.tally.WhyUnused())
 		if !f.Shard {
-			f.Unjudged = cmp.Or(f.Unjudged, c.tally.untouched(), r.Table.Untested())
+			f.Unjudged = cmp.Or(f.Unjudged, c.tally.WhyUntouched(), r.Table.Untested())
 		}
 	}
 	return f

@@ -50,9 +50,9 @@ func (w World) Hasty(h *model.History) bool {
 
 // doubtful reports whether it is unknown what became of some record of a hop, or a run leaves a question open.
 func (w World) doubtful(h *model.History) bool {
-	if d := w.hop.referee; d != nil && d.infers() {
-		review := d.review(h)
-		return len(d.ofClaims(review.Questions)) > 0 || slices.ContainsFunc(review.Records, func(f props.Fate) bool { return f.Unread })
+	if d := w.hop.referee; d != nil && d.UsesBaseline() {
+		review := d.CachedReview(h)
+		return len(d.QuestionsAboutClaims(review.Questions)) > 0 || slices.ContainsFunc(review.Records, func(f props.Fate) bool { return f.Unread })
 	}
 	return false
 }

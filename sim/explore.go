@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/internal/claims"
+	"github.com/hopcheck/hopcheck/sim/internal/message"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
@@ -80,7 +82,7 @@ func (x *Explored) Exhausted() bool {
 func (e Exploration) Run(t *testing.T) (*Explored, error) { return e.runWith(t, nil) }
 
 // runWith also adds the runs to a tally, unless that is nil.
-func (e Exploration) runWith(t *testing.T, tally *Tally) (*Explored, error) {
+func (e Exploration) runWith(t *testing.T, tally *claims.Tally) (*Explored, error) {
 	x, err := e.newExplorer(t, tally)
 	if err != nil {
 		return nil, err
@@ -122,7 +124,7 @@ type explorer struct {
 	finding       *finding // nil until a run fails
 }
 
-func (e Exploration) newExplorer(t *testing.T, tally *Tally) (*explorer, error) {
+func (e Exploration) newExplorer(t *testing.T, tally *claims.Tally) (*explorer, error) {
 	if err := canRun(); err != nil {
 		return nil, err
 	}
@@ -294,7 +296,7 @@ func (x *Explored) Says() string {
 	if !x.Exhausted() {
 		far = "not all there are"
 	}
-	out := fmt.Sprintf("%s run, %s: %d of %d with one fault", count(x.Schedules, "schedule"),
+	out := fmt.Sprintf("%s run, %s: %d of %d with one fault", message.Count(x.Schedules, "schedule"),
 		far, x.Ran[1], x.Of[1])
 	if x.Of[2] > 0 {
 		out += fmt.Sprintf(", %d of %d with two", x.Ran[2], x.Of[2])

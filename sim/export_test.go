@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/internal/claims"
 )
 
 // Tests that use package testprograms are in package sim_test, because it imports sim. They need these.
@@ -12,7 +13,6 @@ const InputGap = inputGap
 
 var (
 	AddLines     = addLines
-	CountInput   = countInput
 	HoldingLines = props.HoldingLines
 	Leading      = leading
 )
@@ -21,15 +21,15 @@ var (
 func ShapesOf(w World) (inputs []string, noFlood string) { return w.hop.inputs, w.hop.shapes.noFlood }
 
 // TallyOf returns a new tally for the world of a hop.
-func TallyOf(w World) *Tally { return w.hop.referee.tally() }
+func TallyOf(w World) *claims.Tally { return w.hop.referee.NewTally() }
 
 // FirstTally returns the tally of a hop after its runs without faults.
-func FirstTally(t *testing.T, h Hop) (*Tally, error) {
-	_, d, err := h.find(t)
+func FirstTally(t *testing.T, h Hop) (*claims.Tally, error) {
+	_, b, err := h.find(t)
 	if err != nil {
 		return nil, err
 	}
-	return d.tally(), nil
+	return b.NewTally(), nil
 }
 
 // DeliveryOf returns what is known of the hop in a world.

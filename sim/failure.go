@@ -8,6 +8,8 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/internal/claims"
+	"github.com/hopcheck/hopcheck/sim/internal/message"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/story"
 	"github.com/hopcheck/hopcheck/sim/support/fit"
@@ -75,7 +77,7 @@ func (f *Failure) scheduleText() string {
 	if f.Nth > 0 {
 		name = fmt.Sprintf("schedule %d", f.Nth)
 	}
-	faults := count(len(f.Schedule.Faults), "fault")
+	faults := message.Count(len(f.Schedule.Faults), "fault")
 	if n := len(f.Found.Faults); n > len(f.Schedule.Faults) {
 		faults += fmt.Sprintf(", reduced from %d", n)
 	}
@@ -172,8 +174,8 @@ func writeSinks(b *strings.Builder, h *model.History, broken []props.Broken) {
 	if !ok {
 		return
 	}
-	fmt.Fprintf(b, "\nat the end, after %s:%s\n", count(countInput(h, d.Topic), "record"), props.HoldingLines(d.Account(h).Sinks))
-	if len(broken) > 0 && Advice(broken[0], nil) != "" {
-		b.WriteString(Advice(broken[0], nil) + "\n")
+	fmt.Fprintf(b, "\nat the end, after %s:%s\n", message.Count(claims.CountInput(h, d.Topic), "record"), props.HoldingLines(d.Account(h).Sinks))
+	if len(broken) > 0 && claims.Advice(broken[0], nil) != "" {
+		b.WriteString(claims.Advice(broken[0], nil) + "\n")
 	}
 }

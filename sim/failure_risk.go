@@ -6,6 +6,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/internal/cause"
+	"github.com/hopcheck/hopcheck/sim/internal/claims"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
@@ -66,7 +67,7 @@ func (f *Failure) Advice(paste func([]props.Correction) string) string {
 	if f.Schedule.Input == schedule.PartialBatch {
 		return ""
 	}
-	return Advice(f.Broken[0], paste)
+	return claims.Advice(f.Broken[0], paste)
 }
 
 func (f *Failure) lostByRejection() bool {

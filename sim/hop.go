@@ -11,6 +11,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/sim/decode"
 	"github.com/hopcheck/hopcheck/sim/input"
+	"github.com/hopcheck/hopcheck/sim/internal/claims"
 	"github.com/hopcheck/hopcheck/sim/rows"
 	"github.com/hopcheck/hopcheck/sim/support/policy"
 )
@@ -111,7 +112,7 @@ type Hop struct {
 	// Claims are what the program must guarantee. Default: [AtLeastOnce], and the same state for tables of a database
 	// that have no IDs. Whatever you claim, it must not get stuck:
 	// after faults stop, it must make progress at least every 5 minutes of virtual time.
-	Claims []Claim
+	Claims []claims.Claim
 	// Rules say what is right, such as postgres.Rule("balances add up", query). With rules there is no default claim:
 	// only they, Claims and a stuck program can fail the test.
 	Rules []Rule
@@ -147,7 +148,7 @@ func (h Hop) withDefaults() Hop {
 		h.Replicas, h.anyReplicas = 2, true
 	}
 	if h.Strict = h.Strict || len(h.Rules) > 0; len(h.Claims) == 0 && (len(h.Rules) == 0 || h.claimsForPrograms()) {
-		h.Claims, h.unclaimed = []Claim{AtLeastOnce}, true
+		h.Claims, h.unclaimed = []claims.Claim{claims.AtLeastOnce}, true
 	}
 	if !h.makesRecords() && len(h.Input) == 0 {
 		h.Record = func(id string, rng *rand.Rand) Input {

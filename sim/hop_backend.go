@@ -37,7 +37,7 @@ func newSimulationBackend(t *testing.T, w World, s schedule.Schedule) (*simulati
 	b := &simulationBackend{t: t, world: w, paces: p, baselineRuns: make(map[Pace]*model.History)}
 	b.tester = &policy.Tester{
 		Profile: w.Profile(), Capabilities: simulationCapabilities, Backend: b,
-		Baseline: w.hop.referee.baselines.ForInput(inputName), Confirmed: &w.hop.referee.confirmedFindings,
+		Baseline: w.hop.referee.Baselines.ForInput(inputName), Confirmed: &w.hop.referee.ConfirmedFindings,
 	}
 	return b, nil
 }
@@ -95,7 +95,7 @@ func (b *simulationBackend) Judge(run policy.Run) policy.Findings {
 func (b *simulationBackend) findingsOf(run policy.Run, broken []props.Broken) policy.Findings {
 	f := policy.Findings{Broken: broken, NeedsFullRest: b.worldFor(run.Spec).Hasty(run.History)}
 	if len(broken) == 0 {
-		f.Questions = b.world.hop.referee.open(run.History)
+		f.Questions = b.world.hop.referee.OpenQuestions(run.History)
 	}
 	return f
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/internal/dates"
+	"github.com/hopcheck/hopcheck/sim/internal/message"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
@@ -44,14 +45,14 @@ func justAfter(d dates.Date) time.Time { return d.Time.Truncate(time.Minute).Add
 // aboutFuture says that d has not come, what follows from that, and what to set.
 func (f *finder) aboutFuture(d dates.Date, follows string) string {
 	return fmt.Sprintf("the input has the time %s (in %s), which lies in the future: the simulation begins at %s.%s To test at that time, set %s:\n"+
-		"  Date: time.Date(%s, %d, %d, 0, 0, time.UTC),", d.Text, d.Field, f.w.begins().Format(time.RFC3339), follows, dateField,
+		"  Date: time.Date(%s, %d, %d, 0, 0, time.UTC),", d.Text, d.Field, f.w.begins().Format(time.RFC3339), follows, message.DateField,
 		justAfter(d).Format("2006, 1, 2"), justAfter(d).Hour(), justAfter(d).Minute())
 }
 
 // withFuture adds input from the future to an error, as a possible cause.
 func (f *finder) withFuture(err error) error {
 	if all := f.futureDates(); len(all) > 0 && all[0].Sure {
-		return errorf("%w\n%s", err, f.aboutFuture(all[0], ""))
+		return message.Errorf("%w\n%s", err, f.aboutFuture(all[0], ""))
 	}
 	return err
 }
@@ -74,7 +75,7 @@ func datesToTry(all []dates.Date) []dates.Date {
 func (f *finder) findFuture() error {
 	all := f.futureDates()
 	if len(all) > 0 && all[0].Sure {
-		f.d.future.warning = f.aboutFuture(all[0], "")
+		f.d.Future.Warning = f.aboutFuture(all[0], "")
 	}
 	for _, d := range datesToTry(all) {
 		w := f.paces.at(UsualPace)
@@ -83,17 +84,17 @@ func (f *finder) findFuture() error {
 		if then == nil || err != nil {
 			return err
 		}
-		gained, lost := grown(f.written(f.d.runs...), f.written(then)), grown(f.written(then), f.written(f.d.runs[0]))
+		gained, lost := grown(f.written(f.d.Baseline...), f.written(then)), grown(f.written(then), f.written(f.d.Baseline[0]))
 		if gained == "" {
 			continue
 		}
-		f.d.future.warning = f.aboutFuture(d, fmt.Sprintf(" After that time the program writes more records to %s, and those writes get no faults now.", gained))
+		f.d.Future.Warning = f.aboutFuture(d, fmt.Sprintf(" After that time the program writes more records to %s, and those writes get no faults now.", gained))
 		switch {
 		case !f.Date.IsZero(): // the user has chosen
 		case lost == "" || f.Strict:
-			return errorf("%w: %s\nIf the input is meant to lie in the future, set %s to an earlier date", ErrNotTested, f.d.future.warning, dateField)
+			return message.Errorf("%w: %s\nIf the input is meant to lie in the future, set %s to an earlier date", ErrNotTested, f.d.Future.Warning, message.DateField)
 		default: // either way may be the one that matters, as with a coupon that expires
-			f.d.future.doubt = fmt.Sprintf("the input lies in the future, and at its own time it goes to %s instead of %s. Choose by %s", gained, lost, dateField)
+			f.d.Future.Doubt = fmt.Sprintf("the input lies in the future, and at its own time it goes to %s instead of %s. Choose by %s", gained, lost, message.DateField)
 		}
 		break
 	}

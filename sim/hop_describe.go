@@ -14,6 +14,8 @@ import (
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/input"
+	"github.com/hopcheck/hopcheck/sim/internal/claims"
+	"github.com/hopcheck/hopcheck/sim/internal/collection"
 	"github.com/hopcheck/hopcheck/sim/rows"
 	"github.com/hopcheck/hopcheck/sim/rule"
 	"github.com/hopcheck/hopcheck/sim/schedule"
@@ -30,7 +32,7 @@ type HopDescription struct {
 	Topics   []Topic
 	Groups   []string
 	Replicas int
-	Claims   []Claim
+	Claims   []claims.Claim
 	Delivery props.Delivery
 	Ordered  bool
 	Schedule schedule.Schedule `json:",omitzero"` // an empty one cannot be read back
@@ -66,7 +68,7 @@ func (d HopDescription) World() World {
 		Claims: d.Claims, Replicas: d.Replicas, Without: d.Without, Outage: d.Outage, Health: d.Health, requested: d.Requested, timing: d.Timing,
 	}
 	if d.Hangs {
-		h.requested = including(h.requested, Hang)
+		h.requested = collection.Including(h.requested, Hang)
 	}
 	w := h.Draft(d.Name)
 	w.Topics, w.Groups = d.Topics, d.Groups
@@ -78,17 +80,17 @@ func (d HopDescription) World() World {
 	if len(d.Delivery.With) > 0 {
 		w.Classify = input.Classify
 	}
-	judge := delivery{Delivery: d.Delivery, holdings: d.Holdings, ordered: d.Ordered, doubt: d.Doubt, timing: d.Timing}
-	judge.protection = protect.Findings{Unprotected: d.NotProtected, Unknown: d.ProtectionUnknown}
+	behaviour := claims.Behaviour{Delivery: d.Delivery, Holdings: d.Holdings, HasOrder: d.Ordered, Doubt: d.Doubt, Timing: d.Timing}
+	behaviour.Protection = protect.Findings{Unprotected: d.NotProtected, Unknown: d.ProtectionUnknown}
 	if d.Holdings == nil { // the test was built with an earlier release
-		judge.holdings = d.Delivery.Account(new(model.History)).Sinks
+		behaviour.Holdings = d.Delivery.Account(new(model.History)).Sinks
 	}
-	if len(judge.Claims) == 0 {
-		judge.Claims = claimNames(d.Claims)
+	if len(behaviour.Claims) == 0 {
+		behaviour.Claims = claims.ClaimNames(d.Claims)
 	}
-	w.Properties, w.Measured = judge.properties()
-	w.hop.referee = newReferee(judge)
-	w.Closing = func(h *model.History) []model.Event { return []model.Event{judge.Note(h)} }
+	w.Properties, w.Measured = behaviour.Properties()
+	w.hop.referee = claims.NewJudge(behaviour)
+	w.Closing = func(h *model.History) []model.Event { return []model.Event{behaviour.Note(h)} }
 	return w.Synced()
 }
 
@@ -147,28 +149,28 @@ func (h Hop) description(t *testing.T, options func() (staging.Description, erro
 	if about.Staging, err = options(); err != nil {
 		return about, err
 	}
-	w, d, err := h.find(t)
+	w, b, err := h.find(t)
 	if err != nil {
 		return about, err
 	}
-	if err := refuseSinks(d); err != nil {
+	if err := refuseSinks(b); err != nil {
 		return about, err
 	}
-	if d.Rest > 0 && h.Rest == 0 {
-		d.Rest = max(w.hop.patience(realRest.Long), w.Rest.Short)
+	if b.Rest > 0 && h.Rest == 0 {
+		b.Rest = max(w.hop.patience(realRest.Long), w.Rest.Short)
 	}
 	if about.Staging.First, err = engine.FirstObjects(h.Objects); err != nil {
 		return about, err
 	}
 	about.Staging.HasRelay, about.Staging.Changes = h.Relay != nil, h.Changes
-	about.Staging.Input = &d.inputProfile
+	about.Staging.Input = &b.InputProfile
 	about.HopDescription = HopDescription{
 		Name: w.Name, Topics: w.Topics, Groups: w.Groups, Replicas: w.Processes[0].Replicas, Claims: h.Claims, Without: h.Without,
 		Requested: w.hop.requested, Hangs: slices.Contains(w.hop.requested, Hang), Outage: h.Outage,
 		Timing: h.timing, Health: h.Health,
-		Delivery: d.Delivery, Ordered: d.ordered, Schedule: w.withoutFaults(1), IDs: w.Rows.Count,
-		Holdings: d.holdings, Doubt: d.lostAtOnePace(), Services: make(map[string]json.RawMessage),
-		NotProtected: d.protection.Unprotected, ProtectionUnknown: d.protection.Unknown,
+		Delivery: b.Delivery, Ordered: b.HasOrder, Schedule: w.withoutFaults(1), IDs: w.Rows.Count,
+		Holdings: b.Holdings, Doubt: b.LostAtOnePace(), Services: make(map[string]json.RawMessage),
+		NotProtected: b.Protection.Unprotected, ProtectionUnknown: b.Protection.Unknown,
 	}
 	for _, s := range h.Services {
 		if about.Services[s.Protocol()], err = json.Marshal(s); err != nil {

@@ -20,6 +20,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/hopcheck/hopcheck/sim/decode"
+	"github.com/hopcheck/hopcheck/sim/internal/claims"
 	"github.com/hopcheck/hopcheck/sim/internal/effort"
 	"github.com/hopcheck/hopcheck/sim/redis"
 	"github.com/hopcheck/hopcheck/sim/rule"
@@ -99,7 +100,7 @@ var stated = map[string]struct {
 	"Objects":    {func(h *Hop) { h.Objects = "testdata/alike/objects" }, "settings/rates.json"},
 	"Sinks":      {func(h *Hop) { h.Sinks = []Sink{{Name: "topic logs", Role: Ignored}} }, "topic logs"},
 	"Filters":    {func(h *Hop) { h.Filters = true }, `"Filters":true`},
-	"Claims":     {func(h *Hop) { h.Claims = []Claim{InOrder, ExactlyOnce}; h.Records = 20 }, `"Claims":["in order","exactly once"]`},
+	"Claims":     {func(h *Hop) { h.Claims = []claims.Claim{claims.InOrder, claims.ExactlyOnce}; h.Records = 20 }, `"Claims":["in order","exactly once"]`},
 	"Strict":     {func(h *Hop) { h.Strict = true }, `"Strict":true`},
 	"Rules": {func(h *Hop) {
 		h.Rules = []Rule{rule.Func("anything goes", func(context.Context, *rule.Run) ([]string, error) { return nil, nil })}

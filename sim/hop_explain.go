@@ -32,7 +32,7 @@ func explained(err error, h *model.History) error {
 		}
 	}
 	text := conduct.Text(printed)
-	if errors.Is(err, errReadsNothing) && ending(h).inGo == "" {
+	if errors.Is(err, errReadsNothing) && ending(h).InGo == "" {
 		text += "\nIf it produces from HTTP requests, set Hop.Request, such as \"POST /orders\""
 	}
 	if limits := engine.NotServedIn(h); len(limits) > 0 {

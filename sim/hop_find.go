@@ -12,6 +12,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/internal/claims"
 	"github.com/hopcheck/hopcheck/sim/internal/run"
 	"github.com/hopcheck/hopcheck/sim/support/policy"
 )
@@ -26,37 +27,37 @@ func (h Hop) World(t *testing.T) (World, error) {
 
 // find runs the program without faults, first without records and then with them, and returns the world in which
 // it is tested. The error says why it cannot be tested.
-func (h *Hop) find(t *testing.T) (w World, d delivery, err error) {
+func (h *Hop) find(t *testing.T) (w World, b claims.Behaviour, err error) {
 	w, err = soundly(t, func() (w World, err error) {
-		if w, d, err = h.findTimed(nameOf(t), simulated(t, 1)); err == nil {
-			err = findUnprotected(&d, t, w)
+		if w, b, err = h.findTimed(nameOf(t), simulated(t, 1)); err == nil {
+			err = findUnprotected(&b, t, w)
 		}
 		return w, err
 	})
-	return w, d, err
+	return w, b, err
 }
 
 // findAsStated is [Hop.findBy] with the stated input only.
-func (h *Hop) findAsStated(name string, play runner) (World, delivery, error) {
+func (h *Hop) findAsStated(name string, play runner) (World, claims.Behaviour, error) {
 	stated := *h
 	*h = h.withDefaults()
 	if err := h.loadSamples(); err != nil {
-		return World{}, delivery{}, err
+		return World{}, claims.Behaviour{}, err
 	}
 	h.expectTombstones()
 	if err := h.check(); err != nil {
-		return World{}, delivery{}, err
+		return World{}, claims.Behaviour{}, err
 	}
 	f := finder{Hop: *h, w: h.world(name), healthResults: make(healthResults)}
 	f.play = f.watchingGroups(func(w World, pace Pace) (*model.History, error) { return play(w.Synced(), pace) }) // play may be the user's
 	if len(h.probedPrograms()) > 0 {
 		f.play = f.healthResults.collect(f.play)
 	}
-	f.d.timing = h.timing
+	f.d.Timing = h.timing
 	f.d.Delivery = props.Delivery{
 		MayWait:   h.timing.MayWait(),
 		Compacted: strings.Contains(h.Config["cleanup.policy"], "compact"), Sinks: h.Sinks, Filters: h.Filters,
-		Claims: claimNames(h.Claims), Rules: ruleNames(h.Rules), Strict: h.Strict,
+		Claims: claims.ClaimNames(h.Claims), Rules: ruleNames(h.Rules), Strict: h.Strict,
 	}
 	for _, step := range []func() error{
 		f.readFirstRows, f.readObjects, f.findInput, f.findSource, f.emptyInput, f.orderRequests, f.findTopics, f.findJoins,
@@ -72,13 +73,13 @@ func (h *Hop) findAsStated(name string, play runner) (World, delivery, error) {
 	if err := f.findFuture(); err != nil {
 		return f.w, f.d, err
 	}
-	if h.unclaimed && f.d.any(withIDs) && f.d.any(blindTable) {
-		f.d.Claims = append(f.d.Claims, string(sameTotals))
+	if h.unclaimed && f.d.HasSink(claims.HasIDs) && f.d.HasSink(claims.IsTableWithoutIDs) {
+		f.d.Claims = append(f.d.Claims, string(claims.SameTotals))
 	}
-	f.w.Properties, f.w.Measured = f.d.properties()
-	f.w.hop.perRecord = f.d.inputProfile.TimePerRecord
-	f.d.cacheReviews()
-	f.w.hop.referee, f.w.hop.rules = newReferee(f.d), h.Rules
+	f.w.Properties, f.w.Measured = f.d.Properties()
+	f.w.hop.perRecord = f.d.InputProfile.TimePerRecord
+	f.d.CacheReviews()
+	f.w.hop.referee, f.w.hop.rules = claims.NewJudge(f.d), h.Rules
 	addEvidence(&f.w, f.d)
 	return f.w.Synced(), f.d, nil
 }
@@ -88,7 +89,7 @@ type finder struct {
 	Hop
 	play runner
 	w    World
-	d    delivery
+	d    claims.Behaviour
 	// seen is the last run at the usual pace, and paces has its input.
 	seen  *model.History
 	paces paces
@@ -178,8 +179,8 @@ func (f *finder) findSettle() error {
 	if early.RealTime() || f.d.Rest > 0 || f.timing.OnlyBySize() {
 		return nil
 	}
-	d := f.d.learn(early)
-	complete := d.any(withIDs) && !f.Filters && len(props.Lost(d.Delivery).Check(early)) == 0
+	b := f.d.WithBaseline(early)
+	complete := b.HasSink(claims.HasIDs) && !f.Filters && len(props.Lost(b.Delivery).Check(early)) == 0
 	f.w.hop.settle = f.timing.UntilNextFlush(engine.LongSettle)
 	if engine.AwaitsTableCommit(early) {
 		f.w.hop.settle = max(f.w.hop.settle, engine.TableWait)
@@ -217,11 +218,11 @@ func (f *finder) startsAgain() error {
 	if f.seen.RealTime() {
 		return nil
 	}
-	d := f.d.learn(f.seen)
-	if !f.Filters && d.any(withIDs) {
-		d.Reference = d.Reference.General() // a server may answer otherwise, and get fewer requests
+	b := f.d.WithBaseline(f.seen)
+	if !f.Filters && b.HasSink(claims.HasIDs) {
+		b.Reference = b.Reference.General() // a server may answer otherwise, and get fewer requests
 	}
-	works := []props.Property{props.Lost(d.Delivery), props.Stuck(d.Delivery)}
+	works := []props.Property{props.Lost(b.Delivery), props.Stuck(b.Delivery)}
 	if len(props.Judge(f.seen, works)) > 0 {
 		return nil // the campaign will say so
 	}
@@ -264,9 +265,9 @@ func (f *finder) findSinks() error {
 	f.paces.world, f.paces.lingers = f.w, true
 	runs := []*model.History{f.seen}
 	// A join may work only with the one replica of the other paces.
-	if first := f.d.learn(f.seen); len(first.holdings)+len(f.d.Joins) > 0 && !f.seen.TimedOut() {
+	if first := f.d.WithBaseline(f.seen); len(first.Holdings)+len(f.d.Joins) > 0 && !f.seen.TimedOut() {
 		others := []Pace{BacklogPace, SlowPace}
-		if first.any(withoutIDs) && f.Records > 1 {
+		if first.HasSink(claims.LacksIDs) && f.Records > 1 {
 			others = append(others, HalfPace)
 		}
 		more, err := f.paces.play(f.play, others...)
@@ -275,34 +276,34 @@ func (f *finder) findSinks() error {
 		}
 		runs = append(runs, more...)
 	}
-	d := f.d.learn(runs...)
-	if len(runs) > 1 && f.Records > 1 && d.NeedsTail() {
+	b := f.d.WithBaseline(runs...)
+	if len(runs) > 1 && f.Records > 1 && b.NeedsTail() {
 		tail, err := f.paces.play(f.play, TailPace)
 		if err != nil {
 			return err
 		}
 		if len(tail) > 0 {
-			f.d.tail = tail[0]
-			d = f.d.learn(runs...)
+			f.d.TailRun = tail[0]
+			b = f.d.WithBaseline(runs...)
 		}
 	}
-	f.d = d
+	f.d = b
 	err := cmp.Or(checkSinksWork(f.d), checkRequestsHaveRecords(f.d), checkStatedKeys(f.d), checkStatedLinks(f.d), checkTestable(f.d))
 	f.d.Reference = f.d.Reference.General()
 	return err
 }
 
 // addEvidence makes a campaign count what shows that it has tested something.
-func addEvidence(w *World, d delivery) {
+func addEvidence(w *World, b claims.Behaviour) {
 	if !slices.Contains(w.Without, "crash") {
 		w.Sometimes = []props.Sometimes{props.SometimesCrash()}
 	}
-	w.Evidence = []props.Evidence{{Name: recordsJudged, Count: func(h *model.History) int { return countInput(h, d.Topic) }}}
+	w.Evidence = []props.Evidence{{Name: recordsJudged, Count: func(h *model.History) int { return claims.CountInput(h, b.Topic) }}}
 	for _, name := range w.Procs() {
 		w.Evidence = append(w.Evidence, props.Evidence{Name: name, Count: func(h *model.History) int {
 			reads := slices.ContainsFunc(h.Events(), func(e model.Event) bool {
 				return e.Proc == name && e.Op == "Fetch" && slices.ContainsFunc(e.Parts, func(p model.Part) bool {
-					return p.Topic == d.Topic
+					return p.Topic == b.Topic
 				})
 			})
 			if reads {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/internal/collection"
 	"github.com/hopcheck/hopcheck/sim/support/manual"
 )
 
@@ -97,7 +98,7 @@ func CommitsElsewhere(h *model.History) error {
 		if e := &h.Events()[i]; e.Kind == model.Request && strings.HasSuffix(e.Op, "OffsetCommit") {
 			for _, p := range e.Parts {
 				by := [2]string{props.HopOf(e.Proc), e.Group}
-				commits[by] = including(commits[by], p.Topic)
+				commits[by] = collection.Including(commits[by], p.Topic)
 			}
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/internal/message"
 	"github.com/hopcheck/hopcheck/sim/support/health"
 )
 
@@ -41,11 +42,11 @@ func (h Hop) healthChecks() health.Checks {
 
 func (h Hop) checkHealthFields() error {
 	if h.Health != "" && h.Pipeline != nil {
-		return wrongf("%s is for one program. With %s, state it for each program there", healthField, field("Pipeline", "programs"))
+		return message.Wrongf("%s is for one program. With %s, state it for each program there", message.HealthField, message.Field("Pipeline", "programs"))
 	}
 	for _, p := range h.probedPrograms() {
 		if _, err := health.Parse(p.Health); err != nil {
-			return wrongf("%s: %v", healthField, err)
+			return message.Wrongf("%s: %v", message.HealthField, err)
 		}
 	}
 	return nil
@@ -89,7 +90,7 @@ func (f *finder) checkProbesPass() error {
 	for _, p := range f.probedPrograms() {
 		probe := f.w.hop.health[p.Name]
 		if probe.Command != "" && !f.seen.RealTime() {
-			return wrongf(`%s: a simulation runs no command. Want ":8088/health" for HTTP, or ":8088" for TCP`, healthField)
+			return message.Wrongf(`%s: a simulation runs no command. Want ":8088/health" for HTTP, or ":8088" for TCP`, message.HealthField)
 		}
 		if f.healthResults.hasPassed(p.Name) {
 			continue
@@ -99,8 +100,8 @@ func (f *finder) checkProbesPass() error {
 		if last := f.healthResults[p.Name]; last != nil {
 			reason = last.Note
 		}
-		return errorf(`%w: %s has never passed its health check, in runs without faults: %s. Check %s. It is such as ":8088/health"`,
-			ErrNotTested, engine.Replica(p.Name, 0), reason, healthField)
+		return message.Errorf(`%w: %s has never passed its health check, in runs without faults: %s. Check %s. It is such as ":8088/health"`,
+			ErrNotTested, engine.Replica(p.Name, 0), reason, message.HealthField)
 	}
 	return nil
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/decode"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/input"
+	"github.com/hopcheck/hopcheck/sim/internal/collection"
 	"github.com/hopcheck/hopcheck/sim/rows"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/policy"
@@ -79,11 +80,11 @@ func (f *finder) findShapes() error {
 	}
 	maker.makesWholeFloods, all.floodWarning = flood.end == "", flood.warning(f.Records)
 	whyNoFlood, canMakeFlood := f.whyNoFlood(flood)
-	f.d.inputProfile = policy.InputProfile{
+	f.d.InputProfile = policy.InputProfile{
 		FloodSize: f.flood, WhyNoFlood: whyNoFlood, WhyNoGaps: engine.WhyNoGaps(f.seen),
-		TimePerRecord: f.timing.TimePerRecord(engine.TimePerRecord(f.d.runs...), f.Records),
+		TimePerRecord: f.timing.TimePerRecord(engine.TimePerRecord(f.d.Baseline...), f.Records),
 	}
-	situations, omissions := f.d.newProfile().SpecialInputShapes(simulationCapabilities)
+	situations, omissions := f.d.NewProfile().SpecialInputShapes(simulationCapabilities)
 	f.w.hop.inputs = append(f.w.hop.inputs, situations...)
 	f.w.hop.untestedInputShapes = omissions
 	for _, o := range omissions {
@@ -144,7 +145,7 @@ func (h Hop) reader() rows.Reader {
 func (h Hop) Keys() (names []string) {
 	for _, s := range h.Sinks {
 		if s.Key != "" {
-			names = including(names, s.Key)
+			names = collection.Including(names, s.Key)
 		}
 	}
 	return names

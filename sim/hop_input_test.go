@@ -12,6 +12,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/internal/claims"
 	"github.com/hopcheck/hopcheck/sim/internal/effort"
 	. "github.com/hopcheck/hopcheck/sim/internal/testprograms"
 	"github.com/hopcheck/hopcheck/sim/rows"
@@ -74,7 +75,7 @@ func TestOnlyPartOfFlood(t *testing.T) {
 	only := []int{7, 100, 300, 559}
 	for n, want := range map[int]int{3: 0, 4: 1} {
 		res, err := sim.Run(t, w, schedule.Schedule{World: w.Name, Input: schedule.Flood, Only: only[:n]})
-		if err != nil || len(res.Broken) != want || sim.CountInput(res.History, "orders") != n {
+		if err != nil || len(res.Broken) != want || claims.CountInput(res.History, "orders") != n {
 			t.Errorf("%d records: %v, %+v", n, err, res)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/input"
+	"github.com/hopcheck/hopcheck/sim/internal/claims"
 	"github.com/hopcheck/hopcheck/sim/internal/dates"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
@@ -20,19 +21,19 @@ const windowsEndIn = 3 * 24 * time.Hour
 
 // findBy is [Hop.findTimed] with a given timing. A program that leaves the end of its input unwritten may
 // wait for a window of event time to end. It gets a second try, with later records.
-func (h *Hop) findBy(name string, run runner) (World, delivery, error) {
+func (h *Hop) findBy(name string, run runner) (World, claims.Behaviour, error) {
 	stated := *h
-	w, d, err := h.findJoined(name, run)
+	w, b, err := h.findJoined(name, run)
 	silent := errors.As(err, new(NoEffect))
-	if h.Request != "" || d.Entities || h.timing.OnlyBySize() || len(d.runs) == 0 || !silent && (err != nil || d.runs[0].RealTime() || !leavesWindowsOpen(d)) {
-		return w, d, err
+	if h.Request != "" || b.Entities || h.timing.OnlyBySize() || len(b.Baseline) == 0 || !silent && (err != nil || b.Baseline[0].RealTime() || !leavesWindowsOpen(b)) {
+		return w, b, err
 	}
-	later := h.laterFor(w, d)
-	try := func(by time.Duration) (Hop, World, delivery, bool) {
+	later := h.laterFor(w, b)
+	try := func(by time.Duration) (Hop, World, claims.Behaviour, bool) {
 		h, later := stated, later
 		later.By, h.later = by, &later
-		w, d, err := h.findJoined(name, run)
-		return h, w, d, err == nil && !leavesWindowsOpen(d) && (!silent || !d.runs[0].TimedOut())
+		w, b, err := h.findJoined(name, run)
+		return h, w, b, err == nil && !leavesWindowsOpen(b) && (!silent || !b.Baseline[0].TimedOut())
 	}
 	closing, closed, found, helps := try(windowsEndIn)
 	if helps && !silent { // If any further records help, it waits for a full batch. Later ones would hide that mistake.
@@ -40,7 +41,7 @@ func (h *Hop) findBy(name string, run runner) (World, delivery, error) {
 		helps = !anyHelp
 	}
 	if !helps {
-		return w, d, err
+		return w, b, err
 	}
 	*h = closing
 	return closed, found, nil
@@ -48,35 +49,35 @@ func (h *Hop) findBy(name string, run runner) (World, delivery, error) {
 
 // leavesWindowsOpen reports whether some run without faults looks as if its last windows had not ended: it has written or
 // committed nothing for the last record of each partition.
-func leavesWindowsOpen(d delivery) bool {
-	return slices.ContainsFunc(d.runs, func(h *model.History) bool {
+func leavesWindowsOpen(b claims.Behaviour) bool {
+	return slices.ContainsFunc(b.Baseline, func(h *model.History) bool {
 		if h.TimedOut() {
 			return !slices.ContainsFunc(h.Events(), func(e model.Event) bool { return e.Kind == model.Exit && !engine.Succeeded(&e) })
 		}
-		account := d.Account(h)
-		if !d.any(withIDs) {
-			return d.any(judged) && !slices.ContainsFunc(account.Sinks, func(s props.Holding) bool { return s.Role == Results && s.Rows > 0 })
+		account := b.Account(h)
+		if !b.HasSink(claims.HasIDs) {
+			return b.HasSink(claims.IsJudged) && !slices.ContainsFunc(account.Sinks, func(s props.Holding) bool { return s.Role == Results && s.Rows > 0 })
 		}
 		written := make(map[int32]bool) // of the last record
 		for _, f := range account.Records {
 			written[f.Position.Partition] = len(f.Effects) > 0
 		}
-		return !d.Filters && len(written) > 0 && !slices.Contains(slices.Collect(maps.Values(written)), true)
+		return !b.Filters && len(written) > 0 && !slices.Contains(slices.Collect(maps.Values(written)), true)
 	})
 }
 
 // laterFor returns the later records for a hop, from its runs without them.
-func (h *Hop) laterFor(w World, d delivery) input.Later {
+func (h *Hop) laterFor(w World, b claims.Behaviour) input.Later {
 	now := w.begins()
-	if d.runs[0].RealTime() {
+	if b.Baseline[0].RealTime() {
 		now = time.Now()
 	}
 	later := input.Later{
 		Timestamp: now.Truncate(24 * time.Hour).Add(-windowsEndIn), Fields: make(map[string]time.Time),
-		Uncommitted: d.Rest > 0 || slices.ContainsFunc(d.runs, (*model.History).TimedOut),
+		Uncommitted: b.Rest > 0 || slices.ContainsFunc(b.Baseline, (*model.History).TimedOut),
 	}
 	var all []dates.Date
-	for _, first := range d.input {
+	for _, first := range b.FirstInput {
 		for _, in := range engine.WithRelated(first) {
 			all = append(all, dates.InJSON(h.reader().RecordJSON(tap.Raw{Topic: in.Topic, Value: in.Value}))...)
 		}
@@ -91,8 +92,8 @@ func (h *Hop) laterFor(w World, d delivery) input.Later {
 
 // sendLater adds the later records to the input, if the hop has them.
 func (f *finder) sendLater() {
-	f.d.Windows = f.later != nil && f.d.claims(ExactlyOnce) // at least once allows a window to be written again
-	if f.source.Later, f.d.later = f.later, f.later; f.later != nil && f.later.Uncommitted {
+	f.d.Windows = f.later != nil && f.d.ClaimsAny(claims.ExactlyOnce) // at least once allows a window to be written again
+	if f.source.Later, f.d.LaterRecords = f.later, f.later; f.later != nil && f.later.Uncommitted {
 		f.w.Classify = input.Classify
 	}
 }

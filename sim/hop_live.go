@@ -5,6 +5,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/internal/claims"
 	"github.com/hopcheck/hopcheck/sim/support/protect"
 )
 
@@ -19,7 +20,7 @@ type FoundHop struct {
 	Delivery props.Delivery
 	Sinks    []string
 	// Claims says which guarantee a property checks, by the name of the property: "lost/orders".
-	Claims map[string]Claim
+	Claims map[string]claims.Claim
 	// Holdings are what the sinks hold without faults. Runs are the histories that Delivery has its reference from:
 	// [props.Delivery.Learn] of them gives the one for their input.
 	Holdings []props.Holding
@@ -43,20 +44,20 @@ func (h Hop) Find(name string, run func(World) (*model.History, error)) (f Found
 //
 // For Hopcheck's commands.
 func (h Hop) FindPaced(name string, run func(World, Pace) (*model.History, error)) (f FoundHop, err error) {
-	w, d, err := h.findTimed(name, run)
-	f = FoundHop{w, d.Topic, d.Group, d.Delivery, d.sinks(), make(map[string]Claim), d.holdings, d.runs, nil, nil, d.ordered}
-	for _, note := range d.inputNotes() {
-		f.Notes, f.FlagNotes = append(f.Notes, note.inGo), append(f.FlagNotes, note.inExec)
+	w, b, err := h.findTimed(name, run)
+	f = FoundHop{w, b.Topic, b.Group, b.Delivery, b.SinksWithoutPaths(), make(map[string]claims.Claim), b.Holdings, b.Baseline, nil, nil, b.HasOrder}
+	for _, note := range b.InputNotes() {
+		f.Notes, f.FlagNotes = append(f.Notes, note.InGo), append(f.FlagNotes, note.InExec)
 	}
-	for _, g := range d.guarantees() {
-		f.Claims[g.Name] = g.claim
+	for _, g := range b.Guarantees() {
+		f.Claims[g.Name] = g.Claim
 	}
 	return f, err
 }
 
 // Tally returns an empty tally for runs of the program.
 func (f FoundHop) Tally() *Tally {
-	return delivery{Delivery: f.Delivery, holdings: f.Holdings, ordered: f.ordered, runs: f.Runs}.tally()
+	return &Tally{claims.Behaviour{Delivery: f.Delivery, Holdings: f.Holdings, HasOrder: f.ordered, Baseline: f.Runs}.NewTally()}
 }
 
 // Draft returns a world with the program, but without topics, input and properties.
@@ -75,7 +76,7 @@ func (f *FoundHop) SetBlind(rules []string) {
 
 // SetUnprotected notes kinds of write for the bounds of a report. A caller of [Hop.Find] finds them itself.
 func (f *FoundHop) SetUnprotected(unprotected, unknown []string) {
-	f.World.hop.referee.protection = protect.Findings{Unprotected: unprotected, Unknown: unknown}
+	f.World.hop.referee.Protection = protect.Findings{Unprotected: unprotected, Unknown: unknown}
 }
 
 // ReferenceInput returns the part of some input from which a reference learns. Under [OncePerEvent] it has each
@@ -83,5 +84,5 @@ func (f *FoundHop) SetUnprotected(unprotected, unknown []string) {
 //
 // For Hopcheck's commands.
 func (h Hop) ReferenceInput(all []Input) (kept []Input) {
-	return baselineInput(all, slices.Contains(h.Claims, OncePerEvent))
+	return baselineInput(all, slices.Contains(h.Claims, claims.OncePerEvent))
 }

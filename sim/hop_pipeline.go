@@ -11,6 +11,9 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/internal/claims"
+	"github.com/hopcheck/hopcheck/sim/internal/collection"
+	"github.com/hopcheck/hopcheck/sim/internal/message"
 )
 
 // Program is one of [Hop].Pipeline.
@@ -21,7 +24,7 @@ type Program struct {
 	// Replicas is how many processes run it, default 1.
 	Replicas int
 	// Claims are about what this program reads and writes itself: [AtLeastOnce], [AtMostOnce] or [ExactlyOnce].
-	Claims []Claim
+	Claims []claims.Claim
 	// Health is its liveness probe, as in [Hop].
 	Health string
 }
@@ -30,19 +33,19 @@ var programName = regexp.MustCompile(`^[a-z][a-z0-9-]{0,39}$`)
 
 // checkPipeline returns an error for a mistake in Pipeline.
 func (h Hop) checkPipeline() error {
-	pipeline := field("Pipeline", "programs")
+	pipeline := message.Field("Pipeline", "programs")
 	for i, p := range h.Pipeline {
-		switch all := []Claim{AtLeastOnce, AtMostOnce, ExactlyOnce}; {
+		switch all := []claims.Claim{claims.AtLeastOnce, claims.AtMostOnce, claims.ExactlyOnce}; {
 		case h.Relay != nil || h.Group != "":
-			return wrongf("%s and %s are for one program. With %s, name each program there", relayField, groupField, pipeline)
+			return message.Wrongf("%s and %s are for one program. With %s, name each program there", message.RelayField, message.GroupField, pipeline)
 		case !programName.MatchString(p.Name) || p.Name == props.HopOf(engine.Feeder) || p.Name == "supervisor":
-			return wrongf(`%s: %q cannot be a name. Use lower case letters, digits and "-"`, pipeline, p.Name)
+			return message.Wrongf(`%s: %q cannot be a name. Use lower case letters, digits and "-"`, pipeline, p.Name)
 		case p.Run == nil || slices.ContainsFunc(h.Pipeline[:i], func(other Program) bool { return other.Name == p.Name }):
-			return wrongf("%s: %s has no Run, or is there twice", pipeline, p.Name)
+			return message.Wrongf("%s: %s has no Run, or is there twice", pipeline, p.Name)
 		case p.Replicas < 0 || p.Replicas > mostReplicas:
-			return wrongf("%s: %s has %d replicas: want 1 to %d", pipeline, p.Name, p.Replicas, mostReplicas)
-		case slices.ContainsFunc(p.Claims, func(c Claim) bool { return !slices.Contains(all, c) }):
-			return wrongf("%s: %s claims %q. One program can claim %q; state other claims for the whole", pipeline, p.Name, p.Claims, all)
+			return message.Wrongf("%s: %s has %d replicas: want 1 to %d", pipeline, p.Name, p.Replicas, mostReplicas)
+		case slices.ContainsFunc(p.Claims, func(c claims.Claim) bool { return !slices.Contains(all, c) }):
+			return message.Wrongf("%s: %s claims %q. One program can claim %q; state other claims for the whole", pipeline, p.Name, p.Claims, all)
 		}
 	}
 	return nil
@@ -118,7 +121,7 @@ func (f *finder) ownTopics() []string {
 	users := make(map[string][]string) // by topic
 	for _, x := range model.Requests(f.seen, "Produce", "Fetch") {
 		for _, p := range x.Request.Parts {
-			users[p.Topic] = including(users[p.Topic], props.HopOf(x.Request.Proc))
+			users[p.Topic] = collection.Including(users[p.Topic], props.HopOf(x.Request.Proc))
 		}
 	}
 	audit := model.Audit(f.seen)
@@ -135,18 +138,18 @@ func (f *finder) connect() error {
 	}
 	var hops []props.Hop
 	for _, p := range f.Pipeline {
-		hops = append(hops, props.Hop{Name: p.Name, Claims: claimNames(p.Claims)})
+		hops = append(hops, props.Hop{Name: p.Name, Claims: claims.ClaimNames(p.Claims)})
 	}
 	f.d.Pipeline = f.d.Connect(f.seen, hops)
-	f.d.Pipeline.Decisions = f.d.Decisions(f.d.runs...)
+	f.d.Pipeline.Decisions = f.d.Decisions(f.d.Baseline...)
 	for _, p := range f.Pipeline {
-		if f.d.writes(p.Name, judged) || p.Claims == nil {
+		if f.d.ProgramWrites(p.Name, claims.IsJudged) || p.Claims == nil {
 			continue
 		}
 		reads, _ := readingOf(f.seen, p.Name)
 		return fmt.Errorf("%w: %s writes nothing that can be judged, in a run without faults. It reads %s. Give it its databases and "+
 			"web services, or take back its claim\nwithout faults:%s", ErrNotTested, p.Name, cmp.Or(strings.Join(reads, " and "), "no topic"),
-			props.HoldingLines(f.d.holdings))
+			props.HoldingLines(f.d.Holdings))
 	}
 	return nil
 }

@@ -10,6 +10,9 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/internal/claims"
+	"github.com/hopcheck/hopcheck/sim/internal/collection"
+	"github.com/hopcheck/hopcheck/sim/internal/message"
 	"github.com/hopcheck/hopcheck/sim/request"
 )
 
@@ -17,18 +20,18 @@ import (
 func (h Hop) checkSource() error {
 	switch {
 	case h.Rest < 0:
-		return wrongf("%s is %v: want a time above 0", restField, h.Rest)
-	case h.Request == "" && slices.Contains(h.Claims, AllOrNothing):
-		return wrongf("%s: %q needs %s. A record of a topic must have all its rows anyway", claimsField, AllOrNothing, requestField)
+		return message.Wrongf("%s is %v: want a time above 0", message.RestField, h.Rest)
+	case h.Request == "" && slices.Contains(h.Claims, claims.AllOrNothing):
+		return message.Wrongf("%s: %q needs %s. A record of a topic must have all its rows anyway", message.ClaimsField, claims.AllOrNothing, message.RequestField)
 	case h.Request == "" && h.retries:
-		return wrongf("%s: %q needs %s. For records that a producer sends twice, use %q", withField, Retries, requestField, Resent)
+		return message.Wrongf("%s: %q needs %s. For records that a producer sends twice, use %q", message.WithField, Retries, message.RequestField, Resent)
 	case h.Request == "":
 		return nil
 	case h.Topic != "" || h.Group != "" || len(h.With) > 0:
-		return wrongf("%s, %s and %s are about an input topic, but with %s the input is requests", topicField, groupField, withField, requestField)
+		return message.Wrongf("%s, %s and %s are about an input topic, but with %s the input is requests", message.TopicField, message.GroupField, message.WithField, message.RequestField)
 	}
 	if _, err := request.Parse(h.Request); err != nil {
-		return wrongf("%s: %w", requestField, err)
+		return message.Wrongf("%s: %w", message.RequestField, err)
 	}
 	return nil
 }
@@ -44,7 +47,7 @@ func (f *finder) findListener() error {
 		} else if f.seen.RealTime() {
 			where = fmt.Sprintf("the port in the variable PORT (name another one as in '%s :8080%s')", t.Method, t.Path)
 		}
-		return errorf("the program does not listen at %s%s", where, ending(f.seen))
+		return message.Errorf("the program does not listen at %s%s", where, ending(f.seen))
 	}
 	f.w.Input = f.input(f.d.Topic)
 	addStatedTopics(&f.w, f.Sinks)
@@ -54,7 +57,7 @@ func (f *finder) findListener() error {
 // orderRequests lets the requests of one key follow each other, if an order is claimed. A program can keep that order only if
 // it sees the key.
 func (f *finder) orderRequests() error {
-	if f.Request == "" || !f.d.claims(InOrder, LatestWins) {
+	if f.Request == "" || !f.d.ClaimsAny(claims.InOrder, claims.LatestWins) {
 		return nil
 	}
 	t, _ := request.Parse(f.Request) // see checkSource
@@ -63,8 +66,8 @@ func (f *finder) orderRequests() error {
 	for _, in := range f.w.Input(rand.New(rand.NewPCG(1, 1))) {
 		key, marked := t.Key("", in.Key)
 		if len(key) == 0 || !marked && !counted && !bytes.Contains(fmt.Appendf(nil, "%s %s", in.Value, in.Headers), key) {
-			return wrongf(`%s: only requests with the same key have an order. Put the mark {n} where the key is, as in `+
-				`{"id":"{id}","customer":"c-{n}"}, or give each record a key that is also in its value`, claimsField)
+			return message.Wrongf(`%s: only requests with the same key have an order. Put the mark {n} where the key is, as in `+
+				`{"id":"{id}","customer":"c-{n}"}, or give each record a key that is also in its value`, message.ClaimsField)
 		}
 	}
 	return nil
@@ -86,22 +89,22 @@ func accepts(h *model.History) error {
 	if err := breaksOff(h); err != nil {
 		return err
 	}
-	answer := wordsf("%s", model.Printable(first))
+	answer := message.Wordsf("%s", model.Printable(first))
 	if first == "" {
-		answer = wordsf("nothing%s", ending(h))
+		answer = message.Wordsf("nothing%s", ending(h))
 	}
-	return errorf("%w: %d of %d requests got 2xx in a run without faults. The program answered %s", ErrNotTested,
-		accepted, countInput(h, model.HTTPRequests), answer)
+	return message.Errorf("%w: %d of %d requests got 2xx in a run without faults. The program answered %s", ErrNotTested,
+		accepted, claims.CountInput(h, model.HTTPRequests), answer)
 }
 
 // claimAtomic adds the default claim of a program that writes rows and records for requests.
 func (f *finder) claimAtomic() error {
-	switch can := len(f.d.ofRequests()) > 0; {
-	case !can && f.d.claims(AllOrNothing):
+	switch can := len(f.d.RequestGuarantees()) > 0; {
+	case !can && f.d.ClaimsAny(claims.AllOrNothing):
 		return fmt.Errorf("%w: %q is claimed, but requests have results in only one topic or table\nwithout faults:%s",
-			ErrNotTested, AllOrNothing, props.HoldingLines(f.d.holdings))
-	case can && f.d.any(tableWithIDs) && f.d.any(topicWithIDs) && (f.unclaimed || f.d.claims(ExactlyOnce)):
-		f.d.Claims = including(f.d.Claims, string(AllOrNothing))
+			ErrNotTested, claims.AllOrNothing, props.HoldingLines(f.d.Holdings))
+	case can && f.d.HasSink(claims.IsTableWithIDs) && f.d.HasSink(claims.IsTopicWithIDs) && (f.unclaimed || f.d.ClaimsAny(claims.ExactlyOnce)):
+		f.d.Claims = collection.Including(f.d.Claims, string(claims.AllOrNothing))
 	}
 	return nil
 }

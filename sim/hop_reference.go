@@ -12,6 +12,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/input"
+	"github.com/hopcheck/hopcheck/sim/internal/claims"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/policy"
 )
@@ -63,7 +64,7 @@ func pacesFor(w World, s schedule.Schedule) (p *paces, name string, err error) {
 	}
 	s.Faults = nil // they can postpone records
 	p = &paces{world: w, only: s.Only, lingers: true}
-	p.oncePerEvent = w.hop.referee != nil && w.hop.referee.claims(OncePerEvent)
+	p.oncePerEvent = w.hop.referee != nil && w.hop.referee.ClaimsAny(claims.OncePerEvent)
 	draw, err := w.inputFor(s)
 	p.world.hop.inputTiming = policy.TimingOf(s)
 	p.world.Input = func(*rand.Rand) []Input { return draw(trafficRand(s.Seed)) } // also in a run with another seed

@@ -7,6 +7,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/internal/claims"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/staging"
 )
@@ -46,12 +47,12 @@ func (h Hop) refuseFields() error {
 }
 
 // refuseSinks returns a refusal for a sink that no audit of real servers can read, or that is written only after later records.
-func refuseSinks(d delivery) error {
-	if d.later != nil {
+func refuseSinks(b claims.Behaviour) error {
+	if b.LaterRecords != nil {
 		return refusal{"windows of event time", "test the binary of the program by `live exec`"}
 	}
-	for _, sink := range d.sinks() {
-		served := slices.ContainsFunc(d.holdings, func(h props.Holding) bool { return h.Sink == sink && h.Database })
+	for _, sink := range b.SinksWithoutPaths() {
+		served := slices.ContainsFunc(b.Holdings, func(h props.Holding) bool { return h.Sink == sink && h.Database })
 		if kind, _ := props.SplitSink(sink); !served && sink != "objects" && kind != props.TopicSink {
 			return refusal{"writes to " + sink, "only a simulation sees them"}
 		}
@@ -61,7 +62,7 @@ func refuseSinks(d delivery) error {
 
 // refuseDate returns a refusal if a program has other results today than at Hop.Date. d has the baseline of that date.
 func refuseDate(d props.Delivery, atDate, today *model.History) error {
-	f, same := finder{d: delivery{Delivery: d}}, []props.Property{
+	f, same := finder{d: claims.Behaviour{Delivery: d}}, []props.Property{
 		props.Lost(d), props.Duplicate(d), props.SameTotals(d), props.SameValues(d), props.Stuck(d),
 	}
 	then, now := f.written(atDate), f.written(today)

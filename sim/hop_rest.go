@@ -8,6 +8,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/internal/message"
 	"github.com/hopcheck/hopcheck/sim/internal/run"
 )
 
@@ -84,6 +85,6 @@ func (f *finder) tookInput() error {
 	if len(reads) == 0 {
 		return readsNothing(f.seen)
 	}
-	_, err := chosen(topicField, f.d.Topic, "reads", reads)
+	_, err := chosen(message.TopicField, f.d.Topic, "reads", reads)
 	return err
 }

@@ -7,17 +7,19 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/internal/claims"
+	"github.com/hopcheck/hopcheck/sim/internal/message"
 	"github.com/hopcheck/hopcheck/sim/rule/collect"
 	"github.com/hopcheck/hopcheck/sim/support/protect"
 )
 
 func (h Hop) checkRules() error {
 	if err := collect.Check(h.Rules); err != nil {
-		return wrongf("%s%w", inRules, err)
+		return message.Wrongf("%s%w", message.InRules, err)
 	}
 	for _, r := range h.Rules {
-		if slices.Contains(allClaims(), Claim(r.Name)) {
-			return wrongf("%s: %q is the name of a claim: give the rule another one", rulesField, r.Name)
+		if slices.Contains(claims.AllClaims(), claims.Claim(r.Name)) {
+			return message.Wrongf("%s: %q is the name of a claim: give the rule another one", message.RulesField, r.Name)
 		}
 	}
 	return nil
@@ -31,10 +33,10 @@ func ruleNames(rules []Rule) (names []string) {
 }
 
 // findUnprotected finds the rules that cannot see a loss, and the writes that nothing protects.
-func findUnprotected(d *delivery, t *testing.T, w World) (err error) {
+func findUnprotected(b *claims.Behaviour, t *testing.T, w World) (err error) {
 	w = w.WithDefaults()
 	test := protect.Test{
-		Runs: d.runs, Delivery: d.Delivery, Holdings: d.holdings, Procs: w.Procs(), Claimed: w.Properties, Questions: d.open,
+		Runs: b.Baseline, Delivery: b.Delivery, Holdings: b.Holdings, Procs: w.Procs(), Claimed: w.Properties, Questions: b.OpenQuestions,
 		Rules: w.hop.rules,
 	}
 	test.Play = func(withProgram bool, look func(protect.End)) error {
@@ -50,10 +52,10 @@ func findUnprotected(d *delivery, t *testing.T, w World) (err error) {
 		})
 		return err
 	}
-	if d.Blind, err = test.Blind(context.Background()); err == nil {
-		d.protection = test.Find(context.Background())
+	if b.Blind, err = test.Blind(context.Background()); err == nil {
+		b.Protection = test.Find(context.Background())
 	}
-	w.hop.referee.Blind, w.hop.referee.protection = d.Blind, d.protection
+	w.hop.referee.Blind, w.hop.referee.Protection = b.Blind, b.Protection
 	return err
 }
 

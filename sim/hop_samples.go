@@ -9,6 +9,9 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/input"
+	"github.com/hopcheck/hopcheck/sim/internal/claims"
+	"github.com/hopcheck/hopcheck/sim/internal/collection"
+	"github.com/hopcheck/hopcheck/sim/internal/message"
 	"github.com/hopcheck/hopcheck/sim/request"
 )
 
@@ -31,22 +34,22 @@ func ofInput(err error) error {
 	if err == nil {
 		return nil
 	}
-	return wrongf("%s%w", inInput, err)
+	return message.Wrongf("%s%w", message.InInput, err)
 }
 
 // findSource completes the input, now that its topic is known.
 func (f *finder) findSource() error {
 	if slices.Contains(f.requested, Wipe) && !f.seen.RealTime() {
-		return wrongf("%s: a simulation has no files for the fault %q. Use `live exec --state FOLDER --with %s`", withField, Wipe, Wipe)
+		return message.Wrongf("%s: a simulation has no files for the fault %q. Use `live exec --state FOLDER --with %s`", message.WithField, Wipe, Wipe)
 	}
 	f.sendLater()
 	f.w.hop.source, f.d.Joins, f.d.Entities = f.source, slices.Clone(f.source.Further), f.source.HasEntities()
 	if f.d.Entities && f.Request != "" {
-		return wrongf("%s is for records, and the input is HTTP requests", entityField)
+		return message.Wrongf("%s is for records, and the input is HTTP requests", message.EntityField)
 	}
 	if first, second, field := f.source.SharedID(); field != "" {
-		f.d.entityHint = new(wordsf("%s and %s have the same %s, but got different IDs. If they are events of one entity, say so by %s",
-			first, second, field, words{"Input", fmt.Sprintf("Entity: %q in Hop.Input", field), "--entity " + field}))
+		f.d.EntityHint = new(message.Wordsf("%s and %s have the same %s, but got different IDs. If they are events of one entity, say so by %s",
+			first, second, field, message.About("Input", fmt.Sprintf("Entity: %q in Hop.Input", field), "--entity "+field)))
 	}
 	for _, topic := range f.d.Joins {
 		addTopic(&f.w, topic)
@@ -57,13 +60,13 @@ func (f *finder) findSource() error {
 // findJoins finds the further topics that get input, and those that the program reads in vain.
 func (f *finder) findJoins() error {
 	for _, in := range f.paces.first {
-		f.d.input = append(f.d.input, engine.Input(in))
+		f.d.FirstInput = append(f.d.FirstInput, engine.Input(in))
 	}
 	written := make(map[string]bool)
 	for _, x := range model.Applied(model.Requests(f.seen, "Produce")) {
 		for _, p := range x.Request.Parts {
 			if written[p.Topic] = true; x.Request.Proc == engine.Feeder && p.Topic != f.d.Topic {
-				f.d.Joins = including(f.d.Joins, p.Topic)
+				f.d.Joins = collection.Including(f.d.Joins, p.Topic)
 			}
 		}
 	}
@@ -79,29 +82,29 @@ func (f *finder) findJoins() error {
 			return ofInput(fmt.Errorf("topic %s gets records, but the program reads %s", topic, strings.Join(reads, " and ")))
 		}
 	}
-	f.d.unfed = slices.DeleteFunc(reads, func(topic string) bool { return written[topic] || OwnTopic(topic) })
+	f.d.UnfedTopics = slices.DeleteFunc(reads, func(topic string) bool { return written[topic] || OwnTopic(topic) })
 	return nil
 }
 
 // findJoined is [Hop.findBy] without later records. A program that writes nothing, and reads topics
 // without input, may be a join. It gets a second try, with each record in all of these topics.
-func (h *Hop) findJoined(name string, run runner) (World, delivery, error) {
+func (h *Hop) findJoined(name string, run runner) (World, claims.Behaviour, error) {
 	join := *h
-	w, d, err := h.findAsStated(name, run)
-	if !errors.As(err, new(NoEffect)) || len(d.unfed) == 0 {
-		return w, d, err
+	w, b, err := h.findAsStated(name, run)
+	if !errors.As(err, new(NoEffect)) || len(b.UnfedTopics) == 0 {
+		return w, b, err
 	}
-	for _, topic := range d.unfed {
-		join.Topic, join.Input = d.Topic, append(slices.Clip(join.Input), Samples{Topic: topic})
+	for _, topic := range b.UnfedTopics {
+		join.Topic, join.Input = b.Topic, append(slices.Clip(join.Input), Samples{Topic: topic})
 	}
 	if w, joined, err := join.findAsStated(name, run); err == nil {
-		*h, joined.copied = join, d.unfed
+		*h, joined.CopiedTopics = join, b.UnfedTopics
 		return w, joined, nil
 	}
-	for _, note := range d.inputNotes() {
-		err = errorf("%w\n%s", err, note)
+	for _, note := range b.InputNotes() {
+		err = message.Errorf("%w\n%s", err, note)
 	}
-	return w, d, err
+	return w, b, err
 }
 
 // emptyInput lets the topics of the input begin as the hop states.

@@ -6,6 +6,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/internal/claims"
 )
 
 // HopIn returns a world for [World.Judge] and [pageOf], if a history is all that you have of a program. It has
@@ -15,9 +16,9 @@ import (
 // the program may still have broken what it claimed. HopIn returns false if no program read and committed a topic that
 // had input.
 func HopIn(h *model.History) (World, bool) {
-	if saved, ok := deliveryIn(h); ok {
+	if saved, ok := claims.BehaviourIn(h); ok {
 		w := World{Name: saved.Topic, hop: hopAdditions{partitions: 1}}
-		w.Properties, w.Measured = saved.properties()
+		w.Properties, w.Measured = saved.Properties()
 		return w.Synced(), true
 	}
 	topics, groups := reading(h)

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/internal/message"
 )
 
 // Retries is for [Hop].With and [Hop].Request: the caller repeats a request that got no response, up to five times, with the
@@ -14,11 +15,11 @@ const Retries = "retries"
 // findStages finds what a sequence has after each of its requests, from one more run in which the callers stop early.
 func (f *finder) findStages() error {
 	requests := f.w.hop.caller.requests
-	if len(requests) < 2 || !f.d.infers() {
+	if len(requests) < 2 || !f.d.UsesBaseline() {
 		return nil
 	}
 	if f.Records < len(requests) {
-		return wrongf("%s has %d requests, so a run needs at least as many records", requestField, len(requests))
+		return message.Wrongf("%s has %d requests, so a run needs at least as many records", message.RequestField, len(requests))
 	}
 	p := f.paces
 	p.world.hop.caller.stopsEarly = true
@@ -28,11 +29,11 @@ func (f *finder) findStages() error {
 		return err
 	}
 	if len(runs) == 0 {
-		return errorf("%w: the program does not come to rest if callers stop in the middle of their sequence, in a run without faults", ErrNotTested)
+		return message.Errorf("%w: the program does not come to rest if callers stop in the middle of their sequence, in a run without faults", ErrNotTested)
 	}
-	stages, unseen, ok := f.d.LearnStages(requests, slices.Concat(f.d.runs, runs)...)
+	stages, unseen, ok := f.d.LearnStages(requests, slices.Concat(f.d.Baseline, runs)...)
 	if !ok {
-		return errorf("%w: in a run without faults, no sequence has ended with 2xx for %s, so its effects are not known", ErrNotTested, requests[unseen])
+		return message.Errorf("%w: in a run without faults, no sequence has ended with 2xx for %s, so its effects are not known", ErrNotTested, requests[unseen])
 	}
 	f.d.Stages = stages
 	return nil
@@ -51,7 +52,7 @@ func breaksOff(h *model.History) error {
 			if why, unsent := strings.CutPrefix(n.Event.Note, "nothing: "); unsent {
 				answer = "It was not sent: " + why
 			}
-			return errorf("%w: request %d of %d, %s, got no 2xx in a run without faults. %s", ErrNotTested, nth, of,
+			return message.Errorf("%w: request %d of %d, %s, got no 2xx in a run without faults. %s", ErrNotTested, nth, of,
 				asked[n.Record.ID], model.Printable(answer))
 		}
 	}

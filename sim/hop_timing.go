@@ -10,6 +10,8 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/cover"
 	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/internal/claims"
+	"github.com/hopcheck/hopcheck/sim/internal/message"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/policy"
 	"github.com/hopcheck/hopcheck/sim/support/probe"
@@ -17,41 +19,41 @@ import (
 
 // findTimed is find with another way to run a world without faults. It first takes the program for a quick one. If probes then show
 // that it collects records, it begins again, with the times that follow from that.
-func (h *Hop) findTimed(name string, run runner) (World, delivery, error) {
+func (h *Hop) findTimed(name string, run runner) (World, claims.Behaviour, error) {
 	stated, usual := *h, usualRun{run: run}
-	quick, d, err := h.findBy(name, usual.play)
-	if !h.canBeProbed(usual, d, err) {
-		return quick, d, err
+	quick, b, err := h.findBy(name, usual.play)
+	if !h.canBeProbed(usual, b, err) {
+		return quick, b, err
 	}
 	found, probeErr := probe.Find(probe.Program{
-		Topic: d.Topic, FirstRun: usual.history, Untestable: err != nil, Strict: h.Strict, Rest: h.Rest,
+		Topic: b.Topic, FirstRun: usual.history, Untestable: err != nil, Strict: h.Strict, Rest: h.Rest,
 		IgnoreCommits: h.Rest > 0 || h.Relay != nil || len(usual.world.Groups) == 0, MaySkipRecords: h.Filters,
 		Play: func(p *probe.Probe) (*model.History, error) {
-			return run(h.probeWorld(usual.world, d.Topic, p), ProbePace)
+			return run(h.probeWorld(usual.world, b.Topic, p), ProbePace)
 		},
 	})
 	if probeErr != nil {
-		return quick, d, probeErr
+		return quick, b, probeErr
 	}
 	omissions := omittedByProbes(found)
-	if why := h.whyTimingIsUnused(found.Timing); !found.IsSlow() || why.inGo != "" {
-		if why.inGo != "" && err == nil {
-			quick.hop.referee.timingNote, d.timingNote = &why, &why
+	if why := h.whyTimingIsUnused(found.Timing); !found.IsSlow() || why.InGo != "" {
+		if why.InGo != "" && err == nil {
+			quick.hop.referee.TimingNote, b.TimingNote = &why, &why
 		}
-		if err == nil && why.inGo == "" {
-			quick.hop.referee.timingOmissions, d.timingOmissions = omissions, omissions
+		if err == nil && why.InGo == "" {
+			quick.hop.referee.TimingOmissions, b.TimingOmissions = omissions, omissions
 		}
-		return quick, d, h.withProbes(err, found, why)
+		return quick, b, h.withProbes(err, found, why)
 	}
 	*h, h.timing = stated, found.Timing
-	w, d, slowErr := h.findBy(name, run)
+	w, b, slowErr := h.findBy(name, run)
 	if err == nil {
 		w.hop.quickWaits = &endWaits{settle: quick.hop.settle, rest: quick.Rest}
 	}
 	if slowErr == nil {
-		w.hop.referee.timingOmissions, d.timingOmissions = omissions, omissions
+		w.hop.referee.TimingOmissions, b.TimingOmissions = omissions, omissions
 	}
-	return w, d, slowErr
+	return w, b, slowErr
 }
 
 // usualRun is a runner that keeps the last run with the usual input.
@@ -73,10 +75,10 @@ func (u *usualRun) play(w World, pace Pace) (*model.History, error) {
 
 // canBeProbed reports whether probes can tell more about a program. err is from its first discovery. Windows of event time would look
 // like a timer to them.
-func (h Hop) canBeProbed(usual usualRun, d delivery, err error) bool {
-	setting, _ := errors.AsType[*SettingError](err)
+func (h Hop) canBeProbed(usual usualRun, b claims.Behaviour, err error) bool {
+	setting, _ := errors.AsType[*message.SettingError](err)
 	hasOtherProblem := usual.failed || errors.Is(err, ErrKeepsState) || setting != nil && setting.Wrong
-	return h.Request == "" && usual.history != nil && d.later == nil && !hasOtherProblem
+	return h.Request == "" && usual.history != nil && b.LaterRecords == nil && !hasOtherProblem
 }
 
 // probeWorld returns the world of a probe. w is that of a usual run.
@@ -98,28 +100,28 @@ func (h Hop) probeWorld(w World, topic string, p *probe.Probe) World {
 }
 
 // whyTimingIsUnused says why a test cannot follow the timing of its program, or is empty.
-func (h Hop) whyTimingIsUnused(t policy.Timing) words {
+func (h Hop) whyTimingIsUnused(t policy.Timing) message.Words {
 	switch {
 	case h.Rest > 0 && t.Period >= h.Rest:
-		return wordsf("the program %s, but %s is only %v, so the test does not wait for that. Remove that setting", t, restField, h.Rest)
+		return message.Wordsf("the program %s, but %s is only %v, so the test does not wait for that. Remove that setting", t, message.RestField, h.Rest)
 	case t.OnlyBySize() && (h.Pipeline != nil || h.source.HasEntities()):
-		return wordsf("the program %s. The test cannot fill such batches in a pipeline or with entities, so give it a flush interval", t)
+		return message.Wordsf("the program %s. The test cannot fill such batches in a pipeline or with entities, so give it a flush interval", t)
 	}
-	return words{}
+	return message.Words{}
 }
 
 // withProbes adds what the probes have seen to the error of a program that has written nothing. why may be empty.
-func (h Hop) withProbes(err error, found probe.Result, why words) error {
+func (h Hop) withProbes(err error, found probe.Result, why message.Words) error {
 	switch silent, isSilent := errors.AsType[NoEffect](err); {
-	case err != nil && why.inGo != "":
-		return errorf("%w: %s", ErrNotTested, why)
+	case err != nil && why.InGo != "":
+		return message.Errorf("%w: %s", ErrNotTested, why)
 	case !isSilent:
 		return err
 	case found.OpenUpload:
-		return errorf("%w: the program reads %s and begins an upload, but has not completed it%s. Shorten its flush interval for the test, "+
+		return message.Errorf("%w: the program reads %s and begins an upload, but has not completed it%s. Shorten its flush interval for the test, "+
 			"or let the test wait for longer than that:\n  %s", ErrNotTested, silent.Topic, triedByProbes(found), longerRest(found))
 	case found.Waited > 0:
-		return errorf("%w\nIt has written nothing%s. If it collects records for longer, or more of them, lower that setting for the test, "+
+		return message.Errorf("%w\nIt has written nothing%s. If it collects records for longer, or more of them, lower that setting for the test, "+
 			"or let the test wait:\n  %s", err, triedByProbes(found), longerRest(found))
 	}
 	return err
@@ -136,9 +138,9 @@ func triedByProbes(found probe.Result) string {
 }
 
 // longerRest returns the setting for a wait that is longer than that of the probes.
-func longerRest(found probe.Result) words {
+func longerRest(found probe.Result) message.Words {
 	minutes := max(2*int(found.Waited.Minutes()), 15)
-	return words{"Rest", fmt.Sprintf("Rest: %d * time.Minute,", minutes), fmt.Sprintf("--rest %dm", minutes)}
+	return message.About("Rest", fmt.Sprintf("Rest: %d * time.Minute,", minutes), fmt.Sprintf("--rest %dm", minutes))
 }
 
 // omittedByProbes says what the program may do beyond that which the probes have tried.

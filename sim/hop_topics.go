@@ -9,6 +9,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/internal/message"
 	"github.com/hopcheck/hopcheck/sim/support/topics"
 )
 
@@ -34,17 +35,17 @@ func (h Hop) inputTopic(idle *model.History) (string, error) {
 	switch others := slices.DeleteFunc(slices.Clone(reads), OwnTopic); {
 	case h.Topic != "":
 		return h.Topic, nil
-	case len(reads) == 0 && ending(idle).inGo == "" && slices.ContainsFunc(idle.Events(), searchesTopics):
-		return "", errorf("%w. If it subscribes by a regular expression, name a topic that matches in %s", errReadsNothing, topicField)
+	case len(reads) == 0 && ending(idle).InGo == "" && slices.ContainsFunc(idle.Events(), searchesTopics):
+		return "", message.Errorf("%w. If it subscribes by a regular expression, name a topic that matches in %s", errReadsNothing, message.TopicField)
 	case len(reads) == 0 && exitsAfterListingTopics(idle):
-		return "", errorf("%w. Its last request asked for all topics. If it chooses from that list, name a topic that it takes in %s",
-			readsNothing(idle), topicField)
+		return "", message.Errorf("%w. Its last request asked for all topics. If it chooses from that list, name a topic that it takes in %s",
+			readsNothing(idle), message.TopicField)
 	case len(reads) == 0:
 		return "", readsNothing(idle)
 	case len(others) > 0:
 		reads = others
 	}
-	return chosen(topicField, "", "reads", reads)
+	return chosen(message.TopicField, "", "reads", reads)
 }
 
 func searchesTopics(e model.Event) bool {
@@ -73,7 +74,7 @@ func exitsAfterListingTopics(h *model.History) bool {
 var connectionRequests = []string{"ApiVersions", "Metadata", "FindCoordinator", "GetTelemetrySubscriptions", "InitProducerID"}
 
 func readsNothing(h *model.History) error {
-	return errorf("%w%s", errReadsNothing, ending(h))
+	return message.Errorf("%w%s", errReadsNothing, ending(h))
 }
 
 // group returns the group to judge, from a run with input.
@@ -82,7 +83,7 @@ func (h Hop) group(seen *model.History, topic string) (string, error) {
 	if len(reads) == 0 {
 		return "", readsNothing(seen)
 	}
-	if _, err := chosen(topicField, topic, "reads", reads); err != nil {
+	if _, err := chosen(message.TopicField, topic, "reads", reads); err != nil {
 		return "", err
 	}
 	if len(groups) == 0 {
@@ -98,9 +99,9 @@ func (h Hop) group(seen *model.History, topic string) (string, error) {
 	if h.Group == "" && len(committed) > 0 {
 		groups = committed
 	}
-	group, err := chosen(groupField, h.Group, "is in the group", groups)
+	group, err := chosen(message.GroupField, h.Group, "is in the group", groups)
 	if err == nil && !slices.Contains(committed, group) {
-		err = errorf("the group %s committed nothing in a run without faults, so it is not known "+
+		err = message.Errorf("the group %s committed nothing in a run without faults, so it is not known "+
 			"which records the program is done with%s", group, ending(seen))
 	}
 	return group, err
@@ -115,24 +116,24 @@ func addTopic(w *World, name string) {
 
 // chosen returns name, or if that is "" the only one in used. It returns an error if the program does not use
 // name, or if there are several to choose from.
-func chosen(field words, name, does string, used []string) (string, error) {
+func chosen(field message.Words, name, does string, used []string) (string, error) {
 	switch all := strings.Join(used, " and "); {
 	case name == "" && len(used) == 1:
 		return used[0], nil
 	case name == "" && len(used) > 1:
-		return "", wrongf("the program %s %s: say in %s which one is meant", does, all, field)
+		return "", message.Wrongf("the program %s %s: say in %s which one is meant", does, all, field)
 	case !slices.Contains(used, name):
-		return "", wrongf("the program %s %s, not %q as %s says", does, all, name, field)
+		return "", message.Wrongf("the program %s %s, not %q as %s says", does, all, name, field)
 	}
 	return name, nil
 }
 
 // ending says why a program did nothing: its error, or a server or a topic that it did not find.
-func ending(h *model.History) words {
+func ending(h *model.History) message.Words {
 	for i := range h.Events() {
 		e := &h.Events()[i]
 		if e.Err != "" && (e.Kind == model.Exit || e.Op == "no-server") {
-			return wordsf(": %s%s", model.Printable(strings.TrimSpace(e.Key+" "+e.Err)), topicAdvice(h))
+			return message.Wordsf(": %s%s", model.Printable(strings.TrimSpace(e.Key+" "+e.Err)), topicAdvice(h))
 		}
 	}
 	return topicAdvice(h)

@@ -24,6 +24,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/decode"
+	"github.com/hopcheck/hopcheck/sim/internal/claims"
 	"github.com/hopcheck/hopcheck/sim/internal/effort"
 	. "github.com/hopcheck/hopcheck/sim/internal/testprograms"
 	"github.com/hopcheck/hopcheck/sim/schedule"
@@ -354,7 +355,7 @@ func TestHoldsUnder(t *testing.T) {
 			if f != nil {
 				t.Fatal(f.Message(""))
 			}
-			if got := sim.CountInput(res.History, "orders"); !res.Drained || got != small(c.hop).Records {
+			if got := claims.CountInput(res.History, "orders"); !res.Drained || got != small(c.hop).Records {
 				t.Errorf("drained: %v, after %d records", res.Drained, got)
 			}
 		})

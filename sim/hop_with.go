@@ -6,7 +6,10 @@ import (
 	"strings"
 
 	"github.com/hopcheck/hopcheck/sim/input"
+	"github.com/hopcheck/hopcheck/sim/internal/claims"
+	"github.com/hopcheck/hopcheck/sim/internal/collection"
 	"github.com/hopcheck/hopcheck/sim/internal/faultplan"
+	"github.com/hopcheck/hopcheck/sim/internal/message"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
@@ -14,19 +17,19 @@ import (
 func (h Hop) withImplied() Hop {
 	for _, verb := range faultplan.OnRequest() {
 		if slices.Contains(h.With, verb) {
-			h.requested = including(h.requested, verb)
+			h.requested = collection.Including(h.requested, verb)
 			h.With = slices.DeleteFunc(slices.Clone(h.With), func(kind string) bool { return kind == verb })
 		}
 	}
 	if slices.Contains(h.With, schedule.AddsPartition) {
-		h.Changes = including(h.Changes, schedule.AddsPartition)
+		h.Changes = collection.Including(h.Changes, schedule.AddsPartition)
 		h.With = slices.DeleteFunc(slices.Clone(h.With), func(kind string) bool { return kind == schedule.AddsPartition })
 	}
 	if slices.Contains(h.With, Retries) {
 		h.retries, h.With = true, slices.DeleteFunc(slices.Clone(h.With), func(kind string) bool { return kind == Retries })
 	}
-	if slices.Contains(h.Claims, OncePerEvent) {
-		h.Claims, h.With = including(h.Claims, ExactlyOnce), including(h.With, Resent)
+	if slices.Contains(h.Claims, claims.OncePerEvent) {
+		h.Claims, h.With = collection.Including(h.Claims, claims.ExactlyOnce), collection.Including(h.With, Resent)
 	}
 	return h
 }
@@ -35,7 +38,7 @@ func (h Hop) withImplied() Hop {
 func (h *Hop) expectTombstones() {
 	shown := h.source.HasTombstones() || strings.Contains(h.Config["cleanup.policy"], "compact")
 	if shown && h.Request == "" && !slices.Contains(h.Without, Tombstones) {
-		h.With = including(h.With, Tombstones)
+		h.With = collection.Including(h.With, Tombstones)
 	}
 }
 
@@ -43,13 +46,13 @@ func (h Hop) checkWith() error {
 	for _, kind := range h.With {
 		if !slices.Contains(input.Kinds(), kind) {
 			faults := strings.Join(append(faultplan.OnRequest(), schedule.AddsPartition), `" or "`)
-			return wrongf(`%s: no kind of input is %q; there are %q, and the fault "%s", and %q for requests`,
-				withField, kind, input.Kinds(), faults, Retries)
+			return message.Wrongf(`%s: no kind of input is %q; there are %q, and the fault "%s", and %q for requests`,
+				message.WithField, kind, input.Kinds(), faults, Retries)
 		}
 	}
 	if len(h.With) > 0 {
 		if err := h.plan("", schedule.Schedule{}, rand.New(rand.NewPCG(1, 1))).Check(); err != nil {
-			return wrongf("%s: %w", withField, err)
+			return message.Wrongf("%s: %w", message.WithField, err)
 		}
 	}
 	return nil

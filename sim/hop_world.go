@@ -13,6 +13,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/cover"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/input"
+	"github.com/hopcheck/hopcheck/sim/internal/claims"
 	"github.com/hopcheck/hopcheck/sim/request"
 	"github.com/hopcheck/hopcheck/sim/rule/collect"
 	"github.com/hopcheck/hopcheck/sim/schedule"
@@ -74,7 +75,7 @@ type hopAdditions struct {
 	serve func(*collect.Collector) any
 
 	// referee judges the runs. It is nil for runs without faults, from which it learns.
-	referee *referee
+	referee *claims.Judge
 }
 
 // isHop reports whether a [Hop] has made the world.
@@ -127,7 +128,7 @@ func (w World) Profile() policy.ProgramProfile {
 	if w.hop.referee == nil {
 		return policy.ProgramProfile{Timing: w.hop.timing, Health: w.hop.health}
 	}
-	p := w.hop.referee.profile
+	p := w.hop.referee.Profile
 	p.Delivery = w.hop.referee.Delivery
 	p.IdleTimeouts, p.Health = w.Rest, w.hop.health
 	return p
@@ -135,30 +136,30 @@ func (w World) Profile() policy.ProgramProfile {
 
 // tally returns an empty tally if w is the world of a hop. If the user has removed one of its properties, there is none:
 // it would answer "held" for a guarantee that no run has checked.
-func (w World) tally() *Tally {
+func (w World) tally() *claims.Tally {
 	if w.hop.referee == nil {
 		return nil
 	}
 	w = w.WithDefaults()
-	for _, g := range w.hop.referee.guarantees() {
+	for _, g := range w.hop.referee.Guarantees() {
 		same := func(p props.Property) bool { return p.Name == g.Name }
-		if !slices.ContainsFunc(w.Properties, same) && (g.claimed || !slices.ContainsFunc(w.Measured, same)) {
+		if !slices.ContainsFunc(w.Properties, same) && (g.Claimed || !slices.ContainsFunc(w.Measured, same)) {
 			return nil
 		}
 	}
-	t := w.hop.referee.tally()
-	t.acceptsPastEnd = slices.Contains(w.Without, schedule.Lull)
+	t := w.hop.referee.NewTally()
+	t.AcceptsPastEnd = slices.Contains(w.Without, schedule.Lull)
 	return t
 }
 
 // setupWarnings say how a simulation differs from production: in the versions of clients, in its date, and by its input.
 func (w World) setupWarnings() []string {
 	all, _ := shipped.Warnings()
-	if r := w.hop.referee; r != nil && r.future.warning != "" {
-		all = append(all, r.future.warning)
+	if r := w.hop.referee; r != nil && r.Future.Warning != "" {
+		all = append(all, r.Future.Warning)
 	}
-	if r := w.hop.referee; r != nil && r.later != nil {
-		all = append(all, laterWarning(r.later))
+	if r := w.hop.referee; r != nil && r.LaterRecords != nil {
+		all = append(all, claims.LaterWarning(r.LaterRecords))
 	}
 	if w.hop.shapes != nil && w.hop.shapes.floodWarning != "" {
 		all = append(all, w.hop.shapes.floodWarning)

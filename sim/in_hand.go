@@ -19,7 +19,7 @@ type InHand struct {
 
 func (r *reportBuilder) countFaultsDuringProcessing(h *model.History) {
 	if r.report.InHand != nil {
-		r.report.InHand.add(h, &r.tally.d.Delivery)
+		r.report.InHand.add(h, &r.tally.Behaviour.Delivery)
 	}
 }
 

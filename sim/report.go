@@ -7,6 +7,7 @@ import (
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/cover"
 	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/internal/collection"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/story"
 )
@@ -138,10 +139,10 @@ func (r *Report) Merge(o *Report) {
 	r.Table, r.Planned = cmp.Or(r.Table, o.Table), max(r.Planned, o.Planned)
 	r.Bounds.Join(o.Bounds)
 	r.VirtualS += o.VirtualS
-	add(&r.Kills, o.Kills)
-	add(&r.Seen, o.Seen)
-	add(&r.Evidence, o.Evidence)
-	add(&r.Walked, o.Walked)
+	collection.AddCounts(&r.Kills, o.Kills)
+	collection.AddCounts(&r.Seen, o.Seen)
+	collection.AddCounts(&r.Evidence, o.Evidence)
+	collection.AddCounts(&r.Walked, o.Walked)
 	for name, c := range o.Measured {
 		if r.measured(name, c) {
 			r.Measured[name] = c

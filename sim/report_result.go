@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hopcheck/hopcheck/sim/internal/claims"
+	"github.com/hopcheck/hopcheck/sim/internal/collection"
 	"github.com/hopcheck/hopcheck/sim/support/report"
 )
 
@@ -66,9 +68,9 @@ func (r *Report) Result(w World, columns int, replay func(file string) string) r
 }
 
 // describeAnswers adds the answers and the notes of a campaign in which no claim broke to its result.
-func describeAnswers(t *Tally, result *report.Result, w World, r *Report) {
+func describeAnswers(t *claims.Tally, result *report.Result, w World, r *Report) {
 	var claimed []string
-	result.Unclaimed = []string{fmt.Sprintf("%s: %d schedules, %d kills, %d records", t.d, r.Schedules, sum(r.Kills), r.Evidence[recordsJudged])}
+	result.Unclaimed = []string{fmt.Sprintf("%s: %d schedules, %d kills, %d records", t.Behaviour, r.Schedules, collection.SumCounts(r.Kills), r.Evidence[recordsJudged])}
 	for _, a := range r.Conclusion.Answers {
 		switch line := fmt.Sprintf("  %-13s  %s%s", a.Claim, a.Verdict, a.More); {
 		case a.Claimed:
@@ -81,16 +83,16 @@ func describeAnswers(t *Tally, result *report.Result, w World, r *Report) {
 	}
 	result.Verdict = strings.Join(claimed, "\n")
 	for _, name := range w.Procs() {
-		if r.Evidence[name] == 0 && t.d.Rest == 0 {
+		if r.Evidence[name] == 0 && t.Behaviour.Rest == 0 {
 			result.Notes = append(result.Notes, name+" never owned a partition")
 		}
 	}
-	for _, note := range t.d.inputNotes() {
-		result.Notes = append(result.Notes, note.inGo)
+	for _, note := range t.Behaviour.InputNotes() {
+		result.Notes = append(result.Notes, note.InGo)
 	}
-	for i := len(t.d.holdings); i < len(result.Sinks); i++ {
+	for i := len(t.Behaviour.Holdings); i < len(result.Sinks); i++ {
 		result.Sinks[i] += "; only after a fault"
-		if len(t.d.With) > 0 { // the first runs have none of these
+		if len(t.Behaviour.With) > 0 { // the first runs have none of these
 			result.Sinks[i] += " or an unusual record"
 		}
 	}
@@ -100,7 +102,7 @@ func describeAnswers(t *Tally, result *report.Result, w World, r *Report) {
 // files of a failure.
 func (c Campaign) goTestResult(r *Report, replay func(file string) string) report.Result {
 	result := r.Result(c.World, shownColumns, replay)
-	result.Open = r.Interrupted.Lines() + QuestionLines(r.Conclusion.Questions, nil)
+	result.Open = r.Interrupted.Lines() + claims.QuestionLines(r.Conclusion.Questions, nil)
 	if f := r.Failure; f != nil {
 		shown := result.Failure
 		shown.Seen, shown.Schedule, shown.Excerpt = f.seen(), f.scheduleText(), f.excerpt(shownColumns, shownHistory)
@@ -108,7 +110,7 @@ func (c Campaign) goTestResult(r *Report, replay func(file string) string) repor
 		result.Verdict = strings.TrimSpace(f.verdict())
 		return result
 	}
-	summary := fmt.Sprintf("%s %s: %d schedules, %d kills, %d faults", c.World.Name, r.Conclusion.Status, r.Schedules, sum(r.Kills), r.Faults)
+	summary := fmt.Sprintf("%s %s: %d schedules, %d kills, %d faults", c.World.Name, r.Conclusion.Status, r.Schedules, collection.SumCounts(r.Kills), r.Faults)
 	if result.Verdict = summary; len(r.Conclusion.Answers) > 0 && c.tally != nil {
 		describeAnswers(c.tally, &result, c.World, r)
 	}
@@ -124,4 +126,4 @@ func (c Campaign) goTestResult(r *Report, replay func(file string) string) repor
 	return result
 }
 
-func isInDoubt(a Answer) bool { return a.Claimed && a.Verdict == answerUnknown }
+func isInDoubt(a claims.Answer) bool { return a.Claimed && a.Verdict == claims.AnswerUnknown }

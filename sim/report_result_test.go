@@ -4,20 +4,21 @@ import (
 	"testing"
 
 	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/internal/claims"
 	"github.com/hopcheck/hopcheck/sim/support/report"
 )
 
 func TestDoubtIsNotShownAsHeld(t *testing.T) {
 	for name, c := range map[string]struct {
 		doubts []props.Broken
-		answer Answer
+		answer claims.Answer
 		want   report.Kind
 	}{
 		"a doubt":          {doubts: []props.Broken{{Property: "lost/orders"}}, want: report.Unknown},
-		"an unknown claim": {answer: Answer{Claimed: true, Verdict: answerUnknown}, want: report.Unknown},
-		"not claimed":      {answer: Answer{Verdict: answerUnknown}, want: report.Held},
+		"an unknown claim": {answer: claims.Answer{Claimed: true, Verdict: claims.AnswerUnknown}, want: report.Unknown},
+		"not claimed":      {answer: claims.Answer{Verdict: claims.AnswerUnknown}, want: report.Held},
 	} {
-		r := Report{Doubts: c.doubts, Conclusion: &Conclusion{Status: Held, Answers: []Answer{c.answer}}}
+		r := Report{Doubts: c.doubts, Conclusion: &Conclusion{Status: Held, Answers: []claims.Answer{c.answer}}}
 		if got := r.Result(World{}, shownColumns, nil).Kind; got != c.want {
 			t.Errorf("%s: %s, want %s", name, got, c.want)
 		}

@@ -7,6 +7,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/hopcheck/hopcheck/sim/internal/claims"
 	"github.com/hopcheck/hopcheck/sim/internal/rapidcheck"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
@@ -119,11 +120,11 @@ func (s *Simulation) conclude(t *testing.T) {
 	end := s.campaign.conclude(report)
 	switch {
 	case end.Status == NotTested:
-		t.Errorf("%s%s: %s", QuestionLines(end.Questions, nil), NotTested, end.Reason)
+		t.Errorf("%s%s: %s", claims.QuestionLines(end.Questions, nil), NotTested, end.Reason)
 	case report.Faults == 0:
 		t.Errorf("%s: no fault has struck in a call of Simulation.Run", NotTested)
 	case len(end.Questions) > 0: // the log of a test that passes is not shown
-		fmt.Printf("warning: the verdict of %s is unknown%s\n", t.Name(), QuestionLines(end.Questions, nil))
+		fmt.Printf("warning: the verdict of %s is unknown%s\n", t.Name(), claims.QuestionLines(end.Questions, nil))
 	}
 	for _, warning := range end.Warnings {
 		t.Log("warning: " + warning)

@@ -6,6 +6,7 @@ import (
 	"runtime/debug"
 	"testing"
 
+	"github.com/hopcheck/hopcheck/sim/internal/claims"
 	"github.com/hopcheck/hopcheck/sim/internal/effort"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
@@ -32,7 +33,7 @@ func TestSettingsComeBack(t *testing.T) {
 	back("Check")
 	Explore(t, w, 1, Schedules(2))
 	back("Explore")
-	CheckHop(t, Hop{Run: Bill, Replicas: 1, Claims: []Claim{InOrder}}, effort.Pick([]Option{Schedules(5)}, nil)...)
+	CheckHop(t, Hop{Run: Bill, Replicas: 1, Claims: []claims.Claim{claims.InOrder}}, effort.Pick([]Option{Schedules(5)}, nil)...)
 	back("CheckHop")
 	t.Run("Run", func(t *testing.T) {
 		if _, err := Run(t, w, schedule.Schedule{World: w.Name}); err != nil {

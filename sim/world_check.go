@@ -11,6 +11,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/internal/message"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
@@ -65,7 +66,7 @@ func (w World) judged() []props.Sometimes {
 
 // Check returns an error if w is not valid, for example if a process has no Run.
 func (w World) Check() error {
-	if err := checkDate(words{"Date", "World.Date", "World.Date"}, w.Date); err != nil {
+	if err := checkDate(message.About("Date", "World.Date", "World.Date"), w.Date); err != nil {
 		return err
 	}
 	wrong := func(format string, args ...any) error {
@@ -155,9 +156,9 @@ var firstDate, lastDate = time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC), time.Date
 func (w World) begins() time.Time { return cmp.Or(w.Date.UTC(), firstDate) }
 
 // checkDate returns an error if virtual time cannot begin at the date in a field.
-func checkDate(field words, date time.Time) error {
+func checkDate(field message.Words, date time.Time) error {
 	if !date.IsZero() && (date.Before(firstDate) || !date.Before(lastDate)) {
-		return wrongf("%s is %s: want a year from 2000 to 2199", field, date.UTC().Format(time.RFC3339))
+		return message.Wrongf("%s is %s: want a year from 2000 to 2199", field, date.UTC().Format(time.RFC3339))
 	}
 	return nil
 }

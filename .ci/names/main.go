@@ -106,7 +106,7 @@ func printMethods(owner string, t types.Type) {
 	}
 }
 
-// printFields also follows embedded structs, and fields whose type has no public name. open has the types on the way.
+// printFields also follows embedded structs, and fields whose type has no public name, not even in sim. open has the types on the way.
 func printFields(owner string, t types.Type, open map[types.Type]bool) {
 	s, ok := t.Underlying().(*types.Struct)
 	if !ok || open[t] {
@@ -123,7 +123,7 @@ func printFields(owner string, t types.Type, open map[types.Type]bool) {
 			continue
 		}
 		printName(owner+"."+f.Name(), "field", f.Type())
-		if !f.Embedded() && !public(inner) {
+		if !f.Embedded() && !public(inner) && !strings.HasPrefix(aliases[inner], "sim.") {
 			printFields(owner+"."+f.Name(), inner, open)
 		}
 	}

@@ -1,4 +1,4 @@
-package sim
+package claims
 
 import "github.com/hopcheck/hopcheck/props"
 
@@ -18,7 +18,7 @@ const (
 	SameState Claim = props.SameStateClaim
 )
 
-// OncePerEvent claims [ExactlyOnce], and that an event that is sent twice has its effect once. It adds [Resent] to the
+// OncePerEvent claims [ExactlyOnce], and that an event that is sent twice has its effect once. It adds [model.InputResent] to the
 // input.
 const OncePerEvent Claim = props.OncePerEventClaim
 
@@ -29,19 +29,19 @@ const AllOrNothing Claim = "all or nothing"
 // Claims returns all claims about records. [SameState] is not among them, since not every program has values.
 func Claims() []Claim { return []Claim{AtLeastOnce, AtMostOnce, ExactlyOnce, InOrder, LatestWins} }
 
-func allClaims() []Claim { return append(Claims(), SameState, OncePerEvent, AllOrNothing) }
+func AllClaims() []Claim { return append(Claims(), SameState, OncePerEvent, AllOrNothing) }
 
-// sameTotals is [SameState] for sinks without IDs. It is claimed by default if one of them is a table: that each ID is
+// SameTotals is [SameState] for sinks without IDs. It is claimed by default if one of them is a table: that each ID is
 // in an inbox says nothing about a balance.
-const sameTotals Claim = "same state without IDs"
+const SameTotals Claim = "same state without IDs"
 
 // eventsInOrder is part of [AtLeastOnce] for entities: an event is as good as lost if an earlier one overwrites its change.
 const eventsInOrder Claim = "events in order"
 
-// nothingLeft is what a hop must guarantee if it states that a sink is [Temporary].
+// nothingLeft is what a hop must guarantee if it states that a sink is [props.Temporary].
 const nothingLeft Claim = "nothing left"
 
-// noAborted is what a hop with [Aborted] must guarantee, whatever it claims.
+// noAborted is what a hop with [model.InputAborted] must guarantee, whatever it claims.
 const noAborted Claim = "skips aborted"
 
 // tablesReadable is what a hop must guarantee if it writes to a table in the object store.
@@ -49,7 +49,7 @@ const tablesReadable Claim = "tables readable"
 
 func claimOf(hop string, c Claim) Claim { return Claim(hop+": ") + c }
 
-func claimNames(claims []Claim) (names []string) {
+func ClaimNames(claims []Claim) (names []string) {
 	for _, c := range claims {
 		names = append(names, string(c))
 	}

@@ -1,4 +1,4 @@
-package sim
+package claims
 
 import (
 	"cmp"
@@ -7,19 +7,19 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/offsets"
 )
 
-// commitSightings describe the first wrong commit of each kind, or are "".
-type commitSightings struct{ PastEnd, Backwards string }
+// commitObservations describe the first wrong commit of each kind, or are "".
+type commitObservations struct{ PastEnd, Backwards string }
 
-func (s *commitSightings) add(more commitSightings) {
+func (s *commitObservations) add(more commitObservations) {
 	s.PastEnd, s.Backwards = cmp.Or(s.PastEnd, more.PastEnd), cmp.Or(s.Backwards, more.Backwards)
 }
 
 // commitsIn reads the commits of a run. One past the end of the log leaves a doubt, even if no run loses a record by it.
-func (t *Tally) commitsIn(h *model.History) (seen sightings) {
+func (t *Tally) commitsIn(h *model.History) (seen Observations) {
 	if found := offsets.PastEnd(h); len(found) > 0 {
 		seen.Commits.PastEnd = found[0].String()
-		if resumesAtCommits := t.d.Rest == 0; resumesAtCommits && !t.acceptsPastEnd {
-			seen.Doubt, seen.Unread = seen.Commits.PastEnd+", so a restart may skip records", t.d.Strict
+		if resumesAtCommits := t.Behaviour.Rest == 0; resumesAtCommits && !t.AcceptsPastEnd {
+			seen.Doubt, seen.Unread = seen.Commits.PastEnd+", so a restart may skip records", t.Behaviour.Strict
 		}
 	} else if found := offsets.Backwards(h); len(found) > 0 {
 		seen.Commits.Backwards = found[0].String()
@@ -27,7 +27,7 @@ func (t *Tally) commitsIn(h *model.History) (seen sightings) {
 	return seen
 }
 
-func (s commitSightings) warnings() (all []string) {
+func (s commitObservations) warnings() (all []string) {
 	if s.PastEnd != "" {
 		all = append(all, "a commit is past the end of the log: "+s.PastEnd+". Commit the offset of the last finished record plus 1")
 	}

@@ -1,4 +1,4 @@
-package sim
+package claims
 
 import (
 	"cmp"
@@ -11,15 +11,11 @@ import (
 )
 
 // RulesPage is where the manual says how to write a rule.
-//
-// For Hopcheck's commands.
 const RulesPage = "docs/verdicts.md#rules"
 
 // QuestionLines returns the questions with both answers, each after a newline. paste returns the statements of an answer
-// as the user writes them. Nil: as fields of a [Hop].
-//
-// For Hopcheck's commands.
-func QuestionLines(open []Question, paste func([]props.Correction) string) (text string) {
+// as the user writes them. Nil: as fields of a Hop.
+func QuestionLines(open []props.Question, paste func([]props.Correction) string) (text string) {
 	answer := func(all []props.Correction) string {
 		switch {
 		case len(all) == 0:
@@ -48,8 +44,6 @@ func indented(text string) string { return strings.ReplaceAll("\n"+text, "\n", "
 
 // Advice returns what follows a failure that may rest on a guess: a rule or what was seen, then the statement to add.
 // For a stuck program, it names the setting that waits longer. It returns "" for any other failure. paste is as in [QuestionLines].
-//
-// For Hopcheck's commands.
 func Advice(b props.Broken, paste func([]props.Correction) string) string {
 	aRule := "If this result is right for your program, say so in a rule. See: " + manual.Command(RulesPage)
 	c := b.Unless
@@ -73,7 +67,7 @@ func Advice(b props.Broken, paste func([]props.Correction) string) string {
 		cmp.Or(c.Uncovers, "this"), paste([]props.Correction{*c}))
 }
 
-// goStatements returns corrections as fields of a [Hop].
+// goStatements returns corrections as fields of a Hop.
 func goStatements(all []props.Correction) string {
 	var sinks, fields []string
 	for _, c := range all {
@@ -85,7 +79,7 @@ func goStatements(all []props.Correction) string {
 		case c.Claims != nil:
 			fields = append(fields, fmt.Sprintf("Claims: []sim.Claim{%s},", goClaims(c.Claims)))
 		case s.Role != "":
-			roles := map[Role]string{Results: "Results", DeadLetters: "DeadLetters", Ignored: "Ignored", Temporary: "Temporary"}
+			roles := map[props.Role]string{props.Results: "Results", props.DeadLetters: "DeadLetters", props.Ignored: "Ignored", props.Temporary: "Temporary"}
 			sinks = append(sinks, fmt.Sprintf("{Name: %q, Role: sim.%s}", s.Name, roles[s.Role]))
 		case s.Varying != nil:
 			sinks = append(sinks, fmt.Sprintf("{Name: %q, Varying: %#v}", s.Name, s.Varying))

@@ -1,4 +1,4 @@
-package sim
+package claims
 
 import (
 	"cmp"
@@ -8,17 +8,18 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/cover"
+	"github.com/hopcheck/hopcheck/sim/internal/collection"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
-// hopSightings are what the runs have shown of the programs of a pipeline.
-type hopSightings struct {
+// programObservations are what the runs have shown of the programs of a pipeline.
+type programObservations struct {
 	Faults map[string]int // by program
 	Deeds  []props.Deed   // each kind once, of records that a program has got twice
 }
 
-func (s *hopSightings) add(more hopSightings) {
-	add(&s.Faults, more.Faults)
+func (s *programObservations) add(more programObservations) {
+	collection.AddCounts(&s.Faults, more.Faults)
 	for _, d := range more.Deeds {
 		if d.From != "" && !s.saw(d, d.Kind) {
 			s.Deeds = append(s.Deeds, d)
@@ -27,16 +28,16 @@ func (s *hopSightings) add(more hopSightings) {
 }
 
 // saw reports whether a deed of some kind was between the same two programs as d.
-func (s *hopSightings) saw(d props.Deed, kind props.Kind) bool {
+func (s *programObservations) saw(d props.Deed, kind props.Kind) bool {
 	return slices.ContainsFunc(s.Deeds, func(seen props.Deed) bool { return seen.Hop == d.Hop && seen.From == d.From && seen.Kind == kind })
 }
 
 // hopsIn returns what one run shows.
-func (d delivery) hopsIn(h *model.History) hopSightings {
-	if d.Pipeline == nil {
-		return hopSightings{}
+func (b Behaviour) hopsIn(h *model.History) programObservations {
+	if b.Pipeline == nil {
+		return programObservations{}
 	}
-	s := hopSightings{Faults: make(map[string]int), Deeds: d.Deeds(h)}
+	s := programObservations{Faults: make(map[string]int), Deeds: b.Deeds(h)}
 	for i := range h.Events() {
 		if e := &h.Events()[i]; e.Kind.Injected() {
 			s.Faults[props.HopOf(e.Proc)]++
@@ -48,58 +49,58 @@ func (d delivery) hopsIn(h *model.History) hopSightings {
 // doubtAbout says why it is not known whether a program, or for "" the whole, has properties of some kinds. It returns "" if
 // the runs show that.
 func (t *Tally) doubtAbout(hop string, kinds ...props.Kind) string {
-	d := t.d
-	has := func(such func(props.Holding) bool) bool { return d.writes(hop, such) }
+	b := t.Behaviour
+	has := func(such func(props.Holding) bool) bool { return b.ProgramWrites(hop, such) }
 	if hop == "" {
 		has = func(such func(props.Holding) bool) bool {
-			return d.any(func(h props.Holding) bool { return such(h) && !d.Pipeline.Link(h.Name) })
+			return b.HasSink(func(h props.Holding) bool { return such(h) && !b.Pipeline.Link(h.Name) })
 		}
 	}
-	asked := slices.IndexFunc(t.seen.Questions, func(q Question) bool {
-		if hop != "" && slices.Contains(kinds, props.KindTotals) && d.aboutHigherSum(q) { // props.OfHop says who has caused it
+	asked := slices.IndexFunc(t.Seen.Questions, func(q props.Question) bool {
+		if hop != "" && slices.Contains(kinds, props.KindTotals) && b.aboutHigherSum(q) { // props.OfHop says who has caused it
 			return false
 		}
-		return slices.ContainsFunc(q.About, func(k props.Kind) bool { return slices.Contains(kinds, k) }) && d.concernsHop(q, hop)
+		return slices.ContainsFunc(q.About, func(k props.Kind) bool { return slices.Contains(kinds, k) }) && b.concernsHop(q, hop)
 	})
 	switch {
-	case !d.infers():
+	case !b.UsesBaseline():
 		return "only rules are stated. Add a claim"
-	case !has(judged) && has(withoutIDs):
+	case !has(IsJudged) && has(LacksIDs):
 		return "no row that it writes has the ID of a record, or a made-up ID that an earlier row has beside it. Put the ID into a field " +
 			"that is passed on, or say what is right in a rule"
-	case !has(judged):
+	case !has(IsJudged):
 		return "it writes nothing that can be judged"
 	case asked >= 0:
-		return t.seen.Questions[asked].Seen
-	case slices.Contains(kinds, props.KindLost) && t.seen.Doubt != "":
-		return t.seen.Doubt
-	case slices.Contains(kinds, props.KindDuplicate) && has(uncounted):
+		return t.Seen.Questions[asked].Seen
+	case slices.Contains(kinds, props.KindLost) && t.Seen.Doubt != "":
+		return t.Seen.Doubt
+	case slices.Contains(kinds, props.KindDuplicate) && has(IsUncounted):
 		return "it is not known how many rows a record should have"
-	case slices.Contains(kinds, props.KindTotals) && has(withTotals) && t.seen.Compared == 0:
+	case slices.Contains(kinds, props.KindTotals) && has(HasTotals) && t.Seen.Compared == 0:
 		return "no run could be compared"
 	}
 	return ""
 }
 
 // aboutHigherSum reports whether a question only asks if a sum may be higher than without faults.
-func (d delivery) aboutHigherSum(q Question) bool {
+func (b Behaviour) aboutHigherSum(q props.Question) bool {
 	return slices.Equal(q.About, []props.Kind{props.KindDuplicate}) && len(q.Yes) == 1 &&
-		d.any(func(h props.Holding) bool { return h.Name == q.Yes[0].Sink.Name && withTotals(h) })
+		b.HasSink(func(h props.Holding) bool { return h.Name == q.Yes[0].Sink.Name && HasTotals(h) })
 }
 
 // concernsHop reports whether a question may be about a program: it names one of its sinks, or no sink of any program.
-func (d delivery) concernsHop(q Question, hop string) bool {
-	named := slices.DeleteFunc(slices.Clone(d.Pipeline.Steps), func(s props.Step) bool { return !strings.Contains(q.Seen+q.Asks, s.Sink) })
+func (b Behaviour) concernsHop(q props.Question, hop string) bool {
+	named := slices.DeleteFunc(slices.Clone(b.Pipeline.Steps), func(s props.Step) bool { return !strings.Contains(q.Seen+q.Asks, s.Sink) })
 	return hop == "" || len(named) == 0 || slices.ContainsFunc(named, func(s props.Step) bool { return s.Hop == hop })
 }
 
 // hopAnswers returns one for each claim of a single program.
 func (t *Tally) hopAnswers() (all []Answer) {
-	for _, hop := range cmp.Or(t.d.Pipeline, new(props.Pipeline)).Hops {
+	for _, hop := range cmp.Or(t.Behaviour.Pipeline, new(props.Pipeline)).Hops {
 		for _, c := range hop.Claims {
-			a := Answer{Claim: claimOf(hop.Name, Claim(c)), Claimed: true, Verdict: answerHeld}
+			a := Answer{Claim: claimOf(hop.Name, Claim(c)), Claimed: true, Verdict: AnswerHeld}
 			if why := t.doubtAbout(hop.Name, kindsOf[Claim(c)]...); why != "" {
-				a.Verdict, a.More = answerUnknown, ": "+why
+				a.Verdict, a.More = AnswerUnknown, ": "+why
 			}
 			all = append(all, a)
 		}
@@ -107,26 +108,26 @@ func (t *Tally) hopAnswers() (all []Answer) {
 	return all
 }
 
-// addFailedRun adds what a run that broke a claim shows of the programs of a pipeline.
-func (t *Tally) addFailedRun(h *model.History) { t.seen.Hops.add(t.d.hopsIn(h)) }
+// AddFailedRun adds what a run that broke a claim shows of the programs of a pipeline.
+func (t *Tally) AddFailedRun(h *model.History) { t.Seen.Hops.add(t.Behaviour.hopsIn(h)) }
 
-// flow returns what each program of a pipeline guarantees. breakers has a schedule for each property that some run has broken.
+// Flow returns what each program of a pipeline guarantees. breakers has a schedule for each property that some run has broken.
 // incomplete says that the campaign has not filled its table.
-func (t *Tally) flow(breakers map[string]schedule.Schedule, incomplete bool) *cover.Flow {
-	p, found := t.d.Pipeline, flowFacts{t, breakers, incomplete}
-	f := &cover.Flow{Whole: found.row("", func(k props.Kind) string { return k.Of(t.d.Topic) })}
-	f.Whole.Name, f.Whole.Reads = "end to end", []string{t.d.Input()}
+func (t *Tally) Flow(breakers map[string]schedule.Schedule, incomplete bool) *cover.Flow {
+	p, found := t.Behaviour.Pipeline, flowFacts{t, breakers, incomplete}
+	f := &cover.Flow{Whole: found.row("", func(k props.Kind) string { return k.Of(t.Behaviour.Topic) })}
+	f.Whole.Name, f.Whole.Reads = "end to end", []string{t.Behaviour.Input()}
 	for _, s := range p.Steps {
-		if !p.Link(s.Sink) && t.d.any(func(h props.Holding) bool { return h.Name == s.Sink && judged(h) }) {
-			f.Whole.Writes = including(f.Whole.Writes, s.Sink)
+		if !p.Link(s.Sink) && t.Behaviour.HasSink(func(h props.Holding) bool { return h.Name == s.Sink && IsJudged(h) }) {
+			f.Whole.Writes = collection.Including(f.Whole.Writes, s.Sink)
 		}
 	}
 	for _, hop := range p.Hops {
 		row := found.row(hop.Name, func(k props.Kind) string { return k.OfHop(hop.Name) })
 		row.Name, row.Reads, row.Writes = hop.Name, hop.Reads, p.Writes(hop.Name)
 		f.Hops = append(f.Hops, row)
-		for _, d := range t.seen.Hops.Deeds {
-			if d.Hop == hop.Name && (d.Kind == props.PassesOn || !t.seen.Hops.saw(d, props.PassesOn)) {
+		for _, d := range t.Seen.Hops.Deeds {
+			if d.Hop == hop.Name && (d.Kind == props.PassesOn || !t.Seen.Hops.saw(d, props.PassesOn)) {
 				f.Notes = append(f.Notes, d.String())
 			}
 		}
@@ -167,7 +168,7 @@ func (f flowFacts) row(hop string, named func(props.Kind) string) (row cover.Hop
 	case lost || stuck:
 		row.Guarantee = string(AtMostOnce)
 	case least != "":
-		return cover.Hop{Guarantee: answerUnknown, Why: least}
+		return cover.Hop{Guarantee: AnswerUnknown, Why: least}
 	case f.incomplete:
 		row.Guarantee = "not fully tested"
 	case repeated || most != "":
@@ -180,13 +181,13 @@ func (f flowFacts) row(hop string, named func(props.Kind) string) (row cover.Hop
 
 // unplaced says why a program that has broken nothing may still be at fault, or returns "".
 func (f flowFacts) unplaced(hop string, kinds ...props.Kind) string {
-	if f.seen.Hops.Faults[hop] == 0 {
+	if f.Seen.Hops.Faults[hop] == 0 {
 		return "no fault has struck it"
 	}
 	var whole, placed bool
 	for property := range f.breakers {
 		kind := props.KindOf(property)
-		whole = whole || slices.Contains(kinds, kind) && property == kind.Of(f.d.Topic)
+		whole = whole || slices.Contains(kinds, kind) && property == kind.Of(f.Behaviour.Topic)
 		placed = placed || strings.HasPrefix(property, kind.OfHop("")) && (kind == props.KindLost || slices.Contains(kinds, kind))
 	}
 	if whole && !placed {

@@ -1,0 +1,40 @@
+package sim
+
+import "github.com/hopcheck/hopcheck/sim/internal/claims"
+
+// Claim is a delivery guarantee.
+type Claim = claims.Claim
+
+// The claims.
+const (
+	AtLeastOnce Claim = claims.AtLeastOnce // "at least once": no record is lost
+	AtMostOnce  Claim = claims.AtMostOnce  // "at most once": no record has an effect twice
+	ExactlyOnce Claim = claims.ExactlyOnce // "exactly once": both
+	InOrder     Claim = claims.InOrder     // "in order": effects of records with the same key have the order of the records
+	LatestWins  Claim = claims.LatestWins  // "latest wins": the last effect of each key belongs to its last record
+	// SameState claims that sums, counts and other values end as in a run without faults. For sinks without IDs it is
+	// part of ExactlyOnce, and if no sink has IDs, of AtLeastOnce.
+	SameState Claim = claims.SameState
+)
+
+// OncePerEvent claims [ExactlyOnce], and that an event that is sent twice has its effect once. It adds [Resent] to the
+// input.
+const OncePerEvent Claim = claims.OncePerEvent
+
+// AllOrNothing claims that an HTTP request has all its rows and records or none, even if it failed or got no response.
+// It is claimed by default if the program writes to a table and to a topic.
+const AllOrNothing Claim = claims.AllOrNothing
+
+// Claims returns all claims about records. [SameState] is not among them, since not every program has values.
+func Claims() []Claim { return claims.Claims() }
+
+// Answer is what a test has found out about one guarantee.
+//
+//	Claim   Claim `json:"claim"`
+//	Claimed bool  `json:"claimed"`
+//	// Verdict is "held", "no", "unknown" or "not judged". More follows it in a sentence, with its punctuation.
+//	Verdict string `json:"verdict"`
+//	More    string `json:"more,omitempty"`
+//	// Moot says that it is not claimed and cannot apply, as with an order of results that have no keys. Only a log has it.
+//	Moot bool `json:"-"`
+type Answer = claims.Answer

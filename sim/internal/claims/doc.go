@@ -1,0 +1,20 @@
+// Package claims knows what a hop guarantees. It reads histories, and plays no runs.
+//
+// It has three types, in the order in which a test needs them:
+//
+//   - A [Behaviour] is what the program does in its baseline runs, which have no faults. Package hop finds it out.
+//   - A [Judge] keeps the behaviour for all runs of one world.
+//   - A [Tally] collects what these runs show, and gives an [Answer] for each guarantee.
+//
+// Where a change goes:
+//
+//	a new claim                               claim.go, its property in guarantees.go, its answer in answers.go
+//	which sinks a claim covers                sinks.go
+//	a reason why a claim was not judged       unjudged.go
+//	which questions leave a claim unknown     questions.go
+//	the text of a question, or of advice      advice.go
+//	a warning or a note beside the verdict    notes.go, and commits.go for wrong commits
+//	what one program of a pipeline has done   pipeline.go
+//
+// The properties themselves are in package props.
+package claims

@@ -1,0 +1,23 @@
+package claims
+
+import (
+	"github.com/hopcheck/hopcheck/sim/support/policy"
+)
+
+// Judge has what all runs of a hop are judged by: what discovery has learnt, and what package policy remembers.
+type Judge struct {
+	Behaviour
+	// Profile is computed once. World.Profile adds the parts that can change.
+	Profile           policy.ProgramProfile
+	Baselines         policy.BaselineCache
+	ConfirmedFindings policy.ConfirmedFindings
+}
+
+func NewJudge(b Behaviour) *Judge { return &Judge{Behaviour: b, Profile: b.NewProfile()} }
+
+func (b Behaviour) NewProfile() policy.ProgramProfile {
+	return policy.ProgramProfile{
+		Delivery: b.Delivery, UniformResults: b.Uniform(), ComparesValues: b.ComparesValues(), OnlyRules: !b.UsesBaseline(),
+		Input: b.InputProfile, Timing: b.Timing,
+	}
+}

@@ -1,0 +1,75 @@
+package claims
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/input"
+	"github.com/hopcheck/hopcheck/sim/internal/message"
+)
+
+// InputNotes say beside a verdict what was assumed about the input, and what was not tried.
+func (b Behaviour) InputNotes() (all []message.Words) {
+	all = b.idleRequests()
+	for _, topic := range b.CopiedTopics {
+		all = append(all, message.Wordsf("%s got a copy of each record, because %s alone had no effect. Give it samples by %s", topic, b.Topic, message.InputField))
+	}
+	if b.TimingNote != nil {
+		all = append(all, *b.TimingNote)
+	}
+	if b.EntityHint != nil {
+		all = append(all, *b.EntityHint)
+	}
+	for _, topic := range b.UnfedTopics {
+		all = append(all, message.Wordsf("the program also reads %s, which got no records. Give it samples by %s", topic, message.InputField))
+	}
+	return all
+}
+
+// idleRequests names the requests of a sequence for which no loss can be found. One that only reads needs no note.
+func (b Behaviour) idleRequests() (all []message.Words) {
+	for _, r := range b.Idle() {
+		if !strings.HasPrefix(r, "GET ") && !strings.HasPrefix(r, "HEAD ") {
+			all = append(all, message.Wordsf("%s is not judged: it adds or changes no row or record with the ID. That is right for a login. "+
+				"Otherwise put {id} into a field that it writes", r))
+		}
+	}
+	return all
+}
+
+// ruleWarnings warns if nothing in a test can see a loss.
+func (b Behaviour) ruleWarnings() []string {
+	if len(b.Rules) == 0 || len(b.Blind) < len(b.Rules) || b.ClaimsAny(AtLeastOnce, ExactlyOnce) {
+		return nil
+	}
+	return []string{"each rule " + cannotSeeLoss + ". Compare with the input in a rule, or claim at least once"}
+}
+
+// hopWarnings names the programs of which the verdict says nothing.
+func (b Behaviour) hopWarnings() (all []string) {
+	for _, hop := range cmp.Or(b.Pipeline, new(props.Pipeline)).Hops {
+		if b.UsesBaseline() && !b.ProgramWrites(hop.Name, IsJudged) {
+			all = append(all, hop.Name+" writes nothing that can be judged, so the verdict does not cover what it loses or repeats")
+		}
+	}
+	return all
+}
+
+// LaterWarning says that the input has later records.
+func LaterWarning(later *input.Later) string {
+	where := "its timestamp"
+	for _, field := range slices.Sorted(maps.Keys(later.Fields)) {
+		where += " and in " + strings.TrimPrefix(field, "value.")
+	}
+	return fmt.Sprintf("the program writes when a window ends, so the test sends each record again at the end of a run: with its key, a new ID, and "+
+		"%.0f days later in %s. These later records are not judged", later.By.Hours()/24, where)
+}
+
+// Warnings returns those that go with the answers.
+func (t *Tally) Warnings() []string {
+	return slices.Concat(t.Behaviour.ruleWarnings(), t.Behaviour.hopWarnings(), t.Seen.Commits.warnings())
+}

@@ -1,0 +1,148 @@
+package claims
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/internal/collection"
+	"github.com/hopcheck/hopcheck/sim/internal/spelling"
+	"github.com/hopcheck/hopcheck/sim/serve"
+)
+
+// PrintedState is the sink with the rows without IDs in a database that `live exec --reset` restores, or of which
+// exactly once is claimed. It is judged like a table.
+const PrintedState = "the state that --sink prints"
+
+// Kinds of sinks.
+func HasIDs(h props.Holding) bool { return h.IDs }
+
+func LacksIDs(h props.Holding) bool { return !h.IDs }
+
+func HasTotals(h props.Holding) bool { return !h.IDs && !h.Aside && h.Compared }
+
+func HasValues(h props.Holding) bool { return (h.IDs || h.Aside) && h.Compared }
+
+func IsUncounted(h props.Holding) bool { return h.IDs && !h.Counted }
+
+func IsJudged(h props.Holding) bool { return h.IDs || HasTotals(h) }
+
+func IsTableWithoutIDs(h props.Holding) bool {
+	return HasTotals(h) && (h.Database && (h.Kind() == props.TableSink || h.Kind() == props.CollectionSink) || h.Name == PrintedState || InLake(h))
+}
+
+func InLake(h props.Holding) bool { return model.LakeFolder(h.Name) != "" }
+
+func IsTopicWithIDs(h props.Holding) bool { return h.IDs && h.Kind() == props.TopicSink }
+
+func IsTableWithIDs(h props.Holding) bool { return h.IDs && h.Atomic && !IsTopicWithIDs(h) }
+
+// SinkNames lists the sinks of results of some kind.
+func (b Behaviour) SinkNames(such func(props.Holding) bool) string {
+	var names []string
+	for _, h := range b.Holdings {
+		if h.Role == props.Results && such(h) {
+			names = append(names, h.Name)
+		}
+	}
+	return strings.Join(names, ", ")
+}
+
+func (b Behaviour) HasSink(such func(props.Holding) bool) bool { return b.SinkNames(such) != "" }
+
+// ProgramWrites reports whether a hop has a sink of results of some kind.
+func (b Behaviour) ProgramWrites(hop string, such func(props.Holding) bool) bool {
+	return b.HasSink(func(h props.Holding) bool { return such(h) && slices.Contains(b.Pipeline.Writes(hop), h.Name) })
+}
+
+// SinksWithoutPaths returns the sinks without their paths.
+func (b Behaviour) SinksWithoutPaths() (all []string) {
+	for _, h := range b.Holdings {
+		if (h.IDs || h.Compared) && h.Sink != "" && h.Role != props.Ignored {
+			all = append(all, h.Sink)
+		}
+	}
+	slices.Sort(all)
+	return slices.Compact(all)
+}
+
+// Waived returns the sinks and the fields that statements take out of the test.
+func (b Behaviour) Waived() (names []string) {
+	for _, h := range b.Holdings {
+		if h.Role == props.Ignored && h.Stated != "" && len(h.Inferred) == 0 {
+			names = append(names, h.Name)
+		}
+		for _, s := range b.Sinks {
+			for _, field := range s.Varying {
+				if h.Role == props.Results && s.Names(h.Name) && slices.Contains(h.Varying, field) {
+					names = collection.Including(names, field+" in "+h.Name)
+				}
+			}
+		}
+	}
+	return names
+}
+
+// UnusedSinks returns the stated sinks of results that are not among some sinks.
+func (b Behaviour) UnusedSinks(seen []props.Holding) []props.Sink {
+	return slices.DeleteFunc(slices.Clone(b.Sinks), func(s props.Sink) bool {
+		return s.Role != props.Results && s.Role != props.Temporary && s.Rows == 0 ||
+			slices.ContainsFunc(seen, func(h props.Holding) bool { return s.Names(h.Name) && (h.IDs || s.Rows == 0) })
+	})
+}
+
+// uncovered says which sinks a claim says nothing about, or returns "".
+func (b Behaviour) uncovered(c Claim) string {
+	if c == OncePerEvent {
+		c = ExactlyOnce
+	}
+	var names []string
+	several := strings.Contains(b.SinkNames(HasIDs), ", ") // a row in one of them hides a loss in another
+	for _, h := range b.Holdings {
+		switch {
+		case h.Role != props.Results:
+		case c == AtLeastOnce && (!h.IDs || several && !h.Counted), c == AtMostOnce && (!h.IDs || !h.Counted),
+			c == AllOrNothing && (!h.IDs || !h.Atomic), c == ExactlyOnce && (!IsJudged(h) || IsUncounted(h)):
+			names = append(names, inSentence(h))
+		case h.Unsure != "" && (c == AtLeastOnce || c == ExactlyOnce):
+			names = append(names, h.Unsure+" in "+h.Name)
+		case !h.IDs && h.Kind() == props.TopicSink && slices.ContainsFunc(b.Sinks, func(s props.Sink) bool { return s.Latest && s.Names(h.Name) }):
+			names = append(names, "earlier records of a key in "+h.Name)
+		}
+	}
+	if names = append(names, b.Waived()...); len(names) == 0 {
+		return ""
+	}
+	return "; it does not cover " + strings.Join(names, ", ")
+}
+
+// inSentence names a sink. One that only has the name of a call, such as "increment", would read as a verb.
+func inSentence(h props.Holding) string {
+	switch {
+	case h.Name == serve.Sends:
+		return "the messages to a database whose protocol the test does not read"
+	case h.Kind() == "":
+		return fmt.Sprintf("the sink %q", h.Name)
+	}
+	return h.Name
+}
+
+// UnmatchedStatements returns a warning for each statement whose sink no run has had. That is no failure: dead letters may never come.
+func UnmatchedStatements(statements []props.Sink, seen []props.Holding) (warnings []string) {
+	for _, s := range statements {
+		if len(seen) == 0 || slices.ContainsFunc(seen, func(h props.Holding) bool { return s.Names(h.Name) || s.Name == h.Stated }) {
+			continue
+		}
+		name, _, _ := strings.Cut(s.Name, " where ")
+		distance := func(h props.Holding) int {
+			_, short := props.SplitSink(h.Name)
+			return min(spelling.Distance(name, h.Name), spelling.Distance(name, short))
+		}
+		nearest := slices.MinFunc(seen, func(a, b props.Holding) int { return cmp.Compare(distance(a), distance(b)) })
+		warnings = collection.Including(warnings, fmt.Sprintf("the statement about %q has matched no row in any run. The nearest sink is %q", s.Name, nearest.Name))
+	}
+	return warnings
+}

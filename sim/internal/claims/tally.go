@@ -1,0 +1,132 @@
+package claims
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+)
+
+// Tally collects what runs that broke no claim have shown of a hop. A Campaign keeps one, for its sim.Conclusion.
+type Tally struct {
+	Behaviour   Behaviour
+	broken      map[string]string // witnesses by property
+	unconfirmed map[string]bool   // properties that broke only by a short reference
+	Seen        Observations
+	Baseline    []*model.History // runs without faults
+	// AcceptsPastEnd says that a commit past the end of the log leaves no doubt.
+	AcceptsPastEnd bool
+}
+
+// Observations are what the runs add to a tally. Other processes send theirs as JSON.
+type Observations struct {
+	Compared  int // runs
+	Ruled     int // runs in which the rules were checked
+	Doubt     string
+	Unread    bool
+	Faulty    []props.Holding  // sinks that the first runs without faults do not have
+	Questions []props.Question // also about what is not claimed
+	Hops      programObservations
+	Commits   commitObservations
+}
+
+func (s *Observations) Add(more Observations) {
+	s.Compared += more.Compared
+	s.Ruled += more.Ruled
+	s.Hops.add(more.Hops)
+	s.Commits.add(more.Commits)
+	s.Questions = props.WithQuestions(s.Questions, more.Questions...)
+	s.Faulty = append(s.Faulty, otherSinks(more.Faulty, s.Faulty)...)
+	if more.Doubt != "" && (s.Doubt == "" || more.Unread && !s.Unread) {
+		s.Doubt, s.Unread = more.Doubt, more.Unread
+	}
+}
+
+func otherSinks(all, known []props.Holding) []props.Holding {
+	return slices.DeleteFunc(slices.Clone(all), func(sink props.Holding) bool {
+		return slices.ContainsFunc(known, func(k props.Holding) bool { return k.Name == sink.Name })
+	})
+}
+
+func (b Behaviour) NewTally() *Tally {
+	t := &Tally{Behaviour: b, Baseline: b.Baseline, broken: make(map[string]string), unconfirmed: make(map[string]bool)}
+	t.Seen.Doubt = b.LostAtOnePace()
+	t.Seen.Unread = t.Seen.Doubt != ""
+	t.Seen.Add(Observations{Doubt: b.Future.Doubt, Questions: b.droppedWithoutFaults()})
+	return t
+}
+
+// droppedWithoutFaults asks about a sink in which each record has a row in one run without faults, and some record has none in
+// another. That may be a rare race, which no later run shows again. Only this question has Rows as its answer, and does not block.
+func (b Behaviour) droppedWithoutFaults() (all []props.Question) {
+	for i := 0; i < len(b.Baseline) && b.HasSink(IsUncounted); i++ {
+		all = append(all, b.OpenQuestions(b.Baseline[i])...)
+	}
+	return slices.DeleteFunc(all, func(q props.Question) bool {
+		return q.Blocks || len(q.Yes) == 0 || q.Yes[0].Sink.Rows == 0 || !slices.Contains(q.About, props.KindLost)
+	})
+}
+
+// LostAtOnePace describes a record that is missing in one of the runs without faults, or returns "". No schedule
+// repeats these runs, but what they show must not pass in silence.
+func (b Behaviour) LostAtOnePace() string {
+	for _, h := range b.Baseline {
+		for _, f := range b.Account(h).Records {
+			if f.Lost && len(f.Effects) == 0 {
+				return fmt.Sprintf("%s has no effect in a run without faults whose input arrived with other timing, such as all at "+
+					"once. The program drops records then, or writes them in a way that cannot be read", f.Position)
+			}
+		}
+	}
+	return b.Doubt
+}
+
+// Add counts a run.
+func (t *Tally) Add(h *model.History) {
+	review := t.Behaviour.CachedReview(h)
+	if review.Compared {
+		t.Seen.Compared++
+	}
+	if len(t.Behaviour.Rules) > 0 && props.RuleResult(h, t.Behaviour.Rules[0]) != nil {
+		t.Seen.Ruled++
+	}
+	t.Seen.Add(Observations{Faulty: otherSinks(review.Sinks, t.Behaviour.Holdings), Questions: slices.Concat(review.Questions, t.Behaviour.Unwritten(h))})
+	t.Seen.Hops.add(t.Behaviour.hopsIn(h))
+	t.Seen.Add(t.commitsIn(h))
+	for _, f := range review.Records {
+		if f.Unread {
+			t.Seen.Add(Observations{Doubt: fmt.Sprintf("%s may be lost: %s", f.Position, f.Doubt), Unread: f.Unread})
+		}
+	}
+}
+
+// Holdings returns what the sinks hold without faults, and then the sinks that only other runs have.
+func (t *Tally) Holdings() []props.Holding { return slices.Concat(t.Behaviour.Holdings, t.Seen.Faulty) }
+
+// Broke notes how a property of World.Measured was broken. The first witness stays.
+func (t *Tally) Broke(property, witness string) {
+	if t.broken[property] == "" {
+		t.broken[property] = witness
+	}
+}
+
+// Confirm replaces the witness of a property of World.Measured by that of a run which has had all checks.
+func (t *Tally) Confirm(property, witness string) {
+	delete(t.unconfirmed, property)
+	t.broken[property] = witness
+}
+
+// MarkUnconfirmed notes that a property of World.Measured has held in such a run. Its answer is then "unknown".
+func (t *Tally) MarkUnconfirmed(property string) {
+	delete(t.broken, property)
+	t.unconfirmed[property] = true
+}
+
+// IsUnconfirmed reports whether [Tally.MarkUnconfirmed] was called for a property.
+func (t *Tally) IsUnconfirmed(property string) bool { return t.unconfirmed[property] }
+
+// AddQuestionsOf adds only the open questions of a run.
+func (t *Tally) AddQuestionsOf(h *model.History) {
+	t.Seen.Add(Observations{Questions: t.Behaviour.OpenQuestions(h)})
+}

@@ -1,0 +1,66 @@
+package claims
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/internal/verdict"
+)
+
+// WhyUnjudged says why a claim was not judged: data could not be read, no run could be compared, or a question is open.
+func (t *Tally) WhyUnjudged() string {
+	if why := t.WhyBlocked(); why != "" {
+		return why
+	}
+	for _, a := range t.answersIfGuessesHold() {
+		if a.Claimed && a.Verdict == AnswerUnknown && (a.Claim != AtLeastOnce || t.Seen.Unread) {
+			return string(a.Claim) + a.More
+		}
+	}
+	return t.unanswered()
+}
+
+// WhyUnused names a stated sink of results to which no run has written, in a sentence.
+func (t *Tally) WhyUnused() string {
+	if unused := t.Behaviour.UnusedSinks(t.Holdings()); len(unused) > 0 {
+		if unused[0].Role == props.Temporary {
+			return fmt.Sprintf("%q is stated to be temporary, but no run has written there", unused[0].Name)
+		}
+		return fmt.Sprintf("%q is stated to hold results, but no record has a row there, in any run", unused[0].Name)
+	}
+	return ""
+}
+
+// WhyUntouched names a program that has a claim and has met no fault, in a sentence.
+func (t *Tally) WhyUntouched() string {
+	for _, hop := range cmp.Or(t.Behaviour.Pipeline, new(props.Pipeline)).Hops {
+		if hop.Claims != nil && t.Seen.Hops.Faults[hop.Name] == 0 {
+			return fmt.Sprintf("%s claims %s, but no fault has struck it. Allow more runs", hop.Name, hop.Claims[0])
+		}
+	}
+	return ""
+}
+
+// Err returns [verdict.ErrNotTested] with the reason if a claim was not judged: data could not be read, no run could be
+// compared, or no run has written to a stated sink of results.
+func (t *Tally) Err() error {
+	if reason := cmp.Or(t.WhyUnjudged(), t.WhyUnused()); reason != "" {
+		return fmt.Errorf("%w: %s", verdict.ErrNotTested, reason)
+	}
+	return nil
+}
+
+// Undecided says why a history that breaks no property of sim.HopIn has not held either, or returns "".
+func Undecided(h *model.History) string {
+	saved, ok := BehaviourIn(h)
+	if !ok {
+		return "the history does not say what its program claims, so the properties are a guess: name its world, or replay its schedule"
+	}
+	tally := saved.NewTally()
+	if tally.Add(h); tally.WhyUnjudged() != "" {
+		return fmt.Sprintf("%s: %s", verdict.NotTested, tally.WhyUnjudged())
+	}
+	return ""
+}
