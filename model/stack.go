@@ -9,6 +9,10 @@ var digestPlaces = map[string]string{
 	"sim.Hop.run":               "sim.Hop.run hop.go:202",
 	"sim.Hop.serving.func1":     "sim.Hop.serving.func1 hop_requests.go:80",
 	"sim.withHealthCheck.func1": "sim.withHealthCheck.func1 hop_health.go:23",
+
+	"hop.Hop.run":               "sim.Hop.run hop.go:202",
+	"hop.Hop.serving.func1":     "sim.Hop.serving.func1 hop_requests.go:80",
+	"hop.withHealthCheck.func1": "sim.withHealthCheck.func1 hop_health.go:23",
 }
 
 // stackInDigest returns the stack of a panic, which is the Note of an [Exit], as [History.Digest] reads it. The calls of

@@ -77,7 +77,7 @@ var arrows = []struct {
 	{"sim/internal/trace", []string{"model", "props", "sim/engine", "sim/rows", "sim/schedule", "sim/tap"}},
 	{"sim/internal/cause", []string{"model", "props", "sim/internal/trace"}},
 	{"sim/story", []string{"model", "props", "sim/internal/cause", "sim/internal/trace"}},
-	// These steps of a campaign need only schedules and histories. Package sim plays the runs for them.
+	// These steps of a campaign need only schedules and histories. Package campaign plays the runs for them.
 	{"sim/internal/shrink", []string{"model", "sim/internal/rapidcheck", "sim/schedule"}},
 	{"sim/internal/bound", []string{"model", "sim/engine", "sim/schedule"}},
 	{"sim/internal/everyday", []string{"model", "sim/engine", "sim/schedule"}},
@@ -120,10 +120,10 @@ var reserved = []struct {
 	by       []string
 }{
 	{"github.com/twmb/franz-go/pkg/kfake", []string{"sim/internal/run"}},
-	{module + "sim/internal/run", []string{"sim"}},
+	{module + "sim/internal/run", []string{"sim", "sim/internal/simulate", "sim/internal/hop", "sim/internal/campaign", "sim/internal/check"}},
 	{"github.com/bufbuild/...", []string{"sim/registry", "cmd/live/internal/config/projectscan/sample"}},
 	{"github.com/alicebob/...", []string{"sim/redis"}},
-	{"pgregory.net/rapid", []string{"sim", "sim/internal/rapidcheck"}},
+	{"pgregory.net/rapid", []string{"sim", "sim/internal/scenario", "sim/internal/hop", "sim/internal/campaign", "sim/internal/rapidcheck"}},
 	{"github.com/aws/...", []string{"cmd/live/..."}},
 	{"github.com/go-mysql-org/...", []string{"cmd/live/internal/servers/mysql/..."}},
 	{"go.mongodb.org/...", []string{"cmd/live/internal/servers/mongodb/..."}},
@@ -192,8 +192,9 @@ func groupOf(path string) int {
 // stages are the packages of props/internal. Each may import only model, and those before it.
 var stages = []string{"recorded", "list", "observe", "baseline", "diff", "excuse", "explain"}
 
-// layers are the parts of package sim, in sim/internal. Each may import only those before it, and never sim itself.
-var layers = []string{"collection", "message", "claims"}
+// layers are the parts of package sim, in sim/internal. Each may import only those before it, and never sim itself. A campaign
+// tests any world, so it may not import hop either.
+var layers = []string{"collection", "message", "claims", "scenario", "simulate", "hop", "campaign", "check"}
 
 // layerOf returns -1 for a package that is neither a layer nor sim.
 func layerOf(path string) int {
@@ -205,7 +206,7 @@ func layerOf(path string) int {
 
 func mayImport(importer, ours string) bool {
 	if layer := layerOf(ours); layer >= 0 && (ours != "sim" || layerOf(importer) >= 0) {
-		return layer < layerOf(importer)
+		return layer < layerOf(importer) && (importer != "sim/internal/campaign" || ours != "sim/internal/hop")
 	}
 	if stage, ok := strings.CutPrefix(importer, "props/internal/"); ok {
 		return ours == "model" || slices.Contains(stages[:max(slices.Index(stages, stage), 0)], strings.TrimPrefix(ours, "props/internal/"))

@@ -1,15 +1,14 @@
 package sim
 
 import (
-	"cmp"
-	"errors"
-	"os"
 	"testing"
+	"time"
 
-	"github.com/hopcheck/hopcheck/sim/internal/rapidcheck"
-	"github.com/hopcheck/hopcheck/sim/internal/run"
-	"github.com/hopcheck/hopcheck/sim/support/halt"
-	"github.com/hopcheck/hopcheck/sim/support/staging"
+	"pgregory.net/rapid"
+
+	"github.com/hopcheck/hopcheck/sim/internal/campaign"
+	"github.com/hopcheck/hopcheck/sim/internal/check"
+	"github.com/hopcheck/hopcheck/sim/schedule"
 )
 
 // Check runs a [Campaign] of world w. It fails t when a property breaks, with the smallest
@@ -19,157 +18,59 @@ import (
 // t must be a *testing.T without parallel siblings, because one run happens at a time.
 func Check(t testing.TB, w World, opts ...Option) {
 	t.Helper()
-	defer run.Unsteady()
-	if tt := frameOf(t); tt != nil {
-		e := beginTest(tt)
-		defer e.stop()
-		e.check(w, opts)
-	}
-}
-
-// check runs a campaign, and ends the test with its conclusion.
-func (e *watchedTest) check(w World, opts []Option) {
-	e.t.Helper()
-	t, c, ok := prepare(e.t, w, opts)
-	if !ok {
-		return
-	}
-	c.takeShort()
-	c.tally = w.tally()
-	e.helpIfAsked(c)
-	e.c = c
-	e.saveShard(t, nil)
-	forgetPictures(w.Name)
-	c.Saved = loadSaved(t, w)
-	if c.seedOfFlags() == nil { // a seed must give the same schedules in the same order
-		c.First = LoadFailedCells(pages, w.Name)
-	}
-	var report *Report
-	e.must(func() (err error) {
-		report, err = c.runOnCores(t)
-		return err
-	})
-	concluded := func(cut *Interruption) *Report {
-		report.Interrupted = cmp.Or(report.Interrupted, cut)
-		report.Conclusion = c.conclude(report)
-		return report
-	}
-	defer halt.Keep(func(cut *Interruption) any { return concluded(cut) })()
-	e.must(func() error {
-		if err := c.complete(t, report); err != nil && halt.In(err) == nil {
-			return err
-		}
-		return e.accept(concluded(halt.Cause()))
-	})
-	e.publish(t, report)
-}
-
-// publish saves and prints a report, and fails t unless it has held.
-func (e *watchedTest) publish(t testing.TB, report *Report) {
-	t.Helper()
-	e.saveShard(t, report)
-	if err := errors.Join(report.SaveFailedCells(pages), report.SaveProblems(pages)); err != nil {
-		t.Logf("hopcheck: %v", err)
-	}
-	e.c.end(t, report)
-}
-
-// prepare returns the campaign that options and flags ask for. It returns false if there is none to run, because a
-// flag asked for a replay, or this process works for another campaign.
-func prepare(t testing.TB, w World, opts []Option) (*testing.T, Campaign, bool) {
-	t.Helper()
-	c := Campaign{World: w, Seed: 1, KeepGoing: *keepGoingFlag, log: t.Logf}
-	tt := frameOf(t)
-	if tt == nil || passedOver(tt) {
-		return nil, c, false
-	}
-	if err := canRun(); err != nil {
-		t.Fatal(err)
-	}
-	var err error
-	if c.rapid, err = rapidcheck.ReadFlags(); err != nil {
-		t.Fatal(err)
-	}
-	for _, o := range opts {
-		o(&c)
-	}
-	if *replayFlag != "" {
-		c.replay(tt, *replayFlag)
-		return tt, c, false
-	}
-	if err := c.takeFlags(tt); err != nil {
-		t.Fatal(err)
-	}
-	return tt, c, true
-}
-
-// frameOf returns t as a *testing.T, which runs need for virtual time. If t is something else, it fails t.
-func frameOf(t testing.TB) *testing.T {
-	t.Helper()
-	tt, ok := t.(*testing.T)
-	if !ok {
-		t.Fatalf("hopcheck needs a *testing.T, not a %T: virtual time runs in its frame", t)
-	}
-	return tt
-}
-
-// CheckHop runs a [Campaign] of faults against a program. If a claim does not hold, it fails t with the
-// smallest schedule that shows it. Otherwise the log says which other claims hold, with an example for each that
-// does not. Options and t are as in [Check].
-func CheckHop(t testing.TB, h Hop, opts ...Option) {
-	t.Helper()
-	defer run.Unsteady()
-	tt := frameOf(t)
-	if tt == nil {
-		return
-	}
-	if broker := os.Getenv(BrokerEnv); broker != "" {
-		h.live(broker)
-	}
-	if path := os.Getenv(DescribeEnv); path != "" {
-		h.describe(tt, path, func() (staging.Description, error) { return describeOptions(opts) })
-		return
-	}
-	e := beginTest(tt)
-	defer e.stop()
-	var w World
-	e.must(func() (err error) {
-		w, _, err = h.find(tt)
-		return err
-	})
-	e.check(w, opts)
-}
-
-// Explore runs world w under every schedule of one fault, or of up to two, and fails t as [Check] does. The log
-// says how many it ran, and whether these are all. [Exploration] says which schedules there are.
-//
-// Two faults give many schedules: use World.Verbs to try only crashes, or the option [Schedules] as a limit.
-// [Seed] is the seed of the input. World.Sometimes is not checked, because one fault may not be enough to show
-// it.
-func Explore(t testing.TB, w World, faults int, opts ...Option) {
-	t.Helper()
-	defer run.Unsteady()
-	tt, c, ok := prepare(t, w, opts)
-	if !ok {
-		return
-	}
-	e := watchTest(tt)
-	defer e.stop()
-	forgetPictures(w.Name)
-	c.Saved = loadSaved(tt, w)
-	whole := Campaign{World: w, Seed: c.Seed, rapid: c.rapid, tally: w.tally(), explores: true}
-	c.tally = whole.tally
-	var x *Explored
-	e.must(func() (err error) {
-		if x, err = c.explore(tt, faults); err != nil {
-			return err
-		}
-		x.Conclusion = whole.conclude(&x.Report)
-		return e.accept(&x.Report)
-	})
-	whole.end(t, &x.Report)
-	t.Log("hopcheck: " + x.Says())
+	check.World(t, w.internal(), applying(opts))
 }
 
 // Option changes what [Check], [CheckHop] and [Explore] do.
 type Option func(*Campaign)
+
+// Schedules sets how many schedules Check runs. The default is at least 100, and as many as the table needs.
+// The flags -rapid.checks and -hopcheck.schedules override it, and -short runs a fifth.
+func Schedules(n int) Option { return func(c *Campaign) { c.Schedules = n } }
+
+// Seed sets the seed of the schedules. The default is 1, so that a test runs the same schedules every time. The
+// flags -rapid.seed and -hopcheck.seed override it.
+func Seed(seed uint64) Option { return func(c *Campaign) { c.Seed = seed } }
+
+// KeepGoing fills the table even after a failure and lists all problems, as the flag -hopcheck.keep-going does.
+func KeepGoing() Option { return func(c *Campaign) { c.KeepGoing = true } }
+
+// For runs a campaign for so long, in real time. The flag -hopcheck.for overrides it.
+func For(d time.Duration) Option { return func(c *Campaign) { c.For = d } }
+
+// Workers sets how many processes share a long campaign. Each runs the test from its beginning. Use 1 if they would
+// disturb each other, as by a file. The default is one for each core.
+func Workers(n int) Option { return func(c *Campaign) { c.workers = n } }
+
+// Simulation runs a program under the schedules that your own [rapid.Check] draws. Rapid then shrinks a failure, saves it, and
+// says how to repeat it. Its schedules are all random. [CheckHop] also aims at each write and commit, and so finds more.
+//
+// If no property breaks, the test still fails at its end if its runs have shown nothing, as when no fault has struck.
+type Simulation struct{ simulation *campaign.Simulation }
+
+// SimulateHop runs a program without faults, to learn at which requests faults can strike. It fails t if the program
+// cannot be tested. Call it before [rapid.Check]. t is as in [Check].
+func SimulateHop(t *testing.T, h Hop) *Simulation {
+	t.Helper()
+	w, err := h.World(t)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return Simulate(t, w)
+}
+
+// Simulate is [SimulateHop] for a world.
+func Simulate(t *testing.T, w World) *Simulation {
+	t.Helper()
+	return &Simulation{campaign.Simulate(t, w.internal())}
+}
+
+// Schedules returns a generator of schedules: some faults, and the seed of the input. They shrink towards fewer faults.
+func (s *Simulation) Schedules() *rapid.Generator[schedule.Schedule] { return s.simulation.Schedules() }
+
+// Run runs the program under a schedule, and fails t if a property breaks. Otherwise it returns the result, for
+// checks of your own.
+func (s *Simulation) Run(t rapid.TB, under schedule.Schedule) *Result {
+	t.Helper()
+	return s.simulation.Run(t, under)
+}

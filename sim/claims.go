@@ -1,6 +1,9 @@
 package sim
 
-import "github.com/hopcheck/hopcheck/sim/internal/claims"
+import (
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/internal/claims"
+)
 
 // Claim is a delivery guarantee.
 type Claim = claims.Claim
@@ -38,3 +41,34 @@ func Claims() []Claim { return claims.Claims() }
 //	// Moot says that it is not claimed and cannot apply, as with an order of results that have no keys. Only a log has it.
 //	Moot bool `json:"-"`
 type Answer = claims.Answer
+
+// Question is what only the author of a program can say: see [props.Question].
+type Question = props.Question
+
+// Sink is a statement about a place where a program writes. Only Name is needed:
+//
+//	Name    string   // as a verdict prints it: "topic invoices", "table charges"
+//	Role    Role     // what its rows mean, such as DeadLetters or Ignored
+//	Rows    int      // how many rows each record must have there
+//	Latest  bool     // it keeps only the latest row of each key, so overwriting is no loss
+//	Varying []string // fields that may differ from a run without faults
+//	Key     string   // the field or header with the idempotency key of a request
+//	Link    string   // the field with an ID that the program has made up for the record
+//	Expires bool     // the program or its database may delete rows there
+//
+// [props.Sink] has the details: go doc props.Sink
+type Sink = props.Sink
+
+// Role says what the rows of a sink mean for their records.
+type Role = props.Role
+
+// The roles of a [Sink].
+const (
+	Results     = props.Results     // a record must have its rows there
+	DeadLetters = props.DeadLetters // a row there excuses missing results
+	Ignored     = props.Ignored     // logs, metrics, markers
+	Temporary   = props.Temporary   // it must be empty at the end, as an outbox
+)
+
+// NoLink says in [Sink].Link that no field links its rows to records.
+const NoLink = props.NoLink

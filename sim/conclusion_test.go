@@ -109,7 +109,7 @@ func TestDescribedDoubt(t *testing.T) {
 	runner := sim.Runner{Play: func([]schedule.Schedule) ([]*sim.Result, error) { return []*sim.Result{res}, nil }}
 	for doubt, want := range map[string]sim.Status{"": sim.Held, "orders/0@3 has no effect": sim.NotTested} {
 		var about sim.HopDescription
-		text, err := json.Marshal(sim.HopDescription{Name: w.Name, Replicas: 1, Delivery: sim.DeliveryOf(w), Doubt: doubt})
+		text, err := json.Marshal(sim.HopDescription{Name: w.Name, Replicas: 1, Delivery: w.Profile().Delivery, Doubt: doubt})
 		if err = errors.Join(err, json.Unmarshal(text, &about)); err != nil {
 			t.Fatal(err)
 		}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/internal/simulate"
 	"github.com/hopcheck/hopcheck/sim/overlay"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/confirm"
@@ -61,22 +62,28 @@ type Frame struct{ t *testing.T }
 // Deprecated: Use overlay.Relaunch and [WithFrame].
 func InFrame(f func(Frame) (status int)) {
 	if !overlay.Changed() {
-		again = overlay.Relaunch("") // returns only if it fails; runs then return its error
+		simulate.Relaunch()
 	}
 	WithFrame(func(t *testing.T) int { return f(Frame{t}) })
 }
 
 // Run calls [Run].
-func (f Frame) Run(w World, s schedule.Schedule) (*Result, error) { return Run(f.t, w, s) }
+func (f Frame) Run(w World, s schedule.Schedule) (*Result, error) {
+	return Run(f.t, w, s)
+}
 
 // Campaign calls [Campaign.Run].
 func (f Frame) Campaign(c Campaign) (*Report, error) { return c.Run(f.t) }
 
 // Explore calls [Exploration.RunParts].
-func (f Frame) Explore(e Exploration, parts []Part) (*Explored, error) { return e.RunParts(f.t, parts) }
+func (f Frame) Explore(e Exploration, parts []Part) (*Explored, error) {
+	return e.RunParts(f.t, parts)
+}
 
 // Replay calls [Replay].
-func (f Frame) Replay(w World, s schedule.Schedule) (*Replayed, error) { return Replay(f.t, w, s) }
+func (f Frame) Replay(w World, s schedule.Schedule) (*Replayed, error) {
+	return Replay(f.t, w, s)
+}
 
 // WaitingMends reports whether a later write may mend a property of this kind.
 //

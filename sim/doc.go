@@ -49,39 +49,17 @@
 // changed. So the machine that runs the test needs the go command and the source code, in CI too. `simrun test` builds
 // it in that way at once, and so compiles each package only once.
 //
-// # From CheckHop to the report
+// # Where the code is
 //
-// hop.go and world.go have what users write. A test then goes through these files:
+// This package only declares what users write and read. The work is in sim/internal, in packages that each import only earlier ones:
 //
-//  1. hop_find.go runs the program without faults, and finds out what it reads and writes. hop_claims.go turns its
-//     claims into properties. The result is a World, and hop_world.go has what the hop adds to it. hop_timing.go
-//     measures when the program flushes, with package sim/support/probe.
-//  2. check.go reads options, check_flags.go the flags, and they start a Campaign.
-//  3. campaign.go calls the steps of a campaign: see below. They play schedules by a [Runner], so live mode uses the same code.
-//  4. run.go plays one schedule. Package sim/internal/run makes the history, and judge.go checks it. For a hop, package
-//     sim/support/policy chooses the baseline runs and confirms a failure, as it does in live mode. hop_referee.go gives it
-//     the profile of the program, hop_backend.go simulates the runs that it asks for, and hop_rules.go checks the rules.
-//  5. conclusion.go collects the facts, and package sim/internal/verdict decides: held, broken or not tested.
-//  6. check.go prints the [Conclusion], with hop_verdict.go or failure.go. check_interrupt.go does so after Ctrl-C too.
+//	message   errors that name a setting, for a Go test and for `live exec`
+//	claims    what a hop guarantees, and the answers of a verdict
+//	scenario  a world: its input, its properties, and the faults that it allows
+//	simulate  one simulated run, and the baseline runs that it is compared with
+//	hop       discovery: it runs a program without faults, and makes a world of it
+//	campaign  many runs: which schedules, shrinking, and the report
+//	check     the Go test around a campaign: flags, files and the screen
 //
-// # The steps of a campaign
-//
-// Read runSteps and finish in campaign.go first. Each step returns its result and its error:
-//
-//  1. campaign_saved.go plays the saved schedules, and search.go similar ones.
-//  2. campaign_baseline.go runs the world without faults, to see its requests. From these, campaign_plan.go and
-//     campaign_records.go plan the table, with package sim/internal/faultplan.
-//  3. campaign_table.go fills the table. campaign_first.go begins with the cells that failed last time, and
-//     campaign_problems.go groups the failures of a campaign that keeps going.
-//  4. campaign_random.go plays random schedules. In a long campaign, campaign_batches.go shares them among processes.
-//  5. campaign_choose.go looks for a more common fault with the same failure, such as one from package sim/internal/everyday.
-//  6. shrink.go and shrink_values.go make it small, with package sim/internal/shrink.
-//  7. campaign_failure.go reports the failure. bound.go finds how long its fault must last, with package sim/internal/bound.
-//  8. campaign_explain.go tells its story, and campaign_others.go names further problems.
-//  9. campaign_omissions.go lists all that was not tested. The conclusion follows.
-//
-// The steps share four types, which explore.go and simulation.go use too. campaign_player.go plays a schedule, and
-// campaign_allowed.go says which faults it may have. campaign_finding.go carries a broken property from step to step.
-// campaign_report.go adds each run to the [Report], and to the [Tally] of a hop. Its parts are campaign_seen.go for the bounds,
-// campaign_progress.go for callbacks and the time limit, and campaign_interrupt.go for a campaign that ends early.
+// The comment of each says which file has which job: go doc sim/internal/hop. docs/contributing/design.md has the whole.
 package sim

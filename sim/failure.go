@@ -1,181 +1,110 @@
 package sim
 
-import (
-	"cmp"
-	"fmt"
-	"slices"
-	"strings"
+import "github.com/hopcheck/hopcheck/sim/internal/campaign"
 
-	"github.com/hopcheck/hopcheck/model"
-	"github.com/hopcheck/hopcheck/props"
-	"github.com/hopcheck/hopcheck/sim/internal/claims"
-	"github.com/hopcheck/hopcheck/sim/internal/message"
-	"github.com/hopcheck/hopcheck/sim/schedule"
-	"github.com/hopcheck/hopcheck/sim/story"
-	"github.com/hopcheck/hopcheck/sim/support/fit"
-)
+// Failure is a schedule under which a property breaks.
+//
+//	// Property is the name of the broken property, Says what it requires.
+//	Property string `json:"property"`
+//	Says     string `json:"says"`
+//	// Schedule is the shrunk schedule, with the digest of its history.
+//	Schedule schedule.Schedule `json:"schedule"`
+//	// Found is the schedule before it was shrunk, and Nth its number in the campaign. In a replay, Nth is 0.
+//	Found schedule.Schedule `json:"found"`
+//	Nth   int               `json:"nth"`
+//	// File has Schedule, if that is a saved one.
+//	File string `json:"file,omitempty"`
+//	// Result is the run of Schedule.
+//	Result *Result `json:"result"`
+//	// Broken are the ways in which it breaks Property.
+//	Broken []props.Broken `json:"broken"`
+//	// Repeats reports whether a second run of Schedule gave the same history. If not, the program keeps something
+//	// between runs, such as a package variable, or uses something outside the simulation. In a replay it is always
+//	// true. For real processes, see [Runner].
+//	Repeats bool `json:"repeats"`
+//	// NotShrunk says that the campaign was interrupted. Schedule is then as it was found, and Repeats was not checked.
+//	NotShrunk bool `json:"not_shrunk,omitempty"`
+//	// Story explains the first of Broken. It is nil if that is about no record and no row of a hop.
+//	Story *story.Story `json:"story,omitempty"`
+//	// Bound is set if the failure of a hop needs a fault that lasts for some time. It is not searched for on the real clock, or in
+//	// a replay.
+//	Bound *Bound `json:"bound,omitempty"`
+//	// Others are further problems of a hop, a sentence for each. It begins with "seen:" if another run has shown the problem, and
+//	// with "likely:" if only the program's settings do. KeptGoing says that Report.Problems has all instead.
+//	Others    []string `json:"others,omitempty"`
+//	KeptGoing bool     `json:"kept_going,omitempty"`
+//	// Table is that of the campaign, if it has one.
+//	Table *cover.Table `json:"-"`
+//	// Columns is how wide the lines of [Failure.Message] may be, 0 for 118.
+//	Columns int `json:"-"`
+//	// Promise has the value of Property.
+//	//
+//	// Deprecated: Use Property.
+//	Promise string `json:"-"`
+//
+//	// Advice is the function [Advice] for the first witness. No wait helps a batch that is not full.
+//	// For Hopcheck's commands.
+//	func (f *Failure) Advice(paste func([]props.Correction) string) string
+//
+//	// Message describes the failure for people: what was seen, the broken property, the shrunk schedule, and the
+//	// story or else the events that show it. Pass the command that runs the schedule again: it is the last line.
+//	func (f *Failure) Message(replay string) string
+//
+//	// OthersText lists f.Others in lines of so many columns, 0 for 118. If the table is not complete, it also names the flag that
+//	// fills it. Each line ends with a newline.
+//	// For Hopcheck's commands.
+//	func (f *Failure) OthersText(columns int, keepGoing string) (text string)
+//
+//	// Postponed reports whether any other failure would be reported instead: this one is only due to the setting acks, or to a batch
+//	// that is not full.
+//	// For Hopcheck's commands.
+//	func (f *Failure) Postponed() bool
+//
+//	// Risk returns one of [Risks] if the failure needs a fault that some programs accept on purpose, and sentences that
+//	// explain it. Otherwise both are "".
+//	func (f *Failure) Risk() (name, why string)
+//
+//	// RiskBesideCure is [Failure.Risk] for the lines below a story. why ends with a newline, and is "" if the cure of the cause says as much.
+//	// For Hopcheck's commands.
+//	func (f *Failure) RiskBesideCure() (name, why string)
+type Failure = campaign.Failure
 
-// How much of a failure is shown: about one screen.
-const (
-	shownWitnesses = 3
-	shownSchedule  = 10 // lines
-	shownEvents    = 16
-	shownHistory   = 22  // lines, also those for left-out events
-	shownOutput    = 4   // lines that the program printed
-	shownBefore    = 3   // events before each of the others
-	shownRecord    = 300 // characters
-	shownColumns   = 118 // if Failure.Columns is 0
-)
+// Bound says for how long a fault must last to cause a failure. Runs of the failure's schedule have shown both ends. They are
+// at most a tenth or a second apart, unless a run between them has shown nothing.
+//
+//	Fault string `json:"fault"` // its verb
+//	// The property breaks if the fault lasts for FailsS seconds. With SurvivesS, all properties hold.
+//	FailsS    float64 `json:"fails_s"`
+//	SurvivesS float64 `json:"survives_s"`
+//	// Says is such as "lost if PostgreSQL is down for 64 s; it survives 58 s".
+//	Says string `json:"says"`
+//
+//	// Outage returns a value for [Hop].Outage below the bound. It leaves a margin, because other schedules have other timing.
+//	func (b Bound) Outage() time.Duration
+type Bound = campaign.Bound
 
-// Message describes the failure for people: what was seen, the broken property, the shrunk schedule, and the
-// story or else the events that show it. Pass the command that runs the schedule again: it is the last line.
-func (f *Failure) Message(replay string) string {
-	columns := cmp.Or(f.Columns, shownColumns)
-	var b strings.Builder
-	b.WriteString(f.seen() + f.verdict())
-	writeSinks(&b, f.Result.History, f.Broken)
-	if f.Table != nil && len(f.Found.Faults) > 0 {
-		b.WriteString("\n" + f.Table.Text(columns))
-	}
-	offer := f.offer()
-	events := f.excerpt(columns, shownHistory-strings.Count(offer, "\n"))
-	fmt.Fprintf(&b, "\n%s\n%s%s%s\n%sreplay: %s\n", f.scheduleText(), f.story().Text(columns), events, offer,
-		f.OthersText(columns, keepGoingInGo), replay)
-	return b.String()
-}
+// Problem is one mistake of a program: all failures in the table that have the same cause. Failures without a known
+// cause are grouped by the property that they break.
+//
+//	// Cause is nil if no usual mistake fits for certain.
+//	Cause *story.Cause `json:"cause,omitempty"`
+//	// Broken are the names of the properties that break.
+//	Broken []string `json:"broken"`
+//	// Cells show the problem, the likeliest fault first. There may be none if it needs no fault.
+//	Cells []CellName `json:"cells,omitempty"`
+//	// Schedule has the likeliest fault, and Witness is what its run shows. File has it after [Report.SaveProblems].
+//	Schedule schedule.Schedule `json:"schedule"`
+//	Witness  string            `json:"witness"`
+//	File     string            `json:"file,omitempty"`
+//	// Witnesses has one for each of Broken, by its name. They may be from different runs.
+//	Witnesses map[string]string `json:"-"`
+//	// History is that of the run of Schedule, and Story explains it. Both may be nil.
+//	History *model.History `json:"-"`
+//	Story   *story.Story   `json:"-"`
+type Problem = campaign.Problem
 
-const keepGoingInGo = "-hopcheck.keep-going (--keep-going for simrun run)"
-
-// Each text of the following methods ends with a newline, or is "".
-
-// seen returns the witnesses, and how long the fault must last.
-func (f *Failure) seen() string {
-	var b strings.Builder
-	writeWitnesses(&b, f.Broken)
-	writeRecords(&b, f.Schedule.Records)
-	b.WriteString(f.boundLine())
-	if !f.Repeats {
-		b.WriteString("another run of this schedule gave another history: the program keeps something between " +
-			"runs,\nor looks outside of them\n")
-	}
-	return b.String()
-}
-
-func (f *Failure) verdict() string {
-	word := map[bool]string{true: "broken", false: "unstable"}[f.Repeats]
-	text := fmt.Sprintf("%s: %s. This must hold: %s\n", word, f.Property, model.Printable(f.Says))
-	for _, name := range Verdict(f.Result.Broken) {
-		if name != f.Property {
-			text += "also broken: " + name + "\n"
-		}
-	}
-	return text
-}
-
-func (f *Failure) scheduleText() string {
-	name := "schedule"
-	if f.Nth > 0 {
-		name = fmt.Sprintf("schedule %d", f.Nth)
-	}
-	faults := message.Count(len(f.Schedule.Faults), "fault")
-	if n := len(f.Found.Faults); n > len(f.Schedule.Faults) {
-		faults += fmt.Sprintf(", reduced from %d", n)
-	}
-	var b strings.Builder
-	fmt.Fprintf(&b, "%s (%s; with %s):\n", name, faults, versions())
-	writeSchedule(&b, f.Schedule)
-	return b.String()
-}
-
-// excerpt returns the events that show a failure without a story.
-func (f *Failure) excerpt(columns, mostLines int) string {
-	if f.story() != nil {
-		return ""
-	}
-	var b strings.Builder
-	b.WriteString("what happened (> marks the lines that show it):\n")
-	writeExcerpt(&b, f.Result.History, f.Broken, columns, mostLines)
-	return b.String()
-}
-
-// offer says how to accept the risk of the failure in Go.
-func (f *Failure) offer() string {
-	risk, text := f.RiskBesideCure()
-	if risk == "" {
-		return ""
-	}
-	text += fmt.Sprintf("To accept this risk, add to the Hop, or to Faults of the World:\n  Without: []string{%q},\n", risk)
-	if risk == Downtime && f.Bound != nil {
-		text += fmt.Sprintf("To test only what it survives, add instead:\n  Outage: %.0f * time.Second,\n", f.Bound.Outage().Seconds())
-	}
-	return text
-}
-
-// story returns that of the campaign, or else what the history alone tells. It may be nil.
-func (f *Failure) story() *story.Story {
-	if f.Story == nil && len(f.Broken) > 0 {
-		return story.Tell(f.Result.History, f.Broken[0])
-	}
-	return f.Story
-}
-
-// brief describes the failure without its history.
-func (f *Failure) brief() string {
-	var b strings.Builder
-	writeWitnesses(&b, f.Broken)
-	b.WriteString(f.boundLine())
-	return fmt.Sprintf("%sbroken: %s, by this schedule:\n%s", &b, f.Property, f.Schedule)
-}
-
-func (f *Failure) boundLine() string {
-	if f.Bound == nil {
-		return ""
-	}
-	return f.Bound.Says + "\n"
-}
-
-func writeWitnesses(b *strings.Builder, broken []props.Broken) {
-	for i, w := range broken {
-		if i == shownWitnesses {
-			fmt.Fprintf(b, "... and %d more\n", len(broken)-i)
-			return
-		}
-		fmt.Fprintf(b, "%s\n", w.Witness)
-	}
-}
-
-// writeRecords writes the shrunk values of Hop.Generator. The longest come first: values that do not matter have shrunk most.
-func writeRecords(b *strings.Builder, records []schedule.Record) {
-	records = slices.Clone(records)
-	slices.SortStableFunc(records, func(a, b schedule.Record) int { return len(b.Content()) - len(a.Content()) })
-	for i, r := range records {
-		if i == shownWitnesses {
-			fmt.Fprintf(b, "... and %d more, in the saved schedule\n", len(records)-i)
-			return
-		}
-		fmt.Fprintf(b, "generated record: %s\n", fit.Cut(r.Content(), shownRecord))
-	}
-}
-
-func writeSchedule(b *strings.Builder, s schedule.Schedule) {
-	lines := strings.Split(strings.TrimSpace(s.String()), "\n")
-	for i, line := range lines {
-		if i == shownSchedule-1 && len(lines) > shownSchedule {
-			fmt.Fprintf(b, "    ... and %d more\n", len(lines)-i)
-			return
-		}
-		fmt.Fprintf(b, "    %s\n", fit.Cut(line, schedule.MaxLine))
-	}
-}
-
-// writeSinks writes what the sinks of a hop hold after a failure, and the advice if it may rest on a guess.
-func writeSinks(b *strings.Builder, h *model.History, broken []props.Broken) {
-	d, ok := props.DeliveryIn(h)
-	if !ok {
-		return
-	}
-	fmt.Fprintf(b, "\nat the end, after %s:%s\n", message.Count(claims.CountInput(h, d.Topic), "record"), props.HoldingLines(d.Account(h).Sinks))
-	if len(broken) > 0 && claims.Advice(broken[0], nil) != "" {
-		b.WriteString(claims.Advice(broken[0], nil) + "\n")
-	}
-}
+// CellName names a cell of the table by its row and its column, such as "Produce invoices" and "killed".
+//
+//	Row   string `json:"row"`
+//	Fault string `json:"fault"`
+type CellName = campaign.CellName

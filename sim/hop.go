@@ -2,19 +2,28 @@ package sim
 
 import (
 	"context"
-	"fmt"
 	"math/rand/v2"
 	"net/http"
+	"testing"
 	"time"
 
 	"pgregory.net/rapid"
 
 	"github.com/hopcheck/hopcheck/sim/decode"
-	"github.com/hopcheck/hopcheck/sim/input"
-	"github.com/hopcheck/hopcheck/sim/internal/claims"
-	"github.com/hopcheck/hopcheck/sim/rows"
-	"github.com/hopcheck/hopcheck/sim/support/policy"
+	"github.com/hopcheck/hopcheck/sim/internal/check"
+	"github.com/hopcheck/hopcheck/sim/internal/hop"
+	"github.com/hopcheck/hopcheck/sim/internal/scenario"
+	"github.com/hopcheck/hopcheck/sim/rule"
+	"github.com/hopcheck/hopcheck/sim/serve"
 )
+
+// CheckHop runs a [Campaign] of faults against a program. If a claim does not hold, it fails t with the
+// smallest schedule that shows it. Otherwise the log says which other claims hold, with an example for each that
+// does not. Options and t are as in [Check].
+func CheckHop(t testing.TB, h Hop, opts ...Option) {
+	t.Helper()
+	check.Hop(t, h.internal(), applying(opts))
+}
 
 // Hop is a program that reads records from Kafka and does something with each. Only Run is needed.
 //
@@ -112,73 +121,83 @@ type Hop struct {
 	// Claims are what the program must guarantee. Default: [AtLeastOnce], and the same state for tables of a database
 	// that have no IDs. Whatever you claim, it must not get stuck:
 	// after faults stop, it must make progress at least every 5 minutes of virtual time.
-	Claims []claims.Claim
+	Claims []Claim
 	// Rules say what is right, such as postgres.Rule("balances add up", query). With rules there is no default claim:
 	// only they, Claims and a stuck program can fail the test.
 	Rules []Rule
 	// Strict fails a test as "not tested" if its verdict would rest on a guess. Otherwise the test asks its question as a
 	// warning, and passes. Rules turn it on.
 	Strict bool
-
-	renewing []renewal
-
-	source      *input.Source
-	anyReplicas bool         // Replicas is the default
-	requested   []string     // the faults that With had
-	retries     bool         // With had Retries
-	later       *input.Later // nil, unless records must close its windows
-	unclaimed   bool         // Claims is the default
-	flood       int          // records in a flood, 0 if Records was stated and the program has no batch to fill
-	timing      policy.Timing
-	// makesWholeFloods says that discovery has got all records of a flood. A later panic of Record is then no end of its examples.
-	makesWholeFloods bool
 }
 
-func (h Hop) withDefaults() Hop {
-	if h.Partitions == 0 {
-		h.Partitions = 2
-	}
-	if h.Records == 0 || h.timing.Batch > 0 { // only a flood shows the flush of a full batch
-		h.flood = input.FloodSize(int(h.Partitions))
-	}
-	if h.Records == 0 {
-		h.Records = input.DefaultRecords(h.Input, h.Topic, h.makesRecords())
-	}
-	if h.Replicas == 0 {
-		h.Replicas, h.anyReplicas = 2, true
-	}
-	if h.Strict = h.Strict || len(h.Rules) > 0; len(h.Claims) == 0 && (len(h.Rules) == 0 || h.claimsForPrograms()) {
-		h.Claims, h.unclaimed = []claims.Claim{claims.AtLeastOnce}, true
-	}
-	if !h.makesRecords() && len(h.Input) == 0 {
-		h.Record = func(id string, rng *rand.Rand) Input {
-			return Input{Key: fmt.Appendf(nil, "key-%d", rng.IntN(8)), Value: fmt.Appendf(nil, `{"id":%q}`, id)}
-		}
-	}
-	return h.withImplied()
+// World returns the world in which [CheckHop] tests the program. Use it to add properties, or to run one schedule.
+// Before a schedule, [Run] may run the program without faults, with the same input. The error says why the program
+// cannot be tested.
+func (h Hop) World(t *testing.T) (World, error) {
+	w, err := h.internal().World(t)
+	return publicWorld(w), err
 }
 
-// world returns the hop as a world. Every topic that the program asks for is created.
-func (h Hop) world(name string) World {
-	w := World{
-		Name: name, Services: h.Services, Date: h.Date,
-		hop: hopAdditions{
-			partitions: h.Partitions, requested: h.requested, outage: h.Outage, timing: h.timing, inputTiming: h.timing, health: h.healthChecks(),
-		},
-		Processes: h.processes(),
-		Naming:    NamingBy(h.reader()),
-		Faults:    Faults{Changes: h.Changes, Without: h.Without},
-		Servers:   Servers{BrokerConfigs: map[string]string{"log.cleaner.backoff.ms": "5000"}},
-	}
-	if len(h.Servers)+len(h.Fakes) > 0 {
-		w.Outside, w.hop.serve = func() any { return h.serve(nil) }, h.serve
-	}
-	return w
-}
-
-// NamingBy returns the naming of a world whose records have the IDs of a [Hop].
+// Program is one of [Hop].Pipeline.
 //
-// For Hopcheck's commands.
-func NamingBy(r rows.Reader) Naming {
-	return Naming{Identify: r.Identify, Describe: r.Describe, Rows: &r}
-}
+//	// Name has lower case letters, digits and "-". Its processes are "billing/0" and so on.
+//	Name string
+//	Run  func(ctx context.Context) error
+//	// Replicas is how many processes run it, default 1.
+//	Replicas int
+//	// Claims are about what this program reads and writes itself: [AtLeastOnce], [AtMostOnce] or [ExactlyOnce].
+//	Claims []Claim
+//	// Health is its liveness probe, as in [Hop].
+//	Health string
+type Program = hop.Program
+
+// Fake stands in for a server during one run: see [Hop].Fakes.
+//
+//	// Handler answers the requests to the address of the fake. Leave it out for a fake that the program reaches by
+//	// [Env].Call.
+//	Handler http.Handler
+//	// Holds returns what the fake has stored. It is called when the run has ended. The test then judges these rows,
+//	// and not the requests to Handler, or without a Handler not the calls. It may be nil.
+//	Holds func() Tables
+type Fake = hop.Fake
+
+// Tables are the rows of a fake, by the names of its tables. The table "charges" is the sink "table charges". Each is
+// a slice or a map of values that encoding/json can write, or a string or []byte with the content of a file.
+type Tables = map[string]any
+
+// Service is a server that each run gets anew, such as a database of package sim/postgres.
+type Service = serve.Service
+
+// Rule says what is right for a program: see package rule, and Rule of package sim/postgres.
+type Rule = rule.Rule
+
+// Hang is a fault for [Hop].With: a connection to a database or a web service stays open, and never answers again. A
+// program without a timeout is then stuck.
+const Hang = scenario.Hang
+
+// Downtime is a fault: all replicas of a program are killed, and stay down for 10 minutes, or for [Hop].Outage. A simulation
+// has it unless Without names it. On the real clock, With must name it.
+const Downtime = scenario.Downtime
+
+// Wipe is a fault of `live exec --with`: a process is killed, and starts again with empty folders of --state. A simulation
+// has no files, and refuses it.
+const Wipe = scenario.Wipe
+
+// Retries is for [Hop].With and [Hop].Request: the caller repeats a request that got no response, up to five times, with the
+// same headers and the same body. Claim [ExactlyOnce] to test an idempotency key.
+const Retries = hop.Retries
+
+// Risks returns what Without of a [Hop] or a [World] can name: each verb of a schedule, the inputs "bursts", "backlog",
+// "flood", "quiet" and "gaps" (offset gaps), and "rejection": a write gets a final error, such as INVALID_RECORD or the status 400.
+// "read-only", "closed-port", "partial-bulk", "hangs", "throttled" and "unauthorized" are the faults with these words. "partial" is a
+// database that applies only the first writes of a call. "fencing" is a final error for the commit of a transaction, as after its timeout.
+// "tombstones" leaves out those that samples or a compacted topic would bring. "start" is a server that is down while the program
+// starts, and "each-record" the faults for the writes of each record. "lull" is the kill after a commit past the end of the log, which
+// then only gets a warning. "midnight" is the end of a day between a delivery and its repetition. "partial-batch" accepts that a program
+// which flushes only by size leaves its last records waiting. "recovery" is a fault for a process that has restarted or taken over.
+// "late-response" is a write or commit that succeeds, but whose response is delayed.
+// Without can also name the untested cells in a row of the table: see [cover.UntestedRisk].
+func Risks() []string { return scenario.Risks() }
+
+// ErrShareGroup is the [ErrNotTested] of a program that reads in a share group (KIP-932).
+var ErrShareGroup = hop.ErrShareGroup

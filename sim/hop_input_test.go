@@ -89,7 +89,7 @@ func TestShapesShareReferences(t *testing.T) {
 	}}))
 	runShape(t, w, "")
 	starts = 0
-	inputs, _ := sim.ShapesOf(w)
+	inputs, _ := shapesOf(w)
 	for _, shape := range inputs {
 		if res := runShape(t, w, shape); len(res.Broken) > 0 {
 			t.Errorf("%s: %v", shape, res.Broken)
@@ -141,7 +141,7 @@ func TestWhoGetsAFlood(t *testing.T) {
 		"examples":     {sim.Hop{Run: taking(0, 0), Record: forty}, "too few"},
 	} {
 		w := worldOfHop(t, c.hop)
-		inputs, noFlood := sim.ShapesOf(w)
+		inputs, noFlood := shapesOf(w)
 		if slices.Contains(inputs, schedule.Flood) != (c.why == "") || !strings.Contains(noFlood, c.why) {
 			t.Errorf("%s: %v, because %q", name, inputs, noFlood)
 		}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
 	"github.com/hopcheck/hopcheck/sim/internal/effort"
 	. "github.com/hopcheck/hopcheck/sim/internal/testprograms"
@@ -177,9 +178,9 @@ func TestLookalikes(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			effort.WholeOnly(t, "manifest", "manifest_without_data")
 			w, f, res := runUnder(t, c.hop, c.faults)
-			tally := sim.TallyOf(w)
+			tally := tallyOf(w)
 			tally.Add(res.History)
-			text := fmt.Sprintln(tally.Err(), sim.HoldingLines(tally.Holdings()))
+			text := fmt.Sprintln(tally.Err(), props.HoldingLines(tally.Holdings()))
 			for _, a := range tally.Answers() {
 				text += fmt.Sprintf("%s %s%s\n", a.Claim, a.Verdict, a.More)
 			}

@@ -13,11 +13,11 @@ import (
 )
 
 // TestPanicOfAHop replays schedules that a release has saved. Their digests include the stack of a panic, and that has
-// functions of this package. The stack must name their true lines, and the digests must stay.
+// functions of package hop. The stack must name their true lines, and the digests must stay.
 func TestPanicOfAHop(t *testing.T) {
 	for name, c := range map[string]struct {
 		request string
-		calls   int // of this package
+		calls   int // of package hop
 	}{"panics": {"", 1}, "panics-request": {"POST /orders", 2}} {
 		t.Run(name, func(t *testing.T) {
 			s, err := schedule.Load("testdata/released/146d2420/" + name + schedule.Ending)
@@ -34,14 +34,14 @@ func TestPanicOfAHop(t *testing.T) {
 			}
 			stack := exits[0].Note
 			if got := res.History.Digest(); got != s.Digest {
-				t.Errorf("digest %s, saved %s. Does model/stack.go know the functions of this package in %q?", got, s.Digest, stack)
+				t.Errorf("digest %s, saved %s. Does model/stack.go know the functions of package hop in %q?", got, s.Digest, stack)
 			}
-			ours := regexp.MustCompile(` < sim\.\S+ (\S+):(\d+)`).FindAllStringSubmatch(stack, -1)
+			ours := regexp.MustCompile(` < hop\.\S+ (\S+):(\d+)`).FindAllStringSubmatch(stack, -1)
 			if len(ours) != c.calls {
-				t.Fatalf("stack %q, want %d calls of this package", stack, c.calls)
+				t.Fatalf("stack %q, want %d calls of package hop", stack, c.calls)
 			}
 			for _, call := range ours {
-				if code := lineOf(t, call[1], call[2]); !strings.Contains(code, "h.Run(") {
+				if code := lineOf(t, "internal/hop/"+call[1], call[2]); !strings.Contains(code, "h.Run(") {
 					t.Errorf("%s:%s is %q, want the call of the program", call[1], call[2], code)
 				}
 			}

@@ -369,7 +369,7 @@ func TestAdviceHidesNoBug(t *testing.T) {
 				return
 			}
 			if w, f, res := runUnder(t, pasted(c.hop, *advice), c.faults); f == nil {
-				tally := sim.TallyOf(w)
+				tally := tallyOf(w)
 				if tally.Add(res.History); !strings.Contains(fmt.Sprint(tally.Answers()), "does not cover") {
 					t.Errorf("with %+v, it holds: %v", advice, tally.Answers())
 				}

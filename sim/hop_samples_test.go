@@ -9,6 +9,7 @@ import (
 	"math/rand/v2"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/uuid"
 	"github.com/twmb/franz-go/pkg/kadm"
@@ -134,7 +135,7 @@ func TestJoins(t *testing.T) {
 		}},
 		"function": {Topic: "orders", Record: func(id string, _ *rand.Rand) sim.Input {
 			return sim.Input{Key: []byte(id), Value: []byte("new"), Related: []sim.Related{
-				{Topic: "payments", After: 3 * sim.InputGap, Key: []byte(id), Value: []byte("paid")},
+				{Topic: "payments", After: 1500 * time.Millisecond, Key: []byte(id), Value: []byte("paid")},
 			}}
 		}},
 	} {

@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
 	. "github.com/hopcheck/hopcheck/sim/internal/testprograms"
 	"github.com/hopcheck/hopcheck/sim/schedule"
@@ -55,7 +56,7 @@ func TestDeadLetterOfUnreadableRecord(t *testing.T) {
 			res := runShape(t, w, "", fmt.Sprintf("error # request Produce %d INVALID_RECORD", write.Nth))
 			wantVerdict(t, res, c.breaks, c.says)
 			asks := ""
-			for _, q := range sim.DeliveryOf(w).Review(res.History).Questions {
+			for _, q := range w.Profile().Delivery.Review(res.History).Questions {
 				asks += q.Asks
 			}
 			if asks != c.asks {
@@ -76,7 +77,7 @@ func TestTableRefusesDeadLetterOfUnreadableRecord(t *testing.T) {
 	if warnings := fmt.Sprint(r.Conclusion.Warnings); r.Table.Cell("Produce orders.dlq", "refused").Verdict != "LOST" || strings.Contains(warnings, "no row") {
 		t.Fatalf("%s%s", r.Table, warnings)
 	}
-	if got := sim.HoldingLines(r.Conclusion.Holdings); !strings.Contains(got, "topic orders.dlq: empty") { // a replay has only these
+	if got := props.HoldingLines(r.Conclusion.Holdings); !strings.Contains(got, "topic orders.dlq: empty") { // a replay has only these
 		t.Error(got)
 	}
 }

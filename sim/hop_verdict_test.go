@@ -424,7 +424,7 @@ func TestNotTested(t *testing.T) {
 	} {
 		t.Run(want, func(t *testing.T) {
 			h = small(h)
-			tally, err := sim.FirstTally(t, h)
+			tally, err := firstTally(t, h)
 			if err == nil {
 				err = tally.Err()
 			}

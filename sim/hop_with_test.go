@@ -176,7 +176,7 @@ func wantVerdict(t *testing.T, res *sim.Result, breaks, says string) {
 func TestStuckLeadsOverItsCrashLoop(t *testing.T) {
 	exits := func(*Job, *kgo.Record) bool { panic("no value") }
 	res := runShape(t, worldOfHop(t, small(sim.Hop{With: []string{sim.Tombstones}, Run: committed(labelled, exits, 1<<20)})), "")
-	if got := sim.Leading(res.History, res.Broken); got != "stuck/orders" || len(sim.Verdict(res.Broken)) != 2 {
+	if got := (&sim.Replayed{Result: res}).Failure(sim.World{}, schedule.Schedule{}).Property; got != "stuck/orders" || len(sim.Verdict(res.Broken)) != 2 {
 		t.Errorf("%s leads in %v", got, sim.Verdict(res.Broken))
 	}
 }

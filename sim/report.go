@@ -1,15 +1,12 @@
 package sim
 
 import (
-	"cmp"
-	"slices"
-
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/cover"
 	"github.com/hopcheck/hopcheck/sim/engine"
-	"github.com/hopcheck/hopcheck/sim/internal/collection"
+	"github.com/hopcheck/hopcheck/sim/internal/campaign"
+	"github.com/hopcheck/hopcheck/sim/internal/verdict"
 	"github.com/hopcheck/hopcheck/sim/schedule"
-	"github.com/hopcheck/hopcheck/sim/story"
 )
 
 // Report is what a campaign found.
@@ -70,104 +67,56 @@ type Report struct {
 	Excused   string           `json:"excused,omitempty"`
 }
 
+// Untested returns an error if the properties of w may have held only because nothing happened: some of
+// World.Sometimes was never seen, or no fault struck although schedules had some. Conclusion has this and all else.
+func (r *Report) Untested(w World) error { return r.internal().Untested(w.internal()) }
+
+// Conclusion is how a campaign has ended, in a simulation or on real servers.
+//
+//	Status Status `json:"status"`
+//	// Reason says why the status is [NotTested].
+//	Reason string `json:"reason,omitempty"`
+//	// Answers has one for each guarantee of a hop. There are none after a failure, or if the runs have shown too little.
+//	Answers []Answer `json:"answers,omitempty"`
+//	// Holdings are the sinks of a hop after the failure. Otherwise they are those without faults, and then those that
+//	// only other runs have.
+//	Holdings []props.Holding `json:"holdings,omitempty"`
+//	// Questions leave a claim of a hop unknown. In a strict test, the status is then [NotTested]. Otherwise each has a
+//	// warning.
+//	Questions []Question `json:"questions,omitempty"`
+//	// Errors are those that a hop meets in runs without faults: the most frequent ones of its servers, and of its log.
+//	Errors []string `json:"errors,omitempty"`
+//	// Warnings say what was not tested, whatever the status.
+//	Warnings []string `json:"warnings,omitempty"`
+//
+//	// ErrorLines returns Errors under a heading, each line after a newline.
+//	// For Hopcheck's commands.
+//	func (c *Conclusion) ErrorLines() string
+type Conclusion = campaign.Conclusion
+
+// Status is how a test has ended.
+type Status = verdict.Status
+
+// The statuses.
+const (
+	Held      = verdict.Held      // no property broke, and the runs have tested something
+	Broken    = verdict.Broken    // a run broke a property
+	NotTested = verdict.NotTested // it means nothing that no property broke
+)
+
+// ErrNotTested is the cause of an error if a program runs, but what it claims cannot be judged.
+var ErrNotTested = verdict.ErrNotTested
+
 // Counterexample is a run that breaks a property: the one with the fewest faults so far.
-type Counterexample struct {
-	Witness  string            `json:"witness"`
-	Schedule schedule.Schedule `json:"schedule"`
-}
-
-// Failure is a schedule under which a property breaks.
-type Failure struct {
-	// Property is the name of the broken property, Says what it requires.
-	Property string `json:"property"`
-	Says     string `json:"says"`
-	// Schedule is the shrunk schedule, with the digest of its history.
-	Schedule schedule.Schedule `json:"schedule"`
-	// Found is the schedule before it was shrunk, and Nth its number in the campaign. In a replay, Nth is 0.
-	Found schedule.Schedule `json:"found"`
-	Nth   int               `json:"nth"`
-	// File has Schedule, if that is a saved one.
-	File string `json:"file,omitempty"`
-	// Result is the run of Schedule.
-	Result *Result `json:"result"`
-	// Broken are the ways in which it breaks Property.
-	Broken []props.Broken `json:"broken"`
-	// Repeats reports whether a second run of Schedule gave the same history. If not, the program keeps something
-	// between runs, such as a package variable, or uses something outside the simulation. In a replay it is always
-	// true. For real processes, see [Runner].
-	Repeats bool `json:"repeats"`
-	// NotShrunk says that the campaign was interrupted. Schedule is then as it was found, and Repeats was not checked.
-	NotShrunk bool `json:"not_shrunk,omitempty"`
-	// Story explains the first of Broken. It is nil if that is about no record and no row of a hop.
-	Story *story.Story `json:"story,omitempty"`
-	// Bound is set if the failure of a hop needs a fault that lasts for some time. It is not searched for on the real clock, or in
-	// a replay.
-	Bound *Bound `json:"bound,omitempty"`
-	// Others are further problems of a hop, a sentence for each. It begins with "seen:" if another run has shown the problem, and
-	// with "likely:" if only the program's settings do. KeptGoing says that Report.Problems has all instead.
-	Others    []string `json:"others,omitempty"`
-	KeptGoing bool     `json:"kept_going,omitempty"`
-	// Table is that of the campaign, if it has one.
-	Table *cover.Table `json:"-"`
-	// Columns is how wide the lines of [Failure.Message] may be, 0 for 118.
-	Columns int `json:"-"`
-	// Promise has the value of Property.
-	//
-	// Deprecated: Use Property.
-	Promise string `json:"-"`
-
-	atAnyLength            bool // it also happens if its longest fault is short
-	losesOnTransientErrors bool // it also happens if its final errors are passing ones
-	triedTransientErrors   bool // runs have decided losesOnTransientErrors: see [tryTransientErrors]
-}
-
-// Merge adds the counts of o to r, which must be empty or of the same world. If both have a Failure, Problems or a Table,
-// r keeps its own. The sum has no Conclusion.
 //
-// For Hopcheck's commands.
-func (r *Report) Merge(o *Report) {
-	r.Conclusion = nil
-	r.Events = slices.Compact(slices.Sorted(slices.Values(slices.Concat(r.Events, o.Events))))
-	r.Schedules += o.Schedules
-	r.Faults += o.Faults
-	r.Missed += o.Missed
-	r.Doubts = slices.Concat(r.Doubts, o.Doubts)
-	r.NotServed.Add(o.NotServed...)
-	r.Excused = cmp.Or(r.Excused, o.Excused)
-	r.Singles += o.Singles
-	r.SinglesOf += o.SinglesOf
-	r.Table, r.Planned = cmp.Or(r.Table, o.Table), max(r.Planned, o.Planned)
-	r.Bounds.Join(o.Bounds)
-	r.VirtualS += o.VirtualS
-	collection.AddCounts(&r.Kills, o.Kills)
-	collection.AddCounts(&r.Seen, o.Seen)
-	collection.AddCounts(&r.Evidence, o.Evidence)
-	collection.AddCounts(&r.Walked, o.Walked)
-	for name, c := range o.Measured {
-		if r.measured(name, c) {
-			r.Measured[name] = c
-		}
-	}
-	if r.Failure == nil {
-		r.Failure = o.Failure
-	}
-	if r.Problems == nil {
-		r.Problems = o.Problems
-	}
-	r.Stopped, r.Interrupted = r.Stopped || o.Stopped, cmp.Or(r.Interrupted, o.Interrupted)
-}
+//	Witness  string            `json:"witness"`
+//	Schedule schedule.Schedule `json:"schedule"`
+type Counterexample = campaign.Counterexample
 
-// measured reports whether c is the first counterexample with this name, or has fewer faults than the stored one.
+// SavedResult says what became of a saved schedule.
 //
-// One with gaps in its input comes last. Its offsets depend on the pace, so for a program that stores them it proves nothing.
-func (r *Report) measured(name string, c Counterexample) bool {
-	if r.Measured == nil {
-		r.Measured = make(map[string]Counterexample)
-	}
-	old, there := r.Measured[name]
-	hasGaps, oldHasGaps := c.Schedule.Input == schedule.Gaps, old.Schedule.Input == schedule.Gaps
-	if there && hasGaps != oldHasGaps {
-		return oldHasGaps
-	}
-	return !there || len(c.Schedule.Faults) < len(old.Schedule.Faults)
-}
+//	File  string `json:"file"`
+//	Broke bool   `json:"broke,omitempty"`
+//	// Untested says why it has shown nothing.
+//	Untested string `json:"untested,omitempty"`
+type SavedResult = campaign.SavedResult

@@ -19,6 +19,8 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/internal/scenario"
+	"github.com/hopcheck/hopcheck/sim/internal/simulate"
 	"github.com/hopcheck/hopcheck/sim/redis"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 )
@@ -120,9 +122,9 @@ var locatedCases = map[string]struct {
 func TestLinesOfTheProgram(t *testing.T) {
 	for name, c := range locatedCases {
 		p := new(located)
-		w := sim.World{
+		w := scenario.World{
 			Name: "lines", Topics: []sim.Topic{{Name: "a", Partitions: 1}, {Name: "b", Partitions: 1}},
-			Safety: 10 * time.Second, Liveness: 10 * time.Second, Drained: func(*model.View) bool { return false },
+			Faults: scenario.Faults{Safety: 10 * time.Second, Liveness: 10 * time.Second}, Drained: func(*model.View) bool { return false },
 			Processes: []sim.Process{{Name: "p", Run: func(_ context.Context, env sim.Env) (err error) {
 				p.env = env
 				if p.Client, err = kgo.NewClient(slices.Concat(env.Kafka, c.options)...); err == nil {
@@ -138,13 +140,13 @@ func TestLinesOfTheProgram(t *testing.T) {
 			return nil
 		}
 		s := schedule.Schedule{World: w.Name, Seed: 1, Faults: []schedule.Fault{schedule.MustFault("delay p/0 life 1 request Produce 1 by 2s")}}
-		res, err := sim.Run(t, w, s)
+		res, err := simulate.Run(t, w, s)
 		if err != nil {
 			t.Fatal(err)
 		}
 		hasSource := func(e model.Event) bool { return e.Source != "" }
 		before := slices.ContainsFunc(res.History.Events(), hasSource)
-		if sim.AddLines(t, w, s, res.History); before || !slices.ContainsFunc(res.History.Events(), hasSource) {
+		if simulate.AddLines(t, w, s, res.History); before || !slices.ContainsFunc(res.History.Events(), hasSource) {
 			t.Fatalf("%s: a plain run has sources (%t), or looking at stacks has changed the execution", name, before)
 		}
 		want := regexp.MustCompile("^" + strings.NewReplacer("HERE", p.line, "LINE", `run_locate_test.go:\d+`).Replace(c.want) + "$")

@@ -6,8 +6,13 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/draw"
 	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/internal/campaign"
+	"github.com/hopcheck/hopcheck/sim/internal/hop"
+	"github.com/hopcheck/hopcheck/sim/internal/scenario"
 	"github.com/hopcheck/hopcheck/sim/rows"
+	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
@@ -63,7 +68,7 @@ type World struct {
 	Date time.Time
 
 	// hop is zero in a world that a user has written.
-	hop hopAdditions
+	hop scenario.HopSettings
 
 	Naming
 	Faults
@@ -154,8 +159,52 @@ type Summary struct {
 }
 
 // Topic is a topic of a world.
-type Topic struct {
-	Name       string
-	Partitions int32
-	Configs    map[string]string
+//
+//	Name       string
+//	Partitions int32
+//	Configs    map[string]string
+type Topic = scenario.Topic
+
+// WithDefaults returns a copy of w with the default values of empty fields. In Sometimes, it adds that each topic
+// and group of the properties must be used.
+func (w World) WithDefaults() World { return publicWorld(w.internal().WithDefaults()) }
+
+// Check returns an error if w is not valid, for example if a process has no Run.
+func (w World) Check() error { return w.internal().Check() }
+
+// Procs returns the names of all replicas, such as "landing/0", as schedules and histories have them. Processes
+// with Last are left out.
+func (w World) Procs() []string { return w.internal().Procs() }
+
+// Draw returns the input of a run under schedule s. Seed and Input of s decide it, and Only selects a part. It returns
+// an error if w lacks that shape of input or the process of a request, or if Only has a number that is too high.
+func (w World) Draw(s schedule.Schedule) (Traffic, error) { return w.internal().Draw(s) }
+
+// Alphabet returns the events of a history at which random schedules of w can have a fault: requests, responses,
+// calls and returns.
+func (w World) Alphabet(h *model.History) schedule.Alphabet { return w.internal().Alphabet(h) }
+
+// Judge checks the properties of the world against a history, and three more: all input is processed after faults
+// stop, the topics still exist, and no process keeps restarting with the same error. For a history of real servers it
+// uses w.OnServers.
+func (w World) Judge(h *model.History) []props.Broken { return w.internal().Judge(h) }
+
+// AllProperties returns the properties of the world, and those that [World.Judge] adds.
+func (w World) AllProperties() []props.Property { return w.internal().AllProperties() }
+
+// Page returns the picture of a history, with the verdicts of w. Its headline is about the named property, or if
+// that is "" about the one that was broken first. If w has no name, there are no verdicts.
+func (w World) Page(h *model.History, property string) draw.Page {
+	return campaign.PageOf(w.internal(), h, property)
+}
+
+// HopIn returns a world for [World.Judge] and [World.Page], if a history is all that you have of a program. It has
+// no processes. If the history has its claims (see [props.DeliveryIn]), the world judges it as its test did.
+//
+// Otherwise it has the properties Lost, Stuck, Reordered and Stale of package props. That is a guess: if they hold,
+// the program may still have broken what it claimed. HopIn returns false if no program read and committed a topic that
+// had input.
+func HopIn(h *model.History) (World, bool) {
+	w, ok := hop.HopIn(h)
+	return publicWorld(w), ok
 }

@@ -17,9 +17,8 @@ func (w World) Synced() World {
 	was := w.synced
 	if was == nil {
 		was = new(World)
-	}
-	if s := w.hop.shapes; s != nil && !identical(w.Input, s.steady) { // it is not the input of a hop any more
-		w.hop.inputs, w.hop.shapes = nil, nil
+	} else if !identical(w.Input, was.Input) {
+		w.hop.ForgetInput()
 	}
 	agree(&w.Identify, &w.Naming.Identify, was.Identify)
 	agree(&w.Describe, &w.Naming.Describe, was.Describe)

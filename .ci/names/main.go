@@ -78,7 +78,7 @@ func printPackage(pkg *types.Package) {
 			printName(full, "function", o.Type())
 		case *types.TypeName:
 			printName(full, "type", o.Type().Underlying())
-			if t := types.Unalias(o.Type()); !o.IsAlias() || !public(t) {
+			if t := types.Unalias(o.Type()); !o.IsAlias() || !public(t) && (path == "sim" || !namedInSim(t)) {
 				printMethods(full, t)
 				printFields(full, t, make(map[types.Type]bool))
 			}
@@ -123,7 +123,7 @@ func printFields(owner string, t types.Type, open map[types.Type]bool) {
 			continue
 		}
 		printName(owner+"."+f.Name(), "field", f.Type())
-		if !f.Embedded() && !public(inner) && !strings.HasPrefix(aliases[inner], "sim.") {
+		if !f.Embedded() && !public(inner) && !namedInSim(inner) {
 			printFields(owner+"."+f.Name(), inner, open)
 		}
 	}

@@ -24,6 +24,9 @@ func noteAliases(pkg *types.Package) {
 	}
 }
 
+// namedInSim reports whether a type has its public name in package sim, under which its fields and methods are printed.
+func namedInSim(t types.Type) bool { return strings.HasPrefix(aliases[t], "sim.") }
+
 // describe returns a type as users can name it, so the text stays the same when a type moves behind an alias. Fields and
 // methods have their own lines.
 func describe(t types.Type) string {

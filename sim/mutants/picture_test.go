@@ -118,9 +118,9 @@ func TestBrowser(t *testing.T) {
 		if shots, err = filepath.Abs(*shotsFlag); err != nil {
 			t.Fatal(err)
 		}
-		bill, err := os.ReadFile("../testdata/failures/TestBill-1.html") // README.md shows it
+		bill, err := os.ReadFile("../internal/check/testdata/failures/TestBill-1.html") // README.md shows it
 		if err != nil {
-			t.Fatalf("`go test -run TestBill ./sim` makes a page that is missing: %v", err)
+			t.Fatalf("`go test -run TestBill ./sim/internal/check` makes a page that is missing: %v", err)
 		}
 		if err := os.WriteFile(filepath.Join(dir, "bill.html"), bill, 0o666); err != nil {
 			t.Fatal(err)

@@ -81,13 +81,13 @@ func keys(s *source, p *page) {
 }
 
 func goTests(s *source, p *page) {
-	sim := s.in("sim")
+	sim, check := s.in("sim"), s.in("sim/internal/check")
 	p.text("# Go tests: flags and fields\n\n## Flags of `go test`\nWrite them after the package, as in `go test . -hopcheck.seed 2`.")
 	rows := [][]string{{"Flag", "Meaning"}}
-	for _, call := range nodes[*ast.CallExpr](sim) {
+	for _, call := range nodes[*ast.CallExpr](check) {
 		name := slices.IndexFunc(call.Args, func(e ast.Expr) bool { return strings.HasPrefix(types.ExprString(e), `"hopcheck.`) })
 		if name >= 0 && strings.HasPrefix(types.ExprString(call.Fun), "flag.") {
-			rows = append(rows, []string{code("-" + sim.text(call.Args[name])), sim.text(call.Args[len(call.Args)-1])})
+			rows = append(rows, []string{code("-" + check.text(call.Args[name])), check.text(call.Args[len(call.Args)-1])})
 		}
 	}
 	p.table(rows)

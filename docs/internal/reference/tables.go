@@ -117,10 +117,12 @@ var waits = []struct{ what, dir, name, realDir, realName string }{
 	{what: "the old and the new process of a deploy then run side by side", dir: engineDir, name: "sideBySide"},
 	{what: "each response is late while a server is `down` with the mode `slow`", dir: engineDir, name: "slowBy"},
 	{what: "a simulation waits for a pool to replace a read-only connection", dir: engineDir, name: "longestLifetime"},
-	{what: "the records that end a window are later than the usual records", dir: "sim", name: "windowsEndIn"},
+	{what: "the records that end a window are later than the usual records", dir: hopDir, name: "windowsEndIn"},
 }
 
 const execDir, policyDir, engineDir = "cmd/live/internal/exec", "sim/support/policy", "sim/engine"
+
+const hopDir = "sim/internal/hop"
 
 func timeouts(s *source, p *page) {
 	p.text("# Timeouts\n\nThese times are on [the clock of the test](../explanations/clock.md). [Faults](faults.md#how-long-faults-last) have their own.")
@@ -133,11 +135,11 @@ func timeouts(s *source, p *page) {
 		}
 		rows = append(rows, row)
 	}
-	sim, exec := s.in("sim"), s.in(execDir)
+	hop, exec := s.in(hopDir), s.in(execDir)
 	twice := &ast.BinaryExpr{X: exec.declared("StartTimeout"), Op: token.ADD, Y: exec.declared("StartTimeout")}
 	p.table(append(rows, []string{
 		"a program that is judged at rest gets this time without a new write, unless you set `--rest` or `Hop.Rest`",
-		sim.duration(field(sim.declared("simulatedRest"), "Long")), sim.duration(field(sim.declared("realRest"), "Long")),
+		hop.duration(field(hop.declared("simulatedRest"), "Long")), hop.duration(field(hop.declared("realRest"), "Long")),
 	}, []string{
 		"a program may make no progress after the last fault before it is stuck. [Slow retries and long polls](../explanations/clock.md#how-long-a-test-waits) get more. In `live exec`, twice the `--start-timeout` counts if that is longer",
 		of(engineDir, "LongWait"), exec.duration(twice),
@@ -192,15 +194,15 @@ func limits(s *source, p *page) {
 	p.text("# Lists of limits\n\n[The guide](../explanations/limits.md) says what works where.")
 	p.text("## What `live run` refuses\nIt refuses a Go test with writes by `Env.Call`, with an option that it does not take, or with one " +
 		"of these. `Hop.Date` is refused only if the results depend on it.")
-	sim, rows := s.in("sim"), [][]string{{"The test has", "Advice or reason"}}
-	for _, refusal := range nodes[*ast.CompositeLit](sim) {
-		if refusal.Type == nil || types.ExprString(refusal.Type) != "refusal" || len(refusal.Elts) != 2 {
+	hop, rows := s.in(hopDir), [][]string{{"The test has", "Advice or reason"}}
+	for _, refusal := range nodes[*ast.CompositeLit](hop) {
+		if refusal.Type == nil || types.ExprString(refusal.Type) != "Refusal" || len(refusal.Elts) != 2 {
 			continue
 		}
 		_, fixed := refusal.Elts[0].(*ast.BasicLit)
-		_, shared := refusal.Elts[1].(*ast.Ident) // the advice for options, or for an older command
+		_, shared := refusal.Elts[1].(*ast.Ident) // the advice for an older command
 		if fixed && !shared {
-			rows = append(rows, sim.texts(refusal))
+			rows = append(rows, hop.texts(refusal))
 		}
 	}
 	p.table(rows)

@@ -2,9 +2,9 @@
 //
 // It has three types, in the order in which a test needs them:
 //
-//   - A [Behaviour] is what the program does in its baseline runs, which have no faults. Package hop finds it out.
-//   - A [Judge] keeps the behaviour for all runs of one world.
-//   - A [Tally] collects what these runs show, and gives an [Answer] for each guarantee.
+//   - A [Behaviour], in behaviour.go, is what the program does in its baseline runs, which have no faults. Package hop finds it out.
+//   - A [Judge], in judge.go, keeps the behaviour for all runs of one world.
+//   - A [Tally], in tally.go, collects what these runs show, and gives an [Answer] for each guarantee.
 //
 // Where a change goes:
 //

@@ -49,7 +49,7 @@ var requests = map[string]waiting{
 
 var (
 	// polls wait for input.
-	polls = functions("kgo.Client.PollRecords", "kafka-go.Reader.FetchMessage", "sarama.consumerGroup.Consume", "sim.inbox.Next",
+	polls = functions("kgo.Client.PollRecords", "kafka-go.Reader.FetchMessage", "sarama.consumerGroup.Consume", "simulate.inbox.Next",
 		"http.Server.Serve")
 	// roundTrip waits for an HTTP response. The request is sent by writeLoop.
 	roundTrip, writeLoop = functions("http.persistConn.roundTrip"), functions("http.persistConn.writeLoop")

@@ -1,0 +1,138 @@
+package campaign
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/internal/cause"
+	"github.com/hopcheck/hopcheck/sim/internal/claims"
+	"github.com/hopcheck/hopcheck/sim/internal/everyday"
+	"github.com/hopcheck/hopcheck/sim/internal/faultplan"
+	"github.com/hopcheck/hopcheck/sim/internal/scenario"
+	"github.com/hopcheck/hopcheck/sim/internal/simulate"
+	"github.com/hopcheck/hopcheck/sim/rows"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+)
+
+// chooseClearestSchedule replaces the schedule of a finding by one that tells the user more, if that breaks the property too.
+//
+// A run that cannot be finished only rules out its own schedule, so the finding is valid with an error too. The error is that of
+// the last replacement tried, and says that shrinking cannot follow.
+func chooseClearestSchedule(p *schedulePlayer, rec *reportBuilder, f finding, baseline []*model.History, table *faultTable) (_ finding, err error) {
+	rec.setFinalFinding(f)
+	if !p.runner.Exact {
+		if s, ok := scheduleForCommitPastLogEnd(f, baseline, table.plan); ok {
+			f, _, err = useScheduleIfFailsTwice(p, f, s)
+		}
+	}
+	if s := f.schedule; s.Midnight > 0 {
+		s.Midnight = 0
+		f, _, err = useScheduleIfFailsTwice(p, f, s)
+	}
+	if s, ok := scheduleForLostRecord(f, p.world, rec.tally); ok {
+		f, _, err = useScheduleIfFailsTwice(p, f, s)
+	}
+	f = reproduceWithTransientErrors(p, f, baseline)
+	rec.setFinalFinding(f) // an interrupted campaign also needs to know what everyday faults do
+	backlogIsWorthRuns := p.runner.Exact || !table.survivedBacklog && p.runner.ShrinkFor > 0
+	if backlogIsWorthRuns && canReplaceFaultsWithBacklog(f, p.allowedFaults()) {
+		f, err = reproduceWithOnlyBacklog(p, rec.report, f)
+	}
+	if !p.runner.Exact {
+		struck := faultplan.Struck(f.result.History)
+		missed := func(fault schedule.Fault) bool { return !slices.Contains(struck, fault) }
+		f.schedule.Faults = slices.DeleteFunc(slices.Clone(f.schedule.Faults), missed)
+	}
+	return f, err
+}
+
+// useScheduleIfFailsTwice returns f with the schedule s, if that breaks the property twice: one that fails only by luck would not replay.
+// Otherwise it returns f as it is.
+func useScheduleIfFailsTwice(p *schedulePlayer, f finding, s schedule.Schedule) (_ finding, adopted bool, err error) {
+	var res *simulate.Result
+	for range 2 {
+		res, err = p.play(s)
+		if err != nil || !breaksProperty(res, f.property) {
+			return f, false, err
+		}
+	}
+	f.schedule, f.result = s, res
+	return f, true, nil
+}
+
+// scheduleForCommitPastLogEnd returns the schedule that is aimed at a commit past the end of the log, if that is the cause. In real
+// time, another one has met such a commit only by chance, as between two rounds of a run, and its replay would hold.
+func scheduleForCommitPastLogEnd(f finding, baseline []*model.History, plan *faultplan.Plan) (schedule.Schedule, bool) {
+	if plan == nil || f.schedule.Input == schedule.Lull || failureCauseName(f.result, f.property, baseline) != cause.TooHigh {
+		return schedule.Schedule{}, false
+	}
+	return plan.PastEnd(f.schedule, f.result.History)
+}
+
+// scheduleForLostRecord keeps only the fault for a lost record, if several records have shared the run that failed. Shrinking would
+// find that too, but by many long runs.
+func scheduleForLostRecord(f finding, w scenario.World, tally *claims.Tally) (schedule.Schedule, bool) {
+	if len(f.schedule.Faults) < 2 || !f.schedule.Faults[0].At.ForRecord {
+		return schedule.Schedule{}, false
+	}
+	for _, fate := range outcomeForPlan(f.result, w, tally).Records {
+		s := f.schedule
+		s.Faults = slices.DeleteFunc(slices.Clone(s.Faults), func(f schedule.Fault) bool { return rows.ID(f.At.Record) != fate.ID })
+		if fate.Lost && len(s.Faults) == 1 {
+			return s, true
+		}
+	}
+	return schedule.Schedule{}, false
+}
+
+func canReplaceFaultsWithBacklog(f finding, allowed allowedFaults) bool {
+	return len(f.schedule.Faults) > 0 && slices.Contains(allowed.inputShapes(), schedule.Backlog)
+}
+
+// reproduceWithOnlyBacklog tries whether a backlog breaks the property without faults. Many faults only let records pile up.
+func reproduceWithOnlyBacklog(p *schedulePlayer, report *Report, f finding) (finding, error) {
+	s := f.schedule
+	s.Faults, s.Only = nil, nil
+	s.Input = schedule.Backlog
+	f, adopted, err := useScheduleIfFailsTwice(p, f, s)
+	if adopted {
+		report.FailedCells = append(report.FailedCells, faultplan.Way{Input: s.Input})
+	}
+	return f, err
+}
+
+// reproduceWithTransientErrors replaces a loss by final errors with one by an everyday fault, if that has the same cause.
+func reproduceWithTransientErrors(p *schedulePlayer, f finding, baseline []*model.History) finding {
+	isLossOfHop := p.world.IsHop() && props.KindOf(f.property) == props.KindLost
+	if !isLossOfHop || !slices.ContainsFunc(faultplan.Struck(f.result.History), schedule.Fault.Rejects) {
+		return f
+	}
+	s, res, mayLose := tryTransientErrors(p, f.schedule, f.result.History)
+	f.triedTransientErrors = true
+	f.losesOnTransientErrors = mayLose
+	causeOf := func(res *simulate.Result) string { // a client repeats only the errors that pass
+		return strings.Replace(failureCauseName(res, f.property, baseline), cause.GivesUp, cause.GoesOn, 1)
+	}
+	if breaksProperty(res, f.property) && causeOf(res) == causeOf(f.result) {
+		f.schedule, f.result = s, res
+	}
+	return f
+}
+
+// tryTransientErrors plays the [everyday.Variants] of a loss by final errors, until one loses a record too. It returns that run, or
+// nil. mayLose is also true if a run cannot be finished: the failure then stays as it is, without an offer to accept its risk.
+func tryTransientErrors(p *schedulePlayer, s schedule.Schedule, h *model.History) (_ schedule.Schedule, _ *simulate.Result, mayLose bool) {
+	limits := everyday.ReplacementFaultLimits{OutageDuration: p.world.Hop.Outage, RealClock: p.runner.waits(), Allows: p.allowedFaults().allows}
+	for _, variant := range everyday.ReplaceNonRetriableErrors(s, h, limits) {
+		res, err := p.play(variant)
+		if err != nil {
+			return s, nil, true
+		}
+		if slices.ContainsFunc(res.Broken, func(b props.Broken) bool { return b.Kind() == props.KindLost }) {
+			return variant, res, true
+		}
+	}
+	return s, nil, false
+}

@@ -1,0 +1,139 @@
+package campaign
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/internal/baselineerrors"
+	"github.com/hopcheck/hopcheck/sim/internal/claims"
+	"github.com/hopcheck/hopcheck/sim/internal/scenario"
+	"github.com/hopcheck/hopcheck/sim/internal/verdict"
+)
+
+// Conclusion is how a campaign has ended, in a simulation or on real servers.
+type Conclusion struct {
+	Status verdict.Status `json:"status"`
+	// Reason says why the status is [verdict.NotTested].
+	Reason string `json:"reason,omitempty"`
+	// Answers has one for each guarantee of a hop. There are none after a failure, or if the runs have shown too little.
+	Answers []claims.Answer `json:"answers,omitempty"`
+	// Holdings are the sinks of a hop after the failure. Otherwise they are those without faults, and then those that
+	// only other runs have.
+	Holdings []props.Holding `json:"holdings,omitempty"`
+	// Questions leave a claim of a hop unknown. In a strict test, the status is then [verdict.NotTested]. Otherwise each has a
+	// warning.
+	Questions []props.Question `json:"questions,omitempty"`
+	// Errors are those that a hop meets in runs without faults: the most frequent ones of its servers, and of its log.
+	Errors []string `json:"errors,omitempty"`
+	// Warnings say what was not tested, whatever the status.
+	Warnings []string `json:"warnings,omitempty"`
+}
+
+// Conclude returns the conclusion of a report.
+func (c Campaign) Conclude(r *Report) *Conclusion {
+	if c.Tally != nil {
+		for name, found := range r.Measured {
+			if !c.Tally.IsUnconfirmed(name) {
+				c.Tally.Broke(name, found.Witness)
+			}
+		}
+	}
+	facts, end := c.facts(r), &Conclusion{Warnings: append(r.savedWarnings(), r.interruptWarnings()...)}
+	end.Status, end.Reason = facts.Decide()
+	if c.Tally != nil {
+		end.Errors = baselineerrors.Errors(c.Tally.Baseline...)
+	}
+	switch {
+	case c.Tally == nil:
+	case r.Failure != nil:
+		end.Holdings = c.Tally.Behaviour.Account(r.Failure.Result.History).Sinks
+	case facts.Gap() != "":
+		end.Holdings = c.Tally.Holdings()
+	default:
+		end.Holdings, end.Answers = c.Tally.Holdings(), claims.WithDoubts(c.Tally.Answers(), r.Doubts)
+	}
+	if len(r.NotServed) > 0 && r.Excused == "" {
+		end.Warnings = append(end.Warnings, r.NotServed.String())
+	}
+	for _, doubt := range r.Doubts {
+		if doubt.Witness != end.Reason {
+			end.Warnings = append(end.Warnings, doubt.Witness)
+		}
+	}
+	if c.Tally != nil && (r.Failure == nil || r.Interrupted != nil) {
+		if end.Questions = c.Tally.Questions(); end.Status == verdict.Held {
+			end.Warnings = append(end.Warnings, claims.QuestionWarnings(end.Questions)...)
+		}
+	}
+	if len(end.Answers) > 0 {
+		end.Warnings = append(end.Warnings, c.Tally.Warnings()...)
+	}
+	if c.Tally != nil && c.Tally.Behaviour.Pipeline != nil && r.Table != nil && !facts.Shard {
+		r.Table.Flow = pipelineTable(c.Tally, c.World.WithDefaults(), r)
+	}
+	if c.Tally != nil && !facts.Shard {
+		end.Warnings = append(end.Warnings, claims.UnmatchedStatements(c.Tally.Behaviour.Sinks, slices.Concat(end.Holdings, c.Tally.Holdings()))...)
+	}
+	end.Warnings = append(end.Warnings, c.World.SetupWarnings()...)
+	if !facts.Shard && end.Status != verdict.Broken {
+		end.Warnings = append(end.Warnings, r.Table.Warnings()...)
+	}
+	if facts.Shard && end.Status != verdict.Broken {
+		end.Warnings = append(end.Warnings, fmt.Sprintf("this is only shard %s: `simrun merge` or `live merge` gives the verdict", c.Shard))
+	}
+	return end
+}
+
+// facts returns what a report shows. A replay is one run, so it need not show all that a campaign must.
+func (c Campaign) facts(r *Report) verdict.Facts {
+	f := verdict.Facts{Broken: r.Failure != nil, Schedules: r.Schedules, Shard: c.Shard.Of() > 1}
+	if r.Interrupted != nil {
+		f.Interrupted, f.InterruptedBy = true, r.Interrupted.By
+	}
+	mustStrikeRecord := c.Schedules != 1 && !c.validWithoutMidRecordFault
+	f.Idle = mustStrikeRecord && r.InHand != nil && r.InHand.Faults == 0
+	if c.Tally != nil {
+		f.Untestable, f.Unjudged = c.Tally.WhyBlocked(), c.Tally.WhyUnjudged()
+	}
+	f.Untestable = cmp.Or(r.Excused, f.Untestable)
+	if len(r.Doubts) > 0 && (c.Tally == nil || c.Tally.Behaviour.Strict) {
+		f.Unjudged = r.Doubts[0].Witness
+	}
+	if c.Replay != nil {
+		return f
+	}
+	f.Faults, f.Missed, f.Says = r.Faults, r.Missed, make(map[string]string)
+	for _, s := range c.World.WithDefaults().Sometimes {
+		if r.Seen[s.Name] == 0 && !c.IsExploration {
+			f.Unseen, f.Says[s.Name] = append(f.Unseen, s.Name), s.Says
+		}
+	}
+	if c.Tally != nil {
+		f.Unjudged = cmp.Or(f.Unjudged, c.Tally.WhyUnused())
+		if !f.Shard {
+			f.Unjudged = cmp.Or(f.Unjudged, c.Tally.WhyUntouched(), r.Table.Untested())
+		}
+	}
+	return f
+}
+
+// Untested returns an error if the properties of w may have held only because nothing happened: some of
+// World.Sometimes was never seen, or no fault struck although schedules had some. Conclusion has this and all else.
+func (r *Report) Untested(w scenario.World) error {
+	if gap := (Campaign{World: w}).facts(r).Gap(); gap != "" {
+		return errors.New(gap)
+	}
+	return nil
+}
+
+// ErrorLines returns Errors under a heading, each line after a newline.
+func (c *Conclusion) ErrorLines() string {
+	if len(c.Errors) == 0 {
+		return ""
+	}
+	return "\nerrors in runs without faults:\n  " + strings.Join(c.Errors, "\n  ")
+}

@@ -1,0 +1,42 @@
+// Package campaign chooses the schedules of a test, makes a failure small, and reports the result. It plays schedules by a [Runner],
+// in runner.go, so simulations and live mode use the same code. It tests any world, and does not import package hop.
+//
+// # The steps
+//
+// Read runSteps and finishReport in campaign.go first. Each step returns its result and its error:
+//
+//  1. saved.go plays the saved schedules. search.go and neighbours.go play similar ones.
+//  2. baseline.go runs the world without faults, to see its requests. From these, plan.go and records.go plan the table, with
+//     package sim/internal/faultplan.
+//  3. table.go fills the table. failed_cells.go begins with the cells that failed last time, and problems.go groups the failures of
+//     a campaign that keeps going.
+//  4. random.go plays random schedules. In a long campaign, batches.go shares them among processes.
+//  5. choose.go looks for a more common fault with the same failure, such as one from package sim/internal/everyday.
+//  6. shrink.go and shrink_values.go make it small, with package sim/internal/shrink.
+//  7. report_failure.go reports the failure. bound.go finds how long its fault must last, with package sim/internal/bound.
+//  8. explain.go and experiment.go tell its story, and other_problems.go names further problems.
+//  9. omissions.go lists all that was not tested.
+//  10. conclusion.go collects the facts and the warnings. Package sim/internal/verdict decides: held, broken or not tested.
+//
+// If nothing has broken, a Go test adds the runs of after_pass.go.
+//
+// # What the steps share
+//
+// player.go plays a schedule, and allowed.go says which faults it may have. finding.go carries a broken property from step to step.
+// report_builder.go adds each run to the [Report], and to the tally of a hop. Its parts are report_bounds.go, in_hand.go,
+// progress.go for callbacks and the time limit, and interrupt.go for a campaign that ends early.
+//
+// explore.go, replay.go and simulation.go use these for sim.Explore, sim.Replay and sim.Simulate.
+//
+// # What users read
+//
+//	the fields of a report and of a failure, as in JSON   report.go
+//	the parts of the screen, the log and the page         report_result.go. Package sim/support/report lays them out
+//	the text of a failure                                 failure_text.go, excerpt.go for its events, versions.go
+//	the offer to accept a risk                            failure_risk.go
+//	the list of problems                                  problems_text.go
+//	the picture of a history                              page.go
+//	the table of a pipeline                               flow.go
+//	recordings for the tests of package story             record.go, record_off.go
+//	the result of a shard                                 shard.go
+package campaign

@@ -1,0 +1,114 @@
+package campaign
+
+import (
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/cover"
+	"github.com/hopcheck/hopcheck/sim/internal/bound"
+	"github.com/hopcheck/hopcheck/sim/internal/cause"
+	"github.com/hopcheck/hopcheck/sim/internal/faultplan"
+	"github.com/hopcheck/hopcheck/sim/internal/scenario"
+	"github.com/hopcheck/hopcheck/sim/internal/simulate"
+	"github.com/hopcheck/hopcheck/sim/internal/situation"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/story"
+)
+
+// failureExplainer tells the story of a failure, by comparing its run with runs without faults.
+type failureExplainer struct {
+	player   *schedulePlayer
+	baseline []*model.History // of the campaign, if it has any
+	plan     *faultplan.Plan  // nil: there is no table
+}
+
+// explain gives a failure its story. A run that cannot be finished leaves the story shorter, and the verdict as it is.
+func (e failureExplainer) explain(f *Failure) {
+	if f == nil || len(f.Broken) == 0 {
+		return
+	}
+	h, runner := f.Result.History, e.player.runner
+	if _, ofHop := props.DeliveryIn(h); !ofHop {
+		return
+	}
+	baseline := e.baselineFor(f.Schedule)
+	f.Broken = cause.StuckFirst(h, f.Broken)
+	f.Story = e.explainViolation(f.Schedule, h, f.Broken[0], baseline)
+	e.checkIfAcceptingRiskHelps(f)
+	if experiment := e.tellCausesApart(f, baseline); experiment != nil {
+		baseline = append(baseline, experiment)
+		f.Story = e.explainViolation(f.Schedule, h, f.Broken[0], baseline)
+	}
+	if runner.Locate != nil && (f.Story != nil || runner.Exact) { // a simulation always ends with the run that failed
+		runner.Locate(f, baseline)
+		f.Story = e.explainViolation(f.Schedule, f.Result.History, f.Broken[0], baseline)
+	}
+	recordFailure(f.Result.History, f.Broken[0], baseline)
+}
+
+// baselineFor returns runs without faults to compare a run of s with. In a simulation, the first one has the same input.
+func (e failureExplainer) baselineFor(s schedule.Schedule) (all []*model.History) {
+	p := e.player
+	if withoutFaults, differs := simulate.BaselineOf(s); differs && p.runner.Exact {
+		res, err := p.play(withoutFaults)
+		if err == nil {
+			all = append(all, res.History)
+		}
+	}
+	all = append(all, e.baseline...)
+	if p.runner.Reference != nil {
+		all = append(all, p.runner.Reference)
+	}
+	if judge := p.world.Hop.Judge; judge != nil {
+		all = append(all, judge.Baseline...)
+	}
+	return all
+}
+
+// checkIfAcceptingRiskHelps finds out whether to accept final errors would only lead to the next failure.
+func (e failureExplainer) checkIfAcceptingRiskHelps(f *Failure) {
+	if f.triedTransientErrors || f.NotShrunk || !f.lostByRejection() {
+		return
+	}
+	// In a simulation, the lines of code can still change the cause, and so the risk.
+	if risk, _ := f.Risk(); risk == scenario.RejectionRisk || e.player.runner.Exact {
+		f.triedTransientErrors = true
+		_, _, f.losesOnTransientErrors = tryTransientErrors(e.player, f.Schedule, f.Result.History)
+	}
+}
+
+// explainViolation is [story.Tell] for a run of s. It takes back that a program gives up or goes on after errors, if the table shows that
+// it does so only at a shutdown.
+func (e failureExplainer) explainViolation(s schedule.Schedule, h *model.History, b props.Broken, baseline []*model.History) *story.Story {
+	told := story.Tell(h, b, baseline...)
+	if told == nil || told.Cause == nil || e.plan == nil {
+		return told
+	}
+	if other := told.Cause.Or; other != nil && other.Name == cause.Cancelled && survivesErrors(e.plan.Table(), s) {
+		told.Cause = &story.Cause{Name: other.Name, Why: other.Why, Cure: cause.AtRisk(other.Name) + " " + other.Cure, Page: other.Page}
+	}
+	return told
+}
+
+// survivesErrors reports whether the table shows that the program loses nothing at the errors of a schedule while it has no SIGTERM.
+func survivesErrors(t *cover.Table, s schedule.Schedule) bool {
+	column := "refused"
+	if bound.LongestFault(s.Faults).Action.For > 0 {
+		column = "down"
+	}
+	someRunHeld := false
+	for _, row := range t.Rows {
+		_, label := situation.Cut(row.Name)
+		c := t.Cell(row.Name, column)
+		isSpecialCase := label != "" && label != situation.Retry
+		if isSpecialCase || c.Unplanned || c.Verdict == cover.NoSuch {
+			continue
+		}
+		isUntested := c.Verdict == cover.Unknown || label == "" && c.Runs == 0
+		failsWithoutShutdown := len(c.Broken) > 0 && (c.Schedule == nil || !faultplan.ShutsDown(*c.Schedule))
+		if isUntested || failsWithoutShutdown {
+			return false
+		}
+		someRunHeld = someRunHeld || c.Runs > len(c.Broken)
+	}
+	return someRunHeld
+}

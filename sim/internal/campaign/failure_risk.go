@@ -1,0 +1,120 @@
+package campaign
+
+import (
+	"slices"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/internal/cause"
+	"github.com/hopcheck/hopcheck/sim/internal/claims"
+	"github.com/hopcheck/hopcheck/sim/internal/scenario"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+)
+
+// Risk returns one of [scenario.Risks] if the failure needs a fault that some programs accept on purpose, and sentences that
+// explain it. Otherwise both are "".
+func (f *Failure) Risk() (name, why string) {
+	if acks := weakAcks(f.Result.History); acks != "" {
+		return scenario.LeaderRisk, "The producer has " + acks + ", so a write is lost if its leader fails before the followers have it. Set acks=all."
+	}
+	if f.Schedule.Input == schedule.PartialBatch {
+		return schedule.PartialBatch, leavesLastRecords
+	}
+	if f.Schedule.Midnight > 0 {
+		return scenario.MidnightRisk, "An hour and a day ended while the program was down. Take the date in a name from the record, and not from the clock."
+	}
+	if why := f.keptReadOnly(); why != "" {
+		return schedule.ReadOnly, why
+	}
+	if slices.ContainsFunc(f.Schedule.Faults, func(f schedule.Fault) bool { return f.At.AtStart() }) {
+		return scenario.StartRisk, "A server was away while the program started."
+	}
+	if !f.atAnyLength && hasDowntime(f.Schedule) {
+		return scenario.Downtime, "The program stayed down. A marker, a lease or a transaction may have expired meanwhile."
+	}
+	// A final error may only have caused a restart, and then any restart loses the record.
+	byError := f.Story == nil || f.Story.Cause == nil || slices.Contains([]string{cause.GoesOn, cause.GivesUp, cause.NoWait}, f.Story.Cause.Name)
+	if byError && f.lostByRejection() && !f.losesOnTransientErrors {
+		return scenario.RejectionRisk, "A request got a final error. Stop before the commit, or write a dead letter."
+	}
+	if byError && slices.ContainsFunc(f.Schedule.Faults, scenario.Fences) && props.KindOf(f.Property) == props.KindLost {
+		return scenario.FencingRisk, "The broker has aborted the transaction, as it does after transaction.timeout.ms. Process its records again."
+	}
+	if slices.ContainsFunc(f.Schedule.Faults, scenario.StrikesSuccessor) {
+		return scenario.RecoveryRisk, "A further fault struck the process that had restarted or taken over."
+	}
+	if slices.ContainsFunc(f.Schedule.Faults, scenario.DelaysResponse) {
+		return scenario.LateResponseRisk, "The request succeeded, but its response came late. After a timeout, the outcome is unknown."
+	}
+	return "", ""
+}
+
+// RiskBesideCure is [Failure.Risk] for the lines below a story. why ends with a newline, and is "" if the cure of the cause says as much.
+func (f *Failure) RiskBesideCure() (name, why string) {
+	name, why = f.Risk()
+	noCureTellsIt := slices.Contains([]string{schedule.ReadOnly, schedule.PartialBatch, scenario.MidnightRisk}, name)
+	if told := f.story(); name == "" || told != nil && told.Cause != nil && !noCureTellsIt {
+		return name, ""
+	}
+	return name, why + "\n"
+}
+
+// Advice is the function sim.Advice for the first witness. No wait helps a batch that is not full.
+func (f *Failure) Advice(paste func([]props.Correction) string) string {
+	if f.Schedule.Input == schedule.PartialBatch {
+		return ""
+	}
+	return claims.Advice(f.Broken[0], paste)
+}
+
+func (f *Failure) lostByRejection() bool {
+	return slices.ContainsFunc(f.Schedule.Faults, schedule.Fault.Rejects) && props.KindOf(f.Property) == props.KindLost
+}
+
+// keptReadOnly explains a program that is stuck because it tries a read-only connection again and again, or returns "".
+func (f *Failure) keptReadOnly() (why string) {
+	if props.KindOf(f.Property) != props.KindStuck {
+		return ""
+	}
+	h, healed := f.Result.History, false
+	if !slices.ContainsFunc(h.Events(), func(e model.Event) bool {
+		healed = healed || e.Kind == model.Heal
+		return healed && e.Err == schedule.ReadOnly
+	}) {
+		return ""
+	}
+	if why = "The program keeps using the read-only connection. Close it at this error, or exit."; h.RealTime() {
+		why += " If its pool replaces connections after a longer time than the test has waited, it stands still until then."
+	}
+	return why
+}
+
+const leavesLastRecords = "The program flushes only by size, so it leaves its last records waiting. Flush by a timer too."
+
+// isPostponed reports whether the failure of a run counts only if there is no other. It has one known cause, and would hide further
+// mistakes.
+func isPostponed(s schedule.Schedule, h *model.History) bool {
+	return s.Input == schedule.PartialBatch || weakAcks(h) != ""
+}
+
+// Postponed reports whether any other failure would be reported instead: this one is only due to the setting acks, or to a batch
+// that is not full.
+func (f *Failure) Postponed() bool {
+	return f.Result != nil && isPostponed(f.Schedule, f.Result.History)
+}
+
+// weakAcks returns the setting of a write that a failing leader has acknowledged in a run: "acks=1", "acks=0" or "".
+func weakAcks(h *model.History) string {
+	for _, s := range schedule.Strikes(h) {
+		for i := range h.Events() {
+			if e := &h.Events()[i]; s.Fault.Verb == scenario.LeaderRisk && schedule.PointOf(e) == s.At && e.Acks() != "all" {
+				return "acks=" + e.Acks()
+			}
+		}
+	}
+	return ""
+}
+
+func hasDowntime(s schedule.Schedule) bool {
+	return slices.ContainsFunc(s.Faults, func(f schedule.Fault) bool { return f.Verb == scenario.Downtime })
+}

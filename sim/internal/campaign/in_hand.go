@@ -1,0 +1,112 @@
+package campaign
+
+import (
+	"slices"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/engine"
+)
+
+// InHand counts the faults that struck while a record was being processed: the process had fetched it, but not
+// committed it. Kills are among Faults.
+type InHand struct {
+	Faults int `json:"faults"`
+	Kills  int `json:"kills"`
+}
+
+func (r *reportBuilder) countFaultsDuringProcessing(h *model.History) {
+	if r.report.InHand != nil {
+		r.report.InHand.add(h, &r.tally.Behaviour.Delivery)
+	}
+}
+
+func (n *InHand) add(h *model.History, d *props.Delivery) {
+	if d.Pipeline != nil {
+		n.addPipeline(h)
+		return
+	}
+	if d.Request != "" {
+		n.addRequests(h)
+		return
+	}
+	type place struct {
+		by        model.Incarnation
+		partition int32
+	}
+	next, view := make(map[place]int64), model.NewView()
+	for i := range h.Events() {
+		e := &h.Events()[i]
+		view.Apply(e)
+		for _, p := range e.Parts {
+			if e.Kind == model.Reply && e.Op == "Fetch" && p.Topic == d.Topic && len(p.Records) > 0 {
+				next[place{e.Incarnation(), p.Partition}] = p.Records[len(p.Records)-1].Offset + 1
+			}
+		}
+		if !e.Kind.Injected() {
+			continue
+		}
+		for at, offset := range next {
+			if at.by == e.Incarnation() && view.Committed(d.Group, d.Topic, at.partition) < offset {
+				if n.Faults++; e.Kind == model.Crash {
+					n.Kills++
+				}
+				break
+			}
+		}
+	}
+}
+
+// addRequests counts the faults that struck while a request waited for its answer or its record.
+func (n *InHand) addRequests(h *model.History) {
+	var rest engine.Rest
+	open := make(map[model.Incarnation]int)
+	for i := range h.Events() {
+		e := &h.Events()[i]
+		switch rest.Apply(e); {
+		case e.Op == "ask":
+			open[e.Incarnation()]++
+		case e.Op == "answer":
+			open[e.Incarnation()]--
+		case e.Kind.Injected() && (open[e.Incarnation()] > 0 || rest.Owes()):
+			if n.Faults++; e.Kind == model.Crash {
+				n.Kills++
+			}
+		}
+	}
+}
+
+// addPipeline counts the faults that struck a process between a record or a write, and the commit of all that it has fetched.
+func (n *InHand) addPipeline(h *model.History) {
+	busy := make(map[model.Incarnation]bool)
+	fetched := make(map[model.Incarnation][]model.Position) // the last record of each response, until a commit passes it
+	for i := range h.Events() {
+		e := &h.Events()[i]
+		fetched[e.Incarnation()] = uncommittedAfter(e, fetched[e.Incarnation()])
+		switch {
+		case slices.ContainsFunc(e.Parts, func(p model.Part) bool { return len(p.Records) > 0 }):
+			busy[e.Incarnation()] = true
+		case e.Kind == model.Reply && (e.Op == "OffsetCommit" || e.Op == "EndTxn" && e.Note == "commit") && e.Outcome == model.Done:
+			busy[e.Incarnation()] = len(fetched[e.Incarnation()]) > 0
+		case e.Kind.Injected() && busy[e.Incarnation()]:
+			if n.Faults++; e.Kind == model.Crash {
+				n.Kills++
+			}
+		}
+	}
+}
+
+// uncommittedAfter adds to some positions what an event fetches, and removes what it commits.
+func uncommittedAfter(e *model.Event, fetched []model.Position) []model.Position {
+	for _, p := range e.Parts {
+		switch {
+		case e.Kind == model.Reply && e.Op == "Fetch" && len(p.Records) > 0:
+			fetched = append(fetched, model.Position{Topic: p.Topic, Partition: p.Partition, Offset: p.Records[len(p.Records)-1].Offset})
+		case e.Kind == model.Request && (e.Op == "OffsetCommit" || e.Op == "TxnOffsetCommit"):
+			fetched = slices.DeleteFunc(fetched, func(at model.Position) bool {
+				return at.Topic == p.Topic && at.Partition == p.Partition && at.Offset < p.Offset
+			})
+		}
+	}
+	return fetched
+}

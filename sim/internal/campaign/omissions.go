@@ -1,0 +1,178 @@
+package campaign
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/cover"
+	"github.com/hopcheck/hopcheck/sim/input"
+	"github.com/hopcheck/hopcheck/sim/internal/claims"
+	"github.com/hopcheck/hopcheck/sim/internal/faultplan"
+	"github.com/hopcheck/hopcheck/sim/internal/message"
+	"github.com/hopcheck/hopcheck/sim/internal/scenario"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+)
+
+// addOmissions puts all that a campaign has not tested into the bounds of its report. tally is nil unless it tests a hop.
+func addOmissions(report *Report, allowed allowedFaults, table *faultTable, tally *claims.Tally) {
+	b, plan := &report.Bounds, table.plan
+	for _, risk := range allowed.world.Without {
+		b.Omit(cover.Omission{What: risk, Kind: cover.AcceptedRisk})
+	}
+	if tally != nil && report.Failure == nil {
+		b.Join(cover.Bounds{NotProtected: tally.Behaviour.Protection.Unprotected, ProtectionUnknown: tally.Behaviour.Protection.Unknown})
+	}
+	if timing := allowed.world.Hop.Timing; timing.IsSlow() {
+		b.Join(cover.Bounds{Flushes: cover.Flushes{Says: timing.String(), PeriodS: timing.Period.Seconds(), Batch: timing.Batch}})
+	}
+	b.Join(cover.Bounds{HealthChecks: allowed.world.Hop.Health.Describe()})
+	if plan == nil {
+		return
+	}
+	b.Omit(plan.OmittedLongFaults()...)
+	b.Omit(omittedDowntime(allowed, plan)...)
+	if tally == nil {
+		return
+	}
+	// These ask the tables of faults and inputs, so a new row there cannot be left out in silence. A verdict keeps their order.
+	ofHop := slices.Concat(
+		omittedRecordKinds(allowed.runner, plan, tally),
+		omittedFaultKinds(allowed.runner, plan),
+		omittedSpecialInputShapes(allowed.runner, plan, tally),
+		uncategorizedOmissions(allowed.runner),
+		plan.OmittedHopFaults(),
+		omittedMidnight(allowed),
+		tally.Behaviour.TimingOmissions,
+		omittedRecordFaults(allowed, table, report.Failure != nil),
+		omittedFullProducerQueue(b.Backlog, tally),
+	)
+	b.Omit(slices.DeleteFunc(ofHop, func(o cover.Omission) bool { return allowed.isAcceptedRisk(o.What) })...)
+}
+
+func omittedDowntime(allowed allowedFaults, plan *faultplan.Plan) []cover.Omission {
+	needsRequest := allowed.world.IsHop() && allowed.runner.waits() && allowed.allowsKind(scenario.Downtime)
+	if !needsRequest || slices.Contains(plan.Verbs, scenario.Downtime) {
+		return nil
+	}
+	return []cover.Omission{{What: scenario.Downtime, Kind: cover.Simplified, Why: "on the real clock, only on request"}}
+}
+
+func omittedMidnight(allowed allowedFaults) []cover.Omission {
+	if why := allowed.whyNoMidnight(); why != "" {
+		return []cover.Omission{{What: scenario.MidnightRisk, Kind: cover.NotPossible, Why: why}}
+	}
+	return nil
+}
+
+// omissionForMissingSetting is the omission of something that Runner.With would add.
+func omissionForMissingSetting(what string, runner *Runner) cover.Omission {
+	return cover.Omission{What: what, Kind: cover.NeedsSetting, Why: cmp.Or(runner.With, message.WithField.InGo)}
+}
+
+// omittedRecordKinds returns the unusual records that the input has not had, also those of a new partition.
+func omittedRecordKinds(runner *Runner, plan *faultplan.Plan, tally *claims.Tally) (all []cover.Omission) {
+	if inputIsRequests := tally.Behaviour.Request != ""; inputIsRequests {
+		return nil
+	}
+	for _, kind := range input.Kinds() {
+		if !slices.Contains(tally.Behaviour.With, kind) {
+			all = append(all, omissionForMissingSetting(kind, runner))
+		}
+	}
+	if !slices.Contains(plan.Changes, schedule.AddsPartition) {
+		all = append(all, omissionForMissingSetting(schedule.AddsPartition, runner))
+	}
+	return all
+}
+
+// omittedFaultKinds returns the faults that a plan has only on request. For a downtime, see [omittedDowntime].
+func omittedFaultKinds(runner *Runner, plan *faultplan.Plan) (all []cover.Omission) {
+	for _, verb := range faultplan.OnRequest() {
+		nothingToWipe := verb == scenario.Wipe && !runner.Disk
+		if verb == scenario.Downtime || nothingToWipe || slices.Contains(plan.Verbs, verb) {
+			continue
+		}
+		all = append(all, cmp.Or(runner.omissionOf(verb), omissionForMissingSetting(verb, runner)))
+	}
+	return all
+}
+
+// omittedSpecialInputShapes returns those of [schedule.Situations] that the plan lacks, or has only without faults.
+func omittedSpecialInputShapes(runner *Runner, plan *faultplan.Plan, tally *claims.Tally) (all []cover.Omission) {
+	for _, name := range schedule.Situations() {
+		applies := name != schedule.Gaps || tally.Behaviour.Request == "" // requests have no offsets
+		if slices.Contains(plan.WithoutFaults, name) || applies && !slices.Contains(plan.Inputs, name) {
+			all = append(all, cmp.Or(runner.omissionOf(name), cover.Omission{What: name, Kind: cover.NotPossible}))
+		}
+	}
+	return all
+}
+
+// uncategorizedOmissions returns those that are neither situations nor verbs, sorted by name.
+func uncategorizedOmissions(runner *Runner) []cover.Omission {
+	listed := slices.Concat(schedule.Situations(), schedule.VerbNames())
+	all := slices.DeleteFunc(slices.Clone(runner.Omissions), func(o cover.Omission) bool { return slices.Contains(listed, o.What) })
+	slices.SortStableFunc(all, func(a, b cover.Omission) int { return strings.Compare(a.What, b.What) })
+	return all
+}
+
+// omittedRecordFaults says how many records or samples have met no refusal, or no outage.
+func omittedRecordFaults(allowed allowedFaults, table *faultTable, hasFailed bool) []cover.Omission {
+	if allowed.world.Hop.Input == nil {
+		return []cover.Omission{{What: scenario.EachRecordRisk, Kind: cover.NotPossible, Why: "only CheckHop and `live exec` have it"}}
+	}
+	if hasFailed {
+		return nil
+	}
+	choice := table.refusalRecordChooser
+	settingForUnsent := ""
+	switch {
+	case choice.hasSamplesOutsideUsualInput && allowed.runner.Exact:
+		settingForUnsent = message.RecordsField.InGo
+	case choice.hasSamplesOutsideUsualInput:
+		settingForUnsent = message.RecordsField.InExec
+	}
+	return table.plan.OmittedRecordFaults(choice.wantedRefusalCount, choice.plannedRefusalCount, settingForUnsent)
+}
+
+// omittedFullProducerQueue says that a flood does not show what a program does when its producer takes no more records. By default, that
+// needs 50,000 records with franz-go, 100,000 with librdkafka, and 32 MiB with Java.
+func omittedFullProducerQueue(floodSize int, tally *claims.Tally) []cover.Omission {
+	if floodSize == 0 || !slices.ContainsFunc(tally.Holdings(), func(h props.Holding) bool { return h.Kind() == props.TopicSink }) {
+		return nil
+	}
+	return []cover.Omission{{What: "a full producer queue", Kind: cover.NotPossible, Why: "most are larger than a flood"}}
+}
+
+// withMergedOmissions returns the runner with its Omits among its Omissions. An empty reason is no omission.
+func (r Runner) withMergedOmissions() Runner {
+	for _, name := range slices.Sorted(maps.Keys(r.Omits)) {
+		o := cover.Omission{What: name, Kind: cover.NotPossible, Why: r.Omits[name]}
+		if slices.Contains(r.Inputs, name) {
+			o.Kind = cover.LivenessOnly
+		}
+		if o.Why != "" {
+			r.Omissions = append(slices.Clip(r.Omissions), o)
+		}
+	}
+	r.Omits = nil
+	return r
+}
+
+// omissionOf returns the zero value if the runner does not omit a fault or a shape of input.
+func (r Runner) omissionOf(name string) cover.Omission {
+	for _, o := range r.Omissions {
+		if o.What == name {
+			return o
+		}
+	}
+	return cover.Omission{}
+}
+
+// canDetectLossForInput reports whether the right results for a value of Schedule.Input are known.
+func (r Runner) canDetectLossForInput(inputShape string) bool {
+	return r.omissionOf(inputShape) == cover.Omission{}
+}

@@ -1,0 +1,66 @@
+package campaign
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/cover"
+	"github.com/hopcheck/hopcheck/sim/internal/cause"
+	"github.com/hopcheck/hopcheck/sim/internal/claims"
+	"github.com/hopcheck/hopcheck/sim/internal/scenario"
+	"github.com/hopcheck/hopcheck/sim/internal/simulate"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/fit"
+)
+
+func describeWeakAcksLoss(res *simulate.Result) string {
+	return "the producer has " + weakAcks(res.History) + ", and a write was lost when its leader failed. Set acks=all."
+}
+
+// problemsBesideFailure returns the problems beside a failure: those that other runs have shown, and those that the program's settings make
+// likely. tally may be nil.
+func problemsBesideFailure(f *Failure, table *faultTable, settings cover.Settings, tally *claims.Tally, allowed allowedFaults) (all []string) {
+	claimsNoLoss := tally != nil && tally.Behaviour.ClaimsAny(claims.AtLeastOnce, claims.ExactlyOnce)
+	if table.plan == nil || f.KeptGoing || !claimsNoLoss {
+		return nil
+	}
+	hasCause := func(causes ...string) bool {
+		return f.Story != nil && f.Story.Cause != nil && slices.Contains(causes, f.Story.Cause.Name)
+	}
+	weak := slices.IndexFunc(settings.Acks, func(acks string) bool { return acks != "all" })
+	switch {
+	case weakAcks(f.Result.History) != "" || hasCause(cause.WeakAcks):
+	case table.weakAcksLoss != nil:
+		all = append(all, "seen: "+describeWeakAcksLoss(table.weakAcksLoss.result))
+	case weak >= 0 && allowed.allowsKind(scenario.LeaderRisk) && !table.survivedWeakAcksLostWrite:
+		all = append(all, "likely: the producer has acks="+settings.Acks[weak]+", so a write is lost if its leader fails. Set acks=all.")
+	}
+	if table.waitingRecords != nil && f.Schedule.Input != schedule.PartialBatch {
+		all = append(all, "seen: "+leavesLastRecords)
+	}
+	if row := table.plan.CommittedFirst(); row != "" && !hasCause(cause.CommitsFirst, cause.NoWait, cause.NoFlush, cause.TooHigh) {
+		all = append(all, "likely: even without faults, a record is committed before "+row+", so a kill can lose it. Commit after the write.")
+	}
+	if slices.Contains(settings.Start, "end") && !hasCause(cause.StartsAtEnd, cause.NewGroup) {
+		all = append(all, "likely: a group without offsets starts at the end, so a kill before its first commit loses records. "+
+			"Set auto.offset.reset=earliest.")
+	}
+	return all
+}
+
+// OthersText lists f.Others in lines of so many columns, 0 for 118. If the table is not complete, it also names the flag that
+// fills it. Each line ends with a newline.
+func (f *Failure) OthersText(columns int, keepGoing string) (text string) {
+	for _, other := range f.Others {
+		text += "  " + strings.Join(fit.Wrap(model.Printable(other), cmp.Or(columns, ShownColumns)-4), "\n    ") + "\n"
+	}
+	if text != "" {
+		text = "other problems:\n" + text
+	}
+	if f.Table != nil && f.Table.Left > 0 && len(f.Found.Faults) > 0 && !f.KeptGoing {
+		text += "The test stopped at its first failure. To list all problems, add " + keepGoing + "\n"
+	}
+	return text
+}

@@ -1,0 +1,46 @@
+package campaign
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/draw"
+	"github.com/hopcheck/hopcheck/sim/internal/scenario"
+	"github.com/hopcheck/hopcheck/sim/story"
+)
+
+// PageOf returns the picture of a history, with the verdicts of w. Its headline is about the named property, or if
+// that is "" about the one that was broken first. If w has no name, there are no verdicts.
+func PageOf(w scenario.World, h *model.History, property string) draw.Page {
+	p := draw.Page{History: h, World: w.Name, Judged: w.Name != ""}
+	if p.Judged {
+		p.Broken, p.Properties = w.Judge(h), w.AllProperties()
+	}
+	headline := 0 // ways in which the property of the headline is broken
+	if len(p.Broken) > 0 {
+		property = cmp.Or(property, leading(h, p.Broken))
+		rank := func(b props.Broken) int {
+			if b.Property == property {
+				return 0
+			}
+			return 1
+		}
+		slices.SortStableFunc(p.Broken, func(a, b props.Broken) int { return rank(a) - rank(b) })
+		for headline < len(p.Broken) && rank(p.Broken[headline]) == 0 {
+			headline++
+		}
+		p.Told = story.Tell(h, p.Broken[0])
+	}
+	p.Story = excerpt(h.Events(), witnesses(p.Broken[:headline]), shownHistory)
+	return p
+}
+
+// FailurePage returns the picture of a failure in world w.
+func FailurePage(f *Failure, w scenario.World) draw.Page {
+	page := PageOf(w, f.Result.History, f.Property)
+	page.Schedule, page.Table = f.Schedule.String(), f.Table
+	page.Told = cmp.Or(f.Story, page.Told) // only the campaign has runs without faults to compare with
+	return page
+}

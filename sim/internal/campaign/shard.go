@@ -1,0 +1,56 @@
+package campaign
+
+import (
+	"fmt"
+
+	"github.com/hopcheck/hopcheck/sim/internal/claims"
+	"github.com/hopcheck/hopcheck/sim/shard"
+)
+
+// settings returns what all shards must agree on, or "" if it is not known yet what they test.
+func (c Campaign) settings() string {
+	if c.World.Name == "" {
+		return ""
+	}
+	w := c.World.WithDefaults()
+	text := fmt.Sprintf("seed %d, schedules %d, for %v, every fault %t, without %v", c.Seed, c.Schedules, c.For, c.EveryFault, w.Without)
+	if c.outage() > 0 {
+		text += fmt.Sprint(", outage ", c.outage())
+	}
+	if t := w.NewTally(); t != nil {
+		text += fmt.Sprintf(", topic %s, claims %q, processes %d", t.Behaviour.Topic, t.Behaviour.Claims, len(w.Procs()))
+	}
+	return text
+}
+
+// ShardResult returns what a shard of the campaign has found, under the name of its test. Report is nil if the campaign
+// has not ended. Tally is nil, unless the caller has counted the runs of a hop itself.
+func (c Campaign) ShardResult(name string, report *Report, tally *claims.Tally) shard.Result {
+	r := shard.Result{
+		Name: name, Shard: c.Shard, Settings: c.settings(), Verdict: shard.Undecided, Says: "it ended without a verdict: see its log",
+	}
+	if report == nil {
+		return r
+	}
+	end := report.Conclusion
+	if c.Tally = tally; end == nil || tally != nil {
+		end = c.Conclude(report)
+	}
+	facts := c.facts(report)
+	r.Verdict, r.Says, r.Unseen = shard.VerdictOf(end.Status), end.Reason, facts.Unseen
+	r.Schedules, r.Faults, r.Table, r.Bounds = report.Schedules, report.Faults, report.Table, report.Bounds
+	r.Warnings = c.World.SetupWarnings()
+	if report.Faults == 0 {
+		r.Unseen = append(r.Unseen, "a fault")
+	}
+	if report.InHand != nil && report.InHand.Faults == 0 {
+		r.Unseen = append(r.Unseen, "a fault while a record was being processed")
+	}
+	if report.Failure != nil {
+		r.Says = report.Failure.brief()
+	}
+	for _, a := range end.Answers {
+		r.Answers = append(r.Answers, shard.Answer{Claim: string(a.Claim), Verdict: a.Verdict, More: a.More})
+	}
+	return r
+}

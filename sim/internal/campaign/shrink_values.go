@@ -1,0 +1,59 @@
+package campaign
+
+import (
+	"bytes"
+	"slices"
+
+	"github.com/hopcheck/hopcheck/sim/internal/rapidcheck"
+	"github.com/hopcheck/hopcheck/sim/internal/scenario"
+	"github.com/hopcheck/hopcheck/sim/internal/shrink"
+	"github.com/hopcheck/hopcheck/sim/rows"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/tap"
+)
+
+// shrinkValues shrinks the records of Hop.Generator that a failure needs, and puts them into its schedule.
+func shrinkValues(shrinker shrink.Shrinker, w scenario.World, s schedule.Schedule) (schedule.Schedule, error) {
+	alreadyShrunk := len(s.Records) > 0
+	if !w.HasGenerator() || alreadyShrunk {
+		return s, nil
+	}
+	s, err := shrinker.TrySingleRecord(s, w.Procs())
+	if err != nil {
+		return s, err
+	}
+	records, err := generatedRecordsIn(w, s)
+	if err != nil {
+		return s, err
+	}
+	return shrink.MinimizeRecordValues(shrinker, s, records)
+}
+
+// generatedRecordsIn returns the generated records that a schedule selects.
+func generatedRecordsIn(w scenario.World, s schedule.Schedule) (selected []shrink.GeneratedRecord[scenario.Input], _ error) {
+	traffic, err := w.Draw(s)
+	if err != nil {
+		return nil, err
+	}
+	ids := make(map[string]bool)
+	for _, in := range traffic.Inputs {
+		id, _ := w.Identify(tap.Raw{Topic: in.Topic, Key: in.Key, Value: in.Value, Headers: in.Headers})
+		ids[id] = true
+	}
+	shapes, rng := w.Hop.Input, scenario.TrafficRand(s.Seed)
+	for n := range shapes.RecordsMade(s) {
+		generator, seed := shapes.Generator(rows.ID(n)), scenario.NextRecordSeed(rng)
+		drawn := rapidcheck.Example(generator, seed)
+		same := func(in scenario.Input) bool {
+			return bytes.Equal(in.Key, drawn.Key) && bytes.Equal(in.Value, drawn.Value)
+		}
+		selectedWithoutID := ids[""] && slices.ContainsFunc(traffic.Inputs, same)
+		if ids[rows.ID(n)] || selectedWithoutID {
+			selected = append(selected, shrink.GeneratedRecord[scenario.Input]{
+				ValueShrinker: rapidcheck.Shrinker[scenario.Input]{Generator: generator, Seed: seed},
+				ToRecord:      func(in scenario.Input) schedule.Record { return scenario.InputAsRecord(n, in) },
+			})
+		}
+	}
+	return selected, nil
+}

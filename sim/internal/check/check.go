@@ -1,0 +1,174 @@
+package check
+
+import (
+	"cmp"
+	"errors"
+	"os"
+	"testing"
+
+	"github.com/hopcheck/hopcheck/sim/internal/campaign"
+	"github.com/hopcheck/hopcheck/sim/internal/hop"
+	"github.com/hopcheck/hopcheck/sim/internal/rapidcheck"
+	"github.com/hopcheck/hopcheck/sim/internal/run"
+	"github.com/hopcheck/hopcheck/sim/internal/scenario"
+	"github.com/hopcheck/hopcheck/sim/internal/simulate"
+	"github.com/hopcheck/hopcheck/sim/support/halt"
+	"github.com/hopcheck/hopcheck/sim/support/staging"
+)
+
+// Options returns the campaign that the options of a test make of a world and of the defaults.
+type Options func(w scenario.World, seed uint64, keepGoing bool) campaign.Campaign
+
+// defaultSeed lets a test run the same schedules every time.
+const defaultSeed = 1
+
+// testCampaign is the campaign of a Go test. Its methods read the flags, and write the files and commands of a result.
+type testCampaign struct{ campaign.Campaign }
+
+// World is sim.Check: it runs a campaign, and fails t unless that has held.
+func World(t testing.TB, w scenario.World, opts Options) {
+	t.Helper()
+	defer run.Unsteady()
+	if tt := frameOf(t); tt != nil {
+		e := beginTest(tt)
+		defer e.stop()
+		e.check(w, opts)
+	}
+}
+
+// check runs a campaign, and ends the test with its conclusion.
+func (e *watchedTest) check(w scenario.World, opts Options) {
+	e.t.Helper()
+	t, c, ok := prepare(e.t, w, opts)
+	if !ok {
+		return
+	}
+	c.takeShort()
+	c.Tally = w.NewTally()
+	e.helpIfAsked(c)
+	e.c = c
+	e.saveShard(t, nil)
+	forgetPictures(w.Name)
+	c.Saved = loadSaved(t, w)
+	if c.seedOfFlags() == nil { // a seed must give the same schedules in the same order
+		c.First = campaign.LoadFailedCells(pages, w.Name)
+	}
+	var report *campaign.Report
+	e.must(func() (err error) {
+		report, err = c.runOnCores(t)
+		return err
+	})
+	concluded := func(cut *halt.Error) *campaign.Report {
+		report.Interrupted = cmp.Or(report.Interrupted, cut)
+		report.Conclusion = c.Conclude(report)
+		return report
+	}
+	defer halt.Keep(func(cut *halt.Error) any { return concluded(cut) })()
+	e.must(func() error {
+		if err := c.RunAfterPass(t, report); err != nil && halt.In(err) == nil {
+			return err
+		}
+		return e.accept(concluded(halt.Cause()))
+	})
+	e.publish(t, report)
+}
+
+// publish saves and prints a report, and fails t unless it has held.
+func (e *watchedTest) publish(t testing.TB, report *campaign.Report) {
+	t.Helper()
+	e.saveShard(t, report)
+	if err := errors.Join(report.SaveFailedCells(pages), report.SaveProblems(pages)); err != nil {
+		t.Logf("hopcheck: %v", err)
+	}
+	e.c.end(t, report)
+}
+
+// prepare returns the campaign that options and flags ask for. It returns false if there is none to run, because a
+// flag asked for a replay, or this process works for another campaign.
+func prepare(t testing.TB, w scenario.World, opts Options) (*testing.T, testCampaign, bool) {
+	t.Helper()
+	tt := frameOf(t)
+	if tt == nil || passedOver(tt) {
+		return nil, testCampaign{}, false
+	}
+	if err := simulate.CanRun(); err != nil {
+		t.Fatal(err)
+	}
+	rapidFlags, err := rapidcheck.ReadFlags()
+	if err != nil {
+		t.Fatal(err)
+	}
+	c := testCampaign{opts(w, defaultSeed, *keepGoingFlag)}
+	c.Rapid = rapidFlags
+	c.Log = t.Logf
+	if *replayFlag != "" {
+		c.replay(tt, *replayFlag)
+		return tt, c, false
+	}
+	if err := c.takeFlags(tt); err != nil {
+		t.Fatal(err)
+	}
+	return tt, c, true
+}
+
+// frameOf returns t as a *testing.T, which runs need for virtual time. If t is something else, it fails t.
+func frameOf(t testing.TB) *testing.T {
+	t.Helper()
+	tt, ok := t.(*testing.T)
+	if !ok {
+		t.Fatalf("hopcheck needs a *testing.T, not a %T: virtual time runs in its frame", t)
+	}
+	return tt
+}
+
+// Hop is sim.CheckHop: it finds out what a program does, and then is [World]. If the command `live run` has started the test, it
+// works for that command instead.
+func Hop(t testing.TB, h hop.Hop, opts Options) {
+	t.Helper()
+	defer run.Unsteady()
+	tt := frameOf(t)
+	if tt == nil {
+		return
+	}
+	if broker := os.Getenv(hop.BrokerEnv); broker != "" {
+		h.RunOnRealServers(broker)
+	}
+	if path := os.Getenv(hop.DescribeEnv); path != "" {
+		h.Describe(tt, path, func() (staging.Description, error) { return DescribeOptions(opts) })
+		return
+	}
+	e := beginTest(tt)
+	defer e.stop()
+	var w scenario.World
+	e.must(func() (err error) {
+		w, _, err = h.Discover(tt)
+		return err
+	})
+	e.check(w, opts)
+}
+
+// Explore is sim.Explore: it runs every schedule with up to so many faults, and fails t as [World] does.
+func Explore(t testing.TB, w scenario.World, faults int, opts Options) {
+	t.Helper()
+	defer run.Unsteady()
+	tt, c, ok := prepare(t, w, opts)
+	if !ok {
+		return
+	}
+	e := watchTest(tt)
+	defer e.stop()
+	forgetPictures(w.Name)
+	c.Saved = loadSaved(tt, w)
+	whole := campaign.Campaign{World: w, Seed: c.Seed, Rapid: c.Rapid, Tally: w.NewTally(), IsExploration: true}
+	c.Tally = whole.Tally
+	var x *campaign.Explored
+	e.must(func() (err error) {
+		if x, err = c.Explore(tt, faults); err != nil {
+			return err
+		}
+		x.Conclusion = whole.Conclude(&x.Report)
+		return e.accept(&x.Report)
+	})
+	testCampaign{whole}.end(t, &x.Report)
+	t.Log("hopcheck: " + x.Says())
+}

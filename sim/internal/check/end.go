@@ -1,0 +1,69 @@
+package check
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"testing"
+
+	"github.com/hopcheck/hopcheck/sim/internal/campaign"
+	"github.com/hopcheck/hopcheck/sim/internal/verdict"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/report"
+)
+
+// end prints and saves the result of a campaign, and fails t unless it has held.
+func (c testCampaign) end(t testing.TB, r *campaign.Report) {
+	t.Helper()
+	replay := ""
+	if f := r.Failure; f != nil {
+		path, err := c.keep(f)
+		if err != nil {
+			t.Fatalf("%s\nsaving the schedule: %v", f.Message("not saved"), err)
+			return
+		}
+		if err := savePage(c.World, f); err != nil {
+			t.Logf("hopcheck: %v", err)
+		}
+		replay = replayCommand(t.Name(), path)
+	}
+	result := c.result(t.Name(), r, replay)
+	saveReport(t, &result, r)
+	result.Page = shownPath(result.Page)
+	if c.Replay == nil || r.Failure != nil {
+		Summarize(t.Name(), result.Log())
+	}
+	const ofGoTest = 1 // line, with the place of the call
+	text := "\n" + result.Screen(campaign.ShownColumns, ofGoTest, nil)
+	if r.Conclusion.Status != verdict.Held {
+		t.Fatal(text)
+		return
+	}
+	if t.Log(text); r.InDoubt() {
+		why := cmp.Or(result.Open, "\n"+result.Verdict)
+		if !testing.Verbose() { // the log of a test that passes is not shown
+			fmt.Printf("warning: the verdict of %s is unknown%s\n", t.Name(), why)
+		}
+		Annotate(os.Stdout, t.Name(), why)
+	}
+}
+
+// result returns what `go test` shows of a report. replay is the command for its failure.
+func (c testCampaign) result(test string, r *campaign.Report, replay string) report.Result {
+	result := c.GoTestResult(r, func(file string) string { return replayCommand(test, file) })
+	result.Title = test
+	f, shown := r.Failure, result.Failure
+	if f == nil {
+		return result
+	}
+	result.Logged = []string{"history: " + pageBase(f.Schedule) + schedule.HistoryEnding, "picture: " + pageBase(f.Schedule) + ".html"}
+	result.Replay = replay
+	if c.Replay == nil {
+		result.BySeed = c.seedCommand(test)
+	}
+	if savedFailed := c.Replay == nil && f.File != ""; savedFailed && c.seedOfFlags() != nil {
+		shown.Seen += fmt.Sprintf("This is a saved schedule. The random schedules of seed %d run only when it holds, or is removed.\n", c.Seed)
+	}
+	result.Problems[0].Seen, result.Problems[0].Replay = shown.Seen+shown.Schedule+shown.Offers, replay
+	return result
+}

@@ -1,0 +1,41 @@
+package check
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"regexp"
+	"strings"
+)
+
+// Summarize adds a verdict to the page that GitHub Actions shows for a job, if the test runs there: see
+// https://docs.github.com/actions/reference/workflow-commands#adding-a-job-summary.
+func Summarize(test, text string) {
+	path := os.Getenv("GITHUB_STEP_SUMMARY")
+	if path == "" {
+		return
+	}
+	f, err := os.OpenFile(path, os.O_APPEND|os.O_WRONLY|os.O_CREATE, 0o666)
+	if err != nil {
+		return // the log has the verdict, too
+	}
+	defer f.Close()
+	fence := "```"
+	for strings.Contains(text, fence) { // the text must not end its block
+		fence += "`"
+	}
+	fmt.Fprintf(f, "### %s\n%s\n%s\n%[2]s\n", markup.ReplaceAllString(test, `\$0`), fence, text)
+}
+
+// Annotate writes a warning that GitHub Actions shows beside a job that has passed, if the test runs there: see
+// https://docs.github.com/actions/reference/workflow-commands#setting-a-warning-message.
+func Annotate(to io.Writer, test, warning string) {
+	if os.Getenv("GITHUB_ACTIONS") != "true" {
+		return
+	}
+	escaped := strings.NewReplacer("%", "%25", "\r", "%0D", "\n", "%0A").Replace
+	title := strings.NewReplacer(":", "%3A", ",", "%2C").Replace(escaped(test))
+	fmt.Fprintf(to, "::warning title=%s::%s\n", title, escaped(strings.TrimSpace(warning)))
+}
+
+var markup = regexp.MustCompile("[][\\\\`*<>&~]")

@@ -1,0 +1,33 @@
+package check
+
+import (
+	"reflect"
+	"strings"
+
+	"github.com/hopcheck/hopcheck/sim/internal/hop"
+	"github.com/hopcheck/hopcheck/sim/internal/scenario"
+	"github.com/hopcheck/hopcheck/sim/support/staging"
+)
+
+// DescribeOptions returns what the options of CheckHop have set. An option is a function, so the user's own can set any field.
+func DescribeOptions(opts Options) (_ staging.Description, err error) {
+	const advice = "of the options of CheckHop, it takes Schedules, Seed, KeepGoing, For and Workers"
+	defer func() {
+		if recover() != nil { // the world is empty here
+			err = hop.Refusal{What: "an option that changes Campaign.World", Advice: advice}
+		}
+	}()
+	c := opts(scenario.World{}, defaultSeed, false)
+	stated := staging.Description{Seed: c.Seed, Schedules: c.Schedules, Workers: c.Workers, For: c.For, KeepGoing: c.KeepGoing}
+	c.Seed, c.Schedules, c.Workers, c.For, c.KeepGoing = 0, 0, 0, 0, false
+	var others []string
+	for field, value := range reflect.ValueOf(c).Fields() {
+		if !value.IsZero() {
+			others = append(others, "Campaign."+field.Name)
+		}
+	}
+	if others != nil {
+		return stated, hop.Refusal{What: "an option that changes " + strings.Join(others, " and "), Advice: advice}
+	}
+	return stated, nil
+}

@@ -1,0 +1,54 @@
+package check
+
+import (
+	"context"
+	"runtime"
+	"runtime/debug"
+	"testing"
+
+	"github.com/hopcheck/hopcheck/sim/internal/campaign"
+	"github.com/hopcheck/hopcheck/sim/internal/claims"
+	"github.com/hopcheck/hopcheck/sim/internal/effort"
+	"github.com/hopcheck/hopcheck/sim/internal/hop"
+	"github.com/hopcheck/hopcheck/sim/internal/scenario"
+	"github.com/hopcheck/hopcheck/sim/internal/simulate"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+)
+
+func withSchedules(n int) Options {
+	return func(w scenario.World, seed uint64, _ bool) campaign.Campaign {
+		return campaign.Campaign{World: w, Seed: seed, Schedules: n}
+	}
+}
+
+func TestSettingsComeBack(t *testing.T) {
+	const procs, percent, limit = 3, 150, 5 << 30
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(procs))
+	defer debug.SetGCPercent(debug.SetGCPercent(percent))
+	defer debug.SetMemoryLimit(debug.SetMemoryLimit(limit))
+	back := func(after string) {
+		p, g, l := runtime.GOMAXPROCS(0), debug.SetGCPercent(percent), debug.SetMemoryLimit(-1)
+		if p != procs || g != percent || l != limit {
+			t.Errorf("after %s: GOMAXPROCS %d, GOGC %d, memory limit %d", after, p, g, l)
+		}
+	}
+	w := scenario.World{Name: "idle", Processes: []scenario.Process{{Name: "idle", Run: func(ctx context.Context, env scenario.Env) error {
+		if p, g := runtime.GOMAXPROCS(0), debug.SetGCPercent(-1); p != 1 || g != -1 {
+			t.Errorf("in a run: GOMAXPROCS %d, GOGC %d", p, g)
+		}
+		_, err := env.Objects.Put(ctx, "key", nil)
+		return err
+	}}}}
+	World(t, w, withSchedules(2))
+	back("Check")
+	Explore(t, w, 1, withSchedules(2))
+	back("Explore")
+	Hop(t, hop.Hop{Settings: hop.Settings{Run: Bill, Replicas: 1, Claims: []claims.Claim{claims.InOrder}}}, withSchedules(effort.Pick(5, 0)))
+	back("CheckHop")
+	t.Run("Run", func(t *testing.T) {
+		if _, err := simulate.Run(t, w, schedule.Schedule{World: w.Name}); err != nil {
+			t.Fatal(err)
+		}
+	})
+	back("a test that calls Run")
+}

@@ -1,0 +1,22 @@
+// Package hop makes a world of a [Hop], of which the user may have stated only the program. Discovery runs the program without
+// faults, to find out what it reads and writes. Start at discover.go.
+//
+// Where a change goes:
+//
+//	a field of Hop, or its default                  hop.go, and sim/hop.go
+//	the check of its value                          check.go
+//	how the program is started                      program.go, health.go for its liveness probe, fakes.go for its servers
+//	which records it gets                           input.go, samples.go, generator.go, flood.go, with.go for unusual ones
+//	what exists before it starts                    first_data.go
+//	input by HTTP requests                          producer.go, requests.go, sequences.go
+//	which topics and groups it has                  topics.go, reading.go, groups.go for a new group at each start
+//	when it is done with its input                  drained.go by its commits, rest.go without commits
+//	several programs                                pipeline.go
+//	programs that depend on time                    timing.go for slow flushes, windows.go, future.go for dates in the input
+//	a reason why it cannot be tested                testable.go, missing_sinks.go, and explain.go for what the error adds
+//	rules                                           rules.go
+//	a world for a saved history                     history.go
+//
+// The command `live run ./pkg` starts the Go test to describe the hop (see live_describe.go), to run its program (see live_process.go), and to
+// check its rules (see live_serve.go). live_refuse.go has what cannot work on real servers.
+package hop

@@ -1,0 +1,79 @@
+package hop
+
+import (
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"runtime"
+	"strings"
+
+	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/input"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/harness"
+)
+
+// triedFlood is what a hop has made when it was asked for a flood.
+type triedFlood struct {
+	records int
+	// end is the panic at the end of a fixed list of examples, or "".
+	end string
+}
+
+// tryFlood makes the records of one flood. Hop.Record may have a fixed list: it may panic after the records of a usual run, or later by
+// an index that is out of range. Any other panic is a failure of the test.
+func (f *finder) tryFlood() (flood triedFlood, _ error) {
+	if f.flood == 0 || f.d.Rest > 0 || f.d.Entities { // no run has one
+		return flood, nil
+	}
+	plain := f.Hop
+	plain.With, plain.makesWholeFloods = nil, true
+	plan := plain.plan(f.d.Topic, schedule.Schedule{Input: schedule.Flood}, rand.New(rand.NewPCG(1, 1)))
+	record := plan.Record
+	plan.Record = func(n int) engine.Input {
+		made := record(n)
+		flood.records++
+		return made
+	}
+	err := harness.Call("making a record", func() error {
+		plan.Draw()
+		return nil
+	})
+	if err == nil {
+		return flood, nil
+	}
+	mistake, _ := errors.AsType[runtime.Error](err)
+	isPastList := mistake != nil && strings.Contains(mistake.Error(), "out of range")
+	isAfterUsualRun := flood.records >= f.Records && flood.records <= f.Records+input.ExtraIDs(f.With)
+	if !isPastList && !isAfterUsualRun {
+		return flood, fmt.Errorf("%w\nThat was record %d of a flood. If there are no more, set Hop.Records", err, flood.records+1)
+	}
+	flood.end, _, _ = strings.Cut(harness.In(err).Err.Error(), "\n")
+	return flood, nil
+}
+
+// warning says that the flood has fewer records than it should, or returns "". A usual run has so many.
+func (f triedFlood) warning(usual int) string {
+	if f.end == "" || f.records <= usual {
+		return ""
+	}
+	return fmt.Sprintf("a flood has only %d records, because Hop.Record makes no more (%s)", f.records, f.end)
+}
+
+// whyNoFlood returns the setting of the hop that rules out a flood, or "". canMake says that a saved schedule can still have one.
+func (f *finder) whyNoFlood(tried triedFlood) (why string, canMake bool) {
+	limits := func(setting string) bool { return f.Config[setting] != "" && f.Config[setting] != "-1" }
+	switch {
+	case f.d.Rest > 0 || f.d.Entities: // the policy names the reason
+		return "", false
+	case f.flood == 0:
+		return "Hop.Records says how many records a run has", false
+	case tried.records <= f.Records && tried.end != "":
+		return "Hop.Record makes too few records (" + tried.end + ")", false
+	case tried.records <= f.Records:
+		return "Hop.Record makes too large records", false
+	case limits("retention.bytes") || limits("max.message.bytes"):
+		return "Hop.Config limits the bytes of the topic", true
+	}
+	return "", true
+}

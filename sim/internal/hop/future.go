@@ -1,0 +1,137 @@
+package hop
+
+import (
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"time"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/internal/dates"
+	"github.com/hopcheck/hopcheck/sim/internal/message"
+	"github.com/hopcheck/hopcheck/sim/internal/scenario"
+	"github.com/hopcheck/hopcheck/sim/internal/simulate"
+	"github.com/hopcheck/hopcheck/sim/internal/verdict"
+	"github.com/hopcheck/hopcheck/sim/tap"
+)
+
+// futureDates returns the times in the input that have not come when their records arrive.
+func (f *finder) futureDates() []dates.Date {
+	if f.seen == nil || f.seen.RealTime() {
+		return nil
+	}
+	all, reader, now := dates.In("the request", f.Request), f.reader(), f.w.Begins()
+	for _, first := range f.paces.FirstInput {
+		if arrives := f.w.Begins().Add(first.At); arrives.After(now) {
+			now = arrives
+		}
+		for _, in := range engine.WithRelated(engine.Input(first)) {
+			all = append(all, dates.InJSON(reader.RecordJSON(tap.Raw{Topic: in.Topic, Value: in.Value}))...)
+			all = append(all, dates.In("the key", string(in.Key))...)
+			for _, h := range in.Headers {
+				all = append(all, dates.In(h.Key, string(h.Value))...)
+			}
+		}
+	}
+	if f.Date.IsZero() { // times of that year were made for a simulation, or by its clock
+		now = scenario.FirstDate.AddDate(1, 0, 0)
+	}
+	return dates.Latest(slices.DeleteFunc(all, func(d dates.Date) bool { return !d.Time.After(now) || !justAfter(d).Before(scenario.LastDate) }))
+}
+
+// justAfter is close to d, because a program may also drop old records.
+func justAfter(d dates.Date) time.Time { return d.Time.Truncate(time.Minute).Add(time.Minute) }
+
+// aboutFuture says that d has not come, what follows from that, and what to set.
+func (f *finder) aboutFuture(d dates.Date, follows string) string {
+	return fmt.Sprintf("the input has the time %s (in %s), which lies in the future: the simulation begins at %s.%s To test at that time, set %s:\n"+
+		"  Date: time.Date(%s, %d, %d, 0, 0, time.UTC),", d.Text, d.Field, f.w.Begins().Format(time.RFC3339), follows, message.DateField,
+		justAfter(d).Format("2006, 1, 2"), justAfter(d).Hour(), justAfter(d).Minute())
+}
+
+// withFuture adds input from the future to an error, as a possible cause.
+func (f *finder) withFuture(err error) error {
+	if all := f.futureDates(); len(all) > 0 && all[0].Sure {
+		return message.Errorf("%w\n%s", err, f.aboutFuture(all[0], ""))
+	}
+	return err
+}
+
+// datesToTry returns those that may have come in production. It does not read the real date, so that a test has the same result on
+// each day. Dates that have surely come are first. Among the others, the earliest is the likeliest to be the present.
+func datesToTry(all []dates.Date) []dates.Date {
+	const (
+		most         = 3    // runs, for each of both kinds
+		lastPastYear = 2026 // when this was released
+		firstFarYear = 2037 // a date from then on is meant to lie in the future
+	)
+	past := slices.DeleteFunc(slices.Clone(all), func(d dates.Date) bool { return d.Time.Year() > lastPastYear })
+	near := slices.DeleteFunc(slices.Clone(all), func(d dates.Date) bool { return d.Time.Year() <= lastPastYear || d.Time.Year() >= firstFarYear })
+	slices.SortStableFunc(near, func(a, b dates.Date) int { return a.Time.Compare(b.Time) })
+	return slices.Concat(past[:min(len(past), most)], near[:min(len(near), most)])
+}
+
+// findFuture runs the program at the dates of its input. What it writes only then would get no faults.
+func (f *finder) findFuture() error {
+	all := f.futureDates()
+	if len(all) > 0 && all[0].Sure {
+		f.d.Future.Warning = f.aboutFuture(all[0], "")
+	}
+	for _, d := range datesToTry(all) {
+		w := f.paces.At(simulate.UsualPace)
+		w.Hop.StartsLaterBy = justAfter(d).Sub(w.Begins())
+		then, err := f.play(w, simulate.UsualPace)
+		if then == nil || err != nil {
+			return err
+		}
+		gained, lost := grown(f.written(f.d.Baseline...), f.written(then)), grown(f.written(then), f.written(f.d.Baseline[0]))
+		if gained == "" {
+			continue
+		}
+		f.d.Future.Warning = f.aboutFuture(d, fmt.Sprintf(" After that time the program writes more records to %s, and those writes get no faults now.", gained))
+		switch {
+		case !f.Date.IsZero(): // the user has chosen
+		case lost == "" || f.Strict:
+			return message.Errorf("%w: %s\nIf the input is meant to lie in the future, set %s to an earlier date", verdict.ErrNotTested, f.d.Future.Warning, message.DateField)
+		default: // either way may be the one that matters, as with a coupon that expires
+			f.d.Future.Doubt = fmt.Sprintf("the input lies in the future, and at its own time it goes to %s instead of %s. Choose by %s", gained, lost, message.DateField)
+		}
+		break
+	}
+	return nil
+}
+
+// digits may be a date in the name of a sink.
+var digits = regexp.MustCompile(`\d+`)
+
+// written returns the fullest holding of each sink in some runs, by its name without digits.
+func (f *finder) written(runs ...*model.History) map[string]props.Holding {
+	most := make(map[string]props.Holding)
+	for _, h := range runs {
+		records := make(map[string]int)
+		for _, sink := range f.d.Account(h).Sinks {
+			if sink.Role == props.Ignored && sink.Stated != "" {
+				continue
+			}
+			name := digits.ReplaceAllString(sink.Name, "")
+			records[name] += max(sink.Records, min(sink.Rows, 1))
+			if sink.Records = records[name]; sink.Records > most[name].Records {
+				most[name] = sink
+			}
+		}
+	}
+	return most
+}
+
+// grown names a sink that has more records after than before, or returns "".
+func grown(before, after map[string]props.Holding) string {
+	for _, name := range slices.Sorted(maps.Keys(after)) {
+		if after[name].Records > before[name].Records {
+			return after[name].Name
+		}
+	}
+	return ""
+}

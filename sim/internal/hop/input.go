@@ -1,0 +1,162 @@
+package hop
+
+import (
+	"bytes"
+	"fmt"
+	"math/rand/v2"
+	"time"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/decode"
+	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/input"
+	"github.com/hopcheck/hopcheck/sim/internal/collection"
+	"github.com/hopcheck/hopcheck/sim/internal/scenario"
+	"github.com/hopcheck/hopcheck/sim/internal/simulate"
+	"github.com/hopcheck/hopcheck/sim/rows"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/policy"
+	"github.com/hopcheck/hopcheck/sim/tap"
+)
+
+// The input begins when the program has had time to join its group. Steady records are inputGap apart.
+const inputBegins, inputGap = 5 * time.Second, 500 * time.Millisecond
+
+// input returns the steady input, without the records of With.
+func (h Hop) input(topic string) func(*rand.Rand) []scenario.Input {
+	h.With = nil
+	return h.shaped(topic, h.timing.Stamp(schedule.Schedule{}))
+}
+
+// shaped returns the input in the shape of a schedule.
+func (h Hop) shaped(topic string, s schedule.Schedule) func(*rand.Rand) []scenario.Input {
+	return func(rng *rand.Rand) (all []scenario.Input) {
+		for _, in := range h.plan(topic, s, rng).Draw() {
+			all = append(all, scenario.Input(in))
+		}
+		return all
+	}
+}
+
+func (h Hop) plan(topic string, s schedule.Schedule, rng *rand.Rand) input.Plan {
+	timing := policy.TimingOf(s)
+	p := input.Plan{
+		Topic: topic, Records: h.recordsOf(s), With: h.With, Shape: s.Input, Seed: s.Seed,
+		Times: timing.Arrivals, FillsBatches: s.Batch > 0, NeedsAll: h.makesWholeFloods,
+		Begin: inputBegins, Span: time.Duration(h.Records) * inputGap, Reader: h.reader(), Postpones: s.Postpones,
+		Record: func(n int) engine.Input {
+			if !h.makesRecords() {
+				return h.source.Record(rows.ID(n), n)
+			}
+			drawn := h.makeRecord(rows.ID(n), rng) // also if it is replaced, so that later records stay the same
+			return h.source.Complete(engine.Input(scenario.SavedOr(s, n, drawn)), rows.ID(n), n)
+		},
+	}
+	if s.Input == schedule.PartialBatch {
+		p.With = nil
+	}
+	return p
+}
+
+// recordsOf returns how many records a schedule has. It may have been made when the program had a larger batch.
+func (h Hop) recordsOf(s schedule.Schedule) int {
+	return min(h.recordsFor(s.Input, policy.TimingOf(s)), h.mostRecords())
+}
+
+// recordsFor returns how many records a run has with a shape of input.
+func (h Hop) recordsFor(shape string, timing policy.Timing) int {
+	return timing.Records(shape, h.Records, h.flood, int(h.Partitions))
+}
+
+// findShapes finds the shapes of input that a campaign can use.
+func (f *finder) findShapes() error {
+	maker, topic := f.Hop, f.d.Topic
+	all := &scenario.HopInput{Records: f.Records, Generator: f.Generator, Run: f.Run, FromSamples: !f.makesRecords()}
+	f.w.Hop.Input, f.w.Hop.InputShapes = all, []string{schedule.Bursts, schedule.Backlog}
+	for e := range model.Appends(f.seen, f.d.Topic) {
+		all.Keyless = all.Keyless || e.Record.Key == ""
+	}
+	flood, err := f.tryFlood()
+	if err != nil {
+		return err
+	}
+	maker.makesWholeFloods, all.FloodWarning = flood.end == "", flood.warning(f.Records)
+	whyNoFlood, canMakeFlood := f.whyNoFlood(flood)
+	f.d.InputProfile = policy.InputProfile{
+		FloodSize: f.flood, WhyNoFlood: whyNoFlood, WhyNoGaps: engine.WhyNoGaps(f.seen),
+		TimePerRecord: f.timing.TimePerRecord(engine.TimePerRecord(f.d.Baseline...), f.Records),
+	}
+	situations, omissions := f.d.NewProfile().SpecialInputShapes(simulate.Capabilities)
+	f.w.Hop.InputShapes = append(f.w.Hop.InputShapes, situations...)
+	f.w.Hop.UntestedInputShapes = omissions
+	for _, o := range omissions {
+		if o.What == schedule.Flood {
+			all.NoFlood = o.Why
+		}
+	}
+	if !canMakeFlood {
+		maker.flood = 0
+	}
+	all.CanFlood = maker.flood > 0
+	all.For = func(s schedule.Schedule) func(*rand.Rand) []scenario.Input { return maker.shaped(topic, s) }
+	all.Values, all.RecordsMade = maker.valuesIn, maker.recordsMade
+	return nil
+}
+
+// valuesIn returns the samples of a hop, or else the records of a run. They do not differ by their IDs.
+func (h Hop) valuesIn(s schedule.Schedule) (all []tap.Raw) {
+	if !h.makesRecords() {
+		return h.source.Samples()
+	}
+	rng := scenario.TrafficRand(s.Seed)
+	for n := range h.Records {
+		in := h.makeRecord(rows.ID(n), rng)
+		r := tap.Raw{Key: withoutID(in.Key, rows.ID(n)), Value: withoutID(in.Value, rows.ID(n))}
+		for _, header := range in.Headers {
+			r.Headers = append(r.Headers, tap.Header{Key: header.Key, Value: withoutID(header.Value, rows.ID(n))})
+		}
+		all = append(all, r)
+	}
+	return all
+}
+
+func withoutID(text []byte, id string) []byte {
+	for _, form := range []string{rows.UUID(id), id, fmt.Sprint(rows.Int32(id))} {
+		text = bytes.ReplaceAll(text, []byte(form), []byte("0"))
+	}
+	return text
+}
+
+// mostRecords returns how many records a run can have. The IDs of further ones would not be recognized.
+func (h Hop) mostRecords() int {
+	count := h.recordsFor("", h.timing)
+	if h.flood > 0 {
+		count = max(count, h.recordsFor(schedule.Flood, h.timing))
+	}
+	return count
+}
+
+func (h Hop) reader() rows.Reader {
+	count := h.mostRecords() + input.ExtraIDs(h.With)
+	return rows.Reader{Decoder: decode.Decoder{Formats: h.Formats}, Count: count, Small: true, Keys: h.Keys()}.With(h.schemas())
+}
+
+// Keys returns the fields and headers that Sinks name as idempotency keys.
+func (h Hop) Keys() (names []string) {
+	for _, s := range h.Sinks {
+		if s.Key != "" {
+			names = collection.Including(names, s.Key)
+		}
+	}
+	return names
+}
+
+// schemas returns the schema registry among the services, or nil.
+func (h Hop) schemas() input.Schemas {
+	for _, s := range h.Services {
+		if schemas, ok := s.(input.Schemas); ok {
+			return schemas
+		}
+	}
+	return nil
+}

@@ -1,0 +1,80 @@
+package hop
+
+import (
+	"bytes"
+	"context"
+	"encoding/gob"
+	"encoding/json"
+	"errors"
+	"io"
+	"sync"
+	"testing"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/internal/scenario"
+	"github.com/hopcheck/hopcheck/sim/internal/simulate"
+	"github.com/hopcheck/hopcheck/sim/rule"
+	"github.com/hopcheck/hopcheck/sim/rule/collect"
+	"github.com/hopcheck/hopcheck/sim/support/staging"
+)
+
+// serveLive does for `live run ./pkg` what only the test can do: see [staging.Serve]. Rules are its Go code, and runs in a
+// given order need its simulation.
+func (h Hop) serveLive(t *testing.T, from io.Reader, to io.Writer) error {
+	requests, responses := gob.NewDecoder(from), gob.NewEncoder(to)
+	world := sync.OnceValues(func() (scenario.World, error) { return h.World(t) })
+	for {
+		var request staging.Request
+		err := requests.Decode(&request)
+		if errors.Is(err, io.EOF) {
+			return nil
+		} else if err != nil {
+			return err
+		}
+		var result *model.History
+		if request.Run != nil {
+			result, err = ruleResults(h.Rules, request.Run)
+		} else {
+			result, err = playInOrder(t, world, request)
+		}
+		if err := responses.Encode(responseOf(result, err)); err != nil {
+			return err
+		}
+	}
+}
+
+func responseOf(h *model.History, err error) staging.Response {
+	var text bytes.Buffer
+	if err == nil {
+		err = h.WriteJSONL(&text)
+	}
+	if err != nil {
+		return staging.Response{Err: err.Error()}
+	}
+	return staging.Response{History: text.Bytes()}
+}
+
+func ruleResults(rules []rule.Rule, run *rule.Run) (*model.History, error) {
+	events, err := collect.Judge(context.Background(), rules, run)
+	results := new(model.History)
+	for _, e := range events {
+		results.Append(e)
+	}
+	return results, err
+}
+
+// playInOrder simulates a run without faults that gets the records of a request in its order.
+func playInOrder(t *testing.T, world func() (scenario.World, error), request staging.Request) (*model.History, error) {
+	w, err := world()
+	if err != nil {
+		return nil, err
+	}
+	calm, _, err := simulate.PacesFor(w, w.BaselineSchedule(1))
+	if err != nil {
+		return nil, err
+	}
+	if err := json.Unmarshal(request.Inputs, &calm.FirstInput); err != nil {
+		return nil, err
+	}
+	return simulate.NewBaselinePlayer(t, 1)(calm.InOrder(request.Order), simulate.UsualPace)
+}

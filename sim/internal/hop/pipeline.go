@@ -1,0 +1,160 @@
+package hop
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/internal/claims"
+	"github.com/hopcheck/hopcheck/sim/internal/collection"
+	"github.com/hopcheck/hopcheck/sim/internal/message"
+	"github.com/hopcheck/hopcheck/sim/internal/verdict"
+)
+
+// Program is one of [Hop].Pipeline.
+type Program struct {
+	// Name has lower case letters, digits and "-". Its processes are "billing/0" and so on.
+	Name string
+	Run  func(ctx context.Context) error
+	// Replicas is how many processes run it, default 1.
+	Replicas int
+	// Claims are about what this program reads and writes itself: [claims.AtLeastOnce], [claims.AtMostOnce] or [claims.ExactlyOnce].
+	Claims []claims.Claim
+	// Health is its liveness probe, as in [Hop].
+	Health string
+}
+
+var programName = regexp.MustCompile(`^[a-z][a-z0-9-]{0,39}$`)
+
+// checkPipeline returns an error for a mistake in Pipeline.
+func (h Hop) checkPipeline() error {
+	pipeline := message.Field("Pipeline", "programs")
+	for i, p := range h.Pipeline {
+		switch all := []claims.Claim{claims.AtLeastOnce, claims.AtMostOnce, claims.ExactlyOnce}; {
+		case h.Relay != nil || h.Group != "":
+			return message.Wrongf("%s and %s are for one program. With %s, name each program there", message.RelayField, message.GroupField, pipeline)
+		case !programName.MatchString(p.Name) || p.Name == props.HopOf(engine.Feeder) || p.Name == "supervisor":
+			return message.Wrongf(`%s: %q cannot be a name. Use lower case letters, digits and "-"`, pipeline, p.Name)
+		case p.Run == nil || slices.ContainsFunc(h.Pipeline[:i], func(other Program) bool { return other.Name == p.Name }):
+			return message.Wrongf("%s: %s has no Run, or is there twice", pipeline, p.Name)
+		case p.Replicas < 0 || p.Replicas > mostReplicas:
+			return message.Wrongf("%s: %s has %d replicas: want 1 to %d", pipeline, p.Name, p.Replicas, mostReplicas)
+		case slices.ContainsFunc(p.Claims, func(c claims.Claim) bool { return !slices.Contains(all, c) }):
+			return message.Wrongf("%s: %s claims %q. One program can claim %q; state other claims for the whole", pipeline, p.Name, p.Claims, all)
+		}
+	}
+	return nil
+}
+
+// findPipeline is findTopics for several programs. They are judged at rest, because no one commit says that a record has
+// passed them all.
+func (f *finder) findPipeline() error {
+	for known, runs := -1, 0; runs < 2; runs++ { // a group gets its first offsets only for topics that are known
+		reads, _ := reading(f.seen)
+		if len(reads) <= known {
+			break
+		}
+		for _, topic := range reads {
+			addTopic(&f.w, topic)
+		}
+		if err := f.findRest(); err != nil {
+			return err
+		}
+		known = len(reads)
+	}
+	if f.seen.RealTime() && f.Rest == 0 && stillWorking(f.seen) { // that run had only a short rest
+		if err := f.findRestWith(allCommitted(model.Audit(f.seen).Commits, f.d.Topic)); err != nil {
+			return err
+		}
+	}
+	f.d.Reads, f.w.Drained = f.ownTopics(), allCommitted(model.Audit(f.seen).Commits, f.d.Topic)
+	return nil
+}
+
+// stillWorking reports whether a run may have ended before some program was done: it has not fetched the last record of
+// one of its partitions, or has written nothing since it last got records.
+func stillWorking(h *model.History) bool {
+	type reader struct {
+		program, topic string
+		partition      int32
+	}
+	next, owes := make(map[reader]int64), make(map[string]bool)
+	for i := range h.Events() {
+		e := &h.Events()[i]
+		program := props.HopOf(e.Proc)
+		if e.Op == "Produce" || e.Kind == model.Call && e.Meaning().Does != model.Reads {
+			owes[program] = false
+		}
+		for _, p := range e.Parts {
+			switch at := (reader{program, p.Topic, p.Partition}); {
+			case e.Op != "Fetch":
+			case e.Kind == model.Request:
+				next[at] = max(next[at], p.Offset)
+			case len(p.Records) > 0:
+				next[at], owes[program] = max(next[at], p.Records[len(p.Records)-1].Offset+1), true
+			}
+		}
+	}
+	audit := model.Audit(h)
+	for at, offset := range next {
+		if owes[at.program] {
+			return true
+		}
+		if log := audit.Log(at.topic, at.partition); log != nil {
+			for r := range log.Committed() {
+				if r.Offset >= offset {
+					return true
+				}
+			}
+		}
+	}
+	return false
+}
+
+// ownTopics returns those that only one program reads and writes, such as one for retries.
+func (f *finder) ownTopics() []string {
+	users := make(map[string][]string) // by topic
+	for _, x := range model.Requests(f.seen, "Produce", "Fetch") {
+		for _, p := range x.Request.Parts {
+			users[p.Topic] = collection.Including(users[p.Topic], props.HopOf(x.Request.Proc))
+		}
+	}
+	audit := model.Audit(f.seen)
+	return slices.DeleteFunc(passedThrough(f.seen, f.d.Topic), func(topic string) bool {
+		written := slices.ContainsFunc(audit.Topic(topic), func(l model.Log) bool { return l.End > 0 })
+		return len(users[topic]) > 1 || !written && !ownName.MatchString(topic) // another program may write it after a fault
+	})
+}
+
+// connect finds which program reads what another writes.
+func (f *finder) connect() error {
+	if f.Pipeline == nil {
+		return nil
+	}
+	var hops []props.Hop
+	for _, p := range f.Pipeline {
+		hops = append(hops, props.Hop{Name: p.Name, Claims: claims.ClaimNames(p.Claims)})
+	}
+	f.d.Pipeline = f.d.Connect(f.seen, hops)
+	f.d.Pipeline.Decisions = f.d.Decisions(f.d.Baseline...)
+	for _, p := range f.Pipeline {
+		if f.d.ProgramWrites(p.Name, claims.IsJudged) || p.Claims == nil {
+			continue
+		}
+		reads, _ := readingOf(f.seen, p.Name)
+		return fmt.Errorf("%w: %s writes nothing that can be judged, in a run without faults. It reads %s. Give it its databases and "+
+			"web services, or take back its claim\nwithout faults:%s", verdict.ErrNotTested, p.Name, cmp.Or(strings.Join(reads, " and "), "no topic"),
+			props.HoldingLines(f.d.Holdings))
+	}
+	return nil
+}
+
+func (h Hop) claimsForPrograms() bool {
+	return slices.ContainsFunc(h.Pipeline, func(p Program) bool { return len(p.Claims) > 0 })
+}

@@ -1,0 +1,66 @@
+package hop
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/internal/scenario"
+	"github.com/hopcheck/hopcheck/sim/request"
+)
+
+const (
+	// A process gets its first requests one by one, so that they are alike in all runs, and then several at once.
+	firstRequests, requestsAtOnce = 3, 4
+	// afterRefusal keeps a short fault from using up all requests.
+	afterRefusal = 250 * time.Millisecond
+	listenEvery  = 50 * time.Millisecond
+)
+
+// SendRequests sends a process of a hop its share of the HTTP requests, as soon as it listens. Pass the context of
+// [Hop].Run: no request is sent after it ends. A simulation calls it by itself.
+func SendRequests(ctx context.Context, t request.Template, dial request.Dial) {
+	env := scenario.EnvOf(ctx)
+	if !awaitListener(ctx, dial) {
+		return
+	}
+	env.Report(model.Listens, nil, "")
+	busy := make(chan struct{}, requestsAtOnce)
+	send := func(a scenario.Ask) {
+		o := t.SendNext(dial, (*engine.Ask)(&a))
+		if env.Inbox.Answer(a, o); o != model.Done {
+			time.Sleep(afterRefusal)
+		}
+		<-busy
+	}
+	for n := 0; ; n++ {
+		busy <- struct{}{}
+		switch a, ok := env.Inbox.Next(ctx); {
+		case !ok:
+			return
+		case n < firstRequests:
+			send(a)
+		default:
+			go send(a)
+		}
+	}
+}
+
+func awaitListener(ctx context.Context, dial request.Dial) bool {
+	for {
+		select {
+		case <-ctx.Done():
+			return false
+		case <-time.After(listenEvery):
+		}
+		conn, err := dial()
+		if err == nil {
+			_ = conn.Close() // nothing was sent
+		}
+		if !errors.Is(err, request.ErrNotListening) {
+			return true
+		}
+	}
+}

@@ -1,0 +1,75 @@
+package hop
+
+import (
+	"context"
+	"slices"
+	"testing"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/internal/claims"
+	"github.com/hopcheck/hopcheck/sim/internal/message"
+	"github.com/hopcheck/hopcheck/sim/internal/scenario"
+	"github.com/hopcheck/hopcheck/sim/internal/simulate"
+	"github.com/hopcheck/hopcheck/sim/rule"
+	"github.com/hopcheck/hopcheck/sim/rule/collect"
+	"github.com/hopcheck/hopcheck/sim/support/protect"
+)
+
+func (h Hop) checkRules() error {
+	if err := collect.Check(h.Rules); err != nil {
+		return message.Wrongf("%s%w", message.InRules, err)
+	}
+	for _, r := range h.Rules {
+		if slices.Contains(claims.AllClaims(), claims.Claim(r.Name)) {
+			return message.Wrongf("%s: %q is the name of a claim: give the rule another one", message.RulesField, r.Name)
+		}
+	}
+	return nil
+}
+
+func ruleNames(rules []rule.Rule) (names []string) {
+	for _, r := range rules {
+		names = append(names, r.Name)
+	}
+	return names
+}
+
+// findUnprotected finds the rules that cannot see a loss, and the writes that nothing protects.
+func findUnprotected(b *claims.Behaviour, t *testing.T, w scenario.World) (err error) {
+	w = w.WithDefaults()
+	test := protect.Test{
+		Runs: b.Baseline, Delivery: b.Delivery, Holdings: b.Holdings, Procs: w.Procs(), Claimed: w.Properties, Questions: b.OpenQuestions,
+		Rules: w.Hop.Rules,
+	}
+	test.Play = func(withProgram bool, look func(protect.End)) error {
+		w := w
+		if !withProgram {
+			w = withoutProgram(w)
+		} else if len(w.Services) > 0 { // a database may hold work for a relay
+			w.Hop.Linger = engine.LongSettle
+		}
+		_, err := simulate.PlayForRules(t, w, w.BaselineSchedule(1), func(end protect.End) error {
+			look(end)
+			return nil
+		})
+		return err
+	}
+	if b.Blind, err = test.Blind(context.Background()); err == nil {
+		b.Protection = test.Find(context.Background())
+	}
+	w.Hop.Judge.Blind, w.Hop.Judge.Protection = b.Blind, b.Protection
+	return err
+}
+
+// withoutProgram returns a world that gives its input to a program that does nothing.
+func withoutProgram(w scenario.World) scenario.World {
+	w.Processes = []scenario.Process{{Name: w.Processes[0].Name, Replicas: 1, Run: func(ctx context.Context, env scenario.Env) error {
+		for a, ok := env.Inbox.Next(ctx); ok; a, ok = env.Inbox.Next(ctx) {
+			env.Inbox.Answer(a, model.Done)
+		}
+		return nil
+	}}}
+	w.Drained, w.Rest = nil, engine.Patience{}
+	return w
+}

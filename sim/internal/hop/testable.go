@@ -1,0 +1,158 @@
+package hop
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/internal/claims"
+	"github.com/hopcheck/hopcheck/sim/internal/message"
+	"github.com/hopcheck/hopcheck/sim/internal/verdict"
+)
+
+// NoEffect is the error of [Hop.Find] and [Hop.World] if a program reads Topic, but writes nothing that has the ID
+// of a record, and no values that can be compared. Use errors.As to find it.
+type NoEffect struct{ Topic string }
+
+// Error implements error.
+func (n NoEffect) Error() string {
+	return fmt.Sprintf("the program reads %s, but none of the IDs in its records was found in what it "+
+		"wrote, in a run without faults, and no sums or counts that can be compared. Topics, objects, databases, HTTP requests and "+
+		"calls by EnvOf(ctx).Call were read. Local files are not simulated, and not read. If the program does not pass "+
+		"on the field with the ID, or needs other fields, give it a real record in the Hop: "+
+		`Input: []sim.Samples{{File: "orders.jsonl", ID: "order_id"}}`, n.Topic)
+}
+
+// checkTestable returns an error if the runs without faults leave nothing to judge for some claim.
+func checkTestable(b claims.Behaviour) error {
+	no := func(format string, args ...any) error {
+		return message.Errorf("%w: %s\nwithout faults:%s", verdict.ErrNotTested, message.Wordsf(format, args...), props.HoldingLines(b.Holdings))
+	}
+	if why := whyTableIsUnread(b); why != "" {
+		return no("%s", why)
+	}
+	if !b.UsesBaseline() && (len(b.Holdings) > 0 || len(b.UnfedTopics) == 0) { // otherwise it may be a join
+		return nil
+	}
+	fates, dead := b.Account(b.Baseline[0]).Records, 0
+	for _, h := range b.Holdings {
+		if h.Role == props.Results && h.Unread != "" && (h.IDs || h.Stated != "" || !b.HasSink(claims.HasIDs)) {
+			return no("%s. %s", h.Unread, message.AddFormat)
+		}
+		if h.Role == props.DeadLetters {
+			dead += h.Records
+		}
+	}
+	alive := slices.ContainsFunc(fates, func(f props.Fate) bool { return !f.DeadLetter && !f.Filtered })
+	if dead > 0 && !alive && (len(fates) > 0 || !b.HasSink(claims.HasTotals) || dead >= claims.CountInput(b.Baseline[0], b.Topic)) {
+		return no("all records are dead letters. Make records that the program understands by %s, or say by %s which sink "+
+			"holds results", message.RecordField, message.ResultsField)
+	}
+	for _, s := range b.UnusedSinks(b.Holdings) {
+		if s.Rows > 0 || !b.HasSink(claims.HasIDs) && s.Role != props.Temporary { // otherwise it may be a fallback
+			return no("%s names %q, but no record has a row there", message.SinksField, s.Name)
+		}
+	}
+	emptied := slices.IndexFunc(b.Holdings, func(h props.Holding) bool { return h.Role == props.Temporary && h.IDs && h.Stated == "" })
+	counted := b.HasSink(func(h props.Holding) bool { return h.IDs && h.Counted })
+	switch {
+	case !b.HasSink(claims.IsJudged) && b.Waived() != nil:
+		return no("nothing is left to judge without %s. Take back that statement, or say what is right in a rule", strings.Join(b.Waived(), " and "))
+	case !b.HasSink(claims.IsJudged) && b.Entities && emptied >= 0:
+		return no("the program deletes all that it writes to %s, as with an outbox. If these are its results, say so by %s",
+			b.Holdings[emptied].Name, message.ResultsField)
+	case !b.HasSink(claims.IsJudged) && len(b.Holdings) > 0:
+		return fmt.Errorf("%w\nwithout faults:%s", NoEffect{b.Topic}, props.HoldingLines(b.Holdings))
+	case !b.HasSink(claims.IsJudged):
+		return NoEffect{b.Topic}
+	case b.ClaimsAny(claims.InOrder, claims.LatestWins) && !b.HasOrder:
+		return no("%s: no two records with the same key have effects in one partition, one object "+
+			"or calls to one server, in a run without faults: %v has no order to keep", message.ClaimsField, b.SinksWithoutPaths())
+	case b.ClaimsAny(claims.SameState) && !b.HasSink(claims.HasTotals) && !b.HasSink(claims.HasValues):
+		return no("%q is claimed, but no sink has values that are the same in all runs without faults", claims.SameState)
+	case b.ClaimsAny(claims.AtMostOnce) && !b.HasSink(claims.HasIDs):
+		return no("%q is claimed, but no sink has IDs", claims.AtMostOnce)
+	case b.ClaimsAny(claims.AtMostOnce, claims.ExactlyOnce) && b.HasSink(claims.HasIDs) && !counted:
+		return no("the rows of a record in %s depend on pace and batching, so it is not known how many are too many. "+
+			"Say it by %s", b.SinkNames(claims.IsUncounted), message.RowsField)
+	}
+	return nil
+}
+
+// checkStatedKeys returns an error if no request has a field that is stated to be its idempotency key.
+func checkStatedKeys(b claims.Behaviour) error {
+	for _, s := range b.Sinks {
+		has := func(r model.SinkRow) bool { return r.Fields[model.KeyField(s.Key)] != "" }
+		if s.Key != "" && !slices.ContainsFunc(b.Baseline[0].Events(), func(e model.Event) bool {
+			return e.Op == model.HTTP && s.Names(e.Key) && slices.ContainsFunc(e.Rows, has)
+		}) {
+			return message.Wrongf("%s: no request to %s has a field or a header %q", message.KeyField, s.Name, s.Key)
+		}
+	}
+	return nil
+}
+
+// checkStatedLinks returns an error if a stated link leads to no record.
+func checkStatedLinks(b claims.Behaviour) error {
+	for _, s := range b.Sinks {
+		if s.Link != "" && s.Link != props.NoLink && !slices.ContainsFunc(b.Holdings, func(h props.Holding) bool { return s.Names(h.Name) && h.IDs }) {
+			return message.Wrongf("%s: %s in %s links nothing. Each row there needs a value in that field which the rows of exactly one "+
+				"record have too\nwithout faults:%s", message.LinkField, s.Link, s.Name, props.HoldingLines(b.Holdings))
+		}
+	}
+	return nil
+}
+
+// checkRequestsHaveRecords returns an error if requests have no records. Their rows alone would pass, whatever the producer loses.
+func checkRequestsHaveRecords(b claims.Behaviour) error {
+	stated := b.HasSink(claims.HasIDs) && slices.ContainsFunc(b.Sinks, func(s props.Sink) bool { return s.Role == props.Results })
+	if b.Request == "" || b.HasSink(claims.IsTopicWithIDs) || stated || !b.UsesBaseline() {
+		return nil
+	}
+	advice := message.Wordsf("If another program produces them, name it by %s", message.RelayField)
+	if slices.ContainsFunc(b.Baseline[0].Events(), func(e model.Event) bool { return e.Proc == "relay/0" }) {
+		advice = message.Wordsf("The relay has not produced them either%s", ending(b.Baseline[0]))
+	}
+	return message.Errorf("%w: the program accepts requests, but no topic has their IDs after %v. Put the ID into a field that "+
+		"its records have. %s\nwithout faults:%s", verdict.ErrNotTested, b.Rest, advice,
+		cmp.Or(props.HoldingLines(b.Holdings), " nothing was written"))
+}
+
+// whyTableIsUnread says why the runs without faults do not show the rows of a table, or returns "".
+func whyTableIsUnread(b claims.Behaviour) string {
+	for _, h := range b.Holdings {
+		if claims.InLake(h) && h.Role != props.Ignored && h.Unread != "" {
+			return h.Unread
+		}
+	}
+	for _, h := range b.Baseline[:min(len(b.Baseline), 1)] {
+		table := tableWithoutRows(b, h)
+		if table == "" {
+			continue
+		}
+		if broken := props.BrokenTable(b.Delivery).Check(h); len(broken) > 0 {
+			return "even without faults, " + broken[0].Witness
+		}
+		return "the program writes data files to " + table + ", but no version of that table has them, even without faults"
+	}
+	return ""
+}
+
+// tableWithoutRows names a table that has got data files in a run and is no sink, or returns "".
+func tableWithoutRows(b claims.Behaviour, h *model.History) string {
+	for i := range h.Events() {
+		e := &h.Events()[i]
+		if !e.PutsDataFile() || len(e.Parts) == 0 {
+			continue
+		}
+		isSink := slices.ContainsFunc(b.Holdings, func(h props.Holding) bool { return h.Name == e.Lake.Table })
+		ignored := slices.ContainsFunc(b.Sinks, func(s props.Sink) bool { return s.Role == props.Ignored && s.Names(e.Lake.Table) })
+		if !isSink && !ignored {
+			return e.Lake.Table
+		}
+	}
+	return ""
+}

@@ -1,0 +1,176 @@
+package hop
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/internal/message"
+	"github.com/hopcheck/hopcheck/sim/internal/scenario"
+	"github.com/hopcheck/hopcheck/sim/internal/simulate"
+	"github.com/hopcheck/hopcheck/sim/internal/verdict"
+	"github.com/hopcheck/hopcheck/sim/support/topics"
+)
+
+var ownName = regexp.MustCompile(`-(changelog|repartition)$|^(changelog|repartition)__|(?i:[._-]retry([._-]?\d+\w*)?)$`)
+
+// OwnTopic reports whether a name is a usual one for a topic that a program fills itself: for state, to repartition,
+// to retry, or for dead letters. Such a topic gets the input of a hop only if the program reads no other.
+func OwnTopic(name string) bool { return ownName.MatchString(name) || props.NamesDeadLetters(name) }
+
+// inputTopic returns the topic to fill, from a run without input. A stated one is trusted: the program may begin to
+// read it later.
+func (h Hop) inputTopic(idle *model.History) (string, error) {
+	if slices.ContainsFunc(idle.Events(), func(e model.Event) bool { return strings.HasPrefix(e.Op, "Share") }) {
+		return "", ErrShareGroup
+	}
+	reads, _ := reading(idle)
+	if h.Pipeline != nil {
+		reads, _ = readingOf(idle, h.Pipeline[0].Name)
+	}
+	reads = slices.DeleteFunc(reads, func(t string) bool { return slices.Contains(h.source.Further, t) })
+	switch others := slices.DeleteFunc(slices.Clone(reads), OwnTopic); {
+	case h.Topic != "":
+		return h.Topic, nil
+	case len(reads) == 0 && ending(idle).InGo == "" && slices.ContainsFunc(idle.Events(), searchesTopics):
+		return "", message.Errorf("%w. If it subscribes by a regular expression, name a topic that matches in %s", errReadsNothing, message.TopicField)
+	case len(reads) == 0 && exitsAfterListingTopics(idle):
+		return "", message.Errorf("%w. Its last request asked for all topics. If it chooses from that list, name a topic that it takes in %s",
+			readsNothing(idle), message.TopicField)
+	case len(reads) == 0:
+		return "", readsNothing(idle)
+	case len(others) > 0:
+		reads = others
+	}
+	return chosen(message.TopicField, "", "reads", reads)
+}
+
+func searchesTopics(e model.Event) bool {
+	return e.Setting == topics.All || strings.HasPrefix(e.Setting, topics.Matching)
+}
+
+// exitsAfterListingTopics reports whether the first process that has ended had asked for all topics, and for nothing since.
+func exitsAfterListingTopics(h *model.History) bool {
+	hasJustListed := make(map[model.Incarnation]bool)
+	for _, e := range h.Events() {
+		isOtherRequest := e.Kind == model.Request && !slices.Contains(connectionRequests, e.Op)
+		switch {
+		case e.Proc == engine.Feeder:
+		case e.Kind == model.Exit:
+			return hasJustListed[e.Incarnation()]
+		case e.Setting == topics.All:
+			hasJustListed[e.Incarnation()] = true
+		case e.Kind == model.Call || isOtherRequest:
+			hasJustListed[e.Incarnation()] = false
+		}
+	}
+	return false
+}
+
+// connectionRequests are those that a client sends without being asked by its program.
+var connectionRequests = []string{"ApiVersions", "Metadata", "FindCoordinator", "GetTelemetrySubscriptions", "InitProducerID"}
+
+func readsNothing(h *model.History) error {
+	return message.Errorf("%w%s", errReadsNothing, ending(h))
+}
+
+// group returns the group to judge, from a run with input.
+func (h Hop) group(seen *model.History, topic string) (string, error) {
+	reads, groups := reading(seen)
+	if len(reads) == 0 {
+		return "", readsNothing(seen)
+	}
+	if _, err := chosen(message.TopicField, topic, "reads", reads); err != nil {
+		return "", err
+	}
+	if len(groups) == 0 {
+		return "", fmt.Errorf("%w: the program is in no consumer group, so it is not known which records it is done with",
+			verdict.ErrNotTested)
+	}
+	var committed []string
+	for _, c := range model.Audit(seen).Commits {
+		if c.Topic == topic && c.Offset > 0 && !slices.Contains(committed, c.Group) {
+			committed = append(committed, c.Group)
+		}
+	}
+	if h.Group == "" && len(committed) > 0 {
+		groups = committed
+	}
+	group, err := chosen(message.GroupField, h.Group, "is in the group", groups)
+	if err == nil && !slices.Contains(committed, group) {
+		err = message.Errorf("the group %s committed nothing in a run without faults, so it is not known "+
+			"which records the program is done with%s", group, ending(seen))
+	}
+	return group, err
+}
+
+// addTopic adds a topic to the world of a hop, unless it is there.
+func addTopic(w *scenario.World, name string) {
+	if !slices.ContainsFunc(w.Topics, func(t scenario.Topic) bool { return t.Name == name }) {
+		w.Topics = append(w.Topics, scenario.Topic{Name: name, Partitions: w.Hop.Partitions})
+	}
+}
+
+// chosen returns name, or if that is "" the only one in used. It returns an error if the program does not use
+// name, or if there are several to choose from.
+func chosen(field message.Words, name, does string, used []string) (string, error) {
+	switch all := strings.Join(used, " and "); {
+	case name == "" && len(used) == 1:
+		return used[0], nil
+	case name == "" && len(used) > 1:
+		return "", message.Wrongf("the program %s %s: say in %s which one is meant", does, all, field)
+	case !slices.Contains(used, name):
+		return "", message.Wrongf("the program %s %s, not %q as %s says", does, all, name, field)
+	}
+	return name, nil
+}
+
+// ending says why a program did nothing: its error, or a server or a topic that it did not find.
+func ending(h *model.History) message.Words {
+	for i := range h.Events() {
+		e := &h.Events()[i]
+		if e.Err != "" && (e.Kind == model.Exit || e.Op == "no-server") {
+			return message.Wordsf(": %s%s", model.Printable(strings.TrimSpace(e.Key+" "+e.Err)), topicAdvice(h))
+		}
+	}
+	return topicAdvice(h)
+}
+
+// matchingTopic makes up a topic for a program that subscribes by a regular expression and has found none, or returns "".
+func matchingTopic(idle *model.History) string {
+	reads, _ := reading(idle)
+	for _, e := range idle.Events() {
+		if pattern, ok := strings.CutPrefix(e.Setting, topics.Matching); ok && len(reads) == 0 {
+			return topics.Example(pattern)
+		}
+	}
+	return ""
+}
+
+// addStatedTopics adds the sinks that are topics to the world of a hop.
+func addStatedTopics(w *scenario.World, sinks []props.Sink) {
+	for _, s := range sinks {
+		if kind, name := props.SplitSink(s.Name); kind == props.TopicSink && !strings.Contains(name, "*") {
+			addTopic(w, name)
+		}
+	}
+}
+
+// playIdle runs the program without records. Its topic must exist, because it may not ask for it by name.
+func (f *finder) playIdle(idle scenario.World) (err error) {
+	if f.Topic != "" && f.Request == "" {
+		addTopic(&idle, f.Topic)
+	}
+	if f.seen, err = f.play(idle, simulate.UsualPace); err != nil || f.Topic != "" {
+		return err
+	}
+	if topic := matchingTopic(f.seen); topic != "" {
+		addTopic(&idle, topic)
+		f.seen, err = f.play(idle, simulate.UsualPace)
+	}
+	return err
+}

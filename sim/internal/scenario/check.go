@@ -1,0 +1,168 @@
+package scenario
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/internal/message"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+)
+
+// DefaultMaxFaults is the default of World.MaxFaults.
+const DefaultMaxFaults = 4
+
+// WithDefaults returns a copy of w with the default values of empty fields. In Sometimes, it adds that each topic
+// and group of the properties must be used.
+func (w World) WithDefaults() World {
+	if w.MaxFaults == 0 {
+		w.MaxFaults = DefaultMaxFaults
+	}
+	if w.Safety == 0 {
+		w.Safety = 2 * time.Minute
+	}
+	if w.Liveness == 0 {
+		w.Liveness = engine.LongWait
+	}
+	if w.Brokers == 0 {
+		w.Brokers = 1
+	}
+	processes := make([]Process, len(w.Processes))
+	for i, p := range w.Processes {
+		p.Replicas = max(p.Replicas, 1)
+		processes[i] = p
+	}
+	w.Processes = processes
+	w.Sometimes = w.judged()
+	return w
+}
+
+// judged returns Sometimes, and adds that every topic and group of the properties must be used. Without this, a
+// property with a misspelled topic would always hold.
+func (w World) judged() []props.Sometimes {
+	all := slices.Clone(w.Sometimes)
+	add := func(more props.Sometimes) {
+		if !slices.ContainsFunc(all, func(s props.Sometimes) bool { return s.Name == more.Name }) {
+			all = append(all, more)
+		}
+	}
+	for _, p := range w.Properties {
+		for _, topic := range p.Topics {
+			add(props.SometimesRecords(topic))
+		}
+		for _, group := range p.Groups {
+			add(props.SometimesCommits(group))
+		}
+	}
+	return all
+}
+
+// Check returns an error if w is not valid, for example if a process has no Run.
+func (w World) Check() error {
+	if err := CheckDate(message.About("Date", "World.Date", "World.Date"), w.Date); err != nil {
+		return err
+	}
+	wrong := func(format string, args ...any) error {
+		return fmt.Errorf("world %q: %s", w.Name, fmt.Sprintf(format, args...))
+	}
+	switch {
+	case !schedule.ValidName(w.Name):
+		return wrong("a schedule file cannot hold this name; use letters, digits and -._/")
+	case len(w.Processes) == 0:
+		return wrong("it has no process, so nothing is tested; give it one in Processes")
+	}
+	seen := make(map[string]bool)
+	for _, p := range w.Processes {
+		switch {
+		case !schedule.ValidName(engine.Replica(p.Name, 0)) || p.Name == "":
+			return wrong("process name %q: use letters, digits and -._/", p.Name)
+		case seen[p.Name] || engine.Replica(p.Name, 0) == engine.Feeder:
+			return wrong("process name %q is taken; give it another", p.Name)
+		case p.Run == nil:
+			return wrong("process %s has no Run", p.Name)
+		}
+		seen[p.Name] = true
+	}
+	topics := make(map[string]bool)
+	for _, t := range w.Topics {
+		switch {
+		case topics[t.Name]:
+			return wrong("topic %q is there twice", t.Name)
+		case t.Partitions < 1:
+			return wrong("topic %q has %d partitions; it needs 1 at least", t.Name, t.Partitions)
+		}
+		topics[t.Name] = true
+	}
+	if err := w.CheckRisks(); err != nil {
+		return err
+	}
+	return w.FaultOptions(true).Check()
+}
+
+// Procs returns the names of all replicas, such as "landing/0", as schedules and histories have them. Processes
+// with Last are left out.
+func (w World) Procs() []string {
+	var names []string
+	for _, p := range w.WithDefaults().Processes {
+		for i := range p.Replicas {
+			if p.Last {
+				continue
+			}
+			names = append(names, engine.Replica(p.Name, i))
+		}
+	}
+	return names
+}
+
+// Process returns the process to which a replica such as "landing/0" belongs, and the number of the replica, from
+// 0. It returns an error if w has no such replica. Call it on the result of [World.WithDefaults].
+func (w World) Process(replica string) (Process, int, error) {
+	for _, p := range w.Processes {
+		for i := range p.Replicas {
+			if engine.Replica(p.Name, i) == replica {
+				return p, i, nil
+			}
+		}
+	}
+	return Process{}, 0, fmt.Errorf("world %q has no process %q", w.Name, replica)
+}
+
+// Alphabet returns the events of a history at which random schedules of w can have a fault: requests, responses,
+// calls and returns.
+func (w World) Alphabet(h *model.History) schedule.Alphabet {
+	w = w.WithDefaults()
+	a := schedule.Observe(h)
+	a.Points = slices.DeleteFunc(a.Points, func(s schedule.Seen) bool {
+		p, _, err := w.Process(s.Proc)
+		return err != nil || p.Last || p.Spared
+	})
+	return a
+}
+
+// Virtual time begins at FirstDate, and cannot go back. Its nanoseconds overflow some decades after LastDate.
+var FirstDate, LastDate = time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC), time.Date(2200, 1, 1, 0, 0, 0, 0, time.UTC)
+
+// Begins returns the virtual time at which runs begin.
+func (w World) Begins() time.Time { return cmp.Or(w.Date.UTC(), FirstDate) }
+
+// CheckDate returns an error if virtual time cannot begin at the date in a field.
+func CheckDate(field message.Words, date time.Time) error {
+	if !date.IsZero() && (date.Before(FirstDate) || !date.Before(LastDate)) {
+		return message.Wrongf("%s is %s: want a year from 2000 to 2199", field, date.UTC().Format(time.RFC3339))
+	}
+	return nil
+}
+
+// NameOf returns the name of a test in a form that can name its world and its files.
+func NameOf(t testing.TB) string { return FileSafe(t.Name()) }
+
+// FileSafe returns a text that can be part of the name of a file.
+func FileSafe(text string) string {
+	return regexp.MustCompile(`[^A-Za-z0-9._-]+`).ReplaceAllString(text, "-")
+}

@@ -1,0 +1,56 @@
+package scenario
+
+import (
+	"slices"
+	"time"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/policy"
+)
+
+// EndWaits say for how long a simulated run goes on after the program seems to be done.
+type EndWaits struct {
+	Settle time.Duration
+	Rest   engine.Patience
+}
+
+// EndWaitsFor returns the waits at the end of a run. A schedule without a period and a batch gets those of a quick program, so that its
+// digest stays the same.
+func (w World) EndWaitsFor(s schedule.Schedule) EndWaits {
+	quick := w.Hop.QuickWaits
+	if quick == nil || policy.TimingOf(s).IsSlow() {
+		return EndWaits{Settle: max(w.Hop.Settle, w.Hop.Timing.AfterLastCommit()), Rest: w.Rest}
+	}
+	waits := EndWaits{Settle: quick.Settle, Rest: w.Rest}
+	if bothEndEarly := quick.Rest.Long > 0 && w.Rest.Short < w.Rest.Long; bothEndEarly {
+		waits.Rest.Short = quick.Rest.Short
+	}
+	return waits
+}
+
+// Hasty reports whether a run lacks something, but has not waited for Rest.Long. Such a run proves nothing: repeat it
+// with Rest.Full. simulate.Run does that by itself.
+func (w World) Hasty(h *model.History) bool {
+	if w.Rest.Short == w.Rest.Long || h.TimedOut() || w.Rest.After(h).Wait() >= w.Rest.Long {
+		return false
+	}
+	// In a pipeline, all offsets are committed by now. So a stale value extends the wait only if the user claims "latest wins".
+	isPipeline := w.Hop.Judge != nil && w.Hop.Judge.Pipeline != nil
+	measured := slices.DeleteFunc(slices.Clone(w.Measured), func(p props.Property) bool { return isPipeline && p.Kind() == props.KindStale })
+	mends := slices.DeleteFunc(slices.Concat(w.Properties, measured), func(p props.Property) bool {
+		return p.Kind() == props.KindDuplicate || p.Kind() == props.KindReordered
+	})
+	return len(props.Judge(h, mends)) > 0 || w.LeavesDoubt(h)
+}
+
+// LeavesDoubt reports whether it is unknown what became of some record of a hop, or a run leaves a question open.
+func (w World) LeavesDoubt(h *model.History) bool {
+	if d := w.Hop.Judge; d != nil && d.UsesBaseline() {
+		review := d.CachedReview(h)
+		return len(d.QuestionsAboutClaims(review.Questions)) > 0 || slices.ContainsFunc(review.Records, func(f props.Fate) bool { return f.Unread })
+	}
+	return false
+}

@@ -1,0 +1,47 @@
+package scenario
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+
+	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/input"
+	"github.com/hopcheck/hopcheck/sim/rows"
+	"github.com/hopcheck/hopcheck/sim/serve"
+)
+
+// AllTopics returns the topics that exist when a run begins: those of Topics, and then the others of First. If both have a topic,
+// it has the partitions and settings of First.
+func (w World) AllTopics() []Topic {
+	all := slices.Clone(w.Topics)
+	for _, first := range cmp.Or(w.First, new(engine.First)).Topics {
+		t := Topic{Name: first.Name, Partitions: int32(len(first.Partitions)), Configs: first.Configs}
+		if i := slices.IndexFunc(all, func(stated Topic) bool { return stated.Name == t.Name }); i >= 0 {
+			all[i] = t
+		} else {
+			all = append(all, t)
+		}
+	}
+	return all
+}
+
+// FirstRows returns the file of Hop.FirstRows with each distinct ID of some input. It returns nil if there is no file or no ID.
+// A simulation calls it by itself.
+func (w World) FirstRows(all []Input) *serve.FirstRows {
+	if w.Hop.FirstRows == nil {
+		return nil
+	}
+	file, seen := *w.Hop.FirstRows, map[string]bool{"": true}
+	first, _ := strconv.Atoi(rows.ID(w.Rows.First))
+	for _, in := range all {
+		if id := ownID(w.Identify, in); !seen[id] {
+			number, _ := strconv.Atoi(id) // only {n} depends on it
+			seen[id], file.Each = true, append(file.Each, func(text string) string { return input.Fill(text, id, number-first) })
+		}
+	}
+	if file.Each == nil {
+		return nil
+	}
+	return &file
+}

@@ -1,0 +1,133 @@
+package scenario
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/cover"
+	"github.com/hopcheck/hopcheck/sim/internal/bound"
+	"github.com/hopcheck/hopcheck/sim/internal/faultplan"
+	"github.com/hopcheck/hopcheck/sim/internal/situation"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+)
+
+// Some of the [Risks].
+const (
+	FencingRisk      = "fencing"
+	RejectionRisk    = "rejection"
+	LeaderRisk       = "leader"
+	StartRisk        = faultplan.StartRisk
+	EachRecordRisk   = faultplan.EachRecordRisk
+	MidnightRisk     = faultplan.MidnightRisk
+	RecoveryRisk     = faultplan.RecoveryRisk
+	LateResponseRisk = "late-response"
+)
+
+// Risks returns what Without of a Hop or a [World] can name: each verb of a schedule, the inputs "bursts", "backlog",
+// "flood", "quiet" and "gaps" (offset gaps), and "rejection": a write gets a final error, such as INVALID_RECORD or the status 400.
+// "read-only", "closed-port", "partial-bulk", "hangs", "throttled" and "unauthorized" are the faults with these words. "partial" is a
+// database that applies only the first writes of a call. "fencing" is a final error for the commit of a transaction, as after its timeout.
+// "tombstones" leaves out those that samples or a compacted topic would bring. "start" is a server that is down while the program
+// starts, and "each-record" the faults for the writes of each record. "lull" is the kill after a commit past the end of the log, which
+// then only gets a warning. "midnight" is the end of a day between a delivery and its repetition. "partial-batch" accepts that a program
+// which flushes only by size leaves its last records waiting. "recovery" is a fault for a process that has restarted or taken over.
+// "late-response" is a write or commit that succeeds, but whose response is delayed.
+// Without can also name the untested cells in a row of the table: see [cover.UntestedRisk].
+func Risks() []string {
+	return append(schedule.VerbNames(), RejectionRisk, schedule.Bursts, schedule.Backlog, schedule.Flood,
+		schedule.ReadOnly, schedule.ClosedPort, schedule.PartialBulk, schedule.Partial, FencingRisk, schedule.Quiet, schedule.Gaps,
+		schedule.Hangs, schedule.Throttled, schedule.Unauthorized, model.InputTombstones, StartRisk, EachRecordRisk, schedule.Lull,
+		MidnightRisk, schedule.PartialBatch, RecoveryRisk, LateResponseRisk)
+}
+
+func (w World) CheckRisks() error {
+	for _, name := range w.Without {
+		if !slices.Contains(Risks(), name) && !strings.HasPrefix(name, cover.UntestedRisk) && !strings.HasPrefix(name, cover.GapRisk) {
+			return fmt.Errorf("world %q: Without: no risk is %q%s; there are %s", w.Name, name,
+				schedule.DidYouMean(name, Risks()), strings.Join(Risks(), ", "))
+		}
+	}
+	if len(w.Without) > 0 && len(w.FaultOptions(false).Verbs) == 0 {
+		return fmt.Errorf("world %q: Without leaves no fault to draw", w.Name)
+	}
+	return nil
+}
+
+// FaultOptions returns which faults can be drawn for w. Crashes says whether the server in World.Outside can crash.
+func (w World) FaultOptions(crashes bool) schedule.Options {
+	o := schedule.Options{Verbs: w.Verbs, MaxFaults: w.MaxFaults, Changes: w.Changes}
+	if len(w.Verbs) == 0 {
+		o.Verbs = slices.DeleteFunc(schedule.DefaultVerbs(), func(name string) bool {
+			return name == "database" && !crashes || name == "change" && len(w.Changes) == 0
+		})
+	}
+	o.Verbs = slices.DeleteFunc(slices.Clone(o.Verbs), func(name string) bool { return slices.Contains(w.Without, name) })
+	return o
+}
+
+// Accepts reports whether a schedule has a risk that Without names, or a fault that lasts longer than Hop.Outage.
+func (w World) Accepts(s schedule.Schedule) bool {
+	return slices.Contains(w.Without, s.Input) || slices.ContainsFunc(s.Faults, w.AcceptsFault) ||
+		s.Midnight > 0 && slices.Contains(w.Without, MidnightRisk) ||
+		w.Hop.Outage > 0 && bound.LongestFault(s.Faults).Action.For > w.Hop.Outage
+}
+
+func (w World) AcceptsFault(f schedule.Fault) bool {
+	return slices.ContainsFunc(w.Without, func(risk string) bool { return hasRisk(f, risk) })
+}
+
+// hasRisk reports whether one of the [Risks] covers a fault.
+func hasRisk(f schedule.Fault, risk string) bool {
+	if risk == f.Verb || risk == f.Action.Code {
+		return true
+	}
+	switch risk {
+	case "crash":
+		return f.Verb == Downtime || f.Verb == Wipe
+	case "outage": // of all brokers
+		return f.At.AtStart() && f.At.Kind == model.Request
+	case FencingRisk:
+		return Fences(f)
+	case RejectionRisk:
+		return f.Rejects()
+	case schedule.Partial:
+		return f.Applied() > 0
+	case StartRisk:
+		return f.At.AtStart()
+	case EachRecordRisk:
+		return f.At.ForRecord
+	case RecoveryRisk:
+		return StrikesSuccessor(f)
+	case LateResponseRisk:
+		return DelaysResponse(f)
+	}
+	return false
+}
+
+// StrikesSuccessor reports whether a fault strikes a process that has restarted or taken over. "start" covers those at its start.
+func StrikesSuccessor(f schedule.Fault) bool {
+	return f.At.Life > 1 && !f.At.AtStart() || strings.HasSuffix(f.At.Among, situation.Takeover)
+}
+
+func DelaysResponse(f schedule.Fault) bool {
+	request, isResponse := map[model.Kind]model.Kind{model.Reply: model.Request, model.Return: model.Call}[f.At.Kind]
+	return f.Action.Do == schedule.Delay && isResponse && schedule.Decides(request, f.At.Op)
+}
+
+func Fences(f schedule.Fault) bool {
+	return f.At.Op == "EndTxn" && slices.Contains(schedule.Finals(f.At), f.Action.Code)
+}
+
+// Hang is a fault for Hop.With: a connection to a database or a web service stays open, and never answers again. A
+// program without a timeout is then stuck.
+const Hang = "hang"
+
+// Downtime is a fault: all replicas of a program are killed, and stay down for 10 minutes, or for Hop.Outage. A simulation
+// has it unless Without names it. On the real clock, With must name it.
+const Downtime = "downtime"
+
+// Wipe is a fault of `live exec --with`: a process is killed, and starts again with empty folders of --state. A simulation
+// has no files, and refuses it.
+const Wipe = "wipe"

@@ -1,0 +1,53 @@
+package simulate
+
+import (
+	"errors"
+	"fmt"
+	"testing"
+
+	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/harness"
+)
+
+// GoTestPart is the part that has failed, if code of the user has called t.Error or t.Fatal.
+const GoTestPart = "its Go test"
+
+// ownFailure is the first failure of the test itself within the innermost call of [WatchOwnFailures], or nil.
+var ownFailure error
+
+// noteOwnFailure returns err. If the test itself has failed, the calls of [WatchOwnFailures] around it fail too, even if code between
+// them only tries a run, and drops its error.
+func noteOwnFailure(err error) error {
+	if ownFailure == nil && harness.In(err) != nil {
+		ownFailure = err
+	}
+	return err
+}
+
+// WatchOwnFailures returns the result of some runs. It also returns an error if the test has panicked, failed or skipped meanwhile. A fake that
+// reports an error may have answered wrongly too, so those runs say nothing about the program.
+func WatchOwnFailures[T any](t *testing.T, play func() (T, error)) (result T, err error) {
+	outer, failedBefore := ownFailure, t.Failed()
+	ownFailure = nil
+	defer func() {
+		ownFailure = outer
+		err = noteOwnFailure(err)
+	}()
+	result, err = harness.Value(harness.AnyCode, play)
+	switch hasReported := t.Failed() && !failedBefore || t.Skipped(); {
+	case harness.In(err) != nil:
+	case ownFailure != nil:
+		err = ownFailure
+	case hasReported:
+		err = harness.Failed(GoTestPart, errors.New("t.Error, t.Fatal or t.Skip was called during a run: see its log"))
+	}
+	return result, err
+}
+
+// withSchedule adds to a failure of the test itself the schedule that has led to it.
+func withSchedule(err error, s schedule.Schedule) error {
+	if harness.In(err) != nil && len(s.Faults) > 0 {
+		return fmt.Errorf("%w\nafter this schedule:\n%s", err, s)
+	}
+	return err
+}
