@@ -12,6 +12,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
@@ -119,8 +120,12 @@ func shop(run func(context.Context, sim.Env) error) sim.World {
 
 func TestShop(t *testing.T) {
 	sim.Check(t, shop(sell), sim.Schedules(30))
-	const fault = "crash shop/0 life 1 before call insert 2"
-	if res := under(t, shop(hastySell), fault); len(res.Broken) != 1 {
+	w, crash := shop(hastySell), schedule.MustFault("crash shop/0 life 1 before call insert 2")
+	res, err := sim.Run(t, w, schedule.Schedule{World: w.Name, Seed: 7, Faults: []schedule.Fault{crash}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if len(res.Broken) != 1 {
 		t.Errorf("an answer before the insert breaks %v", res.Broken)
 	}
 }

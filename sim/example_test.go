@@ -104,3 +104,9 @@ func ExampleExplore() {
 		sim.Explore(t, w, 1)
 	}
 }
+
+// TestShout is the test of the example.
+func TestShout(t *testing.T) { sim.Check(t, shoutWorld, sim.Schedules(40)) }
+
+// TestExploreShout is the test of the example, as far as there is time here.
+func TestExploreShout(t *testing.T) { sim.Explore(t, shoutWorld, 1, sim.Schedules(40)) }

@@ -3,6 +3,7 @@ package sim_test
 import (
 	"os"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -28,11 +29,11 @@ func TestPanicOfAHop(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			exits := events(res.History, "program/0", model.Exit)
-			if len(exits) == 0 {
+			exit := slices.IndexFunc(res.History.Events(), func(e model.Event) bool { return e.Proc == "program/0" && e.Kind == model.Exit })
+			if exit < 0 {
 				t.Fatal("the program did not end")
 			}
-			stack := exits[0].Note
+			stack := res.History.Events()[exit].Note
 			if got := res.History.Digest(); got != s.Digest {
 				t.Errorf("digest %s, saved %s. Does model/stack.go know the functions of package hop in %q?", got, s.Digest, stack)
 			}

@@ -1,0 +1,33 @@
+package tests_test
+
+import (
+	"reflect"
+	"testing"
+	"unsafe"
+
+	"github.com/hopcheck/hopcheck/sim"
+	"github.com/hopcheck/hopcheck/sim/internal/claims"
+	"github.com/hopcheck/hopcheck/sim/internal/scenario"
+)
+
+// hopOf returns what a hop has added to its world. Users cannot read that field.
+func hopOf(w sim.World) scenario.HopSettings {
+	return *(*scenario.HopSettings)(unsafe.Pointer(reflect.ValueOf(&w).Elem().FieldByName("hop").UnsafeAddr()))
+}
+
+// shapesOf returns the shapes of input that a world has, and why it has no flood.
+func shapesOf(w sim.World) (inputs []string, noFlood string) {
+	return hopOf(w).InputShapes, hopOf(w).Input.NoFlood
+}
+
+// tallyOf returns a new tally for the world of a hop.
+func tallyOf(w sim.World) *claims.Tally { return hopOf(w).Judge.NewTally() }
+
+// firstTally returns the tally of a hop after its runs without faults.
+func firstTally(t *testing.T, h sim.Hop) (*claims.Tally, error) {
+	w, err := h.World(t)
+	if err != nil {
+		return nil, err
+	}
+	return tallyOf(w), nil
+}
