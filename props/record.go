@@ -2,46 +2,18 @@
 
 package props
 
-import (
-	"os"
-	"slices"
-	"sync"
+import "github.com/hopcheck/hopcheck/model"
 
-	"github.com/hopcheck/hopcheck/model"
-	"github.com/hopcheck/hopcheck/sim/support/recorded"
+// Only a build with the tag "record" has these. Package sim sets them, to write the files in testdata/recorded.
+var (
+	// RecordLesson gets the arguments and the result of each call of [Delivery.LearnWithTail].
+	RecordLesson = func(d Delivery, tail *model.History, runs []*model.History, learnt *Reference) {}
+	// RecordRun gets each history that is judged.
+	RecordRun = func(*model.History) {}
 )
 
-// lessons has the []recorded.Lesson that have led to each reference, by its JSON.
-var lessons sync.Map
-
-func lessonsOf(r *Reference) []recorded.Lesson {
-	known, _ := lessons.Load(string(recorded.JSON(r)))
-	all, _ := known.([]recorded.Lesson)
-	return slices.Clip(all)
-}
-
 func recordLesson(d Delivery, tail *model.History, runs []*model.History, learnt *Reference) {
-	before := lessonsOf(d.Reference)
-	d.Reference = nil
-	one := recorded.Lesson{Delivery: recorded.JSON(d), Tail: recorded.Text(tail)}
-	for _, h := range runs {
-		one.Runs = append(one.Runs, recorded.Text(h))
-	}
-	lessons.LoadOrStore(string(recorded.JSON(learnt)), append(before, one))
-	one.General = true
-	lessons.LoadOrStore(string(recorded.JSON(learnt.General())), append(before, one))
+	RecordLesson(d, tail, runs, learnt)
 }
 
-// recordRun writes a judged run with faults to the file that HOPCHECK_RECORD names. The last one stays.
-func recordRun(h *model.History) {
-	path := os.Getenv("HOPCHECK_RECORD")
-	if path == "" || !slices.ContainsFunc(h.Events(), func(e model.Event) bool { return e.Kind.Injected() }) {
-		return
-	}
-	if d, ok := DeliveryIn(h); ok {
-		err := recorded.Write(path+recorded.Ending, recorded.File{Lessons: lessonsOf(d.Reference), Run: recorded.Text(h)})
-		if err != nil {
-			panic(err)
-		}
-	}
-}
+func recordRun(h *model.History) { RecordRun(h) }

@@ -130,9 +130,10 @@ var reserved = []struct {
 	{"github.com/jackc/...", []string{"cmd/live/...", "sim/postgres/..."}},
 }
 
-// TestArrows reads the imports of every package but those of tests.
+// TestArrows reads the imports of every package but those of tests, without and with the build tags.
 func TestArrows(t *testing.T) {
-	for _, line := range listed(t, `{{.ImportPath}} {{join .Imports " "}}`) {
+	const imports = `{{.ImportPath}} {{join .Imports " "}}`
+	for _, line := range append(listed(t, imports), listed(t, imports, "record", "live")...) {
 		words := strings.Fields(line)
 		importer := strings.TrimPrefix(words[0], module)
 		for _, path := range words[1:] {
@@ -166,10 +167,10 @@ func TestExampleStaysOut(t *testing.T) {
 	}
 }
 
-// listed returns a line in the format of go list for each package of this module.
-func listed(t *testing.T, format string) []string {
+// listed returns a line in the format of go list for each package of this module, as it is built with some tags.
+func listed(t *testing.T, format string, tags ...string) []string {
 	t.Helper()
-	list := exec.Command("go", "list", "-f", format, "./...")
+	list := exec.Command("go", "list", "-tags", strings.Join(tags, ","), "-f", format, "./...")
 	list.Dir = ".."
 	out, err := list.Output()
 	if err != nil {

@@ -37,6 +37,7 @@
 //	the list of problems                                  problems_text.go
 //	the picture of a history                              page.go
 //	the table of a pipeline                               flow.go
-//	recordings for the tests of package story             record.go, record_off.go
 //	the result of a shard                                 shard.go
+//
+// With the build tag "record", record.go and record_runs.go save failures and runs as test data. Otherwise record_off.go stands in.
 package campaign
