@@ -46,7 +46,9 @@ func (c Campaign) RunAfterPass(t *testing.T, report *Report) error {
 	}
 	if !report.Stopped && report.Failure == nil && c.facts(report).Gap() != "" && c.facts(report).Untestable == "" {
 		// The table may have left no room for the random faults that show what World.Sometimes requires.
-		c.Part, c.EveryFault, c.Saved = DrawsOnly, false, nil
+		c.Part = DrawsOnly
+		c.EveryFault = false
+		c.Saved = nil
 		more, err := c.Run(t)
 		if err != nil {
 			return err

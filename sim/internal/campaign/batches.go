@@ -208,7 +208,8 @@ func (b *batchRunner) overMemoryLimit() bool { return run.Kept() > b.leakedBytes
 // RunAsWorker runs batches for the first process of a pool, for as long as it wants them.
 func (c Campaign) RunAsWorker(t *testing.T) {
 	p := c.newSimulatedPlayer(t)
-	c.Part, c.For = DrawsOnly, 0
+	c.Part = DrawsOnly
+	c.For = 0
 	rec := c.newReportBuilder(p)
 	baseline, err := runBaseline(p, rec, c.Seed, nil)
 	if err != nil || baseline.finding != nil { // the first process reports that

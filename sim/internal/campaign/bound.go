@@ -67,7 +67,8 @@ func tryFaultDuration(p *schedulePlayer, f *Failure, fault schedule.Fault, d tim
 		return all
 	}
 	s := f.Schedule
-	s.Faults, s.Digest = changed(s.Faults...), ""
+	s.Faults = changed(s.Faults...)
+	s.Digest = ""
 	res, err := p.play(s)
 	if err != nil {
 		return bound.Inconclusive, err

@@ -91,7 +91,8 @@ func (c Campaign) runOn(runner Runner) (*Report, error) {
 	if err := p.world.CheckRisks(); err != nil {
 		return nil, err
 	}
-	rec, results := c.newReportBuilder(p), new(campaignStepResults)
+	rec := c.newReportBuilder(p)
+	results := new(campaignStepResults)
 	if runner.Exact { // if a simulated run never ends, another goroutine finishes the report
 		defer halt.Keep(func(cut *halt.Error) any {
 			report := c.finishReport(p, rec, results, cut)
@@ -130,10 +131,12 @@ func (c Campaign) runSteps(p *schedulePlayer, rec *reportBuilder, results *campa
 	case savedFailure != nil && !c.KeepGoing:
 		return reportFailureWithMinDuration(p, rec, savedFailure)
 	case savedFailure != nil: // new schedules can only fill the table
-		c.Part, c.EveryFault = TableOnly, false
+		c.Part = TableOnly
+		c.EveryFault = false
 	}
 	rec.progress.stopAfter(c.For)
-	table, shrinkTimer := &results.table, &shrink.TimeBudget{Limit: c.Rapid.ShrinkTime}
+	table := &results.table
+	shrinkTimer := &shrink.TimeBudget{Limit: c.Rapid.ShrinkTime}
 
 	baseline, err := runBaseline(p, rec, c.Seed, c.faultTablePlanner(p, table))
 	if err != nil {
@@ -173,7 +176,8 @@ func (c Campaign) runSteps(p *schedulePlayer, rec *reportBuilder, results *campa
 
 // finishReport explains the failure, lists what was left out, and concludes. cut is nil unless the campaign was interrupted.
 func (c Campaign) finishReport(p *schedulePlayer, rec *reportBuilder, results *campaignStepResults, cut *halt.Error) *Report {
-	report, table := rec.report, &results.table
+	report := rec.report
+	table := &results.table
 	if cut != nil {
 		rec.setFaultTable(table.plan)
 		rec.markInterrupted(cut, table.postponedFinding())

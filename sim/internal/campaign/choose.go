@@ -58,7 +58,8 @@ func useScheduleIfFailsTwice(p *schedulePlayer, f finding, s schedule.Schedule) 
 			return f, false, err
 		}
 	}
-	f.schedule, f.result = s, res
+	f.schedule = s
+	f.result = res
 	return f, true, nil
 }
 
@@ -94,7 +95,8 @@ func canReplaceFaultsWithBacklog(f finding, allowed allowedFaults) bool {
 // reproduceWithOnlyBacklog tries whether a backlog breaks the property without faults. Many faults only let records pile up.
 func reproduceWithOnlyBacklog(p *schedulePlayer, report *Report, f finding) (finding, error) {
 	s := f.schedule
-	s.Faults, s.Only = nil, nil
+	s.Faults = nil
+	s.Only = nil
 	s.Input = schedule.Backlog
 	f, adopted, err := useScheduleIfFailsTwice(p, f, s)
 	if adopted {
@@ -116,7 +118,8 @@ func reproduceWithTransientErrors(p *schedulePlayer, f finding, baseline []*mode
 		return strings.Replace(failureCauseName(res, f.property, baseline), cause.GivesUp, cause.GoesOn, 1)
 	}
 	if breaksProperty(res, f.property) && causeOf(res) == causeOf(f.result) {
-		f.schedule, f.result = s, res
+		f.schedule = s
+		f.result = res
 	}
 	return f
 }

@@ -42,7 +42,8 @@ func (c Campaign) Conclude(r *Report) *Conclusion {
 			}
 		}
 	}
-	facts, end := c.facts(r), &Conclusion{Warnings: append(r.savedWarnings(), r.interruptWarnings()...)}
+	facts := c.facts(r)
+	end := &Conclusion{Warnings: append(r.savedWarnings(), r.interruptWarnings()...)}
 	end.Status, end.Reason = facts.Decide()
 	if c.Tally != nil {
 		end.Errors = baselineerrors.Errors(c.Tally.Baseline...)
@@ -54,7 +55,8 @@ func (c Campaign) Conclude(r *Report) *Conclusion {
 	case facts.Gap() != "":
 		end.Holdings = c.Tally.Holdings()
 	default:
-		end.Holdings, end.Answers = c.Tally.Holdings(), claims.WithDoubts(c.Tally.Answers(), r.Doubts)
+		end.Holdings = c.Tally.Holdings()
+		end.Answers = claims.WithDoubts(c.Tally.Answers(), r.Doubts)
 	}
 	if len(r.NotServed) > 0 && r.Excused == "" {
 		end.Warnings = append(end.Warnings, r.NotServed.String())
@@ -65,7 +67,8 @@ func (c Campaign) Conclude(r *Report) *Conclusion {
 		}
 	}
 	if c.Tally != nil && (r.Failure == nil || r.Interrupted != nil) {
-		if end.Questions = c.Tally.Questions(); end.Status == verdict.Held {
+		end.Questions = c.Tally.Questions()
+		if end.Status == verdict.Held {
 			end.Warnings = append(end.Warnings, claims.QuestionWarnings(end.Questions)...)
 		}
 	}
@@ -92,12 +95,14 @@ func (c Campaign) Conclude(r *Report) *Conclusion {
 func (c Campaign) facts(r *Report) verdict.Facts {
 	f := verdict.Facts{Broken: r.Failure != nil, Schedules: r.Schedules, Shard: c.Shard.Of() > 1}
 	if r.Interrupted != nil {
-		f.Interrupted, f.InterruptedBy = true, r.Interrupted.By
+		f.Interrupted = true
+		f.InterruptedBy = r.Interrupted.By
 	}
 	mustStrikeRecord := c.Schedules != 1 && !c.validWithoutMidRecordFault
 	f.Idle = mustStrikeRecord && r.InHand != nil && r.InHand.Faults == 0
 	if c.Tally != nil {
-		f.Untestable, f.Unjudged = c.Tally.WhyBlocked(), c.Tally.WhyUnjudged()
+		f.Untestable = c.Tally.WhyBlocked()
+		f.Unjudged = c.Tally.WhyUnjudged()
 	}
 	f.Untestable = cmp.Or(r.Excused, f.Untestable)
 	if len(r.Doubts) > 0 && (c.Tally == nil || c.Tally.Behaviour.Strict) {
@@ -106,10 +111,13 @@ func (c Campaign) facts(r *Report) verdict.Facts {
 	if c.Replay != nil {
 		return f
 	}
-	f.Faults, f.Missed, f.Says = r.Faults, r.Missed, make(map[string]string)
+	f.Faults = r.Faults
+	f.Missed = r.Missed
+	f.Says = make(map[string]string)
 	for _, s := range c.World.WithDefaults().Sometimes {
 		if r.Seen[s.Name] == 0 && !c.IsExploration {
-			f.Unseen, f.Says[s.Name] = append(f.Unseen, s.Name), s.Says
+			f.Unseen = append(f.Unseen, s.Name)
+			f.Says[s.Name] = s.Says
 		}
 	}
 	if c.Tally != nil {

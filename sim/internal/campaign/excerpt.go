@@ -37,7 +37,8 @@ func writeExcerpt(b *strings.Builder, h *model.History, broken []props.Broken, c
 		}
 		if e.Op == model.Print {
 			plain := *e
-			plain.Note, e = logline.Message(e.Note), &plain
+			plain.Note = logline.Message(e.Note)
+			e = &plain
 		}
 		line := fmt.Sprintf("%4d %8s  %s", e.Seq, e.At.Round(time.Millisecond), e.Sentence())
 		if r := []rune(line); len(r) > columns-4 { // indent and mark

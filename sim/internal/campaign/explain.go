@@ -26,7 +26,8 @@ func (e failureExplainer) explain(f *Failure) {
 	if f == nil || len(f.Broken) == 0 {
 		return
 	}
-	h, runner := f.Result.History, e.player.runner
+	h := f.Result.History
+	runner := e.player.runner
 	if _, ofHop := props.DeliveryIn(h); !ofHop {
 		return
 	}

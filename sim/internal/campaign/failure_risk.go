@@ -76,14 +76,16 @@ func (f *Failure) keptReadOnly() (why string) {
 	if props.KindOf(f.Property) != props.KindStuck {
 		return ""
 	}
-	h, healed := f.Result.History, false
+	h := f.Result.History
+	healed := false
 	if !slices.ContainsFunc(h.Events(), func(e model.Event) bool {
 		healed = healed || e.Kind == model.Heal
 		return healed && e.Err == schedule.ReadOnly
 	}) {
 		return ""
 	}
-	if why = "The program keeps using the read-only connection. Close it at this error, or exit."; h.RealTime() {
+	why = "The program keeps using the read-only connection. Close it at this error, or exit."
+	if h.RealTime() {
 		why += " If its pool replaces connections after a longer time than the test has waited, it stands still until then."
 	}
 	return why

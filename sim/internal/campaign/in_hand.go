@@ -34,7 +34,8 @@ func (n *InHand) add(h *model.History, d *props.Delivery) {
 		by        model.Incarnation
 		partition int32
 	}
-	next, view := make(map[place]int64), model.NewView()
+	next := make(map[place]int64)
+	view := model.NewView()
 	for i := range h.Events() {
 		e := &h.Events()[i]
 		view.Apply(e)
@@ -48,7 +49,8 @@ func (n *InHand) add(h *model.History, d *props.Delivery) {
 		}
 		for at, offset := range next {
 			if at.by == e.Incarnation() && view.Committed(d.Group, d.Topic, at.partition) < offset {
-				if n.Faults++; e.Kind == model.Crash {
+				n.Faults++
+				if e.Kind == model.Crash {
 					n.Kills++
 				}
 				break
@@ -63,13 +65,15 @@ func (n *InHand) addRequests(h *model.History) {
 	open := make(map[model.Incarnation]int)
 	for i := range h.Events() {
 		e := &h.Events()[i]
-		switch rest.Apply(e); {
+		rest.Apply(e)
+		switch {
 		case e.Op == "ask":
 			open[e.Incarnation()]++
 		case e.Op == "answer":
 			open[e.Incarnation()]--
 		case e.Kind.Injected() && (open[e.Incarnation()] > 0 || rest.Owes()):
-			if n.Faults++; e.Kind == model.Crash {
+			n.Faults++
+			if e.Kind == model.Crash {
 				n.Kills++
 			}
 		}
@@ -89,7 +93,8 @@ func (n *InHand) addPipeline(h *model.History) {
 		case e.Kind == model.Reply && (e.Op == "OffsetCommit" || e.Op == "EndTxn" && e.Note == "commit") && e.Outcome == model.Done:
 			busy[e.Incarnation()] = len(fetched[e.Incarnation()]) > 0
 		case e.Kind.Injected() && busy[e.Incarnation()]:
-			if n.Faults++; e.Kind == model.Crash {
+			n.Faults++
+			if e.Kind == model.Crash {
 				n.Kills++
 			}
 		}

@@ -23,7 +23,8 @@ func (r *reportBuilder) markInterrupted(cut *halt.Error, fallback *finding) {
 
 // unshrunkFailure describes the run that has first shown a finding.
 func (f finding) unshrunkFailure(w scenario.World, withDigest bool) *Failure {
-	f.schedule, f.result = f.originalSchedule, f.originalResult
+	f.schedule = f.originalSchedule
+	f.result = f.originalResult
 	if withDigest {
 		f.schedule.Digest = f.result.History.Digest()
 	}

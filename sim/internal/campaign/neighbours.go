@@ -46,7 +46,9 @@ func pointsNear(f schedule.Fault, distance int, h *model.History, a schedule.Alp
 			continue
 		}
 		p := f.At // if its event no longer comes, the last one that does stands for it
-		p.Proc, p.Life, p.Nth = s.Proc, min(p.Life, s.Lives), min(p.Nth, s.Most)
+		p.Proc = s.Proc
+		p.Life = min(p.Life, s.Lives)
+		p.Nth = min(p.Nth, s.Most)
 		near = append(near, p)
 		if s.Proc == at.Proc {
 			at = p
@@ -55,7 +57,8 @@ func pointsNear(f schedule.Fault, distance int, h *model.History, a schedule.Alp
 	if distance == 0 {
 		return near
 	}
-	later, earlier := at, at
+	later := at
+	earlier := at
 	later.Nth += distance
 	earlier.Nth -= distance
 	near = []schedule.Point{later, earlier}

@@ -18,7 +18,8 @@ import (
 
 // addOmissions puts all that a campaign has not tested into the bounds of its report. tally is nil unless it tests a hop.
 func addOmissions(report *Report, allowed allowedFaults, table *faultTable, tally *claims.Tally) {
-	b, plan := &report.Bounds, table.plan
+	b := &report.Bounds
+	plan := table.plan
 	for _, risk := range allowed.world.Without {
 		b.Omit(cover.Omission{What: risk, Kind: cover.AcceptedRisk})
 	}

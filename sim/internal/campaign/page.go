@@ -16,7 +16,8 @@ import (
 func PageOf(w scenario.World, h *model.History, property string) draw.Page {
 	p := draw.Page{History: h, World: w.Name, Judged: w.Name != ""}
 	if p.Judged {
-		p.Broken, p.Properties = w.Judge(h), w.AllProperties()
+		p.Broken = w.Judge(h)
+		p.Properties = w.AllProperties()
 	}
 	headline := 0 // ways in which the property of the headline is broken
 	if len(p.Broken) > 0 {
@@ -40,7 +41,8 @@ func PageOf(w scenario.World, h *model.History, property string) draw.Page {
 // FailurePage returns the picture of a failure in world w.
 func FailurePage(f *Failure, w scenario.World) draw.Page {
 	page := PageOf(w, f.Result.History, f.Property)
-	page.Schedule, page.Table = f.Schedule.String(), f.Table
+	page.Schedule = f.Schedule.String()
+	page.Table = f.Table
 	page.Told = cmp.Or(f.Story, page.Told) // only the campaign has runs without faults to compare with
 	return page
 }

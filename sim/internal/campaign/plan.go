@@ -28,7 +28,8 @@ func (c Campaign) faultTablePlanner(p *schedulePlayer, table *faultTable) func(s
 
 // newPlan returns an empty plan with all that is allowed.
 func (c Campaign) newPlan(allowed allowedFaults, records *refusalRecordChooser, serverCanCrash bool) *faultplan.Plan {
-	w, runner := allowed.world, allowed.runner
+	w := allowed.world
+	runner := allowed.runner
 	isStrict := c.Tally != nil && c.Tally.Behaviour.Strict
 	knowsShapes := slices.Contains(runner.Inputs, schedule.Bursts)
 	o := faultplan.Options{

@@ -75,7 +75,8 @@ func (r *Report) ProblemsText(columns int, replay func(file string) string) stri
 			field("cells", p.cells())
 		}
 		if c := p.Cause; c != nil {
-			if field("cure", c.Cure); c.Setting != "" {
+			field("cure", c.Cure)
+			if c.Setting != "" {
 				field("setting", c.Client+": "+c.Setting)
 			}
 			field("see", manual.Command(c.Page))
@@ -103,10 +104,13 @@ func (r *Report) problemLists(columns int, replay func(file string) string) []st
 		return nil
 	}
 	const end = "\none failure in detail:"
-	short, shortest := r.problemsHead(), r.problemsHead()
+	short := r.problemsHead()
+	shortest := r.problemsHead()
 	for i, p := range r.Problems {
 		line := "\n" + fit.Cut(model.Printable(fmt.Sprintf("%d. %s: %s", i+1, p.title(), p.when(r.Table != nil && r.Table.Flow != nil))), columns)
-		if short, shortest = short+line, shortest+line; p.Cause != nil {
+		short = short + line
+		shortest = shortest + line
+		if p.Cause != nil {
 			short += "\n   cure: " + strings.Join(fit.Wrap(p.Cause.Cure, max(columns-9, 9)), "\n         ")
 		}
 	}

@@ -88,7 +88,8 @@ func (r randomSchedules) draw(c schedule.Chooser) schedule.Schedule {
 
 // runWithRapid lets rapid draw up to n schedules, and shrink the first one that fails.
 func (r randomSchedules) runWithRapid(rec *reportBuilder, seed uint64, n int, shrinkTimer *shrink.TimeBudget) (found *finding, err error) {
-	shrinkRuns, before := 0, rec.report.Schedules
+	shrinkRuns := 0
+	before := rec.report.Schedules
 	rapidcheck.Run(seed, n, func(rt *rapid.T) {
 		shrunkEnough := found != nil && (shrinkRuns >= maxRapidShrinkRuns || shrinkTimer.Expired())
 		if err != nil || rec.report.Stopped || shrunkEnough {
@@ -122,7 +123,8 @@ func (r randomSchedules) runWithRapid(rec *reportBuilder, seed uint64, n int, sh
 
 // runWithoutRapid uses all schedules that are left, or fewer if one fails. Rapid would need runs that repeat.
 func (r randomSchedules) runWithoutRapid(rec *reportBuilder, seed uint64) (*finding, error) {
-	p, chooser := r.player, schedule.Seeded(seed)
+	p := r.player
+	chooser := schedule.Seeded(seed)
 	var pending []*faultplan.Trial
 	for rec.schedulesLeft() > 0 {
 		for len(pending) < min(rec.schedulesLeft(), p.maxConcurrentRuns()) {

@@ -28,10 +28,12 @@ func (c *refusalRecordChooser) chooseRecords(w scenario.World, s schedule.Schedu
 	if w.Hop.Input == nil || slices.Contains(w.Without, scenario.EachRecordRisk) {
 		return faultplan.Records{}
 	}
-	shapes, d := w.Hop.Input, w.Hop.Judge
+	shapes := w.Hop.Input
+	d := w.Hop.Judge
 	values := shapes.Values(s)
 	distinct := distinctValues(values, shapes.FromSamples)
-	differ, first := len(distinct) > 1, c.wantedRefusalCount == 0
+	differ := len(distinct) > 1
+	first := c.wantedRefusalCount == 0
 	newValues := differ && (first || !shapes.FromSamples)
 	if !newValues && !(first && exact) {
 		return faultplan.Records{}

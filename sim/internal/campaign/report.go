@@ -113,7 +113,8 @@ func (r *Report) Merge(o *Report) {
 	r.Excused = cmp.Or(r.Excused, o.Excused)
 	r.Singles += o.Singles
 	r.SinglesOf += o.SinglesOf
-	r.Table, r.Planned = cmp.Or(r.Table, o.Table), max(r.Planned, o.Planned)
+	r.Table = cmp.Or(r.Table, o.Table)
+	r.Planned = max(r.Planned, o.Planned)
 	r.Bounds.Join(o.Bounds)
 	r.VirtualS += o.VirtualS
 	collection.AddCounts(&r.Kills, o.Kills)
@@ -131,7 +132,8 @@ func (r *Report) Merge(o *Report) {
 	if r.Problems == nil {
 		r.Problems = o.Problems
 	}
-	r.Stopped, r.Interrupted = r.Stopped || o.Stopped, cmp.Or(r.Interrupted, o.Interrupted)
+	r.Stopped = r.Stopped || o.Stopped
+	r.Interrupted = cmp.Or(r.Interrupted, o.Interrupted)
 }
 
 // measured reports whether c is the first counterexample with this name, or has fewer faults than the stored one.
@@ -142,7 +144,8 @@ func (r *Report) measured(name string, c Counterexample) bool {
 		r.Measured = make(map[string]Counterexample)
 	}
 	old, there := r.Measured[name]
-	hasGaps, oldHasGaps := c.Schedule.Input == schedule.Gaps, old.Schedule.Input == schedule.Gaps
+	hasGaps := c.Schedule.Input == schedule.Gaps
+	oldHasGaps := old.Schedule.Input == schedule.Gaps
 	if there && hasGaps != oldHasGaps {
 		return oldHasGaps
 	}

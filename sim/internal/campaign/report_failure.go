@@ -44,6 +44,8 @@ func (r *Report) excuse() {
 	}
 	if limits := engine.NotServedIn(r.Failure.Result.History); len(limits) > 0 {
 		r.Excused = limits.Excuse() + r.Failure.brief()
-		r.Failure, r.Problems, r.Table = nil, nil, nil
+		r.Failure = nil
+		r.Problems = nil
+		r.Table = nil
 	}
 }

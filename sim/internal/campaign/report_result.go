@@ -36,7 +36,8 @@ func (r *Report) Result(w scenario.World, columns int, replay func(file string) 
 	if f == nil {
 		return result
 	}
-	result.Kind, result.Failure = report.Broken, &report.Failure{Story: f.story(), List: r.problemLists(columns, replay)}
+	result.Kind = report.Broken
+	result.Failure = &report.Failure{Story: f.story(), List: r.problemLists(columns, replay)}
 	if len(f.Found.Faults) == 0 { // the table has not begun
 		result.Table = nil
 	}
@@ -58,7 +59,8 @@ func (r *Report) Result(w scenario.World, columns int, replay func(file string) 
 		}
 		if p.History != nil {
 			one.Picture = PageOf(w, p.History, "")
-			one.Picture.Schedule, one.Picture.Told = p.Schedule.String(), cmp.Or(p.Story, one.Picture.Told)
+			one.Picture.Schedule = p.Schedule.String()
+			one.Picture.Told = cmp.Or(p.Story, one.Picture.Told)
 		}
 		result.Problems = append(result.Problems, one)
 	}
@@ -103,13 +105,17 @@ func (c Campaign) GoTestResult(r *Report, replay func(file string) string) repor
 	result.Open = r.Interrupted.Lines() + claims.QuestionLines(r.Conclusion.Questions, nil)
 	if f := r.Failure; f != nil {
 		shown := result.Failure
-		shown.Seen, shown.Schedule, shown.Excerpt = f.seen(), f.scheduleText(), f.excerpt(ShownColumns, shownHistory)
-		shown.Offers, shown.Others = f.offer()+f.Advice(nil), f.OthersText(ShownColumns, keepGoingInGo)
+		shown.Seen = f.seen()
+		shown.Schedule = f.scheduleText()
+		shown.Excerpt = f.excerpt(ShownColumns, shownHistory)
+		shown.Offers = f.offer() + f.Advice(nil)
+		shown.Others = f.OthersText(ShownColumns, keepGoingInGo)
 		result.Verdict = strings.TrimSpace(f.verdict())
 		return result
 	}
 	summary := fmt.Sprintf("%s %s: %d schedules, %d kills, %d faults", c.World.Name, r.Conclusion.Status, r.Schedules, collection.SumCounts(r.Kills), r.Faults)
-	if result.Verdict = summary; len(r.Conclusion.Answers) > 0 && c.Tally != nil {
+	result.Verdict = summary
+	if len(r.Conclusion.Answers) > 0 && c.Tally != nil {
 		describeAnswers(c.Tally, &result, c.World, r)
 	}
 	if c.EveryFault {

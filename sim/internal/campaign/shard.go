@@ -33,12 +33,18 @@ func (c Campaign) ShardResult(name string, report *Report, tally *claims.Tally) 
 		return r
 	}
 	end := report.Conclusion
-	if c.Tally = tally; end == nil || tally != nil {
+	c.Tally = tally
+	if end == nil || tally != nil {
 		end = c.Conclude(report)
 	}
 	facts := c.facts(report)
-	r.Verdict, r.Says, r.Unseen = shard.VerdictOf(end.Status), end.Reason, facts.Unseen
-	r.Schedules, r.Faults, r.Table, r.Bounds = report.Schedules, report.Faults, report.Table, report.Bounds
+	r.Verdict = shard.VerdictOf(end.Status)
+	r.Says = end.Reason
+	r.Unseen = facts.Unseen
+	r.Schedules = report.Schedules
+	r.Faults = report.Faults
+	r.Table = report.Table
+	r.Bounds = report.Bounds
 	r.Warnings = c.World.SetupWarnings()
 	if report.Faults == 0 {
 		r.Unseen = append(r.Unseen, "a fault")

@@ -40,9 +40,11 @@ func generatedRecordsIn(w scenario.World, s schedule.Schedule) (selected []shrin
 		id, _ := w.Identify(tap.Raw{Topic: in.Topic, Key: in.Key, Value: in.Value, Headers: in.Headers})
 		ids[id] = true
 	}
-	shapes, rng := w.Hop.Input, scenario.TrafficRand(s.Seed)
+	shapes := w.Hop.Input
+	rng := scenario.TrafficRand(s.Seed)
 	for n := range shapes.RecordsMade(s) {
-		generator, seed := shapes.Generator(rows.ID(n)), scenario.NextRecordSeed(rng)
+		generator := shapes.Generator(rows.ID(n))
+		seed := scenario.NextRecordSeed(rng)
 		drawn := rapidcheck.Example(generator, seed)
 		same := func(in scenario.Input) bool {
 			return bytes.Equal(in.Key, drawn.Key) && bytes.Equal(in.Value, drawn.Value)

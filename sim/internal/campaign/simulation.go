@@ -104,9 +104,11 @@ func (s *Simulation) describe(res *simulate.Result, under schedule.Schedule) *fa
 	if report.Excused != "" {
 		return &failureText{verdict: fmt.Sprintf("%s: %s", verdict.NotTested, report.Excused)}
 	}
-	f.triedTransientErrors, f.losesOnTransientErrors = s.triedTransientErrors, s.losesOnTransientErrors
+	f.triedTransientErrors = s.triedTransientErrors
+	f.losesOnTransientErrors = s.losesOnTransientErrors
 	failureExplainer{player: s.player, baseline: s.baseline.histories}.explain(f)
-	s.triedTransientErrors, s.losesOnTransientErrors = f.triedTransientErrors, f.losesOnTransientErrors
+	s.triedTransientErrors = f.triedTransientErrors
+	s.losesOnTransientErrors = f.losesOnTransientErrors
 	story := f.story().Text(ShownColumns) + f.excerpt(ShownColumns, shownHistory)
 	return &failureText{
 		verdict: strings.TrimSpace(f.verdict()),

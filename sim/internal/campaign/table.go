@@ -90,7 +90,8 @@ func (f *faultTableFiller) runPlan(reservedForRandom int) error {
 }
 
 func (f *faultTableFiller) shouldContinue(reservedForRandom int) bool {
-	needed, left := f.table.plan.Left(), f.reportBuilder.schedulesLeft()
+	needed := f.table.plan.Left()
+	left := f.reportBuilder.schedulesLeft()
 	switch {
 	case needed == 0 || left <= 0:
 		return false
@@ -115,8 +116,11 @@ func (f *faultTableFiller) beginLongFaults() {
 
 // addTrialResult puts a run into the table and the report.
 func (f *faultTableFiller) addTrialResult(played playedTrial) {
-	s, res := played.trial.Schedule, played.result
-	table, rec, report := f.table, f.reportBuilder, f.reportBuilder.report
+	s := played.trial.Schedule
+	res := played.result
+	table := f.table
+	rec := f.reportBuilder
+	report := f.reportBuilder.report
 	cells := table.plan.Done(played.trial, outcomeForPlan(res, f.player.world, rec.tally))
 	if len(res.Broken) > 0 {
 		report.FailedCells = append(report.FailedCells, played.trial.Way())
@@ -125,7 +129,8 @@ func (f *faultTableFiller) addTrialResult(played playedTrial) {
 	}
 	report.Planned = report.Schedules + 1 + table.plan.Left()
 	if !f.player.runner.Exact { // for Progress. A simulation would spend too much of its time here
-		report.Table, report.Queued = table.plan.Table(), table.plan.Queued()
+		report.Table = table.plan.Table()
+		report.Queued = table.plan.Queued()
 	}
 	lostWrite := weakAcks(res.History) != ""
 	switch {
@@ -150,7 +155,8 @@ func (f *faultTableFiller) addTrialResult(played playedTrial) {
 
 // addProblems notes the problems that the last counted run shows, if the campaign keeps going.
 func (f *faultTableFiller) addProblems(s schedule.Schedule, res *simulate.Result, cells []faultplan.Cell) {
-	report, broken := f.reportBuilder.report, violationsOf(res, f.reportBuilder.targetProperty)
+	report := f.reportBuilder.report
+	broken := violationsOf(res, f.reportBuilder.targetProperty)
 	if !f.keepGoing || len(broken) == 0 {
 		return
 	}

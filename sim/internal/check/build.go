@@ -43,7 +43,8 @@ func (c testCampaign) describeBuild() string {
 // fingerprint tells apart the programs that one binary can test, as by a flag or a variable: by the names of their functions and
 // properties, and for a hop by the order of its requests in a run without faults.
 func (c testCampaign) fingerprint() string {
-	sum, w := sha256.New(), c.World.WithDefaults()
+	sum := sha256.New()
+	w := c.World.WithDefaults()
 	nameOfFunc := func(f any) string { return runtime.FuncForPC(reflect.ValueOf(f).Pointer()).Name() }
 	for _, p := range w.Processes {
 		fmt.Fprintln(sum, p.Name, nameOfFunc(p.Run))

@@ -34,7 +34,8 @@ func (e *watchedTest) forgetEarlier() {
 
 // A test may fail before it calls Hopcheck, so its earlier results go before any test begins.
 func init() {
-	folder, pattern := testbinary.Argument("hopcheck.report"), testbinary.Argument("test.run")
+	folder := testbinary.Argument("hopcheck.report")
+	pattern := testbinary.Argument("test.run")
 	runsCampaigns := testbinary.Argument("hopcheck.replay") == "" && testbinary.Argument("test.list") == ""
 	if !testing.Testing() || folder == "" || !runsCampaigns || workerpool.ParentPoolIfWorker() != nil {
 		return

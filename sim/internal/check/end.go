@@ -39,7 +39,8 @@ func (c testCampaign) end(t testing.TB, r *campaign.Report) {
 		t.Fatal(text)
 		return
 	}
-	if t.Log(text); r.InDoubt() {
+	t.Log(text)
+	if r.InDoubt() {
 		why := cmp.Or(result.Open, "\n"+result.Verdict)
 		if !testing.Verbose() { // the log of a test that passes is not shown
 			fmt.Printf("warning: the verdict of %s is unknown%s\n", t.Name(), why)
@@ -52,7 +53,8 @@ func (c testCampaign) end(t testing.TB, r *campaign.Report) {
 func (c testCampaign) result(test string, r *campaign.Report, replay string) report.Result {
 	result := c.GoTestResult(r, func(file string) string { return replayCommand(test, file) })
 	result.Title = test
-	f, shown := r.Failure, result.Failure
+	f := r.Failure
+	shown := result.Failure
 	if f == nil {
 		return result
 	}
@@ -64,6 +66,7 @@ func (c testCampaign) result(test string, r *campaign.Report, replay string) rep
 	if savedFailed := c.Replay == nil && f.File != ""; savedFailed && c.seedOfFlags() != nil {
 		shown.Seen += fmt.Sprintf("This is a saved schedule. The random schedules of seed %d run only when it holds, or is removed.\n", c.Seed)
 	}
-	result.Problems[0].Seen, result.Problems[0].Replay = shown.Seen+shown.Schedule+shown.Offers, replay
+	result.Problems[0].Seen = shown.Seen + shown.Schedule + shown.Offers
+	result.Problems[0].Replay = replay
 	return result
 }

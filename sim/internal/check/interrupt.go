@@ -35,7 +35,8 @@ type watchedTest struct {
 // beginTest is [watchTest] for a test with a campaign. It replaces the results of earlier tests.
 func beginTest(t *testing.T) *watchedTest {
 	e := watchTest(t)
-	e.c.Shard, e.nth = shardFlag, begun[t]+1
+	e.c.Shard = shardFlag
+	e.nth = begun[t] + 1
 	e.forgetEarlier()
 	return e
 }
@@ -48,7 +49,8 @@ func watchTest(t *testing.T) *watchedTest {
 	}
 	e.watchEnd()
 	ctx, unnotify := halt.OnSignal()
-	cancel, margin := func() {}, reportMargin()
+	cancel := func() {}
+	margin := reportMargin()
 	if deadline, has := t.Deadline(); has {
 		ctx, cancel = context.WithDeadlineCause(ctx, deadline.Add(-margin), &halt.Error{By: "go test -timeout " + testFlag("timeout")})
 	}

@@ -19,7 +19,11 @@ func DescribeOptions(opts Options) (_ staging.Description, err error) {
 	}()
 	c := opts(scenario.World{}, defaultSeed, false)
 	stated := staging.Description{Seed: c.Seed, Schedules: c.Schedules, Workers: c.Workers, For: c.For, KeepGoing: c.KeepGoing}
-	c.Seed, c.Schedules, c.Workers, c.For, c.KeepGoing = 0, 0, 0, 0, false
+	c.Seed = 0
+	c.Schedules = 0
+	c.Workers = 0
+	c.For = 0
+	c.KeepGoing = false
 	var others []string
 	for field, value := range reflect.ValueOf(c).Fields() {
 		if !value.IsZero() {

@@ -37,9 +37,12 @@ var cores = runtime.GOMAXPROCS(0)
 // takeLongFlags overrides what the test says.
 func (c *testCampaign) takeLongFlags(t *testing.T) error {
 	if *forFlag != 0 || *everyFaultFlag {
-		c.Schedules, c.For, c.EveryFault = max(*schedulesFlag, 0), *forFlag, *everyFaultFlag
+		c.Schedules = max(*schedulesFlag, 0)
+		c.For = *forFlag
+		c.EveryFault = *everyFaultFlag
 	}
-	c.Shard, c.Workers = cmp.Or(shardFlag, c.Shard), cmp.Or(int(*workersFlag), c.Workers, cores)
+	c.Shard = cmp.Or(shardFlag, c.Shard)
+	c.Workers = cmp.Or(int(*workersFlag), c.Workers, cores)
 	switch deadline, has := t.Deadline(); {
 	case c.For < 0:
 		return fmt.Errorf("a campaign cannot run for %v", c.For)
@@ -103,7 +106,9 @@ func (c testCampaign) runOnCores(t *testing.T) (*campaign.Report, error) {
 			fmt.Fprintf(os.Stderr, "hopcheck: %s: a question is open, and the test goes on: %s\n", t.Name(), q.Asks)
 		}
 	}
-	began, next, explains := time.Now(), report.LogEvery, timing.IsSlow()
+	began := time.Now()
+	next := report.LogEvery
+	explains := timing.IsSlow()
 	c.Progress = func(r *campaign.Report) bool {
 		if so := (report.Progress{Phase: message.Count(r.Schedules, "schedule"), Took: time.Since(began)}); so.Took > next {
 			if r.Planned > r.Schedules {

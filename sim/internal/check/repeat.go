@@ -54,7 +54,8 @@ func (c testCampaign) seedCommand(test string) string {
 
 // commandFor returns the command that runs one test. It works in the root of the module, and in the folder of the package.
 func commandFor(test string) string {
-	command, pkg := testCommand(), testPackage()
+	command := testCommand()
+	pkg := testPackage()
 	info, ok := debug.ReadBuildInfo()
 	if !ok {
 		info = new(debug.BuildInfo)

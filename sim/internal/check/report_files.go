@@ -57,9 +57,11 @@ func saveReport(t testing.TB, result *report.Result, r *campaign.Report) {
 	case *reportFlag != "" && *replayFlag == "":
 		err = os.MkdirAll(*reportFlag, 0o777)
 	case r.Interrupted != nil:
-		base, err = filepath.Join(pages, scenario.NameOf(t)+interruptedEnding), makePages()
+		base = filepath.Join(pages, scenario.NameOf(t)+interruptedEnding)
+		err = makePages()
 	case r.Failure != nil:
-		base, err = filepath.Join(pages, scenario.NameOf(t)+reportEnding), makePages()
+		base = filepath.Join(pages, scenario.NameOf(t)+reportEnding)
+		err = makePages()
 	default:
 		return
 	}
@@ -67,7 +69,8 @@ func saveReport(t testing.TB, result *report.Result, r *campaign.Report) {
 		*campaign.Report
 		reportOwner
 	}{r, reportOwner{testPackage(), t.Name(), filepath.Base(base) + ".json"}}
-	if result.Page = base + ".html"; err == nil {
+	result.Page = base + ".html"
+	if err == nil {
 		err = errors.Join(
 			schedule.WriteFile(result.Page, result.WriteHTML),
 			schedule.WriteFile(base+".log", func(w io.Writer) error { _, err := fmt.Fprintln(w, result.Log()); return err }))
@@ -97,7 +100,8 @@ func pageBase(s schedule.Schedule) string {
 
 // savePage writes the history of a run and its picture.
 func savePage(w scenario.World, f *campaign.Failure) error {
-	base, h := pageBase(f.Schedule), f.Result.History
+	base := pageBase(f.Schedule)
+	h := f.Result.History
 	if err := makePages(); err != nil {
 		return err
 	}

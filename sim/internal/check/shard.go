@@ -24,7 +24,8 @@ func (e *watchedTest) saveShard(t testing.TB, report *campaign.Report) {
 	}
 	result := e.c.ShardResult(name, report, nil)
 	if e.c.World.Name != "" {
-		result.Build, result.Sources = e.c.describeBuild(), testSources()
+		result.Build = e.c.describeBuild()
+		result.Sources = testSources()
 	}
 	shardHasHeld[name] = result.Verdict == shard.Held
 	if err := result.Save(*reportFlag); err != nil {

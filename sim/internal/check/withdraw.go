@@ -19,7 +19,8 @@ func (e *watchedTest) must(step func() error) {
 	e.t.Helper()
 	var err error
 	defer func() {
-		if e.t.Helper(); err != nil {
+		e.t.Helper()
+		if err != nil {
 			e.fail(e.t, err)
 		}
 	}()

@@ -30,7 +30,8 @@ const (
 
 // Answers returns one for each guarantee. If no record was lost, it says "exactly once" for "at most once".
 func (t *Tally) Answers() []Answer {
-	all, keyless := t.withQuestions(t.answersIfGuessesHold()), t.keyless()
+	all := t.withQuestions(t.answersIfGuessesHold())
+	keyless := t.keyless()
 	for i, a := range all {
 		all[i].Moot = !a.Claimed && (a.Verdict == AnswerNotJudged && a.Claim != AllOrNothing || keyless && (a.Claim == InOrder || a.Claim == LatestWins))
 	}
@@ -51,11 +52,14 @@ func (t *Tally) keyless() bool {
 
 // answersIfGuessesHold is [Tally.Answers] if each guess is right.
 func (t *Tally) answersIfGuessesHold() []Answer {
-	b, stated := t.Behaviour, t.ruleAnswers()
+	b := t.Behaviour
+	stated := t.ruleAnswers()
 	if !b.UsesBaseline() {
 		return append(stated, t.answersTo(b.inputKindGuarantees(), b.temporaryGuarantees(), b.lakeGuarantees())...)
 	}
-	least, most, state := t.answer(AtLeastOnce), t.answer(AtMostOnce), t.answer(SameState)
+	least := t.answer(AtLeastOnce)
+	most := t.answer(AtMostOnce)
+	state := t.answer(SameState)
 	if least.Verdict == AnswerHeld && t.Seen.Doubt != "" {
 		least.Verdict, least.More = AnswerUnknown, ": "+t.Seen.Doubt
 	}

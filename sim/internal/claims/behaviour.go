@@ -70,12 +70,16 @@ func (b Behaviour) UsesBaseline() bool { return len(b.Rules) == 0 || len(b.Claim
 
 // WithBaseline returns d with what some runs without faults show.
 func (b Behaviour) WithBaseline(runs ...*model.History) Behaviour {
-	b.Reference, b.Baseline = b.LearnWithTail(b.TailRun, runs...), runs
+	b.Reference = b.LearnWithTail(b.TailRun, runs...)
+	b.Baseline = runs
 	account := b.Account(runs[0])
-	b.Holdings, b.HasOrder = account.Sinks, b.Ordered(runs[0])
+	b.Holdings = account.Sinks
+	b.HasOrder = b.Ordered(runs[0])
 	// The reference replaces these two, but callers of Find may read them.
-	b.Always, b.Times = nil, make(map[string]int)
-	fates, having := account.Records, make(map[string]int)
+	b.Always = nil
+	b.Times = make(map[string]int)
+	fates := account.Records
+	having := make(map[string]int)
 	for _, f := range fates {
 		times := make(map[string]int)
 		for _, e := range f.Effects {
@@ -83,7 +87,8 @@ func (b Behaviour) WithBaseline(runs ...*model.History) Behaviour {
 		}
 		for sink, n := range times {
 			b.Times[sink] = max(b.Times[sink], n)
-			if having[sink]++; having[sink] == len(fates) {
+			having[sink]++
+			if having[sink] == len(fates) {
 				b.Always = append(b.Always, sink)
 			}
 		}

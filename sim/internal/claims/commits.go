@@ -11,7 +11,8 @@ import (
 type commitObservations struct{ PastEnd, Backwards string }
 
 func (s *commitObservations) add(more commitObservations) {
-	s.PastEnd, s.Backwards = cmp.Or(s.PastEnd, more.PastEnd), cmp.Or(s.Backwards, more.Backwards)
+	s.PastEnd = cmp.Or(s.PastEnd, more.PastEnd)
+	s.Backwards = cmp.Or(s.Backwards, more.Backwards)
 }
 
 // commitsIn reads the commits of a run. One past the end of the log leaves a doubt, even if no run loses a record by it.
@@ -19,7 +20,8 @@ func (t *Tally) commitsIn(h *model.History) (seen Observations) {
 	if found := offsets.PastEnd(h); len(found) > 0 {
 		seen.Commits.PastEnd = found[0].String()
 		if resumesAtCommits := t.Behaviour.Rest == 0; resumesAtCommits && !t.AcceptsPastEnd {
-			seen.Doubt, seen.Unread = seen.Commits.PastEnd+", so a restart may skip records", t.Behaviour.Strict
+			seen.Doubt = seen.Commits.PastEnd + ", so a restart may skip records"
+			seen.Unread = t.Behaviour.Strict
 		}
 	} else if found := offsets.Backwards(h); len(found) > 0 {
 		seen.Commits.Backwards = found[0].String()

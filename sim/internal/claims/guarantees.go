@@ -17,7 +17,8 @@ type Guarantee struct {
 
 // Guarantees returns all that can be judged.
 func (b Behaviour) Guarantees() (all []Guarantee) {
-	if all = append(b.lakeGuarantees(), b.ruleGuarantees()...); !b.UsesBaseline() {
+	all = append(b.lakeGuarantees(), b.ruleGuarantees()...)
+	if !b.UsesBaseline() {
 		return slices.Concat(all, b.inputKindGuarantees(), b.temporaryGuarantees())
 	}
 	add := func(can bool, p func(props.Delivery) props.Property, claims ...Claim) {
@@ -116,7 +117,8 @@ func (b Behaviour) programGuarantees() (all []Guarantee) {
 				all = append(all, Guarantee{claimOf(hop.Name, claims[max(i, 0)]), i >= 0, props.OfHop(b.Delivery, hop.Name, kind)})
 			}
 		}
-		ids, totals := b.ProgramWrites(hop.Name, HasIDs), b.ProgramWrites(hop.Name, HasTotals)
+		ids := b.ProgramWrites(hop.Name, HasIDs)
+		totals := b.ProgramWrites(hop.Name, HasTotals)
 		add(ids, props.KindLost, AtLeastOnce, ExactlyOnce)
 		add(ids, props.KindDuplicate, ExactlyOnce, AtMostOnce)
 		add(ids && totals, props.KindTotals, ExactlyOnce)

@@ -114,9 +114,11 @@ func (t *Tally) AddFailedRun(h *model.History) { t.Seen.Hops.add(t.Behaviour.hop
 // Flow returns what each program of a pipeline guarantees. breakers has a schedule for each property that some run has broken.
 // incomplete says that the campaign has not filled its table.
 func (t *Tally) Flow(breakers map[string]schedule.Schedule, incomplete bool) *cover.Flow {
-	p, found := t.Behaviour.Pipeline, flowFacts{t, breakers, incomplete}
+	p := t.Behaviour.Pipeline
+	found := flowFacts{t, breakers, incomplete}
 	f := &cover.Flow{Whole: found.row("", func(k props.Kind) string { return k.Of(t.Behaviour.Topic) })}
-	f.Whole.Name, f.Whole.Reads = "end to end", []string{t.Behaviour.Input()}
+	f.Whole.Name = "end to end"
+	f.Whole.Reads = []string{t.Behaviour.Input()}
 	for _, s := range p.Steps {
 		if !p.Link(s.Sink) && t.Behaviour.HasSink(func(h props.Holding) bool { return h.Name == s.Sink && IsJudged(h) }) {
 			f.Whole.Writes = collection.Including(f.Whole.Writes, s.Sink)
@@ -124,7 +126,9 @@ func (t *Tally) Flow(breakers map[string]schedule.Schedule, incomplete bool) *co
 	}
 	for _, hop := range p.Hops {
 		row := found.row(hop.Name, func(k props.Kind) string { return k.OfHop(hop.Name) })
-		row.Name, row.Reads, row.Writes = hop.Name, hop.Reads, p.Writes(hop.Name)
+		row.Name = hop.Name
+		row.Reads = hop.Reads
+		row.Writes = p.Writes(hop.Name)
 		f.Hops = append(f.Hops, row)
 		for _, d := range t.Seen.Hops.Deeds {
 			if d.Hop == hop.Name && (d.Kind == props.PassesOn || !t.Seen.Hops.saw(d, props.PassesOn)) {
@@ -147,13 +151,17 @@ func (f flowFacts) row(hop string, named func(props.Kind) string) (row cover.Hop
 	broke := func(kind props.Kind, does string) bool {
 		s, found := f.breakers[named(kind)]
 		if found && row.Schedule == nil {
-			row.Schedule, row.Why = &s, does+" when the test "+cmp.Or(schedule.NamedSentences(s.Faults), "caused no fault")
+			row.Schedule = &s
+			row.Why = does + " when the test " + cmp.Or(schedule.NamedSentences(s.Faults), "caused no fault")
 		}
 		return found
 	}
-	lost, stuck := broke(props.KindLost, "lost a record"), broke(props.KindStuck, "got stuck")
-	repeated, differs := broke(props.KindDuplicate, "repeated a record"), broke(props.KindTotals, "ended with a wrong sum")
-	least, most := f.doubtAbout(hop, props.KindLost), f.doubtAbout(hop, props.KindDuplicate, props.KindTotals)
+	lost := broke(props.KindLost, "lost a record")
+	stuck := broke(props.KindStuck, "got stuck")
+	repeated := broke(props.KindDuplicate, "repeated a record")
+	differs := broke(props.KindTotals, "ended with a wrong sum")
+	least := f.doubtAbout(hop, props.KindLost)
+	most := f.doubtAbout(hop, props.KindDuplicate, props.KindTotals)
 	if hop != "" {
 		least = cmp.Or(least, f.unplaced(hop, props.KindLost, props.KindStuck))
 		most = cmp.Or(most, f.unplaced(hop, props.KindDuplicate, props.KindTotals))
@@ -172,7 +180,8 @@ func (f flowFacts) row(hop string, named func(props.Kind) string) (row cover.Hop
 	case f.incomplete:
 		row.Guarantee = "not fully tested"
 	case repeated || most != "":
-		row.Guarantee, row.Why = string(AtLeastOnce), cmp.Or(row.Why, "duplicates are not judged: "+most)
+		row.Guarantee = string(AtLeastOnce)
+		row.Why = cmp.Or(row.Why, "duplicates are not judged: "+most)
 	default:
 		row.Guarantee = string(ExactlyOnce)
 	}

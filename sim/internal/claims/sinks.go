@@ -113,7 +113,8 @@ func (b Behaviour) uncovered(c Claim) string {
 			names = append(names, "earlier records of a key in "+h.Name)
 		}
 	}
-	if names = append(names, b.Waived()...); len(names) == 0 {
+	names = append(names, b.Waived()...)
+	if len(names) == 0 {
 		return ""
 	}
 	return "; it does not cover " + strings.Join(names, ", ")

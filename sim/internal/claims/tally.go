@@ -39,7 +39,8 @@ func (s *Observations) Add(more Observations) {
 	s.Questions = props.WithQuestions(s.Questions, more.Questions...)
 	s.Faulty = append(s.Faulty, otherSinks(more.Faulty, s.Faulty)...)
 	if more.Doubt != "" && (s.Doubt == "" || more.Unread && !s.Unread) {
-		s.Doubt, s.Unread = more.Doubt, more.Unread
+		s.Doubt = more.Doubt
+		s.Unread = more.Unread
 	}
 }
 

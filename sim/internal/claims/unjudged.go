@@ -59,7 +59,8 @@ func Undecided(h *model.History) string {
 		return "the history does not say what its program claims, so the properties are a guess: name its world, or replay its schedule"
 	}
 	tally := saved.NewTally()
-	if tally.Add(h); tally.WhyUnjudged() != "" {
+	tally.Add(h)
+	if tally.WhyUnjudged() != "" {
 		return fmt.Sprintf("%s: %s", verdict.NotTested, tally.WhyUnjudged())
 	}
 	return ""

@@ -67,7 +67,8 @@ func (h *Hop) findAsStated(name string, play simulate.BaselinePlayer) (scenario.
 		f.findSettle, f.startsAgain, f.findSinks, f.checkProbesPass, f.connect, f.findStages, f.claimAtomic, f.addKinds, f.findShapes,
 	} {
 		if err := step(); errors.Is(err, errNewGroup) {
-			*h, h.renewing = stated, f.renewing
+			*h = stated
+			h.renewing = f.renewing
 			return h.findAsStated(name, play)
 		} else if err != nil {
 			return f.w, f.d, f.withFuture(explained(err, f.seen))
@@ -82,7 +83,8 @@ func (h *Hop) findAsStated(name string, play simulate.BaselinePlayer) (scenario.
 	f.w.Properties, f.w.Measured = f.d.Properties()
 	f.w.Hop.TimePerRecord = f.d.InputProfile.TimePerRecord
 	f.d.CacheReviews()
-	f.w.Hop.Judge, f.w.Hop.Rules = claims.NewJudge(f.d), h.Rules
+	f.w.Hop.Judge = claims.NewJudge(f.d)
+	f.w.Hop.Rules = h.Rules
 	addEvidence(&f.w, f.d)
 	return f.w, f.d, nil
 }
@@ -112,10 +114,12 @@ func (f *finder) again() (err error) {
 // findInput runs the program without records.
 func (f *finder) findInput() (err error) {
 	idle := f.w
-	idle.Hop.Timing, idle.Hop.InputTiming = policy.Timing{}, policy.Timing{}
+	idle.Hop.Timing = policy.Timing{}
+	idle.Hop.InputTiming = policy.Timing{}
 	idle.Hop.KeepFirstData = func(kept *engine.First) { f.w.First = kept }
 	addStatedTopics(&idle, f.Sinks)
-	idle.Safety, idle.Liveness = 30*time.Second, time.Second
+	idle.Safety = 30 * time.Second
+	idle.Liveness = time.Second
 	idle.Drained = func(*model.View) bool { return false }
 	if err := f.playIdle(idle); err != nil {
 		return err
@@ -172,7 +176,9 @@ func (f *finder) follow() (more bool) {
 	_, groups := reading(f.seen)
 	more = slices.ContainsFunc(reads, func(t string) bool { return !slices.Contains(f.d.Reads, t) }) ||
 		slices.ContainsFunc(groups, func(g string) bool { return !slices.Contains(f.w.Groups, g) })
-	f.d.Reads, f.w.Groups, f.w.Drained = reads, groups, drained(groups, f.d.Topic, reads, f.timing.MayWait())
+	f.d.Reads = reads
+	f.w.Groups = groups
+	f.w.Drained = drained(groups, f.d.Topic, reads, f.timing.MayWait())
 	return more
 }
 
@@ -192,14 +198,16 @@ func (f *finder) findSettle() error {
 		return err
 	}
 	var advance engine.Advance
-	ended, late := f.soonestEnd(early), false
+	ended := f.soonestEnd(early)
+	late := false
 	for i := range f.seen.Events() {
 		e := &f.seen.Events()[i]
 		advance.Apply(e)
 		late = late || e.At > ended && (e.Kind == model.Call || e.Op == "Produce")
 	}
 	if !late || complete && advance.Wrote <= ended { // heartbeats are no reason to wait
-		f.w.Hop.Settle, f.seen = 0, early
+		f.w.Hop.Settle = 0
+		f.seen = early
 	}
 	return nil
 }
@@ -252,7 +260,8 @@ func (f *finder) startsAgain() error {
 // otherAnswers returns the web server that answered last before two runs began to differ, or "".
 func otherAnswers(a, b *model.History) (server string) {
 	for i := range min(a.Len(), b.Len()) {
-		x, y := &a.Events()[i], &b.Events()[i]
+		x := &a.Events()[i]
+		y := &b.Events()[i]
 		if x.Kind == model.Return && x.Op == model.HTTP {
 			_, server, _ = strings.Cut(x.Meaning().Sink, " ")
 		}
@@ -265,7 +274,8 @@ func otherAnswers(a, b *model.History) (server string) {
 
 // findSinks runs the program at other paces, and finds what all runs agree on.
 func (f *finder) findSinks() error {
-	f.paces.World, f.paces.Lingers = f.w, true
+	f.paces.World = f.w
+	f.paces.Lingers = true
 	runs := []*model.History{f.seen}
 	// A join may work only with the one replica of the other paces.
 	if first := f.d.WithBaseline(f.seen); len(first.Holdings)+len(f.d.Joins) > 0 && !f.seen.TimedOut() {

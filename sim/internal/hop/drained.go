@@ -18,7 +18,8 @@ func drained(groups []string, input string, others []string, mayWait int) func(*
 // committed is drained for one topic. mayWait is how many records of each partition need no commit.
 func committed(v *model.View, groups []string, topic string, input bool, mayWait int64) bool {
 	for p := range v.Partitions(topic) {
-		done, end := int64(0), v.DataEnd(topic, p)
+		done := int64(0)
+		end := v.DataEnd(topic, p)
 		if input {
 			end = v.InputEnd(topic, p)
 		}

@@ -29,7 +29,8 @@ func explained(err error, h *model.History) error {
 	var printed []string
 	for i := range h.Events() {
 		e := &h.Events()[i]
-		if conduct.Apply(e); e.Op == model.Print && e.Life == 1 {
+		conduct.Apply(e)
+		if e.Op == model.Print && e.Life == 1 {
 			printed = append(printed, e.Note)
 		}
 	}
@@ -56,9 +57,11 @@ func startsOnce(before, h *model.History) error {
 	if h.RealTime() {
 		return nil
 	}
-	fed, printed := false, ""
+	fed := false
+	printed := ""
 	for _, e := range h.Events() {
-		if fed = fed || e.Op == "Fetch" || e.Kind == model.Call; e.Op == model.Print {
+		fed = fed || e.Op == "Fetch" || e.Kind == model.Call
+		if e.Op == model.Print {
 			printed = e.Note
 		}
 		if e.Kind != model.Exit || e.Err == "" {

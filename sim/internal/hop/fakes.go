@@ -75,7 +75,8 @@ func (f *fakes) tables() (all []model.Event, err error) {
 		if fake.Holds == nil {
 			continue
 		}
-		e, tables := model.Event{Op: model.Table, Key: address}, fake.Holds()
+		e := model.Event{Op: model.Table, Key: address}
+		tables := fake.Holds()
 		if fake.Handler == nil {
 			e.Key = model.AllCalls
 		}

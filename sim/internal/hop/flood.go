@@ -27,7 +27,8 @@ func (f *finder) tryFlood() (flood triedFlood, _ error) {
 		return flood, nil
 	}
 	plain := f.Hop
-	plain.With, plain.makesWholeFloods = nil, true
+	plain.With = nil
+	plain.makesWholeFloods = true
 	plan := plain.plan(f.d.Topic, schedule.Schedule{Input: schedule.Flood}, rand.New(rand.NewPCG(1, 1)))
 	record := plan.Record
 	plan.Record = func(n int) engine.Input {

@@ -23,7 +23,9 @@ func (f *finder) futureDates() []dates.Date {
 	if f.seen == nil || f.seen.RealTime() {
 		return nil
 	}
-	all, reader, now := dates.In("the request", f.Request), f.reader(), f.w.Begins()
+	all := dates.In("the request", f.Request)
+	reader := f.reader()
+	now := f.w.Begins()
 	for _, first := range f.paces.FirstInput {
 		if arrives := f.w.Begins().Add(first.At); arrives.After(now) {
 			now = arrives
@@ -87,7 +89,8 @@ func (f *finder) findFuture() error {
 		if then == nil || err != nil {
 			return err
 		}
-		gained, lost := grown(f.written(f.d.Baseline...), f.written(then)), grown(f.written(then), f.written(f.d.Baseline[0]))
+		gained := grown(f.written(f.d.Baseline...), f.written(then))
+		lost := grown(f.written(then), f.written(f.d.Baseline[0]))
 		if gained == "" {
 			continue
 		}
@@ -118,7 +121,8 @@ func (f *finder) written(runs ...*model.History) map[string]props.Holding {
 			}
 			name := digits.ReplaceAllString(sink.Name, "")
 			records[name] += max(sink.Records, min(sink.Rows, 1))
-			if sink.Records = records[name]; sink.Records > most[name].Records {
+			sink.Records = records[name]
+			if sink.Records > most[name].Records {
 				most[name] = sink
 			}
 		}

@@ -34,7 +34,8 @@ func (f *finder) watchingGroups(play simulate.BaselinePlayer) simulate.BaselineP
 		if err != nil || h == nil {
 			return h, err
 		}
-		now, known := props.Subscriptions(h), len(f.renewing)
+		now := props.Subscriptions(h)
+		known := len(f.renewing)
 		for _, s := range now {
 			if f.mayRenew(s) && s.Renews(first, now) && !slices.Contains(f.renewing, renewalOf(s)) {
 				f.renewing = append(f.renewing, renewalOf(s))
@@ -66,7 +67,8 @@ func (f *finder) findNewGroups(idle scenario.World) error {
 	}) {
 		pace := simulate.UsualPace
 		if !f.seen.RealTime() { // with another seed and date
-			pace, idle.Hop.StartsLaterBy = simulate.SlowPace, simulate.AnotherDay
+			pace = simulate.SlowPace
+			idle.Hop.StartsLaterBy = simulate.AnotherDay
 		}
 		if f.Request == "" {
 			idle.Topics = slices.Clone(idle.Topics)

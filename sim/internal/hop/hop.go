@@ -85,10 +85,13 @@ func (h Hop) withDefaults() Hop {
 		h.Records = input.DefaultRecords(h.Input, h.Topic, h.makesRecords())
 	}
 	if h.Replicas == 0 {
-		h.Replicas, h.anyReplicas = 2, true
+		h.Replicas = 2
+		h.anyReplicas = true
 	}
-	if h.Strict = h.Strict || len(h.Rules) > 0; len(h.Claims) == 0 && (len(h.Rules) == 0 || h.claimsForPrograms()) {
-		h.Claims, h.unclaimed = []claims.Claim{claims.AtLeastOnce}, true
+	h.Strict = h.Strict || len(h.Rules) > 0
+	if len(h.Claims) == 0 && (len(h.Rules) == 0 || h.claimsForPrograms()) {
+		h.Claims = []claims.Claim{claims.AtLeastOnce}
+		h.unclaimed = true
 	}
 	if !h.makesRecords() && len(h.Input) == 0 {
 		h.Record = func(id string, rng *rand.Rand) scenario.Input {
@@ -111,7 +114,8 @@ func (h Hop) world(name string) scenario.World {
 		Servers:   scenario.Servers{BrokerConfigs: map[string]string{"log.cleaner.backoff.ms": "5000"}},
 	}
 	if len(h.Servers)+len(h.Fakes) > 0 {
-		w.Outside, w.Hop.StartFakes = func() any { return h.serve(nil) }, h.serve
+		w.Outside = func() any { return h.serve(nil) }
+		w.Hop.StartFakes = h.serve
 	}
 	return w
 }
@@ -124,6 +128,8 @@ func NamingBy(r rows.Reader) scenario.Naming {
 // Draft returns a world with the program, but without topics, input and properties.
 func (h Hop) Draft(name string) scenario.World {
 	h = h.withDefaults()
-	h.Records, h.flood, h.With = 0, 0, nil // the input may have any IDs
+	h.Records = 0 // the input may have any IDs
+	h.flood = 0
+	h.With = nil
 	return h.world(name)
 }

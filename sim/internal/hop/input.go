@@ -70,9 +70,11 @@ func (h Hop) recordsFor(shape string, timing policy.Timing) int {
 
 // findShapes finds the shapes of input that a campaign can use.
 func (f *finder) findShapes() error {
-	maker, topic := f.Hop, f.d.Topic
+	maker := f.Hop
+	topic := f.d.Topic
 	all := &scenario.HopInput{Records: f.Records, Generator: f.Generator, Run: f.Run, FromSamples: !f.makesRecords()}
-	f.w.Hop.Input, f.w.Hop.InputShapes = all, []string{schedule.Bursts, schedule.Backlog}
+	f.w.Hop.Input = all
+	f.w.Hop.InputShapes = []string{schedule.Bursts, schedule.Backlog}
 	for e := range model.Appends(f.seen, f.d.Topic) {
 		all.Keyless = all.Keyless || e.Record.Key == ""
 	}
@@ -80,7 +82,8 @@ func (f *finder) findShapes() error {
 	if err != nil {
 		return err
 	}
-	maker.makesWholeFloods, all.FloodWarning = flood.end == "", flood.warning(f.Records)
+	maker.makesWholeFloods = flood.end == ""
+	all.FloodWarning = flood.warning(f.Records)
 	whyNoFlood, canMakeFlood := f.whyNoFlood(flood)
 	f.d.InputProfile = policy.InputProfile{
 		FloodSize: f.flood, WhyNoFlood: whyNoFlood, WhyNoGaps: engine.WhyNoGaps(f.seen),
@@ -99,7 +102,8 @@ func (f *finder) findShapes() error {
 	}
 	all.CanFlood = maker.flood > 0
 	all.For = func(s schedule.Schedule) func(*rand.Rand) []scenario.Input { return maker.shaped(topic, s) }
-	all.Values, all.RecordsMade = maker.valuesIn, maker.recordsMade
+	all.Values = maker.valuesIn
+	all.RecordsMade = maker.recordsMade
 	return nil
 }
 

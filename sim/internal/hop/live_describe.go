@@ -73,11 +73,13 @@ func (d HopDescription) World() scenario.World {
 		h.requested = collection.Including(h.requested, scenario.Hang)
 	}
 	w := h.Draft(d.Name)
-	w.Topics, w.Groups = d.Topics, d.Groups
+	w.Topics = d.Topics
+	w.Groups = d.Groups
 	w.Naming = NamingBy(rows.Reader{Count: d.IDs, Small: d.IDs > 0})
 	w.Drained = drained(d.Groups, d.Delivery.Topic, d.Delivery.Reads, d.Timing.MayWait())
 	if d.Delivery.Rest > 0 {
-		w.Drained, w.Rest = func(*model.View) bool { return true }, engine.Patience{Long: d.Delivery.Rest}.Full()
+		w.Drained = func(*model.View) bool { return true }
+		w.Rest = engine.Patience{Long: d.Delivery.Rest}.Full()
 	}
 	if len(d.Delivery.With) > 0 {
 		w.Classify = input.Classify
@@ -111,7 +113,8 @@ func (h Hop) Describe(t *testing.T, path string, options func() (staging.Descrip
 	t.Helper()
 	var about descriptionFile
 	var err error
-	switch describing++; {
+	describing++
+	switch {
 	case describing > 1:
 		about.Calls = describing
 	case os.Getenv(staging.Env) == staging.Serve:
@@ -164,7 +167,8 @@ func (h Hop) description(t *testing.T, options func() (staging.Description, erro
 	if about.Staging.First, err = engine.FirstObjects(h.Objects); err != nil {
 		return about, err
 	}
-	about.Staging.HasRelay, about.Staging.Changes = h.Relay != nil, h.Changes
+	about.Staging.HasRelay = h.Relay != nil
+	about.Staging.Changes = h.Changes
 	about.Staging.Input = &b.InputProfile
 	about.HopDescription = HopDescription{
 		Name: w.Name, Topics: w.Topics, Groups: w.Groups, Replicas: w.Processes[0].Replicas, Claims: h.Claims, Without: h.Without,

@@ -52,7 +52,9 @@ func (h Hop) RunOnRealServers(broker string) {
 	h.Run = withHealthCheck(h.Run, h.Health)
 	ctx = health.WithSupervisor(ctx, health.Supervisor{Restart: askLiveForRestart})
 	if os.Getenv(staging.Env) == staging.Relay {
-		name, replica, h.Run = "relay", 0, h.Relay
+		name = "relay"
+		replica = 0
+		h.Run = h.Relay
 	}
 	env := scenario.Env{
 		Incarnation: scenario.Incarnation(engine.NewIncarnation(name, replica, life, 0)),

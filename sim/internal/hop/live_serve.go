@@ -21,7 +21,8 @@ import (
 // serveLive does for `live run ./pkg` what only the test can do: see [staging.Serve]. Rules are its Go code, and runs in a
 // given order need its simulation.
 func (h Hop) serveLive(t *testing.T, from io.Reader, to io.Writer) error {
-	requests, responses := gob.NewDecoder(from), gob.NewEncoder(to)
+	requests := gob.NewDecoder(from)
+	responses := gob.NewEncoder(to)
 	world := sync.OnceValues(func() (scenario.World, error) { return h.World(t) })
 	for {
 		var request staging.Request

@@ -73,7 +73,8 @@ func (f *finder) findPipeline() error {
 			return err
 		}
 	}
-	f.d.Reads, f.w.Drained = f.ownTopics(), allCommitted(model.Audit(f.seen).Commits, f.d.Topic)
+	f.d.Reads = f.ownTopics()
+	f.w.Drained = allCommitted(model.Audit(f.seen).Commits, f.d.Topic)
 	return nil
 }
 
@@ -84,7 +85,8 @@ func stillWorking(h *model.History) bool {
 		program, topic string
 		partition      int32
 	}
-	next, owes := make(map[reader]int64), make(map[string]bool)
+	next := make(map[reader]int64)
+	owes := make(map[string]bool)
 	for i := range h.Events() {
 		e := &h.Events()[i]
 		program := props.HopOf(e.Proc)
@@ -97,7 +99,8 @@ func stillWorking(h *model.History) bool {
 			case e.Kind == model.Request:
 				next[at] = max(next[at], p.Offset)
 			case len(p.Records) > 0:
-				next[at], owes[program] = max(next[at], p.Records[len(p.Records)-1].Offset+1), true
+				next[at] = max(next[at], p.Records[len(p.Records)-1].Offset+1)
+				owes[program] = true
 			}
 		}
 	}

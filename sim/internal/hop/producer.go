@@ -41,7 +41,9 @@ func (h Hop) checkSource() error {
 // findListener is the end of findInput for a program that gets requests.
 func (f *finder) findListener() error {
 	t, _ := request.Parse(f.Request) // see checkSource
-	f.d.Topic, f.d.Request, f.w.Hop.Caller = model.HTTPRequests, t.String(), scenario.Caller{Requests: t.Names(), Retries: f.retries}
+	f.d.Topic = model.HTTPRequests
+	f.d.Request = t.String()
+	f.w.Hop.Caller = scenario.Caller{Requests: t.Names(), Retries: f.retries}
 	if !slices.ContainsFunc(f.seen.Events(), func(e model.Event) bool { return e.Op == model.Listens }) {
 		where := "any port"
 		if t.Port != "" {
@@ -77,10 +79,13 @@ func (f *finder) orderRequests() error {
 
 // accepts returns an error if a program has accepted no request in a run, or only the first of many.
 func accepts(h *model.History) error {
-	accepted, refused, first := 0, 0, ""
+	accepted := 0
+	refused := 0
+	first := ""
 	for n := range model.Notes(h, "answer") {
 		if nth, of := n.Event.InSequence(); n.Event.Outcome != model.Done {
-			refused, first = refused+1, cmp.Or(first, n.Event.Note)
+			refused = refused + 1
+			first = cmp.Or(first, n.Event.Note)
 		} else if nth == of {
 			accepted++
 		}

@@ -19,13 +19,15 @@ func (h Hop) processes() []scenario.Process {
 	if h.Pipeline != nil {
 		return h.pipelineProcesses()
 	}
-	program, relay := h, h
+	program := h
+	relay := h
 	if h.Request != "" {
 		program.Run = h.serving()
 	}
 	program.Run = withHealthCheck(program.Run, h.Health)
 	all := []scenario.Process{{Name: "program", Replicas: h.Replicas, Run: program.run}}
-	if relay.Run = h.Relay; h.Relay != nil {
+	relay.Run = h.Relay
+	if h.Relay != nil {
 		all = append(all, scenario.Process{Name: "relay", Replicas: 1, Run: relay.run})
 	}
 	return all
@@ -34,7 +36,8 @@ func (h Hop) processes() []scenario.Process {
 // pipelineProcesses is processes for several programs.
 func (h Hop) pipelineProcesses() (all []scenario.Process) {
 	for i, p := range h.Pipeline {
-		if h.Run = p.Run; i == 0 && h.Request != "" {
+		h.Run = p.Run
+		if i == 0 && h.Request != "" {
 			h.Run = h.serving()
 		}
 		h.Run = withHealthCheck(h.Run, p.Health)

@@ -21,7 +21,9 @@ func readingOf(h *model.History, program string) (topics, groups []string) {
 }
 
 func readingBy(h *model.History, such func(proc string) bool) (topics, groups []string) {
-	read, in, watched := make(map[string]bool), make(map[string]bool), make(map[string]bool)
+	read := make(map[string]bool)
+	in := make(map[string]bool)
+	watched := make(map[string]bool)
 	for i := range h.Events() {
 		e := &h.Events()[i]
 		if e.Kind != model.Request || !such(e.Proc) {

@@ -30,7 +30,8 @@ func SendRequests(ctx context.Context, t request.Template, dial request.Dial) {
 	busy := make(chan struct{}, requestsAtOnce)
 	send := func(a scenario.Ask) {
 		o := t.SendNext(dial, (*engine.Ask)(&a))
-		if env.Inbox.Answer(a, o); o != model.Done {
+		env.Inbox.Answer(a, o)
+		if o != model.Done {
 			time.Sleep(afterRefusal)
 		}
 		<-busy

@@ -42,19 +42,22 @@ func (f *finder) findRest() error { return f.findRestWith(nil) }
 
 // findRestWith is findRest. If drained is set, the run waits for that, and then for the longest rest.
 func (f *finder) findRestWith(drained func(*model.View) bool) error {
-	least, real := simulatedRest, f.seen.RealTime()
+	least := simulatedRest
+	real := f.seen.RealTime()
 	if real && f.seen.Events()[0].Note != model.JumpingClock {
 		least = realRest
 	}
 	least.Long = f.w.Hop.Health.Patience(cmp.Or(f.Rest, f.timing.Patience(least.Long)))
-	if f.w.Rest = least.Full(); real && f.Rest == 0 && drained == nil {
+	f.w.Rest = least.Full()
+	if real && f.Rest == 0 && drained == nil {
 		f.w.Rest = engine.Patience{Short: f.timing.UntilNextFlush(3 * least.Short), Long: least.Long, Expects: true}
 	}
 	joins := len(model.Requests(f.seen, "JoinGroup", "ConsumerGroupHeartbeat")) > 0
 	if f.Request == "" && (!joins || f.renewing != nil) && f.anyReplicas && f.Pipeline == nil { // each would read all partitions
 		f.w.Processes[0].Replicas = 1
 	}
-	f.w.Groups, f.w.Drained = f.lastingGroups(), drained
+	f.w.Groups = f.lastingGroups()
+	f.w.Drained = drained
 	if drained == nil {
 		f.w.Drained = func(*model.View) bool { return true }
 	}
@@ -69,7 +72,8 @@ func (f *finder) findRestWith(drained func(*model.View) bool) error {
 	}
 	seen := f.w.Rest.After(f.seen)
 	short := max(least.Short, (2 * max(seen.Pause, f.timing.Period)).Round(time.Second))
-	if f.d.Rest = least.Long; f.Rest == 0 {
+	f.d.Rest = least.Long
+	if f.Rest == 0 {
 		f.d.Rest = max(least.Long, 2*short)
 	}
 	f.w.Rest = engine.Patience{Short: min(short, f.d.Rest), Long: f.d.Rest, Expects: !seen.Owes()}

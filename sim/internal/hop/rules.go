@@ -58,7 +58,8 @@ func findUnprotected(b *claims.Behaviour, t *testing.T, w scenario.World) (err e
 	if b.Blind, err = test.Blind(context.Background()); err == nil {
 		b.Protection = test.Find(context.Background())
 	}
-	w.Hop.Judge.Blind, w.Hop.Judge.Protection = b.Blind, b.Protection
+	w.Hop.Judge.Blind = b.Blind
+	w.Hop.Judge.Protection = b.Protection
 	return err
 }
 
@@ -70,6 +71,7 @@ func withoutProgram(w scenario.World) scenario.World {
 		}
 		return nil
 	}}}
-	w.Drained, w.Rest = nil, engine.Patience{}
+	w.Drained = nil
+	w.Rest = engine.Patience{}
 	return w
 }

@@ -27,7 +27,8 @@ func (h *Hop) loadSamples() (err error) {
 	}
 	if err == nil {
 		h.source.Choose(h.Records)
-		h.Topic, err = h.source.Topic, h.source.Bind(h.source.Topic, h.schemas())
+		h.Topic = h.source.Topic
+		err = h.source.Bind(h.source.Topic, h.schemas())
 	}
 	return ofInput(err)
 }
@@ -45,7 +46,9 @@ func (f *finder) findSource() error {
 		return message.Wrongf("%s: a simulation has no files for the fault %q. Use `live exec --state FOLDER --with %s`", message.WithField, scenario.Wipe, scenario.Wipe)
 	}
 	f.sendLater()
-	f.w.Hop.Source, f.d.Joins, f.d.Entities = f.source, slices.Clone(f.source.Further), f.source.HasEntities()
+	f.w.Hop.Source = f.source
+	f.d.Joins = slices.Clone(f.source.Further)
+	f.d.Entities = f.source.HasEntities()
 	if f.d.Entities && f.Request != "" {
 		return message.Wrongf("%s is for records, and the input is HTTP requests", message.EntityField)
 	}
@@ -67,7 +70,8 @@ func (f *finder) findJoins() error {
 	written := make(map[string]bool)
 	for _, x := range model.Applied(model.Requests(f.seen, "Produce")) {
 		for _, p := range x.Request.Parts {
-			if written[p.Topic] = true; x.Request.Proc == engine.Feeder && p.Topic != f.d.Topic {
+			written[p.Topic] = true
+			if x.Request.Proc == engine.Feeder && p.Topic != f.d.Topic {
 				f.d.Joins = collection.Including(f.d.Joins, p.Topic)
 			}
 		}
@@ -97,10 +101,12 @@ func (h *Hop) findJoined(name string, run simulate.BaselinePlayer) (scenario.Wor
 		return w, b, err
 	}
 	for _, topic := range b.UnfedTopics {
-		join.Topic, join.Input = b.Topic, append(slices.Clip(join.Input), input.Samples{Topic: topic})
+		join.Topic = b.Topic
+		join.Input = append(slices.Clip(join.Input), input.Samples{Topic: topic})
 	}
 	if w, joined, err := join.findAsStated(name, run); err == nil {
-		*h, joined.CopiedTopics = join, b.UnfedTopics
+		*h = join
+		joined.CopiedTopics = b.UnfedTopics
 		return w, joined, nil
 	}
 	for _, note := range b.InputNotes() {

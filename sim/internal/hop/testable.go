@@ -37,7 +37,8 @@ func checkTestable(b claims.Behaviour) error {
 	if !b.UsesBaseline() && (len(b.Holdings) > 0 || len(b.UnfedTopics) == 0) { // otherwise it may be a join
 		return nil
 	}
-	fates, dead := b.Account(b.Baseline[0]).Records, 0
+	fates := b.Account(b.Baseline[0]).Records
+	dead := 0
 	for _, h := range b.Holdings {
 		if h.Role == props.Results && h.Unread != "" && (h.IDs || h.Stated != "" || !b.HasSink(claims.HasIDs)) {
 			return no("%s. %s", h.Unread, message.AddFormat)

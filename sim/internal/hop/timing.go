@@ -23,7 +23,8 @@ import (
 // DiscoverWith is find with another way to run a world without faults. It first takes the program for a quick one. If probes then show
 // that it collects records, it begins again, with the times that follow from that.
 func (h *Hop) DiscoverWith(name string, run simulate.BaselinePlayer) (scenario.World, claims.Behaviour, error) {
-	stated, usual := *h, usualRun{run: run}
+	stated := *h
+	usual := usualRun{run: run}
 	quick, b, err := h.findBy(name, usual.play)
 	if !h.canBeProbed(usual, b, err) {
 		return quick, b, err
@@ -41,20 +42,24 @@ func (h *Hop) DiscoverWith(name string, run simulate.BaselinePlayer) (scenario.W
 	omissions := omittedByProbes(found)
 	if why := h.whyTimingIsUnused(found.Timing); !found.IsSlow() || why.InGo != "" {
 		if why.InGo != "" && err == nil {
-			quick.Hop.Judge.TimingNote, b.TimingNote = &why, &why
+			quick.Hop.Judge.TimingNote = &why
+			b.TimingNote = &why
 		}
 		if err == nil && why.InGo == "" {
-			quick.Hop.Judge.TimingOmissions, b.TimingOmissions = omissions, omissions
+			quick.Hop.Judge.TimingOmissions = omissions
+			b.TimingOmissions = omissions
 		}
 		return quick, b, h.withProbes(err, found, why)
 	}
-	*h, h.timing = stated, found.Timing
+	*h = stated
+	h.timing = found.Timing
 	w, b, slowErr := h.findBy(name, run)
 	if err == nil {
 		w.Hop.QuickWaits = &scenario.EndWaits{Settle: quick.Hop.Settle, Rest: quick.Rest}
 	}
 	if slowErr == nil {
-		w.Hop.Judge.TimingOmissions, b.TimingOmissions = omissions, omissions
+		w.Hop.Judge.TimingOmissions = omissions
+		b.TimingOmissions = omissions
 	}
 	return w, b, slowErr
 }
@@ -71,7 +76,8 @@ func (u *usualRun) play(w scenario.World, pace simulate.Pace) (*model.History, e
 	h, err := u.run(w, pace)
 	u.failed = u.failed || err != nil
 	if pace == simulate.UsualPace && w.Input != nil && w.Hop.StartsLaterBy == 0 {
-		u.world, u.history = w, h
+		u.world = w
+		u.history = h
 	}
 	return h, err
 }
@@ -88,9 +94,12 @@ func (h Hop) canBeProbed(usual usualRun, b claims.Behaviour, err error) bool {
 func (h Hop) probeWorld(w scenario.World, topic string, p *probe.Probe) scenario.World {
 	h.Records = len(p.Arrivals)
 	w = (&simulate.Paces{World: w}).At(simulate.ProbePace)
-	w.Hop.Probe, w.Hop.Linger, w.Rest = p, 0, engine.Patience{}
+	w.Hop.Probe = p
+	w.Hop.Linger = 0
+	w.Rest = engine.Patience{}
 	w.Naming = NamingBy(h.reader())
-	w.Safety, w.Drained = p.Lasts+time.Minute, func(*model.View) bool { return false }
+	w.Safety = p.Lasts + time.Minute
+	w.Drained = func(*model.View) bool { return false }
 	w.Input = func(rng *rand.Rand) (all []scenario.Input) {
 		plan := h.plan(topic, schedule.Schedule{}, rng)
 		plan.Begin = simulate.BaselineInputBegins

@@ -32,8 +32,10 @@ func (h *Hop) findBy(name string, run simulate.BaselinePlayer) (scenario.World, 
 	}
 	later := h.laterFor(w, b)
 	try := func(by time.Duration) (Hop, scenario.World, claims.Behaviour, bool) {
-		h, later := stated, later
-		later.By, h.later = by, &later
+		h := stated
+		later := later
+		later.By = by
+		h.later = &later
 		w, b, err := h.findJoined(name, run)
 		return h, w, b, err == nil && !leavesWindowsOpen(b) && (!silent || !b.Baseline[0].TimedOut())
 	}
@@ -95,7 +97,9 @@ func (h *Hop) laterFor(w scenario.World, b claims.Behaviour) input.Later {
 // sendLater adds the later records to the input, if the hop has them.
 func (f *finder) sendLater() {
 	f.d.Windows = f.later != nil && f.d.ClaimsAny(claims.ExactlyOnce) // at least once allows a window to be written again
-	if f.source.Later, f.d.LaterRecords = f.later, f.later; f.later != nil && f.later.Uncommitted {
+	f.source.Later = f.later
+	f.d.LaterRecords = f.later
+	if f.later != nil && f.later.Uncommitted {
 		f.w.Classify = input.Classify
 	}
 }

@@ -27,10 +27,12 @@ func (h Hop) withImplied() Hop {
 		h.With = slices.DeleteFunc(slices.Clone(h.With), func(kind string) bool { return kind == schedule.AddsPartition })
 	}
 	if slices.Contains(h.With, Retries) {
-		h.retries, h.With = true, slices.DeleteFunc(slices.Clone(h.With), func(kind string) bool { return kind == Retries })
+		h.retries = true
+		h.With = slices.DeleteFunc(slices.Clone(h.With), func(kind string) bool { return kind == Retries })
 	}
 	if slices.Contains(h.Claims, claims.OncePerEvent) {
-		h.Claims, h.With = collection.Including(h.Claims, claims.ExactlyOnce), collection.Including(h.With, model.InputResent)
+		h.Claims = collection.Including(h.Claims, claims.ExactlyOnce)
+		h.With = collection.Including(h.With, model.InputResent)
 	}
 	return h
 }
@@ -63,7 +65,9 @@ func (h Hop) checkWith() error {
 // verdict.
 func (f *finder) addKinds() error {
 	if len(f.With) > 0 {
-		f.d.With, f.w.Input, f.w.Classify = f.With, f.shaped(f.d.Topic, f.timing.Stamp(schedule.Schedule{})), input.Classify
+		f.d.With = f.With
+		f.w.Input = f.shaped(f.d.Topic, f.timing.Stamp(schedule.Schedule{}))
+		f.w.Classify = input.Classify
 	}
 	return nil
 }

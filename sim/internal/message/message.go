@@ -107,13 +107,17 @@ func Wrongf(format string, args ...any) error {
 }
 
 func settingErrorf(format string, args ...any) *SettingError {
-	e, inExec := &SettingError{err: fmt.Errorf(format, args...)}, slices.Clone(args)
+	e := &SettingError{err: fmt.Errorf(format, args...)}
+	inExec := slices.Clone(args)
 	for i, arg := range args {
 		switch arg := arg.(type) {
 		case Words:
-			e.Setting, inExec[i] = cmp.Or(e.Setting, arg.Setting), arg.InExec
+			e.Setting = cmp.Or(e.Setting, arg.Setting)
+			inExec[i] = arg.InExec
 		case *SettingError:
-			e.Setting, e.Wrong, inExec[i] = cmp.Or(e.Setting, arg.Setting), e.Wrong || arg.Wrong, errors.New(arg.inExec)
+			e.Setting = cmp.Or(e.Setting, arg.Setting)
+			e.Wrong = e.Wrong || arg.Wrong
+			inExec[i] = errors.New(arg.inExec)
 		}
 	}
 	e.inExec = fmt.Errorf(format, inExec...).Error()

@@ -33,7 +33,8 @@ func (w World) noCrashLoop() props.Property {
 
 func crashLoops(h *model.History) []props.Broken {
 	var faulty time.Duration // until when a fault lasts
-	loops, found := make(map[string][]*model.Event), make(map[string][]*model.Event)
+	loops := make(map[string][]*model.Event)
+	found := make(map[string][]*model.Event)
 	for i := range h.Events() {
 		e := &h.Events()[i]
 		switch e.Kind {
@@ -55,7 +56,8 @@ func crashLoops(h *model.History) []props.Broken {
 			if e.Err != "" && e.At >= faulty {
 				loop = append(loop, e)
 			}
-			if loops[e.Proc] = loop; len(loop) > mostExits {
+			loops[e.Proc] = loop
+			if len(loop) > mostExits {
 				found[e.Proc] = loop
 			}
 		}

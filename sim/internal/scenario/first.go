@@ -32,12 +32,14 @@ func (w World) FirstRows(all []Input) *serve.FirstRows {
 	if w.Hop.FirstRows == nil {
 		return nil
 	}
-	file, seen := *w.Hop.FirstRows, map[string]bool{"": true}
+	file := *w.Hop.FirstRows
+	seen := map[string]bool{"": true}
 	first, _ := strconv.Atoi(rows.ID(w.Rows.First))
 	for _, in := range all {
 		if id := ownID(w.Identify, in); !seen[id] {
 			number, _ := strconv.Atoi(id) // only {n} depends on it
-			seen[id], file.Each = true, append(file.Each, func(text string) string { return input.Fill(text, id, number-first) })
+			seen[id] = true
+			file.Each = append(file.Each, func(text string) string { return input.Fill(text, id, number-first) })
 		}
 	}
 	if file.Each == nil {

@@ -127,7 +127,8 @@ func (w World) Profile() policy.ProgramProfile {
 	}
 	p := w.Hop.Judge.Profile
 	p.Delivery = w.Hop.Judge.Delivery
-	p.IdleTimeouts, p.Health = w.Rest, w.Hop.Health
+	p.IdleTimeouts = w.Rest
+	p.Health = w.Hop.Health
 	return p
 }
 

@@ -43,7 +43,8 @@ func (c Caller) begin(n int) (first string, s engine.Sequence) {
 
 // Route returns t with each input of [model.HTTPRequests] as a request to the first process.
 func (w World) Route(t Traffic) Traffic {
-	routed, identify := Traffic{Asks: slices.Clip(t.Asks), Lookups: t.Lookups}, w.Identify
+	routed := Traffic{Asks: slices.Clip(t.Asks), Lookups: t.Lookups}
+	identify := w.Identify
 	for _, in := range t.Inputs {
 		if in.Topic != model.HTTPRequests {
 			routed.Inputs = append(routed.Inputs, in)

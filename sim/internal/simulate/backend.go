@@ -76,7 +76,9 @@ func (b *Backend) Play(_ context.Context, spec policy.RunSpec) policy.Run {
 		run.Err = err
 		return run
 	}
-	run.History, run.Broken, run.BackendData = res.History, res.Broken, res
+	run.History = res.History
+	run.Broken = res.Broken
+	run.BackendData = res
 	if spec.MustWait { // the policy compares its findings with those from Judge, so they need that order
 		run.Findings = b.Judge(run)
 	} else {

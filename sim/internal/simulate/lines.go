@@ -10,10 +10,12 @@ import (
 
 // BaselineOf returns s without its faults, or if it has none, with the usual input.
 func BaselineOf(s schedule.Schedule) (_ schedule.Schedule, differs bool) {
-	if differs = len(s.Faults) > 0 || s.Input != ""; len(s.Faults) == 0 {
+	differs = len(s.Faults) > 0 || s.Input != ""
+	if len(s.Faults) == 0 {
 		s.Input = ""
 	}
-	s.Faults, s.Digest = nil, ""
+	s.Faults = nil
+	s.Digest = ""
 	return s, differs
 }
 

@@ -32,7 +32,8 @@ func Ordered(all []scenario.Input, partitions int, identify tap.Identify, order 
 	if !known {
 		return SlowPace.Of(all, partitions)
 	}
-	ids, turn := make([]string, len(all)), make(map[string]int)
+	ids := make([]string, len(all))
+	turn := make(map[string]int)
 	for i, in := range all {
 		id, _ := identify(tap.Raw{Topic: in.Topic, Key: in.Key, Value: in.Value, Headers: in.Headers})
 		if id != "" && in.Kind != model.InputAborted {
@@ -43,10 +44,13 @@ func Ordered(all []scenario.Input, partitions int, identify tap.Identify, order 
 	for rank, id := range slices.Sorted(maps.Keys(turn)) {
 		turn[id] = slices.Index(order, rank)
 	}
-	turns, places, last := make([]int, len(all)), make([]int, len(all)), make(map[int]int)
+	turns := make([]int, len(all))
+	places := make([]int, len(all))
+	last := make(map[int]int)
 	for i, in := range all {
 		last[partition(in)] = max(last[partition(in)], turn[ids[i]])
-		turns[i], places[i] = last[partition(in)], i
+		turns[i] = last[partition(in)]
+		places[i] = i
 	}
 	slices.SortStableFunc(places, func(a, b int) int { return cmp.Compare(turns[a], turns[b]) })
 	ordered := make([]scenario.Input, len(all))

@@ -27,7 +27,8 @@ func noteOwnFailure(err error) error {
 // WatchOwnFailures returns the result of some runs. It also returns an error if the test has panicked, failed or skipped meanwhile. A fake that
 // reports an error may have answered wrongly too, so those runs say nothing about the program.
 func WatchOwnFailures[T any](t *testing.T, play func() (T, error)) (result T, err error) {
-	outer, failedBefore := ownFailure, t.Failed()
+	outer := ownFailure
+	failedBefore := t.Failed()
 	ownFailure = nil
 	defer func() {
 		ownFailure = outer

@@ -71,10 +71,14 @@ func PacesFor(w scenario.World, s schedule.Schedule) (p *Paces, name string, err
 }
 
 func (p *Paces) At(pace Pace) scenario.World {
-	w, draw := p.World, p.World.Input
-	w.Hop.Judge, w.Hop.Rules, w.Rest.Expects = nil, nil, true // no judge repeats these runs
+	w := p.World
+	draw := p.World.Input
+	w.Hop.Judge = nil
+	w.Hop.Rules = nil
+	w.Rest.Expects = true // no judge repeats these runs with a longer rest
 	if pace != UsualPace {
-		w.Processes, w.Topics = slices.Clone(w.Processes), slices.Clone(w.Topics)
+		w.Processes = slices.Clone(w.Processes)
+		w.Topics = slices.Clone(w.Topics)
 		w.Processes[0].Replicas = 1
 		for i := range w.Topics {
 			w.Topics[i].Configs = nil // nothing is removed before it is read

@@ -15,8 +15,10 @@ import (
 
 // PlayForRules is [run.Play] for a world with rules. If the run comes to rest, it passes what rules see to use.
 func PlayForRules(t *testing.T, w scenario.World, s schedule.Schedule, use func(protect.End) error) (*run.Result, error) {
-	world, kept := worldForRun(w, s), new(collect.Collector)
-	if world.Keeper = kept; w.Hop.StartFakes != nil {
+	world := worldForRun(w, s)
+	kept := new(collect.Collector)
+	world.Keeper = kept
+	if w.Hop.StartFakes != nil {
 		world.Outside = func() any { return w.Hop.StartFakes(kept) }
 	}
 	res, err := playWorld(t, world, s)

@@ -46,7 +46,8 @@ func Run(t *testing.T, w scenario.World, s schedule.Schedule) (*Result, error) {
 }
 
 func runAndJudge(t *testing.T, w scenario.World, s schedule.Schedule) (*Result, error) {
-	if w = w.WithDefaults(); w.Hop.Judge != nil && w.Input != nil {
+	w = w.WithDefaults()
+	if w.Hop.Judge != nil && w.Input != nil {
 		return runHop(t, w, s)
 	}
 	res, err := runOnce(t, w, s)

@@ -24,7 +24,8 @@ func playWorld(t *testing.T, w run.World, s schedule.Schedule) (*run.Result, err
 
 // worldForRun returns what one run under s needs of w. Call it on the result of [scenario.World.WithDefaults].
 func worldForRun(w scenario.World, s schedule.Schedule) run.World {
-	timing, waits := policy.TimingOf(s), w.EndWaitsFor(s)
+	timing := policy.TimingOf(s)
+	waits := w.EndWaitsFor(s)
 	r := run.World{
 		Name: w.Name, Groups: w.Groups, Procs: w.Procs(),
 		Traffic: func() (run.Traffic, error) { return trafficForRun(w, s) },
