@@ -50,10 +50,11 @@ func (h Hop) Find(name string, run func(World) (*model.History, error)) (f Found
 //
 // For Hopcheck's commands.
 func (h Hop) FindPaced(name string, run func(World, Pace) (*model.History, error)) (f FoundHop, err error) {
-	stated := h.internal()
-	w, b, err := stated.DiscoverWith(name, func(w scenario.World, pace Pace) (*model.History, error) { return run(publicWorld(w), pace) })
+	play := func(w scenario.World, pace Pace) (*model.History, error) { return run(publicWorld(w), pace) }
+	found, err := h.internal().DiscoverWith(name, play)
+	b := found.Behaviour
 	f = FoundHop{
-		World: publicWorld(w), Topic: b.Topic, Group: b.Group, Delivery: b.Delivery, Sinks: b.SinksWithoutPaths(),
+		World: publicWorld(found.World), Topic: b.Topic, Group: b.Group, Delivery: b.Delivery, Sinks: b.SinksWithoutPaths(),
 		Claims: make(map[string]Claim), Holdings: b.Holdings, Runs: b.Baseline, ordered: b.HasOrder,
 	}
 	for _, note := range b.InputNotes() {

@@ -30,31 +30,31 @@ func World(t testing.TB, w scenario.World, opts Options) {
 	t.Helper()
 	defer run.Unsteady()
 	if tt := frameOf(t); tt != nil {
-		e := beginTest(tt)
-		defer e.stop()
-		e.check(w, opts)
+		test := beginTest(tt)
+		defer test.stop()
+		test.check(w, opts)
 	}
 }
 
 // check runs a campaign, and ends the test with its conclusion.
-func (e *watchedTest) check(w scenario.World, opts Options) {
-	e.t.Helper()
-	t, c, ok := prepare(e.t, w, opts)
+func (test *watchedTest) check(w scenario.World, opts Options) {
+	test.t.Helper()
+	t, c, ok := prepare(test.t, w, opts)
 	if !ok {
 		return
 	}
 	c.takeShort()
 	c.Tally = w.NewTally()
-	e.helpIfAsked(c)
-	e.c = c
-	e.saveShard(t, nil)
+	test.helpIfAsked(c)
+	test.c = c
+	test.saveShard(t, nil)
 	forgetPictures(w.Name)
 	c.Saved = loadSaved(t, w)
 	if c.seedOfFlags() == nil { // a seed must give the same schedules in the same order
 		c.First = campaign.LoadFailedCells(pages, w.Name)
 	}
 	var report *campaign.Report
-	e.must(func() (err error) {
+	test.must(func() (err error) {
 		report, err = c.runOnCores(t)
 		return err
 	})
@@ -64,23 +64,23 @@ func (e *watchedTest) check(w scenario.World, opts Options) {
 		return report
 	}
 	defer halt.Keep(func(cut *halt.Error) any { return concluded(cut) })()
-	e.must(func() error {
+	test.must(func() error {
 		if err := c.RunAfterPass(t, report); err != nil && halt.In(err) == nil {
 			return err
 		}
-		return e.accept(concluded(halt.Cause()))
+		return test.accept(concluded(halt.Cause()))
 	})
-	e.publish(t, report)
+	test.publish(t, report)
 }
 
 // publish saves and prints a report, and fails t unless it has held.
-func (e *watchedTest) publish(t testing.TB, report *campaign.Report) {
+func (test *watchedTest) publish(t testing.TB, report *campaign.Report) {
 	t.Helper()
-	e.saveShard(t, report)
+	test.saveShard(t, report)
 	if err := errors.Join(report.SaveFailedCells(pages), report.SaveProblems(pages)); err != nil {
 		t.Logf("hopcheck: %v", err)
 	}
-	e.c.end(t, report)
+	test.c.end(t, report)
 }
 
 // prepare returns the campaign that options and flags ask for. It returns false if there is none to run, because a
@@ -137,14 +137,14 @@ func Hop(t testing.TB, h hop.Hop, opts Options) {
 		h.Describe(tt, path, func() (staging.Description, error) { return DescribeOptions(opts) })
 		return
 	}
-	e := beginTest(tt)
-	defer e.stop()
+	test := beginTest(tt)
+	defer test.stop()
 	var w scenario.World
-	e.must(func() (err error) {
-		w, _, err = h.Discover(tt)
+	test.must(func() (err error) {
+		w, err = h.World(tt)
 		return err
 	})
-	e.check(w, opts)
+	test.check(w, opts)
 }
 
 // Explore is sim.Explore: it runs every schedule with up to so many faults, and fails t as [World] does.
@@ -155,19 +155,19 @@ func Explore(t testing.TB, w scenario.World, faults int, opts Options) {
 	if !ok {
 		return
 	}
-	e := watchTest(tt)
-	defer e.stop()
+	test := watchTest(tt)
+	defer test.stop()
 	forgetPictures(w.Name)
 	c.Saved = loadSaved(tt, w)
 	whole := campaign.Campaign{World: w, Seed: c.Seed, Rapid: c.Rapid, Tally: w.NewTally(), IsExploration: true}
 	c.Tally = whole.Tally
 	var x *campaign.Explored
-	e.must(func() (err error) {
+	test.must(func() (err error) {
 		if x, err = c.Explore(tt, faults); err != nil {
 			return err
 		}
 		x.Conclusion = whole.Conclude(&x.Report)
-		return e.accept(&x.Report)
+		return test.accept(&x.Report)
 	})
 	testCampaign{whole}.end(t, &x.Report)
 	t.Log("hopcheck: " + x.Says())

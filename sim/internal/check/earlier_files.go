@@ -20,16 +20,16 @@ import (
 var processBegan = time.Now().Add(-20 * time.Millisecond)
 
 // forgetEarlier leaves no result of an earlier go test that could be taken for a new one, even after SIGKILL.
-func (e *watchedTest) forgetEarlier() {
+func (test *watchedTest) forgetEarlier() {
 	if *replayFlag != "" || workerpool.ParentPoolIfWorker() != nil {
 		return
 	}
-	forgetPictures(scenario.NameOf(e.t))
+	forgetPictures(scenario.NameOf(test.t))
 	for _, ending := range []string{".html", ".json", ".log"} {
-		removeIfOld(filepath.Join(pages, scenario.NameOf(e.t)+interruptedEnding+ending))
-		removeIfOld(filepath.Join(pages, scenario.NameOf(e.t)+reportEnding+ending))
+		removeIfOld(filepath.Join(pages, scenario.NameOf(test.t)+interruptedEnding+ending))
+		removeIfOld(filepath.Join(pages, scenario.NameOf(test.t)+reportEnding+ending))
 	}
-	e.saveUntested(e.t, "it ended without a verdict: see its log")
+	test.saveUntested(test.t, "it ended without a verdict: see its log")
 }
 
 // A test may fail before it calls Hopcheck, so its earlier results go before any test begins.

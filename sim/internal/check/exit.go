@@ -43,8 +43,8 @@ func mustSaveShard(folder string, r shard.Result) {
 
 // beforeExit corrects the saved results by the exit status of this process.
 func beforeExit(status int) {
-	for _, e := range standing { // it has called os.Exit, as log.Fatal does
-		e.withdraw(printer{e.t})
+	for _, test := range standing { // it has called os.Exit, as log.Fatal does
+		test.withdraw(printer{test.t})
 	}
 	resultTellsFailure := slices.Contains(slices.Collect(maps.Values(shardHasHeld)), false)
 	if exitMark != "" && (status == 0 || resultTellsFailure) {

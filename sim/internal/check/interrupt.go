@@ -34,20 +34,20 @@ type watchedTest struct {
 
 // beginTest is [watchTest] for a test with a campaign. It replaces the results of earlier tests.
 func beginTest(t *testing.T) *watchedTest {
-	e := watchTest(t)
-	e.c.Shard = shardFlag
-	e.nth = begun[t] + 1
-	e.forgetEarlier()
-	return e
+	test := watchTest(t)
+	test.c.Shard = shardFlag
+	test.nth = begun[t] + 1
+	test.forgetEarlier()
+	return test
 }
 
 // watchTest watches for signals and for the time limit, until stop is called.
 func watchTest(t *testing.T) *watchedTest {
-	e := &watchedTest{t: t, stop: func() {}}
+	test := &watchedTest{t: t, stop: func() {}}
 	if workerpool.ParentPoolIfWorker() != nil {
-		return e
+		return test
 	}
-	e.watchEnd()
+	test.watchEnd()
 	ctx, unnotify := halt.OnSignal()
 	cancel := func() {}
 	margin := reportMargin()
@@ -56,12 +56,12 @@ func watchTest(t *testing.T) *watchedTest {
 	}
 	unwatch := halt.Watch(ctx, margin/3, func(cut *halt.Error, soFar any) {
 		if report, begun := soFar.(*campaign.Report); begun {
-			e.publish(printer{t}, report)
+			test.publish(printer{t}, report)
 		} else {
-			e.fail(printer{t}, cut)
+			test.fail(printer{t}, cut)
 		}
 	})
-	e.stop = func() {
+	test.stop = func() {
 		if cut := halt.Of(ctx); cut != nil {
 			_ = flag.Set("test.failfast", "true") // no further test begins
 			if !t.Failed() {
@@ -72,21 +72,21 @@ func watchTest(t *testing.T) *watchedTest {
 		cancel()
 		unnotify()
 	}
-	return e
+	return test
 }
 
 func testFlag(name string) string { return flag.Lookup("test." + name).Value.String() }
 
 // fail ends a test whose campaign has no report.
-func (e *watchedTest) fail(t testing.TB, err error) {
+func (test *watchedTest) fail(t testing.TB, err error) {
 	t.Helper()
 	if cut := halt.In(err); cut != nil {
-		report := &campaign.Report{World: e.c.World.Name, Interrupted: cut}
-		report.Conclusion = e.c.Conclude(report)
-		e.publish(t, report)
+		report := &campaign.Report{World: test.c.World.Name, Interrupted: cut}
+		report.Conclusion = test.c.Conclude(report)
+		test.publish(t, report)
 		return
 	}
-	e.saveUntested(t, err.Error())
+	test.saveUntested(t, err.Error())
 	if harness.In(err) != nil {
 		err = fmt.Errorf("%w: %w", verdict.ErrNotTested, err)
 	}

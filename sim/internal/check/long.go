@@ -66,20 +66,20 @@ func passedOver(t *testing.T) bool {
 }
 
 // helpIfAsked ends the test after its work for a campaign, if this process is a worker.
-func (e *watchedTest) helpIfAsked(c testCampaign) {
+func (test *watchedTest) helpIfAsked(c testCampaign) {
 	c.WorkerPool = workerpool.ParentPoolIfWorker()
 	if c.WorkerPool == nil {
 		return
 	}
-	if !e.t.Failed() { // otherwise it could not tell whether a run has failed it
-		testbinary.CleanUpLast(e.t, func(panicked bool) {
-			if panicked || e.t.Failed() {
+	if !test.t.Failed() { // otherwise it could not tell whether a run has failed it
+		testbinary.CleanUpLast(test.t, func(panicked bool) {
+			if panicked || test.t.Failed() {
 				c.WorkerPool.TestHasFailed()
 			}
 		})
-		c.RunAsWorker(e.t)
+		c.RunAsWorker(test.t)
 	}
-	e.t.SkipNow()
+	test.t.SkipNow()
 }
 
 // runOnCores is [campaign.Campaign.Run] with more processes and a progress line, if the campaign is long.

@@ -24,11 +24,11 @@ import (
 var reportFlag = flag.String("hopcheck.report", "", "folder in which each test writes its report, as a page, a log and JSON")
 
 // saveUntested writes the files of a test without a report. So no merge passes without it.
-func (e *watchedTest) saveUntested(t testing.TB, why string) {
+func (test *watchedTest) saveUntested(t testing.TB, why string) {
 	t.Helper()
-	r := &campaign.Report{World: e.c.World.Name, Conclusion: new(campaign.Conclusion)}
+	r := &campaign.Report{World: test.c.World.Name, Conclusion: new(campaign.Conclusion)}
 	r.Conclusion.Status, r.Conclusion.Reason = verdict.Facts{Untestable: why}.Decide()
-	e.saveShard(t, r)
+	test.saveShard(t, r)
 	saveReport(t, &report.Result{Title: t.Name(), Kind: report.Unknown, Verdict: fmt.Sprintf("%s: %s", verdict.NotTested, why)}, r)
 }
 

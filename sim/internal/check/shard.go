@@ -13,18 +13,18 @@ import (
 )
 
 // saveShard writes the result of a shard. If report is nil, the file marks it as unfinished.
-func (e *watchedTest) saveShard(t testing.TB, report *campaign.Report) {
+func (test *watchedTest) saveShard(t testing.TB, report *campaign.Report) {
 	t.Helper()
-	if e.c.Shard.Of() == 1 || *reportFlag == "" || *replayFlag != "" || workerpool.ParentPoolIfWorker() != nil {
+	if test.c.Shard.Of() == 1 || *reportFlag == "" || *replayFlag != "" || workerpool.ParentPoolIfWorker() != nil {
 		return
 	}
 	name := testPackage() + "." + scenario.NameOf(t)
-	if e.nth > 1 {
-		name += fmt.Sprint("-", e.nth)
+	if test.nth > 1 {
+		name += fmt.Sprint("-", test.nth)
 	}
-	result := e.c.ShardResult(name, report, nil)
-	if e.c.World.Name != "" {
-		result.Build = e.c.describeBuild()
+	result := test.c.ShardResult(name, report, nil)
+	if test.c.World.Name != "" {
+		result.Build = test.c.describeBuild()
 		result.Sources = testSources()
 	}
 	shardHasHeld[name] = result.Verdict == shard.Held

@@ -15,27 +15,27 @@ import (
 // This file keeps a verdict from a Go test that fails by itself: during a run, between runs, or after its campaign.
 
 // must ends the test without a verdict if a step returns an error, panics, or ends the goroutine.
-func (e *watchedTest) must(step func() error) {
-	e.t.Helper()
+func (test *watchedTest) must(step func() error) {
+	test.t.Helper()
 	var err error
 	defer func() {
-		e.t.Helper()
+		test.t.Helper()
 		if err != nil {
-			e.fail(e.t, err)
+			test.fail(test.t, err)
 		}
 	}()
 	harness.Watch(harness.AnyCode, func(failure error) { err = failure }, func() { err = step() })
 }
 
 // accept returns an error if a report has held, although the Go test has failed.
-func (e *watchedTest) accept(r *campaign.Report) error {
+func (test *watchedTest) accept(r *campaign.Report) error {
 	if r.Conclusion.Status != verdict.Held {
 		return nil
 	}
-	if e.t.Failed() {
+	if test.t.Failed() {
 		return harness.Failed(simulate.GoTestPart, errors.New("t.Error was called: see its log"))
 	}
-	standing[e.t] = e
+	standing[test.t] = test
 	return nil
 }
 
@@ -43,20 +43,20 @@ func (e *watchedTest) accept(r *campaign.Report) error {
 var standing = make(map[*testing.T]*watchedTest)
 
 // watchEnd takes the verdict back if the Go test does not end well.
-func (e *watchedTest) watchEnd() {
-	delete(standing, e.t)
-	testbinary.CleanUpLast(e.t, func(panicked bool) {
-		if held := standing[e.t]; held != nil && (panicked || e.t.Failed()) {
-			held.withdraw(e.t)
+func (test *watchedTest) watchEnd() {
+	delete(standing, test.t)
+	testbinary.CleanUpLast(test.t, func(panicked bool) {
+		if held := standing[test.t]; held != nil && (panicked || test.t.Failed()) {
+			held.withdraw(test.t)
 		}
-		delete(standing, e.t)
+		delete(standing, test.t)
 	})
 }
 
 // withdraw replaces the results of a test that has held.
-func (e *watchedTest) withdraw(t testing.TB) {
+func (test *watchedTest) withdraw(t testing.TB) {
 	err := harness.Failed(simulate.GoTestPart, errors.New("it has failed after its campaign, so that verdict does not count: see its log"))
-	e.saveUntested(t, err.Error())
+	test.saveUntested(t, err.Error())
 	text := fmt.Sprintf("%s: %v", verdict.NotTested, err)
 	Summarize(t.Name(), text)
 	t.Log(text)

@@ -29,7 +29,7 @@ const AllOrNothing Claim = "all or nothing"
 // Claims returns all claims about records. [SameState] is not among them, since not every program has values.
 func Claims() []Claim { return []Claim{AtLeastOnce, AtMostOnce, ExactlyOnce, InOrder, LatestWins} }
 
-func AllClaims() []Claim { return append(Claims(), SameState, OncePerEvent, AllOrNothing) }
+func All() []Claim { return append(Claims(), SameState, OncePerEvent, AllOrNothing) }
 
 // SameTotals is [SameState] for sinks without IDs. It is claimed by default if one of them is a table: that each ID is
 // in an inbox says nothing about a balance.
@@ -49,7 +49,7 @@ const tablesReadable Claim = "tables readable"
 
 func claimOf(hop string, c Claim) Claim { return Claim(hop+": ") + c }
 
-func ClaimNames(claims []Claim) (names []string) {
+func Names(claims []Claim) (names []string) {
 	for _, c := range claims {
 		names = append(names, string(c))
 	}

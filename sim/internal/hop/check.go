@@ -29,7 +29,7 @@ func (h Hop) check() error {
 		return message.Wrongf("%s is %v: want 1s to 24h", message.OutageField, h.Outage)
 	}
 	for _, c := range h.Claims {
-		if all := claims.AllClaims(); !slices.Contains(all, c) {
+		if all := claims.All(); !slices.Contains(all, c) {
 			return message.Wrongf("%s: no claim is %q; there are %q", message.ClaimsField, c, all)
 		}
 	}

@@ -1,5 +1,10 @@
 // Package hop makes a world of a [Hop], of which the user may have stated only the program. Discovery runs the program without
-// faults, to find out what it reads and writes. Start at discover.go.
+// faults, to find out what it reads and writes. Start at discover.go. Its four steps play their runs by discovery_runs.go:
+//
+//  1. step_input.go runs the program without records, and finds where it takes its input.
+//  2. step_end.go runs it with records, and finds when it is done with them.
+//  3. step_output.go plays the baseline runs, and finds the sinks.
+//  4. step_shapes.go adds the input that only a campaign has, such as a flood.
 //
 // Where a change goes:
 //

@@ -9,27 +9,28 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/bounded"
 )
 
-// readFirstRows reads the file of [Hop].FirstRows.
-func (f *finder) readFirstRows() error {
-	if f.FirstRows == "" {
-		return nil
+// readFirstRows reads the file of Hop.FirstRows. It returns nil if there is none.
+func (h Hop) readFirstRows() (*serve.FirstRows, error) {
+	if h.FirstRows == "" {
+		return nil, nil
 	}
-	content, err := bounded.ReadFile(f.FirstRows, bounded.Settings)
+	content, err := bounded.ReadFile(h.FirstRows, bounded.Settings)
 	if err != nil {
-		return message.Wrongf("%s: %w", message.FirstRowsField, err)
+		return nil, message.Wrongf("%s: %w", message.FirstRowsField, err)
 	}
 	text := string(content)
 	if input.Fill(text, rows.ID(0), 0) == input.Fill(text, rows.ID(1), 1) {
-		return message.Wrongf("%s: %s has no {id}, {uuid}, {int} or {n}. Put rows that are the same for all input into the schema", message.FirstRowsField, f.FirstRows)
+		return nil, message.Wrongf("%s: %s has no {id}, {uuid}, {int} or {n}. Put rows that are the same for all input into the schema",
+			message.FirstRowsField, h.FirstRows)
 	}
-	f.w.Hop.FirstRows = &serve.FirstRows{File: f.FirstRows, Text: text}
-	return nil
+	return &serve.FirstRows{File: h.FirstRows, Text: text}, nil
 }
 
-// readObjects reads the folder of [Hop].Objects.
-func (f *finder) readObjects() (err error) {
-	if f.w.First, err = engine.FirstObjects(f.Objects); err != nil {
-		return message.Wrongf("%s: %w", message.ObjectsField, err)
+// readObjects reads the folder of Hop.Objects.
+func (h Hop) readObjects() (*engine.First, error) {
+	first, err := engine.FirstObjects(h.Objects)
+	if err != nil {
+		return nil, message.Wrongf("%s: %w", message.ObjectsField, err)
 	}
-	return nil
+	return first, nil
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/input"
+	"github.com/hopcheck/hopcheck/sim/internal/claims"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/harness"
 )
@@ -22,14 +23,14 @@ type triedFlood struct {
 
 // tryFlood makes the records of one flood. Hop.Record may have a fixed list: it may panic after the records of a usual run, or later by
 // an index that is out of range. Any other panic is a failure of the test.
-func (f *finder) tryFlood() (flood triedFlood, _ error) {
-	if f.flood == 0 || f.d.Rest > 0 || f.d.Entities { // no run has one
+func (h Hop) tryFlood(b claims.Behaviour) (flood triedFlood, _ error) {
+	if h.flood == 0 || b.Rest > 0 || b.Entities { // no run has one
 		return flood, nil
 	}
-	plain := f.Hop
+	plain := h
 	plain.With = nil
 	plain.makesWholeFloods = true
-	plan := plain.plan(f.d.Topic, schedule.Schedule{Input: schedule.Flood}, rand.New(rand.NewPCG(1, 1)))
+	plan := plain.plan(b.Topic, schedule.Schedule{Input: schedule.Flood}, rand.New(rand.NewPCG(1, 1)))
 	record := plan.Record
 	plan.Record = func(n int) engine.Input {
 		made := record(n)
@@ -45,7 +46,7 @@ func (f *finder) tryFlood() (flood triedFlood, _ error) {
 	}
 	mistake, _ := errors.AsType[runtime.Error](err)
 	isPastList := mistake != nil && strings.Contains(mistake.Error(), "out of range")
-	isAfterUsualRun := flood.records >= f.Records && flood.records <= f.Records+input.ExtraIDs(f.With)
+	isAfterUsualRun := flood.records >= h.Records && flood.records <= h.Records+input.ExtraIDs(h.With)
 	if !isPastList && !isAfterUsualRun {
 		return flood, fmt.Errorf("%w\nThat was record %d of a flood. If there are no more, set Hop.Records", err, flood.records+1)
 	}
@@ -62,16 +63,16 @@ func (f triedFlood) warning(usual int) string {
 }
 
 // whyNoFlood returns the setting of the hop that rules out a flood, or "". canMake says that a saved schedule can still have one.
-func (f *finder) whyNoFlood(tried triedFlood) (why string, canMake bool) {
-	limits := func(setting string) bool { return f.Config[setting] != "" && f.Config[setting] != "-1" }
+func (h Hop) whyNoFlood(b claims.Behaviour, tried triedFlood) (why string, canMake bool) {
+	limits := func(setting string) bool { return h.Config[setting] != "" && h.Config[setting] != "-1" }
 	switch {
-	case f.d.Rest > 0 || f.d.Entities: // the policy names the reason
+	case b.Rest > 0 || b.Entities: // the policy names the reason
 		return "", false
-	case f.flood == 0:
+	case h.flood == 0:
 		return "Hop.Records says how many records a run has", false
-	case tried.records <= f.Records && tried.end != "":
+	case tried.records <= h.Records && tried.end != "":
 		return "Hop.Record makes too few records (" + tried.end + ")", false
-	case tried.records <= f.Records:
+	case tried.records <= h.Records:
 		return "Hop.Record makes too large records", false
 	case limits("retention.bytes") || limits("max.message.bytes"):
 		return "Hop.Config limits the bytes of the topic", true

@@ -10,6 +10,7 @@ import (
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/internal/claims"
 	"github.com/hopcheck/hopcheck/sim/internal/dates"
 	"github.com/hopcheck/hopcheck/sim/internal/message"
 	"github.com/hopcheck/hopcheck/sim/internal/scenario"
@@ -19,15 +20,15 @@ import (
 )
 
 // futureDates returns the times in the input that have not come when their records arrive.
-func (f *finder) futureDates() []dates.Date {
-	if f.seen == nil || f.seen.RealTime() {
+func futureDates(runs *discoveryRuns, f Found) []dates.Date {
+	if runs.last == nil || runs.last.RealTime() {
 		return nil
 	}
-	all := dates.In("the request", f.Request)
-	reader := f.reader()
-	now := f.w.Begins()
-	for _, first := range f.paces.FirstInput {
-		if arrives := f.w.Begins().Add(first.At); arrives.After(now) {
+	all := dates.In("the request", f.Hop.Request)
+	reader := f.Hop.reader()
+	now := f.World.Begins()
+	for _, first := range runs.paces.FirstInput {
+		if arrives := f.World.Begins().Add(first.At); arrives.After(now) {
 			now = arrives
 		}
 		for _, in := range engine.WithRelated(engine.Input(first)) {
@@ -38,7 +39,7 @@ func (f *finder) futureDates() []dates.Date {
 			}
 		}
 	}
-	if f.Date.IsZero() { // times of that year were made for a simulation, or by its clock
+	if f.Hop.Date.IsZero() { // times of that year were made for a simulation, or by its clock
 		now = scenario.FirstDate.AddDate(1, 0, 0)
 	}
 	return dates.Latest(slices.DeleteFunc(all, func(d dates.Date) bool { return !d.Time.After(now) || !justAfter(d).Before(scenario.LastDate) }))
@@ -48,16 +49,16 @@ func (f *finder) futureDates() []dates.Date {
 func justAfter(d dates.Date) time.Time { return d.Time.Truncate(time.Minute).Add(time.Minute) }
 
 // aboutFuture says that d has not come, what follows from that, and what to set.
-func (f *finder) aboutFuture(d dates.Date, follows string) string {
+func aboutFuture(w scenario.World, d dates.Date, follows string) string {
 	return fmt.Sprintf("the input has the time %s (in %s), which lies in the future: the simulation begins at %s.%s To test at that time, set %s:\n"+
-		"  Date: time.Date(%s, %d, %d, 0, 0, time.UTC),", d.Text, d.Field, f.w.Begins().Format(time.RFC3339), follows, message.DateField,
+		"  Date: time.Date(%s, %d, %d, 0, 0, time.UTC),", d.Text, d.Field, w.Begins().Format(time.RFC3339), follows, message.DateField,
 		justAfter(d).Format("2006, 1, 2"), justAfter(d).Hour(), justAfter(d).Minute())
 }
 
 // withFuture adds input from the future to an error, as a possible cause.
-func (f *finder) withFuture(err error) error {
-	if all := f.futureDates(); len(all) > 0 && all[0].Sure {
-		return message.Errorf("%w\n%s", err, f.aboutFuture(all[0], ""))
+func withFuture(err error, runs *discoveryRuns, f Found) error {
+	if all := futureDates(runs, f); len(all) > 0 && all[0].Sure {
+		return message.Errorf("%w\n%s", err, aboutFuture(f.World, all[0], ""))
 	}
 	return err
 }
@@ -77,45 +78,49 @@ func datesToTry(all []dates.Date) []dates.Date {
 }
 
 // findFuture runs the program at the dates of its input. What it writes only then would get no faults.
-func (f *finder) findFuture() error {
-	all := f.futureDates()
+func findFuture(runs *discoveryRuns, f Found) (future claims.FutureInput, _ error) {
+	all := futureDates(runs, f)
 	if len(all) > 0 && all[0].Sure {
-		f.d.Future.Warning = f.aboutFuture(all[0], "")
+		future.Warning = aboutFuture(f.World, all[0], "")
 	}
 	for _, d := range datesToTry(all) {
-		w := f.paces.At(simulate.UsualPace)
+		w := runs.paces.At(simulate.UsualPace)
 		w.Hop.StartsLaterBy = justAfter(d).Sub(w.Begins())
-		then, err := f.play(w, simulate.UsualPace)
+		then, err := runs.play(w, simulate.UsualPace)
 		if then == nil || err != nil {
-			return err
+			return future, err
 		}
-		gained := grown(f.written(f.d.Baseline...), f.written(then))
-		lost := grown(f.written(then), f.written(f.d.Baseline[0]))
+		b := f.Behaviour
+		gained := grown(written(b.Delivery, b.Baseline...), written(b.Delivery, then))
+		lost := grown(written(b.Delivery, then), written(b.Delivery, b.Baseline[0]))
 		if gained == "" {
 			continue
 		}
-		f.d.Future.Warning = f.aboutFuture(d, fmt.Sprintf(" After that time the program writes more records to %s, and those writes get no faults now.", gained))
+		future.Warning = aboutFuture(f.World, d,
+			fmt.Sprintf(" After that time the program writes more records to %s, and those writes get no faults now.", gained))
 		switch {
-		case !f.Date.IsZero(): // the user has chosen
-		case lost == "" || f.Strict:
-			return message.Errorf("%w: %s\nIf the input is meant to lie in the future, set %s to an earlier date", verdict.ErrNotTested, f.d.Future.Warning, message.DateField)
+		case !f.Hop.Date.IsZero(): // the user has chosen
+		case lost == "" || f.Hop.Strict:
+			return future, message.Errorf("%w: %s\nIf the input is meant to lie in the future, set %s to an earlier date",
+				verdict.ErrNotTested, future.Warning, message.DateField)
 		default: // either way may be the one that matters, as with a coupon that expires
-			f.d.Future.Doubt = fmt.Sprintf("the input lies in the future, and at its own time it goes to %s instead of %s. Choose by %s", gained, lost, message.DateField)
+			future.Doubt = fmt.Sprintf("the input lies in the future, and at its own time it goes to %s instead of %s. Choose by %s",
+				gained, lost, message.DateField)
 		}
 		break
 	}
-	return nil
+	return future, nil
 }
 
 // digits may be a date in the name of a sink.
 var digits = regexp.MustCompile(`\d+`)
 
 // written returns the fullest holding of each sink in some runs, by its name without digits.
-func (f *finder) written(runs ...*model.History) map[string]props.Holding {
+func written(d props.Delivery, runs ...*model.History) map[string]props.Holding {
 	most := make(map[string]props.Holding)
 	for _, h := range runs {
 		records := make(map[string]int)
-		for _, sink := range f.d.Account(h).Sinks {
+		for _, sink := range d.Account(h).Sinks {
 			if sink.Role == props.Ignored && sink.Stated != "" {
 				continue
 			}

@@ -26,8 +26,8 @@ func renewalOf(s props.Subscription) renewal { return renewal{props.HopOf(s.Proc
 // errNewGroup ends the search for what a program does, because that has relied on its group. The search begins again.
 var errNewGroup = errors.New("the program has a new group at each start")
 
-// watchingGroups returns a runner that compares the groups of each run with those of the first one.
-func (f *finder) watchingGroups(play simulate.BaselinePlayer) simulate.BaselinePlayer {
+// watchingGroups returns a player that compares the groups of each run with those of the first one.
+func (runs *discoveryRuns) watchingGroups(play simulate.BaselinePlayer) simulate.BaselinePlayer {
 	var first []props.Subscription
 	return func(w scenario.World, pace simulate.Pace) (*model.History, error) {
 		h, err := play(w, pace)
@@ -35,16 +35,16 @@ func (f *finder) watchingGroups(play simulate.BaselinePlayer) simulate.BaselineP
 			return h, err
 		}
 		now := props.Subscriptions(h)
-		known := len(f.renewing)
+		known := len(runs.renewing)
 		for _, s := range now {
-			if f.mayRenew(s) && s.Renews(first, now) && !slices.Contains(f.renewing, renewalOf(s)) {
-				f.renewing = append(f.renewing, renewalOf(s))
+			if runs.mayRenew(s) && s.Renews(first, now) && !slices.Contains(runs.renewing, renewalOf(s)) {
+				runs.renewing = append(runs.renewing, renewalOf(s))
 			}
 		}
-		if !slices.ContainsFunc(first, f.mayRenew) {
+		if !slices.ContainsFunc(first, runs.mayRenew) {
 			first = now
 		}
-		if len(f.renewing) > known && w.Hop.KeepFirstData == nil {
+		if len(runs.renewing) > known && w.Hop.KeepFirstData == nil {
 			return nil, errNewGroup
 		}
 		return h, nil
@@ -52,41 +52,45 @@ func (f *finder) watchingGroups(play simulate.BaselinePlayer) simulate.BaselineP
 }
 
 // mayRenew reports whether a run would wait for the commits of a subscription, and the user has not named its group.
-func (f *finder) mayRenew(s props.Subscription) bool {
-	return f.Group == "" && s.Topic != "" && (f.Pipeline != nil || s.Topic == f.d.Topic)
+func (runs *discoveryRuns) mayRenew(s props.Subscription) bool {
+	return runs.hop.Group == "" && s.Topic != "" && (runs.hop.Pipeline != nil || s.Topic == runs.inputTopic)
 }
 
-// findNewGroups starts the program once more without input, if its group looks made up: the name has a digit, or its
-// replicas differ in it. A run with records would show that too, but only after it has waited in vain for the old group.
-func (f *finder) findNewGroups(idle scenario.World) error {
-	all := slices.DeleteFunc(props.Subscriptions(f.seen), func(s props.Subscription) bool { return !f.mayRenew(s) })
-	if f.renewing == nil && slices.ContainsFunc(all, func(s props.Subscription) bool {
-		return strings.ContainsAny(s.Group, "0123456789") || slices.ContainsFunc(all, func(other props.Subscription) bool {
-			return renewalOf(other) == renewalOf(s) && other.Proc != s.Proc && other.Group != s.Group
-		})
-	}) {
-		pace := simulate.UsualPace
-		if !f.seen.RealTime() { // with another seed and date
-			pace = simulate.SlowPace
-			idle.Hop.StartsLaterBy = simulate.AnotherDay
-		}
-		if f.Request == "" {
-			idle.Topics = slices.Clone(idle.Topics)
-			addTopic(&idle, f.d.Topic)
-		}
-		if _, err := f.play(idle, pace); err != nil {
-			return err
-		}
+// lookForNewGroups starts the program once more without input, if its group looks made up. A run with records would show a new group
+// too, but only after it has waited in vain for the old one.
+func (runs *discoveryRuns) lookForNewGroups(idle scenario.World) error {
+	all := slices.DeleteFunc(props.Subscriptions(runs.last), func(s props.Subscription) bool { return !runs.mayRenew(s) })
+	if runs.renewing != nil || !hasMadeUpGroup(all) {
+		return nil
 	}
-	f.w.Hop.NewGroups = f.renewing != nil && f.Request == ""
-	return nil
+	pace := simulate.UsualPace
+	if !runs.last.RealTime() { // with another seed and date
+		pace = simulate.SlowPace
+		idle.Hop.StartsLaterBy = simulate.AnotherDay
+	}
+	if runs.hop.Request == "" {
+		idle.Topics = slices.Clone(idle.Topics)
+		addTopic(&idle, runs.inputTopic)
+	}
+	_, err := runs.play(idle, pace)
+	return err
+}
+
+// hasMadeUpGroup reports whether the name of some group has a digit, or the replicas of a program differ in it.
+func hasMadeUpGroup(all []props.Subscription) bool {
+	return slices.ContainsFunc(all, func(s props.Subscription) bool {
+		differs := func(other props.Subscription) bool {
+			return renewalOf(other) == renewalOf(s) && other.Proc != s.Proc && other.Group != s.Group
+		}
+		return strings.ContainsAny(s.Group, "0123456789") || slices.ContainsFunc(all, differs)
+	})
 }
 
 // lastingGroups returns the groups of the last run that the next one will have too.
-func (f *finder) lastingGroups() []string {
-	_, groups := reading(f.seen)
-	for _, s := range props.Subscriptions(f.seen) {
-		if slices.Contains(f.renewing, renewalOf(s)) {
+func (runs *discoveryRuns) lastingGroups() []string {
+	_, groups := reading(runs.last)
+	for _, s := range props.Subscriptions(runs.last) {
+		if slices.Contains(runs.renewing, renewalOf(s)) {
 			groups = slices.DeleteFunc(groups, func(group string) bool { return group == s.Group })
 		}
 	}

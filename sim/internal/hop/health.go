@@ -89,18 +89,18 @@ func (r healthResults) hasPassed(program string) bool {
 
 // checkProbesPass refuses a health check that has never passed. With a wrong port or path, the test would restart the program all the
 // time, and so hide a consumer that is stuck.
-func (f *finder) checkProbesPass() error {
-	for _, p := range f.probedPrograms() {
-		probe := f.w.Hop.Health[p.Name]
-		if probe.Command != "" && !f.seen.RealTime() {
+func checkProbesPass(runs *discoveryRuns, f Found) error {
+	for _, p := range f.Hop.probedPrograms() {
+		probe := f.World.Hop.Health[p.Name]
+		if probe.Command != "" && !runs.last.RealTime() {
 			return message.Wrongf(`%s: a simulation runs no command. Want ":8088/health" for HTTP, or ":8088" for TCP`, message.HealthField)
 		}
-		if f.healthResults.hasPassed(p.Name) {
+		if runs.healthResults.hasPassed(p.Name) {
 			continue
 		}
 		first := min(probe.UsedTimes().Period, health.Period)
 		reason := fmt.Sprintf("the process ended before the first probe, which comes after %v", first)
-		if last := f.healthResults[p.Name]; last != nil {
+		if last := runs.healthResults[p.Name]; last != nil {
 			reason = last.Note
 		}
 		return message.Errorf(`%w: %s has never passed its health check, in runs without faults: %s. Check %s. It is such as ":8088/health"`,

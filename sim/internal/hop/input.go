@@ -6,13 +6,11 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/decode"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/input"
 	"github.com/hopcheck/hopcheck/sim/internal/collection"
 	"github.com/hopcheck/hopcheck/sim/internal/scenario"
-	"github.com/hopcheck/hopcheck/sim/internal/simulate"
 	"github.com/hopcheck/hopcheck/sim/rows"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/policy"
@@ -66,45 +64,6 @@ func (h Hop) recordsOf(s schedule.Schedule) int {
 // recordsFor returns how many records a run has with a shape of input.
 func (h Hop) recordsFor(shape string, timing policy.Timing) int {
 	return timing.Records(shape, h.Records, h.flood, int(h.Partitions))
-}
-
-// findShapes finds the shapes of input that a campaign can use.
-func (f *finder) findShapes() error {
-	maker := f.Hop
-	topic := f.d.Topic
-	all := &scenario.HopInput{Records: f.Records, Generator: f.Generator, Run: f.Run, FromSamples: !f.makesRecords()}
-	f.w.Hop.Input = all
-	f.w.Hop.InputShapes = []string{schedule.Bursts, schedule.Backlog}
-	for e := range model.Appends(f.seen, f.d.Topic) {
-		all.Keyless = all.Keyless || e.Record.Key == ""
-	}
-	flood, err := f.tryFlood()
-	if err != nil {
-		return err
-	}
-	maker.makesWholeFloods = flood.end == ""
-	all.FloodWarning = flood.warning(f.Records)
-	whyNoFlood, canMakeFlood := f.whyNoFlood(flood)
-	f.d.InputProfile = policy.InputProfile{
-		FloodSize: f.flood, WhyNoFlood: whyNoFlood, WhyNoGaps: engine.WhyNoGaps(f.seen),
-		TimePerRecord: f.timing.TimePerRecord(engine.TimePerRecord(f.d.Baseline...), f.Records),
-	}
-	situations, omissions := f.d.NewProfile().SpecialInputShapes(simulate.Capabilities)
-	f.w.Hop.InputShapes = append(f.w.Hop.InputShapes, situations...)
-	f.w.Hop.UntestedInputShapes = omissions
-	for _, o := range omissions {
-		if o.What == schedule.Flood {
-			all.NoFlood = o.Why
-		}
-	}
-	if !canMakeFlood {
-		maker.flood = 0
-	}
-	all.CanFlood = maker.flood > 0
-	all.For = func(s schedule.Schedule) func(*rand.Rand) []scenario.Input { return maker.shaped(topic, s) }
-	all.Values = maker.valuesIn
-	all.RecordsMade = maker.recordsMade
-	return nil
 }
 
 // valuesIn returns the samples of a hop, or else the records of a run. They do not differ by their IDs.

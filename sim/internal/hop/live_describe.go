@@ -90,7 +90,7 @@ func (d HopDescription) World() scenario.World {
 		behaviour.Holdings = d.Delivery.Account(new(model.History)).Sinks
 	}
 	if len(behaviour.Claims) == 0 {
-		behaviour.Claims = claims.ClaimNames(d.Claims)
+		behaviour.Claims = claims.Names(d.Claims)
 	}
 	w.Properties, w.Measured = behaviour.Properties()
 	w.Hop.Judge = claims.NewJudge(behaviour)
@@ -154,10 +154,13 @@ func (h Hop) description(t *testing.T, options func() (staging.Description, erro
 	if about.Staging, err = options(); err != nil {
 		return about, err
 	}
-	w, b, err := h.Discover(t)
+	found, err := h.Discover(t)
 	if err != nil {
 		return about, err
 	}
+	h = found.Hop
+	w := found.World
+	b := found.Behaviour
 	if err := refuseSinks(b); err != nil {
 		return about, err
 	}
@@ -210,7 +213,7 @@ func (about *descriptionFile) addBaseline(t *testing.T, w scenario.World) error 
 	}
 	about.Delivery.Reference = reference
 	for _, h := range finished {
-		if w.Hop.Settle > 0 {
+		if w.Hop.EndWait > 0 {
 			about.Staging.Pause = max(about.Staging.Pause, engine.Patience{}.After(h).Pause)
 		}
 	}

@@ -62,12 +62,11 @@ func refuseSinks(b claims.Behaviour) error {
 
 // refuseDate returns a refusal if a program has other results today than at Hop.Date. d has the baseline of that date.
 func refuseDate(d props.Delivery, atDate, today *model.History) error {
-	f := finder{d: claims.Behaviour{Delivery: d}}
 	same := []props.Property{
 		props.Lost(d), props.Duplicate(d), props.SameTotals(d), props.SameValues(d), props.Stuck(d),
 	}
-	then := f.written(atDate)
-	now := f.written(today)
+	then := written(d, atDate)
+	now := written(d, today)
 	if grown(then, now)+grown(now, then) == "" && len(props.Judge(today, same)) <= len(props.Judge(atDate, same)) {
 		return nil
 	}

@@ -52,30 +52,30 @@ func (h Hop) checkPipeline() error {
 	return nil
 }
 
-// findPipeline is findTopics for several programs. They are judged at rest, because no one commit says that a record has
+// findRestOfPipeline is [findRest] for several programs. They are judged at rest, because no one commit says that a record has
 // passed them all.
-func (f *finder) findPipeline() error {
-	for known, runs := -1, 0; runs < 2; runs++ { // a group gets its first offsets only for topics that are known
-		reads, _ := reading(f.seen)
+func findRestOfPipeline(runs *discoveryRuns, f Found) (_ Found, err error) {
+	for known, i := -1, 0; i < 2; i++ { // a group gets its first offsets only for topics that are known
+		reads, _ := reading(runs.last)
 		if len(reads) <= known {
 			break
 		}
 		for _, topic := range reads {
-			addTopic(&f.w, topic)
+			addTopic(&f.World, topic)
 		}
-		if err := f.findRest(); err != nil {
-			return err
+		if f, err = findRest(runs, f, nil); err != nil {
+			return f, err
 		}
 		known = len(reads)
 	}
-	if f.seen.RealTime() && f.Rest == 0 && stillWorking(f.seen) { // that run had only a short rest
-		if err := f.findRestWith(allCommitted(model.Audit(f.seen).Commits, f.d.Topic)); err != nil {
-			return err
+	if runs.last.RealTime() && f.Hop.Rest == 0 && stillWorking(runs.last) { // that run had only a short rest
+		if f, err = findRest(runs, f, allCommitted(model.Audit(runs.last).Commits, f.Behaviour.Topic)); err != nil {
+			return f, err
 		}
 	}
-	f.d.Reads = f.ownTopics()
-	f.w.Drained = allCommitted(model.Audit(f.seen).Commits, f.d.Topic)
-	return nil
+	f.Behaviour.Reads = ownTopics(runs.last, f.Behaviour.Topic)
+	f.World.Drained = allCommitted(model.Audit(runs.last).Commits, f.Behaviour.Topic)
+	return f, nil
 }
 
 // stillWorking reports whether a run may have ended before some program was done: it has not fetched the last record of
@@ -121,43 +121,44 @@ func stillWorking(h *model.History) bool {
 }
 
 // ownTopics returns those that only one program reads and writes, such as one for retries.
-func (f *finder) ownTopics() []string {
+func ownTopics(h *model.History, inputTopic string) []string {
 	users := make(map[string][]string) // by topic
-	for _, x := range model.Requests(f.seen, "Produce", "Fetch") {
+	for _, x := range model.Requests(h, "Produce", "Fetch") {
 		for _, p := range x.Request.Parts {
 			users[p.Topic] = collection.Including(users[p.Topic], props.HopOf(x.Request.Proc))
 		}
 	}
-	audit := model.Audit(f.seen)
-	return slices.DeleteFunc(passedThrough(f.seen, f.d.Topic), func(topic string) bool {
+	audit := model.Audit(h)
+	return slices.DeleteFunc(passedThrough(h, inputTopic), func(topic string) bool {
 		written := slices.ContainsFunc(audit.Topic(topic), func(l model.Log) bool { return l.End > 0 })
 		return len(users[topic]) > 1 || !written && !ownName.MatchString(topic) // another program may write it after a fault
 	})
 }
 
-// connect finds which program reads what another writes.
-func (f *finder) connect() error {
-	if f.Pipeline == nil {
-		return nil
-	}
-	var hops []props.Hop
-	for _, p := range f.Pipeline {
-		hops = append(hops, props.Hop{Name: p.Name, Claims: claims.ClaimNames(p.Claims)})
-	}
-	f.d.Pipeline = f.d.Connect(f.seen, hops)
-	f.d.Pipeline.Decisions = f.d.Decisions(f.d.Baseline...)
-	for _, p := range f.Pipeline {
-		if f.d.ProgramWrites(p.Name, claims.IsJudged) || p.Claims == nil {
-			continue
-		}
-		reads, _ := readingOf(f.seen, p.Name)
-		return fmt.Errorf("%w: %s writes nothing that can be judged, in a run without faults. It reads %s. Give it its databases and "+
-			"web services, or take back its claim\nwithout faults:%s", verdict.ErrNotTested, p.Name, cmp.Or(strings.Join(reads, " and "), "no topic"),
-			props.HoldingLines(f.d.Holdings))
-	}
-	return nil
-}
-
 func (h Hop) claimsForPrograms() bool {
 	return slices.ContainsFunc(h.Pipeline, func(p Program) bool { return len(p.Claims) > 0 })
+}
+
+// connectPrograms finds which program reads what another writes, in the baseline runs and in h, the last one at the usual pace. It returns
+// nil for a single program.
+func connectPrograms(programs []Program, b claims.Behaviour, h *model.History) (*props.Pipeline, error) {
+	if programs == nil {
+		return nil, nil
+	}
+	var hops []props.Hop
+	for _, p := range programs {
+		hops = append(hops, props.Hop{Name: p.Name, Claims: claims.Names(p.Claims)})
+	}
+	b.Pipeline = b.Connect(h, hops)
+	b.Pipeline.Decisions = b.Decisions(b.Baseline...)
+	for _, p := range programs {
+		if b.ProgramWrites(p.Name, claims.IsJudged) || p.Claims == nil {
+			continue
+		}
+		reads, _ := readingOf(h, p.Name)
+		return b.Pipeline, fmt.Errorf("%w: %s writes nothing that can be judged, in a run without faults. It reads %s. Give it its databases and "+
+			"web services, or take back its claim\nwithout faults:%s", verdict.ErrNotTested, p.Name, cmp.Or(strings.Join(reads, " and "), "no topic"),
+			props.HoldingLines(b.Holdings))
+	}
+	return b.Pipeline, nil
 }

@@ -13,7 +13,6 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/claims"
 	"github.com/hopcheck/hopcheck/sim/internal/collection"
 	"github.com/hopcheck/hopcheck/sim/internal/message"
-	"github.com/hopcheck/hopcheck/sim/internal/scenario"
 	"github.com/hopcheck/hopcheck/sim/internal/verdict"
 	"github.com/hopcheck/hopcheck/sim/request"
 )
@@ -38,43 +37,22 @@ func (h Hop) checkSource() error {
 	return nil
 }
 
-// findListener is the end of findInput for a program that gets requests.
-func (f *finder) findListener() error {
-	t, _ := request.Parse(f.Request) // see checkSource
-	f.d.Topic = model.HTTPRequests
-	f.d.Request = t.String()
-	f.w.Hop.Caller = scenario.Caller{Requests: t.Names(), Retries: f.retries}
-	if !slices.ContainsFunc(f.seen.Events(), func(e model.Event) bool { return e.Op == model.Listens }) {
-		where := "any port"
-		if t.Port != "" {
-			where = "port " + t.Port
-		} else if f.seen.RealTime() {
-			where = fmt.Sprintf("the port in the variable PORT (name another one as in '%s :8080%s')", t.Method, t.Path)
-		}
-		return message.Errorf("the program does not listen at %s%s", where, ending(f.seen))
+// orderedRequests returns the requests if those of one key must follow each other, because an order is claimed, and else nil. A
+// program can keep that order only if it sees the key.
+func orderedRequests(f Found) (*request.Template, error) {
+	if f.Hop.Request == "" || !f.Behaviour.ClaimsAny(claims.InOrder, claims.LatestWins) {
+		return nil, nil
 	}
-	f.w.Input = f.input(f.d.Topic)
-	addStatedTopics(&f.w, f.Sinks)
-	return nil
-}
-
-// orderRequests lets the requests of one key follow each other, if an order is claimed. A program can keep that order only if
-// it sees the key.
-func (f *finder) orderRequests() error {
-	if f.Request == "" || !f.d.ClaimsAny(claims.InOrder, claims.LatestWins) {
-		return nil
-	}
-	t, _ := request.Parse(f.Request) // see checkSource
-	f.w.Hop.OrderedRequests = &t
-	counted := len(f.Input) > 0 && strings.Contains(fmt.Sprint(f.Input[0].Value, f.Input[0].Headers), "{n}")
-	for _, in := range f.w.Input(rand.New(rand.NewPCG(1, 1))) {
+	t, _ := request.Parse(f.Hop.Request) // see checkSource
+	counted := len(f.Hop.Input) > 0 && strings.Contains(fmt.Sprint(f.Hop.Input[0].Value, f.Hop.Input[0].Headers), "{n}")
+	for _, in := range f.World.Input(rand.New(rand.NewPCG(1, 1))) {
 		key, marked := t.Key("", in.Key)
 		if len(key) == 0 || !marked && !counted && !bytes.Contains(fmt.Appendf(nil, "%s %s", in.Value, in.Headers), key) {
-			return message.Wrongf(`%s: only requests with the same key have an order. Put the mark {n} where the key is, as in `+
+			return nil, message.Wrongf(`%s: only requests with the same key have an order. Put the mark {n} where the key is, as in `+
 				`{"id":"{id}","customer":"c-{n}"}, or give each record a key that is also in its value`, message.ClaimsField)
 		}
 	}
-	return nil
+	return &t, nil
 }
 
 // accepts returns an error if a program has accepted no request in a run, or only the first of many.
@@ -104,14 +82,16 @@ func accepts(h *model.History) error {
 		accepted, claims.CountInput(h, model.HTTPRequests), answer)
 }
 
-// claimAtomic adds the default claim of a program that writes rows and records for requests.
-func (f *finder) claimAtomic() error {
-	switch can := len(f.d.RequestGuarantees()) > 0; {
-	case !can && f.d.ClaimsAny(claims.AllOrNothing):
-		return fmt.Errorf("%w: %q is claimed, but requests have results in only one topic or table\nwithout faults:%s",
-			verdict.ErrNotTested, claims.AllOrNothing, props.HoldingLines(f.d.Holdings))
-	case can && f.d.HasSink(claims.IsTableWithIDs) && f.d.HasSink(claims.IsTopicWithIDs) && (f.unclaimed || f.d.ClaimsAny(claims.ExactlyOnce)):
-		f.d.Claims = collection.Including(f.d.Claims, string(claims.AllOrNothing))
+// claimsOfRequests returns the claims of b, and the default claim of a program that writes rows and records for requests.
+func (h Hop) claimsOfRequests(b claims.Behaviour) ([]string, error) {
+	canBeJudged := len(b.RequestGuarantees()) > 0
+	writesBoth := b.HasSink(claims.IsTableWithIDs) && b.HasSink(claims.IsTopicWithIDs)
+	switch {
+	case !canBeJudged && b.ClaimsAny(claims.AllOrNothing):
+		return b.Claims, fmt.Errorf("%w: %q is claimed, but requests have results in only one topic or table\nwithout faults:%s",
+			verdict.ErrNotTested, claims.AllOrNothing, props.HoldingLines(b.Holdings))
+	case canBeJudged && writesBoth && (h.unclaimed || b.ClaimsAny(claims.ExactlyOnce)):
+		return collection.Including(b.Claims, string(claims.AllOrNothing)), nil
 	}
-	return nil
+	return b.Claims, nil
 }

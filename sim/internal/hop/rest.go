@@ -18,11 +18,12 @@ var (
 	realRest      = engine.Patience{Short: 2 * time.Second, Long: 30 * time.Second}
 )
 
-// restsAtOnce reports whether the run without input has shown that no commit will say when the program is done.
-func (f *finder) restsAtOnce() bool {
-	reads, groups := reading(f.seen)
-	return f.Request != "" || f.Relay != nil || f.Rest > 0 || f.renewing != nil ||
-		f.Group == "" && len(groups) == 0 && slices.Contains(reads, f.d.Topic)
+// needsRest reports whether the run without input has shown that no commit will say when the program is done.
+func needsRest(runs *discoveryRuns, f Found) bool {
+	reads, groups := reading(runs.last)
+	h := f.Hop
+	readsWithoutGroup := h.Group == "" && len(groups) == 0 && slices.Contains(reads, f.Behaviour.Topic)
+	return h.Request != "" || h.Relay != nil || h.Rest > 0 || runs.renewing != nil || readsWithoutGroup
 }
 
 // neverCommits reports whether a program has got records and has not failed, but has not tried to commit.
@@ -37,58 +38,57 @@ func neverCommits(h *model.History) (got bool) {
 	return got
 }
 
-// findRest is findTopics for a program that is judged when its output has come to rest. It finds how long that takes.
-func (f *finder) findRest() error { return f.findRestWith(nil) }
-
-// findRestWith is findRest. If drained is set, the run waits for that, and then for the longest rest.
-func (f *finder) findRestWith(drained func(*model.View) bool) error {
+// findRest is for a program that is judged when its output has come to rest. It finds how long that takes. If drained is not nil,
+// its run waits for that, and then for the longest rest.
+func findRest(runs *discoveryRuns, f Found, drained func(*model.View) bool) (Found, error) {
+	h := f.Hop
 	least := simulatedRest
-	real := f.seen.RealTime()
-	if real && f.seen.Events()[0].Note != model.JumpingClock {
+	real := runs.last.RealTime()
+	if real && runs.last.Events()[0].Note != model.JumpingClock {
 		least = realRest
 	}
-	least.Long = f.w.Hop.Health.Patience(cmp.Or(f.Rest, f.timing.Patience(least.Long)))
-	f.w.Rest = least.Full()
-	if real && f.Rest == 0 && drained == nil {
-		f.w.Rest = engine.Patience{Short: f.timing.UntilNextFlush(3 * least.Short), Long: least.Long, Expects: true}
+	least.Long = f.World.Hop.Health.Patience(cmp.Or(h.Rest, h.timing.Patience(least.Long)))
+	f.World.Rest = least.Full()
+	if real && h.Rest == 0 && drained == nil {
+		f.World.Rest = engine.Patience{Short: h.timing.UntilNextFlush(3 * least.Short), Long: least.Long, Expects: true}
 	}
-	joins := len(model.Requests(f.seen, "JoinGroup", "ConsumerGroupHeartbeat")) > 0
-	if f.Request == "" && (!joins || f.renewing != nil) && f.anyReplicas && f.Pipeline == nil { // each would read all partitions
-		f.w.Processes[0].Replicas = 1
+	joins := len(model.Requests(runs.last, "JoinGroup", "ConsumerGroupHeartbeat")) > 0
+	if h.Request == "" && (!joins || runs.renewing != nil) && h.anyReplicas && h.Pipeline == nil { // each would read all partitions
+		f.World.Processes[0].Replicas = 1
 	}
-	f.w.Groups = f.lastingGroups()
-	f.w.Drained = drained
+	f.World.Groups = runs.lastingGroups()
+	f.World.Drained = drained
 	if drained == nil {
-		f.w.Drained = func(*model.View) bool { return true }
+		f.World.Drained = func(*model.View) bool { return true }
 	}
-	if err := f.again(); err != nil {
-		return err
+	if err := runs.playUsualPace(f.World); err != nil {
+		return f, err
 	}
-	for _, log := range model.Audit(f.seen).Logs {
-		addTopic(&f.w, log.Topic)
+	for _, log := range model.Audit(runs.last).Logs {
+		addTopic(&f.World, log.Topic)
 	}
-	if f.Request == "" {
-		f.d.Reads = passedThrough(f.seen, f.d.Topic)
+	if h.Request == "" {
+		f.Behaviour.Reads = passedThrough(runs.last, f.Behaviour.Topic)
 	}
-	seen := f.w.Rest.After(f.seen)
-	short := max(least.Short, (2 * max(seen.Pause, f.timing.Period)).Round(time.Second))
-	f.d.Rest = least.Long
-	if f.Rest == 0 {
-		f.d.Rest = max(least.Long, 2*short)
+	seen := f.World.Rest.After(runs.last)
+	short := max(least.Short, (2 * max(seen.Pause, h.timing.Period)).Round(time.Second))
+	f.Behaviour.Rest = least.Long
+	if h.Rest == 0 {
+		f.Behaviour.Rest = max(least.Long, 2*short)
 	}
-	f.w.Rest = engine.Patience{Short: min(short, f.d.Rest), Long: f.d.Rest, Expects: !seen.Owes()}
-	return cmp.Or(run.MissingServer(f.seen), f.tookInput())
+	f.World.Rest = engine.Patience{Short: min(short, f.Behaviour.Rest), Long: f.Behaviour.Rest, Expects: !seen.Owes()}
+	return f, cmp.Or(run.MissingServer(runs.last), checkTookInput(f, runs.last))
 }
 
-// tookInput returns an error if the last run has given the program nothing to do.
-func (f *finder) tookInput() error {
-	if f.Request != "" {
-		return accepts(f.seen)
+// checkTookInput returns an error if a run has given the program nothing to do.
+func checkTookInput(f Found, h *model.History) error {
+	if f.Hop.Request != "" {
+		return accepts(h)
 	}
-	reads, _ := reading(f.seen)
+	reads, _ := reading(h)
 	if len(reads) == 0 {
-		return readsNothing(f.seen)
+		return readsNothing(h)
 	}
-	_, err := chosen(message.TopicField, f.d.Topic, "reads", reads)
+	_, err := chosen(message.TopicField, f.Behaviour.Topic, "reads", reads)
 	return err
 }

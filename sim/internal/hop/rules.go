@@ -21,7 +21,7 @@ func (h Hop) checkRules() error {
 		return message.Wrongf("%s%w", message.InRules, err)
 	}
 	for _, r := range h.Rules {
-		if slices.Contains(claims.AllClaims(), claims.Claim(r.Name)) {
+		if slices.Contains(claims.All(), claims.Claim(r.Name)) {
 			return message.Wrongf("%s: %q is the name of a claim: give the rule another one", message.RulesField, r.Name)
 		}
 	}
@@ -36,8 +36,9 @@ func ruleNames(rules []rule.Rule) (names []string) {
 }
 
 // findUnprotected finds the rules that cannot see a loss, and the writes that nothing protects.
-func findUnprotected(b *claims.Behaviour, t *testing.T, w scenario.World) (err error) {
-	w = w.WithDefaults()
+func findUnprotected(t *testing.T, f Found) (_ Found, err error) {
+	b := &f.Behaviour
+	w := f.World.WithDefaults()
 	test := protect.Test{
 		Runs: b.Baseline, Delivery: b.Delivery, Holdings: b.Holdings, Procs: w.Procs(), Claimed: w.Properties, Questions: b.OpenQuestions,
 		Rules: w.Hop.Rules,
@@ -47,7 +48,7 @@ func findUnprotected(b *claims.Behaviour, t *testing.T, w scenario.World) (err e
 		if !withProgram {
 			w = withoutProgram(w)
 		} else if len(w.Services) > 0 { // a database may hold work for a relay
-			w.Hop.Linger = engine.LongSettle
+			w.Hop.EndWaitAfterFaults = engine.LongSettle
 		}
 		_, err := simulate.PlayForRules(t, w, w.BaselineSchedule(1), func(end protect.End) error {
 			look(end)
@@ -60,7 +61,7 @@ func findUnprotected(b *claims.Behaviour, t *testing.T, w scenario.World) (err e
 	}
 	w.Hop.Judge.Blind = b.Blind
 	w.Hop.Judge.Protection = b.Protection
-	return err
+	return f, err
 }
 
 // withoutProgram returns a world that gives its input to a program that does nothing.

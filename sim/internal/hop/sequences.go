@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/internal/message"
 	"github.com/hopcheck/hopcheck/sim/internal/simulate"
 	"github.com/hopcheck/hopcheck/sim/internal/verdict"
@@ -15,30 +16,31 @@ import (
 const Retries = "retries"
 
 // findStages finds what a sequence has after each of its requests, from one more run in which the callers stop early.
-func (f *finder) findStages() error {
-	requests := f.w.Hop.Caller.Requests
-	if len(requests) < 2 || !f.d.UsesBaseline() {
-		return nil
+func findStages(runs *discoveryRuns, f Found) ([]props.Stage, error) {
+	requests := f.World.Hop.Caller.Requests
+	if len(requests) < 2 || !f.Behaviour.UsesBaseline() {
+		return nil, nil
 	}
-	if f.Records < len(requests) {
-		return message.Wrongf("%s has %d requests, so a run needs at least as many records", message.RequestField, len(requests))
+	if f.Hop.Records < len(requests) {
+		return nil, message.Wrongf("%s has %d requests, so a run needs at least as many records", message.RequestField, len(requests))
 	}
-	p := f.paces
+	p := runs.paces
 	p.World.Hop.Caller.StopsEarly = true
 	p.World.Rest = p.World.Rest.Full() // an order that is not paid may be cancelled by a timer
-	runs, err := p.Play(f.play, simulate.PartPace)
+	partial, err := p.Play(runs.play, simulate.PartPace)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	if len(runs) == 0 {
-		return message.Errorf("%w: the program does not come to rest if callers stop in the middle of their sequence, in a run without faults", verdict.ErrNotTested)
+	if len(partial) == 0 {
+		return nil, message.Errorf("%w: the program does not come to rest if callers stop in the middle of their sequence, in a run without faults",
+			verdict.ErrNotTested)
 	}
-	stages, unseen, ok := f.d.LearnStages(requests, slices.Concat(f.d.Baseline, runs)...)
+	stages, unseen, ok := f.Behaviour.LearnStages(requests, slices.Concat(f.Behaviour.Baseline, partial)...)
 	if !ok {
-		return message.Errorf("%w: in a run without faults, no sequence has ended with 2xx for %s, so its effects are not known", verdict.ErrNotTested, requests[unseen])
+		return nil, message.Errorf("%w: in a run without faults, no sequence has ended with 2xx for %s, so its effects are not known",
+			verdict.ErrNotTested, requests[unseen])
 	}
-	f.d.Stages = stages
-	return nil
+	return stages, nil
 }
 
 // breaksOff returns an error that names the first request of a sequence that got no 2xx, or nil.

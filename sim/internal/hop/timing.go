@@ -20,74 +20,87 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/probe"
 )
 
-// DiscoverWith is find with another way to run a world without faults. It first takes the program for a quick one. If probes then show
-// that it collects records, it begins again, with the times that follow from that.
-func (h *Hop) DiscoverWith(name string, run simulate.BaselinePlayer) (scenario.World, claims.Behaviour, error) {
-	stated := *h
-	usual := usualRun{run: run}
-	quick, b, err := h.findBy(name, usual.play)
-	if !h.canBeProbed(usual, b, err) {
-		return quick, b, err
+// DiscoverWith is [Hop.Discover] with another way to play its runs, as on real servers. name is that of the world.
+//
+// It first takes the program for a quick one. If probes then show that it collects records, it begins again, with the times that follow
+// from that.
+func (h Hop) DiscoverWith(name string, play simulate.BaselinePlayer) (Found, error) {
+	last := lastBaseline{run: play}
+	quick, quickErr := h.discoverWindows(name, last.play)
+	if !h.canBeProbed(last, quick.Behaviour, quickErr) {
+		return quick, quickErr
 	}
-	found, probeErr := probe.Find(probe.Program{
-		Topic: b.Topic, FirstRun: usual.history, Untestable: err != nil, Strict: h.Strict, Rest: h.Rest,
-		IgnoreCommits: h.Rest > 0 || h.Relay != nil || len(usual.world.Groups) == 0, MaySkipRecords: h.Filters,
-		Play: func(p *probe.Probe) (*model.History, error) {
-			return run(h.probeWorld(usual.world, b.Topic, p), simulate.ProbePace)
-		},
-	})
-	if probeErr != nil {
-		return quick, b, probeErr
+	probed, err := probeTiming(quick, quickErr != nil, last)
+	if err != nil {
+		return quick, err
 	}
-	omissions := omittedByProbes(found)
-	if why := h.whyTimingIsUnused(found.Timing); !found.IsSlow() || why.InGo != "" {
-		if why.InGo != "" && err == nil {
-			quick.Hop.Judge.TimingNote = &why
-			b.TimingNote = &why
+	if whyUnused := quick.Hop.whyTimingIsUnused(probed.Timing); !probed.IsSlow() || whyUnused.InGo != "" {
+		if quickErr != nil {
+			return quick, withProbes(quickErr, probed, whyUnused)
 		}
-		if err == nil && why.InGo == "" {
-			quick.Hop.Judge.TimingOmissions = omissions
-			b.TimingOmissions = omissions
-		}
-		return quick, b, h.withProbes(err, found, why)
+		return withTimingNotes(quick, probed, whyUnused), nil
 	}
-	*h = stated
-	h.timing = found.Timing
-	w, b, slowErr := h.findBy(name, run)
-	if err == nil {
-		w.Hop.QuickWaits = &scenario.EndWaits{Settle: quick.Hop.Settle, Rest: quick.Rest}
+	h.timing = probed.Timing
+	slow, err := h.discoverWindows(name, play)
+	if quickErr == nil {
+		slow.World.Hop.QuickEndWaits = &scenario.EndWaits{EndWait: quick.World.Hop.EndWait, Rest: quick.World.Rest}
 	}
-	if slowErr == nil {
-		w.Hop.Judge.TimingOmissions = omissions
-		b.TimingOmissions = omissions
+	if err != nil {
+		return slow, err
 	}
-	return w, b, slowErr
+	return withTimingNotes(slow, probed, message.Words{}), nil
 }
 
-// usualRun is a runner that keeps the last run with the usual input.
-type usualRun struct {
+// probeTiming measures when a program flushes. quick is what discovery has found without that.
+func probeTiming(quick Found, untestable bool, last lastBaseline) (probe.Result, error) {
+	h := quick.Hop
+	topic := quick.Behaviour.Topic
+	return probe.Find(probe.Program{
+		Topic: topic, FirstRun: last.history, Untestable: untestable, Strict: h.Strict, Rest: h.Rest,
+		IgnoreCommits: h.Rest > 0 || h.Relay != nil || len(last.world.Groups) == 0, MaySkipRecords: h.Filters,
+		Play: func(p *probe.Probe) (*model.History, error) {
+			return last.run(h.probeWorld(last.world, topic, p), simulate.ProbePace)
+		},
+	})
+}
+
+// withTimingNotes adds why the test does not follow the timing of the program. If whyUnused is empty, it adds what the probes have
+// not tried.
+func withTimingNotes(f Found, probed probe.Result, whyUnused message.Words) Found {
+	if whyUnused.InGo != "" {
+		f.Behaviour.TimingNote = &whyUnused
+	} else {
+		f.Behaviour.TimingOmissions = omittedByProbes(probed)
+	}
+	f.World.Hop.Judge.TimingNote = f.Behaviour.TimingNote
+	f.World.Hop.Judge.TimingOmissions = f.Behaviour.TimingOmissions
+	return f
+}
+
+// lastBaseline is a player that keeps the last run with the usual input.
+type lastBaseline struct {
 	run     simulate.BaselinePlayer
 	world   scenario.World
 	history *model.History // nil if there was none
 	failed  bool           // some run could not be finished
 }
 
-func (u *usualRun) play(w scenario.World, pace simulate.Pace) (*model.History, error) {
-	h, err := u.run(w, pace)
-	u.failed = u.failed || err != nil
+func (last *lastBaseline) play(w scenario.World, pace simulate.Pace) (*model.History, error) {
+	h, err := last.run(w, pace)
+	last.failed = last.failed || err != nil
 	if pace == simulate.UsualPace && w.Input != nil && w.Hop.StartsLaterBy == 0 {
-		u.world = w
-		u.history = h
+		last.world = w
+		last.history = h
 	}
 	return h, err
 }
 
 // canBeProbed reports whether probes can tell more about a program. err is from its first discovery. Windows of event time would look
 // like a timer to them.
-func (h Hop) canBeProbed(usual usualRun, b claims.Behaviour, err error) bool {
+func (h Hop) canBeProbed(last lastBaseline, b claims.Behaviour, err error) bool {
 	setting, _ := errors.AsType[*message.SettingError](err)
-	hasOtherProblem := usual.failed || errors.Is(err, simulate.ErrKeepsState) || setting != nil && setting.Wrong
-	return h.Request == "" && usual.history != nil && b.LaterRecords == nil && !hasOtherProblem
+	hasOtherProblem := last.failed || errors.Is(err, simulate.ErrKeepsState) || setting != nil && setting.Wrong
+	return h.Request == "" && last.history != nil && b.LaterRecords == nil && !hasOtherProblem
 }
 
 // probeWorld returns the world of a probe. w is that of a usual run.
@@ -95,7 +108,7 @@ func (h Hop) probeWorld(w scenario.World, topic string, p *probe.Probe) scenario
 	h.Records = len(p.Arrivals)
 	w = (&simulate.Paces{World: w}).At(simulate.ProbePace)
 	w.Hop.Probe = p
-	w.Hop.Linger = 0
+	w.Hop.EndWaitAfterFaults = 0
 	w.Rest = engine.Patience{}
 	w.Naming = NamingBy(h.reader())
 	w.Safety = p.Lasts + time.Minute
@@ -123,9 +136,9 @@ func (h Hop) whyTimingIsUnused(t policy.Timing) message.Words {
 }
 
 // withProbes adds what the probes have seen to the error of a program that has written nothing. why may be empty.
-func (h Hop) withProbes(err error, found probe.Result, why message.Words) error {
+func withProbes(err error, found probe.Result, why message.Words) error {
 	switch silent, isSilent := errors.AsType[NoEffect](err); {
-	case err != nil && why.InGo != "":
+	case why.InGo != "":
 		return message.Errorf("%w: %s", verdict.ErrNotTested, why)
 	case !isSilent:
 		return err

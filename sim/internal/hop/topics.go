@@ -11,7 +11,6 @@ import (
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/internal/message"
 	"github.com/hopcheck/hopcheck/sim/internal/scenario"
-	"github.com/hopcheck/hopcheck/sim/internal/simulate"
 	"github.com/hopcheck/hopcheck/sim/internal/verdict"
 	"github.com/hopcheck/hopcheck/sim/support/topics"
 )
@@ -158,19 +157,4 @@ func addStatedTopics(w *scenario.World, sinks []props.Sink) {
 			addTopic(w, name)
 		}
 	}
-}
-
-// playIdle runs the program without records. Its topic must exist, because it may not ask for it by name.
-func (f *finder) playIdle(idle scenario.World) (err error) {
-	if f.Topic != "" && f.Request == "" {
-		addTopic(&idle, f.Topic)
-	}
-	if f.seen, err = f.play(idle, simulate.UsualPace); err != nil || f.Topic != "" {
-		return err
-	}
-	if topic := matchingTopic(f.seen); topic != "" {
-		addTopic(&idle, topic)
-		f.seen, err = f.play(idle, simulate.UsualPace)
-	}
-	return err
 }

@@ -12,7 +12,6 @@ import (
 	"github.com/hopcheck/hopcheck/sim/input"
 	"github.com/hopcheck/hopcheck/sim/internal/claims"
 	"github.com/hopcheck/hopcheck/sim/internal/dates"
-	"github.com/hopcheck/hopcheck/sim/internal/scenario"
 	"github.com/hopcheck/hopcheck/sim/internal/simulate"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
@@ -21,34 +20,35 @@ import (
 // the usual records are that old: a broker refuses timestamps from the future.
 const windowsEndIn = 3 * 24 * time.Hour
 
-// findBy is [Hop.DiscoverWith] with a given timing. A program that leaves the end of its input unwritten may
-// wait for a window of event time to end. It gets a second try, with later records.
-func (h *Hop) findBy(name string, run simulate.BaselinePlayer) (scenario.World, claims.Behaviour, error) {
-	stated := *h
-	w, b, err := h.findJoined(name, run)
-	silent := errors.As(err, new(NoEffect))
-	if h.Request != "" || b.Entities || h.timing.OnlyBySize() || len(b.Baseline) == 0 || !silent && (err != nil || b.Baseline[0].RealTime() || !leavesWindowsOpen(b)) {
-		return w, b, err
+// discoverWindows is [Hop.discoverJoin] with a second try. A program that leaves the end of its input unwritten may wait for a window
+// of event time to end. It then gets later records.
+func (h Hop) discoverWindows(name string, play simulate.BaselinePlayer) (Found, error) {
+	first, err := h.discoverJoin(name, play)
+	b := first.Behaviour
+	if h.Request != "" || b.Entities || h.timing.OnlyBySize() || len(b.Baseline) == 0 {
+		return first, err
 	}
-	later := h.laterFor(w, b)
-	try := func(by time.Duration) (Hop, scenario.World, claims.Behaviour, bool) {
-		h := stated
-		later := later
-		later.By = by
+	writesNothing := errors.As(err, new(NoEffect))
+	if mayWait := writesNothing || err == nil && !b.Baseline[0].RealTime() && leavesWindowsOpen(b); !mayWait {
+		return first, err
+	}
+	laterRecords := laterFor(first)
+	try := func(laterBy time.Duration) (_ Found, helps bool) {
+		later := laterRecords
+		later.By = laterBy
 		h.later = &later
-		w, b, err := h.findJoined(name, run)
-		return h, w, b, err == nil && !leavesWindowsOpen(b) && (!silent || !b.Baseline[0].TimedOut())
+		f, err := h.discoverJoin(name, play)
+		return f, err == nil && !leavesWindowsOpen(f.Behaviour) && (!writesNothing || !f.Behaviour.Baseline[0].TimedOut())
 	}
-	closing, closed, found, helps := try(windowsEndIn)
-	if helps && !silent { // If any further records help, it waits for a full batch. Later ones would hide that mistake.
-		_, _, _, anyHelp := try(0)
+	closed, helps := try(windowsEndIn)
+	if helps && !writesNothing { // If any further records help, it waits for a full batch. Later ones would hide that mistake.
+		_, anyHelp := try(0)
 		helps = !anyHelp
 	}
 	if !helps {
-		return w, b, err
+		return first, err
 	}
-	*h = closing
-	return closed, found, nil
+	return closed, nil
 }
 
 // leavesWindowsOpen reports whether some run without faults looks as if its last windows had not ended: it has written or
@@ -71,8 +71,9 @@ func leavesWindowsOpen(b claims.Behaviour) bool {
 }
 
 // laterFor returns the later records for a hop, from its runs without them.
-func (h *Hop) laterFor(w scenario.World, b claims.Behaviour) input.Later {
-	now := w.Begins()
+func laterFor(f Found) input.Later {
+	b := f.Behaviour
+	now := f.World.Begins()
 	if b.Baseline[0].RealTime() {
 		now = time.Now()
 	}
@@ -83,7 +84,7 @@ func (h *Hop) laterFor(w scenario.World, b claims.Behaviour) input.Later {
 	var all []dates.Date
 	for _, first := range b.FirstInput {
 		for _, in := range engine.WithRelated(first) {
-			all = append(all, dates.InJSON(h.reader().RecordJSON(tap.Raw{Topic: in.Topic, Value: in.Value}))...)
+			all = append(all, dates.InJSON(f.Hop.reader().RecordJSON(tap.Raw{Topic: in.Topic, Value: in.Value}))...)
 		}
 	}
 	for _, date := range dates.Latest(all) {
@@ -94,12 +95,14 @@ func (h *Hop) laterFor(w scenario.World, b claims.Behaviour) input.Later {
 	return later
 }
 
-// sendLater adds the later records to the input, if the hop has them.
-func (f *finder) sendLater() {
-	f.d.Windows = f.later != nil && f.d.ClaimsAny(claims.ExactlyOnce) // at least once allows a window to be written again
-	f.source.Later = f.later
-	f.d.LaterRecords = f.later
-	if f.later != nil && f.later.Uncommitted {
-		f.w.Classify = input.Classify
+// withLaterRecords adds the later records to the input, if the hop has them.
+func withLaterRecords(f Found) Found {
+	later := f.Hop.later
+	f.Hop.source.Later = later
+	f.Behaviour.LaterRecords = later
+	f.Behaviour.Windows = later != nil && f.Behaviour.ClaimsAny(claims.ExactlyOnce) // at least once allows a window to be written again
+	if later != nil && later.Uncommitted {
+		f.World.Classify = input.Classify
 	}
+	return f
 }

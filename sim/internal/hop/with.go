@@ -37,12 +37,13 @@ func (h Hop) withImplied() Hop {
 	return h
 }
 
-// expectTombstones adds them to With if the samples or the settings of the topic show that it has some.
-func (h *Hop) expectTombstones() {
+// withTombstones adds them to With if the samples or the settings of the topic show that it has some.
+func (h Hop) withTombstones() Hop {
 	shown := h.source.HasTombstones() || strings.Contains(h.Config["cleanup.policy"], "compact")
 	if shown && h.Request == "" && !slices.Contains(h.Without, model.InputTombstones) {
 		h.With = collection.Including(h.With, model.InputTombstones)
 	}
+	return h
 }
 
 func (h Hop) checkWith() error {
@@ -57,17 +58,6 @@ func (h Hop) checkWith() error {
 		if err := h.plan("", schedule.Schedule{}, rand.New(rand.NewPCG(1, 1))).Check(); err != nil {
 			return message.Wrongf("%s: %w", message.WithField, err)
 		}
-	}
-	return nil
-}
-
-// addKinds adds the records of Hop.With. The runs before it have none, so that a program that cannot pass them gets a
-// verdict.
-func (f *finder) addKinds() error {
-	if len(f.With) > 0 {
-		f.d.With = f.With
-		f.w.Input = f.shaped(f.d.Topic, f.timing.Stamp(schedule.Schedule{}))
-		f.w.Classify = input.Classify
 	}
 	return nil
 }

@@ -13,18 +13,18 @@ import (
 
 // EndWaits say for how long a simulated run goes on after the program seems to be done.
 type EndWaits struct {
-	Settle time.Duration
-	Rest   engine.Patience
+	EndWait time.Duration
+	Rest    engine.Patience
 }
 
 // EndWaitsFor returns the waits at the end of a run. A schedule without a period and a batch gets those of a quick program, so that its
 // digest stays the same.
 func (w World) EndWaitsFor(s schedule.Schedule) EndWaits {
-	quick := w.Hop.QuickWaits
+	quick := w.Hop.QuickEndWaits
 	if quick == nil || policy.TimingOf(s).IsSlow() {
-		return EndWaits{Settle: max(w.Hop.Settle, w.Hop.Timing.AfterLastCommit()), Rest: w.Rest}
+		return EndWaits{EndWait: max(w.Hop.EndWait, w.Hop.Timing.AfterLastCommit()), Rest: w.Rest}
 	}
-	waits := EndWaits{Settle: quick.Settle, Rest: w.Rest}
+	waits := EndWaits{EndWait: quick.EndWait, Rest: w.Rest}
 	if bothEndEarly := quick.Rest.Long > 0 && w.Rest.Short < w.Rest.Long; bothEndEarly {
 		waits.Rest.Short = quick.Rest.Short
 	}

@@ -34,18 +34,18 @@ type HopSettings struct {
 	// Partitions is how many partitions a topic gets that a program asks for and the world does not have. 0: such
 	// a topic is not created.
 	Partitions int32
-	// Settle is how long a drained world goes on, default [engine.Settle].
-	Settle time.Duration
+	// EndWait is how long a drained world goes on, default [engine.Settle].
+	EndWait time.Duration
 	// StartsLaterBy moves the virtual clock forward before a run begins.
 	StartsLaterBy time.Duration
-	// Linger is how long a drained world goes on after faults have ended, if that is longer than settle.
-	Linger time.Duration
+	// EndWaitAfterFaults is how long a drained world goes on after faults have ended, if that is longer than settle.
+	EndWaitAfterFaults time.Duration
 	// Timing is that of the program. InputTiming is the one for which World.Input is made: a saved schedule may have another.
 	Timing, InputTiming policy.Timing
 	// Health has the probes of the programs.
 	Health health.Checks
-	// QuickWaits are those for a schedule without a timing, such as one of an earlier release. Nil: it gets the usual ones.
-	QuickWaits *EndWaits
+	// QuickEndWaits are those for a schedule without a timing, such as one of an earlier release. Nil: it gets the usual ones.
+	QuickEndWaits *EndWaits
 	// Probe is nil unless the run measures the timing.
 	Probe *probe.Probe
 	// TimePerRecord is the [engine.TimePerRecord] of the first runs.

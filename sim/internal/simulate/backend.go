@@ -110,7 +110,7 @@ func (b *Backend) worldFor(spec policy.RunSpec) scenario.World {
 		w.Rest = w.Rest.Full()
 	}
 	if spec.MustWait {
-		w.Hop.Linger = w.Hop.Patience(Capabilities.MaxWaitForLateWrites())
+		w.Hop.EndWaitAfterFaults = w.Hop.Patience(Capabilities.MaxWaitForLateWrites())
 	}
 	return w
 }

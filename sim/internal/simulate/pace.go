@@ -45,10 +45,10 @@ const (
 type Paces struct {
 	World scenario.World
 	only  []int
-	// Lingers lets runs go on after their last commit. The first runs of a hop find out whether that is needed.
-	Lingers      bool
-	oncePerEvent bool             // see [BaselineInput]
-	FirstInput   []scenario.Input // of the first run. Hop.Record may use the clock or a global random source
+	// WaitsForRelay lets runs go on after their last commit. The first runs of a hop find out whether that is needed.
+	WaitsForRelay bool
+	oncePerEvent  bool             // see [BaselineInput]
+	FirstInput    []scenario.Input // of the first run. Hop.Record may use the clock or a global random source
 }
 
 // PacesFor returns the paces for the records of a schedule, and a name for these records. Shapes that put the same
@@ -62,7 +62,7 @@ func PacesFor(w scenario.World, s schedule.Schedule) (p *Paces, name string, err
 		s.Input = ""
 	}
 	s.Faults = nil // they can postpone records
-	p = &Paces{World: w, only: s.Only, Lingers: true}
+	p = &Paces{World: w, only: s.Only, WaitsForRelay: true}
 	p.oncePerEvent = w.Hop.Judge != nil && w.Hop.Judge.ClaimsAny(claims.OncePerEvent)
 	draw, err := w.InputFor(s)
 	p.World.Hop.InputTiming = policy.TimingOf(s)
@@ -84,8 +84,8 @@ func (p *Paces) At(pace Pace) scenario.World {
 			w.Topics[i].Configs = nil // nothing is removed before it is read
 		}
 	}
-	if p.Lingers && len(w.Services) > 0 { // a database may hold work for a relay
-		w.Hop.Linger = engine.LongSettle
+	if p.WaitsForRelay && len(w.Services) > 0 { // a database may hold work for a relay
+		w.Hop.EndWaitAfterFaults = engine.LongSettle
 	}
 	if pace == SlowPace {
 		w.Hop.StartsLaterBy = AnotherDay

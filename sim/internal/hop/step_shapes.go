@@ -1,0 +1,63 @@
+package hop
+
+import (
+	"math/rand/v2"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/input"
+	"github.com/hopcheck/hopcheck/sim/internal/scenario"
+	"github.com/hopcheck/hopcheck/sim/internal/simulate"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/support/policy"
+)
+
+// findShapes is the last step of discovery, and plays no run. It adds the input that only a campaign has: the records of Hop.With, and
+// shapes such as a flood. The earlier runs have none of these, so that a program that cannot pass them gets a verdict.
+func findShapes(runs *discoveryRuns, f Found) (Found, error) {
+	h := f.Hop
+	b := &f.Behaviour
+	if len(h.With) > 0 {
+		b.With = h.With
+		f.World.Input = h.shaped(b.Topic, h.timing.Stamp(schedule.Schedule{}))
+		f.World.Classify = input.Classify
+	}
+	flood, err := h.tryFlood(*b)
+	if err != nil {
+		return f, err
+	}
+	whyNoFlood, canMakeFlood := h.whyNoFlood(*b, flood)
+	b.InputProfile = policy.InputProfile{
+		FloodSize: h.flood, WhyNoFlood: whyNoFlood, WhyNoGaps: engine.WhyNoGaps(runs.last),
+		TimePerRecord: h.timing.TimePerRecord(engine.TimePerRecord(b.Baseline...), h.Records),
+	}
+	special, omissions := b.NewProfile().SpecialInputShapes(simulate.Capabilities)
+	f.World.Hop.InputShapes = append([]string{schedule.Bursts, schedule.Backlog}, special...)
+	f.World.Hop.UntestedInputShapes = omissions
+
+	h.makesWholeFloods = flood.end == ""
+	if !canMakeFlood {
+		h.flood = 0
+	}
+	in := h.inputInAllShapes(b.Topic)
+	in.FloodWarning = flood.warning(h.Records)
+	for e := range model.Appends(runs.last, b.Topic) {
+		in.Keyless = in.Keyless || e.Record.Key == ""
+	}
+	for _, o := range omissions {
+		if o.What == schedule.Flood {
+			in.NoFlood = o.Why
+		}
+	}
+	f.World.Hop.Input = in
+	return f, nil
+}
+
+// inputInAllShapes returns what runs and campaigns need to make the records of h.
+func (h Hop) inputInAllShapes(topic string) *scenario.HopInput {
+	return &scenario.HopInput{
+		For:    func(s schedule.Schedule) func(*rand.Rand) []scenario.Input { return h.shaped(topic, s) },
+		Values: h.valuesIn, RecordsMade: h.recordsMade,
+		Records: h.Records, Generator: h.Generator, Run: h.Run, FromSamples: !h.makesRecords(), CanFlood: h.flood > 0,
+	}
+}
