@@ -64,7 +64,7 @@ func (c Campaign) Run(t *testing.T) (*Report, error) {
 //	Schedule schedule.Schedule
 type Saved = campaign.Saved
 
-// Interruption says why a campaign has ended early, and which runs were open. If [Runner.Play] returns one as its error,
+// Interruption says why a campaign has ended early, and which runs were open. If [Runner].Play returns one as its error,
 // the campaign reports what it has found so far. That is never [Held].
 type Interruption = halt.Error
 

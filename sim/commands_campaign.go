@@ -64,7 +64,7 @@ func (c Campaign) RunOn(runner Runner) (*Report, error) {
 //	Reference *model.History
 //	// Locate, if set, finds the lines of the user's code for a failure with a story, and puts them into its history with
 //	// [model.History.Locate]. It may do so too for the runs without faults that the story compares with.
-//	Locate func(f *Failure, calm []*model.History)
+//	Locate func(f *Failure, baseline []*model.History)
 //	// Repeats, if set, reports whether each replay of a failure has shown it, if runs are not exact. It may play some.
 //	Repeats func(*Failure) bool
 //	// Doubts, if set, returns what runs have broken that neither count nor are explained. Each witness says why. These claims
@@ -160,7 +160,7 @@ func (r *Report) SaveProblems(dir string) error { return r.internal().SaveProble
 // For Hopcheck's commands.
 func (r *Report) SaveFailedCells(dir string) error { return r.internal().SaveFailedCells(dir) }
 
-// Excerpt returns the events that explain what is broken, as in [Failure.Message]. A > marks those in broken.
+// Excerpt returns the events that explain what is broken, as in [Failure].Message. A > marks those in broken.
 //
 // For Hopcheck's commands.
 func Excerpt(h *model.History, broken []props.Broken) string { return campaign.Excerpt(h, broken) }

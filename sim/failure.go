@@ -35,7 +35,7 @@ import "github.com/hopcheck/hopcheck/sim/internal/campaign"
 //	KeptGoing bool     `json:"kept_going,omitempty"`
 //	// Table is that of the campaign, if it has one.
 //	Table *cover.Table `json:"-"`
-//	// Columns is how wide the lines of [Failure.Message] may be, 0 for 118.
+//	// Columns is how wide the lines of [Failure].Message may be, 0 for 118.
 //	Columns int `json:"-"`
 //	// Promise has the value of Property.
 //	//
@@ -64,7 +64,7 @@ import "github.com/hopcheck/hopcheck/sim/internal/campaign"
 //	// explain it. Otherwise both are "".
 //	func (f *Failure) Risk() (name, why string)
 //
-//	// RiskBesideCure is [Failure.Risk] for the lines below a story. why ends with a newline, and is "" if the cure of the cause says as much.
+//	// RiskBesideCure is [Failure].Risk for the lines below a story. why ends with a newline, and is "" if the cure of the cause says as much.
 //	// For Hopcheck's commands.
 //	func (f *Failure) RiskBesideCure() (name, why string)
 type Failure = campaign.Failure

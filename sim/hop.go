@@ -28,10 +28,10 @@ func CheckHop(t testing.TB, h Hop, opts ...Option) {
 // Hop is a program that reads records from Kafka and does something with each. Only Run is needed.
 //
 // Each record that the program gets has an ID. The test decodes what the program has written into rows: records,
-// objects, HTTP requests, and calls by [Env.Call]. A row with the ID of a record is an effect of it. Runs without faults
+// objects, HTTP requests, and calls by [Env].Call. A row with the ID of a record is an effect of it. Runs without faults
 // show which rows each record should have: fewer is a loss, more is a duplicate.
 type Hop struct {
-	// Run does what the main function of the program does, and returns when ctx ends: see [Process.Run]. [EnvOf]
+	// Run does what the main function of the program does, and returns when ctx ends: see Run of [Process]. [EnvOf]
 	// returns more that a program can use in a simulation.
 	Run func(ctx context.Context) error
 

@@ -30,11 +30,11 @@ type Process = scenario.Process
 
 // Env has what a process can use in a run. Each start gets a new one.
 //
-//	// Prefix begins the names of topics, groups and transactional ids of this run: see [Env.Of]. It is
+//	// Prefix begins the names of topics, groups and transactional ids of this run: see [Env].Of. It is
 //	// empty in a simulation.
 //	Prefix string
 //	// Kafka are options for franz-go clients. Append them after your own. On real servers they are required. In a
-//	// simulation, they are only needed for [Process.Reader], and for properties about sends and acknowledgements,
+//	// simulation, they are only needed for [Process].Reader, and for properties about sends and acknowledgements,
 //	// such as props.AckedIsStored.
 //	Kafka []kgo.Opt
 //	// Objects is an object store.

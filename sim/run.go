@@ -37,7 +37,7 @@ func Run(t *testing.T, w World, s schedule.Schedule) (*Result, error) {
 //	Input string `json:"-"`
 type Result = simulate.Result
 
-// Verdict returns the names of the properties in [Result.Broken], each once.
+// Verdict returns the names of the properties in [Result].Broken, each once.
 func Verdict(broken []props.Broken) []string { return campaign.Verdict(broken) }
 
 // Replay runs a schedule as [Run] does, and compares the history with the Digest of the schedule. If a hop breaks a

@@ -31,7 +31,7 @@ type World struct {
 	// alone.
 	Input func(rng *rand.Rand) []Input
 	// Asks returns requests to the programs, for those that do something when they are asked to, such as
-	// producers. They take them from [Env.Inbox]. It must depend on rng alone.
+	// producers. They take them from [Env].Inbox. It must depend on rng alone.
 	Asks func(rng *rand.Rand) []Ask
 
 	// Properties must hold in every run. Sometimes must be seen in at least
@@ -47,7 +47,7 @@ type World struct {
 
 	// Outside returns a fake of a server that the programs use, such as a database. It is called when a run
 	// begins, and the fake stays until the run ends, whatever process dies. Programs find it in
-	// [Env.Outside]. It may have these methods:
+	// [Env].Outside. It may have these methods:
 	//
 	//   - Audit() []model.Event returns what the server holds at the end of the run. Properties find
 	//     these events in the history, with the kind [model.Observe].

@@ -10,35 +10,6 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/scenario"
 )
 
-// confirmExamples plays the simplest example of each guarantee that is not claimed and broke, with the checks that a failure gets. It
-// does not shrink them: that would take a third of the runs of a test that passes.
-func confirmExamples(t *claims.Tally, frame *testing.T, w scenario.World, r *Report) error {
-	for _, p := range w.Measured {
-		found, broke := r.Measured[p.Name]
-		if !broke {
-			continue
-		}
-		claimed := w
-		claimed.Properties = []props.Property{p}
-		again, err := Campaign{World: claimed}.newSimulatedPlayer(frame).play(found.Schedule)
-		if err != nil {
-			return err
-		}
-		i := slices.IndexFunc(again.Broken, func(b props.Broken) bool { return b.Property == p.Name })
-		if i < 0 {
-			r.Table.Doubt(p.Name)
-			t.MarkUnconfirmed(p.Name)
-			continue
-		}
-		witness := again.Broken[i].Witness
-		for _, fault := range found.Schedule.Faults {
-			witness += fmt.Sprintf("\n%17s%s", "", fault)
-		}
-		t.Confirm(p.Name, witness)
-	}
-	return nil
-}
-
 // RunAfterPass adds the runs that follow a campaign in which nothing broke.
 func (c Campaign) RunAfterPass(t *testing.T, report *Report) error {
 	if report.Interrupted != nil {
@@ -58,7 +29,36 @@ func (c Campaign) RunAfterPass(t *testing.T, report *Report) error {
 		}
 	}
 	if c.Tally != nil && report.Failure == nil {
-		return confirmExamples(c.Tally, t, c.World, report)
+		return confirmExamples(t, c.Tally, c.World, report)
+	}
+	return nil
+}
+
+// confirmExamples plays the simplest example of each guarantee that is not claimed and broke, with the checks that a failure gets. It
+// does not shrink them: that would take a third of the runs of a test that passes.
+func confirmExamples(t *testing.T, tally *claims.Tally, w scenario.World, r *Report) error {
+	for _, p := range w.Measured {
+		found, broke := r.Measured[p.Name]
+		if !broke {
+			continue
+		}
+		claimed := w
+		claimed.Properties = []props.Property{p}
+		again, err := Campaign{World: claimed}.newSimulatedPlayer(t).play(found.Schedule)
+		if err != nil {
+			return err
+		}
+		i := slices.IndexFunc(again.Broken, func(b props.Broken) bool { return b.Property == p.Name })
+		if i < 0 {
+			r.Table.Doubt(p.Name)
+			tally.MarkUnconfirmed(p.Name)
+			continue
+		}
+		witness := again.Broken[i].Witness
+		for _, fault := range found.Schedule.Faults {
+			witness += fmt.Sprintf("\n%17s%s", "", fault)
+		}
+		tally.Confirm(p.Name, witness)
 	}
 	return nil
 }

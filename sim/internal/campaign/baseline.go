@@ -43,7 +43,7 @@ func runBaseline(p *schedulePlayer, rec *reportBuilder, seed uint64, onHeld func
 		}
 		b.firstResult = cmp.Or(b.firstResult, res)
 		b.serverCanCrash = simulate.ServerCanCrash(res)
-		if rec.tally != nil && rec.tally.Baseline == nil { // another process has found the reference
+		if rec.tally != nil && rec.tally.Baseline == nil { // another process has played the baseline
 			rec.tally.Baseline = []*model.History{res.History}
 		}
 		for _, e := range res.History.Events() {

@@ -23,6 +23,7 @@ const (
 	maxLeakedBytes = 64 << 20
 )
 
+// RunsInBatches reports whether the campaign is long, or a shard, so that processes may share its random schedules.
 func (c Campaign) RunsInBatches() bool {
 	hasManySchedules := c.Schedules >= longCampaign || c.For > 0 || c.EveryFault
 	return hasManySchedules || c.Shard.Of() > 1
@@ -70,7 +71,8 @@ func (c Campaign) newBatchRunner(p *schedulePlayer, baseline baselineRuns) *batc
 	}
 	first := baseline.firstResult
 	if first != nil && c.WorkerPool != nil {
-		b.testFingerprint = first.History.Digest() + fmt.Sprint(p.allowedFaults().randomScheduleOptions(simulate.ServerCanCrash(first)), p.allowedFaults().inputShapes())
+		allowed := p.allowedFaults()
+		b.testFingerprint = first.History.Digest() + fmt.Sprint(allowed.randomScheduleOptions(simulate.ServerCanCrash(first)), allowed.inputShapes())
 		for _, property := range p.world.Properties {
 			b.testFingerprint += " " + property.Name
 		}

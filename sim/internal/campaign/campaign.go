@@ -114,7 +114,7 @@ func (c Campaign) runOn(runner Runner) (*Report, error) {
 	return c.finishReport(p, rec, results, halt.In(err)), nil
 }
 
-// campaignStepResults has what [Campaign.finish] needs from the earlier steps. An interruption can come in any run, so each field is valid
+// campaignStepResults has what [Campaign.finishReport] needs from the earlier steps. An interruption can come in any run, so each field is valid
 // at all times, also with its zero value.
 type campaignStepResults struct {
 	replay   replayResult

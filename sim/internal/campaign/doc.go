@@ -32,6 +32,7 @@
 //
 //	the fields of a report and of a failure, as in JSON   report.go
 //	the parts of the screen, the log and the page         report_result.go. Package sim/support/report lays them out
+//	the verdict as a Go test words it                     test_verdict.go
 //	the text of a failure                                 failure_text.go, excerpt.go for its events, versions.go
 //	the offer to accept a risk                            failure_risk.go
 //	the list of problems                                  problems_text.go

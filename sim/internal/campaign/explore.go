@@ -34,6 +34,8 @@ type Explored struct {
 	Idle int                  `json:"idle,omitempty"`
 	Next []Next               `json:"next,omitempty"`
 }
+
+// Next says how many schedules there are that have the fault First and one more.
 type Next struct {
 	First *schedule.Fault `json:"first,omitempty"`
 	Of    int             `json:"of"`

@@ -89,7 +89,9 @@ func (l *problemList) add(occurrences []problemOccurrence, runNumber int, cells 
 }
 
 // problemOccurrencesIn returns an occurrence for each property in broken. One that has no cause and only follows from another gets none.
-func problemOccurrencesIn(s schedule.Schedule, res *simulate.Result, broken []props.Broken, tell func(props.Broken) *story.Story) (all []problemOccurrence) {
+func problemOccurrencesIn(
+	s schedule.Schedule, res *simulate.Result, broken []props.Broken, tell func(props.Broken) *story.Story,
+) (all []problemOccurrence) {
 	for _, name := range collection.AppendMissing([]string{leading(res.History, broken)}, Verdict(broken)) {
 		b := broken[slices.IndexFunc(broken, func(b props.Broken) bool { return b.Property == name })]
 		p := Problem{Story: tell(b), Broken: []string{name}, Schedule: s, Witness: b.Witness, Witnesses: map[string]string{name: b.Witness}}

@@ -54,7 +54,7 @@ type Runner struct {
 	Reference *model.History
 	// Locate, if set, finds the lines of the user's code for a failure with a story, and puts them into its history with
 	// [model.History.Locate]. It may do so too for the runs without faults that the story compares with.
-	Locate func(f *Failure, calm []*model.History)
+	Locate func(f *Failure, baseline []*model.History)
 	// Repeats, if set, reports whether each replay of a failure has shown it, if runs are not exact. It may play some.
 	Repeats func(*Failure) bool
 	// Doubts, if set, returns what runs have broken that neither count nor are explained. Each witness says why. These claims
@@ -74,14 +74,14 @@ func simulator(t *testing.T, w scenario.World) Runner {
 			res, err := simulate.Run(t, w, one[0])
 			return []*simulate.Result{res}, err
 		},
-		Locate: func(f *Failure, calm []*model.History) { locate(t, w, f, calm) },
+		Locate: func(f *Failure, baseline []*model.History) { locate(t, w, f, baseline) },
 	}
 }
 
-// locate is [Runner.Locate] for a simulation.
-func locate(t *testing.T, w scenario.World, f *Failure, calm []*model.History) {
-	if s, differs := simulate.BaselineOf(f.Schedule); differs && len(calm) > 0 {
-		simulate.AddLines(t, w, s, calm[0])
+// locate is Runner.Locate for a simulation.
+func locate(t *testing.T, w scenario.World, f *Failure, baseline []*model.History) {
+	if s, differs := simulate.BaselineOf(f.Schedule); differs && len(baseline) > 0 {
+		simulate.AddLines(t, w, s, baseline[0])
 	}
 	simulate.AddLines(t, w, f.Schedule, f.Result.History) // last, so that the user's fakes are left as this run leaves them
 }

@@ -185,6 +185,7 @@ func SaveSchedule(dir string, s schedule.Schedule) (string, error) {
 	return path, s.Save(path)
 }
 
+// SchedulePath returns the path of the file for a schedule in a folder.
 func SchedulePath(dir string, s schedule.Schedule) string {
 	name := s.World
 	if s.Mutant != "" {

@@ -98,7 +98,8 @@ func (t *Tally) answersIfGuessesHold() []Answer {
 		}
 		all = append(all, t.answer(InOrder), latest)
 	}
-	return slices.Concat(all, t.answersTo(b.RequestGuarantees(), b.entityGuarantees(), b.inputKindGuarantees(), b.temporaryGuarantees(), b.lakeGuarantees()), b.unseenDualWrites(), []Answer{state}, t.hopAnswers())
+	others := t.answersTo(b.RequestGuarantees(), b.entityGuarantees(), b.inputKindGuarantees(), b.temporaryGuarantees(), b.lakeGuarantees())
+	return slices.Concat(all, others, b.unseenDualWrites(), []Answer{state}, t.hopAnswers())
 }
 
 func (t *Tally) answersTo(lists ...[]Guarantee) (all []Answer) {

@@ -17,28 +17,43 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/protect"
 )
 
-// Behaviour is what a hop does in runs without faults.
+// Behaviour is what a hop does in its baseline runs, which have no faults. All other runs are judged by it.
 type Behaviour struct {
+	// Delivery has the input, the claims, and which rows each record must have.
 	props.Delivery
-	Holdings []props.Holding
-	HasOrder bool             // its effects have an order
-	Baseline []*model.History // that have shown it
-	TailRun  *model.History   // at sim.TailPace, or nil
-	// UnfedTopics are topics that it reads, and that get no records. CopiedTopics are those that get input which nobody has stated.
-	UnfedTopics, CopiedTopics []string
-	Doubt                     string // in place of runs, if another process has made them: see LostAtOnePace
-	Future                    FutureInput
-	EntityHint                *message.Words // proposes to make entities of the samples, or nil
-	Protection                protect.Findings
-	FirstInput                []engine.Input // of the first run
-	LaterRecords              *input.Later   // nil, unless records must close its windows
-	InputProfile              policy.InputProfile
-	Timing                    policy.Timing
-	// TimingOmissions say what the probes have not found out.
-	TimingOmissions []cover.Omission
-	TimingNote      *message.Words // why the test does not follow the timing, or nil
 
-	lastReview *atomic.Pointer[reviewed] // may be nil: see review
+	// Baseline has the runs that have shown the behaviour, that at the usual pace first. It is nil if another process has made them.
+	Baseline []*model.History
+	// TailRun is a further one with only the last records, or nil.
+	TailRun *model.History
+	// Holdings are what the sinks hold after the first of these runs.
+	Holdings []props.Holding
+	// HasOrder says that the effects of records have an order, which can be claimed.
+	HasOrder bool
+	// Doubt is [Behaviour.LostAtOnePace] as another process has found it, if Baseline is nil.
+	Doubt string
+	// Protection has the kinds of write that no claim and no rule protects.
+	Protection protect.Findings
+
+	// FirstInput has the records of the first baseline run.
+	FirstInput []engine.Input
+	// InputProfile says which shapes of input fit the program, such as a flood.
+	InputProfile policy.InputProfile
+	// LaterRecords is nil, unless further records must close the program's windows.
+	LaterRecords *input.Later
+	// UnfedTopics are read, and get no records. CopiedTopics get a copy of the input, although the user has not stated that.
+	UnfedTopics, CopiedTopics []string
+	// EntityHint proposes to make entities of the samples, or is nil.
+	EntityHint *message.Words
+	Future     FutureInput
+
+	// Timing says when the program flushes. TimingOmissions say what the probes have not found out.
+	Timing          policy.Timing
+	TimingOmissions []cover.Omission
+	// TimingNote says why the test does not follow the timing, or is nil.
+	TimingNote *message.Words
+
+	lastReview *atomic.Pointer[reviewed] // may be nil: see [Behaviour.CachedReview]
 }
 
 // String names it: "orders -> topic invoices (group billing)".
@@ -51,15 +66,9 @@ func (b Behaviour) String() string {
 	return fmt.Sprintf("%s -> %s (group %s)", from, to, model.Printable(b.Group))
 }
 
-func (b Behaviour) ClaimsAny(any ...Claim) bool {
-	return slices.ContainsFunc(any, func(c Claim) bool { return slices.Contains(b.Claims, string(c)) })
-}
-
-func CountInput(h *model.History, topic string) (n int) {
-	for range model.Inputs(h, topic) {
-		n++
-	}
-	return n
+// ClaimsAny reports whether the hop claims one of some guarantees.
+func (b Behaviour) ClaimsAny(some ...Claim) bool {
+	return slices.ContainsFunc(some, func(c Claim) bool { return slices.Contains(b.Claims, string(c)) })
 }
 
 // FutureInput is what a verdict says about input that lies in the future of the simulation.
@@ -68,35 +77,39 @@ type FutureInput struct{ Warning, Doubt string }
 // UsesBaseline reports whether anything is judged by runs without faults. With rules and no claim, nothing is.
 func (b Behaviour) UsesBaseline() bool { return len(b.Rules) == 0 || len(b.Claims) > 0 }
 
-// WithBaseline returns d with what some runs without faults show.
+// WithBaseline returns b with what some baseline runs show. The first one has the usual pace.
 func (b Behaviour) WithBaseline(runs ...*model.History) Behaviour {
 	b.Reference = b.LearnWithTail(b.TailRun, runs...)
 	b.Baseline = runs
 	account := b.Account(runs[0])
 	b.Holdings = account.Sinks
 	b.HasOrder = b.Ordered(runs[0])
-	// The reference replaces these two, but callers of Find may read them.
-	b.Always = nil
-	b.Times = make(map[string]int)
-	fates := account.Records
-	having := make(map[string]int)
-	for _, f := range fates {
-		times := make(map[string]int)
-		for _, e := range f.Effects {
-			times[e.Sink]++
-		}
-		for sink, n := range times {
-			b.Times[sink] = max(b.Times[sink], n)
-			having[sink]++
-			if having[sink] == len(fates) {
-				b.Always = append(b.Always, sink)
-			}
-		}
-	}
-	slices.Sort(b.Always)
+	b.Always, b.Times = effectsBySink(account.Records) // Reference replaces these two, but callers of sim.Hop.Find may read them
 	return b
 }
 
+// effectsBySink returns the sinks in which each record has an effect, and for each sink the most effects of one record.
+func effectsBySink(records []props.Fate) (always []string, most map[string]int) {
+	most = make(map[string]int)
+	recordsIn := make(map[string]int)
+	for _, r := range records {
+		effects := make(map[string]int)
+		for _, e := range r.Effects {
+			effects[e.Sink]++
+		}
+		for sink, n := range effects {
+			most[sink] = max(most[sink], n)
+			recordsIn[sink]++
+			if recordsIn[sink] == len(records) {
+				always = append(always, sink)
+			}
+		}
+	}
+	slices.Sort(always)
+	return always, most
+}
+
+// BehaviourIn returns as much of a behaviour as the history of a judged run has. It returns false if that is not the run of a hop.
 func BehaviourIn(h *model.History) (Behaviour, bool) {
 	saved, ok := props.DeliveryIn(h)
 	if !ok {
@@ -104,26 +117,3 @@ func BehaviourIn(h *model.History) (Behaviour, bool) {
 	}
 	return Behaviour{Delivery: saved, Holdings: saved.Account(h).Sinks, HasOrder: true}, true
 }
-
-// reviewed is a run with so many events, and its review.
-type reviewed struct {
-	h      *model.History
-	events int
-	props.Review
-}
-
-// CachedReview is [props.Delivery.Review]. It keeps the last result, because the referee, the table and the tally all need it.
-func (b Behaviour) CachedReview(h *model.History) props.Review {
-	if b.lastReview == nil {
-		return b.Review(h)
-	}
-	last := b.lastReview.Load()
-	if last == nil || last.h != h || last.events != h.Len() {
-		last = &reviewed{h, h.Len(), b.Review(h)}
-		b.lastReview.Store(last)
-	}
-	return last.Review
-}
-
-// CacheReviews lets review keep its last result, also in later copies of d. Call it when d no longer changes.
-func (b *Behaviour) CacheReviews() { b.lastReview = new(atomic.Pointer[reviewed]) }

@@ -29,6 +29,7 @@ const AllOrNothing Claim = "all or nothing"
 // Claims returns all claims about records. [SameState] is not among them, since not every program has values.
 func Claims() []Claim { return []Claim{AtLeastOnce, AtMostOnce, ExactlyOnce, InOrder, LatestWins} }
 
+// All returns each claim that a user can state.
 func All() []Claim { return append(Claims(), SameState, OncePerEvent, AllOrNothing) }
 
 // SameTotals is [SameState] for sinks without IDs. It is claimed by default if one of them is a table: that each ID is
@@ -47,8 +48,10 @@ const noAborted Claim = "skips aborted"
 // tablesReadable is what a hop must guarantee if it writes to a table in the object store.
 const tablesReadable Claim = "tables readable"
 
+// claimOf returns the claim of one program of a pipeline, such as "billing: at least once".
 func claimOf(hop string, c Claim) Claim { return Claim(hop+": ") + c }
 
+// Names returns the claims as package props takes them.
 func Names(claims []Claim) (names []string) {
 	for _, c := range claims {
 		names = append(names, string(c))

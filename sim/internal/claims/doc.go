@@ -11,6 +11,7 @@
 //	a new claim                               claim.go, its property in guarantees.go, its answer in answers.go
 //	which sinks a claim covers                sinks.go
 //	a reason why a claim was not judged       unjudged.go
+//	the review of a run, which is kept        review.go
 //	which questions leave a claim unknown     questions.go
 //	the text of a question, or of advice      advice.go
 //	a warning or a note beside the verdict    notes.go, and commits.go for wrong commits

@@ -13,8 +13,10 @@ type Judge struct {
 	ConfirmedFindings policy.ConfirmedFindings
 }
 
+// NewJudge returns a judge that has not seen a run yet.
 func NewJudge(b Behaviour) *Judge { return &Judge{Behaviour: b, Profile: b.NewProfile()} }
 
+// NewProfile returns what package policy needs to know of the program.
 func (b Behaviour) NewProfile() policy.ProgramProfile {
 	return policy.ProgramProfile{
 		Delivery: b.Delivery, UniformResults: b.Uniform(), ComparesValues: b.ComparesValues(), OnlyRules: !b.UsesBaseline(),

@@ -16,7 +16,8 @@ import (
 func (b Behaviour) InputNotes() (all []message.Words) {
 	all = b.idleRequests()
 	for _, topic := range b.CopiedTopics {
-		all = append(all, message.Wordsf("%s got a copy of each record, because %s alone had no effect. Give it samples by %s", topic, b.Topic, message.InputField))
+		all = append(all, message.Wordsf("%s got a copy of each record, because %s alone had no effect. Give it samples by %s",
+			topic, b.Topic, message.InputField))
 	}
 	if b.TimingNote != nil {
 		all = append(all, *b.TimingNote)

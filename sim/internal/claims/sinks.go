@@ -17,27 +17,36 @@ import (
 // exactly once is claimed. It is judged like a table.
 const PrintedState = "the state that --sink prints"
 
-// Kinds of sinks.
+// HasIDs reports whether the rows of a sink have the IDs of records. It and the next functions are for [Behaviour.HasSink].
 func HasIDs(h props.Holding) bool { return h.IDs }
 
+// LacksIDs is the opposite of [HasIDs].
 func LacksIDs(h props.Holding) bool { return !h.IDs }
 
+// HasTotals reports whether a sink has no IDs, but sums or counts that can be compared with the baseline.
 func HasTotals(h props.Holding) bool { return !h.IDs && !h.Aside && h.Compared }
 
+// HasValues reports whether a sink has values beside its IDs that can be compared with the baseline.
 func HasValues(h props.Holding) bool { return (h.IDs || h.Aside) && h.Compared }
 
+// IsUncounted reports whether a sink has IDs, but it is not known how many rows a record should have there.
 func IsUncounted(h props.Holding) bool { return h.IDs && !h.Counted }
 
+// IsJudged reports whether a sink can show a loss, by its IDs or by its totals.
 func IsJudged(h props.Holding) bool { return h.IDs || HasTotals(h) }
 
+// IsTableWithoutIDs is [HasTotals] for a table or a collection, such as one with balances.
 func IsTableWithoutIDs(h props.Holding) bool {
 	return HasTotals(h) && (h.Database && (h.Kind() == props.TableSink || h.Kind() == props.CollectionSink) || h.Name == PrintedState || InLake(h))
 }
 
+// InLake reports whether a sink is a table in the object store.
 func InLake(h props.Holding) bool { return model.LakeFolder(h.Name) != "" }
 
+// IsTopicWithIDs is [HasIDs] for a topic.
 func IsTopicWithIDs(h props.Holding) bool { return h.IDs && h.Kind() == props.TopicSink }
 
+// IsTableWithIDs is [HasIDs] for a table, if the input is HTTP requests.
 func IsTableWithIDs(h props.Holding) bool { return h.IDs && h.Atomic && !IsTopicWithIDs(h) }
 
 // SinkNames lists the sinks of results of some kind.
@@ -51,6 +60,7 @@ func (b Behaviour) SinkNames(such func(props.Holding) bool) string {
 	return strings.Join(names, ", ")
 }
 
+// HasSink reports whether the hop has a sink of results of some kind.
 func (b Behaviour) HasSink(such func(props.Holding) bool) bool { return b.SinkNames(such) != "" }
 
 // ProgramWrites reports whether a hop has a sink of results of some kind.
@@ -143,7 +153,16 @@ func UnmatchedStatements(statements []props.Sink, seen []props.Holding) (warning
 			return min(spelling.Distance(name, h.Name), spelling.Distance(name, short))
 		}
 		nearest := slices.MinFunc(seen, func(a, b props.Holding) int { return cmp.Compare(distance(a), distance(b)) })
-		warnings = collection.Including(warnings, fmt.Sprintf("the statement about %q has matched no row in any run. The nearest sink is %q", s.Name, nearest.Name))
+		warning := fmt.Sprintf("the statement about %q has matched no row in any run. The nearest sink is %q", s.Name, nearest.Name)
+		warnings = collection.Including(warnings, warning)
 	}
 	return warnings
+}
+
+// CountInput returns how many records the test has written to a topic in a run.
+func CountInput(h *model.History, topic string) (n int) {
+	for range model.Inputs(h, topic) {
+		n++
+	}
+	return n
 }

@@ -8,29 +8,38 @@ import (
 	"github.com/hopcheck/hopcheck/props"
 )
 
-// Tally collects what runs that broke no claim have shown of a hop. A Campaign keeps one, for its sim.Conclusion.
+// Tally collects what the runs of a hop have shown that broke no claim. A campaign keeps one, and concludes from its answers.
 type Tally struct {
-	Behaviour   Behaviour
-	broken      map[string]string // witnesses by property
-	unconfirmed map[string]bool   // properties that broke only by a short reference
-	Seen        Observations
-	Baseline    []*model.History // runs without faults
+	Behaviour Behaviour
+	// Baseline is that of Behaviour, or else the campaign's first run without faults.
+	Baseline []*model.History
+	Seen     Observations
 	// AcceptsPastEnd says that a commit past the end of the log leaves no doubt.
 	AcceptsPastEnd bool
+
+	// broken has a witness for each property that is not claimed and has broken, by its name.
+	broken map[string]string
+	// unconfirmed has such properties that have held in a replay with the whole baseline.
+	unconfirmed map[string]bool
 }
 
 // Observations are what the runs add to a tally. Other processes send theirs as JSON.
 type Observations struct {
-	Compared  int // runs
-	Ruled     int // runs in which the rules were checked
-	Doubt     string
-	Unread    bool
-	Faulty    []props.Holding  // sinks that the first runs without faults do not have
-	Questions []props.Question // also about what is not claimed
+	// Compared counts the runs whose values were compared with the baseline, and Ruled those whose rules were checked.
+	Compared, Ruled int
+	// Doubt says why a record may be lost, although no run shows that. Unread says that this doubt fails the test, as when a sink
+	// cannot be read.
+	Doubt  string
+	Unread bool
+	// Faulty are the sinks that the baseline does not have.
+	Faulty []props.Holding
+	// Questions are also about what is not claimed.
+	Questions []props.Question
 	Hops      programObservations
 	Commits   commitObservations
 }
 
+// Add adds more to s. The first doubt stays, unless a later one fails the test.
 func (s *Observations) Add(more Observations) {
 	s.Compared += more.Compared
 	s.Ruled += more.Ruled
@@ -44,12 +53,14 @@ func (s *Observations) Add(more Observations) {
 	}
 }
 
+// otherSinks returns those of all whose names are not among known.
 func otherSinks(all, known []props.Holding) []props.Holding {
 	return slices.DeleteFunc(slices.Clone(all), func(sink props.Holding) bool {
 		return slices.ContainsFunc(known, func(k props.Holding) bool { return k.Name == sink.Name })
 	})
 }
 
+// NewTally returns a tally that has only the doubts and the questions of the baseline.
 func (b Behaviour) NewTally() *Tally {
 	t := &Tally{Behaviour: b, Baseline: b.Baseline, broken: make(map[string]string), unconfirmed: make(map[string]bool)}
 	t.Seen.Doubt = b.LostAtOnePace()
@@ -92,7 +103,10 @@ func (t *Tally) Add(h *model.History) {
 	if len(t.Behaviour.Rules) > 0 && props.RuleResult(h, t.Behaviour.Rules[0]) != nil {
 		t.Seen.Ruled++
 	}
-	t.Seen.Add(Observations{Faulty: otherSinks(review.Sinks, t.Behaviour.Holdings), Questions: slices.Concat(review.Questions, t.Behaviour.Unwritten(h))})
+	t.Seen.Add(Observations{
+		Faulty:    otherSinks(review.Sinks, t.Behaviour.Holdings),
+		Questions: slices.Concat(review.Questions, t.Behaviour.Unwritten(h)),
+	})
 	t.Seen.Hops.add(t.Behaviour.hopsIn(h))
 	t.Seen.Add(t.commitsIn(h))
 	for _, f := range review.Records {

@@ -17,7 +17,11 @@ func (h Hop) check() error {
 	for _, n := range []struct {
 		field    message.Words
 		is, most int
-	}{{message.RecordsField, h.Records, mostRecords}, {message.PartitionsField, int(h.Partitions), mostPartitions}, {message.ReplicasField, h.Replicas, mostReplicas}} {
+	}{
+		{message.RecordsField, h.Records, mostRecords},
+		{message.PartitionsField, int(h.Partitions), mostPartitions},
+		{message.ReplicasField, h.Replicas, mostReplicas},
+	} {
 		if n.is < 1 || n.is > n.most {
 			return message.Wrongf("%s is %d: want 1 to %d", n.field, n.is, n.most)
 		}

@@ -12,6 +12,7 @@
 //	the check of its value                          check.go
 //	how the program is started                      program.go, health.go for its liveness probe, fakes.go for its servers
 //	which records it gets                           input.go, samples.go, generator.go, flood.go, with.go for unusual ones
+//	how their IDs are found in its output           ids.go
 //	what exists before it starts                    first_data.go
 //	input by HTTP requests                          producer.go, requests.go, sequences.go
 //	which topics and groups it has                  topics.go, reading.go, groups.go for a new group at each start

@@ -7,6 +7,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/internal/message"
 	"github.com/hopcheck/hopcheck/sim/internal/simulate"
 	"github.com/hopcheck/hopcheck/sim/internal/verdict"
 )
@@ -100,4 +101,15 @@ func survived(h *model.History) (n int) {
 		}
 	}
 	return n
+}
+
+// ending says why a program did nothing: its error, or a server or a topic that it did not find.
+func ending(h *model.History) message.Words {
+	for i := range h.Events() {
+		e := &h.Events()[i]
+		if e.Err != "" && (e.Kind == model.Exit || e.Op == "no-server") {
+			return message.Wordsf(": %s%s", model.Printable(strings.TrimSpace(e.Key+" "+e.Err)), topicAdvice(h))
+		}
+	}
+	return topicAdvice(h)
 }

@@ -1,12 +1,16 @@
 package hop
 
 import (
+	"bytes"
+	"fmt"
 	"math/rand/v2"
 
 	"github.com/hopcheck/hopcheck/sim/input"
 	"github.com/hopcheck/hopcheck/sim/internal/rapidcheck"
 	"github.com/hopcheck/hopcheck/sim/internal/scenario"
+	"github.com/hopcheck/hopcheck/sim/rows"
 	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
 // makesRecords reports whether a function makes the records of the input. Otherwise samples do.
@@ -23,4 +27,28 @@ func (h Hop) makeRecord(id string, rng *rand.Rand) scenario.Input {
 // recordsMade returns how many records are made for a run, with those for Hop.With.
 func (h Hop) recordsMade(s schedule.Schedule) int {
 	return h.recordsOf(s) + input.ExtraIDs(h.With)
+}
+
+// valuesIn returns the samples of a hop, or else the records of a run. They do not differ by their IDs.
+func (h Hop) valuesIn(s schedule.Schedule) (all []tap.Raw) {
+	if !h.makesRecords() {
+		return h.source.Samples()
+	}
+	rng := scenario.TrafficRand(s.Seed)
+	for n := range h.Records {
+		in := h.makeRecord(rows.ID(n), rng)
+		r := tap.Raw{Key: withoutID(in.Key, rows.ID(n)), Value: withoutID(in.Value, rows.ID(n))}
+		for _, header := range in.Headers {
+			r.Headers = append(r.Headers, tap.Header{Key: header.Key, Value: withoutID(header.Value, rows.ID(n))})
+		}
+		all = append(all, r)
+	}
+	return all
+}
+
+func withoutID(text []byte, id string) []byte {
+	for _, form := range []string{rows.UUID(id), id, fmt.Sprint(rows.Int32(id))} {
+		text = bytes.ReplaceAll(text, []byte(form), []byte("0"))
+	}
+	return text
 }

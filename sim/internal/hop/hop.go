@@ -14,7 +14,6 @@ import (
 	"github.com/hopcheck/hopcheck/sim/input"
 	"github.com/hopcheck/hopcheck/sim/internal/claims"
 	"github.com/hopcheck/hopcheck/sim/internal/scenario"
-	"github.com/hopcheck/hopcheck/sim/rows"
 	"github.com/hopcheck/hopcheck/sim/rule"
 	"github.com/hopcheck/hopcheck/sim/serve"
 	"github.com/hopcheck/hopcheck/sim/support/policy"
@@ -24,16 +23,15 @@ import (
 type Hop struct {
 	Settings
 
-	renewing []renewal
-
-	source      *input.Source
-	anyReplicas bool         // Replicas is the default
-	requested   []string     // the faults that With had
-	retries     bool         // With had Retries
-	later       *input.Later // nil, unless records must close its windows
-	unclaimed   bool         // Claims is the default
-	flood       int          // records in a flood, 0 if Records was stated and the program has no batch to fill
-	timing      policy.Timing
+	renewing    []renewal     // what it reads in a new group at each start
+	source      *input.Source // has the samples
+	anyReplicas bool          // Replicas is the default
+	requested   []string      // the faults that With had
+	retries     bool          // With had Retries
+	later       *input.Later  // nil, unless records must close its windows
+	unclaimed   bool          // Claims is the default
+	flood       int           // records in a flood, 0 if Records was stated and the program has no batch to fill
+	timing      policy.Timing // when it flushes, if probes have measured that
 	// makesWholeFloods says that discovery has got all records of a flood. A later panic of Record is then no end of its examples.
 	makesWholeFloods bool
 }
@@ -118,11 +116,6 @@ func (h Hop) world(name string) scenario.World {
 		w.Hop.StartFakes = h.serve
 	}
 	return w
-}
-
-// NamingBy returns the naming of a world whose records have the IDs of a [Hop].
-func NamingBy(r rows.Reader) scenario.Naming {
-	return scenario.Naming{Identify: r.Identify, Describe: r.Describe, Rows: &r}
 }
 
 // Draft returns a world with the program, but without topics, input and properties.

@@ -1,20 +1,15 @@
 package hop
 
 import (
-	"bytes"
-	"fmt"
 	"math/rand/v2"
 	"time"
 
-	"github.com/hopcheck/hopcheck/sim/decode"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/input"
-	"github.com/hopcheck/hopcheck/sim/internal/collection"
 	"github.com/hopcheck/hopcheck/sim/internal/scenario"
 	"github.com/hopcheck/hopcheck/sim/rows"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/policy"
-	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
 // The input begins when the program has had time to join its group. Steady records are inputGap apart.
@@ -64,62 +59,4 @@ func (h Hop) recordsOf(s schedule.Schedule) int {
 // recordsFor returns how many records a run has with a shape of input.
 func (h Hop) recordsFor(shape string, timing policy.Timing) int {
 	return timing.Records(shape, h.Records, h.flood, int(h.Partitions))
-}
-
-// valuesIn returns the samples of a hop, or else the records of a run. They do not differ by their IDs.
-func (h Hop) valuesIn(s schedule.Schedule) (all []tap.Raw) {
-	if !h.makesRecords() {
-		return h.source.Samples()
-	}
-	rng := scenario.TrafficRand(s.Seed)
-	for n := range h.Records {
-		in := h.makeRecord(rows.ID(n), rng)
-		r := tap.Raw{Key: withoutID(in.Key, rows.ID(n)), Value: withoutID(in.Value, rows.ID(n))}
-		for _, header := range in.Headers {
-			r.Headers = append(r.Headers, tap.Header{Key: header.Key, Value: withoutID(header.Value, rows.ID(n))})
-		}
-		all = append(all, r)
-	}
-	return all
-}
-
-func withoutID(text []byte, id string) []byte {
-	for _, form := range []string{rows.UUID(id), id, fmt.Sprint(rows.Int32(id))} {
-		text = bytes.ReplaceAll(text, []byte(form), []byte("0"))
-	}
-	return text
-}
-
-// mostRecords returns how many records a run can have. The IDs of further ones would not be recognized.
-func (h Hop) mostRecords() int {
-	count := h.recordsFor("", h.timing)
-	if h.flood > 0 {
-		count = max(count, h.recordsFor(schedule.Flood, h.timing))
-	}
-	return count
-}
-
-func (h Hop) reader() rows.Reader {
-	count := h.mostRecords() + input.ExtraIDs(h.With)
-	return rows.Reader{Decoder: decode.Decoder{Formats: h.Formats}, Count: count, Small: true, Keys: h.Keys()}.With(h.schemas())
-}
-
-// Keys returns the fields and headers that Sinks name as idempotency keys.
-func (h Hop) Keys() (names []string) {
-	for _, s := range h.Sinks {
-		if s.Key != "" {
-			names = collection.Including(names, s.Key)
-		}
-	}
-	return names
-}
-
-// schemas returns the schema registry among the services, or nil.
-func (h Hop) schemas() input.Schemas {
-	for _, s := range h.Services {
-		if schemas, ok := s.(input.Schemas); ok {
-			return schemas
-		}
-	}
-	return nil
 }

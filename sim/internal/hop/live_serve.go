@@ -70,12 +70,12 @@ func playInOrder(t *testing.T, world func() (scenario.World, error), request sta
 	if err != nil {
 		return nil, err
 	}
-	calm, _, err := simulate.PacesFor(w, w.BaselineSchedule(1))
+	paces, _, err := simulate.PacesFor(w, w.BaselineSchedule(1))
 	if err != nil {
 		return nil, err
 	}
-	if err := json.Unmarshal(request.Inputs, &calm.FirstInput); err != nil {
+	if err := json.Unmarshal(request.Inputs, &paces.FirstInput); err != nil {
 		return nil, err
 	}
-	return simulate.NewBaselinePlayer(t, 1)(calm.InOrder(request.Order), simulate.UsualPace)
+	return simulate.NewBaselinePlayer(t, 1)(paces.InOrder(request.Order), simulate.UsualPace)
 }

@@ -23,13 +23,16 @@ func (h Hop) checkSource() error {
 	case h.Rest < 0:
 		return message.Wrongf("%s is %v: want a time above 0", message.RestField, h.Rest)
 	case h.Request == "" && slices.Contains(h.Claims, claims.AllOrNothing):
-		return message.Wrongf("%s: %q needs %s. A record of a topic must have all its rows anyway", message.ClaimsField, claims.AllOrNothing, message.RequestField)
+		return message.Wrongf("%s: %q needs %s. A record of a topic must have all its rows anyway",
+			message.ClaimsField, claims.AllOrNothing, message.RequestField)
 	case h.Request == "" && h.retries:
-		return message.Wrongf("%s: %q needs %s. For records that a producer sends twice, use %q", message.WithField, Retries, message.RequestField, model.InputResent)
+		return message.Wrongf("%s: %q needs %s. For records that a producer sends twice, use %q",
+			message.WithField, Retries, message.RequestField, model.InputResent)
 	case h.Request == "":
 		return nil
 	case h.Topic != "" || h.Group != "" || len(h.With) > 0:
-		return message.Wrongf("%s, %s and %s are about an input topic, but with %s the input is requests", message.TopicField, message.GroupField, message.WithField, message.RequestField)
+		return message.Wrongf("%s, %s and %s are about an input topic, but with %s the input is requests",
+			message.TopicField, message.GroupField, message.WithField, message.RequestField)
 	}
 	if _, err := request.Parse(h.Request); err != nil {
 		return message.Wrongf("%s: %w", message.RequestField, err)

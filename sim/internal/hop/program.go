@@ -20,14 +20,14 @@ func (h Hop) processes() []scenario.Process {
 		return h.pipelineProcesses()
 	}
 	program := h
-	relay := h
 	if h.Request != "" {
 		program.Run = h.serving()
 	}
 	program.Run = withHealthCheck(program.Run, h.Health)
 	all := []scenario.Process{{Name: "program", Replicas: h.Replicas, Run: program.run}}
-	relay.Run = h.Relay
 	if h.Relay != nil {
+		relay := h
+		relay.Run = h.Relay
 		all = append(all, scenario.Process{Name: "relay", Replicas: 1, Run: relay.run})
 	}
 	return all
@@ -55,7 +55,7 @@ func (h Hop) serving() func(context.Context) error {
 	}
 }
 
-// run is one life of the program.
+// run is one start of the program. Its name is in the stack of a panic: see digestPlaces in package model.
 func (h Hop) run(ctx context.Context, env scenario.Env) error {
 	call := env.Call
 	env.Call = func(ctx context.Context, c tap.Call) error {

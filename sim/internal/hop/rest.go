@@ -43,17 +43,18 @@ func neverCommits(h *model.History) (got bool) {
 func findRest(runs *discoveryRuns, f Found, drained func(*model.View) bool) (Found, error) {
 	h := f.Hop
 	least := simulatedRest
-	real := runs.last.RealTime()
-	if real && runs.last.Events()[0].Note != model.JumpingClock {
+	isReal := runs.last.RealTime()
+	if isReal && runs.last.Events()[0].Note != model.JumpingClock {
 		least = realRest
 	}
 	least.Long = f.World.Hop.Health.Patience(cmp.Or(h.Rest, h.timing.Patience(least.Long)))
 	f.World.Rest = least.Full()
-	if real && h.Rest == 0 && drained == nil {
+	if isReal && h.Rest == 0 && drained == nil {
 		f.World.Rest = engine.Patience{Short: h.timing.UntilNextFlush(3 * least.Short), Long: least.Long, Expects: true}
 	}
 	joins := len(model.Requests(runs.last, "JoinGroup", "ConsumerGroupHeartbeat")) > 0
-	if h.Request == "" && (!joins || runs.renewing != nil) && h.anyReplicas && h.Pipeline == nil { // each would read all partitions
+	eachReadsAllPartitions := h.Request == "" && (!joins || runs.renewing != nil)
+	if eachReadsAllPartitions && h.anyReplicas && h.Pipeline == nil {
 		f.World.Processes[0].Replicas = 1
 	}
 	f.World.Groups = runs.lastingGroups()
@@ -70,13 +71,13 @@ func findRest(runs *discoveryRuns, f Found, drained func(*model.View) bool) (Fou
 	if h.Request == "" {
 		f.Behaviour.Reads = passedThrough(runs.last, f.Behaviour.Topic)
 	}
-	seen := f.World.Rest.After(runs.last)
-	short := max(least.Short, (2 * max(seen.Pause, h.timing.Period)).Round(time.Second))
+	measured := f.World.Rest.After(runs.last)
+	short := max(least.Short, (2 * max(measured.Pause, h.timing.Period)).Round(time.Second))
 	f.Behaviour.Rest = least.Long
 	if h.Rest == 0 {
 		f.Behaviour.Rest = max(least.Long, 2*short)
 	}
-	f.World.Rest = engine.Patience{Short: min(short, f.Behaviour.Rest), Long: f.Behaviour.Rest, Expects: !seen.Owes()}
+	f.World.Rest = engine.Patience{Short: min(short, f.Behaviour.Rest), Long: f.Behaviour.Rest, Expects: !measured.Owes()}
 	return f, cmp.Or(run.MissingServer(runs.last), checkTookInput(f, runs.last))
 }
 

@@ -16,6 +16,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/protect"
 )
 
+// checkRules returns an error for a mistake in Hop.Rules.
 func (h Hop) checkRules() error {
 	if err := collect.Check(h.Rules); err != nil {
 		return message.Wrongf("%s%w", message.InRules, err)

@@ -13,7 +13,7 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/verdict"
 )
 
-// NoEffect is the error of [Hop.Find] and [Hop.World] if a program reads Topic, but writes nothing that has the ID
+// NoEffect is the error of discovery if a program reads Topic, but writes nothing that has the ID
 // of a record, and no values that can be compared. Use errors.As to find it.
 type NoEffect struct{ Topic string }
 

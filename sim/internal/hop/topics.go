@@ -128,17 +128,6 @@ func chosen(field message.Words, name, does string, used []string) (string, erro
 	return name, nil
 }
 
-// ending says why a program did nothing: its error, or a server or a topic that it did not find.
-func ending(h *model.History) message.Words {
-	for i := range h.Events() {
-		e := &h.Events()[i]
-		if e.Err != "" && (e.Kind == model.Exit || e.Op == "no-server") {
-			return message.Wordsf(": %s%s", model.Printable(strings.TrimSpace(e.Key+" "+e.Err)), topicAdvice(h))
-		}
-	}
-	return topicAdvice(h)
-}
-
 // matchingTopic makes up a topic for a program that subscribes by a regular expression and has found none, or returns "".
 func matchingTopic(idle *model.History) string {
 	reads, _ := reading(idle)

@@ -1,14 +1,10 @@
 package scenario
 
 import (
-	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
-	"testing"
 	"time"
 
-	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/internal/message"
@@ -39,13 +35,13 @@ func (w World) WithDefaults() World {
 		processes[i] = p
 	}
 	w.Processes = processes
-	w.Sometimes = w.judged()
+	w.Sometimes = w.sometimesWithUse()
 	return w
 }
 
-// judged returns Sometimes, and adds that every topic and group of the properties must be used. Without this, a
+// sometimesWithUse returns Sometimes, and adds that every topic and group of the properties must be used. Without this, a
 // property with a misspelled topic would always hold.
-func (w World) judged() []props.Sometimes {
+func (w World) sometimesWithUse() []props.Sometimes {
 	all := slices.Clone(w.Sometimes)
 	add := func(more props.Sometimes) {
 		if !slices.ContainsFunc(all, func(s props.Sometimes) bool { return s.Name == more.Name }) {
@@ -103,66 +99,4 @@ func (w World) Check() error {
 		return err
 	}
 	return w.FaultOptions(true).Check()
-}
-
-// Procs returns the names of all replicas, such as "landing/0", as schedules and histories have them. Processes
-// with Last are left out.
-func (w World) Procs() []string {
-	var names []string
-	for _, p := range w.WithDefaults().Processes {
-		for i := range p.Replicas {
-			if p.Last {
-				continue
-			}
-			names = append(names, engine.Replica(p.Name, i))
-		}
-	}
-	return names
-}
-
-// Process returns the process to which a replica such as "landing/0" belongs, and the number of the replica, from
-// 0. It returns an error if w has no such replica. Call it on the result of [World.WithDefaults].
-func (w World) Process(replica string) (Process, int, error) {
-	for _, p := range w.Processes {
-		for i := range p.Replicas {
-			if engine.Replica(p.Name, i) == replica {
-				return p, i, nil
-			}
-		}
-	}
-	return Process{}, 0, fmt.Errorf("world %q has no process %q", w.Name, replica)
-}
-
-// Alphabet returns the events of a history at which random schedules of w can have a fault: requests, responses,
-// calls and returns.
-func (w World) Alphabet(h *model.History) schedule.Alphabet {
-	w = w.WithDefaults()
-	a := schedule.Observe(h)
-	a.Points = slices.DeleteFunc(a.Points, func(s schedule.Seen) bool {
-		p, _, err := w.Process(s.Proc)
-		return err != nil || p.Last || p.Spared
-	})
-	return a
-}
-
-// Virtual time begins at FirstDate, and cannot go back. Its nanoseconds overflow some decades after LastDate.
-var FirstDate, LastDate = time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC), time.Date(2200, 1, 1, 0, 0, 0, 0, time.UTC)
-
-// Begins returns the virtual time at which runs begin.
-func (w World) Begins() time.Time { return cmp.Or(w.Date.UTC(), FirstDate) }
-
-// CheckDate returns an error if virtual time cannot begin at the date in a field.
-func CheckDate(field message.Words, date time.Time) error {
-	if !date.IsZero() && (date.Before(FirstDate) || !date.Before(LastDate)) {
-		return message.Wrongf("%s is %s: want a year from 2000 to 2199", field, date.UTC().Format(time.RFC3339))
-	}
-	return nil
-}
-
-// NameOf returns the name of a test in a form that can name its world and its files.
-func NameOf(t testing.TB) string { return FileSafe(t.Name()) }
-
-// FileSafe returns a text that can be part of the name of a file.
-func FileSafe(text string) string {
-	return regexp.MustCompile(`[^A-Za-z0-9._-]+`).ReplaceAllString(text, "-")
 }

@@ -5,7 +5,8 @@
 //
 //	a field of World                                world.go, and sim/world.go and sim/convert.go
 //	its default, or the check of its value          check.go
-//	what a hop tells its runs and its campaign      hop.go
+//	what a hop tells its runs and its campaign      hop.go, hop_input.go
+//	the date at which a run begins                  date.go
 //	what a program gets when it starts (Env)        process.go
 //	the records and requests of one run             input.go, requests.go for HTTP, generated.go for Hop.Generator
 //	what exists before the programs start           first.go

@@ -13,8 +13,10 @@ import (
 
 // EndWaits say for how long a simulated run goes on after the program seems to be done.
 type EndWaits struct {
+	// EndWait is a fixed time after the world has drained.
 	EndWait time.Duration
-	Rest    engine.Patience
+	// Rest is for how long the programs must have written nothing new.
+	Rest engine.Patience
 }
 
 // EndWaitsFor returns the waits at the end of a run. A schedule without a period and a batch gets those of a quick program, so that its
@@ -40,17 +42,25 @@ func (w World) Hasty(h *model.History) bool {
 	// In a pipeline, all offsets are committed by now. So a stale value extends the wait only if the user claims "latest wins".
 	isPipeline := w.Hop.Judge != nil && w.Hop.Judge.Pipeline != nil
 	measured := slices.DeleteFunc(slices.Clone(w.Measured), func(p props.Property) bool { return isPipeline && p.Kind() == props.KindStale })
-	mends := slices.DeleteFunc(slices.Concat(w.Properties, measured), func(p props.Property) bool {
+	waitingMayMend := slices.DeleteFunc(slices.Concat(w.Properties, measured), func(p props.Property) bool {
 		return p.Kind() == props.KindDuplicate || p.Kind() == props.KindReordered
 	})
-	return len(props.Judge(h, mends)) > 0 || w.LeavesDoubt(h)
+	return len(props.Judge(h, waitingMayMend)) > 0 || w.LeavesDoubt(h)
 }
 
 // LeavesDoubt reports whether it is unknown what became of some record of a hop, or a run leaves a question open.
 func (w World) LeavesDoubt(h *model.History) bool {
-	if d := w.Hop.Judge; d != nil && d.UsesBaseline() {
-		review := d.CachedReview(h)
-		return len(d.QuestionsAboutClaims(review.Questions)) > 0 || slices.ContainsFunc(review.Records, func(f props.Fate) bool { return f.Unread })
+	judge := w.Hop.Judge
+	if judge == nil || !judge.UsesBaseline() {
+		return false
 	}
-	return false
+	review := judge.CachedReview(h)
+	hasUnreadRecord := slices.ContainsFunc(review.Records, func(f props.Fate) bool { return f.Unread })
+	return hasUnreadRecord || len(judge.QuestionsAboutClaims(review.Questions)) > 0
+}
+
+// Patience returns for how long a run waits for progress, if it waits for the usual time with a quick program without a liveness probe.
+// Unlike the profile of a world, it works during discovery too.
+func (h HopSettings) Patience(usual time.Duration) time.Duration {
+	return policy.ProgramProfile{Timing: h.Timing, Health: h.Health}.Patience(usual)
 }

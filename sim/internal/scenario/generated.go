@@ -11,6 +11,8 @@ import (
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
+// After shrinking, a schedule has records of its own, which replace those of Hop.Generator. This file converts and checks them.
+
 // checkRecords returns an error if w cannot use the records of a schedule.
 func (w World) checkRecords(s schedule.Schedule) error {
 	for _, r := range s.Records {

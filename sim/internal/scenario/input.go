@@ -73,6 +73,7 @@ func (w World) Draw(s schedule.Schedule) (Traffic, error) {
 // TrafficSize is how many records and requests there are.
 func TrafficSize(t Traffic) int { return len(t.Inputs) + len(t.Asks) }
 
+// TrafficRand returns the random numbers from which the input of a seed is drawn.
 func TrafficRand(seed uint64) *rand.Rand { return rand.New(rand.NewPCG(seed, 0x68_6f_70)) }
 
 // Input is a record that the test writes to a topic.

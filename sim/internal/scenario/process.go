@@ -2,12 +2,14 @@ package scenario
 
 import (
 	"context"
+	"fmt"
 	"math/rand/v2"
 	"net"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
@@ -115,3 +117,31 @@ func WithOwnPorts(env Env, dial func(port string) (net.Conn, error)) Env {
 
 // OwnPorts returns a function that connects to a port at which the process of env listens.
 func OwnPorts(env Env) func(port string) (net.Conn, error) { return env.dialOwn }
+
+// Procs returns the names of all replicas, such as "landing/0", as schedules and histories have them. Processes
+// with Last are left out.
+func (w World) Procs() []string {
+	var names []string
+	for _, p := range w.WithDefaults().Processes {
+		for i := range p.Replicas {
+			if p.Last {
+				continue
+			}
+			names = append(names, engine.Replica(p.Name, i))
+		}
+	}
+	return names
+}
+
+// Process returns the process to which a replica such as "landing/0" belongs, and the number of the replica, from
+// 0. It returns an error if w has no such replica. Call it on the result of [World.WithDefaults].
+func (w World) Process(replica string) (Process, int, error) {
+	for _, p := range w.Processes {
+		for i := range p.Replicas {
+			if engine.Replica(p.Name, i) == replica {
+				return p, i, nil
+			}
+		}
+	}
+	return Process{}, 0, fmt.Errorf("world %q has no process %q", w.Name, replica)
+}

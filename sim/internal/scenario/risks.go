@@ -42,6 +42,7 @@ func Risks() []string {
 		MidnightRisk, schedule.PartialBatch, RecoveryRisk, LateResponseRisk)
 }
 
+// CheckRisks returns an error if Without names an unknown risk, or leaves no fault.
 func (w World) CheckRisks() error {
 	for _, name := range w.Without {
 		if !slices.Contains(Risks(), name) && !strings.HasPrefix(name, cover.UntestedRisk) && !strings.HasPrefix(name, cover.GapRisk) {
@@ -74,6 +75,7 @@ func (w World) Accepts(s schedule.Schedule) bool {
 		w.Hop.Outage > 0 && bound.LongestFault(s.Faults).Action.For > w.Hop.Outage
 }
 
+// AcceptsFault reports whether Without names a risk that covers a fault.
 func (w World) AcceptsFault(f schedule.Fault) bool {
 	return slices.ContainsFunc(w.Without, func(risk string) bool { return hasRisk(f, risk) })
 }
@@ -111,11 +113,13 @@ func StrikesSuccessor(f schedule.Fault) bool {
 	return f.At.Life > 1 && !f.At.AtStart() || strings.HasSuffix(f.At.Among, situation.Takeover)
 }
 
+// DelaysResponse reports whether a fault delays the response to a write or a commit that has succeeded.
 func DelaysResponse(f schedule.Fault) bool {
 	request, isResponse := map[model.Kind]model.Kind{model.Reply: model.Request, model.Return: model.Call}[f.At.Kind]
 	return f.Action.Do == schedule.Delay && isResponse && schedule.Decides(request, f.At.Op)
 }
 
+// Fences reports whether a fault ends a transaction with a final error.
 func Fences(f schedule.Fault) bool {
 	return f.At.Op == "EndTxn" && slices.Contains(schedule.Finals(f.At), f.Action.Code)
 }
@@ -131,3 +135,15 @@ const Downtime = "downtime"
 // Wipe is a fault of `live exec --with`: a process is killed, and starts again with empty folders of --state. A simulation
 // has no files, and refuses it.
 const Wipe = "wipe"
+
+// Alphabet returns the events of a history at which random schedules of w can have a fault: requests, responses,
+// calls and returns.
+func (w World) Alphabet(h *model.History) schedule.Alphabet {
+	w = w.WithDefaults()
+	a := schedule.Observe(h)
+	a.Points = slices.DeleteFunc(a.Points, func(s schedule.Seen) bool {
+		p, _, err := w.Process(s.Proc)
+		return err != nil || p.Last || p.Spared
+	})
+	return a
+}

@@ -2,6 +2,8 @@ package scenario
 
 import (
 	"math/rand/v2"
+	"regexp"
+	"testing"
 	"time"
 
 	"github.com/hopcheck/hopcheck/model"
@@ -79,4 +81,12 @@ type Topic struct {
 	Name       string
 	Partitions int32
 	Configs    map[string]string
+}
+
+// NameOf returns the name of a test in a form that can name its world and its files.
+func NameOf(t testing.TB) string { return FileSafe(t.Name()) }
+
+// FileSafe returns a text that can be part of the name of a file.
+func FileSafe(text string) string {
+	return regexp.MustCompile(`[^A-Za-z0-9._-]+`).ReplaceAllString(text, "-")
 }

@@ -29,7 +29,7 @@ const (
 	HalfPace                // half of the records, at once
 	TailPace                // the last records, at once
 	PartPace                // all sequences of HTTP requests at once; most of them stop before their last request
-	ProbePace               // as [scenario.World.Probe] says, to measure when the program flushes
+	ProbePace               // as HopSettings.Probe says, to measure when the program flushes
 )
 
 const (
@@ -44,11 +44,13 @@ const (
 // Paces makes worlds with the input of one schedule at each pace.
 type Paces struct {
 	World scenario.World
-	only  []int
-	// WaitsForRelay lets runs go on after their last commit. The first runs of a hop find out whether that is needed.
+	// WaitsForRelay lets the runs of a program with a database go on after their last commit. Discovery sets it for its later runs.
 	WaitsForRelay bool
-	oncePerEvent  bool             // see [BaselineInput]
-	FirstInput    []scenario.Input // of the first run. Hop.Record may use the clock or a global random source
+	// FirstInput is what the first run has drawn. Later runs get the same, although Hop.Record may use the clock or a global random source.
+	FirstInput []scenario.Input
+
+	only         []int // as in a schedule
+	oncePerEvent bool  // see [BaselineInput]
 }
 
 // PacesFor returns the paces for the records of a schedule, and a name for these records. Shapes that put the same
@@ -70,6 +72,7 @@ func PacesFor(w scenario.World, s schedule.Schedule) (p *Paces, name string, err
 	return p, fmt.Sprint(s.Seed, s.Only, s.Input, s.Records, s.Period, s.Batch), err
 }
 
+// At returns the world of a baseline run at a pace. It has no judge and no rules.
 func (p *Paces) At(pace Pace) scenario.World {
 	w := p.World
 	draw := p.World.Input
@@ -148,7 +151,7 @@ func spaced(all []scenario.Input, gap time.Duration) []scenario.Input {
 // BaselinePlayer runs a world without faults. It may return nil for a pace that would show nothing new.
 type BaselinePlayer = func(scenario.World, Pace) (*model.History, error)
 
-// NewBaselinePlayer returns the runner for the input of a seed.
+// NewBaselinePlayer returns a player that simulates with a seed.
 func NewBaselinePlayer(t *testing.T, seed uint64) BaselinePlayer {
 	return func(w scenario.World, pace Pace) (*model.History, error) {
 		s := w.BaselineSchedule(seed)

@@ -33,10 +33,9 @@ type Result struct {
 	crashes bool // whether the server in World.Outside can crash
 }
 
-// Run runs world w once under a schedule, in virtual time, and checks its properties. An error means that the run
-// could not be finished, as when a property or a fake panics, or fails t. A broken property is not an error: see [Result]. Do not call Run concurrently. It needs
-// t for virtual time, and does not fail it. Until t ends, the process has one scheduler, and collects garbage
-// only between runs.
+// Run runs world w once under a schedule, in virtual time, and checks its properties. An error means that the run could not be
+// finished, as when a property or a fake panics, or fails t. A broken property is not an error: see [Result]. Do not call Run
+// concurrently. sim.Run says what it does to t and to the process.
 func Run(t *testing.T, w scenario.World, s schedule.Schedule) (*Result, error) {
 	res, err := WatchOwnFailures(t, func() (*Result, error) { return runAndJudge(t, w, s) })
 	if err != nil {

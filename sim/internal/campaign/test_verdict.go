@@ -1,0 +1,77 @@
+package campaign
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/hopcheck/hopcheck/sim/internal/claims"
+	"github.com/hopcheck/hopcheck/sim/internal/collection"
+	"github.com/hopcheck/hopcheck/sim/internal/scenario"
+	"github.com/hopcheck/hopcheck/sim/internal/verdict"
+	"github.com/hopcheck/hopcheck/sim/support/report"
+)
+
+// GoTestResult is [Report.Result] with the verdict in the words of a Go test. Its caller adds the name of the test, and the commands and
+// files of a failure.
+func (c Campaign) GoTestResult(r *Report, replay func(file string) string) report.Result {
+	result := r.Result(c.World, ShownColumns, replay)
+	result.Open = r.Interrupted.Lines() + claims.QuestionLines(r.Conclusion.Questions, nil)
+	if f := r.Failure; f != nil {
+		shown := result.Failure
+		shown.Seen = f.seen()
+		shown.Schedule = f.scheduleText()
+		shown.Excerpt = f.excerpt(ShownColumns, shownHistory)
+		shown.Offers = f.offer() + f.Advice(nil)
+		shown.Others = f.OthersText(ShownColumns, keepGoingInGo)
+		result.Verdict = strings.TrimSpace(f.verdict())
+		return result
+	}
+	summary := fmt.Sprintf("%s %s: %d schedules, %d kills, %d faults",
+		c.World.Name, r.Conclusion.Status, r.Schedules, collection.SumCounts(r.Kills), r.Faults)
+	result.Verdict = summary
+	if len(r.Conclusion.Answers) > 0 && c.Tally != nil {
+		describeAnswers(c.Tally, &result, c.World, r)
+	}
+	if c.EveryFault {
+		result.Notes = append(result.Notes, fmt.Sprintf("single faults: %d of %d were tried", r.Singles, r.SinglesOf))
+	}
+	if r.Conclusion.Status == verdict.NotTested {
+		if len(r.Conclusion.Answers) > 0 {
+			result.Unclaimed = append(result.Unclaimed, result.Verdict)
+		}
+		result.Verdict = fmt.Sprintf("%s: %s", verdict.NotTested, r.Conclusion.Reason)
+	}
+	return result
+}
+
+// describeAnswers adds the answers and the notes of a campaign in which no claim broke to its result.
+func describeAnswers(t *claims.Tally, result *report.Result, w scenario.World, r *Report) {
+	var claimed []string
+	result.Unclaimed = []string{fmt.Sprintf("%s: %d schedules, %d kills, %d records",
+		t.Behaviour, r.Schedules, collection.SumCounts(r.Kills), r.Evidence[scenario.RecordsJudged])}
+	for _, a := range r.Conclusion.Answers {
+		switch line := fmt.Sprintf("  %-13s  %s%s", a.Claim, a.Verdict, a.More); {
+		case a.Claimed:
+			claimed = append(claimed, line)
+		case !a.Moot:
+			result.Unclaimed = append(result.Unclaimed, line)
+		default:
+			result.Logged = append(result.Logged, line)
+		}
+	}
+	result.Verdict = strings.Join(claimed, "\n")
+	for _, name := range w.Procs() {
+		if r.Evidence[name] == 0 && t.Behaviour.Rest == 0 {
+			result.Notes = append(result.Notes, name+" never owned a partition")
+		}
+	}
+	for _, note := range t.Behaviour.InputNotes() {
+		result.Notes = append(result.Notes, note.InGo)
+	}
+	for i := len(t.Behaviour.Holdings); i < len(result.Sinks); i++ {
+		result.Sinks[i] += "; only after a fault"
+		if len(t.Behaviour.With) > 0 { // the first runs have none of these
+			result.Sinks[i] += " or an unusual record"
+		}
+	}
+}

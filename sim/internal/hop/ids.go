@@ -1,0 +1,50 @@
+package hop
+
+import (
+	"github.com/hopcheck/hopcheck/sim/decode"
+	"github.com/hopcheck/hopcheck/sim/input"
+	"github.com/hopcheck/hopcheck/sim/internal/collection"
+	"github.com/hopcheck/hopcheck/sim/internal/scenario"
+	"github.com/hopcheck/hopcheck/sim/rows"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+)
+
+// reader returns what finds the IDs of the input in the rows that the program writes.
+func (h Hop) reader() rows.Reader {
+	count := h.mostRecords() + input.ExtraIDs(h.With)
+	return rows.Reader{Decoder: decode.Decoder{Formats: h.Formats}, Count: count, Small: true, Keys: h.Keys()}.With(h.schemas())
+}
+
+// NamingBy returns the naming of a world whose records have the IDs of a [Hop].
+func NamingBy(r rows.Reader) scenario.Naming {
+	return scenario.Naming{Identify: r.Identify, Describe: r.Describe, Rows: &r}
+}
+
+// mostRecords returns how many records a run can have. The IDs of further ones would not be recognized.
+func (h Hop) mostRecords() int {
+	count := h.recordsFor("", h.timing)
+	if h.flood > 0 {
+		count = max(count, h.recordsFor(schedule.Flood, h.timing))
+	}
+	return count
+}
+
+// Keys returns the fields and headers that Sinks name as idempotency keys.
+func (h Hop) Keys() (names []string) {
+	for _, s := range h.Sinks {
+		if s.Key != "" {
+			names = collection.Including(names, s.Key)
+		}
+	}
+	return names
+}
+
+// schemas returns the schema registry among the services, or nil.
+func (h Hop) schemas() input.Schemas {
+	for _, s := range h.Services {
+		if schemas, ok := s.(input.Schemas); ok {
+			return schemas
+		}
+	}
+	return nil
+}

@@ -1,0 +1,49 @@
+package scenario
+
+import (
+	"context"
+	"math/rand/v2"
+
+	"pgregory.net/rapid"
+
+	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/tap"
+)
+
+// HopInput has the input of a hop in all its shapes, such as bursts or a flood. Its functions hide the hop from runs and campaigns.
+type HopInput struct {
+	// For returns World.Input in the shape of a schedule.
+	For func(schedule.Schedule) func(*rand.Rand) []Input
+	// Values returns the samples, or else the records of a run without their IDs.
+	Values func(schedule.Schedule) []tap.Raw
+	// RecordsMade returns how many records are made for a run, with those for Hop.With.
+	RecordsMade func(schedule.Schedule) int
+	// Records, Generator and Run are those of the hop.
+	Records   int
+	Generator func(id string) *rapid.Generator[Input]
+	Run       func(context.Context) error
+	// FromSamples says that samples make the records, and no function.
+	FromSamples bool
+	// CanFlood says that a schedule can have a flood, even if no campaign plans one.
+	CanFlood bool
+	// Keyless says that some records have no key, so their partition depends on the shape.
+	Keyless bool
+	// NoFlood says why the inputs of the world have no flood, or is "".
+	NoFlood string
+	// FloodWarning says that the flood is shorter than usual, or is "".
+	FloodWarning string
+}
+
+// ForgetInput is for a world whose Input is replaced. It then has no shapes, because those would bring the hop's records back.
+func (h *HopSettings) ForgetInput() {
+	h.Input = nil
+	h.InputShapes = nil
+}
+
+// HasGenerator reports whether the input of w comes from Hop.Generator.
+func (w World) HasGenerator() bool { return w.Hop.Input != nil && w.Hop.Input.Generator != nil }
+
+// BaselineSchedule returns the schedule of a run with World.Input as it is.
+func (w World) BaselineSchedule(seed uint64) schedule.Schedule {
+	return w.Hop.InputTiming.Stamp(schedule.Schedule{World: w.Name, Seed: seed})
+}
