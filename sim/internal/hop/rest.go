@@ -78,6 +78,9 @@ func findRest(runs *discoveryRuns, f Found, drained func(*model.View) bool) (Fou
 		f.Behaviour.Rest = max(least.Long, 2*short)
 	}
 	f.World.Rest = engine.Patience{Short: min(short, f.Behaviour.Rest), Long: f.Behaviour.Rest, Expects: !measured.Owes()}
+	if hasLaterWork := h.timing.WorksLater || h.Pipeline != nil || h.Relay != nil; h.timing.Period > 0 && !hasLaterWork {
+		f.World.Rest = f.World.Rest.EndingAtCommit(runs.last)
+	}
 	return f, cmp.Or(run.MissingServer(runs.last), checkTookInput(f, runs.last))
 }
 

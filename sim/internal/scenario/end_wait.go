@@ -27,6 +27,7 @@ func (w World) EndWaitsFor(s schedule.Schedule) EndWaits {
 		return EndWaits{EndWait: max(w.Hop.EndWait, w.Hop.Timing.AfterLastCommit()), Rest: w.Rest}
 	}
 	waits := EndWaits{EndWait: quick.EndWait, Rest: w.Rest}
+	waits.Rest.AfterCommit = 0
 	if bothEndEarly := quick.Rest.Long > 0 && w.Rest.Short < w.Rest.Long; bothEndEarly {
 		waits.Rest.Short = quick.Rest.Short
 	}
@@ -36,7 +37,7 @@ func (w World) EndWaitsFor(s schedule.Schedule) EndWaits {
 // Hasty reports whether a run lacks something, but has not waited for Rest.Long. Such a run proves nothing: repeat it
 // with Rest.Full. simulate.Run does that by itself.
 func (w World) Hasty(h *model.History) bool {
-	if w.Rest.Short == w.Rest.Long || h.TimedOut() || w.Rest.After(h).Wait() >= w.Rest.Long {
+	if w.Rest.IsFull() || h.TimedOut() || w.Rest.After(h).Wait() >= w.Rest.Long {
 		return false
 	}
 	// In a pipeline, all offsets are committed by now. So a stale value extends the wait only if the user claims "latest wins".
