@@ -1,15 +1,10 @@
 package run
 
-import (
-	"time"
-
-	"github.com/hopcheck/hopcheck/sim/engine"
-)
+import "time"
 
 // resting follows the rest of a simulated run.
 type resting struct {
-	engine.Rest
-	followed int // events
+	followed int // events that the tracker's Rest has got
 	alarm    *time.Timer
 }
 
@@ -19,11 +14,10 @@ func (r *run) rested() bool {
 		return true
 	}
 	rest := &r.resting
-	rest.Patience = r.world.Rest
 	for events := r.gate.hist.Events(); rest.followed < len(events); rest.followed++ {
-		rest.Apply(&events[rest.followed])
+		r.tracker.Rest.Apply(&events[rest.followed])
 	}
-	left := rest.Until() - time.Since(r.gate.start)
+	left := r.tracker.Rest.Until() - time.Since(r.gate.start)
 	switch {
 	case left <= 0:
 		return true

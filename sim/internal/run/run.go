@@ -93,13 +93,15 @@ type run struct {
 	stopping    chan struct{}
 	over        bool
 	last        last
-	advance     engine.Advance
-	resting     resting
-	backOff     backOff
-	rejoin      offsets.Rejoin
-	followed    int            // events that advance and rejoin have got
-	probed      int            // events that World.Probe has got
-	kills       map[string]int // crashes by boundary event, "after request OffsetCommit"
+	// The two parts of tracker get their events only when they are asked: see progress and rested. Their maps draw random numbers, so
+	// any other moment would change the digests of saved schedules.
+	tracker  engine.Tracker
+	resting  resting
+	backOff  backOff
+	rejoin   offsets.Rejoin
+	followed int            // events that the tracker's Advance and rejoin have got
+	probed   int            // events that World.Probe has got
+	kills    map[string]int // crashes by boundary event, "after request OffsetCommit"
 
 	mu      sync.Mutex
 	lives   []*life
@@ -212,6 +214,7 @@ var eventsBefore int
 
 func newRun(w World) *run {
 	r := &run{world: w, kills: make(map[string]int), backAt: make(map[string]time.Time)}
+	r.tracker.Rest.Patience = w.Rest
 	r.watchNaming()
 	current.Store(r)
 	return r
@@ -357,7 +360,7 @@ func (r *run) drive() bool {
 		case r.last.began():
 			next = r.last.until
 		case g.healed:
-			next = healedAt.Add(r.stuckAfter() + max(0, r.advanced().Sub(healedAt)))
+			next = healedAt.Add(r.stuckAfter() + max(0, r.stuckSince().Sub(healedAt)))
 		default:
 			ends := max(r.world.Safety, g.upAt, echoes)
 			if awaits = r.world.WaitsForProgress && g.plan.Awaits(); awaits { // refusals go on while the program still tries
@@ -375,8 +378,8 @@ func (r *run) drive() bool {
 			} else if r.world.Linger > 0 && awaits {
 				wait = max(wait, r.world.Linger+max(0, g.start.Add(r.progress().Retries.Refused).Sub(drainedAt)))
 			}
-			if g.healed && r.advance.Busy(doneAt.Sub(g.start), engine.Settle) {
-				wait = max(wait, g.start.Add(r.advance.Wrote+engine.LongSettle).Sub(drainedAt))
+			if g.healed && r.tracker.Advance.Busy(doneAt.Sub(g.start), engine.Settle) {
+				wait = max(wait, g.start.Add(r.tracker.Advance.Wrote+engine.LongSettle).Sub(drainedAt))
 			}
 			if g.healed {
 				wait = max(wait, g.start.Add(r.rejoin.Until()).Sub(drainedAt))
@@ -421,9 +424,10 @@ func (r *run) hasProbeEnded() bool {
 	return r.world.Probe.IsOver(time.Since(r.gate.start))
 }
 
-// advanced returns when the programs last made progress. Without World.WaitsForProgress, the deadline is fixed.
-func (r *run) advanced() time.Time {
-	return r.gate.start.Add(r.progress().At + 3*r.world.Rest.Long) // each of a few repeated writes begins a new rest
+// stuckSince is [engine.Tracker.StuckSince] with all events so far. Without World.WaitsForProgress, the deadline is fixed.
+func (r *run) stuckSince() time.Time {
+	r.progress()
+	return r.gate.start.Add(r.tracker.StuckSince())
 }
 
 // stuckAfter returns for how long the programs may make no progress after faults have ended.
@@ -436,15 +440,15 @@ func (r *run) patience(usual time.Duration) time.Duration {
 	return r.progress().Retries.Patience(usual, true)
 }
 
-// progress returns r.advance with all events so far.
+// progress returns the tracker's Advance with all events so far.
 func (r *run) progress() *engine.Advance {
 	if r.world.WaitsForProgress {
 		for events := r.gate.hist.Events(); r.followed < len(events); r.followed++ {
-			r.advance.Apply(&events[r.followed])
+			r.tracker.Advance.Apply(&events[r.followed])
 			r.rejoin.Apply(&events[r.followed])
 		}
 	}
-	return &r.advance
+	return &r.tracker.Advance
 }
 
 func earlier(a, b time.Time) time.Time {

@@ -52,7 +52,7 @@ func (v *startupDiagnostics) Apply(e *model.Event) {
 	if e.Group != "" && e.Op != "Heartbeat" || isFetch {
 		v.consumerGroupAndFetchEvents.Append(*e)
 	}
-	if now := (progressSnapshot{v.progress.processes.lastProgress.At, v.progress.activity.writtenRecords}); now != v.lastProgress {
+	if now := (progressSnapshot{v.progress.tracker.Advance.At, v.progress.activity.writtenRecords}); now != v.lastProgress {
 		v.exitsSinceProgress = 0
 		v.lastProgress = now
 	}

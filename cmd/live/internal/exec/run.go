@@ -109,7 +109,7 @@ func (r *localRun) playOnNewServers(ctx context.Context) (runSummary, error) {
 	if err := r.openServers(ctx, &cleanup); err != nil {
 		return runSummary{}, exit.Failed(err)
 	}
-	r.progress.activity = newProgramActivity() // the start of the servers is no time of the program
+	r.progress.activity = newProgramActivity(&r.progress.tracker) // the start of the servers is no time of the program
 	r.applyShortcuts(&cleanup)
 	r.run.Program.ShortLifetimes = round.Demotes(r.setup.spec.Schedule)
 
@@ -293,6 +293,7 @@ func (handle eventHandler) Apply(e *model.Event) { handle(e) }
 
 // setEventHandler passes each event of the run to the parts that follow it.
 func (r *localRun) setEventHandler(cancel context.CancelFunc) {
+	r.run.Tracker = &r.progress.tracker
 	r.run.Progress = eventHandler(func(e *model.Event) {
 		if leaks := r.request.stateLeakDetector; leaks != nil {
 			leaks.observe(e, r.setup, r.servers.isolation)

@@ -38,17 +38,18 @@ type programActivity struct {
 	firstCommitAt  time.Time
 	allCommittedAt time.Time // since when all is committed
 
-	polls       supervise.Polls
-	idleTracker supervise.IdleTracker
+	polls     supervise.Polls
+	idleTimer supervise.IdleTimer
 }
 
 // sinkWrite says that a record has reached a sink.
 type sinkWrite struct{ sink, recordID string }
 
-func newProgramActivity() *programActivity {
+func newProgramActivity(tracker *engine.Tracker) *programActivity {
 	now := time.Now()
 	return &programActivity{
-		beganAt: now, firstWriteAt: now, lastWriteAt: now, readyForInputAt: now,
+		idleTimer: supervise.IdleTimer{Tracker: tracker},
+		beganAt:   now, firstWriteAt: now, lastWriteAt: now, readyForInputAt: now,
 		hasWriteByRecordID: make(map[string]bool), connectedReplicas: make(map[string]bool), sinkWrites: make(map[sinkWrite]bool),
 	}
 }
@@ -68,7 +69,7 @@ func (a *programActivity) resetRecordsForNextRound() {
 
 // Apply takes the next event of the run.
 func (a *programActivity) Apply(e *model.Event) {
-	a.idleTracker.Apply(e)
+	a.idleTimer.Apply(e)
 	if e.Proc == engine.Feeder {
 		return
 	}

@@ -74,7 +74,7 @@ func (e *earlyRunEndCheck) consumerStopNeedsReplay() bool {
 // has committed all records.
 func (e *earlyRunEndCheck) hasLostRecord(ctx context.Context, s supervise.Status, closedConsumer bool) bool {
 	p, known, writeTimeout := e.progress, &e.setup.discovered, e.setup.writeTimeout()
-	lastActivity := p.activity.idleTracker.LastActivity
+	lastActivity := p.activity.idleTimer.LastActivity
 	idleTime := min(p.timeWithoutProgress(s), time.Since(lastActivity))
 	state := lostRecordSearchState{
 		lastActivity: lastActivity, lastProgress: s.Advanced, consumerWasClosed: closedConsumer,

@@ -44,7 +44,7 @@ func (w *lateWriteWait) beginRound() {
 			return policy.Run{History: h, Err: err, UsedShortcuts: w.progress.usedShortcuts()}
 		},
 		MayStillWrite: w.mayStillWrite,
-		IdleTime:      func() time.Duration { return a.idleTracker.IdleTimeSince(a.allCommittedAt) },
+		IdleTime:      func() time.Duration { return a.idleTimer.IdleTimeSince(a.allCommittedAt) },
 		ExtendTimeout: w.progress.extendTimeoutForRetries,
 		Now:           time.Now,
 	})
@@ -140,7 +140,7 @@ func (w *lakeTableCommitWait) keepWaiting(ctx context.Context) bool {
 }
 
 func (w *lakeTableCommitWait) hasUncommittedFiles(ctx context.Context) bool {
-	if !w.progress.processes.lastProgress.Retries.WritesTable {
+	if !w.progress.tracker.Advance.Retries.WritesTable {
 		return false
 	}
 	h, err := w.sinkReader.historySoFar(ctx)

@@ -24,7 +24,7 @@ type processStates struct {
 	groupMembers waits.Members
 	terminating  map[model.Incarnation]bool // they have got SIGTERM
 	crashes      []*crashSeries             // since the last progress
-	lastProgress engine.Advance
+	progressAt   time.Duration              // of that progress
 
 	lastCallOrWriteAt        time.Duration // the last call or write
 	lastCommitRefusedByFault bool          // by a fault
@@ -53,9 +53,13 @@ func (c *crashSeries) programName() string {
 	return name
 }
 
-// Apply takes the next event of the run.
-func (p *processStates) Apply(e *model.Event) {
+// Apply takes the next event of the run, and the time of the last progress.
+func (p *processStates) Apply(e *model.Event, progressAt time.Duration) {
 	p.groupMembers.Apply(e)
+	if progressAt != p.progressAt {
+		p.progressAt = progressAt
+		p.crashes = nil
+	}
 	p.noteExits(e)
 	if e.Kind == model.Return || e.Kind == model.Request && e.Op == "Produce" {
 		p.lastCallOrWriteAt = e.At
@@ -80,11 +84,6 @@ func (p *processStates) Apply(e *model.Event) {
 }
 
 func (p *processStates) noteExits(e *model.Event) {
-	before := p.lastProgress.At
-	p.lastProgress.Apply(e)
-	if p.lastProgress.At != before {
-		p.crashes = nil
-	}
 	switch e.Kind {
 	case model.Stop:
 		if p.terminating == nil {

@@ -18,6 +18,8 @@ type runProgress struct {
 	// observed begin as those that are known. The run adds what it shows.
 	observed observedBehavior
 
+	// tracker gets its events from the supervisor, before Apply does.
+	tracker             engine.Tracker
 	activity            *programActivity
 	processes           processStates
 	pipeline            pipelineProgress
@@ -32,7 +34,8 @@ type runProgress struct {
 }
 
 func newRunProgress(setup *runSetup, streamUnconfirmed *atomic.Bool) *runProgress {
-	p := &runProgress{setup: setup, observed: setup.discovered.observedBehavior, activity: newProgramActivity()}
+	p := &runProgress{setup: setup, observed: setup.discovered.observedBehavior}
+	p.activity = newProgramActivity(&p.tracker)
 	p.processes.groupMembers.Group = setup.discovered.hop.Group
 	p.pipeline = pipelineProgress{setup: setup, processes: &p.processes, startups: make(startupByProgram)}
 	p.replication = postgresReplicationProgress{setup: setup, usage: &p.observed.Replication, neverAcksLSN: streamUnconfirmed}
@@ -41,7 +44,7 @@ func newRunProgress(setup *runSetup, streamUnconfirmed *atomic.Bool) *runProgres
 
 // Apply takes the next event of the run.
 func (p *runProgress) Apply(e *model.Event) {
-	p.processes.Apply(e)
+	p.processes.Apply(e, p.tracker.Advance.At)
 	p.activity.Apply(e)
 	p.sufferedFromLongJumps = p.sufferedFromLongJumps || p.skippedIdleTime && mayComeOfLongJumps(e)
 	if e.Proc != engine.Feeder {
@@ -128,12 +131,12 @@ func (p *runProgress) recordsReachedAllSinks() bool {
 // stuckTimeout returns for how long the program may now make no progress.
 func (p *runProgress) stuckTimeout() time.Duration {
 	perRecord := p.setup.discovered.profile().Input.TimePerRecord
-	return p.processes.lastProgress.Patience(p.setup.progressTimeout(), perRecord, clock.Jumps())
+	return p.tracker.Advance.Patience(p.setup.progressTimeout(), perRecord, clock.Jumps())
 }
 
 // extendTimeoutForRetries prolongs a timeout for a program that will try again.
 func (p *runProgress) extendTimeoutForRetries(timeout time.Duration) time.Duration {
-	return p.processes.lastProgress.Retries.Patience(timeout, clock.Jumps())
+	return p.tracker.Advance.Retries.Patience(timeout, clock.Jumps())
 }
 
 func (p *runProgress) usedShortcuts() bool {

@@ -247,7 +247,7 @@ func (r *waitDescriber) describeOffsetCommitWait(s supervise.Status) waits.Wait 
 }
 
 func (r *waitDescriber) commitAdvice() string {
-	if r.progress.observed.IsKafkaConnect && r.progress.processes.lastProgress.Retries.WritesTable {
+	if r.progress.observed.IsKafkaConnect && r.progress.tracker.Advance.Retries.WritesTable {
 		return "Iceberg's sink commits every 5 minutes by default, and each run waits for it. To shorten that, set " +
 			"iceberg.control.commit.interval-ms=10000 for the connector, and offset.flush.interval.ms=1000 for the worker"
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/supervise"
 	"github.com/hopcheck/hopcheck/cmd/simrun/exit"
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/engine"
 	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/support/harness"
 	"github.com/hopcheck/hopcheck/sim/support/policy"
@@ -88,7 +89,7 @@ func (b *backend) Judge(r policy.Run) policy.Findings {
 
 // addLateWriteWait lets a run wait for late writes, if it ends at its last commit.
 func (b *backend) addLateWriteWait(ctx context.Context, r *run, spec policy.RunSpec) *policy.LateWriteWait {
-	idle := new(supervise.IdleTracker)
+	idle := &supervise.IdleTimer{Tracker: new(engine.Tracker)}
 	drainedAt := sync.OnceValue(time.Now)
 	wait := b.tester.NewLateWriteWait(spec, b.tester.Capabilities.MaxWaitForLateWrites(), policy.RunProbe{
 		Snapshot: func(ctx context.Context) policy.Run {
@@ -100,6 +101,7 @@ func (b *backend) addLateWriteWait(ctx context.Context, r *run, spec policy.RunS
 		Now:           time.Now,
 	})
 	if b.description.Delivery.Rest == 0 {
+		r.Tracker = idle.Tracker
 		r.Progress = idle
 		r.Owes = func(waited time.Duration) bool { return wait.KeepFaultArmed(ctx, waited) }
 		r.Next = func() (*supervise.Round, bool) { return nil, wait.KeepWaiting(ctx) }

@@ -17,7 +17,7 @@ func (r *run) drive(ctx context.Context) (bool, error) {
 	var since time.Time // when it was first drained
 	var doubt doubt
 	var owed time.Duration // how long it has waited for a missing write
-	healed, refused := false, r.look.advance.Retries.Refused
+	healed, refused := false, r.look.tracker.Advance.Retries.Refused
 	for {
 		select {
 		case <-ctx.Done():
@@ -36,10 +36,10 @@ func (r *run) drive(ctx context.Context) (bool, error) {
 		if !healed && r.inputWaits() { // faults must not end before it comes
 			ends = now.Add(r.Safety)
 		}
-		if last := r.look.advance.Retries.Refused; !healed && r.Program != nil && last != refused { // the program still tries
+		if last := r.look.tracker.Advance.Retries.Refused; !healed && r.Program != nil && last != refused { // the program still tries
 			refused, ends, owed = last, now.Add(r.Safety), 0
 		}
-		if idle := proc.Now() - r.Began - r.look.advance.At - 2*r.World.Rest.Long; healed && r.Program != nil && r.Liveness-idle > ends.Sub(now) {
+		if idle := proc.Now() - r.Began - r.look.tracker.Advance.At - 2*r.World.Rest.Long; healed && r.Program != nil && r.Liveness-idle > ends.Sub(now) {
 			ends = now.Add(r.Liveness - idle) // a slow consumer is not stuck
 		}
 		switch {
@@ -53,8 +53,8 @@ func (r *run) drive(ctx context.Context) (bool, error) {
 			wait = pace.quiet
 		}
 		wait = max(wait, r.AfterLastCommit)
-		if at := proc.Now() - r.Began - now.Sub(since); r.Program != nil && drained && r.look.advance.Busy(at, pace.settle) {
-			wait = max(wait, r.look.advance.Wrote+pace.quiet-at)
+		if at := proc.Now() - r.Began - now.Sub(since); r.Program != nil && drained && r.look.tracker.Advance.Busy(at, pace.settle) {
+			wait = max(wait, r.look.tracker.Advance.Wrote+pace.quiet-at)
 		}
 		rejoins := healed && r.Program != nil && r.look.rejoins()
 		over := !since.IsZero() && now.Sub(since) >= wait && !rejoins
@@ -98,12 +98,12 @@ func (r *run) patience() time.Duration {
 	if r.Program == nil {
 		return r.Liveness
 	}
-	return r.look.advance.Patience(r.Liveness, r.PerRecord, clock.Jumps())
+	return r.look.tracker.Advance.Patience(r.Liveness, r.PerRecord, clock.Jumps())
 }
 
 // restsLonger gives the long rest to a run that lacks something after the short one, and reports whether it does.
 func (r *run) restsLonger() bool {
-	rest := &r.look.rest
+	rest := &r.look.tracker.Rest
 	if rest.IsFull() || r.Hasty == nil || !r.Hasty() {
 		return false
 	}

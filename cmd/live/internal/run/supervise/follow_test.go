@@ -10,6 +10,7 @@ import (
 
 	"github.com/hopcheck/hopcheck/cmd/live/internal/run/proc"
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/engine"
 )
 
 // appendEvents writes more events of a life.
@@ -112,7 +113,7 @@ func TestFollowRefuses(t *testing.T) {
 
 // TestDoubt has calls of which the view cannot know what came of them.
 func TestDoubt(t *testing.T) {
-	l := &look{view: model.NewView(), doubted: make(map[string]bool)}
+	l := &look{view: model.NewView(), doubted: make(map[string]bool), tracker: new(engine.Tracker)}
 	failed := put(4, 3, 4, "lost")
 	failed.Err, failed.Outcome = "no answer", model.Unknown
 	for _, e := range []model.Event{

@@ -7,25 +7,31 @@ import (
 	"github.com/hopcheck/hopcheck/sim/engine"
 )
 
-// IdleTracker notices when the programs of a run last did something new, as [engine.Rest] defines it. The zero value is ready to use.
-type IdleTracker struct {
-	LastActivity     time.Time
-	activityDetector engine.Rest
+// IdleTimer notes on this process's clock when the tracker of a run has last seen the programs do something new.
+type IdleTimer struct {
+	// Tracker is that of [Options].
+	Tracker      *engine.Tracker
+	LastActivity time.Time
+
+	// What the tracker has said at LastActivity.
+	activeAt time.Duration
+	starting bool
 }
 
-// Apply takes the next event of the run.
-func (w *IdleTracker) Apply(e *model.Event) {
-	before := w.activityDetector.Until()
-	w.activityDetector.Apply(e)
-	if w.activityDetector.Until() != before {
-		w.LastActivity = time.Now()
+// Apply is called for each event of the run, after the tracker has got it.
+func (t *IdleTimer) Apply(*model.Event) {
+	at, starting := t.Tracker.LastActivity()
+	if at != t.activeAt || starting != t.starting {
+		t.LastActivity = time.Now()
+		t.activeAt = at
+		t.starting = starting
 	}
 }
 
 // IdleTimeSince returns for how long the programs have been idle after some moment. It is 0 while a process starts.
-func (w *IdleTracker) IdleTimeSince(moment time.Time) time.Duration {
-	if w.activityDetector.Wait() > 0 {
+func (t *IdleTimer) IdleTimeSince(moment time.Time) time.Duration {
+	if t.starting {
 		return 0
 	}
-	return min(time.Since(w.LastActivity), time.Since(moment))
+	return min(time.Since(t.LastActivity), time.Since(moment))
 }

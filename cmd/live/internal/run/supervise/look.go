@@ -1,6 +1,7 @@
 package supervise
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -36,8 +37,7 @@ type look struct {
 	exactUntil time.Duration   // see [exactTimeAfter]
 	collecting collecting
 	young      time.Duration
-	advance    engine.Advance
-	rest       engine.Rest
+	tracker    *engine.Tracker
 	backOff    engine.BackOff
 	rejoin     offsets.Rejoin
 }
@@ -55,9 +55,11 @@ func (r *run) newLook() *look {
 	if view.Outside = r.Progress; view.Outside == nil {
 		view.Outside = database.NewProgress()
 	}
+	tracker := cmp.Or(r.Tracker, new(engine.Tracker))
+	tracker.Rest.Patience = r.World.Rest
 	return &look{
 		world: r.World, began: r.Began, events: follow(r.Written), view: view,
-		reader: r.reader, doubted: make(map[string]bool), young: r.pace().young, rest: engine.Rest{Patience: r.World.Rest},
+		reader: r.reader, doubted: make(map[string]bool), young: r.pace().young, tracker: tracker,
 		backOff: engine.BackOff{Beyond: shortFault}, collecting: collecting{isSlow: r.Schedule.Period > 0, mayBeSlow: r.AwaitsFlush != nil},
 	}
 }
@@ -68,8 +70,8 @@ func (l *look) drained(ctx context.Context) (bool, error) {
 	if err != nil || l.world.Drained == nil {
 		return err == nil, err
 	}
-	if l.rest.Long > 0 {
-		return l.world.Drained(l.view) && proc.Now()-l.began-l.young >= l.rest.Until(), nil
+	if l.tracker.Rest.Long > 0 {
+		return l.world.Drained(l.view) && proc.Now()-l.began-l.young >= l.tracker.Rest.Until(), nil
 	}
 	if !l.world.Drained(l.view) && time.Since(l.asked) < askEvery {
 		return false, nil
@@ -94,9 +96,8 @@ func (l *look) read() error { return l.events.read(proc.Now()-l.began-l.young, l
 
 func (l *look) apply(e *model.Event) {
 	l.last = e.Seq
+	l.tracker.Apply(e) // first, because Progress of the options may read it
 	l.view.Apply(e)
-	l.advance.Apply(e)
-	l.rest.Apply(e)
 	l.backOff.Apply(e)
 	l.rejoin.Apply(e)
 	if !l.collecting.onlyGoesOn(e) {

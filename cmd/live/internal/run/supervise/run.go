@@ -104,6 +104,8 @@ type Options struct {
 	// Progress becomes Outside of the [model.View], and gets each event there. Nil: that of the example's
 	// database.
 	Progress any
+	// Tracker, if set, is the one that the run uses. It gets each event before Progress does.
+	Tracker *engine.Tracker
 }
 
 // pace has the waiting times of a run. restart is in percent of [engine.Restart].
@@ -123,9 +125,9 @@ func (o *Options) pace() pace {
 // nextLook returns when to look at the run again. On a clock that jumps, looks are most of what a long wait costs. So
 // after 10 s without progress it looks once a second, and after 5 minutes every 10 s.
 func (r *run) nextLook() time.Duration {
-	idle := proc.Now() - r.Began - r.look.advance.At
+	idle := proc.Now() - r.Began - r.look.tracker.Advance.At
 	longest := min(max(idle/30, time.Second), 10*time.Second)
-	if r.look.advance.At == 0 { // the program starts
+	if r.look.tracker.Advance.At == 0 { // the program starts
 		longest /= 5
 	}
 	if !clock.Jumps() {

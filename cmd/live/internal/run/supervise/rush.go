@@ -102,7 +102,7 @@ func (r *run) idleTimeAt(now time.Duration) (until time.Duration, isAllowed func
 	faultsEnd := r.calm
 	r.mu.Unlock()
 	flushIsDue, mayWait := r.look.collecting.since+r.Schedule.Period, func() bool { return r.SkipsIdleTime(false) }
-	switch hasRecords := r.look.advance.At > 0; {
+	switch hasRecords := r.look.tracker.Advance.At > 0; {
 	case hasRecords && r.AwaitsFlush != nil && r.AwaitsFlush(now):
 		return r.Safety + r.Liveness, func() bool { return true }
 	case r.SkipsIdleTime == nil:

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/sim/engine"
 )
 
 func TestIdleTime(t *testing.T) {
@@ -22,9 +23,9 @@ func TestIdleTime(t *testing.T) {
 		"just after its end":         {time.Minute, now - time.Second, true, false},
 		"a slow sink after that end": {time.Minute, now / 2, true, true},
 	} {
-		r := &run{Options: Options{Safety: time.Hour}, look: new(look), calm: c.faultsEnd}
+		r := &run{Options: Options{Safety: time.Hour}, look: &look{tracker: new(engine.Tracker)}, calm: c.faultsEnd}
 		r.Schedule.Period = c.period
-		r.look.advance.At = time.Second
+		r.look.tracker.Advance.At = time.Second
 		records := []model.Part{{Records: []model.Record{{ID: "a"}}}}
 		r.look.collecting.apply(&model.Event{At: now - 40*time.Second, Kind: model.Call, Op: "put"})
 		for _, ago := range []time.Duration{30 * time.Second, 10 * time.Second} {
@@ -39,8 +40,8 @@ func TestIdleTime(t *testing.T) {
 }
 
 func TestOverdueFlushOfSinkThatFollowsTheClock(t *testing.T) {
-	r := &run{Options: Options{Safety: time.Hour, FollowsClock: true, SkipsIdleTime: func(bool) bool { return true }}, look: new(look)}
-	r.Schedule.Period, r.look.advance.At = time.Minute, time.Second
+	r := &run{Options: Options{Safety: time.Hour, FollowsClock: true, SkipsIdleTime: func(bool) bool { return true }}, look: &look{tracker: new(engine.Tracker)}}
+	r.Schedule.Period, r.look.tracker.Advance.At = time.Minute, time.Second
 	for now, rushes := range map[time.Duration]bool{30 * time.Second: true, 59 * time.Second: false, 63 * time.Second: false, 70 * time.Second: true} {
 		if until, _ := r.idleTimeAt(now); until-now > exactBeforeEnd != rushes {
 			t.Errorf("at %v: long jumps until %v", now, until)

@@ -25,7 +25,7 @@ func (s Status) Ready() bool { return s.Fed && s.Answered && !s.Deploying && s.N
 
 func (r *run) status(drained bool) Status {
 	s := Status{
-		View: r.look.view, Now: proc.Now() - r.Began, Advanced: r.look.advance.At,
+		View: r.look.view, Now: proc.Now() - r.Began, Advanced: r.look.tracker.Advance.At,
 		Answered: r.asks.Idle(), Deploying: r.deploying(), Drained: drained,
 	}
 	r.mu.Lock()

@@ -1,0 +1,35 @@
+package engine
+
+import (
+	"testing"
+	"time"
+)
+
+// tracked returns a tracker with a rest of a minute, after [onePoll] of one record.
+func tracked(t *testing.T, then ...string) *Tracker {
+	tracker := &Tracker{Rest: Rest{Patience: Patience{Long: time.Minute}.Full()}}
+	for _, e := range onePoll(t, 1, then...).Events() {
+		tracker.Apply(&e)
+	}
+	return tracker
+}
+
+func TestRepeatedWritesDelayTheEndButAreNoProgress(t *testing.T) {
+	const write = " p/0 life 1 reply Produce 1 done [scores/0 {@0 id=a}]"
+	tracker := tracked(t, "20s"+write, "70s"+write, "120s"+write, "170s"+write)
+	if at, starting := tracker.LastActivity(); at != 120*time.Second || starting {
+		t.Errorf("the last activity is at %v (starting: %t), want the third write", at, starting)
+	}
+	if got := tracker.StuckSince(); got != 200*time.Second {
+		t.Errorf("stuck since %v, want three rests after the first write", got)
+	}
+	if tracker.StuckSince() < tracker.Rest.Until() {
+		t.Errorf("the program is stuck before its output rests, at %v", tracker.Rest.Until())
+	}
+}
+
+func TestStartingProcessIsActivity(t *testing.T) {
+	if at, starting := tracked(t, "30s p/0 life 1 crash").LastActivity(); at != 30*time.Second || !starting {
+		t.Errorf("after a crash: %v, starting: %t", at, starting)
+	}
+}
