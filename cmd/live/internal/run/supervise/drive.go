@@ -39,7 +39,7 @@ func (r *run) drive(ctx context.Context) (bool, error) {
 		if last := r.look.tracker.Advance.Retries.Refused; !healed && r.Program != nil && last != refused { // the program still tries
 			refused, ends, owed = last, now.Add(r.Safety), 0
 		}
-		if idle := proc.Now() - r.Began - r.look.tracker.Advance.At - 2*r.World.Rest.Long; healed && r.Program != nil && r.Liveness-idle > ends.Sub(now) {
+		if idle := proc.Now() - r.Began - r.look.tracker.StuckSince(); healed && r.Program != nil && r.Liveness-idle > ends.Sub(now) {
 			ends = now.Add(r.Liveness - idle) // a slow consumer is not stuck
 		}
 		switch {
