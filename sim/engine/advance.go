@@ -52,8 +52,8 @@ func (a *Advance) Apply(e *model.Event) {
 				a.At, a.committed[partition] = e.At, p.Offset
 			}
 		default:
-			for _, r := range p.Records {
-				if step := [2]string{e.Op + p.Topic, r.ID}; !a.written[step] {
+			for _, id := range idsIn(p) {
+				if step := [2]string{e.Op + p.Topic, id}; !a.written[step] {
 					a.At, a.written[step] = e.At, true
 				}
 			}
@@ -69,9 +69,9 @@ func (a *Advance) count(e *model.Event, p *model.Part) {
 		a.writes = make(map[[3]string]int)
 	}
 	m := e.Meaning()
-	for _, r := range p.Records {
-		sink, place := [3]string{m.Sink + p.Topic, "", r.ID}, [3]string{m.Sink, m.Place, r.ID}
-		if r.ID == "" || p.Err == model.ItemRefused || m.Does == model.Reads || a.writes[sink] == mostWrites || m.Place != "" && a.writes[place] > 0 {
+	for _, id := range idsIn(p) {
+		sink, place := [3]string{m.Sink + p.Topic, "", id}, [3]string{m.Sink, m.Place, id}
+		if id == "" || p.Err == model.ItemRefused || m.Does == model.Reads || a.writes[sink] == mostWrites || m.Place != "" && a.writes[place] > 0 {
 			continue
 		}
 		if a.writes[sink]++; m.Place != "" {

@@ -180,11 +180,9 @@ func (r *Rest) isNew(most int, op, sink, id string) bool {
 // eachID calls f for each ID in the parts of an event that have no error.
 func eachID(e *model.Event, f func(topic, id string)) {
 	for _, p := range e.Parts {
-		for _, record := range p.Records {
-			for id := range strings.SplitSeq(record.ID, "+") {
-				if id != "" && p.Err == "" {
-					f(p.Topic, id)
-				}
+		for _, id := range idsIn(&p) {
+			if id != "" && p.Err == "" {
+				f(p.Topic, id)
 			}
 		}
 	}

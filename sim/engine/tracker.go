@@ -1,6 +1,8 @@
 package engine
 
 import (
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/hopcheck/hopcheck/model"
@@ -36,4 +38,12 @@ func (t *Tracker) StuckSince() time.Duration { return t.Advance.At + mostRepeats
 // LastActivity returns when the present rest has begun, and whether a process that is starting may still end it.
 func (t *Tracker) LastActivity() (at time.Duration, starting bool) {
 	return t.Rest.since, len(t.Rest.starting) > 0
+}
+
+// idsIn returns the IDs of the records in a part of an event. A record with the ID "a+b" has two, and one without an ID has "".
+func idsIn(p *model.Part) (ids []string) {
+	for _, r := range p.Records {
+		ids = slices.AppendSeq(ids, strings.SplitSeq(r.ID, "+"))
+	}
+	return ids
 }

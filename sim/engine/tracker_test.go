@@ -33,3 +33,14 @@ func TestStartingProcessIsActivity(t *testing.T) {
 		t.Errorf("after a crash: %v, starting: %t", at, starting)
 	}
 }
+
+func TestNewCombinationOfWrittenIDsIsNoProgress(t *testing.T) {
+	write := func(at, id string) string {
+		return at + " p/0 life 1 reply Produce 1 done [scores/0 {@0 id=" + id + "}]"
+	}
+	for last, want := range map[string]time.Duration{"a+c": 30 * time.Second, "a+d": 40 * time.Second} {
+		if got := tracked(t, write("20s", "a+b"), write("30s", "c"), write("40s", last)).Advance.At; got != want {
+			t.Errorf("with %s, the last progress is at %v, want %v", last, got, want)
+		}
+	}
+}
