@@ -7,7 +7,8 @@ import (
 )
 
 // Advance tells a slow consumer from a stuck one. Only steps that cannot go on for ever count: new input, a higher
-// commit in a topic of the input, and the first write of an ID to a sink. The zero value is ready to use.
+// commit in a topic of the input, and the first write of an ID to a sink. The first read of an ID there counts too: a program may look
+// each record up, and write none. The zero value is ready to use.
 type Advance struct {
 	// At is the time of the last step.
 	At time.Duration
@@ -16,7 +17,7 @@ type Advance struct {
 	// Retries says whether the program waits on purpose.
 	Retries Retries
 
-	written   map[[2]string]bool       // by sink and ID
+	calls     map[[3]string]int        // by operation, sink and ID. With the sink "", it counts the sinks
 	writes    map[[3]string]int        // by sink, place and ID
 	committed map[model.Position]int64 // by partition of the input
 	fetched   map[model.Position]int64 // the offset after the last record that a Fetch has returned
@@ -33,8 +34,10 @@ func (a *Advance) Apply(e *model.Event) {
 	if e.Kind != model.Reply && e.Kind != model.Return || e.Err != "" {
 		return
 	}
-	if a.written == nil {
-		a.written, a.committed, a.fetched = make(map[[2]string]bool), make(map[model.Position]int64), make(map[model.Position]int64)
+	if a.calls == nil {
+		a.calls = make(map[[3]string]int)
+		a.committed = make(map[model.Position]int64)
+		a.fetched = make(map[model.Position]int64)
 	}
 	if e.Op == "Fetch" {
 		a.seeFetch(e)
@@ -53,8 +56,8 @@ func (a *Advance) Apply(e *model.Event) {
 			}
 		default:
 			for _, id := range idsIn(p) {
-				if step := [2]string{e.Op + p.Topic, id}; !a.written[step] {
-					a.At, a.written[step] = e.At, true
+				if a.isFirstCall(e.Op, e.Meaning().Sink+p.Topic, id) {
+					a.At = e.At
 				}
 			}
 		}
@@ -63,6 +66,20 @@ func (a *Advance) Apply(e *model.Event) {
 
 // mostWrites is how many writes of one ID to one sink count as work.
 const mostWrites = 16
+
+// mostSinks is in how many sinks one operation with one ID is progress. A loop may make up a new name for each try, as for a key in Redis.
+const mostSinks = 16
+
+// isFirstCall notes a call that has succeeded, and reports whether it is progress.
+func (a *Advance) isFirstCall(op, sink, id string) bool {
+	call, anySink := [3]string{op, sink, id}, [3]string{op, "", id}
+	if a.calls[call] > 0 || a.calls[anySink] == mostSinks {
+		return false
+	}
+	a.calls[call]++
+	a.calls[anySink]++
+	return true
+}
 
 func (a *Advance) count(e *model.Event, p *model.Part) {
 	if a.writes == nil {

@@ -1,8 +1,11 @@
 package engine
 
 import (
+	"fmt"
 	"testing"
 	"time"
+
+	"github.com/hopcheck/hopcheck/model"
 )
 
 // tracked returns a tracker with a rest of a minute, after [onePoll] of one record.
@@ -42,5 +45,25 @@ func TestNewCombinationOfWrittenIDsIsNoProgress(t *testing.T) {
 		if got := tracked(t, write("20s", "a+b"), write("30s", "c"), write("40s", last)).Advance.At; got != want {
 			t.Errorf("with %s, the last progress is at %v, want %v", last, got, want)
 		}
+	}
+}
+
+func TestEachSinkIsProgressUpToALimit(t *testing.T) {
+	tracker := tracked(t)
+	insert := func(at time.Duration, table int) time.Duration {
+		tracker.Apply(&model.Event{
+			At: at, Proc: "p/0", Life: 1, Kind: model.Return, Op: "insert", Sink: fmt.Sprint("table t", table),
+			Parts: []model.Part{{Records: []model.Record{{ID: "a"}}}},
+		})
+		return tracker.Advance.At
+	}
+	for table := 1; table <= mostSinks; table++ {
+		at := time.Duration(table) * time.Minute
+		if first, again := insert(at, table), insert(at+time.Second, table); first != at || again != at {
+			t.Fatalf("table %d: the progress is at %v, and after the same write at %v. Want %v", table, first, again, at)
+		}
+	}
+	if got := insert(time.Hour, mostSinks+1); got == time.Hour {
+		t.Error("a new name for each try is progress for ever")
 	}
 }
