@@ -369,14 +369,14 @@ func (r *run) drive() bool {
 			next = g.start.Add(ends)
 		}
 		if !drainedAt.IsZero() && !r.last.began() {
-			wait := cmp.Or(r.world.Settle, engine.Settle)
+			wait := cmp.Or(r.world.EndWait, engine.Settle)
 			if !g.healed && len(g.plan.Unfired()) > 0 {
 				wait = cmp.Or(r.world.Quiet, engine.Quiet)
 			}
-			if r.world.Linger > 0 && g.healed {
-				wait = max(wait, r.patience(r.world.Linger))
-			} else if r.world.Linger > 0 && awaits {
-				wait = max(wait, r.world.Linger+max(0, g.start.Add(r.progress().Retries.Refused).Sub(drainedAt)))
+			if r.world.EndWaitAfterFaults > 0 && g.healed {
+				wait = max(wait, r.patience(r.world.EndWaitAfterFaults))
+			} else if r.world.EndWaitAfterFaults > 0 && awaits {
+				wait = max(wait, r.world.EndWaitAfterFaults+max(0, g.start.Add(r.progress().Retries.Refused).Sub(drainedAt)))
 			}
 			if g.healed && r.tracker.Advance.Busy(doneAt.Sub(g.start), engine.Settle) {
 				wait = max(wait, g.start.Add(r.tracker.Advance.Wrote+engine.LongSettle).Sub(drainedAt))

@@ -71,16 +71,16 @@ type World struct {
 	WaitsForProgress bool
 	Drained          func(v *model.View) bool
 	Rest             engine.Patience
-	// Settle is how long a drained world goes on. 0: [engine.Settle].
-	Settle time.Duration
+	// EndWait is how long a drained world goes on. 0: [engine.Settle].
+	EndWait time.Duration
 	// Quiet is how long it goes on if a fault has not struck. 0: [engine.Quiet].
 	Quiet time.Duration
 	// Health has the grace periods of the processes that fail their health check.
 	Health health.Checks
 	// Probe, if set, can end the run before it has drained.
 	Probe *probe.Probe
-	// Linger replaces Settle after faults have ended, if it is longer. Until then, the run is the same as without it.
-	Linger time.Duration
+	// EndWaitAfterFaults replaces EndWait after faults have ended, if it is longer. Until then, the run is the same as without it.
+	EndWaitAfterFaults time.Duration
 }
 
 // Topic is a topic that exists when the run begins.

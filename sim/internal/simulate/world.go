@@ -38,10 +38,11 @@ func worldForRun(w scenario.World, s schedule.Schedule) run.World {
 		Date: w.Begins(), Later: w.Hop.StartsLaterBy + s.StartDelay(w.Begins().Add(w.Hop.StartsLaterBy)),
 		Safety: timing.FaultWindow(w.Safety) + s.Idle() + s.InputPauses(), Liveness: w.Hop.Patience(w.Liveness),
 		WaitsForProgress: w.IsHop(), Probe: w.Hop.Probe, Health: w.Hop.Health, ClosesIdle: s.Idle() > 0,
-		Drained: w.Drained, Rest: waits.Rest, Settle: waits.EndWait, Linger: w.Hop.EndWaitAfterFaults, Outage: w.Hop.Outage, PerRecord: w.Hop.TimePerRecord,
+		Drained: w.Drained, Rest: waits.Rest, EndWait: waits.EndWait, EndWaitAfterFaults: w.Hop.EndWaitAfterFaults,
+		Outage: w.Hop.Outage, PerRecord: w.Hop.TimePerRecord,
 	}
 	r.IsMostlyIdle = timing.Period > 0 || w.Hop.Probe != nil // other schedules keep the digest that a release has saved
-	if timing.IsSlow() { // the request of a fault may come only after the last commit
+	if timing.IsSlow() {                                     // the request of a fault may come only after the last commit
 		r.Quiet = max(engine.Quiet, waits.EndWait)
 	}
 	if w.Hop.RecordsLines {
