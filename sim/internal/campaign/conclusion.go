@@ -43,13 +43,19 @@ func (c Campaign) Conclude(r *Report) *Conclusion {
 		}
 	}
 	facts := c.facts(r)
-	end := &Conclusion{Warnings: append(r.savedWarnings(), r.interruptWarnings()...)}
+	end := new(Conclusion)
 	end.Status, end.Reason = facts.Decide()
 	if c.Tally != nil {
-		end.Errors = baselineerrors.Errors(c.Tally.Baseline...)
+		c.concludeHop(end, r, facts)
 	}
+	end.Warnings = c.warnings(end, r, facts.Shard)
+	return end
+}
+
+// concludeHop adds what only a hop has: to end its sinks, answers and questions, and to the report the table of a pipeline.
+func (c Campaign) concludeHop(end *Conclusion, r *Report, facts verdict.Facts) {
+	end.Errors = baselineerrors.Errors(c.Tally.Baseline...)
 	switch {
-	case c.Tally == nil:
 	case r.Failure != nil:
 		end.Holdings = c.Tally.Behaviour.Account(r.Failure.Result.History).Sinks
 	case facts.Gap() != "":
@@ -58,37 +64,42 @@ func (c Campaign) Conclude(r *Report) *Conclusion {
 		end.Holdings = c.Tally.Holdings()
 		end.Answers = claims.WithDoubts(c.Tally.Answers(), r.Doubts)
 	}
+	if r.Failure == nil || r.Interrupted != nil {
+		end.Questions = c.Tally.Questions()
+	}
+	if c.Tally.Behaviour.Pipeline != nil && r.Table != nil && !facts.Shard {
+		r.Table.Flow = pipelineTable(c.Tally, c.World.WithDefaults(), r)
+	}
+}
+
+// warnings returns those of a conclusion that has all else, in the order in which they are shown.
+func (c Campaign) warnings(end *Conclusion, r *Report, isShard bool) []string {
+	all := append(r.savedWarnings(), r.interruptWarnings()...)
 	if len(r.NotServed) > 0 && r.Excused == "" {
-		end.Warnings = append(end.Warnings, r.NotServed.String())
+		all = append(all, r.NotServed.String())
 	}
 	for _, doubt := range r.Doubts {
 		if doubt.Witness != end.Reason {
-			end.Warnings = append(end.Warnings, doubt.Witness)
+			all = append(all, doubt.Witness)
 		}
 	}
-	if c.Tally != nil && (r.Failure == nil || r.Interrupted != nil) {
-		end.Questions = c.Tally.Questions()
-		if end.Status == verdict.Held {
-			end.Warnings = append(end.Warnings, claims.QuestionWarnings(end.Questions)...)
-		}
+	if end.Status == verdict.Held {
+		all = append(all, claims.QuestionWarnings(end.Questions)...)
 	}
 	if len(end.Answers) > 0 {
-		end.Warnings = append(end.Warnings, c.Tally.Warnings()...)
+		all = append(all, c.Tally.Warnings()...)
 	}
-	if c.Tally != nil && c.Tally.Behaviour.Pipeline != nil && r.Table != nil && !facts.Shard {
-		r.Table.Flow = pipelineTable(c.Tally, c.World.WithDefaults(), r)
+	if c.Tally != nil && !isShard {
+		all = append(all, claims.UnmatchedStatements(c.Tally.Behaviour.Sinks, slices.Concat(end.Holdings, c.Tally.Holdings()))...)
 	}
-	if c.Tally != nil && !facts.Shard {
-		end.Warnings = append(end.Warnings, claims.UnmatchedStatements(c.Tally.Behaviour.Sinks, slices.Concat(end.Holdings, c.Tally.Holdings()))...)
+	all = append(all, c.World.SetupWarnings()...)
+	switch {
+	case end.Status == verdict.Broken:
+		return all
+	case isShard:
+		return append(all, fmt.Sprintf("this is only shard %s: `simrun merge` or `live merge` gives the verdict", c.Shard))
 	}
-	end.Warnings = append(end.Warnings, c.World.SetupWarnings()...)
-	if !facts.Shard && end.Status != verdict.Broken {
-		end.Warnings = append(end.Warnings, r.Table.Warnings()...)
-	}
-	if facts.Shard && end.Status != verdict.Broken {
-		end.Warnings = append(end.Warnings, fmt.Sprintf("this is only shard %s: `simrun merge` or `live merge` gives the verdict", c.Shard))
-	}
-	return end
+	return append(all, r.Table.Warnings()...)
 }
 
 // facts returns what a report shows. A replay is one run, so it need not show all that a campaign must.

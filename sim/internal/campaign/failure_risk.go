@@ -59,7 +59,7 @@ func (f *Failure) RiskBesideCure() (name, why string) {
 	return name, why + "\n"
 }
 
-// Advice is the function sim.Advice for the first witness. No wait helps a batch that is not full.
+// Advice is the function [claims.Advice] for the first witness. No wait helps a batch that is not full.
 func (f *Failure) Advice(paste func([]props.Correction) string) string {
 	if f.Schedule.Input == schedule.PartialBatch {
 		return ""

@@ -21,6 +21,15 @@ func (r *reportBuilder) countFaultsDuringProcessing(h *model.History) {
 	}
 }
 
+// count counts one fault.
+func (n *InHand) count(fault *model.Event) {
+	n.Faults++
+	if fault.Kind == model.Crash {
+		n.Kills++
+	}
+}
+
+// add counts the faults of a run that struck a process between the Fetch of a record and its commit.
 func (n *InHand) add(h *model.History, d *props.Delivery) {
 	if d.Pipeline != nil {
 		n.addPipeline(h)
@@ -49,10 +58,7 @@ func (n *InHand) add(h *model.History, d *props.Delivery) {
 		}
 		for at, offset := range next {
 			if at.by == e.Incarnation() && view.Committed(d.Group, d.Topic, at.partition) < offset {
-				n.Faults++
-				if e.Kind == model.Crash {
-					n.Kills++
-				}
+				n.count(e)
 				break
 			}
 		}
@@ -72,10 +78,7 @@ func (n *InHand) addRequests(h *model.History) {
 		case e.Op == "answer":
 			open[e.Incarnation()]--
 		case e.Kind.Injected() && (open[e.Incarnation()] > 0 || rest.Owes()):
-			n.Faults++
-			if e.Kind == model.Crash {
-				n.Kills++
-			}
+			n.count(e)
 		}
 	}
 }
@@ -93,10 +96,7 @@ func (n *InHand) addPipeline(h *model.History) {
 		case e.Kind == model.Reply && (e.Op == "OffsetCommit" || e.Op == "EndTxn" && e.Note == "commit") && e.Outcome == model.Done:
 			busy[e.Incarnation()] = len(fetched[e.Incarnation()]) > 0
 		case e.Kind.Injected() && busy[e.Incarnation()]:
-			n.Faults++
-			if e.Kind == model.Crash {
-				n.Kills++
-			}
+			n.count(e)
 		}
 	}
 }

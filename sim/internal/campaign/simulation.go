@@ -32,7 +32,7 @@ type Simulation struct {
 
 type failureText struct{ verdict, details string }
 
-// Simulate is sim.SimulateHop for a world.
+// Simulate plays the baseline of a world, to learn at which requests faults can strike. It fails t if that breaks a property.
 func Simulate(t *testing.T, w scenario.World) *Simulation {
 	t.Helper()
 	c := Campaign{World: w, Seed: 1, Tally: w.NewTally()}

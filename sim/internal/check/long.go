@@ -84,8 +84,7 @@ func (test *watchedTest) helpIfAsked(c testCampaign) {
 
 // runOnCores is [campaign.Campaign.Run] with more processes and a progress line, if the campaign is long.
 func (c testCampaign) runOnCores(t *testing.T) (*campaign.Report, error) {
-	timing := c.World.Hop.Timing
-	if !c.RunsInBatches() && !timing.IsSlow() || c.Progress != nil {
+	if isLong := c.RunsInBatches() || c.World.Hop.Timing.IsSlow(); !isLong || c.Progress != nil {
 		return c.Run(t)
 	}
 	if c.Schedules > 0 || c.For == 0 && !c.EveryFault { // a process is worth its start only for some batches
@@ -99,36 +98,55 @@ func (c testCampaign) runOnCores(t *testing.T) (*campaign.Report, error) {
 			t.Logf("hopcheck: not all cores are used: %v", err)
 		}
 	}
-	asked := make(map[string]bool) // each batch has its own questions
-	c.Asked = func(q props.Question) {
-		if !asked[q.Asks] {
-			asked[q.Asks] = true
-			fmt.Fprintf(os.Stderr, "hopcheck: %s: a question is open, and the test goes on: %s\n", t.Name(), q.Asks)
-		}
-	}
-	began := time.Now()
-	next := report.LogEvery
-	explains := timing.IsSlow()
-	c.Progress = func(r *campaign.Report) bool {
-		if so := (report.Progress{Phase: message.Count(r.Schedules, "schedule"), Took: time.Since(began)}); so.Took > next {
-			if r.Planned > r.Schedules {
-				so.Left = time.Duration(float64(so.Took) * float64(r.Planned-r.Schedules) / float64(r.Schedules))
-			}
-			if c.For > 0 && (so.Left == 0 || c.For-so.Took < so.Left || c.Schedules == 0 && !c.EveryFault) {
-				so.Left = c.For - so.Took
-			}
-			if explains && so.Left > 0 {
-				explains = false
-				fmt.Fprintf(os.Stderr, "hopcheck: %s: %s\n", t.Name(), timing.Expectation(so.Left))
-			}
-			next = so.Took + max(report.LogEvery, so.Took/10)
-			fmt.Fprintf(os.Stderr, "hopcheck: %s: %s\n", t.Name(), so)
-		}
-		return true
-	}
+	c.Asked = newQuestionPrinter(t.Name())
+	c.Progress = c.newProgressPrinter(t.Name())
 	report, err := c.Run(t)
 	if err != nil || report.Failure != nil || report.Interrupted != nil {
 		return report, err
 	}
 	return report, c.WorkerPool.Check(t.Logf)
+}
+
+// newQuestionPrinter returns a Campaign.Asked that prints each question once, although each batch asks its own.
+func newQuestionPrinter(test string) func(props.Question) {
+	asked := make(map[string]bool)
+	return func(q props.Question) {
+		if !asked[q.Asks] {
+			asked[q.Asks] = true
+			fmt.Fprintf(os.Stderr, "hopcheck: %s: a question is open, and the test goes on: %s\n", test, q.Asks)
+		}
+	}
+}
+
+// newProgressPrinter returns a Campaign.Progress that prints a line now and then. For a slow program, it says once why that takes long.
+func (c testCampaign) newProgressPrinter(test string) func(*campaign.Report) bool {
+	began := time.Now()
+	nextLine := report.LogEvery
+	mustExplain := c.World.Hop.Timing.IsSlow()
+	return func(r *campaign.Report) bool {
+		took := time.Since(began)
+		if took <= nextLine {
+			return true
+		}
+		nextLine = took + max(report.LogEvery, took/10)
+		line := report.Progress{Phase: message.Count(r.Schedules, "schedule"), Took: took, Left: c.timeLeft(r, took)}
+		if mustExplain && line.Left > 0 {
+			mustExplain = false
+			fmt.Fprintf(os.Stderr, "hopcheck: %s: %s\n", test, c.World.Hop.Timing.Expectation(line.Left))
+		}
+		fmt.Fprintf(os.Stderr, "hopcheck: %s: %s\n", test, line)
+		return true
+	}
+}
+
+// timeLeft estimates how much longer a campaign runs. It returns 0 if that is not known.
+func (c testCampaign) timeLeft(r *campaign.Report, took time.Duration) (left time.Duration) {
+	if r.Planned > r.Schedules {
+		left = time.Duration(float64(took) * float64(r.Planned-r.Schedules) / float64(r.Schedules))
+	}
+	endsOnlyByTime := c.Schedules == 0 && !c.EveryFault
+	if c.For > 0 && (left == 0 || c.For-took < left || endsOnlyByTime) {
+		return c.For - took
+	}
+	return left
 }
