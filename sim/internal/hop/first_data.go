@@ -1,0 +1,36 @@
+package hop
+
+import (
+	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/input"
+	"github.com/hopcheck/hopcheck/sim/internal/message"
+	"github.com/hopcheck/hopcheck/sim/rows"
+	"github.com/hopcheck/hopcheck/sim/serve"
+	"github.com/hopcheck/hopcheck/sim/support/bounded"
+)
+
+// readFirstRows reads the file of Hop.FirstRows. It returns nil if there is none.
+func (h Hop) readFirstRows() (*serve.FirstRows, error) {
+	if h.FirstRows == "" {
+		return nil, nil
+	}
+	content, err := bounded.ReadFile(h.FirstRows, bounded.Settings)
+	if err != nil {
+		return nil, message.Wrongf("%s: %w", message.FirstRowsField, err)
+	}
+	text := string(content)
+	if input.Fill(text, rows.ID(0), 0) == input.Fill(text, rows.ID(1), 1) {
+		return nil, message.Wrongf("%s: %s has no {id}, {uuid}, {int} or {n}. Put rows that are the same for all input into the schema",
+			message.FirstRowsField, h.FirstRows)
+	}
+	return &serve.FirstRows{File: h.FirstRows, Text: text}, nil
+}
+
+// readObjects reads the folder of Hop.Objects.
+func (h Hop) readObjects() (*engine.First, error) {
+	first, err := engine.FirstObjects(h.Objects)
+	if err != nil {
+		return nil, message.Wrongf("%s: %w", message.ObjectsField, err)
+	}
+	return first, nil
+}

@@ -1,0 +1,100 @@
+package hop
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/internal/claims"
+	"github.com/hopcheck/hopcheck/sim/internal/collection"
+	"github.com/hopcheck/hopcheck/sim/internal/message"
+	"github.com/hopcheck/hopcheck/sim/internal/verdict"
+	"github.com/hopcheck/hopcheck/sim/request"
+)
+
+// checkSource returns an error for fields that do not fit the kind of input.
+func (h Hop) checkSource() error {
+	switch {
+	case h.Rest < 0:
+		return message.Wrongf("%s is %v: want a time above 0", message.RestField, h.Rest)
+	case h.Request == "" && slices.Contains(h.Claims, claims.AllOrNothing):
+		return message.Wrongf("%s: %q needs %s. A record of a topic must have all its rows anyway",
+			message.ClaimsField, claims.AllOrNothing, message.RequestField)
+	case h.Request == "" && h.retries:
+		return message.Wrongf("%s: %q needs %s. For records that a producer sends twice, use %q",
+			message.WithField, Retries, message.RequestField, model.InputResent)
+	case h.Request == "":
+		return nil
+	case h.Topic != "" || h.Group != "" || len(h.With) > 0:
+		return message.Wrongf("%s, %s and %s are about an input topic, but with %s the input is requests",
+			message.TopicField, message.GroupField, message.WithField, message.RequestField)
+	}
+	if _, err := request.Parse(h.Request); err != nil {
+		return message.Wrongf("%s: %w", message.RequestField, err)
+	}
+	return nil
+}
+
+// orderedRequests returns the requests if those of one key must follow each other, because an order is claimed, and else nil. A
+// program can keep that order only if it sees the key.
+func orderedRequests(f Found) (*request.Template, error) {
+	if f.Hop.Request == "" || !f.Behaviour.ClaimsAny(claims.InOrder, claims.LatestWins) {
+		return nil, nil
+	}
+	t, _ := request.Parse(f.Hop.Request) // see checkSource
+	counted := len(f.Hop.Input) > 0 && strings.Contains(fmt.Sprint(f.Hop.Input[0].Value, f.Hop.Input[0].Headers), "{n}")
+	for _, in := range f.World.Input(rand.New(rand.NewPCG(1, 1))) {
+		key, marked := t.Key("", in.Key)
+		if len(key) == 0 || !marked && !counted && !bytes.Contains(fmt.Appendf(nil, "%s %s", in.Value, in.Headers), key) {
+			return nil, message.Wrongf(`%s: only requests with the same key have an order. Put the mark {n} where the key is, as in `+
+				`{"id":"{id}","customer":"c-{n}"}, or give each record a key that is also in its value`, message.ClaimsField)
+		}
+	}
+	return &t, nil
+}
+
+// accepts returns an error if a program has accepted no request in a run, or only the first of many.
+func accepts(h *model.History) error {
+	accepted := 0
+	refused := 0
+	first := ""
+	for n := range model.Notes(h, "answer") {
+		if nth, of := n.Event.InSequence(); n.Event.Outcome != model.Done {
+			refused = refused + 1
+			first = cmp.Or(first, n.Event.Note)
+		} else if nth == of {
+			accepted++
+		}
+	}
+	if accepted > 1 || accepted > refused {
+		return nil
+	}
+	if err := breaksOff(h); err != nil {
+		return err
+	}
+	answer := message.Wordsf("%s", model.Printable(first))
+	if first == "" {
+		answer = message.Wordsf("nothing%s", ending(h))
+	}
+	return message.Errorf("%w: %d of %d requests got 2xx in a run without faults. The program answered %s", verdict.ErrNotTested,
+		accepted, claims.CountInput(h, model.HTTPRequests), answer)
+}
+
+// claimsOfRequests returns the claims of b, and the default claim of a program that writes rows and records for requests.
+func (h Hop) claimsOfRequests(b claims.Behaviour) ([]string, error) {
+	canBeJudged := len(b.RequestGuarantees()) > 0
+	writesBoth := b.HasSink(claims.IsTableWithIDs) && b.HasSink(claims.IsTopicWithIDs)
+	switch {
+	case !canBeJudged && b.ClaimsAny(claims.AllOrNothing):
+		return b.Claims, fmt.Errorf("%w: %q is claimed, but requests have results in only one topic or table\nwithout faults:%s",
+			verdict.ErrNotTested, claims.AllOrNothing, props.HoldingLines(b.Holdings))
+	case canBeJudged && writesBoth && (h.unclaimed || b.ClaimsAny(claims.ExactlyOnce)):
+		return collection.Including(b.Claims, string(claims.AllOrNothing)), nil
+	}
+	return b.Claims, nil
+}
