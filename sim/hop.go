@@ -1,37 +1,37 @@
 package sim
 
 import (
-	"cmp"
 	"context"
-	"fmt"
 	"math/rand/v2"
 	"net/http"
-	"os"
-	"regexp"
-	"slices"
 	"testing"
 	"time"
 
 	"pgregory.net/rapid"
 
-	"github.com/hopcheck/hopcheck/model"
-	"github.com/hopcheck/hopcheck/props"
 	"github.com/hopcheck/hopcheck/sim/decode"
-	"github.com/hopcheck/hopcheck/sim/input"
-	"github.com/hopcheck/hopcheck/sim/internal/run"
-	"github.com/hopcheck/hopcheck/sim/rows"
-	"github.com/hopcheck/hopcheck/sim/schedule"
-	"github.com/hopcheck/hopcheck/sim/support/policy"
-	"github.com/hopcheck/hopcheck/sim/tap"
+	"github.com/hopcheck/hopcheck/sim/internal/check"
+	"github.com/hopcheck/hopcheck/sim/internal/hop"
+	"github.com/hopcheck/hopcheck/sim/internal/scenario"
+	"github.com/hopcheck/hopcheck/sim/rule"
+	"github.com/hopcheck/hopcheck/sim/serve"
 )
+
+// CheckHop runs a [Campaign] of faults against a program. If a claim does not hold, it fails t with the
+// smallest schedule that shows it. Otherwise the log says which other claims hold, with an example for each that
+// does not. Options and t are as in [Check].
+func CheckHop(t testing.TB, h Hop, opts ...Option) {
+	t.Helper()
+	check.Hop(t, h.internal(), applying(opts))
+}
 
 // Hop is a program that reads records from Kafka and does something with each. Only Run is needed.
 //
 // Each record that the program gets has an ID. The test decodes what the program has written into rows: records,
-// objects, HTTP requests, and calls by [Env.Call]. A row with the ID of a record is an effect of it. Runs without faults
+// objects, HTTP requests, and calls by [Env].Call. A row with the ID of a record is an effect of it. Runs without faults
 // show which rows each record should have: fewer is a loss, more is a duplicate.
 type Hop struct {
-	// Run does what the main function of the program does, and returns when ctx ends: see [Process.Run]. [EnvOf]
+	// Run does what the main function of the program does, and returns when ctx ends: see Run of [Process]. [EnvOf]
 	// returns more that a program can use in a simulation.
 	Run func(ctx context.Context) error
 
@@ -128,223 +128,76 @@ type Hop struct {
 	// Strict fails a test as "not tested" if its verdict would rest on a guess. Otherwise the test asks its question as a
 	// warning, and passes. Rules turn it on.
 	Strict bool
-
-	renewing []renewal
-
-	source      *input.Source
-	anyReplicas bool         // Replicas is the default
-	requested   []string     // the faults that With had
-	retries     bool         // With had Retries
-	later       *input.Later // nil, unless records must close its windows
-	unclaimed   bool         // Claims is the default
-	flood       int          // records in a flood, 0 if Records was stated and the program has no batch to fill
-	timing      policy.Timing
-	// makesWholeFloods says that discovery has got all records of a flood. A later panic of Record is then no end of its examples.
-	makesWholeFloods bool
 }
 
-// Sink is a statement about a place where a program writes. Only Name is needed:
+// World returns the world in which [CheckHop] tests the program. Use it to add properties, or to run one schedule.
+// Before a schedule, [Run] may run the program without faults, with the same input. The error says why the program
+// cannot be tested.
+func (h Hop) World(t *testing.T) (World, error) {
+	w, err := h.internal().World(t)
+	return publicWorld(w), err
+}
+
+// Program is one of [Hop].Pipeline.
 //
-//	Name    string   // as a verdict prints it: "topic invoices", "table charges"
-//	Role    Role     // what its rows mean, such as DeadLetters or Ignored
-//	Rows    int      // how many rows each record must have there
-//	Latest  bool     // it keeps only the latest row of each key, so overwriting is no loss
-//	Varying []string // fields that may differ from a run without faults
-//	Key     string   // the field or header with the idempotency key of a request
-//	Link    string   // the field with an ID that the program has made up for the record
-//	Expires bool     // the program or its database may delete rows there
+//	// Name has lower case letters, digits and "-". Its processes are "billing/0" and so on.
+//	Name string
+//	Run  func(ctx context.Context) error
+//	// Replicas is how many processes run it, default 1.
+//	Replicas int
+//	// Claims are about what this program reads and writes itself: [AtLeastOnce], [AtMostOnce] or [ExactlyOnce].
+//	Claims []Claim
+//	// Health is its liveness probe, as in [Hop].
+//	Health string
+type Program = hop.Program
+
+// Fake stands in for a server during one run: see [Hop].Fakes.
 //
-// [props.Sink] has the details: go doc props.Sink
-type Sink = props.Sink
+//	// Handler answers the requests to the address of the fake. Leave it out for a fake that the program reaches by
+//	// [Env].Call.
+//	Handler http.Handler
+//	// Holds returns what the fake has stored. It is called when the run has ended. The test then judges these rows,
+//	// and not the requests to Handler, or without a Handler not the calls. It may be nil.
+//	Holds func() Tables
+type Fake = hop.Fake
 
-// Role says what the rows of a sink mean for their records.
-type Role = props.Role
+// Tables are the rows of a fake, by the names of its tables. The table "charges" is the sink "table charges". Each is
+// a slice or a map of values that encoding/json can write, or a string or []byte with the content of a file.
+type Tables = map[string]any
 
-// The roles of a [Sink].
-const (
-	Results     = props.Results     // a record must have its rows there
-	DeadLetters = props.DeadLetters // a row there excuses missing results
-	Ignored     = props.Ignored     // logs, metrics, markers
-	Temporary   = props.Temporary   // it must be empty at the end, as an outbox
-)
+// Service is a server that each run gets anew, such as a database of package sim/postgres.
+type Service = serve.Service
 
-// NoLink says in [Sink].Link that no field links its rows to records.
-const NoLink = props.NoLink
+// Rule says what is right for a program: see package rule, and Rule of package sim/postgres.
+type Rule = rule.Rule
 
-// Claim is a delivery guarantee.
-type Claim string
+// Hang is a fault for [Hop].With: a connection to a database or a web service stays open, and never answers again. A
+// program without a timeout is then stuck.
+const Hang = scenario.Hang
 
-// The claims.
-const (
-	AtLeastOnce Claim = "at least once" // no record is lost
-	AtMostOnce  Claim = "at most once"  // no record has an effect twice
-	ExactlyOnce Claim = "exactly once"  // both
-	InOrder     Claim = "in order"      // effects of records with the same key have the order of the records
-	LatestWins  Claim = "latest wins"   // the last effect of each key belongs to its last record
+// Downtime is a fault: all replicas of a program are killed, and stay down for 10 minutes, or for [Hop].Outage. A simulation
+// has it unless Without names it. On the real clock, With must name it.
+const Downtime = scenario.Downtime
 
-	// SameState claims that sums, counts and other values end as in a run without faults. For sinks without IDs it is
-	// part of ExactlyOnce, and if no sink has IDs, of AtLeastOnce.
-	SameState Claim = props.SameStateClaim
-)
+// Wipe is a fault of `live exec --with`: a process is killed, and starts again with empty folders of --state. A simulation
+// has no files, and refuses it.
+const Wipe = scenario.Wipe
 
-// Claims returns all claims about records. [SameState] is not among them, since not every program has values.
-func Claims() []Claim { return []Claim{AtLeastOnce, AtMostOnce, ExactlyOnce, InOrder, LatestWins} }
+// Retries is for [Hop].With and [Hop].Request: the caller repeats a request that got no response, up to five times, with the
+// same headers and the same body. Claim [ExactlyOnce] to test an idempotency key.
+const Retries = hop.Retries
 
-func allClaims() []Claim { return append(Claims(), SameState, OncePerEvent, AllOrNothing) }
+// Risks returns what Without of a [Hop] or a [World] can name: each verb of a schedule, the inputs "bursts", "backlog",
+// "flood", "quiet" and "gaps" (offset gaps), and "rejection": a write gets a final error, such as INVALID_RECORD or the status 400.
+// "read-only", "closed-port", "partial-bulk", "hangs", "throttled" and "unauthorized" are the faults with these words. "partial" is a
+// database that applies only the first writes of a call. "fencing" is a final error for the commit of a transaction, as after its timeout.
+// "tombstones" leaves out those that samples or a compacted topic would bring. "start" is a server that is down while the program
+// starts, and "each-record" the faults for the writes of each record. "lull" is the kill after a commit past the end of the log, which
+// then only gets a warning. "midnight" is the end of a day between a delivery and its repetition. "partial-batch" accepts that a program
+// which flushes only by size leaves its last records waiting. "recovery" is a fault for a process that has restarted or taken over.
+// "late-response" is a write or commit that succeeds, but whose response is delayed.
+// Without can also name the untested cells in a row of the table: see [cover.UntestedRisk].
+func Risks() []string { return scenario.Risks() }
 
-// CheckHop runs a [Campaign] of faults against a program. If a claim does not hold, it fails t with the
-// smallest schedule that shows it. Otherwise the log says which other claims hold, with an example for each that
-// does not. Options and t are as in [Check].
-func CheckHop(t testing.TB, h Hop, opts ...Option) {
-	t.Helper()
-	defer run.Unsteady()
-	tt := frameOf(t)
-	if tt == nil {
-		return
-	}
-	if broker := os.Getenv(BrokerEnv); broker != "" {
-		h.live(broker)
-	}
-	if path := os.Getenv(DescribeEnv); path != "" {
-		h.describe(tt, path, opts)
-		return
-	}
-	e := beginTest(tt)
-	defer e.stop()
-	var w World
-	e.must(func() (err error) {
-		w, _, err = h.find(tt)
-		return err
-	})
-	e.check(w, opts)
-}
-
-func (h Hop) withDefaults() Hop {
-	if h.Partitions == 0 {
-		h.Partitions = 2
-	}
-	if h.Records == 0 || h.timing.Batch > 0 { // only a flood shows the flush of a full batch
-		h.flood = input.FloodSize(int(h.Partitions))
-	}
-	if h.Records == 0 {
-		h.Records = input.DefaultRecords(h.Input, h.Topic, h.makesRecords())
-	}
-	if h.Replicas == 0 {
-		h.Replicas, h.anyReplicas = 2, true
-	}
-	if h.Strict = h.Strict || len(h.Rules) > 0; len(h.Claims) == 0 && (len(h.Rules) == 0 || h.claimsForPrograms()) {
-		h.Claims, h.unclaimed = []Claim{AtLeastOnce}, true
-	}
-	if !h.makesRecords() && len(h.Input) == 0 {
-		h.Record = func(id string, rng *rand.Rand) Input {
-			return Input{Key: fmt.Appendf(nil, "key-%d", rng.IntN(8)), Value: fmt.Appendf(nil, `{"id":%q}`, id)}
-		}
-	}
-	return h.withImplied()
-}
-
-// world returns the hop as a world. Every topic that the program asks for is created.
-func (h Hop) world(name string) World {
-	w := World{
-		Name: name, Services: h.Services, Date: h.Date,
-		hop: hopAdditions{
-			partitions: h.Partitions, requested: h.requested, outage: h.Outage, timing: h.timing, inputTiming: h.timing, health: h.healthChecks(),
-		},
-		Processes: h.processes(),
-		Naming:    NamingBy(h.reader()),
-		Faults:    Faults{Changes: h.Changes, Without: h.Without},
-		Servers:   Servers{BrokerConfigs: map[string]string{"log.cleaner.backoff.ms": "5000"}},
-	}
-	if len(h.Servers)+len(h.Fakes) > 0 {
-		w.Outside, w.hop.serve = func() any { return h.serve(nil) }, h.serve
-	}
-	return w
-}
-
-// describeCall adds to the event of a call what it writes. A call without IDs has rows only if it says what it does.
-func describeCall(r rows.Reader, e *model.Event) error {
-	if e.Does != "" && !slices.Contains(model.Actions(), e.Does) {
-		return fmt.Errorf("the call %s does %q: want one of %q", e.Op, e.Does, model.Actions())
-	}
-	if e.Op != model.HTTP {
-		e.Sink = model.Printable(cmp.Or(e.Sink, e.Op)) // a "put" of the user's is no call to the object store
-	}
-	if len(e.Parts) > 0 || len(e.Rows) > 0 {
-		return nil
-	}
-	e.Parts, _ = r.Describe(e.Key+" "+e.Note, nil)
-	found := r.Call(e.Key, e.Note)
-	if e.Does == model.Adds || e.Does == model.Replaces || slices.ContainsFunc(found, func(r model.SinkRow) bool { return r.ID != "" }) {
-		e.Rows = found
-	}
-	return nil
-}
-
-// mostRecords returns how many records a run can have. The IDs of further ones would not be recognized.
-func (h Hop) mostRecords() int {
-	count := h.recordsFor("", h.timing)
-	if h.flood > 0 {
-		count = max(count, h.recordsFor(schedule.Flood, h.timing))
-	}
-	return count
-}
-
-func (h Hop) reader() rows.Reader {
-	count := h.mostRecords() + input.ExtraIDs(h.With)
-	return rows.Reader{Decoder: decode.Decoder{Formats: h.Formats}, Count: count, Small: true, Keys: h.Keys()}.With(h.schemas())
-}
-
-// Keys returns the fields and headers that Sinks name as idempotency keys.
-//
-// For Hopcheck's commands.
-func (h Hop) Keys() (names []string) {
-	for _, s := range h.Sinks {
-		if s.Key != "" {
-			names = including(names, s.Key)
-		}
-	}
-	return names
-}
-
-// NamingBy returns the naming of a world whose records have the IDs of a [Hop].
-//
-// For Hopcheck's commands.
-func NamingBy(r rows.Reader) Naming {
-	return Naming{Identify: r.Identify, Describe: r.Describe, Rows: &r}
-}
-
-type envKey struct{}
-
-// EnvOf returns the [Env] of a program that [Hop.Run] runs. Pass the context of Run, or one made from it. With any
-// other context, such as in production, all fields are zero. On real servers some are, too. So check that a
-// function is not nil before you call it.
-func EnvOf(ctx context.Context) Env {
-	env, _ := ctx.Value(envKey{}).(Env)
-	return env
-}
-
-func nameOf(t testing.TB) string { return fileSafe(t.Name()) }
-
-// fileSafe returns a text that can be part of the name of a file.
-func fileSafe(text string) string {
-	return regexp.MustCompile(`[^A-Za-z0-9._-]+`).ReplaceAllString(text, "-")
-}
-
-func sum(counts map[string]int) (n int) {
-	for _, c := range counts {
-		n += c
-	}
-	return n
-}
-
-// run is one life of the program.
-func (h Hop) run(ctx context.Context, env Env) error {
-	call := env.Call
-	env.Call = func(ctx context.Context, c tap.Call) error {
-		if err := describeCall(h.reader(), &c.Event); err != nil {
-			return err
-		}
-		return call(ctx, c)
-	}
-	return h.Run(context.WithValue(ctx, envKey{}, env))
-}
+// ErrShareGroup is the [ErrNotTested] of a program that reads in a share group (KIP-932).
+var ErrShareGroup = hop.ErrShareGroup

@@ -1,18 +1,18 @@
 package sim
 
 import (
-	"context"
 	"math/rand/v2"
-	"net"
 	"time"
-
-	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/hopcheck/hopcheck/model"
 	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/draw"
 	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/internal/campaign"
+	"github.com/hopcheck/hopcheck/sim/internal/hop"
+	"github.com/hopcheck/hopcheck/sim/internal/scenario"
 	"github.com/hopcheck/hopcheck/sim/rows"
-	"github.com/hopcheck/hopcheck/sim/serve"
+	"github.com/hopcheck/hopcheck/sim/schedule"
 	"github.com/hopcheck/hopcheck/sim/tap"
 )
 
@@ -31,7 +31,7 @@ type World struct {
 	// alone.
 	Input func(rng *rand.Rand) []Input
 	// Asks returns requests to the programs, for those that do something when they are asked to, such as
-	// producers. They take them from [Env.Inbox]. It must depend on rng alone.
+	// producers. They take them from [Env].Inbox. It must depend on rng alone.
 	Asks func(rng *rand.Rand) []Ask
 
 	// Properties must hold in every run. Sometimes must be seen in at least
@@ -47,7 +47,7 @@ type World struct {
 
 	// Outside returns a fake of a server that the programs use, such as a database. It is called when a run
 	// begins, and the fake stays until the run ends, whatever process dies. Programs find it in
-	// [Env.Outside]. It may have these methods:
+	// [Env].Outside. It may have these methods:
 	//
 	//   - Audit() []model.Event returns what the server holds at the end of the run. Properties find
 	//     these events in the history, with the kind [model.Observe].
@@ -68,7 +68,7 @@ type World struct {
 	Date time.Time
 
 	// hop is zero in a world that a user has written.
-	hop hopAdditions
+	hop scenario.HopSettings
 
 	Naming
 	Faults
@@ -159,126 +159,52 @@ type Summary struct {
 }
 
 // Topic is a topic of a world.
-type Topic struct {
-	Name       string
-	Partitions int32
-	Configs    map[string]string
+//
+//	Name       string
+//	Partitions int32
+//	Configs    map[string]string
+type Topic = scenario.Topic
+
+// WithDefaults returns a copy of w with the default values of empty fields. In Sometimes, it adds that each topic
+// and group of the properties must be used.
+func (w World) WithDefaults() World { return publicWorld(w.internal().WithDefaults()) }
+
+// Check returns an error if w is not valid, for example if a process has no Run.
+func (w World) Check() error { return w.internal().Check() }
+
+// Procs returns the names of all replicas, such as "landing/0", as schedules and histories have them. Processes
+// with Last are left out.
+func (w World) Procs() []string { return w.internal().Procs() }
+
+// Draw returns the input of a run under schedule s. Seed and Input of s decide it, and Only selects a part. It returns
+// an error if w lacks that shape of input or the process of a request, or if Only has a number that is too high.
+func (w World) Draw(s schedule.Schedule) (Traffic, error) { return w.internal().Draw(s) }
+
+// Alphabet returns the events of a history at which random schedules of w can have a fault: requests, responses,
+// calls and returns.
+func (w World) Alphabet(h *model.History) schedule.Alphabet { return w.internal().Alphabet(h) }
+
+// Judge checks the properties of the world against a history, and three more: all input is processed after faults
+// stop, the topics still exist, and no process keeps restarting with the same error. For a history of real servers it
+// uses w.OnServers.
+func (w World) Judge(h *model.History) []props.Broken { return w.internal().Judge(h) }
+
+// AllProperties returns the properties of the world, and those that [World.Judge] adds.
+func (w World) AllProperties() []props.Property { return w.internal().AllProperties() }
+
+// Page returns the picture of a history, with the verdicts of w. Its headline is about the named property, or if
+// that is "" about the one that was broken first. If w has no name, there are no verdicts.
+func (w World) Page(h *model.History, property string) draw.Page {
+	return campaign.PageOf(w.internal(), h, property)
 }
 
-// Service is a server that each run gets anew, such as a database of package sim/postgres.
-type Service = serve.Service
-
-// Process is a program under test. Each of its replicas is started again when it dies.
-type Process struct {
-	Name     string
-	Replicas int // default 1
-	// Reader: the history has a note "seen" for each record that the process polls. props.NoAbortedVisible needs
-	// it.
-	Reader bool
-	// Last: the process starts after all input is processed and faults have ended, to read and report the result.
-	// The run ends when it returns nil.
-	Last bool
-	// Spared: random schedules have no faults for it. A saved schedule can.
-	Spared bool
-	// Run does what the main function of the program does. It is called for each start. If it returns nil, its
-	// work is done, and it is not started again. After an error or a panic it is started again.
-	//
-	// At a SIGTERM, ctx ends. Run then has 30 seconds to return, and is started again even if it returns nil. At a
-	// simulated kill, ctx ends too. Deferred functions run, but nothing that they send arrives.
-	Run func(ctx context.Context, env Env) error
-}
-
-// Env has what a process can use in a run. Each start gets a new one.
-type Env struct {
-	// Prefix begins the names of topics, groups and transactional ids of this run: see [Env.Of]. It is
-	// empty in a simulation.
-	Prefix string
-	// Kafka are options for franz-go clients. Append them after your own. On real servers they are required. In a
-	// simulation, they are only needed for [Process.Reader], and for properties about sends and acknowledgements,
-	// such as props.AckedIsStored.
-	Kafka []kgo.Opt
-	// Objects is an object store.
-	Objects tap.Store
-	// Call makes a call to a database or another server of your own. A schedule can kill the process there, and
-	// lose or delay the call. See [tap.Life.Call].
-	Call func(ctx context.Context, c tap.Call) error
-	// Outside is what World.Outside returned for this run. OnEnd registers a function that is called when the process
-	// ends, also by a kill. Use it to close what the process has open in Outside, such as a transaction. It must
-	// not block.
-	Outside any
-	OnEnd   func(f func())
-	// Inbox has the requests of World.Asks.
-	Inbox Inbox
-
-	dialOwn func(port string) (net.Conn, error)
-
-	Incarnation
-	Notes
-}
-
-// Incarnation says which replica this is, and which start of it.
-type Incarnation struct {
-	// Instance names the replica, and stays the same after a restart: use it for a transactional ID. It is
-	// "landing-0" for the replica that schedules and histories call "landing/0". Replica counts from 0. Life
-	// counts the starts of this replica, from 1. In a simulation, os.Hostname returns Instance.
-	Instance      string
-	Replica, Life int
-	// Rand depends on the seed of the run, the replica and the life. It is not safe for concurrent use.
-	Rand *rand.Rand
-}
-
-// Notes are functions that write into the history of the run.
-type Notes struct {
-	// Alert says that the program called an operator.
-	Alert func(what, detail string)
-	// Report writes what the process found into the history, for properties and people.
-	Report func(op string, counts []model.Count, note string)
-}
-
-// Of returns the name that a topic, a group or a transactional id has in this run. In a simulation it is the name
-// itself. On real servers it has a prefix, so that a run touches nothing else. Keys of objects need no Of.
-func (e Env) Of(name string) string { return e.Prefix + name }
-
-// Inbox has the requests of applications to a process. A request comes again if the process dies before it
-// answers, or if the answer is not [model.Done]. It is safe for concurrent use.
-type Inbox interface {
-	// Next waits for the next request. It returns false when all requests are done, when ctx ends, and when the
-	// process is dead.
-	Next(ctx context.Context) (Ask, bool)
-	// Answer tells the caller the outcome of its request.
-	Answer(a Ask, o model.Outcome)
-}
-
-// Input is a record that the test writes to a topic.
-type Input struct {
-	At         time.Duration // virtual ns since the run began
-	Topic      string
-	Key, Value []byte
-	// Lane, if above 0, chooses the partition: Lane modulo the number of partitions. Otherwise the key does.
-	Lane int32 `json:",omitempty"`
-	// Kind is "", or a kind of [Hop].With. With [Aborted], the record is written in a transaction that aborts.
-	Kind    string   `json:",omitempty"`
-	Headers []Header `json:",omitempty"`
-	// Related are its partners in other topics, for a program that joins them.
-	Related []Related `json:",omitempty"`
-	// Timestamp is that of the Kafka record. Zero is the time at which it is sent. A [Hop] sets it itself.
-	Timestamp time.Time `json:",omitzero"`
-}
-
-// Ask is a request of an application to a process.
-type Ask struct {
-	Process    string        // which process; "": the first one of the world
-	At         time.Duration // virtual ns since the run began
-	Topic      string        // the topic that it is about, if there are several
-	ID         string
-	Key, Value []byte
-	// Again: the request comes a second time after it was done, as from a caller that never got the response.
-	Again bool
-	// Once: the request does not come again after a failure or a crash.
-	Once bool `json:",omitempty"`
-	// Says is a line for the history, about the request or, for [Inbox].Answer, about its answer.
-	Says    string   `json:",omitempty"`
-	Headers []Header `json:",omitempty"`
-	// Sequence is for the HTTP requests of a [Hop]. Leave it empty.
-	Sequence engine.Sequence `json:",omitzero"`
+// HopIn returns a world for [World.Judge] and [World.Page], if a history is all that you have of a program. It has
+// no processes. If the history has its claims (see [props.DeliveryIn]), the world judges it as its test did.
+//
+// Otherwise it has the properties Lost, Stuck, Reordered and Stale of package props. That is a guess: if they hold,
+// the program may still have broken what it claimed. HopIn returns false if no program read and committed a topic that
+// had input.
+func HopIn(h *model.History) (World, bool) {
+	w, ok := hop.HopIn(h)
+	return publicWorld(w), ok
 }

@@ -1,0 +1,57 @@
+package hop
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/hopcheck/hopcheck/sim/input"
+	"github.com/hopcheck/hopcheck/sim/internal/message"
+	"github.com/hopcheck/hopcheck/sim/internal/simulate"
+	"github.com/hopcheck/hopcheck/sim/request"
+)
+
+// withSource reads the files of the input.
+func (h Hop) withSource() (_ Hop, err error) {
+	h.source, err = input.Load(h.Input, h.Topic, h.makesRecords())
+	if t, wrong := request.Parse(h.Request); errors.Is(err, input.ErrNoID) && wrong == nil && t.HasID() {
+		keyed := slices.Clone(h.Input)
+		keyed[0].ID = "key" // no request has that
+		h.source, err = input.Load(keyed, h.Topic, h.makesRecords())
+	}
+	if err == nil {
+		h.source.Choose(h.Records)
+		h.Topic = h.source.Topic
+		err = h.source.Bind(h.source.Topic, h.schemas())
+	}
+	return h, ofInput(err)
+}
+
+// ofInput returns err as a mistake in Hop.Input, or nil.
+func ofInput(err error) error {
+	if err == nil {
+		return nil
+	}
+	return message.Wrongf("%s%w", message.InInput, err)
+}
+
+// discoverJoin is [Hop.discoverAsStated] with a second try. A program that writes nothing, and reads topics without input, may be
+// a join. It then gets each record in all of these topics.
+func (h Hop) discoverJoin(name string, play simulate.BaselinePlayer) (Found, error) {
+	first, err := h.discoverAsStated(name, play)
+	unfed := first.Behaviour.UnfedTopics
+	if !errors.As(err, new(NoEffect)) || len(unfed) == 0 {
+		return first, err
+	}
+	h.Topic = first.Behaviour.Topic
+	for _, topic := range unfed {
+		h.Input = append(slices.Clip(h.Input), input.Samples{Topic: topic})
+	}
+	if joined, err := h.discoverAsStated(name, play); err == nil {
+		joined.Behaviour.CopiedTopics = unfed
+		return joined, nil
+	}
+	for _, note := range first.Behaviour.InputNotes() {
+		err = message.Errorf("%w\n%s", err, note)
+	}
+	return first, err
+}

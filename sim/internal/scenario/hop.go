@@ -1,0 +1,139 @@
+package scenario
+
+import (
+	"slices"
+	"time"
+
+	"github.com/hopcheck/hopcheck/model"
+	"github.com/hopcheck/hopcheck/props"
+	"github.com/hopcheck/hopcheck/sim/cover"
+	"github.com/hopcheck/hopcheck/sim/engine"
+	"github.com/hopcheck/hopcheck/sim/input"
+	"github.com/hopcheck/hopcheck/sim/internal/claims"
+	"github.com/hopcheck/hopcheck/sim/request"
+	"github.com/hopcheck/hopcheck/sim/rule"
+	"github.com/hopcheck/hopcheck/sim/rule/collect"
+	"github.com/hopcheck/hopcheck/sim/schedule"
+	"github.com/hopcheck/hopcheck/sim/serve"
+	"github.com/hopcheck/hopcheck/sim/support/health"
+	"github.com/hopcheck/hopcheck/sim/support/policy"
+	"github.com/hopcheck/hopcheck/sim/support/probe"
+	"github.com/hopcheck/hopcheck/sim/support/shipped"
+)
+
+// HopSettings is what a hop adds to its [World]. A copy of the world has its own, so that one run can differ from the
+// others.
+type HopSettings struct {
+	// Partitions is how many partitions a topic gets that a program asks for and the world does not have. 0: such a topic is not
+	// created.
+	Partitions int32
+	// RequestedFaults are the faults in Hop.With, such as [Hang].
+	RequestedFaults []string
+	// Outage is Hop.Outage.
+	Outage time.Duration
+	// Health has the liveness probes of the programs.
+	Health health.Checks
+
+	// Input makes the records of the input in each shape. It is nil during discovery, and if World.Input was replaced.
+	Input *HopInput
+	// InputShapes are the values of Schedule.Input that the world has beside "". UntestedInputShapes say why it lacks others.
+	InputShapes         []string
+	UntestedInputShapes []cover.Omission
+	// Source has the samples.
+	Source *input.Source
+	// FirstRows is the file of Hop.FirstRows, or nil.
+	FirstRows *serve.FirstRows
+	// NewGroups says that the program has a new consumer group at each start. On real servers, the input then waits for its first Fetch.
+	NewGroups bool
+	// Caller says which HTTP requests are sent for each input. OrderedRequests gives them their keys, or is nil if they have no order.
+	Caller          Caller
+	OrderedRequests *request.Template
+
+	// Timing says when the program flushes. InputTiming is the one for which World.Input is made: a saved schedule may have another.
+	Timing, InputTiming policy.Timing
+	// TimePerRecord is the [engine.TimePerRecord] of the baseline.
+	TimePerRecord time.Duration
+	// EndWait is how long a drained world goes on, default [engine.Settle]. EndWaitAfterFaults is how long it goes on after faults
+	// have ended, if that is longer.
+	EndWait, EndWaitAfterFaults time.Duration
+	// QuickEndWaits are those for a schedule without a timing, such as one of an earlier release. Nil: it gets the usual ones.
+	QuickEndWaits *EndWaits
+
+	// Judge judges the runs. It is nil for baseline runs, from which it learns.
+	Judge *claims.Judge
+	// Rules are checked at the end of each run. StartFakes is World.Outside for such a run, or nil.
+	Rules      []rule.Rule
+	StartFakes func(*collect.Collector) any
+
+	// The remaining fields are set only for single runs.
+
+	// KeepFirstData is for the first run of discovery, which has no input. A simulation tells it what later runs begin with.
+	KeepFirstData func(*engine.First)
+	// Probe describes a run that measures the timing.
+	Probe *probe.Probe
+	// StartsLaterBy moves the virtual clock forward before a run begins.
+	StartsLaterBy time.Duration
+	// RecordsLines says that events get the lines of the user's code.
+	RecordsLines bool
+}
+
+// IsHop reports whether a Hop has made the world.
+func (w World) IsHop() bool { return w.Hop.Partitions > 0 }
+
+// Profile returns what discovery has learnt about the program of a hop. During discovery, it has only the timing and the probes. It is
+// the zero value for other worlds.
+func (w World) Profile() policy.ProgramProfile {
+	if w.Hop.Judge == nil {
+		return policy.ProgramProfile{Timing: w.Hop.Timing, Health: w.Hop.Health}
+	}
+	p := w.Hop.Judge.Profile
+	p.Delivery = w.Hop.Judge.Delivery
+	p.IdleTimeouts = w.Rest
+	p.Health = w.Hop.Health
+	return p
+}
+
+// NewTally returns an empty tally if w is the world of a hop. If the user has removed one of its properties, there is none:
+// it would answer "held" for a guarantee that no run has checked.
+func (w World) NewTally() *claims.Tally {
+	if w.Hop.Judge == nil {
+		return nil
+	}
+	w = w.WithDefaults()
+	for _, g := range w.Hop.Judge.Guarantees() {
+		same := func(p props.Property) bool { return p.Name == g.Name }
+		if !slices.ContainsFunc(w.Properties, same) && (g.Claimed || !slices.ContainsFunc(w.Measured, same)) {
+			return nil
+		}
+	}
+	t := w.Hop.Judge.NewTally()
+	t.AcceptsPastEnd = slices.Contains(w.Without, schedule.Lull)
+	return t
+}
+
+// SetupWarnings say how a simulation differs from production: in the versions of clients, in its date, and by its input.
+func (w World) SetupWarnings() []string {
+	all, _ := shipped.Warnings()
+	if judge := w.Hop.Judge; judge != nil && judge.Future.Warning != "" {
+		all = append(all, judge.Future.Warning)
+	}
+	if judge := w.Hop.Judge; judge != nil && judge.LaterRecords != nil {
+		all = append(all, claims.LaterWarning(judge.LaterRecords))
+	}
+	if w.Hop.Input != nil && w.Hop.Input.FloodWarning != "" {
+		all = append(all, w.Hop.Input.FloodWarning)
+	}
+	return all
+}
+
+// RecordsJudged is the name under which a hop counts its input records.
+const RecordsJudged = "records"
+
+// LongestOutage is the limit of Hop.Outage.
+const LongestOutage = 24 * time.Hour
+
+// HopFakes is what World.Outside of a hop returns.
+type HopFakes struct {
+	// Tables reads what the fakes hold at the end of a run. An error ends the run.
+	Tables func() ([]model.Event, error)
+}
