@@ -48,6 +48,7 @@ func (h Hop) discoverJoin(name string, play simulate.BaselinePlayer) (Found, err
 	}
 	if joined, err := h.discoverAsStated(name, play); err == nil {
 		joined.Behaviour.CopiedTopics = unfed
+		joined.World.Hop.Judge.CopiedTopics = unfed
 		return joined, nil
 	}
 	for _, note := range first.Behaviour.InputNotes() {

@@ -155,6 +155,19 @@ func TestJoinAcrossReplicas(t *testing.T) {
 	}
 }
 
+func TestCopiedInputIsNamed(t *testing.T) {
+	shipsWhenPaid := eachRecord(false, func(j *Job, r *kgo.Record) error {
+		if r.Topic == "payments" {
+			j.Send("shipments", string(r.Key), "%s", r.Value)
+		}
+		return nil
+	}, "payments")
+	h := sim.Hop{Run: shipsWhenPaid, Topic: "orders"}
+	if said := summaryOf(t, h, 8); !strings.Contains(said, "payments got a copy of each record") {
+		t.Error(said)
+	}
+}
+
 func TestTopicWithoutInputIsNamed(t *testing.T) {
 	if said := summaryOf(t, sim.Hop{Run: shipping(false), Topic: "orders", Record: func(id string, _ *rand.Rand) sim.Input {
 		return sim.Input{Key: []byte(id), Value: []byte("new")}
