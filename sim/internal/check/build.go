@@ -15,7 +15,10 @@ import (
 	"github.com/hopcheck/hopcheck/sim/shard"
 )
 
-// packageFolder is where go test starts this process. A test may leave it.
+// This file describes the code that a shard has tested, as in "program 1a2b3c4d, sources ..., go.mod ...". A merge compares these
+// texts, so that it never adds up the results of different programs.
+
+// packageFolder is where go test starts this process. A test may change the working directory later.
 var packageFolder, _ = os.Getwd()
 
 // testSources identifies the code of the module under test.
@@ -55,7 +58,7 @@ func (c testCampaign) fingerprint() string {
 	if w.Hop.Input != nil {
 		fmt.Fprintln(sum, nameOfFunc(w.Hop.Input.Run))
 	}
-	if w.Hop.Judge != nil && len(w.Hop.Judge.Baseline) > 0 {
+	if hasBaselineRun := w.Hop.Judge != nil && len(w.Hop.Judge.Baseline) > 0; hasBaselineRun {
 		for _, e := range w.Hop.Judge.Baseline[0].Events() {
 			if e.Kind == model.Request || e.Kind == model.Call {
 				fmt.Fprintln(sum, e.Proc, e.Op)

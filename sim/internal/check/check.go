@@ -2,7 +2,6 @@ package check
 
 import (
 	"cmp"
-	"errors"
 	"os"
 	"testing"
 
@@ -16,6 +15,9 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/staging"
 )
 
+// This file has the entry points behind sim.Check, sim.CheckHop and sim.Explore. Each makes a campaign of the options and the flags,
+// runs it, and ends the Go test with its verdict.
+
 // Options returns the campaign that the options of a test make of a world and of the defaults.
 type Options func(w scenario.World, seed uint64, keepGoing bool) campaign.Campaign
 
@@ -28,8 +30,8 @@ type testCampaign struct{ campaign.Campaign }
 // World is sim.Check: it runs a campaign, and fails t unless that has held.
 func World(t testing.TB, w scenario.World, opts Options) {
 	t.Helper()
-	defer run.Unsteady()
-	if tt := frameOf(t); tt != nil {
+	defer run.Unsteady() // restores the settings of the Go runtime that runs change
+	if tt := requireTestingT(t); tt != nil {
 		test := beginTest(tt)
 		defer test.stop()
 		test.check(w, opts)
@@ -43,52 +45,48 @@ func (test *watchedTest) check(w scenario.World, opts Options) {
 	if !ok {
 		return
 	}
-	c.takeShort()
+	c.applyShortFlag()
 	c.Tally = w.NewTally()
-	test.helpIfAsked(c)
-	test.c = c
-	test.saveShard(t, nil)
-	forgetPictures(w.Name)
+	test.workAndSkipIfWorker(c)
+	test.campaign = c
+	test.saveShard(t, nil) // unfinished, until publish replaces it
+	removePictures(w.Name)
 	c.Saved = loadSaved(t, w)
 	if c.seedOfFlags() == nil { // a seed must give the same schedules in the same order
-		c.First = campaign.LoadFailedCells(pages, w.Name)
+		c.First = campaign.LoadFailedCells(failuresFolder, w.Name)
 	}
 	var report *campaign.Report
 	test.must(func() (err error) {
-		report, err = c.runOnCores(t)
+		report, err = c.runWithWorkers(t)
 		return err
 	})
-	concluded := func(cut *halt.Error) *campaign.Report {
-		report.Interrupted = cmp.Or(report.Interrupted, cut)
+	conclude := func(interruption *halt.Error) *campaign.Report {
+		report.Interrupted = cmp.Or(report.Interrupted, interruption)
 		report.Conclusion = c.Conclude(report)
 		return report
 	}
-	defer halt.Keep(func(cut *halt.Error) any { return concluded(cut) })()
+	// If one of the following runs never ends, watchTest gets the report from this function.
+	restore := halt.Keep(func(interruption *halt.Error) any { return conclude(interruption) })
+	defer restore()
 	test.must(func() error {
 		if err := c.RunAfterPass(t, report); err != nil && halt.In(err) == nil {
 			return err
 		}
-		return test.accept(concluded(halt.Cause()))
+		return test.acceptVerdict(conclude(halt.Cause()))
 	})
 	test.publish(t, report)
-}
-
-// publish saves and prints a report, and fails t unless it has held.
-func (test *watchedTest) publish(t testing.TB, report *campaign.Report) {
-	t.Helper()
-	test.saveShard(t, report)
-	if err := errors.Join(report.SaveFailedCells(pages), report.SaveProblems(pages)); err != nil {
-		t.Logf("hopcheck: %v", err)
-	}
-	test.c.end(t, report)
 }
 
 // prepare returns the campaign that options and flags ask for. It returns false if there is none to run, because a
 // flag asked for a replay, or this process works for another campaign.
 func prepare(t testing.TB, w scenario.World, opts Options) (*testing.T, testCampaign, bool) {
 	t.Helper()
-	tt := frameOf(t)
-	if tt == nil || passedOver(tt) {
+	tt := requireTestingT(t)
+	if tt == nil {
+		return nil, testCampaign{}, false
+	}
+	countCampaign(tt)
+	if isWorkerForOtherCampaign(tt) {
 		return nil, testCampaign{}, false
 	}
 	if err := simulate.CanRun(); err != nil {
@@ -105,14 +103,14 @@ func prepare(t testing.TB, w scenario.World, opts Options) (*testing.T, testCamp
 		c.replay(tt, *replayFlag)
 		return tt, c, false
 	}
-	if err := c.takeFlags(tt); err != nil {
+	if err := c.applyFlags(tt); err != nil {
 		t.Fatal(err)
 	}
 	return tt, c, true
 }
 
-// frameOf returns t as a *testing.T, which runs need for virtual time. If t is something else, it fails t.
-func frameOf(t testing.TB) *testing.T {
+// requireTestingT returns t as a *testing.T, which runs need for virtual time. If t is something else, it fails t.
+func requireTestingT(t testing.TB) *testing.T {
 	t.Helper()
 	tt, ok := t.(*testing.T)
 	if !ok {
@@ -125,11 +123,12 @@ func frameOf(t testing.TB) *testing.T {
 // works for that command instead.
 func Hop(t testing.TB, h hop.Hop, opts Options) {
 	t.Helper()
-	defer run.Unsteady()
-	tt := frameOf(t)
+	defer run.Unsteady() // restores the settings of the Go runtime that runs change
+	tt := requireTestingT(t)
 	if tt == nil {
 		return
 	}
+	// `live run` starts the test binary in two roles: as the program under test, and to learn what the test states.
 	if broker := os.Getenv(hop.BrokerEnv); broker != "" {
 		h.RunOnRealServers(broker)
 	}
@@ -150,25 +149,26 @@ func Hop(t testing.TB, h hop.Hop, opts Options) {
 // Explore is sim.Explore: it runs every schedule with up to so many faults, and fails t as [World] does.
 func Explore(t testing.TB, w scenario.World, faults int, opts Options) {
 	t.Helper()
-	defer run.Unsteady()
+	defer run.Unsteady() // restores the settings of the Go runtime that runs change
 	tt, c, ok := prepare(t, w, opts)
 	if !ok {
 		return
 	}
 	test := watchTest(tt)
 	defer test.stop()
-	forgetPictures(w.Name)
+	removePictures(w.Name)
 	c.Saved = loadSaved(tt, w)
-	whole := campaign.Campaign{World: w, Seed: c.Seed, Rapid: c.Rapid, Tally: w.NewTally(), IsExploration: true}
-	c.Tally = whole.Tally
-	var x *campaign.Explored
+	// The verdict is that of an exploration, so the options that limit a campaign play no part in it.
+	exploration := campaign.Campaign{World: w, Seed: c.Seed, Rapid: c.Rapid, Tally: w.NewTally(), IsExploration: true}
+	c.Tally = exploration.Tally
+	var explored *campaign.Explored
 	test.must(func() (err error) {
-		if x, err = c.Explore(tt, faults); err != nil {
+		if explored, err = c.Explore(tt, faults); err != nil {
 			return err
 		}
-		x.Conclusion = whole.Conclude(&x.Report)
-		return test.accept(&x.Report)
+		explored.Conclusion = exploration.Conclude(&explored.Report)
+		return test.acceptVerdict(&explored.Report)
 	})
-	testCampaign{whole}.end(t, &x.Report)
-	t.Log("hopcheck: " + x.Says())
+	testCampaign{exploration}.end(t, &explored.Report)
+	t.Log("hopcheck: " + explored.Says())
 }

@@ -16,23 +16,28 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/testbinary"
 )
 
-// processBegan is a little early, because the times of files are coarse.
+// This file removes the result files of an earlier go test, or marks them as unfinished. Otherwise a test that is killed, or fails
+// before its campaign, would leave an old "held" that looks like its own. That is done twice: when the process starts, for all tests
+// that -run selects, and when a test begins its campaign.
+
+// processBegan tells the files of this go test from earlier ones. It is a little early, because the times of files are coarse.
 var processBegan = time.Now().Add(-20 * time.Millisecond)
 
-// forgetEarlier leaves no result of an earlier go test that could be taken for a new one, even after SIGKILL.
-func (test *watchedTest) forgetEarlier() {
+// clearEarlierResults leaves no result of an earlier go test that could be taken for a new one, even after SIGKILL.
+func (test *watchedTest) clearEarlierResults() {
 	if *replayFlag != "" || workerpool.ParentPoolIfWorker() != nil {
 		return
 	}
-	forgetPictures(scenario.NameOf(test.t))
+	removePictures(scenario.NameOf(test.t))
 	for _, ending := range []string{".html", ".json", ".log"} {
-		removeIfOld(filepath.Join(pages, scenario.NameOf(test.t)+interruptedEnding+ending))
-		removeIfOld(filepath.Join(pages, scenario.NameOf(test.t)+reportEnding+ending))
+		removeIfOld(filepath.Join(failuresFolder, scenario.NameOf(test.t)+interruptedEnding+ending))
+		removeIfOld(filepath.Join(failuresFolder, scenario.NameOf(test.t)+reportEnding+ending))
 	}
 	test.saveUntested(test.t, "it ended without a verdict: see its log")
 }
 
-// A test may fail before it calls Hopcheck, so its earlier results go before any test begins.
+// A test may fail before it calls Hopcheck, so its earlier results are cleared before any test begins.
+// The flags are not parsed yet, so this reads the arguments.
 func init() {
 	folder := testbinary.Argument("hopcheck.report")
 	pattern := testbinary.Argument("test.run")
@@ -45,13 +50,13 @@ func init() {
 		markShardUntilExit(folder, part, pattern)
 	}
 	if chosen, err := regexp.Compile(pattern); err == nil && testbinary.Argument("test.skip") == "" {
-		forgetReports(folder, chosen)
-		forgetShards(folder, part, chosen)
+		removeReports(folder, chosen)
+		markShardsUnfinished(folder, part, chosen)
 	}
 }
 
-// forgetShards marks the results of a shard as unfinished, for the chosen tests.
-func forgetShards(folder string, part shard.Shard, chosen *regexp.Regexp) {
+// markShardsUnfinished marks the results of a shard as unfinished, for the tests that -run has chosen.
+func markShardsUnfinished(folder string, part shard.Shard, chosen *regexp.Regexp) {
 	files, _ := os.ReadDir(folder) // there may be no such folder
 	for _, f := range files {
 		path := filepath.Join(folder, f.Name())
@@ -63,28 +68,30 @@ func forgetShards(folder string, part shard.Shard, chosen *regexp.Regexp) {
 			continue
 		}
 		name := earlier[0].Name
-		test, inPackage := strings.CutPrefix(name, testPackage()+".Test")
-		top, _, _ := strings.Cut("Test"+test, "-")
-		if inPackage && earlier[0].Shard == part && chosen.MatchString(top) {
+		afterTest, inPackage := strings.CutPrefix(name, testPackage()+".Test") // a name is such as "example.com/shop.TestBill-subtest"
+		topLevelTest, _, _ := strings.Cut("Test"+afterTest, "-")
+		if inPackage && earlier[0].Shard == part && chosen.MatchString(topLevelTest) {
 			says := "it has not called Hopcheck in its last go test: see that log. If the test is gone, remove " + f.Name()
 			mustSaveShard(folder, shard.Result{Name: name, Shard: part, Verdict: shard.Undecided, Says: says})
 		}
 	}
 }
 
-// forgetReports removes the reports of the chosen tests.
-func forgetReports(folder string, chosen *regexp.Regexp) {
+// removeReports removes the reports of the chosen tests.
+func removeReports(folder string, chosen *regexp.Regexp) {
 	files, _ := os.ReadDir(folder) // there may be no such folder
 	for _, f := range files {
 		base, isJSON := strings.CutSuffix(filepath.Join(folder, f.Name()), ".json")
 		if !isJSON || !f.Type().IsRegular() || !strings.HasPrefix(f.Name(), "Test") {
 			continue
 		}
-		var of reportOwner
-		if text, err := os.ReadFile(base + ".json"); err != nil || json.Unmarshal(text, &of) != nil {
+		var owner reportOwner
+		if text, err := os.ReadFile(base + ".json"); err != nil || json.Unmarshal(text, &owner) != nil {
 			continue
 		}
-		if top, _, _ := strings.Cut(of.Test, "/"); of.Package == testPackage() && of.File == f.Name() && chosen.MatchString(top) {
+		topLevelTest, _, _ := strings.Cut(owner.Test, "/")
+		isOwnFile := owner.Package == testPackage() && owner.File == f.Name() // not that of another package, or the user's copy
+		if isOwnFile && chosen.MatchString(topLevelTest) {
 			removeIfOld(base + ".json")
 			removeIfOld(base + ".html")
 			removeIfOld(base + ".log")
@@ -92,17 +99,18 @@ func forgetReports(folder string, chosen *regexp.Regexp) {
 	}
 }
 
-// forgetPictures removes what [savePage] has written for a world in an earlier go test.
-func forgetPictures(world string) {
+// removePictures removes what [saveHistoryAndPicture] has written for a world in an earlier go test.
+func removePictures(world string) {
 	own := regexp.MustCompile("^" + regexp.QuoteMeta(world) + `-\d+(\.html|` + regexp.QuoteMeta(schedule.HistoryEnding) + ")$")
-	files, _ := os.ReadDir(pages) // there may be no such folder
+	files, _ := os.ReadDir(failuresFolder) // there may be no such folder
 	for _, f := range files {
 		if own.MatchString(f.Name()) {
-			removeIfOld(filepath.Join(pages, f.Name()))
+			removeIfOld(filepath.Join(failuresFolder, f.Name()))
 		}
 	}
 }
 
+// removeIfOld removes a file, unless it was written since this process began.
 func removeIfOld(path string) {
 	if info, err := os.Lstat(path); err == nil && info.Mode().IsRegular() && info.ModTime().Before(processBegan) {
 		_ = os.Remove(path) // if that fails, so does the writing of a new one

@@ -12,17 +12,22 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/report"
 )
 
+// This file shows the verdict of a campaign: in the log of the test, in its files, and on the pages of GitHub Actions.
+
+// linesOfGoTest is how many lines go test prints above a result: one, with the place of the call.
+const linesOfGoTest = 1
+
 // end prints and saves the result of a campaign, and fails t unless it has held.
 func (c testCampaign) end(t testing.TB, r *campaign.Report) {
 	t.Helper()
-	replay := ""
+	replay := "" // the command that repeats the failure
 	if f := r.Failure; f != nil {
-		path, err := c.keep(f)
+		path, err := c.saveSchedule(f)
 		if err != nil {
 			t.Fatalf("%s\nsaving the schedule: %v", f.Message("not saved"), err)
 			return
 		}
-		if err := savePage(c.World, f); err != nil {
+		if err := saveHistoryAndPicture(c.World, f); err != nil {
 			t.Logf("hopcheck: %v", err)
 		}
 		replay = replayCommand(t.Name(), path)
@@ -30,23 +35,27 @@ func (c testCampaign) end(t testing.TB, r *campaign.Report) {
 	result := c.result(t.Name(), r, replay)
 	saveReport(t, &result, r)
 	result.Page = shownPath(result.Page)
-	if c.Replay == nil || r.Failure != nil {
+	if isReplayThatHeld := c.Replay != nil && r.Failure == nil; !isReplayThatHeld {
 		Summarize(t.Name(), result.Log())
 	}
-	const ofGoTest = 1 // line, with the place of the call
-	text := "\n" + result.Screen(campaign.ShownColumns, ofGoTest, nil)
+	text := "\n" + result.Screen(campaign.ShownColumns, linesOfGoTest, nil)
 	if r.Conclusion.Status != verdict.Held {
 		t.Fatal(text)
 		return
 	}
 	t.Log(text)
 	if r.InDoubt() {
-		why := cmp.Or(result.Open, "\n"+result.Verdict)
-		if !testing.Verbose() { // the log of a test that passes is not shown
-			fmt.Printf("warning: the verdict of %s is unknown%s\n", t.Name(), why)
-		}
-		Annotate(os.Stdout, t.Name(), why)
+		warnOfUnknownVerdict(t.Name(), result)
 	}
+}
+
+// warnOfUnknownVerdict shows the questions or doubts of a test that passes.
+func warnOfUnknownVerdict(test string, result report.Result) {
+	why := cmp.Or(result.Open, "\n"+result.Verdict)
+	if !testing.Verbose() { // the log of a test that passes is not shown
+		fmt.Printf("warning: the verdict of %s is unknown%s\n", test, why)
+	}
+	Annotate(os.Stdout, test, why)
 }
 
 // result returns what `go test` shows of a report. replay is the command for its failure.
@@ -58,7 +67,7 @@ func (c testCampaign) result(test string, r *campaign.Report, replay string) rep
 	if f == nil {
 		return result
 	}
-	result.Logged = []string{"history: " + pageBase(f.Schedule) + schedule.HistoryEnding, "picture: " + pageBase(f.Schedule) + ".html"}
+	result.Logged = []string{"history: " + pictureBase(f.Schedule) + schedule.HistoryEnding, "picture: " + pictureBase(f.Schedule) + ".html"}
 	result.Replay = replay
 	if c.Replay == nil {
 		result.BySeed = c.seedCommand(test)
@@ -66,6 +75,7 @@ func (c testCampaign) result(test string, r *campaign.Report, replay string) rep
 	if savedFailed := c.Replay == nil && f.File != ""; savedFailed && c.seedOfFlags() != nil {
 		shown.Seen += fmt.Sprintf("This is a saved schedule. The random schedules of seed %d run only when it holds, or is removed.\n", c.Seed)
 	}
+	// On the page, the first problem is the failure itself.
 	result.Problems[0].Seen = shown.Seen + shown.Schedule + shown.Offers
 	result.Problems[0].Replay = replay
 	return result

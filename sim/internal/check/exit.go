@@ -12,17 +12,20 @@ import (
 	"github.com/hopcheck/hopcheck/sim/shard"
 )
 
-// shardHasHeld has the results that this process has saved, by name.
+// This file makes the exit status of a shard's process count in the merge of shards. At its start, the process saves an extra result
+// that says "go test has not passed": the exit mark. It removes the mark when it exits with status 0, or if another result already
+// shows the failure. So a process that is killed, or fails outside of a campaign, keeps the merge from holding.
+
+// shardHasHeld says for each result that this process has saved, by name, whether it has held.
 var shardHasHeld = make(map[string]bool)
 
-// exitMark is the file of [markShardUntilExit], or "".
+// exitMark is the path of the exit mark, or "" if there is none.
 var exitMark string
 
-// seesExit says that [beforeExit] will be called.
+// seesExit registers [beforeExit], and says whether it will be called. That needs the changed Go.
 var seesExit = overlay.OnExit(beforeExit)
 
-// markShardUntilExit saves one more result, which keeps a merge from holding until this process has ended well. Without it, a merge
-// would not know of a test that has failed before its campaign, or of a failure in TestMain. pattern is that of -run.
+// markShardUntilExit saves the exit mark. pattern is that of -run.
 func markShardUntilExit(folder string, part shard.Shard, pattern string) {
 	if !seesExit {
 		return
@@ -30,10 +33,10 @@ func markShardUntilExit(folder string, part shard.Shard, pattern string) {
 	mark := shard.Result{Name: testPackage() + ".go-test" + scenario.FileSafe(pattern), Shard: part, Verdict: shard.Undecided}
 	mark.Says = "go test has not passed in this package: see its log"
 	mustSaveShard(folder, mark)
-	exitMark, _ = filepath.Abs(mark.Path(folder)) // a test may leave this folder
+	exitMark, _ = filepath.Abs(mark.Path(folder)) // a test may change the working directory
 }
 
-// mustSaveShard is for the time before the first test.
+// mustSaveShard saves a result, or ends the process. It is for the time before the first test, when there is none to fail.
 func mustSaveShard(folder string, r shard.Result) {
 	if err := r.Save(folder); err != nil {
 		fmt.Fprintln(os.Stderr, "hopcheck: -hopcheck.report:", err)
@@ -43,7 +46,7 @@ func mustSaveShard(folder string, r shard.Result) {
 
 // beforeExit corrects the saved results by the exit status of this process.
 func beforeExit(status int) {
-	for _, test := range standing { // it has called os.Exit, as log.Fatal does
+	for _, test := range heldTests { // it has not ended, so it has called os.Exit, as log.Fatal does
 		test.withdraw(printer{test.t})
 	}
 	resultTellsFailure := slices.Contains(slices.Collect(maps.Values(shardHasHeld)), false)

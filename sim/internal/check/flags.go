@@ -10,6 +10,8 @@ import (
 	"github.com/hopcheck/hopcheck/sim/internal/rapidcheck"
 )
 
+// This file has the flags of go test that any campaign takes. Those for long campaigns are in long.go.
+
 // The flags of a test binary that uses Check.
 var (
 	replayFlag = flag.String("hopcheck.replay", "",
@@ -21,11 +23,11 @@ var (
 	keepGoingFlag = flag.Bool("hopcheck.keep-going", false, "fill the table even after a failure")
 )
 
-// takeFlags overrides the options of a test by rapid's flags, and both by ours.
-func (c *testCampaign) takeFlags(t *testing.T) error {
+// applyFlags overrides the options of a test by rapid's flags, and both by ours.
+func (c *testCampaign) applyFlags(t *testing.T) error {
 	t.Helper()
 	c.Schedules = cmp.Or(max(*schedulesFlag, 0), c.Rapid.Checks, c.Schedules)
-	if err := c.takeLongFlags(t); err != nil {
+	if err := c.applyLongFlags(t); err != nil {
 		return err
 	}
 	if seed := c.seedOfFlags(); seed != nil {
@@ -35,7 +37,7 @@ func (c *testCampaign) takeFlags(t *testing.T) error {
 	return nil
 }
 
-// seedOfFlags returns nil if no flag has a seed.
+// seedOfFlags returns the value of -hopcheck.seed, or else of -rapid.seed, or nil if neither is set. 0 asks for a new seed.
 func (c testCampaign) seedOfFlags() *uint64 {
 	if rapidcheck.IsSet("hopcheck.seed") {
 		return seedFlag
@@ -46,9 +48,9 @@ func (c testCampaign) seedOfFlags() *uint64 {
 // shortSchedules is how many schedules -short runs by default: as many as rapid runs checks.
 const shortSchedules = campaign.DefaultSchedules / rapidcheck.ShortDivisor
 
-// takeShort leaves a fifth of a campaign for -short, unless one of our flags says how long it is. 1,000 schedules become
+// applyShortFlag leaves a fifth of a campaign for -short, unless one of our flags says how long it is. 1,000 schedules become
 // 200, but 30 become 20, because the first ones have no faults.
-func (c *testCampaign) takeShort() {
+func (c *testCampaign) applyShortFlag() {
 	lengthIsGiven := *schedulesFlag > 0 || *forFlag != 0 || *everyFaultFlag
 	if !testing.Short() || lengthIsGiven {
 		return
@@ -57,7 +59,7 @@ func (c *testCampaign) takeShort() {
 	switch {
 	case c.Schedules > shortSchedules:
 		c.Schedules = max(c.Schedules/rapidcheck.ShortDivisor, shortSchedules)
-	case c.Schedules == 0 && c.For == 0:
+	case c.Schedules == 0 && c.For == 0: // the default length
 		c.Schedules = shortSchedules * c.Shard.Of()
 	}
 }

@@ -8,6 +8,8 @@ import (
 	"strings"
 )
 
+// This file shows verdicts on the pages of GitHub Actions. Elsewhere it does nothing.
+
 // Summarize adds a verdict to the page that GitHub Actions shows for a job, if the test runs there: see
 // https://docs.github.com/actions/reference/workflow-commands#adding-a-job-summary.
 func Summarize(test, text string) {
@@ -38,4 +40,5 @@ func Annotate(to io.Writer, test, warning string) {
 	fmt.Fprintf(to, "::warning title=%s::%s\n", title, escaped(strings.TrimSpace(warning)))
 }
 
+// markup matches the characters that have a meaning in Markdown.
 var markup = regexp.MustCompile("[][\\\\`*<>&~]")

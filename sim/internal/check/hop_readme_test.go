@@ -57,7 +57,7 @@ func TestBill(t *testing.T) {
 	if w, ok := hop.HopIn(history); !ok || !slices.Contains(campaign.Verdict(w.Judge(history)), "lost/orders") {
 		t.Error("its history does not say by itself what is lost")
 	}
-	if err := savePage(w, r.Failure); err != nil { // README.md has a screenshot of it
+	if err := saveHistoryAndPicture(w, r.Failure); err != nil { // README.md has a screenshot of it
 		t.Fatal(err)
 	}
 	result := testCampaign{campaign.Campaign{World: w}}.result(t.Name(), r, "simrun test -run '^TestBill$' . -hopcheck.replay testdata/schedules/TestBill-1.schedule")

@@ -9,11 +9,12 @@ import (
 	"time"
 
 	"github.com/hopcheck/hopcheck/sim/internal/campaign"
-	"github.com/hopcheck/hopcheck/sim/internal/verdict"
 	"github.com/hopcheck/hopcheck/sim/internal/workerpool"
 	"github.com/hopcheck/hopcheck/sim/support/halt"
-	"github.com/hopcheck/hopcheck/sim/support/harness"
 )
+
+// This file ends a test at Ctrl-C, at another signal, or shortly before -timeout, so that it still reports what it has found.
+// Usually the campaign sees the interruption after a run, and returns. If that run never ends, another goroutine writes the report.
 
 // reportMargin returns how long before -timeout a test ends. After that limit, Go prints only goroutines.
 func reportMargin() time.Duration {
@@ -24,48 +25,32 @@ func reportMargin() time.Duration {
 	return most
 }
 
-// watchedTest is a test that leaves its results, however it ends.
-type watchedTest struct {
-	t    *testing.T
-	c    testCampaign // zero until it is known what is tested
-	nth  int          // among the campaigns of t
-	stop func()
-}
-
-// beginTest is [watchTest] for a test with a campaign. It replaces the results of earlier tests.
-func beginTest(t *testing.T) *watchedTest {
-	test := watchTest(t)
-	test.c.Shard = shardFlag
-	test.nth = begun[t] + 1
-	test.forgetEarlier()
-	return test
-}
-
 // watchTest watches for signals and for the time limit, until stop is called.
 func watchTest(t *testing.T) *watchedTest {
 	test := &watchedTest{t: t, stop: func() {}}
 	if workerpool.ParentPoolIfWorker() != nil {
-		return test
+		return test // the main process watches, and ends its workers
 	}
-	test.watchEnd()
+	test.withdrawOnLaterFailure()
 	ctx, unnotify := halt.OnSignal()
 	cancel := func() {}
 	margin := reportMargin()
 	if deadline, has := t.Deadline(); has {
 		ctx, cancel = context.WithDeadlineCause(ctx, deadline.Add(-margin), &halt.Error{By: "go test -timeout " + testFlag("timeout")})
 	}
-	unwatch := halt.Watch(ctx, margin/3, func(cut *halt.Error, soFar any) {
-		if report, begun := soFar.(*campaign.Report); begun {
+	waitForRun := margin / 3 // the rest of the margin is for the report
+	unwatch := halt.Watch(ctx, waitForRun, func(interruption *halt.Error, soFar any) {
+		if report, hasReport := soFar.(*campaign.Report); hasReport {
 			test.publish(printer{t}, report)
 		} else {
-			test.fail(printer{t}, cut)
+			test.fail(printer{t}, interruption)
 		}
 	})
 	test.stop = func() {
-		if cut := halt.Of(ctx); cut != nil {
+		if interruption := halt.Of(ctx); interruption != nil {
 			_ = flag.Set("test.failfast", "true") // no further test begins
 			if !t.Failed() {
-				t.Error(cut)
+				t.Error(interruption)
 			}
 		}
 		unwatch()
@@ -75,25 +60,11 @@ func watchTest(t *testing.T) *watchedTest {
 	return test
 }
 
+// testFlag returns the value of a flag of go test, such as "timeout".
 func testFlag(name string) string { return flag.Lookup("test." + name).Value.String() }
 
-// fail ends a test whose campaign has no report.
-func (test *watchedTest) fail(t testing.TB, err error) {
-	t.Helper()
-	if cut := halt.In(err); cut != nil {
-		report := &campaign.Report{World: test.c.World.Name, Interrupted: cut}
-		report.Conclusion = test.c.Conclude(report)
-		test.publish(t, report)
-		return
-	}
-	test.saveUntested(t, err.Error())
-	if harness.In(err) != nil {
-		err = fmt.Errorf("%w: %w", verdict.ErrNotTested, err)
-	}
-	t.Fatal(err)
-}
-
-// printer stands for a test whose goroutine is stuck in a run, so that its log would never be printed. Fatal returns.
+// printer stands in for a test whose log would never be printed, because its goroutine is stuck in a run or the process exits.
+// It prints to stderr at once. Unlike that of a test, its Fatal returns.
 type printer struct{ testing.TB }
 
 func (p printer) Log(args ...any)                   { fmt.Fprintln(os.Stderr, args...) }
@@ -104,7 +75,9 @@ func (p printer) Fatal(args ...any)                 { p.Logf("%s\n--- FAIL: %s",
 
 // showAtTerminal writes a text past the go command, which often drops the output that it holds back at Ctrl-C.
 func showAtTerminal(text string) {
-	if out, err := os.Stdout.Stat(); err != nil || out.Mode()&os.ModeNamedPipe == 0 || testing.Verbose() {
+	out, err := os.Stdout.Stat()
+	outputIsHeldBack := err == nil && out.Mode()&os.ModeNamedPipe != 0 && !testing.Verbose()
+	if !outputIsHeldBack {
 		return
 	}
 	if terminal, err := os.OpenFile("/dev/tty", os.O_WRONLY, 0); err == nil {

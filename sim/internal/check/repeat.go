@@ -4,20 +4,20 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"path/filepath"
 	"runtime/debug"
 	"slices"
 	"strings"
 	"testing"
 
-	"github.com/hopcheck/hopcheck/sim/internal/campaign"
 	"github.com/hopcheck/hopcheck/sim/internal/workerpool"
 	"github.com/hopcheck/hopcheck/sim/overlay"
-	"github.com/hopcheck/hopcheck/sim/schedule"
-	"github.com/hopcheck/hopcheck/sim/shard"
 	"github.com/hopcheck/hopcheck/sim/support/fit"
 	"github.com/hopcheck/hopcheck/sim/support/shipped"
 )
+
+// This file words the two commands that repeat a failure: by its saved schedule, and by the seed of its campaign. For example:
+//
+//	go test -run '^TestBill$' . -hopcheck.replay testdata/schedules/TestBill-1.schedule
 
 // replayCommand returns the command that repeats a failure by its file.
 func replayCommand(test, path string) string {
@@ -70,62 +70,6 @@ func commandFor(test string) string {
 		pkg = "."
 	}
 	return fmt.Sprintf("%s -run %s %s", command, fit.ShellWord(workerpool.Pattern(test)), pkg)
-}
-
-// replay plays the schedule in a file instead of the campaign.
-func (c testCampaign) replay(t *testing.T, path string) {
-	t.Helper()
-	s, err := schedule.Load(inPackageOrModule(path))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if s.World != c.World.Name {
-		t.Skipf("%s is a schedule of world %s, not of %s", path, s.World, c.World.Name)
-	}
-	c.Replay = &campaign.Saved{File: path, Schedule: s}
-	report, err := c.Run(t)
-	if err != nil {
-		t.Fatal(err)
-	}
-	c.end(t, report)
-}
-
-// inPackageOrModule finds the file of a flag. A test runs in the folder of its package, but the user may have typed the path in a
-// folder above it.
-func inPackageOrModule(path string) string {
-	if filepath.IsAbs(path) || exists(path) {
-		return path
-	}
-	for _, dir := range foldersAbove() {
-		if there := filepath.Join(dir, path); exists(there) {
-			return there
-		}
-	}
-	return path
-}
-
-// shownPath returns a path of the test in a form that also works in the root of the module.
-func shownPath(path string) string {
-	whole, err := filepath.Abs(path)
-	if path == "" || err != nil || len(foldersAbove()) == 0 {
-		return path
-	}
-	return whole
-}
-
-// foldersAbove returns those above the working directory, up to the root of its module. Outside of a module it returns nil.
-func foldersAbove() (all []string) {
-	dir, _ := os.Getwd() // "" leads to no module
-	for root := shard.ModuleRoot(dir); root != "" && dir != root; {
-		dir = filepath.Dir(dir)
-		all = append(all, dir)
-	}
-	return all
-}
-
-func exists(path string) bool {
-	_, err := os.Stat(path)
-	return err == nil
 }
 
 // testCommand returns the command that builds and runs this test.

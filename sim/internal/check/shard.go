@@ -12,19 +12,22 @@ import (
 	"github.com/hopcheck/hopcheck/sim/shard"
 )
 
+// This file saves the result of a shard in the folder of -hopcheck.report. `simrun merge` makes one verdict of all such files.
+
 // saveShard writes the result of a shard. If report is nil, the file marks it as unfinished.
 func (test *watchedTest) saveShard(t testing.TB, report *campaign.Report) {
 	t.Helper()
-	if test.c.Shard.Of() == 1 || *reportFlag == "" || *replayFlag != "" || workerpool.ParentPoolIfWorker() != nil {
+	isShard := test.campaign.Shard.Of() != 1 && *reportFlag != "" && *replayFlag == ""
+	if !isShard || workerpool.ParentPoolIfWorker() != nil {
 		return
 	}
 	name := testPackage() + "." + scenario.NameOf(t)
 	if test.nth > 1 {
 		name += fmt.Sprint("-", test.nth)
 	}
-	result := test.c.ShardResult(name, report, nil)
-	if test.c.World.Name != "" {
-		result.Build = test.c.describeBuild()
+	result := test.campaign.ShardResult(name, report, nil)
+	if knowsWorld := test.campaign.World.Name != ""; knowsWorld {
+		result.Build = test.campaign.describeBuild()
 		result.Sources = testSources()
 	}
 	shardHasHeld[name] = result.Verdict == shard.Held

@@ -12,44 +12,33 @@ import (
 	"github.com/hopcheck/hopcheck/sim/support/testbinary"
 )
 
-// This file keeps a verdict from a Go test that fails by itself: during a run, between runs, or after its campaign.
+// This file makes sure that a Go test which fails by itself, as by t.Error, leaves no verdict "held". If it fails before its
+// campaign has ended, that verdict is not accepted. If it fails later, the verdict is withdrawn: its files then say "not tested".
 
-// must ends the test without a verdict if a step returns an error, panics, or ends the goroutine.
-func (test *watchedTest) must(step func() error) {
-	test.t.Helper()
-	var err error
-	defer func() {
-		test.t.Helper()
-		if err != nil {
-			test.fail(test.t, err)
-		}
-	}()
-	harness.Watch(harness.AnyCode, func(failure error) { err = failure }, func() { err = step() })
-}
-
-// accept returns an error if a report has held, although the Go test has failed.
-func (test *watchedTest) accept(r *campaign.Report) error {
+// acceptVerdict returns an error if a report has held, although the Go test has failed. Otherwise it adds a test that has held to
+// [heldTests].
+func (test *watchedTest) acceptVerdict(r *campaign.Report) error {
 	if r.Conclusion.Status != verdict.Held {
 		return nil
 	}
 	if test.t.Failed() {
 		return harness.Failed(simulate.GoTestPart, errors.New("t.Error was called: see its log"))
 	}
-	standing[test.t] = test
+	heldTests[test.t] = test
 	return nil
 }
 
-// standing has the tests whose last campaign has held. They may still fail: by later code, or by a function of t.Cleanup.
-var standing = make(map[*testing.T]*watchedTest)
+// heldTests has the tests whose last campaign has held. They may still fail: by later code, or by a function of t.Cleanup.
+var heldTests = make(map[*testing.T]*watchedTest)
 
-// watchEnd takes the verdict back if the Go test does not end well.
-func (test *watchedTest) watchEnd() {
-	delete(standing, test.t)
+// withdrawOnLaterFailure takes the verdict back if the Go test does not end well.
+func (test *watchedTest) withdrawOnLaterFailure() {
+	delete(heldTests, test.t) // an earlier campaign of the same test
 	testbinary.CleanUpLast(test.t, func(panicked bool) {
-		if held := standing[test.t]; held != nil && (panicked || test.t.Failed()) {
+		if held := heldTests[test.t]; held != nil && (panicked || test.t.Failed()) {
 			held.withdraw(test.t)
 		}
-		delete(standing, test.t)
+		delete(heldTests, test.t)
 	})
 }
 
